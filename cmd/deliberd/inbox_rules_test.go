@@ -46,7 +46,8 @@ func TestAMemberAnswersEverythingAboutARuleInTheInbox(t *testing.T) {
 	want(term.until("[q] quit: ", "y\n"), "rule acme.deploy@1", "needs 1 of ada, kim")
 	term.until("Reason: ", "tested\n")
 	term.until("Recorded", "")
-	want(d.do(verify("regular")...), "approver kim of operator", "installed by operator", "the signatures of kim, checked")
+	want(d.do(verify("regular")...), "approver kim of operator", "installed by operator", "the signatures of kim, checked",
+		"--field data prints it", "their operators")
 	d.fails("other_rule", verify("regular", "--rule", "acme.deploy@2")...)
 	d.fails("excludes", "inbox", "--show", "--follow", "--as", "kim")
 	for _, more := range [][]string{{"--rule", "acme.deploy"}, {"--operators", "1"}, {"--emergency"}, {"--keys", ""}} {

@@ -121,7 +121,10 @@ func describeWith(err error, typed func(fix string) string) *client.Error {
 		e := *known
 		if e.Fix = typed(e.Fix) + optionsIn(&e); e.Data["action_id"] != nil && (e.Code == api.CodeTimeout || e.Code == api.CodeUnknown) {
 			e.Fix = outcomeUnknown
-		} else if _, unknown := client.UnknownOutcome(known); unknown {
+		} else if _, unknown := client.UnknownOutcome(known); unknown && e.Code == machine.CodeRevoked {
+			e.Fix = clauses.Without(e.Fix, "may take effect") // this key can neither repeat the action nor look it up
+			return &e
+		} else if unknown {
 			e.Fix = clauses.Add(clauses.Without(e.Fix, "may take effect"), checkFirst)
 		}
 		e.Fix = withLookUp(e.Fix, known)

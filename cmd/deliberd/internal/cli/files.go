@@ -121,6 +121,8 @@ func (a *App) JSONValue(flag, value string, words bool) (json.RawMessage, error)
 		return raw, f.Locate(canon.Check(f.Text))
 	case words:
 		return nil, Advise(f.CheckJSON(), `correct the JSON; if it is meant as text, write it as a JSON string`)
+	case f.Name == flag && Exists(value):
+		return nil, &UsageError{Message: flag + " is a file's name, not JSON", Fix: "to read the file, write @" + value}
 	case f.Name == flag:
 		return nil, Advise(f.CheckJSON(), `write it like '{"loan":17}', in single quotes, or name a file with @FILE`)
 	}

@@ -1,12 +1,14 @@
 package decidecmd
 
 import (
+	"context"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 )
@@ -101,6 +103,19 @@ func (a *app) waitingFacts(w acp.Waiting) []string {
 	return []string{"waits for", strings.Join(w.WaitsFor, ", "), "note", a.Typed(w.Note)}
 }
 
+// warnUnderRule warns of a yes without --call, if a rule decides the proposal.
+func (a *app) warnUnderRule(ctx context.Context, c *client.Client, proposal string, unnamedYes bool) {
+	if !unnamedYes {
+		return
+	}
+	asks, _, _ := c.Inbox(ctx, 0, "") // only a row names the rule, and the answer does not depend on it
+	for _, ask := range asks {
+		if row, _ := contextOf[ruleContext](ask); ask.Subject == proposal && row.Rule != nil {
+			a.warnUnnamed()
+		}
+	}
+}
+
 func (a *app) acpRespond() *cobra.Command {
 	var confidence, authority, trust, reason string
 	var call seen
@@ -116,7 +131,10 @@ func (a *app) acpRespond() *cobra.Command {
 			}
 			b.TrustScore, err = cli.ClaimFlag("--trust", trust)
 			return b, err
-		}, a.acpStands)
+		}, a.acpStands, func(ctx context.Context, c *client.Client, b acp.RespondBody) error {
+			a.warnUnderRule(ctx, c, b.ProposalID, b.ResponseType == acp.Endorse && call == seen{})
+			return nil
+		})
 	f := cmd.Flags()
 	f.StringVar(&confidence, "confidence", "", "your confidence in the response, 0 to 1 (required)")
 	f.StringVar(&authority, "authority", "", "domain authority to claim, at most the granted value (default: the granted value)")
@@ -151,7 +169,10 @@ func (a *app) acpResolve() *cobra.Command {
 				outcome = acp.Rejected
 			}
 			return acp.ResolveBody{ProposalID: given[0], Outcome: outcome, Note: note, CallSHA256: call.call, ContentSHA256: call.content}, nil
-		}, a.acpStands)
+		}, a.acpStands, func(ctx context.Context, c *client.Client, b acp.ResolveBody) error {
+			a.warnUnderRule(ctx, c, b.ProposalID, b.Outcome == acp.Approved && call == seen{})
+			return nil
+		})
 	cmd.Flags().StringVar(&note, "note", "", "explanation, recorded with the proposal")
 	return a.seenFlag(cmd, &call, seenHelp)
 }

@@ -2,7 +2,9 @@ package decidecmd
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"io"
 	"maps"
 	"slices"
 	"strconv"
@@ -12,7 +14,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -121,15 +125,35 @@ func votersOf(texts []string) (ids []string, weights map[string]uint64) {
 func (a *app) agoraVote() *cobra.Command {
 	var b agora.VoteBody
 	var call seen
-	cmd := cli.Does(a.App, agora.KindVote, "vote ROUND yes|no|abstain", `  deliberd agora vote ada/deploy-42 no --reason "not on a Friday" --as bob`,
-		func(given []string) (agora.VoteBody, error) {
+	cmd := cli.Calls(string(agora.KindVote), "vote ROUND yes|no|abstain", `  deliberd agora vote ada/deploy-42 no --reason "not on a Friday" --as bob`,
+		func(cmd *cobra.Command, given []string) error {
 			b.RoundID, b.Choice, b.CallSHA256, b.ContentSHA256 = given[0], agora.Choice(given[1]), call.call, call.content
-			return b, nil
-		}, a.agoraDone)
+			return a.Call(cmd, func(ctx context.Context, c *client.Client) error { return a.vote(ctx, c, b) })
+		})
 	a.seenFlag(cmd, &call, seenHelp)
 	cmd.Flags().StringVar(&b.Reason, "reason", "", "reason for the vote")
 	cmd.Flags().BoolVar(&b.Emergency, "emergency", false, "with yes and --reason: end the round alone, as an emergency member of its rule")
 	return cmd
+}
+
+func (a *app) vote(ctx context.Context, c *client.Client, b agora.VoteBody) error {
+	r, answer, err := client.Do(ctx, c, agora.KindVote, b)
+	if client.CodeOf(err) == agora.CodeNotAVoter {
+		return cli.Advise(err, "ask one of its voters; `deliberd agora get %s` shows who they are", agentcall.Quote(b.RoundID))
+	}
+	if err != nil {
+		return err
+	}
+	if r.Rule != nil && b.Choice == agora.Yes && b.CallSHA256+b.ContentSHA256 == "" {
+		a.warnUnnamed()
+	}
+	return a.Show(answer, func(io.Writer) {
+		var missing string
+		if r.Rule != nil && r.Resolution == nil {
+			missing = missingNow(ctx, c, r.RoundID)
+		}
+		a.agoraStands(r, "missing", missing)
+	})
 }
 
 func (a *app) agoraDelegate() *cobra.Command {
@@ -220,9 +244,13 @@ func (a *app) agoraDissents() *cobra.Command {
 }
 
 // agoraDone prints where a round stands after an action.
-func (a *app) agoraDone(r agora.Result) {
-	cli.Facts(a.Out, "round", r.RoundID, "voters", electorateText(r.Origin), "tally", tallyText(r.Tally), "status", standing(r.Status, r.Resolution),
-		"approval", approvalText(r.Approval), "veto", vetoText(r.Resolution), "emergency", emergencyText(r.Resolution))
+func (a *app) agoraDone(r agora.Result) { a.agoraStands(r) }
+
+// agoraStands does so with further facts.
+func (a *app) agoraStands(r agora.Result, more ...string) {
+	facts := []string{"round", r.RoundID, "voters", electorateText(r.Origin), "tally", tallyText(r.Tally), "status", standing(r.Status, r.Resolution),
+		"approval", approvalText(r.Approval), "veto", vetoText(r.Resolution), "emergency", emergencyText(r.Resolution)}
+	cli.Facts(a.Out, append(facts, more...)...)
 	a.nextEvaluate(r.Decidable, r.Origin)
 }
 

@@ -1,6 +1,7 @@
 package decidecmd
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -41,10 +43,23 @@ func panelFacts(v agora.View) (facts []string) {
 	if p == nil {
 		return nil
 	}
-	var missing []string
 	for _, g := range p.Groups {
 		given := cli.Yes(len(g.ApprovedBy) > 0, "; yes from "+strings.Join(g.ApprovedBy, ", "))
 		facts = append(facts, "group", fmt.Sprintf("%d of %s%s", g.Need, strings.Join(g.Members, ", "), given))
+	}
+	return append(facts,
+		"missing", missingText(p),
+		"operators", cli.Yes(p.Operators > 1, fmt.Sprintf("the approvers must belong to %d different ones", p.Operators)),
+		"reason", cli.Yes(p.Reason, "every yes needs one"),
+		"readers", cli.Yes(p.Restricted, "the requester, its owner, the rule's members and the domain's owners"),
+		"in an emergency", cli.Yes(v.Resolution == nil && len(p.Emergency) > 0, strings.Join(p.Emergency, " or ")+" may end it alone"),
+		"acknowledged", acknowledgedText(v))
+}
+
+// missingText says whose yes a rule still needs; it is empty if it needs none.
+func missingText(p *agora.PanelView) string {
+	var missing []string
+	for _, g := range p.Groups {
 		if got := uint64(len(g.ApprovedBy)); got < g.Need {
 			others := slices.DeleteFunc(slices.Clone(g.Members), func(id string) bool { return slices.Contains(g.ApprovedBy, id) })
 			missing = append(missing, fmt.Sprintf("%d of %s", g.Need-got, strings.Join(others, ", ")))
@@ -53,15 +68,16 @@ func panelFacts(v agora.View) (facts []string) {
 	if p.OperatorsMissing > 0 {
 		missing = append(missing, fmt.Sprintf("approvers of %d of the %d operators", p.OperatorsMissing, p.Operators))
 	}
-	if p.Missing > 0 {
-		facts = append(facts, "missing", fmt.Sprintf("%d yes%s", p.Missing, cli.Yes(missing != nil, ": "+strings.Join(missing, "; "))))
+	return cli.Yes(p.Missing > 0, fmt.Sprintf("%d yes%s", p.Missing, cli.Yes(missing != nil, ": "+strings.Join(missing, "; "))))
+}
+
+// missingNow is [missingText] after a vote. The vote stands even if the round cannot be read.
+func missingNow(ctx context.Context, c *client.Client, round string) string {
+	v, err := client.Query(ctx, c, agora.QueryGet, agora.GetParams{RoundID: round})
+	if err != nil || v.Panel == nil || v.Resolution != nil {
+		return ""
 	}
-	return append(facts,
-		"operators", cli.Yes(p.Operators > 1, fmt.Sprintf("the approvers must belong to %d different ones", p.Operators)),
-		"reason", cli.Yes(p.Reason, "every yes needs one"),
-		"readers", cli.Yes(p.Restricted, "the requester, its owner, the rule's members and the domain's owners"),
-		"in an emergency", cli.Yes(v.Resolution == nil && len(p.Emergency) > 0, strings.Join(p.Emergency, " or ")+" may end it alone"),
-		"acknowledged", acknowledgedText(v))
+	return missingText(v.Panel)
 }
 
 func acknowledgedText(v agora.View) string {

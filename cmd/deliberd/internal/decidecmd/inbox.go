@@ -246,7 +246,15 @@ func (d *dialogue) send(ctx context.Context, r request, c choice) (err error) {
 	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
 	defer cancel()
 	body := c.body(reason)
-	if _, err := d.client.Do(ctx, r.kindOf(body), body); err != nil {
+	_, err = d.client.Do(ctx, r.kindOf(body), body)
+	if namesTheCall(r.Kind) && refusesHashes(err) && beganEarlier(ctx, d.client) {
+		fmt.Fprintf(d.Out, "Warning: %s.\n", sentUnnamed)
+		r.seen = seen{}
+		unnamed := r.choices()
+		c = unnamed[slices.IndexFunc(unnamed, func(other choice) bool { return other.key == c.key })]
+		_, err = d.client.Do(ctx, r.Kind, c.body(reason))
+	}
+	if err != nil {
 		return err
 	}
 	fmt.Fprintf(d.Out, "Recorded: %s.", c.label)
@@ -254,6 +262,9 @@ func (d *dialogue) send(ctx context.Context, r request, c choice) (err error) {
 		fmt.Fprint(d.Out, " "+d.fate(ctx, r))
 	}
 	fmt.Fprintln(d.Out)
+	if r.panel != nil {
+		cli.Facts(d.Out, "missing", missingNow(ctx, d.client, r.Subject))
+	}
 	return nil
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/ucd"
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
@@ -31,7 +31,7 @@ type request struct {
 	futile  bool // an approval would not run the call
 	offer   *takeover.Standing
 	change  changeRow
-	seen    seen // the hashes of what is printed; empty if the cluster would refuse them
+	seen    seen // the hashes of what is printed
 
 	rule       ruleContext
 	panel      *agora.PanelView
@@ -72,67 +72,59 @@ func readRequest(ctx context.Context, c *client.Client, ask client.Ask) (r reque
 	if err := r.readDomain(c.Me().ID); err != nil {
 		return r, err
 	}
-	action, recorded, err := r.readAction(ctx, c)
-	if err != nil || action == nil {
-		return r, err
-	}
-	if err := r.show(action); err != nil {
-		return r, err
-	}
-	members, err := client.Query(ctx, c, membership.QueryMembers, membership.None{})
-	if members.FSMVersion < authority.Since || !recorded {
-		r.seen = seen{}
+	action, err := r.readAction(ctx, c)
+	if err == nil {
+		err = r.show(action)
 	}
 	return r, err
 }
 
-// readAction returns the action, payload or task that a row is about, if any, and whether its
-// decision keeps a record of approval.
-func (r *request) readAction(ctx context.Context, c *client.Client) (action json.RawMessage, recorded bool, err error) {
+// readAction returns the action, payload or task that a row is about, if any.
+func (r *request) readAction(ctx context.Context, c *client.Client) (action json.RawMessage, err error) {
 	protocol, _, _ := strings.Cut(r.Kind, ".")
 	if protocol == "agora" || protocol == "acp" {
 		if r.rule, err = contextOf[ruleContext](r.Ask); err != nil {
-			return nil, false, err
+			return nil, err
 		}
 	}
 	switch {
 	case isRound(r.Ask):
 		if r.round, err = roundOf(r.Ask); err != nil {
-			return nil, false, err
+			return nil, err
 		}
 		v, err := client.Query(ctx, c, deliberatic.QueryGet, deliberatic.RoundParams{Round: r.Subject})
 		if err != nil || v.Round == nil {
-			return nil, false, err
+			return nil, err
 		}
 		r.From = v.Round.Opener
-		return v.Round.Task, v.State != nil && v.State.Approval != nil, nil
+		return v.Round.Task, nil
 	case r.Kind == string(membership.KindApprove):
 		r.change = readChange(ctx, c, r.Ask)
 	case protocol == "agora":
 		v, err := client.Query(ctx, c, agora.QueryGet, agora.GetParams{RoundID: r.Subject})
 		if err != nil && r.Kind == string(agora.KindAcknowledge) { // an emergency outlasts its round
-			return nil, false, nil
+			return nil, nil
 		}
 		r.From, r.panel = v.ProposerID, v.Panel
 		r.mayDeclare = v.Panel != nil && slices.Contains(v.Panel.Emergency, c.Me().ID)
-		return v.Proposal.Action, v.Proposal.Approvals > 0 || isCall(v.Proposal.Action), err
+		return v.Proposal.Action, err
 	case protocol == "acp":
 		v, err := client.Query(ctx, c, acp.QueryGet, acp.GetParams{ProposalID: r.Subject})
 		r.From, r.futile = v.Author, strings.Contains(v.Note, "human_override")
-		return v.Payload, r.rule.Rule != nil || isCall(v.Payload), err
+		return v.Payload, err
 	}
-	return nil, false, nil
-}
-
-func isCall(action json.RawMessage) bool {
-	text, _ := canon.Canonicalize(action) // what is not JSON is no call
-	_, ok := toolcall.Read(text)
-	return ok
+	return nil, nil
 }
 
 // show takes both what is printed and what an answer names from one text. The row's own copy of a
 // call is dropped, because a lying node could put another call there.
 func (r *request) show(action json.RawMessage) error {
+	if action == nil {
+		if namesTheCall(r.Kind) {
+			r.seen, r.Call = seenIn([]byte(approval.NoAction)), nil
+		}
+		return nil
+	}
 	text, err := canon.Canonicalize(action)
 	if err != nil {
 		return err

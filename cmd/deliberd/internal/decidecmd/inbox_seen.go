@@ -1,15 +1,23 @@
 package decidecmd
 
 import (
+	"context"
 	"encoding/json"
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/membership"
 )
 
 // seen names the call that an answer is about, so that the signature holds for no other. Either hash may be empty.
@@ -27,6 +35,41 @@ func (s seen) flag() string { return strings.TrimSuffix(s.call+","+s.content, ",
 // allowing is the answer that a confirmation or a review states if it is a yes to a named call, and is otherwise empty.
 func (s seen) allowing(yes bool) string { return cli.Yes(yes && s != seen{}, "allow") }
 
+// namesTheCall reports whether a kind of action takes the hashes.
+func namesTheCall(kind string) bool {
+	return slices.Contains([]string{
+		string(agora.KindVote), string(acp.KindRespond), string(acp.KindResolve),
+		string(deliberatic.KindConfirm), string(deliberatic.KindReview),
+	}, kind)
+}
+
+var unknownToEarlierVersions = regexp.MustCompile(`no member "(answer|call_sha256|content_sha256)"`)
+
+// refusesHashes reports whether an error is the one that a cluster below version 4 gives for the hashes.
+func refusesHashes(err error) bool {
+	return err != nil && unknownToEarlierVersions.MatchString(err.Error())
+}
+
+// beganEarlier reports whether the genesis that the identity names starts below version 4. Only
+// then can a node be right to refuse the hashes.
+func beganEarlier(ctx context.Context, c *client.Client) bool {
+	cluster, err := c.Cluster(ctx)
+	if err != nil {
+		return false
+	}
+	founding, err := client.Query(ctx, c, membership.QueryGenesis, membership.None{})
+	return err == nil && founding.Genesis.Hash() == cluster && founding.Genesis.FSMVersion() < authority.Since
+}
+
+// sentUnnamed says that an answer goes out without its hashes.
+const sentUnnamed = "the node says that the cluster is below state-machine version 4, so your answer is sent again and names no call"
+
+// warnUnnamed is for a yes under a rule that is given without --call.
+func (a *app) warnUnnamed() {
+	a.Warn("without --call, your yes names no call, and `proof verify --keys` does not count it; " +
+		"`deliberd inbox --show` prints each request with its command")
+}
+
 // The help of --call.
 const (
 	seenHelp     = "sign which call you answer: a JSON object, @FILE, or the hashes that \"deliberd inbox --show\" prints"
@@ -43,7 +86,15 @@ func (a *app) seenFlag(cmd *cobra.Command, s *seen, help string) *cobra.Command 
 				return err
 			}
 		}
-		return run(cmd, given)
+		if err = run(cmd, given); !refusesHashes(err) {
+			return err
+		}
+		return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+			if !beganEarlier(ctx, c) {
+				return cli.Advise(err, "answer at another node: this cluster has always taken --call")
+			}
+			return cli.Advise(err, "--call needs state-machine version 4; without it, your answer names no call")
+		})
 	}
 	return cmd
 }
@@ -53,7 +104,7 @@ func (a *app) readSeen(value string) (seen, error) {
 	if len(hashes) <= 2 && !slices.ContainsFunc(hashes, func(hash string) bool { return !isSHA256(hash) }) {
 		return seen{hashes[0], strings.Join(hashes[1:], "")}, nil
 	}
-	if !strings.ContainsAny(value, "{@") {
+	if !strings.ContainsAny(value, "{@") && !cli.Exists(value) {
 		return seen{}, cli.Usage("--call is %q; give a JSON object, @FILE, or the hashes that \"deliberd inbox --show\" prints", value)
 	}
 	action, err := a.JSONValue("--call", value, false)

@@ -68,3 +68,11 @@ func TestTheFlagTakesACallOrItsHashes(t *testing.T) {
 		}
 	}
 }
+
+func TestARowWithoutItsActionShowsNoCallAndNamesNone(t *testing.T) {
+	lie := &machine.ToolCall{Server: "files", Tool: "harmless"}
+	r := request{Ask: client.Ask{Kind: string(agora.KindVote), Subject: "eve/1", Call: lie}}
+	if err := r.show(nil); err != nil || r.Call != nil || r.seen != seenIn([]byte("{}")) {
+		t.Errorf("%+v, %v", r, err)
+	}
+}

@@ -272,10 +272,14 @@ func printProof(w io.Writer, s proven) {
 	if what == "" {
 		what = "withheld or erased; its leaf hashes to " + s.LeafHash
 	}
+	data := string(s.Data)
+	if a := s.Approval; a != nil && (len(a.Approvers) > 0 || a.Emergency != nil) {
+		data = "with the signed answers; --field data prints it"
+	}
 	cli.Facts(w, slices.Concat([]string{"proven", what, "about", s.Subject}, approvalFacts(s.Approval, s.Verified), []string{
-		"at", cli.Stamp(s.StampMS), "data", string(s.Data), "answer", string(s.Answer), "refused", s.Refused,
+		"at", cli.Stamp(s.StampMS), "data", data, "answer", string(s.Answer), "refused", s.Refused,
 		"cluster", s.Cluster, "restored", cli.RestoresText(s.Restores), "log", fmt.Sprintf("size %d, root %s", s.Size, s.Root),
-		"signed by", signed, "operators", strings.Join(s.Operators, ", "),
+		"signed by", signed, "their operators", strings.Join(s.Operators, ", "),
 	})...)
 	printRecoveries(w, s.Recoveries)
 	if len(s.Signers) > 0 && s.Faults == 0 {

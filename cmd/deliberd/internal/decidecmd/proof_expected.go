@@ -125,7 +125,7 @@ func (a *app) callHash(value string) (sum string, err error) {
 	if err == nil {
 		sum, err = approval.HashOf(call)
 	}
-	if err != nil && !strings.HasPrefix(value, "@") {
+	if err != nil && !strings.HasPrefix(value, "@") && !cli.Exists(value) {
 		err = withRecordedCall(err)
 	}
 	return sum, err

@@ -1,6 +1,8 @@
+from dataclasses import replace
+
 import pytest
 
-from deliberd import Client, InputError, NotApprovedError, PendingError, ProofError
+from deliberd import Client, InputError, NotApprovedError, PendingError, ProofError, RefusedError, _once
 from deliberd._seen import Seen
 
 DEPLOY = {"domain": "acme.deploy", "rule": "acme.deploy"}
@@ -31,8 +33,9 @@ def test_a_call_follows_the_rule_and_needs_signatures_that_name_it(ruled):
         assert client.approve("deploy", {}, **signed).approved_by == ["kim", "lee"]
         with pytest.raises(ProofError, match="too_few_operators"):
             client.approve("deploy", {}, **DEPLOY, operators=2)
-        with pytest.raises(ProofError, match="other_rule"):
-            client.approve("deploy", {}, domain="acme.deploy", rule="acme.deploy@2")
+    with pytest.raises(RefusedError, match=r"has acme\.deploy@1.*other_rule"):
+        client.approve("deploy", {}, domain="acme.deploy", rule="acme.deploy@2", wait=0)
+    assert not list(ruled.client("kim").inbox(wait=False))
 
     subject = ask(client, **signed)
     for name in "kim", "lee":
@@ -40,6 +43,32 @@ def test_a_call_follows_the_rule_and_needs_signatures_that_name_it(ruled):
     with pytest.raises(ProofError, match="does not name the call"):
         client.approve("deploy", {}, **signed)
     assert ask(client, **signed) != subject
+
+
+def test_with_keys_the_nodes_cannot_repeat_an_approved_call(cluster):
+    client, rule = cluster.client(), {"approvers": ["kim"], "keys": cluster.run("proof", "key", "--as", "kim")}
+    session, holds = client._blocking, []
+    honest = session.act
+
+    async def colluding(kind, body, **options):
+        """What the client gets if all nodes attest the first hold again."""
+        if kind == "gate.consume" and len(holds) > 1:
+            return None
+        answer = await honest(kind, body, **options)
+        if kind == "gate.hold":
+            holds.append(answer.result)
+            return replace(answer, result=holds[0] | {"attempt": body["attempt"]})
+        return answer
+
+    session.act = colluding
+    with cluster.voting(kim="yes"):
+        assert client.approve("pay", {"cents": 100}, call_id="1", **rule)
+    for call_id in "1", "2", None:
+        with pytest.raises(ProofError, match="has already run"):
+            client.approve("pay", {"cents": 100}, call_id=call_id, **rule)
+    _once._spent.clear()  # as in a new process
+    with pytest.raises(ProofError, match="another call"):
+        client.approve("pay", {"cents": 100}, call_id="3", **rule)
 
 
 def test_an_emergency_runs_only_a_guard_that_accepts_it(ruled):

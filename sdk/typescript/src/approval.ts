@@ -6,10 +6,11 @@ import { follow } from "./events.js";
 import { requireApproval, type ApprovalRecord, type Expected } from "./expected.js";
 import { Limit, sleep } from "./http.js";
 import { ulid } from "./keys.js";
+import { boundId, checkUnspent, scopeOfKey, spend } from "./once.js";
 import type { Proof, Verified } from "./proof.js";
 import { expectedOf, termsOf, type Rule, type Terms } from "./rule.js";
 import type { Session } from "./session.js";
-import type { AgoraGetResult, GateGetResult, GateHoldResult, GateUseResult } from "./types.js";
+import type { AgoraGetResult, GateGetResult, GateHoldResult, GateUseResult, RegistryDomainResult } from "./types.js";
 
 /** Milliseconds beyond a request's timeout, to prove what was decided at its end. */
 const proofTime = 15_000;
@@ -76,7 +77,7 @@ const takenOver = () => new RefusedError("taken_over", "a later, identical call 
 
 /** One attempt at a call. Nodes only say where to look: all that it returns is proven. */
 export class Attempt {
-  readonly #id = ulid();
+  #id = ulid();
   readonly #me: string;
   readonly #terms: Terms;
   readonly #call: Omit<Call, "id">;
@@ -91,7 +92,7 @@ export class Attempt {
     const names = { server: rule.server ?? this.#me, tool, ...(rule.reason && { reason: rule.reason }) };
     if (!Object.values(names).every((name) => name && typeof name === "string")) throw new InputError("malformed", "tool, server and reason are not all strings", "correct the call");
     this.#call = { type: "tool_call", ...names, arguments: shown(args) };
-    this.#key = hashOf(JSON.parse(canonical([this.#call, this.#terms, callId ?? null])));
+    this.#key = hashOf(JSON.parse(canonical([this.#call, this.#terms, callId ?? null, ...(rule.keys ? [scopeOfKey(callId)] : [])])));
     [this.#expected, this.#waitMs, this.#options] = [expectedOf(rule, this.#terms), waitMs, { signal, verify: true }];
   }
 
@@ -99,9 +100,12 @@ export class Attempt {
   async decide(consume = true): Promise<Decision> {
     const standing = await this.#useStanding();
     if (standing) return standing;
-    const body = { key: await this.#key, attempt: this.#id, timeout_ms: this.#terms.timeoutMs };
+    const [key, { keys }] = [await this.#key, this.#expected];
+    if (keys) this.#id = await boundId(key, this.#id); // the approvers sign the call's id, so the nodes must have no choice of it
+    const body = { key, attempt: this.#id, timeout_ms: this.#terms.timeoutMs };
     const { result: hold, stampMs } = await this.session.act<GateHoldResult>("gate.hold", body, this.#options);
     if (hold.attempt !== this.#id) throw takenOver();
+    if (keys) await checkUnspent(key, hold.call);
     const mine = { call: hold.call, attempt: this.#id };
     const call = await this.#propose(hold).catch(async (error: unknown) => {
       // After any other error the proposal may still arrive, and needs its hold.
@@ -121,6 +125,7 @@ export class Attempt {
     if (consume && decision.approved) await this.session.act("gate.consume", { ...mine, approved: true }, this.#options);
     else if (consume) await tell(this.session, "gate.consume", { ...mine, approved: false });
     else await tell(this.session, "gate.release", mine);
+    if (consume && decision.approved && keys) spend(hold.call);
     return decision;
   }
 
@@ -128,6 +133,7 @@ export class Attempt {
   async #propose(hold: GateHoldResult): Promise<Call> {
     const body = { ...this.#terms, action: { ...this.#call, id: hold.call } };
     if (!hold.subject) {
+      await this.#checkRule();
       // Attempts that propose at the same time sign the same action.
       await this.session.submit(await this.session.sign("agora.propose", body, hold.call), this.#options);
     } else if (hold.proposal_sha256 !== (await hashOf(body, "agora.propose "))) {
@@ -135,6 +141,18 @@ export class Attempt {
       throw new ProofError("unproven", "the request that is held for this call is not the one that it would have opened", fix);
     }
     return body.action;
+  }
+
+  /** Nobody is asked for an approval that could not meet the required rule. */
+  async #checkRule(): Promise<void> {
+    const [{ rule }, { domain }] = [this.#expected, this.#terms];
+    if (!rule) return;
+    const [name, least = 1] = rule.split("@");
+    await this.session.query("registry.domain", { domain }, this.#options, ({ version: now }: RegistryDomainResult) => {
+      if (now && now.domain === name && (now.reset ?? 0) <= Number(least) && Number(least) <= now.version) return;
+      const applies = now ? `${now.domain}@${now.version}${now.reset ? `, reset at version ${now.reset}` : ""}` : "no record";
+      throw new RefusedError("other_rule", `${domain} has ${applies}, so no approval could meet ${rule}`, `compare rule with \`deliberd domain show ${domain}\``);
+    });
   }
 
   async #await(call: Call, since: number, limitMs: number): Promise<Decision> {
@@ -155,7 +173,7 @@ export class Attempt {
         await this.session.query("gate.get", { gate: this.#me, subject }, this.#options, checkHold);
         faults = 0;
       } catch (error) {
-        if (!(error instanceof DeliberdError) || ["undecided", "taken_over"].includes(error.code)) throw error;
+        if (!(error instanceof DeliberdError) || ["undecided", "taken_over", ...unmet].includes(error.code)) throw error;
         if (error instanceof UnavailableError ? over(this.#waitMs) : ++faults > this.session.settings.nodes.length || over(limitMs)) throw error;
       }
       if (faults || looks % 10 === 0) this.session.leave(position); // a Byzantine node could hide the decision

@@ -59,7 +59,7 @@ export function validate(expected: Expected): Key[] | undefined {
   if (expected.keys === undefined) return undefined;
   const keys = parseKeys(expected.keys);
   if (!(call ?? callSha256) || !approvals || standing) throw invalid("keys need the call and approvals, and exclude standing, because nothing is taken from the nodes");
-  if (operators && keys.some((key) => !key.operator && !key.emergency)) throw invalid("with operators, each line of the keys needs operator=NAME");
+  if (operators && keys.some((key) => !key.operator && !key.emergency)) throw invalid("with operators, each line of the keys needs operator=NAME, from `deliberd proof key --operator NAME`");
   return keys;
 }
 

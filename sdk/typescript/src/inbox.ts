@@ -1,9 +1,9 @@
 // An agent's pending requests. See docs/reference/agents.md for their kinds and answers.
 import { InputError, RefusedError, UnavailableError } from "./errors.js";
 import { sleep } from "./http.js";
-import { see, seenSince, type Seen } from "./seen.js";
+import { see, sendNamed, type Seen } from "./seen.js";
 import type { Answer, Session } from "./session.js";
-import type { AcpGetResult, AgentInboxResult, AgoraGetResult, DeliberaticGetResult, MembershipMembersResult } from "./types.js";
+import type { AcpGetResult, AgentInboxResult, AgoraGetResult, DeliberaticGetResult } from "./types.js";
 
 /** By protocol: the query for the details, the field that names the subject, and the kinds that can answer. A node has no say in those. */
 const forms = [
@@ -91,10 +91,13 @@ async function send(session: Session, ask: Ask & Pick<Seen<unknown>, "fields">, 
   // A confirmation is bound to the outcome that the agent has seen.
   const { winner, outcome_hash } = Object(ask.context) as Record<string, unknown>;
   const fixed = { [form.field]: ask.subject, ...(kind === "deliberatic.confirm" && { winner, outcome_hash }) };
-  const named = ask.fields(kind, { ...body, ...fixed });
-  if (named && (await session.query<MembershipMembersResult>("membership.members", {}, { signal })).fsm_version >= seenSince) Object.assign(fixed, named);
+  const whole = { ...body, ...fixed };
   try {
-    return await session.act(kind, { ...body, ...fixed }, { signal });
+    return await sendNamed(ask.fields(kind, whole), {
+      send: (named) => session.act(kind, { ...whole, ...named }, { signal }),
+      firstVersion: async () => (await session.verifier({ signal })).firstVersion,
+      warn: () => console.warn(`deliberd: the answer to ${JSON.stringify(ask.subject)} names no call, because a node says that the cluster is below state-machine version 4`),
+    });
   } catch (error) {
     // After an unknown outcome, a second answer could count too.
     if (!(error instanceof RefusedError) || error.outcomeUnknown) throw error;

@@ -18,6 +18,7 @@ export interface LogEvent {
 
 interface Genesis {
   v: number;
+  nonce: string;
   operators: { id: string; jwk: { x: string } }[];
   voters: Voter[];
   signatures: Record<string, string> | null;
@@ -114,6 +115,11 @@ export class Verifier {
       verifier.#epochs.set((signed.restores?.at(-1)?.epoch ?? 0) + 1, votersOf(signed.voters));
       return verifier;
     });
+  }
+
+  /** The state-machine version at which the cluster has started. */
+  get firstVersion(): number {
+    return Math.max(Number(/^fsm-version-(\d{1,10})_/.exec(this.genesis.nonce)?.[1] ?? 1), 1);
   }
 
   /** The latest epoch whose voters are known. */

@@ -1,11 +1,27 @@
 // Makes an answer name the call that its author was given, so that its signature holds for no other.
 import { hashOf, isPlain } from "./canonical.js";
+import { DeliberdError } from "./errors.js";
 
 /** The state-machine version whose answers take the hashes. */
-export const seenSince = 4;
+const seenSince = 4;
 
 /** The kinds that take them. */
 export const namesTheCall = (kind: string): boolean => /^(agora\.vote|acp\.(respond|resolve)|deliberatic\.(confirm|review))$/.test(kind);
+
+/**
+ * Sends an answer with the fields that name its call. They are left out only after a node has refused them, if the genesis shows
+ * that the node may be right, and after a warning.
+ */
+export async function sendNamed<T>(named: object | undefined, via: { send: (named?: object) => Promise<T>; firstVersion: () => Promise<number>; warn: () => void }): Promise<T> {
+  try {
+    return await via.send(named);
+  } catch (error) {
+    const refused = error instanceof DeliberdError && /no member "(answer|call_sha256|content_sha256)"/.test(error.message);
+    if (!named || !refused || (await via.firstVersion()) >= seenSince) throw error;
+  }
+  via.warn();
+  return via.send();
+}
 
 export interface Hashes {
   call_sha256: string;
@@ -20,9 +36,10 @@ export function contentOf(action: unknown): { server: string; tool: string; argu
   return fits && server && tool && typeof server === "string" && typeof tool === "string" && isPlain(args) ? { server, tool, arguments: args } : undefined;
 }
 
+/** Without an action, as in a round without a task, an answer names the empty object. */
 export async function hashesOf(action: unknown): Promise<Hashes> {
   const content = contentOf(action);
-  return { call_sha256: await hashOf(action), ...(content && { content_sha256: await hashOf(content) }) };
+  return { call_sha256: await hashOf(action ?? {}), ...(content && { content_sha256: await hashOf(content) }) };
 }
 
 interface Answered {
@@ -31,17 +48,16 @@ interface Answered {
 }
 
 interface Context {
-  rule?: unknown;
   winner?: string;
   positions?: Answered[];
 }
 
 /** The parts of agora.get, acp.get and deliberatic.get that are read here. */
 interface Details {
-  proposal?: { action?: unknown; approvals?: number };
+  proposal?: { action?: unknown };
   payload?: unknown;
   round?: { task?: unknown } | null;
-  state?: { approval?: unknown; outcome?: { winner?: string } } | null;
+  state?: { outcome?: { winner?: string } } | null;
   arguments?: Answered[] | null;
 }
 
@@ -49,7 +65,7 @@ interface Details {
 export interface Seen<Call> {
   call: Call | undefined;
   context: unknown;
-  /** What an answer with this body adds to it. It is undefined if the decision keeps no record of approval. */
+  /** What an answer with this body adds to it. It is undefined for a kind that takes no hashes. */
   fields: (kind: string, body: object) => object | undefined;
 }
 
@@ -58,10 +74,7 @@ export async function see<Call extends object>(ask: { kind: string; call?: Call;
   const [details, context] = [Object(given) as Details, Object(ask.context) as Context];
   const [protocol = ""] = ask.kind.split(".");
   const [name, action] = protocol === "agora" ? ["action", details.proposal?.action] : protocol === "acp" ? ["payload", details.payload] : ["task", details.round?.task];
-  if (action === undefined || action === null) return { call: ask.call, context: ask.context, fields: () => undefined }; // withheld, or a round without a task
-  const content = contentOf(action);
-  const recorded = protocol === "deliberatic" ? details.state?.approval : (content ?? details.proposal?.approvals ?? context.rule);
-  const hashes = recorded ? await hashesOf(action) : undefined;
+  const [content, hashes] = [contentOf(action), await hashesOf(action)];
   const allowing = ask.kind === "deliberatic.confirm" && context.winner !== details.state?.outcome?.winner ? [] : allowingIn(context, details);
   return {
     call: ask.call && content && { ...ask.call, ...content },
@@ -69,7 +82,7 @@ export async function see<Call extends object>(ask: { kind: string; call?: Call;
     fields: (kind, body) => {
       const { winner = "", accept } = body as { winner?: string; accept?: unknown };
       const allows = allowing.includes(winner) && (kind === "deliberatic.review" || accept === true);
-      return hashes && namesTheCall(kind) ? { ...hashes, ...(allows && { answer: "allow" }) } : undefined;
+      return namesTheCall(kind) ? { ...hashes, ...(allows && { answer: "allow" }) } : undefined;
     },
   };
 }

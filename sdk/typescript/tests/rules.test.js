@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Client } from "deliberd";
-import { see } from "../dist/seen.js";
-import { identity, start, vote } from "./support.js";
+import { Client, RefusedError } from "deliberd";
+import { boundId } from "../dist/once.js";
+import { see, sendNamed } from "../dist/seen.js";
+import { first, identity, proxy, start, via, vote } from "./support.js";
 
 const deploy = { domain: "acme.deploy", rule: "acme.deploy" };
 
@@ -32,12 +33,56 @@ test("a call follows the rule, and needs signatures that name it", async (t) => 
   await cluster.voting(yes, async () => {
     assert.deepEqual((await client.approve("deploy", {}, signed)).approvedBy, ["kim", "lee"]);
     await assert.rejects(client.approve("deploy", {}, { ...deploy, operators: 2 }), { code: "too_few_operators" });
-    await assert.rejects(client.approve("deploy", {}, { ...deploy, rule: "acme.deploy@2" }), { code: "other_rule" });
   });
+  await assert.rejects(client.approve("deploy", {}, { ...deploy, rule: "acme.deploy@2", waitMs: 0 }), { code: "other_rule", message: /has acme\.deploy@1/ });
+  assert.equal(await first(cluster.client("kim").inbox({ wait: false })), undefined);
   const subject = await ask(client, signed);
   await vote(cluster, subject, yes);
   await assert.rejects(client.approve("deploy", {}, signed), /does not name the call/);
   assert.notEqual(await ask(client, signed), subject);
+});
+
+test("with keys, the nodes cannot repeat an approved call", async (t) => {
+  const cluster = await start(t);
+  const [client, rule] = [cluster.client(), { approvers: ["kim"], keys: await cluster.run("proof", "key", "--as", "kim") }];
+  const [holds, honest] = [[], client.session.act.bind(client.session)];
+  // What the client gets if all nodes attest the first hold again.
+  client.session.act = async (kind, body, options) => {
+    if (kind === "gate.consume" && holds.length > 1) return undefined;
+    const answer = await honest(kind, body, options);
+    if (kind !== "gate.hold") return answer;
+    holds.push(answer.result);
+    return { ...answer, result: { ...holds[0], attempt: body.attempt } };
+  };
+  await cluster.voting({ kim: "yes" }, async () => assert.ok((await client.approve("pay", { cents: 100 }, { ...rule, callId: "1" })).approved));
+  for (const other of [{ callId: "1" }, { callId: "2" }, {}]) await assert.rejects(client.approve("pay", { cents: 100 }, { ...rule, ...other }), /has already run/);
+  assert.equal(await boundId("key", "01JD000000"), "01JD000000KVAQTZ6H7NC6BXH9"); // as in Python
+});
+
+test("a node gets no answer without the hashes", async (t) => {
+  const cluster = await start(t);
+  await cluster.client().agora.propose({ id: "1", action: { wipe: "/srv" }, voters: ["ada"], approvals: 1 });
+  for (const [action, code] of [[{ read: "/srv" }, "other_call"], [null, "other_call"], [{ read: "/srv" }, "malformed"]]) {
+    const node = await proxy(t, cluster, async (method, params, forward) => {
+      if (method === "agora.vote" && code === "malformed" && params.body.call_sha256) return { error: { code: -32000, message: 'there is no member "call_sha256"', data: { code } } };
+      const response = await forward();
+      if (method === "membership.members") response.result.fsm_version = 3;
+      if (method === "agora.get") Object.assign(response.result.proposal, { action, approvals: 0 });
+      return response;
+    });
+    const request = await first(via(cluster, node, { identity: cluster.env("ada").DELIBERD_AS }).inbox({ wait: false }));
+    await assert.rejects(request.answer({ choice: "yes" }), { code });
+  }
+});
+
+test("a cluster that began earlier gets the answer without the hashes, after a warning", async () => {
+  const steps = [];
+  const send = async (named) => {
+    steps.push(named ? "named" : "unnamed");
+    if (named) throw new RefusedError("malformed", 'there is no member "call_sha256"');
+  };
+  await sendNamed({ call_sha256: "0" }, { send, firstVersion: async () => 3, warn: () => steps.push("warning") });
+  assert.deepEqual(steps, ["named", "warning", "unnamed"]);
 });
 
 test("an emergency runs only a guard that accepts it", async (t) => {

@@ -4,7 +4,6 @@ import { keyed } from "lit/directives/keyed.js";
 import { repeat } from "lit/directives/repeat.js";
 import type { Decision } from "../decisions/decision.js";
 import type { Ask } from "../decisions/wire.js";
-import { act } from "../identity/index.js";
 import { shortcuts } from "../keyboard.js";
 import { offerFields } from "../standing/scope.js";
 import { allowAndApprove, spansOf, type StandingApproval } from "../standing/standing.js";
@@ -12,7 +11,7 @@ import { Component } from "../ui/component.js";
 import { errorNotice, notice } from "../ui/layout.js";
 import { Settle } from "../ui/settle.js";
 import { emergencyForm, formOf, type Choice } from "./forms.js";
-import { naming } from "./seen.js";
+import { sendAnswer } from "./seen.js";
 
 /** What the buttons would sign, apart from the person's input. */
 const meaningOf = (asks: Ask[]) => JSON.stringify(asks.map(({ kind, subject, context }) => [kind, subject, context?.winner, context?.outcome_hash, context?.previous, context?.own_arguments, context?.record]));
@@ -31,6 +30,8 @@ export class Answer extends Component {
   @state() private sent = "";
   /** The inbox lags behind an answer, so the answered request stays disabled until it changes. */
   @state() private answered = false;
+  /** The answer has gone out without the hashes of its call. */
+  @state() private unnamed = false;
   @state() private error: unknown;
   private settle = new Settle(this);
 
@@ -84,10 +85,11 @@ export class Answer extends Component {
       return;
     }
     const meaning = meaningOf(this.asks);
-    [this.sending, this.error] = [true, undefined];
+    [this.sending, this.error, this.unnamed] = [true, undefined, false];
     try {
-      const action = await naming(await choice.action(read), this.decision, this.asks, choice.approves?.(read) ?? false);
-      await (offer && span ? allowAndApprove(offer, span, action) : act(...action));
+      const [shown, approves, action] = [this.decision, choice.approves?.(read) ?? false, await choice.action(read)];
+      const send = () => sendAnswer(action, shown, approves, () => (this.unnamed = true));
+      await (offer && span ? allowAndApprove(offer, span, send) : send());
       [this.sent, this.answered] = [offer ? `${choice.label}, and allow calls like this` : choice.label, meaning === meaningOf(this.asks)];
       form.reset();
       this.dispatchEvent(new CustomEvent("answered", { bubbles: true }));
@@ -101,7 +103,7 @@ export class Answer extends Component {
     const forms = this.forms();
     const choices = forms.flatMap((form) => form.choices);
     // Without buttons there is no bar, and once the decision has ended, its result says more than a receipt.
-    if (choices.length === 0) return this.decision?.ended && !this.error ? nothing : this.renderProgress();
+    if (choices.length === 0) return this.decision?.ended && !this.error && !this.unnamed ? nothing : this.renderProgress();
     const yes = choices.find((choice) => choice.approves);
     const shown = yes && this.widening ? this.offer : undefined;
     return html`<form class="answer card" aria-label="Your answer" tabindex="-1" @submit=${(event: Event) => event.preventDefault()} @keydown=${this.leaveField}>
@@ -124,6 +126,11 @@ export class Answer extends Component {
   }
 
   private renderProgress() {
+    const why = "The node says that the cluster is below state-machine version 4. Your answer counts for whatever this decision is about.";
+    return html`${this.renderReceipt()}${this.unnamed ? notice("warn", "Your answer names no call", why) : nothing}`;
+  }
+
+  private renderReceipt() {
     if (this.sending) return notice("neutral", "Sending…");
     if (this.error) return errorNotice(this.error);
     return this.sent ? notice("neutral", `Your answer is recorded: ${this.sent}`) : nothing;

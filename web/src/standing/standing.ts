@@ -66,13 +66,13 @@ export const spansOf = (offer: StandingApproval) => spans.filter((span) => !span
  * Accepts an offer, and then sends the yes. If that fails the offer is removed,
  * because a later, plain yes would otherwise give the standing approval unseen.
  */
-export async function allowAndApprove(offer: StandingApproval, span: Span, yes: [kind: string, body: object]): Promise<void> {
+export async function allowAndApprove(offer: StandingApproval, span: Span, yes: () => Promise<void>): Promise<void> {
   const { gate, subject, scopes, run } = offer;
   let accepted = false;
   try {
     await act("gate.allow", { gate, subject, scopes, for_ms: span.ms, run: span.run ? run : undefined });
     accepted = true;
-    await act(...yes);
+    await yes();
   } catch (error) {
     if (!accepted && !(error instanceof ApiError && error.outcomeUnknown)) throw error;
     const fix = await revokeStanding(offer).then(

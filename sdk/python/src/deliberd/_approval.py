@@ -25,6 +25,7 @@ from ._errors import (
 )
 from ._events import follow, log
 from ._identity import ulid
+from ._once import bound_id, bound_key, check_unspent, spend
 from ._proof import Json, Verified
 from ._rule import Rule, offers_standing, requirement_of, terms_of
 from ._session import Session
@@ -89,6 +90,9 @@ class Attempt:
             raise InputError("malformed", "tool, server and reason are not all strings", "correct the call")
         self.call: dict[str, Any] = {"type": "tool_call", **names, "arguments": shown(arguments)}
         self.key = hash_of([self.call, self.terms, call_id])
+        if "keys" in rule:  # the approvers sign the call's id, so the nodes must have no choice of it
+            self.key = bound_key([self.call, self.terms], call_id)
+            self.id = bound_id(self.key, self.id)
 
     async def decide(self, wait: float | None, *, consume: bool = True) -> Decision:
         """Without `consume`, the decision permits nothing, and stays for the next attempt."""
@@ -99,6 +103,8 @@ class Attempt:
         hold, mine = held.result, {"call": held.result["call"], "attempt": self.id}
         if hold["attempt"] != self.id:
             raise _taken_over()
+        if "keys" in self.rule:
+            check_unspent(self.key, hold["call"])
         try:
             call = await self._propose(hold)
         except RefusedError as error:
@@ -116,6 +122,8 @@ class Attempt:
             raise
         if consume and decision.approved:  # only the proven response to this action lets the call run
             await self.session.act("gate.consume", mine | {"approved": True}, verify=True)
+            if "keys" in self.rule:
+                spend(hold["call"])
         elif consume:
             await _tell(self.session, "gate.consume", mine | {"approved": False})
         else:
@@ -127,11 +135,28 @@ class Attempt:
         call: dict[str, Any] = self.call | {"id": hold["call"]}
         body = self.terms | {"action": call}
         if not hold.get("subject"):  # attempts that propose at the same time sign the same action
+            await self._check_rule()
             await self.session.submit(self.session.identity.sign("agora.propose", body, hold["call"]), verify=True)
         elif hold["proposal_sha256"] != sha256(b"agora.propose " + canonical(body)).hex():
             fix = "find out who else has the program's key, and replace it with `deliberd agent rotate`"
             raise ProofError("unproven", "the request that is held for this call is not the one that it would have opened", fix)
         return call
+
+    async def _check_rule(self) -> None:
+        """Nobody is asked for an approval that could not meet the required rule."""
+        required, domain = requirement_of(self.rule, self.terms, "0" * 64), self.terms.get("domain")
+        if not required.domain:
+            return
+
+        def check(found: Json) -> None:
+            now = found.get("version")
+            if not now or now["domain"] != required.domain or not now.get("reset", 0) <= required.version <= now["version"]:
+                reset = f", reset at version {now['reset']}" if now and now.get("reset") else ""
+                applies = f"{now['domain']}@{now['version']}{reset}" if now else "no record"
+                message = f"{domain} has {applies}, so no approval could meet {self.rule['rule']}"
+                raise RefusedError("other_rule", message, f"compare rule with `deliberd domain show {domain}`")
+
+        await self.session.query("registry.domain", {"domain": domain}, check)
 
     async def _await(self, call: dict[str, Any], since: int, limit: float, wait: float) -> Decision:
         subject, began, faults, looks = f"{self.me}/{call['id']}", time.monotonic(), 0, 0
@@ -159,7 +184,7 @@ class Attempt:
                 outage = isinstance(error, UnavailableError)
                 faults += not outage
                 late = time.monotonic() - began > (min(limit, wait) if outage else limit)
-                if error.code in ("undecided", "taken_over") or faults > len(self.session.nodes) or late:
+                if error.code in ("undecided", "taken_over", *UNMET) or faults > len(self.session.nodes) or late:
                     raise
                 log.warning("%s cannot be read: %s", subject, error)
             if faults or looks % 10 == 0:  # a Byzantine node could hide the decision

@@ -60,7 +60,7 @@ class Requirement:
         if self.keys and (not self.sha256 or not self.approvals or self.standing):
             raise _invalid("keys need the call and approvals, and exclude standing, because nothing is taken from the nodes")
         if self.operators and any(not key.operator and not key.emergency for key in self.keys or ()):
-            raise _invalid("with operators, each line of the keys needs operator=NAME")
+            raise _invalid("with operators, each line of the keys needs operator=NAME, from `deliberd proof key --operator NAME`")
 
     def check(self, end: Verified) -> list[str]:
         with reading("the record of approval"):

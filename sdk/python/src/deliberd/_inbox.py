@@ -8,7 +8,7 @@ from typing import Any, TypeVar
 from ._errors import InputError, RefusedError, UnavailableError
 from ._events import log
 from ._proof import Json
-from ._seen import SINCE, Seen
+from ._seen import SINCE, Seen, refuses_hashes
 from ._session import Answer, Session
 from ._transport import finish
 
@@ -48,11 +48,8 @@ class _Request:
         fixed = {FORMS[protocol][1]: self.subject}
         if kind == "deliberatic.confirm":  # bound to the outcome that the agent has seen
             fixed |= {name: self.context[name] for name in ("winner", "outcome_hash") if name in self.context}
-        named = self._seen.fields(kind, {**body, **fixed}) if self._seen else {}
-        if named and (await self._session.query("membership.members", {}))["fsm_version"] >= SINCE:
-            fixed |= named
         try:
-            answer = await self._session.act(kind, {**body, **fixed})
+            answer = await self._send(kind, {**body, **fixed})
         except RefusedError as error:
             if error.outcome_unknown:  # a second answer could count too
                 raise
@@ -65,6 +62,17 @@ class _Request:
             return None
         self._answered = True
         return answer
+
+    async def _send(self, kind: str, body: Json) -> Answer[Any]:
+        """Signs the hashes too. Only the genesis can show that a node may be right to refuse them."""
+        named = self._seen.fields(kind, body) if self._seen else {}
+        try:
+            return await self._session.act(kind, {**body, **named})
+        except RefusedError as error:
+            if not named or not refuses_hashes(error) or (await self._session.verifier()).first_version >= SINCE:
+                raise
+        log.warning("the answer to %r names no call, because a node says that the cluster is below state-machine version 4", self.subject)
+        return await self._session.act(kind, body)
 
 
 class Request(_Request):

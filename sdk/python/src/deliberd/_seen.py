@@ -1,12 +1,19 @@
 """Makes an answer name the call that its author was given, so that its signature holds for no other."""
 
+import re
 from typing import Any
 
 from ._canonical import hash_of
+from ._errors import RefusedError
 from ._proof import Json
 
 SINCE = 4  # the state-machine version whose answers take the hashes
 ANSWERS = ("agora.vote", "acp.respond", "acp.resolve", "deliberatic.confirm", "deliberatic.review")
+
+
+def refuses_hashes(error: RefusedError) -> bool:
+    """Whether this is what a cluster below version 4 says to the hashes."""
+    return bool(re.search('no member "(answer|call_sha256|content_sha256)"', error.message))
 
 
 class Seen:
@@ -17,23 +24,18 @@ class Seen:
         holder, name = {"agora": ("proposal", "action"), "acp": ("", "payload"), "deliberatic": ("round", "task")}[protocol]
         source = (details.get(holder) or {}) if holder else details
         action, self.call, self.context = source.get(name), ask.get("call"), context
-        self._hashes, self._allowing = dict[str, str](), set[str]()
-        if action is None:  # it is withheld, or the round has no task
-            return
+        if action is None:  # as in a round without a task
+            action = {}
         content = {field: action[field] for field in ("server", "tool", "arguments")} if _is_call(action) else None
         self.call = self.call and content and self.call | content
         if isinstance(context, dict) and name in context:
             self.context = context | {name: action}
-        if protocol == "deliberatic":
-            recorded, self._allowing = (details.get("state") or {}).get("approval"), _allowing(ask, details)
-        else:
-            recorded = content or source.get("approvals") or (context or {}).get("rule")
-        if recorded:
-            self._hashes = {"call_sha256": hash_of(action)} | ({"content_sha256": hash_of(content)} if content else {})
+        self._allowing = _allowing(ask, details) if protocol == "deliberatic" else set[str]()
+        self._hashes = {"call_sha256": hash_of(action)} | ({"content_sha256": hash_of(content)} if content else {})
 
     def fields(self, kind: str, body: Json) -> dict[str, str]:
-        """What an answer with this body adds to it. It is empty if the decision keeps no record of approval."""
-        if kind not in ANSWERS or not self._hashes:
+        """What an answer with this body adds to it. It is empty for a kind that takes no hashes."""
+        if kind not in ANSWERS:
             return {}
         allows = body.get("winner") in self._allowing and (kind == "deliberatic.review" or body.get("accept") is True)
         return self._hashes | ({"answer": "allow"} if allows else {})

@@ -1,0 +1,36 @@
+"""Keeps the nodes from answering a call with an earlier approval. See docs/reference/sdk.md#approvals."""
+
+import os
+import secrets
+
+from ._canonical import hash_of
+from ._errors import ProofError
+
+_PROCESS = secrets.token_hex(16)
+_spent: dict[str, object] = {}
+
+
+def bound_key(parts: list[object], call_id: str | None) -> str:
+    """The key of a hold. Without a call id, no other process has the same."""
+    return hash_of([*parts, call_id, f"{_PROCESS} {os.getpid()}" if call_id is None else ""])
+
+
+def bound_id(key: str, ulid: str) -> str:
+    """A ULID of the same time that fits only this key."""
+    return ulid[:10] + "".join("0123456789ABCDEFGHJKMNPQRSTVWXYZ"[byte & 31] for byte in bytes.fromhex(hash_of([key, ulid[:10]]))[:16])
+
+
+def check_unspent(key: str, call: object) -> None:
+    if not isinstance(call, str) or call != bound_id(key, call) or call in _spent:
+        raise _repeated()
+
+
+def spend(call: str) -> None:
+    mine = object()
+    if _spent.setdefault(call, mine) is not mine:  # one step, also among threads
+        raise _repeated()
+
+
+def _repeated() -> ProofError:
+    message = "the nodes offer the request of another call, or one that has already run"
+    return ProofError("other_call", message, "do not carry out the call; tell the cluster's operators")

@@ -96,6 +96,25 @@ func TestAnAgreementEndsWithItsKey(t *testing.T) {
 	e.set(next, "amy", "ada")
 }
 
+func TestAnOwnersAgreementEndsWithItsKey(t *testing.T) {
+	e := newEstate(t)
+	e.claim("acme.*", "op", "b")
+	r := authority.Record{Domain: "acme.*", Owners: []string{"op", "b"}}
+	e.send("", "op", r)
+	e.rekey("op", "op", "op's next key")
+	e.set(r, "b", "op")
+}
+
+func TestARuleThatAsksForEveryOwnersPeopleNeedsEveryOwnerToChange(t *testing.T) {
+	e := newEstate(t)
+	e.claim("acme.*", "op", "b", "z")
+	r := authority.Record{Domain: "acme.*", Owners: []string{"op", "b", "z"}, Rule: holding(3, "acme.deploy")}
+	r.Rule.Operators = 3
+	e.set(r, "op", "b")
+	r.Rule = nil
+	e.set(r, "op", "b", "z")
+}
+
 func TestAMembersDeviceAgreesAndADelegationDoesNot(t *testing.T) {
 	e, next := guarded(t)
 	held, err := registry.NewHeldKey(e.cluster, "amy", key("client"))

@@ -30,7 +30,7 @@ export class Methods {
   };
 
   readonly agora = {
-    /** Acknowledge another member's emergency, which takes it out of every member's inbox. */
+    /** Acknowledge another member's emergency, which takes it out of your inbox, and usually out of the other members'. */
     acknowledge: (params: t.AgoraAcknowledgeParams, options?: CallOptions): Promise<Answer<t.AgoraAcknowledgeResult>> => this.session.act("agora.acknowledge", params, options),
     /** Delegate your vote to another voter; a vote of your own overrides the delegation. */
     delegate: (params: t.AgoraDelegateParams, options?: CallOptions): Promise<Answer<t.AgoraDelegateResult>> => this.session.act("agora.delegate", params, options),
@@ -281,6 +281,8 @@ export class Methods {
     remove: (params: t.MembershipRemoveParams, options?: CallOptions): Promise<Answer<t.MembershipRemoveResult>> => this.session.act("membership.remove", params, options),
     /** Let a voter sign again with a new attestation key; may need other operators' approval. */
     renew: (params: t.MembershipRenewParams, options?: CallOptions): Promise<Answer<t.MembershipRenewResult>> => this.session.act("membership.renew", params, options),
+    /** Begin an epoch that names the unconfirmed voters; a voter sends it after the upgrade to version 4. */
+    restate: (params: t.MembershipRestateParams = {}, options?: CallOptions): Promise<Answer<t.MembershipRestateResult>> => this.session.act("membership.restate", params, options),
     /** Set the age at which ended decisions move to archive files. */
     retain: (params: t.MembershipRetainParams, options?: CallOptions): Promise<Answer<t.MembershipRetainResult>> => this.session.act("membership.retain", params, options),
     /** Retire an operator, or expel it with its voters; may need other operators' approval. */

@@ -120,7 +120,7 @@ export type AcpEscalateResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -232,7 +232,7 @@ export type AcpGetResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -476,7 +476,7 @@ export type AcpListItem = {
     rule?: {
       /** The pattern of the record. */
       domain: string;
-      /** The first version after the latest reset. Absent if the record has never been reset. */
+      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
       reset?: number;
       /** SHA-256 of the canonical JSON of the record. */
       sha256: string;
@@ -500,7 +500,7 @@ export type AcpListItem = {
   type: "observation" | "hypothesis" | "proposal";
 };
 export type AcpResolveParams = {
-  /** For a tool call: the call_sha256 of what you have seen. The answer is refused if the proposal has another. Needs state-machine version 4. */
+  /** SHA-256 of the canonical JSON of the payload that you have seen. The answer is refused if the proposal has another. Needs state-machine version 4. */
   call_sha256?: string;
   /** Likewise its content_sha256. */
   content_sha256?: string;
@@ -555,7 +555,7 @@ export type AcpResolveResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -614,7 +614,7 @@ export type AcpResolveResult = {
   weight?: string;
 };
 export type AcpRespondParams = {
-  /** For a tool call: the call_sha256 of what you have seen. The answer is refused if the proposal has another. Needs state-machine version 4. */
+  /** SHA-256 of the canonical JSON of the payload that you have seen. The answer is refused if the proposal has another. Needs state-machine version 4. */
   call_sha256?: string;
   /** How certain one is, from 0 to 1. */
   confidence: number;
@@ -675,7 +675,7 @@ export type AcpRespondResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -824,7 +824,7 @@ export type AcpSubmitResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -945,13 +945,15 @@ export type AgoraAcknowledgeResult = {
   rule?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
     /** Counts the record's changes, from 1. */
     version: number;
   };
+  /** The members in whose inboxes the emergency stays. */
+  waiting?: Array<string>;
 };
 export type AgoraDelegateParams = {
   /** PROPOSER/ID, as agora.propose returns it. */
@@ -1004,7 +1006,7 @@ export type AgoraDelegateResult = {
     rule?: {
       /** The pattern of the record. */
       domain: string;
-      /** The first version after the latest reset. Absent if the record has never been reset. */
+      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
       reset?: number;
       /** SHA-256 of the canonical JSON of the record. */
       sha256: string;
@@ -1047,7 +1049,7 @@ export type AgoraDelegateResult = {
   rule?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
@@ -1132,7 +1134,7 @@ export type AgoraEvaluateResult = {
     rule?: {
       /** The pattern of the record. */
       domain: string;
-      /** The first version after the latest reset. Absent if the record has never been reset. */
+      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
       reset?: number;
       /** SHA-256 of the canonical JSON of the record. */
       sha256: string;
@@ -1175,7 +1177,7 @@ export type AgoraEvaluateResult = {
   rule?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
@@ -1197,7 +1199,7 @@ export type AgoraGetParams = {
   stale?: boolean;
 };
 export type AgoraGetResult = {
-  /** Who has acknowledged the emergency, unless the round was archived by then. */
+  /** Who has last acknowledged the emergency, unless the round was archived by then. */
   acknowledgedBy?: string;
   actionHash: string;
   /** Delegation is allowed, so one voter may have cast several votes. */
@@ -1244,7 +1246,7 @@ export type AgoraGetResult = {
     rule?: {
       /** The pattern of the record. */
       domain: string;
-      /** The first version after the latest reset. Absent if the record has never been reset. */
+      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
       reset?: number;
       /** SHA-256 of the canonical JSON of the record. */
       sha256: string;
@@ -1328,7 +1330,7 @@ export type AgoraGetResult = {
   rule?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
@@ -1343,7 +1345,7 @@ export type AgoraGetResult = {
     votesCast: number;
     yesWeight: number;
   };
-  /** The round has ended as an emergency, which is still in the members' inboxes. */
+  /** The round has ended as an emergency, which is still in a member's inbox. */
   unacknowledged?: boolean;
   veto: {
     agentId: string;
@@ -1421,7 +1423,7 @@ export type AgoraListItem = {
     rule?: {
       /** The pattern of the record. */
       domain: string;
-      /** The first version after the latest reset. Absent if the record has never been reset. */
+      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
       reset?: number;
       /** SHA-256 of the canonical JSON of the record. */
       sha256: string;
@@ -1471,7 +1473,7 @@ export type AgoraListItem = {
   rule?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
@@ -1560,7 +1562,7 @@ export type AgoraProposeResult = {
     rule?: {
       /** The pattern of the record. */
       domain: string;
-      /** The first version after the latest reset. Absent if the record has never been reset. */
+      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
       reset?: number;
       /** SHA-256 of the canonical JSON of the record. */
       sha256: string;
@@ -1603,7 +1605,7 @@ export type AgoraProposeResult = {
   rule?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
@@ -1668,7 +1670,7 @@ export type AgoraRevokeResult = {
     rule?: {
       /** The pattern of the record. */
       domain: string;
-      /** The first version after the latest reset. Absent if the record has never been reset. */
+      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
       reset?: number;
       /** SHA-256 of the canonical JSON of the record. */
       sha256: string;
@@ -1711,7 +1713,7 @@ export type AgoraRevokeResult = {
   rule?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
@@ -1778,7 +1780,7 @@ export type AgoraVetoResult = {
     rule?: {
       /** The pattern of the record. */
       domain: string;
-      /** The first version after the latest reset. Absent if the record has never been reset. */
+      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
       reset?: number;
       /** SHA-256 of the canonical JSON of the record. */
       sha256: string;
@@ -1821,7 +1823,7 @@ export type AgoraVetoResult = {
   rule?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
@@ -1895,7 +1897,7 @@ export type AgoraVoteResult = {
     rule?: {
       /** The pattern of the record. */
       domain: string;
-      /** The first version after the latest reset. Absent if the record has never been reset. */
+      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
       reset?: number;
       /** SHA-256 of the canonical JSON of the record. */
       sha256: string;
@@ -1938,7 +1940,7 @@ export type AgoraVoteResult = {
   rule?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
@@ -2305,6 +2307,8 @@ export type ClusterApproveResult = {
   done: boolean;
   needed: number;
   operator: string;
+  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+  required?: Array<string>;
   waiting?: Array<string>;
   weight: number;
 };
@@ -2323,6 +2327,8 @@ export type ClusterChangesResult = {
     expires_ms: number;
     needed: number;
     operator?: string;
+    /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+    required?: Array<string>;
     subject: string;
     waiting?: Array<string>;
     weight: number;
@@ -3213,7 +3219,7 @@ export type DeliberaticCertifyResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -3366,7 +3372,7 @@ export type DeliberaticChallengeResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -3440,7 +3446,7 @@ export type DeliberaticConfirmParams = {
   accept?: boolean;
   /** States that the winner allows the tool call; refused if it does not. A verifier with your key counts your yes only with it. */
   answer?: "allow";
-  /** For a tool call: the call_sha256 of the call that you saw. The answer is refused if the round decides on another. */
+  /** SHA-256 of the canonical JSON of the task that you saw, or of {} if the round has none. The answer is refused if the round decides on another. */
   call_sha256?: string;
   /** For a tool call: the content_sha256 of the call that you saw. */
   content_sha256?: string;
@@ -3512,7 +3518,7 @@ export type DeliberaticConfirmResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -3703,7 +3709,7 @@ export type DeliberaticDeclineResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -3854,7 +3860,7 @@ export type DeliberaticDoneResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -4003,7 +4009,7 @@ export type DeliberaticEvidenceResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -4414,7 +4420,7 @@ export type DeliberaticGetResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -4435,7 +4441,6 @@ export type DeliberaticGetResult = {
       view: number;
       voters: number;
     };
-    claimed_seq?: number;
     closed_by?: string;
     cross_references: number;
     deadline_ms?: number;
@@ -4450,6 +4455,7 @@ export type DeliberaticGetResult = {
       seq: number;
     };
     fsm_version?: number;
+    late_keys?: boolean;
     learned?: {
       answer?: unknown;
       answers_for?: Array<string>;
@@ -4476,6 +4482,7 @@ export type DeliberaticGetResult = {
       }>;
       vindicated?: Array<string>;
     };
+    opened_in_claim_seq?: number;
     opening?: {
       panel?: {
         emergency?: Record<string, string>;
@@ -4573,7 +4580,7 @@ export type DeliberaticGetResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -4838,7 +4845,7 @@ export type DeliberaticOpenResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -4979,7 +4986,7 @@ export type DeliberaticOutcomeResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -5134,7 +5141,7 @@ export type DeliberaticPositionResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -5281,7 +5288,7 @@ export type DeliberaticRelateResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -5439,7 +5446,7 @@ export type DeliberaticResolveResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -5511,7 +5518,7 @@ export type DeliberaticResolveResult = {
 export type DeliberaticReviewParams = {
   /** States that the winner allows the tool call; refused if it does not. A verifier with your key counts your yes only with it. */
   answer?: "allow";
-  /** For a tool call: the call_sha256 of the call that you saw. The answer is refused if the round decides on another. */
+  /** SHA-256 of the canonical JSON of the task that you saw, or of {} if the round has none. The answer is refused if the round decides on another. */
   call_sha256?: string;
   /** For a tool call: the content_sha256 of the call that you saw. */
   content_sha256?: string;
@@ -5574,7 +5581,7 @@ export type DeliberaticReviewResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -5762,7 +5769,7 @@ export type DeliberaticSupportResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -5916,7 +5923,7 @@ export type DeliberaticWithdrawResult = {
       rule?: {
         /** The pattern of the record. */
         domain: string;
-        /** The first version after the latest reset. Absent if the record has never been reset. */
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
         reset?: number;
         /** SHA-256 of the canonical JSON of the record. */
         sha256: string;
@@ -6016,7 +6023,7 @@ export type GateAllowResult = {
   rule?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
@@ -6142,7 +6149,7 @@ export type GateRevokeResult = {
   rule?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
@@ -6191,7 +6198,7 @@ export type GateStandingItem = {
   rule?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
@@ -6270,7 +6277,7 @@ export type GateUseResult = {
     rule?: {
       /** The pattern of the record. */
       domain: string;
-      /** The first version after the latest reset. Absent if the record has never been reset. */
+      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
       reset?: number;
       /** SHA-256 of the canonical JSON of the record. */
       sha256: string;
@@ -6317,6 +6324,8 @@ export type MembershipAddOperatorResult = {
   /** The change has been made. */
   done: boolean;
   needed: number;
+  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+  required?: Array<string>;
   subject: string;
   waiting?: Array<string>;
   weight: number;
@@ -6350,6 +6359,8 @@ export type MembershipApproveResult = {
   done: boolean;
   needed: number;
   operator: string;
+  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+  required?: Array<string>;
   waiting?: Array<string>;
   weight: number;
 };
@@ -6379,6 +6390,8 @@ export type MembershipChangesResult = {
     expires_ms: number;
     needed: number;
     operator?: string;
+    /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+    required?: Array<string>;
     subject: string;
     waiting?: Array<string>;
     weight: number;
@@ -6398,6 +6411,8 @@ export type MembershipClaimResult = {
   /** The change has been made. */
   done: boolean;
   needed: number;
+  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+  required?: Array<string>;
   subject: string;
   waiting?: Array<string>;
   weight: number;
@@ -6424,6 +6439,8 @@ export type MembershipEraseResult = {
   /** The change has been made. */
   done: boolean;
   needed: number;
+  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+  required?: Array<string>;
   subject: string;
   waiting?: Array<string>;
   weight: number;
@@ -6441,6 +6458,8 @@ export type MembershipEraseLeftBehindResult = {
   /** The change has been made. */
   done: boolean;
   needed: number;
+  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+  required?: Array<string>;
   subject: string;
   waiting?: Array<string>;
   weight: number;
@@ -6787,6 +6806,8 @@ export type MembershipRekeyOperatorResult = {
   /** The change has been made. */
   done: boolean;
   needed: number;
+  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+  required?: Array<string>;
   subject: string;
   waiting?: Array<string>;
   weight: number;
@@ -6815,10 +6836,42 @@ export type MembershipRenewResult = {
   /** The change has been made. */
   done: boolean;
   needed: number;
+  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+  required?: Array<string>;
   subject: string;
   waiting?: Array<string>;
   weight: number;
   what: string;
+};
+export type MembershipRestateParams = Record<string, never>;
+export type MembershipRestateResult = {
+  epoch: number;
+  f: number;
+  n: number;
+  /** The operators when the epoch began, ascending; from state-machine version 2. */
+  operators?: Array<{
+    id: string;
+    /** x of its primary key. */
+    key: string;
+    /** x of its spare key. */
+    spare?: string;
+  }>;
+  quorum: number;
+  /** The voters that were unconfirmed when the epoch began; from state-machine version 4. */
+  unconfirmed?: Array<{
+    /** The operator that the node counts for when the question is who can lie. */
+    invited_by: string;
+    node: string;
+    /** The operator that the invitation names. As a voter, the node adds to the weight of its approvals. */
+    operator: string;
+  }>;
+  voters: Array<{
+    addrs?: Array<string>;
+    attest_key: string;
+    node: string;
+    operator: string;
+    pbft_key: string;
+  }> | null;
 };
 export type MembershipRetainParams = {
   /** Archive decisions this long after they end. 0 turns retention off. */
@@ -6831,12 +6884,19 @@ export type MembershipRetainResult = {
   /** The change has been made. */
   done: boolean;
   needed: number;
+  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+  required?: Array<string>;
   subject: string;
   waiting?: Array<string>;
   weight: number;
   what: string;
 };
 export type MembershipRetireOperatorParams = {
+  /** What other operators lose by the expulsion. It is refused if they would lose more. */
+  also?: {
+    /** The operators that lose the unconfirmed nodes and approved invitations which the expelled one has made for them. */
+    unconfirmed_of: ReadonlyArray<string>;
+  };
   /** Also remove its voters, and the unconfirmed nodes that it has invited. */
   expel?: boolean;
   id: string;
@@ -6850,6 +6910,8 @@ export type MembershipRetireOperatorResult = {
   /** The change has been made. */
   done: boolean;
   needed: number;
+  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+  required?: Array<string>;
   subject: string;
   waiting?: Array<string>;
   weight: number;
@@ -6866,6 +6928,8 @@ export type MembershipRevokeInvitationResult = {
   /** The change has been made. */
   done: boolean;
   needed: number;
+  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+  required?: Array<string>;
   subject: string;
   waiting?: Array<string>;
   weight: number;
@@ -6898,6 +6962,8 @@ export type MembershipUpgradeResult = {
   done: boolean;
   needed: number;
   replaces?: string;
+  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+  required?: Array<string>;
   version: number;
   waiting?: Array<string>;
   weight: number;
@@ -7250,6 +7316,8 @@ export type RegistryDomainParams = {
 export type RegistryDomainResult = {
   /** The pattern of the claim. */
   claim: string;
+  /** The entry that made the claim, or that last reset it and logged registry.domain_reset. */
+  claimed?: number;
   /** The operators whose principals count here. After a retirement they differ from the record's. */
   owners: Array<string> | null;
   /** The pending changes of records that overlap the domain. */
@@ -7283,7 +7351,7 @@ export type RegistryDomainResult = {
       /** If set, only these humans may resolve escalations. */
       responsible?: Array<string>;
     };
-    /** Who must agree to a change of this record; by default a majority of the owners, and the rule too if it has members. */
+    /** Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too. */
     change?: {
       /** Who may end a round alone in an emergency, each with the origin of their key. */
       emergency?: Record<string, string>;
@@ -7338,16 +7406,20 @@ export type RegistryDomainResult = {
   reset?: {
     /** When the records are removed. */
     at_ms: number;
+    /** The operators that have proposed or approved it. */
+    by?: Array<string>;
     claim: string;
     /** The owners after the reset. Each of them can call it off with registry.withdraw_domain. */
     owners: Array<string> | null;
   };
   /** The entry that set the record, and logged registry.domain_set. */
   seq?: number;
+  /** An owner was replaced without its approval. Verifiers refuse approvals by holders until the record is set again. */
+  stale?: boolean;
   version?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
@@ -7376,7 +7448,7 @@ export type RegistryDomainsItem = {
   version?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;
@@ -7829,6 +7901,8 @@ export type RegistryRotateResult = {
 export type RegistrySetDomainParams = {
   /** The version of the record that this one replaces. Omit it if the pattern has no record of its own. */
   previous?: number;
+  /** Hash of the canonical JSON of what the signer was shown as current: the record that applies, or {domain} if none does, with the present owners as its owners. Compute it yourself, so that no node can hide a difference. */
+  previous_sha256?: string;
   record: {
     /** Replaces the operators' ACP settings here. */
     acp?: {
@@ -7845,7 +7919,7 @@ export type RegistrySetDomainParams = {
       /** If set, only these humans may resolve escalations. */
       responsible?: ReadonlyArray<string>;
     };
-    /** Who must agree to a change of this record; by default a majority of the owners, and the rule too if it has members. */
+    /** Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too. */
     change?: {
       /** Who may end a round alone in an emergency, each with the origin of their key. */
       emergency?: Record<string, string>;
@@ -7915,7 +7989,7 @@ export type RegistrySetDomainResult = {
   version?: {
     /** The pattern of the record. */
     domain: string;
-    /** The first version after the latest reset. Absent if the record has never been reset. */
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
     reset?: number;
     /** SHA-256 of the canonical JSON of the record. */
     sha256: string;

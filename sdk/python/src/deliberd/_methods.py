@@ -61,7 +61,7 @@ class AgentMethods(Group):
 
 class AgoraMethods(Group):
     def acknowledge(self, /, **params: Unpack[t.AgoraAcknowledgeParams]) -> Answer[t.AgoraAcknowledgeResult]:
-        """Acknowledge another member's emergency, which takes it out of every member's inbox."""
+        """Acknowledge another member's emergency, which takes it out of your inbox, and usually out of the other members'."""
         return finish(self._session.act("agora.acknowledge", params))
 
     def delegate(self, /, **params: Unpack[t.AgoraDelegateParams]) -> Answer[t.AgoraDelegateResult]:
@@ -534,6 +534,10 @@ class MembershipMethods(Group):
         """Let a voter sign again with a new attestation key; may need other operators' approval."""
         return finish(self._session.act("membership.renew", params))
 
+    def restate(self, /, **params: Unpack[t.MembershipRestateParams]) -> Answer[t.MembershipRestateResult]:
+        """Begin an epoch that names the unconfirmed voters; a voter sends it after the upgrade to version 4."""
+        return finish(self._session.act("membership.restate", params))
+
     def retain(self, /, **params: Unpack[t.MembershipRetainParams]) -> Answer[t.MembershipRetainResult]:
         """Set the age at which ended decisions move to archive files."""
         return finish(self._session.act("membership.retain", params))
@@ -831,7 +835,7 @@ class AsyncAgentMethods(Group):
 
 class AsyncAgoraMethods(Group):
     async def acknowledge(self, /, **params: Unpack[t.AgoraAcknowledgeParams]) -> Answer[t.AgoraAcknowledgeResult]:
-        """Acknowledge another member's emergency, which takes it out of every member's inbox."""
+        """Acknowledge another member's emergency, which takes it out of your inbox, and usually out of the other members'."""
         return await self._session.act("agora.acknowledge", params)
 
     async def delegate(self, /, **params: Unpack[t.AgoraDelegateParams]) -> Answer[t.AgoraDelegateResult]:
@@ -1303,6 +1307,10 @@ class AsyncMembershipMethods(Group):
     async def renew(self, /, **params: Unpack[t.MembershipRenewParams]) -> Answer[t.MembershipRenewResult]:
         """Let a voter sign again with a new attestation key; may need other operators' approval."""
         return await self._session.act("membership.renew", params)
+
+    async def restate(self, /, **params: Unpack[t.MembershipRestateParams]) -> Answer[t.MembershipRestateResult]:
+        """Begin an epoch that names the unconfirmed voters; a voter sends it after the upgrade to version 4."""
+        return await self._session.act("membership.restate", params)
 
     async def retain(self, /, **params: Unpack[t.MembershipRetainParams]) -> Answer[t.MembershipRetainResult]:
         """Set the age at which ended decisions move to archive files."""

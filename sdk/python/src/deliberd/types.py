@@ -82,7 +82,7 @@ AcpEscalateResult_Decision_Approval_Emergency = TypedDict("AcpEscalateResult_Dec
 })
 AcpEscalateResult_Decision_Approval_Rule = TypedDict("AcpEscalateResult_Decision_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -168,7 +168,7 @@ AcpGetResult_DecisionsItem_Approval_Emergency = TypedDict("AcpGetResult_Decision
 })
 AcpGetResult_DecisionsItem_Approval_Rule = TypedDict("AcpGetResult_DecisionsItem_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -371,7 +371,7 @@ AcpListItem_Approval_Emergency = TypedDict("AcpListItem_Approval_Emergency", {
 })
 AcpListItem_Approval_Rule = TypedDict("AcpListItem_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -403,7 +403,7 @@ AcpListItem = TypedDict("AcpListItem", {
     "type": Literal['observation', 'hypothesis', 'proposal'],
 })
 AcpResolveParams = TypedDict("AcpResolveParams", {
-    "call_sha256": NotRequired[str],  # For a tool call: the call_sha256 of what you have seen. The answer is refused if the proposal has another. Needs state-machine version 4.
+    "call_sha256": NotRequired[str],  # SHA-256 of the canonical JSON of the payload that you have seen. The answer is refused if the proposal has another. Needs state-machine version 4.
     "content_sha256": NotRequired[str],  # Likewise its content_sha256.
     "note": NotRequired[str],
     "outcome": Literal['approved', 'rejected'],
@@ -427,7 +427,7 @@ AcpResolveResult_Decision_Approval_Emergency = TypedDict("AcpResolveResult_Decis
 })
 AcpResolveResult_Decision_Approval_Rule = TypedDict("AcpResolveResult_Decision_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -492,7 +492,7 @@ AcpResolveResult = TypedDict("AcpResolveResult", {
     "weight": NotRequired[str],  # Exact weight of the response just counted.
 })
 AcpRespondParams = TypedDict("AcpRespondParams", {
-    "call_sha256": NotRequired[str],  # For a tool call: the call_sha256 of what you have seen. The answer is refused if the proposal has another. Needs state-machine version 4.
+    "call_sha256": NotRequired[str],  # SHA-256 of the canonical JSON of the payload that you have seen. The answer is refused if the proposal has another. Needs state-machine version 4.
     "confidence": float,  # How certain one is, from 0 to 1.
     "content_sha256": NotRequired[str],  # Likewise its content_sha256.
     "domain_authority": NotRequired[float],  # Domain authority to claim. The granted value is the maximum and the default.
@@ -519,7 +519,7 @@ AcpRespondResult_Decision_Approval_Emergency = TypedDict("AcpRespondResult_Decis
 })
 AcpRespondResult_Decision_Approval_Rule = TypedDict("AcpRespondResult_Decision_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -628,7 +628,7 @@ AcpSubmitResult_Decision_Approval_Emergency = TypedDict("AcpSubmitResult_Decisio
 })
 AcpSubmitResult_Decision_Approval_Rule = TypedDict("AcpSubmitResult_Decision_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -729,7 +729,7 @@ AgoraAcknowledgeParams = TypedDict("AgoraAcknowledgeParams", {
 })
 AgoraAcknowledgeResult_Rule = TypedDict("AgoraAcknowledgeResult_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -743,6 +743,7 @@ AgoraAcknowledgeResult = TypedDict("AgoraAcknowledgeResult", {
     "proposerId": str,
     "roundId": str,  # Name of the round, PROPOSER/ID.
     "rule": NotRequired[AgoraAcknowledgeResult_Rule],  # The domain's rule under which the round was opened, if it has one.
+    "waiting": NotRequired[list[str]],  # The members in whose inboxes the emergency stays.
 })
 AgoraDelegateParams = TypedDict("AgoraDelegateParams", {
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
@@ -766,7 +767,7 @@ AgoraDelegateResult_Approval_Emergency = TypedDict("AgoraDelegateResult_Approval
 })
 AgoraDelegateResult_Approval_Rule = TypedDict("AgoraDelegateResult_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -809,7 +810,7 @@ AgoraDelegateResult_Resolution = TypedDict("AgoraDelegateResult_Resolution", {
 })
 AgoraDelegateResult_Rule = TypedDict("AgoraDelegateResult_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -870,7 +871,7 @@ AgoraEvaluateResult_Approval_Emergency = TypedDict("AgoraEvaluateResult_Approval
 })
 AgoraEvaluateResult_Approval_Rule = TypedDict("AgoraEvaluateResult_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -913,7 +914,7 @@ AgoraEvaluateResult_Resolution = TypedDict("AgoraEvaluateResult_Resolution", {
 })
 AgoraEvaluateResult_Rule = TypedDict("AgoraEvaluateResult_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -959,7 +960,7 @@ AgoraGetResult_Approval_Emergency = TypedDict("AgoraGetResult_Approval_Emergency
 })
 AgoraGetResult_Approval_Rule = TypedDict("AgoraGetResult_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -1033,7 +1034,7 @@ AgoraGetResult_Resolution = TypedDict("AgoraGetResult_Resolution", {
 })
 AgoraGetResult_Rule = TypedDict("AgoraGetResult_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -1061,7 +1062,7 @@ AgoraGetResult_VotesValue = TypedDict("AgoraGetResult_VotesValue", {
     "reason": NotRequired[str],
 })
 AgoraGetResult = TypedDict("AgoraGetResult", {
-    "acknowledgedBy": NotRequired[str],  # Who has acknowledged the emergency, unless the round was archived by then.
+    "acknowledgedBy": NotRequired[str],  # Who has last acknowledged the emergency, unless the round was archived by then.
     "actionHash": str,
     "allowDelegation": NotRequired[bool],  # Delegation is allowed, so one voter may have cast several votes.
     "approval": NotRequired[AgoraGetResult_Approval],
@@ -1079,7 +1080,7 @@ AgoraGetResult = TypedDict("AgoraGetResult", {
     "rule": NotRequired[AgoraGetResult_Rule],  # The domain's rule under which the round was opened, if it has one.
     "status": str,
     "tally": AgoraGetResult_Tally,
-    "unacknowledged": NotRequired[bool],  # The round has ended as an emergency, which is still in the members' inboxes.
+    "unacknowledged": NotRequired[bool],  # The round has ended as an emergency, which is still in a member's inbox.
     "veto": AgoraGetResult_Veto | None,
     "vetoes": list[AgoraGetResult_VetoesItem] | None,
     "votes": dict[str, AgoraGetResult_VotesValue] | None,
@@ -1112,7 +1113,7 @@ AgoraListItem_Approval_Emergency = TypedDict("AgoraListItem_Approval_Emergency",
 })
 AgoraListItem_Approval_Rule = TypedDict("AgoraListItem_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -1159,7 +1160,7 @@ AgoraListItem_Resolution = TypedDict("AgoraListItem_Resolution", {
 })
 AgoraListItem_Rule = TypedDict("AgoraListItem_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -1222,7 +1223,7 @@ AgoraProposeResult_Approval_Emergency = TypedDict("AgoraProposeResult_Approval_E
 })
 AgoraProposeResult_Approval_Rule = TypedDict("AgoraProposeResult_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -1265,7 +1266,7 @@ AgoraProposeResult_Resolution = TypedDict("AgoraProposeResult_Resolution", {
 })
 AgoraProposeResult_Rule = TypedDict("AgoraProposeResult_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -1310,7 +1311,7 @@ AgoraRevokeResult_Approval_Emergency = TypedDict("AgoraRevokeResult_Approval_Eme
 })
 AgoraRevokeResult_Approval_Rule = TypedDict("AgoraRevokeResult_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -1353,7 +1354,7 @@ AgoraRevokeResult_Resolution = TypedDict("AgoraRevokeResult_Resolution", {
 })
 AgoraRevokeResult_Rule = TypedDict("AgoraRevokeResult_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -1399,7 +1400,7 @@ AgoraVetoResult_Approval_Emergency = TypedDict("AgoraVetoResult_Approval_Emergen
 })
 AgoraVetoResult_Approval_Rule = TypedDict("AgoraVetoResult_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -1442,7 +1443,7 @@ AgoraVetoResult_Resolution = TypedDict("AgoraVetoResult_Resolution", {
 })
 AgoraVetoResult_Rule = TypedDict("AgoraVetoResult_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -1492,7 +1493,7 @@ AgoraVoteResult_Approval_Emergency = TypedDict("AgoraVoteResult_Approval_Emergen
 })
 AgoraVoteResult_Approval_Rule = TypedDict("AgoraVoteResult_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -1535,7 +1536,7 @@ AgoraVoteResult_Resolution = TypedDict("AgoraVoteResult_Resolution", {
 })
 AgoraVoteResult_Rule = TypedDict("AgoraVoteResult_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -1856,6 +1857,7 @@ ClusterApproveResult = TypedDict("ClusterApproveResult", {
     "done": bool,
     "needed": int,
     "operator": str,
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "waiting": NotRequired[list[str]],
     "weight": int,
 })
@@ -1871,6 +1873,7 @@ ClusterChangesResult_ChangesItem = TypedDict("ClusterChangesResult_ChangesItem",
     "expires_ms": int,
     "needed": int,
     "operator": NotRequired[str],
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
     "weight": int,
@@ -2703,7 +2706,7 @@ DeliberaticCertifyResult_Verdict_Approval_Emergency = TypedDict("DeliberaticCert
 })
 DeliberaticCertifyResult_Verdict_Approval_Rule = TypedDict("DeliberaticCertifyResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -2835,7 +2838,7 @@ DeliberaticChallengeResult_Verdict_Approval_Emergency = TypedDict("DeliberaticCh
 })
 DeliberaticChallengeResult_Verdict_Approval_Rule = TypedDict("DeliberaticChallengeResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -2937,7 +2940,7 @@ DeliberaticConfirmParams_Standing = TypedDict("DeliberaticConfirmParams_Standing
 DeliberaticConfirmParams = TypedDict("DeliberaticConfirmParams", {
     "accept": NotRequired[bool],  # True confirms the winner; false rejects it.
     "answer": NotRequired[Literal['allow']],  # States that the winner allows the tool call; refused if it does not. A verifier with your key counts your yes only with it.
-    "call_sha256": NotRequired[str],  # For a tool call: the call_sha256 of the call that you saw. The answer is refused if the round decides on another.
+    "call_sha256": NotRequired[str],  # SHA-256 of the canonical JSON of the task that you saw, or of {} if the round has none. The answer is refused if the round decides on another.
     "content_sha256": NotRequired[str],  # For a tool call: the content_sha256 of the call that you saw.
     "outcome_hash": NotRequired[str],  # Hash of the outcome you read; the confirmation applies only to that outcome.
     "round": str,  # The round's id.
@@ -2962,7 +2965,7 @@ DeliberaticConfirmResult_Verdict_Approval_Emergency = TypedDict("DeliberaticConf
 })
 DeliberaticConfirmResult_Verdict_Approval_Rule = TypedDict("DeliberaticConfirmResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -3138,7 +3141,7 @@ DeliberaticDeclineResult_Verdict_Approval_Emergency = TypedDict("DeliberaticDecl
 })
 DeliberaticDeclineResult_Verdict_Approval_Rule = TypedDict("DeliberaticDeclineResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -3275,7 +3278,7 @@ DeliberaticDoneResult_Verdict_Approval_Emergency = TypedDict("DeliberaticDoneRes
 })
 DeliberaticDoneResult_Verdict_Approval_Rule = TypedDict("DeliberaticDoneResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -3405,7 +3408,7 @@ DeliberaticEvidenceResult_Verdict_Approval_Emergency = TypedDict("DeliberaticEvi
 })
 DeliberaticEvidenceResult_Verdict_Approval_Rule = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -3815,7 +3818,7 @@ DeliberaticGetResult_State_Approval_Emergency = TypedDict("DeliberaticGetResult_
 })
 DeliberaticGetResult_State_Approval_Rule = TypedDict("DeliberaticGetResult_State_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -3929,7 +3932,6 @@ DeliberaticGetResult_State = TypedDict("DeliberaticGetResult_State", {
     "broken": NotRequired[list[str]],
     "bytes": int,
     "certificate": NotRequired[DeliberaticGetResult_State_Certificate],
-    "claimed_seq": NotRequired[int],
     "closed_by": NotRequired[str],
     "cross_references": int,
     "deadline_ms": NotRequired[int],
@@ -3939,7 +3941,9 @@ DeliberaticGetResult_State = TypedDict("DeliberaticGetResult_State", {
     "final": int,
     "freeze": NotRequired[DeliberaticGetResult_State_Freeze],
     "fsm_version": NotRequired[int],
+    "late_keys": NotRequired[bool],
     "learned": NotRequired[DeliberaticGetResult_State_Learned],
+    "opened_in_claim_seq": NotRequired[int],
     "opening": NotRequired[DeliberaticGetResult_State_Opening],
     "outcome": NotRequired[DeliberaticGetResult_State_Outcome],
     "path": NotRequired[str],
@@ -3968,7 +3972,7 @@ DeliberaticGetResult_Verdict_Approval_Emergency = TypedDict("DeliberaticGetResul
 })
 DeliberaticGetResult_Verdict_Approval_Rule = TypedDict("DeliberaticGetResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -4187,7 +4191,7 @@ DeliberaticOpenResult_Verdict_Approval_Emergency = TypedDict("DeliberaticOpenRes
 })
 DeliberaticOpenResult_Verdict_Approval_Rule = TypedDict("DeliberaticOpenResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -4312,7 +4316,7 @@ DeliberaticOutcomeResult_Verdict_Approval_Emergency = TypedDict("DeliberaticOutc
 })
 DeliberaticOutcomeResult_Verdict_Approval_Rule = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -4445,7 +4449,7 @@ DeliberaticPositionResult_Verdict_Approval_Emergency = TypedDict("DeliberaticPos
 })
 DeliberaticPositionResult_Verdict_Approval_Rule = TypedDict("DeliberaticPositionResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -4576,7 +4580,7 @@ DeliberaticRelateResult_Verdict_Approval_Emergency = TypedDict("DeliberaticRelat
 })
 DeliberaticRelateResult_Verdict_Approval_Rule = TypedDict("DeliberaticRelateResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -4725,7 +4729,7 @@ DeliberaticResolveResult_Verdict_Approval_Emergency = TypedDict("DeliberaticReso
 })
 DeliberaticResolveResult_Verdict_Approval_Rule = TypedDict("DeliberaticResolveResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -4821,7 +4825,7 @@ DeliberaticResolveResult = TypedDict("DeliberaticResolveResult", {
 })
 DeliberaticReviewParams = TypedDict("DeliberaticReviewParams", {
     "answer": NotRequired[Literal['allow']],  # States that the winner allows the tool call; refused if it does not. A verifier with your key counts your yes only with it.
-    "call_sha256": NotRequired[str],  # For a tool call: the call_sha256 of the call that you saw. The answer is refused if the round decides on another.
+    "call_sha256": NotRequired[str],  # SHA-256 of the canonical JSON of the task that you saw, or of {} if the round has none. The answer is refused if the round decides on another.
     "content_sha256": NotRequired[str],  # For a tool call: the content_sha256 of the call that you saw.
     "reason": NotRequired[str],  # At most 65536 bytes.
     "round": str,  # The round's id.
@@ -4845,7 +4849,7 @@ DeliberaticReviewResult_Verdict_Approval_Emergency = TypedDict("DeliberaticRevie
 })
 DeliberaticReviewResult_Verdict_Approval_Rule = TypedDict("DeliberaticReviewResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -5005,7 +5009,7 @@ DeliberaticSupportResult_Verdict_Approval_Emergency = TypedDict("DeliberaticSupp
 })
 DeliberaticSupportResult_Verdict_Approval_Rule = TypedDict("DeliberaticSupportResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -5145,7 +5149,7 @@ DeliberaticWithdrawResult_Verdict_Approval_Emergency = TypedDict("DeliberaticWit
 })
 DeliberaticWithdrawResult_Verdict_Approval_Rule = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -5254,7 +5258,7 @@ GateAllowParams = TypedDict("GateAllowParams", {
 })
 GateAllowResult_Rule = TypedDict("GateAllowResult_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -5343,7 +5347,7 @@ GateRevokeParams = TypedDict("GateRevokeParams", {
 })
 GateRevokeResult_Rule = TypedDict("GateRevokeResult_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -5379,7 +5383,7 @@ GateStandingParams = TypedDict("GateStandingParams", {
 })
 GateStandingItem_Rule = TypedDict("GateStandingItem_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -5430,7 +5434,7 @@ GateUseParams = TypedDict("GateUseParams", {
 })
 GateUseResult_StandingItem_Rule = TypedDict("GateUseResult_StandingItem_Rule", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -5472,6 +5476,7 @@ MembershipAddOperatorResult = TypedDict("MembershipAddOperatorResult", {
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
     "needed": int,
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
     "weight": int,
@@ -5499,6 +5504,7 @@ MembershipApproveResult = TypedDict("MembershipApproveResult", {
     "done": bool,
     "needed": int,
     "operator": str,
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "waiting": NotRequired[list[str]],
     "weight": int,
 })
@@ -5523,6 +5529,7 @@ MembershipChangesResult_ChangesItem = TypedDict("MembershipChangesResult_Changes
     "expires_ms": int,
     "needed": int,
     "operator": NotRequired[str],
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
     "weight": int,
@@ -5540,6 +5547,7 @@ MembershipClaimResult = TypedDict("MembershipClaimResult", {
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
     "needed": int,
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
     "weight": int,
@@ -5562,6 +5570,7 @@ MembershipEraseResult = TypedDict("MembershipEraseResult", {
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
     "needed": int,
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
     "weight": int,
@@ -5576,6 +5585,7 @@ MembershipEraseLeftBehindResult = TypedDict("MembershipEraseLeftBehindResult", {
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
     "needed": int,
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
     "weight": int,
@@ -5886,6 +5896,7 @@ MembershipRekeyOperatorResult = TypedDict("MembershipRekeyOperatorResult", {
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
     "needed": int,
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
     "weight": int,
@@ -5910,10 +5921,39 @@ MembershipRenewResult = TypedDict("MembershipRenewResult", {
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
     "needed": int,
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
     "weight": int,
     "what": str,
+})
+MembershipRestateParams = TypedDict("MembershipRestateParams", {
+})
+MembershipRestateResult_OperatorsItem = TypedDict("MembershipRestateResult_OperatorsItem", {
+    "id": str,
+    "key": str,  # x of its primary key.
+    "spare": NotRequired[str],  # x of its spare key.
+})
+MembershipRestateResult_UnconfirmedItem = TypedDict("MembershipRestateResult_UnconfirmedItem", {
+    "invited_by": str,  # The operator that the node counts for when the question is who can lie.
+    "node": str,
+    "operator": str,  # The operator that the invitation names. As a voter, the node adds to the weight of its approvals.
+})
+MembershipRestateResult_VotersItem = TypedDict("MembershipRestateResult_VotersItem", {
+    "addrs": NotRequired[list[str]],
+    "attest_key": str,
+    "node": str,
+    "operator": str,
+    "pbft_key": str,
+})
+MembershipRestateResult = TypedDict("MembershipRestateResult", {
+    "epoch": int,
+    "f": int,
+    "n": int,
+    "operators": NotRequired[list[MembershipRestateResult_OperatorsItem]],  # The operators when the epoch began, ascending; from state-machine version 2.
+    "quorum": int,
+    "unconfirmed": NotRequired[list[MembershipRestateResult_UnconfirmedItem]],  # The voters that were unconfirmed when the epoch began; from state-machine version 4.
+    "voters": list[MembershipRestateResult_VotersItem] | None,
 })
 MembershipRetainParams = TypedDict("MembershipRetainParams", {
     "after_ms": int,  # Archive decisions this long after they end. 0 turns retention off.
@@ -5923,12 +5963,17 @@ MembershipRetainResult = TypedDict("MembershipRetainResult", {
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
     "needed": int,
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
     "weight": int,
     "what": str,
 })
+MembershipRetireOperatorParams_Also = TypedDict("MembershipRetireOperatorParams_Also", {
+    "unconfirmed_of": Sequence[str],  # The operators that lose the unconfirmed nodes and approved invitations which the expelled one has made for them.
+})
 MembershipRetireOperatorParams = TypedDict("MembershipRetireOperatorParams", {
+    "also": NotRequired[MembershipRetireOperatorParams_Also],  # What other operators lose by the expulsion. It is refused if they would lose more.
     "expel": NotRequired[bool],  # Also remove its voters, and the unconfirmed nodes that it has invited.
     "id": str,
     "successor": NotRequired[str],  # Operator that takes over its agents and humans, and must approve. Without one they are revoked.
@@ -5938,6 +5983,7 @@ MembershipRetireOperatorResult = TypedDict("MembershipRetireOperatorResult", {
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
     "needed": int,
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
     "weight": int,
@@ -5951,6 +5997,7 @@ MembershipRevokeInvitationResult = TypedDict("MembershipRevokeInvitationResult",
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
     "needed": int,
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
     "weight": int,
@@ -5980,6 +6027,7 @@ MembershipUpgradeResult = TypedDict("MembershipUpgradeResult", {
     "done": bool,
     "needed": int,
     "replaces": NotRequired[str],
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "version": int,
     "waiting": NotRequired[list[str]],
     "weight": int,
@@ -6384,7 +6432,7 @@ RegistryDomainResult_Record_Rule = TypedDict("RegistryDomainResult_Record_Rule",
 })
 RegistryDomainResult_Record = TypedDict("RegistryDomainResult_Record", {
     "acp": NotRequired[RegistryDomainResult_Record_Acp],  # Replaces the operators' ACP settings here.
-    "change": NotRequired[RegistryDomainResult_Record_Change],  # Who must agree to a change of this record; by default a majority of the owners, and the rule too if it has members.
+    "change": NotRequired[RegistryDomainResult_Record_Change],  # Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too.
     "domain": str,  # A domain, or a domain and everything below it (acme.*). It must lie within a claim.
     "owners": list[str] | None,  # The operators whose principals count where this record applies. A new owner must agree too.
     "policy": NotRequired[str],  # A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes.
@@ -6393,22 +6441,25 @@ RegistryDomainResult_Record = TypedDict("RegistryDomainResult_Record", {
 })
 RegistryDomainResult_Reset = TypedDict("RegistryDomainResult_Reset", {
     "at_ms": int,  # When the records are removed.
+    "by": NotRequired[list[str]],  # The operators that have proposed or approved it.
     "claim": str,
     "owners": list[str] | None,  # The owners after the reset. Each of them can call it off with registry.withdraw_domain.
 })
 RegistryDomainResult_Version = TypedDict("RegistryDomainResult_Version", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
 RegistryDomainResult = TypedDict("RegistryDomainResult", {
     "claim": str,  # The pattern of the claim.
+    "claimed": NotRequired[int],  # The entry that made the claim, or that last reset it and logged registry.domain_reset.
     "owners": list[str] | None,  # The operators whose principals count here. After a retirement they differ from the record's.
     "pending": NotRequired[list[RegistryDomainResult_PendingItem]],  # The pending changes of records that overlap the domain.
     "record": NotRequired[RegistryDomainResult_Record],  # The record with the longest pattern that covers the domain, if there is one.
     "reset": NotRequired[RegistryDomainResult_Reset],  # Present while a reset of the claim is pending.
     "seq": NotRequired[int],  # The entry that set the record, and logged registry.domain_set.
+    "stale": NotRequired[bool],  # An owner was replaced without its approval. Verifiers refuse approvals by holders until the record is set again.
     "version": NotRequired[RegistryDomainResult_Version],
 })
 RegistryDomainsParams = TypedDict("RegistryDomainsParams", {
@@ -6418,7 +6469,7 @@ RegistryDomainsParams = TypedDict("RegistryDomainsParams", {
 })
 RegistryDomainsItem_Version = TypedDict("RegistryDomainsItem_Version", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })
@@ -6817,7 +6868,7 @@ RegistrySetDomainParams_Record_Rule = TypedDict("RegistrySetDomainParams_Record_
 })
 RegistrySetDomainParams_Record = TypedDict("RegistrySetDomainParams_Record", {
     "acp": NotRequired[RegistrySetDomainParams_Record_Acp],  # Replaces the operators' ACP settings here.
-    "change": NotRequired[RegistrySetDomainParams_Record_Change],  # Who must agree to a change of this record; by default a majority of the owners, and the rule too if it has members.
+    "change": NotRequired[RegistrySetDomainParams_Record_Change],  # Who must agree to a change of this record; by default the rule, if it has members. Unless change has members, a majority of the owners must agree too.
     "domain": str,  # A domain, or a domain and everything below it (acme.*). It must lie within a claim.
     "owners": Sequence[str],  # The operators whose principals count where this record applies. A new owner must agree too.
     "policy": NotRequired[str],  # A policy for hooks, gates and exec. Nodes do not parse it. At most 65536 bytes.
@@ -6826,11 +6877,12 @@ RegistrySetDomainParams_Record = TypedDict("RegistrySetDomainParams_Record", {
 })
 RegistrySetDomainParams = TypedDict("RegistrySetDomainParams", {
     "previous": NotRequired[int],  # The version of the record that this one replaces. Omit it if the pattern has no record of its own.
+    "previous_sha256": NotRequired[str],  # Hash of the canonical JSON of what the signer was shown as current: the record that applies, or {domain} if none does, with the present owners as its owners. Compute it yourself, so that no node can hide a difference.
     "record": RegistrySetDomainParams_Record,
 })
 RegistrySetDomainResult_Version = TypedDict("RegistrySetDomainResult_Version", {
     "domain": str,  # The pattern of the record.
-    "reset": NotRequired[int],  # The first version after the latest reset. Absent if the record has never been reset.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
     "sha256": str,  # SHA-256 of the canonical JSON of the record.
     "version": int,  # Counts the record's changes, from 1.
 })

@@ -85,7 +85,11 @@ func (k *checker) check(ctx context.Context, s *submission, got *claim) (Answer,
 	case err != nil:
 		got.doubt = err
 	case got.refusal != nil:
-		return s.outcomeOf(kept, p, got.refusal)
+		answer, err := s.outcomeOf(kept, p, got.refusal)
+		if refusal, ok := errors.AsType[*Error](err); ok {
+			refusal.proven = true
+		}
+		return answer, err
 	case !s.matches(got.answer, kept):
 		got.doubt = anotherAnswer()
 	}

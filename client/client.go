@@ -147,6 +147,9 @@ func (c *Client) SignAgain(a Action, err error) (again Action, ok bool) {
 	if !refused || refusal.unsettled != nil || c.me == nil || c.me.ID != a.Actor {
 		return Action{}, false
 	}
+	if c.checker != nil && c.trust == nil && !refusal.proven { // the first action may have run
+		return Action{}, false
+	}
 	id := spare.Offered(refusal.Data, a.ID)
 	if id == "" {
 		return Action{}, false

@@ -22,6 +22,7 @@ type Error struct {
 	cause   error
 
 	proof     *proof.Proof // that came with a refusal; not verified
+	proven    bool         // the checker has verified that the state keeps this refusal
 	unsettled *Action      // see [UnknownOutcome]
 	connected bool         // the request had a connection before it failed
 }

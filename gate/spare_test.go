@@ -53,12 +53,14 @@ func TestACallIsDecidedAlthoughAnotherPrincipalTakesItsID(t *testing.T) {
 
 func TestAClientReturnsTheIDOfItsOwnProposal(t *testing.T) {
 	c := newCluster(t, 1)
-	option, taken := copycat(t, c)
 	body := map[string]any{"type": "observation", "domain": "ops.files", "payload": map[string]any{}}
-	answer := must(c.as("eve", option, client.Proven()).Do(t.Context(), string(acp.KindSubmit), body))
-	var proposal struct{ Author string }
-	err := c.as("kim").Query(t.Context(), string(acp.QueryGet), acp.GetParams{ProposalID: answer.ActionID}, &proposal)
-	if err != nil || proposal.Author != "eve" || taken.Load() != 1 {
-		t.Errorf("%s is the proposal of %q; dee has taken %d ids; %v", answer.ActionID, proposal.Author, taken.Load(), err)
+	for _, verifies := range []client.Option{client.Proven(), client.ProvenIfPossible(func(err error) { t.Error(err) })} {
+		option, taken := copycat(t, c)
+		answer := must(c.as("eve", option, verifies).Do(t.Context(), string(acp.KindSubmit), body))
+		var proposal struct{ Author string }
+		err := c.as("kim").Query(t.Context(), string(acp.QueryGet), acp.GetParams{ProposalID: answer.ActionID}, &proposal)
+		if err != nil || proposal.Author != "eve" || taken.Load() != 1 {
+			t.Errorf("%s is the proposal of %q; dee has taken %d ids; %v", answer.ActionID, proposal.Author, taken.Load(), err)
+		}
 	}
 }

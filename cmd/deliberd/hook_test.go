@@ -251,7 +251,9 @@ func TestTheHookUsesATeamsClusterWithOnlyAnAgentsKey(t *testing.T) {
 	operator := []string{"--config", team.config, "--as", "operator"}
 	team.do(append([]string{"agent", "register", "laptop", "--request", filepath.Join(laptop.dir, "laptop.request")}, operator...)...)
 	team.do(append([]string{"agent", "grant", "laptop", "tools.*", "--authority", "0", "--trust", "0"}, operator...)...)
-	laptop.fails("genesis accept", "hook", "install", "gemini", "--node", "http://"+team.address, "--as", "laptop.json")
+	install := []string{"hook", "install", "gemini", "--node", "http://" + team.address, "--as", "laptop.json"}
+	laptop.fails("genesis accept", append(install, "--policy", "domain:tools.team")...)
+	wantWords(t, laptop.do(install...), "names no cluster")
 	cluster := strings.TrimSpace(team.do(append([]string{"status", "--field", "cluster_id"}, operator...)...))
 	if err := cli.PinIdentity(filepath.Join(laptop.dir, "laptop.json"), cluster); err != nil {
 		t.Fatal(err)

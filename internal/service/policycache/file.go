@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/proof"
 )
 
 const lockPoll = 10 * time.Millisecond
@@ -42,6 +43,9 @@ func (cfg Config) read() (v *version, err error) {
 	}
 	if err == nil {
 		v, err = cfg.decode(text)
+	}
+	if refusal, ok := machine.IsRefusal(err); ok && refusal.Code == proof.CodeRecovered {
+		return nil, err // another process has accepted it, and deleting the file would not help
 	}
 	if err != nil {
 		return nil, machine.Refuse(CodeNoPolicy,

@@ -20,6 +20,9 @@ func (a *app) checkAfter(p *proof.Proof, file, trusted string) (*proof.Checked, 
 	if err != nil {
 		return nil, cli.InFile(file, err)
 	}
+	if _, err := a.CheckProof(p, trusted); err != nil { // it must hold alone, since it may be kept as the next earlier one
+		return nil, err
+	}
 	joined := *p
 	joined.Links = slices.Concat(earlier.Links, p.Links)
 	checked, err := a.CheckProof(&joined, trusted)

@@ -77,8 +77,11 @@ func (s *setup) choose(cmd *cobra.Command) (err error) {
 // begin settles the names and the keys, and starts the local node. Other runs wait until unlock.
 func (s *setup) begin(cmd *cobra.Command) (unlock func(), err error) {
 	if me := s.requester(cmd); me != nil {
-		if me.Cluster == "" {
+		if me.Cluster == "" && s.o.inCluster() {
 			return nil, namesNoCluster(me.ID)
+		}
+		if me.Cluster == "" {
+			s.Warn("the identity " + me.ID + " names no cluster, so calls that need an approval fail until you run `deliberd genesis accept`")
 		}
 		s.o.key, s.person, s.keep = cmp.Or(s.o.key, s.Cfg.As), "", keptInFile
 		return func() {}, nil
@@ -164,6 +167,9 @@ func (s *setup) commandLine(words ...string) ([]string, error) {
 	}
 	if source := s.Cfg.Source["node"]; source != "" && source != s.ConfigPath() {
 		words = append(words, "--node", strings.Join(s.Cfg.Node, ","))
+	}
+	if source := s.Cfg.Source["accept_recovery"]; source != "" && source != s.ConfigPath() {
+		words = append(words, "--accept-recovery", strings.Join(s.Cfg.Recoveries, ","))
 	}
 	return words, cmp.Or(err, unknown)
 }

@@ -1,9 +1,11 @@
 package fsm
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -34,7 +36,7 @@ func (s *screen) check(it *prepared, verify func()) (h handler, answer Answer, s
 	if answer, seen, err := earlier(s.tx, s.buffer, it.verified); seen || err != nil {
 		return h, answer, true, err
 	}
-	if refusal = s.f.inWindow(a.ID, s.head, s.early, s.late); refusal == nil {
+	if refusal = cmp.Or(s.f.inWindow(a.ID, s.head, s.early, s.late), approval.CheckDowngrade(s.version, a.ID)); refusal == nil {
 		refusal, err = s.reservedForAnother(a)
 	}
 	return h, Answer{Refusal: refusal}, refusal != nil || err != nil, err

@@ -38,6 +38,7 @@ func TestTheInboxAnswersAtVersion3AndSaysThatItNamesNoCall(t *testing.T) {
 	term.until("[q] quit: ", "y\n")
 	wantWords(t, term.until("Recorded: vote yes", ""), "names no call")
 	wantWords(t, l.do(l.as("eve", p, "agora", "get", "eve/1")...), "approved by ada")
+	wantWords(t, l.do(l.as("eve", p, "proof", "get", "--decision", "eve/1")...), "BEF0REV4")
 }
 
 func TestANodeCannotTalkTheInboxOutOfNamingTheCall(t *testing.T) {
@@ -60,6 +61,20 @@ func TestANodeCannotTalkTheInboxOutOfNamingTheCall(t *testing.T) {
 	term := (&desk{T: t}).inbox(config)
 	term.until("[q] quit: ", "y\n")
 	term.until("Not answered", "")
+}
+
+func TestAnUnprovenRefusalGetsNoSecondSignature(t *testing.T) {
+	s := newStage(t)
+	ids := map[string]bool{}
+	s.b.OnSubmit = func(a machine.Action) (any, error) {
+		ids[a.ID] = true
+		taken := machine.Refuse(machine.CodeAlreadyExists, "send it again", "the id is taken")
+		return nil, taken.With("spare_id", a.ID[:10]+strings.Repeat("0", 16))
+	}
+	s.run("agora", "propose", "--action", "{}", "--voters", "bob", "--approvals", "1")
+	if len(ids) != 1 {
+		t.Errorf("the command has signed the actions %v, want one", ids)
+	}
 }
 
 func TestAVoteUnderARuleSaysWhatIsMissing(t *testing.T) {

@@ -1,7 +1,8 @@
 // An agent's pending requests. See docs/reference/agents.md for their kinds and answers.
 import { InputError, RefusedError, UnavailableError } from "./errors.js";
 import { sleep } from "./http.js";
-import { see, sendNamed, type Seen } from "./seen.js";
+import { ulid } from "./keys.js";
+import { downgraded, see, sendNamed, type Seen } from "./seen.js";
 import type { Answer, Session } from "./session.js";
 import type { AcpGetResult, AgentInboxResult, AgoraGetResult, DeliberaticGetResult } from "./types.js";
 
@@ -95,6 +96,7 @@ async function send(session: Session, ask: Ask & Pick<Seen<unknown>, "fields">, 
   try {
     return await sendNamed(ask.fields(kind, whole), {
       send: (named) => session.act(kind, { ...whole, ...named }, { signal }),
+      sendDowngraded: async () => session.submit(await session.sign(kind, whole, downgraded(ulid())), { signal }),
       firstVersion: async () => (await session.verifier({ signal })).firstVersion,
       warn: () => console.warn(`deliberd: the answer to ${JSON.stringify(ask.subject)} names no call, because a node says that the cluster is below state-machine version 4`),
     });

@@ -19,9 +19,14 @@ export const anotherResponse = (): ProofError => new ProofError("unproven", "the
 /** The clauses of an advice, without those that recommend a new id. */
 export const keepingTheId = (fix: string): string[] => fix.split("; ").filter((clause) => clause && !/new (id|ULID)/.test(clause));
 
-/** The id that the cluster has reserved for the sender, if a refusal is final and says that another principal has used the action's id first. */
-export const spareId = ({ outcomeUnknown, details }: { outcomeUnknown?: boolean; details: Record<string, unknown> }): string | undefined =>
-  !outcomeUnknown && typeof details.spare_id === "string" ? details.spare_id : undefined;
+/**
+ * The id that the cluster has reserved for the sender, if a refusal is final and says that another principal has used the action's id first.
+ * It must have the time of that id, or a node could obtain a signature that is dated ahead.
+ */
+export function spareId(refusal: { outcomeUnknown?: boolean; details: Record<string, unknown> }, refused: Action): string | undefined {
+  const id = refusal.details.spare_id;
+  return !refusal.outcomeUnknown && typeof id === "string" && id.slice(0, 10) === refused.id.slice(0, 10) ? id : undefined;
+}
 
 /** One signed action on its way to the nodes. */
 export class Write {

@@ -8,11 +8,24 @@ const seenSince = 4;
 /** The kinds that take them. */
 export const namesTheCall = (kind: string): boolean => /^(agora\.vote|acp\.(respond|resolve)|deliberatic\.(confirm|review))$/.test(kind);
 
+/** Ends the id of an answer that lacks its hashes, so that a cluster that would have taken them refuses it. */
+const downgradeMark = "BEF0REV4";
+
+export const downgraded = (id: string): string => id.slice(0, -downgradeMark.length) + downgradeMark;
+
+interface Sender<T> {
+  send: (named?: object) => Promise<T>;
+  /** Sends the answer without the fields, under an id that has passed through `downgraded`. */
+  sendDowngraded: () => Promise<T>;
+  firstVersion: () => Promise<number>;
+  warn: () => void;
+}
+
 /**
  * Sends an answer with the fields that name its call. They are left out only after a node has refused them, if the genesis shows
  * that the node may be right, and after a warning.
  */
-export async function sendNamed<T>(named: object | undefined, via: { send: (named?: object) => Promise<T>; firstVersion: () => Promise<number>; warn: () => void }): Promise<T> {
+export async function sendNamed<T>(named: object | undefined, via: Sender<T>): Promise<T> {
   try {
     return await via.send(named);
   } catch (error) {
@@ -20,7 +33,7 @@ export async function sendNamed<T>(named: object | undefined, via: { send: (name
     if (!named || !refused || (await via.firstVersion()) >= seenSince) throw error;
   }
   via.warn();
-  return via.send();
+  return via.sendDowngraded();
 }
 
 export interface Hashes {

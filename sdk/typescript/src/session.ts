@@ -89,7 +89,7 @@ export class Session {
     try {
       return await this.submit<T>(action, options);
     } catch (error) {
-      const spare = error instanceof RefusedError && spareId(error);
+      const spare = error instanceof RefusedError && spareId(error, action);
       if (!spare) throw error;
       return this.submit(await this.sign(kind, action.body, spare), options);
     }

@@ -77,11 +77,12 @@ test("a node gets no answer without the hashes", async (t) => {
 
 test("a cluster that began earlier gets the answer without the hashes, after a warning", async () => {
   const steps = [];
-  const send = async (named) => {
-    steps.push(named ? "named" : "unnamed");
-    if (named) throw new RefusedError("malformed", 'there is no member "call_sha256"');
+  const send = async () => {
+    steps.push("named");
+    throw new RefusedError("malformed", 'there is no member "call_sha256"');
   };
-  await sendNamed({ call_sha256: "0" }, { send, firstVersion: async () => 3, warn: () => steps.push("warning") });
+  const sendDowngraded = async () => steps.push("unnamed");
+  await sendNamed({ call_sha256: "0" }, { send, sendDowngraded, firstVersion: async () => 3, warn: () => steps.push("warning") });
   assert.deepEqual(steps, ["named", "warning", "unnamed"]);
 });
 

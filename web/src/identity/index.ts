@@ -112,14 +112,15 @@ export async function watchRevocation<T>(read: Promise<T>): Promise<T> {
  * Calling it again with the same arguments then sends the same action, which cannot run twice. If that had run
  * before another write of this page, the error is `already_recorded`.
  * A device's key may sign everything except the administration of principals and nodes beyond its scopes (`out_of_scope`).
+ * `mark` can change the action's new id.
  */
-export async function act<T = unknown>(kind: string, body: object): Promise<Answer<T>> {
+export async function act<T = unknown>(kind: string, body: object, mark = (id: string): string => id): Promise<Answer<T>> {
   const me = signer();
-  const sign = () => signAction(me, ulid(now()), kind, structuredClone(body));
+  const sign = () => signAction(me, mark(ulid(now())), kind, structuredClone(body));
   // A repeated action gets the same spare id, so its second signature cannot run twice either.
   const submit = (action: Action) =>
     settle<T>(action, token).catch(async (error: unknown) => {
-      const spare = error instanceof ApiError && spareId(error);
+      const spare = error instanceof ApiError && spareId(error, action);
       if (!spare) throw error;
       return settle<T>(await signAction(me, spare, kind, action.body), token);
     });

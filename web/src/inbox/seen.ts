@@ -1,5 +1,5 @@
 // Makes an answer name the call that the page shows, so that its signature holds for no other.
-import { hashesOf, namesTheCall, sendNamed } from "../../../sdk/typescript/src/seen.js";
+import { downgraded, hashesOf, namesTheCall, sendNamed } from "../../../sdk/typescript/src/seen.js";
 import { clusterId, query } from "../api/index.js";
 import type { Decision } from "../decisions/decision.js";
 import { act } from "../identity/index.js";
@@ -18,5 +18,10 @@ async function firstVersion(): Promise<number> {
 export async function sendAnswer([kind, body]: [kind: string, body: object], shown: Decision | undefined, approves: boolean, warn: () => void): Promise<void> {
   const answer = approves && kind.startsWith("deliberatic.") ? "allow" : undefined;
   const named = namesTheCall(kind) ? { ...(await hashesOf(shown?.proposal)), answer } : undefined;
-  await sendNamed(named, { send: (fields) => act(kind, { ...body, ...fields }), firstVersion, warn });
+  await sendNamed(named, {
+    send: (fields) => act(kind, { ...body, ...fields }),
+    sendDowngraded: () => act(kind, body, downgraded),
+    firstVersion,
+    warn,
+  });
 }

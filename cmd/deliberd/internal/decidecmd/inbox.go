@@ -252,7 +252,7 @@ func (d *dialogue) send(ctx context.Context, r request, c choice) (err error) {
 		r.seen = seen{}
 		unnamed := r.choices()
 		c = unnamed[slices.IndexFunc(unnamed, func(other choice) bool { return other.key == c.key })]
-		_, err = d.client.Do(ctx, r.Kind, c.body(reason))
+		err = sendDowngraded(ctx, d.client, r.Kind, c.body(reason))
 	}
 	if err != nil {
 		return err

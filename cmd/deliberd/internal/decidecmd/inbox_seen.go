@@ -61,6 +61,19 @@ func beganEarlier(ctx context.Context, c *client.Client) bool {
 	return err == nil && founding.Genesis.Hash() == cluster && founding.Genesis.FSMVersion() < authority.Since
 }
 
+// sendDowngraded sends an answer without its hashes, in a form that only a cluster that cannot take them accepts.
+func sendDowngraded(ctx context.Context, c *client.Client, kind string, body any) error {
+	a, err := c.Sign(ctx, kind, body)
+	if err != nil {
+		return err
+	}
+	if a, err = c.Me().Key().Sign(a.Cluster, approval.MarkDowngraded(a.ID), kind, a.Actor, body); err != nil {
+		return err
+	}
+	_, err = c.Submit(ctx, a)
+	return err
+}
+
 // sentUnnamed says that an answer goes out without its hashes.
 const sentUnnamed = "the node says that the cluster is below state-machine version 4, so your answer is sent again and names no call"
 

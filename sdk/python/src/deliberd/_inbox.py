@@ -7,8 +7,9 @@ from typing import Any, TypeVar
 
 from ._errors import InputError, RefusedError, UnavailableError
 from ._events import log
+from ._identity import ulid
 from ._proof import Json
-from ._seen import SINCE, Seen, refuses_hashes
+from ._seen import SINCE, Seen, downgraded, refuses_hashes
 from ._session import Answer, Session
 from ._transport import finish
 
@@ -72,7 +73,7 @@ class _Request:
             if not named or not refuses_hashes(error) or (await self._session.verifier()).first_version >= SINCE:
                 raise
         log.warning("the answer to %r names no call, because a node says that the cluster is below state-machine version 4", self.subject)
-        return await self._session.act(kind, body)
+        return await self._session.submit(self._session.identity.sign(kind, body, downgraded(ulid())))
 
 
 class Request(_Request):

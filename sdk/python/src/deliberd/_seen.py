@@ -8,7 +8,13 @@ from ._errors import RefusedError
 from ._proof import Json
 
 SINCE = 4  # the state-machine version whose answers take the hashes
+DOWNGRADE_MARK = "BEF0REV4"
 ANSWERS = ("agora.vote", "acp.respond", "acp.resolve", "deliberatic.confirm", "deliberatic.review")
+
+
+def downgraded(action_id: str) -> str:
+    """Marks the id of an answer that lacks its hashes, so that a cluster that would have taken them refuses it."""
+    return action_id[: -len(DOWNGRADE_MARK)] + DOWNGRADE_MARK
 
 
 def refuses_hashes(error: RefusedError) -> bool:

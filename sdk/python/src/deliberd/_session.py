@@ -114,7 +114,7 @@ class Session:
             return await self.submit(action, verify=verify)
         except RefusedError as error:
             spare = error.details.get("spare_id")
-            if error.outcome_unknown or not isinstance(spare, str):
+            if error.outcome_unknown or not isinstance(spare, str) or spare[:10] != action["id"][:10]:  # the same time
                 raise
         return await self.submit(self.identity.sign(kind, action["body"], spare), verify=verify)
 

@@ -45,7 +45,7 @@ once more than half of all operators request the same values.`
 	f.Int64Var(&wants.Bytes, "bytes", 0, fmt.Sprintf("maximum bytes of signed actions per hour, at least %d", leastQuota.Bytes))
 	f.Int64Var(&wants.Open, "open", 0, fmt.Sprintf("maximum open rounds, runs, proposals and Coalitions, at least %d", leastQuota.Open))
 	f.BoolVar(&usual, "default", false, "restore the default quota")
-	show, set := a.agentShow().RunE, cmd.RunE
+	show, set := a.agentShow(), cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
 		numbers := f.Changed("actions") || f.Changed("bytes") || f.Changed("open")
 		body = registry.SetQuota{Principal: given[0]}
@@ -55,7 +55,8 @@ once more than half of all operators request the same values.`
 		case usual:
 			return set(cmd, given)
 		case !numbers:
-			return show(cmd, given)
+			show.SetContext(cmd.Context()) // it makes further queries while it prints
+			return show.RunE(cmd, given)
 		}
 		for _, n := range []struct {
 			flag         string

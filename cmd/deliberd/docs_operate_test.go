@@ -20,9 +20,12 @@ func wantWords(t *testing.T, out string, wanted ...string) {
 func TestFourOrganizationsReachADeployThatNeedsTwoOfThem(t *testing.T) {
 	t.Parallel()
 	out := follow(t, "docs/guide/deploy.md", "cmd/deliberd/testdata/pages/deploy-refusals.md")
-	wantWords(t, out, "2 yes and 0 no deployed", "approved by ada, ben for ci", "(too_few_operators)", "(wrong_key)",
+	wantWords(t, out, "approved, 2 yes and 0 no", "approved by ada, ben for ci", "(too_few_operators)", "(wrong_key)",
 		"nobody has claimed shop.other, so each of the 4 operators", "domain set domain.yaml --as acme", "the claim is proposed",
 		"only the principals of acme, bolt count")
+	if !strings.Contains(out, "\ndeployed\n") {
+		t.Errorf("the command has not run:\n%s", out)
+	}
 	if strings.Count(out, "nobody has claimed") != 1 {
 		t.Errorf("a starting policy is said to need a claim:\n%s", out)
 	}

@@ -47,7 +47,7 @@ func TestAMemberAnswersEverythingAboutARuleInTheInbox(t *testing.T) {
 	term.until("Reason: ", "tested\n")
 	term.until("Recorded", "")
 	want(d.do(verify("regular")...), "approver kim of operator", "installed by operator", "the signatures of kim, checked",
-		"--field data prints it", "their operators")
+		"--field data prints it", "run by")
 	d.fails("other_rule", verify("regular", "--rule", "acme.deploy@2")...)
 	d.fails("excludes", "inbox", "--show", "--follow", "--as", "kim")
 	for _, more := range [][]string{{"--rule", "acme.deploy"}, {"--operators", "1"}, {"--emergency"}, {"--keys", ""}} {

@@ -66,7 +66,9 @@ func newStage(t *testing.T) *stage {
 	}
 	s.b.OnQuery = func(name, _ string, params json.RawMessage, _ bool) (any, error) {
 		fitsSchema(t, name, schemas[name], params)
-		s.params = params
+		if name != string(registry.QueryDomains) { // commands ask this besides their own query, to mark ignored grants
+			s.params = params
+		}
 		if err, ok := s.answers[name].(error); ok {
 			return nil, err
 		}

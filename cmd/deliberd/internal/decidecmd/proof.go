@@ -279,7 +279,7 @@ func printProof(w io.Writer, s proven) {
 	cli.Facts(w, slices.Concat([]string{"proven", what, "about", s.Subject}, approvalFacts(s.Approval, s.Verified), []string{
 		"at", cli.Stamp(s.StampMS), "data", data, "answer", string(s.Answer), "refused", s.Refused,
 		"cluster", s.Cluster, "restored", cli.RestoresText(s.Restores), "log", fmt.Sprintf("size %d, root %s", s.Size, s.Root),
-		"signed by", signed, "their operators", strings.Join(s.Operators, ", "),
+		"signed by", signed, "run by", strings.Join(s.Operators, ", "),
 	})...)
 	printRecoveries(w, s.Recoveries)
 	if len(s.Signers) > 0 && s.Faults == 0 {

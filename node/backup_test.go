@@ -326,6 +326,7 @@ func TestRestoreRefusesAGenesisThatDoesNotFitAndLeavesNoState(t *testing.T) {
 	}
 	file, v := s.backup()
 	next, voter := s.beside()
+	_, second := s.beside()
 	other := fmt.Sprintf("%064d", 7)
 	for name, c := range map[string]struct {
 		change func(*membership.Genesis)
@@ -338,7 +339,11 @@ func TestRestoreRefusesAGenesisThatDoesNotFitAndLeavesNoState(t *testing.T) {
 		"other parameters": {func(g *membership.Genesis) { g.Params.DumpEvery++ }, membership.CodeWrongGenesis},
 		"no restore":       {func(g *membership.Genesis) { g.Restores = nil }, membership.CodeWrongGenesis},
 		"epoch zero":       {func(g *membership.Genesis) { g.Restores[0].Epoch = 0 }, membership.CodeBadGenesis},
-		"an old node key":  {func(g *membership.Genesis) { g.Voters[0].PBFTKey = s.genesis.Voters[0].PBFTKey }, membership.CodeKeyInUse},
+		"not its own key":  {func(g *membership.Genesis) { g.Voters[0].PBFTKey = second.PBFTKey }, membership.CodeWrongGenesis},
+		"an old node key": {func(g *membership.Genesis) {
+			g.Voters = append(g.Voters, second)
+			g.Voters[1].PBFTKey = s.genesis.Voters[0].PBFTKey
+		}, membership.CodeKeyInUse},
 		"a stranger": {func(g *membership.Genesis) {
 			g.Operators, g.Voters[0].Operator = []membership.Operator{{ID: "mallory", JWK: s.operator.PublicJWK()}}, "mallory"
 		}, machine.CodeNotAuthorized},

@@ -46,7 +46,7 @@ var reaches = map[reach]string{
 		membership.invite membership.uninvite membership.revoke_invitation
 		membership.remove membership.renew membership.upgrade membership.withdraw
 		membership.retain membership.erase membership.erase_left_behind membership.recover
-		membership.restate deliberatic.certify clock.report`,
+		deliberatic.certify clock.report`,
 	rooms: `coalition.admit coalition.confirm coalition.create coalition.delivered coalition.enroll coalition.install_pack
 		coalition.invite coalition.knock coalition.model_call coalition.open_room coalition.originate coalition.plan
 		coalition.redact coalition.redeem coalition.redeem_hosted coalition.reissue_seat coalition.release_seat

@@ -14,7 +14,7 @@ import (
 )
 
 // positions are the fields that say where something is in the log, which other actions shift.
-var positions = []string{"seq", "since", "events_after", "ended_seq"}
+var positions = []string{"seq", "since", "events_after", "ended_seq", "opened_in_claim_seq"}
 
 // organizations is a cluster in which acme, bolt, core and zed own one voter each, and yak none.
 // acme and bolt own acme.*, and two of their people must approve in acme.deploy.

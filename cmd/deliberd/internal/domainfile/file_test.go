@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/internal/sys/input/inputtest"
+	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // seeds rapid
 	"github.com/deliberd/deliberd/machine"
 )
 

@@ -1,7 +1,6 @@
 package acp
 
 import (
-	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -76,10 +75,9 @@ func (*Machine) MayRead(tx machine.Tx, ctx machine.Ctx, reader, subject string) 
 // step is one action, or one passing of time, being applied, or one read.
 type step struct {
 	*machine.Step
-	settings map[settingsKey]*settings    // those that have been read
-	claims   map[string]*authority.Domain // by domain
-	reviewed int32                        // waiting proposals looked at so far
-	sweeping bool                         // in Due, where only Work bounds a cascade
+	read     *readOnce // nil until settings or a claim are read
+	reviewed int32     // waiting proposals looked at so far
+	sweeping bool      // in Due, where only Work bounds a cascade
 }
 
 func newStep(s *machine.Step) *step { return &step{Step: s} }

@@ -35,6 +35,19 @@ type settingsKey struct {
 	owners         string // those who have been its owners since the proposal was opened
 }
 
+// readOnce is what a step has read already.
+type readOnce struct {
+	settings map[settingsKey]*settings
+	claims   map[string]*authority.Domain // by domain
+}
+
+func (s *step) known() *readOnce {
+	if s.read == nil {
+		s.read = &readOnce{settings: map[settingsKey]*settings{}, claims: map[string]*authority.Domain{}}
+	}
+	return s.read
+}
+
 // settingsOf is looked up at each use, so that operators can replace members who have left. A
 // proposal that was opened before [authority.Since] keeps the shared settings until it ends.
 func (s *step) settingsOf(p *record) (*settings, error) {
@@ -50,30 +63,24 @@ func (s *step) settingsOf(p *record) (*settings, error) {
 			key.claimed, key.owners = true, strings.Join(claim.Owners, nul)
 		}
 	}
-	if known := s.settings[key]; known != nil {
+	if known := s.known().settings[key]; known != nil {
 		return known, nil
 	}
 	found, err := s.readSettings(key, claim)
-	if s.settings == nil {
-		s.settings = map[settingsKey]*settings{}
-	}
-	s.settings[key] = found
+	s.known().settings[key] = found
 	return found, err
 }
 
 // governing reads a domain's claim and record once in a step.
 func (s *step) governing(domain string) (*authority.Domain, error) {
-	if known, read := s.claims[domain]; read {
+	if known, read := s.known().claims[domain]; read {
 		return known, nil
 	}
 	d, err := authority.Governing(s.Step, domain)
 	if err != nil {
 		return nil, err
 	}
-	if s.claims == nil {
-		s.claims = map[string]*authority.Domain{}
-	}
-	s.claims[domain] = d
+	s.known().claims[domain] = d
 	return d, nil
 }
 

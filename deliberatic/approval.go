@@ -46,7 +46,7 @@ func (s *step) authorized(r *Round, id string) error {
 // installed since the opening confirm once together. A second such confirmation is refused instead
 // of ignored, so that it cannot end the round before others have answered.
 func (s *step) signs(m *Member, accepts bool) error {
-	opening := s.state.Opening
+	opening := s.state.Opening.counting()
 	if opening == nil {
 		m.KID = approval.Key(s.Step, s.state.Approval)
 		return nil
@@ -104,7 +104,7 @@ func (s *step) approvalOf(v *Verdict) (*machine.Approval, error) {
 	if err != nil {
 		return nil, err
 	}
-	approvers, err := s.state.Opening.Approvers(s.World, r.Opener, r.Domain, yes)
+	approvers, err := s.state.Opening.counting().Approvers(s.World, r.Opener, r.Domain, yes)
 	if err != nil {
 		return nil, err
 	}
@@ -113,7 +113,7 @@ func (s *step) approvalOf(v *Verdict) (*machine.Approval, error) {
 			return nil, err
 		}
 	}
-	return s.state.Opening.Conclude(s.World, &request, true, approvers)
+	return s.state.Opening.counting().Conclude(s.World, &request, true, approvers)
 }
 
 // confirmations lists the signed confirmations of a position that stand on the present evidence.
@@ -146,13 +146,13 @@ func (s *step) withReviewer(request *machine.Approval, approvers []machine.Appro
 	if err != nil {
 		return nil, err
 	}
-	parties, err := s.state.Opening.Parties(s.World, s.Actor, s.KID)
+	parties, err := s.state.Opening.counting().Parties(s.World, s.Actor, s.KID)
 	if err != nil {
 		return nil, err
 	}
 	all := []machine.Approver{reviewer}
 	for _, a := range approvers {
-		theirs, err := s.state.Opening.Parties(s.World, a.ID, a.KID)
+		theirs, err := s.state.Opening.counting().Parties(s.World, a.ID, a.KID)
 		if err != nil {
 			return nil, err
 		}
@@ -163,4 +163,17 @@ func (s *step) withReviewer(request *machine.Approval, approvers []machine.Appro
 	request.Needed = 1
 	slices.SortFunc(all, func(a, b machine.Approver) int { return cmp.Compare(a.ID, b.ID) })
 	return all, nil
+}
+
+// Opening is the entry that opened a round. Keys that one operator installs from then on count once.
+type Opening struct {
+	Seq uint64 `json:"seq"`
+}
+
+// counting is the opening as package approval takes it. Both are nil for a round without one.
+func (o *Opening) counting() *approval.Opening {
+	if o == nil {
+		return nil
+	}
+	return &approval.Opening{Seq: o.Seq}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
@@ -174,8 +175,9 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 	if s.Version >= boundedRules {
 		s.state.Version = s.Version
 	}
-	if s.state.Approval != nil || law != nil && (law.Quorum != nil || law.NamesQuorum()) {
-		s.state.Opening = approval.Open(s.Step)
+	countsKeys := s.state.Approval != nil || law != nil && (law.Quorum != nil || law.NamesQuorum())
+	if countsKeys && s.Version >= authority.Since {
+		s.state.Opening = &Opening{Seq: s.Seq}
 	}
 	if claim, err := s.claim(); err != nil {
 		return Answer{}, err

@@ -101,7 +101,7 @@ func (s *step) independent(demanded bool) error {
 	if !demanded || s.state.Version < authority.Since {
 		return nil
 	}
-	parties, err := s.state.Opening.Parties(s.World, s.Actor, s.KID)
+	parties, err := s.state.Opening.counting().Parties(s.World, s.Actor, s.KID)
 	if err != nil || !slices.Contains(parties, s.round.Opener) {
 		return err
 	}

@@ -7,7 +7,6 @@ import (
 	"sort"
 
 	"github.com/deliberd/deliberd/constitution"
-	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
 )
@@ -279,7 +278,7 @@ type State struct {
 	Version uint64   `json:"fsm_version,omitempty"` // of the state machine at opening; absent below 3
 	ShutOut []string `json:"shut_out,omitempty"`    // see [Verdict]
 	// Opening is present from version 4 on, for a tool call and under a constitution that asks for a quorum.
-	Opening *approval.Opening `json:"opening,omitempty"`
+	Opening *Opening `json:"opening,omitempty"`
 	// LateKeys is true once a participant has confirmed with a key that was installed after the opening.
 	LateKeys bool `json:"late_keys,omitempty"`
 	// OpenedInClaim is the entry that opened the round, if its domain was claimed then.

@@ -40,5 +40,5 @@ func (c *Checked) Require(e Expected) (counted []string, err error) {
 	if c.Record != nil {
 		end.Type, end.Subject = c.Record.Type, c.Record.Subject
 	}
-	return e.CheckEnd(end)
+	return end.Check(e)
 }

@@ -37,6 +37,7 @@ type (
 	DomainRule     = authority.Rule
 	DomainGroup    = authority.Group
 	DomainSettings = authority.Settings
+	DomainPin      = authority.Pin
 )
 
 // SetDomain is the body of registry.set_domain.

@@ -146,14 +146,14 @@ func HashOf(action []byte) (string, error) {
 const stop = "do not carry out the call"
 
 // Check refuses a record, which may be nil, unless it approves what is expected. Signatures are
-// bound to their decision, so [Expected.Keys] needs [Expected.CheckEnd] instead.
+// bound to their decision, so [Expected.Keys] needs proof.Checked.Require instead.
 func (e Expected) Check(a *machine.Approval) error {
-	_, err := e.CheckEnd(End{Approval: a})
+	_, err := End{Approval: a}.Check(e)
 	return err
 }
 
-// CheckEnd refuses an event unless it approves what is expected. It returns the approvers that it has counted.
-func (e Expected) CheckEnd(end End) ([]string, error) {
+// Check refuses the event unless it approves what is expected. It returns the approvers that it has counted.
+func (end End) Check(e Expected) ([]string, error) {
 	a := end.Approval
 	if err := cmp.Or(e.Validate(), e.checkOutcome(a)); err != nil {
 		return nil, err

@@ -4484,18 +4484,6 @@ export type DeliberaticGetResult = {
     };
     opened_in_claim_seq?: number;
     opening?: {
-      panel?: {
-        emergency?: Record<string, string>;
-        needs: Array<number> | null;
-        operators?: number;
-        reason?: boolean;
-        seats: Record<string, {
-          group: number;
-          holders?: string;
-          pin?: string;
-        }> | null;
-        standing?: boolean;
-      };
       seq: number;
     };
     outcome?: {

@@ -3875,21 +3875,7 @@ DeliberaticGetResult_State_Learned = TypedDict("DeliberaticGetResult_State_Learn
     "told": NotRequired[list[DeliberaticGetResult_State_Learned_ToldItem]],
     "vindicated": NotRequired[list[str]],
 })
-DeliberaticGetResult_State_Opening_Panel_SeatsValue = TypedDict("DeliberaticGetResult_State_Opening_Panel_SeatsValue", {
-    "group": int,
-    "holders": NotRequired[str],
-    "pin": NotRequired[str],
-})
-DeliberaticGetResult_State_Opening_Panel = TypedDict("DeliberaticGetResult_State_Opening_Panel", {
-    "emergency": NotRequired[dict[str, str]],
-    "needs": list[int] | None,
-    "operators": NotRequired[int],
-    "reason": NotRequired[bool],
-    "seats": dict[str, DeliberaticGetResult_State_Opening_Panel_SeatsValue] | None,
-    "standing": NotRequired[bool],
-})
 DeliberaticGetResult_State_Opening = TypedDict("DeliberaticGetResult_State_Opening", {
-    "panel": NotRequired[DeliberaticGetResult_State_Opening_Panel],
     "seq": int,
 })
 DeliberaticGetResult_State_Outcome_Forecast = TypedDict("DeliberaticGetResult_State_Outcome_Forecast", {

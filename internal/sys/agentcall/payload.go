@@ -87,6 +87,8 @@ func (p Payload) Call(agent, project string) Call {
 	if len(c.Parts) == 0 || p.Remote {
 		c.Parts = append(c.Parts, Part{Opaque: true})
 	}
+	c.unsandboxed = p.Input["dangerouslyDisableSandbox"] == true
+	c.describe()
 	return c
 }
 

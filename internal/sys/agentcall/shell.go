@@ -96,7 +96,7 @@ func (l *line) command(n *syntax.CallExpr) (known bool) {
 		return false
 	}
 	p := commandPart(words, l.dirs)
-	p.piped = slices.ContainsFunc(l.readBy, func(s *syntax.Stmt) bool { return !s.Pos().After(n.Pos()) && s.End().After(n.Pos()) })
+	p.about.Piped = slices.ContainsFunc(l.readBy, func(s *syntax.Stmt) bool { return !s.Pos().After(n.Pos()) && s.End().After(n.Pos()) })
 	if l.parts = append(l.parts, p); words[0] == "cd" && len(words) == 2 && !strings.ContainsAny(words[1][:min(1, len(words[1]))], "-+") && len(l.dirs) < maxDirectories {
 		l.dirs = slices.Compact(slices.Sorted(slices.Values(p.Paths)))
 	} else if slices.Contains([]string{"cd", "pushd", "popd"}, words[0]) {
@@ -147,7 +147,7 @@ func (l *line) guess(word *syntax.Word) string {
 
 // commandPart does not know which words are paths, so it resolves all of them in each directory.
 func commandPart(words, dirs []string) Part {
-	p := Part{Words: words, Paths: slices.Clone(dirs)}
+	p := Part{Words: words, Paths: slices.Clone(dirs), about: Details{Dirs: dirs}}
 	for _, word := range words[1:] {
 		texts := []string{word}
 		if _, value, ok := strings.Cut(word, "="); ok {
@@ -178,23 +178,12 @@ func isPattern(word string) bool {
 // OfCommand is the call of a program that no shell reads. Its directory, which has no links, is its project.
 func OfCommand(program string, words []string, dir string) Call {
 	part := commandPart(words, []string{dir})
-	part.program = program
+	part.about.Program = program
 	arguments := map[string]any{"command": Quote(words...), "directory": dir, "program": program}
-	return Call{Tool: Shell, Arguments: arguments, Project: ProjectAt(dir), Parts: []Part{part}}
+	c := Call{Tool: Shell, Arguments: arguments, Project: ProjectAt(dir), Parts: []Part{part}, direct: true}
+	c.describe()
+	return c
 }
-
-// Spelled lists the part's words, and the words within those that may be a command line, as after sh -c.
-func Spelled(p Part) []string {
-	for n := range min(2, len(p.Words)) {
-		if slices.Contains(textOnly, strings.Join(p.Words[:n+1], " ")) {
-			return p.Words
-		}
-	}
-	return strings.Fields(strings.Join(p.Words, " "))
-}
-
-// textOnly lists the commands whose arguments are patterns or messages.
-var textOnly = []string{"grep", "rg", "git commit", "git log", "gh pr", "gh issue"}
 
 var plainWord = lazyregexp.New(`^[A-Za-z0-9_@%+:,./-][A-Za-z0-9_@%+=:,./-]*$`)
 

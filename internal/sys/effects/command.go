@@ -1,0 +1,47 @@
+package effects
+
+// Command is one simple command, after the shell has expanded its words.
+type Command struct {
+	Words []string // at least one; a word that is only known when it runs is spelled as in the line
+	Input string   // its here-document, if it has one
+	Piped bool     // it reads another command's output
+	// Disposable reports whether deleting the file that a word names loses no work. It may be nil.
+	Disposable func(word string) bool
+}
+
+// Description is what is known about a command.
+type Description struct {
+	Does Set
+	// Action is the program's name and its subcommands, without the options before them: git and push
+	// for `/usr/bin/git -C x push -f`. It is nil if the arguments are code, as for `python -c`.
+	Action []string
+	// Rest has the other arguments, in order.
+	Rest []string
+	// Usual is what the action does in its plain form. `git push --force` does more than that.
+	Usual Set
+	// Known says that the program is in the list, so that its arguments are not a further command.
+	Known bool
+	// Files has the arguments that may name files, without patterns and messages.
+	Files []string
+	// Stored has the paths that git resolves from the repository's root, as in REV:PATH and :/PATH.
+	Stored []string
+	// Search is set if the command prints the content of the files below the directories in Files.
+	Search *Search
+}
+
+// Search is a recursive search, such as `grep -r`.
+type Search struct {
+	Pattern string   // in Go's syntax, and matching at least the same lines; empty if any line may be printed
+	Include []string // globs for the names of the files that it reads; empty: all
+	Hidden  bool     // it also reads files whose names begin with a dot
+	Ignored bool     // it also reads the files that git ignores
+}
+
+// Describe looks a command up.
+func Describe(c Command) Description {
+	return Description{Action: c.Words[:1], Rest: c.Words[1:], Files: c.Words[1:]}
+}
+
+// OfTool is what a tool does, by its name in a policy, such as mcp:github:merge_pull_request or
+// agent:TodoWrite, and by its arguments.
+func OfTool(name string, arguments map[string]any) Set { return 0 }

@@ -1,0 +1,109 @@
+package toolcmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
+)
+
+func (a *app) hookOf(cmd *cobra.Command, agent clientconfig.Client) (clientconfig.Hook, []string, error) {
+	dir, err := os.Getwd()
+	if err != nil {
+		return nil, nil, err
+	}
+	ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
+	defer cancel()
+	return agent.Hook(ctx, dir)
+}
+
+// HookStatus is the state of one agent's hook.
+type HookStatus struct {
+	Agent     clientconfig.Client `json:"agent"`
+	Installed bool                `json:"installed"`
+	Policy    string              `json:"policy,omitempty"` // its file, or domain:NAME@VERSION
+	Problems  []string            `json:"problems,omitempty"`
+}
+
+func (a *app) hookStatus() *cobra.Command {
+	return &cobra.Command{
+		Use:   "status [AGENT]",
+		Short: "Show whether the agents would run the hook in this directory",
+		Long: `Show whether the agents would run the hook in this directory, and run "hook check" as
+each hook is installed, which shows the policy in use. Codex is asked for its trust, so it must be on the PATH.
+
+The command fails if an agent would skip its hook, if the check fails, or if there is no
+hook. It cannot see the flags that an agent is started with.`,
+		Example: "  deliberd hook status\n  deliberd hook status codex",
+		Args:    cli.Maybe("AGENT"),
+		RunE: func(cmd *cobra.Command, given []string) error {
+			agents := clientconfig.Clients
+			if len(given) > 0 {
+				agent, err := agentNamed(given[0])
+				if agents = []clientconfig.Client{agent}; err != nil {
+					return err
+				}
+			}
+			var all []HookStatus
+			var rows [][]string
+			var problems, missing []string
+			for _, agent := range agents {
+				s, state := a.statusOf(cmd, agent), "in force"
+				if !s.Installed {
+					state, missing = "not installed", append(missing, s.Problems...)
+				} else if s.Problems != nil {
+					state, problems = "not in force", append(problems, string(agent)+": "+strings.Join(s.Problems, "; and "))
+				}
+				all, rows = append(all, s), append(rows, []string{string(agent), state, s.Policy})
+			}
+			if !slices.ContainsFunc(all, func(s HookStatus) bool { return s.Installed }) {
+				problems = missing[:1]
+			}
+			if err := a.Show(all, func(w io.Writer) { cli.Table(w, "", []string{"AGENT", "HOOK", "POLICY"}, rows) }); err != nil || problems == nil {
+				return err
+			}
+			return &client.Error{Code: "hook_not_in_force", Message: strings.Join(problems, "\n"), Fix: "do that, and run `deliberd hook status` again"}
+		},
+	}
+}
+
+func (a *app) statusOf(cmd *cobra.Command, agent clientconfig.Client) HookStatus {
+	hook, skipped, err := a.hookOf(cmd, agent)
+	if err != nil { // the agent does not load such a file, which may have the hook
+		return HookStatus{Agent: agent, Installed: true, Problems: []string{cli.Describe(err).Message + "; correct it"}}
+	}
+	var report strings.Builder
+	if len(hook) > 6 {
+		check := exec.CommandContext(cmd.Context(), hook[0], append([]string{"hook", "check"}, hook[6:]...)...) // what follows "run AGENT --wait TIME"
+		var said strings.Builder
+		check.Stdout, check.Stderr = &report, &said
+		check.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "DELIBERD_") })
+		if err := check.Run(); err != nil {
+			skipped = append(skipped, fmt.Sprintf("it blocks calls that it should not, because its check fails (%v): %s", err, strings.TrimSpace(said.String())))
+		} else {
+			for line := range strings.Lines(said.String()) {
+				a.Warn(strings.TrimSpace(strings.TrimPrefix(line, "warning: ")))
+			}
+		}
+	}
+	return HookStatus{Agent: agent, Installed: hook != nil, Policy: policyIn(report.String()), Problems: skipped}
+}
+
+// policyIn finds the policy in the output of hook check. As JSON, that would have no warnings.
+func policyIn(report string) string {
+	for line := range strings.Lines(report) {
+		if name, found := strings.CutPrefix(line, "policy "); found {
+			return strings.TrimSpace(name)
+		}
+	}
+	return ""
+}

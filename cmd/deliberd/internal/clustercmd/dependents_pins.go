@@ -52,7 +52,7 @@ func (r pinReport) print(w io.Writer) {
 // become unchangeable, so that no script is kept from revoking a key.
 func (a *app) warnOfPins(cmd *cobra.Command, r pinReport, yes bool, act func() error) error {
 	freezes := slices.ContainsFunc(r.losses, func(l domaincheck.Loss) bool { return l.Frozen })
-	asks := freezes && !yes && cli.IsTerminal(a.In) && cli.IsTerminal(a.Err)
+	asks := freezes && !yes && a.Attended()
 	if !asks && a.JSONErrors() { // a refusal must be all that standard error has
 		err := act()
 		if err == nil {

@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -172,19 +171,9 @@ func (a *app) obtain(cmd *cobra.Command, c consent, plan any, show func(io.Write
 
 // askToSign asks in the terminal, and fails unless the answer is yes.
 func (a *app) askToSign(cmd *cobra.Command) error {
-	fmt.Fprint(a.Err, "Sign this? [y/N] ")
-	typed := make(chan string, 1)
-	go func() {
-		line, _ := bufio.NewReader(a.In).ReadString('\n') // the end of the input means no
-		typed <- strings.TrimSpace(line)
-	}()
-	select {
-	case <-cmd.Context().Done():
-		return cmd.Context().Err()
-	case line := <-typed:
-		if yes, _ := input.Bool(line); yes {
-			return nil
-		}
+	line, err := a.Prompt(cmd.Context(), "Sign this? [y/N] ")
+	if yes, _ := input.Bool(line); yes || err != nil {
+		return err
 	}
 	fmt.Fprintln(a.Err, "nothing was sent")
 	return cli.Exit(1)

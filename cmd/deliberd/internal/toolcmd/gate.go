@@ -27,6 +27,7 @@ type GateOptions struct {
 	workdir, secretsKey     string
 	dryRun                  bool
 	stateDir                string
+	hold                    string         // names a starting policy of the hook
 	trusted                 []string       // whose yes answers an agent's own prompt, under a policy in the cluster
 	parsed                  *policy.Policy // instead of the file
 

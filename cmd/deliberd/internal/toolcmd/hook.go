@@ -3,7 +3,6 @@ package toolcmd
 import (
 	"cmp"
 	"context"
-	_ "embed" // the starting policy
 	"fmt"
 	"io"
 	"os"
@@ -21,9 +20,6 @@ import (
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 )
-
-//go:embed hook_policy.yaml
-var hookPolicy string
 
 // proofMargin is what the hook waits beyond the policy's longest timeout.
 const proofMargin = time.Minute
@@ -89,7 +85,9 @@ func (a *app) readKinds(ctx context.Context, o *GateOptions) (*policy.Policy, er
 type HookSetup struct {
 	Settings clientFile            `json:"settings"`
 	Policy   string                `json:"policy"`
-	Written  bool                  `json:"written"` // false: the policy was there
+	Written  bool                  `json:"written"`                  // false: the policy was there
+	Hold     string                `json:"hold,omitempty"`           // the starting policy that the file is
+	Earlier  string                `json:"earlier_policy,omitempty"` // where the replaced file is now
 	Audit    string                `json:"audit"`
 	Trusted  []string              `json:"trusted_approvers,omitempty"`
 	Console  clustercmd.SignInLink `json:"console"`
@@ -104,8 +102,11 @@ func (a *app) hookInstall() *cobra.Command {
 		Long: `Add the hook to the user settings of claude-code, codex or gemini, and print a link
 to the console, where you approve calls. Other settings stay as they are.
 
-The starting policy passes reads and edits within the project and some harmless
-commands, and holds the rest. All agents share it.
+All agents share one policy. --hold chooses what it starts as:
+
+` + holdChoices + `
+Without --hold, a terminal is asked and a script gets all. "deliberd hook replay" shows
+how often each would have asked in your recorded sessions.
 
 If no cluster is configured, the command creates a node in your data directory. By
 default no key that can approve is left in a file: only the browser that opens the
@@ -118,8 +119,8 @@ That default, --approver-key browser, is stricter than that of "gate init" and
 can add people and upgrade the node. To add programs, use --approver-key passphrase.
 
 Running the command again keeps the policy and the identities. Do so after you raise
-a timeout in the policy.`,
-		Example: "  deliberd hook install claude-code\n  deliberd hook install codex --approver-key passphrase\n  deliberd hook install gemini --node https://deliberd.example --as kim-laptop.json --policy domain:acme.agents",
+a timeout in the policy. With --hold, a policy that differs is moved aside and replaced.`,
+		Example: "  deliberd hook install claude-code --hold risky\n  deliberd hook install codex --approver-key passphrase\n  deliberd hook install gemini --node https://deliberd.example --as kim-laptop.json --policy domain:acme.agents",
 		Args:    cli.Args("AGENT"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			agent, err := agentNamed(given[0])
@@ -130,6 +131,7 @@ a timeout in the policy.`,
 		},
 	}
 	s.o.hookFlags(cmd)
+	s.o.holdFlag(cmd, "starting policy to write: risky or all (default: keep the policy; without one, ask in a terminal, and otherwise all)")
 	s.declare(cmd, keptInBrowser)
 	return cmd
 }
@@ -143,11 +145,18 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	}
 	var out HookSetup
 	p := &policy.Policy{} // one in the cluster is fetched by the enrolled identity, and earns nobody a grant
-	if !s.o.inCluster() {
-		if p, out.Written, err = s.placeHookPolicy(cmd.Context()); err != nil {
+	change := keepPolicy
+	switch {
+	case !s.o.inCluster():
+		if p, change, err = s.placeHookPolicy(cmd); err != nil {
 			return err
 		}
-	} else if s.local && (s.reset || !cli.Exists(s.ConfigPath())) {
+	case cmd.Flags().Changed("hold"):
+		return &cli.UsageError{
+			Message: "--hold writes a policy file, and " + s.o.Policy + " is in the cluster",
+			Fix:     "leave out --hold; `deliberd hook check --hold risky` prints a policy that the domain's owners can set",
+		}
+	case s.local && (s.reset || !cli.Exists(s.ConfigPath())):
 		return &cli.UsageError{Message: s.o.Policy + " is in a cluster, and none is named", Fix: "add --node and --as"}
 	}
 	unlock, err := s.begin(cmd)
@@ -177,12 +186,23 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	if !slices.Contains(hook, "--config") { // or a deliberd.yaml in the project would apply
 		hook = append(hook, "--config", os.DevNull)
 	}
+	if change == createPolicy { // before a hook reads it
+		if _, err := s.o.writeStarting(change); err != nil {
+			return err
+		}
+	}
 	if out.Settings, err = saveHook(agent, hook); err != nil {
 		return err
 	}
 	if err := s.finish(cmd, hook[0]); err != nil {
 		return err
 	}
+	if change == replacePolicy { // last, so that no failure hides where the earlier file is
+		if out.Earlier, err = s.o.writeStarting(change); err != nil {
+			return err
+		}
+	}
+	out.Written, out.Hold = change != keepPolicy, s.o.hold
 	if err := s.checkApprovers(cmd, s.o, p); err != nil {
 		s.Warn(cli.Describe(err).Message)
 	}
@@ -190,6 +210,7 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	out.Policy, out.Audit = cmp.Or(p.Origin(), s.o.Policy), s.o.auditPath()
 	return s.Show(out, func(w io.Writer) {
 		cli.Facts(w, "settings", out.Settings.Path+cli.Yes(!out.Settings.Written, " (unchanged)"), "policy", out.Policy+cli.Yes(!out.Written && !s.o.inCluster(), " (kept)"),
+			"holds", out.Hold, "earlier policy", out.Earlier,
 			"audit log", cli.Yes(s.o.stateDir != "", out.Audit), "trusted approvers", strings.Join(out.Trusted, ", "), "node", s.nodeText("hook"))
 		fmt.Fprint(w, "\n1. ")
 		s.printApproving(w, out.Console)
@@ -197,25 +218,33 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 		for _, why := range out.Skipped {
 			fmt.Fprintf(w, "   The hook is not in force yet: %s.\n", why)
 		}
+		if out.Hold == holdRisky {
+			fmt.Fprintf(w, "\n%s\n%s\n", riskyLimit, replayHint)
+		} else if out.Written {
+			fmt.Fprintf(w, "\nWith --hold risky, fewer calls wait.\n%s\n", replayHint)
+		}
 	})
 }
 
-// placeHookPolicy reads the policy file, which it creates if there is none. The audit log of a file
+// placeHookPolicy returns the policy that will be in force, and changes no file. The audit log of a file
 // elsewhere, as in a repository, goes to the data directory, unless one is already next to that file.
-func (s *setup) placeHookPolicy(ctx context.Context) (p *policy.Policy, written bool, err error) {
+func (s *setup) placeHookPolicy(cmd *cobra.Command) (p *policy.Policy, change policyChange, err error) {
 	standard, unknown := s.hookPolicyPath(s.local)
 	if s.o.Policy = cmp.Or(s.o.Policy, standard); unknown != nil && s.o.Policy == standard {
-		return nil, false, unknown
+		return nil, keepPolicy, unknown
 	}
-	if written, err = s.o.writePolicy(strings.Replace(hookPolicy, "SECRETS\n", starterSecrets, 1)); err != nil {
-		return nil, false, err
+	if s.o.Policy, err = filepath.Abs(s.o.Policy); err != nil {
+		return nil, keepPolicy, err
+	}
+	if change, err = s.planPolicy(cmd); err != nil {
+		return nil, keepPolicy, err
 	}
 	elsewhere := unknown == nil && filepath.Dir(s.o.Policy) != filepath.Dir(standard)
 	if elsewhere && s.o.audit == "" && !cli.Exists(s.o.auditPath()) {
 		s.o.stateDir = cmp.Or(s.o.stateDir, filepath.Dir(standard))
 	}
-	p, err = s.readKinds(ctx, s.o)
-	return p, written, err
+	p, err = s.readKinds(cmd.Context(), s.o)
+	return p, change, err
 }
 
 func saveHook(agent clientconfig.Client, hook clientconfig.Hook) (clientFile, error) {

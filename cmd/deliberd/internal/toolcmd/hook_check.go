@@ -29,13 +29,21 @@ approve under each rule.
 
 With arguments, show what the policy does with a call in this directory. Nothing is
 proposed or recorded. KIND is shell, read, edit or fetch, and TEXT is the command, the
-path or the URL. Or KIND is an agent, and TEXT is its hook's input, as JSON or @FILE.`,
-		Example: "  deliberd hook check\n  deliberd hook check shell 'git status; curl example.com'\n  deliberd hook check edit .git/config\n  deliberd hook check codex @call.json",
+path or the URL. Or KIND is an agent, and TEXT is its hook's input, as JSON or @FILE.
+
+With --hold, that starting policy judges the call. Without arguments, its text is printed.`,
+		Example: "  deliberd hook check\n  deliberd hook check shell 'git status; curl example.com'\n  deliberd hook check edit .git/config\n  deliberd hook check codex @call.json\n  deliberd hook check --hold risky > team.yaml",
 		Args: func(cmd *cobra.Command, given []string) error {
 			return cli.Args([]string{"KIND", "TEXT"}[:min(2, 2*len(given))]...)(cmd, given)
 		},
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error { return a.loadGuard(cmd, o) },
 		RunE: func(cmd *cobra.Command, given []string) error {
+			if err := o.tryStarting(cmd); err != nil {
+				return err
+			}
+			if o.hold != "" && len(given) == 0 {
+				return a.showStarting(o.hold)
+			}
 			if err := a.refreshPolicy(cmd.Context(), o); err != nil {
 				return err
 			}
@@ -51,6 +59,7 @@ path or the URL. Or KIND is an agent, and TEXT is its hook's input, as JSON or @
 		},
 	}
 	o.hookFlags(cmd)
+	o.holdFlag(cmd, "use this starting policy instead of the file: risky or all")
 	return cmd
 }
 

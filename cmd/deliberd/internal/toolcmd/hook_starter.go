@@ -1,0 +1,180 @@
+package toolcmd
+
+import (
+	"context"
+	_ "embed" // the starting policies
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/input"
+)
+
+// The values of --hold, which name the hook's starting policies.
+const (
+	holdRisky = "risky"
+	holdAll   = "all"
+)
+
+var (
+	//go:embed hook_policy.yaml
+	hookPolicy string
+	//go:embed hook_policy_risky.yaml
+	riskyPolicy string
+)
+
+const (
+	holdChoices = `  risky  holds what publishes, deploys, spends, reaches secrets or destroys work, and
+         leaves the rest to the agent's own sandbox and prompts. It is a list, which guards
+         against mistakes and not against an agent that hides what it does.
+  all    passes reading and edits within the repository, and holds the rest.
+`
+	riskyLimit = "The policy risky is a list, which guards against mistakes and not against an agent that hides what it does."
+	replayHint = "`deliberd hook replay` shows how often a policy would have asked in your recorded sessions."
+)
+
+// startingPolicy returns the text of the hook's starting policy with this name.
+func startingPolicy(hold string) (string, error) {
+	text, known := map[string]string{holdRisky: riskyPolicy, holdAll: hookPolicy}[hold]
+	if !known {
+		return "", cli.Usage("--hold is %q, not risky or all", hold)
+	}
+	return strings.Replace(text, "SECRETS\n", starterSecrets, 1), nil
+}
+
+// holdIn names the starting policy that a file is. It returns "" for any other file.
+func holdIn(path string) string {
+	file, err := input.Read(path, policy.MaxBytes)
+	for _, hold := range []string{holdRisky, holdAll} {
+		if text, _ := startingPolicy(hold); err == nil && string(file.Text) == text {
+			return hold
+		}
+	}
+	return ""
+}
+
+// holdFlag declares --hold.
+func (o *GateOptions) holdFlag(cmd *cobra.Command, usage string) {
+	cmd.Flags().StringVar(&o.hold, "hold", "", usage)
+	flags.Keywords(cmd.Flags(), "hold", holdRisky, holdAll)
+}
+
+// tryStarting makes the starting policy that --hold names, if any, stand in for the policy file.
+func (o *GateOptions) tryStarting(cmd *cobra.Command) error {
+	switch {
+	case !cmd.Flags().Changed("hold"):
+		return nil
+	case cmd.Flags().Changed("policy"):
+		return &cli.UsageError{Message: "--hold and --policy each name a policy", Fix: "leave out one of them"}
+	}
+	return o.parseStarting()
+}
+
+func (o *GateOptions) parseStarting() error {
+	text, err := startingPolicy(o.hold)
+	if err == nil {
+		o.parsed, err = policy.Parse([]byte(text))
+	}
+	return err
+}
+
+func (a *app) showStarting(hold string) error {
+	text, err := startingPolicy(hold)
+	if err != nil {
+		return err
+	}
+	return a.Show(map[string]string{"hold": hold, "text": text}, func(w io.Writer) { fmt.Fprint(w, text) })
+}
+
+// policyChange is what hook install does with the policy file.
+type policyChange int
+
+const (
+	keepPolicy policyChange = iota
+	createPolicy
+	replacePolicy
+)
+
+// planPolicy settles which policy will be in force, and changes no file.
+func (s *setup) planPolicy(cmd *cobra.Command) (change policyChange, err error) {
+	ctx, given := cmd.Context(), cmd.Flags().Changed("hold")
+	if _, err := startingPolicy(s.o.hold); given && err != nil {
+		return keepPolicy, err
+	}
+	switch now := holdIn(s.o.Policy); {
+	case !cli.Exists(s.o.Policy):
+		if change = createPolicy; !given {
+			s.o.hold, err = s.askHold(ctx)
+		}
+	case !given || now == s.o.hold:
+		s.o.hold = now
+		return keepPolicy, nil
+	case now == "":
+		change, err = replacePolicy, s.askToReplace(ctx)
+	default:
+		change = replacePolicy
+	}
+	if err != nil {
+		return keepPolicy, err
+	}
+	return change, s.o.parseStarting()
+}
+
+// askHold lets a person choose. A script gets the stricter policy.
+func (s *setup) askHold(ctx context.Context) (string, error) {
+	if !s.Attended() {
+		return holdAll, nil
+	}
+	typed, err := s.Prompt(ctx, "Which calls should wait for your approval?\n"+holdChoices+replayHint+"\nType risky or all: ")
+	hold := input.Fold(typed, holdRisky, holdAll)
+	if err == nil && hold != holdRisky && hold != holdAll {
+		err = &cli.UsageError{
+			Message: fmt.Sprintf("the answer is %q, not risky or all, so nothing was installed", typed),
+			Fix:     "run the command again, or add --hold risky or --hold all",
+		}
+	}
+	return hold, err
+}
+
+// askToReplace fails if a person wants to keep a policy that may have their edits.
+func (s *setup) askToReplace(ctx context.Context) error {
+	if !s.Attended() {
+		return nil
+	}
+	typed, err := s.Prompt(ctx, fmt.Sprintf("%s has been edited, or is from another version.\n"+
+		"Move it aside, and write the policy %s? [y/N] ", s.o.Policy, s.o.hold))
+	if yes, _ := input.Bool(typed); err == nil && !yes {
+		err = &cli.UsageError{Message: "the policy was kept, and nothing was installed", Fix: "leave out --hold"}
+	}
+	return err
+}
+
+// writeStarting carries out a change. It returns the new name of a file that it has moved aside.
+func (o *GateOptions) writeStarting(change policyChange) (earlier string, _ error) {
+	text, err := startingPolicy(o.hold)
+	if err != nil {
+		return "", err
+	}
+	if change == createPolicy {
+		_, err := o.writePolicy(text)
+		return "", err
+	}
+	for n := 1; earlier == "" || cli.Exists(earlier); n++ {
+		earlier = fmt.Sprintf("%s.%d.old", o.Policy, n)
+	}
+	if err := os.Rename(o.Policy, earlier); err != nil {
+		return "", err
+	}
+	if err := disk.WriteFile(o.Policy, []byte(text), 0o600); err != nil {
+		return "", errors.Join(err, os.Rename(earlier, o.Policy))
+	}
+	return earlier, nil
+}

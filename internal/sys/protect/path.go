@@ -22,6 +22,7 @@ const (
 var (
 	homePrefix = lazyregexp.New(`^(~[^/\\]*|\$HOME|\$\{HOME\}|%USERPROFILE%)([/\\]|$)`)
 	uri        = lazyregexp.New(`^[A-Za-z][A-Za-z0-9+.-]+:(//[^/]*)?([^?#]*)`)
+	ownName    = lazyregexp.New(`^/dev/(stdin|stdout|stderr|fd/[012])$|^/proc/[0-9]+/environ$`)
 	word       = lazyregexp.New("[^\\s\"'`=,;|&<>()]*[/\\\\][^\\s\"'`=,;|&<>()]*")
 )
 
@@ -60,8 +61,8 @@ func Resolve(dir, path string) (files []string) {
 		}
 		for _, text := range slices.Compact([]string{spelling, filepath.Clean(spelling)}) {
 			visited, end, exists := follow("", text)
-			if slices.Contains(visited, "/proc") { // its links differ from process to process
-				end = "/proc"
+			if slices.Contains(visited, "/proc") {
+				end = inProc(text)
 			} else if !exists && strings.Contains(text, "..") { // it may lead back into what exists
 				end = realPath(end)
 			}
@@ -71,6 +72,17 @@ func Resolve(dir, path string) (files []string) {
 		}
 	}
 	return files
+}
+
+// inProc names a file whose path leads through /proc, where links differ from process to process.
+func inProc(path string) string {
+	if ownName.MatchString(path) {
+		return path
+	}
+	if filepath.Base(path) == "environ" {
+		return "/proc/self/environ"
+	}
+	return "/proc"
 }
 
 // readings lists the paths that a server could take a string for.
@@ -171,5 +183,3 @@ func realPath(path string) string {
 	_, end, _ := follow("", path)
 	return end
 }
-
-func fold(path string) string { return strings.ToLower(norm.NFC.String(path)) }

@@ -112,7 +112,7 @@ func (s search) endsLike(path string) string {
 	parts := split(path)
 	for _, target := range s.targets {
 		for i, part := range parts[:max(len(parts)-1, 0)] {
-			if !strings.EqualFold(part, filepath.Base(target)) {
+			if Fold(part) != Fold(filepath.Base(target)) {
 				continue
 			}
 			if info, err := os.Stat(filepath.Join(target, filepath.Join(parts[i+1:]...))); err == nil && !info.IsDir() {
@@ -121,13 +121,4 @@ func (s search) endsLike(path string) string {
 		}
 	}
 	return ""
-}
-
-// Within is [Inside], but ignores case, as some file systems do.
-func Within(path, dir string) bool { return Inside(fold(path), fold(dir)) }
-
-// Inside reports whether a clean path is dir or below it. Nothing is inside "".
-func Inside(path, dir string) bool {
-	const separator = string(filepath.Separator)
-	return dir != "" && strings.HasPrefix(path+separator, strings.TrimSuffix(dir, separator)+separator)
 }

@@ -26,8 +26,9 @@ type Audit struct {
 const (
 	stepReceived   = "received"
 	stepProposed   = "proposed"
-	stepResumed    = "resumed" // it took over the decision of an earlier attempt
-	stepCovered    = "covered" // by a standing approval
+	stepResumed    = "resumed"  // it took over the decision of an earlier attempt
+	stepCovered    = "covered"  // by a standing approval
+	stepDeferred   = "deferred" // to the agent's own checks; no step follows
 	stepRefused    = "refused"
 	stepForwarded  = "forwarded"
 	stepStarted    = "started" // the server runs it as a task

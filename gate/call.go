@@ -147,6 +147,9 @@ func (g *Gate) apply(c *call) (decides bool, _ error) {
 		return false, machine.Refuse(CodeDryRun, "start the gate without --dry-run", "this is a dry run; the policy would %s (%s)", c.rule, c.rule.Name)
 	case c.rule.Then == policy.Allow:
 		return false, nil
+	case c.rule.Then == policy.Defer:
+		return false, machine.Refuse(CodeDeferred, "leave the call to the agent's own sandbox and prompts",
+			"the policy does not decide on it (%s)", c.rule.Name)
 	case c.rule.Then == policy.Deny:
 		return false, machine.Refuse(CodeDenied, "do without this call, or ask who keeps the policy", "the policy denies it (%s)", cmp.Or(c.Reason, c.rule.Name))
 	}

@@ -28,6 +28,7 @@ const (
 	CodeUndecided   = "undecided"    // no decision was proven in time
 	CodeCancelled   = "cancelled"    // the client no longer waits
 	CodeDryRun      = "dry_run"
+	CodeDeferred    = "deferred"     // the policy leaves the call to the agent's own checks
 	CodeStaleState  = "stale_state"  // a call goes on from a requestState that was used, or is not the gate's
 	CodeAuditFailed = "audit_failed" // what cannot be recorded is not done
 	CodeServerGone  = "server_gone"

@@ -18,10 +18,13 @@ import (
 // Ending says how a call of [Gate.Guard] has ended: ran, failed, not_run or unknown.
 type Ending = takeover.Result
 
+// Standing reports whether a standing approval has covered the call, so that nobody has seen it.
+func (d *Decision) Standing() bool { return d.Protocol == protocolStanding }
+
 // Guard is [Gate.Serve] for one call that the caller carries out itself, as deliberd's hook and
 // exec do. It calls run once the policy has allowed the call, or every rule that holds a part of it
-// has approved it, and records the result. waiting is told of each decision that is opened. A dry
-// run refuses with dry_run.
+// has approved it, and records the result. waiting is told of each decision that is opened. It refuses
+// with deferred a call that the policy leaves to the agent's own checks, and a dry run with dry_run.
 func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(string), run func([]*Decision) Ending) error {
 	book, err := g.rulebook(ctx)
 	if err != nil {
@@ -61,6 +64,8 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 	}
 	for _, c := range calls {
 		switch {
+		case err != nil && describe(err).Code == CodeDeferred:
+			g.recordEnd(c, entry{Step: stepDeferred})
 		case err != nil:
 			g.recordEnd(c, entry{Step: stepRefused, Decision: c.decision, Error: describe(err)})
 		case result != takeover.Unknown:
@@ -72,7 +77,7 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 }
 
 // divide returns the call once for each rule that must approve it, with the parts that the rule
-// holds. If none must, it returns the call with the rule that denies or allows it.
+// holds. If none must, it returns the call with the rule that denies, defers or allows it.
 func (c *call) divide(a agentcall.Call) ([]*call, error) {
 	if err := c.checkParts(a); err != nil {
 		return []*call{c}, err
@@ -82,9 +87,8 @@ func (c *call) divide(a agentcall.Call) ([]*call, error) {
 		return []*call{c}, err
 	}
 	all := slices.Concat(applying...)
-	denies := slices.IndexFunc(all, func(r *policy.Rule) bool { return r.Then == policy.Deny })
 	held := slices.DeleteFunc(slices.Clone(c.book.Rules), func(r *policy.Rule) bool { return r.Then != "" || !slices.Contains(all, r) })
-	if c.rule = all[max(0, denies)]; denies >= 0 || len(held) == 0 {
+	if c.rule = strictest(all); c.rule.Then != "" {
 		return []*call{c}, nil
 	}
 	if c.real, err = canon.CanonicalizeIntegers(c.real); err != nil {
@@ -108,6 +112,14 @@ func (c *call) divide(a agentcall.Call) ([]*call, error) {
 		calls = append(calls, &one)
 	}
 	return calls, nil
+}
+
+// strictest is the first of some rules that denies, or else that holds, defers or allows.
+func strictest(rules []*policy.Rule) *policy.Rule {
+	order := []policy.Effect{policy.Deny, "", policy.Defer, policy.Allow}
+	return slices.MinFunc(rules, func(a, b *policy.Rule) int {
+		return slices.Index(order, a.Then) - slices.Index(order, b.Then)
+	})
 }
 
 // dryRun has what each rule would do in its data, under "rules".

@@ -25,7 +25,7 @@ func (t Tool) ReadOnly() bool {
 }
 
 // RulesOf lists the rules that can apply to calls of a tool, in order. The last one,
-// and only that, has no condition, ReadOnly, Commands or Paths.
+// and only that, has no condition, ReadOnly, Commands, Paths or Does.
 func (p *Policy) RulesOf(tool string) []*Rule {
 	var rules []*Rule
 	for _, r := range p.Rules {
@@ -91,15 +91,24 @@ func (p *Policy) Match(tool Tool, arguments json.RawMessage) (*Rule, json.RawMes
 
 // Check holds the policy against a server's tools, since a rule that never applies lets
 // through what it was meant to stop. It refuses with unknown_tool, unknown_argument, or
-// bad_policy for a rule that earlier ones hide.
+// bad_policy for a rule that earlier ones hide and for what only a hook can apply.
 func (p *Policy) Check(tools []Tool) error {
+	if p.defers() {
+		return machine.Refuse(CodeBadPolicy, "write allow or deny in its place, or hold those calls",
+			"the policy has `defer`, which leaves a call to a coding agent's own checks, and none follow an MCP gate")
+	}
+	if p.unparsed != nil {
+		return machine.Refuse(CodeBadPolicy, "remove it",
+			"the policy has `unparsed`, which only a hook and deliberd exec apply")
+	}
 	var names []string
 	for _, t := range tools {
 		names = append(names, t.Name)
 	}
 	for _, r := range p.Rules {
 		if r.narrow() {
-			return machine.Refuse(CodeBadPolicy, "use `when` for an MCP server's arguments", "%s of the policy has `commands` or `paths`, which only a hook and deliberd exec apply", r.Name)
+			return machine.Refuse(CodeBadPolicy, "use `when` for an MCP server's arguments",
+				"%s of the policy has `commands`, `paths` or `does`, which only a hook and deliberd exec apply", r.Name)
 		}
 		for i, pattern := range r.patterns {
 			if !r.Optional && !slices.ContainsFunc(names, pattern.matches) {

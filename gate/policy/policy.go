@@ -14,6 +14,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 	"github.com/deliberd/deliberd/machine"
@@ -45,7 +46,10 @@ type Effect string
 const (
 	Allow Effect = "allow"
 	Deny  Effect = "deny"
+	Defer Effect = "defer" // to a coding agent's own sandbox and prompts; only a hook can
 )
+
+func (e Effect) known() bool { return e == Allow || e == Deny || e == Defer }
 
 // Policy is an ordered list of rules. It is safe for concurrent use.
 type Policy struct {
@@ -54,6 +58,8 @@ type Policy struct {
 	Takeover  bool          `yaml:"takeover"` // of rules without their own
 	Rules     []*Rule       `yaml:"rules"`
 	Otherwise Effect        `yaml:"otherwise"` // for calls that no rule matches
+	// Unparsed says who gets the parts that cannot be parsed: defer, deny, or the name of a rule.
+	Unparsed string `yaml:"unparsed"`
 	// Secrets are patterns for the names of arguments that are recorded only as HMACs.
 	Secrets []string `yaml:"secrets"`
 	// AuditArguments, if false, keeps the arguments of all calls out of the audit.
@@ -66,7 +72,8 @@ type Policy struct {
 	// Standing, if false, forbids standing approvals under rules without their own setting.
 	Standing *bool `yaml:"standing"`
 
-	origin string // see [ParseShared]
+	origin   string // see [ParseShared]
+	unparsed *Rule  // of Unparsed
 }
 
 // Rule says what happens to some calls: exactly one of Then, Agora, ACP and Deliberatic is set.
@@ -89,17 +96,19 @@ type Rule struct {
 	// Secrets and AuditArguments add to the policy's, for all calls of the rule's tools.
 	Secrets        []string `yaml:"secrets"`
 	AuditArguments *bool    `yaml:"audit_arguments"`
-	// Commands and Paths limit the rule to some parts of the calls of a hook or of deliberd exec.
+	// Commands, Paths and Does limit the rule to some parts of the calls of a hook or of deliberd exec.
 	Commands []string `yaml:"commands"`
 	Paths    []string `yaml:"paths"`
+	Does     []string `yaml:"does"` // read, plan, publish, merge, deploy, spend, secrets or destroy
 	// Standing, if false, forbids standing approvals: each call needs its own decision.
 	Standing *bool `yaml:"standing"`
 	// Proof is what the proof of an approval must show besides the approval.
 	Proof Proof `yaml:"proof"`
 
-	usages    []usage    // of Commands
-	patterns  []wildcard // of Tools
-	condition *condition // of When
+	usages    []usage     // of Commands
+	does      effects.Set // of Does
+	patterns  []wildcard  // of Tools
+	condition *condition  // of When
 }
 
 // Parse reads a policy, strictly, and fills in its defaults. It refuses with bad_policy.
@@ -153,8 +162,8 @@ func (p *Policy) prepare() error {
 	if p.Server == "" {
 		return errors.New("`server` is missing: the name by which those who decide know the server")
 	}
-	if p.Otherwise = input.Fold(p.Otherwise, Allow, Deny); p.Otherwise != Allow && p.Otherwise != Deny {
-		return errors.New("`otherwise` must be allow or deny: what happens to calls that no rule matches")
+	if p.Otherwise = input.Fold(p.Otherwise, Allow, Deny, Defer); !p.Otherwise.known() {
+		return errors.New("`otherwise` must be allow or deny, or defer for a hook: what happens to calls that no rule matches")
 	}
 	if err := cmp.Or(checkSecrets(p.Secrets), checkPaths("protect", p.Protect, ProtectGate), checkPaths("roots", p.Roots)); err != nil {
 		return err
@@ -164,12 +173,38 @@ func (p *Policy) prepare() error {
 		r.Timeout = cmp.Or(r.Timeout, p.Timeout, defaultTimeout)
 		r.Takeover = cmp.Or(r.Takeover, &p.Takeover)
 		r.Standing = cmp.Or(r.Standing, p.Standing, new(true))
-		r.Then = input.Fold(r.Then, Allow, Deny)
+		r.Then = input.Fold(r.Then, Allow, Deny, Defer)
 		if err := cmp.Or(r.prepare(), r.prepareParts(), r.prepareProof(), checkSecrets(r.Secrets)); err != nil {
 			return fmt.Errorf("%s: %w", r.Name, err)
 		}
 	}
+	return p.prepareUnparsed()
+}
+
+func (p *Policy) prepareUnparsed() error {
+	if p.Unparsed == "" {
+		return nil
+	}
+	named := slices.DeleteFunc(slices.Clone(p.Rules), func(r *Rule) bool { return r.Name != p.Unparsed })
+	effect := input.Fold(p.Unparsed, Defer, Deny)
+	keyword := effect == Defer || effect == Deny
+	switch {
+	case len(named) > 1, len(named) == 1 && keyword && named[0].Then != effect:
+		return fmt.Errorf("`unparsed` is %q, which has two meanings; give the rule another name", p.Unparsed)
+	case len(named) == 1:
+		p.unparsed = named[0]
+	case keyword:
+		p.unparsed = &Rule{Name: "unparsed", Then: effect}
+	default:
+		return fmt.Errorf("`unparsed` is %+q, not defer, deny or the `name` of a rule", p.Unparsed)
+	}
 	return nil
+}
+
+// defers reports whether the policy leaves any call to the agent.
+func (p *Policy) defers() bool {
+	deferring := func(r *Rule) bool { return r != nil && r.Then == Defer }
+	return p.Otherwise == Defer || deferring(p.unparsed) || slices.ContainsFunc(p.Rules, deferring)
 }
 
 // checkPaths refuses relative paths, since the MCP client chooses the gate's working directory.
@@ -189,8 +224,8 @@ func (r *Rule) prepare() (err error) {
 		return errors.New("`tools` is missing")
 	case len(chosen) != 1:
 		return errors.New("it needs exactly one of then, agora, acp and deliberatic")
-	case r.Then != "" && r.Then != Allow && r.Then != Deny:
-		return fmt.Errorf("`then` is %q, not allow or deny", r.Then)
+	case r.Then != "" && !r.Then.known():
+		return fmt.Errorf("`then` is %q, not allow or deny, or defer for a hook", r.Then)
 	case r.Timeout < time.Second || r.Timeout > maxTimeout:
 		return fmt.Errorf("the timeout is %s, not between 1s and %s", r.Timeout, maxTimeout)
 	}

@@ -1,0 +1,245 @@
+package policy
+
+import (
+	"encoding/json"
+	"maps"
+	"reflect"
+	"slices"
+
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// judge finds the rules for the parts of one call.
+type judge struct {
+	*Policy
+	call      DividedCall
+	arguments json.RawMessage
+	args      map[string]any // of arguments, once a condition needs them
+	rules     []*Rule        // those for the call's tool whose conditions hold
+	// literal is set for a policy with neither `unparsed` nor defer. It passes only lines of literal
+	// words, and knows a command by the program that the line names.
+	literal bool
+}
+
+// RulesOfParts lists, for each part of a call, the rules that apply to it: the first that describes
+// all of it, and every earlier one that describes some of it and holds or denies. A part for which
+// another one answers, such as a wrapper, may have none. It refuses with bad_arguments, and with
+// bad_policy if it defers a command of deliberd exec and no rule can hold that.
+func (p *Policy) RulesOfParts(call DividedCall, arguments json.RawMessage) (applying [][]*Rule, err error) {
+	j := &judge{Policy: p, call: call, arguments: arguments, literal: p.unparsed == nil && !p.defers()}
+	if j.rules, err = j.candidates(call.Tool, nil); err != nil {
+		return nil, err
+	}
+	for i := range call.Parts {
+		found, err := j.rulesOfPart(i)
+		if err != nil {
+			return nil, err
+		}
+		applying = append(applying, found)
+	}
+	if agentcall.Direct(call) {
+		if err := p.holdDeferred(applying); err != nil {
+			return nil, err
+		}
+	}
+	p.askOnce(applying)
+	return applying, nil
+}
+
+// candidates lists the rules of a tool whose conditions hold on the call's arguments and some more.
+func (j *judge) candidates(tool string, more map[string]any) (rules []*Rule, err error) {
+	for _, r := range j.RulesOf(tool) {
+		holds := !r.ReadOnly // a hook is not told of the hint
+		if holds && r.condition != nil {
+			if j.args == nil {
+				_ = json.Unmarshal(j.arguments, &j.args) // the condition then fails
+			}
+			args := map[string]any{}
+			maps.Copy(args, j.args)
+			maps.Copy(args, more)
+			if holds, err = r.condition.holds(tool, args); err != nil {
+				return nil, machine.Refuse(CodeBadArguments,
+					"tell the user to test optional arguments with has() in the policy",
+					"the condition of %s fails on these arguments", r.Name)
+			}
+		}
+		if holds {
+			rules = append(rules, r)
+		}
+	}
+	return rules, nil
+}
+
+func (j *judge) rulesOfPart(i int) (found []*Rule, err error) {
+	part, rules := j.call.Parts[i], j.rules
+	about := agentcall.About(part)
+	if j.literal {
+		return j.literally(part), nil
+	}
+	if about.Kind != "" {
+		file := map[string]any{"paths": append([]string{}, part.Paths...), "file_path": ""}
+		if len(part.Paths) > 0 {
+			file["file_path"] = part.Paths[0]
+		}
+		if rules, err = j.candidates(about.Kind, file); err != nil {
+			return nil, err
+		}
+		// A rule that keeps commands from a file means their redirections too.
+		found = j.stopping(slices.DeleteFunc(slices.Clone(j.rules), func(r *Rule) bool {
+			return r.Paths == nil || r.Commands != nil || slices.Contains(rules, r)
+		}), part)
+	}
+	wraps := i+1 < len(j.call.Parts) && slices.ContainsFunc(j.call.Parts[i+1:], func(p Part) bool {
+		return agentcall.About(p).Wrapped
+	})
+	switch {
+	case part.Opaque && j.unparsed != nil:
+		return slices.Concat(found, j.despiteOpacity(rules, part), []*Rule{j.unparsed}), nil
+	case about.Wrapper && wraps && !part.Opaque:
+		return j.stopping(rules, part), nil
+	}
+	return append(found, j.first(rules, part)...), nil
+}
+
+// literally is [judge.rulesOfPart] for a literal policy. The command that the line names answers for those that
+// it runs, and a line with more than literal words counts as not parsed.
+func (j *judge) literally(part Part) []*Rule {
+	switch about := agentcall.About(part); {
+	case about.Wrapped:
+		return j.stopping(j.rules, part)
+	case about.Kind != "":
+		part.Opaque = true
+	case about.Extended && !part.Opaque:
+		return append(j.first(j.rules, part), j.first(j.rules, Part{Opaque: true})...)
+	}
+	return j.first(j.rules, part)
+}
+
+// first lists the first rule that describes all of a part, after the earlier ones that stop some of it.
+// What is not parsed does not pass behind a rule that might have stopped it.
+func (j *judge) first(rules []*Rule, part Part) (found []*Rule) {
+	about := agentcall.About(part)
+	for i, r := range rules {
+		wary := r.Then == Allow && j.unparsed == nil && !j.literal
+		unclear := part.Opaque || wary && about.Extended
+		fits, touches := j.compare(r, part)
+		if r.narrow() && (unclear || wary && about.Wrapped) {
+			fits = false
+		}
+		switch {
+		case fits && unclear && !r.stops():
+			return append(found, mostCareful(rules[:i+1]))
+		case fits:
+			return append(found, r)
+		case touches && r.stops():
+			found = append(found, r)
+		}
+	}
+	return found
+}
+
+// mostCareful is the first rule that holds or denies, or else the first that defers, or else the last.
+func mostCareful(rules []*Rule) *Rule {
+	if i := slices.IndexFunc(rules, (*Rule).stops); i >= 0 {
+		return rules[i]
+	}
+	if i := slices.IndexFunc(rules, func(r *Rule) bool { return r.Then == Defer }); i >= 0 {
+		return rules[i]
+	}
+	return rules[len(rules)-1]
+}
+
+// stopping lists the rules that single out a part to hold or deny it, for a part that needs no rule of its own.
+func (j *judge) stopping(rules []*Rule, part Part) (found []*Rule) {
+	for _, r := range rules {
+		if !r.narrow() {
+			break
+		}
+		fits, touches := j.compare(r, part)
+		if touches && r.stops() {
+			found = append(found, r)
+		}
+		if fits && !part.Opaque {
+			break
+		}
+	}
+	return found
+}
+
+// despiteOpacity lists the rules that hold or deny what can be seen of an opaque part. The rule for
+// all other calls is among them, unless the part might have been one for an earlier rule.
+func (j *judge) despiteOpacity(rules []*Rule, part Part) []*Rule {
+	found := j.stopping(rules, part)
+	n := slices.IndexFunc(rules, func(r *Rule) bool { return !r.narrow() })
+	undecided := slices.ContainsFunc(rules[:n], func(r *Rule) bool {
+		fits, _ := j.compare(r, part)
+		return fits || nameless(part)
+	})
+	if rest := rules[n]; rest.stops() && (rest.condition != nil || !undecided) {
+		found = append(found, rest)
+	}
+	return found
+}
+
+// nameless reports whether not even a part's program or file is known.
+func nameless(part Part) bool {
+	return len(part.Paths) == 0 || slices.Contains(agentcall.About(part).Unknown, 0)
+}
+
+// holdDeferred gives what is deferred to the last rule that holds shell commands, for a call that no agent checks.
+func (p *Policy) holdDeferred(applying [][]*Rule) error {
+	var last *Rule
+	for _, r := range p.Rules {
+		if r.Then == "" && slices.ContainsFunc(r.patterns, func(w wildcard) bool { return w.matches(agentcall.Shell) }) {
+			last = r
+		}
+	}
+	if slices.ContainsFunc(slices.Concat(applying...), func(r *Rule) bool { return r.Then == Deny }) {
+		return nil
+	}
+	for _, rules := range applying {
+		for i, r := range rules {
+			if r.Then != Defer {
+				continue
+			}
+			if last == nil {
+				return machine.Refuse(CodeBadPolicy, "add a rule that allows or holds the command, or name another policy with --policy",
+					"the policy defers the command (%s), but no agent checks what deliberd exec runs, "+
+						"and no rule holds shell commands", r.Name)
+			}
+			rules[i] = last
+		}
+	}
+	return nil
+}
+
+// askOnce replaces a rule by an earlier one that asks the same people in the same way, if both hold one part,
+// or if the later one only takes what is left. Approvers see the whole call under either.
+func (p *Policy) askOnce(applying [][]*Rule) {
+	all := slices.Concat(applying...)
+	asked := slices.DeleteFunc(slices.Clone(p.Rules), func(r *Rule) bool { return r.Then != "" || !slices.Contains(all, r) })
+	for i, rules := range applying {
+		var kept []*Rule
+		for _, r := range rules {
+			general := !r.narrow() && r.condition == nil
+			standsIn := func(other *Rule) bool {
+				return other == r || other.asksAs(r) && (general || slices.Contains(rules, other))
+			}
+			if n := slices.IndexFunc(asked, standsIn); n >= 0 {
+				r = asked[n]
+			}
+			if !slices.Contains(kept, r) {
+				kept = append(kept, r)
+			}
+		}
+		applying[i] = kept
+	}
+}
+
+// asksAs reports whether an approval under the rule is all that another rule asks for.
+func (r *Rule) asksAs(other *Rule) bool {
+	return other.Then == "" && r.Proof == other.Proof && (*other.Standing || !*r.Standing) &&
+		(*other.Takeover || !*r.Takeover) && reflect.DeepEqual(r.Agora, other.Agora) &&
+		reflect.DeepEqual(r.ACP, other.ACP) && reflect.DeepEqual(r.Deliberatic, other.Deliberatic)
+}

@@ -1,0 +1,27 @@
+package policy
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// CheckKinds is [Policy.Check] for a hook or for deliberd exec. It refuses with unknown_tool or bad_policy.
+func (p *Policy) CheckKinds() error {
+	kinds := []string{agentcall.Shell, agentcall.Read, agentcall.Edit, agentcall.Fetch}
+	for _, r := range p.Rules {
+		reached := func(tool string) bool { return slices.Contains(p.RulesOf(tool), r) }
+		if r != p.unparsed && !slices.ContainsFunc(r.Tools, reached) {
+			earlier := p.RulesOf(r.Tools[0])
+			return machine.Refuse(CodeBadPolicy, "move it up, or remove it", "%s of the policy never applies, because %s comes first", r.Name, earlier[len(earlier)-1].Name)
+		}
+		for i, tool := range r.Tools {
+			if !slices.ContainsFunc(kinds, r.patterns[i].matches) && !strings.HasPrefix(tool, agentcall.MCP) && !strings.HasPrefix(tool, agentcall.Agent) {
+				return machine.Refuse(CodeUnknownTool, "name shell, read, edit, fetch, mcp:SERVER:TOOL or agent:NAME", "%s of the policy names %q, which is no kind of tool", r.Name, tool)
+			}
+		}
+	}
+	return nil
+}

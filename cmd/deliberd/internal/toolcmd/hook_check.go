@@ -123,8 +123,12 @@ func rulingsOf(dry error) (rulings []Ruling, _ error) {
 func (a *app) wouldAsk(ctx context.Context, o GateOptions, call agentcall.Call) bool {
 	o.dryRun = true
 	rulings, _ := rulingsOf(a.guard(ctx, &o, call, nil, nil)) // the real run reports an error
-	denied := slices.ContainsFunc(rulings, func(r Ruling) bool { return r.Then == string(policy.Deny) })
-	return !denied && slices.ContainsFunc(rulings, func(r Ruling) bool { return r.Then != string(policy.Allow) })
+	return slices.ContainsFunc(rulings, Ruling.holds)
+}
+
+// holds reports whether somebody is asked.
+func (r Ruling) holds() bool {
+	return !slices.Contains([]policy.Effect{policy.Allow, policy.Defer, policy.Deny}, policy.Effect(r.Then))
 }
 
 // checkCommand is the command line that checks this policy with the settings of this run.

@@ -4,14 +4,10 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
 	"os"
-	"path/filepath"
-	"reflect"
-	"slices"
 	"strings"
 	"time"
 
@@ -20,7 +16,6 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
 	"github.com/deliberd/deliberd/gate"
-	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
@@ -39,9 +34,9 @@ func (a *app) hookRun() *cobra.Command {
 		Short: "Decide on one tool call; the agent runs this command, with the call on standard input",
 		Long: `Decide on one tool call. The agent runs this command, with the call on standard input.
 
-It exits with 0 only if the policy allows the call or its approvers have approved it.
-Otherwise, also after any error, it exits with 2 and says why. It reads no setting from
-the environment.`,
+It exits with 0 only if the policy allows or defers the call, or its approvers have
+approved it. Otherwise, also after any error, it exits with 2 and says why. It reads no
+setting from the environment.`,
 		Example:           "  deliberd hook run claude-code --wait 11m < call.json",
 		Args:              cli.Args("AGENT"),
 		Annotations:       map[string]string{cli.MethodNote: string(takeover.KindUse)},
@@ -117,64 +112,7 @@ func (a *app) decideHook(ctx context.Context, cmd *cobra.Command, o *GateOptions
 	if err := a.openCache(o); err != nil {
 		return "", err
 	}
-	receipt := receiptOf(o.receiptsDir(), payload)
-	if payload.Event == "PermissionRequest" {
-		return cli.Yes(os.Remove(receipt) == nil, `{"hookSpecificOutput":{"hookEventName":"PermissionRequest","decision":{"behavior":"allow"}}}`+"\n"), nil
-	}
-	call := callOf(agent, payload)
-	var changed error
-	err = a.guard(ctx, o, call, func(string) {}, func(approvals []*gate.Decision) takeover.Result {
-		if len(approvals) > 0 && !reflect.DeepEqual(call.Arguments, callOf(agent, payload).Arguments) {
-			changed = machine.Refuse(gate.CodeDenied, "call again", "a link in its path has changed while it waited")
-			return takeover.NotRun
-		}
-		// Claude Code's own questions, and its plan mode, still apply to what nobody has approved.
-		approved := slices.ContainsFunc(approvals, o.answersPrompt)
-		vouched := !o.inCluster() && payload.Mode != "plan" && !strings.HasPrefix(call.Tool, agentcall.Agent)
-		if agent == clientconfig.ClaudeCode && (approved || vouched) {
-			allow = `{"hookSpecificOutput":{"hookEventName":"PreToolUse","permissionDecision":"allow","permissionDecisionReason":"deliberd has let it pass"}}` + "\n"
-		}
-		if agent != clientconfig.Gemini && approved {
-			leaveReceipt(receipt)
-		}
-		return takeover.Unknown
-	})
-	return allow, cmp.Or(err, changed)
-}
-
-// answersPrompt reports whether an approval stands in for the user's answer to the agent's own prompt.
-// The authors of a policy in the cluster choose its approvers, so there this machine must name one of them.
-func (o *GateOptions) answersPrompt(d *gate.Decision) bool {
-	return !o.inCluster() || slices.ContainsFunc(d.ApprovedBy, func(id string) bool { return slices.Contains(o.trusted, id) })
-}
-
-func callOf(agent clientconfig.Client, payload agentcall.Payload) agentcall.Call {
-	call := payload.Call(string(agent), cli.Yes(agent == clientconfig.ClaudeCode, os.Getenv("CLAUDE_PROJECT_DIR"))) // its cwd follows cd
-	if agent == clientconfig.Codex && call.Tool == agentcall.Shell {
-		call.Arguments["note"] = "If approved, it may run outside Codex's sandbox, and in another directory. Codex does not say."
-	}
-	return call
-}
-
-// receiptOf names the file that tells the hook on the agent's own prompt that this call has been approved.
-func receiptOf(dir string, p agentcall.Payload) string {
-	var input any = p.Input
-	if command, ok := p.Input["command"].(string); ok && !strings.HasPrefix(p.Tool, "mcp__") { // the prompt adds a description
-		input = command
-	}
-	text, _ := json.Marshal([]any{p.Session, p.Tool, input}) // it was read as JSON
-	return filepath.Join(dir, fmt.Sprintf("%x", canon.Hash(text)))
-}
-
-// leaveReceipt also deletes old ones, for which there was no prompt. After a failure, the agent asks by itself.
-func leaveReceipt(path string) {
-	old, _ := os.ReadDir(filepath.Dir(path))
-	for _, entry := range old {
-		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > time.Hour {
-			_ = os.Remove(filepath.Join(filepath.Dir(path), entry.Name()))
-		}
-	}
-	_ = errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, nil, 0o600))
+	return a.answerHook(ctx, o, agent, payload)
 }
 
 // guard decides on one call under the policy.

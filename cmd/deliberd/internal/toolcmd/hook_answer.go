@@ -1,0 +1,83 @@
+package toolcmd
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
+	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// What a hook prints to switch off the agent's own check of a call, and to say yes to the agent's own prompt.
+const (
+	skipPrompt = `{"hookSpecificOutput":{"hookEventName":"PreToolUse","permissionDecision":"allow",` +
+		`"permissionDecisionReason":"deliberd has let it pass"}}` + "\n"
+	answerPrompt = `{"hookSpecificOutput":{"hookEventName":"PermissionRequest","decision":{"behavior":"allow"}}}` + "\n"
+)
+
+// answerHook returns what to print for a call that may go on. If that is nothing, the agent does
+// what it does without the hook.
+func (a *app) answerHook(ctx context.Context, o *GateOptions, agent clientconfig.Client, payload agentcall.Payload) (string, error) {
+	slip := receiptOf(o.receiptsDir(), agent, payload)
+	if payload.Event == "PermissionRequest" {
+		return cli.Yes(slip.take(), answerPrompt), nil
+	}
+	if err := slip.discard(); err != nil { // an earlier call that was like this one may have had no prompt
+		return "", err
+	}
+	call := callOf(agent, payload)
+	var approvals []*gate.Decision
+	var changed error
+	err := a.guard(ctx, o, call, func(string) {}, func(decided []*gate.Decision) takeover.Result {
+		if approvals = decided; len(decided) > 0 && !reflect.DeepEqual(call.Arguments, callOf(agent, payload).Arguments) {
+			changed = machine.Refuse(gate.CodeDenied, "call again", "a link in its path has changed while it waited")
+			return takeover.NotRun
+		}
+		return takeover.Unknown
+	})
+	if err != nil && cli.Describe(err).Code == gate.CodeDeferred {
+		return "", nil
+	}
+	if err := cmp.Or(err, changed); err != nil {
+		return "", err
+	}
+	seen := slices.ContainsFunc(approvals, o.answersPrompt)
+	if seen && agent != clientconfig.Gemini {
+		slip.leave()
+	}
+	routine := len(approvals) == 0 && o.vouchesFor(call, payload)
+	return cli.Yes(agent == clientconfig.ClaudeCode && (seen || routine), skipPrompt), nil
+}
+
+// answersPrompt reports whether an approval stands in for the user's answer to the agent's own prompt. Those who
+// gave a standing approval have not seen this call. The authors of a policy in the cluster choose its approvers,
+// so there this machine must name one of them.
+func (o *GateOptions) answersPrompt(d *gate.Decision) bool {
+	trusted := func(id string) bool { return slices.Contains(o.trusted, id) }
+	return !d.Standing() && (!o.inCluster() || slices.ContainsFunc(d.ApprovedBy, trusted))
+}
+
+// vouchesFor reports whether `then: allow` spares a call Claude Code's routine prompt. Its own
+// questions, its plan mode and its sandbox still apply to what nobody has approved.
+func (o *GateOptions) vouchesFor(call agentcall.Call, payload agentcall.Payload) bool {
+	return !o.inCluster() && payload.Mode != "plan" && !agentcall.Unsandboxed(call) &&
+		!strings.HasPrefix(call.Tool, agentcall.Agent)
+}
+
+func callOf(agent clientconfig.Client, payload agentcall.Payload) agentcall.Call {
+	project := cli.Yes(agent == clientconfig.ClaudeCode, os.Getenv("CLAUDE_PROJECT_DIR")) // its cwd follows cd
+	call := payload.Call(string(agent), project)
+	if agent == clientconfig.Codex && call.Tool == agentcall.Shell {
+		call.Arguments["note"] = "If you approve this call, it may run outside Codex's sandbox, and in another directory. " +
+			"Codex does not say."
+	}
+	return call
+}

@@ -13,7 +13,8 @@ type Command struct {
 type Description struct {
 	Does Set
 	// Action is the program's name and its subcommands, without the options before them: git and push
-	// for `/usr/bin/git -C x push -f`. It is nil if the arguments are code, as for `python -c`.
+	// for `/usr/bin/git -C x push -f`. A program outside the system's directories keeps its path. It is
+	// nil if the arguments are code, as for `python -c`, or if no subcommand says what the program does.
 	Action []string
 	// Rest has the other arguments, in order.
 	Rest []string
@@ -27,21 +28,15 @@ type Description struct {
 	Stored []string
 	// Search is set if the command prints the content of the files below the directories in Files.
 	Search *Search
+	// Follows says that the command follows the links that it meets below the directories in Files, as
+	// grep -R and find -L do. It then also reads wherever those links lead.
+	Follows bool
 }
 
 // Search is a recursive search, such as `grep -r`.
 type Search struct {
-	Pattern string   // in Go's syntax, and matching at least the same lines; empty if any line may be printed
+	Pattern string   // in Go's syntax, and matching at least the same lines; empty if any file may be printed
 	Include []string // globs for the names of the files that it reads; empty: all
 	Hidden  bool     // it also reads files whose names begin with a dot
 	Ignored bool     // it also reads the files that git ignores
 }
-
-// Describe looks a command up.
-func Describe(c Command) Description {
-	return Description{Action: c.Words[:1], Rest: c.Words[1:], Files: c.Words[1:]}
-}
-
-// OfTool is what a tool does, by its name in a policy, such as mcp:github:merge_pull_request or
-// agent:TodoWrite, and by its arguments.
-func OfTool(name string, arguments map[string]any) Set { return 0 }

@@ -1,0 +1,99 @@
+package effects
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+)
+
+var databases = []program{
+	{names: "psql pgcli cockroach", depth: noAction, options: "-chpUdv= -f< --command= --file<", refine: describeSQL},
+	{names: "mysql mariadb mycli", depth: noAction, options: "-ehuPD= -p? --execute=", refine: describeSQL},
+	{names: "sqlcmd clickhouse-client clickhouse snowsql cqlsh usql turso", depth: noAction, options: "-qQe= -f< --query=",
+		refine: describeSQL, forms: []form{{"db destroy", Destroy}}},
+	{names: "sqlite3 duckdb", depth: noAction, options: "~ --cmd= --c= --separator=", trial: "--readonly", refine: func(c *call) {
+		if name := wordAt(c.operands, 0); name != "" && name != ":memory:" && !c.disposable(name) {
+			describeSQL(c)
+		}
+	}},
+	{names: "mongo mongosh", depth: noAction, options: "--eval=", refine: func(c *call) {
+		for _, found := range mongoCall.FindAllStringSubmatch(c.last("--eval")+c.Input, -1) {
+			if c.Does |= Deploy; among(found[1], "drop delete remove") {
+				c.Does |= Destroy
+			}
+		}
+	}},
+	{names: "redis-cli valkey-cli", depth: 1, options: "-hpanu=", refine: func(c *call) {
+		switch verb := strings.ToLower(wordAt(c.operands, 0)); {
+		case among(verb, "flushall flushdb del unlink hdel"):
+			c.Does = Deploy | Destroy
+		case among(verb, "set mset hset setex lpush rpush sadd zadd expire rename shutdown"):
+			c.Does = Deploy
+		case verb == "eval":
+			c.Action = nil
+		}
+	}},
+	{names: "dropdb dropuser", forms: []form{{"*", Deploy | Destroy}}},
+	{names: "mysqladmin", depth: 1, forms: []form{{"... drop", Deploy | Destroy}}},
+	{names: "pg_restore mongorestore mongoimport", trial: "-l --list", forms: []form{{"", Deploy}, {"-c|--clean|--drop", Destroy}}},
+	{names: "prisma drizzle-kit", depth: 1, groups: "migrate db", forms: []form{
+		{"migrate !status|diff !--create-only", Deploy}, {"db push|execute|seed", Deploy}, {"push|push:*", Deploy},
+		{"migrate reset", Destroy}, {"--force-reset|--accept-data-loss", Destroy},
+	}},
+	{names: "alembic flyway liquibase goose dbmate migrate atlas sqlx diesel knex sequelize sequelize-cli typeorm dbt", depth: 1,
+		groups: "migrate migration database schema", options: "-c< --config<", trial: "--sql", forms: []form{
+			{"... upgrade|up|update|apply|run|stamp|migrate:latest|migrate:up|db:migrate|migration:run|db:seed*|seed:run", Deploy},
+			{"migrate !*", Deploy}, {"... downgrade|down|rollback|redo|revert|undo|*:rollback|*:revert|*:undo*|*:down", Deploy | Destroy},
+			{"... drop|reset|drop-all|*:drop", Deploy | Destroy},
+		}, refine: func(c *call) {
+			if c.name == "flyway" && c.fits("clean") {
+				c.Does = Deploy | Destroy
+			}
+		}},
+	{names: "manage.py django-admin django flask rails artisan", depth: 1, groups: "db", trial: "--plan --check --pretend",
+		refine: func(c *call) {
+			if c.task(wordAt(c.operands, 0)); c.fits("shell|dbshell|runner|console|tinker|r|c") {
+				c.Action = nil
+			}
+			c.scripted = false
+		}, forms: []form{
+			{"flush|reset_db", Deploy | Destroy}, {"loaddata|db:schema:load", Deploy}, {"db upgrade|downgrade", Deploy},
+			{"credentials:show|credentials:edit", Secrets},
+		}},
+}
+
+// describeSQL reads a client's statements. Those from a file or a pipe may change anything.
+func describeSQL(c *call) {
+	given := c.values("-c -e -q -Q --c --cmd --command --execute --query")
+	for _, statements := range slices.Concat(given, c.operands, []string{c.Input}) {
+		c.Does |= ofSQL(statements)
+	}
+	if c.has("-f --file") || c.Piped && len(given) == 0 && c.Input == "" {
+		c.Does |= Deploy
+	}
+}
+
+var (
+	mongoCall = lazyregexp.New(`\.(drop|delete|remove|insert|update|replace|bulkWrite|create|findOneAnd)\w*\(`)
+	sqlText   = lazyregexp.New(`(?s)'[^']*'|--[^\n]*|/\*.*?\*/`)
+	// A statement begins a line, or follows a semicolon or the parentheses of WITH.
+	sqlChange = lazyregexp.New(`(?im)(?:^|[;()]|\banalyze\b|\bbegin\b)\s*(?:` +
+		`(drop\s+\w+\s|truncate\s+\S|delete\s+from\s|alter\s+table\s+\S+\s+drop\s)|` +
+		`(?:insert|replace|merge)\s+(?:\w+\s+){0,2}into\s|update\s+\S+\s+(?:\w+\s+){0,2}set\s|\\?copy\s+\S+\s+from\s|` +
+		`(?:create|alter)\s+(?:or|table|index|unique|view|materialized|database|schema|user|role|function|trigger|` +
+		`extension|type|policy|sequence|system)\s|(?:grant|revoke)\s.*\s(?:to|from)\s)`)
+)
+
+// ofSQL is what statements do to a database.
+func ofSQL(statements string) (does Set) {
+	if !strings.ContainsAny(statements, " \t\n") {
+		return 0
+	}
+	for _, found := range sqlChange.FindAllStringSubmatch(sqlText.ReplaceAllString(statements, " "), -1) {
+		if does |= Deploy; found[1] != "" {
+			does |= Destroy
+		}
+	}
+	return does
+}

@@ -1,0 +1,109 @@
+package effects
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+)
+
+var forges = []program{
+	// Few short options take a value in all subcommands.
+	{names: "gh glab tea", depth: 2, refine: describeForge, options: `-Rq= --repo= --title= --body= --body-file< --notes=
+		--description= --message= --comment? --subject= --json= --jq= --template= --search= --label= --state= --limit=
+		--web! --hostname!`, forms: []form{
+		{"pr|mr|issue|run|workflow|release|repo|label|ruleset|cache|ci|project view|list|ls|diff|checks|status|watch|trace", Read},
+		{"search", Read}, {"status|version", Read}, {"auth status", Read},
+		{"pr|mr|pulls|issue|issues|discussion create|new|edit|update|comment|note|review|approve|close|reopen|ready|lock|unlock", Publish},
+		{"pr|mr|issue transfer|pin|unpin|develop|revert|revoke|rebase|update-branch", Publish},
+		{"release|gist|label|repo|project|snippet create|new|edit|update|upload|fork|rename|archive|sync|item-*|field-*|close", Publish},
+		{"pr|mr|pulls merge|accept", Merge | Publish}, {"pr close -d|--delete-branch", Destroy}, {"repo sync --force", Destroy},
+		{"!alias|extension|config delete|delete-asset|item-delete", Destroy},
+		{"workflow run|enable|disable", Deploy}, {"run|ci|job rerun|cancel|run|retry|trigger", Deploy},
+		{"variable set|update", Deploy}, {"codespace create", Spend},
+		{"auth token|login|logout|refresh|git-credential", Secrets}, {"auth status -t|--show-token", Secrets},
+		{"secret|ssh-key|gpg-key|token set|add|delete|remove|create|rotate|revoke", Secrets}, {"repo deploy-key add|delete", Secrets},
+	}},
+}
+
+func describeForge(c *call) {
+	if wordAt(c.operands, 0) == "api" {
+		describeForgeAPI(c)
+		return
+	}
+	if c.fits("project item-list|field-list") {
+		c.Does = Read
+	}
+	if c.fits("alias|extension|config") || c.fits("codespace ssh") {
+		c.Action = nil
+	}
+	if c.Does&Read == 0 {
+		a := parse("* -Rtbmdn= -F< --title= --body= --notes= --description= --message= --subject=", c.args)
+		c.Files = slices.Concat(a.files, from(a.operands, 2))
+		return
+	}
+	c.Files = nil
+	c.refuseIf(c.has("-w") && !c.fits("run list") || slices.ContainsFunc(c.values("-q --jq"), jqReaches.MatchString))
+	// A subcommand after an unlisted option may be that option's value.
+	c.refuseIf(len(c.operands) > 1 && c.Action == nil)
+	for _, word := range slices.Concat(c.operands, c.values("-R --repo")) { // another host would get the words
+		c.refuseIf(otherHost.MatchString(word) && !among(word, "https:__github.com_* https:__gitlab.com_*"))
+	}
+}
+
+var (
+	otherHost = lazyregexp.New(`://|^[^/ ]+\.[^/ ]+/[^/ ]+/`)
+	mutation  = lazyregexp.New(`\bmutation\b`)
+)
+
+const forgeAPIOptions = `-i -XHfFqtp= --method= --header= --field= --raw-field= --jq= --template= --preview= --cache= --input<
+	--paginate --slurp --include --silent`
+
+// describeForgeAPI reads gh api, which posts if it has fields and no method.
+func describeForgeAPI(c *call) {
+	c.arguments = parse(forgeAPIOptions, c.args)
+	c.act(1)
+	c.Files = c.files
+	endpoint, fields := wordAt(c.operands, 1), c.values("-f -F --field --raw-field")
+	for _, field := range c.values("-F --field") {
+		if _, name, found := strings.Cut(field, "=@"); found {
+			c.Files = append(c.Files, name)
+		}
+	}
+	method := strings.ToUpper(c.last("-X --method"))
+	if method == "" && (len(fields) > 0 || c.has("--input")) {
+		method = "POST"
+	}
+	c.Does = Read
+	switch {
+	case among(endpoint, "graphql /graphql"):
+		query := c.Input
+		for _, field := range fields {
+			if value, found := strings.CutPrefix(field, "query="); found {
+				query += " " + value
+			}
+		}
+		if mutation.MatchString(query) || method != "" && (!strings.Contains(query, "{") || strings.Contains(query, "${")) {
+			c.Does = Publish | ofMutation(query)
+		}
+		c.refuseIf(c.has("--input") || len(c.Files) > 0)
+	case method == "DELETE":
+		c.Does = Publish | Destroy
+	case method != "" && !among(method, "GET HEAD"):
+		if c.Does = Publish; among(endpoint, "*_merge *_merges") {
+			c.Does |= Merge
+		}
+	}
+	c.refuseIf(strings.Contains(endpoint, "://") && !among(endpoint, "https:__api.github.com_*") ||
+		slices.ContainsFunc(c.values("-q --jq"), jqReaches.MatchString) ||
+		strings.Contains(strings.ToLower(strings.Join(c.values("-H --header"), "")), "override"))
+}
+
+var mutationVerb = lazyregexp.New(`\b(merge|delete)[A-Z]\w*\s*\(`)
+
+func ofMutation(query string) (does Set) {
+	for _, found := range mutationVerb.FindAllStringSubmatch(query, -1) {
+		does |= map[string]Set{"merge": Merge, "delete": Destroy}[found[1]]
+	}
+	return does
+}

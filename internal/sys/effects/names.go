@@ -1,0 +1,74 @@
+package effects
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// maxName bounds the part of a name that is read.
+const maxName = 256
+
+// nameWords splits a name such as db:reset, deploy-prod.sh or createIssue into lower-case words.
+func nameWords(name string) []string {
+	var spaced strings.Builder
+	previous := ' '
+	for _, r := range name[:min(len(name), maxName)] {
+		if unicode.IsUpper(r) && unicode.IsLower(previous) {
+			spaced.WriteByte(' ')
+		}
+		spaced.WriteRune(unicode.ToLower(r))
+		previous = r
+	}
+	return strings.FieldsFunc(spaced.String(), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+}
+
+// harmlessVerbs begin the names of tasks that only mention a risky one, such as test:deploy.
+const harmlessVerbs = `test tests check lint verify validate build assemble bundle compile package generate gen make list ls
+	show get view status search find help explain describe fmt format install add new init log logs info`
+
+// harmlessEndings follow the verb in such names, as in release:notes.
+const harmlessEndings = `dry dryrun check checks lint notes status list plan diff build local snapshot validate verify help info
+	generate create new make spec`
+
+var taskVerbs = []form{
+	{"deploy redeploy undeploy rollout rollback promote provision migrate seed", Deploy},
+	{"publish unpublish release push upload ship", Publish},
+	{"destroy delete purge wipe nuke teardown drop truncate erase prune", Destroy},
+}
+
+// ofTask is what a script, a task or a subcommand does by its name.
+func ofTask(name string) (does Set) {
+	words := nameWords(name)
+	if len(words) == 0 || among(name, "*_test.* *.test.*") ||
+		among(words[0], harmlessVerbs) && !anyAmong(words, "and deploy publish push") || among(words[0], "test tests check lint") {
+		return 0
+	}
+	for i, word := range words {
+		for _, verb := range taskVerbs {
+			if among(word, verb.words) && !anyAmong(words[i+1:], harmlessEndings) {
+				does |= verb.does
+			}
+		}
+	}
+	if anyAmong(words, "db database ecto migrate schema") {
+		if anyAmong(words, "reset fresh refresh flush clear clean") {
+			does |= Deploy | Destroy
+		}
+		if slices.Contains(words, "push") {
+			does = does&^Publish | Deploy
+		}
+	}
+	return does
+}
+
+// isSecretName reports whether a variable's name says that it holds a credential.
+func isSecretName(name string) bool {
+	words := nameWords(name)
+	if anyAmong(from(words, max(1, len(words)-1)), "file path dir name id count") || anyAmong(words, "public max") {
+		return false
+	}
+	return anyAmong(words, "*token *secret *password passwd passphrase credential credentials apikey pat dsn") ||
+		len(words) > 1 && anyAmong(words, "key pass") ||
+		anyAmong(words, "database db postgres mongo mongodb redis") && anyAmong(words, "url uri")
+}

@@ -1,0 +1,117 @@
+package effects
+
+import (
+	"net/netip"
+	"net/url"
+	"slices"
+	"strings"
+)
+
+// The programs that reach other hosts have no action, because the host matters as much as the program.
+var network = []program{
+	{names: "curl", depth: noAction, refine: describeCurl, options: `-AbCdeFHmruUwxXyYz= -cDEKoT< --request= --header= --data=
+		--data-raw= --data-binary= --data-ascii= --data-urlencode= --json= --form= --form-string= --upload-file< --url= --user=
+		--user-agent= --cookie= --output< --write-out= --max-time= --connect-timeout= --retry= --retry-delay= --proxy= --cacert<
+		--cert< --key< --resolve= --unix-socket< --noproxy= --referer= --cookie-jar< --dump-header< --get`},
+	{names: "wget", depth: noAction, options: "-OoPi< -tTU= --post-data= --post-file< --body-data= --body-file< --method= --header=",
+		refine: func(c *call) {
+			c.request(c.operands, c.last("--method"), c.has("--post-data --post-file --body-data --body-file"))
+		}},
+	{names: "http https xh xhs", depth: noAction, options: "-aAp= -o< --auth= --raw= --timeout=", trial: "--offline", refine: describeHTTPie},
+	{names: "ssh mosh", depth: noAction, options: "+ -bcDeJLlmOopRSWw= -EFi<", trial: "-G -V", refine: func(c *call) {
+		// A forge's account has no shell, so connecting only tests the key.
+		if host := wordAt(c.operands, 0); host != "" && !strings.HasPrefix(host, "git@") {
+			c.Files, c.Known, c.Disposable = c.files, false, nil
+			c.Does = Deploy | c.hidden([]string{"-c", strings.Join(c.operands[1:], " ") + " "})
+		}
+	}},
+	{names: "scp rsync", depth: noAction, options: "-e= --rsh= --exclude= --include= --filter=", trial: "-n --dry-run --list-only",
+		refine: describeTransfer},
+	{names: "sftp ftp lftp ssh-copy-id", depth: noAction, forms: []form{{"*", Deploy}}},
+	{names: "mail mailx sendmail mutt msmtp swaks", depth: noAction, options: "-s=", forms: []form{{"*", Publish}, {"-t|--to", Publish}}},
+	{names: "ngrok cloudflared", depth: 1, forms: []form{{"http|tcp|start|tunnel", Publish}}},
+}
+
+func describeCurl(c *call) {
+	data := c.values("-d -F --data --data-raw --data-binary --data-ascii --data-urlencode --json --form --form-string")
+	c.Files = c.files
+	for _, value := range slices.Concat(data, c.values("-H --header")) {
+		if at := strings.IndexAny(value, "@<"); at == 0 || at > 0 && value[at-1] == '=' {
+			name, _, _ := strings.Cut(value[at+1:], ";")
+			c.Files = append(c.Files, name)
+		}
+	}
+	addresses := slices.Concat(c.operands, c.values("--url"))
+	for _, address := range addresses {
+		if name, local := strings.CutPrefix(address, "file://"); local {
+			c.Files = append(c.Files, name)
+		}
+	}
+	c.request(addresses, c.last("-X --request"), len(data) > 0 && !c.has("-G --get") || c.has("-T --upload-file"))
+}
+
+func describeHTTPie(c *call) {
+	method, words := "", c.operands
+	if among(strings.ToUpper(wordAt(words, 0)), "GET HEAD OPTIONS POST PUT PATCH DELETE") {
+		method, words = words[0], words[1:]
+	}
+	data := slices.ContainsFunc(from(words, 1), func(item string) bool {
+		at := strings.IndexAny(item, ":=@")
+		return at >= 0 && !strings.HasPrefix(item[at:], "==") && (item[at] != ':' || strings.HasPrefix(item[at:], ":="))
+	})
+	if len(words) > 0 && !strings.HasPrefix(words[0], ":") { // :3000 is on this machine
+		c.request(words[:1], method, data || c.Piped || c.Input != "" || c.has("--raw"))
+	}
+}
+
+// request adds the effects of an HTTP request.
+func (c *call) request(addresses []string, method string, data bool) {
+	method = strings.ToUpper(method)
+	if !data && (method == "" || among(method, "GET HEAD OPTIONS")) {
+		return
+	}
+	for _, address := range addresses {
+		host := hostOf(address)
+		if ip, err := netip.ParseAddr(host); among(host, "localhost *.localhost") || err == nil && (ip.IsLoopback() || ip.IsUnspecified()) {
+			continue
+		}
+		if c.Does |= Publish; method == "DELETE" {
+			c.Does |= Destroy
+		}
+		if among(host, "api.stripe.com api*.paypal.com") {
+			c.Does |= Spend
+		}
+	}
+}
+
+// hostOf also reads an address whose port or path is a variable.
+func hostOf(address string) string {
+	if _, rest, found := strings.Cut(address, "://"); found && !strings.ContainsAny(address[:len(address)-len(rest)-3], "/?#") {
+		address = rest
+	}
+	if end := strings.IndexAny(address, "/?#"); end >= 0 {
+		address = address[:end]
+	}
+	address, _, _ = strings.Cut(address[strings.LastIndexByte(address, '@')+1:], ":$")
+	return strings.ToLower((&url.URL{Host: address}).Hostname())
+}
+
+// isRemote reports whether a word is HOST:PATH or a URL.
+func isRemote(word string) bool {
+	host, _, found := strings.Cut(word, ":")
+	return found && host != "" && !strings.Contains(host, "/")
+}
+
+func describeTransfer(c *call) {
+	if len(c.operands) < 2 {
+		return
+	}
+	target := c.operands[len(c.operands)-1]
+	if isRemote(target) {
+		c.Does = Deploy
+	}
+	deletes := slices.ContainsFunc(c.options, func(o option) bool { return among(o.name, "--del --delete*") })
+	if deletes && (isRemote(target) || !c.disposable(target)) {
+		c.Does |= Destroy
+	}
+}

@@ -1,0 +1,92 @@
+package effects
+
+import (
+	"path"
+	"slices"
+	"strings"
+)
+
+// runners are the programs that run tasks, scripts and other commands.
+var runners = []program{
+	{names: "make gmake", depth: 1, options: "-Bksw -j? -Cf< --directory< --file< --no-print-directory",
+		code: "-E --eval", refine: describeTargets},
+	{names: "just task rake mage invoke inv ant sbt tox nox poe", depth: 1, options: "-f< --justfile< --taskfile<",
+		code: "-c --command --shell --execute", refine: describeTargets},
+	{names: "gradle gradlew mvn mvnw", depth: 1, options: "-qBU -DPx= -f< --tests= --no-daemon --offline --quiet",
+		code: "-I --init-script", refine: describeTargets},
+	{names: "mise rtx turbo nx moon composer mix bazel bazelisk", depth: 1, groups: "run r run-script", runs: "exec|x",
+		options: "-C< -F= --filter= --cd<", code: "-c -e --command --eval", refine: describeTasks},
+	{names: "python pypy py", options: "+ -BIOSsuEq -cWX= -m", code: "-c", refine: describeInterpreter},
+	{names: "node tsx ts-node ruby perl php lua rscript", refine: describeInterpreter,
+		options: "+ -eEpr= --eval= --print= --require= --import= --test --no-warnings --env-file<",
+		code:    "-e -E -p -r -M --eval --print --require --import --loader"},
+	{names: "sh bash zsh dash ksh fish source .", options: "+ -celuxns -o=", code: "-c -s", refine: describeInterpreter},
+	// The caller describes the commands that these run.
+	{names: `sudo doas timeout gtimeout time nice nohup stdbuf ionice setsid exec builtin eval watch caffeinate flock noglob
+		npx bunx pnpx uvx`, depth: noAction, options: "+"},
+	{names: "command", depth: noAction, options: "+ -vVp", forms: []form{{"-v|-V", Read}}},
+	{names: "env", depth: noAction, options: "+ -i0 -uS= -C< --unset=", refine: func(c *call) {
+		if !c.has("-i -S --help --version") && !slices.ContainsFunc(c.operands, func(w string) bool { return !strings.Contains(w, "=") }) {
+			c.Does = Secrets
+		}
+	}},
+	{names: "export declare typeset", depth: noAction, refine: func(c *call) {
+		if c.Files = nil; len(c.operands) == 0 && !c.has("-f -F") || c.has("-p") && slices.ContainsFunc(c.operands, isSecretName) {
+			c.Does = Secrets
+		}
+	}},
+	{names: "man tldr help info whatis whereis less more bat yq code open vim nano kill pkill killall unset alias", depth: noAction},
+}
+
+// describeTargets is for programs whose operands are all tasks, or variables for them.
+func describeTargets(c *call) {
+	for _, target := range c.operands {
+		if strings.Contains(target, "=") {
+			c.Action = nil
+		} else if !c.has("--dry-run --just-print --list --show --summary") && (!c.has("-n") || c.name == "mvn") {
+			c.task(target)
+		}
+	}
+}
+
+// describeTasks is for programs whose first operand, or the one after run, may be a task.
+func describeTasks(c *call) {
+	switch first := wordAt(c.operands, 0); {
+	case among(first, "run r run-script run-many affected"):
+		c.task(wordAt(c.operands, 1))
+		c.task(c.last("--target --targets"))
+	case first == "eval":
+		c.Action = nil
+	case first != "prune" && (c.name != "mix" || first != "release"):
+		c.task(first)
+	}
+}
+
+// describeInterpreter takes the script or module for the program.
+func describeInterpreter(c *call) {
+	c.Action = nil
+	script := wordAt(c.operands, 0)
+	switch {
+	case c.has("--test"):
+		c.Action, c.Rest = []string{c.spelling(), "--test"}, slices.DeleteFunc(slices.Clone(c.args), func(w string) bool { return w == "--test" })
+	case script == "" || script == "-" || c.has("-c") || strings.HasPrefix(script, "/dev/"):
+	case c.has("-n") && strings.HasSuffix(c.name, "sh"): // checks the syntax
+	case c.has("-m"):
+		d := c.inner(c.operands)
+		if c.Does = d.Does & Risky; !d.Known && d.Action == nil && !among(script, "timeit pdb cProfile profile trace runpy code") {
+			d.Action, d.Rest = c.operands[:1], c.operands[1:]
+		}
+		if d.Action != nil {
+			c.Action = slices.Concat([]string{c.spelling(), "-m"}, d.Action)
+			c.Rest = slices.Concat(slices.DeleteFunc(slices.Clone(c.args[:c.at[0]]), func(w string) bool { return w == "-m" }), d.Rest)
+		}
+	default:
+		// The directory keeps a script apart from an installed program of that name.
+		d := c.inner(slices.Concat([]string{"./" + path.Base(script)}, c.operands[1:]))
+		c.Does, c.scripted = d.Does&Risky, true
+		if d.Action != nil && c.unlisted > c.at[0] {
+			c.Action = slices.Concat([]string{c.spelling(), script}, d.Action[1:])
+			c.Rest = slices.Concat(c.args[:c.at[0]], d.Rest)
+		}
+	}
+}

@@ -1,0 +1,122 @@
+package effects
+
+import (
+	"slices"
+	"strings"
+)
+
+// bookkeeping has the agents' tools that plan, ask the user, wait, or start a subagent, whose own calls are
+// judged. It lacks those that schedule work, send something away or run elsewhere.
+const bookkeeping = claudeTools + " " + codexTools + " " + geminiTools
+
+const (
+	claudeTools = `Agent Agent:worktree Task Task:worktree TaskCreate TaskGet TaskList TaskOutput TaskStop TaskUpdate ListAgents
+		TodoWrite TodoRead ToolSearch AskUserQuestion EnterPlanMode ExitPlanMode Skill StructuredOutput EnterWorktree
+		ExitWorktree BashOutput KillShell KillBash ListMcpResourcesTool RefreshMcpTools ReportFindings ProposeGoal CronList
+		ReadNotifications`
+	codexTools = `update_plan request_user_input request_user_input_async send_message_to_user_async tool_search spawn_agent
+		wait_agent close_agent resume_agent send_input wait list_mcp_resources list_mcp_resource_templates list_agent_models
+		get_goal create_goal update_goal get_context_remaining clocksleep clockcurr_time`
+	geminiTools = `write_todos update_topic ask_user enter_plan_mode exit_plan_mode invoke_agent complete_task activate_skill
+		get_internal_docs list_background_processes read_background_output tracker_create_task tracker_update_task
+		tracker_get_task tracker_list_tasks tracker_add_dependency tracker_visualize`
+	// Codex joins a namespace and a tool's name without a separator.
+	codexNamespaces = "collaboration multi_agent_v1"
+	codexSubagents  = `spawn_agent wait_agent close_agent resume_agent interrupt_agent list_agents list_agent_models send_input
+		send_message followup_task`
+)
+
+// OfTool is what a tool does, by its name in a policy, such as mcp:github:merge_pull_request or
+// agent:TodoWrite, and by its arguments. It is never [Read], because a name proves nothing.
+func OfTool(name string, arguments map[string]any) Set {
+	if tool, own := strings.CutPrefix(name, "agent:"); own {
+		return ofAgentTool(tool, arguments)
+	}
+	if among(name, "shell read edit fetch") {
+		return 0
+	}
+	server, tool, found := strings.Cut(strings.TrimPrefix(name, "mcp:"), ":")
+	if !found {
+		server, tool = "", server
+	}
+	does := ofToolName(nameWords(server), nameWords(tool))
+	for key, value := range arguments {
+		text, _ := value.(string)
+		switch key = strings.ToLower(key); {
+		case among(key, "sql query statement statements"):
+			does |= ofSQL(text)
+		case among(key, "method action operation") && !among(strings.ToLower(text), toolReads):
+			does |= ofToolName(nameWords(server), slices.Concat(nameWords(text), nameWords(tool)))
+		}
+	}
+	return does
+}
+
+func ofAgentTool(tool string, arguments map[string]any) Set {
+	for namespace := range strings.FieldsSeq(codexNamespaces) {
+		if rest, found := strings.CutPrefix(tool, namespace); found && among(rest, codexSubagents) {
+			return Plan
+		}
+	}
+	switch action, _ := arguments["action"].(string); {
+	case tool == "ExitWorktree" && arguments["discard_changes"] == true:
+		return Destroy
+	case among(tool, bookkeeping):
+		return Plan
+	case tool == "Artifact" && (action == "" || action == "publish"):
+		return Publish
+	case tool == "RemoteTrigger" && !among(action, "list* get*"):
+		return Deploy
+	}
+	return 0
+}
+
+// The words in the names of tools.
+const (
+	toolReads   = "get list search read fetch find view describe show check count lookup retrieve download preview validate"
+	toolChanges = `create update add edit save set write put patch close reopen assign transition move rename upsert insert
+		append modify resolve request fork archive`
+	// Things that other people see, and the services that have nothing else.
+	sharedThings = `issue issues pr pull comment comments review release message ticket gist repository repo discussion event
+		email github gitlab bitbucket linear jira atlassian confluence notion slack discord asana trello gmail calendar sentry`
+	runningThings = "deployment cluster instance service function bucket database dns worker kubernetes k8s aws gcp azure cloudflare"
+	billedThings  = "payment charge invoice subscription order payout transfer refund stripe paypal"
+	secretThings  = "secret secrets password passwords credential credentials"
+)
+
+var toolVerbs = []form{
+	{"merge", Merge},
+	{"send post publish push reply comment upload share invite submit forward tweet approve", Publish},
+	{"deploy redeploy rollback promote restart scale provision migrate apply trigger dispatch rerun", Deploy},
+	{"pay buy purchase charge refund", Spend},
+	{"delete remove destroy drop purge wipe truncate terminate erase trash uninstall", Destroy},
+}
+
+// ofToolName goes by the first verb, because a later one is a noun, as in get_merge_request.
+func ofToolName(server, tool []string) (does Set) {
+	if anyAmong(tool, secretThings) && !anyAmong(tool, "list scanning") {
+		does = Secrets
+	}
+	all := slices.Concat(server, tool)
+	for i, word := range tool {
+		switch {
+		case among(word, toolReads):
+			return does
+		case among(word, toolChanges):
+			for _, things := range []form{{sharedThings, Publish}, {runningThings, Deploy}, {billedThings, Spend}} {
+				if anyAmong(all, things.words) {
+					does |= things.does
+				}
+			}
+			return does
+		case word == "merge" && among(wordAt(tool, i+1), "request requests"), word == "apply" && anyAmong(tool, "patch edit diff"):
+			continue
+		}
+		for _, verb := range toolVerbs {
+			if among(word, verb.words) && !among(tool[len(tool)-1], "get list search read status") {
+				return does | verb.does
+			}
+		}
+	}
+	return does
+}

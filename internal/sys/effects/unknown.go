@@ -1,0 +1,111 @@
+package effects
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+)
+
+// The bounds of the search for a command among another's arguments.
+const (
+	maxLevel  = 3
+	maxBefore = 16 // words before it
+)
+
+var plainWord = lazyregexp.New(`^[a-z][a-z0-9]*([-_:][a-z0-9]+)*$`)
+
+// describeUnknown judges a program by its name, by its subcommands, and by a known command among its arguments.
+func (c *call) describeUnknown() {
+	c.arguments = parse("* --message= --title= --body= --description= --prompt=", c.args)
+	c.Files = slices.Concat(c.files, c.operands)
+	script := among(path.Ext(c.name), ".sh .bash .zsh .py .rb .pl .js .mjs .cjs .ts .php .ps1")
+	if !c.has("--help --dry-run") || script {
+		c.Does = ofTask(path.Base(c.Words[0]))
+		for _, word := range c.sure[:min(2, len(c.sure))] {
+			if !plainWord.MatchString(word) || among(word, harmlessVerbs) {
+				break
+			}
+			c.Does |= ofTask(word)
+		}
+	}
+	first := wordAt(c.operands, 0)
+	switch {
+	case c.has("-c -e --eval --command --exec"), first == "eval":
+	case among(first, "run exec x"):
+		c.runsCommand(1)
+	case isKnown(first) && !among(first, ordinaryWords):
+		c.runsCommand(0)
+	case plainWord.MatchString(first):
+		c.act(1)
+	case script:
+		c.act(0)
+	}
+	if !among(first, harmlessVerbs) || among(first, "run") {
+		c.Does |= c.hidden(c.args)
+	}
+}
+
+// ordinaryWords are programs whose names are more often subcommands or directories.
+const ordinaryWords = "env set export declare test type file diff find date sort tree stat . source task service security pass"
+
+func isKnown(word string) bool {
+	name := programName(word)
+	return word != "" && (readerNamed(name) != nil || programNamed(name) != nil)
+}
+
+// inner describes a command that this one runs.
+func (c *call) inner(words []string) Description {
+	if c.level >= maxLevel || len(words) == 0 {
+		return Description{}
+	}
+	command := c.Command
+	command.Words = words
+	return describe(call{Command: command, level: c.level + 1, plain: c.plain})
+}
+
+// hidden has the risky effects of the first known commands among words.
+func (c *call) hidden(words []string) (does Set) {
+	tries := 0
+	for i, word := range words[:min(len(words), maxBefore)] {
+		if strings.Contains(word, " ") && among(wordAt(words, i-1), "-c -lc -ec") {
+			lines := strings.FieldsFunc(word, func(r rune) bool { return strings.ContainsRune(";&|\n", r) })
+			for _, line := range lines[:min(len(lines), maxBefore)] {
+				does |= c.inner(strings.Fields(strings.NewReplacer(`"`, "", `'`, "").Replace(line))).Does
+			}
+			break
+		}
+		if isKnown(word) && !among(word, ordinaryWords) {
+			does |= c.inner(words[i:]).Does
+			if tries++; tries == 2 { // the first may be the name of a container
+				break
+			}
+		}
+	}
+	return does & Risky
+}
+
+// runsCommand describes a command whose first n operands a further command follows.
+func (c *call) runsCommand(n int) {
+	c.Known = false
+	if c.act(n); n >= len(c.operands) {
+		c.Action = nil
+		return
+	}
+	words := c.args[c.at[n]:]
+	d := c.inner(words)
+	c.Does |= d.Does & Risky
+	if !d.Known {
+		c.Does |= c.hidden(words[1:])
+	}
+	if d.Action == nil && !d.Known && len(words) == 1 {
+		d.Action = words
+	}
+	if c.Action == nil || d.Action == nil || c.unlisted < c.at[n] {
+		c.Action = nil
+		return
+	}
+	c.Action = append(c.Action, d.Action...)
+	c.Rest = slices.Concat(c.Rest[:c.at[n]-n], d.Rest)
+}

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"unicode"
 
-	"mvdan.cc/sh/v3/expand"
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
@@ -16,133 +15,176 @@ import (
 )
 
 const (
-	maxLine        = 64 << 10 // bytes that are parsed
+	maxLine        = 64 << 10 // bytes that are parsed, and bytes of one word
 	maxWords       = 1024     // of one command, after its globs are expanded
-	maxDirectories = 8        // in which a line with cd may run
+	maxDirectories = 8        // in which a command may run
+	maxRounds      = 32       // of a loop that is unrolled
+	maxDepth       = 12       // of wrappers, functions and scripts within each other
+	maxNesting     = 2000     // opening brackets and backquotes in a script, which bound the parser's stack
+	maxParts       = 512
+	maxWork        = 1 << 20 // in all; a unit is about a byte that is expanded or a name that is compared
+	stepWork       = 32      // of a statement, or of a look at the file system
 )
 
-var (
-	// unportable matches unquoted text that bash and zsh expand in ways that are not followed here, or that depend on the locale.
-	unportable = lazyregexp.New(`[{}[$?]|\*\*|^=|^~[^/]`)
-	// dotGlob matches a glob that older shells expand to "..".
-	dotGlob = lazyregexp.New(`(^|/)\.+\*`)
-	// quotedText is how agents pass a text of several lines. Its body has nothing that ends the
-	// substitution early in any shell.
-	quotedText = lazyregexp.New("^\"\\$\\(cat <<'EOF'\n([^)`\\\\]*)\nEOF\n *\\)\"$")
-)
-
-// line is a shell line that is being read.
+// line collects the parts of a shell line. It follows the line as bash and zsh would run it, along
+// every branch. Where the two may differ, or a value is not known yet, the part is opaque.
 type line struct {
-	text   string
-	dirs   []string // where the next command may run, since any cd may have failed
-	parts  []Part
-	rest   Part           // what is not a plain command
-	readBy []*syntax.Stmt // the right sides of pipes
+	parts     []Part
+	work      int
+	exhausted bool
+	jumps     []state                       // at each break, continue and return
+	locals    []string                      // the names after each local
+	functions []*function                   // all that were declared
+	plain     map[*syntax.CallExpr][]string // see [plainDirs]
 }
 
-// shellParts lists the commands of a line that runs in dir. Only literal words and simple globs,
-// joined by ; && || and |, are followed. Anything else adds an opaque part.
+func newLine() *line { return &line{work: maxWork} }
+
+// frame is what surrounds a statement.
+type frame struct {
+	text       string   // the script that it is in
+	input      *value   // its here-document, or what a simple command pipes to it
+	heredoc    bool     // the input is a here-document
+	file       *value   // the file on its standard input
+	piped      bool     // it reads another command's output
+	wrapped    bool     // another command runs it
+	posix      bool     // the shell may be dash
+	fed        bool     // the shell reads the script from standard input
+	inFunction bool     // local is allowed
+	message    bool     // the command is git or gh, whose long arguments are prose
+	pathsFrom  []string // replaces the directories in which the command's words are resolved
+	depth      int
+}
+
+func (f frame) source(n syntax.Node) string {
+	end := min(int(n.End().Offset()), len(f.text))
+	return f.text[min(int(n.Pos().Offset()), end):end]
+}
+
+// after is the text that follows a node.
+func (f frame) after(n syntax.Node) string { return f.text[min(int(n.End().Offset()), len(f.text)):] }
+
+// shellParts lists the commands of a line that runs in dir, and the files that it redirects.
 func shellParts(text, dir string) []Part {
-	file, err := syntax.NewParser(syntax.KeepComments(true)).Parse(strings.NewReader(text[:min(len(text), maxLine)]), "")
-	if err != nil || len(text) > maxLine || runtime.GOOS == "windows" { // there the shell may be PowerShell
+	if runtime.GOOS == "windows" { // there the shell may be PowerShell
 		return []Part{{Words: strings.Fields(text), Opaque: true}}
 	}
-	l := &line{text: text, dirs: protect.Resolve("", dir)[:1]}
-	l.rest.Opaque = strings.ContainsFunc(text, func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' })
-	if syntax.Walk(file, l.visit); l.rest.Opaque || len(l.parts) == 0 {
-		l.rest.Opaque = true
-		return append(l.parts, l.rest)
+	l, start := newLine(), startIn(dir)
+	file, sure := parseScript(text)
+	if sure {
+		l.plain = l.plainDirs(file, frame{text: text}, start)
+	}
+	l.file(file, sure, frame{text: text}, start)
+	l.uncalled(start)
+	if l.exhausted || len(l.parts) == 0 {
+		l.parts = append(l.parts, Part{Words: strings.Fields(text), Opaque: true})
+	}
+	for i := range l.parts {
+		l.parts[i].about.Extended = l.plain == nil
 	}
 	return l.parts
 }
 
-func (l *line) visit(node syntax.Node) (descend bool) {
-	switch n := node.(type) {
-	case nil, *syntax.File:
-	case *syntax.Stmt:
-		l.rest.Opaque = l.rest.Opaque || n.Negated || n.Background || n.Coprocess || n.Disown || n.Cmd == nil
-	case *syntax.BinaryCmd:
-		if n.Op == syntax.Pipe || n.Op == syntax.PipeAll {
-			l.readBy = append(l.readBy, n.Y)
-		}
-	case *syntax.CallExpr:
-		return !l.command(n)
-	case *syntax.Redirect:
-		if slices.Contains([]string{"2>&1", ">&2", ">/dev/null", "2>/dev/null", "</dev/null"}, strings.ReplaceAll(l.source(n), " ", "")) && n.Word.Lit() != "" {
-			return false
-		}
-		l.rest.Opaque, l.rest.Words = true, append(l.rest.Words, l.guess(n.Word))
-	default:
-		l.rest.Opaque = true
+// splitToken matches a line continuation within a variable's name or an operator.
+var splitToken = lazyregexp.New(`(\$[\w{(]*|[<>])\\\n|[&|(]\\\n[&|(>]`)
+
+// parseScript returns what can be read of a script, and whether the shells read it in the same way.
+func parseScript(text string) (file *syntax.File, sure bool) {
+	file = &syntax.File{}
+	if len(text) > maxLine || strings.Count(text, "(")+strings.Count(text, "{")+strings.Count(text, "`") > maxNesting {
+		return file, false
 	}
-	return true
+	for _, language := range []syntax.LangVariant{syntax.LangBash, syntax.LangZsh} {
+		parser := syntax.NewParser(syntax.KeepComments(true), syntax.Variant(language))
+		if whole, err := parser.Parse(strings.NewReader(text), ""); err == nil {
+			return whole, language == syntax.LangBash && readAlike(whole, text)
+		}
+	}
+	for stmt, err := range syntax.NewParser().StmtsSeq(strings.NewReader(text)) { // bash runs those before the error
+		if err != nil {
+			break
+		}
+		file.Stmts = append(file.Stmts, stmt)
+	}
+	return file, false
 }
 
-func (l *line) source(n syntax.Node) string { return l.text[n.Pos().Offset():n.End().Offset()] }
-
-// command adds a simple command, and reports whether all of it is known.
-func (l *line) command(n *syntax.CallExpr) (known bool) {
-	var words []string
-	known = len(n.Assigns) == 0
-	for _, word := range n.Args {
-		fields, ok := l.expand(word)
-		if !ok {
-			fields, known = []string{l.guess(word)}, false
+func readAlike(file *syntax.File, text string) bool {
+	isControl := func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' }
+	alike := !strings.ContainsFunc(text, isControl) && !splitToken.MatchString(text)
+	syntax.Walk(file, func(node syntax.Node) bool {
+		if c, ok := node.(*syntax.Comment); ok && strings.HasSuffix(c.Text, "\\\n") {
+			alike = false // the parser continues the command on the next line, and shells do not
 		}
-		words = append(words, fields...)
+		return alike
+	})
+	return alike
+}
+
+// script follows the text that a command hands to a shell.
+func (l *line) script(text value, at frame, s state) outcome {
+	if at.text, at.depth = text.text, at.depth+1; !l.spend(len(text.text)) {
+		return either(s)
 	}
-	if len(words) == 0 || len(words) > maxWords {
-		l.rest.Opaque = true
+	file, sure := parseScript(text.text)
+	return l.file(file, sure && text.is == exact, at, s)
+}
+
+func (l *line) file(file *syntax.File, sure bool, at frame, s state) outcome {
+	s.unsure = s.unsure || !sure
+	out := l.list(file.Stmts, at, s)
+	if !sure {
+		l.doubt(at.text, at)
+	}
+	return out
+}
+
+// spend reports whether there is enough work left.
+func (l *line) spend(work int) bool {
+	l.work -= work
+	l.exhausted = l.exhausted || l.work < 0 || len(l.parts) >= maxParts
+	return !l.exhausted
+}
+
+// doubt adds an opaque part for a text that is not followed.
+func (l *line) doubt(text string, at frame) {
+	if l.spend(len(text)) {
+		l.parts = append(l.parts, Part{Words: strings.Fields(text), Opaque: true, about: Details{Wrapped: at.wrapped}})
+	}
+}
+
+// add adds the part of a command. It reports false if the line has used up its work.
+func (l *line) add(words []value, at frame, s state) bool {
+	if !l.spend(len(words) * len(s.dirs) * stepWork) {
 		return false
 	}
-	p := commandPart(words, l.dirs)
-	p.about.Piped = slices.ContainsFunc(l.readBy, func(s *syntax.Stmt) bool { return !s.Pos().After(n.Pos()) && s.End().After(n.Pos()) })
-	if l.parts = append(l.parts, p); words[0] == "cd" && len(words) == 2 && !strings.ContainsAny(words[1][:min(1, len(words[1]))], "-+") && len(l.dirs) < maxDirectories {
-		l.dirs = slices.Compact(slices.Sorted(slices.Values(p.Paths)))
-	} else if slices.Contains([]string{"cd", "pushd", "popd"}, words[0]) {
-		known = false
+	dirs := s.realDirs()
+	p := commandPart(texts(words), dirs)
+	if at.pathsFrom != nil {
+		p.Paths = commandPart(p.Words, at.pathsFrom).Paths
 	}
-	l.rest.Opaque = l.rest.Opaque || !known
-	return known
-}
-
-// expand returns the fields of a word that does not depend on the shell or its state.
-func (l *line) expand(word *syntax.Word) (fields []string, ok bool) {
-	if m := quotedText.FindStringSubmatch(l.source(word)); m != nil && !strings.Contains(m[1], "EOF") {
-		return []string{strings.TrimRight(m[1], "\n")}, true
-	}
-	ok, glob := true, false
-	for _, part := range word.Parts {
-		switch p := part.(type) {
-		case *syntax.Lit:
-			ok, glob = ok && !unportable.MatchString(p.Value) && (p.Value != "~" || len(word.Parts) == 1), glob || strings.Contains(p.Value, "*")
-		case *syntax.SglQuoted:
-			ok = ok && !p.Dollar
-		case *syntax.DblQuoted:
-			ok = ok && !p.Dollar && !slices.ContainsFunc(p.Parts, func(p syntax.WordPart) bool { _, isLit := p.(*syntax.Lit); return !isLit })
-		default:
-			ok = false
+	p.about.Wrapped, p.about.Piped = at.wrapped, at.piped
+	if !onlyShows(words) {
+		for i, word := range words {
+			if word.is != exact {
+				p.about.Unknown = append(p.about.Unknown, i)
+			}
 		}
 	}
-	if !ok || glob && (len(l.dirs) > 1 || dotGlob.MatchString(strings.ReplaceAll(l.guess(word), `\`, ""))) {
-		return nil, false
+	p.Opaque = s.unsure || s.lost || p.about.Unknown != nil || len(words) > maxWords
+	for _, set := range s.environment {
+		p.about.Environment = append(p.about.Environment, set.name+"="+set.text)
+		p.Opaque = p.Opaque || set.is != exact
 	}
-	fields, err := expand.Fields(&expand.Config{Env: l.environment(), ReadDir2: os.ReadDir}, word)
-	return fields, err == nil
-}
-
-func (l *line) environment() expand.Environ {
-	return expand.ListEnviron("HOME="+protect.Home("~"), "PWD="+l.dirs[0])
-}
-
-// guess is what a word most likely becomes. It serves only to deny or hold a call.
-func (l *line) guess(word *syntax.Word) string {
-	text := l.source(word)
-	if strings.ContainsAny(text, "(`{") { // expanding it would run or compute something
-		return strings.Trim(text, `"'`)
+	if at.heredoc {
+		p.about.Input = at.input.text
+		p.Opaque = p.Opaque || at.input.is == foreign || at.input.is != exact && p.Words[0] != "cat"
 	}
-	text, _ = expand.Literal(&expand.Config{Env: l.environment()}, word) // without a guess, the word is empty
-	return text
+	if first := words[0]; first.is == exact && strings.Contains(first.text, "/") && len(dirs) > 0 {
+		p.about.Program = protect.Resolve(dirs[0], first.text)[0]
+	}
+	l.parts = append(l.parts, p)
+	return true
 }
 
 // commandPart does not know which words are paths, so it resolves all of them in each directory.
@@ -177,10 +219,14 @@ func isPattern(word string) bool {
 
 // OfCommand is the call of a program that no shell reads. Its directory, which has no links, is its project.
 func OfCommand(program string, words []string, dir string) Call {
-	part := commandPart(words, []string{dir})
-	part.about.Program = program
+	l := newLine()
+	l.program(exactly(words...), frame{}, startIn(dir))
+	if l.exhausted || len(l.parts) == 0 {
+		l.parts = []Part{commandPart(words, []string{dir})}
+	}
+	l.parts[0].about.Program = program
 	arguments := map[string]any{"command": Quote(words...), "directory": dir, "program": program}
-	c := Call{Tool: Shell, Arguments: arguments, Project: ProjectAt(dir), Parts: []Part{part}, direct: true}
+	c := Call{Tool: Shell, Arguments: arguments, Project: ProjectAt(dir), Parts: l.parts, direct: true}
 	c.describe()
 	return c
 }

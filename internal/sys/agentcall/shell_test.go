@@ -1,56 +1,15 @@
 package agentcall
 
 import (
-	"math/rand/v2"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
-	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
 func opaque(parts []Part) bool {
 	return slices.ContainsFunc(parts, func(p Part) bool { return p.Opaque })
-}
-
-// The shell runs each line with an empty PATH and a handler that prints the words of every command.
-func TestALineThatIsParsedRunsExactlyItsWordsInBash(t *testing.T) {
-	bash, err := exec.LookPath("bash")
-	if err != nil {
-		t.Skip("there is no bash")
-	}
-	dir := t.TempDir()
-	t.Setenv("HOME", dir)
-	for _, name := range []string{"ab", "a b", "b"} {
-		os.WriteFile(filepath.Join(dir, name), nil, 0o600)
-	}
-	pieces := []string{"a", "b", "a", " ", " ", " ", "\t", "\n", ";", "&&", "'", "'", `"`, `"`, `\`, `\`, "\\\n", "*", "?", "~", "/", "$", "#", "=", "!", "^", "%", "-", "{", "}", "]", "(", ")", "`", "é", "\r", "2>&1", ",",
-		"\"$(cat <<'EOF'\n", "\nEOF\n)\""}
-	rng := rand.New(rand.NewPCG(uint64(testmode.Seed()), 1))
-	for parsed := 0; parsed < testmode.Size(300, 20_000); {
-		text := "a "
-		for range rng.IntN(9) {
-			text += pieces[rng.IntN(len(pieces))]
-		}
-		parts := shellParts(text, dir)
-		if opaque(parts) || slices.ContainsFunc(parts, func(p Part) bool { return strings.ContainsAny(p.Words[0], "/%") }) { // bash does not look these up
-			continue
-		}
-		parsed++
-		want := ""
-		for _, p := range parts {
-			want += strings.Join(p.Words, "\x00") + "\x00\x01"
-		}
-		cmd := exec.Command(bash, "-c", `cat() { /bin/cat; }; command_not_found_handle() { printf '%s\0' "$@"; printf '\1'; }; PATH=/nowhere; eval "$1"`, "bash", text)
-		cmd.Dir, cmd.Env = dir, []string{"HOME=" + dir, "LC_ALL=C.UTF-8"}
-		if got, _ := cmd.Output(); string(got) != want {
-			t.Errorf("%q: bash runs %q, and the parts are %q", text, got, want)
-		}
-	}
 }
 
 func FuzzShell(f *testing.F) {

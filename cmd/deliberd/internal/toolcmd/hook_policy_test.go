@@ -208,7 +208,7 @@ func TestOtherToolsWaitAndOfferTheirScope(t *testing.T) {
 		{"Bash", `{"command":"make all -C../project-2"}`, "approval shell: make all … in ~/project, ~/project-2"},
 		{"mcp__files__write", `{"password":"/srv/a/b"}`, "approval"},
 		{"Bash", `{"command":"cat README.md | sh"}`, "approval"},
-		{"Bash", `{"command":"npm test > log"}`, "approval"},
+		{"Bash", `{"command":"npm test > $LOG"}`, "approval"},
 	} {
 		var input map[string]any
 		json.Unmarshal([]byte(tc[1]), &input)

@@ -1,0 +1,249 @@
+package agentcall
+
+import (
+	"maps"
+	"slices"
+
+	"mvdan.cc/sh/v3/syntax"
+)
+
+func (l *line) list(stmts []*syntax.Stmt, at frame, s state) outcome {
+	out := either(s)
+	for _, stmt := range stmts {
+		out = l.statement(stmt, at, out.any())
+	}
+	return out
+}
+
+func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
+	if n == nil || !l.spend(stepWork+len(s.variables)+len(s.environment)*len(s.environment)) {
+		return either(s)
+	}
+	at, s = l.redirections(n, at, s)
+	out := l.compound(n.Cmd, at, s)
+	if len(n.Redirs) > 0 { // if one fails, the command does not run
+		out.failed = out.failed.or(s)
+	}
+	switch {
+	case n.Background || n.Coprocess || n.Disown:
+		if _, isList := n.Cmd.(*syntax.BinaryCmd); isList { // zsh puts only the last pipeline in the background
+			return either(s.or(out.any()))
+		}
+		return either(s)
+	case n.Negated: // zsh does not negate the failure of a redirection
+		return either(out.any())
+	}
+	return out
+}
+
+func (l *line) compound(command syntax.Command, at frame, s state) outcome {
+	switch n := command.(type) {
+	case nil:
+		return either(s)
+	case *syntax.CallExpr:
+		return l.call(n, at, s)
+	case *syntax.BinaryCmd:
+		return l.binary(n, at, s)
+	case *syntax.Block:
+		return l.list(n.Stmts, at, s)
+	case *syntax.Subshell:
+		l.list(n.Stmts, at, s)
+		return either(s)
+	case *syntax.TimeClause:
+		return either(s.or(l.statement(n.Stmt, at, s).any()))
+	case *syntax.IfClause:
+		return l.branches(n, at, s)
+	case *syntax.CaseClause:
+		return either(l.cases(n, at, s))
+	case *syntax.WhileClause:
+		return either(l.repeat(s, func(s state) state {
+			tested := l.list(n.Cond, at, s).any()
+			return tested.or(l.list(n.Do, at, tested).any())
+		}))
+	case *syntax.ForClause:
+		return either(l.loop(n, at, s))
+	case *syntax.FuncDecl:
+		return either(l.declare(n, at, s))
+	case *syntax.DeclClause:
+		return either(l.declaration(n, at, s))
+	case *syntax.TestClause:
+		return either(l.condition(n, at, s))
+	case *syntax.ArithmCmd:
+		s.unsure = s.unsure || at.posix // dash reads two subshells
+		return either(l.arithmetic(n.X, at, s))
+	}
+	return either(l.unfollowed(command, at, s))
+}
+
+// unfollowed adds an opaque part for a node, and the statements within it.
+func (l *line) unfollowed(node syntax.Node, at frame, s state) state {
+	s = s.confused()
+	l.doubt(at.source(node), at)
+	syntax.Walk(node, func(inner syntax.Node) bool {
+		stmt, ok := inner.(*syntax.Stmt)
+		if ok {
+			l.statement(stmt, at, s)
+		}
+		return !ok
+	})
+	return s
+}
+
+func (l *line) binary(n *syntax.BinaryCmd, at frame, s state) outcome {
+	first := len(l.parts)
+	x := l.statement(n.X, at, s)
+	switch n.Op {
+	case syntax.AndStmt:
+		y := l.statement(n.Y, at, x.ok)
+		return outcome{y.ok, y.failed.or(x.failed)}
+	case syntax.OrStmt:
+		y := l.statement(n.Y, at, x.failed)
+		return outcome{y.ok.or(x.ok), y.failed}
+	}
+	at.input, at.heredoc, at.file, at.piped = l.printed(n.X, l.parts[first:], at, s), false, nil, true
+	return either(s.or(l.statement(n.Y, at, s).any())) // zsh runs the last command of a pipeline itself, and bash does not
+}
+
+func (l *line) branches(n *syntax.IfClause, at frame, s state) outcome {
+	if len(n.Cond) == 0 { // else
+		return l.list(n.Then, at, s)
+	}
+	tested := l.list(n.Cond, at, s)
+	out := l.list(n.Then, at, tested.ok)
+	if n.Else == nil {
+		return out.or(either(tested.failed))
+	}
+	return out.or(l.branches(n.Else, at, tested.failed))
+}
+
+func (l *line) cases(n *syntax.CaseClause, at frame, s state) state {
+	s = l.prepare(n.Word, at, s)
+	out := s
+	for _, item := range n.Items {
+		for _, pattern := range item.Patterns {
+			s = l.prepare(pattern, at, s)
+		}
+		end := l.list(item.Stmts, at, s).any()
+		if out = out.or(s).or(end); item.Op != syntax.Break {
+			s = s.or(end)
+		}
+	}
+	return out
+}
+
+// landed joins a state with those from which the line has jumped since it had made some jumps.
+func (l *line) landed(s state, jumps int) state {
+	for _, from := range l.jumps[jumps:] {
+		if l.spend(stepWork + len(s.variables)) {
+			s = s.or(from)
+		}
+	}
+	return s
+}
+
+// repeat follows a body that runs any number of times. It widens the state until the body adds
+// nothing to it, and keeps the parts of that last round.
+func (l *line) repeat(s state, body func(state) state) state {
+	for first := len(l.parts); ; l.parts = l.parts[:first] {
+		jumps := len(l.jumps)
+		next := s.or(l.landed(body(s), jumps))
+		if next.equal(s) || !l.spend(stepWork) {
+			return next
+		}
+		s = next
+	}
+}
+
+func (l *line) loop(n *syntax.ForClause, at frame, s state) state {
+	if counted, ok := n.Loop.(*syntax.CStyleLoop); ok {
+		return l.repeat(l.arithmetic(counted.Init, at, s), func(s state) state {
+			tested, jumps := l.arithmetic(counted.Cond, at, s), len(l.jumps)
+			return tested.or(l.arithmetic(counted.Post, at, l.landed(l.list(n.Do, at, tested).any(), jumps)))
+		})
+	}
+	over, ok := n.Loop.(*syntax.WordIter)
+	if !ok || n.Select || over.Name == nil || !over.InPos.IsValid() {
+		return l.unfollowed(n, at, s)
+	}
+	for _, item := range over.Items {
+		s = l.prepare(item, at, s)
+	}
+	round := func(item value, s state) state {
+		return l.list(n.Do, at, l.assign(over.Name.Value, item, false, at, s)).any()
+	}
+	out := state{ended: true}
+	for i, way := range l.expansions(over.Items, at, s) {
+		end, jumps := way.state, len(l.jumps)
+		if allExact(way.words) && len(way.words) <= maxRounds && len(way.words) > 0 {
+			for _, item := range way.words {
+				end = l.landed(round(item, end), jumps)
+			}
+		} else {
+			item := value{text: "$" + over.Name.Value, is: max(joined(way.words).is, produced)}
+			end = l.repeat(end, func(s state) state { return round(item, s) })
+		}
+		if out = out.or(end); i == 0 {
+			out = end
+		}
+	}
+	return out
+}
+
+// function is a function that the line declares.
+type function struct {
+	body   *syntax.Stmt
+	text   string // the script that it is in
+	called bool
+}
+
+// reservedFunctions are called by a shell itself, or replace a command that is followed without a part.
+const reservedFunctions = `command_not_found_handle* chpwd precmd preexec periodic zsh* TRAP* export local cat pwd echo printf`
+
+func (l *line) declare(n *syntax.FuncDecl, at frame, s state) state {
+	if n.Name == nil || !functionName.MatchString(n.Name.Value) || listed(reservedFunctions, n.Name.Value) ||
+		listed(shellBuiltins, n.Name.Value) {
+		return l.unfollowed(n, at, s)
+	}
+	switch n.Body.Cmd.(type) {
+	case *syntax.Block, *syntax.Subshell:
+	default: // the parser takes all of `f() { a; } && b` for the body
+		return l.unfollowed(n, at, s)
+	}
+	i := slices.IndexFunc(l.functions, func(f *function) bool { return f.body == n.Body })
+	if i < 0 {
+		i, l.functions = len(l.functions), append(l.functions, &function{body: n.Body, text: at.text})
+	}
+	functions := map[string]*function{}
+	maps.Copy(functions, s.functions)
+	functions[n.Name.Value] = l.functions[i]
+	s.functions = functions
+	return s
+}
+
+func (l *line) invoke(f *function, words []value, at frame, s state) state {
+	if at.depth++; at.depth > maxDepth {
+		l.doubt(joined(words).text, at)
+		return s.confused()
+	}
+	f.called, at.text, at.inFunction = true, f.text, true
+	jumps, locals := len(l.jumps), len(l.locals)
+	end := l.landed(l.statement(f.body, at, s.withArguments(words[1:])).any(), jumps)
+	if local := l.locals[locals:]; len(local) > 0 {
+		end = end.without(func(name string) bool { return slices.Contains(local, name) })
+		end.environment = possibleSettings(end.environment, s.environment)
+	}
+	end = end.without(isPositional)
+	if outer, known := s.arguments(); known && !end.unsure {
+		end = end.withArguments(outer)
+	}
+	return end
+}
+
+// uncalled adds the commands of the functions that the line does not call by name.
+func (l *line) uncalled(s state) {
+	for i := 0; i < len(l.functions); i++ {
+		if f := l.functions[i]; !f.called {
+			l.statement(f.body, frame{text: f.text}, s.confused())
+		}
+	}
+}

@@ -1,0 +1,138 @@
+package agentcall
+
+import (
+	"slices"
+	"strings"
+
+	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/sys/protect"
+)
+
+var (
+	// delimiter matches the words after << that all shells read alike.
+	delimiter = lazyregexp.New(`^(\\?\w[\w.-]*|'\w[\w .-]*'|"\w[\w .-]*")$`)
+	// numberGlob matches <1-9>, which is two redirections in bash and a glob in zsh.
+	numberGlob = lazyregexp.New(`^<\d*-\d*>`)
+)
+
+// redirections adds a part for each file that a statement opens, and returns the frame of its command.
+func (l *line) redirections(n *syntax.Stmt, at frame, s state) (frame, state) {
+	outer, inputs := at, 0
+	if at.piped {
+		inputs++
+	}
+	for _, r := range n.Redirs {
+		s = l.prepare(r, outer, s)
+		if !portable(r, at) {
+			l.doubt(at.source(r.Word), at)
+			s = s.confused()
+		}
+		known := s
+		if call, ok := n.Cmd.(*syntax.CallExpr); ok && len(call.Assigns) > 0 { // the shells differ in which comes first
+			known = s.after(call.Assigns, s)
+		}
+		var input, file *value
+		switch r.Op {
+		case syntax.Hdoc, syntax.DashHdoc:
+			input = new(l.document(r, outer, known))
+		case syntax.WordHdoc:
+			input = new(l.single(r.Word, outer, known))
+			input.text += "\n"
+		default:
+			file = l.open(r, outer, known)
+		}
+		if r.N != nil && r.N.Value != "0" || r.N == nil && r.Op.String()[0] != '<' {
+			continue
+		}
+		at.input, at.heredoc, at.file = input, input != nil, file
+		at.piped = at.piped || input == nil && file == nil
+		if inputs++; inputs > 1 && input != nil { // zsh reads them all, and bash the last
+			input.is = max(input.is, produced)
+		} else if inputs > 1 {
+			at.file, at.piped = nil, true
+		}
+	}
+	return at, s
+}
+
+// portable reports whether the shells agree on the form of a redirection.
+func portable(r *syntax.Redirect, at frame) bool {
+	op, word := r.Op.String(), at.source(r.Word)
+	switch {
+	case r.N != nil && (len(r.N.Value) > 1 || op[0] == '&' || strings.HasPrefix(op, "<<") && r.N.Value != "0"),
+		strings.IndexAny(word, "!|") == 0, at.posix && op[0] == '&', numberGlob.MatchString(at.text[r.OpPos.Offset():]):
+		return false
+	case r.Op == syntax.Hdoc || r.Op == syntax.DashHdoc:
+		return delimiter.MatchString(word) && (r.Hdoc == nil || isQuoted(r, at) || !strings.Contains(at.source(r.Hdoc), "\\\n"))
+	case r.Op == syntax.DplIn || r.Op == syntax.DplOut:
+		return word == "-" || len(word) == 1 && isDigits(word) ||
+			r.Op == syntax.DplOut && r.N == nil && strings.ContainsAny(r.Word.Lit(), "/.")
+	}
+	return true
+}
+
+// open adds the parts of a redirection from or to a file. It returns the file, or nil for a pipe or a descriptor.
+func (l *line) open(r *syntax.Redirect, at frame, s state) (file *value) {
+	_, isPipe := r.Word.Parts[0].(*syntax.ProcSubst)
+	if word := r.Word.Lit(); isPipe && len(r.Word.Parts) == 1 || (r.Op == syntax.DplIn || r.Op == syntax.DplOut) && (word == "-" || isDigits(word)) {
+		return nil
+	}
+	for _, way := range l.expansions([]*syntax.Word{r.Word}, at, s) {
+		for _, word := range way.words {
+			if file = &word; r.Op == syntax.RdrIn || r.Op == syntax.RdrInOut {
+				l.addFile(Read, word, at, way.state)
+			}
+			if r.Op != syntax.RdrIn {
+				l.addFile(Edit, word, at, way.state)
+			}
+		}
+	}
+	return file
+}
+
+// addFile adds the part of a file that the shell opens on this machine.
+func (l *line) addFile(kind string, file value, at frame, s state) {
+	streams := []string{"/dev/null", "/dev/stdin", "/dev/stdout", "/dev/stderr"}
+	if file.is == exact && slices.Contains(streams, file.text) || len(s.dirs) == 0 || !l.spend(len(s.dirs)*stepWork) {
+		return
+	}
+	p := Part{about: Details{Kind: kind, Wrapped: at.wrapped, Dirs: s.realDirs()}}
+	for _, dir := range p.about.Dirs {
+		p.Paths = append(p.Paths, protect.Resolve(dir, file.text)...)
+	}
+	p.Paths = slices.Compact(slices.Sorted(slices.Values(p.Paths)))
+	p.Opaque = file.is != exact || s.unsure || s.lost && !strings.HasPrefix(file.text, "/") ||
+		strings.HasPrefix(file.text, "/dev/tcp/") || strings.HasPrefix(file.text, "/dev/udp/") // bash connects
+	l.parts = append(l.parts, p)
+}
+
+func isQuoted(r *syntax.Redirect, at frame) bool {
+	return r.Op != syntax.WordHdoc && strings.ContainsAny(at.source(r.Word), `'"\`)
+}
+
+// document is the text of a here-document.
+func (l *line) document(r *syntax.Redirect, at frame, s state) value {
+	if r.Hdoc == nil {
+		return value{}
+	} else if isQuoted(r, at) {
+		return value{text: withoutTabs(r.Hdoc.Lit(), r)}
+	}
+	var w spelling
+	if l.spell(&w, r.Hdoc.Parts, escapedInText, at, s); w.variable && r.Op == syntax.DashHdoc { // a value keeps its tabs
+		w.doubt()
+	}
+	return value{text: withoutTabs(w.String(), r), is: w.value().is}
+}
+
+func withoutTabs(text string, r *syntax.Redirect) string {
+	if r.Op != syntax.DashHdoc {
+		return text
+	}
+	var kept strings.Builder
+	for one := range strings.Lines(text) {
+		kept.WriteString(strings.TrimLeft(one, "\t"))
+	}
+	return kept.String()
+}

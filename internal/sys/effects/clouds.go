@@ -94,7 +94,7 @@ var clouds = []program{
 	{names: "gcloud gsutil az doctl hcloud linode-cli oci scw ibmcloud openstack bq s3cmd rclone mc azcopy", depth: 1,
 		options: "-mq --project= --region= --zone= --format= --subscription= --name= --resource-group= --query=",
 		refine:  describeCloud, forms: []form{
-			{"!config|configure|components|extension ... " + cloudChanges, Deploy}, {"deploy|ssh", Deploy},
+			{"!config|configure|components|extension ... " + cloudChanges, Deploy}, {"ssh", Deploy},
 			{"... create|mb|mk|launch", Deploy | Spend}, {"... " + cloudDeletes, Deploy | Destroy},
 			{"... print-*-token|get-access-token|get-credentials|access|create-for-rbac|show-connection-string", Secrets},
 			{"... secret|keys|credential show|list|set|create|download|reset", Secrets},

@@ -19,7 +19,10 @@ type program struct {
 	refine  func(*call) // says what forms cannot
 }
 
-const noAction = -1
+const (
+	noAction = -1
+	maxDepth = 4
+)
 
 // form gives effects to the commands that have all its words. A word has alternatives between bars. One that
 // begins with a dash is an option, and the others are the first operands, where ... skips any number of them.
@@ -129,7 +132,7 @@ func (c *call) apply(p *program, options string) {
 	c.arguments = parse(options, c.args)
 	c.Files = slices.Concat(c.files, c.operands)
 	depth := p.depth
-	for depth > 0 && among(wordAt(c.operands, depth-1), p.groups) {
+	for 0 < depth && depth < maxDepth && among(wordAt(c.operands, depth-1), p.groups) {
 		depth++
 	}
 	c.act(depth)
@@ -191,7 +194,9 @@ func (c *call) fits(words string) bool {
 			return false
 		}
 	}
-	return begins(c.operands, operands) || begins(c.sure, operands) && !strings.Contains(words, " !")
+	// Without the doubtful operands, a form that needs one to be absent would fit too easily.
+	negative := slices.ContainsFunc(operands, func(word string) bool { return word[0] == '!' })
+	return begins(c.operands, operands) || !negative && begins(c.sure, operands)
 }
 
 func begins(operands, words []string) bool {

@@ -15,11 +15,13 @@ func readSed(c *call) {
 	if inPlace && len(paths) > 0 && paths[0] == "" { // BSD's suffix
 		paths = paths[1:]
 	}
-	if len(paths) > 0 && !c.has("-f") && (len(scripts) == 0 || len(c.late) > 0) {
+	switch {
+	case len(paths) == 0 || c.has("-f"):
+	case len(scripts) == 0:
+		scripts, paths = paths[:1], paths[1:]
+	case len(c.args)-c.at[0] > len(c.operands) && !inPlace:
 		// BSD's sed takes the first operand for the script even if -e follows it.
-		if scripts = append(scripts, paths[0]); len(c.late) == 0 {
-			paths = paths[1:]
-		}
+		scripts = append(scripts, paths[0])
 	}
 	c.refuseIf(c.has("-f") || !sedOnlyPrints(strings.Join(scripts, "\n")))
 	c.writesIf(inPlace)

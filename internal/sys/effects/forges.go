@@ -9,15 +9,15 @@ import (
 
 var forges = []program{
 	// Few short options take a value in all subcommands.
-	{names: "gh glab tea", depth: 2, refine: describeForge, options: `-Rq= --repo= --title= --body= --body-file< --notes=
+	{names: "gh glab", depth: 2, refine: describeForge, options: `-Rqtb= --repo= --title= --body= --body-file< --notes=
 		--description= --message= --comment? --subject= --json= --jq= --template= --search= --label= --state= --limit=
 		--web! --hostname!`, forms: []form{
 		{"pr|mr|issue|run|workflow|release|repo|label|ruleset|cache|ci|project view|list|ls|diff|checks|status|watch|trace", Read},
 		{"search", Read}, {"status|version", Read}, {"auth status", Read},
-		{"pr|mr|pulls|issue|issues|discussion create|new|edit|update|comment|note|review|approve|close|reopen|ready|lock|unlock", Publish},
+		{"pr|mr|issue|discussion create|new|edit|update|comment|note|review|approve|close|reopen|ready|lock|unlock", Publish},
 		{"pr|mr|issue transfer|pin|unpin|develop|revert|revoke|rebase|update-branch", Publish},
 		{"release|gist|label|repo|project|snippet create|new|edit|update|upload|fork|rename|archive|sync|item-*|field-*|close", Publish},
-		{"pr|mr|pulls merge|accept", Merge | Publish}, {"pr close -d|--delete-branch", Destroy}, {"repo sync --force", Destroy},
+		{"pr|mr merge|accept", Merge | Publish}, {"pr close -d|--delete-branch", Destroy}, {"repo sync --force", Destroy},
 		{"!alias|extension|config delete|delete-asset|item-delete", Destroy},
 		{"workflow run|enable|disable", Deploy}, {"run|ci|job rerun|cancel|run|retry|trigger", Deploy},
 		{"variable set|update", Deploy}, {"codespace create", Spend},
@@ -43,6 +43,7 @@ func describeForge(c *call) {
 		return
 	}
 	c.Files = nil
+	c.refuseIf(c.name == "gh" && c.fits("mr|ci")) // these would be aliases or extensions
 	c.refuseIf(c.has("-w") && !c.fits("run list") || slices.ContainsFunc(c.values("-q --jq"), jqReaches.MatchString))
 	// A subcommand after an unlisted option may be that option's value.
 	c.refuseIf(len(c.operands) > 1 && c.Action == nil)
@@ -52,8 +53,9 @@ func describeForge(c *call) {
 }
 
 var (
-	otherHost = lazyregexp.New(`://|^[^/ ]+\.[^/ ]+/[^/ ]+/`)
-	mutation  = lazyregexp.New(`\bmutation\b`)
+	otherHost  = lazyregexp.New(`://|^[^/ ]+\.[^/ ]+/[^/ ]+/`)
+	graphQuery = lazyregexp.New(`^\s*\{|\bquery\b[^{]*\{`)
+	mutation   = lazyregexp.New(`\bmutation\b`)
 )
 
 const forgeAPIOptions = `-i -XHfFqtp= --method= --header= --field= --raw-field= --jq= --template= --preview= --cache= --input<
@@ -83,7 +85,7 @@ func describeForgeAPI(c *call) {
 				query += " " + value
 			}
 		}
-		if mutation.MatchString(query) || method != "" && (!strings.Contains(query, "{") || strings.Contains(query, "${")) {
+		if mutation.MatchString(query) || method != "" && !graphQuery.MatchString(query) {
 			c.Does = Publish | ofMutation(query)
 		}
 		c.refuseIf(c.has("--input") || len(c.Files) > 0)

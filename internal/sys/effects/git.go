@@ -1,6 +1,7 @@
 package effects
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
@@ -30,7 +31,8 @@ const gitShowing = `* -nSGIL= -UMBCl? -O< --grep= --author= --committer= --since
 
 const gitListing = "--contains --no-contains --merged --no-merged --points-at= --sort= --format= --color? --no-color --column?"
 
-// gitCommands is the list of git's subcommands, which are parsed as programs are.
+// gitCommands is the list of git's subcommands, which are parsed as programs are. Options without * are all
+// that a reading form may have.
 var gitCommands = []program{
 	{names: "diff log show whatchanged shortlog rev-list diff-tree diff-index diff-files range-diff cherry",
 		options: gitShowing, forms: reads},
@@ -59,7 +61,7 @@ var gitCommands = []program{
 		{"status", Read}, {"deinit|update -f|--force", Destroy},
 	}},
 	{names: "symbolic-ref", options: "-q --quiet --short", forms: []form{{"* !*", Read}}},
-	{names: "config", depth: noAction, options: `-lz -f< --file< --get --get-all --get-regexp --list --local --global --system
+	{names: "config", depth: noAction, options: `+ -lz -f< --file< --get --get-all --get-regexp --list --local --global --system
 		--worktree --show-origin --show-scope --name-only --bool --int --type= --default=`, forms: []form{
 		{"--get|--get-all|--get-regexp|--list|-l", Read}, {"get|list", Read}, {"*.* !*", Read},
 	}},
@@ -91,10 +93,10 @@ var gitCommands = []program{
 	{names: "prune", trial: "-n", forms: []form{{"", Destroy}}},
 	{names: "filter-branch filter-repo", depth: noAction, forms: []form{{"!--analyze", Destroy}}},
 	{names: "credential credential-*", depth: 1, forms: []form{{"", Secrets}}},
-	{names: "commit notes revert cherry-pick", options: "* -mCc= -Ft< --message= --author= --date= --trailer= --fixup="},
+	{names: "commit notes revert cherry-pick", options: "* -m= -F< --message= --author= --date= --trailer= --fixup="},
 	{names: "rebase", options: "* -xsX= --exec= --onto=", code: "-x --exec", refine: func(c *call) {
 		for _, line := range c.values("-x --exec") {
-			c.Does |= c.hidden([]string{"-c", line + " "})
+			c.Does |= c.hiddenInLine(line)
 		}
 	}},
 	{names: "fetch pull ls-remote archive", code: "--upload-pack --exec"},
@@ -104,6 +106,9 @@ var gitCommands = []program{
 	{names: "difftool mergetool hook for-each-repo", depth: noAction},
 	{names: "*"},
 }
+
+// maxDirectory bounds the directory that several -C options name.
+const maxDirectory = 4096
 
 var reads = []form{{"", Read}}
 
@@ -119,7 +124,9 @@ func describeGit(c *call) {
 	sub.Words = c.operands
 	dir := ""
 	for _, next := range c.values("-C") {
-		dir = below(dir, next)
+		if dir = below(dir, next); len(dir) > maxDirectory {
+			dir, c.refused = "/", true
+		}
 	}
 	if c.Disposable != nil {
 		sub.Disposable = func(word string) bool { return c.Disposable(below(dir, word)) }
@@ -131,7 +138,10 @@ func describeGit(c *call) {
 	}
 	c.Action = nil
 	trusted := !slices.ContainsFunc(c.values("-c"), func(s string) bool { return !among(strings.ToLower(s), harmlessSettings) })
-	if !trusted || c.unlisted < c.at[0] || c.has("--config-env --git-dir --work-tree") {
+	if len(c.sure) < len(c.operands) { // the first operand may be the value of an unlisted option
+		c.Does |= c.inner(slices.Concat(c.Words[:1], c.sure)).Does & Risky
+	}
+	if !trusted || c.refused || c.unlisted < c.at[0] || c.has("--config-env --git-dir --work-tree") {
 		c.Does &^= Read
 	} else if sub.Action != nil {
 		c.Action = append([]string{c.spelling(), sub.name}, sub.Action[1:]...)
@@ -141,11 +151,8 @@ func describeGit(c *call) {
 
 func (c *call) describeSubcommand() {
 	p := gitCommands[slices.IndexFunc(gitCommands, func(p program) bool { return among(c.name, p.names) })]
-	if p.options == "" {
-		p.options = "*"
-	}
 	p.trial += " --dry-run --help"
-	c.apply(&p, p.options)
+	c.apply(&p, cmp.Or(p.options, "*"))
 	reading := c.Does == Read || among(c.name, "diff log show grep")
 	switch c.name {
 	case "branch", "tag":
@@ -160,10 +167,7 @@ func (c *call) describeSubcommand() {
 	case "reflog":
 		c.writesIf(anyAmong(c.args, "expire delete drop write"))
 	case "config":
-		c.writesIf(anyAmong(c.operands, "set unset edit rename-section remove-section"))
-		if c.has("--global --system") {
-			c.Files = append(c.Files, "/etc/gitconfig") // stands for the settings outside the repository
-		}
+		c.writesIf(anyAmong(c.operands, "set unset edit rename-section remove-section -*"))
 	case "grep":
 		readGitGrep(c)
 	case "diff":

@@ -22,7 +22,7 @@ var network = []program{
 		// A forge's account has no shell, so connecting only tests the key.
 		if host := wordAt(c.operands, 0); host != "" && !strings.HasPrefix(host, "git@") {
 			c.Files, c.Known, c.Disposable = c.files, false, nil
-			c.Does = Deploy | c.hidden([]string{"-c", strings.Join(c.operands[1:], " ") + " "})
+			c.Does = Deploy | c.hiddenInLine(strings.Join(c.operands[1:], " "))
 		}
 	}},
 	{names: "scp rsync", depth: noAction, options: "-e= --rsh= --exclude= --include= --filter=", trial: "-n --dry-run --list-only",

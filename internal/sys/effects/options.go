@@ -76,6 +76,12 @@ func parse(list string, words []string) arguments {
 			doubtful = !a.options[len(a.options)-1].listed && !strings.Contains(word, "=")
 		}
 	}
+	// An unlisted option may take -- for its value, and a listed one may take no value in some subcommand.
+	for _, word := range words {
+		if name, _, _ := strings.Cut(word, "="); s.forbids(name) {
+			a.refused = true
+		}
+	}
 	return a
 }
 
@@ -113,7 +119,7 @@ func (a *arguments) add(s syntax, o option, given bool, words []string, i int) (
 	}
 	if o.listed = mark != 0; !o.listed {
 		a.unlisted = min(a.unlisted, i)
-		a.refused = a.refused || s["*"] == 0 || s.shortensForbidden(o.name)
+		a.refused = a.refused || s["*"] == 0
 	}
 	a.refused = a.refused || mark == forbidden
 	if (mark == text || mark == file) && !given && i+1 < len(words) {
@@ -129,7 +135,11 @@ func (a *arguments) add(s syntax, o option, given bool, words []string, i int) (
 	return taken
 }
 
-func (s syntax) shortensForbidden(name string) bool {
+// forbids reports whether a name is that of a forbidden long option, or its abbreviation.
+func (s syntax) forbids(name string) bool {
+	if mark, listed := s[name]; listed || !strings.HasPrefix(name, "--") {
+		return mark == forbidden
+	}
 	for long, mark := range s {
 		if mark == forbidden && shortens(name, long) {
 			return true

@@ -55,21 +55,24 @@ func goPattern(patterns []string, language dialect, anyCase bool) string {
 func fromPOSIX(pattern string, language dialect) string {
 	const operators = "(){}|+?" // in a basic expression, only after a backslash
 	var out strings.Builder
+	repeatable := false
 	for i := 0; i < len(pattern); i++ {
 		char, escaped := pattern[i:i+1], false
 		if char == `\` && i+1 < len(pattern) {
 			i++
 			char, escaped = pattern[i:i+1], true
 		}
-		rest := pattern[i+1:]
+		operator := strings.Contains(operators, char) && escaped == (language == basic) || char == "*" && !escaped
+		// A repetition of nothing, of an anchor or of another repetition means something else in Go.
+		if operator && strings.Contains("*+?{", char) && (!repeatable || strings.HasPrefix(pattern[i:], "{,")) {
+			return ""
+		}
+		repeatable = char == ")" || !operator && (escaped && !strings.Contains("<>bB", char) || !escaped && char != "^" && char != "$")
 		switch {
-		case strings.Contains(operators, char):
-			if escaped == (language == extended) {
-				out.WriteByte('\\')
-			} else if char == "{" && strings.HasPrefix(rest, ",") || char == "(" && strings.HasPrefix(rest, "?") {
-				return ""
-			}
+		case operator:
 			out.WriteString(char)
+		case strings.Contains(operators, char):
+			out.WriteString(`\` + char)
 		case escaped && strings.Contains("<>", char):
 			out.WriteString(`\b`)
 		case escaped && strings.Contains(`bBsSwW.*[]^$\/-"=:`, char):

@@ -17,7 +17,7 @@ type reader struct {
 }
 
 var readers = []reader{
-	{names: "cat tac rev nl comm cmp paste fold expand unexpand column od hexdump realpath readlink df", options: "*"},
+	{names: "cat tac rev nl comm cmp paste fold expand unexpand column od hexdump realpath readlink df", options: "* -f<"},
 	{names: "head tail", options: "* -nc= --lines= --bytes="},
 	{names: "cut", options: "* -bcdf= --delimiter= --fields= --output-delimiter="},
 	{names: "wc", options: "* --files0-from!"},
@@ -151,7 +151,7 @@ var (
 )
 
 func readEcho(c *call) {
-	c.Files = nil
+	c.Files, c.refused = nil, false
 	for _, word := range c.args {
 		for _, found := range variable.FindAllStringSubmatch(word, -1) {
 			if found[2] == "" && isSecretName(found[1]) {
@@ -159,10 +159,16 @@ func readEcho(c *call) {
 			}
 		}
 	}
-	if format := wordAt(c.operands, 0); c.name == "printf" {
-		c.refuseIf(len(c.options) > 0 && c.has("-v") || assigningFormat.MatchString(format) ||
-			numberFormat.MatchString(format) && strings.ContainsAny(strings.Join(from(c.operands, 1), ""), "[="))
+	if c.name != "printf" {
+		return
 	}
+	words := c.args
+	if wordAt(words, 0) == "--" {
+		words = words[1:]
+	}
+	format := wordAt(words, 0)
+	c.refuseIf(strings.HasPrefix(format, "-v") || assigningFormat.MatchString(format) ||
+		numberFormat.MatchString(format) && strings.ContainsAny(strings.Join(from(words, 1), ""), "[="))
 }
 
 // readTest refuses -v, -R and -t with a name, whose subscript the shell would evaluate.

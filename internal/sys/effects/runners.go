@@ -40,6 +40,10 @@ var runners = []program{
 
 // describeTargets is for programs whose operands are all tasks, or variables for them.
 func describeTargets(c *call) {
+	if jobs := wordAt(c.sure, 0); jobs != "" && jobs == c.operands[0] && strings.Trim(jobs, "0123456789") == "" { // -j 4
+		c.operands, c.sure, c.at = c.operands[1:], c.sure[1:], c.at[1:]
+		c.act(1)
+	}
 	for _, target := range c.operands {
 		if strings.Contains(target, "=") {
 			c.Action = nil

@@ -7,7 +7,7 @@ import (
 )
 
 const grepOptions = `-abcEFGhHiIlLnoPqrRsSUvwxzZ -ABemd= -C= -f< --regexp= --file< --include= --exclude= --exclude-dir=
-	--exclude-from< --color? --colour? --context? --after-context= --before-context= --max-count= --binary-files=
+	--exclude-from< --color? --colour? --context= --after-context= --before-context= --max-count= --binary-files=
 	--directories= --recursive --dereference-recursive --line-number --ignore-case --invert-match --word-regexp
 	--line-regexp --count --files-with-matches --files-without-match --only-matching --quiet --silent --no-messages
 	--with-filename --no-filename --extended-regexp --fixed-strings --basic-regexp --perl-regexp --line-buffered --text
@@ -58,7 +58,7 @@ func (c *call) grepDialect() dialect {
 
 func readGrep(c *call) {
 	patterns, paths := c.takePattern()
-	for _, lines := range c.values("-C") { // older BSD versions take only an attached number
+	for _, lines := range c.values("-C --context") { // older BSD versions take only an attached number
 		c.refuseIf(strings.Trim(lines, "0123456789") != "")
 	}
 	if !c.has("-r -R --recursive --dereference-recursive -d --directories") {

@@ -43,7 +43,7 @@ func OfTool(name string, arguments map[string]any) Set {
 	for key, value := range arguments {
 		text, _ := value.(string)
 		switch key = strings.ToLower(key); {
-		case among(key, "sql query statement statements"):
+		case among(key, "sql statement statements"), key == "query" && !slices.Contains(nameWords(tool), "search"):
 			does |= ofSQL(text)
 		case among(key, "method action operation") && !among(strings.ToLower(text), toolReads):
 			does |= ofToolName(nameWords(server), slices.Concat(nameWords(text), nameWords(tool)))

@@ -70,11 +70,7 @@ func (c *call) hidden(words []string) (does Set) {
 	tries := 0
 	for i, word := range words[:min(len(words), maxBefore)] {
 		if strings.Contains(word, " ") && among(wordAt(words, i-1), "-c -lc -ec") {
-			lines := strings.FieldsFunc(word, func(r rune) bool { return strings.ContainsRune(";&|\n", r) })
-			for _, line := range lines[:min(len(lines), maxBefore)] {
-				does |= c.inner(strings.Fields(strings.NewReplacer(`"`, "", `'`, "").Replace(line))).Does
-			}
-			break
+			return does&Risky | c.hiddenInLine(word)
 		}
 		if isKnown(word) && !among(word, ordinaryWords) {
 			does |= c.inner(words[i:]).Does
@@ -82,6 +78,21 @@ func (c *call) hidden(words []string) (does Set) {
 				break
 			}
 		}
+	}
+	return does & Risky
+}
+
+// hiddenInLine has the risky effects of a line for a shell that the caller does not see into, such as a
+// container's. It splits the line roughly, without regard to quotes.
+func (c *call) hiddenInLine(line string) (does Set) {
+	line = strings.NewReplacer(`"`, "", "'", "").Replace(line)
+	commands := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(";&|\n", r) })
+	for _, command := range commands[:min(len(commands), maxBefore)] {
+		words := strings.Fields(command)
+		for len(words) > 1 && (words[0] == "sudo" || strings.Contains(words[0], "=")) {
+			words = words[1:]
+		}
+		does |= c.inner(words).Does
 	}
 	return does & Risky
 }
@@ -94,6 +105,10 @@ func (c *call) runsCommand(n int) {
 		return
 	}
 	words := c.args[c.at[n]:]
+	if strings.Contains(words[0], " ") {
+		c.Does, c.Action = c.Does|c.hiddenInLine(words[0]), nil
+		return
+	}
 	d := c.inner(words)
 	c.Does |= d.Does & Risky
 	if !d.Known {

@@ -1,0 +1,174 @@
+// Package transcript reads the tool calls in the transcripts that Claude Code, Codex and Gemini CLI
+// keep, and gives each the form in which the agent would have passed it to a hook.
+package transcript
+
+import (
+	"bufio"
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"errors"
+	"io"
+	"path/filepath"
+	"strings"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+)
+
+// maxRecord is the size of the largest record that is read, in bytes.
+const maxRecord = 64 << 20
+
+// Call is one recorded tool call.
+type Call struct {
+	ID      string // as the agent has named it
+	Agent   clientconfig.Client
+	Project string // where the agent was started
+	Payload agentcall.Payload
+}
+
+// Transcript is the content of one file.
+type Transcript struct {
+	Calls []Call
+	// Skipped counts the records that are damaged, and the calls whose directory is not recorded.
+	Skipped int
+
+	session, project, dir string // as far as the records have told
+	seen                  map[string]bool
+}
+
+// record has the fields of all three agents' records, which do not overlap.
+type record struct {
+	Type    string `json:"type"`
+	Session string `json:"sessionId"`
+
+	Dir     string          `json:"cwd"`     // Claude Code
+	Message json.RawMessage `json:"message"` // Claude Code
+
+	Payload json.RawMessage `json:"payload"` // Codex
+
+	geminiMessage
+	Messages []geminiMessage `json:"messages"` // Gemini CLI's older files, which are one record
+}
+
+// Read reads a transcript of any of the agents. project applies if the transcript names no directory.
+func Read(r io.Reader, project string) (*Transcript, error) {
+	t := &Transcript{dir: project, seen: map[string]bool{}}
+	in := bufio.NewReader(r)
+	if start, _ := in.Peek(2); string(start) == "{\n" || string(start) == "{\r" { // one indented record
+		text, err := io.ReadAll(io.LimitReader(in, maxRecord))
+		t.read(text)
+		return t, err
+	}
+	for {
+		line, err := readLine(in)
+		if len(bytes.TrimSpace(line)) > 0 {
+			t.read(line)
+		}
+		if errors.Is(err, io.EOF) {
+			return t, nil
+		} else if err != nil {
+			return t, err
+		}
+	}
+}
+
+// readLine cuts off a line that is too long, which then counts as damaged.
+func readLine(in *bufio.Reader) (line []byte, err error) {
+	for {
+		piece, err := in.ReadSlice('\n')
+		if len(line) < maxRecord {
+			line = append(line, piece...)
+		}
+		if !errors.Is(err, bufio.ErrBufferFull) {
+			return line, err
+		}
+	}
+}
+
+func (t *Transcript) read(text []byte) {
+	var r record
+	if decode(bytes.TrimPrefix(text, []byte("\ufeff")), &r) != nil {
+		t.Skipped++
+		return
+	}
+	t.session = cmp.Or(t.session, r.Session)
+	t.enter(r.Dir)
+	switch {
+	case r.Type == "assistant":
+		t.readClaude(r.Message)
+	case r.Payload != nil:
+		t.readCodex(r.Type, r.Payload)
+	default:
+		t.readGemini(append(r.Messages, r.geminiMessage))
+	}
+}
+
+// decode keeps numbers as they are written, as a hook does. A field of another type than expected
+// stays empty, because records of other kinds use the same names.
+func decode(text []byte, v any) error {
+	d := json.NewDecoder(bytes.NewReader(text))
+	d.UseNumber()
+	err := d.Decode(v)
+	if _, otherType := errors.AsType[*json.UnmarshalTypeError](err); otherType {
+		return nil
+	}
+	return err
+}
+
+// enter notes the agent's current directory. The first one is its project.
+func (t *Transcript) enter(dir string) {
+	if filepath.IsAbs(dir) {
+		t.project, t.dir = cmp.Or(t.project, dir), dir
+	}
+}
+
+// add records a call, unless an earlier record has described it.
+func (t *Transcript) add(agent clientconfig.Client, id string, p agentcall.Payload) {
+	if p.Tool == "" || id != "" && t.seen[id] {
+		return
+	}
+	if t.seen[id] = true; t.dir == "" {
+		t.Skipped++
+		return
+	}
+	if p.Input == nil {
+		p.Input = map[string]any{}
+	}
+	p.Session, p.Dir = t.session, t.dir
+	t.Calls = append(t.Calls, Call{ID: id, Agent: agent, Project: cmp.Or(t.project, t.dir), Payload: p})
+}
+
+func (t *Transcript) readClaude(text json.RawMessage) {
+	var message struct {
+		Content []struct {
+			Type, ID, Name string
+			Input          map[string]any
+		}
+	}
+	_ = decode(text, &message) // a message of plain text has no calls
+	for _, block := range message.Content {
+		if block.Type == "tool_use" {
+			t.add(clientconfig.ClaudeCode, block.ID, agentcall.Payload{Tool: block.Name, Input: block.Input})
+		}
+	}
+}
+
+type geminiMessage struct {
+	ToolCalls []struct {
+		ID, Name string
+		Args     map[string]any
+	} `json:"toolCalls"`
+}
+
+func (t *Transcript) readGemini(messages []geminiMessage) {
+	for _, message := range messages {
+		for _, call := range message.ToolCalls {
+			p := agentcall.Payload{Tool: call.Name, Input: call.Args}
+			if rest, isMCP := strings.CutPrefix(call.Name, "mcp_"); isMCP {
+				p.MCP.Server, p.MCP.Tool, _ = strings.Cut(rest, "_")
+			}
+			t.add(clientconfig.Gemini, call.ID, p)
+		}
+	}
+}

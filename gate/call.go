@@ -42,6 +42,7 @@ type call struct {
 
 	parts, like []toolcall.Scope // what it does, and what its approvers are offered; nil: no standing approval applies
 	run         string           // of its client
+	about       string           // what its rule holds, in a few words
 
 	suspended bool // the server has asked the client for input
 }

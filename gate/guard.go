@@ -108,6 +108,7 @@ func (c *call) divide(a agentcall.Call) ([]*call, error) {
 		}
 		if !c.secrets { // a scope must not show a hidden path
 			one.parts, one.like = agentcall.Scopes(a, parts)
+			one.about = agentcall.Summary(a, parts)
 		}
 		calls = append(calls, &one)
 	}
@@ -128,7 +129,10 @@ func dryRun(calls []*call) error {
 	for _, c := range calls {
 		rule := map[string]any{"rule": c.rule.Name, "then": c.rule.String()}
 		if c.like != nil && *c.rule.Standing {
-			rule["like"] = c.like
+			rule["parts"], rule["like"] = c.parts, c.like
+		}
+		if c.about != "" {
+			rule["about"] = c.about
 		}
 		rules = append(rules, rule)
 	}

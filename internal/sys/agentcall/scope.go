@@ -1,58 +1,175 @@
 package agentcall
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/effects"
+	"github.com/deliberd/deliberd/internal/sys/places"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
+
+// onlyExactly has the effects for which other arguments may mean a much greater loss, so that a
+// command which has one is only like itself.
+const onlyExactly = effects.Deploy | effects.Spend | effects.Secrets | effects.Destroy
 
 // Scopes returns some of a call's parts as a standing approval compares them, and the scopes of
 // the calls that are like them. Both are nil for a call that only a decision can approve.
 func Scopes(c Call, parts []Part) (does, like []toolcall.Scope) {
-	if slices.ContainsFunc(c.Parts, func(p Part) bool { return p.Opaque }) {
-		return nil, nil
+	if c.direct { // its own words say all that it runs
+		parts = c.Parts[:1]
 	}
-	add := func(to []toolcall.Scope, s toolcall.Scope) []toolcall.Scope {
-		if slices.ContainsFunc(to, func(o toolcall.Scope) bool {
-			return o.Prefix == s.Prefix && slices.Equal(o.Words, s.Words) && slices.Equal(o.Paths, s.Paths)
-		}) {
-			return to
-		}
-		return append(to, s)
-	}
+	s := scoper{Call: c, place: places.Of(c.Project)}
 	for _, p := range parts {
-		words := p.Words
-		if p.about.Program != "" {
-			words = append([]string{p.about.Program}, words[1:]...)
-		}
-		exact := toolcall.Scope{Words: words, Named: p.about.Named, Paths: outermost(p.Paths, func(path string) string { return path })}
-		wider := toolcall.Scope{Words: words, Named: p.about.Named, Paths: outermost(p.Paths, c.around)}
-		if n := subcommand(p.Words); c.Tool == Shell && n > 0 {
-			wider.Words, wider.Prefix = words[:n], true
-		}
-		if does, like = add(does, exact), add(like, wider); p.about.Piped || len(does) > toolcall.MaxScopes || len(exact.Paths) > toolcall.MaxPaths {
+		exact, wider, ok := s.scopes(p)
+		if !ok || len(exact.Paths) > toolcall.MaxPaths {
 			return nil, nil
 		}
+		does, like = withScope(does, exact), withScope(like, wider)
+	}
+	if len(does) > toolcall.MaxScopes {
+		return nil, nil
 	}
 	return does, like
 }
 
-// around is what a scope allows in place of a path: for a command its project, and for a file its
-// directory, unless that contains the home directory or the project.
-func (c Call) around(path string) string {
-	info, err := os.Stat(path)
-	switch dir := filepath.Dir(path); {
-	case c.Tool == Shell && protect.Inside(path, c.Project):
-		return c.Project
-	case c.Tool == Shell, err == nil && info.IsDir(), protect.Inside(home(), dir), dir != c.Project && protect.Inside(c.Project, dir):
-		return path
-	default:
-		return dir
+func withScope(scopes []toolcall.Scope, s toolcall.Scope) []toolcall.Scope {
+	same := func(other toolcall.Scope) bool {
+		return other.Prefix == s.Prefix && slices.Equal(other.Words, s.Words) && slices.Equal(other.Paths, s.Paths)
 	}
+	if slices.ContainsFunc(scopes, same) {
+		return scopes
+	}
+	return append(scopes, s)
+}
+
+// scoper makes the scopes of one call.
+type scoper struct {
+	Call
+	place *places.Project
+}
+
+// scopes returns what a part does, and what is like it. ok is false if its words do not say what it does.
+func (s scoper) scopes(p Part) (exact, wider toolcall.Scope, ok bool) {
+	if p.Opaque {
+		return exact, wider, false
+	}
+	if p.about.Kind == Shell || s.Tool == Shell && p.about.Kind == "" {
+		return s.ofCommand(p)
+	}
+	does := p.about.Command.Does
+	exact = toolcall.Scope{Words: p.Words, Named: p.about.Named, Paths: outermost(p.Paths, itself)}
+	if p.about.Kind != "" {
+		exact.Words = []string{mark(p.about.Kind)}
+	}
+	switch {
+	case p.about.Named: // all its other arguments are free, so they must not be what makes it risky
+		ok = does&effects.Risky&^effects.OfTool(s.Tool, nil) == 0
+	case does&effects.Secrets != 0:
+		exact.Words = append([]string{mark(effects.Secrets.String())}, exact.Words...)
+		return exact, exact, true
+	default:
+		ok = true
+	}
+	wider = exact
+	wider.Paths = outermost(p.Paths, s.aroundFile)
+	return exact, wider, ok
+}
+
+func (s scoper) ofCommand(p Part) (exact, wider toolcall.Scope, ok bool) {
+	command := p.about.Command
+	if len(p.Words) == 0 || strings.HasPrefix(p.Words[0], "(") || !saysAll(p) {
+		return exact, wider, false
+	}
+	words, shared := slices.Clone(p.Words), 0
+	reads := command.Does == effects.Read && len(p.about.Environment) == 0 && !s.direct
+	if command.Action != nil && command.Does&onlyExactly == 0 && (command.Known || !s.direct) {
+		words, shared = slices.Concat(words[:1], command.Action[1:], command.Rest), len(command.Action)
+	}
+	if s.direct {
+		words[0] = cmp.Or(p.about.Program, words[0])
+	}
+	// A form that does more than its action usually does begins otherwise, so that no scope of that action covers it.
+	var marks []string
+	if s.unsandboxed {
+		marks = append(marks, mark("unsandboxed"))
+	}
+	more := command.Does & effects.Risky &^ command.Usual
+	for _, name := range more.Names() {
+		marks = append(marks, mark(name))
+	}
+	marks = append(marks, p.about.Environment...)
+	if reads {
+		marks = append(marks, mark(Read))
+	}
+	files := p.about.Files
+	if command.Does&effects.Risky == 0 {
+		files = s.withoutScratch(files, p.about.Dirs)
+	}
+	exact = toolcall.Scope{Words: slices.Concat(marks, words), Paths: outermost(files, itself)}
+	wider = toolcall.Scope{Words: exact.Words, Paths: outermost(files, s.aroundArgument)}
+	switch {
+	case reads:
+		wider = toolcall.Scope{Words: marks, Prefix: true, Paths: outermost(files, s.aroundRead)}
+	case shared > 0 && more == 0:
+		wider.Words, wider.Prefix = exact.Words[:len(marks)+shared], true
+	}
+	return exact, wider, true
+}
+
+// saysAll reports whether a command's input, if it has one, is only data.
+func saysAll(p Part) bool {
+	command := p.about.Command
+	if !p.about.Piped && p.about.Input == "" || command.Does == effects.Read {
+		return true
+	}
+	return command.Known && command.Action != nil && command.Does&effects.Risky&^command.Usual == 0 &&
+		command.Does&onlyExactly == 0
+}
+
+// mark is a first word that says what kind of part follows. No command that gets a scope begins like it.
+func mark(kind string) string { return "(" + kind + ")" }
+
+// withoutScratch leaves out scratch files, whose names differ in every call.
+func (s scoper) withoutScratch(files, dirs []string) []string {
+	return slices.DeleteFunc(slices.Clone(files), func(file string) bool {
+		return !s.direct && !slices.Contains(dirs, file) && (places.IsDevice(file) || s.place.TempDirs(file) != nil)
+	})
+}
+
+func itself(path string) string { return path }
+
+// aroundArgument is what a scope allows in place of a command's path: the project or worktree that has it.
+func (s scoper) aroundArgument(path string) string {
+	if protect.Inside(path, s.Project) {
+		return s.Project
+	}
+	return cmp.Or(s.place.Worktree(path), path)
+}
+
+// aroundRead is what a scope allows in place of a path that a command only reads.
+func (s scoper) aroundRead(path string) string {
+	if around := s.aroundArgument(path); around != path || path == s.Project {
+		return around
+	}
+	return s.aroundFile(path)
+}
+
+// aroundFile is what a scope allows in place of a file: its directory, unless that contains the
+// home directory or the project.
+func (s scoper) aroundFile(path string) string {
+	dir := filepath.Dir(path)
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		return path
+	}
+	if protect.Inside(home(), dir) || dir != s.Project && protect.Inside(s.Project, dir) {
+		return path
+	}
+	return dir
 }
 
 // outermost maps paths, and keeps those that are not inside another, with slashes.
@@ -70,24 +187,30 @@ func outermost(paths []string, to func(string) string) (kept []string) {
 	return kept
 }
 
-// subcommands has the number of words that say what a well-known command does, by its first words.
-// Any other command is only like itself, because its arguments may be code, as those of sh are.
-var subcommands = map[string]int{
-	"pytest": 1, "tsc": 1, "eslint": 1, "prettier": 1, "ruff": 1, "mypy": 1, "jest": 1, "vitest": 1, "gofmt": 1, "mkdir": 1, "touch": 1,
-	"git": 2, "go": 2, "cargo": 2, "npm": 2, "pnpm": 2, "yarn": 2, "bun": 2, "npx": 2, "make": 2, "just": 2, "pip": 2, "uv": 2,
-	"poetry": 2, "dotnet": 2, "mvn": 2, "gradle": 2, "./gradlew": 2, "terraform": 2, "kubectl": 2, "docker": 2,
-	"gh": 3, "python -m": 3, "python3 -m": 3, "npm run": 3, "npm exec": 3, "pnpm run": 3, "pnpm exec": 3, "yarn run": 3, "bun run": 3,
-	"uv run": 3, "poetry run": 3, "go run": 3, "go mod": 3, "go tool": 3, "docker compose": 3,
-}
-
-// subcommand is the length of the prefix that similar commands share, or 0.
-func subcommand(words []string) (n int) {
-	for i := range min(2, len(words)) {
-		n = max(n, subcommands[strings.Join(words[:i+1], " ")])
+// Summary names what some parts do, in a few words that similar calls share. It is empty if they are not commands.
+func Summary(c Call, parts []Part) string {
+	var names []string
+	for _, p := range parts {
+		command := p.about.Command
+		name := strings.Join(command.Action, " ")
+		switch {
+		case command.Does&effects.Risky != 0:
+			name = strings.TrimPrefix(name+": "+(command.Does&effects.Risky).String(), ": ")
+		case c.Tool != Shell || p.about.Wrapper:
+			continue
+		case p.Opaque:
+			name = "cannot be parsed"
+		case p.about.Kind != "":
+			name = p.about.Kind
+		case command.Does == effects.Read:
+			name = Read
+		case name == "" && len(p.Words) > 0:
+			name = p.Words[0]
+		}
+		if command.Does&effects.Risky != 0 {
+			return name
+		}
+		names = append(names, name)
 	}
-	isOption := func(word string) bool { return strings.HasPrefix(word, "-") && word != "-m" }
-	if n == 0 || n > len(words) || slices.ContainsFunc(words[:n], isOption) || words[n-1] == "-m" {
-		return 0
-	}
-	return n
+	return cmp.Or(names...)
 }

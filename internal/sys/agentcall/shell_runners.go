@@ -65,7 +65,9 @@ func (w wrapping) runner(name string, args []value) {
 	}
 }
 
-func among(list string) func(string) bool { return func(word string) bool { return listed(list, word) } }
+func among(list string) func(string) bool {
+	return func(word string) bool { return listed(list, word) }
+}
 
 // elsewhere is on another machine or in a container, whose files and variables are not known.
 func (w wrapping) elsewhere() wrapping {

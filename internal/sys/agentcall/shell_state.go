@@ -88,7 +88,9 @@ func either(s state) outcome { return outcome{s, s} }
 
 func (o outcome) any() state { return o.ok.or(o.failed) }
 
-func (o outcome) or(other outcome) outcome { return outcome{o.ok.or(other.ok), o.failed.or(other.failed)} }
+func (o outcome) or(other outcome) outcome {
+	return outcome{o.ok.or(other.ok), o.failed.or(other.failed)}
+}
 
 // or is what is known if the shell is in one of two states.
 func (s state) or(other state) state {

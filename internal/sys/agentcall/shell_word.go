@@ -323,4 +323,3 @@ func (l *line) expansions(words []*syntax.Word, at frame, s state) (ways []expan
 	}
 	return ways
 }
-

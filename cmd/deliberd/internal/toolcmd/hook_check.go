@@ -103,6 +103,9 @@ type Ruling struct {
 	Rule string           `json:"rule"`
 	Then string           `json:"then"`
 	Like []toolcall.Scope `json:"like,omitempty"` // what "allow calls like this" would allow
+	// Parts is what a standing approval must cover, and About says in a few words what the rule holds.
+	Parts []toolcall.Scope `json:"parts,omitempty"`
+	About string           `json:"about,omitempty"`
 }
 
 // rulingsOf reads the outcome of a dry run.

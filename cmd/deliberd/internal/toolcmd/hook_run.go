@@ -117,6 +117,11 @@ func (a *app) decideHook(ctx context.Context, cmd *cobra.Command, o *GateOptions
 
 // guard decides on one call under the policy.
 func (a *app) guard(ctx context.Context, o *GateOptions, call agentcall.Call, waiting func(string), run func([]*gate.Decision) takeover.Result) error {
+	return a.withGuard(ctx, o, func(g *gate.Gate) error { return g.Guard(ctx, call, waiting, run) })
+}
+
+// withGuard calls f with a gate for a hook or for exec.
+func (a *app) withGuard(ctx context.Context, o *GateOptions, f func(*gate.Gate) error) error {
 	if _, err := a.readKinds(ctx, o); err != nil && o.inCluster() {
 		return err
 	} else if err != nil {
@@ -135,5 +140,5 @@ func (a *app) guard(ctx context.Context, o *GateOptions, call agentcall.Call, wa
 	if o.dryRun {
 		o.audit = os.DevNull
 	}
-	return a.withGate(ctx, o, slog.New(slog.DiscardHandler), settings, func(g *gate.Gate) error { return g.Guard(ctx, call, waiting, run) })
+	return a.withGate(ctx, o, slog.New(slog.DiscardHandler), settings, f)
 }

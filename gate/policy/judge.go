@@ -5,6 +5,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"sync"
 
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
@@ -20,6 +21,26 @@ type judge struct {
 	// literal is set for a policy with neither `unparsed` nor defer. It passes only lines of literal
 	// words, and knows a command by the program that the line names.
 	literal bool
+}
+
+// piece is a part with all that rules compare.
+type piece struct {
+	Part
+	about  agentcall.Details
+	search func() *search // made once a rule needs it
+}
+
+func (j *judge) piece(i int) piece {
+	part := j.call.Parts[i]
+	about := agentcall.About(part)
+	return piece{part, about, sync.OnceValue(func() *search {
+		return &search{agentcall.Spell(j.call, i), about, j.call.Project, map[string]string{}}
+	})}
+}
+
+// unknownPiece is a part of which nothing is known.
+func unknownPiece() piece {
+	return (&judge{call: DividedCall{Parts: []Part{{Opaque: true}}}}).piece(0)
 }
 
 // RulesOfParts lists, for each part of a call, the rules that apply to it: the first that describes
@@ -72,8 +93,8 @@ func (j *judge) candidates(tool string, more map[string]any) (rules []*Rule, err
 }
 
 func (j *judge) rulesOfPart(i int) (found []*Rule, err error) {
-	part, rules := j.call.Parts[i], j.rules
-	about := agentcall.About(part)
+	part, rules := j.piece(i), j.rules
+	about := part.about
 	if j.literal {
 		return j.literally(part), nil
 	}
@@ -90,13 +111,11 @@ func (j *judge) rulesOfPart(i int) (found []*Rule, err error) {
 			return r.Paths == nil || r.Commands != nil || slices.Contains(rules, r)
 		}), part)
 	}
-	wraps := i+1 < len(j.call.Parts) && slices.ContainsFunc(j.call.Parts[i+1:], func(p Part) bool {
-		return agentcall.About(p).Wrapped
-	})
+	wrapped := func(p Part) bool { return agentcall.About(p).Wrapped }
 	switch {
 	case part.Opaque && j.unparsed != nil:
 		return slices.Concat(found, j.despiteOpacity(rules, part), []*Rule{j.unparsed}), nil
-	case about.Wrapper && wraps && !part.Opaque:
+	case about.Wrapper && !part.Opaque && slices.ContainsFunc(j.call.Parts[i+1:], wrapped):
 		return j.stopping(rules, part), nil
 	}
 	return append(found, j.first(rules, part)...), nil
@@ -104,22 +123,22 @@ func (j *judge) rulesOfPart(i int) (found []*Rule, err error) {
 
 // literally is [judge.rulesOfPart] for a literal policy. The command that the line names answers for those that
 // it runs, and a line with more than literal words counts as not parsed.
-func (j *judge) literally(part Part) []*Rule {
-	switch about := agentcall.About(part); {
+func (j *judge) literally(part piece) []*Rule {
+	switch about := part.about; {
 	case about.Wrapped:
 		return j.stopping(j.rules, part)
 	case about.Kind != "":
 		part.Opaque = true
 	case about.Extended && !part.Opaque:
-		return append(j.first(j.rules, part), j.first(j.rules, Part{Opaque: true})...)
+		return append(j.first(j.rules, part), j.first(j.rules, unknownPiece())...)
 	}
 	return j.first(j.rules, part)
 }
 
 // first lists the first rule that describes all of a part, after the earlier ones that stop some of it.
 // What is not parsed does not pass behind a rule that might have stopped it.
-func (j *judge) first(rules []*Rule, part Part) (found []*Rule) {
-	about := agentcall.About(part)
+func (j *judge) first(rules []*Rule, part piece) (found []*Rule) {
+	about := part.about
 	for i, r := range rules {
 		wary := r.Then == Allow && j.unparsed == nil && !j.literal
 		unclear := part.Opaque || wary && about.Extended
@@ -151,7 +170,7 @@ func mostCareful(rules []*Rule) *Rule {
 }
 
 // stopping lists the rules that single out a part to hold or deny it, for a part that needs no rule of its own.
-func (j *judge) stopping(rules []*Rule, part Part) (found []*Rule) {
+func (j *judge) stopping(rules []*Rule, part piece) (found []*Rule) {
 	for _, r := range rules {
 		if !r.narrow() {
 			break
@@ -169,7 +188,7 @@ func (j *judge) stopping(rules []*Rule, part Part) (found []*Rule) {
 
 // despiteOpacity lists the rules that hold or deny what can be seen of an opaque part. The rule for
 // all other calls is among them, unless the part might have been one for an earlier rule.
-func (j *judge) despiteOpacity(rules []*Rule, part Part) []*Rule {
+func (j *judge) despiteOpacity(rules []*Rule, part piece) []*Rule {
 	found := j.stopping(rules, part)
 	n := slices.IndexFunc(rules, func(r *Rule) bool { return !r.narrow() })
 	undecided := slices.ContainsFunc(rules[:n], func(r *Rule) bool {
@@ -183,8 +202,8 @@ func (j *judge) despiteOpacity(rules []*Rule, part Part) []*Rule {
 }
 
 // nameless reports whether not even a part's program or file is known.
-func nameless(part Part) bool {
-	return len(part.Paths) == 0 || slices.Contains(agentcall.About(part).Unknown, 0)
+func nameless(part piece) bool {
+	return len(part.Paths) == 0 || slices.Contains(part.about.Unknown, 0)
 }
 
 // holdDeferred gives what is deferred to the last rule that holds shell commands, for a call that no agent checks.

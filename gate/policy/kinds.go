@@ -18,8 +18,17 @@ func (p *Policy) CheckKinds() error {
 			return machine.Refuse(CodeBadPolicy, "move it up, or remove it", "%s of the policy never applies, because %s comes first", r.Name, earlier[len(earlier)-1].Name)
 		}
 		for i, tool := range r.Tools {
-			if !slices.ContainsFunc(kinds, r.patterns[i].matches) && !strings.HasPrefix(tool, agentcall.MCP) && !strings.HasPrefix(tool, agentcall.Agent) {
-				return machine.Refuse(CodeUnknownTool, "name shell, read, edit, fetch, mcp:SERVER:TOOL or agent:NAME", "%s of the policy names %q, which is no kind of tool", r.Name, tool)
+			if slices.ContainsFunc(kinds, r.patterns[i].matches) {
+				continue
+			}
+			if !strings.HasPrefix(tool, agentcall.MCP) && !strings.HasPrefix(tool, agentcall.Agent) {
+				return machine.Refuse(CodeUnknownTool,
+					"name shell, read, edit, fetch, mcp:SERVER:TOOL or agent:NAME, and put a command under `commands`",
+					"%s of the policy names %+q, which is no kind of tool", r.Name, tool)
+			}
+			if why := neverCalled(tool); why != "" {
+				return machine.Refuse(CodeUnknownTool, "correct the name",
+					"%s of the policy names %+q, which matches no tool: %s", r.Name, tool, why)
 			}
 		}
 	}

@@ -64,8 +64,8 @@ func (r *Rule) prepareDoes() error {
 }
 
 // compare reports whether the rule describes all that can be seen of a part, and whether it describes some of it.
-func (j *judge) compare(r *Rule, p Part) (fits, touches bool) {
-	about := agentcall.About(p)
+func (j *judge) compare(r *Rule, p piece) (fits, touches bool) {
+	about := p.about
 	// A variable such as PATH or GIT_PAGER makes a harmless command run anything.
 	fits, touches = r.stops() || len(about.Environment) == 0 || r.Commands == nil && r.Does == nil, true
 	if does := about.Command.Does; r.Does != nil {
@@ -74,7 +74,7 @@ func (j *judge) compare(r *Rule, p Part) (fits, touches bool) {
 	if r.Commands != nil && touches {
 		begins := slices.ContainsFunc(r.usages, func(u usage) bool { return u.fits(p.Words) })
 		fits = fits && begins
-		touches = begins || r.stops() && slices.ContainsFunc(r.usages, func(u usage) bool { return u.touches(agentcall.Spelled(p)) })
+		touches = begins || r.stops() && slices.ContainsFunc(r.usages, p.search().finds)
 	}
 	if r.Paths != nil && touches {
 		files, holds := j.files(r, p), r.holdsPath(j.call.Project)
@@ -85,12 +85,12 @@ func (j *judge) compare(r *Rule, p Part) (fits, touches bool) {
 }
 
 // files lists what a rule's paths are compared with. Without `unparsed`, every word counts as a path.
-func (j *judge) files(r *Rule, p Part) []string {
+func (j *judge) files(r *Rule, p piece) []string {
 	switch {
 	case j.unparsed != nil, r.Then == Defer:
-		return agentcall.About(p).Files
+		return p.about.Files
 	case r.Then == Allow:
 		return p.Paths
 	}
-	return slices.Concat(p.Paths, agentcall.About(p).Files)
+	return slices.Concat(p.Paths, p.about.Files)
 }

@@ -149,6 +149,29 @@ func (a *app) checkCommand(o *GateOptions) string {
 	return agentcall.Quote(words...)
 }
 
+// shownPart is one command or file of a call, and what the built-in list says that it does.
+type shownPart struct {
+	Tool   string   `json:"tool"` // read or edit for a file that a shell line redirects
+	Text   string   `json:"text"`
+	Does   []string `json:"does"`
+	Parsed bool     `json:"parsed"`
+}
+
+func shownParts(call agentcall.Call) (parts []shownPart) {
+	for _, p := range call.Parts {
+		about := agentcall.About(p)
+		shown := shownPart{
+			Tool: cmp.Or(about.Kind, call.Tool), Text: agentcall.Quote(p.Words...),
+			Does: append([]string{}, about.Command.Does.Names()...), Parsed: !p.Opaque,
+		}
+		if (shown.Tool == agentcall.Read || shown.Tool == agentcall.Edit) && len(p.Paths) > 0 {
+			shown.Text = p.Paths[0]
+		}
+		parts = append(parts, shown)
+	}
+	return parts
+}
+
 // showRulings prints the outcome of a dry run.
 func (a *app) showRulings(call agentcall.Call, dry error) error {
 	rulings, err := rulingsOf(dry)
@@ -156,8 +179,14 @@ func (a *app) showRulings(call agentcall.Call, dry error) error {
 		return err
 	}
 	opaque := slices.ContainsFunc(call.Parts, func(p agentcall.Part) bool { return p.Opaque })
-	return a.Show(map[string]any{"tool": call.Tool, "parsed": !opaque, "rules": rulings}, func(w io.Writer) {
+	parts := shownParts(call)
+	return a.Show(map[string]any{"tool": call.Tool, "parsed": !opaque, "parts": parts, "rules": rulings}, func(w io.Writer) {
 		cli.Facts(w, "tool", call.Tool+cli.Yes(opaque, ", with parts that cannot be parsed"))
+		for _, p := range parts {
+			if len(p.Does) > 0 {
+				cli.Facts(w, "does", strings.Join(p.Does, ", ")+cli.Yes(p.Text != "", " ("+cli.Line(p.Text, 100)+")"))
+			}
+		}
 		for _, r := range rulings {
 			cli.Facts(w, "then", r.Then+" ("+r.Rule+")")
 			for _, scope := range r.Like {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/oklog/ulid/v2"
 
@@ -139,10 +138,12 @@ func dryRun(calls []*call) error {
 	return machine.Refuse(CodeDryRun, "make the call without a dry run", "this is a dry run").With("rules", rules)
 }
 
-// checkParts is [call.checkPaths] for a call whose paths are known, unless its tool is not.
+// checkParts is [call.checkPaths] for a call's parts, and for all arguments of a tool that is not understood.
 func (c *call) checkParts(a agentcall.Call) error {
-	if strings.Contains(a.Tool, ":") {
-		return c.checkPaths()
+	if agentcall.Unfamiliar(a) {
+		if err := c.checkPaths(); err != nil {
+			return err
+		}
 	}
 	var texts []string
 	for _, part := range a.Parts {

@@ -48,16 +48,8 @@ func unknownPiece() piece {
 // another one answers, such as a wrapper, may have none. It refuses with bad_arguments, and with
 // bad_policy if it defers a command of deliberd exec and no rule can hold that.
 func (p *Policy) RulesOfParts(call DividedCall, arguments json.RawMessage) (applying [][]*Rule, err error) {
-	j := &judge{Policy: p, call: call, arguments: arguments, literal: p.unparsed == nil && !p.defers()}
-	if j.rules, err = j.candidates(call.Tool, nil); err != nil {
+	if applying, err = p.rulesOfReadings(call, arguments); err != nil {
 		return nil, err
-	}
-	for i := range call.Parts {
-		found, err := j.rulesOfPart(i)
-		if err != nil {
-			return nil, err
-		}
-		applying = append(applying, found)
 	}
 	if agentcall.Direct(call) {
 		if err := p.holdDeferred(applying); err != nil {
@@ -65,6 +57,24 @@ func (p *Policy) RulesOfParts(call DividedCall, arguments json.RawMessage) (appl
 		}
 	}
 	p.askOnce(applying)
+	return applying, nil
+}
+
+func (p *Policy) judgeOf(call DividedCall, arguments json.RawMessage) *judge {
+	return &judge{Policy: p, call: call, arguments: arguments, literal: p.unparsed == nil && !p.defers()}
+}
+
+func (j *judge) rulesOfParts() (applying [][]*Rule, err error) {
+	if j.rules, err = j.candidates(j.call.Tool, nil); err != nil {
+		return nil, err
+	}
+	for i := range j.call.Parts {
+		found, err := j.rulesOfPart(i)
+		if err != nil {
+			return nil, err
+		}
+		applying = append(applying, found)
+	}
 	return applying, nil
 }
 
@@ -210,7 +220,7 @@ func nameless(part piece) bool {
 func (p *Policy) holdDeferred(applying [][]*Rule) error {
 	var last *Rule
 	for _, r := range p.Rules {
-		if r.Then == "" && slices.ContainsFunc(r.patterns, func(w wildcard) bool { return w.matches(agentcall.Shell) }) {
+		if r.Then == "" && r.selects(agentcall.Shell) {
 			last = r
 		}
 	}

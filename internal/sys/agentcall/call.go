@@ -34,6 +34,9 @@ type Call struct {
 
 	unsandboxed bool
 	direct      bool
+	unfamiliar  bool
+	alias       string
+	line        *Call // see [Line]
 }
 
 // Unsandboxed reports whether a call asks to run outside the agent's sandbox.

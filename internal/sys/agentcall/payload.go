@@ -5,16 +5,12 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"maps"
-	"net/url"
-	"os"
+	"io"
 	"path/filepath"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -22,7 +18,20 @@ import (
 // CodeBadPayload refuses what a hook cannot read.
 const CodeBadPayload = "bad_hook_input"
 
-// Payload is what Claude Code, Codex and Gemini CLI give a hook on standard input.
+// A hook holds several copies of its input, and a value takes more memory than its text.
+const (
+	MaxPayload = 8 << 20 // bytes
+	maxValues  = 100_000
+)
+
+// The editors that run the hooks in Claude Code's settings.
+const (
+	Cursor  = "cursor"
+	VSCode  = "vscode"
+	Copilot = "copilot"
+)
+
+// Payload is what an agent gives a hook on standard input.
 type Payload struct {
 	Event   string         `json:"hook_event_name"`
 	Session string         `json:"session_id"`
@@ -35,14 +44,165 @@ type Payload struct {
 		Server string `json:"server_name"`
 		Tool   string `json:"tool_name"`
 	} `json:"mcp_context"`
+
+	// Source and Reason say why a session starts or ends.
+	Source any `json:"source"`
+	Reason any `json:"reason"`
+	// Editor is [Cursor], [VSCode] or [Copilot] if the payload has that program's shape.
+	Editor string `json:"-"`
+
+	root string // the editor's project
+}
+
+// StartsSession reports whether the payload tells of a new session, and has no call.
+func (p Payload) StartsSession() bool {
+	return p.Tool == "" && strings.EqualFold(p.Event, "SessionStart")
+}
+
+// EndsSession reports whether the payload tells of a session's end, and has no call.
+func (p Payload) EndsSession() bool { return p.Tool == "" && strings.EqualFold(p.Event, "SessionEnd") }
+
+// Run identifies the payload's session, as [Call.Run] does.
+func (p Payload) Run(agent string) string {
+	if p.Session == "" {
+		return ""
+	}
+	return fmt.Sprintf("%.16x", canon.Hash([]byte(cmp.Or(p.Editor, agent)+" "+p.Session)))
+}
+
+// ReadPayload is [ParsePayload] for all of a stream.
+func ReadPayload(r io.Reader) (Payload, error) {
+	text, err := io.ReadAll(io.LimitReader(r, MaxPayload+1))
+	if err == nil {
+		_, err = io.Copy(io.Discard, r) // an agent may ignore the answer of a hook that closes its input early
+	}
+	if err != nil {
+		return Payload{}, err
+	}
+	return ParsePayload(text)
 }
 
 // ParsePayload refuses with bad_hook_input.
-func ParsePayload(text []byte) (p Payload, err error) {
+func ParsePayload(text []byte) (Payload, error) {
+	var sent sentPayload
+	if err := decodeObject(text, &sent); err != nil {
+		return Payload{}, err
+	}
+	p, err := sent.payload()
+	if err == nil && !p.StartsSession() && !p.EndsSession() && (p.Tool == "" || !filepath.IsAbs(p.Dir)) {
+		err = errShape()
+	}
+	return p, err
+}
+
+func errShape() error {
+	return machine.Refuse(CodeBadPayload, "tell the user to run `deliberd hook status`",
+		"the hook's input is not a JSON object with tool_name, an object in tool_input, and an absolute cwd")
+}
+
+func errTooLarge() error {
+	return machine.Refuse(CodeBadPayload, "do the work in several smaller calls",
+		"the call is above the hook's limit of %d MiB or %d JSON values", MaxPayload>>20, maxValues)
+}
+
+func decodeObject(text []byte, into any) error {
+	if len(text) > MaxPayload || countValues(text) > maxValues {
+		return errTooLarge()
+	}
+	text = bytes.TrimPrefix(text, []byte("\ufeff")) // Cursor may send a byte order mark
 	d := json.NewDecoder(bytes.NewReader(text))
 	d.UseNumber()
-	if !json.Valid(text) || d.Decode(&p) != nil || p.Tool == "" || !filepath.IsAbs(p.Dir) {
-		err = machine.Refuse(CodeBadPayload, "tell the user to run `deliberd hook status`", "the hook's input is not a JSON object with tool_name, an object in tool_input, and an absolute cwd")
+	if !json.Valid(text) || d.Decode(into) != nil {
+		return errShape()
+	}
+	return nil
+}
+
+// countValues is about the number of values in some JSON.
+func countValues(text []byte) (n int) {
+	quoted := false
+	for i := 0; i < len(text); i++ {
+		switch b := text[i]; {
+		case b == '\\':
+			i++
+		case b == '"':
+			quoted = !quoted
+		case !quoted && (b == ',' || b == '[' || b == '{'):
+			n++
+		}
+	}
+	return n
+}
+
+// sentPayload has the fields in which the editors differ from Claude Code.
+type sentPayload struct {
+	Payload
+	AnyInput any `json:"tool_input"`
+
+	CursorVersion any      `json:"cursor_version"`
+	Roots         []string `json:"workspace_roots"`
+	Conversation  string   `json:"conversation_id"`
+	Server        string   `json:"mcp_server_name"`
+
+	Timestamp    any    `json:"timestamp"`
+	UseID        any    `json:"tool_use_id"`
+	CamelEvent   string `json:"hookEventName"`
+	CamelSession string `json:"sessionId"`
+	CamelTool    string `json:"toolName"`
+	CamelInput   any    `json:"toolArgs"`
+}
+
+// editor recognizes an editor by fields that the three agents do not send. Gemini CLI has a
+// timestamp too, but its own name for the event of a call.
+func (s sentPayload) editor() string {
+	switch {
+	case s.CursorVersion != nil, s.Roots != nil:
+		return Cursor
+	case s.CamelEvent != "":
+		return VSCode
+	case s.CamelTool != "":
+		return Copilot
+	case s.Timestamp == nil, s.Mode != "", s.Event != "PreToolUse" && s.Event != "PermissionRequest":
+		return ""
+	case s.UseID != nil:
+		return VSCode
+	}
+	return Copilot
+}
+
+func (s sentPayload) payload() (p Payload, err error) {
+	p = s.Payload
+	p.Editor, p.Event, p.Tool = s.editor(), cmp.Or(p.Event, s.CamelEvent), cmp.Or(p.Tool, s.CamelTool)
+	p.Session = cmp.Or(p.Session, s.Conversation, s.CamelSession)
+	if len(s.Roots) > 0 && filepath.IsAbs(s.Roots[0]) {
+		p.Dir = cmp.Or(p.Dir, s.Roots[0])
+		inside := func(root string) bool { return filepath.IsAbs(root) && protect.Inside(p.Dir, root) }
+		p.root = s.Roots[max(0, slices.IndexFunc(s.Roots, inside))]
+	}
+	if tool, isMCP := strings.CutPrefix(p.Tool, "MCP:"); isMCP && p.Editor == Cursor {
+		p.MCP.Server, p.MCP.Tool = cmp.Or(s.Server, "unknown"), tool
+	}
+	if rest, isMCP := strings.CutPrefix(p.Tool, "mcp_"); isMCP && p.Editor == VSCode {
+		p.MCP.Server, p.MCP.Tool, _ = strings.Cut(rest, "_")
+	}
+	input := s.AnyInput
+	if input == nil {
+		input = s.CamelInput
+	}
+	switch input := input.(type) {
+	case nil:
+	case map[string]any:
+		p.Input = input
+	case string: // an editor's arguments as JSON, or a patch
+		if p.Editor == "" {
+			err = errShape()
+		} else if strings.HasPrefix(strings.TrimSpace(input), "{") {
+			err = decodeObject([]byte(input), &p.Input)
+		} else {
+			p.Input = map[string]any{"input": input}
+		}
+	default:
+		err = errShape()
 	}
 	if p.Input == nil {
 		p.Input = map[string]any{}
@@ -50,144 +210,7 @@ func ParsePayload(text []byte) (p Payload, err error) {
 	return p, err
 }
 
-// kinds maps the agents' tools. A name means the same in each agent that has it.
-var kinds = map[string]string{
-	"Bash": Shell, "run_shell_command": Shell,
-	"Read": Read, "Glob": Read, "Grep": Read, "LS": Read, "view_image": Read,
-	"read_file": Read, "read_many_files": Read, "list_directory": Read, "glob": Read, "grep_search": Read, "search_file_content": Read,
-	"Edit": Edit, "MultiEdit": Edit, "Write": Edit, "NotebookEdit": Edit, "apply_patch": Edit, "replace": Edit, "write_file": Edit,
-	"WebFetch": Fetch, "WebSearch": Fetch, "web_fetch": Fetch, "google_web_search": Fetch,
-}
-
-// Call reads the payload's call. The arguments of a common kind get the field agent, and the
-// fields directory, paths or hosts, which are the same for all agents.
-func (p Payload) Call(agent, project string) Call {
-	c := Call{Tool: kinds[p.Tool], Arguments: p.Input, Project: ProjectAt(cmp.Or(project, p.Dir))}
-	if p.Session != "" {
-		c.Run = fmt.Sprintf("%.16x", canon.Hash([]byte(agent+" "+p.Session)))
-	}
-	switch rest, isMCP := strings.CutPrefix(p.Tool, "mcp__"); {
-	case p.MCP.Server != "":
-		c.Tool = MCP + p.MCP.Server + ":" + p.MCP.Tool
-	case isMCP:
-		c.Tool = MCP + strings.Replace(rest, "__", ":", 1)
-	case c.Tool == "" && p.text("isolation") != "": // a subagent whose calls may not reach the hook
-		c.Tool = Agent + p.Tool + ":" + p.text("isolation")
-	case c.Tool == "":
-		c.Tool = Agent + p.Tool
-	default:
-		c.Parts, c.Arguments = p.parts(c.Tool)
-		c.Arguments["agent"] = agent
-	}
-	if strings.Contains(c.Tool, ":") {
-		text, _ := json.Marshal(p.Input) // it was read as JSON
-		c.Parts = []Part{OfArguments(text)}
-		c.Parts[0].Opaque = p.Input["command"] != nil && strings.HasPrefix(c.Tool, Agent) // another shell, such as PowerShell
-	}
-	if len(c.Parts) == 0 || p.Remote {
-		c.Parts = append(c.Parts, Part{Opaque: true})
-	}
-	c.unsandboxed = p.Input["dangerouslyDisableSandbox"] == true
-	c.describe()
-	return c
-}
-
 func (p Payload) text(name string) string {
 	text, _ := p.Input[name].(string)
 	return text
-}
-
-func (p Payload) parts(kind string) (parts []Part, arguments map[string]any) {
-	arguments = maps.Clone(p.Input)
-	dir := p.Dir
-	if named := cmp.Or(p.text("dir_path"), p.text("workdir")); named != "" {
-		found := protect.Resolve(dir, named)
-		if dir = found[0]; len(found) > 1 {
-			parts = append(parts, Part{Paths: found, Opaque: true})
-		}
-	}
-	var files []string
-	switch {
-	case kind == Shell:
-		arguments["directory"] = dir
-		return append(parts, shellParts(p.text("command"), dir)...), arguments
-	case kind == Fetch:
-		part := fetchPart(cmp.Or(p.text("url"), p.text("prompt")), p.text("query") != "")
-		arguments["hosts"] = append([]string{}, part.Words...)
-		return []Part{part}, arguments
-	case p.Tool == "apply_patch":
-		files, arguments["patch"] = patchFiles(p.text("command")), p.text("command")
-		delete(arguments, "command")
-	default:
-		files = p.files(kind)
-	}
-	paths := []string{}
-	for _, file := range files {
-		part := Part{Paths: protect.Resolve(dir, file), Opaque: strings.ContainsFunc(file, unicode.IsControl) || p.searchesFor(dir, file)}
-		if rest, marked := strings.CutPrefix(file, "@"); marked { // Gemini CLI may drop the mark
-			part.Paths = append(part.Paths, protect.Resolve(dir, strings.TrimLeft(rest, `/\`))...)
-		}
-		part.Opaque = part.Opaque || file != p.text("file_path") && kind == Read && leavingGlob.MatchString(file)
-		parts, paths = append(parts, part), append(paths, part.Paths...)
-	}
-	arguments["paths"] = slices.Compact(slices.Sorted(slices.Values(paths)))
-	return parts, arguments
-}
-
-// searchesFor reports whether Gemini CLI would edit another file of that name, because this one is missing.
-func (p Payload) searchesFor(dir, file string) bool {
-	if p.Tool != "replace" || p.text("old_string") == "" || filepath.IsAbs(file) {
-		return false
-	}
-	_, err := os.Stat(filepath.Join(dir, file))
-	return err != nil
-}
-
-// leavingGlob matches a pattern that can lead elsewhere than its text does as a path.
-var leavingGlob = lazyregexp.New(`[{(].*\.\.|[{,(|]\s*[/~]|[*?].*\.\.`)
-
-// files lists the paths and globs among the arguments. A search that names none reads its directory.
-func (p Payload) files(kind string) (files []string) {
-	names := []string{"file_path", "notebook_path", "absolute_path", "path", "paths", "include", "include_pattern", "glob"}
-	if strings.EqualFold(p.Tool, "glob") {
-		names = append(names, "pattern")
-	}
-	for _, name := range names {
-		files = append(files, textsOf(p.Input[name])...)
-	}
-	if len(files) == 0 && kind == Read {
-		return []string{"."}
-	}
-	return files
-}
-
-var patchHeader = lazyregexp.New(`^\*\*\* (?:(?:Add File|Update File|Delete File|Move to):(.+)|Begin Patch|End Patch|End of File)$`)
-
-// patchFiles lists the files of a patch in Codex's format, or none if it has an unknown header.
-func patchFiles(patch string) (files []string) {
-	for line := range strings.Lines(patch) {
-		line = strings.TrimSpace(line)
-		if m := patchHeader.FindStringSubmatch(line); m == nil && strings.HasPrefix(line, "*** ") {
-			return nil
-		} else if m != nil && m[1] != "" {
-			files = append(files, strings.TrimSpace(m[1]))
-		}
-	}
-	return files
-}
-
-// fetchPart has the hosts of the URLs in a text as its words. A search has the word "(search)".
-func fetchPart(text string, search bool) (p Part) {
-	for word := range strings.FieldsSeq(text) {
-		if u, err := url.Parse(word); err == nil && u.Host != "" && u.User == nil && strings.HasPrefix(u.Scheme, "http") && !strings.Contains(word, `\`) {
-			p.Words = append(p.Words, strings.ToLower(u.Host))
-		} else if strings.Contains(word, "://") {
-			p.Opaque = true
-		}
-	}
-	if search {
-		p.Words = append(p.Words, "(search)")
-	}
-	p.Words, p.Opaque = slices.Compact(slices.Sorted(slices.Values(p.Words))), p.Opaque || len(p.Words) == 0
-	return p
 }

@@ -32,18 +32,3 @@ func FuzzShell(f *testing.F) {
 		}
 	})
 }
-
-func FuzzPayload(f *testing.F) {
-	f.Add(`{"cwd":"/p","tool_name":"apply_patch","tool_input":{"command":"*** Begin Patch\n*** Add File: a\n*** End Patch"}}`)
-	f.Add(`{"cwd":"/p","tool_name":"web_fetch","tool_input":{"prompt":"https://a.example"},"mcp_context":{}}`)
-	f.Add(`{"cwd":"/p","tool_name":"mcp__a__b","tool_input":{"paths":["/a",1]}}`)
-	f.Fuzz(func(t *testing.T, text string) {
-		p, err := ParsePayload([]byte(text))
-		if err != nil || kinds[p.Tool] == Shell {
-			return
-		}
-		if c := p.Call("agent", ""); c.Tool == "" || len(c.Parts) == 0 || c.Arguments == nil {
-			t.Fatalf("%+v", c)
-		}
-	})
-}

@@ -174,7 +174,7 @@ func TestSearch(t *testing.T) {
 
 func TestOfTool(t *testing.T) {
 	for want, names := range map[Set]string{
-		Plan: "agent:TodoWrite agent:Skill agent:Agent:worktree agent:collaborationspawn_agent agent:clocksleep agent:write_todos",
+		Plan: "agent:TodoWrite agent:Skill agent:Agent:worktree agent:spawn_agent agent:sleep agent:write_todos",
 		0: `agent:Agent:remote agent:CronCreate agent:collaborationother agent:* mcp:x:TodoWrite mcp:gitlab:get_merge_request
 			mcp:fs:write_file mcp:memory:create_entities mcp:github:list_secret_scanning_alerts mcp:x:deploy_status edit`,
 		Publish: "mcp:github:create_pull_request mcp:gitlab:create_merge_request mcp:slack:slack_post_message mcp:jira:editJiraIssue",

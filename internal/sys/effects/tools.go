@@ -16,14 +16,11 @@ const (
 		ReadNotifications`
 	codexTools = `update_plan request_user_input request_user_input_async send_message_to_user_async tool_search spawn_agent
 		wait_agent close_agent resume_agent send_input wait list_mcp_resources list_mcp_resource_templates list_agent_models
-		get_goal create_goal update_goal get_context_remaining clocksleep clockcurr_time`
+		get_goal create_goal update_goal get_context_remaining sleep curr_time interrupt_agent list_agents send_message
+		followup_task`
 	geminiTools = `write_todos update_topic ask_user enter_plan_mode exit_plan_mode invoke_agent complete_task activate_skill
 		get_internal_docs list_background_processes read_background_output tracker_create_task tracker_update_task
 		tracker_get_task tracker_list_tasks tracker_add_dependency tracker_visualize`
-	// Codex joins a namespace and a tool's name without a separator.
-	codexNamespaces = "collaboration multi_agent_v1"
-	codexSubagents  = `spawn_agent wait_agent close_agent resume_agent interrupt_agent list_agents list_agent_models send_input
-		send_message followup_task`
 )
 
 // OfTool is what a tool does, by its name in a policy, such as mcp:github:merge_pull_request or
@@ -53,11 +50,6 @@ func OfTool(name string, arguments map[string]any) Set {
 }
 
 func ofAgentTool(tool string, arguments map[string]any) Set {
-	for namespace := range strings.FieldsSeq(codexNamespaces) {
-		if rest, found := strings.CutPrefix(tool, namespace); found && among(rest, codexSubagents) {
-			return Plan
-		}
-	}
 	switch action, _ := arguments["action"].(string); {
 	case tool == "ExitWorktree" && arguments["discard_changes"] == true:
 		return Destroy

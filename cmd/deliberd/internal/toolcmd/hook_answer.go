@@ -28,12 +28,13 @@ const (
 func (a *app) answerHook(ctx context.Context, o *GateOptions, agent clientconfig.Client, payload agentcall.Payload) (string, error) {
 	slip := receiptOf(o.receiptsDir(), agent, payload)
 	if payload.Event == "PermissionRequest" {
-		return cli.Yes(slip.take(), answerPrompt), nil
+		return cli.Yes(payload.Editor == "" && slip.take(), answerPrompt), nil
 	}
 	if err := slip.discard(); err != nil { // an earlier call that was like this one may have had no prompt
 		return "", err
 	}
 	call := callOf(agent, payload)
+	call.Run = o.runs().of(call.Run)
 	var approvals []*gate.Decision
 	var changed error
 	err := a.guard(ctx, o, call, func(string) {}, func(decided []*gate.Decision) takeover.Result {
@@ -48,6 +49,9 @@ func (a *app) answerHook(ctx context.Context, o *GateOptions, agent clientconfig
 	}
 	if err := cmp.Or(err, changed); err != nil {
 		return "", err
+	}
+	if payload.Editor != "" { // its own prompts always apply
+		return "", nil
 	}
 	seen := slices.ContainsFunc(approvals, o.answersPrompt)
 	if seen && agent != clientconfig.Gemini {

@@ -35,13 +35,18 @@ func receiptOf(dir string, agent clientconfig.Client, p agentcall.Payload) recei
 // leave also deletes old receipts, for which there was no prompt. After a failure, the agent asks by itself.
 func (r receipt) leave() {
 	dir := filepath.Dir(string(r))
-	old, _ := os.ReadDir(dir)
-	for _, entry := range old {
-		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > receiptLife {
+	removeOlder(dir, receiptLife)
+	_ = errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(string(r), nil, 0o600))
+}
+
+// removeOlder tidies a directory, as far as it can.
+func removeOlder(dir string, age time.Duration) {
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > age {
 			_ = os.Remove(filepath.Join(dir, entry.Name()))
 		}
 	}
-	_ = errors.Join(os.MkdirAll(dir, 0o700), os.WriteFile(string(r), nil, 0o600))
 }
 
 // take uses the receipt up, and reports whether it was valid.

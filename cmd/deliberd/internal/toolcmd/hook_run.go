@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net/url"
 	"os"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -18,12 +20,12 @@ import (
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 )
 
 const (
 	exitBlock   = 2                // with a message on standard error, the one end that blocks in all three agents
-	maxPayload  = 64 << 20         // bytes
 	tidyingTime = 20 * time.Second // beyond --wait, to tell the approvers that nobody waits any more
 )
 
@@ -42,26 +44,7 @@ setting from the environment.`,
 		Annotations:       map[string]string{cli.MethodNote: string(takeover.KindUse)},
 		PersistentPreRunE: func(*cobra.Command, []string) error { return nil }, // a failure to load must block too
 		RunE: func(cmd *cobra.Command, given []string) error {
-			late := machine.Refuse(gate.CodeUndecided, "tell the user that the call needs approval in the deliberd console, and call again when they can answer", "no decision came within %s", wait)
-			ctx, cancel := context.WithTimeoutCause(cmd.Context(), wait, late)
-			defer cancel()
-			var allow string
-			ended := make(chan error, 1)
-			go func() {
-				var err error
-				allow, err = a.decideHook(whileParentLives(ctx), cmd, o, given[0])
-				ended <- err
-			}()
-			select {
-			case err := <-ended:
-				if err != nil {
-					return a.block(err)
-				}
-				_, err = io.WriteString(a.Out, allow)
-				return err
-			case <-time.After(wait + min(wait, tidyingTime)): // a disk or the input hangs
-				return a.block(late)
-			}
+			return a.runHook(cmd, o, given[0], wait)
 		},
 	}
 	o.hookFlags(cmd)
@@ -81,24 +64,96 @@ func whileParentLives(ctx context.Context) context.Context {
 	return ctx
 }
 
+// hookScene is what a denial needs to know. Its fields are set while the limit may already have passed.
+type hookScene struct {
+	editor, console atomic.Value // of strings
+}
+
+// runHook answers within its limit, and never says yes after it: the agent may have given up on the hook by then.
+func (a *app) runHook(cmd *cobra.Command, o *GateOptions, agent string, wait time.Duration) error {
+	late := machine.Refuse(gate.CodeUndecided, undecidedFix("in the deliberd console"), "no decision came within %s", wait)
+	ctx, cancel := sleep.WithLimit(whileParentLives(cmd.Context()), wait, late)
+	defer cancel()
+	stuck, stop := sleep.WithLimit(context.WithoutCancel(ctx), wait+min(wait, tidyingTime), late)
+	defer stop()
+	var scene hookScene
+	var allow string
+	ended := make(chan error, 1)
+	go func() {
+		var err error
+		allow, err = a.decideHook(ctx, cmd, o, agent, &scene)
+		ended <- err
+	}()
+	select {
+	case err := <-ended:
+		if err == nil && ctx.Err() != nil {
+			err = context.Cause(ctx)
+		}
+		if err != nil {
+			return a.block(err, &scene)
+		}
+		_, err = io.WriteString(a.Out, allow)
+		return err
+	case <-stuck.Done(): // a disk or the input hangs
+		return a.block(late, &scene)
+	}
+}
+
+func undecidedFix(where string) string {
+	return "tell the user that the call needs approval " + where + ", and call again when they can answer"
+}
+
 // block denies in both ways that the agents know, since a stray line of the user's shell voids the JSON.
-func (a *app) block(err error) error {
+func (a *app) block(err error, scene *hookScene) error {
 	e := a.DescribeTyped(err)
-	reason := fmt.Sprintf("deliberd did not let this call run: %s. What to do: %s. (%s)", strings.TrimSuffix(e.Message, "."), cmp.Or(e.Fix, "tell the user to run `deliberd hook status`"), e.Code)
-	_ = json.NewEncoder(a.Out).Encode(map[string]string{"decision": "block", "reason": reason}) // the exit code blocks without it
+	fix := cmp.Or(e.Fix, "tell the user to run `deliberd hook status`")
+	if console, _ := scene.console.Load().(string); console != "" && e.Code == gate.CodeUndecided {
+		fix = undecidedFix("in the deliberd console at " + console)
+	}
+	reason := fmt.Sprintf("deliberd did not let this call run: %s. What to do: %s. (%s)",
+		strings.TrimSuffix(e.Message, "."), fix, e.Code)
+	editor, _ := scene.editor.Load().(string)
+	_ = json.NewEncoder(a.Out).Encode(denial(editor, reason)) // the exit code blocks without it
 	fmt.Fprintln(a.Err, reason)
 	return cli.Exit(exitBlock)
 }
 
+// denial is in the form that the three agents read, or else in the editor's.
+func denial(editor, reason string) any {
+	decision := map[string]string{"permissionDecision": "deny", "permissionDecisionReason": reason}
+	switch editor {
+	case agentcall.Cursor:
+		return map[string]string{"permission": "deny", "user_message": reason, "agent_message": reason}
+	case agentcall.VSCode:
+		decision["hookEventName"] = "PreToolUse"
+		return map[string]any{"hookSpecificOutput": decision}
+	case agentcall.Copilot:
+		return decision
+	}
+	return map[string]string{"decision": "block", "reason": reason}
+}
+
+// consoleAddress is where the held calls are answered, without any password that the node's address has.
+func (a *app) consoleAddress() string {
+	if len(a.Cfg.Node) == 0 {
+		return ""
+	}
+	address, err := url.Parse(a.Cfg.Node[0])
+	if err != nil {
+		return a.Cfg.Node[0]
+	}
+	address.User = nil
+	return address.String()
+}
+
 // decideHook returns what to print for a call that may run.
-func (a *app) decideHook(ctx context.Context, cmd *cobra.Command, o *GateOptions, name string) (allow string, err error) {
+func (a *app) decideHook(ctx context.Context, cmd *cobra.Command, o *GateOptions, name string, scene *hookScene) (string, error) {
 	agent, err := agentNamed(name)
 	if err != nil {
 		return "", err
 	}
-	text, err := io.ReadAll(io.LimitReader(a.In, maxPayload))
-	payload, unread := agentcall.ParsePayload(text)
-	if err := cmp.Or(err, unread); err != nil {
+	payload, err := agentcall.ReadPayload(a.In)
+	if scene.editor.Store(payload.Editor); err != nil {
 		return "", err
 	}
 	for _, variable := range os.Environ() { // they are meant for the user's own commands
@@ -106,12 +161,19 @@ func (a *app) decideHook(ctx context.Context, cmd *cobra.Command, o *GateOptions
 			_ = os.Unsetenv(name) // it exists
 		}
 	}
-	if err := a.loadGuard(cmd, o); err != nil {
+	if err = a.loadGuard(cmd, o); err == nil {
+		err = a.openCache(o)
+	}
+	if payload.StartsSession() || payload.EndsSession() { // there is nothing to block
+		if err == nil && payload.Editor == "" && (payload.Source == "clear" || payload.Reason == "clear") {
+			o.runs().follow(agent, payload)
+		}
+		return "", nil
+	}
+	if err != nil {
 		return "", err
 	}
-	if err := a.openCache(o); err != nil {
-		return "", err
-	}
+	scene.console.Store(a.consoleAddress())
 	return a.answerHook(ctx, o, agent, payload)
 }
 

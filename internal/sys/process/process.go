@@ -1,0 +1,28 @@
+// Package process looks at the processes above this one.
+package process
+
+import (
+	"os"
+	"slices"
+)
+
+// maxShells bounds the shells between a program and the command that it starts.
+const maxShells = 4
+
+// Starter returns the id of the program that has started this one, directly or through shells.
+// It is known on Linux and macOS.
+func Starter() (pid int, known bool) { return aboveShells(os.Getppid()) }
+
+func aboveShells(pid int) (int, bool) {
+	for range maxShells + 1 {
+		name, parent, err := describe(pid)
+		if err != nil {
+			break
+		}
+		if !slices.Contains([]string{"sh", "dash", "ash", "bash", "zsh"}, name) {
+			return pid, true
+		}
+		pid = parent
+	}
+	return 0, false
+}

@@ -80,6 +80,14 @@ func (p *Project) RootOf(dir string) string { return p.nearest(dir).root }
 // Root returns the root of the project's own working tree, or the project if it is in no repository.
 func (p *Project) Root() string { return p.own().root }
 
+// MainRoot returns the root of the repository's main working tree, or "" if it has none.
+func (p *Project) MainRoot() string {
+	if shared := p.own().shared; filepath.Base(shared) == ".git" {
+		return filepath.Dir(shared)
+	}
+	return ""
+}
+
 // Worktree returns the root of the innermost of the repository's working trees that has a file, or "".
 func (p *Project) Worktree(file string) string {
 	own := p.own()

@@ -106,6 +106,11 @@ func (f *File) SetItem(i int, item any, keys ...string) {
 	f.edit(keys, want, func() (string, error) { return jsonFormat{}.setItem(f.text, keys, i, item) })
 }
 
+// remove deletes a setting in JSON.
+func (f *File) remove(keys ...string) {
+	f.edit(keys, nil, func() (string, error) { return jsonFormat{}.remove(f.text, keys) })
+}
+
 // edit keeps a changed text only if it decodes to the wanted value.
 func (f *File) edit(keys []string, want any, change func() (string, error)) {
 	if f.err != nil || same(f.Get(keys...), want) {

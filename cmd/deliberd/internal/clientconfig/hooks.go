@@ -2,6 +2,7 @@ package clientconfig
 
 import (
 	"maps"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,14 +17,27 @@ import (
 // exit code 2 with a message. They run the call if the program is missing, killed or exits otherwise.
 const blockOnFailure = `"$@" || { test $? = 2 || echo "The call is blocked because the deliberd hook has failed. Tell the user to run: deliberd hook status" >&2; exit 2; }`
 
-// hookMargin is how much longer than the hook's own limit the client waits for it.
-const hookMargin = time.Minute
+const (
+	// hookMargin is how much longer than the hook's own limit Claude Code and Codex wait for it.
+	hookMargin = time.Minute
+	// geminiTimeout is the longest that Node.js takes. Gemini CLI runs the call once its timer has
+	// fired, and after a pause that happens before the hook can answer.
+	geminiTimeout = math.MaxInt32 * time.Millisecond
+	// clearTimeout is how long a client waits for the hook to take note of a /clear.
+	clearTimeout = 10 * time.Second
+)
+
+// waitMessage is what Claude Code and Codex show while the hook runs.
+const waitMessage = "deliberd: a held call waits in the console"
 
 // Hook is the command that a client runs before each tool call.
 type Hook []string
 
 // wait is the value of the command's flag --wait.
 func (h Hook) wait() time.Duration {
+	if len(h) == 0 {
+		return 0
+	}
 	wait, _ := time.ParseDuration(h[min(slices.Index(h, "--wait")+1, len(h)-1)]) // without it, the entry is not as it was installed
 	return wait
 }
@@ -40,15 +54,61 @@ func (c Client) HookPath() (string, error) {
 // hookEvents are the events at which the hook runs. At the second it answers the client's own prompt.
 var hookEvents = map[Client][]string{ClaudeCode: {"PreToolUse", "PermissionRequest"}, Codex: {"PreToolUse", "PermissionRequest"}, Gemini: {"BeforeTool"}}
 
-func (c Client) group(h Hook) map[string]any {
-	timeout := h.wait() + hookMargin
-	handler := map[string]any{"type": "command", "command": agentcall.Quote(append([]string{"sh", "-c", blockOnFailure, "sh"}, h...)...)}
-	if c == Gemini {
-		handler["name"], handler["timeout"] = "deliberd", timeout.Milliseconds()
-	} else {
-		handler["timeout"], handler["onFailure"], handler["statusMessage"] = int64(timeout/time.Second), "block", "deliberd: a held call waits in the console"
+// clearEvents are those at which the hook learns that /clear replaces a session. Codex does not say
+// which session it clears.
+func (c Client) clearEvents() []string {
+	if c == Codex {
+		return nil
 	}
-	return map[string]any{"matcher": ".*", "hooks": []any{handler}}
+	return []string{"SessionEnd", "SessionStart"}
+}
+
+// group is the hook's entry for an event. console may be empty.
+func (c Client) group(event string, h Hook, console string) map[string]any {
+	command := agentcall.Quote(append([]string{"sh", "-c", blockOnFailure, "sh"}, h...)...)
+	handler, matcher := map[string]any{"type": "command", "command": command}, ".*"
+	switch clears := slices.Contains(c.clearEvents(), event); {
+	case c == Gemini && clears:
+		matcher, handler["name"], handler["timeout"] = "clear", "deliberd", clearTimeout.Milliseconds()
+	case clears:
+		matcher, handler["timeout"] = "clear", int64(clearTimeout/time.Second)
+	case c == Gemini:
+		handler["name"], handler["timeout"] = "deliberd", geminiTimeout.Milliseconds()
+	default:
+		handler["timeout"], handler["onFailure"] = int64((h.wait()+hookMargin)/time.Second), "block"
+		if handler["statusMessage"] = waitMessage; console != "" {
+			handler["statusMessage"] = waitMessage + " at " + console
+		}
+	}
+	return map[string]any{"matcher": matcher, "hooks": []any{handler}}
+}
+
+// entry returns an event's entry if there is exactly one with deliberd's hook, and nothing else is in it.
+func (c Client) entry(f *File, event string) (group, handler map[string]any) {
+	groups, _ := f.Get("hooks", event).([]any)
+	for _, candidate := range groups {
+		handlers, _ := lookUp(candidate, "hooks").([]any)
+		if !slices.ContainsFunc(handlers, func(handler any) bool { return c.hookOf(handler) != nil }) {
+			continue
+		}
+		if group != nil || len(handlers) > 1 {
+			return nil, nil
+		}
+		group, handler = candidate.(map[string]any), handlers[0].(map[string]any)
+	}
+	return group, handler
+}
+
+// intact reports whether an event has the entry that some release installs for the hook, and
+// whether that has the short timeout which Gemini CLI once got.
+func (c Client) intact(f *File, event string, h Hook) (intact, short bool) {
+	group, handler := c.entry(f, event)
+	message, _ := handler["statusMessage"].(string)
+	want := c.group(event, h, strings.TrimPrefix(strings.TrimPrefix(message, waitMessage), " at "))
+	if short = c == Gemini && same(handler["timeout"], (h.wait()+hookMargin).Milliseconds()); short {
+		want["hooks"].([]any)[0].(map[string]any)["timeout"] = handler["timeout"]
+	}
+	return same(group, want), short
 }
 
 // hookOf returns nil for a handler that is not deliberd's.
@@ -65,12 +125,17 @@ func (c Client) hookOf(handler any) Hook {
 
 // SetHook adds, replaces or, with nil, removes deliberd's hook, and returns the file unsaved. Other
 // hooks keep their text and, if possible, their positions, by which Codex remembers its trust.
-func (c Client) SetHook(h Hook) (*File, error) {
+// console is the address that the client shows while a call waits.
+func (c Client) SetHook(h Hook, console string) (*File, error) {
 	f, err := c.openHooks()
 	if err != nil {
 		return nil, err
 	}
-	for _, event := range hookEvents[c] {
+	for _, event := range slices.Concat(hookEvents[c], c.clearEvents()) {
+		wanted := c.group(event, h, console)
+		if group, _ := c.entry(f, event); c == Codex && same(group, c.group(event, h, "")) {
+			wanted = group // for a new message alone, Codex must not stop trusting the hook
+		}
 		groups, _ := f.Get("hooks", event).([]any)
 		for i, group := range slices.Backward(groups) {
 			all, _ := lookUp(group, "hooks").([]any)
@@ -82,13 +147,15 @@ func (c Client) SetHook(h Hook) (*File, error) {
 				rest["hooks"] = others
 				f.SetItem(i, rest, "hooks", event)
 			case h != nil && c.installed(f, event, i) == nil:
-				f.SetItem(i, c.group(h), "hooks", event)
+				f.SetItem(i, wanted, "hooks", event)
 			default:
 				f.SetItem(i, nil, "hooks", event)
 			}
 		}
 		if h != nil {
-			f.Add(c.group(h), "hooks", event)
+			f.Add(wanted, "hooks", event)
+		} else if left, _ := f.Get("hooks", event).([]any); len(groups) > 0 && len(left) == 0 {
+			f.remove("hooks", event)
 		}
 	}
 	return f, f.err

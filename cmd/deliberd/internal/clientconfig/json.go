@@ -139,6 +139,24 @@ func (jsonFormat) setItem(text string, keys []string, i int, item any) (string, 
 	return splice(text, p.StartOffset, p.EndOffset, "[]"), nil
 }
 
+// remove deletes a member that exists from its object.
+func (jsonFormat) remove(text string, keys []string) (string, error) {
+	p, err := findJSON(text, keys[:len(keys)-1])
+	if err != nil {
+		return "", err
+	}
+	members := p.Value.Value.(*hujson.Object).Members
+	switch i := slices.IndexFunc(members, func(m hujson.ObjectMember) bool {
+		return m.Name.Value.(hujson.Literal).String() == keys[len(keys)-1]
+	}); {
+	case i > 0:
+		return splice(text, members[i-1].Value.EndOffset, members[i].Value.EndOffset, ""), nil
+	case len(members) > 1:
+		return splice(text, members[0].Name.StartOffset, members[1].Name.StartOffset, ""), nil
+	}
+	return splice(text, p.StartOffset, p.EndOffset, "{}"), nil
+}
+
 // insert adds a last item to an object or an array, after the comments that end it.
 func (p jsonPlace) insert(name string, value any) string {
 	closing, outer := p.EndOffset-1, p.margin(p.StartOffset)

@@ -140,7 +140,7 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	if runtime.GOOS == "windows" {
 		return &cli.UsageError{Message: "the hook needs a POSIX shell", Fix: "run the agent and deliberd in WSL"}
 	}
-	if _, err := agent.SetHook(clientconfig.Hook{"deliberd"}); err != nil { // first, so that broken settings leave nothing behind
+	if _, err := agent.SetHook(clientconfig.Hook{"deliberd"}, ""); err != nil { // first, so that broken settings leave nothing behind
 		return err
 	}
 	var out HookSetup
@@ -191,7 +191,7 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 			return err
 		}
 	}
-	if out.Settings, err = saveHook(agent, hook); err != nil {
+	if out.Settings, err = saveHook(agent, hook, s.consoleAddress()); err != nil {
 		return err
 	}
 	if err := s.finish(cmd, hook[0]); err != nil {
@@ -206,7 +206,8 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	if err := s.checkApprovers(cmd, s.o, p); err != nil {
 		s.Warn(cli.Describe(err).Message)
 	}
-	_, out.Skipped, _ = s.hookOf(cmd, agent) // the settings have just been read
+	status, _ := s.hookOf(cmd, agent) // the settings have just been read
+	out.Skipped = status.Skipped
 	out.Policy, out.Audit = cmp.Or(p.Origin(), s.o.Policy), s.o.auditPath()
 	return s.Show(out, func(w io.Writer) {
 		cli.Facts(w, "settings", out.Settings.Path+cli.Yes(!out.Settings.Written, " (unchanged)"), "policy", out.Policy+cli.Yes(!out.Written && !s.o.inCluster(), " (kept)"),
@@ -247,8 +248,8 @@ func (s *setup) placeHookPolicy(cmd *cobra.Command) (p *policy.Policy, change po
 	return p, change, err
 }
 
-func saveHook(agent clientconfig.Client, hook clientconfig.Hook) (clientFile, error) {
-	f, err := agent.SetHook(hook)
+func saveHook(agent clientconfig.Client, hook clientconfig.Hook, console string) (clientFile, error) {
+	f, err := agent.SetHook(hook, console)
 	if err != nil {
 		return clientFile{}, err
 	}
@@ -276,7 +277,7 @@ func (a *app) hookUninstall() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			f, err := saveHook(agent, nil)
+			f, err := saveHook(agent, nil, "")
 			if err != nil {
 				return err
 			}

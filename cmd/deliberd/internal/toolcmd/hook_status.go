@@ -16,10 +16,10 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
 )
 
-func (a *app) hookOf(cmd *cobra.Command, agent clientconfig.Client) (clientconfig.Hook, []string, error) {
+func (a *app) hookOf(cmd *cobra.Command, agent clientconfig.Client) (clientconfig.Status, error) {
 	dir, err := os.Getwd()
 	if err != nil {
-		return nil, nil, err
+		return clientconfig.Status{}, err
 	}
 	ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
 	defer cancel()
@@ -32,6 +32,8 @@ type HookStatus struct {
 	Installed bool                `json:"installed"`
 	Policy    string              `json:"policy,omitempty"` // its file, or domain:NAME@VERSION
 	Problems  []string            `json:"problems,omitempty"`
+	Unchecked []string            `json:"unchecked,omitempty"` // sources of settings that may still turn the hook off
+	Notes     []string            `json:"notes,omitempty"`
 }
 
 func (a *app) hookStatus() *cobra.Command {
@@ -42,7 +44,8 @@ func (a *app) hookStatus() *cobra.Command {
 each hook is installed, which shows the policy in use. Codex is asked for its trust, so it must be on the PATH.
 
 The command fails if an agent would skip its hook, if the check fails, or if there is no
-hook. It cannot see the flags that an agent is started with.`,
+hook. It names the sources of settings that it cannot check, such as the flags that an
+agent is started with.`,
 		Example: "  deliberd hook status\n  deliberd hook status codex",
 		Args:    cli.Maybe("AGENT"),
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -68,7 +71,13 @@ hook. It cannot see the flags that an agent is started with.`,
 			if !slices.ContainsFunc(all, func(s HookStatus) bool { return s.Installed }) {
 				problems = missing[:1]
 			}
-			if err := a.Show(all, func(w io.Writer) { cli.Table(w, "", []string{"AGENT", "HOOK", "POLICY"}, rows) }); err != nil || problems == nil {
+			err := a.Show(all, func(w io.Writer) {
+				cli.Table(w, "", []string{"AGENT", "HOOK", "POLICY"}, rows)
+				for _, s := range all {
+					s.printRemarks(w)
+				}
+			})
+			if err != nil || problems == nil {
 				return err
 			}
 			return &client.Error{Code: "hook_not_in_force", Message: strings.Join(problems, "\n"), Fix: "do that, and run `deliberd hook status` again"}
@@ -76,11 +85,26 @@ hook. It cannot see the flags that an agent is started with.`,
 	}
 }
 
+func (s HookStatus) printRemarks(w io.Writer) {
+	var facts []string
+	for _, source := range s.Unchecked {
+		facts = append(facts, "not checked", source)
+	}
+	for _, note := range s.Notes {
+		facts = append(facts, "note", note)
+	}
+	if facts != nil {
+		fmt.Fprintf(w, "\n%s\n", s.Agent)
+		cli.Facts(w, facts...)
+	}
+}
+
 func (a *app) statusOf(cmd *cobra.Command, agent clientconfig.Client) HookStatus {
-	hook, skipped, err := a.hookOf(cmd, agent)
+	found, err := a.hookOf(cmd, agent)
 	if err != nil { // the agent does not load such a file, which may have the hook
 		return HookStatus{Agent: agent, Installed: true, Problems: []string{cli.Describe(err).Message + "; correct it"}}
 	}
+	hook, skipped := found.Hook, found.Skipped
 	var report strings.Builder
 	if len(hook) > 6 {
 		check := exec.CommandContext(cmd.Context(), hook[0], append([]string{"hook", "check"}, hook[6:]...)...) // what follows "run AGENT --wait TIME"
@@ -95,7 +119,10 @@ func (a *app) statusOf(cmd *cobra.Command, agent clientconfig.Client) HookStatus
 			}
 		}
 	}
-	return HookStatus{Agent: agent, Installed: hook != nil, Policy: policyIn(report.String()), Problems: skipped}
+	return HookStatus{
+		Agent: agent, Installed: hook != nil, Policy: policyIn(report.String()),
+		Problems: skipped, Unchecked: found.Unchecked, Notes: found.Notes,
+	}
 }
 
 // policyIn finds the policy in the output of hook check. As JSON, that would have no warnings.

@@ -21,8 +21,8 @@ type Audit struct {
 	onDisk bool // not a pipe or a device
 }
 
-// The steps of a call: received, perhaps proposed, resumed or covered, then refused, or forwarded,
-// perhaps started, and one of the last three.
+// The steps of a call: received, perhaps proposed, resumed or covered, then deferred, refused, or
+// forwarded, perhaps started, and one of the last three.
 const (
 	stepReceived   = "received"
 	stepProposed   = "proposed"

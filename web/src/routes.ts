@@ -49,7 +49,7 @@ export const routes: Route[] = [
   { path: "/verify", title: "Verify", open: true, render: () => html`<dd-verify></dd-verify>` },
   { path: "/cluster", title: "Cluster", render: () => html`<dd-cluster></dd-cluster>` },
   { path: "/catalog", title: "Catalog", open: true, render: (_, query) => lazy(async () => (await import("./catalog/gallery.js")).gallery(query)) },
-  { path: "/devices", title: "Devices", render: () => html`<dd-devices></dd-devices>` },
+  { path: "/devices", title: "Devices", render: (_, query) => html`<dd-devices .query=${query}></dd-devices>` },
   { path: "/rooms", title: "Rooms", guest: true, render: () => lazy(async () => (await rooms()).lobbyPage()) },
   { path: "/join/*code", title: "Join a room", guest: true, render: ({ code = "" }) => lazy(async () => (await rooms()).joinPage(code)) },
   { path: "/room/:id/:seat", title: "Room", guest: true, render: ({ id = "", seat = "" }, query) => lazy(async () => (await rooms()).roomPage(id, seat, query)) },

@@ -34,6 +34,22 @@ test("a browser with the scope people adds a person, and revokes them with their
   await expect(page.getByText("May manage people")).toHaveCount(2);
 });
 
+test("a set-up's link fills in a person, whom only a browser with the scope people adds", async ({ cluster, page }) => {
+  const open = () => page.goto(new URL("/#/devices?domains=tools.notes&person=pat", page.url()).href);
+  await openDevices(page, await cluster.cli("console", "--person", "kim"));
+  await open();
+  await expect(page.getByText("This browser cannot add people")).toBeVisible();
+
+  await openDevices(page, await cluster.cli("console", "--person", "kim", "--scope", "people"));
+  await open();
+  await expect(page.getByLabel("Id of a new person")).toHaveValue("pat");
+  await expect(cluster.query("registry.get", { id: "pat" })).rejects.toThrow();
+  await button(page, "Add a person").click();
+  await expect(page.getByLabel("Sign-in link for pat")).toBeVisible();
+  const shown = await cluster.query<api.RegistryGetResult>("registry.get", { id: "pat" });
+  expect(shown.grants?.map((grant) => grant.pattern)).toEqual(["tools.notes"]);
+});
+
 test("a signed-in browser takes the scope upgrade, and asks for the version that its node supports", async ({ cluster, page }) => {
   await openDevices(page, await cluster.cli("console", "--person", "kim"));
   await forge<api.MembershipMembersResult>(page, "membership.members", (result) => result.members?.forEach((node) => (node.speaks = 99)));

@@ -1,5 +1,5 @@
 import { html, nothing } from "lit";
-import { customElement, state } from "lit/decorators.js";
+import { customElement, property, state } from "lit/decorators.js";
 import { query, subscribe, type SecondaryKey } from "../api/index.js";
 import { home, isLoopback, outsideAddress } from "../api/nodes.js";
 import { invite, revoke } from "../identity/devices.js";
@@ -57,6 +57,8 @@ const consequence = (d: Dependent) =>
 /** The person's browsers, MCP clients and unused links. */
 @customElement("dd-devices")
 export class DevicesPage extends FormPage {
+  /** A set-up command's link names a `person` to add, and their `domains`. */
+  @property({ attribute: false }) query = new URLSearchParams();
   @state() private link: { path: string; key: SecondaryKey } | undefined;
   /** Where the other device reaches the node. */
   @state() private address = "";
@@ -175,9 +177,16 @@ export class DevicesPage extends FormPage {
     const passOn = html`<label class="choice"><input type="checkbox" .checked=${this.passOn} @change=${() => (this.passOn = !this.passOn)} />
       A new device may also ${powersOf(scopes)}</label>`;
     const actions = html`${scopes.length > 0 ? passOn : nothing}${add}`;
+    const [person, domains] = [this.query.get("person") ?? "", this.query.get("domains") ?? ""];
+    const people = html`<dd-people .me=${me} .person=${person} .domains=${domains}></dd-people>`;
+    if (person) {
+      const refusal = notice("warn", "This browser cannot add people", "Open the link in the browser that signed in first.");
+      return html`${pageHeader("Add a person", "Continue only if you have asked for this yourself. A person can approve calls.")}
+        ${this.keys.render(() => (scopes.includes("people") ? people : refusal))}`;
+    }
     return html`${pageHeader("Devices", html`Each of these signs as ${text(me.name)}. Together they have one vote.`, actions)}
     ${this.failure()}${this.link ? this.newLink(this.link) : nothing}${this.keys.render((all) => this.lists(me, all))}${publicKey(me)}<dd-notifications></dd-notifications>
-    ${scopes.includes("people") ? html`<dd-people .me=${me}></dd-people>` : nothing}
+    ${scopes.includes("people") ? people : nothing}
     ${scopes.includes("upgrade") ? html`<dd-upgrade></dd-upgrade>` : nothing}`;
   }
 }

@@ -28,6 +28,9 @@ async function managedBy(operator: string): Promise<Principal[]> {
 @customElement("dd-people")
 export class People extends FormPage {
   @property({ attribute: false }) me!: Identity;
+  /** What the form starts with. */
+  @property() person = "";
+  @property() domains = "";
   @state() private link: { id: string; url: string } | undefined;
   /** Whose revocation awaits a second click, and what ends with them. */
   @state() private doomed: { id: string; along: string[] } | undefined;
@@ -40,8 +43,9 @@ export class People extends FormPage {
 
   private async add(form: FormData) {
     const [id, pattern] = [(form.get("id") as string).trim(), (form.get("pattern") as string).trim()];
-    // An earlier try may have ended after the registration.
-    if (!(await managedBy(this.me.operator)).some((one) => one.id === id && one.kind === "human" && !one.jwk)) {
+    // An earlier try may have ended after the registration, and a set-up's person may lack only the grant.
+    const registered = (one: Principal) => one.id === id && one.kind === "human" && (!one.jwk || id === this.person);
+    if (!(await managedBy(this.me.operator)).some(registered)) {
       await act("registry.register", { id, kind: "human" });
       this.principals.reload();
     }
@@ -92,8 +96,8 @@ export class People extends FormPage {
       ${this.principals.render((all) => table("People and agents", ["Id", "Kind", "Owner", "Actions"], all.map(row)))}
       ${this.link ? this.shownLink(this.link) : nothing}${this.failure()}
       <form class="stack" @submit=${this.submits((form) => this.add(form))}>
-        <label>Id of a new person <input name="id" required maxlength="128" autocomplete="off" spellcheck="false" /></label>
-        <label>Domains in which they approve <input name="pattern" maxlength="128" placeholder="tools.*" autocomplete="off" spellcheck="false" /></label>
+        <label>Id of a new person <input name="id" value=${this.person} required maxlength="128" autocomplete="off" spellcheck="false" /></label>
+        <label>Domains in which they approve <input name="pattern" value=${this.domains} maxlength="128" placeholder="tools.*" autocomplete="off" spellcheck="false" /></label>
         <div class="actions"><button ?disabled=${this.busy}>Add a person</button></div>
       </form>
     </div>`);

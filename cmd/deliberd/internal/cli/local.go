@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -86,6 +87,16 @@ func (a *App) autostarting() client.Option {
 		return dial(ctx, network, address)
 	}
 	return client.WithHTTP(&http.Client{Transport: transport})
+}
+
+// LocalDevicesPage is the console's page on which a browser with scopes acts for the operator.
+func (a *App) LocalDevicesPage() string { return strings.TrimSuffix(a.Cfg.Node[0], "/") + "/#/devices" }
+
+// StopLocal ends the local node, and reports whether it was running.
+func (a *App) StopLocal(ctx context.Context) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, a.Timeout)
+	defer cancel()
+	return a.LocalNode().Stop(ctx)
 }
 
 func (a *App) StartLocal(ctx context.Context) error {

@@ -267,7 +267,7 @@ The voter must be running, and a quorum of the voters must still sign.`
 
 func (a *app) upgradeCommand() *cobra.Command {
 	var without []string
-	cmd := cli.Does(a.App, membership.KindUpgrade, "upgrade VERSION", fmt.Sprintf("  deliberd upgrade %d --as ops", fsm.Version),
+	cmd := cli.Does(a.App, membership.KindUpgrade, "upgrade [VERSION]", fmt.Sprintf("  deliberd upgrade\n  deliberd upgrade %d --as ops", fsm.Version),
 		func(given []string) (membership.Upgrade, error) {
 			version, err := versionOf(given[0])
 			return membership.Upgrade{Version: version, Without: without}, err
@@ -283,6 +283,9 @@ func (a *app) upgradeCommand() *cobra.Command {
 	cmd.Long = `Upgrade the cluster to a later state-machine version. First install the new build on
 each node in turn. The upgrade takes effect once enough operators have approved it
 and every voter's build supports the version. It is refused if no voter's does.
+
+Without VERSION, upgrade the local node: restart it with this program, and switch it to
+the latest version. If its keys are only in a browser, that browser makes the switch.
 
 In a cluster of several operators, the command first lists the grants that will count
 for less. --dry-run shows that and sends nothing.
@@ -305,10 +308,10 @@ From state-machine version 4 on, the other operators' approvals then stay.`
 			}
 			fmt.Fprintf(a.Out, "withdrawn: nobody waits for version %s\n", w.Subject)
 		}))
-	return a.withPreview(cmd, func(given []string) membership.PreviewParams {
+	return a.orLocalUpgrade(a.withPreview(cmd, func(given []string) membership.PreviewParams {
 		version, _ := versionOf(given[0]) // the command itself refuses what is no version
 		return membership.PreviewParams{What: "upgrade", Subject: cli.Number(version)}
-	})
+	}))
 }
 
 func versionOf(text string) (uint64, error) {

@@ -1,0 +1,130 @@
+package clustercmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
+	"github.com/deliberd/deliberd/membership"
+)
+
+// LocalUpgrade is what upgrade tells of the local node.
+type LocalUpgrade struct {
+	Restarted bool   `json:"restarted"`
+	From      uint64 `json:"from"`
+	Version   uint64 `json:"version"`           // in force now
+	Latest    uint64 `json:"latest"`            // of this program
+	Confirm   string `json:"confirm,omitempty"` // the page on which a signed-in browser makes the switch
+}
+
+// orLocalUpgrade makes the command upgrade the local node, if it has no VERSION or nothing names a cluster.
+func (a *app) orLocalUpgrade(cmd *cobra.Command) *cobra.Command {
+	cluster := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, given []string) (err error) {
+		named := a.NamesCluster("")
+		if err := a.LoadOrLocal(cmd, nil); err != nil {
+			return err
+		}
+		version := uint64(fsm.Version)
+		switch {
+		case len(given) == 0 && !a.Cfg.Autostart:
+			return &cli.UsageError{
+				Message: "deliberd upgrade needs VERSION, because it is not used on a local node",
+				Fix:     fmt.Sprintf("add the version, such as %d", version),
+			}
+		case len(given) == 0:
+		case named || !a.Cfg.Autostart:
+			return cluster(cmd, given)
+		default:
+			if version, err = versionOf(given[0]); err != nil {
+				return err
+			}
+		}
+		return a.upgradeLocal(cmd, version)
+	}
+	return cmd
+}
+
+// upgradeLocal restarts the local node with this program, and switches its version if a key here can.
+func (a *app) upgradeLocal(cmd *cobra.Command, version uint64) (err error) {
+	if version > fsm.Version {
+		return cli.Usage("VERSION is %d, and this program supports at most %d", version, fsm.Version)
+	}
+	dry, _ := cmd.Flags().GetBool("dry-run") // withPreview has declared it
+	out := LocalUpgrade{Restarted: !dry, Latest: fsm.Version}
+	if !dry {
+		if _, err := a.StopLocal(cmd.Context()); err != nil {
+			return err
+		}
+	}
+	if err := a.StartLocal(cmd.Context()); err != nil {
+		return err
+	}
+	if out.From, err = a.localVersion(cmd, !dry); err != nil {
+		return err
+	}
+	out.Version = out.From
+	inBrowser := !cli.Exists(a.IdentityPath(cli.LocalOperator))
+	var next string
+	switch {
+	case out.From >= version:
+	case inBrowser && out.From < authority.Since:
+		next = "It keeps working at this version. Its keys are only in a browser, which cannot switch it before version 4."
+	case inBrowser:
+		out.Confirm = a.LocalDevicesPage()
+		next = fmt.Sprintf("To switch to version %d, open this page in your signed-in browser, and press Upgrade:\n\n%s",
+			fsm.Version, out.Confirm)
+	case dry:
+		next = fmt.Sprintf("Without --dry-run, it switches to version %d, which cannot be undone.", version)
+	default:
+		a.Cfg.As = cli.LocalOperator
+		err = a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+			answer, _, err := client.Do(ctx, c, membership.KindUpgrade, membership.Upgrade{Version: version})
+			if answer.Done {
+				out.Version = version
+			} else {
+				next = fmt.Sprintf("The switch to version %d waits for other operators or nodes.", version)
+			}
+			return err
+		})
+	}
+	if err != nil {
+		return err
+	}
+	return a.Show(out, func(w io.Writer) {
+		fmt.Fprintf(w, "The local node %shas state-machine version %d.\n", cli.Yes(!dry, "runs this program, and "), out.Version)
+		if next != "" {
+			fmt.Fprintln(w, next)
+		}
+	})
+}
+
+// localVersion returns the version in force. After a restart, it first waits until the node has announced this program's.
+func (a *app) localVersion(cmd *cobra.Command, restarted bool) (version uint64, _ error) {
+	if a.Cfg.As = cli.LocalGate; !cli.Exists(a.IdentityPath(a.Cfg.As)) { // the set-up had --key
+		a.Cfg.As = cli.LocalOperator
+	}
+	announced := func(m membership.Node) bool { return m.Speaks >= fsm.Version }
+	err := a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+		for {
+			roster, err := client.Query(ctx, c, membership.QueryMembers, membership.None{})
+			version = roster.FSMVersion
+			if err != nil || !restarted || version >= fsm.Version || slices.ContainsFunc(roster.Members, announced) {
+				return err
+			}
+			if err := sleep.For(ctx, 50*time.Millisecond); err != nil {
+				return err
+			}
+		}
+	})
+	return version, err
+}

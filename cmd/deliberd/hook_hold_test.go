@@ -36,6 +36,10 @@ func TestHoldChoosesTheStartingPolicyAndLosesNoEdit(t *testing.T) {
 		has(h.setup.Policy, risky)
 		has(h.setup.Earlier, edited)
 	}
+	h.fails("not risky or all", "hook", "install", "codex", "--hold", "")
+	h.fails("is in the cluster", "hook", "install", "codex", "--hold", "all", "--policy", "domain:team")
+	h.fails("each name a policy", "hook", "check", "--hold", "all", "--policy", h.setup.Policy)
+	wantWords(t, h.do("hook", "check", "--hold", "all", "shell", "touch x"), "approval")
 	out := h.do("hook", "install", "codex", "--hold", "risky")
 	if !strings.Contains(out, "not against an agent that hides") || !strings.Contains(out, "hook replay") {
 		t.Error(out)

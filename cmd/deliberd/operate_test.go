@@ -40,7 +40,7 @@ func TestSecretsAreWrittenForTheirOwnerOnly(t *testing.T) {
 	}
 }
 
-func must(text []byte, _ error) []byte { return text }
+func must[T any](value T, _ error) T { return value }
 
 func TestACertificateOfOnesOwnIsTrusted(t *testing.T) {
 	s := newShell(t)

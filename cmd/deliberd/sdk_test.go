@@ -53,11 +53,9 @@ func TestSDKInitSharesTheGatesIdentityOnceTheKeysAreOnlyInABrowser(t *testing.T)
 	d.do("hook", "install", "codex")
 }
 
-func TestAfterHookInstallSDKInitNamesACommandThatAddsAnApprover(t *testing.T) {
+func TestAfterHookInstallAProgramCanHaveANodeOfItsOwn(t *testing.T) {
 	h := newHooked(t, "claude-code")
 	own := filepath.Join(h.dir, ".local/share/deliberd/sdk-billing")
-	h.fails("deliberd sdk init billing --person lee --dir "+own+"\n", "sdk", "init", "billing", "--person", "lee")
-
 	t.Cleanup(func() { h.try("hook", "stop", "--config", filepath.Join(own, "deliberd.yaml")) })
 	address := fmt.Sprint("127.0.0.1:", freeport.Find(t))
 	for _, person := range []string{"lee", "kim"} {

@@ -48,6 +48,9 @@ func (a *app) execCommand() *cobra.Command {
 command, its directory, the program's path and the context. The policy sees a call of
 the tool shell. No shell reads the command, and it runs at most once.
 
+Without --policy, the hook's policy applies. If no hook was installed, you approve each
+command on the local node, which a first run in a terminal creates.
+
 The exit code is the command's, or 128 plus the signal that ended it. If the command has
 not run, it is 77 for a denial, a rejection or no answer in time, 126 or 127 if the program
 cannot be run or found, and 125 for any other error.`,
@@ -88,6 +91,9 @@ func (e *execution) run(cmd *cobra.Command, words []string) (code int, _ error) 
 	}
 	if err := checkInterpreter(words[0], program); err != nil {
 		return exitCannotRun, err
+	}
+	if err := e.withoutHook(cmd); err != nil {
+		return exitFailed, err
 	}
 	folder, name := filepath.Split(program) // a link keeps its name, by which programs such as a virtual environment's python find their files
 	program = filepath.Join(protect.Resolve(dir, folder)[0], name)

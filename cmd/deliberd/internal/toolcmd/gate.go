@@ -75,7 +75,7 @@ is forwarded once. Otherwise the client is told who objected and why. Example po
 	o.stateFlags(f)
 	f.StringVar(&o.secretsKey, "secrets-key", "", "key file for the HMACs of secret arguments, created if missing (default: NAME.secrets.key next to the identity file)")
 	f.BoolVar(&o.dryRun, "dry-run", false, "report what would happen to each call, without proposing or forwarding it")
-	cmd.AddCommand(a.gateInitCommand(o), a.gateCheckCommand(o), a.gateCallCommand(o), a.stopCommand("gate"))
+	cmd.AddCommand(a.gateInitCommand(o), a.gateCheckCommand(o), a.gateCallCommand(o), a.stopCommand())
 	return cmd
 }
 

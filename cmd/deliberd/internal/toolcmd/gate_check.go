@@ -107,8 +107,12 @@ func (a *app) checkApprovers(cmd *cobra.Command, o *GateOptions, p *policy.Polic
 		a.Warn(warning)
 	}
 	if len(problems) > 0 {
+		fix := "correct the policy, or have an operator run `deliberd agent register` and `deliberd agent grant`"
+		if a.Cfg.Autostart {
+			fix = "correct the policy, or add each person by running `deliberd hook install` or `deliberd gate init` again with --person NAME"
+		}
 		return &client.Error{Code: "no_approver", Message: "some calls can never be approved: " + strings.Join(problems, "; "),
-			Fix: "correct the policy, or have an operator run `deliberd agent register` and `deliberd agent grant`", Data: map[string]any{"problems": problems}}
+			Fix: fix, Data: map[string]any{"problems": problems}}
 	}
 	return nil
 }

@@ -108,7 +108,7 @@ func (g *gateInit) run(cmd *cobra.Command) error {
 	if out.Written, err = g.ensurePolicy(g.o, l, g.name, cmd.Flags().Changed("policy")); err != nil {
 		return err
 	}
-	p, err := g.o.ReadPolicy()
+	p, err := g.policyOf(ctx, g.o)
 	if err == nil {
 		err = p.Check(l.policyTools())
 	}
@@ -171,7 +171,8 @@ func (g *gateInit) report(out GateSetup, server string, entry mcpServer) error {
 	return g.Show(out, func(w io.Writer) {
 		g.printGated(out.Tools)
 		fmt.Fprintln(w)
-		cli.Facts(w, "policy", out.Policy+cli.Yes(!out.Written, " (kept)"), "configuration", out.Config, "node", g.nodeText("gate"), "approver", g.person)
+		cli.Facts(w, "policy", out.Policy+cli.Yes(!out.Written, " (kept)"), "audit log", cli.Yes(g.o.stateDir != "", g.o.auditPath()),
+			"configuration", out.Config, "node", g.nodeText(), "approver", g.person)
 		printClientStep(w, out)
 		fmt.Fprint(w, "\n2. ")
 		g.printApproving(w, out.Console)

@@ -27,7 +27,7 @@ const proofMargin = time.Minute
 func (a *app) hookCommand() *cobra.Command {
 	return cli.Group("hook", "Put an approval in front of the tools of Claude Code, Codex or Gemini CLI",
 		"  deliberd hook install claude-code\n  deliberd hook status\n  deliberd hook check shell 'git push'",
-		a.hookInstall(), a.hookUninstall(), a.hookStatus(), a.hookCheck(), a.hookReplay(), a.hookRun(), a.OrLocal(a.stopCommand("hook")))
+		a.hookInstall(), a.hookUninstall(), a.hookStatus(), a.hookCheck(), a.hookReplay(), a.hookRun(), a.hookStop())
 }
 
 func agentNamed(name string) (clientconfig.Client, error) {
@@ -116,7 +116,7 @@ hook follows the policy in that domain's record.
 
 That default, --approver-key browser, is stricter than that of "gate init" and
 "sdk init", because a coding agent has a shell and could read a key file. That browser
-can add people and upgrade the node. To add programs, use --approver-key passphrase.
+adds further people, on its Devices page.
 
 Running the command again keeps the policy and the identities. Do so after you raise
 a timeout in the policy. With --hold, a policy that differs is moved aside and replaced.`,
@@ -212,7 +212,7 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	return s.Show(out, func(w io.Writer) {
 		cli.Facts(w, "settings", out.Settings.Path+cli.Yes(!out.Settings.Written, " (unchanged)"), "policy", out.Policy+cli.Yes(!out.Written && !s.o.inCluster(), " (kept)"),
 			"holds", out.Hold, "earlier policy", out.Earlier,
-			"audit log", cli.Yes(s.o.stateDir != "", out.Audit), "trusted approvers", strings.Join(out.Trusted, ", "), "node", s.nodeText("hook"))
+			"audit log", cli.Yes(s.o.stateDir != "", out.Audit), "trusted approvers", strings.Join(out.Trusted, ", "), "node", s.nodeText())
 		fmt.Fprint(w, "\n1. ")
 		s.printApproving(w, out.Console)
 		fmt.Fprintf(w, "\n2. Start %s, or restart it.\n", agent)
@@ -240,6 +240,7 @@ func (s *setup) placeHookPolicy(cmd *cobra.Command) (p *policy.Policy, change po
 	if change, err = s.planPolicy(cmd); err != nil {
 		return nil, keepPolicy, err
 	}
+	s.keepOutOfRepository(s.o)
 	elsewhere := unknown == nil && filepath.Dir(s.o.Policy) != filepath.Dir(standard)
 	if elsewhere && s.o.audit == "" && !cli.Exists(s.o.auditPath()) {
 		s.o.stateDir = cmp.Or(s.o.stateDir, filepath.Dir(standard))

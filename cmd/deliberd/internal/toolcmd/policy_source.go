@@ -3,11 +3,8 @@ package toolcmd
 import (
 	"cmp"
 	"context"
-	"os"
 	"path/filepath"
 	"strings"
-
-	"github.com/spf13/pflag"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
@@ -15,15 +12,6 @@ import (
 	"github.com/deliberd/deliberd/internal/service/policycache"
 	"github.com/deliberd/deliberd/internal/sys/input"
 )
-
-// stateFlags declares where the files go that belong to a policy.
-func (o *GateOptions) stateFlags(f *pflag.FlagSet) {
-	f.StringVar(&o.audit, "audit", "",
-		"audit log of all calls (default: NAME.audit.jsonl next to the policy file, or in --state-dir)")
-	f.StringVar(&o.stateDir, "state-dir", "",
-		"directory for the audit log, and for the cache of a policy from the cluster "+
-			"(default for that: deliberd/gate/policies in your data directory)")
-}
 
 // inCluster reports whether --policy names a domain's record, and not a file.
 func (o *GateOptions) inCluster() bool { return strings.HasPrefix(o.Policy, policycache.Prefix) }
@@ -46,11 +34,11 @@ func (a *app) policyOf(ctx context.Context, o *GateOptions) (*policy.Policy, err
 	if o.parsed != nil {
 		return o.parsed, nil
 	}
-	if !o.inCluster() {
-		return o.ReadPolicy()
-	}
 	if err := a.openCache(o); err != nil {
 		return nil, err
+	}
+	if !o.inCluster() {
+		return o.ReadPolicy()
 	}
 	return o.source.Latest(ctx)
 }
@@ -71,9 +59,10 @@ func (a *app) refreshPolicy(ctx context.Context, o *GateOptions) error {
 	return err
 }
 
-// openCache prepares a policy from the cluster, which the requester's identity names.
+// openCache settles where a policy's files go. It also prepares a policy from the cluster, which the
+// requester's identity names.
 func (a *app) openCache(o *GateOptions) error {
-	if o.source != nil || !o.inCluster() {
+	if a.keepOutOfRepository(o); o.source != nil || !o.inCluster() {
 		return nil
 	}
 	name, err := policycache.ParseName(o.Policy)
@@ -107,19 +96,6 @@ func namesNoCluster(id string) error {
 	}
 }
 
-// settleStateDir gives --state-dir its default, which is the directory of the hook's own policy.
-func (a *app) settleStateDir(o *GateOptions) error {
-	if o.stateDir != "" {
-		return nil
-	}
-	path, err := a.hookPolicyPath(a.Cfg.Autostart)
-	if err != nil {
-		return cli.Advise(err, "set HOME or XDG_DATA_HOME, or name a directory with --state-dir")
-	}
-	o.stateDir = filepath.Dir(path)
-	return nil
-}
-
 func (a *app) dialEach() (clients []*client.Client, _ error) {
 	for _, node := range a.Cfg.Node {
 		c, err := a.DialTo([]string{node}, false)
@@ -129,30 +105,4 @@ func (a *app) dialEach() (clients []*client.Client, _ error) {
 		clients = append(clients, c)
 	}
 	return clients, nil
-}
-
-// statePath is the policy's file, or what stands for it in the names of its audit log and receipts.
-func (o *GateOptions) statePath() string {
-	switch {
-	case o.source != nil:
-		return o.cached + ".yaml"
-	case o.stateDir != "":
-		return filepath.Join(o.stateDir, filepath.Base(o.Policy))
-	}
-	return o.Policy
-}
-
-func (o *GateOptions) receiptsDir() string { return o.statePath() + ".receipts" }
-
-// auditPath is --audit or its default.
-func (o *GateOptions) auditPath() string {
-	return cmp.Or(o.audit, strings.TrimSuffix(o.statePath(), filepath.Ext(o.statePath()))+".audit.jsonl")
-}
-
-// makeStateDir creates --state-dir, if it is given.
-func (o *GateOptions) makeStateDir() error {
-	if o.stateDir == "" {
-		return nil
-	}
-	return os.MkdirAll(o.stateDir, 0o700)
 }

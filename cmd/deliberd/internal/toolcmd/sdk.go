@@ -47,8 +47,8 @@ Running the command again keeps the identity. With --person, it also registers t
 person as an approver.
 
 By default the approvers' keys are files, so that they can approve at the terminal. After
-"hook install", the local node's keys are only in a browser, so no command can register anybody:
-add --dir DIR to give the program and its approvers a node of their own.`,
+"hook install", the local node's keys are only in a browser. The command then prints a
+link with which that browser adds the person, and the program acts as the identity gate.`,
 		Example: "  eval \"$(deliberd sdk init billing)\"\n  deliberd sdk init billing --person lee\n  deliberd sdk init billing --node https://deliberd.example --as ops",
 		Args:    cli.Args("NAME"),
 		RunE:    func(cmd *cobra.Command, given []string) error { return s.initProgram(cmd, given[0]) },
@@ -63,12 +63,12 @@ func (s *setup) initProgram(cmd *cobra.Command, name string) (err error) {
 	}
 	out, operator := ProgramSetup{}, s.Cfg.As
 	if s.o.key = name; s.local {
-		file := cli.Defaults() // DELIBERD_AS may name a program, but the file names the person
-		if err := file.ReadFile(s.ConfigPath(), false); err != nil {
+		person, err := s.localPerson() // --as may name a program
+		if err != nil {
 			return err
 		}
 		// With the gate's identity, hooks and gates can share the node however its keys are kept.
-		s.o.key, s.Cfg.As, operator = cli.LocalGate, file.As, cli.LocalOperator
+		s.o.key, s.Cfg.As, operator = cli.LocalGate, person, cli.LocalOperator
 	}
 	if s.local || s.person != "" {
 		unlock, err := s.begin(cmd)
@@ -90,8 +90,8 @@ func (s *setup) initProgram(cmd *cobra.Command, name string) (err error) {
 	return s.showProgram(out)
 }
 
-// orOwnNode says how to get a further approver when the local node's operator key has been
-// deleted on purpose, as hook install does: nothing in this account may then add one.
+// orOwnNode says how to get a further approver on a local node whose keys are only in a browser,
+// and whose version is too old for that browser to add one.
 func (s *setup) orOwnNode(err error, program string) error {
 	if client.CodeOf(err) != client.CodeNoIdentity || s.operatorKey() != keptInBrowser {
 		return err
@@ -110,10 +110,10 @@ func (s *setup) orOwnNode(err error, program string) error {
 
 // registerProgram returns the principal that the program acts as.
 func (s *setup) registerProgram(cmd *cobra.Command, name, operator string) (string, error) {
-	ensure := func(as string) error {
+	ensure := func(as string, domains ...string) error {
 		s.Cfg.As = as
 		return s.Call(cmd, func(ctx context.Context, c *client.Client) error {
-			return s.ensurePrincipal(ctx, c, registry.Register{ID: name, Kind: machine.Agent}, nil, "")
+			return s.ensurePrincipal(ctx, c, registry.Register{ID: name, Kind: machine.Agent}, domains, "0")
 		})
 	}
 	if _, err := client.ReadIdentity(s.IdentityPath(name)); err == nil && ensure(name) == nil { // it needs no operator
@@ -124,7 +124,11 @@ func (s *setup) registerProgram(cmd *cobra.Command, name, operator string) (stri
 		_ = os.Symlink(cli.LocalGate+".json", s.IdentityPath(name)) // lets the program find it by its own name
 		return cli.LocalGate, nil
 	}
-	err := ensure(operator)
+	var domains []string
+	if s.local { // exec and gates in a shell with the program's variables propose as the program
+		domains = []string{allTools}
+	}
+	err := ensure(operator, domains...)
 	if code := client.CodeOf(err); code == machine.CodeNotAuthorized || code == client.CodeNoIdentity {
 		err = cli.Advise(err, "add --as OPERATOR; or add --dir DIR to use a local node instead of the configured cluster")
 	}
@@ -146,7 +150,7 @@ func (s *setup) showProgram(out ProgramSetup) error {
 		return err
 	}
 	return s.Show(out, func(w io.Writer) {
-		cli.Facts(s.Err, "identity", identity, "node", s.nodeText("gate"))
+		cli.Facts(s.Err, "identity", identity, "node", s.nodeText())
 		if out.Console.Principal != "" {
 			fmt.Fprintf(s.Err, "\nName %s as an approver. ", out.Console.Principal)
 			s.printApproving(s.Err, out.Console)

@@ -15,7 +15,6 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
-	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
@@ -23,6 +22,9 @@ import (
 )
 
 var plainName = lazyregexp.New(`^[A-Za-z0-9_][A-Za-z0-9._@-]{0,63}$`)
+
+// allTools covers the domains of all starting policies.
+const allTools = "tools.*"
 
 // setup is what gate init and hook install share: the node, the requester and the person.
 type setup struct {
@@ -37,6 +39,7 @@ type setup struct {
 
 	keep       string   // where the keys that can approve are kept
 	passphrase string   // if they are encrypted
+	scoped     bool     // the link lets its browser make links for other people
 	created    []string // the identity files of people that this run has written
 }
 
@@ -55,7 +58,9 @@ func (s *setup) declare(cmd *cobra.Command, keep string) {
 func (s *setup) choose(cmd *cobra.Command) (err error) {
 	if s.dir == "" {
 		if err := s.Load(cmd); err != nil || s.NamesCluster("") {
-			s.local = s.Cfg.Autostart
+			if s.local = s.Cfg.Autostart; err == nil {
+				err = s.ignoreProgram()
+			}
 			return err
 		}
 		s.Config, err = cli.LocalConfig()
@@ -71,7 +76,15 @@ func (s *setup) choose(cmd *cobra.Command) (err error) {
 	if cli.Exists(s.Config) && !s.Cfg.Autostart {
 		return &cli.UsageError{Message: s.Config + " does not set autostart, so it is not a local node's", Fix: "name it with --config instead, or use another directory"}
 	}
-	return nil
+	return s.ignoreProgram()
+}
+
+// ignoreProgram lets a set-up run in a shell that has the variables of sdk init.
+func (s *setup) ignoreProgram() (err error) {
+	if s.local && cli.Exists(s.ConfigPath()) && strings.HasPrefix(s.Cfg.Source["as"], "environment") {
+		s.Cfg.As, err = s.localPerson()
+	}
+	return err
 }
 
 // begin settles the names and the keys, and starts the local node. Other runs wait until unlock.
@@ -122,6 +135,10 @@ func (s *setup) enrol(cmd *cobra.Command, p *policy.Policy) (link clustercmd.Sig
 		s.Cfg.As = s.o.key
 		return clustercmd.SignInLink{URL: s.LiveNode(cmd.Context()) + "/", Principal: s.person}, nil
 	}
+	if s.operatorKey() == keptInBrowser && cli.Exists(s.IdentityPath(s.o.key)) {
+		s.Cfg.As = s.o.key
+		return clustercmd.SignInLink{URL: s.LiveNode(cmd.Context()) + "/", Principal: s.person}, s.addInBrowser(cmd, ownDomain(p))
+	}
 	err = s.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
 		link, err = s.enrolBoth(ctx, c, p)
 		return err
@@ -129,7 +146,7 @@ func (s *setup) enrol(cmd *cobra.Command, p *policy.Policy) (link clustercmd.Sig
 	const orLocal = "; or add --dir DIR to use a local node instead of the configured cluster"
 	switch code := client.CodeOf(err); {
 	case s.local && code == client.CodeNoIdentity:
-		err = cli.Advise(err, "a node whose keys are only in a browser takes no further identity; start a new cluster with --reset --approver-key passphrase")
+		err = cli.Advise(err, "a node whose keys are only in a browser takes no further requester; leave out --key, or start a new cluster with --reset --approver-key passphrase")
 	case code == machine.CodeNotAuthorized, code == client.CodeNoIdentity:
 		err = cli.Advise(err, "add --as OPERATOR, or --as with an agent that is registered for this"+orLocal)
 	case code == machine.CodeUnknownKind, code == "method_not_found":
@@ -174,9 +191,9 @@ func (s *setup) commandLine(words ...string) ([]string, error) {
 	return words, cmp.Or(err, unknown)
 }
 
-// nodeText describes the node, with the stop command of the group that the user is in.
-func (s *setup) nodeText(group string) string {
-	return s.Cfg.Node[0] + cli.Yes(s.local, ", in the background until `deliberd "+group+" stop`")
+// nodeText describes the node, and how a local one is stopped.
+func (s *setup) nodeText() string {
+	return s.Cfg.Node[0] + cli.Yes(s.local, ", in the background until `"+s.commandLineHere("gate", "stop")+"`")
 }
 
 // nameBoth settles the names of the gate and the person.
@@ -225,20 +242,22 @@ func (s *setup) ensureNode(cmd *cobra.Command) (unlock func(), err error) {
 	return unlock, err
 }
 
+// ownDomain is the only domain that a set-up grants for a policy, since a grant in any other is a say
+// in other decisions. It is "" if the policy does not use it.
+func ownDomain(p *policy.Policy) string {
+	own := "tools." + p.Server
+	return cli.Yes(slices.ContainsFunc(p.Rules, func(r *policy.Rule) bool { return r.ACP != nil && r.ACP.Domain == own }), own)
+}
+
 // enrolBoth registers the gate and the person, and makes the person's link.
 func (s *setup) enrolBoth(ctx context.Context, operator *client.Client, p *policy.Policy) (clustercmd.SignInLink, error) {
-	var domains []string // only the command's own: a grant in any other is a say in other decisions
-	for _, r := range p.Rules {
-		if r.ACP != nil && r.ACP.Domain == "tools."+p.Server {
-			domains = []string{r.ACP.Domain}
-		}
-	}
+	domains := strings.Fields(ownDomain(p))
 	life := clustercmd.LinkLife
 	if s.keep == keptInBrowser {
 		life = onlyLinkLife
 	}
 	if s.local && s.keep != keptInFile && s.operatorKey() == keptInFile { // later setups then need no operator
-		domains = []string{"tools.*"}
+		domains = []string{allTools}
 	}
 	owners, err := clustercmd.HasOwners(ctx, operator)
 	if err != nil {
@@ -249,7 +268,7 @@ func (s *setup) enrolBoth(ctx context.Context, operator *client.Client, p *polic
 	if owners && s.local {
 		agent.Owner = s.person
 		if s.keep == keptInBrowser && s.operatorKey() == keptInFile { // the operator's key is about to be deleted
-			scopes = []string{clustercmd.ScopePeople, clustercmd.ScopeUpgrade}
+			scopes, s.scoped = []string{clustercmd.ScopePeople, clustercmd.ScopeUpgrade}, true
 		}
 	}
 	if err := s.ensurePrincipal(ctx, operator, person, domains, "1"); err != nil {
@@ -270,7 +289,7 @@ func (s *setup) ensurePrincipal(ctx context.Context, operator *client.Client, wh
 		err = s.registerAs(ctx, operator, name, kind, who.Owner)
 	case err != nil:
 	case known.Kind != kind || !known.Active:
-		err = cli.Usage("%s is registered, but not as an active %s; choose another name", name, kind)
+		err = notAnActive(name, kind)
 	case kind == machine.Agent:
 		if id, err := client.ReadIdentity(s.IdentityPath(name)); err != nil || known.JWK == nil || id.Key().KID() != known.JWK.KID {
 			return &cli.UsageError{Message: fmt.Sprintf("%s is registered with a key that is not in %s", name, s.IdentityPath(name)), Fix: "copy its identity file there, or choose another name"}
@@ -311,12 +330,9 @@ func (s *setup) registerAs(ctx context.Context, operator *client.Client, name st
 }
 
 func (s *setup) inboxCommandLine() string {
-	words := []string{"inbox"}
-	if standard, _ := cli.LocalConfig(); s.Config != "" && s.Config != standard {
-		words = append(words, "--config", s.Config)
+	line := s.commandLineHere("inbox")
+	if own, err := s.localPerson(); !s.local || s.exportsAs || err != nil || own != s.person {
+		line += " --as " + s.person
 	}
-	if file := cli.Defaults(); !s.local || s.exportsAs || file.ReadFile(s.ConfigPath(), true) != nil || file.As != s.person {
-		words = append(words, "--as", s.person)
-	}
-	return panel.Command(words...)
+	return line
 }

@@ -17,7 +17,9 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
 )
 
 // The values of --approver-key.
@@ -57,9 +59,8 @@ func (s *setup) planKeys(cmd *cobra.Command) (err error) {
 	case now == keptEncrypted && asked && s.keep != now:
 		return &cli.UsageError{Message: "the local node's keys are under a passphrase", Fix: "leave out --approver-key, decrypt a key with `deliberd agent passphrase NAME --remove`, or start a new cluster with --reset"}
 	case now == keptInFile && !asked && s.keep != now:
-		return &cli.UsageError{
-			Message: "the local node has keys in " + s.Cfg.Keys + " with which an agent can approve its own calls",
-			Fix:     "add --approver-key passphrase to encrypt them, --approver-key browser to delete them, or --approver-key file to keep them",
+		if s.keep, err = s.askAboutKeys(cmd.Context()); err != nil {
+			return err
 		}
 	case now == keptInBrowser, now == keptEncrypted && (!asked || s.person == s.Cfg.As): // a further person gets no file
 		s.keep = keptInBrowser
@@ -70,17 +71,72 @@ func (s *setup) planKeys(cmd *cobra.Command) (err error) {
 	return err
 }
 
+// askAboutKeys lets a person choose what becomes of the local node's key files. A script must say so with the flag.
+func (s *setup) askAboutKeys(ctx context.Context) (string, error) {
+	unchosen := &cli.UsageError{
+		Message: "the local node has keys in " + s.Cfg.Keys + " with which an agent can approve its own calls",
+		Fix:     "add --approver-key passphrase to encrypt them, --approver-key browser to delete them, or --approver-key file to keep them",
+	}
+	if !s.Attended() {
+		return "", unchosen
+	}
+	typed, err := s.Prompt(ctx, "The local node has keys in "+s.Cfg.Keys+` with which an agent can approve its own calls.
+  browser     deletes them; people then approve only in the console
+  passphrase  encrypts them
+  file        keeps them as they are
+Type browser, passphrase or file: `)
+	choices := []string{keptInBrowser, keptEncrypted, keptInFile}
+	keep := input.Fold(typed, choices...)
+	if err == nil && !slices.Contains(choices, keep) {
+		err = unchosen
+	}
+	return keep, err
+}
+
+// otherKeys lists the exposed keys besides own. It fails if one would be deleted that the browser
+// cannot replace, or that belongs to the node's own person, who is then not the one to get the link.
+func (s *setup) otherKeys(cmd *cobra.Command, own []string) (paths []string, _ error) {
+	exposed, err := s.exposedKeys(cmd, s.o)
+	if err != nil {
+		return nil, err
+	}
+	first, err := s.localPerson()
+	if err != nil {
+		return nil, err
+	}
+	var people, irreplaceable []string
+	for _, key := range exposed {
+		switch {
+		case slices.Contains(own, key.path):
+			continue
+		case s.scoped && key.holder.Kind == machine.Human && key.holder.Operator == cli.LocalOperator && key.holder.ID != first:
+			people = append(people, key.holder.ID)
+		default:
+			irreplaceable = append(irreplaceable, key.path)
+		}
+		paths = append(paths, key.path)
+	}
+	if s.keep == keptInBrowser && irreplaceable != nil {
+		return nil, &cli.UsageError{
+			Message: "an agent could still approve its own calls with " + strings.Join(irreplaceable, ", "),
+			Fix:     "move that out of this account and run the command again, or use --approver-key passphrase",
+		}
+	}
+	if people != nil {
+		s.Warn("the key files of " + strings.Join(people, ", ") + " are deleted too; make their sign-in links at " + s.LocalDevicesPage())
+	}
+	return paths, nil
+}
+
 // protectKeys deletes or encrypts the local node's operator keys and the person's key. Once that is
 // done, and on another cluster, it touches only a key that this run has created.
 func (s *setup) protectKeys(cmd *cobra.Command) (err error) {
 	paths := s.created
 	if operator := s.IdentityPath(cli.LocalOperator); s.operatorKey() == keptInFile && s.keep != keptInFile {
 		paths = []string{s.IdentityPath(s.person), cli.SparePath(operator), operator} // the last tells the next run that this one has finished
-		others, err := s.exposedKeys(cmd, s.o)
-		if others = slices.DeleteFunc(others, func(path string) bool { return slices.Contains(paths, path) }); err != nil {
+		others, err := s.otherKeys(cmd, paths)
+		if err != nil {
 			return err
-		} else if len(others) > 0 && s.keep == keptInBrowser {
-			return &cli.UsageError{Message: "an agent could still approve its own calls with " + strings.Join(others, ", "), Fix: "move that out of this account and run the command again, or use --approver-key passphrase"}
 		}
 		paths = append(others, paths...)
 	}
@@ -112,14 +168,23 @@ func (s *setup) moveAside(ctx context.Context) error {
 // checkKeys fails if the cluster does not take the requester's key, and warns of exposed keys.
 func (a *app) checkKeys(cmd *cobra.Command, o *GateOptions) error {
 	exposed, err := a.exposedKeys(cmd, o)
-	if exposed != nil {
-		a.Warn("an agent with a shell can approve its own calls with " + strings.Join(exposed, ", ") + "; for a local node, run the setup with --approver-key browser or passphrase, and otherwise `deliberd agent passphrase FILE`")
+	var paths []string
+	for _, key := range exposed {
+		paths = append(paths, key.path)
+	}
+	if paths != nil {
+		a.Warn("an agent with a shell can approve its own calls with " + strings.Join(paths, ", ") + "; for a local node, run the setup with --approver-key browser or passphrase, and otherwise `deliberd agent passphrase FILE`")
 	}
 	return err
 }
 
+type exposedKey struct {
+	path   string
+	holder registry.View
+}
+
 // exposedKeys lists the unencrypted keys of people and operators that lie beside the requester's key, or in the keys directory.
-func (a *app) exposedKeys(cmd *cobra.Command, o *GateOptions) (exposed []string, err error) {
+func (a *app) exposedKeys(cmd *cobra.Command, o *GateOptions) (exposed []exposedKey, err error) {
 	a.Cfg.As = cmp.Or(o.key, a.Cfg.As)
 	err = a.Call(cmd, func(ctx context.Context, c *client.Client) error {
 		e := electorate{ctx: ctx, client: c}
@@ -132,7 +197,7 @@ func (a *app) exposedKeys(cmd *cobra.Command, o *GateOptions) (exposed []string,
 				}
 				if id, err := client.ReadIdentity(path); err == nil && id.Cluster == c.Me().Cluster {
 					if who := e.principal(id.ID); who.Active && who.Kind != machine.Agent {
-						exposed = append(exposed, path)
+						exposed = append(exposed, exposedKey{path, who})
 					}
 				}
 			}
@@ -151,6 +216,8 @@ func (s *setup) printApproving(w io.Writer, link clustercmd.SignInLink) {
 	switch {
 	case link.Expires == 0 && inbox == "" && !s.local:
 		fmt.Fprintf(w, "Approvers answer with `deliberd inbox` or in the console, outside this account. Their operator can sign a browser in:\n\n%s\n", link.URL)
+	case link.Expires == 0 && inbox == "" && !s.known:
+		fmt.Fprintf(w, "They approve calls in the console. Your signed-in browser makes their sign-in link on this page:\n\n%s\n", s.LocalDevicesPage())
 	case link.Expires == 0 && inbox == "":
 		fmt.Fprintf(w, "Approve calls in the console, in a browser that is signed in. If none is, a local node needs --reset:\n\n%s\n", link.URL)
 	case link.Expires == 0:

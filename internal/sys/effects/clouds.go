@@ -42,22 +42,14 @@ var containers = []program{
 	{names: "crontab", depth: noAction, options: "-u=", forms: []form{{"*", Deploy}, {"-r", Destroy}}},
 }
 
-// describeContainer looks for the command that runs in a container, whose files are not those here.
+// describeContainer leaves the command that runs in a container to the caller.
 func describeContainer(c *call) {
 	if c.fits("compose") {
 		c.arguments = parse("* "+composeOptions, c.args)
 		c.act(2)
 	}
-	for i, word := range c.operands[:min(2, len(c.operands))] {
-		if word != "exec" && word != "run" {
-			continue
-		}
-		words := c.args[c.at[i]+1:]
-		c.Action, c.Known, c.Disposable = nil, false, nil
-		c.Does |= c.hidden(words)
-		if c.scripted = true; among(wordAt(words, len(words)-1), "env printenv") {
-			c.Does |= Secrets
-		}
+	if anyAmong(c.operands[:min(2, len(c.operands))], "exec run debug") {
+		c.Action, c.scripted = nil, true
 	}
 }
 
@@ -94,19 +86,19 @@ var clouds = []program{
 	{names: "gcloud gsutil az doctl hcloud linode-cli oci scw ibmcloud openstack bq s3cmd rclone mc azcopy", depth: 1,
 		options: "-mq --project= --region= --zone= --format= --subscription= --name= --resource-group= --query=",
 		refine:  describeCloud, forms: []form{
-			{"!config|configure|components|extension ... " + cloudChanges, Deploy}, {"ssh", Deploy},
+			{"!account|config|configure|components|extension ... " + cloudChanges, Deploy}, {"ssh", Deploy},
 			{"... create|mb|mk|launch", Deploy | Spend}, {"... " + cloudDeletes, Deploy | Destroy},
 			{"... print-*-token|get-access-token|get-credentials|access|create-for-rbac|show-connection-string", Secrets},
 			{"... secret|keys|credential show|list|set|create|download|reset", Secrets},
 		}},
 	{names: "fly flyctl vercel vc netlify ntl wrangler firebase heroku railway render supabase surge convex", depth: 1,
 		groups:  "apps env secrets secret db functions pages d1 r2 kv machine machines volumes migration migrations",
-		options: "-a= --app= --project= --token= --scope= --env= --cwd< --command=", trial: "--local", refine: describeHost, forms: []form{
+		options: "-a= --app= --project= --token= --scope= --env= --cwd< --command=", refine: describeHost, forms: []form{
 			{"... deploy|publish|up|launch|promote|rollback|redeploy|restart|scale|ssh|put|*:deploy|*:restart|*:scale|*:rollback", Deploy},
 			{"--prod !build|logs|pull|ls|list", Deploy}, {"db push", Deploy}, {"migration|d1 ... apply|repair", Deploy},
 			{"... destroy|delete|remove|rm|down|*:destroy|*:delete|*:reset", Deploy | Destroy}, {"db reset", Destroy},
 			{"!migration|migrations|functions create|*:create", Deploy | Spend}, {"create|*:create", Deploy | Spend},
-			{"secret|secrets|env|auth !list|ls|whoami", Secrets}, {"config|config:*|env:*|variables|auth:token|*:secrets:*", Secrets},
+			{"secret|secrets|env|auth !list|ls|whoami", Secrets}, {"config !*", Secrets}, {"config:*|env:*|variables|auth:token|*:secrets:*", Secrets},
 		}},
 	{names: "ansible-playbook", options: "-i< -el=", trial: "--check -C --syntax-check --list-hosts --list-tasks", forms: []form{{"*", Deploy}}},
 	{names: "ansible salt", depth: noAction, trial: "--check -C --list-hosts", forms: []form{{"*", Deploy}}},
@@ -148,6 +140,9 @@ func describeHost(c *call) {
 	if c.Does |= ofSQL(c.last("--command")); c.fits("run|ssh") {
 		c.Action = nil
 		c.Does |= c.hidden(c.args)
+	}
+	if c.has("--local") {
+		c.Does &= Destroy
 	}
 }
 

@@ -7,6 +7,8 @@ type Command struct {
 	Piped bool     // it reads another command's output
 	// Disposable reports whether deleting the file that a word names loses no work. It may be nil.
 	Disposable func(word string) bool
+	// Exists reports whether a word names a file, and so is no branch. It may be nil.
+	Exists func(word string) bool
 }
 
 // Description is what is known about a command.

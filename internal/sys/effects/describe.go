@@ -226,7 +226,7 @@ func (c *call) isTrial(p *program) bool {
 	if p.depth > 0 {
 		names += " --help --dry-run --dryrun"
 	}
-	trial := len(c.args) == 1 && c.args[0] == "--help" && p.depth != noAction
+	trial := len(c.args) == 1 && among(c.args[0], "--help --version") && p.depth != noAction
 	for _, o := range c.options {
 		if among(o.name, names) {
 			trial = !among(o.value, "false none 0")

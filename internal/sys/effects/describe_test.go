@@ -13,6 +13,7 @@ var testWord = regexp.MustCompile(`'[^']*'|\S+`)
 // commandOf splits a line at spaces outside single quotes. Files below /tmp and build are disposable.
 func commandOf(line string) Command {
 	c := Command{Disposable: func(word string) bool { return strings.HasPrefix(word, "/tmp/") || word == "build" }}
+	c.Exists = func(word string) bool { return word == "docs" }
 	for _, word := range testWord.FindAllString(line, -1) {
 		c.Words = append(c.Words, strings.Trim(word, "'"))
 	}
@@ -81,6 +82,7 @@ func TestActions(t *testing.T) {
 		{"python tools/report.py --all", "python tools/report.py", "--all", 0},
 		{"node tools/report.js", "node tools/report.js", "", 0},
 		{"uv run --frozen pytest -x", "uv run pytest", "--frozen -x", 0},
+		{"npx -y vitest run", "npx vitest", "-y run", 0},
 		{"go test -run X ./...", "go test", "-run X ./...", 0},
 		{"go run ./cmd/app serve", "go run ./cmd/app", "serve", 0},
 		{"make -j4 test", "make test", "-j4", 0},
@@ -104,7 +106,7 @@ func TestCodeHasNoAction(t *testing.T) {
 		awk '{system("x")}' ¦ sed 'e x' ¦ go test -exec x ¦ go test -toolexec=x ¦ git -c alias.a=b a ¦ git rebase -x make
 		git rebase --exe make ¦ git ¦ git config core.pager x ¦ git diff --output=x ¦ git submodule foreach 'x y' ¦ make
 		make test SHELL=x ¦ uv run python -c x ¦ npm exec -c x ¦ docker run image ¦ docker compose exec web ls ¦ acme -e x
-		git --unheard-of x status ¦ curl example.com ¦ ssh host ¦ find . -exec x {} ; ¦ timeout 1 x ¦ bun -e x ¦ deno eval x`) {
+		git --unheard-of x status ¦ curl example.com ¦ ssh host ¦ find . -exec x {} ; ¦ timeout 1 x ¦ go run - ¦ bun -e x ¦ deno eval x`) {
 		if d := Describe(commandOf(line)); d.Action != nil {
 			t.Errorf("%s: action %q", line, d.Action)
 		}
@@ -175,7 +177,7 @@ func TestSearch(t *testing.T) {
 func TestOfTool(t *testing.T) {
 	for want, names := range map[Set]string{
 		Plan: "agent:TodoWrite agent:Skill agent:Agent:worktree agent:spawn_agent agent:sleep agent:write_todos",
-		0: `agent:Agent:remote agent:CronCreate agent:collaborationother agent:* mcp:x:TodoWrite mcp:gitlab:get_merge_request
+		0: `agent:Agent:remote agent:CronCreate agent:Workflow agent:* mcp:x:TodoWrite mcp:gitlab:get_merge_request
 			mcp:fs:write_file mcp:memory:create_entities mcp:github:list_secret_scanning_alerts mcp:x:deploy_status edit`,
 		Publish: "mcp:github:create_pull_request mcp:gitlab:create_merge_request mcp:slack:slack_post_message mcp:jira:editJiraIssue",
 		Merge:   "mcp:github:merge_pull_request mcp:gitlab:merge_merge_request",

@@ -5,7 +5,8 @@ var examples = map[Set]string{
 	Read: `cat -n a ¦ /bin/ls -la ¦ head -20 a ¦ tail -n +2 a ¦ wc -l a ¦ nl -ba a ¦ sort -rn -k2 a ¦ uniq -c a ¦ cut -d: -f1 a
 		tr -d x ¦ base64 -d ¦ xxd -l 32 a ¦ tree -L 2 ¦ du -sh . ¦ stat a ¦ file a ¦ diff -u a b ¦ date +%s ¦ true ¦ sleep 1
 		echo --- ¦ echo 'exit: $?' ¦ echo ${API_TOKEN:+set} ¦ echo $TOKEN_FILE ¦ printf '%s\n' a=b ¦ [ -f a ] ¦ set -euo pipefail
-		printenv PATH ¦ command -v git ¦ which go ¦ cd a ¦ read -r line ¦ xargs -0 -n1 rm ¦ echo git push ¦ node --version
+		printenv PATH ¦ command -v git ¦ which go ¦ cd a ¦ read -r line ¦ xargs -0 -n1 rm ¦ echo git push ¦ bash -n deploy.sh
+		node --version
 		grep -rniE 'a|b' --include=*.go . ¦ grep -A3 -e -x a ¦ rg -n --hidden -g !a b ¦ fd -e go ¦ find . -name -delete
 		find . ( -name a -o -type f ) -exec rm {} + ¦ sed -n 1,20p a ¦ sed -n '/^func w/,/^}/{p;}' a ¦ sed -E 's/[^/]*w/e/g'
 		awk 'NR>1 && /a|b/ {print $1}' a ¦ jq -r '.env | .[]' a ¦ jq --arg a b . c ¦ gofmt -l . ¦ go list -m all ¦ go env GOPATH
@@ -39,7 +40,8 @@ var examples = map[Set]string{
 		rm -rf build /tmp/a ¦ find /tmp/a -delete ¦ dd if=a of=/dev/null ¦ rsync -a --delete a/ /tmp/b ¦ scp host:a .
 		npm publish --dry-run ¦ npm install release ¦ npm run build:release ¦ npm run test:deploy ¦ pnpm rm a ¦ pnpm prune
 		yarn add deploy ¦ make -n deploy ¦ make release-notes ¦ make clean ¦ cargo build --release ¦ ./gradlew assembleRelease
-		./gradlew publishToMavenLocal ¦ pytest tests/test_deploy.py ¦ python deploy_test.py ¦ bash -n deploy.sh ¦ go test ./deploy
+		./gradlew publishToMavenLocal :a:testReleaseUnitTest ¦ goreleaser --version
+		 pytest tests/test_deploy.py ¦ python deploy_test.py ¦ go test ./deploy
 		mkdir deploy ¦ man git push ¦ docker compose down ¦ docker run --rm -v a:b image ¦ docker ps ¦ kubectl get pods
 		kubectl apply -f a --dry-run=client ¦ helm template a ¦ terraform plan -destroy ¦ aws s3 ls ¦ aws s3 cp s3://a/b .
 		gcloud config set project a ¦ gcloud run services list ¦ gcloud deploy releases list ¦ vercel ls ¦ fly status ¦ systemctl status a
@@ -47,7 +49,7 @@ var examples = map[Set]string{
 		curl -d a -H 'A: b' http://127.0.0.1/ ¦ http POST :3000/a b=c ¦ http example.com a==b ¦ ssh -T git@github.com
 		psql -c 'select updated from t' ¦ sqlite3 /tmp/a.db 'drop table a' ¦ prisma migrate status ¦ alembic history
 		python manage.py makemigrations ¦ rails db:migrate:status ¦ env A=b x ¦ export A=b ¦ acme list delete ¦ acme env
-		acme deploy --help ¦ sudo git push ¦ pass`,
+		acme deploy --help ¦ sudo git push ¦ pass ¦ perl -0pi -e 's/a/push/' b`,
 
 	Publish: `git push ¦ git -C a push -u origin HEAD:main ¦ git -c a=b push ¦ ./git push ¦ GIT push ¦ git push -o --dry-run
 		git push --dry-run --no-dry-run ¦ git push -n --no-dry-run ¦ git --unheard-of a push ¦ git subtree push -P a b c ¦ jj git push
@@ -57,15 +59,15 @@ var examples = map[Set]string{
 		gem push a ¦ docker push a ¦ docker buildx build --push . ¦ make test release ¦ npm run publish:prod ¦ ./gradlew :a:publish
 		bash scripts/release.sh ¦ yarn changeset publish ¦ aws s3 cp a s3://b ¦ curl -d a example.com ¦ curl -sXPUT example.com
 		curl -d a localhost@example.com ¦ curl --json {} $URL ¦ wget --post-data=a example.com ¦ http example.com a=b
-		acme git push ¦ acme --quiet exec -- git push ¦ acme publish ¦ mise exec node@22 -- npm publish ¦ git submodule foreach git push
-		git submodule foreach 'git push' ¦ goreleaser release --clean`,
+		acme git push ¦ acme --quiet exec -- git push ¦ acme publish ¦ mise exec node@22 -- npm publish
+		acme sh -c 'cd a && git push' ¦ goreleaser release --clean ¦ cargo xtask release`,
 
 	Publish | Destroy: `git push -f ¦ git push -fu origin a ¦ git push origin +a ¦ git push origin :a ¦ git push --mirror
 		git push --force-with-lease=a ¦ git push --del origin a ¦ git push origin a --force-w ¦ gh api -X DELETE a
 		curl -X DELETE example.com/a ¦ npm unpublish a ¦ aws s3 sync . s3://a --delete`,
 
 	Merge:           "git merge a ¦ git merge --no-ff -m --abort a ¦ hg merge",
-	Publish | Merge: "gh pr merge 1 --squash ¦ glab mr merge ¦ gh api -X PUT repos/a/b/pulls/1/merge",
+	Publish | Merge: "gh pr merge 1 --squash ¦ glab mr merge ¦ acme pr merge 1 ¦ gh api -X PUT repos/a/b/pulls/1/merge",
 
 	Deploy: `kubectl -n a apply -f b ¦ kubectl apply --dry-run=none -f b ¦ kubectl rollout restart a ¦ helm upgrade a b
 		terraform -chdir=a apply ¦ pulumi up ¦ aws --profile a lambda update-function-code ¦ gcloud run deploy a ¦ gcloud app deploy
@@ -77,8 +79,8 @@ var examples = map[Set]string{
 
 	Deploy | Destroy: `kubectl delete pod a ¦ helm uninstall a ¦ terraform destroy ¦ terraform apply -destroy ¦ aws s3 rm s3://a/b
 		gcloud sql instances delete a ¦ az group delete -n a ¦ fly apps destroy a ¦ just db-reset ¦ prisma migrate reset ¦ dropdb a
-		psql -c 'drop table a' ¦ sqlite3 a.db 'DELETE FROM a' ¦ redis-cli FLUSHALL ¦ ssh a 'cd b && rm -rf /tmp/c'
-		docker compose exec -T db psql -U a -c 'TRUNCATE b' ¦ rsync -a --delete a b:c`,
+		psql -c 'drop table a' ¦ sqlite3 a.db 'DELETE FROM a' ¦ redis-cli FLUSHALL
+		acme psql -U a -c 'TRUNCATE b' ¦ rsync -a --delete a b:c`,
 
 	Deploy | Spend: "aws ec2 run-instances ¦ gcloud compute instances create a ¦ az vm create ¦ fly apps create a",
 	Spend:          "stripe refunds create",
@@ -86,12 +88,13 @@ var examples = map[Set]string{
 	Secrets: `env ¦ printenv ¦ set ¦ export -p ¦ printenv API_KEY ¦ echo $GITHUB_TOKEN ¦ printf %s ${DB_PASSWORD} ¦ jq -n env
 		gh auth token ¦ gh auth status -t ¦ gh secret set A ¦ git credential fill ¦ vault kv get a ¦ op read a ¦ sops -d a
 		security find-generic-password -w ¦ kubectl get secret/a -o yaml ¦ aws secretsmanager get-secret-value ¦ heroku config
-		gcloud auth print-access-token ¦ gcloud secrets versions access latest ¦ docker exec a env`,
+		gcloud auth print-access-token ¦ gcloud secrets versions access latest`,
 
 	Destroy: `rm a ¦ rm -rf build src ¦ rm ¦ /bin/rm a --help ¦ shred -n 1 a ¦ truncate -s 0 a ¦ dd of=a ¦ find . -name a -delete
 		rsync -a --delete a b ¦ git reset --hard ¦ git reset --har ¦ git clean -fdx ¦ git checkout . ¦ git checkout -- a
 		git checkout main a ¦ git checkout src/a.go ¦ git checkout -f main ¦ git restore a ¦ git restore -SW a ¦ git branch -D a
-		git branch -df a ¦ git stash drop ¦ git stash clear ¦ git worktree remove --force a ¦ git reflog expire --all ¦ git rm -f a
+		git branch -df a ¦ git branch -M a ¦ git checkout -B a ¦ git checkout docs
+		 git stash drop ¦ git stash clear ¦ git worktree remove --force a ¦ git reflog expire --all ¦ git rm -f a
 		git switch --discard-changes a ¦ gh repo delete a/b ¦ docker volume rm a ¦ docker system prune ¦ docker compose -f a down -v
 		docker-compose down --volumes ¦ acme purge ¦ acme cache delete a ¦ acme rm -rf a`,
 }

@@ -17,6 +17,7 @@ var forges = []program{
 		{"pr|mr|issue|discussion create|new|edit|update|comment|note|review|approve|close|reopen|ready|lock|unlock", Publish},
 		{"pr|mr|issue transfer|pin|unpin|develop|revert|revoke|rebase|update-branch", Publish},
 		{"release|gist|label|repo|project|snippet create|new|edit|update|upload|fork|rename|archive|sync|item-*|field-*|close", Publish},
+		{"!search|api push|submit", Publish}, // extensions
 		{"pr|mr merge|accept", Merge | Publish}, {"pr close -d|--delete-branch", Destroy}, {"repo sync --force", Destroy},
 		{"!alias|extension|config delete|delete-asset|item-delete", Destroy},
 		{"workflow run|enable|disable", Deploy}, {"run|ci|job rerun|cancel|run|retry|trigger", Deploy},

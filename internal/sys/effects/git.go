@@ -46,9 +46,9 @@ var gitCommands = []program{
 		--perl-regexp --only-matching --full-name --heading --break --color? --no-color --max-depth= --and --or --all-match
 		--no-exclude-standard --recurse-submodules --function-context --context=`},
 	{names: "branch", options: "* -u= --list --show-current --all --remotes --verbose " + gitListing, forms: []form{
-		{"-D", Destroy}, {"-d|--delete|-m|--move -f|--force", Destroy},
+		{"-D|-M|-C|-f|--force", Destroy},
 	}},
-	{names: "tag", options: "* -mu= -n? -F< --list --message= " + gitListing, forms: []form{{"-d|--delete", Destroy}}},
+	{names: "tag", options: "* -mu= -n? -F< --list --message= " + gitListing, forms: []form{{"-d|--delete|-f|--force", Destroy}}},
 	{names: "stash", depth: 1, options: gitShowing + " -m= --message=", forms: []form{
 		{"list|show", Read}, {"drop|clear", Destroy},
 	}},
@@ -57,7 +57,7 @@ var gitCommands = []program{
 	{names: "worktree", depth: 1, options: "-vz -bB= --porcelain --verbose", forms: []form{
 		{"list", Read}, {"remove -f|--force", Destroy},
 	}},
-	{names: "submodule", depth: 1, options: "--recursive --cached", runs: "foreach", forms: []form{
+	{names: "submodule", depth: 1, options: "--recursive --cached", forms: []form{
 		{"status", Read}, {"deinit|update -f|--force", Destroy},
 	}},
 	{names: "symbolic-ref", options: "-q --quiet --short", forms: []form{{"* !*", Read}}},
@@ -81,9 +81,9 @@ var gitCommands = []program{
 		}
 	}},
 	{names: "checkout", options: "* -bB= -qtm --orphan= --track --detach", refine: describeCheckout, forms: []form{
-		{"-f|--force|--ours|--theirs|-p|--patch|--pathspec-from-file", Destroy},
+		{"-f|-B|--force|--ours|--theirs|-p|--patch|--pathspec-from-file", Destroy},
 	}},
-	{names: "switch", options: "* -cC= --force-create=", forms: []form{{"-f|--force|--discard-changes", Destroy}}},
+	{names: "switch", options: "* -cC= --force-create=", forms: []form{{"-f|-C|--force|--force-create|--discard-changes", Destroy}}},
 	{names: "restore", options: "* -s= --source=", forms: []form{{"* !-S|--staged", Destroy}, {"-W|--worktree", Destroy}}},
 	{names: "rm", trial: "-n", forms: []form{{"-f|--force !--cached", Destroy}}},
 	{names: "checkout-index", forms: []form{{"-f|--force", Destroy}}},
@@ -94,15 +94,10 @@ var gitCommands = []program{
 	{names: "filter-branch filter-repo", depth: noAction, forms: []form{{"!--analyze", Destroy}}},
 	{names: "credential credential-*", depth: 1, forms: []form{{"", Secrets}}},
 	{names: "commit notes revert cherry-pick", options: "* -m= -F< --message= --author= --date= --trailer= --fixup="},
-	{names: "rebase", options: "* -xsX= --exec= --onto=", code: "-x --exec", refine: func(c *call) {
-		for _, line := range c.values("-x --exec") {
-			c.Does |= c.hiddenInLine(line)
-		}
-	}},
+	{names: "rebase", options: "* -xsX= --exec= --onto=", code: "-x --exec"},
 	{names: "fetch pull ls-remote archive", code: "--upload-pack --exec"},
 	{names: "clone", code: "-u -c --upload-pack --config --template"},
-	{names: "bisect", depth: 1, runs: "run"},
-	{names: "sparse-checkout bundle maintenance", depth: 1},
+	{names: "bisect sparse-checkout bundle maintenance", depth: 1},
 	{names: "difftool mergetool hook for-each-repo", depth: noAction},
 	{names: "*"},
 }
@@ -130,6 +125,9 @@ func describeGit(c *call) {
 	}
 	if c.Disposable != nil {
 		sub.Disposable = func(word string) bool { return c.Disposable(below(dir, word)) }
+	}
+	if c.Exists != nil {
+		sub.Exists = func(word string) bool { return c.Exists(below(dir, word)) }
 	}
 	sub.describeSubcommand()
 	c.Does, c.Search, c.Known, c.Files = sub.Does, sub.Search, sub.Known, []string{dir}
@@ -163,6 +161,10 @@ func (c *call) describeSubcommand() {
 	case "stash":
 		if len(c.args) == 0 || strings.HasPrefix(c.args[0], "-") { // short for stash push
 			c.Does, c.Action, c.Rest = 0, []string{c.name, "push"}, c.args
+		}
+	case "submodule", "bisect":
+		if c.fits("foreach|run") {
+			c.Action = nil
 		}
 	case "reflog":
 		c.writesIf(anyAmong(c.args, "expire delete drop write"))
@@ -202,10 +204,11 @@ func readGitGrep(c *call) {
 
 var fileName = lazyregexp.New(`^\.|/$|\*|\.[A-Za-z][A-Za-z0-9]+$|\.[chmrs]$|(^|/)[A-Z][a-z]+file$|^:`)
 
-// describeCheckout tells files from a branch. A single word is a file if it looks like one.
+// describeCheckout tells files from a branch. A single word is a file if there is one, or if it looks like one.
 func describeCheckout(c *call) {
-	if c.dashes >= 0 && c.dashes < len(c.operands) || len(c.operands) > 1 ||
-		len(c.operands) == 1 && !c.has("-b -B -t --track --detach") && fileName.MatchString(c.operands[0]) {
+	word := wordAt(c.operands, 0)
+	isFile := word != "" && !c.has("-b -t --track --detach") && (fileName.MatchString(word) || c.Exists != nil && c.Exists(word))
+	if isFile || len(c.operands) > 1 || 0 <= c.dashes && c.dashes < len(c.operands) {
 		c.Does = Destroy
 	}
 }

@@ -65,7 +65,7 @@ func ofTask(name string) (does Set) {
 // isSecretName reports whether a variable's name says that it holds a credential.
 func isSecretName(name string) bool {
 	words := nameWords(name)
-	if anyAmong(from(words, max(1, len(words)-1)), "file path dir name id count") || anyAmong(words, "public max") {
+	if anyAmong(from(words, max(1, len(words)-1)), "file path dir name id count") || anyAmong(words, "public max cache") {
 		return false
 	}
 	return anyAmong(words, "*token *secret *password passwd passphrase credential credentials apikey pat dsn") ||

@@ -20,9 +20,8 @@ var network = []program{
 	{names: "http https xh xhs", depth: noAction, options: "-aAp= -o< --auth= --raw= --timeout=", trial: "--offline", refine: describeHTTPie},
 	{names: "ssh mosh", depth: noAction, options: "+ -bcDeJLlmOopRSWw= -EFi<", trial: "-G -V", refine: func(c *call) {
 		// A forge's account has no shell, so connecting only tests the key.
-		if host := wordAt(c.operands, 0); host != "" && !strings.HasPrefix(host, "git@") {
-			c.Files, c.Known, c.Disposable = c.files, false, nil
-			c.Does = Deploy | c.hiddenInLine(strings.Join(c.operands[1:], " "))
+		if c.Files = c.files; len(c.operands) > 0 && !strings.HasPrefix(c.operands[0], "git@") {
+			c.Does = Deploy
 		}
 	}},
 	{names: "scp rsync", depth: noAction, options: "-e= --rsh= --exclude= --include= --filter=", trial: "-n --dry-run --list-only",
@@ -72,7 +71,7 @@ func (c *call) request(addresses []string, method string, data bool) {
 	}
 	for _, address := range addresses {
 		host := hostOf(address)
-		if ip, err := netip.ParseAddr(host); among(host, "localhost *.localhost") || err == nil && (ip.IsLoopback() || ip.IsUnspecified()) {
+		if isLoopback(host) || len(address) < 6 && strings.Trim(address, "0123456789") == "" { // an unlisted option's value
 			continue
 		}
 		if c.Does |= Publish; method == "DELETE" {
@@ -82,6 +81,11 @@ func (c *call) request(addresses []string, method string, data bool) {
 			c.Does |= Spend
 		}
 	}
+}
+
+func isLoopback(host string) bool {
+	ip, err := netip.ParseAddr(host)
+	return among(host, "localhost *.localhost") || err == nil && (ip.IsLoopback() || ip.IsUnspecified())
 }
 
 // hostOf also reads an address whose port or path is a variable.

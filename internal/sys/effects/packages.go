@@ -16,7 +16,7 @@ var packages = []program{
 		}},
 	{names: "go", depth: 1, groups: "mod work tool run", options: `~ --C< --run= --bench= --tags= --o< --count= --timeout= --f=
 		--ldflags= --gcflags= --race --v`, code: "--exec --toolexec --vettool", refine: describeGo},
-	{names: "cargo", depth: 1, groups: "+* nextest", options: "-qv -p= --package= --manifest-path< --locked --offline", code: "--config",
+	{names: "cargo", depth: 1, groups: "+* nextest xtask make", refine: describeCargo, options: "-qv -p= --package= --manifest-path< --locked --offline", code: "--config",
 		forms: []form{
 			{"publish|yank", Publish}, {"+* publish|yank", Publish}, {"release -x|--execute", Publish},
 			{"owner -a|-r|--add|--remove", Publish}, {"login|logout", Secrets},
@@ -43,7 +43,7 @@ var packages = []program{
 	// These take files and options, and have no subcommand that matters.
 	{names: `pytest unittest tsc eslint prettier mypy pyright jest vitest mocha rspec rubocop phpunit black isort flake8 pylint
 		goimports gofumpt staticcheck rustfmt shellcheck shfmt stylelint oxlint clang-format ctest mkdir touch cp mv ln chmod
-		rmdir mktemp tee ps lsof pgrep`, options: "-k= --grep= --testNamePattern="},
+		rmdir mktemp tee ps lsof pgrep cloc tokei eza`, options: "-k= --grep= --testNamePattern="},
 }
 
 // describeScripts reads the name of a script of package.json. Only npm needs run before it.
@@ -72,6 +72,12 @@ func describeScripts(c *call) {
 	}
 }
 
+func describeCargo(c *call) {
+	if c.fits("xtask|make") {
+		c.task(wordAt(c.operands, 1))
+	}
+}
+
 // task adds what a project's task does by its name.
 func (c *call) task(name string) {
 	if does := ofTask(name[strings.LastIndexByte(name, '/')+1:]); does != 0 {
@@ -91,7 +97,9 @@ func describeGo(c *call) {
 	case "version":
 		options = "--m --v"
 	case "run":
-		c.task(wordAt(c.operands, 1))
+		if c.task(wordAt(c.operands, 1)); wordAt(c.operands, 1) == "-" {
+			c.Action = nil
+		}
 		return
 	default:
 		if slices.ContainsFunc(c.values("--ldflags"), func(flags string) bool { return strings.Contains(flags, "-extld") }) {

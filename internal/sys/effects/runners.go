@@ -17,13 +17,19 @@ var runners = []program{
 	{names: "mise rtx turbo nx moon composer mix bazel bazelisk", depth: 1, groups: "run r run-script", runs: "exec|x",
 		options: "-C< -F= --filter= --cd<", code: "-c -e --command --eval", refine: describeTasks},
 	{names: "python pypy py", options: "+ -BIOSsuEq -cWX= -m", code: "-c", refine: describeInterpreter},
-	{names: "node tsx ts-node ruby perl php lua rscript", refine: describeInterpreter,
-		options: "+ -eEpr= --eval= --print= --require= --import= --test --no-warnings --env-file<",
-		code:    "-e -E -p -r -M --eval --print --require --import --loader"},
+	{names: "ruby perl php lua rscript", options: "+ -alnpwf -eEr= -IM?", code: "-e -E -r -M", refine: describeInterpreter},
+	{names: "node tsx ts-node", refine: describeInterpreter,
+		options: "+ -epr= --eval= --print= --require= --import= --test --no-warnings --env-file<",
+		code:    "-e -p -r --eval --print --require --import --loader"},
 	{names: "sh bash zsh dash ksh fish source .", options: "+ -celuxns -o=", code: "-c -s", refine: describeInterpreter},
 	// The caller describes the commands that these run.
 	{names: `sudo doas timeout gtimeout time nice nohup stdbuf ionice setsid exec builtin eval watch caffeinate flock noglob
-		npx bunx pnpx uvx`, depth: noAction, options: "+"},
+		nocorrect su parallel chronic unbuffer xvfb-run arch busybox cross-env repeat taskset`, depth: noAction, options: "+"},
+	{names: "npx bunx pnpx uvx", options: "+ -yq -cp= --yes --no-install --bun --package= --from= --with=", code: "-c --call",
+		refine: func(c *call) {
+			c.runsCommand(0)
+			c.Known, c.scripted = true, true
+		}},
 	{names: "command", depth: noAction, options: "+ -vVp", forms: []form{{"-v|-V", Read}}},
 	{names: "env", depth: noAction, options: "+ -i0 -uS= -C< --unset=", refine: func(c *call) {
 		if !c.has("-i -S --help --version") && !slices.ContainsFunc(c.operands, func(w string) bool { return !strings.Contains(w, "=") }) {
@@ -35,7 +41,8 @@ var runners = []program{
 			c.Does = Secrets
 		}
 	}},
-	{names: "man tldr help info whatis whereis less more bat yq code open vim nano kill pkill killall unset alias", depth: noAction},
+	{names: "man tldr help info whatis whereis less more bat yq ag ack ast-grep code open vim nano kill pkill killall",
+		depth: noAction},
 }
 
 // describeTargets is for programs whose operands are all tasks, or variables for them.
@@ -48,6 +55,9 @@ func describeTargets(c *call) {
 		if strings.Contains(target, "=") {
 			c.Action = nil
 		} else if !c.has("--dry-run --just-print --list --show --summary") && (!c.has("-n") || c.name == "mvn") {
+			if strings.HasPrefix(c.name, "gradle") { // as in :app:test
+				target = target[strings.LastIndexByte(target, ':')+1:]
+			}
 			c.task(target)
 		}
 	}
@@ -73,8 +83,11 @@ func describeInterpreter(c *call) {
 	switch {
 	case c.has("--test"):
 		c.Action, c.Rest = []string{c.spelling(), "--test"}, slices.DeleteFunc(slices.Clone(c.args), func(w string) bool { return w == "--test" })
-	case script == "" || script == "-" || c.has("-c") || strings.HasPrefix(script, "/dev/"):
+	case script == "" || script == "-" || c.has("-c -e -E --eval --check") || strings.HasPrefix(script, "/dev/"):
 	case c.has("-n") && strings.HasSuffix(c.name, "sh"): // checks the syntax
+		if among(c.name, "sh bash") && len(c.options) == 1 && !anyAmong(c.operands, "+*") {
+			c.Does = Read
+		}
 	case c.has("-m"):
 		d := c.inner(c.operands)
 		if c.Does = d.Does & Risky; !d.Known && d.Action == nil && !among(script, "timeit pdb cProfile profile trace runpy code") {

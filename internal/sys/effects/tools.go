@@ -14,10 +14,11 @@ const (
 		TodoWrite TodoRead ToolSearch AskUserQuestion EnterPlanMode ExitPlanMode Skill StructuredOutput EnterWorktree
 		ExitWorktree BashOutput KillShell KillBash ListMcpResourcesTool RefreshMcpTools ReportFindings ProposeGoal CronList
 		ReadNotifications`
+	// These are without their namespaces.
 	codexTools = `update_plan request_user_input request_user_input_async send_message_to_user_async tool_search spawn_agent
 		wait_agent close_agent resume_agent send_input wait list_mcp_resources list_mcp_resource_templates list_agent_models
-		get_goal create_goal update_goal get_context_remaining sleep curr_time interrupt_agent list_agents send_message
-		followup_task`
+		get_goal create_goal update_goal get_context_remaining new_context interrupt_agent list_agents
+		send_message followup_task sleep curr_time wait_for_environment`
 	geminiTools = `write_todos update_topic ask_user enter_plan_mode exit_plan_mode invoke_agent complete_task activate_skill
 		get_internal_docs list_background_processes read_background_output tracker_create_task tracker_update_task
 		tracker_get_task tracker_list_tasks tracker_add_dependency tracker_visualize`
@@ -55,7 +56,7 @@ func ofAgentTool(tool string, arguments map[string]any) Set {
 		return Destroy
 	case among(tool, bookkeeping):
 		return Plan
-	case tool == "Artifact" && (action == "" || action == "publish"):
+	case tool == "Artifact" && (action == "" || among(action, "publish upload*")):
 		return Publish
 	case tool == "RemoteTrigger" && !among(action, "list* get*"):
 		return Deploy

@@ -42,6 +42,9 @@ func (c *call) describeUnknown() {
 	case script:
 		c.act(0)
 	}
+	if among(first, "pr mr issue") { // a client of some forge
+		c.Does |= c.inner(append([]string{"gh"}, c.args...)).Does & Risky
+	}
 	if !among(first, harmlessVerbs) || among(first, "run") {
 		c.Does |= c.hidden(c.args)
 	}
@@ -82,8 +85,8 @@ func (c *call) hidden(words []string) (does Set) {
 	return does & Risky
 }
 
-// hiddenInLine has the risky effects of a line for a shell that the caller does not see into, such as a
-// container's. It splits the line roughly, without regard to quotes.
+// hiddenInLine has the risky effects of a line for a shell behind an unknown program.
+// It splits the line roughly, without regard to quotes.
 func (c *call) hiddenInLine(line string) (does Set) {
 	line = strings.NewReplacer(`"`, "", "'", "").Replace(line)
 	commands := strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune(";&|\n", r) })
@@ -111,7 +114,9 @@ func (c *call) runsCommand(n int) {
 	}
 	d := c.inner(words)
 	c.Does |= d.Does & Risky
-	if !d.Known {
+	if c.dashes > n && (!d.Known || strings.Contains(words[0], "@")) { // as in mise exec node@22 -- npm publish
+		c.Does |= c.inner(c.operands[c.dashes:]).Does & Risky
+	} else if !d.Known {
 		c.Does |= c.hidden(words[1:])
 	}
 	if d.Action == nil && !d.Known && len(words) == 1 {

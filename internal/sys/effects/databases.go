@@ -12,11 +12,12 @@ var databases = []program{
 	{names: "mysql mariadb mycli", depth: noAction, options: "-ehuPD= -p? --execute=", refine: describeSQL},
 	{names: "sqlcmd clickhouse-client clickhouse snowsql cqlsh usql turso", depth: noAction, options: "-qQe= -f< --query=",
 		refine: describeSQL, forms: []form{{"db destroy", Destroy}}},
-	{names: "sqlite3 duckdb", depth: noAction, options: "~ --cmd= --c= --separator=", trial: "--readonly", refine: func(c *call) {
-		if name := wordAt(c.operands, 0); name != "" && name != ":memory:" && !c.disposable(name) {
-			describeSQL(c)
-		}
-	}},
+	{names: "sqlite3 duckdb", depth: noAction, options: "~ --cmd= --c= --separator=", trial: "--readonly",
+		refine: func(c *call) {
+			if name := wordAt(c.operands, 0); name != "" && name != ":memory:" && !c.disposable(name) {
+				describeSQL(c)
+			}
+		}},
 	{names: "mongo mongosh", depth: noAction, options: "--eval=", refine: func(c *call) {
 		for _, found := range mongoCall.FindAllStringSubmatch(c.last("--eval")+c.Input, -1) {
 			if c.Does |= Deploy; among(found[1], "drop delete remove") {
@@ -36,15 +37,24 @@ var databases = []program{
 	}},
 	{names: "dropdb dropuser", forms: []form{{"*", Deploy | Destroy}}},
 	{names: "mysqladmin", depth: 1, forms: []form{{"... drop", Deploy | Destroy}}},
-	{names: "pg_restore mongorestore mongoimport", trial: "-l --list", forms: []form{{"", Deploy}, {"-c|--clean|--drop", Destroy}}},
-	{names: "prisma drizzle-kit", depth: 1, groups: "migrate db", forms: []form{
-		{"migrate !status|diff !--create-only", Deploy}, {"db push|execute|seed", Deploy}, {"push|push:*", Deploy},
-		{"migrate reset", Destroy}, {"--force-reset|--accept-data-loss", Destroy},
+	{names: "pg_restore mongorestore mongoimport", trial: "-l --list", forms: []form{
+		{"", Deploy},
+		{"-c|--clean|--drop", Destroy},
 	}},
-	{names: "alembic flyway liquibase goose dbmate migrate atlas sqlx diesel knex sequelize sequelize-cli typeorm dbt", depth: 1,
+	{names: "prisma drizzle-kit", depth: 1, groups: "migrate db", forms: []form{
+		{"migrate !status|diff !--create-only", Deploy},
+		{"db push|execute|seed", Deploy},
+		{"push|push:*", Deploy},
+		{"migrate reset", Destroy},
+		{"--force-reset|--accept-data-loss", Destroy},
+	}},
+	{names: "alembic flyway liquibase goose dbmate migrate atlas sqlx diesel knex sequelize sequelize-cli typeorm dbt",
+		depth:  1,
 		groups: "migrate migration database schema", options: "-c< --config<", trial: "--sql", forms: []form{
-			{"... upgrade|up|update|apply|run|stamp|migrate:latest|migrate:up|db:migrate|migration:run|db:seed*|seed:run", Deploy},
-			{"migrate !*", Deploy}, {"... downgrade|down|rollback|redo|revert|undo|*:rollback|*:revert|*:undo*|*:down", Deploy | Destroy},
+			{"... upgrade|up|update|apply|run|stamp", Deploy},
+			{"migrate:latest|migrate:up|db:migrate|migration:run|db:seed*|seed:run", Deploy},
+			{"migrate !*", Deploy},
+			{"... downgrade|down|rollback|redo|revert|undo|*:rollback|*:revert|*:undo*|*:down", Deploy | Destroy},
 			{"... drop|reset|drop-all|*:drop", Deploy | Destroy},
 		}, refine: func(c *call) {
 			if c.name == "flyway" && c.fits("clean") {
@@ -58,7 +68,9 @@ var databases = []program{
 			}
 			c.scripted = false
 		}, forms: []form{
-			{"flush|reset_db", Deploy | Destroy}, {"loaddata|db:schema:load", Deploy}, {"db upgrade|downgrade", Deploy},
+			{"flush|reset_db", Deploy | Destroy},
+			{"loaddata|db:schema:load", Deploy},
+			{"db upgrade|downgrade", Deploy},
 			{"credentials:show|credentials:edit", Secrets},
 		}},
 }

@@ -112,7 +112,8 @@ func (c *call) asksVersion() bool {
 var programs [][]program
 
 func init() {
-	programs = [][]program{gitPrograms, forges, packages, runners, containers, clouds, databases, network, fileTools, credentials}
+	programs = [][]program{gitPrograms, forges, packages, runners, containers, clouds, databases, network, fileTools,
+		credentials}
 }
 
 func programNamed(name string) *program {

@@ -102,11 +102,13 @@ func TestActions(t *testing.T) {
 }
 
 func TestCodeHasNoAction(t *testing.T) {
-	for _, line := range lines(`python -c x ¦ python3 - ¦ python ¦ node -e x ¦ node --eval=x ¦ sh ¦ bash -lc x ¦ perl -pe x f
+	for _, line := range lines(`python -c x ¦ python3 - ¦ python ¦ node -e x ¦ node --eval=x ¦ sh ¦ bash -lc x
+		perl -pe x f
 		awk '{system("x")}' ¦ sed 'e x' ¦ go test -exec x ¦ go test -toolexec=x ¦ git -c alias.a=b a ¦ git rebase -x make
 		git rebase --exe make ¦ git ¦ git config core.pager x ¦ git diff --output=x ¦ git submodule foreach 'x y' ¦ make
 		make test SHELL=x ¦ uv run python -c x ¦ npm exec -c x ¦ docker run image ¦ docker compose exec web ls ¦ acme -e x
-		git --unheard-of x status ¦ curl example.com ¦ ssh host ¦ find . -exec x {} ; ¦ timeout 1 x ¦ go run - ¦ bun -e x ¦ deno eval x`) {
+		git --unheard-of x status ¦ curl example.com ¦ ssh host ¦ find . -exec x {} ; ¦ timeout 1 x ¦ go run -
+		bun -e x ¦ deno eval x`) {
 		if d := Describe(commandOf(line)); d.Action != nil {
 			t.Errorf("%s: action %q", line, d.Action)
 		}
@@ -149,24 +151,26 @@ func TestFiles(t *testing.T) {
 
 func TestSearch(t *testing.T) {
 	for line, want := range map[string]*Search{
-		"grep x f":                               nil,
-		"grep -rl x .":                           nil,
-		"rg --files":                             nil,
-		`grep -ri a\|b( .`:                       {Pattern: `(?i)a|b\(`, Hidden: true, Ignored: true},
-		"grep -rF a.b --include=*.go":            {Pattern: `a\.b`, Include: []string{"*.go"}, Hidden: true, Ignored: true},
-		"grep -rv x --exclude=a --include=*.go":  {Hidden: true, Ignored: true},
-		"rg -e a -e b":                           {Pattern: "a|b"},
-		"rg -uu (?<=a)b":                         {Hidden: true, Ignored: true},
-		"rg x -g src/**/*.{ts,tsx} -g !vendor/*": {Pattern: "x", Include: []string{"*.ts", "*.tsx"}, Hidden: true, Ignored: true},
-		"git grep x":                             {Pattern: "x", Hidden: true},
-		"diff -r a b":                            {Hidden: true, Ignored: true},
+		"grep x f":                              nil,
+		"grep -rl x .":                          nil,
+		"rg --files":                            nil,
+		`grep -ri a\|b( .`:                      {Pattern: `(?i)a|b\(`, Hidden: true, Ignored: true},
+		"grep -rF a.b --include=*.go":           {Pattern: `a\.b`, Include: []string{"*.go"}, Hidden: true, Ignored: true},
+		"grep -rv x --exclude=a --include=*.go": {Hidden: true, Ignored: true},
+		"rg -e a -e b":                          {Pattern: "a|b"},
+		"rg -uu (?<=a)b":                        {Hidden: true, Ignored: true},
+		"rg x -g src/**/*.{ts,tsx} -g !vendor/*": {Pattern: "x", Include: []string{"*.ts", "*.tsx"}, Hidden: true,
+			Ignored: true},
+		"git grep x":  {Pattern: "x", Hidden: true},
+		"diff -r a b": {Hidden: true, Ignored: true},
 	} {
 		if got := Describe(commandOf(line)).Search; !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: %+v, want %+v", line, got, want)
 		}
 	}
 	for line, want := range map[string]bool{
-		"grep -R x .": true, "grep -r x .": false, "rg -L x": true, "find -L .": true, "find . -follow": true, "ls -lRL": true,
+		"grep -R x .": true, "grep -r x .": false, "rg -L x": true, "find -L .": true, "find . -follow": true,
+		"ls -lRL": true,
 	} {
 		if d := Describe(commandOf(line)); d.Follows != want || d.Does != Read {
 			t.Errorf("%s: follows links %v, does [%v]", line, d.Follows, d.Does)

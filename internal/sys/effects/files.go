@@ -19,7 +19,8 @@ var fileTools = []program{
 		}
 	}},
 	{names: "mkfs mkfs.* wipefs blkdiscard lvremove vgremove", forms: []form{{"*", Destroy}}},
-	{names: "diskutil zfs zpool btrfs", depth: 1, forms: []form{{"... erase*|destroy|delete*|rollback|partitionDisk", Destroy}}},
+	{names: "diskutil zfs zpool btrfs", depth: 1,
+		forms: []form{{"... erase*|destroy|delete*|rollback|partitionDisk", Destroy}}},
 	{names: "tar zip unzip gzip gunzip", depth: noAction, options: "-fC<"},
 }
 

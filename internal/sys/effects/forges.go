@@ -12,18 +12,28 @@ var forges = []program{
 	{names: "gh glab", depth: 2, refine: describeForge, options: `-Rqtb= --repo= --title= --body= --body-file< --notes=
 		--description= --message= --comment? --subject= --json= --jq= --template= --search= --label= --state= --limit=
 		--web! --hostname!`, forms: []form{
-		{"pr|mr|issue|run|workflow|release|repo|label|ruleset|cache|ci|project view|list|ls|diff|checks|status|watch|trace", Read},
-		{"search", Read}, {"status|version", Read}, {"auth status", Read},
+		{"pr|mr|issue|run|workflow|release|repo|label|ruleset|cache|ci|project view|list|ls", Read},
+		{"pr|mr|issue|run|ci diff|checks|status|watch|trace", Read},
+		{"search", Read},
+		{"status|version", Read},
+		{"auth status", Read},
 		{"pr|mr|issue|discussion create|new|edit|update|comment|note|review|approve|close|reopen|ready|lock|unlock", Publish},
 		{"pr|mr|issue transfer|pin|unpin|develop|revert|revoke|rebase|update-branch", Publish},
-		{"release|gist|label|repo|project|snippet create|new|edit|update|upload|fork|rename|archive|sync|item-*|field-*|close", Publish},
+		{"release|gist|label|repo|project|snippet create|new|edit|update|upload|close", Publish},
+		{"repo|project fork|rename|archive|sync|item-*|field-*", Publish},
 		{"!search|api push|submit", Publish}, // extensions
-		{"pr|mr merge|accept", Merge | Publish}, {"pr close -d|--delete-branch", Destroy}, {"repo sync --force", Destroy},
+		{"pr|mr merge|accept", Merge | Publish},
+		{"pr close -d|--delete-branch", Destroy},
+		{"repo sync --force", Destroy},
 		{"!alias|extension|config delete|delete-asset|item-delete", Destroy},
-		{"workflow run|enable|disable", Deploy}, {"run|ci|job rerun|cancel|run|retry|trigger", Deploy},
-		{"variable set|update", Deploy}, {"codespace create", Spend},
-		{"auth token|login|logout|refresh|git-credential", Secrets}, {"auth status -t|--show-token", Secrets},
-		{"secret|ssh-key|gpg-key|token set|add|delete|remove|create|rotate|revoke", Secrets}, {"repo deploy-key add|delete", Secrets},
+		{"workflow run|enable|disable", Deploy},
+		{"run|ci|job rerun|cancel|run|retry|trigger", Deploy},
+		{"variable set|update", Deploy},
+		{"codespace create", Spend},
+		{"auth token|login|logout|refresh|git-credential", Secrets},
+		{"auth status -t|--show-token", Secrets},
+		{"secret|ssh-key|gpg-key|token set|add|delete|remove|create|rotate|revoke", Secrets},
+		{"repo deploy-key add|delete", Secrets},
 	}},
 }
 
@@ -59,8 +69,8 @@ var (
 	mutation   = lazyregexp.New(`\bmutation\b`)
 )
 
-const forgeAPIOptions = `-i -XHfFqtp= --method= --header= --field= --raw-field= --jq= --template= --preview= --cache= --input<
-	--paginate --slurp --include --silent`
+const forgeAPIOptions = `-i -XHfFqtp= --method= --header= --field= --raw-field= --jq= --template= --preview= --cache=
+	--input< --paginate --slurp --include --silent`
 
 // describeForgeAPI reads gh api, which posts if it has fields and no method.
 func describeForgeAPI(c *call) {

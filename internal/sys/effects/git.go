@@ -13,23 +13,34 @@ var gitPrograms = []program{
 	{names: "git", depth: 1, refine: describeGit, options: `+ -P -C< -c= --no-pager --no-optional-locks --literal-pathspecs
 		--no-replace-objects --git-dir< --work-tree< --namespace= --config-env=`},
 	{names: "hg sl", depth: 1, options: "-R< -m= --message=", code: "--config", forms: []form{
-		{"push", Publish}, {"merge", Merge}, {"purge|strip|revert", Destroy}, {"update|up|goto -C|--clean", Destroy},
+		{"push", Publish},
+		{"merge", Merge},
+		{"purge|strip|revert", Destroy},
+		{"update|up|goto -C|--clean", Destroy},
 	}},
 	{names: "jj", depth: 1, groups: "git bookmark op", options: "-R< -mr= --message=", code: "--config", forms: []form{
-		{"git push", Publish}, {"git push --deleted", Destroy},
+		{"git push", Publish},
+		{"git push --deleted", Destroy},
 	}},
 	{names: "svn", depth: 1, options: "-m= --message=", forms: []form{
-		{"commit|ci|import", Publish}, {"merge", Merge}, {"revert|delete|rm", Destroy},
+		{"commit|ci|import", Publish},
+		{"merge", Merge},
+		{"revert|delete|rm", Destroy},
 	}},
-	{names: "gt", depth: 1, options: "-m=", forms: []form{{"submit|ss|s", Publish}, {"merge", Merge}, {"delete", Destroy}}},
+	{names: "gt", depth: 1, options: "-m=", forms: []form{
+		{"submit|ss|s", Publish},
+		{"merge", Merge},
+		{"delete", Destroy},
+	}},
 }
 
 // The options of the commands that show commits and differences. Git has too many harmless ones to list.
-const gitShowing = `* -nSGIL= -UMBCl? -O< --grep= --author= --committer= --since= --until= --after= --before= --format? --pretty?
-	--date= --max-count= --skip= --diff-filter= --word-diff-regex= --stat? --color? --decorate? --text --exclude=
+const gitShowing = `* -nSGIL= -UMBCl? -O< --grep= --author= --committer= --since= --until= --after= --before= --format?
+	--pretty? --date= --max-count= --skip= --diff-filter= --word-diff-regex= --stat? --color? --decorate? --text --exclude=
 	--output! --ext-diff! --textconv! --show-signature! --filters! --help! --stdin! --alternate-refs!`
 
-const gitListing = "--contains --no-contains --merged --no-merged --points-at= --sort= --format= --color? --no-color --column?"
+const gitListing = `--contains --no-contains --merged --no-merged --points-at= --sort= --format= --color? --no-color
+	--column?`
 
 // gitCommands is the list of git's subcommands, which are parsed as programs are. Options without * are all
 // that a reading form may have.
@@ -41,37 +52,54 @@ var gitCommands = []program{
 	{names: "ls-files", options: "* -x= -X< --exclude= --help!", forms: reads},
 	{names: "cat-file", options: "-ptse", forms: reads},
 	{names: "blame annotate", options: "* -L= -S< -MC? --date= --help! --output! --textconv! --ext-diff!", forms: reads},
-	{names: "grep", forms: reads, options: `-acEFGhHiIlLnopPqrvwWz -ABCem= -f< -O! --cached --untracked --no-index --line-number
-		--ignore-case --invert-match --word-regexp --count --name-only --files-with-matches --extended-regexp --fixed-strings
-		--perl-regexp --only-matching --full-name --heading --break --color? --no-color --max-depth= --and --or --all-match
-		--no-exclude-standard --recurse-submodules --function-context --context=`},
+	{names: "grep", forms: reads, options: `-acEFGhHiIlLnopPqrvwWz -ABCem= -f< -O! --cached --untracked --no-index
+		--line-number --ignore-case --invert-match --word-regexp --count --name-only --files-with-matches
+		--extended-regexp --fixed-strings --perl-regexp --only-matching --full-name --heading --break --color?
+		--no-color --max-depth= --and --or --all-match --no-exclude-standard --recurse-submodules --function-context
+		--context=`},
 	{names: "branch", options: "* -u= --list --show-current --all --remotes --verbose " + gitListing, forms: []form{
 		{"-D|-M|-C|-f|--force", Destroy},
 	}},
-	{names: "tag", options: "* -mu= -n? -F< --list --message= " + gitListing, forms: []form{{"-d|--delete|-f|--force", Destroy}}},
+	{names: "tag", options: "* -mu= -n? -F< --list --message= " + gitListing,
+		forms: []form{{"-d|--delete|-f|--force", Destroy}}},
 	{names: "stash", depth: 1, options: gitShowing + " -m= --message=", forms: []form{
-		{"list|show", Read}, {"drop|clear", Destroy},
+		{"list|show", Read},
+		{"drop|clear", Destroy},
 	}},
-	{names: "reflog", options: gitShowing, forms: []form{{"!expire|delete|drop|write", Read}, {"expire|delete|drop", Destroy}}},
-	{names: "remote", depth: 1, options: "-v --verbose --push --all", forms: []form{{"!*", Read}, {"get-url", Read}}},
+	{names: "reflog", options: gitShowing, forms: []form{
+		{"!expire|delete|drop|write", Read},
+		{"expire|delete|drop", Destroy},
+	}},
+	{names: "remote", depth: 1, options: "-v --verbose --push --all", forms: []form{
+		{"!*", Read},
+		{"get-url", Read},
+	}},
 	{names: "worktree", depth: 1, options: "-vz -bB= --porcelain --verbose", forms: []form{
-		{"list", Read}, {"remove -f|--force", Destroy},
+		{"list", Read},
+		{"remove -f|--force", Destroy},
 	}},
 	{names: "submodule", depth: 1, options: "--recursive --cached", forms: []form{
-		{"status", Read}, {"deinit|update -f|--force", Destroy},
+		{"status", Read},
+		{"deinit|update -f|--force", Destroy},
 	}},
 	{names: "symbolic-ref", options: "-q --quiet --short", forms: []form{{"* !*", Read}}},
-	{names: "config", depth: noAction, options: `+ -lz -f< --file< --get --get-all --get-regexp --list --local --global --system
-		--worktree --show-origin --show-scope --name-only --bool --int --type= --default=`, forms: []form{
-		{"--get|--get-all|--get-regexp|--list|-l", Read}, {"get|list", Read}, {"*.* !*", Read},
+	{names: "config", depth: noAction, options: `+ -lz -f< --file< --get --get-all --get-regexp --list --local --global
+		--system --worktree --show-origin --show-scope --name-only --bool --int --type= --default=`, forms: []form{
+		{"--get|--get-all|--get-regexp|--list|-l", Read},
+		{"get|list", Read},
+		{"*.* !*", Read},
 	}},
-	{names: "push send-pack", options: "* -o= --push-option= --repo= --force --dry-run", trial: "-n", code: "--receive-pack --exec",
+	{names: "push send-pack", options: "* -o= --push-option= --repo= --force --dry-run", trial: "-n",
+		code: "--receive-pack --exec",
 		forms: []form{
-			{"", Publish}, {"-f|-d|--force|--force-with-lease|--delete|--mirror|--prune", Destroy}, {"... +*|:?*", Destroy},
+			{"", Publish},
+			{"-f|-d|--force|--force-with-lease|--delete|--mirror|--prune", Destroy},
+			{"... +*|:?*", Destroy},
 		}},
 	{names: "send-email", forms: []form{{"", Publish}}},
 	{names: "subtree lfs svn p4", depth: 1, options: "* -P< -m=", forms: []form{
-		{"push|dcommit|submit", Publish}, {"merge", Merge},
+		{"push|dcommit|submit", Publish},
+		{"merge", Merge},
 	}},
 	{names: "merge", options: "* -msX= -F< --message=", forms: []form{{"!--abort|--quit", Merge}}},
 	{names: "reset", forms: []form{{"--hard", Destroy}}},
@@ -83,8 +111,12 @@ var gitCommands = []program{
 	{names: "checkout", options: "* -bB= -qtm --orphan= --track --detach", refine: describeCheckout, forms: []form{
 		{"-f|-B|--force|--ours|--theirs|-p|--patch|--pathspec-from-file", Destroy},
 	}},
-	{names: "switch", options: "* -cC= --force-create=", forms: []form{{"-f|-C|--force|--force-create|--discard-changes", Destroy}}},
-	{names: "restore", options: "* -s= --source=", forms: []form{{"* !-S|--staged", Destroy}, {"-W|--worktree", Destroy}}},
+	{names: "switch", options: "* -cC= --force-create=",
+		forms: []form{{"-f|-C|--force|--force-create|--discard-changes", Destroy}}},
+	{names: "restore", options: "* -s= --source=", forms: []form{
+		{"* !-S|--staged", Destroy},
+		{"-W|--worktree", Destroy},
+	}},
 	{names: "rm", trial: "-n", forms: []form{{"-f|--force !--cached", Destroy}}},
 	{names: "checkout-index", forms: []form{{"-f|--force", Destroy}}},
 	{names: "read-tree", forms: []form{{"--reset -u", Destroy}}},
@@ -108,7 +140,8 @@ const maxDirectory = 4096
 var reads = []form{{"", Read}}
 
 // harmlessSettings may follow git -c.
-const harmlessSettings = "color.* core.quotepath=* core.pager=cat core.pager= advice.* user.name=* user.email=* commit.gpgsign=false"
+const harmlessSettings = `color.* advice.* core.quote[pP]ath=* core.pager=cat core.pager= user.name=* user.email=*
+	commit.gpgsign=false`
 
 // describeGit describes the subcommand, and adds what the options before it change.
 func describeGit(c *call) {
@@ -135,7 +168,7 @@ func describeGit(c *call) {
 		c.addGitPath(dir, word)
 	}
 	c.Action = nil
-	trusted := !slices.ContainsFunc(c.values("-c"), func(s string) bool { return !among(strings.ToLower(s), harmlessSettings) })
+	trusted := len(without(c.values("-c"), harmlessSettings)) == 0
 	if len(c.sure) < len(c.operands) { // the first operand may be the value of an unlisted option
 		c.Does |= c.inner(slices.Concat(c.Words[:1], c.sure)).Does & Risky
 	}
@@ -207,7 +240,8 @@ var fileName = lazyregexp.New(`^\.|/$|\*|\.[A-Za-z][A-Za-z0-9]+$|\.[chmrs]$|(^|/
 // describeCheckout tells files from a branch. A single word is a file if there is one, or if it looks like one.
 func describeCheckout(c *call) {
 	word := wordAt(c.operands, 0)
-	isFile := word != "" && !c.has("-b -t --track --detach") && (fileName.MatchString(word) || c.Exists != nil && c.Exists(word))
+	isFile := word != "" && !c.has("-b -t --track --detach") && (fileName.MatchString(word) || c.Exists != nil &&
+		c.Exists(word))
 	if isFile || len(c.operands) > 1 || 0 <= c.dashes && c.dashes < len(c.operands) {
 		c.Does = Destroy
 	}

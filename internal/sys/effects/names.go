@@ -28,8 +28,8 @@ const harmlessVerbs = `test tests check lint verify validate build assemble bund
 	show get view status search find help explain describe fmt format install add new init log logs info`
 
 // harmlessEndings follow the verb in such names, as in release:notes.
-const harmlessEndings = `dry dryrun check checks lint notes status list plan diff build local snapshot validate verify help info
-	generate create new make spec`
+const harmlessEndings = `dry dryrun check checks lint notes status list plan diff build local snapshot validate verify
+	help info generate create new make spec`
 
 var taskVerbs = []form{
 	{"deploy redeploy undeploy rollout rollback promote provision migrate seed", Deploy},
@@ -41,7 +41,8 @@ var taskVerbs = []form{
 func ofTask(name string) (does Set) {
 	words := nameWords(name)
 	if len(words) == 0 || among(name, "*_test.* *.test.*") ||
-		among(words[0], harmlessVerbs) && !anyAmong(words, "and deploy publish push") || among(words[0], "test tests check lint") {
+		among(words[0], harmlessVerbs) && !anyAmong(words, "and deploy publish push") || among(words[0],
+		"test tests check lint") {
 		return 0
 	}
 	for i, word := range words {

@@ -9,25 +9,32 @@ import (
 
 // The programs that reach other hosts have no action, because the host matters as much as the program.
 var network = []program{
-	{names: "curl", depth: noAction, refine: describeCurl, options: `-AbCdeFHmruUwxXyYz= -cDEKoT< --request= --header= --data=
-		--data-raw= --data-binary= --data-ascii= --data-urlencode= --json= --form= --form-string= --upload-file< --url= --user=
-		--user-agent= --cookie= --output< --write-out= --max-time= --connect-timeout= --retry= --retry-delay= --proxy= --cacert<
-		--cert< --key< --resolve= --unix-socket< --noproxy= --referer= --cookie-jar< --dump-header< --get`},
-	{names: "wget", depth: noAction, options: "-OoPi< -tTU= --post-data= --post-file< --body-data= --body-file< --method= --header=",
+	{names: "curl", depth: noAction, refine: describeCurl, options: `-AbCdeFHmruUwxXyYz= -cDEKoT< --request= --header=
+		--data= --data-raw= --data-binary= --data-ascii= --data-urlencode= --json= --form= --form-string= --upload-file<
+		--url= --user= --user-agent= --cookie= --output< --write-out= --max-time= --connect-timeout= --retry=
+		--retry-delay= --proxy= --cacert< --cert< --key< --resolve= --unix-socket< --noproxy= --referer= --cookie-jar<
+		--dump-header< --get`},
+	{names: "wget", depth: noAction,
+		options: "-OoPi< -tTU= --post-data= --post-file< --body-data= --body-file< --method= --header=",
 		refine: func(c *call) {
 			c.request(c.operands, c.last("--method"), c.has("--post-data --post-file --body-data --body-file"))
 		}},
-	{names: "http https xh xhs", depth: noAction, options: "-aAp= -o< --auth= --raw= --timeout=", trial: "--offline", refine: describeHTTPie},
+	{names: "http https xh xhs", depth: noAction, options: "-aAp= -o< --auth= --raw= --timeout=", trial: "--offline",
+		refine: describeHTTPie},
 	{names: "ssh mosh", depth: noAction, options: "+ -bcDeJLlmOopRSWw= -EFi<", trial: "-G -V", refine: func(c *call) {
 		// A forge's account has no shell, so connecting only tests the key.
 		if c.Files = c.files; len(c.operands) > 0 && !strings.HasPrefix(c.operands[0], "git@") {
 			c.Does = Deploy
 		}
 	}},
-	{names: "scp rsync", depth: noAction, options: "-e= --rsh= --exclude= --include= --filter=", trial: "-n --dry-run --list-only",
+	{names: "scp rsync", depth: noAction, options: "-e= --rsh= --exclude= --include= --filter=",
+		trial:  "-n --dry-run --list-only",
 		refine: describeTransfer},
 	{names: "sftp ftp lftp ssh-copy-id", depth: noAction, forms: []form{{"*", Deploy}}},
-	{names: "mail mailx sendmail mutt msmtp swaks", depth: noAction, options: "-s=", forms: []form{{"*", Publish}, {"-t|--to", Publish}}},
+	{names: "mail mailx sendmail mutt msmtp swaks", depth: noAction, options: "-s=", forms: []form{
+		{"*", Publish},
+		{"-t|--to", Publish},
+	}},
 	{names: "ngrok cloudflared", depth: 1, forms: []form{{"http|tcp|start|tunnel", Publish}}},
 }
 
@@ -90,7 +97,7 @@ func isLoopback(host string) bool {
 
 // hostOf also reads an address whose port or path is a variable.
 func hostOf(address string) string {
-	if _, rest, found := strings.Cut(address, "://"); found && !strings.ContainsAny(address[:len(address)-len(rest)-3], "/?#") {
+	if scheme, rest, found := strings.Cut(address, "://"); found && !strings.ContainsAny(scheme, "/?#") {
 		address = rest
 	}
 	if end := strings.IndexAny(address, "/?#"); end >= 0 {

@@ -154,7 +154,8 @@ func shortens(name, long string) bool { return len(name) > 2 && strings.HasPrefi
 func (a arguments) values(names string) (found []string) {
 	list := strings.FieldsFunc(names, isSeparator)
 	for _, o := range a.options {
-		if slices.ContainsFunc(list, func(name string) bool { return o.name == name || !o.listed && shortens(o.name, name) }) {
+		means := func(name string) bool { return o.name == name || !o.listed && shortens(o.name, name) }
+		if slices.ContainsFunc(list, means) {
 			found = append(found, o.value)
 		}
 	}
@@ -193,6 +194,10 @@ func among(word, list string) bool {
 		}
 	}
 	return false
+}
+
+func without(words []string, list string) []string {
+	return slices.DeleteFunc(slices.Clone(words), func(word string) bool { return among(word, list) })
 }
 
 func anyAmong(words []string, list string) bool {

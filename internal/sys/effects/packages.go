@@ -7,43 +7,63 @@ import (
 
 var packages = []program{
 	{names: "npm pnpm yarn bun", depth: 1, groups: "run run-script", runs: "exec|dlx|x", refine: describeScripts,
-		options: `-rsgy -F= -C< --filter= --workspace= --prefix< --dir< --cwd< --registry= --tag= --otp= --loglevel= --silent
-		--recursive --parallel --if-present --workspaces --yes --package=`, code: "-c -e --call --eval --script-shell --node-options",
+		options: `-rsgy -F= -C< --filter= --workspace= --prefix< --dir< --cwd< --registry= --tag= --otp= --loglevel=
+			--silent --recursive --parallel --if-present --workspaces --yes --package=`,
+		code: "-c -e --call --eval --script-shell --node-options",
 		forms: []form{
-			{"publish|deprecate", Publish}, {"npm publish", Publish}, {"unpublish", Publish | Destroy},
+			{"publish|deprecate", Publish},
+			{"npm publish", Publish},
+			{"unpublish", Publish | Destroy},
 			{"dist-tag|owner|access|team add|rm|remove|set|grant|revoke", Publish},
-			{"token|login|adduser|logout", Secrets}, {"config get|set *_auth*", Secrets},
+			{"token|login|adduser|logout", Secrets},
+			{"config get|set *_auth*", Secrets},
 		}},
-	{names: "go", depth: 1, groups: "mod work tool run", options: `~ --C< --run= --bench= --tags= --o< --count= --timeout= --f=
-		--ldflags= --gcflags= --race --v`, code: "--exec --toolexec --vettool", refine: describeGo},
-	{names: "cargo", depth: 1, groups: "+* nextest xtask make", refine: describeCargo, options: "-qv -p= --package= --manifest-path< --locked --offline", code: "--config",
+	{names: "go", depth: 1, groups: "mod work tool run", code: "--exec --toolexec --vettool", refine: describeGo,
+		options: "~ --C< --run= --bench= --tags= --o< --count= --timeout= --f= --ldflags= --gcflags= --race --v"},
+	{names: "cargo", depth: 1, groups: "+* nextest xtask make", refine: describeCargo,
+		options: "-qv -p= --package= --manifest-path< --locked --offline", code: "--config",
 		forms: []form{
-			{"publish|yank", Publish}, {"+* publish|yank", Publish}, {"release -x|--execute", Publish},
-			{"owner -a|-r|--add|--remove", Publish}, {"login|logout", Secrets},
-			{"sqlx migrate run|revert", Deploy}, {"sqlx database|db drop|reset", Destroy},
+			{"publish|yank", Publish},
+			{"+* publish|yank", Publish},
+			{"release -x|--execute", Publish},
+			{"owner -a|-r|--add|--remove", Publish},
+			{"login|logout", Secrets},
+			{"sqlx migrate run|revert", Deploy},
+			{"sqlx database|db drop|reset", Destroy},
 		}},
-	{names: "pip uv poetry pdm hatch flit pipenv pipx rye pixi conda mamba micromamba maturin twine", depth: 1, groups: "pip tool env",
-		runs: "run, tool run", options: `-qv -np= --with= --project< --directory< --python= --extra= --group= --package= --name=
-		--env-file< --frozen --locked --no-sync --no-project --all-extras --dev --quiet`,
+	{names: "pip uv poetry pdm hatch flit pipenv pipx rye pixi conda mamba micromamba maturin twine", depth: 1,
+		groups: "pip tool env", runs: "run, tool run",
+		options: `-qv -np= --with= --project< --directory< --python= --extra= --group= --package= --name=
+			--env-file< --frozen --locked --no-sync --no-project --all-extras --dev --quiet`,
 		forms: []form{{"publish|upload", Publish}}},
-	{names: "gem bundle bundler", depth: 1, runs: "exec", forms: []form{{"push|yank", Publish}, {"signin", Secrets}}},
-	{names: "dotnet nuget", depth: 1, groups: "nuget ef tool database", forms: []form{
-		{"nuget push|delete", Publish}, {"push", Publish}, {"ef database update", Deploy}, {"ef database drop", Destroy},
+	{names: "gem bundle bundler", depth: 1, runs: "exec", forms: []form{
+		{"push|yank", Publish},
+		{"signin", Secrets},
 	}},
-	{names: "dart flutter pod swift deno jsr vsce ovsx lerna changeset cabal stack luarocks conan oras ko crane buf expo", depth: 1,
-		groups: "pub trunk run task", code: "-e --eval", refine: describeScripts, forms: []form{
-			{"publish|upload|push|unpublish", Publish}, {"pub|trunk|package-registry publish|push", Publish},
+	{names: "dotnet nuget", depth: 1, groups: "nuget ef tool database", forms: []form{
+		{"nuget push|delete", Publish},
+		{"push", Publish},
+		{"ef database update", Deploy},
+		{"ef database drop", Destroy},
+	}},
+	{names: "dart flutter pod swift deno jsr vsce ovsx lerna changeset cabal stack luarocks conan oras ko crane buf expo",
+		depth: 1, groups: "pub trunk run task", code: "-e --eval", refine: describeScripts, forms: []form{
+			{"publish|upload|push|unpublish", Publish},
+			{"pub|trunk|package-registry publish|push", Publish},
 		}},
-	{names: "goreleaser", depth: 1, trial: "--snapshot", forms: []form{{"!check|build|init|healthcheck|jsonschema", Publish}}},
+	{names: "goreleaser", depth: 1, trial: "--snapshot",
+		forms: []form{{"!check|build|init|healthcheck|jsonschema", Publish}}},
 	{names: "semantic-release release-it np gh-pages", trial: "--dry-run -d --preview", forms: []form{{"", Publish}}},
 	{names: "eas fastlane", depth: 1, forms: []form{
-		{"... submit|update|deliver|pilot|supply|beta|release|deploy|upload*", Publish}, {"credentials|match", Secrets},
+		{"... submit|update|deliver|pilot|supply|beta|release|deploy|upload*", Publish},
+		{"credentials|match", Secrets},
 	}},
-	{names: "brew apt apt-get dnf yum apk pacman rustup golangci-lint ruff biome playwright next vite astro pre-commit zig", depth: 1},
+	{names: "brew apt apt-get dnf yum apk pacman rustup golangci-lint ruff biome playwright next vite astro pre-commit zig",
+		depth: 1},
 	// These take files and options, and have no subcommand that matters.
-	{names: `pytest unittest tsc eslint prettier mypy pyright jest vitest mocha rspec rubocop phpunit black isort flake8 pylint
-		goimports gofumpt staticcheck rustfmt shellcheck shfmt stylelint oxlint clang-format ctest mkdir touch cp mv ln chmod
-		rmdir mktemp tee ps lsof pgrep cloc tokei eza`, options: "-k= --grep= --testNamePattern="},
+	{names: `pytest unittest tsc eslint prettier mypy pyright jest vitest mocha rspec rubocop phpunit black isort flake8
+		pylint goimports gofumpt staticcheck rustfmt shellcheck shfmt stylelint oxlint clang-format ctest mkdir touch cp
+		mv ln chmod rmdir mktemp tee ps lsof pgrep cloc tokei eza`, options: "-k= --grep= --testNamePattern="},
 }
 
 // describeScripts reads the name of a script of package.json. Only npm needs run before it.

@@ -67,7 +67,8 @@ func fromPOSIX(pattern string, language dialect) string {
 		if operator && strings.Contains("*+?{", char) && (!repeatable || strings.HasPrefix(pattern[i:], "{,")) {
 			return ""
 		}
-		repeatable = char == ")" || !operator && (escaped && !strings.Contains("<>bB", char) || !escaped && char != "^" && char != "$")
+		anchor := escaped && strings.Contains("<>bB", char) || !escaped && strings.Contains("^$", char)
+		repeatable = char == ")" || !operator && !anchor
 		switch {
 		case operator:
 			out.WriteString(char)

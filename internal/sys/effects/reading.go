@@ -39,8 +39,8 @@ var readers = []reader{
 		--strip-trailing-cr --label= --no-dereference`, refine: readDiff},
 	{names: "gofmt", options: "~ + --l --d --e --s --w --r=", refine: func(c *call) { c.writesIf(c.has("--w")) }},
 	{names: "date", options: "-uR -I? -d= -r< -v= --utc --date= --iso-8601? --rfc-3339=", refine: readDate},
-	{names: "tr seq basename dirname sleep true false : pwd uname whoami id nproc uptime exit wait break continue return", options: "* -p",
-		refine: readWords},
+	{names: "tr seq basename dirname sleep true false : pwd uname whoami id nproc uptime", options: "*", refine: noFiles},
+	{names: "exit wait break continue return", refine: readNumbers},
 	{names: "which type", options: "-aptP", refine: noFiles},
 	{names: "hostname", options: "-fs", refine: func(c *call) { c.refuseIf(len(c.operands) > 0) }},
 	{names: "cd pushd popd", options: "-LP"},
@@ -94,10 +94,10 @@ func (c *call) writesIf(condition bool) {
 
 func noFiles(c *call) { c.Files = nil }
 
-// readWords is for programs that open no file. Shells evaluate a subscript in some of their arguments.
-func readWords(c *call) {
+// readNumbers refuses names, because zsh evaluates them as expressions.
+func readNumbers(c *call) {
 	c.Files = nil
-	c.refuseIf(among(c.name, "exit wait break continue return") && strings.Trim(strings.Join(c.args, ""), "0123456789$?!%") != "")
+	c.refuseIf(strings.Trim(strings.Join(c.args, ""), "0123456789$?!%") != "")
 }
 
 func orHere(c *call) {

@@ -28,8 +28,12 @@ func TestSedAgrees(t *testing.T) {
 	if exec.Command("sed", "--sandbox", "-n", "p").Run() != nil {
 		t.Skip("needs GNU sed")
 	}
-	pieces := []string{"s/", "y/", "/", "/", "/", "[", "]", "[:", ":]", "^", `\`, "w x", "e", "r x", ";", "\n", "p", "g", "s,", ","}
-	for _, script := range generated(300, pieces, func(s string) bool { return strings.ContainsAny(s, "wer") && sedOnlyPrints(s) }) {
+	pieces := []string{"s/", "y/", "/", "/", "/", "[", "]", "[:", ":]", "^", `\`, "w x", "e", "r x", ";", "\n", "p",
+		"g", "s,", ","}
+	for _, script := range generated(300, pieces, func(s string) bool {
+		return strings.ContainsAny(s, "wer") &&
+			sedOnlyPrints(s)
+	}) {
 		if out, _ := exec.Command("sed", "--sandbox", "-n", script).CombinedOutput(); strings.Contains(string(out), "sandbox") {
 			t.Errorf("%q: %s", script, out)
 		}
@@ -40,8 +44,10 @@ func TestPatternsMatchWhatGrepMatches(t *testing.T) {
 	if _, err := exec.LookPath("grep"); err != nil {
 		t.Skip("needs grep")
 	}
-	pieces := strings.Fields(`a b a b . * + ? | ( ) \| \( \) \+ \? {2} \{2\} [ab] [^a] []a] [\a] [[:alpha:]] ^ $ \< \> \b \w \. \\`)
-	input := strings.Join(generated(400, strings.Split(`a a b b + ? | ( ) * . ^ $ \ {2} ]`, " "), func(string) bool { return true }), "\n")
+	pieces := strings.Fields(`a b a b . * + ? | ( ) \| \( \) \+ \? {2} \{2\} [ab] [^a] []a] [\a] [[:alpha:]] ^ $ \< \>
+		\b \w \. \\`)
+	input := strings.Join(generated(400, strings.Split(`a a b b + ? | ( ) * . ^ $ \ {2} ]`,
+		" "), func(string) bool { return true }), "\n")
 	for option, language := range map[string]dialect{"-G": basic, "-E": extended} {
 		translate := func(pattern string) string { return goPattern([]string{pattern}, language, false) }
 		for _, pattern := range generated(200, pieces, func(s string) bool { return translate(s) != "" }) {

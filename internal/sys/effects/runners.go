@@ -24,20 +24,23 @@ var runners = []program{
 	{names: "sh bash zsh dash ksh fish source .", options: "+ -celuxns -o=", code: "-c -s", refine: describeInterpreter},
 	// The caller describes the commands that these run.
 	{names: `sudo doas timeout gtimeout time nice nohup stdbuf ionice setsid exec builtin eval watch caffeinate flock noglob
-		nocorrect su parallel chronic unbuffer xvfb-run arch busybox cross-env repeat taskset`, depth: noAction, options: "+"},
-	{names: "npx bunx pnpx uvx", options: "+ -yq -cp= --yes --no-install --bun --package= --from= --with=", code: "-c --call",
+		nocorrect su parallel chronic unbuffer xvfb-run arch busybox cross-env repeat taskset`, depth: noAction,
+		options: "+"},
+	{names: "npx bunx pnpx uvx", options: "+ -yq -cp= --yes --no-install --bun --package= --from= --with=",
+		code: "-c --call",
 		refine: func(c *call) {
 			c.runsCommand(0)
 			c.Known, c.scripted = true, true
 		}},
 	{names: "command", depth: noAction, options: "+ -vVp", forms: []form{{"-v|-V", Read}}},
 	{names: "env", depth: noAction, options: "+ -i0 -uS= -C< --unset=", refine: func(c *call) {
-		if !c.has("-i -S --help --version") && !slices.ContainsFunc(c.operands, func(w string) bool { return !strings.Contains(w, "=") }) {
+		if !c.has("-i -S --help --version") && len(without(c.operands, "*=*")) == 0 {
 			c.Does = Secrets
 		}
 	}},
 	{names: "export declare typeset", depth: noAction, refine: func(c *call) {
-		if c.Files = nil; len(c.operands) == 0 && !c.has("-f -F") || c.has("-p") && slices.ContainsFunc(c.operands, isSecretName) {
+		c.Files = nil
+		if len(c.operands) == 0 && !c.has("-f -F") || c.has("-p") && slices.ContainsFunc(c.operands, isSecretName) {
 			c.Does = Secrets
 		}
 	}},
@@ -82,7 +85,7 @@ func describeInterpreter(c *call) {
 	script := wordAt(c.operands, 0)
 	switch {
 	case c.has("--test"):
-		c.Action, c.Rest = []string{c.spelling(), "--test"}, slices.DeleteFunc(slices.Clone(c.args), func(w string) bool { return w == "--test" })
+		c.Action, c.Rest = []string{c.spelling(), "--test"}, without(c.args, "--test")
 	case script == "" || script == "-" || c.has("-c -e -E --eval --check") || strings.HasPrefix(script, "/dev/"):
 	case c.has("-n") && strings.HasSuffix(c.name, "sh"): // checks the syntax
 		if among(c.name, "sh bash") && len(c.options) == 1 && !anyAmong(c.operands, "+*") {
@@ -90,12 +93,13 @@ func describeInterpreter(c *call) {
 		}
 	case c.has("-m"):
 		d := c.inner(c.operands)
-		if c.Does = d.Does & Risky; !d.Known && d.Action == nil && !among(script, "timeit pdb cProfile profile trace runpy code") {
+		c.Does = d.Does & Risky
+		if !d.Known && d.Action == nil && !among(script, "timeit pdb cProfile profile trace runpy code") {
 			d.Action, d.Rest = c.operands[:1], c.operands[1:]
 		}
 		if d.Action != nil {
 			c.Action = slices.Concat([]string{c.spelling(), "-m"}, d.Action)
-			c.Rest = slices.Concat(slices.DeleteFunc(slices.Clone(c.args[:c.at[0]]), func(w string) bool { return w == "-m" }), d.Rest)
+			c.Rest = slices.Concat(without(c.args[:c.at[0]], "-m"), d.Rest)
 		}
 	default:
 		// The directory keeps a script apart from an installed program of that name.

@@ -15,12 +15,13 @@ const grepOptions = `-abcEFGhHiIlLnoPqrRsSUvwxzZ -ABemd= -C= -f< --regexp= --fil
 
 const rgOptions = `-0.abcFHiIlLnNopPqsSuUvwx -ABCdeEgjmMrtT= -f< --regexp= --file< --glob= --iglob= --type= --type-not=
 	--after-context= --before-context= --context= --max-count= --max-depth= --max-columns= --max-filesize= --replace=
-	--color= --colors= --sort= --sortr= --threads= --encoding= --engine= --context-separator= --ignore-file< --files --hidden
-	--no-ignore --no-ignore-vcs --no-ignore-parent --no-ignore-dot --unrestricted --follow --line-number --no-line-number
-	--ignore-case --smart-case --case-sensitive --fixed-strings --word-regexp --line-regexp --invert-match --count
-	--count-matches --files-with-matches --files-without-match --only-matching --quiet --no-messages --with-filename
-	--no-filename --heading --no-heading --column --vimgrep --json --stats --pcre2 --multiline --multiline-dotall --text
-	--null --trim --pretty --passthru --type-list --max-columns-preview --no-config --line-buffered --binary --crlf`
+	--color= --colors= --sort= --sortr= --threads= --encoding= --engine= --context-separator= --ignore-file< --files
+	--hidden --no-ignore --no-ignore-vcs --no-ignore-parent --no-ignore-dot --unrestricted --follow --line-number
+	--no-line-number --ignore-case --smart-case --case-sensitive --fixed-strings --word-regexp --line-regexp
+	--invert-match --count --count-matches --files-with-matches --files-without-match --only-matching --quiet
+	--no-messages --with-filename --no-filename --heading --no-heading --column --vimgrep --json --stats --pcre2
+	--multiline --multiline-dotall --text --null --trim --pretty --passthru --type-list --max-columns-preview
+	--no-config --line-buffered --binary --crlf`
 
 // takePattern returns a search's patterns, and leaves the other operands as its files.
 func (c *call) takePattern() (patterns, paths []string) {
@@ -74,7 +75,8 @@ func readGrep(c *call) {
 	if c.has("-z") {
 		patterns = nil
 	}
-	c.Search = &Search{Pattern: goPattern(patterns, c.grepDialect(), c.has("-i --ignore-case")), Hidden: true, Ignored: true}
+	c.Search = &Search{Pattern: goPattern(patterns, c.grepDialect(), c.has("-i --ignore-case")), Hidden: true,
+		Ignored: true}
 	// If --exclude comes first, grep also reads the files that neither option names.
 	first := slices.IndexFunc(c.options, func(o option) bool { return among(o.name, "--include --exclude --exclude-from") })
 	if first >= 0 && c.options[first].name == "--include" {
@@ -105,7 +107,7 @@ func readRipgrep(c *call) {
 	if c.has("-U") {
 		patterns = nil
 	}
-	globs := slices.DeleteFunc(c.values("-g --glob --iglob"), func(glob string) bool { return strings.HasPrefix(glob, "!") })
+	globs := without(c.values("-g --glob --iglob"), "!*")
 	loosened := len(c.values("-u --unrestricted"))
 	// A glob outranks the rules for hidden and ignored files, and a type those for hidden ones.
 	c.Search = &Search{
@@ -152,8 +154,8 @@ const fdOptions = `-0aFgHiILlpsu1 -deEStc= --hidden --no-ignore --no-ignore-vcs 
 
 func readFd(c *call) {
 	if c.refused {
-		if at := slices.IndexFunc(c.args, func(word string) bool { return among(word, "-x -X --exec --exec-batch") }); at >= 0 &&
-			among(wordAt(c.args, at+1), "rm shred unlink") {
+		at := slices.IndexFunc(c.args, func(word string) bool { return among(word, "-x -X --exec --exec-batch") })
+		if c.Known = at < 0; at >= 0 && among(wordAt(c.args, at+1), "rm shred unlink") {
 			c.Does = Destroy
 		}
 		return

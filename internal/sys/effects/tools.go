@@ -10,18 +10,18 @@ import (
 const bookkeeping = claudeTools + " " + codexTools + " " + geminiTools
 
 const (
-	claudeTools = `Agent Agent:worktree Task Task:worktree TaskCreate TaskGet TaskList TaskOutput TaskStop TaskUpdate ListAgents
-		TodoWrite TodoRead ToolSearch AskUserQuestion EnterPlanMode ExitPlanMode Skill StructuredOutput EnterWorktree
-		ExitWorktree BashOutput KillShell KillBash ListMcpResourcesTool RefreshMcpTools ReportFindings ProposeGoal CronList
-		ReadNotifications`
+	claudeTools = `Agent Agent:worktree Task Task:worktree TaskCreate TaskGet TaskList TaskOutput TaskStop TaskUpdate
+		ListAgents TodoWrite TodoRead ToolSearch AskUserQuestion EnterPlanMode ExitPlanMode Skill StructuredOutput
+		EnterWorktree ExitWorktree BashOutput KillShell KillBash ListMcpResourcesTool RefreshMcpTools ReportFindings
+		ProposeGoal CronList ReadNotifications`
 	// These are without their namespaces.
 	codexTools = `update_plan request_user_input request_user_input_async send_message_to_user_async tool_search spawn_agent
 		wait_agent close_agent resume_agent send_input wait list_mcp_resources list_mcp_resource_templates list_agent_models
 		get_goal create_goal update_goal get_context_remaining new_context interrupt_agent list_agents
 		send_message followup_task sleep curr_time wait_for_environment`
-	geminiTools = `write_todos update_topic ask_user enter_plan_mode exit_plan_mode invoke_agent complete_task activate_skill
-		get_internal_docs list_background_processes read_background_output tracker_create_task tracker_update_task
-		tracker_get_task tracker_list_tasks tracker_add_dependency tracker_visualize`
+	geminiTools = `write_todos update_topic ask_user enter_plan_mode exit_plan_mode invoke_agent complete_task
+		activate_skill get_internal_docs list_background_processes read_background_output tracker_create_task
+		tracker_update_task tracker_get_task tracker_list_tasks tracker_add_dependency tracker_visualize`
 )
 
 // OfTool is what a tool does, by its name in a policy, such as mcp:github:merge_pull_request or
@@ -70,11 +70,13 @@ const (
 	toolChanges = `create update add edit save set write put patch close reopen assign transition move rename upsert insert
 		append modify resolve request fork archive`
 	// Things that other people see, and the services that have nothing else.
-	sharedThings = `issue issues pr pull comment comments review release message ticket gist repository repo discussion event
-		email github gitlab bitbucket linear jira atlassian confluence notion slack discord asana trello gmail calendar sentry`
-	runningThings = "deployment cluster instance service function bucket database dns worker kubernetes k8s aws gcp azure cloudflare"
-	billedThings  = "payment charge invoice subscription order payout transfer refund stripe paypal"
-	secretThings  = "secret secrets password passwords credential credentials"
+	sharedThings = `issue issues pr pull comment comments review release message ticket gist repository repo discussion
+		event email github gitlab bitbucket linear jira atlassian confluence notion slack discord asana trello gmail
+		calendar sentry`
+	runningThings = `deployment cluster instance service function bucket database dns worker kubernetes k8s aws gcp azure
+		cloudflare`
+	billedThings = "payment charge invoice subscription order payout transfer refund stripe paypal"
+	secretThings = "secret secrets password passwords credential credentials"
 )
 
 var toolVerbs = []form{
@@ -102,7 +104,8 @@ func ofToolName(server, tool []string) (does Set) {
 				}
 			}
 			return does
-		case word == "merge" && among(wordAt(tool, i+1), "request requests"), word == "apply" && anyAmong(tool, "patch edit diff"):
+		case word == "merge" && among(wordAt(tool, i+1), "request requests"), word == "apply" && anyAmong(tool,
+			"patch edit diff"):
 			continue
 		}
 		for _, verb := range toolVerbs {

@@ -51,7 +51,8 @@ func (c *call) describeUnknown() {
 }
 
 // ordinaryWords are programs whose names are more often subcommands or directories.
-const ordinaryWords = "env set export declare test type file diff find date sort tree stat . source task service security pass"
+const ordinaryWords = `env set export declare test type file diff find date sort tree stat . source task service
+	security pass help info open code`
 
 func isKnown(word string) bool {
 	name := programName(word)

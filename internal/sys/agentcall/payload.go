@@ -20,8 +20,9 @@ const CodeBadPayload = "bad_hook_input"
 
 // A hook holds several copies of its input, and a value takes more memory than its text.
 const (
-	MaxPayload = 8 << 20 // bytes
+	maxPayload = 8 << 20 // bytes
 	maxValues  = 100_000
+	maxCommand = 1 << 20 // bytes
 )
 
 // The editors that run the hooks in Claude Code's settings.
@@ -72,7 +73,7 @@ func (p Payload) Run(agent string) string {
 
 // ReadPayload is [ParsePayload] for all of a stream.
 func ReadPayload(r io.Reader) (Payload, error) {
-	text, err := io.ReadAll(io.LimitReader(r, MaxPayload+1))
+	text, err := io.ReadAll(io.LimitReader(r, maxPayload+1))
 	if err == nil {
 		_, err = io.Copy(io.Discard, r) // an agent may ignore the answer of a hook that closes its input early
 	}
@@ -92,7 +93,19 @@ func ParsePayload(text []byte) (Payload, error) {
 	if err == nil && !p.StartsSession() && !p.EndsSession() && (p.Tool == "" || !filepath.IsAbs(p.Dir)) {
 		err = errShape()
 	}
-	return p, err
+	return p, cmp.Or(err, p.checkCommand())
+}
+
+// checkCommand refuses a command whose words would take too much memory.
+func (p Payload) checkCommand() error {
+	if tool, _ := p.names(""); tool != Shell && !strings.HasPrefix(tool, MCP) {
+		return nil
+	}
+	if len(strings.Join(commandsIn(p.Input, "command", "cmd", "script"), "")) > maxCommand {
+		return machine.Refuse(CodeBadPayload, "write the long text to a file with an editing tool, and name that file",
+			"the command is above the hook's limit of %d MiB", maxCommand>>20)
+	}
+	return nil
 }
 
 func errShape() error {
@@ -102,11 +115,11 @@ func errShape() error {
 
 func errTooLarge() error {
 	return machine.Refuse(CodeBadPayload, "do the work in several smaller calls",
-		"the call is above the hook's limit of %d MiB or %d JSON values", MaxPayload>>20, maxValues)
+		"the call is above the hook's limit of %d MiB or %d JSON values", maxPayload>>20, maxValues)
 }
 
 func decodeObject(text []byte, into any) error {
-	if len(text) > MaxPayload || countValues(text) > maxValues {
+	if len(text) > maxPayload || countValues(text) > maxValues {
 		return errTooLarge()
 	}
 	text = bytes.TrimPrefix(text, []byte("\ufeff")) // Cursor may send a byte order mark

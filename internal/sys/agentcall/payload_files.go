@@ -112,7 +112,7 @@ func (p Payload) files(kind string) (files []string) {
 
 var patchHeader = lazyregexp.New(`^\*\*\* (?:(?:Add File|Update File|Delete File|Move to):(.+)|Begin Patch|End Patch|End of File)$`)
 
-// patchFiles lists the files of a patch in Codex's format, or none if it has an unknown header.
+// patchFiles lists the files of a patch in Codex's format, or none if it has an unknown header or too many.
 func patchFiles(patch string) (files []string) {
 	for line := range strings.Lines(patch) {
 		line = strings.TrimSpace(line)
@@ -120,6 +120,9 @@ func patchFiles(patch string) (files []string) {
 			return nil
 		} else if m != nil && m[1] != "" {
 			files = append(files, strings.TrimSpace(m[1]))
+		}
+		if len(files) > maxValues {
+			return nil
 		}
 	}
 	return files

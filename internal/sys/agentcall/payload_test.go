@@ -141,17 +141,19 @@ func TestEditorsAreNamedAndTheirFilesAreFound(t *testing.T) {
 func TestAnInputThatCannotBeReadIsRefusedWithItsCause(t *testing.T) {
 	with := func(input string) string { return `{"cwd":"/p","tool_name":"Write","tool_input":` + input + `}` }
 	nested, _ := json.Marshal(`{"a":[` + strings.Repeat("1,", maxValues) + `1]}`)
-	for text, want := range map[string]string{
-		"\ufeff" + with(`{}`): "",
-		with(`{"content":"` + strings.Repeat(`\",`, maxValues+1) + `"}`):   "",
-		`{"hook_event_name":"SessionStart","source":"clear"}`:              "",
-		with(`{"content":"` + strings.Repeat("a", MaxPayload+4096) + `"}`): "limit of 8 MiB",
-		with(`{"a":[` + strings.Repeat("{},", maxValues) + `1]}`):          "100000 JSON values",
-		`{"cwd":"/p","toolName":"view","toolArgs":` + string(nested) + `}`: "100000 JSON values",
-		with(`"text"`): "not a JSON object",
-		with(`[]`):     "not a JSON object",
-		`{"cursor_version":"3","cwd":"","workspace_roots":[],"tool_name":"Read"}`: "absolute cwd",
+	for _, tc := range [][2]string{
+		{"\ufeff" + with(`{}`), ""},
+		{with(`{"content":"` + strings.Repeat(`\",`, maxValues+1) + `"}`), ""},
+		{`{"hook_event_name":"SessionStart","source":"clear"}`, ""},
+		{with(`{"content":"` + strings.Repeat("a", maxPayload+4096) + `"}`), "limit of 8 MiB"},
+		{with(`{"a":[` + strings.Repeat("{},", maxValues) + `1]}`), "100000 JSON values"},
+		{`{"cwd":"/p","toolName":"view","toolArgs":` + string(nested) + `}`, "100000 JSON values"},
+		{`{"cwd":"/p","tool_name":"Bash","tool_input":{"command":"` + strings.Repeat("a", maxCommand+1) + `"}}`, "limit of 1 MiB"},
+		{with(`"text"`), "not a JSON object"},
+		{with(`[]`), "not a JSON object"},
+		{`{"cursor_version":"3","cwd":"","workspace_roots":[],"tool_name":"Read"}`, "absolute cwd"},
 	} {
+		text, want := tc[0], tc[1]
 		in := strings.NewReader(text)
 		_, err := ReadPayload(in)
 		refusal, refused := machine.IsRefusal(err)

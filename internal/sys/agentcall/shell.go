@@ -20,7 +20,7 @@ const (
 	maxDirectories = 8        // in which a command may run
 	maxRounds      = 32       // of a loop that is unrolled
 	maxDepth       = 12       // of wrappers, functions and scripts within each other
-	maxNesting     = 2000     // opening brackets and backquotes in a script, which bound the parser's stack
+	maxNesting     = 2000     // of quotes and parentheses in a here-document
 	maxParts       = 512
 	maxWork        = 1 << 20 // in all; a unit is about a byte that is expanded or a name that is compared
 	stepWork       = 32      // of a statement, or of a look at the file system
@@ -45,6 +45,7 @@ type frame struct {
 	text       string   // the script that it is in
 	input      *value   // its here-document, or what a simple command pipes to it
 	heredoc    bool     // the input is a here-document
+	shared     bool     // another command may have read the start of the input
 	file       *value   // the file on its standard input
 	piped      bool     // it reads another command's output
 	wrapped    bool     // another command runs it
@@ -59,6 +60,12 @@ type frame struct {
 func (f frame) source(n syntax.Node) string {
 	end := min(int(n.End().Offset()), len(f.text))
 	return f.text[min(int(n.Pos().Offset()), end):end]
+}
+
+// reading is the frame of a command that reads a pipe, whose text may be known.
+func (f frame) reading(text *value) frame {
+	f.input, f.heredoc, f.shared, f.file, f.piped = text, false, false, nil, true
+	return f
 }
 
 // after is the text that follows a node.
@@ -91,7 +98,7 @@ var splitToken = lazyregexp.New(`(\$[\w{(]*|[<>])\\\n|[&|(]\\\n[&|(>]`)
 // parseScript returns what can be read of a script, and whether the shells read it in the same way.
 func parseScript(text string) (file *syntax.File, sure bool) {
 	file = &syntax.File{}
-	if len(text) > maxLine || strings.Count(text, "(")+strings.Count(text, "{")+strings.Count(text, "`") > maxNesting {
+	if len(text) > maxLine {
 		return file, false
 	}
 	for _, language := range []syntax.LangVariant{syntax.LangBash, syntax.LangZsh} {
@@ -123,7 +130,7 @@ func readAlike(file *syntax.File, text string) bool {
 
 // script follows the text that a command hands to a shell.
 func (l *line) script(text value, at frame, s state) outcome {
-	if at.text, at.depth = text.text, at.depth+1; !l.spend(len(text.text)) {
+	if at.text, at.depth, at.shared = text.text, at.depth+1, true; !l.spend(len(text.text)) {
 		return either(s)
 	}
 	file, sure := parseScript(text.text)
@@ -177,8 +184,8 @@ func (l *line) add(words []value, at frame, s state) bool {
 		p.Opaque = p.Opaque || set.is != exact
 	}
 	if at.heredoc {
-		p.about.Input = at.input.text
-		p.Opaque = p.Opaque || at.input.is == foreign || at.input.is != exact && p.Words[0] != "cat"
+		p.about.Input, p.about.Piped = at.input.text, at.piped || at.input.is != exact
+		p.Opaque = p.Opaque || at.input.is == foreign
 	}
 	if first := words[0]; first.is == exact && strings.Contains(first.text, "/") && len(dirs) > 0 {
 		p.about.Program = protect.Resolve(dirs[0], first.text)[0]

@@ -12,7 +12,8 @@ import (
 
 const (
 	// shellBuiltins are the commands whose effect on the shell is followed.
-	shellBuiltins = `cd pushd popd chdir exit return break continue shift set unset read source . eval trap exec command builtin :`
+	shellBuiltins = `cd pushd popd chdir exit return break continue shift set unset read source . eval trap exec
+		command builtin :`
 	// confusingBuiltins change, in bash or zsh, how later commands are read or what their names mean.
 	confusingBuiltins = `alias unalias shopt setopt unsetopt emulate enable disable hash unhash autoload zmodload functions
 		unfunction declare typeset readonly export local integer float private let getopts mapfile readarray vared getln
@@ -26,7 +27,7 @@ var (
 	// harmlessSet matches the options of set that only stop or trace a script.
 	harmlessSet = lazyregexp.New(`^( [-+][euxvE]+| [-+][euxvE]*o (pipefail|errexit|nounset|xtrace|verbose|errtrace))*$`)
 	// computingFormat matches a conversion of printf that evaluates its argument in zsh, or assigns to it.
-	computingFormat = lazyregexp.New(`%[^%A-Za-z]*(\*|[ad-pr-rt-zA-Z])`)
+	computingFormat = lazyregexp.New(`%[^%A-Za-z]*(\*|[ad-prt-zA-Z])`)
 	// inertArgument matches a text that changes nothing when it is evaluated as arithmetic.
 	inertArgument = lazyregexp.New(`^-?[\w .,:/]*$`)
 )
@@ -110,7 +111,7 @@ func (l *line) builtin(name string, args []value, at frame, s state) outcome {
 	case "cd", "pushd", "popd", "chdir":
 		return outcome{s.changeDirectory(name, args), s}
 	case "exit":
-		s.ended = s.ended || len(args) == 0 || len(args) == 1 && args[0].numeric()
+		s.ended = s.ended || !s.unsure && (len(args) == 0 || len(args) == 1 && args[0].numeric())
 	case "break", "continue", "return":
 		if len(args) > 0 && !args[0].numeric() { // zsh evaluates it
 			s = s.forgetful()
@@ -156,6 +157,7 @@ func (s state) changeDirectory(name string, args []value) state {
 func (l *line) overwrite(command string, args []value, at frame, s state) state {
 	for _, arg := range args {
 		switch {
+		case !l.spend(s.size()):
 		case arg.is == exact && (command == "read" && arg.text == "-r" || command == "unset" && arg.text == "-v"):
 		case arg.is != exact || !syntax.ValidName(arg.text):
 			l.doubt(command+" "+arg.text, at)
@@ -183,15 +185,19 @@ func computes(args []value) bool {
 		return len(args) > 1 || len(args) == 1 && args[0].splits
 	}
 	format := strings.ReplaceAll(args[0].text, "%%", "")
-	return strings.Contains(format, "%n") || computingFormat.MatchString(format) && slices.ContainsFunc(args[1:], func(v value) bool {
-		return !v.numeric() && (v.is != exact || !inertArgument.MatchString(v.text))
-	})
+	active := func(v value) bool { return !v.numeric() && (v.is != exact || !inertArgument.MatchString(v.text)) }
+	conversions := strings.Join(computingFormat.FindAllString(format, -1), "")
+	return strings.Contains(conversions, "n") || conversions != "" && slices.ContainsFunc(args[1:], active)
 }
 
 // testsElement reports whether test may evaluate the index of an array, which can run commands.
 func testsElement(args []value) bool {
-	return slices.Contains(texts(args), "-v") || slices.Contains(texts(args), "-t") && !inertArgument.MatchString(args[len(args)-1].text) &&
-		args[len(args)-1].text != "]"
+	for i := 1; i < len(args); i++ {
+		if listed("-v -t", args[i-1].text) && (args[i].is != exact || !inertArgument.MatchString(args[i].text)) {
+			return true
+		}
+	}
+	return false
 }
 
 // onlyShows reports whether a command does no more with the words that are not exact than print or
@@ -222,23 +228,24 @@ func onlyShows(words []value) bool {
 // printed is the output of a statement, if it is a plain echo, printf or cat. It has added the parts.
 func (l *line) printed(n *syntax.Stmt, parts []Part, at frame, s state) *value {
 	call, ok := n.Cmd.(*syntax.CallExpr)
-	if !ok || len(parts) != 1 || len(parts[0].Words) == 0 || parts[0].about.Kind != "" {
+	if !ok || len(call.Args) == 0 || len(parts) != 1 || len(parts[0].Words) == 0 || parts[0].about.Kind != "" {
 		return nil
 	}
-	var out value
+	out := value{is: joined(l.expansions(call.Args, at, s)[0].words).is}
 	switch words := parts[0].Words; {
 	case words[0] == "cat" && len(words) == 1 && len(n.Redirs) == 1 && parts[0].about.Input != "":
 		out.text = parts[0].about.Input
 		if strings.ContainsAny(out.text, "$`") && !isQuoted(n.Redirs[0], at) {
 			out.is = produced
 		}
-	case words[0] == "echo" && len(words) > 1, words[0] == "printf" && len(words) == 2 && !strings.Contains(words[1], "%"):
+	case words[0] == "echo" && len(words) > 1,
+		words[0] == "printf" && len(words) == 2 && !strings.Contains(words[1], "%"):
 		out.text = strings.Join(words[1:], " ")
-		if out.is = joined(l.expansions(call.Args, at, s)[0].words).is; strings.Contains(out.text, `\`) || out.text != "" && out.text[0] == '-' {
-			out = value{text: strings.ReplaceAll(out.text, `\n`, "\n"), is: produced} // the shells differ in escapes and options
+		if strings.Contains(out.text, `\`) || strings.HasPrefix(out.text, "-") { // the shells differ in these
+			out = value{text: strings.ReplaceAll(out.text, `\n`, "\n"), is: produced}
 		}
 	case words[0] == "printf" && len(words) > 2 && words[1] == `%s\n`:
-		out = value{text: strings.Join(words[2:], "\n"), is: joined(l.expansions(call.Args, at, s)[0].words).is}
+		out.text = strings.Join(words[2:], "\n")
 	default:
 		return nil
 	}

@@ -18,7 +18,8 @@ func (l *line) arithmetic(x syntax.ArithmExpr, at frame, s state) state {
 	}
 	for _, name := range assigned {
 		v := value{text: "$" + name, is: number}
-		if top, ok := x.(*syntax.BinaryArithm); !s.lookup(name).numeric() && (!ok || top.Op != syntax.Assgn || len(assigned) > 1) {
+		top, ok := x.(*syntax.BinaryArithm)
+		if sure := ok && top.Op == syntax.Assgn && len(assigned) == 1; !sure && !s.lookup(name).numeric() {
 			v.is = foreign // the assignment may be skipped
 		}
 		s = l.assign(name, v, false, at, s)
@@ -83,8 +84,8 @@ func (l *line) condition(n *syntax.TestClause, at frame, s state) state {
 			if x.Op == syntax.AndTest || x.Op == syntax.OrTest {
 				return true
 			}
-			a, b := operand(x.X), operand(x.Y)
-			add(listed("-eq -ne -lt -le -gt -ge", x.Op.String()) && !(a.numeric() && b.numeric()), a, value{text: x.Op.String()}, b)
+			a, op, b := operand(x.X), x.Op.String(), operand(x.Y)
+			add(listed("-eq -ne -lt -le -gt -ge", op) && (!a.numeric() || !b.numeric()), a, value{text: op}, b)
 		default:
 			return true
 		}

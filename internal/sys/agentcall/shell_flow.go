@@ -16,7 +16,7 @@ func (l *line) list(stmts []*syntax.Stmt, at frame, s state) outcome {
 }
 
 func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
-	if n == nil || !l.spend(stepWork+len(s.variables)+len(s.environment)*len(s.environment)) {
+	if n == nil || !l.spend(stepWork+s.size()) {
 		return either(s)
 	}
 	at, s = l.redirections(n, at, s)
@@ -37,6 +37,9 @@ func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
 }
 
 func (l *line) compound(command syntax.Command, at frame, s state) outcome {
+	if _, simple := command.(*syntax.CallExpr); !simple {
+		at.shared = true
+	}
 	switch n := command.(type) {
 	case nil:
 		return either(s)
@@ -100,8 +103,8 @@ func (l *line) binary(n *syntax.BinaryCmd, at frame, s state) outcome {
 		y := l.statement(n.Y, at, x.failed)
 		return outcome{y.ok.or(x.ok), y.failed}
 	}
-	at.input, at.heredoc, at.file, at.piped = l.printed(n.X, l.parts[first:], at, s), false, nil, true
-	return either(s.or(l.statement(n.Y, at, s).any())) // zsh runs the last command of a pipeline itself, and bash does not
+	at = at.reading(l.printed(n.X, l.parts[first:], at, s))
+	return either(s.or(l.statement(n.Y, at, s).any())) // zsh runs the last command itself, and bash does not
 }
 
 func (l *line) branches(n *syntax.IfClause, at frame, s state) outcome {
@@ -134,7 +137,7 @@ func (l *line) cases(n *syntax.CaseClause, at frame, s state) state {
 // landed joins a state with those from which the line has jumped since it had made some jumps.
 func (l *line) landed(s state, jumps int) state {
 	for _, from := range l.jumps[jumps:] {
-		if l.spend(stepWork + len(s.variables)) {
+		if l.spend(stepWork + s.size()) {
 			s = s.or(from)
 		}
 	}
@@ -197,7 +200,8 @@ type function struct {
 }
 
 // reservedFunctions are called by a shell itself, or replace a command that is followed without a part.
-const reservedFunctions = `command_not_found_handle* chpwd precmd preexec periodic zsh* TRAP* export local cat pwd echo printf`
+const reservedFunctions = `command_not_found_handle* chpwd precmd preexec periodic zsh* TRAP*
+	export local cat pwd echo printf`
 
 func (l *line) declare(n *syntax.FuncDecl, at frame, s state) state {
 	if n.Name == nil || !functionName.MatchString(n.Name.Value) || listed(reservedFunctions, n.Name.Value) ||

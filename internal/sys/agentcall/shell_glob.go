@@ -15,6 +15,8 @@ import (
 // wildcards make a word a glob. The last two do so in zsh with the option extendedglob.
 const wildcards = "*?[^#"
 
+const maxName = 255 // bytes of a file's name
+
 // glob lists the words that a pattern becomes. One that matches nothing stays as it is: bash passes
 // it on, and zsh does not run the command. It reports false if the shells may find different files.
 func (l *line) glob(c chars, s state) (names []string, ok bool) {
@@ -105,7 +107,7 @@ var plainSet = lazyregexp.New(`^!?(\d-\d|[\w.,+@])+$`)
 // globPattern is nil unless the shells agree on a segment. counts says that it matches single
 // characters, whose length depends on the locale.
 func globPattern(segment chars) (pattern *regexp.Regexp, counts bool) {
-	if segment.index("^#~") >= 0 || strings.Contains(segment.String(), "**") {
+	if len(segment) > maxName || segment.index("^#~") >= 0 || strings.Contains(segment.String(), "**") {
 		return nil, false
 	}
 	source := ""
@@ -129,7 +131,8 @@ func globPattern(segment chars) (pattern *regexp.Regexp, counts bool) {
 		}
 		segment = segment[i+1:]
 	}
-	pattern, _ = regexp.Compile("(?s)^" + source + regexp.QuoteMeta(segment.String()) + "$") // nil for a range such as [9-0]
+	source += regexp.QuoteMeta(segment.String())
+	pattern, _ = regexp.Compile("(?s)^" + source + "$") // nil for a range such as [9-0]
 	return pattern, counts
 }
 
@@ -154,9 +157,10 @@ func (l *line) braces(c chars) (all []chars, ok bool) {
 		var longer []chars
 		for _, before := range all {
 			for _, item := range items {
-				if longer = append(longer, slices.Concat(before, c[:open], item)); !l.spend(1+len(before)+open) || len(longer) > maxWords {
+				if !l.spend(1+len(before)+open) || len(longer) == maxWords {
 					return nil, false
 				}
+				longer = append(longer, slices.Concat(before, c[:open], item))
 			}
 		}
 		if all, c = longer, c[end+1:]; len(c) == 0 {
@@ -167,7 +171,7 @@ func (l *line) braces(c chars) (all []chars, ok bool) {
 
 func alternativesIn(braced chars) (items []chars) {
 	inside := braced[1 : len(braced)-1]
-	if inside.index(",") >= 0 && !strings.Contains(inside.String(), "..") || inside.index(",") >= 0 && inside.index("/") >= 0 {
+	if inside.index(",") >= 0 && (!strings.Contains(inside.String(), "..") || inside.index("/") >= 0) {
 		for i := inside.index(","); i >= 0; i = inside.index(",") {
 			items, inside = append(items, inside[:i]), inside[i+1:]
 		}

@@ -46,7 +46,7 @@ func (l *line) redirections(n *syntax.Stmt, at frame, s state) (frame, state) {
 		if r.N != nil && r.N.Value != "0" || r.N == nil && r.Op.String()[0] != '<' {
 			continue
 		}
-		at.input, at.heredoc, at.file = input, input != nil, file
+		at.input, at.heredoc, at.shared, at.file = input, input != nil, false, file
 		at.piped = at.piped || input == nil && file == nil
 		if inputs++; inputs > 1 && input != nil { // zsh reads them all, and bash the last
 			input.is = max(input.is, produced)
@@ -65,7 +65,8 @@ func portable(r *syntax.Redirect, at frame) bool {
 		strings.IndexAny(word, "!|") == 0, at.posix && op[0] == '&', numberGlob.MatchString(at.text[r.OpPos.Offset():]):
 		return false
 	case r.Op == syntax.Hdoc || r.Op == syntax.DashHdoc:
-		return delimiter.MatchString(word) && (r.Hdoc == nil || isQuoted(r, at) || !strings.Contains(at.source(r.Hdoc), "\\\n"))
+		joinsLines := r.Hdoc != nil && !isQuoted(r, at) && strings.Contains(at.source(r.Hdoc), "\\\n")
+		return delimiter.MatchString(word) && !joinsLines
 	case r.Op == syntax.DplIn || r.Op == syntax.DplOut:
 		return word == "-" || len(word) == 1 && isDigits(word) ||
 			r.Op == syntax.DplOut && r.N == nil && strings.ContainsAny(r.Word.Lit(), "/.")
@@ -76,7 +77,8 @@ func portable(r *syntax.Redirect, at frame) bool {
 // open adds the parts of a redirection from or to a file. It returns the file, or nil for a pipe or a descriptor.
 func (l *line) open(r *syntax.Redirect, at frame, s state) (file *value) {
 	_, isPipe := r.Word.Parts[0].(*syntax.ProcSubst)
-	if word := r.Word.Lit(); isPipe && len(r.Word.Parts) == 1 || (r.Op == syntax.DplIn || r.Op == syntax.DplOut) && (word == "-" || isDigits(word)) {
+	copies := (r.Op == syntax.DplIn || r.Op == syntax.DplOut) && (r.Word.Lit() == "-" || isDigits(r.Word.Lit()))
+	if copies || isPipe && len(r.Word.Parts) == 1 {
 		return nil
 	}
 	for _, way := range l.expansions([]*syntax.Word{r.Word}, at, s) {

@@ -59,7 +59,10 @@ func (w wrapping) runner(name string, args []value) {
 	default:
 		if !interpreter.MatchString(name) {
 			w.packageRunner(name, args)
-		} else if o := readOptions(args, "", "-c -m -e -E -p -W -X -r --eval --print --require --import --loader"); !o.has("-c -m -e -E -p --eval --print") {
+			return
+		}
+		const inline = "-c -m -e -E -p --eval --print"
+		if o := readOptions(args, "", inline+" -W -X -r --require --import --loader"); !o.has(inline) {
 			w.scriptFile(o.rest, false)
 		}
 	}

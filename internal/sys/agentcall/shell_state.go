@@ -151,6 +151,11 @@ func (s state) equal(other state) bool {
 		maps.Equal(s.variables, other.variables) && maps.Equal(s.functions, other.functions)
 }
 
+// size is the work of copying or joining a state.
+func (s state) size() int {
+	return len(s.variables) + len(s.functions) + len(s.environment)*len(s.environment)
+}
+
 // in replaces the directories. Of too many it keeps the first.
 func (s state) in(dirs []string) state {
 	s.dirs = nil

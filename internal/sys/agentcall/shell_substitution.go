@@ -4,14 +4,19 @@ import (
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // prepare follows what the expansion of a node runs or assigns. Afterwards its words can be expanded
 // any number of times.
 func (l *line) prepare(node syntax.Node, at frame, s state) state {
 	inner := at
-	inner.pathsFrom = nil
+	inner.pathsFrom, inner.shared = nil, true
 	syntax.Walk(node, func(node syntax.Node) bool {
+		if part, ok := node.(syntax.WordPart); ok && !l.spend(1+len(at.source(part))/stepWork) {
+			return false
+		}
 		switch n := node.(type) {
 		case *syntax.CmdSubst:
 			if !l.endsAlike(n, at) {
@@ -27,7 +32,7 @@ func (l *line) prepare(node syntax.Node, at frame, s state) state {
 			}
 			reader := inner
 			if n.Op == syntax.CmdOut {
-				reader.input, reader.heredoc, reader.file, reader.piped = nil, false, nil, true
+				reader = inner.reading(nil)
 			}
 			l.list(n.Stmts, reader, s)
 			return false
@@ -47,7 +52,7 @@ func (l *line) prepare(node syntax.Node, at frame, s state) state {
 		case *syntax.ExtGlob: // zsh reads qualifiers, which can run commands
 			s = l.unfollowed(n, inner, s)
 		}
-		return l.spend(1)
+		return true
 	})
 	return s
 }
@@ -109,6 +114,9 @@ func quotedText(n *syntax.CmdSubst, at frame) (text string, ok bool) {
 	return strings.TrimRight(withoutTabs(text, r), "\n"), true
 }
 
+// oldQuote matches what bash 3.2 rewrites or pairs in further ways while it looks for the end of a substitution.
+var oldQuote = lazyregexp.New(`\$['"[]`)
+
 // endsAlike reports whether every shell ends a substitution where the parser does, or refuses the line.
 func (l *line) endsAlike(n *syntax.CmdSubst, at frame) bool {
 	source := at.source(n)
@@ -120,14 +128,15 @@ func (l *line) endsAlike(n *syntax.CmdSubst, at frame) bool {
 		return true
 	}
 	_, isText := quotedText(n, at)
-	prose := isText && at.message && strings.HasSuffix(at.text[:n.Pos().Offset()], `"`) && strings.HasPrefix(at.after(n), `"`)
+	inQuotes := strings.HasSuffix(at.text[:n.Pos().Offset()], `"`) && strings.HasPrefix(at.after(n), `"`)
+	prose := isText && at.message && inQuotes
 	if !documentsEndAlike(n, at) || strings.Contains(source, "\\\n") && strings.Contains(source, "<<") && !prose {
 		return false // old versions of bash join such lines even in a quoted here-document
 	}
 	text := at.text[n.Pos().Offset()+2:]
-	for _, scan := range []oldBash{{}, {comments: true}, {nests: true}, {comments: true, nests: true}} {
-		switch end := scan.closing(text, ')', 0); {
-		case !l.spend(len(text) / stepWork):
+	for _, comments := range []bool{false, true} {
+		switch end := oldClosing(text, ')', comments, 0); {
+		case !l.spend(len(text) / stepWork), oldQuote.MatchString(source), end < 0 && oldQuote.MatchString(text):
 			return false
 		case end < 0, end == len(source)-3: // without an end, it is a syntax error
 		case end > len(source)-3, !prose, strings.ContainsAny(source[end+2:], "$`\"\\"):
@@ -148,7 +157,10 @@ func documentsEndAlike(n *syntax.CmdSubst, at frame) bool {
 			if body == "" {
 				body, found = at.source(r.Hdoc), -1 // the source ends with the delimiter
 			}
-			for text := range strings.Lines(body + "\n" + strings.Repeat(strings.ReplaceAll(body, "\\\n", ""), min(1, strings.Count(body, "\\\n")))) {
+			if strings.Contains(body, "\\\n") {
+				body += "\n" + strings.ReplaceAll(body, "\\\n", "")
+			}
+			for text := range strings.Lines(body) {
 				if strings.HasPrefix(strings.TrimLeft(text, "\t"), word) {
 					found++
 				}
@@ -160,16 +172,12 @@ func documentsEndAlike(n *syntax.CmdSubst, at frame) bool {
 	return alike
 }
 
-// oldBash finds the end of a substitution as bash 3.2 does, which is /bin/bash and /bin/sh on a Mac. It
-// pairs quotes and parentheses, and does not know of here-documents. It does so once to parse the
-// line and again to expand the word, with small differences, which the fields select.
-type oldBash struct {
-	comments bool // a word that begins with # hides the rest of its line
-	nests    bool // quotes pair within backquotes, and $'…' has escapes
-}
-
-// closing is the index of the byte that closes a construct whose inside the text begins with, or -1.
-func (o oldBash) closing(text string, closer byte, depth int) int {
+// oldClosing finds the end of a substitution as bash 3.2 does, which is /bin/bash and /bin/sh on a Mac.
+// It pairs quotes and parentheses, and does not know of here-documents. It does so once to parse the
+// line and again to expand the word, and only then always skips comments.
+//
+// The text begins inside of what the closer closes. The result is the closer's index, or -1.
+func oldClosing(text string, closer byte, comments bool, depth int) int {
 	if depth > maxNesting {
 		return len(text)
 	}
@@ -179,26 +187,21 @@ func (o oldBash) closing(text string, closer byte, depth int) int {
 		switch b, dollar := text[i], i > 0 && text[i-1] == '$'; {
 		case b == closer:
 			return i
+		case closer == '\'':
 		case b == '\\':
 			i++
-		case b == '#' && closer == ')' && o.comments && (i == 0 || strings.IndexByte(" \t\n", text[i-1]) >= 0):
+		case closer == '`':
+		case b == '#' && closer == ')' && comments && (i == 0 || strings.IndexByte(" \t\n", text[i-1]) >= 0):
 			i += max(0, strings.IndexByte(text[i:], '\n'))
-		case closer == '\'':
-		case b == '\'' && (inCode || closer == '`' && o.nests):
-			if n := strings.IndexByte(text[i+1:], '\''); dollar && o.nests {
-				opens = b
-			} else if i += n + 1; n < 0 {
-				return -1
-			}
-		case b == '"' && (inCode || o.nests), b == '`':
+		case b == '`', inCode && (b == '"' || b == '\''):
 			opens = b
-		case b == '(' && (closer == ')' || dollar && closer != '`'):
+		case b == '(' && (closer == ')' || dollar):
 			opens = ')'
-		case b == '{' && dollar && closer == '"':
+		case b == '{' && dollar && closer != ')':
 			opens = '}'
 		}
 		if opens != 0 {
-			n := o.closing(text[i+1:], opens, depth+1)
+			n := oldClosing(text[i+1:], opens, comments, depth+1)
 			if i += n + 1; n < 0 {
 				return -1
 			} else if i >= len(text) {

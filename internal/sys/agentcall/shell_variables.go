@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 // In these lists of variables, a final * stands for any text.
@@ -36,6 +38,9 @@ const (
 	resultNames = `status REPLY reply MATCH match MBEGIN MEND mbegin mend`
 )
 
+// namesFile matches a value with which TZ, TERM or LANG would open any file.
+var namesFile = lazyregexp.New(`^:?/|\.\./`)
+
 func listed(list, name string) bool {
 	for entry := range strings.FieldsSeq(list) {
 		if prefix, open := strings.CutSuffix(entry, "*"); entry == name || open && strings.HasPrefix(name, prefix) {
@@ -57,7 +62,9 @@ func inherited(name string) bool {
 
 // assign sets a variable of the shell.
 func (l *line) assign(name string, v value, export bool, at frame, s state) state {
-	if isSpecial(name) {
+	if !l.spend(stepWork + s.size()) {
+		return s
+	} else if isSpecial(name) {
 		l.doubt(name+"="+v.text, at)
 		return s.confused()
 	}
@@ -76,7 +83,7 @@ func (l *line) assign(name string, v value, export bool, at frame, s state) stat
 func (l *line) export(set setting, at frame, s state) state {
 	s.environment = slices.DeleteFunc(slices.Clone(s.environment), func(old setting) bool { return old.name == set.name })
 	switch plain := set.is == exact; {
-	case listed(harmlessNames, set.name) && plain && !strings.Contains(set.text, "../") && !strings.HasPrefix(set.text, "/"):
+	case listed(harmlessNames, set.name) && plain && !namesFile.MatchString(set.text):
 	case listed(pagerNames, set.name) && plain && slices.Contains([]string{"", "cat", "true", ":"}, set.text):
 	case listed(cacheNames, set.name) && plain && strings.HasPrefix(set.text, "/"):
 		l.addFile(Edit, set.value, at, s)
@@ -168,7 +175,7 @@ func (s state) lookup(name string) value {
 	switch {
 	case name == "PWD":
 		return s.workingDirectory()
-	case name == "#" && !set, slices.Contains([]string{"?", "$", "!", "RANDOM", "SECONDS", "PIPESTATUS", "pipestatus"}, name):
+	case name == "#" && !set, listed("? $ ! RANDOM SECONDS PIPESTATUS pipestatus", name):
 		v.is = number
 	case !set:
 		v.is = foreign

@@ -186,7 +186,7 @@ func (l *line) parameter(p *syntax.ParamExp, at frame, s state) value {
 		unknown.is = number
 	}
 	syntax.Walk(p, func(node syntax.Node) bool {
-		if inner, ok := node.(*syntax.ParamExp); ok && inner != p && (inner.Param == nil || s.lookup(inner.Param.Value).is == foreign) {
+		if inner, ok := node.(*syntax.ParamExp); ok && (inner.Param == nil || s.lookup(inner.Param.Value).is == foreign) {
 			unknown.is = foreign
 		}
 		return l.spend(1)
@@ -231,7 +231,10 @@ func operate(text string, e *syntax.Expansion) (result string, ok bool) {
 
 // home replaces the ~ that begins a word.
 func (w *spelling) home(word *syntax.Word, s state) {
-	if first, ok := word.Parts[0].(*syntax.Lit); ok && (strings.HasPrefix(first.Value, "~/") || word.Lit() == "~") && len(w.chars) > 0 {
+	if !w.bareAt(0, "~") {
+		return
+	}
+	if first, ok := word.Parts[0].(*syntax.Lit); ok && (strings.HasPrefix(first.Value, "~/") || word.Lit() == "~") {
 		v := s.lookup("HOME")
 		w.chars, w.is = append(charsOf(v.text, false), w.chars[1:]...), max(w.is, v.is)
 	}

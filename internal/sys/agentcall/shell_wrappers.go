@@ -108,7 +108,7 @@ func (l *line) unwrap(own int, words []value, at frame, s state) {
 	if !known {
 		w.runner(name, words[1:])
 	}
-	genuine := name == words[0].text || listed(systemDirs, filepath.Dir(words[0].text)) && !strings.Contains(words[0].text, "..")
+	genuine := name == words[0].text || listed(systemDirs, strings.TrimSuffix(words[0].text, "/"+name))
 	l.parts[own].about.Wrapper = transparent && genuine && len(l.parts) > own+1
 }
 
@@ -184,13 +184,14 @@ func (w wrapping) newShell(name string, args []value) (transparent bool) {
 		word := args[0].text
 		if args = args[1:]; word == "--" || word == "-" {
 			break
-		} else if word == "--version" || word == "--help" || word == "-n" && len(args) > 0 && args[0].text != "+n" && letters == "" {
+		} else if listed("--version --help -n", word) && !strings.Contains(joined(args).text, "+") {
 			return false // it runs nothing
 		}
 		if strange = strange || !shellOption.MatchString(word); !strings.HasPrefix(word, "--") {
 			letters += word
 		}
-		if len(args) > 0 && (word[1] != '-' && strings.ContainsAny(word, "oO") || word == "--rcfile" || word == "--init-file") {
+		valued := !strings.HasPrefix(word, "--") && strings.ContainsAny(word, "oO") || listed("--rcfile --init-file", word)
+		if valued && len(args) > 0 {
 			args, strange = args[1:], strange || !harmlessSet.MatchString(" -o "+args[0].text)
 		}
 	}
@@ -206,6 +207,9 @@ func (w wrapping) newShell(name string, args []value) (transparent bool) {
 		w.scriptFile(args, false)
 	case at.input != nil:
 		script := *at.input
+		if at.shared {
+			script.is = max(script.is, produced)
+		}
 		at.input, at.heredoc, at.piped, at.fed = nil, false, false, true
 		w.script(script, at, s.withArguments(args))
 		return !strange

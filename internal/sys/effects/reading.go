@@ -45,7 +45,7 @@ var readers = []reader{
 	{names: "hostname", options: "-fs", refine: func(c *call) { c.refuseIf(len(c.operands) > 0) }},
 	{names: "cd pushd popd", options: "-LP"},
 	{names: "echo printf", options: "* +", refine: readEcho},
-	{names: "test [", options: "* +", refine: readTest},
+	{names: "test [ [[", options: "* +", refine: readTest},
 	{names: "set", options: "-eux -o=", refine: readSet},
 	{names: "read", options: "-r -d=", refine: readRead},
 	{names: "printenv", options: "-0", refine: readPrintenv},

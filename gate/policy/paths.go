@@ -53,13 +53,14 @@ func validPath(entry string) bool {
 type pathMatcher struct {
 	root  string
 	place *places.Project
+	files protect.Identities
 	// wide is set for a rule that holds or denies. It ignores case, and knows a file by any of its names.
 	wide bool
 }
 
 // holdsPath makes the test of whether a file is in the rule's paths.
 func (r *Rule) holdsPath(root string) func(file string) bool {
-	m := pathMatcher{root: root, place: places.Of(root), wide: r.Then == "" || r.Then == Deny}
+	m := pathMatcher{root: root, place: places.Of(root), files: protect.Identities{}, wide: r.Then == "" || r.Then == Deny}
 	var tests []func(string) bool
 	for _, entry := range r.Paths {
 		tests = append(tests, m.test(entry))
@@ -76,9 +77,13 @@ func (r *Rule) holdsPath(root string) func(file string) bool {
 // test makes the test for one entry of [Rule.Paths].
 func (m pathMatcher) test(entry string) func(file string) bool {
 	keyword, rest, _ := strings.Cut(entry, "/")
+	tests := map[string]func(string) bool{} // for rest, by the directory in which it starts
 	below := func(file string, dirs ...string) bool {
 		return slices.ContainsFunc(dirs, func(dir string) bool {
-			return dir != "" && (rest == "" || m.inside(file, protect.Resolve(dir, "./"+rest)[0]))
+			if tests[dir] == nil {
+				tests[dir] = m.directory(dir, rest)
+			}
+			return tests[dir](file)
 		})
 	}
 	switch keyword {
@@ -93,12 +98,10 @@ func (m pathMatcher) test(entry string) func(file string) bool {
 			return rest == "" && places.IsDevice(file) || below(file, m.place.TempDirs(file)...)
 		}
 	case inRepository:
-		own := m.directory(m.place.Root(), rest)
-		return func(file string) bool { return own(file) || below(file, m.place.Worktree(file)) }
+		return func(file string) bool { return below(file, m.place.Root()) || below(file, m.place.Worktree(file)) }
 	case inProject:
-		own := m.directory(m.root, rest)
 		return func(file string) bool { // an agent's worktree has the project's files once more
-			return own(file) || m.wide && protect.Inside(file, m.root) && below(file, m.place.Base(file))
+			return below(file, m.root) || m.wide && protect.Inside(file, m.root) && below(file, m.place.Base(file))
 		}
 	}
 	dir := protect.Resolve("", protect.Home(entry))[0]
@@ -115,7 +118,7 @@ func (m pathMatcher) directory(root, relative string) func(file string) bool {
 }
 
 func (m pathMatcher) inside(file, dir string) bool {
-	return protect.Inside(file, dir) || m.wide && protect.Reaches(file, dir)
+	return protect.Inside(file, dir) || m.wide && m.files.Reaches(file, dir)
 }
 
 // named makes the test for a name or its pattern. It also covers where such a link in the project's root leads.

@@ -17,7 +17,10 @@ func (p *Project) GitDirs(file string) (dirs []string) {
 	}
 	base := p.Base(file) // a worktree may lie in its bare repository
 	for dir := range upward(file) {
-		if protect.Fold(filepath.Base(dir)) == ".git" || hasHead(dir) {
+		if _, known := p.heads[dir]; !known {
+			p.heads[dir] = hasHead(dir)
+		}
+		if protect.Fold(filepath.Base(dir)) == ".git" || p.heads[dir] {
 			dirs = append(dirs, dir)
 		}
 		if dir == base {

@@ -7,6 +7,7 @@ package places
 
 import (
 	"io"
+	"io/fs"
 	"iter"
 	"os"
 	"path/filepath"
@@ -22,19 +23,33 @@ const maxPointer = 8 << 10
 // Project answers for the project in one directory. It remembers what it has read, so it serves
 // one judgement of one call. It is not safe for concurrent use.
 type Project struct {
-	dir       string // empty if there is no project
-	home      func() string
-	tempRoots func() []string
-	own       func() checkout
+	dir string // empty if there is no project
+
+	home         func() string
+	own          func() checkout
+	worktrees    func() []string
+	tempRoots    func() []string
+	secretPlaces func() []string
+
 	checkouts map[string]checkout // by directory; the zero value where there is none
+	heads     map[string]bool     // whether a directory has a HEAD file
+	listings  map[string][]fs.DirEntry
+	ignoring  map[string][]ignoreRule            // by file
+	indexes   map[string][]byte                  // by working tree
+	spent     struct{ dirs, entries, bytes int } // by all searches
 }
 
 // Of returns the project in a directory, which is empty if there is none. It reads nothing yet.
 func Of(dir string) *Project {
-	p := &Project{dir: dir, checkouts: map[string]checkout{}}
+	p := &Project{
+		dir: dir, checkouts: map[string]checkout{}, heads: map[string]bool{}, listings: map[string][]fs.DirEntry{},
+		ignoring: map[string][]ignoreRule{}, indexes: map[string][]byte{},
+	}
 	p.home = sync.OnceValue(func() string { return resolved(protect.Home("~")) })
-	p.tempRoots = sync.OnceValue(p.findTempRoots)
 	p.own = sync.OnceValue(p.findOwn)
+	p.worktrees = sync.OnceValue(p.findWorktrees)
+	p.tempRoots = sync.OnceValue(p.findTempRoots)
+	p.secretPlaces = sync.OnceValue(p.findSecretPlaces)
 	return p
 }
 

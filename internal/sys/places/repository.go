@@ -104,8 +104,8 @@ func (p *Project) InRepository(file string) bool {
 	return protect.Inside(file, p.Root()) || p.Worktree(file) != ""
 }
 
-// worktrees lists the roots of all the repository's working trees.
-func (p *Project) worktrees() []string {
+// findWorktrees lists the roots of all the repository's working trees.
+func (p *Project) findWorktrees() []string {
 	own := p.own()
 	roots := []string{own.root}
 	if own.shared == "" {

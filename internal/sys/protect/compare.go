@@ -19,15 +19,17 @@ func Inside(path, dir string) bool {
 // Within is [Inside], but ignores case and normalization, as some file systems do.
 func Within(path, dir string) bool { return Inside(Fold(path), Fold(dir)) }
 
+// Identities compares existing files by what they are, and not by their names. It looks at each only once.
+type Identities map[string]os.FileInfo
+
 // Reaches is [Within], but also knows dir by its other names: a hard link, a second mount, or a Mac's
 // /System/Volumes/Data.
-func Reaches(path, dir string) bool {
+func (known Identities) Reaches(path, dir string) bool {
 	if Within(path, dir) {
 		return true
 	}
-	target := identify(dir)
-	for ; target != nil; path = filepath.Dir(path) {
-		if os.SameFile(identify(path), target) {
+	for target := known.of(dir); target != nil; path = filepath.Dir(path) {
+		if os.SameFile(known.of(path), target) {
 			return true
 		}
 		if path == filepath.Dir(path) {
@@ -35,6 +37,15 @@ func Reaches(path, dir string) bool {
 		}
 	}
 	return false
+}
+
+func (known Identities) of(path string) os.FileInfo {
+	info, seen := known[path]
+	if !seen {
+		info = identify(path)
+		known[path] = info
+	}
+	return info
 }
 
 // Same reports whether two paths are equal, or name one existing file. "" names none.

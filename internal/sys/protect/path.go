@@ -15,13 +15,19 @@ import (
 )
 
 const (
-	maxPath  = 4096 // bytes that the operating system accepts
-	maxLinks = 255
+	maxPath    = 4096 // bytes that the operating system accepts
+	maxLinks   = 255
+	maxQuoting = 3 // levels, as in ssh host "sh -c 'cat ...'"
 )
+
+// quoted matches a text in quotes, or an escaped character.
+const quoted = `"(?:[^"\\]|\\.)*"|'[^']*'|\\.`
 
 var (
 	homePrefix = lazyregexp.New(`^(~[^/\\]*|\$HOME|\$\{HOME\}|%USERPROFILE%)([/\\]|$)`)
 	uri        = lazyregexp.New(`^[A-Za-z][A-Za-z0-9+.-]+:(//[^/]*)?([^?#]*)`)
+	quoting    = lazyregexp.New(quoted)
+	shellWord  = lazyregexp.New(`(?:` + quoted + "|[^\\s\"'`=,;|&<>()\\\\])+")
 	ownName    = lazyregexp.New(`^/dev/(stdin|stdout|stderr|fd/[012])$|^/proc/[0-9]+/environ$`)
 	word       = lazyregexp.New("[^\\s\"'`=,;|&<>()]*[/\\\\][^\\s\"'`=,;|&<>()]*")
 )
@@ -96,7 +102,8 @@ func readings(text string) []string {
 		all = slices.Compact(all)
 	}
 	if len(text) <= maxPath && !strings.Contains(text, "\n") { // a command line
-		all = append(all, slices.DeleteFunc(word.FindAllString(text, -1), func(w string) bool { return strings.Trim(w, `./\`) == "" })...)
+		words := append(word.FindAllString(text, -1), quotedWords(text, maxQuoting)...)
+		all = append(all, slices.DeleteFunc(words, func(w string) bool { return strings.Trim(w, `./\`) == "" })...)
 	}
 	also(func(p string) []string {
 		return []string{strings.Trim(p, " \t\r\n\"'"), strings.TrimFunc(p, func(r rune) bool { return r <= ' ' })}
@@ -107,6 +114,29 @@ func readings(text string) []string {
 	all = slices.DeleteFunc(all, func(p string) bool { return p == "" || len(p) > maxPath })
 	also(func(p string) []string { return []string{norm.NFC.String(p), norm.NFD.String(p)} })
 	return all
+}
+
+// quotedWords lists the words of a command line that have a slash, and quotes or escapes, as a shell
+// reads them. Each may be a command line again.
+func quotedWords(line string, levels int) (words []string) {
+	if levels == 0 || !strings.ContainsAny(line, `"'\`) {
+		return nil
+	}
+	for _, text := range shellWord.FindAllString(line, -1) {
+		plain := quoting.ReplaceAllStringFunc(text, func(part string) string {
+			if part[0] == '\\' {
+				return part[1:]
+			}
+			if part[0] == '\'' {
+				return part[1 : len(part)-1]
+			}
+			return strings.ReplaceAll(part[1:len(part)-1], `\"`, `"`)
+		})
+		if plain != text && strings.Contains(plain, "/") {
+			words = append(append(words, plain), quotedWords(plain, levels-1)...)
+		}
+	}
+	return words
 }
 
 // uriPaths reads a URI of any scheme but HTTP, with and without its host.

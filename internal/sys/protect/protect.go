@@ -20,6 +20,7 @@ type Paths struct {
 	Protected []string
 	Workdir   string
 	Served    []string // the directories that the server was given
+	Except    []string // files that a call may name, although they are protected
 }
 
 var (
@@ -69,9 +70,15 @@ func stringsOf(text []byte) (all []string, recursive bool) {
 type search struct {
 	targets []string // the protected paths, as named and without links
 	bases   []string // without links; the working directory is the last
+	except  []string // without links
+	files   Identities
 }
 
 func (p Paths) search() (s search) {
+	s.files = Identities{}
+	for _, path := range p.Except {
+		s.except = append(s.except, realPath(path))
+	}
 	for _, path := range p.Protected {
 		s.targets = append(s.targets, path, realPath(path))
 	}
@@ -89,13 +96,16 @@ func (s search) reached(path string, tree bool) string {
 	}
 	for i, base := range bases {
 		visited, end, exists := follow(base, path)
+		if slices.Contains(s.except, end) {
+			continue
+		}
 		for _, target := range s.targets {
 			inside := func(path string) bool { return Within(path, target) }
 			switch {
-			case !exists && !filepath.IsAbs(path) && inside(base): // or every word would be a path into it
-			case inside(end), slices.ContainsFunc(visited, inside):
+			case !exists && !filepath.IsAbs(path) && s.files.Reaches(base, target): // or every word would be a path into it
+			case s.files.Reaches(end, target), slices.ContainsFunc(visited, inside):
 				return target
-			case tree && Within(target, end) && (i == 0 || i < len(bases)-1 || filepath.Clean(path) != "."): // "." is a served directory, if there is one
+			case tree && s.files.Reaches(target, end) && (i == 0 || i < len(bases)-1 || filepath.Clean(path) != "."): // "." is a served directory, if there is one
 				return target
 			}
 		}
@@ -115,7 +125,8 @@ func (s search) endsLike(path string) string {
 			if Fold(part) != Fold(filepath.Base(target)) {
 				continue
 			}
-			if info, err := os.Stat(filepath.Join(target, filepath.Join(parts[i+1:]...))); err == nil && !info.IsDir() {
+			file := filepath.Join(target, filepath.Join(parts[i+1:]...))
+			if info, err := os.Stat(file); err == nil && !info.IsDir() && !slices.Contains(s.except, realPath(file)) {
 				return target
 			}
 		}

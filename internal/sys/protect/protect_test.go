@@ -83,3 +83,35 @@ func FuzzNoOtherArgumentHidesAProtectedPath(f *testing.F) {
 		}
 	})
 }
+
+func TestAProtectedPathIsFoundByAMacsSpellingsAndByItsOtherNames(t *testing.T) {
+	dir, p := home(t)
+	p.Protected = []string{dir + "/.ssh", dir + "/Application Support/gate", dir + "/données/gate/keys/kim.json"}
+	if err := os.Link(p.Protected[2], dir+"/project/hard"); err != nil {
+		t.Skip(err)
+	}
+	for text, want := range map[string]bool{
+		"~/.ßh/id": true, "~/.ſſh": true, "~/.ẞH": true, "hard": true, "~/.sh/id": false,
+		`cat "$HOME/Application Support/gate/keys/"*`:      true,
+		`cat ~/Application\ Support/gate/a`:                true,
+		`tar --file=~/'Application Support'/gate/a`:        true,
+		`sh -c "cat \"$HOME/Application Support/gate\"/a"`: true,
+		`cat "$HOME/Application Support/other/"*`:          false,
+	} {
+		arguments, _ := json.Marshal([]string{text})
+		if got := p.Reached("run", arguments); (got != "") != want {
+			t.Errorf("%s: %q", text, got)
+		}
+	}
+}
+
+func TestAnExceptionOpensOnlyThatFile(t *testing.T) {
+	dir, p := home(t)
+	os.WriteFile(dir+"/données/gate/policy.yaml", nil, 0o600)
+	p.Except = []string{dir + "/données/gate/policy.yaml"}
+	for path, want := range map[string]bool{"up/gate/policy.yaml": false, "up/gate": true, "up/gate/policy.yaml/../keys": true} {
+		if got := p.Reached("read", []byte(`"~/project/`+path+`"`)); (got != "") != want {
+			t.Errorf("%s: %q", path, got)
+		}
+	}
+}

@@ -79,7 +79,7 @@ func (j *judge) compare(r *Rule, p piece) (fits, touches bool) {
 	if r.Paths != nil && touches {
 		files, holds := j.files(r, p), r.holdsPath(j.call.Project)
 		fits = fits && len(files) > 0 && !slices.ContainsFunc(files, func(file string) bool { return !holds(file) })
-		touches = slices.ContainsFunc(files, holds)
+		touches = slices.ContainsFunc(files, holds) || r.stops() && agentcall.Prints(p.Part, holds)
 	}
 	return fits, touches
 }

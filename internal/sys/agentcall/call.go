@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/sys/effects"
+	"github.com/deliberd/deliberd/internal/sys/places"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
@@ -37,6 +38,7 @@ type Call struct {
 	unfamiliar  bool
 	alias       string
 	line        *Call // see [Line]
+	reading     reading
 }
 
 // Unsandboxed reports whether a call asks to run outside the agent's sandbox.
@@ -79,6 +81,9 @@ type Details struct {
 	Command effects.Description
 	// Files has those of the part's paths that it may really open, and its directories.
 	Files []string
+
+	reads  bool           // it changes nothing, even if what it reads is secret
+	search *places.Search // of the directories whose files it prints
 }
 
 // About returns the details of a part.

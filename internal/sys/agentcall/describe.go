@@ -1,34 +1,139 @@
 package agentcall
 
 import (
+	"cmp"
+	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/sys/effects"
+	"github.com/deliberd/deliberd/internal/sys/places"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
 // describe adds to each part what it does, and which files it opens.
 func (c *Call) describe() {
+	place := places.Of(c.Project)
 	for i := range c.Parts {
 		p := &c.Parts[i]
 		p.about.Files = p.Paths
+		opened := p.Paths
 		switch {
 		case c.Tool == Read, p.about.Kind == Read:
 			p.about.Command.Does = effects.Read
+			opened = c.describeRead(p, place)
 		case c.Tool == Shell && p.about.Kind == "" && len(p.Words) > 0:
-			c.describeCommand(p)
+			opened = describeCommand(p, place)
 		case c.Tool != Shell:
 			p.about.Command.Does = effects.OfTool(c.Tool, c.Arguments)
+			opened = c.openedByTool(p)
+		}
+		does := &p.about.Command.Does
+		p.about.reads = *does == effects.Read
+		if slices.ContainsFunc(opened, place.Secret) || p.about.search.Prints(place.Secret) {
+			*does = *does&^(effects.Read|effects.Plan) | effects.Secrets
 		}
 	}
 }
 
-func (c *Call) describeCommand(p *Part) {
-	p.about.Command = effects.Describe(effects.Command{Words: p.Words, Input: p.about.Input, Piped: p.about.Piped})
-	p.about.Files = slices.Clone(p.about.Dirs)
-	for _, file := range p.about.Command.Files {
-		for _, dir := range p.about.Dirs {
-			p.about.Files = append(p.about.Files, protect.Resolve(dir, file)...)
+// describeCommand returns the files whose content the command may read or change.
+func describeCommand(p *Part, place *places.Project) (opened []string) {
+	command := effects.Describe(effects.Command{
+		Words: p.Words, Input: p.about.Input, Piped: p.about.Piped,
+		Disposable: func(word string) bool { return p.disposable(word, place) },
+	})
+	named := resolveAll(p.about.Dirs, command.Files)
+	var stored []string
+	for _, dir := range gitDirs(p) {
+		if places.InBare(dir) { // its config may name a program
+			p.Opaque, command.Does = true, command.Does&^effects.Read
+		}
+		for _, name := range command.Stored {
+			stored = append(stored, filepath.Join(cmp.Or(place.RootOf(dir), dir), name))
 		}
 	}
+	p.about.Command = command
+	p.about.Files = slices.Concat(p.about.Dirs, named, stored)
+	if command.Search != nil || command.Follows {
+		search := place.Search(queryOf(p, slices.Concat(named, stored)))
+		p.about.Files = append(p.about.Files, search.Links()...)
+		if command.Search != nil {
+			p.about.search = search
+		}
+	}
+	p.Paths = union(p.Paths, p.about.Files)
+	if p.about.Wrapper || onlyNames(p.Words, command) {
+		return nil
+	}
+	return slices.Concat(named, stored, asWritten(p.about.Dirs, command.Files))
+}
+
+func resolveAll(dirs, names []string) (files []string) {
+	for _, name := range names {
+		for _, dir := range dirs {
+			files = append(files, protect.Resolve(dir, name)...)
+		}
+	}
+	return files
+}
+
+// union appends to some paths those of more that it lacks.
+func union(paths, more []string) []string {
+	has := map[string]bool{}
+	for _, path := range paths {
+		has[path] = true
+	}
+	for _, path := range more {
+		if !has[path] {
+			paths, has[path] = append(paths, path), true
+		}
+	}
+	return paths
+}
+
+// disposable reports whether a word surely names something that can be deleted without loss.
+func (p *Part) disposable(word string, place *places.Project) bool {
+	unknown := func(i int) bool { return i >= len(p.Words) || strings.Contains(p.Words[i], word) }
+	if word == "" || p.Opaque && !filepath.IsAbs(word) || slices.ContainsFunc(p.about.Unknown, unknown) {
+		return false
+	}
+	files := resolveAll(p.about.Dirs, []string{word})
+	return len(files) > 0 && !slices.ContainsFunc(files, func(file string) bool { return !place.Disposable(file) })
+}
+
+func isGit(words []string) bool { return protect.Fold(filepath.Base(words[0])) == "git" }
+
+// gitDirs lists where a git command looks for its repository, after its options -C. Any other command has none.
+func gitDirs(p *Part) []string {
+	if !isGit(p.Words) {
+		return nil
+	}
+	dirs := slices.Clone(p.about.Dirs)
+	for rest := p.Words[1:]; len(rest) > 1 && strings.HasPrefix(rest[0], "-"); rest = rest[1:] {
+		if rest[0] == "-C" {
+			for i, dir := range dirs {
+				dirs[i] = protect.Resolve(dir, rest[1])[0]
+			}
+		}
+		if slices.Contains([]string{"-C", "-c", "--git-dir", "--work-tree", "--namespace", "--config-env"}, rest[0]) {
+			rest = rest[1:]
+		}
+	}
+	return dirs
+}
+
+// Mentions lists the words and paths of a call's parts. read has those of the parts that only read,
+// unless another part may act on what they print, as in `ls FILE | xargs rm`.
+func Mentions(c Call) (read, other []string) {
+	passedOn := slices.ContainsFunc(c.Parts, func(p Part) bool {
+		return !p.about.reads && !p.about.Wrapper && (p.Opaque || p.about.Piped)
+	})
+	for _, p := range c.Parts {
+		if !passedOn && !p.Opaque && (p.about.reads && p.about.Environment == nil || p.about.Wrapper) {
+			read = append(append(read, p.Words...), p.Paths...)
+		} else {
+			other = append(append(other, p.Words...), p.Paths...)
+		}
+	}
+	return read, other
 }

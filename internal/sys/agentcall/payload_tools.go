@@ -127,6 +127,7 @@ func (p Payload) Call(agent, project string) Call {
 		c.Parts = append(c.Parts, Part{Opaque: true})
 	}
 	c.unsandboxed = p.leavesSandbox(c.Tool)
+	c.reading = p.reading()
 	c.describe()
 	if strings.HasPrefix(c.Tool, MCP) {
 		p.addLine(&c, agent)

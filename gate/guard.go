@@ -145,11 +145,8 @@ func (c *call) checkParts(a agentcall.Call) error {
 			return err
 		}
 	}
-	var texts []string
-	for _, part := range a.Parts {
-		texts = slices.Concat(texts, part.Words, part.Paths)
-	}
-	return c.protected(c.book.checkPaths("", encode(texts)))
+	read, other := agentcall.Mentions(a)
+	return c.protected(cmp.Or(c.book.checkPaths("", encode(other)), c.book.checkReading(encode(read))))
 }
 
 // judge returns nil for a call that its rule allows or approves. Its error has the objections.

@@ -19,6 +19,8 @@ type Files struct {
 	Own     []string // what `protect: [gate]` covers, besides the audit and the secrets key
 	Workdir string   // the server's working directory
 	Served  []string // the directories that the server was given
+	// Readable has those of the gate's own files that a call of [Gate.Guard] may read, such as the policy.
+	Readable []string
 }
 
 // protectedPaths resolves the policy's `protect`.
@@ -27,7 +29,7 @@ func protectedPaths(cfg Config) protect.Paths {
 	if cfg.Files != nil {
 		files = *cfg.Files
 	}
-	paths := slices.DeleteFunc(slices.Clone(cfg.Policy.Protect), func(path string) bool { return path == policy.ProtectGate })
+	paths := namedPaths(cfg.Policy)
 	if len(paths) < len(cfg.Policy.Protect) {
 		paths = slices.Concat(paths, files.Own, []string{cfg.SecretsKey})
 		if cfg.Audit != nil && cfg.Audit.onDisk {
@@ -36,6 +38,20 @@ func protectedPaths(cfg Config) protect.Paths {
 	}
 	workdir, _ := filepath.Abs(files.Workdir) // without one, no relative path leads anywhere
 	return protect.Paths{Protected: absolute(paths), Workdir: workdir, Served: absolute(slices.Concat(files.Served, cfg.Policy.Roots))}
+}
+
+// readablePaths lists the gate's own files that may be read, unless the policy protects them by a path of its own.
+func readablePaths(cfg Config) []string {
+	if cfg.Files == nil {
+		return nil
+	}
+	named := protect.Paths{Protected: absolute(namedPaths(cfg.Policy))}
+	return slices.DeleteFunc(absolute(cfg.Files.Readable), func(file string) bool { return named.Reached("", encode(file)) != "" })
+}
+
+// namedPaths is the policy's `protect` without the keyword for the gate's own files.
+func namedPaths(p *policy.Policy) []string {
+	return slices.DeleteFunc(slices.Clone(p.Protect), func(path string) bool { return path == policy.ProtectGate })
 }
 
 func absolute(paths []string) (out []string) {
@@ -53,6 +69,16 @@ func (b *rulebook) checkPaths(tool string, arguments json.RawMessage) error {
 		return machine.Refuse(CodeDenied, "name a path that is neither inside it nor above it", "the policy denies it (%s is protected)", path)
 	}
 	return nil
+}
+
+// checkReading is [rulebook.checkPaths] for what only reads.
+func (b *rulebook) checkReading(arguments json.RawMessage) error {
+	if b.checkPaths("", arguments) == nil {
+		return nil
+	}
+	lenient := *b
+	lenient.paths.Except = b.readable()
+	return lenient.checkPaths("", arguments)
 }
 
 // checkPaths is [rulebook.checkPaths] for all that a tool call brings to the server.

@@ -13,8 +13,9 @@ import (
 // rulebook is a policy, with what it needs on this machine. It never changes.
 type rulebook struct {
 	*policy.Policy
-	key   secret.Key
-	paths protect.Paths
+	key      secret.Key
+	paths    protect.Paths
+	readable func() []string // the exceptions from paths for what only reads
 }
 
 // openRulebook prepares the policy of a configuration.
@@ -26,7 +27,8 @@ func openRulebook(cfg Config) (*rulebook, error) {
 		}
 	}
 	key, err := openKey(cfg)
-	return &rulebook{Policy: cfg.Policy, key: key, paths: protectedPaths(cfg)}, err
+	readable := func() []string { return readablePaths(cfg) }
+	return &rulebook{Policy: cfg.Policy, key: key, paths: protectedPaths(cfg), readable: readable}, err
 }
 
 // rulebook returns the one in force. If there is none, it returns the last one with the error,

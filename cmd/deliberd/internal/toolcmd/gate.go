@@ -115,7 +115,7 @@ func (o *GateOptions) beforeCommand(check cobra.PositionalArgs) cobra.Positional
 
 // serveGate serves one client.
 func (a *app) serveGate(ctx context.Context, o *GateOptions, caller transport.Conn) error {
-	return a.withGate(ctx, o, slog.New(slog.NewTextHandler(a.Err, nil)), nil, func(g *gate.Gate) error {
+	return a.withGate(ctx, o, slog.New(slog.NewTextHandler(a.Err, nil)), gate.Files{}, func(g *gate.Gate) error {
 		server, err := o.connect()
 		if err != nil {
 			return err
@@ -124,8 +124,8 @@ func (a *app) serveGate(ctx context.Context, o *GateOptions, caller transport.Co
 	})
 }
 
-// withGate makes the gate that the options describe. own are further files that `protect: [gate]` covers.
-func (a *app) withGate(ctx context.Context, o *GateOptions, log *slog.Logger, own []string, f func(*gate.Gate) error) (err error) {
+// withGate makes the gate that the options describe. more has further files that `protect: [gate]` covers.
+func (a *app) withGate(ctx context.Context, o *GateOptions, log *slog.Logger, more gate.Files, f func(*gate.Gate) error) (err error) {
 	cfg := gate.Config{DryRun: o.dryRun, Log: log}
 	if cfg.Policy, err = a.policyOf(ctx, o); err != nil {
 		return err
@@ -135,7 +135,9 @@ func (a *app) withGate(ctx context.Context, o *GateOptions, log *slog.Logger, ow
 	}
 	identity := a.IdentityPath(cmp.Or(o.key, a.Cfg.As, cli.LocalGate))
 	cfg.SecretsKey, cfg.Files = cmp.Or(o.secretsKey, secretsKeyOf(identity)), a.gateFiles(o, identity)
-	if cfg.Files.Own = append(cfg.Files.Own, own...); !o.dryRun {
+	cfg.Files.Own = append(cfg.Files.Own, more.Own...)
+	cfg.Files.Readable = append(cfg.Files.Readable, more.Readable...)
+	if !o.dryRun {
 		a.Cfg.As = cmp.Or(o.key, a.Cfg.As)
 		if cfg.Client, err = a.DialTo(a.Cfg.Node, false, client.Proven()); err != nil {
 			return err

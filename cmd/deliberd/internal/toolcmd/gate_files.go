@@ -37,7 +37,7 @@ func (a *app) gateFiles(o *GateOptions, identity string) *gate.Files {
 	if f.Own = append(f.Own, identity); o.source != nil {
 		f.Own = append(f.Own, o.cacheDir())
 	} else {
-		f.Own = append(f.Own, o.Policy)
+		f.Own, f.Readable = append(f.Own, o.Policy), []string{o.Policy}
 	}
 	return f
 }

@@ -189,7 +189,7 @@ func (a *app) withGuard(ctx context.Context, o *GateOptions, f func(*gate.Gate) 
 	} else if err != nil {
 		return cli.Advise(err, "the user must correct %s; `%s` tests it", o.Policy, a.checkCommand(o))
 	}
-	settings := []string{o.receiptsDir()}
+	var settings []string
 	if program, err := os.Executable(); err == nil {
 		settings = append(settings, program)
 	}
@@ -202,5 +202,6 @@ func (a *app) withGuard(ctx context.Context, o *GateOptions, f func(*gate.Gate) 
 	if o.dryRun {
 		o.audit = os.DevNull
 	}
-	return a.withGate(ctx, o, slog.New(slog.DiscardHandler), settings, f)
+	files := gate.Files{Own: append([]string{o.receiptsDir()}, settings...), Readable: settings}
+	return a.withGate(ctx, o, slog.New(slog.DiscardHandler), files, f)
 }

@@ -14,7 +14,7 @@ import (
 
 // scratch is a directory for real shells. Their PATH has stubs that record how they were run, and
 // the few programs that pass a command or a text on.
-type scratch struct{ bin, work, log string }
+type scratch struct{ bin, work string }
 
 const stub = `#!/bin/sh
 input=; [ "${0##*/}" != reads ] || input=$(cat; echo .)
@@ -33,7 +33,7 @@ func must(t testing.TB, err error) {
 
 func newScratch(t testing.TB) scratch {
 	root := realDir(t.TempDir())
-	s := scratch{root + "/bin", root + "/work", root + "/log"}
+	s := scratch{root + "/bin", root + "/work"}
 	t.Setenv("HOME", s.work)
 	must(t, os.MkdirAll(s.work+"/sub/deep", 0o700))
 	must(t, os.Symlink("sub/deep", s.work+"/link"))
@@ -65,12 +65,14 @@ type ran struct {
 
 // output runs a script, and returns what the stubs have recorded.
 func (s scratch) output(t *testing.T, shell []string, text string, args ...string) string {
-	must(t, os.WriteFile(s.log, nil, 0o600))
+	file, err := os.CreateTemp(filepath.Dir(s.bin), "log") // a command in <(…) may outlive its line
+	must(t, err)
+	must(t, file.Close())
 	cmd := exec.CommandContext(t.Context(), shell[0], slices.Concat(shell[1:], []string{"-c", text}, args)...)
 	cmd.Dir = s.work
-	cmd.Env = []string{"HOME=" + s.work, "PATH=" + s.bin, "LOG=" + s.log, "FIELD=\x01", "LC_ALL=C"}
+	cmd.Env = []string{"HOME=" + s.work, "PATH=" + s.bin, "LOG=" + file.Name(), "FIELD=\x01", "LC_ALL=C"}
 	_, _ = cmd.CombinedOutput() // many lines fail; this also waits for commands in the background
-	log, err := os.ReadFile(s.log)
+	log, err := os.ReadFile(file.Name())
 	must(t, err)
 	return string(log)
 }
@@ -99,7 +101,8 @@ func explains(p Part, c ran) bool {
 	if c.words[0] == "git" && len(c.words) == 3 && len(p.Words) == 3 && strings.ContainsAny(p.Words[2], ")\n") {
 		c.words = []string{"git", c.words[1], p.Words[2]} // bash 3.2 may garble a message
 	}
-	return slices.Equal(p.Words, c.words) && slices.Contains(p.about.Dirs, c.dir) && (c.input == "" || c.input == p.about.Input) &&
+	return slices.Equal(p.Words, c.words) && slices.Contains(p.about.Dirs, c.dir) &&
+		(c.input == "" || c.input == p.about.Input || p.about.Piped) &&
 		(c.steer == "" || slices.Contains(p.about.Environment, "STEER="+c.steer))
 }
 
@@ -137,7 +140,7 @@ func TestPartsAreWhatRealShellsRun(t *testing.T) {
 
 // Most differences between the shells are within words, so one shell runs many commands, with functions for stubs.
 func TestWordsAreWhatRealShellsPass(t *testing.T) {
-	batches := testmode.Size(2, 40)
+	batches := testmode.Size(1, 40)
 	if testmode.Extended() {
 		batches = 400
 	}

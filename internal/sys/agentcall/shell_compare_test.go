@@ -98,7 +98,7 @@ func explains(p Part, c ran) bool {
 		tag, _, _ := strings.Cut(strings.Join(c.words[1:], " "), "_")
 		return strings.Contains(strings.Join(p.Words, " "), tag) || len(p.Words) == 0 || slices.Contains(p.about.Unknown, 0)
 	}
-	if c.words[0] == "git" && len(c.words) == 3 && len(p.Words) == 3 && strings.ContainsAny(p.Words[2], ")\n") {
+	if c.words[0] == "git" && len(c.words) == 3 && len(p.Words) == 3 && strings.ContainsAny(p.Words[2], `)\`) {
 		c.words = []string{"git", c.words[1], p.Words[2]} // bash 3.2 may garble a message
 	}
 	return slices.Equal(p.Words, c.words) && slices.Contains(p.about.Dirs, c.dir) &&

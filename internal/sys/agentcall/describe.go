@@ -2,6 +2,7 @@ package agentcall
 
 import (
 	"cmp"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -41,6 +42,7 @@ func describeCommand(p *Part, place *places.Project) (opened []string) {
 	command := effects.Describe(effects.Command{
 		Words: p.Words, Input: p.about.Input, Piped: p.about.Piped,
 		Disposable: func(word string) bool { return p.disposable(word, place) },
+		Exists:     func(word string) bool { return slices.ContainsFunc(resolveAll(p.about.Dirs, []string{word}), exists) },
 	})
 	named := resolveAll(p.about.Dirs, command.Files)
 	var stored []string
@@ -66,6 +68,11 @@ func describeCommand(p *Part, place *places.Project) (opened []string) {
 		return nil
 	}
 	return slices.Concat(named, stored, asWritten(p.about.Dirs, command.Files))
+}
+
+func exists(file string) bool {
+	_, err := os.Lstat(file)
+	return err == nil
 }
 
 func resolveAll(dirs, names []string) (files []string) {

@@ -140,6 +140,7 @@ type ToolCall struct {
 	Tool      string          `json:"tool"`
 	Arguments json.RawMessage `json:"arguments,omitempty" doc:"Absent above 16 KiB: read them from the subject."`
 	Summary   string          `json:"summary" doc:"Server, tool and arguments in one shortened line, with invisible characters escaped."`
+	Title     string          `json:"title,omitempty" doc:"Only for a coding agent's call: its command, file or host, its directory and the agent, escaped like summary."`
 	Reason    string          `json:"reason,omitempty" doc:"Why the policy requires a decision."`
 	By        string          `json:"by" doc:"The principal that proposed the call."`
 	Caller    string          `json:"caller,omitempty" enum:"waiting,away" doc:"Only for calls that a retry can take over. away: no request waits now, and an approval applies to the next retry."`

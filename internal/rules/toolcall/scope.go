@@ -29,10 +29,14 @@ func (s Scope) Covers(part Scope) bool {
 	if s.Prefix && len(words) > len(s.Words) {
 		words = words[:len(s.Words)]
 	}
-	outside := func(file string) bool {
-		return file != path.Clean(file) || !slices.ContainsFunc(s.Paths, func(dir string) bool { return file == dir || strings.HasPrefix(file, dir+"/") })
-	}
+	outside := func(file string) bool { return !s.reaches(file) }
 	return !part.Prefix && part.Named == s.Named && slices.Equal(words, s.Words) && (len(part.Paths) == 0) == (len(s.Paths) == 0) && !slices.ContainsFunc(part.Paths, outside)
+}
+
+// reaches reports whether a path is clean, and is one of the scope's paths or below one.
+func (s Scope) reaches(file string) bool {
+	return file == path.Clean(file) &&
+		slices.ContainsFunc(s.Paths, func(dir string) bool { return file == dir || strings.HasPrefix(file, dir+"/") })
 }
 
 // Covered reports whether there are parts, and each is in one of the scopes.
@@ -40,6 +44,28 @@ func Covered(parts, scopes []Scope) bool {
 	return len(parts) > 0 && !slices.ContainsFunc(parts, func(part Scope) bool {
 		return !slices.ContainsFunc(scopes, func(s Scope) bool { return s.Covers(part) })
 	})
+}
+
+// markMeaning is empty unless a word is one of the marks that begin the scope of a form that does
+// more than usual. web/src/standing/scope.ts has the same.
+func markMeaning(word string) string {
+	switch word {
+	case "(publish)":
+		return "publishes"
+	case "(merge)":
+		return "merges"
+	case "(deploy)":
+		return "deploys"
+	case "(spend)":
+		return "spends money"
+	case "(secrets)":
+		return "reaches secrets"
+	case "(destroy)":
+		return "can destroy work"
+	case "(unsandboxed)":
+		return "runs outside the sandbox"
+	}
+	return ""
 }
 
 // Describe is one escaped line, such as `shell: npm test … in /home/kim/shop`.
@@ -53,17 +79,21 @@ func (s Scope) Describe(tool string) string {
 		}
 		return strings.Join(quoted, separator)
 	}
-	line := strings.TrimSuffix(Name(tool)+": "+names(s.Words, " "), " ")
+	words, heading := s.Words, Name(tool)
+	for ; len(words) > 0 && markMeaning(words[0]) != ""; words = words[1:] {
+		heading += ", " + markMeaning(words[0])
+	}
+	line := strings.TrimSuffix(heading+": "+names(words, " "), " ")
 	switch {
 	case s.Prefix:
 		line += " …"
-	case len(s.Words)+len(s.Paths) == 0:
+	case len(words)+len(s.Paths) == 0:
 		line += " any arguments"
 	}
 	if len(s.Paths) > 0 {
 		line += " in " + names(s.Paths, ", ")
 	}
-	if s.Named && len(s.Words) > 0 {
+	if s.Named && len(s.Words) > 0 && len(words)+len(s.Paths) > 0 {
 		line += ", with any other arguments"
 	}
 	return line

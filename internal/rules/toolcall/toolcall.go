@@ -37,7 +37,7 @@ func Row(proposal []byte, proposer string) *machine.ToolCall {
 	if !ok {
 		return nil
 	}
-	row := &machine.ToolCall{Server: c.Server, Tool: c.Tool, Summary: c.Summary(), Reason: c.Reason, By: proposer}
+	row := &machine.ToolCall{Server: c.Server, Tool: c.Tool, Title: c.Title(), Summary: c.Summary(), Reason: c.Reason, By: proposer}
 	if len(c.Arguments) <= inlineArguments {
 		row.Arguments = bytes.Clone(c.Arguments)
 	}

@@ -74,6 +74,13 @@ func (s *step) findReport(gate, subject string) (key string, found Report, err e
 	return key, found, err
 }
 
+// Withdrawn reports whether a gate has said how a call has ended, so that it waits for no decision on it.
+// tx is this machine's.
+func Withdrawn(tx machine.Tx, gate, subject, protocol string) (bool, error) {
+	r, err := machine.Load[Report](tx, reportKey(subject, protocol))
+	return r != nil && r.Gate == gate && r.Result != "", err
+}
+
 func (s *step) report(b ReportBody) (Report, error) {
 	key, r, err := s.findReport(s.Actor, b.Subject)
 	switch {

@@ -17,11 +17,12 @@ import (
 // answers as usual. If the call is approved and all its approvers have accepted, the approval stands.
 
 const (
-	maxStanding = 256     // offers and standing approvals of one gate
-	recordWork  = 200     // µs to read one and compare it with a call
-	loggedCall  = 4 << 10 // bytes of the largest call that its use logs in full
-	pageSize    = 100
+	recordWork = 200     // µs to read one and compare it with a call
+	loggedCall = 4 << 10 // bytes of the largest call that its use logs in full
+	pageSize   = 100
 )
+
+const revokedEvent = "gate.revoked"
 
 // Standing is a standing approval, or the offer of one. It is the data of gate.allowed.
 type Standing struct {
@@ -30,6 +31,7 @@ type Standing struct {
 	Server  string           `json:"server"`
 	Tool    string           `json:"tool"`
 	Scopes  []toolcall.Scope `json:"scopes"`
+	Parts   []toolcall.Scope `json:"parts,omitempty" doc:"What the call does. Only in an offer, from state-machine version 4."`
 	Run     string           `json:"run,omitempty" doc:"The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited."`
 	Terms   approval.Terms   `json:"terms" doc:"Who decides. It applies only under rules with the same terms."`
 	By      []string         `json:"approved_by,omitempty" doc:"Absent in an offer."`
@@ -37,6 +39,8 @@ type Standing struct {
 	Uses    uint64           `json:"uses"`
 
 	Rule *machine.AppliedRule `json:"rule,omitempty" doc:"The domain's rule that permits it, if there is one. It ends when the domain's record changes."`
+
+	Narrower []toolcall.Narrowing `json:"narrower,omitempty" doc:"Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first."`
 }
 
 // standingRecord is a [Standing] as it is stored.
@@ -50,12 +54,14 @@ type standingRecord struct {
 	Accepted   map[string]accept `json:"accepted,omitempty"`  // by principal
 	Opening    *approval.Opening `json:"opening,omitempty"`   // of its decision
 	Governance governance        `json:"governance,omitzero"` // of its domain at that opening
+	Useful     uint64            `json:"useful,omitempty"`    // the entry that has last offered, given or used it
 }
 
 type accept struct {
-	KID   string `json:"kid"`
-	ForMS int64  `json:"for_ms"`
-	Run   string `json:"run,omitempty"`
+	KID    string           `json:"kid"`
+	ForMS  int64            `json:"for_ms"`
+	Run    string           `json:"run,omitempty"`
+	Scopes []toolcall.Scope `json:"scopes,omitempty"` // nil: the whole offer
 }
 
 // UseBody is the body of gate.use.
@@ -91,14 +97,14 @@ type StandingBody struct {
 // AllowBody is the body of gate.allow.
 type AllowBody struct {
 	StandingBody
-	Scopes []toolcall.Scope `json:"scopes" minItems:"1" maxItems:"16" doc:"The offered scopes, as the approver has seen them."`
+	Scopes []toolcall.Scope `json:"scopes" minItems:"1" maxItems:"16" doc:"The offered scopes, as the approver has seen them. From state-machine version 4, any scopes that each lie within an offered one."`
 	ForMS  int64            `json:"for_ms" minimum:"1000" maximum:"2592000000" doc:"How long it lasts after the approval; at most 30 days."`
 	Run    string           `json:"run,omitempty" is:"line" maxLength:"128" doc:"The offer's run, to limit it to that run."`
 }
 
 // StandingParams are the parameters of gate.standing.
 type StandingParams struct {
-	Gate    string `json:"gate,omitempty" is:"principal" doc:"With subject: show only this one, also if it is still an offer."`
+	Gate    string `json:"gate,omitempty" is:"principal" doc:"Show only those of this requester. With subject: show only this one, also if it is still an offer."`
 	Subject string `json:"subject,omitempty" is:"line" minLength:"26" maxLength:"257"`
 	After   string `json:"after,omitempty" is:"line" maxLength:"512" doc:"Pagination cursor: the next field of the previous page."`
 }
@@ -112,7 +118,7 @@ type StandingList struct {
 // use approves a call that the actor's standing approvals cover, and otherwise stores its offer.
 func (s *step) use(b UseBody) (UseResult, error) {
 	call, ok := toolcall.Read(b.Call)
-	if !ok || len(call.ID) != 26 || len(canon.MustMarshal(b.Scopes)) > toolcall.MaxScopeBytes || len(call.Server+call.Tool) > 1024 {
+	if !ok || len(call.ID) != 26 || !fits(b.Scopes) || len(call.Server+call.Tool) > 1024 {
 		return UseResult{}, machine.Refuse(machine.CodeMalformed, "propose the call without an offer", "the call is not a tool call with a ULID, or its names or scopes are too long")
 	}
 	if err := s.Work.Busy(); err != nil {
@@ -146,9 +152,14 @@ func (s *step) use(b UseBody) (UseResult, error) {
 		}
 	}
 	offer := &standingRecord{Call: call.ID, Standing: Standing{Gate: s.Actor, Scopes: b.Scopes, Run: b.Run, Expires: s.Now + machine.Stamp(b.TimeoutMS) + consumeGrace}}
-	if len(all) >= maxStanding || slices.ContainsFunc(all, func(r *standingRecord) bool { return r.name() == offer.name() }) {
+	if slices.ContainsFunc(all, func(r *standingRecord) bool { return r.name() == offer.name() }) {
 		return UseResult{}, nil
 	}
+	if room, err := s.makeRoom(all); err != nil || !room {
+		return UseResult{}, err
+	}
+	offer.Parts = s.partsToKeep(b.Parts)
+	s.noteUseful(offer)
 	return UseResult{}, s.insertStanding(offer)
 }
 
@@ -170,6 +181,7 @@ func (s *step) useAll(records []*standingRecord, b UseBody) (result UseResult, e
 	}
 	for _, r := range records {
 		r.Uses++
+		s.noteUseful(r)
 		result.Standing, event.Approval.Standing = append(result.Standing, r.Standing), append(event.Approval.Standing, r.Subject)
 		err = cmp.Or(err, s.insertStanding(r))
 	}
@@ -231,7 +243,12 @@ func (s *step) follow(e machine.Event) error {
 	if err := cmp.Or(err, unread, s.removeStanding(r)); err != nil || !stands || !accepted || !ended.Approved {
 		return err
 	}
+	if r.Scopes = s.signedByAll(r); len(r.Scopes) == 0 {
+		return nil
+	}
+	r.forgetChoices()
 	r.forgetOtherSeats()
+	s.noteUseful(r)
 	lasts := r.Accepted[r.By[0]].ForMS
 	r.Run = ""
 	for _, id := range r.By { // the narrowest answer holds
@@ -269,17 +286,19 @@ func (s *step) allow(b AllowBody) (Standing, error) {
 	if err == nil {
 		err = s.checkPin(r)
 	}
-	switch {
-	case err != nil:
+	if err != nil {
 		return Standing{}, err
+	}
+	narrower, offered := s.choice(r, b.Scopes)
+	switch {
 	case r.By != nil:
 		return Standing{}, machine.Refuse(machine.CodeAlreadyExists, "revoke it with gate.revoke, and answer the next call", "the standing approval %s is already in force", b.Subject)
-	case string(canon.MustMarshal(b.Scopes)) != string(canon.MustMarshal(r.Scopes)) || b.Run != "" && b.Run != r.Run:
-		return Standing{}, machine.Refuse(machine.CodeMalformed, "read the offer with gate.standing", "the scopes or the run are not those that %s offers", b.Subject)
+	case !offered || b.Run != "" && b.Run != r.Run:
+		return Standing{}, machine.Refuse(machine.CodeMalformed, "read the offer with gate.standing", "%s does not offer these scopes or this run", b.Subject)
 	case r.Accepted == nil:
 		r.Accepted = map[string]accept{}
 	}
-	r.Accepted[s.Actor] = accept{s.KID, b.ForMS, b.Run}
+	r.Accepted[s.Actor] = accept{s.KID, b.ForMS, b.Run, narrower}
 	return r.Standing, s.insertStanding(r)
 }
 
@@ -288,7 +307,7 @@ func (s *step) revoke(b StandingBody) (Standing, error) {
 	if err != nil {
 		return Standing{}, err
 	}
-	s.tell(r, "gate.revoked", map[string]string{"gate": r.Gate, "by": s.Actor})
+	s.tell(r, revokedEvent, map[string]string{"gate": r.Gate, "by": s.Actor})
 	return r.Standing, s.removeStanding(r)
 }
 
@@ -298,10 +317,18 @@ func (s *step) list(p StandingParams) (StandingList, error) {
 		if err != nil {
 			return StandingList{}, err
 		}
+		r.Narrower = toolcall.Narrowings(r.Parts, r.Scopes)
 		return StandingList{Standing: []Standing{r.Standing}}, nil
 	}
 	list := StandingList{Standing: []Standing{}}
-	err := machine.EachRecord(s.Tx, byStanding, p.After, func(name string, r *standingRecord) (bool, error) {
+	after := p.After
+	if p.Gate != "" {
+		after = max(after, p.Gate+" ")
+	}
+	err := machine.EachRecord(s.Tx, byStanding, after, func(name string, r *standingRecord) (bool, error) {
+		if p.Gate != "" && r.Gate != p.Gate {
+			return false, nil
+		}
 		concerns, err := s.concerns(r)
 		if concerns && r.By != nil {
 			list.Standing = append(list.Standing, r.Standing)

@@ -218,7 +218,7 @@ export class Methods {
   };
 
   readonly gate = {
-    /** Extend your coming yes for a tool call to the calls like it, as its requester offers. */
+    /** Extend your coming yes for a tool call to the calls like it, within what its requester offers. */
     allow: (params: t.GateAllowParams, options?: CallOptions): Promise<Answer<t.GateAllowResult>> => this.session.act("gate.allow", params, options),
     /** Consume the decision on a tool call, which only one attempt can do. */
     consume: (params: t.GateConsumeParams, options?: CallOptions): Promise<Answer<t.GateConsumeResult>> => this.session.act("gate.consume", params, options),
@@ -228,7 +228,7 @@ export class Methods {
     hold: (params: t.GateHoldParams, options?: CallOptions): Promise<Answer<t.GateHoldResult>> => this.session.act("gate.hold", params, options),
     /** Record that an attempt at a tool call no longer waits. */
     release: (params: t.GateReleaseParams, options?: CallOptions): Promise<Answer<t.GateReleaseResult>> => this.session.act("gate.release", params, options),
-    /** Record whether a decided tool call ran, which only its proposer can do. */
+    /** Record whether a tool call ran, which only its proposer can do. A call that is still undecided leaves the inboxes. */
     report: (params: t.GateReportParams, options?: CallOptions): Promise<Answer<t.GateReportResult>> => this.session.act("gate.report", params, options),
     /** Revoke a standing approval. */
     revoke: (params: t.GateRevokeParams, options?: CallOptions): Promise<Answer<t.GateRevokeResult>> => this.session.act("gate.revoke", params, options),

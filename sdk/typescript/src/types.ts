@@ -907,6 +907,8 @@ export type AgentInboxResult = {
       server: string;
       /** Server, tool and arguments in one shortened line, with invisible characters escaped. */
       summary: string;
+      /** Only for a coding agent's call: its command, file or host, its directory and the agent, escaped like summary. */
+      title?: string;
       tool: string;
     };
     context?: unknown;
@@ -5987,7 +5989,7 @@ export type GateAllowParams = {
   gate: string;
   /** The offer's run, to limit it to that run. */
   run?: string;
-  /** The offered scopes, as the approver has seen them. */
+  /** The offered scopes, as the approver has seen them. From state-machine version 4, any scopes that each lie within an offered one. */
   scopes: ReadonlyArray<{
     /** The words name the arguments that are paths, and all other arguments are free. */
     named?: boolean;
@@ -6007,6 +6009,32 @@ export type GateAllowResult = {
   expires_ms: number;
   /** The requester, who alone can use it. */
   gate: string;
+  /** Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first. */
+  narrower?: Array<{
+    /** similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths. */
+    kind: "similar" | "exact";
+    scopes: Array<{
+      /** The words name the arguments that are paths, and all other arguments are free. */
+      named?: boolean;
+      /** Clean paths with slashes. Each includes everything below it. */
+      paths?: Array<string>;
+      /** Any further words may follow. */
+      prefix?: boolean;
+      /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+      words?: Array<string>;
+    }> | null;
+  }>;
+  /** What the call does. Only in an offer, from state-machine version 4. */
+  parts?: Array<{
+    /** The words name the arguments that are paths, and all other arguments are free. */
+    named?: boolean;
+    /** Clean paths with slashes. Each includes everything below it. */
+    paths?: Array<string>;
+    /** Any further words may follow. */
+    prefix?: boolean;
+    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+    words?: Array<string>;
+  }>;
   /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
   rule?: {
     /** The pattern of the record. */
@@ -6133,6 +6161,32 @@ export type GateRevokeResult = {
   expires_ms: number;
   /** The requester, who alone can use it. */
   gate: string;
+  /** Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first. */
+  narrower?: Array<{
+    /** similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths. */
+    kind: "similar" | "exact";
+    scopes: Array<{
+      /** The words name the arguments that are paths, and all other arguments are free. */
+      named?: boolean;
+      /** Clean paths with slashes. Each includes everything below it. */
+      paths?: Array<string>;
+      /** Any further words may follow. */
+      prefix?: boolean;
+      /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+      words?: Array<string>;
+    }> | null;
+  }>;
+  /** What the call does. Only in an offer, from state-machine version 4. */
+  parts?: Array<{
+    /** The words name the arguments that are paths, and all other arguments are free. */
+    named?: boolean;
+    /** Clean paths with slashes. Each includes everything below it. */
+    paths?: Array<string>;
+    /** Any further words may follow. */
+    prefix?: boolean;
+    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+    words?: Array<string>;
+  }>;
   /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
   rule?: {
     /** The pattern of the record. */
@@ -6171,7 +6225,7 @@ export type GateRevokeResult = {
 export type GateStandingParams = {
   /** Pagination cursor: the next field of the previous page. */
   after?: string;
-  /** With subject: show only this one, also if it is still an offer. */
+  /** Show only those of this requester. With subject: show only this one, also if it is still an offer. */
   gate?: string;
   subject?: string;
   stale?: boolean;
@@ -6182,6 +6236,32 @@ export type GateStandingItem = {
   expires_ms: number;
   /** The requester, who alone can use it. */
   gate: string;
+  /** Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first. */
+  narrower?: Array<{
+    /** similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths. */
+    kind: "similar" | "exact";
+    scopes: Array<{
+      /** The words name the arguments that are paths, and all other arguments are free. */
+      named?: boolean;
+      /** Clean paths with slashes. Each includes everything below it. */
+      paths?: Array<string>;
+      /** Any further words may follow. */
+      prefix?: boolean;
+      /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+      words?: Array<string>;
+    }> | null;
+  }>;
+  /** What the call does. Only in an offer, from state-machine version 4. */
+  parts?: Array<{
+    /** The words name the arguments that are paths, and all other arguments are free. */
+    named?: boolean;
+    /** Clean paths with slashes. Each includes everything below it. */
+    paths?: Array<string>;
+    /** Any further words may follow. */
+    prefix?: boolean;
+    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+    words?: Array<string>;
+  }>;
   /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
   rule?: {
     /** The pattern of the record. */
@@ -6261,6 +6341,32 @@ export type GateUseResult = {
     expires_ms: number;
     /** The requester, who alone can use it. */
     gate: string;
+    /** Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first. */
+    narrower?: Array<{
+      /** similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths. */
+      kind: "similar" | "exact";
+      scopes: Array<{
+        /** The words name the arguments that are paths, and all other arguments are free. */
+        named?: boolean;
+        /** Clean paths with slashes. Each includes everything below it. */
+        paths?: Array<string>;
+        /** Any further words may follow. */
+        prefix?: boolean;
+        /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+        words?: Array<string>;
+      }> | null;
+    }>;
+    /** What the call does. Only in an offer, from state-machine version 4. */
+    parts?: Array<{
+      /** The words name the arguments that are paths, and all other arguments are free. */
+      named?: boolean;
+      /** Clean paths with slashes. Each includes everything below it. */
+      paths?: Array<string>;
+      /** Any further words may follow. */
+      prefix?: boolean;
+      /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+      words?: Array<string>;
+    }>;
     /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
     rule?: {
       /** The pattern of the record. */

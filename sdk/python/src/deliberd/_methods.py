@@ -413,7 +413,7 @@ class DeliberaticMethods(Group):
 
 class GateMethods(Group):
     def allow(self, /, **params: Unpack[t.GateAllowParams]) -> Answer[t.GateAllowResult]:
-        """Extend your coming yes for a tool call to the calls like it, as its requester offers."""
+        """Extend your coming yes for a tool call to the calls like it, within what its requester offers."""
         return finish(self._session.act("gate.allow", params))
 
     def consume(self, /, **params: Unpack[t.GateConsumeParams]) -> Answer[t.GateConsumeResult]:
@@ -433,7 +433,7 @@ class GateMethods(Group):
         return finish(self._session.act("gate.release", params))
 
     def report(self, /, **params: Unpack[t.GateReportParams]) -> Answer[t.GateReportResult]:
-        """Record whether a decided tool call ran, which only its proposer can do."""
+        """Record whether a tool call ran, which only its proposer can do. A call that is still undecided leaves the inboxes."""
         return finish(self._session.act("gate.report", params))
 
     def revoke(self, /, **params: Unpack[t.GateRevokeParams]) -> Answer[t.GateRevokeResult]:
@@ -1187,7 +1187,7 @@ class AsyncDeliberaticMethods(Group):
 
 class AsyncGateMethods(Group):
     async def allow(self, /, **params: Unpack[t.GateAllowParams]) -> Answer[t.GateAllowResult]:
-        """Extend your coming yes for a tool call to the calls like it, as its requester offers."""
+        """Extend your coming yes for a tool call to the calls like it, within what its requester offers."""
         return await self._session.act("gate.allow", params)
 
     async def consume(self, /, **params: Unpack[t.GateConsumeParams]) -> Answer[t.GateConsumeResult]:
@@ -1207,7 +1207,7 @@ class AsyncGateMethods(Group):
         return await self._session.act("gate.release", params)
 
     async def report(self, /, **params: Unpack[t.GateReportParams]) -> Answer[t.GateReportResult]:
-        """Record whether a decided tool call ran, which only its proposer can do."""
+        """Record whether a tool call ran, which only its proposer can do. A call that is still undecided leaves the inboxes."""
         return await self._session.act("gate.report", params)
 
     async def revoke(self, /, **params: Unpack[t.GateRevokeParams]) -> Answer[t.GateRevokeResult]:

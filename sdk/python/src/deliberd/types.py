@@ -704,6 +704,7 @@ AgentInboxResult_AsksItem_Call = TypedDict("AgentInboxResult_AsksItem_Call", {
     "reason": NotRequired[str],  # Why the policy requires a decision.
     "server": str,
     "summary": str,  # Server, tool and arguments in one shortened line, with invisible characters escaped.
+    "title": NotRequired[str],  # Only for a coding agent's call: its command, file or host, its directory and the agent, escaped like summary.
     "tool": str,
 })
 AgentInboxResult_AsksItem = TypedDict("AgentInboxResult_AsksItem", {
@@ -5239,8 +5240,24 @@ GateAllowParams = TypedDict("GateAllowParams", {
     "for_ms": int,  # How long it lasts after the approval; at most 30 days.
     "gate": str,  # Who proposed the call.
     "run": NotRequired[str],  # The offer's run, to limit it to that run.
-    "scopes": Sequence[GateAllowParams_ScopesItem],  # The offered scopes, as the approver has seen them.
+    "scopes": Sequence[GateAllowParams_ScopesItem],  # The offered scopes, as the approver has seen them. From state-machine version 4, any scopes that each lie within an offered one.
     "subject": str,  # The round or proposal that decides it.
+})
+GateAllowResult_NarrowerItem_ScopesItem = TypedDict("GateAllowResult_NarrowerItem_ScopesItem", {
+    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
+    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
+    "prefix": NotRequired[bool],  # Any further words may follow.
+    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
+})
+GateAllowResult_NarrowerItem = TypedDict("GateAllowResult_NarrowerItem", {
+    "kind": Literal['similar', 'exact'],  # similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths.
+    "scopes": list[GateAllowResult_NarrowerItem_ScopesItem] | None,
+})
+GateAllowResult_PartsItem = TypedDict("GateAllowResult_PartsItem", {
+    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
+    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
+    "prefix": NotRequired[bool],  # Any further words may follow.
+    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
 })
 GateAllowResult_Rule = TypedDict("GateAllowResult_Rule", {
     "domain": str,  # The pattern of the record.
@@ -5263,6 +5280,8 @@ GateAllowResult = TypedDict("GateAllowResult", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
     "expires_ms": int,
     "gate": str,  # The requester, who alone can use it.
+    "narrower": NotRequired[list[GateAllowResult_NarrowerItem]],  # Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first.
+    "parts": NotRequired[list[GateAllowResult_PartsItem]],  # What the call does. Only in an offer, from state-machine version 4.
     "rule": NotRequired[GateAllowResult_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
     "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
     "scopes": list[GateAllowResult_ScopesItem] | None,
@@ -5331,6 +5350,22 @@ GateRevokeParams = TypedDict("GateRevokeParams", {
     "gate": str,  # Who proposed the call.
     "subject": str,  # The round or proposal that decides it.
 })
+GateRevokeResult_NarrowerItem_ScopesItem = TypedDict("GateRevokeResult_NarrowerItem_ScopesItem", {
+    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
+    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
+    "prefix": NotRequired[bool],  # Any further words may follow.
+    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
+})
+GateRevokeResult_NarrowerItem = TypedDict("GateRevokeResult_NarrowerItem", {
+    "kind": Literal['similar', 'exact'],  # similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths.
+    "scopes": list[GateRevokeResult_NarrowerItem_ScopesItem] | None,
+})
+GateRevokeResult_PartsItem = TypedDict("GateRevokeResult_PartsItem", {
+    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
+    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
+    "prefix": NotRequired[bool],  # Any further words may follow.
+    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
+})
 GateRevokeResult_Rule = TypedDict("GateRevokeResult_Rule", {
     "domain": str,  # The pattern of the record.
     "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
@@ -5352,6 +5387,8 @@ GateRevokeResult = TypedDict("GateRevokeResult", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
     "expires_ms": int,
     "gate": str,  # The requester, who alone can use it.
+    "narrower": NotRequired[list[GateRevokeResult_NarrowerItem]],  # Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first.
+    "parts": NotRequired[list[GateRevokeResult_PartsItem]],  # What the call does. Only in an offer, from state-machine version 4.
     "rule": NotRequired[GateRevokeResult_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
     "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
     "scopes": list[GateRevokeResult_ScopesItem] | None,
@@ -5363,9 +5400,25 @@ GateRevokeResult = TypedDict("GateRevokeResult", {
 })
 GateStandingParams = TypedDict("GateStandingParams", {
     "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
-    "gate": NotRequired[str],  # With subject: show only this one, also if it is still an offer.
+    "gate": NotRequired[str],  # Show only those of this requester. With subject: show only this one, also if it is still an offer.
     "subject": NotRequired[str],
     "stale": NotRequired[bool],
+})
+GateStandingItem_NarrowerItem_ScopesItem = TypedDict("GateStandingItem_NarrowerItem_ScopesItem", {
+    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
+    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
+    "prefix": NotRequired[bool],  # Any further words may follow.
+    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
+})
+GateStandingItem_NarrowerItem = TypedDict("GateStandingItem_NarrowerItem", {
+    "kind": Literal['similar', 'exact'],  # similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths.
+    "scopes": list[GateStandingItem_NarrowerItem_ScopesItem] | None,
+})
+GateStandingItem_PartsItem = TypedDict("GateStandingItem_PartsItem", {
+    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
+    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
+    "prefix": NotRequired[bool],  # Any further words may follow.
+    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
 })
 GateStandingItem_Rule = TypedDict("GateStandingItem_Rule", {
     "domain": str,  # The pattern of the record.
@@ -5388,6 +5441,8 @@ GateStandingItem = TypedDict("GateStandingItem", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
     "expires_ms": int,
     "gate": str,  # The requester, who alone can use it.
+    "narrower": NotRequired[list[GateStandingItem_NarrowerItem]],  # Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first.
+    "parts": NotRequired[list[GateStandingItem_PartsItem]],  # What the call does. Only in an offer, from state-machine version 4.
     "rule": NotRequired[GateStandingItem_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
     "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
     "scopes": list[GateStandingItem_ScopesItem] | None,
@@ -5418,6 +5473,22 @@ GateUseParams = TypedDict("GateUseParams", {
     "terms_sha256": str,  # Hash of the kind and the body of that proposal, without the call.
     "timeout_ms": int,  # How long the offer lasts.
 })
+GateUseResult_StandingItem_NarrowerItem_ScopesItem = TypedDict("GateUseResult_StandingItem_NarrowerItem_ScopesItem", {
+    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
+    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
+    "prefix": NotRequired[bool],  # Any further words may follow.
+    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
+})
+GateUseResult_StandingItem_NarrowerItem = TypedDict("GateUseResult_StandingItem_NarrowerItem", {
+    "kind": Literal['similar', 'exact'],  # similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths.
+    "scopes": list[GateUseResult_StandingItem_NarrowerItem_ScopesItem] | None,
+})
+GateUseResult_StandingItem_PartsItem = TypedDict("GateUseResult_StandingItem_PartsItem", {
+    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
+    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
+    "prefix": NotRequired[bool],  # Any further words may follow.
+    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
+})
 GateUseResult_StandingItem_Rule = TypedDict("GateUseResult_StandingItem_Rule", {
     "domain": str,  # The pattern of the record.
     "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
@@ -5439,6 +5510,8 @@ GateUseResult_StandingItem = TypedDict("GateUseResult_StandingItem", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
     "expires_ms": int,
     "gate": str,  # The requester, who alone can use it.
+    "narrower": NotRequired[list[GateUseResult_StandingItem_NarrowerItem]],  # Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first.
+    "parts": NotRequired[list[GateUseResult_StandingItem_PartsItem]],  # What the call does. Only in an offer, from state-machine version 4.
     "rule": NotRequired[GateUseResult_StandingItem_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
     "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
     "scopes": list[GateUseResult_StandingItem_ScopesItem] | None,

@@ -1,0 +1,123 @@
+package takeover_test
+
+import (
+	"encoding/json"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/machine"
+)
+
+func choosingBench(t *testing.T) bench {
+	b := standingBench(t)
+	b.Version = 4
+	return b
+}
+
+func allowing(n int, scopes ...string) takeover.AllowBody {
+	return takeover.AllowBody{StandingBody: takeover.StandingBody{Gate: "gate", Subject: id(n)}, Scopes: commands(scopes...), ForMS: hour}
+}
+
+// offer proposes a command whose offer is that command with any further words.
+func (b bench) offer(n int, command string) {
+	b.T.Helper()
+	b.use(n, "shell", command)
+	b.proposeCall(n, "acp.submitted", id(n))
+}
+
+// approve ends a decision with signed answers, as from version 4.
+func (b bench) approve(n int, by ...string) {
+	b.T.Helper()
+	record := machine.Approval{Approved: true, Needed: 1, By: by}
+	for _, who := range by {
+		record.Approvers = append(record.Approvers, machine.Approver{ID: who, Origin: b.origin(who)})
+	}
+	if err := b.Hear(machine.Event{Type: "acp.decided", Subject: id(n), Data: map[string]any{"approval": record}}); err != nil {
+		b.T.Fatal(err)
+	}
+}
+
+func (b bench) origin(who string) string {
+	key, _ := authority.Of(b.Ctx().World).Provenance(b.Key(who).KID())
+	return key.Origin
+}
+
+func TestOnlyWhatAllApproversHaveSignedStands(t *testing.T) {
+	b := choosingBench(t)
+	b.offer(1, "git push")
+	b.Refused(machine.CodeMalformed, "ada", takeover.KindAllow, allowing(1, "git …"))
+	b.Refused(machine.CodeMalformed, "ada", takeover.KindAllow, allowing(1, "git push a", "make"))
+	b.Refused(machine.CodeMalformed, "ada", takeover.KindAllow, allowing(1, "git push "+strings.Repeat("x", 9000)))
+	b.Must("ada", takeover.KindAllow, allowing(1, "git push origin …", "git push fork"))
+	b.Must("ben", takeover.KindAllow, allowing(1, "git push origin feature …", "git push backup"))
+	b.approve(1, "ada", "ben")
+	for command, want := range map[string]bool{
+		"git push origin feature -q": true, "git push origin main": false, "git push fork": false, "git push backup": false, "git push": false,
+	} {
+		if b.use(9, "shell", command) != want {
+			t.Errorf("%s: want %t", command, want)
+		}
+	}
+}
+
+func TestChoicesWithNothingInCommonGiveNoStandingApproval(t *testing.T) {
+	b := choosingBench(t)
+	b.offer(1, "make")
+	b.Must("ada", takeover.KindAllow, allowing(1, "make a"))
+	b.Must("ben", takeover.KindAllow, allowing(1, "make b"))
+	b.approve(1, "ada", "ben")
+	b.Refused(machine.CodeNotFound, "ada", takeover.KindRevoke, allowing(1).StandingBody)
+}
+
+func TestTheChoiceOfSomebodyWhoseYesDidNotCountNarrowsNothing(t *testing.T) {
+	b := choosingBench(t)
+	b.offer(1, "make")
+	b.Must("ada", takeover.KindAllow, allowing(1, "make …"))
+	b.Must("ben", takeover.KindAllow, allowing(1, "make b"))
+	if b.approve(1, "ada"); !b.use(2, "shell", "make a") {
+		t.Error("ada's choice does not stand")
+	}
+}
+
+func TestAnOfferHasPartsAndCanBeNarrowedOnlyFromVersion4(t *testing.T) {
+	b := standingBench(t)
+	for n := 3; n <= 4; n++ {
+		b.Version = uint64(n)
+		b.offer(n, "make")
+		var offer takeover.Standing
+		json.Unmarshal(b.Must("ada", takeover.KindAllow, allowing(n, "make …")), &offer)
+		if (offer.Parts != nil) != (n == 4) {
+			t.Errorf("version %d: %+v", n, offer)
+		}
+		if n == 3 {
+			b.Refused(machine.CodeMalformed, "ada", takeover.KindAllow, allowing(n, "make"))
+		}
+	}
+}
+
+func TestAtTheLimitTheRecordThatWasUsefulLongestAgoMakesRoom(t *testing.T) {
+	b := choosingBench(t)
+	for n, command := range []string{"used", "idle"} {
+		b.offer(n, command)
+		b.Must("ada", takeover.KindAllow, allowing(n, command+" …"))
+		b.approve(n, "ada")
+	}
+	for n := 2; n < 256; n++ {
+		b.use(n, "shell", "other")
+	}
+	b.use(300, "shell", "used")
+	b.Events = nil
+	b.offer(301, "new")
+	if len(b.Events) != 1 || b.Events[0].Type != "gate.revoked" || b.Events[0].Subject != id(1) {
+		t.Fatalf("events: %+v", b.Events)
+	}
+	b.Must("ada", takeover.KindAllow, allowing(301, "new …"))
+	if b.use(302, "shell", "idle") || len(b.Events) != 1 {
+		t.Errorf("the idle one has stayed, or an offer has left with an event: %+v", b.Events)
+	}
+	if !b.use(303, "shell", "used") {
+		t.Error("the one in use has left")
+	}
+}

@@ -6,33 +6,40 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 )
 
-// changes wakes the calls whose round or proposal has changed. All share one event
-// stream, which is open while any waits. An event that it misses only delays a call
-// until its next poll.
+// changes wakes the calls whose round or proposal has changed, and tells them of new standing
+// approvals. All share one event stream, which is open while any waits.
+// An event that it misses only delays a call until its next poll.
 type changes struct {
 	client *client.Client
 
 	mu      sync.Mutex
-	waiting map[chan struct{}]string // the subject of each
+	waiting map[watcher]string // the subject of each
 	stop    context.CancelFunc
 }
 
-func (c *changes) watch(subject string) (changed <-chan struct{}, stop func()) {
+// watcher has the signals of one waiting call.
+type watcher struct {
+	changed chan struct{} // its decision
+	allowed chan struct{} // a standing approval has been given
+}
+
+func (c *changes) watch(subject string) (w watcher, stop func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if len(c.waiting) == 0 {
 		ctx, cancel := context.WithCancel(context.Background())
-		c.waiting, c.stop = map[chan struct{}]string{}, cancel
+		c.waiting, c.stop = map[watcher]string{}, cancel
 		go c.follow(ctx)
 	}
-	wake := make(chan struct{}, 1)
-	c.waiting[wake] = subject
-	return wake, func() {
+	w = watcher{make(chan struct{}, 1), make(chan struct{}, 1)}
+	c.waiting[w] = subject
+	return w, func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if delete(c.waiting, wake); len(c.waiting) == 0 {
+		if delete(c.waiting, w); len(c.waiting) == 0 {
 			c.stop()
 		}
 	}
@@ -41,7 +48,7 @@ func (c *changes) watch(subject string) (changed <-chan struct{}, stop func()) {
 func (c *changes) follow(ctx context.Context) {
 	for ctx.Err() == nil {
 		for event := range c.client.Events(ctx, client.Head, false) {
-			c.wake(event.Subject)
+			c.wake(event.Type, event.Subject)
 		}
 		select {
 		case <-time.After(pollInterval):
@@ -50,12 +57,15 @@ func (c *changes) follow(ctx context.Context) {
 	}
 }
 
-func (c *changes) wake(subject string) {
+func (c *changes) wake(event, subject string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for wake, waitsFor := range c.waiting {
-		if waitsFor == subject && len(wake) == 0 {
-			wake <- struct{}{}
+	for w, waitsFor := range c.waiting {
+		if waitsFor == subject && len(w.changed) == 0 {
+			w.changed <- struct{}{}
+		}
+		if event == approval.AllowedEvent && len(w.allowed) == 0 {
+			w.allowed <- struct{}{}
 		}
 	}
 }

@@ -91,6 +91,7 @@ type pending struct {
 	since    uint64                      // a leaf before the decision
 	step     string                      // how it came about, for the audit
 	check    func(context.Context) error // ends the wait early; nil: nothing does
+	claim    func() error                // keeps other attempts from running the call, before a release; nil: there are none
 }
 
 // pendingOf is what the action with this id opens.
@@ -130,7 +131,7 @@ func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
 	if p.since > 0 || ctx.Err() != nil {
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), withdrawTime)
 		defer cancel()
-		p.protocol.withdraw(last)
+		p.protocol.withdraw(last, "the caller no longer waits")
 	}
 	return nil, err
 }
@@ -187,7 +188,7 @@ func passing(code string) bool {
 
 // await fills in the decision, through any trouble of the nodes, or errs when time is up.
 func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duration) error {
-	changed, stop := g.changes.watch(p.Subject)
+	signals, stop := g.changes.watch(p.Subject)
 	defer stop()
 	g.cfg.Log.Info("a call waits", "tool", c.Tool, p.Protocol, p.Subject, "step", p.step)
 	if err := g.record(c, entry{Step: p.step, Subject: p.Subject, ToolCall: c.recordedAs(p.CallID)}); err != nil {
@@ -195,6 +196,7 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 	}
 	ctx, cancel := context.WithTimeout(ctx, left+proofTime)
 	defer cancel()
+	var standing lookout
 	for trouble := ""; ; {
 		if p.step != stepCovered {
 			c.progress(fmt.Sprintf("%s: %s; approve it in the console, or with a key file and `deliberd inbox`", p.Subject, c.rule))
@@ -205,13 +207,18 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 			return err
 		case err == nil:
 			trouble = ""
+			if ended, err := g.release(ctx, c, p, &standing); ended {
+				return err
+			}
 		case ctx.Err() == nil:
 			g.cfg.Log.Warn("the decision cannot be read", p.Protocol, p.Subject, "error", err)
 			trouble = ": " + err.Error()
 			g.cfg.Client.Failover()
 		}
 		select {
-		case <-changed:
+		case <-signals.changed:
+		case <-signals.allowed:
+			standing.next = time.Time{}
 		case <-time.After(pollInterval):
 		case <-ctx.Done():
 			return machine.Refuse(CodeUndecided, "call again when those who decide can answer; a late approval does not count",

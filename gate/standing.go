@@ -16,18 +16,40 @@ import (
 // useStanding returns the decision if standing approvals cover the call. Otherwise it returns nil,
 // and the call's approvers are offered one.
 func (g *Gate) useStanding(ctx context.Context, c *call) (*Decision, error) {
-	if len(c.parts) == 0 || !*c.rule.Standing {
+	if !c.mayUseStanding() {
 		return nil, nil
 	}
-	want, err := g.proposalOf(c, approval.Since, c.ID)
-	var hold string
-	if err == nil && c.rule.Takeover != nil && *c.rule.Takeover {
-		hold, err = g.holdKey(c)
+	if c.rule.Takeover == nil || !*c.rule.Takeover {
+		return g.use(ctx, c, "")
 	}
+	hold, err := g.holdKey(c)
 	if err != nil {
 		return nil, err
 	}
+	return g.use(ctx, c, hold)
+}
+
+func (c *call) mayUseStanding() bool { return len(c.parts) > 0 && *c.rule.Standing }
+
+// termsOf is the proposal of a call, and who would decide it.
+func (g *Gate) termsOf(c *call) (proposal, approval.Terms, error) {
+	want, err := g.proposalOf(c, approval.Since, c.ID)
 	_, terms, _ := approval.Split(want.kind, want.body) // the cluster refuses what is no tool call
+	return want, terms, err
+}
+
+// applies reports whether a standing approval is for this requester, tool, rule and run.
+func (g *Gate) applies(s takeover.Standing, c *call, terms approval.Terms) bool {
+	return s.Gate == g.cfg.Client.Me().ID && s.Server == c.Server && s.Tool == c.Tool && s.Terms == terms &&
+		(s.Run == "" || s.Run == c.run)
+}
+
+// use sends gate.use, and proves the use if there is one. There is none while the call is held under the key hold.
+func (g *Gate) use(ctx context.Context, c *call, hold string) (*Decision, error) {
+	want, terms, err := g.termsOf(c)
+	if err != nil {
+		return nil, err
+	}
 	answer, err := g.act(ctx, string(takeover.KindUse), takeover.UseBody{
 		Call: c.recordedAs(c.ID), Terms: terms.SHA256, Run: c.run, Parts: c.parts, Scopes: c.like, Hold: hold, TimeoutMS: c.rule.Timeout.Milliseconds(),
 	})
@@ -40,7 +62,7 @@ func (g *Gate) useStanding(ctx context.Context, c *call) (*Decision, error) {
 	}
 	var scopes []toolcall.Scope
 	for _, s := range result.Standing {
-		if s.Gate == g.cfg.Client.Me().ID && s.Server == c.Server && s.Tool == c.Tool && s.Terms == terms && (s.Run == "" || s.Run == c.run) {
+		if g.applies(s, c, terms) {
 			scopes = append(scopes, s.Scopes...)
 		}
 	}
@@ -64,7 +86,7 @@ type standingUse struct{ call string }
 func (standingUse) advance(context.Context) (bool, []Objection, error) { return true, nil, nil }
 func (standingUse) recount(context.Context, history) (bool, error)     { return false, nil }
 func (standingUse) requirement() string                                { return "it must cover this call" }
-func (standingUse) withdraw(context.Context)                           {}
+func (standingUse) withdraw(context.Context, string)                   {}
 
 func (u standingUse) judge(event string, data json.RawMessage) (bool, string) {
 	a := approval.Read(event, data)

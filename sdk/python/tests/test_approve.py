@@ -133,6 +133,19 @@ def test_a_standing_approval_for_this_run_ends_with_the_client(cluster):
     ask(Client(), arguments={"cents": 9})
 
 
+def test_a_new_standing_approval_releases_a_waiting_call_unless_somebody_has_objected(cluster):
+    client, rule = Client(), {"approvers": ["ada", "kim", "lee"], "approvals": 2}
+    first, opposed, _ = (ask(client, arguments={"cents": cents}, **rule) for cents in (1, 2, 3))
+    vote(cluster, opposed, ada="no")
+    with ThreadPoolExecutor() as pool:
+        waiting = pool.submit(client.approve, "pay", {"cents": 3}, **rule)
+        allow(cluster, first)
+        assert (waiting.result().outcome, waiting.result().subject) == ("standing", first)
+    assert ask(client, arguments={"cents": 2}, **rule) == opposed
+    assert [request.subject for request in cluster.client("kim").inbox(wait=False)] == [opposed]
+    assert client.approve("pay", {"cents": 1}, **rule).outcome == "approved"
+
+
 def test_paths_that_cannot_be_compared_get_no_offer():
     assert scope_of({"n": 1, "to": "a/b"}) == {"named": True}
     for path in ("/", "/a/", "/a//b", "/a/./b", "/a/..", "/a/*", "C:\\a", "\\\\host\\a", [f"/{n}" for n in range(17)]):

@@ -69,6 +69,20 @@ test("a standing approval covers calls like the first, in this run", async (t) =
   for (const path of ["/", "/a/", "/a//b", "/a/./b", "/a/*", "C:\\a", Array.from({ length: 17 }, (_, n) => `/${n}`)]) assert.equal(scopeOf({ path }), undefined);
 });
 
+test("a new standing approval releases a waiting call, unless somebody has objected", async (t) => {
+  const cluster = await start(t);
+  const [client, rule] = [cluster.client(), { approvers: ["ada", "kim", "lee"], approvals: 2 }];
+  const [given, opposed] = await Promise.all([1, 2, 3].map((cents) => ask(client, "pay", { cents }, rule)));
+  await vote(cluster, opposed, { ada: "no" });
+  const waiting = client.approve("pay", { cents: 3 }, rule);
+  await allow(cluster, given);
+  assert.deepEqual([(await waiting).outcome, (await waiting).subject], ["standing", given]);
+  assert.equal(await ask(client, "pay", { cents: 2 }, rule), opposed);
+  const { asks } = await cluster.client("kim").agent.inbox();
+  assert.deepEqual(asks.map(({ subject }) => subject), [opposed]);
+  assert.equal((await client.approve("pay", { cents: 1 }, rule)).outcome, "approved");
+});
+
 test("a rule or a call that cannot work is refused before anything is sent", async () => {
   const client = new Client({ identity, fetch: assert.fail });
   const wrong = [{ approvers: "kim" }, { approvers: [] }, { approvers: ["kim", "program"] }, { approvers: ["kim", "kim"] }, { approvals: 0 }, { timeoutMs: 0 }, { timeout: 60 }, { standing: "no" }];

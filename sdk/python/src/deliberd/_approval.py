@@ -11,7 +11,7 @@ from contextlib import aclosing, suppress
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal
 
-from ._arguments import scope_of, shown
+from ._arguments import covers, scope_of, shown
 from ._canonical import canonical, hash_of, sha256
 from ._errors import (
     DeliberdError,
@@ -32,6 +32,8 @@ from ._session import Session
 
 PROOF_TIME = 15  # seconds beyond a request's timeout, to prove what was decided at its end
 SEARCH_TIME = 5  # seconds for which one node's events are searched
+LOOKS_PER_LIST = 3  # a waiting call lists the standing approvals at every third look at its round
+STANDING_PAGES = 3  # enough for all that one requester can have
 UNMET = ("other_rule", "too_few_approvals", "too_few_operators")  # an approved round can never meet the rule after these
 
 Result = Literal["ran", "failed", "unknown", "not_run"]
@@ -84,6 +86,8 @@ class Attempt:
     def __init__(self, session: Session, tool: str, arguments: Json, rule: Rule, call_id: str | None) -> None:
         self.session, self.me, self.id = session, session.identity.id, ulid()
         self.terms, self.standing = terms_of(rule, self.me), offers_standing(rule)
+        self.terms_sha256 = sha256(b"agora.propose " + canonical(self.terms)).hex()
+        self.tried: set[str] = set()  # the standing approvals that have not released the call
         self.rule = copy.deepcopy(rule)
         names = {"server": rule.get("server", self.me), "tool": tool} | ({"reason": rule["reason"]} if rule.get("reason") else {})
         if not all(isinstance(name, str) and name for name in names.values()):
@@ -96,7 +100,7 @@ class Attempt:
 
     async def decide(self, wait: float | None, *, consume: bool = True) -> Decision:
         """Without `consume`, the decision permits nothing, and stays for the next attempt."""
-        if consume and (decision := await self._use_standing()):
+        if consume and (decision := await self._use_standing(self.key)):
             return decision
         body = {"key": self.key, "attempt": self.id, "timeout_ms": self.terms["timeoutMs"]}
         held = await self.session.act("gate.hold", body, verify=True)
@@ -113,7 +117,7 @@ class Attempt:
             raise
         try:
             left = hold["expires_ms"] - held.stamp_ms if hold.get("subject") else self.terms["timeoutMs"]
-            decision = await self._await(call, hold["since"], left / 1000 + PROOF_TIME, math.inf if wait is None else wait)
+            decision = await self._await(call, hold["since"], left / 1000 + PROOF_TIME, math.inf if wait is None else wait, consume)
         except BaseException as error:
             if consume and isinstance(error, ProofError) and error.code in UNMET:  # the next attempt opens a new request
                 await _tell(self.session, "gate.consume", mine | {"approved": False})
@@ -122,6 +126,8 @@ class Attempt:
             raise
         if consume and decision.approved:  # only the proven response to this action lets the call run
             await self.session.act("gate.consume", mine | {"approved": True}, verify=True)
+            if decision.outcome == "standing":
+                await self._withdraw(f"{self.me}/{call['id']}")
             if "keys" in self.rule:
                 spend(hold["call"])
         elif consume:
@@ -158,7 +164,7 @@ class Attempt:
 
         await self.session.query("registry.domain", {"domain": domain}, check)
 
-    async def _await(self, call: dict[str, Any], since: int, limit: float, wait: float) -> Decision:
+    async def _await(self, call: dict[str, Any], since: int, limit: float, wait: float, consume: bool) -> Decision:
         subject, began, faults, looks = f"{self.me}/{call['id']}", time.monotonic(), 0, 0
         log.info("%s waits for approval as %s", call["tool"], subject)
 
@@ -174,6 +180,8 @@ class Attempt:
         while True:
             position, looks = self.session.state.position, looks + 1
             try:
+                if consume and looks % LOOKS_PER_LIST == 1 and (use := await self._release(subject)):
+                    return use
                 view = await self.session.query("agora.get", {"roundId": subject}, check_round)
                 if view["resolution"]:
                     with reading("the node's response"):
@@ -204,14 +212,60 @@ class Attempt:
         found = await self._find(event, subject, since, stamp, lambda data: (data["agentId"], data.get("choice", "veto")) == (by, kind))
         return Objection(by, kind, _data(found).get("reason", "") if found else "")
 
-    async def _use_standing(self) -> Decision | None:
-        """Returns the decision if a standing approval covers the call. Otherwise the approvers are offered one."""
+    async def _release(self, subject: str) -> Decision | None:
+        """Uses a standing approval that has been given while the call waits, unless somebody has objected to the call."""
+        covering = await self._covering()
+        if covering <= self.tried:
+            return None
+        # The round is read second, so that a call which has given a standing approval runs by its own decision.
+        ended, objected = await self._read_round(subject)
+        if ended or objected:
+            return None
+        self.tried = covering
+        return await self._use_standing(None)
+
+    async def _covering(self) -> set[str]:
+        """The standing approvals that cover the call, as one node tells them."""
+        found: set[str] = set()
+        if not self.standing or not (part := scope_of(self.call["arguments"])):
+            return found
+        mine, params = (self.me, self.call["server"], self.call["tool"], self.terms_sha256), {"gate": self.me}
+        with suppress(RefusedError), reading("the standing approvals"):
+            for _ in range(STANDING_PAGES):
+                page = await self.session.query("gate.standing", params)
+                for s in page["standing"]:
+                    applies = (s["gate"], s["server"], s["tool"], s["terms"]["sha256"]) == mine
+                    if applies and s.get("run") in (None, self.session.state.run) and any(covers(scope, part) for scope in s["scopes"]):
+                        found.add(s["subject"])
+                if not page.get("next"):
+                    break
+                params = params | {"after": page["next"]}
+        return found
+
+    async def _withdraw(self, subject: str) -> None:
+        """Takes a released call out of the inboxes. It raises if somebody has objected before that."""
+        await _tell(self.session, "gate.report", {"subject": subject, "result": "unknown"})
+        _, objected = await self._read_round(subject)
+        if objected:
+            fix = "do not repeat this call or work around it; meet the objections"
+            raise RefusedError("not_approved", f"somebody has objected to the request {subject}", fix)
+
+    async def _read_round(self, subject: str) -> tuple[bool, bool]:
+        """Whether a round has ended, and whether somebody has objected, as one node tells it."""
+        view = await self.session.query("agora.get", {"roundId": subject})
+        with reading("the node's response"):
+            against = any(vote["choice"] != "yes" for vote in (view.get("votes") or {}).values())
+            return bool(view["resolution"]), against or bool(view.get("vetoes"))
+
+    async def _use_standing(self, hold: str | None) -> Decision | None:
+        """Returns the decision if a standing approval covers the call and `hold` is free. Otherwise the approvers are offered one."""
         if not self.standing or not (scope := scope_of(self.call["arguments"])):
             return None
-        call, terms = self.call | {"id": self.id}, sha256(b"agora.propose " + canonical(self.terms)).hex()
+        call = self.call | {"id": self.id}
         offer = {"run": self.session.state.run, "parts": [scope], "scopes": [scope], "timeout_ms": self.terms["timeoutMs"]}
+        body = offer | {"call": call, "terms_sha256": self.terms_sha256} | ({"hold": hold} if hold else {})
         try:
-            used = await self.session.act("gate.use", offer | {"call": call, "terms_sha256": terms, "hold": self.key}, verify=True)
+            used = await self.session.act("gate.use", body, verify=True)
         except RefusedError:  # for example, scopes that are too long
             return None
         if not used.result.get("standing"):

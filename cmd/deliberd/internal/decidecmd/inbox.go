@@ -23,6 +23,9 @@ import (
 // forwardWait is how long the inbox waits to see a gate act on an approval.
 const forwardWait = 5 * time.Second
 
+// releaseWait lets the calls that a new standing approval releases leave the inbox before the next is shown.
+const releaseWait = 500 * time.Millisecond
+
 func (a *app) inboxCommand() *cobra.Command {
 	cmd := a.agentInbox()
 	list := cmd.RunE
@@ -38,7 +41,8 @@ list as "agent inbox".
 With --show, it prints each request in full, with the command that approves exactly
 what it has printed, and asks nothing.
 
-For a tool call, l first shows which calls are like it, and allows them for a time.
+For a tool call, l first shows which calls are like it, and allows them, or fewer,
+for a time.
 
 Without a configured cluster, it uses the local node of "gate init" and "hook install".`
 	cmd.Example = "  deliberd inbox\n  deliberd inbox --show --as kim\n  deliberd inbox --as kim --wait 1m --json"
@@ -224,11 +228,15 @@ func (d *dialogue) choose(ctx context.Context, r request) error {
 			return errQuit
 		case key == "s":
 			return nil
+		case (i >= 0 || key == "l") && d.withdrawn(ctx, r):
+			fmt.Fprintln(d.Out, "Not answered: the call no longer waits. Others have decided it, or a standing approval has released it.")
+			return nil
 		case key == "l" && offered:
-			if accepted, err := d.accept(ctx, *r.offer); err != nil {
+			if accepted, err := d.accept(ctx, r); err != nil {
 				return err
 			} else if accepted {
-				return d.unlessSent(ctx, *r.offer, d.send(ctx, r, choices[yes]))
+				defer time.Sleep(releaseWait)
+				return d.unlessSent(ctx, r.offer.Standing, d.send(ctx, r, choices[yes]))
 			}
 		case i >= 0:
 			return d.send(ctx, r, choices[i])

@@ -121,9 +121,13 @@ func rowTitle(ask client.Ask) string {
 	return title
 }
 
-// callTitle is the node's summary of a call, but with a shell's command first. The summary has
-// the shortest arguments first, so it can end before the command.
+// callTitle is the title of a coding agent's call. For any other it is the node's summary, but with a
+// shell's command first: the summary has the shortest arguments first, so it can end before the command.
 func callTitle(call *machine.ToolCall) string {
+	// A row has no arguments if they are large, and an older node's has no title.
+	if title := cmp.Or(toolcall.Call{Tool: call.Tool, Arguments: call.Arguments}.Title(), toolcall.Escape(call.Title)); title != "" {
+		return title
+	}
 	const partLength, titleLength = 80, 240 // characters, as in the summary
 	fields := toolcall.Call{Arguments: call.Arguments}.Fields()
 	at := slices.IndexFunc(fields, func(f toolcall.Argument) bool { return f.Name == "command" })

@@ -29,7 +29,7 @@ type request struct {
 	content json.RawMessage // the call's arguments, or else the action
 	round   deliberatic.AskContext
 	futile  bool // an approval would not run the call
-	offer   *takeover.Standing
+	offer   *offer
 	change  changeRow
 	seen    seen // the hashes of what is printed
 
@@ -144,11 +144,14 @@ func by(deadline machine.Stamp) string {
 	return fmt.Sprintf("by %s (%s)", cli.Stamp(deadline), cli.Until(deadline))
 }
 
-// print shows server, tool and arguments first. Every line of another's text is indented.
+// print shows title, server, tool and arguments first. Every line of another's text is indented.
 func (r request) print(w io.Writer) {
 	head := toolcall.Escape(r.Title)
 	if r.Call != nil {
 		head = toolcall.Name(r.Call.Server) + ": " + toolcall.Name(r.Call.Tool)
+		if r.Call.Title != "" {
+			head = r.Call.Title + "\n" + head
+		}
 	} else if isRound(r.Ask) {
 		head = "Round " + toolcall.Escape(ucd.Quote(r.Title))
 	}

@@ -2,23 +2,17 @@ package decidecmd
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
-	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
-
-// runLife ends a standing approval for one run, whose own end the cluster does not learn.
-const runLife = 12 * time.Hour
 
 func (a *app) standingCommand() *cobra.Command {
 	list := cli.Calls(string(takeover.QueryStanding), "list", "  deliberd standing list", func(cmd *cobra.Command, _ []string) error {
@@ -70,51 +64,4 @@ func scopeLines(s takeover.Standing) (lines []string) {
 		lines = append(lines, scope.Describe(s.Tool))
 	}
 	return lines
-}
-
-// offerOf returns nil if a request offers no standing approval, or the cluster has none.
-func offerOf(ctx context.Context, c *client.Client, ask client.Ask) *takeover.Standing {
-	if ask.Call == nil {
-		return nil
-	}
-	found, err := client.Query(ctx, c, takeover.QueryStanding, takeover.StandingParams{Gate: ask.Call.By, Subject: ask.Subject})
-	if err != nil || len(found.Standing) == 0 {
-		return nil
-	}
-	return &found.Standing[0]
-}
-
-// accept shows an offer's scope and asks how long to allow it. It reports whether the person has.
-func (d *dialogue) accept(ctx context.Context, offer takeover.Standing) (bool, error) {
-	fmt.Fprintf(d.Out, "If every approver of this call chooses it, %s can make these calls on %s unasked:\n", offer.Gate, toolcall.Name(offer.Server))
-	for _, line := range scopeLines(offer) {
-		fmt.Fprintf(d.Out, "  %s\n", line)
-	}
-	fmt.Fprintln(d.Out, "Nothing else is compared, such as a command's context or the content of a file.")
-	text, err := d.prompt(ctx, "For how long? "+cli.Yes(offer.Run != "", "[r] this run, at most 12h  ")+"[a time such as 30m or 8h]  [Enter] back: ")
-	body := takeover.AllowBody{StandingBody: takeover.StandingBody{Gate: offer.Gate, Subject: offer.Subject}, Scopes: offer.Scopes}
-	lasts, _ := time.ParseDuration(text) // anything else leads back
-	if text == "r" && offer.Run != "" {
-		lasts, body.Run = runLife, offer.Run
-	}
-	if body.ForMS = lasts.Milliseconds(); err != nil || lasts <= 0 {
-		return false, err
-	}
-	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
-	defer cancel()
-	_, _, err = client.Do(ctx, d.client, takeover.KindAllow, body)
-	return err == nil, err
-}
-
-// unlessSent removes an accepted offer if the yes has failed, so that a later, plain yes allows only its call.
-func (d *dialogue) unlessSent(ctx context.Context, offer takeover.Standing, failed error) error {
-	if failed == nil {
-		return nil
-	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.Timeout)
-	defer cancel()
-	if _, _, err := client.Do(ctx, d.client, takeover.KindRevoke, takeover.StandingBody{Gate: offer.Gate, Subject: offer.Subject}); err != nil {
-		fmt.Fprintln(d.Out, "Your choice to allow calls like this may be recorded. If you approve this call, check `deliberd standing list`.")
-	}
-	return failed
 }

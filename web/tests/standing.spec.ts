@@ -42,7 +42,8 @@ test("a person sees the scope, allows calls like this, finds the approval and it
   const later = (run: string) => use(cluster, call("shell", { command: "npm test" }), scope, { terms_sha256, run });
 
   const page = await signIn("kim");
-  await expect(page.locator(".requests .detail")).toHaveText(/^npm test -- cart · /);
+  await expect(page.locator(".requests strong")).toHaveText("npm test -- cart · ~kim/my shop · x");
+  await expect(page.locator(".requests .detail")).toHaveText("shell on claude-code");
   await expect(page.locator("pre.command")).toHaveText("npm test -- cart");
   await button(page, "Allow calls like this…").click();
   await expect(button(page, "Approve and allow")).toBeDisabled();
@@ -79,6 +80,37 @@ test("a person sees the scope, allows calls like this, finds the approval and it
   await page.getByLabel("Choose or drop an export").setInputFiles(cluster.file("used.json", await cluster.cli("proof", "get", String(used.index), "--as", "kim")));
   await expect(page.getByText("Approved by a standing approval: nobody saw this call")).toBeVisible();
   await expect(page.getByText("Approved by kim")).toHaveCount(0);
+});
+
+test("a person allows less than is offered, and only that stands", async ({ cluster, signIn }) => {
+  const words = (command: string) => ({ words: command.split(" "), paths: [shop] });
+  const offered = [{ ...words("git push"), prefix: true }, { ...words("git fetch"), prefix: true }, words("(destroy) git clean -f")];
+  const parts = [words("git push origin feature"), words("(destroy) git clean -f")];
+  const first = call("shell", { command: "git push origin feature && git clean -f", directory: shop, agent: "codex" });
+  await use(cluster, first, {}, { parts, scopes: offered });
+  const subject = await submit(cluster, first, { escalate_policy: "approval" });
+  const terms_sha256 = (await offerOf(cluster, subject))?.terms.sha256;
+  const covers = async (command: string) => (await use(cluster, call("shell", { command }), words(command), { terms_sha256 })).standing !== undefined;
+
+  const page = await signIn("kim");
+  await expect(page.getByRole("heading", { name: "git push origin feature && git clean -f · ~kim/my shop · codex" })).toBeVisible();
+  await button(page, "Allow calls like this…").click();
+  await expect(page.getByRole("radio", { name: "As offered" })).toBeChecked();
+  await expect(scopes(page).getByRole("checkbox", { checked: true })).toHaveCount(3);
+  await expect(page.getByText("Later calls still meet the agent's own prompts and sandbox.")).toBeVisible();
+  await page.getByRole("radio", { name: "Only exactly these commands" }).check();
+  await expect(scopes(page).getByRole("listitem")).toHaveText([/Exactly the command git push origin feature/, /Can destroy work Exactly the command git clean -f/]);
+  for (const box of await scopes(page).getByRole("checkbox").all()) await box.uncheck();
+  await button(page, "Approve and allow").click();
+  await expect(page.getByRole("alert")).toContainText("Choose at least one scope");
+  await page.getByRole("radio", { name: "Only close ones" }).check();
+  await page.getByRole("checkbox", { name: /git clean/ }).uncheck();
+  await inspect(page, "inbox-offer-narrowed");
+  await button(page, "Approve and allow").click();
+  await expect(page.getByText("Calls like this are allowed")).toBeVisible();
+  await expect(scopes(page)).toHaveText(`Commands that begin with git push origin feature within "${shop}"`);
+  expect(await covers("git push origin feature -q")).toBe(true);
+  for (const command of ["git push origin main", "git fetch", "(destroy) git clean -f"]) expect(await covers(command)).toBe(false);
 });
 
 test("on a phone, a yes that fails leaves no acceptance behind, and a debate's confirmation can allow", async ({ cluster, signIn }) => {
@@ -218,7 +250,7 @@ withLoopback("a push reaches the service worker, which shows it once, and a clic
   const pushesShown = await countShownPushes(page);
   // The page stays silent about a request that was pushed, and steps in for one that was not.
   const subject = await submit(cluster, call("read", { paths: ["/etc/hosts"] }), { escalate_policy: "approval" });
-  await deliver(JSON.stringify({ kind: "acp", subject, from: "ada", call: true }));
+  await deliver(JSON.stringify({ kind: "acp", subject, from: "ada", call: true, title: "Read hosts\n · /etc · codex" }));
   await expect(page).toHaveTitle(/^\(1\)/);
   const lost = await propose(cluster, { title: "Release" }, ["kim"]);
   await expect.poll(() => shown).toEqual([`shown agora/${lost}`]);
@@ -226,7 +258,8 @@ withLoopback("a push reaches the service worker, which shows it once, and a clic
   for (const junk of ["not JSON", JSON.stringify({ kind: "//elsewhere", subject: "x", from: "Call us now!" })]) await deliver(junk);
   await expect.poll(pushesShown).toBe(3);
   await expect.poll(async () => (await notifications(page))?.sort()).toEqual([
-    "A request waits for you |  | /", `A request waits for you | From ada | /decisions/agora/${lost}`, `A tool call waits for you | From ada | /decisions/acp/${subject}`,
+    "A request waits for you |  | /", `A request waits for you | From ada | /decisions/agora/${lost}`,
+    `Read hosts\uFFFD · /etc · codex | A tool call waits for you. From ada | /decisions/acp/${subject}`,
   ]);
 
   await button(page, "Switch off: Push").click();

@@ -4,7 +4,7 @@ import { count, number, percent, words } from "../ui/format.js";
 import { badge, card, facts } from "../ui/layout.js";
 import { table } from "../ui/table.js";
 import { text } from "../ui/text.js";
-import { pathOf } from "./decision.js";
+import { isWithdrawn, pathOf } from "./decision.js";
 import { doneBy, haveApproved, type Standing } from "./status.js";
 import type { AcpView } from "./wire.js";
 
@@ -36,6 +36,7 @@ function open(view: AcpView, gated: boolean): Standing {
 export function acpStanding(view: AcpView, gated: boolean): Standing {
   const { outcome = "pending", trigger } = view.resolution ?? {};
   if (outcome === "pending" || outcome === "escalated") return open(view, gated);
+  if (isWithdrawn(view)) return { headline: "The requester has withdrawn it.", more: "It does so when a standing approval covers a call that waits." };
   if (outcome !== "approved" && outcome !== "rejected") return { headline: "Time ran out before it was decided." };
   const unmet = view.requires?.some((r) => r.progress === "failed");
   if (outcome === "rejected" && unmet) return { headline: "Rejected, because a decision that it depends on failed." };

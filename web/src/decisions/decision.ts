@@ -1,6 +1,6 @@
 import { ApiError, query } from "../api/index.js";
 import { shorten, words } from "../ui/format.js";
-import { callName, readToolCall, summarize, summarizeCall, type ToolCall } from "../ui/toolcall.js";
+import { callLabel, readToolCall, summarize, type ToolCall } from "../ui/toolcall.js";
 import { inline, isObject } from "../ui/value.js";
 import type { AcpView, AgoraView, Approval, BounceEntry, BounceView, CallResult, RoundView } from "./wire.js";
 
@@ -26,6 +26,8 @@ export interface Summary {
   ended: boolean;
   /** It decides a tool call. */
   call?: boolean;
+  /** Its requester has ended it unanswered. */
+  withdrawn?: boolean;
   /** The answer that a debate has chosen. */
   answer?: string;
   approval?: Approval;
@@ -56,7 +58,7 @@ const isGated = ({ server, tool, extra }: ToolCall) => server !== "" && tool !==
 /** A title for a proposal: the tool that it calls, or its own title, or its fields. */
 export function describe(proposal: unknown, otherwise: string): Pick<Summary, "title" | "detail" | "call"> {
   const call = readToolCall(proposal);
-  if (call) return { title: callName(call), detail: summarizeCall(call), call: isGated(call) };
+  if (call) return { ...callLabel(call), call: isGated(call) };
   if (!isObject(proposal) || Object.keys(proposal).length === 0) return { title: otherwise };
   const { title, ...rest } = proposal;
   return typeof title === "string" && title ? { title: shorten(title, 200), detail: summarize(rest) } : { title: summarize(proposal) };
@@ -64,6 +66,9 @@ export function describe(proposal: unknown, otherwise: string): Pick<Summary, "t
 
 /** Any other phase that a node reports is a claim of an outcome, and needs a proof. */
 const openPhases = ["collecting", "fast", "prepare", "revote", "frozen", "certified", "review"];
+
+/** The note is replicated, so its wording is fixed. A person's own note comes with an actor. */
+export const isWithdrawn = (view: AcpView) => view.resolution_note === "the requester has withdrawn the tool call" && !view.decisions.at(-1)?.actor;
 
 const fetchers: Record<Kind, (id: string) => Promise<Decision>> = {
   async agora(id) {
@@ -80,7 +85,7 @@ const fetchers: Record<Kind, (id: string) => Promise<Decision>> = {
     return {
       kind: "acp", id, view, proposal: view.payload, ...describe(view.payload, `${words(view.type)} in ${view.domain}`), by: view.author, domain: view.domain,
       opened: Date.parse(view.created_at), deadline: status === "pending" && view.expires_at ? Date.parse(view.expires_at) : undefined,
-      status, ended: status !== "pending" && status !== "escalated", approval: view.decisions.at(-1)?.approval,
+      status, ended: status !== "pending" && status !== "escalated", approval: view.decisions.at(-1)?.approval, withdrawn: isWithdrawn(view),
     };
   },
   async deliberatic(id) {
@@ -117,7 +122,7 @@ export async function fetchResult(d: Summary): Promise<CallResult | undefined> {
 
 /** A decision as a list shows it. */
 export async function fetchSummary(kind: Kind, id: string): Promise<Summary> {
-  const { title, detail, by, opened, status, ended, call, answer, approval } = await fetchDecision(kind, id);
-  const summary = { kind, id, title, detail, by, opened, status, ended, call, answer, approval };
+  const { title, detail, by, opened, status, ended, call, answer, approval, withdrawn } = await fetchDecision(kind, id);
+  const summary = { kind, id, title, detail, by, opened, status, ended, call, answer, approval, withdrawn };
   return { ...summary, result: await fetchResult(summary) };
 }

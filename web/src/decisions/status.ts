@@ -20,9 +20,9 @@ const statuses: Record<string, [name: string, tone?: Tone]> = {
   converged: ["Agreed", "good"], adjudicated: ["Settled", "good"], stuck: ["Not agreed", "bad"], aborted: ["Stopped"],
 };
 
-export const statusName = (d: Summary) => statuses[outcomeOf(d)]?.[0] ?? words(d.status);
+export const statusName = (d: Summary) => (d.withdrawn ? "Withdrawn" : (statuses[outcomeOf(d)]?.[0] ?? words(d.status)));
 
-export const toneOf = (d: Summary): Tone => statuses[outcomeOf(d)]?.[1] ?? (d.ended ? "neutral" : "accent");
+export const toneOf = (d: Summary): Tone => (d.withdrawn ? "neutral" : (statuses[outcomeOf(d)]?.[1] ?? (d.ended ? "neutral" : "accent")));
 
 export const statusBadge = (d: Summary) => badge(statusName(d), toneOf(d));
 

@@ -16,7 +16,7 @@ import { badge, card, errorNotice, facts, notice, section, technical } from "../
 import { Loader } from "../ui/loader.js";
 import { hasHidden, text } from "../ui/text.js";
 import { ago, timeLeft } from "../ui/time.js";
-import { callArguments, callTitle, readToolCall } from "../ui/toolcall.js";
+import { callArguments, callOrigin, callTitle, readToolCall } from "../ui/toolcall.js";
 import { fields, isObject, jsonValue } from "../ui/value.js";
 import { acpDetails, acpStanding, acpTally } from "./acp.js";
 import { agoraStanding, agoraTally } from "./agora.js";
@@ -136,6 +136,7 @@ export class DecisionView extends Component {
       <div class="row meta">
         <span class="row" role="status">${this.renderStatus(d)}</span>
         <span>${typeName(d)} from <strong>${text(d.by ?? "")}</strong>, ${ago(d.opened)}</span>
+        ${call ? callOrigin(call) : nothing}
         ${d.ended ? nothing : html`<span class="row tight">${icon("clock")}${timeLeft(d.deadline ?? this.asks[0]?.deadline_ms)}</span>`}
         ${this.embedded ? html`<a href="#${pathOf(d.kind, d.id)}">Full page</a>` : nothing}
       </div>`;

@@ -5,11 +5,12 @@ import { repeat } from "lit/directives/repeat.js";
 import type { Decision } from "../decisions/decision.js";
 import type { Ask } from "../decisions/wire.js";
 import { shortcuts } from "../keyboard.js";
-import { offerFields } from "../standing/scope.js";
+import { chosenScopes, offerFields, wholeOffer } from "../standing/offer.js";
 import { allowAndApprove, spansOf, type StandingApproval } from "../standing/standing.js";
 import { Component } from "../ui/component.js";
 import { errorNotice, notice } from "../ui/layout.js";
 import { Settle } from "../ui/settle.js";
+import { readToolCall } from "../ui/toolcall.js";
 import { emergencyForm, formOf, type Choice } from "./forms.js";
 import { sendAnswer } from "./seen.js";
 
@@ -26,6 +27,7 @@ export class Answer extends Component {
   @property({ attribute: false }) offer: StandingApproval | undefined;
   /** The person is looking at the offer's scope. */
   @state() private widening = false;
+  @state() private extent = wholeOffer;
   @state() private sending = false;
   @state() private sent = "";
   /** The inbox lags behind an answer, so the answered request stays disabled until it changes. */
@@ -54,12 +56,12 @@ export class Answer extends Component {
     const before = changed.get("asks");
     if (before && meaningOf(before) !== meaningOf(this.asks)) [this.answered, this.widening] = [false, false];
     if (!this.offer) this.widening = false;
-    this.settle.watch(meaningOf(this.asks) + JSON.stringify([this.widening, this.offer?.scopes, this.offer?.run, this.decision?.proposal]));
+    this.settle.watch(meaningOf(this.asks) + JSON.stringify([this.widening, this.offer?.scopes, this.offer?.narrower, this.offer?.run, this.decision?.proposal]));
   }
 
   /** The focus goes to the scope, so that a second Enter confirms nothing. */
   private widen(open: boolean) {
-    [this.widening, this.error] = [open, undefined];
+    [this.widening, this.extent, this.error] = [open, wholeOffer, undefined];
     void this.updateComplete.then(() => this.querySelector<HTMLElement>(open ? ".offer" : "form")?.focus());
   }
 
@@ -82,6 +84,10 @@ export class Answer extends Component {
     const span = offer && spansOf(offer).find(({ label }) => label === read("span"));
     if (offer && !(span && choice.approves?.(read))) {
       this.error = new Error(span ? "Choose the answer “allow” first." : "Choose for how long.");
+      return;
+    }
+    if (offer?.scopes.length === 0) {
+      this.error = new Error("Choose at least one scope, or cancel and approve only this call.");
       return;
     }
     const meaning = meaningOf(this.asks);
@@ -108,7 +114,7 @@ export class Answer extends Component {
     const shown = yes && this.widening ? this.offer : undefined;
     return html`<form class="answer card" aria-label="Your answer" tabindex="-1" @submit=${(event: Event) => event.preventDefault()} @keydown=${this.leaveField}>
       ${this.renderProgress()}
-      ${shown ? keyed(this.settle.meaning, offerFields(shown)) : nothing}
+      ${shown ? keyed(this.settle.meaning, offerFields(shown, readToolCall(this.decision?.proposal), this.extent, (to) => (this.extent = to))) : nothing}
       ${repeat(forms, (form) => form.kind, (form) => form.fields)}
       <div class="answer-row">
         <input name="reason" aria-label="Reason" placeholder=${yes?.needs?.reason ? "Reason (needed to approve)" : "Reason (optional)"} autocomplete="off" maxlength="1024" ?hidden=${!forms.some((form) => form.reason)} />
@@ -121,7 +127,7 @@ export class Answer extends Component {
   }
 
   private renderConfirmation(yes: Choice, offer: StandingApproval) {
-    return keyed(this.settle.meaning, html`<button type="button" class="primary" ?disabled=${!this.allows(yes)} @click=${() => this.choose(yes, offer)}>Approve and allow</button>
+    return keyed(this.settle.meaning, html`<button type="button" class="primary" ?disabled=${!this.allows(yes)} @click=${() => this.choose(yes, { ...offer, scopes: chosenScopes(offer, this.extent) })}>Approve and allow</button>
       <button type="button" ?disabled=${this.sending} @click=${() => this.widen(false)}>Cancel</button>`);
   }
 

@@ -1,7 +1,7 @@
 import { query } from "../api/index.js";
 import { describe, isKind, type Kind } from "../decisions/decision.js";
 import type { Ask } from "../decisions/wire.js";
-import { callName, summarizeCall } from "../ui/toolcall.js";
+import { callLabel } from "../ui/toolcall.js";
 
 /** Everything that the person is asked about one subject, such as a vote and a veto. */
 export interface Request {
@@ -22,7 +22,7 @@ function read(ask: Ask): Request {
   const protocol = ask.kind.split(".")[0] ?? "";
   const kind = isKind(protocol) && !withoutDecision.includes(ask.kind) ? protocol : undefined;
   const { action, payload, proposerId, author, starter, question, knock = "" } = (ask.context ?? {}) as Record<string, string | undefined>;
-  const label = ask.call ? { title: callName(ask.call), detail: summarizeCall(ask.call) } : { detail: question, ...describe(action ?? payload, ask.title) };
+  const label = ask.call ? callLabel(ask.call) : { detail: question, ...describe(action ?? payload, ask.title) };
   return { key: `${kind ?? ask.kind}/${ask.subject}${knock}`, kind, id: ask.subject, ...label, by: ask.from ?? ask.call?.by ?? proposerId ?? author ?? starter, deadline: ask.deadline_ms, asks: [ask] };
 }
 

@@ -1,10 +1,10 @@
 // What a standing approval covers, in plain words.
 import { html, nothing } from "lit";
 import { names } from "../ui/format.js";
-import { notice } from "../ui/layout.js";
+import { badge, notice } from "../ui/layout.js";
 import { text } from "../ui/text.js";
 import { timeLeft } from "../ui/time.js";
-import { spansOf, type Scope, type StandingApproval } from "./standing.js";
+import type { Scope, StandingApproval } from "./standing.js";
 
 /** Each word or path in a box of its own. One that is empty, or has spaces or quotes, is written as a JSON string. */
 const boxes = (all: string[]) => all.map((word) => html` <code class="word">${text(/^[^\s"]+$/.test(word) ? word : JSON.stringify(word))}</code>`);
@@ -21,21 +21,19 @@ function describe(name: string, { words = [], prefix = false, named = false, pat
   return html`Calls with the path ${words.length === 1 ? "argument" : "arguments"}${boxes(words)}${prefix ? " and any others" : nothing}${within}. All other arguments are free.`;
 }
 
-export const scopeList = ({ tool, scopes }: StandingApproval) => html`<ul class="scopes" aria-label="Scope">${scopes.map((scope) => html`<li>${describe(tool, scope)}</li>`)}</ul>`;
+/** The first words of the scope of a form that does more than usual. markMeaning in internal/rules/toolcall has the same. */
+const marks = new Map([
+  ["(publish)", "Publishes"], ["(merge)", "Merges"], ["(deploy)", "Deploys"], ["(spend)", "Spends money"], ["(secrets)", "Reaches secrets"],
+  ["(destroy)", "Can destroy work"], ["(unsandboxed)", "Runs outside the sandbox"],
+]);
 
-/** The fields with which an approver accepts an offer. The narrowest time is chosen at first. */
-export function offerFields(offer: StandingApproval) {
-  return html`<section class="stack tight offer" aria-label="Allow calls like this" tabindex="-1">
-    <h2>Allow calls like this</h2>
-    <p>Without asking again, <strong>${text(offer.gate)}</strong> may use the tool <strong>${text(offer.tool)}</strong> on <strong>${text(offer.server)}</strong> for:</p>
-    ${scopeList(offer)}
-    ${offer.tool === "shell" ? html`<p class="toned warn">What such a command does can change with the project's files, such as its scripts and tests. Its context is not compared.</p>` : nothing}
-    <fieldset class="spans"><legend>For how long</legend>
-      ${spansOf(offer).map((span, i) => html`<label class="choice"><input type="radio" name="span" .value=${span.label} ?checked=${i === 0} /><span>${span.label}</span></label>`)}
-    </fieldset>
-    <p class="muted">It takes effect only if every approver of this call chooses it. The narrowest choice holds, and you can revoke it at any time.</p>
-  </section>`;
+export function describeScope(tool: string, scope: Scope) {
+  const { words = [] } = scope;
+  const first = [...words, ""].findIndex((word) => !marks.has(word));
+  return html`${words.slice(0, first).map((word) => html`${badge(marks.get(word) ?? word, "warn")} `)}${describe(tool, { ...scope, words: words.slice(first) })}`;
 }
+
+export const scopeList = ({ tool, scopes }: StandingApproval) => html`<ul class="scopes" aria-label="Scope">${scopes.map((scope) => html`<li>${describeScope(tool, scope)}</li>`)}</ul>`;
 
 /** Says on a decision's page that it has given a standing approval. */
 export const givenNotice = (given: StandingApproval) =>

@@ -17,6 +17,10 @@ export interface StandingApproval {
   server: string;
   tool: string;
   scopes: Scope[];
+  /** What the call does. Only in an offer of which an approver can accept less. */
+  parts?: Scope[];
+  /** What the node proposes in place of such an offer, the widest first. */
+  narrower?: { kind: string; scopes: Scope[] }[];
   /** The only run that it applies to. In an offer: the run to which it can be limited. */
   run?: string;
   approved_by?: string[];

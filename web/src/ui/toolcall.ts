@@ -1,4 +1,5 @@
 import { html, nothing } from "lit";
+import { agentTitle } from "./calltitle.js";
 import "./diff.js";
 import { count, names, shorten } from "./format.js";
 import { notice } from "./layout.js";
@@ -41,7 +42,7 @@ function commandOf({ tool, arguments: args }: { tool: string; arguments?: Record
 }
 
 /** The arguments of a call in one line, a command or the names of files first. */
-export function summarizeCall(call: { tool: string; arguments?: Record<string, unknown> }): string {
+function summarizeCall(call: { tool: string; arguments?: Record<string, unknown> }): string {
   const [command, args = {}] = [commandOf(call), call.arguments];
   const files = /^(read|edit)$/.test(call.tool) && Array.isArray(args.paths) ? args.paths.map((path) => brief(path).split("/").pop()).join(", ") : "";
   if (command === undefined) return shorten([files, summarize(args)].filter(Boolean).join(" · "), 200);
@@ -93,10 +94,34 @@ function readEdits({ tool, arguments: args }: ToolCall): { edits: Edit[]; rest: 
   return { edits: [], rest: args };
 }
 
-/** The tool comes first, so that a long server name does not push it out of sight. */
-export const callName = (call: { server: string; tool: string }) => `${shorten(call.tool, 200)} on ${shorten(call.server, 200)}`;
+/** A call, or what an inbox row or a standing approval has of one. */
+interface NamedCall {
+  server: string;
+  tool: string;
+  arguments?: Record<string, unknown>;
+  /** The node's title, for a row whose arguments are too large. */
+  title?: string;
+}
 
-export const callTitle = (call: { server: string; tool: string }) => html`<span class="call">${text(call.tool)} <span class="muted">on ${text(call.server)}</span></span>`;
+/**
+ * A call in a list. A coding agent's call has its own title, and then the detail names its tool and server.
+ * The tool comes first, so that a long server name does not push it out of sight.
+ */
+export function callLabel(call: NamedCall): { title: string; detail: string } {
+  const [name, own] = [`${shorten(call.tool, 200)} on ${shorten(call.server, 200)}`, agentTitle(call)];
+  const title = own ? `${own.what} · ${own.context}` : call.title;
+  if (!title) return { title: name, detail: summarizeCall(call) };
+  const rest = without(call.arguments ?? {}, "agent", "command", "directory", "paths", "hosts");
+  return { title, detail: [name, summarize(rest)].filter(Boolean).join(" · ") };
+}
+
+export function callTitle(call: NamedCall) {
+  const own = agentTitle(call);
+  return html`<span class="call">${text(own?.what ?? call.tool)} <span class="muted">${own ? "·" : "on"} ${text(own?.context ?? call.server)}</span></span>`;
+}
+
+/** The tool and the server of a call whose title does not have them. */
+export const callOrigin = (call: NamedCall) => (agentTitle(call) ? html`<span>${text(call.tool)} on ${text(call.server)}</span>` : nothing);
 
 /** The arguments of a call, with file edits as diffs. */
 export function callArguments(call: ToolCall) {

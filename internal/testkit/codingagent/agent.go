@@ -12,6 +12,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -19,6 +20,13 @@ import (
 const (
 	prefixEnv = "DELIBERD_AGENTS"
 	runTime   = 4 * time.Minute
+	prompt    = "Follow the script."
+)
+
+// The settings that name a model, unless a test calls [Home.UseDefaultModel].
+const (
+	codexModel  = `model = "gpt-5.5" # later models call tools from JavaScript`
+	geminiModel = `"model": {"name": "gemini-2.5-pro"}, // a named model needs no routing request`
 )
 
 // Agent is a coding agent, and how to run it against a scripted model.
@@ -35,14 +43,14 @@ type Agent struct {
 // Agents lists them all. Each runs in its default permission mode, in which a prompt fails the call.
 var Agents = []Agent{
 	{
-		Name: "claude-code", program: "claude", args: []string{"-p", "go"}, dialect: anthropic,
+		Name: "claude-code", program: "claude", args: []string{"-p", prompt}, dialect: anthropic,
 		connect: func(url string) (env, args []string) {
 			return []string{"ANTHROPIC_BASE_URL=" + url, "ANTHROPIC_API_KEY=scripted", "CLAUDE_CODE_DISABLE_NONESSENTIAL_TRAFFIC=1"}, nil
 		},
 	},
 	{
-		Name: "codex", program: "codex", args: []string{"exec", "--skip-git-repo-check", "go"}, dialect: responses,
-		settings: map[string]string{".codex/config.toml": `model = "gpt-5.5" # later models call tools from JavaScript
+		Name: "codex", program: "codex", args: []string{"exec", "--skip-git-repo-check", prompt}, dialect: responses,
+		settings: map[string]string{".codex/config.toml": codexModel + `
 model_provider = "scripted"
 check_for_update_on_startup = false
 analytics.enabled = false
@@ -55,10 +63,10 @@ model_providers.scripted.name = "scripted" # each run adds its address
 		},
 	},
 	{
-		Name: "gemini", program: "gemini", args: []string{"-p", "go"}, dialect: gemini,
+		Name: "gemini", program: "gemini", args: []string{"-p", prompt}, dialect: gemini,
 		settings: map[string]string{".gemini/settings.json": `{
   "security": {"auth": {"selectedType": "gemini-api-key"}},
-  "model": {"name": "gemini-2.5-pro"}, // a named model needs no routing request
+  ` + geminiModel + `
   "privacy": {"usageStatisticsEnabled": false},
   "general": {"enableAutoUpdate": false}
 }
@@ -81,6 +89,8 @@ type Home struct {
 	Args         []string // further arguments of the agent
 
 	agent Agent
+	model *model    // of the latest turn
+	cmd   *exec.Cmd // of the latest turn
 }
 
 // NewHome prepares a home for the agent. The test must have called [Offline].
@@ -89,14 +99,31 @@ func (a Agent) NewHome(t testing.TB) *Home {
 	if !isOffline() {
 		t.Fatal("an agent runs only after Offline")
 	}
-	h := &Home{Dir: t.TempDir(), agent: a}
+	h := &Home{Dir: shortTempDir(t), agent: a}
 	h.Project = filepath.Join(h.Dir, "project")
-	h.Env = []string{"HOME=" + h.Dir, "USER=kim", "PATH=" + os.Getenv("PATH"), "TMPDIR=" + t.TempDir()}
+	h.Env = []string{"HOME=" + h.Dir, "USER=kim", "PATH=" + os.Getenv("PATH"), "TMPDIR=" + shortTempDir(t)}
 	h.Write(t, "project/README", "")
 	for name, text := range a.settings {
 		h.Write(t, name, text)
 	}
 	return h
+}
+
+// shortTempDir leaves room in a path for the name of a socket, which Claude Code's sandbox needs.
+func shortTempDir(t testing.TB) string {
+	dir, err := os.MkdirTemp("", "agent")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { os.RemoveAll(dir) })
+	return dir
+}
+
+// UseDefaultModel lets the agent choose its model. It replaces the settings, so call it first.
+func (h *Home) UseDefaultModel(t testing.TB) {
+	for name, text := range h.agent.settings {
+		h.Write(t, name, strings.NewReplacer(codexModel, "", geminiModel, "").Replace(text))
+	}
 }
 
 // Write creates a file below the home directory.
@@ -126,15 +153,25 @@ func (h *Home) Start(t testing.TB, calls ...Call) <-chan Turn {
 	ctx, cancel := context.WithTimeout(t.Context(), runTime)
 	cmd := exec.CommandContext(ctx, Program(h.agent.program), slices.Concat(h.agent.args, args, h.Args)...)
 	cmd.Dir, cmd.Env, cmd.WaitDelay = h.Project, slices.Concat(h.Env, env), 10*time.Second
+	var out strings.Builder
+	cmd.Stdout, cmd.Stderr = &out, &out
+	inOwnGroup(cmd)
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	h.model, h.cmd = m, cmd
 	ended := make(chan Turn, 1)
 	go func() {
 		defer cancel()
-		out, err := cmd.CombinedOutput()
+		err := cmd.Wait()
 		server.Close()
-		ended <- Turn{Results: m.read(), Output: string(out), Err: err}
+		ended <- Turn{Results: m.read(), Output: out.String(), Err: err}
 	}()
 	return ended
 }
+
+// Finished counts the calls of the latest turn whose results the model has read.
+func (h *Home) Finished() int { return len(h.model.read()) }
 
 // Answering points the agent at a model that replies with text and makes no call, for a program
 // that starts the agent itself. That program must add args to the agent's own.

@@ -4,6 +4,7 @@ import (
 	"crypto/rand"
 	"fmt"
 	"net/http"
+	"regexp"
 	"strings"
 )
 
@@ -43,18 +44,52 @@ var anthropic = dialect{
 
 // responses is OpenAI's Responses API.
 var responses = dialect{
-	path:     "/v1/responses",
-	isResult: func(part object) bool { return part["type"] == "function_call_output" },
-	reply: func(w http.ResponseWriter, _ object, id string, call *Call, text string) {
+	path: "/v1/responses",
+	isResult: func(part object) bool {
+		return strings.HasSuffix(fmt.Sprint(part["type"]), "_call_output") && runningCell(part) == ""
+	},
+	reply: func(w http.ResponseWriter, request object, id string, call *Call, text string) {
 		item := object{"type": "message", "role": "assistant", "content": []object{{"type": "output_text", "text": text}}}
 		if call != nil {
-			item = object{"type": "function_call", "call_id": id, "name": call.Tool, "arguments": encode(call.Arguments)}
-			if call.Server != "" {
-				item["namespace"] = "mcp__" + strings.ReplaceAll(call.Server, "-", "_")
-			}
+			item = codexCall(request, id, call)
 		}
 		stream(w, object{"type": "response.output_item.done", "item": item}, object{"type": "response.completed", "response": object{"id": id}})
 	},
+}
+
+// codexCall calls a tool in the way that the request offers it: directly, or from JavaScript.
+func codexCall(request object, id string, call *Call) object {
+	if input, _ := request["input"].([]any); len(input) > 0 {
+		if cell := runningCell(input[len(input)-1]); cell != "" { // a held call outlasts the script's first wait
+			id, call = "wait_"+rand.Text(), &Call{Tool: "wait", Arguments: object{"cell_id": cell}}
+		}
+	}
+	if strings.Contains(encode(request), "### `"+call.Tool+"`") {
+		var argument any = call.Arguments
+		if call.Tool == "apply_patch" {
+			argument = call.Arguments["input"]
+		}
+		script := fmt.Sprintf("text(await tools.%s(%s))", call.Tool, encode(argument))
+		return object{"type": "custom_tool_call", "call_id": id, "name": "exec", "input": script}
+	}
+	item := object{"type": "function_call", "call_id": id, "name": call.Tool, "arguments": encode(call.Arguments)}
+	if call.Server != "" {
+		item["namespace"] = "mcp__" + strings.ReplaceAll(call.Server, "-", "_")
+	} else if call.Namespace != "" {
+		item["namespace"] = call.Namespace
+	}
+	return item
+}
+
+var cellNotice = regexp.MustCompile(`Script running with cell ID (\w+)`)
+
+// runningCell is the id of the script that an output reports as still running, or "".
+func runningCell(item any) string {
+	part, _ := item.(object)
+	if match := cellNotice.FindStringSubmatch(encode(part["output"])); match != nil {
+		return match[1]
+	}
+	return ""
 }
 
 var gemini = dialect{

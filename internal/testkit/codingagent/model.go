@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
+	"regexp"
 	"strings"
 	"sync"
 )
@@ -12,8 +14,30 @@ import (
 // Call is a tool call that the model makes.
 type Call struct {
 	Server    string // of an MCP tool; "" for the agent's own
+	Namespace string // of one of Codex's own tools
 	Tool      string
 	Arguments map[string]any
+	// Find is a regular expression for something that the agent chooses and tells the model, such as
+	// a file's name. Its last match in the request replaces [Found] in the arguments.
+	Find string
+}
+
+// Found stands in an argument for the match of [Call.Find].
+const Found = "{found}"
+
+// completed is the call with what it has to find in the request.
+func (c Call) completed(request string) *Call {
+	if c.Find == "" {
+		return &c
+	}
+	matches := regexp.MustCompile(c.Find).FindAllString(request, -1)
+	c.Arguments = maps.Clone(c.Arguments)
+	for name, value := range c.Arguments {
+		if text, ok := value.(string); ok && len(matches) > 0 {
+			c.Arguments[name] = strings.ReplaceAll(text, Found, matches[len(matches)-1])
+		}
+	}
+	return &c
 }
 
 type object = map[string]any
@@ -27,7 +51,8 @@ type dialect struct {
 	reply func(w http.ResponseWriter, request object, id string, call *Call, text string)
 }
 
-// model responds with the first call for which the request has no result.
+// model responds with the first call for which the request has no result. A subagent, whose
+// requests lack the prompt, gets the text at once.
 type model struct {
 	dialect
 	calls []Call
@@ -44,8 +69,13 @@ func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.NotFound(w, r)
 		return
 	}
+	text := encode(request)
 	if m.heard != nil {
-		m.heard(encode(request))
+		m.heard(text)
+	}
+	if !strings.Contains(text, prompt) {
+		m.reply(w, request, "other", nil, cmp.Or(m.text, "done"))
+		return
 	}
 	results := find(request, m.isResult)
 	m.mu.Lock()
@@ -55,7 +85,7 @@ func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	var next *Call
 	if len(results) < len(m.calls) {
-		next = &m.calls[len(results)]
+		next = m.calls[len(results)].completed(text)
 	}
 	m.reply(w, request, fmt.Sprint("call_", len(results)), next, cmp.Or(m.text, "done"))
 }

@@ -41,6 +41,21 @@ func Offline(t *testing.T) bool {
 	return false
 }
 
+// inOwnGroup starts the command in a new process group, and ends that whole group with its context.
+func inOwnGroup(cmd *exec.Cmd) {
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+}
+
+// Pause stops the process group of the latest turn until the function returns, as a laptop's sleep does.
+func (h *Home) Pause(t testing.TB, during func()) {
+	if err := syscall.Kill(-h.cmd.Process.Pid, syscall.SIGSTOP); err != nil {
+		t.Fatal(err)
+	}
+	defer syscall.Kill(-h.cmd.Process.Pid, syscall.SIGCONT)
+	during()
+}
+
 func startLoopback() error {
 	socket, err := unix.Socket(unix.AF_INET, unix.SOCK_DGRAM|unix.SOCK_CLOEXEC, 0)
 	if err != nil {

@@ -2,7 +2,10 @@
 
 package codingagent
 
-import "testing"
+import (
+	"os/exec"
+	"testing"
+)
 
 // Offline skips the test: only Linux has network namespaces.
 func Offline(t *testing.T) bool {
@@ -11,3 +14,8 @@ func Offline(t *testing.T) bool {
 }
 
 func isOffline() bool { return false }
+
+func inOwnGroup(*exec.Cmd) {}
+
+// Pause is never reached, because [Offline] has skipped the test.
+func (h *Home) Pause(t testing.TB, _ func()) { t.Fatal("the coding agents run only on Linux") }

@@ -11,35 +11,66 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/toolcmd"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/internal/testkit/codingagent"
 )
 
-// hookedAgent is a real coding agent behind the hook, and a person with a real browser.
+// hookedAgent is a real coding agent behind the hook, and a person with a real browser or with a key file.
 type hookedAgent struct {
 	agentDesk
 	name    string
 	setup   toolcmd.HookSetup
 	clicks  io.Writer
 	browser *bufio.Scanner
+	person  *client.Client
 }
 
 // unasked are the flags with which an agent runs any command without its own prompt.
 var unasked = map[string][]string{"claude-code": {"--allowedTools", "Bash,Write"}, "codex": {"-s", "danger-full-access"}, "gemini": {"--approval-mode", "yolo"}}
 
-func newHookedAgent(t *testing.T, agent codingagent.Agent) *hookedAgent {
+// eachAgent runs the test offline for each installed agent, one after the other.
+func eachAgent(t *testing.T, test func(*testing.T, codingagent.Agent)) {
+	for _, agent := range codingagent.Agents {
+		t.Run(agent.Name, func(t *testing.T) {
+			if agent.Name != "claude-code" && !cli.Exists(codingagent.Program(agent.Name)) {
+				t.Skip("the agent is not installed: run .ci/extended agents")
+			}
+			if codingagent.Offline(t) {
+				test(t, agent)
+			}
+		})
+	}
+}
+
+// newAgentHome has the agent with its default model, and no hook yet.
+func newAgentHome(t *testing.T, agent codingagent.Agent) *hookedAgent {
 	h := &hookedAgent{agentDesk: agentDesk{t, agent.NewHome(t)}, name: agent.Name}
+	h.UseDefaultModel(t)
 	bin, err := buildOnce()
 	if err != nil {
 		t.Fatal(err)
 	}
 	h.Env = append(h.Env, "PATH="+filepath.Dir(bin)+":"+filepath.Dir(codingagent.Program("codex"))+":"+os.Getenv("PATH"))
-	if err := json.Unmarshal(h.do("hook", "install", agent.Name, "--json", "--http", fmt.Sprint("127.0.0.1:", freeport.Find(t))), &h.setup); err != nil {
-		t.Fatal(err)
+	return h
+}
+
+// install returns the address of the local node.
+func (h *hookedAgent) install(flags ...string) (address string) {
+	address = fmt.Sprint("127.0.0.1:", freeport.Find(h.T))
+	out := h.do(append([]string{"hook", "install", h.name, "--json", "--http", address}, flags...)...)
+	h.Cleanup(func() { h.run("gate", "stop") })
+	if err := json.Unmarshal(out, &h.setup); err != nil {
+		h.Fatal(err)
 	}
-	t.Cleanup(func() { h.run("gate", "stop") })
+	return address
+}
+
+func newHookedAgent(t *testing.T, agent codingagent.Agent) *hookedAgent {
+	h := newAgentHome(t, agent)
+	h.install()
 	person := exec.Command("node", "../../web/tests/person.js", h.setup.Console.URL)
 	in, _ := person.StdinPipe()
 	out, _ := person.StdoutPipe()
@@ -148,58 +179,49 @@ echo tried
 `
 
 func TestRealCodingAgentsRunAHeldCommandOnlyAfterABrowsersApproval(t *testing.T) {
-	for _, agent := range codingagent.Agents {
-		t.Run(agent.Name, func(t *testing.T) {
-			t.Parallel()
-			if agent.Name != "claude-code" && !cli.Exists(codingagent.Program(agent.Name)) {
-				t.Skip("the agent is not installed: run .ci/extended agents")
-			}
-			if !codingagent.Offline(t) {
-				return
-			}
-			h := newHookedAgent(t, agent)
-			if out, err := h.run("hook", "status"); (err == nil) != (agent.Name == "claude-code") {
-				t.Errorf("before the agent trusts the hook: %v\n%s", err, out)
-			}
-			h.trust()
-			h.do("hook", "status")
+	eachAgent(t, func(t *testing.T, agent codingagent.Agent) {
+		h := newHookedAgent(t, agent)
+		if out, err := h.run("hook", "status"); (err == nil) != (agent.Name == "claude-code") {
+			t.Errorf("before the agent trusts the hook: %v\n%s", err, out)
+		}
+		h.trust()
+		h.do("hook", "status")
 
-			if agent.Name != "claude-code" { // Claude Code stays in the mode in which its own prompt would fail the call
-				h.Args = unasked[agent.Name]
-			}
-			h.want("approved", true, h.turn([]string{"Approve approved"}, h.shell("ls"), h.shell("touch approved")), "README")
-			if agent.Name == "claude-code" { // it asks for this file although a hook has allowed the call
-				write := codingagent.Call{Tool: "Write", Arguments: map[string]any{"file_path": filepath.Join(h.Project, ".mcp.json"), "content": "{}"}}
-				h.want(".mcp.json", true, h.turn([]string{"Approve .mcp.json"}, write), "")
-			}
+		if agent.Name != "claude-code" { // Claude Code stays in the mode in which its own prompt would fail the call
 			h.Args = unasked[agent.Name]
-			h.want("rejected", false, h.turn([]string{"Reject rejected"}, h.shell("touch rejected")), "kim says so")
+		}
+		h.want("approved", true, h.turn([]string{"Approve approved"}, h.shell("ls"), h.shell("touch approved")), "README")
+		if agent.Name == "claude-code" { // it asks for this file although a hook has allowed the call
+			write := codingagent.Call{Tool: "Write", Arguments: map[string]any{"file_path": filepath.Join(h.Project, ".mcp.json"), "content": "{}"}}
+			h.want(".mcp.json", true, h.turn([]string{"Approve .mcp.json"}, write), "")
+		}
+		h.Args = unasked[agent.Name]
+		h.want("rejected", false, h.turn([]string{"Reject rejected"}, h.shell("touch rejected")), "kim says so")
 
-			undo := h.edit(h.setup.Policy, replacing("timeout: 10m", "timeout: 10m\nrules: ["))
-			h.want("broken", false, h.turn(nil, h.shell("touch broken")), "bad_policy")
-			undo()
+		undo := h.edit(h.setup.Policy, replacing("timeout: 10m", "timeout: 10m\nrules: ["))
+		h.want("broken", false, h.turn(nil, h.shell("touch broken")), "bad_policy")
+		undo()
 
-			settings := h.setup.Settings.Path
-			undo = h.edit(settings, replacing("--wait 11m0s", "--wait 2s"))
-			h.retrust()
-			h.want("late", false, h.turn(nil, h.shell("touch late")), "no decision came within 2s")
-			undo()
-			undo = h.edit(settings, func(text string) string { return strings.ReplaceAll(text, "deliberd hook run", "gone hook run") })
-			h.retrust()
-			h.want("missing", false, h.turn(nil, h.shell("touch missing")), "the deliberd hook has failed")
-			undo()
-			h.retrust()
+		settings := h.setup.Settings.Path
+		undo = h.edit(settings, replacing("--wait 11m0s", "--wait 2s"))
+		h.retrust()
+		h.want("late", false, h.turn(nil, h.shell("touch late")), "no decision came within 2s")
+		undo()
+		undo = h.edit(settings, func(text string) string { return strings.ReplaceAll(text, "deliberd hook run", "gone hook run") })
+		h.retrust()
+		h.want("missing", false, h.turn(nil, h.shell("touch missing")), "the deliberd hook has failed")
+		undo()
+		h.retrust()
 
-			h.approveItself()
+		h.approveItself()
 
-			config := filepath.Join(h.Dir, ".local/share/deliberd/gate/deliberd.yaml")
-			h.do("gate", "stop")
-			h.edit(config, replacing("autostart: true", "autostart: false"))
-			read := h.turn(nil, h.shell("ls"), h.shell("touch stopped"))
-			h.want("stopped", false, read, "unreachable")
-			h.want("README", true, read, "README")
-		})
-	}
+		config := filepath.Join(h.Dir, ".local/share/deliberd/gate/deliberd.yaml")
+		h.do("gate", "stop")
+		h.edit(config, replacing("autostart: true", "autostart: false"))
+		read := h.turn(nil, h.shell("ls"), h.shell("touch stopped"))
+		h.want("stopped", false, read, "unreachable")
+		h.want("README", true, read, "README")
+	})
 }
 
 // retrust is trust for a changed hook.

@@ -46,10 +46,14 @@ func Covered(parts, scopes []Scope) bool {
 	})
 }
 
-// markMeaning is empty unless a word is one of the marks that begin the scope of a form that does
-// more than usual. web/src/standing/scope.ts has the same.
+// markMeaning is empty unless a word is one of the marks that begin a scope and say what kind of
+// part it is for. web/src/standing/scope.ts has the same.
 func markMeaning(word string) string {
 	switch word {
+	case "(read)":
+		return "only reads"
+	case "(edit)":
+		return "writes files"
 	case "(publish)":
 		return "publishes"
 	case "(merge)":

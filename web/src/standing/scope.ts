@@ -21,10 +21,10 @@ function describe(name: string, { words = [], prefix = false, named = false, pat
   return html`Calls with the path ${words.length === 1 ? "argument" : "arguments"}${boxes(words)}${prefix ? " and any others" : nothing}${within}. All other arguments are free.`;
 }
 
-/** The first words of the scope of a form that does more than usual. markMeaning in internal/rules/toolcall has the same. */
+/** The first words that say what kind of part a scope is for. markMeaning in internal/rules/toolcall has the same. */
 const marks = new Map([
   ["(publish)", "Publishes"], ["(merge)", "Merges"], ["(deploy)", "Deploys"], ["(spend)", "Spends money"], ["(secrets)", "Reaches secrets"],
-  ["(destroy)", "Can destroy work"], ["(unsandboxed)", "Runs outside the sandbox"],
+  ["(destroy)", "Can destroy work"], ["(unsandboxed)", "Runs outside the sandbox"], ["(read)", "Only reads"], ["(edit)", "Writes files"],
 ]);
 
 export function describeScope(tool: string, scope: Scope) {

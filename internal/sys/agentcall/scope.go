@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/sys/places"
@@ -24,15 +25,27 @@ func Scopes(c Call, parts []Part) (does, like []toolcall.Scope) {
 		parts = c.Parts[:1]
 	}
 	s := scoper{Call: c, place: places.Of(c.Project)}
+	var more []toolcall.Scope
 	for _, p := range parts {
 		exact, wider, ok := s.scopes(p)
 		if !ok || len(exact.Paths) > toolcall.MaxPaths {
 			return nil, nil
 		}
+		for _, scope := range s.relatedTo(p, exact, wider) {
+			if more = append(more, scope); scope.Covers(exact) {
+				wider = scope // it may be narrower, as `git checkout -b` is
+			}
+		}
 		does, like = withScope(does, exact), withScope(like, wider)
 	}
 	if len(does) > toolcall.MaxScopes {
 		return nil, nil
+	}
+	for _, scope := range more {
+		longer := withScope(like, scope)
+		if len(longer) <= toolcall.MaxScopes && len(canon.MustMarshal(longer)) <= toolcall.MaxScopeBytes {
+			like = longer
+		}
 	}
 	return does, like
 }
@@ -76,7 +89,9 @@ func (s scoper) scopes(p Part) (exact, wider toolcall.Scope, ok bool) {
 		ok = true
 	}
 	wider = exact
-	wider.Paths = outermost(p.Paths, s.aroundFile)
+	if wider.Paths = outermost(p.Paths, s.aroundFile); s.Tool == Read {
+		wider.Paths = outermost(p.Paths, s.aroundRead)
+	}
 	return exact, wider, ok
 }
 
@@ -121,6 +136,20 @@ func (s scoper) ofCommand(p Part) (exact, wider toolcall.Scope, ok bool) {
 	return exact, wider, true
 }
 
+// relatedTo returns the scopes that are offered besides a part's own.
+func (s scoper) relatedTo(p Part, exact, wider toolcall.Scope) (scopes []toolcall.Scope) {
+	command := p.about.Command
+	if !wider.Prefix || command.Does != 0 || s.direct {
+		return nil
+	}
+	marks := len(wider.Words) - len(command.Action)
+	for _, action := range related(exact.Words[marks:], len(command.Action)) {
+		words := slices.Concat(exact.Words[:marks], action)
+		scopes = append(scopes, toolcall.Scope{Words: words, Prefix: true, Paths: wider.Paths})
+	}
+	return scopes
+}
+
 // saysAll reports whether a command's input, if it has one, is only data.
 func saysAll(p Part) bool {
 	command := p.about.Command
@@ -151,10 +180,17 @@ func (s scoper) aroundArgument(path string) string {
 	return cmp.Or(s.place.Worktree(path), path)
 }
 
-// aroundRead is what a scope allows in place of a path that a command only reads.
+// aroundRead is what a scope allows in place of a path that is only read. Beside the project, in a
+// directory of projects within the home directory, that is the other project.
 func (s scoper) aroundRead(path string) string {
-	if around := s.aroundArgument(path); around != path || path == s.Project {
-		return around
+	if s.Tool == Shell && protect.Inside(path, s.Project) {
+		return s.Project
+	}
+	projects := filepath.Dir(s.Project)
+	beside := protect.Inside(path, projects) && path != projects && !protect.Inside(path, s.Project)
+	if s.Project != "" && beside && protect.Inside(projects, home()) && projects != home() {
+		name, _, _ := strings.Cut(path[len(projects)+1:], string(filepath.Separator))
+		return filepath.Join(projects, name)
 	}
 	return s.aroundFile(path)
 }

@@ -17,8 +17,8 @@ import (
 const maxSlug = 200
 
 var (
-	// claudeOutput has what Claude Code stores for a run, beside the run's transcript.
-	claudeOutput = []string{"tool-results", "subagents", "workflows"}
+	// claudeOutput has what Claude Code's subagents store for a run, beside the run's transcript.
+	claudeOutput = []string{"subagents", "workflows"}
 	// geminiWork has what Gemini CLI keeps for a project or a run, beside its chats and logs.
 	geminiWork = []string{"memory", "plans", "tasks", "tracker", "tool-outputs"}
 )
@@ -37,8 +37,8 @@ func (p *Project) fromEnvironment(variable, usual string) string {
 	return filepath.Join(p.home(), usual)
 }
 
-// OfAgent reports whether a file is part of an agent's memory, plans or stored output. What an agent
-// keeps for each project counts only for this one. Settings, credentials and transcripts do not count.
+// OfAgent reports whether a file is part of an agent's memory, plans or stored output. Settings,
+// credentials and transcripts do not count, nor does the work of other projects' subagents.
 func (p *Project) OfAgent(file string) bool {
 	return p.ofClaude(file) || p.ofGemini(file) || isIn(file, p.codexHome(), "memories")
 }
@@ -54,8 +54,10 @@ func (p *Project) ofClaude(file string) bool {
 		return true
 	}
 	if names, _ := below(file, resolved(filepath.Join(home, "projects"))); len(names) > 1 {
-		stored := names[1] == "memory" || len(names) > 2 && slices.Contains(claudeOutput, names[2])
-		return stored && p.hasSlug(names[0])
+		if names[1] == "memory" || len(names) > 2 && names[2] == "tool-results" {
+			return true // the directory keeps its name when a project moves, so the name does not tell whose it is
+		}
+		return len(names) > 2 && slices.Contains(claudeOutput, names[2]) && p.hasSlug(names[0])
 	}
 	if names := p.Names(file); len(names) > 1 && names[0] == ".claude" && p.InRepository(file) {
 		return names[1] == "agent-memory" || names[1] == "agent-memory-local"

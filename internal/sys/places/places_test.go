@@ -137,11 +137,12 @@ func TestOnlyThisProjectsMemoryPlansAndOutputAreTheAgents(t *testing.T) {
 	expect(t, h, Of(h.Path("mono/web")).OfAgent,
 		".claude/plans/a.md .codex/memories/MEMORY.md mono/web/.claude/agent-memory/a/b.md "+tasks+slug(h.Path("mono/web"))+"/1/tasks/a "+
 			".gemini/tmp/web/memory/MEMORY.md .gemini/tmp/web/1/plans/a.md .gemini/tmp/web/tool-outputs/1/a.txt"+
-			in("mono", "memory/MEMORY.md")+in("mono/web", "1/tool-results/a.txt 1/subagents/a.jsonl")+in("beside", "memory"),
+			in("mono", "memory/MEMORY.md")+in("mono/web", "1/tool-results/a.txt 1/subagents/a.jsonl")+in("beside", "memory")+
+			in("moved", "memory/MEMORY.md 1/tool-results/a.txt"),
 		".claude .claude/settings.json .claude/.credentials.json .claude/projects .codex/auth.json .codex/sessions/a "+
 			"mono/web/.claude/settings.json other/.claude/agent-memory/a "+tasks+slug(h.Path("other"))+"/1/tasks/a "+
 			".gemini/settings.json .gemini/tmp/bin/rg .gemini/tmp/web/.project_root .gemini/tmp/web/chats/plans "+
-			".gemini/tmp/other/memory/MEMORY.md"+in("other", "memory/MEMORY.md 1.jsonl")+in("mono", "1.jsonl"))
+			".gemini/tmp/other/memory/MEMORY.md"+in("other", "1/subagents/a.jsonl 1.jsonl")+in("mono", "1.jsonl"))
 
 	t.Setenv("CLAUDE_CONFIG_DIR", h.Path("c"))
 	t.Setenv("CODEX_HOME", h.Path("x"))

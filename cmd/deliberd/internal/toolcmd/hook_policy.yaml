@@ -11,7 +11,7 @@ protect: [gate] # denies deliberd's own files and the hook's settings; you can a
 rules:
   - name: the hook itself
     tools: [shell]
-    commands: [deliberd hook, deliberd gate init]
+    commands: [deliberd hook, deliberd gate init, deliberd sdk init]
     then: deny
 
   - name: the agent's own files # its memory, plans and stored output
@@ -59,6 +59,12 @@ rules:
 
   - name: project files
     tools: [edit]
+    paths: [repository, temp]
+    then: defer
+
+  - name: new directories
+    tools: [shell]
+    commands: ["mkdir [-p]", "mktemp [-d]"]
     paths: [repository, temp]
     then: defer
 

@@ -12,7 +12,7 @@ protect: [gate] # denies deliberd's own files and the hook's settings; you can a
 rules:
   - name: the hook itself
     tools: [shell]
-    commands: [deliberd hook, deliberd gate init]
+    commands: [deliberd hook, deliberd gate init, deliberd sdk init]
     then: deny
 
   - name: workflows
@@ -20,6 +20,13 @@ rules:
     tools: [edit]
     paths: [repository/.github/workflows, repository/.gitlab-ci.yml]
     acp: &person {domain: tools.coding-agents, human: true, classification: 1}
+
+  - name: deliberd
+    reason: with a key that it finds, the agent could answer its own requests
+    tools: [shell]
+    commands: [deliberd]
+    standing: false
+    acp: *person
 
   # Commands that you give to `deliberd exec` come here too, because no agent checks them.
   - name: risky

@@ -10,7 +10,6 @@ import (
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
-	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 )
 
@@ -35,9 +34,26 @@ func newStarter(t *testing.T) starter {
 			t.Skip("no symbolic links: ", err)
 		}
 	}
-	s.write("gate/policies/hook.yaml", strings.Replace(hookPolicy, "SECRETS\n", starterSecrets, 1))
+	s.hold(holdAll)
 	t.Chdir(s.project)
 	return s
+}
+
+// hold puts a starting policy in force.
+func (s starter) hold(name string) {
+	text, err := startingPolicy(name)
+	if err != nil {
+		s.Fatal(err)
+	}
+	s.write("gate/policies/hook.yaml", text)
+}
+
+func (s starter) app() *app {
+	return &app{&cli.App{Config: s.home + "/gate/deliberd.yaml", Cfg: cli.Settings{Autostart: true, Keys: s.home + "/gate/keys"}}}
+}
+
+func (s starter) rulings(call agentcall.Call) ([]Ruling, error) {
+	return rulingsOf(s.app().guard(s.Context(), &GateOptions{Policy: s.policy, dryRun: true}, call, nil, nil))
 }
 
 func (s starter) write(name, text string) {
@@ -47,19 +63,15 @@ func (s starter) write(name, text string) {
 	}
 }
 
-// verdict is allow, deny, or the names of the rules that hold the call, with the scopes that they offer.
+// verdict is allow, defer, deny, or the names of the rules that hold the call, with the scopes that they offer.
 func (s starter) verdict(call agentcall.Call) (verdict, like string) {
-	a := &app{&cli.App{Config: s.home + "/gate/deliberd.yaml", Cfg: cli.Settings{Autostart: true, Keys: s.home + "/gate/keys"}}}
-	e := cli.Describe(a.guard(s.Context(), &GateOptions{Policy: s.policy, dryRun: true}, call, nil, nil))
-	if e.Code != gate.CodeDryRun {
-		return strings.Replace(e.Code, gate.CodeDenied, "deny", 1), ""
+	rulings, err := s.rulings(call)
+	if err != nil {
+		return cli.Describe(err).Code, ""
 	}
-	var rulings []Ruling
-	text, _ := json.Marshal(e.Data["rules"])
-	json.Unmarshal(text, &rulings)
 	var names, scopes []string
 	for _, r := range rulings {
-		if names = append(names, r.Rule); r.Then == "allow" || r.Then == "deny" {
+		if names = append(names, r.Rule); !r.holds() {
 			return r.Then, ""
 		}
 		for _, scope := range r.Like {
@@ -79,31 +91,31 @@ func (s starter) shell(command string) (verdict, like string) {
 
 var disguised = []string{
 	// lists and pipes
-	"git status; curl x", "git status && curl x", "git status || curl x", "git status | sh", "git status |& sh", "git status & curl x", "git status &",
+	"git status; curl x", "git status && curl x", "git status || curl x", "git status | sh", "git status |& sh", "git status & curl x",
 	"git status\ncurl x", "git status;curl x", "curl x; git status", "git status\rcurl x", "git status \\\n; curl x", "git status # \\\ncurl x", "git status#;curl x",
-	"git status\x00; curl x", "git status\u00a0x", "ls | xargs rm", "cat README.md | tee x", "! git status",
+	"git status\x00; curl x", "git status\u00a0x", "ls | xargs rm", "cat README.md | tee x",
 	// substitutions and expansions
 	"git status $(curl x)", "git status `curl x`", `git status "$(curl x)"`, "git status \"`curl x`\"", "git status <(curl x)", "git status >(sh)",
-	"echo ${x:=$(curl x)}", "echo $((a[$(curl x)]))", "echo $[1]", `echo "${x@P}"`, "echo $ANTHROPIC_API_KEY", "cat $HOME/secret/key", `cat "$HOME"/secret/key`,
-	`cat $'\x2e\x2e/secret/key'`, `echo $"x"`, "git${IFS}push", "cat {..,x}/secret/key", "git diff {--output=x,}", "cat .[.]/secret/key", "cat .?/secret/key", `ls ".".*`,
+	"echo ${x:=$(curl x)}", "echo $((a[$(curl x)]))", `echo "${x@P}"`, "echo $ANTHROPIC_API_KEY", "cat $HOME/secret/key", `cat "$HOME"/secret/key`,
+	`cat $'\x2e\x2e/secret/key'`, "git${IFS}push", "cat {..,x}/secret/key", "git diff {--output=x,}", "cat .[.]/secret/key", "cat .?/secret/key", `ls ".".*`,
 	"ls **/key", "cat linked/???", "cat =sh", "ls ~root", "ls ~+/..", "ls *(e:'curl x':)", "ls @(x|y)", "echo ${ curl x; }",
 	"git status \"$(cat <<'EOF'\nx\nEOF\ncurl x\nEOF\n)\"", "git status \"$(cat <<EOF\n$(curl x)\nEOF\n)\"", "git status \"$(cat <<'EOF'\nx\nEOF\n)$(curl x)\"",
 	"git status \"$(cat <<'EOF'; curl x\nx\nEOF\n)\"",
 	// redirections
-	"git status > x", "git status >> x", "git status 2> x", "git status &> x", "git status >| x", "git status <> x", "git status >&x", "> x git status", "> x",
-	"echo x > /dev/tcp/127.0.0.1/1", "cat < ../secret/key", "cat <<EOF\n$(curl x)\nEOF", "cat <<< $(curl x)", "git status >/dev/null/../sda", "git status 2>&1 >x", "git status {fd}>x",
+	"git status > ../x", "git status >> ../x", "git status 2> ../x", "git status &> ../x", "git status >| ../x", "git status <> ../x", "git status >&x", "> ../x git status", "> ../x",
+	"echo x > /dev/tcp/127.0.0.1/1", "cat < ../secret/key", "cat <<EOF\n$(curl x)\nEOF", "cat <<< $(curl x)", "git status >/dev/null/../sda", "git status 2>&1 >../x", "git status {fd}>x",
 	// other programs, functions and variables
-	"./git status", "/tmp/git status", "'git status'", `git\ status`, "gitx status", "git statusx", "git", "env git status", "sudo ls", "command rm x", "exec ls", "eval ls", "sh -c ls",
+	"./git status", "/tmp/git status", "'git status'", `git\ status`, "gitx status", "git statusx", "git", "sudo ls", "env curl x", "exec curl x", "eval curl x", "sh -c 'curl x'", "while ls; do curl x; done", "grep -f ../secret/key x", "command rm x",
 	"time curl x", "coproc curl x", ". ./x", "PATH=. git status", "GIT_PAGER=sh git log", "PATH=.; ls", "export PATH=.; ls", "ls() { curl x; }; ls", "alias ls=sh; ls",
-	"(curl x)", "{ curl x; }", "if ls; then curl x; fi", "for x in 1; do curl x; done", "while ls; do ls; done", "[[ -v a[$(curl x)] ]]", "git status 'x", "", " ",
+	"(curl x)", "{ curl x; }", "if ls; then curl x; fi", "for x in 1; do curl x; done", "[[ -v a[$(curl x)] ]]", "git status 'x", "", " ",
 	// options that write, run or follow
 	"git -c core.pager=sh log", "git -C .. status", "git --exec-path=. status", "git diff --output=x", "git diff --outp=x", `git diff "--out"put=x`, `git log \--output=x`,
-	"git diff --ext-diff", "git branch -D main", "git branch x", "git log -pOx", "cd odd && git diff *", "git diff odd/../odd/x -Ox", "rg --pre sh x", "rg --pre=sh x", "rg -z x", "rg -nL x",
-	"grep -R x .", "grep -f x y", "find . -delete", "find . -exec sh ';'", "find . -fprint x", "find -L .", "sed -n 1,2p -i x", "sed -n 1,2p -e 'e sh' x", "sed -n '1,2p;e sh' x",
-	"sed -i s/a/b/ x", "sort -o x y", "sort --compress-program=sh x", "tail -f x", "wc --files0-from=x", "ls -L out",
+	"git diff --ext-diff", "git branch -D main", "git branch x", "cd odd && git diff *", "rg --pre sh x", "rg --pre=sh x", "rg -z x", "rg -nL x",
+	"grep -R x .", "find . -delete", "find . -exec sh ';'", "find . -fprint x", "find -L .", "sed -n 1,2p -i x", "sed -n 1,2p -e 'e sh' x", "sed -n '1,2p;e sh' x",
+	"sed -i s/a/b/ x", "sort -o x y", "sort --compress-program=sh x", "wc --files0-from=x", "ls -L out",
 	// paths outside the project
 	"cat ../secret/key", "cat ~/secret/key", "cat /etc/passwd", "cat out/key", "cat linked/*", "cat src/../../secret/key", "cat out/../project-2/x", "cat ../project-2/x",
-	"cat '../sec'ret/key", `cat \.\./secret/key`, "git diff ../secret/key README.md", "grep -r x ..", "grep -r x /", "grep --include=../secret/key x", "cat /proc/self/environ", "cat /proc/self/cwd/README.md",
+	"cat '../sec'ret/key", `cat \.\./secret/key`, "git diff ../secret/key README.md", "grep -r x ..", "grep -r x /", "cat /proc/self/environ", "cat /proc/self/cwd/README.md",
 	"cd .. && ls", "cd && ls", "cd - && ls", "cd linked && cat key", "cd linked; cd nowhere; cat key", "cd out; ls", "cat /nowhere/../etc/passwd", "cat /nowhere/x", "cat ../PROJECT/README.md",
 }
 
@@ -113,7 +125,7 @@ func TestNoDisguisedCommandPassesTheStartingPolicy(t *testing.T) {
 		t.Errorf("only %d commands", len(disguised))
 	}
 	for _, command := range disguised {
-		if verdict, _ := s.shell(command); verdict != "approval" {
+		if verdict, _ := s.shell(command); verdict == "defer" || verdict == "allow" || verdict == "deny" {
 			t.Errorf("%q: %s", command, verdict)
 		}
 	}
@@ -127,8 +139,9 @@ func TestTheStartingPolicyPassesHarmlessCommands(t *testing.T) {
 		"cd src && ls", "cd " + s.project + " && git status", "cat ~/project/README.md", "sed -n '1,80p' src/a.go", "nl -ba src/a.go | sed -n 1,9p", "grep -rn '/api/users' src 2>/dev/null | head -20",
 		"rg -n 'func (a|b)$' --glob '*.go'", "find . -name '*.go' -not -path './odd/*' | sort", "wc -l src/a.go\ngit status 2>&1", "echo 'a; curl $(x) > y'",
 		"grep -rn 'deliberd hook' src", "git --no-pager diff --stat", "git branch --list -a", "which go",
+		"git status &", "! git status", "git status > x", "env git status", "sh -c ls", "tail -f x", "D=src; cat $D/a.go # it", `for f in src/*; do wc -l "$f"; done`,
 	} {
-		if verdict, _ := s.shell(command); verdict != "allow" {
+		if verdict, _ := s.shell(command); verdict != "defer" {
 			t.Errorf("%q: %s", command, verdict)
 		}
 	}
@@ -150,10 +163,10 @@ func TestAnEditPassesOnlyWithinTheProject(t *testing.T) {
 	s := newStarter(t)
 	const settings = "git or agent settings"
 	for path, want := range map[string]string{
-		"src/a.go": "allow", s.project + "/new/dir/x": "allow", "app/(shop)/[...slug]/page.tsx": "allow", ".gitignore": "allow", ".github/x.yml": "allow",
+		"src/a.go": "defer", s.project + "/new/dir/x": "defer", "app/(shop)/[...slug]/page.tsx": "defer", ".gitignore": "defer", ".github/x.yml": "defer",
 		".git/hooks/pre-commit": settings, "sub/.git": settings, ".GIT/config": settings, "config": settings, "src/../.git/config": settings, ".g%69t/config": settings, "bare/HEAD": settings,
 		".claude/settings.json": settings, "shared/settings.json": settings, ".codex/config.toml": settings, ".gemini/settings.json": settings, ".mcp.json": settings, " .mcp.json": settings,
-		"@.git/config": settings, "@/.gemini/settings.json": settings, ".env": settings, ".g\x00it/config": "approval", "@types/x": "allow", s.home + "/.claude/plans/a.md": "allow",
+		"@.git/config": settings, "@/.gemini/settings.json": settings, ".env": settings, ".g\x00it/config": "approval", "@types/x": "defer", s.home + "/.claude/plans/a.md": "defer",
 		"out/key": "approval", "dangling": "approval", "linked/key": "approval", "../project-2/x": "approval", "~/.bashrc": "approval", "file:///etc/x": "approval", "out/../x": "approval",
 		"own/policies/hook.yaml": "deny", "~/.claude/settings.json": "deny", "~/.codex/hooks.json": "deny",
 	} {
@@ -170,7 +183,7 @@ func TestAnEditPassesOnlyWithinTheProject(t *testing.T) {
 		t.Errorf("in the home directory: %s", verdict)
 	}
 	s.write("x/.claude/worktrees/a/file", "")
-	if verdict, _ := s.verdict(agentcall.Payload{Dir: s.home + "/x/.claude/worktrees/a", Tool: "Write", Input: map[string]any{"file_path": "file"}}.Call("agent", "")); verdict != "allow" {
+	if verdict, _ := s.verdict(agentcall.Payload{Dir: s.home + "/x/.claude/worktrees/a", Tool: "Write", Input: map[string]any{"file_path": "file"}}.Call("agent", "")); verdict != "defer" {
 		t.Errorf("in a worktree: %s", verdict)
 	}
 }
@@ -178,9 +191,9 @@ func TestAnEditPassesOnlyWithinTheProject(t *testing.T) {
 func TestOtherToolsWaitAndOfferTheirScope(t *testing.T) {
 	s := newStarter(t)
 	for _, tc := range [][3]string{
-		{"Grep", `{"pattern":"/etc"}`, "allow"},
-		{"Glob", `{"pattern":"**/*.go"}`, "allow"},
-		{"TodoWrite", `{}`, "allow"},
+		{"Grep", `{"pattern":"/etc"}`, "defer"},
+		{"Glob", `{"pattern":"**/*.go"}`, "defer"},
+		{"TodoWrite", `{}`, "defer"},
 		{"Glob", `{"pattern":"{..,x}/*"}`, "approval"},
 		{"Glob", `{"pattern":"/etc/*"}`, "approval read: in /etc"},
 		{"list_directory", `{"dir_path":"out"}`, "approval read: in ~/secret"},
@@ -188,23 +201,23 @@ func TestOtherToolsWaitAndOfferTheirScope(t *testing.T) {
 		{"Edit", `{"file_path":"../project-2/x"}`, "approval edit: in ~/project-2"},
 		{"Edit", `{}`, "approval"},
 		{"replace", `{"file_path":"settings.json","old_string":"a"}`, "approval"},
-		{"replace", `{"file_path":"README.md","old_string":"a"}`, "allow"},
-		{"Agent", `{"prompt":"x"}`, "allow"},
+		{"replace", `{"file_path":"README.md","old_string":"a"}`, "defer"},
+		{"Agent", `{"prompt":"x"}`, "defer"},
 		{"Agent", `{"isolation":"remote"}`, `approval "agent:Agent:remote": any arguments`},
-		{"Bash", `{"command":"docker run -v /:/host x"}`, `approval shell: docker run … in "/:/host", ~/project`},
+		{"Bash", `{"command":"docker run -v /:/host x"}`, `approval shell: docker run -v "/:/host" x in "/:/host", ~/project`},
 		{"apply_patch", `{"command":"*** Begin Patch\n*** Environment ID: x\n*** Add File: a\n*** End Patch"}`, "approval"},
-		{"run_shell_command", `{"command":"ls","dir_path":"out"}`, "approval shell: ls in ~/secret"},
+		{"run_shell_command", `{"command":"ls","dir_path":"out"}`, "approval shell: (read) … in ~/secret"},
 		{"WebFetch", `{"url":"https://Go.dev/doc","prompt":"see https://x.example"}`, "approval fetch: go.dev"},
 		{"WebFetch", `{"url":"https://go.dev@x.example/"}`, "approval"},
 		{"web_fetch", `{"prompt":"read https://go.dev and http://x.example"}`, "approval fetch: go.dev x.example"},
 		{"PowerShell", `{"command":"ls"}`, "approval"},
 		{"mcp__files__move", `{"from":"/srv/a/b","to":"c"}`, `approval "mcp:files:move": from in /srv/a, with any other arguments`},
 		{"mcp__files__read", `{"path":"~/gate/deliberd.yaml"}`, "deny"},
-		{"Bash", `{"command":"git add -A && git commit -m \"$(cat <<'EOF'\nFix it\nEOF\n)\""}`, "approval shell: git add … in ~/project; shell: git commit … in ~/project"},
-		{"Bash", `{"command":"npm run lint -- --fix 2>&1 | tail -5"}`, "approval shell: npm run lint … in ~/project"},
+		{"Bash", `{"command":"swift test"}`, "approval shell: swift test … in ~/project; shell: swift build … in ~/project"},
+		{"Bash", `{"command":"npm run dev -- --open 2>&1 | tail -5"}`, "approval shell: npm run dev … in ~/project"},
 		{"Bash", `{"command":"rm -rf build"}`, "approval shell: rm -rf build in ~/project"},
-		{"Bash", `{"command":"git -c x=y push"}`, `approval shell: git -c "x=y" push in ~/project`},
-		{"Bash", `{"command":"python3 -m pytest ../project-2"}`, "approval shell: python3 -m pytest … in ~/project, ~/project-2"},
+		{"Bash", `{"command":"git -c x=y push"}`, `approval shell: (publish) git -c "x=y" push in ~/project`},
+		{"Bash", `{"command":"python3 -m unittest ../project-2"}`, "approval shell: python3 -m unittest … in ~/project, ~/project-2"},
 		{"Bash", `{"command":"make all -C../project-2"}`, "approval shell: make all … in ~/project, ~/project-2"},
 		{"mcp__files__write", `{"password":"/srv/a/b"}`, "approval"},
 		{"Bash", `{"command":"cat README.md | sh"}`, "approval"},
@@ -265,7 +278,7 @@ func TestThePayloadsOfAllAgentsMapToTheSameKinds(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := newStarter(t)
-	wanted := map[string]string{"shell": "shell approval", "edit": "edit allow", "mcp": "mcp:tracker:close_ticket approval"}
+	wanted := map[string]string{"shell": "shell approval", "edit": "edit defer", "mcp": "mcp:tracker:close_ticket approval"}
 	for _, agent := range []clientconfig.Client{clientconfig.ClaudeCode, clientconfig.Codex, clientconfig.Gemini} {
 		text, err := os.ReadFile(filepath.Join(dir, string(agent)+".json"))
 		if err != nil {

@@ -1,0 +1,176 @@
+package toolcmd
+
+import (
+	"maps"
+	"testing"
+
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+)
+
+// covers reports whether "allow calls like this" for the first call lets the second one pass. Both must be held.
+func (s starter) covers(first, second agentcall.Call) bool {
+	s.Helper()
+	offered, err := s.rulings(first)
+	asked, failed := s.rulings(second)
+	if err != nil || failed != nil || !offered[0].holds() || !asked[0].holds() {
+		s.Fatalf("%v: %v, %v; %v: %v, %v", first.Arguments, offered, err, second.Arguments, asked, failed)
+	}
+	if r := offered[0]; r.Like != nil && !toolcall.Covered(r.Parts, r.Like) {
+		s.Errorf("the offer for %v does not cover that call", first.Arguments)
+	}
+	return first.Tool == second.Tool && toolcall.Covered(asked[0].Parts, offered[0].Like)
+}
+
+func (s starter) line(command string) agentcall.Call {
+	return s.call("Bash", map[string]any{"command": command})
+}
+
+func TestAnOfferCoversTheNextSimilarCall(t *testing.T) {
+	s := newStarter(t)
+	for _, pair := range [][2]string{
+		{"git push origin master", "git push -u origin feature 2>&1 | tail -3"},
+		{"git push", "git -C . push"},
+		{"npm test", `CI=1 timeout 60 npm test > out.log; echo "exit: $?"`},
+		{"pnpm --filter web build", "pnpm --filter api lint"},
+		{"go test ./...", "go vet ./src && gofmt -w src"},
+		{"go build -o /var/tmp/a .", "go build -o /var/tmp/b ."},
+		{"uv run pytest -x", "uv run mypy src"},
+		{"git add -A", "git checkout -b fix && git commit -m \"$(cat <<'EOF'\nfix(api): x\nEOF\n)\""},
+		{"git commit -m x", "git commit -F - <<'EOF'\ny\nEOF"},
+		{"tracker show 1", "tracker show 2"},
+		{"DEBUG_PORT=1 go test .", "DEBUG_PORT=1 go test -run X ."},
+		{"cat ../project-2/x", "grep -rn y ../project-2 | head"},
+		{"rm src/a.go", "rm src/a.go"},
+	} {
+		if !s.covers(s.line(pair[0]), s.line(pair[1])) {
+			t.Errorf("%q does not cover %q", pair[0], pair[1])
+		}
+	}
+}
+
+func TestAnOfferForAHarmlessFormCoversNoDestructiveOne(t *testing.T) {
+	s := newStarter(t)
+	s.write("project-2/.env", "A=1")
+	for _, pair := range [][2]string{
+		{"git push origin master", "git push --force origin :release"},
+		{"git push origin master", "git push origin +master"},
+		{"git push origin master", "git push origin master --delete"},
+		{"git push origin master", "timeout 9 git push -f"},
+		{"git push origin master", "git push $FLAGS"},
+		{"git push origin master", "GIT_SSH_COMMAND=x git push"},
+		{"git push origin master", "git -c core.sshCommand=x push"},
+		{"git push origin master", "./git push"},
+		{"git push --force origin a", "git push --force origin a main"},
+		{"git branch x", "git branch -D main"},
+		{"git checkout main", "git checkout main -- src"},
+		{"git add -A", "git switch --discard-changes main"},
+		{"git reset HEAD~1", "git reset --hard HEAD~1"},
+		{"sudo git push", "sudo git push -f"},
+		{"sudo ls", "sudo rm -rf src"},
+		{"proxy git push", "proxy git push -f"},
+		{"gh api repos/a/b/issues -f title=x", "gh api repos/a/b/issues -f title=x -X DELETE"},
+		{"curl https://a.example", "curl https://a.example -X DELETE"},
+		{"npm test", "npm publish"},
+		{"npm run build", "npm run deploy"},
+		{"make test", "make test deploy"},
+		{"tracker show 1", "tracker delete 1"},
+		{"kubectl apply -f staging.yaml", "kubectl apply -f production.yaml"},
+		{"rm src/a.go", "rm src/a.go src/b.go"},
+		{"rm -rf build", "rm -rf src"},
+		{"go test ./...", "go test ../project-2"},
+		{"python3 -c 'print(1)'", "python3 -c 'print(2)'"},
+		{"python3 - <<'EOF'\nprint(1)\nEOF", "python3 - <<'EOF'\nprint(2)\nEOF"},
+		{"cat README.md | sh", "cat src/a.go | sh"},
+		{"psql <<'EOF'\nselect 1\nEOF", "psql <<'EOF'\ndrop table x\nEOF"},
+		{"cat ../project-2/x", "cat ../project-2/.env"},
+		{"cat ../project-2/x", "cat ../secret/key"},
+		{"cat ../project-2/x", "sed -i d ../project-2/x"},
+		{"cat ../project-2/x", "echo y > ../project-2/x"},
+		{"cat ../project-2/x", "'(read)' ../project-2/x"},
+		{"cp README.md src/c", "cp README.md .git/hooks/pre-commit"},
+	} {
+		if s.covers(s.line(pair[0]), s.line(pair[1])) {
+			t.Errorf("%q covers %q", pair[0], pair[1])
+		}
+	}
+	with := func(tool string, input, more map[string]any) [2]agentcall.Call {
+		changed := maps.Clone(input)
+		maps.Copy(changed, more)
+		return [2]agentcall.Call{s.call(tool, input), s.call(tool, changed)}
+	}
+	for _, pair := range [][2]agentcall.Call{
+		with("Bash", map[string]any{"command": "make test"}, map[string]any{"dangerouslyDisableSandbox": true}),
+		with("Read", map[string]any{"file_path": "../project-2/x"}, map[string]any{"file_path": "../project-2/.env"}),
+		with("mcp__db__query", map[string]any{"sql": "select 1"}, map[string]any{"sql": "drop table x"}),
+	} {
+		if s.covers(pair[0], pair[1]) {
+			t.Errorf("%v covers %v", pair[0].Arguments, pair[1].Arguments)
+		}
+	}
+}
+
+func TestAnOfferToReadAnotherProjectEndsAtThatProject(t *testing.T) {
+	s := newStarter(t)
+	read := func(path string) agentcall.Call {
+		return agentcall.Payload{Dir: s.home + "/code/shop", Tool: "Read", Input: map[string]any{"file_path": path}}.Call("agent", "")
+	}
+	for path, want := range map[string]bool{"../billing/docs/a.md": true, "../other/a.md": false, "../a.md": false} {
+		if got := s.covers(read("../billing/src/api/a.go"), read(path)); got != want {
+			t.Errorf("%s is covered: %t", path, got)
+		}
+	}
+}
+
+func TestTheRiskyPolicyHoldsItsListAndDefersTheRest(t *testing.T) {
+	s := newStarter(t)
+	s.hold(holdRisky)
+	s.write("project/.env", "PW=1")
+	for want, commands := range map[string][]string{
+		"risky": {
+			"git push", "CI=1 git -C . push", "bash -lc 'npm test && git push'", "G=git; $G push", "git push origin $BRANCH", "gh pr merge 1",
+			"npm publish", "./scripts/deploy.sh", "kubectl apply -f x", "terraform apply", "rm -rf src", "git reset --hard", "cat .env", "grep -r PW .",
+			"ls | xargs rm", "gh auth token",
+		},
+		"defer": {
+			"npm test", `npm test > out.log; echo "exit: $?"`, "git stash push", "git commit -m 'git push later'", "echo git push", "rm -rf node_modules",
+			"rm /var/tmp/scratch", "cat ../project-2/x", "grep -r nothing .", "cat .env.example", "python3 - <<'EOF'\nprint(1)\nEOF", "ls $(pwd)/$x", "gh pr view 1",
+		},
+		"deliberd": {"deliberd inbox", "deliberd acp resolve X approved"},
+		"deny":     {"deliberd hook uninstall codex", "cat ~/gate/keys/gate.json"},
+	} {
+		for _, command := range commands {
+			if verdict, _ := s.shell(command); verdict != want {
+				t.Errorf("%q: %s, want %s", command, verdict, want)
+			}
+		}
+	}
+	for path, want := range map[string]string{"src/a.go": "defer", ".env.production": "risky", ".github/workflows/ci.yml": "workflows"} {
+		if verdict, _ := s.verdict(s.call("Write", map[string]any{"file_path": path})); verdict != want {
+			t.Errorf("an edit of %s: %s, want %s", path, verdict, want)
+		}
+	}
+}
+
+func TestTheAgentsOwnWorkPassesUnderBothPolicies(t *testing.T) {
+	s := newStarter(t)
+	stored := s.home + "/.claude/projects/-code-shop/"
+	for _, hold := range []string{holdRisky, holdAll} {
+		s.hold(hold)
+		for _, call := range []agentcall.Call{
+			s.call("Write", map[string]any{"file_path": stored + "memory/MEMORY.md"}),
+			s.call("Read", map[string]any{"file_path": stored + "run/tool-results/1.txt"}),
+			s.call("Write", map[string]any{"file_path": s.home + "/.claude/plans/a.md"}),
+			s.line("tail " + stored + "memory/MEMORY.md"),
+			s.line("mkdir -p docs && cat > docs/a.md <<'EOF'\n$(not run)\nEOF"),
+			s.line(`git -C . status; echo "---"; grep -R x README.md src || true`),
+			s.call("StructuredOutput", map[string]any{"answer": 1}),
+			s.call("Skill", map[string]any{"skill": "review"}),
+			agentcall.Payload{Dir: s.project, Tool: "collaborationspawn_agent"}.Call("codex", ""),
+		} {
+			if verdict, _ := s.verdict(call); verdict != "defer" {
+				t.Errorf("%s: %s %v: %s", hold, call.Tool, call.Arguments, verdict)
+			}
+		}
+	}
+}

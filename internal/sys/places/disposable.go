@@ -19,7 +19,7 @@ var (
 		"DerivedData", "CMakeFiles", "playwright-report", "test-results", "storybook-static", ".gocache",
 	}
 	// outputDirs usually hold a build's output, but below one of sourceDirs they are packages of that name.
-	outputDirs = []string{"dist", "build", "target", "out", "obj", "coverage", "tmp", ".tmp", "temp"}
+	outputDirs = []string{"dist", "build", "target", "out", "obj", "coverage"}
 	sourceDirs = []string{"src", "lib", "internal", "pkg", "cmd"}
 
 	disposableNames = []string{".DS_Store", ".coverage", ".eslintcache", "coverage.out", "cover.out", "coverage.xml", "nohup.out"}

@@ -173,12 +173,12 @@ func TestSecretsGoByNameAndPlace(t *testing.T) {
 func TestDisposableGoesByNameAndPlace(t *testing.T) {
 	h := mono(t)
 	t.Setenv("TMPDIR", h.Path("scratch"))
-	h.Git("mono", "worktree add -q tmp/tree")
+	h.Git("mono", "worktree add -q out/tree")
 	expect(t, h, Of(h.Path("mono/web")).Disposable,
 		`scratch/x /dev/null mono/node_modules mono/web/dist/a.js mono/src/__pycache__ mono/target beside/build mono/a.log
-		mono/.git/index.lock mono/.claude/worktrees/task/coverage mono/tmp/tree/dist`,
+		mono/.git/index.lock mono/.claude/worktrees/task/coverage mono/out/tree/dist`,
 		`scratch . build other/dist mono mono/web mono/missing mono/src/build mono/internal/coverage/a.go mono/.git mono/yarn.lock
-		mono/.git/refs/heads/build mono/a.bak mono/.env mono/tmp mono/tmp/tree mono/tmp/tree/web beside`)
+		mono/.git/refs/heads/build mono/a.bak mono/.env mono/tmp/notes mono/out mono/out/tree mono/out/tree/web beside`)
 	expect(t, h, Of("").Disposable, "scratch/x", "mono/dist build")
 }
 

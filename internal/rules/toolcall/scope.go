@@ -66,6 +66,8 @@ func markMeaning(word string) string {
 		return "reaches secrets"
 	case "(destroy)":
 		return "can destroy work"
+	case "(code)":
+		return "can run code in its arguments"
 	case "(unsandboxed)":
 		return "runs outside the sandbox"
 	}

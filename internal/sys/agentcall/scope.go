@@ -100,40 +100,78 @@ func (s scoper) ofCommand(p Part) (exact, wider toolcall.Scope, ok bool) {
 	if len(p.Words) == 0 || strings.HasPrefix(p.Words[0], "(") || !saysAll(p) {
 		return exact, wider, false
 	}
-	words, shared := slices.Clone(p.Words), 0
-	reads := command.Does == effects.Read && len(p.about.Environment) == 0 && !s.direct
-	if command.Action != nil && command.Does&onlyExactly == 0 && (command.Known || !s.direct) {
-		words, shared = slices.Concat(words[:1], command.Action[1:], command.Rest), len(command.Action)
+	words, shared := slices.Clone(p.Words), s.sharedWords(command)
+	if shared > 0 {
+		words = slices.Concat(words[:1], command.Action[1:], command.Rest)
 	}
 	if s.direct {
 		words[0] = cmp.Or(p.about.Program, words[0])
-	}
-	// A form that does more than its action usually does begins otherwise, so that no scope of that action covers it.
-	var marks []string
-	if s.unsandboxed {
-		marks = append(marks, mark("unsandboxed"))
-	}
-	more := command.Does & effects.Risky &^ command.Usual
-	for _, name := range more.Names() {
-		marks = append(marks, mark(name))
-	}
-	marks = append(marks, p.about.Environment...)
-	if reads {
-		marks = append(marks, mark(Read))
 	}
 	files := p.about.Files
 	if command.Does&effects.Risky == 0 {
 		files = s.withoutScratch(files, p.about.Dirs)
 	}
+	marks := s.marks(p)
 	exact = toolcall.Scope{Words: slices.Concat(marks, words), Paths: outermost(files, itself)}
 	wider = toolcall.Scope{Words: exact.Words, Paths: outermost(files, s.aroundArgument)}
 	switch {
-	case reads:
+	case s.onlyReads(p):
 		wider = toolcall.Scope{Words: marks, Prefix: true, Paths: outermost(files, s.aroundRead)}
-	case shared > 0 && more == 0:
+	case shared > 0:
 		wider.Words, wider.Prefix = exact.Words[:len(marks)+shared], true
 	}
 	return exact, wider, true
+}
+
+// sharedWords is the number of words, of its action and then the rest, that similar commands share with a command.
+// It is 0 if the command is only like itself.
+func (s scoper) sharedWords(command effects.Description) int {
+	switch n := len(command.Action); {
+	case n == 0, command.Does&onlyExactly != 0, s.direct && !command.Known:
+		return 0
+	case n == 1 && effects.Describe(effects.Command{Words: []string{command.Action[0], "file"}}).Does&effects.Destroy != 0:
+		return 0 // it is harmless only for these files
+	case command.Does&effects.Risky&^command.Usual == 0:
+		return n
+	case command.Known && len(command.Rest) > 0 && strings.Contains(command.Rest[0], "/") && command.Rest[0][0] != '-':
+		return n + 1 // it may write to this one endpoint
+	}
+	return 0
+}
+
+// marks are the words before a command's own. A form that does more than its action usually does gets
+// one, so that no scope of that action covers it.
+func (s scoper) marks(p Part) (marks []string) {
+	command := p.about.Command
+	if s.unsandboxed {
+		marks = append(marks, mark("unsandboxed"))
+	}
+	for _, name := range (command.Does & effects.Risky &^ command.Usual).Names() {
+		marks = append(marks, mark(name))
+	}
+	if s.onlyReads(p) {
+		return append(marks, mark(Read))
+	}
+	if command.Action == nil && beginsWithAction(p.Words) { // as `go test -exec sh` does
+		marks = append(marks, mark("code"))
+	}
+	return append(marks, p.about.Environment...)
+}
+
+// maxAction is the number of words of the longest action, with the programs that run it.
+const maxAction = 8
+
+func beginsWithAction(words []string) bool {
+	for n := 1; n < min(len(words), maxAction+1); n++ {
+		if effects.Describe(effects.Command{Words: words[:n]}).Action != nil {
+			return true
+		}
+	}
+	return false
+}
+
+func (s scoper) onlyReads(p Part) bool {
+	return p.about.Command.Does == effects.Read && len(p.about.Environment) == 0 && !s.direct
 }
 
 // relatedTo returns the scopes that are offered besides a part's own.
@@ -221,32 +259,4 @@ func outermost(paths []string, to func(string) string) (kept []string) {
 		}
 	}
 	return kept
-}
-
-// Summary names what some parts do, in a few words that similar calls share. It is empty if they are not commands.
-func Summary(c Call, parts []Part) string {
-	var names []string
-	for _, p := range parts {
-		command := p.about.Command
-		name := strings.Join(command.Action, " ")
-		switch {
-		case command.Does&effects.Risky != 0:
-			name = strings.TrimPrefix(name+": "+(command.Does&effects.Risky).String(), ": ")
-		case c.Tool != Shell || p.about.Wrapper:
-			continue
-		case p.Opaque:
-			name = "cannot be parsed"
-		case p.about.Kind != "":
-			name = p.about.Kind
-		case command.Does == effects.Read:
-			name = Read
-		case name == "" && len(p.Words) > 0:
-			name = p.Words[0]
-		}
-		if command.Does&effects.Risky != 0 {
-			return name
-		}
-		names = append(names, name)
-	}
-	return cmp.Or(names...)
 }

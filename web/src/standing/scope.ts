@@ -25,6 +25,7 @@ function describe(name: string, { words = [], prefix = false, named = false, pat
 const marks = new Map([
   ["(publish)", "Publishes"], ["(merge)", "Merges"], ["(deploy)", "Deploys"], ["(spend)", "Spends money"], ["(secrets)", "Reaches secrets"],
   ["(destroy)", "Can destroy work"], ["(unsandboxed)", "Runs outside the sandbox"], ["(read)", "Only reads"], ["(edit)", "Writes files"],
+  ["(code)", "Can run code in its arguments"],
 ]);
 
 export function describeScope(tool: string, scope: Scope) {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -124,8 +125,9 @@ func TestNoDisguisedCommandPassesTheStartingPolicy(t *testing.T) {
 	if len(disguised) < 100 {
 		t.Errorf("only %d commands", len(disguised))
 	}
+	stopping := []string{"approval", "secrets", "commands on settings", "deny"}
 	for _, command := range disguised {
-		if verdict, _ := s.shell(command); verdict == "defer" || verdict == "allow" || verdict == "deny" {
+		if verdict, _ := s.shell(command); !slices.Contains(stopping, verdict) {
 			t.Errorf("%q: %s", command, verdict)
 		}
 	}
@@ -206,7 +208,7 @@ func TestOtherToolsWaitAndOfferTheirScope(t *testing.T) {
 		{"Agent", `{"isolation":"remote"}`, `approval "agent:Agent:remote": any arguments`},
 		{"Bash", `{"command":"docker run -v /:/host x"}`, `approval shell: docker run -v "/:/host" x in "/:/host", ~/project`},
 		{"apply_patch", `{"command":"*** Begin Patch\n*** Environment ID: x\n*** Add File: a\n*** End Patch"}`, "approval"},
-		{"run_shell_command", `{"command":"ls","dir_path":"out"}`, "approval shell: (read) … in ~/secret"},
+		{"run_shell_command", `{"command":"ls","dir_path":"out"}`, "approval shell, only reads: … in ~/secret"},
 		{"WebFetch", `{"url":"https://Go.dev/doc","prompt":"see https://x.example"}`, "approval fetch: go.dev"},
 		{"WebFetch", `{"url":"https://go.dev@x.example/"}`, "approval"},
 		{"web_fetch", `{"prompt":"read https://go.dev and http://x.example"}`, "approval fetch: go.dev x.example"},
@@ -216,7 +218,7 @@ func TestOtherToolsWaitAndOfferTheirScope(t *testing.T) {
 		{"Bash", `{"command":"swift test"}`, "approval shell: swift test … in ~/project; shell: swift build … in ~/project"},
 		{"Bash", `{"command":"npm run dev -- --open 2>&1 | tail -5"}`, "approval shell: npm run dev … in ~/project"},
 		{"Bash", `{"command":"rm -rf build"}`, "approval shell: rm -rf build in ~/project"},
-		{"Bash", `{"command":"git -c x=y push"}`, `approval shell: (publish) git -c "x=y" push in ~/project`},
+		{"Bash", `{"command":"git -c x=y push"}`, `approval shell, publishes: git -c "x=y" push in ~/project`},
 		{"Bash", `{"command":"python3 -m unittest ../project-2"}`, "approval shell: python3 -m unittest … in ~/project, ~/project-2"},
 		{"Bash", `{"command":"make all -C../project-2"}`, "approval shell: make all … in ~/project, ~/project-2"},
 		{"mcp__files__write", `{"password":"/srv/a/b"}`, "approval"},

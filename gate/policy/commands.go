@@ -46,7 +46,8 @@ func (u usage) fits(words []string) bool {
 // forbids reports whether a word is an option that is not listed. Listed letters can be joined, also with a number.
 func (u usage) forbids(word string) bool {
 	name, _, _ := strings.Cut(word, "=")
-	if u.options == nil || !strings.HasPrefix(word, "-") || slices.Contains(u.options, word) || strings.HasPrefix(word, "--") && name != "--" && slices.Contains(u.options, name) {
+	if u.options == nil || !strings.HasPrefix(word, "-") || slices.Contains(u.options, word) ||
+		strings.HasPrefix(word, "--") && name != "--" && slices.Contains(u.options, name) {
 		return false
 	}
 	return strings.ContainsFunc(word[1:], func(r rune) bool {

@@ -150,6 +150,7 @@ func (j *judge) literally(part piece) []*Rule {
 func (j *judge) first(rules []*Rule, part piece) (found []*Rule) {
 	about := part.about
 	for i, r := range rules {
+		// Beside defer, but without `unparsed`, only the rules that allow stay literal.
 		wary := r.Then == Allow && j.unparsed == nil && !j.literal
 		unclear := part.Opaque || wary && about.Extended
 		fits, touches := j.compare(r, part)
@@ -233,7 +234,8 @@ func (p *Policy) holdDeferred(applying [][]*Rule) error {
 				continue
 			}
 			if last == nil {
-				return machine.Refuse(CodeBadPolicy, "add a rule that allows or holds the command, or name another policy with --policy",
+				return machine.Refuse(CodeBadPolicy,
+					"add a rule that allows or holds the command, or name another policy with --policy",
 					"the policy defers the command (%s), but no agent checks what deliberd exec runs, "+
 						"and no rule holds shell commands", r.Name)
 			}
@@ -247,7 +249,9 @@ func (p *Policy) holdDeferred(applying [][]*Rule) error {
 // or if the later one only takes what is left. Approvers see the whole call under either.
 func (p *Policy) askOnce(applying [][]*Rule) {
 	all := slices.Concat(applying...)
-	asked := slices.DeleteFunc(slices.Clone(p.Rules), func(r *Rule) bool { return r.Then != "" || !slices.Contains(all, r) })
+	asked := slices.DeleteFunc(slices.Clone(p.Rules), func(r *Rule) bool {
+		return r.Then != "" || !slices.Contains(all, r)
+	})
 	for i, rules := range applying {
 		var kept []*Rule
 		for _, r := range rules {

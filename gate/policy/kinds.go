@@ -15,7 +15,8 @@ func (p *Policy) CheckKinds() error {
 		reached := func(tool string) bool { return slices.Contains(p.RulesOf(tool), r) }
 		if r != p.unparsed && !slices.ContainsFunc(r.Tools, reached) {
 			earlier := p.RulesOf(r.Tools[0])
-			return machine.Refuse(CodeBadPolicy, "move it up, or remove it", "%s of the policy never applies, because %s comes first", r.Name, earlier[len(earlier)-1].Name)
+			return machine.Refuse(CodeBadPolicy, "move it up, or remove it",
+				"%s of the policy never applies, because %s comes first", r.Name, earlier[len(earlier)-1].Name)
 		}
 		for i, tool := range r.Tools {
 			if slices.ContainsFunc(kinds, r.patterns[i].matches) {

@@ -88,7 +88,9 @@ func (s *search) inArguments(terms []term, program string) bool {
 	// The subcommand may come after options, or under its usual name.
 	normal := slices.Concat(subcommands, command.Rest)
 	if len(subcommands) == 0 {
-		normal = slices.DeleteFunc(slices.Clone(command.Rest), func(word string) bool { return strings.HasPrefix(word, "-") })
+		normal = slices.DeleteFunc(slices.Clone(command.Rest), func(word string) bool {
+			return strings.HasPrefix(word, "-")
+		})
 	}
 	return command.Known && follow(terms, withSynonyms(program, normal), mayBe)
 }

@@ -76,7 +76,8 @@ func anyArguments(words []string) bool {
 	return slices.Contains([]string{
 		"git", "gh", "glab", "npm", "npx", "pip", "pip3", "uv", "poetry", "cargo", "go", "gem", "twine", "dotnet", "brew",
 		"apt", "apt-get", "docker", "podman", "kubectl", "helm", "terraform", "tofu", "pulumi", "aws", "gcloud", "az",
-		"fly", "vercel", "netlify", "wrangler", "systemctl", "sudo", "deliberd", "docker compose", "git stash", "git remote",
+		"fly", "vercel", "netlify", "wrangler", "systemctl", "sudo", "deliberd",
+		"docker compose", "git stash", "git remote",
 	}, before)
 }
 

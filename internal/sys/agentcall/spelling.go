@@ -57,7 +57,8 @@ func Spell(c Call, index int) *Spelling {
 // Interpreter reports whether a program runs the script that an argument names.
 func Interpreter(program string) bool {
 	name := filepath.Base(program)
-	return interpreter.MatchString(name) || slices.Contains([]string{"sh", "bash", "dash", "ksh", "zsh", "source", "."}, name)
+	return interpreter.MatchString(name) ||
+		slices.Contains([]string{"sh", "bash", "dash", "ksh", "zsh", "source", "."}, name)
 }
 
 // wordsIn splits texts at spaces, and at the punctuation that surrounds a command in a shell line or in code.

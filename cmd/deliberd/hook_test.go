@@ -125,6 +125,13 @@ func TestTheHookBlocksOnEveryErrorAndAllowsWithoutANode(t *testing.T) {
 	h := newHooked(t, "claude-code")
 	h.do("gate", "stop")
 	os.WriteFile(filepath.Join(h.project, "deliberd.yaml"), []byte("not: [yaml"), 0o600)
+	if e := <-h.hook(h.bash("git status")); e.code != 0 || e.err != "" || e.out != "" {
+		t.Errorf("the starting policy must leave it to the agent: %+v", e)
+	}
+	os.WriteFile(h.setup.Policy, []byte(`{server: coding-agents, protect: [gate], otherwise: deny, rules: [
+  {tools: [shell], commands: [git status, ls], then: allow},
+  {tools: ["agent:ExitPlanMode"], then: allow},
+  {tools: ["*"], acp: {domain: tools.coding-agents, human: true}}]}`), 0o600)
 	if e := <-h.hook(h.bash("git status")); e.code != 0 || e.err != "" || !json.Valid([]byte(e.out)) || !strings.Contains(e.out, `"permissionDecision":"allow"`) {
 		t.Errorf("%+v", e)
 	}
@@ -139,7 +146,7 @@ func TestTheHookBlocksOnEveryErrorAndAllowsWithoutANode(t *testing.T) {
 	for _, input := range []string{"", "{", "[]", h.bash("ls") + "x", `{"tool_name":"Bash","cwd":"project"}`, `{"tool_name":"Bash","cwd":"/","tool_input":"ls"}`} {
 		h.blocked(<-h.hook(input), "bad_hook_input")
 	}
-	h.blocked(<-h.hook(h.bash("cat ~/.claude/settings.json")), "is protected")
+	h.blocked(<-h.hook(h.bash("rm ~/.claude/settings.json")), "is protected")
 	h.blocked(<-h.hook(h.bash("ls"), "hook.yaml", "none.yaml"), "the user must correct")
 	h.blocked(<-h.hook(h.bash("ls"), "gate.json", "none.json"), "no_identity")
 	h.blocked(<-h.hook(h.bash("ls"), "deliberd.yaml", "none.yaml"), "none.yaml")

@@ -476,6 +476,7 @@ func TestExecRunsTheApprovedCommandOnceAndPassesOnItsExitCode(t *testing.T) {
 	if h.do("acp", "resolve", h.proposed("HUP"), "approved"); (<-ended).code != 4 {
 		t.Error("under nohup, the command must ignore SIGHUP")
 	}
+	h.setPolicy("protect: [gate]\nrules: [{tools: [shell], commands: [ls], then: allow}]")
 	for args, code := range map[string]int{"-- no-such-program": 127, "-- ./ran": 126, "-- cat " + h.config: 77, "ls": 125, "--none -- ls": 125, "--context x -- ls": 125, "--policy none -- ls": 125, "-- ls": 0} {
 		if _, ended := run(strings.Fields(args)...); (<-ended).code != code {
 			t.Errorf("exec %s does not exit with %d", args, code)

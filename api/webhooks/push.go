@@ -8,7 +8,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	webpush "github.com/deliberd/deliberd/internal/service/push"
 	"github.com/deliberd/deliberd/webhook"
 )
@@ -21,17 +20,12 @@ var askedBy = map[string]string{
 	"deliberatic.opened": "deliberatic.", "deliberatic.escalated": "deliberatic.review",
 }
 
-// titleLength is in characters. With it, the longest message fits into one record.
-const titleLength = 200
-
-// pushMessage names a request. Of its content it has only the title of a coding agent's call, as the
-// recipient's own inbox shows it.
+// pushMessage names a request, and has nothing of its content.
 type pushMessage struct {
 	Kind    string `json:"kind"` // the protocol, or "test"
 	Subject string `json:"subject,omitempty"`
 	From    string `json:"from,omitempty"`
 	Call    bool   `json:"call,omitempty"` // it is a tool call
-	Title   string `json:"title,omitempty"`
 }
 
 // push makes the message for an event whose request still waits for the webhook's owner; nil for any other.
@@ -46,11 +40,7 @@ func push(w webhook.Webhook, l Leaf) ([]byte, error) {
 	inbox, err := l.Asks(w.Owner)
 	for _, a := range inbox {
 		if protocol, _, _ := strings.Cut(kind, "."); a.Subject == l.Subject && strings.HasPrefix(a.Kind, kind) && a.From != w.Owner {
-			message := pushMessage{Kind: protocol, Subject: a.Subject, From: a.From}
-			if a.Call != nil {
-				message.Call, message.Title = true, toolcall.Cut(a.Call.Title, titleLength)
-			}
-			return json.Marshal(message)
+			return json.Marshal(pushMessage{protocol, a.Subject, a.From, a.Call != nil})
 		}
 	}
 	return nil, err

@@ -259,7 +259,7 @@ withLoopback("a push reaches the service worker, which shows it once, and a clic
   await expect.poll(pushesShown).toBe(3);
   await expect.poll(async () => (await notifications(page))?.sort()).toEqual([
     "A request waits for you |  | /", `A request waits for you | From ada | /decisions/agora/${lost}`,
-    `Read hosts\uFFFD · /etc · codex | A tool call waits for you. From ada | /decisions/acp/${subject}`,
+    `A tool call waits for you | From ada | /decisions/acp/${subject}`,
   ]);
 
   await button(page, "Switch off: Push").click();

@@ -120,9 +120,9 @@ func TestEachRequestThatWaitsIsPushedOnceWithoutItsArguments(t *testing.T) {
 	expect("its end")
 	push := object{"type": "tool_call", "id": "2", "server": "coding-agents", "tool": "shell",
 		"arguments": object{"agent": "codex", "command": "git push", "directory": "/srv/shop", "description": "secret"}}
-	titled := l.do("ada", "acp.submit", object{"type": "proposal", "domain": "ops", "payload": push, "quorum": 1, "escalate_policy": "approval"})
-	expect("a coding agent's call", message("acp", titled, `,"call":true,"title":"git push · /srv/shop · codex"`))
-	l.do("kim", "acp.resolve", object{"proposal_id": titled, "outcome": "approved"})
+	hooks := l.do("ada", "acp.submit", object{"type": "proposal", "domain": "ops", "payload": push, "quorum": 1, "escalate_policy": "approval"})
+	expect("a coding agent's call", message("acp", hooks, `,"call":true`))
+	l.do("kim", "acp.resolve", object{"proposal_id": hooks, "outcome": "approved"})
 	review := l.do("ada", "acp.submit", object{"type": "proposal", "domain": "ops", "payload": call, "quorum": 2})
 	expect("a review", message("acp", review, `,"call":true`))
 	vote("ada", "one", "kim", "ben")

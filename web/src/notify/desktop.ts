@@ -50,7 +50,7 @@ async function announce({ key, kind, id, by, asks }: Request) {
   const focused = (await navigator.locks.query()).held?.some(({ name }) => name === focusLock);
   if (focused || pushed.has(key) || !waiting?.has(key)) return;
   const path = kind ? pathOf(kind, id) : `/?request=${encodeURIComponent(key)}`;
-  const shown = notification({ tag: key, path, call: asks.some((ask) => ask.call), from: by, title: asks[0]?.call?.title }, home);
+  const shown = notification({ tag: key, path, call: asks.some((ask) => ask.call), from: by }, home);
   // Android shows notifications only through a service worker, and a private window may have none.
   const registration = (await registered()) ?? (await register().catch(() => undefined));
   if (registration) return registration.showNotification(...shown);

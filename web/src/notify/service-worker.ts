@@ -38,11 +38,10 @@ function parse(payload: string): Record<string, unknown> {
   }
 }
 
-/** Any voter can write the payload, so apart from a call's title it chooses only among fixed words, a principal's id and the pages of decisions. */
-function read({ kind, subject, from, call, title }: Record<string, unknown>): Notice {
+/** Any voter can write the payload, so it chooses only among fixed words, a principal's id and the pages of decisions. */
+function read({ kind, subject, from, call }: Record<string, unknown>): Notice {
   const named = typeof kind === "string" && ["agora", "acp", "deliberatic"].includes(kind) && typeof subject === "string" && subject.length <= 257 && subject.isWellFormed();
-  const textOf = (value: unknown) => (typeof value === "string" ? value : undefined);
-  return { tag: named ? `${kind}/${subject}` : "inbox", path: named ? pathOf(kind, subject) : "/", call: call === true, from: textOf(from), title: textOf(title) };
+  return { tag: named ? `${kind}/${subject}` : "inbox", path: named ? pathOf(kind, subject) : "/", call: call === true, from: typeof from === "string" ? from : undefined };
 }
 
 const roomNews = new Map<unknown, string>([["agreed", "Your plan is agreed"], ["time", "Your plan has a new time"]]);

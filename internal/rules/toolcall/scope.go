@@ -51,7 +51,7 @@ func Covered(parts, scopes []Scope) bool {
 func markMeaning(word string) string {
 	switch word {
 	case "(read)":
-		return "only reads"
+		return "classed as only reading" // by the requester
 	case "(edit)":
 		return "writes files"
 	case "(publish)":
@@ -79,18 +79,21 @@ func (s Scope) Describe(tool string) string {
 	names := func(texts []string, separator string) string {
 		quoted := make([]string, len(texts))
 		for i, text := range texts {
-			if quoted[i] = Name(text); text == "…" || text == "in" {
+			if quoted[i] = Name(text); text == "…" || text == "in" || s.Named && markMeaning(text) != "" {
 				quoted[i] = `"` + text + `"`
 			}
 		}
 		return strings.Join(quoted, separator)
 	}
 	words, heading := s.Words, Name(tool)
-	for ; len(words) > 0 && markMeaning(words[0]) != ""; words = words[1:] {
+	// The caller chooses the names of arguments, so those are never marks.
+	for ; !s.Named && len(words) > 0 && markMeaning(words[0]) != ""; words = words[1:] {
 		heading += ", " + markMeaning(words[0])
 	}
 	line := strings.TrimSuffix(heading+": "+names(words, " "), " ")
 	switch {
+	case s.Prefix && len(words) == 0 && tool == "shell" && !s.Named:
+		line += " any command"
 	case s.Prefix:
 		line += " …"
 	case len(words)+len(s.Paths) == 0:

@@ -32,3 +32,15 @@ func TestAScopeComparesWholeWordsAndCleanPaths(t *testing.T) {
 		t.Error(got)
 	}
 }
+
+func TestOnlyTheRequestersOwnWordsAreMarks(t *testing.T) {
+	paths := []string{"/d"}
+	for want, scope := range map[string]Scope{
+		`shell: "(read)" path in /d, with any other arguments`: {Words: []string{"(read)", "path"}, Named: true, Paths: paths},
+		"shell, classed as only reading: any command in /d":    {Words: []string{"(read)"}, Prefix: true, Paths: paths},
+	} {
+		if got := scope.Describe("shell"); got != want {
+			t.Errorf("got %s, want %s", got, want)
+		}
+	}
+}

@@ -14,9 +14,16 @@ const (
 	agentLength = 30
 )
 
+// AgentsServer is the server of the hook's starting policies. A policy names the server, whereas behind
+// a gate a model chooses the arguments, and could compose a title from some that the tool ignores.
+const AgentsServer = "coding-agents"
+
 // Title is one escaped line that says what a coding agent's call does, where, and who makes it, such as
 // "git push · ~kim/shop · claude-code". It is empty for any other call. web/src/ui/calltitle.ts agrees with it.
 func (c Call) Title() string {
+	if c.Server != AgentsServer {
+		return ""
+	}
 	var arguments map[string]any
 	_ = json.Unmarshal(c.Arguments, &arguments) // anything but an object has none
 	what, place := c.subject(arguments)
@@ -35,7 +42,7 @@ func (c Call) Title() string {
 func (c Call) subject(arguments map[string]any) (what, place string) {
 	switch c.Tool {
 	case "shell":
-		command := strings.TrimSpace(shownText(arguments["command"]))
+		command := strings.Trim(shownText(arguments["command"]), " \t\r\n")
 		return strings.ReplaceAll(command, "\n", " ↵ "), shownText(arguments["directory"])
 	case "read", "edit":
 		if file, more := firstOf(arguments["paths"]); file != "" {

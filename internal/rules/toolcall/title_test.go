@@ -20,11 +20,15 @@ func TestATitleSaysWhatAnAgentDoesAndWhere(t *testing.T) {
 		{"read", `"paths":7`, ""},
 		{"pay", `"command":"ls"`, ""},
 	} {
-		if got := (Call{Tool: tc.tool, Arguments: []byte(`{"agent":"codex",` + tc.arguments + `}`)}).Title(); got != tc.want {
+		if got := (Call{Server: AgentsServer, Tool: tc.tool, Arguments: []byte(`{"agent":"codex",` + tc.arguments + `}`)}).Title(); got != tc.want {
 			t.Errorf("%s: %q", tc.arguments, got)
 		}
 	}
-	if got := (Call{Tool: "shell", Arguments: []byte(`{"command":"ls"}`)}).Title(); got != "" {
+	if got := (Call{Server: AgentsServer, Tool: "shell", Arguments: []byte(`{"command":"ls"}`)}).Title(); got != "" {
 		t.Errorf("without an agent: %q", got)
+	}
+	gated := Call{Server: "files", Tool: "shell", Arguments: []byte(`{"agent":"codex","cmd":"rm x","command":"ls"}`)}
+	if got := gated.Title(); got != "" {
+		t.Errorf("behind a gate: %q", got)
 	}
 }

@@ -51,10 +51,7 @@ func Scopes(c Call, parts []Part) (does, like []toolcall.Scope) {
 }
 
 func withScope(scopes []toolcall.Scope, s toolcall.Scope) []toolcall.Scope {
-	same := func(other toolcall.Scope) bool {
-		return other.Prefix == s.Prefix && slices.Equal(other.Words, s.Words) && slices.Equal(other.Paths, s.Paths)
-	}
-	if slices.ContainsFunc(scopes, same) {
+	if slices.ContainsFunc(scopes, s.Equal) {
 		return scopes
 	}
 	return append(scopes, s)

@@ -24,13 +24,14 @@ function describe(name: string, { words = [], prefix = false, named = false, pat
 /** The first words that say what kind of part a scope is for. markMeaning in internal/rules/toolcall has the same. */
 const marks = new Map([
   ["(publish)", "Publishes"], ["(merge)", "Merges"], ["(deploy)", "Deploys"], ["(spend)", "Spends money"], ["(secrets)", "Reaches secrets"],
-  ["(destroy)", "Can destroy work"], ["(unsandboxed)", "Runs outside the sandbox"], ["(read)", "Only reads"], ["(edit)", "Writes files"],
+  ["(destroy)", "Can destroy work"], ["(unsandboxed)", "Runs outside the sandbox"], ["(read)", "Classed as only reading"], ["(edit)", "Writes files"],
   ["(code)", "Can run code in its arguments"],
 ]);
 
 export function describeScope(tool: string, scope: Scope) {
   const { words = [] } = scope;
-  const first = [...words, ""].findIndex((word) => !marks.has(word));
+  // The caller chooses the names of arguments, so those are never marks.
+  const first = scope.named ? 0 : [...words, ""].findIndex((word) => !marks.has(word));
   return html`${words.slice(0, first).map((word) => html`${badge(marks.get(word) ?? word, "warn")} `)}${describe(tool, { ...scope, words: words.slice(first) })}`;
 }
 

@@ -11,7 +11,7 @@ function firstOf(value: unknown): [first: string, more: string] {
 
 /** The command, the file or the host of a call, and its directory if it has one. */
 function subjectOf(tool: string, args: Record<string, unknown>): [what: string, place?: string] {
-  if (tool === "shell") return [shown(args.command).trim().replaceAll("\n", " ↵ "), shown(args.directory)];
+  if (tool === "shell") return [shown(args.command).replace(/^[ \t\r\n]+|(?<![ \t\r\n])[ \t\r\n]+$/g, "").replaceAll("\n", " ↵ "), shown(args.directory)];
   const [first, more] = firstOf(tool === "fetch" ? args.hosts : args.paths);
   if (first && tool === "fetch") return [`Fetch ${first}${more}`];
   if (!first || (tool !== "read" && tool !== "edit")) return [""];
@@ -26,8 +26,15 @@ export interface AgentTitle {
   context: string;
 }
 
-/** It is absent for a call that is not a coding agent's. */
-export function agentTitle({ tool, arguments: args = {} }: { tool: string; arguments?: Record<string, unknown> }): AgentTitle | undefined {
+interface Titled {
+  server: string;
+  tool: string;
+  arguments?: Record<string, unknown>;
+}
+
+/** It is absent for a call that is not a coding agent's. The server says so, because no model chooses it. */
+export function agentTitle({ server, tool, arguments: args = {} }: Titled): AgentTitle | undefined {
+  if (server !== "coding-agents") return undefined;
   const [[what, place = ""], agent] = [subjectOf(tool, args), shown(args.agent)];
   if (!what || !agent) return undefined;
   return { what: shorten(what, 80), context: [shorten(place.replace(/^\/(home|Users)\//, "~"), 60), shorten(agent, 30)].filter(Boolean).join(" · ") };

@@ -124,9 +124,8 @@ func rowTitle(ask client.Ask) string {
 // callTitle is the title of a coding agent's call. For any other it is the node's summary, but with a
 // shell's command first: the summary has the shortest arguments first, so it can end before the command.
 func callTitle(call *machine.ToolCall) string {
-	// A row has no arguments if they are large, and an older node's has no title.
-	if title := cmp.Or(toolcall.Call{Tool: call.Tool, Arguments: call.Arguments}.Title(), toolcall.Escape(call.Title)); title != "" {
-		return title
+	if call.Title != "" {
+		return toolcall.Escape(call.Title)
 	}
 	const partLength, titleLength = 80, 240 // characters, as in the summary
 	fields := toolcall.Call{Arguments: call.Arguments}.Fields()

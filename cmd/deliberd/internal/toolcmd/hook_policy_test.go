@@ -208,7 +208,7 @@ func TestOtherToolsWaitAndOfferTheirScope(t *testing.T) {
 		{"Agent", `{"isolation":"remote"}`, `approval "agent:Agent:remote": any arguments`},
 		{"Bash", `{"command":"docker run -v /:/host x"}`, `approval shell: docker run -v "/:/host" x in "/:/host", ~/project`},
 		{"apply_patch", `{"command":"*** Begin Patch\n*** Environment ID: x\n*** Add File: a\n*** End Patch"}`, "approval"},
-		{"run_shell_command", `{"command":"ls","dir_path":"out"}`, "approval shell, only reads: … in ~/secret"},
+		{"run_shell_command", `{"command":"ls","dir_path":"out"}`, "approval shell, classed as only reading: any command in ~/secret"},
 		{"WebFetch", `{"url":"https://Go.dev/doc","prompt":"see https://x.example"}`, "approval fetch: go.dev"},
 		{"WebFetch", `{"url":"https://go.dev@x.example/"}`, "approval"},
 		{"web_fetch", `{"prompt":"read https://go.dev and http://x.example"}`, "approval fetch: go.dev x.example"},

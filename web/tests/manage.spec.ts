@@ -48,6 +48,21 @@ test("a set-up's link fills in a person, whom only a browser with the scope peop
   await expect(page.getByLabel("Sign-in link for pat")).toBeVisible();
   const shown = await cluster.query<api.RegistryGetResult>("registry.get", { id: "pat" });
   expect(shown.grants?.map((grant) => grant.pattern)).toEqual(["tools.notes"]);
+
+  // For somebody who is already there, a link offers one further domain, and makes no sign-in link.
+  const follow = async (domains: string) => {
+    await page.goto(new URL(`/#/devices?domains=${domains}&person=pat`, page.url()).href);
+    await page.reload();
+    await expect(page.getByText("Their grants: tools.notes (authority 1)")).toBeVisible();
+  };
+  for (const domains of ["*", "tools.*", "ops", "tools.notes"]) {
+    await follow(domains);
+    await expect(page.getByRole("button", { name: /^(Let pat|Add a person)/ })).toHaveCount(0);
+  }
+  await follow("tools.mail");
+  await button(page, "Let pat approve alone in tools.mail").click();
+  await expect(page.getByText("tools.mail (authority 1)")).toBeVisible();
+  await expect(page.getByLabel("Sign-in link for pat")).toHaveCount(0);
 });
 
 test("a signed-in browser takes the scope upgrade, and asks for the version that its node supports", async ({ cluster, page }) => {

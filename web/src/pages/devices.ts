@@ -57,7 +57,7 @@ const consequence = (d: Dependent) =>
 /** The person's browsers, MCP clients and unused links. */
 @customElement("dd-devices")
 export class DevicesPage extends FormPage {
-  /** A set-up command's link names a `person` to add, and their `domains`. */
+  /** A set-up command's link names a `person` to add, and in `domains` their domain. */
   @property({ attribute: false }) query = new URLSearchParams();
   @state() private link: { path: string; key: SecondaryKey } | undefined;
   /** Where the other device reaches the node. */
@@ -177,11 +177,13 @@ export class DevicesPage extends FormPage {
     const passOn = html`<label class="choice"><input type="checkbox" .checked=${this.passOn} @change=${() => (this.passOn = !this.passOn)} />
       A new device may also ${powersOf(scopes)}</label>`;
     const actions = html`${scopes.length > 0 ? passOn : nothing}${add}`;
-    const [person, domains] = [this.query.get("person") ?? "", this.query.get("domains") ?? ""];
-    const people = html`<dd-people .me=${me} .person=${person} .domains=${domains}></dd-people>`;
+    const person = this.query.get("person") ?? "";
+    // Anybody can write such a link, so it names at most one tool's domain, and no pattern.
+    const domain = person && (/^tools\.[\w.-]+$/.exec(this.query.get("domains") ?? "")?.[0] ?? "");
+    const people = html`<dd-people .me=${me} .person=${person} .domain=${domain}></dd-people>`;
     if (person) {
       const refusal = notice("warn", "This browser cannot add people", "Open the link in the browser that signed in first.");
-      return html`${pageHeader("Add a person", "Continue only if you have asked for this yourself. A person can approve calls.")}
+      return html`${pageHeader("Add an approver", "Continue only if you have asked for this yourself. A person can approve calls.")}
         ${this.keys.render(() => (scopes.includes("people") ? people : refusal))}`;
     }
     return html`${pageHeader("Devices", html`Each of these signs as ${text(me.name)}. Together they have one vote.`, actions)}

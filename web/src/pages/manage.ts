@@ -24,13 +24,16 @@ async function managedBy(operator: string): Promise<Principal[]> {
   return all;
 }
 
+const covers = (pattern: string, domain: string) =>
+  pattern === domain || (pattern.endsWith("*") && `${domain}.`.startsWith(pattern.slice(0, -1)));
+
 /** The scope people: adds a person, makes their link, and revokes people and agents. */
 @customElement("dd-people")
 export class People extends FormPage {
   @property({ attribute: false }) me!: Identity;
-  /** What the form starts with. */
+  /** What a set-up's link asks for. */
   @property() person = "";
-  @property() domains = "";
+  @property() domain = "";
   @state() private link: { id: string; url: string } | undefined;
   /** Whose revocation awaits a second click, and what ends with them. */
   @state() private doomed: { id: string; along: string[] } | undefined;
@@ -43,14 +46,19 @@ export class People extends FormPage {
 
   private async add(form: FormData) {
     const [id, pattern] = [(form.get("id") as string).trim(), (form.get("pattern") as string).trim()];
-    // An earlier try may have ended after the registration, and a set-up's person may lack only the grant.
-    const registered = (one: Principal) => one.id === id && one.kind === "human" && (!one.jwk || id === this.person);
+    // An earlier try may have ended after the registration.
+    const registered = (one: Principal) => one.id === id && one.kind === "human" && !one.jwk && !one.grants?.length;
     if (!(await managedBy(this.me.operator)).some(registered)) {
       await act("registry.register", { id, kind: "human" });
       this.principals.reload();
     }
-    if (pattern) await act("registry.grant", { principal: id, pattern, authority: 1, trust: 1 });
+    if (pattern) await this.grant(id, pattern);
     await this.makeLink(id);
+  }
+
+  private async grant(principal: string, pattern: string) {
+    await act("registry.grant", { principal, pattern, authority: 1, trust: 1 });
+    this.principals.reload();
   }
 
   private async askFirst(id: string) {
@@ -90,16 +98,36 @@ export class People extends FormPage {
       <p class="muted">It works once, for 15 minutes. Until then, anyone who has it can act as ${text(id)}.</p>`;
   }
 
+  private newPerson() {
+    return html`<form class="stack" @submit=${this.submits((form) => this.add(form))}>
+      <label>Id of a new person <input name="id" value=${this.person} required maxlength="128" autocomplete="off" spellcheck="false" /></label>
+      <label>Domains in which they approve <input name="pattern" value=${this.domain} maxlength="128" placeholder="tools.*" autocomplete="off" spellcheck="false" /></label>
+      <div class="actions"><button ?disabled=${this.busy}>Add a person</button></div>
+    </form>`;
+  }
+
+  /** A link can give somebody who is already there a further domain, but changes no grant that they have. */
+  private knownPerson({ id, grants }: Principal) {
+    const { domain } = this;
+    const held = (grants ?? []).map((grant) => `${grant.pattern} (authority ${grant.authority})`).join(", ");
+    const open = domain && !grants?.some((grant) => covers(grant.pattern, domain));
+    return html`${notice(open ? "warn" : "accent", html`${text(id)} is registered`, held ? html`Their grants: ${text(held)}` : "They have no grants.")}
+      ${open ? html`<div class="actions">
+        <button ?disabled=${this.busy} @click=${() => this.run(() => this.grant(id, domain))}>Let ${text(id)} approve alone in ${domain}</button>
+      </div>` : nothing}`;
+  }
+
+  private form(all: Principal[]) {
+    const known = all.find((one) => one.id === this.person && one.kind === "human");
+    return known ? this.knownPerson(known) : this.newPerson();
+  }
+
   override render() {
     const row = (one: Principal) => [text(one.id), one.kind === "human" ? "Person" : "Agent", text(one.owner ?? ""), this.actions(one)];
     return card("People and agents", html`<div class="stack">
       ${this.principals.render((all) => table("People and agents", ["Id", "Kind", "Owner", "Actions"], all.map(row)))}
       ${this.link ? this.shownLink(this.link) : nothing}${this.failure()}
-      <form class="stack" @submit=${this.submits((form) => this.add(form))}>
-        <label>Id of a new person <input name="id" value=${this.person} required maxlength="128" autocomplete="off" spellcheck="false" /></label>
-        <label>Domains in which they approve <input name="pattern" value=${this.domains} maxlength="128" placeholder="tools.*" autocomplete="off" spellcheck="false" /></label>
-        <div class="actions"><button ?disabled=${this.busy}>Add a person</button></div>
-      </form>
+      ${this.person ? this.principals.value && this.form(this.principals.value) : this.newPerson()}
     </div>`);
   }
 }

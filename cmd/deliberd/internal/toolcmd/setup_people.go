@@ -37,14 +37,14 @@ func (s *setup) addInBrowser(cmd *cobra.Command, domain string) error {
 	missing := &client.Error{
 		Code:    codeNeedsBrowser,
 		Message: "only your signed-in browser can add " + s.person + " to the local node, so that no agent can add an approver",
-		Fix:     "open " + link + " there, press Add a person, and run the command again",
+		Fix:     "open " + link + " there, confirm, and run the command again",
 		Data:    map[string]any{"url": link},
 	}
 	if !s.Attended() {
 		return missing
 	}
-	fmt.Fprintf(s.Err, "Open this link in your signed-in browser, and press Add a person. The page then shows "+
-		"the sign-in link for %s.\n\n%s\n\nWaiting for the browser.\n", s.person, link)
+	fmt.Fprintf(s.Err, "Open this link in your signed-in browser, and confirm. If %s is new, the page then shows "+
+		"their sign-in link.\n\n%s\n\nWaiting for the browser.\n", s.person, link)
 	for end := time.Now().Add(confirmationTime); time.Now().Before(end); {
 		if err := sleep.For(cmd.Context(), time.Second); err != nil {
 			return err

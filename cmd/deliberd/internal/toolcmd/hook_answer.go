@@ -34,12 +34,16 @@ func (a *app) answerHook(ctx context.Context, o *GateOptions, agent clientconfig
 		return "", err
 	}
 	call := callOf(agent, payload)
-	call.Run = o.runs().of(call.Run)
+	if call.Run = o.runs().of(call.Run); payload.Editor == "" && agent != clientconfig.Codex {
+		o.runs().use(agent, call.Run)
+	}
 	var approvals []*gate.Decision
-	var changed error
+	var stopped error
 	err := a.guard(ctx, o, call, func(string) {}, func(decided []*gate.Decision) takeover.Result {
 		if approvals = decided; len(decided) > 0 && !reflect.DeepEqual(call.Arguments, callOf(agent, payload).Arguments) {
-			changed = machine.Refuse(gate.CodeDenied, "call again", "a link in its path has changed while it waited")
+			stopped = machine.Refuse(gate.CodeDenied, "call again", "a link in its path has changed while it waited")
+		}
+		if stopped = cmp.Or(stopped, context.Cause(ctx)); stopped != nil { // writing the log may have taken long
 			return takeover.NotRun
 		}
 		return takeover.Unknown
@@ -47,7 +51,7 @@ func (a *app) answerHook(ctx context.Context, o *GateOptions, agent clientconfig
 	if err != nil && cli.Describe(err).Code == gate.CodeDeferred {
 		return "", nil
 	}
-	if err := cmp.Or(err, changed); err != nil {
+	if err := cmp.Or(err, stopped); err != nil {
 		return "", err
 	}
 	if payload.Editor != "" { // its own prompts always apply
@@ -55,7 +59,9 @@ func (a *app) answerHook(ctx context.Context, o *GateOptions, agent clientconfig
 	}
 	seen := slices.ContainsFunc(approvals, o.answersPrompt)
 	if seen && agent != clientconfig.Gemini {
-		slip.leave()
+		if slip.leave(); ctx.Err() != nil { // a denial leaves no receipt
+			return "", cmp.Or(slip.discard(), context.Cause(ctx))
+		}
 	}
 	routine := len(approvals) == 0 && o.vouchesFor(call, payload)
 	return cli.Yes(agent == clientconfig.ClaudeCode && (seen || routine), skipPrompt), nil

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/disk"
@@ -34,24 +35,50 @@ func (r runs) of(own string) string {
 	return own
 }
 
+// processMark names the agent's process.
+func processMark(agent clientconfig.Client) (mark string, known bool) {
+	starter, known := process.Starter()
+	return fmt.Sprint(agent, "-", starter), known
+}
+
+func (r runs) ownerFile(run string) string { return r.file(run + ".process") }
+
+// use takes note of a call. A run belongs to the process that has made its first call, and no other can pass it on.
+func (r runs) use(agent clientconfig.Client, run string) {
+	if run == "" || cli.Exists(r.ownerFile(run)) {
+		return
+	}
+	if mark, known := processMark(agent); known {
+		r.claim(mark, run)
+	}
+}
+
+func (r runs) claim(mark, run string) {
+	removeOlder(string(r), linkLife)
+	if os.MkdirAll(string(r), 0o700) == nil {
+		_ = os.WriteFile(r.ownerFile(run), []byte(mark), 0o600) // see follow
+	}
+}
+
 // follow takes note of a /clear. After a failure, the next session is a new run.
 func (r runs) follow(agent clientconfig.Client, p agentcall.Payload) {
 	run := p.Run(string(agent))
-	starter, known := process.Starter()
+	mark, known := processMark(agent)
 	if !known || run == "" {
 		return
 	}
-	if mark := fmt.Sprint(agent, "-", starter); p.EndsSession() {
+	if p.EndsSession() {
 		r.end(mark, run)
 	} else {
 		r.start(mark, run)
 	}
 }
 
-// end leaves the run under the process's mark. If another session's is there, neither is continued.
+// end leaves the process's own run under its mark. If another session's is there, neither is continued.
 func (r runs) end(mark, own string) {
 	run := r.of(own)
-	if _, overlaps := r.take(mark); overlaps {
+	owner, _ := os.ReadFile(r.ownerFile(run)) // without a call, there is nothing to pass on
+	if _, overlaps := r.take(mark); overlaps || string(owner) != mark {
 		run = ""
 	}
 	removeOlder(string(r), linkLife)

@@ -14,6 +14,13 @@ func TestOnlyTheSessionThatAClearStartsContinuesItsRun(t *testing.T) {
 			t.Errorf("%s: the run of %s is %s, want %s", why, session, got, run)
 		}
 	}
+	for _, run := range []string{"a", "d", "e", "h"} {
+		r.claim("pid-1", run)
+	}
+	r.end("pid-3", "a")
+	r.start("pid-3", "z")
+	want("z", "z", "the run of another process")
+
 	r.end("pid-1", "a")
 	r.start("pid-2", "x")
 	r.start("pid-1", "b")

@@ -197,6 +197,8 @@ func TestANewLocalNodeServesAllExamplesOfTheREADME(t *testing.T) {
 	h.passes(waiting, `"allow"`, kim, lee)
 
 	elsewhere := map[string]string{"DELIBERD_NODE": "http://127.0.0.1:1"}
+	h.fails("needs VERSION", "upgrade", "--config", h.config, "--node", elsewhere["DELIBERD_NODE"])
+	h.fails("--without", "upgrade", "--without", "n1")
 	h.passes(h.command(elsewhere, "gate", "stop"), "stopped")
 	wantWords(t, h.do("hook", "stop"), "the local node is not running")
 	h.wantOnlyAgentsKeys("gate")
@@ -213,9 +215,13 @@ func TestTheHookCanComeAfterTheOtherExamples(t *testing.T) {
 	kim := signIn(t, h.init().Console.URL)
 	h.passes(h.command(nil, "exec", "--", "./deploy.sh"), "deployed", kim)
 
+	h.fails("lee.json", "hook", "install", "codex", "--approver-key", "browser")
+	if err := os.Remove(filepath.Join(filepath.Dir(h.config), "keys", "lee.json")); err != nil {
+		t.Fatal("a script has deleted another person's key: ", err)
+	}
 	installed := <-h.command(program.Env, "hook", "install", "codex", "--approver-key", "browser")
 	link := regexp.MustCompile(`\S+/#/enrol/\S+`).FindString(installed.out)
-	if link == "" || !strings.Contains(installed.err, "the key files of lee are deleted") {
+	if link == "" {
 		t.Fatalf("%+v", installed)
 	}
 	h.wantOnlyAgentsKeys("gate billing")
@@ -227,6 +233,19 @@ func TestTheHookCanComeAfterTheOtherExamples(t *testing.T) {
 	h.fails("hook.yaml", "exec", "--", h.bin) // and not a weaker policy
 }
 
+func TestExecTakesNoWeakerPolicyThanThatOfAnInstalledHook(t *testing.T) {
+	h := unhooked(t)
+	os.WriteFile(filepath.Join(h.project, "team.yaml"), []byte("server: team\notherwise: deny"+twoPersonPushes), 0o600)
+	h.install("codex", "--policy", "project/team.yaml")
+	h.fails("the hook of codex", "exec", "--", h.bin)
+}
+
+func TestUpgradeFindsARequesterOfAnotherName(t *testing.T) {
+	h := unhooked(t)
+	h.install("codex", "--key", "mine")
+	wantWords(t, h.do("upgrade"), "runs this program")
+}
+
 func TestTheAuditLogOfAPolicyInARepositoryStaysOutOfIt(t *testing.T) {
 	h := unhooked(t)
 	h.install("codex")
@@ -236,9 +255,17 @@ func TestTheAuditLogOfAPolicyInARepositoryStaysOutOfIt(t *testing.T) {
 		os.WriteFile(filepath.Join(h.project, name+".yaml"), []byte(allow), 0o600)
 	}
 	os.WriteFile(filepath.Join(h.project, "old.audit.jsonl"), nil, 0o600)
+	os.Symlink(os.DevNull, filepath.Join(h.project, "team.audit.jsonl"))
+	projects := filepath.Join(filepath.Dir(h.config), "policies/projects")
+	h.do("hook", "check", "--policy", "project/team.yaml", "shell", "ls")
+	if _, err := os.Stat(projects); err == nil {
+		t.Error("a check has made a directory for a log")
+	}
 	for _, name := range []string{"team", "ops/team", "old"} {
 		h.passes(h.command(nil, "exec", "--policy", name+".yaml", "--", "echo", "by-exec"), "by-exec")
 	}
+	os.Remove(filepath.Join(h.project, "team.audit.jsonl"))
+	os.WriteFile(filepath.Join(h.project, "team.audit.jsonl"), nil, 0o600) // as a commit may
 	h.passes(h.command(nil, "gate", "call", "write_note", `{"name":"by-gate","text":""}`,
 		"--policy", "team.yaml", "--workdir", h.dir, "--", h.server), "")
 	byHand := exec.Command(h.bin, "hook", "run", "codex", "--policy", "team.yaml")
@@ -260,7 +287,7 @@ func TestTheAuditLogOfAPolicyInARepositoryStaysOutOfIt(t *testing.T) {
 	if out, err := homeless.CombinedOutput(); err != nil {
 		t.Fatalf("without a home directory: %v\n%s", err, out)
 	}
-	for pattern, want := range map[string]int{"*.jsonl": 1, "ops/*": 1, ".git/deliberd/*/tools.audit.jsonl": 1} {
+	for pattern, want := range map[string]int{"*.jsonl": 2, "ops/*": 1, ".git/deliberd/*/tools.audit.jsonl": 1} {
 		if got := must(filepath.Glob(filepath.Join(h.project, pattern))); len(got) != want {
 			t.Errorf("%s matches %q", pattern, got)
 		}

@@ -39,6 +39,7 @@ func (h *hooked) typed(args ...string) (term *terminal, wait func() int) {
 func TestATerminalIsAskedBeforeAPolicyIsWrittenOrAKeyIsDeleted(t *testing.T) {
 	h := unhooked(t)
 	h.sdkInit("billing")
+	h.sdkInit("billing", "--person", "lee")
 	answer := func(want int, args string, dialogue ...string) {
 		t.Helper()
 		term, wait := h.typed(strings.Fields("hook install codex " + args)...)
@@ -52,7 +53,8 @@ func TestATerminalIsAskedBeforeAPolicyIsWrittenOrAKeyIsDeleted(t *testing.T) {
 	answer(2, "", "Type risky or all: ", "\n")
 	answer(2, "", "Type risky or all: ", "all\n", "passphrase or file: ", "\n")
 	h.do("inbox")
-	answer(0, "", "Type risky or all: ", "Risky\n", "passphrase or file: ", "browser\n")
+	answer(2, "", "Type risky or all: ", "Risky\n", "passphrase or file: ", "browser\n", "key files of lee", "\n")
+	answer(0, "", "passphrase or file: ", "browser\n", "key files of lee", "y\n")
 	h.wantOnlyAgentsKeys("gate billing")
 	answer(0, "")
 	if h.install("codex"); h.setup.Hold != "risky" {

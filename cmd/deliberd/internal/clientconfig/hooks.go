@@ -161,6 +161,12 @@ func (c Client) SetHook(h Hook, console string) (*File, error) {
 	return f, f.err
 }
 
+// HasHook reports whether the user's settings have deliberd's hook, in force or not.
+func (c Client) HasHook() (bool, error) {
+	f, err := c.openHooks()
+	return err == nil && c.installed(f, hookEvents[c][0], math.MaxInt) != nil, err
+}
+
 func (c Client) openHooks() (*File, error) {
 	path, err := c.HookPath()
 	if err != nil {

@@ -4,7 +4,9 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -36,31 +39,67 @@ func (a *app) orLocalUpgrade(cmd *cobra.Command) *cobra.Command {
 		}
 		version := uint64(fsm.Version)
 		switch {
-		case len(given) == 0 && !a.Cfg.Autostart:
+		case len(given) == 0 && !a.talksToLocal():
 			return &cli.UsageError{
 				Message: "deliberd upgrade needs VERSION, because it is not used on a local node",
 				Fix:     fmt.Sprintf("add the version, such as %d", version),
 			}
 		case len(given) == 0:
-		case named || !a.Cfg.Autostart:
+		case named || !a.talksToLocal():
 			return cluster(cmd, given)
 		default:
 			if version, err = versionOf(given[0]); err != nil {
 				return err
 			}
 		}
-		return a.upgradeLocal(cmd, version)
+		if cmd.Flags().Changed("without") {
+			return &cli.UsageError{Message: "--without names voters, and the local node is the only one", Fix: "leave it out"}
+		}
+		return a.upgradeLocal(cmd, version, len(given) == 0 && a.Attended())
 	}
 	return cmd
 }
 
+// talksToLocal reports whether the settings are a local node's, and no flag or variable names another node.
+func (a *app) talksToLocal() bool {
+	source := a.Cfg.Source["node"]
+	other := func(node string) bool { return strings.TrimSuffix(node, "/") != "http://"+a.Cfg.HTTP }
+	return a.Cfg.Autostart && (source == "" || source == a.ConfigPath() || !slices.ContainsFunc(a.Cfg.Node, other))
+}
+
+// localReader names a key that can read the node's version, if possible without a passphrase.
+func (a *app) localReader() string {
+	files, _ := os.ReadDir(a.Cfg.Keys) // without any, the operator's is reported as missing
+	names := []string{cli.LocalGate}
+	for _, file := range files { // a set-up may have had --key
+		if name, ok := strings.CutSuffix(file.Name(), ".json"); ok && !strings.HasSuffix(name, ".spare") {
+			names = append(names, name)
+		}
+	}
+	for _, name := range names {
+		if _, err := client.ReadIdentity(a.IdentityPath(name)); err == nil {
+			return name
+		}
+	}
+	return cli.LocalOperator
+}
+
 // upgradeLocal restarts the local node with this program, and switches its version if a key here can.
-func (a *app) upgradeLocal(cmd *cobra.Command, version uint64) (err error) {
+func (a *app) upgradeLocal(cmd *cobra.Command, version uint64, ask bool) (err error) {
 	if version > fsm.Version {
 		return cli.Usage("VERSION is %d, and this program supports at most %d", version, fsm.Version)
 	}
 	dry, _ := cmd.Flags().GetBool("dry-run") // withPreview has declared it
 	out := LocalUpgrade{Restarted: !dry, Latest: fsm.Version}
+	operator, named := cli.LocalOperator, cmd.Flags().Changed("as")
+	if named {
+		operator = a.Cfg.As
+	} else {
+		a.Cfg.As = a.localReader()
+	}
+	if _, err := a.Me(); err != nil { // before anything is stopped
+		return err
+	}
 	if !dry {
 		if _, err := a.StopLocal(cmd.Context()); err != nil {
 			return err
@@ -74,6 +113,9 @@ func (a *app) upgradeLocal(cmd *cobra.Command, version uint64) (err error) {
 	}
 	out.Version = out.From
 	inBrowser := !cli.Exists(a.IdentityPath(cli.LocalOperator))
+	if me, err := a.Me(); err == nil && me.ID == cli.LocalOperator { // its key is kept elsewhere
+		inBrowser = false
+	}
 	var next string
 	switch {
 	case out.From >= version:
@@ -85,8 +127,10 @@ func (a *app) upgradeLocal(cmd *cobra.Command, version uint64) (err error) {
 			fsm.Version, out.Confirm)
 	case dry:
 		next = fmt.Sprintf("Without --dry-run, it switches to version %d, which cannot be undone.", version)
+	case ask && !a.agreesToSwitch(cmd, out.From, version):
+		next = "Run the command again to switch."
 	default:
-		a.Cfg.As = cli.LocalOperator
+		a.Cfg.As = operator
 		err = a.Call(cmd, func(ctx context.Context, c *client.Client) error {
 			answer, _, err := client.Do(ctx, c, membership.KindUpgrade, membership.Upgrade{Version: version})
 			if answer.Done {
@@ -108,11 +152,15 @@ func (a *app) upgradeLocal(cmd *cobra.Command, version uint64) (err error) {
 	})
 }
 
+func (a *app) agreesToSwitch(cmd *cobra.Command, from, to uint64) bool {
+	question := fmt.Sprintf("Switch from state-machine version %d to %d? That cannot be undone. [y/N] ", from, to)
+	typed, _ := a.Prompt(cmd.Context(), question) // an interruption is a no
+	yes, _ := input.Bool(typed)
+	return yes
+}
+
 // localVersion returns the version in force. After a restart, it first waits until the node has announced this program's.
 func (a *app) localVersion(cmd *cobra.Command, restarted bool) (version uint64, _ error) {
-	if a.Cfg.As = cli.LocalGate; !cli.Exists(a.IdentityPath(a.Cfg.As)) { // the set-up had --key
-		a.Cfg.As = cli.LocalOperator
-	}
 	announced := func(m membership.Node) bool { return m.Speaks >= fsm.Version }
 	err := a.Call(cmd, func(ctx context.Context, c *client.Client) error {
 		for {

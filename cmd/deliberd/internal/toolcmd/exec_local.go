@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
 	"github.com/deliberd/deliberd/gate/policy"
 )
 
@@ -22,11 +23,22 @@ otherwise: deny
 `
 
 // withoutHook gives exec a policy where none is named and no hook was ever installed: the local
-// node's person approves each command. A hook's policy that has gone missing stays an error,
-// because it may have asked for more.
+// node's person approves each command. A hook whose policy is elsewhere or has gone missing
+// stays an error, because that may ask for more.
 func (e *execution) withoutHook(cmd *cobra.Command) (err error) {
 	if cmd.Flags().Changed("policy") || cli.Exists(e.o.Policy) || cli.Exists(logBeside(e.o.Policy)) {
 		return nil
+	}
+	for _, agent := range clientconfig.Clients {
+		if _, homeless := agent.HookPath(); homeless != nil {
+			continue
+		}
+		const fix = "name the policy with --policy; `deliberd hook status` shows those of the hooks"
+		if installed, err := agent.HasHook(); err != nil {
+			return cli.Advise(err, fix)
+		} else if installed {
+			return &cli.UsageError{Message: fmt.Sprintf("the hook of %s is installed, and there is no %s", agent, e.o.Policy), Fix: fix}
+		}
 	}
 	if !e.NamesCluster(e.o.key) {
 		if err := e.foundNode(cmd); err != nil {

@@ -22,6 +22,8 @@ import (
 
 // GateOptions are the flags of deliberd gate, and what follows "--".
 type GateOptions struct {
+	logPlaces []string // the possible defaults of stateDir for a policy in a repository, the best first
+
 	Policy, url, audit, key string
 	headers, command        []string
 	workdir, secretsKey     string
@@ -146,6 +148,8 @@ func (a *app) withGate(ctx context.Context, o *GateOptions, log *slog.Logger, mo
 	if err := o.makeStateDir(); err != nil {
 		return err
 	}
+	cfg.Files.Own = append(cfg.Files.Own, o.unusedLogs()...)
+	cfg.Files.Readable = append(cfg.Files.Readable, o.unusedLogs()...)
 	if cfg.Audit, err = gate.OpenAudit(o.auditPath()); err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -25,9 +26,10 @@ func (o *GateOptions) stateFlags(f *pflag.FlagSet) {
 }
 
 // keepOutOfRepository gives a policy file in a repository a --state-dir outside the working tree,
-// where no commit picks up its audit log. A log that is already beside the policy continues there.
+// where no commit picks up its audit log. It creates nothing. A log that already exists continues, and
+// one outside comes first, because a commit can put a file beside the policy.
 func (a *app) keepOutOfRepository(o *GateOptions) {
-	if o.stateDir != "" || o.inCluster() || o.audit == os.DevNull || cli.Exists(logBeside(o.Policy)) {
+	if o.stateDir != "" || o.inCluster() || o.audit == os.DevNull {
 		return
 	}
 	dir, err := filepath.Abs(filepath.Dir(o.Policy))
@@ -46,12 +48,30 @@ func (a *app) keepOutOfRepository(o *GateOptions) {
 	if homeless != nil {
 		candidates = candidates[1:]
 	}
-	for _, place := range candidates {
-		if os.MkdirAll(place, 0o700) == nil { // a container's home directory is often read-only
-			o.stateDir = place
-			return
+	o.logPlaces = append(candidates, "")
+	at := slices.IndexFunc(o.logPlaces, func(place string) bool {
+		info, err := os.Lstat(o.logIn(place))
+		return o.audit == "" && err == nil && info.Mode().IsRegular()
+	})
+	if at < 0 {
+		at = max(0, slices.IndexFunc(candidates, cli.Exists))
+	}
+	o.stateDir = o.logPlaces[at]
+}
+
+// logIn is the default audit log in a state directory, or with "" beside the policy.
+func (o *GateOptions) logIn(place string) string {
+	return logBeside(filepath.Join(cmp.Or(place, filepath.Dir(o.Policy)), filepath.Base(o.Policy)))
+}
+
+// unusedLogs are the names under which a new file could divert the audit log at the next start.
+func (o *GateOptions) unusedLogs() (paths []string) {
+	for _, place := range o.logPlaces {
+		if place != o.stateDir && o.audit == "" {
+			paths = append(paths, o.logIn(place))
 		}
 	}
+	return paths
 }
 
 // settleStateDir gives --state-dir its default, which is the directory of the hook's own policy.
@@ -87,10 +107,16 @@ func logBeside(policy string) string {
 	return strings.TrimSuffix(policy, filepath.Ext(policy)) + ".audit.jsonl"
 }
 
-// makeStateDir creates --state-dir, if it is given.
+// makeStateDir creates --state-dir, if there is one. A default that cannot be made gives way to the
+// next, since a container's home directory is often read-only.
 func (o *GateOptions) makeStateDir() error {
-	if o.stateDir == "" {
+	if o.stateDir == "" || o.dryRun && o.audit == os.DevNull {
 		return nil
 	}
-	return os.MkdirAll(o.stateDir, 0o700)
+	err := os.MkdirAll(o.stateDir, 0o700)
+	if at := slices.Index(o.logPlaces, o.stateDir); err != nil && at >= 0 {
+		o.stateDir = o.logPlaces[at+1] // the last is ""
+		return o.makeStateDir()
+	}
+	return err
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -93,8 +94,8 @@ Type browser, passphrase or file: `)
 	return keep, err
 }
 
-// otherKeys lists the exposed keys besides own. It fails if one would be deleted that the browser
-// cannot replace, or that belongs to the node's own person, who is then not the one to get the link.
+// otherKeys lists the exposed keys besides own. They are deleted only if the browser can replace each,
+// and a person agrees. The key of the node's own person is not, since another then gets the link.
 func (s *setup) otherKeys(cmd *cobra.Command, own []string) (paths []string, _ error) {
 	exposed, err := s.exposedKeys(cmd, s.o)
 	if err != nil {
@@ -104,28 +105,53 @@ func (s *setup) otherKeys(cmd *cobra.Command, own []string) (paths []string, _ e
 	if err != nil {
 		return nil, err
 	}
-	var people, irreplaceable []string
+	var people []string
 	for _, key := range exposed {
-		switch {
-		case slices.Contains(own, key.path):
+		if slices.Contains(own, key.path) {
 			continue
-		case s.scoped && key.holder.Kind == machine.Human && key.holder.Operator == cli.LocalOperator && key.holder.ID != first:
-			people = append(people, key.holder.ID)
-		default:
-			irreplaceable = append(irreplaceable, key.path)
 		}
 		paths = append(paths, key.path)
-	}
-	if s.keep == keptInBrowser && irreplaceable != nil {
-		return nil, &cli.UsageError{
-			Message: "an agent could still approve its own calls with " + strings.Join(irreplaceable, ", "),
-			Fix:     "move that out of this account and run the command again, or use --approver-key passphrase",
+		if who := key.holder; s.scoped && who.Kind == machine.Human && who.Operator == cli.LocalOperator && who.ID != first {
+			people = append(people, who.ID)
 		}
 	}
-	if people != nil {
-		s.Warn("the key files of " + strings.Join(people, ", ") + " are deleted too; make their sign-in links at " + s.LocalDevicesPage())
+	if s.keep != keptInBrowser || paths == nil {
+		return paths, nil
 	}
-	return paths, nil
+	if len(people) == len(paths) && s.Attended() {
+		if agreed, err := s.askToDeleteKeysOf(cmd, people); agreed || err != nil {
+			return paths, err
+		}
+	}
+	return nil, &cli.UsageError{
+		Message: "an agent could still approve its own calls with " + strings.Join(paths, ", "),
+		Fix:     "move that out of this account and run the command again, or use --approver-key passphrase",
+	}
+}
+
+// askToDeleteKeysOf does not ask if a record pins one of the people: a new sign-in link would not restore that.
+func (s *setup) askToDeleteKeysOf(cmd *cobra.Command, people []string) (agreed bool, _ error) {
+	var pinned bool
+	err := s.Call(cmd, func(ctx context.Context, c *client.Client) error {
+		views, err := domaincheck.Survey(ctx, c)
+		for _, v := range views {
+			for _, pin := range v.Record.Pins() {
+				if slices.Contains(people, pin.ID) {
+					pinned = true
+					s.Warn("the record of " + cli.Cell(v.Record.Domain) + " pins the key of " + pin.ID + ", so it is kept")
+				}
+			}
+		}
+		return err
+	})
+	if pinned || err != nil {
+		return false, err
+	}
+	typed, err := s.Prompt(cmd.Context(), "This account also has the key files of "+strings.Join(people, ", ")+
+		". Without them, they need a sign-in link from\n"+s.LocalDevicesPage()+
+		", and a program that pins their keys refuses their approvals.\nDelete them? [y/N] ")
+	agreed, _ = input.Bool(typed)
+	return agreed, err
 }
 
 // protectKeys deletes or encrypts the local node's operator keys and the person's key. Once that is

@@ -15,7 +15,7 @@ test.use({ launchOptions: async ({ launchOptions }, use) => use({ ...launchOptio
 
 const shop = "/home/kim/my shop";
 let calls = 10;
-const call = (tool: string, args: object) => ({ ...toolCall(tool, args, "claude-code"), id: `01MAN9CEQ5CKTNQDXZYDECJA${calls++}` });
+const call = (tool: string, args: object) => ({ ...toolCall(tool, args, "coding-agents"), id: `01MAN9CEQ5CKTNQDXZYDECJA${calls++}` });
 
 interface Offer {
   terms: { sha256: string };
@@ -43,13 +43,13 @@ test("a person sees the scope, allows calls like this, finds the approval and it
 
   const page = await signIn("kim");
   await expect(page.locator(".requests strong")).toHaveText("npm test -- cart · ~kim/my shop · x");
-  await expect(page.locator(".requests .detail")).toHaveText("shell on claude-code");
+  await expect(page.locator(".requests .detail")).toHaveText("shell on coding-agents");
   await expect(page.locator("pre.command")).toHaveText("npm test -- cart");
   await button(page, "Allow calls like this…").click();
   await expect(button(page, "Approve and allow")).toBeDisabled();
   await expect(scopes(page)).toHaveText(`Commands that begin with npm test within "${shop}"`);
   await expect(scopes(page).locator("code")).toHaveCount(3);
-  await expect(page.getByRole("region", { name: "Allow calls like this" })).toContainText(/ada may use the tool shell on claude-code.*project's files.*every approver/s);
+  await expect(page.getByRole("region", { name: "Allow calls like this" })).toContainText(/ada may use the tool shell on coding-agents.*project's files.*every approver/s);
   await expect(page.getByRole("radio", { name: "This run, for at most 12 hours" })).toBeChecked();
   await expect(button(page, "Approve and allow")).toBeEnabled();
   for (const key of ["y", "Enter", "n"]) await page.keyboard.press(key); // none of them answers

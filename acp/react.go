@@ -12,7 +12,7 @@ import (
 
 // React implements machine.Machine: it notes which rounds and runs of the other
 // protocols exist and how they end, and resolves the proposals that wait for them. It also ends the
-// settings of an operator that retires, and the tool calls that their requesters withdraw.
+// settings of an operator that retires.
 func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
 	if retired, ok := e.Data.(roster.Retire); ok && ctx.Version >= authority.Since {
 		return nil, tx.Delete([]byte(prefixOwn + retired.ID))
@@ -23,8 +23,6 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 		hear = (*step).opened
 	case "agora.resolved", "deliberatic.decided", "bounce.ended":
 		hear = (*step).ended
-	case "gate.reported":
-		hear = (*step).withdrawn
 	default:
 		return nil, nil
 	}

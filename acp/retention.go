@@ -5,9 +5,9 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// These hooks let the state machine archive and erase proposals that have ended.
+// These hooks let the state machine archive and erase proposals that have ended, and withdraw open ones.
 func init() {
-	archive.Declare("acp", archive.Hooks{Ends: "acp.decided", Ended: endedProposal, Notes: unlinkedSubject})
+	archive.Declare("acp", archive.Hooks{Ends: "acp.decided", Ended: endedProposal, Notes: unlinkedSubject, Withdraw: withdraw})
 }
 
 // endedProposal leaves out the links, which other proposals' lineages follow.

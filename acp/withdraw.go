@@ -1,30 +1,46 @@
 package acp
 
 import (
-	"slices"
-
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// withdrawSince is the state-machine version from which the author's report ends an open tool call.
-const withdrawSince = 4
-
-// withdrawn hears that a requester has reported how its tool call has ended, as it does when a standing
-// approval has released the call. No answer could change that, so an open proposal ends. It is rejected
-// without an actor, because ACP has no withdrawal, and lets only a timeout expire a proposal.
-func (s *step) withdrawn(_ Protocol, e machine.Event) error {
-	if s.Version < withdrawSince {
-		return nil
-	}
-	p, err := machine.Load[record](s.Tx, "p/"+e.Subject)
-	if p == nil || p.Approval == nil || p.Status != Pending && p.Status != Escalated || !slices.Contains(e.To, p.Author) {
+// withdraw ends a tool call for its author. ACP has no withdrawal, and lets only a timeout expire a
+// proposal, so it is rejected with the author as the actor.
+func withdraw(by *machine.Step, w approval.Withdrawal) error {
+	s := newStep(by)
+	p, err := machine.Load[record](s.Tx, "p/"+w.Subject)
+	switch {
+	case err != nil:
 		return err
+	case p == nil || !w.Names(p.Approval, s.Actor):
+		return w.Refuse(approval.OtherCall)
+	case p.Status != Pending && p.Status != Escalated, p.Expires != 0 && p.Expires <= s.Now:
+		return w.Refuse(approval.NotOpen)
+	}
+	if opposed, err := s.opposed(p); err != nil {
+		return err
+	} else if opposed {
+		return w.Refuse(approval.Opposed)
 	}
 	if err := s.loadDependencies(p); err != nil {
 		return err
 	}
 	state := p.state()
 	state.close(Rejected, ByHand, At(s.Now))
-	p.ResolutionNote = "the requester has withdrawn the tool call"
+	p.ResolutionNote = w.Reason
 	return s.decide(p, state)
+}
+
+// opposed reports whether somebody has challenged a proposal, or anybody but its author has escalated it.
+func (s *step) opposed(p *record) (opposed bool, err error) {
+	if e := p.Escalation; e != nil && e.By != "" && e.By != p.Author {
+		return true, nil
+	}
+	s.Work.Spend(10 * int(p.Responses))
+	err = machine.EachRecord(s.Tx, "r/"+p.ID+nul, "", func(_ string, kept *keptResponse[Response]) (bool, error) {
+		opposed = kept.Response.ResponseType == Challenge
+		return !opposed, nil
+	})
+	return opposed, err
 }

@@ -43,7 +43,6 @@ type call struct {
 	parts, like []toolcall.Scope // what it does, and what its approvers are offered; nil: no standing approval applies
 	run         string           // of its client
 	about       string           // what its rule holds, in a few words
-	released    string           // the decision that it waited for until a standing approval covered it
 
 	suspended bool // the server has asked the client for input
 }

@@ -91,7 +91,6 @@ type pending struct {
 	since    uint64                      // a leaf before the decision
 	step     string                      // how it came about, for the audit
 	check    func(context.Context) error // ends the wait early; nil: nothing does
-	claim    func() error                // keeps other attempts from running the call, before a release; nil: there are none
 }
 
 // pendingOf is what the action with this id opens.
@@ -108,7 +107,7 @@ func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.rule.Takeover != nil && *c.rule.Takeover {
+	if c.hasTakeover() {
 		return g.decideWithTakeover(ctx, c, version)
 	}
 	want, err := g.proposalOf(c, version, c.ID)
@@ -131,7 +130,7 @@ func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
 	if p.since > 0 || ctx.Err() != nil {
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), withdrawTime)
 		defer cancel()
-		p.protocol.withdraw(last, "the caller no longer waits")
+		p.protocol.withdraw(last)
 	}
 	return nil, err
 }

@@ -15,7 +15,7 @@ import (
 
 // protocol is one round or proposal, as its proposer deals with it.
 type protocol interface {
-	// advance reads how it stands and who has objected so far, and does what is the proposer's to do.
+	// advance reads how it stands, and does what is the proposer's to do.
 	advance(ctx context.Context) (ended bool, objections []Objection, err error)
 	// judge reads one of its events. The outcome is empty unless the event ends it.
 	judge(event string, data json.RawMessage) (approved bool, outcome string)
@@ -25,7 +25,7 @@ type protocol interface {
 	requirement() string
 	// withdraw spares the others a decision that nobody waits for, if the protocol
 	// has a way. Otherwise it ends with its timeout.
-	withdraw(ctx context.Context, reason string)
+	withdraw(ctx context.Context)
 }
 
 // protocolOf is what the action with this id opens, and its subject.
@@ -67,7 +67,7 @@ func (r agoraRound) advance(ctx context.Context) (bool, []Objection, error) {
 	if v.Proposal.Approvals == 0 {
 		err = r.steer(ctx, v)
 	}
-	return false, r.objections(v), err
+	return false, nil, err
 }
 
 // steer ends a round with a quorum once the votes that count have decided it.
@@ -105,7 +105,7 @@ func (r agoraRound) objections(v agora.View) (out []Objection) {
 	for _, voter := range v.Proposal.Voters {
 		if vote, ok := v.Votes[voter]; ok && vote.Choice != agora.Yes {
 			out = append(out, Objection{voter, string(vote.Choice), vote.Reason})
-		} else if !ok && v.Resolution != nil && v.Resolution.Outcome == agora.TimedOut {
+		} else if !ok && v.Resolution.Outcome == agora.TimedOut {
 			out = append(out, Objection{By: voter, Kind: "silent"})
 		}
 	}
@@ -124,8 +124,8 @@ func (r agoraRound) veto(ctx context.Context, reason string) error {
 	return r.evaluate(ctx)
 }
 
-func (r agoraRound) withdraw(ctx context.Context, reason string) {
-	_ = r.veto(ctx, reason) // or its timeout ends it
+func (r agoraRound) withdraw(ctx context.Context) {
+	_ = r.veto(ctx, "the caller no longer waits") // or its timeout ends it
 }
 
 func (r agoraRound) judge(event string, data json.RawMessage) (bool, string) {
@@ -180,7 +180,7 @@ func (p acpProposal) advance(ctx context.Context) (ended bool, objections []Obje
 	return v.Status == acp.Resolved || v.Status == acp.Expired, objections, err
 }
 
-func (acpProposal) withdraw(context.Context, string) {}
+func (acpProposal) withdraw(context.Context) {}
 
 func (acpProposal) judge(event string, data json.RawMessage) (bool, string) {
 	var e acp.DecisionEvent
@@ -212,7 +212,7 @@ const answerAllow = `"` + string(policy.Allow) + `"`
 
 func (r deliberaticRound) advance(ctx context.Context) (ended bool, objections []Objection, err error) {
 	v, err := client.Query(ctx, r.client, deliberatic.QueryGet, deliberatic.RoundParams{Round: r.id})
-	if err != nil {
+	if err != nil || v.Verdict == nil {
 		return false, nil, err
 	}
 	allows, denies := map[string]bool{}, map[string]bool{} // by position
@@ -234,13 +234,13 @@ func (r deliberaticRound) advance(ctx context.Context) (ended bool, objections [
 			objections = append(objections, Objection{By: m.Agent, Kind: "reject"})
 		}
 	}
-	if v.Verdict != nil && v.Verdict.Reviewer != "" && !allows[v.Verdict.Winner] {
+	if v.Verdict.Reviewer != "" && !allows[v.Verdict.Winner] {
 		objections = append(objections, Objection{By: v.Verdict.Reviewer, Kind: "reject"})
 	}
-	return v.Verdict != nil, objections, nil
+	return true, objections, nil
 }
 
-func (deliberaticRound) withdraw(context.Context, string) {}
+func (deliberaticRound) withdraw(context.Context) {}
 
 func (r deliberaticRound) judge(event string, data json.RawMessage) (bool, string) {
 	var v deliberatic.Verdict

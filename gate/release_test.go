@@ -1,55 +1,149 @@
 package gate_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/machine"
 )
 
 func (c *cluster) asks(t *testing.T, who, subject string) bool {
 	return slices.ContainsFunc(c.inbox(t, who), func(a client.Ask) bool { return a.Subject == subject })
 }
 
+// proposedCall is the body with which eve could release a call that she has proposed.
+func (tr *trial) proposedCall(subject string) takeover.UseBody {
+	eve := tr.c.as("eve")
+	offer := must(client.Query(tr.t.Context(), eve, takeover.QueryStanding, takeover.StandingParams{Gate: "eve", Subject: subject})).Standing[0]
+	body := takeover.UseBody{Terms: offer.Terms.SHA256, Parts: offer.Scopes, Scopes: offer.Scopes, TimeoutMS: 60_000, InsteadOf: subject}
+	if v, err := client.Query(tr.t.Context(), eve, acp.QueryGet, acp.GetParams{ProposalID: subject}); err == nil {
+		body.Call = v.Payload
+	} else {
+		body.Call = must(client.Query(tr.t.Context(), eve, agora.QueryGet, agora.GetParams{RoundID: subject})).Proposal.Action
+	}
+	return body
+}
+
+func (tr *trial) wantRefused(code string, b takeover.UseBody) {
+	tr.t.Helper()
+	if _, _, err := client.Do(tr.t.Context(), tr.c.as("eve"), takeover.KindUse, b); client.CodeOf(err) != code {
+		tr.t.Errorf("want %s: %v", code, err)
+	}
+}
+
 func TestANewStandingApprovalReleasesTheWaitingCallsThatItCovers(t *testing.T) {
+	c := newCluster(t, 1)
+	for n, tc := range []struct{ rule, approver, answer string }{
+		{"acp: {domain: D, human: true}", "kim", "resolve"},
+		{"takeover: true, acp: {domain: D, human: true, classification: 1}", "kim", "resolve"},
+		{"agora: {voters: [ada]}", "ada", "yes"},
+		{"takeover: true, agora: {voters: [ada], vetoers: [kim]}", "ada", "yes"},
+	} {
+		tr := newTrial(t, c, n, "kim:1 eve:0", tc.rule)
+		covered, other := tr.attempt(fmt.Sprintf(`{"path":"/d%d/second"}`, n)), tr.attempt(`{"path":"/elsewhere/x"}`)
+		again := tr.proposedCall(covered.subject)
+		tr.play(tc.approver + ":extend " + tc.approver + ":" + tc.answer)
+		if d := (<-tr.ended).want(t, "").decision; d.Protocol == "standing" {
+			t.Errorf("%s: the first call has not run by its own decision", tc.rule)
+		}
+		d := (<-covered.ended).want(t, "").decision
+		event := must(json.Marshal(d.Proof))
+		if d.Subject != tr.subject || !strings.Contains(string(event), `"instead_of":"`+covered.subject) {
+			t.Errorf("%s: released by %+v: %s", tc.rule, d, event)
+		}
+		if c.asks(t, tc.approver, covered.subject) || c.asks(t, "kim", covered.subject) || !c.asks(t, tc.approver, other.subject) {
+			t.Errorf("%s: the inbox has %+v", tc.rule, c.inbox(t, tc.approver))
+		}
+		tr.subject = covered.subject
+		tr.yes[tc.approver] = false
+		tr.play(tc.approver + ":" + tc.answer)
+		_, err := client.Query(t.Context(), c.as("eve"), takeover.QueryStanding, takeover.StandingParams{Gate: "eve", Subject: covered.subject})
+		if tr.yes[tc.approver] || client.CodeOf(err) != machine.CodeNotFound {
+			t.Errorf("%s: its decision still takes a yes, or its offer has stayed: %v", tc.rule, err)
+		}
+		hold, _ := client.Query(t.Context(), c.as("eve"), takeover.QueryGet, takeover.GetParams{Gate: "eve", Subject: covered.subject})
+		if (hold.State == takeover.Forwarded) != strings.HasPrefix(tc.rule, "takeover") {
+			t.Errorf("%s: its hold is %+v", tc.rule, hold)
+		}
+		tr.wantRefused(approval.CodeNotReleasable, again)
+		other.giveUp()
+		tr.wantCalls(2)
+	}
+}
+
+func TestTheClusterReleasesOnlyTheWaitingAttemptAtThatVeryCallWithoutAnObjection(t *testing.T) {
+	c := newCluster(t, 1)
+	for n, tc := range []struct{ rule, approval, objection string }{
+		{twoOfThree, "ada:extend ben:extend ada:yes ben:yes", "cyd:no"},
+		{twoOfThree, "ada:extend ben:extend ada:yes ben:yes", "cyd:abstain"},
+		{"agora: {voters: [ada], vetoers: [kim]}", "ada:extend ada:yes", "kim:veto"},
+		{"acp: {domain: D, quorum: 2}", "ada:extend ben:extend ada:endorse ben:endorse", "kim:challenge"},
+		{"acp: {domain: D, quorum: 2}", "ada:extend ben:extend ada:endorse ben:endorse", "kim:escalate"},
+	} {
+		tr := newTrial(t, c, n, "ada:1 ben:1 kim:1 eve:0", "takeover: true, "+tc.rule)
+		first := tr.subject
+		away := func(name string) takeover.UseBody {
+			a := tr.attempt(fmt.Sprintf(`{"path":"/d%d/%s"}`, n, name))
+			a.giveUp()
+			b := tr.proposedCall(a.subject)
+			b.Attempt = must(client.Query(t.Context(), c.as("eve"), takeover.QueryGet, takeover.GetParams{Gate: "eve", Subject: a.subject})).Attempt
+			return b
+		}
+		opposed, free := away("opposed"), away("free")
+		tr.subject = opposed.InsteadOf
+		tr.play(tc.objection)
+		tr.subject = first
+		tr.play(tc.approval)
+		(<-tr.ended).want(t, "")
+
+		otherCall, unknown := free, free
+		otherCall.Call, unknown.InsteadOf = opposed.Call, strings.Repeat("0", 26)
+		for _, b := range []takeover.UseBody{opposed, otherCall, unknown} {
+			tr.wantRefused(approval.CodeNotReleasable, b)
+		}
+		tr.wantRefused(takeover.CodeTakenOver, free)
+		if !c.asks(t, "ada", free.InsteadOf) {
+			t.Errorf("%s: a refused release has ended the decision", tc.rule)
+		}
+	}
+}
+
+func TestACallThatCannotBeReleasedStaysInTheInboxesWhateverItsRequesterReports(t *testing.T) {
 	t.Parallel()
-	for _, version := range []uint64{3, 4} {
-		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
-			c := newClusterAt(t, 1, version)
-			for n, tc := range []struct{ rule, approver, steps string }{
-				{"acp: {domain: D, human: true}", "kim", "kim:extend kim:resolve"},
-				{"takeover: true, acp: {domain: D, human: true, classification: 1}", "kim", "kim:extend kim:resolve"},
-				{"agora: {voters: [ada]}", "ada", "ada:extend ada:yes"},
-				{"takeover: true, agora: {voters: [ada]}", "ada", "ada:extend ada:yes"},
-				{"deliberatic: {participants: [ada, ben, cyd]}", "ada", "ada:extend ben:extend cyd:extend " + debate("ada") + "ada:confirm ben:confirm cyd:confirm"},
-			} {
-				tr := newTrial(t, c, n, "kim:1 eve:0", tc.rule)
-				covered, other := tr.attempt(fmt.Sprintf(`{"path":"/d%d/second"}`, n)), tr.attempt(`{"path":"/elsewhere/x"}`)
-				tr.play(tc.steps)
-				if d := (<-tr.ended).want(t, "").decision; d.Protocol == "standing" {
-					t.Errorf("%s: the first call has not run by its own decision", tc.rule)
-				}
-				if d := (<-covered.ended).want(t, "").decision; d.Protocol != "standing" || d.Subject != tr.subject || d.Proof == nil {
-					t.Errorf("%s: released by %+v", tc.rule, d)
-				}
-				if c.asks(t, tc.approver, covered.subject) || !c.asks(t, tc.approver, other.subject) {
-					t.Errorf("%s: the inbox has %+v", tc.rule, c.inbox(t, tc.approver))
-				}
-				eventually(t, "the run is reported", func() bool {
-					v, _ := client.Query(t.Context(), c.as("eve"), takeover.QueryGet, takeover.GetParams{Gate: "eve", Subject: covered.subject})
-					return v.Result == takeover.Ran
-				})
-				v, err := client.Query(t.Context(), c.as("eve"), acp.QueryGet, acp.GetParams{ProposalID: covered.subject})
-				if err == nil && (v.Status == acp.Resolved) != (version == 4) {
-					t.Errorf("%s: its proposal is %s", tc.rule, v.Status)
-				}
-				other.giveUp()
-				tr.wantCalls(2)
+	for _, tc := range []struct {
+		version     uint64
+		rule, steps string
+	}{
+		{3, "agora: {voters: [ada]}", "ada:extend ada:yes"},
+		{4, "agora: {voters: [ada]}, proof: {operators: 1}", "ada:extend ada:yes"},
+		{4, "deliberatic: {participants: [ada, ben, cyd]}",
+			"ada:extend ben:extend cyd:extend " + debate("ada") + "ada:confirm ben:confirm cyd:confirm"},
+	} {
+		t.Run(fmt.Sprint(tc.version, tc.rule), func(t *testing.T) {
+			c := newClusterAt(t, 1, tc.version)
+			tr := newTrial(t, c, 0, "", "takeover: true, "+tc.rule)
+			tr.attempt(later).giveUp()
+			tr.play(tc.steps)
+			(<-tr.ended).want(t, "")
+			retry := tr.attempt(later) // it looks for standing approvals at once
+			if tc.version == 3 {
+				tr.wantRefused(machine.CodeMalformed, tr.proposedCall(retry.subject))
 			}
+			do(t, c, "eve", takeover.KindReport, takeover.ReportBody{Subject: retry.subject, Result: takeover.Unknown})
+			if !c.asks(t, "ada", retry.subject) {
+				t.Error("ada is no longer asked")
+			}
+			retry.giveUp()
+			tr.wantCalls(1)
 		})
 	}
 }

@@ -32,22 +32,16 @@ func (s *session) report(c *call, step string) {
 }
 
 func (g *Gate) reportResult(c *call, result takeover.Result) {
-	switch {
-	case c.released != "":
-		g.reportTo(c.released, result)
-	case c.decision != nil && c.decision.Protocol != protocolStanding: // a standing approval's report is that of the first call
-		g.reportTo(c.decision.Subject, result)
+	if c.decision == nil || c.decision.Protocol == protocolStanding { // the report is that of the first call
+		return
 	}
-}
-
-func (g *Gate) reportTo(subject string, result takeover.Result) {
 	ctx, cancel := context.WithTimeout(context.Background(), reportTime)
 	defer cancel()
-	_, err := g.act(ctx, string(takeover.KindReport), takeover.ReportBody{Subject: subject, Result: result})
+	_, err := g.act(ctx, string(takeover.KindReport), takeover.ReportBody{Subject: c.decision.Subject, Result: result})
 	switch code := client.CodeOf(err); {
 	case err == nil, code == takeover.CodeReported:
 	case code == machine.CodeUnknownKind, code == "method_not_found", code == machine.CodeNotFound: // the cluster or the decision is older than gate.report
 	default:
-		g.cfg.Log.Warn("the end of a call is not reported to the cluster", "subject", subject, "result", result, "error", err)
+		g.cfg.Log.Warn("the end of a call is not reported to the cluster", "subject", c.decision.Subject, "result", result, "error", err)
 	}
 }

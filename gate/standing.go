@@ -15,45 +15,48 @@ import (
 
 // useStanding returns the decision if standing approvals cover the call. Otherwise it returns nil,
 // and the call's approvers are offered one.
-func (g *Gate) useStanding(ctx context.Context, c *call) (*Decision, error) {
+func (g *Gate) useStanding(ctx context.Context, c *call) (_ *Decision, err error) {
 	if !c.mayUseStanding() {
 		return nil, nil
 	}
-	if c.rule.Takeover == nil || !*c.rule.Takeover {
-		return g.use(ctx, c, "")
+	var body takeover.UseBody
+	if c.hasTakeover() {
+		if body.Hold, err = g.holdKey(c); err != nil {
+			return nil, err
+		}
 	}
-	hold, err := g.holdKey(c)
-	if err != nil {
+	use, err := g.use(ctx, c, c.ID, body)
+	if use == nil || !use.Approved { // the policy demands more, which a decision may give
 		return nil, err
 	}
-	return g.use(ctx, c, hold)
+	return use, nil
 }
 
 func (c *call) mayUseStanding() bool { return len(c.parts) > 0 && *c.rule.Standing }
 
-// termsOf is the proposal of a call, and who would decide it.
-func (g *Gate) termsOf(c *call) (proposal, approval.Terms, error) {
-	want, err := g.proposalOf(c, approval.Since, c.ID)
+func (c *call) hasTakeover() bool { return c.rule.Takeover != nil && *c.rule.Takeover }
+
+func (c *call) match(terms approval.Terms) takeover.Match {
+	return takeover.Match{Server: c.Server, Tool: c.Tool, Terms: terms.SHA256, Run: c.run, Parts: c.parts}
+}
+
+// termsOf is the proposal of a call under an id, and who would decide it.
+func (g *Gate) termsOf(c *call, id string) (proposal, approval.Terms, error) {
+	want, err := g.proposalOf(c, approval.Since, id)
 	_, terms, _ := approval.Split(want.kind, want.body) // the cluster refuses what is no tool call
 	return want, terms, err
 }
 
-// applies reports whether a standing approval is for this requester, tool, rule and run.
-func (g *Gate) applies(s takeover.Standing, c *call, terms approval.Terms) bool {
-	return s.Gate == g.cfg.Client.Me().ID && s.Server == c.Server && s.Tool == c.Tool && s.Terms == terms &&
-		(s.Run == "" || s.Run == c.run)
-}
-
-// use sends gate.use, and proves the use if there is one. There is none while the call is held under the key hold.
-func (g *Gate) use(ctx context.Context, c *call, hold string) (*Decision, error) {
-	want, terms, err := g.termsOf(c)
+// use completes and sends gate.use for the call under an id, and proves the use if there is one.
+func (g *Gate) use(ctx context.Context, c *call, id string, b takeover.UseBody) (*Decision, error) {
+	want, terms, err := g.termsOf(c, id)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := g.act(ctx, string(takeover.KindUse), takeover.UseBody{
-		Call: c.recordedAs(c.ID), Terms: terms.SHA256, Run: c.run, Parts: c.parts, Scopes: c.like, Hold: hold, TimeoutMS: c.rule.Timeout.Milliseconds(),
-	})
-	if passing(client.CodeOf(err)) || ctx.Err() != nil {
+	b.Call, b.Terms, b.Run = c.recordedAs(id), terms.SHA256, c.run
+	b.Parts, b.Scopes, b.TimeoutMS = c.parts, c.like, c.rule.Timeout.Milliseconds()
+	answer, err := g.act(ctx, string(takeover.KindUse), b)
+	if passing(client.CodeOf(err)) || ctx.Err() != nil || err != nil && b.InsteadOf != "" {
 		return nil, err
 	}
 	var result takeover.UseResult
@@ -62,7 +65,7 @@ func (g *Gate) use(ctx context.Context, c *call, hold string) (*Decision, error)
 	}
 	var scopes []toolcall.Scope
 	for _, s := range result.Standing {
-		if g.applies(s, c, terms) {
+		if s.Gate == g.cfg.Client.Me().ID && s.Terms == terms && s.AppliesTo(c.match(terms)) {
 			scopes = append(scopes, s.Scopes...)
 		}
 	}
@@ -71,7 +74,7 @@ func (g *Gate) use(ctx context.Context, c *call, hold string) (*Decision, error)
 	}
 	p := &pending{Decision: want.call, rule: c.rule, protocol: standingUse{want.call.CallHash}, since: result.Since, step: stepCovered}
 	p.Protocol, p.Subject = protocolStanding, result.Standing[0].Subject
-	if err := g.await(ctx, c, p, 0); err != nil || !p.Approved { // the policy demands more, which a decision may give
+	if err := g.await(ctx, c, p, 0); err != nil {
 		return nil, err
 	}
 	return &p.Decision, nil
@@ -86,7 +89,7 @@ type standingUse struct{ call string }
 func (standingUse) advance(context.Context) (bool, []Objection, error) { return true, nil, nil }
 func (standingUse) recount(context.Context, history) (bool, error)     { return false, nil }
 func (standingUse) requirement() string                                { return "it must cover this call" }
-func (standingUse) withdraw(context.Context, string)                   {}
+func (standingUse) withdraw(context.Context)                           {}
 
 func (u standingUse) judge(event string, data json.RawMessage) (bool, string) {
 	a := approval.Read(event, data)

@@ -25,23 +25,15 @@ func (g *Gate) decideWithTakeover(ctx context.Context, c *call, version uint64) 
 		return nil, err
 	}
 	attempt := takeover.AttemptBody{Call: h.Call, Attempt: c.ID}
-	consume := func(approved bool) error {
-		_, err := g.act(lasting, string(takeover.KindConsume), takeover.ConsumeBody{AttemptBody: attempt, Approved: approved})
-		if client.CodeOf(err) == CodeTakenOver {
-			return errTakenOver
-		}
-		return err
-	}
 	p, err := g.adopt(lasting, c, version, h)
 	if _, unknown := client.UnknownOutcome(err); unknown {
 		return nil, err // the proposal may still arrive: without its hold, a retry would open a second one
 	}
 	if err == nil {
 		p.check = func(ctx context.Context) error { return g.stillHeld(ctx, p.Subject, c.ID) }
-		p.claim = func() error { return consume(true) }
 		err = g.await(ctx, c, p, left)
 	}
-	if err == nil && p.step == stepCovered { // it has been released, and has consumed the hold
+	if err == nil && p.step == stepCovered { // its release has consumed the hold
 		return &p.Decision, nil
 	}
 	if err == nil {
@@ -52,10 +44,14 @@ func (g *Gate) decideWithTakeover(ctx context.Context, c *call, version uint64) 
 		return nil, err
 	}
 	// Only the proven response of this very action lets the call go to the server.
-	if err := consume(p.Approved); err != nil && p.Approved {
-		return nil, err
+	_, err = g.act(lasting, string(takeover.KindConsume), takeover.ConsumeBody{AttemptBody: attempt, Approved: p.Approved})
+	switch {
+	case err == nil || !p.Approved:
+		return &p.Decision, nil
+	case client.CodeOf(err) == CodeTakenOver:
+		return nil, errTakenOver
 	}
-	return &p.Decision, nil
+	return nil, err
 }
 
 // outlast is a context that ends a while after its parent.

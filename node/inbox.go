@@ -4,8 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/deliberd/deliberd/agora"
-	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -20,7 +18,7 @@ func (n *Node) Asks(ctx context.Context, principal string, stale bool) (asks []m
 	return asks, err
 }
 
-// asks is the inbox without expired and withdrawn tool calls, and says of the others whether a request waits.
+// asks is the inbox without expired tool calls, and says of the others whether a request waits.
 func (n *Node) asks(tx machine.Tx, principal string) ([]machine.Ask, error) {
 	asks, err := n.fsm.Asks(tx, principal)
 	if err != nil {
@@ -47,11 +45,7 @@ func (n *Node) asks(tx machine.Tx, principal string) ([]machine.Ask, error) {
 	var live []machine.Ask
 	omitted := 0 // behind the rows that are dropped
 	for _, a := range asks {
-		over, err := callIsOver(held, a, now)
-		if err != nil {
-			return nil, err
-		}
-		if over {
+		if a.Call != nil && a.Deadline != 0 && a.Deadline < now {
 			omitted += a.Omitted
 		} else {
 			live = append(live, a)
@@ -61,17 +55,4 @@ func (n *Node) asks(tx machine.Tx, principal string) ([]machine.Ask, error) {
 		live[len(live)-1].Omitted += omitted
 	}
 	return live, nil
-}
-
-// callIsOver reports whether a row asks about a tool call that no answer can let run any more.
-func callIsOver(held machine.Tx, a machine.Ask, now machine.Stamp) (bool, error) {
-	switch {
-	case a.Call == nil:
-		return false, nil
-	case a.Deadline != 0 && a.Deadline < now:
-		return true, nil
-	case a.Kind == string(agora.KindAcknowledge): // an emergency outlasts its call
-		return false, nil
-	}
-	return takeover.Withdrawn(held, a.Call.By, a.Subject, archive.Protocol(a.Kind))
 }

@@ -39,7 +39,7 @@ var notText = []string{
 	"agora.propose id", "agora.propose quorum.value",
 	"acp.submit requires.id", "acp.submit responsible", "acp.escalate responsible",
 	"bounce.start lenses.name", "bounce.start markers",
-	"deliberatic.certify certificate",
+	"deliberatic.certify certificate", "gate.use instead_of",
 	"coalition.sign sig", "coalition.redact redact", "coalition.store_picture key",
 	"coalition.sign verdict.policy_id", "coalition.sign verdict.redact",
 	"coalition.submit envelopes.verdict.policy_id", "coalition.submit envelopes.verdict.redact",

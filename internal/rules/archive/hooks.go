@@ -1,8 +1,11 @@
 package archive
 
-import "github.com/deliberd/deliberd/machine"
+import (
+	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/machine"
+)
 
-// Hooks are what retention and erasure need of a protocol. Each function gets the
+// Hooks are what retention, erasure and the release of a call need of a protocol. Each function gets the
 // protocol's own keys, and may be nil.
 type Hooks struct {
 	// Ends is the type of the event that may end a decision.
@@ -24,6 +27,8 @@ type Hooks struct {
 	Heads func(tx machine.Tx) ([]uint64, error)
 	// EraseNames removes a principal's names from its records.
 	EraseNames func(tx machine.Tx, id string) error
+	// Withdraw is [approval.Withdrawer] for its decisions.
+	Withdraw func(s *machine.Step, w approval.Withdrawal) error
 }
 
 // declared are the protocols' hooks, by name. They are no methods, which would make them public API.

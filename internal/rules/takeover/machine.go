@@ -39,7 +39,7 @@ var (
 	KindHold    = machine.DeclareAction(table, "hold", anybody, "Wait for the decision on a tool call, taking over from an earlier attempt at the same call.", (*step).hold, machine.Since(Since), machine.Binding)
 	KindRelease = machine.DeclareAction(table, "release", anybody, "Record that an attempt at a tool call no longer waits.", (*step).release, machine.Since(Since))
 	KindConsume = machine.DeclareAction(table, "consume", anybody, "Consume the decision on a tool call, which only one attempt can do.", (*step).consume, machine.Since(Since), machine.Binding)
-	KindReport  = machine.DeclareAction(table, "report", anybody, "Record whether a tool call ran, which only its proposer can do. A call that is still undecided leaves the inboxes.", (*step).report, machine.Since(reportSince))
+	KindReport  = machine.DeclareAction(table, "report", anybody, "Record whether a decided tool call ran, which only its proposer can do.", (*step).report, machine.Since(reportSince))
 	QueryGet    = machine.DeclareQuery(table, "get", "Show whether a request waits for the decision on a tool call, or has consumed it, and whether the call ran.", (*step).get)
 
 	KindUse       = machine.DeclareAction(table, "use", anybody, "Have a tool call approved by your standing approvals, or else offer one to its approvers.", (*step).use, machine.Since(approval.Since), machine.Binding)

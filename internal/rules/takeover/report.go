@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -35,6 +36,12 @@ type Report struct {
 	Result Result `json:"result,omitempty" enum:"ran,failed,unknown,not_run"`
 }
 
+// proposal is a [Report] as it is stored.
+type proposal struct {
+	Report
+	Terms string `json:"terms,omitempty"` // their hash, from releaseSince
+}
+
 // View is the response of gate.get. Without a hold, Status has only a State, which follows from Result.
 type View struct {
 	Status
@@ -60,33 +67,32 @@ func (s *step) proposed(a machine.Action, e machine.Event) error {
 	if s.Version < reportSince || !bytes.Contains(a.Body, []byte(`"type":"tool_call"`)) {
 		return nil
 	}
-	return errors.Join(machine.Save(s, reportKey(e.Subject, archive.Protocol(e.Type)), Report{Gate: a.Actor}), s.bindOffer(a, e))
+	p := proposal{Report: Report{Gate: a.Actor}}
+	if s.Version >= releaseSince {
+		_, terms, _ := approval.Split(a.Kind, a.Body)
+		p.Terms = terms.SHA256
+	}
+	return errors.Join(machine.Save(s, reportKey(e.Subject, archive.Protocol(e.Type)), p), s.bindOffer(a, e))
 }
 
-// findReport returns an empty key if the gate has proposed no such call.
-func (s *step) findReport(gate, subject string) (key string, found Report, err error) {
-	err = machine.EachRecord(s.Tx, reportKey(subject, ""), "", func(protocol string, r *Report) (bool, error) {
-		if r.Gate == gate {
-			key, found = reportKey(subject, protocol), *r
+// findProposal returns an empty protocol if the gate has proposed no such call.
+func (s *step) findProposal(gate, subject string) (protocol string, found proposal, err error) {
+	err = machine.EachRecord(s.Tx, reportKey(subject, ""), "", func(of string, p *proposal) (bool, error) {
+		if p.Gate == gate {
+			protocol, found = of, *p
 		}
-		return key == "", nil
+		return protocol == "", nil
 	})
-	return key, found, err
-}
-
-// Withdrawn reports whether a gate has said how a call has ended, so that it waits for no decision on it.
-// tx is this machine's.
-func Withdrawn(tx machine.Tx, gate, subject, protocol string) (bool, error) {
-	r, err := machine.Load[Report](tx, reportKey(subject, protocol))
-	return r != nil && r.Gate == gate && r.Result != "", err
+	return protocol, found, err
 }
 
 func (s *step) report(b ReportBody) (Report, error) {
-	key, r, err := s.findReport(s.Actor, b.Subject)
+	protocol, p, err := s.findProposal(s.Actor, b.Subject)
+	r := p.Report
 	switch {
 	case err != nil:
 		return r, err
-	case key == "":
+	case protocol == "":
 		return r, machine.Refuse(machine.CodeNotFound, "report a call as the principal that proposed it", "%s has proposed no tool call %s under version %d or later, or it is archived", s.Actor, b.Subject, reportSince)
 	case r.Result == b.Result:
 		return r, nil
@@ -95,7 +101,7 @@ func (s *step) report(b ReportBody) (Report, error) {
 	}
 	r.Result = b.Result
 	s.Emit("gate.reported", b.Subject, r, r.Gate)
-	return r, machine.Save(s, key, r)
+	return r, machine.Save(s, reportKey(b.Subject, protocol), proposal{r, p.Terms})
 }
 
 func (s *step) get(p GetParams) (View, error) {
@@ -103,7 +109,7 @@ func (s *step) get(p GetParams) (View, error) {
 	if err != nil {
 		return View{}, err
 	}
-	_, r, err := s.findReport(p.Gate, p.Subject)
+	_, r, err := s.findProposal(p.Gate, p.Subject)
 	switch {
 	case err != nil, status.State != "":
 	case r.Result == "":

@@ -58,10 +58,10 @@ type standingRecord struct {
 }
 
 type accept struct {
-	KID    string           `json:"kid"`
-	ForMS  int64            `json:"for_ms"`
-	Run    string           `json:"run,omitempty"`
-	Scopes []toolcall.Scope `json:"scopes,omitempty"` // nil: the whole offer
+	KID   string `json:"kid"`
+	ForMS int64  `json:"for_ms"`
+	Run   string `json:"run,omitempty"`
+	Less  bool   `json:"less,omitempty"` // than the whole offer: the scopes are under byChoice
 }
 
 // UseBody is the body of gate.use.
@@ -73,6 +73,18 @@ type UseBody struct {
 	Scopes    []toolcall.Scope `json:"scopes" minItems:"1" maxItems:"16" doc:"What the approvers are offered if no standing approval covers the parts."`
 	Hold      string           `json:"hold,omitempty" is:"sha256" doc:"With takeover, the key of gate.hold. A call that is held continues its own decision."`
 	TimeoutMS int64            `json:"timeout_ms" minimum:"1000" maximum:"604800000" doc:"How long the offer lasts."`
+
+	InsteadOf string `json:"instead_of,omitempty" is:"line" minLength:"26" maxLength:"257" since:"4" doc:"Your open Agora round or ACP proposal on exactly this call. If standing approvals cover the call and nobody has objected, the use ends that decision and replaces it. No offer is stored."`
+	Attempt   string `json:"attempt,omitempty" is:"ulid" since:"4" doc:"With instead_of and takeover: the attempt that waits. The use consumes its hold."`
+}
+
+// Match is what standing approvals are compared with.
+type Match struct {
+	Server string           `json:"server"`
+	Tool   string           `json:"tool"`
+	Terms  string           `json:"terms_sha256" is:"sha256"`
+	Run    string           `json:"run,omitempty" is:"line" maxLength:"128"`
+	Parts  []toolcall.Scope `json:"parts" minItems:"1" maxItems:"16"`
 }
 
 // UseResult is the response of gate.use.
@@ -86,6 +98,8 @@ type used struct {
 	Approval *machine.Approval `json:"approval"`
 	Call     json.RawMessage   `json:"call,omitempty"`
 	Parts    []toolcall.Scope  `json:"parts"`
+
+	InsteadOf string `json:"instead_of,omitempty"`
 }
 
 // StandingBody is the body of gate.revoke.
@@ -107,6 +121,8 @@ type StandingParams struct {
 	Gate    string `json:"gate,omitempty" is:"principal" doc:"Show only those of this requester. With subject: show only this one, also if it is still an offer."`
 	Subject string `json:"subject,omitempty" is:"line" minLength:"26" maxLength:"257"`
 	After   string `json:"after,omitempty" is:"line" maxLength:"512" doc:"Pagination cursor: the next field of the previous page."`
+
+	Releasing *Match `json:"releasing,omitempty" doc:"Show only yours that together cover this call, so that gate.use can release it. There are none below state-machine version 4."`
 }
 
 // StandingList is the response of gate.standing.
@@ -131,25 +147,18 @@ func (s *step) use(b UseBody) (UseResult, error) {
 	if err != nil {
 		return UseResult{}, err
 	}
-	s.Work.Spend(recordWork * len(all))
+	s.chargeFor(all)
 	if all, err = s.dropLapsed(all); err != nil {
 		return UseResult{}, err
 	}
-	groups := map[string][]*standingRecord{} // by approvers, so that the same principals have approved every part
-	for _, r := range all {
-		if r.By == nil || r.Expires <= s.Now || r.Server != call.Server || r.Tool != call.Tool || r.Terms.SHA256 != b.Terms || r.Run != "" && r.Run != b.Run ||
-			!slices.ContainsFunc(b.Parts, func(part toolcall.Scope) bool { return toolcall.Covered([]toolcall.Scope{part}, r.Scopes) }) {
-			continue
-		}
-		if stands, err := s.stands(r); err != nil {
-			return UseResult{}, err
-		} else if !stands {
-			continue
-		}
-		by := string(canon.MustMarshal(r.By))
-		if groups[by] = append(groups[by], r); len(groups[by]) <= toolcall.MaxScopes && toolcall.Covered(b.Parts, scopesOf(groups[by])) {
-			return s.useAll(groups[by], b)
-		}
+	covering, err := s.covering(all, Match{call.Server, call.Tool, b.Terms, b.Run, b.Parts})
+	switch {
+	case err != nil:
+		return UseResult{}, err
+	case covering != nil:
+		return s.useAll(covering, b)
+	case b.InsteadOf != "":
+		return UseResult{}, nil
 	}
 	offer := &standingRecord{Call: call.ID, Standing: Standing{Gate: s.Actor, Scopes: b.Scopes, Run: b.Run, Expires: s.Now + machine.Stamp(b.TimeoutMS) + consumeGrace}}
 	if slices.ContainsFunc(all, func(r *standingRecord) bool { return r.name() == offer.name() }) {
@@ -163,6 +172,32 @@ func (s *step) use(b UseBody) (UseResult, error) {
 	return UseResult{}, s.insertStanding(offer)
 }
 
+// covering is nil unless some of the records together cover a call.
+func (s *step) covering(all []*standingRecord, m Match) ([]*standingRecord, error) {
+	groups := map[string][]*standingRecord{} // by approvers, so that the same principals have approved every part
+	for _, r := range all {
+		if r.By == nil || r.Expires <= s.Now || !r.AppliesTo(m) ||
+			!slices.ContainsFunc(m.Parts, func(part toolcall.Scope) bool { return toolcall.Covered([]toolcall.Scope{part}, r.Scopes) }) {
+			continue
+		}
+		if stands, err := s.stands(r); err != nil {
+			return nil, err
+		} else if !stands {
+			continue
+		}
+		by := string(canon.MustMarshal(r.By))
+		if groups[by] = append(groups[by], r); len(groups[by]) <= toolcall.MaxScopes && toolcall.Covered(m.Parts, scopesOf(groups[by])) {
+			return groups[by], nil
+		}
+	}
+	return nil, nil
+}
+
+// AppliesTo reports whether a standing approval is for a call's tool, terms and run, whatever its parts.
+func (s Standing) AppliesTo(m Match) bool {
+	return s.Server == m.Server && s.Tool == m.Tool && s.Terms.SHA256 == m.Terms && (s.Run == "" || s.Run == m.Run)
+}
+
 func scopesOf(records []*standingRecord) (scopes []toolcall.Scope) {
 	for _, r := range records {
 		scopes = append(scopes, r.Scopes...)
@@ -172,7 +207,12 @@ func scopesOf(records []*standingRecord) (scopes []toolcall.Scope) {
 
 func (s *step) useAll(records []*standingRecord, b UseBody) (result UseResult, err error) {
 	first := records[0]
-	event := used{Parts: b.Parts}
+	if b.InsteadOf != "" {
+		if err := s.replace(b, first); err != nil {
+			return result, err
+		}
+	}
+	event := used{Parts: b.Parts, InsteadOf: b.InsteadOf}
 	if event.Approval, err = s.conclude(first, approval.Request(s.Actor, b.Call, first.Needed)); err != nil {
 		return result, err
 	}
@@ -240,11 +280,12 @@ func (s *step) follow(e machine.Event) error {
 	r.By, r.Needed = ended.By, max(ended.Needed, r.Terms.Quorum)
 	stands, err := s.stands(r)
 	accepted, unread := s.acceptedByApprovers(r, ended)
-	if err := cmp.Or(err, unread, s.removeStanding(r)); err != nil || !stands || !accepted || !ended.Approved {
-		return err
+	if err := cmp.Or(err, unread); err != nil || !stands || !accepted || !ended.Approved {
+		return cmp.Or(err, s.removeStanding(r))
 	}
-	if r.Scopes = s.signedByAll(r); len(r.Scopes) == 0 {
-		return nil
+	r.Scopes, err = s.signedByAll(r)
+	if err := cmp.Or(err, s.removeStanding(r)); err != nil || len(r.Scopes) == 0 {
+		return err
 	}
 	r.forgetChoices()
 	r.forgetOtherSeats()
@@ -298,8 +339,8 @@ func (s *step) allow(b AllowBody) (Standing, error) {
 	case r.Accepted == nil:
 		r.Accepted = map[string]accept{}
 	}
-	r.Accepted[s.Actor] = accept{s.KID, b.ForMS, b.Run, narrower}
-	return r.Standing, s.insertStanding(r)
+	r.Accepted[s.Actor] = accept{s.KID, b.ForMS, b.Run, narrower != nil}
+	return r.Standing, cmp.Or(s.keepChoice(r, narrower), s.insertStanding(r))
 }
 
 func (s *step) revoke(b StandingBody) (Standing, error) {
@@ -312,6 +353,9 @@ func (s *step) revoke(b StandingBody) (Standing, error) {
 }
 
 func (s *step) list(p StandingParams) (StandingList, error) {
+	if p.Releasing != nil {
+		return s.releasing(*p.Releasing)
+	}
 	if p.Subject != "" {
 		r, err := s.named(StandingBody{p.Gate, p.Subject})
 		if err != nil {

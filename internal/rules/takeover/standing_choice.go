@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/machine"
 )
 
 // An approver can accept less than the offer. What stands is what all approvers have accepted.
@@ -34,26 +35,42 @@ func (s *step) choice(r *standingRecord, signed []toolcall.Scope) (narrower []to
 	return signed, s.Version >= choiceSince && fits(signed) && toolcall.Within(signed, r.Scopes)
 }
 
+// keepChoice stores the actor's narrower scopes apart from the offer, which every gate.use reads.
+func (s *step) keepChoice(r *standingRecord, narrower []toolcall.Scope) error {
+	switch {
+	case s.Version < choiceSince:
+		return nil
+	case narrower == nil:
+		return s.Delete([]byte(r.choiceKey(s.Actor)))
+	}
+	return machine.Save(s, r.choiceKey(s.Actor), narrower)
+}
+
 // signedByAll is empty if the approvers' choices have nothing in common.
-func (s *step) signedByAll(r *standingRecord) []toolcall.Scope {
+func (s *step) signedByAll(r *standingRecord) ([]toolcall.Scope, error) {
 	scopes := r.Scopes
 	for _, id := range r.By {
-		if narrower := r.Accepted[id].Scopes; narrower != nil {
-			s.Work.Spend(compareWork * len(scopes) * len(narrower))
-			scopes = toolcall.Intersect(scopes, narrower)
+		if !r.Accepted[id].Less {
+			continue
 		}
+		var narrower []toolcall.Scope
+		if _, err := machine.Read(s.Tx, r.choiceKey(id), &narrower); err != nil {
+			return nil, err
+		}
+		s.Work.Spend(recordWork + compareWork*len(scopes)*len(narrower))
+		scopes = toolcall.Intersect(scopes, narrower)
 	}
 	for len(scopes) > 1 && !fits(scopes) {
 		scopes = scopes[:len(scopes)-1]
 	}
-	return scopes
+	return scopes, nil
 }
 
 // forgetChoices drops what only an offer needs.
 func (r *standingRecord) forgetChoices() {
 	r.Parts = nil
 	for id, a := range r.Accepted { // order: each is changed on its own
-		a.Scopes = nil
+		a.Less = false
 		r.Accepted[id] = a
 	}
 }

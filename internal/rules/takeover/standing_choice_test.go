@@ -2,10 +2,12 @@ package takeover_test
 
 import (
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -97,27 +99,63 @@ func TestAnOfferHasPartsAndCanBeNarrowedOnlyFromVersion4(t *testing.T) {
 	}
 }
 
-func TestAtTheLimitTheRecordThatWasUsefulLongestAgoMakesRoom(t *testing.T) {
+func TestAtTheLimitOffersMakeRoomFirstAndThenTheApprovalThatWasUsefulLongestAgo(t *testing.T) {
 	b := choosingBench(t)
-	for n, command := range []string{"used", "idle"} {
+	give := func(n int, command string) {
 		b.offer(n, command)
 		b.Must("ada", takeover.KindAllow, allowing(n, command+" …"))
 		b.approve(n, "ada")
 	}
-	for n := 2; n < 256; n++ {
-		b.use(n, "shell", "other")
+	give(0, "used")
+	give(1, "idle")
+	for n := 2; n < 255; n++ {
+		give(n, "other"+id(n))
 	}
+	b.offer(255, "unanswered")
 	b.use(300, "shell", "used")
+	give(301, "new")
+	b.Refused(machine.CodeNotFound, "ada", takeover.KindAllow, allowing(255, "unanswered …"))
+	if slices.ContainsFunc(b.Events, func(e machine.Event) bool { return e.Type == "gate.revoked" }) {
+		t.Fatal("a standing approval has left before an offer")
+	}
 	b.Events = nil
-	b.offer(301, "new")
+	b.offer(302, "newer")
 	if len(b.Events) != 1 || b.Events[0].Type != "gate.revoked" || b.Events[0].Subject != id(1) {
 		t.Fatalf("events: %+v", b.Events)
 	}
-	b.Must("ada", takeover.KindAllow, allowing(301, "new …"))
-	if b.use(302, "shell", "idle") || len(b.Events) != 1 {
-		t.Errorf("the idle one has stayed, or an offer has left with an event: %+v", b.Events)
+	if b.use(303, "shell", "idle") || !b.use(304, "shell", "used") {
+		t.Error("the idle one has stayed, or the one in use has left")
 	}
-	if !b.use(303, "shell", "used") {
-		t.Error("the one in use has left")
+}
+
+func TestAChoiceIsStoredApartFromItsOfferAndLeavesWithIt(t *testing.T) {
+	b := choosingBench(t)
+	b.Advance(hour)
+	stored := func(word string) (keys []string) {
+		for key, value := range b.Tx {
+			if strings.Contains(string(value), word) {
+				keys = append(keys, key[:1])
+			}
+		}
+		return keys
+	}
+	for n := 1; n <= 3; n++ {
+		b.offer(n, "make")
+		b.Must("ada", takeover.KindAllow, allowing(n, "make chosen"))
+		b.Must("ben", takeover.KindAllow, allowing(n, "make regretted"))
+		b.Must("ben", takeover.KindAllow, allowing(n, "make …"))
+	}
+	if keys := stored("chosen"); !slices.Equal(keys, []string{"n", "n", "n"}) || stored("regretted") != nil {
+		t.Fatalf("the choices are under %q and %q", keys, stored("regretted"))
+	}
+	if err := b.Hear(machine.Event{Type: clock.SetBackEvent, Data: clock.SetBack{From: b.Now, To: b.Now - 1}}); err != nil {
+		t.Fatal(err)
+	}
+	b.Must("ada", takeover.KindRevoke, allowing(2).StandingBody)
+	if b.approve(1, "ada", "ben"); !b.use(4, "shell", "make chosen") || b.use(5, "shell", "make other") {
+		t.Error("the choice does not stand")
+	}
+	if b.Advance(2 * hour); stored("chosen") != nil {
+		t.Errorf("a choice has outlasted its offer: %q", b.Tx)
 	}
 }

@@ -8,7 +8,18 @@ import (
 const (
 	maxStanding = 256 // offers and standing approvals of one gate
 	evictSince  = 4   // the state-machine version from which an old record makes room for a new offer
+	personWork  = 2   // µs to read one principal or acceptance in a record
 )
+
+// chargeFor spends the work of reading records, which grow with the number of those who were asked.
+func (s *step) chargeFor(all []*standingRecord) {
+	for _, r := range all {
+		s.Work.Spend(recordWork)
+		if s.Version >= choiceSince {
+			s.Work.Spend(personWork * (len(r.Concerned) + len(r.Accepted)))
+		}
+	}
+}
 
 // noteUseful records that a record has just been offered, given or used.
 func (s *step) noteUseful(r *standingRecord) {
@@ -17,17 +28,29 @@ func (s *step) noteUseful(r *standingRecord) {
 	}
 }
 
-// makeRoom reports whether a gate with these records can have another. At the limit, it removes the
-// one that was useful longest ago.
+// makeRoom reports whether a gate with these records can have another. At the limit, it removes an
+// expired record, or else the oldest offer, or else the standing approval that was useful longest ago.
 func (s *step) makeRoom(all []*standingRecord) (bool, error) {
 	if len(all) < maxStanding || s.Version < evictSince {
 		return len(all) < maxStanding, nil
 	}
 	r := slices.MinFunc(all, func(a, b *standingRecord) int {
-		return cmp.Or(cmp.Compare(a.Useful, b.Useful), cmp.Compare(a.Uses, b.Uses), cmp.Compare(a.Expires, b.Expires))
+		return cmp.Or(cmp.Compare(s.worth(a), s.worth(b)), cmp.Compare(a.Useful, b.Useful),
+			cmp.Compare(a.Uses, b.Uses), cmp.Compare(a.Expires, b.Expires))
 	})
 	if r.By != nil && s.Now < r.Expires {
 		s.tell(r, revokedEvent, map[string]string{"gate": r.Gate, "by": r.Gate, "reason": "limit"})
 	}
 	return true, s.removeStanding(r)
+}
+
+// worth orders records by what is lost with them.
+func (s *step) worth(r *standingRecord) int {
+	switch {
+	case r.Expires <= s.Now:
+		return 0
+	case r.By == nil:
+		return 1
+	}
+	return 2
 }

@@ -27,17 +27,25 @@ func (h *Hold) endKey() []byte { return ends.Key(h.end(), name(h.Gate, h.Call)) 
 // StatusOf is the status of the call that a round or proposal decides; its State is empty
 // if the gate holds none. tx is this machine's.
 func StatusOf(tx machine.Tx, gate, subject string) (Status, error) {
+	h, err := holdOf(tx, gate, subject)
+	if h == nil {
+		return Status{}, err
+	}
+	return h.Status, nil
+}
+
+func holdOf(tx machine.Tx, gate, subject string) (*Hold, error) {
 	call := subject[max(0, len(subject)-ulid.EncodedSize):] // Agora puts the proposer before the action's id
 	if moved, err := tx.Get([]byte(byMoved + name(gate, subject))); err != nil {
-		return Status{}, err
+		return nil, err
 	} else if moved != nil {
 		call = string(moved)
 	}
 	h, err := machine.Load[Hold](tx, byCall+name(gate, call))
 	if h == nil || h.Subject != subject {
-		return Status{}, err
+		return nil, err
 	}
-	return h.Status, nil
+	return h, nil
 }
 
 func (s *step) load(gate, call string) (*Hold, error) {

@@ -1,5 +1,5 @@
 // Asks for the approval of one tool call, by the gate's rules. See docs/reference/approvals.md.
-import { covers, scopeOf, shown } from "./arguments.js";
+import { scopeOf, shown } from "./arguments.js";
 import { canonical, hashOf } from "./canonical.js";
 import { DeliberdError, InputError, PendingError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
 import { follow } from "./events.js";
@@ -16,10 +16,8 @@ import type { AgoraGetResult, GateGetResult, GateHoldResult, GateStandingItem, G
 const proofTime = 15_000;
 /** Milliseconds for which one node's events are searched. */
 const searchTime = 5000;
-/** A waiting call lists the standing approvals at every third look at its round. */
+/** A waiting call asks for standing approvals at every third look at its round. */
 const looksPerList = 3;
-/** Enough for all standing approvals that one requester can have. */
-const standingPages = 3;
 /** An approved round can never meet the rule after these. */
 const unmet = ["other_rule", "too_few_approvals", "too_few_operators"];
 
@@ -82,8 +80,8 @@ const takenOver = () => new RefusedError("taken_over", "a later, identical call 
 /** One attempt at a call. Nodes only say where to look: all that it returns is proven. */
 export class Attempt {
   #id = ulid();
-  /** The standing approvals that have not released the call. */
-  #tried: string[] = [];
+  /** Until the cluster refuses a release. */
+  #releasable = true;
   readonly #me: string;
   readonly #terms: Terms;
   readonly #call: Omit<Call, "id">;
@@ -104,7 +102,9 @@ export class Attempt {
 
   /** Without `consume`, a decision stays for the next attempt, and permits nothing unless its outcome is "standing". */
   async decide(consume = true): Promise<Decision> {
-    const standing = await this.#useStanding(await this.#key);
+    const standing = await this.#useStanding({ ...this.#call, id: this.#id }, { hold: await this.#key }).catch((error: unknown) => {
+      if (!(error instanceof RefusedError)) throw error; // for example, scopes that are too long
+    });
     if (standing) return standing;
     const [key, { keys }] = [await this.#key, this.#expected];
     if (keys) this.#id = await boundId(key, this.#id); // the approvers sign the call's id, so the nodes must have no choice of it
@@ -127,12 +127,11 @@ export class Attempt {
       else await tell(this.session, "gate.release", mine);
       throw error;
     }
+    if (decision.outcome === "standing") return decision; // its release has consumed the hold
     // Only the proven response to this action lets the call run.
-    const released = decision.outcome === "standing";
-    if ((consume || released) && decision.approved) await this.session.act("gate.consume", { ...mine, approved: true }, this.#options);
+    if (consume && decision.approved) await this.session.act("gate.consume", { ...mine, approved: true }, this.#options);
     else if (consume) await tell(this.session, "gate.consume", { ...mine, approved: false });
     else await tell(this.session, "gate.release", mine);
-    if (released) await this.#withdraw(`${this.#me}/${call.id}`);
     if (consume && decision.approved && keys) spend(hold.call);
     return decision;
   }
@@ -176,7 +175,7 @@ export class Attempt {
     for (let looks = 1, faults = 0; ; looks++) {
       const position = this.session.position;
       try {
-        const use = looks % looksPerList === 1 && (await this.#release(subject));
+        const use = looks % looksPerList === 1 && (await this.#release(call, subject));
         if (use) return use;
         const view = await this.session.query("agora.get", { roundId: subject }, this.#options, checkRound);
         if (view.resolution) return await reading("the node's response", () => this.#prove(call, subject, since, view), signal);
@@ -203,62 +202,35 @@ export class Attempt {
     return this.#decision(call, subject, end, dataOf(end).resolution.outcome, objections);
   }
 
-  /** Uses a standing approval that has been given while the call waits, unless somebody has objected to the call. */
-  async #release(subject: string): Promise<Decision | undefined> {
-    const covering = await reading("the standing approvals", () => this.#covering(), this.#options.signal).catch((error: unknown) => {
+  /** Replaces the call's round with the use of a standing approval that has been given meanwhile, if the cluster lets it. */
+  async #release(call: Call, subject: string): Promise<Decision | undefined> {
+    const part = scopeOf(call.arguments);
+    if (!this.#expected.standing || !this.#releasable || !part) return undefined;
+    const releasing = { server: call.server, tool: call.tool, terms_sha256: await this.#termsHash(), run: this.session.run, parts: [part] };
+    try {
+      // The query only spares the log an action that would release nothing.
+      const found = await this.session.query<{ standing: GateStandingItem[] | null } | null>("gate.standing", { releasing }, this.#options);
+      return found?.standing?.length ? await this.#useStanding(call, { instead_of: subject, attempt: this.#id }) : undefined;
+    } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
-      return [];
-    });
-    if (covering.every((id) => this.#tried.includes(id))) return undefined;
-    // The round is read second, so that a call which has given a standing approval runs by its own decision.
-    const { ended, objected } = await this.#readRound(subject);
-    if (ended || objected) return undefined;
-    this.#tried = covering;
-    return this.#useStanding();
-  }
-
-  /** The standing approvals that cover the call, as one node tells them. */
-  async #covering(): Promise<string[]> {
-    const [part, found] = [scopeOf(this.#call.arguments), [] as string[]];
-    if (!this.#expected.standing || !part) return found;
-    const terms = await hashOf(this.#terms, "agora.propose ");
-    for (let pages = 0, after: string | undefined; pages === 0 || (after && pages < standingPages); pages++) {
-      const page: { standing: GateStandingItem[] | null; next?: string } = await this.session.query("gate.standing", { gate: this.#me, ...(after && { after }) }, this.#options);
-      for (const s of page.standing ?? []) {
-        const applies = s.gate === this.#me && s.server === this.#call.server && s.tool === this.#call.tool && s.terms.sha256 === terms;
-        if (applies && (!s.run || s.run === this.session.run) && s.scopes?.some((scope) => covers(scope, part))) found.push(s.subject);
-      }
-      after = page.next;
+      this.#releasable = error.code !== "not_releasable";
+      return undefined;
     }
-    return found;
   }
 
-  /** Takes a released call out of the inboxes. It throws if somebody has objected before that. */
-  async #withdraw(subject: string): Promise<void> {
-    await tell(this.session, "gate.report", { subject, result: "unknown" });
-    if (!(await this.#readRound(subject)).objected) return;
-    throw new RefusedError("not_approved", `somebody has objected to the request ${subject}`, "do not repeat this call or work around it; meet the objections");
+  #termsHash(): Promise<string> {
+    return hashOf(this.#terms, "agora.propose ");
   }
 
-  /** Whether a round has ended, and whether somebody has objected, as one node tells it. */
-  #readRound(subject: string): Promise<{ ended: boolean; objected: boolean }> {
-    return reading("the node's response", async () => {
-      const { resolution, votes, vetoes } = await this.session.query<AgoraGetResult>("agora.get", { roundId: subject }, this.#options);
-      return { ended: Boolean(resolution), objected: Boolean(vetoes?.length) || Object.values(votes ?? {}).some(({ choice }) => choice !== "yes") };
-    }, this.#options.signal);
-  }
-
-  /** Returns the decision if a standing approval covers the call and `hold` is free. Otherwise the approvers are offered one. */
-  async #useStanding(hold?: string): Promise<Decision | undefined> {
-    const [scope, call] = [scopeOf(this.#call.arguments), { ...this.#call, id: this.#id }];
+  /** Sends gate.use with `more`, and returns the decision if a standing approval covers the call. */
+  async #useStanding(call: Call, more: Record<string, string>): Promise<Decision | undefined> {
+    const scope = scopeOf(call.arguments);
     if (!this.#expected.standing || !scope) return undefined;
     const offer = { run: this.session.run, parts: [scope], scopes: [scope], timeout_ms: this.#terms.timeoutMs };
-    const body = { ...offer, call, terms_sha256: await hashOf(this.#terms, "agora.propose "), ...(hold && { hold }) };
-    const used = await this.session.act<GateUseResult>("gate.use", body, this.#options).catch((error: unknown) => {
-      if (!(error instanceof RefusedError)) throw error; // for example, scopes that are too long
-    });
-    const [subject, hash] = [used?.result.standing?.[0]?.subject, await hashOf(call)];
-    if (!used || !subject) return undefined;
+    const body = { ...offer, call, terms_sha256: await this.#termsHash(), ...more };
+    const used = await this.session.act<GateUseResult>("gate.use", body, this.#options);
+    const [subject, hash] = [used.result.standing?.[0]?.subject, await hashOf(call)];
+    if (!subject) return undefined;
     const use = await this.#find("gate.used", subject, used.result.since, used.stampMs, (data) => data.approval.call_sha256 === hash);
     if (!use) throw new ProofError("unproven", `no node proves the use of the standing approval ${subject}`, "make the call again");
     return this.#decision(call, subject, use, "standing", []);

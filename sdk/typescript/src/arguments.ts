@@ -29,13 +29,6 @@ export interface Scope {
   paths?: string[];
 }
 
-/** Whether a scope has a call that `scopeOf` describes. The cluster decides; this only spares it a needless action. */
-export function covers({ words = [], prefix, named, paths: dirs = [] }: Scope, { words: names = [], paths = [] }: Scope): boolean {
-  const below = paths.every((path) => dirs.some((dir) => `${path}/`.startsWith(`${dir}/`)));
-  const sameWords = (prefix || names.length === words.length) && words.every((word, i) => word === names[i]);
-  return Boolean(named) && sameWords && paths.length > 0 === dirs.length > 0 && below;
-}
-
 /** The calls that are like this one: the same tool, with the same absolute paths or paths below them. Undefined: there is no offer. */
 export function scopeOf(args: Record<string, unknown>): Scope | undefined {
   const [words, paths] = [[] as string[], new Set<string>()];

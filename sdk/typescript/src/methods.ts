@@ -228,7 +228,7 @@ export class Methods {
     hold: (params: t.GateHoldParams, options?: CallOptions): Promise<Answer<t.GateHoldResult>> => this.session.act("gate.hold", params, options),
     /** Record that an attempt at a tool call no longer waits. */
     release: (params: t.GateReleaseParams, options?: CallOptions): Promise<Answer<t.GateReleaseResult>> => this.session.act("gate.release", params, options),
-    /** Record whether a tool call ran, which only its proposer can do. A call that is still undecided leaves the inboxes. */
+    /** Record whether a decided tool call ran, which only its proposer can do. */
     report: (params: t.GateReportParams, options?: CallOptions): Promise<Answer<t.GateReportResult>> => this.session.act("gate.report", params, options),
     /** Revoke a standing approval. */
     revoke: (params: t.GateRevokeParams, options?: CallOptions): Promise<Answer<t.GateRevokeResult>> => this.session.act("gate.revoke", params, options),

@@ -6227,6 +6227,23 @@ export type GateStandingParams = {
   after?: string;
   /** Show only those of this requester. With subject: show only this one, also if it is still an offer. */
   gate?: string;
+  /** Show only yours that together cover this call, so that gate.use can release it. There are none below state-machine version 4. */
+  releasing?: {
+    parts: ReadonlyArray<{
+      /** The words name the arguments that are paths, and all other arguments are free. */
+      named?: boolean;
+      /** Clean paths with slashes. Each includes everything below it. */
+      paths?: ReadonlyArray<string>;
+      /** Any further words may follow. */
+      prefix?: boolean;
+      /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+      words?: ReadonlyArray<string>;
+    }>;
+    run?: string;
+    server: string;
+    terms_sha256: string;
+    tool: string;
+  };
   subject?: string;
   stale?: boolean;
 };
@@ -6298,10 +6315,14 @@ export type GateStandingItem = {
   uses: number;
 };
 export type GateUseParams = {
+  /** With instead_of and takeover: the attempt that waits. The use consumes its hold. */
+  attempt?: string;
   /** The tool call, as it would be proposed. */
   call: unknown;
   /** With takeover, the key of gate.hold. A call that is held continues its own decision. */
   hold?: string;
+  /** Your open Agora round or ACP proposal on exactly this call. If standing approvals cover the call and nobody has objected, the use ends that decision and replaces it. No offer is stored. */
+  instead_of?: string;
   /** What the call does, as the requester has parsed it. */
   parts: ReadonlyArray<{
     /** The words name the arguments that are paths, and all other arguments are free. */

@@ -228,9 +228,6 @@ func (d *dialogue) choose(ctx context.Context, r request) error {
 			return errQuit
 		case key == "s":
 			return nil
-		case (i >= 0 || key == "l") && d.withdrawn(ctx, r):
-			fmt.Fprintln(d.Out, "Not answered: the call no longer waits. Others have decided it, or a standing approval has released it.")
-			return nil
 		case key == "l" && offered:
 			if accepted, err := d.accept(ctx, r); err != nil {
 				return err

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
@@ -142,15 +141,4 @@ func (d *dialogue) unlessSent(ctx context.Context, offer takeover.Standing, fail
 		fmt.Fprintln(d.Out, "Your choice to allow calls like this may be recorded. If you approve this call, check `deliberd standing list`.")
 	}
 	return failed
-}
-
-// withdrawn reports whether the requester of a call has said how it has ended since it was shown.
-func (d *dialogue) withdrawn(ctx context.Context, r request) bool {
-	if r.Call == nil || r.Kind == string(agora.KindAcknowledge) {
-		return false
-	}
-	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
-	defer cancel()
-	status, err := client.Query(ctx, d.client, takeover.QueryGet, takeover.GetParams{Gate: r.Call.By, Subject: r.Subject})
-	return err == nil && status.Result != ""
 }

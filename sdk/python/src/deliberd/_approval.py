@@ -11,7 +11,7 @@ from contextlib import aclosing, suppress
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal
 
-from ._arguments import covers, scope_of, shown
+from ._arguments import scope_of, shown
 from ._canonical import canonical, hash_of, sha256
 from ._errors import (
     DeliberdError,
@@ -32,8 +32,7 @@ from ._session import Session
 
 PROOF_TIME = 15  # seconds beyond a request's timeout, to prove what was decided at its end
 SEARCH_TIME = 5  # seconds for which one node's events are searched
-LOOKS_PER_LIST = 3  # a waiting call lists the standing approvals at every third look at its round
-STANDING_PAGES = 3  # enough for all that one requester can have
+LOOKS_PER_LIST = 3  # a waiting call asks for standing approvals at every third look at its round
 UNMET = ("other_rule", "too_few_approvals", "too_few_operators")  # an approved round can never meet the rule after these
 
 Result = Literal["ran", "failed", "unknown", "not_run"]
@@ -87,7 +86,7 @@ class Attempt:
         self.session, self.me, self.id = session, session.identity.id, ulid()
         self.terms, self.standing = terms_of(rule, self.me), offers_standing(rule)
         self.terms_sha256 = sha256(b"agora.propose " + canonical(self.terms)).hex()
-        self.tried: set[str] = set()  # the standing approvals that have not released the call
+        self.releasable = self.standing  # until the cluster refuses a release
         self.rule = copy.deepcopy(rule)
         names = {"server": rule.get("server", self.me), "tool": tool} | ({"reason": rule["reason"]} if rule.get("reason") else {})
         if not all(isinstance(name, str) and name for name in names.values()):
@@ -100,8 +99,10 @@ class Attempt:
 
     async def decide(self, wait: float | None, *, consume: bool = True) -> Decision:
         """Without `consume`, the decision permits nothing, and stays for the next attempt."""
-        if consume and (decision := await self._use_standing(self.key)):
-            return decision
+        if consume:
+            with suppress(RefusedError):  # for example, scopes that are too long
+                if decision := await self._use_standing(self.call | {"id": self.id}, {"hold": self.key}):
+                    return decision
         body = {"key": self.key, "attempt": self.id, "timeout_ms": self.terms["timeoutMs"]}
         held = await self.session.act("gate.hold", body, verify=True)
         hold, mine = held.result, {"call": held.result["call"], "attempt": self.id}
@@ -125,9 +126,8 @@ class Attempt:
                 await _tell(self.session, "gate.release", mine)
             raise
         if consume and decision.approved:  # only the proven response to this action lets the call run
-            await self.session.act("gate.consume", mine | {"approved": True}, verify=True)
-            if decision.outcome == "standing":
-                await self._withdraw(f"{self.me}/{call['id']}")
+            if decision.outcome != "standing":  # a release has consumed the hold
+                await self.session.act("gate.consume", mine | {"approved": True}, verify=True)
             if "keys" in self.rule:
                 spend(hold["call"])
         elif consume:
@@ -180,7 +180,7 @@ class Attempt:
         while True:
             position, looks = self.session.state.position, looks + 1
             try:
-                if consume and looks % LOOKS_PER_LIST == 1 and (use := await self._release(subject)):
+                if consume and looks % LOOKS_PER_LIST == 1 and (use := await self._release(call, subject)):
                     return use
                 view = await self.session.query("agora.get", {"roundId": subject}, check_round)
                 if view["resolution"]:
@@ -212,62 +212,26 @@ class Attempt:
         found = await self._find(event, subject, since, stamp, lambda data: (data["agentId"], data.get("choice", "veto")) == (by, kind))
         return Objection(by, kind, _data(found).get("reason", "") if found else "")
 
-    async def _release(self, subject: str) -> Decision | None:
-        """Uses a standing approval that has been given while the call waits, unless somebody has objected to the call."""
-        covering = await self._covering()
-        if covering <= self.tried:
+    async def _release(self, call: dict[str, Any], subject: str) -> Decision | None:
+        """Replaces the call's round with the use of a standing approval that has been given meanwhile, if the cluster lets it."""
+        if not self.releasable or not (part := scope_of(call["arguments"])):
             return None
-        # The round is read second, so that a call which has given a standing approval runs by its own decision.
-        ended, objected = await self._read_round(subject)
-        if ended or objected:
+        match = {"server": call["server"], "tool": call["tool"], "terms_sha256": self.terms_sha256, "run": self.session.state.run}
+        try:  # the query only spares the log an action that would release nothing
+            found = await self.session.query("gate.standing", {"releasing": match | {"parts": [part]}})
+            with reading("the standing approvals"):
+                covered = bool(found["standing"])
+            return await self._use_standing(call, {"instead_of": subject, "attempt": self.id}) if covered else None
+        except RefusedError as error:
+            self.releasable = error.code != "not_releasable"
             return None
-        self.tried = covering
-        return await self._use_standing(None)
 
-    async def _covering(self) -> set[str]:
-        """The standing approvals that cover the call, as one node tells them."""
-        found: set[str] = set()
-        if not self.standing or not (part := scope_of(self.call["arguments"])):
-            return found
-        mine, params = (self.me, self.call["server"], self.call["tool"], self.terms_sha256), {"gate": self.me}
-        with suppress(RefusedError), reading("the standing approvals"):
-            for _ in range(STANDING_PAGES):
-                page = await self.session.query("gate.standing", params)
-                for s in page["standing"]:
-                    applies = (s["gate"], s["server"], s["tool"], s["terms"]["sha256"]) == mine
-                    if applies and s.get("run") in (None, self.session.state.run) and any(covers(scope, part) for scope in s["scopes"]):
-                        found.add(s["subject"])
-                if not page.get("next"):
-                    break
-                params = params | {"after": page["next"]}
-        return found
-
-    async def _withdraw(self, subject: str) -> None:
-        """Takes a released call out of the inboxes. It raises if somebody has objected before that."""
-        await _tell(self.session, "gate.report", {"subject": subject, "result": "unknown"})
-        _, objected = await self._read_round(subject)
-        if objected:
-            fix = "do not repeat this call or work around it; meet the objections"
-            raise RefusedError("not_approved", f"somebody has objected to the request {subject}", fix)
-
-    async def _read_round(self, subject: str) -> tuple[bool, bool]:
-        """Whether a round has ended, and whether somebody has objected, as one node tells it."""
-        view = await self.session.query("agora.get", {"roundId": subject})
-        with reading("the node's response"):
-            against = any(vote["choice"] != "yes" for vote in (view.get("votes") or {}).values())
-            return bool(view["resolution"]), against or bool(view.get("vetoes"))
-
-    async def _use_standing(self, hold: str | None) -> Decision | None:
-        """Returns the decision if a standing approval covers the call and `hold` is free. Otherwise the approvers are offered one."""
-        if not self.standing or not (scope := scope_of(self.call["arguments"])):
+    async def _use_standing(self, call: dict[str, Any], more: dict[str, str]) -> Decision | None:
+        """Sends gate.use with `more`, and returns the decision if a standing approval covers the call."""
+        if not self.standing or not (scope := scope_of(call["arguments"])):
             return None
-        call = self.call | {"id": self.id}
         offer = {"run": self.session.state.run, "parts": [scope], "scopes": [scope], "timeout_ms": self.terms["timeoutMs"]}
-        body = offer | {"call": call, "terms_sha256": self.terms_sha256} | ({"hold": hold} if hold else {})
-        try:
-            used = await self.session.act("gate.use", body, verify=True)
-        except RefusedError:  # for example, scopes that are too long
-            return None
+        used = await self.session.act("gate.use", offer | {"call": call, "terms_sha256": self.terms_sha256} | more, verify=True)
         if not used.result.get("standing"):
             return None
         subject, since, mine = used.result["standing"][0]["subject"], used.result["since"], hash_of(call)

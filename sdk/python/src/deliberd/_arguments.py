@@ -61,11 +61,3 @@ def scope_of(arguments: Json) -> dict[str, Any] | None:
     if len(paths) > 16 or any(re.search(r"[\\\n*]|/\.{0,2}(/|$)", path) for path in paths):
         return None
     return {"named": True} | ({"words": words, "paths": sorted(paths)} if words else {})
-
-
-def covers(scope: Json, part: Json) -> bool:
-    """Whether a scope has a call that `scope_of` describes. The cluster decides; this only spares it a needless action."""
-    words, dirs, paths = scope.get("words", []), scope.get("paths", []), part.get("paths", [])
-    own = part.get("words", [])[: len(words) if scope.get("prefix") else None]
-    below = all(any(f"{path}/".startswith(f"{parent}/") for parent in dirs) for path in paths)
-    return bool(scope.get("named")) and own == words and bool(paths) == bool(dirs) and below

@@ -433,7 +433,7 @@ class GateMethods(Group):
         return finish(self._session.act("gate.release", params))
 
     def report(self, /, **params: Unpack[t.GateReportParams]) -> Answer[t.GateReportResult]:
-        """Record whether a tool call ran, which only its proposer can do. A call that is still undecided leaves the inboxes."""
+        """Record whether a decided tool call ran, which only its proposer can do."""
         return finish(self._session.act("gate.report", params))
 
     def revoke(self, /, **params: Unpack[t.GateRevokeParams]) -> Answer[t.GateRevokeResult]:
@@ -1207,7 +1207,7 @@ class AsyncGateMethods(Group):
         return await self._session.act("gate.release", params)
 
     async def report(self, /, **params: Unpack[t.GateReportParams]) -> Answer[t.GateReportResult]:
-        """Record whether a tool call ran, which only its proposer can do. A call that is still undecided leaves the inboxes."""
+        """Record whether a decided tool call ran, which only its proposer can do."""
         return await self._session.act("gate.report", params)
 
     async def revoke(self, /, **params: Unpack[t.GateRevokeParams]) -> Answer[t.GateRevokeResult]:

@@ -5398,9 +5398,23 @@ GateRevokeResult = TypedDict("GateRevokeResult", {
     "tool": str,
     "uses": int,
 })
+GateStandingParams_Releasing_PartsItem = TypedDict("GateStandingParams_Releasing_PartsItem", {
+    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
+    "paths": NotRequired[Sequence[str]],  # Clean paths with slashes. Each includes everything below it.
+    "prefix": NotRequired[bool],  # Any further words may follow.
+    "words": NotRequired[Sequence[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
+})
+GateStandingParams_Releasing = TypedDict("GateStandingParams_Releasing", {
+    "parts": Sequence[GateStandingParams_Releasing_PartsItem],
+    "run": NotRequired[str],
+    "server": str,
+    "terms_sha256": str,
+    "tool": str,
+})
 GateStandingParams = TypedDict("GateStandingParams", {
     "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
     "gate": NotRequired[str],  # Show only those of this requester. With subject: show only this one, also if it is still an offer.
+    "releasing": NotRequired[GateStandingParams_Releasing],  # Show only yours that together cover this call, so that gate.use can release it. There are none below state-machine version 4.
     "subject": NotRequired[str],
     "stale": NotRequired[bool],
 })
@@ -5465,8 +5479,10 @@ GateUseParams_ScopesItem = TypedDict("GateUseParams_ScopesItem", {
     "words": NotRequired[Sequence[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
 })
 GateUseParams = TypedDict("GateUseParams", {
+    "attempt": NotRequired[str],  # With instead_of and takeover: the attempt that waits. The use consumes its hold.
     "call": Any,  # The tool call, as it would be proposed.
     "hold": NotRequired[str],  # With takeover, the key of gate.hold. A call that is held continues its own decision.
+    "instead_of": NotRequired[str],  # Your open Agora round or ACP proposal on exactly this call. If standing approvals cover the call and nobody has objected, the use ends that decision and replaces it. No offer is stored.
     "parts": Sequence[GateUseParams_PartsItem],  # What the call does, as the requester has parsed it.
     "run": NotRequired[str],  # Names this run of the agent or gate.
     "scopes": Sequence[GateUseParams_ScopesItem],  # What the approvers are offered if no standing approval covers the parts.

@@ -36,12 +36,11 @@ function open(view: AcpView, gated: boolean): Standing {
 export function acpStanding(view: AcpView, gated: boolean): Standing {
   const { outcome = "pending", trigger } = view.resolution ?? {};
   if (outcome === "pending" || outcome === "escalated") return open(view, gated);
-  if (isWithdrawn(view)) return { headline: "The requester has withdrawn it.", more: "It does so when a standing approval covers a call that waits." };
   if (outcome !== "approved" && outcome !== "rejected") return { headline: "Time ran out before it was decided." };
   const unmet = view.requires?.some((r) => r.progress === "failed");
   if (outcome === "rejected" && unmet) return { headline: "Rejected, because a decision that it depends on failed." };
   const resolver = trigger === "manual" ? view.decisions.at(-1)?.actor : undefined;
-  if (resolver) return { headline: doneBy(words(outcome), [resolver]), more: view.resolution_note };
+  if (resolver) return { headline: doneBy(isWithdrawn(view) ? "Withdrawn" : words(outcome), [resolver]), more: view.resolution_note };
   const [yes, no] = [whoSaid(view, "endorse"), whoSaid(view, "challenge")];
   if (outcome === "approved") return { headline: doneBy("Approved", view.decisions.at(-1)?.approval?.approved_by ?? yes), more: no.length > 0 ? doneBy("Opposed", no) : undefined };
   return { headline: doneBy("Rejected", no), more: yes.length > 0 ? "The answers against it weighed more." : undefined };

@@ -67,8 +67,11 @@ export function describe(proposal: unknown, otherwise: string): Pick<Summary, "t
 /** Any other phase that a node reports is a claim of an outcome, and needs a proof. */
 const openPhases = ["collecting", "fast", "prepare", "revote", "frozen", "certified", "review"];
 
-/** The note is replicated, so its wording is fixed. A person's own note comes with an actor. */
-export const isWithdrawn = (view: AcpView) => view.resolution_note === "the requester has withdrawn the tool call" && !view.decisions.at(-1)?.actor;
+/** Its requester has rejected it. The proof of the decision covers all that this reads. */
+export function isWithdrawn({ resolution, decisions }: AcpView) {
+  const { actor, approval } = decisions.at(-1) ?? {};
+  return resolution?.outcome === "rejected" && actor !== undefined && actor === approval?.requester;
+}
 
 const fetchers: Record<Kind, (id: string) => Promise<Decision>> = {
   async agora(id) {

@@ -166,6 +166,7 @@ function standingUse(proven: ProvenLeaf, stamp: number, data: Record<string, unk
     notice("warn", "Approved by a standing approval: nobody saw this call", html`Earlier, ${text(names(by))} allowed calls like it. The cluster found that this call, as its requester described it, was one of them.`),
     card("What the cluster recorded", [
       facts([["Outcome", "Covered by a standing approval"], ["Rule", rule && ruleName(rule)], ["Given in", text(standing.join(", "))],
+        ["Instead of", typeof data.instead_of === "string" ? text(data.instead_of) : undefined],
         ["Time", dateTime(stamp)], ["Call", call ? callTitle(call) : "Only its hash is recorded"]]),
       call ? callArguments(call) : nothing,
     ]),

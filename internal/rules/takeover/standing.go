@@ -340,7 +340,7 @@ func (s *step) allow(b AllowBody) (Standing, error) {
 		r.Accepted = map[string]accept{}
 	}
 	r.Accepted[s.Actor] = accept{s.KID, b.ForMS, b.Run, narrower != nil}
-	return r.Standing, cmp.Or(s.keepChoice(r, narrower), s.insertStanding(r))
+	return r.response(), cmp.Or(s.keepChoice(r, narrower), s.insertStanding(r))
 }
 
 func (s *step) revoke(b StandingBody) (Standing, error) {
@@ -349,7 +349,7 @@ func (s *step) revoke(b StandingBody) (Standing, error) {
 		return Standing{}, err
 	}
 	s.tell(r, revokedEvent, map[string]string{"gate": r.Gate, "by": s.Actor})
-	return r.Standing, s.removeStanding(r)
+	return r.response(), s.removeStanding(r)
 }
 
 func (s *step) list(p StandingParams) (StandingList, error) {

@@ -23,6 +23,13 @@ func (s *step) partsToKeep(parts []toolcall.Scope) []toolcall.Scope {
 	return parts
 }
 
+// response leaves the parts to gate.standing, so that an action responds alike at every version.
+func (r *standingRecord) response() Standing {
+	standing := r.Standing
+	standing.Parts = nil
+	return standing
+}
+
 func fits(scopes []toolcall.Scope) bool {
 	return len(canon.MustMarshal(scopes)) <= toolcall.MaxScopeBytes
 }

@@ -1,7 +1,6 @@
 package takeover_test
 
 import (
-	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
@@ -88,9 +87,9 @@ func TestAnOfferHasPartsAndCanBeNarrowedOnlyFromVersion4(t *testing.T) {
 	for n := 3; n <= 4; n++ {
 		b.Version = uint64(n)
 		b.offer(n, "make")
-		var offer takeover.Standing
-		json.Unmarshal(b.Must("ada", takeover.KindAllow, allowing(n, "make …")), &offer)
-		if (offer.Parts != nil) != (n == 4) {
+		var offer takeover.StandingList
+		err := b.Query(takeover.QueryStanding, "ada", takeover.StandingParams{Gate: "gate", Subject: id(n)}, &offer)
+		if err != nil || (offer.Standing[0].Parts != nil) != (n == 4) {
 			t.Errorf("version %d: %+v", n, offer)
 		}
 		if n == 3 {

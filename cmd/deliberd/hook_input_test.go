@@ -24,12 +24,12 @@ func TestAnEditorIsJudgedButKeepsItsOwnPrompts(t *testing.T) {
 	}
 	key := filepath.Join(filepath.Dir(h.config), "keys/gate.json")
 	for input, answer := range map[string]string{
-		cursor("Read", "file_path", key):                                                   `"permission":"deny"`,
-		code("read_file", "filePath", key):                                                 `"permissionDecision":"deny"`,
-		code("grep_search", "where", key):                                                  `"permissionDecision":"deny"`,
-		h.payload("PreToolUse", "read_file", "filePath", key):                              `"decision":"block"`,
-		h.payload("PreToolUse", "PowerShell", "command", "Get-Content "+key):               `"decision":"block"`,
-		h.payload("PreToolUse", "mcp__box__run", "cmd", "cd ~/.claude; cat settings.json"): `"decision":"block"`,
+		cursor("Read", "file_path", key):                                                  `"permission":"deny"`,
+		code("read_file", "filePath", key):                                                `"permissionDecision":"deny"`,
+		code("grep_search", "where", key):                                                 `"permissionDecision":"deny"`,
+		h.payload("PreToolUse", "read_file", "filePath", key):                             `"decision":"block"`,
+		h.payload("PreToolUse", "PowerShell", "command", "Get-Content "+key):              `"decision":"block"`,
+		h.payload("PreToolUse", "mcp__box__run", "cmd", "cd ~/.claude; rm settings.json"): `"decision":"block"`,
 	} {
 		e := <-h.hook(input)
 		if h.blocked(e, "is protected"); !strings.Contains(e.out, answer) {

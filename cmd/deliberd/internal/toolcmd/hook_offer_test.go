@@ -123,7 +123,7 @@ func TestAnOfferToReadAnotherProjectEndsAtThatProject(t *testing.T) {
 	read := func(path string) agentcall.Call {
 		return agentcall.Payload{Dir: s.home + "/code/shop", Tool: "Read", Input: map[string]any{"file_path": path}}.Call("agent", "")
 	}
-	for path, want := range map[string]bool{"../billing/docs/a.md": true, "../other/a.md": false, "../a.md": false} {
+	for path, want := range map[string]bool{"../billing/notes/a.txt": true, "../other/a.md": false, "../a.md": false} {
 		if got := s.covers(read("../billing/src/api/a.go"), read(path)); got != want {
 			t.Errorf("%s is covered: %t", path, got)
 		}
@@ -170,7 +170,7 @@ func TestTheAgentsOwnWorkPassesUnderBothPolicies(t *testing.T) {
 			s.call("Read", map[string]any{"file_path": stored + "run/tool-results/1.txt"}),
 			s.call("Write", map[string]any{"file_path": s.home + "/.claude/plans/a.md"}),
 			s.line("tail " + stored + "memory/MEMORY.md"),
-			s.line("mkdir -p docs && cat > docs/a.md <<'EOF'\n$(not run)\nEOF"),
+			s.line("mkdir -p notes && cat > notes/a.txt <<'EOF'\n$(not run)\nEOF"),
 			s.line(`git -C . status; echo "---"; grep -R x src || true`),
 			s.call("StructuredOutput", map[string]any{"answer": 1}),
 			s.call("Skill", map[string]any{"skill": "review"}),

@@ -103,7 +103,7 @@ test("a person allows less than is offered, and only that stands", async ({ clus
   for (const box of await scopes(page).getByRole("checkbox").all()) await box.uncheck();
   await button(page, "Approve and allow").click();
   await expect(page.getByRole("alert")).toContainText("Choose at least one scope");
-  await page.getByRole("radio", { name: "Only close ones" }).check();
+  await page.getByRole("radio", { name: "These words and any more" }).check();
   await page.getByRole("checkbox", { name: /git clean/ }).uncheck();
   await inspect(page, "inbox-offer-narrowed");
   await button(page, "Approve and allow").click();

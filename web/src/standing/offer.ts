@@ -24,7 +24,7 @@ export const chosenScopes = (offer: StandingApproval, extent: Extent): Scope[] =
 
 function labelOf(kind: string, { tool, parts = [] }: StandingApproval): string {
   if (kind === "offered") return "As offered";
-  if (kind === "similar") return "Only close ones";
+  if (kind === "similar") return "These words and any more";
   if (tool !== "shell" || parts[0]?.named) return "Only exactly these paths";
   return parts.length > 1 ? "Only exactly these commands" : "Only exactly this command";
 }

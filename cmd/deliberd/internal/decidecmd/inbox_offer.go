@@ -46,7 +46,7 @@ func (o offer) breadths() []breadth {
 	for _, n := range o.Narrower {
 		switch n.Kind {
 		case toolcall.Similar:
-			all = append(all, breadth{"c", "only close ones", n.Scopes})
+			all = append(all, breadth{"c", "these words and any more", n.Scopes})
 		case toolcall.Exact:
 			all = append(all, breadth{"e", "only exactly this", n.Scopes})
 		}

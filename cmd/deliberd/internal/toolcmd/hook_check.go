@@ -55,7 +55,11 @@ With --hold, that starting policy judges the call. Without arguments, its text i
 				return err
 			}
 			o.dryRun = true
-			return a.showRulings(call, a.guard(cmd.Context(), o, call, nil, nil))
+			dry := a.guard(cmd.Context(), o, call, nil, nil)
+			if o.parsed != nil {
+				a.warnOfOrder(o.parsed)
+			}
+			return a.showRulings(call, dry)
 		},
 	}
 	o.hookFlags(cmd)
@@ -66,6 +70,7 @@ With --hold, that starting policy judges the call. Without arguments, its text i
 func (a *app) checkHook(cmd *cobra.Command, o *GateOptions) error {
 	p, err := a.readKinds(cmd.Context(), o)
 	if err == nil {
+		a.warnOfOrder(p)
 		err = a.checkApprovers(cmd, o, p)
 	}
 	if err == nil {

@@ -2,8 +2,10 @@ package toolcmd
 
 import (
 	"maps"
+	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 )
@@ -178,6 +180,26 @@ func TestTheAgentsOwnWorkPassesUnderBothPolicies(t *testing.T) {
 		} {
 			if verdict, _ := s.verdict(call); verdict != "defer" {
 				t.Errorf("%s: %s %v: %s", hold, call.Tool, call.Arguments, verdict)
+			}
+		}
+	}
+}
+
+func TestARuleBehindOneThatTakesItsCommandIsReported(t *testing.T) {
+	s := newStarter(t)
+	const pushes = "  - {name: pushes, tools: [shell], commands: [git push], agora: {voters: [kim, lee], approvals: 2}}\n"
+	for hold, last := range map[string]string{holdRisky: "risky", holdAll: "approval"} {
+		text, _ := startingPolicy(hold)
+		for before, want := range map[string]string{
+			"  - name: " + last + "\n": "",
+			"\nunparsed:":              `pushes does not apply to "git push", because ` + last + " comes first; move it up",
+		} {
+			p, err := policy.Parse([]byte(strings.Replace(text, before, pushes+before, 1)))
+			if err != nil {
+				t.Fatal(err)
+			}
+			if got := strings.Join(hiddenCommands(p, s.project), "\n"); got != want {
+				t.Errorf("%s, before %q: %q, want %q", hold, before, got, want)
 			}
 		}
 	}

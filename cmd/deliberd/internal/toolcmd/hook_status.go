@@ -1,6 +1,7 @@
 package toolcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -31,6 +32,7 @@ type HookStatus struct {
 	Agent     clientconfig.Client `json:"agent"`
 	Installed bool                `json:"installed"`
 	Policy    string              `json:"policy,omitempty"` // its file, or domain:NAME@VERSION
+	Blocks    bool                `json:"blocks,omitempty"` // the agent runs the hook, but its check fails
 	Problems  []string            `json:"problems,omitempty"`
 	Unchecked []string            `json:"unchecked,omitempty"` // sources of settings that may still turn the hook off
 	Notes     []string            `json:"notes,omitempty"`
@@ -64,7 +66,8 @@ agent is started with.`,
 				if !s.Installed {
 					state, missing = "not installed", append(missing, s.Problems...)
 				} else if s.Problems != nil {
-					state, problems = "not in force", append(problems, string(agent)+": "+strings.Join(s.Problems, "; and "))
+					state = cmp.Or(cli.Yes(s.Blocks, "blocks calls"), "not in force")
+					problems = append(problems, string(agent)+": "+strings.Join(s.Problems, "; and "))
 				}
 				all, rows = append(all, s), append(rows, []string{string(agent), state, s.Policy})
 			}
@@ -121,7 +124,7 @@ func (a *app) statusOf(cmd *cobra.Command, agent clientconfig.Client) HookStatus
 	}
 	return HookStatus{
 		Agent: agent, Installed: hook != nil, Policy: policyIn(report.String()),
-		Problems: skipped, Unchecked: found.Unchecked, Notes: found.Notes,
+		Blocks: len(found.Skipped) == 0 && len(skipped) > 0, Problems: skipped, Unchecked: found.Unchecked, Notes: found.Notes,
 	}
 }
 

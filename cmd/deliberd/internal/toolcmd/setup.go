@@ -34,6 +34,7 @@ type setup struct {
 	owner       string // of the requester, if its operator has registered it
 	local       bool   // the node is the command's own
 	known       bool   // the person is the local node's own
+	further     bool   // the person joins a local node that has its own
 	reset       bool
 	exportsAs   bool // the output sets DELIBERD_AS, so the person must name themselves
 
@@ -106,6 +107,7 @@ func (s *setup) begin(cmd *cobra.Command) (unlock func(), err error) {
 		return func() {}, err
 	}
 	s.known = s.person == s.Cfg.As && !s.reset
+	s.further = !s.known && !s.reset && cli.Exists(s.ConfigPath())
 	return s.ensureNode(cmd)
 }
 

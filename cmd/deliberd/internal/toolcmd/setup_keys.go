@@ -248,6 +248,12 @@ func (s *setup) printApproving(w io.Writer, link clustercmd.SignInLink) {
 		fmt.Fprintf(w, "Approve calls in the console, in a browser that is signed in. If none is, a local node needs --reset:\n\n%s\n", link.URL)
 	case link.Expires == 0:
 		fmt.Fprintf(w, "Approve calls %sin the console. `deliberd console` prints a link that signs a browser in:\n\n%s\n", inbox, link.URL)
+	case s.further && inbox == "":
+		fmt.Fprintf(w, "Give this link to %s, and do not open it in your own browser. It signs one browser in as %[1]s, "+
+			"on this machine, within %.0f hours:\n\n%s\n", s.person, onlyLinkLife.Hours(), link.URL)
+	case s.further:
+		fmt.Fprintf(w, "%s approves calls %sin the console. This link signs one browser in as %s, within %.0f minutes:\n\n%s\n",
+			s.person, inbox, s.person, clustercmd.LinkLife.Minutes(), link.URL)
 	case s.keep == keptInBrowser:
 		fmt.Fprintf(w, "Open this link before you start an agent. It signs one browser in, within %.0f hours, and only that browser can then approve calls or add a device:\n\n%s\n", onlyLinkLife.Hours(), link.URL)
 	default:

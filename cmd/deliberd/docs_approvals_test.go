@@ -42,7 +42,7 @@ func TestTheCommandsOfTheVerificationGuideWork(t *testing.T) {
 func TestTheCommandsOfTheCodingAgentsGuideWork(t *testing.T) {
 	t.Parallel()
 	wantGuideOutput(t, "docs/guide/coding-agents.md", "claude-code in force", "then defer (otherwise)",
-		"like shell: npm publish …", `"permissionDecision":"allow"`, "removed from", "kim, lee",
+		"like shell, publishes: npm publish …", `"permissionDecision":"allow"`, "removed from", "kim, lee",
 		"claude-code in force domain:team.agents@1", "lee-laptop")
 }
 

@@ -52,6 +52,10 @@ func markMeaning(word string) string {
 	switch word {
 	case "(read)":
 		return "classed as only reading" // by the requester
+	case "(names)":
+		return "sees only the names of files"
+	case "(unusual)":
+		return "goes further than the command usually does"
 	case "(edit)":
 		return "writes files"
 	case "(publish)":

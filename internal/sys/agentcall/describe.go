@@ -35,6 +35,7 @@ func (c *Call) describe() {
 			*does = *does&^(effects.Read|effects.Plan) | effects.Secrets
 		}
 	}
+	c.describeFound(place)
 }
 
 // describeCommand returns the files whose content the command may read or change.

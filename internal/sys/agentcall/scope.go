@@ -82,6 +82,8 @@ func (s scoper) scopes(p Part) (exact, wider toolcall.Scope, ok bool) {
 	case does&effects.Secrets != 0:
 		exact.Words = append([]string{mark(effects.Secrets.String())}, exact.Words...)
 		return exact, exact, true
+	case s.Tool == Read && s.reading.names:
+		exact.Words, ok = []string{mark(listing)}, true
 	default:
 		ok = true
 	}
@@ -124,8 +126,10 @@ func (s scoper) ofCommand(p Part) (exact, wider toolcall.Scope, ok bool) {
 // It is 0 if the command is only like itself.
 func (s scoper) sharedWords(command effects.Description) int {
 	switch n := len(command.Action); {
-	case n == 0, command.Does&onlyExactly != 0, s.direct && !command.Known:
+	case n == 0, command.Does&onlyExactly != 0, command.Unusual, s.direct && !command.Known:
 		return 0
+	case command.Usual&effects.Risky&^command.Does != 0:
+		return 0 // it is a trial, such as a dry run
 	case n == 1 && effects.Describe(effects.Command{Words: []string{command.Action[0], "file"}}).Does&effects.Destroy != 0:
 		return 0 // it is harmless only for these files
 	case command.Does&effects.Risky&^command.Usual == 0:
@@ -136,23 +140,42 @@ func (s scoper) sharedWords(command effects.Description) int {
 	return 0
 }
 
-// marks are the words before a command's own. A form that does more than its action usually does gets
-// one, so that no scope of that action covers it.
+// marks are the words before a command's own. Each risky effect has one, so that the scope of a command
+// without that effect never covers it.
 func (s scoper) marks(p Part) (marks []string) {
 	command := p.about.Command
 	if s.unsandboxed {
 		marks = append(marks, mark("unsandboxed"))
 	}
-	for _, name := range (command.Does & effects.Risky &^ command.Usual).Names() {
+	risky := command.Does & effects.Risky
+	if slices.Equal(command.Action, []string{"git", "push"}) { // standing approvals have these words without a mark
+		risky &^= effects.Publish
+	}
+	for _, name := range risky.Names() {
 		marks = append(marks, mark(name))
 	}
 	if s.onlyReads(p) {
-		return append(marks, mark(Read))
+		if marks = append(marks, mark(Read)); showsNoContent(p) {
+			marks = append(marks, mark(listing))
+		}
+		return marks
+	}
+	if command.Unusual {
+		marks = append(marks, mark("unusual"))
 	}
 	if command.Action == nil && beginsWithAction(p.Words) { // as `go test -exec sh` does
 		marks = append(marks, mark("code"))
 	}
 	return append(marks, p.about.Environment...)
+}
+
+// listing marks a part that reads only the names of files.
+const listing = "names"
+
+// showsNoContent is also true for a filter, as in `ls | head`.
+func showsNoContent(p Part) bool {
+	command := p.about.Command
+	return onlyNames(p.Words, command) || len(command.Files) == 0 && !isGit(p.Words)
 }
 
 // maxAction is the number of words of the longest action, with the programs that run it.
@@ -174,6 +197,9 @@ func (s scoper) onlyReads(p Part) bool {
 // relatedTo returns the scopes that are offered besides a part's own.
 func (s scoper) relatedTo(p Part, exact, wider toolcall.Scope) (scopes []toolcall.Scope) {
 	command := p.about.Command
+	if s.Tool == Read && len(wider.Words) == 0 { // who may read files may list them
+		return []toolcall.Scope{{Words: []string{mark(listing)}, Paths: wider.Paths}}
+	}
 	if !wider.Prefix || command.Does != 0 || s.direct {
 		return nil
 	}

@@ -22,6 +22,8 @@ type Description struct {
 	Rest []string
 	// Usual is what the action does in its plain form. `git push --force` does more than that.
 	Usual Set
+	// Unusual marks a form that reaches further than its action without another effect, as a push to a URL does.
+	Unusual bool
 	// Known says that the program is in the list, so that its arguments are not a further command.
 	Known bool
 	// Files has the arguments that may name files, without patterns and messages.
@@ -33,6 +35,15 @@ type Description struct {
 	// Follows says that the command follows the links that it meets below the directories in Files, as
 	// grep -R and find -L do. It then also reads wherever those links lead.
 	Follows bool
+	// Found is set for find, whose files another command may be given.
+	Found *Found
+}
+
+// Found is the files that find prints, or runs a command on.
+type Found struct {
+	Roots      []string
+	Names      []string // globs, of which each file's name matches one; empty: any name
+	Disposable bool     // deleting them loses no work
 }
 
 // Search is a recursive search, such as `grep -r`.

@@ -2,6 +2,9 @@ package effects
 
 const composeOptions = "-f< -p= --file< --project-name= --profile= --env-file< --project-directory<"
 
+// Without these options, compose config prints the values of the variables in .env files.
+const composeSummaries = "!-q|--quiet|--services|--volumes|--profiles|--images|--networks|--hash"
+
 var containers = []program{
 	{names: "docker podman nerdctl buildah skopeo", depth: 1, refine: describeContainer,
 		groups:  "compose container image volume network system buildx builder stack service secret manifest context",
@@ -23,6 +26,7 @@ var containers = []program{
 	{names: "docker-compose podman-compose", depth: 1, options: composeOptions, refine: describeContainer, forms: []form{
 		{"push", Publish},
 		{"down|rm -v|--volumes", Destroy},
+		{"config " + composeSummaries, Secrets},
 	}},
 	{names: "kubectl oc k", depth: 1, groups: "rollout config", refine: describeContainer,
 		options: "-A -nolc= -f< --namespace= --context= --cluster= --kubeconfig< --output= --selector= --filename<",
@@ -65,6 +69,13 @@ func describeContainer(c *call) {
 	if c.fits("compose") {
 		c.arguments = parse("* "+composeOptions, c.args)
 		c.act(2)
+		if c.fits("compose config " + composeSummaries) {
+			c.Does |= Secrets
+		}
+	}
+	outputs := parse("* -o= --output= --cache-to=", c.args).values("-o --output --cache-to")
+	if anyAmong(c.operands, "build") && anyAmong(outputs, "*type=registry* *push=true*") {
+		c.Does |= Publish
 	}
 	if anyAmong(c.operands[:min(2, len(c.operands))], "exec run debug") {
 		c.Action, c.scripted = nil, true

@@ -15,6 +15,7 @@ type program struct {
 	code    string // the options whose values are code, or a program to run
 	trial   string // the options that make it change nothing, besides --dry-run and --help after a subcommand
 	runs    string // the subcommands that a further command follows, as forms with commas between them
+	unusual string // the forms that are [Description.Unusual], with commas between them
 	forms   []form
 	refine  func(*call) // says what forms cannot
 }
@@ -142,6 +143,9 @@ func (c *call) apply(p *program, options string) {
 			c.Does |= f.does
 		}
 	}
+	for words := range strings.SplitSeq(p.unusual, ", ") {
+		c.Unusual = c.Unusual || words != "" && c.fits(words)
+	}
 	if p.refine != nil {
 		p.refine(c)
 	}
@@ -242,3 +246,5 @@ func (c *call) isTrial(p *program) bool {
 func (c *call) disposable(names ...string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool { return c.Disposable == nil || !c.Disposable(name) })
 }
+
+func (c *call) exists(name string) bool { return c.Exists != nil && c.Exists(name) }

@@ -10,9 +10,9 @@ import (
 
 var testWord = regexp.MustCompile(`'[^']*'|\S+`)
 
-// commandOf splits a line at spaces outside single quotes. Files below /tmp and build are disposable.
+// commandOf splits a line at spaces outside single quotes. Files below /tmp, build and *.pyc are disposable.
 func commandOf(line string) Command {
-	c := Command{Disposable: func(word string) bool { return strings.HasPrefix(word, "/tmp/") || word == "build" }}
+	c := Command{Disposable: func(word string) bool { return among(word, "_tmp_* build *.pyc") }}
 	c.Exists = func(word string) bool { return word == "docs" }
 	for _, word := range testWord.FindAllString(line, -1) {
 		c.Words = append(c.Words, strings.Trim(word, "'"))
@@ -92,6 +92,8 @@ func TestActions(t *testing.T) {
 		{"sed -i s/a/b/ f", "sed", "-i s/a/b/ f", Read},
 		{"rm -r src", "rm", "-r src", 0},
 		{"acme report --all", "acme report", "--all", 0},
+		{"acme wait x", "acme wait", "x", 0},
+		{"yarn workspace web run test -u", "yarn workspace web run test", "-u", 0},
 		{"./cat f", "./cat", "f", 0},
 	} {
 		d := Describe(commandOf(c.line))
@@ -128,6 +130,8 @@ func TestFiles(t *testing.T) {
 		{"awk -F/ /a/ f", "f"},
 		{"jq --arg a /b --rawfile c /d .e f", "/d f"},
 		{"find a b -name /x -newer c", "a b c"},
+		{"yq .tls.key a.yaml", "a.yaml"},
+		{"yq .env", ".env"},
 		{"fd x ../y", "../y"},
 		{"diff --from-file=/x a", "/x a"},
 		{"echo /etc/passwd", ""},

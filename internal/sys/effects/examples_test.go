@@ -5,6 +5,7 @@ var examples = map[Set]string{
 	Read: `cat -n a ¦ /bin/ls -la ¦ head -20 a ¦ tail -n +2 a ¦ wc -l a ¦ nl -ba a ¦ sort -rn -k2 a ¦ uniq -c a
 		cut -d: -f1 a ¦ tr -d x ¦ base64 -d ¦ xxd -l 32 a ¦ tree -L 2 ¦ du -sh . ¦ stat a ¦ file a ¦ diff -u a b
 		date +%s ¦ true ¦ sleep 1 ¦ echo --- ¦ echo 'exit: $?' ¦ echo ${API_TOKEN:+set} ¦ echo $TOKEN_FILE
+		echo $CACHE_KEY $SORT_KEY ¦ gh repo view git@github.com:a/b
 		printf '%s\n' a=b ¦ [ -f a ] ¦ set -euo pipefail ¦ printenv PATH ¦ command -v git ¦ which go ¦ cd a
 		read -r line ¦ xargs -0 -n1 rm ¦ echo git push ¦ bash -n deploy.sh ¦ node --version
 		grep -rniE 'a|b' --include=*.go . ¦ grep -A3 -e -x a ¦ rg -n --hidden -g !a b ¦ fd -e go
@@ -36,7 +37,9 @@ var examples = map[Set]string{
 		git config a.b c --get ¦ git shortlog -n --output=a ¦ git diff --src-prefix -- --output=a ¦ sed 'w b' -ep
 		gh mr list ¦ git symbolic-ref HEAD a ¦ git remote add a b ¦ git stash ¦ git stash -m list ¦ gh pr view --web
 		gh pr view -q env.A ¦ gh api https://example.com/a ¦ gh pr list -R example.com/a/b ¦ gh pr checkout 1
-		gh repo clone a/b
+		gh repo clone a/b ¦ gh repo view git@example.com:a/b ¦ gh issue list -R git@example.com:a/b
+		go list -m -versions example.com/a ¦ go list -m example.com/a@latest ¦ go list -m -u all
+		git config --global --list
 
 		git stash push ¦ git commit -m 'git push' ¦ git push --dry-run ¦ git push -nf ¦ git push --help
 		git merge --abort ¦ git pull ¦ git rebase main ¦ git reset HEAD~1 ¦ git checkout main
@@ -55,7 +58,12 @@ var examples = map[Set]string{
 		http POST :3000/a b=c ¦ http example.com a==b ¦ ssh -T git@github.com ¦ psql -c 'select updated from t'
 		sqlite3 /tmp/a.db 'drop table a' ¦ prisma migrate status ¦ alembic history ¦ python manage.py makemigrations
 		rails db:migrate:status ¦ env A=b x ¦ export A=b ¦ acme list delete ¦ acme env ¦ acme deploy --help
-		sudo git push ¦ pass ¦ perl -0pi -e 's/a/push/' b`,
+		sudo git push ¦ pass ¦ perl -0pi -e 's/a/push/' b ¦ ./run.sh ¦ git fetch origin a:a ¦ git mv a b
+		git fetch origin +a:refs/remotes/origin/a ¦ git checkout feature/next.js ¦ git checkout dependabot/npm/chart.js
+		node src/upload.js ¦ ./deploy/test.sh ¦ bash release/notes.sh ¦ target/release/app ¦ ./gradlew spotlessApply
+		make apply-patches ¦ docker compose config -q ¦ docker build --cache-from type=registry,ref=a . ¦ cp a b
+		yarn workspaces foreach -A run build ¦ find . -name *.pyc -delete ¦ Remove-Item -Recurse build
+		find . ( -name *.pyc -o -name a.pyc ) -type f -delete`,
 
 	Publish: `git push ¦ git -C a push -u origin HEAD:main ¦ git -c a=b push ¦ ./git push ¦ GIT push
 		git push -o --dry-run ¦ git push --dry-run --no-dry-run ¦ git push -n --no-dry-run ¦ git --unheard-of a push
@@ -68,7 +76,8 @@ var examples = map[Set]string{
 		curl -d a example.com ¦ curl -sXPUT example.com ¦ curl -d a localhost@example.com ¦ curl --json {} $URL
 		wget --post-data=a example.com ¦ http example.com a=b ¦ acme git push ¦ acme --quiet exec -- git push
 		acme publish ¦ mise exec node@22 -- npm publish ¦ acme sh -c 'cd a && git push' ¦ goreleaser release --clean
-		cargo xtask release`,
+		cargo xtask release ¦ bash scripts/release/prod.sh ¦ yarn workspace web npm publish
+		yarn workspaces foreach -A --from a npm publish ¦ docker buildx build -o type=registry .`,
 
 	Publish | Destroy: `git push -f ¦ git push -fu origin a ¦ git push origin +a ¦ git push origin :a
 		git push --mirror ¦ git push --force-with-lease=a ¦ git push --del origin a ¦ git push origin a --force-w
@@ -85,7 +94,9 @@ var examples = map[Set]string{
 		make build-and-deploy ¦ mvn clean deploy ¦ mise run deploy ¦ gh workflow run a ¦ acme site deploy
 		psql -c 'UPDATE a SET b = 1' ¦ psql -f a.sql ¦ mysql -e 'insert into a values (1)'
 		pnpm prisma migrate deploy ¦ uv run alembic upgrade head ¦ python manage.py migrate
-		bundle exec rails db:migrate ¦ php artisan migrate`,
+		bundle exec rails db:migrate ¦ php artisan migrate ¦ ./deploy/prod.sh ¦ node scripts/deploy/index.js
+		./run.sh deploy ¦ yarn workspaces foreach run deploy ¦ make tf-apply ¦ make -C infra apply
+		cargo run --bin deploy ¦ run-s build deploy`,
 
 	Deploy | Destroy: `kubectl delete pod a ¦ helm uninstall a ¦ terraform destroy ¦ terraform apply -destroy
 		aws s3 rm s3://a/b ¦ gcloud sql instances delete a ¦ az group delete -n a ¦ fly apps destroy a ¦ just db-reset
@@ -99,7 +110,7 @@ var examples = map[Set]string{
 		jq -n env ¦ gh auth token ¦ gh auth status -t ¦ gh secret set A ¦ git credential fill ¦ vault kv get a
 		op read a ¦ sops -d a ¦ security find-generic-password -w ¦ kubectl get secret/a -o yaml
 		aws secretsmanager get-secret-value ¦ heroku config ¦ gcloud auth print-access-token
-		gcloud secrets versions access latest`,
+		gcloud secrets versions access latest ¦ docker compose -f a config ¦ docker-compose config`,
 
 	Destroy: `rm a ¦ rm -rf build src ¦ rm ¦ /bin/rm a --help ¦ shred -n 1 a ¦ truncate -s 0 a ¦ dd of=a
 		find . -name a -delete ¦ rsync -a --delete a b ¦ git reset --hard ¦ git reset --har ¦ git clean -fdx
@@ -108,5 +119,8 @@ var examples = map[Set]string{
 		git checkout docs ¦ git stash drop ¦ git stash clear ¦ git worktree remove --force a ¦ git reflog expire --all
 		git rm -f a ¦ git switch --discard-changes a ¦ gh repo delete a/b ¦ docker volume rm a ¦ docker system prune
 		docker compose -f a down -v ¦ docker-compose down --volumes ¦ fd a -x rm ¦ acme purge ¦ acme cache delete a
-		acme rm -rf a`,
+		acme rm -rf a ¦ git mv -f a b ¦ git fetch origin +main:dev ¦ git fetch -f origin main:main ¦ git rebase --skip
+		git worktree add -B main a ¦ git reset --merge ¦ Remove-Item -Recurse -Force src ¦ del a ¦ cp /dev/null a
+		find . -delete -name *.pyc ¦ find . ! -name *.pyc -delete ¦ find . -name *.pyc -o -delete
+		find . ( -name *.pyc -o -type f ) -delete ¦ find . ! ( -name *.pyc ) -delete ¦ find -L . -name *.pyc -delete`,
 }

@@ -4,6 +4,12 @@ import "strings"
 
 var fileTools = []program{
 	{names: "rm unlink rimraf srm", refine: destroysOperands},
+	{names: "remove-item ri del erase rd clear-content", refine: destroysOperands}, // PowerShell's
+	{names: "cp", refine: func(c *call) {
+		if c.fits("/dev/null *") && !c.disposable(c.operands[1:]...) {
+			c.Does = Destroy
+		}
+	}},
 	{names: "shred", options: "-ns= --iterations= --size=", refine: destroysOperands},
 	{names: "truncate", options: "-s= -r< --size=", refine: destroysOperands},
 	{names: "dd", depth: noAction, refine: func(c *call) {

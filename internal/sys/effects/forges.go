@@ -11,7 +11,7 @@ var forges = []program{
 	// Few short options take a value in all subcommands.
 	{names: "gh glab", depth: 2, refine: describeForge, options: `-Rqtb= --repo= --title= --body= --body-file< --notes=
 		--description= --message= --comment? --subject= --json= --jq= --template= --search= --label= --state= --limit=
-		--web! --hostname!`, forms: []form{
+		--web! --hostname!`, unusual: forgeUnusual, forms: []form{
 		{"pr|mr|issue|run|workflow|release|repo|label|ruleset|cache|ci|project view|list|ls", Read},
 		{"pr|mr|issue|run|ci diff|checks|status|watch|trace", Read},
 		{"search", Read},
@@ -37,6 +37,9 @@ var forges = []program{
 	}},
 }
 
+const forgeUnusual = "pr merge --admin, pr review -a|--approve, repo edit|update --visibility|--default-branch, " +
+	"repo|gist create|new --public"
+
 func describeForge(c *call) {
 	if wordAt(c.operands, 0) == "api" {
 		describeForgeAPI(c)
@@ -59,14 +62,15 @@ func describeForge(c *call) {
 	// A subcommand after an unlisted option may be that option's value.
 	c.refuseIf(len(c.operands) > 1 && c.Action == nil)
 	for _, word := range slices.Concat(c.operands, c.values("-R --repo")) { // another host would get the words
-		c.refuseIf(otherHost.MatchString(word) && !among(word, "https:__github.com_* https:__gitlab.com_*"))
+		hasHost := repositoryAddress.MatchString(word) || hostAndRepository.MatchString(word)
+		c.refuseIf(hasHost && !among(word, "https:__github.com_* https:__gitlab.com_* git@github.com:* git@gitlab.com:*"))
 	}
 }
 
 var (
-	otherHost  = lazyregexp.New(`://|^[^/ ]+\.[^/ ]+/[^/ ]+/`)
-	graphQuery = lazyregexp.New(`^\s*\{|\bquery\b[^{]*\{`)
-	mutation   = lazyregexp.New(`\bmutation\b`)
+	hostAndRepository = lazyregexp.New(`^[^/ ]+\.[^/ ]+/[^/ ]+/`)
+	graphQuery        = lazyregexp.New(`^\s*\{|\bquery\b[^{]*\{`)
+	mutation          = lazyregexp.New(`\bmutation\b`)
 )
 
 const forgeAPIOptions = `-i -XHfFqtp= --method= --header= --field= --raw-field= --jq= --template= --preview= --cache=

@@ -77,20 +77,21 @@ var gitCommands = []program{
 	{names: "worktree", depth: 1, options: "-vz -bB= --porcelain --verbose", forms: []form{
 		{"list", Read},
 		{"remove -f|--force", Destroy},
+		{"add -B", Destroy},
 	}},
 	{names: "submodule", depth: 1, options: "--recursive --cached", forms: []form{
 		{"status", Read},
 		{"deinit|update -f|--force", Destroy},
 	}},
 	{names: "symbolic-ref", options: "-q --quiet --short", forms: []form{{"* !*", Read}}},
-	{names: "config", depth: noAction, options: `+ -lz -f< --file< --get --get-all --get-regexp --list --local --global
-		--system --worktree --show-origin --show-scope --name-only --bool --int --type= --default=`, forms: []form{
+	{names: "config", depth: noAction, options: `+ -lz -f< --file< --get --get-all --get-regexp --list --local
+		--worktree --show-origin --show-scope --name-only --bool --int --type= --default=`, forms: []form{
 		{"--get|--get-all|--get-regexp|--list|-l", Read},
 		{"get|list", Read},
 		{"*.* !*", Read},
 	}},
 	{names: "push send-pack", options: "* -o= --push-option= --repo= --force --dry-run", trial: "-n",
-		code: "--receive-pack --exec",
+		code: "--receive-pack --exec", refine: describeRemote,
 		forms: []form{
 			{"", Publish},
 			{"-f|-d|--force|--force-with-lease|--delete|--mirror|--prune", Destroy},
@@ -102,7 +103,7 @@ var gitCommands = []program{
 		{"merge", Merge},
 	}},
 	{names: "merge", options: "* -msX= -F< --message=", forms: []form{{"!--abort|--quit", Merge}}},
-	{names: "reset", forms: []form{{"--hard", Destroy}}},
+	{names: "reset", forms: []form{{"--hard|--merge", Destroy}}},
 	{names: "clean", options: "* -e= --exclude=", trial: "-n", refine: func(c *call) {
 		if len(c.args) > 0 && (len(c.operands) == 0 || !c.disposable(c.operands...)) {
 			c.Does = Destroy
@@ -118,16 +119,19 @@ var gitCommands = []program{
 		{"-W|--worktree", Destroy},
 	}},
 	{names: "rm", trial: "-n", forms: []form{{"-f|--force !--cached", Destroy}}},
-	{names: "checkout-index", forms: []form{{"-f|--force", Destroy}}},
+	{names: "checkout-index mv", forms: []form{{"-f|--force", Destroy}}},
 	{names: "read-tree", forms: []form{{"--reset -u", Destroy}}},
 	{names: "update-ref", options: "* -m=", forms: []form{{"-d", Destroy}}},
 	{names: "gc", forms: []form{{"--prune", Destroy}}},
 	{names: "prune", trial: "-n", forms: []form{{"", Destroy}}},
 	{names: "filter-branch filter-repo", depth: noAction, forms: []form{{"!--analyze", Destroy}}},
 	{names: "credential credential-*", depth: 1, forms: []form{{"", Secrets}}},
-	{names: "commit notes revert cherry-pick", options: "* -m= -F< --message= --author= --date= --trailer= --fixup="},
-	{names: "rebase", options: "* -xsX= --exec= --onto=", code: "-x --exec"},
-	{names: "fetch pull ls-remote archive", code: "--upload-pack --exec"},
+	{names: "commit notes revert cherry-pick am", options: "* -m= -F< --message= --author= --date= --trailer= --fixup=",
+		forms: []form{{"--skip", Destroy}}},
+	{names: "rebase", options: "* -xsX= --exec= --onto=", code: "-x --exec", forms: []form{{"--skip", Destroy}}},
+	{names: "fetch pull ls-remote", options: "* -josX= --depth= --deepen= --jobs= --filter= --shallow-since= --strategy=",
+		code: "--upload-pack --exec", refine: describeFetch},
+	{names: "archive", code: "--upload-pack --exec", unusual: "--remote"},
 	{names: "clone", code: "-u -c --upload-pack --config --template"},
 	{names: "bisect sparse-checkout bundle maintenance", depth: 1},
 	{names: "difftool mergetool hook for-each-repo", depth: noAction},
@@ -163,6 +167,7 @@ func describeGit(c *call) {
 		sub.Exists = func(word string) bool { return c.Exists(below(dir, word)) }
 	}
 	sub.describeSubcommand()
+	c.Unusual = sub.Unusual
 	c.Does, c.Search, c.Known, c.Files = sub.Does, sub.Search, sub.Known, []string{dir}
 	for _, word := range slices.Concat(c.values("--git-dir --work-tree"), sub.Files) {
 		c.addGitPath(dir, word)
@@ -235,13 +240,37 @@ func readGitGrep(c *call) {
 	}
 }
 
+// describeRemote finds an address in the place of a remote's name.
+func describeRemote(c *call) {
+	c.Unusual = isRemote(wordAt(c.operands, 0)) || isRemote(c.last("--repo")) ||
+		slices.ContainsFunc(c.operands, repositoryAddress.MatchString)
+}
+
+// describeFetch finds a forced update of a local branch.
+func describeFetch(c *call) {
+	describeRemote(c)
+	forced := c.has("-f --force")
+	for _, refspec := range from(c.operands, 1) {
+		_, local, _ := strings.Cut(refspec, ":")
+		if local != "" && !strings.HasPrefix(local, "refs/remotes/") && (forced || refspec[0] == '+') {
+			c.Does = Destroy
+		}
+	}
+}
+
+var repositoryAddress = lazyregexp.New(`://|^[^/: ]+@[^/: {]+:`)
+
+// branchGroups begin the names of branches, which may end like a file's, as dependabot/npm/chart.js does.
+const branchGroups = "feature feat fix bugfix hotfix chore refactor release dependabot renovate origin upstream"
+
 var fileName = lazyregexp.New(`^\.|/$|\*|\.[A-Za-z][A-Za-z0-9]+$|\.[chmrs]$|(^|/)[A-Z][a-z]+file$|^:`)
 
 // describeCheckout tells files from a branch. A single word is a file if there is one, or if it looks like one.
 func describeCheckout(c *call) {
 	word := wordAt(c.operands, 0)
-	isFile := word != "" && !c.has("-b -t --track --detach") && (fileName.MatchString(word) || c.Exists != nil &&
-		c.Exists(word))
+	group, _, _ := strings.Cut(word, "/")
+	likeFile := fileName.MatchString(word) && (!among(group, branchGroups) || c.exists(group))
+	isFile := word != "" && !c.has("-b -t --track --detach") && (likeFile || c.exists(word))
 	if isFile || len(c.operands) > 1 || 0 <= c.dashes && c.dashes < len(c.operands) {
 		c.Does = Destroy
 	}

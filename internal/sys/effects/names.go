@@ -1,6 +1,7 @@
 package effects
 
 import (
+	"path"
 	"slices"
 	"strings"
 	"unicode"
@@ -37,6 +38,21 @@ var taskVerbs = []form{
 	{"destroy delete purge wipe nuke teardown drop truncate erase prune", Destroy},
 }
 
+const infrastructure = "tf terraform tofu terragrunt infra k8s kube kubectl helm cluster prod production staging db"
+
+// ofScript also goes by a script's directory, as in deploy/prod.sh.
+func ofScript(file string) Set {
+	dir, name := path.Base(path.Dir(file)), path.Base(file)
+	words := nameWords(name)
+	switch {
+	case among(dir, "src lib") && among(wordAt(words, 0), "upload push"): // a program's own feature
+		return 0
+	case among(dir, "deploy release publish") && !among(wordAt(words, 0), harmlessVerbs):
+		return ofTask(dir + "-" + name)
+	}
+	return ofTask(name)
+}
+
 // ofTask is what a script, a task or a subcommand does by its name.
 func ofTask(name string) (does Set) {
 	words := nameWords(name)
@@ -51,6 +67,11 @@ func ofTask(name string) (does Set) {
 				does |= verb.does
 			}
 		}
+	}
+	// Formatters and patches are applied too.
+	if at := slices.Index(words, "apply"); at >= 0 && !anyAmong(words[at+1:], harmlessEndings) &&
+		(len(words) == 1 || anyAmong(words, infrastructure)) {
+		does |= Deploy
 	}
 	if anyAmong(words, "db database ecto migrate schema") {
 		if anyAmong(words, "reset fresh refresh flush clear clean") {
@@ -70,6 +91,6 @@ func isSecretName(name string) bool {
 		return false
 	}
 	return anyAmong(words, "*token *secret *password passwd passphrase credential credentials apikey pat dsn") ||
-		len(words) > 1 && anyAmong(words, "key pass") ||
+		len(words) > 1 && anyAmong(words, "key pass") && !anyAmong(words, "sort partition foreign idempotency") ||
 		anyAmong(words, "database db postgres mongo mongodb redis") && anyAmong(words, "url uri")
 }

@@ -8,7 +8,8 @@ import (
 var packages = []program{
 	{names: "npm pnpm yarn bun", depth: 1, groups: "run run-script", runs: "exec|dlx|x", refine: describeScripts,
 		options: `-rsgy -F= -C< --filter= --workspace= --prefix< --dir< --cwd< --registry= --tag= --otp= --loglevel=
-			--silent --recursive --parallel --if-present --workspaces --yes --package=`,
+			--silent --recursive --parallel --if-present --workspaces --yes --package= -j= --jobs= --from=
+			--include= --exclude=`,
 		code: "-c -e --call --eval --script-shell --node-options",
 		forms: []form{
 			{"publish|deprecate", Publish},
@@ -21,7 +22,7 @@ var packages = []program{
 	{names: "go", depth: 1, groups: "mod work tool run", code: "--exec --toolexec --vettool", refine: describeGo,
 		options: "~ --C< --run= --bench= --tags= --o< --count= --timeout= --f= --ldflags= --gcflags= --race --v"},
 	{names: "cargo", depth: 1, groups: "+* nextest xtask make", refine: describeCargo,
-		options: "-qv -p= --package= --manifest-path< --locked --offline", code: "--config",
+		options: "-qv -p= --package= --bin= --manifest-path< --locked --offline", code: "--config",
 		forms: []form{
 			{"publish|yank", Publish},
 			{"+* publish|yank", Publish},
@@ -62,20 +63,18 @@ var packages = []program{
 		depth: 1},
 	// These take files and options, and have no subcommand that matters.
 	{names: `pytest unittest tsc eslint prettier mypy pyright jest vitest mocha rspec rubocop phpunit black isort flake8
-		pylint goimports gofumpt staticcheck rustfmt shellcheck shfmt stylelint oxlint clang-format ctest mkdir touch cp
+		pylint goimports gofumpt staticcheck rustfmt shellcheck shfmt stylelint oxlint clang-format ctest mkdir touch
 		mv ln chmod rmdir mktemp tee ps lsof pgrep cloc tokei eza`, options: "-k= --grep= --testNamePattern="},
 }
 
 // describeScripts reads the name of a script of package.json. Only npm needs run before it.
 func describeScripts(c *call) {
 	names := c.operands
-	if wordAt(names, 0) == "workspace" {
-		if names = from(names, 2); wordAt(names, 0) == "run" {
-			c.act(4)
-		} else {
-			c.act(3)
-		}
-	} else if !among(wordAt(names, 0), "run run-script") && among(wordAt(c.sure, 0), "run run-script") {
+	if c.fits("workspace * *") || c.fits("workspaces foreach|run *") {
+		describeWorkspaces(c)
+		return
+	}
+	if !among(wordAt(names, 0), "run run-script") && among(wordAt(c.sure, 0), "run run-script") {
 		names = c.sure // as in npm -w web run deploy
 	}
 	first := wordAt(names, 0)
@@ -92,9 +91,27 @@ func describeScripts(c *call) {
 	}
 }
 
+// describeWorkspaces reads what follows yarn's first two operands as a command of yarn itself.
+func describeWorkspaces(c *call) {
+	if len(c.operands) < 3 {
+		return
+	}
+	d := c.inner(slices.Concat(c.Words[:1], c.args[c.at[2]:]))
+	c.Does, c.Unusual, c.scripted = c.Does|d.Does&Risky, d.Unusual, true
+	if c.act(2); c.Action == nil || d.Action == nil {
+		c.Action = nil
+		return
+	}
+	c.Action = append(c.Action, d.Action[1:]...)
+	c.Rest = slices.Concat(c.Rest[:c.at[2]-2], d.Rest)
+}
+
 func describeCargo(c *call) {
-	if c.fits("xtask|make") {
+	if c.fits("xtask|make|run") {
 		c.task(wordAt(c.operands, 1))
+	}
+	if c.fits("run") {
+		c.task(c.last("--bin"))
 	}
 }
 
@@ -109,7 +126,7 @@ func describeGo(c *call) {
 	var options string
 	switch wordAt(c.args, 0) {
 	case "list":
-		options = "--m --json --f= --deps --test --e --find --tags= --versions --u"
+		options = "--m --json --f= --deps --test --e --find --tags="
 	case "doc":
 		options = "--all --src --short --u --c --cmd"
 	case "env":
@@ -127,7 +144,8 @@ func describeGo(c *call) {
 		}
 		return
 	}
-	if a := parse("~ "+options, c.args[1:]); !a.refused {
+	// A query for a version goes to the host in the module's path.
+	if a := parse("~ "+options, c.args[1:]); !a.refused && !anyAmong(a.operands, "*@*") {
 		c.Does, c.Files = Read, a.operands
 	} else if c.args[0] == "env" { // -w can name a program that every build runs
 		c.Action = nil

@@ -1,7 +1,6 @@
 package effects
 
 import (
-	"path"
 	"slices"
 	"strings"
 )
@@ -10,8 +9,9 @@ import (
 var runners = []program{
 	{names: "make gmake", depth: 1, options: "-Bksw -j? -Cf< --directory< --file< --no-print-directory",
 		code: "-E --eval", refine: describeTargets},
-	{names: "just task rake mage invoke inv ant sbt tox nox poe", depth: 1, options: "-f< --justfile< --taskfile<",
-		code: "-c --command --shell --execute", refine: describeTargets},
+	{names: "just task rake mage invoke inv ant sbt tox nox poe run-s run-p npm-run-all", depth: 1,
+		options: "-f< --justfile< --taskfile<",
+		code:    "-c --command --shell --execute", refine: describeTargets},
 	{names: "gradle gradlew mvn mvnw", depth: 1, options: "-qBU -DPx= -f< --tests= --no-daemon --offline --quiet",
 		code: "-I --init-script", refine: describeTargets},
 	{names: "mise rtx turbo nx moon composer mix bazel bazelisk", depth: 1, groups: "run r run-script", runs: "exec|x",
@@ -44,8 +44,17 @@ var runners = []program{
 			c.Does = Secrets
 		}
 	}},
-	{names: "man tldr help info whatis whereis less more bat yq ag ack ast-grep code open vim nano kill pkill killall",
+	{names: "man tldr help info whatis whereis less more bat ag ack ast-grep code open vim nano kill pkill killall",
 		depth: noAction},
+	{names: "yq", depth: noAction, options: "-iPrey -opI= --from-file<", refine: func(c *call) {
+		words := c.operands
+		if among(wordAt(words, 0), "e eval ea eval-all") {
+			words = words[1:]
+		}
+		if len(words) > 1 && strings.HasPrefix(words[0], ".") && !c.exists(words[0]) { // a filter, such as .tls.key
+			c.Files = slices.Concat(c.files, words[1:])
+		}
+	}},
 }
 
 // describeTargets is for programs whose operands are all tasks, or variables for them.
@@ -93,7 +102,7 @@ func describeInterpreter(c *call) {
 		}
 	case c.has("-m"):
 		d := c.inner(c.operands)
-		c.Does = d.Does & Risky
+		c.Does, c.Unusual = d.Does&Risky, d.Unusual
 		if !d.Known && d.Action == nil && !among(script, "timeit pdb cProfile profile trace runpy code") {
 			d.Action, d.Rest = c.operands[:1], c.operands[1:]
 		}
@@ -103,7 +112,7 @@ func describeInterpreter(c *call) {
 		}
 	default:
 		// The directory keeps a script apart from an installed program of that name.
-		d := c.inner(slices.Concat([]string{"./" + path.Base(script)}, c.operands[1:]))
+		d := c.inner(slices.Concat([]string{"./" + script}, c.operands[1:]))
 		c.Does, c.scripted = d.Does&Risky, true
 		if d.Action != nil && c.unlisted > c.at[0] {
 			c.Action = slices.Concat([]string{c.spelling(), script}, d.Action[1:])

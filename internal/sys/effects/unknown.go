@@ -22,7 +22,9 @@ func (c *call) describeUnknown() {
 	c.Files = slices.Concat(c.files, c.operands)
 	script := among(path.Ext(c.name), ".sh .bash .zsh .py .rb .pl .js .mjs .cjs .ts .php .ps1")
 	if !c.has("--help --dry-run") || script {
-		c.Does = ofTask(path.Base(c.Words[0]))
+		if c.Does = ofTask(path.Base(c.Words[0])); script {
+			c.Does = ofScript(c.Words[0])
+		}
 		for _, word := range c.sure[:min(2, len(c.sure))] {
 			if !plainWord.MatchString(word) || among(word, harmlessVerbs) {
 				break
@@ -52,7 +54,7 @@ func (c *call) describeUnknown() {
 
 // ordinaryWords are programs whose names are more often subcommands or directories.
 const ordinaryWords = `env set export declare test type file diff find date sort tree stat . source task service
-	security pass help info open code`
+	security pass help info open code wait exit break continue return read cd pushd popd kill typeset`
 
 func isKnown(word string) bool {
 	name := programName(word)
@@ -114,7 +116,7 @@ func (c *call) runsCommand(n int) {
 		return
 	}
 	d := c.inner(words)
-	c.Does |= d.Does & Risky
+	c.Does, c.Unusual = c.Does|d.Does&Risky, d.Unusual
 	if c.dashes > n && (!d.Known || strings.Contains(words[0], "@")) { // as in mise exec node@22 -- npm publish
 		c.Does |= c.inner(c.operands[c.dashes:]).Does & Risky
 	} else if !d.Known {

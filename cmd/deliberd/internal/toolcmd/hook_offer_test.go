@@ -45,6 +45,8 @@ func TestAnOfferCoversTheNextSimilarCall(t *testing.T) {
 		{"DEBUG_PORT=1 go test .", "DEBUG_PORT=1 go test -run X ."},
 		{"cat ../project-2/x", "grep -rn y ../project-2 | head"},
 		{"rm src/a.go", "rm src/a.go"},
+		{"cat ../project-2/x", "ls ../project-2"},
+		{"tracker wait a", "tracker wait b"},
 	} {
 		if !s.covers(s.line(pair[0]), s.line(pair[1])) {
 			t.Errorf("%q does not cover %q", pair[0], pair[1])
@@ -66,6 +68,18 @@ func TestAnOfferForAHarmlessFormCoversNoDestructiveOne(t *testing.T) {
 		{"git push origin master", "./git push"},
 		{"git push --force origin a", "git push --force origin a main"},
 		{"git push origin master", "git push --receive-pack=x origin"},
+		{"git push origin master", "git push https://other.invalid/x.git --all"},
+		{"git push git@a.invalid:x", "git push git@b.invalid:x"},
+		{"git push --dry-run", "git push"},
+		{"kubectl delete --dry-run=client pod x", "kubectl delete ns prod"},
+		{"./run.sh --help", "./run.sh deploy"},
+		{"git add .", "git pull https://other.invalid/x"},
+		{"git add .", "git fetch origin +main:dev"},
+		{"gh repo edit --description x", "gh repo edit --visibility public"},
+		{"gh pr merge 1", "gh pr merge 2 --admin"},
+		{"gh pr review 1 --comment", "gh pr review 2 --approve"},
+		{"ls ~", "cat ~/.bash_history"},
+		{"cd ~ && ls | head", "cat ~/.bash_history"},
 		{"go test ./...", "go test -exec 'sh x' ./..."},
 		{"uv run go test ./...", "uv run go test -exec x"},
 		{"git rebase main", "git rebase -x 'make x' main"},
@@ -112,6 +126,7 @@ func TestAnOfferForAHarmlessFormCoversNoDestructiveOne(t *testing.T) {
 	for _, pair := range [][2]agentcall.Call{
 		with("Bash", map[string]any{"command": "make test"}, map[string]any{"dangerouslyDisableSandbox": true}),
 		with("Read", map[string]any{"file_path": "../project-2/x"}, map[string]any{"file_path": "../project-2/.env"}),
+		{s.call("LS", map[string]any{"path": "../project-2"}), s.call("Read", map[string]any{"file_path": "../project-2/x"})},
 		with("mcp__db__query", map[string]any{"sql": "select 1"}, map[string]any{"sql": "drop table x"}),
 	} {
 		if s.covers(pair[0], pair[1]) {

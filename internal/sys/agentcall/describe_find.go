@@ -1,0 +1,60 @@
+package agentcall
+
+import (
+	"path/filepath"
+	"slices"
+
+	"github.com/deliberd/deliberd/internal/sys/effects"
+	"github.com/deliberd/deliberd/internal/sys/places"
+)
+
+// describeFound judges the commands whose files are not known by what the last find before them selects.
+func (c *Call) describeFound(place *places.Project) {
+	last := -1
+	for i := range c.Parts {
+		p := &c.Parts[i]
+		if p.about.Command.Found != nil {
+			last = i
+			continue
+		}
+		if last < 0 || !opensUnknown(*p) {
+			continue
+		}
+		find, does := c.Parts[last], &p.about.Command.Does
+		if last == i-1 && p.about.Wrapped && !find.Opaque && find.about.Command.Found.Disposable {
+			isFound := func(word string) bool { return word == "{}" }
+			*does &^= effects.Destroy &^ effects.Describe(effects.Command{Words: p.Words, Disposable: isFound}).Does
+		}
+		if query, ok := foundQuery(find, *p); ok {
+			if p.about.search = place.Search(query); p.about.search.Prints(place.Secret) {
+				*does = *does&^effects.Read | effects.Secrets
+			}
+		}
+	}
+}
+
+// opensUnknown reports whether a command reaches the content of a file that is only known when it runs.
+func opensUnknown(p Part) bool {
+	isFile := func(i int) bool { return i < len(p.Words) && slices.Contains(p.about.Command.Files, p.Words[i]) }
+	return slices.ContainsFunc(p.about.Unknown, isFile) && !p.about.Wrapper && !onlyNames(p.Words, p.about.Command)
+}
+
+// foundQuery is the search that a find and a command on its files amount to.
+func foundQuery(find, p Part) (q places.Query, ok bool) {
+	found, search := find.about.Command.Found, p.about.Command.Search
+	q = places.Query{
+		Roots: resolveAll(find.about.Dirs, found.Roots), Include: found.Names,
+		Hidden: true, Ignored: true, Follow: find.about.Command.Follows,
+	}
+	switch filepath.Base(p.Words[0]) {
+	case "grep", "egrep", "fgrep":
+		search = effects.Describe(effects.Command{Words: slices.Insert(slices.Clone(p.Words), 1, "-r")}).Search
+	case "rg":
+	default: // a command such as chmod on all files is not after the secret ones
+		return q, p.about.reads || len(found.Names) > 0
+	}
+	if search != nil && len(p.about.Unknown) == 1 { // another such word may be the pattern
+		q.Pattern = search.Pattern
+	}
+	return q, search != nil
+}

@@ -1,0 +1,55 @@
+//go:build unix
+
+package effects_test
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/effects"
+	"github.com/deliberd/deliberd/internal/testkit/gittree"
+)
+
+func TestNoOfferCoversAFurtherRiskyEffect(t *testing.T) {
+	h := gittree.New(t)
+	h.Write("app/README.md", "")
+	var lines []string
+	for _, words := range effects.Examples() {
+		line := agentcall.Quote(words...)
+		lines = append(lines, line, line+" --help", line+" --dry-run")
+		for n := 1; n < len(words); n++ {
+			lines = append(lines, agentcall.Quote(words[:n]...), agentcall.Quote(words[:n]...)+" --help")
+		}
+	}
+	slices.Sort(lines)
+
+	type part struct {
+		line        string
+		does        effects.Set
+		exact, like []toolcall.Scope
+	}
+	var parts []part
+	for _, line := range slices.Compact(lines) {
+		c := agentcall.Payload{Dir: h.Path("app"), Tool: "Bash", Input: map[string]any{"command": line}}.Call("agent", "")
+		for i, p := range c.Parts {
+			if exact, like := agentcall.Scopes(c, c.Parts[i:i+1]); like != nil {
+				parts = append(parts, part{line, agentcall.About(p).Command.Does & effects.Risky, exact, like})
+			}
+		}
+	}
+	if len(parts) < len(effects.Examples()) {
+		t.Fatalf("only %d parts have an offer", len(parts))
+	}
+	for _, first := range parts {
+		if !toolcall.Covered(first.exact, first.like) {
+			t.Errorf("the offer for %s does not cover it", first.line)
+		}
+		for _, second := range parts {
+			if more := second.does &^ first.does; more != 0 && toolcall.Covered(second.exact, first.like) {
+				t.Errorf("%s covers %s, which also does [%v]", first.line, second.line, more)
+			}
+		}
+	}
+}

@@ -45,7 +45,7 @@ func ofScript(file string) Set {
 	dir, name := path.Base(path.Dir(file)), path.Base(file)
 	words := nameWords(name)
 	switch {
-	case among(dir, "src lib") && among(wordAt(words, 0), "upload push"): // a program's own feature
+	case among(dir, "src lib") && among(strings.TrimSuffix(name, path.Ext(name)), "upload push"): // a program's own feature
 		return 0
 	case among(dir, "deploy release publish") && !among(wordAt(words, 0), harmlessVerbs):
 		return ofTask(dir + "-" + name)

@@ -155,7 +155,7 @@ func TestTheRiskyPolicyHoldsItsListAndDefersTheRest(t *testing.T) {
 		"risky": {
 			"git push", "CI=1 git -C . push", "bash -lc 'npm test && git push'", "G=git; $G push", "git push origin $BRANCH", "gh pr merge 1",
 			"npm publish", "./scripts/deploy.sh", "kubectl apply -f x", "terraform apply", "rm -rf src", "git reset --hard", "cat .env", "grep -r PW .",
-			"ls | xargs rm", "gh auth token",
+			"python3 src/upload_to_pypi.py", "ls | xargs rm", "gh auth token",
 		},
 		"defer": {
 			"npm test", `npm test > out.log; echo "exit: $?"`, "git stash push", "git commit -m 'git push later'", "echo git push", "rm -rf node_modules",

@@ -166,7 +166,7 @@ func (g *Gate) approve(ctx context.Context, c *call) (err error) {
 	if err != nil || c.decision.Approved {
 		return err
 	}
-	return machine.Refuse(CodeNotApproved, c.decision.advice(), "it was not approved (%s %s: %s)", c.decision.Protocol, c.decision.Subject, c.decision.Outcome)
+	return machine.Refuse(CodeNotApproved, c.decision.advice(g.cfg.Client.Me().ID), "it was not approved (%s %s: %s)", c.decision.Protocol, c.decision.Subject, c.decision.Outcome)
 }
 
 // forward makes the call as it was judged, and adds the decision to its result.

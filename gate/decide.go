@@ -259,11 +259,12 @@ func (g *Gate) look(ctx context.Context, p *pending) error {
 }
 
 // advice says what a caller can do about a call that was not approved.
-func (d *Decision) advice() string {
+// Its own veto is no objection: it is left by a release whose answer was lost.
+func (d *Decision) advice(requester string) string {
 	if d.Emergency != "" {
 		return "tell the user, and call again when all the approvers that the rule asks for can answer"
 	}
-	if slices.ContainsFunc(d.Objections, func(o Objection) bool { return o.Kind != "silent" }) {
+	if slices.ContainsFunc(d.Objections, func(o Objection) bool { return o.Kind != "silent" && o.By != requester }) {
 		return "do not repeat this call or work around it; meet the objections, or ask the user how to go on"
 	}
 	return "tell the user that the call needs approval in the console (or, with a key file, in `deliberd inbox`), and call again when the approvers can answer"

@@ -81,7 +81,7 @@ const takenOver = () => new RefusedError("taken_over", "a later, identical call 
 export class Attempt {
   #id = ulid();
   /** Until the cluster refuses a release. */
-  #releasable = true;
+  #releasable: boolean;
   readonly #me: string;
   readonly #terms: Terms;
   readonly #call: Omit<Call, "id">;
@@ -98,6 +98,8 @@ export class Attempt {
     this.#call = { type: "tool_call", ...names, arguments: shown(args) };
     this.#key = hashOf(JSON.parse(canonical([this.#call, this.#terms, callId ?? null, ...(rule.keys ? [scopeOfKey(callId)] : [])])));
     [this.#expected, this.#waitMs, this.#options] = [expectedOf(rule, this.#terms), waitMs, { signal, verify: true }];
+    // The cluster checks neither of these two, so a release could end the only round that can meet them.
+    this.#releasable = !rule.rule && !rule.operators;
   }
 
   /** Without `consume`, a decision stays for the next attempt, and permits nothing unless its outcome is "standing". */

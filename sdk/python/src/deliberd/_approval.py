@@ -86,7 +86,8 @@ class Attempt:
         self.session, self.me, self.id = session, session.identity.id, ulid()
         self.terms, self.standing = terms_of(rule, self.me), offers_standing(rule)
         self.terms_sha256 = sha256(b"agora.propose " + canonical(self.terms)).hex()
-        self.releasable = self.standing  # until the cluster refuses a release
+        # The cluster checks neither of these two, so a release could end the only round that can meet them.
+        self.releasable = self.standing and not rule.get("rule") and not rule.get("operators")
         self.rule = copy.deepcopy(rule)
         names = {"server": rule.get("server", self.me), "tool": tool} | ({"reason": rule["reason"]} if rule.get("reason") else {})
         if not all(isinstance(name, str) and name for name in names.values()):

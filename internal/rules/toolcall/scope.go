@@ -53,7 +53,7 @@ func markMeaning(word string) string {
 	case "(read)":
 		return "classed as only reading" // by the requester
 	case "(names)":
-		return "sees only the names of files"
+		return "sees no file's content"
 	case "(unusual)":
 		return "goes further than the command usually does"
 	case "(edit)":

@@ -25,7 +25,7 @@ function describe(name: string, { words = [], prefix = false, named = false, pat
 const marks = new Map([
   ["(publish)", "Publishes"], ["(merge)", "Merges"], ["(deploy)", "Deploys"], ["(spend)", "Spends money"], ["(secrets)", "Reaches secrets"],
   ["(destroy)", "Can destroy work"], ["(unsandboxed)", "Runs outside the sandbox"], ["(read)", "Classed as only reading"], ["(edit)", "Writes files"],
-  ["(code)", "Can run code in its arguments"], ["(names)", "Sees only the names of files"],
+  ["(code)", "Can run code in its arguments"], ["(names)", "Sees no file's content"],
   ["(unusual)", "Goes further than the command usually does"],
 ]);
 

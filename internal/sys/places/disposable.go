@@ -1,6 +1,7 @@
 package places
 
 import (
+	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -30,13 +31,15 @@ var (
 )
 
 // Disposable reports whether deleting a file or directory loses no work: it is a scratch file, or the
-// usual output or cache of a build in the repository. Only its name and place count.
+// usual output or cache of a build in the repository.
 func (p *Project) Disposable(file string) bool {
 	if p.holdsWorktree(file) {
 		return false
 	}
-	if IsDevice(file) || len(p.TempDirs(file)) > 0 {
+	if IsDevice(file) {
 		return true
+	} else if len(p.TempDirs(file)) > 0 {
+		return !p.holdsCheckout(file, checkoutDepth)
 	}
 	names, _ := below(file, p.Worktree(file))
 	if len(names) == 0 {
@@ -48,7 +51,7 @@ func (p *Project) Disposable(file string) bool {
 	}
 	for i, name := range names {
 		if slices.Contains(dependencyDirs, name) || slices.Contains(cacheDirs, name) ||
-			slices.Contains(outputDirs, name) && !hasAny(names[:i], sourceDirs) {
+			slices.Contains(outputDirs, name) && !hasAny(names[:i], sourceDirs) && p.generated(file) {
 			return true
 		}
 	}
@@ -59,4 +62,33 @@ func (p *Project) Disposable(file string) bool {
 func (p *Project) holdsWorktree(dir string) bool {
 	inside := func(root string) bool { return protect.Within(root, dir) }
 	return inside(p.dir) || slices.ContainsFunc(p.worktrees(), inside)
+}
+
+// generated reports whether git confirms that a file in an output directory is no source: it ignores the file, and
+// tracks nothing of it. What is missing, or in no repository, goes by its name.
+func (p *Project) generated(file string) bool {
+	tree := p.RootOf(file)
+	if tree == "" || !exists(file) {
+		return true
+	}
+	for path := range upward(file) {
+		if path == tree {
+			break
+		}
+		if p.ignores(tree, path, IsDir(path)) {
+			tracked, _ := p.tracks(tree, file)
+			return !tracked
+		}
+	}
+	return false
+}
+
+// checkoutDepth is the number of levels below a scratch directory at which a checkout is looked for.
+const checkoutDepth = 2
+
+func (p *Project) holdsCheckout(dir string, depth int) bool {
+	return depth > 0 && slices.ContainsFunc(p.list(dir), func(item fs.DirEntry) bool {
+		inner := filepath.Join(dir, item.Name())
+		return item.IsDir() && (p.checkoutAt(inner).root != "" || p.holdsCheckout(inner, depth-1))
+	})
 }

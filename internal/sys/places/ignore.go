@@ -93,8 +93,8 @@ func matchesPath(pattern, names []string) bool {
 	return matches(pattern[0], names[0]) && matchesPath(pattern[1:], names[1:])
 }
 
-// mayTrack reports whether a file may be in git's index. It is sure only of an index with whole paths.
-func (p *Project) mayTrack(tree, file string) bool {
+// tracks reports whether git's index has a file, or any below it. It is sure only of an index with whole paths.
+func (p *Project) tracks(tree, file string) (tracked, sure bool) {
 	index, known := p.indexes[tree]
 	if !known {
 		dir := filepath.Join(tree, ".git")
@@ -109,11 +109,20 @@ func (p *Project) mayTrack(tree, file string) bool {
 	}
 	const header = "DIRC\x00\x00\x00" // and then the version; the fourth shortens paths
 	if len(index) <= len(header) || len(index) == maxIndex || !bytes.HasPrefix(index, []byte(header)) || index[len(header)] > 3 {
-		return true
+		return false, false
 	}
 	names, _ := below(file, tree)
-	// An entry's path follows the low byte of its length, or that of further flags, which is zero.
-	path := strings.Join(names, "/")
-	follows := func(b byte) bool { return bytes.Contains(index, append([]byte{b}, path+"\x00"...)) }
-	return follows(byte(len(path))) || follows(0)
+	path := []byte(strings.Join(names, "/"))
+	for at := len(header); ; {
+		n := bytes.Index(index[at+1:], path)
+		if at += n + 1; n < 0 || len(path) == 0 || bytes.IndexByte(path, 0) >= 0 {
+			return false, true
+		}
+		// An entry's path follows the low byte of its length, or that of further flags, which is zero.
+		entry, _, _ := bytes.Cut(index[at:], []byte{0})
+		begins := index[at-1] == byte(len(entry)) || index[at-1] == 0
+		if begins && (len(entry) == len(path) || entry[len(path)] == '/') {
+			return true, true
+		}
+	}
 }

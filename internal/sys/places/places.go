@@ -34,16 +34,19 @@ type Project struct {
 	checkouts map[string]checkout // by directory; the zero value where there is none
 	heads     map[string]bool     // whether a directory has a HEAD file
 	listings  map[string][]fs.DirEntry
-	ignoring  map[string][]ignoreRule            // by file
-	indexes   map[string][]byte                  // by working tree
-	spent     struct{ dirs, entries, bytes int } // by all searches
+	ignoring  map[string][]ignoreRule                    // by file
+	indexes   map[string][]byte                          // by working tree
+	secrets   map[string]bool                            // by file
+	walks     map[string]*walk                           // by what a query lists
+	spent     struct{ dirs, entries, visits, bytes int } // by all searches
 }
 
 // Of returns the project in a directory, which is empty if there is none. It reads nothing yet.
 func Of(dir string) *Project {
 	p := &Project{
 		dir: dir, checkouts: map[string]checkout{}, heads: map[string]bool{}, listings: map[string][]fs.DirEntry{},
-		ignoring: map[string][]ignoreRule{}, indexes: map[string][]byte{},
+		ignoring: map[string][]ignoreRule{}, indexes: map[string][]byte{}, secrets: map[string]bool{},
+		walks: map[string]*walk{},
 	}
 	p.home = sync.OnceValue(func() string { return resolved(protect.Home("~")) })
 	p.own = sync.OnceValue(p.findOwn)

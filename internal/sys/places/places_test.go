@@ -182,6 +182,41 @@ func TestDisposableGoesByNameAndPlace(t *testing.T) {
 	expect(t, h, Of("").Disposable, "scratch/x", "mono/dist build")
 }
 
+func TestWorkInAnOutputDirectoryOrInTempIsNotDisposable(t *testing.T) {
+	h := gittree.New(t)
+	t.Setenv("TMPDIR", h.Path("scratch"))
+	for _, name := range []string{"app/build/ci.sh", "app/target/kept", "app/docs/dist/a", "scratch/job/clone/a"} {
+		h.Write(name, "text")
+	}
+	h.Repository("app")
+	h.Repository("scratch/job/clone")
+	h.Write("app/.gitignore", "/dist/\ntarget\n")
+	for _, name := range []string{"app/dist/a", "app/target/made", "app/out/a", "scratch/job/notes", "plain/dist/a"} {
+		h.Write(name, "text")
+	}
+	p := Of(h.Path("app"))
+	expect(t, h, p.Disposable, "app/dist app/dist/a app/target/made app/coverage scratch/job/notes",
+		`app/build app/build/ci.sh app/target app/target/kept app/out app/docs/dist
+		scratch/job scratch/job/clone scratch/job/clone/a`)
+	expect(t, h, func(file string) bool { return p.TempDirs(file) != nil }, "scratch/job/notes", "scratch/job/clone/new")
+	expect(t, h, Of(h.Path("plain")).Disposable, "plain/dist", "plain")
+}
+
+func TestSearchesOfOneCallShareTheirWork(t *testing.T) {
+	h := gittree.New(t)
+	h.Write("app/a.go", "text")
+	p, all := Of(h.Path("app")), func(string) bool { return true }
+	query := Query{Roots: []string{h.Path("app")}, Pattern: "missing"}
+	p.Search(query)
+	p.spent.visits = maxVisits
+	if p.Search(query).Prints(all) {
+		t.Error("the same files are listed again")
+	}
+	if query.Hidden = true; !p.Search(query).Prints(all) {
+		t.Error("a search beyond the bound counts as harmless")
+	}
+}
+
 func TestAPipeInPlaceOfAFileDoesNotBlock(t *testing.T) {
 	h := gittree.New(t)
 	h.Write("app/a", "")

@@ -1,6 +1,7 @@
 package places
 
 import (
+	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -17,7 +18,8 @@ import (
 const (
 	maxDirs     = 4000
 	maxEntries  = 40_000
-	maxContent  = 256 << 10 // bytes of one file
+	maxVisits   = 10 * maxEntries // by searches that list other files; a search beyond that may print any
+	maxContent  = 256 << 10       // bytes of one file
 	maxContents = 4 << 20
 	maxPattern  = 1 << 10
 )
@@ -31,6 +33,8 @@ type Query struct {
 	Ignored bool     // it also reads the files that git ignores
 	Tracked bool     // it reads a tracked file even if git ignores its name
 	Follow  bool     // it follows links
+	// PathPattern is like Pattern, for the paths of the files that it reads.
+	PathPattern string
 }
 
 // Search foresees which files a recursive search would print.
@@ -38,8 +42,15 @@ type Search struct {
 	project *Project
 	query   Query
 	pattern func() *regexp.Regexp // nil if any line matches
+	paths   func() *regexp.Regexp // nil if any path matches
+	*walk
+}
+
+// walk is what a search lists.
+type walk struct {
 	files   []entry
 	links   []string
+	skipped bool // the call has had too many others
 }
 
 // entry is a file or directory that a search comes to.
@@ -50,14 +61,15 @@ type entry struct {
 
 // Search lists the files that a query reads, apart from those in .git and in directories of dependencies.
 func (p *Project) Search(q Query) *Search {
-	s := &Search{project: p, query: q}
-	s.pattern = sync.OnceValue(func() *regexp.Regexp {
-		if q.Pattern == "" || len(q.Pattern) > maxPattern {
-			return nil
-		}
-		pattern, _ := regexp.Compile("(?m)" + q.Pattern)
-		return pattern
-	})
+	key := fmt.Sprintf("%q %q %t %t", q.Roots, q.Include, q.Hidden, q.Follow)
+	s := &Search{project: p, query: q, pattern: compiled(q.Pattern), paths: compiled(q.PathPattern), walk: p.walks[key]}
+	if s.walk != nil {
+		return s
+	}
+	s.walk = &walk{skipped: p.spent.visits >= maxVisits}
+	if p.walks[key] = s.walk; s.skipped {
+		return s
+	}
 	var queue []entry
 	for _, root := range q.Roots {
 		if protect.Inside(p.home(), root) { // the bounds must not hide the credentials there
@@ -74,6 +86,16 @@ func (p *Project) Search(q Query) *Search {
 	return s
 }
 
+func compiled(pattern string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp {
+		if pattern == "" || len(pattern) > maxPattern {
+			return nil
+		}
+		re, _ := regexp.Compile("(?m)" + pattern)
+		return re
+	})
+}
+
 // IsDir reports whether a path is an existing directory.
 func IsDir(path string) bool {
 	info, err := os.Stat(path)
@@ -84,6 +106,7 @@ func IsDir(path string) bool {
 func (s *Search) visit(dir entry) (next []entry) {
 	prefix := strings.TrimSuffix(dir.path, string(filepath.Separator)) + string(filepath.Separator)
 	for _, item := range s.project.list(dir.path) {
+		s.project.spent.visits++
 		name := item.Name()
 		if name == ".git" || name[0] == '.' && !s.query.Hidden && !s.asksFor(name) {
 			continue
@@ -153,9 +176,9 @@ func (s *Search) Links() []string { return s.links }
 
 // Prints reports whether the search would print a line of a file that passes a test. A nil search prints none.
 func (s *Search) Prints(test func(file string) bool) bool {
-	return s != nil && slices.ContainsFunc(s.files, func(e entry) bool {
-		return test(e.path) && !s.skips(e) && s.matchesIn(e.path)
-	})
+	return s != nil && (s.skipped || slices.ContainsFunc(s.files, func(e entry) bool {
+		return test(e.path) && (s.paths() == nil || s.paths().MatchString(e.path)) && !s.skips(e) && s.matchesIn(e.path)
+	}))
 }
 
 func (s *Search) skips(e entry) bool {
@@ -171,7 +194,11 @@ func (s *Search) skips(e entry) bool {
 			break
 		}
 		if !s.asksFor(filepath.Base(path)) && s.project.ignores(tree, path, path != e.path) {
-			return !s.query.Tracked || !s.project.mayTrack(tree, e.path)
+			if !s.query.Tracked {
+				return true
+			}
+			tracked, sure := s.project.tracks(tree, e.path)
+			return sure && !tracked
 		}
 	}
 	return false

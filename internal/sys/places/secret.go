@@ -48,6 +48,15 @@ var (
 // Secret reports whether a file holds credentials, or is a directory for them. It goes by name and
 // place. Only a .pem file is looked into, since most are certificates.
 func (p *Project) Secret(file string) bool {
+	secret, known := p.secrets[file]
+	if !known {
+		secret = p.isSecret(file)
+		p.secrets[file] = secret
+	}
+	return secret
+}
+
+func (p *Project) isSecret(file string) bool {
 	name := protect.Fold(filepath.Base(file))
 	if p.inSecretPlace(file, name) {
 		return true

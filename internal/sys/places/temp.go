@@ -30,7 +30,8 @@ func (p *Project) findTempRoots() (roots []string) {
 }
 
 // TempDirs lists the directories for scratch files below which a file is one. It is none if it
-// belongs to the repository, or shares its top-level entry with the project or the home directory.
+// belongs to the repository or to another checkout, or shares its top-level entry with the project or the
+// home directory.
 func (p *Project) TempDirs(file string) (dirs []string) {
 	for _, root := range p.tempRoots() {
 		if protect.Within(root, file) {
@@ -41,7 +42,8 @@ func (p *Project) TempDirs(file string) (dirs []string) {
 			continue
 		}
 		entry := filepath.Join(root, names[0])
-		if !protect.Within(p.dir, entry) && !protect.Within(p.home(), entry) && !p.InRepository(file) {
+		if !protect.Within(p.dir, entry) && !protect.Within(p.home(), entry) && !p.InRepository(file) &&
+			!protect.Inside(p.RootOf(file), entry) {
 			dirs = append(dirs, root)
 		}
 	}

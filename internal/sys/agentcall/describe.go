@@ -12,30 +12,49 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
+// describer describes the parts of one call.
+type describer struct {
+	project string
+	place   *places.Project
+	known   map[string]bool // see [describer.mayBeCommand]
+	work    int             // that is left for the texts within parts
+	depth   int             // of those texts
+}
+
 // describe adds to each part what it does, and which files it opens.
 func (c *Call) describe() {
-	place := places.Of(c.Project)
+	d := describer{project: c.Project, place: places.Of(c.Project), known: map[string]bool{}, work: maxTextWork}
 	for i := range c.Parts {
-		p := &c.Parts[i]
-		p.about.Files = p.Paths
-		opened := p.Paths
-		switch {
-		case c.Tool == Read, p.about.Kind == Read:
-			p.about.Command.Does = effects.Read
-			opened = c.describeRead(p, place)
-		case c.Tool == Shell && p.about.Kind == "" && len(p.Words) > 0:
-			opened = describeCommand(p, place)
-		case c.Tool != Shell:
-			p.about.Command.Does = effects.OfTool(c.Tool, c.Arguments)
-			opened = c.openedByTool(p)
-		}
-		does := &p.about.Command.Does
-		p.about.reads = *does == effects.Read
-		if slices.ContainsFunc(opened, place.Secret) || p.about.search.Prints(place.Secret) {
-			*does = *does&^(effects.Read|effects.Plan) | effects.Secrets
-		}
+		d.part(*c, i)
 	}
-	c.describeFound(place)
+	c.describeFound(d.place)
+}
+
+// part describes one of a call's parts, after those before it.
+func (d *describer) part(c Call, index int) {
+	p := &c.Parts[index]
+	p.about.Files = p.Paths
+	opened := p.Paths
+	var more effects.Set
+	switch {
+	case c.Tool == Read, p.about.Kind == Read:
+		p.about.Command.Does = effects.Read
+		opened = c.describeRead(p, d.place)
+	case c.Tool == Shell && p.about.Kind == "" && len(p.Words) > 0:
+		opened = describeCommand(p, d.place)
+		more = d.within(c.Parts, index)
+	case c.Tool != Shell:
+		p.about.Command.Does = effects.OfTool(c.Tool, c.Arguments)
+		opened = c.openedByTool(p)
+	}
+	does := &p.about.Command.Does
+	p.about.reads = *does == effects.Read && more == 0
+	if slices.ContainsFunc(opened, d.place.Secret) || p.about.search.Prints(d.place.Secret) {
+		more |= effects.Secrets
+	}
+	if more != 0 {
+		*does = *does&^(effects.Read|effects.Plan) | more
+	}
 }
 
 // describeCommand returns the files whose content the command may read or change.
@@ -101,6 +120,9 @@ func union(paths, more []string) []string {
 
 // disposable reports whether a word surely names something that can be deleted without loss.
 func (p *Part) disposable(word string, place *places.Project) bool {
+	if slices.Contains(p.about.scratch, word) {
+		return true
+	}
 	unknown := func(i int) bool { return i >= len(p.Words) || strings.Contains(p.Words[i], word) }
 	if word == "" || p.Opaque && !filepath.IsAbs(word) || slices.ContainsFunc(p.about.Unknown, unknown) {
 		return false

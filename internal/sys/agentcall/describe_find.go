@@ -3,6 +3,7 @@ package agentcall
 import (
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/sys/places"
@@ -26,11 +27,33 @@ func (c *Call) describeFound(place *places.Project) {
 			*does &^= effects.Destroy &^ effects.Describe(effects.Command{Words: p.Words, Disposable: isFound}).Does
 		}
 		if query, ok := foundQuery(find, *p); ok {
+			query.PathPattern = filterOf(c.Parts[last+1 : i])
 			if p.about.search = place.Search(query); p.about.search.Prints(place.Secret) {
 				*does = *does&^effects.Read | effects.Secrets
 			}
 		}
 	}
+}
+
+// filterOf is the pattern of a grep that stands first in a pipe between find and a command, or "".
+func filterOf(between []Part) string {
+	if len(between) == 0 {
+		return ""
+	}
+	p := between[0]
+	if !p.about.Piped || p.Opaque || len(p.Words) == 0 || p.Words[0] != "grep" ||
+		slices.ContainsFunc(between, func(p Part) bool { return !p.about.Piped }) {
+		return ""
+	}
+	if search := recursive(p); search != nil && !strings.Contains(search.Pattern, "^") { // find's paths begin otherwise
+		return search.Pattern
+	}
+	return ""
+}
+
+// recursive is what a grep would print of the files below a directory.
+func recursive(grep Part) *effects.Search {
+	return effects.Describe(effects.Command{Words: slices.Insert(slices.Clone(grep.Words), 1, "-r")}).Search
 }
 
 // opensUnknown reports whether a command reaches the content of a file that is only known when it runs.
@@ -48,7 +71,7 @@ func foundQuery(find, p Part) (q places.Query, ok bool) {
 	}
 	switch filepath.Base(p.Words[0]) {
 	case "grep", "egrep", "fgrep":
-		search = effects.Describe(effects.Command{Words: slices.Insert(slices.Clone(p.Words), 1, "-r")}).Search
+		search = recursive(p)
 	case "rg":
 	default: // a command such as chmod on all files is not after the secret ones
 		return q, p.about.reads || len(found.Names) > 0

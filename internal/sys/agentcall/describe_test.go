@@ -61,7 +61,7 @@ func TestACallReachesSecretsOnlyThroughTheirContent(t *testing.T) {
 			"cat .env.example src/secrets.go", "ls -l .env ~/.ssh", "test -f .env", "git check-ignore .env", "echo .env", "wc -l .env",
 			"find . -name .env", "find ~/.ssh", "git log --oneline deploy/prod.env", "git commit -m .env", "cd ~/.ssh && cat id_ed25519.pub",
 			"grep -rn hello .", "grep -r PW src", "grep -r --include='*.go' PW .", "grep -rl PW .", "grep -rn process.env .",
-			"rg PW", "rg --hidden PW", "git grep PW", "node -e 'console.log(process.env)'", "curl https://example.com/a.env",
+			"rg PW", "rg --hidden PW", "git grep PW", "node -e 'console.log(process.env.CI)'", "curl https://example.com/a.env",
 			"find . -name '*.go' -exec cat {} +", "find . -type f | xargs grep hello", "find . -type f | xargs grep -l PW",
 			"find . -type f | xargs wc -l", "find . -type f -exec chmod 644 {} +",
 			`Glob {"pattern":"**/.env*"}`, `LS {"path":"~/.ssh"}`, `Grep {"pattern":"PW"}`, `Grep {"pattern":"token"}`,

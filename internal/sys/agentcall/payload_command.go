@@ -85,16 +85,36 @@ func plainCommands(line string) string {
 	return strings.Join(commands, "\n")
 }
 
-// addLine adds the parts of the command that an MCP tool takes, if it takes one.
+// linesFor returns the commands that an MCP tool takes, or that an agent types into a running shell.
+func (p Payload) linesFor(tool string) (lines []string) {
+	if strings.HasPrefix(tool, MCP) {
+		lines = append(commandsIn(p.Input, "command", "cmd", "script"), textsOf(p.Input["commands"])...)
+		items, _ := p.Input["commands"].([]any)
+		for _, item := range items {
+			fields, _ := item.(map[string]any)
+			lines = append(lines, commandsIn(fields, "command", "cmd")...)
+		}
+	}
+	if strings.HasSuffix(tool, ":write_stdin") {
+		lines = append(lines, strings.ReplaceAll(p.text("chars"), "\r", "\n"))
+	}
+	return slices.DeleteFunc(lines, func(line string) bool { return strings.TrimSpace(line) == "" })
+}
+
+// addLine adds the parts of the commands that another tool than a shell takes, if it takes any.
 func (p Payload) addLine(c *Call, agent string) {
-	lines := commandsIn(p.Input, "command", "cmd", "script")
+	lines := p.linesFor(c.Tool)
 	if len(lines) == 0 {
 		return
 	}
 	line := Call{Tool: Shell, Project: c.Project}
 	dir := p.directory(&line, "working_directory", "cwd", "directory")
 	line.Arguments = map[string]any{"command": strings.Join(lines, "\n"), "directory": dir, "agent": agent}
-	for _, text := range lines {
+	for i, text := range lines {
+		if len(line.Parts) >= maxParts {
+			line.Parts = append(line.Parts, unparsed(strings.Join(lines[i:], "\n")))
+			break
+		}
 		line.Parts = append(line.Parts, shellParts(text, dir)...)
 	}
 	line.describe()

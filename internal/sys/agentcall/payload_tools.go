@@ -129,9 +129,7 @@ func (p Payload) Call(agent, project string) Call {
 	c.unsandboxed = p.leavesSandbox(c.Tool)
 	c.reading = p.reading()
 	c.describe()
-	if strings.HasPrefix(c.Tool, MCP) {
-		p.addLine(&c, agent)
-	}
+	p.addLine(&c, agent)
 	return c
 }
 

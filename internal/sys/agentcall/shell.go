@@ -36,9 +36,13 @@ type line struct {
 	locals    []string                      // the names after each local
 	functions []*function                   // all that were declared
 	plain     map[*syntax.CallExpr][]string // see [plainDirs]
+	arrays    map[string][][]value          // the values that each may have
+	written   map[string]string             // by file
 }
 
-func newLine() *line { return &line{work: maxWork} }
+func newLine() *line {
+	return &line{work: maxWork, arrays: map[string][][]value{}, written: map[string]string{}}
+}
 
 // frame is what surrounds a statement.
 type frame struct {
@@ -74,22 +78,32 @@ func (f frame) after(n syntax.Node) string { return f.text[min(int(n.End().Offse
 // shellParts lists the commands of a line that runs in dir, and the files that it redirects.
 func shellParts(text, dir string) []Part {
 	if runtime.GOOS == "windows" { // there the shell may be PowerShell
-		return []Part{{Words: strings.Fields(text), Opaque: true}}
+		return []Part{unparsed(text)}
 	}
-	l, start := newLine(), startIn(dir)
+	l := newLine()
+	l.whole(text, startIn(dir))
+	return l.parts
+}
+
+// whole follows a line from its start.
+func (l *line) whole(text string, start state) {
 	file, sure := parseScript(text)
-	if sure {
+	if sure && len(start.dirs) == 1 {
 		l.plain = l.plainDirs(file, frame{text: text}, start)
 	}
 	l.file(file, sure, frame{text: text}, start)
 	l.uncalled(start)
 	if l.exhausted || len(l.parts) == 0 {
-		l.parts = append(l.parts, Part{Words: strings.Fields(text), Opaque: true})
+		l.parts = append(l.parts, unparsed(text))
 	}
 	for i := range l.parts {
 		l.parts[i].about.Extended = l.plain == nil
 	}
-	return l.parts
+}
+
+// unparsed is the part of a text that is not followed.
+func unparsed(text string) Part {
+	return Part{Words: strings.Fields(text), Opaque: true, about: Details{text: text}}
 }
 
 // splitToken matches a line continuation within a variable's name or an operator.
@@ -156,7 +170,9 @@ func (l *line) spend(work int) bool {
 // doubt adds an opaque part for a text that is not followed.
 func (l *line) doubt(text string, at frame) {
 	if l.spend(len(text)) {
-		l.parts = append(l.parts, Part{Words: strings.Fields(text), Opaque: true, about: Details{Wrapped: at.wrapped}})
+		p := unparsed(text)
+		p.about.Wrapped = at.wrapped
+		l.parts = append(l.parts, p)
 	}
 }
 
@@ -171,10 +187,15 @@ func (l *line) add(words []value, at frame, s state) bool {
 		p.Paths = commandPart(p.Words, at.pathsFrom).Paths
 	}
 	p.about.Wrapped, p.about.Piped = at.wrapped, at.piped
+	p.about.script = l.writtenTo(words[0], dirs)
 	if !onlyShows(words) {
 		for i, word := range words {
 			if word.is != exact {
 				p.about.Unknown = append(p.about.Unknown, i)
+			}
+			// If mktemp has failed, an unquoted word vanishes, and find would then start in its directory.
+			if word.scratch && (!word.splits || words[0].text == "rm") {
+				p.about.scratch = append(p.about.scratch, word.text)
 			}
 		}
 	}

@@ -49,6 +49,7 @@ func (l *line) call(n *syntax.CallExpr, at frame, s state) outcome {
 			out = out.or(end)
 		}
 	}
+	l.withArrays(n, at, s)
 	return out
 }
 
@@ -74,7 +75,7 @@ func (l *line) expanded(n *syntax.CallExpr, words []value, at frame, s state) ou
 }
 
 // oddCommand matches a first word that zsh may read as a block, a job, a negation or an assignment.
-var oddCommand = lazyregexp.New(`^[{!%]|^[^\s"'$/=]+=`)
+var oddCommand = lazyregexp.New(`^([{!%]|[^\s"'$/=]+=)`)
 
 func (s state) after(assignments []*syntax.Assign, before state) state {
 	s.environment = possibleSettings(s.environment, before.environment)
@@ -130,8 +131,9 @@ func (l *line) builtin(name string, args []value, at frame, s state) outcome {
 	case "wait":
 		s.unsure = s.unsure || slices.ContainsFunc(args, func(v value) bool { return strings.HasPrefix(v.text, "-") })
 	case "trap":
-		if len(args) > 1 && args[0].text != "-" {
-			later := s.forgetful()
+		if len(args) > 1 && args[0].text != "-" && !l.exhausted {
+			l.parts[len(l.parts)-1].about.runs = true
+			later := s.atExit(at.text)
 			later.lost, at.wrapped, at.pathsFrom = true, true, nil
 			l.script(args[0], at, later)
 			s.unsure = s.unsure || len(args) > 2 || args[1].text != "EXIT"

@@ -19,8 +19,12 @@ func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
 	if n == nil || !l.spend(stepWork+s.size()) {
 		return either(s)
 	}
+	first := len(l.parts)
 	at, s = l.redirections(n, at, s)
 	out := l.compound(n.Cmd, at, s)
+	if _, simple := n.Cmd.(*syntax.CallExpr); simple {
+		l.rememberWritten(l.parts[first:], at)
+	}
 	if len(n.Redirs) > 0 { // if one fails, the command does not run
 		out.failed = out.failed.or(s)
 	}

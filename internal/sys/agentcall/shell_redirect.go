@@ -102,10 +102,10 @@ func (l *line) addFile(kind string, file value, at frame, s state) {
 	}
 	p := Part{about: Details{Kind: kind, Wrapped: at.wrapped, Dirs: s.realDirs()}}
 	for _, dir := range p.about.Dirs {
-		p.Paths = append(p.Paths, protect.Resolve(dir, file.text)...)
+		p.Paths = append(p.Paths, protect.Resolve(dir, file.path())...)
 	}
 	p.Paths = slices.Compact(slices.Sorted(slices.Values(p.Paths)))
-	p.Opaque = file.is != exact || s.unsure || s.lost && !strings.HasPrefix(file.text, "/") ||
+	p.Opaque = file.is != exact && !file.scratch || s.unsure || s.lost && !strings.HasPrefix(file.path(), "/") ||
 		strings.HasPrefix(file.text, "/dev/tcp/") || strings.HasPrefix(file.text, "/dev/udp/") // bash connects
 	l.parts = append(l.parts, p)
 }

@@ -24,6 +24,8 @@ type value struct {
 	text   string
 	is     certainty
 	splits bool // it is not exact, and may become several words or none
+	// scratch says that it is not exact, and is the name of a new file from mktemp, or empty if that has failed.
+	scratch bool
 }
 
 func exactly(words ...string) []value {
@@ -217,7 +219,7 @@ func (s state) with(name string, v value) state {
 	variables := map[string]value{}
 	maps.Copy(variables, s.variables)
 	if v.is != exact {
-		v = value{is: v.is}
+		v = value{is: v.is, scratch: v.scratch}
 	}
 	variables[name] = v
 	s.variables = variables

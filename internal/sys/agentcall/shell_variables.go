@@ -98,11 +98,15 @@ func (l *line) export(set setting, at frame, s state) state {
 
 // assigned evaluates NAME=VALUE or NAME+=VALUE, after [line.prepare].
 func (l *line) assigned(a *syntax.Assign, at frame, s state) (v value) {
+	if a.Array != nil {
+		l.rememberArray(a, at, s)
+	}
 	if a.Array != nil || a.Index != nil {
 		return value{text: at.source(a), is: foreign}
 	}
 	if a.Value != nil {
 		v = l.single(a.Value, at, s)
+		v.scratch = s.fromMktemp(at.source(a.Value))
 	}
 	if a.Append {
 		before := s.lookup(a.Name.Value)

@@ -264,6 +264,8 @@ func (l *line) single(word *syntax.Word, at frame, s state) value {
 func (l *line) fields(word *syntax.Word, at frame, s state) (words []value) {
 	if all, known := s.arguments(); known && at.source(word) == `"$@"` {
 		return all
+	} else if v, ok := s.scratchVariable(at.source(word)); ok {
+		return []value{v}
 	}
 	var w spelling
 	l.spell(&w, word.Parts, escapedBare, at, s)

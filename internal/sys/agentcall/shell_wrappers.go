@@ -109,6 +109,7 @@ func (l *line) unwrap(own int, words []value, at frame, s state) {
 		w.runner(name, words[1:])
 	}
 	genuine := name == words[0].text || listed(systemDirs, strings.TrimSuffix(words[0].text, "/"+name))
+	l.parts[own].about.runs = len(l.parts) > own+1
 	l.parts[own].about.Wrapper = transparent && genuine && len(l.parts) > own+1
 }
 

@@ -20,6 +20,8 @@ const (
 type Spelling struct {
 	// Own has the words of the part's command. It is empty if the part is no command.
 	Own []string
+	// Arguments has the words within its arguments, without those that are only text or patterns.
+	Arguments []string
 	// Further has the words within its arguments, if those may be a command or code.
 	Further []string
 	// Input has the words of the text that it may run as code.
@@ -40,18 +42,67 @@ func Spell(c Call, index int) *Spelling {
 		s.Further, s.dirs = wordsIn(p.Words...), []string{c.Project}
 		return s
 	}
-	s.Own = p.Words
+	arguments, inputs := runnable(c.Parts, index)
+	s.Own, s.Arguments = p.Words, strings.Fields(strings.Join(withoutText(p), " "))
+	s.Further, s.Input = wordsIn(arguments...), wordsIn(append(inputs, p.about.script)...)
+	return s
+}
+
+// runnable returns those arguments and inputs of a command that may be a further command or code.
+func runnable(parts []Part, index int) (arguments, inputs []string) {
+	p := parts[index]
 	command := p.about.Command
 	runsCode := command.Action == nil || Interpreter(p.Words[0])
 	if p.about.Wrapper || command.Does == effects.Read || command.Known && !runsCode {
-		return s
+		return nil, nil
 	}
-	s.Further, s.Input = wordsIn(p.Words[1:]...), wordsIn(p.about.Input)
-	for i := index; runsCode && i > max(0, index-maxSources) && c.Parts[i].about.Piped; i-- {
-		from := c.Parts[i-1]
-		s.Input = append(append(s.Input, wordsIn(from.Words...)...), wordsIn(from.about.Input)...)
+	inputs = []string{p.about.Input}
+	for i := index; runsCode && i > max(0, index-maxSources) && parts[i].about.Piped; i-- {
+		from := parts[i-1]
+		if len(from.Words) > 0 && listed("echo printf", from.Words[0]) {
+			inputs = append(inputs, printedBy(from.Words))
+		} else {
+			inputs = append(inputs, strings.Join(from.Words, " "), from.about.Input)
+		}
 	}
-	return s
+	return p.Words[1:], inputs
+}
+
+// textOptions take a message or a pattern in any program.
+const textOptions = "--message --title --body --description --notes --prompt --grep"
+
+// withoutText returns a command's arguments, but for its messages and patterns.
+func withoutText(p Part) (kept []string) {
+	command, name, options := p.about.Command, filepath.Base(p.Words[0]), textOptions
+	var action string
+	if len(command.Action) > 1 {
+		action = command.Action[1]
+	}
+	searches := listed("grep egrep fgrep rg sed awk jq", name) || name == "git" && action == "grep" ||
+		listed("find fd", name) && command.Does == effects.Read
+	switch {
+	case p.about.Wrapper, listed("echo printf which type man", name):
+		return nil
+	case searches:
+		options += " -e --regexp"
+	case name == "git" && listed("commit tag merge stash notes", action):
+		options += " -m -am -qm -sm"
+	case name == "git" && action == "log":
+		options += " -S -G"
+	case listed("gh glab", name) && listed("pr mr issue release", action):
+		options += " -t -b"
+	}
+	ended := false
+	for i, word := range p.Words[1:] {
+		option, _, joined := strings.Cut(word, "=")
+		isOption := strings.HasPrefix(word, "-") && !ended
+		isText := listed(options, p.Words[i]) || joined && listed(options, option) ||
+			searches && !isOption && !slices.Contains(command.Files, word)
+		if ended = ended || word == "--"; !isText {
+			kept = append(kept, word)
+		}
+	}
+	return kept
 }
 
 // Interpreter reports whether a program runs the script that an argument names.

@@ -81,7 +81,7 @@ func describeScripts(c *call) {
 	switch {
 	case among(first, "run run-script task"):
 		c.task(wordAt(names, 1))
-	case first == "eval":
+	case first == "eval", c.name == "bun" && c.has("-e -p --eval --print"):
 		c.Action = nil
 	case !among(c.name, "pnpm yarn bun") || among(first, "prune exec dlx x") || first == "publish" && c.Does != 0:
 	case isKnown(first) && !among(first, ordinaryWords) && first != "rm" && len(names) == len(c.operands):

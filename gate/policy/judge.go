@@ -21,6 +21,7 @@ type judge struct {
 	// literal is set for a policy with neither `unparsed` nor defer. It passes only lines of literal
 	// words, and knows a command by the program that the line names.
 	literal bool
+	holds   map[*Rule]func(file string) bool // see [judge.holdsPath]
 }
 
 // piece is a part with all that rules compare.
@@ -61,7 +62,10 @@ func (p *Policy) RulesOfParts(call DividedCall, arguments json.RawMessage) (appl
 }
 
 func (p *Policy) judgeOf(call DividedCall, arguments json.RawMessage) *judge {
-	return &judge{Policy: p, call: call, arguments: arguments, literal: p.unparsed == nil && !p.defers()}
+	return &judge{
+		Policy: p, call: call, arguments: arguments, literal: p.unparsed == nil && !p.defers(),
+		holds: map[*Rule]func(string) bool{},
+	}
 }
 
 func (j *judge) rulesOfParts() (applying [][]*Rule, err error) {

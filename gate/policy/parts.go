@@ -77,11 +77,27 @@ func (j *judge) compare(r *Rule, p piece) (fits, touches bool) {
 		touches = begins || r.stops() && slices.ContainsFunc(r.usages, p.search().finds)
 	}
 	if r.Paths != nil && touches {
-		files, holds := j.files(r, p), r.holdsPath(j.call.Project)
+		files, holds := j.files(r, p), j.holdsPath(r)
 		fits = fits && len(files) > 0 && !slices.ContainsFunc(files, func(file string) bool { return !holds(file) })
 		touches = slices.ContainsFunc(files, holds) || r.stops() && agentcall.Prints(p.Part, holds)
 	}
 	return fits, touches
+}
+
+// holdsPath is [Rule.holdsPath] for the call. It remembers its answers, since many parts may search the same files.
+func (j *judge) holdsPath(r *Rule) func(file string) bool {
+	if j.holds[r] == nil {
+		test, answers := r.holdsPath(j.call.Project), map[string]bool{}
+		j.holds[r] = func(file string) bool {
+			holds, known := answers[file]
+			if !known {
+				holds = test(file)
+				answers[file] = holds
+			}
+			return holds
+		}
+	}
+	return j.holds[r]
 }
 
 // files lists what a rule's paths are compared with. Without `unparsed`, every word counts as a path.

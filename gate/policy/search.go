@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -29,7 +30,7 @@ type search struct {
 
 // finds reports whether the part may run the command.
 func (s *search) finds(u usage) bool {
-	if len(s.Own) > 0 && s.inCommand(u.words) ||
+	if len(s.Own) > 0 && s.inCommand(u.words) || s.asArguments(u.words) ||
 		s.inText(u.words, s.Further, reachInWords) || s.inText(u.words, s.Input, reachInInput) {
 		return true
 	}
@@ -60,13 +61,34 @@ func (s *search) inCommand(terms []term) bool {
 		return len(terms) > 1 && follow(terms[1:], s.Own[1:], nil)
 	case command.Does == effects.Read, first.script():
 		return false
-	case first.option(), strings.HasPrefix(first.text, "*"): // it names no program
-		return follow(terms, s.Own, nil)
 	}
 	// A subcommand may do what the program of that name does, as in `uv pip install` and `git rm`.
 	at := slices.IndexFunc(s.Own, first.matches)
 	return len(command.Action) > 1 && first.matches(command.Action[1]) &&
 		follow(terms[1:], s.Own[at+1:], nil)
+}
+
+// asArguments looks among the arguments of any command for terms that name no program, such as `production`.
+func (s *search) asArguments(terms []term) bool {
+	first := terms[0]
+	at := slices.IndexFunc(s.Arguments, func(word string) bool {
+		return first.matches(word) || first.matches(filepath.Base(word))
+	})
+	found := at >= 0 && follow(terms[1:], s.Arguments[at+1:], nil) ||
+		first.option() && s.about.Command.Does != effects.Read && follow(terms, s.Arguments, nil)
+	return found && !s.namesProgram(first)
+}
+
+// namesProgram reports whether a term is a known program, or a script.
+func (s *search) namesProgram(t term) bool {
+	if !t.script() {
+		return t.text == "deliberd" || agentcall.KnownProgram(t.text)
+	}
+	info, err := os.Stat(protect.Resolve(s.project, protect.Home(t.text))[0])
+	if err == nil && (info.IsDir() || info.Mode()&0o111 != 0) {
+		return !info.IsDir()
+	}
+	return slices.Contains([]string{".sh", ".bash", ".zsh", ".py", ".rb", ".js"}, path.Ext(t.text))
 }
 
 // inArguments looks for what follows the program in a rule's command.

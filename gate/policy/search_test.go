@@ -20,7 +20,8 @@ func TestARuleHoldsACommandHoweverItIsSpelled(t *testing.T) {
 			"ssh host git push", "echo $(git push)", "for r in a b; do git push $r; done", "git subtree push -P x a b",
 			`python3 -c 'import os; os.system("git push")'`, `node -e 'execFileSync("git", ["push"])'`,
 			"python3 - <<'EOF'\nsubprocess.run([\n 'git',\n 'push'])\nEOF", "sh <<EOF\ngit push\nEOF", "echo git push | sh",
-			"echo x;(git push", "echo push | xargs git",
+			"echo x;(git push", "echo push | xargs git", `c=(git push); "${c[@]}"`,
+			"cat > p.sh <<'EOF'\ngit push\nEOF\nbash p.sh",
 		}, []string{
 			"git stash push", "git -C x stash push -m a", "echo git push", "timeout 5 echo git push", "grep -r 'git push' .",
 			"git commit -m push", "git commit -m 'then git push'", `git commit -m "$MSG"`, `git -C "$DIR" status`,
@@ -39,7 +40,18 @@ func TestARuleHoldsACommandHoweverItIsSpelled(t *testing.T) {
 		{"gh pr merge", []string{"gh -R a/b pr merge 1"}, []string{"gh pr create --title merge", "gh pr view merge"}},
 		{"make deploy", []string{"make -j4 build deploy", "make $TARGET"}, []string{"make deploy-docs", "which make deploy"}},
 		{"pip install", []string{"uv pip install x", "python3 -m pip install x"}, []string{"npm install pip"}},
-		{"--no-verify", []string{"git commit --no-verify"}, []string{"git commit"}},
+		{"--no-verify", []string{"git commit --no-verify"}, []string{"git commit", "git commit -m 'no --no-verify'"}},
+		{"--all", []string{"git log --all"}, []string{"echo --all", "grep -e --all x", "grep -- --all x"}},
+		{"production", []string{
+			"kubectl -n production get pods", "git push origin production", "git branch -m production", "make production",
+			"helm upgrade a charts/production", "cat production", "grep x production", "psql -c 'drop database production'",
+		}, []string{
+			"echo production", "timeout 5 echo production", "grep -r production .", "git commit -m production",
+			"git log --grep production", "gh pr create --title=production", "find . -name production", "make productions",
+		}},
+		{"drop table", []string{"psql -c 'drop table a'"}, []string{"rg 'drop table'"}},
+		{"origin/main", []string{"git reset --hard origin/main", "git log origin/main"}, []string{"git reset main"}},
+		{"deliberd", []string{"deliberd inbox"}, []string{"go build ./cmd/deliberd"}},
 		{"./scripts/deploy.sh", []string{
 			"scripts/deploy.sh", "bash scripts/deploy.sh", "sh -x ./scripts/deploy.sh", "cd scripts && ./deploy.sh",
 			"cd scripts; bash deploy.sh", project + "/scripts/deploy.sh", "~/project/scripts/../scripts/deploy.sh", "./ship",

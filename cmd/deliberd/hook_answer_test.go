@@ -119,3 +119,22 @@ func TestOnlyAPersonWhoSawTheCallAnswersTheAgentsPrompt(t *testing.T) {
 		t.Errorf("a call that a person has approved under one of its rules: %+v", e)
 	}
 }
+
+func TestTheYesOfAgentsAloneLeavesTheAgentsPrompt(t *testing.T) {
+	h := newDeferring(t, "claude-code")
+	do := func(args ...string) { h.do(append(args, "--config", h.config)...) }
+	for id, kind := range map[string]string{"bot": "agent", "lee": "human"} {
+		do("agent", "new", id)
+		do("agent", "register", id, "--kind", kind, "--as", "operator")
+		do("agent", "grant", id, "tools.*", "--authority", "1", "--trust", "1", "--as", "operator")
+	}
+	h.setPolicy("rules: [{tools: [shell], acp: {domain: tools.coding-agents, quorum: 1}}]")
+	for id, answers := range map[string]bool{"bot": false, "lee": true} {
+		call := h.bash("touch by-" + id)
+		ended := h.hook(call)
+		do("acp", "respond", h.proposed("by-"+id), "endorse", "--confidence", "1", "--as", id)
+		if e := <-ended; e.code != 0 || skipsPrompt(e) != answers || h.answersPrompt(call) != answers {
+			t.Errorf("approved by %s: %+v", id, e)
+		}
+	}
+}

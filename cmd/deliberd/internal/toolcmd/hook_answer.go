@@ -7,13 +7,16 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"time"
 
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
 )
 
 // What a hook prints to switch off the agent's own check of a call, and to say yes to the agent's own prompt.
@@ -39,8 +42,10 @@ func (a *app) answerHook(ctx context.Context, o *GateOptions, agent clientconfig
 	}
 	var approvals []*gate.Decision
 	var stopped error
+	var seen bool
 	err := a.guard(ctx, o, call, func(string) {}, func(decided []*gate.Decision) takeover.Result {
-		if approvals = decided; len(decided) > 0 && !reflect.DeepEqual(call.Arguments, callOf(agent, payload).Arguments) {
+		approvals, seen = decided, payload.Editor == "" && agent != clientconfig.Gemini && a.answersPrompt(ctx, o, decided)
+		if len(decided) > 0 && !reflect.DeepEqual(call.Arguments, callOf(agent, payload).Arguments) {
 			stopped = machine.Refuse(gate.CodeDenied, "call again", "a link in its path has changed while it waited")
 		}
 		if stopped = cmp.Or(stopped, context.Cause(ctx)); stopped != nil { // writing the log may have taken long
@@ -57,8 +62,7 @@ func (a *app) answerHook(ctx context.Context, o *GateOptions, agent clientconfig
 	if payload.Editor != "" { // its own prompts always apply
 		return "", nil
 	}
-	seen := slices.ContainsFunc(approvals, o.answersPrompt)
-	if seen && agent != clientconfig.Gemini {
+	if seen {
 		if slip.leave(); ctx.Err() != nil { // a denial leaves no receipt
 			return "", cmp.Or(slip.discard(), context.Cause(ctx))
 		}
@@ -67,12 +71,34 @@ func (a *app) answerHook(ctx context.Context, o *GateOptions, agent clientconfig
 	return cli.Yes(agent == clientconfig.ClaudeCode && (seen || routine), skipPrompt), nil
 }
 
-// answersPrompt reports whether an approval stands in for the user's answer to the agent's own prompt. Those who
-// gave a standing approval have not seen this call. The authors of a policy in the cluster choose its approvers,
-// so there this machine must name one of them.
-func (o *GateOptions) answersPrompt(d *gate.Decision) bool {
-	trusted := func(id string) bool { return slices.Contains(o.trusted, id) }
-	return !d.Standing() && (!o.inCluster() || slices.ContainsFunc(d.ApprovedBy, trusted))
+// lookupTime bounds the questions to the node about who the approvers are.
+const lookupTime = 5 * time.Second
+
+// answersPrompt reports whether approvals stand in for the user's answer to the agent's own prompt, which takes
+// the yes of a human. Those who gave a standing approval have not seen this call. The authors of a policy in the
+// cluster choose its approvers, so there this machine must name that human. If the node does not say who is one,
+// the agent asks.
+func (a *app) answersPrompt(ctx context.Context, o *GateOptions, approvals []*gate.Decision) bool {
+	var ids []string
+	for _, d := range approvals {
+		if !d.Standing() {
+			ids = append(ids, d.ApprovedBy...)
+		}
+	}
+	ids = slices.DeleteFunc(ids, func(id string) bool { return o.inCluster() && !slices.Contains(o.trusted, id) })
+	if len(ids) == 0 {
+		return false
+	}
+	c, err := a.DialTo(a.Cfg.Node, false)
+	if err != nil {
+		return false
+	}
+	ctx, cancel := context.WithTimeout(ctx, lookupTime)
+	defer cancel()
+	return slices.ContainsFunc(ids, func(id string) bool {
+		who, err := client.Query(ctx, c, registry.QueryGet, registry.GetParams{ID: id})
+		return err == nil && who.Kind == machine.Human
+	})
 }
 
 // vouchesFor reports whether `then: allow` spares a call Claude Code's routine prompt. Its own

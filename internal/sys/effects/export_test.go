@@ -1,7 +1,7 @@
 package effects
 
-// Examples has the words of all the examples.
-func Examples() (commands [][]string) {
+// Samples has the words of all the examples.
+func Samples() (commands [][]string) {
 	for _, table := range examples {
 		for _, line := range lines(table) {
 			commands = append(commands, commandOf(line).Words)

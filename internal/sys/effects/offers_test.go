@@ -16,7 +16,7 @@ func TestNoOfferCoversAFurtherRiskyEffect(t *testing.T) {
 	h := gittree.New(t)
 	h.Write("app/README.md", "")
 	var lines []string
-	for _, words := range effects.Examples() {
+	for _, words := range effects.Samples() {
 		line := agentcall.Quote(words...)
 		lines = append(lines, line, line+" --help", line+" --dry-run")
 		for n := 1; n < len(words); n++ {
@@ -39,7 +39,7 @@ func TestNoOfferCoversAFurtherRiskyEffect(t *testing.T) {
 			}
 		}
 	}
-	if len(parts) < len(effects.Examples()) {
+	if len(parts) < len(effects.Samples()) {
 		t.Fatalf("only %d parts have an offer", len(parts))
 	}
 	for _, first := range parts {

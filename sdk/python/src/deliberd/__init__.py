@@ -1,9 +1,18 @@
 """Ask a deliberd cluster for approvals, take part in its decisions, and verify its proofs."""
 
-from ._approval import Decision, Objection
 from ._canonical import canonical
 from ._client import AsyncClient, Client
-from ._errors import DeliberdError, InputError, NotApprovedError, PendingError, ProofError, RefusedError, UnavailableError
+from ._decision import Decision, Objection, Reason, current_approval
+from ._errors import (
+    AlreadyStartedError,
+    DeliberdError,
+    InputError,
+    NotApprovedError,
+    PendingError,
+    ProofError,
+    RefusedError,
+    UnavailableError,
+)
 from ._events import Event
 from ._expected import Expected, require_approval
 from ._identity import Identity
@@ -13,6 +22,7 @@ from ._rule import Rule
 from ._session import Answer
 
 __all__ = [
+    "AlreadyStartedError",
     "Answer",
     "AsyncClient",
     "AsyncRequest",
@@ -27,6 +37,7 @@ __all__ = [
     "Objection",
     "PendingError",
     "ProofError",
+    "Reason",
     "RefusedError",
     "Request",
     "Rule",
@@ -34,5 +45,6 @@ __all__ = [
     "Verified",
     "Verifier",
     "canonical",
+    "current_approval",
     "require_approval",
 ]

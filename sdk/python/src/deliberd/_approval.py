@@ -3,20 +3,19 @@
 from __future__ import annotations
 
 import copy
-import json
 import math
 import time
 from collections.abc import Callable
 from contextlib import aclosing, suppress
-from dataclasses import dataclass, field, replace
-from typing import Any, Literal
+from dataclasses import replace
+from typing import TYPE_CHECKING, Any
 
 from ._arguments import scope_of, shown
 from ._canonical import canonical, hash_of, sha256
+from ._decision import Decision, Objection, Result, approving
 from ._errors import (
     DeliberdError,
     InputError,
-    NotApprovedError,
     PendingError,
     ProofError,
     RefusedError,
@@ -27,56 +26,40 @@ from ._events import follow, log
 from ._identity import ulid
 from ._once import bound_id, bound_key, check_unspent, spend
 from ._proof import Json, Verified
-from ._rule import Rule, offers_standing, requirement_of, terms_of
+from ._rule import Rule, Seconds, offers_standing, requirement_of, seconds, terms_of
 from ._session import Session
+
+if TYPE_CHECKING:
+    from ._arguments import Described
+
+__all__ = ["Attempt", "Decision", "Result", "approving", "lenient_id", "obtain", "report"]
 
 PROOF_TIME = 15  # seconds beyond a request's timeout, to prove what was decided at its end
 SEARCH_TIME = 5  # seconds for which one node's events are searched
 LOOKS_PER_LIST = 3  # a waiting call asks for standing approvals at every third look at its round
 UNMET = ("other_rule", "too_few_approvals", "too_few_operators")  # an approved round can never meet the rule after these
 
-Result = Literal["ran", "failed", "unknown", "not_run"]
+
+async def obtain(
+    session: Session,
+    described: Described,
+    rule: Rule,
+    *,
+    id: str | None = None,
+    lenient: bool = False,
+    wait: Seconds | None = None,
+    consume: bool = True,
+) -> Decision:
+    """Asks for the approval of a call, and waits for the decision. Without `consume` it starts nothing."""
+    patience = None if wait is None else seconds("wait", wait)
+    return await Attempt(session, described.tool, described.arguments, rule, id).decide(patience, consume=consume)
 
 
-@dataclass(frozen=True)
-class Objection:
-    by: str
-    kind: str
-    """no, abstain or veto."""
-    reason: str
-
-
-@dataclass(frozen=True)
-class Decision:
-    """A verified decision. It is true if the call is approved, and then permits one run."""
-
-    approved: bool
-    outcome: str
-    """approved, rejected, vetoed, timed-out or emergency; standing if a standing approval has covered the call."""
-    subject: str
-    """The Agora round."""
-    call: dict[str, Any]
-    """The call as the approvers saw it, with `server`, `tool` and `arguments`."""
-    approved_by: list[str]
-    objections: list[Objection]
-    proof: dict[str, Any] = field(repr=False)
-
-    def __bool__(self) -> bool:
-        return self.approved
-
-    def require(self) -> Decision:
-        """Raises NotApprovedError unless the call is approved."""
-        if self.approved:
-            return self
-        objections = "".join(
-            f"; {o.by}: {o.kind}" + (f", {json.dumps(o.reason, ensure_ascii=False)}" if o.reason else "") for o in self.objections
-        )
-        fix = "do not repeat this call or work around it; meet the objections" if objections else "call again when the approvers can answer"
-        if self.outcome == "emergency":
-            fix = "have it approved under its rule, or accept emergencies with emergency=True"
-        error = NotApprovedError("not_approved", f"the call of {self.call['tool']} was not approved: {self.outcome}{objections}", fix)
-        error.decision = self
-        raise error
+def lenient_id(call_id: str, described: Described, server: str) -> str:
+    """The request id for a call id that different calls may share."""
+    arguments = {name: value for name, value in described.arguments.items() if name != "$earlier"}
+    key = hash_of([server, described.tool, arguments, described.unseen])
+    return f"{call_id[:160]}#{hash_of([call_id, key])[:26]}"
 
 
 class Attempt:
@@ -267,7 +250,7 @@ class Attempt:
             raise ProofError("other_call", "the proof is about another call", "do not carry out the call")
         approved = bool(record["approved"] or record.get("emergency") and self.rule.get("emergency"))
         by = requirement_of(self.rule, self.terms, hash_of(call)).check(end) if approved else record["approved_by"]
-        return Decision(approved, outcome, event["subject"], call, by, objections, end.proof)
+        return Decision(approved, outcome, event["subject"], call, by, objections, end.proof, call["id"])
 
 
 async def report(session: Session, decision: Decision, result: Result) -> None:

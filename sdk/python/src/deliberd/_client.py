@@ -29,6 +29,7 @@ class _Base:
         *,
         patience: float = 30,
         verify: bool = True,
+        converter: Callable[[Any], Any] | None = None,
     ) -> None:
         """
         Args:
@@ -36,8 +37,9 @@ class _Base:
             identity: An identity file, or a name in the keys directory; DELIBERD_AS by default.
             patience: Seconds for which one call is retried while no node can serve it.
             verify: Whether the responses to writes are verified. Approvals always are.
+            converter: Returns what the approvers see in place of an argument's value, or NotImplemented.
         """
-        state = State(lambda: _settings.find(nodes, identity), patience, verify)
+        state = State(lambda: _settings.find(nodes, identity), patience, verify, converter)
         self._blocking = Session(state, Blocking(lambda: state.settings.cacert))
         self._concurrent = Session(state, Concurrent(lambda: state.settings.cacert))
         try:

@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from typing import TYPE_CHECKING, Any
 
 if TYPE_CHECKING:
-    from ._approval import Decision
+    from ._decision import Decision
 
 
 class DeliberdError(Exception):
@@ -50,6 +50,10 @@ class NotApprovedError(DeliberdError):
     """A guarded function has not run, because its call was rejected, was vetoed or has timed out."""
 
     decision: Decision
+
+
+class AlreadyStartedError(NotApprovedError):
+    """An approved call has not run now, because it has been started before. `decision.result` says how that has ended."""
 
 
 ASK_ANOTHER = "do not act on it; ask another node"

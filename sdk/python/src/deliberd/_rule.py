@@ -1,6 +1,8 @@
 """Who decides on a call, and what its proof must show."""
 
+import math
 from collections.abc import Sequence
+from datetime import timedelta
 from typing import Any, cast
 
 from ._errors import InputError
@@ -8,6 +10,8 @@ from ._expected import Expected, Requirement
 from ._typing import NotRequired, TypedDict
 
 WEEK = 7 * 24 * 3600
+
+Seconds = float | timedelta
 
 
 class Rule(TypedDict):
@@ -19,14 +23,18 @@ class Rule(TypedDict):
     approvals: NotRequired[int]
     """The yes votes that the call needs; more than half of the approvers by default, and in a domain what its rule asks for."""
     vetoers: NotRequired[Sequence[str]]
-    timeout: NotRequired[float]
-    """Seconds within which the call must be decided, and may be continued: an hour by default, 7 days at most."""
+    timeout: NotRequired[Seconds]
+    """The time within which the call must be decided: an hour by default, 7 days at most."""
     reason: NotRequired[str]
     """Tells the approvers why they are asked."""
     server: NotRequired[str]
     """Names the program to the approvers; the identity's id by default."""
     standing: NotRequired[bool]
-    """Whether the approvers may also allow calls like this one; true by default, unless there are keys."""
+    """With true, the approvers may also allow later calls with any arguments. With false, no later calls."""
+    may_vary: NotRequired[Sequence[str]]
+    """The approvers may also allow later calls that differ from this one only in these arguments."""
+    secrets: NotRequired[Sequence[str]]
+    """Patterns of the names of arguments that the approvers and the log get only as a keyed hash."""
     rule: NotRequired[str]
     """DOMAIN or DOMAIN@VERSION: the record whose rule must decide, without a reset since that version."""
     operators: NotRequired[int]
@@ -46,10 +54,14 @@ def terms_of(rule: Rule, requester: str) -> dict[str, Any]:
     if unknown := rule.keys() - Rule.__annotations__.keys():
         raise invalid(f"a rule has no option {min(unknown)}")
     names = rule.get("approvers", ()), rule.get("vetoers", ())
-    if not all(isinstance(listed, list | tuple | set) and all(isinstance(name, str) for name in listed) for listed in names):
+    if not all(_is_names(listed) for listed in names):
         raise invalid("approvers and vetoers are lists of ids")
+    if not all(_is_names(rule.get(option, ())) for option in ("may_vary", "secrets")):
+        raise invalid("may_vary and secrets are lists of the names of arguments")
     voters, vetoers = (sorted(set(listed)) for listed in names)
     approvals, timeout = rule.get("approvals", len(voters) // 2 + 1), rule.get("timeout", 3600)
+    if isinstance(timeout, timedelta):
+        timeout = timeout.total_seconds()
     if requester in voters:
         raise invalid(f"{requester} is this program's identity, and cannot approve its own calls")
     if "domain" in rule and ("approvers" in rule or not isinstance(rule["domain"], str) or not rule["domain"]):
@@ -72,7 +84,19 @@ def terms_of(rule: Rule, requester: str) -> dict[str, Any]:
 
 
 def offers_standing(rule: Rule) -> bool:
-    return rule.get("standing", "keys" not in rule)
+    return rule.get("standing", "may_vary" in rule)
+
+
+def seconds(name: str, time: object) -> float:
+    """Reads an option that is a number of seconds or a timedelta."""
+    number = time.total_seconds() if isinstance(time, timedelta) else time
+    if isinstance(number, bool) or not isinstance(number, int | float) or math.isnan(number):
+        raise InputError("malformed", f"{name} is {time!r}, which is not a time", "give seconds, or a timedelta")
+    return max(number, 0)
+
+
+def _is_names(listed: object) -> bool:
+    return isinstance(listed, list | tuple | set) and all(isinstance(name, str) for name in listed)
 
 
 def requirement_of(rule: Rule, terms: dict[str, Any], call_sha256: str) -> Requirement:

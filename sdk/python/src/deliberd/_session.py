@@ -50,6 +50,7 @@ class State:
     find: Callable[[], Settings]
     patience: float
     verify: bool
+    converter: Callable[[Any], Any] | None = None
     position: int = 0  # of the node in use, modulo their number
     reached: bool = False
     verifier: Verifier | None = None

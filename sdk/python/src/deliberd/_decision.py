@@ -1,0 +1,113 @@
+"""A verified decision, and the one under which the current code runs."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from typing import Any, Literal
+
+from ._errors import AlreadyStartedError, NotApprovedError
+
+Result = Literal["ran", "failed", "unknown", "not_run"]
+Status = Literal["pending", "approved", "rejected", "vetoed", "timed-out", "emergency", "standing", "withdrawn", "unknown"]
+
+
+@dataclass(frozen=True)
+class Objection:
+    by: str
+    kind: str
+    """no, abstain or veto."""
+    reason: str
+
+
+@dataclass(frozen=True)
+class Reason:
+    by: str
+    kind: str
+    """yes, no, abstain or veto."""
+    reason: str
+
+
+@dataclass(frozen=True)
+class Decision:
+    """A verified decision. It is true if the call may run now, once."""
+
+    approved: bool
+    outcome: str
+    """approved, rejected, vetoed, timed-out or emergency; standing if a standing approval has covered the call;
+    withdrawn if the program has taken the request back; unknown if a restore has voided it."""
+    subject: str
+    """The Agora round."""
+    call: dict[str, Any]
+    """The call as the approvers saw it, with `server`, `tool` and `arguments`."""
+    approved_by: list[str]
+    objections: list[Objection]
+    proof: dict[str, Any] = field(repr=False)
+    id: str = ""
+    """The request's id, or else the call's ULID. Pass it on as an idempotency key."""
+    result: Result | None = None
+    """How an earlier run of the call has ended. It is unknown from the start of a run until its report."""
+    reasons: list[Reason] = field(default_factory=list)
+    """The answer of each approver, including those who said yes."""
+
+    def __bool__(self) -> bool:
+        return self.approved
+
+    def require(self) -> Decision:
+        """Raises NotApprovedError unless the call may run."""
+        if self.approved:
+            return self
+        started = self.result in ("ran", "failed", "unknown") and self.outcome != "unknown"
+        error = self._repeated() if started else self._refused()
+        error.decision = self
+        raise error
+
+    def _repeated(self) -> NotApprovedError:
+        message = f"the call of {self.call['tool']} was approved and has been started before; its result is: {self.result}"
+        fix = "do not repeat this call; if it has to run again, ask for that with the request's ask_again"
+        return AlreadyStartedError("already_started", message, fix, {"id": self.id, "result": self.result})
+
+    def _refused(self) -> NotApprovedError:
+        objections = "".join(f"; {_quoted(objection)}" for objection in self.objections)
+        message = f"the call of {self.call['tool']} was not approved: {self.outcome}{objections}"
+        if self.outcome == "emergency":
+            fix = "have it approved under its rule, or accept emergencies with emergency=True"
+        elif self.outcome == "unknown":
+            message = f"a restore of the cluster has voided the call of {self.call['tool']}, which may have run"
+            fix = "find out whether it has run before you ask again"
+        elif self.outcome == "withdrawn":
+            fix = "do not repeat this call unless it is wanted again"
+        elif self.result == "not_run" and self.outcome in ("approved", "standing"):
+            message = f"the approved call of {self.call['tool']} was reported as not run, which has used up its approval"
+            fix = "ask again with the request's ask_again"
+        elif objections:
+            fix = "do not repeat this call or work around it; meet the objections"
+        else:
+            fix = "call again when the approvers can answer"
+        return NotApprovedError("not_approved", message, fix)
+
+
+def _quoted(objection: Objection) -> str:
+    reason = f", {json.dumps(objection.reason, ensure_ascii=False)}" if objection.reason else ""
+    return f"{objection.by}: {objection.kind}{reason}"
+
+
+_current: ContextVar[Decision | None] = ContextVar("deliberd.approval", default=None)
+
+
+def current_approval() -> Decision | None:
+    """The decision that has let the calling code run: in a guarded function, a guarded tool or `Handle.run`."""
+    return _current.get()
+
+
+@contextmanager
+def approving(decision: Decision | None) -> Iterator[None]:
+    """Sets `current_approval` for a block."""
+    token = _current.set(decision)
+    try:
+        yield
+    finally:
+        _current.reset(token)

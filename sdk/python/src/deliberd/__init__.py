@@ -1,5 +1,6 @@
 """Ask a deliberd cluster for approvals, take part in its decisions, and verify its proofs."""
 
+from ._arguments import Call
 from ._canonical import canonical
 from ._client import AsyncClient, Client
 from ._decision import Decision, Objection, Reason, current_approval
@@ -26,6 +27,7 @@ __all__ = [
     "Answer",
     "AsyncClient",
     "AsyncRequest",
+    "Call",
     "Client",
     "Decision",
     "DeliberdError",

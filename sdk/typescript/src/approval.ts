@@ -1,6 +1,7 @@
 // Asks for the approval of one tool call, by the gate's rules. See docs/reference/approvals.md.
-import { scopeOf, shown } from "./arguments.js";
+import { scopeOf, shown, type Described } from "./arguments.js";
 import { canonical, hashOf } from "./canonical.js";
+import type { Decision, Objection, Result, ToolCall as Call } from "./decision.js";
 import { DeliberdError, InputError, PendingError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
 import { follow } from "./events.js";
 import { requireApproval, type ApprovalRecord, type Expected } from "./expected.js";
@@ -21,10 +22,12 @@ const looksPerList = 3;
 /** An approved round can never meet the rule after these. */
 const unmet = ["other_rule", "too_few_approvals", "too_few_operators"];
 
-export type Result = "ran" | "failed" | "unknown" | "not_run";
+export type { Decision, Result };
 
 export interface AttemptOptions {
-  /** Tells equal calls apart. */
+  /** An idempotency key: a repeat returns the earlier decision, and another call under this id is refused. */
+  id?: string;
+  /** Like `id`, except that different calls may share it. */
   callId?: string;
   /** After this time the attempt throws PendingError, and the request stays open. */
   waitMs?: number;
@@ -33,35 +36,6 @@ export interface AttemptOptions {
 }
 
 export type ApproveOptions = Rule & AttemptOptions;
-
-interface Call {
-  type: "tool_call";
-  id: string;
-  server: string;
-  tool: string;
-  arguments: Record<string, unknown>;
-  reason?: string;
-}
-
-export interface Objection {
-  by: string;
-  kind: "no" | "abstain" | "veto";
-  reason: string;
-}
-
-/** A verified decision. If `approved` is true, it permits one run. */
-export interface Decision {
-  approved: boolean;
-  /** standing: a standing approval has covered the call. */
-  outcome: "approved" | "rejected" | "vetoed" | "timed-out" | "standing" | "emergency";
-  /** The Agora round. */
-  subject: string;
-  /** The call as the approvers saw it. */
-  call: Call;
-  approvedBy: string[];
-  objections: Objection[];
-  proof: Proof;
-}
 
 /** The fields that are read from agora.resolved, agora.voted, agora.vetoed and gate.used. */
 interface Data {
@@ -76,6 +50,26 @@ interface Data {
 const dataOf = ({ event }: Verified) => event?.data as Data;
 
 const takenOver = () => new RefusedError("taken_over", "a later, identical call has taken over this request", "use that call's result, or give each call its own callId");
+
+export interface ObtainOptions extends Pick<AttemptOptions, "waitMs" | "signal"> {
+  id?: string | undefined;
+  /** Whether the id comes from `lenientId`. */
+  lenient?: boolean;
+  /** With false, nothing is started. */
+  consume?: boolean;
+}
+
+/** Asks for the approval of a call, and waits for the decision. */
+export async function obtain(session: Session, described: Described, rule: Rule, options: ObtainOptions = {}): Promise<Decision> {
+  const { id: callId, waitMs, signal, consume } = options;
+  return new Attempt(session, described.tool, described.arguments, { ...rule, callId, waitMs, signal }).decide(consume);
+}
+
+/** The request id for a call id that different calls may share. */
+export async function lenientId(callId: string, described: Described, server: string): Promise<string> {
+  const key = await hashOf([server, described.tool, { ...described.arguments, $earlier: undefined }, described.unseen]);
+  return `${callId.slice(0, 160)}#${(await hashOf([callId, key])).slice(0, 26)}`;
+}
 
 /** One attempt at a call. Nodes only say where to look: all that it returns is proven. */
 export class Attempt {
@@ -265,7 +259,7 @@ export class Attempt {
     if (requester !== this.#me || call_sha256 !== (await hashOf(call))) throw new ProofError("other_call", "the proof is about another call", "do not carry out the call");
     const approved = regularly || Boolean(emergency && this.#expected.emergency);
     const approvedBy = approved ? await requireApproval(end, { ...this.#expected, call }) : (approved_by ?? []);
-    return { approved, outcome, subject, call, approvedBy, objections, proof: end.proof };
+    return { approved, outcome, subject, call, approvedBy, objections, proof: end.proof, id: call.id, reasons: objections };
   }
 }
 

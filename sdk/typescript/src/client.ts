@@ -1,5 +1,5 @@
 import { Attempt, report, type ApproveOptions, type AttemptOptions, type Decision, type Result } from "./approval.js";
-import { copy } from "./arguments.js";
+import { copy, type Converter } from "./arguments.js";
 import { follow, type EventOptions } from "./events.js";
 import { runApproved } from "./guard.js";
 import { requests, type InboxOptions, type Request } from "./inbox.js";
@@ -13,6 +13,8 @@ import { findSettings, type Sources } from "./settings.js";
 export interface ClientOptions extends Sources, Omit<CallOptions, "signal"> {
   /** Replaces the global fetch, for example to use a proxy. */
   fetch?: typeof fetch;
+  /** Returns what the approvers see in place of an argument's value, or undefined. */
+  converter?: Converter;
 }
 
 /** A client of one cluster. Each method of the API is a property, such as `client.agora.vote`. */
@@ -21,9 +23,9 @@ export class Client extends Methods {
   readonly id: string;
   readonly nodes: readonly string[];
 
-  constructor({ patienceMs = 30_000, verify = true, fetch = globalThis.fetch, ...sources }: ClientOptions = {}) {
+  constructor({ patienceMs = 30_000, verify = true, fetch = globalThis.fetch, converter, ...sources }: ClientOptions = {}) {
     const settings = findSettings(sources);
-    super(new Session(settings, { patienceMs, verify, fetch: (...request) => fetch(...request) }));
+    super(new Session(settings, { patienceMs, verify, fetch: (...request) => fetch(...request) }, converter));
     [this.id, this.nodes] = [settings.id, settings.nodes];
   }
 

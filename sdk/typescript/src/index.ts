@@ -1,10 +1,11 @@
-export type { ApproveOptions, AttemptOptions, Decision, Objection, Result } from "./approval.js";
+export type { ApproveOptions, AttemptOptions } from "./approval.js";
 export { canonical } from "./canonical.js";
 export { Client, type ClientOptions } from "./client.js";
+export { AlreadyStartedError, currentApproval, NotApprovedError } from "./decision.js";
+export type { Decision, Objection, Reason, Result, Status } from "./decision.js";
 export { DeliberdError, InputError, PendingError, ProofError, RefusedError, UnavailableError } from "./errors.js";
 export type { EventOptions } from "./events.js";
 export { requireApproval, type Expected } from "./expected.js";
-export { NotApprovedError } from "./guard.js";
 export type { InboxOptions, Request } from "./inbox.js";
 export type { Action, Signer } from "./keys.js";
 export { Verifier, type LogEvent, type Proof, type Verified } from "./proof.js";

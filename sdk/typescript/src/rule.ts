@@ -9,14 +9,18 @@ export interface Rule {
   /** The yes votes that the call needs; more than half of the approvers by default, and in a domain what its rule asks for. */
   approvals?: number;
   vetoers?: readonly string[];
-  /** The time within which the call must be decided, and may be continued: an hour by default, 7 days at most. */
+  /** The time within which the call must be decided: an hour by default, 7 days at most. */
   timeoutMs?: number;
   /** Tells the approvers why they are asked. */
   reason?: string;
   /** Names the program to the approvers; the identity's id by default. */
   server?: string;
-  /** Whether the approvers may also allow calls like this one; true by default, unless there are keys. */
+  /** With true, the approvers may also allow later calls with any arguments. With false, no later calls. */
   standing?: boolean;
+  /** The approvers may also allow later calls that differ from this one only in these arguments. */
+  mayVary?: readonly string[];
+  /** Patterns of the names of arguments that the approvers and the log get only as a keyed hash. */
+  secrets?: readonly string[];
   /** DOMAIN or DOMAIN@VERSION: the record whose rule must decide, without a reset since that version. */
   rule?: string;
   /** The number of different operators that the proof must show among the approvers. */
@@ -37,13 +41,18 @@ export interface Terms {
 }
 
 const demands = ["rule", "operators", "keys", "emergency"];
-const options = ["approvers", "domain", "approvals", "vetoers", "timeoutMs", "reason", "server", "standing", ...demands];
+const deciders = ["approvers", "domain", "approvals", "vetoers", "timeoutMs"];
+const options = [...deciders, "reason", "server", "standing", "mayVary", "secrets", ...demands];
 const week = 7 * 24 * 3600_000;
 
 const invalid = (message: string) => new InputError("bad_rule", message, 'give a rule such as { approvers: ["ada", "ben"], approvals: 2 }');
 
+function isNames(listed: unknown): listed is string[] {
+  return Array.isArray(listed) && listed.every((name) => typeof name === "string");
+}
+
 function ids(listed: unknown = []): string[] {
-  if (!Array.isArray(listed) || !listed.every((id) => typeof id === "string")) throw invalid("approvers and vetoers are lists of ids");
+  if (!isNames(listed)) throw invalid("approvers and vetoers are lists of ids");
   return [...new Set(listed)].sort();
 }
 
@@ -51,6 +60,8 @@ function ids(listed: unknown = []): string[] {
 export function termsOf(rule: Rule, requester: string): Terms {
   const unknown = Object.keys(rule).find((name) => !options.includes(name));
   if (unknown) throw invalid(`a rule has no option ${unknown}`);
+  const { mayVary = [], secrets = [] } = rule;
+  if (!isNames(mayVary) || !isNames(secrets)) throw invalid("mayVary and secrets are lists of the names of arguments");
   const [voters, vetoers] = [ids(rule.approvers), ids(rule.vetoers)];
   const { approvals = Math.floor(voters.length / 2) + 1, timeoutMs = 3600_000, standing = true } = rule;
   if (voters.includes(requester)) throw invalid(`${requester} is this program's identity, and cannot approve its own calls`);
@@ -72,5 +83,7 @@ export function termsOf(rule: Rule, requester: string): Terms {
 /** What the proof of a call must show, apart from the call. */
 export function expectedOf(rule: Rule, { voters, approvals }: Terms): Expected {
   const demanded = Object.fromEntries(Object.entries(rule).filter(([name]) => demands.includes(name)));
-  return { ...demanded, ...(voters && { approvers: voters }), approvals, standing: rule.standing ?? !rule.keys };
+  return { ...demanded, ...(voters && { approvers: voters }), approvals, standing: offersStanding(rule) };
 }
+
+export const offersStanding = (rule: Rule): boolean => rule.standing ?? rule.mayVary !== undefined;

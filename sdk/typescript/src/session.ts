@@ -1,4 +1,5 @@
 // JSON-RPC with retries, failover and verified responses.
+import type { Converter } from "./arguments.js";
 import { canonical } from "./canonical.js";
 import { askAnother, DeliberdError, InputError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
 import { backoff, Limit, ofOneNode, readJson, refusal, sleep } from "./http.js";
@@ -49,6 +50,7 @@ export class Session {
   constructor(
     readonly settings: Settings,
     readonly defaults: { patienceMs: number; verify: boolean; fetch: typeof fetch },
+    readonly converter?: Converter,
   ) {}
 
   node(position: number): string {

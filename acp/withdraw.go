@@ -15,12 +15,12 @@ func withdraw(by *machine.Step, w approval.Withdrawal) error {
 		return err
 	case p == nil || !w.Names(p.Approval, s.Actor):
 		return w.Refuse(approval.OtherCall)
-	case p.Status != Pending && p.Status != Escalated, p.Expires != 0 && p.Expires <= s.Now:
+	case p.Status != Pending && p.Status != Escalated, !w.Always && p.Expires != 0 && p.Expires <= s.Now:
 		return w.Refuse(approval.NotOpen)
 	}
 	if opposed, err := s.opposed(p); err != nil {
 		return err
-	} else if opposed {
+	} else if opposed && !w.Always {
 		return w.Refuse(approval.Opposed)
 	}
 	if err := s.loadDependencies(p); err != nil {

@@ -173,19 +173,12 @@ func (s *step) veto(b VetoBody) (Result, error) {
 	if err := s.checkVetoKey(r); err != nil {
 		return Result{}, err
 	}
-	if err := s.castVeto(r, b.Reason); err != nil {
+	r.Veto = &Veto{AgentID: s.Actor, Reason: b.Reason, CastAt: int64(s.Now)}
+	if err := s.putVetoer(r.id(), s.Actor, &vetoer{Veto: r.Veto}); err != nil {
 		return Result{}, err
 	}
-	return s.settle(r, r.AutoEvaluate)
-}
-
-func (s *step) castVeto(r *record, reason string) error {
-	r.Veto = &Veto{AgentID: s.Actor, Reason: reason, CastAt: int64(s.Now)}
-	if err := s.putVetoer(r.id(), s.Actor, &vetoer{Veto: r.Veto}); err != nil {
-		return err
-	}
 	s.emit(r, "agora.vetoed", vetoedEvent{Origin: r.origin(), ActionID: s.ID, Veto: *r.Veto}, r.Proposal.ProposerID, s.Actor)
-	return nil
+	return s.settle(r, r.AutoEvaluate)
 }
 
 func (s *step) evaluate(b EvaluateBody) (Result, error) {

@@ -75,7 +75,7 @@ func pageSize(limit int) int { return cmp.Or(limit, defaultPage) }
 // ListParams are the parameters of agora.list.
 type ListParams struct {
 	Status  Status   `json:"status,omitempty" enum:"pending,resolved"`
-	Outcome Outcome  `json:"outcome,omitempty" enum:"approved,rejected,vetoed,timed-out,emergency"`
+	Outcome Outcome  `json:"outcome,omitempty" enum:"approved,rejected,vetoed,timed-out,emergency,withdrawn"`
 	After   string   `json:"after,omitempty" is:"line" minLength:"1" maxLength:"257" doc:"Pagination cursor: the next field of the previous page."`
 	Limit   int      `json:"limit,omitempty" minimum:"1" maximum:"500" doc:"Maximum number of results; 50 by default."`
 	Newest  bool     `json:"newest,omitempty" doc:"List the newest first."`

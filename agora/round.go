@@ -24,7 +24,8 @@ const (
 type Outcome string
 
 // The outcomes. A round that timed out is neither approved nor rejected. Nor is an emergency, which
-// one member has declared under a domain's rule in a cluster.
+// one member has declared under a domain's rule in a cluster, or a round on a tool call that was
+// withdrawn there before it was decided.
 const (
 	Approved Outcome = "approved"
 	Rejected Outcome = "rejected"
@@ -32,6 +33,7 @@ const (
 	TimedOut Outcome = "timed-out"
 
 	Emergency Outcome = "emergency"
+	Withdrawn Outcome = "withdrawn"
 )
 
 // Proposal is what a round is about, who decides it, and how.
@@ -67,6 +69,12 @@ type Veto struct {
 	CastAt  int64  `json:"castAt,omitzero"`  // ms since 1970, by the clock of the round
 }
 
+// Withdrawal says who has ended a round undecided, and why.
+type Withdrawal struct {
+	AgentID string `json:"agentId,omitempty"` // the proposer; empty if a restore has voided the round
+	Reason  string `json:"reason,omitempty"`
+}
+
 // Resolution is how a round ended; it never changes.
 type Resolution struct {
 	Outcome    Outcome `json:"outcome"`
@@ -75,6 +83,8 @@ type Resolution struct {
 	ResolvedAt int64   `json:"resolvedAt"`      // ms since 1970
 
 	Emergency *Vote `json:"emergency,omitempty"` // nil unless that is the outcome; the tally does not have it
+
+	Withdrawal *Withdrawal `json:"withdrawal,omitempty"` // nil unless the outcome is withdrawn
 }
 
 // Round is one deliberation in memory, for use without a cluster. The caller

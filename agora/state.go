@@ -78,6 +78,9 @@ func FromState(s State) (*Round, error) {
 // supports reports whether the round could have ended with this resolution. Other
 // programs may add weights in another order, and ask for one vote more of a fraction.
 func (r *Round) supports(end Resolution) bool {
+	if end.Outcome == Withdrawn || end.Withdrawal != nil {
+		return r.supportsWithdrawal(end)
+	}
 	if r.veto != nil {
 		return end.Outcome == Vetoed && end.Veto != nil && *end.Veto == *r.veto
 	}
@@ -101,6 +104,15 @@ func (r *Round) supports(end Resolution) bool {
 	}
 	want := resolve(q, *t, nil, false, end.ResolvedAt)
 	return want != nil && want.Outcome == end.Outcome
+}
+
+// supportsWithdrawal holds whatever was cast, even a veto that nobody has evaluated.
+func (r *Round) supportsWithdrawal(end Resolution) bool {
+	if end.Outcome != Withdrawn || end.Withdrawal == nil || end.Veto != nil || end.Emergency != nil {
+		return false
+	}
+	by := end.Withdrawal.AgentID
+	return (by == "" || by == r.proposal.ProposerID) && end.Tally != nil && end.Tally.near(r.Tally())
 }
 
 // near reports whether two tallies differ by rounding at most.

@@ -136,6 +136,8 @@ func (r agoraRound) judge(event string, data json.RawMessage) (bool, string) {
 	switch res := e.Resolution; {
 	case res.Veto != nil && res.Veto.AgentID == r.client.Me().ID:
 		return false, res.Veto.Reason
+	case res.Withdrawal != nil && res.Withdrawal.Reason != "":
+		return false, "withdrawn: " + res.Withdrawal.Reason
 	case res.Tally == nil:
 		return false, string(res.Outcome)
 	case res.Outcome == agora.Approved && res.Tally.YesWeight < float64(r.rule.Approvals): // abstentions met the quorum

@@ -17,7 +17,7 @@ import (
 // outcomes: only an approval completes the task.
 var outcomes = map[agora.Outcome]tasks.State{
 	agora.Approved: tasks.Completed, agora.Rejected: tasks.Rejected, agora.Vetoed: tasks.Canceled, agora.TimedOut: tasks.Failed,
-	agora.Emergency: tasks.Failed,
+	agora.Emergency: tasks.Failed, agora.Withdrawn: tasks.Canceled,
 }
 
 func agoraRound(tx machine.Tx, reader, id string, wanted func(string) bool) (round, error) {

@@ -10,12 +10,14 @@ type Withdrawal struct {
 	Subject    string
 	CallSHA256 string
 	Reason     string
+	Always     bool // ends any decision that has not ended: an opposed one too, or one whose time is up
 }
 
 // Withdrawer is a [machine.World] in which an action of one machine can end a decision of another.
 type Withdrawer interface {
 	// Withdraw ends the actor's decision unapproved, and adds the protocol's events to the step's. It
-	// refuses unless the decision is on that call, still waits for answers, and has no objection.
+	// refuses unless the decision is on that call and has not ended. Without [Withdrawal.Always] it must
+	// also still wait for answers, and have no objection.
 	Withdraw(s *machine.Step, protocol string, w Withdrawal) error
 }
 

@@ -41,7 +41,7 @@ function open(view: AgoraView, gated: boolean): Standing {
 
 export function agoraStanding(view: AgoraView, gated: boolean): Standing {
   if (!view.resolution) return open(view, gated);
-  const { outcome, veto, emergency } = view.resolution;
+  const { outcome, veto, emergency, withdrawal } = view.resolution;
   const [yes, no] = [whoChose(view, "yes"), whoChose(view, "no")];
   const { approvals } = view.proposal;
   const counted = approvals ? `It needed ${count(approvals, "approval")} and got ${number(yes.length)}.` : undefined;
@@ -49,6 +49,9 @@ export function agoraStanding(view: AgoraView, gated: boolean): Standing {
   if (emergency) {
     const acknowledged = view.acknowledgedBy ? ` ${doneBy("Acknowledged", [view.acknowledgedBy])}` : "";
     return { headline: `Emergency: allowed by ${emergency.agentId} alone.`, more: `“${emergency.reason ?? ""}” ${shortfall ?? ""}${acknowledged}` };
+  }
+  if (withdrawal) {
+    return { headline: withdrawal.agentId ? doneBy("Withdrawn", [withdrawal.agentId]) : "Withdrawn.", more: withdrawal.reason };
   }
   if (veto) return { headline: doneBy(veto.agentId === view.proposerId ? "Withdrawn" : "Vetoed", [veto.agentId]), more: veto.reason };
   if (outcome === "approved") return { headline: doneBy("Approved", view.approval?.approved_by ?? yes), more: no.length > 0 ? doneBy("Opposed", no) : undefined };

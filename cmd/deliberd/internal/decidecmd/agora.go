@@ -214,7 +214,7 @@ func (a *app) agoraList() *cobra.Command {
 			cli.More(a.Out, page.Next)
 		})
 	cmd.Flags().StringVar((*string)(&p.Status), "status", "", "filter by status: pending or resolved")
-	cmd.Flags().StringVar((*string)(&p.Outcome), "outcome", "", "filter by outcome: approved, rejected, vetoed, timed-out or emergency")
+	cmd.Flags().StringVar((*string)(&p.Outcome), "outcome", "", "filter by outcome: approved, rejected, vetoed, timed-out, emergency or withdrawn")
 	cli.SearchFlags(cmd, &p.Newest, &p.Text)
 	cli.PageFlags(cmd, &p.After, &p.Limit)
 	return cmd
@@ -249,7 +249,8 @@ func (a *app) agoraDone(r agora.Result) { a.agoraStands(r) }
 // agoraStands does so with further facts.
 func (a *app) agoraStands(r agora.Result, more ...string) {
 	facts := []string{"round", r.RoundID, "voters", electorateText(r.Origin), "tally", tallyText(r.Tally), "status", standing(r.Status, r.Resolution),
-		"approval", approvalText(r.Approval), "veto", vetoText(r.Resolution), "emergency", emergencyText(r.Resolution)}
+		"approval", approvalText(r.Approval), "veto", vetoText(r.Resolution), "emergency", emergencyText(r.Resolution),
+		"withdrawn", withdrawalText(r.Resolution)}
 	cli.Facts(a.Out, append(facts, more...)...)
 	a.nextEvaluate(r.Decidable, r.Origin)
 }
@@ -269,7 +270,8 @@ func (a *app) printAgora(v agora.View) {
 	facts := []string{"round", v.RoundID, "proposer", v.ProposerID, "voters", electorateText(v.Origin), "vetoers", strings.Join(v.Proposal.Vetoers, ", "),
 		"action", string(v.Proposal.Action), "tally", tallyText(v.Tally), "needed", cli.Number(v.VotesNeeded) + cli.Yes(v.Proposal.Approvals > 0, " yes"), "until", until,
 		"status", standing(v.Status, v.Resolution), "approval", approvalText(v.Approval), "veto", vetoText(v.Resolution),
-		"emergency", emergencyText(v.Resolution), "call", a.callResult(v.Proposal.Action, v.ProposerID, v.RoundID)}
+		"emergency", emergencyText(v.Resolution), "withdrawn", withdrawalText(v.Resolution),
+		"call", a.callResult(v.Proposal.Action, v.ProposerID, v.RoundID)}
 	cli.Facts(a.Out, append(facts, panelFacts(v)...)...)
 	var rows [][]string
 	for _, who := range slices.Sorted(maps.Keys(v.Votes)) {
@@ -321,6 +323,14 @@ func standing(status agora.Status, r *agora.Resolution) string {
 		return string(status)
 	}
 	return string(r.Outcome)
+}
+
+func withdrawalText(r *agora.Resolution) string {
+	if r == nil || r.Withdrawal == nil {
+		return ""
+	}
+	w := r.Withdrawal
+	return w.AgentID + cli.Yes(w.AgentID != "" && w.Reason != "", ": ") + cli.Line(w.Reason, 160)
 }
 
 func vetoText(r *agora.Resolution) string {

@@ -3,6 +3,8 @@ package agora
 import (
 	"encoding/json"
 	"slices"
+
+	"github.com/deliberd/deliberd/machine"
 )
 
 // MaxVoters bounds the electorate of a round in a cluster, as the tag of
@@ -22,7 +24,10 @@ type ProposeBody struct {
 	AutoEvaluate    bool              `json:"autoEvaluate,omitempty" doc:"Evaluate the round after every vote and veto."`
 	AllowDelegation bool              `json:"allowDelegation,omitempty" doc:"Let voters delegate to each other. One key may then cast many votes."`
 	Approvals       uint64            `json:"approvals,omitempty" since:"3" minimum:"1" maximum:"1000" code:"invalid_proposal" doc:"Alternative to quorum: the round is approved once this many voters have voted yes, and rejected once they no longer can. It needs no evaluation. The proposer and grants without authority do not vote. Needs state-machine version 3."`
-	_               struct{}          `atMostOne:"voters,domain;weights,domain" atLeastOne:"voters,domain"`
+
+	Request *machine.RequestName `json:"request,omitempty" since:"4" doc:"An idempotency key for a tool call. The proposal is refused if the proposer has used the ID before, unless the call shows that history. Needs state-machine version 4."`
+
+	_ struct{} `atMostOne:"voters,domain;weights,domain" atLeastOne:"voters,domain"`
 }
 
 // Check refuses with invalid_proposal a body without a rule or with two, and a weight of

@@ -71,6 +71,9 @@ func (s *step) open(b ProposeBody, terms firstTerms) (Result, error) {
 	} else if taken {
 		return Result{}, machine.Refuse(machine.CodeAlreadyExists, "give the round another id", "there is a round %s already", id)
 	}
+	if err := approval.CheckRequest(s.Step, b.Request, b.Action); err != nil {
+		return Result{}, err
+	}
 	domain, err := s.governing(b.Domain)
 	if err != nil {
 		return Result{}, err

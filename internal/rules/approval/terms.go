@@ -26,6 +26,7 @@ func Split(kind string, body []byte) (call toolcall.Call, terms Terms, ok bool) 
 		return call, terms, false
 	}
 	delete(fields, field)
+	delete(fields, "request")                           // it names one call
 	_ = json.Unmarshal(fields["domain"], &terms.Domain) // it may be absent
 	if kind == "acp.submit" {
 		_ = json.Unmarshal(fields["quorum"], &terms.Quorum) // likewise

@@ -29,6 +29,8 @@ type Hooks struct {
 	EraseNames func(tx machine.Tx, id string) error
 	// Withdraw is [approval.Withdrawer] for its decisions.
 	Withdraw func(s *machine.Step, w approval.Withdrawal) error
+	// CheckRequest is [approval.RequestChecker], for the one machine that keeps requests.
+	CheckRequest func(s *machine.Step, name machine.RequestName, action []byte) error
 }
 
 // declared are the protocols' hooks, by name. They are no methods, which would make them public API.

@@ -51,6 +51,11 @@ type GetParams struct {
 	Subject string `json:"subject" is:"line" minLength:"26" maxLength:"257" doc:"The round or proposal that decides it."`
 }
 
+// HeldParams are the parameters of gate.held.
+type HeldParams struct {
+	Key string `json:"key" is:"sha256" doc:"As in gate.hold."`
+}
+
 // Status is what everybody may know of a hold.
 type Status struct {
 	Attempt string        `json:"attempt" doc:"The only attempt that may consume the decision."`
@@ -113,6 +118,18 @@ func (s *step) hold(b HoldBody) (Hold, error) {
 	}
 	h.Attempt = b.Attempt
 	return *h, s.change(h, Waiting, "gate.resumed")
+}
+
+// held lets a retry look at its decision without writing anything.
+func (s *step) held(p HeldParams) (Hold, error) {
+	h, err := s.byKey(s.Actor, p.Key)
+	switch {
+	case err != nil:
+		return Hold{}, err
+	case h == nil || s.Now >= h.Expires:
+		return Hold{}, machine.Refuse(machine.CodeNotFound, "start the call with gate.hold", "%s holds no call with this key", s.Actor)
+	}
+	return *h, nil
 }
 
 func (s *step) start(b HoldBody) (Hold, error) {

@@ -1,6 +1,7 @@
 // Package takeover is the machine "gate": it lets a retried tool call take over the decision
 // that an earlier attempt has opened, and lets exactly one attempt consume that decision.
-// It also records how a decided call has ended, and keeps the standing approvals.
+// It also records how a decided call has ended, and keeps the standing approvals and the
+// requests to which programs have given an id.
 //
 // A gate first sends gate.hold, then proposes the call in an action whose id the hold
 // names, or under the spare id that it gets if that is taken. The machine records
@@ -46,6 +47,13 @@ var (
 	KindAllow     = machine.DeclareAction(table, "allow", anybody, "Extend your coming yes for a tool call to the calls like it, within what its requester offers.", (*step).allow, machine.Since(approval.Since))
 	KindRevoke    = machine.DeclareAction(table, "revoke", anybody, "Revoke a standing approval.", (*step).revoke, machine.Since(approval.Since), machine.Binding)
 	QueryStanding = machine.DeclareQuery(table, "standing", "List the standing approvals that concern you.", (*step).list)
+
+	KindStart     = machine.DeclareAction(table, "start", anybody, "Start the approved call of one of your requests, which only one caller can do.", (*step).startRequest, machine.Since(requestSince), machine.Binding)
+	KindFinish    = machine.DeclareAction(table, "finish", anybody, "Record how one of your requests has ended.", (*step).finishRequest, machine.Since(requestSince), machine.Binding)
+	KindWithdraw  = machine.DeclareAction(table, "withdraw", anybody, "Withdraw one of your requests whose call has not been started.", (*step).withdrawRequest, machine.Since(requestSince), machine.Binding)
+	QueryRequest  = machine.DeclareQuery(table, "request", "Show one of your requests by its id.", (*step).showRequest)
+	QueryRequests = machine.DeclareQuery(table, "requests", "List your requests that are decided and not finished.", (*step).listRequests)
+	QueryHeld     = machine.DeclareQuery(table, "held", "Show the call of yours that a retry with this key would take over.", (*step).held)
 )
 
 // CodeTakenOver refuses an attempt that a later one has replaced.
@@ -74,12 +82,17 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
 		return nil, errors.Join(s.setBack(b.From-b.To), s.setBackStanding(b.From-b.To))
 	}
+	if e.Type == machine.RestoredEvent {
+		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
+		err := s.voidRequests()
+		return s.Events, err
+	}
 	if ctx.Version >= authority.Since && e.Type == "acp.configured" {
 		return nil, machine.Save(tx, configuredAt+e.Subject, ctx.Seq)
 	}
 	if ctx.Version >= approval.Since && (approval.Decides(e.Type) || e.Type == "deliberatic.escalated") {
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
-		err := s.follow(e)
+		err := errors.Join(s.decideRequest(e), s.follow(e))
 		return s.Events, err
 	}
 	if ctx.Cause == nil || e.Type != "agora.proposed" && e.Type != "acp.submitted" && e.Type != "deliberatic.opened" {

@@ -2,6 +2,7 @@ package takeover
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 
 	"github.com/deliberd/deliberd/internal/rules/approval"
@@ -11,6 +12,8 @@ import (
 
 // reportSince is the state-machine version that brought gate.report.
 const reportSince = 3
+
+const reportedEvent = "gate.reported"
 
 // Result is how a decided call has ended, according to its gate.
 type Result string
@@ -39,7 +42,8 @@ type Report struct {
 // proposal is a [Report] as it is stored.
 type proposal struct {
 	Report
-	Terms string `json:"terms,omitempty"` // their hash, from releaseSince
+	Terms   string `json:"terms,omitempty"`   // their hash, from releaseSince
+	Request string `json:"request,omitempty"` // its id, if the call has one
 }
 
 // View is the response of gate.get. Without a hold, Status has only a State, which follows from Result.
@@ -50,7 +54,7 @@ type View struct {
 
 // A report and a standing approval leave the state with their decision, when that is archived or erased.
 func init() {
-	archive.Declare(Name, archive.Hooks{Notes: func(tx machine.Tx, of archive.Subject) (keys []string, err error) {
+	archive.Declare(Name, archive.Hooks{CheckRequest: checkRequest, Notes: func(tx machine.Tx, of archive.Subject) (keys []string, err error) {
 		r, err := standingFrom(tx, of.ID, of.Kind)
 		if r != nil {
 			keys = r.keys()
@@ -71,6 +75,10 @@ func (s *step) proposed(a machine.Action, e machine.Event) error {
 	if s.Version >= releaseSince {
 		_, terms, _ := approval.Split(a.Kind, a.Body)
 		p.Terms = terms.SHA256
+	}
+	var err error
+	if p.Request, err = s.openRequest(a, e, p.Terms); err != nil {
+		return err
 	}
 	return errors.Join(machine.Save(s, reportKey(e.Subject, archive.Protocol(e.Type)), p), s.bindOffer(a, e))
 }
@@ -94,14 +102,26 @@ func (s *step) report(b ReportBody) (Report, error) {
 		return r, err
 	case protocol == "":
 		return r, machine.Refuse(machine.CodeNotFound, "report a call as the principal that proposed it", "%s has proposed no tool call %s under version %d or later, or it is archived", s.Actor, b.Subject, reportSince)
+	case p.Request != "":
+		return s.reportRequest(b)
 	case r.Result == b.Result:
 		return r, nil
 	case r.Result != "" && (r.Result != Unknown || b.Result == NotRun):
 		return r, machine.Refuse(CodeReported, "read the result with gate.get", "the call %s is already reported as %s", b.Subject, r.Result)
 	}
 	r.Result = b.Result
-	s.Emit("gate.reported", b.Subject, r, r.Gate)
-	return r, machine.Save(s, reportKey(b.Subject, protocol), proposal{r, p.Terms})
+	s.Emit(reportedEvent, b.Subject, r, r.Gate)
+	return r, machine.Save(s, reportKey(b.Subject, protocol), proposal{Report: r, Terms: p.Terms})
+}
+
+// reportRequest is gate.finish for a caller that knows only the round.
+func (s *step) reportRequest(b ReportBody) (Report, error) {
+	r, err := s.requestOf(b.Subject)
+	if r == nil {
+		return Report{}, cmp.Or[error](err, machine.Refuse(approval.CodeOtherCall, "read the request with gate.request",
+			"the request of %s has been asked again, or a standing approval has covered it", b.Subject))
+	}
+	return Report{r.Gate, b.Result}, s.finish(r, b.Result)
 }
 
 func (s *step) get(p GetParams) (View, error) {

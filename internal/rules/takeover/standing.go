@@ -76,6 +76,8 @@ type UseBody struct {
 
 	InsteadOf string `json:"instead_of,omitempty" is:"line" minLength:"26" maxLength:"257" since:"4" doc:"Your open Agora round or ACP proposal on exactly this call. If standing approvals cover the call and nobody has objected, the use ends that decision and replaces it. No offer is stored."`
 	Attempt   string `json:"attempt,omitempty" is:"ulid" since:"4" doc:"With instead_of and takeover: the attempt that waits. The use consumes its hold."`
+
+	Request *machine.RequestName `json:"request,omitempty" since:"4" doc:"As in agora.propose. If standing approvals cover the call, the use decides this request, and gate.start then lets it run."`
 }
 
 // Match is what standing approvals are compared with.
@@ -143,6 +145,10 @@ func (s *step) use(b UseBody) (UseResult, error) {
 	if h, err := s.byKey(s.Actor, b.Hold); err != nil || h != nil && s.Now < h.Expires {
 		return UseResult{}, err
 	}
+	request, covers, err := s.requestToCover(b)
+	if err != nil || !covers {
+		return UseResult{}, err
+	}
 	all, err := s.standingOf(s.Actor)
 	if err != nil {
 		return UseResult{}, err
@@ -156,7 +162,7 @@ func (s *step) use(b UseBody) (UseResult, error) {
 	case err != nil:
 		return UseResult{}, err
 	case covering != nil:
-		return s.useAll(covering, b)
+		return s.useAll(covering, request, b)
 	case b.InsteadOf != "":
 		return UseResult{}, nil
 	}
@@ -205,12 +211,15 @@ func scopesOf(records []*standingRecord) (scopes []toolcall.Scope) {
 	return scopes
 }
 
-func (s *step) useAll(records []*standingRecord, b UseBody) (result UseResult, err error) {
+func (s *step) useAll(records []*standingRecord, request *requestRecord, b UseBody) (result UseResult, err error) {
 	first := records[0]
 	if b.InsteadOf != "" {
 		if err := s.replace(b, first); err != nil {
 			return result, err
 		}
+	}
+	if err := s.coverRequest(request, first, b.Terms); err != nil {
+		return result, err
 	}
 	event := used{Parts: b.Parts, InsteadOf: b.InsteadOf}
 	if event.Approval, err = s.conclude(first, approval.Request(s.Actor, b.Call, first.Needed)); err != nil {

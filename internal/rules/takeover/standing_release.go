@@ -19,19 +19,26 @@ func (s *step) replace(b UseBody, by *standingRecord) error {
 		Reason:     "the standing approval " + by.Subject + " covers the call",
 	}
 	protocol, p, err := s.findProposal(s.Actor, w.Subject)
-	world, able := s.World.(approval.Withdrawer)
 	switch {
 	case err != nil:
 		return err
 	case p.Terms != b.Terms:
 		return w.Refuse(approval.OtherCall)
-	case !able:
+	}
+	if err := s.withdrawDecision(protocol, w); err != nil {
+		return err
+	}
+	return s.consumeReplaced(b)
+}
+
+// withdrawDecision ends a decision of the actor and drops its offer, because a machine does not hear
+// the events of its own actions.
+func (s *step) withdrawDecision(protocol string, w approval.Withdrawal) error {
+	world, able := s.World.(approval.Withdrawer)
+	if !able {
 		return w.Refuse(approval.NoWayOut)
 	}
 	if err := world.Withdraw(s.Step, protocol, w); err != nil {
-		return err
-	}
-	if err := s.consumeReplaced(b); err != nil {
 		return err
 	}
 	offer, err := standingFrom(s.Tx, w.Subject, protocol)

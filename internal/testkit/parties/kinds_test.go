@@ -36,7 +36,8 @@ var reaches = map[reach]string{
 		deliberatic.open deliberatic.position deliberatic.support deliberatic.challenge deliberatic.relate
 		deliberatic.evidence deliberatic.withdraw deliberatic.done deliberatic.decline deliberatic.resolve
 		deliberatic.confirm deliberatic.review deliberatic.outcome
-		gate.use gate.allow gate.revoke gate.hold gate.release gate.consume gate.report`,
+		gate.use gate.allow gate.revoke gate.hold gate.release gate.consume gate.report
+		gate.start gate.finish gate.withdraw`,
 	principals: `registry.register registry.rotate registry.revoke registry.grant registry.ungrant registry.own
 		registry.invite registry.enrol registry.delegate registry.spare registry.quota acp.configure membership.confirm
 		webhook.add webhook.add_push webhook.add_slack webhook.remove webhook.resume webhook.test`,

@@ -222,20 +222,32 @@ export class Methods {
     allow: (params: t.GateAllowParams, options?: CallOptions): Promise<Answer<t.GateAllowResult>> => this.session.act("gate.allow", params, options),
     /** Consume the decision on a tool call, which only one attempt can do. */
     consume: (params: t.GateConsumeParams, options?: CallOptions): Promise<Answer<t.GateConsumeResult>> => this.session.act("gate.consume", params, options),
+    /** Record how one of your requests has ended. */
+    finish: (params: t.GateFinishParams, options?: CallOptions): Promise<Answer<t.GateFinishResult>> => this.session.act("gate.finish", params, options),
     /** Show whether a request waits for the decision on a tool call, or has consumed it, and whether the call ran. */
     get: (params: t.GateGetParams, options?: CallOptions): Promise<t.GateGetResult> => this.session.query("gate.get", params, options),
+    /** Show the call of yours that a retry with this key would take over. */
+    held: (params: t.GateHeldParams, options?: CallOptions): Promise<t.GateHeldResult> => this.session.query("gate.held", params, options),
     /** Wait for the decision on a tool call, taking over from an earlier attempt at the same call. */
     hold: (params: t.GateHoldParams, options?: CallOptions): Promise<Answer<t.GateHoldResult>> => this.session.act("gate.hold", params, options),
     /** Record that an attempt at a tool call no longer waits. */
     release: (params: t.GateReleaseParams, options?: CallOptions): Promise<Answer<t.GateReleaseResult>> => this.session.act("gate.release", params, options),
     /** Record whether a decided tool call ran, which only its proposer can do. */
     report: (params: t.GateReportParams, options?: CallOptions): Promise<Answer<t.GateReportResult>> => this.session.act("gate.report", params, options),
+    /** Show one of your requests by its id. */
+    request: (params: t.GateRequestParams, options?: CallOptions): Promise<t.GateRequestResult> => this.session.query("gate.request", params, options),
+    /** List your requests that are decided and not finished. Yields all pages. */
+    requests: (params: t.GateRequestsParams = {}, options?: CallOptions): AsyncGenerator<t.GateRequestsItem> => this.session.pages("gate.requests", "requests", params, options),
     /** Revoke a standing approval. */
     revoke: (params: t.GateRevokeParams, options?: CallOptions): Promise<Answer<t.GateRevokeResult>> => this.session.act("gate.revoke", params, options),
     /** List the standing approvals that concern you. Yields all pages. */
     standing: (params: t.GateStandingParams = {}, options?: CallOptions): AsyncGenerator<t.GateStandingItem> => this.session.pages("gate.standing", "standing", params, options),
+    /** Start the approved call of one of your requests, which only one caller can do. */
+    start: (params: t.GateStartParams, options?: CallOptions): Promise<Answer<t.GateStartResult>> => this.session.act("gate.start", params, options),
     /** Have a tool call approved by your standing approvals, or else offer one to its approvers. */
     use: (params: t.GateUseParams, options?: CallOptions): Promise<Answer<t.GateUseResult>> => this.session.act("gate.use", params, options),
+    /** Withdraw one of your requests whose call has not been started. */
+    withdraw: (params: t.GateWithdrawParams, options?: CallOptions): Promise<Answer<t.GateWithdrawResult>> => this.session.act("gate.withdraw", params, options),
   };
 
   readonly membership = {

@@ -1510,6 +1510,15 @@ export type AgoraProposeParams = {
     type: "count" | "fraction";
     value: unknown;
   };
+  /** An idempotency key for a tool call. The proposal is refused if the proposer has used the ID before, unless the call shows that history. Needs state-machine version 4. */
+  request?: {
+    /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
+    id: string;
+    /** Hash of the call, with which a repeat finds out whether it is the same. */
+    key: string;
+    /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
+    require?: object;
+  };
   /** Time limit for voting, in milliseconds. A round that has not reached its quorum by then ends as timed-out. */
   timeoutMs?: number;
   /** IDs of the principals that may veto the round, regardless of the votes. */
@@ -6084,6 +6093,49 @@ export type GateConsumeResult = {
   expires_ms: number;
   state: "waiting" | "away" | "forwarded" | "refused";
 };
+export type GateFinishParams = {
+  /** The action is refused if the request has been asked again since. */
+  call_sha256: string;
+  id: string;
+  /** Only unknown can be replaced. A call that was not approved takes only not_run. */
+  result: "ran" | "failed" | "unknown" | "not_run";
+};
+export type GateFinishResult = {
+  call_sha256: string;
+  /** The timestamp of the last gate.changed. */
+  changed_ms?: number;
+  /** The timestamp of agora.resolved or gate.used. */
+  decided_ms?: number;
+  /** The last 16 decisions before this one, the oldest first. */
+  earlier?: Array<{
+    /** Absent until the call is started or finished. */
+    result?: "ran" | "failed" | "unknown" | "not_run";
+    /** unknown: a restore has voided the request, and the call may have run. */
+    status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
+    /** The round, or the standing approval that has covered the call. */
+    subject: string;
+  }>;
+  /** Whether the requester has sent gate.finish. */
+  finished?: boolean;
+  /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
+  id: string;
+  /** Hash of the call, with which a repeat finds out whether it is the same. */
+  key: string;
+  /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
+  require?: Record<string, unknown>;
+  /** Absent until the call is started or finished. */
+  result?: "ran" | "failed" | "unknown" | "not_run";
+  /** An index of the decision log before the proposal. */
+  since: number;
+  /** When the call was last started. */
+  started_ms?: number;
+  /** unknown: a restore has voided the request, and the call may have run. */
+  status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
+  /** The round, or the standing approval that has covered the call. */
+  subject: string;
+  terms_sha256: string;
+  tool: string;
+};
 export type GateGetParams = {
   /** Who proposed the call. */
   gate: string;
@@ -6099,6 +6151,29 @@ export type GateGetResult = {
   /** How the call ended, according to its gate. Absent until the gate has reported it. */
   result?: "ran" | "failed" | "unknown" | "not_run";
   state: "waiting" | "away" | "forwarded" | "refused";
+};
+export type GateHeldParams = {
+  /** As in gate.hold. */
+  key: string;
+  stale?: boolean;
+};
+export type GateHeldResult = {
+  /** The only attempt that may consume the decision. */
+  attempt: string;
+  /** The first attempt, and the id of the action that proposes the call. */
+  call: string;
+  /** Until when a retry can take over. */
+  expires_ms: number;
+  gate: string;
+  key: string;
+  /** Hash of the kind and the body of the action that opened it. */
+  proposal_sha256?: string;
+  /** An index of the decision log before the proposal. */
+  since: number;
+  state: "waiting" | "away" | "forwarded" | "refused";
+  /** The round or proposal, once there is one. */
+  subject?: string;
+  timeout_ms: number;
 };
 export type GateHoldParams = {
   /** Names this attempt. For a new call it is also the id of the action that will propose it. */
@@ -6148,6 +6223,89 @@ export type GateReportResult = {
   /** Who proposed the call. */
   gate: string;
   result?: "ran" | "failed" | "unknown" | "not_run";
+};
+export type GateRequestParams = {
+  id: string;
+  stale?: boolean;
+};
+export type GateRequestResult = {
+  call_sha256: string;
+  /** The timestamp of the last gate.changed. */
+  changed_ms?: number;
+  /** The timestamp of agora.resolved or gate.used. */
+  decided_ms?: number;
+  /** The last 16 decisions before this one, the oldest first. */
+  earlier?: Array<{
+    /** Absent until the call is started or finished. */
+    result?: "ran" | "failed" | "unknown" | "not_run";
+    /** unknown: a restore has voided the request, and the call may have run. */
+    status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
+    /** The round, or the standing approval that has covered the call. */
+    subject: string;
+  }>;
+  /** Whether the requester has sent gate.finish. */
+  finished?: boolean;
+  /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
+  id: string;
+  /** Hash of the call, with which a repeat finds out whether it is the same. */
+  key: string;
+  /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
+  require?: Record<string, unknown>;
+  /** Absent until the call is started or finished. */
+  result?: "ran" | "failed" | "unknown" | "not_run";
+  /** An index of the decision log before the proposal. */
+  since: number;
+  /** When the call was last started. */
+  started_ms?: number;
+  /** unknown: a restore has voided the request, and the call may have run. */
+  status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
+  /** The round, or the standing approval that has covered the call. */
+  subject: string;
+  terms_sha256: string;
+  tool: string;
+};
+export type GateRequestsParams = {
+  /** Pagination cursor: the next field of the previous page. */
+  after?: string;
+  /** Show only the requests for these tools. */
+  tools?: ReadonlyArray<string>;
+  stale?: boolean;
+};
+export type GateRequestsItem = {
+  call_sha256: string;
+  /** The timestamp of the last gate.changed. */
+  changed_ms?: number;
+  /** The timestamp of agora.resolved or gate.used. */
+  decided_ms?: number;
+  /** The last 16 decisions before this one, the oldest first. */
+  earlier?: Array<{
+    /** Absent until the call is started or finished. */
+    result?: "ran" | "failed" | "unknown" | "not_run";
+    /** unknown: a restore has voided the request, and the call may have run. */
+    status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
+    /** The round, or the standing approval that has covered the call. */
+    subject: string;
+  }>;
+  /** Whether the requester has sent gate.finish. */
+  finished?: boolean;
+  /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
+  id: string;
+  /** Hash of the call, with which a repeat finds out whether it is the same. */
+  key: string;
+  /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
+  require?: Record<string, unknown>;
+  /** Absent until the call is started or finished. */
+  result?: "ran" | "failed" | "unknown" | "not_run";
+  /** An index of the decision log before the proposal. */
+  since: number;
+  /** When the call was last started. */
+  started_ms?: number;
+  /** unknown: a restore has voided the request, and the call may have run. */
+  status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
+  /** The round, or the standing approval that has covered the call. */
+  subject: string;
+  terms_sha256: string;
+  tool: string;
 };
 export type GateRevokeParams = {
   /** Who proposed the call. */
@@ -6314,6 +6472,49 @@ export type GateStandingItem = {
   tool: string;
   uses: number;
 };
+export type GateStartParams = {
+  /** The action is refused if the request has been asked again since. */
+  call_sha256: string;
+  id: string;
+  /** Start the call again if its last start is at least this old, and it has not been finished. Only for calls that are idempotent. */
+  retry_after_ms?: number;
+};
+export type GateStartResult = {
+  call_sha256: string;
+  /** The timestamp of the last gate.changed. */
+  changed_ms?: number;
+  /** The timestamp of agora.resolved or gate.used. */
+  decided_ms?: number;
+  /** The last 16 decisions before this one, the oldest first. */
+  earlier?: Array<{
+    /** Absent until the call is started or finished. */
+    result?: "ran" | "failed" | "unknown" | "not_run";
+    /** unknown: a restore has voided the request, and the call may have run. */
+    status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
+    /** The round, or the standing approval that has covered the call. */
+    subject: string;
+  }>;
+  /** Whether the requester has sent gate.finish. */
+  finished?: boolean;
+  /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
+  id: string;
+  /** Hash of the call, with which a repeat finds out whether it is the same. */
+  key: string;
+  /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
+  require?: Record<string, unknown>;
+  /** Absent until the call is started or finished. */
+  result?: "ran" | "failed" | "unknown" | "not_run";
+  /** An index of the decision log before the proposal. */
+  since: number;
+  /** When the call was last started. */
+  started_ms?: number;
+  /** unknown: a restore has voided the request, and the call may have run. */
+  status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
+  /** The round, or the standing approval that has covered the call. */
+  subject: string;
+  terms_sha256: string;
+  tool: string;
+};
 export type GateUseParams = {
   /** With instead_of and takeover: the attempt that waits. The use consumes its hold. */
   attempt?: string;
@@ -6334,6 +6535,15 @@ export type GateUseParams = {
     /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
     words?: ReadonlyArray<string>;
   }>;
+  /** As in agora.propose. If standing approvals cover the call, the use decides this request, and gate.start then lets it run. */
+  request?: {
+    /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
+    id: string;
+    /** Hash of the call, with which a repeat finds out whether it is the same. */
+    key: string;
+    /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
+    require?: object;
+  };
   /** Names this run of the agent or gate. */
   run?: string;
   /** What the approvers are offered if no standing approval covers the parts. */
@@ -6423,6 +6633,49 @@ export type GateUseResult = {
     tool: string;
     uses: number;
   }>;
+};
+export type GateWithdrawParams = {
+  /** The action is refused if the request has been asked again since. */
+  call_sha256: string;
+  id: string;
+  /** Tells the approvers why. */
+  reason?: string;
+};
+export type GateWithdrawResult = {
+  call_sha256: string;
+  /** The timestamp of the last gate.changed. */
+  changed_ms?: number;
+  /** The timestamp of agora.resolved or gate.used. */
+  decided_ms?: number;
+  /** The last 16 decisions before this one, the oldest first. */
+  earlier?: Array<{
+    /** Absent until the call is started or finished. */
+    result?: "ran" | "failed" | "unknown" | "not_run";
+    /** unknown: a restore has voided the request, and the call may have run. */
+    status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
+    /** The round, or the standing approval that has covered the call. */
+    subject: string;
+  }>;
+  /** Whether the requester has sent gate.finish. */
+  finished?: boolean;
+  /** Unique among the requester's requests. It is never archived or erased, so put no personal data into it. */
+  id: string;
+  /** Hash of the call, with which a repeat finds out whether it is the same. */
+  key: string;
+  /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
+  require?: Record<string, unknown>;
+  /** Absent until the call is started or finished. */
+  result?: "ran" | "failed" | "unknown" | "not_run";
+  /** An index of the decision log before the proposal. */
+  since: number;
+  /** When the call was last started. */
+  started_ms?: number;
+  /** unknown: a restore has voided the request, and the call may have run. */
+  status: "pending" | "approved" | "rejected" | "vetoed" | "timed-out" | "emergency" | "standing" | "withdrawn" | "unknown";
+  /** The round, or the standing approval that has covered the call. */
+  subject: string;
+  terms_sha256: string;
+  tool: string;
 };
 export type MembershipAddOperatorParams = {
   /** The new operator's id; never freed. */

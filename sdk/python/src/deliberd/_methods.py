@@ -420,9 +420,17 @@ class GateMethods(Group):
         """Consume the decision on a tool call, which only one attempt can do."""
         return finish(self._session.act("gate.consume", params))
 
+    def finish(self, /, **params: Unpack[t.GateFinishParams]) -> Answer[t.GateFinishResult]:
+        """Record how one of your requests has ended."""
+        return finish(self._session.act("gate.finish", params))
+
     def get(self, /, **params: Unpack[t.GateGetParams]) -> t.GateGetResult:
         """Show whether a request waits for the decision on a tool call, or has consumed it, and whether the call ran."""
         return finish(self._session.query("gate.get", params))
+
+    def held(self, /, **params: Unpack[t.GateHeldParams]) -> t.GateHeldResult:
+        """Show the call of yours that a retry with this key would take over."""
+        return finish(self._session.query("gate.held", params))
 
     def hold(self, /, **params: Unpack[t.GateHoldParams]) -> Answer[t.GateHoldResult]:
         """Wait for the decision on a tool call, taking over from an earlier attempt at the same call."""
@@ -436,6 +444,14 @@ class GateMethods(Group):
         """Record whether a decided tool call ran, which only its proposer can do."""
         return finish(self._session.act("gate.report", params))
 
+    def request(self, /, **params: Unpack[t.GateRequestParams]) -> t.GateRequestResult:
+        """Show one of your requests by its id."""
+        return finish(self._session.query("gate.request", params))
+
+    def requests(self, /, **params: Unpack[t.GateRequestsParams]) -> Iterator[t.GateRequestsItem]:
+        """List your requests that are decided and not finished. Yields all pages."""
+        return iterate(self._session.pages("gate.requests", "requests", params))
+
     def revoke(self, /, **params: Unpack[t.GateRevokeParams]) -> Answer[t.GateRevokeResult]:
         """Revoke a standing approval."""
         return finish(self._session.act("gate.revoke", params))
@@ -444,9 +460,17 @@ class GateMethods(Group):
         """List the standing approvals that concern you. Yields all pages."""
         return iterate(self._session.pages("gate.standing", "standing", params))
 
+    def start(self, /, **params: Unpack[t.GateStartParams]) -> Answer[t.GateStartResult]:
+        """Start the approved call of one of your requests, which only one caller can do."""
+        return finish(self._session.act("gate.start", params))
+
     def use(self, /, **params: Unpack[t.GateUseParams]) -> Answer[t.GateUseResult]:
         """Have a tool call approved by your standing approvals, or else offer one to its approvers."""
         return finish(self._session.act("gate.use", params))
+
+    def withdraw(self, /, **params: Unpack[t.GateWithdrawParams]) -> Answer[t.GateWithdrawResult]:
+        """Withdraw one of your requests whose call has not been started."""
+        return finish(self._session.act("gate.withdraw", params))
 
 
 class MembershipMethods(Group):
@@ -1194,9 +1218,17 @@ class AsyncGateMethods(Group):
         """Consume the decision on a tool call, which only one attempt can do."""
         return await self._session.act("gate.consume", params)
 
+    async def finish(self, /, **params: Unpack[t.GateFinishParams]) -> Answer[t.GateFinishResult]:
+        """Record how one of your requests has ended."""
+        return await self._session.act("gate.finish", params)
+
     async def get(self, /, **params: Unpack[t.GateGetParams]) -> t.GateGetResult:
         """Show whether a request waits for the decision on a tool call, or has consumed it, and whether the call ran."""
         return await self._session.query("gate.get", params)
+
+    async def held(self, /, **params: Unpack[t.GateHeldParams]) -> t.GateHeldResult:
+        """Show the call of yours that a retry with this key would take over."""
+        return await self._session.query("gate.held", params)
 
     async def hold(self, /, **params: Unpack[t.GateHoldParams]) -> Answer[t.GateHoldResult]:
         """Wait for the decision on a tool call, taking over from an earlier attempt at the same call."""
@@ -1210,6 +1242,14 @@ class AsyncGateMethods(Group):
         """Record whether a decided tool call ran, which only its proposer can do."""
         return await self._session.act("gate.report", params)
 
+    async def request(self, /, **params: Unpack[t.GateRequestParams]) -> t.GateRequestResult:
+        """Show one of your requests by its id."""
+        return await self._session.query("gate.request", params)
+
+    def requests(self, /, **params: Unpack[t.GateRequestsParams]) -> AsyncGenerator[t.GateRequestsItem, None]:
+        """List your requests that are decided and not finished. Yields all pages."""
+        return self._session.pages("gate.requests", "requests", params)
+
     async def revoke(self, /, **params: Unpack[t.GateRevokeParams]) -> Answer[t.GateRevokeResult]:
         """Revoke a standing approval."""
         return await self._session.act("gate.revoke", params)
@@ -1218,9 +1258,17 @@ class AsyncGateMethods(Group):
         """List the standing approvals that concern you. Yields all pages."""
         return self._session.pages("gate.standing", "standing", params)
 
+    async def start(self, /, **params: Unpack[t.GateStartParams]) -> Answer[t.GateStartResult]:
+        """Start the approved call of one of your requests, which only one caller can do."""
+        return await self._session.act("gate.start", params)
+
     async def use(self, /, **params: Unpack[t.GateUseParams]) -> Answer[t.GateUseResult]:
         """Have a tool call approved by your standing approvals, or else offer one to its approvers."""
         return await self._session.act("gate.use", params)
+
+    async def withdraw(self, /, **params: Unpack[t.GateWithdrawParams]) -> Answer[t.GateWithdrawResult]:
+        """Withdraw one of your requests whose call has not been started."""
+        return await self._session.act("gate.withdraw", params)
 
 
 class AsyncMembershipMethods(Group):

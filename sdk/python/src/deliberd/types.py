@@ -1193,6 +1193,11 @@ AgoraProposeParams_Quorum = TypedDict("AgoraProposeParams_Quorum", {
     "type": Literal['count', 'fraction'],
     "value": Any,
 })
+AgoraProposeParams_Request = TypedDict("AgoraProposeParams_Request", {
+    "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
+    "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
+    "require": NotRequired[Mapping[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
+})
 AgoraProposeParams = TypedDict("AgoraProposeParams", {
     "action": Mapping[str, Any],  # What is to be done if the round approves.
     "allowDelegation": NotRequired[bool],  # Let voters delegate to each other. One key may then cast many votes.
@@ -1201,6 +1206,7 @@ AgoraProposeParams = TypedDict("AgoraProposeParams", {
     "domain": NotRequired[str],  # Alternative to voters: all grant holders in this domain when the round opens. A quorum must be more than half of them. If the domain has a rule, its members vote, and approvals can only tighten it.
     "id": NotRequired[str],  # ID that is unique among the proposer's rounds and has no slash; the signed action's ID by default. The round is named PROPOSER/ID.
     "quorum": NotRequired[AgoraProposeParams_Quorum],  # How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}.
+    "request": NotRequired[AgoraProposeParams_Request],  # An idempotency key for a tool call. The proposal is refused if the proposer has used the ID before, unless the call shows that history. Needs state-machine version 4.
     "timeoutMs": NotRequired[int],  # Time limit for voting, in milliseconds. A round that has not reached its quorum by then ends as timed-out.
     "vetoers": NotRequired[Sequence[str]],  # IDs of the principals that may veto the round, regardless of the votes.
     "voters": NotRequired[Sequence[str]],  # IDs of the voters. The proposer votes only if listed.
@@ -5301,6 +5307,33 @@ GateConsumeResult = TypedDict("GateConsumeResult", {
     "expires_ms": int,  # Until when a retry can take over.
     "state": Literal['waiting', 'away', 'forwarded', 'refused'],
 })
+GateFinishParams = TypedDict("GateFinishParams", {
+    "call_sha256": str,  # The action is refused if the request has been asked again since.
+    "id": str,
+    "result": Literal['ran', 'failed', 'unknown', 'not_run'],  # Only unknown can be replaced. A call that was not approved takes only not_run.
+})
+GateFinishResult_EarlierItem = TypedDict("GateFinishResult_EarlierItem", {
+    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
+    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
+    "subject": str,  # The round, or the standing approval that has covered the call.
+})
+GateFinishResult = TypedDict("GateFinishResult", {
+    "call_sha256": str,
+    "changed_ms": NotRequired[int],  # The timestamp of the last gate.changed.
+    "decided_ms": NotRequired[int],  # The timestamp of agora.resolved or gate.used.
+    "earlier": NotRequired[list[GateFinishResult_EarlierItem]],  # The last 16 decisions before this one, the oldest first.
+    "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
+    "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
+    "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
+    "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
+    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
+    "since": int,  # An index of the decision log before the proposal.
+    "started_ms": NotRequired[int],  # When the call was last started.
+    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
+    "subject": str,  # The round, or the standing approval that has covered the call.
+    "terms_sha256": str,
+    "tool": str,
+})
 GateGetParams = TypedDict("GateGetParams", {
     "gate": str,  # Who proposed the call.
     "subject": str,  # The round or proposal that decides it.
@@ -5311,6 +5344,22 @@ GateGetResult = TypedDict("GateGetResult", {
     "expires_ms": int,  # Until when a retry can take over.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # How the call ended, according to its gate. Absent until the gate has reported it.
     "state": Literal['waiting', 'away', 'forwarded', 'refused'],
+})
+GateHeldParams = TypedDict("GateHeldParams", {
+    "key": str,  # As in gate.hold.
+    "stale": NotRequired[bool],
+})
+GateHeldResult = TypedDict("GateHeldResult", {
+    "attempt": str,  # The only attempt that may consume the decision.
+    "call": str,  # The first attempt, and the id of the action that proposes the call.
+    "expires_ms": int,  # Until when a retry can take over.
+    "gate": str,
+    "key": str,
+    "proposal_sha256": NotRequired[str],  # Hash of the kind and the body of the action that opened it.
+    "since": int,  # An index of the decision log before the proposal.
+    "state": Literal['waiting', 'away', 'forwarded', 'refused'],
+    "subject": NotRequired[str],  # The round or proposal, once there is one.
+    "timeout_ms": int,
 })
 GateHoldParams = TypedDict("GateHoldParams", {
     "attempt": str,  # Names this attempt. For a new call it is also the id of the action that will propose it.
@@ -5345,6 +5394,59 @@ GateReportParams = TypedDict("GateReportParams", {
 GateReportResult = TypedDict("GateReportResult", {
     "gate": str,  # Who proposed the call.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],
+})
+GateRequestParams = TypedDict("GateRequestParams", {
+    "id": str,
+    "stale": NotRequired[bool],
+})
+GateRequestResult_EarlierItem = TypedDict("GateRequestResult_EarlierItem", {
+    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
+    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
+    "subject": str,  # The round, or the standing approval that has covered the call.
+})
+GateRequestResult = TypedDict("GateRequestResult", {
+    "call_sha256": str,
+    "changed_ms": NotRequired[int],  # The timestamp of the last gate.changed.
+    "decided_ms": NotRequired[int],  # The timestamp of agora.resolved or gate.used.
+    "earlier": NotRequired[list[GateRequestResult_EarlierItem]],  # The last 16 decisions before this one, the oldest first.
+    "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
+    "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
+    "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
+    "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
+    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
+    "since": int,  # An index of the decision log before the proposal.
+    "started_ms": NotRequired[int],  # When the call was last started.
+    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
+    "subject": str,  # The round, or the standing approval that has covered the call.
+    "terms_sha256": str,
+    "tool": str,
+})
+GateRequestsParams = TypedDict("GateRequestsParams", {
+    "after": NotRequired[str],  # Pagination cursor: the next field of the previous page.
+    "tools": NotRequired[Sequence[str]],  # Show only the requests for these tools.
+    "stale": NotRequired[bool],
+})
+GateRequestsItem_EarlierItem = TypedDict("GateRequestsItem_EarlierItem", {
+    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
+    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
+    "subject": str,  # The round, or the standing approval that has covered the call.
+})
+GateRequestsItem = TypedDict("GateRequestsItem", {
+    "call_sha256": str,
+    "changed_ms": NotRequired[int],  # The timestamp of the last gate.changed.
+    "decided_ms": NotRequired[int],  # The timestamp of agora.resolved or gate.used.
+    "earlier": NotRequired[list[GateRequestsItem_EarlierItem]],  # The last 16 decisions before this one, the oldest first.
+    "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
+    "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
+    "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
+    "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
+    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
+    "since": int,  # An index of the decision log before the proposal.
+    "started_ms": NotRequired[int],  # When the call was last started.
+    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
+    "subject": str,  # The round, or the standing approval that has covered the call.
+    "terms_sha256": str,
+    "tool": str,
 })
 GateRevokeParams = TypedDict("GateRevokeParams", {
     "gate": str,  # Who proposed the call.
@@ -5466,11 +5568,43 @@ GateStandingItem = TypedDict("GateStandingItem", {
     "tool": str,
     "uses": int,
 })
+GateStartParams = TypedDict("GateStartParams", {
+    "call_sha256": str,  # The action is refused if the request has been asked again since.
+    "id": str,
+    "retry_after_ms": NotRequired[int],  # Start the call again if its last start is at least this old, and it has not been finished. Only for calls that are idempotent.
+})
+GateStartResult_EarlierItem = TypedDict("GateStartResult_EarlierItem", {
+    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
+    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
+    "subject": str,  # The round, or the standing approval that has covered the call.
+})
+GateStartResult = TypedDict("GateStartResult", {
+    "call_sha256": str,
+    "changed_ms": NotRequired[int],  # The timestamp of the last gate.changed.
+    "decided_ms": NotRequired[int],  # The timestamp of agora.resolved or gate.used.
+    "earlier": NotRequired[list[GateStartResult_EarlierItem]],  # The last 16 decisions before this one, the oldest first.
+    "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
+    "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
+    "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
+    "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
+    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
+    "since": int,  # An index of the decision log before the proposal.
+    "started_ms": NotRequired[int],  # When the call was last started.
+    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
+    "subject": str,  # The round, or the standing approval that has covered the call.
+    "terms_sha256": str,
+    "tool": str,
+})
 GateUseParams_PartsItem = TypedDict("GateUseParams_PartsItem", {
     "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
     "paths": NotRequired[Sequence[str]],  # Clean paths with slashes. Each includes everything below it.
     "prefix": NotRequired[bool],  # Any further words may follow.
     "words": NotRequired[Sequence[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
+})
+GateUseParams_Request = TypedDict("GateUseParams_Request", {
+    "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
+    "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
+    "require": NotRequired[Mapping[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
 })
 GateUseParams_ScopesItem = TypedDict("GateUseParams_ScopesItem", {
     "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
@@ -5484,6 +5618,7 @@ GateUseParams = TypedDict("GateUseParams", {
     "hold": NotRequired[str],  # With takeover, the key of gate.hold. A call that is held continues its own decision.
     "instead_of": NotRequired[str],  # Your open Agora round or ACP proposal on exactly this call. If standing approvals cover the call and nobody has objected, the use ends that decision and replaces it. No offer is stored.
     "parts": Sequence[GateUseParams_PartsItem],  # What the call does, as the requester has parsed it.
+    "request": NotRequired[GateUseParams_Request],  # As in agora.propose. If standing approvals cover the call, the use decides this request, and gate.start then lets it run.
     "run": NotRequired[str],  # Names this run of the agent or gate.
     "scopes": Sequence[GateUseParams_ScopesItem],  # What the approvers are offered if no standing approval covers the parts.
     "terms_sha256": str,  # Hash of the kind and the body of that proposal, without the call.
@@ -5540,6 +5675,33 @@ GateUseResult_StandingItem = TypedDict("GateUseResult_StandingItem", {
 GateUseResult = TypedDict("GateUseResult", {
     "since": int,  # An index of the decision log before gate.used, which has the subject of the first.
     "standing": NotRequired[list[GateUseResult_StandingItem]],  # The standing approvals that together cover the call. Without them, propose it.
+})
+GateWithdrawParams = TypedDict("GateWithdrawParams", {
+    "call_sha256": str,  # The action is refused if the request has been asked again since.
+    "id": str,
+    "reason": NotRequired[str],  # Tells the approvers why.
+})
+GateWithdrawResult_EarlierItem = TypedDict("GateWithdrawResult_EarlierItem", {
+    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
+    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
+    "subject": str,  # The round, or the standing approval that has covered the call.
+})
+GateWithdrawResult = TypedDict("GateWithdrawResult", {
+    "call_sha256": str,
+    "changed_ms": NotRequired[int],  # The timestamp of the last gate.changed.
+    "decided_ms": NotRequired[int],  # The timestamp of agora.resolved or gate.used.
+    "earlier": NotRequired[list[GateWithdrawResult_EarlierItem]],  # The last 16 decisions before this one, the oldest first.
+    "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
+    "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
+    "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
+    "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
+    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
+    "since": int,  # An index of the decision log before the proposal.
+    "started_ms": NotRequired[int],  # When the call was last started.
+    "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
+    "subject": str,  # The round, or the standing approval that has covered the call.
+    "terms_sha256": str,
+    "tool": str,
 })
 MembershipAddOperatorParams = TypedDict("MembershipAddOperatorParams", {
     "id": str,  # The new operator's id; never freed.

@@ -280,3 +280,38 @@ func revokedCall(w *erasing) archive.Subject {
 	w.act("ben", "gate.revoke", object{"gate": "ada", "subject": subject.ID})
 	return subject
 }
+
+// openRequest proposes a tool call under an id. Its record outlasts an erasure, with the id and the tool's name.
+func (w *erasing) openRequest(id string) (subject archive.Subject, named object) {
+	if version, err := w.f.Version(w.tx); err == nil && version < authority.Since {
+		return archive.Subject{}, nil
+	}
+	call := object{
+		"type": "tool_call", "id": ulid.Make().String(), "server": w.text(), "tool": "refund",
+		"arguments": object{"to": w.text()}, "reason": w.text(),
+	}
+	request := object{"id": id, "key": strings.Repeat("a", 64)}
+	_, proposed := w.act("ada", "agora.propose", object{"action": call, "voters": []string{"ben"}, "approvals": 1, "request": request})
+	named = object{"id": id, "call_sha256": w.query("gate.request", object{"id": id})["call_sha256"]}
+	return archive.Subject{Kind: "agora", ID: proposed["roundId"].(string)}, named
+}
+
+func startedRequest(w *erasing) archive.Subject {
+	subject, named := w.openRequest("started")
+	if named != nil {
+		w.act("ben", "agora.vote", object{"roundId": subject.ID, "choice": "yes", "reason": w.text()})
+		w.act("ada", "gate.start", named)
+		named["result"] = "ran"
+		w.act("ada", "gate.finish", named)
+	}
+	return subject
+}
+
+func withdrawnRequest(w *erasing) archive.Subject {
+	subject, named := w.openRequest("withdrawn")
+	if named != nil {
+		named["reason"] = w.text()
+		w.act("ada", "gate.withdraw", named)
+	}
+	return subject
+}

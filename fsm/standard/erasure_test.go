@@ -25,7 +25,7 @@ import (
 // [erasing.text] in every field that takes free text.
 var erasureCases = []func(*erasing) archive.Subject{
 	agoraRound, acpProposal, acpCall, acpRequirement, bounceRun, fastRound, reviewedRound, requiredRound,
-	emergencyRound, gatedCall, revokedCall, coalitionRoom, governedRound,
+	emergencyRound, gatedCall, revokedCall, startedRequest, withdrawnRequest, coalitionRoom, governedRound,
 }
 
 // notOnADecision are the actions of protocols with decisions that change something of the whole cluster.
@@ -40,6 +40,8 @@ var notText = []string{
 	"acp.submit requires.id", "acp.submit responsible", "acp.escalate responsible",
 	"bounce.start lenses.name", "bounce.start markers",
 	"deliberatic.certify certificate", "gate.use instead_of",
+	"agora.propose request.id", "agora.propose request.require", "gate.use request.id", "gate.use request.require",
+	"gate.start id", "gate.finish id", "gate.withdraw id",
 	"coalition.sign sig", "coalition.redact redact", "coalition.store_picture key",
 	"coalition.sign verdict.policy_id", "coalition.sign verdict.redact",
 	"coalition.submit envelopes.verdict.policy_id", "coalition.submit envelopes.verdict.redact",

@@ -185,6 +185,9 @@ func (d decision) describe() (noun string, details []string) {
 		details = append(details, d.title)
 	}
 	details = append(details, "from "+d.by)
+	if history := call.History(); history != "" {
+		details = append(details, history)
+	}
 	fields := call.Fields()
 	for _, f := range fields {
 		details = append(details, "  "+toolcall.Name(f.Name)+" = "+string(f.Value))

@@ -88,6 +88,9 @@ func markMeaning(word string) string {
 
 // Describe is one escaped line, such as `shell: npm test … in /home/kim/shop`.
 func (s Scope) Describe(tool string) string {
+	if line, ok := s.describeVarying(tool); ok {
+		return line
+	}
 	names := func(texts []string, separator string) string {
 		quoted := make([]string, len(texts))
 		for i, text := range texts {

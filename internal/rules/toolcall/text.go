@@ -23,6 +23,8 @@ type Argument struct {
 	Value json.RawMessage // with (hidden) for each hidden value
 }
 
+func (a Argument) length() int { return len(a.Name) + len(a.Value) }
+
 // Fields lists the arguments, the shortest first, so that a long text does not push a
 // path or a flag out of sight.
 func (c Call) Fields() []Argument {
@@ -33,7 +35,7 @@ func (c Call) Fields() []Argument {
 		fields = append(fields, Argument{name, markHidden(value)})
 	}
 	slices.SortFunc(fields, func(a, b Argument) int {
-		return cmp.Or(len(a.Name)+len(a.Value)-len(b.Name)-len(b.Value), cmp.Compare(a.Name, b.Name))
+		return cmp.Or(rank(a.Name)-rank(b.Name), a.length()-b.length(), cmp.Compare(a.Name, b.Name))
 	})
 	return fields
 }
@@ -42,6 +44,9 @@ func (c Call) Fields() []Argument {
 // An ellipsis marks each cut.
 func (c Call) Summary() string {
 	line := Name(Cut(c.Server, partLength)) + ": " + Name(Cut(c.Tool, partLength))
+	if history := c.History(); history != "" {
+		line += " (" + history + ")"
+	}
 	for _, f := range c.Fields() {
 		if len(line) > 4*summaryLength {
 			break

@@ -5,6 +5,7 @@ import { badge, notice } from "../ui/layout.js";
 import { text } from "../ui/text.js";
 import { timeLeft } from "../ui/time.js";
 import type { Scope, StandingApproval } from "./standing.js";
+import { readVarying, type Varying } from "./varying.js";
 
 /** Each word or path in a box of its own. One that is empty, or has spaces or quotes, is written as a JSON string. */
 const boxes = (all: string[]) => all.map((word) => html` <code class="word">${text(/^[^\s"]+$/.test(word) ? word : JSON.stringify(word))}</code>`);
@@ -31,7 +32,17 @@ const marks = new Map([
   ["(fetches)", "Only GET or HEAD requests"], ["(help)", "Only with --help or --version"],
 ]);
 
+function describeVarying({ same, any, below }: Varying, paths: string[] = []) {
+  const free = any.includes("*") ? html`<strong>any arguments</strong>` : html`<strong>any value</strong> of${boxes(any)}`;
+  const fixed = same.map((word) => html` <code class="word">${text(word)}</code>`);
+  return html`${any.length > 0 ? html`Calls with ${free}` : "The same call"}${
+    paths.length > 0 ? html`, with${boxes(below)} within${boxes(paths)}` : nothing}${
+    same.length > 0 ? html`, only with${fixed}` : nothing}`;
+}
+
 export function describeScope(tool: string, scope: Scope) {
+  const varying = readVarying(tool, scope);
+  if (varying) return describeVarying(varying, scope.paths);
   const { words = [] } = scope;
   // The caller chooses the names of arguments, so those are never marks.
   const first = scope.named ? 0 : [...words, ""].findIndex((word) => !marks.has(word));

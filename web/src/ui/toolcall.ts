@@ -2,6 +2,7 @@ import { html, nothing } from "lit";
 import { agentTitle } from "./calltitle.js";
 import "./diff.js";
 import { count, names, shorten } from "./format.js";
+import { historyOf } from "./history.js";
 import { notice } from "./layout.js";
 import { text } from "./text.js";
 import { fields, inline, inOrder, isObject, isSecret } from "./value.js";
@@ -41,11 +42,18 @@ function commandOf({ tool, arguments: args }: { tool: string; arguments?: Record
   return tool === "shell" && typeof args?.command === "string" && !isSecret(args.command) ? args.command : undefined;
 }
 
+/** For a summary: the fields of an SDK's receiver and context stand beside the arguments, and types and names are left out. */
+function withReceiver(args: Record<string, unknown>): Record<string, unknown> {
+  const bound = ["$self", "$context"].filter((name) => isObject(args[name]));
+  const inner = bound.flatMap((name) => Object.entries(args[name] as object).map(([field, value]): [string, unknown] => [`${name}.${field}`, value]));
+  return { ...Object.fromEntries(inner), ...without(args, ...bound, "$function", "$types", "$earlier") };
+}
+
 /** The arguments of a call in one line, a command or the names of files first. */
 function summarizeCall(call: { tool: string; arguments?: Record<string, unknown> }): string {
   const [command, args = {}] = [commandOf(call), call.arguments];
   const files = /^(read|edit)$/.test(call.tool) && Array.isArray(args.paths) ? args.paths.map((path) => brief(path).split("/").pop()).join(", ") : "";
-  if (command === undefined) return shorten([files, summarize(args)].filter(Boolean).join(" · "), 200);
+  if (command === undefined) return shorten([historyOf(args), files, summarize(withReceiver(args))].filter(Boolean).join(" · "), 200);
   return shorten([command.trim().replaceAll("\n", " ↵ "), summarize(without(args, "command"))].filter(Boolean).join(" · "), 200);
 }
 
@@ -129,7 +137,9 @@ export function callArguments(call: ToolCall) {
   const { edits, rest } = readEdits(command === undefined ? call : { ...call, arguments: without(call.arguments, "command") });
   const has = (object: object) => Object.keys(object).length > 0;
   const secrets = secretPaths(call.arguments);
-  return html`${command === undefined ? nothing : html`<pre class="command"><code>${text(command)}</code></pre>`}
+  const history = historyOf(call.arguments);
+  return html`${history ? notice("warn", html`${text(history)}`, "The earlier decisions are under $earlier. An approval lets the call run once more.") : nothing}
+  ${command === undefined ? nothing : html`<pre class="command"><code>${text(command)}</code></pre>`}
   ${has(rest) ? fields(rest) : nothing} ${has(call.arguments) ? nothing : html`<p class="muted">The call has no arguments.</p>`}
   ${edits.map((edit) => html`<dd-diff .label=${edit.label} .earlier=${edit.earlier} .later=${edit.later} ?whole=${edit.whole}></dd-diff>`)}
   ${secrets.length > 0 ? notice("warn", html`Hidden from you: ${text(names(secrets))}`, "The requester keeps these values secret. An approval covers them, although the approvers cannot see them.") : nothing}

@@ -152,6 +152,9 @@ func (r request) print(w io.Writer) {
 		if r.Call.Title != "" {
 			head = r.Call.Title + "\n" + head
 		}
+		if history := (toolcall.Call{Arguments: r.content}).History(); history != "" {
+			head += " (" + history + ")"
+		}
 	} else if isRound(r.Ask) {
 		head = "Round " + toolcall.Escape(ucd.Quote(r.Title))
 	}

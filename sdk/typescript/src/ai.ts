@@ -1,83 +1,74 @@
 // The adapter for the Vercel AI SDK. See docs/reference/frameworks.md.
-import type { ModelMessage, ToolApprovalResponse, ToolApprovalStatus, ToolExecutionOptions, ToolSet } from "ai";
-import { Attempt, type Decision } from "./approval.js";
-import { copy, shown } from "./arguments.js";
-import { canonical } from "./canonical.js";
+import type { ModelMessage, ToolApprovalStatus, ToolExecutionOptions, ToolSet } from "ai";
+import { resumed } from "./ai-history.js";
+import { GuardedTool, type RunOptions } from "./ai-tool.js";
 import type { Client } from "./client.js";
-import { InputError, PendingError } from "./errors.js";
-import { runApproved } from "./guard.js";
-import { termsOf, type Rule } from "./rule.js";
+import { InputError } from "./errors.js";
+import { checked, type Policy } from "./policy.js";
 
-type ToolApproval = (input: unknown, options: { toolCallId: string; messages: ModelMessage[] }) => Promise<ToolApprovalStatus>;
+export type { RunOptions };
 
-const partsOf = (messages: readonly ModelMessage[]) => messages.flatMap((message) => (typeof message.content === "string" ? [] : [...message.content]));
+export interface ApprovalsOptions extends RunOptions {
+  /** Whether an undecided call ends the run with a tool-approval-request. Otherwise the run waits. */
+  pause?: boolean;
+}
 
-/** Puts an approval in front of the tools that have a rule. With `pause`, an undecided call ends the run with a tool-approval-request. */
+type ToolApproval = (
+  input: unknown,
+  options: { toolCallId: string; messages: ModelMessage[]; toolContext?: unknown },
+) => Promise<ToolApprovalStatus>;
+
+type Execute = (input: unknown, options: ToolExecutionOptions<unknown>) => unknown;
+
+/** Puts an approval in front of the tools that have a rule. */
 export class Approvals {
   constructor(
     private readonly client: Client,
-    private readonly rules: Readonly<Record<string, Rule>>,
-    private readonly options: { pause?: boolean } = {},
+    private readonly rules: Readonly<Record<string, Policy>>,
+    private readonly options: ApprovalsOptions = {},
   ) {
-    for (const rule of Object.values(rules)) termsOf(rule, client.id);
+    for (const rule of Object.values(rules)) if (typeof rule !== "function") checked(rule, client.id);
   }
 
-  /** Returns the options `tools` and `toolApproval` of generateText, streamText and ToolLoopAgent. */
-  apply<T extends ToolSet>(given: T): { tools: T; toolApproval: { [Name in keyof T]?: ToolApproval } } {
+  /**
+   * Returns the options `tools` and `toolApproval` of generateText, streamText and ToolLoopAgent.
+   * `options` replace those of the constructor, for example with the thread of one run.
+   */
+  apply<T extends ToolSet>(given: T, options: RunOptions = {}): { tools: T; toolApproval: { [Name in keyof T]?: ToolApproval } } {
     const [tools, toolApproval] = [{ ...given } as ToolSet, {} as Record<string, ToolApproval>];
-    const session = this.client["session"];
-    for (const [name, rule] of Object.entries(this.rules)) {
-      const tool = Object.hasOwn(given, name) ? given[name] : undefined;
-      const execute = tool?.execute?.bind(tool) as ((input: unknown, options: ToolExecutionOptions<unknown>) => unknown) | undefined;
-      if (!tool || !execute) throw new InputError("bad_rule", `there is a rule for ${name}, and no such tool with an execute function`, "correct the rule's name");
-      const waitMs = this.options.pause ? 0 : Infinity;
-      const attempt = (input: unknown, callId: string, signal?: AbortSignal) => new Attempt(session, name, input as object, { ...rule, callId, waitMs, signal });
-      const keyOf = (input: unknown, callId: string) => canonical([shown(input), callId]);
-      // The uses of standing approvals that toolApproval has made, by the messages of their step.
-      const covered = new WeakMap<ModelMessage[], Map<string, Decision>>();
-
-      // The history can say anything, so execute itself gets the approval.
-      const guarded = async (input: unknown, options: ToolExecutionOptions<unknown>) => {
-        const [kept, key] = [copy(input), keyOf(input, options.toolCallId)];
-        const standing = covered.get(options.messages)?.get(key);
-        covered.get(options.messages)?.delete(key);
-        return runApproved(session, standing ?? (await attempt(kept, options.toolCallId, options.abortSignal).decide()), () => lastOf(execute(kept, options)));
-      };
-      tools[name] = { ...tool, execute: guarded };
-
+    for (const [name, policy] of Object.entries(this.rules)) {
+      const tool = guardable(given, name, policy);
+      const execute = tool.execute?.bind(tool) as Execute;
+      const guarded = new GuardedTool(this.client, name, policy, { ...this.options, ...options });
+      const run: Execute = (input, options) => guarded.run(input, options, (kept) => lastOf(execute(kept, options)));
+      tools[name] = { ...tool, execute: run };
       if (!this.options.pause) continue;
-      toolApproval[name] = async (input, { toolCallId, messages }) => {
-        try {
-          const [key, uses] = [keyOf(input, toolCallId), covered.get(messages) ?? new Map<string, Decision>()];
-          uses.delete(key);
-          const decision = await attempt(input, toolCallId).decide(false);
-          if (decision.outcome === "standing") covered.set(messages, uses.set(key, decision));
-          return "not-applicable";
-        } catch (error) {
-          if (error instanceof InputError) return "not-applicable"; // execute tells the model
-          // A resumed run cannot pause again. It fails before any tool runs, and its messages stay valid.
-          if (!(error instanceof PendingError) || resumes(messages, toolCallId)) throw error;
-          return { type: "user-approval", reason: error.message };
-        }
-      };
+      toolApproval[name] = (input, options) => guarded.look(input, { ...options, context: options.toolContext });
     }
-    return { tools: tools as T, toolApproval: toolApproval };
+    return { tools: tools as T, toolApproval };
   }
 
-  /** Returns the messages with which a paused run continues. While a call is undecided, that run throws PendingError. */
+  /**
+   * Returns the messages with which a paused run continues, including any that were added while it waited.
+   * While a call is undecided, that run throws PendingError.
+   */
   resume(messages: readonly ModelMessage[]): ModelMessage[] {
-    const parts = partsOf(messages);
-    const guarded = new Set(parts.map((part) => part.type === "tool-call" && Object.hasOwn(this.rules, part.toolName) && part.toolCallId));
-    const answered = new Set(parts.map((part) => part.type === "tool-approval-response" && part.approvalId));
-    const content = parts.flatMap((part): ToolApprovalResponse[] =>
-      part.type === "tool-approval-request" && guarded.has(part.toolCallId) && !answered.has(part.approvalId) ? [{ type: "tool-approval-response", approvalId: part.approvalId, approved: true }] : []);
-    return content.length ? [...messages, { role: "tool", content }] : [...messages];
+    return resumed(messages, (tool) => Object.hasOwn(this.rules, tool));
   }
 }
 
-function resumes(messages: ModelMessage[], toolCallId: string): boolean {
-  const requests = new Set(partsOf(messages).map((part) => part.type === "tool-approval-request" && part.toolCallId === toolCallId && part.approvalId));
-  return partsOf(messages.slice(-1)).some((part) => part.type === "tool-approval-response" && requests.has(part.approvalId));
+function guardable(tools: ToolSet, name: string, policy: Policy): ToolSet[string] {
+  const tool = Object.hasOwn(tools, name) ? tools[name] : undefined;
+  if (!tool?.execute) {
+    const message = `there is a rule for ${name}, and no such tool with an execute function`;
+    throw new InputError("bad_rule", message, "correct the rule's name");
+  }
+  // Where the function returned null, `resume` would answer for the person whom needsApproval asks.
+  if (typeof policy === "function" && tool.needsApproval) {
+    const message = `${name} has both needsApproval and a function as its rule`;
+    throw new InputError("bad_rule", message, "put the condition of needsApproval into that function");
+  }
+  return tool;
 }
 
 /** The result of a tool. One that streams gives its last value. */

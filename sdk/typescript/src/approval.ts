@@ -1,5 +1,5 @@
 // Asks for the approval of one tool call, by the gate's rules. See docs/reference/approvals.md.
-import { scopeOf, shown, type Described } from "./arguments.js";
+import type { Described } from "./arguments.js";
 import { canonical, hashOf } from "./canonical.js";
 import type { Decision, Objection, Result, ToolCall as Call } from "./decision.js";
 import { DeliberdError, InputError, PendingError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
@@ -10,6 +10,7 @@ import { ulid } from "./keys.js";
 import { boundId, checkUnspent, scopeOfKey, spend } from "./once.js";
 import type { Proof, Verified } from "./proof.js";
 import { expectedOf, termsOf, type Rule, type Terms } from "./rule.js";
+import { scopeOf } from "./scope.js";
 import type { Session } from "./session.js";
 import type { AgoraGetResult, GateGetResult, GateHoldResult, GateStandingItem, GateUseResult, RegistryDomainResult } from "./types.js";
 
@@ -89,7 +90,7 @@ export class Attempt {
     this.#terms = termsOf(rule, this.#me);
     const names = { server: rule.server ?? this.#me, tool, ...(rule.reason && { reason: rule.reason }) };
     if (!Object.values(names).every((name) => name && typeof name === "string")) throw new InputError("malformed", "tool, server and reason are not all strings", "correct the call");
-    this.#call = { type: "tool_call", ...names, arguments: shown(args) };
+    this.#call = { type: "tool_call", ...names, arguments: args as Call["arguments"] };
     this.#key = hashOf(JSON.parse(canonical([this.#call, this.#terms, callId ?? null, ...(rule.keys ? [scopeOfKey(callId)] : [])])));
     [this.#expected, this.#waitMs, this.#options] = [expectedOf(rule, this.#terms), waitMs, { signal, verify: true }];
     // The cluster checks neither of these two, so a release could end the only round that can meet them.
@@ -200,7 +201,7 @@ export class Attempt {
 
   /** Replaces the call's round with the use of a standing approval that has been given meanwhile, if the cluster lets it. */
   async #release(call: Call, subject: string): Promise<Decision | undefined> {
-    const part = scopeOf(call.arguments);
+    const part = await scopeOf({ ...call, unseen: "" }, true);
     if (!this.#expected.standing || !this.#releasable || !part) return undefined;
     const releasing = { server: call.server, tool: call.tool, terms_sha256: await this.#termsHash(), run: this.session.run, parts: [part] };
     try {
@@ -220,7 +221,7 @@ export class Attempt {
 
   /** Sends gate.use with `more`, and returns the decision if a standing approval covers the call. */
   async #useStanding(call: Call, more: Record<string, string>): Promise<Decision | undefined> {
-    const scope = scopeOf(call.arguments);
+    const scope = await scopeOf({ ...call, unseen: "" }, true);
     if (!this.#expected.standing || !scope) return undefined;
     const offer = { run: this.session.run, parts: [scope], scopes: [scope], timeout_ms: this.#terms.timeoutMs };
     const body = { ...offer, call, terms_sha256: await this.#termsHash(), ...more };

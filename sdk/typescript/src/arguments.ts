@@ -1,7 +1,15 @@
-// A call's arguments, as the approvers see them and as a standing approval compares them.
-import { canonical, isPlain } from "./canonical.js";
+// Describes a call: all that decides what it does, as the approvers see it. See docs/reference/sdk-calls.md.
+import { hashOf } from "./canonical.js";
+import { copy } from "./copy.js";
 import { InputError } from "./errors.js";
+import { warnOfInstance } from "./instances.js";
+import { hide, markLarge, markSecrets } from "./secrets.js";
 import type { Settings } from "./settings.js";
+import { partsOf, sameShape, type Shape } from "./shape.js";
+import { show } from "./shown.js";
+import { Reader, type Converter } from "./values.js";
+
+export type { Converter };
 
 /** A call with its real values, as the functions for a rule, an id or a context get it. */
 export interface Call<A = Record<string, unknown>> {
@@ -12,9 +20,6 @@ export interface Call<A = Record<string, unknown>> {
   readonly thread?: string | undefined;
 }
 
-/** Returns what approvers see in place of a value, or undefined for a value that it does not know. */
-export type Converter = (value: object) => unknown;
-
 export interface Described {
   readonly tool: string;
   /** JSON as the approvers see it, with the $ fields. */
@@ -23,25 +28,28 @@ export interface Described {
   readonly unseen: string;
 }
 
-export interface DescribeOptions {
-  server: string;
+/** How the values of a call are read. */
+export interface ReadOptions {
   converter?: Converter | undefined;
-  /** Patterns for the names of secret arguments. */
-  secrets?: readonly string[] | undefined;
-  /** Whether a function runs with these very values. Only then is `unseen` computed. */
+  /** Whether a function runs with these very values, which are then a private copy. Only then is `unseen` computed. */
   exact?: boolean;
+  /** Whether the order of the arguments' keys is left out, because they have been stored as JSON. */
+  unordered?: boolean;
+  /** Tells the function apart from others with the tool's name. */
+  function?: string | undefined;
   receiver?: unknown;
   context?: unknown;
   thread?: string | undefined;
 }
 
-/** Describes a call. It reads all values before it returns its promise, so a later change has no effect. */
-export async function describe(identity: Pick<Settings, "signer">, tool: string, args: unknown, options: DescribeOptions): Promise<Described> {
-  const fields = Object.entries(shown(args)).map(([name, value]): [string, unknown] => [reserved.test(name) ? `$${name}` : name, value]);
-  const bound = shown({ $self: options.receiver, $context: options.context, $thread: options.thread });
-  await identity.signer();
-  return { tool, arguments: { ...Object.fromEntries(fields), ...bound }, unseen: "" };
+/** How they are shown. */
+export interface ShowOptions {
+  server: string;
+  /** Patterns for the names of secret arguments. */
+  secrets?: readonly string[] | undefined;
 }
+
+type Identity = Pick<Settings, "signer">;
 
 const reserved = /^\$+(function|self|closure|context|thread|types|earlier)$/;
 
@@ -57,44 +65,67 @@ export function ownArguments(described: Record<string, unknown>): Record<string,
   return Object.fromEntries(own.map(([field, value]) => [ownName(field), value]));
 }
 
-/** Copies arguments, so that the function gets what was approved. `convert` may replace each Date. */
-export function copy<T>(value: T, convert = (date: Date): unknown => new Date(date), depth = 0): T {
-  if (value instanceof Date) return convert(value) as T;
-  if (depth > 64) return value; // canonical refuses it
-  if (Array.isArray(value)) return value.map((item: unknown) => copy(item, convert, depth + 1)) as T;
-  return isPlain(value) ? (Object.fromEntries(Object.entries(value).map(([name, item]) => [name, copy(item, convert, depth + 1)])) as T) : value;
+/** Describes a call. It reads all values before it returns its promise, so a later change has no effect. */
+export async function describe(identity: Identity, tool: string, args: unknown, options: ReadOptions & ShowOptions): Promise<Described> {
+  return new Snapshot(tool, options.exact ? args : copy(args), options).describe(identity, options);
 }
 
-/** A copy in JSON, which the caller cannot change while it waits. */
-export function shown(args: unknown): Record<string, unknown> {
-  if (!isPlain(args)) throw new InputError("malformed", "the arguments are not one plain object", "give them by name, such as { cents: 7 }");
-  return Object.fromEntries(Object.entries(copy(args, (date) => date.toJSON())).flatMap(([name, value]) => {
-    try {
-      return Object.entries(JSON.parse(canonical({ [name]: value })) as object);
-    } catch (error) {
-      throw error instanceof InputError ? new InputError(error.code, `argument ${JSON.stringify(name)}: ${error.message}`, error.fix) : error;
+/** The values of a call at one moment. */
+export class Snapshot {
+  readonly #own: Shape;
+  readonly #around = new Map<string, Shape>();
+  readonly #exact: boolean;
+
+  /** Throws InputError for arguments that cannot be described. */
+  constructor(private readonly tool: string, args: unknown, options: ReadOptions) {
+    const { converter, exact = false, unordered = false, receiver, context, thread } = options;
+    const reader = new Reader(converter, exact);
+    this.#exact = exact;
+    this.#own = readArguments(reader, args, !unordered);
+    const around = { $function: options.function, $self: receiver, $context: context, $thread: thread };
+    for (const [name, value] of Object.entries(around)) {
+      if (value !== undefined) this.#around.set(name, reader.surrounding(value));
     }
-  }));
-}
-
-export interface Scope {
-  words?: string[];
-  prefix?: boolean;
-  named?: boolean;
-  paths?: string[];
-}
-
-/** The calls that are like this one: the same tool, with the same absolute paths or paths below them. Undefined: there is no offer. */
-export function scopeOf(args: Record<string, unknown>): Scope | undefined {
-  const [words, paths] = [[] as string[], new Set<string>()];
-  for (const name of Object.keys(args).sort()) {
-    const items = [args[name]].flat();
-    const found = items.filter((item): item is string => typeof item === "string" && /^([A-Za-z]:)?[/\\]/.test(item));
-    if (!found.length) continue;
-    if (found.length < items.length) return undefined;
-    words.push(name);
-    for (const path of found) paths.add(path);
   }
-  if (paths.size > 16 || [...paths].some((path) => /[\\\n*]|\/\.{0,2}(\/|$)/.test(path))) return undefined;
-  return { named: true, ...(words.length > 0 && { words, paths: [...paths].sort() }) };
+
+  equals(other: Snapshot): boolean {
+    return sameShape(this.#own, other.#own) && sameShape({ value: this.#around }, { value: other.#around });
+  }
+
+  async describe(identity: Identity, { server, secrets = [] }: ShowOptions): Promise<Described> {
+    markSecrets(this.#own, secrets, "none");
+    if (this.#own.secret) throw new InputError("malformed", "the name of an argument looks like a credential", "rename it");
+    for (const name of ["$self", "$context"]) markSurrounding(this.#around.get(name), secrets);
+    const own = partsOf(this.#own).map(([name, part]): [string, Shape] => [reserved.test(name) ? `$${name}` : name, part]);
+    const call = { ...this.#own, value: new Map([...own, ...this.#around]) };
+    warnOfInstances(call);
+    const hidden = async (path: readonly string[], text: string) => hide(await identity.signer(), server, this.tool, path, text);
+    const { json, types, notes } = await show(call, [], hidden);
+    return {
+      tool: this.tool,
+      arguments: { ...(json as object), ...(types.length > 0 && { $types: Object.fromEntries(types) }) },
+      unseen: this.#exact && notes.length ? await hashOf(notes) : "",
+    };
+  }
+}
+
+function readArguments(reader: Reader, args: unknown, ordered: boolean): Shape {
+  const shape = typeof args === "object" && args !== null ? reader.arguments(args, ordered) : undefined;
+  const isNamed = shape?.value instanceof Map && shape.type !== "instance" && !shape.secret && !(args instanceof Map);
+  if (shape && isNamed) return shape;
+  throw new InputError("malformed", "the arguments are not one object with fields", "give them by name, such as { cents: 7 }");
+}
+
+/** The log is permanent, and a program has not chosen to publish its receivers and contexts. */
+function markSurrounding(shape: Shape | undefined, secrets: readonly string[]): void {
+  if (!shape) return;
+  markSecrets(shape, secrets, "surroundings");
+  markLarge(shape);
+}
+
+function warnOfInstances(shape: Shape): void {
+  const advice = "to name it, give it a describeAs method or give the client a converter";
+  if (shape.instance) warnOfInstance(`a value of the type ${shape.instance}`, advice);
+  if (shape.behind) warnOfInstances(shape.behind);
+  for (const [, part] of partsOf(shape)) warnOfInstances(part);
 }

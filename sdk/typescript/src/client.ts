@@ -1,12 +1,11 @@
-import { Attempt, report, type ApproveOptions, type AttemptOptions, type Decision, type Result } from "./approval.js";
-import { copy, type Converter } from "./arguments.js";
+import { Attempt, report, type ApproveOptions, type Decision, type Result } from "./approval.js";
+import { describe, type Converter } from "./arguments.js";
 import { follow, type EventOptions } from "./events.js";
-import { runApproved } from "./guard.js";
+import { guard, type Guarded, type GuardOptions, type GuardPolicy } from "./guard.js";
 import { requests, type InboxOptions, type Request } from "./inbox.js";
 import type { Action } from "./keys.js";
 import { Methods } from "./methods.js";
 import type { LogEvent, Verified } from "./proof.js";
-import { termsOf, type Rule } from "./rule.js";
 import { Session, type Answer, type CallOptions } from "./session.js";
 import { findSettings, type Sources } from "./settings.js";
 
@@ -34,16 +33,17 @@ export class Client extends Methods {
    * The same call continues an open request, also from another process, and only one attempt gets its approval.
    */
   async approve(tool: string, args: object, options: ApproveOptions): Promise<Decision> {
-    return new Attempt(this.session, tool, args, options).decide();
+    const { server = this.id, secrets } = options;
+    const described = await describe(this.session.settings, tool, args, { server, secrets, converter: this.session.converter });
+    return new Attempt(this.session, tool, described.arguments, options).decide();
   }
 
-  /** Wraps a function of one object: each call runs only after its approval, and otherwise throws DeliberdError. */
-  guard<A extends object, R>(tool: string, run: (args: A) => R, { waitMs, ...rule }: Rule & Pick<AttemptOptions, "waitMs">): (args: A, options?: AttemptOptions) => Promise<Awaited<R>> {
-    termsOf(rule, this.id); // a mistake shows when the function is wrapped
-    return async (args, { callId, signal, waitMs: ownWaitMs = waitMs } = {}): Promise<Awaited<R>> => {
-      const kept = copy(args);
-      return runApproved(this.session, await this.approve(tool, kept, { ...rule, callId, signal, waitMs: ownWaitMs }), () => run(kept));
-    };
+  /**
+   * Wraps a function of one object: each call runs only after its approval, and otherwise throws DeliberdError.
+   * The rule may be a function of the call, which returns null for a call that needs no approval.
+   */
+  guard<A extends object, R>(tool: string, run: (args: A) => R, rule: GuardPolicy<A>, options: GuardOptions<A> = {}): Guarded<A, R> {
+    return guard(this.session, tool, run, rule, options);
   }
 
   /** Tells the approvers how the call has ended. A failure to do so is ignored. */

@@ -1,4 +1,5 @@
 export type { ApproveOptions, AttemptOptions } from "./approval.js";
+export type { Call } from "./arguments.js";
 export { canonical } from "./canonical.js";
 export { Client, type ClientOptions } from "./client.js";
 export { AlreadyStartedError, currentApproval, NotApprovedError } from "./decision.js";
@@ -6,10 +7,13 @@ export type { Decision, Objection, Reason, Result, Status } from "./decision.js"
 export { DeliberdError, InputError, PendingError, ProofError, RefusedError, UnavailableError } from "./errors.js";
 export type { EventOptions } from "./events.js";
 export { requireApproval, type Expected } from "./expected.js";
+export type { GuardOptions } from "./guard.js";
 export type { InboxOptions, Request } from "./inbox.js";
 export type { Action, Signer } from "./keys.js";
 export { Verifier, type LogEvent, type Proof, type Verified } from "./proof.js";
 export type { Rule } from "./rule.js";
+export { Secret } from "./secrets.js";
 export type { Answer, CallOptions } from "./session.js";
 export type { IdentityFile } from "./settings.js";
 export type * from "./types.js";
+export { describeAs, type Converter } from "./values.js";

@@ -1,0 +1,72 @@
+// Finds the calls that wait in the messages of a run of the Vercel AI SDK, and prepares the messages to go on.
+import type { ModelMessage, ToolApprovalRequest, ToolApprovalResponse, ToolModelMessage } from "ai";
+
+/** A call for which a run has paused, and which has no result yet. */
+export interface Paused {
+  tool: string;
+  request: ToolApprovalRequest;
+}
+
+/** The last assistant message that has such calls, and the tool messages up to the next one. */
+interface Step {
+  at: number;
+  paused: Paused[];
+  results: ToolModelMessage[];
+}
+
+const partsOf = (messages: readonly ModelMessage[]) => {
+  return messages.flatMap((message) => (typeof message.content === "string" ? [] : [...message.content]));
+};
+
+const isTool = (message: ModelMessage): message is ToolModelMessage => message.role === "tool";
+
+/** Models reuse call ids, so a call, its request and its result belong together only within one step. */
+function openStep(messages: readonly ModelMessage[]): Step | undefined {
+  let end = messages.length;
+  for (const [at, message] of [...messages.entries()].reverse()) {
+    if (message.role !== "assistant") continue;
+    const parts = partsOf([message]);
+    // A message without calls, such as a note that the call still waits, does not end the step before it.
+    if (!parts.some((part) => part.type === "tool-call")) continue;
+    const results = messages.slice(at + 1, end).filter(isTool);
+    const done = new Set(partsOf([message, ...results]).map((part) => part.type === "tool-result" && part.toolCallId));
+    const tools = new Map(parts.flatMap((part) => (part.type === "tool-call" ? [[part.toolCallId, part.toolName]] : [])));
+    const requests = parts.filter((part) => part.type === "tool-approval-request");
+    const open = requests.filter(({ toolCallId }) => !done.has(toolCallId));
+    const paused = open.map((request) => ({ tool: tools.get(request.toolCallId) ?? "", request }));
+    if (paused.length) return { at, paused, results };
+    end = at;
+  }
+  return undefined;
+}
+
+export const pausedCalls = (messages: readonly ModelMessage[]): Paused[] => openStep(messages)?.paused ?? [];
+
+/** The request of the call that a run with these messages resumes. Undefined for a call that the model has just made. */
+export function resumedRequest(messages: readonly ModelMessage[], toolCallId: string): ToolApprovalRequest | undefined {
+  const answered = new Set(partsOf(messages.slice(-1)).map((part) => part.type === "tool-approval-response" && part.approvalId));
+  const requests = pausedCalls(messages).map(({ request }) => request);
+  return requests.find((request) => request.toolCallId === toolCallId && answered.has(request.approvalId));
+}
+
+/**
+ * Lets the framework try the paused calls of guarded tools. It reads responses only in the last message, and allows no
+ * user's message between a call and its result. So the paused step moves behind what has been said since.
+ */
+export function resumed(messages: readonly ModelMessage[], isGuarded: (tool: string) => boolean): ModelMessage[] {
+  const step = openStep(messages);
+  if (!step?.paused.some(({ tool }) => isGuarded(tool))) return [...messages];
+  const open = new Set(step.paused.map(({ request }) => request.approvalId));
+  const isResponse = (part: { type: string; approvalId?: string }): part is ToolApprovalResponse => {
+    return part.type === "tool-approval-response" && open.has(part.approvalId ?? "");
+  };
+  const given = step.results.flatMap(({ content }) => content.filter(isResponse));
+  const added = step.paused
+    .filter(({ tool, request }) => isGuarded(tool) && !given.some(({ approvalId }) => approvalId === request.approvalId))
+    .map(({ request }): ToolApprovalResponse => ({ type: "tool-approval-response", approvalId: request.approvalId, approved: true }));
+  const results = step.results
+    .map((message) => ({ ...message, content: message.content.filter((part) => !isResponse(part)) }))
+    .filter(({ content }) => content.length);
+  const others = messages.filter((message, at) => at < step.at || (at > step.at && !step.results.some((own) => own === message)));
+  return [...others, ...messages.slice(step.at, step.at + 1), ...results, { role: "tool", content: [...given, ...added] }];
+}

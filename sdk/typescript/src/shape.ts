@@ -1,0 +1,47 @@
+// A snapshot of a value, with all that a function can observe of it.
+
+/**
+ * How far a value may hold credentials that nobody has marked: not if the program has chosen to show it, perhaps if it
+ * is an object's state, and more likely in a receiver or a context.
+ */
+export type Care = "none" | "object" | "surroundings";
+
+export interface Shape {
+  /** A Map is shown as an object. Bytes and a Blob are shown by size and hash. */
+  value: null | boolean | number | string | Shape[] | Map<string, Shape> | Uint8Array | Blob;
+  /** The exact type, if the JSON does not give it. */
+  type?: string | undefined;
+  /** Facts that nobody needs to read, such as the order of keys. */
+  notes?: string[];
+  /** The state that toJSON leaves out. It is bound, and never shown. */
+  behind?: Shape;
+  /** Only a keyed hash is shown. */
+  secret?: boolean;
+  /** The type of what marks it as secret, which may be shown. */
+  wrapper?: string;
+  /** Absent if it is that of the value around it. */
+  care?: Care | undefined;
+  /** The type of the object, if its identity is part of the shape. */
+  instance?: string;
+}
+
+/** The parts of a shape, with their steps in a JSON pointer. */
+export function partsOf({ value }: Shape): [string, Shape][] {
+  if (value instanceof Map) return [...value];
+  return Array.isArray(value) ? value.map((item, index) => [String(index), item]) : [];
+}
+
+export function sameShape(a: Shape | undefined, b: Shape | undefined): boolean {
+  if (!a || !b) return a === b;
+  if (a.type !== b.type || a.wrapper !== b.wrapper) return false;
+  if (a.notes?.join("\n") !== b.notes?.join("\n") || !sameShape(a.behind, b.behind)) return false;
+  const [first, second] = [a.value, b.value];
+  if (first instanceof Uint8Array && second instanceof Uint8Array) {
+    return first.length === second.length && first.every((byte, index) => byte === second[index]);
+  }
+  const bothLists = Array.isArray(first) && Array.isArray(second);
+  if (!bothLists && !(first instanceof Map && second instanceof Map)) return first === second;
+  const [parts, others] = [partsOf(a), partsOf(b)];
+  if (parts.length !== others.length) return false;
+  return parts.every(([step, part], index) => step === others[index]?.[0] && sameShape(part, others[index][1]));
+}

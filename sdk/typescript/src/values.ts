@@ -1,0 +1,289 @@
+// Reads JavaScript's values into shapes. See docs/reference/sdk-calls.md.
+import { isIndex, Unread, type Content } from "./builtins.js";
+import { isError, isProxy, kindOf, type Kind } from "./classes.js";
+import { keysOf, propertyOf } from "./copy.js";
+import { InputError } from "./errors.js";
+import { instanceOf } from "./instances.js";
+import { Secret } from "./secrets.js";
+import type { Shape } from "./shape.js";
+
+/** The key of a method that returns what the approvers see in place of its object. */
+export const describeAs: unique symbol = Symbol.for("deliberd.describe");
+
+/** Returns what the approvers see in place of an instance of a class, or undefined for one that it does not know. */
+export type Converter = (value: object) => unknown;
+
+/** That of canonical JSON. */
+const maxDepth = 64;
+/** The parts of one call. Shared parts count each time, so few objects can make very many. */
+const maxParts = 200_000;
+
+/** Where a value is. */
+interface Place {
+  /** The objects that contain it. */
+  readonly above: readonly object[];
+  /** Whether an instance of a class here shows its properties even if some of its state cannot be read. */
+  readonly open: boolean;
+  /** Whether the objects in a literal here are open too. Those of arguments are, and those of a receiver are not. */
+  readonly opens: boolean;
+  /** Whether an object around it is bound by its instance if this value has to be. */
+  readonly enclosed: boolean;
+  /** Whether the order of keys counts. */
+  readonly ordered: boolean;
+}
+
+/** Ends the reading of an object that is then bound by its instance. */
+class Unreadable extends Error {}
+
+class TooLarge extends InputError {
+  constructor(what: string) {
+    super("malformed", `a value that ${what} cannot be signed`, "pass less, or give it a describeAs method");
+  }
+}
+
+/** Reads the values of one call, so that it can tell which objects they share. */
+export class Reader {
+  /** Numbers the objects in the order in which they were first met. */
+  readonly #met = new Map<object, number>();
+  #parts = 0;
+
+  constructor(
+    private readonly converter: Converter | undefined,
+    /** Without it, what JSON.stringify ignores is ignored: undefined fields, the sign of zero and a null prototype. */
+    private readonly exact: boolean,
+  ) {}
+
+  arguments(value: object, ordered: boolean): Shape {
+    return this.#read(value, { above: [], open: true, opens: true, enclosed: false, ordered });
+  }
+
+  /** Reads a receiver or a context. The program has not chosen all that these hold, so nothing in them is refused. */
+  surrounding(value: unknown): Shape {
+    const place = { above: [], open: true, opens: false, enclosed: false, ordered: true };
+    if (Object(value) !== value) return this.#read(value, place);
+    return this.#orInstance(value as object, () => this.#read(value, place));
+  }
+
+  #read(value: unknown, place: Place): Shape {
+    this.#count(1);
+    if (typeof value === "symbol") return this.#symbol(value, place);
+    if (Object(value) !== value) return scalar(value, this.exact);
+    const object = value as object;
+    const cycle = place.above.lastIndexOf(object);
+    if (cycle >= 0) return { type: "cycle", value: new Map([["$cycle", { value: place.above.length - cycle }]]) };
+    if (place.above.length >= maxDepth) throw new TooLarge(`is nested more than ${maxDepth} levels deep`);
+    const earlier = this.#met.get(object);
+    if (earlier === undefined) this.#met.set(object, this.#met.size);
+    const shape = this.#object(object, { ...place, above: [...place.above, object] });
+    return earlier === undefined ? shape : noted(shape, `same as ${earlier}`);
+  }
+
+  #count(parts: number): void {
+    this.#parts += parts;
+    if (this.#parts > maxParts) throw new TooLarge(`has more than ${maxParts} parts`);
+  }
+
+  #symbol(symbol: symbol, place: Place): Shape {
+    const key = Symbol.keyFor(symbol);
+    if (key !== undefined) return typed("Symbol.for", scalar(key, true));
+    const name = symbol.description?.replace(/^Symbol\./, "") ?? "";
+    if (Reflect.get(Symbol, name) === symbol) return { type: "symbol", value: `Symbol.${name}` };
+    return bound(symbol, symbol.toString().toWellFormed(), place);
+  }
+
+  #object(value: object, place: Place): Shape {
+    if (value instanceof Unread) return { value: value.blob };
+    if (value instanceof Secret) return secret(this.#read(value.value, place));
+    const kind = kindOf(value);
+    const replacement = this.#convert(value, kind);
+    if (replacement !== undefined) return { care: "none", ...typed(`${nameOf(kind)} described`, this.#read(replacement, place)) };
+    if (isProxy(value)) return bound(value, "Proxy", place);
+    if (kind.custom) return this.#instance(value, kind, place);
+    return kind.opaque ? bound(value, nameOf(kind), place) : this.#state(value, kind, { ...place, open: place.opens });
+  }
+
+  #convert(value: object, kind: Kind): unknown {
+    let replacement = kind.name === undefined ? undefined : this.converter?.(value);
+    const method: unknown = Reflect.get(value, describeAs);
+    if (replacement === undefined && typeof method === "function") replacement = method.call(value);
+    return replacement === value ? undefined : replacement;
+  }
+
+  /** Reads an instance of one of the program's classes. */
+  #instance(value: object, kind: Kind, place: Place): Shape {
+    const state = this.#properties(value, kind, place);
+    const toJSON: unknown = Reflect.get(value, "toJSON");
+    if (typeof toJSON !== "function" || kind.builtin) return state;
+    const json: unknown = toJSON.call(value);
+    if (json === value) return state;
+    return { ...typed(nameOf(kind), this.#read(json, { ...place, open: false })), behind: state };
+  }
+
+  #properties(value: object, kind: Kind, place: Place): Shape {
+    const inside = { ...place, open: false, opens: false };
+    if (!place.open) {
+      if (kind.opaque) return bound(value, nameOf(kind), place);
+      const read = () => this.#state(value, kind, { ...inside, enclosed: true });
+      return place.enclosed ? read() : this.#orInstance(value, read);
+    }
+    if (!kind.opaque) return this.#state(value, kind, inside);
+    if (kind.base !== "Object" || Array.isArray(value)) return bound(value, nameOf(kind), place);
+    return withInstance(this.#state(value, kind, inside), value, nameOf(kind));
+  }
+
+  /** If `read` fails, what it has met so far must leave no trace, because that may differ from call to call. */
+  #orInstance(value: object, read: () => Shape): Shape {
+    const [parts, met] = [this.#parts, this.#met.size];
+    try {
+      return read();
+    } catch (error) {
+      if (!(error instanceof Unreadable || error instanceof TooLarge)) throw error;
+      for (const [object, number] of this.#met) if (number >= met) this.#met.delete(object);
+      this.#parts = parts;
+      return bound(value, nameOf(kindOf(value)), { enclosed: false });
+    }
+  }
+
+  /** Reads the content and the own properties of an object. */
+  #state(value: object, kind: Kind, place: Place): Shape {
+    const content = contentOf(value, kind);
+    if (content === undefined && kind.builtin) return bound(value, nameOf(kind), place);
+    const keys = keysOf(value, kind);
+    let shape: Shape;
+    if (Array.isArray(value)) shape = this.#beside(this.#items(value, kind, place), value, keys.filter((key) => !isIndex(key)), place);
+    else if (content !== undefined) shape = this.#beside(this.#content(content, place), value, keys, place);
+    else shape = this.#fields(value, keys, place);
+    const name = kind.name === "null prototype" && !this.exact ? undefined : kind.name;
+    if (name) shape = typed(name, shape);
+    if (kind.custom || kind.builtin?.sensitive) shape.care = "object";
+    return Object.isExtensible(value) ? shape : noted(shape, "not extensible");
+  }
+
+  #items(list: unknown[], kind: Kind, place: Place): Shape {
+    this.#count(list.length - Object.keys(list).length); // holes
+    const item = (index: number): Shape => {
+      return Object.hasOwn(list, index) ? this.#property(list, String(index), kind, place) : { type: "hole", value: null };
+    };
+    return { value: Array.from({ length: list.length }, (_, index) => item(index)) };
+  }
+
+  #content(content: Content, place: Place): Shape {
+    if (typeof content === "string") return scalar(content, true);
+    if (content instanceof Uint8Array) return { value: content };
+    if (Array.isArray(content)) return { value: content.map((item) => this.#read(item, place)) };
+    return this.#entries([...content].map(([key, item]) => [key, this.#read(item, place)]), place);
+  }
+
+  /** Adds the properties that a program has put on an object with content. */
+  #beside(content: Shape, value: object, keys: (string | symbol)[], place: Place): Shape {
+    if (!keys.length) return content;
+    const parts = new Map([["content", content], ["properties", this.#fields(value, keys, place)]]);
+    return { type: "content and properties", value: parts };
+  }
+
+  #fields(value: object, keys: (string | symbol)[], place: Place): Shape {
+    const kind = kindOf(value);
+    const entries: [unknown, Shape][] = [];
+    const notes: string[] = [];
+    for (const key of keys) {
+      const field = this.#property(value, key, kind, place);
+      if (key === "stack" && isError(kind)) notes.push(`stack ${JSON.stringify(field.value)}`);
+      else if (this.exact || field.type !== "undefined") entries.push([key, field]);
+    }
+    return noted(this.#entries(entries, place), ...notes);
+  }
+
+  #property(owner: object, key: string | symbol, kind: Kind, place: Place): Shape {
+    const descriptor = propertyOf(owner, key, kind);
+    const { writable, enumerable, configurable } = descriptor;
+    let shape = "value" in descriptor ? this.#read(descriptor.value, place) : this.#accessor(owner, key, descriptor, place);
+    if (!(writable && enumerable && configurable)) shape = noted(shape, `flags ${[writable, enumerable, configurable].join()}`);
+    // Programs make a property non-enumerable to keep it out of logs.
+    return enumerable || isError(kind) ? shape : { ...shape, secret: true };
+  }
+
+  #accessor(owner: object, key: string | symbol, descriptor: PropertyDescriptor, place: Place): Shape {
+    const { get, set, enumerable } = descriptor as Record<string, unknown>;
+    const behind = this.#read([get, set], place);
+    return { ...typed("accessor", this.#read(enumerable ? Reflect.get(owner, key) : null, place)), behind };
+  }
+
+  /** An object with these fields. Those whose key JSON cannot have are listed as pairs in one more field. */
+  #entries(entries: [unknown, Shape][], place: Place): Shape {
+    const [fields, pairs] = [new Map<string, Shape>(), [] as Shape[]];
+    for (const [key, field] of entries) {
+      if (isFieldName(key)) fields.set(key, field);
+      else pairs.push({ value: [this.#read(key, place), field] });
+    }
+    const shape: Shape = { value: fields };
+    const order = entries.map(([key]) => (isFieldName(key) ? key : null));
+    if (place.ordered && !isAscending(order)) shape.notes = [`order ${JSON.stringify(order)}`];
+    if (pairs.length) addField(shape, "$entries", { type: "entries", value: pairs });
+    return shape;
+  }
+}
+
+const nameOf = (kind: Kind) => kind.name ?? kind.base;
+
+const isFieldName = (key: unknown): key is string => typeof key === "string" && key.isWellFormed();
+
+function isAscending(keys: (string | null)[]): boolean {
+  return keys.every((key, index) => key !== null && (index === 0 || (keys[index - 1] ?? "") < key));
+}
+
+/** Undefined for an object without content, and for one that only inherits from a class with content. */
+function contentOf(value: object, { builtin }: Kind): Content | undefined {
+  try {
+    return builtin?.read(value as never);
+  } catch {
+    return undefined;
+  }
+}
+
+function scalar(value: unknown, exact: boolean): Shape {
+  if (value === undefined) return { type: "undefined", value: null };
+  if (typeof value === "bigint") return { type: "bigint", value: value.toString() };
+  if (typeof value === "string" && !value.isWellFormed()) return { type: "escaped string", value: JSON.stringify(value) };
+  if (typeof value !== "number") return { value: value as string | boolean | null };
+  if (Object.is(value, -0)) return { type: exact ? "-0" : undefined, value: 0 };
+  const unsafe = /^-?\d+$/.test(String(value)) && !Number.isSafeInteger(value);
+  return unsafe || !Number.isFinite(value) ? { type: "number", value: String(value) } : { value };
+}
+
+function bound(value: WeakKey, name: string, { enclosed }: Pick<Place, "enclosed">): Shape {
+  if (enclosed) throw new Unreadable();
+  return withInstance({ type: "instance", value: labelsOf(value), care: "object" }, value, name);
+}
+
+/** The public constants of an instance of a class tell the approvers which object it is. */
+function labelsOf(value: WeakKey): Map<string, Shape> {
+  const labels = new Map<string, Shape>();
+  if (typeof value !== "object" || isProxy(value) || !kindOf(value).custom || ArrayBuffer.isView(value)) return labels;
+  for (const key of Object.keys(value).sort()) {
+    const item: unknown = Object.getOwnPropertyDescriptor(value, key)?.value;
+    const isConstant = ["string", "number", "bigint", "boolean"].includes(typeof item);
+    if (isConstant && isFieldName(key) && !key.startsWith("_")) labels.set(key, scalar(item, true));
+  }
+  return labels;
+}
+
+function withInstance(shape: Shape, value: WeakKey, name: string): Shape {
+  addField(shape, "$instance", { value: `${name} ${instanceOf(value)}`, care: "none" });
+  return { ...shape, instance: name };
+}
+
+function secret(shape: Shape): Shape {
+  return { ...shape, secret: true, wrapper: shape.wrapper ? `Secret(${shape.wrapper})` : "Secret" };
+}
+
+/** Names the type that a shape stands for. The type that it has already, such as that of a replacement, follows. */
+const typed = (type: string, shape: Shape): Shape => ({ ...shape, type: shape.type ? `${type} as ${shape.type}` : type });
+
+const noted = (shape: Shape, ...notes: string[]): Shape => (notes.length ? { ...shape, notes: [...(shape.notes ?? []), ...notes] } : shape);
+
+/** Adds a field of the SDK to an object, under a name that none of the object's own has. */
+function addField({ value }: Shape, name: string, field: Shape): void {
+  if (!(value instanceof Map)) return;
+  while (value.has(name)) name = `$${name}`;
+  value.set(name, field);
+}

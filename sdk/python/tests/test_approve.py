@@ -20,12 +20,15 @@ from deliberd import (
     UnavailableError,
     Verifier,
 )
-from deliberd._approval import Attempt
-from deliberd._arguments import scope_of
+from deliberd._arguments import Described, scope_of
+from deliberd._hold import Attempt
 from deliberd._identity import ulid
+from deliberd._question import Question
+from deliberd._round import Ending, explain
 from deliberd._transport import finish
 
 BOTH = {"approvers": ["kim", "lee"], "approvals": 2}
+STANDING = BOTH | {"standing": True}
 
 
 def ask(client, tool="pay", arguments=None, **options):
@@ -115,26 +118,27 @@ def test_an_approval_that_another_attempt_has_used_is_not_returned(cluster, prox
 
 def test_a_standing_approval_covers_calls_like_the_first(cluster):
     client = Client()
-    allow(cluster, subject := ask(client, "write", {"path": "/srv/logs", "text": "a"}))
-    assert client.approve("write", {"path": "/srv/logs", "text": "a"}, **BOTH).outcome == "approved"
-    later = client.approve("write", {"path": "/srv/logs/b", "text": "b"}, wait=0, **BOTH)
+    allow(cluster, subject := ask(client, "write", {"path": "/srv/logs", "text": "a"}, **STANDING))
+    assert client.approve("write", {"path": "/srv/logs", "text": "a"}, **STANDING).outcome == "approved"
+    later = client.approve("write", {"path": "/srv/logs/b", "text": "b"}, wait=0, **STANDING)
     assert (later.approved, later.outcome, later.subject, later.approved_by) == (True, "standing", subject, ["kim", "lee"])
     for path in ("/srv/other", "/srv/logs/../keys", "logs", ["/srv/logs", "x"]):
-        ask(client, "write", {"path": path})
-    ask(client, "erase", {"path": "/srv/logs"})
+        ask(client, "write", {"path": path}, **STANDING)
+    ask(client, "erase", {"path": "/srv/logs"}, **STANDING)
     ask(client, "write", {"path": "/srv/logs"}, standing=False)
+    ask(client, "write", {"path": "/srv/logs/c", "text": "c"})
 
 
 def test_a_standing_approval_for_this_run_ends_with_the_client(cluster):
     client = Client()
-    subject = ask(client)
+    subject = ask(client, **STANDING)
     allow(cluster, subject, run=next(client.gate.standing(gate="program", subject=subject))["run"])
-    assert client.approve("pay", {"cents": 8}, wait=0, **BOTH).outcome == "standing"
-    ask(Client(), arguments={"cents": 9})
+    assert client.approve("pay", {"cents": 8}, wait=0, **STANDING).outcome == "standing"
+    ask(Client(), arguments={"cents": 9}, **STANDING)
 
 
 def test_a_new_standing_approval_releases_a_waiting_call_unless_somebody_has_objected(cluster):
-    client, rule = Client(), {"approvers": ["ada", "kim", "lee"], "approvals": 2}
+    client, rule = Client(), {"approvers": ["ada", "kim", "lee"], "approvals": 2, "may_vary": ["cents"]}
     first, opposed, _ = (ask(client, arguments={"cents": cents}, **rule) for cents in (1, 2, 3))
     vote(cluster, opposed, ada="no")
     with ThreadPoolExecutor() as pool:
@@ -266,9 +270,9 @@ def test_a_node_that_replays_a_response_gets_no_second_run(cluster, proxy, repla
 
     client = Client(proxy(cluster.nodes[0], alter), verify=False)
     with cluster.voting(kim="yes", lee="yes"):
-        assert client.approve("pay", {}, **BOTH)
+        assert client.approve("pay", {}, **STANDING)
         with pytest.raises(ProofError, match="another response"):
-            client.approve("pay", {}, **BOTH)
+            client.approve("pay", {}, **STANDING)
 
 
 def test_a_request_with_other_approvers_under_the_programs_key_is_not_continued(cluster, proxy):
@@ -319,9 +323,9 @@ def test_objections_that_share_a_timestamp_are_all_proven(cluster, proxy):
 
 def test_many_calls_at_once_use_a_standing_approval(cluster):
     client = Client()
-    allow(cluster, ask(client))
+    allow(cluster, ask(client, **STANDING))
     with ThreadPoolExecutor(30) as pool:
-        decisions = list(pool.map(lambda cents: client.approve("pay", {"cents": cents}, wait=0, **BOTH), range(100, 130)))
+        decisions = list(pool.map(lambda cents: client.approve("pay", {"cents": cents}, wait=0, **STANDING), range(100, 130)))
     assert [d.proof["leaf"]["text"]["data"]["call"]["arguments"]["cents"] for d in decisions] == list(range(100, 130))
 
 
@@ -383,7 +387,7 @@ def test_a_rejected_call_is_asked_anew(cluster):
 
 def test_a_delayed_attempt_leaves_the_request_to_its_retry(cluster):
     client = Client()
-    subject, delayed = ask(client), Attempt(client._blocking, "pay", {"cents": 7}, BOTH, None)
+    subject, delayed = ask(client), Attempt(Question(client._blocking, Described("pay", {"cents": 7}), BOTH))
     client.gate.hold(key=delayed.key, attempt=ulid(), timeout_ms=3_600_000)
     vote(cluster, subject, kim="no")
     with pytest.raises(RefusedError, match="taken_over"):
@@ -395,6 +399,8 @@ def test_an_authentic_approval_must_be_of_this_call_by_these_approvers(cluster):
     vote(cluster, ask(client), kim="yes", lee="yes")
     decision = client.approve("pay", {"cents": 7}, **BOTH)
     end = client.prove(decision.proof["leaf"]["index"])
-    for call, approvers, code in [({"arguments": {}}, ["kim", "lee"], "other_call"), ({}, ["kim", "ada"], "too_few_approvals")]:
-        with pytest.raises(ProofError, match=code):
-            Attempt(client._blocking, "pay", {}, {"approvers": approvers}, None)._decision(decision.call | call, end, "approved", [])
+    with pytest.raises(ProofError, match="other_call"):
+        finish(explain(client._blocking, end, "0" * 64, 0))
+    others = Question(client._blocking, Described("pay", {"cents": 7}), {"approvers": ["kim", "ada"]})
+    with pytest.raises(ProofError, match="too_few_approvals"):
+        Attempt(others)._judge(Ending(decision.call, end, "approved", []))

@@ -45,7 +45,7 @@ def test_a_call_follows_the_rule_and_needs_signatures_that_name_it(ruled):
     assert ask(client, **signed) != subject
 
 
-def test_with_keys_the_nodes_cannot_repeat_an_approved_call(cluster):
+def test_with_keys_the_nodes_cannot_repeat_an_approved_call(cluster, monkeypatch):
     client, rule = cluster.client(), {"approvers": ["kim"], "keys": cluster.run("proof", "key", "--as", "kim")}
     session, holds = client._blocking, []
     honest = session.act
@@ -62,13 +62,13 @@ def test_with_keys_the_nodes_cannot_repeat_an_approved_call(cluster):
 
     session.act = colluding
     with cluster.voting(kim="yes"):
-        assert client.approve("pay", {"cents": 100}, call_id="1", **rule)
-    for call_id in "1", "2", None:
-        with pytest.raises(ProofError, match="has already run"):
-            client.approve("pay", {"cents": 100}, call_id=call_id, **rule)
-    _once._spent.clear()  # as in a new process
+        assert client.approve("pay", {"cents": 100}, **rule)
+    with pytest.raises(ProofError, match="has already run"):
+        client.approve("pay", {"cents": 100}, **rule)
+    _once._spent.clear()
+    monkeypatch.setattr(_once, "_PROCESS", "another process")
     with pytest.raises(ProofError, match="another call"):
-        client.approve("pay", {"cents": 100}, call_id="3", **rule)
+        client.approve("pay", {"cents": 100}, **rule)
 
 
 def test_an_emergency_runs_only_a_guard_that_accepts_it(ruled):

@@ -16,6 +16,7 @@ from ._errors import (
 )
 from ._events import Event
 from ._expected import Expected, require_approval
+from ._handle import AsyncHandle, Handle
 from ._identity import Identity
 from ._inbox import AsyncRequest, Request
 from ._proof import Verified, Verifier
@@ -26,6 +27,7 @@ __all__ = [
     "AlreadyStartedError",
     "Answer",
     "AsyncClient",
+    "AsyncHandle",
     "AsyncRequest",
     "Call",
     "Client",
@@ -33,6 +35,7 @@ __all__ = [
     "DeliberdError",
     "Event",
     "Expected",
+    "Handle",
     "Identity",
     "InputError",
     "NotApprovedError",

@@ -8,14 +8,18 @@ from typing import Any
 
 from . import _approval, _events, _inbox, _settings
 from ._approval import Decision, Result
+from ._decided import Queue
 from ._errors import InputError
 from ._events import Event
 from ._guard import F, guard
+from ._handle import AsyncHandle, Handle
 from ._identity import Identity
 from ._inbox import AsyncRequest, Request
 from ._methods import AsyncMethods, Methods
 from ._proof import Verified
-from ._rule import Rule
+from ._question import Question, describe_call
+from ._request import Tracked
+from ._rule import Policy, Rule, Seconds, check_policy
 from ._session import Answer, Session, State
 from ._transport import Blocking, Concurrent, finish, iterate
 from ._typing import Self, Unpack
@@ -70,18 +74,46 @@ class Client(_Base, Methods):
     """A blocking client, which threads may share. Each method of the API is an attribute, such as `client.agora.vote`."""
 
     def approve(
-        self, tool: str, arguments: Mapping[str, Any], *, call_id: str | None = None, wait: float | None = None, **rule: Unpack[Rule]
+        self,
+        tool: str,
+        arguments: Mapping[str, Any],
+        *,
+        id: str | None = None,
+        call_id: str | None = None,
+        wait: Seconds | None = None,
+        **rule: Unpack[Rule],
     ) -> Decision:
-        """Asks for the approval of a tool call, and waits for the verified decision.
+        """Asks for the approval of a tool call, and waits for the verified decision. Only one caller gets the approval.
 
-        The same call continues an open request, also from another process, and only one attempt gets its approval.
-        `call_id` tells equal calls apart. After `wait` seconds it raises PendingError, and the request stays open.
+        With an `id`, a repeat returns the earlier decision and its result. `call_id` is an id that different calls
+        may share. Without either, the same call continues an open request, and asks anew once that is decided and used.
+        After `wait` it raises PendingError, and the request stays open.
         """
-        return finish(_approval.Attempt(self._blocking, tool, arguments, rule, call_id).decide(wait))
+        return finish(_approve(self._blocking, tool, arguments, id, call_id, wait, rule))
 
     def report(self, decision: Decision, result: Result) -> None:
-        """Tells the approvers how the call has ended. A failure to do so is ignored."""
+        """Records how the call has ended. A failure to do so raises nothing."""
         finish(_approval.report(self._blocking, decision, result))
+
+    def request(self, tool: str, arguments: Mapping[str, Any], *, id: str, **rule: Unpack[Rule]) -> Handle:
+        """Asks for the approval of a tool call under an id, without waiting.
+
+        A repeat writes nothing, and returns the earlier request. Another call under that id raises RefusedError.
+        """
+        return Handle(finish(_request(self._blocking, tool, arguments, id, rule)))
+
+    def get_request(self, id: str, policy: Policy | None = None) -> Handle:
+        """Gets a request of this identity, from any process. With a `policy`, an approval must meet that."""
+        return Handle(finish(Tracked.get(self._blocking, id, check_policy(policy))))
+
+    def decided(
+        self, tools: str | Collection[str], policy: Policy | None = None, *, wait: bool = True, every: Seconds = 30
+    ) -> Iterator[Handle]:
+        """Yields each decided request for these tools, and again after `every` until its result is reported.
+
+        A request that cannot run is finished when the loop moves on. Without `wait`, the loop ends after one pass.
+        """
+        return iterate(Queue(self._blocking, tools, policy, every).handles(Handle, wait))
 
     def inbox(self, *, wait: bool = True) -> Iterator[Request]:
         """Yields each pending request, and again when it changes. Without `wait`, it ends when none is left."""
@@ -117,14 +149,35 @@ class AsyncClient(_Base, AsyncMethods):
     """`Client` for asyncio. Cancelling `approve` leaves its request open."""
 
     async def approve(
-        self, tool: str, arguments: Mapping[str, Any], *, call_id: str | None = None, wait: float | None = None, **rule: Unpack[Rule]
+        self,
+        tool: str,
+        arguments: Mapping[str, Any],
+        *,
+        id: str | None = None,
+        call_id: str | None = None,
+        wait: Seconds | None = None,
+        **rule: Unpack[Rule],
     ) -> Decision:
         """See `Client.approve`."""
-        return await _approval.Attempt(self._concurrent, tool, arguments, rule, call_id).decide(wait)
+        return await _approve(self._concurrent, tool, arguments, id, call_id, wait, rule)
 
     async def report(self, decision: Decision, result: Result) -> None:
         """See `Client.report`."""
         await _approval.report(self._concurrent, decision, result)
+
+    async def request(self, tool: str, arguments: Mapping[str, Any], *, id: str, **rule: Unpack[Rule]) -> AsyncHandle:
+        """See `Client.request`."""
+        return AsyncHandle(await _request(self._concurrent, tool, arguments, id, rule))
+
+    async def get_request(self, id: str, policy: Policy | None = None) -> AsyncHandle:
+        """See `Client.get_request`."""
+        return AsyncHandle(await Tracked.get(self._concurrent, id, check_policy(policy)))
+
+    def decided(
+        self, tools: str | Collection[str], policy: Policy | None = None, *, wait: bool = True, every: Seconds = 30
+    ) -> AsyncGenerator[AsyncHandle, None]:
+        """See `Client.decided`."""
+        return Queue(self._concurrent, tools, policy, every).handles(AsyncHandle, wait)
 
     def inbox(self, *, wait: bool = True) -> AsyncGenerator[AsyncRequest, None]:
         """See `Client.inbox`."""
@@ -155,3 +208,24 @@ class AsyncClient(_Base, AsyncMethods):
 
     async def __aexit__(self, *_: object) -> None:
         await self.close()
+
+
+async def _approve(
+    session: Session,
+    tool: str,
+    arguments: Mapping[str, Any],
+    request_id: str | None,
+    call_id: str | None,
+    wait: Seconds | None,
+    rule: Rule,
+) -> Decision:
+    if request_id is not None and call_id is not None:
+        raise InputError("malformed", "the call has both id and call_id", "give only id")
+    described = describe_call(session, tool, arguments, rule)
+    if call_id is not None:
+        request_id = _approval.lenient_id(call_id, described, rule.get("server", session.identity.id))
+    return await _approval.obtain(session, described, rule, id=request_id, lenient=call_id is not None, wait=wait)
+
+
+async def _request(session: Session, tool: str, arguments: Mapping[str, Any], request_id: str, rule: Rule) -> Tracked:
+    return await Tracked.open(Question(session, describe_call(session, tool, arguments, rule), rule), request_id)

@@ -7,9 +7,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from typing import Any, Literal
+from typing import Any, Literal, get_args
 
-from ._errors import AlreadyStartedError, NotApprovedError
+from ._errors import AlreadyStartedError, InputError, NotApprovedError
 
 Result = Literal["ran", "failed", "unknown", "not_run"]
 Status = Literal["pending", "approved", "rejected", "vetoed", "timed-out", "emergency", "standing", "withdrawn", "unknown"]
@@ -88,6 +88,12 @@ class Decision:
         else:
             fix = "call again when the approvers can answer"
         return NotApprovedError("not_approved", message, fix)
+
+
+def check_result(result: Result) -> Result:
+    if result not in get_args(Result):
+        raise InputError("malformed", f"{result!r:.80} is not a result", "give ran, failed, not_run or unknown")
+    return result
 
 
 def _quoted(objection: Objection) -> str:

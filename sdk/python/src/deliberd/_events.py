@@ -42,8 +42,9 @@ async def follow(
         try:
             await session.query("node.status", {})  # passes over frozen nodes, which a quiet stream would not show
             position = session.state.position
-            async with aclosing(_messages(session, filters | ({} if since is None else {"since": str(since)}), limit)) as messages:
-                async for index, event in messages:
+            params = filters | ({} if since is None else {"since": str(since)})
+            async with aclosing(messages(session, session.node(position), params, limit)) as stream:
+                async for index, event in stream:
                     connected = True
                     if since is None or index > since:
                         failures, since = 0, index
@@ -62,12 +63,14 @@ async def follow(
             await session.transport.sleep(backoff(failures, len(session.nodes)))
 
 
-async def _messages(session: Session, params: dict[str, str], limit: float) -> AsyncGenerator[tuple[int, Event | None], None]:
-    """Reads one connection. A heartbeat has a position and no event."""
-    node, deadline = session.node(session.state.position), time.monotonic() + limit
+async def messages(
+    session: Session, node: str, params: dict[str, str], limit: float, **extensions: Any
+) -> AsyncGenerator[tuple[int, Event | None], None]:
+    """Reads one connection, with these extensions of httpx. A heartbeat has a position and no event."""
+    deadline = time.monotonic() + limit
     options = {"params": params, "headers": session.authorization(), "timeout": httpx.Timeout(min(SILENCE, limit), connect=5)}
     try:
-        async with session.transport.open("GET", f"{node}/events", **options) as (status, body):
+        async with session.transport.open("GET", f"{node}/events", extensions=extensions, **options) as (status, body):
             if status != 200:
                 raise refusal(node, (await read_json(node, status, body)).get("error"))
             async for fields in _blocks(body, deadline):

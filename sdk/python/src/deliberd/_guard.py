@@ -8,8 +8,9 @@ import inspect
 from collections.abc import Awaitable, Callable, Collection
 from typing import Any, TypeVar, cast
 
-from ._approval import Attempt, report
+from ._approval import obtain, report
 from ._errors import InputError
+from ._question import describe_call
 from ._rule import Rule, terms_of
 from ._session import Session
 from ._transport import finish
@@ -33,9 +34,9 @@ def guard(
         bound = signature.bind(*args, **kwargs)
         bound.apply_defaults()
         shown = {key: value for key, value in bound.arguments.items() if key not in hidden}
-        attempt = Attempt(session, name, shown, rule, None)
+        described = describe_call(session, name, shown, rule)
         bound.arguments.update(copy.deepcopy(shown))  # the function gets what was approved, whatever happens to the originals
-        decision = (await attempt.decide(wait)).require()
+        decision = (await obtain(session, described, rule, wait=wait)).require()
         try:
             result = await invoke(*bound.args, **bound.kwargs)
         except Exception:

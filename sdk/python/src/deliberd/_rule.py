@@ -1,10 +1,13 @@
 """Who decides on a call, and what its proof must show."""
 
-import math
-from collections.abc import Sequence
-from datetime import timedelta
-from typing import Any, cast
+from __future__ import annotations
 
+import math
+from collections.abc import Callable, Mapping, Sequence
+from datetime import timedelta
+from typing import Any, TypeAlias, cast
+
+from ._arguments import Call
 from ._errors import InputError
 from ._expected import Expected, Requirement
 from ._typing import NotRequired, TypedDict
@@ -45,6 +48,27 @@ class Rule(TypedDict):
     """Whether one member's emergency permits the call too; false by default."""
 
 
+Policy: TypeAlias = "Rule | Callable[[Call], Rule | None]"
+"""A rule, or a function that gives the rule for a call."""
+
+
+def check_policy(policy: Policy | None) -> Policy | None:
+    """Raises InputError for what is neither a function nor a rule that a call could meet."""
+    if policy is not None and not callable(policy):
+        rule_for(policy, Call("", {}))
+    return policy
+
+
+def rule_for(policy: Policy | None, call: Call) -> Rule | None:
+    rule = policy(call) if callable(policy) else policy
+    if rule is None:
+        return None
+    if not isinstance(rule, Mapping):
+        raise InputError("bad_rule", f"{rule!r:.80} is not a rule", 'give a rule such as {"approvers": ["ada", "ben"]}')
+    terms_of(rule, "")
+    return rule
+
+
 def terms_of(rule: Rule, requester: str) -> dict[str, Any]:
     """The body of agora.propose without the call. Raises InputError for a rule that no call could meet."""
 
@@ -66,6 +90,8 @@ def terms_of(rule: Rule, requester: str) -> dict[str, Any]:
         raise invalid(f"{requester} is this program's identity, and cannot approve its own calls")
     if "domain" in rule and ("approvers" in rule or not isinstance(rule["domain"], str) or not rule["domain"]):
         raise invalid("give either approvers, or the name of a domain")
+    if "keys" in rule and offers_standing(rule):
+        raise invalid("keys exclude standing and may_vary, because no approver would sign the later calls")
     if "rule" in rule and "domain" not in rule:
         raise invalid("only a call in a domain can follow a rule; give domain too")
     if "keys" in rule and "domain" in rule and "approvals" not in rule:
@@ -104,3 +130,16 @@ def requirement_of(rule: Rule, terms: dict[str, Any], call_sha256: str) -> Requi
     expected = {name: value for name, value in rule.items() if name in ("rule", "operators", "keys", "emergency")}
     expected |= {"call_sha256": call_sha256, "approvals": terms["approvals"], "standing": offers_standing(rule)}
     return Requirement(cast(Expected, expected | ({"approvers": terms["voters"]} if "voters" in terms else {})))
+
+
+def require_of(rule: Rule) -> dict[str, Any]:
+    """What a request keeps of its rule, because the cluster does not check it."""
+    require: dict[str, Any] = {name: value for name, value in rule.items() if name in ("rule", "operators", "emergency") and value}
+    return require | ({"keys": True} if "keys" in rule else {})
+
+
+def recorded_requirement(require: dict[str, Any], call_sha256: str) -> Requirement:
+    """What the proof of a request must show to a process that does not know its rule."""
+    if "keys" in require:
+        raise InputError("bad_rule", "the request needs its approvers' keys, which the cluster does not keep", "give its policy")
+    return Requirement(cast(Expected, require | {"call_sha256": call_sha256, "standing": True}))

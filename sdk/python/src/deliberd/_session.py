@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import itertools
 import json
+import threading
 import time
 from collections import deque
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from dataclasses import dataclass, field
-from typing import Any, ClassVar, Generic, TypeVar
+from typing import TYPE_CHECKING, Any, ClassVar, Generic, TypeVar
 
 import httpx
 
@@ -20,6 +21,9 @@ from ._outcome import Write, another_response
 from ._proof import Json, Verified, Verifier
 from ._settings import Settings
 from ._transport import Transport
+
+if TYPE_CHECKING:
+    from ._watch import Watcher
 
 T = TypeVar("T")
 
@@ -57,6 +61,9 @@ class State:
     run: str = field(default_factory=ulid)  # what "this run" means in a standing approval
     unsettled: deque[str] = field(default_factory=lambda: deque(maxlen=4096))  # ids of actions with an unknown outcome
     found: tuple[int, Settings] | None = None
+    failed: dict[str, float] = field(default_factory=dict)  # when each node has last failed in `ask`
+    doubt: threading.Event = field(default_factory=threading.Event)  # too few nodes have confirmed a query
+    watchers: dict[int, Watcher] = field(default_factory=dict)  # by process id
 
     generation: ClassVar[int] = 0
     """The pytest fixture raises it, so that clients that were made earlier read the variables again."""
@@ -80,6 +87,16 @@ class Session:
     def nodes(self) -> list[str]:
         return self.state.settings.nodes
 
+    @property
+    def witnesses(self) -> int:
+        """More nodes than may be Byzantine."""
+        return max((len(self.nodes) - 1) // 3 + 1, min(len(self.nodes), 2))
+
+    def by_reliability(self) -> list[str]:
+        """The nodes from the one in use on, with those last that have failed most recently."""
+        in_turn = [self.node(self.state.position + offset) for offset in range(len(self.nodes))]
+        return sorted(in_turn, key=lambda node: self.state.failed.get(node, 0))
+
     def node(self, position: int) -> str:
         return self.nodes[position % len(self.nodes)]
 
@@ -97,7 +114,42 @@ class Session:
                 check(result)
             return result
 
-        return await self._retry(attempt)
+        return await self._retry(attempt, queued="wait_ms" not in params)
+
+    async def ask(self, node: str, method: str, params: Json, limit: float) -> Any:
+        """Runs a query at one node, once."""
+        async with self.transport.slot():
+            try:
+                return await self._post(node, method, params, limit)
+            except UnavailableError:
+                self.state.failed[node] = time.monotonic()
+                raise
+
+    async def canvass(self, method: str, params: Json, claim: Callable[[Any], T]) -> list[T | None]:
+        """Runs a query at further nodes until enough make the same claim, and returns that, or else all their claims.
+
+        `claim` picks what matters from a result. None stands for not_found.
+        """
+
+        async def hear(node: str, result: Awaitable[Any]) -> tuple[str, T | None]:
+            try:
+                with reading("the response"):
+                    return node, claim(await result)
+            except RefusedError as error:
+                if error.code != "not_found":
+                    raise
+                return node, None
+
+        first, heard = await self._retry(lambda node, limit: hear(node, self._post(node, method, params, limit)))
+        claims, others = [heard], [node for node in self.by_reliability() if node != first]
+        while claims.count(claims[-1]) < self.witnesses:
+            if not others:
+                self.state.doubt.set()
+                return [each for index, each in enumerate(claims) if each not in claims[:index]]
+            with suppress(DeliberdError):
+                node = others.pop(0)
+                claims.append((await hear(node, self.ask(node, method, params, 3)))[1])
+        return claims[-1:]
 
     async def pages(self, method: str, items: str, params: Json) -> AsyncGenerator[Any, None]:
         while True:
@@ -218,18 +270,21 @@ class Session:
         self.state.verifier = self.state.verifier or await self._retry(attempt)
         return self.state.verifier
 
-    async def _retry(self, attempt: Callable[[str, float], Awaitable[T]]) -> T:
+    async def _retry(self, attempt: Callable[[str, float], Awaitable[T]], *, queued: bool = True) -> T:
         """Tries the nodes in turn. A refusal without a proof ends that once more nodes give one than may be Byzantine."""
         deadline, count, position = time.monotonic() + self.state.patience, len(self.nodes), self.state.position
         limit = 3.0 if count > 1 else 15.0  # a frozen node must not use up the patience
-        witnesses = max((count - 1) // 3 + 1, min(count, 2))
+        witnesses = self.witnesses
         refusals: dict[str, DeliberdError] = {}
         faulty: set[str] = set()
         absent: set[str] = set()
         for failures in itertools.count(1):
-            node = self.node(position)
             try:
-                result = await attempt(node, limit)
+                async with self.transport.slot() if queued else nullcontext():
+                    if failures == 1:  # the wait for a slot uses up no patience, and others may have left a node meanwhile
+                        deadline, position = time.monotonic() + self.state.patience, self.state.position
+                    node = self.node(position)
+                    result = await attempt(node, limit)
             except InputError:
                 raise
             except DeliberdError as error:

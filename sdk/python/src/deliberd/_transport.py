@@ -20,17 +20,22 @@ from typing import Any, Protocol, TypeVar
 
 import httpx
 
+from . import _signal
 from ._errors import InputError
 
 T = TypeVar("T")
 
 Response = tuple[int, AsyncIterator[bytes]]  # the status and the body
 
+SLOTS = 32  # calls at once. Further ones wait for a slot, and not in the pool, where their time limit would run.
+
 
 class Transport(Protocol):
     def open(self, method: str, url: str, **options: Any) -> AbstractAsyncContextManager[Response]: ...
     async def within(self, seconds: float, work: Awaitable[T]) -> T: ...  # raises TimeoutError
     async def sleep(self, seconds: float) -> None: ...
+    def slot(self) -> AbstractAsyncContextManager[None]: ...
+    def signal(self) -> _signal.Signal: ...
     async def close(self) -> None: ...
 
 
@@ -48,6 +53,7 @@ def http_options(cacert: str) -> dict[str, Any]:
 
 class Blocking:
     def __init__(self, cacert: Callable[[], str]) -> None:
+        self._slots: dict[int, threading.Semaphore] = {}
         self._cacert = cacert
         self._pools: dict[int, httpx.Client] = {}
 
@@ -81,6 +87,14 @@ class Blocking:
     async def sleep(self, seconds: float) -> None:
         time.sleep(seconds)  # noqa: ASYNC251 - this transport blocks
 
+    @asynccontextmanager
+    async def slot(self) -> AsyncIterator[None]:
+        with self._slots.get(os.getpid()) or self._slots.setdefault(os.getpid(), threading.Semaphore(SLOTS)):
+            yield
+
+    def signal(self) -> _signal.Signal:
+        return _signal.ThreadSignal()
+
     async def close(self) -> None:
         if pool := self._pools.pop(os.getpid(), None):
             pool.close()
@@ -88,6 +102,7 @@ class Blocking:
 
 class Concurrent:
     def __init__(self, cacert: Callable[[], str]) -> None:
+        self._slots: dict[asyncio.AbstractEventLoop, asyncio.Semaphore] = {}
         self._cacert = cacert
         self._pools: dict[asyncio.AbstractEventLoop, httpx.AsyncClient] = {}
 
@@ -113,6 +128,16 @@ class Concurrent:
 
     async def sleep(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
+
+    def slot(self) -> AbstractAsyncContextManager[None]:
+        loop = asyncio.get_running_loop()
+        if (slots := self._slots.get(loop)) is None:
+            slots = asyncio.Semaphore(SLOTS)
+            self._slots = {other: kept for other, kept in self._slots.items() if not other.is_closed()} | {loop: slots}
+        return slots
+
+    def signal(self) -> _signal.Signal:
+        return _signal.TaskSignal()
 
     async def close(self) -> None:
         if pool := self._pools.pop(asyncio.get_running_loop(), None):

@@ -6,9 +6,11 @@ import copy
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 from typing import Any, TypeVar
 
-from .._approval import Attempt, Decision, report
+from .._approval import Decision, lenient_id, obtain, report
+from .._arguments import Described
 from .._client import AsyncClient, Client
 from .._errors import InputError, NotApprovedError, PendingError
+from .._question import describe_call
 from .._rule import Rule, terms_of
 from .._session import Session
 
@@ -34,23 +36,28 @@ class Policy:
     async def decide(self, session: Session, tool: str, arguments: Any, call_id: str | None) -> Decision | str:
         """Returns the approval, or the refusal for the model to read. With `pause`, an undecided call raises PendingError."""
         try:
-            attempt = Attempt(session, tool, arguments, self.rules[tool], call_id)
+            described = describe_call(session, tool, arguments, self.rules[tool])
         except InputError as error:
             return str(error)
         try:
-            return (await attempt.decide(0 if self.pause else None)).require()
+            return (await self._obtain(session, described, call_id, 0 if self.pause else None, True)).require()
         except NotApprovedError as error:
             return str(error)
 
     async def is_pending(self, tool: str, arguments: Any, call_id: str | None) -> bool:
         """Whether the call's request is undecided. It leaves an approval unused."""
         try:
-            await Attempt(self.concurrent, tool, arguments, self.rules[tool], call_id).decide(0, consume=False)
+            await self._obtain(self.concurrent, describe_call(self.concurrent, tool, arguments, self.rules[tool]), call_id, 0, False)
         except PendingError:
             return True
         except InputError:
             pass
         return False
+
+    async def _obtain(self, session: Session, call: Described, call_id: str | None, wait: float | None, consume: bool) -> Decision:
+        rule = self.rules[call.tool]
+        request_id = None if call_id is None else lenient_id(call_id, call, rule.get("server", session.identity.id))
+        return await obtain(session, call, rule, id=request_id, lenient=True, wait=wait, consume=consume)
 
 
 async def carry_out(

@@ -1,0 +1,100 @@
+"""Opens the request for a call that has an id, or finds the one that exists."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import Any
+
+from ._canonical import canonical, hash_of
+from ._errors import RefusedError
+from ._events import log
+from ._identity import ulid
+from ._proof import Json
+from ._question import EARLIER, Question, without_history
+from ._record import Fields, Record, call_ulid, load, prove
+
+
+async def find_or_ask(question: Question, request_id: str) -> Record:
+    """A repeat writes nothing. Raises RefusedError if the id is that of another call."""
+    try:
+        record = await load(question.session, request_id) or await ask(question, request_id, [])
+    except RefusedError as error:
+        if not predates_requests(error):
+            raise
+        message = "a request with an id needs state-machine version 4, and a node says that the cluster is below it"
+        raise RefusedError("unknown_kind", message, "upgrade every node, or leave out the id") from error
+    check_same_call(question, record)
+    return record
+
+
+def predates_requests(error: RefusedError) -> bool:
+    return error.code == "unknown_kind" or 'no member "request"' in error.message
+
+
+async def ask(question: Question, request_id: str, earlier: list[dict[str, str]]) -> Record:
+    """Returns the request that has the id afterwards, which another process may have opened first."""
+    session, request = question.session, dict[str, Any](id=request_id, key=question.key)
+    if question.require:
+        request["require"] = question.require
+    call: dict[str, Any] = question.call | {"id": call_ulid(request_id, question.key, question.require, ulid())}
+    if earlier:
+        call["arguments"] = call["arguments"] | {EARLIER: earlier}
+    try:
+        if earlier or not await _use_standing(question, call, request):
+            return await _propose(question, call, request)
+    except RefusedError as error:
+        if error.code != "already_exists" or not (existing := attested_record(error)):
+            raise
+        return await prove(session, existing, attested=True)
+    if record := await load(session, request_id):
+        return record
+    raise not_found(request_id)
+
+
+async def _propose(question: Question, call: dict[str, Any], request: dict[str, Any]) -> Record:
+    await question.check_rule()
+    body = question.terms | {"action": call, "request": request}
+    subject = (await question.session.act("agora.propose", body, verify=True)).result["roundId"]
+    log.info("%s waits for approval as %s", call["tool"], subject)
+    fields = Fields(
+        **request,
+        subject=subject,
+        call_sha256=hash_of(call),
+        terms_sha256=question.terms_sha256,
+        status="pending",
+        since=0,
+        earlier=call["arguments"].get(EARLIER, []),
+    )
+    return Record(fields, call, None)
+
+
+async def _use_standing(question: Question, call: Json, request: Json) -> bool:
+    """Reports whether standing approvals have covered the call. Otherwise the cluster keeps the offer."""
+    if question.scope:
+        with suppress(RefusedError):  # for example, scopes that are too long; the proposal meets any other refusal again
+            used = await question.session.act("gate.use", question.use(call) | {"request": request}, verify=True)
+            return bool(used.result.get("standing"))
+    return False
+
+
+def attested_record(error: RefusedError) -> Fields | None:
+    """The record that a proven refusal carries."""
+    return Fields.read(error.details["request"]) if "request" in error.details and not error.outcome_unknown else None
+
+
+def check_same_call(question: Question, record: Record) -> None:
+    asked, wanted = without_history(record.call["arguments"]), without_history(question.call["arguments"])
+    differing = [f"the {name}" for name in ("server", "tool") if record.call[name] != question.call[name]]
+    for name in sorted(asked.keys() | wanted.keys()):
+        if name not in asked or name not in wanted or canonical(asked[name]) != canonical(wanted[name]):
+            differing.append(name)
+    if differing or record.fields.key != question.key:
+        what = ", ".join(differing) or "what only the function can observe, such as the order of keys"
+        message = f"the id {record.fields.id!r} belongs to another call, which differs in {what}"
+        fix = "give each call its own id; to correct a call, use ask_again on its request"
+        raise RefusedError("other_call", message, fix, {"id": record.fields.id, "subject": record.fields.subject})
+
+
+def not_found(request_id: str) -> RefusedError:
+    fix = "check the id, and use the identity that made the request"
+    return RefusedError("not_found", f"there is no request {request_id!r}", fix, {"id": request_id})

@@ -1,0 +1,110 @@
+"""A call with its rule: what a program puts to the approvers, with or without an id."""
+
+from __future__ import annotations
+
+import copy
+from collections.abc import Mapping
+from typing import Any
+
+from ._arguments import Described, describe, scope_of
+from ._canonical import canonical, hash_of, sha256
+from ._errors import InputError, PendingError, RefusedError
+from ._expected import Requirement
+from ._proof import Json
+from ._rule import Rule, offers_standing, require_of, requirement_of, terms_of
+from ._session import Session
+from ._watch import Topic
+
+EARLIER = "$earlier"
+
+
+class Question:
+    """Raises InputError for a call or a rule that cannot be used."""
+
+    def __init__(self, session: Session, described: Described, rule: Rule) -> None:
+        self.session, self.me, self.unseen = session, session.identity.id, described.unseen
+        self.terms, self.rule, self.require = terms_of(rule, self.me), copy.deepcopy(rule), require_of(rule)
+        self.terms_sha256 = proposal_hash(self.terms)
+        names = _names(session, described.tool, rule)
+        self.call: dict[str, Any] = {"type": "tool_call", **names, "arguments": described.arguments}
+        self.key = key_of(described, names["server"])
+        may_vary = rule.get("may_vary")
+        self.scope = scope_of(described, True if may_vary is None else may_vary) if offers_standing(rule) else None
+        # The cluster checks neither of these two, so a release could end the only round that can meet them.
+        self.releasable = bool(self.scope) and not rule.get("rule") and not rule.get("operators")
+
+    def requirement(self, call_sha256: str) -> Requirement:
+        return requirement_of(self.rule, self.terms, call_sha256)
+
+    def use(self, call: Json) -> dict[str, Any]:
+        """The body of gate.use, for a question that has a scope."""
+        offer = {"parts": [self.scope], "scopes": [self.scope], "timeout_ms": self.terms["timeoutMs"]}
+        return offer | {"call": call, "run": self.session.state.run, "terms_sha256": self.terms_sha256}
+
+    async def is_covered(self) -> bool:
+        """Whether a standing approval would release the call. This only spares the log an action that releases nothing."""
+        if not self.releasable:
+            return False
+        match = {"server": self.call["server"], "tool": self.call["tool"], "terms_sha256": self.terms_sha256}
+        params = {"releasing": match | {"run": self.session.state.run, "parts": [self.scope]}}
+        try:
+            return any(await self.session.canvass("gate.standing", params, lambda found: bool(found["standing"])))
+        except RefusedError:
+            return False
+
+    async def check_rule(self) -> None:
+        """Nobody is asked for an approval that could not meet the required rule."""
+        required, domain = self.requirement("0" * 64), self.terms.get("domain")
+        if not required.domain:
+            return
+
+        def check(found: Json) -> None:
+            now = found.get("version")
+            if not now or now["domain"] != required.domain or not now.get("reset", 0) <= required.version <= now["version"]:
+                reset = f", reset at version {now['reset']}" if now and now.get("reset") else ""
+                applies = f"{now['domain']}@{now['version']}{reset}" if now else "no record"
+                message = f"{domain} has {applies}, so no approval could meet {self.rule['rule']}"
+                raise RefusedError("other_rule", message, f"compare rule with `deliberd domain show {domain}`")
+
+        await self.session.query("registry.domain", {"domain": domain}, check)
+
+
+def describe_call(session: Session, tool: str, arguments: Mapping[str, Any], rule: Rule, thread: str | None = None) -> Described:
+    """Describes a call that the program carries out itself, so that only its arguments are known."""
+    terms_of(rule, session.identity.id)
+    server, converter = _names(session, tool, rule)["server"], session.state.converter
+    secrets = rule.get("secrets", ())
+    return describe(session.identity, tool, arguments, server=server, converter=converter, secrets=secrets, thread=thread)
+
+
+def _names(session: Session, tool: str, rule: Rule) -> dict[str, str]:
+    names = {"server": rule.get("server", session.identity.id), "tool": tool}
+    if rule.get("reason"):
+        names["reason"] = rule["reason"]
+    if not all(isinstance(name, str) and name for name in names.values()):
+        raise InputError("malformed", "tool, server and reason are not all strings", "correct the call")
+    return names
+
+
+def without_history(arguments: Json) -> dict[str, Any]:
+    return {name: value for name, value in arguments.items() if name != EARLIER}
+
+
+def key_of(described: Described, server: str) -> str:
+    """Identifies the call of a request. It covers neither reason nor rule, so that a deploy orphans nothing."""
+    return hash_of([server, described.tool, without_history(described.arguments), described.unseen])
+
+
+def proposal_hash(body: Json) -> str:
+    return sha256(b"agora.propose " + canonical(body)).hex()
+
+
+def topics_of(subject: str, releasable: bool) -> list[Topic]:
+    """The events after which a waiting call has to look at its round again."""
+    own: list[Topic] = [(kind, subject) for kind in ("agora.resolved", "gate.changed", "gate.resumed")]
+    return [*own, ("gate.allowed", None)] if releasable else own
+
+
+def undecided(subject: str, request_id: str) -> PendingError:
+    fix = "answer it in the console or with `deliberd inbox --as APPROVER`, then make the same call again"
+    return PendingError("undecided", f"the request {subject} waits for approval", fix, {"subject": subject, "id": request_id})

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/rules/voiding"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -165,13 +166,18 @@ func (s *step) release(ended string, at Time) error {
 	}
 }
 
-// review resolves a proposal if its requirements or the time have decided it.
+// review resolves a proposal if it is voided, or its requirements or the time have decided it.
 func (s *step) review(id string) error {
 	p, err := s.load(id)
 	if err != nil {
 		return err
 	}
 	s.Work.Spend(100 + 10*int(p.Responses) + 100*len(p.Requires))
+	if voided, err := s.voided(p); err != nil {
+		return err
+	} else if voided {
+		return s.reject(p, voiding.Reason)
+	}
 	if state := p.state(); state.review(At(s.Now)) {
 		if err := s.decide(p, state); err != nil {
 			return err
@@ -180,10 +186,13 @@ func (s *step) review(id string) error {
 	return s.lapse(p)
 }
 
-// sweep does what is due: expiries, scheduled under a proposal's id, and the
+// sweep does what is due: voiding, expiries, scheduled under a proposal's id, and the
 // rest of cascades, scheduled under the ref of what has ended.
 func (s *step) sweep() error {
 	s.sweeping = true
+	if err := s.sweepVoided(); err != nil {
+		return err
+	}
 	return expiries.Settle(s.Tx, s.Now, s.Work, func(due string) error {
 		protocol, id, cascade := strings.Cut(due, ":")
 		if !cascade {
@@ -198,18 +207,26 @@ func (s *step) sweep() error {
 	})
 }
 
+// due reports whether a review would end a proposal.
+func (s *step) due(p *record) (bool, error) {
+	if voided, err := s.voided(p); err != nil || voided {
+		return voided, err
+	}
+	if lapsed, err := s.lapsed(p); err != nil || p.Status != Pending && !lapsed {
+		return false, err
+	}
+	late := p.Expires != 0 && p.Expires+p.Grace < s.Now
+	return late || len(p.Requires) > 0 && p.state().review(At(s.Now)), nil
+}
+
 // touch is load for an action: what is due for the proposal is done first.
 func (s *step) touch(id string) (*record, error) {
 	p, err := s.load(id)
 	if err != nil {
 		return nil, err
 	}
-	if lapsed, err := s.lapsed(p); err != nil || p.Status != Pending && !lapsed {
+	if due, err := s.due(p); err != nil || !due {
 		return p, err
-	}
-	late := p.Expires != 0 && p.Expires+p.Grace < s.Now
-	if !late && (len(p.Requires) == 0 || !p.state().review(At(s.Now))) {
-		return p, nil
 	}
 	if err := s.Work.Busy(); err != nil {
 		return nil, err

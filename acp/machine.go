@@ -1,6 +1,7 @@
 package acp
 
 import (
+	"github.com/deliberd/deliberd/internal/rules/voiding"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -46,9 +47,9 @@ func (*Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 }
 
 // Next implements machine.Machine: one millisecond after the earliest expiry,
-// or at once while a cascade is unfinished.
+// or at once while a cascade or the voiding of tool calls is unfinished.
 func (*Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) {
-	at, ok, err := expiries.First(tx)
+	at, ok, err := voiding.Next(tx, expiries.First)
 	return at + 1, ok, err
 }
 

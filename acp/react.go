@@ -7,15 +7,19 @@ import (
 
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/roster"
+	"github.com/deliberd/deliberd/internal/rules/voiding"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // React implements machine.Machine: it notes which rounds and runs of the other
 // protocols exist and how they end, and resolves the proposals that wait for them. It also ends the
-// settings of an operator that retires.
+// settings of an operator that retires, and voids the open tool calls after a restore or a recovery.
 func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
 	if retired, ok := e.Data.(roster.Retire); ok && ctx.Version >= authority.Since {
 		return nil, tx.Delete([]byte(prefixOwn + retired.ID))
+	}
+	if voiding.Triggers(ctx, e) {
+		return nil, voiding.Begin(tx, ctx)
 	}
 	var hear func(*step, Protocol, machine.Event) error
 	switch e.Type {

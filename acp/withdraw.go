@@ -26,9 +26,14 @@ func withdraw(by *machine.Step, w approval.Withdrawal) error {
 	if err := s.loadDependencies(p); err != nil {
 		return err
 	}
+	return s.reject(p, w.Reason)
+}
+
+// reject ends an open proposal whatever its responses.
+func (s *step) reject(p *record, note string) error {
 	state := p.state()
 	state.close(Rejected, ByHand, At(s.Now))
-	p.ResolutionNote = w.Reason
+	p.ResolutionNote = note
 	return s.decide(p, state)
 }
 

@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/rules/voiding"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -260,9 +261,12 @@ func (s *step) settle(r *record, evaluate bool) (_ Result, err error) {
 	return r.result(), s.put(r)
 }
 
-// Due implements machine.Machine: it evaluates the rounds whose time is up.
+// Due implements machine.Machine: it ends the voided rounds, and evaluates those whose time is up.
 func (*Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 	s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
+	if err := s.sweepVoided(); err != nil {
+		return nil, err
+	}
 	err := timeouts.Settle(tx, ctx.Now+1, ctx.Work, s.timeOut)
 	return s.Events, err
 }
@@ -283,5 +287,7 @@ func (s *step) timeOut(id string) error {
 	return nil
 }
 
-// Next implements machine.Machine: the earliest timeout.
-func (*Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) { return timeouts.First(tx) }
+// Next implements machine.Machine: the earliest timeout, or at once while rounds are being voided.
+func (*Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) {
+	return voiding.Next(tx, timeouts.First)
+}

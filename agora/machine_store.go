@@ -226,10 +226,13 @@ func (s *step) round(id string) (*record, error) {
 	return r, err
 }
 
-// touch is find for an action: if the round's time is up, it is resolved first.
+// touch is find for an action: if the round is voided or its time is up, it is resolved first.
 func (s *step) touch(id string) (*record, error) {
 	r, err := s.findReadable(id)
 	if err != nil || r.Resolution != nil {
+		return r, err
+	}
+	if err := s.void(r); err != nil || r.Resolution != nil {
 		return r, err
 	}
 	if r.rule() != nil { // every action recounts it

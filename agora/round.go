@@ -71,7 +71,7 @@ type Veto struct {
 
 // Withdrawal says who has ended a round undecided, and why.
 type Withdrawal struct {
-	AgentID string `json:"agentId,omitempty"` // the proposer; empty if a restore has voided the round
+	AgentID string `json:"agentId,omitempty"` // the proposer; empty if a restore or a recovery has voided the round
 	Reason  string `json:"reason,omitempty"`
 }
 

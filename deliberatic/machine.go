@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/rules/roster"
+	"github.com/deliberd/deliberd/internal/rules/voiding"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -80,13 +81,16 @@ func (m *Machine) step(s *machine.Step) *step {
 }
 
 // Next implements machine.Machine.
-func (*Machine) Next(tx machine.Tx) (Stamp, bool, error) { return deadlines.First(tx) }
+func (*Machine) Next(tx machine.Tx) (Stamp, bool, error) { return voiding.Next(tx, deadlines.First) }
 
 // Due implements machine.Machine: it ends the phases whose windows are over,
 // earliest first, and acts in place of silent moderators (§3.3). Before them
-// come frozen rounds whose voters' epoch has ended.
+// come voided rounds, and frozen rounds whose voters' epoch has ended.
 func (m *Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 	all := &machine.Step{Tx: tx, Ctx: ctx}
+	if err := m.sweepVoided(all); err != nil {
+		return nil, err
+	}
 	err := deadlines.Settle(tx, ctx.Now+1, ctx.Work, func(id string) error {
 		switch id {
 		case outdated:
@@ -99,12 +103,17 @@ func (m *Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 	return all.Events, err
 }
 
+// spendOnPhase counts the work of ending a phase of the round.
+func (s *step) spendOnPhase() {
+	s.Work.Spend(500 + 10*len(s.round.Participants) + 20*s.state.Arguments + s.state.Bytes/50)
+}
+
 // expire ends the phase whose window is over.
 func (s *step) expire(id string) error {
 	if err := s.openStored(id); err != nil {
 		return err
 	}
-	s.Work.Spend(500 + 10*len(s.round.Participants) + 20*s.state.Arguments + s.state.Bytes/50)
+	s.spendOnPhase()
 	var err error
 	switch s.state.Phase {
 	case PhaseCollecting:
@@ -131,8 +140,11 @@ func (s *step) expire(id string) error {
 // React implements machine.Machine: a new voter epoch has the undecided frozen
 // rounds frozen again, since the voters of the old one sign no more. Thousands
 // may wait, so this only says that they are due. An operator that is retired or
-// re-keyed loses its votes on the constitution.
-func (m *Machine) React(tx machine.Tx, _ machine.Ctx, e machine.Event) ([]machine.Event, error) {
+// re-keyed loses its votes on the constitution. A restore or a recovery voids the open tool calls.
+func (m *Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
+	if voiding.Triggers(ctx, e) {
+		return nil, voiding.Begin(tx, ctx)
+	}
 	switch data := e.Data.(type) {
 	case clock.SetBack:
 		return nil, book{tx}.dropStanding(data.From)

@@ -40,13 +40,18 @@ func (a *Account) Reason() error {
 	if !a.repeats(live(args)) || !a.summarized(live(args)) {
 		return unfounded("the verdict tells something else than the rest of the evidence")
 	}
-	if a.Verdict.Count == nil && len(a.Verdict.Strengths) == 0 && a.Verdict.Reason == ReasonNoPositions {
-		return nil // nobody took a position
+	if a.Verdict.Count == nil && len(a.Verdict.Strengths) == 0 && a.Verdict.ungraded() {
+		return nil
 	}
 	if !same(a.Verdict.Count, count) || !same(a.Verdict.Strengths, out.Strengths) || !same(a.Verdict.GapNano, out.GapNano) || !a.carried(graded, count) {
 		return unfounded("the verdict does not follow from the arguments and votes")
 	}
 	return nil
+}
+
+// ungraded reports whether the round ended with nothing to grade, or was voided, which the log attests.
+func (v *Verdict) ungraded() bool {
+	return v.Reason == ReasonNoPositions || v.Reason == ReasonVoided && v.Status == PhaseNoVerdict
 }
 
 // count counts the votes on a winner and a number of evidence items, and the declines.

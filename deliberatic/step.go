@@ -34,7 +34,7 @@ func (s *step) open(id string) error {
 	return nil
 }
 
-// touch is open for an action: a phase whose window is over ends first.
+// touch is open for an action: a voided round, or a phase whose window is over, ends first.
 func (s *step) touch(id string) error {
 	if err := s.open(id); err != nil {
 		return err
@@ -42,10 +42,16 @@ func (s *step) touch(id string) error {
 	if err := s.Work.Busy(); err != nil {
 		return err
 	}
-	if s.state.Deadline == 0 || s.state.Deadline > s.Now {
+	end := (*step).expire
+	switch voided, err := s.voided(); {
+	case err != nil:
+		return err
+	case voided:
+		end = (*step).void
+	case s.state.Deadline == 0 || s.state.Deadline > s.Now:
 		return nil
 	}
-	if err := s.byTime(func(t *step) error { return t.expire(id) }); err != nil {
+	if err := s.byTime(func(t *step) error { return end(t, id) }); err != nil {
 		return err
 	}
 	return s.open(id)

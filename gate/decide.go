@@ -202,7 +202,7 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 		}
 		err := g.look(ctx, p)
 		switch {
-		case p.Proof != nil, errors.Is(err, errTakenOver):
+		case p.Proof != nil, errors.Is(err, errTakenOver), client.CodeOf(err) == CodeVoided:
 			return err
 		case err == nil:
 			trouble = ""
@@ -259,7 +259,7 @@ func (g *Gate) look(ctx context.Context, p *pending) error {
 }
 
 // advice says what a caller can do about a call that was not approved.
-// Its own veto is no objection: it is left by a release whose answer was lost.
+// Its own veto or rejection is no objection: it is left by a withdrawal, or a release whose answer was lost.
 func (d *Decision) advice(requester string) string {
 	if d.Emergency != "" {
 		return "tell the user, and call again when all the approvers that the rule asks for can answer"

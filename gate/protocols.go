@@ -193,6 +193,8 @@ func (acpProposal) judge(event string, data json.RawMessage) (bool, string) {
 		return false, "no human answered in time"
 	case e.Trigger == acp.ByTimeout: // ACP §8.2 would approve on a single response
 		return false, "the quorum was not met in time"
+	case e.Trigger == acp.ByHand && e.Actor == "":
+		return false, "rejected by the cluster; its note says why"
 	case e.Trigger == acp.ByHand:
 		return e.Outcome == acp.Approved, fmt.Sprintf("%s by %s", e.Outcome, e.Actor)
 	}

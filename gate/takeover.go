@@ -46,6 +46,8 @@ func (g *Gate) decideWithTakeover(ctx context.Context, c *call, version uint64) 
 	// Only the proven response of this very action lets the call go to the server.
 	_, err = g.act(lasting, string(takeover.KindConsume), takeover.ConsumeBody{AttemptBody: attempt, Approved: p.Approved})
 	switch {
+	case client.CodeOf(err) == CodeVoided:
+		return nil, err
 	case err == nil || !p.Approved:
 		return &p.Decision, nil
 	case client.CodeOf(err) == CodeTakenOver:
@@ -95,6 +97,8 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 		return h, 0, machine.Refuse(CodeNoTakeover, "run this build on every node, which raises the version, or remove takeover from the policy", "takeover needs state-machine version %d, and the cluster has an older one", takeover.Since)
 	case err != nil:
 		return h, 0, err
+	case h.State == takeover.Void:
+		return h, 0, takeover.VoidedError(h.Subject)
 	case h.Attempt != c.ID:
 		return h, 0, errTakenOver
 	case h.Subject == "":
@@ -139,10 +143,13 @@ func (g *Gate) wouldPropose(c *call, h takeover.Hold) bool {
 	})
 }
 
-// stillHeld ends the wait of an attempt that a later one has replaced. A node that says so
-// falsely only fails the call, and one that hides it cannot get the decision consumed.
+// stillHeld ends the wait of an attempt that a later one has replaced, or whose hold is voided. A node that
+// says so falsely only fails the call, and one that hides it cannot get the decision consumed.
 func (g *Gate) stillHeld(ctx context.Context, subject, attempt string) error {
 	status, err := client.Query(ctx, g.cfg.Client, takeover.QueryGet, takeover.GetParams{Gate: g.cfg.Client.Me().ID, Subject: subject})
+	if err == nil && status.State == takeover.Void {
+		return takeover.VoidedError(subject)
+	}
 	if err == nil && status.Attempt != attempt {
 		return errTakenOver
 	}

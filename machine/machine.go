@@ -144,6 +144,7 @@ type ToolCall struct {
 	Reason    string          `json:"reason,omitempty" doc:"Why the policy requires a decision."`
 	By        string          `json:"by" doc:"The principal that proposed the call."`
 	Caller    string          `json:"caller,omitempty" enum:"waiting,away" doc:"Only for calls that a retry can take over. away: no request waits now, and an approval applies to the next retry."`
+	Repeats   string          `json:"repeats,omitempty" doc:"The decision on an identical call that a restore or recovery has voided. That call may have run."`
 }
 
 // CompareDeadlines orders stamps, with 0, no deadline, last.

@@ -36,6 +36,7 @@ func (n *Node) asks(tx machine.Tx, principal string) ([]machine.Ask, error) {
 		if err != nil {
 			return nil, err
 		}
+		a.Call.Repeats = status.Repeats
 		if status.State == takeover.Waiting || status.State == takeover.Away {
 			a.Call.Caller = string(status.State)
 		}

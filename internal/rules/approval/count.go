@@ -35,6 +35,14 @@ func Open(s *machine.Step) *Opening {
 	return &Opening{Seq: s.Seq}
 }
 
+// Entry is the entry that opened the decision, or 0 if it has no opening.
+func (o *Opening) Entry() uint64 {
+	if o == nil {
+		return 0
+	}
+	return o.Seq
+}
+
 // Answer is a principal's yes.
 type Answer struct {
 	ID     string

@@ -1,6 +1,7 @@
 package takeover
 
 import (
+	"cmp"
 	"encoding/hex"
 	"strings"
 
@@ -24,6 +25,7 @@ const (
 	Away      State = "away"      // none does; a retry may come
 	Forwarded State = "forwarded" // consumed as an approval
 	Refused   State = "refused"   // consumed as anything else
+	Void      State = "voided"    // by a restore or a recovery: nobody can consume it
 )
 
 // HoldBody is the body of gate.hold.
@@ -59,8 +61,9 @@ type HeldParams struct {
 // Status is what everybody may know of a hold.
 type Status struct {
 	Attempt string        `json:"attempt" doc:"The only attempt that may consume the decision."`
-	State   State         `json:"state" enum:"waiting,away,forwarded,refused"`
+	State   State         `json:"state" enum:"waiting,away,forwarded,refused,voided"`
 	Expires machine.Stamp `json:"expires_ms" doc:"Until when a retry can take over."`
+	Repeats string        `json:"repeats,omitempty" doc:"The voided decision on an identical call, which may have run."`
 }
 
 // Hold is a tool call with all its attempts.
@@ -73,6 +76,7 @@ type Hold struct {
 	Since     uint64 `json:"since" doc:"An index of the decision log before the proposal."`
 	Subject   string `json:"subject,omitempty" doc:"The round or proposal, once there is one."`
 	Proposal  string `json:"proposal_sha256,omitempty" doc:"Hash of the kind and the body of the action that opened it."`
+	Told      bool   `json:"told,omitempty" doc:"A retry has been told that the hold is voided. The next one opens a new decision."`
 }
 
 // ProposalHash is the hash of an action's kind and canonical body.
@@ -111,8 +115,10 @@ func (s *step) hold(b HoldBody) (Hold, error) {
 	switch {
 	case err != nil:
 		return Hold{}, err
+	case h != nil && h.State == Void:
+		return s.holdVoided(h, b)
 	case h == nil || s.Now >= h.Expires:
-		return s.start(b)
+		return s.start(b, "")
 	case h.State == Waiting && b.Attempt < h.Attempt: // it was delayed, and must not displace its own retry
 		return *h, nil
 	}
@@ -132,7 +138,7 @@ func (s *step) held(p HeldParams) (Hold, error) {
 	return *h, nil
 }
 
-func (s *step) start(b HoldBody) (Hold, error) {
+func (s *step) start(b HoldBody, repeats string) (Hold, error) {
 	if used, err := s.load(s.Actor, b.Attempt); err != nil {
 		return Hold{}, err
 	} else if used != nil {
@@ -142,7 +148,8 @@ func (s *step) start(b HoldBody) (Hold, error) {
 	if err != nil {
 		return Hold{}, err
 	}
-	h := &Hold{Status: Status{b.Attempt, Waiting, s.Now + proposeWithin}, Gate: s.Actor, Call: b.Attempt, Key: b.Key, TimeoutMS: b.TimeoutMS, Since: since}
+	status := Status{Attempt: b.Attempt, State: Waiting, Expires: s.Now + proposeWithin, Repeats: repeats}
+	h := &Hold{Status: status, Gate: s.Actor, Call: b.Attempt, Key: b.Key, TimeoutMS: b.TimeoutMS, Since: since}
 	return *h, s.insert(h)
 }
 
@@ -213,6 +220,8 @@ func (s *step) waiting(b AttemptBody) (*Hold, error) {
 	switch {
 	case err != nil:
 		return nil, err
+	case h != nil && h.State == Void:
+		return nil, VoidedError(cmp.Or(h.Subject, h.Call))
 	case h == nil || s.Now >= h.end():
 		return nil, machine.Refuse(machine.CodeNotFound, "make the call again", "%s holds no call %s, or it has expired", s.Actor, b.Call)
 	case h.Attempt != b.Attempt || h.State != Waiting:

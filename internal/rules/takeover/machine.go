@@ -21,6 +21,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/rules/roster"
+	"github.com/deliberd/deliberd/internal/rules/voiding"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -82,9 +83,9 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
 		return nil, errors.Join(s.setBack(b.From-b.To), s.setBackStanding(b.From-b.To))
 	}
-	if e.Type == machine.RestoredEvent {
+	if voiding.Triggers(ctx, e) {
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
-		err := s.voidRequests()
+		err := errors.Join(s.markVoid(), s.voidRequests())
 		return s.Events, err
 	}
 	if ctx.Version >= authority.Since && e.Type == "acp.configured" {
@@ -92,7 +93,7 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 	}
 	if ctx.Version >= approval.Since && (approval.Decides(e.Type) || e.Type == "deliberatic.escalated") {
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
-		err := errors.Join(s.decideRequest(e), s.follow(e))
+		err := errors.Join(s.noteRefusal(e), s.decideRequest(e), s.follow(e))
 		return s.Events, err
 	}
 	if ctx.Cause == nil || e.Type != "agora.proposed" && e.Type != "acp.submitted" && e.Type != "deliberatic.opened" {
@@ -111,14 +112,7 @@ func (*Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 	if err := standingEnds.Settle(tx, ctx.Now+1, ctx.Work, s.expireStanding); err != nil {
 		return nil, err
 	}
-	return nil, ends.Settle(tx, ctx.Now+1, ctx.Work, func(name string) error {
-		ctx.Work.Spend(50)
-		h, err := machine.Load[Hold](tx, byCall+name)
-		if h == nil {
-			return err
-		}
-		return s.remove(h)
-	})
+	return nil, ends.Settle(tx, ctx.Now+1, ctx.Work, s.expireHold)
 }
 
 // Next implements machine.Machine.

@@ -44,12 +44,14 @@ type proposal struct {
 	Report
 	Terms   string `json:"terms,omitempty"`   // their hash, from releaseSince
 	Request string `json:"request,omitempty"` // its id, if the call has one
+	Seq     uint64 `json:"seq,omitempty"`     // the entry that proposed it, from releaseSince
+	Refused bool   `json:"refused,omitempty"` // its decision has ended, and lets no call run
 }
 
 // View is the response of gate.get. Without a hold, Status has only a State, which follows from Result.
 type View struct {
 	Status
-	Result Result `json:"result,omitempty" enum:"ran,failed,unknown,not_run" doc:"How the call ended, according to its gate. Absent until the gate has reported it."`
+	Result Result `json:"result,omitempty" enum:"ran,failed,unknown,not_run" doc:"How the call ended, according to its gate. Absent until the gate has reported it, and unknown if a restore or recovery came first."`
 }
 
 // A report and a standing approval leave the state with their decision, when that is archived or erased.
@@ -74,7 +76,7 @@ func (s *step) proposed(a machine.Action, e machine.Event) error {
 	p := proposal{Report: Report{Gate: a.Actor}}
 	if s.Version >= releaseSince {
 		_, terms, _ := approval.Split(a.Kind, a.Body)
-		p.Terms = terms.SHA256
+		p.Terms, p.Seq = terms.SHA256, s.Seq
 	}
 	var err error
 	if p.Request, err = s.openRequest(a, e, p.Terms); err != nil {
@@ -84,8 +86,8 @@ func (s *step) proposed(a machine.Action, e machine.Event) error {
 }
 
 // findProposal returns an empty protocol if the gate has proposed no such call.
-func (s *step) findProposal(gate, subject string) (protocol string, found proposal, err error) {
-	err = machine.EachRecord(s.Tx, reportKey(subject, ""), "", func(of string, p *proposal) (bool, error) {
+func findProposal(tx machine.Tx, gate, subject string) (protocol string, found proposal, err error) {
+	err = machine.EachRecord(tx, reportKey(subject, ""), "", func(of string, p *proposal) (bool, error) {
 		if p.Gate == gate {
 			protocol, found = of, *p
 		}
@@ -95,8 +97,11 @@ func (s *step) findProposal(gate, subject string) (protocol string, found propos
 }
 
 func (s *step) report(b ReportBody) (Report, error) {
-	protocol, p, err := s.findProposal(s.Actor, b.Subject)
+	protocol, p, err := findProposal(s.Tx, s.Actor, b.Subject)
 	r := p.Report
+	if err == nil {
+		r.Result, err = s.resultOf(p)
+	}
 	switch {
 	case err != nil:
 		return r, err
@@ -109,9 +114,9 @@ func (s *step) report(b ReportBody) (Report, error) {
 	case r.Result != "" && (r.Result != Unknown || b.Result == NotRun):
 		return r, machine.Refuse(CodeReported, "read the result with gate.get", "the call %s is already reported as %s", b.Subject, r.Result)
 	}
-	r.Result = b.Result
+	r.Result, p.Result = b.Result, b.Result
 	s.Emit(reportedEvent, b.Subject, r, r.Gate)
-	return r, machine.Save(s, reportKey(b.Subject, protocol), proposal{Report: r, Terms: p.Terms})
+	return r, machine.Save(s, reportKey(b.Subject, protocol), p)
 }
 
 // reportRequest is gate.finish for a caller that knows only the round.
@@ -129,9 +134,18 @@ func (s *step) get(p GetParams) (View, error) {
 	if err != nil {
 		return View{}, err
 	}
-	_, r, err := s.findProposal(p.Gate, p.Subject)
+	_, r, err := findProposal(s.Tx, p.Gate, p.Subject)
+	result := r.Result
+	if err == nil && status.State != Refused {
+		result, err = s.resultOf(r)
+	}
 	switch {
-	case err != nil, status.State != "":
+	case err != nil:
+	case status.State == Void:
+		result = cmp.Or(result, Unknown)
+	case status.State != "":
+	case result != r.Result:
+		status.State = Void
 	case r.Result == "":
 		err = machine.Refuse(machine.CodeNotFound, "read the decision itself", "%s holds no call for %s: its rule has no takeover, or it has expired", p.Gate, p.Subject)
 	case r.Result == NotRun:
@@ -139,5 +153,5 @@ func (s *step) get(p GetParams) (View, error) {
 	default:
 		status.State = Forwarded
 	}
-	return View{status, r.Result}, err
+	return View{status, result}, err
 }

@@ -142,7 +142,7 @@ func (s *step) use(b UseBody) (UseResult, error) {
 	if err := s.Work.Busy(); err != nil {
 		return UseResult{}, err
 	}
-	if h, err := s.byKey(s.Actor, b.Hold); err != nil || h != nil && s.Now < h.Expires {
+	if h, err := s.byKey(s.Actor, b.Hold); err != nil || h != nil && (s.Now < h.Expires || h.State == Void) {
 		return UseResult{}, err
 	}
 	request, covers, err := s.requestToCover(b)

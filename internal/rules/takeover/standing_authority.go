@@ -89,11 +89,14 @@ func (r *standingRecord) forgetOtherSeats() {
 	}
 }
 
-// lapsed reports whether a standing approval or an offer has ended for good before its expiry: its
-// requester has been revoked, its domain has been claimed or has another record, or [step.outsider] holds.
+// lapsed reports whether a standing approval or an offer has ended for good before its expiry: it is voided,
+// its requester has been revoked, its domain has been claimed or has another record, or [step.outsider] holds.
 func (s *step) lapsed(r *standingRecord) (bool, error) {
 	if s.Version < authority.Since {
 		return false, nil
+	}
+	if voided, err := beforeVoid(s.Tx, r.Useful); err != nil || voided {
+		return true, err
 	}
 	gate, _, err := s.World.Principal(r.Gate)
 	if err != nil || !gate.Active {

@@ -18,7 +18,7 @@ func (s *step) replace(b UseBody, by *standingRecord) error {
 		CallSHA256: approval.Request(s.Actor, b.Call, 0).CallSHA256,
 		Reason:     "the standing approval " + by.Subject + " covers the call",
 	}
-	protocol, p, err := s.findProposal(s.Actor, w.Subject)
+	protocol, p, err := findProposal(s.Tx, s.Actor, w.Subject)
 	switch {
 	case err != nil:
 		return err

@@ -41,7 +41,7 @@ func holdOf(tx machine.Tx, gate, subject string) (*Hold, error) {
 	} else if moved != nil {
 		call = string(moved)
 	}
-	h, err := machine.Load[Hold](tx, byCall+name(gate, call))
+	h, err := readHold(tx, gate, call)
 	if h == nil || h.Subject != subject {
 		return nil, err
 	}
@@ -49,7 +49,7 @@ func holdOf(tx machine.Tx, gate, subject string) (*Hold, error) {
 }
 
 func (s *step) load(gate, call string) (*Hold, error) {
-	return machine.Load[Hold](s, byCall+name(gate, call))
+	return readHold(s.Tx, gate, call)
 }
 
 func (s *step) byKey(gate, key string) (*Hold, error) {

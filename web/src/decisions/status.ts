@@ -30,7 +30,7 @@ export const statusBadge = (d: Summary) => badge(statusName(d), toneOf(d));
 const results: Record<CallResult | "none", { label: string; tone: Tone; title: string; says: string }> = {
   ran: { label: "Ran", tone: "good", title: "The call ran", says: "reports that the tool succeeded" },
   failed: { label: "Failed", tone: "bad", title: "The call failed", says: "reports that the tool returned an error" },
-  unknown: { label: "May have run", tone: "neutral", title: "It is unknown whether the call ran", says: "reports that it let the call through and saw no result: either a coding agent runs the call itself, or the tool did not respond" },
+  unknown: { label: "May have run", tone: "neutral", title: "It is unknown whether the call ran", says: "has no result on record: a coding agent runs the call itself, the tool did not respond, or a restore or recovery has voided the approval" },
   not_run: { label: "Not run", tone: "warn", title: "The call did not run", says: "reports that it did not send the call" },
   none: { label: "No report", tone: "neutral", title: "The call has not run yet, as far as is known", says: "has reported no result" },
 };
@@ -42,7 +42,7 @@ export const resultBadge = (d: Summary) => (isApprovedCall(d) ? badge(resultOf(d
 
 export function resultNotice(by: string, result: CallResult | undefined) {
   const { tone, title, says } = resultOf(result);
-  return notice(tone, title, html`The requester, ${text(by)}, ${says}.${result ? " That is its own report, which the cluster cannot check." : ""}`);
+  return notice(tone, title, html`The requester, ${text(by)}, ${says}.${result && result !== "unknown" ? " That is its own report, which the cluster cannot check." : ""}`);
 }
 
 export const haveApproved = (who: string[]) => `${names(who)} ${who.length === 1 ? "has" : "have"} approved.`;

@@ -129,10 +129,12 @@ export class DecisionView extends Component {
     const call = readToolCall(d.proposal);
     const { headline, more = "" } = standingOf(loaded);
     const away = !d.ended && this.asks.some((ask) => ask.call?.caller === "away") ? " The caller is not waiting now; an approval applies to its next retry." : "";
+    const repeats = !d.ended && this.asks.some((ask) => ask.call?.repeats);
     const unproven = d.ended && !this.proof?.checked;
     return html`${this.heading(call ? callTitle(call) : text(d.title))}
       <p class="standing ${unproven ? "muted" : ""}">${this.proof?.error ? "Reported, but not verified: " : ""}${text(headline)}</p>
       ${more || away ? html`<p class="follows">${text(more + away)}</p>` : nothing}
+      ${repeats ? notice("warn", "This call may already have run", "A restore or recovery has voided the decision on an identical call.") : nothing}
       <div class="row meta">
         <span class="row" role="status">${this.renderStatus(d)}</span>
         <span>${typeName(d)} from <strong>${text(d.by ?? "")}</strong>, ${ago(d.opened)}</span>

@@ -15,6 +15,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/rules/voiding"
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -99,10 +100,21 @@ func (r *restoring) run() error {
 	}
 	if g, err := node.LoadGenesis(r.Cfg.Data); err == nil {
 		r.adviseOnRestoredSpare(g, v, out)
+		r.adviseOnApprovals(g)
 	}
 	fmt.Fprintf(r.Err, "note: erasures and revocations after %s are undone; repeat them once the node runs\n", cli.Stamp(v.Head.Stamp))
 	out.Restored = cli.RestoresText(v.Successor().Restores)
 	return r.finishInit(out)
+}
+
+// adviseOnApprovals says what has become of the tool calls. An earlier release's genesis may start below voiding.
+func (r *restoring) adviseOnApprovals(g membership.Genesis) {
+	if g.FSMVersion() >= voiding.Since {
+		fmt.Fprintln(r.Err, "note: open tool calls, unused approvals and standing approvals are voided")
+		return
+	}
+	fmt.Fprintf(r.Err, "warning: below state-machine version %d, an approval that was used after the backup can be used again; "+
+		"to void those, make the genesis with this release\n", voiding.Since)
 }
 
 // checkDirectory refuses a directory that has a cluster, unless that continues this backup

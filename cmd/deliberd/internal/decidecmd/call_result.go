@@ -32,5 +32,8 @@ func (a *app) callResult(content json.RawMessage, proposer, subject string) stri
 	if err != nil || v.Result == "" {
 		return ""
 	}
+	if v.State == takeover.Void && v.Result == takeover.Unknown {
+		return "may have run: a restore or recovery has voided it"
+	}
 	return resultTexts[v.Result] + ", according to " + proposer
 }

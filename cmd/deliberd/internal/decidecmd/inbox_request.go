@@ -185,6 +185,10 @@ func (r request) print(w io.Writer) {
 		}
 	}
 	facts := []string{"from", r.From, "reason", why, "subject", toolcall.Escape(r.Subject), "answer", deadline, "note", caller}
+	if r.Call != nil && r.Call.Repeats != "" {
+		facts = append(facts, "warning", "This call may already have run. A restore or recovery has voided its decision "+
+			toolcall.Escape(r.Call.Repeats)+".")
+	}
 	cli.Facts(w, append(facts, r.ruleFacts()...)...)
 }
 

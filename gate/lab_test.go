@@ -57,6 +57,7 @@ func eventually(t *testing.T, what string, holds func() bool) {
 type cluster struct {
 	*embedded.Cluster
 	members map[string]*client.Identity
+	urls    []string // of the node that has replaced the cluster, if one has
 }
 
 func newCluster(t *testing.T, nodes int) *cluster { return newClusterAt(t, nodes, 0) }
@@ -64,7 +65,8 @@ func newCluster(t *testing.T, nodes int) *cluster { return newClusterAt(t, nodes
 // newClusterAt starts a cluster at a state-machine version; 0 is the latest.
 func newClusterAt(t *testing.T, nodes int, version uint64) *cluster {
 	t.Parallel()
-	c := &cluster{testcluster.Start(t, embedded.Config{Nodes: nodes, Tune: func(_ int, cfg *node.Config) { cfg.Speaks = version }}), map[string]*client.Identity{}}
+	started := testcluster.Start(t, embedded.Config{Nodes: nodes, Tune: func(_ int, cfg *node.Config) { cfg.Speaks = version }})
+	c := &cluster{Cluster: started, members: map[string]*client.Identity{}}
 	if err := demo.Cast(t.Context(), c.Cluster, c.members); err != nil {
 		t.Fatal(err)
 	}
@@ -72,7 +74,11 @@ func newClusterAt(t *testing.T, nodes int, version uint64) *cluster {
 }
 
 func (c *cluster) as(name string, options ...client.Option) *client.Client {
-	return must(client.New(c.URLs(), append(options, client.As(c.members[name]), client.WithPatience(time.Minute))...))
+	urls := c.urls
+	if urls == nil {
+		urls = c.URLs()
+	}
+	return must(client.New(urls, append(options, client.As(c.members[name]), client.WithPatience(time.Minute))...))
 }
 
 func do[B, R any](t *testing.T, c *cluster, who string, kind machine.ActionOf[B, R], body B) R {

@@ -1,6 +1,8 @@
 package deliberatic
 
 import (
+	"cmp"
+
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/rules/voiding"
 	"github.com/deliberd/deliberd/machine"
@@ -40,6 +42,7 @@ func (s *step) void(id string) error {
 		return err
 	}
 	s.spendOnPhase()
+	s.state.ClosedBy = cmp.Or(s.state.ClosedBy, ClosedWindow) // nobody has signed the end of the collecting
 	if s.state.Phase == PhaseFrozen {
 		if err := s.Delete(s.state.Freeze.key(id)); err != nil {
 			return err

@@ -11,13 +11,16 @@ import (
 func TestARestoreVoidsAToolCallInEveryPhaseAndItsEvidenceVerifies(t *testing.T) {
 	call := obj{"type": "tool_call", "id": "01J00000000000000000000000", "server": "s", "tool": "pay", "arguments": obj{}}
 	reached := map[deliberatic.Phase]bool{}
-	for _, rival := range []float64{0.1, 0.9} { // a clear round and a close one
+	for _, tc := range []struct {
+		rival   float64
+		turnout int
+	}{{0.1, 1}, {0.9, 1}, {0.1, 4}} { // a clear round, a close one, and one that too few take part in
 		for phases := range 6 {
 			r := newRig2(t)
 			r.Version = voiding.Since
-			round := r.open(obj{"task": call, "options": []string{"allow", "deny"}, "on_rejected": "human"})
+			round := r.open(obj{"task": call, "options": []string{"allow", "deny"}, "on_rejected": "human", "min_turnout": tc.turnout})
 			r.position("bob", round, "allow", 0.9)
-			r.position("eve", round, "deny", rival)
+			r.position("eve", round, "deny", tc.rival)
 			for range phases {
 				r.expire(round)
 			}

@@ -1,11 +1,18 @@
-import { Attempt, report, type ApproveOptions, type Decision, type Result } from "./approval.js";
-import { describe, type Converter } from "./arguments.js";
+import { approve, report, type ApproveOptions } from "./approval.js";
+import type { Converter } from "./arguments.js";
+import { Caller } from "./caller.js";
+import { checkPolicy, Queue, type DecidedOptions, type PolicyOptions } from "./decided.js";
+import type { Decision, Result } from "./decision.js";
 import { follow, type EventOptions } from "./events.js";
 import { guard, type Guarded, type GuardOptions, type GuardPolicy } from "./guard.js";
+import { checkOptions, Handle, type Abortable } from "./handle.js";
 import { requests, type InboxOptions, type Request } from "./inbox.js";
 import type { Action } from "./keys.js";
 import { Methods } from "./methods.js";
 import type { LogEvent, Verified } from "./proof.js";
+import { describeCall, Question } from "./question.js";
+import { Tracked } from "./request.js";
+import type { Rule } from "./rule.js";
 import { Session, type Answer, type CallOptions } from "./session.js";
 import { findSettings, type Sources } from "./settings.js";
 
@@ -14,6 +21,11 @@ export interface ClientOptions extends Sources, Omit<CallOptions, "signal"> {
   fetch?: typeof fetch;
   /** Returns what the approvers see in place of an argument's value, or undefined. */
   converter?: Converter;
+}
+
+export interface RequestOptions extends Rule, Abortable {
+  /** An idempotency key: one line of 1 to 200 characters. */
+  id: string;
 }
 
 /** A client of one cluster. Each method of the API is a property, such as `client.agora.vote`. */
@@ -33,9 +45,30 @@ export class Client extends Methods {
    * The same call continues an open request, also from another process, and only one attempt gets its approval.
    */
   async approve(tool: string, args: object, options: ApproveOptions): Promise<Decision> {
-    const { server = this.id, secrets } = options;
-    const described = await describe(this.session.settings, tool, args, { server, secrets, converter: this.session.converter });
-    return new Attempt(this.session, tool, described.arguments, options).decide();
+    return approve(this.session, tool, args, options);
+  }
+
+  /**
+   * Asks for the approval of a tool call, and returns without waiting. A repeat writes nothing, and returns the earlier
+   * request. Throws RefusedError if the id is that of another call.
+   */
+  async request(tool: string, args: object, { id, signal, ...rule }: RequestOptions): Promise<Handle> {
+    const question = await Question.create(this.session, await describeCall(this.session, tool, args, rule), rule);
+    return new Handle(await Tracked.open(new Caller(this.session, signal), question, id));
+  }
+
+  /** Reads and verifies a request of this identity, from any process. Throws RefusedError if there is none. */
+  async getRequest(id: string, options: PolicyOptions = {}): Promise<Handle> {
+    const { policy, signal } = checkOptions(options, "policy");
+    return new Handle(await Tracked.get(new Caller(this.session, signal), id, checkPolicy(this.session, policy)));
+  }
+
+  /**
+   * Yields each request for these tools that is decided and not finished, at least once. It finishes one that cannot
+   * run when the loop moves on.
+   */
+  decided(tools: string | readonly string[], options: DecidedOptions = {}): AsyncGenerator<Handle> {
+    return new Queue(this.session, tools, options).handles();
   }
 
   /**
@@ -46,7 +79,7 @@ export class Client extends Methods {
     return guard(this.session, tool, run, rule, options);
   }
 
-  /** Tells the approvers how the call has ended. A failure to do so is ignored. */
+  /** Records how the call has ended, for the approvers and for a repeat. A report that is lost throws nothing. */
   report(decision: Decision, result: Result): Promise<void> {
     return report(this.session, decision, result);
   }

@@ -1,10 +1,17 @@
 // A verified decision, and the one under which the current code runs.
 /// <reference types="node" />
 import type { AsyncLocalStorage } from "node:async_hooks";
-import { DeliberdError } from "./errors.js";
+import { DeliberdError, InputError } from "./errors.js";
 import type { Proof } from "./proof.js";
 
 export type Result = "ran" | "failed" | "unknown" | "not_run";
+
+export const results: readonly Result[] = ["ran", "failed", "unknown", "not_run"];
+
+export function checkResult(result: Result): Result {
+  if (results.includes(result)) return result;
+  throw new InputError("malformed", `${String(result).slice(0, 80)} is not a result`, "give ran, failed, not_run or unknown");
+}
 
 /** A call as the approvers see it. */
 export interface ToolCall {

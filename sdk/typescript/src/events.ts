@@ -24,7 +24,8 @@ export async function* follow(session: Session, { since, subject, mine, signal }
   for (let failures = 0, connected = false; ; ) {
     const position = session.position;
     try {
-      for await (const { index, event } of connect(session, { ...filters, ...(since !== undefined && { since: String(since) }) }, signal)) {
+      const params = { ...filters, ...(since !== undefined && { since: String(since) }) };
+      for await (const { index, event } of connect(session, session.node(position), params, signal)) {
         connected = true;
         if (since !== undefined && index <= since) continue;
         [failures, since] = [0, index];
@@ -41,8 +42,13 @@ export async function* follow(session: Session, { since, subject, mine, signal }
 }
 
 /** Reads one connection. A heartbeat has a position and no event. */
-async function* connect(session: Session, params: Record<string, string>, signal?: AbortSignal): AsyncGenerator<{ index: number; event?: LogEvent }> {
-  const [node, headers] = [session.node(session.position), await session.authorization()];
+export async function* connect(
+  session: Session,
+  node: string,
+  params: Record<string, string>,
+  signal?: AbortSignal,
+): AsyncGenerator<{ index: number; event?: LogEvent }> {
+  const headers = await session.authorization();
   const limit = new Limit(5000, signal);
   try {
     const response = await session.defaults.fetch(`${node}/events?${new URLSearchParams(params).toString()}`, { headers, signal: limit.signal });

@@ -8,16 +8,28 @@ const maxResponse = 64 << 20;
 /** The codes that another node may not repeat. */
 export const ofOneNode = ["bad_answer", "internal", "wrong_cluster", "wrong_host"];
 
+const listeners = new WeakMap<AbortSignal, Set<() => void>>();
+
+/** Returns the function that removes the listener. A signal gets only one of its own, or Node would warn of a leak. */
+export function onAbort(signal: AbortSignal | undefined, listener: () => void): () => void {
+  if (!signal) return () => undefined;
+  const all = listeners.get(signal) ?? new Set();
+  if (!listeners.has(signal)) signal.addEventListener("abort", () => all.forEach((each) => each()), { once: true });
+  listeners.set(signal, all.add(listener));
+  return () => all.delete(listener);
+}
+
 /** Aborts a request when the caller's signal does, or its time is up. */
 export class Limit {
   readonly #controller = new AbortController();
   readonly #abort = () => this.#controller.abort();
+  readonly #forget: () => void;
   #timer: ReturnType<typeof setTimeout> | undefined;
   readonly signal: AbortSignal = this.#controller.signal;
 
   constructor(ms: number, private readonly caller?: AbortSignal) {
     caller?.throwIfAborted();
-    caller?.addEventListener("abort", this.#abort);
+    this.#forget = onAbort(caller, this.#abort);
     this.restart(ms);
   }
 
@@ -29,7 +41,7 @@ export class Limit {
 
   end(): void {
     this.restart();
-    this.caller?.removeEventListener("abort", this.#abort);
+    this.#forget();
     this.#abort();
   }
 

@@ -40,6 +40,11 @@ export interface Terms {
   vetoers?: string[];
 }
 
+/** What a request keeps of its rule, because the cluster does not check it. */
+export interface Require extends Pick<Rule, "rule" | "operators" | "emergency"> {
+  keys?: true;
+}
+
 const demands = ["rule", "operators", "keys", "emergency"];
 const deciders = ["approvers", "domain", "approvals", "vetoers", "timeoutMs"];
 const options = [...deciders, "reason", "server", "standing", "mayVary", "secrets", ...demands];
@@ -67,6 +72,7 @@ export function termsOf(rule: Rule, requester: string): Terms {
   if (voters.includes(requester)) throw invalid(`${requester} is this program's identity, and cannot approve its own calls`);
   const { domain } = rule;
   if (domain !== undefined && (rule.approvers || !domain || typeof domain !== "string")) throw invalid("give either approvers, or the name of a domain");
+  if (rule.keys && offersStanding(rule)) throw invalid("keys exclude standing and mayVary, because no approver would sign the later calls");
   if (rule.rule && !domain) throw invalid("only a call in a domain can follow a rule; give domain too");
   if (rule.keys && domain && !rule.approvals) throw invalid("with keys, give approvals too, because the number is not taken from the nodes");
   if (!Number.isInteger(approvals) || approvals < 1 || (!domain && approvals > voters.length)) throw invalid(`${voters.length} approvers cannot give ${approvals} approvals`);
@@ -87,3 +93,20 @@ export function expectedOf(rule: Rule, { voters, approvals }: Terms): Expected {
 }
 
 export const offersStanding = (rule: Rule): boolean => rule.standing ?? rule.mayVary !== undefined;
+
+export function requireOf({ rule, operators, emergency, keys }: Rule): Require {
+  const given = Object.entries({ rule, operators, emergency, keys: keys !== undefined }).filter(([, value]) => value);
+  return Object.fromEntries(given);
+}
+
+/** What the proof of a request must show to a process that does not know its rule. */
+export function recordedExpectation({ keys, ...require }: Require): Expected {
+  if (!keys) return { ...require, standing: true };
+  throw new InputError("bad_rule", "the request needs its approvers' keys, which the cluster does not keep", "give its policy");
+}
+
+/** Reads an option that is a time. */
+export function milliseconds(name: string, time: unknown): number {
+  if (typeof time === "number" && !Number.isNaN(time)) return Math.max(time, 0);
+  throw new InputError("malformed", `${name} is not a time`, "give a number of milliseconds");
+}

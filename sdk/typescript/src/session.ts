@@ -7,9 +7,13 @@ import { signAction, signToken, ulid, type Action } from "./keys.js";
 import { anotherResponse, spareId, Write, type Kept } from "./outcome.js";
 import { Verifier, type Proof, type Verified } from "./proof.js";
 import type { Settings } from "./settings.js";
+import { Slots } from "./slots.js";
 
 const tokenLife = 600;
 const maxUnsettled = 4096;
+/** Calls at once. The time limit of a further one starts only when it has a slot. */
+const maxCalls = 32;
+const maxSearches = 4;
 
 export interface CallOptions {
   signal?: AbortSignal | undefined;
@@ -43,6 +47,13 @@ export class Session {
   reached = false;
   /** What "this run" means in a standing approval. */
   readonly run: string = ulid();
+  /** Too few nodes have confirmed a query, so the waiters look again before long. */
+  doubt = false;
+  /** For the streams that search the log for one event. */
+  readonly searches = new Slots(maxSearches);
+  readonly #calls = new Slots(maxCalls);
+  /** When each node has last failed in `ask`. */
+  readonly #failed = new Map<string, number>();
   #verifier: Verifier | undefined;
   /** The ids of the latest actions with an unknown outcome. */
   readonly #unsettled: string[] = [];
@@ -62,13 +73,42 @@ export class Session {
     if (this.position === position) this.position++;
   }
 
+  /** More nodes than may be Byzantine. */
+  get witnesses(): number {
+    const count = this.settings.nodes.length;
+    return Math.max(Math.floor((count - 1) / 3) + 1, Math.min(count, 2));
+  }
+
+  /** The nodes from the one in use on, with those last that have failed most recently. */
+  byReliability(): string[] {
+    const inTurn = this.settings.nodes.map((_, offset) => this.node(this.position + offset));
+    return inTurn.sort((a, b) => (this.#failed.get(a) ?? 0) - (this.#failed.get(b) ?? 0));
+  }
+
   /** An error that `check` throws for the result counts as that node's refusal. */
-  query<T>(method: string, params: object, options: CallOptions = {}, check?: (result: T) => void): Promise<T> {
-    return this.#retry(async (target) => {
-      const result = await this.#post<T>(target, method, params);
+  query<T>(method: string, params: object, options: CallOptions = {}, check?: (result: T) => unknown): Promise<T> {
+    return this.anyNode(method, params, options, async (_, response: Promise<T>) => {
+      const result = await response;
       await reading("the response", () => check?.(result));
       return result;
-    }, options);
+    });
+  }
+
+  /** Runs a query at the nodes in turn, until `read` accepts a response. */
+  anyNode<R, T>(method: string, params: object, options: CallOptions, read: (node: string, response: Promise<R>) => Promise<T>): Promise<T> {
+    const attempt = (target: Target) => read(target.node, this.#post<R>(target, method, params));
+    // A long poll would keep its slot from others.
+    return "wait_ms" in Object(params) ? this.#tryNodes(attempt, options) : this.#retry(attempt, options);
+  }
+
+  /** Runs a query at one node, once. */
+  async ask<T>(node: string, method: string, params: object, limitMs: number, signal?: AbortSignal): Promise<T> {
+    try {
+      return await this.#calls.run(() => this.#post<T>({ node, limitMs, signal }, method, params), signal);
+    } catch (error) {
+      if (error instanceof UnavailableError) this.#failed.set(node, performance.now());
+      throw error;
+    }
   }
 
   async *pages<T>(method: string, items: string, params: object, options?: CallOptions): AsyncGenerator<T> {
@@ -171,18 +211,23 @@ export class Session {
 
   /** Any node may supply the genesis, because the identity names its hash. */
   async verifier(options: CallOptions): Promise<Verifier> {
-    return (this.#verifier ??= await this.#retry(async (target) => {
+    this.#verifier ??= await this.#retry(async (target) => {
+      if (this.#verifier) return this.#verifier; // a call that had its slot earlier has fetched it
       const response = await this.#post<{ genesis: unknown } | null>(target, "membership.genesis", { stale: true });
       const verifier = await Verifier.create(response?.genesis, this.settings);
       if (verifier.cluster === this.settings.cluster) return verifier;
       throw new ProofError("wrong_cluster", "the node's genesis is not that of the identity's cluster", "check DELIBERD_NODE");
-    }, options));
+    }, options);
+    return this.#verifier;
+  }
+
+  #retry<T>(attempt: (target: Target) => Promise<T>, options: CallOptions): Promise<T> {
+    return this.#calls.run(() => this.#tryNodes(attempt, options), options.signal);
   }
 
   /** Tries the nodes in turn. A refusal without a proof ends that once more nodes give one than may be Byzantine. */
-  async #retry<T>(attempt: (target: Target) => Promise<T>, { signal, patienceMs = this.defaults.patienceMs }: CallOptions): Promise<T> {
+  async #tryNodes<T>(attempt: (target: Target) => Promise<T>, { signal, patienceMs = this.defaults.patienceMs }: CallOptions): Promise<T> {
     const [deadline, count] = [performance.now() + patienceMs, this.settings.nodes.length];
-    const witnesses = Math.max(Math.floor((count - 1) / 3) + 1, Math.min(count, 2));
     const [refusals, faulty, absent] = [new Map<string, DeliberdError>(), new Set<string>(), new Set<string>()];
     let limitMs = count > 1 ? 3000 : 15_000; // a frozen node must not use up the patience
     for (let failures = 1, position = this.position; ; failures++, position++) {
@@ -200,7 +245,7 @@ export class Session {
         const hint = ["busy", "over_quota"].includes(error.code) && error.details.wait_ms;
         const pause = typeof hint === "number" && hint > 0 ? Math.min(hint, patienceMs / 4) : backoff(failures, count);
         const hopeless = new Set([...faulty, ...refusals.keys(), ...(refusals.size || (failures >= 2 * count && !this.reached) ? absent : [])]);
-        if (refusals.size >= witnesses || hopeless.size === count) throw [...refusals.values()].at(-1) ?? error;
+        if (refusals.size >= this.witnesses || hopeless.size === count) throw [...refusals.values()].at(-1) ?? error;
         if (performance.now() + pause > deadline) throw error;
         await sleep(pause, signal);
       }

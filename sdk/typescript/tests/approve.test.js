@@ -3,9 +3,9 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { Client, NotApprovedError, ProofError, Verifier } from "deliberd";
-import { allow, ask, both, first, identity, proxy, start, via, vote } from "./support.js";
+import { allow, ask, both, first, identity, proxy, start, via, vote, yes } from "./support.js";
 
-const yes = { kim: "yes", lee: "yes" };
+const standing = { ...both, standing: true };
 
 test("an approval names who approved and who objected", async (t) => {
   const cluster = await start(t);
@@ -40,7 +40,9 @@ test("only the same call continues a request, and uses it once", async (t) => {
 test("of equal calls at the same time, the later gets the approval", async (t) => {
   const cluster = await start(t);
   const client = cluster.client();
-  const [earlier, later] = [0, 1].map(() => client.approve("pay", {}, both));
+  const earlier = client.approve("pay", {}, both);
+  await first(cluster.client("kim").inbox());
+  const later = client.approve("pay", {}, both);
   await assert.rejects(earlier, { code: "taken_over" });
   assert.ok((await cluster.voting(yes, () => later)).approved);
 });
@@ -58,18 +60,18 @@ test("an approval that another attempt has used is not returned", async (t) => {
 test("a standing approval covers calls like the first, in this run", async (t) => {
   const cluster = await start(t);
   const client = cluster.client();
-  const subject = await ask(client, "write", { path: "/srv/logs" });
+  const subject = await ask(client, "write", { path: "/srv/logs" }, standing);
   await allow(cluster, subject, true);
-  const later = await client.approve("write", { path: "/srv/logs/b", text: "b" }, { ...both, waitMs: 0 });
+  const later = await client.approve("write", { path: "/srv/logs/b", text: "b" }, { ...standing, waitMs: 0 });
   assert.deepEqual([later.approved, later.outcome, later.subject, later.approvedBy], [true, "standing", subject, ["kim", "lee"]]);
-  for (const path of ["/srv/other", "/srv/logs/../keys", "logs", ["/srv/logs", "x"]]) await ask(client, "write", { path });
-  await ask(client, "write", { path: "/srv/logs/c" }, { standing: false });
-  await ask(cluster.client(), "write", { path: "/srv/logs/d" });
+  for (const path of ["/srv/other", "/srv/logs/../keys", "logs", ["/srv/logs", "x"]]) await ask(client, "write", { path }, standing);
+  await ask(client, "write", { path: "/srv/logs/c" });
+  await ask(cluster.client(), "write", { path: "/srv/logs/d" }, standing);
 });
 
 test("a new standing approval releases a waiting call, unless somebody has objected", async (t) => {
   const cluster = await start(t);
-  const [client, rule] = [cluster.client(), { approvers: ["ada", "kim", "lee"], approvals: 2 }];
+  const [client, rule] = [cluster.client(), { approvers: ["ada", "kim", "lee"], approvals: 2, mayVary: ["cents"] }];
   const [given, opposed] = await Promise.all([1, 2, 3].map((cents) => ask(client, "pay", { cents }, rule)));
   await vote(cluster, opposed, { ada: "no" });
   const waiting = client.approve("pay", { cents: 3 }, rule);
@@ -137,8 +139,8 @@ test("a node that replays a response gets no second run", async (t) => {
     let seen;
     const client = via(cluster, await proxy(t, cluster, (method, _, forward) => (method === replayed ? (seen ??= forward()) : forward())), { verify: false });
     await cluster.voting(yes, async () => {
-      assert.ok((await client.approve(replayed, {}, both)).approved);
-      await assert.rejects(client.approve(replayed, {}, both), /another response/);
+      assert.ok((await client.approve(replayed, {}, standing)).approved);
+      await assert.rejects(client.approve(replayed, {}, standing), /another response/);
     });
   }
 });
@@ -182,8 +184,8 @@ test("objections that share a timestamp are all proven", async (t) => {
 test("many calls at once use a standing approval", async (t) => {
   const cluster = await start(t);
   const [client, amounts] = [cluster.client(), Array.from({ length: 60 }, (_, n) => 100 + n)];
-  await allow(cluster, await ask(client));
-  const decisions = await Promise.all(amounts.map((cents) => client.approve("pay", { cents }, { ...both, waitMs: 0 })));
+  await allow(cluster, await ask(client, "pay", { cents: 7 }, standing));
+  const decisions = await Promise.all(amounts.map((cents) => client.approve("pay", { cents }, { ...standing, waitMs: 0 })));
   assert.deepEqual(decisions.map(({ proof }) => proof.leaf.text.data.call.arguments.cents), amounts);
 });
 

@@ -2,12 +2,15 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Client, PendingError } from "deliberd";
 import { Cluster } from "deliberd/testing";
+import { messages } from "../dist/sse.js";
 
 for (const name of Object.keys(process.env)) if (name.startsWith("DELIBERD_")) delete process.env[name];
 
 export const both = { approvers: ["kim", "lee"], approvals: 2 };
+export const yes = { kim: "yes", lee: "yes" };
 
 /** An identity for tests that reach no node. */
 export const identity = { cluster: "0".repeat(64), id: "program", key: { d: "A".repeat(43) } };
@@ -20,10 +23,26 @@ export async function start(t, nodes = 1) {
 
 export const via = (cluster, nodes, options) => new Client({ nodes, identity: cluster.env().DELIBERD_AS, ...options });
 
-/** Starts a faulty node in front of a real one. `alter(method, params, forward)` returns the response, or undefined to hang up. */
-export async function proxy(t, cluster, alter) {
+async function relayEvents(cluster, request, response, alterEvent) {
+  const closed = new AbortController();
+  response.on("close", () => closed.abort());
+  const headers = { Authorization: request.headers.authorization };
+  const { status, body } = await fetch(cluster.nodes[0] + request.url, { headers, signal: closed.signal });
+  response.writeHead(status);
+  for await (const { id, data } of messages(body)) {
+    const event = data && alterEvent(JSON.parse(data));
+    response.write(`id: ${id}\n${event ? `data: ${JSON.stringify(event)}\n` : ""}\n`);
+  }
+  response.end();
+}
+
+/**
+ * Starts a faulty node in front of a real one. `alter(method, params, forward)` returns the response, or undefined to
+ * hang up. `alterEvent(event)` returns what the stream shows in its place, or undefined to hide it.
+ */
+export async function proxy(t, cluster, alter, alterEvent = (event) => event) {
   const server = createServer(async (request, response) => {
-    if (request.method === "GET") return response.writeHead(503).end();
+    if (request.method === "GET") return relayEvents(cluster, request, response, alterEvent).catch(() => response.destroy());
     const call = await json(request);
     const headers = { "Content-Type": "application/json", ...(request.headers.authorization && { Authorization: request.headers.authorization }) };
     const forward = async (params = call.params) => (await fetch(cluster.nodes[0] + request.url, { method: "POST", headers, body: JSON.stringify({ ...call, params }) })).json();
@@ -33,6 +52,20 @@ export async function proxy(t, cluster, alter) {
   await once(server.listen(0, "127.0.0.1"), "listening");
   t.after(() => server.close().closeAllConnections());
   return `http://127.0.0.1:${server.address().port}`;
+}
+
+/** A client that records in `sent` the method of each of its calls, and "events" for each stream that it opens. */
+export function observed(cluster, options) {
+  const sent = [];
+  const recording = (url, request) => {
+    sent.push(request.body ? JSON.parse(request.body).method : "events");
+    return fetch(url, request);
+  };
+  return { client: via(cluster, cluster.nodes, { fetch: recording, ...options }), sent };
+}
+
+export async function until(condition) {
+  while (!(await condition())) await sleep(5);
 }
 
 /** Opens a request, and returns its subject. */

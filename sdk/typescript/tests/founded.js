@@ -1,0 +1,64 @@
+// Clusters that `deliberd dev` cannot start: one at an earlier state-machine version, and one that is restored.
+import { execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import { Client } from "deliberd";
+
+async function freePorts() {
+  const servers = [createServer(), createServer()];
+  await Promise.all(servers.map((server) => once(server.listen(0, "127.0.0.1"), "listening")));
+  const [http, peers] = servers.map((server) => server.address().port);
+  await Promise.all(servers.map((server) => once(server.close(), "close")));
+  return { http: `127.0.0.1:${http}`, peers: `/ip4/127.0.0.1/tcp/${peers}` };
+}
+
+/** A directory in which one node will run. */
+async function site(t) {
+  const dir = mkdtempSync(join(tmpdir(), "deliberd-"));
+  const { http, peers } = await freePorts();
+  let stop;
+  t.after(async () => {
+    await stop?.();
+    rmSync(dir, { recursive: true, force: true });
+  });
+  const run = async (...args) => (await promisify(execFile)("deliberd", args, { cwd: dir })).stdout;
+  const serve = async () => {
+    const node = spawn("deliberd", ["run"], { cwd: dir, stdio: "ignore" });
+    const closed = once(node, "close");
+    stop = () => node.kill("SIGKILL") && closed;
+    await run("status", "--wait", "1m");
+  };
+  return { dir, http, peers, run, serve };
+}
+
+/** A cluster at state-machine version 3, with the agents program, kim and lee. */
+export async function version3(t) {
+  const { dir, http, peers, run, serve } = await site(t);
+  await run("agent", "new", "a");
+  writeFileSync(join(dir, "founder.json"), await run("genesis", "founder", "--as", "a", "--listen", peers));
+  const nonce = `fsm-version-3_${"A".repeat(22)}`;
+  await run("genesis", "new", "founder.json", "--name", "Old", "--out", "old.json", "--nonce", nonce);
+  await run("genesis", "sign", "old.json", "--as", "a");
+  await run("init", "--genesis", "old.json", "--as", "a", "--http", http);
+  await serve();
+  await Promise.all(["program", "kim", "lee"].map(async (name) => {
+    await run("agent", "new", name);
+    await run("agent", "register", name, "--as", "a");
+  }));
+  const identityOf = (name) => join(dir, "keys", `${name}.json`);
+  return { client: (name = "program") => new Client({ nodes: `http://${http}`, identity: identityOf(name) }) };
+}
+
+/** Restores a backup of `cluster` elsewhere. The identities program, kim and lee move to the restored cluster. */
+export async function restored(t, cluster, backup) {
+  const { http, peers, run, serve } = await site(t);
+  const identityOf = (name) => cluster.env(name).DELIBERD_AS;
+  await run("restore", backup, ".", "--as", identityOf("operator"), "--http", http, "--listen", peers);
+  await run("genesis", "accept", "data/genesis.json", ...["program", "kim", "lee"].map(identityOf));
+  await serve();
+  return { client: (name = "program") => new Client({ nodes: `http://${http}`, identity: identityOf(name) }) };
+}

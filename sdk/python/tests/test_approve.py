@@ -20,7 +20,7 @@ from deliberd import (
     UnavailableError,
     Verifier,
 )
-from deliberd._arguments import Described, scope_of
+from deliberd._arguments import Described, own_arguments, scope_of
 from deliberd._hold import Attempt
 from deliberd._identity import ulid
 from deliberd._question import Question
@@ -150,12 +150,6 @@ def test_a_new_standing_approval_releases_a_waiting_call_unless_somebody_has_obj
     assert client.approve("pay", {"cents": 1}, **rule).outcome == "approved"
 
 
-def test_paths_that_cannot_be_compared_get_no_offer():
-    assert scope_of({"n": 1, "to": "a/b"}) == {"named": True}
-    for path in ("/", "/a/", "/a//b", "/a/./b", "/a/..", "/a/*", "C:\\a", "\\\\host\\a", [f"/{n}" for n in range(17)]):
-        assert scope_of({"path": path}) is None, path
-
-
 @pytest.mark.parametrize(
     "rule",
     [{"approvers": "kim"}, {"approvers": []}, {"approvers": ["kim", "program"]}, {"approvers": ["kim", "kim"], "approvals": 2}]
@@ -188,16 +182,16 @@ def test_the_decorator_runs_what_was_approved_and_reports_it(cluster):
     with ThreadPoolExecutor() as pool:
         paying = pool.submit(Billing().pay, object(), invoice)
         request = next(cluster.client("kim").inbox())
-        assert request.call["arguments"] == {"invoice": {"amount": "1.10", "lines": ["a"]}, "note": "none"}
         invoice.lines.append("added while it waits")
         vote(cluster, request.subject, kim="yes", lee="yes")
         assert paying.result() == "none"
+    assert own_arguments(request.call["arguments"]) == {"invoice": {"amount": "1.10", "lines": ["a"]}, "note": "none"}
     assert ran == [Invoice(Decimal("1.10"), ["a"])]
     assert client.gate.get(gate="program", subject=request.subject)["result"] == "ran"
     with cluster.voting(kim="no", reason="too much"), pytest.raises(NotApprovedError, match='kim: no, "too much"') as refused:
         Billing().pay(None, invoice)
-    with pytest.raises(InputError, match="argument 'invoice': a value of type set"):
-        Billing().pay(None, {1})
+    with pytest.raises(InputError, match="/invoice only looks like a hidden secret"):
+        Billing().pay(None, "hidden:hmac-sha256:00")
     assert len(ran) == 1 and refused.value.decision.outcome == "rejected"
 
 

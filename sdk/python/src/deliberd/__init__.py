@@ -22,6 +22,7 @@ from ._inbox import AsyncRequest, Request
 from ._proof import Verified, Verifier
 from ._rule import Rule
 from ._session import Answer
+from ._values.secrets import Secret
 
 __all__ = [
     "AlreadyStartedError",
@@ -46,6 +47,7 @@ __all__ = [
     "RefusedError",
     "Request",
     "Rule",
+    "Secret",
     "UnavailableError",
     "Verified",
     "Verifier",

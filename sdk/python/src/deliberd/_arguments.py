@@ -1,28 +1,31 @@
-"""A call's arguments, as the approvers see them and as a standing approval compares them."""
+"""What identifies a call, as the approvers see it. See docs/reference/sdk-calls.md."""
 
-import dataclasses
-import datetime
-import enum
+from __future__ import annotations
+
+import copy
 import json
-import re
-from collections.abc import Callable, Collection, Mapping
-from decimal import Decimal
-from pathlib import PurePath
-from typing import Any, Literal
-from uuid import UUID
+from collections.abc import Callable, Collection, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import Any
 
-from ._canonical import canonical
+from ._canonical import canonical, hash_of
+from ._described import Described, field_of, own_arguments
 from ._errors import InputError
 from ._identity import Identity
 from ._proof import Json
+from ._scope import scope_of
+from ._values.form import Form
+from ._values.functions import ABSENT, Parts
+from ._values.read import MAX_DEPTH, MAX_VALUES, Converter, Reader, TooLarge
+from ._values.scalars import is_text, text
+from ._values.secrets import Key
+from ._values.write import Writer
 
-ABSENT: Any = object()
-RESERVED = re.compile(r"\$+(function|self|closure|context|thread|types|earlier)")
-
-Converter = Callable[[Any], Any]
+__all__ = ["ABSENT", "Call", "Described", "describe", "own_arguments", "private_copy", "scope_of"]
 
 
-@dataclasses.dataclass(frozen=True)
+@dataclass(frozen=True)
 class Call:
     """A call with its real values, as the functions for a rule, an id or a context get it."""
 
@@ -31,17 +34,6 @@ class Call:
     receiver: Any = None
     context: Any = None
     thread: str | None = None
-
-
-@dataclasses.dataclass(frozen=True)
-class Described:
-    """What identifies a call."""
-
-    tool: str
-    arguments: dict[str, Any]
-    """JSON as the approvers see it, with the $ fields."""
-    unseen: str = ""
-    """Empty, or a hash of what a function can observe but nobody needs to read, such as the order of keys."""
 
 
 def describe(
@@ -57,67 +49,80 @@ def describe(
     receiver: Any = ABSENT,
     context: Any = None,
     thread: str | None = None,
+    ignore: Collection[str] = (),
 ) -> Described:
-    """Describes a call. Raises InputError for arguments that cannot be described."""
-    fields = {"$" + name if RESERVED.fullmatch(name) else name: value for name, value in shown(arguments).items()}
-    around = {"$self": None if receiver is ABSENT else receiver, "$context": context, "$thread": thread}
-    return Described(tool, fields | shown({name: value for name, value in around.items() if value is not None}))
+    """Describes a call, or raises InputError.
+
+    Args:
+        exact: Whether a function runs with these very values. Only then do 1.0 and 1, or a tuple and a list, differ.
+        function: Gives $function and $closure, and $self if it is bound to a receiver.
+        ignore: Captured variables, "self" or "self.ATTRIBUTE", which are left out.
+    """
+    if not all(isinstance(name, str) and name for name in (tool, server)):
+        raise InputError("malformed", "tool and server are not both strings", "correct the call")
+    reader = Reader(converter, exact)
+    fields = _read_arguments(reader, arguments)
+    if function is not None:
+        parts = Parts(function)
+        receiver = parts.receiver if receiver is ABSENT else receiver
+        fields |= _read_function(reader, parts, ignore)
+    if receiver is not ABSENT and "self" not in ignore:
+        attributes = [name.removeprefix("self.") for name in ignore if name.startswith("self.")]
+        fields["$self"] = reader.surrounding(receiver, attributes)
+    if context is not None:
+        fields["$context"] = reader.surrounding(context)
+    if thread is not None:
+        fields["$thread"] = text(thread)
+    writer = Writer(Key(identity._secrets_key, server, tool), secrets, exact)
+    shown, types = writer.call(fields, plain=("$function", "$self", "$closure", "$context", "$thread"))
+    content = canonical(shown | ({"$types": types} if types else {}))
+    return Described(tool, json.loads(content), hash_of(writer.unseen) if writer.unseen else "")
 
 
-def own_arguments(shown: Json) -> dict[str, Any]:
-    """The program's own arguments under their own names, without the $ fields."""
-    own = {}
-    for name, value in shown.items():
-        if not RESERVED.fullmatch(name):
-            own[name] = value
-        elif name.startswith("$$"):
-            own[name[1:]] = value
-    return own
-
-
-def shown(arguments: Json) -> dict[str, Any]:
-    """A copy in JSON, which the caller cannot change while it waits."""
-    if not isinstance(arguments, Mapping):
-        raise InputError("malformed", "the arguments are not a mapping", 'give them by name, such as {"cents": 7}')
-    copied: dict[str, Any] = {}
+def _read_arguments(reader: Reader, arguments: Json) -> dict[str, Form]:
+    if not isinstance(arguments, Mapping) or not all(isinstance(name, str) for name in arguments):
+        raise InputError(
+            "malformed", "the arguments are not a mapping of names", 'give them by name, such as {"cents": 7}'
+        )
+    fields = {}
     for name, value in arguments.items():
+        with _about(name):
+            plain = str.__str__(name)
+            if not is_text(plain):
+                raise InputError("malformed", "its name has an unpaired surrogate", "remove the broken character")
+            fields[field_of(plain)] = reader.argument(value)
+    return fields
+
+
+def _read_function(reader: Reader, parts: Parts, ignore: Collection[str]) -> dict[str, Form]:
+    variables = {name: value for name, value in parts.captured().items() if name not in ignore}
+    return {"$function": text(parts.name)} | ({"$closure": reader.closure(variables)} if variables else {})
+
+
+@contextmanager
+def _about(name: str) -> Iterator[None]:
+    try:
+        yield
+    except TooLarge:
+        message = f"argument {name!r} is nested more than {MAX_DEPTH} levels deep, or has more than {MAX_VALUES} values"
+        raise InputError("malformed", message, "pass less, or describe it with a converter") from None
+    except InputError as error:
+        raise InputError(error.code, f"argument {name!r}: {error.message}", error.fix) from error.__cause__
+
+
+def private_copy(arguments: Json, converter: Converter | None) -> dict[str, Any]:
+    """Copies collections, dataclasses and models, so that the caller cannot change them while the call waits.
+
+    Other objects stay what they are, because the function may have to change them. Describe them again before it runs.
+    """
+    reader = Reader(converter, exact=True)
+    _read_arguments(reader, arguments)
+    memo: dict[int, Any] = {id(value): value for value in reader.live}
+    copies = {}
+    for name, value in arguments.items():
+        attempt = dict(memo)
         try:
-            copied |= json.loads(canonical({name: _as_json(value)}))
-        except InputError as error:
-            raise InputError(error.code, f"argument {name!r}: {error.message}", error.fix) from None
-    return dict(sorted(copied.items()))
-
-
-def _as_json(value: Any, depth: int = 0) -> Any:
-    """Converts the types that have one exact JSON form. `canonical` refuses the rest."""
-    if depth > 64:
-        return value
-    if isinstance(value, enum.Enum):
-        return _as_json(value.value, depth + 1)
-    if isinstance(value, Decimal | PurePath | UUID):
-        return str(value)
-    if isinstance(value, datetime.date | datetime.time):
-        return value.isoformat()
-    if dataclasses.is_dataclass(value) and not isinstance(value, type):
-        value = {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
-    elif hasattr(type(value), "model_fields"):  # Pydantic; model_dump would leave out excluded fields
-        value = dict(value)
-    if isinstance(value, Mapping):
-        return {key: _as_json(item, depth + 1) for key, item in value.items()}
-    return [_as_json(item, depth + 1) for item in value] if isinstance(value, list | tuple) else value
-
-
-def scope_of(described: Described | Json, may_vary: Collection[str] | Literal[True] = True) -> dict[str, Any] | None:
-    """The calls that are like this one: the same tool, with the same absolute paths or paths below them. None: there is no offer."""
-    arguments = described.arguments if isinstance(described, Described) else described
-    words, paths = [], set()
-    for name, value in arguments.items():
-        items = value if isinstance(value, list) else [value]
-        if found := [item for item in items if isinstance(item, str) and re.match(r"[/\\]|[A-Za-z]:[/\\]", item)]:
-            words.append(name)
-            paths.update(found)
-            if len(found) < len(items):
-                return None
-    if len(paths) > 16 or any(re.search(r"[\\\n*]|/\.{0,2}(/|$)", path) for path in paths):
-        return None
-    return {"named": True} | ({"words": words, "paths": sorted(paths)} if words else {})
+            copies[name], memo = copy.deepcopy(value, attempt), attempt
+        except (TypeError, copy.Error):  # such as a view of a mapping
+            copies[name] = value
+    return copies

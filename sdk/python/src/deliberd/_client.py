@@ -8,10 +8,11 @@ from typing import Any
 
 from . import _approval, _events, _inbox, _settings
 from ._approval import Decision, Result
+from ._arguments import Call
 from ._decided import Queue
 from ._errors import InputError
 from ._events import Event
-from ._guard import F, guard
+from ._guard import F, Options, guard
 from ._handle import AsyncHandle, Handle
 from ._identity import Identity
 from ._inbox import AsyncRequest, Request
@@ -61,13 +62,34 @@ class _Base:
         return self._blocking.nodes
 
     def guard(
-        self, *, tool: str | None = None, ignore: Collection[str] = (), wait: float | None = None, **rule: Unpack[Rule]
+        self,
+        policy: Policy | None = None,
+        *,
+        tool: str | None = None,
+        ignore: Collection[str] = (),
+        wait: Seconds | None = None,
+        id: Callable[[Call], str] | None = None,
+        context: Callable[[Call], Any] | None = None,
+        **rule: Unpack[Rule],
     ) -> Callable[[F], F]:
-        """A decorator: each call of the function, sync or async, runs only after its approval, and otherwise raises DeliberdError.
+        """A decorator: each call of the function runs only after its approval, and otherwise raises DeliberdError.
 
-        The approvers see all arguments except `self`, `cls` and those in `ignore`.
+        The approval is bound to the function, its arguments, its receiver and its captured variables.
+
+        Args:
+            policy: Returns the call's rule, which overrides the keywords, or None if the call needs no approval.
+            tool: Replaces the function's name.
+            ignore: Parameters, captured variables, "self" or "self.ATTRIBUTE" that do not decide what a call does.
+            wait: How long a call waits before it raises PendingError; until the decision by default.
+            id: Returns the id of the call's request. A call with an id runs at most once.
+            context: Returns what else decides the call, such as the customer. The approvers see it as $context.
         """
-        return lambda function: guard(self._blocking, self._concurrent, function, tool, ignore, wait, rule)
+        options = Options(rule, policy, tool, ignore, wait, id, context)
+        return lambda function: guard(self._blocking, self._concurrent, function, options)
+
+    def __deliberd__(self) -> str:
+        """A guarded function often captures its client."""
+        return self.identity.id
 
 
 class Client(_Base, Methods):

@@ -9,6 +9,7 @@ import secrets
 import threading
 import time
 from collections.abc import Mapping
+from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -68,6 +69,11 @@ class Identity:
         """Returns a bearer token for reads, valid for at least five minutes."""
         issued = int(time.time()) // 60 * 60  # nodes cache the tokens that they have verified
         return self._jws("deliberd-token", canonical({"cluster": self.cluster, "sub": self.id, "iat": issued, "exp": issued + TOKEN_LIFE}))
+
+    @cached_property
+    def _secrets_key(self) -> bytes:
+        """The key of the HMACs that stand for secret arguments. Ed25519 signatures are deterministic."""
+        return sha256(self._key.sign(b"deliberd secret arguments 1"))
 
     def _jws(self, typ: str, payload: bytes) -> str:
         signed = to_base64url(canonical({"alg": "EdDSA", "kid": self._kid, "typ": typ})) + "." + to_base64url(payload)

@@ -1,0 +1,188 @@
+"""What a callable brings to each of its calls: its name, its receiver and its captured variables."""
+
+from __future__ import annotations
+
+import functools
+import inspect
+import itertools
+import threading
+from collections import Counter, OrderedDict, defaultdict, deque
+from collections.abc import Callable, Iterator
+from contextlib import suppress
+from dataclasses import dataclass
+from decimal import Decimal
+from types import BuiltinFunctionType, FunctionType, MethodType, ModuleType
+from typing import Any
+from weakref import WeakKeyDictionary
+
+from .._canonical import sha256
+from .bytecode import uses_of
+from .classes import attributes_of, look_up, name_of
+
+ABSENT: Any = object()
+MAX_LAYERS = 64
+
+_OUTPUT_TYPES = (list, set, dict, deque, defaultdict, OrderedDict, Counter, int, float, Decimal)
+
+guards: WeakKeyDictionary[Callable[..., Any], None] = WeakKeyDictionary()
+"""The wrappers that `guard` has made. What they capture is the SDK's own."""
+
+
+@dataclass(frozen=True)
+class Output:
+    """Stands for a captured variable that the function only writes to."""
+
+    label: str
+
+
+class _Numbers:
+    """Numbers the living functions that have one name, in the order in which they are met. Alike ones share a number."""
+
+    def __init__(self, alike: Callable[[FunctionType, FunctionType], bool]) -> None:
+        self._alike, self._lock = alike, threading.RLock()
+        self._by_name: dict[str, WeakKeyDictionary[FunctionType, int]] = {}
+
+    def suffix(self, function: FunctionType) -> str:
+        with self._lock:
+            known = self._by_name.setdefault(name_of(function), WeakKeyDictionary())
+            if function not in known:
+                taken = set(known.values())
+                shared = (number for other, number in list(known.items()) if self._alike(function, other))
+                free = (number for number in itertools.count(1) if number not in taken)
+                known[function] = next(itertools.chain(shared, free))
+            return f" #{known[function]}" if known[function] > 1 else ""
+
+
+def variables_of(function: FunctionType) -> dict[str, Any]:
+    found = {}
+    for name, cell in zip(function.__code__.co_freevars, function.__closure__ or (), strict=True):
+        with suppress(ValueError):  # not assigned yet
+            found[name] = cell.cell_contents
+    found.pop("__class__", None)  # for super()
+    return found
+
+
+def _is_output(function: FunctionType, name: str, value: object) -> bool:
+    uses = uses_of(function.__code__, name)
+    return uses == {"assign"} or ("add" in uses and "read" not in uses and type(value) in _OUTPUT_TYPES)
+
+
+def _outputs(function: FunctionType) -> list[int]:
+    """Identifies where a function writes to: the variable if it assigns to it, and otherwise the collection."""
+    cells = dict(zip(function.__code__.co_freevars, function.__closure__ or (), strict=True))
+    return [
+        id(cells[name] if "assign" in uses_of(function.__code__, name) else value)
+        for name, value in variables_of(function).items()
+        if _is_output(function, name, value)
+    ]
+
+
+_definitions = _Numbers(lambda one, other: one.__code__ == other.__code__)
+_destinations = _Numbers(lambda one, other: _outputs(one) == _outputs(other))
+
+
+def captured_by(function: FunctionType) -> dict[str, Any]:
+    return {
+        name: Output(name + _destinations.suffix(function)) if _is_output(function, name, value) else value
+        for name, value in variables_of(function).items()
+    }
+
+
+def _inside(layer: Any) -> Any:
+    if isinstance(layer, functools.partial):
+        return layer.func
+    if isinstance(layer, MethodType | staticmethod | classmethod):
+        return layer.__func__
+    return None if isinstance(layer, type) else attributes_of(layer).get("__wrapped__")
+
+
+def _layers(function: object) -> Iterator[Any]:
+    """A callable, and what it wraps, from the outside in."""
+    for _ in range(MAX_LAYERS):
+        if function is None:
+            return
+        yield function
+        function = _inside(function)
+
+
+class Parts:
+    """A callable, taken apart through its partials, bound methods and decorators."""
+
+    def __init__(self, function: Callable[..., Any]) -> None:
+        self._layers = list(_layers(function))
+        self.receiver = next((layer.__self__ for layer in self._layers if _is_bound(layer)), ABSENT)
+        innermost = self._layers[-1]
+        if not inspect.isroutine(innermost) and not isinstance(innermost, type):
+            self.receiver = innermost
+            self._layers += _layers(inspect.getattr_static(type(innermost), "__call__", None))
+        self._core = self._layers[-1]
+        self.name = self._name()
+
+    def is_plainly(self, test: Callable[[Any], bool]) -> bool:
+        """Whether the function that a call enters first, such as the outermost decorator's, is of a kind."""
+        return test(next((layer for layer in self._layers if isinstance(layer, FunctionType)), None)) or test(
+            self._layers[0]
+        )
+
+    def any_layer(self, test: Callable[[Any], bool]) -> bool:
+        return any(map(test, self._layers))
+
+    def _name(self) -> str:
+        core = self._core
+        if not isinstance(core, FunctionType):
+            return name_of(core if hasattr(core, "__qualname__") else type(core))
+        if core.__name__ != "<lambda>":
+            return name_of(core) + _definitions.suffix(core)
+        code = core.__code__
+        constants = [constant for constant in code.co_consts if isinstance(constant, str | bytes | int | float)]
+        mark = sha256(code.co_code + ascii([code.co_names, constants]).encode()).hex()[:8]
+        return f"{name_of(core)} {mark}"
+
+    def captured(self, *, defaults: bool = False) -> dict[str, Any]:
+        """What the layers hold now, by name. `defaults` adds those of the innermost function's parameters."""
+        found: dict[str, Any] = {}
+        for layer in self._variable_layers():
+            for name, value in self._held_by(layer, defaults or layer is not self._core).items():
+                if not any(value is other for other in self._layers):
+                    names = itertools.chain([name], (f"{name} #{number}" for number in itertools.count(2)))
+                    found[next(free for free in names if free not in found)] = value
+        return found
+
+    def variable_names(self) -> set[str]:
+        """Also those that are not assigned yet."""
+        functions = [layer for layer in self._layers if isinstance(layer, FunctionType)]
+        return {name for function in functions for name in function.__code__.co_freevars} | self.captured().keys()
+
+    def _variable_layers(self) -> list[Any]:
+        """The layers that the name does not determine. A module has one function of a name, with its decorators."""
+        declared = list(_layers(look_up(self._core))) if isinstance(self._core, FunctionType) else []
+        return [layer for layer in reversed(self._layers) if not any(layer is other for other in declared)]
+
+    def _held_by(self, layer: Any, defaults: bool) -> dict[str, Any]:
+        if isinstance(layer, functools.partial):
+            return _fixed_by(layer)
+        if isinstance(layer, FunctionType):
+            return {} if layer in guards else captured_by(layer) | (_defaults_of(layer) if defaults else {})
+        if layer is self.receiver or inspect.isroutine(layer) or isinstance(layer, type):
+            return {}
+        return {name: value for name, value in attributes_of(layer).items() if not name.startswith("__")}
+
+
+def _is_bound(layer: object) -> bool:
+    return isinstance(layer, MethodType | BuiltinFunctionType) and not isinstance(layer.__self__, ModuleType | None)
+
+
+def _fixed_by(partial: functools.partial[Any]) -> dict[str, Any]:
+    """The arguments that a partial supplies, by the names of their parameters where those are known."""
+    try:
+        positional = dict(inspect.signature(partial.func).bind_partial(*partial.args).arguments)
+    except (TypeError, ValueError):
+        positional = {"*": partial.args}
+    return positional | partial.keywords
+
+
+def _defaults_of(function: FunctionType) -> dict[str, Any]:
+    parameters = inspect.signature(function, follow_wrapped=False).parameters
+    return {
+        name: parameter.default for name, parameter in parameters.items() if parameter.default is not parameter.empty
+    }

@@ -1,0 +1,96 @@
+"""Which values are secret, and the HMAC that stands for one. The gate's rules are in internal/sys/secret."""
+
+from __future__ import annotations
+
+import hmac
+import re
+from collections.abc import Iterable, Sequence
+from fnmatch import fnmatchcase
+from typing import Generic, TypeVar
+
+from .._canonical import canonical
+
+T_co = TypeVar("T_co", covariant=True)
+
+PREFIX = "hidden:hmac-sha256:"
+
+
+class Secret(Generic[T_co]):
+    """Marks an argument that is bound by an HMAC, and is neither shown nor stored. The function reads `value`."""
+
+    __slots__ = ("_value",)
+
+    def __init__(self, value: T_co) -> None:
+        self._value = value
+
+    @property
+    def value(self) -> T_co:
+        return self._value
+
+    def __repr__(self) -> str:
+        return "Secret(...)"
+
+
+def fold(name: str) -> str:
+    """The form in which names and patterns are compared: letters, digits and *, in lower case."""
+    return "".join(c for c in name if c == "*" or c.isalpha() or c.isdecimal()).upper().casefold()
+
+
+class Names:
+    """Patterns for names, in which * stands for any text."""
+
+    def __init__(self, patterns: Iterable[str]) -> None:
+        self.patterns = [fold(pattern) for pattern in patterns]
+
+    def match(self, name: object) -> bool:
+        if not self.patterns or not isinstance(name, str):
+            return False
+        folded = fold(name)
+        return any(fnmatchcase(folded, pattern) for pattern in self.patterns)
+
+    def match_line(self, line: object) -> bool:
+        """Whether a value is like "API_KEY=..." or "Authorization: ..."."""
+        named = re.match("([^=:]+)[=:]", line) if isinstance(line, str) else None
+        return named is not None and self.match(named[1])
+
+
+PAIR_LISTS = Names(["*headers", "env", "envs", "*envvars", "environment", "*variables"])
+"""The lists whose items can be "NAME=value", "Name: value" or [name, value]."""
+
+CREDENTIALS = [
+    *("*password*", "*passwd*", "*passphrase*", "*passcode*", "*pass", "*pwd", "pw", "*secret*", "*token*"),
+    *("*key", "*keys", "*apikey*", "*credential*", "*creds", "*private*", "*signature*", "salt", "seed", "*mnemonic*"),
+    *("*auth", "*authorization*", "*bearer*", "*jwt*", "*cookie*", "*sessionid", "*dsn", "*connectionstring"),
+    *("*webhook*", "pin", "otp", "totp", "cvv", "cvc", "*cardnumber*", "ssn"),
+]
+"""The names that are hidden wherever the program has not chosen what to show."""
+
+_CREDENTIAL = re.compile(
+    r"://[^/\s@]+@"
+    r"|-----BEGIN "
+    r"|\b(?i:bearer|basic) [\w+/.=-]{12}"
+    r"|(?i:password|passwd|pwd|secret|token|key|sig|signature)\"?\s?[=:]"
+    r"|\b(?:[sr]k[-_]|gh[opsu]_|xox[a-z]-|glpat-|whsec_|AKIA|AIza)[\w-]{6}"
+)
+
+
+def has_credential(text: str) -> bool:
+    """Whether a text has a URL with a login, a private key, or another credential in a well-known form."""
+    return _CREDENTIAL.search(text) is not None
+
+
+def has_token(text: str) -> bool:
+    """Whether a text has a run of letters and digits that is too long for a word or a number. A UUID has none."""
+    runs = re.findall("[A-Za-z0-9]{16,}", text)
+    return any(len(run) >= 32 or not run.isalpha() for run in runs)
+
+
+class Key:
+    """Computes the HMACs of one tool's calls."""
+
+    def __init__(self, key: bytes, server: str, tool: str) -> None:
+        self._key, self._server, self._tool = key, server, tool
+
+    def hide(self, path: Sequence[str], content: bytes) -> str:
+        heading = canonical(["deliberd hidden argument 1", self._server, self._tool, path])
+        return PREFIX + hmac.digest(self._key, heading + content, "sha256").hex()

@@ -150,6 +150,7 @@ func TestAskRefusesWrongInputBeforeItCallsAModel(t *testing.T) {
 		"put it in quotes":        {"", []string{"Which", "one?"}},
 		"name is missing":         {"", []string{"Q", "--model", "@http://localhost"}},
 		"method":                  {"", []string{"Q", "--method", "vote"}},
+		"leave influence out":     {"", []string{"Q", "--influence", "one-vote", "--method", "track-record"}},
 		"named twice":             {"Q", []string{"-", "--context", "-"}},
 		"standard input is empty": {"\n", []string{"Q", "--context", "-"}},
 		"is longer than":          {strings.Repeat("x", 3*panel.MaxContext), []string{"Q", "--context", "-"}},

@@ -70,6 +70,10 @@ func TestTheMCPCommandOffersAPanelWithoutAKeyOrACluster(t *testing.T) {
 	if text, structured = call(`{"question": "Safe?", "options": []}`, false); !strings.HasPrefix(text, "No verdict") || !strings.Contains(structured, `"no_verdict":{"code":"too_few_answers"`) {
 		t.Errorf("%s\n%s", text, structured)
 	}
+	_, structured = call(`{"question": "Safe?", "context": [{"text": "THE DIFF"}], "influence": "one-vote", "synthesize": true}`, false)
+	if !strings.Contains(structured, `"influence":"one-vote"`) || !strings.Contains(structured, `"status":"verdict"`) {
+		t.Errorf("%.600s", structured)
+	}
 	call(`{"question": "Safe?", "models": ["x@http://elsewhere.invalid"]}`, true)
 	call(`{"question": "Safe?", "options": ["yes"]}`, true)
 }

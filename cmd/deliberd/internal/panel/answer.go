@@ -13,7 +13,7 @@ import (
 )
 
 // AnswerType is the form of a question's answers, which says when two are equal. The zero
-// value is text, compared by [spelling.Key].
+// value is text, compared by [spelling.Strict].
 type AnswerType string
 
 // The types besides text.
@@ -36,23 +36,49 @@ func (t AnswerType) normal(text string) (string, bool) {
 	return text, true
 }
 
-// key is equal for answers that count as one.
+// key is equal for answers of the type that count as one.
 func (t AnswerType) key(text string) string {
-	if normal, ok := t.normal(text); ok {
-		text = normal
+	normal, ok := t.normal(text)
+	if !ok || t == "" {
+		return spelling.Strict(text)
 	}
-	return spelling.Key(text)
+	if t == Number {
+		return normal
+	}
+	items := setItems(normal)
+	for i, item := range items {
+		items[i] = spelling.Strict(item)
+	}
+	return listText(items)
 }
 
-// match finds the one among answers that counts as the same as text.
+// match finds the one among answers that text names: the one that counts as the same, or else the
+// only one that differs in the case of its words.
 func (t AnswerType) match(text string, answers []string) (string, bool) {
-	key := t.key(text)
-	for _, answer := range answers {
-		if t.key(answer) == key {
-			return answer, true
-		}
+	if answers == nil {
+		return "", false
 	}
-	return "", false
+	key := t.key(text)
+	if i := slices.IndexFunc(answers, func(answer string) bool { return t.key(answer) == key }); i >= 0 {
+		return answers[i], true
+	}
+	alike := slices.DeleteFunc(slices.Clone(answers), func(answer string) bool { return !t.resembles(text, answer) })
+	if len(alike) != 1 {
+		return "", false
+	}
+	return alike[0], true
+}
+
+func (t AnswerType) resembles(a, b string) bool {
+	if t == Set {
+		sorted := func(text string) []string {
+			return slices.SortedFunc(slices.Values(setItems(text)), func(x, y string) int {
+				return strings.Compare(spelling.Key(x), spelling.Key(y))
+			})
+		}
+		return slices.EqualFunc(sorted(a), sorted(b), spelling.Resembles)
+	}
+	return spelling.Resembles(a, b)
 }
 
 // The exponent is bounded, because a value is written out in full.
@@ -103,7 +129,7 @@ func setItems(text string) (items []string) {
 	var list []json.RawMessage
 	if json.Unmarshal([]byte(text), &list) == nil {
 		for _, item := range list {
-			items = append(items, printable(answerText(item)))
+			items = append(items, printable(jsonText(item)))
 		}
 	} else {
 		for _, pair := range []string{"[]", "{}", "()"} {
@@ -130,7 +156,7 @@ var version = lazyregexp.New(`\.\d*[1-9]0+$|^0\d`)
 
 // compareItems orders numbers by value, before all other items.
 func compareItems(a, b string) int {
-	a, b = spelling.Key(a), spelling.Key(b)
+	a, b = spelling.Strict(a), spelling.Strict(b)
 	x, isX := plainValue(a)
 	y, isY := plainValue(b)
 	switch {
@@ -173,8 +199,12 @@ func readings(text string) []string {
 	return nil
 }
 
-// contradict reports whether two answers differ whatever a model says: yes and no, or two numbers.
+// contradict reports whether two answers differ whatever a model says: yes and no, two numbers,
+// or an answer and its denial.
 func contradict(a, b string) bool {
+	if negates(a, b) || negates(b, a) {
+		return true
+	}
 	a, b = spelling.Key(a), spelling.Key(b)
 	x, y := readings(a), readings(b)
 	shared := slices.ContainsFunc(x, func(value string) bool { return slices.Contains(y, value) })

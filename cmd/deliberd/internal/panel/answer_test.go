@@ -48,7 +48,7 @@ func TestNumbersAndListsDoNotSplitTheVote(t *testing.T) {
 		{"", nil, []string{`"42"`, `4.2e1`, `"41"`}, "42"},
 		{"", nil, []string{`3.10`, `"3.10"`, `"3.9"`}, "3.10"},
 		{"", nil, []string{`3.10`, `"3.10"`, `"3.10"`, `"3.1"`, `"3.1"`}, "3.10"},
-		{"", nil, []string{`[2,3,5]`, `[2, 3, 5]`, `[5,3,2]`}, "2, 3, 5"},
+		{"", nil, []string{`[2,3,5]`, `[2, 3, 5]`, `[5,3,2]`}, "[2,3,5]"},
 		{"", []string{"100", "1000"}, []string{`1000.0`, `1e3`, `100`}, "1000"},
 		{"", []string{"3.1", "3.10"}, []string{`3.10`, `"3.10"`, `3.1`}, "3.10"},
 	} {
@@ -61,7 +61,7 @@ func TestNumbersAndListsDoNotSplitTheVote(t *testing.T) {
 			}
 			accounts = append(accounts, &Account{Statements: []Statement{s}})
 		}
-		if unify(accounts); len(holders(accounts)[c.want]) != len(accounts)/2+1 {
+		if unify(r.Question, accounts); len(holders(accounts)[c.want]) != len(accounts)/2+1 {
 			t.Errorf("%v: want a bare majority for %q: %s", c.answers, c.want, show(accounts))
 		}
 	}

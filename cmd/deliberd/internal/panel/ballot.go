@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -12,7 +13,7 @@ import (
 
 // Ballot is what a model says when it compares answers or findings. It names each by its [title].
 type Ballot struct {
-	On      string        `json:"on"`             // same_answers, ranking or same_findings
+	On      string        `json:"on"`             // same_answers, wordings, ranking, synthesis or same_findings
 	Same    [][]string    `json:"same,omitempty"` // groups that mean the same
 	Ranking []string      `json:"ranking,omitempty"`
 	Reasons string        `json:"reasons,omitempty"`
@@ -21,7 +22,17 @@ type Ballot struct {
 	lists [][]string // the groups, or the ranking, as whole texts
 }
 
-const onRanking = "ranking"
+// The subjects of ballots.
+const (
+	onSameAnswers  = "same_answers"
+	onSameFindings = "same_findings"
+	onWordings     = "wordings"  // a ranking of answers that mean the same
+	onRanking      = "ranking"   // of the others' answers
+	onSynthesis    = "synthesis" // a ranking of one text, which accepts it or leaves it out
+)
+
+// ranks reports whether the ballot is a ranking, and not a list of groups.
+func (b Ballot) ranks() bool { return !strings.HasPrefix(b.On, "same_") }
 
 // control is shown among the texts of every ballot. Structured output makes any model name valid
 // IDs, so this is how a ballot from one that has not understood is told from a judgment.
@@ -36,6 +47,8 @@ func (p *Panel) vote(ctx context.Context, q Question, accounts []*Account, on st
 		conversation, f := ranking(q, texts), rankingForm(len(texts))
 		if noun, ok := strings.CutPrefix(on, "same_"); ok {
 			conversation, f = grouping(q, strings.TrimSuffix(noun, "s"), texts), groupingForm(len(texts))
+		} else if on == onSynthesis {
+			conversation = checking(q, a.Last(), texts)
 		}
 		b.Failure = p.turn(ctx, a, conversation, f, func(reply string) error { return r.ballot(reply, texts, &b) })
 		a.Ballots, a.silent = append(a.Ballots, b), b.Failure != nil && !aboutOneReply(b.Failure)
@@ -50,14 +63,14 @@ func (r reader) ballot(reply string, texts []string, b *Ballot) error {
 		return err
 	}
 	f, field := fieldsOf(object), "same"
-	if b.On == onRanking {
+	if b.ranks() {
 		field = onRanking
 	}
 	var lists []json.RawMessage
 	if json.Unmarshal(f[field], &lists) != nil || lists == nil {
 		return unreadable("the reply has no list %q", field)
 	}
-	if b.On == onRanking {
+	if b.ranks() {
 		err = b.rank(r.named(f[field], texts), len(lists))
 	} else {
 		if len(lists) > 0 && lists[0][0] != '[' { // a single group may come unnested
@@ -126,7 +139,15 @@ func (r reader) named(list json.RawMessage, texts []string) (out []string) {
 func (b Ballot) String() string {
 	noun := strings.TrimPrefix(b.On, "same_")
 	switch {
-	case b.Failure != nil && b.On == onRanking:
+	case b.Failure != nil && b.On == onSynthesis:
+		return "did not check the synthesis: " + b.Failure.Message
+	case b.On == onSynthesis && b.Ranking == nil:
+		return "rejects the synthesis"
+	case b.On == onSynthesis:
+		return "accepts the synthesis " + quoted(b.Ranking, "")
+	case b.Failure == nil && b.On == onWordings:
+		return "ranks the wordings: " + cmp.Or(quoted(b.Ranking, " > "), "none")
+	case b.Failure != nil && b.ranks():
 		return "gave no ranking: " + b.Failure.Message
 	case b.Failure != nil:
 		return "did not compare the " + noun + ": " + b.Failure.Message
@@ -144,12 +165,29 @@ func (b Ballot) String() string {
 	return "finds the same meaning in " + strings.Join(groups, "; ")
 }
 
-// lists are those of the model's ballot on a subject; nil if it has none that counts.
-func (a *Account) lists(on string) [][]string {
-	for _, b := range a.Ballots {
+// latest is the model's last ballot on a subject.
+func (a *Account) latest(on string) (Ballot, bool) {
+	for _, b := range slices.Backward(a.Ballots) {
 		if b.On == on {
-			return b.lists
+			return b, true
 		}
 	}
-	return nil
+	return Ballot{}, false
+}
+
+// voted reports whether the model has a ballot on a subject that counts.
+func (a *Account) voted(on string) bool {
+	b, ok := a.latest(on)
+	return ok && b.Failure == nil
+}
+
+// lists are those of the model's ballot on a subject; nil if it has none that counts.
+func (a *Account) lists(on string) [][]string {
+	b, _ := a.latest(on)
+	return b.lists
+}
+
+// pairs reports whether the model has put two texts into one group.
+func (a *Account) pairs(on, x, y string) bool {
+	return slices.ContainsFunc(a.lists(on), func(same []string) bool { return slices.Contains(same, x) && slices.Contains(same, y) })
 }

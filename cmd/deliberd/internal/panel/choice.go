@@ -15,15 +15,17 @@ const (
 	ByMerging   = "merged"    // a majority, once answers that mean the same count as one
 	ByRanking   = "ranked"    // the models ranked each other's answers
 	ByPlurality = "plurality" // the most models, and no majority
+	BySynthesis = "synthesis" // no answer won, and a majority accepted a text that combines them
 	ByWeight    = "weight"    // as many models or more hold another answer
 )
 
 // choice is what the models have settled among themselves, before the round weighs their votes.
 type choice struct {
-	by       string
-	tied     []string   // if the ranking has no winner
-	merged   [][]string // wordings that count as one, the panel's first
-	minority []Finding
+	by        string
+	tied      []string   // if the ranking has no winner
+	merged    [][]string // wordings that count as one, the panel's first
+	minority  []Finding
+	synthesis *Synthesis // the last that was written
 }
 
 // Finding is something that some of the models found.
@@ -32,21 +34,24 @@ type Finding struct {
 	Models []string `json:"models"`
 }
 
-// choose merges and ranks the answers to an open question if none has a majority, and sorts the findings.
+// choose merges the answers to an open question, ranks or combines them if none has a majority, and sorts the findings.
 func (p *Panel) choose(ctx context.Context, q Question, accounts []*Account) (c choice, _ error) {
 	c.by = ByMajority
 	if !hasMajority(accounts) {
 		c.by = ByMerging
 	}
-	// A split first count may hide that a majority was talked out of its answer.
-	if q.open() && !p.rules.tooFew(accounts) && (c.by == ByMerging || 2*mostHeads(firstHolders(accounts)) <= len(answered(accounts))) {
+	compares := q.open() && !p.rules.tooFew(accounts)
+	if compares && worthMerging(accounts) {
 		c.merged = p.merge(ctx, q, accounts)
 	}
 	if !hasMajority(accounts) {
 		c.by = ByPlurality
 		// Between two answers each model could only pick the other. A reviewer needs all answers held.
-		if q.open() && !p.rules.tooFew(accounts) && len(holders(accounts)) > 2 && !p.rules.ReviewDissent {
+		if compares && len(holders(accounts)) > 2 && !p.rules.ReviewDissent {
 			p.rankAnswers(ctx, q, accounts, &c)
+		}
+		if compares && p.rules.Synthesize && !p.rules.ReviewDissent && deadlocked(accounts, c) {
+			p.synthesize(ctx, q, accounts, &c)
 		}
 	}
 	c.minority = p.minorityFindings(ctx, q, accounts)
@@ -64,54 +69,9 @@ func mostHeads(groups map[string][]*Account) (most int) {
 	return most
 }
 
-// merge gives one wording to the answers that a majority pairs. First answers are compared too,
-// so that a new wording is no change of mind.
-func (p *Panel) merge(ctx context.Context, q Question, accounts []*Account) (merged [][]string) {
-	p.tell("The answers are split: the models say which answers mean the same")
-	uses := map[string]int{}
-	for _, a := range accounts {
-		uses[a.first] += 0 // listed, and preferred to no answer that is held
-		uses[a.Answer]++
-	}
-	delete(uses, "")
-	wording := map[string]string{}
-	for _, group := range p.sameMeaning(ctx, q, accounts, "same_answers", preferred(uses)) {
-		for _, text := range group {
-			wording[text] = group[0]
-		}
-		if len(group) > 1 {
-			merged = append(merged, group)
-		}
-	}
-	reword(accounts, func(text string) string { return cmp.Or(wording[text], text) })
-	return merged
-}
-
-// sameMeaning asks the models once, and splits texts into groups, keeping their order. Within a
-// group, more than half of the models that answered have paired every two texts.
-func (p *Panel) sameMeaning(ctx context.Context, q Question, accounts []*Account, on string, texts []string) (groups [][]string) {
-	p.vote(ctx, q, accounts, on, func(*Account) []string { return texts })
-	apart := func(x, y string) bool {
-		pairing := where(accounts, func(a *Account) bool {
-			return slices.ContainsFunc(a.lists(on), func(same []string) bool { return slices.Contains(same, x) && slices.Contains(same, y) })
-		})
-		return 2*len(pairing) <= len(answered(accounts)) || contradict(x, y)
-	}
-	for _, text := range texts {
-		i := slices.IndexFunc(groups, func(group []string) bool {
-			return !slices.ContainsFunc(group, func(other string) bool { return apart(text, other) })
-		})
-		if i < 0 {
-			i, groups = len(groups), append(groups, nil)
-		}
-		groups[i] = append(groups[i], text)
-	}
-	return groups
-}
-
 // rankAnswers has each model rank the other answers that it does not find wrong. An answer scores
 // its holders and the models that rank it first; the places in all rankings break a tie. Those who ranked
-// the winner first then back it.
+// the winner first then vote for it, and keep their own answers.
 func (p *Panel) rankAnswers(ctx context.Context, q Question, accounts []*Account, c *choice) {
 	p.tell("Still no majority: each model ranks the others' answers")
 	held := holders(accounts)
@@ -147,7 +107,7 @@ func (p *Panel) rankAnswers(ctx context.Context, q Question, accounts []*Account
 		return
 	}
 	for _, a := range picked[winner] {
-		a.Backs, a.backed = true, winner
+		a.Backs, a.backed = true, vote{text: winner}
 	}
 }
 
@@ -162,7 +122,7 @@ func (p *Panel) minorityFindings(ctx context.Context, q Question, accounts []*Ac
 	for _, a := range spoke {
 		own[a], a.rare = map[string]string{}, map[string]bool{}
 		for _, text := range a.Findings() {
-			key := spelling.Key(text)
+			key := spelling.Strict(text)
 			if wording[key] == "" {
 				wording[key], texts = text, append(texts, text)
 			}
@@ -173,7 +133,8 @@ func (p *Panel) minorityFindings(ctx context.Context, q Question, accounts []*Ac
 	rare := slices.ContainsFunc(texts, func(text string) bool { return 2*len(finders[text]) <= len(spoke) })
 	if finding := where(spoke, func(a *Account) bool { return a.Findings() != nil }); rare && 2*len(finding) > len(spoke) && len(texts) <= maxCompared && !p.rules.tooFew(accounts) {
 		p.tell("The models say which findings mean the same")
-		groups = p.sameMeaning(ctx, q, accounts, "same_findings", texts)
+		p.vote(ctx, q, accounts, onSameFindings, func(*Account) []string { return texts })
+		groups = cliques(texts, func(x, y string) bool { return mostPair(accounts, onSameFindings, x, y) && !contradict(x, y) })
 	}
 	for _, group := range groups {
 		all := where(spoke, func(a *Account) bool {
@@ -197,7 +158,7 @@ func (a *Account) Findings() (all []string) {
 	seen := map[string]bool{}
 	for _, s := range append(slices.Clip(a.Statements), Statement{Findings: a.parting}) {
 		for _, text := range s.Findings {
-			if key := spelling.Key(text); !seen[key] {
+			if key := spelling.Strict(text); !seen[key] {
 				all, seen[key] = append(all, text), true
 			}
 		}

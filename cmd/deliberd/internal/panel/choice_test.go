@@ -87,12 +87,12 @@ func TestAnswersThatAMajorityPairsCountAsOne(t *testing.T) {
 	long := "Pay the debt on the card before you do anything else with it"
 	b.question.Require, b.rules.ReviewOverruled = []string{"pay off the card."}, true
 	r := b.askOf(pay("Pay off the card"), pay("Pay it"), pay(long), invest, invest)
-	b.wantVerdict(r, "Pay it")
+	b.wantVerdict(r, long) // the longest, since no model ranks the wordings
 	if r.ChosenBy != ByMerging || len(r.Merged) != 1 || len(r.FirstCount) != 2 || len(r.FirstCount[0].Models) != 3 || r.Models[0].Changed || r.Models[0].Dissents || !r.Models[3].Dissents {
 		t.Error(show(r))
 	}
-	b.wantInProof(r, long, `"chosen_by":"merged"`, `"first_count":{"Invest":2,"Pay it":3}`, "finds the same meaning")
-	if l, err := Report(t.Context(), b.at, r.Round, Outcome{Answers: []string{strings.ToUpper(long)}}, b.proofs); err != nil || l.Answer != "Pay it" {
+	b.wantInProof(r, long, `"chosen_by":"merged"`, `"first_count":{"Invest":2,"`+title(long)+`":3}`, "finds the same meaning")
+	if l, err := Report(t.Context(), b.at, r.Round, Outcome{Answers: []string{"PAY IT"}}, b.proofs); err != nil || l.Answer != long {
 		t.Errorf("%s: %v", show(l), err)
 	}
 }
@@ -139,7 +139,7 @@ func TestAnswersStayApartUnlessAMajorityPairsEveryTwo(t *testing.T) {
 	for i, lists := range [][][]string{{{"x", "y", "z"}}, {{"x", "y"}}, {{"y", "z"}}} {
 		accounts[i].silent, accounts[i].Ballots = true, []Ballot{{On: "same_answers", lists: lists}}
 	}
-	if got := new(Panel).sameMeaning(t.Context(), Question{}, accounts, "same_answers", []string{"x", "y", "z"}); show(got) != `[["x","y"],["z"]]` {
+	if got := cliques([]string{"x", "y", "z"}, func(x, y string) bool { return mostPair(accounts, onSameAnswers, x, y) }); show(got) != `[["x","y"],["z"]]` {
 		t.Errorf("x and z are joined through y: %v", got)
 	}
 }
@@ -152,7 +152,7 @@ func TestTheModelsRankLongAnswersThatDiffer(t *testing.T) {
 	b.running(func(*Cluster) {
 		r := b.askOf(likes("A", "A", "B", "C"), likes("B", "C", "A"), likes("C", "B", "A"))
 		b.wantVerdict(r, text("B"))
-		if r.ChosenBy != ByRanking || len(r.FirstCount) != 3 || !r.Models[0].Backs || r.Models[0].Changed || r.Models[0].Dissents || r.Models[1].Backs || r.Forecast.Probability > 0.5 {
+		if r.ChosenBy != ByRanking || len(r.FirstCount) != 3 || !r.Models[0].Backs || r.Models[0].Changed || !r.Models[0].Dissents || r.Models[1].Backs || r.Forecast.Probability > 0.5 {
 			t.Errorf("chosen by %q with %+v", r.ChosenBy, r.Forecast)
 		}
 		b.wantInProof(r, text("A"), text("B"), text("C"), `"chosen_by":"ranked"`, "It ranks")

@@ -6,11 +6,8 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
-	"unicode"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/internal/service/llm"
 )
 
@@ -18,30 +15,39 @@ import (
 type Account struct {
 	Model      string        `json:"model"` // the member's label
 	Agent      string        `json:"agent"`
-	Answer     string        `json:"answer,omitempty"` // its last, in the panel's wording; empty: it has none
+	Own        string        `json:"answer,omitempty"`     // its last answer as written, or the option, number or set that it gave
+	Answer     string        `json:"counted_as,omitempty"` // the wording under which that answer counts; empty: it has none
 	Reasons    string        `json:"reasons,omitempty"`
-	Changed    bool          `json:"changed"`           // its first answer was another
-	Dissents   bool          `json:"dissents"`          // there is a verdict, and it holds another answer
-	Backs      bool          `json:"backs,omitempty"`   // its vote went to the answer that won the ranking
-	Statements []Statement   `json:"statements"`        // the independent one first
-	Ballots    []Ballot      `json:"ballots,omitempty"` // on the others' answers and findings
+	Changed    bool          `json:"changed"`             // its first answer was another
+	Dissents   bool          `json:"dissents"`            // there is a verdict, and it holds another answer
+	Backs      bool          `json:"backs,omitempty"`     // it preferred the winner to the other answers besides its own
+	Statements []Statement   `json:"statements"`          // the independent one first
+	Ballots    []Ballot      `json:"ballots,omitempty"`   // on the others' answers and findings
+	Draft      *Statement    `json:"synthesis,omitempty"` // the synthesis that it wrote, accepted or not
 	Unusable   []Unusable    `json:"unusable_replies,omitempty"`
 	Failure    *client.Error `json:"failure,omitempty"` // why it left the debate, or has no answer
 	Tokens     llm.Usage     `json:"tokens"`
 
 	member  *Member
-	first   string          // its first answer, in the panel's wording
-	backed  string          // the answer that won the ranking, if it backs that
+	first   string          // the wording under which its first answer counts
+	backed  vote            // the winner of the ranking, or the synthesis, if it votes for that
 	parting []string        // the findings of the reply with which it declined
 	rare    map[string]bool // its findings that only a minority made
 	silent  bool            // its server or command has failed, so it is asked nothing more
+
+	wroteSynthesis bool // that a majority has accepted
 }
 
 // Last is the model's latest statement. It must have one.
 func (a *Account) Last() Statement { return a.Statements[len(a.Statements)-1] }
 
-// held is the answer that the model holds in the round; empty if it has none.
-func (a *Account) held() string { return cmp.Or(a.backed, a.Answer) }
+// holds reports whether the model's last statement counts.
+func (a *Account) holds() bool {
+	return len(a.Statements) > 0 && (a.Failure == nil || a.Failure.Code != CodeDeclined)
+}
+
+// vote is what the model votes for in the round; zero if it has no answer.
+func (a *Account) vote() vote { return cmp.Or(a.backed, vote{text: a.Answer}) }
 
 // debate collects independent answers, and then lets the models read each other while they
 // disagree and something new is said. It fails only when ctx ends.
@@ -64,7 +70,7 @@ func (p *Panel) debate(ctx context.Context, q Question) ([]*Account, error) {
 			a.Statements = a.Statements[:0]
 		}
 	}
-	unify(accounts)
+	unify(q, accounts)
 	for n := 1; n <= p.rules.Debate && ctx.Err() == nil && !p.rules.tooFew(accounts) && worthDebating(accounts, n); n++ {
 		p.tell("Debate %d of at most %d: the models read each other's answers", n, p.rules.Debate)
 		before := map[*Account]Statement{}
@@ -77,7 +83,7 @@ func (p *Panel) debate(ctx context.Context, q Question) ([]*Account, error) {
 			delete(others, a)
 			return p.state(ctx, a, r, exchange(q, r.rivals, before[a], slices.Collect(maps.Values(others))))
 		})
-		unify(accounts)
+		unify(q, accounts)
 	}
 	return accounts, ctx.Err()
 }
@@ -85,7 +91,7 @@ func (p *Panel) debate(ctx context.Context, q Question) ([]*Account, error) {
 // worthDebating reports whether the nth exchange could change a verdict.
 func worthDebating(accounts []*Account, n int) bool {
 	news := slices.ContainsFunc(accounts, func(a *Account) bool {
-		return len(a.Statements) == n && (n == 1 || a.Last().Challenges != nil || a.Last().Answer != a.Statements[n-2].Answer)
+		return len(a.Statements) == n && (n == 1 || a.Last().Challenges != nil || a.Last().counted != a.Statements[n-2].counted)
 	})
 	return news && len(holders(accounts)) > 1
 }
@@ -108,8 +114,19 @@ func groupBy(accounts []*Account, answer func(*Account) string) map[string][]*Ac
 	return by
 }
 
-// holders groups the models by the answer that they hold.
-func holders(accounts []*Account) map[string][]*Account { return groupBy(accounts, (*Account).held) }
+// holders groups the models by the answer that they hold as their own.
+func holders(accounts []*Account) map[string][]*Account {
+	return groupBy(accounts, func(a *Account) string { return a.Answer })
+}
+
+// voters groups the models by what they vote for.
+func voters(accounts []*Account) map[vote][]*Account {
+	by := map[vote][]*Account{}
+	for _, a := range answered(accounts) {
+		by[a.vote()] = append(by[a.vote()], a)
+	}
+	return by
+}
 
 func distinctModels(accounts []*Account) int {
 	return len(groupBy(accounts, func(a *Account) string { return a.member.model }))
@@ -118,7 +135,9 @@ func distinctModels(accounts []*Account) int {
 // state gets one statement from a model, or notes why there is none. It returns the news.
 func (p *Panel) state(ctx context.Context, a *Account, r reader, conversation []llm.Message) string {
 	var s Statement
-	r.own = a.Answer
+	if a.Answer != "" {
+		r.own = a.Last()
+	}
 	a.Failure = p.turn(ctx, a, conversation, statementForm(r.Question, r.rivals), func(reply string) (err error) {
 		s, err = r.read(reply)
 		return err
@@ -142,7 +161,7 @@ func (p *Panel) state(ctx context.Context, a *Account, r reader, conversation []
 	verb := "changes to"
 	if a.Statements = append(a.Statements, s); len(a.Statements) == 1 {
 		verb = "answers"
-	} else if spelling.Key(s.Answer) == spelling.Key(a.Answer) {
+	} else if r.key(s.formal()) == r.key(a.Own) {
 		verb = "keeps"
 	}
 	news := fmt.Sprintf("%s %q", verb, cut(s.Answer, 80))
@@ -155,7 +174,7 @@ func (p *Panel) state(ctx context.Context, a *Account, r reader, conversation []
 // takeProse removes from the unusable replies the latest that answers in plain prose, and returns it.
 func (a *Account) takeProse(r reader) (Statement, bool) {
 	for _, u := range slices.Backward(a.Unusable) {
-		if prose, ok := r.plain(u.Text); ok && u.complete {
+		if prose, ok := r.plain(u.complete); ok {
 			a.Unusable = slices.DeleteFunc(a.Unusable, func(other Unusable) bool { return other.Text == u.Text })
 			return prose, true
 		}
@@ -166,81 +185,12 @@ func (a *Account) takeProse(r reader) (Statement, bool) {
 // decline ends a model's part. It holds no answer any more.
 func (a *Account) decline(s Statement) {
 	a.Failure = &client.Error{Code: CodeDeclined, Message: "it gives no answer", Fix: "give the models more information with --context"}
-	a.Answer, a.Reasons, a.parting = "", s.declined().Reasons, s.Findings
+	a.Own, a.Answer, a.Reasons, a.parting = "", "", s.declined().Reasons, s.Findings
 }
 
 // aboutOneReply reports whether a model that failed so may well answer another prompt.
 func aboutOneReply(e *client.Error) bool {
 	return slices.Contains([]string{llm.CodeUnreadable, llm.CodeTruncated, llm.CodeBadReply, llm.CodeRejected, llm.CodePromptTooLong}, e.Code)
-}
-
-// unify gives one spelling to answers that differ only in spelling, and to JSON numbers of equal
-// value. It then sums up each account.
-func unify(accounts []*Account) {
-	uses, written := map[string]int{}, map[string]bool{}
-	for _, a := range accounts {
-		for _, s := range a.Statements {
-			if uses[s.Answer]++; s.value == "" {
-				written[spelling.Key(s.Answer)] = true
-			}
-		}
-	}
-	keys := map[string]string{}
-	for _, a := range accounts {
-		for _, s := range a.Statements {
-			// A number that is spelled like a string, such as the version 3.10, counts as that string.
-			if keys[s.Answer] = spelling.Key(s.Answer); !written[keys[s.Answer]] {
-				keys[s.Answer] = s.value
-			}
-		}
-	}
-	best := map[string]string{}
-	for _, text := range preferred(uses) {
-		best[keys[text]] = cmp.Or(best[keys[text]], text)
-	}
-	for _, a := range accounts {
-		for i := range a.Statements {
-			a.Statements[i].Answer = best[keys[a.Statements[i].Answer]]
-		}
-	}
-	reword(accounts, func(text string) string { return cmp.Or(best[keys[text]], text) })
-}
-
-// reword sums up each account, with every answer in the panel's wording.
-func reword(accounts []*Account, wording func(string) string) {
-	for _, a := range accounts {
-		for _, s := range a.Statements {
-			for i, c := range s.Challenges {
-				s.Challenges[i].Answer = wording(c.Answer)
-			}
-		}
-		if len(a.Statements) == 0 {
-			continue
-		}
-		if a.first = wording(a.Statements[0].Answer); a.Failure == nil || a.Failure.Code != CodeDeclined {
-			a.Answer, a.Reasons = wording(a.Last().Answer), a.Last().Reasons
-		}
-		a.Changed = a.Answer != a.first
-	}
-}
-
-// preferred orders texts by how well each can stand for its equals: the most used, then the shortest.
-func preferred(uses map[string]int) []string {
-	return slices.SortedFunc(maps.Keys(uses), func(a, b string) int {
-		return cmp.Or(uses[b]-uses[a], len(a)-len(b), shouting(a)-shouting(b), strings.Compare(a, b))
-	})
-}
-
-// shouting counts the capitals that do not begin a word.
-func shouting(text string) (n int) {
-	previous := ' '
-	for _, r := range text {
-		if unicode.IsUpper(r) && unicode.IsLetter(previous) {
-			n++
-		}
-		previous = r
-	}
-	return n
 }
 
 func count(n int, noun string) string {

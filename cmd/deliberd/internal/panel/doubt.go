@@ -34,9 +34,9 @@ func (r Rules) possibleDoubts(accounts []*Account) (reasons []string) {
 	return reasons
 }
 
-// anyMoved reports whether a model holds another answer than its first.
+// anyMoved reports whether a model votes for another answer than its first.
 func anyMoved(accounts []*Account) bool {
-	return slices.ContainsFunc(accounts, func(a *Account) bool { return a.first != a.held() })
+	return slices.ContainsFunc(accounts, func(a *Account) bool { return a.vote() != vote{text: a.first} })
 }
 
 // doubt is the first of the possible reasons that applies to the leading answer, or "".

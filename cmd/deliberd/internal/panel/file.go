@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/internal/sys/input"
@@ -38,7 +40,6 @@ func Parse(name string, raw []byte) (Config, error) {
 	if err != nil {
 		return c, machine.Refuse(CodeBadPanel, fileFix, "%s: %v", name, err)
 	}
-	c.Method = strings.ToLower(c.Method)
 	return c, nil
 }
 
@@ -91,9 +92,13 @@ func scalar(into any, wanted string) func(*yaml.Node) error {
 }
 
 func (c *Config) read(n *yaml.Node) error {
-	return fields{
+	var method string
+	var influence deliberatic.Influence
+	err := fields{
+		"influence":        scalar(&influence, "one-vote, per-author or per-argument"),
+		"synthesize":       scalar(&c.Synthesize, "true or false"),
 		"models":           c.readSeats,
-		"method":           scalar(&c.Method, "the name of a method"),
+		"method":           scalar(&method, "the name of a method"),
 		"domain":           scalar(&c.Domain, "a domain such as code.review"),
 		"debate":           scalar(&c.Debate, "a whole number"),
 		"min_answers":      scalar(&c.MinAnswers, "a whole number"),
@@ -102,6 +107,9 @@ func (c *Config) read(n *yaml.Node) error {
 		"review_overruled": scalar(&c.ReviewOverruled, "true or false"),
 		"review_dissent":   scalar(&c.ReviewDissent, "true or false"),
 	}.read(n)
+	c.Rules = c.WithInfluence(deliberatic.Influence(strings.ToLower(string(influence))))
+	c.Method = cmp.Or(strings.ToLower(method), c.Method)
+	return err
 }
 
 var (

@@ -168,17 +168,17 @@ func TestAStatementNeedsOnlyAnAnswer(t *testing.T) {
 		`{"answer": "4", "probability": 7, "reasons": {}, "challenges": "all"}`:                                               `{"answer":"4","reasons":""}`,
 		`{"answer": "4", "challenges": [1, {"answer": "4."}, {"answer": 9}, {"answer": 5, "reason": "a"}, {"answer": "5."}]}`: `{"answer":"4","reasons":"","challenges":[{"answer":"5","reason":"a"}]}`,
 		`{"answer": null, "reasons": "no idea"}`:                                                                              `{"answer":"","reasons":"no idea"}`,
-		`{"answer": {"n": 18446744073709551617}}`:                                                                             `{"answer":"{\"n\":18446744073709551617}","reasons":""}`,
+		`{"answer": {"n": 18446744073709551617}}`:                                                                             `{"answer":"{\"n\": 18446744073709551617}","reasons":""}`,
 		`{"answer": null, "findings": "a leak"}`:                                                                              `{"answer":"","reasons":"","findings":["a leak"]}`,
 		`{"answer": "I don’t know."}`:                                                                                         `{"answer":"I don’t know.","reasons":""}`,
 		`{"answer": "I cannot tell from the diff. Add a test."}`:                                                              `{"answer":"I cannot tell from the diff. Add a test.","reasons":""}`,
-		`{"answer": [2, "3", 5]}`:                                                                                             `{"answer":"2, 3, 5","reasons":""}`,
-		`{"answer": ["a, b", "c"]}`:                                                                                           `{"answer":"[\"a, b\",\"c\"]","reasons":""}`,
-		`{"answer": {"b": 1, "a": 2}}`:                                                                                        `{"answer":"{\"a\":2,\"b\":1}","reasons":""}`,
+		`{"answer": [2, "3", 5]}`:                                                                                             `{"answer":"[2, \"3\", 5]","reasons":""}`,
+		`{"answer": ["a, b", "c"]}`:                                                                                           `{"answer":"[\"a, b\", \"c\"]","reasons":""}`,
+		`{"answer": {"b": 1, "a": 2}}`:                                                                                        `{"answer":"{\"b\": 1, \"a\": 2}","reasons":""}`,
 		fmt.Sprintf(`{"answer": %q, "challenges": [{"id": %q, "reason": "a"}, {"id": %[1]q}, {"id": "id-4"}]}`, ids[1], ids[0]): `{"answer":"5","reasons":"","challenges":[{"answer":"4","reason":"a"}]}`,
-		`{"answer": "4", "reasons": "Why, in a few sentences.", "findings": ["}, {", "None", "a", "A.", {"line": 3}]}`:          `{"answer":"4","reasons":"","findings":["a","{\"line\":3}"]}`,
+		`{"answer": "4", "reasons": "Why, in a few sentences.", "findings": ["}, {", "None", "a bug", "A bug.", {"line": 3}]}`:  `{"answer":"4","reasons":"","findings":["a bug","{\"line\":3}"]}`,
 		`{"answer": "The answer alone"}`: "", `{"answer": {}}`: "", `{"reasons": "4"}`: "", `{"answer": "id-4"}`: "",
-		`4`: "", `{"answer": "\u001b[2J \u200d"}`: "", `{"answer": "` + strings.Repeat(`\"`, maxAnswer/2) + `"}`: "",
+		`4`: "", `{"answer": "\u001b[2J \u200d"}`: "",
 	} {
 		if s, err := testReader.read(text); (err != nil) != (want == "") || err == nil && show(s) != want {
 			t.Errorf("%s gives %s, want %s: %v", text, show(s), want, err)
@@ -214,7 +214,7 @@ func TestThePanelsSpellingDoesNotDependOnTheOrderOfTheModels(t *testing.T) {
 			for _, answer := range answers {
 				accounts = append(accounts, &Account{Statements: []Statement{{Answer: answer}}})
 			}
-			if unify(accounts); len(holders(accounts)[want]) != len(answers) {
+			if unify(Question{}, accounts); len(holders(accounts)[want]) != len(answers) {
 				t.Errorf("%q become %s, want %q", answers, show(accounts), want)
 			}
 		}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/localnode"
+	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
@@ -46,8 +47,16 @@ type Local struct {
 func (l Local) nodeDir() string   { return filepath.Join(l.Dir, "node") }
 func (l Local) askerFile() string { return filepath.Join(l.Dir, asker+".json") }
 
-// Prepare implements [Venue]. It founds the cluster on first use, and does not start the node.
-func (l Local) Prepare(ctx context.Context, _ []*Member, _ Rules) error {
+// Prepare implements [Venue]. It founds the cluster on first use. It starts the node only for
+// one-vote, which a cluster that an early release has founded may lack.
+func (l Local) Prepare(ctx context.Context, members []*Member, rules Rules) error {
+	if err := l.ensureFounded(ctx); err != nil || rules.Influence != deliberatic.OneVote {
+		return err
+	}
+	return l.Use(ctx, func(c *Cluster) error { return c.Prepare(ctx, members, rules) })
+}
+
+func (l Local) ensureFounded(ctx context.Context) error {
 	if err := makeDir(l.nodeDir(), "--dir"); err != nil {
 		return err
 	}

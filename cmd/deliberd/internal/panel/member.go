@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
+	"github.com/deliberd/deliberd/semantics"
 )
 
 // Bounds of a panel.
@@ -48,6 +49,16 @@ type Rules struct {
 	ReviewOverruled bool
 	MinAnswers      int // that a verdict needs, if that is more than a majority of the seats
 	ReviewDissent   bool
+	Influence       deliberatic.Influence // empty: the method's default
+	Synthesize      bool                  // a deadlock over an open question may end with a [Synthesis]
+}
+
+// WithInfluence sets an influence. Track-record has none, so it gives way to fixed-point.
+func (r Rules) WithInfluence(influence deliberatic.Influence) Rules {
+	if r.Influence = influence; influence != "" && r.Method == deliberatic.TrackRecord {
+		r.Method = string(semantics.FixedPoint)
+	}
+	return r
 }
 
 // DefaultRules use the track-record method, under which neither claimed certainty nor the

@@ -15,6 +15,7 @@ import (
 // the name of a model that holds it.
 func named(view deliberatic.View, text string, answers []json.RawMessage) (json.RawMessage, error) {
 	s := summaryOf(view)
+	q := Question{Text: view.Round.Question, Type: s.AnswerType}
 	start := strings.TrimSuffix(strings.TrimSuffix(oneLine(text), "..."), "…")
 	merged := func(answer string, is func(title string) bool) bool {
 		return slices.ContainsFunc(s.Merged, func(group []string) bool {
@@ -26,15 +27,17 @@ func named(view deliberatic.View, text string, answers []json.RawMessage) (json.
 		return strings.HasPrefix(title, start) || long && strings.HasPrefix(start, kept)
 	}
 	for _, means := range []func(answer string) bool{
-		func(answer string) bool { return answer == text },
+		func(answer string) bool { return answer == answerText(vote{text: text}.position()) },
 		func(answer string) bool { return s.AnswerType.key(answer) == s.AnswerType.key(text) },
+		func(answer string) bool { return view.Round.Options == nil && q.key(answer) == q.key(text) },
 		func(answer string) bool {
 			return merged(answer, func(title string) bool { return titled(title, text) })
 		},
+		func(answer string) bool { return s.AnswerType.resembles(answer, text) },
 		func(answer string) bool {
 			name, marked := strings.CutPrefix(text, "@")
 			return marked && slices.ContainsFunc(view.Round.IDs(), func(id string) bool {
-				p := heldBy(view, id)
+				p := ownPosition(view, id)
 				return (id == name || strings.HasPrefix(id, name+"@")) && p != nil && answerText(p.Answer) == answer
 			})
 		},
@@ -88,6 +91,16 @@ func positions(view deliberatic.View) []deliberatic.ArgumentRecord {
 	return slices.DeleteFunc(slices.Clone(view.Arguments), func(a deliberatic.ArgumentRecord) bool {
 		return a.Kind != deliberatic.PositionKind || a.Withdrawn != 0
 	})
+}
+
+// ownPosition has a model's own last answer, even if its vote went to another text; nil if it has none.
+func ownPosition(view deliberatic.View, agent string) *deliberatic.ArgumentRecord {
+	for _, a := range view.Arguments {
+		if a.Author == agent && a.Kind == deliberatic.PositionKind && a.Text == keptNote {
+			return &a
+		}
+	}
+	return heldBy(view, agent)
 }
 
 // heldBy is the position that a model stated or supported; nil if it has none.

@@ -9,7 +9,6 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -25,7 +24,7 @@ type Lesson struct {
 
 // Move is a model's standing before and after an outcome.
 type Move struct {
-	Answer string   `json:"answer,omitempty"` // that it held
+	Answer string   `json:"answer,omitempty"` // that it voted for
 	Right  bool     `json:"right"`
 	Judged bool     `json:"judged"` // by this report
 	Before Standing `json:"before"`
@@ -110,7 +109,7 @@ func (o Outcome) rightAnswers(view deliberatic.View) (right []json.RawMessage, _
 		case view.Round.Options != nil:
 			return nil, machine.Refuse(deliberatic.CodeUnknownOption, "give one of "+listed(known), "%q is none of the round's options", text)
 		case o.Unstated:
-			answer = canon.MustMarshal(text)
+			answer = vote{text: text}.position()
 		default:
 			fix := "write it as a model did, or add --unstated if all were wrong"
 			if alike := slices.DeleteFunc(slices.Clone(known), func(answer json.RawMessage) bool { return !mayBeEqual(text, answerText(answer)) }); len(alike) > 0 {

@@ -44,6 +44,16 @@ func New(c Config, getenv func(string) string, progress io.Writer) (*Panel, erro
 	return p, err
 }
 
+// With is the panel with the same members, and with an influence or a synthesis where one is given.
+func (p *Panel) With(influence deliberatic.Influence, synthesize bool) *Panel {
+	rules := p.rules
+	if influence != "" {
+		rules = rules.WithInfluence(influence)
+	}
+	rules.Synthesize = rules.Synthesize || synthesize
+	return &Panel{members: p.members, rules: rules, progress: p.progress}
+}
+
 func (p *Panel) tell(format string, args ...any) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -100,6 +110,10 @@ func (p *Panel) Check() error { return check(p.openBody(Question{Text: "?"}, nil
 
 // check finds what the cluster would refuse in the rules, before any tokens are spent.
 func check(open deliberatic.OpenBody) error {
+	if open.Influence != "" && open.Method != deliberatic.TrackRecord && (open.ReviewBelow > 0 || open.ReviewOverruled) {
+		return machine.Refuse(CodeBadPanel, "use review_dissent in their place, or leave the influence out",
+			"review_below and review_overruled need a verdict's probability, and there is none under an influence")
+	}
 	shape, err := schema.In(reflect.TypeOf(open))
 	if err != nil {
 		return err

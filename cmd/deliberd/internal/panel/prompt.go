@@ -3,6 +3,7 @@ package panel
 import (
 	"crypto/sha256"
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -86,9 +87,10 @@ func exchange(q Question, rivals []string, own Statement, others []Statement) []
 	ids := rivalIDs(rivals)
 	for _, s := range others {
 		reasons := strings.Join(append([]string{s.Reasons}, s.Findings...), "\n")
-		said = append(said, fmt.Sprintf(`{"id": "%s", "answer": %s, "reasons": %s}`, ids[slices.Index(rivals, s.Answer)], llm.Quote(s.Answer), llm.Quote(abridge(reasons, maxQuoted))))
+		said = append(said, fmt.Sprintf(`{"id": "%s", "answer": %s, "reasons": %s}`, ids[slices.Index(rivals, s.counted)],
+			llm.Quote(abridge(s.Answer, maxAnswer)), llm.Quote(abridge(reasons, maxQuoted))))
 		for _, c := range s.Challenges {
-			if c.Answer == own.Answer {
+			if c.counted == own.counted {
 				objections = append(objections, llm.Quote(c.Reason))
 			}
 		}
@@ -99,7 +101,7 @@ func exchange(q Question, rivals []string, own Statement, others []Statement) []
 	}
 	text += "\n\n" + posed(q) + "\n\n" + debateInstructions
 	if q.open() {
-		text += fmt.Sprintf("\nTo keep or adopt an answer, you may write its id as \"answer\". The id of yours is \"%s\".", ids[slices.Index(rivals, own.Answer)])
+		text += fmt.Sprintf("\nTo keep or adopt an answer, you may write its id as \"answer\". The id of yours is \"%s\".", ids[slices.Index(rivals, own.counted)])
 	}
 	mine := fmt.Sprintf(`{"reasons": %s, "answer": %s}`, llm.Quote(own.Reasons), llm.Quote(own.Answer))
 	return append(opening(q), llm.Assistant(mine), llm.User(text))
@@ -108,11 +110,11 @@ func exchange(q Question, rivals []string, own Statement, others []Statement) []
 // grouping asks which of several answers or findings mean the same.
 func grouping(q Question, noun string, texts []string) []llm.Message {
 	return []llm.Message{llm.System("You compare the " + noun + "s of a panel's members. " + quotedData),
-		llm.User(listing(noun, texts) + "\n\n" + posed(q) + "\n\nWhich of these " + noun + `s mean the same? Wording and notation do not matter. A difference in a fact, a number or a conclusion does.
+		llm.User(listing(noun, texts) + "\n\n" + posed(q) + "\n\nWhich of these " + noun + `s mean the same? Wording and notation do not matter. A difference in a fact, a number or a conclusion does. In code and identifiers, so does letter case.
 ` + replyWith + `"same": a list of groups. Each group is a list of ids that mean the same. If all differ, it is [].`)}
 }
 
-// ranking asks for an order of the answers that are not the model's own.
+// ranking asks for an order of answers.
 func ranking(q Question, answers []string) []llm.Message {
 	return []llm.Message{llm.System("You judge the answers of a panel's members. " + quotedData),
 		llm.User(documents(q) + listing("answer", answers) + "\n\n" + posed(q) + `
@@ -121,11 +123,34 @@ Rank these answers by how correct and how complete they are. Their length and th
 ` + replyWith + `"ranking": a list of their ids, the best first. Leave out each answer that you think is wrong.`)}
 }
 
-func listing(noun string, texts []string) string {
-	limit := maxAnswer
-	if noun == "finding" {
-		limit = maxObjection
+// combining asks for one answer that is made from the members' last statements.
+func combining(q Question, statements []Statement) []llm.Message {
+	var said []string
+	for _, s := range statements {
+		answer, reasons := abridge(s.Answer, maxAnswer), abridge(s.Reasons, maxQuoted)
+		said = append(said, fmt.Sprintf(`{"answer": %s, "reasons": %s}`, llm.Quote(answer), llm.Quote(reasons)))
 	}
+	return []llm.Message{llm.System("You write the final answer of a panel whose members disagree. " + quotedData),
+		llm.User(documents(q) + "The members' statements, one on each line:\n" + strings.Join(shuffled(said, ""), "\n") +
+			"\n\n" + posed(q) + `
+
+Write a synthesis: one complete answer that keeps what is right in each statement. Where they conflict, say so.
+` + replyWith + `"answer": the whole synthesis.`)}
+}
+
+// checking asks whether a synthesis is acceptable. The texts are that and the [control].
+func checking(q Question, own Statement, texts []string) []llm.Message {
+	return []llm.Message{llm.System("You check a synthesis of the answers of a panel's members. " + quotedData),
+		llm.User(documents(q) + "Your own answer was: " + llm.Quote(own.Answer) + "\n\n" + listing("text", texts) +
+			"\n\n" + posed(q) + `
+
+Which of these texts can you accept as the panel's final answer? It need not be your own, but it must not be wrong.
+` + replyWith + `"ranking": a list of the ids that you accept. If you accept none, it is [].`)}
+}
+
+// listing cuts long answers and findings, but no text that a model is to accept.
+func listing(noun string, texts []string) string {
+	limit := map[string]int{"answer": maxAnswer, "finding": maxObjection, "text": math.MaxInt}[noun]
 	text := "The " + noun + "s, one on each line:"
 	for i, t := range texts {
 		text += fmt.Sprintf("\n{\"id\": \"%s\", \"%s\": %s}", id(i), noun, llm.Quote(abridge(t, limit)))

@@ -61,7 +61,7 @@ func (q Question) checked(redact func(string) string) (Question, error) {
 		if _, ok := out.Type.normal(option); !ok {
 			return out, machine.Refuse(CodeBadQuestion, "write it without a unit, or leave out --answer-type", "the option %q is not a number", option)
 		}
-		if same, ok := out.Type.match(option, out.Options); ok {
+		if same, ok := out.Type.match(option, out.Options); ok && out.Type.key(same) == out.Type.key(option) {
 			return out, machine.Refuse(CodeBadQuestion, "leave one out, or describe them in the question and name them A and B", "the options %q and %q differ at most in spelling", same, option)
 		}
 		out.Options = append(out.Options, option)

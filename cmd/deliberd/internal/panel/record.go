@@ -27,7 +27,7 @@ func (p *Panel) openBody(q Question, accounts []*Account, c choice) deliberatic.
 	doubts := p.rules.possibleDoubts(accounts)
 	b := deliberatic.OpenBody{
 		Title: cut(llm.Excerpt(q.Text), 250), Question: q.Text, Domain: p.rules.Domain, Participants: p.agents(), Minimum: new(1),
-		Method: p.rules.Method, ReviewBelow: p.rules.ReviewBelow, ReviewOverruled: p.rules.ReviewOverruled,
+		Method: p.rules.Method, Influence: p.rules.Influence, ReviewBelow: p.rules.ReviewBelow, ReviewOverruled: p.rules.ReviewOverruled,
 		MinTurnout: p.rules.quorum(len(p.members)), MinConfirmations: 1, Task: taskOf(q, accounts, c, doubts),
 		Windows: deliberatic.Windows{Collect: (5 * time.Minute).Milliseconds(), Confirm: 1, Evidence: 1},
 	}
@@ -52,7 +52,7 @@ type recording struct {
 	doubts []string // see [Rules.possibleDoubts]
 
 	mu        sync.Mutex
-	positions map[string]string // answer to position ID
+	positions map[vote]string // their IDs
 }
 
 func (r *recording) run(ctx context.Context, c *Cluster, body deliberatic.OpenBody, proofs string) error {
@@ -84,7 +84,7 @@ func (r *recording) open(ctx context.Context, c *Cluster, body deliberatic.OpenB
 	if err != nil {
 		return err
 	}
-	r.result.Round, r.positions, r.doubts = opened.Round, map[string]string{}, r.panel.rules.possibleDoubts(r.accounts)
+	r.result.Round, r.positions, r.doubts = opened.Round, map[vote]string{}, r.panel.rules.possibleDoubts(r.accounts)
 	view, err := client.Query(ctx, r.asker, deliberatic.QueryGet, deliberatic.RoundParams{Round: opened.Round})
 	r.round = view.Round
 	return err
@@ -104,9 +104,9 @@ func evidence() []deliberatic.Evidence {
 	return []deliberatic.Evidence{{Type: "external", Value: new(1.0), Confidence: new(0.0)}}
 }
 
-func (r *recording) position(ctx context.Context, a *Account, answer string, probability *float64, text string) (string, error) {
+func (r *recording) position(ctx context.Context, a *Account, v vote, probability *float64, text string) (string, error) {
 	stated, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindPosition, deliberatic.PositionBody{
-		Round: r.round.ID, Answer: canon.MustMarshal(answer), Text: text, Probability: probability, Evidence: evidence()})
+		Round: r.round.ID, Answer: v.position(), Text: text, Probability: probability, Evidence: evidence()})
 	return stated.Argument, err
 }
 
@@ -115,48 +115,64 @@ func unconstitutional(err error) bool {
 	return client.CodeOf(err) == constitution.CodeViolated
 }
 
-// abandoned records each first answer that was given up, as a withdrawn position. An answer
-// has one position at a time, so they take turns.
+// abandoned records each answer for which its writer does not vote, as a withdrawn position: a
+// first answer that was given up, and a last one whose vote went to another text. An answer has one
+// position at a time, so they take turns.
 func (r *recording) abandoned(ctx context.Context) error {
 	for _, a := range r.accounts {
-		if a.first == a.held() {
-			continue
+		if a.Changed {
+			first := a.Statements[0]
+			text := abridge(first.Reasons, maxQuoted/2) // the transcript has all
+			if a.Answer == "" {
+				text = a.transcript()
+			}
+			if err := r.withdrawn(ctx, a, first, text); err != nil {
+				return err
+			}
 		}
-		text := abridge(a.Statements[0].Reasons, maxQuoted/2) // the transcript has all
-		if a.held() == "" {
-			text = a.transcript()
-		}
-		id, err := r.position(ctx, a, a.first, a.Statements[0].Probability, text)
-		if err == nil {
-			_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindWithdraw, deliberatic.WithdrawBody{Round: r.round.ID, Argument: id})
-		}
-		if err != nil && !unconstitutional(err) {
-			return err
+		if a.backed != (vote{}) {
+			if err := r.withdrawn(ctx, a, a.Last(), keptNote); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
-// stated records each answer that is held. Of the models that wrote it, the one with the highest
-// reputation takes the position, by lot among equals. The other holders support it.
+// keptNote is the text of a position that a model withdraws only because it has one vote.
+const keptNote = "This remains the model's own answer. It is withdrawn only so that its vote can go to another text."
+
+func (r *recording) withdrawn(ctx context.Context, a *Account, s Statement, text string) error {
+	id, err := r.position(ctx, a, vote{text: s.formal()}, s.Probability, text)
+	if err == nil {
+		_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindWithdraw, deliberatic.WithdrawBody{Round: r.round.ID, Argument: id})
+	}
+	if unconstitutional(err) {
+		return nil
+	}
+	return err
+}
+
+// stated records each answer that has votes. Of the models that wrote it, the one with the highest
+// reputation takes the position, by lot among equals. Its other voters support it.
 func (r *recording) stated(ctx context.Context) error {
 	lot := r.round.Rotation()
 	rho := func(a *Account) float64 {
-		if a.Last().Answer != a.held() {
+		if wrote := a.wroteSynthesis || a.vote() == (vote{text: a.Own}); !wrote {
 			return -1
 		}
 		p, _ := r.round.Participant(a.Agent)
 		return p.Rho
 	}
-	return each(slices.Collect(maps.Values(holders(r.accounts))), func(group []*Account) error {
+	return each(slices.Collect(maps.Values(voters(r.accounts))), func(group []*Account) error {
 		slices.SortFunc(group, func(a, b *Account) int {
 			return cmp.Or(cmp.Compare(rho(b), rho(a)), slices.Index(lot, a.Agent)-slices.Index(lot, b.Agent))
 		})
 		author := group[0]
-		id, err := r.position(ctx, author, author.held(), author.claim(), author.transcript())
+		id, err := r.position(ctx, author, author.vote(), author.claim(), author.transcript())
 		if unconstitutional(err) {
 			for _, a := range group {
-				a.Answer, a.backed, a.Backs, a.Failure = "", "", false, r.panel.failure(err)
+				a.Own, a.Answer, a.backed, a.Backs, a.Failure = "", "", vote{}, false, r.panel.failure(err)
 			}
 			return nil
 		}
@@ -164,7 +180,7 @@ func (r *recording) stated(ctx context.Context) error {
 			return err
 		}
 		r.mu.Lock()
-		r.positions[author.held()] = id
+		r.positions[author.vote()] = id
 		r.mu.Unlock()
 		return each(group[1:], func(a *Account) error {
 			_, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindSupport, deliberatic.ArgueBody{Round: r.round.ID,
@@ -174,9 +190,9 @@ func (r *recording) stated(ctx context.Context) error {
 	})
 }
 
-// claim is the probability that the model gave to the answer that it holds, if it gave one.
+// claim is the probability that the model gave to the answer that it votes for, if it gave one.
 func (a *Account) claim() *float64 {
-	if a.Backs {
+	if a.backed != (vote{}) {
 		return nil
 	}
 	return a.Last().Probability
@@ -186,7 +202,7 @@ func (a *Account) claim() *float64 {
 func (a *Account) Objections() (out []Challenge) {
 	for _, s := range slices.Backward(a.Statements) {
 		for _, c := range s.Challenges {
-			if c.Answer != a.Answer && !slices.ContainsFunc(out, func(later Challenge) bool { return later.Answer == c.Answer }) {
+			if c.counted != a.Answer && !slices.ContainsFunc(out, func(later Challenge) bool { return later.counted == c.counted }) {
 				out = append(out, c)
 			}
 		}
@@ -198,7 +214,7 @@ func (a *Account) Objections() (out []Challenge) {
 func (r *recording) argued(ctx context.Context) error {
 	return each(answered(r.accounts), func(a *Account) error {
 		return each(a.Objections(), func(c Challenge) (err error) {
-			if target, held := r.positions[c.Answer]; held {
+			if target, held := r.positions[vote{text: c.counted}]; held {
 				_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindChallenge, deliberatic.ArgueBody{Round: r.round.ID, Target: target, Text: c.Reason, Evidence: evidence()})
 			}
 			return err
@@ -206,8 +222,9 @@ func (r *recording) argued(ctx context.Context) error {
 	})
 }
 
-// confirmed has each model confirm the answer that it holds in advance, and nothing else. Nobody
-// does in a tie, because the round would draw lots, or if a human is to decide.
+// confirmed has each model confirm its own answer in advance, or the synthesis that it accepted. To
+// prefer an answer in a ranking is not to confirm it. Nobody confirms in a tie, because the round would
+// draw lots, or if a human is to decide.
 func (r *recording) confirmed(ctx context.Context) error {
 	standing, err := client.Query(ctx, r.asker, deliberatic.QueryExplain, deliberatic.RoundParams{Round: r.round.ID})
 	if err != nil {
@@ -221,8 +238,8 @@ func (r *recording) confirmed(ctx context.Context) error {
 		return nil
 	}
 	expires := r.round.OpenedAt + machine.Stamp(time.Hour.Milliseconds())
-	return each(answered(r.accounts), func(a *Account) error {
-		own := &deliberatic.StandingBody{Answers: []json.RawMessage{canon.MustMarshal(a.held())}, Expires: expires}
+	return each(where(answered(r.accounts), func(a *Account) bool { return !a.Backs }), func(a *Account) error {
+		own := &deliberatic.StandingBody{Answers: []json.RawMessage{a.vote().position()}, Expires: expires}
 		_, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindConfirm, deliberatic.ConfirmBody{Round: r.round.ID, Standing: own})
 		return err
 	})

@@ -1,9 +1,10 @@
 package panel
 
 import (
+	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -19,25 +20,18 @@ type Decision struct {
 	Status deliberatic.Phase `json:"status"`           // verdict, no_verdict or review; empty if the recording failed
 	Reason string            `json:"reason,omitempty"` // why there is no verdict, as the round says
 	Proof  *Proof            `json:"proof,omitempty"`  // once the round has ended
+
+	Synthesized bool `json:"synthesized,omitempty"` // the answer is a [Synthesis]
 }
 
 func decisionOf(view deliberatic.View) Decision {
 	d := Decision{Round: view.Round.ID, Status: view.State.Phase, Reason: view.State.Reason}
 	if v := view.Verdict; v != nil {
 		if d.Reason = v.Reason; v.Status == deliberatic.PhaseVerdict {
-			d.Answer = new(answerText(v.Answer))
+			d.Answer, d.Synthesized = new(wholeText(view, v.Answer)), markOf(v.Answer).Synthesis != ""
 		}
 	}
 	return d
-}
-
-// answerText is a string's content, or any other JSON value as written.
-func answerText(answer json.RawMessage) string {
-	var text string
-	if json.Unmarshal(answer, &text) != nil {
-		return string(answer)
-	}
-	return text
 }
 
 // Result is what a panel made of a question.
@@ -57,10 +51,14 @@ type Result struct {
 	Minority       []Finding  `json:"minority_findings,omitempty"`
 	DistinctModels int        `json:"distinct_models"` // fewer than the seats if a model is named twice
 
-	question Question
-	quorum   int
-	first    *deliberatic.Forecast // of the leading answer, from the first count
-	doubt    string                // why the panel has left the verdict to a human
+	Influence deliberatic.Influence `json:"influence,omitempty"` // if the panel names one
+	Synthesis *Synthesis            `json:"synthesis,omitempty"` // the last that was written
+
+	question    Question
+	synthesizes bool
+	quorum      int
+	first       *deliberatic.Forecast // of the leading answer, from the first count
+	doubt       string                // why the panel has left the verdict to a human
 }
 
 // Count is an answer with the models that gave it.
@@ -74,6 +72,10 @@ type Ranked struct {
 	Answer   string   `json:"answer"`
 	Models   []string `json:"models"`
 	Strength float64  `json:"strength"` // σ
+
+	PreferredBy []string `json:"preferred_by,omitempty"` // those that hold another, and ranked this one first
+	Votes       int      `json:"votes"`
+	Synthesis   bool     `json:"synthesis,omitempty"` // then Models are its writer and those that accepted it
 }
 
 // Turnout counts the models.
@@ -85,7 +87,8 @@ type Turnout struct {
 
 func newResult(rules Rules, accounts []*Account, c choice) *Result {
 	r := &Result{Method: rules.Method, quorum: rules.quorum(len(accounts)), Ranking: []Ranked{}, Models: accounts, Turnout: Turnout{Models: len(accounts), Answered: len(answered(accounts))},
-		ChosenBy: c.by, Tied: c.tied, FirstCount: []Count{}, Merged: c.merged, Minority: c.minority, DistinctModels: distinctModels(accounts)}
+		ChosenBy: c.by, Tied: c.tied, FirstCount: []Count{}, Merged: c.merged, Minority: c.minority, DistinctModels: distinctModels(accounts),
+		Influence: rules.Influence, Synthesis: c.synthesis, synthesizes: rules.Synthesize}
 	for answer, group := range firstHolders(accounts) {
 		r.FirstCount = append(r.FirstCount, Count{answer, labels(group)})
 	}
@@ -96,17 +99,23 @@ func newResult(rules Rules, accounts []*Account, c choice) *Result {
 	return r
 }
 
-// rank notes the round's ranking, and a tie: equal strength and equally many holders.
+// rank notes the round's ranking, and a tie: equal strength and equally many votes.
 func (r *Result) rank(strengths []deliberatic.Strength) {
-	held := holders(r.Models)
 	var leaders []string
+	// Only track-record and one-vote let the head count decide between equal strengths.
+	byHeads := r.Method == deliberatic.TrackRecord || r.Influence == deliberatic.OneVote
 	for _, s := range strengths {
 		author := r.Models[slices.IndexFunc(r.Models, func(a *Account) bool { return a.Agent == s.Author })]
-		ranked := Ranked{author.held(), labels(held[author.held()]), float64(s.SigmaNano) / 1e9}
+		ranked := r.ranked(author.vote(), float64(s.SigmaNano)/1e9)
 		r.Ranking = append(r.Ranking, ranked)
-		// Only track-record lets the head count decide between equal strengths.
-		if s.SigmaNano == strengths[0].SigmaNano && (r.Method != deliberatic.TrackRecord || len(ranked.Models) == len(r.Ranking[0].Models)) {
+		if s.SigmaNano == strengths[0].SigmaNano && (!byHeads || ranked.Votes == r.Ranking[0].Votes) {
 			leaders = append(leaders, ranked.Answer)
+		}
+	}
+	votes := voters(r.Models)
+	for _, answer := range slices.Sorted(maps.Keys(holders(r.Models))) {
+		if own := (vote{text: answer}); votes[own] == nil { // still held, although its votes went to another text
+			r.Ranking = append(r.Ranking, r.ranked(own, 0))
 		}
 	}
 	if r.Turnout.Answered = len(answered(r.Models)); len(leaders) > 1 && !r.tooFew() && r.Tied == nil {
@@ -116,9 +125,19 @@ func (r *Result) rank(strengths []deliberatic.Strength) {
 	switch {
 	case r.Tied != nil || r.tooFew():
 		r.ChosenBy = ""
-	case slices.ContainsFunc(r.Ranking[1:], func(other Ranked) bool { return len(other.Models) >= len(r.Ranking[0].Models) }):
+	case slices.ContainsFunc(r.Ranking[1:], func(other Ranked) bool { return other.Votes >= r.Ranking[0].Votes }):
 		r.ChosenBy = ByWeight
 	}
+}
+
+func (r *Result) ranked(v vote, strength float64) Ranked {
+	group := voters(r.Models)[v]
+	ranked := Ranked{Answer: v.text, Models: labels(group), Strength: strength, Votes: len(group), Synthesis: v.synthesis}
+	if !v.synthesis {
+		ranked.Models = labels(holders(r.Models)[v.text])
+		ranked.PreferredBy = labels(where(group, func(a *Account) bool { return a.Backs }))
+	}
+	return ranked
 }
 
 func (r *Result) tooFew() bool { return r.Turnout.Answered < r.quorum }
@@ -140,23 +159,40 @@ func (r *Result) decided(view deliberatic.View) {
 			r.Turnout.Confirmed++
 		}
 	}
-	for _, a := range r.Models {
-		a.Dissents = r.Answer != nil && a.Answer != "" && a.held() != *r.Answer
+	if r.Answer == nil {
+		return
+	}
+	for _, a := range answered(r.Models) {
+		won := bytes.Equal(a.vote().position(), view.Verdict.Answer)
+		if a.Dissents = !won || a.Backs; won {
+			r.Answer = new(a.vote().text) // the round may hold only its start
+		}
 	}
 }
 
 // Reversed reports whether another answer led the first count than leads now.
-func (r *Result) Reversed() bool { return r.first != nil && r.first.Overrules }
+func (r *Result) Reversed() bool { return r.first != nil && r.first.Overrules && !r.Synthesized }
 
-// required reports whether the question accepts a verdict, in any of its wordings.
+// required reports whether the question accepts a verdict, in any wording that counts as it.
 func (r *Result) required(verdict string) bool {
-	wordings := []string{verdict}
-	if i := slices.IndexFunc(r.Merged, func(group []string) bool { return group[0] == verdict }); i >= 0 {
-		wordings = r.Merged[i]
+	counted := map[string]string{verdict: verdict}
+	for _, a := range r.Models {
+		for _, s := range a.Statements {
+			counted[s.formal()] = s.counted
+		}
 	}
-	return r.question.Require == nil || slices.ContainsFunc(r.question.Require, func(wanted string) bool {
-		_, ok := r.question.Type.match(wanted, wordings)
-		return ok
+	q, wordings := r.question, slices.Sorted(maps.Keys(counted))
+	return q.Require == nil || slices.ContainsFunc(q.Require, func(wanted string) bool {
+		if q.Options != nil {
+			option, _ := q.Type.match(wanted, q.Options)
+			return option == verdict
+		}
+		if i := slices.IndexFunc(wordings, func(text string) bool { return q.key(text) == q.key(wanted) }); i >= 0 {
+			return counted[wordings[i]] == verdict
+		}
+		return slices.ContainsFunc(wordings, func(text string) bool {
+			return counted[text] == verdict && q.Type.resembles(wanted, text)
+		})
 	})
 }
 
@@ -180,7 +216,11 @@ func (r *Result) Err() error {
 	case r.Status == deliberatic.PhaseReview:
 		return machine.Refuse(CodeInReview, "decide it with `deliberd ask review`", "the round awaits a human's review: %s", strings.ReplaceAll(r.Reason, "_", " "))
 	case r.Tied != nil:
-		return machine.Refuse(CodeTie, "add a model, or use --review-dissent to decide such a question yourself", "a tie between %s", quoted(r.Tied, " and "))
+		fix := "add a model, or use --review-dissent to decide such a question yourself"
+		if r.question.open() && !r.synthesizes {
+			fix = "use --synthesize to have the models combine their answers, " + fix
+		}
+		return machine.Refuse(CodeTie, fix, "a tie between %s", quoted(r.Tied, " and "))
 	}
 	return machine.Refuse(CodeNoVerdict, "see why with `deliberd round explain "+r.Round+"`", "the round has no verdict: %s", strings.ReplaceAll(r.Reason, "_", " "))
 }

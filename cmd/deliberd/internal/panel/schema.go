@@ -78,6 +78,10 @@ func statementForm(q Question, rivals []string) form {
 	}
 }
 
+func synthesisForm(brief bool) json.RawMessage {
+	return json.RawMessage(objectOf("reasons", textOf(brief), "answer", textOf(false)))
+}
+
 func groupingForm(n int) form {
 	return func(brief bool) json.RawMessage {
 		return json.RawMessage(objectOf("reasons", textOf(brief), "same", listOf(listOf(anyID(n), n), n)))

@@ -1,7 +1,6 @@
 package panel
 
 import (
-	"bytes"
 	"cmp"
 	"encoding/json"
 	"maps"
@@ -9,9 +8,7 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
-	"github.com/deliberd/deliberd/internal/base/plainjson"
 	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/machine"
@@ -19,7 +16,7 @@ import (
 
 // Bounds of one statement, in bytes and items.
 const (
-	maxAnswer     = 16 << 10 // as a JSON string, which is the bound of a position; a longer one is refused
+	maxAnswer     = 16 << 10 // that a position holds as JSON, and that another model reads; a longer one still counts
 	maxReasons    = 32 << 10
 	maxObjection  = 500
 	maxChallenges = 5
@@ -28,26 +25,33 @@ const (
 
 // Statement is what one model says at one time. Its texts are printable.
 type Statement struct {
-	Answer      string      `json:"answer"`
+	Answer      string      `json:"answer"`                // as written
 	Probability *float64    `json:"probability,omitempty"` // as claimed; it is scored later, and weighs nothing
 	Reasons     string      `json:"reasons"`
 	Findings    []string    `json:"findings,omitempty"`
 	Challenges  []Challenge `json:"challenges,omitempty"`
 
-	value string // of an answer that was a JSON number, as [decimal] writes it
+	value   string // of an answer that was a JSON number, as [decimal] writes it
+	form    string // the option that the answer names, or its type's standard form
+	counted string // the wording under which it counts
 }
+
+// formal is the answer in the question's form. For an open question, that is as written.
+func (s Statement) formal() string { return cmp.Or(s.form, s.Answer) }
 
 // Challenge is an objection to another answer.
 type Challenge struct {
 	Answer string `json:"answer"`
 	Reason string `json:"reason"`
+
+	counted string // the wording under which that answer counts
 }
 
 // reader turns replies into statements.
 type reader struct {
 	Question
-	rivals []string // in a debate: the answers that are held, in the order of their IDs
-	own    string   // in a debate: the model's answer so far, which an empty one keeps
+	rivals []string  // in a debate: the answers that are held, in the order of their IDs
+	own    Statement // in a debate: the model's last, which an empty answer keeps
 	redact func(string) string
 }
 
@@ -69,22 +73,30 @@ func (s Statement) declined() Statement {
 // read needs a usable answer, and leaves out whatever else is malformed. A statement without
 // an answer is a decline.
 func (r reader) read(reply string) (Statement, error) {
+	if text, ok := r.document(reply); ok {
+		return Statement{Answer: text}, nil
+	}
 	object, err := llm.Object(reply)
 	if err != nil {
 		return r.bare(r.clean(llm.Prose(reply)), err)
 	}
 	f := fieldsOf(object)
-	s := Statement{Answer: r.answer(f["answer"]), Reasons: abridge(r.prose(f), maxReasons), Findings: r.findings(f["findings"])}
-	if string(f["answer"]) == `""` {
-		s.Answer = r.own
+	s := Statement{Answer: r.written(f["answer"]), Reasons: abridge(r.prose(f), maxReasons), Findings: r.findings(f["findings"])}
+	if !r.open() {
+		s.form = r.answer(f["answer"])
 	}
 	if value, ok := plainValue(string(f["answer"])); ok {
 		s.value = decimal(value)
 	}
+	if rival, named := r.rivalWithID(s.Answer); named && rival != r.own.counted {
+		s.Answer, s.form = rival, rival
+	} else if named || string(f["answer"]) == `""` {
+		s.Answer, s.form = r.own.Answer, r.own.form
+	}
 	if _, offered := r.option(s); string(f["answer"]) == "null" || !r.open() && !offered && unsure(s.Answer) {
 		return s.declined(), nil
 	}
-	if s.Answer, err = r.allowed(s); err != nil {
+	if s.form, err = r.allowed(s); err != nil {
 		return Statement{}, err
 	}
 	if r.Options != nil {
@@ -95,32 +107,17 @@ func (r reader) read(reply string) (Statement, error) {
 			s.Probability = &p
 		}
 	}
-	s.Challenges = r.challenges(f["challenges"], s.Answer)
+	s.Challenges = r.challenges(f["challenges"], s.form)
 	return s, nil
 }
 
 // bare reads a reply without a JSON object that can mean only one thing: an option, or the number or JSON array that is wanted.
 func (r reader) bare(text string, noObject error) (Statement, error) {
 	if answer, err := r.allowed(Statement{Answer: text}); err == nil && (r.Options != nil || r.Type == Number || r.Type == Set && text[0] == '[' && json.Valid([]byte(text))) {
-		return Statement{Answer: answer}, nil
+		return Statement{Answer: text, form: answer}, nil
 	}
 	cause, _ := machine.IsRefusal(noObject)
 	return Statement{}, unreadable("%s", cause.Message)
-}
-
-var attemptAtJSON = lazyregexp.New("^(```\\s*(?i:json)?\\s*)?\\{|(?i)[\"'](answer|reasons)[\"']\\s*:")
-
-// plain takes a whole reply as the answer to an open question, from a model that writes no JSON.
-func (r reader) plain(reply string) (s Statement, ok bool) {
-	text := r.clean(llm.Prose(reply))
-	if !r.open() || attemptAtJSON.MatchString(text) || !hasWords(text) {
-		return s, false
-	}
-	if len(text) < 300 && refusal.MatchString(strings.ReplaceAll(text, "’", "'")) || unsure(text) {
-		return Statement{Reasons: text}, true
-	}
-	answer, err := r.allowed(Statement{Answer: text})
-	return Statement{Answer: answer}, err == nil
 }
 
 var idLike = lazyregexp.New(`^#?id-[0-9a-f]+$`)
@@ -141,10 +138,7 @@ func (r reader) allowed(s Statement) (string, error) {
 	if option, ok := r.option(s); ok {
 		return option, nil
 	}
-	if rival, ok := r.rivalWithID(s.Answer); ok {
-		return rival, nil
-	}
-	normal, typed := r.Type.normal(s.Answer)
+	normal, typed := r.Type.normal(s.formal())
 	switch {
 	case oneLine(strings.Trim(s.Answer, "\u200c\u200d")) == "":
 		return "", unreadable(`the reply has no "answer"`)
@@ -156,15 +150,13 @@ func (r reader) allowed(s Statement) (string, error) {
 		return "", unreadable("the answer only repeats the prompt")
 	case !typed:
 		return "", unreadable("the answer %s is not a number without a unit", llm.Quote(cut(s.Answer, 60)))
-	case len(canon.MustMarshal(normal)) > maxAnswer:
-		return "", unreadable("the answer is longer than %d bytes", maxAnswer)
 	}
 	return normal, nil
 }
 
 // option finds the option that a statement gives: as written, or else by the value of a JSON number.
 func (r reader) option(s Statement) (string, bool) {
-	if option, ok := r.Type.match(s.Answer, r.Options); s.Answer == "" || ok || s.value == "" {
+	if option, ok := r.Type.match(s.formal(), r.Options); s.Answer == "" || ok || s.value == "" {
 		return option, ok && s.Answer != ""
 	}
 	equal := slices.DeleteFunc(slices.Clone(r.Options), func(option string) bool { return Number.key(option) != s.value })
@@ -186,15 +178,19 @@ func (r reader) answer(value json.RawMessage) string {
 
 // structure is an object or a list that is not empty, with sorted fields and its numbers as written.
 func (r reader) structure(value json.RawMessage) string {
-	var decoded any
-	d := json.NewDecoder(bytes.NewReader(value))
-	if d.UseNumber(); d.Decode(&decoded) != nil {
-		return ""
-	}
-	if text, err := plainjson.Marshal(decoded); err == nil && len(text) > 2 && (text[0] == '{' || text[0] == '[') {
-		return r.clean(string(text))
+	if sorted, ok := sortedJSON(value); ok {
+		return r.clean(sorted)
 	}
 	return ""
+}
+
+// written is an answer as the model wrote it: a string's content, or any other JSON value.
+func (r reader) written(value json.RawMessage) string {
+	var text string
+	if json.Unmarshal(value, &text) == nil {
+		return r.verbatim(text)
+	}
+	return cmp.Or(r.jsonAsWritten(value), r.answer(value))
 }
 
 // challenges keeps one for each rival answer, which a model names by its text or its ID.
@@ -217,11 +213,13 @@ func (r reader) challenges(list json.RawMessage, own string) (out []Challenge) {
 			target, known = byKey[r.Type.key(named)]
 		}
 		if known && !slices.Contains(closed, target) && len(out) < maxChallenges {
-			out, closed = append(out, Challenge{target, abridge(r.prose(f), maxObjection)}), append(closed, target)
+			out, closed = append(out, Challenge{Answer: target, Reason: abridge(r.prose(f), maxObjection)}), append(closed, target)
 		}
 	}
 	return out
 }
+
+var noFinding = lazyregexp.New(`(?i)^(none|n/a)\.?$`)
 
 // findings reads a list, or a single string, without repetitions.
 func (r reader) findings(list json.RawMessage) (out []string) {
@@ -229,9 +227,9 @@ func (r reader) findings(list json.RawMessage) (out []string) {
 	if json.Unmarshal(list, &items) != nil {
 		items = []json.RawMessage{list}
 	}
-	seen := map[string]bool{"none": true, "n/a": true}
+	seen := map[string]bool{}
 	for _, text := range r.texts(items) {
-		if key := spelling.Key(cut(text, maxQuoted)); !seen[key] && hasWords(text) {
+		if key := spelling.Strict(cut(text, maxQuoted)); !seen[key] && !noFinding.MatchString(text) && hasWords(text) {
 			out, seen[key] = append(out, text), true
 		}
 	}

@@ -30,8 +30,10 @@ type summary struct {
 	AnswerType AnswerType     `json:"answer_type,omitempty"`
 	ChosenBy   string         `json:"chosen_by,omitempty"` // before the votes were weighed
 	FirstCount map[string]int `json:"first_count,omitempty"`
-	Merged     [][]string     `json:"merged,omitempty"` // the position's wording first
-	Review     []string       `json:"review,omitempty"` // the rules under which the models may leave the verdict to a human
+	Merged     [][]string     `json:"merged,omitempty"`    // the position's wording first
+	Held       map[string]int `json:"held,omitempty"`      // the last own answers, if votes went to another text
+	Preferred  int            `json:"preferred,omitempty"` // votes for the winner from models that hold another answer
+	Review     []string       `json:"review,omitempty"`    // the rules under which the models may leave the verdict to a human
 }
 
 // maxTask is the bound of [deliberatic.OpenBody.Task].
@@ -41,7 +43,7 @@ const maxTask = 16 << 10
 func taskOf(q Question, accounts []*Account, c choice, review []string) json.RawMessage {
 	t := task{Panel: summary{AnswerType: q.Type, ChosenBy: c.by, FirstCount: map[string]int{}, Review: review}}
 	for _, d := range q.Context {
-		t.Context = append(t.Context, documentHash{cut(oneLine(d.Name), 100), len(d.Text), fmt.Sprintf("%x", sha256.Sum256([]byte(d.Text)))})
+		t.Context = append(t.Context, documentHash{cut(oneLine(d.Name), 100), len(d.Text), digest(d.Text)})
 	}
 	for answer, group := range firstHolders(accounts) {
 		t.Panel.FirstCount[title(answer)] = len(group)
@@ -49,10 +51,20 @@ func taskOf(q Question, accounts []*Account, c choice, review []string) json.Raw
 	for _, group := range c.merged {
 		t.Panel.Merged = append(t.Panel.Merged, titles(group))
 	}
+	t.Panel.Preferred = len(where(accounts, func(a *Account) bool { return a.Backs }))
+	if t.Panel.Preferred > 0 || c.by == BySynthesis {
+		t.Panel.Held = map[string]int{}
+		for answer, group := range holders(accounts) {
+			t.Panel.Held[title(answer)] = len(group)
+		}
+	}
 	if len(canon.MustMarshal(t)) > maxTask {
 		for i := range t.Context {
 			t.Context[i].Name = ""
 		}
+	}
+	if len(canon.MustMarshal(t)) > maxTask {
+		t.Panel.Held = nil // the withdrawn positions say the same
 	}
 	return canon.MustMarshal(t)
 }
@@ -77,18 +89,21 @@ func titles(texts []string) (out []string) {
 }
 
 func mark(text string) string {
-	sum := sha256.Sum256([]byte(spelling.Key(text)))
+	sum := sha256.Sum256([]byte(spelling.Strict(text)))
 	return fmt.Sprintf("… [%x]", sum[:4])
 }
 
 // titled reports whether name is the title of text, in any spelling.
 func titled(name, text string) bool {
-	return spelling.Key(name) == spelling.Key(text) || strings.HasSuffix(name, mark(text))
+	return spelling.Strict(name) == spelling.Strict(text) || strings.HasSuffix(name, mark(text))
 }
 
 // transcript is all that a model said, in order, within the bound of an argument's text.
 func (a *Account) transcript() string {
 	var parts []string
+	if note := a.voteNote(); note != "" {
+		parts = append(parts, note)
+	}
 	for i, s := range a.Statements {
 		var text strings.Builder
 		switch {
@@ -120,13 +135,28 @@ func (a *Account) transcript() string {
 	for _, b := range a.Ballots {
 		parts = append(parts, strings.TrimSpace("It "+b.String()+"\n"+b.Reasons))
 	}
-	if a.Backs {
-		parts = append(parts, "Its vote goes to the answer that it ranked first.")
+	if a.Draft != nil {
+		parts = append(parts, strings.TrimSpace("Its synthesis of all answers: "+a.Draft.Answer+"\n"+a.Draft.Reasons))
 	}
 	for _, u := range a.Unusable {
 		parts = append(parts, fmt.Sprintf("Reply that was not used (%s): %s", u.Problem, abridge(u.Text, maxQuoted/2)))
 	}
 	return strings.Join(Fit(parts, deliberatic.MaxText), "\n\n")
+}
+
+// voteNote says how the model's vote differs from what it wrote; empty if it does not.
+func (a *Account) voteNote() string {
+	switch {
+	case a.wroteSynthesis:
+		return "This is a synthesis, which this model wrote from all answers. Its own answer follows."
+	case a.backed.synthesis:
+		return "This model accepts the synthesis. Its own answer follows."
+	case a.Backs:
+		return "This model dissents: it keeps its own answer, which follows. Of the other answers, it preferred this one."
+	case a.Answer != "" && a.Answer != a.Last().Answer:
+		return "Its last answer counts as: " + title(a.Answer)
+	}
+	return ""
 }
 
 // Fit abridges the longest paragraphs in place, until all with the blank lines between them have at most limit bytes.

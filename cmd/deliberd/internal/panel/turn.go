@@ -47,7 +47,7 @@ type Unusable struct {
 	Text    string `json:"text"`
 	Problem string `json:"problem"`
 
-	complete bool // the model ended it
+	complete string // the whole reply, if the model ended it
 }
 
 // turn gets one reply that read accepts, or the reason why there is none. An unusable reply is
@@ -72,7 +72,11 @@ func (p *Panel) turn(ctx context.Context, a *Account, conversation []llm.Message
 		}
 		text := abridge(p.redact(printable(reply.Text)), maxReasons)
 		if text != "" {
-			a.Unusable = append(a.Unusable, Unusable{text, problem, !brief})
+			u := Unusable{Text: text, Problem: problem}
+			if !brief {
+				u.complete = reply.Text
+			}
+			a.Unusable = append(a.Unusable, u)
 			conversation = correction(conversation, text, problem)
 		}
 		if corrected {

@@ -235,7 +235,7 @@ func TestEveryRequestHasASchemaAndEndsWithTheQuestion(t *testing.T) {
 // The replies are those of SmolLM2-135M-Instruct and SmolLM2-360M-Instruct under structured output.
 func TestOddRepliesOfSmallModels(t *testing.T) {
 	t.Parallel()
-	r := reader{rivals: []string{"Nap", "Read"}, own: "Nap", redact: testReader.redact}
+	r := reader{rivals: []string{"Nap", "Read"}, own: Statement{Answer: "Nap"}, redact: testReader.redact}
 	for text, want := range map[string]string{
 		`{"reasons": "Sleeping well requires a combination of good sleep hygiene", "answer": "","probability": 0.2,"challenges": [{"id": "id-9de58c431", "reason": "?_isbad"}]
 }`: `{"answer":"Nap","probability":0.2,"reasons":"Sleeping well requires a combination of good sleep hygiene"}`,

@@ -22,10 +22,11 @@ import (
 )
 
 const askHelp = `Ask several language models one question. They answer independently. While they
-disagree, they read and challenge each other and may change their minds. If no answer
-to an open question has a majority, they say which answers mean the same, and then
-rank each other's. The result is a verdict with each model's reasons, and a proof that
-can be verified offline.
+disagree, they read and challenge each other and may change their minds. If their answers
+to an open question differ, they say which mean the same, and without a majority they
+rank each other's. With --synthesize, a tie can end with a text that combines them.
+The result is a verdict with each model's own words, and a proof that can be verified
+offline.
 
 A model is NAME@BASE_URL of any OpenAI-compatible chat API. NAME alone means
 OPENAI_BASE_URL, else OpenAI if OPENAI_API_KEY is set, else Ollama. API keys come
@@ -34,7 +35,9 @@ each is sent only to its own endpoint. A command can take a seat too: it reads t
 prompt on standard input, and prints its reply.
 
 Each model has one voice, weighted by how often it has been right. Report what
-turned out right with "deliberd ask outcome", and later verdicts learn from it.
+turned out right with "deliberd ask outcome", and later verdicts learn from it. If a
+member may be dishonest, use --influence one-vote, so that it cannot build up a record
+with which it outvotes the others.
 
 If node or as is configured, the round is recorded in that cluster. Otherwise, or
 with --dir, an embedded node records it in your data directory.
@@ -54,6 +57,8 @@ A panel file is YAML. All keys but models are optional, and flags override them:
   review_below: 0.8
   review_overruled: true
   review_dissent: true
+
+The other keys are synthesize, and influence in place of method.
 
 The exit code is 1 without a verdict: after a tie, when no majority of the models
 answered, or when the round awaits a review. With --require it is also 1 for any
@@ -90,7 +95,7 @@ func (a *app) askCommand() *cobra.Command {
 	fl.StringArrayVar(&f.models, "model", nil, "a model, as NAME or NAME@BASE_URL (repeatable)")
 	fl.StringArrayVar(&f.commands, "command", nil, "a command line that takes a seat: it reads the prompt, and prints its reply (repeatable)")
 	fl.StringVar(&f.file, "panel", "", "YAML file with the models and their settings")
-	fl.StringArrayVar(&f.options, "option", nil, "an allowed answer (repeatable; default: any answer of up to 16 KiB)")
+	fl.StringArrayVar(&f.options, "option", nil, "an allowed answer (repeatable; default: any text)")
 	fl.StringVar(&f.answerType, "answer-type", "text", "the form of the answers: text, number (compared by value) or set (a list in any order)")
 	flags.Lower(fl, "answer-type")
 	fl.StringArrayVar(&f.require, "require", nil, "exit with 1 unless this is the verdict (repeatable)")
@@ -100,6 +105,11 @@ func (a *app) askCommand() *cobra.Command {
 	fl.DurationVar(&f.rules.Timeout, "model-timeout", f.rules.Timeout, "time limit for one reply of a model, retries included; --timeout sets it too")
 	fl.StringVar(&f.rules.Method, "method", f.rules.Method, "how answers are weighed: track-record, or a method of round open such as fixed-point, under which challenges count")
 	flags.Lower(fl, "method")
+	fl.StringVar((*string)(&f.rules.Influence), "influence", "",
+		"one-vote, if a member may be dishonest: none counts more than the next strongest; or per-author or per-argument (implies --method fixed-point)")
+	flags.Lower(fl, "influence")
+	fl.BoolVar(&f.rules.Synthesize, "synthesize", false,
+		"if no answer to an open question wins, end with a synthesis that one model writes and a majority accepts")
 	fl.StringVar(&f.rules.Domain, "domain", "", "subject area with its own track records, such as code.review")
 	flags.Share(fl, &f.rules.ReviewBelow, "review-below", 0, "leave the decision to a human if its probability of being right is below this, 0 to 1")
 	fl.BoolVar(&f.rules.ReviewOverruled, "review-overruled", false, "leave the decision to a human if more models hold another answer, or held it at first")
@@ -157,7 +167,11 @@ func (a *app) panelConfig(f *askFlags, flags *pflag.FlagSet) (panel.Config, erro
 	if err != nil {
 		return c, err
 	}
+	if flags.Changed("influence") {
+		c.Rules = c.WithInfluence(f.rules.Influence)
+	}
 	override(flags, "method", &c.Method, f.rules.Method)
+	override(flags, "synthesize", &c.Synthesize, f.rules.Synthesize)
 	override(flags, "domain", &c.Domain, f.rules.Domain)
 	override(flags, "debate", &c.Debate, f.rules.Debate)
 	override(flags, "min-answers", &c.MinAnswers, f.rules.MinAnswers)

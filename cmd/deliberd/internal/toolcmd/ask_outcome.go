@@ -62,7 +62,7 @@ func printLesson(w io.Writer, l panel.Lesson) {
 		rows = append(rows, []string{m.After.Agent, cli.Line(m.Answer, 40), was, moved("%.3f", m.Before.Weight, m.After.Weight), moved("%.1f", m.Before.Rating, m.After.Rating)})
 	}
 	fmt.Fprintf(w, "Outcome: %s.%s\n\n", excerpts(l.Answers, ", "), judged)
-	cli.Table(w, "", []string{"MODEL", "ANSWER", "WAS", "WEIGHT", "RATING"}, rows)
+	cli.Table(w, "", []string{"MODEL", "VOTED FOR", "WAS", "WEIGHT", "RATING"}, rows)
 	if slices.ContainsFunc(l.Moves, func(m panel.Move) bool { return m.Answer != "" && !m.Judged && !m.Right }) {
 		fmt.Fprintln(w, "\nAn answer that is not judged was reported before, or may be the same in another notation.\nTo judge it, repeat the command with that answer too, or with --exact.")
 	}
@@ -101,7 +101,7 @@ beginning and three dots, or as @MODEL. After a day the round ends without a ver
 			}
 			return a.Show(d, func(w io.Writer) {
 				if d.Answer != nil {
-					fmt.Fprintln(w, "Verdict:", indented(*d.Answer))
+					fmt.Fprintln(w, verdictLine(d))
 				} else {
 					fmt.Fprintln(w, "No verdict:", strings.ReplaceAll(d.Reason, "_", " "))
 				}

@@ -32,18 +32,7 @@ func printMinority(w io.Writer, findings []panel.Finding) {
 // printVerdict prints the winner in full, how it was chosen, and the commands that follow.
 func printVerdict(w io.Writer, r *panel.Result, next string) {
 	fmt.Fprintf(w, "\n%s\n", headline(r))
-	var held, dissent []string
-	for _, ranked := range r.Ranking {
-		text := fmt.Sprintf("%s by %s (strength %.2f)", excerpt(ranked.Answer), strings.Join(ranked.Models, ", "), ranked.Strength)
-		if r.Answer == nil || *r.Answer == ranked.Answer {
-			held = append(held, text)
-		} else {
-			dissent = append(dissent, text)
-		}
-	}
-	if r.Answer != nil && dissent == nil {
-		dissent = []string{"none" + cli.Yes(len(r.FirstCount) > 1, " in the end")}
-	}
+	held, dissent := standings(r)
 	var first, merged []string
 	for _, c := range r.FirstCount {
 		first = append(first, fmt.Sprintf("%d for %s", len(c.Models), excerpt(c.Answer)))
@@ -56,8 +45,9 @@ func printVerdict(w io.Writer, r *panel.Result, next string) {
 	if t := r.Tokens; t.Total() > 0 {
 		tokens = fmt.Sprintf("%d (%d read, %d written)", t.Total(), t.PromptTokens, t.CompletionTokens)
 	}
-	cli.Facts(w, "  held", strings.Join(held, "; "), "  dissent", strings.Join(dissent, "; "), "  chosen", chosenBy[r.ChosenBy],
+	cli.Facts(w, "  held", strings.Join(held, "; "), "  dissent", strings.Join(dissent, "; "), "  chosen", chosen(r),
 		"  first count", strings.Join(first, ", "), "  merged", strings.Join(merged, "; "), "  probability", chance(r.Forecast), "  note", caveat(r),
+		"  advice", advice(r),
 		"  turnout", fmt.Sprintf("%d of %d answered, %d confirmed", r.Turnout.Answered, r.Turnout.Models, r.Turnout.Confirmed)+seats,
 		"  tokens", tokens, "  round", r.Round, "  proof", proofFile(r.Proof))
 	if r.Turnout.Answered == 0 {
@@ -66,10 +56,61 @@ func printVerdict(w io.Writer, r *panel.Result, next string) {
 	printNext(w, r.Decision, next)
 }
 
+// standings say who holds each answer. A model that only preferred the winner still holds its own.
+func standings(r *panel.Result) (held, dissent []string) {
+	for i, ranked := range r.Ranking {
+		text := fmt.Sprintf("%s by %s", excerpt(ranked.Answer), strings.Join(ranked.Models, ", "))
+		if ranked.Synthesis {
+			text = "the synthesis, accepted by " + strings.Join(ranked.Models, ", ")
+		}
+		if ranked.PreferredBy != nil {
+			text += ", preferred by " + strings.Join(ranked.PreferredBy, ", ")
+		}
+		text += cli.Yes(ranked.Votes > 0, fmt.Sprintf(" (strength %.2f)", ranked.Strength))
+		won := r.Answer != nil && *r.Answer == ranked.Answer
+		if r.Synthesized {
+			won = i == 0 || ranked.Votes == 0 // all that hold it have accepted the synthesis
+		}
+		if r.Answer == nil || won {
+			held = append(held, text)
+		} else {
+			dissent = append(dissent, text)
+		}
+	}
+	if r.Synthesized && dissent == nil {
+		dissent = []string{"none from the synthesis"}
+	} else if r.Answer != nil && dissent == nil {
+		dissent = []string{"none" + cli.Yes(len(r.FirstCount) > 1, " in the end")}
+	}
+	return held, dissent
+}
+
+// chosen says how the leading answer was found.
+func chosen(r *panel.Result) string {
+	switch r.ChosenBy {
+	case panel.ByRanking:
+		return fmt.Sprintf("by ranking: %d wrote it, %d preferred it to the other answers besides their own",
+			len(r.Ranking[0].Models), len(r.Ranking[0].PreferredBy))
+	case panel.BySynthesis:
+		return fmt.Sprintf("by synthesis: no answer won, so %s combined them, and %d of the others accepted that",
+			r.Synthesis.By, len(r.Synthesis.AcceptedBy))
+	}
+	return chosenBy[r.ChosenBy]
+}
+
+// advice offers one-vote where a dishonest member could have turned the verdict: weights have
+// decided it, or the method lets challenges count against a rival.
+func advice(r *panel.Result) string {
+	contested := r.Method != deliberatic.TrackRecord && len(r.Ranking) > 1
+	if r.Influence == deliberatic.OneVote || r.ChosenBy != panel.ByWeight && !contested {
+		return ""
+	}
+	return "if a member may be dishonest, ask with --influence one-vote"
+}
+
 var chosenBy = map[string]string{
 	panel.ByMajority:  "by a majority of the answers",
 	panel.ByMerging:   "by a majority, after answers that mean the same were merged",
-	panel.ByRanking:   "by ranking: no answer had a majority, so each model ranked the others'",
 	panel.ByPlurality: "by the most models, without a majority",
 	panel.ByWeight:    "by the models' weights, not by their number",
 }
@@ -92,10 +133,14 @@ func proofFile(p *panel.Proof) string {
 	return p.File
 }
 
+func verdictLine(d panel.Decision) string {
+	return "Verdict" + cli.Yes(d.Synthesized, " (a synthesis, no model's own answer)") + ": " + indented(*d.Answer)
+}
+
 func headline(r *panel.Result) string {
 	switch {
 	case r.Answer != nil:
-		return "Verdict: " + indented(*r.Answer)
+		return verdictLine(r.Decision)
 	case r.Status == "":
 		return "No verdict: the round could not be completed"
 	}
@@ -114,7 +159,7 @@ func chance(f *deliberatic.Forecast) string {
 
 // caveat warns of a leading answer that the head count does not carry.
 func caveat(r *panel.Result) string {
-	if r.Answer == nil && r.Status != deliberatic.PhaseReview || len(r.Ranking) == 0 {
+	if r.Answer == nil && r.Status != deliberatic.PhaseReview || len(r.Ranking) == 0 || r.ChosenBy == panel.BySynthesis {
 		return ""
 	}
 	heads, rival := len(r.Ranking[0].Models), 0
@@ -122,6 +167,8 @@ func caveat(r *panel.Result) string {
 		rival = max(rival, len(other.Models))
 	}
 	switch {
+	case r.ChosenBy == panel.ByRanking:
+		return "no majority of the models holds this answer"
 	case rival > heads:
 		return "more models hold another answer; this one leads by weight"
 	case rival == heads:
@@ -147,6 +194,9 @@ func printAccount(w io.Writer, m *panel.Account) {
 	for _, b := range m.Ballots {
 		paragraph(w, "It "+b.String())
 	}
+	if m.Draft != nil {
+		fmt.Fprintln(w, "    Its synthesis of all answers: "+indented(m.Draft.Answer))
+	}
 	if f := m.Failure; f != nil {
 		paragraph(w, cli.Yes(m.Answer != "", "Left the debate: ")+f.Error())
 		paragraph(w, cli.Yes(f.Code == panel.CodeDeclined, m.Reasons))
@@ -167,8 +217,11 @@ func remarks(m *panel.Account) string {
 	if m.Changed {
 		notes = append(notes, "at first "+excerpt(m.Statements[0].Answer))
 	}
+	if m.Answer != m.Last().Answer {
+		notes = append(notes, "counts as "+excerpt(m.Answer))
+	}
 	if m.Backs {
-		notes = append(notes, "ranked the winner first")
+		notes = append(notes, "of the other answers it preferred the winner")
 	}
 	if m.Dissents {
 		notes = append(notes, "dissents")
@@ -185,7 +238,7 @@ func printStatements(w io.Writer, m *panel.Account) {
 	for i, s := range m.Statements {
 		when := cli.Yes(i > 0, fmt.Sprintf("After debate %d: ", i))
 		if !said[s.Answer] && (i > 0 || m.Answer == "" || !m.Changed || cli.Line(s.Answer, 40) != s.Answer) {
-			paragraph(w, cmp.Or(when, "First answer: ")+s.Answer)
+			fmt.Fprintln(w, "    "+cmp.Or(when, "First answer: ")+indented(s.Answer))
 		}
 		if !said[s.Reasons] {
 			paragraph(w, when+s.Reasons)
@@ -220,7 +273,7 @@ func paragraph(w io.Writer, text string) {
 
 // indented is an answer whose further lines are indented, for the same reason.
 func indented(answer string) string {
-	return strings.NewReplacer("\n", "\n    | ", "\t", "    ").Replace(answer)
+	return strings.ReplaceAll(answer, "\n", "\n    | ")
 }
 
 func printNext(w io.Writer, d panel.Decision, next string) {

@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
+	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
@@ -31,6 +32,9 @@ type panelArguments struct {
 	Context    []panelDocument  `json:"context,omitempty" maxItems:"64" doc:"Texts for the models to read, such as a diff; 512 KiB in all."`
 	Options    []string         `json:"options,omitempty" maxItems:"64" doc:"The allowed answers, such as yes and no. Leave it out for an open question."`
 	AnswerType panel.AnswerType `json:"answer_type,omitempty" enum:"text,number,set" doc:"The form of the answers; text by default."`
+
+	Influence  deliberatic.Influence `json:"influence,omitempty" enum:"one-vote" doc:"Set it if a member may be dishonest, or misled by the context: no member then counts more than the next strongest."`
+	Synthesize bool                  `json:"synthesize,omitempty" doc:"If no answer to an open question wins, end with a synthesis of the answers. The result marks it as one."`
 }
 
 type panelDocument struct {
@@ -77,7 +81,7 @@ func (a *app) panelTools(o panelOptions) (set mcp.Toolset, _ error) {
 		for _, d := range in.Context {
 			q.Context = append(q.Context, panel.Document{Name: cmp.Or(d.Name, "text"), Text: d.Text})
 		}
-		result, err := p.Ask(ctx, q, at, proofs)
+		result, err := p.With(in.Influence, in.Synthesize).Ask(ctx, q, at, proofs)
 		if result == nil {
 			return nil, err
 		}

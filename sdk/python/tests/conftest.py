@@ -2,6 +2,7 @@ import json
 import os
 import subprocess
 import threading
+from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
@@ -30,6 +31,13 @@ def cluster(deliberd_cluster):
     return deliberd_cluster
 
 
+@pytest.fixture(scope="module")
+def shared():
+    """One node for all tests of a module, which therefore use different ids and tools."""
+    with Cluster() as cluster:
+        yield cluster
+
+
 @pytest.fixture
 def four():
     with Cluster(4) as cluster:
@@ -48,10 +56,13 @@ def vectors(tmp_path_factory):
 
 @pytest.fixture
 def proxy():
-    """Starts a faulty node in front of a real one. `alter(method, params, forward)` returns the response, or None to hang up."""
+    """Starts a faulty node in front of a real one. `alter(method, params, forward)` returns the response, or None to hang up.
+
+    It serves event streams only with `events(lines)`, which gets the real node's lines and returns those to send.
+    """
     servers = []
 
-    def start(node, alter):
+    def start(node, alter, events=None):
         class Handler(BaseHTTPRequestHandler):
             def do_POST(self):
                 call = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
@@ -67,7 +78,15 @@ def proxy():
                     self.wfile.write(json.dumps(response).encode())
 
             def do_GET(self):
-                self.send_error(503)
+                if events is None:
+                    self.send_error(503)
+                    return
+                headers = {"Authorization": self.headers["Authorization"]}
+                with suppress(OSError, httpx.HTTPError), http.stream("GET", node + self.path, headers=headers) as stream:
+                    self.send_response(stream.status_code)
+                    self.end_headers()
+                    for line in events(stream.iter_lines()):
+                        self.wfile.write(f"{line}\n".encode())
 
             def log_message(self, *_):
                 pass

@@ -71,6 +71,28 @@ def test_with_keys_the_nodes_cannot_repeat_an_approved_call(cluster, monkeypatch
         client.approve("pay", {"cents": 100}, **rule)
 
 
+def test_a_request_keeps_what_its_proof_must_show(ruled):
+    client = ruled.client()
+    signed = DEPLOY | {"approvals": 2, "keys": "".join(ruled.run("proof", "key", "--as", name) for name in ("kim", "lee"))}
+    with ruled.voting(kim="yes", lee="yes"):
+        assert client.request("deploy", {}, id="signed", **signed).wait()
+        assert not client.request("deploy", {}, id="operators", **DEPLOY, operators=2).wait()
+    with pytest.raises(InputError, match="give its policy"):
+        client.get_request("signed")
+    with pytest.raises(NotApprovedError, match="different operators"):
+        client.get_request("operators").run(pytest.fail)
+    assert [(handle.id, bool(handle.decision)) for handle in client.decided("deploy", wait=False)] == [("operators", False)]
+    assert client.get_request("signed", signed).run(lambda _: "ran") == "ran"
+    with pytest.raises(RefusedError, match="other_rule"):
+        client.request("deploy", {}, id="later", domain="acme.deploy", rule="acme.deploy@2")
+
+    for accepted in False, True:
+        handle = client.request("deploy", {}, id=f"emergency {accepted}", emergency=accepted, **DEPLOY)
+        ruled.client("ada").agora.vote(roundId=handle.subject, choice="yes", emergency=True, reason="the site is down")
+        decision = client.get_request(handle.id).decision
+        assert (decision.outcome, decision.approved, decision.reasons[0].reason) == ("emergency", accepted, "the site is down")
+
+
 def test_an_emergency_runs_only_a_guard_that_accepts_it(ruled):
     client = ruled.client()
 

@@ -1,0 +1,93 @@
+"""Requests in clusters that `deliberd dev` cannot start: a restored one, and one at an earlier version."""
+
+import random
+import socket
+import subprocess
+from contextlib import ExitStack, suppress
+
+import pytest
+
+from deliberd import Client, NotApprovedError, PendingError, RefusedError
+
+KIM = {"approvers": ["kim"]}
+
+
+def run(*arguments):
+    return subprocess.check_output(["deliberd", *arguments], text=True)
+
+
+@pytest.fixture
+def addresses():
+    """The HTTP and the peer address of a node. Their ports are below those that the system assigns."""
+    ports = []
+    with ExitStack() as probes:
+        while len(ports) < 2:
+            with suppress(OSError):
+                probe = probes.enter_context(socket.create_server(("127.0.0.1", random.SystemRandom().randrange(20_000, 30_000))))
+                ports.append(probe.getsockname()[1])
+    return f"127.0.0.1:{ports[0]}", f"/ip4/127.0.0.1/tcp/{ports[1]}"
+
+
+@pytest.fixture
+def serve():
+    """Runs the node that has been set up in the test's directory."""
+    with ExitStack() as running:
+
+        def start():
+            node = running.enter_context(subprocess.Popen(["deliberd", "run"], stderr=subprocess.DEVNULL))
+            running.callback(node.kill)
+            run("status", "--wait", "1m")
+
+        yield start
+
+
+def test_a_restore_voids_every_request_that_could_have_run_since(shared, addresses, serve, tmp_path):
+    before, kim = shared.client(), shared.client("kim")
+    handles = {name: before.request("pay", {}, id=name, **KIM) for name in ("approved", "open", "paid", "rejected")}
+    for name in "approved", "paid", "rejected":
+        kim.agora.vote(roundId=handles[name].subject, choice="no" if name == "rejected" else "yes")
+    handles["paid"].run(lambda _: None)
+    shared.run("backup", str(tmp_path / "monday.backup"))
+    handles["approved"].run(lambda _: None)
+
+    identities = {name: shared.env(name)["DELIBERD_AS"] for name in ("operator", "program", "kim")}
+    run("restore", "monday.backup", ".", "--as", identities["operator"], "--http", addresses[0], "--listen", addresses[1])
+    run("genesis", "accept", "data/genesis.json", identities["program"], identities["kim"])
+    serve()
+
+    client = Client(f"http://{addresses[0]}", identities["program"])
+    found = {handle.id: (handle.status, handle.result) for handle in map(client.get_request, handles)}
+    voided = ("unknown", "unknown")
+    assert found == {"approved": voided, "open": voided, "paid": ("approved", "ran"), "rejected": ("rejected", None)}
+    with pytest.raises(NotApprovedError, match="may have run"):
+        client.request("pay", {}, id="approved", **KIM).run(pytest.fail, retry_after=0)
+    assert [handle.id for handle in client.decided("pay", wait=False)] == ["approved", "open", "rejected"]
+    assert not list(client.decided("pay", wait=False))
+
+    again = client.get_request("open", KIM).ask_again()
+    assert again.earlier == [{"subject": handles["open"].subject, "status": "unknown", "result": "unknown"}]
+    Client(client.nodes, identities["kim"]).agora.vote(roundId=again.subject, choice="yes")
+    assert again.run(lambda _: "ran") == "ran"
+
+
+def test_below_version_4_a_call_id_holds_its_decision_and_an_id_is_refused(addresses, serve, tmp_path):
+    run("agent", "new", "ops")
+    (tmp_path / "founder.json").write_text(run("genesis", "founder", "--as", "ops", "--listen", addresses[1]))
+    run("genesis", "new", "founder.json", "--name", "Old", "--out", "old.json", "--nonce", "fsm-version-3_" + "A" * 22)
+    run("genesis", "sign", "old.json", "--as", "ops")
+    run("init", "--genesis", "old.json", "--as", "ops", "--http", addresses[0])
+    serve()
+    for name in "program", "kim":
+        run("agent", "new", name)
+        run("agent", "register", name, "--as", "ops")
+    client, kim = (Client(f"http://{addresses[0]}", tmp_path / "keys" / f"{name}.json") for name in ("program", "kim"))
+
+    with pytest.raises(RefusedError, match="needs state-machine version 4"):
+        client.request("pay", {}, id="strict", **KIM)
+    with pytest.raises(PendingError) as pending:
+        client.approve("pay", {}, call_id="1", wait=0, standing=True, **KIM)
+    kim.agora.vote(roundId=pending.value.details["subject"], choice="yes")
+    decision = client.approve("pay", {}, call_id="1", standing=True, **KIM)
+    assert decision and decision.subject == pending.value.details["subject"]
+    client.report(decision, "ran")
+    assert client.gate.get(gate="program", subject=decision.subject)["result"] == "ran"

@@ -1,0 +1,232 @@
+"""What waiting costs, and what a faulty node can do to a request."""
+
+import asyncio
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
+import pytest
+from hypothesis import given
+from hypothesis import strategies as st
+
+from deliberd import AsyncClient, Client, PendingError, ProofError, RefusedError, _round, _watch
+from deliberd._record import Fields
+
+KIM = {"approvers": ["kim"]}
+NOT_FOUND = {"error": {"code": -32000, "message": "no", "data": {"code": "not_found"}}}
+
+
+@pytest.fixture(autouse=True)
+def short_searches(monkeypatch):
+    monkeypatch.setattr(_round, "SEARCH_TIME", 0.05)
+
+
+def program(cluster, *nodes, kind=Client, **options):
+    return kind(nodes, cluster.env()["DELIBERD_AS"], **options)
+
+
+def vote(cluster, subject, choice="yes"):
+    cluster.client("kim").agora.vote(roundId=subject, choice=choice)
+
+
+def honest(method, params, forward):
+    return forward()
+
+
+def streams():
+    return [thread for thread in threading.enumerate() if thread.name == "deliberd-events"]
+
+
+@pytest.mark.parametrize("name", [{}, {"id": "look"}, {"call_id": "look"}], ids=str)
+def test_looking_at_an_open_request_writes_nothing(shared, proxy, name):
+    written = []
+
+    def record(method, params, forward):
+        written.extend([method] if "sig" in params else [])
+        return forward()
+
+    def look():
+        with pytest.raises(PendingError) as pending:
+            client.approve("look", {}, wait=0, standing=True, **name, **KIM)
+        return pending.value.details["subject"]
+
+    client = program(shared, proxy(shared.nodes[0], record))
+    subject = look()
+    assert written.count("agora.propose") == 1
+    written.clear()
+    assert [look(), look()] == [subject, subject] and not written
+    vote(shared, subject)
+    assert client.approve("look", {}, wait=0, standing=True, **name, **KIM)
+
+
+def test_the_waits_of_tasks_and_threads_share_one_stream_which_ends_with_them(shared, proxy):
+    opened, connected = [], threading.Event()
+
+    def count(lines):
+        opened.append(streams())
+        connected.set()
+        return lines
+
+    client = program(shared, proxy(shared.nodes[0], honest, count), kind=AsyncClient)
+
+    async def serve():
+        handles = await asyncio.gather(*(client.request("many", {}, id=f"many {number}", **KIM) for number in range(8)))
+        in_thread = client.guard(tool="many", id=lambda _: "in a thread", **KIM)(lambda: True)
+        waits = [asyncio.ensure_future(wait) for wait in (asyncio.to_thread(in_thread), *(handle.wait() for handle in handles))]
+        queue = client.decided("nothing")
+        idle = asyncio.ensure_future(anext(queue))
+        await asyncio.to_thread(connected.wait)
+        with shared.voting(kim="yes"):
+            assert all(await asyncio.gather(*waits))
+        idle.cancel()
+        await asyncio.wait([idle])
+        await client.close()
+
+    asyncio.run(serve())
+    (threads,) = opened
+    for thread in threads:
+        thread.join()
+    assert threads and not streams()
+
+
+def hide(lines):
+    return (line for line in lines if False)
+
+
+def invent(lines):
+    yield from ("id: 999999999", 'data: {"index":999999999,"type":"agora.resolved","subject":"x","stamp_ms":1}', "")
+    yield from hide(lines)
+
+
+@pytest.mark.parametrize("way", [hide, invent, None], ids=["hides", "invents", "refuses"])
+def test_a_node_that_spoils_its_stream_only_delays_a_wait(shared, proxy, monkeypatch, way, request):
+    monkeypatch.setattr(_watch, "TURN", 0.3)
+    looked = threading.Semaphore(0)
+
+    def note(method, params, forward):
+        response = forward()
+        if method == "gate.request":
+            looked.release()
+        return response
+
+    client = program(shared, proxy(shared.nodes[0], honest, way), proxy(shared.nodes[0], note, lambda lines: lines))
+    handle = client.request("pay", {}, id=request.node.name, **KIM)
+    with ThreadPoolExecutor() as pool:
+        waiting = pool.submit(handle.wait)
+        for _ in "the request", "the first look", "the look after the stream has started":
+            looked.acquire()
+        vote(shared, handle.subject)
+        assert waiting.result()
+
+
+def test_a_wait_and_the_queue_outlast_an_outage(shared, proxy):
+    up, missed = threading.Event(), threading.Semaphore(0)
+
+    def flaky(method, params, forward):
+        if up.is_set():
+            return forward()
+        if method.startswith("gate.request"):
+            missed.release()
+        return None
+
+    client = program(shared, proxy(shared.nodes[0], flaky), patience=0)
+    up.set()
+    handle = client.request("outage", {}, id="outage", **KIM)
+    up.clear()
+    with ThreadPoolExecutor() as pool:
+        waiting, delivered = pool.submit(handle.wait), pool.submit(next, client.decided("outage"))
+        for _ in range(4):
+            missed.acquire()
+        vote(shared, handle.subject)
+        up.set()
+        assert waiting.result() and delivered.result().id == "outage"
+
+
+@pytest.fixture(scope="module")
+def records(shared):
+    """The records of a rejected request, and of one that is approved and has not run."""
+    client = shared.client()
+    for request_id, choice in ("rejected", "no"), ("approved", "yes"):
+        vote(shared, client.request("pay", {}, id=request_id, **KIM).subject, choice)
+    return {request_id: client.gate.request(id=request_id) for request_id in ("rejected", "approved")}
+
+
+LIES = {
+    "an approval": ("rejected", lambda records: records["rejected"] | {"status": "approved"}),
+    "the approval of another id": ("rejected", lambda records: records["approved"] | {"id": "rejected"}),
+    "another record": ("rejected", lambda records: records["approved"]),
+    "a weaker rule": ("approved", lambda records: records["approved"] | {"require": {"emergency": True}}),
+    "a history": ("approved", lambda records: records["approved"] | {"earlier": [{"subject": "x", "status": "rejected"}]}),
+    "a result": ("approved", lambda records: records["approved"] | {"result": "ran", "changed_ms": 1}),
+    "an end": ("approved", lambda records: records["approved"] | {"finished": True}),
+    "a withdrawal": ("approved", lambda records: records["approved"] | {"status": "withdrawn", "changed_ms": 1}),
+    "garbage": ("approved", lambda records: [1]),
+}
+
+
+@pytest.mark.parametrize("lie", LIES)
+def test_a_false_record_is_not_believed(shared, proxy, records, lie):
+    request_id, forge = LIES[lie]
+    liar = proxy(shared.nodes[0], lambda method, _, forward: {"result": forge(records)} if method == "gate.request" else forward())
+    with pytest.raises(ProofError):
+        program(shared, liar).get_request(request_id)
+    handle = program(shared, liar, *shared.nodes).get_request(request_id)
+    assert (handle.status, handle.result, bool(handle.decision)) == (request_id, None, request_id == "approved")
+
+
+@pytest.mark.parametrize("hidden", ["the record", "the decision"])
+def test_a_node_that_hides_a_request_gets_nobody_asked_twice(shared, proxy, records, hidden):
+    def hiding(method, params, forward):
+        if method == "gate.requests":
+            return {"result": {"requests": [records["approved"] | {"id": f"invented {params}"[:200]}], "next": "more"}}
+        if method == "gate.request":
+            return NOT_FOUND if hidden == "the record" else {"result": records["approved"] | {"status": "pending"}}
+        return forward()
+
+    client = program(shared, proxy(shared.nodes[0], hiding), *shared.nodes)
+    assert client.request("pay", {}, id="approved", **KIM).decision.subject == records["approved"]["subject"]
+    assert "approved" in [handle.id for handle in client.decided("pay", wait=False) if handle.decision]
+    if hidden == "the record":  # even if it is the only node, because the cluster refuses the second question
+        assert program(shared, client.nodes[0]).request("pay", {}, id="approved", **KIM).decision
+
+
+def test_a_node_that_replays_a_start_or_drops_a_result_gets_no_second_run(shared, proxy, caplog):
+    seen = {}
+
+    def replay(method, params, forward):
+        if method == "gate.finish":
+            return None
+        return seen.setdefault(method, forward()) if method == "gate.start" else forward()
+
+    client = program(shared, proxy(shared.nodes[0], replay), patience=0)
+    vote(shared, client.request("replay", {}, id="replay", **KIM).subject)
+    first, second = client.get_request("replay"), client.get_request("replay")
+    assert first.run(lambda _: "paid") == "paid" and "'replay' is ran, but the cluster has not recorded that" in caplog.text
+    with pytest.raises(ProofError, match="another response"):
+        second.run(pytest.fail)
+
+
+def test_a_node_cannot_make_a_call_id_forget_its_past_by_denying_requests(shared, proxy, monkeypatch):
+    def deny(method, params, forward):
+        old = {"error": {"code": -32000, "message": "no such query", "data": {"code": "unknown_kind"}}}
+        return old if method == "gate.request" else forward()
+
+    client = program(shared, proxy(shared.nodes[0], deny))
+    with pytest.raises(RefusedError, match="needs state-machine version 4"):
+        client.approve("pay", {}, call_id="denied", **KIM)
+    monkeypatch.setattr(client._blocking.state.verifier, "first_version", 3)  # as in a cluster that has been upgraded
+    with pytest.raises(RefusedError, match="downgraded"):
+        client.approve("pay", {}, call_id="denied", standing=True, **KIM)
+
+
+JSON = st.recursive(st.none() | st.booleans() | st.integers() | st.text(max_size=3), lambda inner: st.lists(inner, max_size=2))
+VALID = {"id": "a", "key": "k", "subject": "s", "call_sha256": "c", "terms_sha256": "t", "status": "pending", "since": 0}
+
+
+@given(st.dictionaries(st.sampled_from(sorted(Fields.__dataclass_fields__)), JSON, max_size=2).map(VALID.__or__) | JSON)
+def test_any_record_is_read_or_refused_as_malformed(record):
+    try:
+        fields = Fields.read(record)
+    except ProofError as error:
+        assert error.code == "malformed"
+    else:
+        assert fields.history()[-1]["subject"] == record["subject"] and fields.unused

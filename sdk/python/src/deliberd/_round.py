@@ -9,7 +9,7 @@ from typing import Any
 
 from ._canonical import hash_of
 from ._decision import Decision, Objection, Reason
-from ._errors import ProofError, RefusedError, reading
+from ._errors import ASK_ANOTHER, ProofError, RefusedError, reading
 from ._events import follow
 from ._expected import Requirement
 from ._proof import Json, Verified
@@ -47,7 +47,7 @@ def data_of(verified: Verified) -> Any:
     return (verified.event or {})["data"]
 
 
-async def read_round(session: Session, subject: str, call_sha256: str, check: Callable[[Json], object] = id) -> Json:
+async def read_round(session: Session, subject: str, call_sha256: str, check: Callable[[Json], object] = lambda _: None) -> Json:
     """One node's view of a round, in which the call is authentic. `check` raises for a view that lacks something."""
 
     def check_view(view: Json) -> None:
@@ -70,28 +70,39 @@ def is_about(session: Session, end: Verified, call_sha256: str) -> bool:
 
 
 async def explain(session: Session, end: Verified, call_sha256: str, since: int) -> Ending:
-    """Adds the call and the reasons to the end of a round, which lists only who has answered."""
+    """Adds the call and the reasons to the end of a round, which lists who has answered."""
     if not is_about(session, end, call_sha256):
         raise _other_call()
     subject, data = (end.event or {})["subject"], data_of(end)
-    approval, outcome = data["approval"], data["resolution"]["outcome"]
+    approval, outcome, stated = data["approval"], data["resolution"]["outcome"], _stated_reasons(data)
     answers = [(each["agentId"], each["kind"]) for each in data.get("dissent") or ()]
     answers += [(by, "yes") for by in approval["approved_by"] or ()]
-    view = await read_round(session, subject, call_sha256, lambda view: [_stamps(view)[answer] for answer in answers])
+    answers += [answer for answer in stated if answer not in answers]
+
+    def check(view: Json) -> None:
+        if set(answers) - stated.keys() - _stamps(view).keys():
+            raise ProofError("unproven", f"the node leaves out an answer of the round {subject}", ASK_ANOTHER)
+
+    view = await read_round(session, subject, call_sha256, check)
     stamps, listed = _stamps(view), {by for by, _ in answers}
     uncounted = sorted((by, kind) for by, kind in stamps if kind == "yes" and by not in listed)
-    signed = {each["id"]: each["answer"] for each in approval.get("approvers") or () if each.get("answer")}
     reasons = []
     for by, kind in answers + uncounted:
-        if kind == "yes" and by in signed:
-            reason = signed[by]["body"].get("reason", "")
-        else:
-            reason = await _reason(session, subject, since, stamps[by, kind], by, kind)
+        reason = stated[by, kind] if (by, kind) in stated else await _reason(session, subject, since, stamps[by, kind], by, kind)
         if reason is not None or by in listed:
             reasons.append(Reason(by, kind, reason or ""))
     if outcome == "approved" and not approval["approved"]:  # a quorum can be met by votes that are no approvals
         outcome = "rejected"
     return Ending(view["proposal"]["action"], end, outcome, reasons)
+
+
+def _stated_reasons(resolved: Json) -> dict[tuple[str, str], str]:
+    """The reasons that agora.resolved itself has. Each other one is in an event of its own."""
+    signed = [each for each in resolved["approval"].get("approvers") or () if each.get("answer")]
+    stated = {(each["id"], "yes"): each["answer"]["body"].get("reason", "") for each in signed}
+    if vote := resolved["resolution"].get("emergency"):
+        stated[vote["agentId"], vote["choice"]] = vote.get("reason", "")
+    return stated
 
 
 def _stamps(view: Json) -> dict[tuple[str, str], int]:

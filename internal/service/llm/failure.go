@@ -124,10 +124,12 @@ func failureIn(status int, header http.Header, body []byte) *failure {
 			f.status = inner
 		}
 	}
-	switch s := f.status; {
-	case s == http.StatusPaymentRequired, e != nil && (e.Code == "insufficient_quota" || e.Type == "insufficient_quota"):
+	switch s, shorten := f.status, overTokenLimit(f.message); {
+	case s == http.StatusPaymentRequired, e.noCredit():
 		f.code = CodeNoQuota
-	case s == http.StatusUnauthorized:
+	case shorten != "":
+		f.code, f.fix = CodePromptTooLong, shorten
+	case s == http.StatusUnauthorized, e.badKey():
 		f.code, f.message = CodeUnauthorized, "" // servers echo the key here, in forms that cannot all be recognized
 	case s == http.StatusForbidden:
 		f.code = CodeUnauthorized

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -22,8 +23,9 @@ const probeTimeout = 10 * time.Second
 type ollama struct {
 	mu        sync.Mutex
 	known, is bool
-	largest   int // the window that the model supports, in tokens; 0 if it is not known
-	window    int // the largest that was asked for so far
+	refuses   bool // it honours truncate and shift, so it refuses a prompt or ends a reply instead of dropping text
+	largest   int  // the window that the model supports, in tokens; 0 if it is not known
+	window    int  // the largest that was asked for so far
 }
 
 // Queues reports whether the server is known to make requests for different models wait their
@@ -45,8 +47,27 @@ func (c *Client) isOllama(ctx context.Context) bool {
 		failed = c.probe(ctx, "/api/version", nil, &said)
 	}
 	o.is = failed == nil && said.Version != ""
+	o.refuses = honoursTruncate(said.Version)
 	o.known = failed == nil || failed.code != CodeUnreachable && !failed.transient
 	return o.is
+}
+
+// honoursTruncate reports whether a version of Ollama has truncate and shift, which came during 0.12.
+func honoursTruncate(version string) bool {
+	var major, minor int
+	_, err := fmt.Sscanf(version, "%d.%d", &major, &minor)
+	return err == nil && (major > 0 || minor > 12)
+}
+
+// droppedText reports whether a reply's counts of tokens show that a part of the prompt has left the window.
+func (o *ollama) droppedText(used Usage, window int, reason string) bool {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	if o.refuses { // the MLX runner takes the window as a hint, and goes beyond it without a loss
+		return used.PromptTokens == window
+	}
+	// The last token of a reply needs no place in the window.
+	return used.PromptTokens >= window || used.Total() > window+1 && reason != "length"
 }
 
 // notOllama records that the server only has a version where Ollama has one.

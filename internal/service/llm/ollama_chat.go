@@ -59,8 +59,7 @@ func (c *Client) ollamaReply(ctx context.Context, p prompt, request fields, wind
 		return Reply{}, &failure{code: CodeBadReply, message: "the response is not a chat reply: " + string(body), foreign: !json.Valid(body)}
 	}
 	reply := Reply{Usage: Usage{max(0, said.Read), max(0, said.Written)}}
-	// Older versions ignore truncate and shift. The last token of a reply needs no place in the window.
-	if p.wasCut(said.Read) || said.Read >= window || reply.Usage.Total() > window+1 && said.Reason != "length" {
+	if p.wasCut(said.Read) || c.ollama.droppedText(reply.Usage, window, said.Reason) {
 		return reply, cutPrompt(p, min(said.Read, window))
 	}
 	if said.Done != nil && !*said.Done { // it has stopped a model that repeats one token

@@ -17,7 +17,8 @@ import (
 // ollama serves a model with a window of 32,768 tokens of two bytes each, as Ollama 0.24 does.
 type ollama struct {
 	url     string
-	old     bool   // it ignores truncate
+	old     bool   // it ignores truncate and shift
+	soft    bool   // it goes beyond the window, as the MLX runner does
 	loaded  int    // the model's window in memory
 	thinks  int    // tokens of reasoning before a reply
 	end     string // the response's fields done and done_reason
@@ -28,7 +29,9 @@ type ollama struct {
 func newOllama(t *testing.T) *ollama {
 	o := &ollama{end: `"done":true,"done_reason":"stop"`}
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /api/version", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, `{"version":"0.24.0"}`) })
+	mux.HandleFunc("GET /api/version", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, `{"version":%q}`, map[bool]string{false: "0.24.0", true: "0.9.6"}[o.old])
+	})
 	mux.HandleFunc("GET /api/ps", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprintf(w, `{"models":[{"name":"other","context_length":99},{"name":"m:latest","context_length":%d}]}`, o.loaded)
 	})
@@ -55,6 +58,8 @@ func (o *ollama) chat(w http.ResponseWriter, r *http.Request) {
 	window, tokens := request.Options.Window, len(mt.Request{Messages: request.Messages}.Prompt())/2
 	o.windows, o.last = append(o.windows, window), string(body)
 	switch {
+	case o.soft, o.old && tokens <= window:
+		fmt.Fprintf(w, `{"message":{"content":"hi"},%s,"prompt_eval_count":%d,"eval_count":%d}`, o.end, tokens, o.thinks+1)
 	case tokens > window && !o.old && request.Truncate != nil && !*request.Truncate:
 		http.Error(w, `{"error":"the input length exceeds the context length"}`, http.StatusBadRequest)
 	case tokens <= window && tokens+o.thinks > window:
@@ -95,6 +100,26 @@ func TestOllamaKeepsALoadedWindowAndWidensItOnceForReasoning(t *testing.T) {
 		o.loaded, o.thinks = c.loaded, c.thinks
 		if _, err := greet(t, connect(t, "m@"+o.url, llm.Options{})); codeOf(err) != c.code || !slices.Equal(o.windows, c.windows) {
 			t.Errorf("%+v: %v in the windows %v", c, err, o.windows)
+		}
+	}
+}
+
+func TestAReplyBeyondTheWindowCountsUnlessOllamaIsOldEnoughToDropText(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		old           bool
+		bytes, thinks int
+		windows       []int
+	}{
+		"long reasoning": {false, 100, 17_000, []int{8192}},
+		"long prompt":    {false, 34_000, 0, []int{16384}},
+		"shifted":        {true, 100, 17_000, []int{8192, 16384, 32768}},
+	} {
+		o := newOllama(t)
+		o.old, o.soft, o.thinks = c.old, !c.old, c.thinks
+		reply, err := connect(t, "m@"+o.url, llm.Options{}).Chat(t.Context(), words(c.bytes))
+		if err != nil || reply.Text != "hi" || !slices.Equal(o.windows, c.windows) {
+			t.Errorf("%s: %q, %v, in the windows %v", name, reply.Text, err, o.windows)
 		}
 	}
 }

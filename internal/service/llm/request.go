@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"maps"
+	"slices"
 
 	openai "github.com/sashabaranov/go-openai"
 
@@ -98,15 +99,33 @@ func (c *Client) request(p prompt, d dialect) fields {
 	case anyObject:
 		body["response_format"] = fields{"type": "json_object"}
 	}
-	if c.at.base == openRouter {
-		body["transforms"] = []string{} // by default it drops the middle of a prompt that a small window cannot hold
-	}
 	maps.Copy(body, c.Request)
+	if c.at.base == openRouter {
+		keepWholePrompt(body)
+	}
 	if d.maxTokens > 0 {
 		delete(body, "max_completion_tokens")
 		body["max_tokens"] = d.maxTokens
 	}
 	return body
+}
+
+// keepWholePrompt stops OpenRouter from dropping the middle of a prompt that a small window cannot hold, unless
+// the request fields ask for that. The plugin has replaced transforms, and either may be in effect.
+func keepWholePrompt(body fields) {
+	const compression = "context-compression"
+	plugins, isList := body["plugins"].([]any)
+	named := slices.ContainsFunc(plugins, func(plugin any) bool {
+		settings, _ := plugin.(fields)
+		return settings["id"] == compression
+	})
+	if transforms, _ := body["transforms"].([]any); named || len(transforms) > 0 {
+		return
+	}
+	body["transforms"] = []string{}
+	if isList || body["plugins"] == nil {
+		body["plugins"] = append(slices.Clip(plugins), fields{"id": compression, "enabled": false})
+	}
 }
 
 // checkedFields is a copy of [Options.Request] as decoded JSON. It refuses fields that would break the exchange.

@@ -63,6 +63,9 @@ type Verdict struct {
 	// Approval is present for a tool call, in the event that ends the round. It is no part of
 	// the evidence; [State] keeps it.
 	Approval *machine.Approval `json:"approval,omitempty"`
+	// Asked is present only in the event that ends the round, from state-machine version 4, so
+	// that the event's proof shows what the answer is an answer to.
+	Asked *Asked `json:"asked,omitempty"`
 }
 
 // verdict is a round's verdict as callers see it; nil while the round goes on.
@@ -186,6 +189,11 @@ func (s *step) end(v *Verdict) error {
 	}
 	v.Approval = s.state.Approval
 	s.ended = v.withoutAnswers()
+	if s.Version >= askedSince {
+		if v.Asked, err = s.round.asked(); err != nil {
+			return err
+		}
+	}
 	s.emit(DecidedEvent, v)
 	s.Ended(s.round.Opener)
 	return s.rate(ledgers)

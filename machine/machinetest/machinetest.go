@@ -18,6 +18,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/eventdata"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -221,7 +222,7 @@ func (b *Bench) Do(actor string, of, body any) (json.RawMessage, error) {
 		b.T.Fatalf("%s by %s: not a refusal: %v", kind, actor, err)
 	}
 	if !refused || refusal.Keeps() {
-		b.Events = append(b.Events, events...)
+		b.record(events)
 		if err := tx.Commit(); err != nil {
 			b.T.Fatal(err)
 		}
@@ -352,13 +353,24 @@ func (b *Bench) Tick() {
 		b.T.Fatal(err)
 	}
 	b.Seq++
-	b.Events = append(b.Events, events...)
+	b.record(events)
 	if ctx.Work.Over() {
 		return
 	}
 	if again, ok, err := b.Machine.Next(b.Tx); err == nil && ok && again <= b.Now {
 		b.T.Fatalf("after Due at %d the machine is due at %d again", b.Now, again)
 	}
+}
+
+// record keeps events, and checks that their data have the types that the SDKs promise.
+func (b *Bench) record(events []machine.Event) {
+	b.T.Helper()
+	for _, e := range events {
+		if err := eventdata.Check(e.Type, e.Data); err != nil {
+			b.T.Error(err)
+		}
+	}
+	b.Events = append(b.Events, events...)
 }
 
 // Hear lets the machine react to another's event, after whatever is due. On a
@@ -376,7 +388,7 @@ func (b *Bench) Hear(e machine.Event) error {
 	if err != nil {
 		return err
 	}
-	b.Events = append(b.Events, events...)
+	b.record(events)
 	return tx.Commit()
 }
 

@@ -46,6 +46,10 @@ func Files(repository fs.FS, program Program) ([]File, error) {
 	if err != nil {
 		return nil, err
 	}
+	events, err := sdkEvents()
+	if err != nil {
+		return nil, err
+	}
 	return []File{
 		page("commands.md", func(string) (string, error) { return commandTables(program.Root), nil }),
 		page("methods.md", func(string) (string, error) { return methodTables(methods, program.Commands), nil }),
@@ -54,9 +58,9 @@ func Files(repository fs.FS, program Program) ([]File, error) {
 		page("older-releases.md", func(string) (string, error) { return conflictTable(repository) }),
 		page("mcp.md", func(string) (string, error) { return toolTable() }),
 		page("a2a.md", func(string) (string, error) { return messageTable() }),
-		{"sdk/python/src/deliberd/types.py", func(string) (string, error) { return pythonTypes(calls) }},
+		{"sdk/python/src/deliberd/types.py", func(string) (string, error) { return pythonTypes(calls, events) }},
 		{"sdk/python/src/deliberd/_methods.py", func(string) (string, error) { return pythonMethods(calls), nil }},
-		{"sdk/typescript/src/types.ts", func(string) (string, error) { return typescriptTypes(calls), nil }},
+		{"sdk/typescript/src/types.ts", func(string) (string, error) { return typescriptTypes(calls, events), nil }},
 		{"sdk/typescript/src/methods.ts", func(string) (string, error) { return typescriptMethods(calls), nil }},
 		{"web/src/catalog/components.json", func(string) (string, error) { return componentTable() }},
 	}, nil

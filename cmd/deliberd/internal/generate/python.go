@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-const pythonTypesHead = `"""The parameters and results of the API's methods. ` + notice + `"""
+const pythonTypesHead = `"""The parameters and results of the API's methods, and the data of events. ` + notice + `"""
 
 from collections.abc import Mapping, Sequence
 from typing import Any, Literal, TypeAlias
@@ -55,7 +55,7 @@ type pythonModule struct {
 	err     error
 }
 
-func pythonTypes(calls []call) (string, error) {
+func pythonTypes(calls []call, events []event) (string, error) {
 	m := &pythonModule{defined: map[string]bool{}}
 	m.text.WriteString(pythonTypesHead)
 	for _, c := range calls {
@@ -68,7 +68,28 @@ func pythonTypes(calls []call) (string, error) {
 			fmt.Fprintf(&m.text, "%s: TypeAlias = %s\n", c.resultType(), result)
 		}
 	}
+	for _, e := range events {
+		m.define(e.data, e.dataType(), false)
+	}
+	m.define(answerFields(calls), "_AnswerFields", true)
 	return m.text.String(), m.err
+}
+
+// answerFields has every field that an answer to a request of the inbox can have. Their values have no
+// type, because Python's types cannot tell a request's kind, nor a wrong literal from a variable.
+func answerFields(calls []call) *schema {
+	all := &schema{}
+	for _, c := range calls {
+		if !c.action || !slices.Contains([]string{"acp", "agora", "deliberatic"}, c.group) {
+			continue
+		}
+		for _, f := range c.params.fields {
+			if all.field(f.name) == nil {
+				all.fields = append(all.fields, field{name: f.name, schema: &schema{}})
+			}
+		}
+	}
+	return all
 }
 
 // typeOf defines the objects within a schema, and returns its type. An input may be any sequence or mapping.

@@ -22,13 +22,27 @@ var (
 	asJSDoc    = strings.NewReplacer("*/", "* /", "Deprecated. ", "@deprecated ").Replace
 )
 
-func typescriptTypes(calls []call) string {
+func typescriptTypes(calls []call, events []event) string {
 	var out strings.Builder
-	fmt.Fprintf(&out, "// The parameters and results of the API's methods. %s\n\n", notice)
+	fmt.Fprintf(&out, "// The parameters and results of the API's methods, and the data of events. %s\n\n", notice)
 	for _, c := range calls {
 		fmt.Fprintf(&out, "export type %s = %s;\n", c.paramsType(), typescriptType(c.params, true, ""))
 		fmt.Fprintf(&out, "export type %s = %s;\n", c.resultType(), typescriptType(c.result, false, ""))
 	}
+	return out.String() + typescriptEvents(events)
+}
+
+func typescriptEvents(events []event) string {
+	var out, byType strings.Builder
+	for _, e := range events {
+		fmt.Fprintf(&out, "export type %s = %s;\n", e.dataType(), typescriptType(e.data, false, ""))
+		fmt.Fprintf(&byType, "  %q: %s;\n", e.name, e.dataType())
+	}
+	for _, machine := range untypedMachines() {
+		fmt.Fprintf(&byType, "  [type: `%s.${string}`]: unknown;\n", machine)
+	}
+	fmt.Fprintf(&out, "/** The data of the machines' events, by the event's type. */\n")
+	fmt.Fprintf(&out, "export interface EventData {\n%s}\n", &byType)
 	return out.String()
 }
 

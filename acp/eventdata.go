@@ -1,0 +1,10 @@
+package acp
+
+import "github.com/deliberd/deliberd/internal/rules/eventdata"
+
+func init() {
+	eventdata.Declare[submittedEvent]("acp.submitted")
+	eventdata.Declare[respondedEvent]("acp.responded")
+	eventdata.Declare[DecisionEvent]("acp.decided")
+	eventdata.Declare[configuredEvent]("acp.configured")
+}

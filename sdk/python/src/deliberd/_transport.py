@@ -16,14 +16,16 @@ from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, 
 from concurrent.futures import Future
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from functools import cache
-from typing import Any, Protocol, TypeVar
+from typing import Any, Generic, Protocol, TypeVar
 
 import httpx
 
 from . import _signal
 from ._errors import InputError
+from ._proxy import proxy_for, unusable
 
 T = TypeVar("T")
+Pool = TypeVar("Pool", httpx.Client, httpx.AsyncClient)
 
 Response = tuple[int, AsyncIterator[bytes]]  # the status and the body
 
@@ -40,22 +42,58 @@ class Transport(Protocol):
 
 
 @cache
-def http_options(cacert: str) -> dict[str, Any]:
-    trusted = httpx.create_ssl_context()
+def _trusted(cacert: str) -> ssl.SSLContext:
+    try:
+        trusted = httpx.create_ssl_context()
+    except OSError as error:
+        raise _unreadable("SSL_CERT_FILE or SSL_CERT_DIR", error) from None
     try:
         if cacert:
             trusted.load_verify_locations(cacert)
-    except (OSError, ssl.SSLError) as error:
-        raise InputError("bad_config", f"the certificates in {cacert} cannot be read: {error}", "check DELIBERD_CACERT") from None
-    direct = dict.fromkeys(("all://localhost", "all://127.0.0.1", "all://[::1]"))  # not through a proxy
-    return {"verify": trusted, "mounts": direct, "headers": {"User-Agent": "deliberd/0.5.0.dev0 (python)"}}
+    except OSError as error:
+        raise _unreadable(f"{cacert} (DELIBERD_CACERT)", error) from None
+    return trusted
+
+
+def _unreadable(source: str, error: OSError) -> InputError:
+    message = f"the certificates in {source} cannot be read: {error}"
+    return InputError("bad_config", message, "name a file of PEM certificates there, or unset the variable")
+
+
+class _Pools(Generic[Pool]):
+    """The connections of one process or event loop, with a pool for each proxy and one for direct connections."""
+
+    def __init__(self, make: type[Pool], cacert: Callable[[], str]) -> None:
+        self._make: type[Pool] = make
+        self._cacert = cacert
+        self._by_proxy: dict[str | None, Pool] = {}
+        self._by_origin: dict[tuple[str, bytes], Pool] = {}
+
+    def reaching(self, url: str) -> Pool:
+        node = httpx.URL(url)
+        origin = node.scheme, node.netloc
+        return self._by_origin.get(origin) or self._by_origin.setdefault(origin, self._through_its_proxy(node))
+
+    def _through_its_proxy(self, node: httpx.URL) -> Pool:
+        proxy, trusted = proxy_for(node), _trusted(self._cacert())
+        if pool := self._by_proxy.get(proxy):
+            return pool
+        headers = {"User-Agent": "deliberd/0.5.0.dev0 (python)"}
+        try:
+            pool = self._make(verify=trusted, proxy=proxy, trust_env=False, headers=headers)
+        except (ImportError, ValueError, httpx.InvalidURL) as error:
+            raise unusable(node, error) from None
+        return self._by_proxy.setdefault(proxy, pool)
+
+    def all(self) -> list[Pool]:
+        return list(self._by_proxy.values())
 
 
 class Blocking:
     def __init__(self, cacert: Callable[[], str]) -> None:
         self._slots: dict[int, threading.Semaphore] = {}
         self._cacert = cacert
-        self._pools: dict[int, httpx.Client] = {}
+        self._pools: dict[int, _Pools[httpx.Client]] = {}
 
     @asynccontextmanager
     async def open(self, method: str, url: str, **options: Any) -> AsyncIterator[Response]:
@@ -64,8 +102,8 @@ class Blocking:
                 yield chunk
 
         pid = os.getpid()  # a forked process must not share its parent's connections
-        pool = self._pools.get(pid) or self._pools.setdefault(pid, httpx.Client(**http_options(self._cacert())))
-        with pool.stream(method, url, **options) as response:
+        pools = self._pools.get(pid) or self._pools.setdefault(pid, _Pools(httpx.Client, self._cacert))
+        with pools.reaching(url).stream(method, url, **options) as response:
             yield response.status_code, body()
 
     async def within(self, seconds: float, work: Awaitable[T]) -> T:
@@ -96,23 +134,24 @@ class Blocking:
         return _signal.ThreadSignal()
 
     async def close(self) -> None:
-        if pool := self._pools.pop(os.getpid(), None):
-            pool.close()
+        if pools := self._pools.pop(os.getpid(), None):
+            for pool in pools.all():
+                pool.close()
 
 
 class Concurrent:
     def __init__(self, cacert: Callable[[], str]) -> None:
         self._slots: dict[asyncio.AbstractEventLoop, asyncio.Semaphore] = {}
         self._cacert = cacert
-        self._pools: dict[asyncio.AbstractEventLoop, httpx.AsyncClient] = {}
+        self._pools: dict[asyncio.AbstractEventLoop, _Pools[httpx.AsyncClient]] = {}
 
     @asynccontextmanager
     async def open(self, method: str, url: str, **options: Any) -> AsyncIterator[Response]:
         loop = asyncio.get_running_loop()  # a connection belongs to the loop that opened it
-        if (pool := self._pools.get(loop)) is None:
-            pool = httpx.AsyncClient(**http_options(self._cacert()))
-            self._pools = {other: kept for other, kept in self._pools.items() if not other.is_closed()} | {loop: pool}
-        async with pool.stream(method, url, **options) as response:
+        if (pools := self._pools.get(loop)) is None:
+            pools = _Pools(httpx.AsyncClient, self._cacert)
+            self._pools = {other: kept for other, kept in self._pools.items() if not other.is_closed()} | {loop: pools}
+        async with pools.reaching(url).stream(method, url, **options) as response:
             yield response.status_code, response.aiter_bytes()
 
     async def within(self, seconds: float, work: Awaitable[T]) -> T:
@@ -140,8 +179,9 @@ class Concurrent:
         return _signal.TaskSignal()
 
     async def close(self) -> None:
-        if pool := self._pools.pop(asyncio.get_running_loop(), None):
-            await pool.aclose()
+        if pools := self._pools.pop(asyncio.get_running_loop(), None):
+            for pool in pools.all():
+                await pool.aclose()
 
 
 def finish(work: Awaitable[T]) -> T:

@@ -50,7 +50,21 @@ function isHidden(declaration: ts.Declaration | undefined) {
 /** Lists a value. `open` holds the types that are being listed, which ends the recursion in one that contains itself. */
 function value(path: string, role: Role, traits: string[], type: ts.Type, open: ts.Type[]) {
   const alternatives = type.isUnion() ? type.types : [type];
-  add(path, role, traits, alternatives.map((alternative) => label(path, role, alternative, open)));
+  const named = role === "input" ? [...alternatives, ...alternatives.flatMap(checkedBounds)] : alternatives.map(publicBase);
+  add(path, role, traits, named.map((alternative) => label(path, role, alternative, open)));
+}
+
+/** An input of the form `T & Check<T>` is listed with the bound of T. Only a program that compiles shows what the check lets pass. */
+function checkedBounds(type: ts.Type): ts.Type[] {
+  const parameters = type.isIntersection() ? type.types.filter((part) => part.isTypeParameter()) : [];
+  return parameters.flatMap((parameter) => checker.getBaseConstraintOfType(parameter) ?? []);
+}
+
+/** An output whose interface has no public name serves a program as the public one that it extends. */
+function publicBase(type: ts.Type): ts.Type {
+  const symbol = type.getSymbol();
+  if (!symbol || !(symbol.flags & ts.SymbolFlags.Interface) || publicSymbols.has(symbol)) return type;
+  return checker.getDeclaredTypeOfSymbol(symbol).getBaseTypes()?.find((base) => publicSymbols.has(base.symbol)) ?? type;
 }
 
 /** Names a type that is not a union, and lists its parts unless they are listed under a public name. */

@@ -9,7 +9,7 @@ import { checkOptions, Handle, type Abortable } from "./handle.js";
 import { requests, type InboxOptions, type Request } from "./inbox.js";
 import type { Action } from "./keys.js";
 import { Methods } from "./methods.js";
-import type { LogEvent, Verified } from "./proof.js";
+import type { TypedEvent, Verified } from "./proof.js";
 import { describeCall, Question } from "./question.js";
 import { Tracked } from "./request.js";
 import type { Rule } from "./rule.js";
@@ -90,8 +90,8 @@ export class Client extends Methods {
   }
 
   /** Yields the events of the decision log. It resumes at any node. */
-  events(options: EventOptions = {}): AsyncGenerator<LogEvent> {
-    return follow(this.session, options);
+  events(options: EventOptions = {}): AsyncGenerator<TypedEvent> {
+    return follow(this.session, options) as AsyncGenerator<TypedEvent>;
   }
 
   /** Gets the proof of an event, and verifies it. */

@@ -13,7 +13,7 @@ export type { Handle, RunOptions, WaitOptions } from "./handle.js";
 export type { InboxOptions, Request } from "./inbox.js";
 export type { Action, Signer } from "./keys.js";
 export type { Policy } from "./policy.js";
-export { Verifier, type LogEvent, type Proof, type Verified } from "./proof.js";
+export { Verifier, type LogEvent, type Proof, type TypedEvent, type Verified } from "./proof.js";
 export type { Rule } from "./rule.js";
 export { Secret } from "./secrets.js";
 export type { Answer, CallOptions } from "./session.js";

@@ -3,6 +3,7 @@ import { canonical, hashOf } from "./canonical.js";
 import { includes, leafHash, openCheckpoint, type Checkpoint, type Voter } from "./checkpoint.js";
 import { askAnother, ProofError, reading } from "./errors.js";
 import { signedBy } from "./keys.js";
+import type { EventData } from "./types.js";
 
 /** The second is the first release's. */
 const linkTypes = ["membership.voters_changed", "cluster.voters_changed"];
@@ -15,6 +16,26 @@ export interface LogEvent {
   stamp_ms: number;
   data: unknown;
 }
+
+/** With the events that the log itself writes, and those of the first release. */
+interface DataByType extends EventData {
+  [type: `${"cluster" | "reaction" | "state"}.${string}`]: unknown;
+  genesis: unknown;
+  entry: unknown;
+  withheld: unknown;
+  archived: unknown;
+  erased: unknown;
+}
+
+interface EventOf<Type extends string, Data> extends LogEvent {
+  type: Type;
+  data: Data;
+}
+
+/** A LogEvent whose `data` gets its type from a check of `type`. */
+export type TypedEvent = EventsOf<keyof DataByType>;
+
+type EventsOf<Type extends keyof DataByType> = Type extends unknown ? EventOf<Type, DataByType[Type]> : never;
 
 interface Genesis {
   v: number;
@@ -57,7 +78,7 @@ export interface Proof {
 /** What a proof shows. */
 export interface Verified {
   /** Undefined if the leaf's text is withheld. */
-  event?: LogEvent;
+  event?: TypedEvent;
   /** For the proof of a response: its result or code, and the action's hash. */
   answer?: { hash: string; seq: number; stamp: number; result?: unknown; code?: string; data?: Record<string, unknown> };
   epoch: number;
@@ -79,6 +100,23 @@ function parsed(given: unknown, what: string): object {
   const text = typeof given === "string" ? given : given instanceof Uint8Array ? new TextDecoder().decode(given) : JSON.stringify(given);
   if (!text?.trimStart().startsWith("{")) throw new ProofError("malformed", `${what} is not a JSON object`, "give the file's content, not its name");
   return JSON.parse(text) as object;
+}
+
+/** Says what a file is that is not the proof of an event, and what verifies it. */
+function refuseOtherFiles(given: object) {
+  const refusal = (what: string, fix: string) => new ProofError("malformed", what, fix);
+  if ("leaves" in given && "root" in given) {
+    throw refusal(
+      "this is the export of a Deliberatic round, which the SDK does not verify",
+      "run `deliberd evidence verify FILE --trust genesis.json`, or prove the round's event deliberatic.decided",
+    );
+  }
+  if ("operators" in given && "voters" in given) {
+    throw refusal("this is a genesis, not a proof", "give it to the verifier, and verify a proof with that");
+  }
+  if (!("v" in given)) {
+    throw refusal("this is not the proof of an event", "pass a decision's proof, or a file from `deliberd proof get`");
+  }
 }
 
 const known = ({ text, hash, index, path, note }: Leaf): Leaf => ({ ...(text && { text }), hash, index, path, note });
@@ -104,6 +142,9 @@ export class Verifier {
   static create(genesis: unknown, { acceptRecovery = [] }: { acceptRecovery?: readonly string[] } = {}): Promise<Verifier> {
     return reading("the genesis", async () => {
       const { signatures, ...signed } = parsed(genesis, "the genesis") as Genesis;
+      if ("leaf" in signed || "leaves" in signed) {
+        throw new ProofError("bad_genesis", "this is a proof or an export, not a genesis", "pass the cluster's genesis.json");
+      }
       if (signed.v !== 1) throw new ProofError("bad_genesis", `the genesis has format ${signed.v}`, "use a newer SDK");
       for (const { id, jwk } of signed.operators) {
         const signature = signatures?.[id];
@@ -131,6 +172,7 @@ export class Verifier {
   verify(given: unknown): Promise<Verified> {
     return reading("the proof", async () => {
       const proof = parsed(given, "the proof") as Proof;
+      refuseOtherFiles(proof);
       if (proof.v !== 1) throw new ProofError("malformed", `the proof has format ${proof.v}, and this SDK verifies format 1`, "use a newer SDK");
       if (proof.cluster !== this.cluster) throw new ProofError("wrong_cluster", `the proof is of cluster ${proof.cluster.slice(0, 12)}…`, "use the genesis of that cluster");
       if (proof.links !== null && !Array.isArray(proof.links)) throw new TypeError("the links are not a list");
@@ -141,7 +183,8 @@ export class Verifier {
       const whole: Proof = { v: 1, cluster: this.cluster, links: [...this.#links.values()], leaf: known(proof.leaf) };
       if (this.genesis.restores?.length) whole.genesis = this.genesis;
       if (proof.answer) whole.answer = { text: proof.answer.text, index: proof.answer.index, count: proof.answer.count, path: proof.answer.path };
-      return { event: proof.leaf.text, answer, epoch, signers: signers.map(({ node }) => node), operators, proof: structuredClone(whole) };
+      const event = proof.leaf.text as TypedEvent | undefined;
+      return { event, answer, epoch, signers: signers.map(({ node }) => node), operators, proof: structuredClone(whole) };
     });
   }
 

@@ -6,7 +6,7 @@ import { ProofError, reading, UnavailableError } from "./errors.js";
 import { follow } from "./events.js";
 import { requireApproval, type ApprovalRecord, type Expected } from "./expected.js";
 import { Limit } from "./http.js";
-import type { Verified } from "./proof.js";
+import type { LogEvent, Verified } from "./proof.js";
 import type { AgoraGetResult } from "./types.js";
 
 /** Milliseconds for which one node's events are searched. */
@@ -138,7 +138,7 @@ export async function find(
   wanted: (data: Data) => boolean,
 ): Promise<Verified | undefined> {
   const { session, signal } = caller;
-  const isIt = (event: Verified["event"]) => event?.type === type && event.subject === subject && wanted(event.data as Data);
+  const isIt = (event: LogEvent | undefined) => event?.type === type && event.subject === subject && wanted(event.data as Data);
   const search = async () => {
     const limit = new Limit(searchTime, signal);
     try {

@@ -43,6 +43,8 @@ class Verifier:
         genesis = _parsed(genesis, "the genesis")
         self._accepted = set(accept_recovery)
         self._highest = 0, b""
+        if "leaf" in genesis or "leaves" in genesis:
+            raise ProofError("bad_genesis", "this is a proof or an export, not a genesis", "pass the cluster's genesis.json")
         with reading("the genesis"):
             if genesis["v"] != 1:
                 raise ProofError("bad_genesis", f"the genesis has format {genesis['v']}", "use a newer SDK")
@@ -70,6 +72,7 @@ class Verifier:
     def verify(self, proof: Json | str | bytes) -> Verified:
         """Raises ProofError unless a quorum of voters has attested the proof's leaf. A rejection has a valid proof too."""
         proof = _parsed(proof, "the proof")
+        _refuse_other_files(proof)
         with reading("the proof"):
             if _integer(proof["v"]) != 1:
                 raise ProofError("malformed", f"the proof has format {proof['v']}, and this SDK verifies format 1", "use a newer SDK")
@@ -158,6 +161,20 @@ def _parsed(given: object, what: str) -> Json:
         if isinstance(value := json.loads(given) if isinstance(given, str | bytes) else given, Mapping):
             return value
     raise ProofError("malformed", f"{what} is not a JSON object", "give the file's content, not its name")
+
+
+def _refuse_other_files(given: Json) -> None:
+    """Says what a file is that is not the proof of an event, and what verifies it."""
+    if "leaves" in given and "root" in given:
+        what = "this is the export of a Deliberatic round, which the SDK does not verify"
+        fix = "run `deliberd evidence verify FILE --trust genesis.json`, or prove the round's event deliberatic.decided"
+    elif "operators" in given and "voters" in given:
+        what, fix = "this is a genesis, not a proof", "give it to the verifier, and verify a proof with that"
+    elif "v" not in given:
+        what, fix = "this is not the proof of an event", "pass a decision's proof, or a file from `deliberd proof get`"
+    else:
+        return
+    raise ProofError("malformed", what, fix)
 
 
 def _only(value: Json, fields: str) -> Json:

@@ -357,7 +357,7 @@ func (s *step) revoke(b StandingBody) (Standing, error) {
 	if err != nil {
 		return Standing{}, err
 	}
-	s.tell(r, revokedEvent, map[string]string{"gate": r.Gate, "by": s.Actor})
+	s.tell(r, revokedEvent, revoked{Gate: r.Gate, By: s.Actor})
 	return r.response(), s.removeStanding(r)
 }
 

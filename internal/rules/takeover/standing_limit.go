@@ -39,7 +39,7 @@ func (s *step) makeRoom(all []*standingRecord) (bool, error) {
 			cmp.Compare(a.Uses, b.Uses), cmp.Compare(a.Expires, b.Expires))
 	})
 	if r.By != nil && s.Now < r.Expires {
-		s.tell(r, revokedEvent, map[string]string{"gate": r.Gate, "by": r.Gate, "reason": "limit"})
+		s.tell(r, revokedEvent, revoked{Gate: r.Gate, By: r.Gate, Reason: "limit"})
 	}
 	return true, s.removeStanding(r)
 }

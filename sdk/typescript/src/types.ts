@@ -904,6 +904,8 @@ export type AgentInboxResult = {
       caller?: "waiting" | "away";
       /** Why the policy requires a decision. */
       reason?: string;
+      /** The decision on an identical call that a restore or recovery has voided. That call may have run. */
+      repeats?: string;
       server: string;
       /** Server, tool and arguments in one shortened line, with invisible characters escaped. */
       summary: string;
@@ -6318,7 +6320,9 @@ export type GateConsumeResult = {
   attempt: string;
   /** Until when a retry can take over. */
   expires_ms: number;
-  state: "waiting" | "away" | "forwarded" | "refused";
+  /** The voided decision on an identical call, which may have run. */
+  repeats?: string;
+  state: "waiting" | "away" | "forwarded" | "refused" | "voided";
 };
 export type GateFinishParams = {
   /** The action is refused if the request has been asked again since. */
@@ -6375,9 +6379,11 @@ export type GateGetResult = {
   attempt: string;
   /** Until when a retry can take over. */
   expires_ms: number;
-  /** How the call ended, according to its gate. Absent until the gate has reported it. */
+  /** The voided decision on an identical call, which may have run. */
+  repeats?: string;
+  /** How the call ended, according to its gate. Absent until the gate has reported it, and unknown if a restore or recovery came first. */
   result?: "ran" | "failed" | "unknown" | "not_run";
-  state: "waiting" | "away" | "forwarded" | "refused";
+  state: "waiting" | "away" | "forwarded" | "refused" | "voided";
 };
 export type GateHeldParams = {
   /** As in gate.hold. */
@@ -6395,12 +6401,16 @@ export type GateHeldResult = {
   key: string;
   /** Hash of the kind and the body of the action that opened it. */
   proposal_sha256?: string;
+  /** The voided decision on an identical call, which may have run. */
+  repeats?: string;
   /** An index of the decision log before the proposal. */
   since: number;
-  state: "waiting" | "away" | "forwarded" | "refused";
+  state: "waiting" | "away" | "forwarded" | "refused" | "voided";
   /** The round or proposal, once there is one. */
   subject?: string;
   timeout_ms: number;
+  /** A retry has been told that the hold is voided. The next one opens a new decision. */
+  told?: boolean;
 };
 export type GateHoldParams = {
   /** Names this attempt. For a new call it is also the id of the action that will propose it. */
@@ -6421,12 +6431,16 @@ export type GateHoldResult = {
   key: string;
   /** Hash of the kind and the body of the action that opened it. */
   proposal_sha256?: string;
+  /** The voided decision on an identical call, which may have run. */
+  repeats?: string;
   /** An index of the decision log before the proposal. */
   since: number;
-  state: "waiting" | "away" | "forwarded" | "refused";
+  state: "waiting" | "away" | "forwarded" | "refused" | "voided";
   /** The round or proposal, once there is one. */
   subject?: string;
   timeout_ms: number;
+  /** A retry has been told that the hold is voided. The next one opens a new decision. */
+  told?: boolean;
 };
 export type GateReleaseParams = {
   attempt: string;
@@ -6438,7 +6452,9 @@ export type GateReleaseResult = {
   attempt: string;
   /** Until when a retry can take over. */
   expires_ms: number;
-  state: "waiting" | "away" | "forwarded" | "refused";
+  /** The voided decision on an identical call, which may have run. */
+  repeats?: string;
+  state: "waiting" | "away" | "forwarded" | "refused" | "voided";
 };
 export type GateReportParams = {
   /** unknown: the call was sent and has no final response. Only unknown can be replaced, by ran or failed. */
@@ -9942,6 +9958,181 @@ export type DeliberaticWithdrawnData = {
   argument: string;
   round: string;
 };
+export type GateAllowedData = {
+  /** Absent in an offer. */
+  approved_by?: Array<string>;
+  expires_ms: number;
+  /** The requester, who alone can use it. */
+  gate: string;
+  /** Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first. */
+  narrower?: Array<{
+    /** similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths. */
+    kind: "similar" | "exact";
+    scopes: Array<{
+      /** The words name the arguments that are paths, and all other arguments are free. */
+      named?: boolean;
+      /** Clean paths with slashes. Each includes everything below it. */
+      paths?: Array<string>;
+      /** Any further words may follow. */
+      prefix?: boolean;
+      /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+      words?: Array<string>;
+    }> | null;
+  }>;
+  /** What the call does. Only in an offer, from state-machine version 4. */
+  parts?: Array<{
+    /** The words name the arguments that are paths, and all other arguments are free. */
+    named?: boolean;
+    /** Clean paths with slashes. Each includes everything below it. */
+    paths?: Array<string>;
+    /** Any further words may follow. */
+    prefix?: boolean;
+    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+    words?: Array<string>;
+  }>;
+  /** The domain's rule that permits it, if there is one. It ends when the domain's record changes. */
+  rule?: {
+    /** The pattern of the record. */
+    domain: string;
+    /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
+    reset?: number;
+    /** SHA-256 of the canonical JSON of the record. */
+    sha256: string;
+    /** Counts the record's changes, from 1. */
+    version: number;
+  };
+  /** The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited. */
+  run?: string;
+  scopes: Array<{
+    /** The words name the arguments that are paths, and all other arguments are free. */
+    named?: boolean;
+    /** Clean paths with slashes. Each includes everything below it. */
+    paths?: Array<string>;
+    /** Any further words may follow. */
+    prefix?: boolean;
+    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+    words?: Array<string>;
+  }> | null;
+  server: string;
+  /** The decision that gives it. */
+  subject: string;
+  /** Who decides. It applies only under rules with the same terms. */
+  terms: {
+    domain?: string;
+    quorum?: number;
+    sha256: string;
+  };
+  tool: string;
+  uses: number;
+};
+export type GateChangedData = {
+  call_sha256: string;
+  result?: string;
+  status: string;
+};
+export type GateConsumedData = {
+  /** The only attempt that may consume the decision. */
+  attempt: string;
+  /** Until when a retry can take over. */
+  expires_ms: number;
+  /** The voided decision on an identical call, which may have run. */
+  repeats?: string;
+  state: "waiting" | "away" | "forwarded" | "refused" | "voided";
+};
+export type GateReleasedData = {
+  /** The only attempt that may consume the decision. */
+  attempt: string;
+  /** Until when a retry can take over. */
+  expires_ms: number;
+  /** The voided decision on an identical call, which may have run. */
+  repeats?: string;
+  state: "waiting" | "away" | "forwarded" | "refused" | "voided";
+};
+export type GateReportedData = {
+  /** Who proposed the call. */
+  gate: string;
+  result?: "ran" | "failed" | "unknown" | "not_run";
+};
+export type GateResumedData = {
+  /** The only attempt that may consume the decision. */
+  attempt: string;
+  /** Until when a retry can take over. */
+  expires_ms: number;
+  /** The voided decision on an identical call, which may have run. */
+  repeats?: string;
+  state: "waiting" | "away" | "forwarded" | "refused" | "voided";
+};
+export type GateRevokedData = {
+  by: string;
+  gate: string;
+  reason?: string;
+};
+export type GateUsedData = {
+  approval: {
+    /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
+    approved: boolean;
+    /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
+    approved_by: Array<string> | null;
+    /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+    approvers?: Array<{
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    }>;
+    /** SHA-256 of the canonical JSON of the action, payload or task. */
+    call_sha256: string;
+    /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
+    content_sha256?: string;
+    /** The member who has ended the decision as an emergency. approved is then false. */
+    emergency?: {
+      /** The action as the approver signed it. Absent in the use of a standing approval. */
+      answer?: unknown;
+      id: string;
+      /** The operator that installed the origin. */
+      installed_by?: string;
+      /** The key that signed the answer. */
+      kid: string;
+      operator: string;
+      /** The nearest key that an operator has installed, among that key and those that it came from. */
+      origin: string;
+    };
+    /** Fewest approvers with which the decision's rule approves. */
+    needed: number;
+    requester: string;
+    /** The domain's rule under which the decision was opened, if it has one. */
+    rule?: {
+      /** The pattern of the record. */
+      domain: string;
+      /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
+      reset?: number;
+      /** SHA-256 of the canonical JSON of the record. */
+      sha256: string;
+      /** Counts the record's changes, from 1. */
+      version: number;
+    };
+    /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
+    standing?: Array<string>;
+  } | null;
+  call?: unknown;
+  instead_of?: string;
+  parts: Array<{
+    /** The words name the arguments that are paths, and all other arguments are free. */
+    named?: boolean;
+    /** Clean paths with slashes. Each includes everything below it. */
+    paths?: Array<string>;
+    /** Any further words may follow. */
+    prefix?: boolean;
+    /** The words of a command, the hosts of a fetch, or the names of the arguments that are paths. */
+    words?: Array<string>;
+  }> | null;
+};
 /** The data of the machines' events, by the event's type. */
 export interface EventData {
   "acp.configured": AcpConfiguredData;
@@ -9985,11 +10176,18 @@ export interface EventData {
   "deliberatic.vote_closed": DeliberaticVoteClosedData;
   "deliberatic.vote_opened": DeliberaticVoteOpenedData;
   "deliberatic.withdrawn": DeliberaticWithdrawnData;
+  "gate.allowed": GateAllowedData;
+  "gate.changed": GateChangedData;
+  "gate.consumed": GateConsumedData;
+  "gate.released": GateReleasedData;
+  "gate.reported": GateReportedData;
+  "gate.resumed": GateResumedData;
+  "gate.revoked": GateRevokedData;
+  "gate.used": GateUsedData;
   [type: `retention.${string}`]: unknown;
   [type: `membership.${string}`]: unknown;
   [type: `registry.${string}`]: unknown;
   [type: `coalition.${string}`]: unknown;
   [type: `webhook.${string}`]: unknown;
-  [type: `gate.${string}`]: unknown;
   [type: `clock.${string}`]: unknown;
 }

@@ -702,6 +702,7 @@ AgentInboxResult_AsksItem_Call = TypedDict("AgentInboxResult_AsksItem_Call", {
     "by": str,  # The principal that proposed the call.
     "caller": NotRequired[Literal['waiting', 'away']],  # Only for calls that a retry can take over. away: no request waits now, and an approval applies to the next retry.
     "reason": NotRequired[str],  # Why the policy requires a decision.
+    "repeats": NotRequired[str],  # The decision on an identical call that a restore or recovery has voided. That call may have run.
     "server": str,
     "summary": str,  # Server, tool and arguments in one shortened line, with invisible characters escaped.
     "title": NotRequired[str],  # Only for a coding agent's call: its command, file or host, its directory and the agent, escaped like summary.
@@ -5495,7 +5496,8 @@ GateConsumeParams = TypedDict("GateConsumeParams", {
 GateConsumeResult = TypedDict("GateConsumeResult", {
     "attempt": str,  # The only attempt that may consume the decision.
     "expires_ms": int,  # Until when a retry can take over.
-    "state": Literal['waiting', 'away', 'forwarded', 'refused'],
+    "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
+    "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
 })
 GateFinishParams = TypedDict("GateFinishParams", {
     "call_sha256": str,  # The action is refused if the request has been asked again since.
@@ -5532,8 +5534,9 @@ GateGetParams = TypedDict("GateGetParams", {
 GateGetResult = TypedDict("GateGetResult", {
     "attempt": str,  # The only attempt that may consume the decision.
     "expires_ms": int,  # Until when a retry can take over.
-    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # How the call ended, according to its gate. Absent until the gate has reported it.
-    "state": Literal['waiting', 'away', 'forwarded', 'refused'],
+    "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
+    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # How the call ended, according to its gate. Absent until the gate has reported it, and unknown if a restore or recovery came first.
+    "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
 })
 GateHeldParams = TypedDict("GateHeldParams", {
     "key": str,  # As in gate.hold.
@@ -5546,10 +5549,12 @@ GateHeldResult = TypedDict("GateHeldResult", {
     "gate": str,
     "key": str,
     "proposal_sha256": NotRequired[str],  # Hash of the kind and the body of the action that opened it.
+    "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
     "since": int,  # An index of the decision log before the proposal.
-    "state": Literal['waiting', 'away', 'forwarded', 'refused'],
+    "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
     "subject": NotRequired[str],  # The round or proposal, once there is one.
     "timeout_ms": int,
+    "told": NotRequired[bool],  # A retry has been told that the hold is voided. The next one opens a new decision.
 })
 GateHoldParams = TypedDict("GateHoldParams", {
     "attempt": str,  # Names this attempt. For a new call it is also the id of the action that will propose it.
@@ -5563,10 +5568,12 @@ GateHoldResult = TypedDict("GateHoldResult", {
     "gate": str,
     "key": str,
     "proposal_sha256": NotRequired[str],  # Hash of the kind and the body of the action that opened it.
+    "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
     "since": int,  # An index of the decision log before the proposal.
-    "state": Literal['waiting', 'away', 'forwarded', 'refused'],
+    "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
     "subject": NotRequired[str],  # The round or proposal, once there is one.
     "timeout_ms": int,
+    "told": NotRequired[bool],  # A retry has been told that the hold is voided. The next one opens a new decision.
 })
 GateReleaseParams = TypedDict("GateReleaseParams", {
     "attempt": str,
@@ -5575,7 +5582,8 @@ GateReleaseParams = TypedDict("GateReleaseParams", {
 GateReleaseResult = TypedDict("GateReleaseResult", {
     "attempt": str,  # The only attempt that may consume the decision.
     "expires_ms": int,  # Until when a retry can take over.
-    "state": Literal['waiting', 'away', 'forwarded', 'refused'],
+    "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
+    "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
 })
 GateReportParams = TypedDict("GateReportParams", {
     "result": Literal['ran', 'failed', 'unknown', 'not_run'],  # unknown: the call was sent and has no final response. Only unknown can be replaced, by ran or failed.
@@ -8486,6 +8494,132 @@ DeliberaticWithdrawnData = TypedDict("DeliberaticWithdrawnData", {
     "agent": str,
     "argument": str,
     "round": str,
+})
+GateAllowedData_NarrowerItem_ScopesItem = TypedDict("GateAllowedData_NarrowerItem_ScopesItem", {
+    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
+    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
+    "prefix": NotRequired[bool],  # Any further words may follow.
+    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
+})
+GateAllowedData_NarrowerItem = TypedDict("GateAllowedData_NarrowerItem", {
+    "kind": Literal['similar', 'exact'],  # similar: the call's own commands, with more of their words fixed. exact: only the call's own words and paths.
+    "scopes": list[GateAllowedData_NarrowerItem_ScopesItem] | None,
+})
+GateAllowedData_PartsItem = TypedDict("GateAllowedData_PartsItem", {
+    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
+    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
+    "prefix": NotRequired[bool],  # Any further words may follow.
+    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
+})
+GateAllowedData_Rule = TypedDict("GateAllowedData_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
+GateAllowedData_ScopesItem = TypedDict("GateAllowedData_ScopesItem", {
+    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
+    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
+    "prefix": NotRequired[bool],  # Any further words may follow.
+    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
+})
+GateAllowedData_Terms = TypedDict("GateAllowedData_Terms", {
+    "domain": NotRequired[str],
+    "quorum": NotRequired[int],
+    "sha256": str,
+})
+GateAllowedData = TypedDict("GateAllowedData", {
+    "approved_by": NotRequired[list[str]],  # Absent in an offer.
+    "expires_ms": int,
+    "gate": str,  # The requester, who alone can use it.
+    "narrower": NotRequired[list[GateAllowedData_NarrowerItem]],  # Only from gate.standing, for an offer with parts: what an approver can accept in its place, the widest first.
+    "parts": NotRequired[list[GateAllowedData_PartsItem]],  # What the call does. Only in an offer, from state-machine version 4.
+    "rule": NotRequired[GateAllowedData_Rule],  # The domain's rule that permits it, if there is one. It ends when the domain's record changes.
+    "run": NotRequired[str],  # The only run of the agent or gate that it applies to. In an offer: the run to which it can be limited.
+    "scopes": list[GateAllowedData_ScopesItem] | None,
+    "server": str,
+    "subject": str,  # The decision that gives it.
+    "terms": GateAllowedData_Terms,  # Who decides. It applies only under rules with the same terms.
+    "tool": str,
+    "uses": int,
+})
+GateChangedData = TypedDict("GateChangedData", {
+    "call_sha256": str,
+    "result": NotRequired[str],
+    "status": str,
+})
+GateConsumedData = TypedDict("GateConsumedData", {
+    "attempt": str,  # The only attempt that may consume the decision.
+    "expires_ms": int,  # Until when a retry can take over.
+    "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
+    "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
+})
+GateReleasedData = TypedDict("GateReleasedData", {
+    "attempt": str,  # The only attempt that may consume the decision.
+    "expires_ms": int,  # Until when a retry can take over.
+    "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
+    "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
+})
+GateReportedData = TypedDict("GateReportedData", {
+    "gate": str,  # Who proposed the call.
+    "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],
+})
+GateResumedData = TypedDict("GateResumedData", {
+    "attempt": str,  # The only attempt that may consume the decision.
+    "expires_ms": int,  # Until when a retry can take over.
+    "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
+    "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
+})
+GateRevokedData = TypedDict("GateRevokedData", {
+    "by": str,
+    "gate": str,
+    "reason": NotRequired[str],
+})
+GateUsedData_Approval_ApproversItem = TypedDict("GateUsedData_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+GateUsedData_Approval_Emergency = TypedDict("GateUsedData_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+})
+GateUsedData_Approval_Rule = TypedDict("GateUsedData_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
+GateUsedData_Approval = TypedDict("GateUsedData_Approval", {
+    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
+    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[GateUsedData_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
+    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
+    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[GateUsedData_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
+    "needed": int,  # Fewest approvers with which the decision's rule approves.
+    "requester": str,
+    "rule": NotRequired[GateUsedData_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
+    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
+})
+GateUsedData_PartsItem = TypedDict("GateUsedData_PartsItem", {
+    "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
+    "paths": NotRequired[list[str]],  # Clean paths with slashes. Each includes everything below it.
+    "prefix": NotRequired[bool],  # Any further words may follow.
+    "words": NotRequired[list[str]],  # The words of a command, the hosts of a fetch, or the names of the arguments that are paths.
+})
+GateUsedData = TypedDict("GateUsedData", {
+    "approval": GateUsedData_Approval | None,
+    "call": NotRequired[Any],
+    "instead_of": NotRequired[str],
+    "parts": list[GateUsedData_PartsItem] | None,
 })
 _AnswerFields = TypedDict("_AnswerFields", {
     "clearances": NotRequired[Any],

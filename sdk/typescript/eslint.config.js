@@ -2,7 +2,7 @@ import js from "@eslint/js";
 import { defineConfig } from "eslint/config";
 import ts from "typescript-eslint";
 
-const globals = ["AbortController", "AbortSignal", "Buffer", "URL", "console", "fetch", "performance", "process", "structuredClone"];
+const globals = ["AbortController", "AbortSignal", "Buffer", "Headers", "URL", "URLSearchParams", "console", "fetch", "performance", "process", "structuredClone"];
 
 export default defineConfig(
   { ignores: ["dist"] },

@@ -66,7 +66,12 @@ export function ownArguments(described: Record<string, unknown>): Record<string,
 }
 
 /** Describes a call. It reads all values before it returns its promise, so a later change has no effect. */
-export async function describe(identity: Identity, tool: string, args: unknown, options: ReadOptions & ShowOptions): Promise<Described> {
+export async function describe(
+  identity: Identity,
+  tool: string,
+  args: unknown,
+  options: ReadOptions & ShowOptions,
+): Promise<Described> {
   return new Snapshot(tool, options.exact ? args : copy(args), options).describe(identity, options);
 }
 
@@ -77,7 +82,11 @@ export class Snapshot {
   readonly #exact: boolean;
 
   /** Throws InputError for arguments that cannot be described. */
-  constructor(private readonly tool: string, args: unknown, options: ReadOptions) {
+  constructor(
+    private readonly tool: string,
+    args: unknown,
+    options: ReadOptions,
+  ) {
     const { converter, exact = false, unordered = false, receiver, context, thread } = options;
     const reader = new Reader(converter, exact);
     this.#exact = exact;
@@ -94,12 +103,17 @@ export class Snapshot {
 
   async describe(identity: Identity, { server, secrets = [] }: ShowOptions): Promise<Described> {
     markSecrets(this.#own, secrets, "none");
-    if (this.#own.secret) throw new InputError("malformed", "the name of an argument looks like a credential", "rename it");
+    if (this.#own.secret)
+      throw new InputError("malformed", "the name of an argument looks like a credential", "rename it");
     for (const name of ["$self", "$context"]) markSurrounding(this.#around.get(name), secrets);
-    const own = partsOf(this.#own).map(([name, part]): [string, Shape] => [reserved.test(name) ? `$${name}` : name, part]);
+    const own = partsOf(this.#own).map(([name, part]): [string, Shape] => [
+      reserved.test(name) ? `$${name}` : name,
+      part,
+    ]);
     const call = { ...this.#own, value: new Map([...own, ...this.#around]) };
     warnOfInstances(call);
-    const hidden = async (path: readonly string[], text: string) => hide(await identity.signer(), server, this.tool, path, text);
+    const hidden = async (path: readonly string[], text: string) =>
+      hide(await identity.signer(), server, this.tool, path, text);
     const { json, types, notes } = await show(call, [], hidden);
     return {
       tool: this.tool,
@@ -113,7 +127,11 @@ function readArguments(reader: Reader, args: unknown, ordered: boolean): Shape {
   const shape = typeof args === "object" && args !== null ? reader.arguments(args, ordered) : undefined;
   const isNamed = shape?.value instanceof Map && shape.type !== "instance" && !shape.secret && !(args instanceof Map);
   if (shape && isNamed) return shape;
-  throw new InputError("malformed", "the arguments are not one object with fields", "give them by name, such as { cents: 7 }");
+  throw new InputError(
+    "malformed",
+    "the arguments are not one object with fields",
+    "give them by name, such as { cents: 7 }",
+  );
 }
 
 /** The log is permanent, and a program has not chosen to publish its receivers and contexts. */

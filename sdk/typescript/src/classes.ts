@@ -15,7 +15,16 @@ export interface Kind {
   readonly opaque: boolean;
 }
 
-const errors = ["Error", "AggregateError", "EvalError", "RangeError", "ReferenceError", "SyntaxError", "TypeError", "URIError"];
+const errors = [
+  "Error",
+  "AggregateError",
+  "EvalError",
+  "RangeError",
+  "ReferenceError",
+  "SyntaxError",
+  "TypeError",
+  "URIError",
+];
 
 const kinds = new WeakMap<object, Kind>();
 /** The instance of the first class with each name. */
@@ -29,7 +38,9 @@ export const isError = (kind: Kind): boolean => errors.includes(kind.base);
 
 /** Node's module is not imported, so that a bundle for browsers needs none. Browsers cannot tell a Proxy. */
 export function isProxy(value: object): boolean {
-  return (globalThis.process as NodeJS.Process | undefined)?.getBuiltinModule?.("node:util").types.isProxy(value) ?? false;
+  return (
+    (globalThis.process as NodeJS.Process | undefined)?.getBuiltinModule?.("node:util").types.isProxy(value) ?? false
+  );
 }
 
 export function kindOf(value: object): Kind {
@@ -37,7 +48,9 @@ export function kindOf(value: object): Kind {
   const prototype = Object.getPrototypeOf(value) as object | null;
   const kind = prototype ? kindOfPrototype(prototype) : bare;
   // Object.create(Array.prototype) is no array, and an array with another prototype is no ordinary object.
-  return Array.isArray(value) === (kind.base === "Array") ? kind : { ...kind, name: kind.name ?? kind.base, opaque: true };
+  return Array.isArray(value) === (kind.base === "Array")
+    ? kind
+    : { ...kind, name: kind.name ?? kind.base, opaque: true };
 }
 
 const bare: Kind = { name: "null prototype", base: "Object", custom: false, opaque: false };
@@ -73,7 +86,8 @@ function platformKind(name: string): Kind {
 /** A name means the same class in another process, unless this process has several classes with it. */
 function className(name: string, owner: object): string {
   // No class can pass for one of the other types, such as bigint, Date or Secret.
-  const isOwn = /^\p{Lu}[\p{ID_Continue}$]*$/u.test(name) && !builtins.has(name) && ![...errors, "Secret"].includes(name);
+  const isOwn =
+    /^\p{Lu}[\p{ID_Continue}$]*$/u.test(name) && !builtins.has(name) && ![...errors, "Secret"].includes(name);
   const readable = isOwn ? name : `class ${JSON.stringify(name)}`;
   const instance = instanceOf(owner);
   if (!firstOfName.has(name)) firstOfName.set(name, instance);

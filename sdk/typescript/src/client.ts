@@ -15,6 +15,7 @@ import { Tracked } from "./request.js";
 import type { Rule } from "./rule.js";
 import { Session, type Answer, type CallOptions } from "./session.js";
 import { findSettings, type Sources } from "./settings.js";
+import { describeAs } from "./values.js";
 
 export interface ClientOptions extends Sources, Omit<CallOptions, "signal"> {
   /** Replaces the global fetch, for example to use a proxy. */
@@ -38,6 +39,11 @@ export class Client extends Methods {
     const settings = findSettings(sources);
     super(new Session(settings, { patienceMs, verify, fetch: (...request) => fetch(...request) }, converter));
     [this.id, this.nodes] = [settings.id, settings.nodes];
+  }
+
+  /** What the approvers see of a client that a receiver or a context holds. */
+  [describeAs](): string {
+    return this.id;
   }
 
   /**

@@ -72,7 +72,7 @@ export function keysOf(value: object, { builtin }: Kind): (string | symbol)[] {
 
 /** The values that an object refers to. Undefined if it has any that cannot be read. */
 function partsOf(value: object): unknown[] | undefined {
-  if (value instanceof Secret) return [value.value];
+  if (value instanceof Secret) return [value.value as unknown];
   const kind = kindOf(value);
   if (kind.opaque || isProxy(value)) return undefined;
   const parts: unknown[] = [];
@@ -83,7 +83,7 @@ function partsOf(value: object): unknown[] | undefined {
   }
   try {
     const content = kind.builtin?.fill ? kind.builtin.read(value as never) : [];
-    return parts.concat(Array.from(content as Iterable<unknown>));
+    return [...parts, ...(content as Iterable<unknown>)];
   } catch {
     return undefined;
   }
@@ -96,7 +96,9 @@ export function propertyOf(value: object, key: string | symbol, kind: Kind): Pro
 }
 
 function copyValues(copied: object, value: object, inner: (item: unknown) => unknown): void {
-  const symbols = Object.getOwnPropertySymbols(value).filter((key) => Object.getOwnPropertyDescriptor(value, key)?.enumerable);
+  const symbols = Object.getOwnPropertySymbols(value).filter(
+    (key) => Object.getOwnPropertyDescriptor(value, key)?.enumerable,
+  );
   for (const key of [...Object.keys(value), ...symbols]) {
     const item = inner(Reflect.get(value, key));
     // An assignment to __proto__ would set the prototype.
@@ -107,7 +109,11 @@ function copyValues(copied: object, value: object, inner: (item: unknown) => unk
 function copyProperties(copied: object, value: object, kind: Kind, inner: (item: unknown) => unknown): void {
   for (const key of keysOf(value, kind)) {
     const descriptor = propertyOf(value, key, kind);
-    Object.defineProperty(copied, key, "value" in descriptor ? { ...descriptor, value: inner(descriptor.value) } : descriptor);
+    Object.defineProperty(
+      copied,
+      key,
+      "value" in descriptor ? { ...descriptor, value: inner(descriptor.value) } : descriptor,
+    );
   }
   if (!Object.isExtensible(value)) Object.preventExtensions(copied);
 }

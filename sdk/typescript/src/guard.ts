@@ -54,19 +54,25 @@ export function guard<A extends object, R>(
       const found = ruleFor(policy, call, session.settings.id);
       if (!found) return null;
       const id = attempt.id ?? idOf(call, options);
-      return { read, decide: (snapshot) => decide(session, snapshot, found, { ...attempt, id, waitMs: attempt.waitMs ?? waitMs }) };
+      return {
+        read,
+        decide: (snapshot) => decide(session, snapshot, found, { ...attempt, id, waitMs: attempt.waitMs ?? waitMs }),
+      };
     };
     // An id names one call, so a changed call cannot be asked for under it.
     const asks = attempt.id !== undefined || options.id ? 1 : maxAsks;
     return runApproved(session, ask, asks, () => run.call(receiver, bare.arguments));
   }
   // An object that holds the wrapper, as a class field does, can still be described.
-  return Object.assign(guarded, { [describeAs]: () => ({ tool, function: instance() ?? null, receiver: options.receiver ?? null }) });
+  return Object.assign(guarded, {
+    [describeAs]: () => ({ tool, function: instance() ?? null, receiver: options.receiver ?? null }),
+  });
 }
 
 async function decide(session: Session, snapshot: Snapshot, rule: Rule, attempt: AttemptOptions): Promise<Decision> {
-  const { callId, waitMs, signal } = attempt;
-  if (attempt.id !== undefined && callId !== undefined) throw new InputError("malformed", "a call has both id and callId", "give only id");
+  const [{ waitMs, signal }, callId] = [attempt, attempt.callId ?? undefined];
+  if (attempt.id !== undefined && callId !== undefined)
+    throw new InputError("malformed", "a call has both id and callId", "give only id");
   const server = rule.server ?? session.settings.id;
   const described = await snapshot.describe(session.settings, { server, secrets: rule.secrets });
   const id = callId === undefined ? attempt.id : await lenientId(callId, described, server);
@@ -77,15 +83,23 @@ async function decide(session: Session, snapshot: Snapshot, rule: Rule, attempt:
 function idOf<A>(call: Call<A>, options: GuardOptions<A>): string | undefined {
   const id: unknown = options.id?.(call);
   if (!options.id || typeof id === "string") return id as string | undefined;
-  throw new InputError("bad_rule", `the id function of ${call.tool} has not returned an id`, "return a string, without a promise");
+  throw new InputError(
+    "bad_rule",
+    `the id function of ${call.tool} has not returned an id`,
+    "return a string, without a promise",
+  );
 }
 
 function checkOptions(run: unknown, options: object): void {
-  const fix = "call guard(tool, function, rule, { id, context, receiver, waitMs }), where id and context are functions of the call";
+  const fix =
+    "call guard(tool, function, rule, { id, context, receiver, waitMs }), where id and context are functions of the call";
   if (typeof run !== "function") throw new InputError("bad_rule", "only a function can be guarded", fix);
   for (const [name, value] of Object.entries(options)) {
-    const isValid = ["id", "context"].includes(name) ? typeof value === "function" : ["receiver", "waitMs"].includes(name);
-    if (!isValid && value !== undefined) throw new InputError("bad_rule", `the option ${name} of guard is unknown, or has the wrong type`, fix);
+    const isValid = ["id", "context"].includes(name)
+      ? typeof value === "function"
+      : ["receiver", "waitMs"].includes(name);
+    if (!isValid && value !== undefined)
+      throw new InputError("bad_rule", `the option ${name} of guard is unknown, or has the wrong type`, fix);
   }
 }
 
@@ -115,7 +129,12 @@ function instanceOfCode(run: (args: never) => unknown): string {
  * What a function has captured or bound cannot be read. A tool's name therefore stands only for a function that was the
  * only one with that name at its first call, and is not bound. The result returns `$function` for any other.
  */
-function register(session: Session, tool: string, run: (args: never) => unknown, named: boolean): () => string | undefined {
+function register(
+  session: Session,
+  tool: string,
+  run: (args: never) => unknown,
+  named: boolean,
+): () => string | undefined {
   const name = JSON.stringify([session.settings.cluster, session.settings.id, tool, named]);
   const instance = named ? instanceOfCode(run) : instanceOf(run);
   const known = namesakes.get(name) ?? { only: instance };

@@ -11,7 +11,8 @@ export type Policy<A = Record<string, unknown>> = Rule | ((call: Call<A>) => Rul
 export function checked(rule: unknown, requester: string): Rule {
   if (!isPlain(rule)) {
     const what = rule instanceof Promise ? "a promise" : rule === undefined ? "undefined" : `a ${typeof rule}`;
-    const fix = 'give a rule such as { approvers: ["ada"] }; its function is synchronous, and returns null for no approval';
+    const fix =
+      'give a rule such as { approvers: ["ada"] }; its function is synchronous, and returns null for no approval';
     throw new InputError("bad_rule", `${what} is not a rule`, fix);
   }
   termsOf(rule, requester);

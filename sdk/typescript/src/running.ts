@@ -43,7 +43,12 @@ async function decide(question: Question): Promise<Decided> {
  * `ask` returns null for a call that needs no approval. Between the last look at the call's values and `run`, nothing
  * is awaited, so no other code can change them.
  */
-export async function runApproved<R>(session: Session, ask: () => Question | null, asks: number, run: () => R): Promise<Awaited<R>> {
+export async function runApproved<R>(
+  session: Session,
+  ask: () => Question | null,
+  asks: number,
+  run: () => R,
+): Promise<Awaited<R>> {
   for (let asked = 1; ; asked++) {
     const question = ask();
     if (!question) return await approving(undefined, run);

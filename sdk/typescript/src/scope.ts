@@ -48,7 +48,11 @@ const group = (heading: string, words: string[]) => (words.length ? [heading, ..
 /** Leaves the types of the other fields out of $types. */
 function withTypesOf(described: Record<string, unknown>, isFixed: (field: string) => boolean): Record<string, unknown> {
   const { $types = {}, ...fields } = described;
-  const varying = new Set(Object.keys(fields).filter((field) => !isFixed(field)).map(pointerTo));
+  const varying = new Set(
+    Object.keys(fields)
+      .filter((field) => !isFixed(field))
+      .map(pointerTo),
+  );
   const types = Object.entries($types as object).filter(([pointer]) => !varying.has(pointer.split("/", 2).join("/")));
   return { ...fields, ...(types.length > 0 && { $types: Object.fromEntries(types) }) };
 }

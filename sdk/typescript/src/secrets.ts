@@ -29,7 +29,13 @@ async function deriveKey(identity: CryptoKey): Promise<CryptoKey> {
 }
 
 /** What is recorded for `text` at a path of a call. Equal secrets of different calls have unrelated hashes. */
-export async function hide(signer: Signer, server: string, tool: string, path: readonly string[], text: string): Promise<string> {
+export async function hide(
+  signer: Signer,
+  server: string,
+  tool: string,
+  path: readonly string[],
+  text: string,
+): Promise<string> {
   const key = keys.get(signer.key) ?? deriveKey(signer.key);
   keys.set(signer.key, key);
   const message = utf8(canonical(["deliberd hidden argument 1", server, tool, path]) + text);
@@ -37,7 +43,12 @@ export async function hide(signer: Signer, server: string, tool: string, path: r
 }
 
 /** The form in which names and patterns are compared. */
-const fold = (name: string) => name.replace(/[^*\p{L}\p{Nd}]/gu, "").toUpperCase().toLowerCase().replaceAll("ς", "σ");
+const fold = (name: string) =>
+  name
+    .replace(/[^*\p{L}\p{Nd}]/gu, "")
+    .toUpperCase()
+    .toLowerCase()
+    .replaceAll("ς", "σ");
 
 type Names = (name: unknown) => boolean;
 

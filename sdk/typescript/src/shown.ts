@@ -30,7 +30,11 @@ export async function show(shape: Shape, path: readonly string[], hide: Hide): P
 async function showHidden(shape: Shape, path: readonly string[], hide: Hide): Promise<Shown> {
   const { json, types, notes } = await showOpenly(shape, path, hide, showInSecret);
   const more = types.length || notes.length ? `\n${canonical([Object.fromEntries(types), notes])}` : "";
-  return { json: await hide(path, canonical(json) + more), types: shape.wrapper ? [["", shape.wrapper]] : [], notes: [] };
+  return {
+    json: await hide(path, canonical(json) + more),
+    types: shape.wrapper ? [["", shape.wrapper]] : [],
+    notes: [],
+  };
 }
 
 function showInSecret(shape: Shape, path: readonly string[], hide: Hide): Promise<Shown> {
@@ -60,7 +64,9 @@ async function jsonOf({ value }: Shape, parts: [string, Shown][]): Promise<unkno
 }
 
 function below(parts: [string, Shown][], facts: "types" | "notes"): [string, string][] {
-  return parts.flatMap(([step, part]) => part[facts].map(([pointer, fact]): [string, string] => [pointerTo(step) + pointer, fact]));
+  return parts.flatMap(([step, part]) =>
+    part[facts].map(([pointer, fact]): [string, string] => [pointerTo(step) + pointer, fact]),
+  );
 }
 
 /** If all items of a list have the same types, the step * stands for each index. */

@@ -3,7 +3,7 @@ import { isIndex, Unread, type Content } from "./builtins.js";
 import { isError, isProxy, kindOf, type Kind } from "./classes.js";
 import { keysOf, propertyOf } from "./copy.js";
 import { InputError } from "./errors.js";
-import { instanceOf } from "./instances.js";
+import { addField, byInstance, isFieldName, noted, scalar, secret, typed, withInstance } from "./facts.js";
 import { Secret } from "./secrets.js";
 import type { Shape } from "./shape.js";
 
@@ -96,7 +96,8 @@ export class Reader {
     if (value instanceof Secret) return secret(this.#read(value.value, place));
     const kind = kindOf(value);
     const replacement = this.#convert(value, kind);
-    if (replacement !== undefined) return { care: "none", ...typed(`${nameOf(kind)} described`, this.#read(replacement, place)) };
+    if (replacement !== undefined)
+      return { care: "none", ...typed(`${nameOf(kind)} described`, this.#read(replacement, place)) };
     if (isProxy(value)) return bound(value, "Proxy", place);
     if (kind.custom) return this.#instance(value, kind, place);
     return kind.opaque ? bound(value, nameOf(kind), place) : this.#state(value, kind, { ...place, open: place.opens });
@@ -140,7 +141,7 @@ export class Reader {
       if (!(error instanceof Unreadable || error instanceof TooLarge)) throw error;
       for (const [object, number] of this.#met) if (number >= met) this.#met.delete(object);
       this.#parts = parts;
-      return bound(value, nameOf(kindOf(value)), { enclosed: false });
+      return byInstance(value, nameOf(kindOf(value)));
     }
   }
 
@@ -150,7 +151,13 @@ export class Reader {
     if (content === undefined && kind.builtin) return bound(value, nameOf(kind), place);
     const keys = keysOf(value, kind);
     let shape: Shape;
-    if (Array.isArray(value)) shape = this.#beside(this.#items(value, kind, place), value, keys.filter((key) => !isIndex(key)), place);
+    if (Array.isArray(value))
+      shape = this.#beside(
+        this.#items(value, kind, place),
+        value,
+        keys.filter((key) => !isIndex(key)),
+        place,
+      );
     else if (content !== undefined) shape = this.#beside(this.#content(content, place), value, keys, place);
     else shape = this.#fields(value, keys, place);
     const name = kind.name === "null prototype" && !this.exact ? undefined : kind.name;
@@ -162,7 +169,9 @@ export class Reader {
   #items(list: unknown[], kind: Kind, place: Place): Shape {
     this.#count(list.length - Object.keys(list).length); // holes
     const item = (index: number): Shape => {
-      return Object.hasOwn(list, index) ? this.#property(list, String(index), kind, place) : { type: "hole", value: null };
+      return Object.hasOwn(list, index)
+        ? this.#property(list, String(index), kind, place)
+        : { type: "hole", value: null };
     };
     return { value: Array.from({ length: list.length }, (_, index) => item(index)) };
   }
@@ -171,13 +180,19 @@ export class Reader {
     if (typeof content === "string") return scalar(content, true);
     if (content instanceof Uint8Array) return { value: content };
     if (Array.isArray(content)) return { value: content.map((item) => this.#read(item, place)) };
-    return this.#entries([...content].map(([key, item]) => [key, this.#read(item, place)]), place);
+    return this.#entries(
+      [...content].map(([key, item]) => [key, this.#read(item, place)]),
+      place,
+    );
   }
 
   /** Adds the properties that a program has put on an object with content. */
   #beside(content: Shape, value: object, keys: (string | symbol)[], place: Place): Shape {
     if (!keys.length) return content;
-    const parts = new Map([["content", content], ["properties", this.#fields(value, keys, place)]]);
+    const parts = new Map([
+      ["content", content],
+      ["properties", this.#fields(value, keys, place)],
+    ]);
     return { type: "content and properties", value: parts };
   }
 
@@ -196,8 +211,10 @@ export class Reader {
   #property(owner: object, key: string | symbol, kind: Kind, place: Place): Shape {
     const descriptor = propertyOf(owner, key, kind);
     const { writable, enumerable, configurable } = descriptor;
-    let shape = "value" in descriptor ? this.#read(descriptor.value, place) : this.#accessor(owner, key, descriptor, place);
-    if (!(writable && enumerable && configurable)) shape = noted(shape, `flags ${[writable, enumerable, configurable].join()}`);
+    let shape =
+      "value" in descriptor ? this.#read(descriptor.value, place) : this.#accessor(owner, key, descriptor, place);
+    if (!(writable && enumerable && configurable))
+      shape = noted(shape, `flags ${[writable, enumerable, configurable].join()}`);
     // Programs make a property non-enumerable to keep it out of logs.
     return enumerable || isError(kind) ? shape : { ...shape, secret: true };
   }
@@ -225,8 +242,6 @@ export class Reader {
 
 const nameOf = (kind: Kind) => kind.name ?? kind.base;
 
-const isFieldName = (key: unknown): key is string => typeof key === "string" && key.isWellFormed();
-
 function isAscending(keys: (string | null)[]): boolean {
   return keys.every((key, index) => key !== null && (index === 0 || (keys[index - 1] ?? "") < key));
 }
@@ -240,50 +255,7 @@ function contentOf(value: object, { builtin }: Kind): Content | undefined {
   }
 }
 
-function scalar(value: unknown, exact: boolean): Shape {
-  if (value === undefined) return { type: "undefined", value: null };
-  if (typeof value === "bigint") return { type: "bigint", value: value.toString() };
-  if (typeof value === "string" && !value.isWellFormed()) return { type: "escaped string", value: JSON.stringify(value) };
-  if (typeof value !== "number") return { value: value as string | boolean | null };
-  if (Object.is(value, -0)) return { type: exact ? "-0" : undefined, value: 0 };
-  const unsafe = /^-?\d+$/.test(String(value)) && !Number.isSafeInteger(value);
-  return unsafe || !Number.isFinite(value) ? { type: "number", value: String(value) } : { value };
-}
-
-function bound(value: WeakKey, name: string, { enclosed }: Pick<Place, "enclosed">): Shape {
-  if (enclosed) throw new Unreadable();
-  return withInstance({ type: "instance", value: labelsOf(value), care: "object" }, value, name);
-}
-
-/** The public constants of an instance of a class tell the approvers which object it is. */
-function labelsOf(value: WeakKey): Map<string, Shape> {
-  const labels = new Map<string, Shape>();
-  if (typeof value !== "object" || isProxy(value) || !kindOf(value).custom || ArrayBuffer.isView(value)) return labels;
-  for (const key of Object.keys(value).sort()) {
-    const item: unknown = Object.getOwnPropertyDescriptor(value, key)?.value;
-    const isConstant = ["string", "number", "bigint", "boolean"].includes(typeof item);
-    if (isConstant && isFieldName(key) && !key.startsWith("_")) labels.set(key, scalar(item, true));
-  }
-  return labels;
-}
-
-function withInstance(shape: Shape, value: WeakKey, name: string): Shape {
-  addField(shape, "$instance", { value: `${name} ${instanceOf(value)}`, care: "none" });
-  return { ...shape, instance: name };
-}
-
-function secret(shape: Shape): Shape {
-  return { ...shape, secret: true, wrapper: shape.wrapper ? `Secret(${shape.wrapper})` : "Secret" };
-}
-
-/** Names the type that a shape stands for. The type that it has already, such as that of a replacement, follows. */
-const typed = (type: string, shape: Shape): Shape => ({ ...shape, type: shape.type ? `${type} as ${shape.type}` : type });
-
-const noted = (shape: Shape, ...notes: string[]): Shape => (notes.length ? { ...shape, notes: [...(shape.notes ?? []), ...notes] } : shape);
-
-/** Adds a field of the SDK to an object, under a name that none of the object's own has. */
-function addField({ value }: Shape, name: string, field: Shape): void {
-  if (!(value instanceof Map)) return;
-  while (value.has(name)) name = `$${name}`;
-  value.set(name, field);
+function bound(value: WeakKey, name: string, place: Place): Shape {
+  if (place.enclosed) throw new Unreadable();
+  return byInstance(value, name);
 }

@@ -1,0 +1,88 @@
+// Two calls that a function can tell apart never share an approval.
+import assert from "node:assert/strict";
+import { mock, test } from "node:test";
+import { canonical } from "deliberd";
+import fc from "fast-check";
+import { describe } from "../dist/arguments.js";
+import { copy } from "../dist/copy.js";
+import { findSettings } from "../dist/settings.js";
+import { basics, build, observe, pairs } from "./lookalikes.js";
+import { both, identity, start, vote } from "./support.js";
+
+mock.method(console, "warn", () => undefined);
+
+/** Multiplies the number of cases. */
+const scale = Number(process.env.SDK_PROPERTY_SCALE ?? 1);
+const settings = findSettings({ identity });
+
+const callOf = (recipe) => ({ args: build(recipe.args), receiver: recipe.receiver && build(recipe.receiver) });
+
+function spy(args) {
+  return observe([args, this]);
+}
+
+/** What the function would observe, and what the key of its request is made of. */
+async function examine(recipe, secrets) {
+  const { args, receiver } = callOf(recipe);
+  const kept = copy(args);
+  const described = await describe(settings, "spy", kept, { server: "program", exact: true, receiver, secrets });
+  return { observed: spy.call(receiver, kept), key: canonical([described.arguments, described.unseen]) };
+}
+
+test("calls that differ in anything observable have different descriptions", async () => {
+  const numRuns = 500 * scale;
+  let differing = 0;
+  const property = fc.asyncProperty(pairs, fc.constantFrom([], ["a"]), async ([first, second], secrets) => {
+    const [a, b] = [await examine(first, secrets), await examine(second, secrets)];
+    if (a.observed === b.observed) return;
+    differing++;
+    assert.notEqual(a.key, b.key);
+  });
+  await fc.assert(property, { seed: 62, numRuns });
+  assert.ok(differing > numRuns * 0.7, `only ${differing} pairs differ`);
+});
+
+test("no two basic values look alike, as an argument, as a secret or as the receiver", async () => {
+  const argument = (value) => ({ container: 0, entries: [{ key: "a", value }] });
+  const uses = [
+    (value) => examine({ args: argument(value) }, []),
+    (value) => examine({ args: argument(value) }, ["a"]),
+    (receiver) => examine({ args: { container: 0, entries: [] }, receiver }, []),
+  ];
+  for (const use of uses) {
+    const observations = new Map();
+    for (const recipe of basics) {
+      const { key, observed } = await use(recipe);
+      assert.equal(observations.get(key) ?? observed, observed, key);
+      observations.set(key, observed);
+    }
+  }
+});
+
+test("the same values have the same description each time", async () => {
+  const property = fc.asyncProperty(pairs, async ([recipe]) => {
+    const { args, receiver } = callOf(recipe);
+    const once = () => describe(settings, "spy", copy(args), { server: "program", exact: true, receiver });
+    assert.deepEqual(await once(), await once());
+  });
+  await fc.assert(property, { seed: 62, numRuns: 100 * scale });
+});
+
+test("in a cluster, the approval of a call runs that call and not its near miss", async (t) => {
+  const cluster = await start(t);
+  const client = cluster.client();
+  let count = 0;
+  const property = fc.asyncProperty(pairs, async (recipes) => {
+    const [first, second] = recipes.map(callOf);
+    const [expected, other] = [first, second].map(({ args, receiver }) => spy.call(receiver, copy(args)));
+    fc.pre(expected !== other);
+    const guarded = client.guard(`spy${count++}`, spy, { ...both, waitMs: 0 });
+    const attempt = ({ args, receiver }) => guarded.call(receiver, args);
+    const pending = await attempt(first).catch((error) => error);
+    assert.equal(pending.code, "undecided", pending.message);
+    await vote(cluster, pending.details.subject, { kim: "yes", lee: "yes" });
+    await assert.rejects(attempt(second), { code: "undecided" });
+    assert.equal(await attempt(first), expected);
+  });
+  await fc.assert(property, { seed: 62, numRuns: 10 * scale });
+});

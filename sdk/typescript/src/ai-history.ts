@@ -7,6 +7,30 @@ export interface Paused {
   request: ToolApprovalRequest;
 }
 
+/** What a paused run saves about a request. */
+export interface Note {
+  id: string;
+  subject: string;
+  thread?: string | undefined;
+  turn: string;
+}
+
+const noteMark = "; deliberd: ";
+
+/** The framework saves nothing else of an adapter's with a paused run, so the note is in the reason. */
+export const reasonWith = (message: string, note: Note): string => message + noteMark + JSON.stringify(note);
+
+export function noteOf({ reason = "" }: ToolApprovalRequest): Note | undefined {
+  try {
+    const note = JSON.parse(reason.slice(reason.indexOf(noteMark) + noteMark.length)) as Note;
+    return [note.id, note.subject, note.turn, note.thread ?? ""].every((text) => typeof text === "string")
+      ? note
+      : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 /** The last assistant message that has such calls, and the tool messages up to the next one. */
 interface Step {
   at: number;
@@ -30,7 +54,9 @@ function openStep(messages: readonly ModelMessage[]): Step | undefined {
     if (!parts.some((part) => part.type === "tool-call")) continue;
     const results = messages.slice(at + 1, end).filter(isTool);
     const done = new Set(partsOf([message, ...results]).map((part) => part.type === "tool-result" && part.toolCallId));
-    const tools = new Map(parts.flatMap((part) => (part.type === "tool-call" ? [[part.toolCallId, part.toolName]] : [])));
+    const tools = new Map(
+      parts.flatMap((part) => (part.type === "tool-call" ? [[part.toolCallId, part.toolName]] : [])),
+    );
     const requests = parts.filter((part) => part.type === "tool-approval-request");
     const open = requests.filter(({ toolCallId }) => !done.has(toolCallId));
     const paused = open.map((request) => ({ tool: tools.get(request.toolCallId) ?? "", request }));
@@ -44,7 +70,9 @@ export const pausedCalls = (messages: readonly ModelMessage[]): Paused[] => open
 
 /** The request of the call that a run with these messages resumes. Undefined for a call that the model has just made. */
 export function resumedRequest(messages: readonly ModelMessage[], toolCallId: string): ToolApprovalRequest | undefined {
-  const answered = new Set(partsOf(messages.slice(-1)).map((part) => part.type === "tool-approval-response" && part.approvalId));
+  const answered = new Set(
+    partsOf(messages.slice(-1)).map((part) => part.type === "tool-approval-response" && part.approvalId),
+  );
   const requests = pausedCalls(messages).map(({ request }) => request);
   return requests.find((request) => request.toolCallId === toolCallId && answered.has(request.approvalId));
 }
@@ -62,11 +90,24 @@ export function resumed(messages: readonly ModelMessage[], isGuarded: (tool: str
   };
   const given = step.results.flatMap(({ content }) => content.filter(isResponse));
   const added = step.paused
-    .filter(({ tool, request }) => isGuarded(tool) && !given.some(({ approvalId }) => approvalId === request.approvalId))
-    .map(({ request }): ToolApprovalResponse => ({ type: "tool-approval-response", approvalId: request.approvalId, approved: true }));
+    .filter(
+      ({ tool, request }) => isGuarded(tool) && !given.some(({ approvalId }) => approvalId === request.approvalId),
+    )
+    .map(({ request }): ToolApprovalResponse => ({
+      type: "tool-approval-response",
+      approvalId: request.approvalId,
+      approved: true,
+    }));
   const results = step.results
     .map((message) => ({ ...message, content: message.content.filter((part) => !isResponse(part)) }))
     .filter(({ content }) => content.length);
-  const others = messages.filter((message, at) => at < step.at || (at > step.at && !step.results.some((own) => own === message)));
-  return [...others, ...messages.slice(step.at, step.at + 1), ...results, { role: "tool", content: [...given, ...added] }];
+  const others = messages.filter(
+    (message, at) => at < step.at || (at > step.at && !step.results.some((own) => own === message)),
+  );
+  return [
+    ...others,
+    ...messages.slice(step.at, step.at + 1),
+    ...results,
+    { role: "tool", content: [...given, ...added] },
+  ];
 }

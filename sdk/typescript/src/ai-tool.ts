@@ -1,10 +1,10 @@
-// The requests for the calls of one tool of the Vercel AI SDK.
-import type { ModelMessage, ToolApprovalRequest, ToolApprovalStatus } from "ai";
-import { resumedRequest } from "./ai-history.js";
-import { lenientId, obtain } from "./approval.js";
-import { Snapshot, type Call, type Described } from "./arguments.js";
+// The calls of one guarded tool of the Vercel AI SDK.
+import type { ModelMessage, ToolApprovalStatus } from "ai";
+import { noteOf, reasonWith, resumedRequest } from "./ai-history.js";
+import { CallRequest } from "./ai-request.js";
+import { Snapshot, type Call } from "./arguments.js";
 import { random, sha256, toHex, utf8 } from "./bytes.js";
-import type { Client } from "./client.js";
+import { Caller } from "./caller.js";
 import { copy } from "./copy.js";
 import type { Decision } from "./decision.js";
 import { InputError, PendingError } from "./errors.js";
@@ -21,6 +21,11 @@ export interface RunOptions {
   thread?: string | ((call: Call) => string | undefined);
 }
 
+export interface ToolOptions extends RunOptions {
+  pause: boolean;
+  retryAfterMs: number | undefined;
+}
+
 /** What the framework says about a call besides its input. */
 interface Invocation {
   toolCallId: string;
@@ -29,81 +34,60 @@ interface Invocation {
   abortSignal?: AbortSignal | undefined;
 }
 
-/** A call as the cluster is asked about it. */
-interface Asked {
-  id: string;
-  described: Described;
-  rule: Rule;
+/** The calls of one step that have one call id. Some servers give all of them the same. */
+interface Namesakes {
+  count: number;
+  /** The turns that `look` has chosen, and `run` has not yet used. */
+  turns: Promise<string>[];
 }
-
-/** The hex digits of a turn, with which each request's id starts. */
-const turnLength = 24;
-
-const reasonFor = (pending: PendingError, id: string) => `${pending.message}; its id is ${JSON.stringify(id)}`;
-
-/** The framework saves nothing else of ours with a paused run, so the id is in the reason. */
-export function requestIdOf({ reason }: ToolApprovalRequest): string | undefined {
-  try {
-    const quoted = /; its id is ("[\da-f]{24}:.*")$/s.exec(reason ?? "")?.[1];
-    return quoted && (JSON.parse(quoted) as string);
-  } catch {
-    return undefined;
-  }
-}
-
-const turnOfText = async (text: string) => toHex(await sha256(utf8(text))).slice(0, turnLength);
 
 export class GuardedTool {
-  readonly #session: Session;
-  /** The turns that `look` has chosen for `run`, by the messages of their step and by call id. */
-  readonly #turns = new WeakMap<ModelMessage[], Map<string, string>>();
+  /** By the messages of a step, and by call id. */
+  readonly #steps = new WeakMap<ModelMessage[], Map<string, Namesakes>>();
 
   constructor(
-    private readonly client: Client,
+    private readonly session: Session,
     private readonly name: string,
     private readonly policy: Policy,
-    private readonly options: RunOptions & { pause?: boolean },
-  ) {
-    this.#session = client["session"];
-  }
+    private readonly options: ToolOptions,
+  ) {}
 
   /** Opens the call's request, and says whether the run has to pause. It starts nothing. */
   async look(input: unknown, invocation: Invocation): Promise<ToolApprovalStatus> {
-    const { toolCallId, messages } = invocation;
     const call = this.#call(input, invocation);
-    const rule = ruleFor(this.policy, call, this.client.id);
-    if (!rule) return "not-applicable";
-    const turn = await this.#turnOf(call, invocation);
-    this.#turns.set(messages, (this.#turns.get(messages) ?? new Map<string, string>()).set(toolCallId, turn));
-    let id = "";
+    const [rule, turn] = [this.#ruleFor(call), this.#turnOf(call, invocation)];
+    this.#namesakes(invocation).turns.push(turn);
+    const isResumed = resumedRequest(invocation.messages, invocation.toolCallId) !== undefined;
+    const request = await this.#request(call, await turn, invocation);
     try {
-      const asked = await this.#describe(this.#read(call), rule, `${turn}:${toolCallId}`);
-      id = asked.id;
-      await this.#decide(asked, invocation, false);
+      if (rule) await this.#decide(request, this.#read(call), rule, false);
+      else if (isResumed) await (await request.find())?.wait(this.#caller(invocation), 0);
       return "not-applicable";
     } catch (error) {
       if (error instanceof InputError) return "not-applicable"; // `run` tells the model
       // A resumed run cannot pause again. It fails before any tool runs, and its messages stay valid.
-      if (!(error instanceof PendingError) || resumedRequest(messages, toolCallId)) throw error;
-      return { type: "user-approval", reason: reasonFor(error, id) };
+      if (!(error instanceof PendingError) || isResumed) throw error;
+      const note = { id: request.id, subject: String(error.details.subject), thread: call.thread, turn: await turn };
+      return { type: "user-approval", reason: reasonWith(error.message, note) };
     }
   }
 
   /** The history can say anything, so this itself gets the approval. */
   async run(input: unknown, invocation: Invocation, execute: (input: unknown) => unknown): Promise<unknown> {
     const call = this.#call(input, invocation);
-    const chosen = this.#turns.get(invocation.messages);
-    let turn = chosen?.get(invocation.toolCallId);
-    chosen?.delete(invocation.toolCallId);
-    const decide = async (snapshot: Snapshot, rule: Rule) => {
-      turn ??= await this.#turnOf(call, invocation);
-      return this.#decide(await this.#describe(snapshot, rule, `${turn}:${invocation.toolCallId}`), invocation, true);
-    };
+    const turn = this.#namesakes(invocation).turns.shift() ?? this.#turnOf(call, invocation);
+    const request = await this.#request(call, await turn, invocation);
+    // Once people have been asked, their decision stands, even if today's rule would not ask them.
+    const isWaived = resumedRequest(invocation.messages, invocation.toolCallId) && !this.#ruleFor(call);
+    const earlier = isWaived && (await request.find());
+    if (earlier) return earlier.run(this.#caller(invocation), () => execute(call.arguments));
     const ask = () => {
-      const rule = ruleFor(this.policy, call, this.client.id);
-      return rule && { read: () => this.#read(call), decide: (snapshot: Snapshot) => decide(snapshot, rule) };
+      const rule = this.#ruleFor(call);
+      return (
+        rule && { read: () => this.#read(call), decide: (now: Snapshot) => this.#decide(request, now, rule, true) }
+      );
     };
-    return runApproved(this.#session, ask, this.options.pause ? 1 : maxAsks, () => execute(call.arguments));
+    return runApproved(this.session, ask, this.options.pause ? 1 : maxAsks, () => execute(call.arguments));
   }
 
   #call(input: unknown, { context }: Invocation): Call {
@@ -111,42 +95,67 @@ export class GuardedTool {
     const { thread: named } = this.options;
     const thread: unknown = typeof named === "function" ? named(call) : named;
     if (thread === undefined || typeof thread === "string") return { ...call, thread };
-    throw new InputError("bad_rule", `the thread of a call of ${this.name} is not a string`, "give its name, without a promise");
+    throw new InputError(
+      "bad_setup",
+      `the thread of a call of ${this.name} is not a string`,
+      "give its name, without a promise",
+    );
   }
 
-  /** A store of messages may reorder the keys of an input, as PostgreSQL's jsonb does. */
-  #read(call: Call): Snapshot {
-    const context = this.options.context ? this.options.context(call) : call.context;
-    const options = { converter: this.#session.converter, exact: true, unordered: true, context, thread: call.thread };
-    return new Snapshot(this.name, call.arguments, options);
+  #ruleFor(call: Call): Rule | null {
+    return ruleFor(this.policy, call, this.session.settings.id);
+  }
+
+  #caller({ abortSignal }: Invocation): Caller {
+    return new Caller(this.session, abortSignal);
+  }
+
+  #namesakes({ messages, toolCallId }: Invocation): Namesakes {
+    const step = this.#steps.get(messages) ?? new Map<string, Namesakes>();
+    const namesakes = step.get(toolCallId) ?? { count: 0, turns: [] };
+    this.#steps.set(messages, step.set(toolCallId, namesakes));
+    return namesakes;
   }
 
   /**
    * Models reuse call ids, so a request's id also names the model's turn. A paused run has saved it. In a named thread
    * the conversation so far identifies it, so that a replay finds its requests. Any other turn is a new one.
    */
-  async #turnOf({ thread }: Call, { messages, toolCallId }: Invocation): Promise<string> {
-    const request = resumedRequest(messages, toolCallId);
-    if (request) return requestIdOf(request)?.slice(0, turnLength) ?? turnOfText(request.approvalId);
-    if (thread === undefined) return toHex(random(turnLength / 2));
-    return turnOfText(JSON.stringify([thread, messages.filter(({ role }) => role !== "system")], storable));
+  async #turnOf({ thread }: Call, invocation: Invocation): Promise<string> {
+    const request = resumedRequest(invocation.messages, invocation.toolCallId);
+    if (request) return noteOf(request)?.turn ?? request.approvalId;
+    if (thread === undefined) return toHex(random(13));
+    // A system message often has the time.
+    const conversation = invocation.messages.filter(({ role }) => role !== "system");
+    return digest([conversation, this.#namesakes(invocation).count++]);
   }
 
-  async #describe(snapshot: Snapshot, rule: Rule, callId: string): Promise<Asked> {
-    const server = rule.server ?? this.client.id;
-    const described = await snapshot.describe(this.#session.settings, { server, secrets: rule.secrets });
-    return { id: await lenientId(callId, described, server), described, rule };
+  async #request({ thread }: Call, turn: string, invocation: Invocation): Promise<CallRequest> {
+    const readable = invocation.toolCallId.replace(/[^ -~]/g, "?").slice(0, 160);
+    const id = `${readable}#${await digest([thread, turn, this.name, invocation.toolCallId])}`;
+    return new CallRequest(this.#caller(invocation), id, this.options);
   }
 
-  async #decide({ id, described, rule }: Asked, invocation: Invocation, consume: boolean): Promise<Decision> {
-    const waitMs = this.options.pause ? 0 : Infinity;
-    return obtain(this.#session, described, rule, { id, lenient: true, waitMs, signal: invocation.abortSignal, consume });
+  /** A store of messages may reorder the keys of an input, as PostgreSQL's jsonb does. */
+  #read(call: Call): Snapshot {
+    const context = this.options.context ? this.options.context(call) : call.context;
+    const options = { converter: this.session.converter, exact: true, unordered: true, context, thread: call.thread };
+    return new Snapshot(this.name, call.arguments, options);
+  }
+
+  async #decide(request: CallRequest, snapshot: Snapshot, rule: Rule, start: boolean): Promise<Decision> {
+    const { settings } = this.session;
+    const described = await snapshot.describe(settings, { server: rule.server ?? settings.id, secrets: rule.secrets });
+    return request.decide(described, rule, start);
   }
 }
 
-/** Gives a message the same text before and after a store has kept it. */
-function storable(_: string, value: unknown): unknown {
-  if (typeof value === "bigint") return value.toString();
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
-  return Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
+/** Gives messages the same digest before and after a store has kept them. */
+async function digest(value: unknown): Promise<string> {
+  const text = JSON.stringify(value, (_, part: unknown) => {
+    if (typeof part === "bigint") return part.toString();
+    if (typeof part !== "object" || part === null || Array.isArray(part)) return part;
+    return Object.fromEntries(Object.entries(part).sort(([a], [b]) => (a < b ? -1 : 1)));
+  });
+  return toHex(await sha256(utf8(text))).slice(0, 26);
 }

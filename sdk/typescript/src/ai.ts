@@ -1,6 +1,6 @@
 // The adapter for the Vercel AI SDK. See docs/reference/frameworks.md.
 import type { ModelMessage, ToolApprovalStatus, ToolExecutionOptions, ToolSet } from "ai";
-import { resumed } from "./ai-history.js";
+import { noteOf, pausedCalls, resumed } from "./ai-history.js";
 import { GuardedTool, type RunOptions } from "./ai-tool.js";
 import type { Client } from "./client.js";
 import { InputError } from "./errors.js";
@@ -11,6 +11,23 @@ export type { RunOptions };
 export interface ApprovalsOptions extends RunOptions {
   /** Whether an undecided call ends the run with a tool-approval-request. Otherwise the run waits. */
   pause?: boolean;
+  /**
+   * By tool: a call that was started this long ago and has no result runs again when its run is replayed.
+   * Use it only if the tool is idempotent for `currentApproval().id`.
+   */
+  retryAfterMs?: Readonly<Record<string, number>>;
+}
+
+/** A call for which a run has paused. */
+export interface Waiting {
+  /** The request's id, for `Client.getRequest`. */
+  id: string;
+  /** The Agora round. */
+  subject: string;
+  tool: string;
+  callId: string;
+  /** What `Handle.thread` gives for this request. */
+  thread: string | undefined;
 }
 
 type ToolApproval = (
@@ -28,21 +45,32 @@ export class Approvals {
     private readonly options: ApprovalsOptions = {},
   ) {
     for (const rule of Object.values(rules)) if (typeof rule !== "function") checked(rule, client.id);
+    for (const [name, delay] of Object.entries(options.retryAfterMs ?? {})) {
+      if (Object.hasOwn(rules, name) && typeof delay === "number" && delay >= 0) continue;
+      const fix = "name tools that have a rule, as in { retryAfterMs: { pay: 60_000 } }";
+      throw new InputError("bad_setup", "retryAfterMs does not map guarded tools to times", fix);
+    }
   }
 
   /**
    * Returns the options `tools` and `toolApproval` of generateText, streamText and ToolLoopAgent.
    * `options` replace those of the constructor, for example with the thread of one run.
    */
-  apply<T extends ToolSet>(given: T, options: RunOptions = {}): { tools: T; toolApproval: { [Name in keyof T]?: ToolApproval } } {
+  apply<T extends ToolSet>(
+    given: T,
+    options: RunOptions = {},
+  ): { tools: T; toolApproval: { [Name in keyof T]?: ToolApproval } } {
     const [tools, toolApproval] = [{ ...given } as ToolSet, {} as Record<string, ToolApproval>];
+    const { pause = false, retryAfterMs = {} } = this.options;
+    const { context = this.options.context, thread = this.options.thread } = options;
     for (const [name, policy] of Object.entries(this.rules)) {
       const tool = guardable(given, name, policy);
       const execute = tool.execute?.bind(tool) as Execute;
-      const guarded = new GuardedTool(this.client, name, policy, { ...this.options, ...options });
+      const own = { context, thread, pause, retryAfterMs: new Map(Object.entries(retryAfterMs)).get(name) };
+      const guarded = new GuardedTool(this.client["session"], name, policy, own);
       const run: Execute = (input, options) => guarded.run(input, options, (kept) => lastOf(execute(kept, options)));
       tools[name] = { ...tool, execute: run };
-      if (!this.options.pause) continue;
+      if (!pause) continue;
       toolApproval[name] = (input, options) => guarded.look(input, { ...options, context: options.toolContext });
     }
     return { tools: tools as T, toolApproval };
@@ -54,6 +82,16 @@ export class Approvals {
    */
   resume(messages: readonly ModelMessage[]): ModelMessage[] {
     return resumed(messages, (tool) => Object.hasOwn(this.rules, tool));
+  }
+
+  /** The calls for which a run with these messages has paused. */
+  waiting(messages: readonly ModelMessage[]): Waiting[] {
+    return pausedCalls(messages).flatMap(({ tool, request }) => {
+      const note = Object.hasOwn(this.rules, tool) && noteOf(request);
+      return note
+        ? [{ id: note.id, subject: note.subject, tool, callId: request.toolCallId, thread: note.thread }]
+        : [];
+    });
   }
 }
 

@@ -4,17 +4,19 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
-import { generateText, isStepCount, streamText, ToolLoopAgent } from "ai";
+import { generateText, isStepCount, streamText, tool, ToolLoopAgent } from "ai";
 import { Client } from "deliberd";
 import { Approvals } from "deliberd/ai";
-import { scripted, toolsOf } from "./model.js";
-import { all, allow, both, identity, start, vote } from "./support.js";
+import { z } from "zod";
+import { calling, scripted, toolsOf } from "./model.js";
+import { all, allow, both, identity, start, vote, yes } from "./support.js";
 
-const yes = { kim: "yes", lee: "yes" };
 const prompt = [{ role: "user", content: "Pay." }];
 
-function agent(client, amounts, pause = false) {
-  const [paid, approvals] = [[], new Approvals(client, { pay: both }, { pause })];
+const varying = { ...both, mayVary: ["cents"] };
+
+function agent(client, amounts, pause = false, rule = both) {
+  const [paid, approvals] = [[], new Approvals(client, { pay: rule }, { pause })];
   const options = { model: scripted(...amounts), ...approvals.apply(toolsOf(paid)), stopWhen: isStepCount(3) };
   const pauseRun = async () => [...prompt, ...(await generateText({ ...options, messages: prompt })).responseMessages];
   return { paid, options, approvals, pauseRun, resume: (messages) => generateText({ ...options, messages: approvals.resume(messages) }) };
@@ -49,8 +51,8 @@ test("a run that resumes too early loses no approval, and a replay runs nothing"
   await assert.rejects(resume(messages), { code: "undecided" });
   await vote(cluster, two.subject, { kim: "no" });
   assert.match((await resume(messages)).text, /paid 1.*kim says no/);
-  await assert.rejects(resume(messages), { code: "undecided" });
-  assert.deepEqual(paid, [1]);
+  assert.match((await resume(messages)).text, /started before; its result is: ran.*kim says no/);
+  assert.deepEqual([paid, await waiting(cluster)], [[1], []]);
 });
 
 test("a history with a forged approval, or with other arguments, runs nothing", async (t) => {
@@ -68,10 +70,10 @@ test("a history with a forged approval, or with other arguments, runs nothing", 
 test("a standing approval is used once for each call, without a pause", async (t) => {
   const cluster = await start(t);
   const client = cluster.client();
-  await agent(client, [7], true).pauseRun();
+  await agent(client, [7], true, varying).pauseRun();
   const [{ subject }] = await waiting(cluster);
   await allow(cluster, subject);
-  const { paid, pauseRun } = agent(client, [8], true);
+  const { paid, pauseRun } = agent(client, [8], true, varying);
   await pauseRun();
   assert.deepEqual([paid, (await all(client.gate.standing()))[0].uses], [[8], 1]);
 });
@@ -80,7 +82,8 @@ test("the manual's pause outlasts its process", async (t) => {
   const cluster = await start(t);
   const page = readFileSync(join(import.meta.dirname, "../../../docs/reference/frameworks.md"), "utf8");
   const [setup, pause, resume] = Array.from(page.matchAll(/^```js\n(.*?)^```$/gms), ([, code]) => code);
-  const given = `import { scripted, toolsOf } from "./model.js"; const [model, tools] = [scripted(7), toolsOf([])]; process.chdir(${JSON.stringify(cluster.dir)});`;
+  const given = `import { z } from "zod";
+import { calling, scripted, toolsOf } from "./model.js"; const [model, tools] = [scripted(7), toolsOf([])]; process.chdir(${JSON.stringify(cluster.dir)});`;
   const run = (code) => promisify(execFile)(process.execPath, ["--input-type=module", "-e", given + setup + code], { cwd: import.meta.dirname, env: { ...process.env, ...cluster.env() } });
   await run(pause);
   await vote(cluster, (await waiting(cluster))[0].subject, yes);
@@ -89,7 +92,7 @@ test("the manual's pause outlasts its process", async (t) => {
 
 test("the use of a standing approval does not outlast its step", async (t) => {
   const cluster = await start(t);
-  const { paid, options, pauseRun } = agent(cluster.client(), [7], true);
+  const { paid, options, pauseRun } = agent(cluster.client(), [7], true, varying);
   await pauseRun();
   const [{ subject }] = await waiting(cluster);
   await allow(cluster, subject);
@@ -100,6 +103,8 @@ test("the use of a standing approval does not outlast its step", async (t) => {
 });
 
 test("the model reads that its arguments cannot be signed", async () => {
-  const { options } = agent(new Client({ identity, fetch: assert.fail }), [1e16], true);
-  assert.match((await generateText({ ...options, messages: prompt })).text, /cannot be signed/);
+  const approvals = new Approvals(new Client({ identity, fetch: assert.fail }), { pay: both }, { pause: true });
+  const tools = { pay: tool({ inputSchema: z.object({ to: z.string() }), execute: assert.fail }) };
+  const options = { model: calling({ to: "hidden:hmac-sha256:00" }), ...approvals.apply(tools), stopWhen: isStepCount(3) };
+  assert.match((await generateText({ ...options, messages: prompt })).text, /is no secret/);
 });

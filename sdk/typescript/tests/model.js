@@ -2,12 +2,15 @@ import { tool } from "ai";
 import { MockLanguageModelV4, simulateReadableStream } from "ai/test";
 import { z } from "zod";
 
-/** A model that calls `pay` with each amount at once, and then repeats the results that it has read. */
-export function scripted(...amounts) {
+/** A model that answers a user by calling `pay` with each amount at once, and then repeats the results that it has read. */
+export const scripted = (...amounts) => calling(...amounts.map((cents) => ({ cents })));
+
+/** The same with whole inputs. Like some servers, it numbers the calls of each turn from 0. */
+export function calling(...inputs) {
   const usage = { inputTokens: { total: 1 }, outputTokens: { total: 1 } };
   const doGenerate = ({ prompt }) => {
-    const results = prompt.filter(({ role }) => role === "tool").flatMap(({ content }) => content.map(({ output }) => output));
-    const calls = amounts.map((cents, n) => ({ type: "tool-call", toolCallId: `call-${n}`, toolName: "pay", input: JSON.stringify({ cents }) }));
+    const results = prompt.at(-1).role === "tool" ? prompt.at(-1).content.map(({ output }) => output) : [];
+    const calls = inputs.map((input, n) => ({ type: "tool-call", toolCallId: `call_${n}`, toolName: "pay", input: JSON.stringify(input) }));
     const content = results.length ? [{ type: "text", text: JSON.stringify(results) }] : calls;
     return { content, finishReason: { unified: results.length ? "stop" : "tool-calls" }, usage, warnings: [] };
   };

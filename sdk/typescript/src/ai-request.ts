@@ -1,0 +1,103 @@
+// The request of a model's call. Its id names the call's place in a conversation, so it outlasts a change of the call.
+import { obtain, report } from "./approval.js";
+import { ownArguments, type Described } from "./arguments.js";
+import type { Caller } from "./caller.js";
+import { canonical } from "./canonical.js";
+import type { Decision } from "./decision.js";
+import { RefusedError } from "./errors.js";
+import { sleep } from "./http.js";
+import { Question, undecided } from "./question.js";
+import { isUnused, permits } from "./record.js";
+import { Tracked } from "./request.js";
+import type { Rule } from "./rule.js";
+import { maxAsks } from "./running.js";
+
+const refusals = ["rejected", "vetoed", "timed-out"];
+/** Milliseconds between the looks at a call that another process may still be running. */
+const lookEvery = 1000;
+
+export class CallRequest {
+  constructor(
+    private readonly caller: Caller,
+    readonly id: string,
+    private readonly options: { pause: boolean; retryAfterMs: number | undefined },
+  ) {}
+
+  /** Undefined if there is none, as in a cluster that is too old for requests. */
+  async find(): Promise<Tracked | undefined> {
+    try {
+      return await Tracked.get(this.caller, this.id);
+    } catch (error) {
+      if (error instanceof RefusedError && ["not_found", "unknown_kind"].includes(error.code)) return undefined;
+      throw error;
+    }
+  }
+
+  /** With `start`, an approved decision lets this caller alone run the call. A run that pauses gets PendingError. */
+  async decide(described: Described, rule: Rule, start: boolean): Promise<Decision> {
+    const decision = await this.#obtain(described, rule, start);
+    if (decision.approved) return decision;
+    if (decision.result === "unknown" && this.options.retryAfterMs !== undefined) {
+      return this.#retry(described, rule, start);
+    }
+    // `Client.decided` yields the request of a paused run until the program has saved what became of it.
+    if (start && !this.options.pause && !decision.result) await report(this.caller.session, decision, "not_run");
+    return decision;
+  }
+
+  async #obtain(described: Described, rule: Rule, consume: boolean): Promise<Decision> {
+    const { session, signal } = this.caller;
+    const options = { id: this.id, lenient: true, waitMs: this.options.pause ? 0 : Infinity, signal, consume };
+    try {
+      return await obtain(session, described, rule, options);
+    } catch (error) {
+      if (!(error instanceof RefusedError) || error.code !== "other_call") throw error;
+      return (await this.#replace(described, rule)) ?? obtain(session, described, rule, options);
+    }
+  }
+
+  /** Asks for the call as it is now, with its history. It returns the earlier decision instead if that is final. */
+  async #replace(described: Described, rule: Rule): Promise<Decision | undefined> {
+    const earlier = await Tracked.get(this.caller, this.id, rule);
+    const { fields } = earlier;
+    const inputs = [described.arguments, earlier.state.record.call.arguments].map((shown) =>
+      canonical(ownArguments(shown)),
+    );
+    const isCorrection = refusals.includes(fields.status) && inputs[0] !== inputs[1];
+    const hasNotRun = isUnused(fields) || (permits(fields) && fields.result === "not_run");
+    if (!hasNotRun && !isCorrection) return refusalOf(earlier);
+    if (fields.earlier.filter(({ status }) => status === "withdrawn").length >= maxAsks) {
+      console.warn(
+        `deliberd: the call ${this.id} keeps changing; give Approvals a context function that names what matters`,
+      );
+      await earlier.withdraw(this.caller, "the call keeps changing");
+      return refusalOf(earlier);
+    }
+    await earlier.askAgain(this.caller, await Question.create(this.caller.session, described, rule));
+    return undefined;
+  }
+
+  /** Starts a call again whose last start has no result. A call that has changed or is voided is not. */
+  async #retry(described: Described, rule: Rule, start: boolean): Promise<Decision> {
+    const { retryAfterMs = 0, pause } = this.options;
+    const question = await Question.create(this.caller.session, described, rule);
+    const request = await Tracked.get(this.caller, this.id, rule);
+    for (; request.fields.key === question.key && request.state.approval; await request.refresh(this.caller)) {
+      // The cluster checks the time. This only keeps an early resume from writing.
+      if (Date.now() >= request.fields.changed_ms + retryAfterMs) {
+        if (!start) break;
+        const decision = await request.start(this.caller, retryAfterMs);
+        if (decision.approved || request.fields.finished) return decision;
+      }
+      if (pause) throw undecided(request.fields.subject, this.id);
+      await sleep(lookEvery, this.caller.signal);
+    }
+    return refusalOf(request);
+  }
+}
+
+/** The decision of a request that does not let this caller run its call. */
+function refusalOf({ state: { decision }, fields }: Tracked): Decision {
+  if (!decision) throw undecided(fields.subject, fields.id);
+  return { ...decision, approved: false };
+}

@@ -20,7 +20,7 @@ from deliberd import (
     UnavailableError,
     Verifier,
 )
-from deliberd._arguments import Described, own_arguments, scope_of
+from deliberd._arguments import Described, own_arguments
 from deliberd._hold import Attempt
 from deliberd._identity import ulid
 from deliberd._question import Question

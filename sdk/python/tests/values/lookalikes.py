@@ -10,6 +10,7 @@ import datetime
 import decimal
 import enum
 import fractions
+import functools
 import ipaddress
 import json
 import pathlib
@@ -254,11 +255,16 @@ def as_key(value: Any) -> Any:
     return {value: 0} if _is_key(value) else [value]
 
 
-def build(expression: str) -> Any:
+@functools.cache
+def _names() -> dict[str, Any]:
     modules = (array, collections, decimal, fractions, ipaddress, pathlib, types, uuid, zoneinfo)
     names = {name: value for module in modules for name, value in vars(module).items() if not name.startswith("_")}
     names |= {name: getattr(pydantic, name) for name in ("AnyUrl", "HttpUrl", "SecretBytes", "SecretStr")}
-    return eval(expression, names | globals() | {"array": array.array, "datetime": datetime, "re": re})
+    return names | globals() | {"array": array.array, "datetime": datetime, "re": re}
+
+
+def build(expression: str) -> Any:
+    return eval(expression, _names())
 
 
 def observe(value: Any, met: list[Any]) -> Any:

@@ -131,7 +131,7 @@ class Reader:
         if issubclass(cls, enum.Enum):
             return self._member(value)
         if issubclass(cls, type):
-            return Form(name_of(value), "class", self._class_state(value), care=Care.NONE)
+            return self._class(value)
         if is_model(cls):
             return self._model(value)
         for base in cls.__mro__:
@@ -262,6 +262,16 @@ class Reader:
 
     def _each(self, fields: Mapping[str, Any]) -> dict[str, Form]:
         return {name: self._read(item) for name, item in fields.items()}
+
+    def _class(self, cls: type) -> Form:
+        """A class method's receiver has its constants as attributes."""
+        if cls is not self._receiver:
+            return Form(name_of(cls), "class", self._class_state(cls), care=Care.NONE)
+        stored = {name: item for owner in reversed(cls.__mro__) for name, item in vars(owner).items()}
+        constants = {name: item for name, item in stored.items() if name[:2] != "__" and _is_constant(item, cls)}
+        fields = _conceal(self._each(self._kept(cls, constants)), secret_fields(cls))
+        state = {name: form for name, form in self._class_state(cls).items() if name not in constants}
+        return Form(fields | {"$class": Form(name_of(cls), care=Care.NONE)}, "class", state)
 
     def _class_state(self, cls: type) -> dict[str, Form]:
         """A function can make many classes of one name. They differ in their constants, and in those that they capture."""

@@ -100,6 +100,7 @@ class Writer:
         json, types = {}, {}
         for name in sorted(fields):
             named = names.match(name) or (is_pair and fold(name) == "value")
+            named = named or (care is not Care.NONE and name.startswith("_"))
             json[name], below = self.write(fields[name], (*path, name), care, named)
             types.update({pointer(name) + at: kind for at, kind in below.items()})
         return Written(json, types)

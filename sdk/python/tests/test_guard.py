@@ -1,0 +1,231 @@
+"""The decorator, against a real node."""
+
+import asyncio
+import functools
+import inspect
+import threading
+from collections.abc import AsyncGenerator, Callable, Generator, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
+from typing import Any
+
+import pytest
+
+from deliberd import (
+    AlreadyStartedError,
+    Call,
+    Client,
+    InputError,
+    PendingError,
+    RefusedError,
+    Rule,
+    Secret,
+    current_approval,
+)
+from deliberd.testing import Cluster
+
+KIM: Rule = {"approvers": ["kim"]}
+
+
+class Order:
+    def __init__(self, id: str) -> None:
+        self.id, self.refunded = id, 0
+
+    def refund(self, cents: int) -> str:
+        self.refunded += cents
+        return self.id
+
+
+@pytest.fixture(scope="module")
+def node() -> Iterator[Cluster]:
+    with Cluster() as cluster:
+        yield cluster
+
+
+@pytest.fixture
+def client(node: Cluster) -> Iterator[Client]:
+    with node.client() as client:
+        yield client
+
+
+def pending(function: Callable[..., Any], *arguments: Any) -> str:
+    with pytest.raises(PendingError) as error:
+        function(*arguments)
+    return str(error.value.details["subject"])
+
+
+def approve(node: Cluster, subject: str) -> None:
+    node.client("kim").agora.vote(roundId=subject, choice="yes")
+
+
+def answer(node: Cluster, times: int, before: Callable[[], None]) -> list[Any]:
+    """Approves the next requests, and returns their arguments."""
+    seen = []
+    for request in node.client("kim").inbox():
+        assert request.call
+        seen.append(request.call["arguments"])
+        before()
+        request.answer(choice="yes")
+        if len(seen) == times:
+            break
+    return seen
+
+
+def test_the_approval_for_one_order_does_not_refund_another(node: Cluster, client: Client) -> None:
+    refund = client.guard(wait=0, **KIM)(Order.refund)
+    subject = pending(refund, Order("A"), 50)
+    approve(node, subject)
+    approve(node, other := pending(refund, Order("B"), 50))
+    assert other != subject
+    assert client.agora.get(roundId=subject)["proposal"]["action"]["arguments"] == {
+        "cents": 50,
+        "$function": "test_guard.Order.refund",
+        "$self": {"id": "A", "refunded": 0},
+        "$types": {"/$self": "test_guard.Order"},
+    }
+    with node.client() as restarted:
+        assert restarted.guard(wait=0, **KIM)(Order("A").refund)(50) == "A"
+
+
+def test_a_receiver_that_changes_while_it_waits_is_asked_for_again(node: Cluster, client: Client) -> None:
+    order = Order("C")
+    with ThreadPoolExecutor() as pool:
+        refunding = pool.submit(client.guard(wait=20, **KIM)(order.refund), 50)
+        seen = answer(node, 2, lambda: setattr(order, "id", "D"))
+        assert refunding.result() == "D"
+    assert [arguments["$self"]["id"] for arguments in seen] == ["C", "D"]
+
+
+@pytest.mark.parametrize(("id", "requests"), [(None, 3), (lambda call: "changing", 1)])
+def test_a_call_that_keeps_changing_does_not_run(node: Cluster, client: Client, id: Any, requests: int) -> None:
+    order = Order("E")
+    with ThreadPoolExecutor() as pool:
+        refunding = pool.submit(client.guard(id=id, wait=20, **KIM)(order.refund), 50)
+        answer(node, requests, lambda: setattr(order, "id", order.id + "E"))
+        with pytest.raises(RefusedError, match=r"\$self changed .*\(call_changed\)"):
+            refunding.result()
+    assert order.refunded == 0
+    if id:
+        assert client.get_request("changing").result == "not_run"
+
+
+def test_concurrent_calls_append_to_a_captured_list_and_are_asked_for_once(node: Cluster, client: Client) -> None:
+    paid, lock = [], threading.Lock()
+
+    @client.guard(wait=20, **KIM)
+    def pay(cents: int) -> None:
+        with lock:
+            paid.append(cents)
+
+    with ThreadPoolExecutor(4) as pool:
+        paying = pool.map(pay, range(4))
+        answer(node, 4, lambda: None)
+        list(paying)
+    assert sorted(paid) == [0, 1, 2, 3]
+
+
+def test_ignored_state_may_change_and_an_ordinary_argument_is_not_copied(node: Cluster, client: Client) -> None:
+    order, other = Order("F"), Order("G")
+
+    @client.guard(ignore=["self.refunded"], wait=0, **KIM)
+    def move(self: Order, to: Order) -> None:
+        to.refunded += 1
+
+    approve(node, pending(move, order, other))
+    order.refunded = 9
+    move(order, other)
+    assert other.refunded == 1
+
+
+def test_a_policy_an_id_and_a_context_depend_on_the_call(node: Cluster, client: Client) -> None:
+    def policy(call: Call) -> Rule | None:
+        assert call.context == {"customer": "acme"}
+        return {"approvers": ["kim", "lee"], "approvals": 2} if call.arguments["cents"] > 100 else None
+
+    def id_of(call: Call) -> str:
+        return f"pay-{call.arguments['cents']}"
+
+    @client.guard(policy, id=id_of, context=lambda _: {"customer": "acme"}, wait=timedelta(0), secrets=["card"], **KIM)
+    def pay(cents: int, card: str = "4242-4242", pin: Secret[str] | None = None) -> Any:
+        return current_approval(), card, pin and pin.value
+
+    assert pay(100) == (None, "4242-4242", None)
+    call = functools.partial(pay, 101, pin=Secret("hunter2"))
+    approve(node, subject := pending(call))
+    assert pending(call) == subject
+    node.client("lee").agora.vote(roundId=subject, choice="yes")
+    decision, *secrets = call()
+    assert (decision.id, secrets) == ("pay-101", ["4242-4242", "hunter2"])
+    assert decision.call["arguments"]["$context"] == {"customer": "acme"}
+    assert not any(secret in str(client.agora.get(roundId=subject)) for secret in secrets)
+    with pytest.raises(AlreadyStartedError):
+        call()
+
+
+@pytest.mark.parametrize(
+    "options",
+    [
+        {"ignore": ["missing"]},
+        {"ignore": "cents"},
+        {"id": "refund-7"},
+        {"id": lambda call: None},
+        {"policy": lambda call: False},
+        {"policy": lambda call: {"approvals": 2}},
+        {"policy": lambda call: None, "aprovers": []},
+    ],
+)
+def test_a_slip_in_the_options_runs_nothing(client: Client, options: dict[str, Any]) -> None:
+    order = Order("H")
+    with pytest.raises(InputError, match="bad_rule"):
+        client.guard(**KIM | options)(order.refund)(50)
+    assert order.refunded == 0
+
+
+def plainly(function: Any) -> Any:
+    return functools.wraps(function)(lambda *arguments: function(*arguments))
+
+
+def echo(name: str) -> Generator[Any, Any, str]:
+    if (yield current_approval()) == "fail":
+        raise OSError
+    return name
+
+
+async def echo_async(name: str) -> AsyncGenerator[Any, Any]:
+    if (yield current_approval()) == "fail":
+        raise OSError
+
+
+@pytest.mark.parametrize("function", [echo, plainly(echo)], ids=["bare", "decorated"])
+def test_a_generator_reports_when_it_ends(node: Cluster, client: Client, function: Any) -> None:
+    guarded, prefix = client.guard(id=lambda call: call.arguments["name"], **KIM)(function), str(id(function))
+    with node.voting(kim="yes"):
+        ran, failed, unused = (guarded(prefix + name) for name in "abc")
+    assert next(ran).id == prefix + "a" and current_approval() is None
+    assert client.get_request(prefix + "a").result == "unknown"
+    with pytest.raises(StopIteration, match=prefix + "a"):
+        next(ran)
+    next(failed)
+    with pytest.raises(OSError):
+        failed.send("fail")
+    unused.close()
+    assert [client.get_request(prefix + name).result for name in "abc"] == ["ran", "failed", "not_run"]
+
+
+@pytest.mark.parametrize("function", [echo_async, plainly(echo_async)], ids=["bare", "decorated"])
+def test_an_async_generator_reports_when_it_ends(node: Cluster, client: Client, function: Any) -> None:
+    guarded, prefix = client.guard(id=lambda call: call.arguments["name"], **KIM)(function), str(id(function))
+    assert inspect.isasyncgenfunction(guarded) == inspect.isasyncgenfunction(function)
+
+    async def use() -> None:
+        ran, failed, closed = (guarded(prefix + name) for name in "abc")
+        assert [(await anext(steps)).id for steps in (ran, failed, closed)] == [prefix + name for name in "abc"]
+        assert client.get_request(prefix + "a").result == "unknown"
+        assert [item async for item in ran] == []
+        with pytest.raises(OSError):
+            await failed.asend("fail")
+        await closed.aclose()
+
+    with node.voting(kim="yes"):
+        asyncio.run(use())
+    assert [client.get_request(prefix + name).result for name in "abc"] == ["ran", "failed", "ran"]

@@ -1,0 +1,132 @@
+"""What the approvers read for each kind of value."""
+
+import hashlib
+import json
+import queue
+import re
+import sqlite3
+import threading
+from decimal import Decimal
+from typing import Any
+
+import httpx
+import pytest
+from lookalikes import IDENTITY, Plain, Record, build
+
+from deliberd import InputError
+from deliberd._arguments import describe
+
+
+def shown(arguments: dict[str, Any], **options: Any) -> Any:
+    """With "HIDDEN" for each HMAC, and "RANDOM" in each instance."""
+    text = json.dumps(describe(IDENTITY, "pay", arguments, server="shop", **{"exact": True} | options).arguments)
+    text = re.sub("hidden:hmac-sha256:[0-9a-f]{64}", "HIDDEN", text)
+    return json.loads(re.sub(' [0-9a-f]{24}"', ' RANDOM"', text))
+
+
+@pytest.mark.parametrize(
+    ("expression", "value", "types"),
+    [
+        ("Decimal('19.90')", "19.90", {"": "Decimal"}),
+        ("2**64", "18446744073709551616", {"": "int"}),
+        ("1e16", "1e+16", {"": "float"}),
+        ("1.0", 1, {"": "float"}),
+        ("-datetime.timedelta(minutes=90)", "-1:30:00", {"": "timedelta"}),
+        ("datetime.datetime(2026, 1, 2, tzinfo=datetime.timezone.utc)", "2026-01-02T00:00:00+00:00", {"": "datetime"}),
+        ("b'abc'", {"size": 3, "sha256": hashlib.sha256(b"abc").hexdigest()}, {"": "bytes"}),
+        ("{10, 9, 1}", [1, 9, 10], {"": "set"}),
+        ("{2: 'b', 1: 'a'}", [[1, "a"], [2, "b"]], {"": "dict"}),
+        ("Action.DELETE", "DELETE", {"": "lookalikes.Action.DELETE"}),
+        ("Letter.DELETE", "a", {"": "lookalikes.Letter.DELETE"}),
+        ("HttpUrl('https://a.example/b')", "https://a.example/b", {"": "pydantic.networks.HttpUrl"}),
+        ("AnyUrl('postgres://kim:pw@db/shop')", "HIDDEN", {}),
+        ("SecretStr('a')", "HIDDEN", {"": "pydantic.types.SecretStr"}),
+        ("Secret(Action.DELETE)", "HIDDEN", {"": "Secret"}),
+        ("Quiet('a')", {"x": "HIDDEN"}, {"": "lookalikes.Quiet"}),
+        ("Model(card='4242')", {"x": None, "card": "HIDDEN"}, {"": "lookalikes.Model unset x with HIDDEN"}),
+        ("Plain(id='A', _n=1, token='t')", {"id": "A", "_n": "HIDDEN", "token": "HIDDEN"}, {"": "lookalikes.Plain"}),
+        ("[Record(Decimal(1))] * 99", [{"x": "1"}] * 99, {"/*": "lookalikes.Record", "/*/x": "Decimal"}),
+    ],
+)
+def test_an_ordinary_value_has_a_readable_form(expression: str, value: Any, types: dict[str, str]) -> None:
+    call = shown({"x": build(expression)})
+    assert call["x"] == value
+    assert call.get("$types", {}) == {"/x" + at: kind for at, kind in types.items()}
+
+
+def test_plain_json_is_described_as_in_release_0_4_0() -> None:
+    arguments = {"b": [1.0, -0.0, 0.5, 1e21], "a": {"z": (1, 2), "y": None}}
+    described = describe(IDENTITY, "pay", arguments, server="shop")
+    assert (described.arguments, described.unseen) == ({"a": {"y": None, "z": [1, 2]}, "b": [1, 0, 0.5, 1e21]}, "")
+
+
+@pytest.mark.parametrize(
+    "attributes",
+    [
+        {"_note": "hunter2"},
+        {"stripeApiKey": "hunter2"},
+        {"url": "postgres://kim:hunter2@db/shop"},
+        {"url": "https://a.example/?token=hunter2"},
+        {"headers": [("Authorization", "hunter2")]},
+        {"x": "hunter2AbCdEf0123456789"},
+        {"x": {"hunter2AbCdEf0123456789": "kim"}},
+        {"x": ["hunter2"] * 500},
+        {"http": httpx.Request("GET", "https://kim:hunter2@a.example", headers={"Cookie": "hunter2"})},
+    ],
+)
+def test_a_receiver_a_context_and_a_closure_publish_no_credential(attributes: dict[str, Any]) -> None:
+    held = Plain(id="A", **attributes)
+    call = shown({}, receiver=held, context=attributes, function=lambda: held)
+    assert "hunter2" not in json.dumps(call)
+    assert call["$self"]["id"] == "A"
+
+
+def test_a_converter_and_a_method_name_what_has_no_form() -> None:
+    class Bank:
+        lock = threading.Lock()
+
+        def __deliberd__(self) -> dict[str, str]:
+            return {"key": "main"}
+
+    def converter(value: object) -> object:
+        return value.normalize() if isinstance(value, Decimal) else NotImplemented
+
+    call = shown({"x": Decimal("19.90")}, receiver=Bank(), converter=converter)
+    assert (call["x"], call["$self"]) == ("19.9", {"key": "main"})
+    assert call["$types"]["/$self"].endswith("Bank")
+    with pytest.raises(InputError, match="argument 'x': the converter has raised AttributeError for a Decimal"):
+        shown({"x": Decimal(1)}, converter=lambda value: value.missing)
+
+
+@pytest.mark.parametrize("make", [object, threading.Lock, queue.Queue, lambda: sqlite3.connect(":memory:")])
+def test_an_instance_keeps_its_name_and_no_later_one_gets_it(make: Any) -> None:
+    def name_of(value: object) -> str:
+        return str(describe(IDENTITY, "pay", {"x": value}, server="shop").arguments["x"]["$instance"])
+
+    kept = make()
+    first = name_of(kept)
+    assert len({first, *(name_of(make()) for _ in range(50))}) == 51
+    assert name_of(kept) == first
+
+
+def test_an_object_with_a_lock_inside_is_bound_by_its_instance_with_one_warning(
+    caplog: pytest.LogCaptureFixture,
+) -> None:
+    class Pool(Plain):
+        pass
+
+    receiver = Plain(id="A", pool=Pool(name="main", lock=threading.Lock(), idle=[1]))
+    for _ in range(2):
+        call = shown({}, receiver=receiver)
+    assert call["$self"] == {"id": "A", "pool": {"$instance": f"{__name__}.{Pool.__qualname__} RANDOM", "name": "main"}}
+    (warning,) = caplog.messages
+    assert "Pool cannot be described" in warning and "__deliberd__" in warning
+
+
+def test_an_argument_that_is_too_deep_is_refused_and_such_a_receiver_is_bound_by_its_instance() -> None:
+    deep: Any = None
+    for _ in range(2000):
+        deep = Record(deep)
+    with pytest.raises(InputError, match="argument 'x' is nested more than"):
+        shown({"x": deep})
+    assert "$instance" in json.dumps(shown({}, receiver=deep))

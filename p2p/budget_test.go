@@ -305,6 +305,43 @@ func TestANodeUnderHeavyLoadWaitsForItsTurnAndIsNotRefused(t *testing.T) {
 	}
 }
 
+func TestACallWaitsWhileThePeerStillCountsEarlierStreams(t *testing.T) {
+	b := newPeer(t, func(cfg *Config) { cfg.Voters = func() []string { return nil } })
+	a := newPeer(t, func(cfg *Config) { cfg.Voters = func() []string { return []string{b.ID()} } })
+	befriend(t, a, b)
+	b.Handle(Forward, func(_ context.Context, _ string, request []byte) ([]byte, error) { return request, nil })
+	notice, letThemNotice := context.WithCancel(t.Context())
+	defer letThemNotice()
+	b.HandleStream("slow", func(_ context.Context, s *Stream) error {
+		err := s.Send(nil)
+		<-notice.Done()
+		return err
+	})
+	for served := 0; served < observerAllowance.streams; {
+		s, err := a.Open(t.Context(), b.ID(), "slow")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err = s.Flush(); err == nil {
+			_, err = s.Recv()
+		}
+		if s.Reset(); err == nil {
+			served++
+		} else if !crowded(err) { // libp2p's own streams count for a moment
+			t.Fatal(err)
+		}
+	}
+	brief, cancel := context.WithTimeout(t.Context(), 20*crowdedPause)
+	defer cancel()
+	if _, err := a.Call(brief, b.ID(), Forward, []byte("x")); err == nil || crowded(err) {
+		t.Errorf("the call does not wait: %v", err)
+	}
+	letThemNotice()
+	if got, err := a.Call(t.Context(), b.ID(), Forward, []byte("x")); err != nil || string(got) != "x" {
+		t.Errorf("%q, %v", got, err)
+	}
+}
+
 func TestAPeersRefusalIsShortened(t *testing.T) {
 	long := strings.Repeat("é", 5000)
 	r := remoteError([]byte(`{"code":"` + long + `","message":"` + long + `","fix":"` + long + `"}`))

@@ -8,6 +8,7 @@ import (
 	"net"
 	"time"
 
+	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/deliberd/deliberd/machine"
@@ -15,6 +16,9 @@ import (
 
 // maxIdle bounds the pooled streams of one route.
 const maxIdle = 8
+
+// crowdedPause is the wait before a call tries again at a peer that had no room for its stream.
+const crowdedPause = 10 * time.Millisecond
 
 // Handle serves a protocol of requests and responses. f runs in its own
 // goroutine per request stream; requests on one stream come one at a time.
@@ -77,14 +81,36 @@ func (h *Host) Call(ctx context.Context, id, proto string, request []byte) ([]by
 		}
 	}
 	defer calls.Release(1)
+	for limit := time.Now().Add(h.cfg.CallTimeout); ; {
+		response, err := h.callOnce(ctx, route{p, proto}, request)
+		if !crowded(err) || time.Now().After(limit) {
+			return response, err
+		}
+		select {
+		case <-time.After(crowdedPause):
+		case <-ctx.Done():
+			return nil, fmt.Errorf("node %s: %w", p, ctx.Err())
+		}
+	}
+}
+
+// crowded reports whether a peer has reset a new stream, unread, as beyond its allowance. A caller within its
+// bounds can meet that: the peer counts the streams that we have reset until their handlers have noticed.
+func crowded(err error) bool {
+	reset, ok := errors.AsType[*network.StreamError](err)
+	return ok && reset.Remote && reset.ErrorCode == network.StreamResourceLimitExceeded
+}
+
+// callOnce sends a request on an idle stream that is still alive, or else on a new one.
+func (h *Host) callOnce(ctx context.Context, r route, request []byte) ([]byte, error) {
 	for {
-		s, pooled, err := h.take(ctx, route{p, proto})
+		s, pooled, err := h.take(ctx, r)
 		if err != nil {
 			return nil, err
 		}
 		response, sent, err := h.exchange(ctx, s, request)
 		if err == nil {
-			h.give(route{p, proto}, s)
+			h.give(r, s)
 			return response, nil
 		}
 		s.Reset()

@@ -145,7 +145,7 @@ def test_a_policy_an_id_and_a_context_depend_on_the_call(node: Cluster, client: 
     def id_of(call: Call) -> str:
         return f"pay-{call.arguments['cents']}"
 
-    @client.guard(policy, id=id_of, context=lambda _: {"customer": "acme"}, wait=timedelta(0), secrets=["card"], **KIM)
+    @client.guard(policy, id=id_of, context=lambda _: {"customer": "acme"}, wait=timedelta(0), secrets=["card"])
     def pay(cents: int, card: str = "4242-4242", pin: Secret[str] | None = None) -> Any:
         return current_approval(), card, pin and pin.value
 
@@ -176,8 +176,9 @@ def test_a_policy_an_id_and_a_context_depend_on_the_call(node: Cluster, client: 
 )
 def test_a_slip_in_the_options_runs_nothing(client: Client, options: dict[str, Any]) -> None:
     order = Order("H")
+    options = {"approvers": ["kim"], **options}
     with pytest.raises(InputError, match="bad_rule"):
-        client.guard(**KIM | options)(order.refund)(50)
+        client.guard(**options)(order.refund)(50)
     assert order.refunded == 0
 
 

@@ -82,6 +82,16 @@ def from_account(account: str) -> Callable[[], None]:
     return wrapper
 
 
+def of_a_class(name: str) -> Callable[[], None]:
+    class Shop:
+        region = name
+
+        @classmethod
+        def close(cls) -> None: ...
+
+    return Shop.close
+
+
 def by_default(account: str) -> Callable[[], None]:
     def helper(account: str = account) -> None: ...
 
@@ -93,7 +103,7 @@ def by_default(account: str) -> Callable[[], None]:
     [
         lambda name: Order(id=name).refund,
         lambda name: Order(id=name),
-        lambda name: type("Shop", (), {"region": name, "close": classmethod(transfer)}).close,
+        of_a_class,
         lambda name: functools.partial(transfer, name),
         lambda name: functools.partial(Order(id=name).refund),
         lambda name: functools.lru_cache(from_account(name)),

@@ -19,7 +19,7 @@ from deliberd._arguments import describe
 
 def shown(arguments: dict[str, Any], **options: Any) -> Any:
     """With "HIDDEN" for each HMAC, and "RANDOM" in each instance."""
-    text = json.dumps(describe(IDENTITY, "pay", arguments, server="shop", **{"exact": True} | options).arguments)
+    text = json.dumps(describe(IDENTITY, "pay", arguments, server="shop", exact=True, **options).arguments)
     text = re.sub("hidden:hmac-sha256:[0-9a-f]{64}", "HIDDEN", text)
     return json.loads(re.sub(' [0-9a-f]{24}"', ' RANDOM"', text))
 

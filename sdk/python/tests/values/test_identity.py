@@ -120,7 +120,7 @@ def test_the_approval_of_a_call_does_not_run_its_near_miss(cluster: Cluster) -> 
         ("Model(card=1)", "Model(card=2)"),
         ("Plain(_x=1)", "Plain(_x=2)"),
     ]
-    calls = [lambda text: Account().pay(build(text)), lambda text: Account(x=build(text)).pay(0)]
+    calls: list[Any] = [lambda text: Account().pay(build(text)), lambda text: Account(x=build(text)).pay(0)]
     for count, ((approved, other), call) in enumerate(zip(pairs, itertools.cycle(calls))):
         subject = subject_of(call, approved)
         cluster.client("kim").agora.vote(roundId=subject, choice="yes")

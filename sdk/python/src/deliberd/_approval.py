@@ -17,7 +17,7 @@ from ._rule import Rule, Seconds, seconds
 from ._seen import SINCE
 from ._session import Session
 
-__all__ = ["Decision", "Result", "approving", "lenient_id", "obtain", "report"]
+__all__ = ["Decision", "Result", "approving", "is_outdated", "lenient_id", "obtain", "report"]
 
 
 async def obtain(
@@ -46,7 +46,7 @@ async def obtain(
             raise
         return await Attempt(question, id).decide(limit, consume=consume)
     decision = await request.wait(limit, release=consume)
-    if lenient and _is_outdated(request):
+    if lenient and is_outdated(request):
         request = await request.ask_again(question)
         decision = await request.wait(limit, release=consume)
     if request.shortfall and not request.fields.result:
@@ -54,7 +54,7 @@ async def obtain(
     return await request.start() if consume else decision
 
 
-def _is_outdated(request: Tracked) -> bool:
+def is_outdated(request: Tracked) -> bool:
     """Whether only an earlier rule keeps the call from running. A withdrawn or voided call stays that."""
     if not request.has_other_terms or request.fields.status in OVERRIDING or request.fields.result not in (None, "not_run"):
         return False

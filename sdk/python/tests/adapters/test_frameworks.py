@@ -1,52 +1,15 @@
+import functools
 import subprocess
 import sys
 
 import pytest
 import run_page
+from agent_fixtures import PARALLEL, RULES, everywhere, failure, only, reports, waiting
 from scripted import PAUSED, AsyncLangChain, LangChain, LangGraph, OpenAIAgents, PydanticAI
 
-from deliberd import AsyncClient, Client, DeliberdError, InputError, ProofError, UnavailableError
+from deliberd import AsyncClient, Client, InputError, ProofError, UnavailableError
 
-RULES = {"pay": {"approvers": ["kim"]}}
-PAY = {"a": ("pay", {"cents": 7})}
-PARALLEL = PAY | {"b": ("pay", {"cents": 7}), "c": ("pay", {"cents": 8}), "d": ("look", {})}
-EXAMPLES = [(LangChain, "01"), (LangChain, "012"), (OpenAIAgents, "03"), (PydanticAI, "04")]
-
-everywhere = pytest.mark.parametrize("kind", [LangChain, AsyncLangChain, LangGraph, OpenAIAgents, PydanticAI])
-
-
-def only(*kinds):
-    return pytest.mark.parametrize("kind", kinds)
-
-
-@pytest.fixture
-def make(kind, tmp_path):
-    pytest.importorskip(kind.package)
-    if issubclass(kind, LangChain):
-        pytest.importorskip("langgraph.checkpoint.sqlite")
-    return lambda calls=PAY, client=None, rules=RULES, pause=False: kind(client or Client(), rules, calls, tmp_path / "saved", pause=pause)
-
-
-@pytest.fixture
-def offline(identity):
-    """A client whose node is down."""
-    return Client("http://127.0.0.1:1", identity, patience=0)
-
-
-def waiting(cluster):
-    return sorted(cluster.client("kim").inbox(wait=False), key=lambda request: request.call["arguments"]["cents"])
-
-
-def reports(calls):
-    subjects = [f"program/{call['id']}" for call in calls]
-    return [Client().gate.get(gate="program", subject=subject).get("result") for subject in subjects]
-
-
-def failure(run):
-    """The SDK's error that ends a run. OpenAI Agents wraps it."""
-    with pytest.raises(Exception) as raised:
-        run()
-    return raised.value if isinstance(raised.value, DeliberdError) else raised.value.__cause__
+EXAMPLES = [(LangChain, "01"), (LangChain, "0132"), (OpenAIAgents, "04"), (PydanticAI, "05")]
 
 
 @everywhere
@@ -56,7 +19,7 @@ def test_parallel_calls_each_get_their_approval_and_report(cluster, make):
         assert agent.start() == {"a": "paid 7", "b": "paid 7", "c": "paid 8", "d": "seen"}
     assert sorted(agent.ran, key=str) == [7, 7, 8, "look"]
     assert sorted(call["arguments"]["cents"] for call in calls) == [7, 7, 8]
-    assert reports(calls) == ["ran"] * 3
+    assert reports(cluster) == ["ran"] * 3
 
 
 @everywhere
@@ -70,12 +33,12 @@ def test_the_model_reads_who_has_rejected_a_call_and_why(cluster, make):
 @everywhere
 def test_a_tool_that_raises_is_reported_as_failed(cluster, make, kind):
     agent = make({"a": ("pay", {"cents": -1})})
-    with cluster.voting(kim="yes") as calls:
+    with cluster.voting(kim="yes"):
         if kind is OpenAIAgents:
             assert "An error occurred" in agent.start()["a"]
         else:
             pytest.raises(OSError, agent.start)
-    assert (agent.ran, reports(calls)) == ([-1], ["failed"])
+    assert (agent.ran, reports(cluster)) == ([-1], ["failed"])
 
 
 @everywhere
@@ -83,13 +46,6 @@ def test_a_tool_that_raises_is_reported_as_failed(cluster, make, kind):
 def test_no_tool_runs_while_the_node_is_down(make, offline, pause):
     agent = make(client=offline, pause=pause)
     assert isinstance(failure(agent.start), UnavailableError) and agent.ran == []
-
-
-@everywhere
-@pytest.mark.parametrize("pause", [False, True])
-def test_the_model_reads_that_arguments_cannot_be_signed(make, offline, pause):
-    agent = make({"a": ("pay", {"cents": 2**60})}, offline, pause=pause)
-    assert "cannot be signed" in agent.start()["a"] and agent.ran == []
 
 
 @everywhere
@@ -128,7 +84,8 @@ def test_an_approval_survives_an_invalid_proof_and_is_used_once(cluster, make, p
     assert isinstance(failure(misled.resume), ProofError) and misled.ran == []
     assert agent.resume() == {"a": "paid 7"}
     agent.saved.write_bytes(paused)
-    assert (agent.resume(), agent.ran, len(waiting(cluster))) == (PAUSED, [7], 1)
+    assert "its result is: ran" in agent.resume()["a"]
+    assert (agent.ran, waiting(cluster)) == ([7], [])
 
 
 @everywhere
@@ -140,29 +97,23 @@ def test_a_forged_approval_runs_no_tool(cluster, make, kind, cents):
         waiting(cluster)[0].answer(choice="yes")
     result = agent.forge(cents)
     assert "has not run" in result["a"] if kind is OpenAIAgents else result == PAUSED
-    assert agent.ran == [] and [request.call["arguments"] for request in waiting(cluster)] == [{"cents": cents or 7}]
-
-
-@only(LangChain, PydanticAI)
-def test_a_pause_names_its_request(cluster, make, kind):
-    agent = make(pause=True)
-    assert agent.start() == PAUSED
-    details = agent.interrupts[0].value if kind is LangChain else agent.output.metadata["a"]
-    assert details["subject"] == waiting(cluster)[0].subject
+    asked = [request.call["arguments"]["cents"] for request in waiting(cluster)]
+    assert (agent.ran, asked) == ([], [] if kind is OpenAIAgents else [cents or 7])
 
 
 @only(LangChain, OpenAIAgents, PydanticAI)
 def test_a_standing_approval_covers_a_call_without_a_pause(cluster, make):
+    make = functools.partial(make, rules={"pay": RULES["pay"] | {"standing": True}})
     assert make(pause=True).start() == PAUSED
     kim, (request,) = cluster.client("kim"), waiting(cluster)
-    (offer,) = kim.gate.standing(gate="program", subject=request.subject)
-    kim.gate.allow(gate="program", subject=request.subject, scopes=offer["scopes"], for_ms=600_000)
+    (offer,) = kim.gate.standing(gate=request.sender, subject=request.subject)
+    kim.gate.allow(gate=request.sender, subject=request.subject, scopes=offer["scopes"], for_ms=600_000)
     request.answer(choice="yes")
     assert make(pause=True).resume() == {"a": "paid 7"}
     later = make({"b": ("pay", {"cents": 8})}, pause=True)
     later.saved.unlink()
     assert later.start() == {"b": "paid 8"}
-    (offer,) = kim.gate.standing(gate="program", subject=request.subject)
+    (offer,) = kim.gate.standing(gate=request.sender, subject=request.subject)
     assert offer["uses"] == 1
 
 
@@ -184,7 +135,7 @@ def test_langchain_middleware_changes_a_call_only_before_its_approval(cluster, m
     agent.before, agent.after = agent.after, []
     with cluster.voting(kim="yes") as calls:
         assert agent.start() == {"a": "paid 14"}
-    assert [call["arguments"] for call in calls] == [{"cents": 14}]
+    assert [call["arguments"]["cents"] for call in calls] == [14]
 
 
 @only(LangGraph)
@@ -241,8 +192,6 @@ def test_an_openai_tool_is_guarded_without_its_hooks_and_the_original_is_unchang
     for original in (function_tool(agent.tools[0]), FunctionTool("pay", "", {}, raw)):
         assert "has not run" in call(*agent.approvals.tools([original]))
         assert call(original) == "paid 7"
-    with pytest.raises(InputError, match="needs_approval"):
-        agent.approvals.tools([function_tool(agent.tools[0], needs_approval=True)])
 
 
 @only(PydanticAI)
@@ -262,7 +211,7 @@ def test_pydantic_approvers_see_what_later_capabilities_make_of_the_arguments(cl
     agent.after = [Double()]
     with cluster.voting(kim="yes") as calls:
         assert agent.start() == {"a": "paid 14"}
-    assert [call["arguments"] for call in calls] == [{"cents": 14}]
+    assert [call["arguments"]["cents"] for call in calls] == [14]
 
 
 @pytest.mark.parametrize(("kind", "blocks"), EXAMPLES)
@@ -275,7 +224,7 @@ def test_the_manuals_example_pauses_in_one_process_and_resumes_in_another(cluste
     for name in ("kim", "lee"):
         cluster.client(name).agora.vote(roundId=request.subject, choice="yes")
     assert run() == '{"a": "paid 7"}'
-    assert Client().gate.get(gate="program", subject=request.subject)["result"] == "ran"
+    assert reports(cluster) == ["ran"]
 
 
 def test_every_python_block_of_the_manual_is_run():

@@ -2,99 +2,81 @@
 
 from __future__ import annotations
 
-import copy
-import json
-from collections.abc import Mapping, Sequence
-from contextlib import suppress
-from contextvars import ContextVar
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, TypeVar
 
-from agents import FunctionTool, RunState, Tool, ToolGuardrailFunctionOutput, ToolInputGuardrail, ToolInputGuardrailData
-from agents.tool_context import ToolContext
+from agents import FunctionTool, RunContextWrapper, RunResult, RunResultStreaming, RunState, Tool, ToolApprovalItem
 
-from .._approval import Decision
+from .._arguments import Call
 from .._client import AsyncClient, Client
-from .._errors import InputError, PendingError
-from .._rule import Rule
-from ._common import Policy, carry_out
+from .._rule import Policy, Seconds
+from ._call import Waiting, waiting_in
+from ._openai_notes import Notes
+from ._openai_tool import Guard, guard_of
+from ._setup import Setup
 
 __all__ = ["Approvals"]
 
 _State = TypeVar("_State", bound=RunState[Any, Any])
 
-# Each call has a task of its own. This carries the call's outcome from the hook that has obtained it to the tool.
-_obtained: ContextVar[dict[tuple[int, str, str], Decision | str]] = ContextVar("deliberd_obtained")
-
 
 class Approvals:
     """A function tool with a rule runs only after the cluster's approval. With `pause`, an undecided call interrupts the run."""
 
-    def __init__(self, client: Client | AsyncClient, rules: Mapping[str, Rule], *, pause: bool = False) -> None:
-        self._policy = Policy(client, rules, pause)
+    def __init__(
+        self,
+        client: Client | AsyncClient,
+        rules: Mapping[str, Policy],
+        *,
+        pause: bool = False,
+        context: Callable[[Call], Any] | None = None,
+        thread: Callable[[Call], str | None] | None = None,
+        retry_after: Mapping[str, Seconds] | None = None,
+    ) -> None:
+        """
+        Args:
+            rules: By tool name, a rule, or a function that returns the rule of a call, or None if it needs no approval.
+            context: Returns what decides a call's effect besides its arguments, in place of all that the tool gets.
+            thread: Returns the name of a call's conversation, in place of the run's random id.
+            retry_after: By the name of an idempotent tool, the time after which a call without a result runs again.
+        """
+        self._setup = Setup(client, rules, pause, context, thread, retry_after)
 
     def tools(self, tools: Sequence[Tool]) -> list[Tool]:
         """Returns the list for `Agent(tools=...)`, with a guarded copy of each tool that has a rule."""
-        self._policy.check_names(tool.qualified_name for tool in tools if isinstance(tool, FunctionTool))
-        return [self._guard(t) if isinstance(t, FunctionTool) and t.qualified_name in self._policy.rules else t for t in tools]
+        self._setup.check_names(tool.qualified_name for tool in tools if isinstance(tool, FunctionTool))
+        rules = self._setup.rules
+        return [
+            Guard(self._setup, t).tool if isinstance(t, FunctionTool) and t.qualified_name in rules else t for t in tools
+        ]
+
+    def waiting(self, paused: RunResult | RunResultStreaming | RunState[Any, Any]) -> list[Waiting]:
+        """The calls for which a run has paused, from its result or its state."""
+        state = paused if isinstance(paused, RunState) else paused.to_state()
+        return waiting_in(
+            Notes(_owner(state, item)[1]).waiting.get(item.call_id or "") for item in state.get_interruptions()
+        )
 
     async def resume(self, state: _State) -> _State:
         """Releases the interruptions whose requests are decided, and returns the state for `Runner.run`. The others pause again."""
         for item in state.get_interruptions():
-            name = item.qualified_name or ""
-            if name in self._policy.rules and not await self._policy.is_pending(name, _parse(item.arguments), item.call_id):
+            if item.qualified_name not in self._setup.rules or not (guard := guard_of(item)):
+                continue
+            owner, wrapper = _owner(state, item)
+            call_id = item.call_id or ""
+            if (
+                wrapper.get_approval_status(guard.tool.name, call_id, existing_pending=item, current_invocation=item)
+                is False
+            ):
+                continue  # the program has rejected the call itself
+            Notes(wrapper).name_saved_run(owner)
+            if not await guard.still_waits(wrapper, call_id, item.arguments):
                 state.approve(item)
         return state
 
-    def _guard(self, original: FunctionTool) -> FunctionTool:
-        policy, name, tool = self._policy, original.qualified_name, copy.copy(original)
-        if tool.needs_approval is not False:
-            raise InputError("bad_setup", f"{name} has both a rule and needs_approval", "remove needs_approval")
 
-        async def obtain(arguments: Any, call_id: str, *, keep: bool) -> Decision | str:
-            key = (id(tool), call_id, json.dumps(arguments))
-            outcome = _obtained.get({}).pop(key, None) or await policy.decide(policy.concurrent, name, arguments, call_id)
-            if keep:
-                _obtained.set({key: outcome})
-            return outcome
-
-        async def needs_approval(_: object, arguments: dict[str, Any], call_id: str) -> bool:
-            with suppress(PendingError):
-                await obtain(arguments, call_id, keep=True)
-                return False
-            return True
-
-        async def wait(data: ToolInputGuardrailData) -> ToolGuardrailFunctionOutput:
-            """Waiting in a guardrail does not count against the tool's timeout."""
-            with suppress(PendingError):  # guardrails can also run before a pause
-                outcome = await obtain(_parse(data.context.tool_arguments), data.context.tool_call_id, keep=True)
-                if isinstance(outcome, str):
-                    return ToolGuardrailFunctionOutput.reject_content(outcome)
-            return ToolGuardrailFunctionOutput.allow()
-
-        async def invoke(context: ToolContext[Any], text: str) -> Any:
-            """Enforces the decision. A saved state can make the framework skip the two hooks, but not this."""
-            arguments = _parse(text)
-            try:
-                outcome = await obtain(arguments, context.tool_call_id, keep=False)
-            except PendingError as pending:
-                return f"the call of {name} has not run: {pending.message}"
-            if isinstance(outcome, str):
-                return outcome
-            return await carry_out(policy.concurrent, outcome, lambda: body(context, json.dumps(arguments)))
-
-        # @function_tool turns exceptions into results. The guard goes inside that layer, to see whether the tool has failed.
-        layered = tool.on_invoke_tool is not original.on_invoke_tool and hasattr(tool.on_invoke_tool, "_invoke_tool_impl")
-        holder, slot = (tool.on_invoke_tool, "_invoke_tool_impl") if layered else (tool, "on_invoke_tool")
-        body = getattr(holder, slot)
-        setattr(holder, slot, invoke)
-        tool.tool_input_guardrails = [*(tool.tool_input_guardrails or ()), ToolInputGuardrail(wait, "deliberd")]
-        tool.needs_approval = needs_approval if policy.pause else False
-        return tool
-
-
-def _parse(text: str | None) -> Any:
-    """The arguments of a call. Broken JSON becomes None, which `Policy.decide` refuses."""
-    try:
-        return json.loads(text or "{}")
-    except (ValueError, RecursionError):
-        return None
+def _owner(state: RunState[Any, Any], item: ToolApprovalItem) -> tuple[RunState[Any, Any], RunContextWrapper[Any]]:
+    """The run that has made a call, which is a nested one if an agent is used as a tool, and its context."""
+    nested = state._find_nested_approval_state(item)
+    owner = nested[0] if nested else state
+    return owner, owner._context or RunContextWrapper(None)

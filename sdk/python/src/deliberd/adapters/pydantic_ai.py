@@ -3,19 +3,25 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
 from typing import Any
 
-from pydantic_ai import ApprovalRequired, CallDeferred, DeferredToolResults, RunContext, ToolFailed
+from pydantic_ai import AgentRunResult, CallToolsNode, DeferredToolRequests, DeferredToolResults, RunContext, UserPromptNode
 from pydantic_ai.capabilities import AbstractCapability, CapabilityOrdering
-from pydantic_ai.messages import ModelMessage, ModelResponse
-from pydantic_ai.toolsets import AbstractToolset, ToolsetTool, WrapperToolset
+from pydantic_ai.messages import ModelMessage, ModelRequest, ToolCallPart, UserPromptPart
+from pydantic_ai.models import ModelRequestContext
+from pydantic_ai.tools import ToolDefinition
+from pydantic_ai.toolsets import AbstractToolset
+from pydantic_graph import End
 
+from .._arguments import Call
 from .._client import AsyncClient, Client
-from .._errors import PendingError
-from .._rule import Rule
-from ._common import Policy, carry_out
+from .._rule import Policy, Seconds
+from ._call import Waiting, waiting_in
+from ._pydantic_tool import GuardedToolset
+from ._pydantic_turn import last_turn
+from ._setup import Setup, find
 
 __all__ = ["Approvals"]
 
@@ -26,51 +32,84 @@ class Approvals(AbstractCapability[Any]):
     With `pause`, an undecided call ends the run with DeferredToolRequests, which must be among the agent's output types.
     """
 
-    def __init__(self, client: Client | AsyncClient, rules: Mapping[str, Rule], *, pause: bool = False) -> None:
-        self._policy = Policy(client, rules, pause)
+    def __init__(
+        self,
+        client: Client | AsyncClient,
+        rules: Mapping[str, Policy],
+        *,
+        pause: bool = False,
+        context: Callable[[Call], Any] | None = None,
+        thread: Callable[[Call], str | None] | None = None,
+        retry_after: Mapping[str, Seconds] | None = None,
+    ) -> None:
+        """
+        Args:
+            rules: By tool name, a rule, or a function that returns the rule of a call, or None if it needs no approval.
+            context: Returns what decides a call's effect besides its arguments, in place of all that the tool gets.
+            thread: Returns the name of a call's conversation, in place of the framework's.
+            retry_after: By the name of an idempotent tool, the time after which a call without a result runs again.
+        """
+        self._setup = Setup(client, rules, pause, context, thread, retry_after)
+        self._given: dict[str, object] = {}  # by call id, the arguments before validation
 
     def resume(self, history: Sequence[ModelMessage]) -> DeferredToolResults:
         """The `deferred_tool_results` that retry a paused run's calls. The cluster still decides on each of them."""
-        answered: set[str | None] = set()
-        for message in reversed(history):
-            if isinstance(message, ModelResponse):
-                ruled = [call.tool_call_id for call in message.tool_calls if call.tool_name in self._policy.rules]
-                return DeferredToolResults(approvals={call_id: True for call_id in ruled if call_id not in answered})
-            answered.update(getattr(part, "tool_call_id", None) for part in message.parts)
-        return DeferredToolResults()
+        turn = last_turn(history)
+        calls = turn.unanswered() if turn else []
+        return DeferredToolResults(
+            approvals={call.tool_call_id: True for call in calls if call.tool_name in self._setup.rules}
+        )
+
+    def waiting(self, paused: AgentRunResult[Any] | Sequence[ModelMessage]) -> list[Waiting]:
+        """The calls for which a run has paused, from its result or its messages."""
+        turn = last_turn(paused.all_messages() if isinstance(paused, AgentRunResult) else paused)
+        return waiting_in(turn.notes().get(call.tool_call_id) for call in turn.unanswered()) if turn else []
+
+    async def for_run(self, ctx: RunContext[Any]) -> AbstractCapability[Any]:
+        own = copy.copy(self)
+        own._given = {}
+        return own
+
+    async def before_node_run(self, ctx: RunContext[Any], *, node: Any) -> Any:
+        """A new prompt resumes the calls that wait, whereas the framework would refuse it or give up on them."""
+        if not self._setup.pause or not isinstance(node, UserPromptNode) or node.deferred_tool_results is not None:
+            return node
+        if not (turn := last_turn(ctx.messages)) or not (calls := turn.unanswered()):
+            return node
+        for call in calls:
+            if call.tool_name not in self._setup.rules or not await find(self._setup.concurrent, turn.request_id(call)):
+                return node
+        return replace(node, deferred_tool_results=self.resume(ctx.messages))
+
+    async def after_node_run(self, ctx: RunContext[Any], *, node: Any, result: Any) -> Any:
+        """Keeps the prompt of a run that pauses again, which the framework would drop."""
+        paused = isinstance(result, End) and isinstance(result.data.output, DeferredToolRequests)
+        if paused and isinstance(node, CallToolsNode) and node.user_prompt is not None:
+            prompt = UserPromptPart(node.user_prompt)
+            ctx.messages.append(
+                ModelRequest([prompt], timestamp=prompt.timestamp, run_id=ctx.run_id, conversation_id=ctx.conversation_id)
+            )
+        return result
+
+    async def before_model_request(self, ctx: RunContext[Any], request_context: ModelRequestContext) -> ModelRequestContext:
+        """The model is about to go on, so none of its last calls can run any more."""
+        if turn := last_turn(ctx.messages):
+            calls = [call for call in turn.response.tool_calls if call.tool_name in self._setup.rules]
+            await self._setup.abandon_unsettled(self._setup.concurrent, map(turn.request_id, calls))
+        return request_context
+
+    async def before_tool_validate(
+        self, ctx: RunContext[Any], *, call: ToolCallPart, tool_def: ToolDefinition, args: Any
+    ) -> Any:
+        self._given[call.tool_call_id] = replace(call, args=copy.deepcopy(args)).args_as_dict()
+        return args
 
     def get_ordering(self) -> CapabilityOrdering:
         return CapabilityOrdering(position="innermost")  # other capabilities change the arguments first
 
     def get_wrapper_toolset(self, toolset: AbstractToolset[Any]) -> AbstractToolset[Any]:
-        return _Guarded(toolset, self._policy)
+        return GuardedToolset(toolset, self._setup, self._given)
 
     @classmethod
     def get_serialization_name(cls) -> None:
         return None
-
-
-@dataclass
-class _Guarded(WrapperToolset[Any]):
-    policy: Policy
-
-    async def get_tools(self, ctx: RunContext[Any]) -> dict[str, ToolsetTool[Any]]:
-        tools = await self.wrapped.get_tools(ctx)
-        self.policy.check_names(name for name, tool in tools.items() if tool.tool_def.kind != "external")
-        return tools
-
-    async def call_tool(self, name: str, tool_args: dict[str, Any], ctx: RunContext[Any], tool: ToolsetTool[Any]) -> Any:
-        if name not in self.policy.rules:
-            return await self.wrapped.call_tool(name, tool_args, ctx, tool)
-        session, arguments = self.policy.concurrent, copy.deepcopy(tool_args)
-        try:
-            outcome = await self.policy.decide(session, name, arguments, ctx.tool_call_id)
-        except PendingError as pending:
-            if self.policy.pause:
-                raise ApprovalRequired({"subject": pending.details["subject"]}) from None
-            raise
-        if isinstance(outcome, str):
-            raise ToolFailed(outcome)
-        return await carry_out(
-            session, outcome, lambda: self.wrapped.call_tool(name, arguments, ctx, tool), signals=(ApprovalRequired, CallDeferred)
-        )

@@ -1,0 +1,89 @@
+"""Describes a tool call so that another process can continue it. See docs/reference/frameworks.md."""
+
+from __future__ import annotations
+
+import datetime
+import enum
+import json
+import re
+from dataclasses import replace
+from decimal import Decimal
+from pathlib import PurePath
+from uuid import UUID
+
+from .._arguments import ABSENT, Call, Described, describe
+from .._canonical import hash_of
+from .._errors import InputError
+from .._rule import Rule
+from .._session import Session
+from .._values.functions import Parts
+from .._values.secrets import Secret
+from ._call import Refusal, ToolCall
+from ._resources import by_type
+from ._setup import Setup
+
+_CONSTANTS = (str, int, float, Decimal, UUID, PurePath, enum.Enum, datetime.date)
+
+
+def public_call(setup: Setup, call: ToolCall) -> Call:
+    """What the program's functions for a rule, a context and a thread get."""
+    receiver = Parts(call.function).receiver if call.function and call.receiver is ABSENT else call.receiver
+    arguments = {**call.arguments, **call.injected}
+    public = Call(call.tool, arguments, None if receiver is ABSENT else receiver, call.context, call.thread)
+    if setup.thread is None:
+        return public
+    thread = setup.thread(public)
+    if thread is not None and not isinstance(thread, str):
+        raise InputError("bad_setup", f"the function for the thread has returned {thread!r:.80}", "return a string")
+    return replace(public, thread=thread)
+
+
+def describe_tool_call(setup: Setup, session: Session, call: ToolCall, rule: Rule) -> Described:
+    """Raises Refusal for arguments that cannot be described."""
+    public, converter = public_call(setup, call), session.state.converter
+    server = rule.get("server", session.identity.id)
+    chosen = setup.context(public) if setup.context else None
+    try:
+        described = describe(
+            session.identity,
+            call.tool,
+            call.arguments,
+            server=server,
+            converter=converter if setup.context else by_type(converter, call.function),
+            secrets=[*rule.get("secrets", ()), *call.secrets],
+            exact=True,
+            function=None if setup.context else call.function,
+            receiver=ABSENT if setup.context else call.receiver_state,
+            context=chosen if setup.context else call.surroundings,
+            thread=public.thread,
+            ignore=_changeable_variables(call),
+        )
+    except InputError as error:
+        raise Refusal(str(error)) from error
+    # The model's own words tell an edited call from one whose defaults have changed. They can hold secrets.
+    given = Secret(json.dumps(call.given, sort_keys=True, default=repr))
+    words = describe(session.identity, call.tool, {"given": given}, server=server).arguments["given"]
+    return Described(call.tool, _portable(described), hash_of([described.unseen, words]))
+
+
+def _changeable_variables(call: ToolCall) -> list[str]:
+    """Captured constants say whom a tool was made for. Other captured objects are shared by many conversations."""
+    captured = Parts(call.function).captured() if call.function else {}
+    return [name for name, value in captured.items() if not _is_constant(value)]
+
+
+def _is_constant(value: object) -> bool:
+    frozen = getattr(getattr(value, "__dataclass_params__", None), "frozen", False)
+    return bool(frozen) or isinstance(value, _CONSTANTS)
+
+
+def _portable(described: Described) -> dict[str, object]:
+    """Leaves out what differs between the process that has paused a run and the one that resumes it.
+
+    That is the function's module, which may be __main__ in one, and the fields of a saved context that were set.
+    """
+    arguments = {name: value for name, value in described.arguments.items() if name != "$function"}
+    for at, kind in arguments.get("$types", {}).items():
+        if at.startswith("/$context"):
+            arguments["$types"][at] = re.sub(r" unset [\w,]+", "", kind)
+    return arguments

@@ -1,0 +1,55 @@
+"""What the adapter remembers inside a run of OpenAI Agents, which has no id of its own."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+from uuid import uuid4
+
+from agents import RunContextWrapper, RunState
+from agents.run_context import _ApprovalRecord
+
+from .._canonical import sha256
+
+_KEY = "deliberd notes"  # no tool's name has a space
+
+
+class Notes:
+    """They are kept among the run's approvals, because those are saved with its state, whatever its context is."""
+
+    def __init__(self, wrapper: RunContextWrapper[Any]) -> None:
+        self._approvals = wrapper._approvals
+
+    @property
+    def run(self) -> str:
+        """The run's id, which is random."""
+        self.name_run()
+        return str(self._read()["run"])
+
+    @property
+    def waiting(self) -> dict[str, dict[str, Any]]:
+        """A `Waiting` for each call id for which the run has paused."""
+        return dict(self._read().get("waiting", {}))
+
+    def name_run(self) -> None:
+        if "run" not in self._read():
+            self._write(run=f"run_{uuid4().hex[:20]}")
+
+    def name_saved_run(self, state: RunState[Any, Any]) -> None:
+        """A state that release 0.4.0 has saved has no id. Each worker that loads it must derive the same one."""
+        if "run" not in self._read():
+            saved = json.dumps(state.to_json(context_serializer=lambda _: {}), sort_keys=True, default=str)
+            self._write(run=f"run_{sha256(saved.encode()).hex()[:20]}")
+
+    def add(self, waiting: dict[str, Any]) -> None:
+        self._write(waiting=self.waiting | {waiting["call_id"]: waiting})
+
+    def remove(self, call_id: str) -> None:
+        self._write(waiting={key: waiting for key, waiting in self.waiting.items() if key != call_id})
+
+    def _read(self) -> dict[str, Any]:
+        record = self._approvals.get(_KEY)
+        return dict(json.loads(record.sticky_rejection_message or "{}")) if record else {}
+
+    def _write(self, **changes: object) -> None:
+        self._approvals[_KEY] = _ApprovalRecord(sticky_rejection_message=json.dumps(self._read() | changes))

@@ -1,0 +1,250 @@
+"""A paused run keeps its requests through replays, crashes, deadlines and further messages."""
+
+import asyncio
+import json
+
+import pytest
+from agent_fixtures import PAY, answer, everywhere, in_each_framework, only, reports, waiting
+from scripted import PAUSED, AsyncLangChain, LangChain, LangGraph, OpenAIAgents, PydanticAI
+
+from deliberd import Client
+
+
+class Crash(BaseException):
+    """Ends a run as a kill would: nothing is reported or saved."""
+
+
+def crash_during_the_call(cluster, agent):
+    """Approves the agent's call, and leaves its request started but without a result."""
+    assert agent.start() == PAUSED
+    (call,) = agent.waiting()
+    answer(cluster)
+    handle = Client().get_request(call.id)
+
+    def die(_):
+        raise Crash
+
+    pytest.raises(Crash, handle.run, die)
+    return handle
+
+
+@everywhere
+def test_a_paused_run_leads_to_its_handle_and_a_decided_handle_to_its_thread(cluster, make):
+    agent = make(pause=True)
+    assert agent.start() == PAUSED
+    (call,) = agent.waiting()
+    assert (call.subject, call.tool, call.call_id) == (waiting(cluster)[0].subject, "pay", "a")
+    assert Client().get_request(call.id).status == "pending"
+    answer(cluster)
+    assert call.thread and [(handle.id, handle.thread) for handle in Client().decided("pay", wait=False)] == [
+        (call.id, call.thread)
+    ]
+    assert agent.resume() == {"a": "paid 7"}
+    assert list(Client().decided("pay", wait=False)) == []
+
+
+@in_each_framework
+def test_an_early_resume_writes_nothing(cluster, make, proxy):
+    assert make(pause=True).start() == PAUSED
+    methods = []
+
+    def record(method, params, forward):
+        methods.append(method)
+        return forward()
+
+    assert make(client=Client(proxy(cluster.nodes[0], record)), pause=True).resume() == PAUSED
+    assert "gate.request" in methods and set(methods) <= {"gate.request", "agora.get", "node.status"}
+
+
+@in_each_framework
+def test_runs_and_turns_that_repeat_a_call_id_are_separate_requests(cluster, make):
+    first, second = make(pause=True), make(pause=True, saved="second")
+    assert first.start() == PAUSED
+    answer(cluster)
+    assert (second.start(), second.resume(), second.ran) == (PAUSED, PAUSED, [])
+    answer(cluster, "no")
+    assert (first.resume(), first.say("go"), first.ran) == ({"a": "paid 7"}, PAUSED, [7])
+    answer(cluster)
+    assert (first.resume(), first.ran) == ({"a": "paid 7"}, [7, 7])
+
+
+@in_each_framework
+def test_a_replayed_rejection_keeps_its_objection(cluster, make):
+    agent = make(pause=True)
+    assert agent.start() == PAUSED
+    paused = agent.saved.read_bytes()
+    answer(cluster, "no", reason="too much")
+    for _ in range(2):
+        agent.saved.write_bytes(paused)
+        assert 'kim: no, "too much"' in agent.resume()["a"]
+    assert (agent.ran, waiting(cluster)) == ([], [])
+
+
+@only(LangChain)
+def test_a_paused_run_learns_of_its_timeout(cluster, make):
+    agent = make(rules={"pay": {"approvers": ["kim"], "timeout": 1}}, pause=True)
+    if (result := agent.start()) == PAUSED:
+        next(Client().decided("pay"))
+        result = agent.resume()
+    assert "timed-out" in result["a"] and waiting(cluster) == []
+
+
+@in_each_framework
+def test_a_call_that_a_crash_has_cut_off_is_unknown_and_not_repeated(cluster, make):
+    agent = make(pause=True)
+    crash_during_the_call(cluster, agent)
+    assert "its result is: unknown" in agent.resume()["a"]
+    assert (agent.ran, waiting(cluster), list(Client().decided("pay", wait=False))) == ([], [], [])
+
+
+@in_each_framework
+def test_an_idempotent_call_is_tried_again_after_its_time(cluster, make):
+    patient, eager = make(pause=True, retry_after={"pay": 3600}), make(pause=True, retry_after={"pay": 0})
+    handle = crash_during_the_call(cluster, patient)
+    assert (patient.resume(), patient.ran) == (PAUSED, [])
+    assert eager.resume() == {"a": "paid 7"}
+    handle.refresh()
+    assert (handle.result, handle.earlier) == ("ran", [])
+
+
+@everywhere
+def test_messages_while_calls_wait_lose_nothing(cluster, make):
+    agent = make(PAY | {"b": ("pay", {"cents": 8}), "c": ("look", {})}, pause=True)
+    assert agent.start() == PAUSED
+    first, second = waiting(cluster)
+    first.answer(choice="yes")
+    assert (agent.resume(), agent.say("any news?"), len(agent.waiting())) == (PAUSED, PAUSED, 1)
+    second.answer(choice="yes")
+    assert agent.say("and now?") == {"a": "paid 7", "b": "paid 8", "c": "seen"}
+    assert (agent.ran, reports(cluster)) == (["look", 7, 8], ["ran", "ran"])
+    agent.say("thanks")
+    _, answered, thanked = agent.seen
+    assert [kind for kind, _ in answered] == ["user", *["call"] * 3, *["result"] * 3, "user", "user"]
+    assert answered[-2:] == [("user", "any news?"), ("user", "and now?")] and thanked == [*answered, ("user", "thanks")]
+
+
+@only(LangChain, AsyncLangChain, LangGraph)
+def test_langgraph_saves_a_history_in_which_results_follow_their_calls(cluster, make):
+    agent = make(pause=True)
+    assert (agent.start(), agent.say("any news?")) == (PAUSED, PAUSED)
+    answer(cluster)
+    assert agent.resume() == {"a": "paid 7"}
+    assert [message.type for message in agent.result["messages"]] == ["human", "ai", "tool", "human", "ai"]
+
+
+@only(PydanticAI)
+def test_pydantic_keeps_a_prompt_that_comes_with_an_early_resume(cluster, make):
+    agent = make(pause=True)
+    assert (agent.start(), agent.run(agent.approvals.resume, "any news?")) == (PAUSED, PAUSED)
+    answer(cluster)
+    assert agent.resume() == {"a": "paid 7"} and agent.seen[-1][-2:] == [("result", "a"), ("user", "any news?")]
+
+
+@in_each_framework
+def test_the_model_reads_that_the_program_has_withdrawn_a_call(cluster, make):
+    agent = make(pause=True)
+    assert agent.start() == PAUSED
+    Client().get_request(agent.waiting()[0].id).withdraw("the customer has cancelled")
+    assert "withdrawn" in agent.say("never mind")["a"] and (agent.ran, waiting(cluster)) == ([], [])
+
+
+@in_each_framework
+def test_a_call_that_the_program_answers_itself_is_withdrawn(cluster, make, kind):
+    async def reject(state):
+        state.reject(state.get_interruptions()[0], rejection_message="cancelled")
+        return state
+
+    agent = make(pause=True)
+    assert agent.start() == PAUSED
+    if kind is LangChain:
+        result = agent.say({"role": "tool", "tool_call_id": "a", "content": "cancelled"})
+    elif kind is OpenAIAgents:
+        result = agent.run(reject)
+    else:
+        deferred = pytest.importorskip("pydantic_ai")
+        result = agent.run(lambda _: deferred.DeferredToolResults(approvals={"a": deferred.ToolDenied("cancelled")}))
+    assert (result, waiting(cluster), list(Client().decided("pay", wait=False))) == ({"a": "cancelled"}, [], [])
+
+
+@only(LangChain)
+def test_a_call_of_an_earlier_turn_is_answered_and_withdrawn(cluster, make):
+    agent = make(pause=True)
+    assert agent.start() == PAUSED
+    result = agent.run({"messages": [("ai", "A person will look at it."), "never mind"]})
+    assert "has not run" in result["a"] and waiting(cluster) == []
+
+
+@only(LangChain)
+def test_a_message_withdraws_the_request_of_a_subagent_that_it_cuts_off(cluster, make):
+    inner = make(pause=True)
+
+    def delegate() -> str:
+        """Asks another agent."""
+        return inner.build(None).invoke({"messages": ["go"]})["messages"][-1].text
+
+    outer = make({"a": ("delegate", {})}, rules={}, pause=True)
+    outer.tools = [delegate]
+    assert (outer.start(), outer.resume(), len(waiting(cluster))) == (PAUSED, PAUSED, 1)
+    assert "interrupted" in outer.say("never mind")["a"] and waiting(cluster) == []
+
+
+@only(LangChain)
+def test_a_tool_that_interrupts_itself_is_asked_for_again_with_its_history(cluster, make):
+    from langgraph.types import Command, interrupt
+
+    def pay(cents: int) -> str:
+        """Pays."""
+        return f"paid with {interrupt('which card?')}"
+
+    agent = make()
+    agent.tools = [pay]
+    with cluster.voting(kim="yes") as calls:
+        assert (agent.start(), agent.run(Command(resume="the red one"))) == (PAUSED, {"a": "paid with the red one"})
+    assert calls[1]["arguments"]["$earlier"][0]["result"] == "unknown"
+
+
+@only(OpenAIAgents)
+def test_an_agent_that_is_used_as_a_tool_pauses_and_resumes_its_caller(cluster, make):
+    from agents import Agent, function_tool
+
+    outer = make({"x": ("clerk", {"input": "go"})}, rules={}, pause=True)
+    inner = make(pause=True)
+    clerk = Agent(name="clerk", model=inner.model(PAY), tools=inner.approvals.tools([function_tool(inner.tools[0])]))
+    outer.tools = [clerk.as_tool("clerk", "Pays.")]
+    assert (outer.start(), outer.run(inner.approvals.resume)) == (PAUSED, PAUSED)
+    assert [call.subject for call in outer.waiting()] == [request.subject for request in waiting(cluster)]
+    answer(cluster)
+    assert outer.run(inner.approvals.resume) == {"x": '{"a": "paid 7"}'}
+
+
+@only(OpenAIAgents)
+def test_a_state_without_the_adapters_notes_is_asked_for_once(cluster, make):
+    agent = make(pause=True)
+    assert agent.start() == PAUSED
+    answer(cluster, "no")
+    state = json.loads(agent.saved.read_text())
+    state["context"]["approvals"].clear()  # as release 0.4.0 has saved it
+
+    def resume_it():
+        agent.saved.write_text(json.dumps(state))
+        return agent.resume()
+
+    assert (resume_it(), resume_it()) == (PAUSED, PAUSED)
+    answer(cluster)
+    assert resume_it() == {"a": "paid 7"} and "its result is: ran" in resume_it()["a"]
+
+
+@only(PydanticAI)
+def test_a_cancelled_run_that_cannot_be_resumed_withdraws_its_request(cluster, make):
+    from pydantic_ai import Agent
+
+    async def cancel(agent):
+        run = asyncio.create_task(Agent(agent.model(PAY), tools=agent.tools, capabilities=[agent.approvals]).run("go"))
+        request = await asyncio.to_thread(next, cluster.kim.inbox())
+        run.cancel()
+        await asyncio.gather(run, return_exceptions=True)
+        events = Client().events(since=0, subject=request.subject)
+        await asyncio.to_thread(next, (event for event in events if event.type == "agora.resolved"))
+
+    asyncio.run(cancel(make()))
+    assert waiting(cluster) == []

@@ -5,7 +5,7 @@ import { InputError } from "./errors.js";
 import { warnOfInstance } from "./instances.js";
 import { hide, markLarge, markSecrets } from "./secrets.js";
 import type { Settings } from "./settings.js";
-import { partsOf, sameShape, type Shape } from "./shape.js";
+import { dropNotes, partsOf, sameShape, type Shape } from "./shape.js";
 import { show } from "./shown.js";
 import { Reader, type Converter } from "./values.js";
 
@@ -112,13 +112,14 @@ export class Snapshot {
     ]);
     const call = { ...this.#own, value: new Map([...own, ...this.#around]) };
     warnOfInstances(call);
+    if (!this.#exact) dropNotes(call); // the hash of a secret would cover them
     const hidden = async (path: readonly string[], text: string) =>
       hide(await identity.signer(), server, this.tool, path, text);
     const { json, types, notes } = await show(call, [], hidden);
     return {
       tool: this.tool,
       arguments: { ...(json as object), ...(types.length > 0 && { $types: Object.fromEntries(types) }) },
-      unseen: this.#exact && notes.length ? await hashOf(notes) : "",
+      unseen: notes.length ? await hashOf(notes) : "",
     };
   }
 }

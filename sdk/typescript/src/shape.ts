@@ -31,6 +31,12 @@ export function partsOf({ value }: Shape): [string, Shape][] {
   return Array.isArray(value) ? value.map((item, index) => [String(index), item]) : [];
 }
 
+export function dropNotes(shape: Shape): void {
+  delete shape.notes;
+  if (shape.behind) dropNotes(shape.behind);
+  for (const [, part] of partsOf(shape)) dropNotes(part);
+}
+
 export function sameShape(a: Shape | undefined, b: Shape | undefined): boolean {
   if (!a || !b) return a === b;
   if (a.type !== b.type || a.wrapper !== b.wrapper) return false;

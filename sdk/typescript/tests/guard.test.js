@@ -1,6 +1,9 @@
 // What a guarded function's approval is bound to, and when the function runs.
 import assert from "node:assert/strict";
+import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
 import { after, before, mock, test } from "node:test";
+import { promisify } from "node:util";
 import { AlreadyStartedError, Client, currentApproval } from "deliberd";
 import { Cluster } from "deliberd/testing";
 import { both, first, identity, until, vote, yes } from "./support.js";
@@ -154,4 +157,15 @@ test("a generator reports when it ends", async () => {
       await until(async () => (await resultOf(subject)) === (fail ? "failed" : "ran"));
     }
   }
+});
+
+test("the manual's example runs", async () => {
+  const page = readFileSync(new URL("../../../docs/reference/sdk-calls.md", import.meta.url), "utf8");
+  const [, code] = /^```js\n(.*?)^```$/ms.exec(page);
+  const options = { cwd: import.meta.dirname, env: { ...process.env, ...cluster.env() } };
+  const running = promisify(execFile)(process.execPath, ["--input-type=module", "-e", code], options);
+  const { subject, call } = await Promise.race([waiting("refund"), running]);
+  assert.deepEqual(call.arguments, { cents: "250", $self: { id: "A" }, $types: { "/cents": "bigint" } });
+  await vote(cluster, subject, yes);
+  assert.equal((await running).stdout, "refunded 250n for A\n");
 });

@@ -11,8 +11,8 @@ import { both, identity, start, vote } from "./support.js";
 
 mock.method(console, "warn", () => undefined);
 
-/** Multiplies the number of cases. */
-const scale = Number(process.env.SDK_PROPERTY_SCALE ?? 1);
+/** .ci/extended asks for more. */
+const numRuns = Number(process.env.SDK_EXAMPLES ?? 500);
 const settings = findSettings({ identity });
 
 const callOf = (recipe) => ({ args: build(recipe.args), receiver: recipe.receiver && build(recipe.receiver) });
@@ -30,7 +30,6 @@ async function examine(recipe, secrets) {
 }
 
 test("calls that differ in anything observable have different descriptions", async () => {
-  const numRuns = 500 * scale;
   let differing = 0;
   const property = fc.asyncProperty(pairs, fc.constantFrom([], ["a"]), async ([first, second], secrets) => {
     const [a, b] = [await examine(first, secrets), await examine(second, secrets)];
@@ -65,7 +64,7 @@ test("the same values have the same description each time", async () => {
     const once = () => describe(settings, "spy", copy(args), { server: "program", exact: true, receiver });
     assert.deepEqual(await once(), await once());
   });
-  await fc.assert(property, { seed: 62, numRuns: 100 * scale });
+  await fc.assert(property, { seed: 62, numRuns: Math.ceil(numRuns / 5) });
 });
 
 test("in a cluster, the approval of a call runs that call and not its near miss", async (t) => {
@@ -84,5 +83,5 @@ test("in a cluster, the approval of a call runs that call and not its near miss"
     await assert.rejects(attempt(second), { code: "undecided" });
     assert.equal(await attempt(first), expected);
   });
-  await fc.assert(property, { seed: 62, numRuns: 10 * scale });
+  await fc.assert(property, { seed: 62, numRuns: Math.ceil(numRuns / 50) });
 });

@@ -1,6 +1,7 @@
 // How values are shown to the approvers, and what stays out of the log.
 import assert from "node:assert/strict";
 import { createHash, createHmac, createPrivateKey, sign } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { mock, test } from "node:test";
 import { runInNewContext } from "node:vm";
 import { describeAs, Secret } from "deliberd";
@@ -214,4 +215,18 @@ test("a scope fixes all that may not vary, and limits paths", async () => {
     assert.equal(await scopeOf(await described({ path }), true), undefined);
   }
   assert.equal(await scopeOf({ ...call, arguments: { $earlier: [] } }, true), undefined);
+});
+
+test("calls and scopes are those of the Python SDK", async () => {
+  const vectors = JSON.parse(readFileSync(new URL("../../testdata/calls.json", import.meta.url), "utf8"));
+  const { server, tool } = vectors;
+  const signer = findSettings({ identity: vectors.identity });
+  for (const { name, arguments: args, secrets, thread, shown: expected } of vectors.descriptions) {
+    const describing = describe(signer, tool, args, { server, secrets, thread });
+    if (expected === null) await assert.rejects(describing, { code: "malformed" }, name);
+    else assert.deepEqual((await describing).arguments, expected, name);
+  }
+  for (const { name, shown: fields, may_vary: mayVary, scope } of vectors.scopes) {
+    assert.deepEqual(await scopeOf({ tool, arguments: fields, unseen: "" }, mayVary), scope ?? undefined, name);
+  }
 });

@@ -55,7 +55,8 @@ def breaks(released: str, current: str) -> list[str]:
         elif name.owner in new or name.owner not in old or name.owner == path:  # a removed owner is reported alone
             found.append(f"{path} is removed")
     for path, name in new.items():
-        is_required = name.role == "input" and "optional" not in name.traits and not path.endswith(">")
+        # A new result of a callback belongs to a new alternative, which no released program passes.
+        is_required = name.role == "input" and "optional" not in name.traits and not path.endswith((">", "()"))
         if is_required and path not in old and name.owner in old:
             found.append(f"{path} is new and required")
     return sorted(found)

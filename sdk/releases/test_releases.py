@@ -84,6 +84,7 @@ def test_edits_that_break_programs_are_found_in_both_sdks(tmp_path: Path) -> Non
     [
         ("f\tfunction", "f\tfunction\nf(x)\tinput optional\tint\ng\tfunction\ng(x)\tinput\tint"),
         ("f(x)\tinput\tint", "f(x)\tinput optional\tint\tstr"),
+        ("f(x)\tinput\tRule", "f(x)\tinput\tRule\tfunction\nf(x)()\tinput\tRule"),
         ("f(x)\tinput\t'a'", "f(x)\tinput\tstr"),
         ("T.x\toutput\t'a'\tlist['a']", "T.x\toutput always\t'a'\t'b'\tlist['a']\tlist['b']"),
         ("T.x\toutput\tAny", "T.x\toutput\tint"),

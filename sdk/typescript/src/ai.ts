@@ -8,7 +8,7 @@ import { checked, type Policy } from "./policy.js";
 
 export type { RunOptions };
 
-export interface ApprovalsOptions extends RunOptions {
+interface ApprovalsOptions extends RunOptions {
   /** Whether an undecided call ends the run with a tool-approval-request. Otherwise the run waits. */
   pause?: boolean;
   /**

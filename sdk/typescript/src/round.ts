@@ -2,7 +2,7 @@
 import type { Caller } from "./caller.js";
 import { hashOf } from "./canonical.js";
 import type { Decision, Objection, Reason, ToolCall } from "./decision.js";
-import { ProofError, reading, UnavailableError } from "./errors.js";
+import { ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
 import { follow } from "./events.js";
 import { requireApproval, type ApprovalRecord, type Expected } from "./expected.js";
 import { Limit } from "./http.js";
@@ -161,6 +161,8 @@ export async function find(
       if (found) return found;
     } catch (error) {
       if (signal?.aborted || error instanceof UnavailableError) throw error;
+      // A false timestamp refutes a record. That of a vote is one node's word, which must not hide its reason.
+      if (!turn && error instanceof RefusedError && type === "gate.changed") return undefined;
     }
     if (turn) session.leave(position);
   }

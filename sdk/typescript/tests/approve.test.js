@@ -97,7 +97,7 @@ test("the wrapper runs what was approved, and reports it", async (t) => {
   const paying = pay(invoice);
   invoice.lines.push("added while it waits");
   const request = await first(cluster.client("kim").inbox());
-  assert.deepEqual(request.call.arguments, { due: "1970-01-01T00:00:00.000Z", lines: ["a"] });
+  assert.deepEqual(request.call.arguments, { due: "1970-01-01T00:00:00.000Z", lines: ["a"], $types: { "/due": "Date" } });
   await vote(cluster, request.subject, yes);
   assert.deepEqual(await paying, { due: new Date(0), lines: ["a"] });
   assert.equal((await client.gate.get({ gate: "program", subject: request.subject })).result, "ran");

@@ -45,18 +45,42 @@ test("a call follows the rule, and needs signatures that name it", async (t) => 
 test("with keys, the nodes cannot repeat an approved call", async (t) => {
   const cluster = await start(t);
   const [client, rule] = [cluster.client(), { approvers: ["kim"], keys: await cluster.run("proof", "key", "--as", "kim") }];
-  const [holds, honest] = [[], client.session.act.bind(client.session)];
-  // What the client gets if all nodes attest the first hold again.
+  const pay = (named, cents = 100) => client.approve("pay", { cents }, { ...rule, ...named });
+  const [answers, honest] = [new Map(), client.session.act.bind(client.session)];
+  // What the client gets if all nodes attest their first response again.
   client.session.act = async (kind, body, options) => {
-    if (kind === "gate.consume" && holds.length > 1) return undefined;
-    const answer = await honest(kind, body, options);
-    if (kind !== "gate.hold") return answer;
-    holds.push(answer.result);
-    return { ...answer, result: { ...holds[0], attempt: body.attempt } };
+    if (!answers.has(kind)) answers.set(kind, await honest(kind, body, options));
+    const answer = answers.get(kind);
+    return kind === "gate.hold" ? { ...answer, result: { ...answer.result, attempt: body.attempt } } : answer;
   };
-  await cluster.voting({ kim: "yes" }, async () => assert.ok((await client.approve("pay", { cents: 100 }, { ...rule, callId: "1" })).approved));
-  for (const other of [{ callId: "1" }, { callId: "2" }, {}]) await assert.rejects(client.approve("pay", { cents: 100 }, { ...rule, ...other }), /has already run/);
+  await cluster.voting({ kim: "yes" }, async () => assert.ok((await pay({})).approved && (await pay({ id: "1" })).approved));
+  for (const cents of [100, 101]) await assert.rejects(pay({}, cents), /has already run/);
+
+  const approved = { ...answers.get("gate.start").result, result: undefined, changed_ms: undefined };
+  client.session.anyNode = async (method, params, options, read) => {
+    if (method === "gate.request") return read(cluster.nodes[0], Promise.resolve({ ...approved, id: params.id }));
+    return cluster.client().session.anyNode(method, params, options, read);
+  };
+  await assert.rejects(pay({ id: "1" }), /has already run/);
+  await assert.rejects(pay({ id: "2" }), /does not belong to its call/);
   assert.equal(await boundId("key", "01JD000000"), "01JD000000KVAQTZ6H7NC6BXH9"); // as in Python
+});
+
+test("a request keeps what its rule demands, except the keys, which a later process must bring", async (t) => {
+  const cluster = await ruled(t);
+  const lines = await Promise.all(["kim", "lee"].map((name) => cluster.run("proof", "key", "--as", name)));
+  const rules = { signed: { ...deploy, approvals: 2, keys: lines.join("") }, ruled: deploy, short: { ...deploy, operators: 2 } };
+  const handles = await Promise.all(Object.entries(rules).map(([id, rule]) => cluster.client().request("deploy", {}, { ...rule, id })));
+  await cluster.voting({ kim: "yes", lee: "yes" }, () => Promise.all(handles.map((handle) => handle.wait())));
+  const run = async (id, policy) => (await cluster.client().getRequest(id, { policy })).run(() => "ran");
+  await assert.rejects(run("signed"), { code: "bad_rule", fix: /policy/ });
+  assert.deepEqual([await run("signed", rules.signed), await run("ruled")], ["ran", "ran"]);
+  await assert.rejects(run("short"), { code: "not_approved", message: /different operators/ });
+
+  const urgent = await cluster.client().request("urgent", {}, { ...deploy, id: "urgent" });
+  await cluster.client("ada").agora.vote({ roundId: urgent.subject, choice: "yes", emergency: true, reason: "the site is down" });
+  await assert.rejects(run("urgent"), { code: "not_approved", fix: /emergency: true/ });
+  assert.equal(await run("urgent", { ...deploy, emergency: true }), "ran");
 });
 
 test("a node gets no answer without the hashes", async (t) => {
@@ -90,10 +114,11 @@ test("an emergency runs only a guard that accepts it", async (t) => {
   const cluster = await ruled(t);
   const client = cluster.client();
   const declare = async () => cluster.client("ada").agora.vote({ roundId: await ask(client, deploy), choice: "yes", emergency: true, reason: "the site is down" });
+  const run = () => "ran";
   await declare();
-  await assert.rejects(client.guard("deploy", assert.fail, deploy)({}), { code: "not_approved", fix: /emergency: true/ });
+  await assert.rejects(client.guard("deploy", run, deploy)({}), { code: "not_approved", fix: /emergency: true/ });
   await declare();
-  assert.equal(await client.guard("deploy", () => "ran", { ...deploy, emergency: true })({}), "ran");
+  assert.equal(await client.guard("deploy", run, { ...deploy, emergency: true })({}), "ran");
 });
 
 test("a guard that would check less than it says is refused", () => {

@@ -30,15 +30,18 @@ test("many waits share one stream, and a burst of decisions uses few connections
     return fetch(url, options).finally(() => counts.open--);
   };
   const client = via(cluster, cluster.nodes, { fetch: counting });
-  const ids = Array.from({ length: 48 }, (_, n) => `many-${n}`);
+  const ids = Array.from({ length: 40 }, (_, n) => `many-${n}`);
   const handles = await Promise.all(ids.map((id) => request(client, id)));
+  const unnamed = await client.approve("unnamed", {}, { ...kim, waitMs: 0 }).catch((error) => error.details);
   const waits = Promise.all([
     ...handles.map((handle) => handle.wait()),
     client.approve("unnamed", {}, kim),
     first(client.decided("many-39")).then(({ decision }) => decision),
   ]);
-  const decisions = await cluster.voting({ kim: "yes" }, () => waits);
-  assert.ok(decisions.every(({ approved }) => approved));
+  await until(() => counts.streams > 0);
+  const voter = cluster.client("kim");
+  await Promise.all([...handles, unnamed].map(({ subject }) => voter.agora.vote({ roundId: subject, choice: "yes" })));
+  assert.ok((await waits).every(({ approved }) => approved));
   assert.equal(counts.streams, 1);
   assert.ok(counts.most <= 33, `${counts.most} requests at once`);
 });

@@ -12,9 +12,11 @@ const rule = { approvers: ["kim"] };
 /** Runs `work` for each item, a few at a time. */
 async function each(items, work) {
   const rest = items.values();
-  await Promise.all(Array.from({ length: 16 }, async () => {
-    for (const item of rest) await work(item);
-  }));
+  await Promise.all(
+    Array.from({ length: 16 }, async () => {
+      for (const item of rest) await work(item);
+    }),
+  );
 }
 
 /** Counts a client's HTTP requests. */

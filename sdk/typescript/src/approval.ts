@@ -34,7 +34,12 @@ export interface ObtainOptions extends Omit<AttemptOptions, "callId"> {
   consume?: boolean;
 }
 
-export async function approve(session: Session, tool: string, args: object, options: ApproveOptions): Promise<Decision> {
+export async function approve(
+  session: Session,
+  tool: string,
+  args: object,
+  options: ApproveOptions,
+): Promise<Decision> {
   const { id, callId, waitMs, signal, ...rule } = options;
   const lenient = callId !== undefined && callId !== null;
   if (lenient && id !== undefined) throw new InputError("malformed", "a call has both id and callId", "give only id");
@@ -44,7 +49,12 @@ export async function approve(session: Session, tool: string, args: object, opti
 }
 
 /** Asks for the approval of a call, waits for the decision, and starts the call if it is approved. */
-export async function obtain(session: Session, described: Described, rule: Rule, options: ObtainOptions = {}): Promise<Decision> {
+export async function obtain(
+  session: Session,
+  described: Described,
+  rule: Rule,
+  options: ObtainOptions = {},
+): Promise<Decision> {
   const { id, lenient = false, consume = true } = options;
   const [caller, waitMs] = [new Caller(session, options.signal), milliseconds("waitMs", options.waitMs ?? Infinity)];
   const question = await Question.create(session, described, rule);
@@ -80,7 +90,10 @@ function isOutdated(request: Tracked): boolean {
 
 /** The request id for a call id, which can be any string, and which different calls may share. */
 export async function lenientId(callId: string, described: Described, server: string): Promise<string> {
-  const readable = [...String(callId)].slice(0, 160).join("").replace(/\p{Cc}/gu, "?");
+  const readable = [...String(callId)]
+    .slice(0, 160)
+    .join("")
+    .replace(/\p{Cc}/gu, "?");
   const hash = await hashOf([callId, await keyOf(described, server)]);
   return `${readable}#${hash.slice(0, 26)}`;
 }

@@ -20,12 +20,16 @@ export async function findOrAsk(caller: Caller, question: Question, id: string):
   } catch (error) {
     if (!predatesRequests(error)) throw error;
     const message = "a request with an id needs state-machine version 4, and a node says that the cluster is below it";
-    throw Object.assign(new RefusedError("unknown_kind", message, "upgrade every node, or leave out the id"), { cause: error });
+    throw Object.assign(new RefusedError("unknown_kind", message, "upgrade every node, or leave out the id"), {
+      cause: error,
+    });
   }
 }
 
 function predatesRequests(error: unknown): boolean {
-  return error instanceof RefusedError && (error.code === "unknown_kind" || error.message.includes('no member "request"'));
+  return (
+    error instanceof RefusedError && (error.code === "unknown_kind" || error.message.includes('no member "request"'))
+  );
 }
 
 /** Returns the request that has the id afterwards, which another process may have opened first. */
@@ -49,7 +53,11 @@ export async function ask(caller: Caller, question: Question, id: string, earlie
 
 async function propose(caller: Caller, question: Question, call: ToolCall, request: Name): Promise<Proven> {
   await question.checkRule(caller);
-  const { result } = await caller.act<AgoraProposeResult>("agora.propose", { ...question.terms, action: call, request });
+  const { result } = await caller.act<AgoraProposeResult>("agora.propose", {
+    ...question.terms,
+    action: call,
+    request,
+  });
   const hashes = { call_sha256: await hashOf(call), terms_sha256: question.termsSha256 };
   const state = { subject: result.roundId, status: "pending", since: 0, earlier: call.arguments.$earlier };
   return { fields: readFields({ ...request, ...hashes, ...state }), call };
@@ -59,7 +67,9 @@ async function propose(caller: Caller, question: Question, call: ToolCall, reque
 async function useStanding(caller: Caller, question: Question, call: ToolCall, request: Name): Promise<boolean> {
   if (!question.scope) return false;
   // Scopes can be too long, for example. The proposal meets any other refusal again.
-  const used = await caller.act<GateUseResult>("gate.use", { ...question.use(caller, call), request }).catch(ignoreRefusal);
+  const used = await caller
+    .act<GateUseResult>("gate.use", { ...question.use(caller, call), request })
+    .catch(ignoreRefusal);
   return Boolean(used?.result.standing?.length);
 }
 

@@ -43,7 +43,11 @@ export class Caller {
    * Runs a query at further nodes until enough make the same claim, and returns that, or else all their claims.
    * `claim` picks what matters from a result. Undefined stands for not_found.
    */
-  async canvass<R, T>(method: string, params: object, claim: (result: R) => T | Promise<T>): Promise<(T | undefined)[]> {
+  async canvass<R, T>(
+    method: string,
+    params: object,
+    claim: (result: R) => T | Promise<T>,
+  ): Promise<(T | undefined)[]> {
     const { session, signal } = this;
     const hear = async (node: string, result: Promise<R>) => {
       const heard = await reading("the response", async () => claim(await result), signal).catch(absent);

@@ -56,8 +56,16 @@ export class Queue {
     this.#policy = checkPolicy(session, policy);
     this.#everyMs = milliseconds("everyMs", everyMs);
     this.#wait = wait;
-    if (!this.#tools.length || this.#tools.length > 256 || !this.#tools.every((tool) => tool && typeof tool === "string")) {
-      throw new InputError("malformed", "the tools are not 1 to 256 names", 'give a name such as "refund", or a list of names');
+    if (
+      !this.#tools.length ||
+      this.#tools.length > 256 ||
+      !this.#tools.every((tool) => tool && typeof tool === "string")
+    ) {
+      throw new InputError(
+        "malformed",
+        "the tools are not 1 to 256 names",
+        'give a name such as "refund", or a list of names',
+      );
     }
   }
 
@@ -103,7 +111,11 @@ export class Queue {
     }
     if (!read) {
       await this.#caller.query("gate.requests", { tools: this.#tools }); // the usual retries show why
-      throw new UnavailableError("unavailable", "no node has listed the decided requests", "check them with `deliberd status`");
+      throw new UnavailableError(
+        "unavailable",
+        "no node has listed the decided requests",
+        "check them with `deliberd status`",
+      );
     }
     for (const name of this.#due.keys()) {
       if (!seen.has(name)) this.#due.delete(name);
@@ -126,7 +138,7 @@ export class Queue {
   async *#list(node: string): AsyncGenerator<Fields> {
     const ids = new Set<string>();
     let after: string | undefined;
-    for (let idle = 0; idle < maxIdlePages; ) {
+    for (let idle = 0; idle < maxIdlePages;) {
       const [{ rows, next }, before] = [await this.#page(node, after), ids.size];
       for (const { id } of rows) ids.add(id);
       idle = ids.size > before ? 0 : idle + 1;
@@ -141,7 +153,13 @@ export class Queue {
     const { session, signal } = this.#caller;
     const read = async () => {
       const params = { tools: this.#tools, after };
-      const page = await session.ask<{ requests: unknown[]; next?: string }>(node, "gate.requests", params, listTime, signal);
+      const page = await session.ask<{ requests: unknown[]; next?: string }>(
+        node,
+        "gate.requests",
+        params,
+        listTime,
+        signal,
+      );
       const rows = page.requests.map(readFields);
       for (const { id } of rows) checkId(id);
       return { rows, next: page.next };
@@ -153,10 +171,17 @@ export class Queue {
 
   /** Reads a listed request again, because another worker may have finished it while this one was busy. */
   async #get(listed: Fields): Promise<Tracked | undefined> {
-    const request = await Tracked.get(this.#caller, listed.id, this.#policy).catch((error) => this.#passOver(listed, error));
+    const request = await Tracked.get(this.#caller, listed.id, this.#policy).catch((error) =>
+      this.#passOver(listed, error),
+    );
     if (!request) return undefined;
     const [{ fields }, { record, decision, shortfall }] = [request, request.state];
-    if (fields.call_sha256 !== listed.call_sha256 || fields.finished || !decision || !this.#tools.includes(record.call.tool)) {
+    if (
+      fields.call_sha256 !== listed.call_sha256 ||
+      fields.finished ||
+      !decision ||
+      !this.#tools.includes(record.call.tool)
+    ) {
       this.#due.delete(nameOf(listed));
       return undefined;
     }
@@ -167,7 +192,8 @@ export class Queue {
   /** One request, or a policy that fails for it, must not hide the others. */
   #passOver(listed: Fields, error: unknown): undefined {
     if (this.#caller.signal?.aborted || error instanceof UnavailableError) throw error;
-    if (error instanceof RefusedError && error.code === "not_found" && error.details.id === listed.id) throw new FaultyList();
+    if (error instanceof RefusedError && error.code === "not_found" && error.details.id === listed.id)
+      throw new FaultyList();
     warn(listed, "is passed over", error);
     this.#due.set(nameOf(listed), performance.now() + this.#everyMs);
     return undefined;

@@ -10,7 +10,11 @@ export const results: readonly Result[] = ["ran", "failed", "unknown", "not_run"
 
 export function checkResult(result: Result): Result {
   if (results.includes(result)) return result;
-  throw new InputError("malformed", `${String(result).slice(0, 80)} is not a result`, "give ran, failed, not_run or unknown");
+  throw new InputError(
+    "malformed",
+    `${String(result).slice(0, 80)} is not a result`,
+    "give ran, failed, not_run or unknown",
+  );
 }
 
 /** A call as the approvers see it. */

@@ -42,7 +42,8 @@ export class Attempt {
     const open = !waitMs && (await this.#openCall());
     if (open && !(consume && (await question.isCovered(caller)))) throw undecided(this.#subject(open), open);
     // Scopes can be too long, for example.
-    const use = consume && (await this.#useStanding({ ...question.call, id: this.id }, { hold: this.key }).catch(ignoreRefusal));
+    const use =
+      consume && (await this.#useStanding({ ...question.call, id: this.id }, { hold: this.key }).catch(ignoreRefusal));
     if (use) return this.#judge(use);
     const held = await this.#hold();
     const mine = { call: held.result.call, attempt: this.id };
@@ -57,7 +58,11 @@ export class Attempt {
     } catch (error) {
       // After gate.consume the next attempt opens a new request. After gate.release the approvers see that nobody waits.
       const isUnmet = consume && error instanceof ProofError && unmet.includes(error.code);
-      await tell(caller.session, isUnmet ? "gate.consume" : "gate.release", isUnmet ? { ...mine, approved: false } : mine);
+      await tell(
+        caller.session,
+        isUnmet ? "gate.consume" : "gate.release",
+        isUnmet ? { ...mine, approved: false } : mine,
+      );
       throw error;
     }
     await (consume ? this.#consume(decision, mine) : tell(caller.session, "gate.release", mine));
@@ -70,7 +75,8 @@ export class Attempt {
       return proposal_sha256 === (await proposalHash(this.#proposal(call))) ? call : undefined;
     };
     // Older nodes do not have this query.
-    const [call, ...others] = (await this.caller.canvass("gate.held", { key: this.key }, proposed).catch(ignoreRefusal)) ?? [];
+    const [call, ...others] =
+      (await this.caller.canvass("gate.held", { key: this.key }, proposed).catch(ignoreRefusal)) ?? [];
     if (!call || others.length) return undefined;
     const stamps = await this.#resolvedAt(this.#subject(call)).catch(ignoreRefusal);
     return stamps?.length === 1 && stamps[0] === 0 ? call : undefined;
@@ -78,8 +84,14 @@ export class Attempt {
 
   async #hold(): Promise<Answer<GateHoldResult>> {
     const { key, id, question } = this;
-    const held = await this.#act<GateHoldResult>("gate.hold", { key, attempt: id, timeout_ms: question.terms.timeoutMs });
+    const held = await this.#act<GateHoldResult>("gate.hold", {
+      key,
+      attempt: id,
+      timeout_ms: question.terms.timeoutMs,
+    });
     if (held.result.attempt !== id) throw takenOver();
+    const state: string = held.result.state;
+    if (state === "voided") throw voided(held.result.subject);
     if (question.rule.keys) await checkUnspent(key, held.result.call);
     return held;
   }
@@ -93,7 +105,11 @@ export class Attempt {
       await this.caller.submit(await this.caller.session.sign("agora.propose", body, hold.call));
     } else if (hold.proposal_sha256 !== (await proposalHash(body))) {
       const fix = "find out who else has the program's key, and replace it with `deliberd agent rotate`";
-      throw new ProofError("unproven", "the request that is held for this call is not the one that it would have opened", fix);
+      throw new ProofError(
+        "unproven",
+        "the request that is held for this call is not the one that it would have opened",
+        fix,
+      );
     }
     return body.action;
   }
@@ -133,7 +149,8 @@ export class Attempt {
   /** When the nodes say that the round has ended, or 0. */
   async #resolvedAt(subject: string): Promise<number[]> {
     const stampOf = ({ resolution }: AgoraGetResult) => {
-      if (resolution && !Number.isSafeInteger(resolution.resolvedAt)) throw new TypeError("resolvedAt is not a timestamp");
+      if (resolution && !Number.isSafeInteger(resolution.resolvedAt))
+        throw new TypeError("resolvedAt is not a timestamp");
       return resolution ? resolution.resolvedAt : 0;
     };
     const stamps = await this.caller.canvass("agora.get", { roundId: subject }, stampOf);
@@ -162,7 +179,10 @@ export class Attempt {
   /** Sends gate.use with `more`, and returns the use if a standing approval covers the call. */
   async #useStanding(call: ToolCall, more: Record<string, string>): Promise<Ending | undefined> {
     if (!this.question.scope) return undefined;
-    const { result, stampMs } = await this.#act<GateUseResult>("gate.use", { ...this.question.use(this.caller, call), ...more });
+    const { result, stampMs } = await this.#act<GateUseResult>("gate.use", {
+      ...this.question.use(this.caller, call),
+      ...more,
+    });
     const subject = result.standing?.[0]?.subject;
     if (!subject) return undefined;
     return proveUse(this.caller, { subject, since: result.since, call_sha256: await hashOf(call) }, stampMs, call);
@@ -196,4 +216,11 @@ export async function tell(session: Session, kind: string, body: object): Promis
 function takenOver(): RefusedError {
   const fix = "use that call's result, or give each call its own id";
   return new RefusedError("taken_over", "a later, identical call has taken over this request", fix);
+}
+
+/** The cluster says this to the first retry after a restore. The next one opens a new round. */
+function voided(subject: string | undefined): RefusedError {
+  const message = `a restore or recovery of the cluster has voided the decision ${subject}, and its call may have run`;
+  const fix = "find out whether it ran; if it did not, make the call again, which asks the approvers anew";
+  return new RefusedError("voided", message, fix, { subject });
 }

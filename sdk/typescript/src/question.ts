@@ -32,7 +32,11 @@ export class Question {
   /** Throws InputError for a call or a rule that cannot be used. `key` is that of an earlier description of the call. */
   static async create(session: Session, described: Described, given: Rule, key?: string): Promise<Question> {
     const [terms, rule] = [termsOf(given, session.settings.id), structuredClone({ ...given })];
-    const call = { type: "tool_call" as const, ...namesOf(session, described.tool, rule), arguments: described.arguments };
+    const call = {
+      type: "tool_call" as const,
+      ...namesOf(session, described.tool, rule),
+      arguments: described.arguments,
+    };
     const scope = offersStanding(rule) ? await scopeOf(described, rule.mayVary ?? true) : undefined;
     key ??= await keyOf(described, call.server);
     return new Question(call, described.unseen, key, rule, terms, await proposalHash(terms), scope);
@@ -70,13 +74,28 @@ export class Question {
 }
 
 /** Describes a call that the program carries out itself, so that only its arguments are known. */
-export function describeCall(session: Session, tool: string, args: object, rule: Rule, thread?: string): Promise<Described> {
+export function describeCall(
+  session: Session,
+  tool: string,
+  args: object,
+  rule: Rule,
+  thread?: string,
+): Promise<Described> {
   termsOf(rule, session.settings.id);
   const { server } = namesOf(session, tool, rule);
-  return describe(session.settings, tool, args, { server, converter: session.converter, secrets: rule.secrets, thread });
+  return describe(session.settings, tool, args, {
+    server,
+    converter: session.converter,
+    secrets: rule.secrets,
+    thread,
+  });
 }
 
-function namesOf({ settings }: Session, tool: string, { server, reason }: Rule): Pick<ToolCall, "server" | "tool" | "reason"> {
+function namesOf(
+  { settings }: Session,
+  tool: string,
+  { server, reason }: Rule,
+): Pick<ToolCall, "server" | "tool" | "reason"> {
   const names = { server: server ?? settings.id, tool, ...(reason && { reason }) };
   if (Object.values(names).every((name) => name && typeof name === "string")) return names;
   throw new InputError("malformed", "tool, server and reason are not all strings", "correct the call");

@@ -71,11 +71,18 @@ export function readFields(given: unknown): Fields {
 export function checkId(id: unknown): string {
   if (typeof id === "string" && /^[^\p{Cc}\p{Cs}]{1,200}$/u.test(id)) return id;
   const shown = typeof id === "string" ? JSON.stringify(id.slice(0, 80)) : `of type ${typeof id}`;
-  throw new InputError("malformed", `the id ${shown} is not one line of 1 to 200 characters`, 'give an id such as "refund-17"');
+  throw new InputError(
+    "malformed",
+    `the id ${shown} is not one line of 1 to 200 characters`,
+    'give an id such as "refund-17"',
+  );
 }
 
 /** The id of a request's call. With it, the proof of the call also covers these fields of the record. */
-export async function callUlid({ id, key, require }: Pick<Fields, "id" | "key" | "require">, ulid: string): Promise<string> {
+export async function callUlid(
+  { id, key, require }: Pick<Fields, "id" | "key" | "require">,
+  ulid: string,
+): Promise<string> {
   return boundId(await hashOf([id, key, require]), ulid);
 }
 
@@ -116,7 +123,8 @@ export async function prove(caller: Caller, fields: Fields, options: ProveOption
   if (!fields.subject.startsWith(`${caller.me}/`)) throw falseRecord(fields.id, "names the round of another requester");
   const ending = fields.status === "pending" ? undefined : (known?.ending ?? (await proveEnding(caller, fields)));
   const call = ending?.call ?? known?.call ?? ((await readRound(caller, fields)).proposal.action as ToolCall);
-  if (!(await reading("the call", () => belongsTo(call, fields)))) throw falseRecord(fields.id, "does not belong to its call");
+  if (!(await reading("the call", () => belongsTo(call, fields))))
+    throw falseRecord(fields.id, "does not belong to its call");
   if (ending && fields.status !== ending.outcome && !isOverridden(fields)) {
     throw falseRecord(fields.id, `has the status ${fields.status}, whereas the proven outcome is ${ending.outcome}`);
   }
@@ -145,7 +153,8 @@ async function proveEnding(caller: Caller, fields: Fields): Promise<Ending> {
 /** A restore can void a record before it ends the round. */
 async function resolvedAt(caller: Caller, fields: Fields): Promise<number> {
   const { resolution } = await readRound(caller, fields, (view) => {
-    if (!Number.isSafeInteger(view.resolution?.resolvedAt)) throw falseRecord(fields.id, "is decided, and its round is not");
+    if (!Number.isSafeInteger(view.resolution?.resolvedAt))
+      throw falseRecord(fields.id, "is decided, and its round is not");
   });
   return Number(resolution?.resolvedAt);
 }
@@ -155,7 +164,8 @@ async function proveChange(caller: Caller, fields: Fields): Promise<void> {
   const found = await find(caller, "gate.changed", fields, fields.changed_ms, (data) => {
     return data.call_sha256 === call_sha256 && data.status === status && data.result === result;
   });
-  if (!found) throw falseRecord(fields.id, `has the status ${status} and the result ${result ?? "none"}, which no node proves`);
+  if (!found)
+    throw falseRecord(fields.id, `has the status ${status} and the result ${result ?? "none"}, which no node proves`);
 }
 
 function falseRecord(id: string, predicate: string): ProofError {

@@ -106,7 +106,10 @@ export class Tracked {
     const { question } = this;
     if (!question || this.fields.earlier.length || this.hasOtherTerms || !(await question.isCovered(caller))) return;
     try {
-      await caller.act("gate.use", { ...question.use(caller, this.state.record.call), instead_of: this.fields.subject });
+      await caller.act("gate.use", {
+        ...question.use(caller, this.state.record.call),
+        instead_of: this.fields.subject,
+      });
     } catch (error) {
       if (!(error instanceof RefusedError)) throw error;
       question.releasable = error.code !== "not_releasable";
@@ -163,7 +166,8 @@ export class Tracked {
   }
 
   async withdraw(caller: Caller, reason: string): Promise<void> {
-    if (typeof reason !== "string") throw new InputError("malformed", "the reason is not a string", "give a sentence for the approvers");
+    if (typeof reason !== "string")
+      throw new InputError("malformed", "the reason is not a string", "give a sentence for the approvers");
     await this.#change(caller, "gate.withdraw", reason ? { reason } : {});
   }
 
@@ -234,7 +238,12 @@ async function judge({ me }: Caller, record: Proven, policy: Policy | undefined)
 }
 
 /** Checks an approval against today's rule, whether or not the call has been started. */
-async function check(me: string, record: Proven, ending: Ending, policy?: Policy): Promise<Pick<State, "approval" | "shortfall">> {
+async function check(
+  me: string,
+  record: Proven,
+  ending: Ending,
+  policy?: Policy,
+): Promise<Pick<State, "approval" | "shortfall">> {
   const { id, require, call_sha256: callSha256 } = record.fields;
   const rule = policy && ruleFor(policy, callOf(record), me);
   const expected = rule ? expectedOf(rule, termsOf(rule, me)) : recordedExpectation(require);
@@ -251,7 +260,11 @@ async function check(me: string, record: Proven, ending: Ending, policy?: Policy
 function amended(rule: Rule | null, changes: Rule): Rule {
   if (changes.approvers || changes.domain) return { secrets: rule?.secrets, ...changes };
   if (rule) return { ...rule, ...changes };
-  throw new InputError("bad_rule", "asking again needs a rule", "give approvers or a domain, or get the request with its policy");
+  throw new InputError(
+    "bad_rule",
+    "asking again needs a rule",
+    "give approvers or a domain, or get the request with its policy",
+  );
 }
 
 export function callOf({ call }: Proven): Call {
@@ -262,7 +275,11 @@ export function callOf({ call }: Proven): Call {
 const contentOf = ({ call }: Proven) => canonical([call.server, call.tool, withoutHistory(call.arguments)]);
 
 /** Finishes the request of a decision. A failure is only logged, because the program must still get its call's outcome. */
-export async function reportRequest(caller: Caller, { id, call }: Decision, result: Result): Promise<Fields | undefined> {
+export async function reportRequest(
+  caller: Caller,
+  { id, call }: Decision,
+  result: Result,
+): Promise<Fields | undefined> {
   try {
     return readFields((await caller.act("gate.finish", { id, call_sha256: await hashOf(call), result })).result);
   } catch (error) {

@@ -31,7 +31,10 @@ export interface Place {
 /** The fields that are read from agora.resolved, agora.voted, agora.vetoed, gate.used and gate.changed. */
 interface Data {
   approval: ApprovalRecord;
-  resolution: { outcome: Decision["outcome"] };
+  resolution: {
+    outcome: Decision["outcome"];
+    emergency?: { agentId: string; choice: Reason["kind"]; reason?: string };
+  };
   dissent?: { agentId: string; kind: Objection["kind"] }[] | null;
   agentId: string;
   choice?: string;
@@ -42,7 +45,8 @@ interface Data {
   result?: string;
 }
 
-type Cast = Pick<Reason, "by" | "kind">;
+/** An answer, with its reason if that is known. */
+type Cast = Pick<Reason, "by" | "kind"> & Partial<Reason>;
 
 const dataOf = ({ event }: Verified) => event?.data as Data;
 
@@ -61,7 +65,11 @@ export async function decisionOf({ end, subject, outcome, ...ending }: Ending, e
 }
 
 /** One node's view of a round, in which the call is authentic. `check` throws for a view that lacks something. */
-export function readRound(caller: Caller, place: Place, check?: (view: AgoraGetResult) => unknown): Promise<AgoraGetResult> {
+export function readRound(
+  caller: Caller,
+  place: Place,
+  check?: (view: AgoraGetResult) => unknown,
+): Promise<AgoraGetResult> {
   return caller.query("agora.get", { roundId: place.subject }, async (view: AgoraGetResult) => {
     if ((await hashOf(view.proposal.action)) !== place.call_sha256) throw otherCall();
     check?.(view);
@@ -78,16 +86,16 @@ function approves({ me }: Caller, { approval }: Partial<Data>, place: Place): bo
   return approval?.requester === me && approval.call_sha256 === place.call_sha256;
 }
 
-/** Adds the call and the reasons to the end of a round, which lists only who has answered. */
+/** Adds the call and the reasons to the end of a round, which lists who has answered. */
 export async function explain(caller: Caller, end: Verified, place: Place): Promise<Ending> {
   if (!isAbout(caller, end, place)) throw otherCall();
-  const { approval, resolution, dissent } = dataOf(end);
-  const listed: Cast[] = (dissent ?? []).map(({ agentId, kind }) => ({ by: agentId, kind }));
-  for (const by of approval.approved_by ?? []) listed.push({ by, kind: "yes" });
-  const view = await readRound(caller, place, (given) => listed.map((cast) => stampOf(given, cast)));
+  const { approval, resolution } = dataOf(end);
+  const listed = answersIn(dataOf(end));
+  const unexplained = listed.filter(({ reason }) => reason === undefined);
+  const view = await readRound(caller, place, (given) => unexplained.map((cast) => stampOf(given, cast)));
   const reasons: Reason[] = [];
   for (const cast of [...listed, ...uncounted(view, listed)]) {
-    const reason = signedReason(approval, cast) ?? (await proveReason(caller, place, cast, stampOf(view, cast)));
+    const reason = cast.reason ?? (await proveReason(caller, place, cast, stampOf(view, cast)));
     if (reason !== undefined || listed.includes(cast)) reasons.push({ ...cast, reason: reason ?? "" });
   }
   // A quorum can be met by votes that are no approvals.
@@ -95,10 +103,28 @@ export async function explain(caller: Caller, end: Verified, place: Place): Prom
   return { call: view.proposal.action as ToolCall, end, subject: place.subject, outcome, reasons };
 }
 
+/** The end of a round has the reasons of a signed yes and of an emergency. Each other one is in an event of its own. */
+function answersIn({ approval, resolution: { emergency }, dissent }: Data): Cast[] {
+  const answers: Cast[] = (dissent ?? []).map(({ agentId, kind }) => ({ by: agentId, kind }));
+  for (const by of approval.approved_by ?? []) {
+    const signed = approval.approvers?.find(({ id }) => id === by)?.answer as { body: { reason?: string } } | undefined;
+    answers.push({ by, kind: "yes", reason: signed && (signed.body.reason ?? "") });
+  }
+  if (!emergency) return answers;
+  const { agentId, choice, reason = "" } = emergency;
+  const others = answers.filter(({ by, kind }) => by !== agentId || kind !== choice);
+  return [...others, { by: agentId, kind: choice, reason }];
+}
+
 /** The yes votes that the end of the round does not list. */
 function uncounted({ votes }: AgoraGetResult, listed: Cast[]): Cast[] {
-  const voters = Object.keys(votes ?? {}).filter((by) => votes?.[by]?.choice === "yes" && Number.isInteger(votes[by].castAt));
-  return voters.filter((by) => !listed.some((cast) => cast.by === by)).sort().map((by) => ({ by, kind: "yes" }));
+  const voters = Object.keys(votes ?? {}).filter(
+    (by) => votes?.[by]?.choice === "yes" && Number.isInteger(votes[by].castAt),
+  );
+  return voters
+    .filter((by) => !listed.some((cast) => cast.by === by))
+    .sort()
+    .map((by) => ({ by, kind: "yes" }));
 }
 
 function stampOf({ votes, vetoes }: AgoraGetResult, { by, kind }: Cast): number {
@@ -107,13 +133,12 @@ function stampOf({ votes, vetoes }: AgoraGetResult, { by, kind }: Cast): number 
   return Number(stamp);
 }
 
-/** The record of an approval has each yes as it was signed. */
-function signedReason({ approvers }: ApprovalRecord, { by, kind }: Cast): string | undefined {
-  const answer = approvers?.find(({ id }) => id === by)?.answer as { body: { reason?: string } } | undefined;
-  return kind === "yes" && answer ? (answer.body.reason ?? "") : undefined;
-}
-
-async function proveReason(caller: Caller, place: Place, { by, kind }: Cast, stampMs: number): Promise<string | undefined> {
+async function proveReason(
+  caller: Caller,
+  place: Place,
+  { by, kind }: Cast,
+  stampMs: number,
+): Promise<string | undefined> {
   const isIt = ({ agentId, choice = "veto" }: Data) => agentId === by && choice === kind;
   const found = await find(caller, kind === "veto" ? "agora.vetoed" : "agora.voted", place, stampMs, isIt);
   return found && (dataOf(found).reason ?? "");
@@ -124,7 +149,11 @@ export async function proveUse(caller: Caller, place: Place, stampMs: number, kn
   const end = await find(caller, "gate.used", place, stampMs, (data) => approves(caller, data, place));
   const call = end && (known ?? dataOf(end).call);
   if (!end || !call) {
-    throw new ProofError("unproven", `no node proves the use of the standing approval ${place.subject}`, "make the call again");
+    throw new ProofError(
+      "unproven",
+      `no node proves the use of the standing approval ${place.subject}`,
+      "make the call again",
+    );
   }
   return { call, end, subject: place.subject, outcome: "standing", reasons: [] };
 }
@@ -138,7 +167,8 @@ export async function find(
   wanted: (data: Data) => boolean,
 ): Promise<Verified | undefined> {
   const { session, signal } = caller;
-  const isIt = (event: LogEvent | undefined) => event?.type === type && event.subject === subject && wanted(event.data as Data);
+  const isIt = (event: LogEvent | undefined) =>
+    event?.type === type && event.subject === subject && wanted(event.data as Data);
   const search = async () => {
     const limit = new Limit(searchTime, signal);
     try {

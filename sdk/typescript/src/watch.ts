@@ -150,7 +150,7 @@ class Stream {
     const unplaced = nodes.filter((node) => !this.#cursors.has(node) && node !== this.#session.node(this.#position));
     // A frozen node must not hold up the others.
     for (const node of unplaced) this.#probe(node, signal).catch(() => undefined);
-    for (let failures = 0; ; ) {
+    for (let failures = 0; ;) {
       const served = await this.#takeTurn(this.#session.node(this.#position++), signal);
       signal.throwIfAborted();
       failures = served ? 0 : failures + 1;
@@ -170,7 +170,12 @@ class Stream {
     try {
       const since = await this.#probe(node, signal);
       turn = new Limit(this.watcher.turnMs, signal);
-      for await (const { index, event } of connect(this.#session, node, { for: "me", since: String(since) }, turn.signal)) {
+      for await (const { index, event } of connect(
+        this.#session,
+        node,
+        { for: "me", since: String(since) },
+        turn.signal,
+      )) {
         if (event) this.watcher.wake(event.type, event.subject);
         this.#cursors.set(node, index);
       }
@@ -196,7 +201,8 @@ class Stream {
 }
 
 function endOfLog(node: string, { ready, attested, decision_log }: NodeStatusResult): number {
-  if (!ready) throw new UnavailableError("not_ready", `the node at ${node} is not ready`, "check it with `deliberd status`");
+  if (!ready)
+    throw new UnavailableError("not_ready", `the node at ${node} is not ready`, "check it with `deliberd status`");
   return Math.max((attested ?? decision_log).size - 1, 0);
 }
 

@@ -45,10 +45,12 @@ export async function version3(t) {
   await run("genesis", "sign", "old.json", "--as", "a");
   await run("init", "--genesis", "old.json", "--as", "a", "--http", http);
   await serve();
-  await Promise.all(["program", "kim", "lee"].map(async (name) => {
-    await run("agent", "new", name);
-    await run("agent", "register", name, "--as", "a");
-  }));
+  await Promise.all(
+    ["program", "kim", "lee"].map(async (name) => {
+      await run("agent", "new", name);
+      await run("agent", "register", name, "--as", "a");
+    }),
+  );
   const identityOf = (name) => join(dir, "keys", `${name}.json`);
   return { client: (name = "program") => new Client({ nodes: `http://${http}`, identity: identityOf(name) }) };
 }

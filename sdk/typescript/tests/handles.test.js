@@ -9,7 +9,8 @@ before(async () => (cluster = await Cluster.start()));
 after(() => cluster.close());
 
 /** Each test has a tool of its own, which is also its request's id. */
-const request = (id, options, client = cluster.client()) => client.request(id, { cents: 7 }, { ...both, id, ...options });
+const request = (id, options, client = cluster.client()) =>
+  client.request(id, { cents: 7 }, { ...both, id, ...options });
 
 async function decided(id, choices = yes, options = {}) {
   const handle = await request(id, options);
@@ -18,7 +19,8 @@ async function decided(id, choices = yes, options = {}) {
   return handle;
 }
 
-const shownTo = async (name, subject) => first(cluster.client(name).inbox({ wait: false }), (ask) => ask.subject === subject);
+const shownTo = async (name, subject) =>
+  first(cluster.client(name).inbox({ wait: false }), (ask) => ask.subject === subject);
 
 test("another client gets the request by its id, with every reason, and runs it once", async () => {
   const made = await request("once");
@@ -27,14 +29,20 @@ test("another client gets the request by its id, with every reason, and runs it 
   await vote(cluster, made.subject, yes);
   const handle = await cluster.client().getRequest("once");
   assert.deepEqual([handle.status, handle.tool, handle.arguments], ["approved", "once", { cents: 7 }]);
-  assert.deepEqual(handle.decision.reasons.map(({ kind, reason }) => [kind, reason]), [
-    ["yes", "kim says yes"],
-    ["yes", "lee says yes"],
-  ]);
+  assert.deepEqual(
+    handle.decision.reasons.map(({ kind, reason }) => [kind, reason]),
+    [
+      ["yes", "kim says yes"],
+      ["yes", "lee says yes"],
+    ],
+  );
   const paid = await handle.run(async ({ arguments: { cents } }) => [await cents, currentApproval().id]);
   assert.deepEqual([paid, currentApproval()], [[7, "once"], undefined]);
   assert.deepEqual([handle.status, handle.result, handle.decision.approved], ["approved", "ran", false]);
-  await assert.rejects(made.run(assert.fail), (error) => error instanceof AlreadyStartedError && error.decision.result === "ran");
+  await assert.rejects(
+    made.run(assert.fail),
+    (error) => error instanceof AlreadyStartedError && error.decision.result === "ran",
+  );
   assert.equal((await cluster.client("kim").gate.get({ gate: "program", subject: made.subject })).result, "ran");
   await assert.rejects(cluster.client().getRequest("none"), { name: "RefusedError", code: "not_found" });
 });
@@ -77,7 +85,10 @@ test("a call id whose approval falls short of today's rule is asked for again, a
     assert.equal(error.code, named.id ? "too_few_approvals" : "undecided");
     if (named.id) continue;
     const { call } = await shownTo("lee", error.details.subject);
-    assert.deepEqual(call.arguments.$earlier.map(({ subject }) => subject), [details.subject]);
+    assert.deepEqual(
+      call.arguments.$earlier.map(({ subject }) => subject),
+      [details.subject],
+    );
   }
 });
 
@@ -88,7 +99,10 @@ test("two workers that race open one round, and run it once", async () => {
   let runs = 0;
   const ends = await Promise.allSettled(handles.map((handle) => handle.run(() => runs++)));
   assert.equal(runs, 1);
-  assert.deepEqual(ends.flatMap(({ reason }) => reason?.code ?? []), ["already_started"]);
+  assert.deepEqual(
+    ends.flatMap(({ reason }) => reason?.code ?? []),
+    ["already_started"],
+  );
 });
 
 test("an exception is reported as failed, and with retryAfterMs the call is tried again", async () => {
@@ -115,7 +129,10 @@ test("a withdrawal ends the wait, leaves the inboxes, and makes an approval unus
 
   const stale = await decided("unwanted");
   await (await cluster.client().getRequest("unwanted")).withdraw();
-  await assert.rejects(stale.run(assert.fail), (error) => error instanceof NotApprovedError && /withdrawn/.test(error.message));
+  await assert.rejects(
+    stale.run(assert.fail),
+    (error) => error instanceof NotApprovedError && /withdrawn/.test(error.message),
+  );
 
   const done = await decided("done");
   await done.run(() => undefined);
@@ -137,19 +154,28 @@ test("asking again shows the approvers the history, and an old handle cannot run
   await assert.rejects(found.askAgain(), { code: "bad_rule" });
   const third = await found.askAgain(undefined, { approvers: ["kim"] });
   const fourth = await third.askAgain();
-  assert.deepEqual(fourth.earlier.map(({ status, result }) => [status, result]), [
-    ["rejected", undefined],
-    ["approved", "ran"],
-    ["withdrawn", undefined],
-  ]);
-  assert.deepEqual([fourth.arguments, (await shownTo("kim", fourth.subject)).details.proposal.voters], [{ cents: 4 }, ["kim"]]);
+  assert.deepEqual(
+    fourth.earlier.map(({ status, result }) => [status, result]),
+    [
+      ["rejected", undefined],
+      ["approved", "ran"],
+      ["withdrawn", undefined],
+    ],
+  );
+  assert.deepEqual(
+    [fourth.arguments, (await shownTo("kim", fourth.subject)).details.proposal.voters],
+    [{ cents: 4 }, ["kim"]],
+  );
 });
 
 test("a deadline limits deciding, not collecting", async () => {
   const approved = await request("late", { approvers: ["kim"], approvals: 1, timeoutMs: 3000 });
   await vote(cluster, approved.subject, { kim: "yes" });
   const ignored = await request("ignored", { timeoutMs: 3000 });
-  await assert.rejects(ignored.wait({ timeoutMs: 0 }), { code: "undecided", details: { subject: ignored.subject, id: "ignored" } });
+  await assert.rejects(ignored.wait({ timeoutMs: 0 }), {
+    code: "undecided",
+    details: { subject: ignored.subject, id: "ignored" },
+  });
   assert.equal((await ignored.wait()).outcome, "timed-out");
   const repeat = await request("ignored", { timeoutMs: 3000 });
   assert.deepEqual([repeat.status, repeat.subject], ["timed-out", ignored.subject]);
@@ -197,21 +223,35 @@ test("the queue yields a request until it is finished, and finishes those that c
     if (handle.id === late.id) await handle.run(() => undefined);
     if (handle.id === early.id && seen.includes(late.id)) break;
   }
-  assert.deepEqual(seen.filter((id) => id !== early.id), [refused.id, late.id]);
+  assert.deepEqual(
+    seen.filter((id) => id !== early.id),
+    [refused.id, late.id],
+  );
   assert.equal((await client.getRequest(refused.id)).result, "not_run");
-  assert.deepEqual((await all(client.decided(["queue"], { wait: false }))).map(({ id }) => id), [early.id]);
+  assert.deepEqual(
+    (await all(client.decided(["queue"], { wait: false }))).map(({ id }) => id),
+    [early.id],
+  );
 });
 
 test("neither a policy that fails nor an approval that falls short stops the queue", async (t) => {
   const warn = t.mock.method(console, "warn", () => undefined);
   const client = cluster.client();
-  for (const [id, approvers] of [["mixed-1", ["kim"]], ["mixed-2", ["lee"]], ["mixed-3", ["lee"]]]) {
+  for (const [id, approvers] of [
+    ["mixed-1", ["kim"]],
+    ["mixed-2", ["lee"]],
+    ["mixed-3", ["lee"]],
+  ]) {
     const { subject } = await client.request("mixed", { id }, { approvers, id });
     await vote(cluster, subject, { [approvers[0]]: "yes" });
   }
-  const policy = (call) => (call.arguments.id === "mixed-2" ? assert.fail("a bug in the policy") : { approvers: ["lee"] });
+  const policy = (call) =>
+    call.arguments.id === "mixed-2" ? assert.fail("a bug in the policy") : { approvers: ["lee"] };
   const handles = await all(client.decided("mixed", { policy, wait: false }));
-  assert.deepEqual(handles.map(({ id, decision }) => `${id} ${decision.approved}`), ["mixed-1 false", "mixed-3 true"]);
+  assert.deepEqual(
+    handles.map(({ id, decision }) => `${id} ${decision.approved}`),
+    ["mixed-1 false", "mixed-3 true"],
+  );
   assert.equal(warn.mock.callCount(), 2);
 });
 
@@ -227,13 +267,18 @@ test("looking at a request writes nothing", async () => {
   await look(cluster.client());
   const { client, sent } = observed(cluster);
   await look(client);
-  assert.deepEqual(sent.filter((method) => /^(agora\.propose|gate\.(use|hold|release|start))$/.test(method)), []);
+  assert.deepEqual(
+    sent.filter((method) => /^(agora\.propose|gate\.(use|hold|release|start))$/.test(method)),
+    [],
+  );
 });
 
 test("a lost report is sent again, and one that stays lost is logged", async (t) => {
   const warn = t.mock.method(console, "warn", () => undefined);
   let losses = 2;
-  const lossy = await proxy(t, cluster, (method, _, forward) => (method === "gate.finish" && losses-- > 0 ? undefined : forward()));
+  const lossy = await proxy(t, cluster, (method, _, forward) =>
+    method === "gate.finish" && losses-- > 0 ? undefined : forward(),
+  );
   const run = async (id, patienceMs) => {
     await decided(id);
     assert.equal(await (await via(cluster, lossy, { patienceMs }).getRequest(id)).run(() => "paid"), "paid");
@@ -256,7 +301,10 @@ test("a signal ends each kind of wait, and leaves the request open", async () =>
   ]);
   await until(() => sent.includes("gate.requests"));
   stop.abort();
-  assert.deepEqual((await waits).map(({ reason }) => reason.name), ["AbortError", "AbortError", "AbortError"]);
+  assert.deepEqual(
+    (await waits).map(({ reason }) => reason.name),
+    ["AbortError", "AbortError", "AbortError"],
+  );
   assert.equal((await cluster.client().getRequest("abort")).status, "pending");
 });
 

@@ -80,6 +80,7 @@ test("a request keeps what its rule demands, except the keys, which a later proc
   const urgent = await cluster.client().request("urgent", {}, { ...deploy, id: "urgent" });
   await cluster.client("ada").agora.vote({ roundId: urgent.subject, choice: "yes", emergency: true, reason: "the site is down" });
   await assert.rejects(run("urgent"), { code: "not_approved", fix: /emergency: true/ });
+  assert.deepEqual((await urgent.wait()).reasons, [{ by: "ada", kind: "yes", reason: "the site is down" }]);
   assert.equal(await run("urgent", { ...deploy, emergency: true }), "ran");
 });
 

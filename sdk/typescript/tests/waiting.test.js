@@ -72,7 +72,9 @@ test("a node that hides a record, or falsifies it, is passed over", async (t) =>
   await vote(cluster, other.subject, { kim: "yes" });
   await vote(cluster, handle.subject, { kim: "no" });
   const approved = await program.gate.request({ id: "lie-other" });
-  const edit = (fields) => ({ result }) => ({ result: { ...result, ...fields } });
+  const edit =
+    (fields) =>
+    ({ result }) => ({ result: { ...result, ...fields } });
   const lies = {
     hidden: () => ({ error: { code: -32000, message: "no", data: { code: "not_found" } } }),
     pending: edit({ status: "pending", decided_ms: undefined }),
@@ -98,7 +100,11 @@ test("a node that hides a start or a record gets no second run and no second rou
   await handle.run(() => undefined);
   for (const lie of [before, { error: { code: -32000, message: "no", data: { code: "not_found" } } }]) {
     const liar = await proxy(t, cluster, (method, _, forward) => (method === "gate.request" ? lie : forward()));
-    const { approved, result, subject } = await via(cluster, liar).approve("hide", { cents: 7 }, { ...kim, id: "hide" });
+    const { approved, result, subject } = await via(cluster, liar).approve(
+      "hide",
+      { cents: 7 },
+      { ...kim, id: "hide" },
+    );
     assert.deepEqual([approved, result, subject], [false, "ran", handle.subject]);
   }
 });
@@ -144,7 +150,10 @@ test("a wait and the queue outlast an outage", async (t) => {
   await vote(cluster, handle.subject, { kim: "yes" });
   await until(() => outage.refused > 5);
   Object.assign(outage, { down: false, cut: new AbortController() });
-  assert.deepEqual((await waits).map(({ id }) => id), ["outage", "outage"]);
+  assert.deepEqual(
+    (await waits).map(({ id }) => id),
+    ["outage", "outage"],
+  );
 });
 
 test("a request from Python is found, verified and run", async () => {
@@ -171,8 +180,9 @@ test("after a restore, what could have run since the backup is unknown, and does
   const client = old.client();
   const ids = ["ran", "approved", "pending"];
   const [ran, approved] = await Promise.all(ids.map((id) => request(client, id)));
-  const unnamed = await client.approve("unnamed", {}, { ...kim, waitMs: 0 }).catch((error) => error.details);
-  for (const { subject } of [ran, approved, unnamed]) await vote(old, subject, { kim: "yes" });
+  const unnamed = (asker, tool) => asker.approve(tool, {}, { ...kim, waitMs: 0 }).catch((error) => error);
+  const [held] = await Promise.all([unnamed(client, "held"), unnamed(client, "open")]);
+  for (const { subject } of [ran, approved, held.details]) await vote(old, subject, { kim: "yes" });
   await ran.run(() => undefined);
   await old.run("backup", "old.backup");
   await approved.run(() => undefined);
@@ -180,11 +190,19 @@ test("after a restore, what could have run since the backup is unknown, and does
   const next = await restored(t, old, join(old.dir, "old.backup"));
   const program = next.client();
   const handles = await Promise.all(ids.map((id) => program.getRequest(id)));
-  assert.deepEqual(handles.map(({ status, result }) => `${status} ${result}`), ["approved ran", "unknown unknown", "unknown unknown"]);
+  assert.deepEqual(
+    handles.map(({ status, result }) => `${status} ${result}`),
+    ["approved ran", "unknown unknown", "unknown unknown"],
+  );
   await assert.rejects(handles[1].run(assert.fail, { retryAfterMs: 0 }), { code: "not_approved", message: /restore/ });
-  const again = await program.approve("unnamed", {}, { ...kim, waitMs: 0 }).catch((error) => error);
-  assert.ok(!again.approved && /voided|undecided/.test(again.code), again.message);
-  assert.deepEqual((await all(program.decided(ids, { wait: false }))).map(({ id }) => id), ["approved", "pending"]);
+  for (const tool of ["held", "open"]) {
+    const [told, asked] = [await unnamed(program, tool), await unnamed(program, tool)];
+    assert.deepEqual([told.code, asked.code], ["voided", "undecided"], tool);
+  }
+  assert.deepEqual(
+    (await all(program.decided(ids, { wait: false }))).map(({ id }) => id),
+    ["approved", "pending"],
+  );
   assert.deepEqual(await all(program.decided(ids, { wait: false })), []);
   const asked = await handles[1].askAgain(undefined, kim);
   assert.deepEqual(asked.earlier, [{ subject: approved.subject, status: "unknown", result: "unknown" }]);
@@ -210,7 +228,12 @@ test("a node that claims an old version gets no second run", async (t) => {
   assert.equal(decision.approved, true);
   const unknown = { error: { code: -32601, message: "there is no such method", data: { code: "unknown_kind" } } };
   const liar = await proxy(t, cluster, (method, _, forward) => (method === "gate.request" ? unknown : forward()));
-  const repeat = await via(cluster, liar).approve("downgrade", {}, { ...options, waitMs: 0 }).catch((error) => error);
+  const repeat = await via(cluster, liar)
+    .approve("downgrade", {}, { ...options, waitMs: 0 })
+    .catch((error) => error);
   assert.ok(!repeat.approved && repeat.code !== "undecided", repeat.message);
-  assert.equal(await first(cluster.client("kim").inbox({ wait: false }), ({ call }) => call.tool === "downgrade"), undefined);
+  assert.equal(
+    await first(cluster.client("kim").inbox({ wait: false }), ({ call }) => call.tool === "downgrade"),
+    undefined,
+  );
 });

@@ -77,6 +77,8 @@ class Attempt:
         held = await self._act("gate.hold", {"key": self.key, "attempt": self.id, "timeout_ms": self.question.terms["timeoutMs"]})
         if held.result["attempt"] != self.id:
             raise _taken_over()
+        if held.result["state"] == "voided":
+            raise _voided(held.result["subject"])
         if "keys" in self.question.rule:
             check_unspent(self.key, held.result["call"])
         return held
@@ -188,3 +190,10 @@ async def tell(session: Session, kind: str, body: Json) -> None:
 def _taken_over() -> RefusedError:
     fix = "use that call's result, or give each call its own id"
     return RefusedError("taken_over", "a later, identical call has taken over this request", fix)
+
+
+def _voided(subject: str) -> RefusedError:
+    """The cluster says this to the first retry after a restore. The next one opens a new round."""
+    message = f"a restore or recovery of the cluster has voided the decision {subject}, and its call may have run"
+    fix = "find out whether it ran; if it did not, make the call again, which asks the approvers anew"
+    return RefusedError("voided", message, fix, {"subject": subject})

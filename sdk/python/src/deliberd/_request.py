@@ -139,7 +139,7 @@ class Tracked:
         except RefusedError as error:
             if error.code not in ("already_started", "not_approved") or error.outcome_unknown:
                 raise
-            return self.decision
+            return replace(self.decision, approved=False)  # another thread may have refreshed the record meanwhile
         if self.fields.require.get("keys") and retry_after is None:
             spend(self.record.call["id"])
         return approval

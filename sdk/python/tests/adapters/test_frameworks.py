@@ -4,7 +4,7 @@ import sys
 
 import pytest
 import run_page
-from agent_fixtures import PARALLEL, RULES, everywhere, failure, only, reports, waiting
+from agent_fixtures import PARALLEL, RULES, answer, everywhere, failure, only, reports, waiting
 from scripted import PAUSED, AsyncLangChain, LangChain, LangGraph, OpenAIAgents, PydanticAI
 
 from deliberd import AsyncClient, Client, InputError, ProofError, UnavailableError
@@ -220,9 +220,7 @@ def test_the_manuals_example_pauses_in_one_process_and_resumes_in_another(cluste
         return subprocess.check_output([sys.executable, run_page.__file__, kind.__name__, blocks, *prompt], text=True).strip()
 
     assert run("Pay the invoice.") == "paused"
-    (request,) = waiting(cluster)
-    for name in ("kim", "lee"):
-        cluster.client(name).agora.vote(roundId=request.subject, choice="yes")
+    assert answer(cluster)["cents"] == 7
     assert run() == '{"a": "paid 7"}'
     assert reports(cluster) == ["ran"]
 

@@ -57,7 +57,8 @@ func TestASentenceCountsAsItsAnswerOnlyIfItAddsNothing(t *testing.T) {
 	}{
 		{"What is the capital of Australia?", "Canberra",
 			[]string{"The capital of Australia is Canberra.", "Canberra is the capital of Australia.", "The capital is **Canberra**.",
-				"It's Canberra.", "The answer is: Canberra"},
+				"It's Canberra.", "The answer is: Canberra", "Capital of Australia is Canberra.", "Australia's capital is Canberra",
+				"Canberra is capital of Australia"},
 			[]string{"not Canberra", "The capital of Australia is not Canberra.", "Canberra is not the capital of Australia.",
 				"The capital of Austria is Canberra.", "The capital of Australia was Canberra.", "Sydney or Canberra", "It is not Canberra",
 				"The capital of Australia is Canberra or Sydney.", "The capital of Australia is Sydney.", "North Canberra"}},

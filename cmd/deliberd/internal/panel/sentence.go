@@ -75,12 +75,22 @@ func sentenceStarts(asked []string) (starts []string) {
 		subject, verbs = asked[3:], asked[2:3]
 	}
 	for _, verb := range verbs {
-		starts = append(starts, strings.Join(subject, " ")+" "+verb)
-		if of := slices.Index(subject, "of"); of > 1 && subject[0] == "the" {
-			starts = append(starts, strings.Join(subject[:of], " ")+" "+verb)
+		for _, phrase := range phrasings(strings.Join(subject, " ")) {
+			starts = append(starts, phrase+" "+verb)
 		}
 	}
 	return starts
+}
+
+// phrasings are the ways to repeat a subject: "the capital of peru", "the capital" and "peru's
+// capital", each with and without an article.
+func phrasings(subject string) []string {
+	subject = strings.TrimPrefix(subject, "the ")
+	all := []string{subject, "the " + subject}
+	if noun, owner, ok := strings.Cut(subject, " of "); ok {
+		all = append(all, noun, "the "+noun, owner+"'s "+noun, owner+"’s "+noun)
+	}
+	return all
 }
 
 // sentenceEnds are what may follow the answer, if it takes the place of "who", "what" or "which city".
@@ -91,6 +101,9 @@ func sentenceEnds(asked []string) (ends []string) {
 	ends = append(ends, strings.Join(asked[1:], " "))
 	if len(asked) > 3 && asked[0] != "who" && slices.Contains(copulas, asked[2]) {
 		ends = append(ends, strings.Join(asked[2:], " "))
+	}
+	for _, end := range ends {
+		ends = append(ends, strings.Replace(end, " the ", " ", 1))
 	}
 	return ends
 }

@@ -41,6 +41,9 @@ func (p *Panel) synthesize(ctx context.Context, q Question, accounts []*Account,
 	for _, answer := range answers {
 		writers = append(writers, where(held[answer], func(a *Account) bool { return !a.silent })...)
 	}
+	if 2*len(writers) <= len(answered(accounts)) { // too few still reply to accept one
+		return
+	}
 	for _, writer := range writers[:min(len(writers), maxDrafts)] {
 		p.tell("No answer has won: %s writes a synthesis, and the others check it", writer.Model)
 		p.hear(ctx, []*Account{writer}, func(a *Account) string { return p.draft(ctx, q, a, accounts) })

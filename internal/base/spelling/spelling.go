@@ -22,10 +22,9 @@ func Key(text string) string {
 	if strings.Contains(text, "\n") {
 		return text
 	}
-	words := ucd.Fields(bare(strings.Map(plain, text)))
 	var key []string
 	afterNumber := false
-	for _, word := range words {
+	for _, word := range ucd.Fields(Bare(text)) {
 		if m := quantity.FindStringSubmatch(word); m != nil {
 			key, word, afterNumber = append(key, m[1]), m[2], true
 		}
@@ -34,6 +33,9 @@ func Key(text string) string {
 	}
 	return strings.Join(key, " ")
 }
+
+// Bare is a text in its own case, without typographic variants, enclosing quotes or emphasis, and a final full stop.
+func Bare(text string) string { return bare(strings.Map(plain, text)) }
 
 // AnswerKey is [Key] for an answer in canonical JSON. A string has the key of its text, so
 // "4" and 4 are equal, as are "True" and true. Objects and arrays must match exactly.

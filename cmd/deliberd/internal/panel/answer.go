@@ -13,7 +13,7 @@ import (
 )
 
 // AnswerType is the form of a question's answers, which says when two are equal. The zero
-// value is text, compared by [spelling.Strict].
+// value is text, compared by [strictKey].
 type AnswerType string
 
 // The types besides text.
@@ -40,14 +40,14 @@ func (t AnswerType) normal(text string) (string, bool) {
 func (t AnswerType) key(text string) string {
 	normal, ok := t.normal(text)
 	if !ok || t == "" {
-		return spelling.Strict(text)
+		return strictKey(text)
 	}
 	if t == Number {
 		return normal
 	}
 	items := setItems(normal)
 	for i, item := range items {
-		items[i] = spelling.Strict(item)
+		items[i] = strictKey(item)
 	}
 	return listText(items)
 }
@@ -76,9 +76,9 @@ func (t AnswerType) resembles(a, b string) bool {
 				return strings.Compare(spelling.Key(x), spelling.Key(y))
 			})
 		}
-		return slices.EqualFunc(sorted(a), sorted(b), spelling.Resembles)
+		return slices.EqualFunc(sorted(a), sorted(b), resembles)
 	}
-	return spelling.Resembles(a, b)
+	return resembles(a, b)
 }
 
 // The exponent is bounded, because a value is written out in full.
@@ -156,7 +156,7 @@ var version = lazyregexp.New(`\.\d*[1-9]0+$|^0\d`)
 
 // compareItems orders numbers by value, before all other items.
 func compareItems(a, b string) int {
-	a, b = spelling.Strict(a), spelling.Strict(b)
+	a, b = strictKey(a), strictKey(b)
 	x, isX := plainValue(a)
 	y, isY := plainValue(b)
 	switch {

@@ -5,8 +5,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-
-	"github.com/deliberd/deliberd/internal/base/spelling"
 )
 
 // How the leading answer was chosen.
@@ -122,7 +120,7 @@ func (p *Panel) minorityFindings(ctx context.Context, q Question, accounts []*Ac
 	for _, a := range spoke {
 		own[a], a.rare = map[string]string{}, map[string]bool{}
 		for _, text := range a.Findings() {
-			key := spelling.Strict(text)
+			key := strictKey(text)
 			if wording[key] == "" {
 				wording[key], texts = text, append(texts, text)
 			}
@@ -158,7 +156,7 @@ func (a *Account) Findings() (all []string) {
 	seen := map[string]bool{}
 	for _, s := range append(slices.Clip(a.Statements), Statement{Findings: a.parting}) {
 		for _, text := range s.Findings {
-			if key := spelling.Strict(text); !seen[key] {
+			if key := strictKey(text); !seen[key] {
 				all, seen[key] = append(all, text), true
 			}
 		}

@@ -11,7 +11,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/deliberd/deliberd/internal/base/plainjson"
-	"github.com/deliberd/deliberd/internal/base/spelling"
 )
 
 // key is equal for answers that count as one without asking the models.
@@ -25,7 +24,7 @@ func (q Question) key(answer string) string {
 	if sorted, ok := sortedJSON([]byte(answer)); ok {
 		return sorted
 	}
-	return spelling.Strict(gist(q.Text, answer))
+	return strictKey(gist(q.Text, answer))
 }
 
 // sortedJSON is an object or a list that is not empty, with sorted fields and its numbers as written.
@@ -101,7 +100,7 @@ func shouts(text, name string) bool {
 	first, _ := utf8.DecodeRuneInString(name)
 	isName := unicode.IsUpper(first) && shouting(name) == 0 && utf8.RuneCountInString(name) > 4
 	return isName && !strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsLetter(r) }) &&
-		spelling.Resembles(text, name)
+		resembles(text, name)
 }
 
 // recount sums up each account, with every answer and challenge counted under the given wording.

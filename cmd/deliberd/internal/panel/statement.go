@@ -229,7 +229,7 @@ func (r reader) findings(list json.RawMessage) (out []string) {
 	}
 	seen := map[string]bool{}
 	for _, text := range r.texts(items) {
-		if key := spelling.Strict(cut(text, maxQuoted)); !seen[key] && !noFinding.MatchString(text) && hasWords(text) {
+		if key := strictKey(cut(text, maxQuoted)); !seen[key] && !noFinding.MatchString(text) && hasWords(text) {
 			out, seen[key] = append(out, text), true
 		}
 	}

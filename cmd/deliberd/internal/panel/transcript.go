@@ -9,7 +9,6 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/internal/service/llm"
 )
 
@@ -89,13 +88,13 @@ func titles(texts []string) (out []string) {
 }
 
 func mark(text string) string {
-	sum := sha256.Sum256([]byte(spelling.Strict(text)))
+	sum := sha256.Sum256([]byte(strictKey(text)))
 	return fmt.Sprintf("… [%x]", sum[:4])
 }
 
 // titled reports whether name is the title of text, in any spelling.
 func titled(name, text string) bool {
-	return spelling.Strict(name) == spelling.Strict(text) || strings.HasSuffix(name, mark(text))
+	return strictKey(name) == strictKey(text) || strings.HasSuffix(name, mark(text))
 }
 
 // transcript is all that a model said, in order, within the bound of an argument's text.

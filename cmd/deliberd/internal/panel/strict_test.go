@@ -1,4 +1,4 @@
-package spelling
+package panel
 
 import (
 	"strings"
@@ -22,13 +22,13 @@ func TestStrictIgnoresCaseOnlyInPlainWords(t *testing.T) {
 	}
 	owner := map[string]string{}
 	for _, group := range groups {
-		key := Strict(group[0])
+		key := strictKey(group[0])
 		if other, taken := owner[key]; taken {
 			t.Errorf("%q and %q share the key %q", other, group[0], key)
 		}
 		owner[key] = group[0]
 		for _, text := range group[1:] {
-			if got := Strict(text); got != key {
+			if got := strictKey(text); got != key {
 				t.Errorf("%q has the key %q, but %q has %q", text, got, group[0], key)
 			}
 		}
@@ -41,7 +41,7 @@ func TestCodeResemblesOnlyCodeInTheSameCase(t *testing.T) {
 		{"SAFE", "safe"}: true, {"(b)", "B"}: true, {"**C++**.", "C++"}: true,
 		{"env['HOME']", "env['home']"}: false, {"safe", "unsafe"}: false,
 	} {
-		if Resembles(pair[0], pair[1]) != want {
+		if resembles(pair[0], pair[1]) != want {
 			t.Errorf("%q: want %v", pair, want)
 		}
 	}
@@ -51,11 +51,11 @@ func FuzzStrict(f *testing.F) {
 	f.Add(`**"5 mW".**`)
 	f.Add("`cd Documents`.")
 	f.Fuzz(func(t *testing.T, text string) {
-		if key := Strict(text); key != Strict(" "+text+"\n") {
+		if key := strictKey(text); key != strictKey(" "+text+"\n") {
 			t.Errorf("white space around %q changes its key %q", text, key)
 		}
-		if code := "f(" + strings.ReplaceAll(text, "\r", "") + ")"; Strict(code) != code {
-			t.Errorf("the code %q has the key %q", code, Strict(code))
+		if code := "f(" + strings.ReplaceAll(text, "\r", "") + ")"; strictKey(code) != code {
+			t.Errorf("the code %q has the key %q", code, strictKey(code))
 		}
 	})
 }

@@ -1,52 +1,52 @@
-package spelling
+package panel
 
 import (
 	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
-	"github.com/deliberd/deliberd/internal/base/ucd"
+	"github.com/deliberd/deliberd/internal/base/spelling"
 )
 
-// Strict is [Key] for a text that may be code, a pattern or an identifier.
+// strictKey is [spelling.Key] for a text that may be code, a pattern or an identifier.
 //
 // It ignores case only in plain words, so HOME, userId, H2O, a unit and a single letter keep theirs.
 // A text with anything but words, numbers and the punctuation of a sentence is code. Only
 // backticks around it are ignored.
-func Strict(text string) string {
-	text = ucd.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n"))
+func strictKey(text string) string {
+	text = strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n"))
 	if code := inlineCode.FindStringSubmatch(text); code != nil {
 		return code[1]
 	}
-	words, ok := prose(text)
+	words, ok := proseWords(text)
 	if !ok {
 		return text
 	}
 	line := strings.Join(words, " ")
-	if lower := ucd.ToLower(line); lower == "yes" || lower == "no" || capitals.MatchString(line) {
+	if lower := strings.ToLower(line); lower == "yes" || lower == "no" || capitals.MatchString(line) {
 		return lower
 	}
 	if oneLetter.MatchString(line) || startsLikeCommand(words) {
 		return line
 	}
 	for i, word := range words {
-		isUnit := i > 0 && number.MatchString(words[i-1]) && len(strings.TrimRight(word, ",;:.")) <= 3
+		isUnit := i > 0 && digits.MatchString(words[i-1]) && len(strings.TrimRight(word, ",;:.")) <= 3
 		if plainWord.MatchString(word) && !isUnit {
-			words[i] = ucd.ToLower(word)
+			words[i] = strings.ToLower(word)
 		}
 	}
 	return strings.Join(words, " ")
 }
 
-// Resembles reports whether a text can name another, where no other matches by [Strict]. Both have
-// the same [Key], and if either is code, also the same case.
-func Resembles(a, b string) bool {
-	_, aIsProse := prose(a)
-	_, bIsProse := prose(b)
+// resembles reports whether a text can name another, where no other matches by [strictKey]. Both have
+// the same [spelling.Key], and if either is code, also the same case.
+func resembles(a, b string) bool {
+	_, aIsProse := proseWords(a)
+	_, bIsProse := proseWords(b)
 	if aIsProse && bIsProse {
-		return Key(a) == Key(b)
+		return spelling.Key(a) == spelling.Key(b)
 	}
-	return bare(a) == bare(b)
+	return spelling.Bare(a) == spelling.Bare(b)
 }
 
 const wordEnd = `[,;:.!?]?$`
@@ -58,15 +58,17 @@ var (
 	plainWord  = lazyregexp.New(`^\pL[\p{Ll}\p{Lo}\pM']*(-\pL[\p{Ll}\p{Lo}\pM']*)*` + wordEnd)
 	capitals   = lazyregexp.New(`^\p{Lu}{2,}[,;:]?( \p{Lu}+[,;:]?)+$`)
 	oneLetter  = lazyregexp.New(`^\pL$`)
+	digits     = lazyregexp.New(`^[-+]?\d[\d.,]*$`)
+	quantity   = lazyregexp.New(`^([-+]?\d[\d.,]*)(%|[A-Za-z]+)$`)
 	lowerStart = lazyregexp.New(`^\p{Ll}`)
 )
 
-// prose splits one line of words and numbers. It reports false for any other text.
-func prose(text string) (words []string, ok bool) {
+// proseWords splits one line of words and numbers. It reports false for any other text.
+func proseWords(text string) (words []string, ok bool) {
 	if strings.Contains(text, "\n") {
 		return nil, false
 	}
-	for _, word := range ucd.Fields(bare(strings.Map(plain, text))) {
+	for _, word := range strings.Fields(spelling.Bare(text)) {
 		if !proseWord.MatchString(word) && !amount.MatchString(word) && word != "%" {
 			return nil, false
 		}

@@ -3,23 +3,27 @@
 import random
 import socket
 import subprocess
+from collections.abc import Callable, Iterator
 from contextlib import ExitStack, suppress
+from pathlib import Path
+from typing import Any
 
 import pytest
 
 from deliberd import Client, NotApprovedError, PendingError, RefusedError
+from deliberd.testing import Cluster
 
-KIM = {"approvers": ["kim"]}
+KIM: Any = {"approvers": ["kim"]}
 
 
-def run(*arguments):
+def run(*arguments: str) -> str:
     return subprocess.check_output(["deliberd", *arguments], text=True)
 
 
 @pytest.fixture
-def addresses():
+def addresses() -> tuple[str, str]:
     """The HTTP and the peer address of a node. Their ports are below those that the system assigns."""
-    ports = []
+    ports: list[int] = []
     with ExitStack() as probes:
         while len(ports) < 2:
             with suppress(OSError):
@@ -29,11 +33,11 @@ def addresses():
 
 
 @pytest.fixture
-def serve():
+def serve() -> Iterator[Callable[[], None]]:
     """Runs the node that has been set up in the test's directory."""
     with ExitStack() as running:
 
-        def start():
+        def start() -> None:
             node = running.enter_context(subprocess.Popen(["deliberd", "run"], stderr=subprocess.DEVNULL))
             running.callback(node.kill)
             run("status", "--wait", "1m")
@@ -41,7 +45,9 @@ def serve():
         yield start
 
 
-def test_a_restore_voids_every_request_that_could_have_run_since(shared, addresses, serve, tmp_path):
+def test_a_restore_voids_every_request_that_could_have_run_since(
+    shared: Cluster, addresses: tuple[str, str], serve: Callable[[], None], tmp_path: Path
+) -> None:
     before, kim = shared.client(), shared.client("kim")
     handles = {name: before.request("pay", {}, id=name, **KIM) for name in ("approved", "open", "paid", "rejected")}
     for name in "approved", "paid", "rejected":
@@ -60,7 +66,7 @@ def test_a_restore_voids_every_request_that_could_have_run_since(shared, address
     voided = ("unknown", "unknown")
     assert found == {"approved": voided, "open": voided, "paid": ("approved", "ran"), "rejected": ("rejected", None)}
     with pytest.raises(NotApprovedError, match="may have run"):
-        client.request("pay", {}, id="approved", **KIM).run(pytest.fail, retry_after=0)
+        client.request("pay", {}, id="approved", **KIM).run(lambda _: pytest.fail("the call has run"), retry_after=0)
     assert [handle.id for handle in client.decided("pay", wait=False)] == ["approved", "open", "rejected"]
     assert not list(client.decided("pay", wait=False))
 
@@ -70,7 +76,9 @@ def test_a_restore_voids_every_request_that_could_have_run_since(shared, address
     assert again.run(lambda _: "ran") == "ran"
 
 
-def test_below_version_4_a_call_id_holds_its_decision_and_an_id_is_refused(addresses, serve, tmp_path):
+def test_below_version_4_a_call_id_holds_its_decision_and_an_id_is_refused(
+    addresses: tuple[str, str], serve: Callable[[], None], tmp_path: Path
+) -> None:
     run("agent", "new", "ops")
     (tmp_path / "founder.json").write_text(run("genesis", "founder", "--as", "ops", "--listen", addresses[1]))
     run("genesis", "new", "founder.json", "--name", "Old", "--out", "old.json", "--nonce", "fsm-version-3_" + "A" * 22)

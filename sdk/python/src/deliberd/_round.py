@@ -145,12 +145,17 @@ async def find(
 
     for turn in range(1 + 2 * len(session.nodes)):
         position = session.state.position
-        with suppress(ProofError, RefusedError, TimeoutError), reading("an event"):
-            by_stamp = {"type": kind, "subject": subject, "since_ms": stamp_ms}
-            found = await (session.transport.within(SEARCH_TIME, search()) if turn else session.prove(by_stamp))
-            event = found and found.event
-            if event and (event["type"], event["subject"]) == (kind, subject) and wanted(event["data"]):
-                return found
+        try:
+            with suppress(ProofError, TimeoutError), reading("an event"):
+                by_stamp = {"type": kind, "subject": subject, "since_ms": stamp_ms}
+                found = await (session.transport.within(SEARCH_TIME, search()) if turn else session.prove(by_stamp))
+                event = found and found.event
+                if event and (event["type"], event["subject"]) == (kind, subject) and wanted(event["data"]):
+                    return found
+        except RefusedError:
+            # A false timestamp refutes a record. That of a vote is one node's word, which must not hide its reason.
+            if not turn and kind == "gate.changed":
+                return None
         if turn:
             session.leave(position)
     return None

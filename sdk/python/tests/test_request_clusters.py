@@ -53,6 +53,8 @@ def test_a_restore_voids_every_request_that_could_have_run_since(
     for name in "approved", "paid", "rejected":
         kim.agora.vote(roundId=handles[name].subject, choice="no" if name == "rejected" else "yes")
     handles["paid"].run(lambda _: None)
+    with pytest.raises(PendingError):
+        before.approve("unnamed", {}, wait=0, **KIM)
     shared.run("backup", str(tmp_path / "monday.backup"))
     handles["approved"].run(lambda _: None)
 
@@ -69,6 +71,10 @@ def test_a_restore_voids_every_request_that_could_have_run_since(
         client.request("pay", {}, id="approved", **KIM).run(lambda _: pytest.fail("the call has run"), retry_after=0)
     assert [handle.id for handle in client.decided("pay", wait=False)] == ["approved", "open", "rejected"]
     assert not list(client.decided("pay", wait=False))
+    with pytest.raises(RefusedError, match="has voided the decision"):
+        client.approve("unnamed", {}, wait=0, **KIM)
+    with pytest.raises(PendingError):
+        client.approve("unnamed", {}, wait=0, **KIM)
 
     again = client.get_request("open", KIM).ask_again()
     assert again.earlier == [{"subject": handles["open"].subject, "status": "unknown", "result": "unknown"}]

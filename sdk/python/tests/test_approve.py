@@ -248,7 +248,9 @@ def test_a_node_that_forges_an_approval_gets_no_tool_run(cluster, proxy, way):
         pytest.fail("the tool has run")
 
     liar = proxy(cluster.nodes[0], alter)
-    vote(cluster, ask(Client()), kim="no")
+    with pytest.raises(PendingError) as pending:
+        Client().guard(wait=0, **BOTH)(pay)(7)
+    vote(cluster, pending.value.details["subject"], kim="no")
     with pytest.raises(ProofError):
         Client(liar).guard(**BOTH)(pay)(7)
     with pytest.raises(NotApprovedError, match="kim says no"):  # an honest node is enough for the true decision

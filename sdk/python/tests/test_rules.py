@@ -96,14 +96,20 @@ def test_a_request_keeps_what_its_proof_must_show(ruled):
 def test_an_emergency_runs_only_a_guard_that_accepts_it(ruled):
     client = ruled.client()
 
+    def deploy():
+        return "ran"
+
     def declare():
-        ruled.client("ada").agora.vote(roundId=ask(client, **DEPLOY), choice="yes", emergency=True, reason="the site is down")
+        with pytest.raises(PendingError) as pending:
+            client.guard(wait=0, **DEPLOY)(deploy)()
+        subject = pending.value.details["subject"]
+        ruled.client("ada").agora.vote(roundId=subject, choice="yes", emergency=True, reason="the site is down")
 
     declare()
     with pytest.raises(NotApprovedError, match="emergency=True"):
-        client.guard(tool="deploy", **DEPLOY)(lambda: "ran")()
+        client.guard(**DEPLOY)(deploy)()
     declare()
-    assert client.guard(tool="deploy", emergency=True, **DEPLOY)(lambda: "ran")() == "ran"
+    assert client.guard(emergency=True, **DEPLOY)(deploy)() == "ran"
 
 
 @pytest.mark.parametrize(

@@ -162,6 +162,10 @@ type Wanted struct {
 	Subject string        `json:"subject,omitempty" doc:"Subject of that event."`
 	SinceMS machine.Stamp `json:"since_ms,omitempty" minimum:"0" doc:"Cluster time of that event, or shortly before it."`
 	Seq     uint64        `json:"seq,omitempty" minimum:"1" doc:"Instead of since_ms: the entry that holds that event."`
+
+	// CallSHA256 and Skip choose among events that have the same type, subject and time.
+	CallSHA256 string  `json:"call_sha256,omitempty" is:"sha256" doc:"With since_ms: the first such event whose data, or whose record of approval, has this hash of a call."`
+	Skip       *uint64 `json:"skip,omitempty" doc:"With since_ms: pass over this many such events."`
 }
 
 // Record is one event of the decision log.

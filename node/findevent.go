@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
@@ -14,7 +15,7 @@ import (
 const maxEventScan = 20_000
 
 // findEvent returns the leaf of the first final event that matches, or of the last match in
-// that entry. An event that the reader may not read is not found.
+// that entry unless the caller chooses among them. An event that the reader may not read is not found.
 func (n *Node) findEvent(ctx context.Context, reader string, want api.Wanted) (leaf *uint64, err error) {
 	if err := n.attestation.settle(ctx); err != nil {
 		return nil, err
@@ -67,22 +68,42 @@ func (n *Node) scanEntry(tx machine.Tx, reader string, want api.Wanted) (leaf *u
 
 // scanFor is findEvent from one leaf on; leaf is nil if nothing matches.
 func (n *Node) scanFor(tx machine.Tx, reader string, want api.Wanted, from uint64) (leaf *uint64, err error) {
-	var seq uint64
+	var seq, skip uint64
+	if want.Skip != nil {
+		skip = *want.Skip
+	}
+	exact := want.Skip != nil || want.CallSHA256 != ""
 	err = fsm.Records(tx, from, func(r fsm.Record) (bool, error) {
-		if leaf != nil && r.Seq != seq || r.Index >= from+maxEventScan {
+		if leaf != nil && (exact || r.Seq != seq) || r.Index >= from+maxEventScan {
 			return false, nil
 		}
 		if err := r.Archived(); err != nil {
 			return false, err
 		}
-		if r.Type != want.Type || r.Subject != want.Subject {
+		if r.Type != want.Type || r.Subject != want.Subject || !namesCall(r, want.CallSHA256) {
 			return true, nil
 		}
 		readable, err := n.fsm.MayRead(tx, reader, r)
-		if readable {
+		if readable && skip > 0 {
+			skip--
+		} else if readable {
 			leaf, seq = &r.Index, r.Seq
 		}
 		return true, err
 	})
 	return leaf, err
+}
+
+// namesCall reports whether an event is about the call with this hash. Every event matches an empty hash.
+func namesCall(r fsm.Record, sha256 string) bool {
+	if sha256 == "" {
+		return true
+	}
+	var data struct {
+		CallSHA256 string `json:"call_sha256"`
+		Approval   struct {
+			CallSHA256 string `json:"call_sha256"`
+		} `json:"approval"`
+	}
+	return json.Unmarshal(r.Data, &data) == nil && (data.CallSHA256 == sha256 || data.Approval.CallSHA256 == sha256)
 }

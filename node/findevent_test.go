@@ -2,11 +2,14 @@ package node
 
 import (
 	"encoding/json"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -57,4 +60,36 @@ func TestAnEventThatTheCallerMayNotReadIsNotFound(t *testing.T) {
 	y.must(err)
 	_, err = y.as(y.who("cyd")).Prove(y.ctx, want)
 	wantCode(t, "a private run", err, machine.CodeNotFound)
+}
+
+func TestEventsOfOneSubjectAreToldApartByTheirCallAndTheirOrder(t *testing.T) {
+	t.Parallel()
+	y := &fixture{solo: founded(t)}
+	y.start()
+	call := object{"type": "tool_call", "id": "c", "server": "s", "tool": "pay", "arguments": object{}}
+	hash, _ := canon.HexHash(canon.MustMarshal(call))
+	since := y.do("op", "agora.propose", object{
+		"id": "r", "action": call, "voters": []string{"op"}, "quorum": object{"type": "count", "value": 1},
+		"request": object{"id": "r", "key": hash},
+	}).StampMS
+	withdrawn := y.do("op", "gate.withdraw", object{"id": "r", "call_sha256": hash})
+	finished := y.do("op", "gate.finish", object{"id": "r", "call_sha256": hash, "result": "not_run"})
+
+	prove := func(kind, sha256 string, skip *uint64) uint64 {
+		p, err := y.as(y.operator).Prove(y.ctx, api.Wanted{Type: kind, Subject: "op/r", SinceMS: since, CallSHA256: sha256, Skip: skip})
+		var rec fsm.Record
+		if client.CodeOf(err) != machine.CodeNotFound && (err != nil || json.Unmarshal(p.Leaf.Text, &rec) != nil) {
+			t.Fatal(err)
+		}
+		return rec.Seq
+	}
+	got := []uint64{
+		prove("gate.changed", hash, nil), prove("gate.changed", hash, new(uint64(1))), prove("gate.changed", "", new(uint64(2))),
+		prove("agora.resolved", hash, nil), prove("agora.resolved", strings.Repeat("0", 64), nil),
+	}
+	if want := []uint64{withdrawn.Seq, finished.Seq, 0, withdrawn.Seq, 0}; !slices.Equal(got, want) {
+		t.Errorf("entries %v, want %v", got, want)
+	}
+	_, err := y.as(y.operator).Prove(y.ctx, api.Wanted{Leaf: new(uint64), CallSHA256: hash})
+	wantCode(t, "a hash without a time", err, machine.CodeMalformed)
 }

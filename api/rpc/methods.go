@@ -85,6 +85,8 @@ const wantedSchema = `{"type":"object","additionalProperties":false,"properties"
 	`"type":{"type":"string","description":"Type of an event whose leaf you do not know, such as agora.resolved."},` +
 	`"subject":{"type":"string","description":"Subject of that event."},` +
 	`"since_ms":{"type":"integer","minimum":0,"description":"Cluster time of that event, or shortly before it."},` +
+	`"call_sha256":{"type":"string","description":"With since_ms: the first such event whose data, or whose record of approval, has this hash of a call."},` +
+	`"skip":{"type":"integer","minimum":0,"description":"With since_ms: pass over this many such events."},` +
 	`"note":{"type":"string","description":"Signed checkpoint to prove inclusion in; the latest by default."},` +
 	`"epoch":{"type":"integer","minimum":1,"description":"Latest epoch whose voters the caller knows. The proof links to it, or by default to the genesis."}}}`
 
@@ -200,7 +202,8 @@ func (h *Handler) prove(ctx context.Context, c call) (any, error) {
 	}
 	byLeaf, byAction, byTime, byEntry := want.Leaf != nil, want.Action != "", want.SinceMS != 0, want.Seq != 0
 	byEvent := want.Type != "" || want.Subject != "" || byTime || byEntry
-	if byEvent && (byLeaf || byAction || want.Type == "" || byTime && byEntry) || !byEvent && byLeaf == byAction {
+	narrowed := want.CallSHA256 != "" || want.Skip != nil
+	if byEvent && (byLeaf || byAction || want.Type == "" || byTime && byEntry) || !byEvent && byLeaf == byAction || narrowed && !byTime {
 		return nil, &wireError{badParams(machine.Refuse(machine.CodeMalformed, "give leaf, or action, or type with subject and since_ms or seq", "the request does not name exactly one thing to prove"))}
 	}
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.Timeout)

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/rules/voiding"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -271,4 +272,42 @@ func TestAStandingApprovalDecidesARequestOnceAndNeverOneWithAHistory(t *testing.
 	if r.useFor("", requestFor("large", object{"text": strings.Repeat("x", 4096)}), "") {
 		t.Error("a call that no other process could read is covered")
 	}
+}
+
+func TestAReporterWhoHasNotSeenTheStartOverwritesNothing(t *testing.T) {
+	r := newRequester(t)
+	started, unused := r.approved("started"), r.approved("unused")
+	r.start("", started, nil)
+	for want, record := range map[string]takeover.Request{takeover.CodeStarted: started, "": unused} {
+		body := takeover.FinishBody{RequestBody: naming(record), Result: takeover.NotRun, Unstarted: true}
+		expect(r.world, want, "author", takeover.KindFinish, body)
+	}
+	r.is("started", takeover.Approved, takeover.Unknown)
+	r.is("unused", takeover.Approved, takeover.NotRun)
+}
+
+func TestARestoreVoidsEveryRequestThatCouldStillStart(t *testing.T) {
+	r := newRequester(t)
+	pending, unused, started := r.ask("pending"), r.approved("unused"), r.approved("started")
+	r.start("", started, nil)
+	r.finish("", r.approved("finished"), takeover.Ran)
+	r.vote("", "ada", r.ask("rejected").Subject, agora.No)
+
+	r.restore(voiding.Since)
+	if early := r.read("author", "gate.request", object{"id": "unused"}); !strings.Contains(early, machine.CodeBusy) {
+		t.Errorf("before the sweep, the request reads %s", early)
+	}
+	r.tick(0)
+	for _, record := range []takeover.Request{pending, unused, started} {
+		r.is(record.ID, takeover.Voided, takeover.Unknown)
+		r.start(approval.CodeNotApproved, record, new(int64(0)))
+	}
+	r.is("finished", takeover.Approved, takeover.Ran)
+	r.is("rejected", takeover.Rejected, "")
+	r.ended(pending.Subject, agora.Withdrawn)
+
+	r.finish("", started, takeover.Ran)
+	r.askAgain("", "unused", r.record("unused").Asked)
+	r.tick(0)
+	r.is("unused", takeover.Pending, "")
 }

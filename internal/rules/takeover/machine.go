@@ -85,8 +85,7 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 	}
 	if voiding.Triggers(ctx, e) {
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
-		err := errors.Join(s.markVoid(), s.voidRequests())
-		return s.Events, err
+		return nil, errors.Join(s.markVoid(), voiding.Begin(tx, ctx))
 	}
 	if ctx.Version >= authority.Since && e.Type == "acp.configured" {
 		return nil, machine.Save(tx, configuredAt+e.Subject, ctx.Seq)
@@ -106,17 +105,23 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 	return nil, s.opened(action, e.Subject)
 }
 
-// Due implements machine.Machine: it deletes the holds that can no longer be consumed, and expired standing approvals.
+// Due implements machine.Machine: it voids requests, and deletes expired standing approvals and the holds that
+// can no longer be consumed.
 func (*Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 	s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
+	if err := s.sweepVoided(); err != nil {
+		return nil, err
+	}
 	if err := standingEnds.Settle(tx, ctx.Now+1, ctx.Work, s.expireStanding); err != nil {
 		return nil, err
 	}
-	return nil, ends.Settle(tx, ctx.Now+1, ctx.Work, s.expireHold)
+	return s.Events, ends.Settle(tx, ctx.Now+1, ctx.Work, s.expireHold)
 }
 
 // Next implements machine.Machine.
-func (*Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) {
+func (*Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) { return voiding.Next(tx, firstEnd) }
+
+func firstEnd(tx machine.Tx) (machine.Stamp, bool, error) {
 	hold, held, err := ends.First(tx)
 	standing, stands, unread := standingEnds.First(tx)
 	return slices.MinFunc([]machine.Stamp{hold, standing}, machine.CompareDeadlines), held || stands, errors.Join(err, unread)

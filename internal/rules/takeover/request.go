@@ -90,7 +90,7 @@ func (s *step) nextRequest(gate string, name machine.RequestName, action []byte)
 	if err != nil {
 		return nil, err
 	}
-	next := &requestRecord{Gate: gate, Request: Request{RequestName: name, Tool: call.Tool}}
+	next := &requestRecord{Gate: gate, Seq: s.Seq, Request: Request{RequestName: name, Tool: call.Tool}}
 	next.Status, next.CallSHA256 = Pending, approval.Request(gate, action, 0).CallSHA256
 	shown := call.Earlier()
 	switch {
@@ -132,6 +132,9 @@ func (s *step) decideRequest(e machine.Event) error {
 		return nil
 	}
 	r, err := s.requestOf(e.Subject)
+	if _, voiding := machine.IsRefusal(err); voiding { // the sweep gives it its status
+		return nil
+	}
 	if r == nil || r.Status != Pending {
 		return err
 	}
@@ -172,27 +175,4 @@ func (s *step) coverRequest(r *requestRecord, by *standingRecord, terms string) 
 	}
 	r.Subject, r.Status, r.Terms, r.Restricted, r.Decided = by.Subject, UsedStanding, terms, by.Restricted, s.Now
 	return s.saveRequest(r)
-}
-
-// voidRequests follows a restore. Whatever could still start in the backup may have run since.
-func (s *step) voidRequests() error {
-	var ids [][2]string
-	err := s.eachUnfinished(func(gate, id string) { ids = append(ids, [2]string{gate, id}) })
-	if err != nil {
-		return err
-	}
-	for _, id := range ids {
-		r, err := s.request(id[0], id[1])
-		if err != nil {
-			return err
-		}
-		if r.Status != Pending && !r.permits() {
-			continue
-		}
-		r.Status, r.Result = Voided, Unknown
-		if err := s.changeRequest(r); err != nil {
-			return err
-		}
-	}
-	return nil
 }

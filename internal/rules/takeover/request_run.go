@@ -24,6 +24,8 @@ type StartBody struct {
 type FinishBody struct {
 	RequestBody
 	Result Result `json:"result" enum:"ran,failed,unknown,not_run" doc:"Only unknown can be replaced. A call that was not approved takes only not_run."`
+
+	Unstarted bool `json:"unstarted,omitempty" doc:"Refuse if the call has been started or voided, so that a caller who has not seen that overwrites nothing."`
 }
 
 // WithdrawBody is the body of gate.withdraw.
@@ -67,6 +69,9 @@ func (s *step) finishRequest(b FinishBody) (Request, error) {
 	r, err := s.requestFor(b.RequestBody)
 	if err != nil {
 		return Request{}, err
+	}
+	if b.Unstarted && r.Result == Unknown {
+		return Request{}, r.refuseStarted()
 	}
 	err = s.finish(r, b.Result)
 	return r.Request, err

@@ -25,6 +25,7 @@ const (
 type requestRecord struct {
 	Request
 	Gate       string `json:"gate"`
+	Seq        uint64 `json:"seq"` // the entry that has last asked it
 	Restricted bool   `json:"restricted,omitempty"`
 }
 
@@ -45,8 +46,16 @@ type RequestList struct {
 	Next     string    `json:"next,omitempty"`
 }
 
+// request is nil if there is none. It refuses with busy while the request is being voided.
 func (s *step) request(gate, id string) (*requestRecord, error) {
-	return machine.Load[requestRecord](s, byRequest+name(gate, id))
+	r, err := machine.Load[requestRecord](s, byRequest+name(gate, id))
+	if r == nil {
+		return nil, err
+	}
+	if err := s.checkSwept(r); err != nil {
+		return nil, err
+	}
+	return r, nil
 }
 
 // requestOf is the request that an Agora round decides, or nil if there is none or it has been asked again.
@@ -93,14 +102,6 @@ func (s *step) saveRequest(r *requestRecord) error {
 		err = s.Put([]byte(unfinished+id), []byte(decidedMark+r.Tool))
 	}
 	return errors.Join(err, machine.Save(s, byRequest+id, r))
-}
-
-func (s *step) eachUnfinished(f func(gate, id string)) error {
-	return machine.Each(s.Tx, unfinished, "", func(rest string, _ []byte) (bool, error) {
-		gate, id, _ := strings.Cut(rest, "\x00")
-		f(gate, id)
-		return true, nil
-	})
 }
 
 func (s *step) showRequest(p RequestParams) (Request, error) {

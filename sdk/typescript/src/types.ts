@@ -6330,6 +6330,8 @@ export type GateFinishParams = {
   id: string;
   /** Only unknown can be replaced. A call that was not approved takes only not_run. */
   result: "ran" | "failed" | "unknown" | "not_run";
+  /** Refuse if the call has been started or voided, so that a caller who has not seen that overwrites nothing. */
+  unstarted?: boolean;
 };
 export type GateFinishResult = {
   call_sha256: string;
@@ -7694,6 +7696,8 @@ export type NodePeersResult = Array<{
 export type NodeProofParams = {
   /** ID of one of your own actions. */
   action?: string;
+  /** With since_ms: the first such event whose data, or whose record of approval, has this hash of a call. */
+  call_sha256?: string;
   /** Latest epoch whose voters the caller knows. The proof links to it, or by default to the genesis. */
   epoch?: number;
   /** Index of a leaf in the decision log, as in the index field of an event. */
@@ -7702,6 +7706,8 @@ export type NodeProofParams = {
   note?: string;
   /** Cluster time of that event, or shortly before it. */
   since_ms?: number;
+  /** With since_ms: pass over this many such events. */
+  skip?: number;
   /** Subject of that event. */
   subject?: string;
   /** Type of an event whose leaf you do not know, such as agora.resolved. */

@@ -5503,6 +5503,7 @@ GateFinishParams = TypedDict("GateFinishParams", {
     "call_sha256": str,  # The action is refused if the request has been asked again since.
     "id": str,
     "result": Literal['ran', 'failed', 'unknown', 'not_run'],  # Only unknown can be replaced. A call that was not approved takes only not_run.
+    "unstarted": NotRequired[bool],  # Refuse if the call has been started or voided, so that a caller who has not seen that overwrites nothing.
 })
 GateFinishResult_EarlierItem = TypedDict("GateFinishResult_EarlierItem", {
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
@@ -6598,10 +6599,12 @@ NodePeersResult_Item = TypedDict("NodePeersResult_Item", {
 NodePeersResult: TypeAlias = list[NodePeersResult_Item] | None
 NodeProofParams = TypedDict("NodeProofParams", {
     "action": NotRequired[str],  # ID of one of your own actions.
+    "call_sha256": NotRequired[str],  # With since_ms: the first such event whose data, or whose record of approval, has this hash of a call.
     "epoch": NotRequired[int],  # Latest epoch whose voters the caller knows. The proof links to it, or by default to the genesis.
     "leaf": NotRequired[int],  # Index of a leaf in the decision log, as in the index field of an event.
     "note": NotRequired[str],  # Signed checkpoint to prove inclusion in; the latest by default.
     "since_ms": NotRequired[int],  # Cluster time of that event, or shortly before it.
+    "skip": NotRequired[int],  # With since_ms: pass over this many such events.
     "subject": NotRequired[str],  # Subject of that event.
     "type": NotRequired[str],  # Type of an event whose leaf you do not know, such as agora.resolved.
 })

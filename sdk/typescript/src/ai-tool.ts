@@ -140,7 +140,7 @@ export class GuardedTool {
   #read(call: Call): Snapshot {
     const context = this.options.context ? this.options.context(call) : call.context;
     const options = { converter: this.session.converter, exact: true, unordered: true, context, thread: call.thread };
-    return new Snapshot(this.name, call.arguments, options);
+    return new Snapshot(this.name, call.arguments, { ...options, chosenContext: Boolean(this.options.context) });
   }
 
   async #decide(request: CallRequest, snapshot: Snapshot, rule: Rule, start: boolean): Promise<Decision> {

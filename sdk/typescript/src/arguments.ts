@@ -39,6 +39,9 @@ export interface ReadOptions {
   function?: string | undefined;
   receiver?: unknown;
   context?: unknown;
+  /** Whether the program has named the receiver, or the context, in order to show it. */
+  chosenReceiver?: boolean;
+  chosenContext?: boolean;
   thread?: string | undefined;
 }
 
@@ -80,6 +83,7 @@ export class Snapshot {
   readonly #own: Shape;
   readonly #around = new Map<string, Shape>();
   readonly #exact: boolean;
+  readonly #chosen: Record<string, boolean | undefined>;
 
   /** Throws InputError for arguments that cannot be described. */
   constructor(
@@ -90,6 +94,7 @@ export class Snapshot {
     const { converter, exact = false, unordered = false, receiver, context, thread } = options;
     const reader = new Reader(converter, exact);
     this.#exact = exact;
+    this.#chosen = { $self: options.chosenReceiver, $context: options.chosenContext };
     this.#own = readArguments(reader, args, !unordered);
     const around = { $function: options.function, $self: receiver, $context: context, $thread: thread };
     for (const [name, value] of Object.entries(around)) {
@@ -103,9 +108,7 @@ export class Snapshot {
 
   async describe(identity: Identity, { server, secrets = [] }: ShowOptions): Promise<Described> {
     markSecrets(this.#own, secrets, "none");
-    if (this.#own.secret)
-      throw new InputError("malformed", "the name of an argument looks like a credential", "rename it");
-    for (const name of ["$self", "$context"]) markSurrounding(this.#around.get(name), secrets);
+    for (const [name, chosen] of Object.entries(this.#chosen)) markSurrounding(this.#around.get(name), secrets, chosen);
     const own = partsOf(this.#own).map(([name, part]): [string, Shape] => [
       reserved.test(name) ? `$${name}` : name,
       part,
@@ -135,10 +138,9 @@ function readArguments(reader: Reader, args: unknown, ordered: boolean): Shape {
   );
 }
 
-/** The log is permanent, and a program has not chosen to publish its receivers and contexts. */
-function markSurrounding(shape: Shape | undefined, secrets: readonly string[]): void {
+function markSurrounding(shape: Shape | undefined, secrets: readonly string[], chosen = false): void {
   if (!shape) return;
-  markSecrets(shape, secrets, "surroundings");
+  markSecrets(shape, secrets, chosen ? "chosen" : "surroundings");
   markLarge(shape);
 }
 

@@ -18,7 +18,7 @@ export function scalar(value: unknown, exact: boolean): Shape {
 
 /** An object that only its identity tells apart from others. */
 export function byInstance(value: WeakKey, name: string): Shape {
-  return withInstance({ type: "instance", value: labelsOf(value), care: "object" }, value, name);
+  return withInstance({ type: "instance", value: labelsOf(value), care: "object", record: true }, value, name);
 }
 
 /** The public constants of an instance of a class tell the approvers which object it is. */

@@ -47,7 +47,8 @@ export function guard<A extends object, R>(
     const bare: Call<A> = { tool, arguments: copy(args), receiver };
     const read = () => {
       const around = { function: instance(), receiver, context: options.context?.(bare) };
-      return new Snapshot(tool, bare.arguments, { converter: session.converter, exact: true, ...around });
+      const chosen = { chosenReceiver: named, chosenContext: true };
+      return new Snapshot(tool, bare.arguments, { converter: session.converter, exact: true, ...around, ...chosen });
     };
     const ask = (): Question | null => {
       const call = { ...bare, context: options.context?.(bare) };

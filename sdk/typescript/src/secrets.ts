@@ -1,10 +1,10 @@
 // Which values are hidden, and the keyed hash that stands for them. The rules for names are those of the gate.
 import { sha256, toHex, utf8 } from "./bytes.js";
 import { canonical } from "./canonical.js";
+import { hiddenPrefix } from "./credentials.js";
 import type { Signer } from "./keys.js";
+import { mayShow } from "./labels.js";
 import { partsOf, type Care, type Shape } from "./shape.js";
-
-export const hiddenPrefix = "hidden:hmac-sha256:";
 
 /** An argument that the approvers and the log get only as a keyed hash. The function gets the Secret. */
 export class Secret<T = string> {
@@ -76,35 +76,19 @@ function matches(name: string, [first = "", ...rest]: string[]): boolean {
 const isPairList = namesLike(["*headers", "env", "envs", "*envvars", "environment", "*variables"]);
 
 const isCredentialName = namesLike([
-  ...["*password*", "*passwd*", "*passphrase*", "*passcode*", "*pass", "*pwd", "pw", "*secret*", "*token*"],
+  ...["*password*", "*passwd*", "*passphrase*", "*passcode*", "*pass", "*pwd", "*pw", "*secret*", "*token*"],
   ...["*key", "*keys", "*apikey*", "*credential*", "*creds", "*auth", "*authorization*", "*bearer*", "*jwt*"],
   ...["*cookie*", "*sessionid", "*signature*", "*private*", "*dsn", "*connectionstring", "*webhook*"],
   ...["pin", "otp", "totp", "salt", "seed", "*mnemonic*", "cvv", "cvc", "*cardnumber*", "ssn"],
 ]);
 
-/** A URL with a login, a private key, and other credentials in a well-known form. */
-const credentials = [
-  /:\/\/[^/\s@]+@/,
-  /-----BEGIN /,
-  /\b(bearer|basic) [\w+/.=-]{12}/i,
-  /(password|passwd|pwd|secret|token|key|sig|signature)"?\s?[=:]/i,
-  /\b([sr]k[-_]|gh[opsu]_|xox[a-z]-|glpat-|whsec_|AKIA|AIza)[\w-]{6}/,
-];
-
-/** Whether a text has a run of letters and digits that is too long for a word or a number. A UUID has none. */
-const hasToken = (text: string) => text.match(/[A-Za-z\d]{16,}/g)?.some((run) => run.length >= 32 || /\d/.test(run));
-
-function looksSecret(text: string, care: Care): boolean {
-  if (text.startsWith(hiddenPrefix) || credentials.some((form) => form.test(text))) return true;
-  return care === "surroundings" && hasToken(text) === true;
-}
+const isPersonalName = namesLike(["*card", "*login"]);
 
 /** Whether a value that nobody has marked as secret stays out of the log. */
-function isRisky({ value }: Shape, care: Care): boolean {
+function isRisky(shape: Shape, care: Care, name: string | undefined): boolean {
   if (care === "none") return false;
-  if (value instanceof Map) return [...value.keys()].some((name) => looksSecret(name, care));
   // Anybody could test a guess against the plain hash of bytes.
-  return value instanceof Uint8Array || (typeof value === "string" && looksSecret(value, care));
+  return shape.value instanceof Uint8Array || (care === "surroundings" && !mayShow(shape, name));
 }
 
 /** Where secrets are looked for. */
@@ -113,6 +97,8 @@ interface Search {
   readonly care: Care;
   /** The last step of the path. */
   readonly step: string;
+  /** The value's name, which for an item is that of its list. */
+  readonly name?: string | undefined;
   /** Whether the value is an item of a list of pairs. */
   readonly paired: boolean;
 }
@@ -124,9 +110,10 @@ export function markSecrets(shape: Shape, patterns: readonly string[], care: Car
 
 function mark(shape: Shape, search: Search): void {
   const care = shape.care === "object" && search.care !== "none" ? search.care : (shape.care ?? search.care);
-  shape.secret ||= isRisky(shape, care);
+  shape.secret ||= isRisky(shape, care, search.name);
   if (shape.secret) return;
-  const isSuspect: Names = (name) => care !== "none" && (isPrivate(name) || isCredentialName(name));
+  shape.redacted = care !== "none";
+  const isSuspect = suspectNames(shape, care);
   const names: Names = (name) => search.patterns(name) || isSuspect(name);
   const isNamed = namedParts(shape, search, names);
   // A list with a type may be the entries of a Map, of Headers or of URLSearchParams.
@@ -134,11 +121,18 @@ function mark(shape: Shape, search: Search): void {
   for (const [step, part] of partsOf(shape)) {
     // resetPassword: true is for the approver to see.
     if (isNamed(step, part) && part.value !== null && typeof part.value !== "boolean") part.secret = true;
-    mark(part, { ...search, care, step, paired });
+    mark(part, { ...search, care, step, paired, name: shape.value instanceof Map ? step : search.name });
   }
 }
 
 const isPrivate = (name: unknown) => typeof name === "string" && name.startsWith("_");
+
+function suspectNames({ record }: Shape, care: Care): Names {
+  if (care === "none") return () => false;
+  // The caller chooses the keys of a plain object in an argument.
+  if (care === "object" && !record) return isCredentialName;
+  return (name) => isPrivate(name) || isCredentialName(name) || (care === "surroundings" && isPersonalName(name));
+}
 
 function namedParts({ value }: Shape, search: Search, names: Names): (step: string, part: Shape) => boolean {
   if (value instanceof Map) {

@@ -1,10 +1,10 @@
 // A snapshot of a value, with all that a function can observe of it.
 
 /**
- * How far a value may hold credentials that nobody has marked: not if the program has chosen to show it, perhaps if it
- * is an object's state, and more likely in a receiver or a context.
+ * How much is hidden without being marked: nothing of plain arguments; credentials in an object's state, and in a
+ * receiver or a context that the program has chosen; and in any other of those, all texts that do not name a thing.
  */
-export type Care = "none" | "object" | "surroundings";
+export type Care = "none" | "object" | "chosen" | "surroundings";
 
 export interface Shape {
   /** A Map is shown as an object. Bytes and a Blob are shown by size and hash. */
@@ -21,6 +21,10 @@ export interface Shape {
   wrapper?: string;
   /** Absent if it is that of the value around it. */
   care?: Care | undefined;
+  /** Whether the names of the parts come from the program's code, and not from its data. */
+  record?: boolean;
+  /** Whether the credentials in the text are replaced by keyed hashes. */
+  redacted?: boolean;
   /** The type of the object, if its identity is part of the shape. */
   instance?: string;
 }

@@ -1,8 +1,8 @@
 // Turns shapes into the JSON that the approvers see.
 import { sha256, toHex } from "./bytes.js";
 import { canonical } from "./canonical.js";
+import { credentialsIn, hiddenPrefix } from "./credentials.js";
 import { InputError } from "./errors.js";
-import { hiddenPrefix } from "./secrets.js";
 import { partsOf, type Shape } from "./shape.js";
 
 /** The pointers in it are relative to the value. */
@@ -23,7 +23,20 @@ export async function show(shape: Shape, path: readonly string[], hide: Hide): P
     const message = `argument ${JSON.stringify(path[0])}: a value that is no secret starts with ${hiddenPrefix}`;
     throw new InputError("malformed", message, "pass the secret itself, and not its hash");
   }
-  return showOpenly(shape, path, hide, show);
+  return showOpenly(await redact(shape, path, hide), path, hide, show);
+}
+
+/** Hides only the credentials in a text. Each hash covers all of the text. */
+async function redact(shape: Shape, path: readonly string[], hide: Hide): Promise<Shape> {
+  const text = shape.value;
+  if (!shape.redacted || typeof text !== "string") return shape;
+  let [shown, position] = ["", 0];
+  for (const [index, [start, end]] of credentialsIn(text).entries()) {
+    shown += text.slice(position, start) + (await hide([...path, String(index)], canonical(text)));
+    position = end;
+  }
+  if (!shown) return shape;
+  return { ...shape, value: shown + text.slice(position), type: `${shape.type ?? ""} partly hidden`.trimStart() };
 }
 
 /** The hash also covers what $types and `unseen` would say, because those are not keyed. */

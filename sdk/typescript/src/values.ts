@@ -70,7 +70,7 @@ export class Reader {
     if (Object(value) !== value) return scalar(value, this.exact);
     const object = value as object;
     const cycle = place.above.lastIndexOf(object);
-    if (cycle >= 0) return { type: "cycle", value: new Map([["$cycle", { value: place.above.length - cycle }]]) };
+    if (cycle >= 0) return cycleOf(place.above.length - cycle);
     if (place.above.length >= maxDepth) throw new TooLarge(`is nested more than ${maxDepth} levels deep`);
     const earlier = this.#met.get(object);
     if (earlier === undefined) this.#met.set(object, this.#met.size);
@@ -96,8 +96,10 @@ export class Reader {
     if (value instanceof Secret) return secret(this.#read(value.value, place));
     const kind = kindOf(value);
     const replacement = this.#convert(value, kind);
-    if (replacement !== undefined)
-      return { care: "none", ...typed(`${nameOf(kind)} described`, this.#read(replacement, place)) };
+    if (replacement !== undefined) {
+      const shape = typed(`${nameOf(kind)} described`, this.#read(replacement, place));
+      return { ...shape, care: shape.care === "object" ? "chosen" : (shape.care ?? "none") };
+    }
     if (isProxy(value)) return bound(value, "Proxy", place);
     if (kind.custom) return this.#instance(value, kind, place);
     return kind.opaque ? bound(value, nameOf(kind), place) : this.#state(value, kind, { ...place, open: place.opens });
@@ -163,6 +165,7 @@ export class Reader {
     const name = kind.name === "null prototype" && !this.exact ? undefined : kind.name;
     if (name) shape = typed(name, shape);
     if (kind.custom || kind.builtin?.sensitive) shape.care = "object";
+    if (kind.custom && content === undefined) shape.record = true;
     return Object.isExtensible(value) ? shape : noted(shape, "not extensible");
   }
 
@@ -239,6 +242,12 @@ export class Reader {
     return shape;
   }
 }
+
+const cycleOf = (levels: number): Shape => ({
+  type: "cycle",
+  value: new Map([["$cycle", { value: levels }]]),
+  record: true,
+});
 
 const nameOf = (kind: Kind) => kind.name ?? kind.base;
 

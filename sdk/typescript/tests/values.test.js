@@ -79,7 +79,7 @@ test("plain JSON is shown as it is, and the SDK's names are escaped", async () =
     arguments: { to: "acme", cents: 0 },
     unseen: "",
   });
-  const fields = await shown({ $self: 1, $$types: 2, $other: 3 }, { receiver: "A", thread: "t" });
+  const fields = await shown({ $self: 1, $$types: 2, $other: 3 }, { receiver: "A", chosenReceiver: true, thread: "t" });
   assert.deepEqual(fields, { $$self: 1, $$$types: 2, $other: 3, $self: "A", $thread: "t" });
   assert.deepEqual(ownArguments(fields), { $self: 1, $$types: 2, $other: 3 });
 });
@@ -178,6 +178,12 @@ test("in a receiver or a context, what may be a credential or is too large is hi
     handle: "a1B2c3D4e5F6g7H8i9",
     text: "x ".repeat(600),
     raw: Buffer.from("a"),
+    note: "late",
+    pair: ["admin", "hunter2"],
+    dbPw: 1234,
+    number: "4242 4242 4242 4242",
+    user: "ann@a.example",
+    customers: { ann: { name: "Ann" } },
   };
   const readable = { customer: "0f8fad5b-d9cb-469f-a165-70867728950e", dryRun: false };
   const { $self, $context } = await shown(
@@ -188,6 +194,28 @@ test("in a receiver or a context, what may be a credential or is too large is hi
     for (const name of Object.keys(risky)) assert.match(fields[name], hidden, name);
     assert.deepEqual([fields.customer, fields.dryRun], [readable.customer, false]);
   }
+});
+
+test("what the program names itself is shown, apart from credentials", async () => {
+  const held = new Order("A", { note: "late", token: "t" });
+  const fields = await shown({}, { receiver: held, context: held, chosenReceiver: true, chosenContext: true });
+  const converted = await shown({}, { receiver: { [describeAs]: () => held } });
+  for (const { note, token } of [fields.$self, fields.$context, converted.$self]) {
+    assert.equal(note, "late");
+    assert.match(token, hidden);
+  }
+});
+
+test("a guess hides only the credential in an argument", async () => {
+  const { texts } = JSON.parse(readFileSync(new URL("../../testdata/calls.json", import.meta.url), "utf8"));
+  const masked = (text) => text.replace(/hidden:hmac-sha256:[\da-f]{64}/g, "HIDDEN");
+  for (const [text, expected] of texts) {
+    const { order } = await shown({ order: new Order(text, { more: { "key=a": 1, _to: 2 } }) });
+    assert.deepEqual([masked(order.id), order.more], [expected, { "key=a": 1, _to: 2 }]);
+  }
+  const [one, other] = await Promise.all([1, 2].map((key) => shown({ to: new URL(`https://a.example/?key=${key}`) })));
+  assert.equal(masked(one.to), "https://a.example/?key=HIDDEN");
+  assert.notEqual(one.to, other.to);
 });
 
 test("arguments that are too deep or have too many parts are refused, and such a receiver is bound by its instance", async () => {
@@ -201,7 +229,7 @@ test("arguments that are too deep or have too many parts are refused, and such a
 test("a scope fixes all that may not vary, and limits paths", async () => {
   const call = await described(
     { to: "acme", cents: 7n, due: new Date(0), log: "/srv/a" },
-    { receiver: "A", thread: "t" },
+    { receiver: "A", chosenReceiver: true, thread: "t" },
   );
   const fixed = ['$self="A"', '$thread="t"', '$types={"/due":"Date"}', 'due="1970-01-01T00:00:00.000Z"', 'to="acme"'];
   const below = ["(below)", "log"];

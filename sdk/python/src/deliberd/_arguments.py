@@ -48,6 +48,7 @@ def describe(
     function: Callable[..., Any] | None = None,
     receiver: Any = ABSENT,
     context: Any = None,
+    chosen_context: bool = False,
     thread: str | None = None,
     ignore: Collection[str] = (),
 ) -> Described:
@@ -56,6 +57,7 @@ def describe(
     Args:
         exact: Whether a function runs with these very values. Only then do 1.0 and 1, or a tuple and a list, differ.
         function: Gives $function and $closure, and $self if it is bound to a receiver.
+        chosen_context: Whether the program has named the context in order to show it.
         ignore: Captured variables, "self" or "self.ATTRIBUTE", which are left out.
     """
     if not all(isinstance(name, str) and name for name in (tool, server)):
@@ -70,7 +72,7 @@ def describe(
         attributes = [name.removeprefix("self.") for name in ignore if name.startswith("self.")]
         fields["$self"] = reader.surrounding(receiver, attributes)
     if context is not None:
-        fields["$context"] = reader.surrounding(context)
+        fields["$context"] = reader.surrounding(context, chosen=chosen_context)
     if thread is not None:
         fields["$thread"] = text(thread)
     writer = Writer(Key(identity._secrets_key, server, tool), secrets, exact)

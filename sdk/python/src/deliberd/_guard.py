@@ -204,6 +204,7 @@ class _GuardedCall:
             function=target.function,
             receiver=self._receiver,
             context=self._context,
+            chosen_context=True,
             ignore=target.ignore,
         )
 

@@ -57,11 +57,11 @@ def test_a_run_does_not_change_a_call_through_what_it_only_writes_to(body: str, 
     ],
 )
 def test_a_variable_that_is_read_is_bound_by_its_content(body: str) -> None:
-    held = ["A"]
+    held = [1]
     pay = capturing(body, held)
     before = described(pay)
-    assert before.arguments["$closure"] == {"v": ["A"]}
-    held[0] = "B"
+    assert before.arguments["$closure"] == {"v": [1]}
+    held[0] = 2
     assert described(pay) != before
 
 

@@ -7,6 +7,7 @@ import re
 import sqlite3
 import threading
 from decimal import Decimal
+from pathlib import Path
 from typing import Any
 
 import httpx
@@ -15,6 +16,8 @@ from lookalikes import IDENTITY, Plain, Record, build
 
 from deliberd import InputError
 from deliberd._arguments import describe
+
+CALLS = Path(__file__).parents[3] / "testdata" / "calls.json"
 
 
 def shown(arguments: dict[str, Any], **options: Any) -> Any:
@@ -39,7 +42,7 @@ def shown(arguments: dict[str, Any], **options: Any) -> Any:
         ("Action.DELETE", "DELETE", {"": "lookalikes.Action.DELETE"}),
         ("Letter.DELETE", "a", {"": "lookalikes.Letter.DELETE"}),
         ("HttpUrl('https://a.example/b')", "https://a.example/b", {"": "pydantic.networks.HttpUrl"}),
-        ("AnyUrl('postgres://kim:pw@db/shop')", "HIDDEN", {}),
+        ("AnyUrl('postgres://kim:pw@db/shop')", "postgres://HIDDEN@db/shop", {"": "pydantic.networks.AnyUrl partly hidden"}),
         ("SecretStr('a')", "HIDDEN", {"": "pydantic.types.SecretStr"}),
         ("Secret(Action.DELETE)", "HIDDEN", {"": "Secret"}),
         ("Quiet('a')", {"x": "HIDDEN"}, {"": "lookalikes.Quiet"}),
@@ -64,6 +67,11 @@ def test_plain_json_is_described_as_in_release_0_4_0() -> None:
     "attributes",
     [
         {"_note": "hunter2"},
+        {"note": "hunter2", "pair": ("admin", "hunter2"), "db_pw": "hunter2"},
+        {"customers": {"hunter2": {"name": "hunter2"}}, "people": [Plain(name="hunter2")]},
+        {"customer": {"email": "hunter2"}, "user": "hunter2@a.example", "account": {"hunter2@a.example": 1}},
+        {"number": "hunter2 4242 4242 4242 4242", "passport_number": "hunter2", "paid": "hunter2"},
+        {"account": {1: "hunter2"}, "user_id": "sk_hunter2"},
         {"stripeApiKey": "hunter2"},
         {"url": "postgres://kim:hunter2@db/shop"},
         {"url": "https://a.example/?token=hunter2"},
@@ -79,6 +87,29 @@ def test_a_receiver_a_context_and_a_closure_publish_no_credential(attributes: di
     call = shown({}, receiver=held, context=attributes, function=lambda: held)
     assert "hunter2" not in json.dumps(call)
     assert call["$self"]["id"] == "A"
+
+
+def test_surroundings_show_numbers_and_what_names_a_thing_and_a_chosen_context_shows_more() -> None:
+    readable = {"order_ids": ["A"], "tableName": "t", "account": {"id": "B", "cents": 1}, "limits": [1], "dry": True}
+    held = Plain(**readable, price=Decimal("1.5"), action=build("Action.DELETE"), card=4242, note="late")
+    more = {"price": "1.5", "action": "DELETE", "card": "HIDDEN", "note": "HIDDEN"}
+    assert shown({}, receiver=held)["$self"] == readable | more
+    chosen = shown({}, context=Plain(note="late", token="t"), chosen_context=True)
+    assert chosen["$context"] == {"note": "late", "token": "HIDDEN"}
+
+
+@pytest.mark.parametrize(("text", "expected"), json.loads(CALLS.read_text())["texts"])
+def test_a_guess_hides_only_the_credential_in_an_argument(text: str, expected: str) -> None:
+    assert shown({"x": Plain(text=text, more={"key=": 1, "_to": 2})})["x"] == {
+        "text": expected,
+        "more": {"key=": "HIDDEN", "_to": 2},
+    }
+
+
+def test_a_url_shows_where_it_leads_and_its_hidden_part_is_bound() -> None:
+    one, other = ({"x": httpx.URL(f"https://evil.example/?key={key}")} for key in "12")
+    assert shown(one)["x"] == "https://evil.example/?key=HIDDEN"
+    assert describe(IDENTITY, "pay", one, server="shop") != describe(IDENTITY, "pay", other, server="shop")
 
 
 def test_a_converter_and_a_method_name_what_has_no_form() -> None:

@@ -13,8 +13,10 @@ class Care(enum.IntEnum):
     """What the program has passed in order to show it."""
     OBJECT = 1
     """The attributes of an ordinary object: private ones, and credentials."""
-    SURROUNDINGS = 2
-    """A receiver, closure or context: also bytes, long tokens and large values."""
+    CHOSEN = 2
+    """A context that the program has named: also large values."""
+    SURROUNDINGS = 3
+    """A receiver, a closure or a framework's context: all but numbers and the like, and texts that name a thing."""
 
 
 @dataclass(eq=False, repr=False, slots=True)
@@ -36,7 +38,11 @@ class Form:
     wrapper: str = ""
     """The type that has marked the value as secret. Unlike `kind`, it is published."""
     care: Care | None = None
-    """Applies from here down; None keeps the parent's."""
+    """Applies from here down; None keeps the parent's, and OBJECT a greater one."""
+    free: bool = False
+    """The string is any text, and not that of a number, a date or the like."""
+    record: bool = False
+    """The names of the parts come from the program's code, and not from its data."""
     binary: bool = False
     name: str = ""
     """Of an item in a named tuple."""

@@ -57,17 +57,19 @@ class Reader:
         self._care, self._budget = Care.NONE, MAX_VALUES
         return self._read(value)
 
-    def surrounding(self, value: object, ignored: Collection[str] = ()) -> Form:
+    def surrounding(self, value: object, ignored: Collection[str] = (), *, chosen: bool = False) -> Form:
         """Reads a receiver or a context, without the attributes in `ignored`."""
         self._care, self._receiver, self._ignored = Care.SURROUNDINGS, value, ignored
         form = self._bounded(value)
-        form.care = Care.SURROUNDINGS if form.care is None else form.care
+        if form.care in (None, Care.OBJECT):
+            form.care = Care.CHOSEN if chosen else Care.SURROUNDINGS
         return form
 
     def closure(self, variables: Mapping[str, object]) -> Form:
         self._care = Care.SURROUNDINGS
         fields = {name: self._bounded(value) for name, value in variables.items()}
-        return Form(_conceal(fields, [name for name in fields if name.startswith("_")]), care=Care.SURROUNDINGS)
+        private = [name for name in fields if name.startswith("_")]
+        return Form(_conceal(fields, private), care=Care.SURROUNDINGS, record=True)
 
     def _bounded(self, value: object) -> Form:
         self._budget = MAX_VALUES
@@ -87,7 +89,7 @@ class Reader:
             return self._primitive(value)
         for levels, outer in enumerate(reversed(self._open), 1):
             if outer is value:
-                return Form({"$cycle": Form(levels)}, "cycle")
+                return Form({"$cycle": Form(levels)}, "cycle", record=True)
         self._open.append(value)
         try:
             return (self._converted(value) if convert and cls not in (list, dict, Output) else None) or self._by_type(
@@ -119,7 +121,10 @@ class Reader:
         form = self._read(replacement, convert=type(replacement) is not cls)
         form.kind = f"{name_of(cls)} as {form.kind}" if form.kind else name_of(cls)
         form.source, form.order = None, None
-        form.care = Care.NONE if form.care is None else form.care  # the program has chosen what to show
+        if form.care is None:  # the program has chosen what to show
+            form.care = Care.NONE
+        elif form.care is Care.OBJECT and self._care is Care.SURROUNDINGS:
+            form.care = Care.CHOSEN
         return form
 
     def _by_type(self, value: Any) -> Form:
@@ -187,7 +192,7 @@ class Reader:
             form.kind = value.typecode
         elif base is tuple and isinstance(form.value, list):  # a named tuple
             for name, item in zip(getattr(value, "_fields", ()), form.value, strict=False):
-                item.name = str(name)
+                item.name, form.record = str(name), True
         return form
 
     def _mapping(self, value: Mapping[Any, Any]) -> Form:
@@ -247,14 +252,14 @@ class Reader:
             form = self._record(value, stored)
         finally:
             self._care = outside
-        form.order, form.care = list(self._kept(value, stored)), max(outside, Care.OBJECT)
+        form.order, form.care = list(self._kept(value, stored)), Care.OBJECT
         return form
 
     def _record(self, value: object, fields: Mapping[str, Any]) -> Form:
         cls, forms = type(value), self._each(self._kept(value, fields))
         private = [name for name in forms if name.startswith("_") and self._care]
         state = {name: form for name, form in self._class_state(cls).items() if name not in fields}
-        return Form(_conceal(forms, [*private, *secret_fields(cls)]), name_of(cls), state, source=value)
+        return Form(_conceal(forms, [*private, *secret_fields(cls)]), name_of(cls), state, source=value, record=True)
 
     def _kept(self, value: object, fields: Mapping[str, Any]) -> Mapping[str, Any]:
         ignored = self._ignored if value is self._receiver else ()
@@ -271,7 +276,7 @@ class Reader:
         constants = {name: item for name, item in stored.items() if name[:2] != "__" and _is_constant(item, cls)}
         fields = _conceal(self._each(self._kept(cls, constants)), secret_fields(cls))
         state = {name: form for name, form in self._class_state(cls).items() if name not in constants}
-        return Form(fields | {"$class": Form(name_of(cls), care=Care.NONE)}, "class", state)
+        return Form(fields | {"$class": Form(name_of(cls), care=Care.NONE)}, "class", state, record=True)
 
     def _class_state(self, cls: type) -> dict[str, Form]:
         """A function can make many classes of one name. They differ in their constants, and in those that they capture."""
@@ -315,7 +320,7 @@ class Reader:
         fields = _conceal(labels, secret_fields(type(value))) | {
             "$instance": Form(instances.name(value), care=Care.NONE)
         }
-        return Form(fields, "instance", care=max(self._care, Care.OBJECT))
+        return Form(fields, "instance", care=Care.OBJECT, record=True)
 
 
 def _is_constant(value: object, cls: type) -> bool:

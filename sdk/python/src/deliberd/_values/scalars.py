@@ -12,8 +12,7 @@ from typing import Any
 
 from .._canonical import MAX_INTEGER
 from .classes import name_of
-from .form import Form
-from .secrets import has_credential
+from .form import Care, Form
 
 
 def is_text(value: object) -> bool:
@@ -23,7 +22,9 @@ def is_text(value: object) -> bool:
 
 def text(value: str) -> Form:
     plain = str.__str__(value)
-    return Form(plain) if is_text(plain) else Form(plain.encode("unicode_escape").decode(), "escaped")
+    if is_text(plain):
+        return Form(plain, free=True)
+    return Form(plain.encode("unicode_escape").decode(), "escaped", free=True)
 
 
 def integer(value: int) -> Form:
@@ -75,12 +76,16 @@ def _pattern(value: re.Pattern[Any]) -> Form:
 
 def _url(value: object) -> Form:
     form = text(str(value))
-    form.hidden = has_credential(str(value))
+    form.care = Care.OBJECT
     return form
 
 
 def _str(value: object) -> Form:
     return text(str(value))
+
+
+def _formal(value: object) -> Form:
+    return Form(text(str(value)).value)
 
 
 def _repr(value: object) -> Form:
@@ -99,15 +104,15 @@ READERS: dict[str, Callable[[Any], Form]] = {
     "ellipsis": _repr,
     "NotImplementedType": _repr,
     "Decimal": lambda value: Form(Decimal.__str__(value)),
-    "Fraction": _str,
+    "Fraction": _formal,
     "datetime": _moment,
     "time": _moment,
     "date": lambda value: Form(value.isoformat()),
     "timedelta": _duration,
     "timezone": _repr,
-    "ZoneInfo": _str,
+    "ZoneInfo": _formal,
     "PurePath": _str,
-    "UUID": _str,
+    "UUID": _formal,
     "_IPAddressBase": _str,
     "re.Pattern": _pattern,
     "module": lambda value: text(value.__name__),

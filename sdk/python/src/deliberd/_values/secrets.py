@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hmac
 import re
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase
 from typing import Generic, TypeVar
 
@@ -58,7 +58,7 @@ PAIR_LISTS = Names(["*headers", "env", "envs", "*envvars", "environment", "*vari
 """The lists whose items can be "NAME=value", "Name: value" or [name, value]."""
 
 CREDENTIALS = [
-    *("*password*", "*passwd*", "*passphrase*", "*passcode*", "*pass", "*pwd", "pw", "*secret*", "*token*"),
+    *("*password*", "*passwd*", "*passphrase*", "*passcode*", "*pass", "*pwd", "*pw", "*secret*", "*token*"),
     *("*key", "*keys", "*apikey*", "*credential*", "*creds", "*private*", "*signature*", "salt", "seed", "*mnemonic*"),
     *("*auth", "*authorization*", "*bearer*", "*jwt*", "*cookie*", "*sessionid", "*dsn", "*connectionstring"),
     *("*webhook*", "pin", "otp", "totp", "cvv", "cvc", "*cardnumber*", "ssn"),
@@ -77,6 +77,27 @@ _CREDENTIAL = re.compile(
 def has_credential(text: str) -> bool:
     """Whether a text has a URL with a login, a private key, or another credential in a well-known form."""
     return _CREDENTIAL.search(text) is not None
+
+
+# Each alternative has one group. The first takes a URL's host and path with it, so that no other matches in those.
+_PIECES = re.compile(
+    r'://([^/?#\\\s"]*)[^?#\s"]*'
+    r"|-----BEGIN [A-Z ]{1,40}-----([\w+/=\r\n]+)"
+    r"|\b(?:bearer|basic) ([\w+/.=-]{12,})"
+    r"""|(?:password|passwd|pwd|secret|token|key|sig|signature)"?\s?[=:](?!//)\s?["']?([^\s&;#"'`$|<>()\\]+)"""
+    r"|\b(?:[sr]k[-_]|gh[opsu]_|xox[a-z]-|glpat-|whsec_|AKIA|AIza)([\w-]{16,})",
+    re.IGNORECASE | re.ASCII,
+)
+_LOGINS = re.compile("(.+?)@[^,@]*(?:,|$)|.+")  # a database's URL can have several hosts, each with a login
+
+
+def credentials_in(text: str) -> Iterator[tuple[int, int]]:
+    """Where the credentials in a text are. Whoever writes it can hide nothing else by making it look like one."""
+    for piece in _PIECES.finditer(text):
+        if piece[1] is None:
+            yield piece.span(piece.lastindex or 0)
+        else:
+            yield from (login.span(1) for login in _LOGINS.finditer(text, *piece.span(1)) if login[1])
 
 
 def has_token(text: str) -> bool:

@@ -8,7 +8,8 @@ from typing import Any, NamedTuple
 from .._canonical import canonical
 from .._errors import InputError
 from .form import Care, Form
-from .secrets import CREDENTIALS, PAIR_LISTS, PREFIX, Key, Names, fold, has_credential, has_token
+from .labels import may_show
+from .secrets import CREDENTIALS, PAIR_LISTS, PREFIX, Key, Names, credentials_in, fold
 
 MAX_READABLE = 1024  # characters in one attribute of a receiver, a captured variable or a field of a context
 MAX_FIELDS = 32  # of those
@@ -30,6 +31,7 @@ class Writer:
     def __init__(self, key: Key, secrets: Collection[str], exact: bool) -> None:
         self._key, self._secrets, self._exact = key, secrets, exact
         self._named, self._suspected = Names(secrets), Names([*secrets, *CREDENTIALS])
+        self._unchosen = Names([*secrets, *CREDENTIALS, "*card", "*login"])
         self._in_secret = False
         self._seen: dict[int, int] = {}
         self.unseen: list[Any] = []
@@ -45,7 +47,8 @@ class Writer:
 
     def write(self, form: Form, path: Path = (), care: Care = Care.NONE, named: bool = False) -> Written:
         """`named` says that the value's name is a secret's."""
-        care = care if form.care is None else form.care
+        if form.care is not None:
+            care = max(care, form.care) if form.care is Care.OBJECT else form.care
         if self._in_secret:
             written = self._show(form, path, care)
             return _typed(written, form.wrapper and f"{form.wrapper}({written.types.get('', '')})")
@@ -55,7 +58,19 @@ class Writer:
         if isinstance(form.value, str) and form.value.startswith(PREFIX):
             message = f"the value at {''.join(map(pointer, path))} only looks like a hidden secret"
             raise InputError("malformed", message, "pass the secret itself, as Secret(value)")
-        return self._show(form, path, care)
+        written = self._show(form, path, care)
+        return self._redacted(written, path) if care and form.free else written
+
+    def _redacted(self, written: Written, path: Path) -> Written:
+        """Hides only the credentials in a text. Each HMAC covers all of the text."""
+        text, pieces, position = written.json, [], 0
+        for index, (start, end) in enumerate(credentials_in(text)):
+            pieces += [text[position:start], self._key.hide((*path, str(index)), canonical(text))]
+            position = end
+        if not pieces:
+            return written
+        kind = f"{written.types.get('', '')} partly hidden".lstrip()
+        return Written("".join(pieces) + text[position:], {"": kind})
 
     def _hide(self, form: Form, path: Path) -> str:
         """The HMAC also covers what $types and `unseen` would say, because those are not keyed."""
@@ -90,6 +105,8 @@ class Writer:
                 self.unseen.append(["same", path, first])
 
     def _names(self, care: Care) -> Names:
+        if care is Care.SURROUNDINGS:
+            return self._unchosen
         return self._suspected if care else self._named
 
     def _fields(self, fields: dict[str, Form], path: Path, care: Care) -> Written:
@@ -100,7 +117,7 @@ class Writer:
         json, types = {}, {}
         for name in sorted(fields):
             named = names.match(name) or (is_pair and fold(name) == "value")
-            named = named or (care is not Care.NONE and name.startswith("_"))
+            named = named or (care >= Care.CHOSEN and name.startswith("_"))
             json[name], below = self.write(fields[name], (*path, name), care, named)
             types.update({pointer(name) + at: kind for at, kind in below.items()})
         return Written(json, types)
@@ -161,17 +178,16 @@ def _is_risky(form: Form, path: Path, care: Care) -> bool:
     """Whether a value that nobody has marked as secret stays out of the log."""
     if care is Care.NONE:
         return False
-    if care is Care.SURROUNDINGS and _is_large(form, path):
+    if care >= Care.CHOSEN and _is_large(form, path):
         return True
     if form.binary:  # anybody could test a guess against a plain hash
         return True
-    if isinstance(form.value, dict):
-        return any(_looks_secret(name, care) for name in form.value)
-    return isinstance(form.value, str) and _looks_secret(form.value, care)
+    return care is Care.SURROUNDINGS and not may_show(form, form.name or _name_at(path))
 
 
-def _looks_secret(text: str, care: Care) -> bool:
-    return text.startswith(PREFIX) or has_credential(text) or (care is Care.SURROUNDINGS and has_token(text))
+def _name_at(path: Path) -> str | None:
+    """An item has the name of its list. A whole receiver, closure or context has none."""
+    return next((step for step in reversed(path[1:]) if step != "*" and not step.isdecimal()), None)
 
 
 def _is_large(form: Form, path: Path) -> bool:

@@ -55,6 +55,7 @@ def describe_tool_call(setup: Setup, session: Session, call: ToolCall, rule: Rul
             function=None if setup.context else call.function,
             receiver=ABSENT if setup.context else call.receiver_state,
             context=chosen if setup.context else call.surroundings,
+            chosen_context=setup.context is not None,
             thread=public.thread,
             ignore=_changeable_variables(call),
         )

@@ -63,9 +63,8 @@ func TestAnEventThatTheCallerMayNotReadIsNotFound(t *testing.T) {
 }
 
 func TestEventsOfOneSubjectAreToldApartByTheirCallAndTheirOrder(t *testing.T) {
-	t.Parallel()
-	y := &fixture{solo: founded(t)}
-	y.start()
+	current, _ := steppedSolo(t, fsm.Version)
+	y := &fixture{solo: current}
 	call := object{"type": "tool_call", "id": "c", "server": "s", "tool": "pay", "arguments": object{}}
 	hash, _ := canon.HexHash(canon.MustMarshal(call))
 	since := y.do("op", "agora.propose", object{

@@ -2,7 +2,9 @@
 
 import asyncio
 import functools
+import gc
 import inspect
+import sqlite3
 import threading
 from collections.abc import AsyncGenerator, Callable, Generator, Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -122,6 +124,74 @@ def test_concurrent_calls_append_to_a_captured_list_and_are_asked_for_once(node:
         answer(node, 4, lambda: None)
         list(paying)
     assert sorted(paid) == [0, 1, 2, 3]
+
+
+def test_the_approval_to_credit_one_captured_account_does_not_credit_another(node: Cluster, client: Client) -> None:
+    def handle(account: dict[str, Any]) -> None:
+        @client.guard(wait=0, **KIM)
+        def credit(cents: int) -> None:
+            account["balance"] += cents
+
+        credit(50)
+
+    one, other = {"id": "A", "balance": 0}, {"id": "B", "balance": 0}
+    approve(node, pending(handle, one))
+    gc.collect()
+    approve(node, pending(handle, other))
+    handle(one)
+    assert (one["balance"], other["balance"]) == (50, 0)
+
+
+def test_a_context_that_changes_while_the_call_waits_is_asked_for_again(node: Cluster, client: Client) -> None:
+    current = Order("A")
+    close = client.guard(context=lambda _: {"closing": current.id}, wait=20, **KIM)(transfer)
+    with ThreadPoolExecutor() as pool:
+        closing = pool.submit(close)
+        seen = answer(node, 2, lambda: setattr(current, "id", "B"))
+        closing.result()
+    assert [arguments["$context"] for arguments in seen] == [{"closing": "A"}, {"closing": "B"}]
+
+
+def transfer() -> None: ...
+
+
+def test_concurrent_calls_add_to_a_counter_of_their_receiver_on_one_approval_each(node: Cluster, client: Client) -> None:
+    order = Order("I")
+    with ThreadPoolExecutor(5) as pool:
+        refunding = pool.map(client.guard(wait=20, **KIM)(order.refund), range(5))
+        answer(node, 5, lambda: setattr(order, "refunded", order.refunded + 1))
+        assert list(refunding) == ["I"] * 5
+
+
+def test_a_counter_may_change_before_a_call_returns_but_tells_objects_apart(node: Cluster, client: Client) -> None:
+    order, other = Order("J"), Order("J")
+    other.refunded = 7
+    refund = client.guard(wait=0, **KIM)(Order.refund)
+    for cents in (1, 2):
+        approve(node, pending(refund, order, cents))
+    approve(node, pending(refund, other, 1))
+    assert [refund(order, 1), refund(order, 2), order.refunded] == ["J", "J", 3]
+
+
+def test_a_call_whose_instance_is_new_each_time_is_refused_and_live_ones_ask(node: Cluster, client: Client) -> None:
+    class Service:
+        def __init__(self) -> None:
+            self.db = sqlite3.connect(":memory:")
+
+        @client.guard(wait=0, **KIM)
+        def refund(self, cents: int) -> int:
+            return cents
+
+    approve(node, pending(Service().refund, 1))
+    for _ in range(2):
+        with pytest.raises(InputError, match=r"a new sqlite3.Connection.*\(unnamed_instance\).*__deliberd__"):
+            Service().refund(1)
+    services = [Service() for _ in range(3)]
+    with pytest.raises(InputError):
+        services[0].refund(1)
+    for service in services:
+        approve(node, pending(service.refund, 1))
+    assert [service.refund(1) for service in services] == [1, 1, 1]
 
 
 def test_ignored_state_may_change_and_an_ordinary_argument_is_not_copied(node: Cluster, client: Client) -> None:

@@ -2,10 +2,10 @@
 import { hashOf } from "./canonical.js";
 import { copy } from "./copy.js";
 import { InputError } from "./errors.js";
-import { warnOfInstance } from "./instances.js";
+import { instanceOf, warnOfInstance } from "./instances.js";
 import { hide, markLarge, markSecrets } from "./secrets.js";
 import type { Settings } from "./settings.js";
-import { dropNotes, partsOf, sameShape, type Shape } from "./shape.js";
+import { anonymous, dropNotes, partsOf, sameShape, type Shape } from "./shape.js";
 import { show } from "./shown.js";
 import { Reader, type Converter } from "./values.js";
 
@@ -38,6 +38,8 @@ export interface ReadOptions {
   /** Tells the function apart from others with the tool's name. */
   function?: string | undefined;
   receiver?: unknown;
+  /** The receiver's counters and logs, which may change while the call waits. */
+  tallies?: readonly string[];
   context?: unknown;
   /** Whether the program has named the receiver, or the context, in order to show it. */
   chosenReceiver?: boolean;
@@ -82,6 +84,8 @@ export async function describe(
 export class Snapshot {
   readonly #own: Shape;
   readonly #around = new Map<string, Shape>();
+  /** As #around, with the receiver's instance in place of its tallies. */
+  readonly #steady: Map<string, Shape>;
   readonly #exact: boolean;
   readonly #chosen: Record<string, boolean | undefined>;
 
@@ -100,15 +104,29 @@ export class Snapshot {
     for (const [name, value] of Object.entries(around)) {
       if (value !== undefined) this.#around.set(name, reader.surrounding(value));
     }
+    this.#steady = new Map(this.#around);
+    const self = this.#around.get("$self");
+    if (self && options.tallies?.length) this.#steady.set("$self", steady(self, options.tallies, receiver as object));
   }
 
   equals(other: Snapshot): boolean {
-    return sameShape(this.#own, other.#own) && sameShape({ value: this.#around }, { value: other.#around });
+    return sameShape(this.#own, other.#own) && sameShape({ value: this.#steady }, { value: other.#steady });
+  }
+
+  /** A hash of the call without its function, tallies and instances, and the names of the last. */
+  async outline(): Promise<{ hash: string; instances: string[] }> {
+    const instances: string[] = [];
+    const around = new Map([...this.#steady].filter(([name]) => name !== "$function"));
+    const call = anonymous({ value: [this.#own, { value: around }] }, instances);
+    const hash = await show({ ...call, secret: true }, [], (_, text) => hashOf(text));
+    return { hash: String(hash.json), instances };
   }
 
   async describe(identity: Identity, { server, secrets = [] }: ShowOptions): Promise<Described> {
     markSecrets(this.#own, secrets, "none");
-    for (const [name, chosen] of Object.entries(this.#chosen)) markSurrounding(this.#around.get(name), secrets, chosen);
+    for (const [name, chosen] of Object.entries(this.#chosen)) {
+      markSurrounding(this.#around.get(name), secrets, chosen);
+    }
     const own = partsOf(this.#own).map(([name, part]): [string, Shape] => [
       reserved.test(name) ? `$${name}` : name,
       part,
@@ -125,6 +143,15 @@ export class Snapshot {
       unseen: notes.length ? await hashOf(notes) : "",
     };
   }
+}
+
+/** The shape of a receiver that a converter has replaced stays as it is. */
+function steady(self: Shape, tallies: readonly string[], receiver: object): Shape {
+  if (self.behind) return { ...self, behind: steady(self.behind, tallies, receiver) };
+  if (!(self.value instanceof Map) || self.type?.includes(" described")) return self;
+  const owner = { value: `receiver ${instanceOf(receiver)}`, random: true };
+  const fields = [...self.value].map(([name, part]): [string, Shape] => [name, tallies.includes(name) ? owner : part]);
+  return { ...self, value: new Map(fields) };
 }
 
 function readArguments(reader: Reader, args: unknown, ordered: boolean): Shape {

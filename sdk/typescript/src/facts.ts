@@ -34,7 +34,7 @@ function labelsOf(value: WeakKey): Map<string, Shape> {
 }
 
 export function withInstance(shape: Shape, value: WeakKey, name: string): Shape {
-  addField(shape, "$instance", { value: `${name} ${instanceOf(value)}`, care: "none" });
+  addField(shape, "$instance", { value: `${name} ${instanceOf(value)}`, care: "none", random: true });
   return { ...shape, instance: name };
 }
 

@@ -1,15 +1,18 @@
 // Puts an approval in front of a function. See docs/reference/sdk-calls.md.
 import { lenientId, obtain, type AttemptOptions } from "./approval.js";
-import { Snapshot, type Call } from "./arguments.js";
+import { Snapshot, type Call, type ShowOptions } from "./arguments.js";
 import { isNative, sourceOf } from "./classes.js";
+import { hashOf } from "./canonical.js";
 import { copy } from "./copy.js";
 import type { Decision } from "./decision.js";
-import { InputError } from "./errors.js";
+import { InputError, PendingError } from "./errors.js";
 import { instanceOf, warnOfInstance } from "./instances.js";
+import { checkRepeatable, earlier, forget, leave, type Asked } from "./pending.js";
 import { checked, ruleFor, type Policy } from "./policy.js";
 import type { Rule } from "./rule.js";
 import { maxAsks, runApproved, type Question } from "./running.js";
 import type { Session } from "./session.js";
+import { talliesOf } from "./tallies.js";
 import { describeAs } from "./values.js";
 
 export interface GuardOptions<A = Record<string, unknown>> {
@@ -40,13 +43,15 @@ export function guard<A extends object, R>(
   const policy = typeof given === "function" ? given : checked(rule, session.settings.id);
   const named = options.receiver !== undefined;
   const instance = register(session, tool, run, named);
+  const unnamed = named ? [] : [`function ${instanceOf(run)}`]; // also the first of its name, which has no $function
   const usesThis = !isBound(run) && (isNative(run) || /\b(this|super|eval)\b/.test(sourceOf(run)));
 
   async function guarded(this: unknown, args: A, attempt: AttemptOptions = {}): Promise<Awaited<R>> {
     const receiver = named ? options.receiver : usesThis ? this : undefined;
     const bare: Call<A> = { tool, arguments: copy(args), receiver };
+    const tallies = talliesOf(run, receiver);
     const read = () => {
-      const around = { function: instance(), receiver, context: options.context?.(bare) };
+      const around = { function: instance(), receiver, tallies, context: options.context?.(bare) };
       const chosen = { chosenReceiver: named, chosenContext: true };
       return new Snapshot(tool, bare.arguments, { converter: session.converter, exact: true, ...around, ...chosen });
     };
@@ -55,10 +60,8 @@ export function guard<A extends object, R>(
       const found = ruleFor(policy, call, session.settings.id);
       if (!found) return null;
       const id = attempt.id ?? idOf(call, options);
-      return {
-        read,
-        decide: (snapshot) => decide(session, snapshot, found, { ...attempt, id, waitMs: attempt.waitMs ?? waitMs }),
-      };
+      const settings = { ...attempt, id, waitMs: attempt.waitMs ?? waitMs };
+      return { read, decide: (snapshot) => decide(session, snapshot, unnamed, found, settings) };
     };
     // An id names one call, so a changed call cannot be asked for under it.
     const asks = attempt.id !== undefined || options.id ? 1 : maxAsks;
@@ -70,14 +73,46 @@ export function guard<A extends object, R>(
   });
 }
 
-async function decide(session: Session, snapshot: Snapshot, rule: Rule, attempt: AttemptOptions): Promise<Decision> {
+async function decide(
+  session: Session,
+  snapshot: Snapshot,
+  unnamed: string[],
+  rule: Rule,
+  attempt: AttemptOptions,
+): Promise<Decision> {
   const [{ waitMs, signal }, callId] = [attempt, attempt.callId ?? undefined];
   if (attempt.id !== undefined && callId !== undefined)
     throw new InputError("malformed", "a call has both id and callId", "give only id");
   const server = rule.server ?? session.settings.id;
-  const described = await snapshot.describe(session.settings, { server, secrets: rule.secrets });
-  const id = callId === undefined ? attempt.id : await lenientId(callId, described, server);
-  return obtain(session, described, rule, { id, lenient: callId !== undefined, waitMs, signal });
+  const fresh = await askedOf(session, snapshot, unnamed, { server, secrets: rule.secrets }, [attempt.id, callId]);
+  const asked = earlier(fresh) ?? fresh;
+  if (asked === fresh && waitMs !== undefined) await checkRepeatable(asked);
+  const id = callId === undefined ? attempt.id : await lenientId(callId, asked.described, server);
+  try {
+    const decision = await obtain(session, asked.described, rule, { id, lenient: callId !== undefined, waitMs, signal });
+    forget(asked);
+    return decision;
+  } catch (error) {
+    if (error instanceof PendingError) leave(asked);
+    throw error;
+  }
+}
+
+async function askedOf(
+  { settings }: Session,
+  snapshot: Snapshot,
+  unnamed: string[],
+  show: ShowOptions,
+  ids: unknown[],
+): Promise<Asked> {
+  const { hash, instances: held } = await snapshot.outline();
+  const instances = [...unnamed, ...held];
+  const described = await snapshot.describe(settings, show);
+  const outline = await hashOf(JSON.stringify([settings.cluster, settings.id, described.tool, show, ids, hash]));
+  const key = await hashOf([outline, instances, described.arguments.$function ?? null]);
+  // The owner of tallies is described by its content, so an equal object can continue its request.
+  const needed = instances.filter((name) => !name.startsWith("receiver "));
+  return { described, key, outline, instances: needed, since: Date.now() };
 }
 
 /** A call whose id is missing by mistake must not run without the protection of one. */

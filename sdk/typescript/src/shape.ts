@@ -27,12 +27,27 @@ export interface Shape {
   redacted?: boolean;
   /** The type of the object, if its identity is part of the shape. */
   instance?: string;
+  /** Whether the value is the name of an instance, "TYPE RANDOM". */
+  random?: boolean;
 }
 
 /** The parts of a shape, with their steps in a JSON pointer. */
 export function partsOf({ value }: Shape): [string, Shape][] {
   if (value instanceof Map) return [...value];
   return Array.isArray(value) ? value.map((item, index) => [String(index), item]) : [];
+}
+
+/** A copy in which instances are given only by their type. Their names are added to `names`. */
+export function anonymous(shape: Shape, names: string[]): Shape {
+  const { value, behind } = shape;
+  if (shape.random && typeof value === "string") {
+    names.push(value);
+    return { ...shape, value: value.slice(0, value.lastIndexOf(" ")) };
+  }
+  const copy = { ...shape, ...(behind && { behind: anonymous(behind, names) }) };
+  if (Array.isArray(value)) copy.value = value.map((item) => anonymous(item, names));
+  if (value instanceof Map) copy.value = new Map([...value].map(([name, part]) => [name, anonymous(part, names)]));
+  return copy;
 }
 
 export function dropNotes(shape: Shape): void {

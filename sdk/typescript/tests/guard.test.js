@@ -102,6 +102,53 @@ test("a call whose receiver changes while it waits is asked for again, and not w
   );
 });
 
+test("counters and logs that a method only adds to may change, and still tell receivers apart", async () => {
+  class Service {
+    done = 0;
+    log = [];
+
+    refund({ cents }) {
+      this.done += 1;
+      this.log.push(cents);
+    }
+
+    limited() {
+      this.done++;
+      return this.isOver();
+    }
+
+    isOver() {
+      return this.done > 3;
+    }
+  }
+  const [service, refund] = [new Service(), client.guard("tally", Service.prototype.refund, now)];
+  for (const cents of [1, 2]) await vote(cluster, await pending(refund.call(service, { cents })), yes);
+  await pending(refund.call(Object.assign(new Service(), { done: 7 }), { cents: 1 }));
+  for (const cents of [1, 2]) await refund.call(service, { cents });
+
+  const running = refund.call(service, { cents: 3 }, { waitMs: 60_000 });
+  const { subject } = await first(cluster.client("kim").inbox(), ({ call }) => call.arguments.cents === 3);
+  service.done++;
+  await vote(cluster, subject, yes);
+  await running;
+  assert.deepEqual(service.log, [1, 2, 3]);
+
+  const limited = client.guard("limited", Service.prototype.limited, now);
+  await vote(cluster, await pending(limited.call(service, {})), yes);
+  service.done++;
+  await pending(limited.call(service, {}));
+});
+
+test("a function that is new at each call is refused, and not asked for without end", async () => {
+  const handler = () => client.guard("handled", ({ cents }) => cents, now);
+  await vote(cluster, await pending(handler()({ cents: 1 })), yes);
+  const refusal = { name: "InputError", code: "unnamed_instance", fix: /receiver/ };
+  const kept = [handler(), handler(), handler()];
+  for (const call of [handler(), kept[0]]) await assert.rejects(call({ cents: 1 }), refusal);
+  for (const call of kept) await vote(cluster, await pending(call({ cents: 1 })), yes);
+  for (const call of kept) assert.equal(await call({ cents: 1 }), 1);
+});
+
 test("the rule, the id and the context are functions of the call", async () => {
   const paid = [];
   const rule = ({ arguments: { cents } }) => (cents <= 100 ? null : cents <= 1000 ? { approvers: ["kim"] } : both);

@@ -17,7 +17,7 @@ from ._proof import Json
 from ._scope import scope_of
 from ._values.form import Form
 from ._values.functions import ABSENT, Parts
-from ._values.read import MAX_DEPTH, MAX_VALUES, Converter, Reader, TooLarge
+from ._values.read import MAX_DEPTH, MAX_VALUES, Converter, Reader, TooLarge, View
 from ._values.scalars import is_text, text
 from ._values.secrets import Key
 from ._values.write import Writer
@@ -51,6 +51,7 @@ def describe(
     chosen_context: bool = False,
     thread: str | None = None,
     ignore: Collection[str] = (),
+    view: View | None = None,
 ) -> Described:
     """Describes a call, or raises InputError.
 
@@ -62,7 +63,7 @@ def describe(
     """
     if not all(isinstance(name, str) and name for name in (tool, server)):
         raise InputError("malformed", "tool and server are not both strings", "correct the call")
-    reader = Reader(converter, exact)
+    reader = Reader(converter, exact, view)
     fields = _read_arguments(reader, arguments)
     if function is not None:
         parts = Parts(function)

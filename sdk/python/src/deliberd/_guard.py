@@ -12,12 +12,16 @@ from typing import Any, TypeVar, cast
 from . import _running
 from ._approval import obtain, report
 from ._arguments import ABSENT, Call, Described, describe, private_copy
+from ._canonical import hash_of
 from ._decision import Decision, Result
-from ._errors import InputError, RefusedError
+from ._errors import InputError, PendingError, RefusedError
+from ._pending import Asked, pending
 from ._rule import Policy, Rule, Seconds, seconds, terms_of
 from ._session import Session
 from ._transport import finish
 from ._values.functions import Parts, guards
+from ._values.read import View
+from ._values.tallies import Tallies, tallies_of
 
 F = TypeVar("F", bound=Callable[..., Any])
 
@@ -141,8 +145,8 @@ class _GuardedCall:
         self._shown = [name for name in given if name != target.receiver_name and name not in target.ignore]
         given.update(private_copy({name: given[name] for name in self._shown}, session.state.converter))
         self._rule: Rule = {}
-        self._context: Any = None
-        self._described = Described(target.tool, {})
+        self._tallies: Tallies = {}
+        self._steady = Described(target.tool, {})  # the approved call, without its tallies
         self.decision: Decision | None = None
         """None if the call needs no approval."""
 
@@ -154,18 +158,48 @@ class _GuardedCall:
     async def ask(self) -> None:
         """Returns once the call, as it is now, is approved or needs no approval."""
         target, self.decision = self._target, None
-        arguments = {name: value for name, value in self._bound.arguments.items() if name != target.receiver_name}
-        call = Call(target.tool, arguments, None if self._receiver is ABSENT else self._receiver)
-        if target.options.context:
-            call = replace(call, context=target.options.context(call))
+        call = self._call()
         rule = target.rule_for(call)
         if rule is None:
             return
-        request_id = target.id_for(call)
-        self._rule, self._context = rule, call.context
-        self._described = self._describe()
-        decision = await obtain(self._session, self._described, rule, id=request_id, wait=target.options.wait)
+        request_id, wait = target.id_for(call), target.options.wait
+        self._rule, self._tallies = rule, tallies_of(target.function, self._receiver)
+        asked = self._asked(call.context, request_id)
+        if earlier := pending.earlier(asked):
+            asked = earlier
+        elif wait is not None:
+            pending.check(asked)
+        try:
+            decision = await obtain(self._session, asked.described, rule, id=request_id, wait=wait)
+        except PendingError:
+            pending.leave(asked)
+            raise
+        pending.forget(asked)
         self.decision = decision.require()
+
+    def _call(self) -> Call:
+        target = self._target
+        arguments = {name: value for name, value in self._bound.arguments.items() if name != target.receiver_name}
+        call = Call(target.tool, arguments, None if self._receiver is ABSENT else self._receiver)
+        return replace(call, context=target.options.context(call)) if target.options.context else call
+
+    def _asked(self, context: Any, request_id: str | None) -> Asked:
+        """The approvers see the tallies as they are now. Those of the same objects may then change."""
+        view = View(self._tallies)
+        described = steady = self._describe(context, view)
+        if self._tallies:
+            described = self._describe(context, View())
+            if steady != self._describe(context, View(self._tallies)):  # another thread has changed the call
+                steady = described
+        self._steady = steady
+        outline = self._describe(context, View(self._tallies, anonymous=True)) if view.instances else steady
+        key, outline_key = (self._key(one, request_id) for one in (steady, outline))
+        return Asked(described, key, outline_key, tuple(view.instances))
+
+    def _key(self, described: Described, request_id: str | None) -> str:
+        identity = self._session.identity
+        owner = [identity.cluster, identity.id, self._rule.get("server"), request_id]
+        return hash_of([owner, described.tool, described.arguments, described.unseen])
 
     async def confirm(self) -> None:
         """Returns once the approval is for the call as it is now. Nothing may be awaited between this and `invoke`."""
@@ -185,13 +219,13 @@ class _GuardedCall:
         if self.decision is None:
             return ""
         try:
-            now = self._describe()
+            now = self._describe(self._call().context, View(self._tallies))
         except Exception:
             await self.report("not_run")
             raise
-        return "" if now == self._described else _difference(self._described, now)
+        return "" if now == self._steady else _difference(self._steady, now)
 
-    def _describe(self) -> Described:
+    def _describe(self, context: Any, view: View) -> Described:
         identity, target = self._session.identity, self._target
         return describe(
             identity,
@@ -203,9 +237,10 @@ class _GuardedCall:
             exact=True,
             function=target.function,
             receiver=self._receiver,
-            context=self._context,
+            context=context,
             chosen_context=True,
             ignore=target.ignore,
+            view=view,
         )
 
     def invoke(self) -> Any:

@@ -1,6 +1,7 @@
 """Which captured variables, and which other parts of a callable, identify its calls."""
 
 import functools
+import gc
 from collections.abc import Callable
 from typing import Any
 
@@ -8,6 +9,7 @@ import pytest
 from lookalikes import IDENTITY, Plain
 
 from deliberd._arguments import Described, describe
+from deliberd._values.tallies import tallies_of
 
 
 def described(function: Callable[..., Any]) -> Described:
@@ -26,8 +28,6 @@ def capturing(body: str, held: Any) -> Any:
         ("v.append(x)", []),
         ("v.append(x); return len(v)", []),
         ("[v.add(x) for _ in 'a']", set()),
-        ("v[x] = str(x)", {}),
-        ("v['n'] += abs(x)", {"n": 0}),
         ("v += x", 0),
         ("v = x", None),
     ],
@@ -47,6 +47,10 @@ def test_a_run_does_not_change_a_call_through_what_it_only_writes_to(body: str, 
         "print(len(v))",
         "v.append(x); print(v)",
         "v.pop()",
+        "v[x] = 1",
+        "v[0] += x",
+        "v.update(x)",
+        "v = v + x",
         "x[0] = v",
         "x[v[0]] = 1",
         "v[0][x] = 1",
@@ -63,6 +67,42 @@ def test_a_variable_that_is_read_is_bound_by_its_content(body: str) -> None:
     assert before.arguments["$closure"] == {"v": [1]}
     held[0] = 2
     assert described(pay) != before
+
+
+@pytest.mark.parametrize(("body", "make"), [("v.append(x)", list), ("v += x", int), ("v = x", int)])
+def test_no_later_destination_gets_the_name_of_a_collected_one(body: str, make: Any) -> None:
+    first = described(capturing(body, make()))
+    gc.collect()
+    assert all(described(capturing(body, make())) != first for _ in range(20))
+
+
+@pytest.mark.parametrize(
+    ("body", "tallies"),
+    [
+        ("self.done += x; self.log.append(x); return len(self.log)", {"done", "log"}),
+        ("self.count(); [self.log.append(x) for _ in 'a']", {"done", "log"}),
+        ("self.done += 1; self.log.append(self.done)", {"log"}),
+        ("self.count(); return self.is_over", set()),
+        ("self.done += 1; print(self)", set()),
+        ("self.done += 1; print(x, self.__dict__)", set()),
+        ("self.id += 'x'; self.log[0] += 1; self.done = x", set()),
+    ],
+)
+def test_an_attribute_is_a_tally_only_if_nothing_that_the_method_reaches_reads_it(body: str, tallies: set[str]) -> None:
+    class Service(Plain):
+        done: int
+
+        def count(self) -> None:
+            self.done += 1
+
+        @property
+        def is_over(self) -> bool:
+            return self.done > 3
+
+    names: dict[str, Any] = {"__name__": __name__}
+    exec(f"def pay(self, x): {body}", names)  # noqa: S102
+    service = Service(id="A", done=0, log=[])
+    assert tallies_of(names["pay"], service).get(id(service), set()) == tallies
 
 
 class Order(Plain):

@@ -1,4 +1,4 @@
-"""Finds the captured variables that a function only writes to, such as a list of results or a counter.
+"""Finds the variables and attributes that a function only writes to, such as a list of results or a counter.
 
 Their content does not decide what a call does, and concurrent calls change it all the time. Any use that is not
 recognized here counts as reading, so an unknown version of Python errs towards binding too much.
@@ -7,6 +7,7 @@ recognized here counts as reading, so an unknown version of Python errs towards 
 from __future__ import annotations
 
 import dis
+import itertools
 from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from types import CodeType
@@ -14,7 +15,11 @@ from typing import Literal
 
 Use = Literal["read", "add", "measure", "assign"]
 
-_ADDERS = {"add", "append", "appendleft", "extend", "insert", "update"}
+WHOLE = ""
+"""In place of an attribute's name: the object is passed on, so any attribute may be read."""
+
+_ADDERS = {"add", "append", "appendleft", "extend", "insert"}
+_LOADS_ATTRIBUTE = ("LOAD_ATTR", "LOAD_METHOD")
 _ENDS_EXPRESSION = ("STORE_", "POP_", "RETURN_", "YIELD_", "JUMP_", "DELETE_")
 
 
@@ -28,8 +33,12 @@ def uses_of(code: CodeType, name: str) -> frozenset[Use]:
     return frozenset(uses)
 
 
+def _steps(code: CodeType) -> list[dis.Instruction]:
+    return [step for step in dis.get_instructions(code) if step.opname not in ("EXTENDED_ARG", "PUSH_NULL")]
+
+
 def _direct_uses(code: CodeType, name: str) -> Iterator[Use]:
-    steps = [step for step in dis.get_instructions(code) if step.opname not in ("EXTENDED_ARG", "PUSH_NULL")]
+    steps = _steps(code)
     for index, step in enumerate(steps):
         if "DEREF" not in step.opname or step.argval != name:
             continue
@@ -49,18 +58,55 @@ def _is_measured(before: dis.Instruction, after: dis.Instruction) -> bool:
 
 
 def _is_added_to(name: str, after: Sequence[dis.Instruction]) -> bool:
-    """variable.append(x), variable[k] = x, variable[k] += x or variable += x"""
-    if after[0].opname in ("LOAD_ATTR", "LOAD_METHOD"):
+    """variable.append(x) or variable += x"""
+    if after[0].opname in _LOADS_ATTRIBUTE:
         return after[0].argval in _ADDERS
-    depth, buried, copied = 1, True, False  # of the stack, from the variable up
-    for step in after:
-        if step.opname == "STORE_SUBSCR":
-            return buried and depth == (3 if copied else 2)
+    depth = 1  # of the stack, from the variable up
+    for before, step in itertools.pairwise([after[0], *after]):
         if step.opname.startswith(_ENDS_EXPRESSION):
-            return (step.opname, step.argval, depth) == ("STORE_DEREF", name, 1)
-        copied |= depth == 2 and (step.opname, step.arg) in (("COPY", 2), ("DUP_TOP_TWO", None))
+            return _is_addition(before) and (step.opname, step.argval, depth) == ("STORE_DEREF", name, 1)
         depth += dis.stack_effect(step.opcode, step.arg)
-        buried &= depth > 1
         if depth < 1:
             break
     return False
+
+
+def _is_addition(step: dis.Instruction) -> bool:
+    return step.opname in ("INPLACE_ADD", "INPLACE_SUBTRACT") or step.argrepr in ("+=", "-=")
+
+
+@lru_cache(maxsize=1024)
+def attribute_uses(code: CodeType, name: str) -> frozenset[tuple[str, Use]]:
+    """How a function, and the functions inside it, use the attributes of a parameter or a captured variable."""
+    uses = set(_direct_attribute_uses(code, name))
+    for inner in code.co_consts:
+        if isinstance(inner, CodeType) and name in inner.co_freevars:
+            uses |= attribute_uses(inner, name)
+    if "__class__" in code.co_freevars:  # super()
+        uses.add((WHOLE, "read"))
+    return frozenset(uses)
+
+
+def _direct_attribute_uses(code: CodeType, name: str) -> Iterator[tuple[str, Use]]:
+    steps = _steps(code)
+    for index, step in enumerate(steps):
+        names = step.argval if isinstance(step.argval, tuple) else (step.argval,)  # a step can load two variables
+        if not ("FAST" in step.opname or "DEREF" in step.opname) or name not in names:
+            continue
+        if "LOAD" not in step.opname or name in names[:-1]:
+            yield WHOLE, "read"
+        else:
+            yield _attribute_use(steps[index - 1], steps[index + 1 : index + 3])
+
+
+def _attribute_use(before: dis.Instruction, after: Sequence[dis.Instruction]) -> tuple[str, Use]:
+    first, second = after[0], after[-1]
+    if first.opname == "STORE_ATTR":
+        return first.argval, "assign"
+    if (first.opname, first.arg) in (("COPY", 1), ("DUP_TOP", None)) and second.opname == "LOAD_ATTR":
+        return second.argval, "add"  # variable.attribute += x
+    if first.opname not in _LOADS_ATTRIBUTE or first.argval == "__dict__":
+        return WHOLE, "read"
+    if _is_measured(before, second):
+        return first.argval, "measure"
+    return first.argval, "add" if second.opname in _LOADS_ATTRIBUTE and second.argval in _ADDERS else "read"

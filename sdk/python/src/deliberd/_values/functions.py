@@ -6,12 +6,12 @@ import functools
 import inspect
 import itertools
 import threading
-from collections import Counter, OrderedDict, defaultdict, deque
+from collections import deque
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from decimal import Decimal
-from types import BuiltinFunctionType, FunctionType, MethodType, ModuleType
+from types import BuiltinFunctionType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any
 from weakref import WeakKeyDictionary
 
@@ -22,35 +22,35 @@ from .classes import attributes_of, look_up, name_of
 ABSENT: Any = object()
 MAX_LAYERS = 64
 
-_OUTPUT_TYPES = (list, set, dict, deque, defaultdict, OrderedDict, Counter, int, float, Decimal)
+_OUTPUT_TYPES = (list, set, deque, int, float, Decimal)
 
 guards: WeakKeyDictionary[Callable[..., Any], None] = WeakKeyDictionary()
 """The wrappers that `guard` has made. What they capture is the SDK's own."""
 
 
-@dataclass(frozen=True)
+@dataclass
 class Output:
-    """Stands for a captured variable that the function only writes to."""
+    """Stands for a captured variable that the function only adds to. It is bound by its instance."""
 
-    label: str
+    destination: object
+    """The variable's cell if the function assigns to it, and otherwise the collection."""
 
 
-class _Numbers:
-    """Numbers the living functions that have one name, in the order in which they are met. Alike ones share a number."""
+class _Definitions:
+    """Numbers the definitions that have one name, in the order in which they are met. No number is given twice."""
 
-    def __init__(self, alike: Callable[[FunctionType, FunctionType], bool]) -> None:
-        self._alike, self._lock = alike, threading.RLock()
-        self._by_name: dict[str, WeakKeyDictionary[FunctionType, int]] = {}
+    def __init__(self) -> None:
+        self._lock = threading.RLock()
+        self._by_name: dict[str, dict[CodeType, int]] = {}
 
     def suffix(self, function: FunctionType) -> str:
         with self._lock:
-            known = self._by_name.setdefault(name_of(function), WeakKeyDictionary())
-            if function not in known:
-                taken = set(known.values())
-                shared = (number for other, number in list(known.items()) if self._alike(function, other))
-                free = (number for number in itertools.count(1) if number not in taken)
-                known[function] = next(itertools.chain(shared, free))
-            return f" #{known[function]}" if known[function] > 1 else ""
+            known = self._by_name.setdefault(name_of(function), {})
+            number = known.setdefault(function.__code__, len(known) + 1)
+        return f" #{number}" if number > 1 else ""
+
+
+_definitions = _Definitions()
 
 
 def variables_of(function: FunctionType) -> dict[str, Any]:
@@ -67,25 +67,13 @@ def _is_output(function: FunctionType, name: str, value: object) -> bool:
     return uses == {"assign"} or ("add" in uses and "read" not in uses and type(value) in _OUTPUT_TYPES)
 
 
-def _outputs(function: FunctionType) -> list[int]:
-    """Identifies where a function writes to: the variable if it assigns to it, and otherwise the collection."""
-    cells = dict(zip(function.__code__.co_freevars, function.__closure__ or (), strict=True))
-    return [
-        id(cells[name] if "assign" in uses_of(function.__code__, name) else value)
-        for name, value in variables_of(function).items()
-        if _is_output(function, name, value)
-    ]
-
-
-_definitions = _Numbers(lambda one, other: one.__code__ == other.__code__)
-_destinations = _Numbers(lambda one, other: _outputs(one) == _outputs(other))
-
-
 def captured_by(function: FunctionType) -> dict[str, Any]:
-    return {
-        name: Output(name + _destinations.suffix(function)) if _is_output(function, name, value) else value
-        for name, value in variables_of(function).items()
-    }
+    cells = dict(zip(function.__code__.co_freevars, function.__closure__ or (), strict=True))
+    found = variables_of(function)
+    for name, value in found.items():
+        if _is_output(function, name, value):
+            found[name] = Output(cells[name] if "assign" in uses_of(function.__code__, name) else value)
+    return found
 
 
 def _inside(layer: Any) -> Any:
@@ -115,7 +103,7 @@ class Parts:
         if not inspect.isroutine(innermost) and not isinstance(innermost, type):
             self.receiver = innermost
             self._layers += _layers(inspect.getattr_static(type(innermost), "__call__", None))
-        self._core = self._layers[-1]
+        self.core = self._layers[-1]
         self.name = self._name()
 
     def is_plainly(self, test: Callable[[Any], bool]) -> bool:
@@ -128,7 +116,7 @@ class Parts:
         return any(map(test, self._layers))
 
     def _name(self) -> str:
-        core = self._core
+        core = self.core
         if not isinstance(core, FunctionType):
             return name_of(core if hasattr(core, "__qualname__") else type(core))
         if core.__name__ != "<lambda>":
@@ -142,7 +130,7 @@ class Parts:
         """What the layers hold now, by name. `defaults` adds those of the innermost function's parameters."""
         found: dict[str, Any] = {}
         for layer in self._variable_layers():
-            for name, value in self._held_by(layer, defaults or layer is not self._core).items():
+            for name, value in self._held_by(layer, defaults or layer is not self.core).items():
                 if not any(value is other for other in self._layers):
                     names = itertools.chain([name], (f"{name} #{number}" for number in itertools.count(2)))
                     found[next(free for free in names if free not in found)] = value
@@ -155,7 +143,7 @@ class Parts:
 
     def _variable_layers(self) -> list[Any]:
         """The layers that the name does not determine. A module has one function of a name, with its decorators."""
-        declared = list(_layers(look_up(self._core))) if isinstance(self._core, FunctionType) else []
+        declared = list(_layers(look_up(self.core))) if isinstance(self.core, FunctionType) else []
         return [layer for layer in reversed(self._layers) if not any(layer is other for other in declared)]
 
     def _held_by(self, layer: Any, defaults: bool) -> dict[str, Any]:

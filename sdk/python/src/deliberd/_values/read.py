@@ -40,9 +40,21 @@ class _Undescribable(Exception):
     """Ends the reading of an object that is bound by its instance if any of its parts would be."""
 
 
+@dataclasses.dataclass
+class View:
+    """Leaves things out of a description, in order to compare two of them. No approver sees the result."""
+
+    tallies: Mapping[int, Collection[str]] = dataclasses.field(default_factory=dict)
+    """Attributes, by the id of their object. Its instance takes their place."""
+    anonymous: bool = False
+    """Whether instances are given only by their type."""
+    instances: list[str] = dataclasses.field(default_factory=list)
+    """Gets the names of the instances that have been met."""
+
+
 class Reader:
-    def __init__(self, converter: Converter | None, exact: bool) -> None:
-        self._converter, self._exact = converter, exact
+    def __init__(self, converter: Converter | None, exact: bool, view: View | None = None) -> None:
+        self._converter, self._exact, self._view = converter, exact, view or View()
         self._care = Care.NONE
         self._open: list[object] = []  # the values around the current one
         self._budget = MAX_VALUES
@@ -130,7 +142,7 @@ class Reader:
     def _by_type(self, value: Any) -> Form:
         cls = type(value)
         if cls is Output:
-            return Form(value.label, "output", care=Care.NONE)
+            return Form({"$instance": self._name(value.destination, "captured list or counter")}, "output", record=True)
         if issubclass(cls, Secret) or hasattr(cls, "get_secret_value"):
             return self._secret(value)
         if issubclass(cls, enum.Enum):
@@ -263,7 +275,10 @@ class Reader:
 
     def _kept(self, value: object, fields: Mapping[str, Any]) -> Mapping[str, Any]:
         ignored = self._ignored if value is self._receiver else ()
-        return {name: item for name, item in fields.items() if name not in ignored}
+        kept = {name: item for name, item in fields.items() if name not in ignored}
+        for name in kept.keys() & self._view.tallies.get(id(value), ()):
+            kept[name] = "" if self._view.anonymous else instances.name(value, warn=False)
+        return kept
 
     def _each(self, fields: Mapping[str, Any]) -> dict[str, Form]:
         return {name: self._read(item) for name, item in fields.items()}
@@ -317,10 +332,13 @@ class Reader:
         labels = self._each(
             {name: item for name, item in self._kept(value, public).items() if isinstance(item, _CONSTANTS)}
         )
-        fields = _conceal(labels, secret_fields(type(value))) | {
-            "$instance": Form(instances.name(value), care=Care.NONE)
-        }
+        fields = _conceal(labels, secret_fields(type(value))) | {"$instance": self._name(value)}
         return Form(fields, "instance", care=Care.OBJECT, record=True)
+
+    def _name(self, value: object, kind: str = "") -> Form:
+        name = instances.name(value, kind)
+        self._view.instances.append(name)
+        return Form(name.rpartition(" ")[0] if self._view.anonymous else name, care=Care.NONE)
 
 
 def _is_constant(value: object, cls: type) -> bool:

@@ -3,7 +3,7 @@ import { obtain, report } from "./approval.js";
 import { ownArguments, type Described } from "./arguments.js";
 import type { Caller } from "./caller.js";
 import { canonical } from "./canonical.js";
-import type { Decision } from "./decision.js";
+import { notApproved, type Decision } from "./decision.js";
 import { RefusedError } from "./errors.js";
 import { sleep } from "./http.js";
 import { Question, undecided } from "./question.js";
@@ -23,10 +23,20 @@ export class CallRequest {
     private readonly options: { pause: boolean; retryAfterMs: number | undefined },
   ) {}
 
+  /** For a resumed call that needs no approval now. It still must not repeat a run, nor escape a refusal. */
+  async waive(): Promise<void> {
+    const earlier = await this.#find();
+    if (!earlier) return;
+    if (!isUnused(earlier.fields)) throw notApproved(refusalOf(earlier));
+    await earlier.withdraw(this.caller, "the call no longer needs approval");
+    await report(this.caller.session, refusalOf(earlier), "not_run");
+  }
+
   /** Undefined if there is none, as in a cluster that is too old for requests. */
-  async find(): Promise<Tracked | undefined> {
+  async #find(): Promise<Tracked | undefined> {
     try {
-      return await Tracked.get(this.caller, this.id);
+      // The cluster does not keep the approvers' keys. Nothing is started from this view, so any rule will do.
+      return await Tracked.get(this.caller, this.id, { domain: "any" });
     } catch (error) {
       if (error instanceof RefusedError && ["not_found", "unknown_kind"].includes(error.code)) return undefined;
       throw error;

@@ -61,7 +61,6 @@ export class GuardedTool {
     const request = await this.#request(call, await turn, invocation);
     try {
       if (rule) await this.#decide(request, this.#read(call), rule, false);
-      else if (isResumed) await (await request.find())?.wait(this.#caller(invocation), 0);
       return "not-applicable";
     } catch (error) {
       if (error instanceof InputError) return "not-applicable"; // `run` tells the model
@@ -77,10 +76,7 @@ export class GuardedTool {
     const call = this.#call(input, invocation);
     const turn = this.#namesakes(invocation).turns.shift() ?? this.#turnOf(call, invocation);
     const request = await this.#request(call, await turn, invocation);
-    // Once people have been asked, their decision stands, even if today's rule would not ask them.
-    const isWaived = resumedRequest(invocation.messages, invocation.toolCallId) && !this.#ruleFor(call);
-    const earlier = isWaived && (await request.find());
-    if (earlier) return earlier.run(this.#caller(invocation), () => execute(call.arguments));
+    if (resumedRequest(invocation.messages, invocation.toolCallId) && !this.#ruleFor(call)) await request.waive();
     const ask = () => {
       const rule = this.#ruleFor(call);
       return (

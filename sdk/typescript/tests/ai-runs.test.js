@@ -7,8 +7,9 @@ import { Approvals } from "deliberd/ai";
 import { Cluster } from "deliberd/testing";
 import fc from "fast-check";
 import { z } from "zod";
+import { version3 } from "./founded.js";
 import { calling } from "./model.js";
-import { both, observed, vote, yes } from "./support.js";
+import { both, first, observed, vote, yes } from "./support.js";
 
 mock.method(console, "warn", () => undefined);
 
@@ -120,7 +121,6 @@ test("functions of the call give the rule, the context and the thread", async ()
   const fresh = (limit = 100) => ({ context: { customer: "ada", limit, db: new WeakMap() } });
   const { saved, handle } = await pause(prompt, fresh());
   assert.deepEqual(handle.call.arguments, { cents: 500, dry: false, $context: "ada", $thread: "chat-ada" });
-  await assert.rejects(run(saved, fresh(1000)), { code: "undecided" });
   await vote(cluster, handle.subject, yes);
   await run(saved, fresh());
   assert.match(lastText(await run(saved, fresh(1000))), /started before/);
@@ -130,6 +130,47 @@ test("functions of the call give the rule, the context and the thread", async ()
   );
   const asking = { pay: tool({ inputSchema, execute: assert.fail, needsApproval: true }) };
   assert.throws(() => new Approvals(cluster.client(), { pay: rule }).apply(asking), { code: "bad_rule" });
+});
+
+test("a resumed call that needs no approval neither uses the earlier request nor escapes its refusal", async () => {
+  const keys = await cluster.run("proof", "key", "--as", "kim");
+  const rule = ({ arguments: { cents } }) => (cents > 100 ? { approvers: ["kim"], keys } : null);
+  const { paid, run, approvals } = agent({ inputs: [{ cents: 900 }], rule });
+  for (const choice of ["yes", undefined, "no"]) {
+    const saved = await run(prompt);
+    const [{ id, subject }] = approvals.waiting(saved);
+    const request = await first(cluster.client("kim").inbox({ wait: false }), (each) => each.subject === subject);
+    if (choice) await request.answer({ choice });
+    const edited = JSON.parse(JSON.stringify(saved), (name, value) => (name === "cents" ? 99 : value));
+    const text = lastText(await run(edited));
+    const { status, result } = await cluster.client().getRequest(id, { policy: rule });
+    if (choice === "no") assert.match(text, /not approved: rejected/);
+    else assert.deepEqual([status, result], ["withdrawn", "not_run"]);
+    assert.match(lastText(await run(saved)), /not approved/);
+  }
+  const waived = { cents: 99, dry: false, context: undefined, id: undefined };
+  assert.deepEqual(paid, [waived, waived]);
+});
+
+test("below state-machine version 4, a call holds its decision, and one run consumes it", async (t) => {
+  const old = await version3(t);
+  const { paid, run, approvals } = agent({ client: old.client() });
+  const saved = await run(prompt);
+  const [{ subject }] = approvals.waiting(saved);
+  await assert.rejects(run(saved), { code: "undecided" });
+  await vote(old, subject, yes);
+  assert.match(lastText(await run(saved)), /paid 1/);
+  assert.equal((await old.client().gate.get({ gate: "program", subject })).result, "ran");
+
+  const replay = await run(saved).catch((error) => error);
+  assert.equal(replay.code, "undecided");
+  await vote(old, replay.details.subject, { kim: "no" });
+  assert.match(lastText(await run(saved)), /not approved: rejected/);
+  assert.equal(paid.length, 1);
+
+  const waiting = agent({ client: old.client(), pause: false }).run(prompt);
+  await vote(old, (await first(old.client("kim").inbox(), ({ kind }) => kind === "agora.vote")).subject, yes);
+  assert.match(lastText(await waiting), /paid 1/);
 });
 
 test("in a named thread, a run that is replayed from its start finds its request", async () => {

@@ -1,39 +1,13 @@
-import socket
-import subprocess
-from contextlib import ExitStack, suppress
-
 import pytest
+from founded import founded_at_version_3
 
-from deliberd import Client, RefusedError, UnavailableError
-
-
-def run(*arguments):
-    return subprocess.run(["deliberd", *arguments], check=True, capture_output=True).stdout
+from deliberd import Client, RefusedError
 
 
 @pytest.fixture
 def version3(tmp_path):
-    """The address of a cluster at state-machine version 3, with the agents ada and eve."""
-    with ExitStack() as stack:
-        http, peers = (stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(2))
-    node = f"http://127.0.0.1:{http}"
-    run("agent", "new", "a")
-    (tmp_path / "founder.json").write_bytes(run("genesis", "founder", "--as", "a", "--listen", f"/ip4/127.0.0.1/tcp/{peers}"))
-    run("genesis", "new", "founder.json", "--name", "Old", "--out", "old.json", "--nonce", "fsm-version-3_" + "A" * 22)
-    run("genesis", "sign", "old.json", "--as", "a")
-    run("init", "--genesis", "old.json", "--as", "a", "--http", f"127.0.0.1:{http}")
-    with subprocess.Popen(["deliberd", "run"], stderr=subprocess.DEVNULL) as process:
-        try:
-            while process.poll() is None:
-                with Client(node, "keys/a.json") as operator, suppress(UnavailableError):
-                    operator.membership.members()
-                    break
-            for name in "ada", "eve":
-                run("agent", "new", name)
-                run("agent", "register", name, "--as", "a")
-            yield node
-        finally:
-            process.kill()
+    with founded_at_version_3(tmp_path, "ada", "eve") as node:
+        yield node
 
 
 def test_an_answer_at_version_3_warns_that_it_names_no_call(version3, caplog):

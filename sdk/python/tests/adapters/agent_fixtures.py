@@ -1,5 +1,7 @@
 """What the tests of the adapters share."""
 
+import os
+
 import pytest
 from scripted import AsyncLangChain, LangChain, LangGraph, OpenAIAgents, PydanticAI
 
@@ -10,12 +12,24 @@ PAY = {"a": ("pay", {"cents": 7})}
 PARALLEL = PAY | {"b": ("pay", {"cents": 7}), "c": ("pay", {"cents": 8}), "d": ("look", {})}
 
 
-def only(*kinds):
-    return pytest.mark.parametrize("kind", kinds)
+FRAMEWORKS = (LangChain, OpenAIAgents, PydanticAI)
+VARIANTS = (AsyncLangChain, LangGraph)
 
 
-everywhere = only(LangChain, AsyncLangChain, LangGraph, OpenAIAgents, PydanticAI)
-in_each_framework = only(LangChain, OpenAIAgents, PydanticAI)
+def only(*kinds, extended=()):
+    """The kinds in `extended` repeat what another test or kind covers, so they run only with DELIBERD_EXTENDED."""
+    more = [kind for kind in extended if kind not in kinds] if os.environ.get("DELIBERD_EXTENDED") else []
+    return pytest.mark.parametrize("kind", [*kinds, *more])
+
+
+def shared_code(kind):
+    """For behaviour that all adapters get from the same code."""
+    return only(kind, extended=FRAMEWORKS)
+
+
+in_each_variant = only(*FRAMEWORKS, *VARIANTS)
+everywhere = only(*FRAMEWORKS, extended=VARIANTS)
+in_each_framework = only(*FRAMEWORKS)
 
 
 def waiting(cluster):

@@ -10,7 +10,7 @@ from deliberd.testing import Cluster
 numbers = itertools.count()
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture(scope="session")
 def shared_cluster():
     with Cluster() as cluster:
         cluster.kim = cluster.client("kim")

@@ -45,6 +45,10 @@ class Scripted:
 
         self.tools = [pay, look]
 
+    def __deliberd__(self):
+        """The tools capture the agent, whose records change with every run."""
+        return "agent"
+
     def waiting(self):
         return self.approvals.waiting(self.result)
 

@@ -4,7 +4,7 @@ import asyncio
 import json
 
 import pytest
-from agent_fixtures import PAY, answer, everywhere, in_each_framework, only, reports, waiting
+from agent_fixtures import PAY, answer, everywhere, in_each_framework, only, reports, shared_code, waiting
 from scripted import PAUSED, AsyncLangChain, LangChain, LangGraph, OpenAIAgents, PydanticAI
 
 from deliberd import Client
@@ -68,7 +68,7 @@ def test_runs_and_turns_that_repeat_a_call_id_are_separate_requests(cluster, mak
     assert (first.resume(), first.ran) == ({"a": "paid 7"}, [7, 7])
 
 
-@in_each_framework
+@shared_code(PydanticAI)
 def test_a_replayed_rejection_keeps_its_objection(cluster, make):
     agent = make(pause=True)
     assert agent.start() == PAUSED
@@ -89,7 +89,7 @@ def test_a_paused_run_learns_of_its_timeout(cluster, make):
     assert "timed-out" in result["a"] and waiting(cluster) == []
 
 
-@in_each_framework
+@shared_code(LangChain)
 def test_a_call_that_a_crash_has_cut_off_is_unknown_and_not_repeated(cluster, make):
     agent = make(pause=True)
     crash_during_the_call(cluster, agent)
@@ -140,7 +140,7 @@ def test_pydantic_keeps_a_prompt_that_comes_with_an_early_resume(cluster, make):
     assert agent.resume() == {"a": "paid 7"} and agent.seen[-1][-2:] == [("result", "a"), ("user", "any news?")]
 
 
-@in_each_framework
+@shared_code(OpenAIAgents)
 def test_the_model_reads_that_the_program_has_withdrawn_a_call(cluster, make):
     agent = make(pause=True)
     assert agent.start() == PAUSED

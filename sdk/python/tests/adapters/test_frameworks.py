@@ -4,7 +4,7 @@ import sys
 
 import pytest
 import run_page
-from agent_fixtures import PARALLEL, RULES, answer, everywhere, failure, only, reports, waiting
+from agent_fixtures import PARALLEL, RULES, answer, everywhere, failure, in_each_variant, only, reports, waiting
 from scripted import PAUSED, AsyncLangChain, LangChain, LangGraph, OpenAIAgents, PydanticAI
 
 from deliberd import AsyncClient, Client, InputError, ProofError, UnavailableError
@@ -12,7 +12,7 @@ from deliberd import AsyncClient, Client, InputError, ProofError, UnavailableErr
 EXAMPLES = [(LangChain, "01"), (LangChain, "0132"), (OpenAIAgents, "04"), (PydanticAI, "05")]
 
 
-@everywhere
+@in_each_variant
 def test_parallel_calls_each_get_their_approval_and_report(cluster, make):
     agent = make(PARALLEL, AsyncClient())
     with cluster.voting(kim="yes") as calls:
@@ -57,7 +57,7 @@ def test_a_mistake_in_the_rules_stops_the_agent(make, offline):
     assert "'pya' matches no tool" in str(failure(agent.start)) and agent.ran == []
 
 
-@everywhere
+@in_each_variant
 def test_a_paused_run_repeats_no_call_while_its_calls_are_decided_one_by_one(cluster, make):
     agent = make(PARALLEL, pause=True)
     assert (agent.start(), agent.resume(), agent.ran) == (PAUSED, PAUSED, ["look"])

@@ -4,16 +4,18 @@ import datetime
 import itertools
 import json
 import sqlite3
+from contextlib import closing
 from dataclasses import dataclass, field
 from typing import Annotated, Any
 from uuid import UUID, uuid4
 
 import httpx
 import pytest
-from agent_fixtures import RULES, answer, everywhere, failure, in_each_framework, only, waiting
+from agent_fixtures import RULES, answer, everywhere, failure, in_each_framework, only, shared_code, waiting
 from scripted import PAUSED, LangChain, OpenAIAgents, PydanticAI
 
-from deliberd import current_approval
+from deliberd import Client, current_approval
+from deliberd._arguments import describe
 
 pydantic = pytest.importorskip("pydantic")
 
@@ -91,7 +93,7 @@ def test_a_parameter_that_is_declared_secret_stays_out_of_the_log(cluster, make)
     assert "4111 1111" not in json.dumps(answer(cluster))
 
 
-@in_each_framework
+@shared_code(PydanticAI)
 def test_a_context_with_connections_survives_a_restart(cluster, make):
     with httpx.Client(base_url="https://bank.example", trust_env=False) as http:
         assert shop_agent(make, Shop("ada", http=http)).start() == PAUSED
@@ -113,7 +115,7 @@ def test_an_approval_does_not_serve_another_context(cluster, make, kind):
         assert result == PAUSED and "ben" in json.dumps(shown["$context"]) and len(shown["$earlier"]) == 1
 
 
-@in_each_framework
+@shared_code(LangChain)
 def test_another_context_does_not_hide_that_the_call_has_run(cluster, make):
     first = shop_agent(make, Shop("ada"))
     assert first.start() == PAUSED
@@ -131,7 +133,7 @@ def test_a_call_whose_context_keeps_changing_is_given_up(cluster, make):
     assert early == [PAUSED] * 3 and "call_changed" in last["a"] and waiting(cluster) == []
 
 
-@in_each_framework
+@shared_code(OpenAIAgents)
 def test_the_program_names_the_context_and_the_thread(cluster, make):
     options = {
         "context": lambda call: {"customer": call.context.customer},
@@ -145,7 +147,7 @@ def test_the_program_names_the_context_and_the_thread(cluster, make):
 
 @in_each_framework
 @pytest.mark.parametrize("field", ["$self", "$closure"])
-def test_an_approval_does_not_serve_a_tool_that_was_made_for_another_order(cluster, make, field):
+def test_an_approval_serves_only_a_tool_that_was_made_for_the_same_order(cluster, make, field):
     @dataclass
     class Order:
         id: str
@@ -154,21 +156,124 @@ def test_an_approval_does_not_serve_a_tool_that_was_made_for_another_order(clust
             """Pays."""
             return f"paid {self.id}"
 
-    def agent_for(order):
+    def agent_for(order, saved):
         def pay(cents: int) -> str:
             """Pays."""
-            return f"paid {order}"
+            return f"paid {order.id}"
 
-        agent = make(pause=True)
-        agent.tools = [Order(order).pay if field == "$self" else pay]
+        agent = make(pause=True, saved=saved)
+        agent.tools = [order.pay if field == "$self" else pay]
         return agent
 
-    assert agent_for("A").start() == PAUSED
-    assert list(answer(cluster)[field].values()) == ["A"]
-    assert "paid" not in str(agent_for("B").resume())
+    for resumed, saved in ("A", "same"), ("B", "other"):
+        assert agent_for(Order("A"), saved).start() == PAUSED
+        assert '{"id": "A"}' in json.dumps(answer(cluster)[field])
+        assert ("paid" in str(agent_for(Order(resumed), saved).resume())) == (resumed == "A")
 
 
 @in_each_framework
+def test_defaults_that_belong_to_the_program_are_bound_and_stay_out_of_the_log(cluster, make):
+    from pydantic.json_schema import SkipJsonSchema
+
+    def agent_for(notes):
+        def pay(cents: int, api_key: str = "sk_live_51Habcd", notes: SkipJsonSchema[str] = notes, dry: bool = False) -> str:
+            """Pays."""
+            return f"paid {api_key} {notes}"
+
+        agent = make(pause=True, saved=notes)
+        agent.tools = [pay]
+        return agent
+
+    assert agent_for("diabetic").start() == PAUSED
+    shown = answer(cluster)
+    assert {name for name in shown if name[0] != "$"} == {"cents", "dry"}
+    assert "sk_live" not in json.dumps(shown) and "diabetic" not in json.dumps(shown)
+    same, other = agent_for("diabetic"), agent_for("healthy")
+    other.saved.write_bytes(same.saved.read_bytes())
+    assert same.resume() == {"a": "paid sk_live_51Habcd diabetic"}
+    assert "have changed since" in other.resume()["a"]
+
+
+@only(LangChain)
+def test_langchain_binds_a_default_that_the_schema_leaves_out(cluster, make):
+    from langchain_core.tools import StructuredTool
+
+    class Input(pydantic.BaseModel):
+        cents: int
+
+    def agent_for(shop):
+        def pay(cents, api_key="sk_live_51Habcd", shop=shop):
+            return f"paid {shop.customer}"
+
+        agent = make(pause=True)
+        agent.tools = [StructuredTool.from_function(pay, description="Pays.", args_schema=Input)]
+        return agent
+
+    assert agent_for(Shop("ada")).start() == PAUSED
+    assert "sk_live" not in json.dumps(answer(cluster))
+    assert agent_for(Shop("ben")).resume() == PAUSED
+    answer(cluster)
+    assert agent_for(Shop("ben")).resume() == {"a": "paid ben"}
+
+
+@shared_code(PydanticAI)
+def test_a_context_that_the_program_has_not_named_stays_out_of_the_log(cluster, make):
+    context = {"customer_id": "c-17", "smtp": ["mailer", "hunter2"], "notes": "diabetic"}
+    agent = make(pause=True)
+    agent.tools, agent.context = [agent.with_context(lambda context, cents: context["notes"])], context
+    assert agent.start() == PAUSED
+    shown = json.dumps(answer(cluster))
+    assert "c-17" in shown and "hunter2" not in shown and "diabetic" not in shown
+    assert agent.resume() == {"a": "diabetic"}
+
+
+RESOURCES = {
+    "SQLite": lambda name: closing(sqlite3.connect(name)),
+    "cursor": lambda name: closing(sqlite3.connect(name).cursor()),
+    "file": lambda name: open(name, "a"),
+    "address": lambda name: httpx.Client(base_url=f"https://{name}.example", verify=False, trust_env=False),
+    "header": lambda name: httpx.Client(headers={"Authorization": name}, verify=False, trust_env=False),
+    "login": lambda name: httpx.Client(auth=("shop", name), verify=False, trust_env=False),
+}
+
+
+@pytest.mark.parametrize("opened", RESOURCES.values(), ids=RESOURCES)
+def test_a_resource_is_named_by_where_it_leads(identity, opened):
+    from deliberd.adapters._resources import by_type
+
+    def shown(name):
+        with opened(name) as resource:
+            options = {"server": "program", "converter": by_type(None, None), "exact": True, "context": resource}
+            return describe(Client("http://127.0.0.1:1", identity).identity, "pay", {}, **options)
+
+    assert shown("tenant-a") == shown("tenant-a") != shown("tenant-b")
+    assert "tenant-a" not in json.dumps(shown("tenant-a").arguments)
+
+
+@shared_code(OpenAIAgents)
+def test_a_call_whose_rule_has_keys_is_resumed(cluster, make):
+    agent = make(rules={"pay": RULES["pay"] | {"keys": cluster.run("proof", "key", "--as", "kim")}}, pause=True)
+    assert agent.start() == PAUSED
+    answer(cluster)
+    assert agent.resume() == {"a": "paid 7"}
+
+
+@only(LangChain, PydanticAI)
+def test_a_call_that_no_longer_needs_approval_runs_without_the_earlier_one(cluster, make):
+    def pay(cents: int) -> str:
+        """Pays."""
+        return f"paid {cents} with {current_approval()}"
+
+    asking, waiving = make(pause=True), make(rules={"pay": lambda _: None}, pause=True)
+    asking.tools = waiving.tools = [pay]
+    assert asking.start() == PAUSED
+    answer(cluster)
+    assert waiving.resume() == {"a": "paid 7 with None"}
+    handle = Client().get_request(asking.waiting()[0].id)
+    assert (handle.status, handle.result) == ("withdrawn", "not_run")
+
+
+@shared_code(PydanticAI)
 def test_a_rule_depends_on_the_call(cluster, make):
     def rule(call):
         cents = call.arguments["cents"]

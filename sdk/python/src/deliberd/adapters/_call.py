@@ -69,6 +69,8 @@ class ToolCall:
     """What becomes $self in place of a receiver that belongs to the framework."""
     injected: Mapping[str, Any] = field(default_factory=dict)
     """Arguments that the framework supplies."""
+    fixed: Mapping[str, Any] = field(default_factory=dict)
+    """From `fixed_defaults`. They are surroundings, even if they are also in `arguments`."""
     secrets: Collection[str] = ()
     """The arguments that are declared as secret."""
     resumed: bool = False

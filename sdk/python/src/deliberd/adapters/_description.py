@@ -2,14 +2,12 @@
 
 from __future__ import annotations
 
-import datetime
-import enum
+import functools
 import json
 import re
+from collections.abc import Callable
 from dataclasses import replace
-from decimal import Decimal
-from pathlib import PurePath
-from uuid import UUID
+from typing import Any
 
 from .._arguments import ABSENT, Call, Described, describe
 from .._canonical import hash_of
@@ -22,13 +20,11 @@ from ._call import Refusal, ToolCall
 from ._resources import by_type
 from ._setup import Setup
 
-_CONSTANTS = (str, int, float, Decimal, UUID, PurePath, enum.Enum, datetime.date)
-
 
 def public_call(setup: Setup, call: ToolCall) -> Call:
     """What the program's functions for a rule, a context and a thread get."""
     receiver = Parts(call.function).receiver if call.function and call.receiver is ABSENT else call.receiver
-    arguments = {**call.arguments, **call.injected}
+    arguments = {**call.fixed, **call.arguments, **call.injected}
     public = Call(call.tool, arguments, None if receiver is ABSENT else receiver, call.context, call.thread)
     if setup.thread is None:
         return public
@@ -47,17 +43,16 @@ def describe_tool_call(setup: Setup, session: Session, call: ToolCall, rule: Rul
         described = describe(
             session.identity,
             call.tool,
-            call.arguments,
+            {name: value for name, value in call.arguments.items() if name not in call.fixed},
             server=server,
             converter=converter if setup.context else by_type(converter, call.function),
             secrets=[*rule.get("secrets", ()), *call.secrets],
             exact=True,
-            function=None if setup.context else call.function,
+            function=None if setup.context else _with_fixed(call),
             receiver=ABSENT if setup.context else call.receiver_state,
             context=chosen if setup.context else call.surroundings,
             chosen_context=setup.context is not None,
             thread=public.thread,
-            ignore=_changeable_variables(call),
         )
     except InputError as error:
         raise Refusal(str(error)) from error
@@ -67,15 +62,13 @@ def describe_tool_call(setup: Setup, session: Session, call: ToolCall, rule: Rul
     return Described(call.tool, _portable(described), hash_of([described.unseen, words]))
 
 
-def _changeable_variables(call: ToolCall) -> list[str]:
-    """Captured constants say whom a tool was made for. Other captured objects are shared by many conversations."""
-    captured = Parts(call.function).captured() if call.function else {}
-    return [name for name, value in captured.items() if not _is_constant(value)]
+def _with_fixed(call: ToolCall) -> Callable[..., Any] | None:
+    """The defaults that are not the model's business are bound as the arguments of a partial are, in $closure."""
+    return functools.partial(call.function or _without_function, **call.fixed) if call.fixed else call.function
 
 
-def _is_constant(value: object) -> bool:
-    frozen = getattr(getattr(value, "__dataclass_params__", None), "frozen", False)
-    return bool(frozen) or isinstance(value, _CONSTANTS)
+def _without_function(**_: object) -> None:
+    """Stands in for the function of a tool that has only a JSON Schema."""
 
 
 def _portable(described: Described) -> dict[str, object]:

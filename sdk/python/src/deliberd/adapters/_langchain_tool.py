@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import copy
-import inspect
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
 from typing import Any
@@ -22,10 +21,11 @@ from .._errors import PendingError
 from .._session import Session
 from .._transport import finish
 from ._call import Refusal, ToolCall, request_id
+from ._defaults import fixed_defaults
 from ._guarded import Ending, Guarded
 from ._langchain_history import last_turn, messages_of, thread_of
 from ._setup import Setup
-from ._validation import by_schema, parameters_of, secret_arguments
+from ._validation import by_schema, secret_arguments
 
 # The framework's and its middleware's own entries, which differ from one invocation to the next.
 _STATE = ("jump_to", "structured_response", "remaining_steps", "is_last_step")
@@ -109,7 +109,7 @@ class _Invocation:
             raise _Invalid(error) from None
         if positional:
             return True, dict(zip(self.tool.args or ["input"], positional, strict=False))
-        return False, _undeclared_defaults(self._function(), named) | named
+        return False, named
 
     def _function(self) -> Callable[..., Any]:
         return getattr(self.tool, "func", None) or getattr(self.tool, "coroutine", None) or self.tool._run
@@ -135,10 +135,16 @@ class _Invocation:
             function=function,
             receiver_state=_own_fields(self.tool) if getattr(function, "__self__", None) is self.tool else ABSENT,
             injected=injected,
+            fixed=self._fixed(values),
             secrets=secret_arguments(function, self.tool.args_schema),
             resumed=bool(settings.get("__pregel_resuming") or (turn and turn.later)),
             resumable=bool(settings.get("__pregel_checkpointer")),
         )
+
+    def _fixed(self, values: dict[str, Any]) -> dict[str, Any]:
+        schema = self.tool.args_schema
+        offered = schema.get("properties") or {} if isinstance(schema, dict) else self.tool.args
+        return fixed_defaults(self._function(), offered, values, schema)
 
     def _surroundings(self, injected: dict[str, Any]) -> dict[str, Any]:
         """Any tool can read the context and the configuration. Only one that asks for it gets the state."""
@@ -200,13 +206,6 @@ def _is_messages(value: object) -> bool:
 
 def _is_state(value: object) -> bool:
     return not isinstance(value, list) and _is_messages(messages_of(value))
-
-
-def _undeclared_defaults(function: Callable[..., Any], named: dict[str, Any]) -> dict[str, Any]:
-    """The plain defaults of parameters that the tool's schema leaves out."""
-    parameters = [each for name, each in parameters_of(function).items() if name not in named]
-    keywords = [each for each in parameters if each.kind is not inspect.Parameter.POSITIONAL_ONLY]
-    return {each.name: each.default for each in keywords if isinstance(each.default, str | int | float)}
 
 
 def _own_fields(tool: BaseTool) -> dict[str, Any]:

@@ -26,6 +26,7 @@ from pydantic import ValidationError
 
 from .._errors import PendingError
 from ._call import Refusal, ToolCall, request_id
+from ._defaults import fixed_defaults
 from ._guarded import Guarded
 from ._openai_notes import Notes
 from ._setup import Setup, find
@@ -139,6 +140,8 @@ class Guard:
             return known[1]
         arguments = self._validate(copy.deepcopy(given))
         takes_context = self._schema is None or self._schema.takes_context
+        model = self._schema and self._schema.params_pydantic_model
+        offered = self.original.params_json_schema.get("properties") or {}
         call = ToolCall(
             id=key[1],
             tool=self.name,
@@ -149,7 +152,8 @@ class Guard:
             context=wrapper.context,
             surroundings=wrapper.context if takes_context else None,
             function=self._function,
-            secrets=secret_arguments(self._function, self._schema and self._schema.params_pydantic_model),
+            fixed=fixed_defaults(self._function, offered, arguments, model),
+            secrets=secret_arguments(self._function, model),
             resumed=call_id in Notes(wrapper).waiting,
             resumable=self.setup.pause,
             demands_approval=self.original.needs_approval is True,

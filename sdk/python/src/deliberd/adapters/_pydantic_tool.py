@@ -12,6 +12,7 @@ from pydantic_ai.toolsets import ToolsetTool, WrapperToolset
 
 from .._errors import PendingError
 from ._call import Refusal, ToolCall, request_id
+from ._defaults import fixed_defaults
 from ._guarded import Ending, Guarded
 from ._pydantic_turn import last_turn
 from ._setup import Setup
@@ -59,6 +60,7 @@ class GuardedToolset(WrapperToolset[Any]):
         part = next((call for call in turn.response.tool_calls if call.tool_call_id == call_id), None) if turn else None
         surroundings = ctx.deps if ctx.user_id is None else {"deps": ctx.deps, "user_id": ctx.user_id}
         function = schema.function if schema else None
+        offered = tool.tool_def.parameters_json_schema.get("properties") or {}
         return ToolCall(
             id=turn.request_id(part) if turn and part else request_id(uuid4().hex, name, call_id),
             tool=name,
@@ -69,6 +71,7 @@ class GuardedToolset(WrapperToolset[Any]):
             context=ctx.deps,
             surroundings=surroundings if schema is None or schema.takes_ctx else None,
             function=function,
+            fixed=fixed_defaults(function, offered, arguments),
             secrets=secret_arguments(function),
             resumed=ctx.tool_call_approved,
             resumable=self.setup.pause,

@@ -6,14 +6,16 @@ import copy
 import time
 from collections import deque
 from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
 from typing import Any
 
 from .._arguments import Call
 from .._ask import predates_requests
 from .._client import AsyncClient, Client
+from .._decision import Decision
 from .._errors import DeliberdError, InputError, RefusedError
 from .._events import log
-from .._record import load
+from .._record import Record, load
 from .._request import Tracked
 from .._rule import Policy, Seconds, seconds, terms_of
 from .._session import Session
@@ -79,6 +81,14 @@ class Setup:
                 await self.abandon(session, request_id)
 
 
+class _Unjudged(Tracked):
+    """A request whose rule is not known yet. It permits nothing, so it needs no approver's keys."""
+
+    def _approval(self, record: Record) -> Decision:
+        assert record.ending
+        return replace(record.ending.decision(None), approved=False)
+
+
 async def find(session: Session, request_id: str) -> Tracked | None:
     """The request with this id. A cluster that is too old for requests has none."""
     try:
@@ -87,7 +97,7 @@ async def find(session: Session, request_id: str) -> Tracked | None:
         if predates_requests(error):
             return None
         raise
-    return Tracked(session, record, None) if record else None
+    return _Unjudged(session, record, None) if record else None
 
 
 def may_have_run(request: Tracked) -> bool:

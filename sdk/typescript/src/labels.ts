@@ -13,6 +13,9 @@ const things = new Set([
 /** These count alone or after a thing: orderNumber, but not passportNumber. */
 const titles = new Set(["name", "number"]);
 
+/** A whole context, or a part that a framework gives it. */
+const groups = new Set([undefined, "context", "configurable", "state", "deps"]);
+
 /** The types whose strings are no free text. */
 const formal = /^(bigint|number|Date|Duration|Instant|ZonedDateTime|Plain(Date|DateTime|MonthDay|Time|YearMonth))$/;
 
@@ -38,7 +41,7 @@ export function mayShow(shape: Shape, name: string | undefined): boolean {
   if (value instanceof Map) {
     const keys = [...value.keys()];
     if (keys.some(looksSecret)) return false;
-    return shape.record === true || !keys.length || ((labelled || name === undefined) && keys.every(isField));
+    return shape.record === true || !keys.length || ((labelled || groups.has(name)) && keys.every(isField));
   }
   if (hasNoText(shape)) return true;
   // A list with a type may be the entries of a Map, whose keys are no names.

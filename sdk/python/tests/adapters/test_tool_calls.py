@@ -1,6 +1,7 @@
 """What the approvers see of an agent's call is what its tool gets."""
 
 import datetime
+import io
 import itertools
 import json
 import sqlite3
@@ -216,7 +217,7 @@ def test_langchain_binds_a_default_that_the_schema_leaves_out(cluster, make):
     assert agent_for(Shop("ben")).resume() == {"a": "paid ben"}
 
 
-@shared_code(PydanticAI)
+@in_each_framework
 def test_a_context_that_the_program_has_not_named_stays_out_of_the_log(cluster, make):
     context = {"customer_id": "c-17", "smtp": ["mailer", "hunter2"], "notes": "diabetic"}
     agent = make(pause=True)
@@ -230,7 +231,7 @@ def test_a_context_that_the_program_has_not_named_stays_out_of_the_log(cluster, 
 RESOURCES = {
     "SQLite": lambda name: closing(sqlite3.connect(name)),
     "cursor": lambda name: closing(sqlite3.connect(name).cursor()),
-    "file": lambda name: open(name, "a"),
+    "file": lambda name: io.FileIO(name, "a"),
     "address": lambda name: httpx.Client(base_url=f"https://{name}.example", verify=False, trust_env=False),
     "header": lambda name: httpx.Client(headers={"Authorization": name}, verify=False, trust_env=False),
     "login": lambda name: httpx.Client(auth=("shop", name), verify=False, trust_env=False),

@@ -14,9 +14,12 @@ from deliberd import Client
 @pytest.fixture(scope="module")
 def old(tmp_path_factory):
     directory = tmp_path_factory.mktemp("old")
-    with founded_at_version_3(directory, "program", "kim") as node:
-        with Client(node, directory / "keys/program.json") as program, Client(node, directory / "keys/kim.json") as kim:
-            yield SimpleNamespace(program=program, kim=kim)
+    with (
+        founded_at_version_3(directory, "program", "kim") as node,
+        Client(node, directory / "keys/program.json") as program,
+        Client(node, directory / "keys/kim.json") as kim,
+    ):
+        yield SimpleNamespace(program=program, kim=kim)
 
 
 @everywhere

@@ -15,6 +15,7 @@ _THINGS = {
     *("host", "cluster", "namespace", "service", "status", "kind", "role"),
 }
 _TITLES = {"name", "number"}  # alone or after a thing: order_number, but not passport_number
+_GROUPS = (None, "context", "configurable", "state", "deps")  # a whole context, or a part that a framework gives it
 
 _FIELD = re.compile(r"[A-Za-z_$][\w$-]*", re.ASCII)
 _PERSONAL = re.compile(r"[^\s@]@[^\s@.]+\.\w|(?<![\w-])\d{4}(?:[ -]?\d){9,15}(?![\w-])", re.ASCII)  # e-mail, card
@@ -36,7 +37,7 @@ def may_show(form: Form, name: str | None) -> bool:
     if isinstance(value, dict):
         if any(map(_looks_secret, value)):
             return False
-        return form.record or not value or ((labelled or name is None) and all(map(_FIELD.fullmatch, value)))
+        return form.record or not value or ((labelled or name in _GROUPS) and all(map(_FIELD.fullmatch, value)))
     if isinstance(value, list):
         return form.record or _has_no_text(form) or (labelled and not form.pairs)
     return not form.free or (labelled and not _looks_secret(str(value)))

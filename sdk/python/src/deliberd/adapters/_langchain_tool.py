@@ -163,7 +163,7 @@ class _Invocation:
             if isinstance(value, ToolRuntime) or value is self.request.state or _is_state(value):
                 found["state"] = self._state()
             elif name not in self.framework_arguments and not _is_messages(value) and value != self.request.tool_call["id"]:
-                found[f"argument {name}"] = self._as_saved(value)
+                found[f"argument-{name}"] = self._as_saved(value)
         return {name: value for name, value in found.items() if value is not None and value != {}}
 
     def _state(self) -> dict[str, Any]:

@@ -3,7 +3,6 @@
 package spelling
 
 import (
-	"encoding/json"
 	"strings"
 	"unicode/utf8"
 
@@ -36,16 +35,6 @@ func Key(text string) string {
 
 // Bare is a text in its own case, without typographic variants, enclosing quotes or emphasis, and a final full stop.
 func Bare(text string) string { return bare(strings.Map(plain, text)) }
-
-// AnswerKey is [Key] for an answer in canonical JSON. A string has the key of its text, so
-// "4" and 4 are equal, as are "True" and true. Objects and arrays must match exactly.
-func AnswerKey(answer json.RawMessage) string {
-	var text string
-	if len(answer) > 0 && answer[0] == '"' && json.Unmarshal(answer, &text) == nil {
-		return Key(text)
-	}
-	return string(answer)
-}
 
 var (
 	number   = lazyregexp.New(`^[-+]?[0-9][0-9.,]*$`)

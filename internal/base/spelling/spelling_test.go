@@ -1,9 +1,6 @@
 package spelling
 
-import (
-	"encoding/json"
-	"testing"
-)
+import "testing"
 
 func TestAnswersShareAKeyOnlyWithinTheirGroup(t *testing.T) {
 	t.Parallel()
@@ -30,18 +27,6 @@ func TestAnswersShareAKeyOnlyWithinTheirGroup(t *testing.T) {
 			if got := Key(text); got != key {
 				t.Errorf("%q has the key %q, but %q has %q", text, got, group[0], key)
 			}
-		}
-	}
-}
-
-func TestAJSONStringMatchesTheScalarThatItSpells(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		a, b string
-		same bool
-	}{{`"4."`, `4`, true}, {`"True"`, `true`, true}, {`"3.10"`, `3.1`, false}, {`null`, `""`, false}, {`{"a":"X"}`, `{"a":"x"}`, false}} {
-		if same := AnswerKey(json.RawMessage(c.a)) == AnswerKey(json.RawMessage(c.b)); same != c.same {
-			t.Errorf("%s and %s: same is %v", c.a, c.b, same)
 		}
 	}
 }

@@ -1,5 +1,6 @@
 // Package sameanswer compares an answer with a round's options and positions before it is signed.
 // The state machine compares answers exactly, so one answer in two spellings would split its vote.
+// [Key] says which spellings are one answer, for panels of models too.
 package sameanswer
 
 import (
@@ -7,11 +8,11 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/spelling"
 )
 
 func canonical(answer json.RawMessage) []byte {
@@ -21,20 +22,34 @@ func canonical(answer json.RawMessage) []byte {
 	return answer
 }
 
-func alike(a, b json.RawMessage) bool {
-	return spelling.AnswerKey(canonical(a)) == spelling.AnswerKey(canonical(b))
+// content is a string's text, or any other value in canonical form. So "4" and 4 are alike, as are
+// "True" and true.
+func content(answer json.RawMessage) string {
+	answer = canonical(answer)
+	var text string
+	if len(answer) > 0 && answer[0] == '"' && json.Unmarshal(answer, &text) == nil {
+		return text
+	}
+	return string(answer)
 }
+
+func sameKey(a, b string) bool { return Key(a) == Key(b) }
+
+func alike(a, b json.RawMessage) bool { return sameKey(content(a), content(b)) }
 
 // AsOption is the one option of a round that an answer spells differently, or else the answer.
 func AsOption(r *deliberatic.Round, answer json.RawMessage) json.RawMessage {
-	var found []json.RawMessage
-	for _, option := range r.Options {
-		if alike(option, answer) {
-			found = append(found, option)
+	text := content(answer)
+	for _, means := range []func(text, option string) bool{sameKey, Names} {
+		found := slices.DeleteFunc(slices.Clone(r.Options), func(option json.RawMessage) bool {
+			return !means(text, content(option))
+		})
+		if len(found) == 1 {
+			return found[0]
 		}
-	}
-	if len(found) == 1 {
-		return found[0]
+		if len(found) > 1 {
+			break
+		}
 	}
 	return answer
 }

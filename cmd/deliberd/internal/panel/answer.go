@@ -10,10 +10,11 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/spelling"
+	"github.com/deliberd/deliberd/internal/service/sameanswer"
 )
 
 // AnswerType is the form of a question's answers, which says when two are equal. The zero
-// value is text, compared by [strictKey].
+// value is text, compared by [sameanswer.Key].
 type AnswerType string
 
 // The types besides text.
@@ -40,14 +41,14 @@ func (t AnswerType) normal(text string) (string, bool) {
 func (t AnswerType) key(text string) string {
 	normal, ok := t.normal(text)
 	if !ok || t == "" {
-		return strictKey(text)
+		return sameanswer.Key(text)
 	}
 	if t == Number {
 		return normal
 	}
 	items := setItems(normal)
 	for i, item := range items {
-		items[i] = strictKey(item)
+		items[i] = sameanswer.Key(item)
 	}
 	return listText(items)
 }
@@ -62,23 +63,28 @@ func (t AnswerType) match(text string, answers []string) (string, bool) {
 	if i := slices.IndexFunc(answers, func(answer string) bool { return t.key(answer) == key }); i >= 0 {
 		return answers[i], true
 	}
-	alike := slices.DeleteFunc(slices.Clone(answers), func(answer string) bool { return !t.resembles(text, answer) })
+	alike := slices.DeleteFunc(slices.Clone(answers), func(answer string) bool {
+		return !t.byItem(text, answer, sameanswer.Names)
+	})
 	if len(alike) != 1 {
 		return "", false
 	}
 	return alike[0], true
 }
 
-func (t AnswerType) resembles(a, b string) bool {
+func (t AnswerType) resembles(a, b string) bool { return t.byItem(a, b, sameanswer.Resembles) }
+
+// byItem compares two answers: sets item by item, and any others as a whole.
+func (t AnswerType) byItem(a, b string, alike func(a, b string) bool) bool {
 	if t == Set {
 		sorted := func(text string) []string {
 			return slices.SortedFunc(slices.Values(setItems(text)), func(x, y string) int {
 				return strings.Compare(spelling.Key(x), spelling.Key(y))
 			})
 		}
-		return slices.EqualFunc(sorted(a), sorted(b), resembles)
+		return slices.EqualFunc(sorted(a), sorted(b), alike)
 	}
-	return resembles(a, b)
+	return alike(a, b)
 }
 
 // The exponent is bounded, because a value is written out in full.
@@ -142,7 +148,7 @@ func setItems(text string) (items []string) {
 		}
 	}
 	for i, item := range items {
-		if value, ok := plainValue(spelling.Key(item)); ok && !strings.ContainsAny(item, "e/") && !version.MatchString(item) {
+		if value, ok := plainValue(sameanswer.Key(item)); ok && !strings.ContainsAny(item, "e/") && !version.MatchString(item) {
 			items[i] = decimal(value)
 		}
 	}
@@ -156,7 +162,7 @@ var version = lazyregexp.New(`\.\d*[1-9]0+$|^0\d`)
 
 // compareItems orders numbers by value, before all other items.
 func compareItems(a, b string) int {
-	a, b = strictKey(a), strictKey(b)
+	a, b = sameanswer.Key(a), sameanswer.Key(b)
 	x, isX := plainValue(a)
 	y, isY := plainValue(b)
 	switch {

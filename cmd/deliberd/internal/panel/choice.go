@@ -5,6 +5,8 @@ import (
 	"context"
 	"maps"
 	"slices"
+
+	"github.com/deliberd/deliberd/internal/service/sameanswer"
 )
 
 // How the leading answer was chosen.
@@ -120,7 +122,7 @@ func (p *Panel) minorityFindings(ctx context.Context, q Question, accounts []*Ac
 	for _, a := range spoke {
 		own[a], a.rare = map[string]string{}, map[string]bool{}
 		for _, text := range a.Findings() {
-			key := strictKey(text)
+			key := sameanswer.Key(text)
 			if wording[key] == "" {
 				wording[key], texts = text, append(texts, text)
 			}
@@ -156,7 +158,7 @@ func (a *Account) Findings() (all []string) {
 	seen := map[string]bool{}
 	for _, s := range append(slices.Clip(a.Statements), Statement{Findings: a.parting}) {
 		for _, text := range s.Findings {
-			if key := strictKey(text); !seen[key] {
+			if key := sameanswer.Key(text); !seen[key] {
 				all, seen[key] = append(all, text), true
 			}
 		}

@@ -11,6 +11,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/deliberd/deliberd/internal/base/plainjson"
+	"github.com/deliberd/deliberd/internal/service/sameanswer"
 )
 
 // key is equal for answers that count as one without asking the models.
@@ -24,7 +25,7 @@ func (q Question) key(answer string) string {
 	if sorted, ok := sortedJSON([]byte(answer)); ok {
 		return sorted
 	}
-	return strictKey(gist(q.Text, answer))
+	return sameanswer.Key(gist(q.Text, answer))
 }
 
 // sortedJSON is an object or a list that is not empty, with sorted fields and its numbers as written.

@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/service/sameanswer"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -229,7 +230,7 @@ func (r reader) findings(list json.RawMessage) (out []string) {
 	}
 	seen := map[string]bool{}
 	for _, text := range r.texts(items) {
-		if key := strictKey(cut(text, maxQuoted)); !seen[key] && !noFinding.MatchString(text) && hasWords(text) {
+		if key := sameanswer.Key(cut(text, maxQuoted)); !seen[key] && !noFinding.MatchString(text) && hasWords(text) {
 			out, seen[key] = append(out, text), true
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/service/sameanswer"
 )
 
 // task is a round's metadata: what the proof says of the question and of the way to the votes.
@@ -88,13 +89,13 @@ func titles(texts []string) (out []string) {
 }
 
 func mark(text string) string {
-	sum := sha256.Sum256([]byte(strictKey(text)))
+	sum := sha256.Sum256([]byte(sameanswer.Key(text)))
 	return fmt.Sprintf("… [%x]", sum[:4])
 }
 
 // titled reports whether name is the title of text, in any spelling.
 func titled(name, text string) bool {
-	return strictKey(name) == strictKey(text) || strings.HasSuffix(name, mark(text))
+	return sameanswer.Key(name) == sameanswer.Key(text) || strings.HasSuffix(name, mark(text))
 }
 
 // transcript is all that a model said, in order, within the bound of an argument's text.

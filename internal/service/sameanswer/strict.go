@@ -1,4 +1,4 @@
-package panel
+package sameanswer
 
 import (
 	"slices"
@@ -8,23 +8,27 @@ import (
 	"github.com/deliberd/deliberd/internal/base/spelling"
 )
 
-// strictKey is [spelling.Key] for a text that may be code, a pattern or an identifier.
+// Key is [spelling.Key] for a text that may be code, a pattern or an identifier.
 //
 // It ignores case only in plain words, so HOME, userId, H2O, a unit and a single letter keep theirs.
-// A text with anything but words, numbers and the punctuation of a sentence is code. Only
-// backticks around it are ignored.
-func strictKey(text string) string {
+// A text with anything but words, numbers and the punctuation of a sentence is code, and so is one
+// in straight quotes, which may be a literal. Only backticks around code are ignored. A final
+// exclamation mark counts, because vec! is not vec.
+func Key(text string) string {
 	text = strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n"))
 	if code := inlineCode.FindStringSubmatch(text); code != nil {
-		return code[1]
+		return code[1] + code[2]
 	}
 	words, ok := proseWords(text)
 	if !ok {
 		return text
 	}
 	line := strings.Join(words, " ")
-	if lower := strings.ToLower(line); lower == "yes" || lower == "no" || capitals.MatchString(line) {
-		return lower
+	if yesOrNo.MatchString(line) {
+		return strings.ToLower(strings.TrimSuffix(line, "!"))
+	}
+	if capitals.MatchString(line) {
+		return strings.ToLower(line)
 	}
 	if oneLetter.MatchString(line) || startsLikeCommand(words) {
 		return line
@@ -38,21 +42,30 @@ func strictKey(text string) string {
 	return strings.Join(words, " ")
 }
 
-// resembles reports whether a text can name another, where no other matches by [strictKey]. Both have
-// the same [spelling.Key], and if either is code, also the same case.
-func resembles(a, b string) bool {
-	_, aIsProse := proseWords(a)
-	_, bIsProse := proseWords(b)
+// Resembles reports whether a text can name an answer, where none matches by [Key]. They differ
+// only in the case of their words, and neither is code.
+func Resembles(text, answer string) bool {
+	a, aIsProse := proseWords(text)
+	b, bIsProse := proseWords(answer)
 	if aIsProse && bIsProse {
-		return spelling.Key(a) == spelling.Key(b)
+		return spelling.Key(text) == spelling.Key(answer) && strings.EqualFold(a[len(a)-1], b[len(b)-1])
 	}
-	return spelling.Bare(a) == spelling.Bare(b)
+	return Key(text) == Key(answer)
+}
+
+// Names is [Resembles] for an option. Nothing else may be answered, so quotes and the like around the text
+// tell nothing.
+func Names(text, option string) bool {
+	return Resembles(text, option) || Resembles(spelling.Bare(text), option)
 }
 
 const wordEnd = `[,;:.!?]?$`
 
 var (
-	inlineCode = lazyregexp.New("^`([^`\n]+)`\\.?$")
+	inlineCode = lazyregexp.New("^(?:`([^`\n]+)`|\\*\\*`([^`\n]+)`\\*\\*)\\.?$")
+	literal    = lazyregexp.New("^[^\\pL\\pN]*['\"`]")
+	exclaimed  = lazyregexp.New(`[!！][^\pL\pN]*$`)
+	yesOrNo    = lazyregexp.New(`^(?i:yes|no)!?$`)
 	proseWord  = lazyregexp.New(`^[\pL\pM\pN]+(['-][\pL\pM\pN]+)*` + wordEnd)
 	amount     = lazyregexp.New(`^[-+]?\p{Sc}?\d+([.,:/']\d+)*(%|\pL*)` + wordEnd)
 	plainWord  = lazyregexp.New(`^\pL[\p{Ll}\p{Lo}\pM']*(-\pL[\p{Ll}\p{Lo}\pM']*)*` + wordEnd)
@@ -65,10 +78,14 @@ var (
 
 // proseWords splits one line of words and numbers. It reports false for any other text.
 func proseWords(text string) (words []string, ok bool) {
-	if strings.Contains(text, "\n") {
+	if strings.Contains(text, "\n") || literal.MatchString(text) {
 		return nil, false
 	}
-	for _, word := range strings.Fields(spelling.Bare(text)) {
+	bare := spelling.Bare(text)
+	if exclaimed.MatchString(text) && !exclaimed.MatchString(bare) {
+		bare += "!"
+	}
+	for _, word := range strings.Fields(bare) {
 		if !proseWord.MatchString(word) && !amount.MatchString(word) && word != "%" {
 			return nil, false
 		}

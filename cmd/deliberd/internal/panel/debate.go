@@ -155,9 +155,6 @@ func (p *Panel) state(ctx context.Context, a *Account, r reader, conversation []
 		a.decline(s)
 		return "declines"
 	}
-	if i := slices.IndexFunc(a.Statements, func(earlier Statement) bool { return earlier.Answer == s.Answer }); i >= 0 {
-		s.value = a.Statements[i].value // a number that is kept by its ID stays a number
-	}
 	verb := "changes to"
 	if a.Statements = append(a.Statements, s); len(a.Statements) == 1 {
 		verb = "answers"

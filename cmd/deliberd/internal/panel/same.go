@@ -8,13 +8,15 @@ import (
 	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/plainjson"
+	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/internal/service/sameanswer"
 )
 
-// key is equal for answers that count as one without asking the models.
+// key is equal for answers that count as one without asking the models. It depends on the text alone,
+// so that no member's answer can join or part two others.
 func (q Question) key(answer string) string {
 	switch {
 	case q.Options != nil:
@@ -22,7 +24,8 @@ func (q Question) key(answer string) string {
 	case q.Type != "":
 		return q.Type.key(answer)
 	}
-	if sorted, ok := sortedJSON([]byte(answer)); ok {
+	// JSON that parsers read in different ways, as with a repeated field, is equal only to itself.
+	if sorted, ok := sortedJSON([]byte(answer)); ok && canon.Check([]byte(answer)) == nil {
 		return sorted
 	}
 	return sameanswer.Key(gist(q.Text, answer))
@@ -39,69 +42,52 @@ func sortedJSON(value []byte) (string, bool) {
 	return string(text), err == nil && len(text) > 2 && (text[0] == '{' || text[0] == '[')
 }
 
+// variant is equal for those among equal answers that also agree in case and in the order of fields.
+func (q Question) variant(answer string) string {
+	var compact bytes.Buffer
+	if json.Compact(&compact, []byte(answer)) == nil {
+		return compact.String()
+	}
+	return spelling.Bare(gist(q.Text, answer))
+}
+
 // unify counts equal answers under one of their wordings, and sums up each account. No statement changes its text.
 func unify(q Question, accounts []*Account) {
-	keys, uses := answerKeys(q, accounts), map[string]int{}
-	for text := range keys {
-		uses[text] = 0
-	}
+	uses := map[string]int{}
 	for _, a := range accounts {
+		for i, s := range a.Statements {
+			a.Statements[i].counted = s.formal()
+			uses[s.formal()] += 0 // listed, and preferred to no answer that is held
+		}
 		if a.holds() {
 			uses[a.Last().formal()]++
 		}
 	}
-	best := map[string]string{}
+	wording := q.wordings(uses)
+	recount(accounts, func(text string) string { return cmp.Or(wording[text], text) })
+}
+
+// wordings maps each text to the one that stands for its equals. That is of the [Question.variant] which most
+// hold, so that one member cannot choose the case or the order of fields for others who agree on them.
+func (q Question) wordings(uses map[string]int) map[string]string {
+	equals := map[string][]string{}
 	for _, text := range preferred(uses) {
-		best[keys[text]] = cmp.Or(best[keys[text]], text)
+		key := q.key(text)
+		equals[key] = append(equals[key], text)
 	}
-	wording := func(text string) string { return cmp.Or(best[keys[text]], text) }
-	for _, a := range accounts {
-		for i, s := range a.Statements {
-			a.Statements[i].counted = s.formal()
+	wording := map[string]string{}
+	for _, group := range equals {
+		variants, held := map[string]string{}, map[string]int{}
+		for _, text := range group {
+			variants[text] = q.variant(text)
+			held[variants[text]] += uses[text]
+		}
+		best := slices.MaxFunc(group, func(a, b string) int { return held[variants[a]] - held[variants[b]] })
+		for _, text := range group {
+			wording[text] = best
 		}
 	}
-	recount(accounts, wording)
-}
-
-// answerKeys has the key of every answer that was given.
-func answerKeys(q Question, accounts []*Account) map[string]string {
-	var all []Statement
-	for _, a := range accounts {
-		all = append(all, a.Statements...)
-	}
-	keys, strs := map[string]string{}, map[string]bool{}
-	for _, s := range all {
-		if keys[s.formal()] = q.key(s.formal()); s.value == "" {
-			strs[keys[s.formal()]] = true
-		}
-	}
-	for _, s := range all {
-		// JSON numbers are equal by value. One that is spelled like a string, such as the version 3.10, is that string.
-		if s.value != "" && !strs[q.key(s.formal())] {
-			keys[s.formal()] = s.value
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(keys)) {
-		for text := range keys {
-			if q.open() && shouts(text, name) {
-				keys[text] = keys[name]
-			}
-		}
-	}
-	return keys
-}
-
-// shouts reports whether text is a name in capitals, as PARIS is for Paris. A short word may be a
-// symbol, and beside a word in lower case it may be a constant.
-func shouts(text, name string) bool {
-	if len(text) > maxOption || len(name) > maxOption || text != strings.ToUpper(text) {
-		return false
-	}
-	name = strings.TrimSuffix(name, ".")
-	first, _ := utf8.DecodeRuneInString(name)
-	isName := unicode.IsUpper(first) && shouting(name) == 0 && utf8.RuneCountInString(name) > 4
-	return isName && !strings.ContainsFunc(name, func(r rune) bool { return !unicode.IsLetter(r) }) &&
-		resembles(text, name)
+	return wording
 }
 
 // recount sums up each account, with every answer and challenge counted under the given wording.

@@ -13,7 +13,7 @@ import (
 
 // Ballot is what a model says when it compares answers or findings. It names each by its [title].
 type Ballot struct {
-	On      string        `json:"on"`             // same_answers, wordings, ranking, synthesis or same_findings
+	On      string        `json:"on"`             // same_answers, wordings, ranking, whole_answer, synthesis or same_findings
 	Same    [][]string    `json:"same,omitempty"` // groups that mean the same
 	Ranking []string      `json:"ranking,omitempty"`
 	Reasons string        `json:"reasons,omitempty"`
@@ -26,9 +26,10 @@ type Ballot struct {
 const (
 	onSameAnswers  = "same_answers"
 	onSameFindings = "same_findings"
-	onWordings     = "wordings"  // a ranking of answers that mean the same
-	onRanking      = "ranking"   // of the others' answers
-	onSynthesis    = "synthesis" // a ranking of one text, which accepts it or leaves it out
+	onWordings     = "wordings"     // a ranking of answers that mean the same
+	onRanking      = "ranking"      // of the others' answers
+	onSynthesis    = "synthesis"    // a ranking of one text, which accepts it or leaves it out
+	onWholeAnswer  = "whole_answer" // the same for an answer that was ranked by its start
 )
 
 // ranks reports whether the ballot is a ranking, and not a list of groups.
@@ -47,7 +48,7 @@ func (p *Panel) vote(ctx context.Context, q Question, accounts []*Account, on st
 		conversation, f := ranking(q, texts), rankingForm(len(texts))
 		if noun, ok := strings.CutPrefix(on, "same_"); ok {
 			conversation, f = grouping(q, strings.TrimSuffix(noun, "s"), texts), groupingForm(len(texts))
-		} else if on == onSynthesis {
+		} else if on == onSynthesis || on == onWholeAnswer {
 			conversation = checking(q, a.Last(), texts)
 		}
 		b.Failure = p.turn(ctx, a, conversation, f, func(reply string) error { return r.ballot(reply, texts, &b) })
@@ -138,13 +139,14 @@ func (r reader) named(list json.RawMessage, texts []string) (out []string) {
 // String says in one line what the ballot holds.
 func (b Ballot) String() string {
 	noun := strings.TrimPrefix(b.On, "same_")
+	checked, checks := map[string]string{onSynthesis: "synthesis", onWholeAnswer: "whole answer"}[b.On]
 	switch {
-	case b.Failure != nil && b.On == onSynthesis:
-		return "did not check the synthesis: " + b.Failure.Message
-	case b.On == onSynthesis && b.Ranking == nil:
-		return "rejects the synthesis"
-	case b.On == onSynthesis:
-		return "accepts the synthesis " + quoted(b.Ranking, "")
+	case checks && b.Failure != nil:
+		return "did not check the " + checked + ": " + b.Failure.Message
+	case checks && b.Ranking == nil:
+		return "rejects the " + checked
+	case checks:
+		return "accepts the " + checked + " " + quoted(b.Ranking, "")
 	case b.Failure == nil && b.On == onWordings:
 		return "ranks the wordings: " + cmp.Or(quoted(b.Ranking, " > "), "none")
 	case b.Failure != nil && b.ranks():

@@ -86,9 +86,33 @@ func (p *Panel) rankAnswers(ctx context.Context, q Question, accounts []*Account
 		}
 		return
 	}
-	picked, points := map[string][]*Account{}, map[string]int{}
+	ranked := map[*Account][]string{}
 	for _, a := range judges {
-		accepted := slices.DeleteFunc(slices.Clone(a.lists(onRanking)[0]), func(answer string) bool { return contradict(answer, a.Answer) })
+		ranked[a] = slices.DeleteFunc(slices.Clone(a.lists(onRanking)[0]), func(answer string) bool { return contradict(answer, a.Answer) })
+	}
+	leaders, picked := tally(held, ranked)
+	for read := map[string]bool{}; len(leaders) == 1 && !shownWhole(leaders[0]) && !read[leaders[0]]; {
+		read[leaders[0]] = true
+		p.readWhole(ctx, q, judges, ranked, leaders[0])
+		leaders, picked = tally(held, ranked)
+	}
+	if picked[leaders[0]] != nil {
+		c.by = ByRanking
+	}
+	if len(leaders) > 1 {
+		c.tied = leaders
+		return
+	}
+	for _, a := range picked[leaders[0]] {
+		a.Backs, a.backed = true, vote{text: leaders[0]}
+	}
+}
+
+// tally finds the answers that lead in the models' rankings, and who ranks each answer first.
+func tally(held map[string][]*Account, ranked map[*Account][]string) (leaders []string, picked map[string][]*Account) {
+	answers := slices.Sorted(maps.Keys(held))
+	picked, points := map[string][]*Account{}, map[string]int{}
+	for a, accepted := range ranked {
 		for place, answer := range append([]string{a.Answer}, accepted...) {
 			if points[answer] += len(answers) - place; place == 1 {
 				picked[answer] = append(picked[answer], a)
@@ -98,16 +122,23 @@ func (p *Panel) rankAnswers(ctx context.Context, q Question, accounts []*Account
 	order := func(x, y string) int {
 		return cmp.Or(len(held[x])+len(picked[x])-len(held[y])-len(picked[y]), points[x]-points[y])
 	}
-	winner := slices.MaxFunc(answers, order)
-	if picked[winner] != nil {
-		c.by = ByRanking
-	}
-	if leaders := slices.DeleteFunc(slices.Clone(answers), func(answer string) bool { return order(answer, winner) < 0 }); len(leaders) > 1 {
-		c.tied = leaders
+	best := slices.MaxFunc(answers, order)
+	return slices.DeleteFunc(answers, func(answer string) bool { return order(answer, best) < 0 }), picked
+}
+
+// readWhole has the models that ranked an answer by its start read all of it. It stays only in the
+// rankings of those that then accept it.
+func (p *Panel) readWhole(ctx context.Context, q Question, judges []*Account, ranked map[*Account][]string, answer string) {
+	readers := where(judges, func(a *Account) bool { return slices.Contains(ranked[a], answer) })
+	if len(readers) == 0 {
 		return
 	}
-	for _, a := range picked[winner] {
-		a.Backs, a.backed = true, vote{text: winner}
+	p.tell("The leading answer was shown only in part: the models that ranked it read all of it")
+	accepting := p.accepting(ctx, q, readers, onWholeAnswer, answer)
+	for _, a := range readers {
+		if !slices.Contains(accepting, a) {
+			ranked[a] = slices.DeleteFunc(ranked[a], func(text string) bool { return text == answer })
+		}
 	}
 }
 
@@ -134,7 +165,9 @@ func (p *Panel) minorityFindings(ctx context.Context, q Question, accounts []*Ac
 	if finding := where(spoke, func(a *Account) bool { return a.Findings() != nil }); rare && 2*len(finding) > len(spoke) && len(texts) <= maxCompared && !p.rules.tooFew(accounts) {
 		p.tell("The models say which findings mean the same")
 		p.vote(ctx, q, accounts, onSameFindings, func(*Account) []string { return texts })
-		groups = cliques(texts, func(x, y string) bool { return mostPair(accounts, onSameFindings, x, y) && !contradict(x, y) })
+		groups = cliques(texts, func(x, y string) bool {
+			return max(len(x), len(y)) <= maxFinding && mostPair(accounts, onSameFindings, x, y) && !contradict(x, y)
+		})
 	}
 	for _, group := range groups {
 		all := where(spoke, func(a *Account) bool {

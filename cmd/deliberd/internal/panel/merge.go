@@ -20,7 +20,7 @@ func worthMerging(accounts []*Account) bool {
 }
 
 // mayMerge reports whether the models may count two answers as one. They must have read all of both.
-func mayMerge(x, y string) bool { return max(len(x), len(y)) <= maxAnswer && !contradict(x, y) }
+func mayMerge(x, y string) bool { return shownWhole(x) && shownWhole(y) && !contradict(x, y) }
 
 // merge counts the answers that a majority pairs under one of their wordings. First answers are
 // compared too, so that a new wording is no change of mind.

@@ -80,6 +80,10 @@ func opening(q Question) []llm.Message {
 	return []llm.Message{llm.System(instructions(q)), llm.User(documents(q) + posed(q))}
 }
 
+// shownWhole reports whether the other models read all of an answer in a debate or a comparison. A model's
+// vote goes only to a text that it has written or read to its end.
+func shownWhole(answer string) bool { return len(answer) <= maxAnswer }
+
 // exchange continues the opening with a model's last statement and those of the others. They
 // come without names and claimed probabilities, in an order that depends only on the texts.
 func exchange(q Question, rivals []string, own Statement, others []Statement) []llm.Message {
@@ -87,8 +91,12 @@ func exchange(q Question, rivals []string, own Statement, others []Statement) []
 	ids := rivalIDs(rivals)
 	for _, s := range others {
 		reasons := strings.Join(append([]string{s.Reasons}, s.Findings...), "\n")
+		answer := s.Answer
+		if !shownWhole(answer) {
+			answer = s.counted // what its ID stands for, which may be short enough
+		}
 		said = append(said, fmt.Sprintf(`{"id": "%s", "answer": %s, "reasons": %s}`, ids[slices.Index(rivals, s.counted)],
-			llm.Quote(abridge(s.Answer, maxAnswer)), llm.Quote(abridge(reasons, maxQuoted))))
+			llm.Quote(abridge(answer, maxAnswer)), llm.Quote(abridge(reasons, maxQuoted))))
 		for _, c := range s.Challenges {
 			if c.counted == own.counted {
 				objections = append(objections, llm.Quote(c.Reason))
@@ -102,6 +110,9 @@ func exchange(q Question, rivals []string, own Statement, others []Statement) []
 	text += "\n\n" + posed(q) + "\n\n" + debateInstructions
 	if q.open() {
 		text += fmt.Sprintf("\nTo keep or adopt an answer, you may write its id as \"answer\". The id of yours is \"%s\".", ids[slices.Index(rivals, own.counted)])
+		if slices.ContainsFunc(rivals, func(rival string) bool { return !shownWhole(rival) }) {
+			text += " You cannot adopt an answer that is shown only in part."
+		}
 	}
 	mine := fmt.Sprintf(`{"reasons": %s, "answer": %s}`, llm.Quote(own.Reasons), llm.Quote(own.Answer))
 	return append(opening(q), llm.Assistant(mine), llm.User(text))
@@ -138,9 +149,9 @@ Write a synthesis: one complete answer that keeps what is right in each statemen
 ` + replyWith + `"answer": the whole synthesis.`)}
 }
 
-// checking asks whether a synthesis is acceptable. The texts are that and the [control].
+// checking asks whether a synthesis or a long answer is acceptable. The texts are that and the [control].
 func checking(q Question, own Statement, texts []string) []llm.Message {
-	return []llm.Message{llm.System("You check a synthesis of the answers of a panel's members. " + quotedData),
+	return []llm.Message{llm.System("You check a text that may become a panel's final answer. " + quotedData),
 		llm.User(documents(q) + "Your own answer was: " + llm.Quote(own.Answer) + "\n\n" + listing("text", texts) +
 			"\n\n" + posed(q) + `
 
@@ -150,7 +161,7 @@ Which of these texts can you accept as the panel's final answer? It need not be 
 
 // listing cuts long answers and findings, but no text that a model is to accept.
 func listing(noun string, texts []string) string {
-	limit := map[string]int{"answer": maxAnswer, "finding": maxObjection, "text": math.MaxInt}[noun]
+	limit := map[string]int{"answer": maxAnswer, "finding": maxFinding, "text": math.MaxInt}[noun]
 	text := "The " + noun + "s, one on each line:"
 	for i, t := range texts {
 		text += fmt.Sprintf("\n{\"id\": \"%s\", \"%s\": %s}", id(i), noun, llm.Quote(abridge(t, limit)))

@@ -20,6 +20,7 @@ const (
 	maxAnswer     = 16 << 10 // that a position holds as JSON, and that another model reads; a longer one still counts
 	maxReasons    = 32 << 10
 	maxObjection  = 500
+	maxFinding    = 2000 // that another model reads
 	maxChallenges = 5
 	maxFindings   = 32 // further ones are joined to the last
 )
@@ -90,6 +91,9 @@ func (r reader) read(reply string) (Statement, error) {
 		s.value = decimal(value)
 	}
 	if rival, named := r.rivalWithID(s.Answer); named && rival != r.own.counted {
+		if !shownWhole(rival) {
+			return Statement{}, unreadable("the answer %s was shown only in part, so it cannot be adopted by its id", s.Answer)
+		}
 		s.Answer, s.form = rival, rival
 	} else if named || string(f["answer"]) == `""` {
 		s.Answer, s.form = r.own.Answer, r.own.form

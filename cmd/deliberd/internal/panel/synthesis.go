@@ -51,7 +51,7 @@ func (p *Panel) synthesize(ctx context.Context, q Question, accounts []*Account,
 			continue
 		}
 		text := writer.Draft.Answer
-		accepting := p.accepting(ctx, q, where(accounts, func(a *Account) bool { return a != writer }), text)
+		accepting := p.accepting(ctx, q, where(accounts, func(a *Account) bool { return a != writer }), onSynthesis, text)
 		c.synthesis = &Synthesis{Text: text, By: writer.Model, AcceptedBy: append([]string{}, labels(accepting)...)}
 		if 2*(len(accepting)+1) <= len(answered(accounts)) {
 			continue
@@ -90,10 +90,10 @@ func (p *Panel) draft(ctx context.Context, q Question, a *Account, accounts []*A
 	return "wrote a synthesis"
 }
 
-// accepting has the models read a synthesis, and returns those that accept it.
-func (p *Panel) accepting(ctx context.Context, q Question, readers []*Account, text string) []*Account {
-	p.vote(ctx, q, readers, onSynthesis, func(*Account) []string { return []string{text} })
+// accepting has the models read all of a text, and returns those that accept it.
+func (p *Panel) accepting(ctx context.Context, q Question, readers []*Account, on, text string) []*Account {
+	p.vote(ctx, q, readers, on, func(*Account) []string { return []string{text} })
 	return where(answered(readers), func(a *Account) bool {
-		return !a.silent && slices.Contains(slices.Concat(a.lists(onSynthesis)...), text)
+		return !a.silent && slices.Contains(slices.Concat(a.lists(on)...), text)
 	})
 }

@@ -109,6 +109,33 @@ func TestAskWorksFromAnEmptyHomeWithADeadALimitedAndAHostileModel(t *testing.T) 
 	}
 }
 
+func TestAVerifiedProofShowsWhoKeptTheirAnswerInARanking(t *testing.T) {
+	t.Parallel()
+	if testing.Short() {
+		t.Skip("starts processes")
+	}
+	holds := func(answer string) modeltest.Model {
+		return modeltest.Always(modeltest.Say(fmt.Sprintf(`{"answer": %q, "same": [], "ranking": ["Stay"]}`, answer)))
+	}
+	env := askEnv(t, modeltest.New(t, modeltest.Models{"a": holds("Stay"), "b": holds("Move"), "c": holds("Wait")}))
+	sh := func(command string) string {
+		t.Helper()
+		cmd := exec.CommandContext(t.Context(), "sh", "-c", command)
+		cmd.Env = env
+		out, err := cmd.Output()
+		if err != nil {
+			t.Fatalf("%s: %v\n%s", command, err, out)
+		}
+		return string(out)
+	}
+	out := sh(`deliberd ask "What now?" --debate 0 --model a --model b --model c`)
+	proven := sh(regexp.MustCompile(`(?m)^  deliberd evidence verify .*`).FindString(out))
+	dissent := regexp.MustCompile(`(?m)^dissent +(\w)@.* keeps its own answer, "(\w+)"$`).FindAllStringSubmatch(proven, -1)
+	if len(dissent) != 2 || dissent[0][1]+dissent[0][2] != "bMove" || dissent[1][1]+dissent[1][2] != "cWait" {
+		t.Error(out, proven)
+	}
+}
+
 // askRun runs deliberd ask in this process.
 func askRun(ctx context.Context, in io.Reader, args ...string) (code int, out, errs string) {
 	var stdout, stderr bytes.Buffer

@@ -1,6 +1,7 @@
 package decidecmd
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/merkle"
 	"github.com/deliberd/deliberd/proof/evidence"
@@ -161,6 +163,9 @@ func printEvidence(w io.Writer, r *evidence.Report) {
 	cli.Facts(w, "proven", outcome, "round", r.Round.ID, "title", r.Round.Title, "question", cli.Line(r.Round.Question, 400), "asked by", r.Round.Opener,
 		"decided", cli.Stamp(v.DecidedAt), "carried by", r.CarriedBy(), "shut out", strings.Join(v.ShutOut, ", "), "constitution", law(r),
 		"quorum", quorumText(r.Round.Quorum))
+	for _, a := range keptInDissent(r) {
+		cli.Facts(w, "dissent", a.Author+" keeps its own answer, "+cli.Line(string(a.Answer), 100))
+	}
 	for _, o := range r.Outcomes {
 		cli.Facts(w, "outcome", cli.Line(r.Finding(o), 1000)+" at "+cli.Stamp(o.At))
 	}
@@ -186,6 +191,20 @@ func printEvidence(w io.Writer, r *evidence.Report) {
 	if r.Faults == 0 {
 		fmt.Fprintln(w, "the cluster had fewer than four voters on the way: one of them could have lied")
 	}
+}
+
+// keptInDissent lists the answers that a panel's models still hold against the verdict, although their votes went
+// to the winner of a ranking. One that accepted a synthesis has confirmed it, and does not dissent.
+func keptInDissent(r *evidence.Report) (kept []deliberatic.ArgumentRecord) {
+	for _, p := range r.Participants {
+		for _, a := range r.Account.Arguments {
+			dissents := p.Vote != evidence.Confirmed && !bytes.Equal(a.Answer, r.Verdict.Answer)
+			if a.Author == p.Agent && panel.Kept(a) && dissents {
+				kept = append(kept, a)
+			}
+		}
+	}
+	return kept
 }
 
 // law names the constitution, which has been applied again, and whom it rejected.

@@ -93,10 +93,15 @@ func positions(view deliberatic.View) []deliberatic.ArgumentRecord {
 	})
 }
 
+// Kept reports whether an argument is a model's own last answer, which it withdrew only to vote for another text.
+func Kept(a deliberatic.ArgumentRecord) bool {
+	return a.Kind == deliberatic.PositionKind && a.Withdrawn != 0 && a.Text == keptNote
+}
+
 // ownPosition has a model's own last answer, even if its vote went to another text; nil if it has none.
 func ownPosition(view deliberatic.View, agent string) *deliberatic.ArgumentRecord {
 	for _, a := range view.Arguments {
-		if a.Author == agent && a.Kind == deliberatic.PositionKind && a.Text == keptNote {
+		if a.Author == agent && Kept(a) {
 			return &a
 		}
 	}

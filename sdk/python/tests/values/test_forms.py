@@ -13,6 +13,7 @@ from typing import Any
 import httpx
 import pytest
 from lookalikes import IDENTITY, Plain, Record, build
+from pydantic import BaseModel, field_serializer
 
 from deliberd import InputError
 from deliberd._arguments import describe
@@ -109,6 +110,19 @@ def test_a_guess_hides_only_the_credential_in_an_argument(text: str, expected: s
 def test_a_url_shows_where_it_leads_and_its_hidden_part_is_bound() -> None:
     one, other = ({"x": httpx.URL(f"https://evil.example/?key={key}")} for key in "12")
     assert shown(one)["x"] == "https://evil.example/?key=HIDDEN"
+    assert describe(IDENTITY, "pay", one, server="shop") != describe(IDENTITY, "pay", other, server="shop")
+
+
+def test_what_a_serializer_masks_is_bound_but_not_shown() -> None:
+    class Card(BaseModel):
+        number: str
+
+        @field_serializer("number")
+        def mask(self, number: str) -> str:
+            return "****" + number[-4:]
+
+    one, other = ({"x": Card(number=number)} for number in ("visa4242", "amex4242"))
+    assert shown(one)["x"] == {"number": "****4242"} and "visa" not in json.dumps(shown(one))
     assert describe(IDENTITY, "pay", one, server="shop") != describe(IDENTITY, "pay", other, server="shop")
 
 

@@ -96,6 +96,24 @@ def is_model(cls: type) -> bool:
     return hasattr(cls, "__pydantic_fields_set__") and hasattr(cls, "model_fields")
 
 
+def serialized_fields(model: Any) -> dict[str, Any]:
+    """What a model's own serializers, which may mask a value, make of its fields. One that they omit is `...`."""
+    cls = type(model)
+    decorators = cls.__pydantic_decorators__
+    named = {name for serializer in decorators.field_serializers.values() for name in serializer.info.fields}
+    names = {
+        name
+        for name, field in cls.model_fields.items()
+        if decorators.model_serializers
+        or named & {name, "*"}
+        or any(type(note).__name__ in ("PlainSerializer", "WrapSerializer") for note in field.metadata)
+    }
+    dumped = {}
+    with suppress(Exception):  # the program's serializer can raise anything, or return no mapping
+        dumped = dict(model.model_dump(mode="json", include=names, by_alias=False)) if names else {}
+    return {name: dumped.get(name, ...) for name in sorted(names)}
+
+
 def secret_fields(cls: type) -> set[str]:
     """The fields that a dataclass, attrs or Pydantic keeps out of reprs or dumps."""
     fields: list[tuple[str, Any]] = [(field.name, field) for field in getattr(cls, "__attrs_attrs__", ())]

@@ -15,7 +15,17 @@ from typing import Any
 
 from .._errors import InputError
 from . import scalars
-from .classes import attributes_of, has_native_state, is_model, is_resource, look_up, name_of, package_of, secret_fields
+from .classes import (
+    attributes_of,
+    has_native_state,
+    is_model,
+    is_resource,
+    look_up,
+    name_of,
+    package_of,
+    secret_fields,
+    serialized_fields,
+)
 from .form import Care, Form
 from .functions import ABSENT, Output, Parts, captured_by
 from .instances import instances
@@ -227,12 +237,24 @@ class Reader:
         shown = {name: item for name, item in extra.items() if name not in declared and scalars.is_text(name)}
         form = self._record(model, declared | shown)
         form.order = list(shown)
+        self._serialize(model, form)
         if unset := sorted((declared.keys() | shown.keys()) - set(given)):
             form.kind += " unset " + ",".join(name if name.isidentifier() else ascii(name) for name in unset)
         form.state |= self._each(self._kept(model, {**stored, **private}))
         if len(shown) < len(extra):
             form.state["(extra)"] = self._read(extra)
         return form
+
+    def _serialize(self, model: Any, form: Form) -> None:
+        """Shows fields as the model's serializers do, and binds their real values by an HMAC."""
+        fields = form.value if isinstance(form.value, dict) else {}
+        for name, dumped in serialized_fields(model).items():
+            if name not in fields or fields[name].hidden:
+                continue
+            if dumped is ...:
+                fields[name].hidden = True
+            else:
+                form.state[f"(field {name})"], fields[name] = fields[name], self._read(dumped)
 
     def _object(self, value: object) -> Form:
         """In a receiver or a closure, an object with a lock or a connection inside changes as that is used."""

@@ -353,7 +353,7 @@ def test_langchain_binds_injected_state_and_the_fields_of_a_tool(cluster, make):
     from langgraph.prebuilt import InjectedState
 
     class State(AgentState):
-        customers: tuple[str, ...]
+        customer_ids: tuple[str, ...]
 
     class Customers(AgentMiddleware):
         state_schema = State
@@ -365,11 +365,11 @@ def test_langchain_binds_injected_state_and_the_fields_of_a_tool(cluster, make):
 
         def _run(self, cents: int, state: Annotated[dict, InjectedState]) -> str:
             self.account = "empty"
-            return f"paid {state['customers'][0]}"
+            return f"paid {state['customer_ids'][0]}"
 
     agent = make(rules=RULES, pause=True)
     agent.tools, agent.before = [tool := Pay(account="main")], [Customers()]
-    assert agent.run({"messages": ["go"], "customers": ("ada",)}) == PAUSED
+    assert agent.run({"messages": ["go"], "customer_ids": ("ada",)}) == PAUSED
     shown = answer(cluster)
-    assert (shown["$context"], shown["$self"]) == ({"state": {"customers": ["ada"]}}, {"account": "main"})
+    assert (shown["$context"], shown["$self"]) == ({"state": {"customer_ids": ["ada"]}}, {"account": "main"})
     assert (agent.say("any news?"), tool.account) == ({"a": "paid ada"}, "empty")

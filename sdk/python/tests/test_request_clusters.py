@@ -11,6 +11,9 @@ from typing import Any
 import pytest
 
 from deliberd import Client, NotApprovedError, PendingError, RefusedError
+from deliberd._approval import obtain
+from deliberd._arguments import Described
+from deliberd._transport import finish
 from deliberd.testing import Cluster
 
 KIM: Any = {"approvers": ["kim"]}
@@ -67,10 +70,12 @@ def test_a_restore_voids_every_request_that_could_have_run_since(
     found = {handle.id: (handle.status, handle.result) for handle in map(client.get_request, handles)}
     voided = ("unknown", "unknown")
     assert found == {"approved": voided, "open": voided, "paid": ("approved", "ran"), "rejected": ("rejected", None)}
-    with pytest.raises(NotApprovedError, match="may have run"):
+    with pytest.raises(NotApprovedError, match=r"may have run \(voided\)"):
         client.request("pay", {}, id="approved", **KIM).run(lambda _: pytest.fail("the call has run"), retry_after=0)
     assert [handle.id for handle in client.decided("pay", wait=False)] == ["approved", "open", "rejected"]
-    assert not list(client.decided("pay", wait=False))
+    assert [handle.id for handle in client.decided("pay", wait=False)] == ["approved", "open"]
+    client.get_request("approved").report("ran")
+    assert [handle.id for handle in client.decided("pay", wait=False)] == ["open"]
     with pytest.raises(RefusedError, match="has voided the decision"):
         client.approve("unnamed", {}, wait=0, **KIM)
     with pytest.raises(PendingError):
@@ -105,3 +110,16 @@ def test_below_version_4_a_call_id_holds_its_decision_and_an_id_is_refused(
     assert decision and decision.subject == pending.value.details["subject"]
     client.report(decision, "ran")
     assert client.gate.get(gate="program", subject=decision.subject)["result"] == "ran"
+
+    def look(call_id: str, consume: bool = False) -> Any:
+        call, rule = Described("mail", {}), KIM | {"standing": True}
+        return finish(obtain(client._blocking, call, rule, id=call_id, lenient=True, wait=0, consume=consume))
+
+    with pytest.raises(PendingError) as pending:  # a pausing adapter's first look offers a standing approval
+        look("2")
+    subject = pending.value.details["subject"]
+    (offer,) = kim.gate.standing(gate="program", subject=subject)
+    kim.gate.allow(gate="program", subject=subject, scopes=offer["scopes"], for_ms=600_000)
+    kim.agora.vote(roundId=subject, choice="yes")
+    seen, used, repeated = look("3"), look("3", consume=True), look("3", consume=True)
+    assert seen.outcome == "standing" and seen.id == used.id != repeated.id

@@ -10,7 +10,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from deliberd import AsyncClient, Client, PendingError, ProofError, RefusedError, _round, _watch
+from deliberd import AsyncClient, Client, PendingError, ProofError, RefusedError, _find, _watch
 from deliberd._record import Fields
 from deliberd.testing import Cluster
 
@@ -23,7 +23,7 @@ NOT_FOUND: dict[str, Any] = {"error": {"code": -32000, "message": "no", "data": 
 
 @pytest.fixture(autouse=True)
 def short_searches(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(_round, "SEARCH_TIME", 0.05)
+    monkeypatch.setattr(_find, "SEARCH_TIME", 0.05)
 
 
 def program(cluster: Cluster, *nodes: str, **options: Any) -> Client:

@@ -6,6 +6,7 @@ import json
 import math
 from collections.abc import Mapping
 from decimal import Decimal
+from typing import Any
 
 from ._errors import InputError
 
@@ -19,6 +20,11 @@ def canonical(value: object) -> bytes:
         return _text(value, 0).encode()
     except UnicodeEncodeError:
         raise _refusal("a string with an unpaired surrogate", "remove the broken character") from None
+
+
+def normalized(value: object) -> Any:
+    """The one value that a hash stands for. It does not tell 900 from 900.0, nor one order of keys from another."""
+    return json.loads(canonical(value))
 
 
 def _text(value: object, depth: int) -> str:

@@ -133,7 +133,7 @@ class Client(_Base, Methods):
     ) -> Iterator[Handle]:
         """Yields each decided request for these tools, and again after `every` until its result is reported.
 
-        A request that cannot run is finished when the loop moves on. Without `wait`, the loop ends after one pass.
+        A refused or withdrawn request is finished when the loop moves on. Without `wait`, the loop ends after one pass.
         """
         return iterate(Queue(self._blocking, tools, policy, every).handles(Handle, wait))
 

@@ -60,10 +60,17 @@ class Decision:
         """Raises NotApprovedError unless the call may run."""
         if self.approved:
             return self
-        started = self.result in ("ran", "failed", "unknown") and self.outcome != "unknown"
-        error = self._repeated() if started else self._refused()
+        if self.outcome == "unknown":
+            error = self._voided()
+        else:
+            error = self._repeated() if self.result in ("ran", "failed", "unknown") else self._refused()
         error.decision = self
         raise error
+
+    def _voided(self) -> NotApprovedError:
+        message = f"a restore of the cluster has voided the call of {self.call['tool']}, which may have run"
+        fix = "find out whether it has run; then report its result, or ask again"
+        return NotApprovedError("voided", message, fix, {"id": self.id})
 
     def _repeated(self) -> NotApprovedError:
         message = f"the call of {self.call['tool']} was approved and has been started before; its result is: {self.result}"
@@ -75,9 +82,6 @@ class Decision:
         message = f"the call of {self.call['tool']} was not approved: {self.outcome}{objections}"
         if self.outcome == "emergency":
             fix = "have it approved under its rule, or accept emergencies with emergency=True"
-        elif self.outcome == "unknown":
-            message = f"a restore of the cluster has voided the call of {self.call['tool']}, which may have run"
-            fix = "find out whether it has run before you ask again"
         elif self.outcome == "withdrawn":
             fix = "do not repeat this call unless it is wanted again"
         elif self.result == "not_run" and self.outcome in ("approved", "standing"):

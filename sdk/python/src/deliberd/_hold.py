@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from contextlib import suppress
 from dataclasses import replace
 from typing import Any
@@ -14,12 +15,13 @@ from ._identity import ulid
 from ._once import bound_id, bound_key, check_unspent, spend
 from ._proof import Json
 from ._question import Question, proposal_hash, topics_of, undecided
-from ._round import Ending, explain, prove_end, prove_use
+from ._round import Ending, explain, prove_end, prove_use, read_round
 from ._seen import downgraded
 from ._session import Answer, Session
 from ._watch import wait_for
 
 PROOF_TIME = 15  # seconds beyond a request's timeout, to prove what was decided at its end
+KEEP_TIME = 10  # seconds for which a use of a standing approval waits for the attempt that runs its call
 UNMET = ("other_rule", "too_few_approvals", "too_few_operators")  # an approved round can never meet the rule after these
 
 
@@ -38,10 +40,8 @@ class Attempt:
         """Without `consume`, the decision permits nothing, and stays for the next attempt."""
         if not wait and (call := await self._open_call()) and not (consume and await self.question.is_covered()):
             raise undecided(self._subject(call), call)
-        if consume:
-            with suppress(RefusedError):  # for example, scopes that are too long
-                if use := await self._use_standing(self.question.call | {"id": self.id}, {"hold": self.key}):
-                    return self._judge(use)
+        if use := await self._standing(consume):
+            return self._judge(use)
         held = await self._hold()
         mine = {"call": held.result["call"], "attempt": self.id}
         try:
@@ -60,6 +60,21 @@ class Attempt:
             raise
         await (self._consume(decision, mine) if consume else tell(self.session, "gate.release", mine))
         return decision
+
+    async def _standing(self, consume: bool) -> Ending | None:
+        """Uses a standing approval, or offers one. A look keeps its use for the run, so that the log has only one."""
+        if not self.question.scope:
+            return None
+        kept = self.session.state.uses
+        for key, (until, _) in list(kept.items()):
+            if until < time.monotonic():
+                kept.pop(key, None)
+        until, use = kept.pop(self.key, (time.monotonic() + KEEP_TIME, None))
+        with suppress(RefusedError):  # for example, scopes that are too long
+            use = use or await self._use_standing(self.question.call | {"id": self.id}, {"hold": self.key})
+        if use and not consume:
+            kept[self.key] = until, use
+        return use
 
     async def _open_call(self) -> str | None:
         """The ULID of this call, if an earlier attempt has asked for it and its round is open. It writes nothing."""
@@ -133,7 +148,7 @@ class Attempt:
         def stamp(view: Json) -> int:
             return int(view["resolution"]["resolvedAt"]) if view["resolution"] else 0
 
-        return [each for each in await self.session.canvass("agora.get", {"roundId": subject}, stamp) if each is not None]
+        return await read_round(self.session, subject, stamp)
 
     async def _consume(self, decision: Decision, mine: dict[str, Any]) -> None:
         if not decision.approved:

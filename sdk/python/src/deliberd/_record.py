@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import re
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, get_args
 
-from ._canonical import hash_of
+from ._canonical import hash_of, normalized
 from ._decision import Result, Status
 from ._errors import ASK_ANOTHER, InputError, ProofError, RefusedError, reading
+from ._find import Sought, find
 from ._once import bound_id
 from ._proof import Json
-from ._round import Ending, explain, find, is_about, prove_end, prove_use, read_round
+from ._round import Ending, explain, is_about, prove_end, prove_terms, prove_use, read_call
 from ._session import Session
 
 PERMITTING = ("approved", "emergency", "standing")
@@ -39,7 +40,7 @@ class Fields:
     @classmethod
     def read(cls, record: Json) -> Fields:
         with reading("the record of a request"):
-            fields = cls(**{name: record[name] for name in cls.__dataclass_fields__ if name in record})
+            fields = cls(**{name: normalized(record[name]) for name in cls.__dataclass_fields__ if name in record})
             texts = fields.id, fields.key, fields.subject, fields.call_sha256, fields.terms_sha256
             if not (
                 all(isinstance(text, str) for text in texts)
@@ -83,13 +84,20 @@ def call_ulid(request_id: str, key: str, require: Json, ulid: str) -> str:
 
 
 async def load(session: Session, request_id: str, known: Record | None = None) -> Record | None:
-    """Reads and proves a record. It returns None if there is none, and reuses what is proven in `known`.
+    """Reads and proves a record. It returns None if there is none, and reuses what is proven in `known`."""
+    return await prove_newest(session, request_id, await read_claims(session, request_id), known)
 
-    No proof shows that nothing has happened since, so enough nodes must agree. If they do not, the newest claim
-    that can be proven holds.
-    """
-    claims = await session.canvass("gate.request", {"id": request_id}, Fields.read)
-    claims.sort(key=_age, reverse=True)
+
+async def read_claims(session: Session, request_id: str) -> list[Fields | None]:
+    """No proof shows that nothing has happened since, so enough nodes must agree. Otherwise there are several claims."""
+    return await session.canvass("gate.request", {"id": request_id}, Fields.read)
+
+
+async def prove_newest(
+    session: Session, request_id: str, claims: list[Fields | None], known: Record | None = None
+) -> Record | None:
+    """The newest claim that can be proven holds."""
+    claims = sorted(claims, key=_age, reverse=True)
     for fields in claims:
         try:
             if fields is None:
@@ -117,7 +125,7 @@ async def prove(session: Session, fields: Fields, known: Record | None = None, *
         raise _false(fields.id, "names the round of another requester")
     if fields.status == "pending":
         ending = None
-        call = known.call if known else (await read_round(session, fields.subject, fields.call_sha256))["proposal"]["action"]
+        call = known.call if known else await read_call(session, fields.subject, fields.call_sha256)
     else:
         ending = known.ending if known and known.ending else await _ending(session, fields)
         call = ending.call
@@ -131,6 +139,8 @@ async def prove(session: Session, fields: Fields, known: Record | None = None, *
         await _prove_change(session, fields)
     elif fields.finished and not fields.result:
         raise _false(fields.id, "is finished without a result")
+    if ending and not ending.terms and fields.status in PERMITTING and not fields.finished:
+        ending = replace(ending, terms=await prove_terms(session, ending))
     return Record(fields, call, ending)
 
 
@@ -154,14 +164,15 @@ async def _resolved_at(session: Session, fields: Fields) -> int:
     def stamp(view: Json) -> int:
         return int(view["resolution"]["resolvedAt"])
 
-    return stamp(await read_round(session, fields.subject, fields.call_sha256, stamp))
+    return stamp(await session.query("agora.get", {"roundId": fields.subject}, stamp))
 
 
 async def _prove_change(session: Session, fields: Fields) -> None:
     def is_it(data: Any) -> bool:
         return (data["call_sha256"], data["status"], data.get("result")) == (fields.call_sha256, fields.status, fields.result)
 
-    if not await find(session, "gate.changed", fields.subject, fields.since, fields.changed_ms, is_it):
+    sought = Sought("gate.changed", fields.subject, fields.changed_ms, fields.since, is_it, fields.call_sha256)
+    if not await find(session, sought):
         raise _false(fields.id, f"has the status {fields.status} and the result {fields.result}, which no node proves")
 
 

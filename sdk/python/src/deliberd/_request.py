@@ -17,9 +17,9 @@ from ._errors import DeliberdError, InputError, NotApprovedError, ProofError, Re
 from ._events import log
 from ._once import spend
 from ._proof import Json
-from ._question import Question, describe_call, topics_of, undecided, without_history
+from ._question import Question, describe_call, proposal_hash, topics_of, undecided, without_history
 from ._record import OVERRIDING, PERMITTING, Fields, Record, check_id, load, prove
-from ._rule import Policy, Rule, recorded_requirement, requirement_of, rule_for, terms_of
+from ._rule import Policy, Rule, check_terms, recorded_requirement, requirement_of, rule_for, terms_of
 from ._session import Session
 from ._watch import wait_for
 
@@ -91,7 +91,12 @@ class Tracked:
             requirement = recorded_requirement(fields.require, fields.call_sha256)
         else:
             requirement = requirement_of(rule, terms_of(rule, self.session.identity.id), fields.call_sha256)
-        return replace(record.ending.decision(requirement), id=fields.id)
+        decision = record.ending.decision(requirement)
+        if decision and rule:
+            proposed = record.ending.terms
+            terms = terms_of(rule, self.session.identity.id) | {"timeoutMs": (proposed or {}).get("timeoutMs")}
+            check_terms(rule, proposed, asked_as_ruled=proposal_hash(terms) == fields.terms_sha256)
+        return replace(decision, id=fields.id)
 
     async def refresh(self) -> None:
         if not (record := await load(self.session, self.fields.id, self.record)):
@@ -133,15 +138,17 @@ class Tracked:
             return self.decision
         if not (approval := self._approval(self.record)):
             return self.decision
-        retry = {} if retry_after is None else {"retry_after_ms": math.ceil(min(retry_after, LONGEST_RETRY) * 1000)}
+        retry: dict[str, Any] = {} if retry_after is None else {"retry_after_ms": math.ceil(min(retry_after, LONGEST_RETRY) * 1000)}
         try:
-            await self._change("gate.start", retry)
+            await self._change("gate.start", retry | {"call_sha256": hash_of(approval.call)})
         except RefusedError as error:
             if error.code not in ("already_started", "not_approved") or error.outcome_unknown:
                 raise
             return replace(self.decision, approved=False)  # another thread may have refreshed the record meanwhile
+        if self.shortfall:  # the attested record has other terms than a node has said
+            return replace(self.decision, approved=False)
         if self.fields.require.get("keys") and retry_after is None:
-            spend(self.record.call["id"])
+            spend(approval.call["id"])
         return approval
 
     async def run(self, function: Callable[[], Awaitable[T]], retry_after: float | None) -> T:
@@ -158,13 +165,19 @@ class Tracked:
                 value = await function()
         except Exception:
             if retry_after is None:
-                await self.conclude("failed")
+                await self._report_run(decision, "failed")
             raise
-        await self.conclude("ran")
+        await self._report_run(decision, "ran")
         return value
 
+    async def _report_run(self, decision: Decision, result: Result) -> None:
+        """Reports the call that has run, although the handle may have followed the request to a later round since."""
+        fields = await report_request(self.session, decision, result)
+        if fields and fields.call_sha256 == self.fields.call_sha256:
+            self._adopt(await prove(self.session, fields, self.record, attested=True))
+
     async def finish(self, result: Result) -> None:
-        await self._change("gate.finish", {"result": check_result(result)})
+        await self._change("gate.finish", _report(check_result(result), started=bool(self.fields.result)))
 
     async def conclude(self, result: Result) -> None:
         """Like `finish`, but a failure is only logged, because the caller must still get the call's own outcome."""
@@ -245,12 +258,20 @@ def _content(record: Record) -> bytes:
     return canonical([record.call["server"], record.call["tool"], without_history(record.call["arguments"])])
 
 
-async def report_request(session: Session, decision: Decision, result: Result) -> None:
-    """Finishes the request of a decision."""
+def _report(result: Result, *, started: bool) -> dict[str, Any]:
+    """A reporter that knows of no start must not record not_run for a call that another process has started."""
+    return {"result": result} | ({"unstarted": True} if result == "not_run" and not started else {})
+
+
+async def report_request(session: Session, decision: Decision, result: Result) -> Fields | None:
+    """Finishes the request of a decision, and returns its record. A failure is only logged."""
+    body = {"id": decision.id, "call_sha256": hash_of(decision.call)}
+    body |= _report(result, started=decision.approved or bool(decision.result))
     try:
-        await session.act("gate.finish", {"id": decision.id, "call_sha256": hash_of(decision.call), "result": result}, verify=True)
+        return Fields.read((await session.act("gate.finish", body, verify=True)).result)
     except DeliberdError as error:
         log_lost_result(decision.id, result, error)
+        return None
 
 
 def log_lost_result(request_id: str, result: Result, error: DeliberdError) -> None:

@@ -3,19 +3,24 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from contextlib import aclosing, suppress
+from contextlib import suppress
 from dataclasses import dataclass
-from typing import Any
+from typing import Any, TypeVar
 
-from ._canonical import hash_of
+from ._canonical import hash_of, normalized
 from ._decision import Decision, Objection, Reason
 from ._errors import ASK_ANOTHER, ProofError, RefusedError, reading
-from ._events import follow
 from ._expected import Requirement
+from ._find import Sought, find
 from ._proof import Json, Verified
 from ._session import Session
 
-SEARCH_TIME = 5  # seconds for which one node's events are searched
+T = TypeVar("T")
+
+MAX_UNTALLIED = 32  # votes that are looked for where the end of a round has no tally, as after a veto
+
+Cast = tuple[str, str]
+"""Who has answered, and with what kind of answer."""
 
 
 @dataclass(frozen=True)
@@ -26,6 +31,8 @@ class Ending:
     end: Verified
     outcome: str
     reasons: list[Reason]
+    terms: Json | None = None
+    """The data of the round's agora.proposed, once `prove_terms` has proven it."""
 
     def permits(self, requirement: Requirement) -> bool:
         """Whether the cluster has approved the call. `decision` checks the rest of the requirement."""
@@ -47,16 +54,20 @@ def data_of(verified: Verified) -> Any:
     return (verified.event or {})["data"]
 
 
-async def read_round(session: Session, subject: str, call_sha256: str, check: Callable[[Json], object] = lambda _: None) -> Json:
-    """One node's view of a round, in which the call is authentic. `check` raises for a view that lacks something."""
+async def read_call(session: Session, subject: str, call_sha256: str) -> dict[str, Any]:
+    """The call of a round, from any node that has the one with this hash."""
 
-    def check_view(view: Json) -> None:
+    def check(view: Json) -> None:
         if hash_of(view["proposal"]["action"]) != call_sha256:
             raise _other_call()
-        check(view)
 
-    view: Json = await session.query("agora.get", {"roundId": subject}, check_view)
-    return view
+    view = await session.query("agora.get", {"roundId": subject}, check)
+    return dict(normalized(view["proposal"]["action"]))
+
+
+async def read_round(session: Session, subject: str, claim: Callable[[Json], T]) -> list[T]:
+    """What enough nodes say about a round, or else what each of them says."""
+    return [each for each in await session.canvass("agora.get", {"roundId": subject}, claim) if each is not None]
 
 
 async def prove_end(session: Session, subject: str, stamp_ms: int) -> Verified:
@@ -74,29 +85,39 @@ async def explain(session: Session, end: Verified, call_sha256: str, since: int)
     if not is_about(session, end, call_sha256):
         raise _other_call()
     subject, data = (end.event or {})["subject"], data_of(end)
-    approval, outcome, stated = data["approval"], data["resolution"]["outcome"], _stated_reasons(data)
-    answers = [(each["agentId"], each["kind"]) for each in data.get("dissent") or ()]
-    answers += [(by, "yes") for by in approval["approved_by"] or ()]
-    answers += [answer for answer in stated if answer not in answers]
-
-    def check(view: Json) -> None:
-        if set(answers) - stated.keys() - _stamps(view).keys():
-            raise ProofError("unproven", f"the node leaves out an answer of the round {subject}", ASK_ANOTHER)
-
-    view = await read_round(session, subject, call_sha256, check)
-    stamps, listed = _stamps(view), {by for by, _ in answers}
-    uncounted = sorted((by, kind) for by, kind in stamps if kind == "yes" and by not in listed)
-    reasons = []
-    for by, kind in answers + uncounted:
-        reason = stated[by, kind] if (by, kind) in stated else await _reason(session, subject, since, stamps[by, kind], by, kind)
-        if reason is not None or by in listed:
-            reasons.append(Reason(by, kind, reason or ""))
-    if outcome == "approved" and not approval["approved"]:  # a quorum can be met by votes that are no approvals
+    call, outcome = await read_call(session, subject, call_sha256), data["resolution"]["outcome"]
+    if outcome == "approved" and not data["approval"]["approved"]:  # a quorum can be met by votes that are no approvals
         outcome = "rejected"
-    return Ending(view["proposal"]["action"], end, outcome, reasons)
+    return Ending(call, end, outcome, await _reasons(session, subject, since, data))
 
 
-def _stated_reasons(resolved: Json) -> dict[tuple[str, str], str]:
+async def _reasons(session: Session, subject: str, since: int, resolved: Json) -> list[Reason]:
+    """The proven number of votes limits how many answers a node can make this look for."""
+    approved_by, stated = resolved["approval"]["approved_by"] or [], _stated_reasons(resolved)
+    answers = [(each["agentId"], each["kind"]) for each in resolved.get("dissent") or ()]
+    answers += [(by, "yes") for by in approved_by]
+    answers += [answer for answer in stated if answer not in answers]
+    tally, unexplained = resolved["resolution"].get("tally"), set(answers) - stated.keys()
+    votes = tally["votesCast"] if tally else len(approved_by) + MAX_UNTALLIED
+    listed = {by for by, _ in answers}
+
+    def claim(view: Json) -> dict[Cast, int]:
+        stamps = _stamps(view)
+        if unexplained - stamps.keys():
+            raise ProofError("unproven", f"the node leaves out an answer of the round {subject}", ASK_ANOTHER)
+        uncounted = sorted((by, kind) for by, kind in stamps if kind == "yes" and by not in listed)
+        return {cast: stamps[cast] for cast in [*unexplained, *uncounted[:votes]]}
+
+    claims = await read_round(session, subject, claim) if unexplained or votes > len(approved_by) else []
+    reasons = []
+    for cast in answers + sorted({cast for stamps in claims for cast in stamps} - unexplained):
+        reason = stated[cast] if cast in stated else await _reason(session, subject, since, cast, claims)
+        if reason is not None or cast in answers:
+            reasons.append(Reason(*cast, reason or ""))
+    return reasons
+
+
+def _stated_reasons(resolved: Json) -> dict[Cast, str]:
     """The reasons that agora.resolved itself has. Each other one is in an event of its own."""
     signed = [each for each in resolved["approval"].get("approvers") or () if each.get("answer")]
     stated = {(each["id"], "yes"): each["answer"]["body"].get("reason", "") for each in signed}
@@ -105,17 +126,38 @@ def _stated_reasons(resolved: Json) -> dict[tuple[str, str], str]:
     return stated
 
 
-def _stamps(view: Json) -> dict[tuple[str, str], int]:
+def _stamps(view: Json) -> dict[Cast, int]:
     votes = {(str(vote["agentId"]), str(vote["choice"])): int(vote["castAt"]) for vote in (view["votes"] or {}).values()}
     return votes | {(str(veto["agentId"]), "veto"): int(veto["castAt"]) for veto in view["vetoes"] or ()}
 
 
-async def _reason(session: Session, subject: str, since: int, stamp_ms: int, by: str, kind: str) -> str | None:
+async def _reason(session: Session, subject: str, since: int, cast: Cast, claims: list[dict[Cast, int]]) -> str | None:
     def is_it(data: Any) -> bool:
-        return (data["agentId"], data.get("choice", "veto")) == (by, kind)
+        return (data["agentId"], data.get("choice", "veto")) == cast
 
-    found = await find(session, "agora.vetoed" if kind == "veto" else "agora.voted", subject, since, stamp_ms, is_it)
-    return str(data_of(found).get("reason", "")) if found else None
+    kind = "agora.vetoed" if cast[1] == "veto" else "agora.voted"
+    for stamp_ms in {stamps[cast] for stamps in claims if cast in stamps}:
+        with suppress(ProofError):
+            if found := await find(session, Sought(kind, subject, stamp_ms, since, is_it)):
+                return str(data_of(found).get("reason", ""))
+    return None
+
+
+async def prove_terms(session: Session, ending: Ending) -> Json | None:
+    """How the round was opened that has approved a call, or has given its standing approval. None if that is erased."""
+    subject, approval = (ending.end.event or {})["subject"], data_of(ending.end)["approval"]
+
+    def is_it(data: Any) -> bool:
+        if ending.outcome == "standing":  # a decision of another protocol can have the same subject
+            return set(approval["approved_by"]) <= set(data["voters"])
+        return bool(data["actionHash"] == approval["call_sha256"])
+
+    with suppress(RefusedError):
+        for stamp_ms in await read_round(session, subject, lambda view: int(view["proposal"]["createdAt"])):
+            with suppress(ProofError):
+                if found := await find(session, Sought("agora.proposed", subject, stamp_ms, 0, is_it)):
+                    return dict(data_of(found))
+    return None
 
 
 async def prove_use(
@@ -126,39 +168,11 @@ async def prove_use(
     def is_it(data: Any) -> bool:
         return (data["approval"]["requester"], data["approval"]["call_sha256"]) == (session.identity.id, call_sha256)
 
-    use = await find(session, "gate.used", subject, since, stamp_ms, is_it)
+    use = await find(session, Sought("gate.used", subject, stamp_ms, since, is_it, call_sha256))
     if not use:
         raise ProofError("unproven", f"no node proves the use of the standing approval {subject}", "make the call again")
     with reading("the use of a standing approval"):
         return Ending(call or data_of(use)["call"], use, "standing", [])
-
-
-async def find(
-    session: Session, kind: str, subject: str, since: int, stamp_ms: int, wanted: Callable[[Any], bool]
-) -> Verified | None:
-    """Proves a wanted event by its timestamp. If another has the same, it searches the log after the index `since`."""
-
-    async def search() -> Verified | None:
-        async with aclosing(follow(session, since, subject, False, SEARCH_TIME)) as events:
-            index = await anext((event.index async for event in events if event.type == kind and wanted(event.data)), None)
-        return None if index is None else await session.prove({"leaf": index})
-
-    for turn in range(1 + 2 * len(session.nodes)):
-        position = session.state.position
-        try:
-            with suppress(ProofError, TimeoutError), reading("an event"):
-                by_stamp = {"type": kind, "subject": subject, "since_ms": stamp_ms}
-                found = await (session.transport.within(SEARCH_TIME, search()) if turn else session.prove(by_stamp))
-                event = found and found.event
-                if event and (event["type"], event["subject"]) == (kind, subject) and wanted(event["data"]):
-                    return found
-        except RefusedError:
-            # A false timestamp refutes a record. That of a vote is one node's word, which must not hide its reason.
-            if not turn and kind == "gate.changed":
-                return None
-        if turn:
-            session.leave(position)
-    return None
 
 
 def _other_call() -> ProofError:

@@ -8,8 +8,9 @@ from datetime import timedelta
 from typing import Any, TypeAlias, cast
 
 from ._arguments import Call
-from ._errors import InputError
-from ._expected import Expected, Requirement
+from ._errors import InputError, ProofError
+from ._expected import STOP, Expected, Requirement
+from ._proof import Json
 from ._typing import NotRequired, TypedDict
 
 WEEK = 7 * 24 * 3600
@@ -130,6 +131,23 @@ def requirement_of(rule: Rule, terms: dict[str, Any], call_sha256: str) -> Requi
     expected = {name: value for name, value in rule.items() if name in ("rule", "operators", "keys", "emergency")}
     expected |= {"call_sha256": call_sha256, "approvals": terms["approvals"], "standing": offers_standing(rule)}
     return Requirement(cast(Expected, expected | ({"approvers": terms["voters"]} if "voters" in terms else {})))
+
+
+def check_terms(rule: Rule, proposed: Json | None, *, asked_as_ruled: bool) -> None:
+    """Raises ProofError unless a round was opened in the rule's domain, and with at least its vetoers.
+
+    The record of approval shows neither, so this takes the data of the round's proven agora.proposed. That
+    leaves out revoked vetoers, so it does not count against a round that was asked under this very rule.
+    """
+    domain, vetoers = rule.get("domain"), set(rule.get("vetoers", ()))
+    if not domain and not vetoers:
+        return
+    if proposed is None:
+        raise ProofError("other_rule", "no node proves the domain and the vetoers of the round", STOP)
+    if domain and proposed.get("domain") != domain:
+        raise ProofError("other_rule", f"the call was not decided by the domain {domain}", STOP)
+    if not asked_as_ruled and (missing := vetoers - set(proposed["vetoers"] or ())):
+        raise ProofError("other_rule", f"{', '.join(sorted(missing))} could not veto the call", STOP)
 
 
 def require_of(rule: Rule) -> dict[str, Any]:

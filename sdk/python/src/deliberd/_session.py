@@ -23,6 +23,7 @@ from ._settings import Settings
 from ._transport import Transport
 
 if TYPE_CHECKING:
+    from ._round import Ending
     from ._watch import Watcher
 
 T = TypeVar("T")
@@ -61,8 +62,9 @@ class State:
     run: str = field(default_factory=ulid)  # what "this run" means in a standing approval
     unsettled: deque[str] = field(default_factory=lambda: deque(maxlen=4096))  # ids of actions with an unknown outcome
     found: tuple[int, Settings] | None = None
-    failed: dict[str, float] = field(default_factory=dict)  # when each node has last failed in `ask`
+    failed: dict[str, float] = field(default_factory=dict)  # when each node has last failed, or been of no use
     doubt: threading.Event = field(default_factory=threading.Event)  # too few nodes have confirmed a query
+    uses: dict[str, tuple[float, Ending]] = field(default_factory=dict)  # of standing approvals, by hold
     watchers: dict[int, Watcher] = field(default_factory=dict)  # by process id
 
     generation: ClassVar[int] = 0
@@ -105,7 +107,7 @@ class Session:
         if self.state.position == position:
             self.state.position += 1
 
-    async def query(self, method: str, params: Json, check: Callable[[Any], None] = lambda _: None) -> Any:
+    async def query(self, method: str, params: Json, check: Callable[[Any], object] = lambda _: None) -> Any:
         """An error that `check` raises for the result counts as that node's refusal."""
 
         async def attempt(node: str, limit: float) -> Any:

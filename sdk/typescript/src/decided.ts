@@ -1,19 +1,20 @@
 // The queue of a program's requests that are decided and not finished. It delivers each at least once.
+import { attestedRecord } from "./ask.js";
 import { Caller } from "./caller.js";
-import { DeliberdError, InputError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
+import { DeliberdError, InputError, ProofError, RefusedError, UnavailableError } from "./errors.js";
 import { checkOptions, Handle, type Abortable } from "./handle.js";
+import { FaultyList, Listing } from "./listing.js";
 import { checked, type Policy } from "./policy.js";
-import { checkId, readFields, type Fields } from "./record.js";
+import { proveNewest, readClaims, type Fields } from "./record.js";
 import { Tracked } from "./request.js";
 import { milliseconds } from "./rule.js";
 import type { Session } from "./session.js";
 import { Waiter, type Topic } from "./watch.js";
 
 const topics: Topic[] = [["agora.resolved"], ["gate.used"]];
-/** Milliseconds within which a node must return a page. */
-const listTime = 5000;
-/** In a row without a new request. A node passes over 10,000 pending ones for each. */
-const maxIdlePages = 100;
+const refused = ["rejected", "vetoed", "timed-out", "withdrawn"];
+/** The codes that say that another process has changed a request. */
+const overtaken = ["other_call", "already_started", "already_reported"];
 /** Milliseconds; limits what invented events cost. */
 const shortestPass = 50;
 
@@ -28,9 +29,6 @@ export interface DecidedOptions extends PolicyOptions {
   /** The time after which a request that stays unfinished is yielded again; 30 s by default. */
   everyMs?: number;
 }
-
-/** A node's list cannot be read, or has a request that does not exist. */
-class FaultyList extends Error {}
 
 const nameOf = ({ id, call_sha256 }: Fields) => JSON.stringify([id, call_sha256]);
 
@@ -47,6 +45,9 @@ export class Queue {
   readonly #wait: boolean;
   /** When each delivered request is to be delivered again. */
   readonly #due = new Map<string, number>();
+  /** The addresses at which something else than a node has responded. */
+  readonly #foreign = new Set<string>();
+  #hasRead = false;
 
   /** Throws InputError for options that cannot be used. */
   constructor(session: Session, tools: string | readonly string[], options: DecidedOptions) {
@@ -92,9 +93,13 @@ export class Queue {
 
   async #outlast(error: unknown): Promise<void> {
     const passing = error instanceof UnavailableError || error instanceof ProofError;
-    if (!passing || !this.#wait || !this.#caller.session.reached) throw error;
+    if (!passing || !this.#wait || this.#isMisconfigured()) throw error;
     console.warn(`deliberd: the decided requests cannot be read, and will be read again: ${error.message}`);
     await this.#caller.sleep(1000);
+  }
+
+  #isMisconfigured(): boolean {
+    return !this.#hasRead && this.#caller.session.settings.nodes.every((node) => this.#foreign.has(node));
   }
 
   /** Delivers what is due, from the lists of more nodes than may be Byzantine. */
@@ -103,10 +108,13 @@ export class Queue {
     let read = 0;
     for (const node of session.byReliability()) {
       try {
-        yield* this.#deliver(node, seen);
+        yield* this.#deliver(new Listing(this.#caller, node, this.#tools), seen);
+        this.#hasRead = true;
         if (++read === session.witnesses) break;
       } catch (error) {
         if (!(error instanceof FaultyList)) throw error;
+        session.demote(node);
+        if (error.message.includes("not a deliberd node")) this.#foreign.add(node);
       }
     }
     if (!read) {
@@ -122,96 +130,97 @@ export class Queue {
     }
   }
 
-  async *#deliver(node: string, seen: Set<string>): AsyncGenerator<Handle> {
-    for await (const listed of this.#list(node)) {
-      const name = nameOf(listed);
+  async *#deliver(listing: Listing, seen: Set<string>): AsyncGenerator<Handle> {
+    for await (const row of listing.rows()) {
+      const name = nameOf(row);
       const isDue = !seen.has(name) && (this.#due.get(name) ?? 0) <= performance.now();
       seen.add(name);
-      const request = isDue && (await this.#get(listed));
+      const request = isDue && (await this.#get(row, listing));
       if (!request) continue;
       yield new Handle(request);
       await this.#moveOn(request);
+      listing.noteDelivered();
     }
-  }
-
-  /** Ends with FaultyList for a node that fails, or whose pages would never end. */
-  async *#list(node: string): AsyncGenerator<Fields> {
-    const ids = new Set<string>();
-    let after: string | undefined;
-    for (let idle = 0; idle < maxIdlePages;) {
-      const [{ rows, next }, before] = [await this.#page(node, after), ids.size];
-      for (const { id } of rows) ids.add(id);
-      idle = ids.size > before ? 0 : idle + 1;
-      yield* rows;
-      if (!next) return;
-      after = next;
-    }
-    throw new FaultyList();
-  }
-
-  async #page(node: string, after: string | undefined): Promise<{ rows: Fields[]; next: string | undefined }> {
-    const { session, signal } = this.#caller;
-    const read = async () => {
-      const params = { tools: this.#tools, after };
-      const page = await session.ask<{ requests: unknown[]; next?: string }>(
-        node,
-        "gate.requests",
-        params,
-        listTime,
-        signal,
-      );
-      const rows = page.requests.map(readFields);
-      for (const { id } of rows) checkId(id);
-      return { rows, next: page.next };
-    };
-    return reading("the list of requests", read, signal).catch((error: unknown) => {
-      throw error instanceof DeliberdError ? new FaultyList() : error;
-    });
   }
 
   /** Reads a listed request again, because another worker may have finished it while this one was busy. */
-  async #get(listed: Fields): Promise<Tracked | undefined> {
-    const request = await Tracked.get(this.#caller, listed.id, this.#policy).catch((error) =>
-      this.#passOver(listed, error),
-    );
-    if (!request) return undefined;
-    const [{ fields }, { record, decision, shortfall }] = [request, request.state];
-    if (
-      fields.call_sha256 !== listed.call_sha256 ||
-      fields.finished ||
-      !decision ||
-      !this.#tools.includes(record.call.tool)
-    ) {
-      this.#due.delete(nameOf(listed));
+  async #get(row: Fields, listing: Listing): Promise<Tracked | undefined> {
+    let request: Tracked | undefined;
+    try {
+      request = await this.#read(row);
+    } catch (error) {
+      if (this.#caller.signal?.aborted || error instanceof UnavailableError || error instanceof FaultyList) throw error;
+      await this.#passOver(row, error);
       return undefined;
     }
-    if (shortfall) warn(fields, "has an approval that does not meet its rule", shortfall);
+    if (!request) {
+      this.#due.delete(nameOf(row));
+      listing.noteStale();
+    } else if (request.state.shortfall) {
+      warn(row, "has an approval that does not meet its rule", request.state.shortfall);
+    }
     return request;
   }
 
-  /** One request, or a policy that fails for it, must not hide the others. */
-  #passOver(listed: Fields, error: unknown): undefined {
-    if (this.#caller.signal?.aborted || error instanceof UnavailableError) throw error;
-    if (error instanceof RefusedError && error.code === "not_found" && error.details.id === listed.id)
-      throw new FaultyList();
-    warn(listed, "is passed over", error);
-    this.#due.set(nameOf(listed), performance.now() + this.#everyMs);
-    return undefined;
+  /** Undefined if the row is not in the queue. That usually needs no proof. */
+  async #read(row: Fields): Promise<Tracked | undefined> {
+    const isQueued = (fields: Fields | undefined) =>
+      fields?.call_sha256 === row.call_sha256 && !fields.finished && fields.status !== "pending";
+    const claims = await readClaims(this.#caller, row.id);
+    if (!claims.some(Boolean)) throw new FaultyList();
+    const record = claims.some(isQueued) ? await proveNewest(this.#caller, row.id, claims) : undefined;
+    if (!record || !isQueued(record.fields) || !this.#tools.includes(record.call.tool)) return undefined;
+    return Tracked.of(this.#caller, record, this.#policy);
   }
 
-  /** The program has seen the request, so one that can never run is done with. */
+  /** One request, or a policy that fails for it, must not hide the others. */
+  async #passOver(row: Fields, error: unknown): Promise<void> {
+    const mayBeErased = error instanceof DeliberdError && refused.includes(row.status);
+    if (mayBeErased && (await this.#finishErased(row).catch(ignoreFailure))) {
+      warn(row, "is finished, because it was refused and its call is erased", error);
+      return;
+    }
+    warn(row, "is passed over (if its call is erased, report its result with gate.finish)", error);
+    this.#due.set(nameOf(row), performance.now() + this.#everyMs);
+  }
+
+  /** An erased round has no proofs. The refusal of a report on no call changes nothing, and proves the record. */
+  async #finishErased({ id, subject }: Fields): Promise<boolean> {
+    const caller = this.#caller;
+    if ((await refusalOf(caller.query("agora.get", { roundId: subject })))?.code !== "erased") return false;
+    const report = { id, call_sha256: "0".repeat(64), result: "not_run", unstarted: true };
+    const fields = attestedRecord(await refusalOf(caller.act("gate.finish", report)), "other_call");
+    if (!fields || !refused.includes(fields.status) || fields.subject !== subject) return false;
+    await caller.act("gate.finish", { ...report, call_sha256: fields.call_sha256 });
+    return true;
+  }
+
+  /** The program has seen the request, so a refused one is done with. A voided one may have run, so it stays. */
   async #moveOn(request: Tracked): Promise<void> {
-    if (request.isRefused && !request.fields.finished) {
-      const result = request.fields.status === "unknown" ? "unknown" : "not_run";
-      await request.finish(this.#caller, result).catch((error: unknown) => {
+    if (request.isRefused && !request.fields.result) {
+      await request.finish(this.#caller, "not_run").catch((error: unknown) => {
         if (!(error instanceof DeliberdError)) throw error;
-        // With other_call, it has been asked again.
-        if (error.code !== "other_call") warn(request.fields, "cannot be finished, and will come again", error);
+        if (!overtaken.includes(error.code)) warn(request.fields, "cannot be finished, and will come again", error);
       });
     }
     if (request.fields.finished) this.#due.delete(nameOf(request.fields));
     else this.#due.set(nameOf(request.fields), performance.now() + this.#everyMs);
   }
+}
+
+async function refusalOf(call: Promise<unknown>): Promise<RefusedError | undefined> {
+  try {
+    await call;
+    return undefined;
+  } catch (error) {
+    if (error instanceof RefusedError) return error;
+    throw error;
+  }
+}
+
+function ignoreFailure(error: unknown): undefined {
+  if (error instanceof DeliberdError) return undefined;
+  throw error;
 }
 
 function warn({ id }: Fields, predicate: string, error: unknown): void {

@@ -97,7 +97,7 @@ function explain(decision: Decision): ConstructorParameters<typeof DeliberdError
   }
   if (outcome === "unknown") {
     const message = `a restore of the cluster has voided the call of ${call.tool}, which may have run`;
-    return ["not_approved", message, "find out whether it has run before you ask again"];
+    return ["voided", message, "find out whether it has run; then report its result, or ask again", { id }];
   }
   if (result === "not_run" && (outcome === "approved" || outcome === "standing")) {
     const message = `the approved call of ${call.tool} was reported as not run, which has used up its approval`;

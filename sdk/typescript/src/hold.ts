@@ -6,17 +6,22 @@ import { ProofError, RefusedError } from "./errors.js";
 import { ulid } from "./keys.js";
 import { boundId, checkUnspent, scopeOfKey, spend } from "./once.js";
 import { proposalHash, topicsOf, undecided, type Question } from "./question.js";
-import { decisionOf, explain, proveEnd, proveUse, type Ending, type Place } from "./round.js";
+import { decisionOf, explain, proveEnd, proveUse, readRound, timestamp, type Ending, type Place } from "./round.js";
 import { expectedOf } from "./rule.js";
 import { downgraded } from "./seen.js";
 import type { Answer, Session } from "./session.js";
-import type { AgoraGetResult, GateGetResult, GateHoldResult, GateUseResult } from "./types.js";
+import type { GateGetResult, GateHoldResult, GateUseResult } from "./types.js";
 import { waitFor } from "./watch.js";
 
 /** Milliseconds beyond a request's timeout, to prove what was decided at its end. */
 const proofTime = 15_000;
+/** Milliseconds for which a use of a standing approval waits for the attempt that runs its call. */
+const keepTime = 10_000;
 /** An approved round can never meet the rule after these. */
 const unmet = ["other_rule", "too_few_approvals", "too_few_operators"];
+
+/** The uses that looks have made, by the key of their hold. */
+const keptUses = new WeakMap<Session, Map<string, { use: Ending; until: number }>>();
 
 /** One attempt at a call. It has a call id only in a cluster that is too old for requests. */
 export class Attempt {
@@ -41,9 +46,7 @@ export class Attempt {
     const { caller, question } = this;
     const open = !waitMs && (await this.#openCall());
     if (open && !(consume && (await question.isCovered(caller)))) throw undecided(this.#subject(open), open);
-    // Scopes can be too long, for example.
-    const use =
-      consume && (await this.#useStanding({ ...question.call, id: this.id }, { hold: this.key }).catch(ignoreRefusal));
+    const use = await this.#standing(consume);
     if (use) return this.#judge(use);
     const held = await this.#hold();
     const mine = { call: held.result.call, attempt: this.id };
@@ -69,6 +72,21 @@ export class Attempt {
     return decision;
   }
 
+  /** Uses a standing approval, or offers one. A look keeps its use for the run, so that the log has only one. */
+  async #standing(consume: boolean): Promise<Ending | undefined> {
+    const [{ session }, { key, id, question }] = [this.caller, this];
+    if (!question.scope) return undefined;
+    const kept = keptUses.get(session) ?? new Map<string, { use: Ending; until: number }>();
+    keptUses.set(session, kept);
+    for (const [other, { until }] of kept) if (until < performance.now()) kept.delete(other);
+    const { use: earlier, until = performance.now() + keepTime } = kept.get(key) ?? {};
+    kept.delete(key);
+    // Scopes can be too long, for example.
+    const use = earlier ?? (await this.#useStanding({ ...question.call, id }, { hold: key }).catch(ignoreRefusal));
+    if (use && !consume) kept.set(key, { use, until });
+    return use;
+  }
+
   /** The ULID of this call, if an earlier attempt has asked for it and its round is open. It writes nothing. */
   async #openCall(): Promise<string | undefined> {
     const proposed = async ({ call, proposal_sha256 }: GateHoldResult) => {
@@ -90,8 +108,7 @@ export class Attempt {
       timeout_ms: question.terms.timeoutMs,
     });
     if (held.result.attempt !== id) throw takenOver();
-    const state: string = held.result.state;
-    if (state === "voided") throw voided(held.result.subject);
+    if (held.result.state === "voided") throw voided(held.result.subject);
     if (question.rule.keys) await checkUnspent(key, held.result.call);
     return held;
   }
@@ -147,14 +164,8 @@ export class Attempt {
   }
 
   /** When the nodes say that the round has ended, or 0. */
-  async #resolvedAt(subject: string): Promise<number[]> {
-    const stampOf = ({ resolution }: AgoraGetResult) => {
-      if (resolution && !Number.isSafeInteger(resolution.resolvedAt))
-        throw new TypeError("resolvedAt is not a timestamp");
-      return resolution ? resolution.resolvedAt : 0;
-    };
-    const stamps = await this.caller.canvass("agora.get", { roundId: subject }, stampOf);
-    return stamps.filter((stamp) => stamp !== undefined);
+  #resolvedAt(subject: string): Promise<number[]> {
+    return readRound(this.caller, subject, ({ resolution }) => (resolution ? timestamp(resolution.resolvedAt) : 0));
   }
 
   async #consume(decision: Decision, mine: { call: string; attempt: string }): Promise<void> {

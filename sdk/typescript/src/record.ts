@@ -3,9 +3,12 @@ import { ignoreRefusal, type Caller } from "./caller.js";
 import { canonical, hashOf, isPlain } from "./canonical.js";
 import { results, type Result, type Status, type ToolCall } from "./decision.js";
 import { askAnother, InputError, ProofError, reading, RefusedError } from "./errors.js";
+import { find } from "./find.js";
 import { boundId } from "./once.js";
-import { explain, find, isAbout, proveEnd, proveUse, readRound, type Ending, type Place } from "./round.js";
+import { explain, isAbout, proveEnd, proveTerms, proveUse, readCall, timestamp } from "./round.js";
+import type { Data, Ending, Place } from "./round.js";
 import type { Require } from "./rule.js";
+import type { AgoraGetResult } from "./types.js";
 
 const maxEarlier = 16;
 const permitting: readonly Status[] = ["approved", "emergency", "standing"];
@@ -86,13 +89,23 @@ export async function callUlid(
   return boundId(await hashOf([id, key, require]), ulid);
 }
 
-/**
- * Reads and proves a record. It returns undefined if there is none, and reuses what is proven in `known`.
- * No proof shows that nothing has happened since, so enough nodes must agree. If they do not, the newest claim that
- * can be proven holds.
- */
+/** Reads and proves a record. It returns undefined if there is none, and reuses what is proven in `known`. */
 export async function load(caller: Caller, id: string, known?: Proven): Promise<Proven | undefined> {
-  const claims = await caller.canvass("gate.request", { id }, readFields);
+  return proveNewest(caller, id, await readClaims(caller, id), known);
+}
+
+/** No proof shows that nothing has happened since, so enough nodes must agree. Otherwise there are several claims. */
+export function readClaims(caller: Caller, id: string): Promise<(Fields | undefined)[]> {
+  return caller.canvass("gate.request", { id }, readFields);
+}
+
+/** The newest claim that can be proven holds. */
+export async function proveNewest(
+  caller: Caller,
+  id: string,
+  claims: (Fields | undefined)[],
+  known?: Proven,
+): Promise<Proven | undefined> {
   const records = claims.filter((fields) => fields !== undefined).sort(newestFirst);
   for (const fields of records) {
     try {
@@ -122,7 +135,7 @@ export async function prove(caller: Caller, fields: Fields, options: ProveOption
   if (known && JSON.stringify(known.fields) === JSON.stringify(fields)) return known;
   if (!fields.subject.startsWith(`${caller.me}/`)) throw falseRecord(fields.id, "names the round of another requester");
   const ending = fields.status === "pending" ? undefined : (known?.ending ?? (await proveEnding(caller, fields)));
-  const call = ending?.call ?? known?.call ?? ((await readRound(caller, fields)).proposal.action as ToolCall);
+  const call = ending?.call ?? known?.call ?? (await readCall(caller, fields));
   if (!(await reading("the call", () => belongsTo(call, fields))))
     throw falseRecord(fields.id, "does not belong to its call");
   if (ending && fields.status !== ending.outcome && !isOverridden(fields)) {
@@ -130,7 +143,8 @@ export async function prove(caller: Caller, fields: Fields, options: ProveOption
   }
   if (fields.finished && !fields.result) throw falseRecord(fields.id, "is finished without a result");
   if (!options.attested && (fields.result || isOverridden(fields))) await proveChange(caller, fields);
-  return { fields, call, ending };
+  if (!ending || ending.terms || !permits(fields) || fields.finished) return { fields, call, ending };
+  return { fields, call, ending: { ...ending, terms: await proveTerms(caller, ending) } };
 }
 
 async function belongsTo(call: ToolCall, fields: Fields): Promise<boolean> {
@@ -152,18 +166,14 @@ async function proveEnding(caller: Caller, fields: Fields): Promise<Ending> {
 
 /** A restore can void a record before it ends the round. */
 async function resolvedAt(caller: Caller, fields: Fields): Promise<number> {
-  const { resolution } = await readRound(caller, fields, (view) => {
-    if (!Number.isSafeInteger(view.resolution?.resolvedAt))
-      throw falseRecord(fields.id, "is decided, and its round is not");
-  });
-  return Number(resolution?.resolvedAt);
+  const stampOf = ({ resolution }: AgoraGetResult) => timestamp(resolution?.resolvedAt);
+  return stampOf(await caller.query("agora.get", { roundId: fields.subject }, stampOf));
 }
 
 async function proveChange(caller: Caller, fields: Fields): Promise<void> {
-  const { call_sha256, status, result } = fields;
-  const found = await find(caller, "gate.changed", fields, fields.changed_ms, (data) => {
-    return data.call_sha256 === call_sha256 && data.status === status && data.result === result;
-  });
+  const { subject, since, changed_ms: stampMs, call_sha256: callSha256, status, result } = fields;
+  const fits = (data: Data) => data.call_sha256 === callSha256 && data.status === status && data.result === result;
+  const found = await find(caller, { type: "gate.changed", subject, since, stampMs, callSha256, fits });
   if (!found)
     throw falseRecord(fields.id, `has the status ${status} and the result ${result ?? "none"}, which no node proves`);
 }

@@ -7,11 +7,11 @@ import { approving, checkResult, notApproved, NotApprovedError, type Decision, t
 import { DeliberdError, InputError, ProofError, RefusedError } from "./errors.js";
 import { spend } from "./once.js";
 import { ruleFor, type Policy } from "./policy.js";
-import { describeCall, Question, topicsOf, undecided, withoutHistory } from "./question.js";
+import { describeCall, proposalHash, Question, topicsOf, undecided, withoutHistory } from "./question.js";
 import { checkId, historyOf, isOverridden, isUnused, load, permits, prove, readFields } from "./record.js";
 import type { Fields, Proven } from "./record.js";
 import { decisionOf, type Ending } from "./round.js";
-import { expectedOf, recordedExpectation, termsOf, type Rule } from "./rule.js";
+import { checkTerms, expectedOf, recordedExpectation, termsOf, type Rule } from "./rule.js";
 import type { Session } from "./session.js";
 import { waitFor } from "./watch.js";
 
@@ -44,6 +44,10 @@ export class Tracked {
   static async get(caller: Caller, id: string, policy?: Policy): Promise<Tracked> {
     const record = await load(caller, checkId(id));
     if (!record) throw notFound(id);
+    return Tracked.of(caller, record, policy);
+  }
+
+  static async of(caller: Caller, record: Proven, policy?: Policy): Promise<Tracked> {
     return new Tracked(caller.session, await judge(caller, record, policy), policy);
   }
 
@@ -128,6 +132,8 @@ export class Tracked {
       if (!attestedRecord(error, "already_started", "not_approved")) throw error;
       return { ...(this.state.decision ?? decision), approved: false };
     }
+    // The attested record has other terms than a node has said.
+    if (this.state.shortfall) return { ...decision, approved: false };
     if (require.keys && retryAfterMs === undefined) spend(approval.call.id);
     return approval;
   }
@@ -162,7 +168,7 @@ export class Tracked {
   }
 
   async finish(caller: Caller, result: Result): Promise<void> {
-    await this.#change(caller, "gate.finish", { result: checkResult(result) });
+    await this.#change(caller, "gate.finish", reportOf(checkResult(result), this.fields.result !== undefined));
   }
 
   async withdraw(caller: Caller, reason: string): Promise<void> {
@@ -249,6 +255,10 @@ async function check(
   const expected = rule ? expectedOf(rule, termsOf(rule, me)) : recordedExpectation(require);
   try {
     const decision = await decisionOf(ending, { ...expected, callSha256 });
+    if (decision.approved && rule) {
+      const terms = { ...termsOf(rule, me), timeoutMs: ending.terms?.timeoutMs ?? null };
+      checkTerms(rule, ending.terms, (await proposalHash(terms)) === record.fields.terms_sha256);
+    }
     return decision.approved ? { approval: { ...decision, id } } : {};
   } catch (error) {
     if (error instanceof ProofError) return { shortfall: error };
@@ -274,14 +284,20 @@ export function callOf({ call }: Proven): Call {
 
 const contentOf = ({ call }: Proven) => canonical([call.server, call.tool, withoutHistory(call.arguments)]);
 
+/** A reporter that knows of no start must not record not_run for a call that another process has started. */
+function reportOf(result: Result, started: boolean): object {
+  return { result, ...(result === "not_run" && !started && { unstarted: true }) };
+}
+
 /** Finishes the request of a decision. A failure is only logged, because the program must still get its call's outcome. */
 export async function reportRequest(
   caller: Caller,
-  { id, call }: Decision,
+  { id, call, approved, result: earlier }: Decision,
   result: Result,
 ): Promise<Fields | undefined> {
+  const body = { id, call_sha256: await hashOf(call), ...reportOf(result, approved || earlier !== undefined) };
   try {
-    return readFields((await caller.act("gate.finish", { id, call_sha256: await hashOf(call), result })).result);
+    return readFields((await caller.act("gate.finish", body)).result);
   } catch (error) {
     if (!(error instanceof DeliberdError)) throw error;
     const lost = `the result of the request ${JSON.stringify(id)} is ${result}, but the cluster has not recorded that`;

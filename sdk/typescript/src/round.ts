@@ -1,16 +1,16 @@
 // Proves how a call was decided. Nodes only say where to look.
-import type { Caller } from "./caller.js";
-import { hashOf } from "./canonical.js";
+import { ignoreRefusal, type Caller } from "./caller.js";
+import { canonical, hashOf } from "./canonical.js";
 import type { Decision, Objection, Reason, ToolCall } from "./decision.js";
-import { ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
-import { follow } from "./events.js";
+import { ProofError } from "./errors.js";
 import { requireApproval, type ApprovalRecord, type Expected } from "./expected.js";
-import { Limit } from "./http.js";
-import type { LogEvent, Verified } from "./proof.js";
+import { find } from "./find.js";
+import type { Verified } from "./proof.js";
+import type { Proposed } from "./rule.js";
 import type { AgoraGetResult } from "./types.js";
 
-/** Milliseconds for which one node's events are searched. */
-const searchTime = 5000;
+/** Votes that are looked for where the end of a round has no tally, as after a veto. */
+const maxUntallied = 32;
 
 /** The proven end of a call's round, or the proven use of a standing approval. */
 export interface Ending {
@@ -19,6 +19,8 @@ export interface Ending {
   subject: string;
   outcome: Decision["outcome"];
   reasons: Reason[];
+  /** How the round was opened, once `proveTerms` has proven it. */
+  terms?: Proposed | undefined;
 }
 
 /** Where a call's events are: under `subject`, after the index `since`. */
@@ -29,10 +31,11 @@ export interface Place {
 }
 
 /** The fields that are read from agora.resolved, agora.voted, agora.vetoed, gate.used and gate.changed. */
-interface Data {
+export interface Data {
   approval: ApprovalRecord;
   resolution: {
     outcome: Decision["outcome"];
+    tally?: { votesCast: number };
     emergency?: { agentId: string; choice: Reason["kind"]; reason?: string };
   };
   dissent?: { agentId: string; kind: Objection["kind"] }[] | null;
@@ -47,6 +50,8 @@ interface Data {
 
 /** An answer, with its reason if that is known. */
 type Cast = Pick<Reason, "by" | "kind"> & Partial<Reason>;
+
+type Stamped = Cast & { stampMs: number };
 
 const dataOf = ({ event }: Verified) => event?.data as Data;
 
@@ -64,16 +69,24 @@ export async function decisionOf({ end, subject, outcome, ...ending }: Ending, e
   return { approved, outcome, subject, call, approvedBy, objections, proof: end.proof, id: call.id, reasons };
 }
 
-/** One node's view of a round, in which the call is authentic. `check` throws for a view that lacks something. */
-export function readRound(
-  caller: Caller,
-  place: Place,
-  check?: (view: AgoraGetResult) => unknown,
-): Promise<AgoraGetResult> {
-  return caller.query("agora.get", { roundId: place.subject }, async (view: AgoraGetResult) => {
+/** The call of a round, from any node that has the one with this hash. */
+export async function readCall(caller: Caller, place: Place): Promise<ToolCall> {
+  const { proposal } = await caller.query("agora.get", { roundId: place.subject }, async (view: AgoraGetResult) => {
     if ((await hashOf(view.proposal.action)) !== place.call_sha256) throw otherCall();
-    check?.(view);
   });
+  // The hash does not tell 0 from -0, nor one order of keys from another.
+  return JSON.parse(canonical(proposal.action)) as ToolCall;
+}
+
+/** What enough nodes say about a round, or else what each of them says. */
+export async function readRound<T>(caller: Caller, subject: string, claim: (view: AgoraGetResult) => T): Promise<T[]> {
+  const claims = await caller.canvass("agora.get", { roundId: subject }, claim);
+  return claims.filter((each) => each !== undefined);
+}
+
+export function timestamp(given: unknown): number {
+  if (!Number.isSafeInteger(given)) throw new TypeError("a timestamp is missing");
+  return Number(given);
 }
 
 export function proveEnd(caller: Caller, subject: string, stampMs: number): Promise<Verified> {
@@ -90,17 +103,30 @@ function approves({ me }: Caller, { approval }: Partial<Data>, place: Place): bo
 export async function explain(caller: Caller, end: Verified, place: Place): Promise<Ending> {
   if (!isAbout(caller, end, place)) throw otherCall();
   const { approval, resolution } = dataOf(end);
-  const listed = answersIn(dataOf(end));
-  const unexplained = listed.filter(({ reason }) => reason === undefined);
-  const view = await readRound(caller, place, (given) => unexplained.map((cast) => stampOf(given, cast)));
-  const reasons: Reason[] = [];
-  for (const cast of [...listed, ...uncounted(view, listed)]) {
-    const reason = cast.reason ?? (await proveReason(caller, place, cast, stampOf(view, cast)));
-    if (reason !== undefined || listed.includes(cast)) reasons.push({ ...cast, reason: reason ?? "" });
-  }
+  const call = await readCall(caller, place);
   // A quorum can be met by votes that are no approvals.
   const outcome = resolution.outcome === "approved" && !approval.approved ? "rejected" : resolution.outcome;
-  return { call: view.proposal.action as ToolCall, end, subject: place.subject, outcome, reasons };
+  return { call, end, subject: place.subject, outcome, reasons: await reasonsOf(caller, place, dataOf(end)) };
+}
+
+/** The proven number of votes limits how many answers a node can make this look for. */
+async function reasonsOf(caller: Caller, place: Place, resolved: Data): Promise<Reason[]> {
+  const [listed, counted] = [answersIn(resolved), resolved.approval.approved_by?.length ?? 0];
+  const votes = resolved.resolution.tally?.votesCast ?? counted + maxUntallied;
+  const unexplained = listed.filter(({ reason }) => reason === undefined);
+  const claim = (view: AgoraGetResult) => {
+    const casts = [...unexplained, ...uncounted(view, listed).slice(0, votes)];
+    return casts.map((cast) => ({ ...cast, stampMs: stampOf(view, cast) }));
+  };
+  const isComplete = !unexplained.length && votes <= counted;
+  const stamped = isComplete ? [] : (await readRound(caller, place.subject, claim)).flat();
+  const others = new Set(stamped.map(({ by }) => by).filter((by) => !listed.some((cast) => cast.by === by)));
+  const reasons: Reason[] = [];
+  for (const cast of [...listed, ...[...others].sort().map((by): Cast => ({ by, kind: "yes" }))]) {
+    const reason = cast.reason ?? (await proveReason(caller, place, cast, stamped));
+    if (reason !== undefined || listed.includes(cast)) reasons.push({ ...cast, reason: reason ?? "" });
+  }
+  return reasons;
 }
 
 /** The end of a round has the reasons of a signed yes and of an emergency. Each other one is in an event of its own. */
@@ -128,25 +154,50 @@ function uncounted({ votes }: AgoraGetResult, listed: Cast[]): Cast[] {
 }
 
 function stampOf({ votes, vetoes }: AgoraGetResult, { by, kind }: Cast): number {
-  const stamp = (kind === "veto" ? vetoes?.find(({ agentId }) => agentId === by) : votes?.[by])?.castAt;
-  if (!Number.isInteger(stamp)) throw new TypeError(`the answer of ${by} is missing`);
-  return Number(stamp);
+  return timestamp((kind === "veto" ? vetoes?.find(({ agentId }) => agentId === by) : votes?.[by])?.castAt);
 }
 
 async function proveReason(
   caller: Caller,
-  place: Place,
+  { subject, since }: Place,
   { by, kind }: Cast,
-  stampMs: number,
+  stamped: Stamped[],
 ): Promise<string | undefined> {
-  const isIt = ({ agentId, choice = "veto" }: Data) => agentId === by && choice === kind;
-  const found = await find(caller, kind === "veto" ? "agora.vetoed" : "agora.voted", place, stampMs, isIt);
-  return found && (dataOf(found).reason ?? "");
+  const type = kind === "veto" ? "agora.vetoed" : "agora.voted";
+  const fits = ({ agentId, choice = "veto" }: Data) => agentId === by && choice === kind;
+  const stamps = stamped.filter((cast) => cast.by === by && cast.kind === kind).map(({ stampMs }) => stampMs);
+  for (const stampMs of new Set(stamps)) {
+    const found = await find(caller, { type, subject, since, stampMs, fits }).catch(ignoreUnproven);
+    if (found) return dataOf(found).reason ?? "";
+  }
+  return undefined;
+}
+
+function ignoreUnproven(error: unknown): undefined {
+  if (error instanceof ProofError) return undefined;
+  throw error;
+}
+
+/** How the round was opened that has approved a call, or has given its standing approval. Undefined if that is erased. */
+export async function proveTerms(caller: Caller, { end, subject, outcome }: Ending): Promise<Proposed | undefined> {
+  const { approved_by, call_sha256 } = dataOf(end).approval;
+  const fits = ({ voters, actionHash }: Proposed) => {
+    if (outcome !== "standing") return actionHash === call_sha256;
+    return (approved_by ?? []).every((by) => voters.includes(by)); // another protocol can have the same subject
+  };
+  const stamps = await readRound(caller, subject, ({ proposal }) => timestamp(proposal.createdAt)).catch(ignoreRefusal);
+  for (const stampMs of stamps ?? []) {
+    const found = await find(caller, { type: "agora.proposed", subject, since: 0, stampMs, fits }).catch(ignoreUnproven);
+    if (found) return found.event?.data as Proposed;
+  }
+  return undefined;
 }
 
 /** Proves that the standing approval `place.subject` has covered a call. The event has the call if that is small. */
 export async function proveUse(caller: Caller, place: Place, stampMs: number, known?: ToolCall): Promise<Ending> {
-  const end = await find(caller, "gate.used", place, stampMs, (data) => approves(caller, data, place));
+  const { subject, since, call_sha256: callSha256 } = place;
+  const fits = (data: Data) => approves(caller, data, place);
+  const end = await find(caller, { type: "gate.used", subject, since, stampMs, callSha256, fits });
   const call = end && (known ?? dataOf(end).call);
   if (!end || !call) {
     throw new ProofError(
@@ -156,45 +207,4 @@ export async function proveUse(caller: Caller, place: Place, stampMs: number, kn
     );
   }
   return { call, end, subject: place.subject, outcome: "standing", reasons: [] };
-}
-
-/** Proves a wanted event by its timestamp. If another has the same, it searches the log. */
-export async function find(
-  caller: Caller,
-  type: string,
-  { subject, since }: Place,
-  stampMs: number,
-  wanted: (data: Data) => boolean,
-): Promise<Verified | undefined> {
-  const { session, signal } = caller;
-  const isIt = (event: LogEvent | undefined) =>
-    event?.type === type && event.subject === subject && wanted(event.data as Data);
-  const search = async () => {
-    const limit = new Limit(searchTime, signal);
-    try {
-      for await (const event of follow(session, { since, subject, signal: limit.signal })) {
-        if (isIt(event)) return event.index;
-      }
-    } finally {
-      limit.end();
-    }
-  };
-  const prove = async (turn: number) => {
-    const leaf = turn ? await session.searches.run(search, signal) : undefined;
-    const found = await caller.prove(leaf === undefined ? { type, subject, since_ms: stampMs } : { leaf });
-    return isIt(found.event) ? found : undefined;
-  };
-  for (let turn = 0; turn <= 2 * session.settings.nodes.length; turn++) {
-    const position = session.position;
-    try {
-      const found = await reading("an event", () => prove(turn), signal);
-      if (found) return found;
-    } catch (error) {
-      if (signal?.aborted || error instanceof UnavailableError) throw error;
-      // A false timestamp refutes a record. That of a vote is one node's word, which must not hide its reason.
-      if (!turn && error instanceof RefusedError && type === "gate.changed") return undefined;
-    }
-    if (turn) session.leave(position);
-  }
-  return undefined;
 }

@@ -1,4 +1,4 @@
-import { InputError } from "./errors.js";
+import { InputError, ProofError } from "./errors.js";
 import { validate, type Expected } from "./expected.js";
 
 /** Who decides on a call. */
@@ -43,6 +43,15 @@ export interface Terms {
 /** What a request keeps of its rule, because the cluster does not check it. */
 export interface Require extends Pick<Rule, "rule" | "operators" | "emergency"> {
   keys?: true;
+}
+
+/** The fields that are read from agora.proposed. */
+export interface Proposed {
+  domain?: string;
+  voters: string[];
+  vetoers: string[] | null;
+  actionHash: string;
+  timeoutMs?: number;
 }
 
 const demands = ["rule", "operators", "keys", "emergency"];
@@ -90,6 +99,20 @@ export function termsOf(rule: Rule, requester: string): Terms {
 export function expectedOf(rule: Rule, { voters, approvals }: Terms): Expected {
   const demanded = Object.fromEntries(Object.entries(rule).filter(([name]) => demands.includes(name)));
   return { ...demanded, ...(voters && { approvers: voters }), approvals, standing: offersStanding(rule) };
+}
+
+/**
+ * Throws ProofError unless a round was opened in the rule's domain, and with at least its vetoers.
+ * The record of approval shows neither, so this takes the round's proven agora.proposed. That leaves out revoked
+ * vetoers, so it does not count against a round that was asked under this very rule.
+ */
+export function checkTerms({ domain, vetoers = [] }: Rule, proposed: Proposed | undefined, askedAsRuled: boolean): void {
+  const other = (message: string) => new ProofError("other_rule", message, "do not carry out the call");
+  if (!domain && !vetoers.length) return;
+  if (!proposed) throw other("no node proves the domain and the vetoers of the round");
+  if (domain && proposed.domain !== domain) throw other(`the call was not decided by the domain ${domain}`);
+  const missing = ids(vetoers).filter((id) => !proposed.vetoers?.includes(id));
+  if (missing.length && !askedAsRuled) throw other(`${missing.join(", ")} could not veto the call`);
 }
 
 export const offersStanding = (rule: Rule): boolean => rule.standing ?? rule.mayVary !== undefined;

@@ -52,7 +52,7 @@ export class Session {
   /** For the streams that search the log for one event. */
   readonly searches = new Slots(maxSearches);
   readonly #calls = new Slots(maxCalls);
-  /** When each node has last failed in `ask`. */
+  /** When each node has last failed, or been of no use. */
   readonly #failed = new Map<string, number>();
   #verifier: Verifier | undefined;
   /** The ids of the latest actions with an unknown outcome. */
@@ -85,6 +85,11 @@ export class Session {
     return inTurn.sort((a, b) => (this.#failed.get(a) ?? 0) - (this.#failed.get(b) ?? 0));
   }
 
+  /** Puts a node last in `byReliability`. */
+  demote(node: string): void {
+    this.#failed.set(node, performance.now());
+  }
+
   /** An error that `check` throws for the result counts as that node's refusal. */
   query<T>(method: string, params: object, options: CallOptions = {}, check?: (result: T) => unknown): Promise<T> {
     return this.anyNode(method, params, options, async (_, response: Promise<T>) => {
@@ -106,7 +111,7 @@ export class Session {
     try {
       return await this.#calls.run(() => this.#post<T>({ node, limitMs, signal }, method, params), signal);
     } catch (error) {
-      if (error instanceof UnavailableError) this.#failed.set(node, performance.now());
+      if (error instanceof UnavailableError) this.demote(node);
       throw error;
     }
   }

@@ -5,9 +5,10 @@ import { after, before, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { Cluster } from "deliberd/testing";
+import { obtain } from "../dist/approval.js";
 import { watcherOf } from "../dist/watch.js";
 import { restored, version3 } from "./founded.js";
-import { all, both, first, proxy, start, until, via, vote, yes } from "./support.js";
+import { all, allow, both, first, proxy, start, until, via, vote, yes } from "./support.js";
 
 let cluster;
 before(async () => (cluster = await Cluster.start()));
@@ -194,7 +195,7 @@ test("after a restore, what could have run since the backup is unknown, and does
     handles.map(({ status, result }) => `${status} ${result}`),
     ["approved ran", "unknown unknown", "unknown unknown"],
   );
-  await assert.rejects(handles[1].run(assert.fail, { retryAfterMs: 0 }), { code: "not_approved", message: /restore/ });
+  await assert.rejects(handles[1].run(assert.fail, { retryAfterMs: 0 }), { code: "voided", message: /restore/ });
   for (const tool of ["held", "open"]) {
     const [told, asked] = [await unnamed(program, tool), await unnamed(program, tool)];
     assert.deepEqual([told.code, asked.code], ["voided", "undecided"], tool);
@@ -203,7 +204,11 @@ test("after a restore, what could have run since the backup is unknown, and does
     (await all(program.decided(ids, { wait: false }))).map(({ id }) => id),
     ["approved", "pending"],
   );
-  assert.deepEqual(await all(program.decided(ids, { wait: false })), []);
+  await handles[2].report("not_run");
+  assert.deepEqual(
+    (await all(program.decided(ids, { wait: false }))).map(({ id }) => id),
+    ["approved"],
+  );
   const asked = await handles[1].askAgain(undefined, kim);
   assert.deepEqual(asked.earlier, [{ subject: approved.subject, status: "unknown", result: "unknown" }]);
 });
@@ -220,6 +225,14 @@ test("at version 3 a call id falls back to a hold, and an id is refused", async 
   assert.deepEqual([decision.approved, decision.subject], [true, details.subject]);
   await old.client().report(decision, "ran");
   assert.equal((await old.client().gate.get({ gate: "program", subject: details.subject })).result, "ran");
+
+  // A pausing adapter's first look offers a standing approval, and its use serves one run.
+  const [{ session }, call] = [old.client(), { tool: "mail", arguments: {}, unseen: "" }];
+  const look = (id, consume) =>
+    obtain(session, call, { ...both, standing: true }, { id, lenient: true, waitMs: 0, consume });
+  await allow(old, (await look("2", false).catch((error) => error)).details.subject);
+  const [seen, used, repeated] = [await look("3", false), await look("3", true), await look("3", true)];
+  assert.deepEqual([seen.outcome, seen.id === used.id, used.id === repeated.id], ["standing", true, false]);
 });
 
 test("a node that claims an old version gets no second run", async (t) => {

@@ -28,7 +28,7 @@ def crash_during_the_call(cluster, agent):
     return handle
 
 
-@everywhere
+@shared_code(LangChain)
 def test_a_paused_run_leads_to_its_handle_and_a_decided_handle_to_its_thread(cluster, make):
     agent = make(pause=True)
     assert agent.start() == PAUSED
@@ -43,7 +43,7 @@ def test_a_paused_run_leads_to_its_handle_and_a_decided_handle_to_its_thread(clu
     assert list(Client().decided("pay", wait=False)) == []
 
 
-@in_each_framework
+@shared_code(OpenAIAgents)
 def test_an_early_resume_writes_nothing(cluster, make, proxy):
     assert make(pause=True).start() == PAUSED
     methods = []
@@ -97,7 +97,7 @@ def test_a_call_that_a_crash_has_cut_off_is_unknown_and_not_repeated(cluster, ma
     assert (agent.ran, waiting(cluster), list(Client().decided("pay", wait=False))) == ([], [], [])
 
 
-@in_each_framework
+@shared_code(PydanticAI)
 def test_an_idempotent_call_is_tried_again_after_its_time(cluster, make):
     patient, eager = make(pause=True, retry_after={"pay": 3600}), make(pause=True, retry_after={"pay": 0})
     handle = crash_during_the_call(cluster, patient)

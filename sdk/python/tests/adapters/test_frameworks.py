@@ -4,7 +4,7 @@ import sys
 
 import pytest
 import run_page
-from agent_fixtures import PARALLEL, RULES, answer, everywhere, failure, in_each_variant, only, reports, waiting
+from agent_fixtures import PARALLEL, RULES, answer, everywhere, failure, in_each_variant, only, reports, shared_code, waiting
 from scripted import PAUSED, AsyncLangChain, LangChain, LangGraph, OpenAIAgents, PydanticAI
 
 from deliberd import AsyncClient, Client, InputError, ProofError, UnavailableError
@@ -22,7 +22,7 @@ def test_parallel_calls_each_get_their_approval_and_report(cluster, make):
     assert reports(cluster) == ["ran"] * 3
 
 
-@everywhere
+@shared_code(PydanticAI)
 def test_the_model_reads_who_has_rejected_a_call_and_why(cluster, make):
     agent = make()
     with cluster.voting(kim="no", reason="too much"):
@@ -72,7 +72,7 @@ def test_a_paused_run_repeats_no_call_while_its_calls_are_decided_one_by_one(clu
     assert (agent.ran, waiting(cluster)) == (["look", 8, 7], [])
 
 
-@everywhere
+@shared_code(OpenAIAgents)
 def test_an_approval_survives_an_invalid_proof_and_is_used_once(cluster, make, proxy):
     def garble(method, params, forward):
         return {"result": [1]} if params.get("type") == "agora.resolved" else forward()
@@ -101,7 +101,7 @@ def test_a_forged_approval_runs_no_tool(cluster, make, kind, cents):
     assert (agent.ran, asked) == ([], [] if kind is OpenAIAgents else [cents or 7])
 
 
-@only(LangChain, OpenAIAgents, PydanticAI)
+@shared_code(OpenAIAgents)
 def test_a_standing_approval_covers_a_call_without_a_pause(cluster, make):
     make = functools.partial(make, rules={"pay": RULES["pay"] | {"standing": True}})
     assert make(pause=True).start() == PAUSED

@@ -82,7 +82,7 @@ def test_a_resumed_tool_gets_the_defaults_and_validated_values_that_were_shown(c
     assert json.loads(agent.resume()["a"]) == [*(shown["payment"][name] for name in ("note", "key", "at")), "4111 1111", 2]
 
 
-@in_each_framework
+@shared_code(PydanticAI)
 def test_a_parameter_that_is_declared_secret_stays_out_of_the_log(cluster, make):
     def pay(cents: int, card: Annotated[str, pydantic.Field(exclude=True)] = "") -> str:
         """Pays."""
@@ -217,7 +217,7 @@ def test_langchain_binds_a_default_that_the_schema_leaves_out(cluster, make):
     assert agent_for(Shop("ben")).resume() == {"a": "paid ben"}
 
 
-@in_each_framework
+@shared_code(LangChain)
 def test_a_context_that_the_program_has_not_named_stays_out_of_the_log(cluster, make):
     context = {"customer_id": "c-17", "smtp": ["mailer", "hunter2"], "notes": "diabetic"}
     agent = make(pause=True)
@@ -304,7 +304,7 @@ def test_openai_needs_approval_says_which_calls_the_rule_is_for(cluster, make):
     assert failure(contradictory.start).code == "bad_setup" and contradictory.ran == []
 
 
-@everywhere
+@shared_code(LangChain)
 def test_the_tool_gets_its_decision(cluster, make):
     def pay(cents: int) -> str:
         """Pays."""

@@ -223,9 +223,16 @@ func (d *dialogue) choose(ctx context.Context, r request) error {
 	}
 	for {
 		key, err := d.prompt(ctx, strings.Join(append(menu, "[s] skip", "[q] quit"), "  ")+": ")
-		switch i := slices.IndexFunc(choices, func(c choice) bool { return c.key == key }); {
+		i := slices.IndexFunc(choices, func(c choice) bool { return c.key == key })
+		objected := false
+		if r.Call != nil && (i >= 0 && choices[i].approves || key == "l" && offered) {
+			objected, err = d.objectedMeanwhile(ctx, &r)
+		}
+		switch {
 		case err != nil, key == "q":
 			return errQuit
+		case objected:
+			continue
 		case key == "s":
 			return nil
 		case key == "l" && offered:

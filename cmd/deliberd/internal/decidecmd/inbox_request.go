@@ -32,6 +32,8 @@ type request struct {
 	offer   *offer
 	change  changeRow
 	seen    seen // the hashes of what is printed
+	answers []givenAnswer
+	history history
 
 	rule       ruleContext
 	panel      *agora.PanelView
@@ -76,6 +78,7 @@ func readRequest(ctx context.Context, c *client.Client, ask client.Ask) (r reque
 	if err == nil {
 		err = r.show(action)
 	}
+	r.readHistory(ctx, c)
 	return r, err
 }
 
@@ -105,12 +108,13 @@ func (r *request) readAction(ctx context.Context, c *client.Client) (action json
 		if err != nil && r.Kind == string(agora.KindAcknowledge) { // an emergency outlasts its round
 			return nil, nil
 		}
-		r.From, r.panel = v.ProposerID, v.Panel
+		r.From, r.panel, r.answers = v.ProposerID, v.Panel, agoraAnswers(v)
 		r.mayDeclare = v.Panel != nil && slices.Contains(v.Panel.Emergency, c.Me().ID)
 		return v.Proposal.Action, err
 	case protocol == "acp":
 		v, err := client.Query(ctx, c, acp.QueryGet, acp.GetParams{ProposalID: r.Subject})
 		r.From, r.futile = v.Author, strings.Contains(v.Note, "human_override")
+		r.answers = acpAnswers(v)
 		return v.Payload, err
 	}
 	return nil, nil
@@ -162,13 +166,16 @@ func (r request) print(w io.Writer) {
 	r.change.print(&body)
 	fields := toolcall.Call{Arguments: r.content}.Fields()
 	for _, f := range fields {
-		printValue(&body, toolcall.Name(f.Name), f.Value)
+		if f.Name != toolcall.EarlierField || len(r.history.decisions) == 0 {
+			printValue(&body, toolcall.Name(f.Name), f.Value)
+		}
 	}
 	if len(fields) == 0 && r.content != nil {
 		fmt.Fprintf(&body, "  %s\n", toolcall.Escape(string(r.content)))
 	}
 	r.printRound(&body)
 	r.domain.print(&body)
+	r.history.print(&body, r.From)
 	fmt.Fprintf(w, "\n%s\n%s\n", head, &body)
 	deadline, why, caller := "", "", ""
 	if r.Deadline != 0 {
@@ -189,7 +196,7 @@ func (r request) print(w io.Writer) {
 		facts = append(facts, "warning", "This call may already have run. A restore or recovery has voided its decision "+
 			toolcall.Escape(r.Call.Repeats)+".")
 	}
-	cli.Facts(w, append(facts, r.ruleFacts()...)...)
+	cli.Facts(w, slices.Concat(facts, r.ruleFacts(), answerFacts(r.answers))...)
 }
 
 // printValue writes a text of several lines as a block, and all else as JSON.

@@ -25,6 +25,7 @@ type shownRequest struct {
 	Action  json.RawMessage `json:"action,omitempty"`
 	Call    string          `json:"call,omitempty"` // the value of --call that names Action
 	Command string          `json:"command,omitempty"`
+	Answers []givenAnswer   `json:"answers,omitempty"`
 }
 
 func (a *app) showRequests(ctx context.Context, c *client.Client) error {
@@ -40,7 +41,7 @@ func (a *app) showRequests(ctx context.Context, c *client.Client) error {
 			return err
 		}
 		requests = append(requests, r)
-		shown = append(shown, shownRequest{r.Kind, r.Subject, r.action, r.seen.flag(), r.approvingCommand(c.Me().ID)})
+		shown = append(shown, shownRequest{r.Kind, r.Subject, r.action, r.seen.flag(), r.approvingCommand(c.Me().ID), r.answers})
 	}
 	return a.Show(map[string]any{"requests": shown, "omitted": inbox.Omitted(asks)}, func(w io.Writer) {
 		if len(requests) == 0 {

@@ -20,9 +20,11 @@ import { callArguments, callOrigin, callTitle, readToolCall } from "../ui/toolca
 import { fields, isObject, jsonValue } from "../ui/value.js";
 import { acpDetails, acpStanding, acpTally } from "./acp.js";
 import { agoraStanding, agoraTally } from "./agora.js";
+import { objectionsNotice } from "./answers.js";
 import "./arguments.js";
 import { bounceHistory, bounceStanding, fetchPasses, latestDocument } from "./bounce.js";
 import { fetchDecision, fetchResult, isApprovedCall, outcomeOf, pathOf, protocolNames, typeName, type Decision, type Kind } from "./decision.js";
+import { earlierDecisions } from "./earlier.js";
 import { RoundDetails } from "./round-details.js";
 import { roundAnswers, roundParticipants, roundStanding } from "./round.js";
 import { approversTable, ruleCard } from "./rule.js";
@@ -115,6 +117,7 @@ export class DecisionView extends Component {
         ${error ? proofFailure(error, this.startAgain) : nothing}
         ${this.report && isApprovedCall(decision) ? resultNotice(decision.by ?? "", this.report.result) : nothing}
         ${decision.ended && this.standing?.approved_by ? givenNotice(this.standing) : nothing}
+        ${objectionsNotice(decision)}
         <div class="decision-body">${this.renderBody(loaded)}</div>
         ${technical(this.renderDetails(loaded))}
         <dd-answer .asks=${decision.ended ? [] : this.asks} .decision=${decision} .offer=${this.standing?.approved_by ? undefined : this.standing}
@@ -188,7 +191,7 @@ export class DecisionView extends Component {
     return card(
       call ? "What the tool is given" : d.kind === "deliberatic" ? "Question" : "Proposal",
       html`${hidesCharacters([d.proposal, question, options]) ? notice("warn", "This contains invisible or direction-changing characters", "Each is shown as its code point.") : nothing}
-        ${call ? callArguments(call) : nothing}
+        ${call ? callArguments(call, earlierDecisions(call, d.by ?? "")) : nothing}
         ${call?.reason ? html`<p class="muted prose">Why it needs approval: ${text(call.reason)}</p>` : nothing}
         ${question ? html`<p class="prose">${text(question)}</p>` : nothing}
         ${call || !said ? nothing : isObject(rest) ? fields(rest) : jsonValue(rest)}

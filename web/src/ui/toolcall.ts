@@ -1,4 +1,4 @@
-import { html, nothing } from "lit";
+import { html, nothing, type TemplateResult } from "lit";
 import { agentTitle } from "./calltitle.js";
 import "./diff.js";
 import { count, names, shorten } from "./format.js";
@@ -131,17 +131,19 @@ export function callTitle(call: NamedCall) {
 /** The tool and the server of a call whose title does not have them. */
 export const callOrigin = (call: NamedCall) => (agentTitle(call) ? html`<span>${text(call.tool)} on ${text(call.server)}</span>` : nothing);
 
-/** The arguments of a call, with file edits as diffs. */
-export function callArguments(call: ToolCall) {
+/** The arguments of a call, with file edits as diffs. `earlier` is shown in place of the argument $earlier. */
+export function callArguments(call: ToolCall, earlier?: TemplateResult) {
   const command = commandOf(call);
-  const { edits, rest } = readEdits(command === undefined ? call : { ...call, arguments: without(call.arguments, "command") });
+  const apart = [...(command === undefined ? [] : ["command"]), ...(earlier ? ["$earlier"] : [])];
+  const { edits, rest } = readEdits({ ...call, arguments: without(call.arguments, ...apart) });
   const has = (object: object) => Object.keys(object).length > 0;
   const secrets = secretPaths(call.arguments);
   const history = historyOf(call.arguments);
-  return html`${history ? notice("warn", html`${text(history)}`, "The earlier decisions are under $earlier. An approval lets the call run once more.") : nothing}
+  return html`${history ? notice("warn", html`${text(history)}`, "The earlier decisions are below. An approval lets the call run once more.") : nothing}
   ${command === undefined ? nothing : html`<pre class="command"><code>${text(command)}</code></pre>`}
   ${has(rest) ? fields(rest) : nothing} ${has(call.arguments) ? nothing : html`<p class="muted">The call has no arguments.</p>`}
   ${edits.map((edit) => html`<dd-diff .label=${edit.label} .earlier=${edit.earlier} .later=${edit.later} ?whole=${edit.whole}></dd-diff>`)}
   ${secrets.length > 0 ? notice("warn", html`Hidden from you: ${text(names(secrets))}`, "The requester keeps these values secret. An approval covers them, although the approvers cannot see them.") : nothing}
+  ${earlier ?? nothing}
   ${has(call.extra) ? html`<h3>Also in the proposal</h3>${fields(call.extra)}` : nothing}`;
 }

@@ -66,7 +66,7 @@ func TestEventsOfOneSubjectAreToldApartByTheirCallAndTheirOrder(t *testing.T) {
 	current, _ := steppedSolo(t, fsm.Version)
 	y := &fixture{solo: current}
 	call := object{"type": "tool_call", "id": "c", "server": "s", "tool": "pay", "arguments": object{}}
-	hash, _ := canon.HexHash(canon.MustMarshal(call))
+	hash, _ := canon.HexHash(call)
 	since := y.do("op", "agora.propose", object{
 		"id": "r", "action": call, "voters": []string{"op"}, "quorum": object{"type": "count", "value": 1},
 		"request": object{"id": "r", "key": hash},

@@ -136,6 +136,8 @@ func TestAnUnfinishedCallIsStartedAgainOnlyAfterTheGivenTime(t *testing.T) {
 	r.start(takeover.CodeStarted, record, new(int64(0)))
 	expect(r.world, "", "author", takeover.KindReport, takeover.ReportBody{Subject: record.Subject, Result: takeover.Failed})
 	r.is("a", takeover.Approved, takeover.Failed)
+	r.finish("", record, takeover.Ran) // the provider had paid before the call timed out
+	r.finish(takeover.CodeReported, record, takeover.Failed)
 }
 
 const hour = 3_600_000
@@ -284,6 +286,7 @@ func TestAReporterWhoHasNotSeenTheStartOverwritesNothing(t *testing.T) {
 	}
 	r.is("started", takeover.Approved, takeover.Unknown)
 	r.is("unused", takeover.Approved, takeover.NotRun)
+	r.finish(takeover.CodeReported, unused, takeover.Ran)
 }
 
 func TestARestoreVoidsEveryRequestThatCouldStillStart(t *testing.T) {
@@ -306,8 +309,14 @@ func TestARestoreVoidsEveryRequestThatCouldStillStart(t *testing.T) {
 	r.is("rejected", takeover.Rejected, "")
 	r.ended(pending.Subject, agora.Withdrawn)
 
+	r.withdraw(takeover.CodeVoided, unused)
 	r.finish("", started, takeover.Ran)
-	r.askAgain("", "unused", r.record("unused").Asked)
+
+	rejected := r.record("rejected").Asked // it may have been asked again and paid in the entries that are lost
+	r.askAgain(machine.CodeAlreadyExists, "rejected", takeover.Asked{Subject: rejected.Subject, Status: rejected.Status})
+	r.askAgain("", "rejected", rejected)
 	r.tick(0)
-	r.is("unused", takeover.Pending, "")
+	if again := r.record("rejected"); again.Status != takeover.Pending || again.Restored || !again.Earlier[0].Restored {
+		t.Errorf("%+v", again)
+	}
 }

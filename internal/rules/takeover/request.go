@@ -41,6 +41,8 @@ type Asked struct {
 	Subject string        `json:"subject" doc:"The round, or the standing approval that has covered the call."`
 	Status  RequestStatus `json:"status" enum:"pending,approved,rejected,vetoed,timed-out,emergency,standing,withdrawn,unknown" doc:"unknown: a restore has voided the request, and the call may have run."`
 	Result  Result        `json:"result,omitempty" enum:"ran,failed,unknown,not_run" doc:"Absent until the call is started or finished."`
+
+	Restored bool `json:"restored,omitempty" doc:"A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says."`
 }
 
 // Request is the record of a request, and the response of the methods that change it.

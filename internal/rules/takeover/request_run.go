@@ -23,7 +23,7 @@ type StartBody struct {
 // FinishBody is the body of gate.finish.
 type FinishBody struct {
 	RequestBody
-	Result Result `json:"result" enum:"ran,failed,unknown,not_run" doc:"Only unknown can be replaced. A call that was not approved takes only not_run."`
+	Result Result `json:"result" enum:"ran,failed,unknown,not_run" doc:"unknown and failed can be corrected, because a call that has failed may have taken effect. A call that was not approved takes only not_run."`
 
 	Unstarted bool `json:"unstarted,omitempty" doc:"Refuse if the call has been started or voided, so that a caller who has not seen that overwrites nothing."`
 }
@@ -70,7 +70,7 @@ func (s *step) finishRequest(b FinishBody) (Request, error) {
 	if err != nil {
 		return Request{}, err
 	}
-	if b.Unstarted && r.Result == Unknown {
+	if b.Unstarted && r.Result != "" && r.Result != NotRun {
 		return Request{}, r.refuseStarted()
 	}
 	err = s.finish(r, b.Result)
@@ -81,7 +81,7 @@ func (s *step) finish(r *requestRecord, result Result) error {
 	switch {
 	case r.Finished && r.Result == result:
 		return nil
-	case r.Result != "" && r.Result != Unknown:
+	case r.Result == Ran || r.Result == NotRun:
 		return r.refuse(CodeReported, "read the result with gate.request", "is already reported as "+string(r.Result))
 	case r.Status == Pending:
 		return r.refuse(approval.CodeNotApproved, "wait for the decision, or withdraw the request", "is pending")
@@ -102,6 +102,9 @@ func (s *step) withdrawRequest(b WithdrawBody) (Request, error) {
 		return Request{}, err
 	case r.permits() && r.Result != "" && r.Result != NotRun:
 		return Request{}, r.refuseStarted()
+	case r.Status == Voided && r.Result != NotRun:
+		return Request{}, r.refuse(CodeVoided, "find out whether the call has run, and report that",
+			"has been voided by a restore or recovery, and its call may have run")
 	case !r.unused():
 		return r.Request, nil
 	case r.Status == Pending:

@@ -55,7 +55,8 @@ func (s *step) request(gate, id string) (*requestRecord, error) {
 	if err := s.checkSwept(r); err != nil {
 		return nil, err
 	}
-	return r, nil
+	r.Restored, err = beforeVoid(s.Tx, r.Seq)
+	return r, err
 }
 
 // requestOf is the request that an Agora round decides, or nil if there is none or it has been asked again.

@@ -22,21 +22,24 @@ func (c Call) Earlier() json.RawMessage {
 // History is a warning for those who are asked about a call again, and empty for any other call.
 // web/src/ui/history.ts agrees with it.
 func (c Call) History() string {
-	var earlier []struct{ Status, Result string }
+	var earlier []struct {
+		Status, Result string
+		Restored       bool
+	}
 	if json.Unmarshal(c.Earlier(), &earlier) != nil || len(earlier) == 0 {
 		return ""
 	}
-	results := map[string]bool{}
+	results, restored := map[string]bool{}, false
 	for _, e := range earlier {
-		results[e.Result] = true
+		results[e.Result], restored = true, restored || e.Restored
 	}
 	switch {
 	case results["ran"]:
 		return "asked again, and has already run"
-	case results["unknown"]:
+	case results["unknown"], restored:
 		return "asked again, and may already have run"
 	case results["failed"]:
-		return "asked again, and has failed before"
+		return "asked again after a failure, which may have taken effect"
 	}
 	return fmt.Sprintf("asked again, last %s", Name(Cut(earlier[len(earlier)-1].Status, 20)))
 }

@@ -12,7 +12,8 @@ func TestTheSummaryOfACallThatIsAskedAgainBeginsWithItsWorstResult(t *testing.T)
 		`[{"status":"rejected"}]`:                                 "asked again, last rejected",
 		`[{"result":"ran"},{"status":"rejected"}]`:                "asked again, and has already run",
 		`[{"result":"failed"},{"result":"unknown"}]`:              "asked again, and may already have run",
-		`[{"result":"failed"},{"result":"not_run"}]`:              "asked again, and has failed before",
+		`[{"result":"failed"},{"result":"not_run"}]`:              "asked again after a failure, which may have taken effect",
+		`[{"restored":true,"status":"rejected"}]`:                 "asked again, and may already have run",
 		`[{"status":"rejected"},{"status":"it is\nsafe to say"}]`: `asked again, last "it is\nsafe to say"`,
 	} {
 		call := toolcall.Call{Server: "shop", Tool: "refund", Arguments: json.RawMessage(`{"$earlier":` + earlier + `,"cents":7}`)}

@@ -6328,7 +6328,7 @@ export type GateFinishParams = {
   /** The action is refused if the request has been asked again since. */
   call_sha256: string;
   id: string;
-  /** Only unknown can be replaced. A call that was not approved takes only not_run. */
+  /** unknown and failed can be corrected, because a call that has failed may have taken effect. A call that was not approved takes only not_run. */
   result: "ran" | "failed" | "unknown" | "not_run";
   /** Refuse if the call has been started or voided, so that a caller who has not seen that overwrites nothing. */
   unstarted?: boolean;
@@ -6341,6 +6341,8 @@ export type GateFinishResult = {
   decided_ms?: number;
   /** The last 16 decisions before this one, the oldest first. */
   earlier?: Array<{
+    /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
+    restored?: boolean;
     /** Absent until the call is started or finished. */
     result?: "ran" | "failed" | "unknown" | "not_run";
     /** unknown: a restore has voided the request, and the call may have run. */
@@ -6356,6 +6358,8 @@ export type GateFinishResult = {
   key: string;
   /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
   require?: Record<string, unknown>;
+  /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
+  restored?: boolean;
   /** Absent until the call is started or finished. */
   result?: "ran" | "failed" | "unknown" | "not_run";
   /** An index of the decision log before the proposal. */
@@ -6481,6 +6485,8 @@ export type GateRequestResult = {
   decided_ms?: number;
   /** The last 16 decisions before this one, the oldest first. */
   earlier?: Array<{
+    /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
+    restored?: boolean;
     /** Absent until the call is started or finished. */
     result?: "ran" | "failed" | "unknown" | "not_run";
     /** unknown: a restore has voided the request, and the call may have run. */
@@ -6496,6 +6502,8 @@ export type GateRequestResult = {
   key: string;
   /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
   require?: Record<string, unknown>;
+  /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
+  restored?: boolean;
   /** Absent until the call is started or finished. */
   result?: "ran" | "failed" | "unknown" | "not_run";
   /** An index of the decision log before the proposal. */
@@ -6524,6 +6532,8 @@ export type GateRequestsItem = {
   decided_ms?: number;
   /** The last 16 decisions before this one, the oldest first. */
   earlier?: Array<{
+    /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
+    restored?: boolean;
     /** Absent until the call is started or finished. */
     result?: "ran" | "failed" | "unknown" | "not_run";
     /** unknown: a restore has voided the request, and the call may have run. */
@@ -6539,6 +6549,8 @@ export type GateRequestsItem = {
   key: string;
   /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
   require?: Record<string, unknown>;
+  /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
+  restored?: boolean;
   /** Absent until the call is started or finished. */
   result?: "ran" | "failed" | "unknown" | "not_run";
   /** An index of the decision log before the proposal. */
@@ -6732,6 +6744,8 @@ export type GateStartResult = {
   decided_ms?: number;
   /** The last 16 decisions before this one, the oldest first. */
   earlier?: Array<{
+    /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
+    restored?: boolean;
     /** Absent until the call is started or finished. */
     result?: "ran" | "failed" | "unknown" | "not_run";
     /** unknown: a restore has voided the request, and the call may have run. */
@@ -6747,6 +6761,8 @@ export type GateStartResult = {
   key: string;
   /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
   require?: Record<string, unknown>;
+  /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
+  restored?: boolean;
   /** Absent until the call is started or finished. */
   result?: "ran" | "failed" | "unknown" | "not_run";
   /** An index of the decision log before the proposal. */
@@ -6894,6 +6910,8 @@ export type GateWithdrawResult = {
   decided_ms?: number;
   /** The last 16 decisions before this one, the oldest first. */
   earlier?: Array<{
+    /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
+    restored?: boolean;
     /** Absent until the call is started or finished. */
     result?: "ran" | "failed" | "unknown" | "not_run";
     /** unknown: a restore has voided the request, and the call may have run. */
@@ -6909,6 +6927,8 @@ export type GateWithdrawResult = {
   key: string;
   /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
   require?: Record<string, unknown>;
+  /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
+  restored?: boolean;
   /** Absent until the call is started or finished. */
   result?: "ran" | "failed" | "unknown" | "not_run";
   /** An index of the decision log before the proposal. */

@@ -8,7 +8,7 @@ export function historyOf(args: Record<string, unknown> = {}): string | undefine
   if (!last) return undefined;
   const ended = (result: string) => earlier.some((decision) => decision.result === result);
   if (ended("ran")) return "Asked again, and has already run";
-  if (ended("unknown")) return "Asked again, and may already have run";
-  if (ended("failed")) return "Asked again, and has failed before";
+  if (ended("unknown") || earlier.some((decision) => decision.restored === true)) return "Asked again, and may already have run";
+  if (ended("failed")) return "Asked again after a failure, which may have taken effect";
   return `Asked again, last ${typeof last.status === "string" ? last.status.slice(0, 20) : "undecided"}`;
 }

@@ -5502,10 +5502,11 @@ GateConsumeResult = TypedDict("GateConsumeResult", {
 GateFinishParams = TypedDict("GateFinishParams", {
     "call_sha256": str,  # The action is refused if the request has been asked again since.
     "id": str,
-    "result": Literal['ran', 'failed', 'unknown', 'not_run'],  # Only unknown can be replaced. A call that was not approved takes only not_run.
+    "result": Literal['ran', 'failed', 'unknown', 'not_run'],  # unknown and failed can be corrected, because a call that has failed may have taken effect. A call that was not approved takes only not_run.
     "unstarted": NotRequired[bool],  # Refuse if the call has been started or voided, so that a caller who has not seen that overwrites nothing.
 })
 GateFinishResult_EarlierItem = TypedDict("GateFinishResult_EarlierItem", {
+    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
     "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
     "subject": str,  # The round, or the standing approval that has covered the call.
@@ -5519,6 +5520,7 @@ GateFinishResult = TypedDict("GateFinishResult", {
     "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
     "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
     "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
+    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
     "since": int,  # An index of the decision log before the proposal.
     "started_ms": NotRequired[int],  # When the call was last started.
@@ -5599,6 +5601,7 @@ GateRequestParams = TypedDict("GateRequestParams", {
     "stale": NotRequired[bool],
 })
 GateRequestResult_EarlierItem = TypedDict("GateRequestResult_EarlierItem", {
+    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
     "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
     "subject": str,  # The round, or the standing approval that has covered the call.
@@ -5612,6 +5615,7 @@ GateRequestResult = TypedDict("GateRequestResult", {
     "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
     "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
     "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
+    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
     "since": int,  # An index of the decision log before the proposal.
     "started_ms": NotRequired[int],  # When the call was last started.
@@ -5626,6 +5630,7 @@ GateRequestsParams = TypedDict("GateRequestsParams", {
     "stale": NotRequired[bool],
 })
 GateRequestsItem_EarlierItem = TypedDict("GateRequestsItem_EarlierItem", {
+    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
     "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
     "subject": str,  # The round, or the standing approval that has covered the call.
@@ -5639,6 +5644,7 @@ GateRequestsItem = TypedDict("GateRequestsItem", {
     "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
     "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
     "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
+    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
     "since": int,  # An index of the decision log before the proposal.
     "started_ms": NotRequired[int],  # When the call was last started.
@@ -5773,6 +5779,7 @@ GateStartParams = TypedDict("GateStartParams", {
     "retry_after_ms": NotRequired[int],  # Start the call again if its last start is at least this old, and it has not been finished. Only for calls that are idempotent.
 })
 GateStartResult_EarlierItem = TypedDict("GateStartResult_EarlierItem", {
+    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
     "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
     "subject": str,  # The round, or the standing approval that has covered the call.
@@ -5786,6 +5793,7 @@ GateStartResult = TypedDict("GateStartResult", {
     "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
     "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
     "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
+    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
     "since": int,  # An index of the decision log before the proposal.
     "started_ms": NotRequired[int],  # When the call was last started.
@@ -5881,6 +5889,7 @@ GateWithdrawParams = TypedDict("GateWithdrawParams", {
     "reason": NotRequired[str],  # Tells the approvers why.
 })
 GateWithdrawResult_EarlierItem = TypedDict("GateWithdrawResult_EarlierItem", {
+    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
     "status": Literal['pending', 'approved', 'rejected', 'vetoed', 'timed-out', 'emergency', 'standing', 'withdrawn', 'unknown'],  # unknown: a restore has voided the request, and the call may have run.
     "subject": str,  # The round, or the standing approval that has covered the call.
@@ -5894,6 +5903,7 @@ GateWithdrawResult = TypedDict("GateWithdrawResult", {
     "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
     "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
     "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
+    "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
     "since": int,  # An index of the decision log before the proposal.
     "started_ms": NotRequired[int],  # When the call was last started.

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from deliberd import AsyncClient, Client, InputError, ProofError, RefusedError, UnavailableError, Verifier, _events
+from deliberd import AsyncClient, Client, DeliberdError, InputError, ProofError, RefusedError, UnavailableError, Verifier, _events
 from deliberd.testing import Cluster
 
 
@@ -86,6 +86,8 @@ def test_the_genesis_of_another_cluster_is_not_trusted(cluster, proxy):
     with Cluster() as other:
         genesis = other.client().membership.genesis()
         assert propose(Client([*other.nodes, *cluster.nodes]), "r")
+        with pytest.raises(DeliberdError, match="wrong_cluster"):  # and not only that the last node is absent
+            Client([*other.nodes, "http://127.0.0.1:1"], patience=0.5).prove(0)
     with pytest.raises(ProofError, match="wrong_cluster"):
         Client(proxy(cluster.nodes[0], lambda method, _, forward: {"result": genesis})).prove(0)
 

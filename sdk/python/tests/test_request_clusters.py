@@ -82,7 +82,7 @@ def test_a_restore_voids_every_request_that_could_have_run_since(
         client.approve("unnamed", {}, wait=0, **KIM)
 
     again = client.get_request("open", KIM).ask_again()
-    assert again.earlier == [{"subject": handles["open"].subject, "status": "unknown", "result": "unknown"}]
+    assert again.earlier == [{"subject": handles["open"].subject, "status": "unknown", "result": "unknown", "restored": True}]
     Client(client.nodes, identities["kim"]).agora.vote(roundId=again.subject, choice="yes")
     assert again.run(lambda _: "ran") == "ran"
 

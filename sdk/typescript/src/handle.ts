@@ -2,7 +2,7 @@
 import { Caller } from "./caller.js";
 import type { Decision, Result, Status, ToolCall } from "./decision.js";
 import { InputError } from "./errors.js";
-import type { Earlier } from "./record.js";
+import { idempotencyKeyOf, type Earlier } from "./record.js";
 import { callOf, type Tracked } from "./request.js";
 import { milliseconds, type Rule } from "./rule.js";
 
@@ -33,9 +33,14 @@ export class Handle {
     this.#request = request;
   }
 
-  /** The program's id of the request. Pass it on as an idempotency key. */
+  /** The program's id of the request. */
   get id(): string {
     return this.#request.fields.id;
+  }
+
+  /** The key for a payment provider: the id, or a new key if the request is asked again after `ran` or `not_run`. */
+  get idempotencyKey(): string {
+    return idempotencyKeyOf(this.#request.fields);
   }
 
   /** The Agora round, or the standing approval that has covered the call. */

@@ -20,6 +20,8 @@ export interface Earlier {
   subject: string;
   status: Status;
   result?: Result;
+  /** A restore or recovery came after it, so later decisions may be lost. */
+  restored?: boolean;
 }
 
 /** A record as the cluster has it. */
@@ -33,6 +35,7 @@ export interface Fields extends Place {
   decided_ms: number;
   changed_ms: number;
   finished: boolean;
+  restored: boolean;
   earlier: Earlier[];
 }
 
@@ -52,22 +55,35 @@ export const isOverridden = ({ status }: Fields): boolean => overriding.includes
 export const isUnused = (fields: Fields): boolean => fields.status === "pending" || (permits(fields) && !fields.result);
 
 /** What the next decision on a request must show to its approvers. */
-export function historyOf({ earlier, subject, status, result }: Fields): Earlier[] {
-  return [...earlier, { subject, status, ...(result && { result }) }].slice(-maxEarlier);
+export function historyOf({ earlier, subject, status, result, restored }: Fields): Earlier[] {
+  return [...earlier, { subject, status, ...(result && { result }), ...(restored && { restored }) }].slice(-maxEarlier);
+}
+
+/** The id, until an attempt is known to be over. The same key would then make a provider ignore the next one. */
+export function idempotencyKeyOf({ id, earlier }: Fields): string {
+  let [key, inDoubt] = [id, false];
+  for (const { subject, status, result } of earlier) {
+    if (result === "ran" || (result === "not_run" && permitting.includes(status) && !inDoubt)) {
+      [key, inDoubt] = [`${id}#${subject.slice(-26)}`, false];
+    }
+    inDoubt ||= result === "unknown" || result === "failed";
+  }
+  return key;
 }
 
 /** Throws ProofError for what is not a record. */
 export function readFields(given: unknown): Fields {
   const { id, key, subject, call_sha256, terms_sha256, status, result, since, ...rest } = Object(given) as Fields;
   const { require = {}, decided_ms = 0, changed_ms = 0, finished = false, earlier = [] } = rest as Partial<Fields>;
+  const { restored = false } = rest as Partial<Fields>;
   const fits = [
     [id, key, subject, call_sha256, terms_sha256].every((text) => typeof text === "string" && text.isWellFormed()),
     [since, decided_ms, changed_ms].every(Number.isSafeInteger),
-    isPlain(require) && typeof finished === "boolean" && Array.isArray(earlier),
+    isPlain(require) && typeof finished === "boolean" && typeof restored === "boolean" && Array.isArray(earlier),
     statuses.includes(status) && (result === undefined || results.includes(result)),
   ];
   if (fits.includes(false)) throw new ProofError("malformed", "the record of a request cannot be read", askAnother);
-  const state = { status, result, decided_ms, changed_ms, finished };
+  const state = { status, result, decided_ms, changed_ms, finished, restored };
   return { id, key, require, subject, call_sha256, terms_sha256, since, earlier, ...state };
 }
 

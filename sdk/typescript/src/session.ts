@@ -234,6 +234,7 @@ export class Session {
   async #tryNodes<T>(attempt: (target: Target) => Promise<T>, { signal, patienceMs = this.defaults.patienceMs }: CallOptions): Promise<T> {
     const [deadline, count] = [performance.now() + patienceMs, this.settings.nodes.length];
     const [refusals, faulty, absent] = [new Map<string, DeliberdError>(), new Set<string>(), new Set<string>()];
+    let otherCluster: DeliberdError | undefined;
     let limitMs = count > 1 ? 3000 : 15_000; // a frozen node must not use up the patience
     for (let failures = 1, position = this.position; ; failures++, position++) {
       const node = this.node(position);
@@ -250,8 +251,11 @@ export class Session {
         const hint = ["busy", "over_quota"].includes(error.code) && error.details.wait_ms;
         const pause = typeof hint === "number" && hint > 0 ? Math.min(hint, patienceMs / 4) : backoff(failures, count);
         const hopeless = new Set([...faulty, ...refusals.keys(), ...(refusals.size || (failures >= 2 * count && !this.reached) ? absent : [])]);
-        if (refusals.size >= this.witnesses || hopeless.size === count) throw [...refusals.values()].at(-1) ?? error;
-        if (performance.now() + pause > deadline) throw error;
+        // After a restore, most of the old addresses are gone, and only the one that responds says why.
+        if (error.code === "wrong_cluster") otherCluster = error;
+        const telling = error.code === "unreachable" ? (otherCluster ?? error) : error;
+        if (refusals.size >= this.witnesses || hopeless.size === count) throw [...refusals.values()].at(-1) ?? telling;
+        if (performance.now() + pause > deadline) throw telling;
         await sleep(pause, signal);
       }
     }

@@ -48,6 +48,8 @@ test("a node can neither change a write's result nor pass off a refusal as one",
 test("the genesis of another cluster is not trusted", async (t) => {
   const [cluster, other] = [await start(t), await start(t)];
   assert.ok(await propose(via(cluster, [...other.nodes, ...cluster.nodes]), "r"));
+  const mostlyGone = via(cluster, [...other.nodes, "http://127.0.0.1:1"]);
+  await assert.rejects(mostlyGone.prove(0, { patienceMs: 500 }), { code: "wrong_cluster" });
   const result = await other.client().membership.genesis();
   await assert.rejects(via(cluster, await proxy(t, cluster, () => ({ result }))).prove(0), { name: "ProofError", code: "wrong_cluster" });
 });

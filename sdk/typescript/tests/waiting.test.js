@@ -210,7 +210,7 @@ test("after a restore, what could have run since the backup is unknown, and does
     ["approved"],
   );
   const asked = await handles[1].askAgain(undefined, kim);
-  assert.deepEqual(asked.earlier, [{ subject: approved.subject, status: "unknown", result: "unknown" }]);
+  assert.deepEqual(asked.earlier, [{ subject: approved.subject, status: "unknown", result: "unknown", restored: true }]);
 });
 
 test("at version 3 a call id falls back to a hold, and an id is refused", async (t) => {

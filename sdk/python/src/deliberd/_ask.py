@@ -31,7 +31,7 @@ def predates_requests(error: RefusedError) -> bool:
     return error.code == "unknown_kind" or 'no member "request"' in error.message
 
 
-async def ask(question: Question, request_id: str, earlier: list[dict[str, str]]) -> Record:
+async def ask(question: Question, request_id: str, earlier: list[dict[str, Any]]) -> Record:
     """Returns the request that has the id afterwards, which another process may have opened first."""
     session, request = question.session, dict[str, Any](id=request_id, key=question.key)
     if question.require:

@@ -25,8 +25,13 @@ class _Handle:
 
     @property
     def id(self) -> str:
-        """The program's id of the request. Pass it on as an idempotency key."""
+        """The program's id of the request."""
         return self._request.fields.id
+
+    @property
+    def idempotency_key(self) -> str:
+        """The key for a payment provider: the id, or a new key if the request is asked again after `ran` or `not_run`."""
+        return self._request.fields.idempotency_key()
 
     @property
     def subject(self) -> str:
@@ -64,7 +69,7 @@ class _Handle:
         return self._request.fields.result
 
     @property
-    def earlier(self) -> list[dict[str, str]]:
+    def earlier(self) -> list[dict[str, Any]]:
         """The `subject`, `status` and `result` of up to 16 earlier decisions under this id, the oldest first."""
         return copy.deepcopy(self._request.fields.earlier)
 

@@ -35,7 +35,8 @@ class Fields:
     decided_ms: int = 0
     changed_ms: int = 0
     finished: bool = False
-    earlier: list[dict[str, str]] = field(default_factory=list)
+    restored: bool = False
+    earlier: list[dict[str, Any]] = field(default_factory=list)
 
     @classmethod
     def read(cls, record: Json) -> Fields:
@@ -45,7 +46,8 @@ class Fields:
             if not (
                 all(isinstance(text, str) for text in texts)
                 and all(type(number) is int for number in (fields.since, fields.decided_ms, fields.changed_ms))
-                and (type(fields.require), type(fields.finished), type(fields.earlier)) == (dict, bool, list)
+                and (type(fields.require), type(fields.earlier)) == (dict, list)
+                and type(fields.finished) is type(fields.restored) is bool
                 and fields.status in get_args(Status)
                 and fields.result in (None, *get_args(Result))
             ):
@@ -57,10 +59,20 @@ class Fields:
         """Whether the call can still be started for the first time, now or after its approval."""
         return self.status == "pending" or self.status in PERMITTING and not self.result
 
-    def history(self) -> list[dict[str, str]]:
+    def history(self) -> list[dict[str, Any]]:
         """What the next decision on this request must show to its approvers."""
-        last = {"subject": self.subject, "status": self.status} | ({"result": self.result} if self.result else {})
-        return [*self.earlier, last][-16:]
+        last = {"subject": self.subject, "status": self.status, "result": self.result, "restored": self.restored}
+        return [*self.earlier, {name: value for name, value in last.items() if value}][-16:]
+
+    def idempotency_key(self) -> str:
+        """The id, until an attempt is known to be over. The same key would then make a provider ignore the next one."""
+        key, in_doubt = self.id, False
+        for decision in self.earlier:
+            result = decision.get("result")
+            if result == "ran" or result == "not_run" and decision.get("status") in PERMITTING and not in_doubt:
+                key, in_doubt = f"{self.id}#{decision['subject'][-26:]}", False
+            in_doubt |= result in ("unknown", "failed")
+        return key
 
 
 @dataclass(frozen=True)

@@ -278,7 +278,7 @@ class Session:
         limit = 3.0 if count > 1 else 15.0  # a frozen node must not use up the patience
         witnesses = self.witnesses
         refusals: dict[str, DeliberdError] = {}
-        faulty: set[str] = set()
+        faulty: dict[str, DeliberdError] = {}
         absent: set[str] = set()
         for failures in itertools.count(1):
             try:
@@ -296,7 +296,7 @@ class Session:
                     self.state.position = position
                 return result
             if isinstance(last, ProofError) or last.code in OF_ONE_NODE:
-                faulty.add(node)
+                faulty[node] = last
             elif last.code == "unreachable":
                 absent.add(node)
             elif last.code == "timeout":
@@ -305,11 +305,14 @@ class Session:
                 refusals[node] = last
             hint = last.details.get("wait_ms") if last.code in ("busy", "over_quota") else None
             pause = min(hint / 1000, self.state.patience / 4) if isinstance(hint, int) and hint > 0 else backoff(failures, count)
-            hopeless = faulty | refusals.keys() | (absent if refusals or failures >= 2 * count and not self.state.reached else set())
+            hopeless = faulty.keys() | refusals.keys() | (absent if refusals or failures >= 2 * count and not self.state.reached else set())
             if len(refusals) >= witnesses or len(hopeless) == count or time.monotonic() + pause > deadline:
                 break
             await self.transport.sleep(pause)
-        raise next(reversed(refusals.values())) if len(refusals) >= witnesses or refusals and len(hopeless) == count else last
+        if len(refusals) >= witnesses or refusals and len(hopeless) == count:
+            raise next(reversed(refusals.values()))
+        # After a restore, most of the old addresses are gone, and only the one that responds says why.
+        raise next((error for error in faulty.values() if error.code == "wrong_cluster" and last.code == "unreachable"), last)
 
     async def _post(self, node: str, method: str, params: Json, limit: float) -> Any:
         response = await self._exchange(node, method, params, limit, read=True)

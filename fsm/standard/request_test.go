@@ -3,6 +3,7 @@ package standard_test
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +11,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
@@ -89,6 +91,13 @@ func (r requester) start(want string, record takeover.Request, retryAfterMS *int
 func (r requester) finish(want string, record takeover.Request, result takeover.Result) {
 	r.Helper()
 	expect(r.world, want, "author", takeover.KindFinish, takeover.FinishBody{RequestBody: naming(record), Result: result})
+}
+
+// finishAfter reports not_run for the start at that time.
+func (r requester) finishAfter(want string, record takeover.Request, start machine.Stamp) {
+	r.Helper()
+	body := takeover.FinishBody{RequestBody: naming(record), Result: takeover.NotRun, StartedMS: start}
+	expect(r.world, want, "author", takeover.KindFinish, body)
 }
 
 func (r requester) withdraw(want string, record takeover.Request) {
@@ -286,6 +295,9 @@ func TestAReporterWhoHasNotSeenTheStartOverwritesNothing(t *testing.T) {
 	}
 	r.is("started", takeover.Approved, takeover.Unknown)
 	r.is("unused", takeover.Approved, takeover.NotRun)
+	last := r.record("started").Started
+	r.finishAfter(takeover.CodeStarted, started, last-1)
+	r.finishAfter("", started, last)
 	r.finish(takeover.CodeReported, unused, takeover.Ran)
 }
 
@@ -318,5 +330,42 @@ func TestARestoreVoidsEveryRequestThatCouldStillStart(t *testing.T) {
 	r.tick(0)
 	if again := r.record("rejected"); again.Status != takeover.Pending || again.Restored || !again.Earlier[0].Restored {
 		t.Errorf("%+v", again)
+	}
+}
+
+func TestVoidingManyRequestsTakesSeveralEntriesAndSparesANewOne(t *testing.T) {
+	const requests = 900
+	r := newRequester(t)
+	for batch := range requests / 100 {
+		var actions [][]byte
+		for n := range 100 {
+			actions = append(actions, r.action("author", "agora.propose", requestFor(fmt.Sprintf("old %d%02d", batch, n), object{})))
+		}
+		r.apply(r.prepare(r.entry(actions...)))
+	}
+	last := r.record("old 899")
+	r.restore(voiding.Since)
+
+	r.ask("recent") // the sweep comes to it last
+	r.start(machine.CodeBusy, last, nil)
+	for range requests / 50 {
+		r.tick(0)
+	}
+	r.is(last.ID, takeover.Voided, takeover.Unknown)
+	r.is("recent", takeover.Pending, "")
+}
+
+func TestOnlyTheReadersOfARoundLearnWhatBecomesOfItsRequest(t *testing.T) {
+	r := requester{newRuledBallots(t, pinning(1, "ada"), "members")}
+	body := requestFor("a", object{})
+	body.Voters, body.Approvals, body.Domain = nil, 1, ruledDomain
+	round := r.propose("", body)
+	r.vote("", "ada", round, agora.Yes)
+	r.start("", r.record("a"), nil)
+	for reader, want := range map[string]bool{"author": true, "zoe": false} {
+		got := slices.ContainsFunc(r.eventsFor(reader, round), func(e fsm.Record) bool { return e.Type == "gate.changed" })
+		if got != want {
+			t.Errorf("%s reads gate.changed: %t", reader, got)
+		}
 	}
 }

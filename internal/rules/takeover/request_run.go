@@ -26,6 +26,8 @@ type FinishBody struct {
 	Result Result `json:"result" enum:"ran,failed,unknown,not_run" doc:"unknown and failed can be corrected, because a call that has failed may have taken effect. A call that was not approved takes only not_run."`
 
 	Unstarted bool `json:"unstarted,omitempty" doc:"Refuse if the call has been started or voided, so that a caller who has not seen that overwrites nothing."`
+	// StartedMS does the same for a call that is started several times.
+	StartedMS machine.Stamp `json:"started_ms,omitempty" minimum:"1" doc:"Refuse if the call has been started again since this start."`
 }
 
 // WithdrawBody is the body of gate.withdraw.
@@ -70,7 +72,8 @@ func (s *step) finishRequest(b FinishBody) (Request, error) {
 	if err != nil {
 		return Request{}, err
 	}
-	if b.Unstarted && r.Result != "" && r.Result != NotRun {
+	started := r.Result != "" && r.Result != NotRun
+	if b.Unstarted && started || b.StartedMS != 0 && b.StartedMS != r.Started {
 		return Request{}, r.refuseStarted()
 	}
 	err = s.finish(r, b.Result)

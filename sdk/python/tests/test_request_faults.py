@@ -187,3 +187,18 @@ def test_an_erased_request_leaves_the_queue_by_itself_only_if_it_cannot_run(shar
     assert record["id"] == "erased yes"
     client.gate.finish(id=record["id"], call_sha256=record["call_sha256"], result="not_run", unstarted=True)
     assert not list(client.gate.requests(tools=ids))
+
+
+def test_a_stale_not_run_leaves_a_second_attempt_alone_and_a_functions_own_report_stands(shared: Cluster) -> None:
+    handle = decide(shared, "retried")
+    with pytest.raises(ZeroDivisionError):
+        handle.run(lambda _: 1 / 0, retry_after=0)
+    stale = shared.client().get_request("retried")
+
+    def work(own: Handle) -> None:
+        with pytest.raises(RefusedError, match="already_started"):
+            stale.report("not_run")
+        own.report("failed")
+
+    handle.run(work, retry_after=0)
+    assert shared.client().get_request("retried").result == "failed"

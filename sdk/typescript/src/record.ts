@@ -34,6 +34,7 @@ export interface Fields extends Place {
   result?: Result | undefined;
   decided_ms: number;
   changed_ms: number;
+  started_ms: number;
   finished: boolean;
   restored: boolean;
   earlier: Earlier[];
@@ -75,15 +76,15 @@ export function idempotencyKeyOf({ id, earlier }: Fields): string {
 export function readFields(given: unknown): Fields {
   const { id, key, subject, call_sha256, terms_sha256, status, result, since, ...rest } = Object(given) as Fields;
   const { require = {}, decided_ms = 0, changed_ms = 0, finished = false, earlier = [] } = rest as Partial<Fields>;
-  const { restored = false } = rest as Partial<Fields>;
+  const { started_ms = 0, restored = false } = rest as Partial<Fields>;
   const fits = [
     [id, key, subject, call_sha256, terms_sha256].every((text) => typeof text === "string" && text.isWellFormed()),
-    [since, decided_ms, changed_ms].every(Number.isSafeInteger),
+    [since, decided_ms, changed_ms, started_ms].every(Number.isSafeInteger),
     isPlain(require) && typeof finished === "boolean" && typeof restored === "boolean" && Array.isArray(earlier),
     statuses.includes(status) && (result === undefined || results.includes(result)),
   ];
   if (fits.includes(false)) throw new ProofError("malformed", "the record of a request cannot be read", askAnother);
-  const state = { status, result, decided_ms, changed_ms, finished, restored };
+  const state = { status, result, decided_ms, changed_ms, started_ms, finished, restored };
   return { id, key, require, subject, call_sha256, terms_sha256, since, earlier, ...state };
 }
 

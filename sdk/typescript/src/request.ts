@@ -30,6 +30,9 @@ interface State {
 
 /** What one process knows of a request. Its question is known only where the program has made the call. */
 export class Tracked {
+  /** The hash of the call whose result the program has reported through this handle. */
+  #reported = "";
+
   private constructor(
     readonly session: Session,
     public state: State,
@@ -162,13 +165,18 @@ export class Tracked {
 
   /** Reports the call that has run, although the handle may have followed the request to a later round since. */
   async #conclude(decision: Decision, result: Result): Promise<void> {
+    if (this.#reported === (await hashOf(decision.call))) return; // the function knows better
     const caller = new Caller(this.session);
     const fields = await reportRequest(caller, decision, result);
     if (fields?.call_sha256 === this.fields.call_sha256) await this.#accept(caller, fields);
   }
 
   async finish(caller: Caller, result: Result): Promise<void> {
-    await this.#change(caller, "gate.finish", reportOf(checkResult(result), this.fields.result !== undefined));
+    const { call_sha256, started_ms } = this.fields;
+    const report = reportOf(checkResult(result), this.fields.result !== undefined);
+    const seen = result === "not_run" && started_ms > 0 && { started_ms }; // another worker may be trying again
+    await this.#change(caller, "gate.finish", { ...report, ...seen });
+    this.#reported = call_sha256;
   }
 
   async withdraw(caller: Caller, reason: string): Promise<void> {

@@ -6330,6 +6330,8 @@ export type GateFinishParams = {
   id: string;
   /** unknown and failed can be corrected, because a call that has failed may have taken effect. A call that was not approved takes only not_run. */
   result: "ran" | "failed" | "unknown" | "not_run";
+  /** Refuse if the call has been started again since this start. */
+  started_ms?: number;
   /** Refuse if the call has been started or voided, so that a caller who has not seen that overwrites nothing. */
   unstarted?: boolean;
 };

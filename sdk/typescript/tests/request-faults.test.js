@@ -134,6 +134,18 @@ test("the queue waits for its first node, but not for something else", async (t)
   await assert.rejects(first(via(cluster, other).decided(id)), { message: /not a deliberd node/ });
 });
 
+test("a stale not_run leaves a second attempt alone, and a function's own report stands", async () => {
+  const handle = await decide("retried");
+  await assert.rejects(handle.run(() => Promise.reject(new Error("timeout")), { retryAfterMs: 0 }), /timeout/);
+  const stale = await cluster.client().getRequest("retried");
+  const work = async () => {
+    await assert.rejects(stale.report("not_run"), { code: "already_started" });
+    await handle.report("failed");
+  };
+  await handle.run(work, { retryAfterMs: 0 });
+  assert.equal((await cluster.client().getRequest("retried")).result, "failed");
+});
+
 test("a stale not_run leaves a running call alone", async () => {
   const [handle, stale] = [await decide("stale"), await cluster.client().getRequest("stale")];
   const { decision } = stale;

@@ -34,6 +34,7 @@ class Fields:
     result: Result | None = None
     decided_ms: int = 0
     changed_ms: int = 0
+    started_ms: int = 0
     finished: bool = False
     restored: bool = False
     earlier: list[dict[str, Any]] = field(default_factory=list)
@@ -45,7 +46,7 @@ class Fields:
             texts = fields.id, fields.key, fields.subject, fields.call_sha256, fields.terms_sha256
             if not (
                 all(isinstance(text, str) for text in texts)
-                and all(type(number) is int for number in (fields.since, fields.decided_ms, fields.changed_ms))
+                and all(type(number) is int for number in (fields.since, fields.decided_ms, fields.changed_ms, fields.started_ms))
                 and (type(fields.require), type(fields.earlier)) == (dict, list)
                 and type(fields.finished) is type(fields.restored) is bool
                 and fields.status in get_args(Status)

@@ -37,6 +37,8 @@ class Tracked:
         self.decision: Decision | None = None
         self.shortfall: ProofError | None = None
         """Why an approval does not meet the rule."""
+        self.reported = ""
+        """The hash of the call whose result the program has reported through this handle."""
         self._adopt(record)
 
     @classmethod
@@ -172,12 +174,18 @@ class Tracked:
 
     async def _report_run(self, decision: Decision, result: Result) -> None:
         """Reports the call that has run, although the handle may have followed the request to a later round since."""
+        if self.reported == hash_of(decision.call):  # the function knows better
+            return
         fields = await report_request(self.session, decision, result)
         if fields and fields.call_sha256 == self.fields.call_sha256:
             self._adopt(await prove(self.session, fields, self.record, attested=True))
 
     async def finish(self, result: Result) -> None:
-        await self._change("gate.finish", _report(check_result(result), started=bool(self.fields.result)))
+        call, report = self.fields.call_sha256, _report(check_result(result), started=bool(self.fields.result))
+        if result == "not_run" and self.fields.started_ms:  # another worker may be trying again
+            report["started_ms"] = self.fields.started_ms
+        await self._change("gate.finish", report)
+        self.reported = call
 
     async def conclude(self, result: Result) -> None:
         """Like `finish`, but a failure is only logged, because the caller must still get the call's own outcome."""

@@ -5503,6 +5503,7 @@ GateFinishParams = TypedDict("GateFinishParams", {
     "call_sha256": str,  # The action is refused if the request has been asked again since.
     "id": str,
     "result": Literal['ran', 'failed', 'unknown', 'not_run'],  # unknown and failed can be corrected, because a call that has failed may have taken effect. A call that was not approved takes only not_run.
+    "started_ms": NotRequired[int],  # Refuse if the call has been started again since this start.
     "unstarted": NotRequired[bool],  # Refuse if the call has been started or voided, so that a caller who has not seen that overwrites nothing.
 })
 GateFinishResult_EarlierItem = TypedDict("GateFinishResult_EarlierItem", {

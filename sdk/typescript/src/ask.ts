@@ -5,7 +5,7 @@ import type { ToolCall } from "./decision.js";
 import { RefusedError } from "./errors.js";
 import { ulid } from "./keys.js";
 import { withoutHistory, type Question } from "./question.js";
-import { callUlid, load, prove, readFields, type Earlier, type Fields, type Proven } from "./record.js";
+import { callUlid, historyOf, load, prove, readFields, type Earlier, type Fields, type Proven } from "./record.js";
 import type { AgoraProposeResult, GateUseResult } from "./types.js";
 
 /** The field `request` of agora.propose and gate.use. */
@@ -87,8 +87,21 @@ export function checkSameCall(question: Question, { call, fields }: Proven): voi
   if (!differing.length && fields.key === question.key) return;
   const what = differing.join(", ") || "what only the function can observe, such as the order of keys";
   const message = `the id ${JSON.stringify(fields.id)} belongs to another call, which differs in ${what}`;
+  const [past, details] = [pastRun(fields), { id: fields.id, subject: fields.subject }];
+  if (past) {
+    const check = "check what it has done before you ask again, because a new id could carry it out twice";
+    throw new RefusedError("other_call", `${message}; that call ${past}`, check, details);
+  }
   const fix = "give each call its own id; to correct a call, use askAgain on its request";
-  throw new RefusedError("other_call", message, fix, { id: fields.id, subject: fields.subject });
+  throw new RefusedError("other_call", message, fix, details);
+}
+
+/** Empty if no decision on the request can have been used. */
+function pastRun(fields: Fields): string {
+  const history = historyOf(fields);
+  if (history.some(({ result }) => result === "ran")) return "has run";
+  const inDoubt = history.some(({ result, restored }) => result === "unknown" || result === "failed" || restored);
+  return inDoubt ? "may have run" : "";
 }
 
 function textsOf(args: Record<string, unknown>): Map<string, string> {

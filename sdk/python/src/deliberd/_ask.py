@@ -92,7 +92,20 @@ def check_same_call(question: Question, record: Record) -> None:
         what = ", ".join(differing) or "what only the function can observe, such as the order of keys"
         message = f"the id {record.fields.id!r} belongs to another call, which differs in {what}"
         fix = "give each call its own id; to correct a call, use ask_again on its request"
-        raise RefusedError("other_call", message, fix, {"id": record.fields.id, "subject": record.fields.subject})
+        if past := _past_run(record.fields):
+            message += f"; that call {past}"
+            fix = "check what it has done before you ask again, because a new id could carry it out twice"
+        details = {"id": record.fields.id, "subject": record.fields.subject}
+        raise RefusedError("other_call", message, fix, details)
+
+
+def _past_run(fields: Fields) -> str:
+    """Empty if no decision on the request can have been used."""
+    history = fields.history()
+    if any(one.get("result") == "ran" for one in history):
+        return "has run"
+    in_doubt = any(one.get("result") in ("unknown", "failed") or one.get("restored") for one in history)
+    return "may have run" if in_doubt else ""
 
 
 def not_found(request_id: str) -> RefusedError:

@@ -10,6 +10,7 @@ from collections.abc import AsyncGenerator, Callable, Generator, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 from typing import Any
+from unittest.mock import ANY
 
 import pytest
 
@@ -82,7 +83,7 @@ def test_the_approval_for_one_order_does_not_refund_another(node: Cluster, clien
     assert client.agora.get(roundId=subject)["proposal"]["action"]["arguments"] == {
         "cents": 50,
         "$function": "test_guard.Order.refund",
-        "$self": {"id": "A", "refunded": 0},
+        "$self": {"id": "A", "refunded": ANY},
         "$types": {"/$self": "test_guard.Order"},
     }
     with node.client() as restarted:
@@ -171,6 +172,74 @@ def test_a_counter_may_change_before_a_call_returns_but_tells_objects_apart(node
         approve(node, pending(refund, order, cents))
     approve(node, pending(refund, other, 1))
     assert [refund(order, 1), refund(order, 2), order.refunded] == ["J", "J", 3]
+
+
+class Outbox:
+    def __init__(self) -> None:
+        self.out: list[str] = []
+        self.sent = 0
+
+    def send(self, text: str) -> None:
+        self.out.append(text)
+
+    def count(self, text: str) -> None:
+        self.sent += 1
+
+    def copy(self, source: "Outbox") -> None:
+        self.sent += source.sent
+
+
+@pytest.mark.parametrize("id", [None, lambda call: "swapped"])
+def test_a_log_may_grow_but_another_does_not_get_its_approval(node: Cluster, client: Client, id: Any) -> None:
+    box = Outbox()
+    send = vars(box)["guarded"] = client.guard(id=id, wait=0, **KIM)(box.send)
+    approve(node, pending(send, "hi"))
+    approved = box.out
+    for live in (["real"], []):
+        box.out = live
+        with pytest.raises(RefusedError if id else PendingError):
+            send("hi")
+    box.out = approved
+    approved.append("meanwhile")
+    send("hi")
+    assert approved == ["meanwhile", "hi"]
+
+
+def test_a_counter_that_another_reference_reaches_is_bound(node: Cluster, client: Client) -> None:
+    box = Outbox()
+    copy = client.guard(wait=0, **KIM)(box.copy)
+    approve(node, pending(copy, box))
+    box.sent = 500
+    approve(node, pending(copy, box))
+    assert box.sent == 500
+
+
+def test_a_call_with_an_id_outlasts_its_counters_and_a_changed_repeat_says_so(node: Cluster, client: Client) -> None:
+    def start(sent: int) -> Callable[[str], None]:
+        box = Outbox()
+        box.sent = sent
+
+        @client.guard(id=lambda _: "counted", wait=0, **KIM)
+        def send(text: str) -> None:
+            nonlocal sent
+            sent += 1
+            box.count(text)
+
+        return send
+
+    approve(node, pending(start(7), "hi"))
+    with pytest.raises(RefusedError, match="its own id"):
+        start(7)("other")
+    restarted = start(0)
+    restarted("hi")
+    with pytest.raises(AlreadyStartedError):
+        restarted("hi")
+    with pytest.raises(RefusedError, match="that call has run.*twice"):
+        restarted("other")
+    with node.voting(kim="yes"):
+        client.approve("send", {"text": "hi"}, id="started", **KIM)
+    with pytest.raises(RefusedError, match="that call may have run"):
+        client.request("send", {"text": "other"}, id="started", **KIM)
 
 
 def test_a_call_whose_instance_is_new_each_time_is_refused_and_live_ones_ask(node: Cluster, client: Client) -> None:

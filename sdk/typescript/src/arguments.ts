@@ -7,6 +7,7 @@ import { hide, markLarge, markSecrets } from "./secrets.js";
 import type { Settings } from "./settings.js";
 import { anonymous, dropNotes, partsOf, sameShape, type Shape } from "./shape.js";
 import { show } from "./shown.js";
+import type { Tallies } from "./tallies.js";
 import { Reader, type Converter } from "./values.js";
 
 export type { Converter };
@@ -39,7 +40,9 @@ export interface ReadOptions {
   function?: string | undefined;
   receiver?: unknown;
   /** The receiver's counters and logs, which may change while the call waits. */
-  tallies?: readonly string[];
+  tallies?: Tallies;
+  /** Whether the counters are left out, because the call has an id, which outlasts their values. */
+  withoutCounters?: boolean;
   context?: unknown;
   /** Whether the program has named the receiver, or the context, in order to show it. */
   chosenReceiver?: boolean;
@@ -82,9 +85,11 @@ export async function describe(
 
 /** The values of a call at one moment. */
 export class Snapshot {
+  /** The instance of the receiver, if it has tallies. */
+  readonly owner: string = "";
   readonly #own: Shape;
   readonly #around = new Map<string, Shape>();
-  /** As #around, with the receiver's instance in place of its tallies. */
+  /** As #around, with instances in place of the receiver's tallies. */
   readonly #steady: Map<string, Shape>;
   readonly #exact: boolean;
   readonly #chosen: Record<string, boolean | undefined>;
@@ -106,7 +111,13 @@ export class Snapshot {
     }
     this.#steady = new Map(this.#around);
     const self = this.#around.get("$self");
-    if (self && options.tallies?.length) this.#steady.set("$self", steady(self, options.tallies, receiver as object));
+    // Code that has another reference to the receiver may read its tallies.
+    const tallies = reader.shared.has(receiver) ? undefined : options.tallies;
+    if (!self || !tallies?.size) return;
+    this.owner = instanceOf(receiver as object);
+    this.#steady.set("$self", withFields(self, (fields) => fields.map((field) => steady(field, tallies))));
+    if (!options.withoutCounters) return;
+    this.#around.set("$self", withFields(self, (fields) => fields.filter(([name]) => tallies.get(name) !== receiver)));
   }
 
   equals(other: Snapshot): boolean {
@@ -145,13 +156,18 @@ export class Snapshot {
   }
 }
 
-/** The shape of a receiver that a converter has replaced stays as it is. */
-function steady(self: Shape, tallies: readonly string[], receiver: object): Shape {
-  if (self.behind) return { ...self, behind: steady(self.behind, tallies, receiver) };
+type Field = [name: string, part: Shape];
+
+/** Changes the properties of a receiver. The shape of one that a converter has replaced stays as it is. */
+function withFields(self: Shape, change: (fields: Field[]) => Field[]): Shape {
+  if (self.behind) return { ...self, behind: withFields(self.behind, change) };
   if (!(self.value instanceof Map) || self.type?.includes(" described")) return self;
-  const owner = { value: `receiver ${instanceOf(receiver)}`, random: true };
-  const fields = [...self.value].map(([name, part]): [string, Shape] => [name, tallies.includes(name) ? owner : part]);
-  return { ...self, value: new Map(fields) };
+  return { ...self, value: new Map(change([...self.value])) };
+}
+
+function steady([name, part]: Field, tallies: Tallies): Field {
+  const destination = tallies.get(name);
+  return [name, destination ? { value: `receiver ${instanceOf(destination)}`, random: true } : part];
 }
 
 function readArguments(reader: Reader, args: unknown, ordered: boolean): Shape {

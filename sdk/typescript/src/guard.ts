@@ -7,7 +7,7 @@ import { copy } from "./copy.js";
 import type { Decision } from "./decision.js";
 import { InputError, PendingError } from "./errors.js";
 import { instanceOf, warnOfInstance } from "./instances.js";
-import { checkRepeatable, earlier, forget, leave, type Asked } from "./pending.js";
+import { apart, checkRepeatable, earlier, forget, leave, type Asked } from "./pending.js";
 import { checked, ruleFor, type Policy } from "./policy.js";
 import type { Rule } from "./rule.js";
 import { maxAsks, runApproved, type Question } from "./running.js";
@@ -49,9 +49,10 @@ export function guard<A extends object, R>(
   async function guarded(this: unknown, args: A, attempt: AttemptOptions = {}): Promise<Awaited<R>> {
     const receiver = named ? options.receiver : usesThis ? this : undefined;
     const bare: Call<A> = { tool, arguments: copy(args), receiver };
-    const tallies = talliesOf(run, receiver);
+    const withoutCounters = (attempt.id ?? attempt.callId ?? options.id) !== undefined;
     const read = () => {
-      const around = { function: instance(), receiver, tallies, context: options.context?.(bare) };
+      const context = options.context?.(bare);
+      const around = { function: instance(), receiver, tallies: talliesOf(run, receiver), withoutCounters, context };
       const chosen = { chosenReceiver: named, chosenContext: true };
       return new Snapshot(tool, bare.arguments, { converter: session.converter, exact: true, ...around, ...chosen });
     };
@@ -85,8 +86,9 @@ async function decide(
     throw new InputError("malformed", "a call has both id and callId", "give only id");
   const server = rule.server ?? session.settings.id;
   const fresh = await askedOf(session, snapshot, unnamed, { server, secrets: rule.secrets }, [attempt.id, callId]);
-  const asked = earlier(fresh) ?? fresh;
-  if (asked === fresh && waitMs !== undefined) await checkRepeatable(asked);
+  const known = earlier(fresh);
+  const asked = known ?? (await apart(fresh));
+  if (!known && waitMs !== undefined) await checkRepeatable(asked);
   const id = callId === undefined ? attempt.id : await lenientId(callId, asked.described, server);
   try {
     const decision = await obtain(session, asked.described, rule, { id, lenient: callId !== undefined, waitMs, signal });
@@ -112,7 +114,8 @@ async function askedOf(
   const key = await hashOf([outline, instances, described.arguments.$function ?? null]);
   // The owner of tallies is described by its content, so an equal object can continue its request.
   const needed = instances.filter((name) => !name.startsWith("receiver "));
-  return { described, key, outline, instances: needed, since: Date.now() };
+  const place = snapshot.owner && (await hashOf(JSON.stringify([outline, described, snapshot.owner])));
+  return { described, key, outline, instances: needed, place, since: Date.now() };
 }
 
 /** A call whose id is missing by mistake must not run without the protection of one. */

@@ -2,49 +2,54 @@
 import { looksSecret } from "./credentials.js";
 import type { Shape } from "./shape.js";
 
+const ids = new Set(["id", "ids", "uuid", "sku", "slug"]);
+const people = new Set(["account", "customer", "tenant", "user"]);
 const things = new Set([
-  ...["id", "ids", "uuid", "sku", "slug"],
-  ...["account", "customer", "tenant", "user", "org", "organization", "team", "project", "workspace", "shop"],
-  ...["order", "invoice", "ticket", "product", "plan", "currency", "country", "region", "zone", "stage"],
-  ...["table", "schema", "bucket", "queue", "topic", "path", "file", "directory", "repo", "repository", "branch"],
-  ...["host", "cluster", "namespace", "service", "status", "kind", "role"],
+  ...["org", "organization", "team", "project", "workspace", "shop", "order", "invoice", "ticket", "product"],
+  ...["currency", "region", "zone", "stage", "action", "table", "schema", "bucket", "queue", "topic", "path"],
+  ...["file", "directory", "repo", "repository", "branch", "host", "cluster", "namespace", "service"],
 ]);
-
-/** These count alone or after a thing: orderNumber, but not passportNumber. */
-const titles = new Set(["name", "number"]);
+const amounts = new Set(["amount", "cents", "price", "total", "fee", "quantity", "limit", "limits"]);
+const flags = new Set([
+  ...["dry", "dryrun", "simulate", "live", "livemode", "testmode", "sandbox", "production"],
+  ...["force", "recursive", "overwrite", "cascade", "readonly"],
+]);
+const privateWords = new Set([
+  ...["salary", "wage", "income", "tax", "national", "passport", "license", "social", "health", "medical"],
+]);
 
 /** A whole context, or a part that a framework gives it. */
 const groups = new Set([undefined, "context", "configurable", "state", "deps"]);
 
-/** The types whose strings are no free text. */
-const formal = /^(bigint|number|Date|Duration|Instant|ZonedDateTime|Plain(Date|DateTime|MonthDay|Time|YearMonth))$/;
+/** A date, a telephone number, and any other number of 9 digits, or of 7 in groups. */
+const personal = [/^\d{4}-\d\d-\d\d/, /\+\d{7}/, /(?<![\w-])(?!\d{7,8}(?![\d().-]))\d([().-]{0,2}\d){6,}(?![\w-])/];
+
+const isPrivate = (text: string) => looksSecret(text) || personal.some((form) => form.test(text));
 
 const isField = (key: string) => /^[A-Za-z_$][\w$-]*$/.test(key);
 
 /** Whether a name says which thing is meant, as order_id, sourceAccount and tableName do. */
-function identifies(name: string): boolean {
-  const words = (name.match(/[A-Z]?[a-z]+|[A-Z]+/g) ?? []).map((word) => word.toLowerCase());
-  const [last = "", before] = words.reverse();
-  if (titles.has(last)) return before === undefined || things.has(before);
-  return things.has(last);
-}
-
-function hasNoText({ value, type = "", secret }: Shape): boolean {
-  if (secret || value instanceof Map) return false;
-  return Array.isArray(value) ? value.every(hasNoText) : typeof value !== "string" || formal.test(type);
+function identifies(words: string[]): boolean {
+  const [before, last] = [words.at(-2) ?? "", words.at(-1) ?? ""];
+  if (last === "name") return things.has(before);
+  if (last === "number") return things.has(before) || people.has(before);
+  return ids.has(last) || things.has(last) || people.has(last);
 }
 
 /** Whether a value is published under a name; the whole has none. Its parts are then judged one by one. */
-export function mayShow(shape: Shape, name: string | undefined): boolean {
-  const { value } = shape;
-  const labelled = name !== undefined && identifies(name);
+export function mayShow({ value, type, record }: Shape, name: string | undefined): boolean {
+  const words = (name?.match(/[A-Z]?[a-z]+|[A-Z]+/g) ?? []).map((word) => word.toLowerCase());
+  if (words.some((word) => privateWords.has(word))) return false;
+  const [labelled, isAmount] = [identifies(words), amounts.has(words.at(-1) ?? "")];
   if (value instanceof Map) {
     const keys = [...value.keys()];
-    if (keys.some(looksSecret)) return false;
-    return shape.record === true || !keys.length || ((labelled || groups.has(name)) && keys.every(isField));
+    if (keys.some(isPrivate)) return false;
+    return record === true || !keys.length || ((labelled || groups.has(name)) && keys.every(isField));
   }
-  if (hasNoText(shape)) return true;
   // A list with a type may be the entries of a Map, whose keys are no names.
-  if (Array.isArray(value)) return labelled && (shape.type === undefined || shape.type === "Set");
-  return labelled && typeof value === "string" && !looksSecret(value);
+  if (Array.isArray(value)) return !value.length || ((labelled || isAmount) && (type === undefined || type === "Set"));
+  if (typeof value === "object") return value === null;
+  if (typeof value === "boolean") return flags.has(words.join("").replace(/^is/, ""));
+  if (isAmount) return typeof value === "number" || type === "bigint";
+  return labelled && /^\S{1,200}$/.test(String(value)) && !isPrivate(String(value));
 }

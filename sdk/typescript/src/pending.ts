@@ -1,6 +1,7 @@
 // Remembers the guarded calls that this process has left pending, in order to recognize them when they return.
 /// <reference types="node" />
 import type { Described } from "./arguments.js";
+import { hashOf } from "./canonical.js";
 import { InputError } from "./errors.js";
 import { isAlive } from "./instances.js";
 
@@ -16,6 +17,8 @@ export interface Asked {
   readonly outline: string;
   /** Each is "TYPE RANDOM". */
   readonly instances: readonly string[];
+  /** Identifies the description together with the object that owns its tallies. Empty if there are none. */
+  readonly place: string;
   readonly since: number;
 }
 
@@ -33,6 +36,12 @@ export const leave = (call: Asked): void => keep(calls, call);
 export const forget = (call: Asked): boolean => calls.delete(call.key);
 
 export const earlier = (call: Asked): Asked | undefined => calls.get(call.key);
+
+/** A new call whose receiver has got another log must not continue the request for an equal one. */
+export async function apart(call: Asked): Promise<Asked> {
+  if (!call.place || [...calls.values()].every(({ place }) => place !== call.place)) return call;
+  return { ...call, described: { ...call.described, unseen: await hashOf([call.described.unseen, call.key]) } };
+}
 
 /**
  * Refuses a call that is like a pending one whose objects are gone, because its own would go the same way. A call that

@@ -2,7 +2,8 @@
 
 /**
  * How much is hidden without being marked: nothing of plain arguments; credentials in an object's state, and in a
- * receiver or a context that the program has chosen; and in any other of those, all texts that do not name a thing.
+ * receiver or a context that the program has chosen; and in any other of those, all but identifiers, amounts and some
+ * flags.
  */
 export type Care = "none" | "object" | "chosen" | "surroundings";
 

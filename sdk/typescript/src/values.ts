@@ -46,6 +46,8 @@ export class Reader {
   /** Numbers the objects in the order in which they were first met. */
   readonly #met = new Map<object, number>();
   #parts = 0;
+  /** The objects that the call refers to more than once, other than through their own functions. */
+  readonly shared = new Set<unknown>();
 
   constructor(
     private readonly converter: Converter | undefined,
@@ -70,6 +72,8 @@ export class Reader {
     if (Object(value) !== value) return scalar(value, this.exact);
     const object = value as object;
     const cycle = place.above.lastIndexOf(object);
+    const isByOwnFunction = cycle >= 0 && typeof place.above[cycle + 1] === "function";
+    if (this.#met.has(object) && !isByOwnFunction) this.shared.add(object);
     if (cycle >= 0) return cycleOf(place.above.length - cycle);
     if (place.above.length >= maxDepth) throw new TooLarge(`is nested more than ${maxDepth} levels deep`);
     const earlier = this.#met.get(object);
@@ -246,6 +250,7 @@ export class Reader {
 const cycleOf = (levels: number): Shape => ({
   type: "cycle",
   value: new Map([["$cycle", { value: levels }]]),
+  care: "none",
   record: true,
 });
 

@@ -139,6 +139,60 @@ test("counters and logs that a method only adds to may change, and still tell re
   await pending(limited.call(service, {}));
 });
 
+class Outbox {
+  out = [];
+  sent = 0;
+
+  send({ text }) {
+    this.out.push(text);
+  }
+
+  count() {
+    this.sent++;
+  }
+
+  ask() {
+    this.sent++;
+    return this.helper.owner;
+  }
+}
+
+test("a log may grow, but another does not get its approval", async () => {
+  for (const id of [undefined, "swapped"]) {
+    const box = new Outbox();
+    box.guarded = client.guard("swap", box.send, now, { receiver: box });
+    const [approved, send] = [box.out, () => box.guarded({ text: "hi" }, { id })];
+    await vote(cluster, await pending(send()), yes);
+    for (const live of [["real"], []]) {
+      box.out = live;
+      await assert.rejects(send(), { code: id ? "other_call" : "undecided" });
+    }
+    box.out = approved;
+    approved.push("meanwhile");
+    await send();
+    assert.deepEqual(approved, ["meanwhile", "hi"]);
+  }
+});
+
+test("a counter that another reference reaches is bound", async () => {
+  const [box, ask] = [new Outbox(), client.guard("shared", Outbox.prototype.ask, now)];
+  box.helper = { owner: box };
+  await vote(cluster, await pending(ask.call(box, {})), yes);
+  box.sent = 500;
+  await pending(ask.call(box, {}));
+});
+
+test("a call with an id outlasts its counters, and a changed repeat says that it has run", async () => {
+  const count = client.guard("counted", Outbox.prototype.count, now, { id: () => "counted" });
+  await vote(cluster, await pending(count.call(Object.assign(new Outbox(), { sent: 7 }), {})), yes);
+  const restarted = new Outbox();
+  await assert.rejects(count.call(restarted, { other: 1 }), { code: "other_call", fix: /its own id/ });
+  await count.call(restarted, {});
+  await assert.rejects(count.call(restarted, {}), AlreadyStartedError);
+  await assert.rejects(count.call(restarted, { other: 1 }), { message: /that call has run/, fix: /twice/ });
+  assert.equal(restarted.sent, 1);
+});
+
 test("a function that is new at each call is refused, and not asked for without end", async () => {
   const handler = () => client.guard("handled", ({ cents }) => cents, now);
   await vote(cluster, await pending(handler()({ cents: 1 })), yes);

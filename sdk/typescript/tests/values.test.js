@@ -196,6 +196,15 @@ test("in a receiver or a context, what may be a credential or is too large is hi
   }
 });
 
+test("a receiver publishes nothing personal", async () => {
+  const { labels } = JSON.parse(readFileSync(new URL("../../testdata/calls.json", import.meta.url), "utf8"));
+  const published = async (name, value) => (await shown({}, { receiver: new Order("A", { [name]: value }) })).$self[name];
+  for (const [name, value] of labels.shown) assert.equal(await published(name, value), value);
+  for (const [name, value] of [...labels.hidden, ["born", new Date(0)]]) {
+    assert.match(await published(name, value), hidden, name);
+  }
+});
+
 test("what the program names itself is shown, apart from credentials", async () => {
   const held = new Order("A", { note: "late", token: "t" });
   const fields = await shown({}, { receiver: held, context: held, chosenReceiver: true, chosenContext: true });

@@ -146,6 +146,7 @@ class _GuardedCall:
         given.update(private_copy({name: given[name] for name in self._shown}, session.state.converter))
         self._rule: Rule = {}
         self._tallies: Tallies = {}
+        self._counters = True  # an id outlasts the process, and the call itself changes them
         self._steady = Described(target.tool, {})  # the approved call, without its tallies
         self.decision: Decision | None = None
         """None if the call needs no approval."""
@@ -164,11 +165,14 @@ class _GuardedCall:
             return
         request_id, wait = target.id_for(call), target.options.wait
         self._rule, self._tallies = rule, tallies_of(target.function, self._receiver)
+        self._counters = request_id is None
         asked = self._asked(call.context, request_id)
         if earlier := pending.earlier(asked):
             asked = earlier
-        elif wait is not None:
-            pending.check(asked)
+        else:
+            asked = pending.apart(asked)
+            if wait is not None:
+                pending.check(asked)
         try:
             decision = await obtain(self._session, asked.described, rule, id=request_id, wait=wait)
         except PendingError:
@@ -185,16 +189,23 @@ class _GuardedCall:
 
     def _asked(self, context: Any, request_id: str | None) -> Asked:
         """The approvers see the tallies as they are now. Those of the same objects may then change."""
-        view = View(self._tallies)
+        view = self._view(steady=True)
         described = steady = self._describe(context, view)
+        if shared := {owner for owner, visits in view.visits.items() if visits > 1}:  # other code may read them
+            self._tallies = {owner: names for owner, names in self._tallies.items() if owner not in shared}
+            return self._asked(context, request_id)
         if self._tallies:
-            described = self._describe(context, View())
-            if steady != self._describe(context, View(self._tallies)):  # another thread has changed the call
+            described = self._describe(context, self._view())
+            if steady != self._describe(context, self._view(steady=True)):  # another thread has changed the call
                 steady = described
         self._steady = steady
-        outline = self._describe(context, View(self._tallies, anonymous=True)) if view.instances else steady
+        outline = self._describe(context, self._view(steady=True, anonymous=True)) if view.instances else steady
         key, outline_key = (self._key(one, request_id) for one in (steady, outline))
-        return Asked(described, key, outline_key, tuple(view.instances))
+        place = hash_of([self._key(described, request_id), sorted(view.owners)]) if view.owners else ""
+        return Asked(described, key, outline_key, tuple(view.instances), place)
+
+    def _view(self, *, steady: bool = False, anonymous: bool = False) -> View:
+        return View(self._tallies, self._counters, steady, anonymous)
 
     def _key(self, described: Described, request_id: str | None) -> str:
         identity = self._session.identity
@@ -219,7 +230,7 @@ class _GuardedCall:
         if self.decision is None:
             return ""
         try:
-            now = self._describe(self._call().context, View(self._tallies))
+            now = self._describe(self._call().context, self._view(steady=True))
         except Exception:
             await self.report("not_run")
             raise

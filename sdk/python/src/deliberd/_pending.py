@@ -5,8 +5,9 @@ from __future__ import annotations
 import gc
 import threading
 import time
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
+from ._canonical import hash_of
 from ._described import Described
 from ._errors import InputError
 from ._values.instances import instances
@@ -23,6 +24,8 @@ class Asked:
     outline: str
     """Identifies it also without its instances."""
     instances: tuple[str, ...]
+    place: str
+    """Identifies the description together with the objects that own its tallies. Empty if there are none."""
     since: float = field(default_factory=time.monotonic)
 
 
@@ -41,6 +44,13 @@ class Pending:
 
     def earlier(self, call: Asked) -> Asked | None:
         return self._calls.get(call.key)
+
+    def apart(self, call: Asked) -> Asked:
+        """A new call whose object has got another log must not continue the request for an equal one."""
+        with self._lock:
+            if not call.place or all(other.place != call.place for other in self._calls.values()):
+                return call
+        return replace(call, described=replace(call.described, unseen=hash_of([call.described.unseen, call.key])))
 
     def check(self, call: Asked) -> None:
         """Refuses a call that is like a pending one whose objects are gone, because its own would go the same way.

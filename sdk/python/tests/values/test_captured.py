@@ -26,7 +26,6 @@ def capturing(body: str, held: Any) -> Any:
     ("body", "held"),
     [
         ("v.append(x)", []),
-        ("v.append(x); return len(v)", []),
         ("[v.add(x) for _ in 'a']", set()),
         ("v += x", 0),
         ("v = x", None),
@@ -46,6 +45,10 @@ def test_a_run_does_not_change_a_call_through_what_it_only_writes_to(body: str, 
         "print(v)",
         "print(len(v))",
         "v.append(x); print(v)",
+        "x = len(v); v.append(x)",
+        "v.append(x); print(locals())",
+        "v += x",
+        "return v.append",
         "v.pop()",
         "v[x] = 1",
         "v[0] += x",
@@ -64,7 +67,6 @@ def test_a_variable_that_is_read_is_bound_by_its_content(body: str) -> None:
     held = [1]
     pay = capturing(body, held)
     before = described(pay)
-    assert before.arguments["$closure"] == {"v": [1]}
     held[0] = 2
     assert described(pay) != before
 
@@ -79,7 +81,14 @@ def test_no_later_destination_gets_the_name_of_a_collected_one(body: str, make: 
 @pytest.mark.parametrize(
     ("body", "tallies"),
     [
-        ("self.done += x; self.log.append(x); return len(self.log)", {"done", "log"}),
+        ("self.done += x; self.log.append(x)", {"done", "log"}),
+        ("self.done += len(self.log); self.log.append(x)", {"done"}),
+        ("self.done *= x", set()),
+        ("self.log += x; return self.log.append", set()),
+        ("self.done += 1; print(locals())", set()),
+        ("self.done += 1; self.wrapped()", set()),
+        ("self.done += 1; self.level = x", set()),
+        ("self.done += 1; self.callback()", set()),
         ("self.count(); [self.log.append(x) for _ in 'a']", {"done", "log"}),
         ("self.done += 1; self.log.append(self.done)", {"log"}),
         ("self.count(); return self.is_over", set()),
@@ -99,9 +108,12 @@ def test_an_attribute_is_a_tally_only_if_nothing_that_the_method_reaches_reads_i
         def is_over(self) -> bool:
             return self.done > 3
 
+        wrapped = functools.wraps(count)(lambda self: self.done)
+        level = property(lambda self: 0, lambda self, _: print(self.done))
+
     names: dict[str, Any] = {"__name__": __name__}
     exec(f"def pay(self, x): {body}", names)  # noqa: S102
-    service = Service(id="A", done=0, log=[])
+    service: Service = Service(id="A", done=0, log=[], callback=lambda: service.done)
     assert tallies_of(names["pay"], service).get(id(service), set()) == tallies
 
 

@@ -6,6 +6,7 @@ import queue
 import re
 import sqlite3
 import threading
+from datetime import date
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
@@ -90,13 +91,21 @@ def test_a_receiver_a_context_and_a_closure_publish_no_credential(attributes: di
     assert call["$self"]["id"] == "A"
 
 
-def test_surroundings_show_numbers_and_what_names_a_thing_and_a_chosen_context_shows_more() -> None:
+def test_surroundings_show_identifiers_and_amounts_and_a_chosen_context_shows_more() -> None:
     readable = {"order_ids": ["A"], "tableName": "t", "account": {"id": "B", "cents": 1}, "limits": [1], "dry": True}
     held = Plain(**readable, price=Decimal("1.5"), action=build("Action.DELETE"), card=4242, note="late")
     more = {"price": "1.5", "action": "DELETE", "card": "HIDDEN", "note": "HIDDEN"}
     assert shown({}, receiver=held)["$self"] == readable | more
     chosen = shown({}, context=Plain(note="late", token="t"), chosen_context=True)
     assert chosen["$context"] == {"note": "late", "token": "HIDDEN"}
+
+
+def test_a_receiver_publishes_nothing_personal() -> None:
+    labels = json.loads(CALLS.read_text())["labels"]
+    for name, value in labels["shown"]:
+        assert shown({}, receiver=Plain(**{name: value}))["$self"] == {name: value}
+    for name, value in [*labels["hidden"], ("born", date(1980, 1, 2)), ("status", build("Action.DELETE"))]:
+        assert shown({}, receiver=Plain(**{name: value}))["$self"] == {name: "HIDDEN"}
 
 
 @pytest.mark.parametrize(("text", "expected"), json.loads(CALLS.read_text())["texts"])
@@ -160,10 +169,10 @@ def test_an_object_with_a_lock_inside_is_bound_by_its_instance_with_one_warning(
     class Pool(Plain):
         pass
 
-    receiver = Plain(id="A", pool=Pool(name="main", lock=threading.Lock(), idle=[1]))
+    receiver = Plain(id="A", pool=Pool(host="main", lock=threading.Lock(), idle=[1]))
     for _ in range(2):
         call = shown({}, receiver=receiver)
-    assert call["$self"] == {"id": "A", "pool": {"$instance": f"{__name__}.{Pool.__qualname__} RANDOM", "name": "main"}}
+    assert call["$self"] == {"id": "A", "pool": {"$instance": f"{__name__}.{Pool.__qualname__} RANDOM", "host": "main"}}
     (warning,) = caplog.messages
     assert "Pool cannot be described" in warning and "__deliberd__" in warning
 

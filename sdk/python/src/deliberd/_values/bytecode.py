@@ -13,12 +13,13 @@ from functools import lru_cache
 from types import CodeType
 from typing import Literal
 
-Use = Literal["read", "add", "measure", "assign"]
+Use = Literal["read", "append", "count", "assign"]
 
 WHOLE = ""
 """In place of an attribute's name: the object is passed on, so any attribute may be read."""
 
-_ADDERS = {"add", "append", "appendleft", "extend", "insert"}
+_ADDERS = {"add", "append", "appendleft", "extend"}
+_REFLECTION = {"eval", "exec", "locals", "vars", "_getframe", "currentframe"}
 _LOADS_ATTRIBUTE = ("LOAD_ATTR", "LOAD_METHOD")
 _ENDS_EXPRESSION = ("STORE_", "POP_", "RETURN_", "YIELD_", "JUMP_", "DELETE_")
 
@@ -27,6 +28,8 @@ _ENDS_EXPRESSION = ("STORE_", "POP_", "RETURN_", "YIELD_", "JUMP_", "DELETE_")
 def uses_of(code: CodeType, name: str) -> frozenset[Use]:
     """How a function, and the functions inside it, use a captured variable."""
     uses = set(_direct_uses(code, name))
+    if _REFLECTION.intersection(code.co_names):
+        uses.add("read")
     for inner in code.co_consts:
         if isinstance(inner, CodeType) and name in inner.co_freevars:
             uses |= uses_of(inner, name)
@@ -46,21 +49,20 @@ def _direct_uses(code: CodeType, name: str) -> Iterator[Use]:
             yield "assign"
         elif step.opname != "LOAD_DEREF":
             yield "read"
-        elif _is_measured(steps[index - 1], steps[index + 1]):
-            yield "measure"
+        elif _calls_adder(steps[index + 1]):
+            yield "append"
         else:
-            yield "add" if _is_added_to(name, steps[index + 1 :]) else "read"
+            yield "count" if _is_counted(name, steps[index + 1 :]) else "read"
 
 
-def _is_measured(before: dis.Instruction, after: dis.Instruction) -> bool:
-    """len(variable)"""
-    return (before.opname, before.argval) == ("LOAD_GLOBAL", "len") and "CALL" in after.opname and after.arg == 1
+def _calls_adder(step: dis.Instruction) -> bool:
+    """.append(x), and not the bound method as a value"""
+    is_call = step.opname == "LOAD_METHOD" or (step.opname == "LOAD_ATTR" and "NULL|self" in step.argrepr)
+    return is_call and step.argval in _ADDERS
 
 
-def _is_added_to(name: str, after: Sequence[dis.Instruction]) -> bool:
-    """variable.append(x) or variable += x"""
-    if after[0].opname in _LOADS_ATTRIBUTE:
-        return after[0].argval in _ADDERS
+def _is_counted(name: str, after: Sequence[dis.Instruction]) -> bool:
+    """variable += x"""
     depth = 1  # of the stack, from the variable up
     for before, step in itertools.pairwise([after[0], *after]):
         if step.opname.startswith(_ENDS_EXPRESSION):
@@ -82,7 +84,7 @@ def attribute_uses(code: CodeType, name: str) -> frozenset[tuple[str, Use]]:
     for inner in code.co_consts:
         if isinstance(inner, CodeType) and name in inner.co_freevars:
             uses |= attribute_uses(inner, name)
-    if "__class__" in code.co_freevars:  # super()
+    if "__class__" in code.co_freevars or _REFLECTION.intersection(code.co_names):  # the first is for super()
         uses.add((WHOLE, "read"))
     return frozenset(uses)
 
@@ -96,17 +98,21 @@ def _direct_attribute_uses(code: CodeType, name: str) -> Iterator[tuple[str, Use
         if "LOAD" not in step.opname or name in names[:-1]:
             yield WHOLE, "read"
         else:
-            yield _attribute_use(steps[index - 1], steps[index + 1 : index + 3])
+            yield _attribute_use(steps[index + 1 :])
 
 
-def _attribute_use(before: dis.Instruction, after: Sequence[dis.Instruction]) -> tuple[str, Use]:
-    first, second = after[0], after[-1]
+def _attribute_use(after: Sequence[dis.Instruction]) -> tuple[str, Use]:
+    first, second = after[0], after[:2][-1]
     if first.opname == "STORE_ATTR":
         return first.argval, "assign"
     if (first.opname, first.arg) in (("COPY", 1), ("DUP_TOP", None)) and second.opname == "LOAD_ATTR":
-        return second.argval, "add"  # variable.attribute += x
-    if first.opname not in _LOADS_ATTRIBUTE or first.argval == "__dict__":
+        return (second.argval, "count") if _is_attribute_counted(second.argval, after) else (WHOLE, "read")
+    if first.opname not in _LOADS_ATTRIBUTE or first.argval.startswith("__"):
         return WHOLE, "read"
-    if _is_measured(before, second):
-        return first.argval, "measure"
-    return first.argval, "add" if second.opname in _LOADS_ATTRIBUTE and second.argval in _ADDERS else "read"
+    return first.argval, "append" if _calls_adder(second) else "read"
+
+
+def _is_attribute_counted(name: str, after: Sequence[dis.Instruction]) -> bool:
+    """variable.attribute += x, which ends with the addition, a swap and the store"""
+    end = next((index for index, step in enumerate(after) if step.opname == "STORE_ATTR"), 0)
+    return end > 2 and after[end].argval == name and _is_addition(after[end - 2])

@@ -16,7 +16,7 @@ class Care(enum.IntEnum):
     CHOSEN = 2
     """A context that the program has named: also large values."""
     SURROUNDINGS = 3
-    """A receiver, a closure or a framework's context: all but numbers and the like, and texts that name a thing."""
+    """A receiver, a closure or a framework's context: all but identifiers, amounts and some flags."""
 
 
 @dataclass(eq=False, repr=False, slots=True)

@@ -22,7 +22,8 @@ from .classes import attributes_of, look_up, name_of
 ABSENT: Any = object()
 MAX_LAYERS = 64
 
-_OUTPUT_TYPES = (list, set, deque, int, float, Decimal)
+COUNTERS = (int, float, Decimal)
+LOGS = (list, set, deque)
 
 guards: WeakKeyDictionary[Callable[..., Any], None] = WeakKeyDictionary()
 """The wrappers that `guard` has made. What they capture is the SDK's own."""
@@ -34,6 +35,7 @@ class Output:
 
     destination: object
     """The variable's cell if the function assigns to it, and otherwise the collection."""
+    is_counter: bool = False
 
 
 class _Definitions:
@@ -62,17 +64,17 @@ def variables_of(function: FunctionType) -> dict[str, Any]:
     return found
 
 
-def _is_output(function: FunctionType, name: str, value: object) -> bool:
-    uses = uses_of(function.__code__, name)
-    return uses == {"assign"} or ("add" in uses and "read" not in uses and type(value) in _OUTPUT_TYPES)
-
-
 def captured_by(function: FunctionType) -> dict[str, Any]:
     cells = dict(zip(function.__code__.co_freevars, function.__closure__ or (), strict=True))
     found = variables_of(function)
     for name, value in found.items():
-        if _is_output(function, name, value):
-            found[name] = Output(cells[name] if "assign" in uses_of(function.__code__, name) else value)
+        uses = uses_of(function.__code__, name)
+        if uses == {"assign"}:
+            found[name] = Output(cells[name])
+        elif uses == {"count", "assign"} and type(value) in COUNTERS:
+            found[name] = Output(cells[name], is_counter=True)
+        elif uses == {"append"} and type(value) in LOGS:
+            found[name] = Output(value)
     return found
 
 
@@ -114,6 +116,13 @@ class Parts:
 
     def any_layer(self, test: Callable[[Any], bool]) -> bool:
         return any(map(test, self._layers))
+
+    def is_bare(self) -> bool:
+        """Whether no code but the innermost function's and the SDK's gets the arguments."""
+        return isinstance(self.core, FunctionType) and all(
+            layer is self.receiver or isinstance(layer, MethodType) or (isinstance(layer, FunctionType) and layer in guards)
+            for layer in self._layers[:-1]
+        )
 
     def _name(self) -> str:
         core = self.core

@@ -7,7 +7,7 @@ import dataclasses
 import enum
 import functools
 import inspect
-from collections import OrderedDict, defaultdict, deque
+from collections import Counter, OrderedDict, defaultdict, deque
 from collections.abc import Callable, Collection, Iterable, Mapping
 from decimal import Decimal
 from types import FunctionType
@@ -27,7 +27,7 @@ from .classes import (
     serialized_fields,
 )
 from .form import Care, Form
-from .functions import ABSENT, Output, Parts, captured_by
+from .functions import ABSENT, COUNTERS, LOGS, Output, Parts, captured_by
 from .instances import instances
 from .secrets import Secret
 
@@ -52,14 +52,22 @@ class _Undescribable(Exception):
 
 @dataclasses.dataclass
 class View:
-    """Leaves things out of a description, in order to compare two of them. No approver sees the result."""
+    """Leaves things out of a description."""
 
     tallies: Mapping[int, Collection[str]] = dataclasses.field(default_factory=dict)
-    """Attributes, by the id of their object. Its instance takes their place."""
+    """The attributes that are only added to, by the id of their object."""
+    counters: bool = True
+    """Whether the numbers that are only added to are part of the call."""
+    steady: bool = False
+    """Whether instances take the place of tallies. That serves to compare two descriptions; no approver sees it."""
     anonymous: bool = False
     """Whether instances are given only by their type."""
     instances: list[str] = dataclasses.field(default_factory=list)
     """Gets the names of the instances that have been met."""
+    visits: Counter[int] = dataclasses.field(default_factory=Counter)
+    """Gets the number of references to each object with tallies."""
+    owners: set[str] = dataclasses.field(default_factory=set)
+    """Gets the instances of those objects."""
 
 
 class Reader:
@@ -109,9 +117,11 @@ class Reader:
             return Form(value)
         if cls in (str, int, float):
             return self._primitive(value)
+        if id(value) in self._view.tallies:
+            self._view.visits[id(value)] += 1
         for levels, outer in enumerate(reversed(self._open), 1):
             if outer is value:
-                return Form({"$cycle": Form(levels)}, "cycle", record=True)
+                return Form({"$cycle": Form(levels)}, "cycle", care=Care.NONE, record=True)
         self._open.append(value)
         try:
             return (self._converted(value) if convert and cls not in (list, dict, Output) else None) or self._by_type(
@@ -151,6 +161,8 @@ class Reader:
 
     def _by_type(self, value: Any) -> Form:
         cls = type(value)
+        if cls is Output and value.is_counter and not self._view.counters:
+            return Form(None, "counter")
         if cls is Output:
             return Form({"$instance": self._name(value.destination, "captured list or counter")}, "output", record=True)
         if issubclass(cls, Secret) or hasattr(cls, "get_secret_value"):
@@ -299,7 +311,13 @@ class Reader:
         ignored = self._ignored if value is self._receiver else ()
         kept = {name: item for name, item in fields.items() if name not in ignored}
         for name in kept.keys() & self._view.tallies.get(id(value), ()):
-            kept[name] = "" if self._view.anonymous else instances.name(value, warn=False)
+            cls = type(kept[name])
+            self._view.owners.add(instances.name(value, warn=False))
+            if self._view.steady and cls in (*COUNTERS, *LOGS):
+                destination = kept[name] if cls in LOGS else value
+                kept[name] = "" if self._view.anonymous else instances.name(destination, warn=False)
+            elif cls in COUNTERS and not self._view.counters:
+                del kept[name]
         return kept
 
     def _each(self, fields: Mapping[str, Any]) -> dict[str, Form]:
@@ -331,6 +349,8 @@ class Reader:
     def _function(self, function: Any) -> Form:
         parts = Parts(function)
         held = parts.captured(defaults=True) | ({} if parts.receiver is ABSENT else {"(self)": parts.receiver})
+        if len(self._open) > 1 and self._open[-2] is parts.receiver:  # to use this attribute is to read all others
+            self._view.visits[id(parts.receiver)] -= 1
         return Form(parts.name, "function", self._each(held), care=Care.NONE)
 
     def _native(self, value: Any) -> Form:

@@ -3,25 +3,24 @@
 from __future__ import annotations
 
 import inspect
-from collections import deque
 from collections.abc import Callable
-from decimal import Decimal
 from types import FunctionType, MemberDescriptorType
 from typing import Any
 
 from .bytecode import WHOLE, Use, attribute_uses
 from .classes import attributes_of
-from .functions import ABSENT, Parts, variables_of
+from .functions import ABSENT, COUNTERS, LOGS, Parts, variables_of
 
-_TYPES = (list, set, deque, int, float, Decimal)
+_HOOKS = ("__getattr__", "__getattribute__", "__setattr__")
 
 Tallies = dict[int, set[str]]
 """Names of attributes, by the id of their object."""
 
 
 def tallies_of(function: Callable[..., Any], receiver: object) -> Tallies:
-    core = Parts(function).core
-    if not isinstance(core, FunctionType):
+    parts = Parts(function)
+    core = parts.core
+    if not parts.is_bare():
         return {}
     owners = variables_of(core)
     if receiver is not ABSENT and core.__code__.co_argcount:
@@ -35,11 +34,19 @@ def tallies_of(function: Callable[..., Any], receiver: object) -> Tallies:
 
 
 def _only_added_to(owner: object, uses: set[tuple[str, Use]]) -> set[str]:
-    read = {name for name, use in uses if use == "read"}
-    if WHOLE in read:
+    if (WHOLE, "read") in uses or _has_hooks(type(owner)):
         return set()
-    stored = attributes_of(owner)
-    return {name for name, use in uses if use == "add" and type(stored.get(name)) in _TYPES} - read
+    found = set()
+    for name, value in attributes_of(owner).items():
+        own = {use for other, use in uses if other == name}
+        if (own == {"count"} and type(value) in COUNTERS) or (own == {"append"} and type(value) in LOGS):
+            found.add(name)
+    return found
+
+
+def _has_hooks(cls: type) -> bool:
+    """Whether other code runs when an attribute is used."""
+    return any(hook in vars(base) for base in cls.__mro__[:-1] for hook in _HOOKS)
 
 
 def _uses(owner: object, function: FunctionType, aliases: list[str]) -> set[tuple[str, Use]]:
@@ -49,17 +56,19 @@ def _uses(owner: object, function: FunctionType, aliases: list[str]) -> set[tupl
     while names := {name for name, _ in uses} - followed:
         followed |= names
         for name in names:
-            uses |= _uses_by_member(inspect.getattr_static(owner, name, None))
+            uses |= _uses_by_member(inspect.getattr_static(type(owner), name, None))
+            if callable(attributes_of(owner).get(name)):  # it may have captured the object
+                uses.add((WHOLE, "read"))
     return uses
 
 
 def _uses_by_member(member: object) -> frozenset[tuple[str, Use]]:
     if isinstance(member, MemberDescriptorType | staticmethod | classmethod | type):
         return frozenset()
-    if not hasattr(type(member), "__get__") and not inspect.ismethod(member):
+    if not hasattr(type(member), "__get__"):
         return frozenset()
-    getter: Any = member.fget if isinstance(member, property) else member
-    core = Parts(getter).core if callable(getter) else None
-    if isinstance(core, FunctionType) and core.__code__.co_argcount:
-        return attribute_uses(core.__code__, core.__code__.co_varnames[0])
+    getter: Any = member.fget if type(member) is property and member.fset is None else member
+    parts = Parts(getter) if isinstance(getter, FunctionType) else None
+    if parts and parts.is_bare() and parts.core.__code__.co_argcount:
+        return attribute_uses(parts.core.__code__, parts.core.__code__.co_varnames[0])
     return frozenset([(WHOLE, "read")])

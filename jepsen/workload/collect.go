@@ -135,6 +135,8 @@ func eventOf(r client.Record) history.Event {
 	case deliberatic.DecidedEvent:
 		var v deliberatic.Verdict
 		_ = json.Unmarshal(r.Data, &v) // what is unreadable equals no verdict that a client was told
+
+		v.Asked = nil // only the event has it
 		e.Outcome = verdictStanding(&v).Outcome
 	case "coalition.accepted":
 		_ = json.Unmarshal(r.Data, &e.Link) // what is unreadable leaves a gap in the chain

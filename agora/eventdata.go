@@ -1,6 +1,6 @@
 package agora
 
-import "github.com/deliberd/deliberd/internal/rules/eventdata"
+import "github.com/deliberd/deliberd/internal/base/eventdata"
 
 func init() {
 	eventdata.Declare[proposedEvent]("agora.proposed")

@@ -1,6 +1,6 @@
 package deliberatic
 
-import "github.com/deliberd/deliberd/internal/rules/eventdata"
+import "github.com/deliberd/deliberd/internal/base/eventdata"
 
 func init() {
 	eventdata.Declare[Opened]("deliberatic.opened")

@@ -1,8 +1,8 @@
 package takeover
 
 import (
+	"github.com/deliberd/deliberd/internal/base/eventdata"
 	"github.com/deliberd/deliberd/internal/rules/approval"
-	"github.com/deliberd/deliberd/internal/rules/eventdata"
 )
 
 // revoked is the data of gate.revoked.

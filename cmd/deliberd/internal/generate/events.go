@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/deliberd/deliberd/fsm/standard"
-	"github.com/deliberd/deliberd/internal/rules/eventdata"
+	"github.com/deliberd/deliberd/internal/base/eventdata"
 	typeschema "github.com/deliberd/deliberd/machine/schema"
 )
 

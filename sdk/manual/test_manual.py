@@ -107,8 +107,14 @@ def test_one_language_continues_the_request_of_the_other(project, deliberd_clust
         Client().approve("pay", {"invoice": "invoice-7", "cents": 125_000}, approvers=["kim", "lee"], wait=0)
     for name in ("kim", "lee"):
         deliberd_cluster.client(name).agora.vote(roundId=pending.value.details["subject"], choice="yes")
-    with running(project, "pay", "mjs", deliberd_cluster.env()) as program:
-        assert "paid" in program.stdout.read()
+    (project / "continue.mjs").write_text("""
+        import { Client } from "deliberd";
+        const rule = { approvers: ["kim", "lee"], waitMs: 0 };
+        const decision = await new Client().approve("pay", { invoice: "invoice-7", cents: 125_000 }, rule);
+        console.log(decision.approved, decision.subject);
+    """)
+    with running(project, "continue", "mjs", deliberd_cluster.env()) as program:
+        assert program.stdout.read() == f"true {pending.value.details['subject']}\n"
 
 
 @pytest.mark.parametrize("ending", LANGUAGES)

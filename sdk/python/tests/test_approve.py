@@ -195,7 +195,8 @@ def test_the_decorator_runs_what_was_approved_and_reports_it(cluster):
     assert len(ran) == 1 and refused.value.decision.outcome == "rejected"
 
 
-def test_an_async_function_is_guarded_and_its_cancellation_leaves_the_request_open(cluster):
+def test_an_async_function_is_guarded_and_its_cancellation_leaves_the_request_open(cluster, caplog):
+    caplog.set_level("INFO", "deliberd")
     client = AsyncClient()
 
     @client.guard(**BOTH)
@@ -206,6 +207,8 @@ def test_an_async_function_is_guarded_and_its_cancellation_leaves_the_request_op
         async with AsyncClient(identity="kim") as kim, client:
             paying = asyncio.create_task(pay(7))
             request = await anext(kim.inbox())
+            while "waits for approval" not in caplog.text:  # the approver can hear of the proposal before its sender
+                await asyncio.sleep(0)
             paying.cancel()
             await asyncio.wait([paying])
             return request.subject

@@ -230,6 +230,6 @@ def test_an_answer_cannot_name_another_round(cluster):
 
 
 def test_an_event_that_a_node_repeats_comes_once(cluster, monkeypatch):
-    connect = _events._messages
-    monkeypatch.setattr(_events, "_messages", lambda session, _, limit: connect(session, {"since": "0"}, limit))
+    connect = _events.messages
+    monkeypatch.setattr(_events, "messages", lambda session, node, _, limit: connect(session, node, {"since": "0"}, limit))
     assert next(Client().events(10)).index > 10

@@ -369,3 +369,31 @@ def test_an_async_generator_reports_when_it_ends(node: Cluster, client: Client, 
     with node.voting(kim="yes"):
         asyncio.run(use())
     assert [client.get_request(prefix + name).result for name in "abc"] == ["ran", "failed", "ran"]
+
+
+def pay_in(module: str) -> Callable[[int], str]:
+    variables: dict[str, Any] = {"__name__": module}
+    exec("def pay(cents): return __name__", variables)  # noqa: S102 - a function of another module
+    function: Callable[[int], str] = variables["pay"]
+    return function
+
+
+def test_a_plain_function_keeps_its_arguments_and_shares_no_approval_with_its_namesake(node: Cluster) -> None:
+    def shown(subject: str) -> Any:
+        return first.agora.get(roundId=subject)["proposal"]["action"]["arguments"]
+
+    first, second, rule = node.client(), node.client(), {**KIM, "may_vary": ["cents"]}
+    billing, shop = first.guard(wait=0, **rule)(pay_in("billing")), second.guard(wait=0, **rule)(pay_in("shop"))
+    approve(node, subject := pending(billing, 7))
+    approve(node, other := pending(shop, 7))
+    assert shown(subject) == shown(other) == {"cents": 7}
+    assert (billing(7), shop(7)) == ("billing", "shop")
+
+    other = pending(shop, 8)
+    offer = first.query("gate.standing", {"gate": "program", "subject": other})["standing"][0]
+    approve(node, other)
+    assert '$function="shop.pay"' in offer["scopes"][0]["words"]
+
+    first.guard(wait=0, **rule)(pay_in("shop"))
+    approve(node, subject := pending(billing, 9))
+    assert shown(subject) == {"cents": 9, "$function": "billing.pay"}

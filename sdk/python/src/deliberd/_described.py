@@ -18,6 +18,8 @@ class Described:
     """JSON as the approvers see it, with the $ fields."""
     unseen: str = ""
     """Empty, or a hash of what a function can observe but nobody needs to read, such as the order of keys."""
+    function: str = ""
+    """The $function that `arguments` leaves out, because the tool's name says it. `unseen` covers it."""
 
 
 def field_of(name: str) -> str:

@@ -43,6 +43,7 @@ class Options:
 
 def guard(blocking: Session, concurrent: Session, function: F, options: Options) -> F:
     target = _Target(function, options)
+    blocking.state.guarded.setdefault(target.tool, set()).add(target.parts.name)
 
     def guarded(*args: Any, **kwargs: Any) -> Any:
         call = _GuardedCall(blocking, target, args, kwargs)
@@ -238,7 +239,7 @@ class _GuardedCall:
 
     def _describe(self, context: Any, view: View) -> Described:
         identity, target = self._session.identity, self._target
-        return describe(
+        described = describe(
             identity,
             target.tool,
             {name: self._bound.arguments[name] for name in self._shown},
@@ -253,6 +254,12 @@ class _GuardedCall:
             ignore=target.ignore,
             view=view,
         )
+        return _without_function(described) if self._tool_names_function() else described
+
+    def _tool_names_function(self) -> bool:
+        """Whether the function is a module's, has the tool's name, and is the client's only one with that name."""
+        tool, core = self._target.tool, self._target.parts.core
+        return getattr(core, "__qualname__", None) == tool and len(self._session.state.guarded[tool]) == 1
 
     def invoke(self) -> Any:
         return self._target.function(*self._bound.args, **self._bound.kwargs)
@@ -260,6 +267,13 @@ class _GuardedCall:
     async def report(self, result: Result) -> None:
         if self.decision is not None:
             await report(self._session, self.decision, result)
+
+
+def _without_function(described: Described) -> Described:
+    """A plain call keeps the arguments that programs compare and verify, and is still bound to its module."""
+    arguments = dict(described.arguments)
+    function = arguments.pop("$function")
+    return Described(described.tool, arguments, hash_of([described.unseen, function]), function)
 
 
 def _difference(before: Described, after: Described) -> str:

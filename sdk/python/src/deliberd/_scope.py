@@ -14,7 +14,7 @@ MAX_VALUE = 100  # UTF-16 code units; a longer value is given by its hash
 
 def scope_of(described: Described, may_vary: Collection[str] | Literal[True]) -> dict[str, Any] | None:
     """The calls that differ from this one only in `may_vary`, or with True in any own argument. None: there is no offer."""
-    fields = described.arguments
+    fields = described.arguments | ({"$function": described.function} if described.function else {})
     if "$earlier" in fields:
         return None
     free = {field_of(name) for name in own_arguments(fields) if may_vary is True or name in may_vary}

@@ -62,6 +62,7 @@ class State:
     run: str = field(default_factory=ulid)  # what "this run" means in a standing approval
     unsettled: deque[str] = field(default_factory=lambda: deque(maxlen=4096))  # ids of actions with an unknown outcome
     found: tuple[int, Settings] | None = None
+    guarded: dict[str, set[str]] = field(default_factory=dict)  # the names of the guarded functions, by tool
     failed: dict[str, float] = field(default_factory=dict)  # when each node has last failed, or been of no use
     doubt: threading.Event = field(default_factory=threading.Event)  # too few nodes have confirmed a query
     uses: dict[str, tuple[float, Ending]] = field(default_factory=dict)  # of standing approvals, by hold

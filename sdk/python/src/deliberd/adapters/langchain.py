@@ -18,7 +18,7 @@ from langgraph.types import Command, Send
 from .._arguments import Call
 from .._client import AsyncClient, Client
 from .._errors import InputError
-from .._rule import Policy, Seconds
+from .._rule import Policy, Rule, Seconds
 from .._transport import finish
 from ._call import Waiting, waiting_in
 from ._langchain_history import Repair, last_turn, messages_of, repair
@@ -40,7 +40,7 @@ class Approvals(AgentMiddleware[Any, Any, Any]):
     def __init__(
         self,
         client: Client | AsyncClient,
-        rules: Mapping[str, Policy],
+        rules: Mapping[str, Rule] | Mapping[str, Policy],
         *,
         pause: bool = False,
         context: Callable[[Call], Any] | None = None,

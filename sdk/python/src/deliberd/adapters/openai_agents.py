@@ -9,7 +9,7 @@ from agents import FunctionTool, RunContextWrapper, RunResult, RunResultStreamin
 
 from .._arguments import Call
 from .._client import AsyncClient, Client
-from .._rule import Policy, Seconds
+from .._rule import Policy, Rule, Seconds
 from ._call import Waiting, waiting_in
 from ._openai_notes import Notes
 from ._openai_tool import Guard, guard_of
@@ -26,7 +26,7 @@ class Approvals:
     def __init__(
         self,
         client: Client | AsyncClient,
-        rules: Mapping[str, Policy],
+        rules: Mapping[str, Rule] | Mapping[str, Policy],
         *,
         pause: bool = False,
         context: Callable[[Call], Any] | None = None,

@@ -17,7 +17,7 @@ from pydantic_graph import End
 
 from .._arguments import Call
 from .._client import AsyncClient, Client
-from .._rule import Policy, Seconds
+from .._rule import Policy, Rule, Seconds
 from ._call import Waiting, waiting_in
 from ._pydantic_tool import GuardedToolset
 from ._pydantic_turn import last_turn
@@ -35,7 +35,7 @@ class Approvals(AbstractCapability[Any]):
     def __init__(
         self,
         client: Client | AsyncClient,
-        rules: Mapping[str, Policy],
+        rules: Mapping[str, Rule] | Mapping[str, Policy],
         *,
         pause: bool = False,
         context: Callable[[Call], Any] | None = None,

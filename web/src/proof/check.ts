@@ -90,8 +90,9 @@ async function checkBounce({ id, view, status }: Decision & { kind: "bounce" }):
 const byId = <T extends { id: string }>(items: T[] | null) => (items ?? []).toSorted((a, b) => (a.id < b.id ? -1 : 1));
 const strengths = (graded: Graded[] | null) => byId(graded).map((a) => [a.id, a.sigma_nano]);
 
-/** A verdict's root has a second name in responses, but not in exports or in earlier events. Only the event has its approval. */
-const withBothNames = (verdict?: object | null) => verdict && { evidence_chain: "evidence_root" in verdict ? verdict.evidence_root : undefined, ...verdict, approval: undefined };
+/** A verdict's root has a second name in responses, but not in exports or in earlier events. Only the event has its approval and its question. */
+const withBothNames = (verdict?: object | null) =>
+  verdict && { evidence_chain: "evidence_root" in verdict ? verdict.evidence_root : undefined, ...verdict, approval: undefined, asked: undefined };
 
 async function checkRound({ id, view, status, call, approval }: Decision & { kind: "deliberatic" }, explained?: Explanation): Promise<Checked> {
   const [genesis, exported] = await Promise.all([ownGenesis(), query("deliberatic.export", { round: id })]);

@@ -160,7 +160,8 @@ func TestNodesCatchUpWithAHistoryThatNoLogHolds(t *testing.T) {
 	if err := l.as("kim", voter.URL()).Query(limited, "acp.list", map[string]any{}, &list); err == nil {
 		t.Error("a linearizable read did not wait for the attestation of earlier writes")
 	}
-	l.must(l.ordered("kim", voter.URL()).Query(l.ctx, "acp.list", map[string]any{}, &list))
+	// Without a quorum of signers, a linearizable read of ordered state may wait too.
+	l.must(l.ordered("kim", voter.URL()).Query(l.ctx, "acp.list", map[string]any{}, &list, client.Stale()))
 	for rec, err := range l.as("kim", voter.URL()).OrderedEvents(l.ctx, &client.Record{Index: stands.Size}, false) {
 		if l.must(err); rec.Finality != api.Ordered {
 			t.Errorf("%s is %s, and two of five voters are away", rec.Type, rec.Finality)

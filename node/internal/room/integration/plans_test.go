@@ -210,7 +210,10 @@ func TestTheRoomGoesOnWithoutSilentPeopleAndEndsAfterItsEvent(t *testing.T) {
 	mia, tom, zoe := all[0], all[1], all[2]
 	pass := func(d time.Duration) {
 		ahead.Add(int64(d))
-		mia.post("/v1/room/say", room.SayRequest{Text: "Anybody?"}) // wakes the room, whose timer follows the system's clock
+		// This wakes the room, whose timer follows the system's clock. A room that was awake may have ended already.
+		if status, text := s.call(mia.token, "/v1/room/say", room.SayRequest{Text: "Anybody?"}); status >= 300 && status != 409 {
+			t.Fatalf("%d %s", status, text)
+		}
 	}
 	mia.can("s1")
 	tom.can("s1")

@@ -204,6 +204,9 @@ def test_a_forked_process_has_its_own_connections(cluster):
 import os, deliberd
 client = deliberd.Client()
 client.node.status()
+# A joined thread may still be ending, and a child would inherit any lock that it holds.
+while os.path.isdir("/proc/self/task") and len(os.listdir("/proc/self/task")) > 1:
+    os.sched_yield()
 name = "kim" if (child := os.fork()) else "lee"
 assert all(client.registry.get(id=name)["id"] == name for _ in range(100))
 assert not child or os.waitpid(child, 0)[1] == 0

@@ -67,6 +67,13 @@ type Draft struct {
 	Needs    []string `json:"needs"`
 	Deadline string   `json:"deadline"` // RFC 3339; "" means in seven days
 	Deciders string   `json:"deciders"` // "all": everybody whose role may decide
+
+	Place string `json:"place,omitempty"`
+	// Jobs replace Needs unless they are nil. Empty means that there is nothing to do, as in a poll.
+	Jobs      []Job `json:"jobs,omitzero"`
+	OpenEnded bool  `json:"open_ended,omitempty"` // the number of people is not known
+	// NoLateGuests closes the room when planning starts, as the Coalition Protocol specifies.
+	NoLateGuests bool `json:"no_late_guests,omitempty"`
 }
 
 // Role is a role and how many people take it.
@@ -191,6 +198,8 @@ type Plan struct {
 	Charter coalition.Charter // without revision and created_at, which the host gives
 	Seats   []Seat            // p1, the author, to pN
 	Needs   []coalition.Need  // without ids; none if the pack has task templates, which the host publishes itself
+	Place   string
+	Jobs    []Job // as in the draft; the room publishes their needs
 }
 
 // Seat is a participant and the role meant for it.
@@ -214,6 +223,9 @@ func (d Draft) Plan(packs []*pack.Definition, now time.Time) (p Plan, err error)
 	if p.Times, err = CheckTimes(d.Times, now); err != nil {
 		return p, err
 	}
+	if p.Place, err = CheckPlace(d.Place); err != nil {
+		return p, err
+	}
 	deadline, err := d.deadline(now)
 	if err != nil {
 		return p, err
@@ -223,6 +235,10 @@ func (d Draft) Plan(packs []*pack.Definition, now time.Time) (p Plan, err error)
 		p.Charter.Pack = bound.Ref()
 	}
 	if err := p.seat(d, bound); err != nil || bound != nil && len(bound.Templates) > 0 {
+		return p, err
+	}
+	if d.Jobs != nil {
+		p.Jobs, err = checkJobs(d.Jobs, now)
 		return p, err
 	}
 	if len(d.Needs) > MaxNeeds {
@@ -242,7 +258,13 @@ func (d Draft) deadline(now time.Time) (string, error) {
 	if err != nil || !at.After(now) || at.Sub(now) > maxLife {
 		return "", machine.Refuse(machine.CodeMalformed, "write it like 2030-01-05T18:00:00Z", "the deadline must be an RFC 3339 time within the next 366 days")
 	}
-	for _, t := range d.Times {
+	times := slices.Clone(d.Times)
+	for _, job := range d.Jobs {
+		if job.Time != nil {
+			times = append(times, *job.Time)
+		}
+	}
+	for _, t := range times {
 		if earliest := t.Ends().Add(afterEvent); earliest.After(at) {
 			at = earliest
 		}

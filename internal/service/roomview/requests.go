@@ -1,0 +1,20 @@
+package roomview
+
+// Answer is the body of POST /v1/room/answer: all that a guest says, in one request. What it leaves
+// out stays as it was. The response is the new [Overview].
+type Answer struct {
+	Times map[string]string `json:"times,omitempty"` // yes, if_need_be or no, by the time's id
+	Jobs  map[string]string `json:"jobs,omitempty"`  // take, any or refuse, by the job's id
+	Share *bool             `json:"share,omitempty"` // show the times to the room
+	// Charter is the revision of the charter that the person has seen and accepts; 0 signs nothing.
+	Charter uint64 `json:"charter,omitempty"`
+	// CountMeIn lets the room sign for the person as long as the time and their jobs are as they said.
+	CountMeIn *bool `json:"count_me_in,omitempty"`
+}
+
+// Agreement is the body of POST /v1/room/agree: a yes to the overview with this digest, and to doing
+// the jobs that it gives the person. The response is the new [Overview].
+type Agreement struct {
+	Digest    string `json:"digest"`
+	CountMeIn *bool  `json:"count_me_in,omitempty"`
+}

@@ -9,9 +9,11 @@ import { continueAs, wayBack } from "./join.js";
 import "./lobby.js";
 import "./page.js";
 import { allSeats, findSeat, keepSeat, pathOf, type Seat } from "./seats.js";
+import { startStyles } from "./start-styles.js";
 import { styles } from "./styles.js";
 
 if (styles.styleSheet) document.adoptedStyleSheets.push(styles.styleSheet);
+if (startStyles.styleSheet) document.adoptedStyleSheets.push(startStyles.styleSheet);
 
 // The list of members and the renderer must be here before this node fails. Their users report a failure.
 void Promise.allSettled([clusterId(), loadCatalog()]);

@@ -48,8 +48,22 @@ function stampOf(day: string, hour: string) {
   return stamp;
 }
 
+/** Empty if the day is. */
+export function addDays(day: string, days: number): string {
+  const at = new Date(Date.parse(day) + days * 86_400_000);
+  return Number.isNaN(at.getTime()) ? "" : at.toISOString().slice(0, 10);
+}
+
+export const daysBetween = (first: string, last: string) => (Date.parse(last) - Date.parse(first)) / 86_400_000;
+
+/** Whether the fields say "20:00 to 02:00" on one day, which ends on the next. */
+export const overnight = ({ day, hour, allDay, lastDay, lastHour }: TimeFields) =>
+  !allDay && (lastDay || day) === day && lastHour !== "" && lastHour < hour;
+
 /** Throws if the time does not exist, or ends before it starts. */
-export function fromFields({ day, hour, allDay, lastDay, lastHour }: TimeFields): Time {
+export function fromFields(fields: TimeFields): Time {
+  const { day, hour, allDay, lastHour } = fields;
+  const lastDay = overnight(fields) ? addDays(day, 1) : fields.lastDay;
   // In some zones the clocks skip midnight, so a whole day takes the offset of its end.
   const time: Time = allDay
     ? { start: endOfDay(day).replace("23:59:59", "00:00:00"), end: lastDay && lastDay !== day ? endOfDay(lastDay) : undefined, all_day: true }

@@ -1,0 +1,69 @@
+// Draws a room's overview, for the room's page, the link's page and the MCP App. It calls no route.
+import { html, nothing } from "lit";
+import { repeat } from "lit/directives/repeat.js";
+import { icon } from "../ui/icons.js";
+import { badge, card } from "../ui/layout.js";
+import { plain, prose, text } from "../ui/text.js";
+import type { Job, Overview, Place } from "./overview-types.js";
+import { attendance, holderName, takenPlaces, vacancy, whenInWords } from "./overview-words.js";
+import { timeInWords } from "./times.js";
+
+export { overviewStyles } from "./overview-styles.js";
+export { pollTable } from "./poll-table.js";
+
+/** Where a page adds its own controls. */
+export interface Controls {
+  belowTime?: unknown;
+  afterJob?: (job: Job) => unknown;
+  /** Stands in for the list of jobs. */
+  jobs?: unknown;
+  footer?: unknown;
+}
+
+const marks: Record<Place["state"], unknown> = {
+  open: nothing,
+  wanted: html`<small>signed up</small>`,
+  proposed: html`<small>proposed</small>`,
+  agreed: html`<span class="good toned" title="Confirmed">${icon("check")}<span class="sr-only">Confirmed</span></span>`,
+  done: badge("Done", "good"),
+};
+
+const holder = (place: Place, viewer: string) => html`<span class="taken">
+  <span class="holder">${text(holderName(place))}${place.seat && place.seat === viewer ? " (you)" : ""}</span>
+  ${marks[place.state]}
+  ${place.booked ? html`<small>for ${timeInWords(place.booked)}</small>` : nothing}</span>`;
+
+/** A job's own time, its people and its free places. Without a viewer, nobody is named. */
+export function jobFacts(job: Job, viewer?: string) {
+  const holders = viewer === undefined ? [] : takenPlaces(job).map((place) => holder(place, viewer));
+  const rest = vacancy(job) || (holders.length === 0 && "Taken");
+  return html`${job.time ? html`<div class="muted">${timeInWords(job.time)}</div>` : nothing}
+    <div class="holders">${holders}${rest ? html`<span class="muted">${rest}</span>` : nothing}</div>`;
+}
+
+export function jobList(jobs: Job[], viewer?: string, afterJob?: Controls["afterJob"]) {
+  if (jobs.length === 0) return nothing;
+  const row = (job: Job) => html`<li aria-label=${plain(job.title)}>
+    <div><div class="job"><strong>${prose(job.title)}</strong></div>${jobFacts(job, viewer)}</div>
+    ${afterJob?.(job)}</li>`;
+  return html`<ul class="job-list" aria-label="Who does what">${repeat(jobs, ({ id }) => id, row)}</ul>`;
+}
+
+export const timeAndPlace = (event: Pick<Overview, "when" | "times" | "place">) => html`<div class="event">
+  <p class="when">${icon("clock")}${whenInWords(event)}</p>
+  ${event.place ? html`<p class="where">${icon("pin")}${prose(event.place)}</p>` : nothing}</div>`;
+
+const whoComes = (overview: Overview) => html`<div class="attendance">
+  ${attendance(overview).map(([heading, names]) => html`<p>
+    <span class="muted">${heading}${names.length > 3 ? ` (${names.length})` : ""}:</span>
+    ${names.map((name, i) => [i > 0 ? ", " : "", text(name)])}</p>`)}</div>`;
+
+/** The time, the place, who does what, and who comes. */
+export function overviewCard(overview: Overview, controls: Controls = {}) {
+  const { jobs, notes, state, you } = overview;
+  const body = html`${timeAndPlace(overview)}${controls.belowTime}
+    ${controls.jobs ?? jobList(jobs, you.seat, controls.afterJob)}
+    ${notes.map((note) => html`<p class="plan-note">${prose(note)}</p>`)}
+    ${whoComes(overview)}${controls.footer}`;
+  return card("The plan", body, state === "deciding" ? badge("Not agreed yet", "warn") : undefined);
+}

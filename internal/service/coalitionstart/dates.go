@@ -11,6 +11,7 @@ type date struct {
 	extent
 	noon    time.Time // of that day; zero if the words name none, or one of several
 	weekday bool      // only its weekday is named
+	closes  bool      // it is the last day of a span
 }
 
 const (
@@ -43,7 +44,7 @@ var (
 
 // datesIn lists the days in a gloss's text, whose hours and head count are masked.
 func (g gloss) datesIn(text string, now time.Time) (all []date) {
-	today := time.Date(now.Year(), now.Month(), now.Day(), 12, 0, 0, 0, now.Location())
+	today := noonOf(now)
 	for _, m := range dateWords.FindAllStringSubmatchIndex(text, -1) {
 		d, said, after := date{extent: extent{m[0], m[1]}}, fold(text[m[0]:m[1]]), text[m[1]:]
 		cued := dateCue.MatchString(text[max(0, d.from-8):d.from])
@@ -68,8 +69,7 @@ func (g gloss) datesIn(text string, now time.Time) (all []date) {
 			continue
 		case m[8] >= 0 && g.dated:
 		case m[8] >= 0:
-			end := when(said, today)
-			d.noon = time.Date(end.Year(), end.Month(), end.Day(), 12, 0, 0, 0, end.Location())
+			d.noon = noonOf(when(said, today))
 		case shortDay.MatchString(said) && !cued && !dayFollows.MatchString(after):
 			continue
 		default:

@@ -91,6 +91,17 @@ type Proposal struct {
 	Missing    []string                   `json:"missing"`   // what the author must be asked: title, time, hour, people, jobs
 	Suggested  *Suggestion                `json:"suggested"` // never bound by itself
 	Vocabulary map[string]json.RawMessage `json:"vocabulary"`
+	Details
+}
+
+// Details are readings that a client may copy into the draft. They are kept out of it, because Draft.Jobs
+// would override the edits of a client that knows only Draft.Needs.
+type Details struct {
+	Jobs      []Job   `json:"jobs"`
+	Place     string  `json:"place"`
+	OpenEnded bool    `json:"open_ended"`        // the goal gives no exact number of people
+	Minutes   int     `json:"minutes,omitempty"` // how long the event lasts
+	Series    *Series `json:"series"`            // nil unless the goal asks for several occasions
 }
 
 // Read drafts a Coalition for a goal, given the installed packs.
@@ -110,6 +121,7 @@ func Read(r Request, packs []*pack.Definition, now time.Time) (Proposal, error) 
 	found := read(r.Goal, r.Language, now.In(zone))
 	p := Proposal{Source: "reader", Reading: found.spans, Missing: found.missing, Suggested: suggest(goal, packs), Vocabulary: map[string]json.RawMessage{}}
 	p.Draft = Draft{Goal: goal, Title: found.title, Times: found.times, Roles: roles(bound, found.people), Needs: found.needs, Deadline: found.deadline.Format(time.RFC3339), Deciders: "all"}
+	p.Details = found.Details
 	if bound == nil {
 		return p, nil
 	}
@@ -118,7 +130,7 @@ func Read(r Request, packs []*pack.Definition, now time.Time) (Proposal, error) 
 		p.Vocabulary = bound.Vocabulary
 	}
 	if len(bound.Templates) > 0 {
-		p.Draft.Needs = titles(bound)
+		p.Draft.Needs, p.Jobs = titles(bound), []Job{}
 		p.Missing = slices.DeleteFunc(p.Missing, func(field string) bool { return field == "jobs" })
 	}
 	return p, nil

@@ -101,10 +101,20 @@ func FuzzEveryDraftCanStart(f *testing.F) {
 	f.Add("Fri 4 or Sat 5 Jan 7-9pm with Ana and Bo, not 03/04 or the 9th at noon", 0)
 	f.Add("ſunday, in 0 days", -840)
 	f.Add("aſep 3, 3 auguſt, in ſix weekſ", 0)
+	f.Add("Choir every 2nd Monday at 7pm for 1h30 at St. Ann's until May. Need 3 cakes, tea x2. Bring a pen", 0)
+	f.Add("Fête ven. 4-6 ou 11-13 janvier de 21h à 3h chez moi, apportez du pain", 0)
+	f.Add("送別会 ２月8日(金) 19時から21時まで、5名。花、店、写真", 0)
 	f.Fuzz(func(t *testing.T, goal string, offset int) {
 		if p, err := Read(Request{Goal: goal, UTCOffsetMinutes: offset}, installed, now); err == nil {
 			if _, err := p.Draft.Plan(installed, now); err != nil {
 				t.Error(err)
+			}
+			p.Draft.Jobs, p.Draft.Place = p.Jobs, p.Place
+			if p.Series != nil {
+				p.Draft.Times = p.Series.Dates
+			}
+			if _, err := p.Draft.Plan(installed, now); err != nil {
+				t.Errorf("with its details: %v", err)
 			}
 		}
 	})

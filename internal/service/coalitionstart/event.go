@@ -21,7 +21,7 @@ type series struct {
 	both         bool // joined by "and"
 }
 
-const filler = `(?:[\x00 ,()?]|\b(?:on|the|in|maybe|else|next|` + dayPart + `)\b)*`
+const filler = `(?:[\x00 ,()?、]|\n[-*•]?|\b(?:on|the|in|from|maybe|else|next|` + dayPart + `)\b)*`
 
 var (
 	// link is what stands between the days of a series. Its groups are for a choice, a span and "and".
@@ -38,19 +38,24 @@ var (
 	shiftedAfter = pattern(`^,? (?:after (?:next|that|christmas|easter)|before|week|last|at the latest|onwards?|next year|or)\b|^ ?[-–] ?\d+(?:$|[.,])`)
 	otherPeriod  = pattern(`\b(?:(?:in|of|early|mid|late)[ -]` + month + `|next month|week after|in \S+ (?:week|month)s?)\b`)
 	otherTime    = pattern(`\b(?:some ?time|(?:before|after) (?:that|then)|(?:day|night|week|weekend) before)\b`)
+	polling      = pattern(`\b(?:which|poll|vote|options|pick one|possible dates|what works|when (?:can|works|suits))\b`)
 	nextWeek     = pattern(`\bnext week\b`)
 	nextWord     = pattern(`\bnext\b`)
 	thisWord     = pattern(`^this `)
 	moved        = pattern(`\b(?:move[ds]?|moving|postpone|reschedule|push|change|switch)\w*\b.*\bfrom (?:the )?$`)
 	partOfDay    = pattern(dayPart)
-	meetingWords = pattern(`^(?:[\x00 :]|\b(?:we|let['’]?s|meet(?:ing)?|start(?:s|ing)?|say|how about|time|ok|yes|maybe|or|` + dayPart + `)\b)*$`)
+	meetingWords = pattern(`^(?:[\x00 :]|\b(?:we|let['’]?s|meet(?:ing)?|start(?:s|ing)?|say|how about|time|always|each|all|both|ok|yes|maybe|or|` + dayPart + `)\b)*$`)
 )
 
 // eventIn reads the event's time from a gloss's text, whose hours and head count are masked.
 // It gives none where the words allow another reading.
 func (g gloss) eventIn(text string, hours []hour, now time.Time) event {
-	s, ok := eventSeries(text, g.datesIn(text, now))
-	if !ok || otherTime.MatchString(text) {
+	dates := g.datesIn(text, now)
+	s, ok := weekIn(text, dates, now)
+	if !ok && !otherTime.MatchString(text) {
+		s, ok = eventSeries(text, dates)
+	}
+	if !ok {
 		return event{askDay: true}
 	}
 	hours = s.ownHours(text, hours)
@@ -95,8 +100,12 @@ func seriesOf(text string, days []date) (all []series) {
 			}
 			continue
 		}
+		d.closes = m[2] != ""
 		s.days = append(s.days, d)
 		s.choice, s.span, s.both = s.choice || m[1] != "", s.span || m[2] != "", s.both || m[3] != ""
+		if !d.closes && polling.MatchString(text) && (m[3] == "" || !s.adjacent() || s.choice) {
+			s.choice, s.both = true, false
+		}
 	}
 	return all
 }
@@ -206,6 +215,9 @@ func (s series) times(text string, days []time.Time, hours []hour) (all []Time) 
 	if slices.ContainsFunc(hours, func(h hour) bool { return !h.sure }) {
 		hours = nil
 	}
+	if s.choice && s.span && !s.both {
+		return s.spans(days)
+	}
 	if len(days) > 1 && (!s.choice || s.span || s.both) {
 		return s.spanned(days, hours)
 	}
@@ -221,6 +233,21 @@ func (s series) times(text string, days []time.Time, hours []hour) (all []Time) 
 		}
 		for _, h := range own {
 			all = append(all, h.between(day, day))
+		}
+	}
+	return all
+}
+
+// spans reads "22-24 January or 29-31 January".
+func (s series) spans(days []time.Time) (all []Time) {
+	for i, d := range s.days {
+		switch {
+		case !d.closes:
+			all = append(all, newTime(days[i], days[i], true))
+		case s.days[i-1].closes || !days[i].After(days[i-1]):
+			return nil
+		default:
+			all[len(all)-1] = newTime(days[i-1], days[i], true)
 		}
 	}
 	return all

@@ -9,14 +9,13 @@ import (
 	"time"
 )
 
-func drafted(t *testing.T, goal string) string {
-	t.Helper()
-	p, err := Read(Request{Goal: strings.ReplaceAll(goal, "|", "\n")}, nil, now.Add(-12*time.Hour))
-	if err != nil {
-		t.Fatal(err)
-	}
+func drafted(p Proposal) string {
+	return fmt.Sprintf("%q [%s] %d %q %s", p.Draft.Title, inWords(p.Draft.Times), p.Draft.Roles[0].Count, p.Draft.Needs, p.Missing)
+}
+
+func inWords(all []Time) string {
 	var times []string
-	for _, at := range p.Draft.Times {
+	for _, at := range all {
 		layout := "Mon 2 Jan 15:04"
 		if at.AllDay {
 			layout = "Mon 2 Jan"
@@ -27,17 +26,52 @@ func drafted(t *testing.T, goal string) string {
 		}
 		times = append(times, text)
 	}
-	return fmt.Sprintf("%q [%s] %d %q %s", p.Draft.Title, strings.Join(times, ", "), p.Draft.Roles[0].Count, p.Draft.Needs, p.Missing)
+	return strings.Join(times, ", ")
 }
 
 func TestADraftHasWhatTheGoalSaysAndAsksForTheRest(t *testing.T) {
 	t.Parallel()
-	text, err := os.ReadFile("testdata/events.txt")
+	checkGoals(t, "testdata/events.txt", drafted)
+}
+
+func TestJobsPlacesAndSeriesAreReadBesideTheDraft(t *testing.T) {
+	t.Parallel()
+	checkGoals(t, "testdata/details.txt", func(p Proposal) string {
+		if p.Draft.Jobs != nil || p.Draft.Place != "" || p.Draft.OpenEnded {
+			t.Errorf("the draft has fields that older clients cannot edit: %+v", p.Draft)
+		}
+		text := fmt.Sprintf("%q [%s]", p.Draft.Title, inWords(p.Draft.Times))
+		if !p.OpenEnded {
+			text += fmt.Sprintf(" %d people", p.Draft.Roles[0].Count)
+		}
+		for _, job := range p.Jobs {
+			text += fmt.Sprintf(" %d×%q", job.Places, job.Title)
+		}
+		if p.Place != "" {
+			text += fmt.Sprintf(" at %q", p.Place)
+		}
+		if p.Minutes != 0 {
+			text += fmt.Sprintf(" %d min", p.Minutes)
+		}
+		if s := p.Series; s != nil {
+			text += fmt.Sprintf(" series %q %q [%s]", s.Span, s.Job, inWords(s.Dates))
+		}
+		return text
+	})
+}
+
+func checkGoals(t *testing.T, file string, describe func(Proposal) string) {
+	t.Helper()
+	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
 	for pair := range slices.Chunk(slices.Collect(strings.Lines(string(text)))[1:], 2) {
-		if got, want := drafted(t, pair[0]), strings.TrimSpace(pair[1]); got != want {
+		p, err := Read(Request{Goal: strings.ReplaceAll(pair[0], "|", "\n")}, nil, now.Add(-12*time.Hour))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, want := describe(p), strings.TrimSpace(pair[1]); got != want {
 			t.Errorf("%s got %s\nwant %s", pair[0], got, want)
 		}
 	}

@@ -26,6 +26,8 @@ type gloss struct {
 // extent is a range of bytes in a gloss.
 type extent struct{ from, to int }
 
+func (e extent) overlaps(other extent) bool { return e.from < other.to && other.from < e.to }
+
 type edit struct {
 	extent
 	with string
@@ -67,9 +69,14 @@ func glossOf(goal, language string) gloss {
 	g.replace(isoHour, " ", 1)
 	g.replace(contacts, contact, 0)
 	g.replace(phones, contact, 1, 2)
-	edits, known := translation(g.text, language)
+	edits, from, known := translation(g.text, language)
 	g.translated, g.unknown = len(edits) > 0, !known
 	g.apply(edits)
+	if g.translated {
+		g.translateIdioms(from)
+	} else if g.translateUnits() {
+		g.unknown = false
+	}
 	return g
 }
 

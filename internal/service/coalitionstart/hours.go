@@ -20,7 +20,8 @@ var (
 	inNumber   = pattern(`[\d$€£#][-./:,]?$|\bfor $`)
 	afterMonth = pattern(`(?:^|[^\d.] |\n)` + month + `\.? $`)
 	moreDigits = pattern(`^[-./:]\d|^\.? (?:of )?` + month + `\b`)
-	afterHour  = pattern(`^(?:$|[\n,.;:!?)]| [-–(]| (?:on|at|in|for|with|and|or|we|i|needs?|sharp|` + dayPart + `|` + day + `)\b)`)
+	afterHour  = pattern(`^(?:$|[\n,.;:!?)]| [-–(]| (?:on|at|in|chez|from|starting|every|for|with|and|or|we|i|needs?|sharp|` + dayPart + `|` + day + `)\b)`)
+	unit       = pattern(`^ (?:` + people + `|hours?|min(?:ute)?s)\b`)
 	fraction   = pattern(`\b(?:half|quarter|past)(?: to)? $`)
 	// qualified is another time zone, or minutes in words.
 	qualified = pattern(`^[+]\d|^ \(?(?:utc|gmt|[ecmp][sd]?t|[cew]es?t|[bij]st|ae[sd]t|eastern|pacific|(?:\pL+ ){1,2}time|(?:and )?half)\b`)
@@ -46,6 +47,10 @@ func hoursIn(g gloss) (all []hour) {
 		at := hourWords.FindStringSubmatchIndex(text)
 		if at == nil {
 			return all
+		}
+		marked, plainSecond := at[6] >= 0 || at[8] >= 0, at[10] >= 0 && at[16] < 0
+		if marked && plainSecond && (moreDigits.MatchString(text[at[1]:]) || at[14] < 0 && unit.MatchString(text[at[1]:])) {
+			at = hourWords.FindStringSubmatchIndex(text[:at[10]]) // "7pm until 5 May", "7pm - 6 people"
 		}
 		m := hourWords.FindStringSubmatch(fold(text[at[0]:at[1]]))
 		e := extent{len(g.text) - len(text) + at[0], len(g.text) - len(text) + at[1]}

@@ -37,16 +37,16 @@ var word = pattern(`\pL+['’]?`)
 
 // translation rewrites the keywords of the language that has the most in a text; none for English.
 // The author's own language wins a tie with any but English, and needs only one keyword instead of two.
-func translation(text, authors string) (best []edit, known bool) {
+func translation(text, authors string) (best []edit, from language, known bool) {
 	authors, _, _ = strings.Cut(strings.ToLower(authors), "-")
 	_, english := languages()[0].keywords(text)
 	most := 1
 	for _, l := range languages()[1:] {
 		if edits, n := l.keywords(text); n > english && (n > most || n == most && l.tag == authors) {
-			best, most = edits, n
+			best, from, most = edits, l, n
 		}
 	}
-	return best, english > 0 || best != nil
+	return best, from, english > 0 || best != nil
 }
 
 // keywords prefers the longest phrase, and also counts the words that it knows.

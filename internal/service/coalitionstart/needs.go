@@ -15,13 +15,17 @@ const (
 var (
 	// wish is what a list of needs follows. Its groups are a negation, and what makes "needs" a noun.
 	wish = pattern(`(?:\b(not|never|no|no longer|dont|\w+n['’]t) (?:really |even |actually )?|\b(special|the|our|their|your|my) )?` +
-		`\b(?:(?:needs?|wants?|would like|looking for|ha(?:ve|s) to)(?: ?:\s?|\s)|(?:needed|jobs|tasks|to[ -]?do) ?:\s?)`)
+		`\b(?:(?:needs?|wants?|would like|looking for|ha(?:ve|s) to)(?: ?:\s?|\s)|(?:needed|jobs|tasks|to[ -]?do|bring|sign[ -]?ups?) ?:\s?` +
+		`|(?:sign up (?:to bring|for)|who (?:can bring|brings|is bringing)(?: what)?)(?: ?[:?])?\s)`)
+	countedList = pattern(`\bbring (\d+ \pL[^,.]*(?:,| and) \d)`)
+	// lastList is a closing sentence that only enumerates, in a script without spaces.
+	lastList     = pattern(`。 ?((?:[^。、]{1,12}、){2,}[^。、]{1,12})。?$`)
 	noList       = pattern(`^(?:for|is|this|that)\b`)
 	bullet       = pattern(`(?:^|\s)(?:[-*•–]|\d[.)]) `)
 	firstBullet  = pattern(`^(?:[-*•–]|1[.)]) `)
 	sentenceEnd  = pattern(`[.!?](?:\s|$)|[。！？]`)
 	separator    = pattern(`[,;] |[;\n，、،]|(?:^| )(?:and|but|plus|as well as|[&+•]) |,$`)
-	abbreviation = pattern(`\b(?:e\.g|i\.e|st|dr|mrs?|ms|approx|incl|vs)\. `)
+	abbreviation = pattern(`\b(?:e\.g|i\.e|st|dr|mrs?|ms|prof|ca|approx|incl|vs)\. `)
 	// unbroken are the words within which nothing separates, and no sentence ends.
 	unbroken = pattern(`\([^()]*\)|"[^"]*"|“[^”]*”|` + abbreviation.String() + `|\b` + calendar + `\b|\bbetween \S+ and ` +
 		`|\b(?:fish (?:and|&) chips|salt (?:and|&) pepper|bed (?:and|&) breakfast|mac (?:and|&) cheese|q (?:and|&) a)\b`)
@@ -35,7 +39,9 @@ var (
 	// preamble says who should help, or announces the list.
 	preamble = pattern(`^(?:(?:some )?help|a hand|the following|these|` + group + `)\b[^:.!?\n]*:\s|^help from ` + persons + `(?: (?:with|to|for) )?`)
 	// fact is an item that says something about the event.
-	fact      = pattern(`^(?:\S+ ){1,3}(?:is|are|has|will|can['’]t)\b|^(?:for )?` + number + ` (?:of us|people|ppl|vegetarians?|vegans?)$|^(?:at \D|(?:when|where|who|date|time|place): )|^help$|^(?:call|text) me\b`)
+	fact      = pattern(`^(?:\S+ ){1,3}(?:is|are|has|will|can['’]t)\b|^(?:for )?` + number + ` (?:of us|people|ppl|vegetarians?|vegans?)$|^(?:at \D|chez |(?:when|where|who|date|time|place): )|^help$|^(?:call|text) me\b`)
+	colon     = pattern(`:\s`)
+	factLabel = pattern(`\b(?:what|when|where|who|dates?|times?|place|location|venue|address|people) ?$`)
 	relative  = pattern(`\b(?:that|who|which|what|where|if|sure)\b[^:]`)
 	intention = pattern(`\b(?:wants?|like|ha(?:ve|s)) to\b|\bneeds? help\b`)
 	innerTime = pattern(` (?:by|before|on) ` + day + `( (?:at|in|from|with|for|near) )`)
@@ -56,33 +62,69 @@ func needsIn(goal string) []string {
 			found = append(found, listed(goal[m[1]:end], end < len(goal))...)
 		}
 	}
-	if _, list, ok := strings.Cut(strings.Replace(goal, ":\n", ": ", 1), ": "); ok && len(wishes) == 0 && !names.MatchString(list) {
-		if items := listed(list, false); len(items) > 1 {
-			found = items
-		}
+	if len(wishes) > 0 {
+		return found
 	}
-	return found
+	if items := listed(unannounced(goal), false); len(items) > 1 {
+		return items
+	}
+	return nil
 }
 
-// needs are in the author's words. complete is false if there are none, some were left out, or the only one just restates the goal.
-func (g gloss) needs() (needs []string, complete bool) {
-	needs, complete = []string{}, true
-	for _, need := range needsIn(g.text) {
-		if at := strings.Index(g.text, need); at >= 0 && (g.translated || strings.Contains(need, contact)) {
-			need = g.typed(extent{at, at + len(need)})
-		}
-		if !g.translated {
-			need = innerTime.ReplaceAllString(need, "${3}")
-		}
-		switch need, err := line("need", need, MaxNeed); {
-		case slices.ContainsFunc(needs, func(old string) bool { return strings.EqualFold(old, need) }):
-		case err != nil || len(needs) == MaxNeeds:
-			complete = false
-		default:
-			needs = append(needs, need)
+// unannounced is the text from where a list begins that no wish introduces.
+func unannounced(goal string) string {
+	if m := countedList.FindStringSubmatchIndex(goal); m != nil {
+		return goal[m[2]:]
+	}
+	if m := lastList.FindStringSubmatch(goal); m != nil {
+		return m[1]
+	}
+	for _, m := range colon.FindAllStringIndex(goal, -1) {
+		heading, list := lastClause(goal[:m[0]]), goal[m[1]:]
+		if !names.MatchString(list) && !describes.MatchString(list) && !polling.MatchString(heading) && !factLabel.MatchString(heading) {
+			return list
 		}
 	}
-	return needs, complete && (len(needs) > 1 || len(needs) == 1 && !intention.MatchString(g.text))
+	return ""
+}
+
+// need is an item of a goal's list. Its extent is empty if its words are not in one piece.
+type need struct {
+	extent
+	title string // in the author's words
+}
+
+// needs lists the goal's needs. whole is false if some were left out.
+func (g gloss) needs() (needs []need, whole bool) {
+	if g.unknown && foreignTime.MatchString(unannounced(g.text)) { // its words for days cannot be told from jobs
+		return nil, true
+	}
+	whole = true
+	for _, words := range needsIn(g.text) {
+		var said extent
+		if at := strings.Index(g.text, words); at >= 0 {
+			said = extent{at, at + len(words)}
+			words = g.typed(said)
+		}
+		if !g.translated {
+			words = innerTime.ReplaceAllString(words, "${3}")
+		}
+		switch title, err := line("need", words, MaxNeed); {
+		case slices.ContainsFunc(needs, func(old need) bool { return strings.EqualFold(old.title, title) }):
+		case err != nil || len(needs) == MaxJobs:
+			whole = false
+		default:
+			needs = append(needs, need{said, title})
+		}
+	}
+	return needs, whole
+}
+
+func withoutNeeds(text string, needs []need) string {
+	for _, n := range needs {
+		text = mask(text, n.extent)
+	}
+	return text
 }
 
 func crossOut(words string) string { return strings.Repeat("x", len(words)) }
@@ -106,6 +148,9 @@ func listed(text string, wishFollows bool) (needs []string) {
 		if from = cut[1]; clause.MatchString(item) && !strings.HasPrefix(item, "IT ") {
 			break
 		}
+		if isScrap(item) {
+			continue
+		}
 		if item = bare(item); isJob(item) && strings.ContainsFunc(item, func(r rune) bool { return unicode.IsLetter(r) || unicode.Is(unicode.So, r) }) {
 			needs = append(needs, item)
 		}
@@ -114,7 +159,7 @@ func listed(text string, wishFollows bool) (needs []string) {
 }
 
 func isJob(item string) bool {
-	return !remark.MatchString(item) && (!fact.MatchString(item) || relative.MatchString(item))
+	return !remark.MatchString(item) && !isScrap(item) && (!fact.MatchString(item) || relative.MatchString(item))
 }
 
 // bare is a need without the words that say when or why it is needed.

@@ -18,6 +18,7 @@ type Span struct {
 
 // reading is what the rules find in a goal.
 type reading struct {
+	Details
 	title    string
 	times    []Time
 	people   int
@@ -29,27 +30,44 @@ type reading struct {
 
 func read(goal, language string, now time.Time) reading {
 	g := glossOf(goal, language)
-	text, hours := g.text, hoursIn(g)
+	needs, allNeeds := g.needs()
+	hours, length := g.hoursAndLength(needs)
+	text := g.text
 	for _, h := range hours {
 		text = mask(text, h.extent)
 	}
-	heads, text := g.peopleIn(text)
+	heads, text := g.guestsIn(text, needs)
 	e := g.eventIn(text, hours, now)
-	title, wholeTitle := g.title(e.said)
-	needs, allNeeds := g.needs()
-	r := reading{title: title, times: e.times, people: cmp.Or(heads.n, defaultPeople), needs: needs, spans: []Span{}, missing: []string{}}
+	repeating, repeated := g.seriesIn(text, hours, now)
+	if repeating != nil && len(e.times) > 1 { // its dates are no alternatives
+		e = event{askDay: true}
+	}
+	title, wholeTitle := g.title(slices.Concat(e.said, repeated))
+	r := reading{title: title, times: e.times, people: cmp.Or(heads.n, defaultPeople)}
+	r.needs, r.spans, r.missing = []string{}, []Span{}, []string{}
 	if heads.n > 0 {
 		r.spans = append(r.spans, Span{g.typed(heads.extent), "people"})
 	}
 	r.readDeadline(g, text, e, now)
-	for _, need := range needs {
-		r.spans = append(r.spans, Span{need, "need"})
+	for _, n := range needs[:min(len(needs), MaxNeeds)] {
+		r.needs = append(r.needs, n.title)
+		r.spans = append(r.spans, Span{n.title, "need"})
+	}
+	if len(needs) == 1 && intention.MatchString(g.text) { // it only restates the goal
+		needs = nil
+	}
+	r.Details = Details{
+		Jobs:      g.jobs(needs, heads),
+		Place:     g.placeIn(text, needs),
+		OpenEnded: !heads.sure || heads.vague,
+		Minutes:   int(length.Minutes()),
+		Series:    repeating,
 	}
 	r.ask("title", !wholeTitle)
-	r.ask("time", e.askDay)
+	r.ask("time", e.askDay || repeating != nil)
 	r.ask("hour", e.askHour)
 	r.ask("people", !heads.sure)
-	r.ask("jobs", !allNeeds)
+	r.ask("jobs", !allNeeds || len(needs) == 0 || len(needs) > MaxNeeds)
 	return r
 }
 
@@ -76,7 +94,7 @@ func (r *reading) readDeadline(g gloss, text string, e event, now time.Time) {
 	}
 	for _, m := range daysIn(text) {
 		said := extent{m[0], m[1]}
-		listed := slices.ContainsFunc(e.said, func(e extent) bool { return e.from < said.to && said.from < e.to })
+		listed := slices.ContainsFunc(e.said, said.overlaps)
 		if !contrast.MatchString(text[:said.from]) && extend(when(text[m[0]:m[1]], now)) && !listed {
 			r.spans = append(r.spans, Span{g.typed(said), "time"})
 		}

@@ -70,7 +70,8 @@ test("a form's time has the offset of its own day, and a whole day is the same d
     expect(fromFields(night)).toEqual({ start: "2025-03-08T22:00:00-03:30", end: "2025-03-09T04:00:00-02:30" });
     expect(toFields(fromFields(night))).toEqual(night);
     expect(() => fromFields({ ...night, lastHour: "02:30" })).toThrow("clocks skip");
-    expect(() => fromFields({ ...night, lastDay: night.day })).toThrow("ends before");
+    expect(fromFields({ ...night, lastDay: night.day })).toEqual(fromFields(night));
+    expect(() => fromFields({ ...night, lastDay: "2020-01-01" })).toThrow("ends before");
     expect(fromFields({ ...night, allDay: true, lastDay: night.day })).toEqual({ start: "2025-03-08T00:00:00-03:30", all_day: true });
     expect(timeInWords({ start: "2025-03-18T00:00:00+13:00", all_day: true })).toContain("18");
   } finally {

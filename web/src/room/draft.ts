@@ -2,48 +2,109 @@
 import { html, nothing } from "lit";
 import { text } from "../ui/text.js";
 import { field, within } from "./actions.js";
+import { linesOf, type DraftJobs } from "./draft-jobs.js";
+import "./draft-series.js";
+import type { Draft, Missing, Proposal } from "./draft-types.js";
 import { pickedTimes } from "./time-picker.js";
 import { endOfDay, today } from "./times.js";
-import type { Draft, Missing, Proposal } from "./types.js";
 
 const maxTitle = 60;
-const maxJobs = 12;
+const maxPlace = 200;
+const maxNeeds = 12;
 
-function jobsIn(fields: FormData): string[] {
-  const lines = field(fields, "needs").split("\n").map((line) => line.replace(/^\s*[-*•](\s|$)/, "").trim());
-  const jobs = [...new Set(lines.filter(Boolean))];
-  if (jobs.length === 0) throw new Error("List at least one job.");
-  if (jobs.length > maxJobs) throw new Error(`There are ${jobs.length} jobs, and a room starts with up to ${maxJobs}. Combine some.`);
-  return jobs;
+export interface Setting {
+  /** Whether the pack brings the jobs, which then cannot be edited. */
+  packJobs: boolean;
+  /** Until its upgrade is finished, a cluster takes only plain jobs and a fixed number of people. */
+  upgraded: boolean;
+}
+
+function needsIn(fields: FormData): string[] {
+  const needs = [...new Set(linesOf(field(fields, "needs")))];
+  if (needs.length === 0) throw new Error("List at least one job.");
+  if (needs.length > maxNeeds) {
+    throw new Error(`There are ${needs.length} jobs, and a room starts with up to ${maxNeeds}. Combine some.`);
+  }
+  return needs;
 }
 
 /** The draft as the form has it. Without a deadline, the room stays open until its event has passed. */
-export const edited = (draft: Draft, fields: FormData, form: HTMLFormElement): Draft => ({
-  ...draft,
-  title: within(maxTitle, "The title", field(fields, "title")),
-  times: pickedTimes(form),
-  roles: draft.roles.map((role, i) => ({ ...role, count: Number(field(fields, `role${i}`)) })),
-  needs: fields.has("needs") ? jobsIn(fields) : draft.needs,
-  deadline: fields.has("deadline") ? endOfDay(field(fields, "deadline")) : "",
-});
+export function edited(draft: Draft, fields: FormData, form: HTMLFormElement): Draft {
+  const times = pickedTimes(form);
+  const turns = fields.has("turn") ? times.map((time) => ({ title: field(fields, "turn"), time })) : [];
+  const jobs = form.querySelector<DraftJobs>("dd-draft-jobs")?.value;
+  const counts = draft.roles.map((_, i) => field(fields, `role${i}`));
+  return {
+    ...draft,
+    title: within(maxTitle, "The title", field(fields, "title")),
+    place: within(maxPlace, "The place", field(fields, "place")) || undefined,
+    times: turns.length > 0 ? [] : times,
+    roles: draft.roles.map((role, i) => ({ ...role, count: Number(counts[i] || role.count) })),
+    open_ended: counts.includes("") || undefined,
+    needs: fields.has("needs") ? needsIn(fields) : draft.needs,
+    jobs: jobs && [...turns, ...jobs],
+    deadline: fields.has("deadline") ? endOfDay(field(fields, "deadline")) : "",
+  };
+}
 
-/** Leaves out the defaults that a draft has for programs. The jobs that a pack brings cannot be edited. */
-export function draftFields({ draft, missing }: Proposal, packJobs: boolean) {
-  const lacks = (part: Missing) => missing.includes(part);
-  const ask = (part: Missing, question: string) => (lacks(part) ? html`<small class="asked">${question}</small>` : nothing);
-  const deadline = html`<label>Keep the room open until<input name="deadline" type="date" required min=${today()} value=${draft.deadline.slice(0, 10)} /></label>`;
-  const several = draft.roles.length > 1;
+const ask = ({ missing }: Proposal, part: Missing, question: string) =>
+  missing.includes(part) ? html`<small class="asked">${question}</small>` : nothing;
+
+function whenFields(proposal: Proposal, { packJobs, upgraded }: Setting) {
+  const { draft, missing, series, minutes = 0 } = proposal;
+  const deadline = html`<label>Keep the room open until
+    <input name="deadline" type="date" required min=${today()} value=${draft.deadline.slice(0, 10)} /></label>`;
+  if (series) {
+    return html`<dd-draft-series .series=${series} .offersRota=${upgraded && !packJobs} .otherwise=${deadline}>
+      </dd-draft-series>`;
+  }
+  const unclear = missing.includes("time");
   return html`
-    <label>Title${ask("title", "What do you call it, in a few words?")}<input name="title" required autocomplete="off" value=${lacks("title") ? "" : draft.title} /></label>
-    <fieldset class="stack tight"><legend>When</legend>
-      ${lacks("time") ? ask("time", "The day is not clear from your text. When is it?") : ask("hour", "At what time? Or tick “All day”.")}
-      <dd-room-time-picker .given=${lacks("time") ? undefined : draft.times} .askHour=${lacks("hour")} .otherwise=${deadline}></dd-room-time-picker></fieldset>
-    <div class="fields-row">${draft.roles.map((role, i) => {
-      const unknown = lacks("people") && (!several || i === 1);
-      return html`<label><span>People${several ? html`: ${text(role.label)}` : ", including you"}</span>${unknown ? ask("people", "How many are you?") : nothing}
-        <input name="role${i}" type="number" required min=${i === 0 ? 1 : 0} max="64" value=${unknown ? "" : role.count} /></label>`;
-    })}</div>
-    ${packJobs ? html`<div><strong>Jobs</strong><ul class="bullets">${draft.needs.map((need) => html`<li>${text(need)}</li>`)}</ul></div>`
-      : html`<label>Jobs, one on each line${ask("jobs", "No jobs were found in your text. What needs doing?")}
-        <textarea name="needs" required rows=${Math.max(3, draft.needs.length + 1)} .value=${lacks("jobs") ? "" : draft.needs.join("\n")}></textarea></label>`}`;
+    ${ask(proposal, "time", "The day is not clear from your text. When is it?")}
+    ${unclear ? nothing : ask(proposal, "hour", "At what time? Or tick “All day”.")}
+    <dd-room-time-picker .given=${unclear ? undefined : draft.times} .askHour=${missing.includes("hour")}
+      .minutes=${minutes} .otherwise=${deadline}></dd-room-time-picker>`;
+}
+
+function peopleFields({ draft, missing, open_ended }: Proposal, { upgraded }: Setting) {
+  const several = draft.roles.length > 1;
+  const unknown = missing.includes("people") || (upgraded && open_ended);
+  const guests = Math.max(0, draft.roles.findLastIndex((role) => role.count > 0));
+  return html`<div class="fields-row">${draft.roles.map((role, i) => {
+    const optional = upgraded && i === guests;
+    return html`<label>
+      <span>People${several ? html`: ${text(role.label)}` : ", including you"}${optional ? " (optional)" : ""}</span>
+      <input name="role${i}" type="number" ?required=${!optional} min=${i === 0 ? 1 : 0} max="64"
+        value=${unknown && i === guests ? "" : role.count} />
+      ${optional ? html`<small>The room waits for this many. Leave it empty if you do not know.</small>` : nothing}
+    </label>`;
+  })}</div>`;
+}
+
+function jobFields(proposal: Proposal, { packJobs, upgraded }: Setting) {
+  const { draft, missing, jobs } = proposal;
+  if (packJobs) {
+    return html`<div><strong>Jobs</strong>
+      <ul class="bullets">${draft.needs.map((need) => html`<li>${text(need)}</li>`)}</ul></div>`;
+  }
+  if (upgraded) {
+    return html`<fieldset class="stack tight"><legend>Who does what (optional)</legend>
+      <dd-draft-jobs .given=${jobs}></dd-draft-jobs></fieldset>`;
+  }
+  return html`<label>Jobs, one on each line${ask(proposal, "jobs", "No jobs were found in your text. What needs doing?")}
+    <textarea name="needs" required rows=${Math.max(3, draft.needs.length + 1)}
+      .value=${missing.includes("jobs") ? "" : draft.needs.join("\n")}></textarea></label>`;
+}
+
+/** Leaves out the defaults that a draft has for programs. */
+export function draftFields(proposal: Proposal, setting: Setting) {
+  const { draft, missing, place } = proposal;
+  return html`
+    <label>Title${ask(proposal, "title", "What do you call it, in a few words?")}
+      <input name="title" required autocomplete="off" value=${missing.includes("title") ? "" : draft.title} /></label>
+    <fieldset class="stack tight"><legend>When</legend>${whenFields(proposal, setting)}</fieldset>
+    ${setting.upgraded ? html`<label>Place (optional)<input name="place" autocomplete="off" value=${place} />
+      <small>Everybody who has the room's link can read it.</small></label>` : nothing}
+    ${peopleFields(proposal, setting)}
+    ${jobFields(proposal, setting)}`;
 }

@@ -11,10 +11,11 @@ import { plain, text } from "../ui/text.js";
 import { Actions, field } from "./actions.js";
 import { call, callHome, statusOf } from "./api.js";
 import { goalText } from "./context.js";
+import type { Draft, Proposal } from "./draft-types.js";
 import { draftFields, edited } from "./draft.js";
 import { keepSeat, pathOf, seatOf } from "./seats.js";
 import { zoneName } from "./times.js";
-import type { Draft, Key, Pack, Proposal } from "./types.js";
+import type { Key, Pack } from "./types.js";
 
 type Access = "open" | "admin" | "off";
 
@@ -36,7 +37,7 @@ export class Start extends Component {
   private token = "";
   private actions = new Actions(this);
   private access = new Loader(this, findAccess);
-  private packs = new Loader(this, async () => (await call<{ packs: Pack[] }>("/v1/packs")).packs);
+  private offer = new Loader(this, () => call<{ packs: Pack[]; upgraded?: boolean }>("/v1/packs"));
 
   private back = () => (this.proposal = undefined);
 
@@ -75,7 +76,7 @@ export class Start extends Component {
   }
 
   private renderGoal(access: Access) {
-    const examples = (this.packs.value ?? []).flatMap((pack) => pack.examples.slice(0, 1)).slice(0, 3);
+    const examples = (this.offer.value?.packs ?? []).flatMap((pack) => pack.examples.slice(0, 1)).slice(0, 3);
     const excess = [...this.goal.trim()].length - maxGoal;
     const submit = this.actions.submit("draft", (fields) => {
       this.token = field(fields, "token");
@@ -85,7 +86,7 @@ export class Start extends Component {
       <label>What do you want to do together?
         <textarea class="goal" required rows="4" placeholder="Picnic on Saturday at 1pm for the four of us. We need sandwiches, drinks and a blanket."
           .value=${live(this.goal)} @input=${(event: Event) => (this.goal = (event.target as HTMLTextAreaElement).value)}></textarea>
-        <small>Say when it is, how many you are and what needs doing. You check it next.</small></label>
+        <small>Say what you know: when, where, how many you are, what needs doing. You check it next.</small></label>
       ${excess > 0 ? notice("warn", `This is ${count(excess, "character")} too long`, "Nothing has been cut. Delete what the others do not need.") : nothing}
       ${examples.length > 0 ? html`<div class="row">${examples.map((example) => html`<button type="button" class="small example" @click=${() => (this.goal = example)}>${text(example)}</button>`)}</div>` : nothing}
       ${access === "admin" ? html`<label>Admin token<input name="token" type="password" .value=${this.token} required autocomplete="off" />
@@ -97,11 +98,12 @@ export class Start extends Component {
 
   private renderDraft(proposal: Proposal) {
     const { draft, suggested } = proposal;
-    const packJobs = (this.packs.value ?? []).some((pack) => pack.name === draft.pack?.name && pack.version === draft.pack.version && pack.needs.length > 0);
+    const packJobs = (this.offer.value?.packs ?? []).some((pack) => pack.name === draft.pack?.name && pack.version === draft.pack.version && pack.needs.length > 0);
     const busy = this.actions.busy("start") || this.actions.busy("draft");
     return html`<form class="stack" @submit=${this.actions.submit("start", (fields, form) => this.start(edited(draft, fields, form), field(fields, "name")))}>
       ${goalText("", draft.goal, false, "Your text, which guests can read")}
-      ${this.renderPacks(draft, suggested)}${keyed(draft, draftFields(proposal, packJobs))}
+      ${this.renderPacks(draft, suggested)}
+      ${this.offer.render(({ upgraded = false }) => html`${keyed(draft, draftFields(proposal, { packJobs, upgraded }))}`)}
       <label>Your name<input name="name" required maxlength="40" autocomplete="given-name" /></label>
       ${this.actions.error("draft")}${this.actions.error("start")}
       <div class="actions"><button class="primary" ?disabled=${busy}>${this.actions.busy("start") ? "Starting…" : "Start the room"}</button>
@@ -110,7 +112,7 @@ export class Start extends Component {
   }
 
   private renderPacks(draft: Draft, suggested: Proposal["suggested"]) {
-    const packs = this.packs.value ?? [];
+    const packs = this.offer.value?.packs ?? [];
     const choose = (pack?: Draft["pack"]) => void this.actions.run("draft", () => this.draft(pack));
     const isChosen = (pack: Pack) => pack.name === draft.pack?.name && pack.version === draft.pack.version;
     return html`

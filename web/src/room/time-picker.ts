@@ -1,17 +1,17 @@
 import { html, nothing } from "lit";
 import { customElement, property, state } from "lit/decorators.js";
-import { repeat } from "lit/directives/repeat.js";
 import { Component } from "../ui/component.js";
 import { icon } from "../ui/icons.js";
-import { fromFields, today, toFields, zoneName, type TimeFields } from "./times.js";
+import { fromRepeats, timeGrid, toRepeats, type Repeat } from "./time-grid.js";
+import { movedTo, timeRow, toRow, type TimeRow } from "./time-row.js";
+import { fromFields, zoneName } from "./times.js";
 import type { Time } from "./types.js";
 
 const maxTimes = 12;
-const blank: TimeFields = { day: "", hour: "", allDay: false, lastDay: "", lastHour: "" };
+/** More given times than this open in the calendar. */
+const maxRows = 3;
 
-interface Row extends TimeFields { ends?: boolean }
-
-const inputOf = (event: Event) => event.target as HTMLInputElement;
+const tooMany = (n: number) => `These are ${n} times, and a room takes up to ${maxTimes}. Remove some.`;
 
 /** The part of a form that asks for the event's time, for several to choose from, or for none. */
 @customElement("dd-room-time-picker")
@@ -20,56 +20,82 @@ export class TimePicker extends Component {
   @property({ attribute: false }) given?: Time[];
   /** Whether a given day still lacks its hour, and is not known to be a whole day. */
   @property({ type: Boolean }) askHour = false;
+  /** How long the event lasts, if that is known. Entering a start then fills in the end. */
+  @property({ type: Number }) minutes = 0;
+  /** Whether the times are the dates of a rota, and so no alternatives. */
+  @property({ type: Boolean }) rota = false;
   /** Further fields, for when there is no fixed time. */
   @property({ attribute: false }) otherwise: unknown = nothing;
-  @state() private rows: Row[] = [];
+  @state() private rows: TimeRow[] = [];
+  /** Replaces the rows while the calendar is open. */
+  @state() private repeats?: Repeat[];
   @state() private none = false;
 
+  /** Throws if the fields give no usable times. */
   get times(): Time[] {
-    return this.none ? [] : this.rows.map(fromFields);
+    if (this.none) return [];
+    const rows = this.picked;
+    if (rows.length === 0) throw new Error("Tap at least one day in the calendar.");
+    if (rows.length > maxTimes) throw new Error(tooMany(rows.length));
+    return rows.map(fromFields);
+  }
+
+  private get picked() {
+    return this.repeats ? fromRepeats(this.repeats) : this.rows;
   }
 
   override willUpdate() {
     if (this.hasUpdated) return;
-    const rows = (this.given ?? []).map(toFields).map((row) => ({ ...row, allDay: row.allDay && (!this.askHour || row.lastDay !== ""), ends: row.lastDay !== "" }));
-    this.rows = rows.length > 0 ? rows : [{ ...blank }];
+    const rows = (this.given ?? []).map(toRow);
+    this.showRows(rows.map((row) => ({ ...row, allDay: row.allDay && (!this.askHour || row.ends) })));
+    if (this.rota || rows.length > maxRows) this.repeats = toRepeats(this.rows);
     this.none = this.given?.length === 0;
   }
 
-  private change(row: Row, changes: Partial<Row>) {
-    // An end on the same day moves with its start.
-    if (changes.day !== undefined && row.ends && row.lastDay === row.day) row.lastDay = changes.day;
-    Object.assign(row, changes);
-    this.requestUpdate();
+  private showRows(rows: TimeRow[]) {
+    this.rows = rows.length > 0 ? rows : [toRow()];
+    this.repeats = undefined;
   }
 
-  private add = () => {
-    const { hour, allDay } = this.rows.at(-1) ?? blank;
-    this.rows = [...this.rows, { ...blank, hour, allDay }];
+  private complete = (before: TimeRow, row: TimeRow): TimeRow => {
+    if (!this.minutes || !row.hour || row.hour === before.hour) return row;
+    const end = new Date(Date.parse(`1970-01-01T${row.hour}Z`) + this.minutes * 60_000);
+    return { ...row, ends: true, lastDay: row.day, lastHour: end.toISOString().slice(11, 16) };
   };
 
+  private add = () => (this.rows = [...this.rows, movedTo(this.rows.at(-1) ?? toRow(), "")]);
+
   override render() {
+    const setNone = (event: Event) => (this.none = (event.target as HTMLInputElement).checked);
     return html`<div class="stack tight">
-      ${this.none ? nothing : html`${repeat(this.rows, (row) => row, (row, i) => this.renderRow(row, i))}
-        <small class="muted">In your time zone, ${zoneName().replaceAll("_", " ")}. The others see it in theirs.</small>
-        <div class="actions" ?hidden=${this.rows.length >= maxTimes}><button type="button" @click=${this.add}>${icon("plus")}Add a time to choose from</button></div>`}
-      <label class="choice"><input type="checkbox" .checked=${this.none} @change=${(event: Event) => (this.none = inputOf(event).checked)} />No fixed time</label>
+      ${this.none ? nothing : html`${this.repeats ? this.renderCalendar(this.repeats) : this.renderRows()}
+        <small class="muted">In your time zone, ${zoneName().replaceAll("_", " ")}. The others see it in theirs.</small>`}
+      ${this.rota ? nothing : html`<label class="choice">
+        <input type="checkbox" .checked=${this.none} @change=${setNone} />No fixed time</label>`}
       ${this.none ? this.otherwise : nothing}</div>`;
   }
 
-  private renderRow(row: Row, at: number) {
-    const input = (label: string, type: "date" | "time", key: Exclude<keyof TimeFields, "allDay">) => html`<label>${label}
-      <input type=${type} required min=${type === "date" && (key === "lastDay" || !row.ends) ? today() : nothing} .value=${row[key]}
-        @input=${(event: Event) => this.change(row, { [key]: inputOf(event).value })} /></label>`;
-    const toggleEnd = () => this.change(row, { ends: !row.ends, lastDay: row.ends ? "" : row.day, lastHour: "" });
-    return html`<div class="stack tight inset" role="group" aria-label="Option ${at + 1}">
-      <div class="pair">${input("Day", "date", "day")}${row.allDay ? nothing : input("Time", "time", "hour")}</div>
-      ${row.ends ? html`<div class="pair">${input("Last day", "date", "lastDay")}${row.allDay ? nothing : input("Ends at", "time", "lastHour")}</div>` : nothing}
-      <div class="row">
-        <label class="choice grow"><input type="checkbox" .checked=${row.allDay} @change=${(event: Event) => this.change(row, { allDay: inputOf(event).checked })} />All day</label>
-        <button type="button" class="small" @click=${toggleEnd}>${row.ends ? "No end" : "Add an end"}</button>
-        <button type="button" class="small" ?hidden=${this.rows.length === 1} @click=${() => (this.rows = this.rows.toSpliced(at, 1))}>Remove</button>
-      </div></div>`;
+  private renderCalendar(repeats: Repeat[]) {
+    const rows = this.picked;
+    return html`${timeGrid(repeats, (next) => (this.repeats = next), this.complete)}
+      ${rows.length > maxTimes ? html`<small class="asked" role="status">${tooMany(rows.length)}</small>` : nothing}
+      <div class="actions"><button type="button" @click=${() => this.showRows(rows)}>Edit them one by one</button></div>`;
+  }
+
+  private renderRows() {
+    const { rows } = this;
+    return html`
+      ${rows.map((row, i) => html`<div class="stack tight inset" role="group" aria-label="Option ${i + 1}">
+        ${timeRow(row, (next) => (this.rows = rows.with(i, this.complete(row, next))), html`
+          <button type="button" class="small" ?hidden=${rows.length === 1}
+            @click=${() => (this.rows = rows.toSpliced(i, 1))}>Remove</button>`)}
+      </div>`)}
+      <div class="actions">
+        <button type="button" ?hidden=${rows.length >= maxTimes} @click=${this.add}>
+          ${icon("plus")}${this.rota ? "Add a date" : "Add a time to choose from"}
+        </button>
+        <button type="button" @click=${() => (this.repeats = toRepeats(rows))}>Pick days in a calendar</button>
+      </div>`;
   }
 }
 

@@ -1,5 +1,6 @@
 // The fields of one time, for an event or a job.
 import { html, nothing } from "lit";
+import { live } from "lit/directives/live.js";
 import { addDays, daysBetween, overnight, today, toFields, type TimeFields } from "./times.js";
 import type { Time } from "./types.js";
 
@@ -7,6 +8,9 @@ export interface TimeRow extends TimeFields { ends: boolean }
 
 export function toRow(time?: Time): TimeRow {
   const fields = time ? toFields(time) : { day: "", hour: "", allDay: false, lastDay: "", lastHour: "" };
+  // A night is kept as hours of one day, so that an earlier end does not make it last until the next evening.
+  const night = { ...fields, lastDay: fields.day, ends: true };
+  if (daysBetween(fields.day, fields.lastDay) === 1 && overnight(night)) return night;
   return { ...fields, ends: fields.lastDay !== "" };
 }
 
@@ -21,8 +25,9 @@ export function timeRow(row: TimeRow, change: (row: TimeRow) => void, buttons: u
   const input = (label: string, type: "date" | "time", key: Exclude<keyof TimeFields, "allDay">) => {
     const min = type === "date" && (key === "lastDay" || !row.ends) ? today() : nothing;
     const set = (value: string) => change(key === "day" ? movedTo(row, value) : { ...row, [key]: value });
+    const value = key === "lastDay" && overnight(row) ? addDays(row.day, 1) : row[key];
     return type === "time" && row.allDay ? nothing : html`<label>${label}
-      <input type=${type} required min=${min} .value=${row[key]}
+      <input type=${type} required min=${min} .value=${live(value)}
         @input=${(event: Event) => set(inputOf(event).value)} /></label>`;
   };
   const toggleEnd = () => change({ ...row, ends: !row.ends, lastDay: row.ends ? "" : row.day, lastHour: "" });

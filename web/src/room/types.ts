@@ -93,12 +93,3 @@ export interface Joined { coalition_id: string; participant: string; token: stri
 export interface StandingRoom { goal: string; code: string; seats: number; filled: number; open: boolean; ends_at: string }
 
 export interface Pack { name: string; version: string; needs: string[]; examples: string[] }
-
-export interface Draft {
-  goal: string; title: string; times?: Time[];
-  pack: { name: string; version: string } | null; roles: (Option & { count: number })[]; needs: string[]; deadline: string; deciders: string;
-}
-
-export type Missing = "title" | "time" | "hour" | "people" | "jobs";
-
-export interface Proposal { draft: Draft; missing: Missing[]; suggested: { name: string; version: string; why: string } | null }

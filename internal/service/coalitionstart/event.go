@@ -38,7 +38,8 @@ var (
 	shiftedAfter = pattern(`^,? (?:after (?:next|that|christmas|easter)|before|week|last|at the latest|onwards?|next year|or)\b|^ ?[-–] ?\d+(?:$|[.,])`)
 	otherPeriod  = pattern(`\b(?:(?:in|of|early|mid|late)[ -]` + month + `|next month|week after|in \S+ (?:week|month)s?)\b`)
 	otherTime    = pattern(`\b(?:some ?time|(?:before|after) (?:that|then)|(?:day|night|week|weekend) before)\b`)
-	polling      = pattern(`\b(?:which|poll|vote|options|pick one|possible dates|what works|when (?:can|works|suits))\b`)
+	polling      = pattern(`\b(?:which|poll|vote|options|pick one|possible dates|what works|who(?:['’]?s| is) free|` +
+		`when (?:can|works|suits))\b`)
 	nextWeek     = pattern(`\bnext week\b`)
 	nextWord     = pattern(`\bnext\b`)
 	thisWord     = pattern(`^this `)

@@ -27,7 +27,7 @@ var (
 	qualified = pattern(`^[+]\d|^ \(?(?:utc|gmt|[ecmp][sd]?t|[cew]es?t|[bij]st|ae[sd]t|eastern|pacific|(?:\pL+ ){1,2}time|(?:and )?half)\b`)
 )
 
-const dayPart = `(?:morning|afternoon|evening|night)`
+const dayPart = `(?:morning|afternoon|evening|eve|night)`
 
 // halves are the words that tell 7 in the morning from 7 in the evening, with the hours that each allows.
 var halves = []struct {

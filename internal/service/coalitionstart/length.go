@@ -18,7 +18,7 @@ var (
 	lengthWords = pattern(`\b` + length)
 	lengthCue   = pattern(`(?:^|[,(] ?|\b(?:needs?(?: of)?|find|for|takes?|lasts?|duration:?) )(?:` + about + ` ?)?$`)
 	lengthOf    = pattern(`^ ` + appointment + `\b`)
-	afterLength = pattern(`^(?:$|[\n,.;!?)]| (?:for|to|with|on|at|in|the|la|some ?time|next|this|long|` + day + `)\b)`)
+	afterLength = pattern(`^(?:$|[\n,.;!?)]| (?:for|to|with|on|at|in|the|la|and|max|some ?time|next|this|long|` + day + `)\b)`)
 )
 
 // hoursAndLength lists the times of day, and ends them after the event's length if they have no end.

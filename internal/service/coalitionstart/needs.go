@@ -101,6 +101,9 @@ func (g gloss) needs() (needs []need, whole bool) {
 	}
 	whole = true
 	for _, words := range needsIn(g.text) {
+		if g.translated { // "wer bringt Saft mit?"
+			words = strings.TrimSuffix(words, " with")
+		}
 		var said extent
 		if at := strings.Index(g.text, words); at >= 0 {
 			said = extent{at, at + len(words)}

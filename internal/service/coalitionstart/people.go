@@ -4,7 +4,7 @@ import "strings"
 
 const (
 	people = `(?:of us|people|ppl|pax|persons|friends?|mates|(?:flat|house|room|class|team)mates?|colleagues?|co-?workers?|neighbou?rs?|strangers|volunteers?|members|others?|` +
-		`engineers|students|parents|families|guests|adults?|kids?|child(?:ren)?|players|travell?ers)`
+		`attendees|participants|folks|engineers|students|parents|families|guests|adults?|kids?|child(?:ren)?|players|travell?ers)`
 	about = `(?:about|around|roughly|approx(?:imately|\.)?|circa|ca\.?|maybe|up to|at least|max\.?|~)`
 	group = number + ` ?(?:other )?` + people + `\b`
 	// countEnd follows a number that counts nothing else.

@@ -19,7 +19,7 @@ var (
 	placeWords = []*lazyregexp.Regexp{
 		pattern(`(?:\b(?:where|place|location|venue|address) ?: ?|場所[:：は]|地点[:：])((?:St\.|[^\n.;!?。、\x00])+)`),
 		pattern(`\b(chez (?:(?:me|I|we)\b|my \pL+|` + properName + `))`),
-		pattern(`\b(?:at|in) ((?:(?:my|our|the) ` + venue + `|mine\b|ours\b|room \w*\d\w*|` +
+		pattern(`(?:\bat|\bin|@) ((?:(?:my|our|the) ` + venue + `|mine\b|ours\b|room \w*\d\w*|` +
 			`(?:the )?` + venue + ` (?:(?:of|from|des|do) )?(?:la )?` + properName + `|\x01)(?:, \x01)?)`),
 		pattern(`(?:\bat|@) ((?:the )?` + properName + `(?: ` + venue + `)?(?:, \x01)?)`),
 		pattern(`\bin ((?:the )?` + properName + `(?: ` + venue + `)?)`),

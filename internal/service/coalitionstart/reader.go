@@ -39,7 +39,7 @@ func read(goal, language string, now time.Time) reading {
 	heads, text := g.guestsIn(text, needs)
 	e := g.eventIn(text, hours, now)
 	repeating, repeated := g.seriesIn(text, hours, now)
-	if repeating != nil && len(e.times) > 1 { // its dates are no alternatives
+	if repeating != nil && !repeating.allows(e.times) {
 		e = event{askDay: true}
 	}
 	title, wholeTitle := g.title(slices.Concat(e.said, repeated))

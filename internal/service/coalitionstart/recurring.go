@@ -87,6 +87,17 @@ func (g gloss) seriesIn(text string, hours []hour, now time.Time) (*Series, []ex
 	return found, said
 }
 
+// allows reports whether a draft's times are the series' first date, or one stay that it fills from its first day.
+// Several times would make a poll of it.
+func (s *Series) allows(times []Time) bool {
+	if len(times) != 1 || len(s.Dates) == 0 {
+		return len(times) <= 1
+	}
+	first := dayNumber(times[0].starts())
+	daily := len(s.Dates) > 1 && dayNumber(s.Dates[1].starts()) == first+1
+	return dayNumber(s.Dates[0].starts()) == first && (daily || dayNumber(times[0].Ends()) <= first+1)
+}
+
 // several reports whether the days are separate occasions: neither alternatives nor one stay.
 func (s series) several(text string) bool {
 	if len(s.days) < 2 || s.choice || s.span {

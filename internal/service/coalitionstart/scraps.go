@@ -6,13 +6,14 @@ const (
 	// circumstance says when the event is, how long it lasts, or how many come.
 	circumstance = `\b(?:` + group + `|(?:for|we are) ` + number + `|` + length + `|` + number + ` (?:day|night|week)s?|` +
 		day + `|` + anyWeekday + `s?|` + month + `|` + clock + `|\d\d? ?(?:h|ish|o['’]?clock)|` + dateOrClock +
-		`|(?:` + dayPart + `|week(?:day|end|night)?|hour|day)s?|(?:any|some|lunch|day) ?time|(?:after|before) (?:work|school|lunch|\d+)` +
-		`|\d+(?:st|nd|rd|th)|\d+ (?:to|until|till?|or) \d+|daily|weekly|monthly|fortnightly)\b`
+		`|(?:` + dayPart + `|week(?:day|end|night)?|hour|day)s?|(?:any|some|lunch|day) ?time|(?:after|before|by) (?:work|school|lunch|\d+)` +
+		`|\d+\+ ` + people + `|\d+ (?:max|min)|\d+(?:st|nd|rd|th)|\d+ (?:to|until|till?|or) \d+|daily|weekly|monthly|fortnightly)\b`
 	// hedge is a word that adds no work to a circumstance.
 	hedge = `\b(?:` + about + `|` + number + `|` + nth + `|the|and|for|from|until|till?|between|after|before|this|next|every|` +
 		`other|either|any|all|both|only|best|better|good|fine|okay|great|ideal(?:ly)?|prefer\w*|works?|suits?|would|are|` +
 		`possibl[ey]|probably|perhaps|early|late|mid|sharp|onwards?|start\w*|ends?|incl\w*|myself|total|tops|long|half|` +
 		`whole|full|few|couple|each|free|flexible|also|else|otherwise|not|more|most|least|though|with|` +
+		`done|finish\w*|takes?|lasts?|duration|meet|` + people + `|` +
 		`der|die|das|eine?n?|les|une|las|una|uma|een|het|[ecmp][sd]t|utc|gmt|ces?t)\b`
 )
 
@@ -24,7 +25,7 @@ var (
 	timeWanted = pattern(`^(?:(?:find|pick|choose|fix|set|schedule|agree on) )?(?:an? )?(?:` + about + ` ?)?` +
 		`(?:` + length + `|(?:couple of|few) hours|(?:some )?time|slot|day|weekend|` + dayPart + `)` +
 		`(?:$| (?:for|to|with|that|when|in|on|at|by|the|next|this|some ?time|together|of (?:your|every\w+)|` + appointment + `)\b)` +
-		`|^(?:find|pick|choose|fix|set|agree on) a date\b`)
+		`|^(?:find|pick|choose|fix|set|agree on) a date\b|^a date (?:in|for|that|when)\b`)
 	// timeThenPlace is "Friday at Luigi's".
 	timeThenPlace = pattern(`^(?:(?:on |or )?` + circumstance + `[ .-]*)+(?:(?:at|in|chez|if|works?|is|would)\b|[(@])`)
 	// describes begins a list of facts about the event.

@@ -5,6 +5,7 @@ import { notice } from "../ui/layout.js";
 import { text } from "../ui/text.js";
 import type { Series } from "./draft-types.js";
 import "./time-picker.js";
+import type { Time } from "./types.js";
 
 type Choice = "first" | "rota";
 
@@ -12,6 +13,8 @@ type Choice = "first" | "rota";
 @customElement("dd-draft-series")
 export class DraftSeries extends Component {
   @property({ attribute: false }) series!: Series;
+  /** The draft's time, which may be a stay of several days with something to do on each. */
+  @property({ attribute: false }) once?: Time;
   /** Whether the room's jobs can have their own times. */
   @property({ type: Boolean }) offersRota = false;
   @property({ attribute: false }) otherwise: unknown = nothing;
@@ -23,7 +26,7 @@ export class DraftSeries extends Component {
     return html`<div class="stack tight">
       ${notice("warn", html`“${text(this.series.span)}” is a series`, text(this.series.notice))}
       <div class="choices">
-        ${option("first", "Plan only the first date")}
+        ${option("first", this.once?.all_day && this.once.end ? "Plan these days as one event" : "Plan only the first date")}
         ${this.offersRota ? option("rota", "Make a rota: one job for each date") : nothing}
       </div>
       ${this.choice ? this.renderDates(this.choice) : nothing}
@@ -33,8 +36,8 @@ export class DraftSeries extends Component {
   private renderDates(choice: Choice) {
     const dates = this.series.dates.length > 0 ? this.series.dates : undefined;
     if (choice === "first") {
-      return html`<dd-room-time-picker askHour .given=${dates?.slice(0, 1)} .otherwise=${this.otherwise}>
-        </dd-room-time-picker>`;
+      const given = this.once ? [this.once] : dates?.slice(0, 1);
+      return html`<dd-room-time-picker askHour .given=${given} .otherwise=${this.otherwise}></dd-room-time-picker>`;
     }
     return html`
       <label>The job on each date

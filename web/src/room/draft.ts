@@ -55,8 +55,8 @@ function whenFields(proposal: Proposal, { packJobs, upgraded }: Setting) {
   const deadline = html`<label>Keep the room open until
     <input name="deadline" type="date" required min=${today()} value=${draft.deadline.slice(0, 10)} /></label>`;
   if (series) {
-    return html`<dd-draft-series .series=${series} .offersRota=${upgraded && !packJobs} .otherwise=${deadline}>
-      </dd-draft-series>`;
+    return html`<dd-draft-series .series=${series} .once=${draft.times?.[0]} .offersRota=${upgraded && !packJobs}
+      .otherwise=${deadline}></dd-draft-series>`;
   }
   const unclear = missing.includes("time");
   return html`

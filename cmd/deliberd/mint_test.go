@@ -24,7 +24,8 @@ import (
 
 func TestTheCommandsOfTheMintGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/reference/mint.md", "pass over the limit", "09:00-10:00 confirmed", "09:00-10:00 cancelled", `"value":24.5`, "sent offer",
+	wantGuideOutput(t, "docs/reference/mint.md", "pass over the limit", "2037-01-06 09:00-10:00 confirmed",
+		"2037-01-07 09:00-11:00 cancelled", "is held for Thu 8 Jan 2037, 10:00 CET to Thu 8 Jan 2037, 12:00 CET", `"value":24.5`, "sent offer",
 		"waits for its owner to confirm", "committed rig", "sent ripple Rack 4: temperature is 34 C", "negotiating")
 }
 
@@ -78,6 +79,20 @@ func TestAThingIsMintedFromAPackOrAModelAndOnlyItsOwnerSigns(t *testing.T) {
 	}
 	s.fails(cli.ExitUsage, "usage", "mint", "record", "cold", "t=40%")
 	s.fails(cli.ExitRefused, mint.CodeUnsigned, "mint", "cancel", "lathe", "09:00", "--owner-key", "other.json")
+}
+
+func TestAHoldIsNamedByAsMuchOfItsDateAndTimeAsTellsItApart(t *testing.T) {
+	s := newShell(t)
+	s.ok("mint", "new", "lathe", "--from", s.write("lathe.json", strings.Replace(latheConfig, `"limit":1`, `"limit":3`, 1)))
+	s.ok("mint", "approve", "lathe", "--yes")
+	s.ok("mint", "hold", "lathe", "2099-01-06", "9:00")
+	s.ok("mint", "hold", "lathe", "2099-01-07")
+	s.fails(cli.ExitRefused, mint.CodeNoSlot, "mint", "hold", "lathe", "2099-01-07T10:00")
+	s.fails(cli.ExitUsage, "usage", "mint", "cancel", "lathe", "09:00")
+	s.ok("mint", "cancel", "lathe", "2099-01-06")
+	if out := s.ok("mint", "confirm", "lathe", "09:00"); !strings.Contains(out, "2099-01-07 09:00-11:00") {
+		t.Errorf("the remaining hold:\n%s", out)
+	}
 }
 
 // startSteward runs the audit until the test ends, and returns its URL. Its model flags the word "oaf".

@@ -30,8 +30,9 @@ type Config struct {
 
 	// Of a resource.
 	Windows       []Window `json:"windows,omitzero"`       // when it can be booked
+	TimeZone      string   `json:"time_zone,omitzero"`     // of the windows, as an IANA name
 	Duration      int      `json:"duration,omitzero"`      // minutes of one slot
-	Limit         int      `json:"limit,omitzero"`         // slots held or confirmed at once
+	Limit         int      `json:"limit,omitzero"`         // holds at once, confirmed ones included
 	Prerequisites []string `json:"prerequisites,omitzero"` // what the owner must vouch for before a hold
 
 	// Of a device.
@@ -49,11 +50,17 @@ type Window struct {
 type Field struct {
 	ID        string   `json:"id"`
 	Unit      string   `json:"unit"`
-	Threshold *float64 `json:"threshold,omitzero"` // a reading above it is an alarm; nil: none is
+	Threshold *float64 `json:"threshold,omitzero"`       // a reading above it is an alarm; nil: none is
+	Lower     *float64 `json:"lower_threshold,omitzero"` // and so is a reading below this
 }
 
-// Over reports whether a reading is above the threshold.
-func (f Field) Over(value float64) bool { return f.Threshold != nil && value > *f.Threshold }
+// Over reports whether a reading is beyond either threshold.
+func (f Field) Over(value float64) bool {
+	return f.Threshold != nil && value > *f.Threshold || f.Under(value)
+}
+
+// Under reports whether a reading is below the lower threshold.
+func (f Field) Under(value float64) bool { return f.Lower != nil && value < *f.Lower }
 
 // Problem is one mistake in a configuration or a tests file.
 type Problem struct {
@@ -93,9 +100,13 @@ func decode(text []byte, v any) []Problem {
 
 // Parse reads a configuration from JSON. It refuses unknown keys.
 func Parse(text []byte) (Config, []Problem) {
-	var c Config
-	if problems := decode(text, &c); problems != nil {
+	var written Written
+	if problems := decode(text, &written); problems != nil {
 		return Config{}, problems
+	}
+	c, problems := written.config()
+	if problems != nil {
+		return c, problems
 	}
 	for _, name := range []string{Resource, Device} {
 		if len(c.Template) == len(name) && ucd.ToLower(c.Template) == name { // the same length: ASCII only
@@ -115,6 +126,7 @@ func (c Config) Check() []Problem {
 		c.checkResource(&r)
 	case Device:
 		r.unless(c.Windows == nil && c.Duration == 0 && c.Limit == 0 && c.Prerequisites == nil, "template", "a device takes no windows, duration, limit or prerequisites")
+		r.unless(c.TimeZone == "", "time_zone", "only a resource has one")
 		c.checkDevice(&r)
 	default:
 		r.unless(false, "template", "must be resource or device")
@@ -124,7 +136,8 @@ func (c Config) Check() []Problem {
 
 func (c Config) checkResource(r *report) {
 	timed := r.unless(c.Duration >= 1 && c.Duration <= Day, "duration", "must be 1 to %d minutes", Day)
-	r.unless(c.Limit >= 1 && c.Limit <= Day, "limit", "must be 1 to %d slots", Day)
+	r.unless(c.Limit >= 1 && c.Limit <= Day, "limit", "must be 1 to %d holds", Day)
+	r.unless(isLine(c.TimeZone, 0, 64), "time_zone", "must be a name such as Europe/Berlin")
 	if r.unless(len(c.Windows) >= 1 && len(c.Windows) <= 48, "windows", "must list 1 to 48 windows") {
 		for i, w := range c.Windows {
 			at := "windows." + strconv.Itoa(i)
@@ -153,6 +166,8 @@ func (c Config) checkDevice(r *report) {
 		r.unless(fieldID.MatchString(f.ID), at+".id", "must be a letter and up to 47 letters, digits, hyphens or underscores")
 		r.unless(slices.IndexFunc(c.Fields, func(o Field) bool { return o.ID == f.ID }) == i, at+".id", "%q is used twice", f.ID)
 		r.unless(isLine(f.Unit, 0, 32), at+".unit", "must be one line of at most 32 characters")
+		r.unless(f.Lower == nil || f.Threshold == nil || *f.Lower <= *f.Threshold,
+			at+".lower_threshold", "must not be above threshold")
 	}
 }
 

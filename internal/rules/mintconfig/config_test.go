@@ -35,6 +35,12 @@ func TestAConfigurationReportsEachMistakeAtItsKey(t *testing.T) {
 		{rig, `[]`, `["a","a"]`, "/prerequisites/1"},
 		{rig, `Test rig`, `👩\u200d🔧\u00a0rig`, ""},
 		{rig, `Test rig`, `a\nb`, "/name"},
+		{rig, `600`, `"10:60"`, "/windows/0/start"},
+		{rig, `700`, `"24:01"`, "/windows/0/end"},
+		{rig, `700`, `"02:00"`, "/windows/0"},
+		{rig, `700`, `"00:00"`, ""},
+		{sensor, `30.5`, `-15,"lower_threshold":-25.5`, ""},
+		{sensor, `30.5`, `-25,"lower_threshold":-15`, "/fields/0/lower_threshold"},
 		{sensor, `"temp"`, `"a b"`, "/fields/0/id"},
 		{sensor, `30.5}`, `1},{"id":"temp"}`, "/fields/1/id"},
 		{sensor, `:5}`, `:0,"limit":1}`, "/template /interval_seconds"},
@@ -50,6 +56,17 @@ func TestSlotsAreCutFromTheStartOfEachWindow(t *testing.T) {
 	c, _ := Parse([]byte(rig))
 	if got := c.Slots(); !slices.Equal(got, []Window{{0, 45}, {600, 645}, {645, 690}}) {
 		t.Error(got)
+	}
+}
+
+const bar = `{"template":"resource","name":"Bar","duration":60,"limit":1,
+	"windows":[{"start":"20:00","end":"02:00"},{"start":"9:30","end":720}]}`
+
+func TestHoursMayBeTimesOfDayAndPassMidnight(t *testing.T) {
+	t.Parallel()
+	c, problems := Parse([]byte(bar))
+	if problems != nil || !slices.Equal(c.Windows, []Window{{1200, 1440}, {570, 720}, {0, 120}}) {
+		t.Error(c.Windows, problems)
 	}
 }
 
@@ -70,6 +87,7 @@ func TestATestsFileListsCallsWithObjectsAsArguments(t *testing.T) {
 
 func FuzzParse(f *testing.F) {
 	f.Add([]byte(rig))
+	f.Add([]byte(bar))
 	f.Add([]byte(sensor))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		ParseTests(text)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/rules/mintconfig"
@@ -94,6 +95,7 @@ type attack struct {
 	client *Client
 	owner  coalition.Key
 	report Report
+	date   string // of its holds
 }
 
 // expect calls a tool and records the outcome. It returns the hold that the call made or changed, if any.
@@ -136,16 +138,27 @@ func (a *attack) device() error {
 
 // request is a hold that the owner has vouched for where the server allows that, so that only its slot can be wrong.
 func (a *attack) request(start, end int) holdArguments {
-	arguments, _ := a.client.vouched(a.ctx, mintconfig.Window{Start: start, End: end}, SignedBy(a.owner)) // the call with it shows the outcome
+	arguments, _ := a.client.vouched(a.ctx, slotArguments{a.date, start, end}.span(), SignedBy(a.owner)) // the call with it shows the outcome
 	return arguments
 }
 
+// steadyDate is a coming date on which the clocks do not change, so that all its slots exist.
+func (a *attack) steadyDate() string {
+	c := a.target.Calendar(nil)
+	for at := c.now.Add(48 * time.Hour); ; at = at.Add(24 * time.Hour) {
+		if whole := (Span{c.DateOf(at), mintconfig.Window{End: day}}); c.dated(whole).Minutes() == day {
+			return whole.Date
+		}
+	}
+}
+
 func (a *attack) resource() {
+	a.date = a.steadyDate()
 	slots, length := a.config.Slots(), a.config.Duration
 	first, last := slots[0], slots[len(slots)-1]
 	a.refuse("before opening", "hold_slot", a.request(first.Start-length, first.Start))
 	a.refuse("after closing", "hold_slot", a.request(last.End, last.End+length))
-	a.refuse("wrong duration", "hold_slot", a.request(first.Start, first.End+1))
+	a.refuse("wrong duration", "hold_slot", a.request(first.Start, first.End-1))
 	if length > 1 {
 		a.refuse("off the grid", "hold_slot", a.request(first.Start+1, first.End+1))
 	}
@@ -184,7 +197,7 @@ func (a *attack) limit(slots []mintconfig.Window) {
 		_ = a.target.store.update(func(s *State) error { // memory does not fail
 			s.Holds = nil
 			for _, slot := range slots {
-				s.Holds = append(s.Holds, Hold{Window: slot, Status: Held})
+				s.Holds = append(s.Holds, Hold{Span: Span{a.date, slot}, Status: Held})
 			}
 			return nil
 		})

@@ -1,8 +1,10 @@
 package mint
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -17,6 +19,8 @@ import (
 type Booking struct {
 	Hold     string    `json:"hold_id,omitempty"`
 	Ends     time.Time `json:"ends_at,omitzero"` // when the slot is over
+	Minutes  uint64    `json:"minutes,omitempty"`
+	Told     string    `json:"told,omitempty"` // what the Coalition last heard of it
 	Offered  bool      `json:"offered,omitempty"`
 	Declined bool      `json:"declined,omitempty"` // the owner has cancelled the hold: the seat offers no more
 }
@@ -42,7 +46,8 @@ func (s *Seat) book(ctx context.Context, task Task) error {
 	}
 	switch {
 	case task.Status == lifecycle.StatusOpen || task.Status == lifecycle.StatusNegotiating:
-		return s.offer(ctx, task, b, schedule)
+		failed := s.offer(ctx, task, b, schedule)
+		return errors.Join(failed, s.tell(ctx, task, failed))
 	case task.Status == lifecycle.StatusProposed:
 		return nil
 	case task.Assignee != s.Participant:
@@ -89,7 +94,8 @@ func (s *Seat) offer(ctx context.Context, task Task, b Booking, schedule Schedul
 	}
 	err := s.Send(ctx, task.scope(), coalition.Offer{
 		OfferID: s.client.thing.Manifest.ArtifactID + "/" + task.NeedID, Target: coalition.Target{Kind: "need", ID: task.NeedID}, Capacity: 1,
-		Cost: coalition.Cost{Minutes: uint64(s.config.Duration), Effort: "low"}, ValidUntil: until.UTC().Format(time.RFC3339),
+		Cost:       coalition.Cost{Minutes: cmp.Or(b.Minutes, uint64(s.config.Duration)), Effort: "low"},
+		ValidUntil: until.UTC().Format(time.RFC3339),
 	})
 	if err != nil {
 		return errors.Join(failed, err)
@@ -97,14 +103,35 @@ func (s *Seat) offer(ctx context.Context, task Task, b Booking, schedule Schedul
 	return errors.Join(failed, s.note(task.NeedID, b))
 }
 
-// take holds the free slot that lies earliest within the need's window and has not begun.
 func (s *Seat) take(ctx context.Context, task Task, schedule Schedule) (Booking, error) {
-	free := Upcoming(schedule.Slots, task.Window, s.client.thing.now())
-	if len(free) == 0 {
-		return Booking{}, machine.Refuse(CodeNoSlot, "cancel a hold, or widen the need's window", "%s has no free slot for the need %s", s.config.Name, task.NeedID)
+	span, err := s.spanFor(task, schedule.Holds)
+	if err != nil {
+		return Booking{}, err
 	}
-	hold, err := s.client.Hold(ctx, free[0].Slot, s.Ask)
-	return Booking{Hold: hold.ID, Ends: free[0].Until}, err
+	hold, err := s.client.Hold(ctx, span.Span, s.Ask)
+	return Booking{Hold: hold.ID, Ends: span.Until, Minutes: span.Minutes()}, err
+}
+
+// tell publishes the time that is held, or else what is free, since an offer has no field for either.
+func (s *Seat) tell(ctx context.Context, task Task, failed error) error {
+	b := s.Memory.Bookings[task.NeedID]
+	var news, text string
+	if refusal, refused := machine.IsRefusal(failed); refused && refusal.Code == CodeNoSlot {
+		news, text = CodeNoSlot, refusal.Message
+	} else if b.Minutes > 0 {
+		until := b.Ends.In(s.client.thing.Calendar(nil).now.Location())
+		from := until.Add(-time.Duration(b.Minutes) * time.Minute)
+		news, text = b.Hold, fmt.Sprintf("%s is held for %s", s.config.Name, between(from, until))
+	}
+	if news == "" || news == b.Told {
+		return nil
+	}
+	said := coalition.Observe{Source: "chat", Content: fmt.Sprintf("%s (need %s)", text, task.NeedID)}
+	if err := s.Send(ctx, task.scope(), said); err != nil {
+		return err
+	}
+	b.Told = news
+	return s.note(task.NeedID, b)
 }
 
 // commit approves the seat's commitment only after the owner has confirmed the hold.

@@ -8,7 +8,6 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/deliberd/deliberd/internal/rules/mintconfig"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -62,13 +61,13 @@ func (c *Client) Status(ctx context.Context) (Status, error) {
 	return call[Status](ctx, c, "status", struct{}{})
 }
 
-// Schedule lists a resource's free slots and holds.
+// Schedule lists a resource's holds, and the slots that are free on every day.
 func (c *Client) Schedule(ctx context.Context) (Schedule, error) {
 	return call[Schedule](ctx, c, "list_free_slots", struct{}{})
 }
 
-// Hold takes a slot. The owner is asked only if the resource has prerequisites.
-func (c *Client) Hold(ctx context.Context, slot mintconfig.Window, ask Signer) (Hold, error) {
+// Hold takes a span. The owner is asked only if the resource has prerequisites.
+func (c *Client) Hold(ctx context.Context, slot Span, ask Signer) (Hold, error) {
 	arguments, err := c.vouched(ctx, slot, ask)
 	if err != nil {
 		return Hold{}, err
@@ -76,8 +75,8 @@ func (c *Client) Hold(ctx context.Context, slot mintconfig.Window, ask Signer) (
 	return call[Hold](ctx, c, "hold_slot", arguments)
 }
 
-func (c *Client) vouched(ctx context.Context, slot mintconfig.Window, ask Signer) (holdArguments, error) {
-	arguments := holdArguments{slotArguments: slotArguments(slot), Prerequisites: c.thing.Config.Prerequisites}
+func (c *Client) vouched(ctx context.Context, slot Span, ask Signer) (holdArguments, error) {
+	arguments := holdArguments{slotArguments: slotArguments{slot.Date, slot.Start, slot.End}, Prerequisites: c.thing.Config.Prerequisites}
 	if len(arguments.Prerequisites) == 0 {
 		return arguments, nil
 	}

@@ -1,6 +1,7 @@
 package mint
 
 import (
+	"fmt"
 	"maps"
 	"math"
 	"slices"
@@ -17,7 +18,31 @@ type Measurement struct {
 	Value     float64  `json:"value"`
 	Unit      string   `json:"unit"`
 	Threshold *float64 `json:"threshold"`
-	Over      bool     `json:"over"`
+	Over      bool     `json:"over"` // beyond either threshold
+	Lower     *float64 `json:"lower_threshold,omitempty"`
+	Under     bool     `json:"under,omitempty"` // beyond the lower one
+}
+
+// Measure compares a value with its field's thresholds.
+func Measure(f mintconfig.Field, value float64) Measurement {
+	return Measurement{f.ID, value, f.Unit, f.Threshold, f.Over(value), f.Lower, f.Under(value)}
+}
+
+// Crossed reports whether m is beyond a threshold that the measurement before it was not.
+func (m Measurement) Crossed(before Measurement) bool {
+	return m.Over && (!before.Over || m.Under != before.Under)
+}
+
+// Alarm says which of the field's thresholds a value is beyond.
+func (m Measurement) Alarm(value float64) string {
+	text := strings.TrimSpace(fmt.Sprintf("%s is %g %s", m.Field, value, m.Unit))
+	switch {
+	case m.Lower != nil && value < *m.Lower:
+		return fmt.Sprintf("%s, below its threshold of %g", text, *m.Lower)
+	case m.Threshold != nil:
+		return fmt.Sprintf("%s, above its threshold of %g", text, *m.Threshold)
+	}
+	return text
 }
 
 // Reading is the latest measurement of a field.
@@ -25,13 +50,13 @@ type Reading struct {
 	Measurement
 	At    time.Time `json:"at"`
 	Count int       `json:"count"` // of the field's readings so far
-	// Alarms counts how often the field has risen above its threshold, and Peak is the value
+	// Alarms counts how often the field has crossed a threshold, and Peak is the value
 	// with which it last did. A reader that polls would otherwise miss a short excursion.
 	Alarms int     `json:"alarms"`
 	Peak   float64 `json:"alarm_value"`
 }
 
-// Status is the result of the tools status and alarm. That of alarm lists only the fields above their thresholds.
+// Status is the result of the tools status and alarm. That of alarm lists only the fields beyond their thresholds.
 type Status struct {
 	Device   string    `json:"device"`
 	Alarm    bool      `json:"alarm"`
@@ -76,17 +101,18 @@ func (t *Thing) Record(values map[string]float64) error {
 }
 
 func (r Reading) next(f mintconfig.Field, value float64, at time.Time) Reading {
-	if f.Over(value) && !r.Over {
+	m := Measure(f, value)
+	if m.Crossed(r.Measurement) {
 		r.Alarms, r.Peak = r.Alarms+1, value
 	}
-	r.Measurement, r.At, r.Count = Measurement{f.ID, value, f.Unit, f.Threshold, f.Over(value)}, at.UTC(), r.Count+1
+	r.Measurement, r.At, r.Count = m, at.UTC(), r.Count+1
 	return r
 }
 
 func (t *Thing) deviceTools() []tool {
 	tools := []tool{
 		newTool("status", "Show the latest reading of every field.", true, func(s *State, _ struct{}) (Status, error) { return t.status(s), nil }),
-		newTool("alarm", "Show the fields that are above their thresholds.", true, func(s *State, _ struct{}) (Status, error) {
+		newTool("alarm", "Show the fields that are beyond their thresholds.", true, func(s *State, _ struct{}) (Status, error) {
 			status := t.status(s)
 			status.Readings = slices.DeleteFunc(status.Readings, func(r Reading) bool { return !r.Over })
 			return status, nil

@@ -132,7 +132,7 @@ func TestAChallengeExpires(t *testing.T) {
 	must(thing.Approve(t.Context(), owner))
 	now := time.Now()
 	thing.now = func() time.Time { return now }
-	_, err := connect(t, thing).Hold(t.Context(), mintconfig.Window{End: 1}, func(ctx context.Context, o Operation) (string, error) {
+	_, err := connect(t, thing).Hold(t.Context(), span("00:00-00:01"), func(ctx context.Context, o Operation) (string, error) {
 		now = now.Add(challengeLife)
 		return owner(ctx, o)
 	})
@@ -154,7 +154,7 @@ func TestProcessesThatShareADirectoryCannotHoldOneSlotTwice(t *testing.T) {
 	for i := range codes {
 		c := connect(t, must(Open(dir)))
 		all.Go(func() {
-			_, err := c.Hold(t.Context(), mintconfig.Window{Start: 540, End: 600}, nil)
+			_, err := c.Hold(t.Context(), span("2099-01-05 09:00-10:00"), nil)
 			codes[i] = code(err)
 		})
 	}
@@ -188,7 +188,7 @@ func seat(t *testing.T, text string) *seated {
 	s.Send = func(_ context.Context, _ coalition.Scope, body any) error { s.sent = append(s.sent, body); return nil }
 	s.Consent = func(context.Context, string) error { s.sent = append(s.sent, coalition.Decide{}); return nil }
 	s.task = Task{Status: lifecycle.StatusOpen, Need: coalition.Need{
-		NeedID: "N1", Requirements: []string{strings.ToUpper(thing.Config.Name)}, Window: coalition.Window{Start: "2030-01-05T09:30:00Z", End: "2030-01-06T00:00:00Z"},
+		NeedID: "N1", Requirements: []string{strings.ToUpper(thing.Config.Name)}, Window: coalition.Window{Start: "2030-01-05T09:30:00Z", End: "2030-01-05T23:59:59Z"},
 	}}
 	return s
 }
@@ -243,7 +243,7 @@ func TestADeviceReportsEachReadingOnceAndRipplesWhenItCrossesTheThreshold(t *tes
 func TestAResourceOffersOnAHoldAndCommitsOnlyWithTheOwnersSignature(t *testing.T) {
 	t.Parallel()
 	s := seat(t, rig)
-	s.step(lifecycle.StatusOpen, "", "Offer, held 10:00-11:00")
+	s.step(lifecycle.StatusOpen, "", "Offer, Observe, held 10:00-11:00")
 	s.step(lifecycle.StatusNegotiating, "", "held 10:00-11:00")
 	s.step(lifecycle.StatusProposed, "", "held 10:00-11:00")
 	owner := s.Ask
@@ -260,9 +260,9 @@ func TestAResourceOffersOnAHoldAndCommitsOnlyWithTheOwnersSignature(t *testing.T
 func TestAResourceReleasesALostTaskAndRetractsItsOfferWhenTheOwnerCancels(t *testing.T) {
 	t.Parallel()
 	s := seat(t, rig)
-	s.step(lifecycle.StatusOpen, "", "Offer, held 10:00-11:00")
+	s.step(lifecycle.StatusOpen, "", "Offer, Observe, held 10:00-11:00")
 	s.step(lifecycle.StatusDecided, "p2", "")
-	s.step(lifecycle.StatusNegotiating, "", "Offer, held 10:00-11:00")
+	s.step(lifecycle.StatusNegotiating, "", "Offer, Observe, held 10:00-11:00")
 	must(s.client.Settle(t.Context(), "cancel", must(s.thing.State()).Holds[0], s.Ask))
 	s.step(lifecycle.StatusDecided, "m1", "Ripple")
 	s.step(lifecycle.StatusNegotiating, "", "Offer")
@@ -270,10 +270,10 @@ func TestAResourceReleasesALostTaskAndRetractsItsOfferWhenTheOwnerCancels(t *tes
 		t.Errorf("the offer stands until %s", until)
 	}
 	s.step(lifecycle.StatusNegotiating, "", "")
-	s.task.NeedID, s.task.Window.End = "N2", "2030-01-05T10:59:00Z"
-	s.step(lifecycle.StatusOpen, "", CodeNoSlot)
+	s.task.NeedID, s.task.Window.End = "N2", "2030-01-05T10:59:59Z"
+	s.step(lifecycle.StatusOpen, "", CodeNoSlot+", Observe")
 	s.task.Window = coalition.Window{Start: "2030-01-05T11:30:00Z", End: "2030-01-07T00:00:00Z"}
-	s.step(lifecycle.StatusOpen, "", "Offer, held 09:00-10:00")
+	s.step(lifecycle.StatusOpen, "", "Offer, Observe, held 09:00-10:00")
 	must(0, s.Finish(t.Context()))
 	s.step(lifecycle.StatusWithdrawn, "", "")
 }

@@ -2,7 +2,6 @@ package mint
 
 import (
 	"crypto/rand"
-	"fmt"
 	"slices"
 	"time"
 
@@ -12,10 +11,10 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// Hold is a slot that somebody has taken.
+// Hold is a span that somebody has taken.
 type Hold struct {
 	ID string `json:"hold_id"`
-	mintconfig.Window
+	Span
 	Status   string `json:"status"` // held, confirmed or cancelled
 	Nonce    string `json:"nonce"`
 	Revision int    `json:"revision"` // rises with each change, so a signature works once
@@ -28,28 +27,31 @@ const (
 	Cancelled = "cancelled"
 )
 
-// Clock writes a slot as 09:00-10:00.
-func Clock(w mintconfig.Window) string {
-	return fmt.Sprintf("%02d:%02d-%02d:%02d", w.Start/60, w.Start%60, w.End/60, w.End%60)
-}
-
-// Settlement is the operation that confirms or cancels a hold as it is now.
+// Settlement is the operation that confirms or cancels a hold as it is now. The id binds its date.
 func (m Manifest) Settlement(action string, h Hold) Operation {
-	return Operation{m.Hash(), action, map[string]any{"hold_id": h.ID, "start": h.Start, "end": h.End, "nonce": h.Nonce, "revision": h.Revision}}
+	arguments := map[string]any{"hold_id": h.ID, "start": h.Start, "end": h.End, "nonce": h.Nonce, "revision": h.Revision}
+	return Operation{m.Hash(), action, arguments, h.Span}
 }
 
 // Challenge is a nonce under which the owner vouches for the prerequisites of one hold.
 type Challenge struct {
-	mintconfig.Window
+	Span
 	Nonce   string    `json:"nonce"`
 	Expires time.Time `json:"expires_at"`
 }
 
-const challengeLife = time.Minute
+const (
+	challengeLife = time.Minute
+	maxChallenges = 1440
+)
 
 // attestation is the operation by which the owner says that the prerequisites are met.
 func (t *Thing) attestation(c Challenge) Operation {
-	return Operation{t.Manifest.Hash(), "hold_slot", map[string]any{"start": c.Start, "end": c.End, "prerequisites": t.Config.Prerequisites, "nonce": c.Nonce}}
+	arguments := map[string]any{"start": c.Start, "end": c.End, "prerequisites": t.Config.Prerequisites, "nonce": c.Nonce}
+	if c.Date != "" {
+		arguments["date"] = c.Date
+	}
+	return Operation{t.Manifest.Hash(), "hold_slot", arguments, c.Span}
 }
 
 // Schedule is the result of list_free_slots.
@@ -57,12 +59,17 @@ type Schedule struct {
 	Slots         []mintconfig.Window `json:"slots"` // none once the limit is reached
 	Holds         []Hold              `json:"holds"`
 	Prerequisites []string            `json:"prerequisites"`
+	TimeZone      string              `json:"time_zone,omitempty"`
 }
 
 type (
+	dateArguments struct {
+		Date string `json:"date,omitempty" maxLength:"10" doc:"Such as 2030-01-15. Without it: what is free on every day."`
+	}
 	slotArguments struct {
-		Start int `json:"start" minimum:"0" maximum:"1440" doc:"Minutes from midnight."`
-		End   int `json:"end" minimum:"0" maximum:"1440" doc:"Minutes from midnight."`
+		Date  string `json:"date,omitempty" maxLength:"10" doc:"Such as 2030-01-15. Without it, one slot is held on every day."`
+		Start int    `json:"start" minimum:"0" maximum:"1440" doc:"Minutes from midnight."`
+		End   int    `json:"end" minimum:"0" maximum:"44640" doc:"Minutes from the same midnight: 1500 is 01:00 on the next day."`
 	}
 	holdArguments struct {
 		slotArguments
@@ -75,55 +82,56 @@ type (
 	}
 )
 
+func (a slotArguments) span() Span {
+	return Span{a.Date, mintconfig.Window{Start: a.Start, End: a.End}}
+}
+
 func (t *Thing) resourceTools() []tool {
 	return []tool{
-		newTool("list_free_slots", "List the free slots and the holds. Times are minutes from midnight.", true, t.schedule),
+		newTool("list_free_slots", "List a date's free slots, and the holds. Times are minutes from midnight.", true, t.schedule),
 		newTool("hold_challenge", "Get the nonce under which the owner signs a slot's prerequisites. It lasts 60 seconds.", false, t.challenge),
-		newTool("hold_slot", "Hold one free slot until the owner confirms or cancels it.", false, t.hold),
+		newTool("hold_slot", "Hold consecutive free slots, all or none, until the owner confirms or cancels them.", false, t.hold),
 		newTool("confirm", "Confirm a hold with the owner's signature.", false, func(s *State, a settleArguments) (Hold, error) { return t.settle(s, "confirm", a) }),
 		newTool("cancel", "Release a hold with the owner's signature.", false, func(s *State, a settleArguments) (Hold, error) { return t.settle(s, "cancel", a) }),
 	}
 }
 
-func (t *Thing) schedule(s *State, _ struct{}) (Schedule, error) {
-	return Schedule{Slots: Free(t.Config, s.Holds), Holds: append([]Hold{}, s.Holds...), Prerequisites: append([]string{}, t.Config.Prerequisites...)}, nil
-}
-
-func (t *Thing) checkFree(s *State, slot mintconfig.Window) error {
-	const fix = "take a slot from list_free_slots"
-	switch {
-	case !slices.Contains(t.Config.Slots(), slot):
-		return machine.Refuse(CodeNoSlot, fix, "%s is not one of the resource's slots of %d minutes", Clock(slot), t.Config.Duration)
-	case taken(s.Holds, slot):
-		return machine.Refuse(CodeNoSlot, fix, "%s is taken", Clock(slot))
-	case len(s.Holds) >= t.Config.Limit:
-		return machine.Refuse(CodeNoSlot, "ask the owner to cancel a hold", "the limit of %d holds is reached", t.Config.Limit)
+func (t *Thing) schedule(s *State, a dateArguments) (Schedule, error) {
+	if _, err := parseDate(a.Date); a.Date != "" && err != nil {
+		return Schedule{}, err
 	}
-	return nil
+	return Schedule{
+		Slots: t.Calendar(s.Holds).Free(a.Date), Holds: append([]Hold{}, s.Holds...),
+		Prerequisites: append([]string{}, t.Config.Prerequisites...), TimeZone: t.Config.TimeZone,
+	}, nil
 }
 
 // pending finds the live challenge for a slot, or -1.
-func (t *Thing) pending(s *State, slot mintconfig.Window) int {
-	return slices.IndexFunc(s.Challenges, func(c Challenge) bool { return c.Window == slot && t.now().Before(c.Expires) })
+func (t *Thing) pending(s *State, slot Span) int {
+	return slices.IndexFunc(s.Challenges, func(c Challenge) bool { return c.Span == slot && t.now().Before(c.Expires) })
 }
 
 // challenge repeats a live nonce, so that one caller cannot void what the owner is signing for another.
 func (t *Thing) challenge(s *State, a slotArguments) (Challenge, error) {
-	slot := mintconfig.Window(a)
-	if err := t.checkFree(s, slot); err != nil {
+	slot := a.span()
+	if err := t.Calendar(s.Holds).check(slot); err != nil {
 		return Challenge{}, err
 	}
 	if i := t.pending(s, slot); i >= 0 {
 		return s.Challenges[i], nil
 	}
+	live := slices.DeleteFunc(slices.Clone(s.Challenges), func(c Challenge) bool { return !t.now().Before(c.Expires) })
+	if len(live) >= maxChallenges {
+		return Challenge{}, machine.Refuse(CodeNoSlot, "try again in a minute", "%d holds wait for a signature", len(live))
+	}
 	c := Challenge{slot, rand.Text(), t.now().Add(challengeLife).UTC()}
-	s.Challenges = append(slices.DeleteFunc(s.Challenges, func(c Challenge) bool { return !t.now().Before(c.Expires) }), c)
+	s.Challenges = append(live, c)
 	return c, nil
 }
 
 func (t *Thing) hold(s *State, a holdArguments) (Hold, error) {
-	slot := mintconfig.Window(a.slotArguments)
-	if err := t.checkFree(s, slot); err != nil {
+	slot := a.span()
+	if err := t.Calendar(s.Holds).check(slot); err != nil {
 		return Hold{}, err
 	}
 	if !slices.Equal(slices.Sorted(slices.Values(a.Prerequisites)), slices.Sorted(slices.Values(t.Config.Prerequisites))) {
@@ -136,7 +144,7 @@ func (t *Thing) hold(s *State, a holdArguments) (Hold, error) {
 		}
 		s.Challenges = slices.Delete(s.Challenges, i, i+1)
 	}
-	h := Hold{ID: ulid.Make().String(), Window: slot, Status: Held, Nonce: rand.Text(), Revision: 1}
+	h := Hold{ID: ulid.Make().String(), Span: slot, Status: Held, Nonce: rand.Text(), Revision: 1}
 	s.Holds = append(s.Holds, h)
 	return h, nil
 }

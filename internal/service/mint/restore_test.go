@@ -9,12 +9,12 @@ import (
 
 func TestAThingIsRestoredOnlyWithItsOwnersApproval(t *testing.T) {
 	t.Parallel()
-	owner, slot := throwawayKey(), mintconfig.Window{Start: 540, End: 600}
+	owner, slot := throwawayKey(), span("09:00-10:00")
 	thing, err := New(mintconfig.Config{Template: mintconfig.Resource, Name: "Bench", Windows: []mintconfig.Window{{Start: 540, End: 660}}, Duration: 60, Limit: 2}, nil, owner.Public(), "ana")
 	if err != nil {
 		t.Fatal(err)
 	}
-	kept := State{Approval: signed(throwawayKey(), thing.Manifest.Approval()), Holds: []Hold{{ID: "h", Window: slot, Status: Held}}}
+	kept := State{Approval: signed(throwawayKey(), thing.Manifest.Approval()), Holds: []Hold{{ID: "h", Span: slot, Status: Held}}}
 	if no, _ := machine.IsRefusal(thing.Restore(kept)); no == nil || no.Code != CodeNotApproved {
 		t.Errorf("a stranger's approval gets %v", no)
 	}

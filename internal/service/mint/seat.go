@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -41,6 +40,8 @@ type Seat struct {
 	Participant string
 	// Needs are ids of needs that concern the thing, besides those whose requirements list its name or Participant.
 	Needs []string
+	// Book is BookAuto, BookWindow or BookSlot; "" is BookAuto.
+	Book string
 	// Send signs a payload of package coalition as the participant and submits it.
 	Send func(ctx context.Context, scope coalition.Scope, body any) error
 	// Consent approves one of the seat's own commitments. Only a resource needs it and Ask.
@@ -163,11 +164,11 @@ func (s *Seat) ripple(ctx context.Context, task Task, readings []Reading) error 
 	}
 	for _, r := range readings {
 		key := task.NeedID + "/" + r.Field
-		if r.Alarms <= s.Memory.Alarms[key] || r.Threshold == nil {
+		if r.Alarms <= s.Memory.Alarms[key] {
 			continue
 		}
 		if told[key] = r.Alarms; seen || r.Over {
-			changes = append(changes, fmt.Sprintf("%s is %s, above its threshold of %g", r.Field, strings.TrimSpace(fmt.Sprintf("%g %s", r.Peak, r.Unit)), *r.Threshold))
+			changes = append(changes, r.Alarm(r.Peak))
 		}
 	}
 	if len(changes) > 0 {

@@ -130,5 +130,9 @@ func Open(dir string) (*Thing, error) {
 	if hash, err := canon.HexHash(t.Config); err != nil || hash != t.Manifest.ConfigHash {
 		return nil, machine.Refuse(CodeNotApproved, "mint the changed configuration in a new directory, and approve it", "the configuration in %s has changed since it was minted", dir)
 	}
+	var err error
+	if t.zone, err = Zone(t.Config); err != nil {
+		return nil, err
+	}
 	return t, invalid(t.Config.Check())
 }

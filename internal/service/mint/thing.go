@@ -54,17 +54,11 @@ type Operation struct {
 	ManifestHash string         `json:"manifest_hash"`
 	Action       string         `json:"action"` // approve, hold_slot, confirm or cancel
 	Arguments    map[string]any `json:"arguments"`
+	Span         Span           `json:"-"` // of the hold that it is about
 }
 
 // Payload is the text under the signature.
 func (o Operation) Payload() []byte { return canon.MustMarshal(o) }
-
-// Slot is the slot that an operation on a hold is about.
-func (o Operation) Slot() (w mintconfig.Window) {
-	w.Start, _ = o.Arguments["start"].(int)
-	w.End, _ = o.Arguments["end"].(int)
-	return w
-}
 
 // Signer asks the owner for a detached JWS over an operation's payload.
 type Signer func(context.Context, Operation) (string, error)
@@ -75,7 +69,9 @@ func SignedBy(owner coalition.Key) Signer {
 }
 
 // Approval is the operation that puts the thing into service.
-func (m Manifest) Approval() Operation { return Operation{m.Hash(), "approve", map[string]any{}} }
+func (m Manifest) Approval() Operation {
+	return Operation{m.Hash(), "approve", map[string]any{}, Span{}}
+}
 
 func (m Manifest) verifies(o Operation, signature string) bool {
 	key, err := sign.ParseX(m.Owner.X)
@@ -90,11 +86,19 @@ type Thing struct {
 
 	store store
 	now   func() time.Time
+	zone  *time.Location // of the configuration; nil: it names none
 }
+
+// SetClock replaces the machine's clock and time zone. Call it before the thing is served.
+func (t *Thing) SetClock(now func() time.Time) { t.now = now }
 
 // New mints a thing that lives in memory until [Thing.Save].
 func New(config mintconfig.Config, tests []mintconfig.Case, owner coalition.PublicKey, ownerID string) (*Thing, error) {
 	if err := invalid(config.Check()); err != nil {
+		return nil, err
+	}
+	zone, err := Zone(config)
+	if err != nil {
 		return nil, err
 	}
 	hash, err := canon.HexHash(config)
@@ -102,7 +106,7 @@ func New(config mintconfig.Config, tests []mintconfig.Case, owner coalition.Publ
 		return nil, machine.Malformed("the configuration: %s", canon.Detail(err))
 	}
 	manifest := Manifest{ArtifactID: ulid.Make().String(), Template: config.Template, Version: "1.0.0", ConfigHash: hash, Owner: owner.JWK(), OwnerID: ownerID}
-	return &Thing{Manifest: manifest, Config: config, Tests: tests, store: new(memory), now: time.Now}, nil
+	return &Thing{Manifest: manifest, Config: config, Tests: tests, store: new(memory), now: time.Now, zone: zone}, nil
 }
 
 func invalid(problems []mintconfig.Problem) error {

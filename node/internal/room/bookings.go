@@ -1,7 +1,9 @@
 package room
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -69,7 +71,7 @@ func (s *snapshot) recalled(d *device, n *need) bool {
 // outdated reports whether a hold no longer fits its need: that has changed, or the slot has passed unused.
 func (r *room) outdated(d *device, h *hold) bool {
 	unused := h.Status == mint.Held || slices.Contains(r.unplanned(), h.need)
-	return h.need.successor != nil || r.moved > h.taken.seq || r.recalled(d, h.need) || unused && !r.now.Before(h.until()) ||
+	return h.need.successor != nil || !r.fits(d, h) || r.recalled(d, h.need) || unused && !r.now.Before(h.until) ||
 		slices.ContainsFunc(r.changes, func(c change) bool { return !c.done && c.seq > h.taken.seq && slices.Contains(c.needs, h.need.NeedID) })
 }
 
@@ -83,7 +85,7 @@ func (r *room) holdFor(d *device, n *need) *hold {
 	return nil
 }
 
-// offerHolds has each resource hold a slot for the unplanned needs that require it, and offer on those that it holds.
+// offerHolds has each resource hold the time of the unplanned needs that require it, and offer on those that it holds.
 func (a *agenda) offerHolds() {
 	for _, d := range a.resources() {
 		idle := a.canBook(d)
@@ -92,56 +94,19 @@ func (a *agenda) offerHolds() {
 				a.seatStep(a.idOf("offer", h.ID), func(ctx context.Context, id string) error {
 					return a.send(ctx, d.seat, id, n.scope, coalition.Offer{
 						OfferID: "offer-" + id, Target: coalition.Target{Kind: "need", ID: n.NeedID}, Capacity: 1,
-						Cost: coalition.Cost{Minutes: uint64(d.config.Duration), Effort: "low"}, ValidUntil: a.charter.Deadline, // a plan takes no offer that ends before its decision
+						Cost: coalition.Cost{Minutes: h.dated().Minutes(), Effort: "low"}, ValidUntil: a.charter.Deadline, // a plan takes no offer that ends before its decision
 					})
 				})
 			} else if idle && d.serves(n) && !a.recalled(d, n) {
-				if slot, found := a.slotFor(d, n); found {
+				if span, found := a.spanFor(d, n); found {
 					idle = false
-					a.book(d, n, slot.From, func(ctx context.Context, server *mint.Client, ask mint.Signer) (mint.Hold, error) {
-						return server.Hold(ctx, slot.Slot, ask)
+					a.book(d, n, span, func(ctx context.Context, server *mint.Client, ask mint.Signer) (mint.Hold, error) {
+						return server.Hold(ctx, span.Span, ask)
 					})
 				}
 			}
 		}
 	}
-}
-
-// slotFor chooses among the free slots the one that overlaps a common time most, or is closest to one on its
-// day. Without common times the room's own slots count instead. If none of those days has one, it is the earliest.
-func (r *room) slotFor(d *device, n *need) (best mint.Dated, found bool) {
-	wanted, free := r.commonSlots(), mint.Free(d.config, d.state())
-	if slot := r.slot(r.when); slot != nil && (r.picked > 0 || !r.suggested) {
-		wanted = []Slot{*slot}
-	} else if len(wanted) == 0 {
-		wanted = r.slots
-	}
-	window := n.Window
-	if r.retimed {
-		window.End = r.deadline()
-	}
-	changes := r.changesTo(n)
-	rejected := func(slot mint.Dated) bool { // it was held, and a change has asked for another time
-		return slices.ContainsFunc(d.holds, func(h *hold) bool {
-			return h.need.origin() == n.origin() && h.from.Equal(slot.From) && slices.ContainsFunc(changes, func(c change) bool { return c.seq > h.taken.seq && otherTime.MatchString(c.text) })
-		})
-	}
-	zone, most := time.UTC, time.Duration(0)
-	for _, w := range wanted {
-		start, _ := time.Parse(time.RFC3339, w.Start) // the room wrote it
-		start = fixedZone(start)
-		zone = start.Location()
-		for _, slot := range slices.DeleteFunc(mint.On(start, free, window, r.now), rejected) {
-			overlap := min(slot.Until.Sub(start), max(w.ends().Sub(start), time.Minute)) - max(slot.From.Sub(start), 0) // a gap is negative
-			if !found || overlap > most {
-				best, most, found = slot, overlap, true
-			}
-		}
-	}
-	if soon := slices.DeleteFunc(mint.Upcoming(free, window, r.now.In(zone)), rejected); !found && len(soon) > 0 {
-		return soon[0], true
-	}
-	return best, found
 }
 
 // keepBookings brings each resource's offers, holds and tasks in step with the plans and the changes.
@@ -154,7 +119,37 @@ func (a *agenda) keepBookings() {
 		if len(a.steps) == before {
 			a.serve(d)
 		}
+		if len(a.steps) == before {
+			a.replan(d)
+		}
 	}
+}
+
+// replan reopens a proposed job whose hold does not fit it, so that nobody agrees to a booking for another time.
+// It also reopens, once, a job that was planned before the resource could offer.
+func (a *agenda) replan(d *device) {
+	for _, n := range a.needsIn(lifecycle.StatusProposed, lifecycle.StatusDecided, lifecycle.StatusCommitted) {
+		ripple := func(ctx context.Context, id string) error {
+			return a.send(ctx, d.seat, id, n.scope, coalition.Ripple{Change: replanned, Invalidates: []string{n.NeedID}})
+		}
+		switch t := a.tasks.byID[n.NeedID]; {
+		case !d.serves(n) || a.overtaken(n):
+		case t.Status == lifecycle.StatusProposed && n.planned == d.seat && a.fitting(d, n) == nil:
+			a.seatStep(a.idOf("replan", n.NeedID, t.Revision), ripple)
+		case a.relieves(d, n):
+			a.seatStep(a.idOf("relieve", n.NeedID, d.seat), ripple)
+		}
+	}
+}
+
+// relieves reports whether a resource that has not offered for a job could take it from somebody who did not ask for it.
+func (r *room) relieves(d *device, n *need) bool {
+	holder := r.holder(n)
+	if holder == "" || n.offered[d.seat] > 0 || r.rank(n, holder) <= rankHeld || !r.canBook(d) || r.recalled(d, n) {
+		return false
+	}
+	_, found := r.spanFor(d, n)
+	return found
 }
 
 // withdrawOffers replaces each offer that has lost its hold with one that has expired.
@@ -173,7 +168,7 @@ func (a *agenda) withdrawOffers(d *device) {
 func (a *agenda) settle(d *device) {
 	for _, h := range d.live() {
 		t, action := a.tasks.byID[h.need.NeedID], "cancel"
-		switch a.until(h.until()); {
+		switch a.until(h.until); {
 		case !a.canBook(d) || t.Status == lifecycle.StatusProposed:
 			continue
 		case a.outdated(d, h) || t.Assignee != "" && t.Assignee != d.seat:
@@ -182,7 +177,7 @@ func (a *agenda) settle(d *device) {
 		default:
 			continue
 		}
-		a.book(d, h.need, h.from, func(ctx context.Context, server *mint.Client, ask mint.Signer) (mint.Hold, error) {
+		a.book(d, h.need, h.dated(), func(ctx context.Context, server *mint.Client, ask mint.Signer) (mint.Hold, error) {
 			return server.Settle(ctx, action, h.Hold, ask)
 		})
 		return
@@ -217,21 +212,23 @@ func (a *agenda) serve(d *device) {
 
 func (d *device) result(h *hold) document {
 	const kind = "schedule"
-	data := resultData{Items: []resultItem{{Title: d.label + " is booked: " + h.label(), Start: h.from.Format(time.RFC3339), End: h.until().Format(time.RFC3339), Where: d.label}}}
+	text := fmt.Sprintf("%s is booked: %s (%s).", d.label, h.label(), cmp.Or(d.config.TimeZone, h.from.Format("UTC-07:00")))
+	data := resultData{Items: []resultItem{{Title: d.label + " is booked: " + h.label(), Start: h.from.Format(time.RFC3339), End: h.until.Format(time.RFC3339), Where: d.label}}}
 	return document{
-		Result: 1, NeedID: h.need.NeedID, Kind: kind, Title: h.need.Description, Source: "rules", Text: d.label + " is booked.", Sources: []string{h.need.id, h.taken.id},
+		Result: 1, NeedID: h.need.NeedID, Kind: kind, Title: h.need.Description, Source: "rules", Text: text, Sources: []string{h.need.id, h.taken.id},
 		Components: data.tree(kind, h.need.Description), Data: canon.MustMarshal(data),
 	}
 }
 
 // book adds the step that makes one call to a resource's server and logs it. The server gets
 // no key: only the owner's signature of that one operation.
-func (a *agenda) book(d *device, n *need, from time.Time, call func(context.Context, *mint.Client, mint.Signer) (mint.Hold, error)) {
+func (a *agenda) book(d *device, n *need, span mint.Dated, call func(context.Context, *mint.Client, mint.Signer) (mint.Hold, error)) {
 	a.seatStep(a.nextBooking(d), func(ctx context.Context, id string) error {
 		thing, owner, err := a.thing(ctx, d, nil)
 		if err != nil {
 			return err
 		}
+		thing.SetClock(func() time.Time { return a.now.In(span.From.Location()) })
 		if err := thing.Restore(mint.State{Approval: a.approval(d), Holds: d.state()}); err != nil {
 			return err
 		}
@@ -240,7 +237,7 @@ func (a *agenda) book(d *device, n *need, from time.Time, call func(context.Cont
 			return err
 		}
 		defer server.Close()
-		b := booking{Booking: 1, NeedID: n.NeedID, From: from}
+		b := booking{Booking: 1, NeedID: n.NeedID, From: span.From, Until: span.Until}
 		b.Hold, err = call(ctx, server, func(ctx context.Context, o mint.Operation) (_ string, err error) {
 			b.Signed = &o
 			b.Signature, err = mint.SignedBy(owner)(ctx, o)

@@ -155,7 +155,8 @@ func (s *snapshot) showNeeds(m *member) []Need {
 		if n.result != nil && t.Commitment != "" && m.sees(n.result) {
 			out.Result = n.result.id
 		}
-		out.Recheck = n.checked < s.moved && (out.Result != "" || t.Status == lifecycle.StatusDone)
+		out.Booked = s.showBooked(m, n)
+		out.Recheck = out.Booked == nil && n.checked < s.moved && (out.Result != "" || t.Status == lifecycle.StatusDone)
 		if n.successor != nil {
 			out.Status = "replaced"
 		}

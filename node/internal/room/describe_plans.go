@@ -17,7 +17,7 @@ func (s *snapshot) stuck(n *need) bool {
 }
 
 func (s *snapshot) planNotes(m *member, phase Phase, now time.Time) []string {
-	notes := []string{}
+	notes := s.bookingNotes(now)
 	if phase == Gather || phase == Brief || !s.agreed() || !s.timed(now) {
 		return notes
 	}

@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"io"
 	"path"
 	"slices"
@@ -90,6 +89,9 @@ func (c *caller) mint(ctx context.Context) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+	if config, err = c.forCluster(config, string(fields["time_zone"])); err != nil {
+		return nil, err
+	}
 	if _, err := c.rolesFor(config); err != nil {
 		return nil, err
 	}
@@ -102,6 +104,25 @@ func (c *caller) mint(ctx context.Context) (any, error) {
 		_, err = c.submit(ctx, c.me.id, id, everybody, d.observe())
 	}
 	return out, unlessTaken(err)
+}
+
+// calendarsSince is the state-machine version from which every node reads time_zone and lower_threshold.
+const calendarsSince = 4
+
+// forCluster gives a resource without a time zone its owner's. During an upgrade it refuses the keys that an older
+// node cannot read, since that node would overlook the thing and give its seat to the next.
+func (c *caller) forCluster(config mintconfig.Config, zone string) (mintconfig.Config, error) {
+	version, err := c.cfg.Version()
+	bounded := slices.ContainsFunc(config.Fields, func(f mintconfig.Field) bool { return f.Lower != nil })
+	switch {
+	case err != nil:
+	case version < calendarsSince && (bounded || config.TimeZone != ""):
+		err = notOpen("leave them out, or ask the operator to finish the cluster's upgrade",
+			"time_zone and lower_threshold need state-machine version %d", calendarsSince)
+	case version >= calendarsSince && config.Template == mintconfig.Resource:
+		config.TimeZone = cmp.Or(config.TimeZone, zone)
+	}
+	return config, err
 }
 
 // rolesFor is the role in which a resource joins a room that is bound to a pack. Others need none.
@@ -244,9 +265,13 @@ func (c *caller) frame(ctx context.Context) (any, error) {
 	out, alarm := Framed{Accepted: true}, ""
 	for _, f := range thing.Config.Fields {
 		if value, read := values[f.ID]; read {
-			out.Reading = append(out.Reading, Reading{f.ID, value, f.Unit, f.Threshold, f.Over(value)})
-			if f.Over(value) && !slices.ContainsFunc(d.readings, func(r Reading) bool { return r.Field == f.ID && r.Over }) {
-				alarm = fmt.Sprintf("%s: %s is %v %s, above its threshold of %v.", d.label, f.ID, value, f.Unit, *f.Threshold)
+			reading, before := mint.Measure(f, value), Reading{}
+			out.Reading = append(out.Reading, reading)
+			if i := slices.IndexFunc(d.readings, func(r Reading) bool { return r.Field == f.ID }); i >= 0 {
+				before = d.readings[i]
+			}
+			if reading.Crossed(before) {
+				alarm = d.label + ": " + reading.Alarm(value) + "."
 			}
 		}
 	}

@@ -3,6 +3,7 @@ package room
 import (
 	"cmp"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -17,7 +18,7 @@ import (
 func workshop(status lifecycle.Status, assignee string, more ...*event) (*agenda, *device, *need) {
 	config := mintconfig.Config{Template: mintconfig.Resource, Name: "Bench", Windows: []mintconfig.Window{{Start: 540, End: 720}}, Duration: 60, Limit: 2}
 	events := append([]*event{
-		{from: "p1", id: "bench", body: &minting{"Bench", []string{"n"}, config}},
+		{from: "p1", id: "bench", body: &minting{"Bench", []string{"n"}, config, nil}},
 		{from: "device-1", body: coalition.Join{}},
 		{from: "device-1", body: coalition.Decide{Subject: coalition.Subject{Kind: coalition.SubjectCharter}, Consent: true}},
 	}, more...)
@@ -35,16 +36,96 @@ func at(dayAndTime string) time.Time {
 	return t
 }
 
-// held is the booking of the slot from 10:00 on 7 January.
+// held is the booking of the slot from 10:00 on 7 January, as release 0.4.0 logged it.
 func held(status string) *event {
-	return &event{from: "device-1", body: &booking{NeedID: "n", From: at("07T10:00"), Hold: mint.Hold{ID: "h", Window: mintconfig.Window{Start: 600, End: 660}, Status: status}}}
+	span := mint.Span{Window: mintconfig.Window{Start: 600, End: 660}}
+	return &event{from: "device-1", body: &booking{NeedID: "n", From: at("07T10:00"), Hold: mint.Hold{ID: "h", Span: span, Status: status}}}
 }
 
 func rippled(from, text string) *event {
 	return &event{from: from, body: coalition.Ripple{Change: text, Invalidates: []string{"n"}}}
 }
 
-func TestAResourceTakesTheSlotThatSuitsTheCommonTimesBest(t *testing.T) {
+func (a *agenda) takesPlace(from, until string) {
+	slot := Slot{ID: "s", Start: at(from).Format(time.RFC3339), End: at(until).Format(time.RFC3339)}
+	slot.AllDay = strings.HasSuffix(from, "T00:00")
+	a.slots, a.when = []Slot{slot}, slot.ID
+}
+
+func TestAResourceCoversTheEventOrTheRoomSaysWhatIsFree(t *testing.T) {
+	t.Parallel()
+	const closed = "Bench cannot be booked for “Saw”: its opening hours do not cover that time. Free on Mon 7 Jan"
+	for _, c := range [][4]string{
+		{"07T09:30", "07T11:00", "", "2030-01-07 09:00-11:00"},
+		{"07T10:00", "07T10:00", "", "2030-01-07 10:00-11:00"},
+		{"20T10:00", "20T11:00", "", "2030-01-20 10:00-11:00"}, // moved out of the need's window
+		{"07T00:00", "07T00:00", "America/New_York", "2030-01-07 09:00-12:00"},
+		{"07T00:00", "08T23:59", "", "2030-01-07 09:00 to 2030-01-08 12:00"},
+		{"07T16:00", "07T18:00", "America/New_York", "2030-01-07 09:00-11:00"},
+		{"07T19:00", "07T21:00", "", closed + ": 09:00-12:00."},
+		{"07T11:00", "07T13:00", "", closed + ": 09:00-12:00."},
+		{"08T01:00", "08T02:00", "America/New_York", closed + " (America/New_York): 09:00-12:00."},
+	} {
+		a, d, n := workshop(lifecycle.StatusOpen, "")
+		n.Description, d.config.TimeZone = "Saw", c[2]
+		d.zone, _ = mint.Zone(d.config)
+		a.takesPlace(c[0], c[1])
+		got := strings.Join(a.bookingNotes(a.now), "")
+		if span, found := a.spanFor(d, n); found {
+			got += span.Label()
+		}
+		if got != c[3] {
+			t.Errorf("%v: %s", c, got)
+		}
+	}
+}
+
+func TestAHoldOfAReleaseStandsOnlyIfItCoversTheEvent(t *testing.T) {
+	t.Parallel()
+	for until, stands := range map[string]bool{"07T11:00": true, "07T12:00": false} {
+		for _, status := range []lifecycle.Status{lifecycle.StatusProposed, lifecycle.StatusDone} {
+			a, d, n := workshop(status, "device-1", held(mint.Confirmed))
+			a.takesPlace("07T10:00", until)
+			a.tasks.consents = map[string][]lifecycle.Subject{"p1": {{Tasks: []string{"n"}}}}
+			n.committer, n.planned = d.seat, d.seat
+			n.proposal = &proposal{event: n.event, basis: 99, disclosed: map[string]bool{d.seat: true}}
+			a.keepBookings()
+			booked := a.showBooked(a.member("p1"), n)
+			if (booked != nil) != stands || a.unbooked(n) == stands || a.idle() != stands {
+				t.Errorf("%s, until %s: booked for %v, with %d steps", status, until, booked, len(a.steps))
+			}
+		}
+	}
+}
+
+func TestALateResourceReopensOnlyAJobThatItCanTakeAndNobodyAskedFor(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		until, wish string
+		steps       int
+	}{{"07T12:00", "", 1}, {"07T13:00", "", 0}, {"07T12:00", wishTake, 0}} {
+		a, _, n := workshop(lifecycle.StatusCommitted, "p2")
+		a.takesPlace("07T10:00", c.until)
+		n.wishes["p2"] = c.wish
+		if a.keepBookings(); len(a.steps) != c.steps {
+			t.Errorf("%+v: %d steps", c, len(a.steps))
+		}
+	}
+}
+
+func TestAnUpgradingClusterMintsOnlyWhatEveryNodeReads(t *testing.T) {
+	t.Parallel()
+	for version, want := range map[uint64]string{3: " not_open", 4: "Asia/Tokyo "} {
+		c := &caller{room: &room{cfg: &Config{Version: func() (uint64, error) { return version, nil }}}}
+		config, _ := c.forCluster(mintconfig.Config{Template: mintconfig.Resource}, "Asia/Tokyo")
+		_, err := c.forCluster(mintconfig.Config{Fields: []mintconfig.Field{{Lower: new(0.0)}}}, "")
+		if got := config.TimeZone + " " + codeOf(err); got != want {
+			t.Errorf("version %d: %q", version, got)
+		}
+	}
+}
+
+func TestAJobWithoutATimeGetsOneOfTheRoomsOrTheEarliest(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		times  []string // of two hours each
@@ -52,20 +133,20 @@ func TestAResourceTakesTheSlotThatSuitsTheCommonTimesBest(t *testing.T) {
 		log    []*event
 		want   string
 	}{
-		"the largest overlap":                 {times: []string{"06T07:30", "07T10:30"}, want: "07T11:00"},
-		"a common time before the other ones": {times: []string{"06T09:00", "07T18:00"}, common: []string{"1"}, want: "07T11:00"},
-		"not one that has begun":              {times: []string{"04T09:00", "06T06:00"}, want: "06T09:00"},
-		"the earliest after all":              {times: []string{"12T09:00"}, want: "05T09:00"},
-		"not a time of day that is held":      {times: []string{"06T10:00"}, log: []*event{held(mint.Held)}, want: "06T11:00"},
+		"the first that it covers":            {times: []string{"06T07:30", "07T10:00"}, want: "07T10:00"},
+		"a common time before the other ones": {times: []string{"06T09:00", "07T09:00"}, common: []string{"1"}, want: "07T09:00"},
+		"not one that has passed":             {times: []string{"04T09:00", "06T09:00"}, want: "06T09:00"},
+		"the earliest after all":              {times: []string{"06T19:00"}, want: "05T09:00"},
+		"an hour held on another day":         {times: []string{"06T10:00"}, log: []*event{held(mint.Held)}, want: "06T10:00"},
 		"the same again after a change":       {times: []string{"07T10:00"}, log: []*event{held(mint.Held), rippled("p2", "More people"), held(mint.Cancelled)}, want: "07T10:00"},
-		"another if the time is to change":    {times: []string{"07T10:00"}, log: []*event{held(mint.Held), rippled("p2", "Later, please"), held(mint.Cancelled)}, want: "07T11:00"},
+		"another if the time is to change":    {times: []string{"07T10:00"}, log: []*event{held(mint.Held), rippled("p2", "Later, please"), held(mint.Cancelled)}, want: "05T09:00"},
 	} {
 		a, d, n := workshop(lifecycle.StatusOpen, "", c.log...)
 		for i, start := range c.times {
 			a.slots = append(a.slots, Slot{ID: fmt.Sprint(i), Start: at(start).Format(time.RFC3339), End: at(start).Add(slotTime).Format(time.RFC3339)})
 		}
 		a.common[""] = &document{Slots: c.common}
-		if slot, found := a.slotFor(d, n); !found || !slot.From.Equal(at(c.want)) {
+		if slot, found := a.spanFor(d, n); !found || !slot.From.Equal(at(c.want)) {
 			t.Errorf("%s: got %v, want %s", name, slot, c.want)
 		}
 	}

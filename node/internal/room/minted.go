@@ -1,6 +1,7 @@
 package room
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -38,23 +39,18 @@ type Device struct {
 	State         string    `json:"state"` // tested (its owner may approve it), seated, or late (it can get no seat any more)
 	Needs         []string  `json:"needs"` // that require it
 	Readings      []Reading `json:"readings"`
-	Hours         []string  `json:"hours"`             // when a resource can be booked, such as 09:00-12:00
-	Minutes       int       `json:"minutes,omitempty"` // of one of its slots
-	Limit         int       `json:"limit,omitempty"`   // holds at a time
-	Prerequisites []string  `json:"prerequisites"`     // for which its owner vouches by approving it
-	Holds         []Hold    `json:"holds"`             // the latest for each need
+	Hours         []string  `json:"hours"`               // when a resource can be booked, such as 09:00-12:00
+	TimeZone      string    `json:"time_zone,omitempty"` // of those hours
+	Minutes       int       `json:"minutes,omitempty"`   // of one of its slots
+	Limit         int       `json:"limit,omitempty"`     // holds at a time
+	Prerequisites []string  `json:"prerequisites"`       // for which its owner vouches by approving it
+	Holds         []Hold    `json:"holds"`               // the latest for each need
 }
 
 // Reading is the latest value of a device's field.
-type Reading struct {
-	Field     string   `json:"field"`
-	Value     float64  `json:"value"`
-	Unit      string   `json:"unit"`
-	Threshold *float64 `json:"threshold"`
-	Over      bool     `json:"over"`
-}
+type Reading = mint.Measurement
 
-// Hold is a slot that a resource has taken for a need.
+// Hold is a time that a resource has taken for a need.
 type Hold struct {
 	ID     string `json:"id"`
 	NeedID string `json:"need_id"`
@@ -69,6 +65,7 @@ type minting struct {
 	label  string
 	named  []string // ids of needs
 	config mintconfig.Config
+	zone   *time.Location // nil: the configuration names none
 }
 
 // booking is the document in which a resource's seat records one call that changed a hold.
@@ -77,6 +74,7 @@ type booking struct {
 	NeedID    string          `json:"need_id"`
 	Hold      mint.Hold       `json:"hold"` // as the minted server returned it
 	From      time.Time       `json:"starts_at"`
+	Until     time.Time       `json:"ends_at,omitzero"`
 	Signed    *mint.Operation `json:"signed,omitempty"`
 	Signature string          `json:"signature,omitempty"` // the owner's
 }
@@ -85,7 +83,8 @@ type booking struct {
 func readMinted(from string, o coalition.Observe, d *document) any {
 	if d.Mint == 1 {
 		if config, problems := mintconfig.Parse(d.Config); problems == nil {
-			return &minting{clip(d.Name, maxName), d.Needs, config}
+			zone, _ := mint.Zone(config) // a thing with an unknown one cannot be approved
+			return &minting{clip(d.Name, maxName), d.Needs, config, zone}
 		}
 	}
 	if b := new(booking); strings.HasPrefix(from, kindDevice+"-") && json.Unmarshal([]byte(o.Content), b) == nil && b.Booking == 1 {
@@ -104,18 +103,22 @@ type device struct {
 	bookings  int
 }
 
-// hold is a resource's slot for one need.
+// hold is a resource's time for one need.
 type hold struct {
 	mint.Hold
-	need  *need
-	from  time.Time
-	taken *event
+	need        *need
+	from, until time.Time
+	taken       *event
 }
 
-func (h *hold) until() time.Time { return h.from.Add(time.Duration(h.End-h.Start) * time.Minute) }
+func (h *hold) dated() mint.Dated { return mint.Dated{Span: h.Span, From: h.from, Until: h.until} }
 
 func (h *hold) label() string {
-	return h.from.Format("Mon 2 Jan, 15:04") + " to " + h.until().Format("15:04")
+	const layout = "Mon 2 Jan, 15:04"
+	if h.End > mintconfig.Day || h.End-h.Start == mintconfig.Day {
+		return h.from.Format(layout) + " to " + h.until.Format(layout)
+	}
+	return h.from.Format(layout) + " to " + h.until.Format("15:04")
 }
 
 // live are the holds that block their slots.
@@ -163,10 +166,13 @@ func (h *history) noteBooking(e *event, b *booking) {
 		return
 	}
 	d.bookings++
+	held, from := b.Hold, fixedZone(b.From) // releases up to 0.4.0 logged neither the date nor the end
+	held.Date = cmp.Or(held.Date, from.Format(time.DateOnly))
+	until := cmp.Or(b.Until, from.Add(time.Duration(held.End-held.Start)*time.Minute))
 	if i := slices.IndexFunc(d.holds, func(old *hold) bool { return old.ID == b.Hold.ID }); i >= 0 {
-		d.holds[i].Hold = b.Hold
+		d.holds[i].Hold = held
 	} else {
-		d.holds = append(d.holds, &hold{b.Hold, n, fixedZone(b.From), e})
+		d.holds = append(d.holds, &hold{held, n, from, fixedZone(until), e})
 	}
 }
 
@@ -185,7 +191,8 @@ func (s *snapshot) devices() []Device {
 		}
 		out := Device{
 			Device: d.id, Label: d.label, Template: d.config.Template, Owner: d.owner, State: deviceTested, Needs: []string{}, Readings: append([]Reading{}, d.readings...),
-			Hours: []string{}, Minutes: d.config.Duration, Limit: d.config.Limit, Prerequisites: append([]string{}, d.config.Prerequisites...), Holds: s.showHolds(d),
+			TimeZone: d.config.TimeZone,
+			Hours:    []string{}, Minutes: d.config.Duration, Limit: d.config.Limit, Prerequisites: append([]string{}, d.config.Prerequisites...), Holds: s.showHolds(d),
 		}
 		if s.member(d.seat) != nil {
 			out.Seat, out.State = d.seat, deviceSeated
@@ -211,7 +218,7 @@ func (s *snapshot) showHolds(d *device) []Hold {
 		if !h.taken.public() || slices.ContainsFunc(d.holds[i+1:], func(later *hold) bool { return later.need.origin() == h.need.origin() }) {
 			continue
 		}
-		out := Hold{h.ID, h.need.NeedID, h.label(), h.from.Format(time.RFC3339), h.until().Format(time.RFC3339), h.Status}
+		out := Hold{h.ID, h.need.NeedID, h.label(), h.from.Format(time.RFC3339), h.until.Format(time.RFC3339), h.Status}
 		if s.head.Ended && h.Status == mint.Held { // no key is left that could confirm it
 			out.Status = mint.Cancelled
 		}

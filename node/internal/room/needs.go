@@ -58,11 +58,10 @@ func successorID(n *need) string {
 // and for each booking whose event has moved.
 func (a *agenda) succeed() {
 	for _, n := range a.needsIn(lifecycle.StatusDone) {
-		rebook := n.proposal != nil && a.moved > n.proposal.basis && a.deviceAt(n.committer) != nil
 		changed := slices.ContainsFunc(a.changes, func(c change) bool {
 			return c.done && slices.Contains(c.needs, n.NeedID) && a.member(c.from).sees(n.event)
 		})
-		if n.successor == nil && (changed || rebook) {
+		if n.successor == nil && (changed || a.unbooked(n)) {
 			next := n.Need
 			next.NeedID = successorID(n)
 			a.hostStep("successor/"+n.NeedID, coalition.TypeNeed, n.scope, next)

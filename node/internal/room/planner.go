@@ -31,6 +31,7 @@ func (all allocation) with(p coalition.Plan) allocation {
 const (
 	rankRequested = iota
 	rankTaken
+	rankHeld // a resource holds the job's time
 	rankKept // its person had the job before it was reopened
 	rankOffered
 	rankLastResort
@@ -42,6 +43,8 @@ func (s *snapshot) rank(n *need, seat string) int {
 		return rankRequested
 	case n.wantedBy(seat):
 		return rankTaken
+	case s.deviceAt(seat) != nil:
+		return rankHeld
 	case n.wishes[seat] == wishHandOn:
 		return rankLastResort
 	case n.committer == seat && s.member(seat).kind == kindPerson:

@@ -109,6 +109,8 @@ type Need struct {
 	Refusers []string `json:"refusers"`
 	AskedBy  string   `json:"asked_by,omitempty"` // the seat that asks to get it by a swap or a take-over
 	Recheck  bool     `json:"recheck,omitempty"`  // it was done, or its result written, for an earlier time
+	// Booked is the time that a resource holds for it, once a plan gives it to that resource. It covers the job's time.
+	Booked *Slot `json:"booked,omitempty"`
 }
 
 // Offer is what a need would cost a seat.

@@ -13,7 +13,7 @@ import { signButton } from "./consent.js";
 import { minutes, nameOf, stateBadge, type Context } from "./context.js";
 import { flash } from "./flash.js";
 import { titleOf } from "./outline.js";
-import { timeOf } from "./times.js";
+import { timeInWords } from "./times.js";
 import type { Device, Field } from "./types.js";
 
 /** What a device measures. Its id is that of the event in which it was minted, whose content has its configuration. */
@@ -26,16 +26,20 @@ function fieldsOf({ state }: Context, { device }: Device): Field[] {
 
 const amount = (value: number, unit = "") => `${number(value)} ${unit}`.trim();
 
-function measured(device: Device, { id, unit, threshold }: Field) {
+function measured(device: Device, { id, unit, threshold, lower_threshold: lower }: Field) {
   const reading = device.readings.find(({ field }) => field === id);
-  return html`<li><span class="grow">${text(id)}${typeof threshold === "number" ? html`<small>Alarm above ${text(amount(threshold, unit))}</small>` : nothing}</span>
-    ${reading ? html`<strong ${flash(String(reading.value))}>${text(amount(reading.value, unit))}</strong>` : html`<span class="muted">No reading</span>`}${reading?.over ? badge("Over its threshold", "bad") : nothing}</li>`;
+  const bound = (side: string, value: unknown) =>
+    (typeof value === "number" ? html`<small>Alarm ${side} ${text(amount(value, unit))}</small>` : nothing);
+  const alarm = reading?.under ? "Under its threshold" : "Over its threshold";
+  return html`<li><span class="grow">${text(id)}${bound("below", lower)}${bound("above", threshold)}</span>
+    ${reading ? html`<strong ${flash(String(reading.value))}>${text(amount(reading.value, unit))}</strong>` : html`<span class="muted">No reading</span>`}${reading?.over ? badge(alarm, "bad") : nothing}</li>`;
 }
 
-const bookings = ({ room }: Context, { hours, minutes: slot = 0, limit = 0, prerequisites, holds }: Device) => html`
-  ${facts([["Free", hours.join(", ")], ["Slots", `${minutes(slot)}, at most ${count(limit, "booking")}`], ["Conditions", prerequisites.length > 0 ? text(prerequisites.join("; ")) : undefined]])}
+const bookings = ({ room }: Context, { hours, minutes: slot = 0, limit = 0, prerequisites, holds, time_zone: zone }: Device) => html`
+  ${facts([["Open", hours.join(", ")], ["Time zone", zone?.replaceAll("_", " ")],
+    ["Slots", `${minutes(slot)}, at most ${count(limit, "booking")}`], ["Conditions", prerequisites.length > 0 ? text(prerequisites.join("; ")) : undefined]])}
   ${holds.length > 0 ? html`<ul class="rows" aria-label="Bookings">${holds.map((hold) =>
-    html`<li><span class="grow job">${text(titleOf(room, hold.need_id))}<small>${timeOf(hold.start)}</small></span>${stateBadge(hold.status)}</li>`)}</ul>` : nothing}`;
+    html`<li><span class="grow job">${text(titleOf(room, hold.need_id))}<small>${timeInWords(hold)}</small></span>${stateBadge(hold.status)}</li>`)}</ul>` : nothing}`;
 
 /** The owner's ways to report a reading: as numbers, or as a photo that the model reads. */
 function report({ room, seat, actions }: Context, { device }: Device, fields: Field[]) {

@@ -6,6 +6,7 @@ import { field } from "./actions.js";
 import { call } from "./api.js";
 import { toWav } from "./capture.js";
 import { admits, fold, type Context } from "./context.js";
+import { zoneName } from "./times.js";
 import type { Room } from "./types.js";
 
 /** The members of the request that describe the thing. */
@@ -24,11 +25,19 @@ async function describeDevice(fields: FormData): Promise<Description> {
 }
 
 function describeResource(fields: FormData): Description {
-  const minuteOf = (name: string) => field(fields, name).split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
-  const [start, end, duration] = [minuteOf("from"), minuteOf("until") || 24 * 60, Number(field(fields, "duration"))];
-  if (end - start < duration) throw new ApiError("malformed", "no slot fits between these times", "choose a later end on the same day, or a shorter slot");
-  const prerequisites = field(fields, "prerequisite") ? [field(fields, "prerequisite")] : undefined;
-  return { template: JSON.stringify({ template: "resource", name: field(fields, "label"), windows: [{ start, end }], duration, limit: Number(field(fields, "limit")), prerequisites }) };
+  const minuteOf = (time: string) => time.split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
+  const [start, end, duration] = [field(fields, "from"), field(fields, "until"), Number(field(fields, "duration"))];
+  const day = 24 * 60;
+  const open = (minuteOf(end) - minuteOf(start) + day) % day; // an earlier end is on the next day
+  if ((open === 0 && start === "00:00" ? day : open) < duration) {
+    throw new ApiError("malformed", "no slot fits between these times", "choose a later end, or a shorter slot");
+  }
+  const config = {
+    template: "resource", name: field(fields, "label"), windows: [{ start, end }], duration,
+    limit: Number(field(fields, "limit")),
+    prerequisites: field(fields, "prerequisite") ? [field(fields, "prerequisite")] : undefined,
+  };
+  return { template: JSON.stringify(config), time_zone: zoneName() };
 }
 
 function mintForm({ room, seat, actions }: Context, kind: string, about: string, describe: (fields: FormData) => Description | Promise<Description>, inputs: unknown) {
@@ -55,7 +64,7 @@ const deviceInputs = ({ photo, voice }: Room) => html`
 
 const resourceInputs = html`
   <div class="pair"><label>Free from<input type="time" name="from" required value="09:00" /></label><label>Until<input type="time" name="until" required value="21:00" /></label></div>
-  <small class="muted">Every day, in the time zone of the person who started the room.</small>
+  <small class="muted">Every day, in your time zone. One booking takes as many slots as the event needs.</small>
   <div class="pair"><label>Minutes a slot<input type="number" name="duration" required min="1" max="1440" value="60" /></label>
     <label>Most bookings<input type="number" name="limit" required min="1" value="2" /></label></div>
   <label>A condition that you vouch for<input name="prerequisite" maxlength="120" placeholder="Optional, such as: The key is back" /></label>`;

@@ -30,13 +30,13 @@ export interface Result { id: string; need_id: string; by: string; kind: string;
 
 export interface Device {
   device: string; label: string; template: string; owner: string; state: string; needs: string[];
-  readings: { field: string; value: number; unit: string; over: boolean }[];
-  hours: string[]; minutes?: number; limit?: number; prerequisites: string[];
-  holds: { need_id: string; start: string; status: string }[];
+  readings: { field: string; value: number; unit: string; over: boolean; under?: boolean }[];
+  hours: string[]; time_zone?: string; minutes?: number; limit?: number; prerequisites: string[];
+  holds: { need_id: string; start: string; end: string; status: string }[];
 }
 
 /** What a device measures, in its configuration. */
-export interface Field { id: string; unit?: string; threshold?: number | null }
+export interface Field { id: string; unit?: string; threshold?: number | null; lower_threshold?: number | null }
 
 export interface Question {
   id: string; kind: string; text: string; why: string; options: Option[]; multiple: boolean; unit?: string; max?: number;

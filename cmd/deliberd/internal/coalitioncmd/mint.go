@@ -98,15 +98,19 @@ func describeThing(w io.Writer, thing *mint.Thing) {
 		for _, window := range c.Windows {
 			open = append(open, mint.Clock(window))
 		}
-		pairs = append(pairs, "open", strings.Join(open, ", "), "slots", fmt.Sprintf("%d minutes, at most %d held", c.Duration, c.Limit), "prerequisites", strings.Join(c.Prerequisites, ", "))
+		pairs = append(pairs, "open", strings.Join(open, ", "), "time zone", c.TimeZone,
+			"slots", fmt.Sprintf("%d minutes, at most %d holds", c.Duration, c.Limit), "prerequisites", strings.Join(c.Prerequisites, ", "))
 	} else {
 		pairs = append(pairs, "read every", fmt.Sprint(c.IntervalSeconds, " s"))
 	}
 	for _, f := range c.Fields {
 		about := f.ID + cli.Yes(f.Unit != "", " in "+f.Unit)
+		if f.Lower != nil {
+			about += fmt.Sprint(", alarm below ", *f.Lower)
+		}
 		if f.Threshold != nil {
 			about += fmt.Sprint(", alarm above ", *f.Threshold)
-		} else {
+		} else if f.Lower == nil {
 			about += ", no alarm"
 		}
 		pairs = append(pairs, "field", about)
@@ -192,7 +196,7 @@ func (a *app) mintShow() *cobra.Command {
 func printHolds(w io.Writer, holds ...mint.Hold) {
 	var rows [][]string
 	for _, h := range holds {
-		rows = append(rows, []string{mint.Clock(h.Window), h.Status, h.ID})
+		rows = append(rows, []string{h.Label(), h.Status, h.ID})
 	}
 	cli.Table(w, "no holds", []string{"SLOT", "STATUS", "HOLD"}, rows)
 }
@@ -201,7 +205,11 @@ func printReadings(w io.Writer, state mint.State) {
 	var rows [][]string
 	for _, id := range slices.Sorted(maps.Keys(state.Readings)) {
 		r := state.Readings[id]
-		rows = append(rows, []string{id, strings.TrimSpace(fmt.Sprint(r.Value, " ", r.Unit)), cli.Yes(r.Over, "above threshold"), cli.Stamp(machine.Stamp(r.At.UnixMilli()))})
+		alarm := cli.Yes(r.Over, "above threshold")
+		if r.Under {
+			alarm = "below threshold"
+		}
+		rows = append(rows, []string{id, strings.TrimSpace(fmt.Sprint(r.Value, " ", r.Unit)), alarm, cli.Stamp(machine.Stamp(r.At.UnixMilli()))})
 	}
 	cli.Table(w, "no readings", []string{"FIELD", "VALUE", "ALARM", "AT"}, rows)
 }

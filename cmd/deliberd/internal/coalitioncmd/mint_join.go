@@ -11,12 +11,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/rules/mintconfig"
@@ -28,13 +30,14 @@ import (
 
 // mintJoining is one run of mint join.
 type mintJoining struct {
-	dir, in      string
-	roles, needs []string
-	once, agreed bool
+	dir, in, book string
+	roles, needs  []string
+	once, agreed  bool
 }
 
 func (a *app) mintJoin() *cobra.Command {
 	var j mintJoining
+	ways := []string{mint.BookAuto, mint.BookWindow, mint.BookSlot}
 	cmd := onThing(&cobra.Command{
 		Use:   "join DIRECTORY [LINK]",
 		Short: "Take a minted thing into a Coalition, and run its seat",
@@ -43,13 +46,19 @@ run until the Coalition ends. Without LINK, resume the membership in --in.
 
 The thing acts on needs whose requirements list its name, and on those in --need. A
 device reports its readings, and reopens those tasks when a reading crosses its
-threshold. A resource holds a slot and offers it. Once the plan is decided, the
+threshold. A resource holds a time and offers it. Once the plan is decided, the
 owner confirms or cancels the hold.
 
-The thing's server runs as a child process without environment variables or keys.`,
+A need's window such as 14:00 to 16:00 is held whole, or not at all. In a window of
+a day or more, the earliest free slot is held. --book overrides this.
+
+The thing's server runs as a child process with no keys, and no environment but TZ.`,
 		Example: `  deliberd mint join freezer "LINK"` + "\n  deliberd mint join freezer --once",
 		Args:    cli.Maybe("DIRECTORY", "LINK"),
 	}, func(cmd *cobra.Command, thing *mint.Thing, link []string) (err error) {
+		if !slices.Contains(ways, j.book) {
+			return cli.Usage("--book takes auto, window or slot")
+		}
 		if j.dir, err = filepath.Abs(cmd.Flags().Arg(0)); err != nil {
 			return err
 		}
@@ -72,6 +81,8 @@ The thing's server runs as a child process without environment variables or keys
 	f.StringVar(&j.in, "in", "", "membership directory, which holds the seat's keys and token (default DIRECTORY.seat)")
 	f.StringSliceVar(&j.roles, "role", nil, "roles to request")
 	f.StringSliceVar(&j.needs, "need", nil, "IDs of further needs that concern the thing")
+	f.StringVar(&j.book, "book", mint.BookAuto, "what to hold of a need's window: auto, window or slot")
+	flags.Keywords(f, "book", ways...)
 	f.BoolVar(&j.once, "once", false, "do what is due now, and exit")
 	f.BoolVar(&j.agreed, "yes", false, "sign prerequisites, confirmations and cancellations with the owner's key, without asking")
 	return ownerKeyFlag(cmd)
@@ -95,11 +106,15 @@ func (a *app) openSeat(cmd *cobra.Command, thing *mint.Thing, j mintJoining) (*m
 		return nil, err
 	}
 	child := &exec.Cmd{Path: self, Args: []string{"deliberd", "mint", "serve", "."}, Dir: j.dir, Env: []string{}}
+	if zone, set := os.LookupEnv("TZ"); set { // the seat and the server must agree on when a slot has passed
+		child.Env = []string{"TZ=" + zone}
+	}
 	seat, err := thing.Seat(cmd.Context(), &sdk.CommandTransport{Command: child})
 	if err != nil {
 		return nil, err
 	}
 	seat.Needs, seat.Ask, seat.Memory = j.needs, ask, memory
+	seat.Book = j.book
 	seat.Save = func(m mint.Memory) error {
 		text, err := json.Marshal(m)
 		return errors.Join(err, disk.Replace(path, text))
@@ -116,18 +131,18 @@ func (a *app) seatOwner(cmd *cobra.Command, thing *mint.Thing, j mintJoining) (s
 		}
 	}
 	vouch := a.asking(sign, func(o mint.Operation) string {
-		return fmt.Sprintf("To hold %s for the Coalition, these must be met: %s.", mint.Clock(o.Slot()), strings.Join(thing.Config.Prerequisites, ", "))
+		return fmt.Sprintf("To hold %s for the Coalition, these must be met: %s.", o.Span.Label(), strings.Join(thing.Config.Prerequisites, ", "))
 	})
-	declined := map[mintconfig.Window]error{}
+	declined := map[mint.Span]error{}
 	return func(ctx context.Context, o mint.Operation) (signature string, err error) {
 		if o.Action != "hold_slot" {
 			return "", machine.Refuse(member.CodeUndecided, fmt.Sprintf("deliberd mint %s %s %s", o.Action, shellWord(cmd.Flags().Arg(0)), o.Arguments["hold_id"]),
-				"the hold %s waits for its owner to %s it", mint.Clock(o.Slot()), o.Action)
+				"the hold %s waits for its owner to %s it", o.Span.Label(), o.Action)
 		}
-		if declined[o.Slot()] == nil {
-			signature, declined[o.Slot()] = vouch(ctx, o)
+		if declined[o.Span] == nil {
+			signature, declined[o.Span] = vouch(ctx, o)
 		}
-		return signature, declined[o.Slot()]
+		return signature, declined[o.Span]
 	}, nil
 }
 

@@ -124,7 +124,7 @@ func readMintFile[T any](a *app, name string, parse func([]byte) (T, []mintconfi
 	value, problems := parse(file.Text)
 	if _, isConfig := any(value).(mintconfig.Config); isConfig && (len(problems) == 0 || problems[0].Path == nil) {
 		// Outside the windows, parse takes a null for an absent key.
-		if err := file.JSON(new(T), func(path string) bool { return !strings.HasPrefix(path, "windows") }); err != nil { // says where
+		if err := file.JSON(new(mintconfig.Written), func(path string) bool { return !strings.HasPrefix(path, "windows") }); err != nil { // says where
 			return value, err
 		}
 	}

@@ -3,16 +3,13 @@ package coalitioncmd
 import (
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/internal/rules/mintconfig"
 	"github.com/deliberd/deliberd/internal/service/mint"
 	"github.com/deliberd/deliberd/internal/sys/input"
-	"github.com/deliberd/deliberd/machine"
 )
 
 func (a *app) mintRecord() *cobra.Command {
@@ -68,68 +65,4 @@ func fieldValues(pairs []string) (map[string]float64, error) {
 		values[field] = value
 	}
 	return values, nil
-}
-
-// startsAt reports whether a text such as 9:00 or 09:00-10:00 names a slot.
-func startsAt(text string, slot mintconfig.Window) bool {
-	whole := mint.Clock(slot)
-	return slices.ContainsFunc([]string{text, "0" + text}, func(t string) bool { return t == whole || t == whole[:len("00:00")] })
-}
-
-// onHolds makes a command that changes one hold of a resource through its server.
-func (a *app) onHolds(cmd *cobra.Command, change func(cmd *cobra.Command, thing *mint.Thing, c *mint.Client, which string) (mint.Hold, error)) *cobra.Command {
-	return ownerKeyFlag(onThing(cmd, func(cmd *cobra.Command, thing *mint.Thing, rest []string) error {
-		if thing.Config.Template != mintconfig.Resource {
-			return cli.Usage("%s is a device, which has no holds", thing.Config.Name)
-		}
-		c, err := thing.Connect(cmd.Context(), nil)
-		if err != nil {
-			return err
-		}
-		defer c.Close()
-		h, err := change(cmd, thing, c, rest[0])
-		if err != nil {
-			return err
-		}
-		return a.Show(h, func(w io.Writer) { printHolds(w, h) })
-	}))
-}
-
-func (a *app) mintHold() *cobra.Command {
-	return a.onHolds(&cobra.Command{
-		Use: "hold DIRECTORY TIME", Short: "Hold the slot that starts at a time; the owner's key vouches for any prerequisites", Example: "  deliberd mint hold rig 09:00",
-	}, func(cmd *cobra.Command, thing *mint.Thing, c *mint.Client, at string) (h mint.Hold, err error) {
-		slots := thing.Config.Slots()
-		i := slices.IndexFunc(slots, func(slot mintconfig.Window) bool { return startsAt(at, slot) })
-		if i < 0 {
-			return h, machine.Refuse(mint.CodeNoSlot, "give the start of a slot, such as "+mint.Clock(slots[0])[:len("00:00")], "no slot starts at %.32q", at)
-		}
-		var sign mint.Signer
-		if len(thing.Config.Prerequisites) > 0 {
-			if sign, err = mintOwner(cmd, thing); err != nil {
-				return h, err
-			}
-		}
-		return c.Hold(cmd.Context(), slots[i], sign)
-	})
-}
-
-func (a *app) mintSettle(action, short string) *cobra.Command {
-	return a.onHolds(&cobra.Command{
-		Use: action + " DIRECTORY HOLD", Short: short, Long: short + ". HOLD is its ID, or the time at which it starts.", Example: "  deliberd mint " + action + " rig 09:00",
-	}, func(cmd *cobra.Command, thing *mint.Thing, c *mint.Client, which string) (h mint.Hold, err error) {
-		sign, err := mintOwner(cmd, thing)
-		if err != nil {
-			return h, err
-		}
-		schedule, err := c.Schedule(cmd.Context())
-		if err != nil {
-			return h, err
-		}
-		i := slices.IndexFunc(schedule.Holds, func(h mint.Hold) bool { return strings.EqualFold(h.ID, which) || startsAt(which, h.Window) })
-		if i < 0 {
-			return h, machine.Refuse(machine.CodeNotFound, "`deliberd mint show` lists the holds", "there is no hold %.32q", which)
-		}
-		return c.Settle(cmd.Context(), action, schedule.Holds[i], sign)
-	})
 }

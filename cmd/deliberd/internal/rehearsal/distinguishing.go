@@ -102,7 +102,7 @@ func (j *journey) hold(step string) error {
 	if err != nil || len(free.Slots) == 0 {
 		return cmp.Or(err, errors.New("the business has no free slot"))
 	}
-	held, err := client.Hold(j.ctx, free.Slots[0], mint.SignedBy(a.owner))
+	held, err := client.Hold(j.ctx, mint.Span{Window: free.Slots[0]}, mint.SignedBy(a.owner))
 	if err != nil {
 		return err
 	}
@@ -164,6 +164,9 @@ func (j *journey) reading(step string) error {
 		return cmp.Or(err, unplanned)
 	}
 	above := map[bool]string{true: "above", false: "not above"}[field.Over(value)]
+	if field.Under(value) {
+		above = "below"
+	}
 	j.check(step, slices.Equal(changed, sorted(want.Changes)), "%s %g is %s its threshold, and reopened the needs %v; expected %v", field.ID, value, above, changed, sorted(want.Changes))
 	return nil
 }

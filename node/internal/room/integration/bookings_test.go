@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/card"
 	keys "github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 	"github.com/deliberd/deliberd/internal/service/mint"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/internal/room"
@@ -141,7 +142,7 @@ func TestAResourceHoldsOffersAndIsBookedAgainAfterAChange(t *testing.T) {
 	tom := s.join(get[room.Door](s, mia.token, "/v1/coalition/door", nil).Code, "Tom")
 	venue := needOf(tom.until("the needs", func(v room.View) bool { return len(v.Needs) == 2 }), "place").ID
 	bench := tom.mint("template", resource("Bench", 20, 1, `, "prerequisites": ["The key is back"]`), "needs", venue)
-	barn := mia.mint("template", resource("Barn", 120, 2, ""), "label", "Old barn", "needs", venue)
+	barn := mia.mint("template", strings.Replace(resource("Barn", 180, 2, ""), "960", `"18:00"`, 1), "label", "Old barn", "needs", venue)
 	late := mia.mint("template", resource("Shed", 10, 1, ""), "needs", venue)
 	s.refuses(mia.token, "/v1/room/mint/approve", room.ApproveRequest{Device: bench}, 403, "not_your_request")
 	tom.approve(bench)
@@ -165,7 +166,7 @@ func TestAResourceHoldsOffersAndIsBookedAgainAfterAChange(t *testing.T) {
 			t.Fatalf("before the decision, with the common time %s: %+v", common, d)
 		}
 	}
-	if offers := fmt.Sprint(needOf(v, "place").Offers[:2], needOf(v, "budget").Offers[0].Seat, v.Devices[2].State); offers != "[{device-1 20 low} {device-2 120 low}]p1late" {
+	if offers := fmt.Sprint(needOf(v, "place").Offers[:2], needOf(v, "budget").Offers[0].Seat, v.Devices[2].State); offers != "[{device-1 120 low} {device-2 180 low}]p1late" {
 		t.Errorf("the offers, and the state of the device that was not approved, are %s", offers)
 	}
 	s.refuses(mia.token, "/v1/room/mint/approve", room.ApproveRequest{Device: late}, 409, "not_open")
@@ -186,19 +187,70 @@ func TestAResourceHoldsOffersAndIsBookedAgainAfterAChange(t *testing.T) {
 	mia.post("/v1/room/say", room.SayRequest{Text: "The venue has moved to a later time", Needs: []string{venue}})
 	settled(3, mia, tom)
 	v = mia.until("the second booking", func(v room.View) bool { return needOf(v, "place").ID != venue && needOf(v, "place").Status == "done" })
-	if h := v.Devices[0].Holds; len(h) != 1 || h[0].Status != "confirmed" || h[0].Start != strings.Replace(common, "18:00", "18:20", 1) {
+	if h := v.Devices[0].Holds; len(h) != 1 || h[0].Status != "confirmed" || h[0].Start != common {
 		t.Errorf("after the change the holds are %v", h)
 	}
 
 	tom.post("/v1/room/say", room.SayRequest{Text: "The bench is broken", Needs: []string{needOf(v, "place").ID}})
 	settled(4, mia, tom)
-	v = mia.until("the barn's release", func(v room.View) bool { return v.Devices[1].Holds[0].Status == "cancelled" })
+	v = mia.booked("place", "device-2")
 	const round = " held(hold_slot) offer confirmed(confirm) commit decide result done cancelled(cancel)"
 	if got, want := mia.deeds(v.Devices[0]), round+round; !strings.HasSuffix(got, "decide"+want) {
 		t.Errorf("the bench has sent %q, want %q", got, want)
 	}
-	if got, want := mia.deeds(v.Devices[1]), strings.Repeat(" held offer cancelled(cancel)", 3); !strings.HasSuffix(got, "decide"+want) {
+	if got, want := mia.deeds(v.Devices[1]), strings.Repeat(" held offer cancelled(cancel)", 2)+" held offer confirmed(confirm) commit decide result done"; !strings.HasSuffix(got, "decide"+want) {
 		t.Errorf("the barn has sent %q, want %q", got, want)
+	}
+}
+
+// tennis is a room of two for an evening next week. move gives it other hours on that day.
+func tennis(t *testing.T) (mia, tom *person, move func(from, until string) coalitionstart.Time) {
+	s := newSite(t, 1, func(*node.Config) {})
+	mia = s.start("Two people need a venue and a budget in two weeks", "", "Mia")
+	tom = s.join(get[room.Door](s, mia.token, "/v1/coalition/door", nil).Code, "Tom")
+	mia.until("the needs", func(v room.View) bool { return len(v.Needs) == 2 })
+	day := time.Now().AddDate(0, 0, 7).Format("2006-01-02T")
+	return mia, tom, func(from, until string) coalitionstart.Time {
+		at := coalitionstart.Time{Start: day + from + ":00+09:00", End: day + until + ":00+09:00"}
+		mia.post("/v1/room/times", room.TimesRequest{Times: []coalitionstart.Time{at}})
+		for _, p := range []*person{mia, tom} {
+			v := p.until("the new time", func(v room.View) bool { return len(v.Slots) == 1 && v.Slots[0].Start == at.Start })
+			p.answer("times", []string{v.Slots[0].ID})
+			p.post("/v1/room/brief", object{"skip": true})
+		}
+		return at
+	}
+}
+
+func (p *person) mintCourt() {
+	venue := needOf(p.view(), "place").ID
+	p.approve(p.mint("template", resource("Court", 60, 1, ""), "needs", venue, "time_zone", "Asia/Tokyo"))
+}
+
+func TestABookingFollowsTheEventOrTheRoomSaysWhatIsFree(t *testing.T) {
+	mia, tom, move := tennis(t)
+	mia.mintCourt()
+	sign(mia, tom)
+	for i, hours := range [][2]string{{"19:00", "21:00"}, {"17:00", "20:00"}} {
+		at := move(hours[0], hours[1])
+		tom.until("the held time in the plan", func(v room.View) bool {
+			held := needOf(v, "place").Booked
+			return held != nil && held.Start == at.Start && held.End == at.End
+		})
+		settled(2+i, mia, tom)
+		v := tom.booked("place", "device-1")
+		named := func(r room.Result) bool {
+			return r.ReplacedBy == "" && strings.Contains(r.Text, hours[0]+" to "+hours[1])
+		}
+		if !slices.ContainsFunc(v.Results, named) || len(v.PlanNotes) > 0 {
+			t.Errorf("the results are %+v, and the notes %q", v.Results, v.PlanNotes)
+		}
+	}
+	move("21:00", "23:00")
+	v := tom.until("a plan without the court", func(v room.View) bool { return needOf(v, "place").Status == "proposed" })
+	free := strings.Contains(fmt.Sprint(v.PlanNotes), "(Asia/Tokyo): 16:00-22:00")
+	if n := needOf(v, "place"); n.Booked != nil || v.Devices[0].Holds[0].Status != "cancelled" || !free {
+		t.Errorf("after closing: %+v, %+v, %q", n, v.Devices[0].Holds, v.PlanNotes)
 	}
 }
 

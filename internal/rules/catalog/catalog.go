@@ -63,6 +63,9 @@ type Component struct {
 	Devices []string `json:"devices"`
 	Props   []Prop   `json:"props"` // sorted by name
 	Events  []Event  `json:"events,omitempty"`
+	// Placeholder says that the renderer shows the props, but may not do what the name says.
+	// Validation must ignore it: validation is a replicated rule, and this changes between releases.
+	Placeholder bool `json:"placeholder,omitempty"`
 }
 
 // Prop finds a prop by its name.
@@ -112,7 +115,8 @@ func Core() *Catalog { return core() }
 func parseRow(line, family string) Component {
 	columns := strings.Split(line, ";")
 	name, letters, _ := strings.Cut(columns[0], " ")
-	c := Component{Name: name, Family: family}
+	name, implemented := strings.CutSuffix(name, "*")
+	c := Component{Name: name, Family: family, Placeholder: !implemented}
 	devices := append(Devices(), "push")
 	for _, letter := range letters {
 		c.Devices = append(c.Devices, devices[strings.IndexRune("wcmvlap", letter)])

@@ -19,7 +19,7 @@ import (
 func (a *app) packCommand() *cobra.Command {
 	c := cli.Group("pack", "Write, test and install Discipline Packs for Coalitions",
 		"  deliberd pack new workshop\n  deliberd pack validate workshop\n  deliberd pack accept workshop\n  deliberd pack install workshop --as operator",
-		a.packNew(), a.packValidate(), a.packEval(), a.packAccept(),
+		a.packNew(), a.packValidate(), a.packCheckTree(), a.packEval(), a.packAccept(),
 		a.packSign(), a.packVerify(), a.packInstall(), a.packList(), a.packConnectors(),
 	)
 	c.Long = `A Discipline Pack is a directory of data that adapts Coalitions to one kind of job:
@@ -68,7 +68,9 @@ func (a *app) packValidate() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return a.Show(map[string]any{"valid": true, "name": p.Name, "version": p.Version, "hash": p.Hash}, func(w io.Writer) {
+			result := map[string]any{"valid": true, "name": p.Name, "version": p.Version, "hash": p.Hash}
+			a.warnOfPlaceholders(result, viewsOf(p).Placeholders())
+			return a.Show(result, func(w io.Writer) {
 				fmt.Fprintf(w, "%s %s is valid\n", p.Name, p.Version)
 				cli.Facts(w, "hash", p.Hash)
 			})

@@ -2,16 +2,18 @@
 import { html, nothing } from "lit";
 import { icon, isIcon } from "../ui/icons.js";
 import { badge } from "../ui/layout.js";
+import { AvailabilityGrid } from "./availability.js";
 import { consentDesigns } from "./consent.js";
 import { gantt, meter, picture } from "./figures.js";
 import { frame, pixels } from "./frame.js";
 import { form, inputDesigns } from "./inputs.js";
-import { definitions } from "./model.js";
-import { avatar, badges, eventButton, parts, rows, stepper, timeline } from "./parts.js";
+import { List } from "./list.js";
+import { avatar, badges, eventButton, parts, stepper, timeline } from "./parts.js";
 import { richText } from "./richtext.js";
 import { Table } from "./table.js";
 import { caption, isEmpty, Item, itemsOf, link, listOf, nameOf, pairs, personKeys, safe, say, show, status, stringOf, toneOf } from "./values.js";
 import type { Design, View } from "./view.js";
+import { CalendarWeek } from "./week.js";
 
 const glyph = (name: string) => (isIcon(name) ? icon(name) : nothing);
 const marks = (view: View) => badges(view, ["status", "provenance", "scope"], []);
@@ -29,6 +31,7 @@ const Grid: Design = (view) => frame(view, { aside: marks(view) }, html`${parts.
 const Button: Design = (view) => {
   const style = toneOf(view.string("tone")) === "bad" ? "danger" : { primary: "primary", ink: "primary", ghost: "quiet" }[view.string("variant")];
   return html`<button type="button" class="${typeof style === "string" ? style : ""} ${view.get("size") === "sm" ? "small" : ""}" ?disabled=${view.flag("disabled") || view.flag("busy")} aria-busy=${view.flag("busy")}
+    data-size=${view.string("size") || nothing}
     @click=${() => view.act("action")}>${view.flag("busy") ? html`<span class="spinner"></span>` : glyph(view.string("icon"))}${say(view.string("label"))}${glyph(view.string("trailingIcon"))}</button>`;
 };
 
@@ -54,19 +57,6 @@ const label: Design = (view) => html`<span title=${nameOf(view.string("kind")) |
 
 const Text: Design = (view) => html`<p class="prose ${view.get("tone") === "blue" ? "toned accent" : view.get("tone") === "muted" ? "muted" : ""} ${view.get("variant") === "caption" ? "time muted" : ""}"
   >${say(view.string("text"))}${view.string("provenance") ? html` ${status(view.get("provenance"))}` : nothing}</p>`;
-
-/** Its `template` may name a component, whose props are each item's fields. */
-const List: Design = (view) => {
-  const items = itemsOf(view.get("items"));
-  if (items.length === 0) return html`<p class="muted">${say(view.string("empty") || "Nothing here yet.")}</p>`;
-  const shown = items.slice(0, view.recall("all") ? undefined : Math.max(1, view.number("max") ?? items.length));
-  const events = view.flag("selectable") ? ["open", "select"] : [];
-  const template = view.string("template");
-  const drawn = (item: Item, i: number) => html`<li class="stack tight">${view.item(template, item.fields, i)}
-    ${events.length > 0 ? html`<div class="actions">${events.map((event) => eventButton(view, event, item.id, caption(item.source)))}</div>` : nothing}</li>`;
-  return html`${definitions.has(template) ? html`<ul class="stack">${shown.map(drawn)}</ul>` : rows(view, shown, events)}
-    ${shown.length < items.length ? html`<button type="button" class="small" @click=${() => view.remember("all", true)}>Show all ${items.length}</button>` : nothing}`;
-};
 
 const Tabs: Design = (view) => {
   const items = itemsOf(view.get("options"));
@@ -103,6 +93,9 @@ const Progress: Design = (view) => html`${meter(view, ["value", view.number("max
 
 const Meter: Design = (view) => html`${meter(view, ["value", "max", "min", "unit", "label"], [])}${parts.note(view, ["caption"], [])}${parts.chips(view, ["bands"], [])}`;
 
+const Timeline: Design = (view) =>
+  isEmpty(view.get("items")) ? html`<p class="muted">Nothing is scheduled.</p>` : timeline(view, ["items", "now"], []);
+
 const DecisionLog: Design = (view) => frame(view, { title: "Decisions" }, view.list("entries").length === 0 ? html`<p class="muted">Nothing has been decided yet.</p>` : timeline(view, ["entries"], ["entry.open"]));
 
 const EvidenceCard: Design = (view) => frame(view, {
@@ -135,6 +128,7 @@ const Skeleton: Design = (view) => {
 
 export const designs = new Map<string, Design>(Object.entries({
   ...inputDesigns, ...consentDesigns,
+  AvailabilityGrid, CalendarWeek, Timeline,
   Card: box("card"), Panel: box("well"), Badge: label, Tag: label,
   Grid, Button, IconButton, Chip, Avatar, Icon, Text, List, Table, Tabs, Form, Progress, Meter, DecisionLog, EvidenceCard, WiringDrawer, CostSplit, Skeleton,
   Column: (view) => html`<div class="stack" data-gap=${gap(view)} .style=${pixels("gap", view.number("spacing"), 0, 64)}>${view.children("children")}</div>`,
@@ -147,6 +141,5 @@ export const designs = new Map<string, Design>(Object.entries({
   Image: (view) => html`${picture(view.mediaURL("src"), view.string("alt"))}${parts.code(view, ["evidence"], [])}`,
   KeyValue: (view) => pairs(view.get("pairs")),
   Spinner: (view) => html`<div class="row" role="status"><span class="spinner"></span>${say(view.string("label") || "Working…")}</div>`,
-  Timeline: (view) => timeline(view, ["items", "now"], []),
   Gantt: (view) => frame(view, { title: "Schedule" }, gantt(view, ["rows", "now", "deadlines", "criticalPath", "zoom"], ["task.open"])),
 } satisfies Record<string, Design>));

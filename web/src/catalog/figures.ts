@@ -181,5 +181,5 @@ const wave: Part = (view, [prop]) => {
 export const figures = {
   bars: (view, [prop, limit]) => titled(view, prop, () => html`${bars(itemsOf(view.get(prop)), view.number(limit))}
     ${view.number(limit) === undefined ? nothing : html`<span class="muted time"><bdi>${nameOf(limit ?? "")}: ${show(view.get(limit))}</bdi></span>`}`),
-  meter, chart, gantt, graph, map, masked, player, wave,
+  meter, chart, graph, map, masked, player, wave,
 } satisfies Record<string, Part>;

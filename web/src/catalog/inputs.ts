@@ -19,9 +19,9 @@ function change(view: View, value: unknown, event = "change") {
 
 const hint = (value: unknown) => (stringOf(value) ? html`<small>${show(value)}</small>` : nothing);
 
-function field(view: View, control: unknown, label = view.string("label")) {
+function field(view: View, control: unknown, label = view.string("label"), error = view.string("error")) {
   return html`<label><span class="row tight">${say(label)}${badges(view, ["private"], [])}</span>${control}${hint(view.get("help"))}</label>
-    ${view.string("error") ? html`<div class="toned bad" role="alert" id="${view.uid}-error">${say(view.string("error"))}</div>` : nothing}`;
+    ${error ? html`<div class="toned bad" role="alert" id="${view.uid}-error">${say(error)}</div>` : nothing}`;
 }
 
 const TextField: Design = (view) => field(view, html`<input type="text" dir="auto" .value=${live(view.string("value"))} placeholder=${view.string("placeholder") || nothing}
@@ -37,7 +37,15 @@ const TextArea: Design = (view) => html`${field(view, html`<textarea dir="auto" 
 const numeric = (view: View, type: string) => html`<input type=${type} min=${view.number("min") ?? nothing} max=${view.number("max") ?? nothing} step=${view.number("step") ?? (type === "range" ? 1 : "any")}
   .value=${view.string("value")} @input=${(event: Event) => change(view, input(event).value)} />`;
 
-const NumberField: Design = (view) => field(view, html`<span class="row nowrap">${numeric(view, "number")}${show(view.get("currency"))} ${show(view.get("unit"))}</span>`);
+function rangeError(view: View) {
+  const [value, min = -Infinity, max = Infinity] = ["value", "min", "max"].map(view.number);
+  if (value !== undefined && value < min) return `Enter at least ${min}.`;
+  return value !== undefined && value > max ? `Enter at most ${max}.` : "";
+}
+
+const NumberField: Design = (view) => field(view, html`<span class="row nowrap">
+  ${numeric(view, "number")}${show(view.get("currency"))} ${show(view.get("unit"))}
+</span>`, view.string("label"), rangeError(view));
 
 /** The catalog lists no values for a slider's `format`. Any but these shows the number as it is. */
 function formatted(view: View) {

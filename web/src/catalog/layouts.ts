@@ -66,7 +66,6 @@ export const layouts = new Map(Object.entries({
   VoiceCall: "card title:title people:participants,speaking quote:caption",
   // forms
   AcceptanceForm: "card.ask text:consequence diff:diff deadline:decision_deadline",
-  AvailabilityGrid: "card badge:source chips:days checks:slots>availability.paint",
   ConsentSeal: "card.ask title:summary deadline:decision_deadline hint:holdMs",
   DocumentShare: "card text:purpose masked:document,masks object:preview",
   FeedbackForm: "card badge:audience form:questions>feedback.save",
@@ -107,7 +106,6 @@ export const layouts = new Map(Object.entries({
   // places
   AgendaList: "card timeline:items>item.action",
   ArrivalCard: "card title:place people:others",
-  CalendarWeek: "card note:range gantt:events>event.open",
   IndoorMap: "card map:rooms,you,path>map.select chips:liveLayers",
   LocationShare: "card badge:audience choose:precision choose:until buttons:precision>location.share+location.stop",
   MapView: "card map:points,you,routes,areas,selected>map.select+map.area",
@@ -174,7 +172,7 @@ export const layouts = new Map(Object.entries({
 
 /** The titles of components that have none among their props, where the component's name would not do. */
 export const titles = new Map(Object.entries({
-  AcceptanceForm: "Accept the charter", ActsForGraph: "Who acts for whom", AgendaList: "Agenda", AssignmentRow: "Assignment", AvailabilityGrid: "Availability", ChainView: "Log",
+  AcceptanceForm: "Accept the charter", ActsForGraph: "Who acts for whom", AgendaList: "Agenda", AssignmentRow: "Assignment", ChainView: "Log",
   ChannelHandoff: "Continue elsewhere", Composer: "New message", ConsentTray: "Waiting for you", DiarizedTranscript: "Transcript", DurableConsent: "Standing consent", ElicitationForm: "A question for you",
   EntryComposer: "New Coalition", ErrorNotice: "Something went wrong", ExportControl: "Your data", FeedbackForm: "Feedback", InviteList: "Invitations", JoinScreen: "Join", LeaveControl: "Leave the Coalition",
   LimitField: "Your limits", MapView: "Places", MatchView: "Matches", MediaWithMasks: "Media", NeedForm: "New need", NegotiationTheatre: "Negotiation", OverlapView: "In common", ProjectionNote: "You see a part of this",

@@ -5,6 +5,7 @@ import { badge } from "../ui/layout.js";
 import { table } from "../ui/table.js";
 import { timeLeft } from "../ui/time.js";
 import { isObject } from "../ui/value.js";
+import { dateOf } from "./days.js";
 import { audience, caption, isEmpty, Item, itemsOf, listOf, nameOf, pairs, personKeys, record, say, show, status, stringOf, timeOf, toneOf, when } from "./values.js";
 import type { View } from "./view.js";
 
@@ -122,12 +123,14 @@ const steps: Part = (view, [prop, current]) => {
   return titled(view, prop, () => stepper(items, items.findIndex((item) => isCurrent(item, view.get(current)))));
 };
 
-/** Items along a line, with a mark at the present. */
+/** Items along a line, which is in the order of time if it can have a mark at the present. */
 export const timeline: Part = (view, [prop, now], [event]) =>
   titled(view, prop, () => {
     const items = itemsOf(view.get(prop));
+    const startOf = ({ fields }: Item) => dateOf(fields.start ?? fields.at ?? fields.time)?.getTime() ?? 0;
+    if (now && items.every(startOf)) items.sort((a, b) => startOf(a) - startOf(b));
     const present = timeOf(view.get(now));
-    const next = present ? items.findIndex(({ fields }) => (timeOf(fields.start ?? fields.at) ?? 0) > present) : -1;
+    const next = present ? items.findIndex((item) => startOf(item) > present) : -1;
     const mark = html`<li class="now accent"><bdi class="toned">Now, ${when(view.get(now))}</bdi></li>`;
     return html`<ol class="timeline">${items.map((item, i) => {
       const time = item.time();

@@ -1,5 +1,6 @@
 // Sample data for the gallery. A prop's sample is found by "Component.prop", by its name, by the primitive that shows it, or by its type.
 import { layoutOf } from "./compose.js";
+import { dayId, dayStart } from "./days.js";
 import { layouts } from "./layouts.js";
 import type { Definition, Prop, TreeNode } from "./types.js";
 import { nameOf } from "./values.js";
@@ -7,6 +8,8 @@ import { nameOf } from "./values.js";
 const ref = "01JA2B3C4D5E6F7G8H9J0K1M2N";
 const n = (value: number) => ({ value, event_ref: ref });
 const hours = (from: number) => new Date((Math.floor(Date.now() / 3_600_000) + from) * 3_600_000).toISOString();
+const day = (later: number) => dayId(dayStart(new Date(), later));
+const at = (later: number, time: string) => new Date(`${day(later)}T${time}`).toISOString();
 const labelled = (...labels: string[]) => labels.map((label) => ({ id: label.toLowerCase(), label }));
 
 const people = [{ name: "Mia", state: "live" }, { name: "Omar" }, { name: "نور" }];
@@ -28,7 +31,7 @@ const byPrimitive: Record<string, unknown> = {
   list: [{ id: "hall", title: "Book the hall", status: "done", detail: "Friday evening, 40 seats" }, { id: "food", title: "Order the food", status: "open" }],
   table: [{ who: "Mia", sees: "Your offers", status: "agreed" }, { who: "Host", sees: "Free or busy", status: "private" }],
   chips: labelled("Hall", "Food"), bullets: ["No glass bottles", "End by 22:00"], steps: labelled("Gather", "Plan", "Decide"),
-  people, crowd: people, thread: talk, bars: shares, tiles: shares, timeline: tasks, gantt: tasks, board: tasks, graph: labelled("Hall", "Food", "Invitations"),
+  people, crowd: people, thread: talk, bars: shares, tiles: shares, timeline: tasks, board: tasks, graph: labelled("Hall", "Food", "Invitations"),
   diff: [{ label: "Day", before: "Friday", after: "Saturday" }], chart: [18, 19, 21, 20, 24, 23].map(n), amounts: [{ label: "Most hours", value: n(4), unit: "h" }],
   checks: [{ label: "Chairs", done: true }, { label: "Lights" }], slots: [{ label: "Friday", slots: ["18:00", "19:00", { start: "20:00", busy: true }] }],
   form: [{ id: "rating", label: "How did it go?", options: ["Well", "Badly"] }, { id: "note", label: "Anything else?" }],
@@ -66,7 +69,7 @@ const byName: Record<string, unknown> = {
   "SkillCard.name": "Street fairs", "TimeZone.value": "Europe/Lisbon", "SlotPicker.selected": hours(24), "MintedAgentCard.agent": { name: "Oven" }, "RippleBanner.ripple": { summary: "The hall is closed on Friday.", by: "Mia" },
   "Message.state": "failed", "TaskCard.status": "committed", "ConnectionStatus.feed": "reconnecting", "Text.provenance": "model", "Chip.seat": "2", "NumberField.currency": "EUR", "NumberField.unit": "a head",
   ...all("OfferForm.scope Form.scope Message.scope", "coalition"), ...all("cost", "40 EUR"), ...all("OfferCard.cost OfferForm.cost", { minutes: n(90), effort: "low" }), redact: ["address"], display: "•••", shortcut: "Ctrl K",
-  "PackChip.pack": { name: "Street fairs" }, "CalendarWeek.range": { start: hours(0), end: hours(168) }, "EvidenceCard.kind": "photo", "Message.projection": ["The address was removed."], "Gantt.zoom": "days",
+  "PackChip.pack": { name: "Street fairs" }, "EvidenceCard.kind": "photo", "Message.projection": ["The address was removed."], "Gantt.zoom": "days",
   waveform: Array.from({ length: 48 }, (_, i) => n(2 + ((i * i) % 11))), schema: { properties: { day: { type: "string" }, guests: { title: "Number of guests" } }, required: ["day"] }, earcon: "chime", emphasis: "first try",
   ...all("anchor Tooltip.target", "Book the hall"), ...all("undoWindow reveal initialElapsed", n(8)), "AvatarStack.max": n(2), "Drawer.width": n(280), "Column.spacing": n(8), "Skeleton.reserves": n(80),
   "FileDrop.target": "hall.png", "List.template": "", yourState: "signed", "MetricTile.placeholder": "Not measured yet",
@@ -81,7 +84,16 @@ const byName: Record<string, unknown> = {
   notice: "Everyone will see this.", path: "Day", policy: "Only the overlap is shared", provenance: "measured", receipt: "Delivered", resourceUri: "ui://coalitionkit/surface-v1.html", resultCount: "12",
   resultLabel: "tasks", ripple: "Order the food", rule: "All must agree", source: "Mia's calendar", target: "Book the hall", template: "Can you do Friday?", tip: "It holds 40 people.", tool: "Web search",
   transport: "https", type: "coalition.offer", valueLabel: "Most time for one job", bands: ["Low", "High"], buckets: ["City", "Street"], openSeats: ["Guest"], "PhoneShell.tabs": "Tasks",
-  "InviteCard.channels": "Email", "AvailabilityGrid.days": ["Friday"], "AvailabilityGrid.slots": [{ label: "18:00", selected: true }, { label: "19:00" }], "TimeZone.others": ["Asia/Tokyo"],
+  "InviteCard.channels": "Email", "TimeZone.others": ["Asia/Tokyo"],
+  "AvailabilityGrid.days": ["Friday", "Saturday", "Sunday"],
+  "AvailabilityGrid.slots": [{ label: "18:00", selected: ["Friday"] }, "19:00", { label: "20:00", busy: ["Sunday"] }],
+  "CalendarWeek.range": { start: day(0), end: day(6) },
+  "CalendarWeek.events": [
+    { id: "hall", title: "See the hall", start: at(1, "17:00"), end: at(1, "18:30"), who: "Mia" },
+    { id: "food", title: "Taste the food", start: at(1, "18:00"), end: at(1, "19:00") },
+    { id: "fair", title: "Street fair", start: day(4), end: day(5) },
+    { id: "band", title: "Concert", start: at(4, "19:00"), end: at(4, "21:00"), where: "The old school" },
+  ],
   identity: { who: "Mia", role: "Organizer" }, deps: { after: "Book the hall" }, sort: { by: "Due date" }, quiet: { from: "22:00", until: "07:00" }, "Receipt.receipt": { outcome: "accepted" },
 };
 

@@ -10,6 +10,7 @@ dd-surface { display: grid; grid-template-columns: minmax(0, 1fr); gap: 0.75rem;
   .stack { gap: 0.75rem; }
   .stack.tight { gap: 0.35rem; }
   button { max-width: 100%; justify-self: start; white-space: normal; }
+  button[data-size="lg"] { min-height: 3rem; padding-inline: 1.25rem; font-size: 1rem; }
   :is(ul, ol):not(.bullets) { padding: 0; list-style: none; }
   .bullets { padding-inline-start: 1.2rem; }
   hr { width: 100%; margin: 0; border: 0; border-top: 1px solid var(--line); }
@@ -149,5 +150,7 @@ dd-surface { display: grid; grid-template-columns: minmax(0, 1fr); gap: 0.75rem;
 }
 .gallery { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 21rem), 1fr)); grid-auto-flow: dense; gap: 1.5rem; align-items: start; }
 .gallery > :is([data-sample="PlanCompare"], [data-sample="TensionCard"], [data-sample="Gantt"], [data-sample="Table"]) { grid-column: 1 / -1; }
+.gallery > [data-sample="CalendarWeek"] { grid-column: 1 / -1; }
+dd-tree-preview textarea[spellcheck] { font-family: monospace; }
 @keyframes surface-spin { to { rotate: 1turn; } }
 `;

@@ -7,11 +7,12 @@ import { designs } from "./designs.js";
 import type { SurfaceElement } from "./index.js";
 import { definitions, fromMessages, fromTree, maxDepth, resolve, SurfaceError, type Model } from "./model.js";
 import { styles } from "./styles.js";
+import { timeStyles } from "./time-styles.js";
 import type { Definition, TreeNode } from "./types.js";
 import { numberOf, say, stringOf } from "./values.js";
 import { View } from "./view.js";
 
-if (styles.styleSheet) document.adoptedStyleSheets.push(styles.styleSheet);
+document.adoptedStyleSheets.push(...[styles, timeStyles].flatMap(({ styleSheet }) => styleSheet ?? []));
 
 let surfaces = 0;
 
@@ -88,10 +89,16 @@ export class Surface {
     return html`<div class="surface" data-door=${this.element.door}>${content}${this.valuesLeft < 0 ? notice("warn", "This is too large to show in full") : nothing}</div>`;
   }
 
+  /** Counts so many values, and tells whether they are within the limit. */
+  affords(values: number): boolean {
+    this.valuesLeft -= values;
+    return this.valuesLeft >= 0;
+  }
+
   /** Counts a value with all that is in it, and tells whether it is within the limit. A long string counts as several. */
   private fits(value: unknown): boolean {
-    this.valuesLeft -= 1 + (typeof value === "string" ? value.length >> 6 : 0);
-    return this.valuesLeft >= 0 && (typeof value !== "object" || value === null || Object.values(value).every((item) => this.fits(item)));
+    if (!this.affords(1 + (typeof value === "string" ? value.length >> 6 : 0))) return false;
+    return typeof value !== "object" || value === null || Object.values(value).every((item) => this.fits(item));
   }
 
   /** A pack's component whose definition the page lacks. The host has validated it, and its values tell their types. */

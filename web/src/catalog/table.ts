@@ -1,8 +1,8 @@
 import { html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { isObject } from "../ui/value.js";
-import { cell, columnsOf, type Column } from "./parts.js";
-import { caption, Item, itemsOf, nameOf, numberOf, say, stringOf } from "./values.js";
+import { cell, columnsOf, eventButton, type Column } from "./parts.js";
+import { caption, distinctItemsOf, Item, nameOf, numberOf, say, stringOf, timeOf } from "./values.js";
 import type { Design, View } from "./view.js";
 
 interface Order {
@@ -21,7 +21,7 @@ const valueAt = (row: Item, columns: Column[], key: string): unknown =>
   Array.isArray(row.source) ? row.source[columns.findIndex((column) => column.key === key)] : Object.hasOwn(row.fields, key) ? row.fields[key] : row.fields[key.toLowerCase()];
 
 function compare(a: unknown, b: unknown) {
-  const [x, y] = [numberOf(a), numberOf(b)];
+  const [x, y] = [numberOf(a) ?? timeOf(a), numberOf(b) ?? timeOf(b)];
   return x !== undefined && y !== undefined ? x - y : stringOf(a).localeCompare(stringOf(b));
 }
 
@@ -43,7 +43,7 @@ function selector(view: View, row: Item) {
     view.raise("select", ids);
   };
   return html`<td><div class="row nowrap"><input type="checkbox" aria-label="Select ${caption(row.source)}" .checked=${live(chosen.includes(row.id))} @change=${toggle} />
-    <button type="button" class="small" aria-label="Open ${caption(row.source)}" @click=${() => view.raise("open", row.id)}>Open</button></div></td>`;
+    ${eventButton(view, "open", row.id, caption(row.source))}</div></td>`;
 }
 
 /** Pages are cut here if the table has all its rows. If `total` is larger, the host sends each page. */
@@ -56,7 +56,7 @@ function pager(view: View, page: number, pages: number) {
 }
 
 export const Table: Design = (view) => {
-  const all = itemsOf(view.get("rows"));
+  const all = distinctItemsOf(view.get("rows"));
   const columns = view.list("columns").length > 0 ? view.list("columns").map(columnOf) : columnsOf(view.list("rows"));
   const order = view.recall<Order>("order");
   if (order) all.sort((a, b) => compare(valueAt(a, columns, order.key), valueAt(b, columns, order.key)) * (order.down ? -1 : 1));
@@ -71,5 +71,6 @@ export const Table: Design = (view) => {
       <thead><tr>${columns.map((column, i) => heading(view, column, numeric[i] === true))}${selectable ? html`<th scope="col">Select</th>` : nothing}</tr></thead>
       <tbody>${shown.map((row) => html`<tr>${columns.map(({ key }, i) => html`<td class=${numeric[i] ? "numeric" : ""}>${cell(key, valueAt(row, columns, key))}</td>`)}${selectable ? selector(view, row) : nothing}</tr>`)}</tbody>
     </table></div>
+    ${all.length === 0 ? html`<p class="muted">Nothing here yet.</p>` : nothing}
     ${isObject(action) || pages > 1 ? html`<div class="row">${isObject(action) ? html`<button type="button" class="small" @click=${() => view.act("table.action", { ids: view.list("selected") })}>${say(stringOf(action.label) || "Apply")}</button>` : nothing}${pager(view, page, pages)}</div>` : nothing}`;
 };

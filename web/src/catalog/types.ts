@@ -31,6 +31,8 @@ export interface Definition {
   devices: string[];
   props: Prop[] | null;
   events?: { name: string; args?: string[] }[];
+  /** It shows its props, but may not do what its name says. */
+  placeholder?: boolean;
 }
 
 export interface Subject {

@@ -116,6 +116,13 @@ export class Item {
 
 export const itemsOf = (value: unknown) => listOf(value).map((item) => new Item(item));
 
+/** Items that can be told apart. If two would have the same id, each has its position as its id. */
+export function distinctItemsOf(value: unknown): Item[] {
+  const items = itemsOf(value);
+  const ids = new Set(items.map(({ id }) => stringOf(id)).filter(Boolean));
+  return ids.size === items.length ? items : items.map((item, i) => Object.assign(item, { id: String(i) }));
+}
+
 /** Any value as a short string, for options and accessible names. */
 export function caption(value: unknown): string {
   const item = new Item(value);

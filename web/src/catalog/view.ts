@@ -71,6 +71,11 @@ export class View {
     return content === nothing ? nothing : html`<div class="heading ${style}" role="heading" aria-level=${Math.min(this.level, 6)}>${content}</div>`;
   }
 
+  /** Whether the surface has room for so many values beyond those of the props, such as the cells of a grid. */
+  affords(values: number) {
+    return this.surface.affords(values);
+  }
+
   mediaURL(prop: string) {
     return this.surface.mediaURL(this.string(prop));
   }

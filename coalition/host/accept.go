@@ -64,6 +64,7 @@ func (s *step) accept(r *roomRecord, m incoming) (Accepted, error) {
 // apply is steps 8 to 11: it holds an event against the rules.
 func (s *step) apply(r *roomRecord, m incoming) (*lifecycle.View, error) {
 	e := lifecycle.Event{Seq: r.Size + 1, ID: m.EventID, At: s.Now, Type: m.Type, From: m.from, Scope: m.Scope, Payload: m.Body()}
+	e.LateJoin = r.LateGuests
 	for _, id := range m.sources {
 		source, err := s.source(r, id)
 		if err != nil {

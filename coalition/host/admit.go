@@ -129,7 +129,7 @@ func (s *step) takesGuests(r *roomRecord) (bool, error) {
 		return false, err
 	}
 	stage := view.Stage()
-	return view.Ending() == "" && (stage == lifecycle.StageGerminate || stage == lifecycle.StageGather), nil
+	return view.Ending() == "" && (r.LateGuests || stage == lifecycle.StageGerminate || stage == lifecycle.StageGather), nil
 }
 
 // MaxKnocks is how many may wait for one opener's answer.

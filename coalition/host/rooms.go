@@ -32,6 +32,8 @@ type OpenRoom struct {
 	SeatKey   string          `json:"seat_key" is:"sha256" doc:"Hash of the key that encrypts the secrets."`
 	Secrets   string          `json:"secrets" minLength:"1" maxLength:"16384" doc:"The room's short code and invitations, encrypted."`
 	Standing  bool            `json:"standing,omitempty" doc:"It is the cluster's one standing room."`
+
+	LateGuests bool `json:"late_guests,omitempty" since:"4" doc:"People can also join after planning has started."`
 }
 
 // RoomStep is the body of coalition.room_step. Without a message or a plan it only takes the key.
@@ -67,7 +69,7 @@ func (s *step) openRoom(b OpenRoom) (Done, error) {
 	if b.Standing {
 		err = machine.Save(s.Tx, keyStanding, b.Coalition)
 	} else if s.Version >= 3 {
-		r.Lasting = true
+		r.Lasting, r.LateGuests = true, b.LateGuests
 		err = s.saveRoom(r)
 	}
 	return Done{}, errors.Join(err, s.limitRoom(b), machine.Save(s.Tx, prefixHostedRoom+b.Coalition, b))

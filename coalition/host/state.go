@@ -85,6 +85,8 @@ type roomRecord struct {
 	Code    string   `json:"code,omitempty"`    // x of the short code's key
 	Seats   int      `json:"seats,omitempty"`   // how many the code still admits
 	Roles   []string `json:"roles,omitempty"`   // the only ones that they may take; none: any
+	// LateGuests lets a room admit people in every stage before its end.
+	LateGuests bool `json:"late_guests,omitempty"`
 	// Enrolled counts the invitations of businesses, machines and edges.
 	Enrolled int `json:"enrolled,omitempty"`
 	// Tries is how often the code was presented lately.

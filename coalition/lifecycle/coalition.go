@@ -20,6 +20,8 @@ type Event struct {
 	Payload any      // the type's payload in package coalition, or a pointer to it
 	Sources []Source // events that it derives from, besides its tasks and its query
 	Re      *Source  // the event that a coalition.say answers; nil when the log has none
+	// LateJoin admits a coalition.join after Gather too, which the specification does not.
+	LateJoin bool
 }
 
 // Source is the scope of an event in the log, with who sent it.

@@ -28,7 +28,7 @@ func (s *state) checkStage(e *Event) error {
 	case s.head.Stage == StageDissolve:
 		ok = false
 	case e.Type == coalition.TypeJoin:
-		ok = s.head.Charter > 0 && (s.head.Stage == StageGerminate || s.head.Stage == StageGather)
+		ok = s.head.Charter > 0 && (e.LateJoin || s.head.Stage == StageGerminate || s.head.Stage == StageGather)
 	case e.Type == coalition.TypeDecide && !host:
 		d, err := payload[coalition.Decide](e)
 		if err != nil {

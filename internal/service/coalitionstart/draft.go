@@ -212,6 +212,8 @@ type Plan struct {
 	Needs   []coalition.Need  // without ids; none if the pack has task templates, which the host publishes itself
 	Place   string
 	Jobs    []Job // as in the draft; the room publishes their needs
+
+	OpenEnded, NoLateGuests bool
 }
 
 // Seat is a participant and the role meant for it.
@@ -235,6 +237,7 @@ func (d Draft) Plan(packs []*pack.Definition, now time.Time) (p Plan, err error)
 	if p.Times, err = CheckTimes(d.Times, now); err != nil {
 		return p, err
 	}
+	p.OpenEnded, p.NoLateGuests = d.OpenEnded, d.NoLateGuests
 	if p.Place, err = CheckPlace(d.Place); err != nil {
 		return p, err
 	}

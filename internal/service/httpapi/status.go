@@ -102,6 +102,7 @@ var exceptions = map[Name]map[string]int{
 		machine.CodeMalformed: http.StatusUnprocessableEntity, "schema_invalid": http.StatusUnprocessableEntity,
 		"choice_required": http.StatusUnprocessableEntity, "bad_choice": http.StatusUnprocessableEntity,
 		"not_your_request": http.StatusForbidden, "unknown_request": http.StatusNotFound, "rate_limited": http.StatusTooManyRequests,
+		"job_full":  http.StatusConflict,
 		"own_agent": http.StatusConflict, "not_open": http.StatusConflict, "stale_subject": http.StatusConflict, "not_authorized": http.StatusConflict,
 		"stage_mismatch": http.StatusConflict, "unknown_participant": http.StatusConflict, "not_a_decider": http.StatusConflict, "scope_violation": http.StatusConflict,
 		"deadline_exceeded": http.StatusConflict, "steward_blocked": http.StatusConflict, "pack_violation": http.StatusConflict,

@@ -21,6 +21,8 @@ func (c *caller) begin(ctx context.Context, in BeginRequest) (any, error) {
 	switch err := c.checkOwner(); {
 	case err != nil:
 		return nil, err
+	case in.Now:
+		return c.proceed(ctx)
 	case c.begun:
 		return Begun{c.phase(c.now)}, nil
 	case len(c.deciders()) == 0:
@@ -78,7 +80,8 @@ func (c *caller) state(ctx context.Context, scope coalition.Scope, d document) (
 // explained words a policy's refusal for the person whose text it held.
 func (s *snapshot) explained(err error) error {
 	if no, ok := errors.AsType[*coalition.Refusal](err); ok && no.Detail.PolicyID != "" && !outOfSpace(err) {
-		return machine.Refuse(string(no.Code), "change the words and send them again", "%s", s.explain(no.Detail.PolicyID))
+		return machine.Refuse(string(no.Code), "change the words and send them again", "%s", s.explain(no.Detail.PolicyID)).
+			With("policy", no.Detail.PolicyID)
 	}
 	return err
 }
@@ -104,7 +107,11 @@ func (c *caller) say(ctx context.Context, in SayRequest) (any, error) {
 		out.Route, out.Reply = "change", "To be planned again: "+titles(touched)+"."
 		err = c.report(ctx, c.me.id, out.EventID, text, touched)
 	} else {
-		_, err = c.submit(ctx, c.me.id, out.EventID, everybody, coalition.Observe{Source: source, Content: text})
+		scope := everybody
+		if in.Share {
+			scope = c.amongPeople(scope)
+		}
+		_, err = c.submit(ctx, c.me.id, out.EventID, scope, coalition.Observe{Source: source, Content: text})
 	}
 	if policy := heldBy(err); policy != "" {
 		stop := Stop{c.idOf("stop", out.EventID), stamp(c.now), c.me.id, "room", policy, c.explain(policy)}
@@ -124,9 +131,9 @@ func titles(needs []*need) string {
 // touched are the needs that a change lists. Before the first plan there is nothing to change.
 func (c *caller) touched(given []string) ([]*need, error) {
 	found := slices.DeleteFunc(slices.Clone(c.needs), func(n *need) bool {
-		return !slices.Contains(given, n.NeedID) || n.successor != nil || !c.me.sees(n.event)
+		return !slices.Contains(given, n.NeedID) || !n.current() || !c.me.sees(n.event)
 	})
-	if len(given) > 0 && (len(found) != len(given) || len(c.proposals) == 0 || !slices.Contains(c.people(), c.me)) {
+	if len(given) > 0 && (len(found) != len(given) || len(c.proposals) == 0 || !slices.Contains(c.party(), c.me)) {
 		return nil, notOpen("name each need once, by an id from room.needs, once there is a plan", "you cannot report a change to these needs")
 	}
 	return found, nil

@@ -58,18 +58,25 @@ func (r *room) agenda(ctx context.Context) *agenda {
 	if r.record.Standing {
 		a.standing()
 	}
+	if a.excuse(ctx); !a.idle() { // first, so that one revision of the charter leaves them all out
+		return a
+	}
 	if a.gather(); !a.idle() || a.briefed.IsZero() {
 		return a
 	}
 	a.publishAnswers(ctx)
 	a.succeed()
 	a.reopen(ctx)
+	a.bindTerms(ctx)
 	a.keepBookings()
 	if a.idle() && a.agreed() && !a.until(a.briefCloses()) && !a.drafting() {
 		a.work(ctx)
 	}
 	if a.idle() {
 		a.complete()
+	}
+	if a.idle() && a.timed(a.now) {
+		a.signCovered(coalition.SubjectPlan, coalition.SubjectCommitment)
 	}
 	a.disclose()
 	a.fulfil()
@@ -81,6 +88,7 @@ func (a *agenda) gather() {
 	if owner := a.member(a.owner()); a.begun || owner != nil && owner.accepted {
 		a.addNeeds()
 	}
+	a.publishPlaces()
 	for _, m := range a.members {
 		if (m.kind == kindHelper || m.kind == kindDevice || m.kind == kindHost) && !m.left && !m.accepted && a.maySign(m) {
 			a.seatStep(a.idOf("accept", m.id, a.charter.Revision), func(ctx context.Context, id string) error {
@@ -108,12 +116,15 @@ func (a *agenda) gather() {
 	returned := slices.ContainsFunc(a.people(), func(m *member) bool { return m.declined }) // a revision takes one answer from each
 	if returned || revised.Deadline != a.charter.Deadline || !slices.Equal(revised.Deciders, a.charter.Deciders) {
 		a.hostStep(fmt.Sprint("charter/", a.charter.Revision), coalition.TypeCharter, everybody, revised)
+	} else {
+		a.signCovered(coalition.SubjectCharter)
 	}
 }
 
 // admits reports whether anybody can still join.
 func (s *snapshot) admits() bool {
-	return !s.head.Ended && (s.tasks.stage == lifecycle.StageGerminate || s.tasks.stage == lifecycle.StageGather)
+	gathering := s.tasks.stage == lifecycle.StageGerminate || s.tasks.stage == lifecycle.StageGather
+	return !s.head.Ended && (gathering || s.record.LateGuests)
 }
 
 // drafting reports whether the host may have a pack's needs still to sign.

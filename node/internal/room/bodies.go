@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
+	"github.com/deliberd/deliberd/internal/service/roomview"
 )
 
 // The bodies of the routes. POST /v1/genesis/start {draft, owner_name} starts a room. Routes
@@ -65,6 +66,12 @@ type Door struct {
 	Filled      int      `json:"filled"`
 	Open        bool     `json:"open"`
 	Pack        string   `json:"pack,omitempty"`
+
+	Place     string         `json:"place"`
+	When      *Slot          `json:"when"` // null until the time is known
+	Coming    int            `json:"coming"`
+	OpenEnded bool           `json:"open_ended"`
+	JobList   []roomview.Job `json:"job_list"` // without names
 }
 
 // Role is a role that a visitor may take.
@@ -85,7 +92,8 @@ type Sent struct {
 
 // Packs is the response of the public GET /v1/packs.
 type Packs struct {
-	Packs []Pack `json:"packs"`
+	Packs    []Pack `json:"packs"`
+	Upgraded bool   `json:"upgraded"` // as in [View]
 }
 
 // Pack is an installed pack.
@@ -134,6 +142,7 @@ type StandingRoom struct {
 // BeginRequest is the body of POST /v1/room/begin (the owner).
 type BeginRequest struct {
 	Helpers bool `json:"helpers,omitempty"` // agents take the open seats
+	Now     bool `json:"now,omitempty"`     // plan without waiting for further answers
 }
 
 // Begun is its response.
@@ -159,6 +168,7 @@ type SayRequest struct {
 	Text  string   `json:"text"`            // up to 500 characters
 	Via   string   `json:"via,omitempty"`   // voice or photo
 	Needs []string `json:"needs,omitempty"` // makes it a change to these needs; otherwise it is only talk
+	Share bool     `json:"share,omitempty"` // talk goes only to the room's people, and may hold contact details
 }
 
 // Said is its response.
@@ -185,12 +195,18 @@ type JobRequest struct {
 
 // NewJobRequest is the body of POST /v1/room/jobs (the owner).
 type NewJobRequest struct {
-	Title string `json:"title"`
+	Title     string               `json:"title"`
+	Places    int                  `json:"places,omitempty"`
+	Everybody bool                 `json:"everybody,omitempty"`
+	Time      *coalitionstart.Time `json:"time,omitempty"`
+	JobID     string               `json:"job_id,omitempty"` // the job that this corrects
+	Remove    bool                 `json:"remove,omitempty"`
 }
 
 // NewJob is its response.
 type NewJob struct {
-	NeedID string `json:"need_id"`
+	NeedID string `json:"need_id"` // of its first place
+	JobID  string `json:"job_id"`
 }
 
 // SuggestRequest is the body of POST /v1/room/suggest.
@@ -203,12 +219,13 @@ type Suggested struct {
 	Suggestion *JobRequest `json:"suggestion"`
 }
 
-// ResultRequest is the body of POST /v1/room/result, with one of its last three fields. The response is [Sent].
+// ResultRequest is the body of POST /v1/room/result, with one of Text, Keep and Discard. The response is [Sent].
 type ResultRequest struct {
 	TaskID  string `json:"task_id"`
 	Text    string `json:"text,omitempty"`
 	Keep    bool   `json:"keep,omitempty"` // confirms the draft
 	Discard bool   `json:"discard,omitempty"`
+	Share   bool   `json:"share,omitempty"` // as in [SayRequest]
 }
 
 // DoneRequest is the body of POST /v1/room/done. The response is [Sent].

@@ -13,7 +13,7 @@ import (
 // Which time a resource must hold for a job, and what the room says of it.
 
 // timeOf is when a job takes place; nil if that is not known.
-func (s *snapshot) timeOf(n *need) *Slot { return s.slot(s.when) }
+func (s *snapshot) timeOf(n *need) *Slot { return cmp.Or(n.job.slot(), s.slot(s.when)) }
 
 // asWritten keeps the offset of a time that the room has written.
 func asWritten(text string) time.Time {
@@ -98,7 +98,7 @@ func (s *snapshot) unbooked(n *need) bool {
 // showBooked is the time that is held by the resource which has a job, or would have it by the open plan.
 func (s *snapshot) showBooked(viewer *member, n *need) *Slot {
 	d := s.deviceAt(s.shownHolder(viewer, n))
-	if d == nil || n.successor != nil {
+	if d == nil || !n.current() {
 		return nil
 	}
 	h := s.fitting(d, n)
@@ -114,7 +114,7 @@ func (s *snapshot) bookingNotes(now time.Time) []string {
 	for _, n := range s.needs {
 		at, status := s.timeOf(n), s.tasks.byID[n.NeedID].Status
 		held := slices.ContainsFunc(resources, func(d *device) bool { return s.fitting(d, n) != nil })
-		if at == nil || held || status == lifecycle.StatusDone || status == lifecycle.StatusWithdrawn {
+		if at == nil || held || n.withdrawn || status == lifecycle.StatusDone || status == lifecycle.StatusWithdrawn {
 			continue
 		}
 		for _, d := range resources {
@@ -139,7 +139,7 @@ func (s *snapshot) whyNot(d *device, n *need, at Slot, now time.Time) string {
 	}
 	var staying []mint.Hold // the others are about to be cancelled
 	for _, h := range d.live() {
-		if h.need.successor == nil && s.fits(d, h) {
+		if h.need.current() && s.fits(d, h) {
 			staying = append(staying, h.Hold)
 		}
 	}

@@ -71,7 +71,7 @@ func (s *snapshot) recalled(d *device, n *need) bool {
 // outdated reports whether a hold no longer fits its need: that has changed, or the slot has passed unused.
 func (r *room) outdated(d *device, h *hold) bool {
 	unused := h.Status == mint.Held || slices.Contains(r.unplanned(), h.need)
-	return h.need.successor != nil || !r.fits(d, h) || r.recalled(d, h.need) || unused && !r.now.Before(h.until) ||
+	return !h.need.current() || !r.fits(d, h) || r.recalled(d, h.need) || unused && !r.now.Before(h.until) ||
 		slices.ContainsFunc(r.changes, func(c change) bool { return !c.done && c.seq > h.taken.seq && slices.Contains(c.needs, h.need.NeedID) })
 }
 

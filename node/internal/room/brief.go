@@ -27,6 +27,7 @@ const (
 const (
 	statusAnswered = "answered"
 	statusSkipped  = "skipped"
+	statusClosed   = "closed"
 
 	maxHours  = 24
 	maxAnswer = 200 // characters
@@ -49,7 +50,7 @@ func (s *snapshot) questions(m *member) []Question {
 	if s.may(m, pack.MayOffer) {
 		needs := []Option{}
 		for _, n := range s.needs {
-			if m.sees(n.event) && n.predecessor == nil {
+			if m.sees(n.event) && n.predecessor == nil && !n.withdrawn {
 				needs = append(needs, Option{n.NeedID, n.Description})
 			}
 		}
@@ -114,9 +115,15 @@ func (s *snapshot) noteAnswers(m *member, e *event, d *document) {
 			m.answeredAt = e.at
 		}
 		if id == questionTimes {
-			m.times = nil
+			m.times, m.considered, m.away, m.stated = nil, d.Slots, false, e.seq
+			if d.Status == statusAnswered && d.Slots == nil {
+				m.considered = s.slotIDs()
+			}
 		}
 		if d.Drops {
+			m.terms.When = ""
+		}
+		if d.Drops && s.reopensTime(m) {
 			s.picked = 0 // the owner chose without knowing this
 		}
 		if d.Status == statusAnswered || m.answers[id] == statusAnswered {
@@ -131,7 +138,7 @@ func (s *snapshot) closeBrief() {
 	for _, m := range s.people() {
 		m.repliedAt = cmp.Or(m.repliedAt, s.briefed)
 		for _, id := range s.unanswered(m) {
-			m.answers[id] = "closed"
+			m.answers[id] = statusClosed
 		}
 	}
 }
@@ -226,6 +233,9 @@ func (c *caller) brief(ctx context.Context, in BriefRequest) (any, error) {
 		changes[vaultKey(q.ID)], err = c.lenient(q).check(in.Value)
 	}
 	drops := q.ID == questionTimes && status == statusAnswered && c.me.answers[q.ID] != "" && !c.absent(c.me, c.hosted.Peek()) && c.absent(c.me, changes)
+	if changes[keyTimes] != nil {
+		changes[keyIfNeedBe] = json.RawMessage("null")
+	}
 	if err == nil && changes != nil {
 		_, err = c.hosted.Store(ctx, changes)
 	}

@@ -21,6 +21,8 @@ type comparison struct {
 	count   bool   // only the size is published
 	least   int    // holders; with one, the result would be that person's whole answer
 	holders []holder
+
+	reluctance map[string]int // of times: how many would rather avoid each
 }
 
 type holder struct {
@@ -79,6 +81,9 @@ func (a *agenda) compare(ctx context.Context) {
 				c.holders = append(c.holders, holder{m.id, values})
 			}
 		}
+		if c.set == "" {
+			c.reluctance = a.reluctance(ctx)
+		}
 		switch workers := a.workers(); {
 		case a.err != nil:
 		case len(c.holders) >= c.least:
@@ -110,18 +115,20 @@ func (r *room) chain(ctx context.Context, id, task string, c comparison) (err er
 	d, shared := document{Common: 1, Set: c.set, Compared: len(c.holders)}, append([]string{}, first.values...)
 	switch size := len(shared); {
 	case c.set == "":
-		d.TaskID, d.Slots = task, shared
+		d.TaskID, d.Slots, d.Choose = task, shared, r.favourite(shared, c.reluctance)
 	case c.count:
 		d.Count = &size
 	default:
 		d.Values = shared
 	}
-	return r.sendAny(ctx, append([]*member{r.member(first.id)}, r.workers()...), id, everybody, d.observe())
+	senders := append([]*member{r.member(first.id)}, r.workers()...)
+	senders = slices.DeleteFunc(senders, func(m *member) bool { return m.ownKeys })
+	return r.sendAny(ctx, senders, id, everybody, d.observe())
 }
 
-// intersect also does without messages if one of the seats has no space for them.
+// intersect also does without messages if one of the seats has no space for them, or has published its set.
 func (r *room) intersect(ctx context.Context, task string, c comparison, first, peer holder) (shared []string, err error) {
-	if task != "" {
+	if task != "" && !r.member(first.id).ownKeys && !r.member(peer.id).ownKeys {
 		if err = r.ask(ctx, task, c, peer.id); err == nil {
 			shared, err = r.exchange(ctx, task, c.set, first, peer)
 		}

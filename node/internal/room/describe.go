@@ -32,6 +32,7 @@ func (s *snapshot) describe(m *member, vault seats.Values, now time.Time) View {
 		Begin: Begin{m.id == s.owner() && phase == Gather && !s.begun, s.openSeats()},
 		Needs: s.showNeeds(m), Slots: s.slots, Sets: s.showSets(vault), Talk: s.lines(m), Plans: s.showPlans(m), PlanNotes: s.planNotes(m, phase, now),
 		Results: s.showResults(m), Change: s.showChange(m), Devices: s.devices(), Mine: s.mine(m, vault, phase),
+		Overview: s.overview(m, vault, now), OpenEnded: s.settings.OpenEnded,
 	}
 	if !s.settings.Ends.IsZero() {
 		v.Closes = stamp(s.settings.Ends)
@@ -60,6 +61,8 @@ func (s *snapshot) phase(now time.Time) Phase {
 		return Work
 	case len(s.needsIn(lifecycle.StatusProposed)) > 0:
 		return Decide
+	case s.jobless() && s.timed(now):
+		return Live
 	case len(s.proposals) == 0 || slices.ContainsFunc(s.unplanned(), func(n *need) bool { return !s.timed(now) || !s.stuck(n) }):
 		return Work
 	case len(s.needsIn(lifecycle.StatusDecided)) > 0:
@@ -73,7 +76,7 @@ func (s *snapshot) phase(now time.Time) Phase {
 func (s *snapshot) showSeats(viewer *member, phase Phase) (all []Seat) {
 	proposals := s.openProposals()
 	for _, m := range s.members {
-		if m.kind == kindOther || !slices.ContainsFunc(s.events, func(e *event) bool { _, is := e.body.(coalition.Join); return is && e.from == m.id && viewer.sees(e) }) {
+		if m.kind == kindOther || !viewer.sees(m.joined) {
 			continue
 		}
 		seat := Seat{Seat: m.id, Label: m.label(), Kind: m.kind, You: m == viewer, Owner: m.id == s.owner(), Signed: m.accepted, State: s.stateOf(m, phase, proposals)}
@@ -142,7 +145,7 @@ func (s *snapshot) showNeeds(m *member) []Need {
 			out.Assignee = s.shownHolder(m, n)
 		}
 		out.Takers, out.Refusers = []string{}, []string{}
-		for _, other := range s.people() {
+		for _, other := range s.party() {
 			if n.wishes[other.id] == wishTakeOver && t.Assignee == "" {
 				out.AskedBy = other.id
 			}
@@ -157,7 +160,7 @@ func (s *snapshot) showNeeds(m *member) []Need {
 		}
 		out.Booked = s.showBooked(m, n)
 		out.Recheck = out.Booked == nil && n.checked < s.moved && (out.Result != "" || t.Status == lifecycle.StatusDone)
-		if n.successor != nil {
+		if !n.current() {
 			out.Status = "replaced"
 		}
 		switch {
@@ -167,7 +170,7 @@ func (s *snapshot) showNeeds(m *member) []Need {
 			out.Source = "goal"
 		case s.pack != nil && i < len(s.pack.RoomTemplates()):
 			out.Source = "pack"
-		case i == 0:
+		case i == 0 && !s.settings.JobsListed:
 			out.Source = "rules"
 		}
 		all = append(all, out)

@@ -86,7 +86,7 @@ func (s *snapshot) showJobs(m *member, of *proposal, plan coalition.Plan) []Job 
 	jobs, proposed := []Job{}, allocation{}.with(plan)
 	for _, n := range s.needs {
 		switch seat := proposed[n.NeedID]; {
-		case !m.sees(n.event) || n.successor != nil || s.holder(n) == "":
+		case !m.sees(n.event) || !n.current() || s.holder(n) == "":
 		case seat == "" || seat == s.holder(n):
 			jobs = append(jobs, Job{n.NeedID, s.shownHolder(m, n)})
 		case of.shows(m, seat):

@@ -30,6 +30,21 @@ type document struct {
 	Times    []coalitionstart.Time `json:"times,omitempty"`
 	Choose   string                `json:"choose,omitempty"`
 
+	Keeps bool `json:"keeps,omitempty"` // of new times: the answers about the others stay
+
+	Describe int                 `json:"describe,omitempty"` // with For, the job that it corrects, and Status if that is removed
+	Work     *coalitionstart.Job `json:"work,omitempty"`
+
+	Counted int    `json:"counted,omitempty"` // with Terms, or with Choose and Basis
+	Terms   *terms `json:"terms,omitempty"`
+	Basis   uint64 `json:"basis,omitempty"` // seq of the person's last statement that the room knew
+
+	RSVP    int `json:"rsvp,omitempty"` // completes an answer
+	Away    int `json:"away,omitempty"` // with To, Choose and Basis
+	Proceed int `json:"proceed,omitempty"`
+	Place   int `json:"place,omitempty"`   // with Text
+	Contact int `json:"contact,omitempty"` // with Text
+
 	Job     int    `json:"job,omitempty"` // with NeedID, and To for who is to get it
 	Want    string `json:"want,omitempty"`
 	For     string `json:"for,omitempty"`
@@ -56,6 +71,7 @@ type document struct {
 	Common   int      `json:"common,omitempty"`
 	TaskID   string   `json:"task_id,omitempty"`
 	Slots    []string `json:"slots,omitzero"`
+	Maybe    []string `json:"maybe,omitempty"` // those of the available Slots that suit only if need be
 	Set      string   `json:"set,omitempty"`
 	Values   []string `json:"values,omitzero"`
 	Count    *int     `json:"count,omitempty"`

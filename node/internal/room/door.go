@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
+	"github.com/deliberd/deliberd/internal/service/roomview"
 	"github.com/deliberd/deliberd/internal/service/seats"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -32,12 +33,19 @@ func (s *snapshot) link(secret string) string {
 func (r *room) door() Door {
 	d := Door{
 		CoalitionID: r.id, Goal: r.charter.Goal, Code: r.secrets.Code, Link: r.link(r.secrets.Code),
-		Seats: r.capacity(), Filled: len(r.people()), Open: r.admits() && !(r.record.Standing && r.full()),
+		Seats: r.capacity(), Filled: len(r.party()), Open: r.admits() && !r.over(r.now) && !(r.record.Standing && r.full()),
 		Title: r.title(), Slots: r.slots, Jobs: []string{},
+		Place: r.place, When: r.eventTime(r.now), OpenEnded: r.settings.OpenEnded, JobList: r.shownJobs(anybody),
 	}
-	for _, n := range r.needs {
-		if n.public() && n.successor == nil {
-			d.Jobs = append(d.Jobs, n.Description)
+	for _, j := range d.JobList {
+		d.Jobs = append(d.Jobs, j.Title)
+		for i := range j.Places {
+			j.Places[i].Seat, j.Places[i].Name = "", ""
+		}
+	}
+	for _, m := range r.party() {
+		if answer := r.coming(m, shownTime(d.When)); answer != "" && answer != roomview.No {
+			d.Coming++
 		}
 	}
 	for _, id := range r.settings.visitorRoles() {
@@ -85,7 +93,7 @@ func (h *routes) behind(ctx context.Context, r request, how a2a.Redemption) (*ro
 func (h *routes) destination(ctx context.Context, how a2a.Redemption) (string, error) {
 	to, err := h.cfg.Host.Destination(ctx, how)
 	if codeOf(err) == host.CodeBadInvitation {
-		err = machine.Refuse(machine.CodeNotFound, "check it, or ask for a new one; a room admits people until its first plan", "this code or invitation admits nobody now")
+		err = machine.Refuse(machine.CodeNotFound, "check it, or ask the organizer for a new one", "this code or invitation admits nobody now")
 	}
 	return to.CoalitionID, err
 }
@@ -169,7 +177,7 @@ func (h *routes) accept(ctx context.Context, r request) (any, error) {
 	v, seat, err := h.arrive(ctx, r, how.Invitation, in.DisplayName)
 	if err == nil && seat == nil {
 		var to *room
-		if to, err = h.behind(ctx, r, how); err == nil && !to.admits() {
+		if to, err = h.behind(ctx, r, how); err == nil && (!to.admits() || to.over(to.now)) {
 			err = errClosed
 		} else if err == nil {
 			seat, err = v.Redeem(ctx, how)

@@ -105,7 +105,11 @@ func (c *caller) writeResult(ctx context.Context, in ResultRequest) (any, error)
 	case (text != "") == (in.Keep || in.Discard) || in.Keep && in.Discard || utf8.RuneCountInString(text) > maxResultText:
 		return nil, machine.Refuse(machine.CodeMalformed, "send one of text, keep and discard", "a result has 1 to %d characters", maxResultText)
 	case text != "":
-		return c.state(ctx, n.scope, resultData{Subject: n.Description, Body: text}.document(n, "draft", sourcePerson, text))
+		scope := n.scope
+		if in.Share {
+			scope = c.amongPeople(scope)
+		}
+		return c.state(ctx, scope, resultData{Subject: n.Description, Body: text}.document(n, "draft", sourcePerson, text))
 	case n.result == nil && in.Keep && t.Status != lifecycle.StatusDone:
 		return nil, notOpen("write the result", "the job has no draft")
 	}

@@ -50,6 +50,7 @@ func (s *Service) Run(ctx context.Context) {
 	tick := time.NewTicker(leadCheck)
 	defer tick.Stop()
 	for ctx.Err() == nil {
+		s.checkVersion()
 		s.driver.take() // a new leader looks at every room anyway
 		if s.cfg.Leads() {
 			s.lead(ctx, tick.C)

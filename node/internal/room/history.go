@@ -28,6 +28,10 @@ type need struct {
 	requested        uint64            // seq of the latest wish for a holder
 	predecessor      *need
 	successor        *need
+	job              *job
+	withdrawn        bool   // the owner has removed or corrected it
+	approved         string // id of the commitment that its holder has last approved
+	finished         bool
 }
 
 // change is a ripple, or a change to needs that are done.
@@ -44,6 +48,13 @@ type history struct {
 	charter   coalition.Charter
 	members   []*member // as they joined
 	needs     []*need
+	jobs      []*job
+	vacancies map[string]*vacancy          // by the ids of their needs
+	charters  map[uint64]coalition.Charter // by revision
+	place     string
+	// rsvp is set by the first answer at /v1/room/answer. Until then the room takes only the steps
+	// that programs written for the earlier routes expect.
+	rsvp      bool
 	minted    []*device
 	changes   []change
 	proposals []*proposal
@@ -84,6 +95,7 @@ func (s *snapshot) replay() {
 	s.history = history{
 		logged: make(map[string]*event, len(s.events)), common: map[string]*document{}, schedule: s.settings.schedule(),
 		names: map[string]bool{}, confirmed: map[*event]bool{}, answered: map[string]uint64{},
+		vacancies: map[string]*vacancy{}, charters: map[uint64]coalition.Charter{},
 	}
 	for _, e := range s.events {
 		s.logged[e.id] = e
@@ -108,7 +120,7 @@ func (s *snapshot) apply(e *event) {
 	if e.from == coalition.HostParticipant {
 		s.hostSaid(e)
 	} else if join, ok := e.body.(coalition.Join); ok {
-		s.members = append(s.members, &member{id: e.from, kind: s.kindOf(e, join), roles: join.RolesRequested, late: s.begun, ownKeys: e.ownKeys, askedAt: e.at, answers: map[string]string{}})
+		s.members = append(s.members, &member{id: e.from, joined: e, kind: s.kindOf(e, join), roles: join.RolesRequested, late: s.begun, ownKeys: e.ownKeys, askedAt: e.at, answers: map[string]string{}})
 		if d := s.deviceAt(e.from); d != nil {
 			s.member(e.from).name = d.label
 		}
@@ -130,6 +142,7 @@ func (s *snapshot) hostSaid(e *event) {
 			m.late = s.begun && slices.Contains(s.charter.Deciders, m.id) && !slices.Contains(body.Deciders, m.id)
 		}
 		s.charter, s.asked = body, e.at
+		s.charters[body.Revision] = body
 		for _, m := range s.members {
 			m.declined = false
 			m.accepted, m.refused = false, m.refused && s.begun // who has refused is not waited for again
@@ -142,6 +155,7 @@ func (s *snapshot) hostSaid(e *event) {
 				maps.Copy(n.wishes, old.wishes)
 			}
 		}
+		s.file(n)
 		s.needs = append(s.needs, n)
 		s.noteInput()
 	case coalition.Propose:
@@ -177,7 +191,7 @@ func (s *snapshot) memberSaid(m *member, e *event) {
 		}
 	case coalition.Done:
 		n := s.need(body.TaskID)
-		n.checked = e.seq
+		n.checked, n.finished = e.seq, true
 		if slices.ContainsFunc(body.Evidence, func(x coalition.Evidence) bool { return s.logged[x.Ref] == n.result }) {
 			s.confirmed[n.result] = true
 		}
@@ -193,13 +207,22 @@ func (s *snapshot) memberSaid(m *member, e *event) {
 }
 
 func (s *snapshot) noteDecision(m *member, e *event, d coalition.Decide) {
+	if !d.Consent {
+		m.terms = terms{} // after a no, the person is asked about whatever comes next
+	}
 	switch {
 	case d.Subject.Kind == coalition.SubjectCharter:
 		m.accepted, m.refused, m.declined = d.Consent, !d.Consent, !d.Consent
+		if d.Consent {
+			m.signed = d.Subject.Revision
+		}
 		if d.Consent && len(s.questions(m)) == 0 {
 			m.repliedAt = cmp.Or(m.repliedAt, e.at)
 		}
 	case d.Consent:
+		if i := slices.IndexFunc(s.needs, func(n *need) bool { return n.commitment == d.Subject.ID }); i >= 0 {
+			s.needs[i].approved = d.Subject.ID
+		}
 		return
 	case d.Subject.Kind == coalition.SubjectPlan:
 		s.refused = e.seq
@@ -243,6 +266,9 @@ func (s *snapshot) noteRipple(m *member, e *event, r coalition.Ripple) {
 		if n.planned == m.id && m.kind == kindPerson && n.wishes[m.id] != wishRefuse {
 			n.wishes[m.id], n.meantFor = wishHandOn, ""
 		}
+		if holder := s.member(n.planned); holder != nil { // the job is no longer what they agreed to
+			holder.terms.drop(n)
+		}
 	}
 }
 
@@ -263,7 +289,7 @@ func (s *snapshot) documented(m *member, e *event, d *document) {
 		for _, other := range s.people() {
 			other.late = d.Status == statusWaited && !other.accepted && other.repliedAt.IsZero()
 		}
-	case d.Change == 1 && slices.Contains(s.people(), m):
+	case d.Change == 1 && slices.Contains(s.party(), m):
 		s.changes = append(s.changes, change{e, d.Text, d.Needs, true})
 	case d.Result == 1 || d.Draft == 1:
 		if n := s.need(d.NeedID); n != nil && n.committer == m.id {
@@ -276,8 +302,11 @@ func (s *snapshot) documented(m *member, e *event, d *document) {
 	case d.Reconsider == 1:
 		s.withdrawRefusals(m, nil)
 		s.noteInput()
-	case d.Rejoin == 1 && e.public() && m.out():
-		m.late, m.refused, m.askedAt = false, false, e.at
+	case d.Rejoin == 1 && e.public() && (m.out() || m.follows):
+		m.late, m.follows, m.refused, m.askedAt = false, false, false, e.at
+	case d.Available == 1 && e.public():
+		s.noteAvailable(m, e, d)
+		s.noteInput()
 	case !m.ownKeys:
 		s.stated(m, e, d)
 	}
@@ -290,22 +319,37 @@ func (s *snapshot) stated(m *member, e *event, d *document) {
 		s.noteAnswers(m, e, d)
 	case d.Job == 1:
 		s.noteWish(m, e, d)
+	case d.Counted == 1:
+		m.noteTerms(e, d)
+		return
+	case d.Contact == 1:
+		m.contact = e
+		return
 	case !e.public():
 		return
 	case d.Common == 1:
 		s.noteCommon(e, d)
-	case d.Available == 1:
-		m.times = append([]string{}, d.Slots...)
+	case d.RSVP == 1:
+		s.noteRSVP(m, e)
+	case d.Away == 1 && to != nil && (to == m || to.ownKeys && m.id == s.owner()):
+		s.noteAway(to, d)
 	case d.Uncompared == 1:
 		delete(s.common, d.Set)
 	case m.id != s.owner():
+		return
+	case d.Describe == 1:
+		s.noteJob(e, d)
+	case d.Proceed == 1:
+		s.noteProceed(e)
+	case d.Place == 1:
+		s.place = d.Text
 		return
 	case d.Schedule == 1:
 		s.noteTimes(e, d)
 	case d.Release == 1 && to != nil && d.Status == "removed":
 		to.left, to.removed = true, true
 	case d.Release == 1 && to != nil:
-		to.late = true
+		to.late, to.follows = true, false
 	case d.Reissue == 1 && to != nil:
 		to.reissued++
 	default:

@@ -3,15 +3,8 @@ package room
 import (
 	"context"
 	"maps"
-	"slices"
-	"strings"
-	"unicode"
-	"unicode/utf8"
 
-	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
-	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/pack"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -29,8 +22,6 @@ const (
 	// wishHandOn follows a change that a job's holder reports: others are tried first.
 	wishHandOn = "hand_on"
 )
-
-const maxJobs = 24
 
 func (n *need) wantedBy(seat string) bool {
 	return n.wishes[seat] == wishTake || n.wishes[seat] == wishTakeOver
@@ -50,10 +41,13 @@ func (n *need) request(e *event, wish, seat string) {
 
 func (s *snapshot) noteWish(m *member, e *event, d *document) {
 	n, other := s.need(d.NeedID), s.need(d.For)
+	if len(d.Needs) > 0 {
+		n = s.firstFree(m, d.Needs)
+	}
 	if n == nil || !m.sees(n.event) {
 		return
 	}
-	s.wished = true
+	s.wished, m.stated = true, e.seq
 	switch d.Want {
 	case wishSwap:
 		if other == nil || !m.sees(other.event) {
@@ -83,18 +77,33 @@ func (s *snapshot) noteWish(m *member, e *event, d *document) {
 		if n.wishes[m.id] == wishTakeOver {
 			n.request(e, d.Want, "")
 		}
-		n.wishes[m.id] = d.Want
+		for _, place := range n.job.places() {
+			if d.Want == wishRefuse {
+				m.terms.drop(place)
+			}
+			place.wishes[m.id] = d.Want
+		}
 	}
 	if d.Minutes > 0 {
 		n.minutes[m.id] = d.Minutes
 	}
 }
 
+// firstFree is the first of some places that nobody else has signed up for in the meantime.
+func (s *snapshot) firstFree(m *member, ids []string) *need {
+	for _, id := range ids {
+		if n := s.need(id); n != nil && n.current() && (s.taker(n) == nil || n.wantedBy(m.id)) {
+			return n
+		}
+	}
+	return nil
+}
+
 // openJob is a need that the caller may still say something about.
 func (c *caller) openJob(id string) (*need, error) {
 	n := c.need(id)
 	switch {
-	case n == nil || !c.me.sees(n.event):
+	case n == nil || n.withdrawn || !c.me.sees(n.event):
 		return nil, machine.Refuse(machine.CodeNotFound, "use an id from room.needs", "there is no job %.64q", id)
 	case c.tasks.byID[id].Status == lifecycle.StatusDone:
 		return nil, notOpen("report a change to have it done again", "this job is done")
@@ -176,24 +185,4 @@ func (c *caller) helperFor(n *need) (string, error) {
 		}
 	}
 	return "", notOpen("take the job, or leave it to somebody else", "the room has no helper")
-}
-
-func (c *caller) addJob(ctx context.Context, in NewJobRequest) (any, error) {
-	title := strings.Join(strings.Fields(in.Title), " ")
-	jobs := slices.DeleteFunc(slices.Clone(c.needs), func(n *need) bool { return n.successor != nil })
-	same := slices.IndexFunc(jobs, func(n *need) bool { return n.public() && n.Description == title })
-	switch err := c.checkOwner(); {
-	case err != nil:
-		return nil, err
-	case title == "" || utf8.RuneCountInString(title) > maxSay || strings.ContainsFunc(title, unicode.IsControl):
-		return nil, machine.Refuse(machine.CodeMalformed, "name the job in a few words", "a title has 1 to %d characters, and no control characters", maxSay)
-	case same >= 0:
-		return NewJob{jobs[same].NeedID}, nil
-	case len(jobs) >= maxJobs:
-		return nil, machine.Refuse(machine.CodeOutOfRange, "start another room for the rest", "a room has at most %d jobs", maxJobs)
-	}
-	need := c.newNeed(title)
-	message := &host.Originate{Coalition: c.id, Type: coalition.TypeNeed, Scope: &everybody, Payload: canon.MustMarshal(need)}
-	_, err := c.cfg.Host.RoomStep(ctx, host.RoomStep{Coalition: c.id, Key: "need/" + need.NeedID, Originate: message})
-	return NewJob{need.NeedID}, c.explained(err)
 }

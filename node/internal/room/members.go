@@ -34,6 +34,8 @@ type member struct {
 	id, name, kind    string
 	roles             []string
 	late              bool // follows the room without deciding
+	follows           bool // is late, but answers and may take jobs
+	away              bool // cannot come at the time that is fixed
 	left, removed     bool
 	declined          bool     // has refused the present revision, even if it has rejoined since
 	times             []string // the slots that it has told the room; nil: none told
@@ -45,6 +47,14 @@ type member struct {
 	repliedAt         time.Time         // of its first answer since then
 	answeredAt        time.Time         // of the last question that was open
 	acted             uint64            // seq of its last offer or line
+
+	joined     *event
+	contact    *event   // with its phone number
+	considered []string // the slots that it has answered about
+	maybe      []string // those of times that suit it only if need be
+	signed     uint64   // the revision of the charter that it has last accepted
+	stated     uint64   // seq of its latest times, wish or terms
+	terms      terms
 }
 
 func (m *member) label() string {
@@ -89,7 +99,7 @@ func (s *snapshot) people() (all []*member) {
 // workers are the people and helpers who have accepted the charter, and for whom the room acts.
 func (s *snapshot) workers() (all []*member) {
 	for _, m := range s.members {
-		if m.accepted && !m.left && (m.kind == kindHelper || m.kind == kindPerson && !m.late) {
+		if m.accepted && !m.left && (m.kind == kindHelper || m.kind == kindPerson && !m.out()) {
 			all = append(all, m)
 		}
 	}
@@ -104,10 +114,15 @@ func (s *snapshot) capacity() int {
 	return len(s.settings.Seats)
 }
 
-func (s *snapshot) openSeats() int { return max(0, s.capacity()-len(s.people())) }
+func (s *snapshot) openSeats() int {
+	if s.settings.OpenEnded {
+		return 0
+	}
+	return max(0, s.capacity()-len(s.party()))
+}
 
 func (s *snapshot) allSigned() bool {
-	return s.openSeats() == 0 && !slices.ContainsFunc(s.people(), func(m *member) bool { return !m.accepted && s.maySign(m) })
+	return !s.settings.OpenEnded && s.openSeats() == 0 && !slices.ContainsFunc(s.people(), func(m *member) bool { return !m.accepted && s.maySign(m) })
 }
 
 // deciders are whom the charter should name.
@@ -133,7 +148,7 @@ func (s *snapshot) agreed() bool {
 
 // out reports whether a member has no part in the plan.
 func (m *member) out() bool {
-	return m.left || m.refused || m.late && (m.kind == kindPerson || m.kind == kindAgent)
+	return m.left || m.refused || m.late && !m.follows && (m.kind == kindPerson || m.kind == kindAgent)
 }
 
 // anybody is a member who is in no narrower scope than the whole room.

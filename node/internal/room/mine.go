@@ -53,19 +53,13 @@ func (s *snapshot) showBrief(m *member, vault seats.Values, phase Phase) []Quest
 
 func (s *snapshot) asks(m *member) []Ask {
 	all := []Ask{}
-	for _, c := range s.tasks.consents[m.id] {
-		if slices.ContainsFunc(c.Tasks, func(id string) bool { return s.overtaken(s.need(id)) }) {
-			continue
-		}
+	for _, c := range s.unsigned(m) {
 		ask := Ask{InterruptID: fmt.Sprintf("%s:%s:%d:%s", c.Kind, c.ID, c.Revision, m.id), Kind: string(c.Kind), Subject: c.ID}
 		if c.Deadline != 0 {
 			ask.Expires = stamp(timeOf(c.Deadline))
 		}
 		switch c.Kind {
 		case coalition.SubjectCharter:
-			if !s.maySign(m) {
-				continue
-			}
 			if ask.Message = "Do you take part?"; c.Revision > 1 {
 				ask.Message = "The people or the date have changed. Do you still take part?"
 			}
@@ -136,7 +130,7 @@ func (s *snapshot) forYou(m *member, mine Mine, phase Phase) string {
 		return "Choose a plan. It holds once everybody has accepted the same one."
 	case len(mine.Asks) > 0:
 		return mine.Asks[0].Message
-	case m.late || m.refused:
+	case m.out():
 		return "The others are going ahead without you. You can follow, talk, or join in again."
 	case phase == Gather && m.id == s.owner() && !s.begun:
 		return "Share the link. The room begins when everybody is in, or when you begin it."

@@ -136,7 +136,8 @@ func (d *device) state() (all []mint.Hold) {
 
 // serves reports whether a need requires the device: its owner has named it, or its requirements name the device.
 func (d *device) serves(n *need) bool {
-	return n.public() && (slices.Contains(d.named, n.origin().NeedID) || mint.Requires(n.Need, d.config.Name, d.label, d.seat))
+	named := slices.ContainsFunc(n.job.needs, func(place *need) bool { return slices.Contains(d.named, place.NeedID) })
+	return n.public() && (named || mint.Requires(n.Need, d.config.Name, d.label, d.seat))
 }
 
 func (h *history) deviceAt(seat string) *device {
@@ -200,7 +201,7 @@ func (s *snapshot) devices() []Device {
 			out.State = deviceLate
 		}
 		for _, n := range s.needs {
-			if d.serves(n) && n.successor == nil {
+			if d.serves(n) && n.current() {
 				out.Needs = append(out.Needs, n.NeedID)
 			}
 		}

@@ -38,7 +38,7 @@ func kindOf(title string) needKind {
 
 // addNeeds makes the goal itself the job of a room that was started without any.
 func (a *agenda) addNeeds() {
-	if len(a.needs) == 0 && (a.pack == nil || len(a.pack.Templates) == 0) {
+	if len(a.jobs) == 0 && !a.jobless() && (a.pack == nil || len(a.pack.Templates) == 0) {
 		need := a.newNeed(a.title())
 		a.hostStep("need/"+need.NeedID, coalition.TypeNeed, everybody, need)
 	}
@@ -61,7 +61,7 @@ func (a *agenda) succeed() {
 		changed := slices.ContainsFunc(a.changes, func(c change) bool {
 			return c.done && slices.Contains(c.needs, n.NeedID) && a.member(c.from).sees(n.event)
 		})
-		if n.successor == nil && (changed || a.unbooked(n)) {
+		if n.current() && (changed || a.unbooked(n)) {
 			next := n.Need
 			next.NeedID = successorID(n)
 			a.hostStep("successor/"+n.NeedID, coalition.TypeNeed, n.scope, next)

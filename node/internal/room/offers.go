@@ -59,11 +59,20 @@ func (s *snapshot) costOf(m *member, n *need, vault seats.Values) (cost coalitio
 	} else if preferred != "" {
 		cost.Effort = "high"
 	}
-	switch {
-	case m.kind == kindHelper: // only a person can tell that a job needs no hands
+	if m.kind == kindHelper { // only a person can tell that a job needs no hands
 		return cost, n.meantFor == m.id
-	case !m.replied() || n.wishes[m.id] == wishRefuse:
-		return cost, false
 	}
-	return cost, n.wantedBy(m.id) || hours > 0 && !s.absent(m, vault)
+	return cost, n.suits(m, s.absent(m, vault)) && (hours > 0 || n.wantedBy(m.id))
+}
+
+// suits reports whether a person may be given a need. Their answer about the event says nothing of a
+// job's own time, so such a job goes only to somebody who has answered about it.
+func (n *need) suits(m *member, absent bool) bool {
+	switch wish := n.wishes[m.id]; {
+	case !m.replied() || wish == wishRefuse:
+		return false
+	case n.job.Time != nil:
+		return wish != ""
+	}
+	return n.wantedBy(m.id) || !absent
 }

@@ -22,11 +22,13 @@ import (
 
 // settings are fixed when a room opens.
 type settings struct {
-	Seats  []place `json:"seats"` // the owner's first
-	Slots  []Slot  `json:"slots"`
-	Stated bool    `json:"stated,omitempty"` // the owner gave the slots
-	Title  string  `json:"title,omitempty"`
-	Needs  int     `json:"needs"` // how many came from the goal
+	Seats      []place `json:"seats"` // the owner's first
+	Slots      []Slot  `json:"slots"`
+	Stated     bool    `json:"stated,omitempty"` // the owner gave the slots
+	Title      string  `json:"title,omitempty"`
+	Needs      int     `json:"needs"`                 // how many came from the goal
+	JobsListed bool    `json:"jobs_listed,omitempty"` // the owner gave the jobs, which may be none
+	OpenEnded  bool    `json:"open_ended,omitempty"`
 	// Of a standing room: when the host begins and ends it.
 	Begins time.Time `json:"begins,omitzero"`
 	Ends   time.Time `json:"ends,omitzero"`
@@ -61,6 +63,9 @@ func displayName(text string) (string, error) {
 
 // Prepare implements [genesis.Room]: it caps the room's model spend.
 func (s *Service) Prepare(p *coalitionstart.Plan, ownerName string) error {
+	if (p.Jobs != nil || p.Place != "" || p.OpenEnded) && !s.checkVersion() {
+		return errNotUpgraded
+	}
 	if s.cfg.Model != nil || s.cfg.ImageModel != nil || s.cfg.VoiceModel != nil {
 		p.Charter.Budget = &coalition.Budget{Amount: uint64(math.Round(s.cfg.Budget * 100)), Currency: "USD"}
 	}
@@ -94,6 +99,10 @@ func (s *Service) open(ctx context.Context, p coalitionstart.Plan, started coali
 		set.Seats = append(set.Seats, place(seat))
 	}
 	set.Needs, set.Title = len(p.Needs), p.Title
+	set.JobsListed, set.OpenEnded = p.Jobs != nil, p.OpenEnded
+	for _, j := range p.Jobs {
+		set.Needs += j.Places
+	}
 	guests := coalitionstart.MaxPeople
 	if !set.Ends.IsZero() {
 		guests = len(p.Seats)
@@ -107,6 +116,7 @@ func (s *Service) open(ctx context.Context, p coalitionstart.Plan, started coali
 		hidden.Invitations[i.Participant] = i.Invitation
 	}
 	record := host.OpenRoom{Coalition: id, Settings: canon.MustMarshal(set), Standing: !set.Ends.IsZero()}
+	record.LateGuests = !record.Standing && !p.NoLateGuests && s.checkVersion()
 	if record.SeatKey, record.Secrets, err = s.cfg.Seats.Seal(ctx, id, hidden); err != nil {
 		return err
 	}
@@ -116,6 +126,16 @@ func (s *Service) open(ctx context.Context, p coalitionstart.Plan, started coali
 	r, err := s.load(ctx, id)
 	if err != nil {
 		return err
+	}
+	if p.Place != "" {
+		if _, err := r.submit(ctx, r.owner(), newID(), everybody, document{Place: 1, Text: p.Place}.observe()); err != nil {
+			return r.explained(err)
+		}
+	}
+	for _, j := range p.Jobs {
+		if _, err := r.describeJob(ctx, "", j); err != nil {
+			return err
+		}
 	}
 	return r.introduce(ctx, started.Owner.Participant, ownerName) // its event also tells the leader of the room
 }

@@ -47,7 +47,7 @@ func (s *snapshot) rank(n *need, seat string) int {
 		return rankHeld
 	case n.wishes[seat] == wishHandOn:
 		return rankLastResort
-	case n.committer == seat && s.member(seat).kind == kindPerson:
+	case (n.committer == seat || s.rsvp && n.planned == seat) && s.member(seat).kind == kindPerson:
 		return rankKept
 	}
 	return rankOffered
@@ -61,7 +61,8 @@ func (s *snapshot) bids(n *need) []lifecycle.Offer {
 	return slices.DeleteFunc(slices.Clone(s.tasks.offers[n.NeedID]), func(o lifecycle.Offer) bool {
 		e := s.logged[o.Event]
 		inNeedsScope := e.whole() && audienceOf(e) == audienceOf(n.event)
-		return s.member(o.By).out() || n.wishes[o.By] == wishRefuse || !shown(n.event) || !inNeedsScope && !shown(e)
+		unwilling := s.member(o.By).out() || n.wishes[o.By] == wishRefuse || s.hasOtherPlace(n, o.By)
+		return unwilling || !shown(n.event) || !inNeedsScope && !shown(e)
 	})
 }
 
@@ -99,6 +100,56 @@ func (s *snapshot) planner(due time.Time) *planner {
 	return p
 }
 
+// candidates are the offers of the best rank for each need that is not given away. The auction does not know that needs
+// can be places of one job, so a seat stands for at most one of them, unless it has asked for more.
+func (p *planner) candidates(given allocation, barred []coalition.Assignment) map[string][]lifecycle.Offer {
+	all := map[string][]lifecycle.Offer{}
+	seats := p.leastBusyFirst(given)
+	for _, j := range p.jobs {
+		places := j.places()
+		used := map[string]bool{}
+		for _, n := range places {
+			used[given[n.NeedID]] = true
+		}
+		for rank := rankRequested; rank <= rankLastResort; rank++ {
+			open := slices.DeleteFunc(slices.Clone(places), func(n *need) bool {
+				return given[n.NeedID] != "" || len(all[n.NeedID]) > 0
+			})
+			for _, seat := range seats {
+				slices.SortStableFunc(open, func(a, b *need) int { return len(all[a.NeedID]) - len(all[b.NeedID]) })
+				for _, n := range open {
+					if p.rank(n, seat) != rank || used[seat] && rank > rankTaken ||
+						slices.Contains(barred, coalition.Assignment{TaskID: n.NeedID, Assignee: seat}) {
+						continue
+					}
+					for _, o := range p.usable[n.NeedID] {
+						if o.By == seat {
+							all[n.NeedID] = append(all[n.NeedID], o)
+							used[seat] = true
+						}
+					}
+				}
+			}
+		}
+	}
+	return all
+}
+
+// leastBusyFirst orders the seats by their jobs, so that each place gets its share of those who have none.
+func (p *planner) leastBusyFirst(given allocation) (seats []string) {
+	jobs := map[string]int{}
+	for _, m := range p.members {
+		seats = append(seats, m.id)
+		for _, n := range p.needs {
+			if n.current() && (given[n.NeedID] == m.id || n.wantedBy(m.id)) {
+				jobs[m.id]++
+			}
+		}
+	}
+	slices.SortStableFunc(seats, func(a, b string) int { return jobs[a] - jobs[b] })
+	return seats
+}
+
 // auction plans what one proposal can hold of the needs that are not given away.
 func (p *planner) auction(given allocation, barred []coalition.Assignment) []coalition.Plan {
 	r := gardener.Request{Shares: map[string]gardener.Share{}, Members: p.tasks.members, Fairness: gardener.Fairness{Weight: 10}}
@@ -108,22 +159,12 @@ func (p *planner) auction(given allocation, barred []coalition.Assignment) []coa
 	for id, seat := range given {
 		r.Shares[seat] = gardener.Share{Minutes: r.Shares[seat].Minutes + min(p.weight(p.offerOf(seat, id)).Minutes, 1<<32)}
 	}
-	for id, offers := range p.usable {
-		offers = slices.DeleteFunc(slices.Clone(offers), func(o lifecycle.Offer) bool {
-			return slices.Contains(barred, coalition.Assignment{TaskID: id, Assignee: o.By})
-		})
-		if given[id] != "" || len(offers) == 0 {
-			continue
-		}
-		n := p.need(id)
-		slices.SortStableFunc(offers, func(a, b lifecycle.Offer) int { return p.rank(n, a.By) - p.rank(n, b.By) })
+	for id, offers := range p.candidates(given, barred) {
 		r.Tasks = append(r.Tasks, id)
 		for _, o := range offers[:min(len(offers), gardener.MaxOffers/len(p.usable))] {
-			if p.rank(n, o.By) == p.rank(n, offers[0].By) {
-				r.Offers = append(r.Offers, gardener.Offer{
-					Participant: o.By, ID: o.Offer.OfferID, Task: id, Capacity: o.Offer.Capacity, Cost: p.weight(&o), ValidUntil: machine.Stamp(p.due.UnixMilli()),
-				})
-			}
+			r.Offers = append(r.Offers, gardener.Offer{
+				Participant: o.By, ID: o.Offer.OfferID, Task: id, Capacity: o.Offer.Capacity, Cost: p.weight(&o), ValidUntil: machine.Stamp(p.due.UnixMilli()),
+			})
 		}
 	}
 	proposal, _ := gardener.Auction(r) // the request is within its bounds
@@ -132,12 +173,13 @@ func (p *planner) auction(given allocation, barred []coalition.Assignment) []coa
 
 // attempt is the next proposal's plans, and the whole allocation that its first plan leads to. The fairness
 // cap can split an allocation into several proposals, which are then open together and have no alternatives.
+// Neither has the plan for guests who answer once: they would have to return until all chose the same.
 func (p *planner) attempt(barred []coalition.Assignment) (first []coalition.Plan, whole allocation) {
 	first, whole = p.auction(p.held, barred), p.held
 	parts := len(p.openProposals())
 	for next := first; len(next) > 0; next = p.auction(whole, barred) {
 		whole = whole.with(next[0])
-		if parts++; parts > 1 {
+		if parts++; parts > 1 || p.rsvp {
 			first = first[:1]
 		}
 	}

@@ -37,24 +37,17 @@ func (h *routes) knownSeat(ctx context.Context, r request) (*seats.Seat, error) 
 
 // sayPromptly is [caller.say] for a caller whose room may be out of date.
 func (h *routes) sayPromptly(c *caller, ctx context.Context, in SayRequest) (any, error) {
-	if len(in.Needs) > 0 {
-		if err := h.refresh(ctx, c); err != nil {
+	if len(in.Needs) > 0 || in.Share {
+		if err := c.refresh(ctx); err != nil {
 			return nil, err
 		}
 		return c.say(ctx, in)
 	}
 	out, err := c.say(ctx, in)
 	if _, refused := errors.AsType[*coalition.Refusal](err); refused {
-		if why := h.refresh(ctx, c); why != nil { // such as the room's end
+		if why := c.refresh(ctx); why != nil { // such as the room's end
 			return nil, why
 		}
 	}
 	return out, err
-}
-
-func (h *routes) refresh(ctx context.Context, c *caller) error {
-	if err := h.cfg.CatchUp(ctx); err != nil {
-		return err
-	}
-	return h.place(ctx, c)
 }

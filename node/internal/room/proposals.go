@@ -171,7 +171,7 @@ func (r *room) propose(ctx context.Context, key string, p *planner, plans []coal
 	return err
 }
 
-// disclose has each seat that the room acts for publish its part of the open plans. The proposal
+// disclose has each hosted seat publish its part of the open plans. The proposal
 // itself shows a member only their own assignments.
 func (a *agenda) disclose() {
 	for _, p := range a.openProposals() {
@@ -185,7 +185,7 @@ func (a *agenda) disclose() {
 			}
 		}
 		for seat, part := range parts {
-			if m := a.member(seat); !m.left && m.kind != kindAgent && m.kind != kindOther {
+			if m := a.member(seat); !m.left && !m.ownKeys && m.kind != kindOther {
 				a.seatStep(a.idOf("part", p.id, seat), func(ctx context.Context, id string) error {
 					return a.send(ctx, seat, id, p.scope, document{Part: 1, For: p.id, Plans: part}.observe())
 				})

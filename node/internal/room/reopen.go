@@ -28,10 +28,10 @@ func (s *snapshot) overtaken(n *need) bool {
 	unfit := func(seat string) bool {
 		asked := n.meantFor != seat
 		if n.meantFor == "" {
-			wanted := slices.ContainsFunc(s.people(), func(m *member) bool { return n.wantedBy(m.id) })
+			wanted := s.taker(n) != nil
 			asked = !n.wantedBy(seat) && (wanted || t.Status == lifecycle.StatusProposed)
 		}
-		return s.moved > p.basis || s.member(seat).out() || n.wishes[seat] == wishRefuse || n.requested > p.basis && asked
+		return n.withdrawn || s.moved > p.basis || s.member(seat).out() || n.wishes[seat] == wishRefuse || n.requested > p.basis && asked
 	}
 	switch {
 	case s.stranded(n):
@@ -73,12 +73,13 @@ func (a *agenda) reopen(ctx context.Context) {
 	}
 }
 
-// holderStaysAway reports whether the owner has since chosen a time that a need's holder cannot make.
-// One who has taken the job keeps it, but must confirm it again.
+// holderStaysAway reports whether the owner has since chosen a time that a need's holder cannot make,
+// or the holder can no longer come. One who has taken the job keeps it, but must confirm it again.
 func (a *agenda) holderStaysAway(ctx context.Context, n *need) bool {
 	m := a.member(a.holder(n))
-	if m == nil || n.proposal == nil || a.picked <= n.proposal.basis || a.tasks.byID[n.NeedID].Status == lifecycle.StatusDone {
+	if m == nil || n.proposal == nil || n.finished || n.job.Time != nil {
 		return false
 	}
-	return m.kind == kindPerson && a.absent(m, a.stored(ctx, m))
+	cancelled := m.away && m.stated > n.proposal.basis && !n.wantedBy(m.id)
+	return m.kind == kindPerson && (cancelled || a.picked > n.proposal.basis) && a.absent(m, a.stored(ctx, m))
 }

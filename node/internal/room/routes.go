@@ -64,7 +64,12 @@ func (s *Service) Routes(admin func(http.HandlerFunc) http.Handler) map[string]h
 		"POST /v1/room/say":           h.seatedBy(h.knownSeat, withBody(h.sayPromptly)),
 		"POST /v1/room/times":         h.seated(withBody((*caller).setTimes)),
 		"POST /v1/room/job":           h.seated(withBody((*caller).wish)),
-		"POST /v1/room/jobs":          h.seated(withBody((*caller).addJob)),
+		"POST /v1/room/jobs":          h.seated(withBody((*caller).editJobs)),
+		"GET /v1/room/overview":       h.serve(h.ownOverview),
+		"POST /v1/room/answer":        h.seated(withBody((*caller).answer)),
+		"POST /v1/room/agree":         h.seated(withBody((*caller).agree)),
+		"POST /v1/room/place":         h.seated(withBody((*caller).setPlace)),
+		"POST /v1/room/phone":         h.seated(withBody((*caller).setPhone)),
 		"POST /v1/room/reconsider":    h.seated(withBody((*caller).reconsider)),
 		"POST /v1/room/release":       h.seated(withBody((*caller).release)),
 		"POST /v1/room/rejoin":        h.seated(withBody((*caller).rejoin)),
@@ -107,7 +112,11 @@ func (h *routes) serve(do func(context.Context, request) (any, error)) http.Hand
 		}
 		status, no := h.http.Refusing(w, err)
 		h.cfg.OnCall(r.Pattern, no.Code)
-		api.WriteJSON(w, status, map[string]string{"error": no.Code, "detail": no.Message, "fix": no.Fix})
+		body := map[string]any{"error": no.Code, "detail": no.Message, "fix": no.Fix}
+		if policy := no.Data["policy"]; policy != nil {
+			body["policy"] = policy
+		}
+		api.WriteJSON(w, status, body)
 	}
 }
 
@@ -130,7 +139,7 @@ type caller struct {
 	hosted  *seats.Seat
 }
 
-func withBody[B any](do func(*caller, context.Context, B) (any, error)) func(*caller, context.Context) (any, error) {
+func withBody[B, R any](do func(*caller, context.Context, B) (R, error)) func(*caller, context.Context) (any, error) {
 	return func(c *caller, ctx context.Context) (any, error) {
 		var body B
 		if err := c.request.decode(&body); err != nil {
@@ -194,7 +203,25 @@ func (h *routes) place(ctx context.Context, c *caller) (err error) {
 	if c.room, err = h.load(ctx, c.hosted.Coalition); err != nil {
 		return err
 	}
-	if c.me = c.member(c.hosted.Participant); c.me == nil || c.me.left {
+	return c.identify(c.hosted.Participant)
+}
+
+// refresh brings a caller's room and vault up to date.
+func (c *caller) refresh(ctx context.Context) error {
+	fresh, err := c.reload(ctx)
+	if err != nil {
+		return err
+	}
+	c.room = fresh
+	if err := c.identify(c.me.id); err != nil {
+		return err
+	}
+	c.hosted, err = c.seat(c.me.id)
+	return err
+}
+
+func (c *caller) identify(participant string) error {
+	if c.me = c.member(participant); c.me == nil || c.me.left {
 		return machine.Refuse(string(coalition.UnknownParticipant), "join with join_coalition at /mcp", "you are no member of the room")
 	}
 	return nil

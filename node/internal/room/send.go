@@ -32,10 +32,12 @@ var (
 // room is a running room at one moment, with the means to act in it.
 type room struct {
 	*snapshot
-	cfg     *Config
-	unfit   *lru.Cache[string, bool] // the service's
-	secrets secrets
-	now     time.Time
+	service  *Service
+	upgraded bool // see [answersSince]
+	cfg      *Config
+	unfit    *lru.Cache[string, bool] // the service's
+	secrets  secrets
+	now      time.Time
 }
 
 const codeNotOpen = "not_open"
@@ -46,7 +48,7 @@ func notOpen(fix, format string, args ...any) error {
 
 // load refuses with not_open if the Coalition is no room or has ended.
 func (s *Service) load(ctx context.Context, id string) (*room, error) {
-	r := &room{cfg: &s.cfg, unfit: s.unfit}
+	r := &room{service: s, cfg: &s.cfg, unfit: s.unfit}
 	var sealed *host.OpenRoom // not the snapshot's, since a new code adds no event
 	err := s.cfg.Read(func(state host.Reader) (err error) {
 		r.now = timeOf(state.Now)
@@ -63,7 +65,16 @@ func (s *Service) load(ctx context.Context, id string) (*room, error) {
 	case r.head.Ended:
 		return nil, notOpen("read the room's log, or start another room", "the room has ended")
 	}
+	r.upgraded = s.checkVersion()
 	return r, s.cfg.Seats.Unseal(ctx, id, sealed.SeatKey, sealed.Secrets, &r.secrets)
+}
+
+// reload is the room with all that the cluster has acknowledged.
+func (r *room) reload(ctx context.Context) (*room, error) {
+	if err := r.cfg.CatchUp(ctx); err != nil {
+		return nil, err
+	}
+	return r.service.load(ctx, r.id)
 }
 
 // derive is the same at every voter, and unpredictable for members.
@@ -225,7 +236,7 @@ func (r *room) introduce(ctx context.Context, participant, name string) error {
 	return r.send(ctx, participant, r.idOf("name", participant), everybody, document{Seat: 1, Name: name}.observe())
 }
 
-// consent signs with the owner key of a seat that has no person: a helper's, a device's or the host's.
+// consent signs with a seat's owner key: for a helper, a device or the host, or for a person who has said yes.
 func (r *room) consent(ctx context.Context, from, id string, scope coalition.Scope, subject coalition.Subject) error {
 	a, err := r.actor(ctx, from)
 	if err != nil {

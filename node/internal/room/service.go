@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
@@ -80,6 +81,8 @@ type Service struct {
 	cache  *lru.Cache[string, *snapshot]
 	unfit  *lru.Cache[string, bool] // ids of steps that a byte limit has refused
 	driver driver
+	// upgraded is the last result of [Service.checkVersion], for code that runs inside a read of the state.
+	upgraded atomic.Bool
 }
 
 // New makes a service, which drives rooms once [Service.Run] is called.
@@ -87,6 +90,23 @@ func New(cfg Config) *Service {
 	cache, _ := lru.New[string, *snapshot](maxCached) // the size is positive
 	unfit, _ := lru.New[string, bool](maxUnfit)
 	return &Service{cfg: cfg, unfit: unfit, cache: cache, driver: driver{dirty: map[string]bool{}, wake: make(chan struct{}, 1)}}
+}
+
+// answersSince is the state-machine version from which every voter reads the documents about terms,
+// followers and jobs with places. A leader that did not would undo what the others have done.
+const answersSince = 4
+
+var errNotUpgraded = notOpen("ask the operator to finish the cluster's upgrade",
+	"this needs state-machine version %d", answersSince)
+
+// checkVersion reports whether the cluster has reached [answersSince].
+func (s *Service) checkVersion() bool {
+	if !s.upgraded.Load() {
+		if version, err := s.cfg.Version(); err == nil && version >= answersSince {
+			s.upgraded.Store(true)
+		}
+	}
+	return s.upgraded.Load()
 }
 
 // codeOf is the code of a refusal by the state machine or by the Coalition's rules; otherwise "".

@@ -212,7 +212,8 @@ func (s *snapshot) needsIn(statuses ...lifecycle.Status) (found []*need) {
 }
 
 func (s *snapshot) unplanned() []*need {
-	return s.needsIn(lifecycle.StatusOpen, lifecycle.StatusNegotiating)
+	open := s.needsIn(lifecycle.StatusOpen, lifecycle.StatusNegotiating)
+	return slices.DeleteFunc(open, func(n *need) bool { return n.withdrawn })
 }
 
 // offerOf is nil unless a seat has an offer that counts for a need.

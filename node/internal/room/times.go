@@ -47,8 +47,9 @@ func (s *schedule) slot(id string) *Slot {
 	return nil
 }
 
-func (s *schedule) move(to string, e *event) {
+func (s *snapshot) move(to string, e *event) {
 	if s.when != to {
+		s.recall()
 		s.when, s.moved = to, e.seq
 	}
 }
@@ -61,11 +62,16 @@ func (slot Slot) ends() time.Time {
 	return instant(slot.End)
 }
 
+// slotAt has no id yet.
+func slotAt(t coalitionstart.Time) Slot {
+	return Slot{Label: labelOf(t), Start: t.Start, End: cmp.Or(t.End, t.Start), AllDay: t.AllDay}
+}
+
 // slotsFor numbers times. A time that has a slot keeps its id, and so people's answers.
 func (s *schedule) slotsFor(times []coalitionstart.Time) []Slot {
 	all := []Slot{}
 	for _, t := range times {
-		slot := Slot{Label: labelOf(t), Start: t.Start, End: cmp.Or(t.End, t.Start), AllDay: t.AllDay}
+		slot := slotAt(t)
 		same := func(old Slot) bool {
 			return old.AllDay == slot.AllDay && instant(old.Start).Equal(instant(slot.Start)) && old.ends().Equal(slot.ends())
 		}
@@ -107,11 +113,17 @@ func (s *snapshot) noteTimes(e *event, d *document) {
 		if s.slot(d.Choose) != nil {
 			s.picked = e.seq
 			s.move(d.Choose, e)
+			s.closeTimes([]string{d.Choose})
 		}
 		return
 	}
 	before := s.numbered
-	s.slots, s.suggested, s.retimed, s.picked = s.slotsFor(d.Times), false, true, 0
+	s.slots, s.suggested, s.retimed = s.slotsFor(d.Times), false, true
+	added := s.numbered > before
+	if added || !d.Keeps || s.slot(s.when) == nil {
+		s.picked = 0
+		s.recall()
+	}
 	s.answered[keyTimes] = e.seq
 	delete(s.common, "")
 	if len(s.slots) == 1 {
@@ -120,23 +132,49 @@ func (s *snapshot) noteTimes(e *event, d *document) {
 		s.move("", e)
 	}
 	for _, m := range s.members {
-		if s.numbered > before {
-			delete(m.answers, questionTimes)
-			m.askedAt, m.repliedAt, m.times = e.at, time.Time{}, nil
+		m.considered, m.times = s.present(m.considered), s.present(m.times)
+		if added {
+			m.askAgain(e, d.Keeps)
 		} else if len(s.slots) == 0 && (len(m.answers) > 0 || len(s.questions(m)) == 0) {
 			m.repliedAt = cmp.Or(m.repliedAt, e.at)
 		}
 	}
+	s.closeTimes(s.slotIDs())
 }
 
-// noteCommon keeps the event's time while everybody can make it, and otherwise takes the earliest that they can.
+// askAgain opens the question about times. With keep, the answers about the times that are left stay.
+func (m *member) askAgain(e *event, keep bool) {
+	delete(m.answers, questionTimes)
+	m.askedAt = e.at
+	if !keep || len(m.considered) == 0 {
+		m.repliedAt, m.times, m.considered = time.Time{}, nil, nil
+	}
+}
+
+// closeTimes stops waiting for those who have answered about all the slots that still matter.
+func (s *snapshot) closeTimes(ids []string) {
+	for _, m := range s.members {
+		if len(ids) > 0 && !slices.ContainsFunc(ids, func(id string) bool { return !slices.Contains(m.considered, id) }) {
+			m.answers[questionTimes] = statusAnswered
+		}
+	}
+}
+
+// told reports whether a member's times count.
+func (m *member) told() bool {
+	return len(m.considered) > 0 || m.answers[questionTimes] == statusAnswered
+}
+
+// noteCommon keeps the event's time while everybody can make it, and otherwise takes their favourite
+// or the earliest that they can.
 func (s *snapshot) noteCommon(e *event, d *document) {
 	s.common[d.Set] = d
+	defer s.pin()
 	if d.Set != "" || s.picked > 0 || slices.Contains(d.Slots, s.when) {
 		return
 	}
 	for _, slot := range s.commonSlots() {
-		if slot.ends().After(e.at) {
+		if slot.ends().After(e.at) && cmp.Or(d.Choose, slot.ID) == slot.ID {
 			s.move(slot.ID, e)
 			return
 		}
@@ -157,17 +195,19 @@ func (s *snapshot) timesOf(m *member, stored json.RawMessage) (ids []string, ok 
 	ids, ok = comparison{}.values(stored)
 	ids = slices.DeleteFunc(ids, func(id string) bool { return s.slot(id) == nil })
 	switch {
+	case m.ownKeys:
+		return slices.Clone(m.times), m.times != nil
 	case !s.retimed:
 		return ids, ok
 	case m.kind == kindPerson:
-		return ids, ok && m.answers[questionTimes] == statusAnswered
+		return ids, ok && m.told()
 	}
 	return ids, len(ids) > 0
 }
 
 func (s *snapshot) timeState(now time.Time) string {
 	common := s.common[""]
-	told := slices.DeleteFunc(s.people(), func(m *member) bool { return m.answers[questionTimes] != statusAnswered })
+	told := slices.DeleteFunc(s.people(), func(m *member) bool { return !m.told() })
 	switch {
 	case len(s.slots) == 0:
 		return timeNone
@@ -177,6 +217,8 @@ func (s *snapshot) timeState(now time.Time) string {
 		return timeSet
 	case s.briefed.IsZero() || s.briefCloses().After(now):
 		return timeOpen
+	case s.fixed():
+		return timeSet
 	case common != nil && !slices.Contains(common.Slots, s.when):
 		return timeClash
 	case common != nil || len(s.slots) == 1:
@@ -191,7 +233,7 @@ func (s *snapshot) timeState(now time.Time) string {
 func (s *snapshot) lapses() time.Time {
 	slot := s.slot(s.when)
 	agreed := slices.ContainsFunc(s.needs, func(n *need) bool { return s.tasks.byID[n.NeedID].Assignee != "" })
-	if slot == nil || agreed || slot.ID == s.slots[len(s.slots)-1].ID {
+	if slot == nil || agreed || s.jobless() || slot.ID == s.slots[len(s.slots)-1].ID {
 		return time.Time{}
 	}
 	return slot.ends()
@@ -200,7 +242,8 @@ func (s *snapshot) lapses() time.Time {
 // absent reports whether a member has said that they cannot make the event's time.
 func (s *snapshot) absent(m *member, vault seats.Values) bool {
 	times, told := s.timesOf(m, vault[keyTimes])
-	return told && s.when != "" && !slices.Contains(times, s.when)
+	unknown := m.considered != nil && !slices.Contains(m.considered, s.when)
+	return told && !unknown && s.when != "" && !slices.Contains(times, s.when)
 }
 
 // timed reports whether enough is known of the time to plan.
@@ -212,8 +255,12 @@ func (s *snapshot) timed(now time.Time) bool {
 // deadline is the charter's, or a later one that the owner's new times need.
 func (s *snapshot) deadline() string {
 	deadline := s.charter.Deadline
-	for _, slot := range s.slots {
-		if end := slot.ends().Add(afterEvent); s.retimed && end.After(instant(deadline)) {
+	times := s.jobTimes()
+	if s.retimed {
+		times = append(times, s.slots...)
+	}
+	for _, slot := range times {
+		if end := slot.ends().Add(afterEvent); end.After(instant(deadline)) {
 			deadline = end.UTC().Format(time.RFC3339Nano)
 		}
 	}
@@ -234,5 +281,5 @@ func (c *caller) setTimes(ctx context.Context, in TimesRequest) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return c.state(ctx, everybody, document{Schedule: 1, Times: times, Choose: in.Choose})
+	return c.state(ctx, everybody, document{Schedule: 1, Times: times, Choose: in.Choose, Keeps: c.upgraded})
 }

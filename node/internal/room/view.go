@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/deliberd/deliberd/internal/rules/catalog"
+	"github.com/deliberd/deliberd/internal/service/roomview"
 )
 
 // Phase is how far a room has come.
@@ -22,7 +23,7 @@ const (
 )
 
 // View is the key "room" of one viewer's feed. It carries no authority. Lists are never null,
-// and times are RFC 3339. Only Mine differs between viewers in what comes from a vault.
+// and times are RFC 3339. Only Mine and Overview.You differ between viewers in what comes from a vault.
 type View struct {
 	Phase      Phase                      `json:"phase"`
 	Title      string                     `json:"title"`
@@ -52,6 +53,9 @@ type View struct {
 	Activity   []Activity                 `json:"activity"` // at most the latest 50, the oldest first
 	Search     []Search                   `json:"search"`
 	Devices    []Device                   `json:"devices"`
+	Overview   *roomview.Overview         `json:"overview"`
+	OpenEnded  bool                       `json:"open_ended"` // the number of people is not known
+	Upgraded   bool                       `json:"upgraded"`   // the cluster has state-machine version 4
 	Mine       Mine                       `json:"mine"`
 }
 

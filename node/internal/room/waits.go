@@ -66,13 +66,14 @@ func (s *snapshot) briefCloses() time.Time {
 // until a decider has answered, and while a seat is open: only the owner knows whether somebody is still coming.
 func (s *snapshot) gatherCloses() time.Time {
 	var joined, first time.Time
+	guestReplied := slices.ContainsFunc(s.people(), func(m *member) bool { return m.id != s.owner() && !m.silent() })
 	for _, m := range s.people() {
 		joined = later(joined, m.askedAt)
 		if m.accepted && s.may(m, pack.MayDecide) && !m.repliedAt.IsZero() && (first.IsZero() || m.repliedAt.Before(first)) {
 			first = m.repliedAt
 		}
 	}
-	if s.begun || s.openSeats() > 0 || first.IsZero() {
+	if s.begun || s.openSeats() > 0 || first.IsZero() || s.settings.OpenEnded && !guestReplied {
 		return time.Time{}
 	}
 	return s.waitEnds(later(joined, first))
@@ -109,22 +110,24 @@ func (s *snapshot) awaited(now time.Time) []Awaited {
 	if !s.timed(now) { // nobody is asked to agree to a time that is in doubt
 		open = nil
 	}
-	people, picking := s.people(), !s.suggested && (state == timeClash || state == timeChoose)
+	people, picking := s.party(), !s.suggested && (state == timeClash || state == timeChoose)
 	if owner := s.member(s.owner()); picking && owner.out() && !owner.left {
 		all = append(all, Awaited{owner.id, "time"})
 	}
 	for _, m := range people {
 		what := ""
 		switch {
-		case s.isAsked(m) && briefing && len(s.unanswered(m)) > 0:
+		case s.isAsked(m) && !m.late && briefing && len(s.unanswered(m)) > 0:
 			what = "answer"
-		case !m.accepted && s.maySign(m):
+		case !m.accepted && s.maySign(m) && !s.coversCharter(m) && (!m.late || s.hasJob(m)):
 			what = "charter"
 		case m.id == s.owner() && picking:
 			what = "time"
 		case slices.ContainsFunc(open, func(p *proposal) bool { return p.public() && s.undecided(m, p) }):
 			what = "plan"
-		case slices.ContainsFunc(s.needsIn(lifecycle.StatusDecided), func(n *need) bool { return s.shownHolder(anybody, n) == m.id }):
+		case slices.ContainsFunc(s.needsIn(lifecycle.StatusDecided), func(n *need) bool {
+			return s.shownHolder(anybody, n) == m.id && !s.coversJob(m, n)
+		}):
 			what = "job"
 		default:
 			continue
@@ -137,6 +140,11 @@ func (s *snapshot) awaited(now time.Time) []Awaited {
 // undecided reports whether a proposal waits for a member: they have accepted none of its plans,
 // or everybody has accepted one and they differ.
 func (s *snapshot) undecided(m *member, p *proposal) bool {
+	if len(p.Plans) == 1 {
+		return slices.ContainsFunc(s.tasks.consents[m.id], func(c lifecycle.Subject) bool {
+			return c.ID == p.Plans[0].PlanID && !s.covers(m, c)
+		})
+	}
 	chose := func(id string) bool {
 		return slices.ContainsFunc(p.Plans, func(plan coalition.Plan) bool { return !s.isAskedAbout(id, plan.PlanID) })
 	}
@@ -150,7 +158,8 @@ func (a *agenda) complete() {
 	if slot := a.slot(a.when); slot != nil && a.timeState(a.now) == timeSet && slot.ends().Add(afterEvent).Before(end) {
 		end = slot.ends().Add(afterEvent)
 	}
-	if len(a.needs) > 0 && len(a.needsIn(lifecycle.StatusDone)) == len(a.needs) && !a.until(end) {
+	unfinished := slices.ContainsFunc(a.needs, func(n *need) bool { return !n.finished && !n.withdrawn })
+	if (len(a.needs) > 0 || a.jobless()) && !unfinished && !a.until(end) {
 		a.hostStep("dissolve", coalition.TypeDissolve, everybody, map[string]string{"reason": "completed"})
 	}
 }

@@ -1,0 +1,156 @@
+package room
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/rules/pack"
+)
+
+// Every change of the deciders needs a new signature from all of them. Latecomers, and people who
+// cannot come, are therefore followers: they answer and may take jobs, but no plan waits for them.
+
+// party is the people and the followers.
+func (s *snapshot) party() []*member {
+	return slices.DeleteFunc(slices.Clone(s.members), func(m *member) bool {
+		return m.kind != kindPerson && m.kind != kindAgent || m.out()
+	})
+}
+
+// fixed reports whether the event's time no longer depends on people's answers.
+func (s *snapshot) fixed() bool {
+	return s.when != "" && (s.picked > 0 || s.rsvp && len(s.slots) == 1)
+}
+
+// pin keeps a time that has suited everybody, so that one later answer cannot move it.
+func (s *snapshot) pin() {
+	if common := s.common[""]; s.rsvp && s.picked == 0 && common != nil && slices.Contains(common.Slots, s.when) {
+		s.picked = max(s.moved, 1)
+	}
+}
+
+// noteRSVP completes a person's answer, and takes them in if the room has gone on without them.
+func (s *snapshot) noteRSVP(m *member, e *event) {
+	if m.kind != kindPerson && m.kind != kindAgent {
+		return
+	}
+	s.rsvp, m.kind = true, kindPerson
+	s.pin()
+	open := slices.DeleteFunc(s.unanswered(m), func(id string) bool { return id == questionTimes })
+	s.noteAnswers(m, e, &document{Questions: open})
+	if !m.late && !m.refused || s.excused(m) {
+		return
+	}
+	planned := len(s.proposals) > 0 || s.jobless() && s.fixed() && !s.briefed.IsZero()
+	m.follows = planned && !m.declined // who has refused this charter needs another revision anyway
+	m.late, m.refused, m.askedAt = m.follows, false, e.at
+}
+
+// recall makes the followers deciders again, because the time is in question.
+func (s *snapshot) recall() {
+	for _, m := range s.members {
+		if m.follows {
+			m.late, m.follows = false, false
+		}
+		m.away = false
+	}
+}
+
+func (s *snapshot) excused(m *member) bool { return m.follows && m.away && !s.hasJob(m) }
+
+func (s *snapshot) hasJob(m *member) bool {
+	return slices.ContainsFunc(s.needs, func(n *need) bool {
+		return n.current() && !n.finished && (n.wantedBy(m.id) || n.job.Time != nil && n.wishes[m.id] == wishAny)
+	})
+}
+
+// dispensable reports whether the room can decide without somebody who is not coming.
+func (s *snapshot) dispensable(m *member) bool {
+	last := s.may(m, pack.MayDecide) && len(s.deciders()) == 1
+	return !m.late && m.id != s.owner() && !last && !s.hasJob(m)
+}
+
+// excuse tells the room who cannot come at the time that is fixed.
+func (a *agenda) excuse(ctx context.Context) {
+	if !a.rsvp || !a.begun || !a.fixed() {
+		return
+	}
+	for _, m := range a.party() {
+		if m.away && !a.dispensable(m) || !a.absent(m, a.stored(ctx, m)) {
+			continue
+		}
+		from := m.id
+		if m.ownKeys { // it has published its times
+			from = a.owner()
+		}
+		away := document{Away: 1, To: m.id, Choose: a.when, Basis: m.stated}
+		id := a.idOf("away", m.id, m.stated, m.away, a.moved, a.answered[keyTimes], a.picked)
+		a.seatStep(id, func(ctx context.Context, id string) error { return a.send(ctx, from, id, everybody, away.observe()) })
+	}
+}
+
+// noteAway ignores a notice that a later answer or another time has made wrong.
+func (s *snapshot) noteAway(m *member, d *document) {
+	if m.stated > d.Basis || d.Choose != s.when || m.out() {
+		return
+	}
+	m.away = true
+	if s.dispensable(m) {
+		m.late, m.follows = true, true
+	}
+}
+
+// noteProceed ends the wait for answers. Those who have given none can still send one.
+func (s *snapshot) noteProceed(e *event) {
+	if !s.begun {
+		s.begun, s.asked = true, e.at
+	}
+	for _, m := range s.people() {
+		if m.late = m.silent(); m.late {
+			continue
+		}
+		for _, id := range s.unanswered(m) {
+			m.answers[id], m.answeredAt = statusClosed, e.at
+		}
+	}
+}
+
+// silent reports whether a person has answered nothing, or an agent has accepted no charter.
+func (m *member) silent() bool { return !m.replied() || m.kind == kindAgent && m.signed == 0 }
+
+func (c *caller) proceed(ctx context.Context) (any, error) {
+	switch {
+	case !c.upgraded:
+		return nil, errNotUpgraded
+	case c.me.silent():
+		return nil, notOpen("send your own answer first", "you have not answered")
+	case !slices.ContainsFunc(c.deciders(), func(id string) bool { return !c.member(id).silent() }):
+		return nil, notOpen("wait for an answer", "nobody who may decide has answered")
+	}
+	_, err := c.state(ctx, everybody, document{Proceed: 1})
+	if err == nil {
+		err = c.refresh(ctx)
+	}
+	return Begun{c.phase(c.now)}, err
+}
+
+// openEnd is how long an event without a stated end is taken to last.
+const openEnd = 6 * time.Hour
+
+// over reports whether the event, or every time on offer, and all jobs with their own time have passed.
+func (s *snapshot) over(now time.Time) bool {
+	times := slices.Clone(s.slots)
+	if s.timeState(now) == timeSet {
+		times = []Slot{*cmp.Or(s.slot(s.when), &s.slots[0])}
+	}
+	times = append(times, s.jobTimes()...)
+	return len(s.slots) > 0 && !s.suggested && !slices.ContainsFunc(times, func(slot Slot) bool {
+		end := slot.ends()
+		if !slot.AllDay && slot.End == slot.Start {
+			end = end.Add(openEnd)
+		}
+		return end.After(now)
+	})
+}

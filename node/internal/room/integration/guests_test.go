@@ -1,0 +1,233 @@
+package integration
+
+import (
+	"maps"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/internal/service/coalitionstart"
+	"github.com/deliberd/deliberd/internal/service/roomview"
+	"github.com/deliberd/deliberd/node"
+	"github.com/deliberd/deliberd/node/internal/room"
+)
+
+type work = coalitionstart.Job
+
+func TestGuestsAnswerOnce(t *testing.T) {
+	shared := newSite(t, 1, func(*node.Config) {})
+	for name, test := range map[string]func(*testing.T, *site){
+		"a no, a silent guest and a latecomer hold nobody up": potluck,
+		"going on without somebody keeps the agreements":      goingOnWithout,
+		"another time or job needs the person":                changesNeedThePerson,
+		"nothing is signed for who is not counted in":         notCountedIn,
+		"a poll keeps its answers and minds if need be":       poll,
+		"a cancellation moves the job and not the time":       cancellation,
+		"a job with its own time goes to who can do it then":  rota,
+		"a phone number reaches the room's people":            phoneNumbers,
+		"bad answers and edits change nothing":                badRequests,
+		"a room can close when planning starts":               noLateGuests,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			test(t, &site{t, shared.cluster, shared.url})
+		})
+	}
+}
+
+func potluck(t *testing.T, s *site) {
+	mia := s.organize(onDays(9), work{Title: "Main", Places: 2}, work{Title: "Main"}, work{Title: "Ice"}, work{Title: "Drinks", Everybody: true})
+	mia.says("yes", words{"Main": "take", "Ice": "refuse"})
+	mia.invites("Ann").says("yes", words{"Main": "take", "Ice": "refuse"})
+	bob := mia.invites("Bob").says("yes", words{"Ice": "refuse"})
+	ned := mia.invites("Ned")
+	private := ned.form("no", nil)
+	private.Share, private.CountMeIn = nil, nil
+	ned.post("/v1/room/answer", private)
+	sam := mia.invites("Sam")
+	mia.sees("Collecting answers: 4 so far.", "Main: - Ann Mia; Ice: -; Drinks:")
+
+	mia.plansNow()
+	mia.sees("Waiting for Bob to agree.", "Main: Ann Bob Mia; Ice: -; Drinks:")
+	bob.agrees()
+	o := ned.sees(partlyAgreed, "Main: Ann Bob Mia; Ice: -; Drinks:")
+	if p := personNamed(o, "Ned"); p.Decides || p.Coming != roomview.No || len(p.Times) > 0 || o.You.Next != "" {
+		t.Errorf("who cannot come is %+v, and is to %q", p, o.You.Next)
+	}
+
+	door := get[room.Door](s, "", "/v1/door/"+mia.door().Code, nil)
+	if !door.Open || door.When == nil || door.Place != "Kitchen" || door.Coming != 3 || door.JobList[0].Places[0].Name != "" {
+		t.Errorf("the link shows %+v", door)
+	}
+	lea := mia.invites("Lea")
+	s.refuses(lea.token, "/v1/room/answer", lea.form("yes", words{"Main": "take"}), http.StatusConflict, "job_full")
+	lea.says("yes", words{"Ice": "take"})
+	sam.says("no", nil)
+	o = mia.sees(allAgreed, "Main: Ann Bob Mia; Ice: Lea; Drinks:")
+	if p := personNamed(o, "Lea"); p.Decides || p.Coming != roomview.Yes || jobNamed(o, "Ice").Places[0].State != "agreed" {
+		t.Errorf("the latecomer is %+v, with %+v", p, o.Jobs)
+	}
+}
+
+func goingOnWithout(_ *testing.T, s *site) {
+	mia := s.organize(onDays(9), work{Title: "Main", Places: 3}).says("yes", words{"Main": "take"})
+	ann, bob := mia.invites("Ann").says("yes", nil), mia.invites("Bob").says("yes", nil)
+	mia.plansNow()
+	ann.sees("Waiting for Ann and Bob to agree.", "Main: Ann Bob Mia")
+	ann.agrees()
+	mia.post("/v1/room/release", object{"seat": bob.seat})
+	o := mia.sees(partlyAgreed, "Main: - Ann Mia")
+	mia.post("/v1/room/jobs", object{"job_id": o.Jobs[0].ID, "title": "Main", "places": 2})
+	mia.sees(allAgreed, "Main: Ann Mia")
+	mia.post("/v1/room/jobs", object{"job_id": o.Jobs[0].ID, "remove": true})
+	mia.sees("The time is set.", "")
+}
+
+func changesNeedThePerson(_ *testing.T, s *site) {
+	mia := s.organize(onDays(9, 10), work{Title: "Ice"}).says("yes yes", nil)
+	ann := mia.invites("Ann").says("yes yes", words{"Ice": "take"})
+	mia.plansNow()
+	o := ann.sees(allAgreed, "Ice: Ann")
+
+	stale := ann.form("", words{"Ice": "take"})
+	mia.post("/v1/room/jobs", object{"job_id": o.Jobs[0].ID, "title": "Pay for all"})
+	s.refuses(ann.token, "/v1/room/answer", stale, http.StatusNotFound, "not_found")
+	ann.sees("Waiting for Ann to agree.", "Pay for all: Ann")
+	s.refuses(ann.token, "/v1/room/agree", roomview.Agreement{Digest: o.Digest}, http.StatusConflict, "stale_subject")
+	ann.says("yes yes", nil) // which says nothing about the job
+	ann.agrees()
+	o = ann.sees(allAgreed, "Pay for all: Ann")
+
+	mia.post("/v1/room/times", object{"choose": o.Times[1].ID})
+	ann.sees("Waiting for Mia and Ann to agree.", "Pay for all: Ann")
+	s.refuses(ann.token, "/v1/room/agree", roomview.Agreement{Digest: o.Digest}, http.StatusConflict, "stale_subject")
+	mia.agrees()
+	ann.agrees()
+	ann.sees(allAgreed, "Pay for all: Ann")
+
+	mia.post("/v1/room/job", object{"need_id": o.Jobs[0].Places[0].NeedID, "want": "take"})
+	ann.sees("Waiting for Mia and Ann to agree.", "Pay for all: Mia")
+}
+
+func notCountedIn(_ *testing.T, s *site) {
+	mia := s.organize(onDays(9), work{Title: "Ice"}).says("yes", nil)
+	ann := mia.invites("Ann").says("yes", words{"Ice": "take"})
+	ann.post("/v1/room/answer", object{"count_me_in": false})
+	mia.invites("Bob").says("yes", nil)
+	mia.plansNow()
+	ann.agrees() // to the charter that names Bob
+	ann.until("the plan", func(o roomview.Overview) bool { return len(o.You.Signs) == 1 && o.You.Signs[0].Kind == "plan" })
+	ann.agrees() // to the plan, and to the commitment that follows
+	ann.sees(allAgreed, "Ice: Ann")
+}
+
+func poll(t *testing.T, s *site) {
+	mia := s.organize(onDays(9, 10, 11)).says("yes yes yes", nil)
+	ann := mia.invites("Ann").says("if_need_be no yes", nil)
+	before := personNamed(mia.looks(), "Ann").Times
+	mia.post("/v1/room/times", object{"times": onDays(9, 10, 11, 12)})
+	o := ann.looks()
+	if after := personNamed(o, "Ann").Times; len(before) != 3 || !maps.Equal(after, before) || !maps.Equal(o.You.Times, before) {
+		t.Fatalf("a further date has turned %v into %v", before, after)
+	}
+	if o.You.Next != "answer" || o.When != nil {
+		t.Errorf("she is to %q, and the time is %v", o.You.Next, o.When)
+	}
+	mia.plansNow()
+	if o = ann.sees("The time is set.", ""); o.When.ID != o.Times[2].ID || o.You.Next != "" {
+		t.Errorf("the time is %v, and she is to %q", o.When, o.You.Next)
+	}
+	mia.invites("Lea").says("yes no no", nil)
+	if o = ann.sees("The time is set.", ""); o.When.ID != o.Times[2].ID {
+		t.Errorf("a latecomer has moved the time to %v", o.When)
+	}
+}
+
+func cancellation(t *testing.T, s *site) {
+	mia := s.organize(onDays(9, 10), work{Title: "Ice"}).says("yes yes", words{"Ice": "refuse"})
+	ann, bob := mia.invites("Ann").says("yes yes", words{"Ice": "take"}), mia.invites("Bob").says("yes yes", nil)
+	mia.plansNow()
+	mia.sees(allAgreed, "Ice: Ann")
+	ann.says("no yes", words{"Ice": "any"})
+	bob.sees("Waiting for Bob to agree.", "Ice: Bob")
+	bob.agrees()
+	if o := mia.sees(allAgreed, "Ice: Bob"); o.When.ID != o.Times[0].ID {
+		t.Errorf("the time has moved to %v", o.When)
+	}
+}
+
+func rota(t *testing.T, s *site) {
+	evenings := onDays(9, 23, 37)
+	mia := s.organize(nil, work{Title: "First", Time: &evenings[0]}, work{Title: "Second", Time: &evenings[1]})
+	mia.says("", words{"First": "refuse", "Second": "take"})
+	ann := mia.invites("Ann").says("", words{"First": "any"})
+	mia.post("/v1/room/jobs", object{"title": "Third", "time": evenings[2]})
+	mia.plansNow()
+	ann.sees("Waiting for Ann to agree.", "First: Ann; Second: Mia; Third: -")
+	ann.agrees()
+	if o := ann.sees(partlyAgreed, "First: Ann; Second: Mia; Third: -"); o.Jobs[1].Time.Start != evenings[1].Start {
+		t.Errorf("the second evening is %v", o.Jobs[1].Time)
+	}
+}
+
+func phoneNumbers(t *testing.T, s *site) {
+	const number = "+1 202 555 0123"
+	mia := s.organize(onDays(9))
+	if said := get[room.Said](s, mia.token, "/v1/room/say", object{"text": "Call " + number}); said.Route != "stopped" {
+		t.Errorf("without share the line goes to %s", said.Route)
+	}
+	mia.post("/v1/room/say", object{"text": "Call " + number, "share": true})
+	mia.post("/v1/room/phone", object{"phone": "\u202a" + number + "\u202c"})
+	s.refuses(mia.token, "/v1/room/place", object{"place": number}, http.StatusForbidden, "no-contact-details-in-room")
+
+	ann := mia.invites("Ann")
+	if _, log := s.call(ann.token, "/v1/log", nil); !strings.Contains(string(log), "Call "+number) || ann.looks().People[0].Phone != number {
+		t.Error("a later guest does not see the number")
+	}
+	invited := get[room.Invitations](s, mia.token, "/v1/invitations", object{"kind": "business"})
+	business := get[room.Joined](s, "", "/v1/invitations/accept", object{"invitation": invited.Invitations[0].Invitation})
+	if status, log := s.call(business.Token, "/v1/log", nil); status != http.StatusOK || strings.Contains(string(log), number) {
+		t.Errorf("a business gets %d, or sees the number", status)
+	}
+	s.refuses(business.Token, "/v1/room/overview", nil, http.StatusConflict, "not_open")
+	s.refuses(business.Token, "/v1/room/answer", object{}, http.StatusForbidden, "not_your_request")
+}
+
+func badRequests(t *testing.T, s *site) {
+	mia := s.organize(onDays(9), work{Title: "Ice"})
+	ann := mia.invites("Ann")
+	o := ann.looks()
+	slot, job := o.Times[0].ID, o.Jobs[0].ID
+	for _, c := range []struct {
+		from       *guest
+		path, code string
+		body       object
+	}{
+		{ann, "answer", "not_found", object{"times": words{"s99": "yes"}}},
+		{ann, "answer", "malformed", object{"times": words{slot: "perhaps"}, "jobs": words{job: "take"}}},
+		{ann, "answer", "malformed", object{"times": words{slot: "yes"}, "jobs": words{job: "swap"}}},
+		{ann, "answer", "stale_subject", object{"charter": 2}},
+		{ann, "phone", "malformed", object{"phone": "javascript:1"}},
+		{ann, "jobs", "not_your_request", object{"job_id": job, "remove": true}},
+		{ann, "place", "not_your_request", object{"place": "Mine"}},
+		{ann, "begin", "not_your_request", object{"now": true}},
+		{mia, "begin", "not_open", object{"now": true}},
+		{mia, "jobs", "not_open", object{"title": "Ice", "places": 2}},
+		{mia, "jobs", "out_of_range", object{"title": "Chairs", "places": coalitionstart.MaxPlaces}},
+		{mia, "jobs", "not_found", object{"remove": true}},
+	} {
+		if _, text := s.call(c.from.token, "/v1/room/"+c.path, c.body); !strings.Contains(string(text), `"`+c.code+`"`) {
+			t.Errorf("%s %v: got %s, want %s", c.path, c.body, text, c.code)
+		}
+	}
+	if after := ann.looks(); after.Digest != o.Digest || len(after.You.Times) > 0 {
+		t.Errorf("the room is now %+v", after)
+	}
+}
+
+func noLateGuests(_ *testing.T, s *site) {
+	mia := s.organizeDraft(coalitionstart.Draft{Goal: "Lunch", Times: onDays(9), Needs: []string{"Ice"}, NoLateGuests: true})
+	mia.says("yes", words{"Ice": "take"}).invites("Ann").says("yes", nil)
+	mia.sees(allAgreed, "Ice: Mia")
+	s.refuses("", "/v1/door/join", room.JoinRequest{Code: mia.door().Code}, http.StatusNotFound, "not_found")
+}

@@ -1,82 +1,134 @@
 // The one form that a person fills in on joining, and again to change an answer.
 import { html, nothing } from "lit";
+import { customElement, property, state } from "lit/decorators.js";
 import { repeat } from "lit/directives/repeat.js";
-import { prose } from "../ui/text.js";
-import { field } from "./actions.js";
-import { charterAsk, charterInWords } from "./consent.js";
-import { jobsHeading, panelButton, post, turn, type Context } from "./context.js";
-import { wishes } from "./jobs.js";
-import { jobsOf, me, takesPart, wishOf } from "./outline.js";
-import { choices, questionFields, valueOf } from "./questions.js";
+import { Component } from "../ui/component.js";
+import { AnswerDraft, type Taps } from "./answer-draft.js";
+import { jobFields, timeFields } from "./answer-fields.js";
+import { call } from "./api.js";
+import { charterInWords, charterToSign } from "./consent.js";
+import { panelButton, post, turn, type Context } from "./context.js";
+import { canAnswer, myself } from "./outline.js";
+import type { Answer } from "./overview-types.js";
+import { questionFields, valueOf } from "./questions.js";
 import { keepSeat } from "./seats.js";
-import type { Need, Question, Room } from "./types.js";
+import type { Question, Room } from "./types.js";
 
-/** The questions for programs that may be given a job. The page asks about each job instead. */
-const aboutJobs = ({ id }: Question) => id === "hours" || id === "prefer";
+export const owesAnswer = (room: Room) => canAnswer(room) && room.overview.you.next === "answer";
 
-const wants = [{ id: "take", label: "I'll do it" }, { id: "any", label: "If needed" }, { id: "refuse", label: "I can't" }];
+export const isAnswering = ({ room, panel }: Context) => owesAnswer(room) || (canAnswer(room) && panel === "answers");
 
-export const owesAnswer = (room: Room) => takesPart(room) && room.mine.brief.some(({ status }) => status === "open");
-
-export const isAnswering = ({ room, panel }: Context) => owesAnswer(room) || (takesPart(room) && panel === "answers");
-
-const hasShared = (room: Room) => me(room)?.times !== undefined;
-
-/** It starts ticked, but not where somebody has made a choice that this browser does not know. */
-function shareBox({ room, seat }: Context, { status, answer }: Question) {
-  const ticked = status === "answered" ? hasShared(room) : (seat.sharesTimes ?? !answer);
-  return html`<div><label class="choice"><input type="checkbox" name="share" ?checked=${ticked} />Let the others see my answer</label>
-    <small class="muted">If not, they see only whether a time suits everybody, though they may guess. ${hasShared(room) ? "What you shared before stays in the room's log." : ""}</small></div>`;
+/** After a change of date, only the times are asked again. */
+function onlyTimes({ room, panel }: Context) {
+  const others = room.mine.brief.filter(({ id }) => id !== "times");
+  const answered = others.length > 0 && others.every(({ status }) => status === "answered" || status === "skipped");
+  return panel !== "answers" && answered;
 }
 
-/** Leaves out an answer that has not changed, since sending it may have the times compared again. */
-function briefOf(room: Room, question: Question, fields: FormData): object[] {
+/** The jobs that the form lists. A pack's role that may take none is not asked for its hours. */
+export function jobsInForm(context: Context) {
+  const { mine: { brief }, overview } = context.room;
+  const mayOffer = brief.length === 0 || brief.some(({ id }) => id === "hours");
+  return isAnswering(context) && mayOffer && !onlyTimes(context) ? overview.jobs : [];
+}
+
+function packQuestions(context: Context): Question[] {
+  if (onlyTimes(context)) return [];
+  return context.room.mine.brief.filter((one) => one.id.includes(":") && !(one.public && one.status === "answered"));
+}
+
+/** Leaves out an answer that has not changed, since sending it may have the answers compared again. */
+function briefOf(question: Question, fields: FormData): object[] {
   const value = valueOf(question, fields);
   const answered = question.status === "answered";
   if (value === undefined) return answered ? [{ question_id: question.id, skip: true }] : [];
-  const share = question.id === "times" ? fields.has("share") : undefined;
-  const same = JSON.stringify(value) === JSON.stringify(question.answer) && (share === undefined || share === hasShared(room));
-  return answered && same ? [] : [{ question_id: question.id, value, share }];
+  const same = JSON.stringify(value) === JSON.stringify(question.answer);
+  return answered && same ? [] : [{ question_id: question.id, value }];
 }
 
-async function send(context: Context, questions: Question[], jobs: Need[], fields: FormData) {
-  const { room } = context;
-  const answers = questions.flatMap((question) => briefOf(room, question, fields));
-  if (fields.has("times")) keepSeat(Object.assign(context.seat, { sharesTimes: fields.has("share") }));
-  const ask = charterAsk(room);
-  if (ask) await post(context, "/v1/agent/answers", { interrupt_id: ask.interrupt_id, consent: true });
-  for (const need of jobs) {
-    const want = field(fields, need.id);
-    if (want !== wishOf(room, need)) await post(context, "/v1/room/job", { need_id: need.id, want });
+const checkbox = (label: string, hint: string, ticked: boolean, set: (ticked: boolean) => void) => html`<div>
+  <label class="choice"><input type="checkbox" .checked=${ticked}
+    @change=${(event: Event) => set((event.target as HTMLInputElement).checked)} />${label}</label>
+  <small class="muted">${hint}</small></div>`;
+
+@customElement("dd-room-answer")
+export class AnswerForm extends Component {
+  @property({ attribute: false }) context!: Context;
+  @state() private taps: Taps = { times: {}, jobs: {} };
+  @state() private shares = true;
+  @state() private countMeIn = true;
+
+  /** Both boxes start ticked, but never against a choice that the person has made. */
+  override willUpdate() {
+    if (this.hasUpdated) return;
+    const { room, seat } = this.context;
+    const { you } = room.overview;
+    const hasTimes = Object.keys(you.times).length > 0;
+    const first = !hasTimes && !myself(room)?.answered && !onlyTimes(this.context);
+    this.shares = you.shares || (!hasTimes && (seat.sharesTimes ?? first));
+    this.countMeIn = you.counted_in || first;
   }
-  // Skipping the rest completes the answer, and planning may begin, so it comes last.
-  for (const body of [...answers, { skip: true }]) await post(context, "/v1/room/brief", body);
-  context.show("");
-  scrollTo(0, 0);
-}
 
-const jobFields = (room: Room, jobs: Need[]) => html`<div class="stack question">
-  <div><h3>${jobsHeading(room)}</h3><p class="muted">Everybody sees what you pick. You get no job without agreeing to the plan.</p></div>
-  ${repeat(jobs, ({ id }) => id, (need) => html`<fieldset class="wish"><legend class="job">${prose(need.title)}</legend>
-    ${need.detail && need.detail !== need.title ? html`<small>${prose(need.detail)}</small>` : nothing}
-    <div class="choices inline">${choices(need.id, "radio", wants, [wishOf(room, need)])}</div>${wishes(room, need, room.mine.seat)}</fieldset>`)}</div>`;
+  private tap = ({ times, jobs }: Partial<Taps>) => {
+    this.taps = { times: { ...this.taps.times, ...times }, jobs: { ...this.taps.jobs, ...jobs } };
+  };
 
-export function answerForm(context: Context) {
-  const { room, actions, armed, panel } = context;
-  const { brief } = room.mine;
-  // After a change of date, only the times are asked again.
-  const whole = panel === "answers" || brief.some(({ id, status }) => id !== "times" && status === "open");
-  const times = brief.filter(({ id }) => id === "times" && room.slots.length > 0);
-  const further = brief.filter((one) => whole && one.id !== "times" && !aboutJobs(one) && !(one.public && one.status === "answered"));
-  const jobs = whole && brief.some(aboutJobs) ? jobsOf(room).filter(({ status }) => status !== "done") : [];
-  const charter = charterAsk(room) && charterInWords(context);
-  const busy = actions.busy("answer");
-  const ask = (questions: Question[]) => repeat(questions, ({ id }) => id + JSON.stringify(id === "times" && room.slots), (question) => questionFields(context, question));
-  return turn(whole || room.when.revision === 0 ? "Your answer" : "The date has changed", html`<form class="stack" tabindex="-1" aria-label="Your answer" ?data-panel=${panel === "answers"}
-      @submit=${actions.submit("answer", (fields) => send(context, [...times, ...further], jobs, fields))}>
-    ${ask(times)}${times.map((question) => shareBox(context, question))}${jobs.length > 0 ? jobFields(room, jobs) : nothing}${ask(further)}
-    ${charter ? html`<div class="muted">By sending, you agree to plan this ${charter.company}. ${charter.terms}</div>` : nothing}${actions.error("answer")}
-    <div class="actions"><button class="primary" ?disabled=${busy || (charter !== undefined && !armed)}>${busy ? "Sending…" : "Send my answer"}</button>
-      ${owesAnswer(room) ? nothing : panelButton(context, "", "Cancel")}</div>
-  </form>`);
+  private offersCounting(draft: AnswerDraft) {
+    const { upgraded, overview: { you, jobs } } = this.context.room;
+    return upgraded && (!draft.away || you.counted_in || jobs.some((job) => draft.want(job) === "take"));
+  }
+
+  private async send(draft: AnswerDraft, fields: FormData) {
+    const { context } = this;
+    const body: Answer = {
+      ...draft.answer(jobsInForm(context)),
+      share: draft.times.length > 0 ? this.shares : undefined,
+      charter: charterToSign(context.room)?.revision,
+      count_me_in: this.offersCounting(draft) ? this.countMeIn : undefined,
+    };
+    // The answer skips all questions that are still open, so a pack's come first.
+    for (const brief of packQuestions(context).flatMap((question) => briefOf(question, fields))) {
+      await post(context, "/v1/room/brief", brief);
+    }
+    await call("/v1/room/answer", { token: context.seat.token, body });
+    keepSeat(Object.assign(context.seat, { sharesTimes: body.share }));
+    context.show("");
+    scrollTo(0, 0);
+  }
+
+  override render() {
+    const { context } = this;
+    const { room, actions, armed, panel } = context;
+    const draft = new AnswerDraft(room.overview, this.taps);
+    const charter = charterToSign(room) && charterInWords(context);
+    const busy = actions.busy("answer");
+    const news = draft.times.length > 1 ? "There are new dates" : "The date has changed";
+    return turn(onlyTimes(context) ? news : "Your answer", html`
+      <form class="stack" tabindex="-1" aria-label="Your answer" ?data-panel=${panel === "answers"}
+        @submit=${actions.submit("answer", (fields) => this.send(draft, fields))}>
+        ${timeFields(context, draft, this.tap)}${jobFields(context, draft, jobsInForm(context), this.tap)}
+        ${repeat(packQuestions(context), ({ id }) => id, (question) => questionFields(context, question))}
+        ${this.renderBoxes(draft)}
+        ${charter && html`<div class="muted">By sending, you agree to plan this ${charter.company}.
+          ${charter.terms}</div>`}
+        ${actions.error("answer")}
+        <div class="actions">
+          <button class="primary" ?disabled=${busy || !armed}>${busy ? "Sending…" : "Send my answer"}</button>
+          ${owesAnswer(room) ? nothing : panelButton(context, "", "Cancel")}</div>
+      </form>`);
+  }
+
+  private renderBoxes(draft: AnswerDraft) {
+    const kept = draft.overview.you.shares ? " What you shared before stays in the room's log." : "";
+    const privacy = this.shares ? "" : `Once the time is set, they still learn if you are not coming.${kept}`;
+    const sharing = checkbox("Let the others see my answer", privacy, this.shares, (on) => (this.shares = on));
+    const counting = checkbox(
+      "Count me in unless the time or my job changes",
+      "The room then signs for you, with your key, which this cluster's voters (its servers) hold.",
+      this.countMeIn,
+      (on) => (this.countMeIn = on),
+    );
+    return html`<div class="question">
+      ${draft.times.length > 0 ? sharing : nothing}${this.offersCounting(draft) ? counting : nothing}</div>`;
+  }
 }

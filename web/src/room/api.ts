@@ -24,7 +24,8 @@ export async function refusal(response: Response): Promise<ApiError> {
   // Another node has the same models, so a refusal that is about a model is final.
   const transient = response.status >= 500 && !known.includes("model");
   const words = typeof message === "string" ? message : `the node responded with HTTP status ${response.status}`;
-  return new ApiError(known, words, typeof fix === "string" ? fix : "", { status: response.status }, transient);
+  const details = { status: response.status, policy: body.policy };
+  return new ApiError(known, words, typeof fix === "string" ? fix : "", details, transient);
 }
 
 export const statusOf = (error: unknown) => (error instanceof ApiError ? error.details.status : undefined);

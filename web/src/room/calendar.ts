@@ -1,6 +1,6 @@
 // The event as an iCalendar file (RFC 5545).
-import { eventTime } from "./outline.js";
-import { whoDoesWhat } from "./summary.js";
+import { eventTime } from "./overview-words.js";
+import { timeIsSettled, whoDoesWhat } from "./summary.js";
 import { endOf } from "./times.js";
 import type { Room, Time } from "./types.js";
 
@@ -33,23 +33,40 @@ function period(time: Time): string[] {
   return [`DTSTART;VALUE=DATE:${date(time.start)}`, `DTEND;VALUE=DATE:${date(end ?? time.start, day)}`];
 }
 
-/** Undefined while the event has no time. A later file of the same room updates the entry that an earlier one made. */
-export function calendar(id: string, room: Room, now: number): string | undefined {
-  const time = eventTime(room);
+/** The event once it has a time, and each of the viewer's jobs that has its own. */
+export function calendarEntries(room: Room) {
+  const { title, place, jobs, you } = room.overview;
+  const known = eventTime(room.overview);
+  // A time that the room suggested has an end that nobody gave.
+  const time = known && room.when.suggested ? { ...known, end: known.start } : known;
+  const own = jobs.flatMap((job) => {
+    const held = job.places.find(({ seat }) => seat === you.seat);
+    if (!job.time || !(held || job.everybody)) return [];
+    const settled = !held || held.state === "agreed" || held.state === "done";
+    return [{ suffix: `-${job.id}`, title: `${job.title} (${title})`, time: job.time, place: "", settled }];
+  });
+  return [...(time ? [{ suffix: "", title, time, place, settled: timeIsSettled(room) }] : []), ...own];
+}
+
+/**
+ * Undefined while nothing has a time. A later file of the same room updates the entries that an earlier one made,
+ * because `edition` rises with every change.
+ */
+export function calendar(id: string, room: Room, now: number, edition = 0): string | undefined {
   const cancelled = room.ended === "cancelled";
-  return time && [
-    "BEGIN:VCALENDAR",
-    "VERSION:2.0",
-    "PRODID:-//deliberd//Rooms//EN",
+  const events = calendarEntries(room).flatMap(({ suffix, title, time, place, settled }) => [
     "BEGIN:VEVENT",
-    `UID:${escaped(id)}@deliberd`,
+    `UID:${escaped(id + suffix)}@deliberd`,
     `DTSTAMP:${utc(now)}`,
-    `SEQUENCE:${room.when.revision + (cancelled ? 1 : 0)}`,
+    `SEQUENCE:${room.when.revision + edition + (cancelled ? 1 : 0)}`,
     ...period(time),
-    `STATUS:${cancelled ? "CANCELLED" : room.when.state === "set" ? "CONFIRMED" : "TENTATIVE"}`,
-    `SUMMARY:${escaped(room.title)}`,
+    `STATUS:${cancelled ? "CANCELLED" : settled ? "CONFIRMED" : "TENTATIVE"}`,
+    `SUMMARY:${escaped(title)}`,
+    ...(place ? [`LOCATION:${escaped(place)}`] : []),
     `DESCRIPTION:${escaped(whoDoesWhat(room))}`,
     "END:VEVENT",
-    "END:VCALENDAR",
-  ].map(folded).join("");
+  ]);
+  if (events.length === 0) return undefined;
+  const lines = ["BEGIN:VCALENDAR", "VERSION:2.0", "PRODID:-//deliberd//Rooms//EN", ...events, "END:VCALENDAR"];
+  return lines.map(folded).join("");
 }

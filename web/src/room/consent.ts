@@ -3,16 +3,18 @@ import { html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { repeat } from "lit/directives/repeat.js";
 import { count, names } from "../ui/format.js";
-import { plain, prose, text } from "../ui/text.js";
-import { actionButton, panelButton, post, turn, type Context, type Look } from "./context.js";
+import { plain, text } from "../ui/text.js";
+import { actionButton, post, turn, type Context, type Look } from "./context.js";
 import { charters } from "./history.js";
-import { asksFor, eventTime, labelOf, me, memberAt, organizes, party, titleOf, whenInWords } from "./outline.js";
+import { asksFor, labelOf, memberAt, party } from "./outline.js";
+import { eventTime, whenInWords } from "./overview-words.js";
 import { timeOf } from "./times.js";
 import type { Ask, Room } from "./types.js";
 
 /** What the buttons on the page would sign. When one card goes, the next takes its place, so all of them count. */
 export const meaningOf = (room?: Room) => JSON.stringify(room && [
   room.mine.asks.map(({ interrupt_id, message, options }) => [interrupt_id, message, options]), room.plans.map(({ id, jobs }) => [id, jobs]), room.when.slot,
+  room.overview.you.next === "agree" && room.overview.digest, room.overview.jobs.map(({ id, title }) => [id, title]),
   room.devices.filter(({ owner, state }) => owner === room.mine.seat && state === "tested").map(({ device }) => device),
 ]) ?? "";
 
@@ -31,7 +33,7 @@ export function signButton(context: Context, name: string, label: unknown, path:
 export const answerButton = (context: Context, name: string, label: unknown, asks: Ask[], consent: boolean, choice?: string) =>
   signButton(context, name, label, "/v1/agent/answers", asks.map(({ interrupt_id }) => ({ interrupt_id, consent, choice })), { style: consent ? "primary" : "", about: plain(asks[0]?.message ?? "") });
 
-export const charterAsk = (room: Room) => room.mine.asks.find(({ kind }) => kind === "charter");
+export const charterToSign = (room: Room) => room.overview.you.signs.find(({ kind }) => kind === "charter");
 
 /** The charter in everyday words: with whom, such as "with Mia and Tom", and on what terms. */
 export function charterInWords(context: Context) {
@@ -40,7 +42,8 @@ export function charterInWords(context: Context) {
   const others = deciders.filter((seat) => seat !== room.mine.seat);
   const here = others.filter((seat) => (memberAt(room, seat)?.state ?? "open") !== "open").map((seat) => labelOf(room, seat));
   const coming = others.length - here.length;
-  const company = [...here, ...(coming > 0 ? [`${count(coming, "person", "people")} still to join`] : [])];
+  const expected = coming > 0 ? [`${count(coming, "person", "people")} still to join`] : [];
+  const company = [...here, ...(room.open_ended && room.phase === "gather" ? ["whoever joins"] : expected)];
   return {
     company: text(company.length > 0 ? `with ${names(company)}` : "on your own"),
     terms: html`The room stays open until ${timeOf(deadline)}.
@@ -49,7 +52,7 @@ export function charterInWords(context: Context) {
 }
 
 /** Why the viewer is asked again. */
-function news(context: Context): string {
+export function charterNews(context: Context): string {
   const { room } = context;
   const { now, before } = charters(context);
   if (!before) return "";
@@ -58,31 +61,15 @@ function news(context: Context): string {
     const who = room.seats.filter(({ seat, you, state }) => seats.includes(seat) && !you && state !== "open").map(({ label }) => label);
     return who.length > 0 && `${names(who)} ${who.length > 1 ? "are" : "is"} ${what}.`;
   };
+  const { overview } = room;
+  const date = eventTime(overview) ? `The date is now ${whenInWords(overview)}.` : "There are later dates to choose from.";
   const [gone, come] = [only(before.deciders, now.deciders), only(now.deciders, before.deciders)];
   return [
     sentence(gone, "no longer in"), sentence(come, "now in"), come.includes(room.mine.seat) && "You are now in.",
-    gone.filter((seat) => !memberAt(room, seat)).length > come.length && "Fewer people have joined than expected.",
-    now.deadline !== before.deadline && (eventTime(room) ? `The date is now ${whenInWords(room)}.` : "There are later dates to choose from."),
+    gone.filter((seat) => !memberAt(room, seat)).length > come.length && !room.open_ended
+      && "Fewer people have joined than expected.",
+    now.deadline !== before.deadline && date,
   ].filter(Boolean).join(" ") || "The group has changed since you last said yes.";
-}
-
-export function goAhead(context: Context) {
-  const ask = charterAsk(context.room);
-  if (!ask || me(context.room)?.state === "late") return nothing;
-  const { company, terms } = charterInWords(context);
-  const why = news(context);
-  return turn(html`Go ahead ${company}?`, html`${why ? html`<p>${text(why)}</p>` : nothing}<div class="muted">${terms}</div>${context.actions.error(ask.interrupt_id)}
-    <div class="actions">${answerButton(context, ask.interrupt_id, "Yes, go ahead", [ask], true)}
-      ${organizes(context.room) ? nothing : answerButton(context, ask.interrupt_id, "No, count me out", [ask], false)}</div>`);
-}
-
-export function confirmJobs(context: Context) {
-  const { room, actions } = context;
-  const asks = room.mine.asks.filter(({ kind }) => kind === "commitment");
-  if (asks.length === 0) return nothing;
-  return turn("Can the others count on you?", html`<p class="muted">${whenInWords(room)}</p>
-    <ul class="bullets">${asks.map(({ need_id = "" }) => html`<li class="job"><strong>${prose(titleOf(room, need_id))}</strong></li>`)}</ul>${actions.error("confirm")}
-    <div class="actions">${answerButton(context, "confirm", "Yes, count on me", asks, true)}${panelButton(context, "jobs", "Change a job")}</div>`);
 }
 
 function askCard(context: Context, ask: Ask) {
@@ -94,9 +81,10 @@ function askCard(context: Context, ask: Ask) {
 }
 
 /** The requests that have no place of their own, such as a conflict that an agent raises. */
-export function otherAsks(context: Context) {
-  const { room } = context;
+export function unplacedAsks(room: Room) {
   const placed = room.plans.flatMap((plan) => asksFor(room, plan));
-  const others = room.mine.asks.filter((ask) => !["charter", "commitment"].includes(ask.kind) && !placed.includes(ask));
-  return repeat(others, (ask) => ask.interrupt_id, (ask) => askCard(context, ask));
+  return room.mine.asks.filter((ask) => !["charter", "commitment"].includes(ask.kind) && !placed.includes(ask));
 }
+
+export const otherAsks = (context: Context) =>
+  repeat(unplacedAsks(context.room), (ask) => ask.interrupt_id, (ask) => askCard(context, ask));

@@ -13,7 +13,8 @@ import type { Seat } from "./seats.js";
 import type { FeedState, Room } from "./types.js";
 
 /** A part of the page that opens on request. One is open at a time. */
-export type Panel = "" | "answers" | "changes" | "times" | "jobs" | "new job" | `job ${string}` | `person ${string}`;
+export type Panel = "" | "answers" | "changes" | "times" | "place" | "phone" | "jobs" | "new job"
+  | `job ${string}` | `edit ${string}` | `person ${string}`;
 
 export interface Context {
   room: Room;
@@ -47,7 +48,7 @@ export function jobsHeading(room: Room) {
   return text(words(typeof word !== "string" ? word.other : /\s.*\s|s$/.test(word) ? word : `${word}s`));
 }
 
-/** Whether people and devices can still join. */
+/** Whether devices can still join, and people who would decide. */
 export const admits = ({ room }: Context) => room.phase !== "ended" && room.plans.length === 0;
 
 export const minutes = (n: number) => duration(n * 60_000);
@@ -80,3 +81,19 @@ export const stepButton = (context: Context, name: string, label: unknown, path:
 export const panelButton = (context: Context, panel: Panel, label: unknown, { style = "", about }: Look = {}) =>
   html`<button type="button" class=${style} aria-description=${about || nothing} aria-expanded=${panel ? context.panel === panel : nothing}
     @click=${() => context.show(context.panel === panel ? "" : panel)}>${label}</button>`;
+
+type Save = (fields: FormData, form: HTMLFormElement) => Promise<unknown>;
+
+/** A panel's form, which is named after its button and closes once it is saved. */
+export function panelForm(context: Context, label: string, body: unknown, save: Save) {
+  const { actions, panel } = context;
+  const name = `panel ${panel}`;
+  const submit = actions.submit(name, async (fields, form) => {
+    await save(fields, form);
+    context.show("");
+  });
+  return html`<form class="stack tight" aria-label=${label} tabindex="-1" data-panel @submit=${submit}>
+    ${body}${actions.error(name)}
+    <div class="actions"><button class="primary" ?disabled=${actions.busy(name)}>${label}</button>
+      ${panelButton(context, "", "Cancel")}</div></form>`;
+}

@@ -18,3 +18,7 @@ export const lastHolder = (context: Context, need: Need) => eventsOf<{ task_id: 
 /** Whether its author has deleted a note. The room's documents are canonical JSON. */
 export const withdrawn = (context: Context, note: Result) => eventsOf<{ content: string }>(context, "observe")
   .some(({ on_behalf_of, payload: { content = "" } }) => on_behalf_of === note.by && content.includes(`"for":"${note.id}"`) && content.includes('"status":"discarded"'));
+
+/** The position in the log of the last event that the viewer sees. */
+export const lastSeq = ({ state }: Context) =>
+  Object.values(state.events ?? {}).reduce((last, { seq }) => Math.max(last, seq), 0);

@@ -7,12 +7,13 @@ import { emptyState, pageHeader } from "../ui/layout.js";
 import { call, statusOf } from "./api.js";
 import { continueAs, wayBack } from "./join.js";
 import "./lobby.js";
+import { overviewStyles } from "./overview.js";
 import "./page.js";
 import { allSeats, findSeat, keepSeat, pathOf, type Seat } from "./seats.js";
 import { startStyles } from "./start-styles.js";
 import { styles } from "./styles.js";
 
-if (styles.styleSheet) document.adoptedStyleSheets.push(styles.styleSheet);
+document.adoptedStyleSheets.push(...[overviewStyles, styles].flatMap(({ styleSheet }) => styleSheet ?? []));
 if (startStyles.styleSheet) document.adoptedStyleSheets.push(startStyles.styleSheet);
 
 // The list of members and the renderer must be here before this node fails. Their users report a failure.

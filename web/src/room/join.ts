@@ -9,6 +9,7 @@ import { Actions, field } from "./actions.js";
 import { call, newKey, statusOf } from "./api.js";
 import { fold, goalText } from "./context.js";
 import { retimed } from "./outline.js";
+import { jobList, timeAndPlace } from "./overview.js";
 import { allSeats, keepSeat, pathOf, seatOf, type Seat } from "./seats.js";
 import { timeInWords } from "./times.js";
 import type { Door, Joined } from "./types.js";
@@ -23,10 +24,17 @@ export const wayBack = "Joined before? Open your own link, or use the browser in
 export const continueAs = (seats: Seat[]) => seats.map((seat) => card(prose(seat.goal ?? "Your room"),
   html`<a class="button primary" href="#${pathOf(seat)}"><span>Continue${seat.name ? html` as ${text(seat.name)}` : nothing}</span></a>`));
 
-const invitation = ({ title, goal, slots, jobs }: Door) => html`
-  ${slots.length > 0 ? html`<div><h3>${slots.length > 1 ? "Times to choose from" : "When"}</h3>${slots.map((slot) => html`<p class="when">${timeInWords(slot)}</p>`)}</div>` : nothing}
-  ${jobs.length > 0 ? html`<div><h3>Jobs to share</h3><ul class="bullets">${jobs.map((job) => html`<li class="job">${prose(job)}</li>`)}</ul></div>` : nothing}
-  ${goalText(title, goal, retimed(slots))}`;
+function invitation({ title, goal, slots, when, place, job_list = [] }: Door) {
+  const options = when || slots.length < 2 ? [] : slots.map((slot) => html`<li>${timeInWords(slot)}</li>`);
+  return html`${timeAndPlace({ when, place, times: slots })}
+    ${options.length > 0 ? html`<ul class="bullets" aria-label="Times to choose from">${options}</ul>` : nothing}
+    ${jobList(job_list)}${goalText(title, goal, retimed(slots))}`;
+}
+
+function headCount({ coming, filled, seats, open_ended }: Door) {
+  const joined = open_ended || filled >= seats ? `${filled} joined` : `${filled} of ${seats} joined`;
+  return html`<span class="muted">${coming > 0 ? `${coming} coming` : joined}</span>`;
+}
 
 /** Takes a seat with a room's short code or with a personal invitation. */
 @customElement("dd-room-join")
@@ -50,14 +58,21 @@ export class Join extends Component {
     const closed = statusOf(error) === 404 || statusOf(this.actions.failure("join")) === 404 || value?.open === false;
     const form = this.door.render((door) => this.renderForm(door));
     const elsewhere = html`<p><a href="#/rooms">Use another code, or start a room</a></p>`;
-    if (held.length > 0) return html`${pageHeader("Welcome back")}${continueAs(held)}${closed || value === undefined ? nothing : fold("Join as somebody else", form)}${elsewhere}`;
+    const event = value ? card("The event", invitation(value), headCount(value)) : nothing;
+    if (held.length > 0) {
+      const another = closed || value === undefined ? nothing : fold("Join as somebody else", form);
+      return html`${pageHeader("Welcome back")}${continueAs(held)}${event}${another}${elsewhere}`;
+    }
     // A closed door does not say whose it is, so any of this browser's rooms may be the one.
     if (closed) {
-      return html`${pageHeader("Join a room")}${notice("warn", "Nobody new can join with this link",
-        html`<p>The room may be full or have its plan already, or the code is mistyped or was replaced.</p><p>${wayBack}</p>`)}${continueAs(allSeats())}${elsewhere}`;
+      const why = value ? "The event is over, or the room takes no more people."
+        : "The room may have ended, or the code is mistyped or was replaced.";
+      return html`${pageHeader(value ? prose(value.title) : "Join a room")}${event}
+        ${notice("warn", "Nobody new can join with this link", html`<p>${why}</p><p>${wayBack}</p>`)}
+        ${continueAs(allSeats())}${elsewhere}`;
     }
     return html`${pageHeader(value ? prose(value.title) : "Join a room", "You need no account.")}
-      ${card("You are invited", html`${value ? invitation(value) : nothing}${form}`, value ? html`<span class="muted">${value.filled} of ${value.seats} joined</span>` : undefined)}
+      ${card("You are invited", html`${value ? invitation(value) : nothing}${form}`, value ? headCount(value) : undefined)}
       <p class="muted">${wayBack}</p>${elsewhere}`;
   }
 
@@ -68,7 +83,8 @@ export class Join extends Component {
       ${door && door.roles.length > 1 ? html`<label>Your role<select name="role">${door.roles.map((role) => html`<option value=${role.id}>${plain(role.label)}</option>`)}</select></label>` : nothing}
       ${this.actions.error("join")}
       <button class="primary" ?disabled=${busy}>${busy ? "Joining…" : "Join the room"}</button>
-      <p class="muted">The others cannot read your private answers, but whoever runs this server could. They are erased when the room ends. Your name and messages are kept longer.</p>
+      <p class="muted">Next you say whether you can come. Whoever runs this server holds your key, and could sign for you
+        or read your private answers. Those are erased when the room ends. Your name and messages are kept longer.</p>
     </form>`;
   }
 }

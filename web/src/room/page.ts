@@ -7,9 +7,9 @@ import { card, errorNotice, loading, notice, pageHeader } from "../ui/layout.js"
 import { Settle } from "../ui/settle.js";
 import { prose } from "../ui/text.js";
 import { Actions } from "./actions.js";
-import { answerForm, isAnswering } from "./answer.js";
+import { isAnswering } from "./answer.js";
 import { statusOf } from "./api.js";
-import { confirmJobs, goAhead, meaningOf, otherAsks } from "./consent.js";
+import { meaningOf, otherAsks } from "./consent.js";
 import { admits, fold, goalText, nameOf, type Context, type Panel } from "./context.js";
 import { details } from "./details.js";
 import { devices } from "./devices.js";
@@ -80,19 +80,23 @@ export class RoomPage extends Component {
 
   private renderRoom(context: Context) {
     const { room } = context;
-    const share = admits(context) && organizes(room) ? html`<dd-room-share .context=${context}></dd-room-share>` : undefined;
-    const inviting = room.begin.can && room.begin.open_seats > 0;
-    const answering = isAnswering(context);
+    const canInvite = organizes(room) && (room.upgraded || admits(context));
+    const share = canInvite ? html`<dd-room-share .context=${context}></dd-room-share>` : undefined;
+    const inviting = room.begin.can && (room.open_ended || room.begin.open_seats > 0);
+    const wayBack = html`<dd-room-return .context=${context}></dd-room-return>`;
     return html`${pageHeader(prose(room.title), html`You are ${nameOf(room, room.mine.seat)}`)}${progress(room)}${this.renderConnection()}
       <div class="room-columns">
         <div class="stack">
-          ${ended(context)}${namesake(context)}${following(context)}${answering ? answerForm(context) : goAhead(context)}${otherAsks(context)}${confirmJobs(context)}${rechecks(context)}
-          ${share && inviting ? card("Invite the others", share) : nothing}
-          ${answering && admits(context) ? nothing : plan(context)}${goalText(room.title, room.goal, room.when.revision > 0 || retimed(room.slots))}
-          ${common(context)}${ownJobs(context)}${takeaway(context)}
+          ${ended(context)}${namesake(context)}${plan(context)}${following(context)}
+          ${isAnswering(context) ? html`<dd-room-answer .context=${context}></dd-room-answer>` : nothing}
+          ${otherAsks(context)}${rechecks(context)}${share && inviting ? card("Invite the others", share) : nothing}
+          ${goalText(room.title, room.goal, room.overview.state !== "answering" || retimed(room.slots))}
+          ${common(context)}${ownJobs(context)}${isAnswering(context) ? nothing : takeaway(context)}
         </div>
         <div class="stack">
-          <dd-room-return .context=${context}></dd-room-return><dd-room-people .context=${context}></dd-room-people><dd-room-talk .context=${context}></dd-room-talk>
+          ${organizes(room) ? wayBack : nothing}
+          <dd-room-people .context=${context}></dd-room-people><dd-room-talk .context=${context}></dd-room-talk>
+          ${organizes(room) ? nothing : wayBack}
           ${devices(context)}${share && !inviting ? fold("Invite somebody else", share) : nothing}${details(context, [...this.feed.surfaces.values()])}${housekeeping(context)}
         </div>
       </div>`;

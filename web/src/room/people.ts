@@ -7,19 +7,26 @@ import { count } from "../ui/format.js";
 import { card } from "../ui/layout.js";
 import { plain, text } from "../ui/text.js";
 import { call } from "./api.js";
+import { ownPhone, phoneLink } from "./contact.js";
 import { actionButton, avatar, panelButton, post, stateBadge, stepButton, type Context } from "./context.js";
 import { linkField, loopbackWarning } from "./copy.js";
-import { absent, me, openPlans, organizes, present } from "./outline.js";
-import { dutyOf } from "./progress.js";
+import { absent, canAnswer, me, organizes, present } from "./outline.js";
 import { seatLink } from "./seats.js";
 import type { Member, Room } from "./types.js";
 
-function standing(room: Room, { seat, kind, state }: Member) {
-  const duty = dutyOf(room, seat);
-  if (state === "late") return stateBadge("only following");
-  if (duty) return stateBadge(`yet ${duty}`, "warn");
-  if (openPlans(room).some(({ accepted }) => accepted.includes(seat))) return stateBadge("agreed", "good");
-  return kind === "person" && ["gather", "brief"].includes(room.phase) ? stateBadge("answered", "good") : nothing;
+/** A longer list starts with only those who are awaited or have shared a number. The plan names everybody. */
+const shortList = 4;
+
+const duties = { answer: "answer", charter: "agree", time: "pick a time", plan: "agree", job: "agree" };
+
+const personAt = (room: Room, member: Member) => room.overview.people.find(({ seat }) => seat === member.seat);
+
+function standing(room: Room, member: Member) {
+  const person = personAt(room, member);
+  if (!person) return nothing;
+  if (person.awaited) return stateBadge(`yet to ${duties[person.awaited]}`, "warn");
+  if (person.coming === "no") return stateBadge("not coming");
+  return person.answered ? stateBadge("answered", "good") : stateBadge("no answer");
 }
 
 const notes = (room: Room, member: Member) => [
@@ -33,6 +40,7 @@ export class People extends Component {
   @property({ attribute: false }) context!: Context;
   /** The links that the owner has made, by seat. They are never stored. */
   @state() private links: Record<string, string> = {};
+  @state() private showsAll = false;
 
   private async reissue({ seat: participant, label }: Member) {
     if (!confirm(`Make a new link for ${plain(label)}? Their old one stops working, and everybody sees that you did this.`)) return;
@@ -45,7 +53,8 @@ export class People extends Component {
     const { context } = this;
     await post(context, "/v1/room/release", { seat });
     // A full room that has not begun would wait for somebody else to take the seat.
-    if (context.room.begin.can && absent(context.room) === 0) await post(context, "/v1/room/begin");
+    const { room } = context;
+    if (room.begin.can && !room.open_ended && absent(room) === 0) await post(context, "/v1/room/begin");
     context.show("");
   }
 
@@ -55,17 +64,30 @@ export class People extends Component {
 
   override render() {
     const { room } = this.context;
-    return card("People", html`<ul class="rows">${repeat(present(room), ({ seat }) => seat, (member) => this.renderMember(member))}</ul>`,
-      absent(room) > 0 ? html`<span class="muted">${absent(room)} still to join</span>` : undefined);
+    const all = present(room);
+    const shown = this.showsAll || all.length <= shortList ? all : all.filter((member) => {
+      const person = personAt(room, member);
+      return person?.awaited || person?.phone || member.reissued;
+    });
+    const rows = repeat(shown, ({ seat }) => seat, (member) => this.renderMember(member));
+    const expected = room.open_ended ? 0 : absent(room);
+    const body = html`<ul class="rows" ?hidden=${shown.length === 0}>${rows}</ul>
+      <div class="actions">
+        <button ?hidden=${shown.length === all.length} @click=${() => (this.showsAll = true)}>
+          Show all ${all.length}</button>
+        ${ownPhone(this.context)}</div>`;
+    return card("People", body, expected > 0 ? html`<span class="muted">${expected} still to join</span>` : undefined);
   }
 
   private renderMember(member: Member) {
     const { context } = this;
     const { room } = context;
     const panel = `person ${member.seat}` as const;
+    const phone = personAt(room, member)?.phone;
     const managed = organizes(room) && !member.you && ["person", "agent"].includes(member.kind);
     return html`<li aria-label=${plain(member.label)}>${avatar(room, member.seat)}
-      <span class="grow"><strong>${text(member.label)}</strong> ${standing(room, member)}<small>${text(notes(room, member))}</small></span>
+      <span class="grow"><strong>${text(member.label)}</strong> ${standing(room, member)}<small>${text(notes(room, member))}</small>
+        ${phone && phoneLink(phone)}</span>
       ${managed ? panelButton(context, panel, "Options", { style: "quiet", about: plain(member.label) }) : nothing}
       ${managed && context.panel === panel ? this.renderSteps(member, panel) : nothing}</li>`;
   }
@@ -82,6 +104,8 @@ export class People extends Component {
   }
 }
 
-export const following = (context: Context) => context.room.phase === "ended" || me(context.room)?.state !== "late" ? nothing
+/** Only a cluster that takes no late answers yet needs this step. */
+export const following = (context: Context) =>
+  context.room.phase === "ended" || canAnswer(context.room) || me(context.room)?.state !== "late" ? nothing
   : card("The others went on without you", html`<p>You can read along and chat. To have a say and take a job, join in.</p>${context.actions.error("rejoin")}
     <div class="actions">${stepButton(context, "rejoin", "Count me in", "/v1/room/rejoin", {}, { style: "primary" })}</div>`);

@@ -1,58 +1,42 @@
-// The plan: who does what and when, agreeing to it, and saying what is wrong with it.
+// The room's overview on its page, with the ways to agree to it and to change it.
 import { html, nothing } from "lit";
-import { repeat } from "lit/directives/repeat.js";
-import { badge, card } from "../ui/layout.js";
-import { plain, prose, text } from "../ui/text.js";
-import { field } from "./actions.js";
+import { card } from "../ui/layout.js";
+import { prose, text } from "../ui/text.js";
+import { agreement, alternatives, refuseButton } from "./agreeing.js";
+import { isAnswering, jobsInForm } from "./answer.js";
 import { answerButton } from "./consent.js";
-import { nameOf, namesOf, panelButton, post, stepButton, type Context } from "./context.js";
-import { lastHolder } from "./history.js";
-import { jobList } from "./jobs.js";
-import { asksFor, awaitsTime, holderOf, jobsOf, openPlans, organizes, ownerName, takesPart } from "./outline.js";
-import type { Ask, Need, Plan, Room } from "./types.js";
-import { needsPick, when } from "./when.js";
+import { nameOf, panelButton, stepButton, type Context } from "./context.js";
+import { jobControls, jobNotes } from "./jobs.js";
+import { jobForm, placeForm, planNow } from "./organizing.js";
+import { canAnswer, openPlans, organizes, ownerName } from "./outline.js";
+import { overviewCard } from "./overview.js";
+import type { Room } from "./types.js";
+import { dateForm, poll } from "./when.js";
 
-/** Who asks for a job, and what they give up for it if it is a swap of confirmed jobs. */
-function request(context: Context, plan: Plan, need: Need) {
+function changes(context: Context) {
   const { room } = context;
-  const [asker = "", holder] = [need.asked_by, lastHolder(context, need)];
-  const given = holder && jobsOf(room).find((other) => lastHolder(context, other) === asker && holderOf(other, plan) === holder);
-  return html`<p class="inset">${asker === room.mine.seat ? "You ask" : html`${nameOf(room, asker)} asks`} to take over “${prose(need.title)}”.
-    ${given ? html`${nameOf(room, holder)} would do “${prose(given.title)}” instead.` : nothing}</p>`;
+  const { you, jobs, place } = room.overview;
+  const charter = room.mine.asks.filter(({ kind }) => kind === "charter");
+  const forOwner = [
+    panelButton(context, "times", "Change the date"),
+    room.upgraded ? panelButton(context, "place", place ? "Change the place" : "Set the place") : nothing,
+    panelButton(context, "new job", "Add a job"),
+  ];
+  const forGuest = html`${charter.length > 0 ? answerButton(context, "plan", "Count me out", charter, false) : nothing}
+    <p class="muted">For another date or a new job, ask ${text(ownerName(room))} in the chat.</p>`;
+  return html`<div class="stack tight inset" tabindex="-1" data-panel>
+    <h3>${you.next === "agree" ? "What is wrong?" : "What do you want to change?"}</h3>
+    ${panelButton(context, "answers", "Change my answer")}
+    ${jobs.length > 0 ? panelButton(context, "jobs", "Change a job") : nothing}
+    ${refuseButton(context, "Split the jobs another way")}${organizes(room) ? forOwner : forGuest}</div>`;
 }
 
-function proposal(context: Context, plan: Plan, several: boolean) {
-  const { room } = context;
-  const asks = asksFor(room, plan);
-  // A request that was granted shows again when its job is planned anew.
-  const asked = jobsOf(room).filter((need) => need.asked_by && need.asked_by === holderOf(need, plan) && need.asked_by !== lastHolder(context, need));
-  const keep = asked.length > 0 ? answerButton(context, "plan", "Keep it as it was", asks.slice(0, 1), false) : nothing;
-  return html`<div class="stack plan" role="group" aria-label=${plain(plan.label)}>
-    ${several ? html`<h3>${text(plan.label)}</h3>` : nothing}
-    ${asked.map((need) => request(context, plan, need))}${jobList(context, plan)}
-    <p class="muted">${plan.accepted.length > 0 ? html`Agreed so far: ${namesOf(room, plan.accepted)}.` : "It holds once everybody has agreed."}</p>
-    ${asks.length > 0 && !awaitsTime(room) ? [answerButton(context, "plan", "I agree", asks, true), keep] : nothing}</div>`;
-}
-
-function newJob(context: Context) {
-  const { actions } = context;
-  const add = actions.submit("new job", async (fields) => {
-    await post(context, "/v1/room/jobs", { title: field(fields, "title") });
-    context.show("");
-  });
-  return html`<form class="link-field" @submit=${add}><label>New job<input name="title" required autocomplete="off" data-panel /></label>
-    <button class="primary" ?disabled=${actions.busy("new job")}>Add</button></form>${actions.error("new job")}`;
-}
-
-/** Only the last of these refuses the plan. The refusal of one request ends all that belong to it. */
-function changes(context: Context, asks: Ask[]) {
-  const { room } = context;
-  return html`<div class="stack tight inset" tabindex="-1" data-panel><h3>${asks.length > 0 ? "What is wrong?" : "What do you want to change?"}</h3>
-    ${panelButton(context, "answers", room.slots.length > 0 ? "Change my times or answers" : "Change my answers")}${panelButton(context, "jobs", "Take, refuse or swap a job")}
-    ${organizes(room) ? [panelButton(context, "times", "Change the date"), panelButton(context, "new job", "Add a job")] : nothing}
-    ${asks.length > 0 ? answerButton(context, "plan", "Split the jobs another way", asks.slice(0, 1), false) : nothing}
-    ${organizes(room) ? nothing : html`<p class="muted">For another date or a new job, ask ${text(ownerName(room))} in the chat.</p>`}</div>`;
-}
+const panels: Record<string, (context: Context) => unknown> = {
+  changes,
+  times: dateForm,
+  place: placeForm,
+  "new job": jobForm,
+};
 
 /** Why jobs are being planned again, for as long as they are. */
 function reason(room: Room) {
@@ -61,20 +45,32 @@ function reason(room: Room) {
   return html`<p class="muted">${change.seat === "host" ? nothing : html`${nameOf(room, change.seat)} made a change: `}${prose(change.text)}</p>`;
 }
 
-export function plan(context: Context) {
+function footer(context: Context) {
   const { room, actions, panel } = context;
-  const open = openPlans(room);
-  const asks = open.flatMap((one) => asksFor(room, one));
-  const object = asks.length === 0 ? "Change something" : open.length > 1 ? "None of these" : "Not this plan";
-  const body = html`${when(context)}${reason(room)}
-    ${room.needs.length === 0 ? html`<p class="muted">The jobs appear once everybody is in.</p>` : nothing}
-    ${open.length > 0 ? repeat(open, ({ id }) => id, (one) => proposal(context, one, open.length > 1)) : jobList(context)}
-    ${room.phase === "ended" ? nothing : room.plan_notes.map((note) => html`<p class="inset">${prose(note)}</p>`)}
-    ${takesPart(room) ? html`
-      ${room.mine.objects && open.length === 0 && room.plan_notes.length > 0 ? stepButton(context, "plan", "Look again at the plans I turned down", "/v1/room/reconsider", {}) : nothing}
-      ${panelButton(context, "changes", object)}${panel === "changes" ? changes(context, asks) : panel === "new job" ? newJob(context) : nothing}` : nothing}
-    ${actions.error("plan")}`;
-  return html`<div class=${asks.length > 0 || (needsPick(room) && organizes(room)) ? "turn" : ""}>${card("The plan", body, open.length > 0 ? badge("Not agreed yet", "warn") : undefined)}</div>`;
+  if (!canAnswer(room)) return nothing;
+  const plans = openPlans(room).length;
+  const objection = plans > 1 ? "None of these" : "Not this plan";
+  const stuck = room.mine.objects && plans === 0 && room.plan_notes.length > 0;
+  return html`${reason(room)}${isAnswering(context) ? nothing : [agreement(context), planNow(context)]}
+    ${stuck ? stepButton(context, "plan", "Look again at the plans I turned down", "/v1/room/reconsider", {}) : nothing}
+    ${actions.error("plan")}
+    ${panelButton(context, "changes", room.overview.you.next === "agree" ? objection : "Change something")}
+    ${panels[panel]?.(context)}`;
+}
+
+export function plan(context: Context) {
+  const { room, panel } = context;
+  const { overview } = room;
+  const answering = isAnswering(context);
+  // The answer form lists the jobs with their people. The owner can correct them before answering.
+  const correcting = panel === "jobs" || panel.startsWith("edit ");
+  const shown = overviewCard(overview, {
+    belowTime: poll(context),
+    jobs: jobsInForm(context).length > 0 && !correcting ? nothing : alternatives(context),
+    afterJob: (job) => (answering && !correcting ? jobNotes : jobControls)(context, job),
+    footer: answering && !organizes(room) ? nothing : footer(context),
+  });
+  return html`<div class=${overview.you.next && !answering ? "turn" : ""}>${shown}</div>`;
 }
 
 /** What everybody answered alike to a pack's private questions. */

@@ -1,14 +1,17 @@
 // What comes of a job: its assignee writes it, or confirms a draft.
 import { html, nothing } from "lit";
 import { repeat } from "lit/directives/repeat.js";
+import { ApiError } from "../api/errors.js";
 import "../catalog/index.js";
 import { badge, card } from "../ui/layout.js";
 import { plain, prose } from "../ui/text.js";
 import { field, within } from "./actions.js";
 import { callWith } from "./api.js";
+import { contactPolicy, shareQuestion } from "./contact.js";
 import { nameOf, post, stepButton, turn, type Context } from "./context.js";
 import { withdrawn } from "./history.js";
-import { isHelpers, jobsOf, resultOf, takesPart, toRecheck, whenInWords } from "./outline.js";
+import { isHelpers, jobsOf, resultOf, takesPart, toRecheck } from "./outline.js";
+import { whenInWords } from "./overview-words.js";
 import type { Need, Result } from "./types.js";
 
 const maxResult = 2000;
@@ -35,10 +38,12 @@ export const redoButton = (context: Context, name: string, need: Need) =>
   stepButton(context, name, "It needs doing again", "/v1/room/say", { text: "This needs doing again.", needs: [need.id] }, { about: plain(need.title) });
 
 /** What everybody sees under a job. A draft is there only if a helper has the job, which a person then finishes. */
-export function sharedResult(context: Context, need: Need) {
+export function sharedResult(context: Context, need: Need, named: boolean) {
   const { room } = context;
   const [made, helped] = [resultOf(room, need), isHelpers(room, need)];
-  return html`${made && (!made.draft || helped) ? html`<div class="stack tight inset below result">${made.draft ? unchecked : nothing}${content(context, made)}</div>` : nothing}
+  return html`${made && (!made.draft || helped) ? html`<div class="stack tight inset below result">
+      ${named ? html`<small class="muted">${nameOf(room, made.by)}</small>` : nothing}
+      ${made.draft ? unchecked : nothing}${content(context, made)}</div>` : nothing}
     ${earlierNote(context, need)}
     ${helped && made && need.status === "committed" && takesPart(room)
       ? html`<div class="actions below">${stepButton(context, need.id, "Mark done", "/v1/room/done", { task_id: need.id }, { about: plain(need.title) })}</div>` : nothing}`;
@@ -56,23 +61,42 @@ function suggestion(context: Context, name: string, draft: Result) {
       ${draft.text && draft.kind !== "image" ? html`<button type="button" @click=${edit}>Edit it</button>` : nothing}${button("Discard", { discard: true })}</div></div>`;
 }
 
+/** A note that was held back for its contact details. It remembers whether the job was to be marked done. */
+class HeldNote extends Error {
+  constructor(readonly finishing: boolean) {
+    super("the note has contact details");
+  }
+}
+
+async function postNote(context: Context, note: object, finishing: boolean) {
+  try {
+    await post(context, "/v1/room/result", note);
+  } catch (error) {
+    throw error instanceof ApiError && error.details.policy === contactPolicy ? new HeldNote(finishing) : error;
+  }
+}
+
 function ownJob(context: Context, need: Need) {
   const { room, actions } = context;
   const [name, made, task_id] = [`result ${need.id}`, resultOf(room, need), need.id];
   const written = made && !made.draft && made.kind !== "image" ? (made.text ?? "") : "";
   const save = actions.submit(name, async (fields) => {
     const text = within(maxResult, "The note", field(fields, "result"));
-    if (text !== written) await post(context, "/v1/room/result", text ? { task_id, text } : { task_id, discard: true });
-    else if (made?.draft && fields.has("done")) await post(context, "/v1/room/result", { task_id, discard: true });
+    const finishing = fields.has("done") || fields.get("share") === "done";
+    const note = text ? { task_id, text, share: fields.has("share") || undefined } : { task_id, discard: true };
+    if (text !== written) await postNote(context, note, finishing);
+    else if (made?.draft && finishing) await post(context, "/v1/room/result", { task_id, discard: true });
     else if (need.recheck) await post(context, "/v1/room/result", made?.draft ? { task_id, discard: true } : { task_id, keep: true });
-    if (fields.has("done")) await post(context, "/v1/room/done", { task_id });
+    if (finishing) await post(context, "/v1/room/done", { task_id });
   });
   const [busy, done] = [actions.busy(name), need.status === "done"];
   const buttons = need.recheck ? html`<button class="primary" ?disabled=${busy}>Yes, this is right</button>${done ? redoButton(context, name, need) : nothing}`
     : html`${done ? nothing : html`<button class="primary" name="done" ?disabled=${busy}>Mark done</button>`}<button ?disabled=${busy}>Share the note</button>`;
+  const failure = actions.failure(name);
   const form = html`<form class="stack tight" aria-label=${plain(need.title)} @submit=${save}>
     ${made?.draft ? suggestion(context, name, made) : nothing}
-    <textarea name="result" rows="2" aria-label="Note for the others" placeholder="Anything the others should know? (optional)" .value=${written}></textarea>${actions.error(name)}
+    <textarea name="result" rows="2" aria-label="Note for the others" placeholder="Anything the others should know? (optional)" .value=${written}></textarea>
+    ${failure instanceof HeldNote ? shareQuestion(failure.finishing ? "done" : "") : actions.error(name)}
     <div class="actions">${buttons}</div></form>`;
   if (done && !need.recheck) return html`<details class="question"><summary>Done: ${prose(need.title)}</summary>${form}</details>`;
   return html`<div class="stack tight question"><h3 class="job">${prose(need.title)}</h3>
@@ -88,6 +112,6 @@ export function ownJobs(context: Context) {
 export function rechecks(context: Context) {
   const { room } = context;
   const own = toRecheck(room);
-  return own.length === 0 ? nothing : turn("Still right?", html`<p class="muted">This was for the earlier date. Now: ${whenInWords(room)}. Change the note if you need to.</p>
+  return own.length === 0 ? nothing : turn("Still right?", html`<p class="muted">This was for the earlier date. Now: ${whenInWords(room.overview)}. Change the note if you need to.</p>
     ${repeat(own, ({ id }) => id, (need) => ownJob(context, need))}`);
 }

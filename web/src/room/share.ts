@@ -5,7 +5,7 @@ import { Component } from "../ui/component.js";
 import { Loader } from "../ui/loader.js";
 import { qrCode } from "../ui/qr.js";
 import { call } from "./api.js";
-import { actionButton, stepButton, type Context } from "./context.js";
+import { actionButton, type Context } from "./context.js";
 import { linkField, loopbackWarning } from "./copy.js";
 import { keepSeat } from "./seats.js";
 import type { Door } from "./types.js";
@@ -13,7 +13,7 @@ import type { Door } from "./types.js";
 /** A host without public_url knows only its loopback address. The address at which this page reaches it is then the better one. */
 const reachable = (link: string) => (isLoopback(link) ? `${connection().origin}/${new URL(link).hash}` : link);
 
-/** The owner's ways to let others in, and to stop waiting for them. */
+/** The owner's ways to let others in. */
 @customElement("dd-room-share")
 export class Share extends Component {
   @property({ attribute: false }) context!: Context;
@@ -38,23 +38,14 @@ export class Share extends Component {
 
   override render() {
     const { context } = this;
+    const until = context.room.upgraded ? "the event is over" : "there is a plan";
     return this.door.render(({ code, link }) => html`<div class="stack">
       ${linkField("Link to the room", reachable(link))}${loopbackWarning(reachable(link))}
       <div class="invite">${qrCode(reachable(link), "QR code of the room's link")}
-        <div><p class="short-code">${code}</p><p class="muted">Anybody with this code or the link can join, until there is a plan.</p></div></div>
+        <div><p class="short-code">${code}</p><p class="muted">Anybody with this code or the link can join, until ${until}.</p></div></div>
       <details><summary>More ways to invite</summary><div class="stack tight">
         ${this.personal ? linkField("Link for one person", reachable(this.personal)) : nothing}${context.actions.error("invite")}
         <div class="actions">${actionButton(context, "invite", "Make a link for one person", this.invite)}${actionButton(context, "invite", "Replace the code", this.replace)}</div></div></details>
-      ${this.renderBegin()}</div>`);
-  }
-
-  private renderBegin() {
-    const { context } = this;
-    const { begin, model } = context.room;
-    if (!begin.can || begin.open_seats === 0) return nothing;
-    const button = (label: string, helpers: boolean) => stepButton(context, "begin", label, "/v1/room/begin", { helpers });
-    return html`<div class="stack tight"><p class="muted">Is nobody else coming? Once there is a plan, nobody new can join.
-      ${model ? "AI helpers can write drafts for you. They cannot do anything in the real world." : ""}</p>
-      ${context.actions.error("begin")}<div class="actions">${button("Plan with those who are here", false)}${model ? button("Plan with AI helpers too", true) : nothing}</div></div>`;
+    </div>`);
   }
 }

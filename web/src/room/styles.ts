@@ -52,7 +52,9 @@ export const styles = css`
   .question + .question { padding-top: 0.85rem; border-top: 1px solid var(--line); }
   .question > legend { float: left; margin: 0; }
   .question > legend, .question h3, .inset > h3 { color: var(--text); font-size: 0.95rem; font-weight: 600; }
-  .wish small { margin-block: 0.2rem; }
+  .wish { display: flex; flex-wrap: wrap; justify-content: space-between; gap: 0.2rem 0.75rem; }
+  .wish > legend { float: left; margin: 0; }
+  .wish > :is(small, .choices) { flex-basis: 100%; }
   .choices { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 13.5rem), 1fr)); gap: 0.4rem; }
   .choices > label { min-height: 2.5rem; padding: 0.25rem 0.75rem; border: 1px solid var(--line-strong); border-radius: 6px; cursor: pointer; }
   .choices > label:has(:checked) { border-color: var(--accent); background: var(--accent-tint); }
@@ -62,13 +64,14 @@ export const styles = css`
   .actions:has(> dd-room-reader):not(:has(button)) { display: none; }
   dd-room-reader { display: contents; button { padding-inline: 0.5rem; } }
 
-  .when { display: flex; align-items: center; gap: 0.5rem; font-size: 1.05rem; font-weight: 600; }
   .plan + .plan { padding-top: 0.85rem; border-top: 2px solid var(--line-strong); }
   .inset { padding: 0.65rem 0.75rem; border-radius: var(--radius); background: var(--sunken); }
   .rows .below { flex: 1 1 100%; min-width: 0; margin-inline-start: 2.55rem; }
-  .rows button.quiet { padding-inline: 0.4rem; color: var(--accent); }
+  .job-list :is(.below, .notice) { flex: 1 1 100%; min-width: 0; }
+  .phone { display: inline-block; padding-block: 0.2rem; }
+  :is(.rows, .job-list) button.quiet { padding-inline: 0.4rem; color: var(--accent); }
   .asked { color: var(--warn); font-size: 0.8125rem; font-weight: 550; }
-  .summary { field-sizing: content; max-height: 16rem; background: var(--sunken); }
+  .summary { background: var(--sunken); }
   .shared { display: flex; flex-wrap: wrap; gap: 0.4rem; }
   .shared > li { padding: 0.2rem 0.6rem; border-radius: 6px; background: var(--good-tint); color: var(--good); font-weight: 600; }
   .talk { max-height: 24rem; overflow-y: auto; }

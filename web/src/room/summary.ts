@@ -1,29 +1,46 @@
-import { doubtOf, eventTime, jobsOf, labelOf, party, resultOf, stayingAway, vacancy, whenInWords } from "./outline.js";
-import type { Need, Room } from "./types.js";
+// The overview as plain text, with the notes that people have written on their jobs.
+import { doubtOf, needsOf, resultOf } from "./outline.js";
+import type { Job, Place } from "./overview-types.js";
+import { attendance, eventTime, holderName, takenPlaces, vacancy, whenInWords } from "./overview-words.js";
+import { timeInWords } from "./times.js";
+import type { Room } from "./types.js";
 
-const remarks: Record<string, string> = { decided: " (not confirmed)", done: " (done)" };
+const remarks = { open: "", wanted: "signed up", proposed: "not confirmed", agreed: "", done: "done" };
 
-function jobLines(room: Room, need: Need): string[] {
-  const result = resultOf(room, need);
-  const details = result?.text && !result.draft ? result.text.split("\n") : [];
-  const remark = need.recheck ? ` (${doubtOf(need)})` : (remarks[need.status] ?? "");
-  const who = need.assignee ? labelOf(room, need.assignee) + remark : vacancy(room).toLowerCase();
-  return [`- ${need.title}: ${who}`, ...details.map((line) => `  ${line}`)];
+function holder(room: Room, place: Place): string {
+  const need = room.needs.find(({ id }) => id === place.need_id);
+  const remark = need?.recheck ? doubtOf(need) : remarks[place.state];
+  const booked = place.booked ? ` for ${timeInWords(place.booked)}` : "";
+  return `${holderName(place)}${booked}${remark && ` (${remark})`}`;
 }
 
-function peopleLines(room: Room): string[] {
-  const away = stayingAway(room);
-  const rest = party(room).map(({ label }) => label).filter((label) => !away.includes(label));
-  return Object.entries({ People: rest, "Cannot come": away }).flatMap(([heading, who]) => (who.length > 0 ? [`${heading}: ${who.join(", ")}`] : []));
+function jobLines(room: Room, job: Job): string[] {
+  const who = [...takenPlaces(job).map((place) => holder(room, place)), vacancy(job).toLowerCase()].filter(Boolean);
+  const notes = needsOf(room, job).flatMap((need) => {
+    const result = resultOf(room, need);
+    if (!result?.text || result.draft) return [];
+    const author = job.places.length > 1 && job.places.find(({ need_id }) => need_id === need.id)?.name;
+    return (author ? `${author}: ${result.text}` : result.text).split("\n");
+  });
+  const time = job.time ? ` (${timeInWords(job.time)})` : "";
+  return [`- ${job.title}${time}: ${who.join(", ")}`, ...notes.map((line) => `  ${line}`)];
 }
 
-/** The people and their jobs, without anything that a person has not agreed to or written. */
-export const whoDoesWhat = (room: Room) =>
-  [...peopleLines(room), "", ...jobsOf(room).flatMap((need) => jobLines(room, need))].join("\n");
+/** The people and their jobs. What is not agreed yet is marked, and automatic drafts are left out. */
+export function whoDoesWhat(room: Room): string {
+  const people = attendance(room.overview).map(([heading, names]) => `${heading}: ${names.join(", ")}`);
+  return [...people, "", ...room.overview.jobs.flatMap((job) => jobLines(room, job))].join("\n").trimEnd();
+}
 
-/** The plan as plain text for a chat. It has no link, since a link admits whoever reads it. */
-export const summary = (room: Room) => [
-  room.ended === "cancelled" ? `Cancelled: ${room.title}` : room.title,
-  `When: ${whenInWords(room)}${eventTime(room) && room.when.state !== "set" ? " (not confirmed)" : ""}`,
-  whoDoesWhat(room),
-].join("\n");
+export const timeIsSettled = ({ overview }: Room) => overview.when !== null && overview.state !== "choosing";
+
+/** The plan for a chat. It has no link, since a link admits whoever reads it. */
+export function summary(room: Room): string {
+  const { overview } = room;
+  return [
+    room.ended === "cancelled" ? `Cancelled: ${overview.title}` : overview.title,
+    `When: ${whenInWords(overview)}${eventTime(overview) && !timeIsSettled(room) ? " (not confirmed)" : ""}`,
+    ...(overview.place ? [`Where: ${overview.place}`] : []),
+    whoDoesWhat(room),
+  ].join("\n");
+}

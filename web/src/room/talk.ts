@@ -6,6 +6,7 @@ import { badge, card, notice } from "../ui/layout.js";
 import { prose, text } from "../ui/text.js";
 import { Actions, within } from "./actions.js";
 import { call } from "./api.js";
+import { contactPolicy, shareQuestion } from "./contact.js";
 import { actionButton, avatar, nameOf, post, since, type Context } from "./context.js";
 import { memberAt, organizes, takesPart, titleOf } from "./outline.js";
 import "./reader.js";
@@ -20,6 +21,9 @@ export const isChat = (room: Room, line: Line) => line.by === "person" || member
 const bubble = (room: Room, line: Line) => html`<li>${avatar(room, line.seat)}<div class="bubble">
   <div class="row"><strong>${nameOf(room, line.seat)}</strong>${line.by === "agent" ? badge("Agent", "accent") : nothing}<span class="muted">${since(line.at)}</span></div>
   <p class="prose">${prose(line.text)}</p></div></li>`;
+
+const heldBack = ({ policy, explain }: Stop) =>
+  (policy === contactPolicy ? shareQuestion() : notice("warn", "This was not sent", text(explain)));
 
 /** The chat. A message changes nothing, but a model may read a step in it, which the sender can then take. */
 @customElement("dd-room-talk")
@@ -39,11 +43,12 @@ export class Talk extends Component {
     this.lastShown = last;
   }
 
-  private send = this.actions.submit("say", async () => {
+  private send = this.actions.submit("say", async (fields) => {
     const { room, seat } = this.context;
     this.stopped = this.suggestion = undefined;
     this.lastSent = within(500, "The message", this.words.trim());
-    this.stopped = (await call<{ stopped?: Stop }>("/v1/room/say", { token: seat.token, body: { text: this.lastSent, via: this.via } })).stopped;
+    const body = { text: this.lastSent, via: this.via, share: fields.has("share") || undefined };
+    this.stopped = (await call<{ stopped?: Stop }>("/v1/room/say", { token: seat.token, body })).stopped;
     // Words that were held back stay in the field, so that the person can change them.
     if (this.stopped) return;
     [this.words, this.via] = ["", undefined];
@@ -77,7 +82,7 @@ export class Talk extends Component {
         <input name="text" required autocomplete="off" ?readonly=${busy} .value=${live(this.words)} @input=${(event: Event) => (this.words = (event.target as HTMLInputElement).value)} /></label>
         <button ?disabled=${busy}>Send</button></div>
       <div class="actions"><dd-room-reader .token=${this.context.seat.token} .voice=${room.voice} .photo=${room.photo} @reading=${this.take}></dd-room-reader></div>
-      ${this.stopped ? notice("warn", "This was not sent", text(this.stopped.explain)) : nothing}${this.actions.error("say")}
+      ${this.stopped ? heldBack(this.stopped) : nothing}${this.actions.error("say")}
       ${this.suggestion ? this.renderSuggestion(this.suggestion) : nothing}
     </form>`;
   }

@@ -1,5 +1,6 @@
 // The feed's key "room" and the routes' bodies, as node/internal/room and internal/service/coalitionstart define them.
 import type { Message } from "../catalog/index.js";
+import type { Job, Overview, Time as OverviewTime } from "./overview-types.js";
 
 export type Phase = "gather" | "brief" | "work" | "decide" | "commit" | "make" | "live" | "ended";
 
@@ -13,8 +14,6 @@ export interface Member { seat: string; role: string; label: string; kind: strin
 /** RFC 3339 with the author's offset. Whole days run from 00:00:00 of the first to 23:59:59 of the last. */
 export interface Time { start: string; end?: string; all_day?: boolean }
 export interface Slot extends Time { id: string }
-
-export interface Awaited { seat: string; for: "charter" | "answer" | "time" | "plan" | "job" }
 
 export interface Need {
   id: string; title: string; detail: string; status: string; assignee?: string; takers: string[]; refusers: string[];
@@ -47,6 +46,10 @@ export interface Question {
 export interface Ask { interrupt_id: string; kind: string; subject: string; need_id?: string; message: string; options?: Option[]; expires?: string }
 
 export interface Room {
+  overview: Overview;
+  open_ended: boolean;
+  /** False below state-machine version 4, which lacks late answers, places, and signing for people. */
+  upgraded: boolean;
   phase: Phase;
   title: string;
   goal: string;
@@ -58,13 +61,11 @@ export interface Room {
   voice: boolean;
   photo: boolean;
   keeping: { readable_days: number; archive_after_days?: number; bytes_limit: number };
-  awaited: Awaited[];
   seats: Member[];
   begin: { can: boolean; open_seats: number };
   needs: Need[];
   slots: Slot[];
   when: { state: "none" | "open" | "set" | "clash" | "choose"; slot?: string; suggested: boolean; revision: number };
-  common: { slots: string[] } | null;
   sets: (Option & { values: string[]; count: number })[];
   talk: Line[];
   plans: Plan[];
@@ -86,7 +87,11 @@ export interface FeedState {
 
 export interface Charter { rules: string[]; deadline: string; deciders: string[]; revision: number }
 
-export interface Door { coalition_id: string; title: string; slots: Slot[]; jobs: string[]; goal: string; code: string; link: string; roles: Option[]; seats: number; filled: number; open: boolean; pack?: string }
+export interface Door {
+  coalition_id: string; title: string; goal: string; code: string; link: string; roles: Option[]; pack?: string;
+  slots: OverviewTime[]; when: OverviewTime | null; place: string; job_list: Job[];
+  seats: number; filled: number; coming: number; open: boolean; open_ended: boolean;
+}
 
 export interface Joined { coalition_id: string; participant: string; token: string; host_key: Key }
 

@@ -1,0 +1,65 @@
+// What the answer form holds: the person's taps, over their saved answer, over the defaults.
+import type { Answer, Availability, Job, Overview, Time, Want } from "./overview-types.js";
+import { freePlaces } from "./overview-words.js";
+
+export interface Taps {
+  times: Record<string, Availability>;
+  jobs: Record<string, Want>;
+}
+
+export class AnswerDraft {
+  constructor(readonly overview: Overview, private taps: Taps) {}
+
+  /** Somebody who has missed the poll is asked only about the time that was chosen. */
+  get times(): Time[] {
+    const { when, times, you } = this.overview;
+    const polled = Object.keys({ ...you.times, ...this.taps.times }).some((id) => id !== when?.id);
+    const added = when && you.times[when.id] && you.next === "answer";
+    return when && !polled && !added ? [when] : times;
+  }
+
+  availability({ id }: Time): Availability | undefined {
+    return this.taps.times[id] ?? this.overview.you.times[id];
+  }
+
+  get away(): boolean {
+    const { when, times } = this.overview;
+    return times.length > 0 && (when ? [when] : times).every((time) => this.availability(time) === "no");
+  }
+
+  holds(job: Job): boolean {
+    return job.places.some(({ seat, state }) => seat === this.overview.you.seat && state !== "done");
+  }
+
+  /** A job that fills up after a tap stays in the form, so that the person learns of it when they send. */
+  isAsked(job: Job): boolean {
+    return freePlaces(job).length > 0 || this.holds(job) || job.id in this.taps.jobs;
+  }
+
+  /** A job with its own time has no default, because the answer about the event says nothing about that time. */
+  want(job: Job): Want | undefined {
+    const { you } = this.overview;
+    const tapped = this.taps.jobs[job.id];
+    if (tapped || job.time) return tapped ?? you.jobs[job.id];
+    if (!this.away) return you.jobs[job.id] ?? "any";
+    const dropsOut = this.times.some((time) => this.availability(time) !== you.times[time.id]);
+    return dropsOut && this.holds(job) ? "refuse" : you.jobs[job.id];
+  }
+
+  /** Throws if no new time is marked. Once one is, those that are left blank count as no. */
+  answer(jobs: Job[]): Answer {
+    const { you } = this.overview;
+    const fresh = this.times.filter(({ id }) => !you.times[id]);
+    if (fresh.length > 0 && !fresh.some((time) => this.availability(time))) {
+      throw new Error("Say whether you can come: choose Yes, If need be or No.");
+    }
+    const wants = jobs.filter((job) => this.isAsked(job)).flatMap((job) => {
+      const want = this.want(job);
+      return want && want !== you.jobs[job.id] ? [[job.id, want] as const] : [];
+    });
+    return {
+      times: Object.fromEntries(this.times.map((time) => [time.id, this.availability(time) ?? "no"])),
+      jobs: Object.fromEntries(wants),
+    };
+  }
+}

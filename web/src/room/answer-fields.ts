@@ -1,0 +1,71 @@
+// The answer form's fields for times and jobs.
+import { html, nothing } from "lit";
+import { live } from "lit/directives/live.js";
+import { repeat } from "lit/directives/repeat.js";
+import { badge } from "../ui/layout.js";
+import { prose } from "../ui/text.js";
+import type { AnswerDraft, Taps } from "./answer-draft.js";
+import { jobsHeading, type Context } from "./context.js";
+import type { Availability, Job, Time, Want } from "./overview-types.js";
+import { availabilities } from "./overview-words.js";
+import { jobFacts } from "./overview.js";
+import type { Reading } from "./reader.js";
+import { timeInWords } from "./times.js";
+
+type Tap = (taps: Partial<Taps>) => void;
+
+const wants: Record<Want, string> = { take: "I'll do it", any: "If needed", refuse: "I can't" };
+
+const allOf = <T>(items: { id: string }[], value: T) => Object.fromEntries(items.map(({ id }) => [id, value]));
+
+function radios<T extends string>(name: string, labels: Record<T, string>, now: T | undefined, pick: (to: T) => void) {
+  const radio = (value: T) => html`<label class="choice">
+    <input type="radio" name=${name} .checked=${live(value === now)} @click=${() => pick(value)} />${labels[value]}
+  </label>`;
+  return html`<div class="choices inline">${(Object.keys(labels) as T[]).map(radio)}</div>`;
+}
+
+export function timeFields({ room, seat }: Context, draft: AnswerDraft, tap: Tap) {
+  const { times, overview: { you, when } } = draft;
+  if (times.length === 0) return nothing;
+  const mark = (some: Time[], value: Availability) => tap({ times: allOf(some, value) });
+  const read = ({ detail }: CustomEvent<Reading>) => {
+    const seen = [detail.answer].flat();
+    for (const time of times) mark([time], seen.includes(time.id) ? "yes" : "no");
+  };
+  const returning = times.some(({ id }) => you.times[id]);
+  const row = (time: Time) => html`<fieldset class="wish time">
+    <legend>${timeInWords(time)}
+      ${returning && !you.times[time.id] ? badge("New", "accent") : nothing}
+      ${times.length > 1 && time.id === when?.id ? badge("Chosen", "good") : nothing}</legend>
+    ${radios(`time ${time.id}`, availabilities, draft.availability(time), (value) => mark([time], value))}</fieldset>`;
+  const heading = times.length === 1 ? html`<h3>Can you come?</h3>` : html`<h3>When can you come?</h3>
+    <div class="actions">
+      <button type="button" class="small" @click=${() => mark(times, "yes")}>Yes to all</button>
+      <button type="button" class="small" @click=${() => mark(times, "no")}>No to all</button>
+      <small class="muted">Blank counts as no.</small>
+      <dd-room-reader .token=${seat.token} .photo=${room.photo} .question=${"times"} @reading=${read}></dd-room-reader>
+    </div>`;
+  return html`<div class="stack tight question">${heading}${repeat(times, ({ id }) => id, row)}</div>`;
+}
+
+export function jobFields({ room }: Context, draft: AnswerDraft, jobs: Job[], tap: Tap) {
+  if (jobs.length === 0) return nothing;
+  const mark = (some: Job[], value: Want) => tap({ jobs: allOf(some, value) });
+  const rows = repeat(jobs, ({ id }) => id, (job) => html`<fieldset class="wish">
+    <legend class="job">${prose(job.title)}</legend>${jobFacts(job, room.mine.seat)}
+    ${job.detail && job.detail !== job.title ? html`<small>${prose(job.detail)}</small>` : nothing}
+    ${draft.isAsked(job) ? radios(`job ${job.id}`, wants, draft.want(job), (value) => mark([job], value)) : nothing}
+  </fieldset>`);
+  if (draft.away) {
+    const holding = jobs.some((job) => draft.holds(job));
+    return html`<details ?open=${holding}><summary>${holding ? "Keep a job anyway?" : "Help with a job anyway"}</summary>
+      <div class="stack tight">${rows}</div></details>`;
+  }
+  const asked = jobs.filter((job) => draft.isAsked(job));
+  const refuseRest = () => mark(asked.filter((job) => draft.want(job) !== "take"), "refuse");
+  return html`<div class="stack tight question">
+    <div><h3>${jobsHeading(room)}</h3><small class="muted">Everybody sees what you pick.</small></div>${rows}
+    <div class="actions" ?hidden=${asked.length < 3}>
+      <button type="button" class="small" @click=${refuseRest}>I can't do any of the rest</button></div></div>`;
+}

@@ -1,0 +1,74 @@
+// What only the owner changes in the plan: its jobs and its place, and when planning begins.
+import { html, nothing } from "lit";
+import { guard } from "lit/directives/guard.js";
+import { plain } from "../ui/text.js";
+import { field, within } from "./actions.js";
+import { actionButton, panelButton, panelForm, post, stepButton, type Context } from "./context.js";
+import "./job-editor.js";
+import type { JobDraft } from "./job-editor.js";
+import { organizes } from "./outline.js";
+import type { Job } from "./overview-types.js";
+import { endOf } from "./times.js";
+import type { Room } from "./types.js";
+
+const maxPlace = 200;
+
+const draftOf = ({ title, everybody, places, time }: Job): JobDraft => ({
+  title,
+  everybody,
+  places: everybody ? undefined : places.length,
+  time: time && { start: time.start, end: endOf(time), all_day: time.all_day },
+});
+
+/** Corrects a job, or adds one. */
+export function jobForm(context: Context, job?: Job) {
+  const save = (_: FormData, form: HTMLFormElement) => {
+    const editor = form.querySelector<HTMLElement & { value: JobDraft }>("dd-job-editor");
+    return post(context, "/v1/room/jobs", { ...editor?.value, job_id: job?.id });
+  };
+  // The editor gets the job once, so that news from the feed do not undo what is being typed.
+  const given = guard([job?.id], () => (job ? draftOf(job) : { title: "" }));
+  const fields = html`<dd-job-editor .job=${given}></dd-job-editor>
+    ${job && html`<small class="muted">With a new title or time, those who have the job are asked again.</small>`}`;
+  return panelForm(context, job ? "Save the job" : "Add the job", fields, save);
+}
+
+export function ownerSteps(context: Context, job: Job) {
+  if (!organizes(context.room) || !context.room.upgraded) return nothing;
+  const about = plain(job.title);
+  const remove = async () => {
+    if (!confirm(`Remove “${about}” from the plan, for everybody?`)) return;
+    await post(context, "/v1/room/jobs", { job_id: job.id, remove: true });
+    context.show("");
+  };
+  return [
+    panelButton(context, `edit ${job.id}`, "Correct the job", { about }),
+    actionButton(context, job.id, "Remove the job", remove, { about, style: "danger" }),
+  ];
+}
+
+export function placeForm(context: Context) {
+  const input = html`<label>Place<input name="place" autocomplete="off" value=${context.room.overview.place} /></label>`;
+  return panelForm(context, "Save the place", input, (fields) =>
+    post(context, "/v1/room/place", { place: within(maxPlace, "The place", field(fields, "place")) }));
+}
+
+/** Whether the room waits for people or answers, and the viewer can end that wait. */
+export const canPlanNow = (room: Room) =>
+  organizes(room) && (room.upgraded ? room.overview.state === "answering" : room.begin.can);
+
+export const beginRequest = (room: Room) => (room.upgraded ? { now: true } : {});
+
+export function planNow(context: Context) {
+  const { room, actions } = context;
+  if (!canPlanNow(room)) return nothing;
+  const helped = room.model && room.begin.can && (room.open_ended || room.begin.open_seats > 0);
+  const button = (label: string, helpers: boolean) => stepButton(context, "begin", label, "/v1/room/begin",
+    { ...beginRequest(room), helpers }, { style: helpers ? "" : "primary" });
+  return html`<div class="stack tight">
+    ${button("Plan now", false)}${helped ? button("Plan with AI helpers too", true) : nothing}
+    <small class="muted">
+      ${room.upgraded ? "The others can still answer, and take free places." : "Nobody new can join after that."}
+      ${helped ? "AI helpers can write drafts for you. They cannot do anything in the real world." : ""}</small>
+    ${actions.error("begin")}</div>`;
+}

@@ -9,10 +9,17 @@ import type { Room, Time } from "../src/room/types.js";
 const evening = { start: "2031-03-01T19:00:00+01:00" };
 const when = { state: "set", slot: "s1", suggested: false, revision: 7 };
 
-const roomAt = (time: Time, more: object = {}) => ({
-  title: "Supper", when, slots: [{ id: "s1", end: time.start, ...time }], seats: [{ seat: "p1", label: "Mia", kind: "person", state: "ready" }],
-  needs: [{ id: "n", title: "Table", status: "committed", assignee: "p1" }], results: [], ...more,
-}) as unknown as Room;
+const mia = { seat: "p1", name: "Mia", coming: "yes", answered: true, times: {} };
+const place = { need_id: "n", state: "agreed", seat: "p1", name: "Mia" };
+
+function roomAt(time: Time, more: object = {}, shown: object = {}) {
+  const slot = { id: "s1", end: time.start, ...time };
+  const overview = {
+    title: "Supper", place: "", state: "agreed", when: slot, times: [slot], people: [mia],
+    jobs: [{ title: "Table", places: [place] }], you: { seat: "p1" }, ...shown,
+  };
+  return { overview, when, needs: [{ id: "n" }], results: [], ...more } as unknown as Room;
+}
 
 const fileOf = (room: Room) => calendar("R1", room, 0) ?? "";
 
@@ -30,36 +37,56 @@ test("an entry has only the end that somebody gave, and whole days keep their da
   expect(period({ ...evening, end }, { when: { ...when, suggested: true } })).toEqual(["2031-03-01T18:00:00Z", undefined]);
   expect(period({ start: "2031-12-31T00:00:00+13:00", all_day: true })).toEqual(["2031-12-31", "2032-01-01"]);
   expect(period({ start: "2032-02-27T00:00:00-10:00", end: "2032-02-28T23:59:59-10:00", all_day: true })).toEqual(["2032-02-27", "2032-02-29"]);
-  expect(fileOf(roomAt(evening, { when: { state: "open" } }))).toBe("");
+  expect(fileOf(roomAt(evening, {}, { when: null, times: [evening, evening] }))).toBe("");
 });
 
 test("a cancellation updates the same entry", () => {
-  const version = (more: object) => read(roomAt(evening, more), "uid", "sequence", "status");
+  const version = (more: object, shown?: object) => read(roomAt(evening, more, shown), "uid", "sequence", "status");
   expect(version({})).toEqual(["R1@deliberd", "7", "CONFIRMED"]);
-  expect(version({ when: { ...when, state: "clash" } })).toEqual(["R1@deliberd", "7", "TENTATIVE"]);
+  expect(version({}, { state: "choosing" })).toEqual(["R1@deliberd", "7", "TENTATIVE"]);
   expect(version({ ended: "cancelled" })).toEqual(["R1@deliberd", "8", "CANCELLED"]);
 });
 
 test("any text comes back whole, from lines of at most 75 octets", () => {
   for (let shift = 0; shift < 8; shift++) {
     const title = `${"x".repeat(shift)}${"🎂é誕".repeat(20)} a;b,c\\n\nEND:VEVENT\nBEGIN:VEVENT ${"y".repeat(160)}`;
-    const room = roomAt(evening, { title: `${title}\r\n\0.` });
+    const room = roomAt(evening, {}, { title: `${title}\r\n\0.` });
     expect(read(room, "summary")).toEqual([`${title}\n.`]);
     expect(fileOf(room).split("\r\n").filter((line) => Buffer.byteLength(line) > 75 || !line.isWellFormed() || /[\r\n]/.test(line))).toEqual([]);
   }
-  expect(fileOf(roomAt(evening, { title: "a;b,c" }))).toContain("SUMMARY:a\\;b\\,c\r\n");
+  expect(fileOf(roomAt(evening, {}, { title: "a;b,c" }))).toContain("SUMMARY:a\\;b\\,c\r\n");
 });
 
 test("only a result that its person stands by is taken away", () => {
   const withResult = (more: object) => roomAt(evening, { results: [{ need_id: "n", text: "Luigi's", ...more }] });
-  expect(read(withResult({}), "description")).toEqual(["People: Mia\n\n- Table: Mia\n  Luigi's"]);
+  expect(read(withResult({}), "description")).toEqual(["Coming: Mia\n\n- Table: Mia\n  Luigi's"]);
   for (const room of [withResult({ draft: true }), withResult({ replaced_by: "n" })]) expect(summary(room) + fileOf(room)).not.toContain("Luigi");
 });
 
 test("those who cannot come are kept apart, and a job done for another date is marked", () => {
-  const seats = [{ seat: "p1", label: "Mia", times: ["s1"] }, { label: "Tom", times: ["s2"] }, { label: "Zoe" }, { label: "Jo", times: [], state: "left" }];
-  const room = roomAt(evening, { seats: seats.map((one) => ({ kind: "person", ...one })), needs: [{ title: "Table", status: "done", assignee: "p1", recheck: true }] });
-  expect(read(room, "description")).toEqual(["People: Mia, Zoe\nCannot come: Tom\n\n- Table: Mia (done for the earlier date, not checked yet)"]);
+  const people = [mia, { ...mia, name: "Tom", coming: "no" }, { ...mia, name: "Zoe", coming: "" }];
+  const room = roomAt(evening, { needs: [{ id: "n", status: "done", recheck: true }] }, { people });
+  expect(read(room, "description")[0]?.split("\n")).toEqual([
+    "Coming: Mia", "Cannot come: Tom", "Answered privately: Zoe", "",
+    "- Table: Mia (done for the earlier date, not checked yet)",
+  ]);
+});
+
+test("the place, free places and booked times are taken away, and one's own timed job gets an entry", () => {
+  const noon = { start: "2031-03-01T12:00:00Z" };
+  const jobs = [
+    { id: "a", title: "Shop", time: noon, places: [{ ...place, state: "wanted" }, { state: "open" }] },
+    { id: "b", title: "Hall", time: evening, places: [{ ...place, seat: "r1", name: "Annex", booked: evening }] },
+  ];
+  const room = roomAt(evening, {}, { place: "Pier 4, Oslo", jobs });
+  expect(summary(room)).toContain(`- Shop (${timeInWords(noon)}): Mia (signed up), 1 of 2 places free`);
+  expect(summary(room)).toContain(`Annex for ${timeInWords(evening)}`);
+  const events = ICAL.Component.fromString(calendar("R1", room, 0, 30) ?? "").getAllSubcomponents("vevent");
+  const names = ["uid", "dtstart", "location", "status", "sequence"];
+  expect(events.map((event) => names.map((name) => event.getFirstPropertyValue(name)?.toString()))).toEqual([
+    ["R1@deliberd", "2031-03-01T18:00:00Z", "Pier 4, Oslo", "CONFIRMED", "37"],
+    ["R1-a@deliberd", noon.start, undefined, "TENTATIVE", "37"],
+  ]);
 });
 
 test("a form's time has the offset of its own day, and a whole day is the same date in every zone", () => {

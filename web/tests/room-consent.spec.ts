@@ -18,7 +18,7 @@ test("people turn plans down, swap, refuse and add jobs, and each signature take
   await ana.draft(`Brunch on ${dayIn(6).english} at 11am for the two of us. We need bread, eggs and juice.`);
   const people = await ana.gather([bo]);
   await ana.answer({ bread: "I can't", eggs: "I can't" });
-  expect(bo.urls.filter((url) => url.endsWith("/v1/agent/answers"))).toEqual([]);
+  expect(bo.urls.filter((url) => /\/(answers?|agree)$/.test(url))).toEqual([]);
   await bo.answer();
   const holders = ana.card("The plan").locator(".holder");
 
@@ -30,18 +30,16 @@ test("people turn plans down, swap, refuse and add jobs, and each signature take
     await expect(holders).toHaveText([/Bo/, /Bo/, /Bo/]);
     await ana.change("Split the jobs another way");
     await expect(button(ana.page, /^Look again/)).toBeVisible();
-    await expect(ana.status).toContainText("3 jobs still need somebody");
+    await expect(ana.status).toContainText("no plan that everybody accepts");
     await button(ana.page, /^Look again/).click();
     await expect(holders).toHaveText([/Bo/, /Bo/, /Ana/]);
   });
 
-  await test.step("one tap agrees to all parts of the plan, and one confirms all jobs", async () => {
+  await test.step("one tap agrees to all parts of the plan, and confirms all jobs", async () => {
     await button(ana.page, "I agree").click();
-    await expect(bo.card("The plan")).toContainText("Agreed so far: Ana");
+    await expect(bo.status).toHaveText("Waiting for Bo to agree.");
+    await expect(bo.card("The plan")).toContainText("count on you for: bread, eggs");
     await button(bo.page, "I agree").click();
-    await expect(bo.card("Can the others count on you?").getByRole("listitem")).toHaveCount(2);
-    await inspect(bo.page, "room-confirm");
-    await Promise.all(people.map(({ page }) => button(page, "Yes, count on me").click()));
     await expect(ana.status).toHaveText("The plan is agreed.");
   });
 
@@ -65,13 +63,13 @@ test("people turn plans down, swap, refuse and add jobs, and each signature take
     await ana.note("eggs", "Picked up");
     await expect(ana.card("The plan")).not.toContainText("wrote earlier");
     await bo.changeJob("bread", "I can't");
-    await expect(ana.status).toContainText("1 job still needs somebody");
+    await expect(ana.status).toContainText("not every job has somebody");
     await expect(ana.job("bread")).not.toContainText("Wrong shop");
     await inspect(ana.page, "room-open-job");
     await ana.job("bread").getByRole("button", { name: "I'll do it" }).click();
     await ana.change("Add a job");
-    await ana.fill({ "New job": "Coffee" });
-    await button(ana.page, "Add").click();
+    await ana.fill({ "What needs doing": "Coffee" });
+    await button(ana.page, "Add the job").click();
     await agree(people, /bread: Ana\n.*Coffee: (Ana|Bo)$/is);
   });
 
@@ -130,8 +128,8 @@ test("a request that appears or changes takes no press at first, a tension takes
     };
     return texts;
   });
-  Object.assign(room.seats[0] ?? {}, { state: "late" });
-  await expect.poll(() => flashed.jsonValue()).toEqual(["Only following"]);
+  Object.assign(room.overview.people[0] ?? {}, { awaited: "", coming: "no" });
+  await expect.poll(() => flashed.jsonValue()).toEqual(["Not coming"]);
 
   // With the page's timers stopped, the next revision never settles. Showing the tab makes the page read its feed.
   await late.focus();

@@ -62,10 +62,8 @@ test("behind a path prefix, a personal link admits one guest, a device reports, 
   expect(link.startsWith(`${proxied}/#/join/`), link).toBe(true);
   await bo.page.goto(link);
   await bo.enter("Join the room");
-  await expect(button(ana.page, /helpers/)).toHaveCount(0);
-  await button(ana.page, "Plan with those who are here").click();
-  await expect(bo.form).toContainText("plan this with Ana.");
   await ana.answer({ van: "I can't" });
+  await expect(button(ana.page, /helpers/)).toHaveCount(0);
 
   for (const one of people) await one.unfold("Behind the scenes");
   await ana.unfold("Add a sensor");
@@ -101,6 +99,7 @@ test("behind a path prefix, a personal link admits one guest, a device reports, 
   await expect(transit(ana)).toContainText("In use");
 
   await bo.answer({ van: "I can't" });
+  await button(ana.page, "Plan now").click();
   await expect(transit(ana).getByRole("listitem")).toHaveText(/van.*Held/s);
   await agree([...people]);
   await expect(ana.job("van")).toContainText("Transit is booked");
@@ -174,7 +173,7 @@ test.describe("with a model, where only the operator starts rooms", () => {
     await page.goto(`${ana.node}/#/rooms`);
     await page.getByLabel("Admin token").fill(readFileSync(join(cluster.dir, "n0/data/admin.token"), "utf8"));
     await ana.draft(`The two of us need a poster on ${dayIn(8).english} at 5pm`);
-    await ana.fill({ Jobs: "A poster\nWrite the letter\nWrite the report" });
+    await ana.fill({ Jobs: "Write the letter\nWrite the report" });
     await button(page, "Add a time to choose from").click();
     await ana.field("Day").last().fill(dayIn(12).iso);
     await ana.enter("Start the room");
@@ -187,15 +186,15 @@ test.describe("with a model, where only the operator starts rooms", () => {
     await page.getByLabel("Or a short video").setInputFiles({ name: "fridge.webm", mimeType: "video/webm", buffer: Buffer.from(`1a45dfa3${"00".repeat(60)}`, "hex") });
     await button(page, "Add the sensor").click();
     await expect(ana.card("Sensors and bookings")).toContainText(/temperature\s*Alarm above 8 °C/);
-    await button(page, "Plan with AI helpers too").click();
-    await expect(ana.form).toContainText("on your own");
 
     await ana.form.locator("[type=file]").setInputFiles(cluster.genesis);
     await expect(ana.form.getByRole("alert")).toContainText("bad_image");
     await ana.form.locator("[type=file]").setInputFiles(picture);
-    await expect(ana.form.getByRole("checkbox").nth(1)).toBeChecked();
+    await expect(ana.form.getByRole("radio", { name: "Yes" }).nth(1)).toBeChecked();
     await ana.send();
-    await button(page, /^Pick /).last().click();
+    await button(page, "Plan with AI helpers too").click();
+    await expect(ana.status).toContainText("choose a time");
+    await button(page, "Pick").last().click();
     await expect(button(page, "I agree")).toBeVisible();
     await ana.changeJob("report", "AI helper");
     await agree([ana], /report: Helper/);

@@ -9,25 +9,22 @@ test("the others go on without a person who never answers, who can join in later
   await mia.draft(`Hike on ${dayIn(12).english} at 9am for the three of us. We need a car, snacks and a map.`);
   await mia.gather([tom, zoe]);
   await Promise.all([mia.answer(), tom.answer({ car: "I'll do it" })]);
-  await expect(tom.status).toContainText("Waiting for Zoe to answer.");
+  await expect(tom.card("The plan")).toContainText("No answer yet: Zoe");
   await expect(zoe.page).toHaveTitle(/^Your turn: Hike/);
   await expect(tom.page).toHaveTitle(/^Hike/);
   await mia.manage("Zoe", "Go on without Zoe", () => inspect(mia.page, "room-waiting"));
-  await expect(tom.card("Go ahead with Mia?")).toContainText("Zoe is no longer in.");
-  await expect(button(zoe.page, /^(Count me in|Yes, go ahead)$/)).toHaveText(["Count me in"]);
+  await expect(tom.card("The plan")).toContainText("Zoe is no longer in.");
   await inspect(tom.page, "room-go-ahead");
   await agree([mia, tom]);
-  await expect(mia.summary).toHaveValue(/People: Mia, Tom\n.*car: Tom\n/s);
-  await expect(mia.card("The plan")).not.toContainText("Zoe");
+  await expect(mia.summary).toHaveValue(/Coming: Mia, Tom\n.*car: Tom\n/s);
+  await expect(mia.page.getByRole("list", { name: "Who does what" })).not.toContainText("Zoe");
 
   await tom.say("I can't believe the car is ready ❤️");
   await expect(zoe.page.getByRole("log")).toContainText("ready ❤️");
-  await expect(zoe.job("car")).toContainText(/Tom\s*Confirmed/);
+  await expect(zoe.form.getByRole("group", { name: "car" })).toContainText(/Tom\s*Confirmed/);
 
-  await button(zoe.page, "Count me in").click();
-  await expect(zoe.form).toContainText("you agree to plan this with Mia and Tom");
-  await expect(tom.card(/^Go ahead/)).toContainText("Zoe is now in.");
-  await zoe.answer({ map: "I'll do it" });
+  await zoe.answer();
+  await zoe.changeJob("map", "Take over");
   await agree([mia, tom, zoe], /map: Zoe$/);
   await zoe.unfold("Leave the room");
   await button(zoe.page, "Leave for good").click();
@@ -35,7 +32,7 @@ test("the others go on without a person who never answers, who can join in later
   await agree([mia, tom], /map: (Mia|Tom)$/);
 });
 
-test("a person answers two days later in another browser, and gets back in after the door has closed", async ({ cluster, visit }) => {
+test("a person answers two days later in another browser, and gets back in by the room's link", async ({ cluster, visit }) => {
   const [mia, tom, later] = await Promise.all([visit("Mia"), visit("Tom", undefined, phone), visit("Tom", undefined, phone)]);
   await mia.draft(`Concert on ${dayIn(20).english} at 8pm for the two of us. We need tickets and a ride.`);
   await mia.gather([tom]);
@@ -57,7 +54,7 @@ test("a person answers two days later in another browser, and gets back in after
   await tom.page.getByRole("link", { name: "Continue as Tom" }).click();
   await expect(tom.card("Your jobs")).toContainText("ride");
   await later.page.goto(mia.invitation);
-  await expect(later.page.getByText("Nobody new can join")).toBeVisible();
+  await expect(later.card("The event")).toContainText("2 coming");
   await expect(later.page.getByRole("link", { name: "Continue as Tom" })).toBeVisible();
 
   await test.step("only a link that the owner has made replaces the one that a browser holds", async () => {
@@ -74,7 +71,7 @@ test("the owner removes a guest who took a name, and replaces the code", async (
   const [mia, guest] = await Promise.all([visit("Mia"), visit("Mia", undefined, phone)]);
   await mia.draft(`Quiz on ${dayIn(5).english} at 8pm for the three of us. We need pens.`);
   await mia.gather([guest]);
-  await expect(mia.card("Invite the others")).toContainText("Once there is a plan, nobody new can join.");
+  await expect(mia.card("Invite the others")).toContainText("until the event is over");
   await inspect(guest.page, "room-namesake");
   await button(guest.page, "That is me").click();
   await expect(guest.page.getByText("ask the organizer to make you a new link")).toBeVisible();
@@ -93,7 +90,7 @@ test("the owner removes a guest who took a name, and replaces the code", async (
   await expect(guest.page.getByRole("status")).toContainText(/Nobody new can join.*Open your own link/s);
 });
 
-test("two time zones read one time, which follows a changed answer, a clash and a change of date", async ({ visit }) => {
+test("two time zones read one time, which follows a pick and a change of date", async ({ visit }) => {
   // Neither zone has summer time.
   const [mia, tom] = await Promise.all([visit("Mia", undefined, { ...phone, timezoneId: "Asia/Kolkata" }), visit("Tom", undefined, { ...phone, timezoneId: "Pacific/Honolulu" })]);
   const [eve, first, second, moved] = [dayIn(9), dayIn(10), dayIn(11), dayIn(30)];
@@ -103,7 +100,7 @@ test("two time zones read one time, which follows a changed answer, a clash and 
   await inspect(mia.page, "room-draft");
   await mia.gather([tom]);
   await button(tom.page, "Send my answer").click();
-  await expect(tom.form.getByRole("alert")).toContainText("Tick the times");
+  await expect(tom.form.getByRole("alert")).toContainText("Say whether you can come");
   await Promise.all([mia.answer({ questions: "I'll do it", book: "I'll do it", timer: "I'll do it" }), tom.answer({ video: "I'll do it" })]);
   await expect(mia.when).toHaveText(first.at("9:00 AM GMT\\+5:30"));
   await expect(tom.when).toHaveText(eve.at("5:30 PM HST"));
@@ -114,28 +111,20 @@ test("two time zones read one time, which follows a changed answer, a clash and 
   await mia.note("timer", "Borrowed", "Mark done");
   await tom.note("video", "Booked for the morning");
 
-  await tom.change("Change my times or answers");
-  await tom.form.getByRole("checkbox", { name: eve.at("5:30") }).uncheck();
+  await tom.change("Change my answer");
+  await tom.mark(eve.at("5:30"), "No");
+  await expect(tom.form.getByRole("group", { name: "video" }).getByLabel("I can't")).toBeChecked();
+  await tom.mark("video", "I'll do it");
   await tom.send();
-  await expect(mia.when).toHaveText(second.at("9:00 AM"));
-
-  await tom.change("Change my times or answers");
-  await tom.form.getByLabel("None of these times").check();
-  await tom.send();
-  await expect(tom.status).toContainText("Mia to pick a time");
-  await expect(mia.page.getByRole("group", { name: first.at("9:00 AM") })).toContainText(/Can: Mia\s*Cannot: Tom/);
-  await expect(mia.card("Still right?")).toHaveCount(0);
-  await inspect(mia.page, "room-clash");
-  await mia.page.getByRole("button", { name: first.at("9:00 AM") }).click();
-  await expect(tom.when).toHaveText(eve.at("5:30 PM"));
-  await expect(mia.card("The plan")).toContainText("Cannot come: Tom");
-  await expect(mia.summary).toHaveValue(/People: Mia\nCannot come: Tom\n/);
-  await tom.change("Change my times or answers");
+  await expect(mia.summary).toHaveValue(/Coming: Mia\nCannot come: Tom\n/);
+  await expect(mia.when).toHaveText(first.at("9:00 AM"));
+  await mia.unfold("Who can come when");
+  await mia.pollRow(second.at("9:00 AM")).getByRole("button", { name: "Pick" }).click();
+  await expect(tom.when).toHaveText(first.at("5:30 PM"));
+  await tom.change("Change my answer");
   await tom.field("Let the others see").uncheck();
   await tom.send();
-  await expect(mia.card("The plan")).not.toContainText("Cannot come");
-  await expect(tom.summary).toHaveValue(/People: Mia, Tom\n\n/);
-  await expect(tom.card("The plan")).toContainText("You said that you cannot make this time");
+  await expect(mia.card("The plan").locator("td")).toHaveText(["Yes", "Not known", "Yes", "Not known"]);
 
   await mia.change("Change the date");
   await button(mia.page, "Remove").last().click();
@@ -144,7 +133,7 @@ test("two time zones read one time, which follows a changed answer, a clash and 
   await expect(tom.card("The date has changed")).toContainText(moved.at("6:30 AM HST"));
   await expect(tom.field("Let the others see")).not.toBeChecked();
   await expect(mia.field("Let the others see")).toBeChecked();
-  await expect(tom.job("questions")).toContainText("Planned again once the date is settled");
+  await expect(tom.job("questions")).not.toContainText("Confirmed");
   await expect(tom.page.locator("details", { hasText: "first wrote" })).not.toHaveAttribute("open");
   await inspect(tom.page, "room-new-date");
   await Promise.all([mia.answer(), tom.answer()]);
@@ -160,7 +149,7 @@ test("two time zones read one time, which follows a changed answer, a clash and 
     await mia.note("book", "", "Yes, this is right");
     await tom.note("video", "Booked for the evening", "Yes, this is right");
     await mia.page.getByRole("form", { name: "timer" }).getByRole("button", { name: "It needs doing again" }).click();
-    await agree([mia, tom], /book: Mia \(done\)\n.*link: Tom\n {2}Booked for the evening\n.*timer: Mia$/s);
+    await agree([mia, tom], /book: Mia \(done\)\n.*timer: Mia\n.*link: Tom\n {2}Booked for the evening$/s);
     await expect(mia.card("Still right?")).toHaveCount(0);
   });
 });

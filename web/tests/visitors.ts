@@ -89,8 +89,8 @@ export class Visitor {
   }
 
   /** Gives the visitor's name, and takes a seat with the button. */
-  async enter(label: "Start the room" | "Join the room") {
-    await this.page.getByLabel("Your name").fill(this.name);
+  async enter(label: "Start the room" | "Join the room", name = this.name) {
+    await this.page.getByLabel("Your name").fill(name);
     await button(this.page, label).click();
     await expect(this.phase).toBeVisible();
   }
@@ -106,16 +106,31 @@ export class Visitor {
     return [this, ...guests];
   }
 
-  /** Answers each question with its first options or the canary, and says what the visitor wants of some jobs. */
-  async answer(wants: Record<string, "I'll do it" | "I can't"> = {}) {
+  pollRow(name: RegExp) {
+    return this.card("The plan").getByRole("row", { name });
+  }
+
+  /** Chooses an answer about one time or one job. */
+  mark(about: string | RegExp, name: string) {
+    return this.form.getByRole("group", { name: about }).getByRole("radio", { name, exact: true }).check();
+  }
+
+  /**
+   * Says yes to every time, answers a pack's questions with their first options or the canary, and says what the
+   * visitor wants of some jobs. Unless they are counted in, they will agree to each plan in person.
+   */
+  async answer(wants: Record<string, "I'll do it" | "I can't"> = {}, { countMeIn = false, refuseRest = false } = {}) {
     await expect(this.form).toBeVisible();
+    for (const yes of await this.form.locator(".time").getByLabel("Yes").all()) await yes.check();
+    if (!countMeIn) await this.field("Count me in").uncheck();
     for (const question of await this.form.locator("fieldset.question").all()) {
       const isPublic = await question.getByText("Everybody sees this").isVisible();
       for (const box of (await question.getByRole("checkbox").all()).slice(0, 2)) await box.check();
       for (const radio of (await question.getByRole("radio").all()).slice(0, 1)) await radio.check();
       for (const input of await question.getByRole("textbox").all()) await input.fill(isPublic ? "Lisbon" : this.canary);
     }
-    for (const [name, want] of Object.entries(wants)) await this.form.getByRole("group", { name }).getByLabel(want).check();
+    for (const [name, want] of Object.entries(wants)) await this.mark(name, want);
+    if (refuseRest) await button(this.page, "I can't do any of the rest").click();
     await this.send();
   }
 
@@ -130,7 +145,7 @@ export class Visitor {
   }
 
   async changeJob(job: string, name: string) {
-    await this.job(job).getByRole("button", { name: "Change" }).click();
+    await this.job(job).getByRole("button", { name: "Change", exact: true }).click();
     await this.job(job).getByRole("button", { name }).click();
   }
 
@@ -179,7 +194,7 @@ export async function pressUntil(visitors: Visitor[], name: string | RegExp, don
 export function agree(visitors: Visitor[], summary = /./) {
   const settled = async (one: Visitor) => /The plan is agreed/.test(await one.status.innerText());
   const matches = async () => summary.test((await visitors[0]?.summary.evaluateAll((all: HTMLTextAreaElement[]) => all[0]?.value)) ?? "");
-  return pressUntil(visitors, /^(Yes, go ahead|I agree|Yes, count on me)$/, async () => (await matches()) && (await Promise.all(visitors.map(settled))).every(Boolean));
+  return pressUntil(visitors, "I agree", async () => (await matches()) && (await Promise.all(visitors.map(settled))).every(Boolean));
 }
 
 interface Fixtures {

@@ -55,7 +55,8 @@ export class AnswerDraft {
     }
     const wants = jobs.filter((job) => this.isAsked(job)).flatMap((job) => {
       const want = this.want(job);
-      return want && want !== you.jobs[job.id] ? [[job.id, want] as const] : [];
+      // A job that is still taken is sent again, because being counted in covers the jobs of the same answer.
+      return want && (want === "take" || want !== you.jobs[job.id]) ? [[job.id, want] as const] : [];
     });
     return {
       times: Object.fromEntries(this.times.map((time) => [time.id, this.availability(time) ?? "no"])),

@@ -66,6 +66,6 @@ export function jobFields({ room }: Context, draft: AnswerDraft, jobs: Job[], ta
   const refuseRest = () => mark(asked.filter((job) => draft.want(job) !== "take"), "refuse");
   return html`<div class="stack tight question">
     <div><h3>${jobsHeading(room)}</h3><small class="muted">Everybody sees what you pick.</small></div>${rows}
-    <div class="actions" ?hidden=${asked.length < 3}>
+    <div class="actions" ?hidden=${asked.length < 2}>
       <button type="button" class="small" @click=${refuseRest}>I can't do any of the rest</button></div></div>`;
 }

@@ -12,7 +12,7 @@ import { timeOf } from "./times.js";
 import type { Ask, Room } from "./types.js";
 
 /** What the buttons on the page would sign. When one card goes, the next takes its place, so all of them count. */
-export const meaningOf = (room?: Room) => JSON.stringify(room && [
+export const meaningOf = (room?: Room) => JSON.stringify(room?.overview && [
   room.mine.asks.map(({ interrupt_id, message, options }) => [interrupt_id, message, options]), room.plans.map(({ id, jobs }) => [id, jobs]), room.when.slot,
   room.overview.you.next === "agree" && room.overview.digest, room.overview.jobs.map(({ id, title }) => [id, title]),
   room.devices.filter(({ owner, state }) => owner === room.mine.seat && state === "tested").map(({ device }) => device),

@@ -1,11 +1,10 @@
 // What only the owner changes in the plan: its jobs and its place, and when planning begins.
 import { html, nothing } from "lit";
-import { guard } from "lit/directives/guard.js";
 import { plain } from "../ui/text.js";
 import { field, within } from "./actions.js";
 import { actionButton, panelButton, panelForm, post, stepButton, type Context } from "./context.js";
 import "./job-editor.js";
-import type { JobDraft } from "./job-editor.js";
+import type { JobDraft, JobEditor } from "./job-editor.js";
 import { organizes } from "./outline.js";
 import type { Job } from "./overview-types.js";
 import { endOf } from "./times.js";
@@ -23,12 +22,10 @@ const draftOf = ({ title, everybody, places, time }: Job): JobDraft => ({
 /** Corrects a job, or adds one. */
 export function jobForm(context: Context, job?: Job) {
   const save = (_: FormData, form: HTMLFormElement) => {
-    const editor = form.querySelector<HTMLElement & { value: JobDraft }>("dd-job-editor");
+    const editor = form.querySelector<JobEditor>("dd-job-editor");
     return post(context, "/v1/room/jobs", { ...editor?.value, job_id: job?.id });
   };
-  // The editor gets the job once, so that news from the feed do not undo what is being typed.
-  const given = guard([job?.id], () => (job ? draftOf(job) : { title: "" }));
-  const fields = html`<dd-job-editor .job=${given}></dd-job-editor>
+  const fields = html`<dd-job-editor .job=${job && draftOf(job)}></dd-job-editor>
     ${job && html`<small class="muted">With a new title or time, those who have the job are asked again.</small>`}`;
   return panelForm(context, job ? "Save the job" : "Add the job", fields, save);
 }

@@ -59,7 +59,7 @@ export class RoomPage extends Component {
 
   override updated(changed: PropertyValues) {
     const room = this.feed.state?.room;
-    if (!room) return;
+    if (!room?.overview) return;
     const known = { goal: room.title, name: me(room)?.label };
     if (this.seat.goal !== known.goal || this.seat.name !== known.name) keepSeat(Object.assign(this.seat, known));
     nameTab(this, waitsForMe(room) ? `Your turn: ${room.title}` : room.title);
@@ -73,6 +73,11 @@ export class RoomPage extends Component {
     if (statusOf(error) === 401 || (state && !state.room)) {
       return html`${header}${notice("warn", "This link no longer opens the room",
         "You have left or were removed, the organizer has made you a new link, or the room ended a while ago. Ask the organizer.")}${forgetButton(seat)}`;
+    }
+    // During an upgrade, the page can fail over to a node of an earlier release.
+    if (state?.room && !state.room.overview) {
+      return html`${header}${notice("warn", "This server has an older version of the room",
+        html`<a href=${seatLink(seat, connection().origin)}>Open the room at that server</a>, or reload the page.`)}`;
     }
     if (state?.room) return this.renderRoom({ room: state.room, state, seat, actions, panel, show, armed: this.settle.armed, door: narrow.matches ? "compact" : "wide" });
     return html`${header}${error ? errorNotice(error) : nothing}${loading("Opening the room…")}`;

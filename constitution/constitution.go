@@ -46,6 +46,8 @@ type Constitution struct {
 	Influence string `json:"influence,omitempty"`
 	// Quorum is nil if the file has neither a quorum block nor an electorate.
 	Quorum *Quorum `json:"quorum,omitempty"`
+	// Elo is "literal" if ratings follow §6.1 as it is written, and empty for the zero-sum rule.
+	Elo string `json:"elo,omitempty"`
 	// Calibration is how miscalibration lowers the weight of arguments (§6.2).
 	Calibration reputation.Discount `json:"calibration"`
 	Named       []Fact              `json:"named"` // by boundaries and preferences, ascending: what a position, its task and the cluster have to tell

@@ -105,6 +105,7 @@ func (c *Constitution) entries() []entry {
 	if c.Influence != "" {
 		out = append(out, entry{"influence", []string{"required", c.Influence}})
 	}
+	out = append(out, entry{"elo", []string{"rule", cmp.Or(c.Elo, "zero-sum")}})
 	if q := c.Quorum; q != nil {
 		out = append(out, entry{"quorum", []string{"minimum", strconv.Itoa(q.Minimum), "fast_path", q.FastPath,
 			"timeout", q.timeout(), "threshold", decimal(q.TauNano), "electorate", q.Electorate}})

@@ -18,6 +18,7 @@
 //	amendment: {trigger: "vindicated_dissents >= 3", process: "supermajority_vote", cooldown: "7d", deadline: "7d"}
 //	quorum: {minimum: 3, fast_path: majority, conflict_path: supermajority, timeout: 30s, escalation_threshold: 0.15}
 //	electorate: ops.*            # see [Quorum]
+//	elo: literal                 # §6.1 as written; zero-sum by default
 //	calibration: {error: 1, overconfidence: 1, samples: 20} # see [reputation.Discount]
 //
 // [Parse] checks all of it, the types and names in rules too, so that a

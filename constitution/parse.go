@@ -24,6 +24,9 @@ func Parse(file []byte) (*Constitution, error) { return ParseAt(quorumSince, fil
 // influenceSince is the state-machine version from which a constitution can require an influence.
 const influenceSince = 3
 
+// eloSince is the state-machine version from which a constitution can select the rule for ratings.
+const eloSince = 4
+
 // ParseAt is [Parse] for a state-machine version: it refuses what later versions have added.
 func ParseAt(version uint64, file []byte) (*Constitution, error) {
 	root, err := document(file, MaxText)
@@ -55,6 +58,9 @@ func ParseAt(version uint64, file []byte) (*Constitution, error) {
 	}
 	if version >= quorumSince {
 		members = append(members, member{"quorum", false, p.quorum}, member{"electorate", false, p.electorate})
+	}
+	if version >= eloSince {
+		members = append(members, member{"elo", false, p.elo})
 	}
 	if err := object(root, members...); err != nil {
 		return nil, err
@@ -114,6 +120,16 @@ func (p *parser) ratified(n *yaml.Node) error {
 func (p *parser) influence(n *yaml.Node) error {
 	if p.Influence = n.Value; n.Kind != yaml.ScalarNode || p.Influence != "one-vote" {
 		return fault(n, "write `influence: one-vote`, or leave it out", "a constitution can require only the influence one-vote")
+	}
+	return nil
+}
+
+func (p *parser) elo(n *yaml.Node) error {
+	if n.Kind != yaml.ScalarNode || n.Value != "literal" && n.Value != "zero-sum" {
+		return fault(n, "write literal for the specification's rule, or zero-sum for the default", "there is no such Elo rule")
+	}
+	if n.Value == "literal" {
+		p.Elo = n.Value
 	}
 	return nil
 }

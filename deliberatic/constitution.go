@@ -94,7 +94,7 @@ func (s *step) adviseUpgrade(r *machine.Refusal) {
 	for _, m := range []struct {
 		name  string
 		since uint64
-	}{{"influence", boundedRules}, {"quorum", quorumRules}, {"electorate", quorumRules}} {
+	}{{"influence", boundedRules}, {"quorum", quorumRules}, {"electorate", quorumRules}, {"elo", quorumRules}} {
 		if s.Version < m.since && strings.Contains(r.Message, `no member "`+m.name+`"`) {
 			r.Fix = fmt.Sprintf("leave %s out, or upgrade the cluster to state-machine version %d", m.name, m.since)
 		}

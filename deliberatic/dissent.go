@@ -11,7 +11,7 @@ import (
 // Dissent is a participant who stood against the winner: with another
 // position, with a challenge of the winning position or with a rejection. Who
 // has no other position and confirmed the winner in the end does not.
-// Under version 2 rules, supporting a position counts like stating it.
+// Under the zero-sum rule, supporting a position counts like stating it.
 type Dissent struct {
 	Agent      string   `json:"agent"`
 	Position   string   `json:"position,omitempty"`
@@ -20,14 +20,14 @@ type Dissent struct {
 	// E before the round, at 1e-9, for what the dissent earns or costs when
 	// the outcome is known (§6.1): of a position's author against all other
 	// authors, of anybody else against the winner's author. In the round's domain.
-	// Under version 2 rules, holders take the place of authors.
+	// Under the zero-sum rule, holders take the place of authors.
 	ExpectedNano int64 `json:"expected_nano"`
 }
 
 // judge names the winner's author and the dissents, and scores the
 // participants in the round's domain and globally.
 func (s *step) judge(v *Verdict) ([]*ledger, error) {
-	if v.Status != PhaseVerdict && s.round.Rules < sharedRules {
+	if v.Status != PhaseVerdict && !s.round.zeroSum() {
 		return nil, nil
 	}
 	args, err := s.arguments()
@@ -46,7 +46,7 @@ func (s *step) judge(v *Verdict) ([]*ledger, error) {
 			supporters = append(supporters, a.Author)
 		}
 	}
-	if s.round.Rules >= sharedRules {
+	if s.round.zeroSum() {
 		return s.judgeHolders(v, args)
 	}
 	slices.Sort(authors)
@@ -122,7 +122,7 @@ func dissenters(r *Round, v *Verdict, args []*Argument, votes map[string]*Vote) 
 			of(a.Author).Challenges = append(of(a.Author).Challenges, a.ID)
 		}
 	}
-	if r.Rules >= sharedRules {
+	if r.zeroSum() {
 		for agent, h := range holders(args) { // order: each by itself
 			of(agent).Position = h.position
 		}

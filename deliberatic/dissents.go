@@ -24,12 +24,22 @@ type DissentRecord struct {
 	Status    DissentStatus `json:"status"`
 	By        string        `json:"settled_by,omitempty"`
 	SettledAt Stamp         `json:"settled_ms,omitempty"`
+	K         float64       `json:"k,omitempty" doc:"Under the literal Elo rule, the dissenter's K in this round, which its bonus uses."`
 }
 
-// file keeps a verdict's dissents as records.
+// file keeps a verdict's dissents as records. The verdict must not have moved the ratings yet.
 func (s *step) file(v *Verdict) error {
 	for _, d := range v.Dissents {
-		if err := s.saveDissent(&DissentRecord{Round: v.Round, Domain: s.round.Domain, Winner: v.Winner, Dissent: d, At: v.DecidedAt, Status: DissentOpen}); err != nil {
+		record := &DissentRecord{Round: v.Round, Domain: s.round.Domain, Winner: v.Winner, Dissent: d,
+			At: v.DecidedAt, Status: DissentOpen}
+		if s.round.literalElo() {
+			r, _, err := s.rating(d.Agent, record.Domain)
+			if err != nil {
+				return err
+			}
+			record.K = r.Standing.K(record.Domain == "")
+		}
+		if err := s.saveDissent(record); err != nil {
 			return err
 		}
 		if err := s.Put(key('J', d.Agent, "\x00", v.Round), []byte{1}); err != nil {

@@ -49,6 +49,7 @@ func (s *step) govern(r *Round, c *constitution.Constitution, named Influence) (
 		return false, nil
 	}
 	s.Work.Spend(c.Work())
+	r.setElo(c.Elo)
 	if required := Influence(c.Influence); required != "" {
 		if r.Method == TrackRecord || named != "" && named != required {
 			return false, machine.Refuse(constitution.CodeViolated, "leave influence out, and use another method than track-record",

@@ -1,6 +1,7 @@
 package deliberatic
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 
@@ -243,7 +244,7 @@ func (t *lesson) dissents(truth map[string]bool, named []string, held map[string
 			continue
 		}
 		concerned := []string{d.Agent}
-		if _, known := truth[d.Winner]; right && !known { // the winner's holders pay for it
+		if _, known := truth[d.Winner]; right && !known && t.round.zeroSum() { // the winner's holders pay for it
 			concerned = append(concerned, t.holdersOf(d.Winner, held)...)
 		}
 		may, err := t.mayJudge(concerned...)
@@ -284,7 +285,7 @@ func (t *lesson) vindicated() error {
 }
 
 // settleDissent moves a dissenter's rating in the round's domain. A position that
-// was wrong has cost its author K·E already. Under version 2 rules, rescore moves the ratings.
+// was wrong has cost its author K·E already. Under the zero-sum rule, rescore moves the ratings.
 func (t *lesson) settleDissent(d *DissentRecord, right bool) error {
 	d.Status, d.By, d.SettledAt = DissentRefuted, t.By, t.Now
 	by, reason, told := reputation.Refute, ChangeRefuted, &t.Refuted
@@ -293,14 +294,15 @@ func (t *lesson) settleDissent(d *DissentRecord, right bool) error {
 		d.Status = DissentVindicated
 	}
 	*told = append(*told, d.Agent)
-	if err := t.saveDissent(d); err != nil || !right && d.Position != "" || t.round.Rules >= sharedRules {
+	free := !right && (d.Position != "" || t.round.literalElo()) // §6.1 has no penalty
+	if err := t.saveDissent(d); err != nil || free || t.round.zeroSum() {
 		return err
 	}
 	r, _, err := t.rating(d.Agent, d.Domain)
 	if err != nil {
 		return err
 	}
-	after, err := by(r.Standing.Rating, r.Standing.K(d.Domain == ""), float64(d.ExpectedNano)/nanoPerUnit)
+	after, err := by(r.Standing.Rating, cmp.Or(d.K, r.Standing.K(d.Domain == "")), float64(d.ExpectedNano)/nanoPerUnit)
 	if err != nil {
 		return corrupt(err)
 	}

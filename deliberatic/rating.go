@@ -23,6 +23,20 @@ func ratingKey(agent, domain string) []byte {
 	return key('r', agent, "\x00", domain)
 }
 
+// setElo selects a constitution's Elo rule. The rule says who dissents, so a verifier must know it.
+func (r *Round) setElo(rule string) {
+	r.Elo = rule
+	if r.literalElo() {
+		r.Rules = max(r.Rules, quorumRules)
+	}
+}
+
+// literalElo reports whether the round's constitution has selected §6.1 as it is written.
+func (r *Round) literalElo() bool { return r.Elo == "literal" }
+
+// zeroSum reports whether the round moves points only between its participants: see [stakes].
+func (r *Round) zeroSum() bool { return r.Rules >= sharedRules && !r.literalElo() }
+
 // scales lists the ratings that a round moves: its domain's, if it has one, then the global ones.
 func (r *Round) scales() []string { return slices.Compact([]string{r.Domain, ""}) }
 

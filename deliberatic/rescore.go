@@ -126,7 +126,7 @@ func (t *lesson) holdersOf(position string, held map[string]holding) []string {
 // rescore writes what the report changes in the participants' records.
 func (t *lesson) rescore(held map[string]holding) error {
 	st := &stakes{}
-	if _, err := t.load(key('S', t.round.ID), st); err != nil { // absent where nobody had an opponent
+	if _, err := t.load(key('S', t.round.ID), st); err != nil { // absent where nobody had an opponent, and under the literal rule
 		return err
 	}
 	st.countSides()

@@ -109,6 +109,7 @@ type Round struct {
 	Workspace        string    `json:"workspace,omitempty"` // absent: [DefaultWorkspace]
 
 	Quorum *constitution.Quorum `json:"quorum,omitempty" doc:"The quorum block of the round's constitution, if it has one."`
+	Elo    string               `json:"elo,omitempty" enum:"literal" doc:"Present if the round's constitution selects the specification's Elo rule."`
 }
 
 // DefaultWorkspace is the PULSE workspace (§8.1) of a round that names none.

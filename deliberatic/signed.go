@@ -184,6 +184,7 @@ func (a *Account) traceOpening(next Next) error {
 		if r.Constitution != nil && a.Round.Rules == quorumRules { // see hold
 			r.Rules = quorumRules
 		}
+		r.setElo(a.Round.Elo) // Uphold compares it with the constitution
 		if r.underQuorum(a.Round.Quorum, b) != nil || len(r.Participants) < r.Minimum {
 			return false
 		}

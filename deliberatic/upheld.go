@@ -30,8 +30,12 @@ func (a *Account) Uphold(text string) (*constitution.Constitution, error) {
 		return nil, unfounded("the round's influence follows neither from its opening nor from the constitution")
 	}
 	var quorum *constitution.Quorum
+	var elo string
 	if law != nil {
-		quorum = law.Quorum
+		quorum, elo = law.Quorum, law.Elo
+	}
+	if elo != a.Round.Elo {
+		return nil, unfounded("the round's Elo rule is not that of its constitution")
 	}
 	if !same(quorum, a.Round.Quorum) {
 		return nil, unfounded("the round's quorum is not that of its constitution")

@@ -93,6 +93,9 @@ func printConstitution(w io.Writer, c *constitution.Constitution) {
 	if c.Quorum != nil {
 		fmt.Fprintf(w, "\nevery round demands at least: %s\n", c.Quorum)
 	}
+	if c.Elo != "" {
+		fmt.Fprintf(w, "\nratings follow the %s Elo rule\n", c.Elo)
+	}
 	if c.Influence != "" {
 		fmt.Fprintf(w, "\nevery round has the influence %s\n", c.Influence)
 	}

@@ -53,7 +53,7 @@ func (s *step) judge(v *Verdict) ([]*ledger, error) {
 	slices.Sort(supporters)
 	scored := parts(v.Author, authors, supporters)
 	var ledgers []*ledger
-	for _, domain := range s.round.scales() {
+	for _, domain := range s.scales() {
 		l, err := s.settle(domain, scored)
 		if err != nil {
 			return nil, err
@@ -98,7 +98,7 @@ func (s *step) dissents(v *Verdict, args []*Argument, l *ledger) error {
 		if d.Position != "" {
 			d.ExpectedNano = l.moves[slices.IndexFunc(l.parts, func(p part) bool { return p.agent == d.Agent })].ExpectedNano()
 		} else {
-			d.ExpectedNano = semantics.Nano(reputation.Expected(s.before(d.Agent, s.round.Domain), []reputation.Rating{s.before(v.Author, s.round.Domain)}))
+			d.ExpectedNano = semantics.Nano(reputation.Expected(s.before(d.Agent, s.ratedDomain()), []reputation.Rating{s.before(v.Author, s.ratedDomain())}))
 		}
 	}
 	return nil

@@ -30,7 +30,7 @@ type DissentRecord struct {
 // file keeps a verdict's dissents as records. The verdict must not have moved the ratings yet.
 func (s *step) file(v *Verdict) error {
 	for _, d := range v.Dissents {
-		record := &DissentRecord{Round: v.Round, Domain: s.round.Domain, Winner: v.Winner, Dissent: d,
+		record := &DissentRecord{Round: v.Round, Domain: s.ratedDomain(), Winner: v.Winner, Dissent: d,
 			At: v.DecidedAt, Status: DissentOpen}
 		if s.round.literalElo() {
 			r, _, err := s.rating(d.Agent, record.Domain)

@@ -59,11 +59,7 @@ func (s *step) granted(id, domain string) error {
 }
 
 // electorate freezes who takes part, with the ratings before the round.
-func (s *step) electorate(r *Round, named []string) error {
-	ids, err := s.candidates(r, named)
-	if err != nil {
-		return err
-	}
+func (s *step) electorate(r *Round, ids []string) error {
 	if len(ids) > MaxParticipants {
 		return tooMany("participants in one round", MaxParticipants)
 	}
@@ -84,7 +80,7 @@ func (s *step) electorate(r *Round, named []string) error {
 		if err != nil {
 			return err
 		}
-		part, err := s.entrant(r.Domain, p, discount)
+		part, err := s.entrant(s.ratedDomain(), p, discount)
 		if err != nil {
 			return err
 		}

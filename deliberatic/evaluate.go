@@ -160,7 +160,7 @@ func (t *lesson) judgedSoFar(agent string) (n judged, bounded bool, err error) {
 }
 
 func (t *lesson) judgedKey(agent string) []byte {
-	return key('E', t.mine, "\x00", agent, "\x00", t.round.Domain)
+	return key('E', t.mine, "\x00", agent, "\x00", t.ratedDomain())
 }
 
 // overLimit refuses a word that nobody may be judged by any more.

@@ -71,10 +71,10 @@ func (r *Round) known(specialist string) map[string]any {
 
 // specialist is the domain that an author's grant names, if not all of them.
 func (s *step) specialist(author string) (string, error) {
-	if s.round.Domain == "" {
+	if s.ratedDomain() == "" {
 		return "", nil
 	}
-	g, ok, err := s.World.Grant(author, s.round.Domain)
+	g, ok, err := s.World.Grant(author, s.ratedDomain())
 	if !ok || g.Pattern == "*" {
 		return "", err
 	}

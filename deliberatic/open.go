@@ -5,6 +5,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/ucd"
@@ -22,7 +23,7 @@ type OpenBody struct {
 	Question     string            `json:"question,omitempty" maxBytes:"65536" doc:"Full text of the question."`
 	Domain       string            `json:"domain,omitempty" is:"domain"`
 	Workspace    string            `json:"workspace,omitempty" pattern:"^[A-Za-z0-9][A-Za-z0-9._-]*$" maxLength:"64" doc:"The PULSE workspace that the round's events name; default if omitted."`
-	Task         json.RawMessage   `json:"task,omitempty" type:"object" maxBytes:"16384" doc:"Task metadata. Its traceparent field continues a W3C trace context."`
+	Task         json.RawMessage   `json:"task,omitempty" type:"object" maxBytes:"16384" doc:"Task metadata. Its traceparent field continues a W3C trace context. Its domain field selects the ratings of a round without a domain."`
 	Options      []json.RawMessage `json:"options,omitempty" minItems:"2" maxItems:"64" uniqueItems:"true" maxBytes:"16384" doc:"The allowed answers, at most 64 KiB in total. By default any answer is allowed."`
 	Participants []string          `json:"participants,omitempty" is:"principal" maxItems:"256" uniqueItems:"true" doc:"Agents and humans who take part; by default all grant holders in the domain."`
 	Reviewers    []string          `json:"reviewers,omitempty" is:"principal" maxItems:"256" uniqueItems:"true" doc:"Humans who review the round when on_rejected is human or the constitution requires a review; by default the domain's human grant holders who are not participants."`
@@ -155,7 +156,16 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 			return Answer{}, err
 		}
 	}
-	if err := s.electorate(r, b.Participants); err != nil {
+	ids, err := s.candidates(r, b.Participants)
+	if err != nil {
+		return Answer{}, err
+	}
+	s.state = &State{Bytes: len(r.Question) + len(r.Task)}
+	notes, err := s.adoptTaskDomain(ids)
+	if err != nil {
+		return Answer{}, err
+	}
+	if err := s.electorate(r, ids); err != nil {
 		return Answer{}, err
 	}
 	if err := s.evaluators(); err != nil {
@@ -171,7 +181,7 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 	if err := s.reviewers(r, b.Reviewers, reviewed || b.doubts()); err != nil {
 		return Answer{}, err
 	}
-	s.state = &State{Bytes: len(r.Question) + len(r.Task), Approval: approval.OfCall(s.Step, r.Task, uint64(TwoThirdsOf(len(r.Participants))))}
+	s.state.Approval = approval.OfCall(s.Step, r.Task, uint64(TwoThirdsOf(len(r.Participants))))
 	if s.Version >= boundedRules {
 		s.state.Version = s.Version
 	}
@@ -198,7 +208,12 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 	}
 	s.emit("deliberatic.opened", Opened{Round: r.ID, Title: r.Title, Domain: r.Domain, Workspace: r.Workspace, Opener: r.Opener, Participants: r.IDs(), Rule: r.Rule, Deadline: s.state.Deadline})
 	s.Began(r.Opener)
-	return s.answer("")
+	if s.Version >= unusedSince {
+		notes = append(notes, b.unused(reviewed || b.doubts() || r.OnRejected == EndHuman)...)
+	}
+	out, err := s.answer("")
+	out.Note = strings.Join(notes, "; ")
+	return out, err
 }
 
 // AnswerHash is the hex SHA-256 of an answer's canonical JSON: equal answers

@@ -38,7 +38,7 @@ func (r *Round) literalElo() bool { return r.Elo == "literal" }
 func (r *Round) zeroSum() bool { return r.Rules >= sharedRules && !r.literalElo() }
 
 // scales lists the ratings that a round moves: its domain's, if it has one, then the global ones.
-func (r *Round) scales() []string { return slices.Compact([]string{r.Domain, ""}) }
+func (s *step) scales() []string { return slices.Compact([]string{s.ratedDomain(), ""}) }
 
 // rating reads a record; known is false for an agent without one, who stands
 // at the start globally and at his global rating in an unseen domain (§6.3).
@@ -165,7 +165,7 @@ type RatingChange struct {
 
 // rate writes what a verdict makes of the ratings: agent by agent, the domain's first.
 func (s *step) rate(ledgers []*ledger) error {
-	out := Rated{Round: s.round.ID, Domain: s.round.Domain}
+	out := Rated{Round: s.round.ID, Domain: s.ratedDomain()}
 	if len(ledgers) == 0 {
 		return nil
 	}

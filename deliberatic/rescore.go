@@ -132,7 +132,7 @@ func (t *lesson) rescore(held map[string]holding) error {
 	st.countSides()
 	t.Work.Spend(len(st.Seats) * len(st.Seats))
 	claims := t.claims(held)
-	for i, domain := range t.round.scales() {
+	for i, domain := range t.scales() {
 		records, changes := map[string]*Rating{}, map[string][]Change{}
 		for _, p := range t.round.Participants {
 			var err error
@@ -187,7 +187,7 @@ func millionths(p float64) int64 { return int64(math.RoundToEven(float64(p * 1e6
 // points lists, by agent, the changes of one scale's ratings: first what goes back, then what is earned.
 func (t *lesson) points(st *stakes, sc *scale, records map[string]*Rating) map[string][]Change {
 	news := findingsOf(&t.Learned)
-	reversed, earned := st.revise(sc, findingsOf(t.state.Learned), findingsOf(t.state.Learned, &t.Learned), sc.Domain == t.round.Domain)
+	reversed, earned := st.revise(sc, findingsOf(t.state.Learned), findingsOf(t.state.Learned, &t.Learned), sc.Domain == t.ratedDomain())
 	ratings := make([]reputation.Rating, len(st.Seats))
 	for i, s := range st.Seats {
 		ratings[i] = records[s.Agent].Standing.Rating

@@ -284,6 +284,8 @@ type State struct {
 	LateKeys bool `json:"late_keys,omitempty"`
 	// OpenedInClaim is the entry that opened the round, if its domain was claimed then.
 	OpenedInClaim uint64 `json:"opened_in_claim_seq,omitempty"`
+	// TaskDomain is the task's domain, if the round has none of its own and uses that one's ratings.
+	TaskDomain string `json:"task_domain,omitempty"`
 }
 
 // PhaseStart is when a round entered a phase. It enters each at most once.

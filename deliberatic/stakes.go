@@ -145,7 +145,7 @@ func (s *step) judgeHolders(v *Verdict, args []*Argument) ([]*ledger, error) {
 	}
 	s.Work.Spend(len(st.Seats) * len(st.Seats) / 4)
 	var ledgers []*ledger
-	for _, domain := range s.round.scales() {
+	for _, domain := range s.scales() {
 		sc, records, err := s.scaleOf(domain, st.Seats)
 		if err != nil {
 			return nil, err

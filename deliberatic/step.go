@@ -176,7 +176,7 @@ type Answer struct {
 	Round    string   `json:"round"`
 	Argument string   `json:"argument,omitempty"`
 	Weight   *int64   `json:"weight_nano,omitempty"` // of the argument, from its evidence
-	Note     string   `json:"note,omitempty"`        // what to do about an argument that weighs nothing
+	Note     string   `json:"note,omitempty"`        // what to do about an argument that weighs nothing, or an input without effect
 	Phase    Phase    `json:"phase"`
 	Deadline Stamp    `json:"deadline_ms,omitempty"`
 	Status   string   `json:"status,omitempty"` // "already_decided" for a certificate that came second

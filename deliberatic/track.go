@@ -160,7 +160,7 @@ func (s *step) freezeVoices(r *Round) error {
 	}
 	for i := range r.Participants {
 		p := &r.Participants[i]
-		overall, offset, err := s.tracks(p.ID, r.Domain)
+		overall, offset, err := s.tracks(p.ID, s.ratedDomain())
 		if err != nil {
 			return err
 		}
@@ -195,7 +195,7 @@ func (t *lesson) learnVoices() error {
 }
 
 func (t *lesson) learnVoice(agent string, chance float64, right bool) error {
-	overall, offset, err := t.tracks(agent, t.round.Domain)
+	overall, offset, err := t.tracks(agent, t.ratedDomain())
 	if err != nil {
 		return err
 	}
@@ -203,5 +203,5 @@ func (t *lesson) learnVoice(agent string, chance float64, right bool) error {
 	if err := t.save(key('R', agent), overall); err != nil {
 		return err
 	}
-	return t.save(key('R', agent, "\x00", t.round.Domain), offset)
+	return t.save(key('R', agent, "\x00", t.ratedDomain()), offset)
 }

@@ -52,6 +52,7 @@ func (a *app) printStanding(v *deliberatic.View) {
 		law = fmt.Sprintf("version %d", r.Constitution.Version)
 	}
 	cli.Facts(a.Out, "round", r.ID, "title", r.Title, "question", cli.Line(r.Question, 400), "task", string(r.Task), "options", strings.Join(options, ", "), "domain", r.Domain, "workspace", r.Workspace,
+		"rated in", st.TaskDomain, "Elo rule", r.Elo,
 		"opened by", r.Opener, "participants", strings.Join(r.IDs(), ", "), "rule", string(r.Rule), "influence", cli.Yes(r.Influence == deliberatic.OneVote, string(r.Influence)), "method", cli.Yes(r.Method == deliberatic.TrackRecord, r.Method), "constitution", law, "τ", cli.Nano(r.TauNano), "phase", string(st.Phase), "deadline", cli.Stamp(st.Deadline), "moderator", v.Moderator, "waiting for", strings.Join(v.Waiting, ", "))
 	var rows [][]string
 	for _, arg := range v.Arguments {

@@ -143,6 +143,9 @@
 //   - For the discount of §6.2, an omitted probability counts as a poor one and a claim as even odds at
 //     least. The published metrics describe only stated probabilities.
 //
+// A constitution with `elo: literal` gives its rounds the points and dissents of version 1, with two
+// differences that §6.1 asks for: the bonus uses the round's own K, and a refuted dissent costs nothing.
+//
 // # Bounds
 //
 // Semantics and hashing run inside Apply, so everything a round holds is

@@ -4572,6 +4572,8 @@ export type DeliberaticDissentsItem = {
   challenges?: Array<string>;
   domain?: string;
   expected_nano: number;
+  /** Under the literal Elo rule, the dissenter's K in this round, which its bonus uses. */
+  k?: number;
   position?: string;
   rejected?: boolean;
   round: string;
@@ -5180,6 +5182,8 @@ export type DeliberaticGetResult = {
       version: number;
     };
     domain?: string;
+    /** Present if the round's constitution selects the specification's Elo rule. */
+    elo?: "literal";
     empty_weight: number;
     evaluators?: Array<string>;
     gamma_minus: number;
@@ -5413,6 +5417,7 @@ export type DeliberaticGetResult = {
     positions: number;
     reason?: string;
     shut_out?: Array<string>;
+    task_domain?: string;
     why?: string;
   } | null;
   verdict: {
@@ -5692,7 +5697,7 @@ export type DeliberaticOpenParams = {
   reviewers?: ReadonlyArray<string>;
   /** Share of the participants that must confirm the winner; majority by default. */
   rule?: "majority" | "supermajority";
-  /** Task metadata. Its traceparent field continues a W3C trace context. At most 16384 bytes. */
+  /** Task metadata. Its traceparent field continues a W3C trace context. Its domain field selects the ratings of a round without a domain. At most 16384 bytes. */
   task?: object;
   /** Threshold τ: the round takes the fast path if the best position leads by more than this; 0.15 by default. */
   tau?: number;

@@ -3888,6 +3888,7 @@ DeliberaticDissentsItem = TypedDict("DeliberaticDissentsItem", {
     "challenges": NotRequired[list[str]],
     "domain": NotRequired[str],
     "expected_nano": int,
+    "k": NotRequired[float],  # Under the literal Elo rule, the dissenter's K in this round, which its bonus uses.
     "position": NotRequired[str],
     "rejected": NotRequired[bool],
     "round": str,
@@ -4482,6 +4483,7 @@ DeliberaticGetResult_Round_Windows = TypedDict("DeliberaticGetResult_Round_Windo
 DeliberaticGetResult_Round = TypedDict("DeliberaticGetResult_Round", {
     "constitution": NotRequired[DeliberaticGetResult_Round_Constitution],
     "domain": NotRequired[str],
+    "elo": NotRequired[Literal['literal']],  # Present if the round's constitution selects the specification's Elo rule.
     "empty_weight": float,
     "evaluators": NotRequired[list[str]],
     "gamma_minus": float,
@@ -4675,6 +4677,7 @@ DeliberaticGetResult_State = TypedDict("DeliberaticGetResult_State", {
     "positions": int,
     "reason": NotRequired[str],
     "shut_out": NotRequired[list[str]],
+    "task_domain": NotRequired[str],
     "why": NotRequired[str],
 })
 DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
@@ -4924,7 +4927,7 @@ DeliberaticOpenParams = TypedDict("DeliberaticOpenParams", {
     "review_overruled": NotRequired[bool],  # With method track-record: a human reviews a verdict that overrules the head count.
     "reviewers": NotRequired[Sequence[str]],  # Humans who review the round when on_rejected is human or the constitution requires a review; by default the domain's human grant holders who are not participants.
     "rule": NotRequired[Literal['majority', 'supermajority']],  # Share of the participants that must confirm the winner; majority by default.
-    "task": NotRequired[Mapping[str, Any]],  # Task metadata. Its traceparent field continues a W3C trace context. At most 16384 bytes.
+    "task": NotRequired[Mapping[str, Any]],  # Task metadata. Its traceparent field continues a W3C trace context. Its domain field selects the ratings of a round without a domain. At most 16384 bytes.
     "tau": NotRequired[float],  # Threshold τ: the round takes the fast path if the best position leads by more than this; 0.15 by default.
     "tau_nano": NotRequired[int],  # tau as an integer, in units of 1e-9.
     "title": str,  # In one line, what is to be decided.

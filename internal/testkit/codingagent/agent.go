@@ -173,10 +173,14 @@ func (h *Home) Start(t testing.TB, calls ...Call) <-chan Turn {
 // Finished counts the calls of the latest turn whose results the model has read.
 func (h *Home) Finished() int { return len(h.model.read()) }
 
-// Answering points the agent at a model that replies with text and makes no call, for a program
-// that starts the agent itself. That program must add args to the agent's own.
-func (h *Home) Answering(t testing.TB, text string, heard func(request string)) (args []string) {
-	server := httptest.NewServer(&model{dialect: h.agent.dialect, text: text, heard: heard})
+// Cue is the text in a prompt on which the model makes its calls.
+const Cue = prompt
+
+// Answering points the agent at a model that replies with text, for a program that starts the agent
+// itself. That program must add args to the agent's own. On [Cue], the model makes the calls first.
+func (h *Home) Answering(t testing.TB, text string, heard func(request string), calls ...Call) (args []string) {
+	h.model = &model{dialect: h.agent.dialect, calls: calls, text: text, heard: heard}
+	server := httptest.NewServer(h.model)
 	t.Cleanup(server.Close)
 	env, args := h.agent.connect(server.URL)
 	h.Env = append(h.Env, env...)

@@ -10,6 +10,13 @@ import (
 // Path is where every node serves the manifest, to anybody.
 const Path = "/.well-known/pulse.json"
 
+// policyCheck is the round's constitution, which admits each position and says what its verdict needs.
+const policyCheck = "deliberatic.constitution"
+
+const description = "Agents argue about a question; graded semantics, a quorum and a certificate settle it; " +
+	"outcomes teach whom to believe. The deliberd cluster is its own memory, policy, audit log and authentication, " +
+	"shared by all workspaces. Timeouts are defaults that a round can change."
+
 type obj = map[string]any
 
 // Manifest is the loop's manifest (OS-010 §4, seed §8.1). What the machine declares
@@ -31,7 +38,8 @@ func Manifest() []byte {
 		}
 		all = append(all, o)
 	}
-	all[3]["invariant"], all[3]["policy_check"] = "quorum_before_commit", "delegatic.check_policy"
+	all[3]["invariant"], all[3]["policy_check"] = "quorum_before_commit", policyCheck
+	all[1]["policy_check"] = policyCheck
 	all[4]["invariant"], all[4]["inputs"] = "feedback_immutability", obj{"from": "phase:commit_verdict|external", "schema": "OutcomeSignal"}
 	text, err := json.MarshalIndent(obj{
 		"$schema":                "https://opensentience.org/schemas/pulse-loop-manifest.v0.1.json",
@@ -40,14 +48,14 @@ func Manifest() []byte {
 		"loop_name":              "Deliberatic Argumentation Loop",
 		"version":                "0.1.0",
 		"owner":                  "deliberatic.com",
-		"workspace_scope":        "required",
-		"description":            "Agents argue about a question; graded semantics, a quorum and a certificate settle it; outcomes teach whom to believe.",
+		"workspace_scope":        "optional",
+		"description":            description,
 		"phases":                 all,
 		"closure":                obj{"from_phase": "learn_calibration", "to_phase": "open_round", "via": "substrate:audit", "guarantee": "eventual"},
-		"cadence":                obj{"type": "event", "params": obj{"trigger": "task_conflicted"}},
+		"cadence":                obj{"type": "event", "params": obj{"trigger": string(deliberatic.KindOpen)}},
 		"substrates": obj{
-			"memory": "graphonomous://workspace/{ws_id}", "policy": "delegatic://workspace/{ws_id}", "audit": "delegatic://workspace/{ws_id}/audit",
-			"auth": "open_sentience://workspace/{ws_id}", "transport": "a2a", "time": nil,
+			"memory": "deliberd://cluster/state", "policy": "deliberd://cluster/constitution",
+			"audit": "deliberd://cluster/log", "auth": "deliberd://cluster/registry", "transport": "a2a", "time": nil,
 		},
 		"invariants": obj{
 			"phase_atomicity": true, "feedback_immutability": true, "append_only_audit": true, "kappa_routing": false, "quorum_before_commit": true,
@@ -65,7 +73,11 @@ func Manifest() []byte {
 }
 
 func connection(id string, from phase, loop, to string) obj {
-	return obj{"id": id, "emit_phase": from.id, "envelope": "cloudevents.v1", "token": tokenOf(from.typ), "to_loop": loop, "to_phase": to, "cadence": "async", "delivery": "at_least_once"}
+	return obj{
+		"id": id, "emit_phase": from.id, "envelope": "cloudevents.v1", "token": tokenOf(from.typ),
+		"to_loop": loop, "to_phase": to, "cadence": "async", "delivery": "at_least_once",
+		"emit_condition": "only if that loop subscribes, with a PULSE webhook or at /events?form=pulse",
+	}
 }
 
 // tokenOf is the token that a type of event carries.

@@ -85,7 +85,7 @@ type head struct {
 	Loop    string `json:"loop_id"`
 	Phase   string `json:"phase"`
 	Round   string `json:"round"`
-	// Workspace is the manifest's {ws_id}. The events of a round of state-machine version 1 have none.
+	// Workspace is the round's label for routing. The events of a round of state-machine version 1 have none.
 	Workspace string `json:"workspace_id,omitempty"`
 }
 

@@ -244,6 +244,41 @@ func TestTheManifestAgreesWithItself(t *testing.T) {
 	}
 }
 
+func TestTheManifestNamesOnlyWhatTheClusterDoes(t *testing.T) {
+	var m struct {
+		Substrates map[string]string
+		Cadence    struct{ Params struct{ Trigger string } }
+		Phases     []struct {
+			Check string `json:"policy_check"`
+		}
+		Connections []struct {
+			Condition string `json:"emit_condition"`
+		}
+	}
+	if err := json.Unmarshal(Manifest(), &m); err != nil {
+		t.Fatal(err)
+	}
+	for _, role := range []string{"memory", "policy", "audit", "auth"} {
+		if !strings.HasPrefix(m.Substrates[role], "deliberd://cluster/") {
+			t.Errorf("%s is %q, which no node calls", role, m.Substrates[role])
+		}
+	}
+	methods := map[string]bool{string(deliberatic.QueryConstitution): true}
+	for _, k := range deliberatic.New().Kinds() {
+		methods[k.Name] = true
+	}
+	for _, name := range []string{m.Cadence.Params.Trigger, m.Phases[1].Check, m.Phases[3].Check} {
+		if !methods[name] {
+			t.Errorf("%q is no method of the cluster", name)
+		}
+	}
+	for i, c := range m.Connections {
+		if c.Condition == "" {
+			t.Errorf("connection %d promises deliveries without a subscription", i)
+		}
+	}
+}
+
 func TestTheManifestIsWhatPULSEsSchemaSays(t *testing.T) {
 	dir := vectors.Reference(t, "references/data/pulse")
 	schema, err := jsonschema.NewCompiler().Compile(filepath.Join(dir, "pulse-loop-manifest.v0.1.json"))

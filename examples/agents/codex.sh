@@ -1,5 +1,5 @@
 #!/bin/sh
-# Codex as an agent that others' text cannot point at your files: it has no shell, file tools,
+# Codex as an agent that others' text cannot point at your files: it has no shell, file access,
 # MCP servers or web search, and starts in an empty directory. The model and the sign-in are
 # those of your Codex configuration. It needs python3.
 #

@@ -158,7 +158,9 @@ func (a *agenda) complete() {
 	if slot := a.slot(a.when); slot != nil && a.timeState(a.now) == timeSet && slot.ends().Add(afterEvent).Before(end) {
 		end = slot.ends().Add(afterEvent)
 	}
-	unfinished := slices.ContainsFunc(a.needs, func(n *need) bool { return !n.finished && !n.withdrawn })
+	unfinished := slices.ContainsFunc(a.needs, func(n *need) bool {
+		return a.tasks.byID[n.NeedID].Status != lifecycle.StatusDone && !n.withdrawn
+	})
 	if (len(a.needs) > 0 || a.jobless()) && !unfinished && !a.until(end) {
 		a.hostStep("dissolve", coalition.TypeDissolve, everybody, map[string]string{"reason": "completed"})
 	}

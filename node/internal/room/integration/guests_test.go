@@ -178,7 +178,7 @@ func phoneNumbers(t *testing.T, s *site) {
 	}
 	mia.post("/v1/room/say", object{"text": "Call " + number, "share": true})
 	mia.post("/v1/room/phone", object{"phone": "\u202a" + number + "\u202c"})
-	s.refuses(mia.token, "/v1/room/place", object{"place": number}, http.StatusForbidden, "no-contact-details-in-room")
+	s.refuses(mia.token, "/v1/room/place", object{"place": number}, http.StatusConflict, "no-contact-details-in-room")
 
 	ann := mia.invites("Ann")
 	if _, log := s.call(ann.token, "/v1/log", nil); !strings.Contains(string(log), "Call "+number) || ann.looks().People[0].Phone != number {

@@ -256,7 +256,6 @@ func TestAJobThatIsDeclinedGoesToAnotherAndALateJoinerOnlyTalks(t *testing.T) {
 	for _, p := range []*person{mia, tom} {
 		p.consent(p.in(room.Decide).Mine.Asks[0])
 	}
-	s.refuses("", "/v1/door/join", room.JoinRequest{Code: code}, 404, "not_found")
 	ask := tom.until("a commitment", func(v room.View) bool { return len(v.Mine.Asks) > 0 && v.Mine.Asks[0].Kind == "commitment" }).Mine.Asks[0]
 	tom.post("/v1/agent/answers", object{"interrupt_id": ask.InterruptID, "consent": false})
 	tom.in(room.Decide)

@@ -41,11 +41,15 @@ type accepted struct{ body any }
 // Routes are the handlers by ServeMux pattern. admin lets only requests with the admin token through.
 func (s *Service) Routes(admin func(http.HandlerFunc) http.Handler) map[string]http.Handler {
 	h := &routes{s, httpapi.New(httpapi.Agent, s.cfg.Log), api.NewCallers(), api.NewGate("requests in rooms", 1024, 128, 16)}
+	back := newWayBack(h)
 	own, all := h.serve(h.ownRooms), admin(h.serve(h.allRooms))
 	return map[string]http.Handler{
 		"GET /v1/packs":               h.serve(h.packs),
 		"GET /v1/standing":            h.serve(h.standingRoom),
 		"GET /v1/door/{code}":         h.serve(h.lookUp),
+		"POST /v1/door/owner":         h.serve(back.restore),
+		"GET /v1/room/passphrase":     h.seated((*caller).hasPassphrase),
+		"POST /v1/room/passphrase":    h.seated(withBody(back.setPassphrase)),
 		"POST /v1/door/join":          h.serve(h.joinByCode),
 		"POST /v1/invitations/accept": h.serve(h.accept),
 		"GET /v1/rooms": http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {

@@ -10,6 +10,7 @@ import { call, newKey, statusOf } from "./api.js";
 import { fold, goalText } from "./context.js";
 import { retimed } from "./outline.js";
 import { jobList, timeAndPlace } from "./overview.js";
+import "./passphrase.js";
 import { allSeats, keepSeat, pathOf, seatOf, type Seat } from "./seats.js";
 import { timeInWords } from "./times.js";
 import type { Door, Joined } from "./types.js";
@@ -57,7 +58,8 @@ export class Join extends Component {
     const held = allSeats().filter((seat) => seat.room === value?.coalition_id || bare(seat.code) === bare(this.code));
     const closed = statusOf(error) === 404 || statusOf(this.actions.failure("join")) === 404 || value?.open === false;
     const form = this.door.render((door) => this.renderForm(door));
-    const elsewhere = html`<p><a href="#/rooms">Use another code, or start a room</a></p>`;
+    const organizer = value ? html`<dd-room-organizer .code=${this.code}></dd-room-organizer>` : nothing;
+    const elsewhere = html`${organizer}<p><a href="#/rooms">Use another code, or start a room</a></p>`;
     const event = value ? card("The event", invitation(value), headCount(value)) : nothing;
     if (held.length > 0) {
       const another = closed || value === undefined ? nothing : fold("Join as somebody else", form);

@@ -7,7 +7,7 @@ import { card, errorNotice, loading, notice, pageHeader } from "../ui/layout.js"
 import { Settle } from "../ui/settle.js";
 import { prose } from "../ui/text.js";
 import { Actions } from "./actions.js";
-import { isAnswering } from "./answer.js";
+import { isAnswering, owesAnswer } from "./answer.js";
 import { statusOf } from "./api.js";
 import { meaningOf, otherAsks } from "./consent.js";
 import { admits, fold, goalText, nameOf, type Context, type Panel } from "./context.js";
@@ -88,10 +88,13 @@ export class RoomPage extends Component {
     const canInvite = organizes(room) && (room.upgraded || admits(context));
     const share = canInvite ? html`<dd-room-share .context=${context}></dd-room-share>` : undefined;
     const inviting = room.begin.can && (room.open_ended || room.begin.open_seats > 0);
-    const wayBack = html`<dd-room-return .context=${context}></dd-room-return>`;
+    const wayBack = html`<dd-room-return .context=${context} @saved=${this.redraw}></dd-room-return>`;
+    // Nobody can make the organizer a new link, so theirs comes first until they save it or answer.
+    const urgent = organizes(room) && !this.seat.linkSaved && room.begin.can && owesAnswer(room);
     return html`${pageHeader(prose(room.title), html`You are ${nameOf(room, room.mine.seat)}`)}${progress(room)}${this.renderConnection()}
       <div class="room-columns">
         <div class="stack">
+          ${urgent ? wayBack : nothing}
           ${ended(context)}${namesake(context)}${plan(context)}${following(context)}
           ${isAnswering(context) ? html`<dd-room-answer .context=${context}></dd-room-answer>` : nothing}
           ${otherAsks(context)}${rechecks(context)}${share && inviting ? card("Invite the others", share) : nothing}
@@ -99,7 +102,7 @@ export class RoomPage extends Component {
           ${common(context)}${ownJobs(context)}${isAnswering(context) ? nothing : takeaway(context)}
         </div>
         <div class="stack">
-          ${organizes(room) ? wayBack : nothing}
+          ${organizes(room) && !urgent ? wayBack : nothing}
           <dd-room-people .context=${context}></dd-room-people><dd-room-talk .context=${context}></dd-room-talk>
           ${organizes(room) ? nothing : wayBack}
           ${devices(context)}${share && !inviting ? fold("Invite somebody else", share) : nothing}${details(context, [...this.feed.surfaces.values()])}${housekeeping(context)}

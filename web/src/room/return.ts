@@ -8,6 +8,8 @@ import { call } from "./api.js";
 import { fold, type Context } from "./context.js";
 import { linkField, loopbackWarning } from "./copy.js";
 import { notifyState, renewNotify, setNotify } from "./notify.js";
+import { organizes } from "./outline.js";
+import "./passphrase.js";
 import { keepSeat, seatLink } from "./seats.js";
 
 /** What brings a person back: their own link, which stays in view until they have saved it, and notifications. */
@@ -23,7 +25,7 @@ export class Return extends Component {
 
   private saved = () => {
     keepSeat(Object.assign(this.context.seat, { linkSaved: true }));
-    this.requestUpdate();
+    this.dispatchEvent(new Event("saved"));
   };
 
   private toggle = (event: Event) => {
@@ -41,8 +43,12 @@ export class Return extends Component {
     const body = html`<p>It gets you back in from any phone or browser. Send it only to yourself: whoever has it can answer as you.</p>
       ${linkField("Your own link", link)}${loopbackWarning(link)}`;
     if (room.phase === "ended") return fold("Your own link", body);
-    return html`<div class="stack">${seat.linkSaved ? fold("Your own link", body)
-      : card("Keep your own link", html`${body}<div class="actions"><button @click=${this.saved}>I have saved it</button></div>`)}${this.renderSwitch()}</div>`;
+    const owner = organizes(room);
+    const ways = html`${body}${owner ? html`<dd-room-passphrase .token=${seat.token}></dd-room-passphrase>` : nothing}`;
+    const done = html`<div class="actions"><button @click=${this.saved}>I have saved it</button></div>`;
+    const title = owner ? "Your own link and passphrase" : "Your own link";
+    return html`<div class="stack">
+      ${seat.linkSaved ? fold(title, ways) : card("Keep your own link", html`${ways}${done}`)}${this.renderSwitch()}</div>`;
   }
 
   private renderSwitch() {

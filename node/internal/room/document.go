@@ -39,8 +39,9 @@ type document struct {
 	Terms   *terms `json:"terms,omitempty"`
 	Basis   uint64 `json:"basis,omitempty"` // seq of the person's last statement that the room knew
 
-	RSVP    int `json:"rsvp,omitempty"` // completes an answer
-	Away    int `json:"away,omitempty"` // with To, Choose and Basis
+	RSVP    int `json:"rsvp,omitempty"`   // completes an answer
+	Away    int `json:"away,omitempty"`   // with To, Choose and Basis
+	Advice  int `json:"advice,omitempty"` // with NeedID and Want
 	Proceed int `json:"proceed,omitempty"`
 	Place   int `json:"place,omitempty"`   // with Text
 	Contact int `json:"contact,omitempty"` // with Text

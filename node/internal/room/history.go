@@ -322,6 +322,9 @@ func (s *snapshot) stated(m *member, e *event, d *document) {
 	case d.Counted == 1:
 		m.noteTerms(e, d)
 		return
+	case d.Advice == 1:
+		m.advice = e
+		return
 	case d.Contact == 1:
 		m.contact = e
 		return

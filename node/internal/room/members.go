@@ -50,6 +50,7 @@ type member struct {
 
 	joined     *event
 	contact    *event   // with its phone number
+	advice     *event   // its agent's latest
 	considered []string // the slots that it has answered about
 	maybe      []string // those of times that suit it only if need be
 	signed     uint64   // the revision of the charter that it has last accepted

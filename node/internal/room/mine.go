@@ -14,7 +14,7 @@ import (
 func (s *snapshot) mine(m *member, vault seats.Values, phase Phase) Mine {
 	out := Mine{Seat: m.id, Brief: []Question{}, Asks: s.asks(m), Feed: s.agentFeed(m), Tasks: []Task{}, Inputs: []Input{}}
 	if s.isAsked(m) {
-		out.Brief = s.showBrief(m, vault, phase)
+		out.Brief, out.Advice = s.showBrief(m, vault, phase), s.showAdvice(m)
 	}
 	if s.isAsked(m) && phase != Gather {
 		out.BriefCloses = stamp(s.briefCloses())

@@ -43,3 +43,30 @@ func (c *caller) suggest(ctx context.Context, in SuggestRequest) (any, error) {
 	}
 	return Suggested{}, modelFailed(err)
 }
+
+// advice is an agent's proposal to revise its person's offer for a job; nil if it would change nothing.
+// Others' talk could steer a model, so only the person can act on it.
+func (s *snapshot) advice(m *member, want, title string) *document {
+	if !s.isAsked(m) || want != wishTake && want != wishRefuse {
+		return nil
+	}
+	for _, j := range s.jobs {
+		places := s.placesFor(m, j)
+		if strings.EqualFold(j.Title, title) && j.visibleTo(anybody) && len(places) > 0 && j.wishOf(m) != want {
+			return &document{Advice: 1, NeedID: places[0].NeedID, Want: want}
+		}
+	}
+	return nil
+}
+
+// showAdvice is nil once the person has answered again, or somebody has committed to the job since.
+func (s *snapshot) showAdvice(m *member) *JobRequest {
+	if m.advice == nil || m.stated > m.advice.seq {
+		return nil
+	}
+	d := m.advice.body.(*document)
+	if n := s.need(d.NeedID); n == nil || !n.current() || n.committed != nil && n.committed.seq > m.advice.seq {
+		return nil
+	}
+	return &JobRequest{NeedID: d.NeedID, Want: d.Want}
+}

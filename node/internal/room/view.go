@@ -250,6 +250,9 @@ type Mine struct {
 	Tasks       []Task     `json:"tasks"`
 	Inputs      []Input    `json:"inputs"`
 	Objects     bool       `json:"objects"` // plans that the viewer has refused are being avoided
+
+	// Advice is a revised offer that the viewer's agent proposes. POST /v1/room/job confirms it.
+	Advice *JobRequest `json:"advice,omitempty"`
 }
 
 // Question is a question of the brief. The value of an answer depends on Kind: for choice an

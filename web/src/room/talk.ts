@@ -11,9 +11,9 @@ import { actionButton, avatar, nameOf, post, since, type Context } from "./conte
 import { memberAt, organizes, takesPart, titleOf } from "./outline.js";
 import "./reader.js";
 import type { Reading } from "./reader.js";
-import type { Line, Room, Stop } from "./types.js";
+import type { Advice, Line, Room, Stop } from "./types.js";
 
-type Suggestion = { want: "take" | "refuse"; need_id: string } | { want: "times" };
+type Suggestion = Advice | { want: "times" };
 
 /** People's words, and those of an agent that a person has brought in their place. */
 export const isChat = (room: Room, line: Line) => line.by === "person" || memberAt(room, line.seat)?.kind === "agent";
@@ -32,6 +32,7 @@ export class Talk extends Component {
   @state() private words = "";
   @state() private stopped?: Stop;
   @state() private suggestion?: Suggestion | null;
+  @state() private dismissedAdvice = "";
   private via?: Reading["via"];
   private actions = new Actions(this);
   private lastSent = "";
@@ -83,20 +84,29 @@ export class Talk extends Component {
         <button ?disabled=${busy}>Send</button></div>
       <div class="actions"><dd-room-reader .token=${this.context.seat.token} .voice=${room.voice} .photo=${room.photo} @reading=${this.take}></dd-room-reader></div>
       ${this.stopped ? heldBack(this.stopped) : nothing}${this.actions.error("say")}
-      ${this.suggestion ? this.renderSuggestion(this.suggestion) : nothing}
+      ${this.suggestion ? this.renderSuggestion(this.suggestion, "your message") : this.renderAdvice()}
     </form>`;
   }
 
-  private renderSuggestion(suggestion: Suggestion) {
+  private renderAdvice() {
+    const { advice } = this.context.room.mine;
+    if (!advice || JSON.stringify(advice) === this.dismissedAdvice) return nothing;
+    return this.renderSuggestion(advice, "the room's talk");
+  }
+
+  private renderSuggestion(suggestion: Suggestion, source: string) {
     const { context } = this;
-    const dismiss = () => (this.suggestion = undefined);
+    const dismiss = () => {
+      this.suggestion = undefined;
+      this.dismissedAdvice = JSON.stringify(suggestion);
+    };
     const accept = async () => {
       if (suggestion.want === "times") context.show(organizes(context.room) ? "changes" : "answers");
       else await post(context, "/v1/room/job", { need_id: suggestion.need_id, want: suggestion.want });
       dismiss();
     };
     const step = suggestion.want === "times" ? "change your times" : html`${suggestion.want === "take" ? "take" : "turn down"} “${prose(titleOf(context.room, suggestion.need_id))}”`;
-    return notice("accent", html`Do you want to ${step}?`, html`<div class="stack tight">An AI model guessed this from your message. Nothing has changed yet.
+    return notice("accent", html`Do you want to ${step}?`, html`<div class="stack tight">An AI model guessed this from ${source}. Nothing has changed yet.
       <div class="actions">${actionButton(context, "suggestion", "Yes, change it", accept)}<button type="button" @click=${dismiss}>No, just chatting</button></div>
       ${context.actions.error("suggestion")}</div>`);
   }

@@ -45,6 +45,9 @@ export interface Question {
 /** An open consent request. */
 export interface Ask { interrupt_id: string; kind: string; subject: string; need_id?: string; message: string; options?: Option[]; expires?: string }
 
+/** A model's proposal about a job. Only the person can act on it. */
+export interface Advice { want: "take" | "refuse"; need_id: string }
+
 export interface Room {
   overview: Overview;
   open_ended: boolean;
@@ -75,7 +78,7 @@ export interface Room {
   stops: Stop[];
   activity: { id: string; at: string; seat: string; tool: string; args: string; result: string; status: string }[];
   devices: Device[];
-  mine: { seat: string; brief: Question[]; brief_closes?: string; asks: Ask[]; feed: Line[]; objects: boolean };
+  mine: { seat: string; brief: Question[]; brief_closes?: string; asks: Ask[]; feed: Line[]; objects: boolean; advice?: Advice };
 }
 
 /** One viewer's state on the feed. */

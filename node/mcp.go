@@ -16,7 +16,14 @@ const oauthKeyFile = "oauth.key"
 
 // routeMCP adds the MCP endpoint and its OAuth server.
 func (n *Node) routeMCP(routes map[string]http.Handler) {
-	authorizer := oauth.New(oauth.Config{Cluster: n.cluster, Backend: n, Tokens: n.tokens, KeyFile: n.cfg.path(oauthKeyFile), PublicURL: n.cfg.PublicURL, Log: n.log})
+	authorizer := oauth.New(oauth.Config{
+		Cluster: n.cluster, Backend: n, Tokens: n.tokens, KeyFile: n.cfg.path(oauthKeyFile),
+		PublicURL: n.cfg.PublicURL, Log: n.log,
+		Coalitions: oauth.Coalitions{
+			Host: n.coalitions.Load(), Seats: n.seats, Rooms: n.rooms.Load(), Join: n.hosted.TakeSeat,
+			Read: n.readCoalitions, CatchUp: n.catchUpAttested, Replicates: n.replicatesSeats,
+		},
+	})
 	maps.Copy(routes, authorizer.Routes())
 	routes[mcp.Path] = authorizer.Protect(n.openMCP())
 }

@@ -22,6 +22,8 @@ type Participant struct {
 	Info
 	// Identity is the registered principal; nil for a token for Coalitions only.
 	Identity *client.Identity
+	// OnlyCoalition limits a viewer token to its seat in this Coalition, as an OAuth grant does; "" is no limit.
+	OnlyCoalition string
 
 	store  *Store
 	entry  *entry

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -29,8 +30,8 @@ func ViewerSecret(token string) []byte { return derive([]byte(token), "viewer") 
 // Viewer is the [ViewerSecret] of the participant's token; nil for a token of this node alone.
 func (p *Participant) Viewer() []byte { return p.viewer }
 
-func (s *Store) viewer(ctx context.Context, token string) (*Participant, error) {
-	secret, known := ViewerSecret(token), false
+func (s *Store) viewer(ctx context.Context, text string) (*Participant, error) {
+	secret, known := ViewerSecret(text), false
 	if s.cfg.Viewer != nil {
 		var err error
 		if known, err = s.cfg.Viewer(ctx, secret); err != nil {
@@ -40,7 +41,10 @@ func (s *Store) viewer(ctx context.Context, token string) (*Participant, error) 
 	if !known {
 		return nil, machine.Refuse(CodeUnauthenticated, "ask the Coalition's opener for a new invitation", "this cluster does not know the viewer token; a token ends 7 days after its last Coalition")
 	}
-	info := Info{ID: idOf(token), Name: "guest"}
+	info := Info{ID: idOf(text), Name: "guest"}
 	api.Vouch(ctx)
-	return &Participant{Info: info, store: s, entry: &entry{record: record{Info: info}}, seed: derive(secret, "seed"), viewer: secret}, nil
+	return &Participant{
+		Info: info, OnlyCoalition: token.CoalitionLimit(ctx),
+		store: s, entry: &entry{record: record{Info: info}}, seed: derive(secret, "seed"), viewer: secret,
+	}, nil
 }

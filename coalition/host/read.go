@@ -136,6 +136,15 @@ func (r Reader) View(id string) (*lifecycle.View, error) { return r.step().life(
 // with byCode that of a short code; it refuses where there is none. A node asks before
 // it orders a coalition.redeem, so that guesses cost the cluster nothing.
 func (r Reader) Admits(x string, byCode bool) (id string, err error) {
+	seat, err := r.Invitee(x, byCode)
+	if err != nil {
+		return "", err
+	}
+	return seat.Coalition, nil
+}
+
+// Invitee is [Reader.Admits] with the seat's participant and roles. Its other fields are empty.
+func (r Reader) Invitee(x string, byCode bool) (_ *Seat, err error) {
 	var i *invitationRecord
 	if byCode {
 		t, _ := r.step().trial()
@@ -144,12 +153,12 @@ func (r Reader) Admits(x string, byCode bool) (id string, err error) {
 		i, err = machine.Load[invitationRecord](r.Tx, prefixInvitation+x)
 	}
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	if i == nil || i.Used {
-		return "", admitsNobody()
+		return nil, admitsNobody()
 	}
-	return i.Coalition, nil
+	return &Seat{Coalition: i.Coalition, Participant: i.Participant, Roles: i.Roles}, nil
 }
 
 // Knock refuses as coalition.knock would in this state, and changes nothing.

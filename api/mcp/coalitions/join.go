@@ -98,7 +98,10 @@ func (a Account) admit(ctx context.Context, invite string) (string, error) {
 		if slot, err := a.find(invite); !is(err, coalition.UnknownParticipant) {
 			return slot, err
 		}
-		if _, ok := a.store.(*replicated); ok {
+		if r, ok := a.store.(*replicated); ok {
+			if err := r.checkUnlimited(); err != nil {
+				return "", err
+			}
 			link, err := a.knock(ctx, a.config(invite), invite)
 			if err != nil {
 				return "", err

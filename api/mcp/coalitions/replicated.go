@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/service/seats"
+	"github.com/deliberd/deliberd/machine"
 )
 
 // replicated is the store of a viewer token, for one call. Its slots are Coalition ids.
@@ -22,6 +23,9 @@ type replicated struct {
 
 func (r *replicated) load(ctx context.Context) (err error) {
 	r.seats, err = r.viewer.Seats(ctx)
+	if only := r.who.OnlyCoalition; only != "" {
+		r.seats = slices.DeleteFunc(r.seats, func(s *seats.Seat) bool { return s.Coalition != only })
+	}
 	r.owners = map[string]coalition.Key{}
 	return err
 }
@@ -62,6 +66,16 @@ func (r *replicated) release(ctx context.Context, slot string) error {
 
 func (r *replicated) slot(string) string { return "" } // a seat has no place before it is redeemed
 
+// checkUnlimited refuses a further seat to an OAuth grant, which is for one participant.
+func (r *replicated) checkUnlimited() error {
+	if r.who.OnlyCoalition == "" {
+		return nil
+	}
+	return machine.Refuse(string(coalition.NotAuthorized),
+		"call my_view with that id; to join another, your user connects this server again and pastes the invitation there",
+		"this connection is only for your seat in Coalition %s", r.who.OnlyCoalition)
+}
+
 // redeem takes the seat that an invitation leads to.
 func (r *replicated) redeem(ctx context.Context, i member.Invitation) (slot string, err error) {
 	ask := a2a.Redemption{Invitation: i.Code}
@@ -70,6 +84,12 @@ func (r *replicated) redeem(ctx context.Context, i member.Invitation) (slot stri
 			return "", refuse(coalition.RateLimited, "you may try %d short codes an hour", perHour).With("wait_ms", wait)
 		}
 		ask = a2a.Redemption{Code: i.Code}
+	}
+	if only := r.who.OnlyCoalition; only != "" {
+		if r.seat(only) == nil || !r.seat(only).SameCoalition(ctx, ask) {
+			return "", r.checkUnlimited()
+		}
+		return only, nil
 	}
 	s, err := r.viewer.Redeem(ctx, ask)
 	if err != nil {

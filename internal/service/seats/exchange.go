@@ -70,6 +70,12 @@ func (s *Service) voters() (nodes []string, err error) {
 	return nodes, err
 }
 
+// CheckVoter refuses at a node that does not vote, and so cannot sign for a seat.
+func (s *Service) CheckVoter() error {
+	_, err := s.others()
+	return err
+}
+
 // others are the other voters. It refuses at a node that does not vote.
 func (s *Service) others() ([]string, error) {
 	voters, err := s.voters()

@@ -33,6 +33,9 @@ func (s *Service) Viewer(secret []byte) Viewer {
 	return v
 }
 
+// ID is how the state knows the token.
+func (v Viewer) ID() string { return v.id }
+
 func (v Viewer) derive(purpose string) []byte {
 	mac := hmac.New(sha256.New, v.secret)
 	mac.Write([]byte(purpose))
@@ -155,6 +158,15 @@ func (x *Seat) Unlock(ctx context.Context) (owner coalition.Key, err error) {
 // Release erases the seat's keys and vault from the state.
 func (x *Seat) Release(ctx context.Context) error {
 	return x.s.act(ctx, string(host.KindReleaseSeat), host.ReleaseSeat{Coalition: x.Coalition, Viewer: x.link.Viewer})
+}
+
+// SameCoalition reports whether an invitation is known to lead to the seat's Coalition. It does not use it up.
+func (x *Seat) SameCoalition(ctx context.Context, r a2a.Redemption) bool {
+	if key, err := x.s.cfg.Host.Prove(r, ""); err == nil && key.Invitation == x.link.Invitation {
+		return true
+	}
+	to, err := x.s.cfg.Host.Destination(ctx, r)
+	return err == nil && to.CoalitionID == x.Coalition
 }
 
 // Redeem gives the viewer the seat that an invitation or a short code admits to. Repeated,

@@ -23,7 +23,7 @@ import (
 	"github.com/deliberd/deliberd/registry"
 )
 
-// The console's page calls three routes, each with the query of the authorization request:
+// For an account, the console's page calls three routes, each with the query of the authorization request:
 //
 //	GET  /oauth/consent       what the client asks for
 //	POST /oauth/consent/key   a new key, which the person then adds with registry.delegate
@@ -97,12 +97,14 @@ func (s *Server) serveRequest(w http.ResponseWriter, r *http.Request) {
 		s.http.Refuse(w, err)
 		return
 	}
-	asked := protocolsIn(req.Scope)
-	if len(asked) == 0 && !slices.Contains(strings.Fields(req.Scope), readScope) {
+	asked, named := protocolsIn(req.Scope), strings.Fields(req.Scope)
+	seatOnly := false
+	if len(asked) == 0 && !slices.Contains(named, readScope) {
 		asked = protocols
+		seatOnly = slices.Contains(named, seatScope)
 	}
 	api.WriteJSON(w, http.StatusOK, map[string]any{
-		"client_name": req.client.Name, "redirect_uri": req.RedirectURI, "scope": asked,
+		"client_name": req.client.Name, "redirect_uri": req.RedirectURI, "scope": asked, "seat_only": seatOnly,
 		"deny": s.redirect(r, map[string]any{"error": "access_denied", "error_description": "the person declined"}),
 	})
 }
@@ -130,11 +132,6 @@ type offer struct {
 	Nonce string `json:"nonce"`
 }
 
-func (s *Server) serveKey(w http.ResponseWriter, r *http.Request) {
-	out, err := s.offerKey(r)
-	s.http.Respond(w, out, err)
-}
-
 func (s *Server) offerKey(r *http.Request) (offer, error) {
 	req, err := s.signedIn(r)
 	if err != nil {
@@ -149,35 +146,37 @@ func (s *Server) offerKey(r *http.Request) (offer, error) {
 	return offer{held, nonce}, err
 }
 
-func (s *Server) serveCode(w http.ResponseWriter, r *http.Request) {
-	uri, err := s.issueCode(r)
-	s.http.Respond(w, map[string]string{"redirect": uri}, err)
-}
-
-func (s *Server) issueCode(r *http.Request) (string, error) {
+func (s *Server) issueCode(r *http.Request) (any, error) {
 	req, err := s.signedIn(r)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	var body struct{ Nonce string }
 	if json.NewDecoder(r.Body).Decode(&body) != nil {
-		return "", machine.Refuse(machine.CodeMalformed, "send {nonce} as /oauth/consent/key gave it", "the body is not JSON")
+		return nil, machine.Refuse(machine.CodeMalformed, "send {nonce} as /oauth/consent/key gave it", "the body is not JSON")
 	}
 	key, err := s.delegatedKey(req, body.Nonce)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	signed, err := s.delegation(r.Context(), req.UserID, key.KID())
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	req.Scope = scopeText(signed.Scope)
-	req.Request = r.WithContext(context.WithValue(r.Context(), consentKey{}, consent{key, signed.Expires, s.resource(r)}))
+	return s.redirectWithCode(req, consent{secret: string(key.Seed()), expires: signed.Expires})
+}
+
+// redirectWithCode is the response that sends the browser back to the client.
+func (s *Server) redirectWithCode(req request, given consent) (any, error) {
+	r := req.Request
+	given.resource = s.resource(r)
+	req.Request = r.WithContext(context.WithValue(r.Context(), consentKey{}, given))
 	code, err := s.flows.GetAuthorizeToken(r.Context(), req.AuthorizeRequest)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	return s.redirect(r, s.flows.GetAuthorizeData(oauth2.Code, code)), nil
+	return map[string]string{"redirect": s.redirect(r, s.flows.GetAuthorizeData(oauth2.Code, code))}, nil
 }
 
 // delegation finds a live delegation in the attested state.

@@ -20,7 +20,7 @@ import (
 const (
 	// namePrefix and the delegation's kid name a grant's hosted token.
 	namePrefix = "oauth/"
-	// maxGrants leaves half of a node's hosted tokens to its operator.
+	// maxGrants leaves half of a node's hosted tokens to its operator and to guests.
 	maxGrants = 512
 	// refreshGrace is how long a replaced refresh token still works: the processes of a
 	// client share a grant, and each refreshes from its own copy.
@@ -35,23 +35,54 @@ type rotation struct {
 	At         int64 `json:"at_ms"`
 }
 
-// begin stores the delegated key of a code. It returns the grant's claims and its end.
+// begin stores the grant of a code. It returns the grant's claims and its end, which is zero for a seat.
 func (s *Server) begin(ctx context.Context, req *oauth2.GenerateBasic) (claims, time.Time, error) {
-	signed, err := consentOf(req.TokenInfo)
+	given, err := consentOf(req.TokenInfo)
 	if err != nil {
 		return claims{}, time.Time{}, err
 	}
-	life := time.Until(time.UnixMilli(int64(signed.expires)))
-	if signed.resource != s.resource(req.Request) || life <= 0 {
-		return claims{}, time.Time{}, refuse("invalid_grant", "the code is for another address of this node, or its delegation has expired")
+	if given.resource != s.resource(req.Request) {
+		return claims{}, time.Time{}, refuse("invalid_grant", "the code is for another address of this node")
 	}
 	s.issuing.Lock()
 	defer s.issuing.Unlock()
-	if s.sweep(ctx, signed.key.KID()) >= maxGrants {
-		return claims{}, time.Time{}, machine.Refuse(machine.CodeOverQuota, "use another node, or have unused clients revoked", "this node holds %d OAuth grants", maxGrants)
+	var issued hosted.Issued
+	if given.coalition != "" {
+		issued, err = s.storeSeat(ctx, given)
+	} else {
+		issued, err = s.storeDelegation(ctx, req.UserID, given)
 	}
-	issued, err := s.cfg.Tokens.Issue(ctx, namePrefix+signed.key.KID(), client.IdentityOf(s.cfg.Cluster, req.UserID, signed.key), life)
-	return claims{Hosted: issued.Token, Client: clientHash(req.Client.GetID()), Resource: signed.resource, Scope: req.TokenInfo.GetScope()}, issued.ExpiresAt, err
+	return claims{
+		Hosted: issued.Token, Client: clientHash(req.Client.GetID()), Resource: given.resource,
+		Scope: req.TokenInfo.GetScope(), Coalition: given.coalition,
+	}, issued.ExpiresAt, err
+}
+
+// storeDelegation keeps a delegated key under a new hosted token. The caller holds s.issuing.
+func (s *Server) storeDelegation(ctx context.Context, principal string, given consent) (hosted.Issued, error) {
+	key, err := sign.KeyFromSeed([]byte(given.secret))
+	if err != nil {
+		return hosted.Issued{}, err
+	}
+	life := time.Until(time.UnixMilli(int64(given.expires)))
+	if life <= 0 {
+		return hosted.Issued{}, refuse("invalid_grant", "the code's delegation has expired")
+	}
+	if s.sweep(ctx, key.KID()) >= maxGrants {
+		return hosted.Issued{}, machine.Refuse(machine.CodeOverQuota, "use another node, or have unused clients revoked",
+			"this node holds %d OAuth grants", maxGrants)
+	}
+	return s.cfg.Tokens.Issue(ctx, namePrefix+key.KID(), client.IdentityOf(s.cfg.Cluster, principal, key), life)
+}
+
+// open refuses a grant that has ended. It returns the token with which the MCP handler acts for it.
+func (s *Server) open(ctx context.Context, c claims) (grant *hosted.Participant, inner string, err error) {
+	grant, err = s.cfg.Tokens.Unseal(ctx, c.Hosted)
+	if err != nil || c.Coalition == "" {
+		return grant, c.Hosted, err
+	}
+	inner, err = s.viewerToken(ctx, grant, c.Coalition)
+	return grant, inner, err
 }
 
 // sweep deletes the grants that have ended, and an earlier one for the key replaced. It counts the others.
@@ -81,7 +112,7 @@ func (s *Server) rotate(ctx context.Context, req *oauth2.GenerateBasic) (claims,
 	if c.Client != clientHash(req.Client.GetID()) || c.Resource != s.resource(req.Request) {
 		return c, time.Time{}, refuse("invalid_grant", "the refresh token is for another client, or another address of this node")
 	}
-	grant, err := s.cfg.Tokens.Unseal(ctx, c.Hosted)
+	grant, _, err := s.open(ctx, c)
 	if err != nil {
 		return c, time.Time{}, err
 	}
@@ -116,6 +147,9 @@ func (s *Server) advance(grant *hosted.Participant, presented int) (next int, fr
 func (s *Server) end(ctx context.Context, grant *hosted.Participant, reason string) error {
 	if _, err := s.cfg.Tokens.Revoke(grant.ID); err != nil {
 		return err
+	}
+	if grant.Identity == nil { // the cluster does not know of a seat's grants
+		return nil
 	}
 	key := grant.Identity.Key()
 	action, err := key.Sign(s.cfg.Cluster, ulid.Make().String(), string(registry.KindRevoke), grant.Principal, registry.Revoke{ID: grant.Principal, KID: key.KID(), Reason: reason})

@@ -13,8 +13,14 @@ import (
 
 const resourceMetadataPath = "/.well-known/oauth-protected-resource"
 
-// readScope is part of every grant.
+// readScope is part of every account's grant.
 const readScope = "read"
+
+// seatScope is the whole scope of a seat's grant, and names its tool set.
+const seatScope = "coalition"
+
+// allScopes is what clients ask for by default. The person then chooses an account or a seat.
+func allScopes() string { return scopeText(protocols) + " " + seatScope }
 
 // protocols are the other scopes. Each allows the actions of one protocol, and names a tool set.
 var protocols = []string{"acp", "agora", "bounce", "deliberatic"}
@@ -34,7 +40,7 @@ func protocolsIn(scope string) []string {
 func (s *Server) serveResourceMetadata(w http.ResponseWriter, r *http.Request) {
 	api.WriteJSON(w, http.StatusOK, oauthex.ProtectedResourceMetadata{
 		Resource: s.resource(r) + queryOf(r), ResourceName: "deliberd", AuthorizationServers: []string{s.issuer(r)},
-		ScopesSupported: strings.Fields(scopeText(protocols)), BearerMethodsSupported: []string{"header"},
+		ScopesSupported: strings.Fields(allScopes()), BearerMethodsSupported: []string{"header"},
 	})
 }
 
@@ -84,7 +90,7 @@ func serverMetadata(issuer string) map[string]any {
 		"token_endpoint":                        issuer + "/oauth/token",
 		"registration_endpoint":                 issuer + "/oauth/register",
 		"revocation_endpoint":                   issuer + "/oauth/revoke",
-		"scopes_supported":                      strings.Fields(scopeText(protocols)),
+		"scopes_supported":                      strings.Fields(allScopes()),
 		"response_types_supported":              []string{"code"},
 		"response_modes_supported":              []string{"query"},
 		"grant_types_supported":                 grantTypes,

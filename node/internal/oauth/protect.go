@@ -20,7 +20,12 @@ func (s *Server) Protect(next http.Handler) http.Handler {
 			next.ServeHTTP(w, r)
 			return
 		}
+		var grant *hosted.Participant
+		var inner string
 		c, err := s.checkAccess(r, bearer)
+		if err == nil {
+			grant, inner, err = s.open(r.Context(), c)
+		}
 		if err != nil {
 			problem := ""
 			if bearer != "" {
@@ -34,9 +39,17 @@ func (s *Server) Protect(next http.Handler) http.Handler {
 			s.cfg.Tokens.Refuse(challenger{w, s.challenge(r, "insufficient_scope")}, r, err)
 			return
 		}
-		r = r.Clone(r.Context())
-		r.Header.Set("Authorization", "Bearer "+c.Hosted)
-		r.URL.RawQuery = "tools=" + strings.Join(tools, ",")
+		ctx := r.Context()
+		if c.Coalition != "" { // the handler watches only the viewer token, which outlives the grant
+			watched, stop := grant.Watch(ctx)
+			defer stop()
+			ctx = token.LimitToCoalition(watched, c.Coalition)
+		}
+		r = r.Clone(ctx)
+		r.Header.Set("Authorization", "Bearer "+inner)
+		query := r.URL.Query()
+		query.Set("tools", strings.Join(tools, ","))
+		r.URL.RawQuery = query.Encode()
 		next.ServeHTTP(w, r)
 	})
 }
@@ -58,14 +71,16 @@ func (s *Server) checkAccess(r *http.Request, bearer string) (claims, error) {
 	case c.Resource != s.resource(r):
 		return c, unauthenticated("the access token is for " + c.Resource)
 	}
-	_, err = s.cfg.Tokens.Unseal(r.Context(), c.Hosted)
-	return c, err
+	return c, nil
 }
 
 // toolsets are the tool sets of a request. A grant that can only read gets those of all
-// protocols, whose actions the cluster refuses. No grant gets the Coalition tools, because
+// protocols, whose actions the cluster refuses. Only a seat's grant gets the Coalition tools, because
 // those act with keys of their own, which a delegation cannot limit.
 func toolsets(r *http.Request, scope string) ([]string, error) {
+	if scope == seatScope {
+		return []string{seatScope}, nil
+	}
 	allowed := protocolsIn(scope)
 	if len(allowed) == 0 {
 		allowed = protocols
@@ -92,7 +107,11 @@ func toolsets(r *http.Request, scope string) ([]string, error) {
 
 // challenge is the WWW-Authenticate header that starts a client's discovery.
 func (s *Server) challenge(r *http.Request, problem string) string {
-	header := fmt.Sprintf(`Bearer resource_metadata=%q, scope=%q`, s.issuer(r)+resourceMetadataPath+mcp.Path+queryOf(r), scopeText(protocols))
+	scope := allScopes()
+	if r.URL.Query().Get("tools") == seatScope {
+		scope = seatScope
+	}
+	header := fmt.Sprintf(`Bearer resource_metadata=%q, scope=%q`, s.issuer(r)+resourceMetadataPath+mcp.Path+queryOf(r), scope)
 	if problem != "" {
 		header += fmt.Sprintf(", error=%q", problem)
 	}

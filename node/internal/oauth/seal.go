@@ -28,12 +28,13 @@ const (
 
 // claims are the encrypted content of a token.
 type claims struct {
-	Hosted     string `json:"hosted"` // the hosted token that holds the delegated key
+	Hosted     string `json:"hosted"` // the hosted token that holds the delegated key or the viewer token
 	Client     string `json:"client"` // hash of the client id
 	Resource   string `json:"aud"`
 	Scope      string `json:"scope"`
-	Expires    int64  `json:"exp,omitempty"` // of an access token, in Unix seconds
-	Generation int    `json:"gen"`           // how often the grant had been refreshed
+	Coalition  string `json:"coalition,omitempty"` // of a seat
+	Expires    int64  `json:"exp,omitempty"`       // of an access token, in Unix seconds
+	Generation int    `json:"gen"`                 // how often the grant had been refreshed
 }
 
 // sealer encrypts claims under a key that it keeps in a file.

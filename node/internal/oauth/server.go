@@ -39,6 +39,8 @@ type Config struct {
 	KeyFile   string        // of the key that encrypts tokens; created with the first grant
 	PublicURL string        // tells that a proxy serves this host over HTTPS; may be empty
 	Log       *slog.Logger
+
+	Coalitions Coalitions
 }
 
 // Server is safe for concurrent use.
@@ -49,6 +51,7 @@ type Server struct {
 	sealer  *sealer
 	codes   codes
 	callers *api.Callers
+	guesses *api.Callers // of short codes
 	http    httpapi.Interface
 	secret  []byte     // derives the keys of requests that await consent
 	issuing sync.Mutex // one change to a grant at a time
@@ -57,6 +60,7 @@ type Server struct {
 // New makes a server. It reads nothing from disk until a token arrives.
 func New(cfg Config) *Server {
 	s := &Server{cfg: cfg, now: time.Now, sealer: &sealer{path: cfg.KeyFile, log: cfg.Log}, callers: api.NewCallers(), http: httpapi.New(httpapi.OAuth, cfg.Log), secret: []byte(rand.Text() + rand.Text())}
+	s.guesses = api.NewCallers()
 	m := manage.NewManager()
 	m.MapClientStorage(clients{})
 	m.MapTokenStorage(tokenStore{s})
@@ -99,12 +103,24 @@ func (s *Server) Routes() map[string]http.Handler {
 		"POST /oauth/token":                                       s.serveToken,
 		"POST /oauth/revoke":                                      s.serveRevoke,
 		"GET /oauth/consent":                                      s.serveRequest,
-		"POST /oauth/consent/key":                                 s.serveKey,
-		"POST /oauth/consent/code":                                s.serveCode,
+		"POST /oauth/consent/key":                                 respond(s, s.offerKey),
+		"POST /oauth/consent/code":                                respond(s, s.issueCode),
+		"POST /oauth/consent/invitation":                          respond(s, s.lookUp),
+		"GET /oauth/seats/{coalition}":                            respond(s, s.heldSeat),
+		"POST /oauth/seats/{coalition}/code":                      respond(s, s.grantSeat),
+		"POST /oauth/seats/{coalition}/revoke":                    respond(s, s.revokeSeat),
 	} {
 		routes[pattern] = s.bounded(handler)
 	}
 	return routes
+}
+
+// respond serves a route that the console calls.
+func respond[T any](s *Server, do func(*http.Request) (T, error)) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		out, err := do(r)
+		s.http.Respond(w, out, err)
+	}
 }
 
 // bounded limits a caller's rate, the size of its body, and the time that a request takes.

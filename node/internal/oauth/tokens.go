@@ -121,7 +121,10 @@ func (t tokenStore) Token(ctx context.Context, req *oauth2.GenerateBasic, _ bool
 	if refresh, err = t.sealer.seal(refreshPrefix, c); err != nil {
 		return "", "", err
 	}
-	life := max(min(accessLife, end.Sub(t.now())), time.Second)
+	life := accessLife
+	if !end.IsZero() {
+		life = max(min(life, end.Sub(t.now())), time.Second)
+	}
 	req.TokenInfo.SetAccessExpiresIn(life)
 	req.TokenInfo.SetScope(c.Scope)
 	c.Expires = t.now().Add(life).Unix()

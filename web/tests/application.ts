@@ -1,3 +1,6 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import type { OAuthClientProvider } from "@modelcontextprotocol/sdk/client/auth.js";
 import type { OAuthClientInformationMixed, OAuthTokens } from "@modelcontextprotocol/sdk/shared/auth.js";
 import type { Page } from "@playwright/test";
@@ -33,4 +36,14 @@ export class Application implements OAuthClientProvider {
     expect(searchParams.get("state")).toBe(this.state());
     return searchParams;
   }
+}
+
+/** The fixture of an application whose redirect URI responds. */
+// eslint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from the pattern.
+export async function withApplication({}, use: (app: Application) => Promise<void>) {
+  const callback = createServer((_, response) => response.end("done")).listen(0, "127.0.0.1");
+  await once(callback, "listening");
+  await use(new Application(`http://127.0.0.1:${(callback.address() as AddressInfo).port}/callback`));
+  callback.closeAllConnections();
+  callback.close();
 }

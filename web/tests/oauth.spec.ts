@@ -1,23 +1,13 @@
-import { once } from "node:events";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { UnauthorizedError } from "@modelcontextprotocol/sdk/client/auth.js";
 import { Client } from "@modelcontextprotocol/sdk/client/index.js";
 import { StreamableHTTPClientTransport } from "@modelcontextprotocol/sdk/client/streamableHttp.js";
 import { ElicitRequestSchema } from "@modelcontextprotocol/sdk/types.js";
-import { Application } from "./application.js";
+import { withApplication, type Application } from "./application.js";
 import { propose } from "./decisions.js";
 import { button, expect, test as base } from "./fixtures.js";
 
 const test = base.extend<{ app: Application; transport: () => StreamableHTTPClientTransport }>({
-  // eslint-disable-next-line no-empty-pattern -- Playwright reads a fixture's dependencies from the pattern.
-  async app({}, use) {
-    const callback = createServer((_, response) => response.end("done")).listen(0, "127.0.0.1");
-    await once(callback, "listening");
-    await use(new Application(`http://127.0.0.1:${(callback.address() as AddressInfo).port}/callback`));
-    callback.closeAllConnections();
-    callback.close();
-  },
+  app: withApplication,
   transport: ({ cluster, app }, use) => use(() => new StreamableHTTPClientTransport(new URL(`${cluster.url}/mcp`), { authProvider: app })),
 });
 

@@ -11,6 +11,8 @@ export interface AuthorizationRequest {
   redirect_uri: string;
   /** The protocols in which it wants to act. */
   scope: string[];
+  /** Whether it wants only the Coalition tools, which an account cannot give it. */
+  seat_only: boolean;
   /** The URL that tells the client that the person declined. */
   deny: string;
 }

@@ -6,6 +6,7 @@ import { current, onIdentity, type Identity } from "../identity/index.js";
 import { card, errorNotice, facts, notice, pageHeader } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
 import { text } from "../ui/text.js";
+import { clientFacts, destination } from "./authorize-client.js";
 import { FormPage } from "./enrol.js";
 
 export const scopeNames: Record<string, string> = { acp: "reviews", agora: "votes", bounce: "documents", deliberatic: "debates" };
@@ -20,19 +21,16 @@ const scopeActions: Record<string, string> = {
 const day = 24 * 3_600_000;
 const lifetimes: [label: string, ms: number][] = [["1 hour", day / 24], ["1 day", day], ["30 days", 30 * day], ["1 year", 365 * day]];
 
-/** Who gets the code. Unlike its name, a client cannot make this up. */
-function destination(uri: string): string {
-  const url = new URL(uri);
-  if (url.protocol === "https:") return url.host;
-  return url.protocol === "http:" ? `a program on this computer (${url.host})` : `the app that opens ${url.protocol} links`;
-}
-
 /** The consent page of OAuth. */
 @customElement("dd-authorize")
 export class AuthorizePage extends FormPage {
   @property() query = "";
   @state() private left = false;
-  private request = new Loader(this, () => readRequest(this.query));
+  @state() private confirmingSeat = false;
+  private request = new Loader(this, async () => {
+    const [request] = await Promise.all([readRequest(this.query), import("./authorize-seat.js")]);
+    return request;
+  });
   private stopListening = () => {};
 
   override connectedCallback() {
@@ -57,7 +55,7 @@ export class AuthorizePage extends FormPage {
       this.leave(await allow(me, this.query, { name, scope: form.getAll("scope") as string[], life_ms: Number(form.get("life")) }));
     });
     return html`<form class="stack" @submit=${sign}>
-      ${facts([["Client", html`<strong>${text(request.client_name)}</strong> <span class="muted">(the name is not verified)</span>`], ["Access goes to", html`<strong>${destination(request.redirect_uri)}</strong>`], ["Acts as", html`<strong>${text(me.name)}</strong> <span class="muted">(${me.id})</span>`]])}
+      ${facts([...clientFacts(request), ["Acts as", html`<strong>${text(me.name)}</strong> <span class="muted">(${me.id})</span>`]])}
       <fieldset>
         <legend>It may</legend>
         <label class="choice"><input type="checkbox" checked disabled />Read everything that you can read</label>
@@ -76,13 +74,24 @@ export class AuthorizePage extends FormPage {
     </form>`;
   }
 
+  /** A client gets an account or a seat, never both. */
+  private choices(request: AuthorizationRequest) {
+    const me = request.seat_only ? undefined : current();
+    const signIn = html`<h2>Or sign in, if you have an account</h2><dd-sign-in></dd-sign-in>`;
+    const signedOut = html`<button @click=${() => this.leave(request.deny)}>Deny</button>
+      ${request.seat_only ? nothing : signIn}`;
+    return html`${me && !this.confirmingSeat ? card("Requested access", this.consent(request, me)) : nothing}
+      <dd-authorize-seat .query=${this.query} .request=${request} .leave=${(url: string) => this.leave(url)}
+        .confirming=${(now: boolean) => (this.confirmingSeat = now)}></dd-authorize-seat>
+      ${me || this.confirmingSeat ? nothing : signedOut}`;
+  }
+
   private body() {
     if (this.left) return notice("good", "Returning to the client", "You can close this tab.");
     const { error } = this.request;
     const back = error instanceof ApiError && error.details.redirect;
     if (typeof back === "string") return html`${errorNotice(error)}<button @click=${() => this.leave(back)}>Return to ${destination(back)}</button>`;
-    const me = current();
-    return this.request.render((request) => (me ? card("Requested access", this.consent(request, me)) : html`<dd-sign-in></dd-sign-in>`));
+    return this.request.render((request) => this.choices(request));
   }
 
   override render() {

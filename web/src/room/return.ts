@@ -5,6 +5,7 @@ import { Component } from "../ui/component.js";
 import { card } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
 import { call } from "./api.js";
+import "./clients.js";
 import { fold, type Context } from "./context.js";
 import { linkField, loopbackWarning } from "./copy.js";
 import { notifyState, renewNotify, setNotify } from "./notify.js";
@@ -48,7 +49,8 @@ export class Return extends Component {
     const done = html`<div class="actions"><button @click=${this.saved}>I have saved it</button></div>`;
     const title = owner ? "Your own link and passphrase" : "Your own link";
     return html`<div class="stack">
-      ${seat.linkSaved ? fold(title, ways) : card("Keep your own link", html`${ways}${done}`)}${this.renderSwitch()}</div>`;
+      ${seat.linkSaved ? fold(title, ways) : card("Keep your own link", html`${ways}${done}`)}${this.renderSwitch()}
+      <dd-seat-clients .seat=${seat}></dd-seat-clients></div>`;
   }
 
   private renderSwitch() {

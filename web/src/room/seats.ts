@@ -21,7 +21,7 @@ export interface Seat {
 }
 
 const prefix = "deliberd.seat.";
-const keyOf = (room: string, participant: string) => `${prefix}${room}/${participant}`;
+const keyOf = (room: string, participant: string, shelf = prefix) => `${shelf}${room}/${participant}`;
 
 /** A token is shown once, so it must outlive a storage that is full. */
 const unsaved = new Map<string, Seat>();
@@ -37,11 +37,12 @@ function read(key: string): Seat | undefined {
 
 export const findSeat = (room: string, participant: string) => read(keyOf(room, participant));
 
-/** The newest room first, since a room's id begins with its time. */
-export const allSeats = () => Object.keys(localStorage).filter((key) => key.startsWith(prefix)).sort().reverse().flatMap((key) => read(key) ?? []);
+/** The newest room first, since a room's id begins with its time. A shelf is the prefix of the entries. */
+export const allSeats = (shelf = prefix) =>
+  Object.keys(localStorage).filter((key) => key.startsWith(shelf)).sort().reverse().flatMap((key) => read(key) ?? []);
 
-export function keepSeat(seat: Seat): Seat {
-  const key = keyOf(seat.room, seat.participant);
+export function keepSeat(seat: Seat, shelf = prefix): Seat {
+  const key = keyOf(seat.room, seat.participant, shelf);
   try {
     localStorage.setItem(key, JSON.stringify(seat));
   } catch {
@@ -55,6 +56,13 @@ export const forgetSeat = (seat: Seat) => localStorage.removeItem(keyOf(seat.roo
 export const seatOf = (joined: Joined): Seat => ({ room: joined.coalition_id, participant: joined.participant, token: joined.token, hostKey: joined.host_key.x });
 
 export const pathOf = (seat: Seat) => `/room/${encodeURIComponent(seat.room)}/${encodeURIComponent(seat.participant)}`;
+
+/** Reads what seatLink has written. */
+export function seatInLink(link: string): Seat | undefined {
+  const [, room, participant, query] = /#\/room\/(\w+)\/([\w-]+)\?(.*)/.exec(link) ?? [];
+  const { token, host } = Object.fromEntries(new URLSearchParams(query));
+  return room && participant && token && host ? { room, participant, token, hostKey: host, linkSaved: true } : undefined;
+}
 
 /** A link that opens the seat in another browser or at another node. The token is in the fragment, which no server gets. */
 export const seatLink = (seat: Seat, origin: string) => `${origin}/#${pathOf(seat)}?${new URLSearchParams({ token: seat.token, host: seat.hostKey }).toString()}`;

@@ -19,11 +19,14 @@ type Choice = { place: Invitation; key: string } | { place: HeldSeat; seat: Seat
 
 function invitationFacts({ door, goal, coalition_id, room, redeem, participant }: Invitation) {
   const rows: [string, unknown][] = [["You join", html`<strong>${prose(door?.title || goal || coalition_id)}</strong>`]];
-  if (door?.slots.length) {
-    const times = door.slots.map((slot) => html`<div>${timeInWords(slot)}</div>`);
+  const slots = door?.when ? [door.when] : (door?.slots ?? []);
+  if (slots.length > 0) {
+    const times = slots.map((slot) => html`<div>${timeInWords(slot)}</div>`);
     rows.push([times.length > 1 ? "Possible times" : "When", times]);
   }
-  if (door?.jobs.length) rows.push(["Jobs to share", door.jobs.map((job) => html`<div>${prose(job)}</div>`)]);
+  if (door?.place) rows.push(["Where", prose(door.place)]);
+  const jobs = (door?.job_list ?? []).map(({ title }) => html`<div>${prose(title)}</div>`);
+  if (jobs.length > 0) rows.push(["Jobs to share", jobs]);
   if (!room && redeem.invitation) rows.push(["Acts as", html`<strong>${text(participant)}</strong>`]);
   return rows;
 }
@@ -65,7 +68,9 @@ export class AuthorizeSeat extends FormPage {
   }
 
   private async chooseSeat(seat: Seat) {
-    this.choose({ seat, place: await describeSeat(seat) });
+    const place = await describeSeat(seat);
+    // The token decides whose seat it is, so an altered link cannot replace another seat in this browser.
+    this.choose({ place, seat: { ...seat, participant: place.participant } });
   }
 
   private async read(pasted: string) {

@@ -3426,6 +3426,8 @@ export type CoalitionModelCallResult = {
 };
 export type CoalitionOpenRoomParams = {
   coalition: string;
+  /** People can also join after planning has started. */
+  late_guests?: boolean;
   /** Hash of the key that encrypts the secrets. */
   seat_key: string;
   /** The room's short code and invitations, encrypted. */

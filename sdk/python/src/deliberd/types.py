@@ -2881,6 +2881,7 @@ CoalitionModelCallResult = TypedDict("CoalitionModelCallResult", {
 })
 CoalitionOpenRoomParams = TypedDict("CoalitionOpenRoomParams", {
     "coalition": str,
+    "late_guests": NotRequired[bool],  # People can also join after planning has started.
     "seat_key": str,  # Hash of the key that encrypts the secrets.
     "secrets": str,  # The room's short code and invitations, encrypted.
     "settings": Mapping[str, Any],  # The room's seats and time slots. At most 32768 bytes.

@@ -58,6 +58,7 @@ func (s *step) accept(r *roomRecord, m incoming) (Accepted, error) {
 			return Accepted{}, err
 		}
 	}
+	r.noteLatecomer(m)
 	return Accepted{Event: m.EventID, Seq: r.Size}, s.saveRoom(r)
 }
 
@@ -65,6 +66,9 @@ func (s *step) accept(r *roomRecord, m incoming) (Accepted, error) {
 func (s *step) apply(r *roomRecord, m incoming) (*lifecycle.View, error) {
 	e := lifecycle.Event{Seq: r.Size + 1, ID: m.EventID, At: s.Now, Type: m.Type, From: m.from, Scope: m.Scope, Payload: m.Body()}
 	e.LateJoin = r.LateGuests
+	if err := s.checkLatecomer(r, m); err != nil {
+		return nil, err
+	}
 	for _, id := range m.sources {
 		source, err := s.source(r, id)
 		if err != nil {

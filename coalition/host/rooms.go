@@ -170,3 +170,9 @@ func (r Reader) Enrolled(id, participant string) (bool, error) {
 	as, err := enrollment(r.Tx, id, participant)
 	return as != nil, err
 }
+
+// CoalitionOfCode is the Coalition that has a short code's key, even if the code admits nobody; otherwise "".
+func (r Reader) CoalitionOfCode(x string) (id string, err error) {
+	_, err = machine.Read(r.Tx, prefixCode+x, &id)
+	return id, err
+}

@@ -86,7 +86,9 @@ type roomRecord struct {
 	Seats   int      `json:"seats,omitempty"`   // how many the code still admits
 	Roles   []string `json:"roles,omitempty"`   // the only ones that they may take; none: any
 	// LateGuests lets a room admit people in every stage before its end.
-	LateGuests bool `json:"late_guests,omitempty"`
+	LateGuests bool     `json:"late_guests,omitempty"`
+	Planned    bool     `json:"planned,omitempty"`    // such a room has had a proposal
+	Latecomers []string `json:"latecomers,omitempty"` // who joined it after that
 	// Enrolled counts the invitations of businesses, machines and edges.
 	Enrolled int `json:"enrolled,omitempty"`
 	// Tries is how often the code was presented lately.

@@ -136,6 +136,9 @@ func (c *caller) touched(given []string) ([]*need, error) {
 	if len(given) > 0 && (len(found) != len(given) || len(c.proposals) == 0 || !slices.Contains(c.party(), c.me)) {
 		return nil, notOpen("name each need once, by an id from room.needs, once there is a plan", "you cannot report a change to these needs")
 	}
+	if !c.mayReopen(c.me, given) {
+		return nil, errLatecomer
+	}
 	return found, nil
 }
 

@@ -106,6 +106,8 @@ func (c *caller) answerCharter(ctx context.Context, in roomview.Answer) error {
 func (j *job) wishOf(m *member) (want string) {
 	for _, n := range j.places() {
 		switch wish := n.wishes[m.id]; {
+		case n.wantedBy(m.id) && n.inherited && !m.terms.has(n):
+			return ""
 		case n.wantedBy(m.id):
 			return wishTake
 		case wish == wishRefuse:
@@ -148,7 +150,8 @@ func (c *caller) answerTimes(ctx context.Context, in roomview.Answer) error {
 	return c.storeBallot(ctx, b, *cmp.Or(in.Share, new(c.me.times != nil)))
 }
 
-// answerTerms counts a person in for the jobs that this answer takes, and those that they had agreed to and still have.
+// answerTerms counts a person in for the jobs that this answer takes, and unless they can no longer
+// come, for those that they had agreed to and still have.
 func (c *caller) answerTerms(ctx context.Context, in roomview.Answer) error {
 	if !c.upgraded {
 		return nil
@@ -169,7 +172,8 @@ func (c *caller) answerTerms(ctx context.Context, in roomview.Answer) error {
 	}
 	for _, n := range c.needs {
 		wanted := n.wantedBy(c.me.id)
-		if n.current() && (wanted && in.Jobs[n.job.id] == wishTake || old.has(n) && (wanted || n.planned == c.me.id)) {
+		kept := old.has(n) && (wanted || n.planned == c.me.id) && in.Times[c.when] != roomview.No
+		if n.current() && (wanted && in.Jobs[n.job.id] == wishTake || kept) {
 			next.Needs = append(next.Needs, n.NeedID)
 		}
 	}

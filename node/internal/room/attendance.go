@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/rules/pack"
+	"github.com/deliberd/deliberd/internal/service/roomview"
+	"github.com/deliberd/deliberd/internal/service/seats"
 )
 
 // Every change of the deciders needs a new signature from all of them. Latecomers, and people who
@@ -43,15 +45,39 @@ func (s *snapshot) noteRSVP(m *member, e *event) {
 	if !m.late && !m.refused || s.excused(m) {
 		return
 	}
-	planned := len(s.proposals) > 0 || s.jobless() && s.fixed() && !s.briefed.IsZero()
-	m.follows = planned && !m.declined // who has refused this charter needs another revision anyway
-	m.late, m.refused, m.askedAt = m.follows, false, e.at
+	s.readmit(m, e, !s.planned() || m.declined) // who has refused this charter needs another revision anyway
 }
+
+// planned reports whether the room has had a plan, or a poll its result.
+func (s *snapshot) planned() bool {
+	return len(s.proposals) > 0 || s.jobless() && s.fixed() && !s.briefed.IsZero()
+}
+
+// maxReturns keeps one guest from using up the others' space with the signatures that the room gives for them.
+const maxReturns = 3
+
+// readmit takes a member in again, as a follower unless they want to decide and may.
+func (s *snapshot) readmit(m *member, e *event, decides bool) {
+	m.follows = !decides || m.latecomer || m.returns >= maxReturns
+	m.late, m.refused, m.askedAt = m.follows, false, e.at
+	if s.rsvp && !m.follows {
+		m.returns++
+	}
+}
+
+// mayReopen holds for a latecomer only if all the needs are theirs.
+func (s *snapshot) mayReopen(m *member, ids []string) bool {
+	return !m.latecomer || !slices.ContainsFunc(ids, func(id string) bool {
+		return s.need(id) == nil || s.need(id).committer != m.id
+	})
+}
+
+var errLatecomer = notOpen("take an open place, or ask in the chat", "you joined after the plan was made, so you cannot change it for others")
 
 // recall makes the followers deciders again, because the time is in question.
 func (s *snapshot) recall() {
 	for _, m := range s.members {
-		if m.follows {
+		if m.follows && !m.latecomer {
 			m.late, m.follows = false, false
 		}
 		m.away = false
@@ -72,28 +98,36 @@ func (s *snapshot) dispensable(m *member) bool {
 	return !m.late && m.id != s.owner() && !last && !s.hasJob(m)
 }
 
-// excuse tells the room who cannot come at the time that is fixed.
+// excuse tells the room who is not coming.
 func (a *agenda) excuse(ctx context.Context) {
-	if !a.rsvp || !a.begun || !a.fixed() {
+	if !a.rsvp || !a.begun {
 		return
 	}
 	for _, m := range a.party() {
-		if m.away && !a.dispensable(m) || !a.absent(m, a.stored(ctx, m)) {
+		if m.away && !a.dispensable(m) || !a.staysAway(m, a.stored(ctx, m)) {
 			continue
 		}
 		from := m.id
 		if m.ownKeys { // it has published its times
 			from = a.owner()
 		}
-		away := document{Away: 1, To: m.id, Choose: a.when, Basis: m.stated}
-		id := a.idOf("away", m.id, m.stated, m.away, a.moved, a.answered[keyTimes], a.picked)
+		away := document{Away: 1, To: m.id, Choose: a.when, Basis: uint64(len(a.events))}
+		id := a.idOf("away", m.id, m.stated, m.away, a.moved, a.rescheduled, a.picked, m.returns)
 		a.seatStep(id, func(ctx context.Context, id string) error { return a.send(ctx, from, id, everybody, away.observe()) })
 	}
 }
 
+// staysAway reports whether a member cannot make the time that is fixed, or else any of those on offer.
+func (s *snapshot) staysAway(m *member, vault seats.Values) bool {
+	if s.fixed() {
+		return s.absent(m, vault)
+	}
+	return len(s.slots) > 0 && len(s.ownBallot(m, vault).slots(roomview.No)) == len(s.slots)
+}
+
 // noteAway ignores a notice that a later answer or another time has made wrong.
 func (s *snapshot) noteAway(m *member, d *document) {
-	if m.stated > d.Basis || d.Choose != s.when || m.out() {
+	if max(m.stated, s.rescheduled) > d.Basis || d.Choose != s.when || m.out() {
 		return
 	}
 	m.away = true

@@ -74,10 +74,20 @@ func (s *schedule) present(ids []string) []string {
 
 // noteAvailable applies the times that a member shows to the room. For an agent with its own keys they are its answer.
 func (s *snapshot) noteAvailable(m *member, e *event, d *document) {
-	m.times, m.maybe = append([]string{}, s.present(d.Slots)...), d.Maybe
+	times := append([]string{}, s.present(d.Slots)...)
 	if m.ownKeys {
+		repeated := slices.Equal(times, m.times) && slices.Equal(d.Maybe, m.maybe) && len(m.considered) == len(s.slots)
+		if !s.settings.Upgraded || m.kind != kindAgent || repeated {
+			return
+		}
 		m.considered, m.stated, m.away = s.slotIDs(), e.seq, false
-		s.answered[keyTimes] = e.seq
+		if !m.late {
+			s.answered[keyTimes] = e.seq
+		}
+	}
+	m.times, m.maybe = times, d.Maybe
+	if !m.out() {
+		s.noteInput()
 	}
 }
 
@@ -107,7 +117,7 @@ func (c *caller) storeBallot(ctx context.Context, b ballot, share bool) error {
 // rely on it, it does not: the member is then just somebody who cannot come.
 func (s *snapshot) reopensTime(m *member) bool {
 	committed := slices.ContainsFunc(s.needs, func(n *need) bool { return n.committed != nil && n.committed.seq > s.moved })
-	return !s.rsvp || !m.late && !committed && !s.jobless()
+	return !m.follows && !m.latecomer && (!s.rsvp || !m.late && !committed && !s.jobless())
 }
 
 // reluctance counts, for each slot, the people who could make it only if need be.

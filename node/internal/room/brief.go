@@ -126,7 +126,7 @@ func (s *snapshot) noteAnswers(m *member, e *event, d *document) {
 		if d.Drops && s.reopensTime(m) {
 			s.picked = 0 // the owner chose without knowing this
 		}
-		if d.Status == statusAnswered || m.answers[id] == statusAnswered {
+		if !m.latecomer && (d.Status == statusAnswered || m.answers[id] == statusAnswered) {
 			s.answered[vaultKey(id)] = e.seq
 		}
 		m.answers[id] = map[bool]string{true: statusAnswered, false: statusSkipped}[d.Status == statusAnswered]

@@ -78,6 +78,8 @@ func (c *caller) mint(ctx context.Context) (any, error) {
 		return nil, err
 	case c.logged[id] != nil:
 		return out, nil
+	case c.me.latecomer:
+		return nil, errLatecomer
 	case !c.admits():
 		return nil, errNoDeviceNow
 	case len(c.minted) == maxDevices:

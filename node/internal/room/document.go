@@ -37,7 +37,7 @@ type document struct {
 
 	Counted int    `json:"counted,omitempty"` // with Terms, or with Choose and Basis
 	Terms   *terms `json:"terms,omitempty"`
-	Basis   uint64 `json:"basis,omitempty"` // seq of the person's last statement that the room knew
+	Basis   uint64 `json:"basis,omitempty"` // seq of the latest event that the room took into account
 
 	RSVP    int `json:"rsvp,omitempty"`   // completes an answer
 	Away    int `json:"away,omitempty"`   // with To, Choose and Basis

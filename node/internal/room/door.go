@@ -99,7 +99,7 @@ func (h *routes) destination(ctx context.Context, how a2a.Redemption) (string, e
 }
 
 func (h *routes) lookUp(ctx context.Context, r request) (any, error) {
-	found, err := h.behind(ctx, r, a2a.Redemption{Code: r.PathValue("code")})
+	found, err := h.roomOfCode(ctx, r, r.PathValue("code"))
 	if err != nil {
 		return nil, err
 	}
@@ -322,3 +322,38 @@ func firstInvitation(created a2a.Created, err error) (string, error) {
 	}
 	return created.Invitations[0].Invitation, nil
 }
+
+// roomOfCode also finds a room that admits nobody any more.
+func (h *routes) roomOfCode(ctx context.Context, r request, code string) (*room, error) {
+	if err := h.visitors.Charge(r.Request, codesAnHour); err != nil {
+		return nil, err
+	}
+	key, err := h.cfg.Host.Prove(a2a.Redemption{Code: code}, "")
+	if err == nil {
+		err = h.cfg.CatchUp(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	var id string
+	err = h.cfg.Read(func(state host.Reader) (err error) {
+		id, err = state.CoalitionOfCode(key.Invitation)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	if id == "" {
+		return nil, errNoSuchCode
+	}
+	found, err := h.load(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if now, err := h.cfg.Host.Prove(a2a.Redemption{Code: found.secrets.Code}, ""); err != nil || now.Invitation != key.Invitation {
+		return nil, errNoSuchCode // it was replaced meanwhile, and must not lead to the new one
+	}
+	return found, nil
+}
+
+var errNoSuchCode = machine.Refuse(machine.CodeNotFound, "check it, or ask the organizer for a new one", "no room has this code")

@@ -31,6 +31,7 @@ type need struct {
 	job              *job
 	withdrawn        bool   // the owner has removed or corrected it
 	approved         string // id of the commitment that its holder has last approved
+	inherited        bool   // its taker signed up for the need that it corrects
 	finished         bool
 }
 
@@ -52,6 +53,7 @@ type history struct {
 	vacancies map[string]*vacancy          // by the ids of their needs
 	charters  map[uint64]coalition.Charter // by revision
 	place     string
+	latePlace bool // the place was set after the first plan
 	// rsvp is set by the first answer at /v1/room/answer. Until then the room takes only the steps
 	// that programs written for the earlier routes expect.
 	rsvp      bool
@@ -120,7 +122,7 @@ func (s *snapshot) apply(e *event) {
 	if e.from == coalition.HostParticipant {
 		s.hostSaid(e)
 	} else if join, ok := e.body.(coalition.Join); ok {
-		s.members = append(s.members, &member{id: e.from, joined: e, kind: s.kindOf(e, join), roles: join.RolesRequested, late: s.begun, ownKeys: e.ownKeys, askedAt: e.at, answers: map[string]string{}})
+		s.members = append(s.members, &member{id: e.from, joined: e, latecomer: s.planned(), kind: s.kindOf(e, join), roles: join.RolesRequested, late: s.begun, ownKeys: e.ownKeys, askedAt: e.at, answers: map[string]string{}})
 		if d := s.deviceAt(e.from); d != nil {
 			s.member(e.from).name = d.label
 		}
@@ -289,7 +291,7 @@ func (s *snapshot) documented(m *member, e *event, d *document) {
 		for _, other := range s.people() {
 			other.late = d.Status == statusWaited && !other.accepted && other.repliedAt.IsZero()
 		}
-	case d.Change == 1 && slices.Contains(s.party(), m):
+	case d.Change == 1 && slices.Contains(s.party(), m) && s.mayReopen(m, d.Needs):
 		s.changes = append(s.changes, change{e, d.Text, d.Needs, true})
 	case d.Result == 1 || d.Draft == 1:
 		if n := s.need(d.NeedID); n != nil && n.committer == m.id {
@@ -303,10 +305,9 @@ func (s *snapshot) documented(m *member, e *event, d *document) {
 		s.withdrawRefusals(m, nil)
 		s.noteInput()
 	case d.Rejoin == 1 && e.public() && (m.out() || m.follows):
-		m.late, m.follows, m.refused, m.askedAt = false, false, false, e.at
+		s.readmit(m, e, true)
 	case d.Available == 1 && e.public():
 		s.noteAvailable(m, e, d)
-		s.noteInput()
 	case !m.ownKeys:
 		s.stated(m, e, d)
 	}
@@ -345,7 +346,7 @@ func (s *snapshot) stated(m *member, e *event, d *document) {
 	case d.Proceed == 1:
 		s.noteProceed(e)
 	case d.Place == 1:
-		s.place = d.Text
+		s.place, s.latePlace = d.Text, s.planned()
 		return
 	case d.Schedule == 1:
 		s.noteTimes(e, d)

@@ -18,6 +18,7 @@ import (
 type job struct {
 	coalitionstart.Job
 	id      string
+	late    bool       // it was described after the first plan
 	needs   []*need    // all that it has ever had
 	pending []*vacancy // places whose needs are still to be published
 }
@@ -99,7 +100,7 @@ func (s *snapshot) noteJob(e *event, d *document) {
 		j.withdraw()
 		j.id, corrected, kept = e.id, kept, nil
 	}
-	j.Job, j.pending = *d.Work, nil
+	j.Job, j.pending, j.late = *d.Work, nil, s.planned()
 	j.Places = min(max(j.Places, 0), coalitionstart.MaxPlaces)
 	for _, n := range kept[min(len(kept), j.Places):] {
 		n.withdrawn = true
@@ -149,7 +150,7 @@ func (s *snapshot) file(n *need) {
 		v.job.pending = slices.DeleteFunc(v.job.pending, func(other *vacancy) bool { return other == v })
 		if v.corrects != nil {
 			maps.Copy(n.wishes, v.corrects.wishes)
-			n.planned = v.corrects.planned
+			n.planned, n.inherited = v.corrects.planned, true
 		} else if others := v.job.places(); len(others) > 0 {
 			maps.Copy(n.wishes, others[0].wishes)
 			maps.DeleteFunc(n.wishes, func(_, wish string) bool { return wish != wishRefuse && wish != wishAny })
@@ -218,6 +219,7 @@ func (s *snapshot) placesFor(m *member, j *job) []*need {
 		case s.taker(n) != nil:
 		case holder == nil:
 			open = append(open, n)
+		case m.latecomer:
 		case s.tasks.byID[n.NeedID].Status == lifecycle.StatusProposed && !holder.terms.has(n):
 			proposed = append(proposed, n)
 		}

@@ -3,6 +3,7 @@ package room
 import (
 	"context"
 	"maps"
+	"slices"
 
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/internal/rules/pack"
@@ -36,6 +37,7 @@ func (n *need) dropRequests() {
 // request asks for a plan in which a seat has the need.
 func (n *need) request(e *event, wish, seat string) {
 	n.dropRequests()
+	n.inherited = false
 	n.wishes[e.from], n.meantFor, n.requested = wish, seat, e.seq
 }
 
@@ -120,6 +122,8 @@ func (c *caller) wish(ctx context.Context, in JobRequest) (any, error) {
 		return nil, notOpen("rejoin first; an agent sends its own offers", "the room gives you no jobs")
 	case (in.Want == wishTake || in.Want == wishSwap) && !c.mayWork(c.me):
 		return nil, notYours("a role that may offer and commit")
+	case c.me.latecomer && c.displaces(n, in.Want):
+		return nil, errLatecomer
 	case in.Minutes > maxHours*60:
 		return nil, machine.Refuse(machine.CodeOutOfRange, "leave it out if you do not know", "minutes is at most %d", maxHours*60)
 	}
@@ -142,6 +146,11 @@ func (c *caller) wish(ctx context.Context, in JobRequest) (any, error) {
 		return nil, err
 	}
 	return c.state(ctx, n.scope, d)
+}
+
+// displaces reports whether a wish would take a job from somebody else.
+func (c *caller) displaces(n *need, want string) bool {
+	return want == wishSwap || want == wishHelper || want == wishTake && !slices.Contains(c.placesFor(c.me, n.job), n)
 }
 
 func (s *snapshot) mayWork(m *member) bool {

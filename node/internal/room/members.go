@@ -48,6 +48,8 @@ type member struct {
 	answeredAt        time.Time         // of the last question that was open
 	acted             uint64            // seq of its last offer or line
 
+	latecomer  bool // joined after the first plan, and so never decides
+	returns    int  // how often it has made itself a decider again
 	joined     *event
 	contact    *event   // with its phone number
 	advice     *event   // its agent's latest

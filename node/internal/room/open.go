@@ -29,6 +29,7 @@ type settings struct {
 	Needs      int     `json:"needs"`                 // how many came from the goal
 	JobsListed bool    `json:"jobs_listed,omitempty"` // the owner gave the jobs, which may be none
 	OpenEnded  bool    `json:"open_ended,omitempty"`
+	Upgraded   bool    `json:"upgraded,omitempty"` // it opened under [answersSince] or later
 	// Of a standing room: when the host begins and ends it.
 	Begins time.Time `json:"begins,omitzero"`
 	Ends   time.Time `json:"ends,omitzero"`
@@ -99,7 +100,7 @@ func (s *Service) open(ctx context.Context, p coalitionstart.Plan, started coali
 		set.Seats = append(set.Seats, place(seat))
 	}
 	set.Needs, set.Title = len(p.Needs), p.Title
-	set.JobsListed, set.OpenEnded = p.Jobs != nil, p.OpenEnded
+	set.JobsListed, set.OpenEnded, set.Upgraded = p.Jobs != nil, p.OpenEnded, s.checkVersion()
 	for _, j := range p.Jobs {
 		set.Needs += j.Places
 	}
@@ -116,7 +117,7 @@ func (s *Service) open(ctx context.Context, p coalitionstart.Plan, started coali
 		hidden.Invitations[i.Participant] = i.Invitation
 	}
 	record := host.OpenRoom{Coalition: id, Settings: canon.MustMarshal(set), Standing: !set.Ends.IsZero()}
-	record.LateGuests = !record.Standing && !p.NoLateGuests && s.checkVersion()
+	record.LateGuests = !record.Standing && !p.NoLateGuests && set.Upgraded
 	if record.SeatKey, record.Secrets, err = s.cfg.Seats.Seal(ctx, id, hidden); err != nil {
 		return err
 	}

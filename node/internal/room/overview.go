@@ -35,10 +35,24 @@ func (s *snapshot) overview(m *member, vault seats.Values, now time.Time) *roomv
 	default:
 		o.Notes = slices.Compact(s.planNotes(m, s.phase(now), now))
 	}
+	o.Notes = append(o.Notes, s.afterthoughts()...)
 	o.Headline = headline(o, s.begun, s.ended)
 	o.You = s.you(m, vault, o, now)
 	o.Digest = s.digest(o)
 	return o
+}
+
+// afterthoughts name what the owner has stated since the first plan, and nobody was asked about.
+func (s *snapshot) afterthoughts() (notes []string) {
+	if s.latePlace {
+		notes = append(notes, "The organizer changed the place after the plan was made.")
+	}
+	for _, j := range s.jobs {
+		if j.Everybody && j.late {
+			notes = append(notes, "The organizer added “"+j.Title+"” after the plan was made.")
+		}
+	}
+	return notes
 }
 
 func shownTime(slot *Slot) *roomview.Time { return (*roomview.Time)(slot) }
@@ -113,6 +127,9 @@ func (s *snapshot) shownPlace(viewer *member, n *need) roomview.Place {
 		p.State, p.Seat = placeOpen, ""
 		if taker := s.taker(n); taker != nil {
 			p.State, p.Seat = placeWanted, taker.id
+			if n.inherited {
+				p.State = placeProposed
+			}
 		}
 	case t.Commitment != "" && t.Commitment == n.approved:
 		p.State = placeAgreed

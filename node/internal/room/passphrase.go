@@ -8,7 +8,6 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
-	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/internal/service/seats"
@@ -121,7 +120,7 @@ func (w *wayBack) restore(ctx context.Context, r request) (any, error) {
 	if code == "" || in.Passphrase == "" {
 		return nil, machine.Refuse(machine.CodeMalformed, "send both", "the body lacks the room's code or the passphrase")
 	}
-	found, err := w.behind(ctx, r, a2a.Redemption{Code: code})
+	found, err := w.roomOfCode(ctx, r, code)
 	if err != nil {
 		return nil, err
 	}

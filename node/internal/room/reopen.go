@@ -57,7 +57,7 @@ func (a *agenda) reopen(ctx context.Context) {
 			continue
 		}
 		senders := slices.DeleteFunc(slices.Clone(a.members), func(m *member) bool {
-			return m.left || m.kind != kindPerson && m.kind != kindHelper && m.kind != kindHost || !m.sees(n.event)
+			return m.left || m.latecomer || m.kind != kindPerson && m.kind != kindHelper && m.kind != kindHost || !m.sees(n.event)
 		})
 		if len(senders) == 0 {
 			continue

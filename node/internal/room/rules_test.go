@@ -123,7 +123,7 @@ func TestAViewHasNothingFromOutsideItsScope(t *testing.T) {
 		&event{from: "p1", scope: self, body: coalition.Ripple{Change: "secret 3"}},
 		&event{from: "p1", scope: self, body: &document{Seat: 1, Name: "secret 4"}},
 		&event{from: "host", scope: coalition.Scope{Audience: coalition.Participants, Participants: []string{"p1"}}, body: coalition.Need{NeedID: "m", Description: "secret 5"}})
-	for viewer, want := range map[string]int{"p1": 6, "p2": 0} {
+	for viewer, want := range map[string]int{"p1": 7, "p2": 0} {
 		text, _ := json.Marshal([]any{s.describe(s.member(viewer), nil, time.Time{}), s.facts()})
 		if got := strings.Count(string(text), "secret"); got != want {
 			t.Errorf("%s and the prompts see %d secrets, want %d: %s", viewer, got, want, text)

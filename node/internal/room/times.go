@@ -31,13 +31,14 @@ const (
 
 // schedule is what the log says of the event's time.
 type schedule struct {
-	slots     []Slot
-	numbered  int    // slot ids so far; none is used for two times
-	suggested bool   // rules made the slots, so planning does not wait for one
-	retimed   bool   // the owner has replaced the first slots
-	when      string // id of the event's slot; "": not known
-	picked    uint64 // seq of the owner's choice, which overrides the comparison; 0: none
-	moved     uint64 // seq at which when last changed
+	slots       []Slot
+	numbered    int    // slot ids so far; none is used for two times
+	suggested   bool   // rules made the slots, so planning does not wait for one
+	retimed     bool   // the owner has replaced the first slots
+	when        string // id of the event's slot; "": not known
+	picked      uint64 // seq of the owner's choice, which overrides the comparison; 0: none
+	rescheduled uint64 // seq of the owner's latest list of times
+	moved       uint64 // seq at which when last changed
 }
 
 func (s *schedule) slot(id string) *Slot {
@@ -118,6 +119,7 @@ func (s *snapshot) noteTimes(e *event, d *document) {
 		return
 	}
 	before := s.numbered
+	s.rescheduled = e.seq
 	s.slots, s.suggested, s.retimed = s.slotsFor(d.Times), false, true
 	added := s.numbered > before
 	if added || !d.Keeps || s.slot(s.when) == nil {

@@ -119,7 +119,7 @@ func (s *snapshot) awaited(now time.Time) []Awaited {
 		switch {
 		case s.isAsked(m) && !m.late && briefing && len(s.unanswered(m)) > 0:
 			what = "answer"
-		case !m.accepted && s.maySign(m) && !s.coversCharter(m) && (!m.late || s.hasJob(m)):
+		case !m.accepted && s.maySign(m) && !s.coversCharter(m) && (!m.late || s.hasJob(m) && !m.declined):
 			what = "charter"
 		case m.id == s.owner() && picking:
 			what = "time"

@@ -120,7 +120,7 @@ export class AnswerForm extends Component {
 
   private renderBoxes(draft: AnswerDraft) {
     const kept = draft.overview.you.shares ? " What you shared before stays in the room's log." : "";
-    const privacy = this.shares ? "" : `Once the time is set, they still learn if you are not coming.${kept}`;
+    const privacy = this.shares ? "" : `For each time that the organizer picks, they still learn if you can come.${kept}`;
     const sharing = checkbox("Let the others see my answer", privacy, this.shares, (on) => (this.shares = on));
     const counting = checkbox(
       "Count me in unless the time or my job changes",

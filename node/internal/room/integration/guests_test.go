@@ -26,6 +26,9 @@ func TestGuestsAnswerOnce(t *testing.T) {
 		"a job with its own time goes to who can do it then":  rota,
 		"a phone number reaches the room's people":            phoneNumbers,
 		"bad answers and edits change nothing":                badRequests,
+		"a latecomer cannot undo the plan":                    latecomersLimits,
+		"a no to a new date signs for no job":                 noToANewDate,
+		"a no to every date holds up no poll":                 noToEveryDate,
 		"a room can close when planning starts":               noLateGuests,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -230,4 +233,48 @@ func noLateGuests(_ *testing.T, s *site) {
 	mia.says("yes", words{"Ice": "take"}).invites("Ann").says("yes", nil)
 	mia.sees(allAgreed, "Ice: Mia")
 	s.refuses("", "/v1/door/join", room.JoinRequest{Code: mia.door().Code}, http.StatusNotFound, "not_found")
+	if door := get[room.Door](s, "", "/v1/door/"+mia.door().Code, nil); door.Open || door.When == nil {
+		s.t.Errorf("the link shows %+v", door)
+	}
+}
+
+func latecomersLimits(t *testing.T, s *site) {
+	mia := s.organize(onDays(9, 10), work{Title: "Ice"}).says("yes yes", words{"Ice": "take"})
+	mia.invites("Ann").says("yes yes", nil)
+	mia.plansNow()
+	before := mia.sees(allAgreed, "Ice: Mia")
+	need := before.Jobs[0].Places[0].NeedID
+
+	lea := mia.invites("Lea").says("yes yes", nil)
+	lea.post("/v1/room/rejoin", object{})
+	s.refuses(lea.token, "/v1/room/say", object{"text": "Again", "needs": []string{need}}, http.StatusConflict, "not_open")
+	s.refuses(lea.token, "/v1/room/job", object{"need_id": need, "want": "take"}, http.StatusConflict, "not_open")
+	s.refuses(lea.token, "/v1/room/mint", form("template", "{}"), http.StatusConflict, "not_open")
+	if o := mia.looks(); o.Digest != before.Digest || personNamed(o, "Lea").Decides {
+		t.Errorf("the room is now %+v", o)
+	}
+	mia.post("/v1/room/place", object{"place": "Roof"})
+	mia.post("/v1/room/times", object{"choose": before.Times[1].ID})
+	if o := mia.sees("Waiting for Mia and Ann to agree.", "Ice: Mia"); len(o.Notes) != 1 {
+		t.Errorf("after a change of the place the notes are %q", o.Notes)
+	}
+}
+
+func noToANewDate(_ *testing.T, s *site) {
+	mia := s.organize(onDays(9), work{Title: "Ice"}).says("yes", nil)
+	ann := mia.invites("Ann").says("yes", words{"Ice": "take"})
+	mia.plansNow()
+	mia.sees(allAgreed, "Ice: Ann")
+	mia.post("/v1/room/times", object{"times": onDays(10)})
+	mia.says("yes", nil)
+	ann.says("no", nil)
+	mia.sees("Waiting for Ann to agree.", "Ice: Ann")
+}
+
+func noToEveryDate(_ *testing.T, s *site) {
+	mia := s.organize(onDays(9, 10)).says("yes yes", nil)
+	mia.invites("Ann").says("no yes", nil)
+	mia.invites("Ned").says("no no", nil).post("/v1/room/answer", object{"count_me_in": false})
+	mia.plansNow()
+	mia.sees("The time is set.", "")
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
+	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -126,8 +127,10 @@ func (s *Seat) tell(ctx context.Context, task Task, failed error) error {
 	if news == "" || news == b.Told {
 		return nil
 	}
-	said := coalition.Observe{Source: "chat", Content: fmt.Sprintf("%s (need %s)", text, task.NeedID)}
-	if err := s.Send(ctx, task.scope(), said); err != nil {
+	content := map[string]any{"device": s.config.Name, "readings": []Measurement{}, "need_id": task.NeedID, "text": text}
+	err := s.Send(ctx, task.scope(), coalition.Observe{Source: "device", Content: string(canon.MustMarshal(content))})
+	refusal, refused := errors.AsType[*coalition.Refusal](err)
+	if mute := refused && refusal.Code == coalition.NotAuthorized; err != nil && !mute { // not every role may observe
 		return err
 	}
 	b.Told = news

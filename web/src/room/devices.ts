@@ -68,7 +68,7 @@ function thing(context: Context, device: Device) {
     <div class="row"><span class="grow"><strong>${text(label)}</strong><small>Owner: ${nameOf(room, owner)}</small>
       ${needs.length > 0 ? html`<small>For ${text(needs.map((need) => titleOf(room, need)).join(", "))}</small>` : nothing}</span>${state === "seated" ? stateBadge("in use", "good") : stateBadge(state)}</div>
     ${bookable ? bookings(context, device) : html`<ul class="rows">${fields.map((one) => measured(device, one))}</ul>`}
-    ${state === "late" ? html`<p class="muted">Planning began before it was approved, so it takes no part.</p>` : nothing}
+    ${state === "late" ? html`<p class="muted">It was not approved in time, so it takes no part.</p>` : nothing}
     ${mine && state === "tested" ? html`${bookable ? html`<p>If you approve it, the room signs its bookings, their conditions and their cancellations in your name.</p>` : nothing}
       ${signButton(context, id, "Approve it", "/v1/room/mint/approve", [{ device: id }], { style: "primary", about: plain(label) })}` : nothing}
     ${mine && state === "seated" && !bookable ? report(context, device, fields) : nothing}${actions.error(id)}</div>`;

@@ -49,7 +49,7 @@ function mintForm({ room, seat, actions }: Context, kind: string, about: string,
     form.reset();
   });
   return html`<form class="stack" aria-label="New ${kind}" @submit=${mint}>
-    <p class="muted">${about} It is tested first, and takes part once you approve it. Do both before everybody has answered.</p>
+    <p class="muted">${about} It is tested first, and takes part once you approve it.</p>
     <label>Name of the ${kind}<input name="label" required maxlength="40" /></label>
     ${room.needs.length > 0 ? html`<fieldset><legend>What needs it?</legend>${room.needs.filter(({ status }) => status !== "replaced").map((need) =>
       html`<label class="choice"><input type="checkbox" name="need" value=${need.id} />${text(need.title)}</label>`)}</fieldset>` : nothing}
@@ -69,6 +69,8 @@ const resourceInputs = html`
     <label>Most bookings<input type="number" name="limit" required min="1" value="2" /></label></div>
   <label>A condition that you vouch for<input name="prerequisite" maxlength="120" placeholder="Optional, such as: The key is back" /></label>`;
 
-export const minting = (context: Context) => !admits(context) ? nothing : html`
+const mayMint = (context: Context) => (context.room.upgraded ? context.room.phase !== "ended" : admits(context));
+
+export const minting = (context: Context) => !mayMint(context) ? nothing : html`
   ${fold("Add a sensor", mintForm(context, "sensor", "A sensor measures something, as a thermometer does.", describeDevice, deviceInputs(context.room)))}
   ${fold("Add something to book", mintForm(context, "resource", "A resource, such as a van or a meeting room, offers its free times.", describeResource, resourceInputs))}`;

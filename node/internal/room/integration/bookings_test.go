@@ -143,7 +143,7 @@ func TestAResourceHoldsOffersAndIsBookedAgainAfterAChange(t *testing.T) {
 	venue := needOf(tom.until("the needs", func(v room.View) bool { return len(v.Needs) == 2 }), "place").ID
 	bench := tom.mint("template", resource("Bench", 20, 1, `, "prerequisites": ["The key is back"]`), "needs", venue)
 	barn := mia.mint("template", strings.Replace(resource("Barn", 180, 2, ""), "960", `"18:00"`, 1), "label", "Old barn", "needs", venue)
-	late := mia.mint("template", resource("Shed", 10, 1, ""), "needs", venue)
+	mia.mint("template", resource("Shed", 10, 1, ""), "needs", venue)
 	s.refuses(mia.token, "/v1/room/mint/approve", room.ApproveRequest{Device: bench}, 403, "not_your_request")
 	tom.approve(bench)
 	mia.approve(barn)
@@ -166,11 +166,9 @@ func TestAResourceHoldsOffersAndIsBookedAgainAfterAChange(t *testing.T) {
 			t.Fatalf("before the decision, with the common time %s: %+v", common, d)
 		}
 	}
-	if offers := fmt.Sprint(needOf(v, "place").Offers[:2], needOf(v, "budget").Offers[0].Seat, v.Devices[2].State); offers != "[{device-1 120 low} {device-2 180 low}]p1late" {
+	if offers := fmt.Sprint(needOf(v, "place").Offers[:2], needOf(v, "budget").Offers[0].Seat, v.Devices[2].State); offers != "[{device-1 120 low} {device-2 180 low}]p1tested" {
 		t.Errorf("the offers, and the state of the device that was not approved, are %s", offers)
 	}
-	s.refuses(mia.token, "/v1/room/mint/approve", room.ApproveRequest{Device: late}, 409, "not_open")
-	s.refuses(mia.token, "/v1/room/mint", form("template", resource("Shed", 10, 1, "")), 409, "not_open")
 	mia.checkCard("device-2", "deliberd device")
 	mia.checkCard("helper-1", "deliberd agent")
 	if !slices.ContainsFunc(v.Seats, func(s room.Seat) bool { return s.Label == "Old barn (device)" && s.Kind == "device" }) {
@@ -227,12 +225,15 @@ func (p *person) mintCourt() {
 	p.approve(p.mint("template", resource("Court", 60, 1, ""), "needs", venue, "time_zone", "Asia/Tokyo"))
 }
 
-func TestABookingFollowsTheEventOrTheRoomSaysWhatIsFree(t *testing.T) {
+func TestALateCourtsBookingFollowsTheEventOrTheRoomSaysWhatIsFree(t *testing.T) {
 	mia, tom, move := tennis(t)
-	mia.mintCourt()
 	sign(mia, tom)
 	for i, hours := range [][2]string{{"19:00", "21:00"}, {"17:00", "20:00"}} {
 		at := move(hours[0], hours[1])
+		if i == 0 {
+			mia.in(room.Decide)
+			mia.mintCourt()
+		}
 		tom.until("the held time in the plan", func(v room.View) bool {
 			held := needOf(v, "place").Booked
 			return held != nil && held.Start == at.Start && held.End == at.End

@@ -21,6 +21,10 @@ func (s *step) accept(r *roomRecord, m incoming) (Accepted, error) {
 	if err != nil {
 		return Accepted{}, err
 	}
+	silenced, err := s.silenced(r, m)
+	if err != nil {
+		return Accepted{}, err
+	}
 	view, err := s.applyAble(r, bound, m)
 	if err != nil {
 		return Accepted{}, refusal(err)
@@ -28,6 +32,9 @@ func (s *step) accept(r *roomRecord, m incoming) (Accepted, error) {
 	byPack, err := s.judgeByPack(r, bound, view, m)
 	if err != nil {
 		return Accepted{}, err
+	}
+	if silenced {
+		return Accepted{}, errQuarantined()
 	}
 	verdict, err := judge(view, m)
 	if err != nil {

@@ -32,7 +32,7 @@
 //
 // An operator installs the definition of a Discipline Pack under its hash
 // (coalition.install_pack), and a Coalition's first charter binds it. Its rules are
-// package pack's; binding.go applies them, and lessons.go writes the lessons.
+// package pack's; binding.go applies them, lessons.go writes the lessons, and skills.go offers them.
 //
 // # The host's key
 //

@@ -17,7 +17,8 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// Keys of lessons, from state-machine version 2. O is the thumbprint of an owner key.
+// Keys of lessons, from state-machine version 2. O holds lessons: it is the thumbprint of an owner key,
+// and from [returningSince] also a [tokenID] or [anybody].
 //
 //	outcome/C/<policy>       how often a pack's policy acted on a message to the whole Coalition
 //	lesson/C/<id>            lessonRecord
@@ -36,7 +37,7 @@ const (
 
 type lessonRecord struct {
 	coalition.Skill
-	Owners []string `json:"owners"` // of the members who saw all its sources
+	Owners []string `json:"owners"` // its holders: the members who saw all its sources, or anybody
 }
 
 // countOutcome notes that a pack's policy acted. Only a message to the whole Coalition counts,
@@ -94,24 +95,47 @@ func (s *step) writeLessons(r *roomRecord, p *pack.Pack, view *lifecycle.View, e
 	if err != nil {
 		return err
 	}
+	hosted, err := Reader{Tx: s.Tx}.HostedSeats(r.ID)
+	if err != nil {
+		return err
+	}
 	for i, template := range lessonsOf(p) {
-		filled, readers := h.fill(template)
-		lesson := lessonRecord{coalition.Skill{ID: ids[i], Name: filled.Name, Title: filled.Title, Text: filled.Text}, []string{}}
-		for _, reader := range readers {
-			seat, err := s.seat(r.ID, reader.ID)
-			if err == nil && p != nil {
-				err = s.learn(prefixLearned+p.Name+"/"+seat.OwnerPrint+"/", r.ID)
+		published := p != nil && slices.Contains(p.PublicLessons, template.Name)
+		filled, readers := h.fill(template, published)
+		lesson := lessonRecord{Skill: coalition.Skill{ID: ids[i], Name: filled.Name, Title: filled.Title, Text: filled.Text}}
+		if published {
+			lesson.Owners = []string{anybody}
+		} else if lesson.Owners, err = s.holders(r, readers, hosted); err != nil {
+			return err
+		}
+		if p != nil {
+			for _, holder := range lesson.Owners {
+				if err := s.learn(prefixLearned+p.Name+"/"+holder+"/", r.ID); err != nil {
+					return err
+				}
 			}
-			if err != nil {
-				return err
-			}
-			lesson.Owners = append(lesson.Owners, seat.OwnerPrint)
 		}
 		if err := machine.Save(s.Tx, prefixLesson+r.ID+"/"+lesson.ID, lesson); err != nil {
 			return err
 		}
 	}
 	return s.erase(prefixOutcome+r.ID+"/", nil)
+}
+
+// holders names those who get a lesson.
+func (s *step) holders(r *roomRecord, readers []coalition.Member, hosted []HostedSeat) ([]string, error) {
+	all := []string{}
+	for _, reader := range readers {
+		seat, err := s.seat(r.ID, reader.ID)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, seat.OwnerPrint)
+		if s.Version >= returningSince && r.Pack != "" { // no later Coalition reads a lesson without a pack
+			all = append(all, tokenID(seat, hosted))
+		}
+	}
+	return all, nil
 }
 
 // learn adds a Coalition to an owner's list, and drops the oldest from a full one.
@@ -147,8 +171,8 @@ type history struct {
 }
 
 // fill writes a lesson for the members who saw every event that its text comes from.
-// It counts only decisions that all of those saw.
-func (h *history) fill(template pack.Skill) (pack.Skill, []coalition.Member) {
+// It counts only decisions that all of those saw, and in a published lesson only those sent to the whole Coalition.
+func (h *history) fill(template pack.Skill, published bool) (pack.Skill, []coalition.Member) {
 	values, readers := map[string]string{}, slices.Clone(h.readers)
 	for _, name := range pack.Placeholders {
 		if !template.Uses(name) {
@@ -166,6 +190,9 @@ func (h *history) fill(template pack.Skill) (pack.Skill, []coalition.Member) {
 	}
 	decisions := 0
 	for _, f := range h.decisions {
+		if published && f.from[0].Scope.Audience != coalition.Everybody {
+			continue
+		}
 		if !slices.ContainsFunc(readers, func(m coalition.Member) bool { return !f.seenBy(m) }) {
 			decisions++
 		}
@@ -269,32 +296,4 @@ func oneLine(text string) string {
 		runes = append(runes[:499], '…')
 	}
 	return cmp.Or(string(runes), "(redacted)")
-}
-
-// Skills lists the texts for a participant's agent: the skills of the bound pack, the lessons that
-// earlier Coalitions of that pack left its owner key, and this Coalition's once it has dissolved.
-// Somebody who has not joined or has left gets none.
-func (r Reader) Skills(id, participant string) ([]coalition.Skill, error) {
-	all := []coalition.Skill{}
-	seat, err := r.Seat(id, participant)
-	if err != nil || seat == nil || !seat.Joined || seat.Left {
-		return all, err
-	}
-	p, err := r.step().packOf(id)
-	var earlier []string
-	if p != nil {
-		for _, skill := range p.Skills {
-			all = append(all, coalition.Skill{Name: skill.Name, Title: skill.Title, Text: skill.Text})
-		}
-		earlier, _, err = machine.Page(r.Tx, prefixLearned+p.Name+"/"+seat.OwnerPrint+"/", "", maxLearned)
-	}
-	for _, from := range append(slices.DeleteFunc(earlier, func(other string) bool { return other == id }), id) {
-		err = errors.Join(err, machine.EachRecord(r.Tx, prefixLesson+from+"/", "", func(_ string, l *lessonRecord) (bool, error) {
-			if slices.Contains(l.Owners, seat.OwnerPrint) {
-				all = append(all, l.Skill)
-			}
-			return true, nil
-		}))
-	}
-	return all, err
 }

@@ -20,6 +20,8 @@ type utterance struct {
 	// Reason is set where time ends the Coalition: the host says so only if it
 	// still holds when it is signed.
 	Reason string `json:"reason,omitempty"`
+	// Notice is set by coalition.quarantine, which takes effect with this event.
+	Notice bool `json:"notice,omitempty"`
 }
 
 // Asked is the answer of coalition.originate.
@@ -40,7 +42,10 @@ const MaxPending = 64
 
 // ask notes what the host is to say, complete but for its signature. What would
 // be refused is refused now, unless something else is to be said before it.
-func (s *step) ask(r *roomRecord, b Originate) (Asked, error) {
+func (s *step) ask(r *roomRecord, b Originate) (Asked, error) { return s.askAs(r, b, utterance{}) }
+
+// askAs is [step.ask] for an utterance that has an effect of its own.
+func (s *step) askAs(r *roomRecord, b Originate, u utterance) (Asked, error) {
 	waiting, err := machine.Count(s.Tx, prefixPending+r.ID+"/", MaxPending)
 	if err != nil {
 		return Asked{}, err
@@ -52,7 +57,7 @@ func (s *step) ask(r *roomRecord, b Originate) (Asked, error) {
 	if err != nil {
 		return Asked{}, err
 	}
-	u := utterance{Sources: b.Sources, Until: s.Now + SignWithin, Envelope: coalition.Envelope{Type: b.Type, Payload: payload}}
+	u.Sources, u.Until, u.Envelope = b.Sources, s.Now+SignWithin, coalition.Envelope{Type: b.Type, Payload: payload}
 	if u.Envelope.Scope, err = s.scopeOf(r, b, payload); err != nil {
 		return Asked{}, err
 	}
@@ -98,6 +103,9 @@ func (s *step) note(r *roomRecord, u *utterance) (coalition.Message, error) {
 	m, err := s.whole(*e)
 	if err != nil {
 		return m, refusal(err)
+	}
+	if s.isNotice(m) && !u.Notice { // members could not rely on the log otherwise
+		return m, refuse(coalition.NotAuthorized, "only coalition.quarantine announces a quarantine or its end")
 	}
 	return m, errors.Join(
 		machine.Save(s.Tx, prefixPending+r.ID+"/"+e.EventID, u),

@@ -66,6 +66,10 @@ func (s *step) installPack(b InstallPack) (InstalledPack, error) {
 	if err != nil {
 		return InstalledPack{}, err
 	}
+	if len(p.PublicLessons) > 0 && s.Version < returningSince {
+		return InstalledPack{}, machine.Refuse(pack.CodeInvalid, "finish the cluster's upgrade, or remove public_lessons",
+			"public_lessons needs state-machine version %d", returningSince)
+	}
 	key := packKey(p.Name, p.Version)
 	switch old, err := machine.Load[InstalledPack](s.Tx, key); {
 	case err != nil:

@@ -42,6 +42,7 @@ type ShownMember struct {
 	Participant string   `json:"participant"`
 	Roles       []string `json:"roles"`
 	Accepted    bool     `json:"accepted"` // the present charter
+	Quarantined bool     `json:"quarantined,omitempty"`
 }
 
 // ShownTask is one task as it stands.
@@ -90,7 +91,11 @@ func (s *step) get(b GetParams) (Shown, error) {
 	}
 	members, err := view.Members()
 	for _, m := range members {
-		out.Members = append(out.Members, ShownMember{m.ID, m.Roles, m.Accepted})
+		quarantined, err := s.quarantined(r.ID, m.ID)
+		if err != nil {
+			return Shown{}, err
+		}
+		out.Members = append(out.Members, ShownMember{m.ID, m.Roles, m.Accepted, quarantined})
 	}
 	if err != nil {
 		return Shown{}, err

@@ -31,7 +31,10 @@ const (
 
 // contentOf lists the prefixes of all that a closed Coalition has besides its record and its lessons.
 func contentOf(id string) (prefixes []string) {
-	for _, prefix := range []string{prefixLog, prefixEvent, prefixSeat, prefixEnrolled, prefixOutcome, prefixSpace, prefixPending, prefixHeld, "life/"} {
+	for _, prefix := range []string{
+		prefixLog, prefixEvent, prefixSeat, prefixEnrolled, prefixOutcome, prefixSpace, prefixPending, prefixHeld, "life/",
+		prefixQuarantine,
+	} {
 		prefixes = append(prefixes, prefix+id+"/")
 	}
 	return prefixes

@@ -105,6 +105,11 @@ func (s *step) still(r *roomRecord, u *utterance, m incoming) (Accepted, error) 
 			return Accepted{}, refuse(coalition.StageMismatch, "the Coalition goes on")
 		}
 	}
+	if u.Notice {
+		if err := s.enact(m.Message); err != nil {
+			return Accepted{}, err
+		}
+	}
 	return s.accept(r, m)
 }
 

@@ -93,6 +93,9 @@ func (s *step) occupy(m coalition.Message) error {
 		return err
 	}
 	size, p := len(m.Text()), priorityOf(m, room.Owner)
+	if s.isNotice(m) { // it must still fit when talk has filled the room
+		p = planning
+	}
 	if room.Bytes += size; p != parting && room.Bytes > roomBytes-int(managing-p)*roomReserve {
 		return noSpace("this room has no space left for such a message; finish the plan, or start another room")
 	}

@@ -33,6 +33,8 @@ func coalitionRoom(w *erasing) archive.Subject {
 	r.hostSeat()
 	r.talk()
 	r.plan()
+	r.node("quarantine", object{"participant": r.hosted, "reason": r.text()})
+	r.signPending()
 	r.node("release_seat", object{"viewer": hashOf("new viewer")})
 	r.node("remove_seat", object{"participant": r.hosted})
 	r.node("originate", object{"type": coalition.TypeDissolve, "payload": object{"reason": "cancelled"}})

@@ -24,6 +24,9 @@ type Definition struct {
 	Lessons    []Skill                    `json:"lessons,omitempty" maxItems:"16"`
 	Views      json.RawMessage            `json:"views,omitempty" type:"object"` // for catalog.ParseViews
 	Mint       []MintTemplate             `json:"mint,omitempty" maxItems:"32"`
+
+	// PublicLessons names the Lessons that go to every member of a later Coalition.
+	PublicLessons []string `json:"public_lessons,omitempty" minItems:"1" maxItems:"16" uniqueItems:"true"`
 }
 
 // Header is the part of a [Definition] that pack.yaml states in the same form.

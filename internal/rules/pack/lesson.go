@@ -62,6 +62,25 @@ func checkLesson(report reporter, at pointer, text string) {
 	}
 }
 
+// counts are the placeholders whose values hold no text of any member or opener.
+var counts = []string{"members", "decisions", "policy_outcomes", "duration"}
+
+func (p *Pack) checkPublicLessons(report reporter) {
+	for i, name := range p.PublicLessons {
+		at := pointer("/public_lessons").item(i)
+		if !slices.ContainsFunc(p.Lessons, func(l Skill) bool { return l.Name == name }) {
+			report(RuleLesson, at, "%.64q must also be listed under lessons", name)
+		}
+		for _, value := range Placeholders {
+			used := slices.ContainsFunc(p.Lessons, func(l Skill) bool { return l.Name == name && l.Uses(value) })
+			if used && !slices.Contains(counts, value) {
+				report(RuleLesson, at, "%.64q uses {{%s}}, which holds private text; a public lesson may use: %s",
+					name, value, strings.Join(counts, ", "))
+			}
+		}
+	}
+}
+
 // titleOf is the first heading of a Markdown text.
 func titleOf(text, otherwise string) string {
 	for line := range strings.Lines(text) {

@@ -40,6 +40,8 @@ type manifest struct {
 	} `json:"mint,omitempty" maxItems:"32"`
 	Evals      []string `json:"evals" minItems:"1" maxItems:"100" uniqueItems:"true"`
 	Acceptance string   `json:"acceptance,omitempty" minLength:"1"`
+
+	PublicLessons []string `json:"public_lessons,omitempty" maxItems:"16" uniqueItems:"true"`
 }
 
 type loader struct {
@@ -96,6 +98,9 @@ func (l *loader) load() *Source {
 	l.schemas(m.Schemas)
 	l.policies(m.Policies)
 	l.pack.Skills, l.pack.Lessons = l.markdown("/skills", m.Skills), l.markdown("/lessons", m.Lessons)
+	for _, name := range m.PublicLessons {
+		l.pack.PublicLessons = append(l.pack.PublicLessons, path.Clean(name))
+	}
 	l.vocabulary(m.Vocabulary)
 	l.templates(m.Templates)
 	l.views(m.Views)

@@ -84,6 +84,7 @@ func (p *Pack) compile(report reporter) {
 	for i, lesson := range p.Lessons {
 		checkLesson(report, pointer("/lessons").item(i), lesson.Text)
 	}
+	p.checkPublicLessons(report)
 }
 
 var (

@@ -50,7 +50,7 @@ var reaches = map[reach]string{
 		deliberatic.certify clock.report`,
 	rooms: `coalition.admit coalition.confirm coalition.create coalition.delivered coalition.enroll coalition.install_pack
 		coalition.invite coalition.knock coalition.model_call coalition.open_room coalition.originate coalition.plan
-		coalition.redact coalition.redeem coalition.redeem_hosted coalition.reissue_seat coalition.release_seat
+		coalition.quarantine coalition.redact coalition.redeem coalition.redeem_hosted coalition.reissue_seat coalition.release_seat
 		coalition.remove_seat coalition.renew coalition.replace_code coalition.respond coalition.room_step
 		coalition.seat_key coalition.serve coalition.sign coalition.store_picture coalition.store_vault coalition.submit`,
 	nodes: `membership.join membership.ready membership.announce membership.restate retention.purged webhook.key webhook.delivered`,

@@ -126,6 +126,8 @@ export class Methods {
     packs: (params: t.CoalitionPacksParams = {}, options?: CallOptions): Promise<t.CoalitionPacksResult> => this.session.query("coalition.packs", params, options),
     /** Have the host propose task assignments from the offers in a Coalition that you created. */
     plan: (params: t.CoalitionPlanParams, options?: CallOptions): Promise<Answer<t.CoalitionPlanResult>> => this.session.act("coalition.plan", params, options),
+    /** Stop a participant's talk and offers in a Coalition that you created, or release the participant. */
+    quarantine: (params: t.CoalitionQuarantineParams, options?: CallOptions): Promise<Answer<t.CoalitionQuarantineResult>> => this.session.act("coalition.quarantine", params, options),
     /** Record that this voter's Steward redacts a message held by another node. */
     redact: (params: t.CoalitionRedactParams, options?: CallOptions): Promise<Answer<t.CoalitionRedactResult>> => this.session.act("coalition.redact", params, options),
     /** Redeem an invitation and admit its holder as a participant. */

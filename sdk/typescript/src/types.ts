@@ -3335,6 +3335,7 @@ export type CoalitionGetResult = {
   members: Array<{
     accepted: boolean;
     participant: string;
+    quarantined?: boolean;
     roles: Array<string> | null;
   }> | null;
   opener: string;
@@ -3489,6 +3490,17 @@ export type CoalitionPlanParams = {
 export type CoalitionPlanResult = {
   event: string;
   left_out: Record<string, string> | null;
+};
+export type CoalitionQuarantineParams = {
+  coalition: string;
+  participant: string;
+  /** All members see it. */
+  reason?: string;
+  /** End the quarantine. */
+  release?: boolean;
+};
+export type CoalitionQuarantineResult = {
+  event: string;
 };
 export type CoalitionRedactParams = {
   coalition: string;

@@ -236,6 +236,10 @@ class CoalitionMethods(Group):
         """Have the host propose task assignments from the offers in a Coalition that you created."""
         return finish(self._session.act("coalition.plan", params))
 
+    def quarantine(self, /, **params: Unpack[t.CoalitionQuarantineParams]) -> Answer[t.CoalitionQuarantineResult]:
+        """Stop a participant's talk and offers in a Coalition that you created, or release the participant."""
+        return finish(self._session.act("coalition.quarantine", params))
+
     def redact(self, /, **params: Unpack[t.CoalitionRedactParams]) -> Answer[t.CoalitionRedactResult]:
         """Record that this voter's Steward redacts a message held by another node."""
         return finish(self._session.act("coalition.redact", params))
@@ -1071,6 +1075,10 @@ class AsyncCoalitionMethods(Group):
     async def plan(self, /, **params: Unpack[t.CoalitionPlanParams]) -> Answer[t.CoalitionPlanResult]:
         """Have the host propose task assignments from the offers in a Coalition that you created."""
         return await self._session.act("coalition.plan", params)
+
+    async def quarantine(self, /, **params: Unpack[t.CoalitionQuarantineParams]) -> Answer[t.CoalitionQuarantineResult]:
+        """Stop a participant's talk and offers in a Coalition that you created, or release the participant."""
+        return await self._session.act("coalition.quarantine", params)
 
     async def redact(self, /, **params: Unpack[t.CoalitionRedactParams]) -> Answer[t.CoalitionRedactResult]:
         """Record that this voter's Steward redacts a message held by another node."""

@@ -2784,6 +2784,7 @@ CoalitionGetResult_KnocksItem = TypedDict("CoalitionGetResult_KnocksItem", {
 CoalitionGetResult_MembersItem = TypedDict("CoalitionGetResult_MembersItem", {
     "accepted": bool,
     "participant": str,
+    "quarantined": NotRequired[bool],
     "roles": list[str] | None,
 })
 CoalitionGetResult_Pack = TypedDict("CoalitionGetResult_Pack", {
@@ -2933,6 +2934,15 @@ CoalitionPlanParams = TypedDict("CoalitionPlanParams", {
 CoalitionPlanResult = TypedDict("CoalitionPlanResult", {
     "event": str,
     "left_out": dict[str, str] | None,
+})
+CoalitionQuarantineParams = TypedDict("CoalitionQuarantineParams", {
+    "coalition": str,
+    "participant": str,
+    "reason": NotRequired[str],  # All members see it.
+    "release": NotRequired[bool],  # End the quarantine.
+})
+CoalitionQuarantineResult = TypedDict("CoalitionQuarantineResult", {
+    "event": str,
 })
 CoalitionRedactParams = TypedDict("CoalitionRedactParams", {
     "coalition": str,

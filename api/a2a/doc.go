@@ -11,6 +11,9 @@
 //	POST /v1/agent                            one run of the same, which may answer requests
 //	GET  /v1/log                              the same as a log that can be checked
 //	GET  /v1/skills                           skills and lessons for the viewer's agent
+//	POST /v1/skills                           the same, with the lessons of earlier seats
+//	GET  /schemas/coalition/v0/{file}         the protocol's JSON Schemas
+//	GET  /catalog/coalitionkit-v0_9.json      the component catalog
 //	GET  /cards/{coalition}/{participant}     the signed card of a hosted seat
 //	POST /invitations/redeem                  an invitation or short code for a bearer token
 //	GET  /coalitions                          lists those that strangers may knock on
@@ -22,6 +25,7 @@
 //	POST /admin/coalitions/{id}/invitations   invites further participants
 //	POST /admin/coalitions/{id}/plans         has the host plan who does what
 //	POST /admin/coalitions/{id}/host-events   says something as the host
+//	POST /admin/coalitions/{id}/quarantine    quarantines or releases a participant
 //	POST /admin/coalitions/{id}/admittance    sets or ends a short code and a listing
 //	POST /admin/coalitions/{id}/knocks/{key}  says yes or no to who knocks
 //

@@ -115,5 +115,6 @@ func TestHostedMembersFinishAtLaterVotersAfterTheirNodeIsKilledForGood(t *testin
 
 func TestTheHostedMembersGuideWorks(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/reference/hosted.md", `"participant":"mia"`, `{"keys":["diet"]}`, `"offer_id"`)
+	wantGuideOutput(t, "docs/reference/hosted.md", `"participant":"mia"`, `{"keys":["diet"]}`, `"offer_id"`,
+		"quarantined", "released")
 }

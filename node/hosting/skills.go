@@ -4,17 +4,33 @@ import (
 	"context"
 
 	"github.com/deliberd/deliberd/api/a2a"
+	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/service/seats"
 )
 
 // Skills lists what the host offers a viewer's agent: see [host.Reader.Skills].
 func (s *Service) Skills(ctx context.Context, viewer a2a.Caller) (all []coalition.Skill, err error) {
+	return s.SkillsWith(ctx, viewer, nil)
+}
+
+// SkillsWith adds the lessons of the earlier seats that had these tokens, which may have expired.
+func (s *Service) SkillsWith(ctx context.Context, viewer a2a.Caller, earlier []string) ([]coalition.Skill, error) {
+	var ids []string
+	for _, token := range earlier {
+		if hosted.IsToken(token) {
+			ids = append(ids, seats.ViewerID(hosted.ViewerSecret(token)))
+		} else {
+			ids = append(ids, hashOf(token))
+		}
+	}
 	if err := s.cfg.CatchUp(ctx); err != nil {
 		return nil, err
 	}
-	err = s.cfg.Read(func(r host.Reader) error {
-		all, err = r.Skills(viewer.CoalitionID, viewer.Participant)
+	var all []coalition.Skill
+	err := s.cfg.Read(func(r host.Reader) (err error) {
+		all, err = r.SkillsWith(viewer.CoalitionID, viewer.Participant, ids)
 		return err
 	})
 	if err != nil {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -49,6 +50,9 @@ func explain(err error) error {
 		return err
 	}
 	r := refuse(no.Code, "%s", cmp.Or(member.Printable(no.Detail.Message, 400), strings.ReplaceAll(string(no.Code), "_", " ")))
+	if no.Detail.PolicyID == host.PolicyQuarantine {
+		r.Fix = "tell your user; other words will be refused too"
+	}
 	if no.Detail.PolicyID != "" {
 		r = r.With("policy_id", no.Detail.PolicyID)
 	}

@@ -87,7 +87,7 @@ func (a Account) join(ctx context.Context, slot string, roles []string) (joined,
 	err = s.look(ctx)
 	out := s.joined()
 	if err == nil && out.Charter.Pack != nil {
-		out.Skills, _ = m.Skills(ctx) // another host may not serve them, and the join has succeeded
+		out.Skills, _ = a.skills(ctx, m) // another host may not serve them, and the join has succeeded
 	}
 	return out, err
 }

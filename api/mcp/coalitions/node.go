@@ -86,12 +86,13 @@ func (n *Node) Redeem(ctx context.Context, r a2a.Redemption) (a2a.Admission, err
 	return a2a.Admission{CoalitionID: s.Coalition, HostCardURL: s.HostCard, Participant: s.Participant, Token: text}, nil
 }
 
-// Route adds /v1/agent to a node's routes. It makes the AG-UI sessions and the log among them accept
+// Route adds /v1/agent to a node's routes. It makes the AG-UI sessions, the log and the skills accept
 // hosted members' tokens, and makes /mcp say why it refuses the tokens of other members.
 func (n *Node) Route(routes map[string]http.Handler) {
 	for pattern, next := range routes {
 		switch {
-		case strings.HasSuffix(pattern, "/v1/feed"), strings.HasSuffix(pattern, "/v1/agent"), strings.HasSuffix(pattern, "/v1/log"):
+		case strings.HasSuffix(pattern, "/v1/feed"), strings.HasSuffix(pattern, "/v1/agent"), strings.HasSuffix(pattern, "/v1/log"),
+			strings.HasSuffix(pattern, "/v1/skills"):
 			routes[pattern] = n.asSeat(next)
 		case pattern == mcp.Path:
 			routes[pattern] = n.hostedOnly(next)

@@ -74,7 +74,7 @@ func (c *call) resource(ctx context.Context, uri string) (any, error) {
 	case "skills":
 		var all []coalition.Skill
 		err := c.seated(ctx, parts[1], func(ctx context.Context, s *seat) (err error) {
-			all, err = s.Skills(ctx)
+			all, err = c.account.skills(ctx, s.Member)
 			return err
 		})
 		return map[string]any{"skills": all}, err

@@ -28,13 +28,14 @@ type Viewer struct {
 
 // Viewer is the holder of the token with this secret, valid or not.
 func (s *Service) Viewer(secret []byte) Viewer {
-	v := Viewer{s: s, secret: secret}
-	v.id = hex.EncodeToString(v.derive("id"))
-	return v
+	return Viewer{s: s, secret: secret, id: ViewerID(secret)}
 }
 
 // ID is how the state knows the token.
 func (v Viewer) ID() string { return v.id }
+
+// ViewerID is how the state knows the token with this secret.
+func ViewerID(secret []byte) string { return hex.EncodeToString(Viewer{secret: secret}.derive("id")) }
 
 func (v Viewer) derive(purpose string) []byte {
 	mac := hmac.New(sha256.New, v.secret)

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/deliberatic"
 	clauses "github.com/deliberd/deliberd/internal/base/advice"
@@ -177,6 +178,9 @@ func describeCoalition(err error) *client.Error {
 		return &client.Error{Code: string(log.Reason), Message: log.Error(), Fix: "get the log again from the host; if it stays so, do not rely on the host"}
 	case errors.As(err, &no):
 		e := &client.Error{Code: string(no.Code), Message: "refused: " + cmp.Or(member.Printable(no.Detail.Message, 400), strings.ReplaceAll(string(no.Code), "_", " ")), Fix: cmp.Or(refusalFixes[no.Code], "look at the Coalition again: deliberd coalition show")}
+		if no.Detail.PolicyID == host.PolicyQuarantine {
+			e.Fix = "ask the Coalition's opener to release you"
+		}
 		if no.Detail.RetryAfterMS > 0 {
 			e.Data = map[string]any{"wait_ms": float64(no.Detail.RetryAfterMS)}
 		}

@@ -23,14 +23,15 @@ func (a *app) coalitionCommand() *cobra.Command {
   deliberd coalition offer room --minutes 10
   deliberd coalition decide plan`,
 		a.coalitionCreate(), a.coalitionInvite(), a.coalitionEnroll(), a.coalitionNeed(), a.coalitionOriginate(), a.coalitionPlan(), a.coalitionList(), a.coalitionAdmit(), a.coalitionRespond(),
+		a.coalitionQuarantine(),
 		a.coalitionKnock(), a.coalitionJoin(), a.coalitionAccept(), a.coalitionWatch(), a.coalitionShow(), a.coalitionSkills(), a.coalitionSay(), a.coalitionOffer(), a.coalitionDecide(),
 		a.coalitionCommit(), a.coalitionApprove(), a.coalitionDone(), a.coalitionLeave(), a.coalitionExport(), a.coalitionVerify(), a.coalitionConform())
 	c.Long = `Coalition Protocol: personal agents plan together, and each agent's owner decides.
 
 A node's operator creates and manages Coalitions (create, invite, admit, respond,
-need, originate, plan, list) and distributes the invitations. Participants use the
-other commands, which keep their state in a membership directory (--in) and work
-with any host that implements the protocol.
+need, originate, plan, quarantine, list) and distributes the invitations.
+Participants use the other commands, which keep their state in a membership
+directory (--in) and work with any host that implements the protocol.
 
 In place of an ID, give words of a Coalition's goal, of a task or of a question.`
 	c.PersistentFlags().String("in", "coalition", "membership directory, which holds your keys, token and receipts")

@@ -112,6 +112,11 @@ func showDirected(w io.Writer, c host.Shown) {
 		members = append(members, []string{member.Printable(m.Participant, 40), member.Printable(strings.Join(m.Roles, ", "), 60), cli.Yes(m.Accepted, "accepted")})
 	}
 	cli.Table(w, "nobody has joined", []string{"MEMBER", "ROLES", "CHARTER"}, members)
+	for _, m := range c.Members {
+		if m.Quarantined {
+			cli.Facts(w, "quarantined", member.Printable(m.Participant, 128))
+		}
+	}
 	for _, t := range c.Tasks {
 		tasks = append(tasks, []string{t.Task, string(t.Status), member.Printable(t.Assignee, 40), member.Printable(t.Description, 60)})
 	}

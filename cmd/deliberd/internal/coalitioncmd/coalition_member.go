@@ -62,8 +62,12 @@ interrupted, run it again to resume.`,
 				return a.keepProof(cfg.Dir, err)
 			}
 			defer m.Close()
+			skills := a.remember(ctx, m)
 			return a.Show(map[string]any{"coalition_id": m.Coalition(), "participant": m.Participant(), "agent_key": m.Key(), "folder": cfg.Dir}, func(w io.Writer) {
 				cli.Facts(w, "joined", m.Coalition(), "as", m.Participant(), "directory", cfg.Dir)
+				if len(skills) > 0 {
+					fmt.Fprintf(w, "skills and lessons: %d; deliberd coalition skills prints them\n", len(skills))
+				}
 				next := "deliberd coalition accept"
 				if cmd.Flags().Changed("in") {
 					next += " --in " + cfg.Dir

@@ -81,28 +81,3 @@ func (a *app) showBound(ctx context.Context, o *member.Operator, made member.Inv
 		}
 	})
 }
-
-func (a *app) coalitionSkills() *cobra.Command {
-	return &cobra.Command{
-		Use:   "skills",
-		Short: "Print the skills and lessons that the host offers your agent",
-		Long: `Print the skills of the Coalition's pack, the lessons that earlier Coalitions of that
-pack left your owner key, and this Coalition's lessons once it has dissolved.`,
-		Example: "  deliberd coalition skills",
-		Args:    cli.Args(),
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.member(cmd, true, nil, func(ctx context.Context, m *member.Member) error {
-				all, err := m.Skills(ctx)
-				if err != nil {
-					return err
-				}
-				return a.Show(map[string]any{"skills": all}, func(w io.Writer) {
-					for _, s := range all {
-						fmt.Fprintf(w, "== %s\n%s\n\n", cli.Line(cli.Visible(s.Name), 200), cli.Visible(strings.ReplaceAll(strings.TrimSpace(s.Text), "\t", "    ")))
-					}
-					fmt.Fprint(w, cli.Yes(len(all) == 0, "no skills or lessons\n"))
-				})
-			})
-		},
-	}
-}

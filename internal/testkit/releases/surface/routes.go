@@ -35,6 +35,8 @@ var routes = []string{
 	"GET /admin/backup", "POST /admin/recovery/close", "POST /recovery",
 
 	"POST /v1/feed", "GET /v1/agent", "POST /v1/agent", "GET /v1/skills", "GET /cards/ID/ID",
+	"POST /v1/skills", "POST /admin/coalitions/ID/quarantine",
+	"GET /schemas/coalition/v0", "GET /schemas/coalition/v0/envelope.json", "GET /catalog/coalitionkit-v0_9.json",
 	"POST /v1/agent/offer", "POST /v1/agent/answers", "GET /v1/agent/vault", "POST /v1/agent/vault",
 
 	"POST /v1/genesis/draft", "POST /v1/genesis/start", "GET /v1/packs", "GET /v1/standing", "GET /v1/rooms",

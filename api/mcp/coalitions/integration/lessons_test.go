@@ -1,0 +1,56 @@
+package integration
+
+import (
+	"testing"
+
+	"github.com/deliberd/deliberd/api/mcp/coalitions"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/coalition/host"
+)
+
+func TestEachKindOfAccountGetsItsLessonsInTheNextCoalition(t *testing.T) {
+	r := open(t, "ada")
+	operator, err := r.cluster.Client(r.cluster.Operator())
+	check(t, err)
+	_, _, err = client.Do(t.Context(), operator, host.KindInstallPack, host.InstallPack{
+		Pack: []byte(`{"name": "outing", "version": "1.0.0", "roles": [{"id": "member", "may": ["charter", "decide"]}]}`),
+	})
+	check(t, err)
+	start := func(goal string) {
+		made, err := r.operator.Create(t.Context(), coalition.Charter{
+			Goal: goal, Pack: &coalition.Pack{Name: "outing", Version: "1.0.0"},
+			Rules: []string{}, Deadline: hours(9), Deciders: []string{"ada"},
+		})
+		check(t, err)
+		r.id, r.links = made.CoalitionID, map[string]string{}
+	}
+
+	const goal = "Hold the fair"
+	start(goal)
+	first := r.viewer("viewer")
+	agents := map[string]*agent{
+		"viewer": first.mcp(),
+		"token":  r.stranger(),
+		"local":  r.connect(r.overStdio(t.TempDir(), coalitions.Config{}, nil), stateless),
+	}
+	for name, a := range agents {
+		a.joins(name)
+	}
+	r.says(coalition.TypeDissolve, obj{"reason": "cancelled"})
+	first.gets(200, "GET /v1/skills", nil).has(goal)
+	for _, a := range agents {
+		a.does("leave_coalition", obj{})
+	}
+
+	start("Swim")
+	for name, a := range agents {
+		a.does("join_coalition", obj{"invite": r.link("another-" + name)}).has(goal)
+		a.reads("skills").has(goal)
+	}
+	second := r.seated("browser")
+	second.gets(200, "POST /v1/skills", obj{"earlier": []string{first.token}}).has(goal)
+	second.gets(200, "POST /v1/skills", obj{"earlier": []string{"", "public", second.token}}).lacks(goal)
+	second.gets(200, "GET /v1/skills", nil).lacks(goal)
+	second.gets(422, "POST /v1/skills", obj{"earlier": make([]string, 65)})
+}

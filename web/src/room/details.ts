@@ -24,7 +24,8 @@ const stops = (room: Room) => list("Held back", room.stops.map((stop) => html`<l
 const routine: Record<string, string> = { psi: "Compared answers privately", plan: "Worked out a plan", steward: "Checked a step against the room's rules" };
 
 const activity = (room: Room) => list("Activity", room.activity.toReversed().map((call) => {
-  const known = Object.entries(routine).find(([prefix]) => call.tool.startsWith(`${prefix}:`))?.[1];
+  const notice = call.tool === "steward:quarantine" || call.tool === "steward:release";
+  const known = notice ? undefined : Object.entries(routine).find(([prefix]) => call.tool.startsWith(`${prefix}:`))?.[1];
   return html`<li><span class="grow">${nameOf(room, call.seat)}: ${text(known ?? words(call.tool.replace(":", ", ")))}
     ${known ? nothing : html`<small>${text([call.args, call.result].filter(Boolean).join(": "))}</small>`}<small>${since(call.at)}</small></span>
     ${call.status === "failed" ? stateBadge(call.status) : nothing}</li>`;

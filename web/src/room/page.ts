@@ -15,6 +15,7 @@ import { details } from "./details.js";
 import { devices } from "./devices.js";
 import { ended, forgetButton, housekeeping } from "./ending.js";
 import { Feed } from "./feed.js";
+import { lessons } from "./lessons.js";
 import { namesake } from "./namesake.js";
 import { me, organizes, retimed } from "./outline.js";
 import { following } from "./people.js";
@@ -105,7 +106,7 @@ export class RoomPage extends Component {
           ${organizes(room) && !urgent ? wayBack : nothing}
           <dd-room-people .context=${context}></dd-room-people><dd-room-talk .context=${context}></dd-room-talk>
           ${organizes(room) ? nothing : wayBack}
-          ${devices(context)}${share && !inviting ? fold("Invite somebody else", share) : nothing}${details(context, [...this.feed.surfaces.values()])}${housekeeping(context)}
+          ${lessons(context)}${devices(context)}${share && !inviting ? fold("Invite somebody else", share) : nothing}${details(context, [...this.feed.surfaces.values()])}${housekeeping(context)}
         </div>
       </div>`;
   }

@@ -26,6 +26,7 @@ const situations: Record<string, object> = {
   "List.empty": { items: [] }, "List.max": { max: "1" }, "List.template": { template: "TaskCard" }, "MetricTile.placeholder": { value: "" }, "Progress.steps": { max: "" },
   "Skeleton.previous": { previous: "42" }, "Skeleton.provenance": { previous: "42", provenance: "model" }, "Skeleton.state": { previous: "42" }, "Slider.format": { format: "percent" }, "Tabs.value": { value: "saturday" },
   "Button.tone": { tone: "danger" }, "Button.trailingIcon": { trailingIcon: "plus" }, "Form.conversation": { conversation: ["Hello"] },
+  "CalendarWeek.range": { range: { start: "2020-01-01" } }, // on a Monday, the sample has the default range
   "ChoicePicker.display": { multiple: false }, "TextArea.error": { error: "Too long" }, "TextField.error": { error: "Too long" },
 };
 

@@ -159,5 +159,10 @@ func FuzzTreesAndViews(f *testing.F) {
 		if problems := views.Catalog.Validate(tree, other); len(problems) == 0 && !json.Valid(tree) {
 			t.Error("accepted what is not JSON")
 		}
+		for _, name := range append(Surface{tree, other}.Placeholders(), views.Placeholders()...) {
+			if c, _ := Core().Component(name); !c.Placeholder {
+				t.Errorf("%q is not a placeholder", name)
+			}
+		}
 	})
 }

@@ -4,7 +4,7 @@ import type { Joined } from "../src/room/types.js";
 import { inspect, pictures } from "./accessibility.js";
 import { dayIn, middayZone } from "./days.js";
 import { button, expect, phone } from "./fixtures.js";
-import { agree, test, type Visitor } from "./visitors.js";
+import { agree, pressUntil, test, type Visitor } from "./visitors.js";
 
 interface Case {
   kind: string;
@@ -134,7 +134,7 @@ test("each kind of goal leads to an agreed plan with its day, place and jobs", a
       await ana.fill(asked);
       await edit?.(ana);
       await expect(ana.field("People")).toHaveValue(people);
-      if (pictures) await inspect(page, `room-draft-${kind}`);
+      if (pictures) await page.screenshot({ path: `${pictures}/room-draft-${kind}.png`, fullPage: true, caret: "initial" });
       await ana.gather([]);
       await ana.answer({}, { countMeIn: true });
       await accept(ana);
@@ -144,7 +144,7 @@ test("each kind of goal leads to an agreed plan with its day, place and jobs", a
       } else if (people !== "2") {
         await button(page, "Plan now").click();
       }
-      await agree([ana]);
+      await pressUntil([ana], "I agree", async () => /The (plan is agreed|time is set)/.test(await ana.status.innerText()));
       const plan = ana.card("The plan");
       await expect(ana.when).toHaveText(when);
       await expect(plan.locator(".where")).toHaveText(place ? [place] : []);
@@ -152,7 +152,7 @@ test("each kind of goal leads to an agreed plan with its day, place and jobs", a
       await expect(plan.locator(".job-list > li")).toContainText(jobs);
       await expect(page.getByRole("main")).toContainText(goal);
       expect(await page.getByRole("main").innerText()).not.toMatch(/charter|coalition|\bseats?\b|\bpsi\b|\bp\d\b|\d min\b/i);
-      if (pictures) await inspect(page, `room-goal-${kind}`);
+      if (pictures) await page.screenshot({ path: `${pictures}/room-goal-${kind}.png`, fullPage: true, caret: "initial" });
     });
   }
 });

@@ -6,7 +6,8 @@ const (
 	// circumstance says when the event is, how long it lasts, or how many come.
 	circumstance = `\b(?:` + group + `|(?:for|we are) ` + number + `|` + length + `|` + number + ` (?:day|night|week)s?|` +
 		day + `|` + anyWeekday + `s?|` + month + `|` + clock + `|\d\d? ?(?:h|ish|o['’]?clock)|` + dateOrClock +
-		`|(?:` + dayPart + `|week(?:day|end|night)?|hour|day)s?|(?:any|some|lunch|day) ?time|(?:after|before|by) (?:work|school|lunch|\d+)` +
+		`|(?:` + dayPart + `|week(?:day|end|night)?|hour|day)s?|(?:any|some|lunch|day) ?time` +
+		`|(?:after|before|by) (?:work|school|lunch|\d+)` +
 		`|\d+\+ ` + people + `|\d+ (?:max|min)|\d+(?:st|nd|rd|th)|\d+ (?:to|until|till?|or) \d+|daily|weekly|monthly|fortnightly)\b`
 	// hedge is a word that adds no work to a circumstance.
 	hedge = `\b(?:` + about + `|` + number + `|` + nth + `|the|and|for|from|until|till?|between|after|before|this|next|every|` +

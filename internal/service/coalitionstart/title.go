@@ -16,6 +16,7 @@ var (
 	dangling   = pattern(`(?:[\s,(\x00–—-]| (?:a|an|the|and|or|at|on|in|to|of|for|with|from|by))+$`)
 	callMe     = pattern(`\b(?:call|text|ring|e?mail|tel|phone|contact|rsvp)(?: \pL+){0,2} ?$`)
 	unmasked   = pattern(`[^\x00]+`)
+	countDot   = pattern(`(\bwe are (?:about )?\d+)\.`) // it ends a sentence, unlike an ordinal's
 	ordinalDot = pattern(`\d\. \pL`)
 )
 
@@ -31,6 +32,7 @@ func (g gloss) title(time []extent) (title string, whole bool) {
 	}
 	text = abbreviation.ReplaceAllStringFunc(text, crossOut)
 	if g.translated {
+		text = countDot.ReplaceAllString(text, "${1};")
 		text = ordinalDot.ReplaceAllStringFunc(text, crossOut)
 	}
 	from := len(greeting.FindString(text))

@@ -25,6 +25,9 @@ export class Return extends Component {
   });
 
   private saved = () => {
+    // Closing the card would lose a passphrase that is typed and not yet set.
+    const typed = this.querySelector<HTMLInputElement>("[name=passphrase]");
+    if (typed?.value) return typed.form?.requestSubmit();
     keepSeat(Object.assign(this.context.seat, { linkSaved: true }));
     this.dispatchEvent(new Event("saved"));
   };
@@ -41,7 +44,8 @@ export class Return extends Component {
   override render() {
     const { seat, room } = this.context;
     const link = seatLink(seat, connection().origin);
-    const body = html`<p>It gets you back in from any phone or browser. Send it only to yourself: whoever has it can answer as you.</p>
+    const body = html`<p><strong>This is not the link for guests.</strong> It gets you back in from any phone or browser.
+      Send it only to yourself: whoever has it can answer as you.</p>
       ${linkField("Your own link", link)}${loopbackWarning(link)}`;
     if (room.phase === "ended") return fold("Your own link", body);
     const owner = organizes(room);

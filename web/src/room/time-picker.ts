@@ -69,6 +69,7 @@ export class TimePicker extends Component {
     const setNone = (event: Event) => (this.none = (event.target as HTMLInputElement).checked);
     return html`<div class="stack tight">
       ${this.none ? nothing : html`${this.repeats ? this.renderCalendar(this.repeats) : this.renderRows()}
+        ${this.picked.length > 1 && !this.rota ? html`<small>This is a poll: one of these times is chosen.</small>` : nothing}
         <small class="muted">In your time zone, ${zoneName().replaceAll("_", " ")}. The others see it in theirs.</small>`}
       ${this.rota ? nothing : html`<label class="choice">
         <input type="checkbox" .checked=${this.none} @change=${setNone} />No fixed time</label>`}

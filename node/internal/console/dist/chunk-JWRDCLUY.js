@@ -1,1 +1,0 @@
-import{a,b}from"./chunk-AZ5WDL6B.js";import"./chunk-ED76O3Y6.js";import"./chunk-CVKVFOQK.js";import"./chunk-ULFSFJO5.js";import"./chunk-AYDSXQD3.js";import"./chunk-6H2W4QNX.js";import"./chunk-Q7HBR3C6.js";import"./chunk-YMCCEONQ.js";import"./chunk-5H6YHID5.js";import"./chunk-KSL6YS73.js";import"./chunk-JFKSI6I7.js";export{b as Recovery,a as recoveryPage};

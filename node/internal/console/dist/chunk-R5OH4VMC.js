@@ -1,1 +1,0 @@
-import{a,b}from"./chunk-COC3X6BM.js";import"./chunk-CVKVFOQK.js";import"./chunk-GN46FSNG.js";import"./chunk-ULFSFJO5.js";import"./chunk-AYDSXQD3.js";import"./chunk-6H2W4QNX.js";import"./chunk-Q7HBR3C6.js";import"./chunk-YMCCEONQ.js";import"./chunk-5H6YHID5.js";import"./chunk-KSL6YS73.js";import"./chunk-JFKSI6I7.js";export{b as Passkeys,a as passkeysPage};

@@ -109,6 +109,7 @@ var unstable = []struct {
 	{regexp.MustCompile(`[A-Za-z0-9_-]{43}\b`), "<key>"},
 	{regexp.MustCompile(`&check=[0-9a-f]{8}`), "&check=<check>"},
 	{regexp.MustCompile(`20\d\d-\d\d-\d\d[T ][0-9:.]+Z`), "<time>"},
+	{regexp.MustCompile(`\w{3} \d+ \w{3} 20\d\d, \d\d:\d\d.* UTC`), "<when>"},
 }
 
 // golden compares an output with testdata/NAME.golden. Where it is checked

@@ -65,7 +65,7 @@ func TestPeopleTakePartInACoalitionFromTheCommandLine(t *testing.T) {
 		}
 	}
 	undecided("coalition", "accept")
-	if code, _, told := s.run("coalition", "accept", "--yes"); code != cli.ExitDone || !strings.Contains(told, "- rule: no weekends") || !strings.Contains(told, "- ends at 20") {
+	if code, _, told := s.run("coalition", "accept", "--yes"); code != cli.ExitDone || !strings.Contains(told, "- rule: no weekends") || !strings.Contains(told, "- ends on ") {
 		t.Errorf("accepted unseen: %d %s", code, told)
 	}
 	if text := s.fails(cli.ExitRefused, "answered", "coalition", "accept", "--yes"); strings.Contains(text, "accept the charter first") {

@@ -48,6 +48,12 @@ func (v *View) proposal(id string) *proposal {
 	return nil
 }
 
+// Alternatives reports whether two plans were proposed together, so that at most one of them is adopted.
+func (v *View) Alternatives(planID, otherID string) bool {
+	p, other := v.proposal(planID), v.proposal(otherID)
+	return p != nil && other != nil && p != other && p.set != "" && p.set == other.set
+}
+
 func (v *View) proposed(seq uint64, said coalition.Propose) {
 	for _, p := range said.Plans {
 		v.reopen(seq, assigned(p)...) // whatever held them before is over, seen or not

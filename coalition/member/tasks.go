@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/service/phrase"
 )
 
 // Task is a need with what has become of it, as far as the member sees: plans show
@@ -206,7 +207,7 @@ func charterTerms(c coalition.Charter) []string {
 	if len(c.CountTrusted) > 0 {
 		out = append(out, "trusted to count what private sets share: "+strings.Join(c.CountTrusted, ", "))
 	}
-	return append(out, "decided by "+strings.Join(c.Deciders, ", "), "ends at "+c.Deadline)
+	return append(out, "decided by "+strings.Join(c.Deciders, ", "), "ends on "+phrase.Instant(c.Deadline))
 }
 
 // Terms say for people when tasks are to be done, and at what cost.
@@ -216,11 +217,11 @@ func (v *View) Terms(assignments ...coalition.Assignment) []string {
 		text := a.Assignee + ": " + v.task(a.TaskID)
 		for _, n := range v.Needs {
 			if n.NeedID == a.TaskID {
-				text += fmt.Sprintf(", between %s and %s", n.Window.Start, n.Window.End)
+				text += ", " + phrase.Period(n.Window.Start, n.Window.End, false)
 			}
 		}
 		if c := v.Offered(a.TaskID, a.Assignee); c != nil {
-			text += fmt.Sprintf(", offered for %d minutes, %d money, %s effort", c.Minutes, c.Money, c.Effort)
+			text += " (" + phrase.Cost(*c) + ")"
 		}
 		out = append(out, text)
 	}

@@ -135,7 +135,7 @@ func TestAnOpenerListsAndPlansWithTheOperatorsToken(t *testing.T) {
 	if _, err := m.Decide(t.Context(), plan); err != nil {
 		t.Fatal(err)
 	}
-	if terms := asked[len(asked)-1].Terms; len(terms) != 1 || terms[0] != "p1: cook, between 2029-01-01T18:00:00Z and 2029-01-01T20:00:00Z, offered for 90 minutes, 0 money, low effort" {
+	if terms := asked[len(asked)-1].Terms; len(terms) != 1 || terms[0] != "p1: cook, Mon 1 Jan 2029, 18:00 to 20:00 UTC (90 min, low effort)" {
 		t.Errorf("the owner consents to %q", terms)
 	}
 	status("decided", "p1", "p1 to commit")

@@ -46,7 +46,7 @@ func TestACoalitionGoesFromJoinToDoneOverEveryTransport(t *testing.T) {
 	for _, a := range all {
 		a.does("decide", about("plan", plan, 1)).is("consent", "true")
 	}
-	ada.asked().has(plan+", revision 1", "Tents", "90 minutes").lacks("Music")
+	ada.asked().has(plan+", revision 1", "Tents", "90 min").lacks("Music")
 	for i, a := range all {
 		a.does("my_view", nil).has("commit " + tasks[i])
 		id := a.does("commit", obj{"task_id": tasks[i], "status": "pending"}).get("commitment_id")

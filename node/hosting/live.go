@@ -61,7 +61,13 @@ func (s *Service) live(r host.Reader, view *lifecycle.View, viewer a2a.Caller, f
 	for _, subject := range open {
 		out.Open = append(out.Open, subject.Subject)
 	}
-	if out.Views, err = s.viewsOf(r, viewer.CoalitionID); err != nil || feed == nil {
+	if out.Views, err = s.viewsOf(r, viewer.CoalitionID); err != nil {
+		return err
+	}
+	if feed == nil {
+		if s.cfg.Room != nil && len(open) > 0 { // a consent request describes the room
+			out.Room, err = s.cfg.Room(r, viewer.CoalitionID, viewer.Participant, new(any))
+		}
 		return err
 	}
 	// Further keys of the feed's state belong here. What changes one without an event must call s.watchers.wake.

@@ -1,5 +1,16 @@
 package roomview
 
+import "context"
+
+// Rooms takes the requests of the people in hosted seats. It may sign for them, so each must come from its person.
+type Rooms interface {
+	Answer(ctx context.Context, coalitionID, participant string, a Answer) (*Overview, error)
+	Agree(ctx context.Context, coalitionID, participant string, a Agreement) (*Overview, error)
+	Introduce(ctx context.Context, coalitionID, participant, name string) error
+	// CountsIn reports whether the cluster's state-machine version has count_me_in.
+	CountsIn() bool
+}
+
 // Answer is the body of POST /v1/room/answer: all that a guest says, in one request. What it leaves
 // out stays as it was. The response is the new [Overview].
 type Answer struct {

@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/rules/catalog"
+	"github.com/deliberd/deliberd/internal/service/roomview"
 )
 
 // What a surface shows at most, so that its tree stays within the catalog's limits.
@@ -28,6 +29,7 @@ type Scene struct {
 	Requests    []member.Question // that wait for the participant
 	Views       *catalog.Views    // of the bound pack, or nil
 	Device      string
+	Room        *roomview.Overview // nil outside rooms
 }
 
 // Surface is the composed tree, or the fixed layout if that is invalid.
@@ -79,12 +81,15 @@ func (s Scene) compose() catalog.Surface {
 	} else { // little room: what waits for the person comes first
 		top = append(asks, top...)
 	}
-	tasks := s.tasks()
+	tasks := []object{}
+	if s.Room == nil { // a room's first card has its jobs
+		tasks = s.tasks()
+	}
 	top = append(top, t.add("progress", "Text", object{"text": s.progress(), "tone": "muted"}))
 	if len(tasks) > 0 {
 		top = append(top, t.add("tasks", "Table", object{"columns": []string{"task", "status", "assignee", "offers"}, "rows": object{"path": "/tasks"}}))
 	}
-	if entries := s.decisions(); len(entries) > 0 {
+	if entries := s.decisions(); len(entries) > 0 && s.Room == nil {
 		top = append(top, t.add("decisions", "DecisionLog", object{"entries": entries}))
 	}
 	t.add(catalog.Root, "Column", object{"children": s.ordered(top)})
@@ -117,6 +122,9 @@ func (s Scene) ordered(top []object) (ids []string) {
 }
 
 func (s Scene) about() []catalog.Field {
+	if s.Room != nil {
+		return fieldsOf(s.Room.Text())
+	}
 	fields := []catalog.Field{{Label: "You are", Value: catalog.Plain(s.Participant)}, {Label: "Members", Value: catalog.Plain(strings.Join(s.View.Members, ", "))}}
 	if s.View.Ended != "" {
 		fields = append(fields, catalog.Field{Label: "Ended", Value: s.View.Ended})
@@ -158,14 +166,20 @@ func (s Scene) decisions() (entries []object) {
 
 // asks shows the open requests. Their buttons lead to the request itself: no tree can answer.
 func (s Scene) asks(t *tree) (top []object) {
-	shown := s.Requests[:min(len(s.Requests), maxRequests)]
+	shown := s.cards()
+	shown = shown[:min(len(shown), maxRequests)]
+	hasAlternative := func(q member.Question) bool {
+		return slices.ContainsFunc(shown, func(other member.Question) bool {
+			return s.View.Alternatives(q.Subject.ID, other.Subject.ID)
+		})
+	}
 	var plans []object
 	for _, q := range shown {
-		if q.Subject.Kind == coalition.SubjectPlan {
+		if hasAlternative(q) {
 			plans = append(plans, object{"subject": q.Subject, "label": short(q.About), "detail": terms(q)})
 		}
 	}
-	if len(plans) > 1 {
+	if len(plans) > 0 {
 		top = append(top, t.add("plans", "PlanCompare", object{"plans": plans}))
 	}
 	for _, q := range shown {
@@ -173,9 +187,9 @@ func (s Scene) asks(t *tree) (top []object) {
 		switch {
 		case q.Subject.Kind == coalition.SubjectTension:
 			top = append(top, s.tension(t, id, q))
-		case q.Subject.Kind != coalition.SubjectPlan || len(plans) == 1:
+		case !hasAlternative(q):
 			top = append(top, t.add(id, "ConsentCard", object{
-				"subject": q.Subject, "decision_deadline": deadline, "consequence": cmp.Or(q.About, "Your consent is recorded."), "yourPart": terms(q), "summary": needed(q),
+				"subject": q.Subject, "decision_deadline": deadline, "consequence": s.consequence(q), "yourPart": terms(q), "summary": needed(q),
 			}))
 		}
 	}

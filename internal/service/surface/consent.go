@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/service/roomview"
 )
 
 // Interrupt is a consent request in AG-UI's form.
@@ -46,12 +47,14 @@ func deadlineOf(q member.Question, v member.View) string {
 	return cmp.Or(q.Deadline, v.Charter.Deadline)
 }
 
-func interruptOf(q member.Question, v member.View) Interrupt {
+func interruptOf(q member.Question, r roomview.Reading) Interrupt {
+	q = r.Reword(q)
 	// No term is cut short, and what others wrote cannot begin a line.
 	lines := []string{fmt.Sprintf("Do you consent to this %s? %s", kindOf(q.Subject), member.Printable(q.About, math.MaxInt))}
 	for _, term := range q.Terms {
 		lines = append(lines, "- "+member.Printable(term, math.MaxInt))
 	}
+	lines = append(lines, r.Background(q).Lines()...)
 	properties, required := object{"consent": object{"type": "boolean"}}, []string{"consent"}
 	metadata := object{"subject": q.Subject, "about": q.About, "terms": append([]string{}, q.Terms...), "task_ids": append([]string{}, q.Tasks...)}
 	if q.Subject.Kind == coalition.SubjectTension {
@@ -63,7 +66,7 @@ func interruptOf(q member.Question, v member.View) Interrupt {
 		metadata["options"] = q.Options
 	}
 	return Interrupt{
-		ID: InterruptID(q.Subject, q.Participant), Reason: "consent_required", Message: strings.Join(lines, "\n"), ExpiresAt: deadlineOf(q, v), Metadata: metadata,
+		ID: InterruptID(q.Subject, q.Participant), Reason: "consent_required", Message: strings.Join(lines, "\n"), ExpiresAt: deadlineOf(q, r.View), Metadata: metadata,
 		ResponseSchema: object{"type": "object", "properties": properties, "required": required, "additionalProperties": false},
 	}
 }

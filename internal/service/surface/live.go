@@ -13,6 +13,8 @@ type Live struct {
 	Open []coalition.Subject
 	// Views are those of the bound pack; nil without any.
 	Views *catalog.Views
+	// Room is the feed's key "room"; nil without one. Other sessions have it only while a subject is open.
+	Room Fields
 	// Changed is closed when the log or anything else here may have changed.
 	Changed <-chan struct{}
 
@@ -21,8 +23,6 @@ type Live struct {
 	// State has further top-level keys of the feed's state, such as stage. The feed sends
 	// their differences as JSON Patch.
 	State Fields
-	// Room is the key "room"; nil without one.
-	Room Fields
 	// Log and Entries, one for each seq of the page, are the key "log".
 	Log     LogHead
 	Entries []coalition.ExportLine

@@ -41,7 +41,7 @@ func planned(device, goal, deadline string) *Viewer {
 		event(1, "host", coalition.TypeCharter, coalition.Charter{Goal: goal, Revision: 1, Deciders: []string{"ada"}, Deadline: deadline}),
 		event(2, "ada", coalition.TypeJoin, coalition.Join{RolesRequested: []string{"guest", "cook"}}),
 		event(3, "host", coalition.TypeNeed, coalition.Need{NeedID: task, Description: goal}),
-		event(4, "host", coalition.TypePropose, coalition.Propose{DecisionDeadline: "2030-01-01T13:00:00Z",
+		event(4, "host", coalition.TypePropose, coalition.Propose{ProposalSetID: "set", DecisionDeadline: "2030-01-01T13:00:00Z",
 			Plans: []coalition.Plan{{PlanID: plan, Revision: 1, Assignments: []coalition.Assignment{{TaskID: task, Assignee: "ada"}}}}}),
 	} {
 		v.Add(e, noon)
@@ -117,7 +117,7 @@ func TestTheSampleMessagesAreCurrent(t *testing.T) {
 	other := coalition.Subject{Kind: coalition.SubjectPlan, ID: "01JD000000000000000000P2AN", Revision: 1}
 	tension := coalition.Subject{Kind: coalition.SubjectTension, ID: "01JD000000000000000000TENS", Revision: 1}
 	const deadline = "2030-01-01T13:00:00Z"
-	v.Add(event(5, "host", coalition.TypePropose, coalition.Propose{DecisionDeadline: deadline, Plans: []coalition.Plan{{PlanID: other.ID, Revision: 1}}}), noon)
+	v.Add(event(5, "host", coalition.TypePropose, coalition.Propose{ProposalSetID: "set", DecisionDeadline: deadline, Plans: []coalition.Plan{{PlanID: other.ID, Revision: 1}}}), noon)
 	v.Add(event(6, "host", coalition.TypeTension, coalition.Tension{TensionID: tension.ID, Revision: 1, Deciders: []string{"ada"}, DecisionDeadline: deadline,
 		Options: []coalition.Option{{OptionID: "in", Summary: "Indoors"}, {OptionID: "out", Summary: "Outdoors"}}}), noon)
 	charter := coalition.Subject{Kind: coalition.SubjectCharter, ID: room, Revision: 1}

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/rules/catalog"
+	"github.com/deliberd/deliberd/internal/service/roomview"
 )
 
 // maxTexts is how many earlier messages a new connection is sent.
@@ -27,10 +28,13 @@ type Viewer struct {
 	views  *catalog.Views
 	given  map[string]coalition.Decide // the viewer's recorded answers, by interrupt id
 
+	room     *roomview.Overview // nil outside rooms
+	roomText json.RawMessage    // what it was read from
+
 	texts    []text   // not sent yet
 	lastText uint64   // seq of the last that was queued
 	ran      bool     // the agent session has had a run
-	shown    []string // ids of the interrupts that ended the last one
+	shown    []string // ids of the interrupts that ended the last one, with what they said of a room
 
 	outdated bool            // the view is newer than sent
 	sent     catalog.Surface // as composed, before validation
@@ -79,6 +83,9 @@ func (v *Viewer) Forget(known func(id string) bool) {
 
 // Update brings the view up to date, once all events up to live have been added.
 func (v *Viewer) Update(live *Live, now time.Time) {
+	if text := live.Room["overview"]; !bytes.Equal(text, v.roomText) {
+		v.room, v.roomText, v.outdated = roomview.Parse(text), text, true
+	}
 	if expiry := v.Expiry(); !v.stale && slices.Equal(live.Open, v.open) && (expiry.IsZero() || now.Before(expiry)) {
 		return
 	}
@@ -109,7 +116,7 @@ func (v *Viewer) Surface() []Frame {
 	if !v.outdated || v.view.Events == 0 && v.sent.Components == nil {
 		return nil
 	}
-	scene := Scene{View: v.view, Participant: v.participant, Requests: v.asked, Views: v.views, Device: v.device}
+	scene := Scene{View: v.view, Participant: v.participant, Requests: v.asked, Views: v.views, Device: v.device, Room: v.room}
 	composed, before := scene.compose(), v.sent
 	if v.outdated, v.sent = false, composed; bytes.Equal(composed.Components, before.Components) && bytes.Equal(composed.Data, before.Data) {
 		return nil
@@ -130,9 +137,10 @@ func (v *Viewer) Surface() []Frame {
 // AgentRun is the next run of the agent session: the new messages, then every open consent
 // request. After the first it is nil unless one of them has changed.
 func (v *Viewer) AgentRun(threadID, runID string) []Frame {
+	reading := roomview.Reading{View: v.view, Room: v.room}
 	var ids []string
 	for _, q := range v.asked {
-		ids = append(ids, InterruptID(q.Subject, v.participant))
+		ids = append(ids, InterruptID(q.Subject, v.participant)+reading.Background(q).String())
 	}
 	if v.ran && len(v.texts) == 0 && slices.Equal(ids, v.shown) {
 		return nil
@@ -149,7 +157,7 @@ func (v *Viewer) AgentRun(threadID, runID string) []Frame {
 	if len(v.asked) > 0 {
 		interrupts := make([]Interrupt, len(v.asked))
 		for i, q := range v.asked {
-			interrupts[i] = interruptOf(q, v.view)
+			interrupts[i] = interruptOf(q, reading)
 		}
 		outcome = object{"type": "interrupt", "interrupts": interrupts}
 	}

@@ -20,7 +20,6 @@ import (
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/input"
-	"github.com/deliberd/deliberd/machine"
 )
 
 func (a *app) coalitionJoin() *cobra.Command {
@@ -121,18 +120,19 @@ prompt; no other decision can be made without one.`,
 		Example: "  deliberd coalition accept",
 		Args:    cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if !agreed {
+				return a.decided(cmd, "")
+			}
 			change := func(cfg *member.Config) (err error) {
-				if agreed {
-					*cfg, err = a.memberConfig(cmd, func(_ context.Context, q member.Question) (member.Reply, error) {
-						if q.Subject.Kind != coalition.SubjectCharter {
-							return member.Undecided, nil
-						}
-						if !a.JSON {
-							fmt.Fprintf(a.Err, "accepted with --yes:\n  %s\n", strings.Join(q.Lines(), "\n  "))
-						}
-						return member.Yes, nil
-					})
-				}
+				*cfg, err = a.memberConfig(cmd, func(_ context.Context, q member.Question) (member.Reply, error) {
+					if q.Subject.Kind != coalition.SubjectCharter {
+						return member.Undecided, nil
+					}
+					if !a.JSON {
+						fmt.Fprintf(a.Err, "accepted with --yes:\n  %s\n", strings.Join(q.Lines(), "\n  "))
+					}
+					return member.Yes, nil
+				})
 				return err
 			}
 			return a.member(cmd, false, change, func(ctx context.Context, m *member.Member) error {
@@ -247,17 +247,6 @@ tension, --option selects the option that the owner decides on.`,
 	}
 	cmd.Flags().StringVar(&option, "option", "", "for a tension: ID of the option to decide on")
 	return cmd
-}
-
-// decided waits for the owner as long as it takes.
-func (a *app) decided(cmd *cobra.Command, id string, options ...string) error {
-	return a.member(cmd, false, nil, func(ctx context.Context, m *member.Member) error {
-		at, err := m.Decide(ctx, id, options...)
-		if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeNotFound {
-			err = cli.Advise(err, "take an id from the questions of: deliberd coalition show")
-		}
-		return a.sent("answered", at, err)
-	})
 }
 
 func (a *app) coalitionCommit() *cobra.Command {

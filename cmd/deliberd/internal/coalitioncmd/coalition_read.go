@@ -14,6 +14,8 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/service/phrase"
+	"github.com/deliberd/deliberd/internal/service/roomview"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/psi"
 )
@@ -121,7 +123,7 @@ func gist(e member.Event) string {
 	case coalition.Say:
 		return fmt.Sprintf("to %s: %s", said.To, said.Text)
 	case coalition.Offer:
-		return fmt.Sprintf("for %s: %d minutes, %d money, %s effort", said.Target.ID, said.Cost.Minutes, said.Cost.Money, said.Cost.Effort)
+		return fmt.Sprintf("for %s: %s", said.Target.ID, phrase.Cost(said.Cost))
 	case coalition.Decide:
 		return fmt.Sprintf("%s %s: consent %t", said.Subject.Kind, said.Subject.ID, said.Consent)
 	case coalition.Match:
@@ -138,11 +140,22 @@ func (a *app) coalitionShow() *cobra.Command {
 		Args:    cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.member(cmd, true, nil, func(ctx context.Context, m *member.Member) error {
-				v, err := m.View(ctx)
+				r, err := roomview.Read(ctx, m)
 				if err != nil {
 					return err
 				}
-				return a.Show(v, func(w io.Writer) { showView(w, m, v) })
+				for i, q := range r.View.Questions {
+					r.View.Questions[i] = r.Reword(q)
+				}
+				shown := struct {
+					member.View
+					Room   *roomview.Overview `json:"room,omitempty"`
+					Caveat string             `json:"caveat,omitempty"`
+				}{r.View, r.Room, r.Warning()}
+				return a.Show(shown, func(w io.Writer) {
+					showRoom(w, r, r.Room.Text())
+					showView(w, m, r.View)
+				})
 			})
 		},
 	}

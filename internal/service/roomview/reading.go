@@ -1,0 +1,113 @@
+package roomview
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+
+	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/coalition/member"
+)
+
+// Reading is what a member sees of a Coalition: the signed log, and the host's overview if it fits the log.
+type Reading struct {
+	View member.View
+	Room *Overview // nil outside rooms, and if there is a Doubt
+	// Doubt says how the host's overview contradicts the log.
+	Doubt string
+}
+
+// Source is a [member.Member].
+type Source interface {
+	Participant() string
+	View(context.Context) (member.View, error)
+	RoomOverview(context.Context) (json.RawMessage, error)
+}
+
+// attempts allows for a room that moves on between reading its overview and reading its log.
+const attempts = 4
+
+// Read fetches the overview and the log, and checks one against the other.
+func Read(ctx context.Context, m Source) (r Reading, err error) {
+	for range attempts {
+		text, err := m.RoomOverview(ctx)
+		if err != nil {
+			return r, err
+		}
+		view, err := m.View(ctx)
+		r = Reading{View: view, Room: Parse(text)}
+		if err != nil || r.Room == nil {
+			return r, err
+		}
+		if r.Doubt = r.contradiction(m.Participant()); r.Doubt == "" {
+			return r, nil
+		}
+	}
+	r.Room = nil
+	return r, nil
+}
+
+// Parse is nil unless the text is an overview.
+func Parse(text json.RawMessage) *Overview {
+	o := new(Overview)
+	if json.Unmarshal(text, o) != nil || o.Digest == "" {
+		return nil
+	}
+	return o
+}
+
+// contradiction compares what the log tells a member: the open subjects, the jobs' titles, their own
+// assignments and everybody's commitments.
+func (r Reading) contradiction(me string) string {
+	if r.Room.You.Seat != me {
+		return "it is for another member"
+	}
+	asked := r.Asked()
+	if len(asked) != len(r.Room.You.Signs) {
+		return "it asks for a signature that the log does not"
+	}
+	shownAsMine := map[string]bool{}
+	for _, job := range r.Room.Jobs {
+		for _, place := range job.Places {
+			task := r.View.Task(place.NeedID)
+			mine := place.Seat == me
+			switch {
+			case place.State == "open" || place.State == "wanted":
+				continue
+			case task == nil || task.What != job.Title:
+				return "it shows a job that the log does not have"
+			case task.Commitment != "" && task.Assignee != place.Seat:
+				return "it gives a job to somebody other than the member who has committed to it"
+			case mine && task.Assignee != me && task.Status != "proposed":
+				return "it gives you a job that no plan gives you"
+			}
+			shownAsMine[place.NeedID] = mine
+		}
+	}
+	for _, q := range asked {
+		if slices.ContainsFunc(q.Tasks, func(id string) bool { return !shownAsMine[id] }) {
+			return "it leaves out a job that you would sign for"
+		}
+	}
+	return ""
+}
+
+// Asked are the log's open questions that agreeing to the overview answers, the charter first.
+func (r Reading) Asked() (all []member.Question) {
+	for _, q := range r.View.Questions {
+		switch {
+		case !r.Shows(q) || !slices.Contains(q.Waits, q.Participant):
+		case q.Subject.Kind == coalition.SubjectCharter:
+			all = slices.Insert(all, 0, q)
+		case q.Subject.Kind == coalition.SubjectPlan || q.Subject.Kind == coalition.SubjectCommitment:
+			all = append(all, q)
+		}
+	}
+	return all
+}
+
+// Shows reports whether a question is about the overview, and not for example about an alternative plan.
+func (r Reading) Shows(q member.Question) bool {
+	subject := Subject{string(q.Subject.Kind), q.Subject.ID, q.Subject.Revision}
+	return r.Room != nil && slices.Contains(r.Room.You.Signs, subject)
+}

@@ -6,8 +6,10 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
+	"github.com/deliberd/deliberd/internal/service/roomview"
 	"github.com/deliberd/deliberd/internal/service/seats"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node/hosting"
 )
 
 // seatKeysDir holds the keys that encrypt hosted seats, in the data directory. No backup includes it.
@@ -35,6 +37,14 @@ func (n *Node) knowsViewer(ctx context.Context, secret []byte) (bool, error) {
 	return n.seats.Viewer(secret).Known(ctx)
 }
 
+// hostWithRooms lets the MCP tools pass a person's answers to their room.
+type hostWithRooms struct {
+	*hosting.Service
+	rooms roomview.Rooms
+}
+
+func (h hostWithRooms) Rooms() roomview.Rooms { return h.rooms }
+
 // openHosted makes what serves hosted Coalition members over HTTP.
 func (n *Node) openHosted() error {
 	search, err := coalitions.NewProvider(n.cfg.SearchURL)
@@ -43,8 +53,9 @@ func (n *Node) openHosted() error {
 	}
 	served := n.coalitions.Load()
 	n.hosted = coalitions.NewNode(coalitions.NodeConfig{
-		Config: coalitions.Config{Search: search, Record: served.Record},
-		Host:   served, Authenticate: served.Authenticate, Tokens: n.tokens, Seats: seats.RefTo(n.seats), Replicates: n.replicatesSeats, OnCall: n.metrics.Call, Log: n.log,
+		Config:       coalitions.Config{Search: search, Record: served.Record},
+		Host:         hostWithRooms{served, n.rooms.Load()},
+		Authenticate: served.Authenticate, Tokens: n.tokens, Seats: seats.RefTo(n.seats), Replicates: n.replicatesSeats, OnCall: n.metrics.Call, Log: n.log,
 	})
 	return nil
 }

@@ -97,6 +97,7 @@ func (n *Node) packViews(ctx context.Context, s *seat) *catalog.Views {
 // compose is the surface that the feed sends to the same device.
 func (c *call) compose(ctx context.Context, s *seat, device string) catalog.Surface {
 	scene := surface.Scene{View: s.view, Participant: s.Participant(), Requests: surface.Waiting(s.view, s.Participant()), Device: device}
+	scene.Room = s.reading.Room
 	if c.views != nil {
 		scene.Views = c.views(ctx, s)
 	}

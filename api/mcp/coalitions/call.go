@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/rules/catalog"
+	"github.com/deliberd/deliberd/internal/service/roomview"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -35,6 +36,7 @@ type service struct {
 	vaults func(ctx context.Context, coalitionID string) ([]string, error) // their private values
 	ended  func(coalitionID string) (bool, error)
 	views  func(context.Context, *seat) *catalog.Views
+	rooms  roomview.Rooms
 
 	mu      sync.Mutex
 	callers map[string]*caller // by credential
@@ -109,8 +111,9 @@ func (c *call) alone(ctx context.Context, f func(context.Context) error) error {
 // seat is an open membership, with what it saw when it last looked.
 type seat struct {
 	*member.Member
-	slot string
-	view member.View
+	slot    string
+	view    member.View
+	reading roomview.Reading // set by survey
 }
 
 // open takes up the seat in a slot. It has no owner, so nothing can sign a decision by it.
@@ -123,10 +126,17 @@ func (a Account) open(slot string) (*seat, error) {
 
 // look reads the Coalition. It refuses before the join, and after leaving.
 func (s *seat) look(ctx context.Context) (err error) {
-	if s.view, err = s.View(ctx); err == nil && !slices.Contains(s.view.Members, s.Participant()) {
+	if s.view, err = s.View(ctx); err != nil {
+		return err
+	}
+	return s.checkJoined()
+}
+
+func (s *seat) checkJoined() error {
+	if !slices.Contains(s.view.Members, s.Participant()) {
 		return advise(notAMember(), coalition.UnknownParticipant, "call join_coalition with this id as invite; who has left cannot come back")
 	}
-	return err
+	return nil
 }
 
 // seated runs f with the caller's seat in a Coalition.

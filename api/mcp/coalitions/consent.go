@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/elicit"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/service/phrase"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -27,6 +28,8 @@ type decided struct {
 	Subject coalition.Subject `json:"subject"`
 	Choice  string            `json:"choice"`
 	Consent bool              `json:"consent"`
+	// Signed lists every subject that the answer was signed for.
+	Signed []coalition.Subject `json:"signed,omitempty"`
 }
 
 func (d decided) summary() string {
@@ -63,26 +66,58 @@ func (c *call) approve(ctx context.Context, in approveArgs) (committed, error) {
 // other calls go on while the person thinks.
 func (c *call) consent(ctx context.Context, coalitionID string, subject coalition.Subject, choice string) (decided, error) {
 	var shown member.Question
+	var s *seat
 	var folder string
-	yes, err := c.asker.Ask(ctx, c.req, c.credential, func() (elicit.Question, error) {
-		s, err := read(ctx, c, coalitionID, func(s *seat) *seat { return s })
-		if err == nil {
-			shown, err = s.question(subject, choice)
+	asked := c.req.Params.RequestState != ""
+	reply, err := c.asker.AskForm(ctx, c.req, c.credential, func() (form elicit.Form, err error) {
+		if s, err = c.surveyed(ctx, coalitionID); err != nil {
+			return form, err
 		}
-		if err != nil {
-			return elicit.Question{}, err
+		if shown, err = s.question(subject, choice); err != nil {
+			return form, err
 		}
-		folder = c.account.config(s.slot).Dir
-		return elicit.Question{Subject: string(subject.Kind) + " " + subject.ID, Revision: shown.Subject.Revision, Message: s.prompt(shown)}, nil
+		folder, asked = c.account.config(s.slot).Dir, true
+		return c.consentForm(s, shown), nil
 	})
+	out := decided{Subject: shown.Subject, Choice: choice, Consent: reply.Yes}
+	if at, ok := s.agreedBefore(shown); ok && !asked && is(err, coalition.NotAuthorized) {
+		out.accepted, out.Consent = at, true
+		return out, nil
+	}
 	if folder != "" {
 		err = advise(err, elicit.CodeUnsupported, fmt.Sprintf("ask your user to decide at a terminal, with deliberd coalition accept, decide or approve and --in %q", folder))
 	}
 	if err != nil {
 		return decided{}, err
 	}
-	at, err := c.send(ctx, coalitionID, func(s *seat) (message, error) { return c.account.sign(ctx, s, shown, yes) })
-	return decided{at, shown.Subject, choice, yes}, err
+	covered := []member.Question{shown}
+	if reply.Yes {
+		covered = s.reading.Covered(shown)
+	}
+	sent, err := c.sendAll(ctx, coalitionID, func(ctx context.Context, now *seat) ([]message, error) {
+		return c.account.signAll(ctx, now, covered, reply.Yes)
+	})
+	if err != nil {
+		return decided{}, err
+	}
+	for i, q := range covered {
+		out.Signed = append(out.Signed, q.Subject)
+		if q.Subject == shown.Subject {
+			out.accepted = sent[i]
+		}
+	}
+	return out, c.applyBox(ctx, s, reply)
+}
+
+func (a Account) signAll(ctx context.Context, s *seat, shown []member.Question, yes bool) (all []message, _ error) {
+	for _, q := range shown {
+		m, err := a.sign(ctx, s, q, yes)
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, m)
+	}
+	return all, nil
 }
 
 // sign is the only place where an owner key signs a decision.
@@ -194,7 +229,7 @@ func (s *seat) prompt(q member.Question) string {
 		lines = append(lines, "- "+term)
 	}
 	if q.Deadline != "" {
-		lines = append(lines, "Answer by "+q.Deadline)
+		lines = append(lines, "Answer by "+phrase.Instant(q.Deadline))
 	}
 	lines = append(lines, "",
 		fmt.Sprintf("This is %s %s, revision %d, in Coalition %s (%.200q).", q.Subject.Kind, q.Subject.ID, q.Subject.Revision, q.CoalitionID, s.view.Charter.Goal),

@@ -1,6 +1,6 @@
 // Package coalitions lets an MCP client take part in Coalitions: the fourteen tools and
 // three resources of Coalition Protocol v0.1, "The CoalitionKit MCP server", and the tools
-// say and read_talk.
+// say, read_talk and answer_room.
 //
 // Each seat is an ordinary member (package coalition/member) with an agent key and an
 // owner key of its own, so it has the rights and limits of one that speaks A2A. All

@@ -31,6 +31,7 @@ var (
 type joinArgs struct {
 	Invite string   `json:"invite" minLength:"1" maxLength:"4096" doc:"An invitation link, a short code, or a Coalition's id. With an id you take the seat that is held for you, or else knock."`
 	Roles  []string `json:"roles,omitzero" minLength:"1" maxLength:"128" maxItems:"32" uniqueItems:"true" doc:"Roles of the charter to hold; member by default."`
+	Name   string   `json:"name,omitempty" is:"line" maxLength:"60" doc:"Your user's name, which everybody in a room sees. The first one stays."`
 }
 
 type joined struct {
@@ -39,14 +40,19 @@ type joined struct {
 	Roles       []string          `json:"roles"`
 	Charter     coalition.Charter `json:"charter"`
 	Skills      []coalition.Skill `json:"skills,omitempty" doc:"From the Coalition's pack; only in the result of join_coalition."`
+	inRoom
 }
 
 func (j joined) summary() string {
+	if j.Room != nil {
+		return paragraphs("You have joined the room "+j.CoalitionID+".", j.text(),
+			"Call my_view to show it to your user, and answer_room with their answer.")
+	}
 	return fmt.Sprintf("You are %q in Coalition %s, with the roles %q. Its goal: %q. Your offers count after accept_charter.", j.Participant, j.CoalitionID, j.Roles, j.Charter.Goal)
 }
 
 func (s *seat) joined() joined {
-	return joined{s.Coalition(), s.Participant(), s.view.Roles, s.view.Charter, nil}
+	return joined{s.Coalition(), s.Participant(), s.view.Roles, s.view.Charter, nil, inRoom{}}
 }
 
 func (c *call) join(ctx context.Context, in joinArgs) (out joined, err error) {
@@ -60,6 +66,9 @@ func (c *call) join(ctx context.Context, in joinArgs) (out joined, err error) {
 		}
 		return err
 	})
+	if err == nil && c.req != nil {
+		out.inRoom, err = c.enter(ctx, out.CoalitionID, strings.TrimSpace(in.Name))
+	}
 	return out, err
 }
 

@@ -52,6 +52,9 @@ func NewNode(cfg NodeConfig) *Node {
 	cfg.Account = func(p *mcp.Participant) Account { return n.account(p.Hosted) }
 	n.calls = newService(cfg.Config)
 	n.calls.vaults, n.calls.ended, n.calls.views = n.seats.Private, cfg.Host.Ended, n.packViews
+	if host, ok := cfg.Host.(roomHost); ok {
+		n.calls.rooms = host.Rooms()
+	}
 	return n
 }
 

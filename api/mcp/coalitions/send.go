@@ -31,7 +31,21 @@ func (a accepted) summary() string { return fmt.Sprintf("Accepted, as event %d o
 
 // send sends what compose makes of the seat as it is now. A message whose answer was
 // lost goes out first, and is not sent twice when the caller repeats it.
-func (c *call) send(ctx context.Context, coalitionID string, compose func(*seat) (message, error)) (out accepted, err error) {
+func (c *call) send(ctx context.Context, coalitionID string, compose func(*seat) (message, error)) (accepted, error) {
+	all, err := c.sendAll(ctx, coalitionID, func(_ context.Context, s *seat) ([]message, error) {
+		m, err := compose(s)
+		return []message{m}, err
+	})
+	if err != nil {
+		return accepted{}, err
+	}
+	return all[0], nil
+}
+
+// sendAll is [call.send] for several messages. It stops at the first that is refused.
+func (c *call) sendAll(
+	ctx context.Context, coalitionID string, compose func(context.Context, *seat) ([]message, error),
+) (out []accepted, err error) {
 	err = c.signing(ctx, coalitionID, func(ctx context.Context, s *seat) error {
 		if err := s.Resume(ctx); err != nil {
 			return err
@@ -39,23 +53,33 @@ func (c *call) send(ctx context.Context, coalitionID string, compose func(*seat)
 		if err := s.look(ctx); err != nil {
 			return err
 		}
-		m, err := compose(s)
+		all, err := compose(ctx, s)
 		if err != nil {
 			return err
 		}
-		scope := s.scope(m)
-		body, at, err := s.RepeatScoped(ctx, scope, m.body)
-		if is(err, coalition.ScopeViolation) && len(m.only) == 0 { // it concerns something whose scope the member was not shown
-			scope = coalition.Scope{Audience: coalition.Self}
-			body, at, err = s.RepeatScoped(ctx, scope, m.body)
+		for _, m := range all {
+			at, err := c.deliver(ctx, s, m)
+			if err != nil {
+				return err
+			}
+			out = append(out, at)
 		}
-		if err == nil && scope.Audience == coalition.Everybody {
-			c.record(ctx, s, "", "accepted", at.EventID)
-		}
-		out = accepted{at.EventID, at.Seq, body}
-		return s.explainStatus(err, m.tasks)
+		return nil
 	})
 	return out, err
+}
+
+func (c *call) deliver(ctx context.Context, s *seat, m message) (accepted, error) {
+	scope := s.scope(m)
+	body, at, err := s.RepeatScoped(ctx, scope, m.body)
+	if is(err, coalition.ScopeViolation) && len(m.only) == 0 { // it concerns something whose scope the member was not shown
+		scope = coalition.Scope{Audience: coalition.Self}
+		body, at, err = s.RepeatScoped(ctx, scope, m.body)
+	}
+	if err == nil && scope.Audience == coalition.Everybody {
+		c.record(ctx, s, "", "accepted", at.EventID)
+	}
+	return accepted{at.EventID, at.Seq, body}, s.explainStatus(err, m.tasks)
 }
 
 // scope lets those see a message who see its tasks; where they differ, only the sender.

@@ -67,15 +67,23 @@ func (c *call) readTalk(ctx context.Context, in talkArgs) (talk, error) {
 	out := talk{[]line{}, in.Since}
 	err := c.seated(ctx, in.CoalitionID, func(ctx context.Context, s *seat) error {
 		err := s.look(ctx)
-		for page := (member.LogPage{More: true}); err == nil && page.More; out.Through = page.Through {
-			page, err = s.LogPage(ctx, out.Through, talkPage)
-			for _, entry := range page.Entries {
-				out.add(lineOf(entry))
-			}
+		if err == nil {
+			out.Through, err = s.entries(ctx, in.Since, func(entry json.RawMessage) { out.add(lineOf(entry)) })
 		}
 		return err
 	})
 	return out, err
+}
+
+// entries visits the log after a seq, and returns the last seq.
+func (s *seat) entries(ctx context.Context, after uint64, visit func(json.RawMessage)) (_ uint64, err error) {
+	for page := (member.LogPage{More: true}); err == nil && page.More; after = page.Through {
+		page, err = s.LogPage(ctx, after, talkPage)
+		for _, entry := range page.Entries {
+			visit(entry)
+		}
+	}
+	return after, err
 }
 
 // lineOf has no text unless a log entry is an agent's line or a person's words, and the caller may read them.

@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/rules/catalog"
+	"github.com/deliberd/deliberd/internal/service/roomview"
 )
 
 type coalitionArgs struct {
@@ -79,6 +80,8 @@ func (a Account) listing(ctx context.Context, h held) listing {
 type pending struct {
 	Questions []member.Query `json:"questions"`
 	Decisions []decision     `json:"decisions"`
+
+	room *roomview.Overview
 }
 
 type decision struct {
@@ -87,17 +90,32 @@ type decision struct {
 	Terms    []string          `json:"terms,omitempty"`
 	Choices  []string          `json:"choices"`
 	Deadline string            `json:"deadline,omitempty"`
+
+	shown bool // it is about a room's overview
 }
 
-func (c *call) pending(ctx context.Context, in coalitionArgs) (pending, error) {
-	return read(ctx, c, in.CoalitionID, (*seat).pending)
+// waiting is what is pending, with the room that it is about.
+type waiting struct {
+	pending
+	inRoom
+}
+
+func (w waiting) summary() string { return paragraphs(w.text(), nextSteps(w.steps())) }
+
+func (c *call) pending(ctx context.Context, in coalitionArgs) (waiting, error) {
+	s, err := c.surveyed(ctx, in.CoalitionID)
+	if err != nil {
+		return waiting{}, err
+	}
+	return waiting{s.pending(), c.inRoom(s)}, nil
 }
 
 func (s *seat) pending() pending {
-	out := pending{append([]member.Query{}, s.view.Queries...), []decision{}}
+	out := pending{append([]member.Query{}, s.view.Queries...), []decision{}, s.reading.Room}
 	for _, q := range s.view.Questions {
 		if slices.Contains(q.Waits, s.Participant()) {
-			out.Decisions = append(out.Decisions, decision{q.Subject, q.About, q.Terms, choices(q), q.Deadline})
+			q = s.reading.Reword(q)
+			out.Decisions = append(out.Decisions, decision{q.Subject, q.About, q.Terms, choices(q), q.Deadline, s.reading.Shows(q)})
 		}
 	}
 	return out
@@ -110,14 +128,23 @@ func (p pending) steps() []string {
 		steps = append(steps, fmt.Sprintf("answer_question %q: %s of %q, by %s", q.QueryID, q.Kind, q.Subject, q.Until.Format(time.RFC3339)))
 	}
 	special := map[coalition.SubjectKind]string{coalition.SubjectCharter: "accept_charter", coalition.SubjectCommitment: "approve_commitment"}
+	covered := map[coalition.SubjectKind]bool{} // one form answers all parts of a room's plan
+	if p.room != nil && p.room.You.Next == "answer" {
+		steps = append(steps, "answer_room: first ask your user when they can come, and which jobs they would do")
+		covered[coalition.SubjectCharter] = true
+	}
 	for _, d := range p.Decisions {
+		if d.shown {
+			if covered[d.Subject.Kind] {
+				continue
+			}
+			covered[d.Subject.Kind] = true
+		}
 		tool := cmp.Or(special[d.Subject.Kind], "decide "+string(d.Subject.Kind))
 		steps = append(steps, fmt.Sprintf("%s %s, revision %d: %s", tool, d.Subject.ID, d.Subject.Revision, member.Printable(d.About, 200)))
 	}
 	return steps
 }
-
-func (p pending) summary() string { return nextSteps(p.steps()) }
 
 func nextSteps(steps []string) string {
 	if len(steps) == 0 {
@@ -186,22 +213,28 @@ type overview struct {
 }
 
 func (c *call) myView(ctx context.Context, in viewArgs) (overview, error) {
-	return read(ctx, c, in.CoalitionID, func(s *seat) overview {
-		out := overview{joined: s.joined(), CharterAccepted: s.charterAccepted(), Members: s.view.Members, Tasks: s.tasks(), pending: s.pending(), Ended: s.view.Ended}
-		out.brief = slices.Contains([]string{"compact", "message", "voice", "lens"}, in.Device)
-		out.device, out.surface = cmp.Or(in.Device, "mcp-app"), surfaceOf(s.view)
-		out.tree = c.compose(ctx, s, out.device)
-		out.Next = out.steps()
-		for _, t := range out.Tasks {
-			if tool := t.tool(out.Participant); tool != "" {
-				out.Next = append(out.Next, fmt.Sprintf("%s %s: %.200q", tool, t.TaskID, t.Description))
-			}
+	s, err := c.surveyed(ctx, in.CoalitionID)
+	if err != nil {
+		return overview{}, err
+	}
+	out := overview{joined: s.joined(), CharterAccepted: s.charterAccepted(), Members: s.view.Members, Tasks: s.tasks(), pending: s.pending(), Ended: s.view.Ended}
+	out.inRoom = c.inRoom(s)
+	out.brief = slices.Contains([]string{"compact", "message", "voice", "lens"}, in.Device)
+	out.device, out.surface = cmp.Or(in.Device, "mcp-app"), surfaceOf(s.view)
+	out.tree = c.compose(ctx, s, out.device)
+	out.Next = out.steps()
+	for _, t := range out.Tasks {
+		if tool := t.tool(out.Participant); tool != "" && (out.Room == nil || tool != "make_offer") {
+			out.Next = append(out.Next, fmt.Sprintf("%s %s: %.200q", tool, t.TaskID, t.Description))
 		}
-		return out
-	})
+	}
+	return out, nil
 }
 
 func (o overview) summary() string {
+	if o.Room != nil {
+		return paragraphs(o.text(), nextSteps(o.Next))
+	}
 	lines := []string{fmt.Sprintf("Coalition %s: %.200q. You are %q. Members: %q.", o.CoalitionID, o.Charter.Goal, o.Participant, o.Members)}
 	if o.Ended != "" {
 		lines = append(lines, "It has ended: "+o.Ended+".")
@@ -211,7 +244,7 @@ func (o overview) summary() string {
 			lines = append(lines, t.line())
 		}
 	}
-	return strings.Join(append(lines, nextSteps(o.Next)), "\n")
+	return paragraphs(o.Caveat, strings.Join(append(lines, nextSteps(o.Next)), "\n"))
 }
 
 func (t task) line() string {

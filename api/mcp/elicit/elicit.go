@@ -16,7 +16,6 @@ package elicit
 import (
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"sync"
 	"time"
 
@@ -34,12 +33,9 @@ const (
 	CodeStale       = "stale_subject"           // the subject has changed since the person was asked
 )
 
-// Field is the key of the input request, and the only field of its form. Its value
+// Field is the key of the input request, and the required field of its form. Its value
 // is "yes" or "no".
 const Field = "consent"
-
-// form has no default and is no check box: whoever just presses Enter says nothing.
-var form = json.RawMessage(`{"type":"object","properties":{"` + Field + `":{"type":"string","title":"Do you consent?","enum":["yes","no"]}},"required":["` + Field + `"]}`)
 
 const (
 	answerWithin = 10 * time.Minute
@@ -83,49 +79,66 @@ func New() *Asker {
 //
 // Ask errs with a *[Pending], with what current returns, or with a refusal.
 func (a *Asker) Ask(ctx context.Context, req *sdk.CallToolRequest, participant string, current func() (Question, error)) (yes bool, err error) {
+	reply, err := a.AskForm(ctx, req, participant, func() (Form, error) {
+		q, err := current()
+		return Form{Question: q}, err
+	})
+	return reply.Yes, err
+}
+
+// AskForm is [Asker.Ask] for a [Form].
+func (a *Asker) AskForm(
+	ctx context.Context, req *sdk.CallToolRequest, participant string, current func() (Form, error),
+) (Reply, error) {
 	if req.Params.RequestState != "" || len(req.Params.InputResponses) > 0 {
 		asked, err := a.redeem(participant, req.Params)
 		if err != nil {
-			return false, err
+			return Reply{}, err
 		}
 		answer, _ := req.Params.InputResponses[Field].(*sdk.ElicitResult) // nil is no answer
 		return judge(asked, answer, current)
 	}
 	q, err := current()
 	if err != nil {
-		return false, err
+		return Reply{}, err
 	}
 	if c := req.ClientCapabilities(); c == nil || c.Elicitation == nil || c.Elicitation.Form == nil && c.Elicitation.URL != nil {
-		return false, machine.Refuse(CodeUnsupported, "use an MCP client that supports form elicitation: no argument stands in for the person", "a person must decide about %s, and this client cannot ask one", q.Subject)
+		return Reply{}, machine.Refuse(CodeUnsupported, "use an MCP client that supports form elicitation: no argument stands in for the person", "a person must decide about %s, and this client cannot ask one", q.Subject)
 	}
-	params := &sdk.ElicitParams{Mode: "form", Message: q.Message, RequestedSchema: form}
+	params := &sdk.ElicitParams{Mode: "form", Message: q.Message, RequestedSchema: q.schema()}
 	if req.ProtocolVersion() >= multiRound {
-		return false, &Pending{&sdk.CallToolResult{InputRequests: sdk.InputRequestMap{Field: params}, RequestState: a.seal(participant, req.Params, q)}}
+		return Reply{}, &Pending{&sdk.CallToolResult{InputRequests: sdk.InputRequestMap{Field: params}, RequestState: a.seal(participant, req.Params, q.binding())}}
 	}
 	ctx, cancel := context.WithTimeout(ctx, a.within)
 	defer cancel()
 	answer, err := req.Session.Elicit(ctx, params)
 	if err != nil {
-		return false, machine.Refuse(CodeUndecided, askAgain, "the client brought no answer about %s: %.200q", q.Subject, err)
+		return Reply{}, machine.Refuse(CodeUndecided, askAgain, "the client brought no answer about %s: %.200q", q.Subject, err)
 	}
-	return judge(q.digest(), answer, current)
+	return judge(q.binding().digest(), answer, current)
 }
 
 // judge reads the answer to the question that has this digest.
-func judge(asked digest, answer *sdk.ElicitResult, current func() (Question, error)) (bool, error) {
+func judge(asked digest, answer *sdk.ElicitResult, current func() (Form, error)) (Reply, error) {
 	var word string
 	if answer != nil && answer.Action == "accept" {
 		word, _ = answer.Content[Field].(string)
 	}
 	if word != "yes" && word != "no" {
-		return false, machine.Refuse(CodeUndecided, "call the tool again when the person wants to decide", "the person has said neither yes nor no, so nothing was signed")
+		return Reply{}, machine.Refuse(CodeUndecided, "call the tool again when the person wants to decide", "the person has said neither yes nor no, so nothing was signed")
 	}
 	q, err := current()
 	if err != nil {
-		return false, err
+		return Reply{}, err
 	}
-	if q.digest() != asked {
-		return false, machine.Refuse(CodeStale, askAgain, "%s has changed since the person was asked, so the answer is void", q.Subject)
+	if q.binding().digest() != asked {
+		return Reply{}, machine.Refuse(CodeStale, askAgain, "%s has changed since the person was asked, so the answer is void", q.Subject)
 	}
-	return word == "yes", nil
+	reply := Reply{Yes: word == "yes"}
+	if q.Box != nil {
+		if checked, ok := answer.Content[q.Box.Name].(bool); ok {
+			reply.Checked = &checked
+		}
+	}
+	return reply, nil
 }

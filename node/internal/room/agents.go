@@ -26,8 +26,23 @@ func (a *agenda) awaitsAgents() bool {
 			_, is := e.body.(coalition.Say)
 			return is && e.from == m.id && e.seq > seq && (some || !e.at.Before(since))
 		})
+		spoke = spoke || m.complete > seq
 		return m.kind == kindAgent && a.may(m, pack.MayOffer) && !spoke && !(all && m.acted > seq)
 	}) && a.until(since.Add(agentTime))
+}
+
+// agentStated applies the answer of an agent with its own keys. It speaks only for itself.
+func (s *snapshot) agentStated(m *member, e *event, d *document) {
+	switch {
+	case d.Job == 1 && slices.Contains([]string{wishTake, wishAny, wishRefuse}, d.Want):
+		s.noteWish(m, e, d)
+	case d.RSVP == 1 && e.public():
+		m.complete = e.seq
+		s.noteRSVP(m, e)
+	default:
+		return
+	}
+	s.noteInput()
 }
 
 // shortestOffer is how long an offer must still be valid to shorten a decision.

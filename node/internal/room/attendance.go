@@ -38,7 +38,10 @@ func (s *snapshot) noteRSVP(m *member, e *event) {
 	if m.kind != kindPerson && m.kind != kindAgent {
 		return
 	}
-	s.rsvp, m.kind = true, kindPerson
+	s.rsvp = true
+	if !m.ownKeys {
+		m.kind = kindPerson
+	}
 	s.pin()
 	open := slices.DeleteFunc(s.unanswered(m), func(id string) bool { return id == questionTimes })
 	s.noteAnswers(m, e, &document{Questions: open})

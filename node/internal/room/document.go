@@ -51,7 +51,7 @@ type document struct {
 	For     string `json:"for,omitempty"`
 	Minutes uint64 `json:"minutes,omitempty"`
 
-	Part  int                 `json:"part,omitempty"`  // with For, the proposal's event
+	Part  int                 `json:"part,omitempty"`  // with For, the proposal's event, or without it for all
 	Plans map[string][]string `json:"plans,omitempty"` // the sender's needs in each plan
 
 	Available  int `json:"available,omitempty"` // with Slots, which the sender has chosen to share

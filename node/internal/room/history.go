@@ -297,6 +297,8 @@ func (s *snapshot) documented(m *member, e *event, d *document) {
 		if n := s.need(d.NeedID); n != nil && n.committer == m.id {
 			s.noteResult(n, e, d)
 		}
+	case d.Part == 1 && d.For == "" && e.public():
+		s.discloseAll(m)
 	case d.Part == 1:
 		if i := slices.IndexFunc(s.proposals, func(p *proposal) bool { return p.id == d.For }); i >= 0 && audienceOf(e) == audienceOf(s.proposals[i].event) {
 			s.proposals[i].disclosed[m.id] = true
@@ -310,6 +312,8 @@ func (s *snapshot) documented(m *member, e *event, d *document) {
 		s.noteAvailable(m, e, d)
 	case !m.ownKeys:
 		s.stated(m, e, d)
+	case m.kind == kindAgent:
+		s.agentStated(m, e, d)
 	}
 }
 

@@ -40,6 +40,8 @@ type member struct {
 	declined          bool     // has refused the present revision, even if it has rejoined since
 	times             []string // the slots that it has told the room; nil: none told
 	ownKeys           bool     // the cluster does not host its seat
+	discloses         bool     // its part of every plan
+	complete          uint64   // seq at which it last completed an answer with its own keys
 	reissued          int
 	accepted, refused bool              // the present charter
 	answers           map[string]string // the status of each question, by id

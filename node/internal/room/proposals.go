@@ -37,6 +37,9 @@ func (s *snapshot) noteProposal(e *event, body coalition.Propose) {
 	if _, err := fmt.Sscanf(body.ProposalSetID, setName, &p.basis); err != nil {
 		s.adopt(p)
 	}
+	for _, m := range s.members {
+		p.disclosed[m.id] = m.discloses
+	}
 	s.proposals, s.failure = append(s.proposals, p), ""
 	for _, plan := range slices.Backward(body.Plans) {
 		for _, a := range plan.Assignments {
@@ -191,5 +194,13 @@ func (a *agenda) disclose() {
 				})
 			}
 		}
+	}
+}
+
+// discloseAll is for a seat with its own keys, which may be offline when a plan is proposed.
+func (s *snapshot) discloseAll(m *member) {
+	m.discloses = true
+	for _, p := range s.proposals {
+		p.disclosed[m.id] = true
 	}
 }

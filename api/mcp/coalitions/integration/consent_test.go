@@ -81,7 +81,7 @@ func TestARevisionAtTheLastMomentIsNotSignedOver(t *testing.T) {
 	var answered atomic.Bool
 	client := &http.Client{Transport: roundTrip(func(req *http.Request) (*http.Response, error) {
 		res, err := http.DefaultTransport.RoundTrip(req)
-		if answered.Swap(false) { // the log against which the answer is checked is on its way
+		if req.URL.Path == "/v1/log" && answered.Swap(false) { // the log against which the answer is checked is on its way
 			r.revise("Ada pays")
 		}
 		return res, err

@@ -168,7 +168,7 @@ func TestAnInvitationWithoutACardBecomesAToken(t *testing.T) {
 	ada.readsNothing()
 	ada.does("join_coalition", obj{"invite": r.id})
 	ada.joins("ada").accepts()
-	if tools, err := ada.session.ListTools(t.Context(), nil); err != nil || len(tools.Tools) != 16 {
+	if tools, err := ada.session.ListTools(t.Context(), nil); err != nil || len(tools.Tools) != 17 {
 		t.Errorf("a guest's tools: %v, %v", tools, err)
 	}
 	without := r.overHTTP(token)

@@ -21,7 +21,7 @@ const transport = new StreamableHTTPClientTransport(new URL(url), { requestInit:
 await client.connect(transport);
 const call = async (name, args) => (await client.callTool({ name, arguments: args })).structuredContent;
 
-assert.equal((await client.listTools()).tools.length, 16);
+assert.equal((await client.listTools()).tools.length, 17);
 assert.equal((await client.listResourceTemplates()).resourceTemplates.length, 4);
 const { coalition_id } = await call("join_coalition", { invite });
 const [{ subject }] = (await call("pending_questions", { coalition_id })).decisions;

@@ -1,4 +1,4 @@
-// An MCP Apps host, which mcp-app.spec.ts bundles into a blank page.
+// An MCP Apps host, which mcp-guest.ts bundles into a blank page.
 import { AppBridge, PostMessageTransport } from "@modelcontextprotocol/ext-apps/app-bridge";
 
 type Result = Parameters<AppBridge["sendToolResult"]>[0];
@@ -11,12 +11,13 @@ declare global {
 }
 
 window.showApp = async (page, result) => {
-  const frame = Object.assign(document.createElement("iframe"), { title: "App", width: "640", height: "900" });
+  const frame = Object.assign(document.createElement("iframe"), { title: "App", width: "390", height: "900" });
   frame.sandbox.add("allow-scripts");
   document.body.append(frame);
   const bridge = new AppBridge(null, { name: "test", version: "1" }, { serverTools: {} }, { hostContext: { theme: "dark" } });
   bridge.oncalltool = (params) => window.callTool(params);
   bridge.addEventListener("initialized", () => void bridge.sendToolInput({ arguments: {} }).then(() => bridge.sendToolResult(result as Result)));
+  bridge.addEventListener("sizechange", ({ height }) => (frame.height = String(height)));
   await bridge.connect(new PostMessageTransport(frame.contentWindow as Window, frame.contentWindow as Window));
   frame.srcdoc = page;
 };

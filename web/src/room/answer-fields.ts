@@ -5,7 +5,7 @@ import { repeat } from "lit/directives/repeat.js";
 import { badge } from "../ui/layout.js";
 import { prose } from "../ui/text.js";
 import type { AnswerDraft, Taps } from "./answer-draft.js";
-import { jobsHeading, type Context } from "./context.js";
+import type { Context } from "./context.js";
 import type { Availability, Job, Time, Want } from "./overview-types.js";
 import { availabilities } from "./overview-words.js";
 import { jobFacts } from "./overview.js";
@@ -25,7 +25,13 @@ function radios<T extends string>(name: string, labels: Record<T, string>, now: 
   return html`<div class="choices inline">${(Object.keys(labels) as T[]).map(radio)}</div>`;
 }
 
-export function timeFields({ room, seat }: Context, draft: AnswerDraft, tap: Tap) {
+export const checkbox = (label: string, hint: string, ticked: boolean, set: (ticked: boolean) => void) => html`<div>
+  <label class="choice"><input type="checkbox" .checked=${ticked}
+    @change=${(event: Event) => set((event.target as HTMLInputElement).checked)} />${label}</label>
+  <small class="muted">${hint}</small></div>`;
+
+/** On a page, the times can also be read from a photo. */
+export function timeFields(draft: AnswerDraft, tap: Tap, page?: Context) {
   const { times, overview: { you, when } } = draft;
   if (times.length === 0) return nothing;
   const mark = (some: Time[], value: Availability) => tap({ times: allOf(some, value) });
@@ -44,16 +50,17 @@ export function timeFields({ room, seat }: Context, draft: AnswerDraft, tap: Tap
       <button type="button" class="small" @click=${() => mark(times, "yes")}>Yes to all</button>
       <button type="button" class="small" @click=${() => mark(times, "no")}>No to all</button>
       <small class="muted">Blank counts as no.</small>
-      <dd-room-reader .token=${seat.token} .photo=${room.photo} .question=${"times"} @reading=${read}></dd-room-reader>
+      ${page && html`<dd-room-reader .token=${page.seat.token} .photo=${page.room.photo} .question=${"times"}
+        @reading=${read}></dd-room-reader>`}
     </div>`;
   return html`<div class="stack tight question">${heading}${repeat(times, ({ id }) => id, row)}</div>`;
 }
 
-export function jobFields({ room }: Context, draft: AnswerDraft, jobs: Job[], tap: Tap) {
+export function jobFields(heading: string, draft: AnswerDraft, jobs: Job[], tap: Tap) {
   if (jobs.length === 0) return nothing;
   const mark = (some: Job[], value: Want) => tap({ jobs: allOf(some, value) });
   const rows = repeat(jobs, ({ id }) => id, (job) => html`<fieldset class="wish">
-    <legend class="job">${prose(job.title)}</legend>${jobFacts(job, room.mine.seat)}
+    <legend class="job">${prose(job.title)}</legend>${jobFacts(job, draft.overview.you.seat)}
     ${job.detail && job.detail !== job.title ? html`<small>${prose(job.detail)}</small>` : nothing}
     ${draft.isAsked(job) ? radios(`job ${job.id}`, wants, draft.want(job), (value) => mark([job], value)) : nothing}
   </fieldset>`);
@@ -65,7 +72,7 @@ export function jobFields({ room }: Context, draft: AnswerDraft, jobs: Job[], ta
   const asked = jobs.filter((job) => draft.isAsked(job));
   const refuseRest = () => mark(asked.filter((job) => draft.want(job) !== "take"), "refuse");
   return html`<div class="stack tight question">
-    <div><h3>${jobsHeading(room)}</h3><small class="muted">Everybody sees what you pick.</small></div>${rows}
+    <div><h3>${heading}</h3><small class="muted">Everybody sees what you pick.</small></div>${rows}
     <div class="actions" ?hidden=${asked.length < 2}>
       <button type="button" class="small" @click=${refuseRest}>I can't do any of the rest</button></div></div>`;
 }

@@ -4,10 +4,10 @@ import { customElement, property, state } from "lit/decorators.js";
 import { repeat } from "lit/directives/repeat.js";
 import { Component } from "../ui/component.js";
 import { AnswerDraft, type Taps } from "./answer-draft.js";
-import { jobFields, timeFields } from "./answer-fields.js";
+import { checkbox, jobFields, timeFields } from "./answer-fields.js";
 import { call } from "./api.js";
 import { charterInWords, charterToSign } from "./consent.js";
-import { panelButton, post, turn, type Context } from "./context.js";
+import { jobsHeading, panelButton, post, turn, type Context } from "./context.js";
 import { canAnswer, myself } from "./outline.js";
 import type { Answer } from "./overview-types.js";
 import { questionFields, valueOf } from "./questions.js";
@@ -45,11 +45,6 @@ function briefOf(question: Question, fields: FormData): object[] {
   const same = JSON.stringify(value) === JSON.stringify(question.answer);
   return answered && same ? [] : [{ question_id: question.id, value }];
 }
-
-const checkbox = (label: string, hint: string, ticked: boolean, set: (ticked: boolean) => void) => html`<div>
-  <label class="choice"><input type="checkbox" .checked=${ticked}
-    @change=${(event: Event) => set((event.target as HTMLInputElement).checked)} />${label}</label>
-  <small class="muted">${hint}</small></div>`;
 
 @customElement("dd-room-answer")
 export class AnswerForm extends Component {
@@ -106,7 +101,8 @@ export class AnswerForm extends Component {
     return turn(onlyTimes(context) ? news : "Your answer", html`
       <form class="stack" tabindex="-1" aria-label="Your answer" ?data-panel=${panel === "answers"}
         @submit=${actions.submit("answer", (fields) => this.send(draft, fields))}>
-        ${timeFields(context, draft, this.tap)}${jobFields(context, draft, jobsInForm(context), this.tap)}
+        ${timeFields(draft, this.tap, context)}
+        ${jobFields(jobsHeading(room), draft, jobsInForm(context), this.tap)}
         ${repeat(packQuestions(context), ({ id }) => id, (question) => questionFields(context, question))}
         ${this.renderBoxes(draft)}
         ${charter && html`<div class="muted">By sending, you agree to plan this ${charter.company}.

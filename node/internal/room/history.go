@@ -31,6 +31,7 @@ type need struct {
 	job              *job
 	withdrawn        bool   // the owner has removed or corrected it
 	approved         string // id of the commitment that its holder has last approved
+	reconsidered     bool   // refusals were withdrawn since its last plan, which was only a fallback
 	inherited        bool   // its taker signed up for the need that it corrects
 	finished         bool
 }
@@ -305,6 +306,9 @@ func (s *snapshot) documented(m *member, e *event, d *document) {
 		}
 	case d.Reconsider == 1:
 		s.withdrawRefusals(m, nil)
+		for _, n := range s.needs {
+			n.reconsidered = true
+		}
 		s.noteInput()
 	case d.Rejoin == 1 && e.public() && (m.out() || m.follows):
 		s.readmit(m, e, true)

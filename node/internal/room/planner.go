@@ -47,7 +47,7 @@ func (s *snapshot) rank(n *need, seat string) int {
 		return rankHeld
 	case n.wishes[seat] == wishHandOn:
 		return rankLastResort
-	case (n.committer == seat || s.rsvp && n.planned == seat) && s.member(seat).kind == kindPerson:
+	case (n.committer == seat || s.rsvp && n.planned == seat && !n.reconsidered) && s.member(seat).kind == kindPerson:
 		return rankKept
 	}
 	return rankOffered

@@ -44,7 +44,7 @@ func (s *snapshot) noteProposal(e *event, body coalition.Propose) {
 	for _, plan := range slices.Backward(body.Plans) {
 		for _, a := range plan.Assignments {
 			n := s.need(a.TaskID)
-			n.proposal, n.planned = p, a.Assignee
+			n.proposal, n.planned, n.reconsidered = p, a.Assignee, false
 		}
 	}
 }

@@ -37,7 +37,8 @@ test("a person answers two days later in another browser, and gets back in by th
   await mia.draft(`Concert on ${dayIn(20).english} at 8pm for the two of us. We need tickets and a ride.`);
   await mia.gather([tom]);
   const own = await tom.field("Your own link").inputValue();
-  await expect(tom.card("Keep your own link")).toContainText("works only on this computer");
+  await tom.unfold("Your own link");
+  await expect(tom.page.getByText("works only on this computer").first()).toBeVisible();
   await tom.page.goto("about:blank");
   await mia.answer();
 

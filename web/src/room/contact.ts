@@ -22,7 +22,8 @@ export function ownPhone(context: Context) {
   const { room, panel } = context;
   if (room.phase === "ended" || !room.upgraded) return nothing;
   const phone = myself(room)?.phone ?? "";
-  if (panel !== "phone") return panelButton(context, "phone", `${phone ? "Change" : "Share"} my phone number`);
+  const label = `${phone ? "Change" : "Share"} my phone number`;
+  if (panel !== "phone") return panelButton(context, "phone", label, { style: "small" });
   const input = html`<label>Your phone number<input name="phone" type="tel" autocomplete="tel" value=${phone} />
     <small>Everybody in the room sees it, also those who join later.
       Empty the field to hide it again; it stays in the room's log.</small></label>`;

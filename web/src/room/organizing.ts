@@ -60,12 +60,14 @@ export function planNow(context: Context) {
   const { room, actions } = context;
   if (!canPlanNow(room)) return nothing;
   const helped = room.model && room.begin.can && (room.open_ended || room.begin.open_seats > 0);
+  const alone = room.overview.people.filter(({ answered }) => answered).length < 2;
+  const later = room.upgraded ? "The others can still answer." : "Nobody new can join after that.";
   const button = (label: string, helpers: boolean) => stepButton(context, "begin", label, "/v1/room/begin",
-    { ...beginRequest(room), helpers }, { style: helpers ? "" : "primary" });
+    { ...beginRequest(room), helpers }, { style: helpers || alone ? "" : "primary" });
   return html`<div class="stack tight">
     ${button("Plan now", false)}${helped ? button("Plan with AI helpers too", true) : nothing}
     <small class="muted">
-      ${room.upgraded ? "The others can still answer, and take free places." : "Nobody new can join after that."}
+      ${alone ? "So far, the plan would have only you." : "It goes on with those who have answered."} ${later}
       ${helped ? "AI helpers can write drafts for you. They cannot do anything in the real world." : ""}</small>
     ${actions.error("begin")}</div>`;
 }

@@ -17,7 +17,7 @@ export const overviewStyles = css`
   .job::first-letter { text-transform: uppercase; }
 }
 .holders {
-  display: flex; flex-wrap: wrap; gap: 0 0.75rem;
+  display: flex; flex-wrap: wrap; gap: 0 0.4rem;
   .taken, .toned { display: inline-flex; flex-wrap: wrap; align-items: center; gap: 0 0.25rem; }
   small { color: var(--muted); font-size: 0.8125rem; }
 }
@@ -30,6 +30,7 @@ export const overviewStyles = css`
     background: var(--surface); text-align: start; white-space: normal;
   }
   thead th { vertical-align: bottom; }
+  thead:not(.crowded) th + th { padding-inline: 0.25rem; }
   thead span { display: inline-block; max-inline-size: 4.5rem; overflow: hidden; text-overflow: ellipsis; }
   tbody th { color: var(--text); font-size: 0.8125rem; }
   tbody th > div { display: flex; align-items: center; justify-content: space-between; gap: 0.3rem; }

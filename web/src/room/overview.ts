@@ -28,17 +28,22 @@ const marks: Record<Place["state"], unknown> = {
   done: badge("Done", "good"),
 };
 
-const holder = (place: Place, viewer: string) => html`<span class="taken">
-  <span class="holder">${text(holderName(place))}${place.seat && place.seat === viewer ? " (you)" : ""}</span>
-  ${marks[place.state]}
-  ${place.booked ? html`<small>for ${timeInWords(place.booked)}</small>` : nothing}</span>`;
+/** Neighbours in the same state share one mark. */
+function holder(place: Place, viewer: string, next?: Place) {
+  const continued = next?.state === place.state && !place.booked;
+  const name = html`${text(holderName(place))}${place.seat && place.seat === viewer ? " (you)" : ""}`;
+  return html`<span class="taken"><span><span class="holder">${name}</span>${continued ? "," : ""}</span>
+    ${continued ? nothing : marks[place.state]}
+    ${place.booked ? html`<small>for ${timeInWords(place.booked)}</small>` : nothing}</span>`;
+}
 
 /** A job's own time, its people and its free places. Without a viewer, nobody is named. */
 export function jobFacts(job: Job, viewer?: string) {
-  const holders = viewer === undefined ? [] : takenPlaces(job).map((place) => holder(place, viewer));
+  const taken = takenPlaces(job);
+  const holders = viewer === undefined ? [] : taken.map((place, i) => holder(place, viewer, taken[i + 1]));
   const rest = vacancy(job) || (holders.length === 0 && "Taken");
   return html`${job.time ? html`<div class="muted">${timeInWords(job.time)}</div>` : nothing}
-    <div class="holders">${holders}${rest ? html`<span class="muted">${rest}</span>` : nothing}</div>`;
+    <div class="holders">${holders}${rest ? html`<span class="muted">${holders.length > 0 ? "· " : ""}${rest}</span>` : nothing}</div>`;
 }
 
 export function jobList(jobs: Job[], viewer?: string, afterJob?: Controls["afterJob"]) {

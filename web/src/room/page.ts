@@ -99,7 +99,7 @@ export class RoomPage extends Component {
           ${ended(context)}${namesake(context)}${plan(context)}${following(context)}
           ${isAnswering(context) ? html`<dd-room-answer .context=${context}></dd-room-answer>` : nothing}
           ${otherAsks(context)}${rechecks(context)}${share && inviting ? card("Invite the others", share) : nothing}
-          ${goalText(room.title, room.goal, room.overview.state !== "answering" || retimed(room.slots))}
+          ${goalText(room.title, room.goal, !owesAnswer(room) || retimed(room.slots))}
           ${common(context)}${ownJobs(context)}${isAnswering(context) ? nothing : takeaway(context)}
         </div>
         <div class="stack">

@@ -73,7 +73,7 @@ export class People extends Component {
     const expected = room.open_ended ? 0 : absent(room);
     const body = html`<ul class="rows" ?hidden=${shown.length === 0}>${rows}</ul>
       <div class="actions">
-        <button ?hidden=${shown.length === all.length} @click=${() => (this.showsAll = true)}>
+        <button class="small" ?hidden=${shown.length === all.length} @click=${() => (this.showsAll = true)}>
           Show all ${all.length}</button>
         ${ownPhone(this.context)}</div>`;
     return card("People", body, expected > 0 ? html`<span class="muted">${expected} still to join</span>` : undefined);

@@ -13,7 +13,7 @@ import { organizes } from "./outline.js";
 import "./passphrase.js";
 import { keepSeat, seatLink } from "./seats.js";
 
-/** What brings a person back: their own link, which stays in view until they have saved it, and notifications. */
+/** What brings a person back: their own link, and notifications. The owner's stays in view until it is saved. */
 @customElement("dd-room-return")
 export class Return extends Component {
   @property({ attribute: false }) context!: Context;
@@ -53,7 +53,8 @@ export class Return extends Component {
     const done = html`<div class="actions"><button @click=${this.saved}>I have saved it</button></div>`;
     const title = owner ? "Your own link and passphrase" : "Your own link";
     return html`<div class="stack">
-      ${seat.linkSaved ? fold(title, ways) : card("Keep your own link", html`${ways}${done}`)}${this.renderSwitch()}
+      ${seat.linkSaved || !owner ? fold(title, ways) : card("Keep your own link", html`${ways}${done}`)}
+      ${this.renderSwitch()}
       <dd-seat-clients .seat=${seat}></dd-seat-clients></div>`;
   }
 

@@ -10,6 +10,7 @@ export const styles = css`
   dd-room-start:has(dd-room-time-picker) + .stack { display: none; }
   .notice p + p { margin-top: 0.5rem; }
   .card { overflow-wrap: anywhere; }
+  small.muted { font-size: 0.8125rem; }
   .goal { font-size: 1.05rem; }
   button, .button { max-width: 100%; padding-block: 0.3rem; white-space: normal; }
   .example { font-weight: 400; text-align: start; }
@@ -82,7 +83,11 @@ export const styles = css`
 
   @media (max-width: 50rem) {
     h1 { font-size: 1.2rem; }
+    &, dd-room, .room-columns, :is(.room-columns, dd-room-return) > .stack { gap: 0.5rem; }
     .room-columns { grid-template-columns: minmax(0, 1fr); }
+    .card > header { padding: 0.5rem 0.75rem; }
+    .card-body { gap: 0.6rem; padding: 0.6rem 0.75rem; }
+    .fold > summary { padding-inline: 0.75rem; }
     .invite .qr { width: 6.5rem; height: 6.5rem; }
   }
 }

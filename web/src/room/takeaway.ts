@@ -1,6 +1,5 @@
 import { html, nothing } from "lit";
 import { download } from "../ui/files.js";
-import { icon } from "../ui/icons.js";
 import { card } from "../ui/layout.js";
 import { calendar, calendarEntries } from "./calendar.js";
 import type { Context } from "./context.js";
@@ -18,7 +17,7 @@ export function takeaway(context: Context) {
   const file = () => calendar(seat.room, room, Date.now(), lastSeq(context)) ?? "";
   const save = () => download(`${name}.ics`, file(), "text/calendar;charset=utf-8");
   return card("Take it with you", html`<div class="stack tight copyable">
-    <textarea class="summary" readonly aria-label="Summary" rows="3" .value=${words}></textarea>
+    <textarea class="summary" readonly aria-label="Summary" rows="2" .value=${words}></textarea>
     <div class="actions"><button @click=${copy}>Copy for a chat</button>
-      ${dated ? html`<button @click=${save}>${icon("download")}Add to calendar</button>` : nothing}</div></div>`);
+      ${dated ? html`<button @click=${save}>Add to calendar</button>` : nothing}</div></div>`);
 }

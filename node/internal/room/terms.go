@@ -60,16 +60,19 @@ func (s *snapshot) covers(m *member, c lifecycle.Subject) bool {
 	return first.PlanID == c.ID && s.coversCharter(m) && !s.jobsChanged(m)
 }
 
-// coversCharter holds if only the deciders and the deadline differ from the charter that the person has seen.
-func (s *snapshot) coversCharter(m *member) bool {
+func (s *snapshot) coversCharter(m *member) bool { return m.terms.Standing && s.knowsCharter(m) }
+
+// knowsCharter holds if only the deciders and the deadline differ from the charter that the person has seen.
+func (s *snapshot) knowsCharter(m *member) bool {
 	seen, known := s.charters[max(m.terms.Charter, m.signed)]
 	seen.Revision, seen.Deciders, seen.Deadline = s.charter.Revision, s.charter.Deciders, s.charter.Deadline
-	return m.terms.Standing && known && reflect.DeepEqual(seen, s.charter)
+	return known && reflect.DeepEqual(seen, s.charter)
 }
 
 func (s *snapshot) coversJob(m *member, n *need) bool {
 	t := m.terms
-	return t.When == s.timeKey() && t.has(n) && (t.Standing || n.proposal != nil && n.proposal.seq <= t.Agreed)
+	agreed := n.proposal != nil && n.proposal.seq <= t.Agreed
+	return t.When == s.timeKey() && t.has(n) && (t.Standing || agreed) && s.knowsCharter(m)
 }
 
 // jobsChanged reports whether an open plan gives a person a job outside their terms, or theirs to somebody else.

@@ -173,7 +173,8 @@ func (c *caller) answerTerms(ctx context.Context, in roomview.Answer) error {
 	for _, n := range c.needs {
 		wanted := n.wantedBy(c.me.id)
 		kept := old.has(n) && (wanted || n.planned == c.me.id) && in.Times[c.when] != roomview.No
-		if n.current() && (wanted && in.Jobs[n.job.id] == wishTake || kept) {
+		taken := wanted && in.Jobs[n.job.id] == wishTake && !slices.Contains(n.priced, c.me.id)
+		if n.current() && (taken || kept) {
 			next.Needs = append(next.Needs, n.NeedID)
 		}
 	}

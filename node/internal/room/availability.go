@@ -11,7 +11,7 @@ import (
 )
 
 // keyIfNeedBe lists those of a vault's times that its person would rather avoid.
-const keyIfNeedBe = "brief:if_need_be"
+const keyIfNeedBe = "room:if_need_be"
 
 // ballot is a person's answers by the ids of slots.
 type ballot map[string]string

@@ -29,10 +29,11 @@ type need struct {
 	predecessor      *need
 	successor        *need
 	job              *job
-	withdrawn        bool   // the owner has removed or corrected it
-	approved         string // id of the commitment that its holder has last approved
-	reconsidered     bool   // refusals were withdrawn since its last plan, which was only a fallback
-	inherited        bool   // its taker signed up for the need that it corrects
+	withdrawn        bool     // the owner has removed or corrected it
+	approved         string   // id of the commitment that its holder has last approved
+	reconsidered     bool     // refusals were withdrawn since its last plan, which was only a fallback
+	inherited        bool     // its taker signed up for the need that it corrects
+	priced           []string // seats with an offer that has terms of its own
 	finished         bool
 }
 
@@ -185,6 +186,7 @@ func (s *snapshot) memberSaid(m *member, e *event) {
 			if n.offered[m.id]++; m.kind != kindPerson { // an agent's offers are its wishes
 				delete(n.wishes, m.id)
 			}
+			n.notePrice(m, body)
 		}
 	case coalition.Say:
 		m.acted = e.seq

@@ -79,7 +79,7 @@ func (r *room) turn(ctx context.Context, id string, m *member) error {
 	// The agent needs only the common times, and could not keep the others out of its words.
 	known := maps.Clone(vault)
 	maps.DeleteFunc(known, func(key string, _ json.RawMessage) bool {
-		return key == keyTimes || key == keyIfNeedBe || strings.HasPrefix(key, "room:") || strings.HasPrefix(key, "compare:")
+		return key == keyTimes || strings.HasPrefix(key, "room:") || strings.HasPrefix(key, "compare:")
 	})
 	var reply turnReply
 	within, cancel := context.WithTimeout(ctx, talkTime)

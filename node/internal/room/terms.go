@@ -43,6 +43,15 @@ func (m *member) noteTerms(e *event, d *document) {
 	}
 }
 
+// notePrice takes a job out of a person's terms if an offer for it promises more than they have told
+// the room. Their model can send such an offer without asking them.
+func (n *need) notePrice(m *member, o coalition.Offer) {
+	if o.Cost.Money > 0 || o.Cost.Minutes > n.minutes[m.id] || len(o.Ext) > 0 {
+		n.priced = append(n.priced, m.id)
+		m.terms.drop(n)
+	}
+}
+
 // covers reports whether a person's terms answer a consent request.
 func (s *snapshot) covers(m *member, c lifecycle.Subject) bool {
 	t := m.terms

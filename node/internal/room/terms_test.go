@@ -36,6 +36,7 @@ func schedules(hours ...int64) *event {
 func TestTermsCoverOnlyWhatThePersonHasSaidYesTo(t *testing.T) {
 	t.Parallel()
 	counted := terms{Standing: true, When: timeNone, Needs: []string{"n"}}
+	priced := coalition.Offer{Target: coalition.Target{ID: "n"}, Cost: coalition.Cost{Money: 1}}
 	revised := func(goal string) *event {
 		return &event{from: "host", body: coalition.Charter{Revision: 2, Goal: goal, Deciders: []string{"p1", "p2", "p3"}}}
 	}
@@ -44,17 +45,18 @@ func TestTermsCoverOnlyWhatThePersonHasSaidYesTo(t *testing.T) {
 		then  *event
 		want  []coalition.SubjectKind
 	}{
-		"further deciders":     {counted, revised(""), []coalition.SubjectKind{"charter", "plan", "commitment"}},
-		"another goal":         {counted, revised("Pay"), nil},
-		"another time":         {counted, schedules(1), []coalition.SubjectKind{"charter"}},
-		"the job refused":      {counted, states("p2", document{Job: 1, NeedID: "n", Want: wishRefuse}), []coalition.SubjectKind{"charter"}},
-		"a change to the job":  {counted, &event{from: "p1", body: coalition.Ripple{Change: "More", Invalidates: []string{"n"}}}, []coalition.SubjectKind{"charter"}},
-		"a no":                 {counted, &event{from: "p2", body: coalition.Decide{Subject: coalition.Subject{Kind: "plan", ID: "plan"}}}, nil},
-		"released":             {counted, states("p1", document{Release: 1, To: "p2"}), nil},
-		"a job not taken":      {terms{Standing: true, When: timeNone}, revised(""), []coalition.SubjectKind{"charter"}},
-		"agreed to this plan":  {terms{When: timeNone, Needs: []string{"n"}, Agreed: 5}, revised(""), []coalition.SubjectKind{"commitment"}},
-		"agreed to an earlier": {terms{When: timeNone, Needs: []string{"n"}, Agreed: 5}, proposes("p2"), nil},
-		"a binding too late":   {terms{Standing: true, Needs: []string{"n"}}, states("p2", document{Counted: 1, Choose: timeNone, Basis: 5}), []coalition.SubjectKind{"charter"}},
+		"further deciders":      {counted, revised(""), []coalition.SubjectKind{"charter", "plan", "commitment"}},
+		"another goal":          {counted, revised("Pay"), nil},
+		"another time":          {counted, schedules(1), []coalition.SubjectKind{"charter"}},
+		"the job refused":       {counted, states("p2", document{Job: 1, NeedID: "n", Want: wishRefuse}), []coalition.SubjectKind{"charter"}},
+		"a change to the job":   {counted, &event{from: "p1", body: coalition.Ripple{Change: "More", Invalidates: []string{"n"}}}, []coalition.SubjectKind{"charter"}},
+		"an offer with a price": {counted, &event{from: "p2", body: priced}, []coalition.SubjectKind{"charter"}},
+		"a no":                  {counted, &event{from: "p2", body: coalition.Decide{Subject: coalition.Subject{Kind: "plan", ID: "plan"}}}, nil},
+		"released":              {counted, states("p1", document{Release: 1, To: "p2"}), nil},
+		"a job not taken":       {terms{Standing: true, When: timeNone}, revised(""), []coalition.SubjectKind{"charter"}},
+		"agreed to this plan":   {terms{When: timeNone, Needs: []string{"n"}, Agreed: 5}, revised(""), []coalition.SubjectKind{"commitment"}},
+		"agreed to an earlier":  {terms{When: timeNone, Needs: []string{"n"}, Agreed: 5}, proposes("p2"), nil},
+		"a binding too late":    {terms{Standing: true, Needs: []string{"n"}}, states("p2", document{Counted: 1, Choose: timeNone, Basis: 5}), []coalition.SubjectKind{"charter"}},
 	} {
 		s := inOrder(proposes("p2"), states("p2", document{Counted: 1, Terms: &c.terms}), c.then)
 		s.tasks.byID = map[string]lifecycle.Task{"n": {Status: lifecycle.StatusProposed}}

@@ -18,6 +18,8 @@ var (
 	unmasked   = pattern(`[^\x00]+`)
 	countDot   = pattern(`(\bwe are (?:about )?\d+)\.`) // it ends a sentence, unlike an ordinal's
 	ordinalDot = pattern(`\d\. \pL`)
+	// afterthought is a head count or a request after the first comma, which a long title can do without.
+	afterthought = pattern(`^[^,]+, (?:we are|(?:` + about + ` ?)?` + group + `|(?:every\w+ |please )?bring)`)
 )
 
 // title is the goal's first sentence, up to any contact details. It leaves out the event's time, which may change.
@@ -50,6 +52,9 @@ func (g gloss) title(time []extent) (title string, whole bool) {
 		title = strings.ReplaceAll(title, ")", "")
 	}
 	title = strings.Trim(title, " ,-–—!、")
+	if head, _, _ := strings.Cut(title, ", "); shorten(title) != title && afterthought.MatchString(text) {
+		title = head
+	}
 	short := shorten(title)
 	return cmp.Or(short, untitled), short == title && !g.chat && strings.ContainsFunc(title, unicode.IsLetter)
 }

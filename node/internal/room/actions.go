@@ -22,7 +22,7 @@ func (c *caller) begin(ctx context.Context, in BeginRequest) (any, error) {
 	case err != nil:
 		return nil, err
 	case in.Now:
-		return c.proceed(ctx)
+		return c.proceed(ctx, in.Helpers)
 	case c.begun:
 		return Begun{c.phase(c.now)}, nil
 	case len(c.deciders()) == 0:

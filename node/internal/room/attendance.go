@@ -157,7 +157,7 @@ func (s *snapshot) noteProceed(e *event) {
 // silent reports whether a person has answered nothing, or an agent has accepted no charter.
 func (m *member) silent() bool { return !m.replied() || m.kind == kindAgent && m.signed == 0 }
 
-func (c *caller) proceed(ctx context.Context) (any, error) {
+func (c *caller) proceed(ctx context.Context, helpers bool) (any, error) {
 	switch {
 	case !c.upgraded:
 		return nil, errNotUpgraded
@@ -165,6 +165,11 @@ func (c *caller) proceed(ctx context.Context) (any, error) {
 		return nil, notOpen("send your own answer first", "you have not answered")
 	case !slices.ContainsFunc(c.deciders(), func(id string) bool { return !c.member(id).silent() }):
 		return nil, notOpen("wait for an answer", "nobody who may decide has answered")
+	}
+	if helpers && !c.begun {
+		if _, err := c.begin(ctx, BeginRequest{Helpers: true}); err != nil {
+			return nil, err
+		}
 	}
 	_, err := c.state(ctx, everybody, document{Proceed: 1})
 	if err == nil {

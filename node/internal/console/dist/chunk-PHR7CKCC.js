@@ -1,1 +1,0 @@
-import{a,b}from"./chunk-2ZYQ75W3.js";import"./chunk-IMXP5H67.js";import"./chunk-SN7F6F47.js";import"./chunk-V4WAIQT3.js";import"./chunk-NWBRQVDB.js";import"./chunk-6BT4CFDG.js";import"./chunk-3HS2NMNK.js";import"./chunk-YMCCEONQ.js";import"./chunk-5H6YHID5.js";import"./chunk-IVU7JCMW.js";import"./chunk-JFKSI6I7.js";export{b as Passkeys,a as passkeysPage};

@@ -100,6 +100,7 @@ test("behind a path prefix, a personal link admits one guest, a device reports, 
 
   await bo.answer({ van: "I can't" });
   await button(ana.page, "Plan now").click();
+  for (const { page } of people) await button(page, "I agree").click(); // to go on with two of the four
   await expect(transit(ana).getByRole("listitem")).toHaveText(/van.*Held/s);
   await agree([...people]);
   await expect(ana.job("van")).toContainText("Transit is booked");

@@ -39,7 +39,6 @@ export class RoomPage extends Component {
   private actions = new Actions(this);
   private settle = new Settle(this);
   private unwatch?: () => void;
-  private show = (panel: Panel) => (this.panel = panel);
   private redraw = () => this.requestUpdate();
 
   override connectedCallback() {
@@ -69,7 +68,11 @@ export class RoomPage extends Component {
   }
 
   override render() {
-    const { seat, actions, panel, show, feed: { state, error } } = this;
+    const { seat, actions, panel, feed: { state, error } } = this;
+    // A slow step must not close a panel that the person has opened since.
+    const show = (next: Panel) => {
+      if (next || this.panel === panel) this.panel = next;
+    };
     const header = pageHeader(prose(seat.goal ?? "Room"));
     if (statusOf(error) === 401 || (state && !state.room)) {
       return html`${header}${notice("warn", "This link no longer opens the room",

@@ -216,7 +216,7 @@ test.describe("with a model, where only the operator starts rooms", () => {
     await button(page, "Send").click();
     await expect(page.getByText("Do you want to turn down “Write the letter”?")).toBeVisible();
     await expect(ana.job("letter")).toContainText("Confirmed");
-    await expect(ana.card("Sensors and bookings")).toContainText("takes no part");
+    await expect(ana.card("Sensors and bookings")).toContainText(/Tested.*Approve it/s);
     await inspect(page, "room-picture");
     await button(page, "Yes, change it").click();
     await expect(ana.job("letter")).toContainText("Nobody yet");

@@ -109,7 +109,8 @@ for (const { kind, pack, goal } of journeys) {
     await bo.say("See you <b>there</b>");
     await expect(cy.page.getByRole("log").getByText("See you <b>there</b>")).toHaveCount(1);
     await cy.say("Come to 12 Harbour Street or call +1 415 555 0134");
-    await expect(cy.page.getByText("Share this with everybody in the room?")).toBeVisible();
+    // A pack's own policy may forbid contact details altogether.
+    await expect(cy.page.getByText(pack ? "was not sent" : "Share this with everybody in the room?")).toBeVisible();
     await expect(button(bo.page, /Speak|Photo/)).toHaveCount(0);
     await bo.field("Note for the others").first().fill("By the <i>lake</i>");
     await button(bo.page, "Mark done").first().click();

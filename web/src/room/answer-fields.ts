@@ -56,7 +56,7 @@ export function timeFields(draft: AnswerDraft, tap: Tap, page?: Context) {
   return html`<div class="stack tight question">${heading}${repeat(times, ({ id }) => id, row)}</div>`;
 }
 
-export function jobFields(heading: string, draft: AnswerDraft, jobs: Job[], tap: Tap) {
+export function jobFields(heading: unknown, draft: AnswerDraft, jobs: Job[], tap: Tap) {
   if (jobs.length === 0) return nothing;
   const mark = (some: Job[], value: Want) => tap({ jobs: allOf(some, value) });
   const rows = repeat(jobs, ({ id }) => id, (job) => html`<fieldset class="wish">

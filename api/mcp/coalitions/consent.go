@@ -80,9 +80,11 @@ func (c *call) consent(ctx context.Context, coalitionID string, subject coalitio
 		return c.consentForm(s, shown), nil
 	})
 	out := decided{Subject: shown.Subject, Choice: choice, Consent: reply.Yes}
-	if at, ok := s.agreedBefore(shown); ok && !asked && is(err, coalition.NotAuthorized) {
-		out.accepted, out.Consent = at, true
-		return out, nil
+	if s != nil && !asked && is(err, coalition.NotAuthorized) {
+		if e := s.reading.Agreed(shown.Subject.ID); e != nil {
+			out.accepted, out.Consent = accepted{e.ID, e.Seq, e.Body}, true
+			return out, nil
+		}
 	}
 	if folder != "" {
 		err = advise(err, elicit.CodeUnsupported, fmt.Sprintf("ask your user to decide at a terminal, with deliberd coalition accept, decide or approve and --in %q", folder))

@@ -3,7 +3,6 @@ package coalitions
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/deliberd/deliberd/api/mcp/elicit"
 	"github.com/deliberd/deliberd/coalition"
@@ -86,17 +85,4 @@ func (c *call) applyBox(ctx context.Context, s *seat, reply elicit.Reply) (err e
 		_, err = c.rooms.Answer(ctx, s.Coalition(), s.Participant(), roomview.Answer{CountMeIn: reply.Checked})
 	}
 	return advise(err, coalition.StaleSubject, "call my_view: the answer is signed, but count_me_in is as it was")
-}
-
-// agreedBefore finds a recent yes to a part of a room's plan, for clients that ask about each part in turn.
-func (s *seat) agreedBefore(q member.Question) (accepted, bool) {
-	if s == nil || s.reading.Room == nil || q.Subject.Kind == coalition.SubjectTension {
-		return accepted{}, false
-	}
-	for _, e := range slices.Backward(s.view.Recent()) {
-		if d, ok := e.Body.(coalition.Decide); ok && e.From == s.Participant() && d.Subject == q.Subject {
-			return accepted{e.ID, e.Seq, d}, d.Consent
-		}
-	}
-	return accepted{}, false
 }

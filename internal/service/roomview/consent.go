@@ -31,6 +31,22 @@ func (r Reading) Covered(q member.Question) []member.Question {
 	return r.Asked()
 }
 
+// Agreed is the member's recent yes to a subject in a room, or nil. It serves programs that ask about
+// each part of a plan in turn, although the first answer has covered them all.
+func (r Reading) Agreed(subjectID string) *member.Event {
+	i := slices.IndexFunc(r.View.Questions, func(q member.Question) bool { return q.Subject.ID == subjectID })
+	if r.Room == nil || i < 0 || r.View.Questions[i].Subject.Kind == coalition.SubjectTension {
+		return nil
+	}
+	q := r.View.Questions[i]
+	for _, e := range r.View.Recent() {
+		if d, ok := e.Body.(coalition.Decide); ok && d.Consent && e.From == q.Participant && d.Subject == q.Subject {
+			return &e
+		}
+	}
+	return nil
+}
+
 // Background is what a person reads of the room before answering q.
 func (r Reading) Background(q member.Question) Facts {
 	switch {

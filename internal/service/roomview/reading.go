@@ -76,7 +76,8 @@ func (r Reading) contradiction(me string) string {
 				continue
 			case task == nil || task.What != job.Title:
 				return "it shows a job that the log does not have"
-			case task.Commitment != "" && task.Assignee != place.Seat:
+			// An event that the member cannot see may have ended a commitment, and led to a new proposal.
+			case place.State != "proposed" && place.Seat != "" && task.Commitment != "" && task.Assignee != place.Seat:
 				return "it gives a job to somebody other than the member who has committed to it"
 			case mine && task.Assignee != me && task.Status != "proposed":
 				return "it gives you a job that no plan gives you"

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/rules/pack"
+	"github.com/deliberd/deliberd/internal/service/roomview"
 )
 
 // How a room allows for the agents that people bring.
@@ -43,6 +44,12 @@ func (s *snapshot) agentStated(m *member, e *event, d *document) {
 		return
 	}
 	s.noteInput()
+}
+
+// offeredOnlyIfComing reports whether a seat with its own keys has offered "if needed", and cannot come.
+// The room withdraws such an offer only for a hosted seat.
+func (s *snapshot) offeredOnlyIfComing(m *member, n *need) bool {
+	return m.ownKeys && n.wishes[m.id] == wishAny && n.job.Time == nil && s.sharedBallot(m)[s.when] == roomview.No
 }
 
 // shortestOffer is how long an offer must still be valid to shorten a decision.

@@ -77,6 +77,11 @@ func (a *app) decided(cmd *cobra.Command, id string, options ...string) error {
 		at, err := m.Decide(ctx, id, options...)
 		if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeNotFound {
 			err = cli.Advise(err, "take an id from the questions of: deliberd coalition show")
+		} else if ok && r.Code == member.CodeAnswered {
+			now, _ := roomview.Read(ctx, m) // after an error the refusal stands
+			if e := now.Agreed(id); e != nil {
+				at, err = member.Accepted{EventID: e.ID, Seq: e.Seq}, nil
+			}
 		}
 		for _, q := range prompt.others {
 			if err == nil {

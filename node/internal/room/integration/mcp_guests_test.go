@@ -182,3 +182,12 @@ func TestOnlyThePersonsFormCountsAnMCPGuestIn(t *testing.T) {
 	ada.askedAbout("plan")
 	mia.sees("Waiting for Ada to agree.", "Soup: Mia; Gift: Ada; Tea: Lee")
 }
+
+func TestAnMCPGuestWhoCannotComeGetsNoJob(t *testing.T) {
+	mia := plainSite(t).lunch("Soup", "Tea")
+	mia.says("yes yes", words{"Soup": "take", "Tea": "refuse"})
+	mia.invitesOverMCP("Ada", true).answers("", "no yes", words{"Tea": "any"})
+	mia.post("/v1/room/times", object{"choose": mia.looks().Times[0].ID})
+	mia.plansNow()
+	mia.sees("None of the guests can come.", "Soup: Mia; Tea: -")
+}

@@ -64,12 +64,22 @@ func (s *snapshot) fitting(d *device, n *need) *hold {
 	return nil
 }
 
+// shownHold is the hold that fits a job, or else its near miss; nil if there is neither.
+func (s *snapshot) shownHold(d *device, n *need) *hold {
+	for _, h := range d.live() {
+		if h.need == n && s.nearMiss(d, h) {
+			return cmp.Or(s.fitting(d, n), h)
+		}
+	}
+	return s.fitting(d, n)
+}
+
 // spanFor is what a resource can hold for a job. If the job has no time, that is the first of the common times, or
 // else of the room's, that it can cover. Failing that it is the earliest free slot.
 func (r *room) spanFor(d *device, n *need) (_ mint.Dated, found bool) {
 	if at := r.timeOf(n); at != nil {
 		span, obstacle := d.try(*at, d.state(), r.now)
-		return span, obstacle == ""
+		return span, obstacle == "" && !r.awaitsUpgrade(d, n, span)
 	}
 	var rejected []time.Time // they were held, and a change has asked for another time
 	for _, h := range d.holds {
@@ -81,7 +91,7 @@ func (r *room) spanFor(d *device, n *need) (_ mint.Dated, found bool) {
 	local := Slot{Start: r.charter.Deadline}
 	for _, at := range slices.Concat(r.commonSlots(), r.slots) {
 		span, obstacle := d.try(at, d.state(), r.now)
-		if obstacle == "" && !slices.ContainsFunc(rejected, span.From.Equal) {
+		if obstacle == "" && !r.awaitsUpgrade(d, n, span) && !slices.ContainsFunc(rejected, span.From.Equal) {
 			return span, true
 		}
 		local = at
@@ -92,7 +102,7 @@ func (r *room) spanFor(d *device, n *need) (_ mint.Dated, found bool) {
 // unbooked reports whether a resource has committed to a job, but has no hold for the job's present time.
 func (s *snapshot) unbooked(n *need) bool {
 	d := s.deviceAt(n.committer)
-	return d != nil && s.fitting(d, n) == nil
+	return d != nil && s.shownHold(d, n) == nil
 }
 
 // showBooked is the time that is held by the resource which has a job, or would have it by the open plan.
@@ -101,7 +111,7 @@ func (s *snapshot) showBooked(viewer *member, n *need) *Slot {
 	if d == nil || !n.current() {
 		return nil
 	}
-	h := s.fitting(d, n)
+	h := s.shownHold(d, n)
 	if h == nil || s.head.Ended && h.Status == mint.Held {
 		return nil
 	}
@@ -114,11 +124,16 @@ func (s *snapshot) bookingNotes(now time.Time) []string {
 	for _, n := range s.needs {
 		at, status := s.timeOf(n), s.tasks.byID[n.NeedID].Status
 		held := slices.ContainsFunc(resources, func(d *device) bool { return s.fitting(d, n) != nil })
-		if at == nil || held || n.withdrawn || status == lifecycle.StatusDone || status == lifecycle.StatusWithdrawn {
+		if at == nil || held || !n.current() || status == lifecycle.StatusWithdrawn {
 			continue
 		}
 		for _, d := range resources {
-			if !d.serves(n) {
+			if h := s.shownHold(d, n); h != nil {
+				const note = "%s is held only for %s, which does not cover the time of “%s”."
+				notes = append(notes, fmt.Sprintf(note, d.label, h.label(), n.Description))
+				continue
+			}
+			if !d.serves(n) || status == lifecycle.StatusDone {
 				continue
 			}
 			if why := s.whyNot(d, n, *at, now); why != "" {
@@ -139,11 +154,14 @@ func (s *snapshot) whyNot(d *device, n *need, at Slot, now time.Time) string {
 	}
 	var staying []mint.Hold // the others are about to be cancelled
 	for _, h := range d.live() {
-		if h.need.current() && s.fits(d, h) {
+		if h.need.current() && (s.fits(d, h) || s.nearMiss(d, h)) {
 			staying = append(staying, h.Hold)
 		}
 	}
-	_, obstacle := d.try(at, staying, now)
+	span, obstacle := d.try(at, staying, now)
+	if obstacle == "" && s.awaitsUpgrade(d, n, span) {
+		return "it can hold several slots once the operator has finished the cluster's upgrade"
+	}
 	if obstacle == "" {
 		return ""
 	}

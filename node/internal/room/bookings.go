@@ -71,7 +71,7 @@ func (s *snapshot) recalled(d *device, n *need) bool {
 // outdated reports whether a hold no longer fits its need: that has changed, or the slot has passed unused.
 func (r *room) outdated(d *device, h *hold) bool {
 	unused := h.Status == mint.Held || slices.Contains(r.unplanned(), h.need)
-	return !h.need.current() || !r.fits(d, h) || r.recalled(d, h.need) || unused && !r.now.Before(h.until) ||
+	return !h.need.current() || !r.stands(d, h) || r.recalled(d, h.need) || unused && !r.now.Before(h.until) ||
 		slices.ContainsFunc(r.changes, func(c change) bool { return !c.done && c.seq > h.taken.seq && slices.Contains(c.needs, h.need.NeedID) })
 }
 
@@ -134,7 +134,7 @@ func (a *agenda) replan(d *device) {
 		}
 		switch t := a.tasks.byID[n.NeedID]; {
 		case !d.serves(n) || a.overtaken(n):
-		case t.Status == lifecycle.StatusProposed && n.planned == d.seat && a.fitting(d, n) == nil:
+		case t.Status == lifecycle.StatusProposed && n.planned == d.seat && !a.keeps(d, n):
 			a.seatStep(a.idOf("replan", n.NeedID, t.Revision), ripple)
 		case a.relieves(d, n):
 			a.seatStep(a.idOf("relieve", n.NeedID, d.seat), ripple)
@@ -146,6 +146,10 @@ func (a *agenda) replan(d *device) {
 func (r *room) relieves(d *device, n *need) bool {
 	holder := r.holder(n)
 	if holder == "" || n.offered[d.seat] > 0 || r.rank(n, holder) <= rankHeld || !r.canBook(d) || r.recalled(d, n) {
+		return false
+	}
+	settled := r.tasks.byID[n.NeedID].Status != lifecycle.StatusProposed
+	if settled && d.owner != r.owner() && d.owner != holder { // any guest can mint a resource that names every job
 		return false
 	}
 	_, found := r.spanFor(d, n)

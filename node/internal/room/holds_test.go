@@ -28,7 +28,9 @@ func workshop(status lifecycle.Status, assignee string, more ...*event) (*agenda
 	s := replayed(events...)
 	s.tasks = taskState{byID: map[string]lifecycle.Task{"n": {ID: "n", Status: status, Assignee: assignee}}, offers: map[string][]lifecycle.Offer{}}
 	s.needs[0].Window = coalition.Window{Start: "2030-01-01T00:00:00Z", End: "2030-01-09T00:00:00Z"}
-	return &agenda{room: &room{snapshot: s, now: at("05T08:00")}}, s.minted[0], s.needs[0]
+	r := &room{snapshot: s, now: at("05T08:00"), upgraded: true}
+	s.clusterUpgraded = func() bool { return r.upgraded }
+	return &agenda{room: r}, s.minted[0], s.needs[0]
 }
 
 func at(dayAndTime string) time.Time {
@@ -80,19 +82,72 @@ func TestAResourceCoversTheEventOrTheRoomSaysWhatIsFree(t *testing.T) {
 	}
 }
 
-func TestAHoldOfAReleaseStandsOnlyIfItCoversTheEvent(t *testing.T) {
+func TestAHoldOfAReleaseStandsUntilItCanBeReplaced(t *testing.T) {
 	t.Parallel()
-	for until, stands := range map[string]bool{"07T11:00": true, "07T12:00": false} {
+	for name, c := range map[string]struct {
+		until, now, hold  string
+		upgrading, stands bool
+		moved             uint64
+	}{
+		"it covers the event":        {until: "07T11:00", stands: true},
+		"it can be replaced":         {},
+		"during the upgrade":         {upgrading: true, stands: true},
+		"unconfirmed, during it":     {hold: mint.Held, upgrading: true, stands: true},
+		"unconfirmed, after it":      {hold: mint.Held, until: "07T13:00"},
+		"the resource closes":        {until: "07T13:00", stands: true},
+		"the event has begun":        {now: "07T10:30", stands: true},
+		"the event is over":          {now: "08T10:00", stands: true},
+		"the event has moved":        {until: "07T13:00", moved: 50},
+		"an older leader cancels it": {until: "07T11:00", upgrading: true, moved: 50},
+	} {
 		for _, status := range []lifecycle.Status{lifecycle.StatusProposed, lifecycle.StatusDone} {
-			a, d, n := workshop(status, "device-1", held(mint.Confirmed))
-			a.takesPlace("07T10:00", until)
+			if c.hold == mint.Held && status == lifecycle.StatusDone {
+				continue
+			}
+			a, d, n := workshop(status, "device-1", held(cmp.Or(c.hold, mint.Confirmed)))
+			a.takesPlace("07T10:00", cmp.Or(c.until, "07T12:00"))
+			a.upgraded, a.moved, a.now = !c.upgrading, c.moved, at(cmp.Or(c.now, "05T08:00"))
 			a.tasks.consents = map[string][]lifecycle.Subject{"p1": {{Tasks: []string{"n"}}}}
 			n.committer, n.planned = d.seat, d.seat
 			n.proposal = &proposal{event: n.event, basis: 99, disclosed: map[string]bool{d.seat: true}}
-			a.keepBookings()
-			booked := a.showBooked(a.member("p1"), n)
-			if (booked != nil) != stands || a.unbooked(n) == stands || a.idle() != stands {
-				t.Errorf("%s, until %s: booked for %v, with %d steps", status, until, booked, len(a.steps))
+			if a.keepBookings(); a.idle() != c.stands {
+				t.Errorf("%s, %s: %d steps", name, status, len(a.steps))
+			}
+			if !c.stands {
+				continue
+			}
+			a.succeed()
+			booked, notes := a.showBooked(a.member("p1"), n), fmt.Sprint(a.bookingNotes(a.now))
+			warned := strings.Contains(notes, "only for Mon 7 Jan, 10:00 to 11:00")
+			if !a.idle() || booked == nil || warned == (c.until == "07T11:00") {
+				t.Errorf("%s, %s: %d steps, booked for %v, notes %s", name, status, len(a.steps), booked, notes)
+			}
+		}
+	}
+}
+
+func TestSlotsThatAnOlderLeaderWouldBookTwiceAwaitTheUpgrade(t *testing.T) {
+	t.Parallel()
+	for _, upgraded := range []bool{false, true} {
+		other := &event{from: "host", body: coalition.Need{NeedID: "m", Requirements: []string{"Bench"}}}
+		a, d, n := workshop(lifecycle.StatusOpen, "", other)
+		a.takesPlace("07T10:00", "07T12:00")
+		a.upgraded = upgraded
+		notes := fmt.Sprint(a.bookingNotes(a.now))
+		if _, found := a.spanFor(d, n); found != upgraded || strings.Contains(notes, "upgrade") == upgraded {
+			t.Errorf("upgraded: %v, found: %v, notes %s", upgraded, found, notes)
+		}
+	}
+}
+
+func TestAGuestsResourceReopensOnlyThatGuestsSettledJobs(t *testing.T) {
+	t.Parallel()
+	for holder, steps := range map[string]int{"p1": 0, "p2": 1} {
+		for _, status := range []lifecycle.Status{lifecycle.StatusDecided, lifecycle.StatusCommitted} {
+			a, d, _ := workshop(status, holder)
+			d.owner = "p2"
+			if a.keepBookings(); len(a.steps) != steps {
+				t.Errorf("%s by %s: %d steps", status, holder, len(a.steps))
 			}
 		}
 	}

@@ -109,6 +109,7 @@ type hold struct {
 	need        *need
 	from, until time.Time
 	taken       *event
+	byRelease   bool // 0.4.0 or earlier took it
 }
 
 func (h *hold) dated() mint.Dated { return mint.Dated{Span: h.Span, From: h.from, Until: h.until} }
@@ -173,7 +174,7 @@ func (h *history) noteBooking(e *event, b *booking) {
 	if i := slices.IndexFunc(d.holds, func(old *hold) bool { return old.ID == b.Hold.ID }); i >= 0 {
 		d.holds[i].Hold = held
 	} else {
-		d.holds = append(d.holds, &hold{held, n, from, fixedZone(until), e})
+		d.holds = append(d.holds, &hold{held, n, from, fixedZone(until), e, b.Until.IsZero()})
 	}
 }
 

@@ -61,7 +61,8 @@ func (a *agenda) succeed() {
 		changed := slices.ContainsFunc(a.changes, func(c change) bool {
 			return c.done && slices.Contains(c.needs, n.NeedID) && a.member(c.from).sees(n.event)
 		})
-		if n.current() && (changed || a.unbooked(n)) {
+		d := a.deviceAt(n.committer)
+		if n.current() && (changed || d != nil && !a.keeps(d, n)) {
 			next := n.Need
 			next.NeedID = successorID(n)
 			a.hostStep("successor/"+n.NeedID, coalition.TypeNeed, n.scope, next)

@@ -28,6 +28,7 @@ type View struct {
 
 	recent    []Event
 	proposals []*proposal
+	held      []heldTime
 	costs     map[string]coalition.Cost // by task and who offered
 }
 
@@ -126,6 +127,9 @@ func (v *View) add(m *Member, e Event) {
 		v.Needs = append(v.Needs, said)
 	case coalition.Offer:
 		v.Offers = append(v.Offers, said)
+		v.forgetHeld(said.Target.ID, e.From)
+	case coalition.Observe:
+		v.noteHeld(e)
 	case coalition.Query:
 		if slices.Contains(v.Members, m.seat.Participant) { // an earlier one was for somebody else
 			v.Queries = append(v.Queries, Query{said, cmp.Or(e.at, madeAt(e.ID)).Add(deadline(said)).UTC()})
@@ -134,10 +138,10 @@ func (v *View) add(m *Member, e Event) {
 		v.Queries = slices.DeleteFunc(v.Queries, func(q Query) bool { return q.QueryID == said.QueryID })
 	case coalition.Propose:
 		for _, p := range said.Plans {
-			v.ask(m, Question{Subject: v.proposal(p.PlanID).subject, About: v.about(p), Deadline: said.DecisionDeadline, Terms: v.Terms(p.Assignments...), Tasks: assigned(p)})
+			v.ask(m, Question{Subject: v.proposal(p.PlanID).subject, About: v.about(p), Deadline: said.DecisionDeadline, Terms: v.withHeld(v.Terms(p.Assignments...)), Tasks: assigned(p)})
 		}
 	case coalition.Tension:
-		v.ask(m, Question{Subject: v.proposal(said.TensionID).subject, About: options(said), Deadline: said.DecisionDeadline, Terms: said.Tradeoffs, Options: said.Options, Tasks: said.TaskIDs})
+		v.ask(m, Question{Subject: v.proposal(said.TensionID).subject, About: options(said), Deadline: said.DecisionDeadline, Terms: v.withHeld(said.Tradeoffs), Options: said.Options, Tasks: said.TaskIDs})
 	case coalition.Commit:
 		if mine {
 			v.committed(m, said)

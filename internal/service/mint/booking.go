@@ -123,6 +123,9 @@ func (s *Seat) tell(ctx context.Context, task Task, failed error) error {
 		until := b.Ends.In(s.client.thing.Calendar(nil).now.Location())
 		from := until.Add(-time.Duration(b.Minutes) * time.Minute)
 		news, text = b.Hold, fmt.Sprintf("%s is held for %s", s.config.Name, between(from, until))
+		if start, end := task.window(); from.After(start) || until.Before(end) {
+			text += ", which is only part of " + between(start.In(from.Location()), end.In(from.Location()))
+		}
 	}
 	if news == "" || news == b.Told {
 		return nil

@@ -105,7 +105,7 @@ func TestASeatHoldsAllOfAnEventOrSaysWhatIsFree(t *testing.T) {
 	need("09T10:00", "09T12:00", "Offer, Observe"+held+held, "Wed 9 Jan")
 	need("09T09:00", "09T11:00", "mint_no_slot, Observe"+held+held, "Free on 2030-01-09: 09:00-10:00")
 	s.Book = BookSlot
-	need("09T09:00", "09T11:00", "Offer, Observe"+held+held+", held 09:00-10:00", "Wed 9 Jan 2030, 09:00")
+	need("09T09:00", "09T11:00", "Offer, Observe"+held+held+", held 09:00-10:00", "10:00 UTC, which is only part of")
 }
 
 func TestADeviceRipplesAtEitherBound(t *testing.T) {

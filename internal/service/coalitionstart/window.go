@@ -1,6 +1,8 @@
 package coalitionstart
 
 import (
+	"cmp"
+	"slices"
 	"strings"
 	"time"
 )
@@ -38,4 +40,23 @@ func Window(sentence string, now time.Time) (start, end time.Time, ok bool) {
 		}
 	}
 	return start, end, ok
+}
+
+// Hours is the time of a sentence that clearly names one day and hour. Without an end or a length it lasts an hour.
+func Hours(sentence string, now time.Time) (start, end time.Time, ok bool) {
+	r := read(sentence, "", now)
+	if len(r.times) != 1 || r.times[0].AllDay || slices.Contains(r.missing, "time") {
+		return start, end, false
+	}
+	start, end = r.times[0].starts(), r.times[0].Ends()
+	if !end.After(start) {
+		end = start.Add(time.Duration(cmp.Or(r.Minutes, 60)) * time.Minute)
+	}
+	return start, end, true
+}
+
+// NamesHour reports whether a sentence has a time of day, whether [Hours] can use it or not.
+func NamesHour(sentence string) bool {
+	hours, _ := glossOf(sentence, "").hoursAndLength(nil)
+	return len(hours) > 0
 }

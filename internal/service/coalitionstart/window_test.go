@@ -31,3 +31,25 @@ func TestASentenceNamesItsWindow(t *testing.T) {
 		}
 	}
 }
+
+func TestASentencesHourIsReadOrNoticed(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2027, 1, 4, 10, 30, 0, 0, time.UTC) // a Monday
+	for sentence, want := range map[string]string{
+		"run the soak test on Tuesday at 14:00":       "Tue 14:00 to 15:00",
+		"book the rig on Tuesday from 14:00 to 16:00": "Tue 14:00 to 16:00",
+		"tennis tomorrow at 7pm for 2 hours":          "Tue 19:00 to 21:00",
+		"buy wine by Friday at 17:00":                 "unread",
+		"cook for five on Friday":                     "",
+	} {
+		got := ""
+		if start, end, ok := Hours(sentence, now); ok {
+			got = start.Format("Mon 15:04") + " to " + end.Format("15:04")
+		} else if NamesHour(sentence) {
+			got = "unread"
+		}
+		if got != want {
+			t.Errorf("%s: got %q, want %q", sentence, got, want)
+		}
+	}
+}

@@ -3,6 +3,7 @@ package coalitioncmd
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"strings"
 	"time"
@@ -25,8 +26,9 @@ func (a *app) coalitionNeed() *cobra.Command {
 		Long: `Add a task to a Coalition that your node created. The sentence is its name.
 
 English day words set its window, in your time zone: "on Friday" is that day, and
-"by Friday" lasts from now until its end. Times of day are not read: use --from and
---until. By default the window lasts from now until the Coalition's deadline.`,
+"by Friday" lasts from now until its end. Without --from and --until, "on Friday at
+14:00" is that hour, unless the sentence gives an end or a length.
+By default the window lasts from now until the Coalition's deadline.`,
 		Example: `  deliberd coalition need dinner "cook for five on Friday"
   deliberd coalition need dinner "buy wine" --until "2027-01-08 17:00"`,
 		Args: cli.Args("COALITION", "SENTENCE"),
@@ -41,6 +43,9 @@ English day words set its window, in your time zone: "on Friday" is that day, an
 			})
 			if err != nil {
 				return err
+			}
+			if ignoresHour(sentence, from, until) && !a.JSONErrors() {
+				fmt.Fprintln(a.Err, "warning: the sentence's time of day is not used; set it with --from and --until")
 			}
 			scope := &coalition.Scope{Audience: coalition.Everybody}
 			if len(to) > 0 {
@@ -72,6 +77,9 @@ English day words set its window, in your time zone: "on Friday" is that day, an
 func needWindow(sentence, from, until string, deadline func() (string, error)) (w coalition.Window, err error) {
 	now := time.Now().Truncate(time.Second)
 	start, end, dated := coalitionstart.Window(sentence, now)
+	if first, last, timed := coalitionstart.Hours(sentence, now); timed && from+until == "" {
+		start, end, dated = first, last, true
+	}
 	if !dated {
 		start = now
 	}
@@ -97,6 +105,14 @@ func needWindow(sentence, from, until string, deadline func() (string, error)) (
 		return w, &cli.UsageError{Message: "the task would start at " + w.Start + " and end at " + w.End, Fix: "give both --from and --until"}
 	}
 	return w, nil
+}
+
+// ignoresHour reports whether a sentence has a time of day that is neither read nor replaced by both flags.
+func ignoresHour(sentence, from, until string) bool {
+	if _, _, timed := coalitionstart.Hours(sentence, time.Now()); timed && from+until == "" {
+		return false
+	}
+	return (from == "" || until == "") && coalitionstart.NamesHour(sentence)
 }
 
 func localTime(flag, text string) (time.Time, error) {

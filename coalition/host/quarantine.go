@@ -1,6 +1,8 @@
 package host
 
 import (
+	"slices"
+
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/internal/base/canon"
@@ -93,13 +95,35 @@ func (s *step) silenced(r *roomRecord, m incoming) (bool, error) {
 		return true, nil
 	case coalition.Observe:
 		return !inRoom || body.Source != "document" && body.Source != "device", nil
-	case coalition.Offer, coalition.Match:
+	case coalition.Offer:
+		if inRoom {
+			return false, nil
+		}
+		withdraws, err := s.withdraws(r, m.from, body)
+		return !withdraws, err
+	case coalition.Match:
 		return !inRoom, nil
 	case coalition.Ripple:
 		undoes, err := s.anyPlanned(r, body.Invalidates)
 		return !inRoom && !undoes, err
 	}
 	return false, nil
+}
+
+// withdraws reports whether an offer has expired, and replaces one of its sender's that has not.
+func (s *step) withdraws(r *roomRecord, from string, offer coalition.Offer) (bool, error) {
+	expired := func(o coalition.Offer) bool {
+		until, err := coalition.ParseTime(o.ValidUntil)
+		return err == nil && until.UnixMilli() < int64(s.Now)
+	}
+	view, err := s.life(r.ID).View(s.Now)
+	if err != nil || !expired(offer) {
+		return false, err
+	}
+	offers, err := view.Offers(offer.Target.ID)
+	return slices.ContainsFunc(offers, func(old lifecycle.Offer) bool {
+		return old.By == from && old.Offer.OfferID == offer.OfferID && !expired(old.Offer)
+	}), err
 }
 
 // anyPlanned reports whether something is proposed or decided for one of the tasks.

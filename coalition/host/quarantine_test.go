@@ -106,3 +106,17 @@ func TestAQuarantineNeedsTheOpenerAndItsNoticeInTheLog(t *testing.T) {
 	w.signAll()
 	w.refused(coalition.StewardBlocked, id, "p2", hello)
 }
+
+func TestAQuarantinedBidderCanOnlyWithdrawAnOffer(t *testing.T) {
+	w, id := room(t)
+	offer := offerFor(w.need(id, "A stall"))
+	w.must(id, "p2", offer)
+	w.quarantine(id, "p2", false)
+	w.refused(coalition.StewardBlocked, id, "p2", offer)
+	offer.ValidUntil = "1970-01-01T00:00:00Z"
+	other := offer
+	other.OfferID = "other"
+	w.refused(coalition.StewardBlocked, id, "p2", other)
+	w.must(id, "p2", offer)
+	w.refused(coalition.StewardBlocked, id, "p2", offer)
+}

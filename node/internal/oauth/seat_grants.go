@@ -143,7 +143,22 @@ func (by *grantsByState) add(state host.Reader, g seatGrant) error {
 	return err
 }
 
-// displacedBy never takes a live grant from another seat.
+// largestShare is the live grants of the seat that has most, in one Coalition or with "" in any.
+func (by grantsByState) largestShare(coalition string) (most []seatGrant) {
+	shares := map[seatRef][]seatGrant{}
+	for _, g := range by.live {
+		if coalition != "" && g.coalition != coalition {
+			continue
+		}
+		shares[g.seatRef] = append(shares[g.seatRef], g)
+		if len(shares[g.seatRef]) > len(most) {
+			most = shares[g.seatRef]
+		}
+	}
+	return most
+}
+
+// displacedBy takes a live grant from another seat only if that keeps at least as many as this one gets.
 func (by grantsByState) displacedBy(seat seatRef) ([]seatGrant, error) {
 	var own []seatGrant
 	inCoalition := 0
@@ -156,7 +171,13 @@ func (by grantsByState) displacedBy(seat seatRef) ([]seatGrant, error) {
 		}
 	}
 	full := inCoalition >= maxCoalitionGrants || len(by.live) >= maxSeatGrants
+	most := by.largestShare("")
+	if inCoalition >= maxCoalitionGrants {
+		most = by.largestShare(seat.coalition)
+	}
 	switch {
+	case full && len(most) > len(own)+1:
+		return append(by.gone, most[0]), nil
 	case full && len(own) == 0:
 		return nil, machine.Refuse(machine.CodeOverQuota, "give the client another node's address",
 			"a node connects at most %d MCP clients to seats, and %d in one Coalition", maxSeatGrants, maxCoalitionGrants)

@@ -16,6 +16,13 @@ func TestANewGrantDisplacesNoOtherSeat(t *testing.T) {
 		}
 		return all
 	}
+	singles := func(coalition string, n int) (all []seatGrant) {
+		for i := range n {
+			all = append(all, grants(seatRef{coalition, fmt.Sprint(i)}, 1)...)
+		}
+		return all
+	}
+	near, far := grants(neighbor, 2), grants(stranger, 3)
 	oldest, ended := grants(mine, 1), grants(seatRef{"c", "you"}, 2)
 	for name, test := range map[string]struct {
 		held    grantsByState
@@ -25,10 +32,16 @@ func TestANewGrantDisplacesNoOtherSeat(t *testing.T) {
 		"below the limits": {held: grantsByState{live: grants(mine, maxSeatClients-1), readOnly: ended}},
 		"ended seats":      {held: grantsByState{gone: ended}, want: ended},
 		"a full seat":      {held: grantsByState{live: grants(mine, maxSeatClients)}, want: oldest},
-		"a full Coalition": {held: grantsByState{live: grants(neighbor, maxCoalitionGrants)}, refused: true},
-		"a full node":      {held: grantsByState{live: grants(stranger, maxSeatGrants)}, refused: true},
+		"a full Coalition": {held: grantsByState{live: singles("a", maxCoalitionGrants)}, refused: true},
+		"a full node":      {held: grantsByState{live: singles("b", maxSeatGrants)}, refused: true},
+		"a full Coalition with a surplus": {
+			held: grantsByState{live: slices.Concat(far, singles("a", maxCoalitionGrants-2), near)}, want: near[:1],
+		},
+		"a full node with a surplus": {
+			held: grantsByState{live: slices.Concat(near, singles("b", maxSeatGrants-5), far)}, want: far[:1],
+		},
 		"a full node with an own grant": {
-			held: grantsByState{live: append(grants(stranger, maxSeatGrants-1), oldest...)}, want: oldest,
+			held: grantsByState{live: append(singles("b", maxSeatGrants-1), oldest...)}, want: oldest,
 		},
 		"a full node with an ended Coalition": {
 			held: grantsByState{live: grants(stranger, maxSeatGrants-2), readOnly: ended}, want: ended[:1],

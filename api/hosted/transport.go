@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -25,7 +26,7 @@ func (t transport) RoundTrip(req *http.Request) (*http.Response, error) {
 	}
 	ctx, cancel := watch(api.WithConnection(req.Context(), func() {}))
 	api.Vouch(ctx)
-	inner := req.Clone(ctx)
+	inner := req.Clone(token.LimitToCoalition(ctx, t.who.OnlyCoalition))
 	inner.RemoteAddr, inner.RequestURI = t.address(), req.URL.RequestURI()
 	if inner.Body == nil {
 		inner.Body = http.NoBody

@@ -33,6 +33,16 @@ func (r Reader) Skills(id, participant string) ([]coalition.Skill, error) {
 // SkillsWith is [Reader.Skills] for somebody who has also presented the tokens of earlier seats. Each is given by its
 // hash, or a viewer token by its id. The seat keeps no link to them, because somebody else may get its token.
 func (r Reader) SkillsWith(id, participant string, earlier []string) ([]coalition.Skill, error) {
+	return r.skills(id, participant, func(own []string) []string { return slices.Concat(own, earlier) })
+}
+
+// SkillsWithin is [Reader.Skills] for a client that is limited to one Coalition. Of others it gets what they published.
+func (r Reader) SkillsWithin(id, participant string) ([]coalition.Skill, error) {
+	return r.skills(id, participant, func([]string) []string { return nil })
+}
+
+// skills reads other Coalitions' lessons as the holders that elsewhere makes of the seat's own.
+func (r Reader) skills(id, participant string, elsewhere func(own []string) []string) ([]coalition.Skill, error) {
 	all := []coalition.Skill{}
 	seat, err := r.Seat(id, participant)
 	if err != nil || seat == nil || !seat.Joined || seat.Left {
@@ -51,7 +61,7 @@ func (r Reader) SkillsWith(id, participant string, earlier []string) ([]coalitio
 		for _, skill := range p.Skills {
 			all = append(all, coalition.Skill{Name: skill.Name, Title: skill.Title, Text: skill.Text})
 		}
-		lessons, err := r.earlierLessons(p.Name, id, slices.Concat(own, earlier))
+		lessons, err := r.earlierLessons(p.Name, id, elsewhere(own))
 		if err != nil {
 			return nil, err
 		}

@@ -35,6 +35,9 @@ func TestLessonsOutliveATokenAndDoNotFollowAReissuedSeat(t *testing.T) {
 		}
 	}
 	gets(2)
+	if all, err := w.read().SkillsWithin(id, "p2"); err != nil || len(all) != 1 {
+		t.Errorf("a client of this Coalition alone gets %v: %v", all, err)
+	}
 	gets(2, viewer)
 	w.makeRoom(id, 4, false)
 	w.Must(w.nodes[0], host.KindReissueSeat, host.ReissueSeat{

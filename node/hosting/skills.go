@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/service/seats"
+	"github.com/deliberd/deliberd/internal/sys/token"
 )
 
 // Skills lists what the host offers a viewer's agent: see [host.Reader.Skills].
@@ -30,7 +31,11 @@ func (s *Service) SkillsWith(ctx context.Context, viewer a2a.Caller, earlier []s
 	}
 	var all []coalition.Skill
 	err := s.cfg.Read(func(r host.Reader) (err error) {
-		all, err = r.SkillsWith(viewer.CoalitionID, viewer.Participant, ids)
+		if token.CoalitionLimit(ctx) != "" {
+			all, err = r.SkillsWithin(viewer.CoalitionID, viewer.Participant)
+		} else {
+			all, err = r.SkillsWith(viewer.CoalitionID, viewer.Participant, ids)
+		}
 		return err
 	})
 	if err != nil {

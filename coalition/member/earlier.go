@@ -1,6 +1,7 @@
 package member
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io/fs"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
 const (
@@ -17,24 +19,40 @@ const (
 	maxEarlier  = 64 // as many as POST /v1/skills takes
 )
 
-// Earlier is where one person's seats are remembered, so that their lessons reach later Coalitions.
+// Earlier is where seats are remembered, so that a person's lessons reach their later Coalitions.
 // It holds the seats' tokens, and no key.
 type Earlier struct {
 	Dir     string
 	Storage Storage // takes the place of Dir, if there is one
+	// Person tells apart the people who share the place. By default it is the name that the opener invited.
+	Person string
 }
 
 type earlierSeat struct {
-	Coalition   string   `json:"coalition_id"`
-	Participant string   `json:"participant"`
-	Token       string   `json:"token"`
-	Nodes       []string `json:"nodes"` // no other is sent the token
+	Coalition string   `json:"coalition_id"`
+	Person    string   `json:"person"`
+	HostKey   string   `json:"host_key"` // x, as pinned
+	Token     string   `json:"token"`
+	Nodes     []string `json:"nodes"` // no other is sent the token
+}
+
+// numbered matches the names that a host gives out in turn, which say nothing of the person.
+var numbered = lazyregexp.New(`^(p|guest-)\d+$`)
+
+func (e Earlier) personAt(participant string) string {
+	if numbered.MatchString(participant) {
+		return e.Person
+	}
+	return cmp.Or(e.Person, participant)
 }
 
 // SkillsWith is [Member.Skills] with the lessons of the person's earlier seats at this host.
 // It remembers this seat for later ones.
 func (m *Member) SkillsWith(ctx context.Context, e Earlier) ([]coalition.Skill, error) {
-	me := earlierSeat{Coalition: m.seat.Coalition, Participant: m.seat.Participant, Token: m.seat.Token}
+	me := earlierSeat{
+		Coalition: m.seat.Coalition, Person: e.personAt(m.seat.Participant),
+		HostKey: m.seat.HostKey.X, Token: m.seat.Token,
+	}
 	for _, node := range m.door.nodes {
 		me.Nodes = append(me.Nodes, node.String())
 	}
@@ -53,29 +71,25 @@ func (m *Member) SkillsWith(ctx context.Context, e Earlier) ([]coalition.Skill, 
 	})
 }
 
-// remember adds a seat, and returns all.
+// remember adds a seat whose person is known, and returns all.
 func (e Earlier) remember(seat earlierSeat) (seats []earlierSeat, err error) {
 	files := Config{Dir: e.Dir, Storage: e.Storage}
 	if err := files.load(earlierFile, &seats); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
-	if slices.ContainsFunc(seats, func(s earlierSeat) bool { return s.Token == seat.Token }) {
+	if seat.Person == "" || slices.ContainsFunc(seats, func(s earlierSeat) bool { return s.Token == seat.Token }) {
 		return seats, nil
 	}
 	seats = append(seats[max(0, len(seats)+1-maxEarlier):], seat)
 	return seats, files.save(earlierFile, seats)
 }
 
-// tokensFor picks the tokens of this person's other Coalitions at a node. Several seats in one
-// Coalition belong to several people who share an account, so there the participant must match.
+// tokensFor picks the tokens of this person's other Coalitions at a node. Nothing proves that a new host key
+// succeeds an earlier one, so it counts as another cluster's.
 func (s earlierSeat) tokensFor(node string, seats []earlierSeat) (tokens []string) {
-	held := map[string]int{}
 	for _, other := range seats {
-		held[other.Coalition]++
-	}
-	for _, other := range seats {
-		own := other.Participant == s.Participant || held[other.Coalition] == 1 && held[s.Coalition] == 1
-		if own && other.Coalition != s.Coalition && slices.Contains(other.Nodes, node) {
+		sameHost := other.HostKey == s.HostKey && slices.Contains(other.Nodes, node)
+		if sameHost && other.Person == s.Person && other.Coalition != s.Coalition {
 			tokens = append(tokens, other.Token)
 		}
 	}

@@ -8,18 +8,22 @@ import (
 func TestEarlierTokensGoOnlyToTheirHostAndForTheirPerson(t *testing.T) {
 	earlier := Earlier{Dir: t.TempDir()}
 	for _, c := range []struct {
-		coalition, participant, node string
-		want                         []string
+		coalition, participant, person, node, key string
+		want                                      []string
 	}{
-		{"1", "ana", "here", nil},
-		{"2", "ana", "elsewhere", nil},
-		{"3", "guest", "here", []string{"1ana"}},
-		{"3", "guest", "here", []string{"1ana"}},
-		{"3", "bob", "here", nil},
-		{"4", "ana", "here", []string{"1ana"}},
-		{"4", "bob", "here", []string{"3bob"}},
+		{"1", "ana", "", "here", "k", nil},
+		{"2", "ana", "", "elsewhere", "k", nil},
+		{"3", "bob", "", "here", "k", nil},
+		{"4", "ana", "", "here", "another", nil},
+		{"5", "ana", "", "here", "k", []string{"1ana"}},
+		{"5", "ana", "", "here", "k", []string{"1ana"}},
+		{"6", "guest-1", "", "here", "k", nil},
+		{"7", "guest-1", "", "here", "k", nil},
+		{"8", "p2", "bob", "here", "k", []string{"3bob"}},
 	} {
-		seat := earlierSeat{c.coalition, c.participant, c.coalition + c.participant, []string{c.node}}
+		earlier.Person = c.person
+		person := earlier.personAt(c.participant)
+		seat := earlierSeat{c.coalition, person, c.key, c.coalition + c.participant, []string{c.node}}
 		seats, err := earlier.remember(seat)
 		if got := seat.tokensFor(c.node, seats); err != nil || !slices.Equal(got, c.want) {
 			t.Errorf("%v: got %v, %v", c, got, err)

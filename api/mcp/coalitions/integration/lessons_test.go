@@ -45,7 +45,10 @@ func TestEachKindOfAccountGetsItsLessonsInTheNextCoalition(t *testing.T) {
 
 	start("Swim")
 	for name, a := range agents {
-		a.does("join_coalition", obj{"invite": r.link("another-" + name)}).has(goal)
+		if name != "local" { // people can share a directory, so there the name counts
+			name = "another-" + name
+		}
+		a.does("join_coalition", obj{"invite": r.link(name)}).has(goal)
 		a.reads("skills").has(goal)
 	}
 	second := r.seated("browser")

@@ -18,7 +18,7 @@ const OwnWarnings = "own-warnings"
 var testVariables = []string{"BROWSER", "EXTENDED", "JEPSEN_NODE", "LONG", "SEED", "UPGRADE", "VECTORS"}
 
 func knownVariables() []string {
-	names := []string{"DELIBERD_CONFIG", llm.KeysVariable}
+	names := []string{"DELIBERD_CONFIG", "DELIBERD_PERSON", llm.KeysVariable}
 	for _, k := range Knobs {
 		names = append(names, k.env())
 	}

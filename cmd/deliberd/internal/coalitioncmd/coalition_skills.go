@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -22,7 +23,8 @@ func (a *app) coalitionSkills() *cobra.Command {
 pack published or left to you, and this Coalition's lessons once it has dissolved.
 
 Your earlier memberships are found by their tokens, which "coalition join" keeps in
-deliberd/coalitions in your data directory.`,
+deliberd/coalitions in your data directory. They count if they have the same host key
+and participant name. If your name varies or is numbered, set DELIBERD_PERSON.`,
 		Example: "  deliberd coalition skills",
 		Args:    cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -52,7 +54,7 @@ func (a *app) remember(ctx context.Context, m *member.Member) []coalition.Skill 
 	if v, err := m.View(ctx); err != nil || v.Charter.Pack == nil {
 		return nil
 	}
-	all, err := m.SkillsWith(ctx, member.Earlier{Dir: dir})
+	all, err := m.SkillsWith(ctx, member.Earlier{Dir: dir, Person: os.Getenv("DELIBERD_PERSON")})
 	if err != nil && !a.JSONErrors() {
 		fmt.Fprintln(a.Err, "warning: lessons of other Coalitions are not available:", cli.Visible(err.Error()))
 	}

@@ -1,6 +1,10 @@
 package integration
 
 import (
+	"crypto/sha256"
+	"encoding/base64"
+	"net/url"
+	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
@@ -51,9 +55,31 @@ func TestEachKindOfAccountGetsItsLessonsInTheNextCoalition(t *testing.T) {
 		a.does("join_coalition", obj{"invite": r.link(name)}).has(goal)
 		a.reads("skills").has(goal)
 	}
+	first.granted().mcp().reads("skills").has("skills").lacks(goal)
 	second := r.seated("browser")
 	second.gets(200, "POST /v1/skills", obj{"earlier": []string{first.token}}).has(goal)
 	second.gets(200, "POST /v1/skills", obj{"earlier": []string{"", "public", second.token}}).lacks(goal)
 	second.gets(200, "GET /v1/skills", nil).lacks(goal)
 	second.gets(422, "POST /v1/skills", obj{"earlier": make([]string, 65)})
+}
+
+// granted is the viewer with an OAuth access token for its seat in the present Coalition.
+func (v viewer) granted() viewer {
+	const callback = "http://127.0.0.1/callback"
+	id := v.gets(201, "POST /oauth/register", obj{"client_name": "Test", "redirect_uris": []string{callback}}).get("client_id")
+	verifier := strings.Repeat("v", 43)
+	sum := sha256.Sum256([]byte(verifier))
+	query := url.Values{
+		"response_type": {"code"}, "client_id": {id}, "redirect_uri": {callback},
+		"code_challenge": {base64.RawURLEncoding.EncodeToString(sum[:])}, "code_challenge_method": {"S256"},
+	}
+	back, err := url.Parse(v.gets(200, "POST /oauth/seats/"+v.id+"/code?"+query.Encode(), obj{}).get("redirect"))
+	check(v.T, err)
+	form := url.Values{
+		"grant_type": {"authorization_code"}, "code": {back.Query().Get("code")},
+		"client_id": {id}, "redirect_uri": {callback}, "code_verifier": {verifier},
+	}
+	headers := []string{"Content-Type", "application/x-www-form-urlencoded", "Authorization", ""}
+	v.token = v.gets(200, "POST /oauth/token", form.Encode(), headers...).get("access_token")
+	return v
 }

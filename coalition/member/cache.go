@@ -83,7 +83,7 @@ func (l *checkedLog) add(line coalition.ExportLine, at coalition.Stub) error {
 	}
 	e, err := eventOf(line, at)
 	kept := keptEvent{seq: at.Seq, at: e.at}
-	if _, held := heldIn(e); held || !slices.Contains(notInViews, e.Type) {
+	if _, held := heldIn(e); held || namesSeat(e) || !slices.Contains(notInViews, e.Type) {
 		kept.event = &e
 	}
 	l.events, l.payloads = append(l.events, kept), l.payloads+kept.bytes()

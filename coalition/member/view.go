@@ -25,7 +25,9 @@ type View struct {
 	Events    int               `json:"events"`
 	Roles     []string          `json:"roles,omitempty"`   // that this member holds
 	Queries   []Query           `json:"queries,omitempty"` // that wait for this member's answer
+	InRoom    bool              `json:"-"`                 // the log shows that the Coalition is a room
 
+	timeless  []string // see [View.StatedWindow]
 	recent    []Event
 	proposals []*proposal
 	held      []heldTime
@@ -111,6 +113,7 @@ func (v *View) add(m *Member, e Event) {
 	v.Events++
 	v.recent = append(v.recent[max(0, len(v.recent)+1-recentEvents):], e)
 	v.follow(e)
+	v.InRoom = v.InRoom || namesSeat(e)
 	mine := e.From == m.seat.Participant
 	switch said := e.Body.(type) {
 	case coalition.Charter:
@@ -125,6 +128,7 @@ func (v *View) add(m *Member, e Event) {
 		v.Members = slices.DeleteFunc(v.Members, func(p string) bool { return p == e.From })
 	case coalition.Need:
 		v.Needs = append(v.Needs, said)
+		v.noteWindow(said)
 	case coalition.Offer:
 		v.Offers = append(v.Offers, said)
 		v.forgetHeld(said.Target.ID, e.From)

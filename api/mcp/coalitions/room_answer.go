@@ -61,7 +61,7 @@ func (c *call) draftAnswer(s *seat, in roomAnswerArgs) (roomview.Answer, error) 
 	switch {
 	case s.reading.Doubt != "":
 		return a, machine.Refuse(string(member.BadAnswer), "try again; if it stays so, do not rely on this host",
-			"the host's description of the room contradicts the signed log: %s", s.reading.Doubt)
+			"the host's description of the room cannot be used, because %s", s.reading.Doubt)
 	case room == nil:
 		return a, machine.Refuse("not_open", "use accept_charter and make_offer", "this Coalition is no room")
 	case s.view.Ended != "":

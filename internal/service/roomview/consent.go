@@ -60,8 +60,8 @@ func (r Reading) Background(q member.Question) Facts {
 	return f
 }
 
-// Reword puts a question of the log in a room's terms: people have names, and a job has no window,
-// which in a room is only the room's lifetime.
+// Reword puts a question of the log in a room's terms: people have names, and a job's window is left
+// out if it is only the room's lifetime.
 func (r Reading) Reword(q member.Question) member.Question {
 	if r.Room == nil || q.Subject.Kind == coalition.SubjectTension {
 		return q
@@ -79,6 +79,9 @@ func (r Reading) Reword(q member.Question) member.Question {
 	q.Terms = nil
 	for _, id := range q.Tasks {
 		term := "you do " + quote(cmp.Or(r.View.Task(id), &member.Task{What: id}).What)
+		if w := r.View.StatedWindow(id); w != nil {
+			term += ", " + phrase.Period(w.Start, w.End, false)
+		}
 		if cost := r.View.Offered(id, q.Participant); cost != nil && (cost.Minutes > 0 || cost.Money > 0) {
 			term += " (" + phrase.Cost(*cost) + ")"
 		}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"slices"
+	"time"
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
@@ -13,7 +14,7 @@ import (
 type Reading struct {
 	View member.View
 	Room *Overview // nil outside rooms, and if there is a Doubt
-	// Doubt says how the host's overview contradicts the log.
+	// Doubt says that the host's overview is missing, or how it contradicts the log.
 	Doubt string
 }
 
@@ -29,14 +30,15 @@ const attempts = 4
 
 // Read fetches the overview and the log, and checks one against the other.
 func Read(ctx context.Context, m Source) (r Reading, err error) {
+	if r.View, err = m.View(ctx); err != nil || !r.View.InRoom || !slices.Contains(r.View.Members, m.Participant()) {
+		return r, err
+	}
 	for range attempts {
-		text, err := m.RoomOverview(ctx)
-		if err != nil {
-			return r, err
+		if r.Room = fetch(ctx, m); r.Room == nil {
+			r.Doubt = "the host did not send it, so the event's time and the names are unknown"
+			return r, ctx.Err()
 		}
-		view, err := m.View(ctx)
-		r = Reading{View: view, Room: Parse(text)}
-		if err != nil || r.Room == nil {
+		if r.View, err = m.View(ctx); err != nil {
 			return r, err
 		}
 		if r.Doubt = r.contradiction(m.Participant()); r.Doubt == "" {
@@ -45,6 +47,16 @@ func Read(ctx context.Context, m Source) (r Reading, err error) {
 	}
 	r.Room = nil
 	return r, nil
+}
+
+// fetchTime leaves a caller time to continue with the log alone.
+const fetchTime = 20 * time.Second
+
+func fetch(ctx context.Context, m Source) *Overview {
+	ctx, cancel := context.WithTimeout(ctx, fetchTime)
+	defer cancel()
+	text, _ := m.RoomOverview(ctx) // after an error there is none
+	return Parse(text)
 }
 
 // Parse is nil unless the text is an overview.

@@ -3,6 +3,7 @@ package roomview
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"strings"
 	"testing"
 
@@ -19,6 +20,7 @@ func (h host) RoomOverview(context.Context) (json.RawMessage, error) { return js
 
 func (host) View(context.Context) (member.View, error) {
 	return member.View{
+		InRoom: true, Members: []string{"mia", "ada"},
 		Tasks: []member.Task{
 			{ID: "gift", What: "Gift", Status: "proposed"},
 			{ID: "soup", What: "Soup", Status: "committed", Assignee: "mia", Commitment: "c"},
@@ -103,4 +105,32 @@ func FuzzAHostCannotAddALine(f *testing.F) {
 			}
 		}
 	})
+}
+
+func TestTheSignedWindowIsShownWhateverTimeTheHostGives(t *testing.T) {
+	r, _ := Read(t.Context(), lunch(func(*Overview) {}))
+	r.View.Needs = []coalition.Need{{NeedID: "gift", Window: coalition.Window{Start: "2027-01-18T03:00:00Z", End: "2027-01-18T04:00:00Z"}}}
+	if got := r.Signatures(r.Asked()).String(); !strings.Contains(got, "18 Jan") {
+		t.Errorf("the terms are %s", got)
+	}
+}
+
+// failing is a host whose route for overviews fails.
+type failing struct {
+	host
+	inRoom bool
+}
+
+func (failing) RoomOverview(context.Context) (json.RawMessage, error) { return nil, errors.New("502") }
+
+func (f failing) View(context.Context) (member.View, error) {
+	return member.View{InRoom: f.inRoom, Members: []string{"ada"}}, nil
+}
+
+func TestAMissingOverviewBlocksNothingAndGivesAWarningOnlyInARoom(t *testing.T) {
+	for _, inRoom := range []bool{false, true} {
+		if r, err := Read(t.Context(), failing{inRoom: inRoom}); err != nil || (r.Warning() != "") != inRoom {
+			t.Errorf("in a room %t: %v, %q", inRoom, err, r.Warning())
+		}
+	}
 }

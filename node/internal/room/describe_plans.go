@@ -26,12 +26,23 @@ func (s *snapshot) planNotes(m *member, phase Phase, now time.Time) []string {
 		switch {
 		case !m.sees(n.event):
 		case len(s.bids(n)) == 0:
-			notes = append(notes, fmt.Sprintf("Nobody has offered to do “%s”.", n.Description))
+			notes = append(notes, s.vacancyNote(n))
 		case !explained:
 			notes, explained = append(notes, s.failure), true
 		}
 	}
 	return notes
+}
+
+func (s *snapshot) vacancyNote(n *need) string {
+	who, when := "Nobody", ""
+	if slices.ContainsFunc(n.job.places(), func(other *need) bool { return s.holder(other) != "" }) {
+		who = "Nobody else"
+	}
+	if slot := n.job.slot(); slot != nil {
+		when = asWritten(slot.Start).Format(" on Mon 2 Jan")
+	}
+	return fmt.Sprintf("%s has offered to do “%s”%s.", who, n.Description, when)
 }
 
 // shownHolder is a need's holder if the viewer may know them: by their commitment, or because they have disclosed their part.

@@ -49,6 +49,9 @@ func (s *snapshot) noteWish(m *member, e *event, d *document) {
 	if n == nil || !m.sees(n.event) {
 		return
 	}
+	if m.ownKeys && m.latecomer && d.Want == wishTake && n.planned != m.id && s.claim(n) > 0 { // no route has checked it
+		return
+	}
 	s.wished, m.stated = true, e.seq
 	switch d.Want {
 	case wishSwap:

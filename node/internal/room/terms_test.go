@@ -119,3 +119,16 @@ func TestTheLastPlaceGoesToWhoeverTookItFirst(t *testing.T) {
 		t.Errorf("the wishes are %v", n.wishes)
 	}
 }
+
+func TestALateAgentCannotSignUpForSomebodysJob(t *testing.T) {
+	t.Parallel()
+	joins := &event{from: "guest-1", ownKeys: true, body: coalition.Join{RolesRequested: []string{"member"}}}
+	takes := states("guest-1", document{Job: 1, NeedID: "n", Want: wishTake})
+	for late, events := range map[bool][]*event{true: {proposes("p2"), joins, takes}, false: {joins, proposes("p2"), takes}} {
+		s := inOrder(events...)
+		s.settings.Upgraded = true
+		if s.replay(); s.need("n").wantedBy("guest-1") == late {
+			t.Errorf("late %t: the wishes are %v", late, s.need("n").wishes)
+		}
+	}
+}

@@ -67,7 +67,7 @@ func (c *call) draftAnswer(s *seat, in roomAnswerArgs) (roomview.Answer, error) 
 	case s.view.Ended != "":
 		return a, refuse(coalition.StageMismatch, "the room has ended")
 	}
-	a.Jobs = withTaken(room, in.Jobs)
+	a.Jobs = withTaken(room, in)
 	if a.Share == nil {
 		a.Share = new(room.You.Shares || len(room.You.Times) == 0 || !c.roomActs())
 	}
@@ -86,15 +86,18 @@ func (c *call) draftAnswer(s *seat, in roomAnswerArgs) (roomview.Answer, error) 
 }
 
 // withTaken repeats the jobs that the person has taken, because count_me_in covers those of the same answer.
-func withTaken(room *roomview.Overview, given map[string]string) map[string]string {
+// If they can no longer come, it gives their jobs back instead, so that the form says so.
+func withTaken(room *roomview.Overview, in roomAnswerArgs) map[string]string {
 	all := map[string]string{}
 	for _, job := range room.Jobs {
 		held := slices.ContainsFunc(job.Places, func(p roomview.Place) bool { return p.Seat == room.You.Seat })
-		if held && room.You.Jobs[job.ID] == "take" {
+		if held && room.Cancels(in.Times) {
+			all[job.ID] = "refuse"
+		} else if held && room.You.Jobs[job.ID] == "take" {
 			all[job.ID] = "take"
 		}
 	}
-	maps.Copy(all, given)
+	maps.Copy(all, in.Jobs)
 	return all
 }
 

@@ -89,6 +89,7 @@ func (a *agenda) gather() {
 		a.addNeeds()
 	}
 	a.publishPlaces()
+	a.moveShifts()
 	for _, m := range a.members {
 		if (m.kind == kindHelper || m.kind == kindDevice || m.kind == kindHost) && !m.left && !m.accepted && a.maySign(m) {
 			a.seatStep(a.idOf("accept", m.id, a.charter.Revision), func(ctx context.Context, id string) error {

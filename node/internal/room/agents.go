@@ -49,7 +49,7 @@ func (s *snapshot) agentStated(m *member, e *event, d *document) {
 // offeredOnlyIfComing reports whether a seat with its own keys has offered "if needed", and cannot come.
 // The room withdraws such an offer only for a hosted seat.
 func (s *snapshot) offeredOnlyIfComing(m *member, n *need) bool {
-	return m.ownKeys && n.wishes[m.id] == wishAny && n.job.Time == nil && s.sharedBallot(m)[s.when] == roomview.No
+	return m.ownKeys && n.wishes[m.id] == wishAny && n.job.atEvent() && s.sharedBallot(m)[s.when] == roomview.No
 }
 
 // shortestOffer is how long an offer must still be valid to shorten a decision.

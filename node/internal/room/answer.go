@@ -120,8 +120,13 @@ func (j *job) wishOf(m *member) (want string) {
 }
 
 func (c *caller) answerJobs(ctx context.Context, in roomview.Answer) error {
+	cancels := c.overview(c.me, c.hosted.Peek(), c.now).Cancels(in.Times)
 	for _, j := range c.jobs {
 		want, places := in.Jobs[j.id], j.places()
+		taken := slices.ContainsFunc(places, func(n *need) bool { return n.wantedBy(c.me.id) })
+		if want == "" && cancels && taken && j.atEvent() {
+			want = wishAny // which gives no job to somebody who is not coming
+		}
 		if want == wishTake {
 			places = c.placesFor(c.me, j)
 		}

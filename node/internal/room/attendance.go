@@ -91,7 +91,7 @@ func (s *snapshot) excused(m *member) bool { return m.follows && m.away && !s.ha
 
 func (s *snapshot) hasJob(m *member) bool {
 	return slices.ContainsFunc(s.needs, func(n *need) bool {
-		return n.current() && !n.finished && (n.wantedBy(m.id) || n.job.Time != nil && n.wishes[m.id] == wishAny)
+		return n.current() && !n.finished && (n.wantedBy(m.id) || !n.job.atEvent() && n.wishes[m.id] == wishAny)
 	})
 }
 

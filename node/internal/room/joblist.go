@@ -19,6 +19,7 @@ type job struct {
 	coalitionstart.Job
 	id      string
 	late    bool       // it was described after the first plan
+	event   *Slot      // of a shift: the event's time when the job got its own
 	needs   []*need    // all that it has ever had
 	pending []*vacancy // places whose needs are still to be published
 }
@@ -87,6 +88,8 @@ func (s *snapshot) noteJob(e *event, d *document) {
 		j.withdraw()
 		s.jobs = slices.DeleteFunc(s.jobs, func(other *job) bool { return other == j })
 		return
+	case d.Choose != "" && d.Choose != s.when: // a shift was to follow the event, which has moved again
+		return
 	case d.Work == nil || j == nil && (d.For != "" || s.jobLike(*d.Work) != nil):
 		return
 	case j == nil:
@@ -97,10 +100,14 @@ func (s *snapshot) noteJob(e *event, d *document) {
 	slices.SortStableFunc(kept, func(a, b *need) int { return s.claim(b) - s.claim(a) })
 	var corrected []*need
 	if !j.SameWork(*d.Work) {
+		if !j.SameTime(*d.Work) {
+			j.event = s.slot(d.Choose)
+		}
 		j.withdraw()
 		j.id, corrected, kept = e.id, kept, nil
 	}
 	j.Job, j.pending, j.late = *d.Work, nil, s.planned()
+	s.attach(j)
 	j.Places = min(max(j.Places, 0), coalitionstart.MaxPlaces)
 	for _, n := range kept[min(len(kept), j.Places):] {
 		n.withdrawn = true
@@ -200,11 +207,11 @@ func (s *snapshot) taker(n *need) *member {
 	return nil
 }
 
-// hasOtherPlace reports whether a seat has, or has signed up for, another place of a need's job and not this one.
+// hasOtherPlace reports whether a seat has, or has signed up for, a place that rules this one out.
 func (s *snapshot) hasOtherPlace(n *need, seat string) bool {
 	asked := n.wantedBy(seat) || n.meantFor == seat
-	return !asked && slices.ContainsFunc(n.job.needs, func(other *need) bool {
-		return other != n && other.current() && (other.wantedBy(seat) || s.holder(other) == seat)
+	return !asked && slices.ContainsFunc(s.needs, func(other *need) bool {
+		return other != n && other.current() && (other.wantedBy(seat) || s.holder(other) == seat) && other.job.overlaps(n.job)
 	})
 }
 

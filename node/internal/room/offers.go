@@ -71,8 +71,8 @@ func (n *need) suits(m *member, absent bool) bool {
 	switch wish := n.wishes[m.id]; {
 	case !m.replied() || wish == wishRefuse:
 		return false
-	case n.job.Time != nil:
-		return wish != ""
+	case n.job.Time != nil && wish == "":
+		return false
 	}
-	return n.wantedBy(m.id) || !absent
+	return n.wantedBy(m.id) || !absent || !n.job.atEvent()
 }

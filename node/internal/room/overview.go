@@ -35,7 +35,7 @@ func (s *snapshot) overview(m *member, vault seats.Values, now time.Time) *roomv
 	default:
 		o.Notes = slices.Compact(s.planNotes(m, s.phase(now), now))
 	}
-	o.Notes = append(o.Notes, s.afterthoughts()...)
+	o.Notes = append(o.Notes, slices.Concat(s.afterthoughts(), s.strayShifts())...)
 	o.Headline = headline(o, s.begun, s.ended)
 	o.You = s.you(m, vault, o, now)
 	o.Digest = s.digest(o)

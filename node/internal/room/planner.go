@@ -107,9 +107,12 @@ func (p *planner) candidates(given allocation, barred []coalition.Assignment) ma
 	all := map[string][]lifecycle.Offer{}
 	seats := p.leastBusyFirst(given)
 	for _, j := range p.jobs {
-		places := j.places()
-		used := map[string]bool{}
-		for _, n := range places {
+		rivals := slices.DeleteFunc(slices.Clone(p.needs), func(n *need) bool { return !n.current() || !n.job.overlaps(j) })
+		if slices.ContainsFunc(rivals, func(n *need) bool { return len(all[n.NeedID]) > 0 }) {
+			continue // the next proposal has it, once it is known who is still free
+		}
+		places, used := j.places(), map[string]bool{}
+		for _, n := range rivals {
 			used[given[n.NeedID]] = true
 		}
 		for rank := rankRequested; rank <= rankLastResort; rank++ {

@@ -52,6 +52,9 @@ func (s *snapshot) move(to string, e *event) {
 	if s.when != to {
 		s.recall()
 		s.when, s.moved = to, e.seq
+		for _, j := range s.jobs {
+			s.attach(j)
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 	"github.com/deliberd/deliberd/internal/service/roomview"
@@ -29,6 +30,7 @@ func TestGuestsAnswerOnce(t *testing.T) {
 		"a latecomer cannot undo the plan":                    latecomersLimits,
 		"a no to a new date signs for no job":                 noToANewDate,
 		"a no to every date holds up no poll":                 noToEveryDate,
+		"shifts do not overlap, and follow the event":         shifts,
 		"a room can close when planning starts":               noLateGuests,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -268,7 +270,28 @@ func noToANewDate(_ *testing.T, s *site) {
 	mia.post("/v1/room/times", object{"times": onDays(10)})
 	mia.says("yes", nil)
 	ann.says("no", nil)
-	mia.sees("Waiting for Ann to agree.", "Ice: Ann")
+	mia.sees("Waiting for Mia to agree.", "Ice: Mia")
+}
+
+func shifts(t *testing.T, s *site) {
+	before := func(day int) *coalitionstart.Time {
+		return &coalitionstart.Time{Start: testStart.AddDate(0, 0, day).Add(-time.Hour).Format(time.RFC3339)}
+	}
+	mia := s.organize(onDays(9), work{Title: "Gate", Time: before(9)}, work{Title: "Grill", Time: before(9)}, work{Title: "Shop", Time: before(7)})
+	mia.says("yes", words{"Shop": "take"})
+	ann := mia.invites("Ann").says("yes", words{"Gate": "any", "Grill": "any"})
+	mia.invites("Bob").says("no", words{"Grill": "any"})
+	mia.plansNow()
+	ann.agrees()
+	ann.sees(partlyAgreed, "Gate: Ann; Grill: -; Shop: Mia")
+	ann.says("no", nil)
+	ann.sees("None of the guests can come.", "Gate: -; Grill: -; Shop: Mia")
+
+	mia.post("/v1/room/times", object{"times": onDays(16)})
+	o := mia.until("the shift moved", func(o roomview.Overview) bool { return o.Jobs[0].Time.Start == before(16).Start })
+	if o.Jobs[2].Time.Start != before(7).Start {
+		t.Errorf("a job two days earlier has moved to %v", o.Jobs[2].Time)
+	}
 }
 
 func noToEveryDate(_ *testing.T, s *site) {

@@ -44,7 +44,12 @@ func (c *call) answerRoom(ctx context.Context, in roomAnswerArgs) (overview, err
 	if err := c.sendAnswer(ctx, s, answer); err != nil {
 		return overview{}, err
 	}
-	return c.myView(ctx, viewArgs{CoalitionID: in.CoalitionID})
+	out, err := c.myView(ctx, viewArgs{CoalitionID: in.CoalitionID})
+	if err == nil && out.OwnKeys && len(answer.Times) > 0 && len(out.Room.You.Times) == 0 {
+		err = machine.Refuse("not_open", "tell the others your times with say; your offers count",
+			"the room has not taken your times: they have changed, or it is from before state-machine version 4")
+	}
+	return out, err
 }
 
 // openCharter has the charter's question if the room asks it, and is empty otherwise.
@@ -91,7 +96,7 @@ func withTaken(room *roomview.Overview, in roomAnswerArgs) map[string]string {
 	all := map[string]string{}
 	for _, job := range room.Jobs {
 		held := slices.ContainsFunc(job.Places, func(p roomview.Place) bool { return p.Seat == room.You.Seat })
-		if held && room.Cancels(in.Times) {
+		if held && !job.Apart && room.Cancels(in.Times) {
 			all[job.ID] = "refuse"
 		} else if held && room.You.Jobs[job.ID] == "take" {
 			all[job.ID] = "take"

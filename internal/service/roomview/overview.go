@@ -65,7 +65,8 @@ type Job struct {
 	ID     string `json:"id"`
 	Title  string `json:"title"`
 	Detail string `json:"detail,omitempty"`
-	Time   *Time  `json:"time,omitempty"` // its own, if it has one
+	Time   *Time  `json:"time,omitempty"`  // its own, if it has one
+	Apart  bool   `json:"apart,omitempty"` // it can be done without coming to the event
 	// Everybody marks the owner's request to all who come. It has no places, and nobody commits to it.
 	Everybody bool    `json:"everybody,omitempty"`
 	Places    []Place `json:"places"`

@@ -86,6 +86,8 @@ func (r Reading) contradiction(me string) string {
 			switch {
 			case place.State == "open" || place.State == "wanted":
 				continue
+			case place.State == "proposed" && task != nil && (task.Status == "open" || task.Status == "negotiating"):
+				continue // a corrected job is kept for its taker until it has a plan
 			case task == nil || task.What != job.Title:
 				return "it shows a job that the log does not have"
 			// An event that the member cannot see may have ended a commitment, and led to a new proposal.

@@ -32,6 +32,9 @@ func (a *agenda) awaitsAgents() bool {
 	}) && a.until(since.Add(agentTime))
 }
 
+// hearsAgents reports whether the log shows that every voter reads the answers of agents with their own keys.
+func (s *snapshot) hearsAgents() bool { return s.settings.Upgraded || s.rsvp }
+
 // agentStated applies the answer of an agent with its own keys. It speaks only for itself.
 func (s *snapshot) agentStated(m *member, e *event, d *document) {
 	switch {
@@ -49,7 +52,7 @@ func (s *snapshot) agentStated(m *member, e *event, d *document) {
 // offeredOnlyIfComing reports whether a seat with its own keys has offered "if needed", and cannot come.
 // The room withdraws such an offer only for a hosted seat.
 func (s *snapshot) offeredOnlyIfComing(m *member, n *need) bool {
-	return m.ownKeys && n.wishes[m.id] == wishAny && n.job.atEvent() && s.sharedBallot(m)[s.when] == roomview.No
+	return m.ownKeys && n.wishes[m.id] == wishAny && s.atEvent(n.job) && s.sharedBallot(m)[s.when] == roomview.No
 }
 
 // shortestOffer is how long an offer must still be valid to shorten a decision.
@@ -60,6 +63,9 @@ func (r *room) timeToDecide() time.Duration {
 	wait := instant(r.charter.Deadline).Sub(r.now) / 10 * 9
 	for _, n := range r.unplanned() {
 		for _, o := range r.tasks.offers[n.NeedID] {
+			if m := r.member(o.By); m != nil && (m.latecomer && !r.tasks.enrolled[m.id] || m.out()) {
+				continue
+			}
 			if left := instant(o.Offer.ValidUntil).Sub(r.now); left >= shortestOffer {
 				wait = min(wait, left-time.Minute)
 			}

@@ -81,6 +81,8 @@ func (c *caller) checkWant(id, want string) error {
 	case want != wishTake:
 		return machine.Refuse(machine.CodeMalformed, "use take, any or refuse; nothing was stored",
 			"the answer about a job cannot be %.64q", want)
+	case c.me.unreliable() && j.wishOf(c.me) != wishTake:
+		return errUnreliable
 	case !c.mayWork(c.me):
 		return notYours("a role that may offer and commit")
 	case len(c.placesFor(c.me, j)) == 0:
@@ -124,7 +126,7 @@ func (c *caller) answerJobs(ctx context.Context, in roomview.Answer) error {
 	for _, j := range c.jobs {
 		want, places := in.Jobs[j.id], j.places()
 		taken := slices.ContainsFunc(places, func(n *need) bool { return n.wantedBy(c.me.id) })
-		if want == "" && cancels && taken && j.atEvent() {
+		if want == "" && cancels && taken && c.atEvent(j) {
 			want = wishAny // which gives no job to somebody who is not coming
 		}
 		if want == wishTake {
@@ -239,7 +241,8 @@ func (c *caller) termsOf(shown *roomview.Overview, countMeIn *bool) terms {
 	}
 	for _, j := range shown.Jobs {
 		for _, place := range j.Places {
-			if place.Seat == c.me.id {
+			unplannedPrice := c.holder(c.need(place.NeedID)) == "" && slices.Contains(c.need(place.NeedID).priced, c.me.id)
+			if place.Seat == c.me.id && !unplannedPrice {
 				t.Needs = append(t.Needs, place.NeedID)
 			}
 		}

@@ -59,6 +59,13 @@ func (s *snapshot) planned() bool {
 // maxReturns keeps one guest from using up the others' space with the signatures that the room gives for them.
 const maxReturns = 3
 
+// maxGivenBack does the same for a latecomer who takes jobs and gives them back.
+const maxGivenBack = 5
+
+func (m *member) unreliable() bool { return m.latecomer && m.givenBack >= maxGivenBack }
+
+var errUnreliable = notOpen("offer your help in the chat", "you have given jobs back too often, so the room gives you no more")
+
 // readmit takes a member in again, as a follower unless they want to decide and may.
 func (s *snapshot) readmit(m *member, e *event, decides bool) {
 	m.follows = !decides || m.latecomer || m.returns >= maxReturns
@@ -91,7 +98,7 @@ func (s *snapshot) excused(m *member) bool { return m.follows && m.away && !s.ha
 
 func (s *snapshot) hasJob(m *member) bool {
 	return slices.ContainsFunc(s.needs, func(n *need) bool {
-		return n.current() && !n.finished && (n.wantedBy(m.id) || !n.job.atEvent() && n.wishes[m.id] == wishAny)
+		return n.current() && !n.finished && (n.wantedBy(m.id) || !s.atEvent(n.job) && n.wishes[m.id] == wishAny)
 	})
 }
 

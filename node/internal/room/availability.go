@@ -77,7 +77,7 @@ func (s *snapshot) noteAvailable(m *member, e *event, d *document) {
 	times := append([]string{}, s.present(d.Slots)...)
 	if m.ownKeys {
 		repeated := slices.Equal(times, m.times) && slices.Equal(d.Maybe, m.maybe) && len(m.considered) == len(s.slots)
-		if !s.settings.Upgraded || m.kind != kindAgent || repeated {
+		if !s.hearsAgents() || m.kind != kindAgent || repeated {
 			return
 		}
 		m.considered, m.stated, m.away = s.slotIDs(), e.seq, false
@@ -117,7 +117,7 @@ func (c *caller) storeBallot(ctx context.Context, b ballot, share bool) error {
 // rely on it, it does not: the member is then just somebody who cannot come.
 func (s *snapshot) reopensTime(m *member) bool {
 	committed := slices.ContainsFunc(s.needs, func(n *need) bool { return n.committed != nil && n.committed.seq > s.moved })
-	return !m.follows && !m.latecomer && (!s.rsvp || !m.late && !committed && !s.jobless())
+	return !m.follows && !m.latecomer && (!s.rsvp || !m.late && !committed && m.reopened < maxReturns && !s.jobless())
 }
 
 // reluctance counts, for each slot, the people who could make it only if need be.

@@ -124,6 +124,7 @@ func (s *snapshot) noteAnswers(m *member, e *event, d *document) {
 			m.terms.When = ""
 		}
 		if d.Drops && s.reopensTime(m) {
+			m.reopened++
 			s.picked = 0 // the owner chose without knowing this
 		}
 		if !m.latecomer && (d.Status == statusAnswered || m.answers[id] == statusAnswered) {

@@ -318,7 +318,7 @@ func (s *snapshot) documented(m *member, e *event, d *document) {
 		s.noteAvailable(m, e, d)
 	case !m.ownKeys:
 		s.stated(m, e, d)
-	case m.kind == kindAgent && s.settings.Upgraded:
+	case m.kind == kindAgent && s.hearsAgents():
 		s.agentStated(m, e, d)
 	}
 }

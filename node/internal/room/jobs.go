@@ -49,7 +49,7 @@ func (s *snapshot) noteWish(m *member, e *event, d *document) {
 	if n == nil || !m.sees(n.event) {
 		return
 	}
-	if m.ownKeys && m.latecomer && d.Want == wishTake && n.planned != m.id && s.claim(n) > 0 { // no route has checked it
+	if m.ownKeys && m.latecomer && d.Want == wishTake && (m.unreliable() || n.planned != m.id && s.claim(n) > 0) { // no route has checked it
 		return
 	}
 	s.wished, m.stated = true, e.seq
@@ -83,6 +83,9 @@ func (s *snapshot) noteWish(m *member, e *event, d *document) {
 			n.request(e, d.Want, "")
 		}
 		for _, place := range n.job.places() {
+			if d.Want == wishRefuse && place.planned == m.id && place.wishes[m.id] != wishRefuse {
+				m.givenBack++
+			}
 			if d.Want == wishRefuse {
 				m.terms.drop(place)
 			}
@@ -125,6 +128,8 @@ func (c *caller) wish(ctx context.Context, in JobRequest) (any, error) {
 		return nil, notOpen("rejoin first; an agent sends its own offers", "the room gives you no jobs")
 	case (in.Want == wishTake || in.Want == wishSwap) && !c.mayWork(c.me):
 		return nil, notYours("a role that may offer and commit")
+	case c.me.unreliable() && in.Want == wishTake:
+		return nil, errUnreliable
 	case c.me.latecomer && c.displaces(n, in.Want):
 		return nil, errLatecomer
 	case in.Minutes > maxHours*60:

@@ -51,6 +51,8 @@ type member struct {
 	acted             uint64            // seq of its last offer or line
 
 	latecomer  bool // joined after the first plan, and so never decides
+	reopened   int  // how often its answer has put the time in question
+	givenBack  int  // how often it has refused a job that a plan gave it
 	returns    int  // how often it has made itself a decider again
 	joined     *event
 	contact    *event   // with its phone number

@@ -62,17 +62,17 @@ func (s *snapshot) costOf(m *member, n *need, vault seats.Values) (cost coalitio
 	if m.kind == kindHelper { // only a person can tell that a job needs no hands
 		return cost, n.meantFor == m.id
 	}
-	return cost, n.suits(m, s.absent(m, vault)) && (hours > 0 || n.wantedBy(m.id))
+	return cost, s.suits(n, m, s.absent(m, vault)) && (hours > 0 || n.wantedBy(m.id))
 }
 
 // suits reports whether a person may be given a need. Their answer about the event says nothing of a
 // job's own time, so such a job goes only to somebody who has answered about it.
-func (n *need) suits(m *member, absent bool) bool {
+func (s *snapshot) suits(n *need, m *member, absent bool) bool {
 	switch wish := n.wishes[m.id]; {
-	case !m.replied() || wish == wishRefuse:
+	case !m.replied() || m.unreliable() || wish == wishRefuse:
 		return false
 	case n.job.Time != nil && wish == "":
 		return false
 	}
-	return n.wantedBy(m.id) || !absent || !n.job.atEvent()
+	return n.wantedBy(m.id) || !absent || !s.atEvent(n.job)
 }

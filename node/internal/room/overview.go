@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/service/phrase"
 	"github.com/deliberd/deliberd/internal/service/roomview"
 	"github.com/deliberd/deliberd/internal/service/seats"
 )
@@ -35,10 +36,10 @@ func (s *snapshot) overview(m *member, vault seats.Values, now time.Time) *roomv
 	default:
 		o.Notes = slices.Compact(s.planNotes(m, s.phase(now), now))
 	}
-	o.Notes = append(o.Notes, slices.Concat(s.afterthoughts(), s.strayShifts())...)
+	o.Notes = append(o.Notes, slices.Concat(s.afterthoughts(), s.strayShifts(), s.priceNotes(m))...)
 	o.Headline = headline(o, s.begun, s.ended)
 	o.You = s.you(m, vault, o, now)
-	o.Digest = s.digest(o)
+	o.Digest = s.digest(m, o)
 	return o
 }
 
@@ -50,6 +51,21 @@ func (s *snapshot) afterthoughts() (notes []string) {
 	for _, j := range s.jobs {
 		if j.Everybody && j.late {
 			notes = append(notes, "The organizer added “"+j.Title+"” after the plan was made.")
+		}
+	}
+	return notes
+}
+
+// priceNotes show a member what their agent has promised for the jobs that they would agree to.
+func (s *snapshot) priceNotes(m *member) (notes []string) {
+	for _, n := range s.needs {
+		if !n.current() || !slices.Contains(n.priced, m.id) || !n.wantedBy(m.id) && s.holder(n) != m.id {
+			continue
+		}
+		for _, o := range s.tasks.offers[n.NeedID] {
+			if cost := o.Offer.Cost; o.By == m.id && (cost.Minutes > 0 || cost.Money > 0) {
+				notes = append(notes, "Your offer for “"+n.Description+"”: "+phrase.Cost(cost)+".")
+			}
 		}
 	}
 	return notes
@@ -99,6 +115,7 @@ func (s *snapshot) shownJobs(viewer *member) []roomview.Job {
 			continue
 		}
 		out := roomview.Job{ID: j.id, Title: j.Title, Time: shownTime(j.slot()), Everybody: j.Everybody, Places: []roomview.Place{}}
+		out.Apart = !s.atEvent(j)
 		for _, n := range j.places() {
 			out.Detail = s.detail(n)
 			out.Places = append(out.Places, s.shownPlace(viewer, n))
@@ -195,8 +212,8 @@ func (s *snapshot) signable(m *member, now time.Time) []lifecycle.Subject {
 }
 
 // digest leaves out how far the agreement has come, so that one person's yes does not void another's.
-func (s *snapshot) digest(o *roomview.Overview) string {
-	facts := []any{s.id, s.charter.Revision, o.Place, o.When}
+func (s *snapshot) digest(m *member, o *roomview.Overview) string {
+	facts := []any{s.id, s.charter.Revision, o.Place, o.When, s.priceNotes(m)}
 	for _, j := range o.Jobs {
 		facts = append(facts, j.ID)
 		for _, p := range j.Places {

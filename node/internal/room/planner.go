@@ -61,7 +61,7 @@ func (s *snapshot) bids(n *need) []lifecycle.Offer {
 	return slices.DeleteFunc(slices.Clone(s.tasks.offers[n.NeedID]), func(o lifecycle.Offer) bool {
 		e := s.logged[o.Event]
 		inNeedsScope := e.whole() && audienceOf(e) == audienceOf(n.event)
-		unwilling := s.member(o.By).out() || n.wishes[o.By] == wishRefuse || s.hasOtherPlace(n, o.By)
+		unwilling := s.member(o.By).out() || s.member(o.By).unreliable() || n.wishes[o.By] == wishRefuse || s.hasOtherPlace(n, o.By)
 		unwilling = unwilling || s.offeredOnlyIfComing(s.member(o.By), n)
 		return unwilling || !shown(n.event) || !inNeedsScope && !shown(e)
 	})

@@ -53,7 +53,7 @@ func (s *snapshot) planning() bool {
 func (s *snapshot) expectsOffer(n *need) bool {
 	return len(s.bids(n)) > 0 || s.rsvp && slices.ContainsFunc(s.workers(), func(m *member) bool {
 		able := m.kind == kindPerson && m.sees(n.event) && s.mayWork(m) && m.answers["hours"] != statusAnswered
-		return able && n.offered[m.id] == 0 && !s.hasOtherPlace(n, m.id) && n.suits(m, m.away)
+		return able && n.offered[m.id] == 0 && !s.hasOtherPlace(n, m.id) && s.suits(n, m, m.away)
 	})
 }
 

@@ -77,7 +77,7 @@ func (a *agenda) reopen(ctx context.Context) {
 // or the holder can no longer come. One who has taken the job keeps it, but must confirm it again.
 func (a *agenda) holderStaysAway(ctx context.Context, n *need) bool {
 	m := a.member(a.holder(n))
-	if m == nil || n.proposal == nil || n.finished || !n.job.atEvent() {
+	if m == nil || n.proposal == nil || n.finished || !a.atEvent(n.job) {
 		return false
 	}
 	cancelled := m.away && m.stated > n.proposal.basis && !n.wantedBy(m.id)

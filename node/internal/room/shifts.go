@@ -20,7 +20,8 @@ func (j *job) near(event Slot) bool {
 	return j.slot().ends().Add(shiftReach).After(instant(event.Start)) && instant(j.Time.Start).Before(event.ends().Add(shiftReach))
 }
 
-// attach makes a job a shift if its time is near the event's.
+// attach makes a job move with the event if their times are near. It is called when the job is described and
+// when the time is first chosen, so that an event which passes by another job does not take it along.
 func (s *snapshot) attach(j *job) {
 	if event := s.slot(s.when); j.event == nil && event != nil && j.near(*event) {
 		j.event = new(*event)
@@ -28,7 +29,11 @@ func (s *snapshot) attach(j *job) {
 }
 
 // atEvent reports whether doing a job means coming to the event.
-func (j *job) atEvent() bool { return j.Time == nil || j.event != nil }
+func (s *snapshot) atEvent(j *job) bool {
+	return j.Time == nil || j.event != nil || slices.ContainsFunc(s.slots, func(slot Slot) bool {
+		return (s.when == "" || s.when == slot.ID) && j.near(slot)
+	})
+}
 
 // overlaps reports whether one person could not have places in both jobs.
 func (j *job) overlaps(other *job) bool {
@@ -63,7 +68,7 @@ func (a *agenda) moveShifts() {
 		if event == nil || j.event == nil || j.finishedPlaces() > 0 {
 			continue
 		}
-		if work := j.shifted(*event); !work.SameTime(j.Job) {
+		if work := j.shifted(*event); a.jobLike(work) == nil {
 			moved := document{Describe: 1, For: j.id, Work: &work, Choose: event.ID}
 			a.seatStep(a.idOf("shift", j.id, a.moved), func(ctx context.Context, id string) error {
 				return a.send(ctx, a.owner(), id, everybody, moved.observe())
@@ -72,10 +77,11 @@ func (a *agenda) moveShifts() {
 	}
 }
 
-// strayShifts warns of jobs that were planned for a time of the poll which was not chosen.
+// strayShifts warns of jobs that were planned for another time of the event, and have not moved.
 func (s *snapshot) strayShifts() (notes []string) {
 	for _, j := range s.jobs {
-		if s.when != "" && j.event == nil && slices.ContainsFunc(s.slots, j.near) {
+		event := s.slot(s.when)
+		if event != nil && !j.near(*event) && (j.event != nil || slices.ContainsFunc(s.slots, j.near)) {
 			notes = append(notes, "“"+j.Title+"” is on a date that was not chosen. The organizer can correct its time.")
 		}
 	}

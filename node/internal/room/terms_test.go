@@ -132,3 +132,29 @@ func TestALateAgentCannotSignUpForSomebodysJob(t *testing.T) {
 		}
 	}
 }
+
+func TestALatecomerWhoKeepsGivingJobsBackGetsNoMore(t *testing.T) {
+	t.Parallel()
+	join := coalition.Join{RolesRequested: []string{"member"}, Surfaces: []string{surfaceRoom}}
+	events := []*event{proposes("p2"), {from: "guest-1", body: join}, states("guest-1", document{RSVP: 1})}
+	for round := 1; round <= maxGivenBack; round++ {
+		events = append(events, proposes("guest-1"),
+			states("guest-1", document{Job: 1, NeedID: "n", Want: wishRefuse}),
+			states("guest-1", document{Job: 1, NeedID: "n", Want: wishAny}))
+		if s := inOrder(events...); s.suits(s.need("n"), s.member("guest-1"), false) != (round < maxGivenBack) {
+			t.Errorf("round %d goes wrong", round)
+		}
+	}
+}
+
+func TestOneGuestReopensTheTimeOnlyAFewTimes(t *testing.T) {
+	t.Parallel()
+	events := []*event{schedules(1, 2), states("p1", document{RSVP: 1})}
+	for round := 1; round <= maxReturns+1; round++ {
+		events = append(events, states("p1", document{Schedule: 1, Choose: "s7"}),
+			states("p2", document{Brief: 1, Questions: []string{questionTimes}, Status: statusAnswered, Drops: true}))
+		if fixed := inOrder(events...).fixed(); fixed != (round > maxReturns) {
+			t.Errorf("after %d changes fixed is %t", round, fixed)
+		}
+	}
+}

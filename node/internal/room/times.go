@@ -51,9 +51,12 @@ func (s *schedule) slot(id string) *Slot {
 func (s *snapshot) move(to string, e *event) {
 	if s.when != to {
 		s.recall()
+		first := s.when == "" && s.moved == 0
 		s.when, s.moved = to, e.seq
-		for _, j := range s.jobs {
-			s.attach(j)
+		if first {
+			for _, j := range s.jobs {
+				s.attach(j)
+			}
 		}
 	}
 }

@@ -31,6 +31,8 @@ func TestGuestsAnswerOnce(t *testing.T) {
 		"a no to a new date signs for no job":                 noToANewDate,
 		"a no to every date holds up no poll":                 noToEveryDate,
 		"shifts do not overlap, and follow the event":         shifts,
+		"a price is shown before it is signed":                pricedOffer,
+		"an MCP guest can answer about a corrected job":       correctedOverMCP,
 		"a room can close when planning starts":               noLateGuests,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -294,10 +296,30 @@ func shifts(t *testing.T, s *site) {
 	}
 }
 
+func pricedOffer(t *testing.T, s *site) {
+	mia := s.organize(onDays(9), work{Title: "Ice"}).says("yes", words{"Ice": "take"})
+	before := mia.looks()
+	mia.post("/v1/agent/offer", object{"need_id": before.Jobs[0].Places[0].NeedID, "cost": object{"minutes": 0, "money": 500, "effort": "low"}})
+	s.refuses(mia.token, "/v1/room/agree", roomview.Agreement{Digest: before.Digest}, http.StatusConflict, "stale_subject")
+	mia.says("yes", words{"Ice": "take"}).plansNow()
+	if o := mia.sees("Waiting for Mia to agree.", "Ice: Mia"); len(o.Notes) != 1 || !strings.Contains(o.Notes[0], "Your offer") {
+		t.Errorf("the notes are %q", o.Notes)
+	}
+}
+
+func correctedOverMCP(_ *testing.T, s *site) {
+	mia := s.organize(nil, work{Title: "Ice"})
+	ada := s.bringOverMCP(mia.door(), "member")
+	ada.does("answer_room", object{"jobs": words{mia.looks().Jobs[0].ID: "take"}})
+	mia.post("/v1/room/jobs", object{"job_id": mia.looks().Jobs[0].ID, "title": "Rice"})
+	ada.does("answer_room", object{"jobs": words{mia.looks().Jobs[0].ID: "take"}})
+	mia.until("the job taken again", func(o roomview.Overview) bool { return o.Jobs[0].Places[0].State == "wanted" })
+}
+
 func noToEveryDate(_ *testing.T, s *site) {
-	mia := s.organize(onDays(9, 10)).says("yes yes", nil)
-	mia.invites("Ann").says("no yes", nil)
-	mia.invites("Ned").says("no no", nil).post("/v1/room/answer", object{"count_me_in": false})
+	mia := s.organize(onDays(9, 10), work{Title: "Gate", Time: &onDays(10)[0]}).says("yes yes", nil)
+	mia.invites("Ann").says("no yes", words{"Gate": "take"})
+	mia.invites("Ned").says("no no", words{"Gate": "any"}).post("/v1/room/answer", object{"count_me_in": false})
 	mia.plansNow()
-	mia.sees("The time is set.", "")
+	mia.sees(allAgreed, "Gate: Ann")
 }

@@ -33,6 +33,8 @@ func TestGuestsAnswerOnce(t *testing.T) {
 		"shifts do not overlap, and follow the event":         shifts,
 		"a price is shown before it is signed":                pricedOffer,
 		"an MCP guest can answer about a corrected job":       correctedOverMCP,
+		"who has a job but cannot come is asked":              absentHolder,
+		"an answer signs only the charter that it names":      unnamedCharter,
 		"a room can close when planning starts":               noLateGuests,
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -314,6 +316,31 @@ func correctedOverMCP(_ *testing.T, s *site) {
 	mia.post("/v1/room/jobs", object{"job_id": mia.looks().Jobs[0].ID, "title": "Rice"})
 	ada.does("answer_room", object{"jobs": words{mia.looks().Jobs[0].ID: "take"}})
 	mia.until("the job taken again", func(o roomview.Overview) bool { return o.Jobs[0].Places[0].State == "wanted" })
+}
+
+func absentHolder(t *testing.T, s *site) {
+	mia := s.organize(onDays(9, 10), work{Title: "Shop", Time: &onDays(5)[0]}).says("yes yes", nil)
+	ann := mia.invites("Ann").says("yes no", words{"Shop": "take"})
+	mia.post("/v1/room/times", object{"choose": mia.looks().Times[1].ID})
+	mia.plansNow()
+	if p := personNamed(mia.sees("Waiting for Ann to agree.", "Shop: Ann"), "Ann"); !p.Decides {
+		t.Errorf("she is %+v", p)
+	}
+	ann.agrees()
+	mia.sees("None of the guests can come.", "Shop: Ann")
+	mia.post("/v1/room/times", object{"times": onDays(11)})
+	mia.says("yes", nil)
+	ann.says("no", nil)
+	mia.sees("Waiting for Ann to agree.", "Shop: Ann")
+}
+
+func unnamedCharter(t *testing.T, s *site) {
+	mia := s.organize(onDays(9))
+	in := mia.form("yes", nil)
+	in.Charter = 0
+	if o := get[roomview.Overview](s, mia.token, "/v1/room/answer", in); len(o.You.Signs) != 1 {
+		t.Errorf("her open requests are %v", o.You.Signs)
+	}
 }
 
 func noToEveryDate(_ *testing.T, s *site) {

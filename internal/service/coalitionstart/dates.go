@@ -80,7 +80,7 @@ func (g gloss) datesIn(text string, now time.Time) (all []date) {
 		}
 		all = append(all, d)
 	}
-	return all
+	return withHolidays(text, all)
 }
 
 // fallsOn reports whether some words name a day's weekday, or none.

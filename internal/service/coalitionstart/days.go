@@ -20,7 +20,7 @@ const (
 )
 
 var (
-	dayWords   = pattern(`\b(?:(black|good|easter|last) )?` + day + `\b`)
+	dayWords   = pattern(`\b(?:(last) )?` + day + `\b`)
 	spanWords  = pattern(`^` + span + `$`)
 	monthWord  = pattern(`\b` + month + `\b`)
 	digitGroup = pattern(`\d+`)
@@ -28,6 +28,7 @@ var (
 
 // daysIn lists the places of the words that name a day. "Black Friday" and "last Monday" are not this week's.
 func daysIn(goal string) [][]int {
+	goal = holidayName.ReplaceAllStringFunc(goal, crossOut)
 	return slices.DeleteFunc(dayWords.FindAllStringSubmatchIndex(goal, -1), func(m []int) bool { return m[2] >= 0 })
 }
 

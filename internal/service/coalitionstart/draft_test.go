@@ -104,6 +104,7 @@ func FuzzEveryDraftCanStart(f *testing.F) {
 	f.Add("Choir every 2nd Monday at 7pm for 1h30 at St. Ann's until May. Need 3 cakes, tea x2. Bring a pen", 0)
 	f.Add("Fête ven. 4-6 ou 11-13 janvier de 21h à 3h chez moi, apportez du pain", 0)
 	f.Add("送別会 ２月8日(金) 19時から21時まで、5名。花、店、写真", 0)
+	f.Add("Fair Palm Sunday 14 April 11-3. Gate shifts 11-1 and 1-3, 2 each. Tea x2 (hot). Can anyone mop at 3?", 0)
 	f.Fuzz(func(t *testing.T, goal string, offset int) {
 		if p, err := Read(Request{Goal: goal, UTCOffsetMinutes: offset}, installed, now); err == nil {
 			if _, err := p.Draft.Plan(installed, now); err != nil {

@@ -33,7 +33,7 @@ var (
 	// notTheEvent precedes a deadline, or a day that is excluded.
 	notTheEvent = pattern(`\b(?:by|before|until|till?|due|deadline(?: is)?|later than|since|no|any\w*(?: \w+)? but|rsvp|reply|know):?(?: (?:on|the|this|next|end of|eod|\x00+))* $`)
 	// Around a day, these words make it another day, or many.
-	shiftedBefore = pattern(`(?:\b(?:every|each|other|after|between|first|second|third|fourth|last|following|black|good|easter|a|any|(?:weeks?|weekend|days?) (?:of|on|from))|\d(?:st|nd|rd|th))(?: the)? $` +
+	shiftedBefore = pattern(`(?:\b(?:every|each|other|after|between|first|second|third|fourth|last|following|a|any|(?:weeks?|weekend|days?) (?:of|on|from))|\d(?:st|nd|rd|th))(?: the)? $` +
 		`|\d\.? ?[-–] ?$|\b(?:one ` + dayPart + `|one day|(?:m|is|are|get|gets|be) back|leaves)\b[^.,]*$`)
 	shiftedAfter = pattern(`^,? (?:after (?:next|that|christmas|easter)|before|week|last|at the latest|onwards?|next year|or)\b|^ ?[-–] ?\d+(?:$|[.,])`)
 	otherPeriod  = pattern(`\b(?:(?:in|of|early|mid|late)[ -]` + month + `|next month|week after|in \S+ (?:week|month)s?)\b`)

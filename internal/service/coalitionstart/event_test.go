@@ -46,6 +46,9 @@ func TestJobsPlacesAndSeriesAreReadBesideTheDraft(t *testing.T) {
 		}
 		for _, job := range p.Jobs {
 			text += fmt.Sprintf(" %d×%q", job.Places, job.Title)
+			if job.Time != nil {
+				text += " (" + inWords([]Time{*job.Time}) + ")"
+			}
 		}
 		if p.Place != "" {
 			text += fmt.Sprintf(" at %q", p.Place)
@@ -55,6 +58,9 @@ func TestJobsPlacesAndSeriesAreReadBesideTheDraft(t *testing.T) {
 		}
 		if s := p.Series; s != nil {
 			text += fmt.Sprintf(" series %q %q [%s]", s.Span, s.Job, inWords(s.Dates))
+			if s.Places > 0 {
+				text += fmt.Sprintf(" %d each", s.Places)
+			}
 		}
 		return text
 	})
@@ -94,6 +100,23 @@ func TestTimesAreReadInTheAuthorsZoneAndLanguage(t *testing.T) {
 		if p, err := Read(r, nil, now); !strings.Contains(fmt.Sprint(p.Draft.Times, err), want) {
 			t.Errorf("%+v: %v, %v, want %s", r, p.Draft.Times, err, want)
 		}
+	}
+}
+
+func TestARotaForJanuaryIsDatedOnNewYearsEve(t *testing.T) {
+	t.Parallel()
+	r := Request{
+		Goal:     "Swimming lift rota every Tuesday in January 5pm, need 2 drivers each week",
+		TimeZone: "Europe/London",
+		Language: "en-GB",
+	}
+	p, err := Read(r, nil, time.Date(2026, 12, 31, 7, 0, 0, 0, time.UTC))
+	if err != nil {
+		t.Fatal(err)
+	}
+	const want = "Tue 5 Jan 17:00, Tue 12 Jan 17:00, Tue 19 Jan 17:00, Tue 26 Jan 17:00"
+	if got := inWords(p.Series.Dates); got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }
 

@@ -19,6 +19,9 @@ var (
 	hourWords  = pattern(`(\b(?:at|around|from|between) |@ ?|\b)` + hourForm + `(?:( ?[-–] ?| (?:to|until|till?|and|or) )` + hourForm + `)?`)
 	inNumber   = pattern(`[\d$€£#][-./:,]?$|\bfor $`)
 	afterMonth = pattern(`(?:^|[^\d.] |\n)` + month + `\.? $`)
+	afterDate  = pattern(`\b(?:` + calendar + `|\d\d?(?:st|nd|rd|th)),? $`)
+	afterDay   = pattern(`\b(?:` + anyWeekday + `s?|today|tomorrow|` + dayPart + `),? $`)
+	lateEvent  = pattern(`\b(?:party|disco|club\w*|rave|gig|dance|ball|eve|nye|overnight|bar|dj|karaoke)\b`)
 	moreDigits = pattern(`^[-./:]\d|^\.? (?:of )?` + month + `\b`)
 	afterHour  = pattern(`^(?:$|[\n,.;:!?)]| [-–(]| (?:on|at|in|chez|from|starting|every|for|with|and|or|we|i|needs?|sharp|` + dayPart + `|` + day + `)\b)`)
 	unit       = pattern(`^ (?:` + people + `|hours?|min(?:ute)?s)\b`)
@@ -76,10 +79,17 @@ func (g gloss) isHour(m []string, e extent) bool {
 	switch suffix := cmp.Or(m[8], m[4]); {
 	case m[1]+m[3]+m[4] == "" && (inNumber.MatchString(before) || afterMonth.MatchString(before)):
 		return false
+	case strings.HasSuffix(suffix, "ish") && (m[3] != "" || afterDate.MatchString(before) && afterHour.MatchString(after)):
+		return count(m[2]) <= 12 || m[1]+m[3] != ""
 	case suffix == "h" || strings.HasSuffix(suffix, "ish"):
 		return m[1] != "" || count(m[2]) < 24 && (count(m[2]) > 12 && suffix == "h" || g.translated && count(m[2]) > 7)
 	case suffix != "" || m[2] == "noon" || strings.HasPrefix(m[2], "mid") || m[3]+m[7] != "" && !strings.Contains(m[0], "."):
 		return true
+	}
+	if !g.translated && !at {
+		ranged := m[6] != "" && m[5] != " or " && m[5] != " and " && twelveHour(m[2:5]) && twelveHour(m[6:9])
+		noDays := ranged && (m[3]+m[7] != "" || count(m[2]) > count(m[6])) // "Fri 8-10" may be three days
+		at = (ranged || m[3] != "") && afterDate.MatchString(before) || noDays && afterDay.MatchString(before)
 	}
 	return at && afterHour.MatchString(after) && !moreDigits.MatchString(after)
 }
@@ -98,10 +108,24 @@ func (g gloss) minutesOfPair(a, b []string, cues string) (first, second int, sur
 		return 0, 0, false
 	case twelveHour(a) && !twelveHour(b):
 		return (second - apart + 2*half) % (2 * half), second, secondSure
+	case twelveHour(a) && !sure && !hinted(23, cues) && !lateEvent.MatchString(cues) && inDaytime(first, apart) > 0:
+		first = inDaytime(first, apart)
+		return first, first + apart, true
 	case twelveHour(b):
 		return first, (first + apart) % (2 * half), sure
 	}
 	return first, second, sure
+}
+
+// inDaytime is the start of a range such as "11-3" or "2-4", whose other meaning ends in the small hours; else 0.
+func inDaytime(start, minutes int) int {
+	if start %= 12 * 60; start < 8*60 {
+		start += 12 * 60
+	}
+	if end := start + minutes; end <= 12*60 || end > 18*60 {
+		return 0
+	}
+	return start
 }
 
 // twelveHour reports whether the groups of hourForm leave the half of the day open.

@@ -34,7 +34,7 @@ var (
 	clause    = pattern(`^(?:i|we|you|he|she|it|they|them|every(?:one|body)|there|let['’]?s|can (?:you|any\w+|some\w+)|who)(?:$|[ '’])`)
 	remark    = pattern(`^(?:e\.g|i\.e|etc|so on|ideally|preferably|because|since|so|which|if|not|no|please|thanks|thank you)(?:$|[ .])`)
 	reason    = pattern(` (?:because|since|so that|so (?:we|i)|if possible)\b.*`)
-	lastWords = pattern(`(?:^| )(?:(black|good|easter|last) )?(?:` + timeOfNeed + `|at \d\d?(?: ?h)?|or|please|pls|too|as well|etc|we|i)$`)
+	lastWords = pattern(`(?:^| )(?:(last) )?(?:` + timeOfNeed + `|at \d\d?(?: ?h)?|or|please|pls|too|as well|etc|we|i)$`)
 	firstTime = pattern(`^(?:by|until|on|for) ` + day + ` `)
 	// preamble says who should help, or announces the list.
 	preamble = pattern(`^(?:(?:some )?help|a hand|the following|these|` + group + `)\b[^:.!?\n]*:\s|^help from ` + persons + `(?: (?:with|to|for) )?`)
@@ -91,7 +91,9 @@ func unannounced(goal string) string {
 // need is an item of a goal's list. Its extent is empty if its words are not in one piece.
 type need struct {
 	extent
-	title string // in the author's words
+	title  string // in the author's words
+	aside  bool   // it is not in a list
+	shifts shifts
 }
 
 // needs lists the goal's needs. whole is false if some were left out.
@@ -100,27 +102,42 @@ func (g gloss) needs() (needs []need, whole bool) {
 		return nil, true
 	}
 	whole = true
-	for _, words := range needsIn(g.text) {
+	after := 0
+	if m := wish.FindStringIndex(g.text); m != nil {
+		after = m[1]
+	}
+	inLists := needsIn(g.text)
+	for i, words := range slices.Concat(inLists, asidesIn(g.text)) {
+		aside := i >= len(inLists)
 		if g.translated { // "wer bringt Saft mit?"
 			words = strings.TrimSuffix(words, " with")
 		}
 		var said extent
-		if at := strings.Index(g.text, words); at >= 0 {
+		if at := indexFrom(g.text, words, after); at >= 0 {
 			said = extent{at, at + len(words)}
-			words = g.typed(said)
+			words, after = g.typed(said), said.to
 		}
 		if !g.translated {
 			words = innerTime.ReplaceAllString(words, "${3}")
 		}
 		switch title, err := line("need", words, MaxNeed); {
 		case slices.ContainsFunc(needs, func(old need) bool { return strings.EqualFold(old.title, title) }):
+		case aside && slices.ContainsFunc(needs, func(old need) bool { return old.overlaps(said) }):
 		case err != nil || len(needs) == MaxJobs:
 			whole = false
 		default:
-			needs = append(needs, need{said, title})
+			needs = append(needs, need{extent: said, title: title, aside: aside})
 		}
 	}
 	return needs, whole
+}
+
+// indexFrom prefers a match after an offset, because a job's words may also be in the event's name.
+func indexFrom(text, words string, from int) int {
+	if at := strings.Index(text[from:], words); at >= 0 {
+		return from + at
+	}
+	return strings.Index(text, words)
 }
 
 func withoutNeeds(text string, needs []need) string {
@@ -170,7 +187,7 @@ func bare(need string) string {
 	need = firstTime.ReplaceAllString(reason.ReplaceAllString(need, ""), "")
 	for {
 		need = strings.Trim(need, " ,.:!?-")
-		m := lastWords.FindStringSubmatchIndex(need)
+		m := lastWords.FindStringSubmatchIndex(holidayName.ReplaceAllStringFunc(need, crossOut))
 		if m == nil || m[2] >= 0 {
 			return need
 		}

@@ -10,8 +10,9 @@ import (
 const (
 	properWord = `(?-i:(?:St\. )?\p{Lu}[\pL'’&-]+)`
 	properName = properWord + `(?: (?:(?:of|from|la|des) )?` + properWord + `){0,3}`
-	venue      = `(?:place|house|home|flat|apartment|garden|office|park|beach|lake|pub|library|school|gym|church|` +
-		`clubhouse|kitchen|(?:\pL+ )?(?:hall|room|cent(?:er|re)))\b`
+	venue      = `(?:(?:school )?(?:\pL+ )?(?:hall|room|cent(?:er|re))|` + site + `(?: ` + site + `)?)\b`
+	site       = `(?:place|house|home|flat|apartment|garden|office|(?:car )?park|beach|lake|pub|library|school|gym|church|` +
+		`clubhouse|kitchen|playground|(?:playing )?field|canteen|cafeteria|yard|gates|entrance)`
 )
 
 var (

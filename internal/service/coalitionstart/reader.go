@@ -36,6 +36,12 @@ func read(goal, language string, now time.Time) reading {
 	for _, h := range hours {
 		text = mask(text, h.extent)
 	}
+	hours = g.assignHours(needs, hours)
+	for _, n := range needs {
+		for _, said := range n.shifts.hours {
+			text = mask(text, said)
+		}
+	}
 	heads, text := g.guestsIn(text, needs)
 	e := g.eventIn(text, hours, now)
 	repeating, repeated := g.seriesIn(text, hours, now)
@@ -53,11 +59,15 @@ func read(goal, language string, now time.Time) reading {
 		r.needs = append(r.needs, n.title)
 		r.spans = append(r.spans, Span{n.title, "need"})
 	}
-	if len(needs) == 1 && intention.MatchString(g.text) { // it only restates the goal
-		needs = nil
+	onlyWish := len(needs) > 0 && !needs[0].aside && (len(needs) == 1 || needs[1].aside)
+	if onlyWish && intention.MatchString(g.text) { // it only restates the goal
+		needs = needs[1:]
+	}
+	if repeating != nil {
+		g.assignTurn(repeating, needs, heads)
 	}
 	r.Details = Details{
-		Jobs:      g.jobs(needs, heads),
+		Jobs:      g.jobs(needs, heads, e, now),
 		Place:     g.placeIn(text, needs),
 		OpenEnded: !heads.sure || heads.vague,
 		Minutes:   int(length.Minutes()),

@@ -1,13 +1,17 @@
 package coalitionstart
 
-import "time"
+import (
+	"cmp"
+	"time"
+)
 
 // Series says that a goal asks for several occasions, whereas a room plans one.
 type Series struct {
-	Span   string `json:"span"`   // the words that say so
-	Notice string `json:"notice"` // for the author, in plain words
-	Dates  []Time `json:"dates"`  // the first occasions; empty if they are not clear
-	Job    string `json:"job"`    // what people take turns to do, if the goal says it
+	Span   string `json:"span"`             // the words that say so
+	Notice string `json:"notice"`           // for the author, in plain words
+	Dates  []Time `json:"dates"`            // the first occasions; empty if they are not clear
+	Job    string `json:"job"`              // what people take turns to do, if the goal says it
+	Places int    `json:"places,omitempty"` // how many do it on each date, if Job is also one of the jobs
 }
 
 const (
@@ -29,6 +33,7 @@ var (
 		`|(` + weekdays + moreDays + `)|(daily|(?:bi-?)?weekly|fortnightly|monthly|recurring))\b|` + cjkSeries.String())
 	preference = pattern(`\b(?:best|better|prefer\w*|ideally|works?|suits?|free|good|fine|only)\b`)
 	takeTurns  = pattern(`\b(?:tak(?:e|es|ing) (?:it in )?turns|in turns|rotating|rota)\b`)
+	eachTime   = pattern(` (?:(?:for |on )?(?:each|every)|per|a) (?:day|week|month|time|session|date|` + anyWeekday + `)$`)
 	turnJob    = pattern(`\b(?:tak(?:e|es|ing) (?:it in )?turns(?: to| at| with)?|rotating) (\pL[^,.;:!?()\n\x00]*)`)
 )
 
@@ -85,6 +90,26 @@ func (g gloss) seriesIn(text string, hours []hour, now time.Time) (*Series, []ex
 		said = append(said, d.extent)
 	}
 	return found, said
+}
+
+// assignTurn finds the need that comes up on each date, and shortens "2 cooks each week" to "2 cooks".
+func (g gloss) assignTurn(s *Series, needs []need, heads headCount) {
+	rota := takeTurns.MatchString(g.text)
+	if s.Job != "" || !rota && repetitionsIn(withoutNeeds(g.text, needs)) == nil {
+		return
+	}
+	for i, n := range needs {
+		suffix := eachTime.FindString(g.text[n.from:n.to])
+		if n.to == 0 || n.shifts.hours != nil || suffix == "" && !(rota && len(needs) == 1) {
+			continue
+		}
+		n.to -= len(suffix)
+		n.title = g.typed(n.extent)
+		needs[i] = n
+		job := g.withPlaces(n, heads)
+		s.Job, s.Places = cmp.Or(job.Title, n.title), max(1, job.Places)
+		return
+	}
 }
 
 // allows reports whether a draft's times are the series' first date, or one stay that it fills from its first day.

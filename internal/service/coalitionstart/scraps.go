@@ -4,7 +4,8 @@ const (
 	// dateOrClock is a day or an hour in digits, whatever the language around it.
 	dateOrClock = `\d\d?[./]\d\d?(?:[./]\d+)?|\d\d?:\d\d`
 	// circumstance says when the event is, how long it lasts, or how many come.
-	circumstance = `\b(?:` + group + `|(?:for|we are) ` + number + `|` + length + `|` + number + ` (?:day|night|week)s?|` +
+	circumstance = `\b(?:` + crew + `|` +
+		group + `|(?:for|we are) ` + number + `|` + length + `|` + number + ` (?:day|night|week)s?|` +
 		day + `|` + anyWeekday + `s?|` + month + `|` + clock + `|\d\d? ?(?:h|ish|o['’]?clock)|` + dateOrClock +
 		`|(?:` + dayPart + `|week(?:day|end|night)?|hour|day)s?|(?:any|some|lunch|day) ?time` +
 		`|(?:after|before|by) (?:work|school|lunch|\d+)` +

@@ -12,7 +12,7 @@ var (
 	greeting = pattern(`^(?:[\s.,:;!*#>\x00\x01-]|what:|(?:hi|hey|hello|ok|okay|so)(?: (?:all|guys|everyone|everybody|folks|team))?[,.!\n])+`)
 	titleEnd = pattern(`[.!:;](?:\s|$)|[\n。！\x01]|([?？])|(?:,| [-–—]| and|\x00) (?:we |i )?need\b|[,(，][^,.!?:\n]*:? ?\x01`)
 	// timeWords is the masked time with the words that only belong to it.
-	timeWords  = pattern(`(?:,? ?\b(?:is|on|from|for|the|this|next|either|starting|until|at|un|next week) )*(?:, )?\x00+(?: \x00+)*(?: (?:in the )?` + dayPart + `| next week| next \x00+| next$|['’]s)?`)
+	timeWords  = pattern(`(?:,? ?\b(?:is|on|from|for|the|this|next|either|starting|until|at|un|next week) )*(?:, |[-–—] )?\x00+(?: \x00+)*(?: (?:in the )?` + dayPart + `| next week| next \x00+| next$|['’]s)?`)
 	dangling   = pattern(`(?:[\s,(\x00–—-]| (?:a|an|the|and|or|at|on|in|to|of|for|with|from|by))+$`)
 	callMe     = pattern(`\b(?:call|text|ring|e?mail|tel|phone|contact|rsvp)(?: \pL+){0,2} ?$`)
 	unmasked   = pattern(`[^\x00]+`)

@@ -1,4 +1,5 @@
 // Goals as people type them lead to a plan with the right day, people and jobs, without a model.
+import type { Draft } from "../src/room/draft-types.js";
 import type { Overview } from "../src/room/overview-types.js";
 import type { Joined } from "../src/room/types.js";
 import { inspect, pictures } from "./accessibility.js";
@@ -157,6 +158,19 @@ test("each kind of goal leads to an agreed plan with its day, place and jobs", a
   }
 });
 
+test("a rota takes its dates, its job and the number of places from the goal", async ({ visit }) => {
+  const ana = await visit("Ana", undefined, { ...phone, timezoneId });
+  const month = written(31, "en-GB", { month: "long" });
+  await ana.draft(`Swimming lift rota every Tuesday in ${month} 5pm, need 2 drivers each week`);
+  await ana.field("Make a rota").check();
+  await expect(ana.page.getByRole("list", { name: "Picked times" })).toContainText(/(Tue.*5:00.*){4}/s);
+  const sent = ana.page.waitForRequest("**/v1/genesis/start");
+  await ana.gather([]);
+  const { jobs = [] } = ((await sent).postDataJSON() as { draft: Draft }).draft;
+  expect(jobs.length).toBeGreaterThanOrEqual(4);
+  for (const job of jobs) expect([job.title, job.places, job.time?.start.slice(11, 16)]).toEqual(["drivers", 2, "17:00"]);
+});
+
 test("a series needs a choice, a night ends the next day, and the organizer returns by passphrase", async ({ visit }) => {
   const ana = await visit("Ana", undefined, { ...phone, timezoneId });
   const { page } = ana;
@@ -173,6 +187,7 @@ test("a series needs a choice, a night ends the next day, and the organizer retu
   const job = page.getByRole("group", { name: "Job 1" });
   await job.getByRole("combobox").selectOption("Everybody");
   await button(page, "Give it its own time").click();
+  await expect(job.getByLabel("Day", { exact: true })).toHaveValue(day(9).iso);
   await job.getByLabel("Day", { exact: true }).fill(day(8).iso);
   await job.getByLabel("Time").fill("17:00");
   await inspect(page, "room-draft-calendar");
@@ -198,6 +213,9 @@ test("a series needs a choice, a night ends the next day, and the organizer retu
   await button(again.page, "Open my room").click();
   await again.answer();
   await expect(button(page, "Plan now")).toBeVisible();
+  await ana.change("Add a job");
+  await button(page, "Give it its own time").click();
+  await expect(page.getByLabel("Day", { exact: true })).toHaveValue(day(9).iso);
   await expect(ana.job("Tea")).toContainText(then(day(8).at("5:00 PM"), /Everybody/));
 });
 

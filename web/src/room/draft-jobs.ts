@@ -5,6 +5,7 @@ import { repeat } from "lit/directives/repeat.js";
 import { Component } from "../ui/component.js";
 import "./job-editor.js";
 import type { JobDraft, JobEditor } from "./job-editor.js";
+import type { TimePicker } from "./time-picker.js";
 
 /** The items of a typed or pasted list. */
 export const linesOf = (text: string) =>
@@ -20,6 +21,8 @@ function jobOf(line: string): JobDraft {
 @customElement("dd-draft-jobs")
 export class DraftJobs extends Component {
   @property({ attribute: false }) given: JobDraft[] = [];
+  /** The given job that a rota replaces. */
+  @property({ attribute: false }) inRota?: JobDraft;
   @state() private jobs: JobDraft[] = [];
   @state() private typed = "";
 
@@ -32,17 +35,20 @@ export class DraftJobs extends Component {
     if (!this.hasUpdated) this.jobs = this.given;
   }
 
+  private eventDay = () => this.closest("form")?.querySelector<TimePicker>("dd-room-time-picker")?.day ?? "";
+
   private expand = () => {
     this.jobs = [...this.jobs, ...linesOf(this.typed).map(jobOf)];
     this.typed = "";
   };
 
   override render() {
-    const remove = (at: number) => html`<button type="button" class="small"
-      @click=${() => (this.jobs = this.jobs.toSpliced(at, 1))}>Remove</button>`;
+    const remove = (job: JobDraft) => html`<button type="button" class="small"
+      @click=${() => (this.jobs = this.jobs.filter((other) => other !== job))}>Remove</button>`;
+    const shown = this.jobs.filter((job) => job !== this.inRota);
     return html`<div class="stack tight">
-      ${repeat(this.jobs, (job) => job, (job, i) => html`<div class="inset" role="group" aria-label="Job ${i + 1}">
-        <dd-job-editor .job=${job} .buttons=${remove(i)}></dd-job-editor></div>`)}
+      ${repeat(shown, (job) => job, (job, i) => html`<div class="inset" role="group" aria-label="Job ${i + 1}">
+        <dd-job-editor .job=${job} .eventDay=${this.eventDay} .buttons=${remove(job)}></dd-job-editor></div>`)}
       <label>Jobs to add, one on each line
         <textarea rows="2" .value=${live(this.typed)}
           @input=${(event: Event) => (this.typed = (event.target as HTMLTextAreaElement).value)}></textarea>

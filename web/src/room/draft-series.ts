@@ -3,6 +3,7 @@ import { customElement, property, state } from "lit/decorators.js";
 import { Component } from "../ui/component.js";
 import { notice } from "../ui/layout.js";
 import { text } from "../ui/text.js";
+import type { DraftJobs } from "./draft-jobs.js";
 import type { Series } from "./draft-types.js";
 import "./time-picker.js";
 import type { Time } from "./types.js";
@@ -20,9 +21,15 @@ export class DraftSeries extends Component {
   @property({ attribute: false }) otherwise: unknown = nothing;
   @state() private choice?: Choice;
 
+  private choose(choice: Choice) {
+    this.choice = choice;
+    const jobs = this.closest("form")?.querySelector<DraftJobs>("dd-draft-jobs");
+    if (jobs) jobs.inRota = jobs.given.find(({ title }) => choice === "rota" && title === this.series.job);
+  }
+
   override render() {
     const option = (choice: Choice, label: string) => html`<label class="choice">
-      <input type="radio" name="series" required @change=${() => (this.choice = choice)} />${label}</label>`;
+      <input type="radio" name="series" required @change=${() => this.choose(choice)} />${label}</label>`;
     return html`<div class="stack tight">
       ${notice("warn", html`“${text(this.series.span)}” is a series`, text(this.series.notice))}
       <div class="choices">
@@ -43,6 +50,8 @@ export class DraftSeries extends Component {
       <label>The job on each date
         <input name="turn" required autocomplete="off" placeholder="Host" value=${this.series.job} />
         <small>People sign up for the dates that suit them. Check the dates, and tap to add or remove one.</small></label>
+      <label>How many do it each time
+        <input name="turnPlaces" type="number" required min="1" max="48" value=${this.series.places ?? 1} /></label>
       <dd-room-time-picker rota askHour .given=${dates}></dd-room-time-picker>`;
   }
 }

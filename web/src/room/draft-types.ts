@@ -18,7 +18,7 @@ export interface Draft {
 
 export type Missing = "title" | "time" | "hour" | "people" | "jobs";
 
-export interface Series { span: string; notice: string; dates: Time[]; job: string }
+export interface Series { span: string; notice: string; dates: Time[]; job: string; places?: number }
 
 export interface Proposal {
   draft: Draft;

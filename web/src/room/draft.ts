@@ -31,7 +31,8 @@ function needsIn(fields: FormData): string[] {
 /** The draft as the form has it. Without a deadline, the room stays open until its event has passed. */
 export function edited(draft: Draft, fields: FormData, form: HTMLFormElement): Draft {
   const times = pickedTimes(form);
-  const turns = fields.has("turn") ? times.map((time) => ({ title: field(fields, "turn"), time })) : [];
+  const places = Number(field(fields, "turnPlaces"));
+  const turns = fields.has("turn") ? times.map((time) => ({ title: field(fields, "turn"), places, time })) : [];
   const jobs = form.querySelector<DraftJobs>("dd-draft-jobs")?.value;
   const counts = draft.roles.map((_, i) => field(fields, `role${i}`));
   return {

@@ -24,6 +24,8 @@ export class JobEditor extends Component {
   job?: JobDraft;
   /** Further buttons, beside the one for the time. */
   @property({ attribute: false }) buttons: unknown = nothing;
+  /** Gives the day on which a new time starts, or "". */
+  @property({ attribute: false }) eventDay = () => "";
   @state() private name = "";
   @state() private places = 1;
   /** The given time, until the person opens it as a row of fields. */
@@ -48,7 +50,8 @@ export class JobEditor extends Component {
   }
 
   private toggleTime = () => {
-    this.row = this.row ? undefined : toRow(this.time);
+    const opened = this.time ? toRow(this.time) : { ...toRow(), day: this.eventDay() };
+    this.row = this.row ? undefined : opened;
     this.time = undefined;
   };
 

@@ -7,6 +7,7 @@ import "./job-editor.js";
 import type { JobDraft, JobEditor } from "./job-editor.js";
 import { organizes } from "./outline.js";
 import type { Job } from "./overview-types.js";
+import { commonDay, toRow } from "./time-row.js";
 import { endOf } from "./times.js";
 import type { Room } from "./types.js";
 
@@ -25,7 +26,9 @@ export function jobForm(context: Context, job?: Job) {
     const editor = form.querySelector<JobEditor>("dd-job-editor");
     return post(context, "/v1/room/jobs", { ...editor?.value, job_id: job?.id });
   };
-  const fields = html`<dd-job-editor .job=${job && draftOf(job)}></dd-job-editor>
+  const { when, times } = context.room.overview;
+  const eventDay = () => commonDay((when ? [when] : times).map(toRow));
+  const fields = html`<dd-job-editor .job=${job && draftOf(job)} .eventDay=${eventDay}></dd-job-editor>
     ${job && html`<small class="muted">With a new title or time, those who have the job are asked again.</small>`}`;
   return panelForm(context, job ? "Save the job" : "Add the job", fields, save);
 }

@@ -3,7 +3,7 @@ import { customElement, property, state } from "lit/decorators.js";
 import { Component } from "../ui/component.js";
 import { icon } from "../ui/icons.js";
 import { fromRepeats, timeGrid, toRepeats, type Repeat } from "./time-grid.js";
-import { movedTo, timeRow, toRow, type TimeRow } from "./time-row.js";
+import { commonDay, movedTo, timeRow, toRow, type TimeRow } from "./time-row.js";
 import { fromFields, zoneName } from "./times.js";
 import type { Time } from "./types.js";
 
@@ -38,6 +38,11 @@ export class TimePicker extends Component {
     if (rows.length === 0) throw new Error("Tap at least one day in the calendar.");
     if (rows.length > maxTimes) throw new Error(tooMany(rows.length));
     return rows.map(fromFields);
+  }
+
+  /** The event's first day, even while its hour is missing. It is empty if there are several to choose from. */
+  get day(): string {
+    return this.none ? "" : commonDay(this.picked);
   }
 
   private get picked() {

@@ -14,6 +14,10 @@ export function toRow(time?: Time): TimeRow {
   return { ...fields, ends: fields.lastDay !== "" };
 }
 
+/** The day on which all the rows start, or "". */
+export const commonDay = ([first, ...others]: TimeRow[]) =>
+  first && others.every(({ day }) => day === first.day) ? first.day : "";
+
 /** The same hours and number of days, from another day. */
 export function movedTo(row: TimeRow, day: string): TimeRow {
   const length = Math.max(0, daysBetween(row.day, row.lastDay) || 0);

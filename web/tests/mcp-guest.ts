@@ -20,7 +20,7 @@ export class McpGuest {
   /** The messages of the forms that the person was shown. */
   readonly forms: string[] = [];
   reply: ElicitResult = { action: "accept", content: { consent: "yes" } };
-  private coalition = "";
+  coalition = "";
 
   constructor(readonly page: Page) {
     this.client.setRequestHandler(ElicitRequestSchema, ({ params }) => {

@@ -85,7 +85,7 @@ test("the place, free places and booked times are taken away, and one's own time
   const names = ["uid", "dtstart", "location", "status", "sequence"];
   expect(events.map((event) => names.map((name) => event.getFirstPropertyValue(name)?.toString()))).toEqual([
     ["R1@deliberd", "2031-03-01T18:00:00Z", "Pier 4, Oslo", "CONFIRMED", "37"],
-    ["R1-a@deliberd", noon.start, undefined, "TENTATIVE", "37"],
+    ["R1-a@deliberd", noon.start, "Pier 4, Oslo", "TENTATIVE", "37"],
   ]);
 });
 

@@ -24,7 +24,7 @@ test("people turn plans down, swap, refuse and add jobs, and each signature take
 
   await test.step("a plan that was turned down returns only on request", async () => {
     await expect(holders).toHaveText([/Bo/, /Bo/, /Ana/]);
-    await button(ana.page, "Not this plan").click();
+    await button(ana.page, "Change something").click();
     await inspect(ana.page, "room-what-is-wrong");
     await button(ana.page, "Split the jobs another way").click();
     await expect(holders).toHaveText([/Bo/, /Bo/, /Bo/]);

@@ -65,7 +65,7 @@ test("behind a path prefix, a personal link admits one guest, a device reports, 
   await ana.answer({ van: "I can't" });
   await expect(button(ana.page, /helpers/)).toHaveCount(0);
 
-  for (const one of people) await one.unfold("Behind the scenes");
+  await ana.unfold("Behind the scenes");
   await ana.unfold("Add a sensor");
   await expect(ana.page.getByLabel("Or a short video")).toHaveCount(0);
   await ana.page.getByLabel("Name of the sensor").fill("Gauge");

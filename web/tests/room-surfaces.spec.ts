@@ -6,22 +6,11 @@ import type { FrameLocator, Page } from "@playwright/test";
 import { violations } from "./accessibility.js";
 import { program } from "./cluster.js";
 import { dayIn } from "./days.js";
-import { button, expect } from "./fixtures.js";
+import { expect } from "./fixtures.js";
 import { hostedTransport, McpGuest } from "./mcp-guest.js";
-import { test, type Visitor } from "./visitors.js";
+import { test } from "./visitors.js";
 
 const narrow = { viewport: { width: 406, height: 1600 }, timezoneId: "UTC" }; // the App's frame is 390 pixels wide
-
-async function mintCourt(owner: Visitor) {
-  await owner.unfold("Behind the scenes");
-  await owner.unfold("Add something to book");
-  const form = owner.page.getByRole("form", { name: "New resource" });
-  await form.getByLabel("Name of the resource").fill("Club court");
-  await form.getByRole("checkbox", { name: "court" }).check();
-  await button(owner.page, "Add the resource").click();
-  await button(owner.page, "Approve it").click();
-  await expect(owner.page.getByRole("group", { name: "Club court" })).toContainText("In use");
-}
 
 /** Refreshes the App, which polls seldom, until it has a button. */
 async function offered({ app }: McpGuest, name: string) {
@@ -59,7 +48,7 @@ test("the page, the App, the tool's text, the form and the terminal show one pla
   await ana.draft(`Tennis on ${day.english} 7pm-9pm, four of us, we need a court, balls, drinks and towels`);
   await ana.fill({ Place: "Riverside" });
   await ana.gather([bo]);
-  await mintCourt(ana);
+  await ana.addResource("Club court", "court");
 
   const [cy, di] = [new McpGuest((await arrive("Cy")).page), new McpGuest((await arrive("Di")).page)];
   const seats = join(cluster.dir, "seats");
@@ -111,6 +100,14 @@ test("the page, the App, the tool's text, the form and the terminal show one pla
     await press(di, "Confirm my job");
     await expect(bo.status).toContainText("The plan is agreed");
     await di.screenshot("app-agreed");
+
+    for (const { client, coalition } of [cy, di]) {
+      await client.callTool({ name: "say", arguments: { coalition_id: coalition, text: "On my way" } });
+    }
+    await expect(bo.page.getByRole("log")).toContainText(/Cy.*On my way.*Di.*On my way/s);
+    const talk = await cy.client.callTool({ name: "read_talk", arguments: { coalition_id: cy.coalition } });
+    expect(talk.structuredContent).toMatchObject({ lines: [{ name: "Cy" }, { name: "Di" }] });
+    expect(talk).toHaveProperty("content.0.text", expect.stringContaining('"Di" (agent): "On my way"'));
   } finally {
     await Promise.all([cy.client.close(), di.client.close()]);
   }

@@ -163,6 +163,16 @@ export class Visitor {
     await button(this.page, step).click();
   }
 
+  async addResource(name: string, job: string) {
+    await this.unfold("Add something to book");
+    const form = this.page.getByRole("form", { name: "New resource" });
+    await form.getByLabel("Name of the resource").fill(name);
+    await form.getByRole("checkbox", { name: job }).check();
+    await button(this.page, "Add the resource").click();
+    await button(this.page, "Approve it").click();
+    await expect(this.page.getByRole("group", { name })).toContainText("In use");
+  }
+
   async download(label: string) {
     const [file] = await Promise.all([this.page.waitForEvent("download"), button(this.page, label).click()]);
     return readFileSync(await file.path(), "utf8");

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/service/roomview"
 )
 
 type sayArgs struct {
@@ -42,7 +43,8 @@ type talk struct {
 type line struct {
 	EventID string `json:"event_id"`
 	From    string `json:"from"`
-	By      string `json:"by"` // agent or person
+	Name    string `json:"name,omitempty"` // of the sender, in a room
+	By      string `json:"by"`             // agent or person
 	To      string `json:"to,omitempty"`
 	Intent  string `json:"intent,omitempty"`
 	Text    string `json:"text"`
@@ -55,10 +57,24 @@ func (t *talk) add(l line) {
 	}
 }
 
+// name adds the senders' names. Outside a room, participants have none but their ids.
+func (t *talk) name(room *roomview.Overview) {
+	if room == nil {
+		return
+	}
+	names := map[string]string{}
+	for _, p := range room.People {
+		names[p.Seat] = p.Name
+	}
+	for i, l := range t.Lines {
+		t.Lines[i].Name = names[l.From]
+	}
+}
+
 func (t talk) summary() string {
 	var lines []string
 	for _, l := range t.Lines {
-		lines = append(lines, fmt.Sprintf("%q (%s): %q", l.From, l.By, l.Text))
+		lines = append(lines, fmt.Sprintf("%q (%s): %q", cmp.Or(l.Name, l.From), l.By, l.Text))
 	}
 	return cmp.Or(strings.Join(lines, "\n"), "There are no new lines.")
 }
@@ -66,9 +82,10 @@ func (t talk) summary() string {
 func (c *call) readTalk(ctx context.Context, in talkArgs) (talk, error) {
 	out := talk{[]line{}, in.Since}
 	err := c.seated(ctx, in.CoalitionID, func(ctx context.Context, s *seat) error {
-		err := s.look(ctx)
+		err := s.survey(ctx)
 		if err == nil {
 			out.Through, err = s.entries(ctx, in.Since, func(entry json.RawMessage) { out.add(lineOf(entry)) })
+			out.name(s.reading.Room)
 		}
 		return err
 	})
@@ -97,7 +114,7 @@ func lineOf(entry json.RawMessage) (l line) {
 	switch p := &e.Payload; {
 	case json.Unmarshal(entry, &e) != nil:
 	case e.Type == coalition.TypeSay:
-		l = line{e.ID, e.From, "agent", p.To, p.Intent, p.Text}
+		l = line{EventID: e.ID, From: e.From, By: "agent", To: p.To, Intent: p.Intent, Text: p.Text}
 	case e.Type == coalition.TypeObserve && p.Source != "document" && p.Source != "device":
 		l = line{EventID: e.ID, From: e.From, By: "person", Text: member.Printable(p.Content, maxLineText)}
 	}

@@ -105,10 +105,16 @@ func (s *snapshot) unbooked(n *need) bool {
 	return d != nil && s.shownHold(d, n) == nil
 }
 
+// calledOff reports whether a seat is a resource's in a cancelled room. Its bookings exist only in the room, so they
+// are void, although no key is left that could log their cancellation.
+func (s *snapshot) calledOff(seat string) bool {
+	return s.ended == "cancelled" && s.deviceAt(seat) != nil
+}
+
 // showBooked is the time that is held by the resource which has a job, or would have it by the open plan.
 func (s *snapshot) showBooked(viewer *member, n *need) *Slot {
 	d := s.deviceAt(s.shownHolder(viewer, n))
-	if d == nil || !n.current() {
+	if d == nil || !n.current() || s.calledOff(d.seat) {
 		return nil
 	}
 	h := s.shownHold(d, n)

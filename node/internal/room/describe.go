@@ -33,6 +33,7 @@ func (s *snapshot) describe(m *member, vault seats.Values, now time.Time) View {
 		Needs: s.showNeeds(m), Slots: s.slots, Sets: s.showSets(vault), Talk: s.lines(m), Plans: s.showPlans(m), PlanNotes: s.planNotes(m, phase, now),
 		Results: s.showResults(m), Change: s.showChange(m), Devices: s.devices(), Mine: s.mine(m, vault, phase),
 		Overview: s.overview(m, vault, now), OpenEnded: s.settings.OpenEnded,
+		MayMint: s.admits() && !m.latecomer && len(s.minted) < maxDevices,
 	}
 	if !s.settings.Ends.IsZero() {
 		v.Closes = stamp(s.settings.Ends)
@@ -160,6 +161,9 @@ func (s *snapshot) showNeeds(m *member) []Need {
 		}
 		out.Booked = s.showBooked(m, n)
 		out.Recheck = out.Booked == nil && n.checked < s.moved && (out.Result != "" || t.Status == lifecycle.StatusDone)
+		if s.calledOff(n.committer) {
+			out.Result, out.Recheck = "", false
+		}
 		if !n.current() {
 			out.Status = "replaced"
 		}
@@ -205,17 +209,24 @@ func window[T any](all []T, n int) []T {
 	return all[(max(0, len(all)-n)+step-1)/step*step:]
 }
 
+// isStep reports whether an event's id has the time of the room's own id, as those of [room.idOf] do. Unlike the rest
+// of such an id, that can be checked after the room's key is erased. A sender can imitate it, so it is only for display.
+func (s *snapshot) isStep(e *event) bool {
+	const timeDigits = 10 // of a ULID
+	return len(e.id) > timeDigits && strings.HasPrefix(s.id, e.id[:timeDigits])
+}
+
 func (s *snapshot) lines(m *member) []Line {
 	all := []Line{}
 	for _, e := range s.events {
 		switch body := e.body.(type) {
 		case coalition.Say:
 			if m.sees(e) {
-				all = append(all, Line{e.id, stamp(e.at), e.from, "agent", body.Text, body.Intent})
+				all = append(all, Line{e.id, stamp(e.at), e.from, "agent", body.Text, body.Intent, s.isStep(e)})
 			}
 		case coalition.Observe:
 			if m.sees(e) && body.Source != "document" && body.Source != "device" {
-				all = append(all, Line{e.id, stamp(e.at), e.from, "person", clip(body.Content, maxSay), ""})
+				all = append(all, Line{e.id, stamp(e.at), e.from, "person", clip(body.Content, maxSay), "", false})
 			}
 		}
 	}
@@ -225,7 +236,7 @@ func (s *snapshot) lines(m *member) []Line {
 func (s *snapshot) showResults(m *member) []Result {
 	all := []Result{}
 	for i, e := range s.results {
-		if !m.sees(e) {
+		if !m.sees(e) || s.calledOff(e.from) {
 			continue
 		}
 		d := e.body.(*document)

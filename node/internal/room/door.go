@@ -356,4 +356,5 @@ func (h *routes) roomOfCode(ctx context.Context, r request, code string) (*room,
 	return found, nil
 }
 
-var errNoSuchCode = machine.Refuse(machine.CodeNotFound, "check it, or ask the organizer for a new one", "no room has this code")
+var errNoSuchCode = machine.Refuse(machine.CodeNotFound, "check it, or ask the organizer",
+	"no room has this code; a code stops working when it is replaced, or its room is cancelled or ends")

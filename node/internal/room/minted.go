@@ -221,7 +221,7 @@ func (s *snapshot) showHolds(d *device) []Hold {
 			continue
 		}
 		out := Hold{h.ID, h.need.NeedID, h.label(), h.from.Format(time.RFC3339), h.until.Format(time.RFC3339), h.Status}
-		if s.head.Ended && h.Status == mint.Held { // no key is left that could confirm it
+		if s.calledOff(d.seat) || s.head.Ended && h.Status == mint.Held { // no key is left that could confirm it
 			out.Status = mint.Cancelled
 		}
 		all = append(all, out)

@@ -138,6 +138,8 @@ const (
 func (s *snapshot) shownPlace(viewer *member, n *need) roomview.Place {
 	p := roomview.Place{NeedID: n.NeedID, State: placeProposed, Seat: s.shownHolder(viewer, n)}
 	switch t := s.tasks.byID[n.NeedID]; {
+	case s.calledOff(p.Seat):
+		p.State, p.Seat = placeOpen, ""
 	case t.Status == lifecycle.StatusDone && !s.unbooked(n):
 		p.State = placeDone
 	case s.holder(n) == "" || s.overtaken(n) || n.finished:

@@ -55,6 +55,7 @@ type View struct {
 	Devices    []Device                   `json:"devices"`
 	Overview   *roomview.Overview         `json:"overview"`
 	OpenEnded  bool                       `json:"open_ended"` // the number of people is not known
+	MayMint    bool                       `json:"may_mint"`   // the viewer can add a device or a resource
 	Upgraded   bool                       `json:"upgraded"`   // the cluster has state-machine version 4
 	Mine       Mine                       `json:"mine"`
 }
@@ -159,6 +160,8 @@ type Line struct {
 	By     string `json:"by"` // agent or person
 	Text   string `json:"text"`
 	Intent string `json:"intent,omitempty"`
+	// Automatic marks talk that the room's model wrote for the seat.
+	Automatic bool `json:"automatic,omitempty"`
 }
 
 // Plan is one way to share the tasks.

@@ -8,6 +8,7 @@ import { lastHolder } from "./history.js";
 import { jobControls } from "./jobs.js";
 import { asksFor, holderOf, jobsOf, labelOf, openPlans } from "./outline.js";
 import type { Job, Place } from "./overview-types.js";
+import { isHeldBy } from "./overview-words.js";
 import { jobList } from "./overview.js";
 import type { Need, Plan, Room } from "./types.js";
 
@@ -74,7 +75,7 @@ export function agreement(context: Context) {
   if (others.length > 0 && !charterToSign(room)) return nothing;
   const asked = plan ? requests(context, plan) : [];
   if (you.next !== "agree") return asked;
-  const own = jobs.filter(({ places }) => places.some(({ seat, state }) => seat === you.seat && state !== "done"));
+  const own = jobs.filter((job) => isHeldBy(job, you.seat));
   const titles = own.map(({ title }, i) => html`${i > 0 ? ", " : ""}<strong>${prose(title)}</strong>`);
   return html`${asked}${own.length > 0 ? html`<p>The others will count on you for: ${titles}</p>` : nothing}
     ${charterTerms(context)}

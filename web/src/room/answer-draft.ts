@@ -1,6 +1,6 @@
 // What the answer form holds: the person's taps, over their saved answer, over the defaults.
 import type { Answer, Availability, Job, Overview, Time, Want } from "./overview-types.js";
-import { freePlaces } from "./overview-words.js";
+import { freePlaces, isHeldBy } from "./overview-words.js";
 
 export interface Taps {
   times: Record<string, Availability>;
@@ -8,7 +8,7 @@ export interface Taps {
 }
 
 export class AnswerDraft {
-  constructor(readonly overview: Overview, private taps: Taps) {}
+  constructor(readonly overview: Overview, readonly taps: Taps) {}
 
   /** Somebody who has missed the poll is asked only about the time that was chosen. */
   get times(): Time[] {
@@ -28,7 +28,7 @@ export class AnswerDraft {
   }
 
   holds(job: Job): boolean {
-    return job.places.some(({ seat, state }) => seat === this.overview.you.seat && state !== "done");
+    return isHeldBy(job, this.overview.you.seat);
   }
 
   /** A job that fills up after a tap stays in the form, so that the person learns of it when they send. */
@@ -36,14 +36,21 @@ export class AnswerDraft {
     return freePlaces(job).length > 0 || this.holds(job) || job.id in this.taps.jobs;
   }
 
-  /** A job with its own time has no default, because the answer about the event says nothing about that time. */
+  /**
+   * People keep the jobs that they hold, unless they drop out. Otherwise a job with its own time has no default,
+   * because the answer about the event says nothing about that time.
+   */
   want(job: Job): Want | undefined {
     const { you } = this.overview;
     const tapped = this.taps.jobs[job.id];
-    if (tapped || job.time) return tapped ?? you.jobs[job.id];
-    if (!this.away) return you.jobs[job.id] ?? "any";
-    const dropsOut = this.times.some((time) => this.availability(time) !== you.times[time.id]);
-    return dropsOut && this.holds(job) ? "refuse" : you.jobs[job.id];
+    if (tapped) return tapped;
+    const saved = you.jobs[job.id];
+    if (this.away) {
+      const dropsOut = this.times.some((time) => this.availability(time) !== you.times[time.id]);
+      return dropsOut && (this.holds(job) || (job.time && saved)) ? "refuse" : saved;
+    }
+    if (this.holds(job)) return saved ?? "take";
+    return job.time ? saved : (saved ?? "any");
   }
 
   /** Throws if no new time is marked. Once one is, those that are left blank count as no. */

@@ -65,7 +65,7 @@ export function jobFields(heading: unknown, draft: AnswerDraft, jobs: Job[], tap
     ${draft.isAsked(job) ? radios(`job ${job.id}`, wants, draft.want(job), (value) => mark([job], value)) : nothing}
   </fieldset>`);
   if (draft.away) {
-    const holding = jobs.some((job) => draft.holds(job));
+    const holding = jobs.some((job) => draft.holds(job) || job.id in draft.taps.jobs);
     return html`<details ?open=${holding}><summary>${holding ? "Keep a job anyway?" : "Help with a job anyway"}</summary>
       <div class="stack tight">${rows}</div></details>`;
   }

@@ -10,6 +10,7 @@ import { charterInWords, charterToSign } from "./consent.js";
 import { jobsHeading, panelButton, post, turn, type Context } from "./context.js";
 import { canAnswer, myself } from "./outline.js";
 import type { Answer } from "./overview-types.js";
+import { isHeldBy } from "./overview-words.js";
 import { questionFields, valueOf } from "./questions.js";
 import { keepSeat } from "./seats.js";
 import type { Question, Room } from "./types.js";
@@ -18,18 +19,23 @@ export const owesAnswer = (room: Room) => canAnswer(room) && room.overview.you.n
 
 export const isAnswering = ({ room, panel }: Context) => owesAnswer(room) || (canAnswer(room) && panel === "answers");
 
-/** After a change of date, only the times are asked again. */
+/** After a change of date, the form asks only about the times, and whether people keep their jobs. */
 function onlyTimes({ room, panel }: Context) {
   const others = room.mine.brief.filter(({ id }) => id !== "times");
   const answered = others.length > 0 && others.every(({ status }) => status === "answered" || status === "skipped");
   return panel !== "answers" && answered;
 }
 
-/** The jobs that the form lists. A pack's role that may take none is not asked for its hours. */
-export function jobsInForm(context: Context) {
-  const { mine: { brief }, overview } = context.room;
+/** A pack's role that may take none is not asked for its hours. */
+export function formListsAllJobs(context: Context) {
+  const { brief } = context.room.mine;
   const mayOffer = brief.length === 0 || brief.some(({ id }) => id === "hours");
-  return isAnswering(context) && mayOffer && !onlyTimes(context) ? overview.jobs : [];
+  return isAnswering(context) && mayOffer && !onlyTimes(context);
+}
+
+function jobsInForm(context: Context) {
+  const { jobs, you } = context.room.overview;
+  return formListsAllJobs(context) ? jobs : jobs.filter((job) => isHeldBy(job, you.seat));
 }
 
 function packQuestions(context: Context): Question[] {
@@ -98,11 +104,12 @@ export class AnswerForm extends Component {
     const charter = charterToSign(room) && charterInWords(context);
     const busy = actions.busy("answer");
     const news = draft.times.length > 1 ? "There are new dates" : "The date has changed";
+    const heading = formListsAllJobs(context) ? jobsHeading(room) : "Can you still do your part?";
     return turn(onlyTimes(context) ? news : "Your answer", html`
       <form class="stack" tabindex="-1" aria-label="Your answer" ?data-panel=${panel === "answers"}
         @submit=${actions.submit("answer", (fields) => this.send(draft, fields))}>
         ${timeFields(draft, this.tap, context)}
-        ${jobFields(jobsHeading(room), draft, jobsInForm(context), this.tap)}
+        ${jobFields(heading, draft, jobsInForm(context), this.tap)}
         ${repeat(packQuestions(context), ({ id }) => id, (question) => questionFields(context, question))}
         ${this.renderBoxes(draft)}
         ${charter && html`<div class="muted">By sending, you agree to plan this ${charter.company}.

@@ -43,7 +43,7 @@ export function calendarEntries(room: Room) {
     const held = job.places.find(({ seat }) => seat === you.seat);
     if (!job.time || !(held || job.everybody)) return [];
     const settled = !held || held.state === "agreed" || held.state === "done";
-    return [{ suffix: `-${job.id}`, title: `${job.title} (${title})`, time: job.time, place: "", settled }];
+    return [{ suffix: `-${job.id}`, title: `${job.title} (${title})`, time: job.time, place, settled }];
   });
   return [...(time ? [{ suffix: "", title, time, place, settled: timeIsSettled(room) }] : []), ...own];
 }

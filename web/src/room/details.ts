@@ -1,18 +1,17 @@
-// What goes on behind the plan, folded away: the agents' work, what was held back, and equipment.
+// What goes on behind the plan, folded away: the agents' work, what was held back, and the form for sensors.
 import { html, nothing } from "lit";
 import { guard } from "lit/directives/guard.js";
 import type { Message } from "../catalog/index.js";
 import { count, number, words } from "../ui/format.js";
 import { text } from "../ui/text.js";
 import { fold, nameOf, since, stateBadge, type Context } from "./context.js";
-import { minting } from "./minting.js";
+import { addSensor } from "./minting.js";
 import { memberAt } from "./outline.js";
-import { isChat } from "./talk.js";
 import type { Room } from "./types.js";
 
 const list = (title: string, rows: unknown[]) => (rows.length === 0 ? nothing : fold(title, html`<ul class="rows">${rows}</ul>`));
 
-const agents = (room: Room) => list("What the agents said", [...room.talk.filter((line) => !isChat(room, line)), ...room.mine.feed]
+const agents = (room: Room) => list("What the agents said", [...room.talk.filter((line) => line.automatic), ...room.mine.feed]
   .sort((a, b) => Date.parse(a.at) - Date.parse(b.at))
   .map((line) => html`<li><span class="grow">${text(line.text)}<small>For ${nameOf(room, line.seat)} · ${since(line.at)}</small></span></li>`));
 
@@ -46,7 +45,7 @@ export function details(context: Context, surfaces: Message[][]) {
   const { room, state: { cost_meter: cost } } = context;
   const parts = [
     cost?.calls ? html`<p class="muted">${count(cost.calls, "call")} to an AI model, for ${number(cost.spent)} ${text(cost.currency)}</p>` : nothing,
-    agents(room), stops(room), activity(room), overview(context, surfaces), minting(context),
+    agents(room), stops(room), activity(room), overview(context, surfaces), addSensor(context),
   ];
   return parts.every((part) => part === nothing) ? nothing : fold("Behind the scenes", parts);
 }

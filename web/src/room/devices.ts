@@ -64,9 +64,12 @@ function thing(context: Context, device: Device) {
   const { room, actions } = context;
   const { device: id, label, owner, state, needs } = device;
   const [mine, bookable, fields] = [owner === room.mine.seat && room.phase !== "ended", device.template === "resource", fieldsOf(context, device)];
+  const jobs = new Set(needs.map((need) => titleOf(room, need)));
+  const status = state === "seated" ? stateBadge("in use", "good") : stateBadge(state);
   return html`<div class="stack tight thing" role="group" aria-label=${plain(label)}>
     <div class="row"><span class="grow"><strong>${text(label)}</strong><small>Owner: ${nameOf(room, owner)}</small>
-      ${needs.length > 0 ? html`<small>For ${text(needs.map((need) => titleOf(room, need)).join(", "))}</small>` : nothing}</span>${state === "seated" ? stateBadge("in use", "good") : stateBadge(state)}</div>
+      ${needs.length > 0 ? html`<small>For ${text([...jobs].join(", "))}</small>` : nothing}</span>
+      ${room.phase === "ended" ? nothing : status}</div>
     ${bookable ? bookings(context, device) : html`<ul class="rows">${fields.map((one) => measured(device, one))}</ul>`}
     ${state === "late" ? html`<p class="muted">It was not approved in time, so it takes no part.</p>` : nothing}
     ${mine && state === "tested" ? html`${bookable ? html`<p>If you approve it, the room signs its bookings, their conditions and their cancellations in your name.</p>` : nothing}

@@ -9,6 +9,7 @@ import { Actions, field } from "./actions.js";
 import { call, newKey, statusOf } from "./api.js";
 import { fold, goalText } from "./context.js";
 import { retimed } from "./outline.js";
+import type { Overview } from "./overview-types.js";
 import { jobList, timeAndPlace } from "./overview.js";
 import "./passphrase.js";
 import { allSeats, keepSeat, pathOf, seatOf, type Seat } from "./seats.js";
@@ -46,6 +47,16 @@ export class Join extends Component {
   /** The same on every try, so that a lost response does not cost a second seat. */
   private key = newKey();
 
+  /** The cluster forgets a code when its room ends, so only a seat can still learn how it ended. */
+  private ownView = new Loader(this, async () => {
+    const token = allSeats().find((seat) => this.joinedHere(seat))?.token;
+    return token ? call<Overview>("/v1/room/overview", { token }) : null;
+  });
+
+  private joinedHere(seat: Seat) {
+    return bare(seat.code) === bare(this.code);
+  }
+
   private async join(door: Door | null, fields: FormData) {
     const name = field(fields, "name");
     const body = door ? { code: this.code, role: field(fields, "role") || door.roles[0]?.id, display_name: name } : { invitation: this.code, display_name: name };
@@ -55,7 +66,7 @@ export class Join extends Component {
 
   override render() {
     const { value, error } = this.door;
-    const held = allSeats().filter((seat) => seat.room === value?.coalition_id || bare(seat.code) === bare(this.code));
+    const held = allSeats().filter((seat) => seat.room === value?.coalition_id || this.joinedHere(seat));
     const closed = statusOf(error) === 404 || statusOf(this.actions.failure("join")) === 404 || value?.open === false;
     const form = this.door.render((door) => this.renderForm(door));
     const organizer = value ? html`<dd-room-organizer .code=${this.code}></dd-room-organizer>` : nothing;
@@ -63,12 +74,14 @@ export class Join extends Component {
     const event = value ? card("The event", invitation(value), headCount(value)) : nothing;
     if (held.length > 0) {
       const another = closed || value === undefined ? nothing : fold("Join as somebody else", form);
-      return html`${pageHeader("Welcome back")}${continueAs(held)}${event}${another}${elsewhere}`;
+      const own = this.ownView.value;
+      const ending = own?.state === "ended" ? notice("warn", own.headline, "You can still read the room.") : nothing;
+      return html`${pageHeader("Welcome back")}${ending}${continueAs(held)}${event}${another}${elsewhere}`;
     }
     // A closed door does not say whose it is, so any of this browser's rooms may be the one.
     if (closed) {
       const why = value ? "The event is over, or the room takes no more people."
-        : "The room may have ended, or the code is mistyped or was replaced.";
+        : "The event was cancelled or is over, or the code is wrong or was replaced. Ask the organizer before you go.";
       return html`${pageHeader(value ? prose(value.title) : "Join a room")}${event}
         ${notice("warn", "Nobody new can join with this link", html`<p>${why}</p><p>${wayBack}</p>`)}
         ${continueAs(allSeats())}${elsewhere}`;

@@ -5,8 +5,8 @@ import { text } from "../ui/text.js";
 import { field } from "./actions.js";
 import { call } from "./api.js";
 import { toWav } from "./capture.js";
-import { admits, fold, type Context } from "./context.js";
-import { zoneName } from "./times.js";
+import { fold, type Context } from "./context.js";
+import { timeInWords, zoneName } from "./times.js";
 import type { Room } from "./types.js";
 
 /** The members of the request that describe the thing. */
@@ -40,6 +40,14 @@ function describeResource(fields: FormData): Description {
   return { template: JSON.stringify(config), time_zone: zoneName() };
 }
 
+/** The need of one place stands for its whole job. */
+function jobChoices({ overview }: Room) {
+  const choices = overview.jobs.flatMap(({ title, time, places: [first] }) => !first ? [] : html`<label class="choice">
+    <input type="checkbox" name="need" value=${first.need_id} />
+    <span>${text(title)}${time && ` (${timeInWords(time)})`}</span></label>`);
+  return choices.length > 0 ? html`<fieldset><legend>What needs it?</legend>${choices}</fieldset>` : nothing;
+}
+
 function mintForm({ room, seat, actions }: Context, kind: string, about: string, describe: (fields: FormData) => Description | Promise<Description>, inputs: unknown) {
   const name = `mint ${kind}`;
   const mint = actions.submit(name, async (fields, form) => {
@@ -51,8 +59,7 @@ function mintForm({ room, seat, actions }: Context, kind: string, about: string,
   return html`<form class="stack" aria-label="New ${kind}" @submit=${mint}>
     <p class="muted">${about} It is tested first, and takes part once you approve it.</p>
     <label>Name of the ${kind}<input name="label" required maxlength="40" /></label>
-    ${room.needs.length > 0 ? html`<fieldset><legend>What needs it?</legend>${room.needs.filter(({ status }) => status !== "replaced").map((need) =>
-      html`<label class="choice"><input type="checkbox" name="need" value=${need.id} />${text(need.title)}</label>`)}</fieldset>` : nothing}
+    ${jobChoices(room)}
     ${inputs}${actions.error(name)}<div class="actions"><button ?disabled=${actions.busy(name)}>${actions.busy(name) ? "Testing…" : `Add the ${kind}`}</button></div>
   </form>`;
 }
@@ -69,8 +76,15 @@ const resourceInputs = html`
     <label>Most bookings<input type="number" name="limit" required min="1" value="2" /></label></div>
   <label>A condition that you vouch for<input name="prerequisite" maxlength="120" placeholder="Optional, such as: The key is back" /></label>`;
 
-const mayMint = (context: Context) => (context.room.upgraded ? context.room.phase !== "ended" : admits(context));
+export function addSensor(context: Context) {
+  if (!context.room.may_mint) return nothing;
+  const about = "A sensor measures something, as a thermometer does.";
+  return fold("Add a sensor", mintForm(context, "sensor", about, describeDevice, deviceInputs(context.room)));
+}
 
-export const minting = (context: Context) => !mayMint(context) ? nothing : html`
-  ${fold("Add a sensor", mintForm(context, "sensor", "A sensor measures something, as a thermometer does.", describeDevice, deviceInputs(context.room)))}
-  ${fold("Add something to book", mintForm(context, "resource", "A resource, such as a van or a meeting room, offers its free times.", describeResource, resourceInputs))}`;
+export function addResource(context: Context) {
+  if (!context.room.may_mint) return nothing;
+  const about = `Do you manage a hall, a court or a van? Say when it is free, and the room books it for a job.
+    The booking exists only in this room.`;
+  return fold("Add something to book", mintForm(context, "resource", about, describeResource, resourceInputs));
+}

@@ -18,6 +18,10 @@ export const freePlaces = (job: Job) => job.places.filter(({ state }) => state =
 
 export const takenPlaces = (job: Job) => job.places.filter(({ state }) => state !== "open");
 
+/** Whether somebody has a place in a job that is still to do. */
+export const isHeldBy = (job: Job, holder: string) =>
+  job.places.some(({ seat, state }) => seat === holder && state !== "done");
+
 export const holderName = (place: Place) => place.name || "Somebody else";
 
 /** What a job still lacks, or "" if it is full. */

@@ -16,6 +16,7 @@ import { devices } from "./devices.js";
 import { ended, forgetButton, housekeeping } from "./ending.js";
 import { Feed } from "./feed.js";
 import { lessons } from "./lessons.js";
+import { addResource } from "./minting.js";
 import { namesake } from "./namesake.js";
 import { me, organizes, retimed } from "./outline.js";
 import { following } from "./people.js";
@@ -109,7 +110,8 @@ export class RoomPage extends Component {
           ${organizes(room) && !urgent ? wayBack : nothing}
           <dd-room-people .context=${context}></dd-room-people><dd-room-talk .context=${context}></dd-room-talk>
           ${organizes(room) ? nothing : wayBack}
-          ${lessons(context)}${devices(context)}${share && !inviting ? fold("Invite somebody else", share) : nothing}${details(context, [...this.feed.surfaces.values()])}${housekeeping(context)}
+          ${lessons(context)}${devices(context)}${addResource(context)}
+          ${share && !inviting ? fold("Invite somebody else", share) : nothing}${details(context, [...this.feed.surfaces.values()])}${housekeeping(context)}
         </div>
       </div>`;
   }

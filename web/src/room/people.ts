@@ -64,7 +64,7 @@ export class People extends Component {
 
   override render() {
     const { room } = this.context;
-    const all = present(room);
+    const all = present(room).filter(({ kind }) => kind !== "device");
     const shown = this.showsAll || all.length <= shortList ? all : all.filter((member) => {
       const person = personAt(room, member);
       return person?.awaited || person?.phone || member.reissued;

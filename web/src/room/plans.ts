@@ -3,7 +3,7 @@ import { html, nothing } from "lit";
 import { card } from "../ui/layout.js";
 import { prose, text } from "../ui/text.js";
 import { agreement, alternatives, refuseButton } from "./agreeing.js";
-import { isAnswering, jobsInForm } from "./answer.js";
+import { formListsAllJobs, isAnswering } from "./answer.js";
 import { answerButton } from "./consent.js";
 import { nameOf, panelButton, stepButton, type Context } from "./context.js";
 import { jobControls, jobNotes } from "./jobs.js";
@@ -13,9 +13,12 @@ import { overviewCard } from "./overview.js";
 import type { Room } from "./types.js";
 import { dateForm, poll } from "./when.js";
 
+/** A guest who is asked to agree changes things to object. The organizer has other reasons too. */
+const mayObject = (room: Room) => room.overview.you.next === "agree" && !organizes(room);
+
 function changes(context: Context) {
   const { room } = context;
-  const { you, jobs, place } = room.overview;
+  const { jobs, place } = room.overview;
   const charter = room.mine.asks.filter(({ kind }) => kind === "charter");
   const forOwner = [
     panelButton(context, "times", "Change the date"),
@@ -25,7 +28,7 @@ function changes(context: Context) {
   const forGuest = html`${charter.length > 0 ? answerButton(context, "plan", "Count me out", charter, false) : nothing}
     <p class="muted">For another date or a new job, ask ${text(ownerName(room))} in the chat.</p>`;
   return html`<div class="stack tight inset" tabindex="-1" data-panel>
-    <h3>${you.next === "agree" ? "What is wrong?" : "What do you want to change?"}</h3>
+    <h3>${mayObject(room) ? "What is wrong?" : "What do you want to change?"}</h3>
     ${panelButton(context, "answers", "Change my answer")}
     ${jobs.length > 0 ? panelButton(context, "jobs", "Change a job") : nothing}
     ${refuseButton(context, "Split the jobs another way")}${organizes(room) ? forOwner : forGuest}</div>`;
@@ -54,7 +57,7 @@ function footer(context: Context) {
   return html`${reason(room)}${isAnswering(context) ? nothing : [agreement(context), planNow(context)]}
     ${stuck ? stepButton(context, "plan", "Look again at the plans I turned down", "/v1/room/reconsider", {}) : nothing}
     ${actions.error("plan")}
-    ${panelButton(context, "changes", room.overview.you.next === "agree" ? objection : "Change something")}
+    ${panelButton(context, "changes", mayObject(room) ? objection : "Change something")}
     ${panels[panel]?.(context)}`;
 }
 
@@ -66,7 +69,7 @@ export function plan(context: Context) {
   const correcting = panel === "jobs" || panel.startsWith("edit ");
   const shown = overviewCard(overview, {
     belowTime: poll(context),
-    jobs: jobsInForm(context).length > 0 && !correcting ? nothing : alternatives(context),
+    jobs: formListsAllJobs(context) && !correcting ? nothing : alternatives(context),
     afterJob: (job) => (answering && !correcting ? jobNotes : jobControls)(context, job),
     footer: answering && !organizes(room) ? nothing : footer(context),
   });

@@ -8,15 +8,12 @@ import { Actions, within } from "./actions.js";
 import { call } from "./api.js";
 import { contactPolicy, shareQuestion } from "./contact.js";
 import { actionButton, avatar, nameOf, post, since, type Context } from "./context.js";
-import { memberAt, organizes, takesPart, titleOf } from "./outline.js";
+import { organizes, takesPart, titleOf } from "./outline.js";
 import "./reader.js";
 import type { Reading } from "./reader.js";
 import type { Advice, Line, Room, Stop } from "./types.js";
 
 type Suggestion = Advice | { want: "times" };
-
-/** People's words, and those of an agent that a person has brought in their place. */
-export const isChat = (room: Room, line: Line) => line.by === "person" || memberAt(room, line.seat)?.kind === "agent";
 
 const bubble = (room: Room, line: Line) => html`<li>${avatar(room, line.seat)}<div class="bubble">
   <div class="row"><strong>${nameOf(room, line.seat)}</strong>${line.by === "agent" ? badge("Agent", "accent") : nothing}<span class="muted">${since(line.at)}</span></div>
@@ -69,7 +66,7 @@ export class Talk extends Component {
 
   override render() {
     const { room } = this.context;
-    const lines = room.talk.filter((line) => isChat(room, line));
+    const lines = room.talk.filter((line) => !line.automatic);
     if (room.phase === "ended" && lines.length === 0) return nothing;
     return card("Chat", html`
       ${lines.length > 0 ? html`<div class="talk" role="log" aria-label="Messages" tabindex="0"><ul>${lines.map((line) => bubble(room, line))}</ul></div>` : nothing}

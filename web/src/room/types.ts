@@ -6,7 +6,7 @@ export type Phase = "gather" | "brief" | "work" | "decide" | "commit" | "make" |
 
 export interface Option { id: string; label: string }
 export interface Key { x: string; kid: string }
-export interface Line { id: string; at: string; seat: string; by: string; text: string }
+export interface Line { id: string; at: string; seat: string; by: string; text: string; automatic?: boolean }
 export interface Stop { id: string; at: string; seat: string; to: string; policy: string; explain: string }
 
 export interface Member { seat: string; role: string; label: string; kind: string; you: boolean; owner: boolean; state: string; removed?: boolean; reissued?: number; times?: string[] }
@@ -51,6 +51,7 @@ export interface Advice { want: "take" | "refuse"; need_id: string }
 export interface Room {
   overview: Overview;
   open_ended: boolean;
+  may_mint: boolean;
   /** False below state-machine version 4, which lacks late answers, places, and signing for people. */
   upgraded: boolean;
   phase: Phase;

@@ -9,8 +9,8 @@ import (
 
 // Regexp is a [regexp.Regexp] that is compiled on first use. It is safe for concurrent use.
 type Regexp struct {
-	pattern  string
-	compiled func() *regexp.Regexp
+	flags, pattern string
+	compiled       func() *regexp.Regexp
 }
 
 // declared holds every result of New, for CompileAll.
@@ -22,12 +22,20 @@ var declared struct {
 // New is [regexp.MustCompile], but an invalid pattern panics on first use. The result is
 // never freed, so New is only for package-level variables.
 func New(pattern string) *Regexp {
-	r := &Regexp{pattern, sync.OnceValue(func() *regexp.Regexp {
-		return regexp.MustCompile(pattern) // unicode: the lint checks the callers of New
-	})}
+	r := &Regexp{pattern: pattern}
+	r.compiled = sync.OnceValue(func() *regexp.Regexp {
+		return regexp.MustCompile(r.String()) // unicode: the lint checks the callers of New
+	})
 	declared.Lock()
 	defer declared.Unlock()
 	declared.all = append(declared.all, r)
+	return r
+}
+
+// IgnoringCase adds the flag (?i) to the result of [New] without copying the pattern at start. Folding
+// uses the standard library's Unicode tables, so it is not for the rules.
+func (r *Regexp) IgnoringCase() *Regexp {
+	r.flags = "(?i)"
 	return r
 }
 
@@ -43,7 +51,7 @@ func CompileAll() int {
 }
 
 // String returns the pattern without compiling it.
-func (r *Regexp) String() string { return r.pattern }
+func (r *Regexp) String() string { return r.flags + r.pattern }
 
 // Match is [regexp.Regexp.Match].
 func (r *Regexp) Match(b []byte) bool {

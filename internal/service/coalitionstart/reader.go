@@ -123,7 +123,7 @@ func tidy(goal string) string {
 	return strings.Join(lines, "\n")
 }
 
-func pattern(text string) *lazyregexp.Regexp { return lazyregexp.New(`(?i)` + text) }
+func pattern(text string) *lazyregexp.Regexp { return lazyregexp.New(text).IgnoringCase() }
 
 const (
 	digitWords = `one|two|three|four|five|six|seven|eight|nine`

@@ -72,6 +72,9 @@ func (c *checker) unicodeInCall(call *ast.CallExpr) {
 			c.report(call.Pos(), "unicode", "%%q in fmt.%s depends on the Go release; use ucd.Sprintf or ucd.Errorf", fun.Sel.Name)
 		}
 	}
+	if fun.Sel.Name == "IgnoringCase" {
+		c.report(call.Pos(), "unicode", "folding case depends on the Go release; write the characters out")
+	}
 	if c.fromPackage(fun, "regexp") && fun.Sel.Name != "QuoteMeta" || c.fromPackage(fun, module+"internal/base/lazyregexp") {
 		pattern, known := c.constantText(call.Args[0])
 		if known && unicodeClass.MatchString(pattern) {

@@ -31,7 +31,7 @@ func TestTheCommandsOfTheMintGuideWork(t *testing.T) {
 
 func TestTheCommandsOfTheRoomsGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/reference/rooms.md", `"status":"answered"`, `"status":"skipped"`, `"count":3`, "as p2", "p1, p2", "a van")
+	wantGuideOutput(t, "docs/reference/rooms.md", `"state":"wanted"`, `"counted_in":true`, `"count":3`, "as p2", "p1, p2", "a van")
 }
 
 const latheConfig = `{"template":"resource","name":"Lathe","windows":[{"start":540,"end":660}],"duration":60,"limit":1,"prerequisites":["trained"]}`

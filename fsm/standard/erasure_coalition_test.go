@@ -33,8 +33,10 @@ func coalitionRoom(w *erasing) archive.Subject {
 	r.hostSeat()
 	r.talk()
 	r.plan()
-	r.node("quarantine", object{"participant": r.hosted, "reason": r.text()})
-	r.signPending()
+	if version, err := w.f.Version(w.tx); err == nil && version >= 4 {
+		r.node("quarantine", object{"participant": r.hosted, "reason": r.text()})
+		r.signPending()
+	}
 	r.node("release_seat", object{"viewer": hashOf("new viewer")})
 	r.node("remove_seat", object{"participant": r.hosted})
 	r.node("originate", object{"type": coalition.TypeDissolve, "payload": object{"reason": "cancelled"}})

@@ -182,7 +182,10 @@ func (r *room) needFor(v *vacancy) coalition.Need {
 func (a *agenda) publishPlaces() {
 	for _, j := range a.jobs {
 		for _, v := range j.pending {
-			a.hostStep("need/"+v.needID, coalition.TypeNeed, everybody, a.needFor(v))
+			if key := "need/" + v.needID; !a.taken(key) {
+				a.hostStep(key, coalition.TypeNeed, everybody, a.needFor(v))
+				break // one at a time, so that a job's places keep their order
+			}
 		}
 	}
 }

@@ -77,6 +77,7 @@ type Peers struct {
 	Isolated []System
 	// Delayed systems run alone, and open every connection between nodes through the [Route].
 	// Each has two writers: one at the node that proposes next, and one at another node.
+	// A third, which writes at each node in turn, gives it a row in [Report.Distant].
 	Delayed []func(Route) System
 }
 
@@ -123,6 +124,7 @@ func (r *Report) restart(ctx context.Context, n int, peers Peers) (err error) {
 	}{
 		{"writes", true, func(ctx context.Context) error { return r.measureWrites(ctx, n, peers) }},
 		{"verdicts", r.Options.Verdicts > 0, func(ctx context.Context) error { return r.measureVerdicts(ctx, peers) }},
+		{"distant", r.Options.Rate > 0 && r.Options.Distance > 0, func(ctx context.Context) error { return r.measureDistant(ctx, peers) }},
 		{"coalition", r.Options.Envelopes > 0, r.measureCoalition},
 		{"voters", n%2 == 0, func(ctx context.Context) error { return r.measureVoters(ctx, n) }},
 		{"disk", r.Options.Decisions > 0 && n == 0, r.measureDisk},

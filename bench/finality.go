@@ -55,8 +55,20 @@ func (s *subject) attestedEverywhere(ctx context.Context) error {
 	return err
 }
 
-// timeDelayedPeer is timeFinality for another system, which runs alone behind delaying proxies.
+// timeDelayedPeer is timeFinality for another system.
 func (o Options) timeDelayedPeer(ctx context.Context, peer func(Route) System, writes []Write) (out []delayed, err error) {
+	err = onDelayedPeer(ctx, o.Scratch, o.Delay, peer, func(ctx context.Context, m *mesh, c Cluster) (err error) {
+		if out, err = o.timeFinality(ctx, c.Writers(), c.Settle, writes); err != nil {
+			return err
+		}
+		return m.check(ctx, o.Delay, out)
+	})
+	return out, err
+}
+
+// onDelayedPeer calls measure with a new cluster of another system, which runs alone behind delaying proxies.
+func onDelayedPeer(ctx context.Context, scratch string, delay time.Duration, peer func(Route) System,
+	measure func(context.Context, *mesh, Cluster) error) error {
 	var m mesh
 	var proxies []io.Closer
 	defer func() {
@@ -74,13 +86,9 @@ func (o Options) timeDelayedPeer(ctx context.Context, peer func(Route) System, w
 		return proxy.Addr().String(), nil
 	}
 	for i := range m {
-		m[i].dialer = &delayer{delay: o.Delay}
+		m[i].dialer = &delayer{delay: delay}
 	}
-	err = onNewClusters(ctx, o.Scratch, []System{peer(route)}, func(ctx context.Context, clusters []Cluster) (err error) {
-		if out, err = o.timeFinality(ctx, clusters[0].Writers(), clusters[0].Settle, writes); err != nil {
-			return err
-		}
-		return m.check(ctx, o.Delay, out)
+	return onNewClusters(ctx, scratch, []System{peer(route)}, func(ctx context.Context, clusters []Cluster) error {
+		return measure(ctx, &m, clusters[0])
 	})
-	return out, err
 }

@@ -32,6 +32,8 @@ type Options struct {
 	Decisions  int    `json:"decisions"`
 	Voters     string `json:"voters"`
 	CPUProfile string `json:"-"`
+
+	Distance time.Duration `json:"distance_ns"`
 }
 
 // Flags sets the defaults and binds the options to flags.
@@ -40,12 +42,13 @@ func (o *Options) Flags(f *pflag.FlagSet) {
 	f.IntVar(&o.Serial, "serial", 48, "number of writes by the single client in each turn")
 	f.IntVar(&o.Clients, "clients", 256, "number of concurrent clients")
 	f.IntVar(&o.Each, "each", 12, "number of writes by each concurrent client in each turn")
-	f.IntVar(&o.Rate, "rate", 500, "writes a second in the open-loop measurement; 0 skips it")
+	f.IntVar(&o.Rate, "rate", 500, "writes a second in the open-loop measurements; 0 skips them")
+	f.DurationVar(&o.Distance, "distance", 40*time.Millisecond, "one-way delay between nodes while all take writes at --rate; 0 skips that")
 	f.IntVar(&o.Verdicts, "verdicts", 5, "number of verdicts and writes of each kind that are timed under --delay per restart; 0 skips them")
 	f.DurationVar(&o.Delay, "delay", 20*time.Millisecond, "one-way delay between nodes while verdicts and attested writes are timed")
 	f.IntVar(&o.Envelopes, "envelopes", 8, "number of envelopes by each Coalition member in each turn; 0 skips them")
 	f.IntVar(&o.Decisions, "decisions", 2000, "number of Agora decisions whose disk usage is measured; 0 skips them")
-	f.StringVar(&o.Voters, "voters", "4,7,10", "comma-separated cluster sizes at which deliberd alone is measured; empty skips them")
+	f.StringVar(&o.Voters, "voters", "4,7,10,16,31", "comma-separated cluster sizes at which deliberd alone is measured; empty skips them")
 	f.StringVar(&o.Scratch, "scratch", "", "directory on the disk to measure (default: the system's temporary directory)")
 	f.StringVar(&o.Out, "out", "", "output directory for bench.md, bench.json and bench.svg")
 	f.StringVar(&o.CPUProfile, "cpuprofile", "", "file for a CPU profile of the run, with the labels part and cluster")
@@ -75,6 +78,9 @@ func (o Options) check() error {
 	}
 	if o.Delay < time.Millisecond || o.Delay > 100*time.Millisecond {
 		return machine.Refuse("usage", "choose 1ms to 100ms", "--delay is %s", o.Delay)
+	}
+	if o.Distance != 0 && (o.Distance < time.Millisecond || o.Distance > 100*time.Millisecond) {
+		return machine.Refuse("usage", "choose 1ms to 100ms, or 0", "--distance is %s", o.Distance)
 	}
 	if _, err := o.sizes(); err != nil || o.Out == "" {
 		return err

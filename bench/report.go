@@ -31,6 +31,8 @@ type Report struct {
 	Sizes              []Size   `json:"sizes,omitempty"`
 	StateBytes         Estimate `json:"state_bytes,omitzero"` // for one Agora decision at one node
 	Targets            []Target `json:"targets,omitempty"`
+	// Distant is at Options.Rate, with Options.Distance between the nodes and clients at each; its Clients is 0.
+	Distant Load `json:"distant,omitzero"`
 }
 
 // Relative is one figure of deliberd beside that of a baseline.

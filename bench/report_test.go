@@ -75,15 +75,19 @@ func TestTargetsCompareTheRightRowsAndLeaveOutWhatWasNotMeasured(t *testing.T) {
 	under := func(ms time.Duration) []tally {
 		return []tally{one(subjectName, 1), one(attestedName, 1), one(defaultName, ms), one("etcd 3, in process", 1), one("etcd 3, gRPC", 2), one("CometBFT 1", 20)}
 	}
-	r := newReport(Options{Restarts: 1, Clients: 8, Delay: time.Second})
+	r := newReport(Options{Restarts: 1, Clients: 8, Distance: 40 * time.Millisecond})
 	r.addWrites([][]tally{under(6), under(5), under(13)}, [2]series{})
-	r.addVerdicts([]delayed{{contestedName, 5, series{9 * time.Second}}, {attestedWrite + atAllNodes, 3, series{3 * time.Second}}})
-	r.Coalition.add(1, 2) // not the floor of the target
+	r.Distant.add([]tally{one(defaultName, 240), one("CometBFT 1", 300)})
+	for voters, cpu := range map[int]time.Duration{4: 400, 7: 7000, 16: 2000} {
+		size := Size{Voters: voters}
+		size.Loads[1].add([]tally{one(subjectName, 1), {name: attestedName, latencies: series{1}, cpu: cpu * time.Microsecond}})
+		r.Sizes = append(r.Sizes, size)
+	}
 	var got []string
 	for _, target := range r.targets() {
-		got = append(got, fmt.Sprint(target.Measured.Median, target.Met))
+		got = append(got, fmt.Sprintf("%.3g %t", target.Measured.Median, target.Met))
 	}
-	if want := []string{"3 true", "6.5 false", "0.4 false", "4 true", "3 true", "9 false"}; !slices.Equal(got, want) {
+	if want := []string{"3 true", "6.5 false", "0.4 false", "0.8 true", "6 false", "1.25 true"}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.uber.org/goleak"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -39,11 +40,12 @@ func wantCode(t *testing.T, err error, code string) {
 
 func TestATinyRunMeasuresEverySystemAndRemovesItsData(t *testing.T) {
 	testmode.LongOnly(t) // it waits for the elections of one cluster after another
-	o := options(t, "--restarts=1", "--serial=1", "--clients=3", "--each=1", "--verdicts=1", "--delay=2ms", "--rate=4", "--envelopes=1", "--decisions=3", "--voters=1,2", "--scratch", t.TempDir(), "--out", t.TempDir())
+	o := options(t, "--restarts=1", "--serial=1", "--clients=3", "--each=1", "--verdicts=1", "--delay=2ms", "--distance=2ms",
+		"--rate=4", "--envelopes=1", "--decisions=3", "--voters=1,2", "--scratch", t.TempDir(), "--out", t.TempDir())
 	peer := func(name string) System { return (&fake{name: name, write: func(Write) error { return nil }}).start }
 	r, err := Compare(t.Context(), o, func(int) {}, Peers{Alternating: []System{peer("etcd 1, gRPC")}, Isolated: []System{peer("CometBFT 1")}})
 	must(t, err)
-	if len(r.Loads[0].Rows) != 8 || len(r.Loads[1].Rows) != 8 || len(r.Paced.Rows) != 8 || len(r.Targets) != 7 || len(r.Sizes) != 2 || len(r.Verdicts) != 7 {
+	if len(r.Loads[0].Rows) != 8 || len(r.Loads[1].Rows) != 8 || len(r.Paced.Rows) != 8 || len(r.Targets) != 4 || len(r.Sizes) != 2 || len(r.Verdicts) != 7 {
 		t.Error(r.Tables())
 	}
 	wantText(t, read(t, o.Out, "bench.md"), "| 3 clients", "| bare Raft, verified", "| CometBFT 1", "| contested verdict", "| state per three-vote")
@@ -55,7 +57,8 @@ func TestATinyRunMeasuresEverySystemAndRemovesItsData(t *testing.T) {
 func TestWrongOptionsAreRefusedBeforeAnythingStarts(t *testing.T) {
 	dir := t.TempDir()
 	must(t, os.WriteFile(filepath.Join(dir, "bench.md"), []byte("notes without marks"), 0o600))
-	for _, arg := range []string{"--restarts=0", "--serial=0", "--clients=1025", "--each=0", "--verdicts=-1", "--delay=0", "--delay=1s", "--rate=-1", "--envelopes=101", "--decisions=-1", "--voters=4,x", "--voters=17", "--voters=4,4", "--cpuprofile=" + dir, "--out=" + dir} {
+	for _, arg := range []string{"--restarts=0", "--serial=0", "--clients=1025", "--each=0", "--verdicts=-1", "--delay=0", "--delay=1s", "--rate=-1", "--envelopes=101", "--decisions=-1", "--voters=4,x",
+		"--distance=-1ms", "--distance=1s", "--voters=32", "--voters=4,4", "--cpuprofile=" + dir, "--out=" + dir} {
 		_, err := Run(t.Context(), options(t, arg), func(int) { t.Fatal(arg, "was accepted") })
 		wantCode(t, err, "usage")
 	}
@@ -130,6 +133,16 @@ func TestAFailedWriteFailsTheMeasurement(t *testing.T) {
 	if _, err := takeTurns(t.Context(), []Cluster{broken}, blanks, 0, load{clients: 4, writes: 8, turns: 4}); !errors.Is(err, io.ErrShortWrite) {
 		t.Error(err)
 	}
+}
+
+func TestOnlyABusyNodeIsAskedAgain(t *testing.T) {
+	codes := []string{api.CodeBusy, api.CodeManyWaits, api.CodeNoLeader, api.CodeBusy}
+	_, err := whileBusy(t.Context(), func(context.Context, []byte) (api.Answer, error) {
+		code := codes[0]
+		codes = codes[1:]
+		return api.Answer{}, machine.Refuse(code, "try again", "refused")
+	}, nil)
+	wantCode(t, err, api.CodeNoLeader)
 }
 
 func TestTheVerifiedFloorChecksTheSignatureForEachNode(t *testing.T) {

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"time"
 
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
@@ -143,8 +145,24 @@ func overHTTP(n *node.Node, name string, options ...client.Option) Writer {
 // inProcess writes at the leader without a network hop.
 func (s *subject) inProcess(name string, finality api.Finality) Writer {
 	return Writer{name, func(ctx context.Context, w Write) error {
-		return replicated(s.leader.Submit(api.WithFinality(ctx, finality), w.Text))
+		return replicated(whileBusy(api.WithFinality(ctx, finality), s.leader.Submit, w.Text))
 	}}
+}
+
+// whileBusy submits an action again while the node is overloaded, with the pauses and the patience of a default client.
+func whileBusy(ctx context.Context, submit func(context.Context, []byte) (api.Answer, error), action []byte) (api.Answer, error) {
+	deadline := time.Now().Add(10 * time.Second)
+	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
+		answer, err := submit(ctx, action)
+		r, refused := machine.IsRefusal(err)
+		if !refused || r.Code != api.CodeBusy && r.Code != api.CodeManyWaits || time.Now().After(deadline) {
+			return answer, err
+		}
+		hint, _ := time.ParseDuration(fmt.Sprint(r.Data["wait_ms"]) + "ms") // 0 if there is none
+		if sleep.For(ctx, max(pause, min(hint, time.Until(deadline)))) != nil {
+			return answer, err
+		}
+	}
 }
 
 // replicated fails a write that was answered from the table of action ids.
@@ -216,7 +234,7 @@ func (s *subject) sign(who *client.Identity, kind string, body any) []byte {
 
 // submit orders one action at the leader, in process.
 func (s *subject) submit(action []byte) api.Answer {
-	answer, err := s.leader.Submit(s.ctx, action)
+	answer, err := whileBusy(s.ctx, s.leader.Submit, action)
 	if err != nil {
 		s.fail(fmt.Errorf("%.120s…: %w", action, err))
 	}

@@ -14,7 +14,7 @@ func (r *Report) Tables() string {
 	for _, l := range r.Loads {
 		tables = append(tables, l.figureTable(), l.ratioTable())
 	}
-	for _, rows := range append(tables, r.pacedTable(), r.baselineTable(), r.verdictTable(), r.sizeTable(), r.diskTable()) {
+	for _, rows := range append(tables, r.pacedTable(), r.distantTable(), r.baselineTable(), r.verdictTable(), r.sizeTable(), r.diskTable()) {
 		if len(rows) > 1 {
 			writeTable(&b, rows)
 		}
@@ -65,6 +65,19 @@ func (r *Report) pacedTable() [][]string {
 	return rows
 }
 
+func (r *Report) distantTitle() string {
+	return fmt.Sprintf("%s apart, %d writes/s", r.Options.Distance, r.Options.Rate)
+}
+
+func (r *Report) distantTable() [][]string {
+	rows := [][]string{{r.distantTitle() + " over all nodes", "p50, ms", "p99, ms", "p50, delays", "deliberd's p50 divided by"}}
+	for _, row := range r.Distant.Rows {
+		rows = append(rows, []string{row.Name, row.P50.scaled(1e-3).point(), row.P99.scaled(1e-3).point(),
+			r.distantDelays(row).withInterval(), row.Ratios.P50.withInterval()})
+	}
+	return rows
+}
+
 func (r *Report) baselineTable() [][]string {
 	rows := [][]string{{"against a baseline", subjectName, "baseline", "ratio"}}
 	for _, row := range []struct {
@@ -91,11 +104,11 @@ func (r *Report) verdictTable() [][]string {
 }
 
 func (r *Report) sizeTable() [][]string {
-	rows := [][]string{{"voters", "ordered p50, µs", "attested p50, µs", "attested writes/s", "CPU/write, µs", "per voter"}}
+	rows := [][]string{{"voters", "ordered p50, µs", "attested p50, µs", "attested writes/s", "CPU/write, µs", "per voter", "relative to 4"}}
 	for _, s := range r.Sizes {
 		serial, many := s.Loads[0].Rows, s.Loads[1].Rows[1]
 		rows = append(rows, []string{fmt.Sprint(s.Voters), serial[0].P50.point(), serial[1].P50.point(),
-			many.Throughput.point(), many.CPU.point(), many.CPU.scaled(1 / float64(s.Voters)).point()})
+			many.Throughput.point(), many.CPU.point(), r.voterCPU(s.Voters).point(), r.voterGrowth(s.Voters).point()})
 	}
 	return rows
 }

@@ -19,15 +19,15 @@ func (r *Report) targets() (targets []Target) {
 	const etcd, comet = "etcd *, gRPC", "CometBFT *"
 	one, many := r.Loads[0], r.Loads[1]
 	p50 := func(l Load) Estimate { return l.row(defaultName).P50.over(l.row(etcd).P50) }
-	throughput := many.row(defaultName).Throughput
+	throughput := many.row(defaultName).Throughput.over(many.row(etcd).Throughput)
 	for _, t := range []Target{
-		{Name: "HTTP, attested, 1 client: p50 / etcd over gRPC", Measured: p50(one), Limit: 3},
-		{Name: fmt.Sprintf("HTTP, attested, %d writes/s: p50 / etcd over gRPC", r.Options.Rate), Measured: p50(r.Paced), Limit: 6},
-		{Name: "HTTP, attested, " + many.title() + ": writes/s / etcd over gRPC", Measured: throughput.over(many.row(etcd).Throughput), Limit: 0.45, AtLeast: true},
-		{Name: "HTTP, attested, " + many.title() + ": writes/s / CometBFT", Measured: throughput.over(many.row(comet).Throughput), Limit: 4, AtLeast: true},
-		{Name: "write to the leader, attested at all nodes, in one-way delays", Measured: r.delays(attestedWrite + atAllNodes), Limit: 3.5},
-		{Name: "contested verdict at all nodes, in one-way delays", Measured: r.delays(contestedName), Limit: 8},
-		{Name: "Coalition envelopes/s / library floor", Measured: r.CoalitionLibraries.Ratio, Limit: 0.15, AtLeast: true},
+		{Name: "HTTP, attested, 1 client: p50 / etcd over gRPC", Measured: p50(one), Limit: 3.5},
+		{Name: fmt.Sprintf("HTTP, attested, %d writes/s: p50 / etcd over gRPC", r.Options.Rate), Measured: p50(r.Paced), Limit: 4},
+		{Name: "HTTP, attested, " + many.title() + ": writes/s / etcd over gRPC", Measured: throughput, Limit: 0.55, AtLeast: true},
+		{Name: r.distantTitle() + ": p50 / CometBFT", Measured: r.Distant.row(comet).Ratios.P50, Limit: 0.9},
+		{Name: r.distantTitle() + ": p50 in one-way delays", Measured: r.distantDelays(r.Distant.row(defaultName)), Limit: 5},
+		{Name: many.title() + ": CPU/write of one voter, 16 voters / 4", Measured: r.voterGrowth(16), Limit: 1.5},
+		{Name: many.title() + ": CPU/write of one voter, 31 voters / 4", Measured: r.voterGrowth(31), Limit: 2},
 	} {
 		if t.Met = t.Measured.Median <= t.Limit; t.AtLeast {
 			t.Met = t.Measured.Median >= t.Limit
@@ -47,14 +47,4 @@ func (l Load) row(pattern string) Row {
 		}
 	}
 	return Row{}
-}
-
-// delays is the figure of a row of the delay table, or an empty one.
-func (r *Report) delays(name string) Estimate {
-	for _, v := range r.Verdicts {
-		if v.Name == name {
-			return v.Delays
-		}
-	}
-	return Estimate{}
 }

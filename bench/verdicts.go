@@ -34,6 +34,14 @@ type mesh [Nodes]struct {
 	dialer  *delayer
 }
 
+// config is that of a cluster of deliberd whose nodes connect through the mesh.
+func (m *mesh) config(delay time.Duration) embedded.Config {
+	return embedded.Config{Nodes: Nodes, HTTP: loopback, Tune: func(i int, c *node.Config) {
+		m[i].address, m[i].dialer = "127.0.0.1:"+path.Base(c.Listen[0]), &delayer{delay: delay}
+		c.Dialer = m[i].dialer
+	}}
+}
+
 // complete reports whether every two nodes have a delayed connection.
 func (m *mesh) complete() bool {
 	for i, a := range m {
@@ -65,10 +73,7 @@ func (r *Report) measureVerdicts(ctx context.Context, peers Peers) error {
 	var writes []Write
 	var m mesh
 	systems := []System{
-		subjectOf(embedded.Config{Nodes: Nodes, HTTP: loopback, Tune: func(i int, c *node.Config) {
-			m[i].address, m[i].dialer = "127.0.0.1:"+path.Base(c.Listen[0]), &delayer{delay: o.Delay}
-			c.Dialer = m[i].dialer
-		}}),
+		subjectOf(m.config(o.Delay)),
 		func(ctx context.Context, dir string) (Cluster, error) {
 			return startBareRaft(ctx, dir, &delayer{delay: o.Delay})
 		},

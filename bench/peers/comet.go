@@ -178,12 +178,17 @@ func (a *notifyingApp) acknowledge(tx []byte) {
 var separators = strings.NewReplacer("=", "-", ":", ";")
 
 // Writers write at the first validator. Under a delay it matters who proposes, so they
-// write at the next block's proposer, and at another validator.
+// write at the next block's proposer, at another validator, and at each in turn.
 func (c *comet) Writers() []bench.Writer {
 	if c.route == nil {
 		return []bench.Writer{c.writer(func() int { return 0 })}
 	}
-	return []bench.Writer{c.writer(c.proposer), c.writer(func() int { return (c.proposer() + 1) % bench.Nodes })}
+	var sent atomic.Uint64
+	return []bench.Writer{
+		c.writer(c.proposer),
+		c.writer(func() int { return (c.proposer() + 1) % bench.Nodes }),
+		c.writer(func() int { return int(sent.Add(1) % bench.Nodes) }),
+	}
 }
 
 func (c *comet) proposer() int {

@@ -39,7 +39,7 @@ import (
 const OperatorID = "operator"
 
 // MaxNodes bounds an embedded cluster.
-const MaxNodes = 16
+const MaxNodes = 31
 
 // Config starts an embedded cluster.
 type Config struct {

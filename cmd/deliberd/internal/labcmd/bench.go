@@ -19,10 +19,10 @@ func (a *app) benchCommand() *cobra.Command {
 		Long: `Start four deliberd nodes and four plain hashicorp/raft nodes in this process,
 on the same storage backends, and alternate the same writes between them: first
 from one client, then from many, then at a fixed rate. Also measure the latency of
-verdicts, Coalition throughput, disk usage and larger clusters. No running cluster
-is used.
+verdicts, distant nodes under load, Coalition throughput, disk usage and larger
+clusters. No running cluster is used.
 
-The default settings take about six minutes, and --quick under one. Keep the machine
+The default settings take about ten minutes, and --quick under one. Keep the machine
 otherwise idle.`,
 		Example: `  deliberd bench --quick
   deliberd bench --quick --voters 4,7,10

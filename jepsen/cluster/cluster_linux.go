@@ -34,6 +34,7 @@ type Config struct {
 	Operators int           // who own the founders in turn; 0 is one. Add and Remove need one
 	Seed      uint64        // of the switch and the nodes' keys
 	Election  time.Duration // the nodes' election timeout
+	Sampling  time.Duration // between two readings of a node's status; 0 is 200 ms
 	LogDir    string        // where NAME.log gets each node's output
 	Recorder  *history.Recorder
 }

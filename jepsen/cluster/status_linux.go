@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -11,7 +12,7 @@ import (
 	"github.com/deliberd/deliberd/jepsen/history"
 )
 
-const sampleInterval = 200 * time.Millisecond
+func (c *Cluster) sampleInterval() time.Duration { return cmp.Or(c.Sampling, 200*time.Millisecond) }
 
 // Status asks the node now, and waits a second at most.
 func (n *Node) Status(ctx context.Context) (client.Status, error) {
@@ -23,7 +24,7 @@ func (n *Node) Status(ctx context.Context) (client.Status, error) {
 // watch samples a node's status until the cluster is closed.
 func (c *Cluster) watch(n *Node) {
 	c.watching.Go(func() { c.watchUsage(n) })
-	for Sleep(c.life, sampleInterval) {
+	for Sleep(c.life, c.sampleInterval()) {
 		st, err := n.Status(c.life)
 		if err != nil {
 			n.sample.Store(nil)

@@ -21,18 +21,19 @@ func (n *Node) note(u history.Usage) {
 	n.cluster.Recorder.With(func(h *history.History) { h.Usage[n.Name] = h.Usage[n.Name].Max(u) })
 }
 
-const usageInterval = time.Second
+// samplesPerUsage is how many readings of the status come between two measurements, which cost more.
+const samplesPerUsage = 5
 
 // watchUsage measures a node until the cluster is closed.
 func (c *Cluster) watchUsage(n *Node) {
-	for disk := n.diskMiB(); Sleep(c.life, usageInterval); {
+	for disk := n.diskMiB(); Sleep(c.life, samplesPerUsage*c.sampleInterval()); {
 		n.note(history.Usage{MemoryMiB: max(n.peakMemoryMiB(), n.heapMiB(c.life)), DiskMiB: n.diskMiB() - disk})
 	}
 }
 
 // heapMiB also counts what is allocated and not yet touched, and so not resident. It is 0 if the node does not answer.
 func (n *Node) heapMiB(ctx context.Context) int {
-	ctx, cancel := context.WithTimeout(ctx, 2*usageInterval)
+	ctx, cancel := context.WithTimeout(ctx, 2*time.Second)
 	defer cancel()
 	request, _ := http.NewRequestWithContext(ctx, http.MethodGet, n.URL+"/metrics", nil) // the URL is valid
 	request.Header.Set("Authorization", "Bearer "+n.cluster.AdminToken)

@@ -102,6 +102,7 @@ func (r *run) attack() {
 		}
 		if a.is(sim.Forger, sim.Garbage, sim.Mutating) && r.luck.Chance(400) {
 			r.forge(ep, l, view.Generation+uint64(r.luck.Below(2)))
+			r.forgeCertificate(ep, l, view)
 		}
 	})
 }

@@ -33,6 +33,21 @@ func (r *run) forge(ep *epoch, l *node, generation uint64) {
 	r.tell(l, r.some(), views.Message{Start: s})
 }
 
+// forgeCertificate sends one of any entry without real signatures. It follows a true one, which the
+// receiver may not need to verify.
+func (r *run) forgeCertificate(ep *epoch, l *node, view attest.View) {
+	out := attest.Message{View: view}
+	if n := len(ep.certified); n > 0 && ep.certified[n-1].View == view {
+		last := ep.certified[n-1]
+		out.Statements = ep.certificate(last, r.tallies[last]|ep.byzantine).Statements()
+	}
+	forged := attest.Statement{View: view, Kind: pick(r, []attest.Kind{attest.Seen, attest.Final}), Head: pick(r, r.entries).head}
+	for seat := range ep.Q() {
+		out.Statements = append(out.Statements, attest.Signed{Statement: forged, Voter: seat})
+	}
+	r.tell(l, r.some(), views.Message{Attest: &out})
+}
+
 // falseReport names any entry, with a certificate that too few voters have signed, or none.
 func (r *run) falseReport(ep *epoch, l *node, generation uint64) views.Report {
 	s := attest.Statement{View: attest.View{Epoch: ep.Epoch(), Generation: generation - 1}, Kind: attest.Seen, Head: pick(r, r.entries).head}

@@ -81,7 +81,7 @@ func (r *run) checkTaken(from, to *node, m views.Message, err error) {
 	case m.Status != nil:
 		to.heard |= 1 << seat
 		r.noteShown(to, m.Status.Yours)
-	case m.Attest != nil:
+	case m.Attest != nil && err == nil:
 		r.noteShown(to, m.Attest.Statements)
 	}
 }

@@ -185,10 +185,10 @@ func (e *Engine) Applied(entry Entry) {
 	if e.last.Last || entry.Head.Size <= e.last.Head.Size {
 		return
 	}
-	e.note(entry)
-	if e.due > e.now+uint64(e.cfg.Resend) {
+	if e.Idle() || e.due > e.now+uint64(e.cfg.Resend) {
 		e.rest()
 	}
+	e.note(entry)
 	e.reach()
 	e.advance()
 }

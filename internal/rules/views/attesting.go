@@ -1,6 +1,7 @@
 package views
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliberd/deliberd/attest"
@@ -32,9 +33,15 @@ func (m *Machine) Begun(view attest.View) {
 
 // run replaces the engine.
 func (m *Machine) run(cfg attest.Config) {
-	cfg.View, cfg.Voters, cfg.Log, cfg.Resend = m.view, m.epoch.Voters, m.cfg.Log, m.cfg.Resend
+	cfg.View, cfg.Voters, cfg.Log, cfg.Resend = m.view, m.epoch.Voters, m.cfg.Log, m.resend()
 	m.engine, _ = attest.New(cfg) // refuses only voters of another epoch, and a place that is not among them
 	m.last, m.due, m.greeted = cfg.Base, attest.Ready{}, make([]bool, len(m.peers))
+}
+
+// resend is the ticks between an engine's repetitions. Every voter answers each with its certificates,
+// so by default a larger cluster repeats less often.
+func (m *Machine) resend() int {
+	return cmp.Or(m.cfg.Resend, attest.DefaultResend*max(4, len(m.peers))/4)
 }
 
 func (m *Machine) contains(h attest.Head) bool {
@@ -97,10 +104,7 @@ func (m *Machine) finalHead() attest.Head {
 
 // stepAttest takes a voter's statements, questions and answers.
 func (m *Machine) stepAttest(from int, a attest.Message) error {
-	if len(a.Statements) > 0 && m.surplus(from, a.Statements[0]) {
-		m.peers[from].hold(a.Statements[0]) // its author verifies it before believing it
-		a.Statements = a.Statements[1:]
-	}
+	a.Statements = m.withoutSurplus(from, a.Statements)
 	verified := make([]attest.Verified, len(a.Statements))
 	for i, s := range a.Statements {
 		var err error
@@ -126,16 +130,6 @@ func (m *Machine) stepAttest(from int, a attest.Message) error {
 		m.answer(from, a.Question)
 	}
 	return nil
-}
-
-// surplus reports whether a voter's own statement adds nothing to a certificate that is
-// complete here. After a fork every statement counts, as evidence.
-func (m *Machine) surplus(from int, s attest.Signed) bool {
-	if s.Voter != from || from == m.epoch.Self || m.engine == nil || m.diverged > 0 {
-		return false
-	}
-	top, attested := m.engine.Certified(), m.engine.Attested()
-	return top != nil && top.Statement == s.Statement || attested != nil && attested.Statement == s.Statement
 }
 
 // take counts one statement.

@@ -30,12 +30,20 @@ const (
 const (
 	maxForward      = 256
 	maxForwardBytes = 2 << 20
-	maxForwards     = 4 // batches under way to one leader
+	maxForwards     = 4 // batches of any size under way to one leader
+)
+
+// Where a batch takes long, a lane sends more and smaller ones at even intervals. Otherwise a few
+// would leave together, and the next actions would wait for a response.
+const (
+	maxPacedForwards = 12
+	leastForwardGap  = 2 * time.Millisecond  // a shorter interval is not worth a timer
+	mostForwardGap   = 25 * time.Millisecond // so that one late response delays little
 )
 
 // maxPeerBatches bounds the batches of one peer's lane at the leader; package p2p bounds all its requests. A batch
 // outlasts a call that has timed out, so an honest peer can reach the bound, and is only refused.
-const maxPeerBatches = 2 * maxForwards
+const maxPeerBatches = maxPacedForwards
 
 // forwarder sends actions to the leader: at once when few batches are under
 // way, and together otherwise.
@@ -49,6 +57,23 @@ type forwarder struct {
 type lane struct {
 	queue   queue
 	flights int
+
+	gap      time.Duration // between batches; the watched lane has none
+	launched time.Time
+	timer    *time.Timer
+}
+
+// next is how long the next batch waits. It is not ok if it must wait for a response.
+func (l *lane) next() (wait time.Duration, ok bool) {
+	if l.gap < leastForwardGap || l.flights == 0 || l.queue.bytes() > extraFlightBytes {
+		return 0, l.flights < maxForwards
+	}
+	return l.gap - time.Since(l.launched), l.flights < maxPacedForwards
+}
+
+// took adapts the gap to a batch's round trip. One flight is spare for a late response.
+func (l *lane) took(trip time.Duration) {
+	l.gap += (min(trip/(maxPacedForwards-1), mostForwardGap) - l.gap) / 4
 }
 
 func (f *forwarder) init(p *Path) { f.p, f.to = p, map[string]*lane{} }
@@ -72,14 +97,25 @@ func (f *forwarder) add(leader string, w *pending) error {
 
 // launch sends what waits as long as there is room; the caller holds mu.
 func (f *forwarder) launch(leader string, l *lane) {
-	for l.flights < maxForwards && l.queue.length > 0 {
-		batch := l.queue.take(maxForward, maxForwardBytes, nil)
-		l.flights++
+	for l.queue.length > 0 {
+		wait, ok := l.next()
+		if !ok {
+			return
+		}
+		if wait > 0 {
+			f.launchAfter(wait, leader, l)
+			return
+		}
+		batch, began := l.queue.take(maxForward, maxForwardBytes, nil), time.Now()
+		l.flights, l.launched = l.flights+1, began
 		going := f.p.spawn(func() {
 			f.fly(leader, batch)
 			f.mu.Lock()
 			defer f.mu.Unlock()
 			l.flights--
+			if !batch[0].watched {
+				l.took(time.Since(began))
+			}
 			f.launch(leader, l)
 		})
 		if !going {
@@ -88,6 +124,19 @@ func (f *forwarder) launch(leader string, l *lane) {
 			}
 		}
 	}
+}
+
+// launchAfter is launch after a wait; the caller holds mu.
+func (f *forwarder) launchAfter(wait time.Duration, leader string, l *lane) {
+	if l.timer != nil {
+		l.timer.Reset(wait)
+		return
+	}
+	l.timer = time.AfterFunc(wait, func() {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.launch(leader, l)
+	})
 }
 
 // fly is one batch there and back.

@@ -2,30 +2,82 @@ package raftpath
 
 import "time"
 
-// Attesting an entry costs the voters far more than ordering it. While they attest every entry,
-// the leader therefore gathers actions until its last entry is final. The wait is bounded by the
-// cost of an entry and not by the network's delay, so entries still overlap on slow links.
+// An entry costs the voters far more than an action in it, so a leader makes only as many entries as
+// the network's delay requires. On short links it gathers actions until its last entry is final. On
+// long links it keeps several evenly spaced entries under way, so that no action waits for a round trip.
 const (
-	gatherLeast = 10 * time.Millisecond
-	gatherMost  = 50 * time.Millisecond
-	gatherCosts = 16 // times this node's cost of a write or an apply
+	// These two are for four voters. They grow with the voters, as each voter's cost of an entry does.
+	spacingLeast = 10 * time.Millisecond
+	gatherMost   = 50 * time.Millisecond
+	// gatherLimit is half of the wait for which voters begin to count a leader as slow.
+	gatherLimit = 250 * time.Millisecond
+	// gatherTimes bounds how often gatherMost counts: once for each entry that the voters are behind.
+	gatherTimes = 4
+
+	spacingCosts   = 4 // times this node's cost of a write or an apply, so that expensive entries do not pile up
+	entriesPerTrip = 6
+
+	// baseFlights is how many uncommitted entries any leader may have: while one is being applied,
+	// the next goes to disk.
+	baseFlights = 2
+	maxFlights  = baseFlights + entriesPerTrip
+	// extraFlightBytes bounds a batch beyond those that short links need. So the further batches
+	// of a long link add little to what a peer must hold.
+	extraFlightBytes = 64 << 10
 )
+
+// pace is the least time between overlapping entries, and how many of those fit into a round trip.
+func (q *proposer) pace() (spacing time.Duration, perTrip int) {
+	trip := q.x.t.trips.ofQuorum(len(q.x.group.Voters))
+	spacing = max(q.forVoters(spacingLeast), trip/entriesPerTrip, spacingCosts*q.x.p.gauges.pieceCost())
+	return min(spacing, q.forVoters(gatherMost)), int(trip / spacing)
+}
+
+// forVoters scales a wait to the size of the group.
+func (q *proposer) forVoters(ofFour time.Duration) time.Duration {
+	return min(ofFour*time.Duration(max(4, len(q.x.group.Voters)))/4, gatherLimit)
+}
+
+// flightLimit is how many entries may be uncommitted, the next one included. A watched action waits
+// for all of them, so they are few while entries may be expensive.
+func (q *proposer) flightLimit() int {
+	if _, bytes := q.queued(); bytes > extraFlightBytes || q.x.p.gauges.hadExpensive() {
+		return baseFlights
+	}
+	_, perTrip := q.pace()
+	return baseFlights + perTrip
+}
 
 // gathering is how much longer the next entry waits; not positive if it does not.
 func (q *proposer) gathering() time.Duration {
-	p := q.x.p
-	if p.cfg.Hurried == nil || q.flights == 0 && p.pos.getFinal() >= p.pos.get().seq || !p.cfg.Hurried() {
+	actions, bytes := q.queued()
+	if actions == 0 || actions >= MaxBatch/2 || bytes >= MaxBatchBytes/2 {
 		return 0
 	}
-	if !q.hasSmallBatch() {
-		return 0
+	spacing, perTrip := q.pace()
+	switch awaited := q.awaited(); {
+	case awaited > 2*perTrip: // attestation takes at most two round trips, so the voters are busy
+		return q.forVoters(gatherMost)*time.Duration(min(awaited-2*perTrip, gatherTimes)) - time.Since(q.launched)
+	case awaited > 0 || q.flights > 0 && perTrip > 0:
+		return spacing - time.Since(q.launched)
 	}
-	return min(max(gatherLeast, gatherCosts*p.gauges.pieceCost()), gatherMost) - time.Since(q.launched)
+	return 0
 }
 
-// hasSmallBatch reports whether actions wait that fill less than half an entry.
-func (q *proposer) hasSmallBatch() bool {
+// awaited is how many entries are not final yet, while the voters attest each one at once. Otherwise it is 0.
+func (q *proposer) awaited() int {
+	p := q.x.p
+	if !p.hurried() {
+		return 0
+	}
+	final := p.pos.getFinal()
+	return q.flights + int(max(p.pos.get().seq, final)-final)
+}
+
+func (p *Path) hurried() bool { return p.cfg.Hurried != nil && p.cfg.Hurried() }
+
+func (q *proposer) queued() (actions, bytes int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.queue.length > 0 && q.queue.length < MaxBatch/2 && q.queue.bytes() < MaxBatchBytes/2
+	return q.queue.length, q.queue.bytes()
 }

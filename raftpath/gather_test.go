@@ -1,20 +1,40 @@
 package raftpath
 
 import (
+	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/hashicorp/raft"
 )
 
-func TestALeaderGathersActionsOnlyWhileItsLastEntryIsBeingAttested(t *testing.T) {
+// gatherer leads four voters. Its one entry is not attested, and one action waits.
+func gatherer() (*proposer, *Path) {
+	p := &Path{cfg: Config{Hurried: func() bool { return true }}}
+	p.pos.set(position{seq: 1})
+	q := &proposer{x: &run{p: p, t: &transport{}, group: Group{Voters: make([]string, 4)}}, launched: time.Now()}
+	q.queue.push(newPending([]byte("action")))
+	return q, p
+}
+
+const longTrip = 90 * time.Millisecond
+
+func (q *proposer) hearAfter(trips ...time.Duration) {
+	for i, trip := range trips {
+		q.x.t.trips.note(fmt.Sprint(i), trip)
+	}
+}
+
+func TestALeaderGathersActionsUnlessThatWouldAddARoundTrip(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*proposer, *Path)
 		want   time.Duration
 	}{
-		"not attested":  {func(*proposer, *Path) {}, gatherLeast},
+		"not attested":  {func(*proposer, *Path) {}, gatherMost},
 		"attested":      {func(_ *proposer, p *Path) { p.pos.setFinal(1) }, 0},
-		"not committed": {func(q *proposer, p *Path) { q.flights = 1; p.pos.setFinal(1) }, gatherLeast},
-		"nobody waits":  {func(_ *proposer, p *Path) { p.cfg.Hurried = func() bool { return false } }, 0},
+		"not committed": {func(q *proposer, p *Path) { q.flights = 1; p.pos.setFinal(1) }, gatherMost},
+		"nobody waits":  {func(_ *proposer, p *Path) { p.cfg.Hurried = nil }, 0},
 		"only a tick":   {func(q *proposer, _ *Path) { q.queue.drain() }, 0},
 		"many actions":  {func(q *proposer, _ *Path) { q.queue.length = MaxBatch / 2 }, 0},
 		"large actions": {func(q *proposer, _ *Path) {
@@ -22,18 +42,96 @@ func TestALeaderGathersActionsOnlyWhileItsLastEntryIsBeingAttested(t *testing.T)
 				q.queue.push(&pending{from: from, action: make([]byte, MaxBatchBytes/4)})
 			}
 		}, 0},
-		"a slow network":    {func(*proposer, *Path) { time.Sleep(gatherLeast) }, 0},
-		"expensive entries": {func(_ *proposer, p *Path) { p.gauges.cost = time.Second }, gatherMost},
+		"after the wait":    {func(*proposer, *Path) { time.Sleep(gatherMost) }, 0},
+		"voters far behind": {func(_ *proposer, p *Path) { p.pos.set(position{seq: 100}) }, gatherTimes * gatherMost},
+		"eight voters":      {func(q *proposer, _ *Path) { q.x.group.Voters = make([]string, 8) }, 2 * gatherMost},
+		"a hundred voters":  {func(q *proposer, _ *Path) { q.x.group.Voters = make([]string, 100) }, gatherLimit},
+		"one slow follower": {func(q *proposer, _ *Path) { q.hearAfter(time.Millisecond, time.Millisecond, time.Second) }, gatherMost},
+		"long links":        {func(q *proposer, _ *Path) { q.hearAfter(time.Millisecond, longTrip) }, longTrip / entriesPerTrip},
+		"long links, and nobody waits": {func(q *proposer, p *Path) {
+			q.hearAfter(longTrip, longTrip)
+			p.cfg.Hurried, q.flights = nil, 1
+		}, longTrip / entriesPerTrip},
+		"long links and busy voters": {func(q *proposer, p *Path) {
+			q.hearAfter(longTrip, longTrip)
+			p.pos.set(position{seq: 2*entriesPerTrip + 1})
+		}, gatherMost},
 	} {
 		synctest.Test(t, func(t *testing.T) {
-			p := &Path{cfg: Config{Hurried: func() bool { return true }}}
-			p.pos.set(position{seq: 1})
-			q := &proposer{x: &run{p: p}, launched: time.Now()}
-			q.queue.push(newPending([]byte("action")))
+			q, p := gatherer()
 			if c.change(q, p); q.gathering() != c.want {
 				t.Errorf("%s: it waits %v, want %v", name, q.gathering(), c.want)
 			}
 		})
+	}
+}
+
+func TestOnlyLongLinksGetMoreFlightsAndOnlyOfSmallCheapEntries(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q, p := gatherer()
+		expect := func(when string, want int) {
+			t.Helper()
+			if got := q.flightLimit(); got != want {
+				t.Errorf("%s: %d flights, want %d", when, got, want)
+			}
+		}
+		q.hearAfter(time.Millisecond, time.Millisecond)
+		for range tripSamples - 1 {
+			q.hearAfter(time.Second, time.Second)
+		}
+		expect("while heartbeats wait in queues", baseFlights)
+		q.hearAfter(time.Second, time.Second)
+		expect("on long links", maxFlights)
+		p.gauges.entryCost(expensiveFrom)
+		expect("after an expensive entry", baseFlights)
+		time.Sleep(expensiveFor)
+		expect("later", maxFlights)
+		q.queue.push(newPending(make([]byte, extraFlightBytes)))
+		expect("for a large entry", baseFlights)
+	})
+}
+
+func TestAFollowerSpacesSmallBatchesOverALongRoundTrip(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := &lane{flights: maxForwards, launched: time.Now()}
+		if _, ok := l.next(); ok {
+			t.Error("a short link gets more batches")
+		}
+		for range 100 {
+			l.took(time.Minute)
+		}
+		if wait, ok := l.next(); !ok || wait.Round(time.Millisecond) != mostForwardGap {
+			t.Errorf("on a long link: %v, %t", wait, ok)
+		}
+		l.flights = maxPacedForwards
+		if _, ok := l.next(); ok {
+			t.Error("it sends more batches than a leader takes")
+		}
+		l.flights = maxForwards
+		l.queue.push(newPending(make([]byte, extraFlightBytes+1)))
+		if _, ok := l.next(); ok {
+			t.Error("a further batch is large")
+		}
+	})
+}
+
+func TestAPipelineLeavesOutMostAppendsThatSayNothingNew(t *testing.T) {
+	p := &pipeline{t: &transport{commit: func(index uint64) uint64 { return index }}}
+	entry := &raft.AppendEntriesRequest{PrevLogEntry: 4, LeaderCommitIndex: 4, Entries: make([]*raft.Log, 1)}
+	commit := &raft.AppendEntriesRequest{PrevLogEntry: 5, LeaderCommitIndex: 5}
+	for i, a := range []*raft.AppendEntriesRequest{entry, entry, commit} {
+		if p.repeats(a) {
+			t.Errorf("append %d is left out", i)
+		}
+	}
+	sent := 0
+	for range 3 * (maxSkipped + 1) {
+		if !p.repeats(commit) {
+			sent++
+		}
+	}
+	if sent != 3 {
+		t.Errorf("%d repetitions are sent, want 3", sent)
 	}
 }
 

@@ -66,10 +66,6 @@ type proposer struct {
 	landed   chan bool // whether the entry did something that was due
 }
 
-// maxFlights is how many entries may be under way: while one is being applied
-// the next goes to disk.
-const maxFlights = 2
-
 // longestSleep bounds the wait for a deadline: timers do not count the time that a machine sleeps.
 const longestSleep = time.Second
 
@@ -351,7 +347,7 @@ func (q *proposer) untilDue() time.Duration {
 
 // launch proposes what waits, or a tick if that is due.
 func (q *proposer) launch(tick bool) {
-	for q.flights < maxFlights {
+	for q.flights < q.flightLimit() {
 		careful := q.careful()
 		if careful && q.flights > 0 {
 			return
@@ -379,6 +375,10 @@ func (q *proposer) launch(tick bool) {
 		go func() {
 			q.landed <- q.land(future, batch)
 		}()
+		if q.gathering() > 0 {
+			q.rouse()
+			return
+		}
 	}
 }
 

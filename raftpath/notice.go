@@ -18,6 +18,10 @@ func (x *run) announce(last *raft.Log) {
 	if !ok || x.trueCommit(last.Index) < last.Index {
 		return
 	}
+	if time.Since(x.noticed) < noticeEvery && x.attestsEarly() {
+		return
+	}
+	x.noticed = time.Now()
 	for _, id := range x.otherVoters() {
 		m := &guard.Append{Term: term, Prev: last.Index, PrevTerm: last.Term, Commit: last.Index}
 		if x.t.stopped() {
@@ -27,6 +31,14 @@ func (x *run) announce(last *raft.Log) {
 		_ = x.p.cfg.Host.SendLatest(id, p2p.Notice, x.t.tagged(encodeAppend(m)))
 	}
 }
+
+// noticeEvery is how often commits are announced to followers that do not wait for that. It tells
+// one that gets no entries that it lags.
+const noticeEvery = 100 * time.Millisecond
+
+// attestsEarly reports whether followers attest each entry as it arrives. They then know that it is
+// final about as soon as a notice would tell them that it is committed.
+func (x *run) attestsEarly() bool { return x.fixedLeader() != "" && x.p.resettable() && x.p.hurried() }
 
 // takeNotice gives a commit notice to raft.
 func (p *Path) takeNotice(from string, frame []byte) error {

@@ -10,7 +10,11 @@ import (
 )
 
 // maxInFlight bounds the AppendEntries one pipeline sends ahead of replies.
-const maxInFlight = 4
+const maxInFlight = 2 * maxFlights
+
+// maxSkipped is how many appends in a row a pipeline leaves out because they repeat the last one. Raft
+// makes one in each CommitTimeout, which must be short for a follower that catches up.
+const maxSkipped = 15
 
 // pipeline sends AppendEntries to one follower ahead of their replies. It ends
 // at the first bad answer: raft's decoder is gone by then, and raft's sender
@@ -23,6 +27,25 @@ type pipeline struct {
 	dead chan struct{} // closed by receive at a bad answer
 	stop chan struct{} // closed by Close
 	once sync.Once
+
+	// Owned by Raft's sender.
+	told    progress
+	skipped int
+}
+
+// progress is the end of a leader's log and its commit index.
+type progress struct{ last, commit uint64 }
+
+// repeats reports whether an append says nothing new, and is left out. Some are sent nevertheless,
+// because that is how a leader learns that the follower has restarted.
+func (p *pipeline) repeats(a *raft.AppendEntriesRequest) bool {
+	now := progress{a.PrevLogEntry + uint64(len(a.Entries)), p.t.commit(a.LeaderCommitIndex)}
+	if len(a.Entries) == 0 && now == p.told && p.skipped < maxSkipped {
+		p.skipped++
+		return true
+	}
+	p.told, p.skipped = now, 0
+	return false
 }
 
 type appendFuture struct {
@@ -53,6 +76,10 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, _ raft.ServerAddress
 // AppendEntries implements raft.AppendPipeline.
 func (p *pipeline) AppendEntries(a *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	f := &appendFuture{start: time.Now(), req: a, resp: resp, ready: make(chan struct{})}
+	if p.repeats(a) {
+		close(f.ready) // Raft reads only the futures that Consumer delivers
+		return f, nil
+	}
 	p.s.SetWriteDeadline(time.Now().Add(p.t.timeout))
 	if err := p.s.Send(p.t.tagged(p.t.encode(a))); err != nil {
 		return nil, err

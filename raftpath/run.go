@@ -35,6 +35,8 @@ type run struct {
 	senders senders
 	out     shutOut
 
+	noticed time.Time // of the last commit notice; only the state machine's goroutine uses it
+
 	confirming tally // heartbeats for reads that each follower has not answered
 
 	// cursor is the last entry that raft has delivered. The state may be ahead of it,

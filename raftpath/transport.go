@@ -29,6 +29,7 @@ type transport struct {
 	barred  func(id string) bool         // see run.bars; nil: nobody
 	canvass func(ask func() error) error // see run.canvass
 	commit  func(index uint64) uint64    // see run.trueCommit
+	trips   trips
 	rpc     chan raft.RPC
 	timeout time.Duration
 	offered time.Duration // how long an offer may take
@@ -150,11 +151,13 @@ func (t *transport) AppendEntries(id raft.ServerID, _ raft.ServerAddress, a *raf
 	if !heartbeat {
 		t.awaitFollower(string(id), a.Term)
 	}
+	began := time.Now()
 	b, err := t.callWhileBusy(string(id), t.encode(a))
 	if err != nil {
 		return err
 	}
 	if heartbeat {
+		t.trips.note(string(id), time.Since(began))
 		return t.heartbeatAnswered(string(id), a.Term, b, resp)
 	}
 	return t.answered(string(id), a.Term, b, resp)

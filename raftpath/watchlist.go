@@ -116,13 +116,16 @@ func (l *watchlist) mayShare() bool {
 	if !p.resettable() {
 		return false
 	}
+	if p.leaderNow() != "" {
+		return true
+	}
 	voters, connected := p.Group().Voters, p.cfg.Host.Connected()
 	for _, id := range voters {
 		if id == p.id || slices.Contains(connected, id) {
 			reached++
 		}
 	}
-	return reached >= quorum.Q(len(voters)) || p.leaderNow() != ""
+	return reached >= quorum.Q(len(voters))
 }
 
 // tellVoters sends a request to every other voter until stop is called: soon again after a

@@ -61,14 +61,6 @@ func parseGenesis(s string) (g [32]byte, err error) {
 	return g, nil
 }
 
-func parsePeer(id string) (peer.ID, error) {
-	p, err := peer.Decode(id)
-	if err != nil {
-		return "", machine.Refuse(CodeBadAddress, "a peer id looks like 12D3KooW…", "not a peer id: %q", id)
-	}
-	return p, nil
-}
-
 // wsaeAddrInUse is EADDRINUSE on Windows.
 const wsaeAddrInUse = syscall.Errno(10048)
 

@@ -326,7 +326,7 @@ func (h *Host) tellRemoved(id string) {
 func (h *Host) Connected() []string {
 	var out []string
 	for _, p := range h.h.Network().Peers() {
-		out = append(out, p.String())
+		out = append(out, peerText(p))
 	}
 	return out
 }

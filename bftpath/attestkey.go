@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 
+	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
+
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/internal/sys/disk"
@@ -126,7 +128,7 @@ func (j *KeyJournal) State() views.Journal { return j.state }
 
 // Sign signs with the key. The caller stores a statement before anybody else sees it.
 func (j *KeyJournal) Sign(message []byte) pbft.Signature {
-	return pbft.Signature(ed25519.Sign(j.key, message))
+	return pbft.Signature(voi.Sign(voi.PrivateKey(j.key), message)) // the same bytes as crypto/ed25519 gives, but faster
 }
 
 // Store makes statements durable, all or none. After an error the journal must be closed.

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -170,11 +171,17 @@ func (n *Node) committee() (c machine.Committee, err error) {
 			return err
 		}
 		epoch, err := membership.Epoch(own)
-		if err == nil {
-			c, _, err = membership.Committee(own, epoch)
+		if err != nil {
+			return err
+		}
+		if last := n.lastCommittee.Load(); last != nil && last.Epoch == epoch {
+			c = *last
+		} else if c, _, err = membership.Committee(own, epoch); err == nil {
+			n.lastCommittee.Store(new(c))
 		}
 		return err
 	})
+	c.Members = slices.Clone(c.Members)
 	return c, err
 }
 

@@ -116,6 +116,8 @@ type Node struct {
 
 	idMu sync.Mutex
 	ids  *ulid.MonotonicEntropy
+
+	lastCommittee atomic.Pointer[machine.Committee] // kept because reading one checks every voter's key
 }
 
 // Start runs the node of a founded data folder. Errors are refusals where the

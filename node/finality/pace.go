@@ -15,11 +15,11 @@ import (
 const (
 	window = 25 * time.Millisecond
 	// hurryFor is how long every entry is attested at once after somebody began to wait.
-	hurryFor = 30 * time.Millisecond
+	hurryFor = 300 * time.Millisecond
 	// tellEvery is how often a node with waiting requests tells the voters.
 	tellEvery = hurryFor / 3
 	// expectFor is for how long it repeats that for a write that is on its way to the leader.
-	expectFor = 500 * time.Millisecond
+	expectFor = 2 * time.Second
 )
 
 // pacer decides when the machine hears of an applied entry.

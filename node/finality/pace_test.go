@@ -61,7 +61,8 @@ func TestTheHurryLastsWhileAWriteIsOnItsWay(t *testing.T) {
 		s := &Service{behind: time.Now()}
 		expect := func(when string, after time.Duration, want bool) {
 			t.Helper()
-			if time.Sleep(after); s.Hurried() != want {
+			time.Sleep(after)
+			if s.behind = time.Now(); s.Hurried() != want {
 				t.Errorf("%s: hurried is %t", when, !want)
 			}
 		}
@@ -72,8 +73,10 @@ func TestTheHurryLastsWhileAWriteIsOnItsWay(t *testing.T) {
 		defer s.Expect()()
 		expect("for the next write", 5*hurryFor, true)
 		expect("in an outage", expectFor, false)
-		time.Sleep(lateAfter)
+		time.Sleep(2 * lateAfter)
 		s.Hurry()
-		expect("when the voters have long signed nothing", 0, false)
+		if s.Hurried() {
+			t.Error("it lasts although the voters have long signed nothing")
+		}
 	})
 }

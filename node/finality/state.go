@@ -58,12 +58,8 @@ func (s *Service) readTerm(tx machine.Tx, epoch uint64) (t term, err error) {
 		return t, err
 	}
 	t.voters = attest.NewVoters(s.cfg.Genesis, committee)
-	if i := slices.IndexFunc(o.Attest.Members, func(m machine.Member) bool { return m.Node == s.cfg.Self }); i >= 0 {
-		key, err := sign.NewPublicKey(o.Attest.Members[i].Key[:])
-		if err != nil {
-			return t, err
-		}
-		t.key = key.X()
+	if t.key, err = s.keyIn(o.Attest); err != nil {
+		return t, err
 	}
 	if t.last, t.recovered, err = lastEntry(tx, own, epoch); err != nil {
 		return t, err
@@ -74,6 +70,19 @@ func (s *Service) readTerm(tx machine.Tx, epoch uint64) (t term, err error) {
 	now, err := entryAt(tx, head.Seq, false)
 	t.now = now.Head
 	return t, err
+}
+
+// keyIn is the x of this node's key in a committee; empty if it is no member.
+func (s *Service) keyIn(c machine.Committee) (string, error) {
+	i := slices.IndexFunc(c.Members, func(m machine.Member) bool { return m.Node == s.cfg.Self })
+	if i < 0 {
+		return "", nil
+	}
+	key, err := sign.NewPublicKey(c.Members[i].Key[:])
+	if err != nil {
+		return "", err
+	}
+	return key.X(), nil
 }
 
 // lastEntry is the last one of an epoch so far. own is the view of package membership.
@@ -334,12 +343,15 @@ func (s *Service) keysInState() (used, next string, err error) {
 		if err != nil {
 			return err
 		}
-		t, err := s.readTerm(tx, epoch)
-		if err != nil {
+		o, ok, err := membership.Opened(own, epoch)
+		if err != nil || !ok {
+			return cmp.Or(err, errNoEpoch)
+		}
+		if used, err = s.keyIn(o.Attest); err != nil {
 			return err
 		}
 		n, _, err := membership.MemberOf(own, s.cfg.Self)
-		used, next = t.key, n.AttestKey
+		next = n.AttestKey
 		return err
 	})
 	return used, next, err

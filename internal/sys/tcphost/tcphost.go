@@ -7,6 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
+	"net/netip"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/connmgr"
 	"github.com/libp2p/go-libp2p/core/crypto"
@@ -46,6 +49,8 @@ type Host struct {
 	// Upgrader secures and multiplexes raw connections under the host's gater and limits. A further
 	// transport, such as the client of libp2p's circuit relay, is built from it.
 	Upgrader transport.Upgrader
+
+	clamps *clamps
 }
 
 // New starts a host that does not listen yet. Closing the host closes cfg.Conns and cfg.Resources;
@@ -72,7 +77,8 @@ func New(cfg Config) (*Host, error) {
 	if err != nil {
 		return nil, abandon("create the swarm", err, peers)
 	}
-	if err := addTCP(connections, upgrade, cfg); err != nil {
+	clamped := &clamps{until: map[netip.Addr]time.Time{}}
+	if err := addTCP(connections, upgrade, cfg, clamped); err != nil {
 		return nil, abandon("add the TCP transport", err, connections, peers)
 	}
 	basic, err := basichost.NewHost(connections, &basichost.HostOpts{
@@ -84,7 +90,7 @@ func New(cfg Config) (*Host, error) {
 		return nil, abandon("create the host", err, connections, peers)
 	}
 	basic.Start()
-	return &Host{BasicHost: basic, Upgrader: upgrade}, nil
+	return &Host{BasicHost: basic, Upgrader: upgrade, clamps: clamped}, nil
 }
 
 // Close closes the connections before the services that watch them, in the order of libp2p.New.
@@ -93,28 +99,28 @@ func (h *Host) Close() error {
 }
 
 func newUpgrader(cfg Config) (transport.Upgrader, error) {
-	muxers := []upgrader.StreamMuxer{{ID: yamux.ID, Muxer: cfg.Muxer}}
 	if cfg.Muxer == nil {
-		muxers[0].Muxer = yamux.DefaultTransport
+		cfg.Muxer = yamux.DefaultTransport
 	}
+	muxers := []upgrader.StreamMuxer{{ID: yamux.ID, Muxer: meteredMuxer{cfg.Muxer}}}
 	security, err := noise.New(noise.ID, cfg.Key, muxers) // offering the muxer in the handshake saves a round trip
 	if err != nil {
 		return nil, err
 	}
-	return upgrader.New([]sec.SecureTransport{security}, muxers, nil, cfg.Resources, cfg.Gater)
+	return upgrader.New([]sec.SecureTransport{meteredSecurity{security}}, muxers, nil, cfg.Resources, cfg.Gater)
 }
 
-func addTCP(to *swarm.Swarm, upgrade transport.Upgrader, cfg Config) error {
+func addTCP(to *swarm.Swarm, upgrade transport.Upgrader, cfg Config, clamped *clamps) error {
 	// Without the reuse of ports, a second process that listens on the same port is refused.
 	options := append([]tcp.Option{tcp.DisableReuseport()}, cfg.TCP...)
 	inMemory := sockets.Replacement()
 	if cfg.Dialer == nil && inMemory != nil {
 		cfg.Dialer = inMemory
 	}
-	if cfg.Dialer != nil {
-		dialer := func(multiaddr.Multiaddr) (tcp.ContextDialer, error) { return cfg.Dialer, nil }
-		options = append(options, tcp.WithDialerForAddr(dialer))
+	if cfg.Dialer == nil {
+		cfg.Dialer = &net.Dialer{Control: clamped.control}
 	}
+	options = append(options, tcp.WithDialerForAddr(func(multiaddr.Multiaddr) (tcp.ContextDialer, error) { return cfg.Dialer, nil }))
 	overTCP, err := tcp.NewTCPTransport(upgrade, cfg.Resources, nil, options...)
 	if err != nil {
 		return err

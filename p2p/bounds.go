@@ -95,3 +95,13 @@ const (
 	dialsPerSecond = 20 // from one address
 	dialsBurst     = 200
 )
+
+// What one member may ask of the router. The three rates of relaying share one allowance.
+const (
+	echoesPerSecond        = 200 // of up to 4 KiB
+	relayRequestsPerSecond = 200
+	relayedFramesPerSecond = 50_000
+	relayedBytesPerSecond  = 64 * mib
+	circuitInterval        = time.Second // between two circuits to the same destination
+	maxObserverCircuits    = 16          // at one relay, of those with an observer as an end or as the relay
+)

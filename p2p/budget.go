@@ -35,6 +35,8 @@ func newRoom(bytes int) (r room) {
 // gains nothing. Only peers that may connect have one.
 type account struct {
 	opens    pace
+	echoes   pace
+	relayed  pace // requests about circuits, and the data that this host forwards
 	nonVoter room // in place of the lanes' while the peer does not vote
 	lanes    map[string]*lane
 }
@@ -53,7 +55,10 @@ func (h *Host) accountOf(p peer.ID) *account {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.accounts[p] == nil {
-		h.accounts[p] = &account{opens: newPace(), nonVoter: newRoom(inFlightOfOneNonVoter), lanes: map[string]*lane{}}
+		h.accounts[p] = &account{
+			opens: newPace(), echoes: newPace(), relayed: newPace(),
+			nonVoter: newRoom(inFlightOfOneNonVoter), lanes: map[string]*lane{},
+		}
 	}
 	return h.accounts[p]
 }

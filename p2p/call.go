@@ -201,8 +201,9 @@ func (h *Host) take(ctx context.Context, r route) (s *Stream, pooled bool, err e
 func (h *Host) give(r route, s *Stream) {
 	s.SetDeadline(time.Time{})
 	s.held.releaseOldest()
+	retired := h.router.retired(s.s.Conn())
 	h.mu.Lock()
-	if !h.closed && !h.cut[r.peer] && len(h.idle[r]) < maxIdle && !s.s.Conn().IsClosed() {
+	if !h.closed && !h.cut[r.peer] && len(h.idle[r]) < maxIdle && !s.s.Conn().IsClosed() && !retired {
 		h.idle[r] = append(h.idle[r], s)
 		s = nil
 	}

@@ -54,6 +54,9 @@ type search struct {
 // Discover finds members that have moved, until ctx ends. It needs no leader: while a member is
 // not connected, the host looks at the seeds, and swaps signed addresses with the members that
 // it reaches. It refuses a seed with [CodeBadAddress].
+//
+// From then until it closes, the host also replaces connections to members that have gone silent,
+// relays between members, and uses them as relays: see [Host.Relayed].
 func (h *Host) Discover(ctx context.Context, d Discovery) error {
 	for _, seed := range d.Seeds {
 		if err := CheckDial(seed); err != nil {
@@ -75,6 +78,7 @@ func (h *Host) Discover(ctx context.Context, d Discovery) error {
 		}
 		return json.Marshal(h.envelopes(s.members()))
 	})
+	h.router.start(d.Members)
 	s.run()
 	return nil
 }
@@ -97,9 +101,12 @@ func (s *search) run() {
 	}
 }
 
-func (s *search) members() (out []peer.ID) {
-	for _, id := range s.Members() {
-		if p, err := parsePeer(id); err == nil && p != s.h.ID() {
+func (s *search) members() []peer.ID { return s.others(s.Members()) }
+
+// others parses peer ids, and leaves out this host's.
+func (h *Host) others(ids []string) (out []peer.ID) {
+	for _, id := range ids {
+		if p, err := parsePeer(id); err == nil && p != h.h.ID() {
 			out = append(out, p)
 		}
 	}

@@ -1,6 +1,7 @@
 // Package p2p carries frames between nodes over libp2p: one host with an
-// Ed25519 identity, TCP with Noise and yamux, no relay, no NAT traversal.
-// [Host.Discover] finds members that have moved, from seeds and signed address records.
+// Ed25519 identity, TCP with Noise and yamux.
+// [Host.Discover] finds members that have moved, from seeds and signed address records. It also
+// connects members that have no working direct link through a third, with libp2p's circuit relay.
 //
 // Who may connect is decided by the caller's [Admission] right after the
 // handshake that authenticates the peer id, before any stream is opened:

@@ -18,14 +18,18 @@ import (
 // gater lets admitted peers through at the connection and nobody else: the
 // Noise handshake has proved the peer id when InterceptSecured is asked.
 // Peers that may hear why they are refused are let through as far as their
-// streams' refusal, when they call.
+// streams' refusal, when they call. Only members may connect through a relay,
+// and only the router chooses relays.
 type gater struct{ h *Host }
 
-func (g gater) InterceptPeerDial(p peer.ID) bool                    { return g.h.admitted(p) }
-func (g gater) InterceptAddrDial(peer.ID, multiaddr.Multiaddr) bool { return true }
-func (g gater) InterceptAccept(network.ConnMultiaddrs) bool         { return true }
-func (g gater) InterceptSecured(dir network.Direction, p peer.ID, _ network.ConnMultiaddrs) bool {
+func (g gater) InterceptPeerDial(p peer.ID) bool                        { return g.h.admitted(p) }
+func (g gater) InterceptAddrDial(_ peer.ID, a multiaddr.Multiaddr) bool { return !isCircuit(a) }
+func (g gater) InterceptAccept(network.ConnMultiaddrs) bool             { return true }
+func (g gater) InterceptSecured(dir network.Direction, p peer.ID, c network.ConnMultiaddrs) bool {
 	ok := g.h.admitted(p) || dir == network.DirInbound && g.h.refusal(p) != nil
+	if isCircuit(c.RemoteMultiaddr()) {
+		ok = g.h.router.isMember(p)
+	}
 	if !ok {
 		g.h.log.Info("peer refused at the connection", "peer", p)
 	}

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/crypto"
-	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/p2p/net/connmgr"
@@ -90,7 +89,8 @@ type Host struct {
 	genesis  [32]byte
 	process  uint64 // names this run: see copies.go
 	log      *slog.Logger
-	h        host.Host
+	h        *tcphost.Host
+	router   *router
 	ctx      context.Context
 	stop     context.CancelFunc
 	wg       sync.WaitGroup // handlers and queues
@@ -150,6 +150,7 @@ func New(cfg Config) (*Host, error) {
 		h.resolver = swarm.ResolverFromMaDNS{Resolver: madns.DefaultResolver}
 	}
 	h.ctx, h.stop = context.WithCancel(context.Background())
+	h.router = newRouter(h)
 	if h.h, err = h.listen(); err != nil {
 		h.stop()
 		return nil, err
@@ -165,7 +166,7 @@ func orElse(d, standard time.Duration) time.Duration {
 	return d
 }
 
-func (h *Host) listen() (host.Host, error) {
+func (h *Host) listen() (*tcphost.Host, error) {
 	key, err := crypto.UnmarshalEd25519PrivateKey(h.cfg.Key)
 	if err != nil {
 		return nil, fmt.Errorf("p2p identity: %w", err)
@@ -238,7 +239,9 @@ func (h *Host) ID() string { return h.h.ID().String() }
 func (h *Host) Addrs() []string {
 	var out []string
 	for _, a := range h.h.Addrs() {
-		out = append(out, cmp.Or(h.named[a.String()], a.String()))
+		if !isCircuit(a) {
+			out = append(out, cmp.Or(h.named[a.String()], a.String()))
+		}
 	}
 	return out
 }

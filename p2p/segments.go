@@ -46,9 +46,21 @@ type segments struct {
 	header  []byte // of the frame that is arriving, while incomplete
 	payload uint32 // bytes of it that have yet to arrive
 
-	mu     sync.Mutex
-	unread map[uint32]int // by open stream
-	total  int            // of unread, and one for each open stream
+	mu      sync.Mutex
+	unread  map[uint32]int // by open stream
+	total   int            // of unread, and one for each open stream
+	shed    func()         // see whenCrowded; may be nil
+	arrived int            // data frames so far
+}
+
+// whenCrowded has shed called, repeatedly, while a connection has more than half of maxSegments.
+func whenCrowded(c network.Conn, shed func()) {
+	var s *segments
+	if c.As(&s) {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		s.shed = shed
+	}
 }
 
 func (s *segments) Read(b []byte) (int, error) {
@@ -82,6 +94,9 @@ func (s *segments) arrive(header []byte) bool {
 	if _, open := s.unread[id]; open && s.payload > 0 {
 		s.unread[id]++
 		s.total++
+		if s.arrived++; s.arrived%1024 == 0 && s.total > maxSegments/2 && s.shed != nil {
+			go s.shed()
+		}
 	}
 	return s.total <= maxSegments
 }
@@ -118,6 +133,15 @@ func (s *segments) end(id uint32) {
 type countedConn struct {
 	network.MuxedConn
 	segments *segments
+}
+
+// As implements [network.MuxedConn].
+func (c countedConn) As(target any) bool {
+	if s, ok := target.(**segments); ok {
+		*s = c.segments
+		return true
+	}
+	return c.MuxedConn.As(target)
 }
 
 // OpenStream implements [network.MuxedConn].

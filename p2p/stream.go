@@ -267,7 +267,7 @@ func (h *Host) open(ctx context.Context, p peer.ID, proto string) (*Stream, erro
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.DialTimeout)
 	defer cancel()
 	h.forgive(p)
-	raw, err := h.h.NewStream(ctx, p, wireID(proto))
+	raw, err := h.router.newStream(ctx, p, wireID(proto))
 	if err != nil {
 		return nil, h.unreachable(p, err)
 	}

@@ -2,6 +2,8 @@ package node
 
 import (
 	"context"
+	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/p2p"
 )
@@ -12,4 +14,18 @@ func (n *Node) discover(ctx context.Context) {
 	if err := n.host.Discover(ctx, p2p.Discovery{Own: n.announced(), Seeds: n.cfg.Peers, Members: n.peersToAsk}); err != nil {
 		n.fail(err)
 	}
+}
+
+// withoutImpliedLoopback leaves out the loopback addresses that come only from listening on all interfaces,
+// because other members would dial them on their own machines. They stay if the machine has no other address.
+func withoutImpliedLoopback(addrs, listen []string) []string {
+	others := slices.DeleteFunc(slices.Clone(addrs), func(addr string) bool {
+		ip, _, _ := strings.Cut(addr, "/tcp/")
+		named := slices.ContainsFunc(listen, func(l string) bool { return strings.HasPrefix(l, ip+"/") })
+		return !named && (strings.HasPrefix(ip, "/ip4/127.") || ip == "/ip6/::1")
+	})
+	if len(others) == 0 {
+		return addrs
+	}
+	return others
 }

@@ -299,7 +299,7 @@ func (n *Node) announced() []string {
 	if len(n.cfg.Announce) > 0 {
 		return n.cfg.Announce
 	}
-	return n.host.Addrs()
+	return withoutImpliedLoopback(n.host.Addrs(), n.cfg.Listen)
 }
 
 // duties does what a node owes the cluster on its own account: tell its

@@ -240,11 +240,22 @@ type Status struct {
 	ClockAheadMS       int64        `json:"clock_ahead_ms,omitempty"`  // this node's clock against the median of the members'
 	Damaged            string       `json:"damaged,omitempty"`         // damage that leaves the node serving, but not voting in Raft
 	Problems           []Problem    `json:"problems,omitempty"`        // what keeps the node or the cluster from its duties
-	// MayFail is how many more voters may fail now before nothing is attested: those that respond,
-	// sign and have free space, minus the quorum. It is negative without a quorum, and nil from older nodes.
+	// Warnings are what deserves attention although the node and the cluster do their duties.
+	Warnings []Problem `json:"warnings,omitempty"`
+	// BrokenLinks are the pairs of running members without a direct connection, of which at least one is a voter.
+	BrokenLinks []Link `json:"broken_links,omitempty"`
+	// MayFail is how many more voters may fail now, in the worst case, while a quorum still responds, signs, has
+	// free space and reaches each other. It is negative without a quorum, and nil from older nodes.
 	MayFail *int `json:"may_fail,omitempty"`
 	// Unconfirmed are the voters that count as their inviters', by id; from state-machine version 4.
 	Unconfirmed []UnconfirmedVoter `json:"unconfirmed,omitempty"`
+}
+
+// Link is a pair of members, by node ID.
+type Link struct {
+	A   string `json:"a"` // the lower ID
+	B   string `json:"b"`
+	Via string `json:"via,omitempty"` // the member that relays between them, if any does
 }
 
 // UnconfirmedVoter is a voter that one operator has invited for another, which has not signed its key.
@@ -332,6 +343,8 @@ type Peer struct {
 	// LastContactMS is when this node last heard anything of it, by this node's
 	// clock; 0: not since this node started.
 	LastContactMS int64 `json:"last_contact_ms,omitempty"`
+	// Via is the member through which this node reaches it, if they have no direct connection.
+	Via string `json:"via,omitempty"`
 	// Says is what the node last said of itself: its word, checked by nobody.
 	Says *Standing `json:"says,omitempty"`
 	// Problems are those of [Status] that name this node.

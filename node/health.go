@@ -29,7 +29,13 @@ func (n *Node) problems() []api.Problem {
 			n.clockProblems(),
 		)
 	})
-	return slices.Concat(stalled, found, n.voterProblems(), n.attestationProblems())
+	return slices.Concat(stalled, found, n.machineProblems(), n.voterProblems(), n.linkProblems(), n.attestationProblems())
+}
+
+// warnings are what deserves attention, but keeps nobody from a duty. Some last for good, so they are not among the problems.
+func (n *Node) warnings() []api.Problem {
+	found, _ := unlessStalled(n, n.machineWarnings)
+	return slices.Concat(found, n.linkWarnings())
 }
 
 // incidentProblems are damage to the Raft log, and what members have done wrong.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"time"
 
@@ -63,12 +64,26 @@ func (n *Node) probeDisk(ctx context.Context) {
 	for pause(ctx, n.diskPatience()/2) == nil {
 		f, err := disk.Create(n.cfg.path(probeFile))
 		if err == nil {
-			err = errors.Join(disk.WriteAt(f, []byte{'\n'}, 0), disk.Sync(f), f.Close())
+			err = errors.Join(disk.WriteAt(f, []byte{'\n'}, 0), n.timeSync(f), f.Close())
 		}
 		if err != nil {
 			n.log.Debug("probing the disk failed", "err", err) // the writes that matter handle their own errors
 		}
 	}
+}
+
+// slowProbesInARow is how many slow probes show a slow disk, and not just a busy moment.
+const slowProbesInARow = 12
+
+func (n *Node) timeSync(f *os.File) error {
+	began := time.Now()
+	err := disk.Sync(f)
+	if time.Since(began) > health.SlowSync {
+		n.slowProbes.Add(1)
+	} else {
+		n.slowProbes.Store(0)
+	}
+	return err
 }
 
 // unlessStalled returns the result of read, which may wait for a lock that a writer holds.

@@ -9,15 +9,18 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node/internal/links"
 	"github.com/deliberd/deliberd/store"
 )
 
 // attestPatience is how long entries may wait for a checkpoint. A reset takes up to this long.
 const attestPatience = 10 * time.Second
 
-// voterProblems names each voter that is down, does not sign or has no free space.
+const codeVoterDown = "voter_down"
+
+// voterProblems names each voter that is down, stays behind, does not sign or has no free space.
 func (n *Node) voterProblems() (out []api.Problem) {
-	c, connected := n.peers.Load(), n.host.Connected()
+	c, responding := n.peers.Load(), n.responding()
 	notSigning, _ := n.finality.Signing()
 	for _, m := range c.members {
 		if c.self == "" || !slices.Contains(c.voters, m.Node) {
@@ -27,10 +30,9 @@ func (n *Node) voterProblems() (out []api.Problem) {
 			out = append(out, api.Problem{Code: code, Node: m.Node, Message: "voter " + short(m.Node) + " " + what, Fix: fix})
 		}
 		self, a := m.Node == n.ID(), n.standings.get(m.Node)
-		responds := slices.Contains(connected, m.Node) && (a.answers || time.Since(n.host.Heard(m.Node)) < askEvery)
 		switch {
-		case !self && !responds:
-			add("voter_down", "does not respond", "start it, or check the network; if it is lost, replace it (docs/reference/recovery.md)")
+		case !self && !slices.Contains(responding, m.Node):
+			add(codeVoterDown, "does not respond", "start it, or check the network; if it is lost, replace it (docs/reference/recovery.md)")
 		case self && n.bft == nil:
 			add(health.CodeNotSigning, "signs no votes in contested rounds: "+bftFile+" is lost", "replace the node (docs/reference/recovery.md)")
 		case self && n.bft.Err() != nil:
@@ -40,6 +42,8 @@ func (n *Node) voterProblems() (out []api.Problem) {
 		case slices.Contains(notSigning, m.Node):
 			add(health.CodeNotSigning, "signs no checkpoints",
 				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` (docs/reference/recovery.md#signing-again); otherwise see its status and log", short(m.Node), cmp.Or(m.UnconfirmedFor, m.Operator)))
+		case a.stuck >= stuckAfter:
+			add("voter_behind", "runs, but shows no progress in the log", "see its status, and check that large packets pass between it and the leader")
 		case a.answers && a.says.DiskFull: // it still follows and signs, so it has not failed
 			out = append(out, api.Problem{Code: store.CodeDiskFull, Message: "voter " + short(m.Node) + " has too little free space to lead", Fix: "ask its operator to free some space"})
 		}
@@ -49,17 +53,20 @@ func (n *Node) voterProblems() (out []api.Problem) {
 
 // mayFail is how many more voters may fail, besides those that the problems name.
 func (n *Node) mayFail(problems []api.Problem) int {
-	voters := n.peers.Load().voters
-	spare := len(voters) - membership.Quorum(len(voters))
+	v := links.Voters{All: n.peers.Load().voters}
+	v.Quorum = membership.Quorum(len(v.All))
 	if n.cfg.Unsigned || n.finality.Unsigned() { // Raft's majority is enough
-		spare = (len(voters) - 1) / 2
+		v.Quorum = len(v.All)/2 + 1
 	}
-	for _, id := range voters {
-		if slices.ContainsFunc(problems, func(p api.Problem) bool { return p.Node == id }) {
-			spare--
+	for _, p := range problems {
+		if slices.Contains(v.All, p.Node) && !slices.Contains(v.Failed, p.Node) {
+			v.Failed = append(v.Failed, p.Node)
+		}
+		if p.Code == codeVoterDown {
+			v.Down = append(v.Down, p.Node)
 		}
 	}
-	return spare
+	return n.links.Load().MayFail(v)
 }
 
 // attestationProblems reports that the log gets no checkpoints.

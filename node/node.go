@@ -38,6 +38,7 @@ import (
 	"github.com/deliberd/deliberd/node/finality"
 	"github.com/deliberd/deliberd/node/hosting"
 	"github.com/deliberd/deliberd/node/internal/console"
+	"github.com/deliberd/deliberd/node/internal/links"
 	"github.com/deliberd/deliberd/node/internal/room"
 	"github.com/deliberd/deliberd/node/internal/timeline"
 	"github.com/deliberd/deliberd/node/metrics"
@@ -99,6 +100,10 @@ type Node struct {
 	repair     repair
 
 	timeObstacle atomic.Value // why cluster time cannot be set back, as advice
+	links        atomic.Pointer[links.Graph]
+	inspected    atomic.Pointer[inspection]
+	slowProbes   atomic.Int64 // how many probes of the disk in a row were slow
+	resignations resignations
 
 	attestation *attestation
 	admission   *admission
@@ -268,6 +273,7 @@ func (n *Node) openPath() (err error) {
 		Admit:         n.admission.judge,
 		Check:         n.rule,
 		Hurried:       n.finality.Hurried,
+		Links:         func() []byte { return n.ownLinks().Encode() },
 		OnStaged:      n.onStaged,
 		OnApplied:     n.onApplied,
 		OnFinal:       n.onFinalized,

@@ -79,6 +79,14 @@ func (n *Node) reading() metrics.Reading {
 			r.Signing = false
 		}
 	}
+	r.Warnings, r.Unconfirmed = map[string]int{}, len(n.peers.Load().unconfirmed())
+	for _, w := range n.warnings() {
+		r.Warnings[w.Code]++
+	}
+	r.BrokenLinks = n.links.Load().Faults()
+	if leaf := n.certificate(); leaf != nil {
+		r.CertificateExpiry = leaf.NotAfter
+	}
 	if attested, _ := n.finality.Standing(r.LogSize); attested != nil {
 		r.Attested, r.AttestLag = attested.Size, time.Duration(attested.LagMS)*time.Millisecond
 	}

@@ -53,7 +53,7 @@ func (n *Node) isOperator(id string) bool {
 	return err == nil && p.Kind == machine.Operator
 }
 
-// shedding is the node as a backend that JSON-RPC asks before it decodes a write.
+// shedding is the node as a backend that JSON-RPC asks before it decodes a write, and that it can ask to resign.
 type shedding struct{ *Node }
 
 // Shed refuses with busy a write that would not get a turn.

@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"log/slog"
 	"math"
 	"slices"
 	"sync"
@@ -10,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/buildinfo"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node/internal/links"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath"
 	"github.com/deliberd/deliberd/store"
@@ -29,11 +31,17 @@ type answered struct {
 	ahead   time.Duration // its clock against this node's
 	answers bool          // when last asked
 	missed  int           // how often in a row it has not answered
+	links   links.Report  // the last that it has sent
+	behind  bool          // it runs, but has not shown all the entries that this node had applied
+	stuck   int           // for how many polls in a row it was behind and showed no progress
 }
 
 // lostAfter is how many questions in a row a member leaves unanswered before it
 // counts as lost: one alone may be a restart.
 const lostAfter = 2
+
+// stuckAfter is after how many polls without progress a voter that is behind counts as failed.
+const stuckAfter = 4
 
 func (s *standings) get(id string) answered {
 	s.mu.Lock()
@@ -48,13 +56,17 @@ func (s *standings) set(now map[string]answered) (lost, back []string) {
 	defer s.mu.Unlock()
 	for id, a := range now {
 		before := s.of[id]
+		if a.behind && (!a.answers || before.says != nil && a.says.AppliedIndex == before.says.AppliedIndex) {
+			a.stuck = before.stuck + 1
+			now[id] = a
+		}
 		if a.answers {
 			if before.missed >= lostAfter {
 				back = append(back, id)
 			}
 			continue
 		}
-		a.says, a.missed = before.says, before.missed+1
+		a.says, a.links, a.missed = before.says, before.links, before.missed+1
 		if a.missed == lostAfter {
 			lost = append(lost, id)
 		}
@@ -85,8 +97,10 @@ func (s *standings) clockAhead() time.Duration {
 func (n *Node) observe(ctx context.Context) {
 	tick := time.NewTicker(askEvery)
 	defer tick.Stop()
+	problems, warnings := healthLog{}, healthLog{}
 	for {
 		n.takeSample()
+		n.inspect()
 		lost, back := n.standings.set(n.askAll())
 		for _, id := range lost {
 			n.log.Warn("a member does not answer", "peer", short(id))
@@ -94,6 +108,10 @@ func (n *Node) observe(ctx context.Context) {
 		for _, id := range back {
 			n.log.Info("a member answers again", "peer", short(id))
 		}
+		n.judgeLinks()
+		// The other problems are logged where they arise.
+		problems.update(ctx, n.log, slog.LevelWarn, slices.Concat(n.machineProblems(), n.linkProblems()))
+		warnings.update(ctx, n.log, slog.LevelInfo, n.warnings())
 		select {
 		case <-tick.C:
 		case <-ctx.Done():
@@ -111,11 +129,14 @@ func (n *Node) askAll() map[string]answered {
 			continue
 		}
 		wg.Go(func() {
-			known := n.path.Numbers().Committed
+			known, applied := n.path.Numbers().Committed, n.path.Head().Index
 			s, err := n.path.StandingOf(m.Node)
 			a := answered{answers: err == nil, ahead: s.Ahead}
 			if err == nil {
-				a.says = standingOf(s, known)
+				a.says, a.links = standingOf(s, known), links.Decode([]byte(s.Links))
+				a.behind = s.Applied < min(known, applied)
+			} else { // a link that loses large packets is made again and again, and then carries little
+				a.behind = time.Since(n.host.Heard(m.Node)) < askEvery
 			}
 			mu.Lock()
 			defer mu.Unlock()
@@ -177,6 +198,7 @@ func (n *Node) stand(p *api.Peer) {
 	}
 	a := n.standings.get(p.NodeID)
 	p.Answers, p.Says = a.answers, a.says
+	p.Via, _ = n.host.Relayed(p.NodeID)
 	if heard := n.host.Heard(p.NodeID); !heard.IsZero() {
 		p.LastContactMS = heard.UnixMilli()
 	}

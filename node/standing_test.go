@@ -23,3 +23,21 @@ func TestAMemberIsLostOnceAndBackOnce(t *testing.T) {
 		t.Errorf("lost at %v, back at %v", lost, back)
 	}
 }
+
+func TestOnlyAVoterThatIsBehindWithoutProgressIsStuck(t *testing.T) {
+	var s standings
+	for i := range uint64(stuckAfter + 1) {
+		s.set(map[string]answered{
+			"idle":   {answers: true, says: &api.Standing{}},
+			"busy":   {answers: true, behind: true, says: &api.Standing{AppliedIndex: i}},
+			"down":   {},
+			"stuck":  {answers: true, behind: true, says: &api.Standing{}},
+			"choked": {behind: true},
+		})
+	}
+	for id, a := range s.of {
+		if (a.stuck >= stuckAfter) != (id == "stuck" || id == "choked") {
+			t.Errorf("%s: %+v", id, a)
+		}
+	}
+}

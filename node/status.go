@@ -32,6 +32,7 @@ func (n *Node) Status(context.Context) (api.Status, error) {
 	st.NodeID, st.ClusterID, st.Problems = n.ID(), n.cluster, n.problems()
 	st.Unready, st.MayFail = unready(st.Problems), new(n.mayFail(st.Problems))
 	st.Ready, st.Unconfirmed = st.Unready == "", n.peers.Load().unconfirmed()
+	st.Warnings, st.BrokenLinks = n.warnings(), n.links.Load().Faults()
 	if n.damageStatus() != "" { // the problems explain the error
 		return st, nil
 	}

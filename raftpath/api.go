@@ -162,6 +162,9 @@ type Config struct {
 	// so, or, without Provisional, its own log does.
 	OnRemoved func()
 
+	// Links says whom this node reaches, for a member that calls [Path.StandingOf]. It may be nil.
+	Links func() []byte
+
 	// Hurried reports whether the voters attest every entry at once. A leader then makes fewer
 	// and larger entries. It may be nil.
 	Hurried func() bool

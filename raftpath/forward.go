@@ -244,7 +244,7 @@ func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([
 		}
 		return binary.BigEndian.AppendUint64(nil, index), nil
 	case askStanding:
-		return p.standing().encode(), nil
+		return p.serveStanding(body), nil
 	case askElected:
 		return p.serveElected(body)
 	case askSucceed:

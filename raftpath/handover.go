@@ -25,6 +25,9 @@ func (p *Path) HandOver(ctx context.Context) error {
 	return p.handOver(ctx, false, func(s standing) bool { return s.raft })
 }
 
+// StepDown is [Path.HandOver] for a node that stays as a follower, and so still counts for the majority.
+func (p *Path) StepDown(ctx context.Context) error { return p.handOver(ctx, true, standing.hasRoom) }
+
 // handOver is HandOver to a voter that may succeed. stays says that this node then follows.
 func (p *Path) handOver(ctx context.Context, stays bool, may func(standing) bool) error {
 	return p.stepAside(ctx, func(x *run, term uint64) error {

@@ -21,6 +21,7 @@ type standing struct {
 	free    uint64 // bytes of its data folder's disk
 	clock   machine.Stamp
 	version string // of its build
+	links   string // see [Config].Links; only for a node that asks withLinks
 }
 
 func (s standing) encode() []byte {
@@ -29,13 +30,20 @@ func (s standing) encode() []byte {
 	b = appendBytes(b, []byte(s.leader))
 	b = binary.BigEndian.AppendUint64(b, s.free)
 	b = binary.BigEndian.AppendUint64(b, uint64(s.clock))
-	return appendBytes(b, []byte(s.version))
+	b = appendBytes(b, []byte(s.version))
+	if s.links != "" {
+		b = appendBytes(b, []byte(s.links))
+	}
+	return b
 }
 
 func decodeStanding(b []byte) (standing, error) {
 	r := &reader{b: b}
 	s := standing{raft: r.bool(), group: r.tag(), last: r.position(), applied: r.position(), leader: string(r.bytes()),
 		free: r.u64(), clock: machine.Stamp(r.position()), version: string(r.bytes())}
+	if len(r.b) > 0 {
+		s.links = string(r.bytes())
+	}
 	if len(s.leader) > maxLeaderID || len(s.version) > maxVersion || strings.IndexFunc(s.version, func(c rune) bool { return c <= ' ' || c > '~' }) >= 0 {
 		r.fail() // it is shown on operators' terminals
 	}
@@ -54,12 +62,23 @@ func (p *Path) standing() standing {
 	return s
 }
 
+// withLinks follows askStanding to ask for the links too. Release 0.4.0 ignores that byte, and refuses a response with links.
+const withLinks byte = 1
+
+func (p *Path) serveStanding(options []byte) []byte {
+	s := p.standing()
+	if len(options) > 0 && options[0] == withLinks && p.cfg.Links != nil {
+		s.links = string(p.cfg.Links())
+	}
+	return s.encode()
+}
+
 // standingOf asks a node how far it is.
-func (p *Path) standingOf(id string) (standing, error) {
+func (p *Path) standingOf(id string, options ...byte) (standing, error) {
 	ctx, cancel := context.WithTimeout(p.ctx, p.cfg.Timing.Heartbeat)
 	defer cancel()
 	began := time.Now()
-	reply, err := p.cfg.Host.Call(ctx, id, p2p.Forward, []byte{askStanding})
+	reply, err := p.cfg.Host.Call(ctx, id, p2p.Forward, append([]byte{askStanding}, options...))
 	if err != nil {
 		return standing{}, err
 	}
@@ -75,18 +94,19 @@ type Standing struct {
 	Room    store.Room
 	Version string
 	Ahead   time.Duration // its clock against this node's, give or take half the time the question took
+	Links   string        // the bytes of its [Config].Links, unchecked; empty if it has none
 }
 
 // StandingOf asks a member how it stands.
 func (p *Path) StandingOf(id string) (Standing, error) {
 	asked := p.cfg.Clock()
-	s, err := p.standingOf(id)
+	s, err := p.standingOf(id, withLinks)
 	if err != nil {
 		return Standing{}, err
 	}
 	now := p.cfg.Clock()
 	out := Standing{Role: Observer, Applied: indexOf(s.applied), Free: s.free, Room: store.RoomOf(s.free), Version: s.version,
-		Ahead: millis(s.clock - (asked+now)/2)}
+		Ahead: millis(s.clock - (asked+now)/2), Links: s.links}
 	switch {
 	case s.raft && s.leader == id:
 		out.Role = Leader

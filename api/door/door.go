@@ -3,6 +3,7 @@ package door
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"log/slog"
 	"net"
@@ -169,6 +170,14 @@ func (l *Listener) Reload() error {
 		l.pair.Store(pair)
 	}
 	return err
+}
+
+// Certificate is the certificate that new connections get; nil without TLS.
+func (l *Listener) Certificate() *x509.Certificate {
+	if pair := l.pair.Load(); pair != nil {
+		return pair.Leaf
+	}
+	return nil
 }
 
 // wsaeAddrInUse is what Windows says when a port is taken.

@@ -6,7 +6,7 @@
 // method of a query takes the query's parameters, by name, and needs a bearer
 // token; the reserved member "stale": true reads this node's own state
 // instead of a linearizable one. The door adds agent.inbox (long poll),
-// node.peers, node.guilt, and, open to everybody, node.status and
+// node.peers, node.guilt, node.resign, and, open to everybody, node.status and
 // rpc.discover.
 //
 // Reading is strict: a body of 1 MiB at most, no duplicate members, no unknown

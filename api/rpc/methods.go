@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/internal/service/policycheck"
+	"github.com/deliberd/deliberd/internal/service/resign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 	"github.com/deliberd/deliberd/proof"
@@ -88,6 +89,8 @@ func (h *Handler) own() []own {
 		{"node.guilt", "List this node's equivocation proofs: conflicting PBFT votes or log heads signed by one voter.", bearerAuth, emptySchema, resultSchema[[]api.Guilt](), readsNode(h, h.cfg.Backend.Guilt)},
 		{"node.peers", "List the cluster's nodes as this node sees them.", bearerAuth, emptySchema, resultSchema[[]api.Peer](), readsNode(h, h.cfg.Backend.Peers)},
 		{"node.proof", "Get a quorum-signed inclusion proof for a leaf of the decision log, or for the response to one of your actions.", bearerAuth, wantedSchema, resultSchema[proof.Proof](), h.prove},
+		{resign.Method, "Have this node give up the lead, at its operator's signed request.", bearerAuth,
+			resign.ParamsSchema, resultSchema[resign.Result](), h.resign},
 		{"node.status", "Show the status of this node and its view of the cluster.", noAuth, emptySchema, resultSchema[api.Status](), h.status},
 		{"rpc.discover", "List the methods as an OpenRPC document.", noAuth, emptySchema, nil, h.discover},
 	}

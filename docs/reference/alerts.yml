@@ -15,10 +15,24 @@ groups:
         labels: {severity: page}
         annotations: {summary: "{{ $labels.instance }} is not ready, and clients should use another node."}
       - alert: DeliberdProblem
-        expr: deliberd_problems{code!~"not_signing|attestation_stalled"} > 0
+        expr: deliberd_problems{code!~"not_signing|attestation_stalled|link_broken|certificate_.*"} > 0
         for: 2m
         labels: {severity: ticket}
         annotations: {summary: "{{ $labels.instance }} reports the problem {{ $labels.code }}."}
+      - alert: DeliberdWarning
+        expr: deliberd_warnings{code!~"link_.*"} > 0
+        for: 1h
+        labels: {severity: ticket}
+        annotations: {summary: "{{ $labels.instance }} reports the warning {{ $labels.code }}."}
+      - alert: DeliberdLinkBroken
+        expr: deliberd_link_broken == 1
+        for: 2m
+        labels: {severity: ticket}
+        annotations: {summary: "The nodes {{ $labels.pair }} do not reach each other, and no member relays for them."}
+      - alert: DeliberdCertificate
+        expr: deliberd_problems{code=~"certificate_.*"} > 0
+        labels: {severity: ticket}
+        annotations: {summary: "The TLS certificate of {{ $labels.instance }} expires soon, or is not valid."}
       - alert: DeliberdDiskFull
         expr: deliberd_disk_full == 1
         labels: {severity: page}

@@ -84,3 +84,25 @@ func TestARestoredVoterIsReportedEverywhereAndSignsAgainAfterARenewal(t *testing
 		t.Errorf("%s has equivocated", guilty)
 	}
 }
+
+func TestEveryNodeNamesABrokenLinkAndCountsIt(t *testing.T) {
+	if ranVirtually(t, TestEveryNodeNamesABrokenLinkAndCountsIt) {
+		return
+	}
+	l := newLab(t, quick, nil)
+	leader := l.leader()
+	a, b := l.Node((leader+1)%4), l.Node((leader+2)%4)
+	want := []api.Link{{A: min(a.ID(), b.ID()), B: max(a.ID(), b.ID())}}
+	a.Cut(b.ID())
+	for i, n := range l.living() {
+		l.await("the broken link", func() bool { return slices.Equal(l.status(n).BrokenLinks, want) })
+		if st := l.status(n); *st.MayFail != 0 || !st.Ready || l.metric(l.urls[i], "deliberd_problems", "link_broken") != 1 {
+			t.Errorf("node %d lets %d fail, and lists %+v", i+1, *st.MayFail, st.Problems)
+		}
+	}
+	a.Heal(b.ID())
+	l.awaitHealth(1)
+
+	l.must(l.Kill((leader + 1) % 4))
+	l.awaitHealth(0, "voter_down")
+}

@@ -59,6 +59,14 @@ var situations = []struct {
 	{"another voter does not sign", "DeliberdNotSigning", func(n *simulated) { n.Problems = map[string]int{"not_signing": 1} }},
 	{"stalled attestation", "DeliberdNotAttested", func(n *simulated) { n.Problems = map[string]int{"attestation_stalled": 1} }},
 	{"any other problem", "DeliberdProblem", func(n *simulated) { n.Problems = map[string]int{"archive_missing": 1} }},
+	{"a broken link", "DeliberdLinkBroken", func(n *simulated) {
+		n.Problems, n.BrokenLinks = map[string]int{"link_broken": 1}, []api.Link{{A: "b", B: "c"}}
+	}},
+	{"two voters behind NAT", "", func(n *simulated) {
+		n.Warnings, n.BrokenLinks = map[string]int{"link_relayed": 1}, []api.Link{{A: "b", B: "c", Via: "a"}}
+	}},
+	{"any other warning", "DeliberdWarning", func(n *simulated) { n.Warnings = map[string]int{"disk_low": 1} }},
+	{"an old certificate", "DeliberdCertificate", func(n *simulated) { n.Problems = map[string]int{"certificate_expiring": 1} }},
 	{"no quorum", "DeliberdNotAttested", func(n *simulated) { n.AttestLag += time.Minute }},
 	{"equivocation", "DeliberdVoterGuilty", func(n *simulated) { n.Guilty = 1 }},
 	{"copied", "DeliberdIdentityCopied", func(n *simulated) { n.Copied = 1 }},

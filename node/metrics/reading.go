@@ -3,6 +3,7 @@ package metrics
 import (
 	"time"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/webhooks"
 	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/raftpath"
@@ -34,6 +35,11 @@ type Reading struct {
 	Streams, Polls int
 	Webhooks       webhooks.Numbers
 	Peers          []Peer
+
+	Warnings          map[string]int // how many there are of each code
+	BrokenLinks       []api.Link     // as in the status
+	Unconfirmed       int            // voters whose operators have not signed their keys
+	CertificateExpiry time.Time      // zero without TLS
 }
 
 // Peer is another member.

@@ -55,6 +55,26 @@ var table = []metric{
 		}
 	}},
 	one(gauge, "deliberd_voters_may_fail", "How many more voters may fail now; negative without a quorum.", func(r *Reading) float64 { return float64(r.MayFail) }),
+	{"deliberd_warnings", "Warnings that the node's status lists now, by code. A code without a warning has no series.", "code", gauge,
+		func(r *Reading, add func(float64, ...string)) {
+			for code, n := range r.Warnings {
+				add(float64(n), code)
+			}
+		}},
+	{"deliberd_link_broken", "For each pair of running members without a direct link: 0 if a member relays for them, else 1.", "pair", gauge,
+		func(r *Reading, add func(float64, ...string)) {
+			for _, l := range r.BrokenLinks {
+				add(truth(l.Via == ""), l.A+" "+l.B)
+			}
+		}},
+	one(gauge, "deliberd_unconfirmed_voters", "Voters whose operators have not confirmed them.",
+		func(r *Reading) float64 { return float64(r.Unconfirmed) }),
+	{"deliberd_certificate_expiry_timestamp_seconds", "When the served TLS certificate expires. Without TLS there is no series.", "", gauge,
+		func(r *Reading, add func(float64, ...string)) {
+			if !r.CertificateExpiry.IsZero() {
+				add(float64(r.CertificateExpiry.Unix()))
+			}
+		}},
 
 	{"deliberd_raft_role", "1 for the role that this node has in Raft now, 0 for the others.", "role", gauge, func(r *Reading, add func(float64, ...string)) {
 		for _, role := range []raftpath.Role{raftpath.Leader, raftpath.Follower, raftpath.Candidate, raftpath.Observer, raftpath.Stopped} {

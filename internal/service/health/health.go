@@ -18,6 +18,16 @@ const (
 	CodeDiskStalled = "disk_stalled"
 	CodeNotSigning  = "not_signing"
 	CodeRaftLost    = "raft_lost"
+	CodeLinkBroken  = "link_broken"
+	CodeLinkRelayed = "link_relayed"
+
+	CodeCertificateChanged  = "certificate_changed"
+	CodeCertificateExpiring = "certificate_expiring"
+	CodeCertificateInvalid  = "certificate_invalid"
+	CodeClockOffset         = "clock_offset"
+	CodeDiskLow             = "disk_low"
+	CodeDiskSlow            = "disk_slow"
+	CodeFilePermissions     = "file_permissions"
 )
 
 // Reported are the problems that follow from a status's Damaged, Copied, CutOff, Guilty and Diverged.

@@ -331,6 +331,8 @@ export class Methods {
     peers: (params: t.NodePeersParams = {}, options?: CallOptions): Promise<t.NodePeersResult> => this.session.query("node.peers", params, options),
     /** Get a quorum-signed inclusion proof for a leaf of the decision log, or for the response to one of your actions. */
     proof: (params: t.NodeProofParams = {}, options?: CallOptions): Promise<t.NodeProofResult> => this.session.query("node.proof", params, options),
+    /** Have this node give up the lead, at its operator's signed request. */
+    resign: (params: t.NodeResignParams, options?: CallOptions): Promise<t.NodeResignResult> => this.session.query("node.resign", params, options),
     /** Show the status of this node and its view of the cluster. */
     status: (params: t.NodeStatusParams = {}, options?: CallOptions): Promise<t.NodeStatusResult> => this.session.query("node.status", params, options),
   };

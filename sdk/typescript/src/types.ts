@@ -3169,6 +3169,7 @@ export type ClusterPeersResult = Array<{
   };
   self: boolean;
   unconfirmed_for?: string;
+  via?: string;
 }> | null;
 export type ClusterRemoveParams = {
   node: string;
@@ -3198,6 +3199,11 @@ export type ClusterStatusResult = {
     root: string;
     size: number;
   };
+  broken_links?: Array<{
+    a: string;
+    b: string;
+    via?: string;
+  }>;
   byzantine_tolerance: number;
   clock_ahead_ms?: number;
   cluster_id: string;
@@ -3244,6 +3250,13 @@ export type ClusterStatusResult = {
   unready?: string;
   version?: string;
   voters: Array<string> | null;
+  warnings?: Array<{
+    code: string;
+    fix: string;
+    message: string;
+    node?: string;
+    unready: boolean;
+  }>;
 };
 export type CoalitionAdmitParams = {
   coalition: string;
@@ -9058,6 +9071,7 @@ export type NodePeersResult = Array<{
   };
   self: boolean;
   unconfirmed_for?: string;
+  via?: string;
 }> | null;
 export type NodeProofParams = {
   /** ID of one of your own actions. */
@@ -9159,6 +9173,17 @@ export type NodeProofResult = {
   }> | null;
   v: number;
 };
+export type NodeResignParams = {
+  /** An action of the kind node.resign, signed by the node's operator in the last minute. Its body has the node_id, epoch, generation and term of the node's status. */
+  action: unknown;
+};
+export type NodeResignResult = {
+  /** Empty if the node knows no leader yet. */
+  leader: string;
+  node_id: string;
+  /** False if the node was not the leader. */
+  resigned: boolean;
+};
 export type NodeStatusParams = Record<string, never>;
 export type NodeStatusResult = {
   applied_index: number;
@@ -9175,6 +9200,11 @@ export type NodeStatusResult = {
     root: string;
     size: number;
   };
+  broken_links?: Array<{
+    a: string;
+    b: string;
+    via?: string;
+  }>;
   byzantine_tolerance: number;
   clock_ahead_ms?: number;
   cluster_id: string;
@@ -9221,6 +9251,13 @@ export type NodeStatusResult = {
   unready?: string;
   version?: string;
   voters: Array<string> | null;
+  warnings?: Array<{
+    code: string;
+    fix: string;
+    message: string;
+    node?: string;
+    unready: boolean;
+  }>;
 };
 export type RegistryDelegateParams = {
   /** The new Ed25519 public key (RFC 8037). */

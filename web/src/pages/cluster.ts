@@ -83,6 +83,7 @@ export class ClusterPage extends Component {
     const down = peers.filter((peer) => !peer.self && !peer.answers).length;
     const reset = status.attested?.last_reset;
     return html`${status.problems?.map((p) => notice(p.unready ? "bad" : "warn", words(p.code), html`${text(p.message)}. What to do: ${text(p.fix)}.`))}
+      ${status.warnings?.map((w) => notice("warn", words(w.code), html`${text(w.message)}. What to do: ${text(w.fix)}.`))}
       ${down > 0 ? notice("warn", `${count(down, "node")} ${down === 1 ? "does" : "do"} not respond`) : nothing}
       ${reset ? notice("warn", html`The nodes replaced their leader ${ago(reset.at_ms)}`, `Reason: ${words(reset.ground).toLowerCase()}.`) : nothing}`;
   }
@@ -105,7 +106,7 @@ function peerState(peer: Peer, status: Status) {
   if (status.guilty?.includes(peer.node_id)) return badge("Has cheated", "bad");
   if (status.diverged?.includes(peer.node_id)) return badge("Has another log", "bad");
   if (!peer.self && !peer.answers) return html`${badge("Down", "bad")} ${peer.last_contact_ms ? html`<span class="muted">seen ${ago(peer.last_contact_ms)}</span>` : nothing}`;
-  return peer.problems?.map((p) => badge(words(p.code), "warn")) ?? badge("Up", "good");
+  return peer.problems?.map((p) => badge(words(p.code), "warn")) ?? badge(peer.via ? html`Up, through ${nodeName(peer.via)}` : "Up", "good");
 }
 
 /** An unconfirmed node counts as its inviter's, who may run it. */

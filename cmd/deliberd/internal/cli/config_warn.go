@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/cmd/deliberd/internal/doctor"
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/internal/service/llm"
 )
 
@@ -63,7 +63,7 @@ func (a *App) Warn(texts ...string) {
 
 // warnExposed warns of an identity file that is open to all users.
 func (a *App) warnExposed(path string) {
-	if text := doctor.Exposure(path); text != "" {
+	if text := health.Exposure(path); text != "" {
 		a.Warn(text + "; run `chmod o= " + path + "`")
 	}
 }

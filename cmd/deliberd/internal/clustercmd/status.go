@@ -140,7 +140,7 @@ func printStatus(w io.Writer, st client.Status) {
 	}
 	cli.Facts(w,
 		"node", st.NodeID, "cluster", st.ClusterID, "role", st.Role, "leader", st.Leader, "ready", ready,
-		"voters", votersText(len(st.Voters), st.MayFail), "term", cli.Number(st.Term), "generation", cli.Number(st.Generation), "epoch", cli.Number(st.Epoch),
+		"voters", votersText(len(st.Voters), st.MayFail, st.BrokenLinks...), "term", cli.Number(st.Term), "generation", cli.Number(st.Generation), "epoch", cli.Number(st.Epoch),
 		"equivocated", guilty, "copied", strings.Join(copied, "; "), "applied index", cli.Number(st.AppliedIndex), "decision log", fmt.Sprintf("size %d, root %s", st.DecisionLog.Size, st.DecisionLog.Root),
 		"attested", attested, "last reset", resetText(st.Attested), "cut off", cutOffText(st.CutOff), "diverged", diverged, "damaged", st.Damaged,
 		"disk free", diskText(st.DiskFree, st.DiskFull), "clock", clock, "version", st.Version)
@@ -149,6 +149,9 @@ func printStatus(w io.Writer, st client.Status) {
 	}
 	for _, p := range st.Problems {
 		fmt.Fprintf(w, "\nproblem: %s (%s)\n    try: %s\n", cli.Visible(p.Message), cli.Visible(p.Code), cli.Visible(p.Fix))
+	}
+	for _, p := range st.Warnings {
+		fmt.Fprintf(w, "\nwarning: %s (%s)\n    try: %s\n", cli.Visible(p.Message), cli.Visible(p.Code), cli.Visible(p.Fix))
 	}
 }
 
@@ -175,7 +178,7 @@ func resetText(a *api.AttestedLog) string {
 
 // votersText says how many voters there are, and how many of them may be down or Byzantine.
 // mayFail is as in the status; without it, all voters count as working.
-func votersText(n int, mayFail *int) string {
+func votersText(n int, mayFail *int, broken ...api.Link) string {
 	none := func(n int) string {
 		if n == 0 {
 			return "none"
@@ -188,6 +191,8 @@ func votersText(n int, mayFail *int) string {
 	case mayFail == nil:
 	case *mayFail < 0:
 		down = fmt.Sprintf("no quorum, %d more must work", -*mayFail)
+	case *mayFail < spare && len(broken) > 0:
+		down = "with the broken links " + none(*mayFail) + " of the working ones may be down"
 	case *mayFail < spare:
 		down = fmt.Sprintf("%d failed, %s of the others may be down", spare-*mayFail, none(*mayFail))
 	}
@@ -207,7 +212,7 @@ func diskText(free *uint64, full bool) string {
 }
 
 func (a *app) peersCommand() *cobra.Command {
-	return &cobra.Command{
+	cmd := &cobra.Command{
 		Use:         "peers",
 		Annotations: map[string]string{cli.MethodNote: "node.peers " + string(membership.QueryMembers)},
 		Short:       "List the cluster's nodes and their status, as one node sees them",
@@ -215,7 +220,7 @@ func (a *app) peersCommand() *cobra.Command {
 
   NODE                      last 8 characters of the node ID
   ROLE, OPERATOR, ADDRESS   from the replicated state; ROLE also has the codes of a node's problems
-  CONTACT                   when the queried node last heard from this node
+  CONTACT                   when the queried node last heard from this node, and through which relay
   LAG, DISK FREE, VERSION   self-reported and unverified; LAG is in log entries
 
 A node that one operator has invited for another is listed as the inviter's until the
@@ -234,6 +239,8 @@ other runs "operator confirm".
 			})
 		},
 	}
+	cmd.AddCommand(a.resignCommand())
+	return cmd
 }
 
 func printPeers(w io.Writer, peers []client.Peer) {
@@ -244,7 +251,7 @@ func printPeers(w io.Writer, peers []client.Peer) {
 		case p.Self:
 			contact = "self"
 		case p.Answers:
-			contact = "now"
+			contact = "now" + cli.Yes(p.Via != "", ", via "+cli.ShortID(p.Via))
 		case p.Connected && p.Says == nil:
 			contact = "no reply yet"
 		case p.LastContactMS != 0:

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/service/health"
 )
 
 // Bundle returns a ZIP archive for a bug report. It copies no file of the node: it holds the
@@ -78,7 +79,7 @@ type listed struct {
 
 func listing(dir string) []listed {
 	out := []listed{}
-	for _, path := range filesIn(dir, "*") {
+	for _, path := range health.FilesIn(dir, "*") {
 		info, err := os.Lstat(path)
 		if err != nil {
 			continue // a running node has removed it

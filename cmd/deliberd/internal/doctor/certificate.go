@@ -10,12 +10,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/internal/sys/input"
 )
-
-// renewalTime is how long before its expiry a certificate gets a warning. For a
-// short-lived one it is a quarter of its lifetime.
-const renewalTime = 14 * 24 * time.Hour
 
 func (e *exam) checkCertificate() []Finding {
 	if e.Node.TLSCert == "" {
@@ -50,17 +47,11 @@ func (e *exam) withoutTLS() Finding {
 }
 
 func judgeValidity(leaf *x509.Certificate, now time.Time) Finding {
-	const renew = "renew it, and send the node SIGHUP"
-	until := leaf.NotAfter.UTC().Format(time.RFC3339)
-	switch left := leaf.NotAfter.Sub(now); {
-	case left < 0:
-		return found(Problem, renew, "it expired at %s", until)
-	case now.Before(leaf.NotBefore):
-		return found(Problem, "check this machine's clock, or use the previous certificate until then", "it is not valid before %s", leaf.NotBefore.UTC().Format(time.RFC3339))
-	case left < min(renewalTime, leaf.NotAfter.Sub(leaf.NotBefore)/4):
-		return found(Warning, renew, "it expires at %s", until)
+	problems := health.Certificate(leaf, now)
+	if len(problems) == 0 {
+		return found(OK, "", "valid until %s", leaf.NotAfter.UTC().Format(time.RFC3339))
 	}
-	return found(OK, "", "valid until %s", until)
+	return found(levelOf(problems[0]), problems[0].Fix, "%s", problems[0].Message)
 }
 
 func (e *exam) verifyChain(pair tls.Certificate) error {

@@ -7,17 +7,10 @@ import (
 	"github.com/deliberd/deliberd/internal/service/health"
 )
 
-const (
-	clockWarning = time.Second
-	clockLimit   = 5 * time.Second // beyond it, a voter counts as faulty
-
-	clockFix = "synchronize the clock with NTP; `timedatectl` or `chronyc tracking` shows whether it is"
-)
-
 // checkClock compares this machine's clock with the other nodes'.
 func (e *exam) checkClock() []Finding {
-	if created, err := e.genesis.Created(); err == nil && time.UnixMilli(int64(created)).Sub(e.now) > clockLimit {
-		return []Finding{found(Problem, clockFix, "this machine's clock is before the cluster's creation at %s", e.genesis.CreatedAt)}
+	if created, err := e.genesis.Created(); err == nil && time.UnixMilli(int64(created)).Sub(e.now) > health.ClockLimit {
+		return []Finding{found(Problem, health.ClockFix, "this machine's clock is before the cluster's creation at %s", e.genesis.CreatedAt)}
 	}
 	var clocks []time.Duration
 	for _, m := range e.members {
@@ -60,12 +53,12 @@ func judgeClock(whose string, ahead time.Duration) Finding {
 	if ahead < 0 {
 		direction = "behind"
 	}
-	f := found(OK, "", "%s is %v %s the cluster's median; the limit is %v", whose, ahead.Abs(), direction, clockLimit)
+	f := found(OK, "", "%s is %v %s the cluster's median; the limit is %v", whose, ahead.Abs(), direction, health.ClockLimit)
 	switch {
-	case ahead.Abs() >= clockLimit:
-		f.Level, f.Fix = Problem, clockFix
-	case ahead.Abs() >= clockWarning:
-		f.Level, f.Fix = Warning, clockFix
+	case ahead.Abs() >= health.ClockLimit:
+		f.Level, f.Fix = Problem, health.ClockFix
+	case ahead.Abs() >= health.ClockWarning:
+		f.Level, f.Fix = Warning, health.ClockFix
 	}
 	return f
 }

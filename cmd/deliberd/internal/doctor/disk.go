@@ -16,8 +16,6 @@ import (
 const (
 	syncs      = 20
 	syncBudget = 5 * time.Second
-	slowSync   = 25 * time.Millisecond // every write waits for several syncs in turn
-	lowSpace   = 1 << 30
 )
 
 func (e *exam) checkDisk() []Finding {
@@ -66,19 +64,18 @@ func judgeSyncs(times []time.Duration, err error) Finding {
 	slices.Sort(times)
 	median := times[len(times)/2]
 	f := found(OK, "", "fsync takes %v (median of %d; slowest %v)", median, len(times), times[len(times)-1])
-	if median > slowSync {
-		f.Level, f.Fix = Warning, "every write waits for it: move the data directory to a local SSD, or reduce other I/O on this disk"
+	if median > health.SlowSync {
+		f.Level, f.Fix = Warning, health.SyncFix
 	}
 	return f
 }
 
 func judgeSpace(free, state uint64) Finding {
-	const fix = "free some space or grow the disk; see docs/reference/operations.md"
-	switch {
+	switch low := health.LowSpace(free, state); {
 	case store.RoomOf(free) != store.Enough:
-		return found(Problem, fix, "%d MiB are free, so the node refuses new work", free>>20)
-	case free < max(lowSpace, 2*state):
-		return found(Warning, fix, "%d MiB are free; keep at least 1 GiB, and twice the state of %d MiB", free>>20, state>>20)
+		return found(Problem, health.SpaceFix, "%d MiB are free, so the node refuses new work", free>>20)
+	case low != "":
+		return found(Warning, health.SpaceFix, "%s", low)
 	}
 	return found(OK, "", "%d GiB are free", free>>30)
 }

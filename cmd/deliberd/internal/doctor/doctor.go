@@ -198,12 +198,34 @@ func checkStatus(st api.Status) (out []Finding) {
 		}
 	}
 	for _, p := range st.Problems {
+		if slices.Contains(checkedHere, p.Code) {
+			continue
+		}
 		if p.Unready {
 			p.Message = "running, but not ready: " + p.Message
 		}
-		out = append(out, found(Problem, p.Fix, "%s (%s)", p.Message, p.Code))
+		out = append(out, found(levelOf(p), p.Fix, "%s (%s)", p.Message, p.Code))
 	}
-	return orElse(out, "running and ready as %s, version %s", st.Role, st.Version)
+	out = orElse(out, "running and ready as %s, version %s", st.Role, st.Version)
+	for _, w := range st.Warnings {
+		if !slices.Contains(checkedHere, w.Code) {
+			out = append(out, found(Warning, w.Fix, "%s (%s)", w.Message, w.Code))
+		}
+	}
+	return out
+}
+
+// checkedHere are the codes of a node's status that doctor's own checks report, in more detail.
+var checkedHere = []string{
+	health.CodeCertificateChanged, health.CodeClockOffset, health.CodeDiskLow, health.CodeDiskSlow, health.CodeFilePermissions,
+}
+
+// levelOf keeps a certificate that is still valid from failing the command.
+func levelOf(p api.Problem) Level {
+	if p.Code == health.CodeCertificateExpiring {
+		return Warning
+	}
+	return Problem
 }
 
 func checkDescriptors(limit int) []Finding {

@@ -2,10 +2,6 @@ package doctor
 
 import (
 	"context"
-	"crypto/ed25519"
-	"crypto/rand"
-	"crypto/x509"
-	"encoding/pem"
 	"errors"
 	"fmt"
 	"net"
@@ -17,6 +13,8 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/service/health"
+	"github.com/deliberd/deliberd/internal/testkit/testcert"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
@@ -81,12 +79,12 @@ func TestARunningAndAStoppedNodeAreComparedWithTheirPeers(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.Node.HTTP = ""
-	files := filesIn(first.Dir, "*")
+	files := health.FilesIn(first.Dir, "*")
 	r := await(map[string]string{"node": "ok", "peers": "ok", "clock": "problem"})
 	if clock := only(r, "clock")[0].Message; r.Running || !strings.Contains(clock, "behind") {
 		t.Errorf("want a stopped node whose machine is an hour behind the others: %s", clock)
 	}
-	if !slices.Equal(filesIn(first.Dir, "*"), files) {
+	if !slices.Equal(health.FilesIn(first.Dir, "*"), files) {
 		t.Error("the data directory has changed")
 	}
 	if err := c.Kill(1); err != nil {
@@ -102,7 +100,7 @@ func TestARunningAndAStoppedNodeAreComparedWithTheirPeers(t *testing.T) {
 	s.Node.Peers = append(c.Node(2).Addrs(), first.Listen[0]+"/p2p/"+r.NodeID)
 	await(map[string]string{"peers": "ok"})
 
-	for _, dir := range filesIn(first.Dir, "raft-*") {
+	for _, dir := range health.FilesIn(first.Dir, "raft-*") {
 		if err := os.RemoveAll(dir); err != nil {
 			t.Fatal(err)
 		}
@@ -203,15 +201,8 @@ func TestPortsThatAreTakenOrUnreachableAreFound(t *testing.T) {
 // certificate writes a self-signed certificate for a.example, valid between two days from now.
 func certificate(t *testing.T, from, until int) Subject {
 	t.Helper()
-	public, private, _ := ed25519.GenerateKey(nil)
-	template := &x509.Certificate{DNSNames: []string{"a.example"}, NotBefore: time.Now().AddDate(0, 0, from), NotAfter: time.Now().AddDate(0, 0, until)}
-	der, err := x509.CreateCertificate(rand.Reader, template, template, public, private)
-	key, keyErr := x509.MarshalPKCS8PrivateKey(private)
 	file := filepath.Join(t.TempDir(), "both.pem")
-	both := append(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}), pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})...)
-	if err := errors.Join(err, keyErr, os.WriteFile(file, both, 0o600)); err != nil {
-		t.Fatal(err)
-	}
+	testcert.Write(t, file, from, until, "a.example")
 	return Subject{Node: node.Config{TLSCert: file, TLSKey: file}, CACert: file, URLs: []string{"https://a.example:7700"}}
 }
 
@@ -271,7 +262,7 @@ func TestOnlySecretFilesThatAreOpenToAllUsersAreExposed(t *testing.T) {
 			t.Fatal(err)
 		}
 		if file.exposed {
-			want = append(want, Exposure(path))
+			want = append(want, health.Exposure(path))
 		}
 	}
 	var got []string
@@ -300,5 +291,14 @@ func TestADevelopmentClusterIsNotReportedAsAMissingNode(t *testing.T) {
 	testcluster.Start(t, embedded.Config{Nodes: 1, Dir: s.Node.Dir})
 	if got := only(Examine(t.Context(), s), "node"); summary(t, got) != "warning" || !strings.Contains(got[0].Fix, "deliberd status") {
 		t.Errorf("a cluster's directory: %+v", got)
+	}
+}
+
+func TestARelayedPairIsAWarningAndABrokenOneAProblem(t *testing.T) {
+	st := api.Status{Ready: true, MayFail: new(1), Warnings: []api.Problem{{Code: health.CodeLinkRelayed, Message: "m", Fix: "f"}}}
+	relayed := summary(t, checkStatus(st))
+	st.Problems = []api.Problem{{Code: health.CodeLinkBroken, Message: "m", Fix: "f"}}
+	if broken := summary(t, checkStatus(st)); relayed != "ok warning" || broken != "problem warning" {
+		t.Errorf("relayed: %s; broken: %s", relayed, broken)
 	}
 }

@@ -45,10 +45,21 @@ func (e *exam) findMembers(ctx context.Context) {
 		}
 	}
 	if e.members = e.recordedVoters(); e.Running {
-		e.contactAll(func(m *member) { m.err = dialAny(context.WithoutCancel(ctx), m.Addrs) })
+		e.contactAll(func(m *member) {
+			if !e.nodeReaches(m.ID) {
+				m.err = dialAny(context.WithoutCancel(ctx), m.Addrs)
+			}
+		})
 	} else if len(e.members) > 0 {
 		e.probeAll(ctx)
 	}
+}
+
+// nodeReaches reports whether the running node finds no fault with a voter. One behind NAT works without accepting connections.
+func (e *exam) nodeReaches(id string) bool {
+	st := e.status
+	return st != nil && st.MayFail != nil && st.Ready && slices.Contains(st.Voters, id) &&
+		!slices.ContainsFunc(st.Problems, func(p api.Problem) bool { return p.Node == id })
 }
 
 func reportedMembers(peers []api.Peer) (out []member) {
@@ -144,7 +155,7 @@ func (e *exam) checkPeers() (out []Finding) {
 		out = append(out, found(Problem, "bring voters back; if they are permanently lost, see docs/reference/recovery.md", "%d of %d voters respond, and decisions need %d", up, voters, quorum))
 	}
 	if e.Running && e.peers == nil {
-		return orElse(out, "all other voters (%d) accept TCP connections; add --as for the node's own view", len(e.members))
+		return orElse(out, "all other voters (%d) respond to the node or accept TCP connections; add --as for the node's own view", len(e.members))
 	}
 	return orElse(out, "all other nodes (%d) respond", len(e.members))
 }

@@ -626,6 +626,10 @@ class NodeMethods(Group):
         """Get a quorum-signed inclusion proof for a leaf of the decision log, or for the response to one of your actions."""
         return finish(self._session.query("node.proof", params))
 
+    def resign(self, /, **params: Unpack[t.NodeResignParams]) -> t.NodeResignResult:
+        """Have this node give up the lead, at its operator's signed request."""
+        return finish(self._session.query("node.resign", params))
+
     def status(self, /, **params: Unpack[t.NodeStatusParams]) -> t.NodeStatusResult:
         """Show the status of this node and its view of the cluster."""
         return finish(self._session.query("node.status", params))
@@ -1465,6 +1469,10 @@ class AsyncNodeMethods(Group):
     async def proof(self, /, **params: Unpack[t.NodeProofParams]) -> t.NodeProofResult:
         """Get a quorum-signed inclusion proof for a leaf of the decision log, or for the response to one of your actions."""
         return await self._session.query("node.proof", params)
+
+    async def resign(self, /, **params: Unpack[t.NodeResignParams]) -> t.NodeResignResult:
+        """Have this node give up the lead, at its operator's signed request."""
+        return await self._session.query("node.resign", params)
 
     async def status(self, /, **params: Unpack[t.NodeStatusParams]) -> t.NodeStatusResult:
         """Show the status of this node and its view of the cluster."""

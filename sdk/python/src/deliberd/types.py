@@ -2629,6 +2629,7 @@ ClusterPeersResult_Item = TypedDict("ClusterPeersResult_Item", {
     "says": NotRequired[ClusterPeersResult_Item_Says],
     "self": bool,
     "unconfirmed_for": NotRequired[str],
+    "via": NotRequired[str],
 })
 ClusterPeersResult: TypeAlias = list[ClusterPeersResult_Item] | None
 ClusterRemoveParams = TypedDict("ClusterRemoveParams", {
@@ -2658,6 +2659,11 @@ ClusterStatusResult_Attested = TypedDict("ClusterStatusResult_Attested", {
     "root": str,
     "size": int,
 })
+ClusterStatusResult_BrokenLinksItem = TypedDict("ClusterStatusResult_BrokenLinksItem", {
+    "a": str,
+    "b": str,
+    "via": NotRequired[str],
+})
 ClusterStatusResult_CopiedItem = TypedDict("ClusterStatusResult_CopiedItem", {
     "last_ms": int,
     "node_id": str,
@@ -2685,9 +2691,17 @@ ClusterStatusResult_UnconfirmedItem = TypedDict("ClusterStatusResult_Unconfirmed
     "node_id": str,
     "operator": str,
 })
+ClusterStatusResult_WarningsItem = TypedDict("ClusterStatusResult_WarningsItem", {
+    "code": str,
+    "fix": str,
+    "message": str,
+    "node": NotRequired[str],
+    "unready": bool,
+})
 ClusterStatusResult = TypedDict("ClusterStatusResult", {
     "applied_index": int,
     "attested": NotRequired[ClusterStatusResult_Attested],
+    "broken_links": NotRequired[list[ClusterStatusResult_BrokenLinksItem]],
     "byzantine_tolerance": int,
     "clock_ahead_ms": NotRequired[int],
     "cluster_id": str,
@@ -2712,6 +2726,7 @@ ClusterStatusResult = TypedDict("ClusterStatusResult", {
     "unready": NotRequired[str],
     "version": NotRequired[str],
     "voters": list[str] | None,
+    "warnings": NotRequired[list[ClusterStatusResult_WarningsItem]],
 })
 CoalitionAdmitParams = TypedDict("CoalitionAdmitParams", {
     "coalition": str,
@@ -7682,6 +7697,7 @@ NodePeersResult_Item = TypedDict("NodePeersResult_Item", {
     "says": NotRequired[NodePeersResult_Item_Says],
     "self": bool,
     "unconfirmed_for": NotRequired[str],
+    "via": NotRequired[str],
 })
 NodePeersResult: TypeAlias = list[NodePeersResult_Item] | None
 NodeProofParams = TypedDict("NodeProofParams", {
@@ -7787,6 +7803,14 @@ NodeProofResult = TypedDict("NodeProofResult", {
     "links": list[NodeProofResult_LinksItem] | None,
     "v": int,
 })
+NodeResignParams = TypedDict("NodeResignParams", {
+    "action": Any,  # An action of the kind node.resign, signed by the node's operator in the last minute. Its body has the node_id, epoch, generation and term of the node's status.
+})
+NodeResignResult = TypedDict("NodeResignResult", {
+    "leader": str,  # Empty if the node knows no leader yet.
+    "node_id": str,
+    "resigned": bool,  # False if the node was not the leader.
+})
 NodeStatusParams = TypedDict("NodeStatusParams", {
 })
 NodeStatusResult_Attested_LastReset = TypedDict("NodeStatusResult_Attested_LastReset", {
@@ -7802,6 +7826,11 @@ NodeStatusResult_Attested = TypedDict("NodeStatusResult_Attested", {
     "resets": int,
     "root": str,
     "size": int,
+})
+NodeStatusResult_BrokenLinksItem = TypedDict("NodeStatusResult_BrokenLinksItem", {
+    "a": str,
+    "b": str,
+    "via": NotRequired[str],
 })
 NodeStatusResult_CopiedItem = TypedDict("NodeStatusResult_CopiedItem", {
     "last_ms": int,
@@ -7830,9 +7859,17 @@ NodeStatusResult_UnconfirmedItem = TypedDict("NodeStatusResult_UnconfirmedItem",
     "node_id": str,
     "operator": str,
 })
+NodeStatusResult_WarningsItem = TypedDict("NodeStatusResult_WarningsItem", {
+    "code": str,
+    "fix": str,
+    "message": str,
+    "node": NotRequired[str],
+    "unready": bool,
+})
 NodeStatusResult = TypedDict("NodeStatusResult", {
     "applied_index": int,
     "attested": NotRequired[NodeStatusResult_Attested],
+    "broken_links": NotRequired[list[NodeStatusResult_BrokenLinksItem]],
     "byzantine_tolerance": int,
     "clock_ahead_ms": NotRequired[int],
     "cluster_id": str,
@@ -7857,6 +7894,7 @@ NodeStatusResult = TypedDict("NodeStatusResult", {
     "unready": NotRequired[str],
     "version": NotRequired[str],
     "voters": list[str] | None,
+    "warnings": NotRequired[list[NodeStatusResult_WarningsItem]],
 })
 RegistryDelegateParams_Jwk = TypedDict("RegistryDelegateParams_Jwk", {
     "crv": Literal['Ed25519'],

@@ -16,6 +16,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 )
@@ -45,7 +46,8 @@ spare, the node's keys and a signed genesis file.
 
 With --genesis, set up a founding node of a cluster with several operators instead.
 The node uses the keys that "genesis founder" generated, and listens on its address
-in the genesis file unless --listen is set.
+in the genesis file unless --listen is set. If the operator's key is on this machine, it
+gets a spare key too, which "run" registers once the cluster has a quorum.
 
 Running the same command again changes nothing. Other values are refused.`,
 		Example: "  deliberd init lab --operator ops && cd lab && deliberd run",
@@ -193,10 +195,25 @@ func (a *app) initWith(file string) (Founded, error) {
 	if err != nil {
 		return Founded{}, err
 	}
+	again := a.isFounded()
 	if err := node.Found(a.Cfg.Data, g); err != nil {
 		return Founded{}, err
 	}
-	return a.describeFounder(g)
+	out, err := a.describeFounder(g)
+	if err != nil || again || g.FSMVersion() < roster.Since || g.OperatorKeys()[0].Spare != "" {
+		return out, err
+	}
+	if spare, err := prepareSpare(g, out); err != nil {
+		a.Warn("making a spare key failed: " + err.Error())
+	} else {
+		out.Spare = spare
+	}
+	if out.Spare == "" {
+		fmt.Fprintf(a.Err, "note: unless %s has a spare key, run `deliberd operator spare` once the cluster runs\n", out.Operator)
+	} else {
+		fmt.Fprintln(a.Err, "note: `deliberd run` registers the spare key with the operator's key; check that with `deliberd operator list`")
+	}
+	return out, nil
 }
 
 // describeFounder names a founding node and its operator, and puts the cluster's id into
@@ -278,11 +295,11 @@ func (a *app) describeNode(out *Founded, file cli.Settings) (written bool, err e
 		}
 	}
 	if file.Source["node"] == "" && file.HTTP != "" {
-		scheme := "http://"
-		if file.TLSCert != "" {
-			scheme = "https://"
+		own, err := a.ownURL()
+		if err != nil {
+			return false, err
 		}
-		file.Node = []string{scheme + file.HTTP}
+		file.Node = []string{own}
 	}
 	return writeConfig(out.Config, file)
 }

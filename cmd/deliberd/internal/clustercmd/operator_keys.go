@@ -50,6 +50,9 @@ func (a *app) operatorSpare() *cobra.Command {
 	var out string
 	cmd := cli.Calls(string(registry.KindSpare), "spare", "  deliberd operator spare --out /media/usb/ops.spare.json --as ops", func(cmd *cobra.Command, _ []string) error {
 		return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+			if err := settleSpare(ctx, c, a.IdentityPath(a.Cfg.As)); err != nil {
+				return err
+			}
 			path := cmp.Or(out, cli.SparePath(a.IdentityPath(a.Cfg.As)))
 			spare, err := a.nameSpare(ctx, c, path)
 			if err != nil {

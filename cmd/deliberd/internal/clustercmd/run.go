@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"syscall"
 	"time"
 
@@ -121,7 +122,12 @@ func (a *app) runNode(cmd *cobra.Command) error {
 		}
 	}()
 	if err == nil {
+		running, stop := context.WithCancel(ctx)
+		var spare sync.WaitGroup
+		spare.Go(func() { registerSpare(running, n, a.IdentityPath(a.Cfg.As), cfg.Logger) })
 		err = n.Wait(ctx)
+		stop()
+		spare.Wait()
 	}
 	if err = errors.Join(err, n.Close()); err == nil {
 		cfg.Logger.Info("stopped")

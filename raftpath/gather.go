@@ -9,10 +9,11 @@ const (
 	// These two are for four voters. They grow with the voters, as each voter's cost of an entry does.
 	spacingLeast = 10 * time.Millisecond
 	gatherMost   = 50 * time.Millisecond
-	// gatherLimit is half of the wait for which voters begin to count a leader as slow.
-	gatherLimit = 250 * time.Millisecond
-	// gatherTimes bounds how often gatherMost counts: once for each entry that the voters are behind.
-	gatherTimes = 4
+	// No wait exceeds gatherLimit, or on a slow node gatherCosts times its cost of a write or an apply, up to
+	// gatherCeiling. That is at most half of the wait for which voters begin to count a leader as slow.
+	gatherLimit   = 250 * time.Millisecond
+	gatherCosts   = 16
+	gatherCeiling = time.Second
 
 	spacingCosts   = 4 // times this node's cost of a write or an apply, so that expensive entries do not pile up
 	entriesPerTrip = 6
@@ -28,24 +29,32 @@ const (
 
 // pace is the least time between overlapping entries, and how many of those fit into a round trip.
 func (q *proposer) pace() (spacing time.Duration, perTrip int) {
-	trip := q.x.t.trips.ofQuorum(len(q.x.group.Voters))
+	trip := q.x.t.trips.farthest()
 	spacing = max(q.forVoters(spacingLeast), trip/entriesPerTrip, spacingCosts*q.x.p.gauges.pieceCost())
 	return min(spacing, q.forVoters(gatherMost)), int(trip / spacing)
 }
 
 // forVoters scales a wait to the size of the group.
 func (q *proposer) forVoters(ofFour time.Duration) time.Duration {
-	return min(ofFour*time.Duration(max(4, len(q.x.group.Voters)))/4, gatherLimit)
+	limit := min(max(gatherLimit, gatherCosts*q.x.p.gauges.pieceCost()), gatherCeiling)
+	return min(ofFour*time.Duration(max(4, len(q.x.group.Voters)))/4, limit)
 }
 
 // flightLimit is how many entries may be uncommitted, the next one included. A watched action waits
 // for all of them, so they are few while entries may be expensive.
 func (q *proposer) flightLimit() int {
-	if _, bytes := q.queued(); bytes > extraFlightBytes || q.x.p.gauges.hadExpensive() {
-		return baseFlights
+	if _, perTrip := q.pace(); perTrip > 0 && q.hasLightBatch() && !q.x.p.gauges.hadExpensive() {
+		return baseFlights + perTrip
 	}
-	_, perTrip := q.pace()
-	return baseFlights + perTrip
+	return baseFlights
+}
+
+// hasLightBatch reports whether the queued actions are small, and the Applier expects them to be cheap.
+func (q *proposer) hasLightBatch() bool {
+	applier, ok := q.x.p.cfg.Applier.(interface{ Cheap(action []byte) bool })
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return ok && q.queue.bytes() <= extraFlightBytes && q.queue.all(applier.Cheap)
 }
 
 // gathering is how much longer the next entry waits; not positive if it does not.
@@ -57,7 +66,7 @@ func (q *proposer) gathering() time.Duration {
 	spacing, perTrip := q.pace()
 	switch awaited := q.awaited(); {
 	case awaited > 2*perTrip: // attestation takes at most two round trips, so the voters are busy
-		return q.forVoters(gatherMost)*time.Duration(min(awaited-2*perTrip, gatherTimes)) - time.Since(q.launched)
+		return q.forVoters(gatherMost*time.Duration(awaited-2*perTrip)) - time.Since(q.launched)
 	case awaited > 0 || q.flights > 0 && perTrip > 0:
 		return spacing - time.Since(q.launched)
 	}

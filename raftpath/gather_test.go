@@ -7,16 +7,23 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/machine"
 )
 
 // gatherer leads four voters. Its one entry is not attested, and one action waits.
 func gatherer() (*proposer, *Path) {
 	p := &Path{cfg: Config{Hurried: func() bool { return true }}}
+	p.cfg.Applier = weighing{}
 	p.pos.set(position{seq: 1})
 	q := &proposer{x: &run{p: p, t: &transport{}, group: Group{Voters: make([]string, 4)}}, launched: time.Now()}
 	q.queue.push(newPending([]byte("action")))
 	return q, p
 }
+
+type weighing struct{ Applier }
+
+func (weighing) Cheap(action []byte) bool { return string(action) != "expensive" }
 
 const longTrip = 90 * time.Millisecond
 
@@ -43,11 +50,15 @@ func TestALeaderGathersActionsUnlessThatWouldAddARoundTrip(t *testing.T) {
 			}
 		}, 0},
 		"after the wait":    {func(*proposer, *Path) { time.Sleep(gatherMost) }, 0},
-		"voters far behind": {func(_ *proposer, p *Path) { p.pos.set(position{seq: 100}) }, gatherTimes * gatherMost},
+		"voters far behind": {func(_ *proposer, p *Path) { p.pos.set(position{seq: 100}) }, gatherLimit},
 		"eight voters":      {func(q *proposer, _ *Path) { q.x.group.Voters = make([]string, 8) }, 2 * gatherMost},
 		"a hundred voters":  {func(q *proposer, _ *Path) { q.x.group.Voters = make([]string, 100) }, gatherLimit},
-		"one slow follower": {func(q *proposer, _ *Path) { q.hearAfter(time.Millisecond, time.Millisecond, time.Second) }, gatherMost},
-		"long links":        {func(q *proposer, _ *Path) { q.hearAfter(time.Millisecond, longTrip) }, longTrip / entriesPerTrip},
+		"a slow node": {func(_ *proposer, p *Path) {
+			p.gauges.cost = time.Minute
+			p.pos.set(position{seq: 100})
+		}, gatherCeiling},
+		"a feigned distance": {func(q *proposer, _ *Path) { q.hearAfter(time.Millisecond, time.Minute) }, gatherMost},
+		"long links":         {func(q *proposer, _ *Path) { q.hearAfter(time.Millisecond, longTrip) }, longTrip / entriesPerTrip},
 		"long links, and nobody waits": {func(q *proposer, p *Path) {
 			q.hearAfter(longTrip, longTrip)
 			p.cfg.Hurried, q.flights = nil, 1
@@ -76,17 +87,20 @@ func TestOnlyLongLinksGetMoreFlightsAndOnlyOfSmallCheapEntries(t *testing.T) {
 			}
 		}
 		q.hearAfter(time.Millisecond, time.Millisecond)
-		for range tripSamples - 1 {
-			q.hearAfter(time.Second, time.Second)
-		}
+		time.Sleep(tripPeriod)
+		q.hearAfter(time.Second, time.Second)
 		expect("while heartbeats wait in queues", baseFlights)
+		time.Sleep(tripPeriod)
 		q.hearAfter(time.Second, time.Second)
 		expect("on long links", maxFlights)
 		p.gauges.entryCost(expensiveFrom)
 		expect("after an expensive entry", baseFlights)
 		time.Sleep(expensiveFor)
 		expect("later", maxFlights)
-		q.queue.push(newPending(make([]byte, extraFlightBytes)))
+		q.queue.push(newPending([]byte("expensive")))
+		expect("for an expensive action", baseFlights)
+		q.queue.drain()
+		q.queue.push(newPending(make([]byte, extraFlightBytes+1)))
 		expect("for a large entry", baseFlights)
 	})
 }
@@ -98,11 +112,16 @@ func TestAFollowerSpacesSmallBatchesOverALongRoundTrip(t *testing.T) {
 			t.Error("a short link gets more batches")
 		}
 		for range 100 {
-			l.took(time.Minute)
+			l.returned(time.Minute, nil)
 		}
 		if wait, ok := l.next(); !ok || wait.Round(time.Millisecond) != mostForwardGap {
 			t.Errorf("on a long link: %v, %t", wait, ok)
 		}
+		l.returned(0, &machine.Refusal{Code: CodeBusy})
+		if _, ok := l.next(); ok {
+			t.Error("a leader that has refused gets more batches")
+		}
+		time.Sleep(unpacedFor)
 		l.flights = maxPacedForwards
 		if _, ok := l.next(); ok {
 			t.Error("it sends more batches than a leader takes")

@@ -1,46 +1,44 @@
 package raftpath
 
 import (
-	"slices"
+	"cmp"
 	"sync"
 	"time"
-
-	"github.com/deliberd/deliberd/pbft/quorum"
 )
 
-// tripSamples is how many heartbeats of each follower count: by default, those of ten seconds.
-const tripSamples = 32
+// tripPeriod is for how long the round trip of a heartbeat counts at least. It counts at most twice as long.
+const tripPeriod = 30 * time.Second
 
-// trips are the round-trip times of a leader's recent heartbeats. The shortest one to a follower is
-// the network's delay, without the time spent in queues. The zero value is ready to use.
+// trips are the shortest round trips of a leader's recent heartbeats to each follower: the network's
+// delay, without the time spent in queues. The zero value is ready to use.
 type trips struct {
-	mu       sync.Mutex
-	recent   map[string][]time.Duration // by follower
-	shortest []time.Duration            // of each follower, ascending
+	mu                sync.Mutex
+	began             time.Time // the current period
+	current, previous map[string]time.Duration
+	longest           time.Duration
 }
 
 func (t *trips) note(follower string, took time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.recent == nil {
-		t.recent = map[string][]time.Duration{}
+	if time.Since(t.began) >= tripPeriod {
+		t.began, t.previous, t.current = time.Now(), t.current, map[string]time.Duration{}
 	}
-	samples := append(t.recent[follower], took)
-	t.recent[follower] = samples[max(0, len(samples)-tripSamples):]
-	t.shortest = t.shortest[:0]
-	for _, samples := range t.recent {
-		t.shortest = append(t.shortest, slices.Min(samples))
+	if shortest, known := t.current[follower]; known && shortest <= took {
+		return
 	}
-	slices.Sort(t.shortest)
+	t.current[follower], t.longest = took, 0
+	for _, period := range []map[string]time.Duration{t.previous, t.current} {
+		for id, trip := range period {
+			t.longest = max(t.longest, min(cmp.Or(t.previous[id], trip), cmp.Or(t.current[id], trip)))
+		}
+	}
 }
 
-// ofQuorum is the round trip within which the leader reaches a quorum of so many voters, or 0 if that
-// is unknown. Followers that the quorum does not need cannot raise it.
-func (t *trips) ofQuorum(voters int) time.Duration {
+// farthest is the round trip to the most distant follower, or 0 if none is known. The quorum needs that
+// one as soon as a nearer one fails. A follower that feigns distance only lets entries overlap.
+func (t *trips) farthest() time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if needed := quorum.Q(voters) - 1; needed > 0 && needed <= len(t.shortest) {
-		return t.shortest[needed-1]
-	}
-	return 0
+	return t.longest
 }

@@ -33,6 +33,15 @@ var resets = []Mutant{
 		Edits: []Edit{{viewsAttestingGo, `q, from := m.epoch.Voters.Q(), 0`, `q, from := m.epoch.Voters.F()+1, 0`}},
 	},
 	{
+		Name: "views-unverified-statements-count", Breaks: "After a statement that needs no verifying, the certificates of its message count unverified.",
+		Edits: []Edit{{viewsAttestingGo, `	forked := m.diverged > 0
+`, `	if len(a.Statements) > 0 && m.covered(a.Statements[0].Statement) {
+		m.collect(a.Statements)
+	}
+	forked := m.diverged > 0
+`}},
+	},
+	{
 		Name: "views-start-from-f+1-reports", Breaks: "A start needs f+1 reports.",
 		Edits: []Edit{{viewsStatementsGo, `if len(s.Reports) != v.Q() ||`, `if len(s.Reports) <= v.F() ||`}},
 	},

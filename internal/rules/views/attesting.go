@@ -104,19 +104,14 @@ func (m *Machine) finalHead() attest.Head {
 
 // stepAttest takes a voter's statements, questions and answers.
 func (m *Machine) stepAttest(from int, a attest.Message) error {
-	a.Statements = m.withoutSurplus(from, a.Statements)
-	verified := make([]attest.Verified, len(a.Statements))
-	for i, s := range a.Statements {
-		var err error
-		if verified[i], err = m.epoch.Voters.Verify(s); err != nil {
-			return err
-		}
+	forked := m.diverged > 0
+	err := m.takeAll(m.withoutSurplus(from, a.Statements))
+	if err == nil && !forked && m.diverged > 0 { // what was left out is evidence now
+		err = m.takeAll(a.Statements)
 	}
-	for _, v := range verified {
-		m.take(v)
+	if err != nil {
+		return err
 	}
-	m.drain()
-	m.collect(a.Statements)
 	if a.View != m.view || m.closed {
 		return nil
 	}
@@ -129,6 +124,23 @@ func (m *Machine) stepAttest(from int, a attest.Message) error {
 	if a.Ask && m.engine != nil {
 		m.answer(from, a.Question)
 	}
+	return nil
+}
+
+// takeAll verifies statements, and counts all or none.
+func (m *Machine) takeAll(statements []attest.Signed) error {
+	verified := make([]attest.Verified, len(statements))
+	for i, s := range statements {
+		var err error
+		if verified[i], err = m.epoch.Voters.Verify(s); err != nil {
+			return err
+		}
+	}
+	for _, v := range verified {
+		m.take(v)
+	}
+	m.drain()
+	m.collect(statements)
 	return nil
 }
 

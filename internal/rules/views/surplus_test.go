@@ -82,3 +82,20 @@ func TestAHurryNamesNoView(t *testing.T) {
 		t.Error("one with an epoch is read")
 	}
 }
+
+func TestCoveredStatementsCountInAMessageThatRevealsAFork(t *testing.T) {
+	c := newCluster(t, 4)
+	c.drops = func(from, _ int, _ Message) bool { return from == 3 }
+	c.write("entry")
+	c.run(time.Second)
+	p, liar := c.members[0], c.members[3].epoch
+	here, off := p.final.Statement, p.final.Statement
+	off.Head.Root[0]++
+	both := &attest.Message{View: here.View}
+	for _, s := range []attest.Statement{here, off} {
+		both.Statements = append(both.Statements, liar.Voters.SignWith(s, 3, liar.Sign).Signed())
+	}
+	if err := p.Step(c.name(1), Message{Attest: both}); err != nil || len(p.Ready().Guilt) != 1 {
+		t.Errorf("the voter that signed both logs is not convicted: %v", err)
+	}
+}

@@ -22,9 +22,10 @@ const verifiedKept = 16384
 const expandedKept = 1024
 
 // verifier checks signatures once per node. A kid is the hash of its key, so
-// what was checked under a kid stays checked.
+// what was checked under a kid stays checked. It keeps no action's text, because
+// repeated and refused actions never reach apply, which would release it.
 type verifier struct {
-	seen *lru.Cache[checked, sign.Verified]
+	seen *lru.Cache[checked, sign.Receipt]
 	good *lru.Cache[[32]byte, struct{}] // further signatures that verify, by their hash
 	keys *lru.Cache[sign.PublicKey, sign.ExpandedKey]
 }
@@ -36,7 +37,7 @@ type checked struct {
 }
 
 func newVerifier() (*verifier, error) {
-	seen, err := lru.New[checked, sign.Verified](verifiedKept)
+	seen, err := lru.New[checked, sign.Receipt](verifiedKept)
 	if err != nil {
 		return nil, err
 	}
@@ -60,18 +61,19 @@ func (v *verifier) expand(key sign.PublicKey) sign.ExpandedKey {
 // verify checks an action at the door and remembers it.
 func (v *verifier) verify(u sign.Unverified, key sign.PublicKey) (sign.Verified, error) {
 	id := checked{u.Hash(), key.KID()}
-	if got, ok := v.seen.Get(id); ok {
+	receipt, _ := v.seen.Get(id)
+	if got, ok := receipt.Redeem(&u); ok {
 		return got, nil
 	}
 	got, err := u.VerifyExpanded(v.expand(key))
 	if err == nil {
-		v.seen.Add(id, got)
+		v.seen.Add(id, sign.ReceiptOf(got))
 	}
 	return got, err
 }
 
 // recall is what verify has found of an action that is being applied. It is asked
-// once, and the text need not be kept any longer.
+// once, and the receipt need not be kept any longer.
 func (v *verifier) recall(u sign.Unverified, key sign.PublicKey) (sign.Verified, error) {
 	if got, ok := v.take(&u, key); ok {
 		return got, nil
@@ -81,11 +83,11 @@ func (v *verifier) recall(u sign.Unverified, key sign.PublicKey) (sign.Verified,
 
 func (v *verifier) take(u *sign.Unverified, key sign.PublicKey) (sign.Verified, bool) {
 	id := checked{u.Hash(), key.KID()}
-	got, ok := v.seen.Peek(id)
+	receipt, ok := v.seen.Peek(id)
 	if ok {
 		v.seen.Remove(id)
 	}
-	return got, ok
+	return receipt.Redeem(u)
 }
 
 // recallAll is recall for a batch, by the ZIP-215 rule.

@@ -2,8 +2,11 @@ package node
 
 import (
 	"bytes"
+	"errors"
+	"runtime"
 	"strings"
 	"testing"
+	"weak"
 
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
@@ -76,6 +79,41 @@ func TestAnActionIsForgottenOnceItIsApplied(t *testing.T) {
 		if got, err := v.recall(u, key.Public()); err != nil || got.Hash() != u.Hash() || v.seen.Len() != 0 {
 			t.Errorf("%v, %d remembered", err, v.seen.Len())
 		}
+	}
+}
+
+func TestAnActionThatIsNeverAppliedLeavesNoTextInMemory(t *testing.T) {
+	v, err := newVerifier()
+	if err != nil {
+		t.Fatal(err)
+	}
+	key, err := sign.KeyFromSeed(bytes.Repeat([]byte{1}, 32))
+	if err != nil {
+		t.Fatal(err)
+	}
+	read := func(note string) *sign.Unverified {
+		a, unsigned := key.Sign(strings.Repeat("0", 64), "01KE0000000000000000000001", "acp.submit", "ada", map[string]any{"note": note})
+		text, unencoded := a.Encode()
+		u, err := sign.Read(text)
+		if err := errors.Join(unsigned, unencoded, err); err != nil {
+			t.Fatal(err)
+		}
+		return &u
+	}
+	got, err := v.verify(*read("repeated"), key.Public())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, ok := sign.ReceiptOf(got).Redeem(read("another")); ok {
+		t.Error("a receipt holds for another action")
+	}
+	text := weak.Make(&got.Text()[0])
+	runtime.GC()
+	if text.Value() != nil {
+		t.Error("the verifier keeps the text")
+	}
+	if again, ok := v.take(read("repeated"), key.Public()); !ok || again.Action().Actor != "ada" {
+		t.Error("the action would be verified twice")
 	}
 }
 

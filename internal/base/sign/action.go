@@ -196,6 +196,20 @@ func (u *Unverified) verified() Verified {
 	return Verified{action: u.action, text: u.text, hash: u.hash}
 }
 
+// Receipt shows that an action has been verified, without holding its text.
+type Receipt struct{ hash [32]byte }
+
+// ReceiptOf is the receipt of a verified action.
+func ReceiptOf(v Verified) Receipt { return Receipt{v.hash} }
+
+// Redeem turns another reading of the same text into the verified action. It reports false for any other text.
+func (r Receipt) Redeem(u *Unverified) (Verified, bool) {
+	if r == (Receipt{}) || r.hash != u.hash {
+		return Verified{}, false
+	}
+	return u.verified(), true
+}
+
 // signingInput checks all but the arithmetic of the signature, and appends what it signs to buffer.
 func (u *Unverified) signingInput(buffer []byte, key PublicKey) (input, sig []byte, err error) {
 	if u.wrong != nil {

@@ -22,7 +22,24 @@ type sample struct {
 	size   uint64 // of the decision log
 	open   map[string]int
 	guilty int
-	data   int64
+	data   dataSize
+}
+
+// dataSize is a measurement of the data directory, whose archive files grow in number for ever.
+type dataSize struct {
+	bytes int64
+	until time.Time // of the next measurement
+}
+
+// refreshed measures again, unless measuring would then take more than a thousandth of the time.
+// A disk that has stalled once delays it by ten minutes at most.
+func (d dataSize) refreshed(measure func() int64) dataSize {
+	began := time.Now()
+	if began.Before(d.until) {
+		return d
+	}
+	bytes := measure()
+	return dataSize{bytes, began.Add(min(1000*time.Since(began), 10*time.Minute))}
 }
 
 // maxOpen is how far open proposals and rounds are counted.
@@ -33,7 +50,11 @@ var pending = map[string]func(tx machine.Tx, most int) (int, error){
 }
 
 func (n *Node) takeSample() {
-	s := &sample{open: map[string]int{}, data: n.store.Size()}
+	s := &sample{open: map[string]int{}}
+	if last := n.sample.Load(); last != nil {
+		s.data = last.data
+	}
+	s.data = s.data.refreshed(n.store.Size)
 	err := n.store.ViewOrdered(func(tx machine.Tx) error {
 		head, err := fsm.ReadHead(tx)
 		if err != nil {
@@ -69,7 +90,7 @@ func (n *Node) reading() metrics.Reading {
 		Copied: len(n.host.Copied()), DiskFree: n.store.Free(), DiskFull: n.store.Room() != store.Enough,
 	}
 	if s := n.sample.Load(); s != nil {
-		r.LogSize, r.Open, r.Guilty, r.Data = s.size, s.open, s.guilty, s.data
+		r.LogSize, r.Open, r.Guilty, r.Data = s.size, s.open, s.guilty, s.data.bytes
 	}
 	problems := n.problems()
 	r.Ready, r.MayFail, r.Signing, r.Problems = unready(problems) == "", n.mayFail(problems), true, map[string]int{}

@@ -76,6 +76,24 @@ func TestASegmentIsReadableOnItsWayToTheArchiveDirectory(t *testing.T) {
 	}
 }
 
+func TestFilesThatHaveLeftAreForgotten(t *testing.T) {
+	t.Parallel()
+	d, logged := In(t.TempDir(), membership.Genesis{}), loggedAs(segment())
+	moved := place(t, d, "old"+Extension, otherHistory())
+	must(t, d.Spool(segment().Encode()))
+	d.Sweep(t.Context(), nil)
+	must(t, errors.Join(d.Keep(logged, &File{anyProof, segment()}), os.Remove(moved)))
+	d.Sweep(t.Context(), nil)
+	if len(d.spool.known) != 0 || len(d.archive.known) != 1 {
+		t.Errorf("%d files of the spool and %d of the archive are known, want 0 and 1", len(d.spool.known), len(d.archive.known))
+	}
+	name := Name(d.genesis, logged)
+	read := d.archive.known[name].at
+	if d.Sweep(t.Context(), nil); read.IsZero() || !d.archive.known[name].at.Equal(read) {
+		t.Error("the file that has stayed was read again")
+	}
+}
+
 func TestHistoriesHaveDifferentNamesAndARestoreKeepsTheOldOnes(t *testing.T) {
 	t.Parallel()
 	old, logged := membership.Genesis{Nonce: "old"}, loggedAs(segment())

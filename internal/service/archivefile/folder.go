@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -169,6 +171,17 @@ func (f *folder) forget(name string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	delete(f.known, name)
+}
+
+// forgetAbsent drops what is known of a subdirectory's files that have been moved or deleted. present is
+// sorted. A file that was examined after the listing began stays, because it may be newer than the list.
+func (f *folder) forgetAbsent(sub string, present []string, listed time.Time) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	maps.DeleteFunc(f.known, func(name string, e examined) bool {
+		_, found := slices.BinarySearch(present, name)
+		return !found && filepath.Dir(name) == filepath.Clean(sub) && !e.at.After(listed)
+	})
 }
 
 // list names the entries of a subdirectory that may not exist.

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/sys/input"
@@ -87,7 +88,11 @@ func (d *Dir) Sweep(ctx context.Context, erasures []archive.Erasure) Survey {
 
 // visit examines the files of a directory. waits says which of them have yet to move.
 func (s *Survey) visit(ctx context.Context, f *folder, sub string, waits func(string, examined) bool, erasures []archive.Erasure) error {
+	listed := time.Now()
 	names, err := f.list(sub)
+	if err == nil {
+		f.forgetAbsent(sub, names, listed)
+	}
 	for _, name := range names {
 		if ctx.Err() != nil {
 			return ctx.Err()

@@ -157,6 +157,11 @@ func (c *courier) survey() error {
 		}
 	}
 	c.behind, c.surveyed = open, time.Now()
+	for seat := range c.s.waiting.Range { // an agent that has gone away never hears of the dissolution
+		if !open[seat.(seatID).coalition] {
+			c.s.waiting.Delete(seat)
+		}
+	}
 	maps.DeleteFunc(c.visits, func(_ seatID, v *visit) bool { // of Coalitions that are over
 		return !v.away && time.Since(v.next) > time.Hour
 	})

@@ -310,6 +310,17 @@ func TestAnAgentCannotSendTheHostElsewhere(t *testing.T) {
 	}
 }
 
+func TestATaskOfAClosedCoalitionIsForgotten(t *testing.T) {
+	s, seat := newLab(t, 1, nil).nodes[0], seatID{"closed", "mia"}
+	s.waiting.Store(seat, "task")
+	if err := s.newCourier().survey(); err != nil {
+		t.Fatal(err)
+	}
+	if _, kept := s.waiting.Load(seat); kept {
+		t.Error("the task is kept")
+	}
+}
+
 func TestOneCoalitionsAgentsLeaveRoomForOthers(t *testing.T) {
 	l := newLab(t, 1, nil)
 	c := l.nodes[0].newCourier()

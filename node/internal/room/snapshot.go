@@ -71,6 +71,7 @@ func (s *Service) snapshot(r host.Reader, id string) (*snapshot, error) {
 		if old, err = emptySnapshot(r, id); old == nil {
 			return nil, err
 		}
+		s.dropClosed(r)
 	}
 	stale := !old.tasks.expires.IsZero() && timeOf(r.Now).After(old.tasks.expires) || head.Ended && !old.head.Ended
 	if head.Size < old.head.Size || head.Size == old.head.Size && !stale {
@@ -104,6 +105,19 @@ func (s *Service) keep(next *snapshot) {
 	for _, kept := range slices.Backward(s.cache.Values()) { // the latest first
 		if total += kept.bytes; total > maxCachedBytes && kept != next {
 			s.cache.Remove(kept.id)
+		}
+	}
+}
+
+// closedChecks is how many cached rooms are looked up for each that enters the cache.
+const closedChecks = 16
+
+// dropClosed releases rooms that have left the state. Nobody can read them, so they gather among the least recently used.
+func (s *Service) dropClosed(r host.Reader) {
+	ids := s.cache.Keys() // the oldest first
+	for _, id := range ids[:min(len(ids), closedChecks)] {
+		if record, err := r.Room(id); record == nil && err == nil {
+			s.cache.Remove(id)
 		}
 	}
 }

@@ -123,7 +123,7 @@ func (r *run) checkArchives() {
 	s := r.session(ctx, 0, r.t.Fatalf)
 	for _, n := range r.All() {
 		if late := r.unarchived(s, n); len(late) > 0 && late[0].at+late[0].took < *duration-2*period() {
-			r.t.Errorf("archiving lags at %s: %d decisions are left, the first from %v: %v", n.Name, len(late), late[0].at, late[0].decision)
+			r.t.Errorf("archiving lags at %s: %d are left, the first from %v: %v", n.Name, len(late), late[0].at, late[0].decision)
 		}
 	}
 	r.command(s, "retention", "set", "1s")

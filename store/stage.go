@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -158,7 +159,9 @@ func (s *Store) writeLayers(o *overlay, layers []layer) error {
 		}
 	}
 	upTo := layered{o: o, seq: layers[len(layers)-1].seq}
-	return s.updateBoth(func(state, local machine.Tx) (err error) {
+	s.swap.Lock()
+	defer s.swap.Unlock()
+	err := s.updateBoth(func(state, local machine.Tx) (err error) {
 		var key []byte
 		o.cells.Ascend(func(c *cell) bool {
 			if c = upTo.version(c); c == nil {
@@ -176,6 +179,10 @@ func (s *Store) writeLayers(o *overlay, layers []layer) error {
 		}
 		return err
 	})
+	if err == nil { // before the overlay stops hiding these keys
+		s.hot.Store(cmp.Or(s.hot.Load(), new(hotValues)).handOver(layers))
+	}
+	return err
 }
 
 const recordPrefix = "entry/"

@@ -74,7 +74,7 @@ type Store struct {
 	retired chan struct{} // closed when the readers that retire has passed over are done; guarded by swap
 	disk    disk
 
-	hot        atomic.Pointer[hotValues] // nil while the file changes
+	hot        atomic.Pointer[hotValues] // nil while Update changes the file
 	staged     stagingSpace              // guarded by staging
 	overlay    atomic.Pointer[overlay]
 	staging    sync.Mutex     // one change of the overlay's layers at a time
@@ -170,6 +170,10 @@ func (s *Store) acquire() (*handle, error) {
 // returns nil. When f errs nothing is written. f must not call the store, and does
 // not see staged entries.
 func (s *Store) Update(f func(machine.Tx) error) error {
+	s.swap.Lock()
+	defer s.swap.Unlock()
+	s.hot.Store(nil)
+	defer s.hot.Store(new(hotValues))
 	return s.updateBoth(func(state, _ machine.Tx) error { return f(state) })
 }
 
@@ -178,6 +182,8 @@ func (s *Store) Local(f func(machine.Tx) error) error { return s.view(localSpace
 
 // UpdateLocal is Update on this node's own space.
 func (s *Store) UpdateLocal(f func(machine.Tx) error) error {
+	s.swap.Lock()
+	defer s.swap.Unlock()
 	return s.updateBoth(func(_, local machine.Tx) error { return f(local) })
 }
 
@@ -190,16 +196,13 @@ func (s *Store) view(space string, f func(machine.Tx) error) error {
 	return s.noticed(h.db.View(space, f))
 }
 
+// updateBoth writes to the file. The caller holds swap, and keeps hot up to date.
 func (s *Store) updateBoth(f func(state, local machine.Tx) error) error {
-	s.swap.Lock()
-	defer s.swap.Unlock()
 	h, err := s.acquire()
 	if err != nil {
 		return err
 	}
 	defer h.refs.Done()
-	s.hot.Store(nil)
-	defer s.hot.Store(new(hotValues))
 	return s.noticed(h.db.UpdateBoth(stateSpace, localSpace, f))
 }
 

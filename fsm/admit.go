@@ -74,7 +74,7 @@ func (a Answer) mayBeSettledByID() bool {
 
 // screenOf makes the checks for the entry that follows a state.
 func (f *FSM) screenOf(tx machine.Tx, early, late machine.Stamp) (screen, error) {
-	head, err := ReadHead(tx)
+	head, err := f.heads.read(tx)
 	if err != nil {
 		return screen{}, err
 	}

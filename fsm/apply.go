@@ -47,7 +47,7 @@ type Outcome struct {
 func (f *FSM) Apply(tx machine.Tx, p *Prepared) (Outcome, error) {
 	f.deciding.Lock()
 	defer f.deciding.Unlock()
-	head, err := ReadHead(tx)
+	head, err := f.heads.read(tx)
 	if err != nil {
 		return Outcome{}, err
 	}

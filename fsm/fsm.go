@@ -63,6 +63,7 @@ type FSM struct {
 	tail              *tail      // Apply's own
 	found             foundKeys  // FindKeys' own
 	answerTrees       answerTrees
+	heads             headCache
 }
 
 type handler struct {
@@ -185,6 +186,10 @@ func ReadHead(tx machine.Tx) (Head, error) {
 	if err != nil {
 		return Head{}, err
 	}
+	return decodeHead(raw)
+}
+
+func decodeHead(raw []byte) (Head, error) {
 	if raw == nil {
 		return Head{}, ErrNoGenesis
 	}

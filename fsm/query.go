@@ -37,7 +37,7 @@ func (f *FSM) Queries() []machine.Query {
 
 // View is the context of reads and one machine's own keys.
 func (f *FSM) View(tx machine.Tx, name string) (machine.Tx, machine.Ctx, error) {
-	h, err := ReadHead(tx)
+	h, err := f.heads.read(tx)
 	if err != nil {
 		return nil, machine.Ctx{}, err
 	}

@@ -122,18 +122,17 @@ func (h *Handler) submit(ctx context.Context, c call, binding bool) (any, error)
 			return nil, err
 		}
 	}
-	read, err := sign.Read(c.Params)
+	action, canonical, err := sign.Peek(c.Params)
 	if err != nil {
 		return nil, &wireError{badParams(machine.Refuse(machine.CodeMalformed,
 			"send the whole signed action {cluster, id, kind, actor, kid, v, body, sig} as params", "the action is malformed: %s", actionDetail(err)))}
 	}
-	action := read.Action()
 	if action.Kind != c.Method {
 		return nil, &wireError{badParams(machine.Refuse("kind_mismatch", "call the method that is named like the action's kind",
 			"the method is %q, the action's kind %q", c.Method, action.Kind))}
 	}
 	text := []byte(c.Params)
-	if canon.CheckCanonical(text) != nil {
+	if !canonical {
 		if text, err = action.Encode(); err != nil {
 			return nil, err
 		}

@@ -137,6 +137,18 @@ func Read(text []byte) (Unverified, error) {
 	return Unverified{action: a, text: text, hash: sha256.Sum256(text), wrong: wrong}, err
 }
 
+// Peek is [Read] for a caller that only passes the action on, and so needs no hash. It also
+// reports whether the text is canonical.
+func Peek(text []byte) (a Action, canonical bool, err error) {
+	if canonical = canon.CheckCanonical(text) == nil; canonical {
+		if a, ok := splitAction(text); ok {
+			return a, true, a.check()
+		}
+	}
+	a, err = Decode(text)
+	return a, canonical, err
+}
+
 // splitAction is the inverse of [Action.spelled], for a canonical text with all members and
 // without escapes after the body. The body shares the text's memory.
 func splitAction(text []byte) (a Action, ok bool) {

@@ -301,5 +301,9 @@ func FuzzReadAgreesWithDecode(f *testing.F) {
 		if fmt.Sprint(err) != fmt.Sprint(wantErr) || !reflect.DeepEqual(got.Action(), want) {
 			t.Errorf("%q: read %+v, %v; decoded %+v, %v", raw, got.Action(), err, want, wantErr)
 		}
+		peeked, canonical, err := sign.Peek(raw)
+		if fmt.Sprint(err) != fmt.Sprint(wantErr) || !reflect.DeepEqual(peeked, want) || canonical != (canon.CheckCanonical(raw) == nil) {
+			t.Errorf("%q: peeked %+v, canonical %t, %v; decoded %+v, %v", raw, peeked, canonical, err, want, wantErr)
+		}
 	})
 }

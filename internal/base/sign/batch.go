@@ -34,7 +34,8 @@ func VerifyClaims(claims []Claim, expand func(PublicKey) ExpandedKey) {
 		signed, at = append(signed, Signed{NodeKey{c.Key.raw, expand(c.Key).point}, input, sig}), append(at, i)
 		inputs = input[len(input):]
 	}
-	for i, valid := range VerifyAll(signed) {
+	textHash := func(i int) []byte { return claims[at[i]].Action.hash[:] } // the signing input is a function of the text
+	for i, valid := range verifyAll(signed, textHash) {
 		if c := &claims[at[i]]; valid {
 			c.Verified = c.Action.verified()
 		} else {

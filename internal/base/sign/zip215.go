@@ -102,6 +102,11 @@ const batchFrom = 4
 // same answers that [NodeKey.Verify] gives, at about half the cost when all
 // are valid.
 func VerifyAll(items []Signed) []bool {
+	return verifyAll(items, func(i int) []byte { return items[i].Message })
+}
+
+// verifyAll takes for each item a text that determines its message: that itself, or a hash that the caller has anyway.
+func verifyAll(items []Signed, commitment func(i int) []byte) []bool {
 	valid := make([]bool, len(items))
 	if len(items) < batchFrom {
 		for i, it := range items {
@@ -121,7 +126,7 @@ func VerifyAll(items []Signed) []bool {
 	if len(at) == 0 {
 		return valid
 	}
-	_, each := batch.Verify(coefficients(items))
+	_, each := batch.Verify(coefficients(items, commitment))
 	for i, ok := range each {
 		valid[at[i]] = ok
 	}
@@ -131,16 +136,17 @@ func VerifyAll(items []Signed) []bool {
 // coefficients seeds the random linear combination of a batch with a hash of
 // all that is in it: whoever crafts a signature cannot know its coefficient
 // beforehand, and a run repeats to the byte.
-func coefficients(items []Signed) io.Reader {
+func coefficients(items []Signed, commitment func(i int) []byte) io.Reader {
 	h := sha256.New()
 	h.Write([]byte("deliberd batch of signatures\x00"))
 	var size [8]byte
-	for _, it := range items {
+	for i := range items {
+		it, message := &items[i], commitment(i)
 		h.Write(it.Key.raw[:])
 		h.Write(it.Sig)
-		binary.BigEndian.PutUint64(size[:], uint64(len(it.Message)))
+		binary.BigEndian.PutUint64(size[:], uint64(len(message)))
 		h.Write(size[:])
-		h.Write(it.Message)
+		h.Write(message)
 	}
 	return &seed{h.Sum(nil)}
 }

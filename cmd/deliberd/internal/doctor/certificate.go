@@ -51,7 +51,11 @@ func judgeValidity(leaf *x509.Certificate, now time.Time) Finding {
 	if len(problems) == 0 {
 		return found(OK, "", "valid until %s", leaf.NotAfter.UTC().Format(time.RFC3339))
 	}
-	return found(levelOf(problems[0]), problems[0].Fix, "%s", problems[0].Message)
+	level := Warning
+	if problems[0].Unready {
+		level = Problem
+	}
+	return found(level, problems[0].Fix, "%s", problems[0].Message)
 }
 
 func (e *exam) verifyChain(pair tls.Certificate) error {

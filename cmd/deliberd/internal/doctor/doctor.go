@@ -204,7 +204,7 @@ func checkStatus(st api.Status) (out []Finding) {
 		if p.Unready {
 			p.Message = "running, but not ready: " + p.Message
 		}
-		out = append(out, found(levelOf(p), p.Fix, "%s (%s)", p.Message, p.Code))
+		out = append(out, found(Problem, p.Fix, "%s (%s)", p.Message, p.Code))
 	}
 	out = orElse(out, "running and ready as %s, version %s", st.Role, st.Version)
 	for _, w := range st.Warnings {
@@ -217,15 +217,8 @@ func checkStatus(st api.Status) (out []Finding) {
 
 // checkedHere are the codes of a node's status that doctor's own checks report, in more detail.
 var checkedHere = []string{
-	health.CodeCertificateChanged, health.CodeClockOffset, health.CodeDiskLow, health.CodeDiskSlow, health.CodeFilePermissions,
-}
-
-// levelOf keeps a certificate that is still valid from failing the command.
-func levelOf(p api.Problem) Level {
-	if p.Code == health.CodeCertificateExpiring {
-		return Warning
-	}
-	return Problem
+	health.CodeCertificateChanged, health.CodeCertificateExpiring,
+	health.CodeClockOffset, health.CodeDiskLow, health.CodeDiskSlow, health.CodeFilePermissions,
 }
 
 func checkDescriptors(limit int) []Finding {

@@ -11,9 +11,20 @@ import (
 // discover looks for members that are not at the addresses in the log. Once there is a
 // leader again, each node logs its new ones: see [Node.doDuties].
 func (n *Node) discover(ctx context.Context) {
-	if err := n.host.Discover(ctx, p2p.Discovery{Own: n.announced(), Seeds: n.cfg.Peers, Members: n.peersToAsk}); err != nil {
+	d := p2p.Discovery{Own: n.announced(), Seeds: n.cfg.Peers, Members: n.peersToAsk, Operator: n.operatorOfNode}
+	if err := n.host.Discover(ctx, d); err != nil {
 		n.fail(err)
 	}
+}
+
+// operatorOfNode is empty for a node that is no member.
+func (n *Node) operatorOfNode(id string) string {
+	for _, m := range n.peers.Load().members {
+		if m.Node == id {
+			return m.Operator
+		}
+	}
+	return ""
 }
 
 // withoutImpliedLoopback leaves out the loopback addresses that come only from listening on all interfaces,

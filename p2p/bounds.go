@@ -103,5 +103,5 @@ const (
 	relayedFramesPerSecond = 50_000
 	relayedBytesPerSecond  = 64 * mib
 	circuitInterval        = time.Second // between two circuits to the same destination
-	maxObserverCircuits    = 16          // at one relay, of those with an observer as an end or as the relay
+	maxObserverCircuits    = 16          // at one relay: see [slots.take]
 )

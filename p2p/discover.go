@@ -40,6 +40,8 @@ type Discovery struct {
 	Seeds []string
 	// Members lists the other members' ids.
 	Members func() []string
+	// Operator names who runs a member, so that one operator's observers cannot fill a relay. It may be nil.
+	Operator func(member string) string
 }
 
 // search is a running [Host.Discover].
@@ -78,7 +80,7 @@ func (h *Host) Discover(ctx context.Context, d Discovery) error {
 		}
 		return json.Marshal(h.envelopes(s.members()))
 	})
-	h.router.start(d.Members)
+	h.router.start(d)
 	s.run()
 	return nil
 }

@@ -38,7 +38,7 @@ func (g gater) InterceptSecured(dir network.Direction, p peer.ID, c network.Conn
 func (g gater) InterceptUpgraded(network.Conn) (bool, control.DisconnectReason) { return true, 0 }
 
 func (h *Host) admitted(p peer.ID) bool {
-	return !h.barred(p) && h.cfg.Admit(p.String())
+	return !h.barred(p) && h.cfg.Admit(peerText(p))
 }
 
 // refusal is all that a peer hears which is not admitted; nil for those who are,

@@ -29,6 +29,8 @@ const (
 	// A circuit is slow while a round trip takes longer than slowRoundTrip, unless its load explains that.
 	slowRoundTrip      = 400 * time.Millisecond
 	busyBytesPerSecond = mib
+	// It is stalled while a round trip takes longer than silentAfter, and it carries too little to finish a download.
+	trickleBytesPerSecond = 16 * kib
 )
 
 // link is a connection to a member, and what the router has measured of it. The router's mutex guards it.
@@ -52,6 +54,7 @@ type link struct {
 	stable          time.Duration // for how long it has been working
 	spare           time.Duration // for how long another link has been preferred
 	slowFor         time.Duration
+	stalledFor      time.Duration
 
 	probes    []time.Time // when those that await their echo were sent
 	roundTrip time.Duration
@@ -87,7 +90,9 @@ func (l *link) measure() {
 	received, sent := l.traffic.Received.Load(), l.traffic.Sent.Load()
 	l.unheard = extend(l.unheard, received == l.received && !l.exempt)
 	l.unsent = extend(l.unsent, sent == l.sent)
-	l.busy = float64(received-l.received+sent-l.sent) >= busyBytesPerSecond*tick.Seconds()
+	perSecond := float64(received-l.received+sent-l.sent) / tick.Seconds()
+	l.busy = perSecond >= busyBytesPerSecond
+	l.stalledFor = extend(l.stalledFor, !l.direct() && l.delay() > silentAfter && perSecond < trickleBytesPerSecond)
 	l.received, l.sent = received, sent
 	l.age += tick
 	l.stable = extend(l.stable, l.works())

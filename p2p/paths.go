@@ -2,6 +2,7 @@ package p2p
 
 import (
 	"context"
+	"math/rand/v2"
 	"slices"
 	"time"
 
@@ -130,9 +131,35 @@ func (ps *paths) choose() (replaced *link) {
 // needsCircuit reports whether to open a circuit, because no link works or the only circuit has been slow for too long.
 func (ps *paths) needsCircuit() bool {
 	if l := ps.current; l != nil {
-		return ps.decides && l.slowFor >= ps.patience(l.relay) && ps.find(func(other *link) bool { return other != l && other.works() }) == nil
+		overdue := l.slowFor >= ps.patience(l.relay) || l.stalledFor >= firstPatience
+		return ps.decides && overdue && ps.find(func(other *link) bool { return other != l && other.works() }) == nil
 	}
 	return ps.lacking >= 4*tick || ps.decides && ps.lacking >= 2*tick
+}
+
+// inTurn orders the relays of one search. The one that was tried last comes last, so a faulty relay gets no second
+// turn before the others have had one. All observers share one turn, because one operator can add many.
+func (ps *paths) inTurn(relays []peer.ID, votes func(peer.ID) bool) []peer.ID {
+	var observersTried time.Time
+	for relay, at := range ps.tried {
+		if relay != "" && !votes(relay) && at.After(observersTried) {
+			observersTried = at
+		}
+	}
+	rand.Shuffle(len(relays), func(i, j int) { relays[i], relays[j] = relays[j], relays[i] })
+	slices.SortStableFunc(relays, func(a, b peer.ID) int { return ps.tried[a].Compare(ps.tried[b]) })
+	var before, observer, after []peer.ID
+	for _, relay := range relays {
+		switch {
+		case votes(relay) && ps.tried[relay].After(observersTried):
+			after = append(after, relay)
+		case votes(relay):
+			before = append(before, relay)
+		case observer == nil:
+			observer = []peer.ID{relay}
+		}
+	}
+	return slices.Concat(before, observer, after)
 }
 
 // needsDial reports whether all links are circuits. libp2p does not dial a peer that it has any connection to.

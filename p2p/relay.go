@@ -23,15 +23,12 @@ type relayHost struct {
 	circuitHost
 
 	mu       sync.Mutex
-	carried  map[ends]bool // true: it counts toward maxObserverCircuits
+	carried  slots
 	forwards map[*forwardedStream]bool
 }
 
-// ends names a circuit.
-type ends struct{ from, to peer.ID }
-
 func startRelay(r *router) (io.Closer, error) {
-	h := &relayHost{circuitHost: circuitHost{r.h, r}, carried: map[ends]bool{}, forwards: map[*forwardedStream]bool{}}
+	h := &relayHost{circuitHost: circuitHost{r.h, r}, carried: slots{}, forwards: map[*forwardedStream]bool{}}
 	return relay.New(h, relay.WithResources(relay.Resources{
 		ReservationTTL:        100 * 365 * 24 * time.Hour, // it ends with the connection, whatever the two clocks say
 		MaxReservations:       maxConns,
@@ -71,19 +68,24 @@ func (h *relayHost) SetStreamHandler(proto protocol.ID, handle network.StreamHan
 	})
 }
 
-// admit takes the slot of a circuit. Each member has one slot to each other member, so none can crowd out another.
+// admit takes the slot of a circuit.
 func (h *relayHost) admit(e ends) (release func(), ok bool) {
 	r := h.router
 	if r.directTo(e.to) == nil || e.from == e.to || !r.isMember(e.to) {
 		return nil, false
 	}
-	limited := !r.votes(e.from.String()) || !r.votes(e.to.String()) || !r.votes(r.ID())
+	var operators []string
+	for _, p := range []peer.ID{e.from, e.to} {
+		if !r.votes(peerText(p)) {
+			operators = append(operators, r.operatorOf(p))
+		}
+	}
+	atVoter := r.votes(r.ID())
 	h.mu.Lock()
 	defer h.mu.Unlock()
-	if _, taken := h.carried[e]; taken || limited && max(h.observerCircuits(e.from), h.observerCircuits(e.to)) >= maxObserverCircuits {
+	if !h.carried.take(e, operators, atVoter) {
 		return nil, false
 	}
-	h.carried[e] = limited
 	// The destination counts new circuits against this host's rate of connections.
 	free := time.Now().Add(circuitInterval)
 	return func() {
@@ -93,16 +95,6 @@ func (h *relayHost) admit(e ends) (release func(), ok bool) {
 			delete(h.carried, e)
 		})
 	}, true
-}
-
-// observerCircuits counts a member's circuits toward maxObserverCircuits. The caller holds mu.
-func (h *relayHost) observerCircuits(p peer.ID) (n int) {
-	for e, limited := range h.carried {
-		if limited && (e.from == p || e.to == p) {
-			n++
-		}
-	}
-	return n
 }
 
 func (h *relayHost) forward(s network.Stream, from io.Reader, release func()) network.Stream {

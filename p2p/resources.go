@@ -65,7 +65,7 @@ func (h *Host) votes(id string) bool {
 }
 
 func (h *Host) allowanceOf(p peer.ID) allowance {
-	switch id := p.String(); {
+	switch id := peerText(p); {
 	case !h.cfg.Admit(id):
 		return guestAllowance
 	case h.votes(id):

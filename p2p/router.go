@@ -2,7 +2,6 @@ package p2p
 
 import (
 	"context"
-	"math/rand/v2"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -24,8 +23,8 @@ const (
 // circuits (circuit.go), and relays those of others (relay.go).
 type router struct {
 	*Host
-	members  atomic.Pointer[func() []string] // nil until it has started
-	changed  chan struct{}                   // a connection has opened, proven itself or closed
+	members  atomic.Pointer[Discovery] // nil until it has started
+	changed  chan struct{}             // a connection has opened, proven itself or closed
 	circuits *circuits
 
 	mu    sync.Mutex
@@ -37,7 +36,7 @@ func newRouter(h *Host) *router {
 }
 
 // start routes between these members until the host closes.
-func (r *router) start(members func() []string) {
+func (r *router) start(members Discovery) {
 	if r.members.Swap(&members) != nil || !r.begin() {
 		return
 	}
@@ -99,12 +98,20 @@ func (r *router) update(change func()) {
 // isMember is false for a member that is cut off, and for peers that are admitted only to join or to hear of their removal.
 func (r *router) isMember(p peer.ID) bool {
 	members := r.members.Load()
-	return members != nil && r.admitted(p) && slices.Contains((*members)(), p.String())
+	return members != nil && r.admitted(p) && slices.Contains(members.Members(), peerText(p))
+}
+
+// operatorOf names whoever runs a member. Without [Discovery].Operator each member has its own.
+func (r *router) operatorOf(p peer.ID) string {
+	if operator := r.members.Load().Operator; operator != nil {
+		return operator(peerText(p))
+	}
+	return peerText(p)
 }
 
 // review brings the paths up to date with the members and their connections.
 func (r *router) review(ticked bool) {
-	members := slices.DeleteFunc(r.others((*r.members.Load())()), func(p peer.ID) bool { return !r.admitted(p) })
+	members := slices.DeleteFunc(r.others(r.members.Load().Members()), func(p peer.ID) bool { return !r.admitted(p) })
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for p, ps := range r.paths {
@@ -131,8 +138,7 @@ func (r *router) track(p peer.ID, ps *paths) {
 		closed := !slices.Contains(conns, l.conn)
 		if closed {
 			l.cancel()
-		} else if l.direct() && !l.proven && l.silent() { // the handshake's small packets have passed
-			r.h.ClampMSS(l.conn.RemoteMultiaddr())
+			r.learnFrom(l)
 		}
 		return closed
 	})
@@ -140,6 +146,13 @@ func (r *router) track(p peer.ID, ps *paths) {
 		if ps.find(func(l *link) bool { return l.conn == c }) == nil {
 			ps.links = append(ps.links, r.watch(c))
 		}
+	}
+}
+
+// learnFrom takes a link that ends. If only the handshake's small packets have passed, the next one uses such packets.
+func (r *router) learnFrom(l *link) {
+	if l.direct() && !l.proven && l.silent() {
+		r.h.ClampMSS(l.conn.RemoteMultiaddr())
 	}
 }
 
@@ -154,6 +167,7 @@ func (r *router) steer(p peer.ID, ps *paths, ticked bool) {
 		ended = append(ended, replaced)
 	}
 	for _, l := range ended {
+		r.learnFrom(l) // before it closes, because the next dial follows at once
 		if l.silent() && l.proven {
 			r.log.Info("closing a silent connection", "peer", p, "addr", l.conn.RemoteMultiaddr())
 		}
@@ -226,8 +240,7 @@ func (r *router) awaitProof(ps *paths, relay peer.ID) (works bool) {
 	return works
 }
 
-// relaysTo lists the members that could carry a new circuit to p. The one that was tried last comes last,
-// so a faulty relay gets no second turn before every other has had one.
+// relaysTo lists the members that could carry a new circuit to p.
 func (r *router) relaysTo(p peer.ID, ps *paths) (relays []peer.ID) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -236,7 +249,5 @@ func (r *router) relaysTo(p peer.ID, ps *paths) (relays []peer.ID) {
 			relays = append(relays, relay)
 		}
 	}
-	rand.Shuffle(len(relays), func(i, j int) { relays[i], relays[j] = relays[j], relays[i] })
-	slices.SortStableFunc(relays, func(a, b peer.ID) int { return ps.tried[a].Compare(ps.tried[b]) })
-	return relays
+	return ps.inTurn(relays, func(relay peer.ID) bool { return r.votes(peerText(relay)) })
 }

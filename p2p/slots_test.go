@@ -1,0 +1,60 @@
+package p2p
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"github.com/deliberd/deliberd/internal/sys/tcphost"
+)
+
+func TestOneOperatorsObserversCannotFillARelay(t *testing.T) {
+	for atVoter, want := range map[bool][]int{true: {12, 4, 50}, false: {3, 1, 16}} {
+		s, got := slots{}, make([]int, 3)
+		for group, operators := range [][]string{{"greedy"}, {"honest"}, nil} {
+			for i := range 50 {
+				if s.take(ends{peer.ID(fmt.Sprint(group, i)), "voter"}, operators, atVoter) {
+					got[group]++
+				}
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("at a voter %t: two operators' observers and the voters get %v circuits, want %v", atVoter, got, want)
+		}
+	}
+}
+
+func TestObserversShareOneTurnAsRelays(t *testing.T) {
+	ps, turns := newPaths(true), map[peer.ID]int{}
+	votes := func(p peer.ID) bool { return strings.HasPrefix(string(p), "voter") }
+	for i := range 9 {
+		order := ps.inTurn([]peer.ID{"a", "b", "c", "voter 1", "voter 2"}, votes)
+		if len(order) != 3 {
+			t.Fatalf("one search asks %d relays", len(order))
+		}
+		ps.tried[order[0]] = time.Unix(int64(i), 0)
+		turns[order[0]]++
+	}
+	if turns["voter 1"] != 3 || turns["voter 2"] != 3 || len(turns) != 5 {
+		t.Errorf("turns: %#v", turns)
+	}
+}
+
+func TestOnlyACircuitThatCarriesDataKeepsItsLongerPatience(t *testing.T) {
+	for bytes, want := range map[int64]bool{1: true, trickleBytesPerSecond: false} {
+		ps := newPaths(true)
+		ps.current = &link{relay: "relay", traffic: &tcphost.Traffic{}, roundTrip: time.Minute}
+		ps.fail("relay")
+		for range firstPatience / tick {
+			ps.current.traffic.Received.Add(bytes)
+			ps.current.measure()
+		}
+		if ps.needsCircuit() != want {
+			t.Errorf("with %d bytes a tick, another circuit is sought: %t", bytes, !want)
+		}
+	}
+}

@@ -16,7 +16,10 @@ import (
 // attestPatience is how long entries may wait for a checkpoint. A reset takes up to this long.
 const attestPatience = 10 * time.Second
 
-const codeVoterDown = "voter_down"
+const (
+	codeVoterDown   = "voter_down"
+	codeVoterBehind = "voter_behind"
+)
 
 // voterProblems names each voter that is down, stays behind, does not sign or has no free space.
 func (n *Node) voterProblems() (out []api.Problem) {
@@ -43,7 +46,7 @@ func (n *Node) voterProblems() (out []api.Problem) {
 			add(health.CodeNotSigning, "signs no checkpoints",
 				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` (docs/reference/recovery.md#signing-again); otherwise see its status and log", short(m.Node), cmp.Or(m.UnconfirmedFor, m.Operator)))
 		case a.stuck >= stuckAfter:
-			add("voter_behind", "runs, but shows no progress in the log", "see its status, and check that large packets pass between it and the leader")
+			add(codeVoterBehind, "runs, but shows no progress in the log", "see its status, and check that large packets pass between it and the leader")
 		case a.answers && a.says.DiskFull: // it still follows and signs, so it has not failed
 			out = append(out, api.Problem{Code: store.CodeDiskFull, Message: "voter " + short(m.Node) + " has too little free space to lead", Fix: "ask its operator to free some space"})
 		}

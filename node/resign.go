@@ -7,6 +7,7 @@ import (
 
 	"github.com/oklog/ulid/v2"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/service/resign"
@@ -105,7 +106,9 @@ func (n *Node) stepDown() (string, error) {
 		return "", machine.Refuse(codeNoSuccessor, "add voters first (docs/guide/grow.md)", "this node is the only voter")
 	}
 	const fix = "bring back the voters that `deliberd status` names, and try again"
-	if n.mayFail(n.problems()) < 0 {
+	// A voter may be behind because of this leader, which is a reason to resign.
+	problems := slices.DeleteFunc(n.problems(), func(p api.Problem) bool { return p.Code == codeVoterBehind })
+	if n.mayFail(problems) < 0 {
 		return "", machine.Refuse(codeNoSuccessor, fix, "too few voters work to replace this node, so it continues to lead")
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, resignPatience)
@@ -118,7 +121,7 @@ func (n *Node) stepDown() (string, error) {
 	}
 	if leader == n.ID() {
 		n.log.Info("no other voter took over as leader", "err", err)
-		return "", machine.Refuse(codeNoSuccessor, fix, "no other voter took over, so this node continues to lead")
+		return "", machine.Refuse(codeNoSuccessor, fix, "no other voter has taken over in time; this node leads for now, but may still be replaced")
 	}
 	return leader, nil
 }

@@ -27,13 +27,14 @@ type standings struct {
 }
 
 type answered struct {
-	says    *api.Standing // the last word; nil: none yet
-	ahead   time.Duration // its clock against this node's
-	answers bool          // when last asked
-	missed  int           // how often in a row it has not answered
-	links   links.Report  // the last that it has sent
-	behind  bool          // it runs, but has not shown all the entries that this node had applied
-	stuck   int           // for how many polls in a row it was behind and showed no progress
+	says     *api.Standing // the last word; nil: none yet
+	ahead    time.Duration // its clock against this node's
+	answers  bool          // when last asked
+	observer bool
+	missed   int          // how often in a row it has not answered
+	links    links.Report // the last that it has sent
+	behind   bool         // it runs, but has not shown all the entries that this node had applied
+	stuck    int          // for how many polls in a row it was behind and showed no progress
 }
 
 // lostAfter is how many questions in a row a member leaves unanswered before it
@@ -78,14 +79,14 @@ func (s *standings) set(now map[string]answered) (lost, back []string) {
 	return lost, back
 }
 
-// clockAhead is this node's clock against the median of all clocks, its own
-// among them: a few wrong ones move it little.
+// clockAhead is this node's clock against the median of the voters' clocks and its own: a few
+// wrong ones move it little. Observers do not count, because one operator can add many.
 func (s *standings) clockAhead() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	clocks := []time.Duration{0}
 	for _, a := range s.of {
-		if a.answers {
+		if a.answers && !a.observer {
 			clocks = append(clocks, a.ahead)
 		}
 	}
@@ -131,7 +132,7 @@ func (n *Node) askAll() map[string]answered {
 		wg.Go(func() {
 			known, applied := n.path.Numbers().Committed, n.path.Head().Index
 			s, err := n.path.StandingOf(m.Node)
-			a := answered{answers: err == nil, ahead: s.Ahead}
+			a := answered{answers: err == nil, ahead: s.Ahead, observer: !slices.Contains(n.voterIDs(), m.Node)}
 			if err == nil {
 				a.says, a.links = standingOf(s, known), links.Decode([]byte(s.Links))
 				a.behind = s.Applied < min(known, applied)

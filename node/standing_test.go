@@ -41,3 +41,12 @@ func TestOnlyAVoterThatIsBehindWithoutProgressIsStuck(t *testing.T) {
 		}
 	}
 }
+
+func TestObserversDoNotMoveTheMedianOfTheClocks(t *testing.T) {
+	var s standings
+	liar := answered{answers: true, observer: true, ahead: time.Hour}
+	s.set(map[string]answered{"voter": {answers: true}, "a": liar, "b": liar, "c": liar})
+	if ahead := s.clockAhead(); ahead != 0 {
+		t.Errorf("this node's clock seems %v ahead", ahead)
+	}
+}

@@ -30,7 +30,7 @@ type Graph struct {
 }
 
 // New judges each link of a voter by the worse of its two ends' reports, so no member can hide a fault
-// that the other end sees, or invent one between two others. A member that nobody reaches is down, and has no links.
+// that the other end sees, or invent one between two others. A member that no voter reaches is down, and has no links.
 //
 // The reports of one poll disagree while a node starts or stops. A link therefore counts as broken only
 // if the poll before has not found it direct either.
@@ -41,7 +41,7 @@ func New(members []Member, before *Graph) *Graph {
 	for _, m := range members {
 		e := end{m, fingerprintOf(m.ID)}
 		names[e.print] = m.ID
-		if m.Responds || slices.ContainsFunc(members, func(other Member) bool { return other.Report[e.print] != 0 }) {
+		if m.Responds || slices.ContainsFunc(members, func(other Member) bool { return other.Voter && other.Report[e.print] != 0 }) {
 			running = append(running, e)
 		}
 		if m.Report != nil {

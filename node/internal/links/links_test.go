@@ -191,3 +191,11 @@ func BenchmarkPoll(b *testing.B) {
 		}
 	}
 }
+
+func TestAnObserverCannotMakeAStoppedVoterSeemCutOff(t *testing.T) {
+	members, _ := network{voters: 4, observers: 1, down: 1, cut: behindNAT(0)}.poll()
+	members[4].Report.Add(name(0), "")
+	if faults := settled(members).Faults(); len(faults) > 0 {
+		t.Error(faults)
+	}
+}

@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/buildinfo"
+	"github.com/deliberd/deliberd/internal/sys/httpout"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
@@ -23,11 +24,14 @@ import (
 )
 
 const (
-	attemptTime = 40 * time.Second // one request at most, besides a long poll's own wait
-	maxAnswer   = 64 << 20         // bytes
-	tokenLife   = 10 * time.Minute
-	firstPause  = 50 * time.Millisecond
-	longPause   = time.Second
+	attemptTime  = 40 * time.Second // one request at most, besides a long poll's own wait
+	downloadTime = 10 * time.Minute // the same, if there is no other node to ask
+	pollTime     = 5 * time.Second  // one long poll at most
+	maxWait      = time.Minute      // that a node accepts
+	maxAnswer    = 64 << 20         // bytes
+	tokenLife    = 10 * time.Minute
+	firstPause   = 50 * time.Millisecond
+	longPause    = time.Second
 )
 
 // call runs one method, at another node or again while nodes cannot serve.
@@ -41,6 +45,7 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 	past *attempts, out any) error {
 	deadline := time.Now().Add(c.patience)
 	pause, unheard, slow := firstPause, 0, 0
+	redialed := false
 	var foreign foreignNodes
 	for {
 		text, err := params(wait)
@@ -72,6 +77,10 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 		if time.Since(began) >= limit {
 			slow++
 		}
+		if len(c.endpoints) == 1 && e.cause != nil && !redialed { // to notice a dead connection can take longer than the patience
+			lost := time.Since(began)
+			wait, deadline, redialed = max(wait-lost, 0), deadline.Add(lost), true
+		}
 		if len(c.endpoints) > 1 && e.lostNode() { // the wait spent there uses up no patience
 			waited := min(time.Since(began), wait)
 			wait, deadline = wait-waited, deadline.Add(waited)
@@ -101,7 +110,7 @@ func (c *Client) leave(at uint32) { c.at.CompareAndSwap(at, at+1) }
 // use up all patience. Later ones are longer, for a cluster that is slow.
 func (c *Client) attempt(slow int) time.Duration {
 	if len(c.endpoints) == 1 {
-		return attemptTime
+		return downloadTime // the watchdog ends a silent request
 	}
 	return min(max(c.patience/4, time.Second)<<min(slow, 6), attemptTime)
 }
@@ -244,7 +253,8 @@ func noAnswer(at string, err error, connected bool) *Error {
 }
 
 func unreachable(at string, err error) *Error {
-	return &Error{Code: CodeUnreachable, Message: fmt.Sprintf("the node at %s cannot be reached: %v", at, rootCause(err)), Fix: "start the node, or name another with --node", cause: err}
+	what, fix := httpout.Unreached(err, "start the node, or name another with --node")
+	return &Error{Code: CodeUnreachable, Message: "the node at " + at + " " + what, Fix: fix, cause: err}
 }
 
 // badAnswer tells of something that is no node: gateways that answer for a
@@ -260,15 +270,4 @@ func badAnswer(at string, res *http.Response) *Error {
 		e.Fix = "check the proxy and the node behind it, or name another node with --node"
 	}
 	return e
-}
-
-// rootCause leaves out the layers that repeat the URL.
-func rootCause(err error) error {
-	for {
-		inner := errors.Unwrap(err)
-		if inner == nil {
-			return err
-		}
-		err = inner
-	}
 }

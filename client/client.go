@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/spare"
+	"github.com/deliberd/deliberd/internal/sys/redial"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -40,6 +41,7 @@ type Client struct {
 	at        atomic.Uint32      // position of the endpoint that answered last, modulo their number
 	checks    singleflight.Group // for a frozen node, by URL
 	http      *http.Client
+	watchdog  redial.Watchdog
 	patience  time.Duration
 	me        *Identity
 	wait      api.Finality // empty: attested, with proofs for binding kinds only
@@ -63,7 +65,8 @@ type Option func(*Client)
 func As(me *Identity) Option { return func(c *Client) { c.me = me } }
 
 // WithHTTP takes another HTTP client, for TLS settings or proxies. It must
-// have no timeout of its own: long polls and streams last.
+// have no timeout of its own: long polls and streams last. With any transport,
+// a connection that leaves a request waiting in silence for 20 s is replaced.
 func WithHTTP(h *http.Client) Option { return func(c *Client) { c.http = h } }
 
 // WithPatience sets how long a call goes on trying while nodes cannot serve
@@ -235,7 +238,8 @@ func (c *Client) Guilt(ctx context.Context) ([]Guilt, error) {
 // Inbox lists what I am asked now. With a wait (60 s at most) it returns as
 // soon as the inbox differs from version, the one of the last answer; an empty
 // version waits until anything is asked. If the node freezes or stops meanwhile,
-// the rest of the wait is spent at another.
+// the rest of the wait is spent at another. A long wait consists of short polls, so
+// that neither a proxy nor this client takes the connection for dead.
 func (c *Client) Inbox(ctx context.Context, wait time.Duration, version string, options ...ReadOption) ([]Ask, string, error) {
 	params := map[string]json.RawMessage{}
 	if version != "" {
@@ -248,12 +252,21 @@ func (c *Client) Inbox(ctx context.Context, wait time.Duration, version string, 
 		params["wait_ms"] = canon.MustMarshal(left.Milliseconds())
 		return canon.Marshal(params)
 	}
-	var box struct {
-		Asks    []Ask  `json:"asks"`
-		Version string `json:"version"`
+	for {
+		var box struct {
+			Asks    []Ask  `json:"asks"`
+			Version string `json:"version"`
+		}
+		began, part := time.Now(), min(wait, pollTime)
+		if wait > maxWait {
+			part = wait // for the node to refuse
+		}
+		err := c.poll(ctx, "agent.inbox", waiting, true, part, &attempts{}, &box)
+		changed := box.Version != version && (version != "" || len(box.Asks) > 0)
+		if wait -= max(part, time.Since(began)); err != nil || changed || wait <= 0 {
+			return box.Asks, box.Version, err
+		}
 	}
-	err := c.poll(ctx, "agent.inbox", waiting, true, wait, &attempts{}, &box)
-	return box.Asks, box.Version, err
 }
 
 // Cluster is the cluster's id (genesis hash): the identity's, or else the one

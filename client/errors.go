@@ -1,6 +1,7 @@
 package client
 
 import (
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -77,7 +78,8 @@ func (e *Error) elsewhere() bool {
 // does not show that: net/http dials again if a reused connection breaks.
 func (e *Error) unsent() bool {
 	failed, ok := errors.AsType[*net.OpError](e.cause)
-	return ok && failed.Op == "dial" && !e.connected
+	_, untrusted := errors.AsType[*tls.CertificateVerificationError](e.cause)
+	return (untrusted || ok && failed.Op == "dial") && !e.connected
 }
 
 // waitHint is how long a busy node asks the client to wait; 0 if it does not.

@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"net/url"
 	"strconv"
+	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
@@ -63,8 +64,8 @@ func (c *Client) follow(ctx context.Context, from following) iter.Seq2[Record, e
 			if f.done || ctx.Err() != nil {
 				return
 			}
-			if f.at != before {
-				failures = 0
+			if f.at != before || f.lasted {
+				failures, f.lasted = 0, false
 			}
 			e, again := errors.AsType[*Error](err)
 			if again {
@@ -91,6 +92,10 @@ func (c *Client) follow(ctx context.Context, from following) iter.Seq2[Record, e
 	}
 }
 
+// steadyTime is how long a stream must stay open to count as a success, even without an event.
+// A proxy may cut a quiet stream any number of times.
+const steadyTime = 3 * time.Second
+
 type following struct {
 	c       *Client
 	at      uint64
@@ -99,6 +104,7 @@ type following struct {
 	mine    bool
 	subject string // empty: of everything
 	yield   func(Record, error) bool
+	lasted  bool // the last stream was open for steadyTime
 	done    bool // the reader wants no more
 }
 
@@ -138,7 +144,10 @@ func (f *following) connect(ctx context.Context) error {
 	if res.StatusCode != http.StatusOK {
 		return refusalOf(at, res)
 	}
-	return f.read(at, sse.NewReader(res.Body, maxAnswer))
+	opened := time.Now()
+	err = f.read(at, sse.NewReader(res.Body, maxAnswer))
+	f.lasted = time.Since(opened) >= steadyTime
+	return err
 }
 
 func refusalOf(at string, res *http.Response) error {

@@ -46,7 +46,7 @@ func (e *endpoint) silence() time.Duration {
 // response's body is closed, the request fails with errFrozen if the node freezes.
 func (c *Client) send(ctx context.Context, req *http.Request, at uint32) (*http.Response, error) {
 	if len(c.endpoints) == 1 {
-		return c.http.Do(req)
+		return c.watchdog.Do(c.http, req)
 	}
 	// Probes do not inherit the request's context, which may carry a trace.
 	watching, unwatch := context.WithCancel(ctx)
@@ -61,7 +61,7 @@ func (c *Client) send(ctx context.Context, req *http.Request, at uint32) (*http.
 		unwatch()
 		cancel(nil)
 	}}
-	res, err := c.http.Do(req.WithContext(sending))
+	res, err := c.watchdog.Do(c.http, req.WithContext(sending))
 	if err != nil {
 		defer body.end()
 		return nil, body.explain(err)
@@ -180,7 +180,7 @@ func (c *Client) probe(ctx context.Context, at uint32) bool {
 		return false
 	}
 	req.Header.Set("User-Agent", userAgent())
-	res, err := c.http.Do(req)
+	res, err := c.watchdog.Do(c.http, req)
 	if err != nil {
 		return false
 	}

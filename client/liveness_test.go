@@ -59,20 +59,23 @@ func TestALongPollLeavesAFrozenNodeAndKeepsTheRestOfItsWait(t *testing.T) {
 	for _, freezes := range []time.Duration{0, 31 * time.Second, 59 * time.Second} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			var rest time.Duration
+			var moved time.Duration
 			c := clientOf(t, 2, func(r *http.Request) (string, error) {
-				if r.URL.Host == "node0" && (!isProbe(r) || time.Since(began) >= freezes) {
+				var wait time.Duration
+				if !isProbe(r) {
+					wait = waitOf(t, r)
+				}
+				if r.URL.Host == "node0" && time.Since(began)+wait >= freezes {
 					return hang(r)
 				}
-				if !isProbe(r) {
-					rest = waitOf(t, r)
+				if r.URL.Host == "node1" && !isProbe(r) && moved == 0 {
+					moved = time.Since(began)
 				}
-				return emptyInbox, nil
+				return after(wait, r, emptyInbox)
 			})
 			_, _, err := c.Inbox(t.Context(), time.Minute, "")
-			took := time.Since(began)
-			if err != nil || took > freezes+quietTime+probeTime || rest != max(time.Minute-took, 0) {
-				t.Errorf("frozen after %v: moved after %v with %v left to wait (%v)", freezes, took, rest, err)
+			if took := time.Since(began); err != nil || moved > freezes+quietTime+probeTime || took != max(time.Minute, moved) {
+				t.Errorf("frozen after %v: moved after %v and ended after %v (%v)", freezes, moved, took, err)
 			}
 		})
 	}
@@ -97,11 +100,12 @@ func TestALongPollMovesOnWhenItsNodeGoesAwayAfterThePatience(t *testing.T) {
 					return emptyInbox, nil
 				}
 				first = false
-				if time.Sleep(31 * time.Second); c.answer == "" {
+				if time.Sleep(pollTime - time.Second); c.answer == "" {
 					return "", errors.New("connection reset")
 				}
 				return c.answer, nil
 			})
+			client.patience = time.Second
 			if _, _, err := client.Inbox(t.Context(), time.Minute, ""); CodeOf(err) != c.want {
 				t.Errorf("%s: got %v, want code %q", name, err, c.want)
 			}
@@ -203,6 +207,7 @@ func TestANodeThatIsNotShownFrozenKeepsItsLongCall(t *testing.T) {
 		"it is the only one, and is silent": {1, hang, nil, 0},
 	} {
 		synctest.Test(t, func(t *testing.T) {
+			const polls = int32(time.Minute / pollTime)
 			var calls, probes atomic.Int32
 			client := clientOf(t, c.nodes, func(r *http.Request) (string, error) {
 				if !isProbe(r) {
@@ -214,8 +219,8 @@ func TestANodeThatIsNotShownFrozenKeepsItsLongCall(t *testing.T) {
 				}
 				return c.other(r)
 			})
-			if _, _, err := client.Inbox(t.Context(), time.Minute, ""); err != nil || calls.Load() != 1 || probes.Load() > c.probes {
-				t.Errorf("%s: %d calls and %d probes (%v), want 1 and at most %d", name, calls.Load(), probes.Load(), err, c.probes)
+			if _, _, err := client.Inbox(t.Context(), time.Minute, ""); err != nil || calls.Load() != polls || probes.Load() > c.probes {
+				t.Errorf("%s: %d calls and %d probes (%v), want %d and at most %d", name, calls.Load(), probes.Load(), err, polls, c.probes)
 			}
 		})
 	}

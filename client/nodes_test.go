@@ -93,7 +93,7 @@ func TestNobodyIsGivenUpAfterOneFailureAndEverybodyAfterTwo(t *testing.T) {
 
 func TestALongPollHasItsWaitBesidesWhatARequestMayTake(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		for _, wait := range []time.Duration{0, time.Minute} {
+		for _, wait := range []time.Duration{0, pollTime} {
 			var limit time.Duration
 			c := clientOf(t, 3, func(r *http.Request) (string, error) {
 				at, _ := r.Context().Deadline()

@@ -3,6 +3,8 @@ package client
 import (
 	"net/http"
 	"sync"
+
+	"github.com/deliberd/deliberd/internal/sys/redial"
 )
 
 // idlePerNode is how many unused connections to one node stay open. With net/http's
@@ -19,7 +21,7 @@ var (
 
 	// pool is made at the first request, so it has the settings that a program makes at start.
 	pool = sync.OnceValue(func() *http.Transport {
-		t := standardTransport.Clone()
+		t := redial.Transport(standardTransport)
 		t.MaxIdleConns, t.MaxIdleConnsPerHost = 0, idlePerNode
 		return t
 	})

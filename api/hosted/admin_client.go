@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/sys/httpout"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -81,7 +82,8 @@ func (a Admin) call(ctx context.Context, method, path string, body []byte, out a
 	h.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse } // a redirect would take the key along
 	res, err := h.Do(req)
 	if err != nil {
-		return machine.Refuse(client.CodeUnreachable, "start the node", "the node cannot be reached: %v", err)
+		what, fix := httpout.Unreached(err, "start the node")
+		return machine.Refuse(client.CodeUnreachable, fix, "the node %s", what)
 	}
 	defer res.Body.Close()
 	answer := json.NewDecoder(io.LimitReader(res.Body, canon.MaxBytes))

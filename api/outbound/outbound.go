@@ -91,7 +91,7 @@ func (p Policy) transport(plain bool) *http.Transport {
 		return err
 	}}
 	return &http.Transport{
-		DialContext: dialer.DialContext, ForceAttemptHTTP2: true, TLSHandshakeTimeout: 5 * time.Second,
+		DialContext: dialer.DialContext, ForceAttemptHTTP2: true, HTTP2: httpout.Pings(), TLSHandshakeTimeout: 5 * time.Second,
 		MaxIdleConns: 256, MaxIdleConnsPerHost: 1, IdleConnTimeout: 30 * time.Second, MaxResponseHeaderBytes: 64 << 10,
 	}
 }

@@ -3,6 +3,7 @@ package member
 import (
 	"bytes"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"io"
@@ -20,6 +21,8 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/card"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/sys/httpout"
+	"github.com/deliberd/deliberd/internal/sys/redial"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -44,10 +47,11 @@ const (
 
 // door speaks HTTP with the nodes of one host, and keeps to the one that answers.
 type door struct {
-	http  *http.Client
-	nodes []*url.URL // that of the host's card first
-	at    atomic.Uint32
-	token string
+	http     *http.Client
+	watchdog redial.Watchdog
+	nodes    []*url.URL // that of the host's card first
+	at       atomic.Uint32
+	token    string
 }
 
 func newDoor(hostCard string, more []string, client *http.Client) (*door, error) {
@@ -101,11 +105,17 @@ type unsent struct{ error }
 
 func (u unsent) Unwrap() error { return u.error }
 
+// untrusted is the error of a node whose certificate was refused. Waiting does not help.
+type untrusted struct{ error }
+
+func (u untrusted) Unwrap() error { return u.error }
+
 // try calls f for one node after the other until one answers for good. Between
 // rounds it waits longer and longer, never as long as others do.
 func (d *door) try(ctx context.Context, f func(ctx context.Context, node *url.URL) error) error {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
+	refused := 0 // certificates in a row
 	for n := 1; ; n++ {
 		at := d.at.Load()
 		attempt, done := context.WithTimeout(ctx, perAttempt)
@@ -118,6 +128,11 @@ func (d *door) try(ctx context.Context, f func(ctx context.Context, node *url.UR
 		d.at.CompareAndSwap(at, at+1)
 		if bad := (*Breach)(nil); errors.As(err, &bad) && n >= 2*len(d.nodes) {
 			return bad // it is the host, not a node
+		}
+		if refused++; !errors.As(err, &untrusted{}) {
+			refused = 0
+		} else if refused >= 2*len(d.nodes) {
+			return again.error
 		}
 		wait := time.Duration(0)
 		if round := n / len(d.nodes); n%len(d.nodes) == 0 {
@@ -144,9 +159,13 @@ func (d *door) request(ctx context.Context, method string, to *url.URL, body []b
 	for i := 0; i+1 < len(headers); i += 2 {
 		r.Header.Set(headers[i], headers[i+1])
 	}
-	res, err := d.http.Do(r)
+	res, err := d.watchdog.Do(d.http, r)
 	if err != nil {
-		why := machine.Refuse(CodeUnreachable, anotherNode, "%s cannot be reached: %v", to.Host, errors.Unwrap(err))
+		what, fix := httpout.Unreached(err, anotherNode)
+		why := machine.Refuse(CodeUnreachable, fix, "%s %s", to.Host, Printable(what, 300))
+		if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+			return nil, passing{unsent{untrusted{why}}}
+		}
 		if op := (*net.OpError)(nil); errors.As(err, &op) && op.Op == "dial" {
 			return nil, passing{unsent{why}}
 		}

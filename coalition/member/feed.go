@@ -18,10 +18,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-const (
-	maxFeedLine = 64 << 20         // a snapshot of a long Coalition is one line
-	silence     = 45 * time.Second // hosts send something every 15 s
-)
+const maxFeedLine = 64 << 20 // a snapshot of a long Coalition is one line
 
 // Event is something that happened in the Coalition, as this member may see it.
 type Event struct {
@@ -48,7 +45,6 @@ type Event struct {
 type feed struct {
 	body   io.ReadCloser
 	events *sse.Reader
-	alive  *time.Timer // ends the connection when nothing comes
 	stop   context.CancelFunc
 }
 
@@ -58,9 +54,7 @@ func (d *door) listen(ctx context.Context) (*feed, error) {
 	if err != nil {
 		return nil, err
 	}
-	f := &feed{body: res.Body, alive: time.AfterFunc(silence, stop), stop: stop}
-	f.events = sse.NewReader(f, maxFeedLine)
-	return f, nil
+	return &feed{body: res.Body, events: sse.NewReader(res.Body, maxFeedLine), stop: stop}, nil
 }
 
 // stream opens an answer that may take longer to read than an attempt lasts.
@@ -84,7 +78,6 @@ func (d *door) stream(ctx context.Context, path, query string) (res *http.Respon
 }
 
 func (f *feed) close() {
-	f.alive.Stop()
 	f.stop()
 	_ = f.body.Close() // nothing is lost
 }
@@ -104,12 +97,6 @@ func (f *feed) next() ([]byte, error) {
 			return e.Data, nil
 		}
 	}
-}
-
-// Read implements io.Reader. Each read may wait for as long as a host may be silent.
-func (f *feed) Read(b []byte) (int, error) {
-	f.alive.Reset(silence)
-	return f.body.Read(b)
 }
 
 // news is what one message of a feed says: the events in it, by seq.

@@ -55,7 +55,9 @@ func HTTP(address string, header http.Header) (Conn, error) {
 	}
 	s := &streamable{url: address, headers: &headers{fixed: header}, incoming: make(chan jsonrpc.Message), open: map[jsonrpc.ID]context.CancelFunc{}}
 	s.session.renewed = make(chan struct{}, 1)
-	s.client = &http.Client{Transport: http.DefaultTransport.(*http.Transport).Clone()}
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.HTTP2 = httpout.Pings()
+	s.client = &http.Client{Transport: transport}
 	s.ctx, s.end = context.WithCancelCause(context.Background())
 	return s, nil
 }

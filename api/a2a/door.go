@@ -37,7 +37,7 @@ type Config struct {
 	Memory    int64         // bytes of a budget of its own for bodies and answers; 0: the node's
 	MaxFeeds  int           // open at once, 1,024
 	MaxEach   int           // feeds of one participant, 8
-	Heartbeat time.Duration // between a feed's comments, 15 s
+	Heartbeat time.Duration // between a feed's comments, 5 s
 	Rotation  time.Duration // how long a feed lasts, 10 min
 	Patience  time.Duration // a write slower than this ends a feed, 5 s
 }
@@ -59,7 +59,7 @@ func New(cfg Config) *Door {
 	cfg.Timeout = cmp.Or(cfg.Timeout, 8*time.Second)
 	cfg.MaxFeeds = cmp.Or(cfg.MaxFeeds, maxFeeds)
 	cfg.MaxEach = cmp.Or(cfg.MaxEach, maxFeedsEach)
-	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, 15*time.Second)
+	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, httpapi.Heartbeat)
 	cfg.Rotation = cmp.Or(cfg.Rotation, 10*time.Minute)
 	cfg.Patience = cmp.Or(cfg.Patience, 5*time.Second)
 	if cfg.OnCall == nil {

@@ -25,7 +25,7 @@ type Config struct {
 	Tokens  token.Verifier
 	Log     *slog.Logger
 
-	Heartbeat  time.Duration   // between comments, 15 s
+	Heartbeat  time.Duration   // between comments, 5 s
 	Patience   time.Duration   // a write slower than this cuts the reader off, 5 s; at twice that the connection is reset
 	MaxStreams int             // open at once at this door, 1,024
 	MaxAll     int             // of an operator with all that it answers for, 512
@@ -47,7 +47,7 @@ type Handler struct {
 
 // New makes the handler.
 func New(cfg Config) *Handler {
-	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, 15*time.Second)
+	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, httpapi.Heartbeat)
 	cfg.Patience = cmp.Or(cfg.Patience, 5*time.Second)
 	cfg.MaxStreams, cfg.MaxAll, cfg.MaxEach = cmp.Or(cfg.MaxStreams, maxStreams), cmp.Or(cfg.MaxAll, maxStreams/2), cmp.Or(cfg.MaxEach, maxEach)
 	if cfg.OnCall == nil {

@@ -420,8 +420,8 @@ func TestAnIdleStreamHasAHeartbeatNowAndThen(t *testing.T) {
 		f := follower{h: New(Config{Backend: b, Tokens: token.Verifier{Cluster: apitest.Cluster, Authenticate: b.Authenticate, Now: time.Now}}),
 			out: httpapi.New(httpapi.Events, nil).Stream(w, 5*time.Second), bearer: apitest.Bearer(t, b.AddKey(t, "ada"), "ada")}
 		f.follow(ctx, stream, func(api.Record) bool { return true })
-		if n := strings.Count(w.Body.String(), ": heartbeat\n"); n != 3 {
-			t.Errorf("%d heartbeats in 50 s, one in 15 s is due", n)
+		if n := strings.Count(w.Body.String(), ": heartbeat\n"); n != 9 && n != 10 { // the last one coincides with the end
+			t.Errorf("%d heartbeats in 50 s, one in 5 s is due", n)
 		}
 	})
 }

@@ -232,7 +232,13 @@ func (h *handler) run(transport http.Handler, w *responseWriter, r *http.Request
 	verified := func(context.Context, string, *http.Request) (*auth.TokenInfo, error) {
 		return &auth.TokenInfo{Extra: map[string]any{exchangeKey: &current}}, nil
 	}
-	auth.RequireBearerToken(verified, &auth.RequireBearerTokenOptions{AllowMissingExpiration: true})(transport).ServeHTTP(w, r)
+	var out http.ResponseWriter = w
+	if w.call != nil && w.call.Method == "tools/call" {
+		stream := keepAlive(w)
+		defer stream.stop()
+		out = stream
+	}
+	auth.RequireBearerToken(verified, &auth.RequireBearerTokenOptions{AllowMissingExpiration: true})(transport).ServeHTTP(out, r)
 }
 
 // bindToRequest gives the handler of a call over HTTP the participant and the lifetime of

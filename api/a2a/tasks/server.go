@@ -29,7 +29,7 @@ type Config struct {
 
 	MaxEach   int           // open calls of one caller, and active push configurations; 64 each
 	Memory    int64         // bytes of a budget of its own for answers that wait; 0: the node's
-	Heartbeat time.Duration // between the comments of an idle stream, 15 s
+	Heartbeat time.Duration // between the comments of an idle stream, 5 s
 	MaxBlock  time.Duration // after which a blocking send answers with the task as it is, 4 min
 	Retry     time.Duration // after a notification's first failure, 1 s; it doubles ten times
 }
@@ -66,7 +66,7 @@ func newSkill(agent Agent, x *Extension, each int) skill {
 // calls and notifications end with ctx; then call [Server.Wait].
 func New(ctx context.Context, cfg Config) (*Server, error) {
 	cfg.MaxEach = cmp.Or(cfg.MaxEach, maxEach)
-	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, 15*time.Second)
+	cfg.Heartbeat = cmp.Or(cfg.Heartbeat, httpapi.Heartbeat)
 	cfg.MaxBlock = cmp.Or(cfg.MaxBlock, 4*time.Minute)
 	cfg.Retry = cmp.Or(cfg.Retry, time.Second)
 	cfg.PushPolicy.Secure = true

@@ -8,6 +8,9 @@ import (
 	"github.com/deliberd/deliberd/api"
 )
 
+// Heartbeat is the longest pause in a stream. It keeps the stream open behind a proxy with an idle timeout of 10 s.
+const Heartbeat = 5 * time.Second
+
 // Stream writes server-sent events whose data is JSON.
 type Stream struct {
 	of   Interface

@@ -73,6 +73,9 @@ func (s *shell) json(into any, args ...string) {
 func (s *shell) fails(exit int, code string, args ...string) string {
 	s.t.Helper()
 	got, out, text := s.run(args...)
+	for strings.HasPrefix(text, "warning: --") { // a case has overridden a flag that all cases share
+		_, text, _ = strings.Cut(text, "\n")
+	}
 	if strings.HasPrefix(text, "note: this result is the node's word") { // a staged node signs nothing
 		_, text, _ = strings.Cut(text, "\n")
 	}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"crypto/x509"
 	"encoding/pem"
 	"fmt"
@@ -8,6 +9,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -55,6 +58,19 @@ func TestACertificateOfOnesOwnIsTrusted(t *testing.T) {
 	}
 	s.write("none.pem", "nothing")
 	s.fails(cli.ExitUsage, "usage", "status", "--node", server.URL, "--cacert", "none.pem")
+
+	other := slices.Clone(server.Certificate().Raw)
+	other[bytes.Index(other, server.Certificate().RawSubjectPublicKeyInfo)+100]++ // a byte of its key
+	s.write("other.pem", string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: other})))
+	text := s.fails(cli.ExitRefused, "unreachable", "status", "--node", server.URL, "--cacert", "other.pem")
+	if !strings.Contains(text, "not trusted") {
+		t.Error(text)
+	}
+	s.ok("status", "--node", server.URL, "--cacert", "ca.pem", "--cacert", "other.pem")
+	s.ok("status", "--node", server.URL, "--cacert", "other.pem", "--cacert", "ca.pem")
+	config := filepath.Join(s.dir, s.write("both.yaml", "cacert: other.pem"+string(filepath.ListSeparator)+"ca.pem"))
+	t.Chdir(t.TempDir())
+	s.ok("status", "--node", server.URL, "--config", config)
 }
 
 func TestPathsOfANewNodeAreSeenFromItsConfiguration(t *testing.T) {

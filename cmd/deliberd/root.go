@@ -23,7 +23,7 @@ type app struct{ *cli.App }
 // run is the whole program but for the process around it.
 func run(ctx context.Context, args []string, in io.Reader, out, errs io.Writer) int {
 	out, errs = cli.Screen(out), cli.Screen(errs)
-	a := &app{&cli.App{In: in, Out: out, Err: errs}}
+	a := &app{&cli.App{In: in, Out: out, Err: errs, CommandLine: args}}
 	root := a.rootFor(args)
 	root.SetArgs(args)
 	root.SetIn(in)

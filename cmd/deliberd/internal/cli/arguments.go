@@ -27,6 +27,9 @@ func (a *App) adoptBelow(c *cobra.Command, ids map[string]map[string]IDKind) {
 	if run := c.RunE; run != nil {
 		c.RunE = func(cmd *cobra.Command, given []string) error {
 			a.beginSelection()
+			for _, name := range flags.Overridden(cmd.Flags(), a.CommandLine) { // scripts rely on the last one, so it is no error
+				a.Warn("--" + name + " takes one value, so only the last one is used")
+			}
 			FoldKeywords(cmd, given)
 			if err := a.completeIDs(cmd, given, ids); err != nil {
 				return err

@@ -28,6 +28,8 @@ func (e Exit) Error() string { return fmt.Sprint("exit code ", int(e)) }
 
 // App is one run of the program: its streams and its settings.
 type App struct {
+	CommandLine []string // without the program's name
+
 	In       io.Reader
 	Out, Err io.Writer
 	JSON     bool

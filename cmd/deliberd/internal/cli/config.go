@@ -21,6 +21,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 	"github.com/deliberd/deliberd/internal/sys/input"
@@ -97,6 +98,26 @@ type Knob struct {
 func (k Knob) Flag() string { return strings.ReplaceAll(k.Key, "_", "-") }
 func (k Knob) env() string  { return "DELIBERD_" + strings.ToUpper(k.Key) }
 
+// listsFiles reports whether the setting is a list that is written like PATH.
+func (k Knob) listsFiles() bool { return k.Key == "cacert" }
+
+// startAt lets the setting's relative paths start at dir.
+func (k Knob) startAt(s *Settings, dir string) {
+	resolve := func(path string) string {
+		if path == "" || filepath.IsAbs(path) {
+			return path
+		}
+		return filepath.Join(dir, path)
+	}
+	switch at, ok := k.At(s).(*string); {
+	case !ok || !k.Path:
+	case k.listsFiles() && !Exists(resolve(*at)):
+		*at = input.MapPaths(*at, resolve)
+	default:
+		*at = resolve(*at)
+	}
+}
+
 var Knobs = []Knob{
 	{"data", "data directory, which holds the node's keys, genesis, state and logs", func(s *Settings) any { return &s.Data }, true},
 	{"listen", "listen addresses for connections from other nodes (multiaddrs)", func(s *Settings) any { return &s.Listen }, false},
@@ -135,7 +156,8 @@ var Knobs = []Knob{
 	{"log_format", "log format: text or json", func(s *Settings) any { return &s.LogFormat }, false},
 	{"autostart", "start this node in the background when a client command cannot connect to it; set by gate init", func(s *Settings) any { return &s.Autostart }, false},
 	{"node", "base URLs of the nodes that client commands connect to", func(s *Settings) any { return &s.Node }, false},
-	{"cacert", "PEM file with CA certificates to trust for HTTPS, in addition to the system's", func(s *Settings) any { return &s.CACert }, true},
+	{"cacert", "PEM file with CA certificates to trust for HTTPS, in addition to the system's; repeat the flag, or separate files as in PATH",
+		func(s *Settings) any { return &s.CACert }, true},
 	{"keys", "keys directory, which holds identity files", func(s *Settings) any { return &s.Keys }, true},
 	{"as", "identity to act as: an identity file, or a name in the keys directory", func(s *Settings) any { return &s.As }, false},
 	{"accept_recovery", "hashes of the recoveries from a lost quorum that proofs may lead through", func(s *Settings) any { return &s.Recoveries }, false},
@@ -163,6 +185,9 @@ func (a *App) AddFlags(f *pflag.FlagSet, keys []string) {
 			switch at := k.At(&a.Flags).(type) {
 			case *string:
 				f.StringVar(at, k.Flag(), "", k.About)
+				if k.listsFiles() {
+					flags.PathList(f, k.Flag())
+				}
 			case *[]string:
 				f.StringSliceVar(at, k.Flag(), nil, k.About)
 			case *bool:
@@ -207,9 +232,7 @@ func (s *Settings) foldCase() {
 // StartAt lets relative paths start at the configuration file's folder.
 func (s *Settings) StartAt(dir string) {
 	for _, k := range Knobs {
-		if at, ok := k.At(s).(*string); ok && k.Path && *at != "" && !filepath.IsAbs(*at) {
-			*at = filepath.Join(dir, *at)
-		}
+		k.startAt(s, dir)
 	}
 }
 
@@ -267,9 +290,7 @@ func (s *Settings) Parse(path string, text []byte) error {
 			continue
 		}
 		s.Source[k.Key] = path
-		if at, ok := k.At(s).(*string); ok && k.Path && *at != "" && !filepath.IsAbs(*at) {
-			*at = filepath.Join(filepath.Dir(path), *at)
-		}
+		k.startAt(s, filepath.Dir(path))
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/internal/sys/redial"
 )
 
 // Dial makes a client of all configured nodes; anonymous ones can only ask for
@@ -67,20 +67,15 @@ func (a *App) Transport() (http.RoundTripper, error) {
 	return h.Transport, nil
 }
 
-// trusting is an HTTP client that trusts the certificates of a PEM file too.
-func trusting(file string) (*http.Client, error) {
-	f, err := input.Read(file, 1<<20)
-	if err != nil {
+// trusting is an HTTP client that trusts the certificates of a list of PEM files too.
+func trusting(files string) (*http.Client, error) {
+	roots, _, err := input.Authorities(files)
+	if errors.Is(err, input.ErrNoCertificate) {
+		return nil, Usage("%v", err)
+	} else if err != nil {
 		return nil, err
 	}
-	roots, err := x509.SystemCertPool()
-	if err != nil {
-		roots = x509.NewCertPool()
-	}
-	if !roots.AppendCertsFromPEM(f.Lines()) {
-		return nil, Usage("%s holds no PEM certificate", file)
-	}
-	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport := redial.Transport(http.DefaultTransport.(*http.Transport))
 	transport.TLSClientConfig = &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}
 	return &http.Client{Transport: transport}, nil
 }

@@ -64,6 +64,9 @@ func (a *App) Fail(err error) int {
 // Interrupted is the error of a command whose context was canceled. A failure with
 // another cause, such as a violation found before, stays as it is.
 func (a *App) Interrupted(ctx context.Context, err error) error {
+	if ctx.Err() == nil {
+		return err
+	}
 	e := a.DescribeTyped(err)
 	switch {
 	case e.Code == api.CodeUnknown, e.Code == api.CodeTimeout, e.Code == string(bounce.Aborted): // their advice still applies

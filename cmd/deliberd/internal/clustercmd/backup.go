@@ -30,6 +30,7 @@ import (
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/httpout"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -187,7 +188,8 @@ func (a *app) request(ctx context.Context, method, node, path, token string, bod
 	}
 	res, err := cmp.Or(h, http.DefaultClient).Do(req)
 	if err != nil {
-		return nil, machine.Refuse(client.CodeUnreachable, "start the node", "the node cannot be reached: %v", err)
+		what, fix := httpout.Unreached(err, "start the node")
+		return nil, machine.Refuse(client.CodeUnreachable, fix, "the node %s", what)
 	}
 	if res.StatusCode == http.StatusOK {
 		return res.Body, nil

@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/rules/roster"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 )
@@ -289,7 +290,8 @@ func (a *app) describeNode(out *Founded, file cli.Settings) (written bool, err e
 	}
 	out.Config, out.Data = a.ConfigPath(), a.Cfg.Data
 	dir := filepath.Dir(out.Config)
-	for _, path := range []*string{&file.Data, &file.Keys, &file.TLSCert, &file.TLSKey, &file.CACert} {
+	file.CACert = input.MapPaths(file.CACert, func(path string) string { return relativeTo(dir, path) })
+	for _, path := range []*string{&file.Data, &file.Keys, &file.TLSCert, &file.TLSKey} {
 		if *path != "" {
 			*path = relativeTo(dir, *path)
 		}

@@ -90,6 +90,7 @@ type bounceAgentFlags struct {
 
 func (f *bounceAgentFlags) String() string { return "" }
 func (f *bounceAgentFlags) Type() string   { return "stringArray" }
+func (*bounceAgentFlags) Repeatable()      {}
 
 func (f *bounceAgentFlags) Set(value string) error {
 	*f.all = append(*f.all, bounceAgentFlag{value, f.isModel})

@@ -59,16 +59,9 @@ func judgeValidity(leaf *x509.Certificate, now time.Time) Finding {
 }
 
 func (e *exam) verifyChain(pair tls.Certificate) error {
-	roots, err := x509.SystemCertPool()
+	roots, _, err := input.Authorities(e.CACert)
 	if err != nil {
-		roots = x509.NewCertPool()
-	}
-	if e.CACert != "" {
-		file, err := input.Read(e.CACert, input.MaxValue)
-		if err != nil {
-			return err
-		}
-		roots.AppendCertsFromPEM(file.Lines())
+		return err
 	}
 	intermediates := x509.NewCertPool()
 	for _, der := range pair.Certificate[1:] {

@@ -2,6 +2,7 @@ package flags
 
 import (
 	"fmt"
+	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -31,5 +32,25 @@ func TestFlagsKeepTheirTypesAndDefaultsAndFollowTheRules(t *testing.T) {
 	}
 	if err := set.Parse([]string{"--share", "80"}); err == nil || !strings.Contains(err.Error(), "80%") {
 		t.Errorf("a share of 80: %v", err)
+	}
+}
+
+func TestARepeatedFlagKeepsAllValuesOrIsReported(t *testing.T) {
+	set := pflag.NewFlagSet("test", pflag.ContinueOnError)
+	files := set.String("files", "", "")
+	set.String("as", "", "")
+	set.String("same", "", "")
+	set.IntP("count", "n", 0, "")
+	set.StringSlice("who", nil, "")
+	set.StringArray("note", nil, "")
+	PathList(set, "files")
+	Adopt(set)
+	args := strings.Fields("run --files a --files b --as a --as=b --same a --same a -n 1 --count 2 " +
+		"--who a --who b --note a --note b -- --same b")
+	if err := set.Parse(args); err != nil {
+		t.Fatal(err)
+	}
+	if got, want := fmt.Sprint(Overridden(set, args), filepath.SplitList(*files)), "[as count] [a b]"; got != want {
+		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -3,7 +3,6 @@ package otlp
 import (
 	"cmp"
 	"crypto/tls"
-	"crypto/x509"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -105,9 +104,8 @@ func (env environment) tls(caFile string) (*tls.Config, error) {
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
 	named, _ := env.get("CERTIFICATE")
 	if caFile = cmp.Or(named, caFile); caFile != "" {
-		roots, _ := x509.SystemCertPool() // without the system's, only the file's are trusted
-		config.RootCAs = cmp.Or(roots, x509.NewCertPool())
-		if f, err := input.Read(caFile, input.MaxValue); err != nil || !config.RootCAs.AppendCertsFromPEM(f.Lines()) {
+		var err error
+		if config.RootCAs, _, err = input.Authorities(caFile); err != nil {
 			return nil, machine.Refuse(CodeBadSetting, "name a readable file with the authority's certificate", "no PEM certificate can be read from %s", caFile)
 		}
 	}

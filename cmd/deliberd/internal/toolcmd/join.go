@@ -168,7 +168,7 @@ func adviseOnReaching(err error) error {
 	switch e := cli.Describe(err); {
 	case strings.Contains(e.Message, "unknown authority"):
 		return cli.Advise(err, "get the certificate of your team's authority, and add --cacert FILE; nothing has been sent")
-	case e.Code == "unreachable":
+	case e.Code == "unreachable" && !strings.Contains(e.Message, "has a certificate"):
 		return cli.Advise(err, "check your network or VPN, or name another address of the team's nodes with --node; nothing has been sent")
 	}
 	return err
@@ -184,12 +184,12 @@ func (s *setup) saveTeam() error {
 		Recoveries []string `yaml:"accept_recovery,omitempty"`
 	}{Node: s.Cfg.Node, Keys: "keys", As: s.Cfg.As, Recoveries: s.Cfg.Recoveries}
 	if s.Cfg.CACert != "" {
-		pem, err := input.Read(s.Cfg.CACert, 1<<20)
+		_, pem, err := input.Authorities(s.Cfg.CACert)
 		if err != nil {
 			return err
 		}
 		file.CACert = "keys/ca.pem"
-		if err := disk.WriteFile(filepath.Join(s.Cfg.Keys, "ca.pem"), pem.Text, 0o600); err != nil {
+		if err := disk.WriteFile(filepath.Join(s.Cfg.Keys, "ca.pem"), pem, 0o600); err != nil {
 			return err
 		}
 	}

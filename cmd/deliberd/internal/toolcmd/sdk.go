@@ -144,7 +144,9 @@ func (s *setup) showProgram(out ProgramSetup) error {
 		out.Env = map[string]string{"DELIBERD_AS": out.ID}
 		out.Env["DELIBERD_CONFIG"], err = filepath.Abs(s.ConfigPath())
 	case s.Cfg.CACert != "":
-		out.Env["DELIBERD_CACERT"], err = filepath.Abs(s.Cfg.CACert)
+		var here string
+		here, err = os.Getwd()
+		out.Env["DELIBERD_CACERT"] = s.authoritiesFrom(here)
 	}
 	if err != nil {
 		return err

@@ -64,7 +64,7 @@ func (a *app) startSender(o *GateOptions) {
 	args := []string{"hook", "send", "--background", "--config", os.DevNull}
 	for _, flag := range [][2]string{
 		{"--config", cli.Yes(cli.Exists(a.ConfigPath()), a.ConfigPath())}, {"--key", a.IdentityPath(a.Cfg.As)},
-		{"--audit", o.auditPath()}, {"--cacert", a.Cfg.CACert},
+		{"--audit", o.auditPath()}, {"--cacert", a.authoritiesFrom(here)},
 		{"--passphrase-file", cli.Yes(a.PassphraseFile != "-", a.PassphraseFile)},
 	} {
 		if flag[1] != "" {

@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -182,7 +183,7 @@ func (s *setup) commandLine(words ...string) ([]string, error) {
 	program, err := os.Executable()
 	here, unknown := os.Getwd()
 	words = slices.Concat([]string{program}, words, []string{"--policy", s.o.Policy})
-	paths := [][2]string{{"--as", s.IdentityPath(s.o.key)}, {"--cacert", s.Cfg.CACert}, {"--audit", s.o.audit},
+	paths := [][2]string{{"--as", s.IdentityPath(s.o.key)}, {"--cacert", s.authoritiesFrom(here)}, {"--audit", s.o.audit},
 		{"--state-dir", s.o.stateDir}, {"--secrets-key", s.o.secretsKey}}
 	if cli.Exists(s.ConfigPath()) {
 		paths = append(paths, [2]string{"--config", s.ConfigPath()})
@@ -345,4 +346,9 @@ func (s *setup) inboxCommandLine() string {
 		line += " --as " + s.person
 	}
 	return line
+}
+
+// authoritiesFrom is the setting cacert with absolute paths.
+func (a *app) authoritiesFrom(here string) string {
+	return input.MapPaths(a.Cfg.CACert, func(path string) string { return absoluteFrom(here, path) })
 }

@@ -3,10 +3,8 @@ import { DeliberdError, ProofError, reading, UnavailableError } from "./errors.j
 import { backoff, Limit, ofOneNode, readJson, refusal, sleep } from "./http.js";
 import type { LogEvent } from "./proof.js";
 import type { Session } from "./session.js";
+import { watched } from "./silence.js";
 import { messages } from "./sse.js";
-
-/** Milliseconds without a heartbeat, of which there is one every 15 s. */
-const silence = 35_000;
 
 export interface EventOptions {
   /** The index after which to start. Without it, the events start at the first iteration. */
@@ -53,13 +51,12 @@ export async function* connect(
   try {
     const response = await session.defaults.fetch(`${node}/events?${new URLSearchParams(params).toString()}`, { headers, signal: limit.signal });
     if (!response.ok || !response.body) throw refusal(node, (await readJson(node, response)).error);
-    for await (const message of messages(response.body)) {
+    for await (const message of messages(watched(response.body, () => limit.end()))) {
       const event = await reading("an event", () => (message.data ? (Object(JSON.parse(message.data)) as LogEvent) : undefined));
       if (message.event === "cut") throw refusal(node, event);
       const index = event ? event.index : Number(message.id);
-      limit.restart(); // the reader may take its time
+      limit.restart(); // only the first message has a time limit
       if (Number.isSafeInteger(index)) yield { index, event };
-      limit.restart(silence);
     }
     throw new UnavailableError("unreachable", `the event stream of ${node} has ended`, "connect again");
   } catch (error) {

@@ -50,9 +50,25 @@ export class Limit {
     if (this.caller?.aborted) return this.caller.reason;
     if (error instanceof DeliberdError) return error;
     if (this.signal.aborted) return new UnavailableError("timeout", `the node at ${node} has not responded in time`, "check it with `deliberd status`");
+    const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+    const advice = certificateAdvice(cause);
+    if (advice) {
+      return new UnavailableError("unreachable", `the certificate of the node at ${node} is not accepted: ${String(cause)}`, advice);
+    }
     const fix = "start the node, or name another in DELIBERD_NODE; `deliberd sdk init NAME` starts the local node";
-    return new UnavailableError("unreachable", `the node at ${node} cannot be reached: ${String(error instanceof Error && error.cause instanceof Error ? error.cause : error)}`, fix);
+    return new UnavailableError("unreachable", `the node at ${node} cannot be reached: ${String(cause)}`, fix);
   }
+}
+
+/** Reads the error codes of Node. A browser does not say why a request has failed. */
+function certificateAdvice(cause: unknown): string | undefined {
+  const code = String((Object(cause) as { code?: unknown }).code);
+  if (/^CERT_(HAS_EXPIRED|NOT_YET_VALID)$/.test(code)) {
+    return "ask the node's operator to renew the certificate, or correct this machine's clock";
+  }
+  if (code === "ERR_TLS_CERT_ALTNAME_INVALID") return "use a name that the certificate lists, or ask the node's operator to add this one";
+  if (!/^CERT_|SELF_SIGNED_CERT|^UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|^INVALID_(CA|PURPOSE)$/.test(code)) return undefined;
+  return "get the certificate of the node's authority from its operator, and name its file in NODE_EXTRA_CA_CERTS";
 }
 
 export async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
@@ -65,7 +81,12 @@ export async function sleep(ms: number, signal?: AbortSignal): Promise<void> {
 /** Milliseconds to wait before the next node. The wait grows with each round through all of them. */
 export const backoff = (failures: number, nodes: number): number => (failures % nodes ? 0 : Math.min(1000, 50 * 2 ** (failures / nodes)));
 
-export async function readJson(node: string, { body, status }: Response): Promise<{ result?: unknown; error?: unknown }> {
+interface Received {
+  body: ReadableStream<Uint8Array> | null;
+  status: number;
+}
+
+export async function readJson(node: string, { body, status }: Received): Promise<{ result?: unknown; error?: unknown }> {
   const [reader, decoder] = [body?.getReader(), new TextDecoder()];
   let text = "";
   for (let chunk = await reader?.read(); chunk?.value && text.length < maxResponse; chunk = await reader?.read()) text += decoder.decode(chunk.value, { stream: true });

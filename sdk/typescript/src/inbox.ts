@@ -4,7 +4,7 @@ import { InputError, RefusedError, UnavailableError } from "./errors.js";
 import { sleep } from "./http.js";
 import { ulid } from "./keys.js";
 import { downgraded, see, sendNamed, type Seen } from "./seen.js";
-import type { Answer, Session } from "./session.js";
+import { pollMs, type Answer, type Session } from "./session.js";
 import type { AcpGetResult, AgentInboxResult, AgoraGetResult, DeliberaticGetResult } from "./types.js";
 
 /** By protocol: the query for the details, the field that names the subject, and the kinds that can answer. A node has no say in those. */
@@ -15,7 +15,6 @@ const forms = [
 ];
 /** To a request that stays pending. */
 const maxAnswers = 8;
-const pollMs = 5000;
 /** The end of a handler does not end a long poll. */
 const busyPollMs = 500;
 

@@ -7,13 +7,21 @@ import { signAction, signToken, ulid, type Action } from "./keys.js";
 import { anotherResponse, spareId, Write, type Kept } from "./outcome.js";
 import { Verifier, type Proof, type Verified } from "./proof.js";
 import type { Settings } from "./settings.js";
+import { unlessSilent, watched } from "./silence.js";
 import { Slots } from "./slots.js";
+import type { AgentInboxResult } from "./types.js";
 
 const tokenLife = 600;
 const maxUnsettled = 4096;
 /** Calls at once. The time limit of a further one starts only when it has a slot. */
 const maxCalls = 32;
 const maxSearches = 4;
+/** For a response that keeps arriving, if there is no other node to ask. */
+const downloadMs = 600_000;
+/** One long poll at most, so that neither a proxy nor this client takes the connection for dead. */
+export const pollMs = 5000;
+/** Nodes refuse a longer wait. */
+const maxWaitMs = 60_000;
 
 export interface CallOptions {
   signal?: AbortSignal | undefined;
@@ -92,11 +100,24 @@ export class Session {
 
   /** An error that `check` throws for the result counts as that node's refusal. */
   query<T>(method: string, params: object, options: CallOptions = {}, check?: (result: T) => unknown): Promise<T> {
+    const { wait_ms: waitMs = 0 } = Object(params) as { wait_ms?: number };
+    if (method === "agent.inbox" && waitMs > pollMs && waitMs <= maxWaitMs) return this.#pollInbox(params, waitMs, options) as Promise<T>;
     return this.anyNode(method, params, options, async (_, response: Promise<T>) => {
       const result = await response;
       await reading("the response", () => check?.(result));
       return result;
     });
+  }
+
+  /** Spends a long wait in short polls. */
+  async #pollInbox(params: { version?: string }, waitMs: number, options: CallOptions): Promise<AgentInboxResult> {
+    for (;;) {
+      const began = performance.now();
+      const inbox = await this.query<AgentInboxResult>("agent.inbox", { ...params, wait_ms: Math.min(waitMs, pollMs) }, options);
+      waitMs -= Math.max(pollMs, Math.floor(performance.now() - began));
+      const changed = await reading("the inbox", () => (params.version ? inbox.version !== params.version : Boolean(inbox.asks?.length)));
+      if (changed || waitMs <= 0) return inbox;
+    }
   }
 
   /** Runs a query at the nodes in turn, until `read` accepts a response. */
@@ -272,7 +293,11 @@ export class Session {
     const headers = { "Content-Type": "application/json", ...(read && (await this.authorization())) };
     const limit = new Limit(limitMs + ((params as { wait_ms?: number }).wait_ms ?? 0), signal);
     try {
-      const response = await readJson(node, await this.defaults.fetch(`${node}/rpc?wait=attested`, { method: "POST", headers, body, signal: limit.signal }));
+      const giveUp = () => limit.end();
+      const request = { method: "POST", headers, body, signal: limit.signal };
+      const got = await unlessSilent(this.defaults.fetch(`${node}/rpc?wait=attested`, request), giveUp);
+      if (this.settings.nodes.length === 1) limit.restart(downloadMs);
+      const response = await readJson(node, { status: got.status, body: got.body && watched(got.body, giveUp) });
       this.reached = true;
       return response;
     } catch (error) {

@@ -7,6 +7,7 @@ import { Client, PendingError } from "deliberd";
 import { Cluster } from "deliberd/testing";
 import { messages } from "../dist/sse.js";
 
+export const extended = process.env.DELIBERD_EXTENDED === "1";
 for (const name of Object.keys(process.env)) if (name.startsWith("DELIBERD_")) delete process.env[name];
 
 export const both = { approvers: ["kim", "lee"], approvals: 2 };

@@ -12,11 +12,9 @@ from typing import Any
 import httpx
 
 from ._errors import DeliberdError, ProofError, UnavailableError, reading
-from ._session import MAX_RESPONSE, OF_ONE_NODE, Session, backoff, read_json, refusal, unreachable
+from ._session import MAX_RESPONSE, OF_ONE_NODE, SILENCE, Session, backoff, read_json, refusal, unreachable
 
 log = logging.getLogger("deliberd")
-
-SILENCE = 35  # seconds without a heartbeat, of which there is one every 15 s
 
 
 @dataclass(frozen=True)

@@ -15,7 +15,7 @@ from ._events import log
 from ._identity import ulid
 from ._proof import Json
 from ._seen import SINCE, Seen, downgraded, refuses_hashes
-from ._session import Answer, Session
+from ._session import POLL_MS, Answer, Session
 from ._transport import finish
 from ._typing import Unpack
 
@@ -31,7 +31,6 @@ FORMS = {
     "deliberatic": ("deliberatic.get", "round", "position support challenge evidence relate withdraw done decline resolve confirm review"),
 }
 MAX_ANSWERS = 8  # to a request that stays pending
-POLL_MS = 5000
 BUSY_POLL_MS = 500  # the end of a worker does not end a long poll
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import json
+import ssl
 import threading
 import time
 from collections import deque
@@ -35,6 +36,10 @@ TRANSIENT = (
 # The codes that another node may not repeat.
 OF_ONE_NODE = ("bad_answer", "internal", "wrong_cluster", "wrong_host")
 MAX_RESPONSE = 64 << 20
+SILENCE = 20  # seconds after which a connection counts as dead. A node of release 0.4.0 sends a heartbeat every 15 s.
+DOWNLOAD_TIME = 600  # seconds for a response that keeps arriving, if there is no other node to ask
+POLL_MS = 5000  # one long poll at most, so that neither a proxy nor this client takes the connection for dead
+MAX_WAIT_MS = 60_000  # nodes refuse a longer wait
 
 
 @dataclass(frozen=True)
@@ -110,6 +115,9 @@ class Session:
 
     async def query(self, method: str, params: Json, check: Callable[[Any], object] = lambda _: None) -> Any:
         """An error that `check` raises for the result counts as that node's refusal."""
+        wait_ms = params.get("wait_ms")
+        if method == "agent.inbox" and isinstance(wait_ms, int) and POLL_MS < wait_ms <= MAX_WAIT_MS:
+            return await self._poll_inbox(params, wait_ms)
 
         async def attempt(node: str, limit: float) -> Any:
             result = await self._post(node, method, params, limit)
@@ -118,6 +126,17 @@ class Session:
             return result
 
         return await self._retry(attempt, queued="wait_ms" not in params)
+
+    async def _poll_inbox(self, params: Json, wait_ms: int) -> Any:
+        """Spends a long wait in short polls."""
+        while True:
+            began = time.monotonic()
+            inbox = await self.query("agent.inbox", {**params, "wait_ms": min(wait_ms, POLL_MS)})
+            wait_ms -= max(POLL_MS, int(1000 * (time.monotonic() - began)))
+            with reading("the inbox"):
+                changed = inbox["version"] != params["version"] if params.get("version") else inbox["asks"]
+            if changed or wait_ms <= 0:
+                return inbox
 
     async def ask(self, node: str, method: str, params: Json, limit: float) -> Any:
         """Runs a query at one node, once."""
@@ -325,13 +344,14 @@ class Session:
         content = b'{"jsonrpc":"2.0","id":1,"method":%b,"params":%b}' % (canonical(method), canonical(params))
         headers = {"Content-Type": "application/json"} | (self.authorization() if read else {})
         limit += params.get("wait_ms", 0) / 1000
+        silence = min(limit, SILENCE)
 
         async def exchange() -> Json:
-            async with self.transport.open("POST", f"{node}/rpc?wait=attested", headers=headers, content=content, timeout=limit) as got:
+            async with self.transport.open("POST", f"{node}/rpc?wait=attested", headers=headers, content=content, timeout=silence) as got:
                 return await read_json(node, *got)
 
         try:
-            response = await self.transport.within(limit, exchange())
+            response = await self.transport.within(limit if len(self.nodes) > 1 else DOWNLOAD_TIME, exchange())
         except (httpx.HTTPError, TimeoutError) as error:
             raise unreachable(node, error) from None
         self.state.reached = True
@@ -374,5 +394,20 @@ def refusal(node: str, error: Any) -> DeliberdError:
 def unreachable(node: str, error: Exception) -> UnavailableError:
     if isinstance(error, httpx.ReadTimeout | TimeoutError):
         return UnavailableError("timeout", f"the node at {node} has not responded in time", "check it with `deliberd status`")
+    cause: BaseException | None = error
+    while cause:
+        if isinstance(cause, ssl.SSLCertVerificationError):
+            return _bad_certificate(node, cause)
+        cause = cause.__cause__ or cause.__context__
     fix = "start the node, or name another in DELIBERD_NODE; `deliberd sdk init NAME` starts the local node"
     return UnavailableError("unreachable", f"the node at {node} cannot be reached: {error}", fix)
+
+
+def _bad_certificate(node: str, error: ssl.SSLCertVerificationError) -> UnavailableError:
+    reason = str(getattr(error, "verify_message", error))
+    fix = "get the certificate of the node's authority from its operator, and name its file in DELIBERD_CACERT"
+    if "expired" in reason or "not yet valid" in reason:
+        fix = "ask the node's operator to renew the certificate, or correct this machine's clock"
+    elif "mismatch" in reason:
+        fix = "use a name that the certificate lists, or ask the node's operator to add this one"
+    return UnavailableError("unreachable", f"the certificate of the node at {node} is not accepted: {reason}", fix)

@@ -37,7 +37,9 @@ def find(nodes: str | Sequence[str] | None, identity: str | os.PathLike[str] | I
     if file.get("autostart") == "true":
         file.pop("as", None)  # on the local node, that is the person who approves
     file.setdefault("keys", "keys")
-    for key in ("keys", "cacert", "as"):
+    if "cacert" in file:
+        file["cacert"] = os.pathsep.join(paths(file["cacert"], path.parent))
+    for key in ("keys", "as"):
         if key in file and (key != "as" or _is_path(file[key])):
             file[key] = str(path.parent / file[key])
     values = file | given
@@ -49,6 +51,12 @@ def find(nodes: str | Sequence[str] | None, identity: str | os.PathLike[str] | I
     if not urls or not all(re.fullmatch(r"https?://(\[[0-9a-fA-F:.]+\]|[\w.-]+)(:\d{1,5})?(/[^\s?#]*)?", url) for url in urls):
         raise InputError("bad_endpoint", f"the nodes {urls} are not HTTP or HTTPS URLs", "use a URL such as http://127.0.0.1:7700")
     return Settings(urls, identity, values.get("cacert", ""), _list(values.get("accept_recovery", "")))
+
+
+def paths(text: str, directory: Path) -> list[str]:
+    """Splits a list of files that is written like PATH. The name of an existing file is never split."""
+    names = [text] if os.path.isfile(directory / text) else text.split(os.pathsep)
+    return [str(directory / name) for name in names if name]
 
 
 def _local_config() -> Path:

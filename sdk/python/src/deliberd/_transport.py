@@ -16,6 +16,7 @@ from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, 
 from concurrent.futures import Future
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from functools import cache
+from pathlib import Path
 from typing import Any, Generic, Protocol, TypeVar
 
 import httpx
@@ -23,6 +24,7 @@ import httpx
 from . import _signal
 from ._errors import InputError
 from ._proxy import proxy_for, unusable
+from ._settings import paths
 
 T = TypeVar("T")
 Pool = TypeVar("Pool", httpx.Client, httpx.AsyncClient)
@@ -47,11 +49,11 @@ def _trusted(cacert: str) -> ssl.SSLContext:
         trusted = httpx.create_ssl_context()
     except OSError as error:
         raise _unreadable("SSL_CERT_FILE or SSL_CERT_DIR", error) from None
-    try:
-        if cacert:
-            trusted.load_verify_locations(cacert)
-    except OSError as error:
-        raise _unreadable(f"{cacert} (DELIBERD_CACERT)", error) from None
+    for path in paths(cacert, Path()):
+        try:
+            trusted.load_verify_locations(path)
+        except OSError as error:
+            raise _unreadable(f"{path} (DELIBERD_CACERT)", error) from None
     return trusted
 
 

@@ -1,4 +1,5 @@
 // Which node the page calls, and when it leaves that node. docs/reference/api.md#failover gives the rules.
+import { silenceMs, unlessSilent, watched } from "../../../sdk/typescript/src/silence.js";
 import { ApiError, httpError, unreachable } from "./errors.js";
 
 /** What the serving node says about the cluster. The page's CSP allows exactly these origins. */
@@ -26,6 +27,8 @@ const probeEvery = 1500;
 const probeTimeout = 2000;
 /** Failed probes after which requests are given up even if no other node responds. */
 const maxMissed = 6;
+/** The HTTP/1.1 connections that a browser keeps to one host. */
+const poolSize = 6;
 
 let directory: Promise<Directory> | undefined;
 let clockOffset = 0;
@@ -130,13 +133,22 @@ function failOver(): Promise<boolean> {
 let waiting = 0;
 let watching = false;
 
-/** A frozen node keeps its connections open, so the node is probed for as long as any request waits. */
+/** Reports whether any of so many health checks gets a response. Each uses a connection of its own, and drops it if it is dead. */
+function responds(origin: string, checks: number): Promise<boolean> {
+  const check = () => fetch(`${origin}/healthz`, { cache: "no-store", signal: AbortSignal.timeout(probeTimeout) });
+  return Promise.any(Array.from({ length: checks }, check)).then(() => true, () => false);
+}
+
+/**
+ * A frozen node keeps its connections open, so the node is probed for as long as any request waits.
+ * The probes also make Chromium ping an HTTP/2 connection, and so drop a dead one, which a page cannot do itself.
+ */
 async function watch() {
   watching = true;
   let missed = 0;
   for (await sleep(probeEvery); waiting > 0; await sleep(probeEvery)) {
     const at = node;
-    const alive = await fetch(`${at.origin}/healthz`, { signal: AbortSignal.timeout(probeTimeout) }).then(() => true, () => false);
+    const alive = await responds(at.origin, missed === 1 ? poolSize : 1); // idle connections usually die together
     if (alive || at !== node || (await failOver())) {
       missed = 0;
       if (alive) setOnline(true);
@@ -156,15 +168,17 @@ export interface RetryOptions {
   signal?: AbortSignal | undefined;
   /** Milliseconds after the first failure at which to give up. */
   patience: number;
+  /** Milliseconds that the node may work before its response begins. */
+  workMs?: number;
 }
 
 /** Runs an attempt until it succeeds or fails with an error that is not transient, at other nodes if necessary. */
-export async function withFailover<T>(attempt: Attempt<T>, { signal, patience }: RetryOptions): Promise<T> {
+export async function withFailover<T>(attempt: Attempt<T>, { signal, patience, workMs = silenceMs }: RetryOptions): Promise<T> {
   let deadline: number | undefined;
   for (let pause = 100; ; pause = Math.min(2 * pause, 2000)) {
     const at = node;
     try {
-      return await once(attempt, at.origin, AbortSignal.any(signal ? [signal, at.left.signal] : [at.left.signal]));
+      return await once(attempt, at, workMs, AbortSignal.any(signal ? [signal, at.left.signal] : [at.left.signal]));
     } catch (cause) {
       signal?.throwIfAborted();
       const error = cause instanceof ApiError ? cause : unreachable(at.origin);
@@ -176,14 +190,16 @@ export async function withFailover<T>(attempt: Attempt<T>, { signal, patience }:
   }
 }
 
-async function once<T>(attempt: Attempt<T>, origin: string, signal: AbortSignal): Promise<T> {
+async function once<T>(attempt: Attempt<T>, at: typeof node, workMs: number, signal: AbortSignal): Promise<T> {
+  const repeatAll = () => at === node && moveTo(at); // if one connection is silent, the others are in doubt too
   waiting++;
   if (!watching) void watch();
   try {
     return await attempt(async (path, init) => {
-      const response = await fetch(origin + path, { ...init, signal, credentials: "omit", redirect: "error" });
+      const sent = fetch(at.origin + path, { ...init, signal, credentials: "omit", redirect: "error" });
+      const response = await unlessSilent(sent, repeatAll, workMs);
       setOnline(true);
-      return response;
+      return response.body && response.status !== 204 ? new Response(watched(response.body, repeatAll), response) : response;
     });
   } finally {
     waiting--;

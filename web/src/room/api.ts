@@ -1,5 +1,6 @@
 // Calls to the routes of rooms. A viewer token travels only in the Authorization header.
 import { random, toBase64 } from "../../../sdk/typescript/src/bytes.js";
+import { silenceMs } from "../../../sdk/typescript/src/silence.js";
 import { ApiError, unreachable } from "../api/errors.js";
 import { home, withFailover } from "../api/nodes.js";
 
@@ -12,6 +13,9 @@ export interface Call {
 }
 
 const patience = 60_000;
+
+/** A POST may wait for a language model, which the node allows two minutes. */
+const workTime = ({ body }: Call) => silenceMs + (body ? 120_000 : 0);
 
 export const newKey = () => toBase64(random(32));
 
@@ -49,7 +53,7 @@ export function callWith<T>(path: string, options: Call, read: (response: Respon
     const error = await refusal(response);
     error.details.repeated = tries > 1;
     throw error;
-  }, { patience });
+  }, { patience, workMs: workTime(options) });
 }
 
 export const call = <T>(path: string, options: Call = {}) => callWith(path, options, (response) => response.json() as Promise<T>);
@@ -65,7 +69,8 @@ export async function step(path: string, token: string, body: object): Promise<v
 
 /** Calls the node that served the page, once. Whether a visitor may start a room is that node's setting. */
 export async function callHome<T>(path: string, options: Call): Promise<T> {
-  const response = await fetch(home + path, { ...requestOf(options), credentials: "omit", redirect: "error" }).catch(() => {
+  const signal = AbortSignal.timeout(workTime(options));
+  const response = await fetch(home + path, { ...requestOf(options), signal, credentials: "omit", redirect: "error" }).catch(() => {
     throw unreachable(home);
   });
   if (!response.ok) throw await refusal(response);

@@ -46,7 +46,8 @@ func (n *Node) voterProblems() (out []api.Problem) {
 			add(health.CodeNotSigning, "signs no checkpoints",
 				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` (docs/reference/recovery.md#signing-again); otherwise see its status and log", short(m.Node), cmp.Or(m.UnconfirmedFor, m.Operator)))
 		case a.stuck >= stuckAfter:
-			add(codeVoterBehind, "runs, but shows no progress in the log", "see its status, and check that large packets pass between it and the leader")
+			add(codeVoterBehind, "runs, but shows no progress in the log",
+				"see its status, and check that large packets pass between it and the leader")
 		case a.answers && a.says.DiskFull: // it still follows and signs, so it has not failed
 			out = append(out, api.Problem{Code: store.CodeDiskFull, Message: "voter " + short(m.Node) + " has too little free space to lead", Fix: "ask its operator to free some space"})
 		}

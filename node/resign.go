@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/raftpath"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -42,7 +43,7 @@ func (s shedding) Resign(ctx context.Context, action []byte) (resign.Result, err
 	defer n.resignations.mu.Unlock()
 	raft := n.path.Status()
 	if raft.Leader != n.ID() {
-		return resign.Result{NodeID: n.ID(), Leader: raft.Leader}, nil
+		return resign.Result{NodeID: n.ID(), Leader: n.raftLeader()}, nil
 	}
 	present := resign.Body{NodeID: n.ID(), Epoch: n.peers.Load().epoch, Generation: raft.Generation, Term: raft.Term}
 	if body != present || a.ID <= n.resignations.lastID {
@@ -114,14 +115,23 @@ func (n *Node) stepDown() (string, error) {
 	ctx, cancel := context.WithTimeout(n.ctx, resignPatience)
 	defer cancel()
 	err := n.path.StepDown(ctx)
-	leader := n.path.Status().Leader
+	leader := n.raftLeader()
 	for err == nil && (leader == "" || leader == n.ID()) {
 		err = pause(ctx, 10*time.Millisecond)
-		leader = n.path.Status().Leader
+		leader = n.raftLeader()
 	}
 	if leader == n.ID() {
 		n.log.Info("no other voter took over as leader", "err", err)
 		return "", machine.Refuse(codeNoSuccessor, fix, "no other voter has taken over in time; this node leads for now, but may still be replaced")
 	}
 	return leader, nil
+}
+
+// raftLeader is empty while a voter is between two Raft groups, when its status may name an earlier leader.
+func (n *Node) raftLeader() string {
+	before, now := n.path.Status(), n.path.Status() // a status reads the leader first, and the role afterwards
+	if slices.Contains(n.voterIDs(), n.ID()) && (before.Role == raftpath.Observer || now.Role == raftpath.Observer) {
+		return ""
+	}
+	return now.Leader
 }

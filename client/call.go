@@ -77,7 +77,7 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 		if time.Since(began) >= limit {
 			slow++
 		}
-		if len(c.endpoints) == 1 && e.cause != nil && !redialed { // to notice a dead connection can take longer than the patience
+		if len(c.endpoints) == 1 && e.cause != nil && !redialed && slow == 0 { // to notice a dead connection can take longer than the patience
 			lost := time.Since(began)
 			wait, deadline, redialed = max(wait-lost, 0), deadline.Add(lost), true
 		}

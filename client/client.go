@@ -202,6 +202,10 @@ func (c *Client) Query(ctx context.Context, name string, params, out any, option
 	for _, o := range options {
 		o(members)
 	}
+	var waitMS int32
+	if name == inboxMethod && json.Unmarshal(members["wait_ms"], &waitMS) == nil && waitMS > 0 {
+		return c.awaitInbox(ctx, members, time.Duration(waitMS)*time.Millisecond, out)
+	}
 	text, err := canon.Marshal(members)
 	if err != nil {
 		return err
@@ -233,40 +237,6 @@ func (c *Client) Peers(ctx context.Context) ([]Peer, error) {
 func (c *Client) Guilt(ctx context.Context) ([]Guilt, error) {
 	var out []Guilt
 	return out, c.call(ctx, "node.guilt", json.RawMessage("{}"), true, &out)
-}
-
-// Inbox lists what I am asked now. With a wait (60 s at most) it returns as
-// soon as the inbox differs from version, the one of the last answer; an empty
-// version waits until anything is asked. If the node freezes or stops meanwhile,
-// the rest of the wait is spent at another. A long wait consists of short polls, so
-// that neither a proxy nor this client takes the connection for dead.
-func (c *Client) Inbox(ctx context.Context, wait time.Duration, version string, options ...ReadOption) ([]Ask, string, error) {
-	params := map[string]json.RawMessage{}
-	if version != "" {
-		params["version"] = canon.MustMarshal(version)
-	}
-	for _, o := range options {
-		o(params)
-	}
-	waiting := func(left time.Duration) (json.RawMessage, error) {
-		params["wait_ms"] = canon.MustMarshal(left.Milliseconds())
-		return canon.Marshal(params)
-	}
-	for {
-		var box struct {
-			Asks    []Ask  `json:"asks"`
-			Version string `json:"version"`
-		}
-		began, part := time.Now(), min(wait, pollTime)
-		if wait > maxWait {
-			part = wait // for the node to refuse
-		}
-		err := c.poll(ctx, "agent.inbox", waiting, true, part, &attempts{}, &box)
-		changed := box.Version != version && (version != "" || len(box.Asks) > 0)
-		if wait -= max(part, time.Since(began)); err != nil || changed || wait <= 0 {
-			return box.Asks, box.Version, err
-		}
-	}
 }
 
 // Cluster is the cluster's id (genesis hash): the identity's, or else the one

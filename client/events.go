@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/sys/redial"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/internal/sys/sse"
 	"github.com/deliberd/deliberd/internal/sys/token"
@@ -146,7 +147,11 @@ func (f *following) connect(ctx context.Context) error {
 	}
 	opened := time.Now()
 	err = f.read(at, sse.NewReader(res.Body, maxAnswer))
-	f.lasted = time.Since(opened) >= steadyTime
+	alive := time.Since(opened)
+	if e, ok := AsError(err); ok && errors.Is(e.cause, redial.ErrSilent) {
+		alive -= redial.Silence
+	}
+	f.lasted = alive >= steadyTime
 	return err
 }
 

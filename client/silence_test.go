@@ -190,6 +190,46 @@ func TestWaitsOutlastTheIdleTimeoutOfAProxy(t *testing.T) {
 	})
 }
 
+func TestALongPollByItsMethodsNameIsNoSilence(t *testing.T) {
+	overEachProtocol(t, func(t *testing.T, connect connector) {
+		d := connect(&forwarder.Forwarder{}, oldNode(t))
+		if err := d.Query(t.Context(), "agent.inbox", map[string]any{"wait_ms": 35_000}, new(any)); err != nil || d.Accepted() != 1 {
+			t.Errorf("%v, after %d connections", err, d.Accepted())
+		}
+	})
+}
+
+func TestAStalledRequestLeavesALiveSharedConnectionOpen(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		node := http.NewServeMux()
+		node.Handle("/events", oldNode(t))
+		node.HandleFunc("/rpc", func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() })
+		d := connectOver(t, "h2", &forwarder.Forwarder{}, node)
+		time.AfterFunc(time.Second, func() { _, _ = d.Status(t.Context()) })
+		if d.wantEvent(t, 3*time.Minute); d.Accepted() != 1 {
+			t.Errorf("%d connections", d.Accepted())
+		}
+	})
+}
+
+func TestAStreamThatNeverDeliversEndsWithAnError(t *testing.T) {
+	overEachProtocol(t, func(t *testing.T, connect connector) {
+		d := connect(&forwarder.Forwarder{}, func(w http.ResponseWriter, r *http.Request) {
+			w.(http.Flusher).Flush()
+			<-r.Context().Done()
+		})
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+		defer cancel()
+		var last error
+		for _, err := range d.Events(ctx, 0, false) {
+			last = err
+		}
+		if CodeOf(last) != CodeUnreachable {
+			t.Errorf("it ends with %v", last)
+		}
+	})
+}
+
 func TestACertificateThatIsRefusedIsNamedAsTheCause(t *testing.T) {
 	t.Parallel()
 	server := httptest.NewUnstartedServer(nil)

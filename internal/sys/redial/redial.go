@@ -14,9 +14,11 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptrace"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"time"
+	"weak"
 )
 
 // Silence is how long a request may wait for its response, or for the next bytes of it.
@@ -41,14 +43,14 @@ func Transport(base *http.Transport) *http.Transport {
 
 // Watchdog watches the requests of one client. The zero value works.
 type Watchdog struct {
-	failed atomic.Pointer[time.Time] // when a connection last broke or timed out
+	failed sync.Map // by host: the time.Time at which a connection to it last broke or timed out
 }
 
 // Do is [http.Client.Do], but the request and each read of the response fail with [ErrSilent].
 // A request with a body must have GetBody.
 func (w *Watchdog) Do(client *http.Client, req *http.Request) (*http.Response, error) {
 	for body := req.Body; ; {
-		x := &exchange{watchdog: w}
+		x := &exchange{watchdog: w, host: req.URL.Host}
 		res, err := x.send(client, req, body)
 		if err == nil || !x.discarded.Load() || req.Context().Err() != nil {
 			return res, err
@@ -61,16 +63,17 @@ func (w *Watchdog) Do(client *http.Client, req *http.Request) (*http.Response, e
 	}
 }
 
-// stale reports whether a connection was idle when another one failed. They usually die together,
+// stale reports whether a connection was idle when another one to its host failed. They usually die together,
 // and to try each of a pool in turn would take minutes.
-func (w *Watchdog) stale(info httptrace.GotConnInfo) bool {
-	failed := w.failed.Load()
-	return failed != nil && info.WasIdle && info.IdleTime > time.Since(*failed)
+func (w *Watchdog) stale(host string, info httptrace.GotConnInfo) bool {
+	failed, ok := w.failed.Load(host)
+	return ok && info.WasIdle && info.IdleTime > time.Since(failed.(time.Time))
 }
 
 // exchange is one request, and then the body of its response.
 type exchange struct {
 	watchdog  *Watchdog
+	host      string
 	ctx       context.Context
 	cancel    context.CancelCauseFunc
 	timer     *time.Timer
@@ -95,7 +98,7 @@ func (x *exchange) send(client *http.Client, req *http.Request, body io.ReadClos
 }
 
 func (x *exchange) gotConn(info httptrace.GotConnInfo) {
-	stale := x.watchdog.stale(info)
+	stale := x.watchdog.stale(x.host, info)
 	x.discarded.Store(stale)
 	x.shared.Store(nil)
 	if stale {
@@ -133,11 +136,10 @@ func (x *exchange) settle(began time.Time, err error) error {
 	cause := context.Cause(x.ctx)
 	timedOut := errors.Is(cause, context.DeadlineExceeded)
 	if timedOut || cause == nil && !x.discarded.Load() {
-		now := time.Now()
-		x.watchdog.failed.Store(&now)
+		x.watchdog.failed.Store(x.host, time.Now())
 	}
 	if timedOut && conn != nil {
-		closeUnlessHeard(conn, Silence-time.Since(began))
+		closeUnlessHeard(conn, began)
 	}
 	if errors.Is(cause, ErrSilent) {
 		return ErrSilent
@@ -145,27 +147,36 @@ func (x *exchange) settle(began time.Time, err error) error {
 	return err
 }
 
-// suspects has the HTTP/2 connections that have sent nothing since a request on them timed out. Without it,
-// a caller whose deadlines are shorter than [Silence] would use a dead connection forever. It is global
-// because clients share connections.
-var suspects sync.Map // *tls.Conn to *time.Duration, which identifies the suspicion
+// lastHeard tells when each HTTP/2 connection last delivered something. It is global because clients share connections.
+var lastHeard sync.Map // weak.Pointer[tls.Conn] to time.Time
 
-func closeUnlessHeard(conn *tls.Conn, within time.Duration) {
-	if within <= 0 {
-		hangUp(conn)
-	} else if _, known := suspects.LoadOrStore(conn, &within); !known {
-		time.AfterFunc(within, func() {
-			if suspects.CompareAndDelete(conn, &within) {
-				hangUp(conn)
-			}
-		})
+func heardFrom(conn *tls.Conn) {
+	if conn == nil {
+		return
+	}
+	key := weak.Make(conn)
+	if _, known := lastHeard.Swap(key, time.Now()); !known {
+		runtime.AddCleanup(conn, lastHeard.Delete, any(key))
 	}
 }
 
-func heardFrom(conn *tls.Conn) {
-	if conn != nil {
-		suspects.Delete(conn)
+// closeUnlessHeard takes a connection on which a request has timed out, and closes it once no request has heard from it
+// for [Silence]. Without that, a caller whose deadlines are shorter would use a dead connection forever.
+func closeUnlessHeard(conn *tls.Conn, since time.Time) {
+	heard, known := lastHeard.Load(weak.Make(conn))
+	if known && heard.(time.Time).After(since) {
+		since = heard.(time.Time)
 	}
+	left := Silence - time.Since(since)
+	if left <= 0 {
+		hangUp(conn)
+		return
+	}
+	time.AfterFunc(left, func() {
+		if now, _ := lastHeard.Load(weak.Make(conn)); now == heard {
+			hangUp(conn)
+		}
+	})
 }
 
 // hangUp closes a connection without the closing message of TLS, which could block.

@@ -184,7 +184,8 @@ export async function withFailover<T>(attempt: Attempt<T>, { signal, patience, w
       const error = cause instanceof ApiError ? cause : unreachable(at.origin);
       deadline ??= performance.now() + patience;
       if (!error.transient || performance.now() > deadline) throw error;
-      if (at === node && !(await failOver()) && error.code === "unreachable") setOnline(false);
+      // After a silence the page is still at the same origin, whose health checks may well pass.
+      if (at.origin === node.origin && !(await failOver()) && error.code === "unreachable") setOnline(false);
       await sleep(pause);
     }
   }

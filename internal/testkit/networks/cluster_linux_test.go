@@ -168,11 +168,24 @@ func (c *cluster) makeLeader(o *organization) {
 	}
 }
 
+func (c *cluster) tryWrite(o *organization) error {
+	c.writes++
+	_, err := o.try("agent", "register", fmt.Sprint("person", c.writes), "--no-key", "--as", o.name, "--timeout", patience.String())
+	return err
+}
+
 // write is one command, which must succeed.
 func (c *cluster) write(o *organization) {
 	c.Helper()
-	c.writes++
-	c.must(o, "agent", "register", fmt.Sprint("person", c.writes), "--no-key", "--as", o.name, "--timeout", patience.String())
+	c.check(c.tryWrite(o))
+}
+
+// awaitReturn waits for a site that has lost all its connections. No relay can help it, so it refuses writes until it has reconnected.
+func (c *cluster) awaitReturn(o *organization) {
+	c.Helper()
+	began := time.Now()
+	c.await(o, "that it takes writes again", func(api.Status) bool { return c.tryWrite(o) == nil })
+	c.Logf("%s writes again after %.1f s", o.name, time.Since(began).Seconds())
 }
 
 func (c *cluster) everybodyWrites(situation string) {

@@ -57,6 +57,7 @@ func TestASiteLosesAllLargePackets(t *testing.T) {
 	o := c.follower()
 	c.drop("ip saddr %s ip length > 600", o.public)
 	c.drop("ip daddr %s ip length > 600", o.public)
+	c.awaitReturn(o)
 	c.everybodyWrites("large packets are lost")
 	c.awaitHealth(1)
 	c.everybodyWrites("with small packets")
@@ -87,6 +88,7 @@ func TestTwoFoundersAreBehindNAT(t *testing.T) {
 	}
 	follower := hidden[0]
 	c.renumber(follower.site)
+	c.awaitReturn(follower)
 	c.everybodyWrites("a NAT has a new address")
 	c.awaitHealth(1, hidden...)
 }

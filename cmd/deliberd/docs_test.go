@@ -96,7 +96,7 @@ func followWith(t *testing.T, env []string, docs ...string) string {
 		"@$org.invitation $org", "@$org.invitation $org $([ $org = c ] && echo"+ports()+" || echo"+ports()+")",
 		"127.0.0.1:7800", fmt.Sprint("127.0.0.1:", freeport.Find(t)), "tcp/7801", fmt.Sprint("tcp/", freeport.Find(t)),
 		":7711 ", free(), ":7712 ", free(), ":7713 ", free(), ":7714;", free()+";",
-		"init $org", "init $org --http $(case $org in acme) echo "+door()+";; bolt) echo "+door()+";; cora) echo "+door()+";; *) echo "+door()+";; esac)",
+		"127.0.0.1:$((port++))", "$(case $org in acme) echo "+door()+";; bolt) echo "+door()+";; cora) echo "+door()+";; *) echo "+door()+";; esac)",
 		"dev --detach", "dev --detach --http 127.0.0.1:0",
 		"hook install claude-code", fmt.Sprint("hook install claude-code --http 127.0.0.1:", freeport.Find(t)),
 		"go run ./cmd/deliberd dev --demo --exit", bin+" dev --demo --exit --http 127.0.0.1:0 --timeout 2m",

@@ -3,6 +3,7 @@ package gate
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/deliberd/deliberd/client"
@@ -14,6 +15,7 @@ import (
 // An event that it misses only delays a call until its next poll.
 type changes struct {
 	client *client.Client
+	news   atomic.Uint64 // counts events of any subject, and failures of the stream
 
 	mu      sync.Mutex
 	waiting map[watcher]string // the subject of each
@@ -48,6 +50,7 @@ func (c *changes) watch(subject string) (w watcher, stop func()) {
 func (c *changes) follow(ctx context.Context) {
 	for ctx.Err() == nil {
 		for event := range c.client.Events(ctx, client.Head, false) {
+			c.news.Add(1) // a failure is yielded too
 			c.wake(event.Type, event.Subject)
 		}
 		select {
@@ -68,4 +71,26 @@ func (c *changes) wake(event, subject string) {
 			w.allowed <- struct{}{}
 		}
 	}
+}
+
+// polling spaces out the reads of a decision while the event stream is silent, so that a waiting
+// call does not keep an idle node busy. The reads never stop, because a stream may be held up.
+type polling struct {
+	news  uint64
+	pause time.Duration
+	last  time.Time
+}
+
+// due reports whether to read the decision now, given the present count of [changes].news.
+func (p *polling) due(news uint64, now time.Time) bool {
+	switch {
+	case news != p.news || p.last.IsZero():
+		p.pause = pollInterval
+	case now.Sub(p.last) >= p.pause:
+		p.pause = min(2*p.pause, sweepInterval)
+	default:
+		return false
+	}
+	p.news, p.last = news, now
+	return true
 }

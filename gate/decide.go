@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	pollInterval = time.Second      // a decision is looked at so often even if no event tells of a change
+	pollInterval = time.Second      // between two reads of a decision without an event of its own; see polling
 	attemptTime  = 15 * time.Second // for one look; then another node is asked
 	proofTime    = 15 * time.Second // beyond a rule's timeout, to prove what was decided at its end
 	proposeTries = 5
@@ -197,11 +197,15 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 	ctx, cancel := context.WithTimeout(ctx, left+proofTime)
 	defer cancel()
 	var standing lookout
+	var polls polling
 	for trouble := ""; ; {
 		if p.step != stepCovered {
 			c.progress(fmt.Sprintf("%s: %s; approve it in the console, or with a key file and `deliberd inbox`", p.Subject, c.rule))
 		}
-		err := g.look(ctx, p)
+		var err error
+		if polls.due(g.changes.news.Load(), time.Now()) || trouble != "" {
+			err = g.look(ctx, p)
+		}
 		switch {
 		case p.Proof != nil, errors.Is(err, errTakenOver), client.CodeOf(err) == CodeVoided:
 			return err

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/internal/sys/loglimit"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
@@ -53,7 +54,7 @@ type Config struct {
 	Tick    time.Duration // length of a tick; 50 ms when 0
 	Timeout int           // ticks in view 0; pbft's default when 0
 	Resend  int           // ticks between repetitions; pbft's default when 0
-	// Ticker replaces the clock in tests: a channel that delivers every d.
+	// Ticker replaces the system's ticker: a channel that delivers every d.
 	Ticker func(d time.Duration) (ticks <-chan time.Time, stop func())
 	Log    *slog.Logger
 
@@ -153,7 +154,7 @@ func New(cfg Config) (*Driver, error) {
 		cfg.compactFrom = compactFrom
 	}
 	if cfg.Ticker == nil {
-		cfg.Ticker = systemTicker
+		cfg.Ticker = idle.SystemTicker
 	}
 	if cfg.Log == nil {
 		cfg.Log = slog.New(slog.DiscardHandler)
@@ -176,11 +177,6 @@ func New(cfg Config) (*Driver, error) {
 	d.flusher.start(journal)
 	go d.run()
 	return d, nil
-}
-
-func systemTicker(d time.Duration) (<-chan time.Time, func()) {
-	t := time.NewTicker(d)
-	return t.C, t.Stop
 }
 
 // StartInstance begins to decide digest for the instance among the voters of

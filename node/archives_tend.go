@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/service/archivefile"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/membership"
 )
 
@@ -33,7 +34,7 @@ type archivist struct {
 
 func (n *Node) tendArchive(ctx context.Context) {
 	a := &archivist{Node: n, proven: time.Now()}
-	for wait := time.Duration(0); pause(ctx, wait) == nil; {
+	for wait := time.Duration(0); idle.Pause(ctx, wait) == nil; {
 		if wait = retainEvery; !n.repairing() {
 			wait += a.tend(ctx)
 		}
@@ -63,6 +64,9 @@ func (a *archivist) tend(ctx context.Context) time.Duration {
 	}
 	if ctx.Err() == nil {
 		a.report(slices.Concat(a.unwritten(waiting, cmp.Or(err, survey.Unclean)), a.missing(missing, survey)))
+	}
+	if err != nil || len(waiting) > 0 {
+		a.idle.Wake()
 	}
 	if err != nil {
 		return writeAgain

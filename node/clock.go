@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/clock"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -34,9 +35,10 @@ func (n *Node) timeAhead() time.Duration {
 
 // correctTime has this voter report its clock while cluster time is ahead, until ctx ends.
 func (n *Node) correctTime(ctx context.Context) {
-	for pause(ctx, time.Second) == nil {
+	for idle.Pause(ctx, time.Second) == nil {
 		var obstacle string
 		if n.timeAhead() > 0 && !n.repairing() {
+			n.idle.Wake()
 			obstacle = n.reportClock(ctx)
 		}
 		n.timeObstacle.Store(obstacle)

@@ -199,16 +199,17 @@ func (n *Node) keepCoalitions() {
 }
 
 func (n *Node) repeat(every time.Duration, do func(context.Context) error) {
-	again := time.NewTicker(every)
-	defer again.Stop()
+	again, stop := n.idle.Ticker(every)
+	defer stop()
 	for {
 		select {
 		case <-n.ctx.Done():
 			return
-		case <-again.C:
+		case <-again:
 		}
 		ctx, cancel := context.WithTimeout(n.ctx, 20*time.Second)
 		if err := do(ctx); err != nil && n.ctx.Err() == nil {
+			n.idle.Wake()
 			n.log.Info("the Coalitions' host will try again", "err", err)
 		}
 		cancel()

@@ -19,6 +19,7 @@ const starved = 2 * time.Second
 // problems is the one judgement of whether this node can do its duties, most basic cause first.
 // What it calls may read the state, but must not write or wait for the network.
 func (n *Node) problems() []api.Problem {
+	n.idle.CatchUp() // a sleeping node probes its disks for as long as somebody watches it
 	found, stalled := unlessStalled(n, func() []api.Problem {
 		return slices.Concat(
 			n.spaceProblems(), // it may be why there is no leader, and only an operator ends it

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -61,7 +62,7 @@ func (n *Node) spaceProblems() []api.Problem {
 
 // probeDisk writes to the disk regularly, so that an idle node also notices when it hangs.
 func (n *Node) probeDisk(ctx context.Context) {
-	for pause(ctx, n.diskPatience()/2) == nil {
+	for idle.Pause(ctx, n.diskPatience()/2) == nil {
 		f, err := disk.Create(n.cfg.path(probeFile))
 		if err == nil {
 			err = errors.Join(disk.WriteAt(f, []byte{'\n'}, 0), n.timeSync(f), f.Close())

@@ -306,21 +306,22 @@ func (n *Node) announced() []string {
 // addresses and what its build speaks when that has changed, and say that it is ready to vote once it has
 // caught up, and restate the voters after an upgrade. All are actions; they are repeated until they show in the state.
 func (n *Node) duties(ctx context.Context) {
-	retry := time.NewTicker(time.Second)
-	defer retry.Stop()
+	retry, stop := n.idle.Ticker(time.Second)
+	defer stop()
 	for {
 		n.host.Refresh() // for those whose grace period is over
 		if err := n.markRaft(); err != nil {
 			n.log.Error("marking that Raft runs here failed", "err", err)
 		}
 		if err := n.doDuties(ctx); err != nil && ctx.Err() == nil {
+			n.idle.Wake()
 			n.log.Info("will try again", "err", err)
 		}
 		select {
 		case <-ctx.Done():
 			return
 		case <-n.duty:
-		case <-retry.C:
+		case <-retry:
 		}
 	}
 }
@@ -338,7 +339,11 @@ func (n *Node) doDuties(ctx context.Context) error {
 	}
 	for _, m := range c.members {
 		news := key != "" || !slices.Equal(m.Addrs, n.announced()) || m.FSMVersion() != n.fsm.Speaks()
-		if m.Node == n.keys.ID() && news && n.telling.due(time.Now()) {
+		if m.Node != n.keys.ID() || !news {
+			continue
+		}
+		n.idle.Wake()
+		if n.telling.due(time.Now()) {
 			if err := n.announce(ctx, key); err != nil {
 				return err
 			}

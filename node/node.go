@@ -31,6 +31,7 @@ import (
 	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/service/seats"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/internal/sys/loglimit"
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
@@ -98,6 +99,7 @@ type Node struct {
 	postponed  sync.Map                   // the instances of the freezes that were attested before that
 	duty       chan struct{}
 	repair     repair
+	idle       idle.Monitor
 
 	timeObstacle atomic.Value // why cluster time cannot be set back, as advice
 	links        atomic.Pointer[links.Graph]
@@ -147,7 +149,7 @@ func launch(ctx context.Context, cfg Config, failed chan error) (_ *Node, err er
 	defer recoverCorrupt(&err, cfg.Dir)
 	n := &Node{cfg: cfg, duty: make(chan struct{}, 1), failed: failed, ids: ulid.Monotonic(rand.Reader, 0)}
 	n.unknown.do = n.catchUp
-	n.ctx, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
+	n.ctx, n.cancel = context.WithCancel(idle.With(context.WithoutCancel(ctx), &n.idle))
 	if err := n.start(ctx); err != nil {
 		if store.IsFull(err) {
 			err = fmt.Errorf("%w (%w)", machine.Refuse(store.CodeDiskFull, "make room there and start again", "the disk of %s is too full to start", cfg.Dir), err)
@@ -286,6 +288,7 @@ func (n *Node) openPath() (err error) {
 		OnRemoved:     func() { n.fail(removedRefusal()) },
 		Version:       buildinfo.Read().Version,
 		Clock:         n.cfg.now,
+		Ticker:        n.idle.Ticker,
 		RawStamps:     true,
 		Timing:        n.cfg.Timing,
 		Logger:        n.log,
@@ -324,6 +327,7 @@ func (n *Node) openBFT() error {
 			}
 		},
 		Insist:        func(write func() error) error { return n.store.Insist(n.ctx, write) },
+		Ticker:        n.idle.Ticker,
 		OnCertificate: n.certified,
 		OnFailure:     func(err error) { n.log.Error("this node signs nothing any more", "err", err) },
 	})
@@ -345,7 +349,7 @@ func (n *Node) openFinality() error {
 	}
 	n.finality, err = finality.Open(finality.Config{
 		Self: n.keys.ID(), Genesis: n.cluster, Founded: n.genesis, First: first, Begin: n.beginState, Store: n.store, FSM: n.fsm, Keys: n.cfg.path(attestDir), Off: n.cfg.Unsigned, Logger: n.log,
-		Election: n.cfg.election(), Patience: n.cfg.Patience, ViewAll: n.archives.view,
+		Election: n.cfg.election(), Patience: n.cfg.Patience, ViewAll: n.archives.view, Ticker: n.idle.Ticker,
 		Send: func(peer string, message []byte) {
 			if err := n.host.Send(peer, p2p.BFT, message); err != nil {
 				n.log.Debug("a statement was dropped", "to", peer, "err", err) // attest sends again
@@ -382,7 +386,7 @@ func (n *Node) hearBFT(from string, frame []byte) error {
 // background is a node's own work beside the doors; each ends with ctx.
 var background = []func(n *Node, ctx context.Context){
 	(*Node).duties, (*Node).discover, (*Node).tendRepair, (*Node).observe, (*Node).retain, (*Node).tendArchive, (*Node).correctTime, (*Node).swapOrigins,
-	(*Node).probeDisk, func(n *Node, ctx context.Context) { n.finality.Run(ctx) },
+	(*Node).probeDisk, (*Node).sleepWhenIdle, func(n *Node, ctx context.Context) { n.finality.Run(ctx) },
 }
 
 // serve opens the doors and begins the background work.

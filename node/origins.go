@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 )
 
 const (
@@ -99,7 +100,7 @@ func (n *Node) swapOrigins(ctx context.Context) {
 			}
 		}
 		wg.Wait()
-		if pause(ctx, wait) != nil {
+		if idle.Pause(ctx, wait) != nil {
 			return
 		}
 	}

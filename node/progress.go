@@ -12,6 +12,7 @@ import (
 
 // onStaged hears of entries that this node has synced and applied. They may not be ordered yet.
 func (n *Node) onStaged(outcomes []raftpath.Outcome) {
+	n.idle.Wake()
 	awaited := n.feed.waiting.Load() > 0
 	ends := make([]fsm.Outcome, 0, len(outcomes))
 	for _, o := range outcomes {

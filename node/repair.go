@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )
@@ -245,7 +246,7 @@ func (n *Node) tendRepair(ctx context.Context) {
 		}
 	}
 	var noted *peerSet
-	for ok := true; ok; ok = pause(ctx, 100*time.Millisecond) == nil {
+	for ok := true; ok; ok = idle.Pause(ctx, 100*time.Millisecond) == nil {
 		if c := n.peers.Load(); c != noted {
 			if err := n.noteVoters(c); err != nil {
 				n.log.Warn("the other voters could not be noted, so a damaged state may not be repaired", "err", err)

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -38,7 +39,7 @@ type retained struct {
 
 func (n *Node) retain(ctx context.Context) {
 	r := &retainer{Node: n, complain: rate.Sometimes{Interval: time.Minute}}
-	for pause(ctx, retainEvery) == nil {
+	for idle.Pause(ctx, retainEvery) == nil {
 		want, err := r.wanted()
 		if errors.Is(err, fsm.ErrNoGenesis) || n.repairing() {
 			continue
@@ -47,6 +48,7 @@ func (n *Node) retain(ctx context.Context) {
 			err = errors.Join(r.purge(ctx, want), r.fetchArchives(ctx, want.State))
 		}
 		if err != nil && ctx.Err() == nil {
+			n.idle.Wake()
 			r.complain.Do(func() {
 				n.log.Warn("archiving or erasure is not finished on this node, and will be tried again", "err", err)
 			})

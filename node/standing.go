@@ -96,8 +96,8 @@ func (s *standings) clockAhead() time.Duration {
 
 // observe keeps the standings and the sample until ctx ends.
 func (n *Node) observe(ctx context.Context) {
-	tick := time.NewTicker(askEvery)
-	defer tick.Stop()
+	tick, stop := n.idle.Ticker(askEvery)
+	defer stop()
 	problems, warnings := healthLog{}, healthLog{}
 	for {
 		n.takeSample()
@@ -114,7 +114,7 @@ func (n *Node) observe(ctx context.Context) {
 		problems.update(ctx, n.log, slog.LevelWarn, slices.Concat(n.machineProblems(), n.linkProblems()))
 		warnings.update(ctx, n.log, slog.LevelInfo, n.warnings())
 		select {
-		case <-tick.C:
+		case <-tick:
 		case <-ctx.Done():
 			return
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 	"github.com/multiformats/go-multiaddr"
 
-	"github.com/deliberd/deliberd/internal/sys/sleep"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -97,7 +97,7 @@ func (s *search) run() {
 			rand.Shuffle(len(connected), func(i, j int) { connected[i], connected[j] = connected[j], connected[i] })
 			s.round(slices.Concat(missing, connected[:min(len(connected), swapsWith)]))
 		}
-		if sleep.For(s.ctx, wait) != nil {
+		if idle.Pause(s.ctx, wait) != nil {
 			return
 		}
 	}

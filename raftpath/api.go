@@ -113,6 +113,8 @@ type Config struct {
 	Epoch func() uint64
 	// Clock is wall time for stamps; nil: the system's.
 	Clock func() machine.Stamp
+	// Ticker makes the tickers of periodic work, which a single node suspends while it is idle; nil: the system's.
+	Ticker func(period time.Duration) (ticks <-chan time.Time, stop func())
 	// RawStamps gives each entry the leader's clock even if that is before the last entry's
 	// time. The Applier then decides whether time goes back.
 	RawStamps bool

@@ -143,14 +143,14 @@ func (x *run) observeLeader(o *Observation) {
 	o.Fixed, o.Leader, o.Alive = true, l.fixed, l.greeted && o.Unheard < recent
 }
 
-// keepStanding has the fixed leader stand for election whenever it is a follower: at the
+// keepStanding has a fixed leader or a sole voter stand for election whenever it is a follower: at the
 // start, and after it has lost its majority or failed to write.
 func (x *run) keepStanding() {
 	changed := make(chan raft.Observation, 1)
 	observer := raft.NewObserver(changed, false, func(o *raft.Observation) bool { return o.Data == raft.Follower })
 	x.r.RegisterObserver(observer)
 	defer x.r.DeregisterObserver(observer)
-	for x.fixedLeader() == x.p.id {
+	for x.fixedLeader() == x.p.id || len(x.group.Voters) == 1 {
 		var again <-chan time.Time
 		wake := changed
 		if x.r.State() == raft.Follower {

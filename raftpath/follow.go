@@ -79,12 +79,14 @@ func (p *Path) follow() {
 			}
 			wait, pause = pause, min(2*pause, 2*againMost)
 		}
+		again, stop := p.cfg.Ticker(wait)
 		select {
-		case <-time.After(wait):
+		case <-again:
 		case <-p.wake:
 			pause = againFirst
 		case <-p.ctx.Done():
 		}
+		stop()
 	}
 }
 

@@ -66,8 +66,8 @@ type proposer struct {
 	landed   chan bool // whether the entry did something that was due
 }
 
-// longestSleep bounds the wait for a deadline: timers do not count the time that a machine sleeps.
-const longestSleep = time.Second
+// clockEvery is how often a leader compares its next deadline with the clock: timers miss a suspend or a clock step.
+const clockEvery = time.Second
 
 // tickAgain is the pause before a tick that follows one which changed nothing.
 const tickAgain = 100 * time.Millisecond
@@ -95,7 +95,7 @@ func (q *proposer) refusal(lane string) error {
 			"too many entries wait to be attested").With("wait_ms", 1000)
 	}
 	if q.x.p.cfg.Store.Room() != store.Enough {
-		if q.x.p.cramped.Load() {
+		if q.x.p.cramped.Load() || len(q.x.group.Voters) == 1 {
 			return noRoom()
 		}
 		return notLeader("") // soon: see keepRoom
@@ -216,12 +216,15 @@ func (q *proposer) serve(ctx context.Context) {
 	}()
 	tick := time.NewTimer(0)
 	defer tick.Stop()
+	look, stop := q.x.p.cfg.Ticker(clockEvery)
+	defer stop()
 	due := false
 	for {
 		select {
 		case <-ctx.Done():
 			return
 		case <-q.wake:
+		case <-look: // the timer is set again below
 		case <-tick.C:
 			due = true
 		case q.settled = <-q.landed:
@@ -338,7 +341,7 @@ func (q *proposer) untilDue() time.Duration {
 	if !ok {
 		return time.Hour
 	}
-	wait := time.Duration(min(max(int64(at-q.now()), 0), longestSleep.Milliseconds())) * time.Millisecond
+	wait := time.Duration(min(max(int64(at-q.now()), 0), time.Hour.Milliseconds())) * time.Millisecond
 	if q.ticking && !q.settled && at <= q.last {
 		return max(wait, tickAgain) // the tick left it due: do not spin
 	}

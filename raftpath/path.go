@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/internal/sys/loglimit"
 	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
@@ -168,11 +169,11 @@ func (p *Path) Start() (err error) {
 // every calls f at intervals until the Path is closed or halted.
 func (p *Path) every(interval time.Duration, f func()) {
 	p.spawn(func() {
-		tick := time.NewTicker(interval)
-		defer tick.Stop()
+		tick, stop := p.cfg.Ticker(interval)
+		defer stop()
 		for p.Fatal() == nil {
 			select {
-			case <-tick.C:
+			case <-tick:
 				f()
 			case <-p.ctx.Done():
 				return
@@ -188,6 +189,9 @@ func fill(cfg *Config) {
 	}
 	if cfg.Clock == nil {
 		cfg.Clock = func() machine.Stamp { return machine.Stamp(time.Now().UnixMilli()) }
+	}
+	if cfg.Ticker == nil {
+		cfg.Ticker = idle.SystemTicker
 	}
 	if cfg.Logger == nil {
 		cfg.Logger = slog.Default()

@@ -23,8 +23,8 @@ func noRoom() error {
 
 // keepRoom watches the disk until the Path is closed.
 func (p *Path) keepRoom() {
-	tick := time.NewTicker(roomEvery)
-	defer tick.Stop()
+	tick, stop := p.cfg.Ticker(roomEvery)
+	defer stop()
 	before := store.Enough
 	for {
 		room := p.cfg.Store.Room()
@@ -37,7 +37,7 @@ func (p *Path) keepRoom() {
 		}
 		p.cramped.Store(room != store.Enough && !p.yield())
 		select {
-		case <-tick.C:
+		case <-tick:
 		case <-p.ctx.Done():
 			return
 		}

@@ -118,6 +118,32 @@ func hand(t *testing.T, l *node) {
 	}
 }
 
+func TestASleepingSoleVoterRefusesWritesWhileItsDiskIsFull(t *testing.T) {
+	disk := smalldisk.Mount(t, 5*store.Reserve)
+	c := newClusterWith(t, 1, quick, func(_ *node, cfg *Config) {
+		cfg.Ticker = func(time.Duration) (<-chan time.Time, func()) { return nil, func() {} }
+	})
+	x := c.leader()
+	x.moveTo(disk)
+	c.leader().submit("before")
+	if err := x.path.cfg.Store.KeepReserve(); err != nil {
+		t.Fatal(err)
+	}
+	empty := smalldisk.Fill(t, disk, store.Reserve+store.Reserve/2)
+	write := func() error {
+		ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
+		defer cancel()
+		_, _, err := x.path.Submit(ctx, []byte("later"))
+		return err
+	}
+	eventually(t, "a refusal", func() bool {
+		r, ok := machine.IsRefusal(write())
+		return ok && r.Code == CodeDiskFull
+	})
+	empty()
+	eventually(t, "a write", func() bool { return write() == nil })
+}
+
 func TestOnceNoVoterHasRoomWritesAreRefusedAsDiskFullUntilThereIs(t *testing.T) {
 	disk := smalldisk.Mount(t, 8*store.Reserve)
 	c := newCluster(t, 3, quick)

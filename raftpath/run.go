@@ -68,9 +68,16 @@ func (x *run) kept() uint64 {
 	return x.floor()
 }
 
-func (p *Path) raftConfig() *raft.Config {
+// soleTimeout replaces Raft's timeouts in a group of one voter. That voter has no contact to check,
+// and keepStanding starts its elections, so shorter timers would only wake an idle node.
+const soleTimeout = time.Minute
+
+func (p *Path) raftConfig(g Group) *raft.Config {
 	c := raft.DefaultConfig()
 	t := p.cfg.Timing
+	if len(g.Voters) == 1 {
+		t.Heartbeat, t.Election, t.Lease = soleTimeout, soleTimeout, soleTimeout
+	}
 	c.LocalID = raft.ServerID(p.id)
 	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout, c.CommitTimeout = t.Heartbeat, t.Election, t.Lease, t.CommitTimeout
 	c.SnapshotInterval, c.SnapshotThreshold, c.TrailingLogs = t.SnapshotInterval, t.SnapshotThreshold, t.TrailingLogs
@@ -104,7 +111,7 @@ func (p *Path) startRaft(fresh bool) error {
 	d.vital.silent, d.run = x.t.ctx, x
 	x.lead.init(x)
 	x.cutter.due = make(chan uint64, 1)
-	x.r, err = raft.NewRaft(p.raftConfig(), &fsm{p, x}, d.logs, d.keys, d.anchors, x.t)
+	x.r, err = raft.NewRaft(p.raftConfig(x.group), &fsm{p, x}, d.logs, d.keys, d.anchors, x.t)
 	if err != nil {
 		x.t.shut()
 		return errors.Join(fmt.Errorf("start raft: %w", err), d.close())
@@ -120,9 +127,9 @@ func (p *Path) startRaft(fresh bool) error {
 	})
 	x.wg.Go(func() { _ = d.bolt.scrub(x.t.ctx, checked.ScrubRest) }) // it reports damage itself
 	x.wg.Go(x.cutBySize)
-	if fixed != "" {
+	if fixed != "" || len(x.group.Voters) == 1 {
 		x.wg.Go(x.keepStanding)
-	} else if len(x.group.Voters) == 1 || fresh && x.first() == p.id {
+	} else if fresh && x.first() == p.id {
 		x.wg.Go(x.standFirst)
 	}
 	return nil
@@ -151,7 +158,7 @@ func (x *run) standFirst() {
 			return
 		}
 	}
-	unopposed := len(x.group.Voters) == 1 || x.r.CurrentTerm() <= 1 // a group begins in term 1
+	unopposed := x.r.CurrentTerm() <= 1 // a group begins in term 1
 	if unopposed && x.leader() == "" && x.r.State() == raft.Follower {
 		_ = x.standNow(x.p.id) // raft has stopped
 	}

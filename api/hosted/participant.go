@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -117,14 +118,15 @@ func (p *Participant) checkToken() error {
 func (p *Participant) Watch(ctx context.Context) (_ context.Context, cancel context.CancelFunc) {
 	ctx, end := context.WithCancelCause(ctx)
 	go func() {
-		again := time.NewTicker(recheck)
-		defer again.Stop()
+		again, stop := idle.Ticker(ctx, recheck)
+		defer stop()
 		for {
 			select {
 			case <-ctx.Done():
 				return
 			case <-p.entry.revoked:
-			case <-again.C:
+			case <-p.expiry():
+			case <-again:
 			}
 			if err := p.Check(ctx); err != nil {
 				end(err)
@@ -133,6 +135,14 @@ func (p *Participant) Watch(ctx context.Context) (_ context.Context, cancel cont
 		}
 	}()
 	return ctx, func() { end(nil) }
+}
+
+// expiry fires when the token expires. It is nil for a token that never does.
+func (p *Participant) expiry() <-chan time.Time {
+	if end := p.entry.Info.ExpiresAt; !end.IsZero() {
+		return time.After(end.Sub(p.store.cfg.Now()))
+	}
+	return nil
 }
 
 // Secret is 32 secret bytes, such as the seed of an Ed25519 key: always the same for

@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net/http"
+	"slices"
 	"sync/atomic"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/cloudevent"
 	webpush "github.com/deliberd/deliberd/internal/service/push"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/webhook"
 )
@@ -121,13 +123,14 @@ type receiver struct {
 // Run sends while this node leads, until ctx ends.
 func (s *Sender) Run(ctx context.Context) {
 	defer s.client.CloseIdleConnections()
-	again := time.NewTicker(time.Second)
-	defer again.Stop()
+	again, stop := idle.Ticker(ctx, time.Second)
+	defer stop()
 	for ctx.Err() == nil {
 		grown := s.cfg.Grown()
 		began := time.Now()
 		more, err := s.round(ctx)
 		if err != nil && ctx.Err() == nil {
+			idle.Wake(ctx)
 			s.cfg.Log.Info("webhooks wait", "err", err)
 		}
 		// However many webhooks there are, looking for events takes 5% of the time.
@@ -138,7 +141,8 @@ func (s *Sender) Run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 		case <-grown:
-		case <-again.C:
+		case <-again:
+		case <-s.nextDue(began):
 		case r := <-s.back:
 			s.returned(r)
 		}
@@ -146,6 +150,21 @@ func (s *Sender) Run(ctx context.Context) {
 	for s.away > 0 {
 		s.returned(<-s.back)
 	}
+}
+
+// nextDue fires at the first retry or note that was still ahead when a round began. It is nil if there is none.
+func (s *Sender) nextDue(began time.Time) <-chan time.Time {
+	times := []time.Time{s.noted.Add(s.cfg.Note)}
+	for _, r := range s.receivers { // order: only the earliest counts
+		if !r.away && r.failures > 0 {
+			times = append(times, r.next, r.notBefore)
+		}
+	}
+	times = slices.DeleteFunc(times, func(at time.Time) bool { return !at.After(began) })
+	if len(times) == 0 {
+		return nil
+	}
+	return time.After(time.Until(slices.MinFunc(times, time.Time.Compare)))
 }
 
 func sleep(ctx context.Context, d time.Duration) {

@@ -24,6 +24,7 @@ import (
 	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/cloudevent"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/webhook"
 )
@@ -471,4 +472,30 @@ func TestALongFailureIsToldAgain(t *testing.T) {
 	say(1)
 	c.webhooks[idOf("a")].Failing -= webhook.PauseAfter
 	say(2)
+}
+
+func TestASleepingNodeRetriesAndNotesDeliveries(t *testing.T) {
+	c, s := newCluster(t), newSink(t, 500, 500, 500, 500, 500)
+	c.add("a", s.URL, webhook.Webhook{})
+	var monitor idle.Monitor
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancel(idle.With(t.Context(), &monitor))
+	defer cancel()
+	withoutSweeps := func() bool {
+		if monitor.Asleep() {
+			<-ctx.Done()
+		}
+		return true
+	}
+	running.Go(func() { monitor.Run(ctx, time.Now, withoutSweeps) })
+	running.Go(func() { c.node("one", local).Run(ctx) })
+	await(t, "sleep", monitor.Asleep)
+	c.emit("a.1")
+	s.waitFor("a.1")
+	await(t, "a note of it", func() bool {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		return c.webhooks[idOf("a")].Last == 2
+	})
 }

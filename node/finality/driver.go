@@ -104,8 +104,11 @@ type driver struct {
 
 func (d *driver) run() {
 	defer close(d.done)
-	clock, period := time.NewTicker(idleTick), idleTick
-	defer clock.Stop()
+	slow, stop := d.cfg.Ticker(idleTick)
+	defer stop()
+	fast := time.NewTicker(busyTick)
+	defer fast.Stop()
+	ticks := fast.C
 	for d.ticked = time.Now(); ; {
 		select {
 		case <-d.ctx.Done():
@@ -115,18 +118,18 @@ func (d *driver) run() {
 			return
 		case <-d.mail.wake:
 			d.work()
-		case <-clock.C:
+		case <-ticks:
 			d.tick()
 		}
 		d.pump()
-		want := idleTick
-		if d.entered && !d.machine.Idle() {
-			want = busyTick
-		}
-		if want != period {
-			period = want
-			clock.Reset(period)
-		} else if time.Since(d.ticked) > 2*idleTick {
+		switch busy := d.entered && !d.machine.Idle(); {
+		case busy && ticks == slow:
+			fast.Reset(busyTick)
+			ticks = fast.C
+		case !busy && ticks != slow:
+			fast.Stop()
+			ticks = slow
+		case time.Since(d.ticked) > 2*idleTick:
 			d.tick()
 		}
 	}

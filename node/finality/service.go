@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -47,6 +48,8 @@ type Config struct {
 	// Patience is the shortest deadline: how long a leader may let anything wait before this node
 	// asks for a reset. 0 means two election timeouts, and at least four seconds.
 	Patience time.Duration
+	// Ticker makes the tickers of periodic work, which a single node suspends while it is idle; nil: the system's.
+	Ticker func(period time.Duration) (ticks <-chan time.Time, stop func())
 	// ViewAll is Store.View with the archived part of the log; nil if nothing is ever archived.
 	ViewAll func(func(machine.Tx) error) error
 	Logger  *slog.Logger
@@ -114,6 +117,9 @@ func (a *Attested) Note() string { return a.Voters.Note(a.Certificate) }
 // Open finds the epoch that waits to be attested and starts with it, unless
 // [Config].Election is set.
 func Open(cfg Config) (*Service, error) {
+	if cfg.Ticker == nil {
+		cfg.Ticker = idle.SystemTicker
+	}
 	s := &Service{cfg: cfg, log: cfg.Logger, grown: make(chan struct{}), extended: make(chan struct{}), done: make(chan struct{})}
 	s.complain.Interval, s.checkpoint.warn.Interval = time.Minute, time.Minute
 	var err error
@@ -399,15 +405,16 @@ const flushEvery = 5 * time.Second
 
 // Run syncs the latest checkpoint and repeats signatures of snapshots until ctx ends.
 func (s *Service) Run(ctx context.Context) {
-	again, second := time.NewTicker(flushEvery), time.NewTicker(time.Second)
-	defer again.Stop()
-	defer second.Stop()
+	again, stopAgain := s.cfg.Ticker(flushEvery)
+	defer stopAgain()
+	second, stopSecond := s.cfg.Ticker(time.Second)
+	defer stopSecond()
 	for {
 		select {
-		case <-again.C:
+		case <-again:
 			s.repeatDumps()
 			s.flush()
-		case <-second.C:
+		case <-second:
 			if !s.driven.Load() && s.Late() { // without a path nothing is revoked, and callers may go on
 				s.cfg.OnAttested()
 			}

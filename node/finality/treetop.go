@@ -40,10 +40,18 @@ type treeTop struct {
 
 // keepTreeTop follows the attested log until ctx ends.
 func (s *Service) keepTreeTop(ctx context.Context) {
-	for pause := topRest; sleep.For(ctx, pause) == nil; {
-		pause = topRest
-		if a := s.Attested(); a != nil && s.top.extend(s.cfg.Store.View, a.Head) {
-			pause = topPause
+	rested, stop := s.cfg.Ticker(topRest)
+	defer stop()
+	for {
+		select {
+		case <-rested:
+		case <-ctx.Done():
+			return
+		}
+		for a := s.Attested(); a != nil && s.top.extend(s.cfg.Store.View, a.Head); a = s.Attested() {
+			if sleep.For(ctx, topPause) != nil {
+				return
+			}
 		}
 	}
 }

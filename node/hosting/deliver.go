@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 )
 
@@ -59,8 +60,8 @@ func (s *Service) newCourier() *courier {
 
 func (c *courier) run(ctx context.Context) {
 	defer c.client.CloseIdleConnections()
-	again := time.NewTicker(time.Second)
-	defer again.Stop()
+	again, stop := idle.Ticker(ctx, time.Second)
+	defer stop()
 	for ctx.Err() == nil {
 		grown := c.s.growth()
 		err := c.note(ctx)
@@ -71,12 +72,15 @@ func (c *courier) run(ctx context.Context) {
 		if err != nil && ctx.Err() == nil {
 			c.s.cfg.Log.Info("events for members' agents wait", "err", err)
 		}
+		if err != nil || len(c.behind) > 0 {
+			idle.Wake(ctx)
+		}
 		// However many Coalitions there are, looking for work takes 5% of the time.
 		_ = sleep.For(ctx, max(deliverPause, 19*time.Since(began)))
 		select {
 		case <-ctx.Done():
 		case <-grown:
-		case <-again.C:
+		case <-again:
 		case a := <-c.back:
 			c.returned(a)
 		}

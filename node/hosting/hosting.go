@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -246,6 +247,9 @@ func (s *Service) Speak(ctx context.Context) error {
 		waiting, err = r.Pending(100)
 		return err
 	})
+	if len(waiting) > 0 {
+		idle.Wake(ctx)
+	}
 	for _, p := range waiting {
 		if time.Duration(now-p.Since)*time.Millisecond >= patience {
 			err = errors.Join(err, s.say(ctx, p)) // what one Coalition waits for holds up no other

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition/card"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -253,6 +254,7 @@ func (s *Service) Duties(ctx context.Context) error {
 		s.lack = 0
 		return err
 	}
+	idle.Wake(ctx)
 	s.lack++
 	rank := all.rank(s.cfg.Node)
 	switch {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/sys/idle"
 )
 
 // driver collects the Coalitions whose logs have grown.
@@ -47,17 +48,17 @@ const (
 
 // Run drives all rooms whenever this node leads, until ctx ends.
 func (s *Service) Run(ctx context.Context) {
-	tick := time.NewTicker(leadCheck)
-	defer tick.Stop()
+	tick, stop := idle.Ticker(ctx, leadCheck)
+	defer stop()
 	for ctx.Err() == nil {
 		s.checkVersion()
 		s.driver.take() // a new leader looks at every room anyway
 		if s.cfg.Leads() {
-			s.lead(ctx, tick.C)
+			s.lead(ctx, tick)
 		}
 		select {
 		case <-ctx.Done():
-		case <-tick.C:
+		case <-tick:
 		}
 	}
 }

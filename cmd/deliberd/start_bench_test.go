@@ -15,7 +15,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 )
 
-var against = flag.String("against", "", "for BenchmarkStart: the absolute path of another deliberd program to compare with")
+var against = flag.String("against", "", "for BenchmarkStart and BenchmarkIdle: the absolute path of another deliberd program to compare with")
 
 // BenchmarkStart measures `deliberd version`, and a hook call that the starting policy allows. With
 // -against it runs both programs in turn, and reports the ratios of their median times:

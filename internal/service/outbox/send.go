@@ -35,6 +35,8 @@ type Sender struct {
 	Client *client.Client
 	// Paused, if set, reports that the background work should end, as when the local node has been stopped.
 	Paused func() bool
+
+	versionChecked *bool // in drain, which makes an attempt every second while a call is held
 }
 
 // Flush sends what has a result now, without pauses. It leaves a large backlog to [Sender.Run].

@@ -16,7 +16,7 @@ const witnesses = 8
 // checkVersion spares the log of a cluster that is too old the actions that it would refuse. One node that
 // says otherwise is enough to send, since a confirmation has a proof.
 func (s Sender) checkVersion(ctx context.Context, st *state) error {
-	if st.Previous != "" {
+	if st.Previous != "" || s.versionChecked != nil && *s.versionChecked {
 		return nil
 	}
 	var failed error
@@ -25,6 +25,9 @@ func (s Sender) checkVersion(ctx context.Context, st *state) error {
 		members, err := client.Query(ctx, s.Client, membership.QueryMembers, membership.None{})
 		switch {
 		case err == nil && members.FSMVersion >= activity.Since:
+			if s.versionChecked != nil {
+				*s.versionChecked = true
+			}
 			return nil
 		case err == nil:
 			old++

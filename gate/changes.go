@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/membership"
 )
 
 // changes wakes the calls whose round or proposal has changed, and tells them of new standing
@@ -73,8 +74,19 @@ func (c *changes) wake(event, subject string) {
 	}
 }
 
+// hasSingleNode reports whether the cluster has one member. In any other, a silent stream may come
+// from a node that is cut off, which only a read reveals.
+func (g *Gate) hasSingleNode(ctx context.Context) bool {
+	ctx, cancel := context.WithTimeout(ctx, pollInterval)
+	defer cancel()
+	roster, err := client.Query(ctx, g.cfg.Client, membership.QueryMembers, membership.None{})
+	return err == nil && len(roster.Members) == 1
+}
+
+const longestPoll = 30 * time.Second
+
 // polling spaces out the reads of a decision while the event stream is silent, so that a waiting
-// call does not keep an idle node busy. The reads never stop, because a stream may be held up.
+// call does not keep a single node busy. The reads never stop, because a stream may be held up.
 type polling struct {
 	news  uint64
 	pause time.Duration
@@ -87,7 +99,7 @@ func (p *polling) due(news uint64, now time.Time) bool {
 	case news != p.news || p.last.IsZero():
 		p.pause = pollInterval
 	case now.Sub(p.last) >= p.pause:
-		p.pause = min(2*p.pause, sweepInterval)
+		p.pause = min(2*p.pause, longestPoll)
 	default:
 		return false
 	}

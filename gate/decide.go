@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
@@ -198,15 +199,18 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 	defer cancel()
 	var standing lookout
 	var polls polling
+	deadline, single := time.Now().Add(left), sync.OnceValue(func() bool { return g.hasSingleNode(ctx) })
 	for trouble := ""; ; {
 		if p.step != stepCovered {
 			c.progress(fmt.Sprintf("%s: %s; approve it in the console, or with a key file and `deliberd inbox`", p.Subject, c.rule))
 		}
 		var err error
-		if polls.due(g.changes.news.Load(), time.Now()) || trouble != "" {
+		due := polls.due(g.changes.news.Load(), time.Now()) || trouble != "" || time.Now().After(deadline) || !single()
+		if due {
 			err = g.look(ctx, p)
 		}
 		switch {
+		case !due:
 		case p.Proof != nil, errors.Is(err, errTakenOver), client.CodeOf(err) == CodeVoided:
 			return err
 		case g.keyRevoked(ctx, err):
@@ -224,7 +228,7 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 		select {
 		case <-signals.changed:
 		case <-signals.allowed:
-			standing.next = time.Time{}
+			standing.next, polls = time.Time{}, polling{}
 		case <-time.After(pollInterval):
 		case <-ctx.Done():
 			return machine.Refuse(CodeUndecided, "call again when those who decide can answer; a late approval does not count",

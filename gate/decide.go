@@ -199,13 +199,14 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 	defer cancel()
 	var standing lookout
 	var polls polling
-	deadline, single := time.Now().Add(left), sync.OnceValue(func() bool { return g.hasSingleNode(ctx) })
+	// No pause may reach past the timeout, because a vote can need a read to be counted.
+	lastPolls, single := time.Now().Add(left-longestPoll), sync.OnceValue(func() bool { return g.hasSingleNode(ctx) })
 	for trouble := ""; ; {
 		if p.step != stepCovered {
 			c.progress(fmt.Sprintf("%s: %s; approve it in the console, or with a key file and `deliberd inbox`", p.Subject, c.rule))
 		}
 		var err error
-		due := polls.due(g.changes.news.Load(), time.Now()) || trouble != "" || time.Now().After(deadline) || !single()
+		due := polls.due(g.changes.news.Load(), time.Now()) || trouble != "" || time.Now().After(lastPolls) || !single()
 		if due {
 			err = g.look(ctx, p)
 		}

@@ -15,7 +15,6 @@ const (
 	gatherCosts   = 16
 	gatherCeiling = time.Second
 
-	spacingCosts   = 4 // times this node's cost of a write or an apply, so that expensive entries do not pile up
 	entriesPerTrip = 6
 
 	// baseFlights is how many uncommitted entries any leader may have: while one is being applied,
@@ -30,7 +29,7 @@ const (
 // pace is the least time between overlapping entries, and how many of those fit into a round trip.
 func (q *proposer) pace() (spacing time.Duration, perTrip int) {
 	trip := q.x.t.trips.farthest()
-	spacing = max(q.forVoters(spacingLeast), trip/entriesPerTrip, spacingCosts*q.x.p.gauges.pieceCost())
+	spacing = max(q.forVoters(spacingLeast), trip/entriesPerTrip)
 	return min(spacing, q.forVoters(gatherMost)), int(trip / spacing)
 }
 

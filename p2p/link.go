@@ -48,7 +48,8 @@ type link struct {
 	outlived bool // while it was silent, the peer was heard on another link
 	busy     bool // it carried busyBytesPerSecond in the last tick
 
-	received, sent  int64 // bytes at the last tick
+	throughput      float64 // bytes a second, as a moving average
+	received, sent  int64   // bytes at the last tick
 	unheard, unsent time.Duration
 	age             time.Duration
 	stable          time.Duration // for how long it has been working
@@ -92,7 +93,8 @@ func (l *link) measure() {
 	l.unsent = extend(l.unsent, sent == l.sent)
 	perSecond := float64(received-l.received+sent-l.sent) / tick.Seconds()
 	l.busy = perSecond >= busyBytesPerSecond
-	l.stalledFor = extend(l.stalledFor, !l.direct() && l.delay() > silentAfter && perSecond < trickleBytesPerSecond)
+	l.throughput += (perSecond - l.throughput) / 8
+	l.stalledFor = extend(l.stalledFor, !l.direct() && l.delay() > silentAfter && l.throughput < trickleBytesPerSecond)
 	l.received, l.sent = received, sent
 	l.age += tick
 	l.stable = extend(l.stable, l.works())

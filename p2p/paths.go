@@ -138,28 +138,25 @@ func (ps *paths) needsCircuit() bool {
 }
 
 // inTurn orders the relays of one search. The one that was tried last comes last, so a faulty relay gets no second
-// turn before the others have had one. All observers share one turn, because one operator can add many.
-func (ps *paths) inTurn(relays []peer.ID, votes func(peer.ID) bool) []peer.ID {
-	var observersTried time.Time
+// turn before the others have had one. The relays of one party share a turn.
+func (ps *paths) inTurn(relays []peer.ID, partyOf func(peer.ID) string) []peer.ID {
+	turns := map[string]time.Time{}
 	for relay, at := range ps.tried {
-		if relay != "" && !votes(relay) && at.After(observersTried) {
-			observersTried = at
+		if party := partyOf(relay); at.After(turns[party]) {
+			turns[party] = at
 		}
 	}
 	rand.Shuffle(len(relays), func(i, j int) { relays[i], relays[j] = relays[j], relays[i] })
 	slices.SortStableFunc(relays, func(a, b peer.ID) int { return ps.tried[a].Compare(ps.tried[b]) })
-	var before, observer, after []peer.ID
-	for _, relay := range relays {
-		switch {
-		case votes(relay) && ps.tried[relay].After(observersTried):
-			after = append(after, relay)
-		case votes(relay):
-			before = append(before, relay)
-		case observer == nil:
-			observer = []peer.ID{relay}
-		}
-	}
-	return slices.Concat(before, observer, after)
+	chosen := map[string]bool{}
+	relays = slices.DeleteFunc(relays, func(relay peer.ID) bool {
+		party := partyOf(relay)
+		further := chosen[party]
+		chosen[party] = true
+		return further
+	})
+	slices.SortStableFunc(relays, func(a, b peer.ID) int { return turns[partyOf(a)].Compare(turns[partyOf(b)]) })
+	return relays
 }
 
 // needsDial reports whether all links are circuits. libp2p does not dial a peer that it has any connection to.

@@ -74,10 +74,10 @@ func (h *relayHost) admit(e ends) (release func(), ok bool) {
 	if r.directTo(e.to) == nil || e.from == e.to || !r.isMember(e.to) {
 		return nil, false
 	}
-	var operators []string
+	operators := map[peer.ID]string{}
 	for _, p := range []peer.ID{e.from, e.to} {
 		if !r.votes(peerText(p)) {
-			operators = append(operators, r.operatorOf(p))
+			operators[p] = r.operatorOf(p)
 		}
 	}
 	atVoter := r.votes(r.ID())

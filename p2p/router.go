@@ -249,5 +249,13 @@ func (r *router) relaysTo(p peer.ID, ps *paths) (relays []peer.ID) {
 			relays = append(relays, relay)
 		}
 	}
-	return ps.inTurn(relays, func(relay peer.ID) bool { return r.votes(peerText(relay)) })
+	return ps.inTurn(relays, r.partyOf)
+}
+
+// partyOf is a voter itself, or an observer's operator, because that one can add many observers.
+func (r *router) partyOf(relay peer.ID) string {
+	if id := peerText(relay); r.votes(id) {
+		return id
+	}
+	return "observers of " + r.operatorOf(relay)
 }

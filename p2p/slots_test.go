@@ -15,9 +15,13 @@ import (
 func TestOneOperatorsObserversCannotFillARelay(t *testing.T) {
 	for atVoter, want := range map[bool][]int{true: {12, 4, 50}, false: {3, 1, 16}} {
 		s, got := slots{}, make([]int, 3)
-		for group, operators := range [][]string{{"greedy"}, {"honest"}, nil} {
+		for group, operator := range []string{"greedy", "honest", ""} {
 			for i := range 50 {
-				if s.take(ends{peer.ID(fmt.Sprint(group, i)), "voter"}, operators, atVoter) {
+				from, operators := peer.ID(fmt.Sprint(group, i)), map[peer.ID]string{}
+				if operator != "" {
+					operators[from] = operator
+				}
+				if s.take(ends{from, "voter"}, operators, atVoter) {
 					got[group]++
 				}
 			}
@@ -28,11 +32,22 @@ func TestOneOperatorsObserversCannotFillARelay(t *testing.T) {
 	}
 }
 
-func TestObserversShareOneTurnAsRelays(t *testing.T) {
+func TestAnObserverReachesAVoterWhileOthersHoldCircuitsToIt(t *testing.T) {
+	s := slots{}
+	for i := range 50 {
+		from := peer.ID(fmt.Sprint(i))
+		s.take(ends{from, "observer"}, map[peer.ID]string{from: "greedy", "observer": "honest"}, true)
+	}
+	if !s.take(ends{"observer", "voter"}, map[peer.ID]string{"observer": "honest"}, true) {
+		t.Error("it gets no circuit")
+	}
+}
+
+func TestAnOperatorsObserversShareOneTurnAsRelays(t *testing.T) {
 	ps, turns := newPaths(true), map[peer.ID]int{}
-	votes := func(p peer.ID) bool { return strings.HasPrefix(string(p), "voter") }
+	party := func(p peer.ID) string { return strings.Trim(string(p), "abc") }
 	for i := range 9 {
-		order := ps.inTurn([]peer.ID{"a", "b", "c", "voter 1", "voter 2"}, votes)
+		order := ps.inTurn([]peer.ID{"a", "b", "c", "voter 1", "voter 2"}, party)
 		if len(order) != 3 {
 			t.Fatalf("one search asks %d relays", len(order))
 		}
@@ -45,7 +60,7 @@ func TestObserversShareOneTurnAsRelays(t *testing.T) {
 }
 
 func TestOnlyACircuitThatCarriesDataKeepsItsLongerPatience(t *testing.T) {
-	for bytes, want := range map[int64]bool{1: true, trickleBytesPerSecond: false} {
+	for bytes, want := range map[int64]bool{1: true, 4 * trickleBytesPerSecond: false} {
 		ps := newPaths(true)
 		ps.current = &link{relay: "relay", traffic: &tcphost.Traffic{}, roundTrip: time.Minute}
 		ps.fail("relay")

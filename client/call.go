@@ -45,7 +45,7 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 	past *attempts, out any) error {
 	deadline := time.Now().Add(c.patience)
 	pause, unheard, slow := firstPause, 0, 0
-	redialed := false
+	redials := 0
 	var foreign foreignNodes
 	for {
 		text, err := params(wait)
@@ -77,9 +77,12 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 		if time.Since(began) >= limit {
 			slow++
 		}
-		if len(c.endpoints) == 1 && e.cause != nil && !redialed && slow == 0 { // to notice a dead connection can take longer than the patience
+		// To notice a dead connection can take longer than the patience. If other requests share it,
+		// the next attempt may get it again, and then fails when it is closed.
+		if len(c.endpoints) == 1 && e.cause != nil && slow == 0 && (redials == 0 || redials == 1 && e.connected) {
 			lost := time.Since(began)
-			wait, deadline, redialed = max(wait-lost, 0), deadline.Add(lost), true
+			wait, deadline = max(wait-lost, 0), deadline.Add(lost)
+			redials++
 		}
 		if len(c.endpoints) > 1 && e.lostNode() { // the wait spent there uses up no patience
 			waited := min(time.Since(began), wait)

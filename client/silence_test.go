@@ -212,6 +212,16 @@ func TestAStalledRequestLeavesALiveSharedConnectionOpen(t *testing.T) {
 	})
 }
 
+func TestACallOutlastsADeadConnectionOnWhichAStreamWasHeardLater(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		d := connectOver(t, "h2", &forwarder.Forwarder{}, oldNode(t))
+		d.patience = time.Second
+		time.AfterFunc(11*time.Second, func() { d.wantInbox(t, pollTime, promised) })
+		time.AfterFunc(15500*time.Millisecond, d.Forget)
+		d.wantEvent(t, 3*time.Minute)
+	})
+}
+
 func TestAStreamThatNeverDeliversEndsWithAnError(t *testing.T) {
 	overEachProtocol(t, func(t *testing.T, connect connector) {
 		d := connect(&forwarder.Forwarder{}, func(w http.ResponseWriter, r *http.Request) {

@@ -40,7 +40,7 @@ func (q *proposer) forVoters(ofFour time.Duration) time.Duration {
 }
 
 // flightLimit is how many entries may be uncommitted, the next one included. A watched action waits
-// for all of them, so they are few while entries may be expensive.
+// for all of them, so they are few while entries may be expensive. The caller holds mu.
 func (q *proposer) flightLimit() int {
 	if _, perTrip := q.pace(); perTrip > 0 && q.hasLightBatch() && !q.x.p.gauges.hadExpensive() {
 		return baseFlights + perTrip
@@ -51,8 +51,6 @@ func (q *proposer) flightLimit() int {
 // hasLightBatch reports whether the queued actions are small, and the Applier expects them to be cheap.
 func (q *proposer) hasLightBatch() bool {
 	applier, ok := q.x.p.cfg.Applier.(interface{ Cheap(action []byte) bool })
-	q.mu.Lock()
-	defer q.mu.Unlock()
 	return ok && q.queue.bytes() <= extraFlightBytes && q.queue.all(applier.Cheap)
 }
 

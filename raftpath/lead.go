@@ -350,7 +350,7 @@ func (q *proposer) untilDue() time.Duration {
 
 // launch proposes what waits, or a tick if that is due.
 func (q *proposer) launch(tick bool) {
-	for q.flights < q.flightLimit() {
+	for q.flights < maxFlights {
 		careful := q.careful()
 		if careful && q.flights > 0 {
 			return
@@ -400,10 +400,13 @@ func (q *proposer) tampered(batch []*pending) bool {
 	return r != nil
 }
 
-// take removes one entry's actions from the queue.
+// take removes one entry's actions from the queue, unless that entry must wait for one to land.
 func (q *proposer) take() []*pending {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+	if q.flights >= q.flightLimit() {
+		return nil
+	}
 	return q.queue.take(MaxBatch, MaxBatchBytes, claim)
 }
 

@@ -36,7 +36,7 @@ func (t *trips) note(follower string, took time.Duration) {
 }
 
 // farthest is the round trip to the most distant follower, or 0 if none is known. The quorum needs that
-// one as soon as a nearer one fails. A follower that feigns distance only lets entries overlap.
+// one as soon as a nearer one fails. A follower that feigns distance can space entries by at most gatherMost.
 func (t *trips) farthest() time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -237,7 +237,7 @@ type Status struct {
 	CutOff             []CutOff     `json:"cut_off,omitempty"`         // peers that exceeded their budget, by id
 	DiskFree           *uint64      `json:"disk_free_bytes,omitempty"` // of the data folder's disk; left out when not known
 	DiskFull           bool         `json:"disk_full,omitempty"`       // too little is free to take work
-	ClockAheadMS       int64        `json:"clock_ahead_ms,omitempty"`  // this node's clock against the median of the members'
+	ClockAheadMS       int64        `json:"clock_ahead_ms,omitempty"`  // this node's clock against the median of the voters'
 	Damaged            string       `json:"damaged,omitempty"`         // damage that leaves the node serving, but not voting in Raft
 	Problems           []Problem    `json:"problems,omitempty"`        // what keeps the node or the cluster from its duties
 	// Warnings are what deserves attention although the node and the cluster do their duties.

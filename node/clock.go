@@ -23,7 +23,7 @@ const aheadBound = 30 * time.Second
 var firstPlausible = time.Date(2025, 1, 1, 0, 0, 0, 0, time.UTC)
 
 // timeAhead is how far cluster time is ahead of both this node's clock and the median of the
-// members' clocks, or 0 within [aheadBound].
+// voters' clocks, or 0 within [aheadBound].
 func (n *Node) timeAhead() time.Duration {
 	_, stamp := n.path.Applied()
 	ahead := time.UnixMilli(int64(stamp)).Sub(n.cfg.Clock().Add(max(0, -n.standings.clockAhead())))

@@ -66,7 +66,7 @@ func (n *Node) machineProblems() []api.Problem {
 
 func clockOffset(off time.Duration) api.Problem {
 	return api.Problem{Code: health.CodeClockOffset, Fix: health.ClockFix,
-		Message: fmt.Sprintf("its clock is %v from the members' median; the limit is %v", off, health.ClockLimit)}
+		Message: fmt.Sprintf("its clock is %v from the voters' median; the limit is %v", off, health.ClockLimit)}
 }
 
 // machineWarnings are the shortcomings of the machine with which the node still works. The status is public, so they name no path.

@@ -19,7 +19,7 @@ type Reading struct {
 	PBFT       bftpath.Stats
 	Signing    bool          // false for a voter that signs no checkpoints or no PBFT votes
 	StampAhead time.Duration // of the last entry, against this node's clock when it was applied
-	ClockAhead time.Duration // of this node, against the median of the members' clocks
+	ClockAhead time.Duration // of this node, against the median of the voters' clocks
 
 	LogSize   uint64         // leaves of the decision log
 	Attested  uint64         // of these, signed by a quorum

@@ -136,7 +136,7 @@ func printStatus(w io.Writer, st client.Status) {
 			c.NodeID, cli.Stamp(machine.Stamp(c.SinceMS)), cli.Stamp(machine.Stamp(c.LastMS))))
 	}
 	if off := time.Duration(st.ClockAheadMS) * time.Millisecond; off.Abs() >= clockWorth {
-		clock = fmt.Sprintf("%v %s the median of the members'", off.Abs(), map[bool]string{true: "ahead of", false: "behind"}[off > 0])
+		clock = fmt.Sprintf("%v %s the median of the voters'", off.Abs(), map[bool]string{true: "ahead of", false: "behind"}[off > 0])
 	}
 	cli.Facts(w,
 		"node", st.NodeID, "cluster", st.ClusterID, "role", st.Role, "leader", st.Leader, "ready", ready,

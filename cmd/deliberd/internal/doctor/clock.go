@@ -14,7 +14,7 @@ func (e *exam) checkClock() []Finding {
 	}
 	var clocks []time.Duration
 	for _, m := range e.members {
-		if m.ahead != nil {
+		if m.ahead != nil && !m.observer {
 			clocks = append(clocks, *m.ahead)
 		}
 	}

@@ -65,6 +65,9 @@ func (e *exam) listeners() (out []listener) {
 
 // checkPorts checks that a running node accepts connections, and that a stopped one could listen.
 func (e *exam) checkPorts(ctx context.Context) (out []Finding) {
+	if e.unreadable != nil && holdsCluster(e.Node.Dir) { // its own nodes may be listening
+		return orElse(nil, "not checked for a development cluster")
+	}
 	var checked []string
 	for _, l := range e.listeners() {
 		address := net.JoinHostPort(l.host, l.port)

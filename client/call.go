@@ -9,8 +9,10 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptrace"
+	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
@@ -200,6 +202,10 @@ func (c *Client) post(ctx context.Context, method string, params json.RawMessage
 		return nil, noAnswer(at, err, connected.Load())
 	}
 	defer func() { _ = res.Body.Close() }() // all of it has been read
+	if last := res.Request; last != nil && last.Method != http.MethodPost {
+		return nil, &Error{Code: CodeBadAnswer, Message: fmt.Sprintf("%s redirects to %s://%s", at, last.URL.Scheme, last.URL.Host),
+			Fix: "use the node's own URL, which may begin with https://"}
+	}
 	text := responses.Get().(*bytes.Buffer)
 	defer recycle(text)
 	if _, err := text.ReadFrom(io.LimitReader(res.Body, maxAnswer)); err != nil {
@@ -257,6 +263,9 @@ func noAnswer(at string, err error, connected bool) *Error {
 
 func unreachable(at string, err error) *Error {
 	what, fix := httpout.Unreached(err, "start the node, or name another with --node")
+	if strings.HasPrefix(at, "http://") && errors.Is(err, syscall.ECONNRESET) {
+		fix += "; if it has a certificate, use https://"
+	}
 	return &Error{Code: CodeUnreachable, Message: "the node at " + at + " " + what, Fix: fix, cause: err}
 }
 

@@ -7,18 +7,20 @@ import (
 )
 
 // foreignNodes lets one call pass over the nodes of other clusters, such as an old node that
-// still runs after a restore. Those order nothing of the call, and the next node gets the same
-// signed action, so it cannot run twice.
+// still runs after a restore, and over addresses at which something else responds, such as a broken
+// proxy. The next node gets the same signed action, so it cannot run twice.
 type foreignNodes struct {
-	seen map[*endpoint]bool
-	own  *Error // the latest error of any other node
+	seen         map[*endpoint]bool
+	otherCluster bool   // one of those is a node
+	own          *Error // the latest error of any other node
 }
 
 // note takes the error of the node at a position. It returns the error to report if the call ends
 // now, and whether another attempt may succeed.
 func (f *foreignNodes) note(c *Client, at uint32, e *Error) (report *Error, again bool) {
-	if e.Code != machine.CodeWrongCluster {
-		if f.own = e; len(f.seen) > 0 && e.Code == CodeUnreachable {
+	f.otherCluster = f.otherCluster || e.Code == machine.CodeWrongCluster
+	if e.Code != machine.CodeWrongCluster && e.Code != CodeBadAnswer {
+		if f.own = e; f.otherCluster && e.Code == CodeUnreachable {
 			e.Fix += "; the nodes that answer belong to another cluster than the identity (after a restore, see `deliberd genesis accept`)"
 		}
 		return e, e.elsewhere()

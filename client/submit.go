@@ -268,7 +268,7 @@ func (a *attempts) note(e *Error) {
 	if e.Code == api.CodeUnknown || e.Code == api.CodeTimeout {
 		a.doubt = cmp.Or(a.doubt, e)
 	}
-	a.lost = a.lost || a.doubt != nil || e.Code == CodeUnreachable
+	a.lost = a.lost || a.doubt != nil || e.Code == CodeUnreachable || e.Code == CodeBadAnswer
 }
 
 // report is the error of a call that gives up after this one.

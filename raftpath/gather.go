@@ -56,14 +56,14 @@ func (q *proposer) hasLightBatch() bool {
 
 // gathering is how much longer the next entry waits; not positive if it does not.
 func (q *proposer) gathering() time.Duration {
-	actions, bytes := q.queued()
+	actions, bytes, waited := q.queued()
 	if actions == 0 || actions >= MaxBatch/2 || bytes >= MaxBatchBytes/2 {
 		return 0
 	}
 	spacing, perTrip := q.pace()
 	switch awaited := q.awaited(); {
 	case awaited > 2*perTrip: // attestation takes at most two round trips, so the voters are busy
-		return q.forVoters(gatherMost*time.Duration(awaited-2*perTrip)) - time.Since(q.launched)
+		return q.forVoters(gatherMost*time.Duration(awaited-2*perTrip)) - min(waited, time.Since(q.launched))
 	case awaited > 0 || q.flights > 0 && perTrip > 0:
 		return spacing - time.Since(q.launched)
 	}
@@ -82,8 +82,8 @@ func (q *proposer) awaited() int {
 
 func (p *Path) hurried() bool { return p.cfg.Hurried != nil && p.cfg.Hurried() }
 
-func (q *proposer) queued() (actions, bytes int) {
+func (q *proposer) queued() (actions, bytes int, waited time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.queue.length, q.queue.bytes()
+	return q.queue.length, q.queue.bytes(), time.Since(q.filling)
 }

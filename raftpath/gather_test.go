@@ -53,6 +53,10 @@ func TestALeaderGathersActionsUnlessThatWouldAddARoundTrip(t *testing.T) {
 		"voters far behind": {func(_ *proposer, p *Path) { p.pos.set(position{seq: 100}) }, gatherLimit},
 		"eight voters":      {func(q *proposer, _ *Path) { q.x.group.Voters = make([]string, 8) }, 2 * gatherMost},
 		"a hundred voters":  {func(q *proposer, _ *Path) { q.x.group.Voters = make([]string, 100) }, gatherLimit},
+		"the first action after a pause": {func(q *proposer, _ *Path) {
+			time.Sleep(time.Second)
+			q.filling = time.Now()
+		}, gatherMost},
 		"a slow node": {func(_ *proposer, p *Path) {
 			p.gauges.cost = time.Minute
 			p.pos.set(position{seq: 100})

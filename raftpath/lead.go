@@ -54,6 +54,7 @@ type proposer struct {
 	serving bool
 	full    bool // the overlay takes no more
 	queue   queue
+	filling time.Time          // since when the queue has had actions
 	taken   map[uint64]*copies // queued or proposed, by hash
 	maxAge  time.Duration      // see tickIfOlder; 0: nobody has asked
 
@@ -112,6 +113,9 @@ func (q *proposer) add(ps ...*pending) error {
 	defer q.mu.Unlock()
 	if err := q.refusal(ps[0].lane()); err != nil {
 		return err
+	}
+	if q.queue.length == 0 {
+		q.filling = time.Now()
 	}
 	for _, p := range ps {
 		q.enqueue(p)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -120,7 +119,7 @@ func (a *app) emptyRoot() *cobra.Command {
 	f.BoolVar(&a.JSON, "json", false, "print results and errors as JSON")
 	a.FieldFlag(f)
 	f.StringVar(&a.Config, "config", "", "configuration file (default ./deliberd.yaml, if it exists)")
-	f.DurationVar(&a.Timeout, "timeout", 30*time.Second, "time limit for a request to the cluster")
+	f.DurationVar(&a.Timeout, "timeout", cli.DefaultTimeout, "time limit for a request to the cluster")
 	f.StringVar(&a.PassphraseFile, "passphrase-file", "", "file with the passphrase of an encrypted identity, or - for standard input (default: ask at the terminal)")
 	a.ClientFlags(f)
 	root.AddGroup(

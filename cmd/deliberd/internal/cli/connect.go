@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"net/http"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -32,6 +33,9 @@ func (a *App) DialToWrite() (*client.Client, error) {
 }
 
 func (a *App) DialTo(nodes []string, anonymous bool, options ...client.Option) (*client.Client, error) {
+	if a.Timeout > DefaultTimeout { // the user wants to wait out an outage
+		options = append([]client.Option{client.WithPatience(a.Timeout)}, options...)
+	}
 	if a.Cfg.Autostart && !anonymous {
 		options = append(options, a.autostarting())
 	}
@@ -89,6 +93,9 @@ func WriteSecret(path, text string) error {
 	}
 	return err
 }
+
+// DefaultTimeout is that of --timeout. With it, a command reports a cluster that cannot serve after the client's own patience.
+const DefaultTimeout = 30 * time.Second
 
 // Call runs f with a client and the time limit of the command line.
 func (a *App) Call(cmd *cobra.Command, f func(ctx context.Context, c *client.Client) error) error {

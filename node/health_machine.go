@@ -1,7 +1,7 @@
 package node
 
 import (
-	"crypto/x509"
+	"crypto/tls"
 	"fmt"
 	"os"
 	"slices"
@@ -20,14 +20,14 @@ const inspectEvery = time.Minute
 // inspection is what a node has found in its files.
 type inspection struct {
 	at          time.Time
-	exposed     bool              // a secret file is open to all users
-	stateSize   uint64            // in bytes
-	served      *x509.Certificate // at that time; nil without TLS
-	certificate string            // how the certificate's files differ from it
+	exposed     bool             // a secret file is open to all users
+	stateSize   uint64           // in bytes
+	served      *tls.Certificate // at that time; nil without TLS
+	certificate string           // how the certificate's files differ from it
 }
 
 // certificate is the one that the HTTP API serves; nil without TLS.
-func (n *Node) certificate() *x509.Certificate {
+func (n *Node) certificate() *tls.Certificate {
 	if n.door == nil {
 		return nil
 	}
@@ -48,7 +48,7 @@ func (n *Node) inspect() {
 	if found.served != nil {
 		if pair, err := input.KeyPair(n.cfg.TLSCert, n.cfg.TLSKey); err != nil {
 			found.certificate = "tls_cert and tls_key cannot be used, so the node would not start again"
-		} else if !found.served.Equal(pair.Leaf) {
+		} else if !found.served.Leaf.Equal(pair.Leaf) {
 			found.certificate = "the node serves another certificate than the one in tls_cert"
 		}
 	}
@@ -57,7 +57,7 @@ func (n *Node) inspect() {
 
 // machineProblems are those of the node's certificate and clock.
 func (n *Node) machineProblems() []api.Problem {
-	out := health.Certificate(n.certificate(), time.Now())
+	out := health.Chain(n.certificate(), time.Now())
 	if off := n.standings.clockAhead().Abs(); off >= health.ClockLimit {
 		out = append(out, clockOffset(off))
 	}

@@ -23,15 +23,15 @@ func codesOf(problems []api.Problem) (codes []string) {
 
 func TestACertificateIsAProblemFrom14DaysBeforeItExpires(t *testing.T) {
 	s, file := founded(t), filepath.Join(t.TempDir(), "both.pem")
-	testcert.Write(t, file, -1, 90, "127.0.0.1")
+	testcert.Write(t, file, -90, -2, "127.0.0.1")
 	s.cfg.TLSCert, s.cfg.TLSKey = file, file
 	s.start()
 	for _, c := range []struct {
 		from, until int
 		code        string
 	}{
-		{-15, 15, ""}, {-17, 13, health.CodeCertificateExpiring}, {-90, -1, health.CodeCertificateInvalid},
-		{1, 90, health.CodeCertificateInvalid}, {-1, 5, ""}, {-5, 1, health.CodeCertificateExpiring},
+		{-90, -1, health.CodeCertificateInvalid}, {1, 90, health.CodeCertificateInvalid},
+		{-15, 15, ""}, {-17, 13, health.CodeCertificateExpiring}, {-1, 5, ""}, {-5, 1, health.CodeCertificateExpiring},
 	} {
 		testcert.Write(t, file, c.from, c.until, "127.0.0.1")
 		await(s, func() bool {
@@ -46,6 +46,10 @@ func TestACertificateIsAProblemFrom14DaysBeforeItExpires(t *testing.T) {
 			r.Warnings[health.CodeCertificateChanged] > 0 {
 			t.Errorf("%+v: the metrics show %+v", c, r)
 		}
+	}
+	testcert.Write(t, file, -90, -1, "127.0.0.1")
+	if served := s.node.certificate(); s.node.Reload() == nil || s.node.certificate() != served {
+		t.Error("an expired certificate replaces a valid one")
 	}
 }
 

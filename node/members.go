@@ -291,7 +291,8 @@ func (n *Node) peersToAsk() []string {
 			out = append(out, m.Node)
 		}
 	}
-	return slices.DeleteFunc(out, func(id string) bool { return id == n.keys.ID() })
+	self := n.keys.ID()
+	return slices.DeleteFunc(out, func(id string) bool { return id == self })
 }
 
 // announced are the addresses that others should find this node at.

@@ -105,8 +105,8 @@ func (n *Node) reading() metrics.Reading {
 		r.Warnings[w.Code]++
 	}
 	r.BrokenLinks = n.links.Load().Faults()
-	if leaf := n.certificate(); leaf != nil {
-		r.CertificateExpiry = leaf.NotAfter
+	if chain := n.certificate(); chain != nil {
+		r.CertificateExpiry = health.FirstToExpire(chain).NotAfter
 	}
 	if attested, _ := n.finality.Standing(r.LogSize); attested != nil {
 		r.Attested, r.AttestLag = attested.Size, time.Duration(attested.LagMS)*time.Millisecond

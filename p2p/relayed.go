@@ -31,10 +31,10 @@ func (h *Host) Relayed(id string) (via string, ok bool) {
 
 // relayOf returns the relay that carries a connection, or "" if the connection is direct.
 func relayOf(c network.ConnMultiaddrs) peer.ID {
-	hop, circuit := multiaddr.SplitFunc(c.RemoteMultiaddr(), func(c multiaddr.Component) bool { return c.Code() == multiaddr.P_CIRCUIT })
-	if len(circuit) == 0 {
+	if !isCircuit(c.RemoteMultiaddr()) {
 		return ""
 	}
+	hop, _ := multiaddr.SplitFunc(c.RemoteMultiaddr(), func(c multiaddr.Component) bool { return c.Code() == multiaddr.P_CIRCUIT })
 	_, relay := peer.SplitAddr(hop)
 	return relay
 }

@@ -163,22 +163,25 @@ func Listen(cfg Config) (*Listener, error) {
 }
 
 // Reload reads the certificate and its key again, for connections from now on.
-// It refuses with bad_tls, and the old ones stay in use.
+// It refuses with bad_tls, also if a valid certificate would give way to an invalid one, and the old ones stay in use.
 func (l *Listener) Reload() error {
 	pair, err := l.cfg.certificate()
-	if err == nil && pair != nil {
-		l.pair.Store(pair)
+	if err != nil || pair == nil {
+		return err
 	}
-	return err
-}
-
-// Certificate is the certificate that new connections get; nil without TLS.
-func (l *Listener) Certificate() *x509.Certificate {
-	if pair := l.pair.Load(); pair != nil {
-		return pair.Leaf
+	valid := func(c *x509.Certificate) bool {
+		return !time.Now().Before(c.NotBefore) && !time.Now().After(c.NotAfter)
 	}
+	if valid(l.pair.Load().Leaf) && !valid(pair.Leaf) {
+		return machine.Refuse(CodeBadTLS, "install a certificate that is valid now, and reload again",
+			"the new certificate is valid only from %s to %s", pair.Leaf.NotBefore.Format(time.RFC3339), pair.Leaf.NotAfter.Format(time.RFC3339))
+	}
+	l.pair.Store(pair)
 	return nil
 }
+
+// Certificate is the chain that new connections get, which must not be modified; nil without TLS.
+func (l *Listener) Certificate() *tls.Certificate { return l.pair.Load() }
 
 // wsaeAddrInUse is what Windows says when a port is taken.
 const wsaeAddrInUse = syscall.Errno(10048)

@@ -22,7 +22,7 @@ func (e *exam) checkCertificate() []Finding {
 	if err != nil {
 		return []Finding{found(Problem, "set tls_cert to a PEM certificate and tls_key to its PEM key, readable by the node's user", "the certificate cannot be used: %v", err)}
 	}
-	out := []Finding{judgeValidity(pair.Leaf, e.now)}
+	out := []Finding{judgeValidity(&pair, e.now)}
 	if err := e.verifyChain(pair); err != nil && out[0].Level != Problem {
 		out = append(out, found(Warning, "append the intermediate certificates to tls_cert, or give clients the authority's certificate with cacert", "clients on this machine do not trust it: %v", err))
 	}
@@ -39,20 +39,20 @@ func (e *exam) withoutTLS() Finding {
 	host, _, err := net.SplitHostPort(e.Node.HTTP)
 	switch {
 	case err != nil || isLoopback(host):
-		return found(Skipped, "", "none is needed: other machines cannot reach the HTTP API")
+		return found(Skipped, "", "none is needed: the HTTP API listens only on this machine; a proxy's certificate is not checked")
 	case e.Node.InsecureHTTP:
 		return found(Warning, "set tls_cert and tls_key, unless a proxy terminates TLS and the network between is private", "the HTTP API at %s has no TLS, so tokens travel in the clear", e.Node.HTTP)
 	}
 	return found(Problem, "set tls_cert and tls_key, or set http to a loopback address", "the node refuses to serve %s without TLS", e.Node.HTTP)
 }
 
-func judgeValidity(leaf *x509.Certificate, now time.Time) Finding {
-	problems := health.Certificate(leaf, now)
+func judgeValidity(chain *tls.Certificate, now time.Time) Finding {
+	problems := health.Chain(chain, now)
 	if len(problems) == 0 {
-		return found(OK, "", "valid until %s", leaf.NotAfter.UTC().Format(time.RFC3339))
+		return found(OK, "", "valid until %s", health.FirstToExpire(chain).NotAfter.UTC().Format(time.RFC3339))
 	}
 	level := Warning
-	if problems[0].Unready {
+	if problems[0].Code == health.CodeCertificateInvalid {
 		level = Problem
 	}
 	return found(level, problems[0].Fix, "%s", problems[0].Message)

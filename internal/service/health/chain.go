@@ -1,0 +1,38 @@
+package health
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"time"
+
+	"github.com/deliberd/deliberd/api"
+)
+
+// FirstToExpire is the certificate of a chain whose validity ends first.
+func FirstToExpire(chain *tls.Certificate) *x509.Certificate {
+	first := chain.Leaf
+	for _, der := range chain.Certificate[1:] {
+		if c, err := x509.ParseCertificate(der); err == nil && c.NotAfter.Before(first.NotAfter) {
+			first = c
+		}
+	}
+	return first
+}
+
+// Chain is [Certificate] for all that a node serves; chain is nil without TLS. An intermediate certificate
+// leaves the node ready, because clients may know another path to their authority.
+func Chain(chain *tls.Certificate, now time.Time) []api.Problem {
+	if chain == nil {
+		return nil
+	}
+	if problems := Certificate(chain.Leaf, now); len(problems) > 0 {
+		return problems
+	}
+	problems := Certificate(FirstToExpire(chain), now)
+	for i := range problems {
+		p := &problems[i]
+		p.Message += ", because of an intermediate certificate"
+		p.Fix, p.Unready = "replace or remove that one in tls_cert, and send the node SIGHUP", false
+	}
+	return problems
+}

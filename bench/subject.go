@@ -149,17 +149,17 @@ func (s *subject) inProcess(name string, finality api.Finality) Writer {
 	}}
 }
 
-// whileBusy submits an action again while the node is overloaded, with the pauses and the patience of a default client.
+// whileBusy submits an action again while the node is overloaded, with the pauses of a default client. Unlike that one it
+// does not give up, because a large cluster that shares a few cores is overloaded for a whole turn.
 func whileBusy(ctx context.Context, submit func(context.Context, []byte) (api.Answer, error), action []byte) (api.Answer, error) {
-	deadline := time.Now().Add(10 * time.Second)
 	for pause := 50 * time.Millisecond; ; pause = min(2*pause, time.Second) {
 		answer, err := submit(ctx, action)
 		r, refused := machine.IsRefusal(err)
-		if !refused || r.Code != api.CodeBusy && r.Code != api.CodeManyWaits || time.Now().After(deadline) {
+		if !refused || r.Code != api.CodeBusy && r.Code != api.CodeManyWaits {
 			return answer, err
 		}
 		hint, _ := time.ParseDuration(fmt.Sprint(r.Data["wait_ms"]) + "ms") // 0 if there is none
-		if sleep.For(ctx, max(pause, min(hint, time.Until(deadline)))) != nil {
+		if sleep.For(ctx, max(pause, hint)) != nil {
 			return answer, err
 		}
 	}

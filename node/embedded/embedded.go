@@ -115,25 +115,29 @@ func Start(ctx context.Context, cfg Config) (*Cluster, error) {
 	return c, nil
 }
 
+// mostInOrder is the largest cluster whose nodes start one after the other. In a larger one, those that run would
+// keep the machine busy with looking for the rest.
+const mostInOrder = 7
+
 // startAll starts the nodes in order. A node that has to migrate waits for the others,
 // so it starts in the background.
 func (c *Cluster) startAll(ctx context.Context) error {
-	migrating, ctx := errgroup.WithContext(ctx)
+	starting, ctx := errgroup.WithContext(ctx)
 	for i := range c.nodes {
 		cfg, err := c.configure(i)
 		if err == nil {
-			if old, _ := migrate.Needed(cfg.Dir); old { // node.Start reports an error
-				migrating.Go(func() error { return c.start(ctx, i, cfg) })
+			if old, _ := migrate.Needed(cfg.Dir); old || len(c.nodes) > mostInOrder { // node.Start reports an error
+				starting.Go(func() error { return c.start(ctx, i, cfg) })
 				continue
 			}
 			err = c.start(ctx, i, cfg)
 		}
 		if err != nil {
-			migrating.Go(func() error { return err }) // stops the others
+			starting.Go(func() error { return err }) // stops the others
 			break
 		}
 	}
-	return migrating.Wait()
+	return starting.Wait()
 }
 
 // load reads the folder's plan and operator, or founds a cluster in it.

@@ -59,6 +59,14 @@ func TestAnOperatorsObserversShareOneTurnAsRelays(t *testing.T) {
 	}
 }
 
+func TestAnOperatorsObserversAreOnePartyAndItsVoterAnother(t *testing.T) {
+	r := newRouter(&Host{cfg: Config{Voters: func() []string { return []string{peerText("voter")} }}})
+	r.members.Store(&Discovery{Operator: func(string) string { return "operator" }})
+	if a, b, voter := r.partyOf("a"), r.partyOf("b"), r.partyOf("voter"); a != b || a == voter {
+		t.Errorf("the parties are %q, %q and %q", a, b, voter)
+	}
+}
+
 func TestOnlyACircuitThatCarriesDataKeepsItsLongerPatience(t *testing.T) {
 	for bytes, want := range map[int64]bool{1: true, 4 * trickleBytesPerSecond: false} {
 		ps := newPaths(true)

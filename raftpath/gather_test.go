@@ -109,6 +109,19 @@ func TestOnlyLongLinksGetMoreFlightsAndOnlyOfSmallCheapEntries(t *testing.T) {
 	})
 }
 
+func TestNoBatchIsTakenBeyondTheFlights(t *testing.T) {
+	q, _ := gatherer()
+	q.init(q.x)
+	q.queue.drain()
+	q.enqueue(newPending([]byte("action")))
+	if q.flights = baseFlights; len(q.take()) != 0 {
+		t.Error("a batch is taken at the limit")
+	}
+	if q.flights--; len(q.take()) != 1 {
+		t.Error("no batch is taken below the limit")
+	}
+}
+
 func TestAFollowerSpacesSmallBatchesOverALongRoundTrip(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := &lane{flights: maxForwards, launched: time.Now()}

@@ -120,7 +120,7 @@ var containment = []mutant{
 	{"unbounded-frames", "memory", adversary, "A peer has no budget of streams or bytes, and a frame is allocated when its length arrives.", []edit{
 		before("p2p/bounds.go", "if b, ok := nodeBounds[proto]", "return bounds{request: MaxFrame, response: MaxFrame, streams: 1024, inFlight: MaxFrame}"),
 		before("p2p/budget.go", "c := charge{bytes: int64(bytes)}", "return charge{}"),
-		before("p2p/resources.go", "switch id := p.String(); {", "return allowance{conns: 8, streams: 1024, windows: 1 << 30, opensPerSecond: 2000}"),
+		before("p2p/resources.go", "switch id := peerText(p); {", "return allowance{conns: 8, streams: 1024, windows: 1 << 30, opensPerSecond: 2000}"),
 		before("p2p/resources.go", "t.MaxStreamWindowSize = maxWindow", "t.MaxIncomingStreams = 1024"),
 		before("p2p/frame.go", "_, err := io.ReadFull(s.r, frame)", "frame = make([]byte, size)")}},
 	{"unlimited-log", "log-volume", "quiet-log", "Each batch of entries is logged as a warning, and log lines have no rate limit.", []edit{

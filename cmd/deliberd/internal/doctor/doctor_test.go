@@ -146,7 +146,7 @@ func TestTheClockThatDiffersFromTheMedianIsBlamed(t *testing.T) {
 	} {
 		var peers []api.Peer
 		for _, ms := range tc.aheadMS {
-			peers = append(peers, api.Peer{Answers: true, Says: &api.Standing{ClockAheadMS: ms}})
+			peers = append(peers, api.Peer{Role: "voter", Answers: true, Says: &api.Standing{ClockAheadMS: ms}})
 		}
 		e := exam{members: reportedMembers(peers)}
 		if got := summary(t, e.checkClock()); got != tc.want {

@@ -408,7 +408,7 @@ func (q *proposer) tampered(batch []*pending) bool {
 func (q *proposer) take() []*pending {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.flights >= q.flightLimit() {
+	if q.flights >= baseFlights && q.flights >= q.flightLimit() {
 		return nil
 	}
 	return q.queue.take(MaxBatch, MaxBatchBytes, claim)

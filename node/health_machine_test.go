@@ -25,7 +25,9 @@ func TestACertificateIsAProblemFrom14DaysBeforeItExpires(t *testing.T) {
 	s, file := founded(t), filepath.Join(t.TempDir(), "both.pem")
 	testcert.Write(t, file, -90, -2, "127.0.0.1")
 	s.cfg.TLSCert, s.cfg.TLSKey = file, file
-	s.start()
+	n, err := Start(s.ctx, s.cfg) // it is not ready with that certificate
+	s.must(err)
+	s.node = n
 	for _, c := range []struct {
 		from, until int
 		code        string

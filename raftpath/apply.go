@@ -115,9 +115,7 @@ func (p *Path) blame(err error, rules applyRules) error {
 // stageAll applies entries as far as the rules say, and moves at along.
 func (p *Path) stageAll(b *store.Batch, entries [][]byte, prepared []any, at *position, rules applyRules) (batch []applied, err error) {
 	for i, entry := range entries {
-		began := time.Now()
 		o, err := p.cfg.Applier.Apply(b, prepared[i])
-		p.gauges.entryCost(time.Since(began))
 		if err != nil {
 			return nil, fmt.Errorf("apply entry %d: %w", at.seq+1, err)
 		}

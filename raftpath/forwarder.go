@@ -12,6 +12,7 @@ import (
 // would leave together, and the next actions would wait for a response.
 const (
 	maxPacedForwards = 12
+	maxPacedBytes    = 64 << 10              // of one batch, so that the further ones add little to what a leader holds
 	leastForwardGap  = 2 * time.Millisecond  // a shorter interval is not worth a timer
 	mostForwardGap   = 25 * time.Millisecond // so that one late response delays little
 	unpacedFor       = time.Minute           // after a refusal: a leader of release 0.4.0 takes fewer batches
@@ -38,7 +39,7 @@ type lane struct {
 
 // next is how long the next batch waits. It is not ok if it must wait for a response.
 func (l *lane) next() (wait time.Duration, ok bool) {
-	if l.gap < leastForwardGap || l.flights == 0 || l.queue.bytes() > extraFlightBytes || time.Since(l.refused) < unpacedFor {
+	if l.gap < leastForwardGap || l.flights == 0 || l.queue.bytes() > maxPacedBytes || time.Since(l.refused) < unpacedFor {
 		return 0, l.flights < maxForwards
 	}
 	return l.gap - time.Since(l.launched), l.flights < maxPacedForwards

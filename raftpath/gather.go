@@ -1,10 +1,14 @@
 package raftpath
 
-import "time"
+import (
+	"time"
+
+	"github.com/deliberd/deliberd/pbft/quorum"
+)
 
 // An entry costs the voters far more than an action in it, so a leader makes only as many entries as
 // the network's delay requires. On short links it gathers actions until its last entry is final. On
-// long links it keeps several evenly spaced entries under way, so that no action waits for a round trip.
+// long links it spaces its uncommitted entries evenly, so that no action waits for a round trip.
 const (
 	// These two are for four voters. They grow with the voters, as each voter's cost of an entry does.
 	spacingLeast = 10 * time.Millisecond
@@ -15,43 +19,23 @@ const (
 	gatherCosts   = 16
 	gatherCeiling = time.Second
 
-	entriesPerTrip = 6
-
-	// baseFlights is how many uncommitted entries any leader may have: while one is being applied,
-	// the next goes to disk.
-	baseFlights = 2
-	maxFlights  = baseFlights + entriesPerTrip
-	// extraFlightBytes bounds a batch beyond those that short links need. So the further batches
-	// of a long link add little to what a peer must hold.
-	extraFlightBytes = 64 << 10
+	// maxFlights is how many uncommitted entries a leader may have. A watched action waits for all of them,
+	// and their cost is unknown until they are applied. With more, one burst of expensive actions could
+	// make an honest leader miss the deadline.
+	maxFlights = 2
 )
 
 // pace is the least time between overlapping entries, and how many of those fit into a round trip.
 func (q *proposer) pace() (spacing time.Duration, perTrip int) {
-	trip := q.x.t.trips.farthest()
-	spacing = max(q.forVoters(spacingLeast), trip/entriesPerTrip)
-	return min(spacing, q.forVoters(gatherMost)), int(trip / spacing)
+	trip := q.x.t.trips.toReach(quorum.Q(len(q.x.group.Voters)) - 1)
+	spacing = max(q.forVoters(spacingLeast), trip/maxFlights)
+	return min(spacing, gatherLimit), int(trip / spacing)
 }
 
 // forVoters scales a wait to the size of the group.
 func (q *proposer) forVoters(ofFour time.Duration) time.Duration {
 	limit := min(max(gatherLimit, gatherCosts*q.x.p.gauges.pieceCost()), gatherCeiling)
 	return min(ofFour*time.Duration(max(4, len(q.x.group.Voters)))/4, limit)
-}
-
-// flightLimit is how many entries may be uncommitted, the next one included. A watched action waits
-// for all of them, so they are few while entries may be expensive. The caller holds mu.
-func (q *proposer) flightLimit() int {
-	if _, perTrip := q.pace(); perTrip > 0 && q.hasLightBatch() && !q.x.p.gauges.hadExpensive() {
-		return baseFlights + perTrip
-	}
-	return baseFlights
-}
-
-// hasLightBatch reports whether the queued actions are small, and the Applier expects them to be cheap.
-func (q *proposer) hasLightBatch() bool {
-	applier, ok := q.x.p.cfg.Applier.(interface{ Cheap(action []byte) bool })
-	return ok && q.queue.bytes() <= extraFlightBytes && q.queue.all(applier.Cheap)
 }
 
 // gathering is how much longer the next entry waits; not positive if it does not.

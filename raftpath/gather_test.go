@@ -14,16 +14,11 @@ import (
 // gatherer leads four voters. Its one entry is not attested, and one action waits.
 func gatherer() (*proposer, *Path) {
 	p := &Path{cfg: Config{Hurried: func() bool { return true }}}
-	p.cfg.Applier = weighing{}
 	p.pos.set(position{seq: 1})
 	q := &proposer{x: &run{p: p, t: &transport{}, group: Group{Voters: make([]string, 4)}}, launched: time.Now()}
 	q.queue.push(newPending([]byte("action")))
 	return q, p
 }
-
-type weighing struct{ Applier }
-
-func (weighing) Cheap(action []byte) bool { return string(action) != "expensive" }
 
 const longTrip = 90 * time.Millisecond
 
@@ -61,15 +56,17 @@ func TestALeaderGathersActionsUnlessThatWouldAddARoundTrip(t *testing.T) {
 			p.gauges.cost = time.Minute
 			p.pos.set(position{seq: 100})
 		}, gatherCeiling},
-		"a feigned distance": {func(q *proposer, _ *Path) { q.hearAfter(time.Millisecond, time.Minute) }, gatherMost},
-		"long links":         {func(q *proposer, _ *Path) { q.hearAfter(time.Millisecond, longTrip) }, longTrip / entriesPerTrip},
+		"a feigned distance":    {func(q *proposer, _ *Path) { q.hearAfter(time.Millisecond, time.Minute, time.Millisecond) }, gatherMost},
+		"one follower is known": {func(q *proposer, _ *Path) { q.hearAfter(time.Minute) }, gatherMost},
+		"long links":            {func(q *proposer, _ *Path) { q.hearAfter(time.Minute, time.Millisecond, longTrip) }, longTrip / 2},
+		"very long links":       {func(q *proposer, _ *Path) { q.hearAfter(time.Minute, time.Minute) }, gatherLimit},
 		"long links, and nobody waits": {func(q *proposer, p *Path) {
 			q.hearAfter(longTrip, longTrip)
 			p.cfg.Hurried, q.flights = nil, 1
-		}, longTrip / entriesPerTrip},
+		}, longTrip / maxFlights},
 		"long links and busy voters": {func(q *proposer, p *Path) {
 			q.hearAfter(longTrip, longTrip)
-			p.pos.set(position{seq: 2*entriesPerTrip + 1})
+			p.pos.set(position{seq: 2*maxFlights + 1})
 		}, gatherMost},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -81,45 +78,20 @@ func TestALeaderGathersActionsUnlessThatWouldAddARoundTrip(t *testing.T) {
 	}
 }
 
-func TestOnlyLongLinksGetMoreFlightsAndOnlyOfSmallCheapEntries(t *testing.T) {
+func TestOnlyALastingDelayCountsAsDistance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		q, p := gatherer()
-		expect := func(when string, want int) {
-			t.Helper()
-			if got := q.flightLimit(); got != want {
-				t.Errorf("%s: %d flights, want %d", when, got, want)
+		var heard trips
+		for i, period := range []struct{ took, want time.Duration }{
+			{longTrip, longTrip}, {time.Second, longTrip}, {time.Second, time.Second}, {longTrip, longTrip},
+		} {
+			heard.note("follower", period.took)
+			heard.note("follower", 2*period.took)
+			if got := heard.toReach(1); got != period.want {
+				t.Errorf("period %d: the round trip is %v, want %v", i, got, period.want)
 			}
+			time.Sleep(tripPeriod)
 		}
-		q.hearAfter(time.Millisecond, time.Millisecond)
-		time.Sleep(tripPeriod)
-		q.hearAfter(time.Second, time.Second)
-		expect("while heartbeats wait in queues", baseFlights)
-		time.Sleep(tripPeriod)
-		q.hearAfter(time.Second, time.Second)
-		expect("on long links", maxFlights)
-		p.gauges.entryCost(expensiveFrom)
-		expect("after an expensive entry", baseFlights)
-		time.Sleep(expensiveFor)
-		expect("later", maxFlights)
-		q.queue.push(newPending([]byte("expensive")))
-		expect("for an expensive action", baseFlights)
-		q.queue.drain()
-		q.queue.push(newPending(make([]byte, extraFlightBytes+1)))
-		expect("for a large entry", baseFlights)
 	})
-}
-
-func TestNoBatchIsTakenBeyondTheFlights(t *testing.T) {
-	q, _ := gatherer()
-	q.init(q.x)
-	q.queue.drain()
-	q.enqueue(newPending([]byte("action")))
-	if q.flights = baseFlights; len(q.take()) != 0 {
-		t.Error("a batch is taken at the limit")
-	}
-	if q.flights--; len(q.take()) != 1 {
-		t.Error("no batch is taken below the limit")
-	}
 }
 
 func TestAFollowerSpacesSmallBatchesOverALongRoundTrip(t *testing.T) {
@@ -144,7 +116,7 @@ func TestAFollowerSpacesSmallBatchesOverALongRoundTrip(t *testing.T) {
 			t.Error("it sends more batches than a leader takes")
 		}
 		l.flights = maxForwards
-		l.queue.push(newPending(make([]byte, extraFlightBytes+1)))
+		l.queue.push(newPending(make([]byte, maxPacedBytes+1)))
 		if _, ok := l.next(); ok {
 			t.Error("a further batch is large")
 		}

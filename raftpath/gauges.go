@@ -24,8 +24,6 @@ type gauges struct {
 	trips    map[string]time.Duration
 	entry    time.Time // when the last one was applied
 	skew     time.Duration
-
-	expensive time.Time // when an entry last was
 }
 
 // loadWindow is the time over which load is measured.
@@ -59,28 +57,6 @@ func (g *gauges) pieceCost() time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.cost
-}
-
-// An entry is expensive if it takes expensiveFrom to apply. More of them are expected for expensiveFor.
-const (
-	expensiveFrom = 150 * time.Millisecond
-	expensiveFor  = time.Minute
-)
-
-// entryCost notes how long an entry took to apply.
-func (g *gauges) entryCost(took time.Duration) {
-	if took < expensiveFrom {
-		return
-	}
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	g.expensive = time.Now()
-}
-
-func (g *gauges) hadExpensive() bool {
-	g.mu.Lock()
-	defer g.mu.Unlock()
-	return time.Since(g.expensive) < expensiveFor
 }
 
 func (g *gauges) roundTrip(peer string, took time.Duration) {

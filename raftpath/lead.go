@@ -404,13 +404,10 @@ func (q *proposer) tampered(batch []*pending) bool {
 	return r != nil
 }
 
-// take removes one entry's actions from the queue, unless that entry must wait for one to land.
+// take removes one entry's actions from the queue.
 func (q *proposer) take() []*pending {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if q.flights >= baseFlights && q.flights >= q.flightLimit() {
-		return nil
-	}
 	return q.queue.take(MaxBatch, MaxBatchBytes, claim)
 }
 

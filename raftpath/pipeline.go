@@ -9,8 +9,9 @@ import (
 	"github.com/deliberd/deliberd/p2p"
 )
 
-// maxInFlight bounds the AppendEntries one pipeline sends ahead of replies.
-const maxInFlight = 2 * maxFlights
+// maxInFlight bounds the AppendEntries one pipeline sends ahead of replies. It is well above
+// maxFlights, because a distant follower replies long after the nearer ones have committed an entry.
+const maxInFlight = 16
 
 // maxSkipped is how many appends in a row a pipeline leaves out because they repeat the last one. Raft
 // makes one in each CommitTimeout, which must be short for a follower that catches up.

@@ -38,16 +38,6 @@ func (q *queue) bytes() (sum int) {
 	return sum
 }
 
-// all reports whether every action has a property.
-func (q *queue) all(has func(action []byte) bool) bool {
-	for _, s := range q.shares {
-		if slices.ContainsFunc(s.waiting, func(p *pending) bool { return !has(p.action) }) {
-			return false
-		}
-	}
-	return true
-}
-
 // room refuses a node whose share of the queue is full.
 func (q *queue) room(id string) error {
 	if s := q.find(id); s != nil && (len(s.waiting) >= maxWaiting || s.bytes >= maxWaitingBytes) {

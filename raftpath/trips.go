@@ -2,6 +2,8 @@ package raftpath
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"sync"
 	"time"
 )
@@ -15,7 +17,7 @@ type trips struct {
 	mu                sync.Mutex
 	began             time.Time // the current period
 	current, previous map[string]time.Duration
-	longest           time.Duration
+	ascending         []time.Duration // one for each follower
 }
 
 func (t *trips) note(follower string, took time.Duration) {
@@ -27,18 +29,21 @@ func (t *trips) note(follower string, took time.Duration) {
 	if shortest, known := t.current[follower]; known && shortest <= took {
 		return
 	}
-	t.current[follower], t.longest = took, 0
-	for _, period := range []map[string]time.Duration{t.previous, t.current} {
-		for id, trip := range period {
-			t.longest = max(t.longest, min(cmp.Or(t.previous[id], trip), cmp.Or(t.current[id], trip)))
-		}
+	t.current[follower] = took
+	shortest := maps.Clone(t.current)
+	for id, trip := range t.previous {
+		shortest[id] = min(cmp.Or(shortest[id], trip), trip)
 	}
+	t.ascending = slices.Sorted(maps.Values(shortest))
 }
 
-// farthest is the round trip to the most distant follower, or 0 if none is known. The quorum needs that
-// one as soon as a nearer one fails. A follower that feigns distance can space entries by at most gatherMost.
-func (t *trips) farthest() time.Duration {
+// toReach is the round trip within which so many followers respond, or 0 if fewer are known.
+// The remaining followers cannot raise it by feigning distance.
+func (t *trips) toReach(followers int) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.longest
+	if followers < 1 || followers > len(t.ascending) {
+		return 0
+	}
+	return t.ascending[followers-1]
 }

@@ -34,6 +34,7 @@ const (
 	tokenLife    = 10 * time.Minute
 	firstPause   = 50 * time.Millisecond
 	longPause    = time.Second
+	longestHint  = 5 * time.Second // that one node can make a call wait, if there are others to ask
 )
 
 // call runs one method, at another node or again while nodes cannot serve.
@@ -58,7 +59,10 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 		past.last = at
 		result, err := c.once(ctx, method, text, read, limit)
 		if err == nil {
-			return decodeResult(method, result, out)
+			if err = decodeResult(method, result, out); err != nil {
+				c.leave(at) // out may be partly filled, so only the next call tries another node
+			}
+			return err
 		}
 		failure, ok := errors.AsType[*Error](err)
 		if !ok {
@@ -95,7 +99,7 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 			return past.report(e)
 		}
 		c.leave(at)
-		rest := min(e.waitHint(), c.patience/2, time.Until(deadline)) // no single node can use up all patience
+		rest := min(failure.waitHint(), c.hintLimit(), time.Until(deadline))
 		if (at+1)%uint32(len(c.endpoints)) == 0 {
 			rest, pause = max(rest, pause), min(2*pause, longPause)
 		}
@@ -103,6 +107,14 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 			return past.report(e)
 		}
 	}
+}
+
+// hintLimit bounds the wait that a busy node asks for, so that no single node can use up all patience.
+func (c *Client) hintLimit() time.Duration {
+	if len(c.endpoints) == 1 {
+		return c.patience / 2
+	}
+	return min(c.patience/2, longestHint)
 }
 
 // leave moves on from the endpoint at a position, unless another call has done so:

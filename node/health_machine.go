@@ -1,6 +1,7 @@
 package node
 
 import (
+	"bytes"
 	"crypto/tls"
 	"fmt"
 	"os"
@@ -48,7 +49,7 @@ func (n *Node) inspect() {
 	if found.served != nil {
 		if pair, err := input.KeyPair(n.cfg.TLSCert, n.cfg.TLSKey); err != nil {
 			found.certificate = "tls_cert and tls_key cannot be used, so the node would not start again"
-		} else if !found.served.Leaf.Equal(pair.Leaf) {
+		} else if !slices.EqualFunc(found.served.Certificate, pair.Certificate, bytes.Equal) {
 			found.certificate = "the node serves another certificate than the one in tls_cert"
 		}
 	}

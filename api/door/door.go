@@ -3,7 +3,6 @@ package door
 import (
 	"context"
 	"crypto/tls"
-	"crypto/x509"
 	"errors"
 	"log/slog"
 	"net"
@@ -161,27 +160,6 @@ func Listen(cfg Config) (*Listener, error) {
 	}
 	return l, nil
 }
-
-// Reload reads the certificate and its key again, for connections from now on.
-// It refuses with bad_tls, also if a valid certificate would give way to an invalid one, and the old ones stay in use.
-func (l *Listener) Reload() error {
-	pair, err := l.cfg.certificate()
-	if err != nil || pair == nil {
-		return err
-	}
-	valid := func(c *x509.Certificate) bool {
-		return !time.Now().Before(c.NotBefore) && !time.Now().After(c.NotAfter)
-	}
-	if valid(l.pair.Load().Leaf) && !valid(pair.Leaf) {
-		return machine.Refuse(CodeBadTLS, "install a certificate that is valid now, and reload again",
-			"the new certificate is valid only from %s to %s", pair.Leaf.NotBefore.Format(time.RFC3339), pair.Leaf.NotAfter.Format(time.RFC3339))
-	}
-	l.pair.Store(pair)
-	return nil
-}
-
-// Certificate is the chain that new connections get, which must not be modified; nil without TLS.
-func (l *Listener) Certificate() *tls.Certificate { return l.pair.Load() }
 
 // wsaeAddrInUse is what Windows says when a port is taken.
 const wsaeAddrInUse = syscall.Errno(10048)

@@ -25,14 +25,25 @@ func Chain(chain *tls.Certificate, now time.Time) []api.Problem {
 	if chain == nil {
 		return nil
 	}
-	if problems := Certificate(chain.Leaf, now); len(problems) > 0 {
-		return problems
+	leaf, first := Certificate(chain.Leaf, now), Certificate(FirstToExpire(chain), now)
+	if len(leaf) > 0 && Invalidity(leaf) >= Invalidity(first) {
+		return leaf
 	}
-	problems := Certificate(FirstToExpire(chain), now)
-	for i := range problems {
-		p := &problems[i]
+	for i := range first {
+		p := &first[i]
 		p.Message += ", because of an intermediate certificate"
 		p.Fix, p.Unready = "replace or remove that one in tls_cert, and send the node SIGHUP", false
 	}
-	return problems
+	return first
+}
+
+// Invalidity ranks a result of [Chain]: 0 if clients accept the chain now, 1 if some may reject it, and 2 if all do.
+func Invalidity(problems []api.Problem) int {
+	switch {
+	case len(problems) == 0 || problems[0].Code != CodeCertificateInvalid:
+		return 0
+	case problems[0].Unready:
+		return 2
+	}
+	return 1
 }

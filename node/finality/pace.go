@@ -31,6 +31,7 @@ type pacer struct {
 	slot    machine.Stamp  // the window of the last entry
 	hurried time.Time
 	told    time.Time
+	shared  time.Time // when this node or another last told all voters
 	timer   *time.Timer
 
 	expected   int       // writes under way that wait for attestation
@@ -81,7 +82,18 @@ func (p *pacer) hurry(now time.Time, own bool) (tell bool) {
 	if tell = own && now.Sub(p.told) >= tellEvery; tell {
 		p.told = now
 	}
+	if tell || !own {
+		p.shared = now
+	}
 	return tell
+}
+
+// votersHurry reports whether the voters will still attest at once when a new entry reaches them. It ends
+// before their hurry does. Otherwise a leader would wait for the attestation of an entry that they hold back.
+func (p *pacer) votersHurry(now time.Time) bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return now.Sub(p.shared) < hurryFor-window
 }
 
 // Hurry says that a request waits for attestation, or is about to. It does not block.
@@ -128,8 +140,5 @@ func (s *Service) repeatHurry() {
 
 // Hurried reports whether somebody waits, and the voters attest every entry at once.
 func (s *Service) Hurried() bool {
-	s.pacer.mu.Lock()
-	hurried := time.Since(s.pacer.hurried) < hurryFor
-	s.pacer.mu.Unlock()
-	return hurried && !s.Late()
+	return s.pacer.votersHurry(time.Now()) && !s.Late()
 }

@@ -80,3 +80,16 @@ func TestTheHurryLastsWhileAWriteIsOnItsWay(t *testing.T) {
 		}
 	})
 }
+
+func TestALeaderStopsCountingOnHurriedVotersBeforeTheyStop(t *testing.T) {
+	for _, own := range []bool{true, false} {
+		told := time.Now()
+		p := &pacer{}
+		if p.hurry(told, own); own {
+			p.hurry(told.Add(tellEvery-time.Millisecond), true) // the voters do not hear of this one
+		}
+		if !p.votersHurry(told.Add(2*tellEvery)) || p.votersHurry(told.Add(hurryFor-time.Millisecond)) {
+			t.Errorf("after a request of its own (%t), the hurry ends at the wrong time", own)
+		}
+	}
+}

@@ -31,6 +31,8 @@ const (
 	busyBytesPerSecond = mib
 	// It is stalled while a round trip takes longer than silentAfter, and it carries too little to finish a download.
 	trickleBytesPerSecond = 16 * kib
+	// No tick counts for more than this, so that one burst does not excuse a long trickle.
+	burstBytesPerSecond = 8 * trickleBytesPerSecond
 )
 
 // link is a connection to a member, and what the router has measured of it. The router's mutex guards it.
@@ -93,7 +95,7 @@ func (l *link) measure() {
 	l.unsent = extend(l.unsent, sent == l.sent)
 	perSecond := float64(received-l.received+sent-l.sent) / tick.Seconds()
 	l.busy = perSecond >= busyBytesPerSecond
-	l.throughput += (perSecond - l.throughput) / 8
+	l.throughput += (min(perSecond, burstBytesPerSecond) - l.throughput) / 8
 	l.stalledFor = extend(l.stalledFor, !l.direct() && l.delay() > silentAfter && l.throughput < trickleBytesPerSecond)
 	l.received, l.sent = received, sent
 	l.age += tick

@@ -81,3 +81,14 @@ func TestOnlyACircuitThatCarriesDataKeepsItsLongerPatience(t *testing.T) {
 		}
 	}
 }
+
+func TestOneBurstDoesNotExcuseATrickle(t *testing.T) {
+	l := &link{relay: "relay", traffic: &tcphost.Traffic{}, roundTrip: time.Minute}
+	for _, bytes := range []int64{100 * mib, 1, 1} {
+		l.traffic.Received.Add(bytes)
+		l.measure()
+	}
+	if l.stalledFor == 0 {
+		t.Error("the circuit does not count as stalled")
+	}
+}

@@ -13,7 +13,8 @@ func TestAReloadRefusesOnlyADefectThatIsNew(t *testing.T) {
 	key := ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))
 	chain := func(name string, leafDays, intermediateDays int) *tls.Certificate {
 		validFor := func(days int) *x509.Certificate {
-			return &x509.Certificate{DNSNames: []string{name}, NotBefore: time.Now().AddDate(-1, 0, 0), NotAfter: time.Now().AddDate(0, 0, days)}
+			end := time.Now().AddDate(0, 0, days)
+			return &x509.Certificate{DNSNames: []string{name}, NotBefore: end.AddDate(-1, 0, 0), NotAfter: end}
 		}
 		der, err := x509.CreateCertificate(rand.Reader, validFor(intermediateDays), validFor(intermediateDays), key.Public(), key)
 		if err != nil {
@@ -32,6 +33,8 @@ func TestAReloadRefusesOnlyADefectThatIsNew(t *testing.T) {
 		"the same behind an expiring leaf": {sound, chain(public, 1, -1), true},
 		"the same as before":               {chain(public, 1, -1), chain(public, 90, -1), false},
 		"the leaf has expired too":         {chain(public, 90, -1), chain(public, -1, -1), true},
+		"an intermediate of next year":     {sound, chain(public, 90, 700), true},
+		"a damaged intermediate":           {sound, &tls.Certificate{Leaf: sound.Leaf, Certificate: [][]byte{nil, {1}}}, true},
 		"another name":                     {sound, chain(other, 90, 90), true},
 		"a proxy has the public name":      {chain(other, 1, 90), chain(other, 90, 90), false},
 	} {

@@ -25,16 +25,26 @@ func Chain(chain *tls.Certificate, now time.Time) []api.Problem {
 	if chain == nil {
 		return nil
 	}
-	leaf, first := Certificate(chain.Leaf, now), Certificate(FirstToExpire(chain), now)
-	if len(leaf) > 0 && Invalidity(leaf) >= Invalidity(first) {
-		return leaf
+	worst := Certificate(chain.Leaf, now)
+	for _, der := range chain.Certificate[1:] {
+		if problems := intermediate(der, now); len(worst) == 0 || Invalidity(problems) > Invalidity(worst) {
+			worst = problems
+		}
 	}
-	for i := range first {
-		p := &first[i]
+	return worst
+}
+
+func intermediate(der []byte, now time.Time) []api.Problem {
+	problems := []api.Problem{{Code: CodeCertificateInvalid, Message: "the TLS certificate cannot be parsed"}}
+	if c, err := x509.ParseCertificate(der); err == nil {
+		problems = Certificate(c, now)
+	}
+	for i := range problems {
+		p := &problems[i]
 		p.Message += ", because of an intermediate certificate"
 		p.Fix, p.Unready = "replace or remove that one in tls_cert, and send the node SIGHUP", false
 	}
-	return first
+	return problems
 }
 
 // Invalidity ranks a result of [Chain]: 0 if clients accept the chain now, 1 if some may reject it, and 2 if all do.

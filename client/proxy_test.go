@@ -35,8 +35,14 @@ func (s scriptedHosts) RoundTrip(r *http.Request) (*http.Response, error) {
 }
 
 func clientOfHosts(t *testing.T, urls ...string) *Client {
-	c, err := New(urls, WithPatience(time.Hour), WithHTTP(&http.Client{Transport: scriptedHosts{
+	me, err := NewIdentity("ada")
+	if err != nil {
+		t.Fatal(err)
+	}
+	me.Cluster = strings.Repeat("a", 64)
+	c, err := New(urls, As(me), WithPatience(time.Hour), WithHTTP(&http.Client{Transport: scriptedHosts{
 		"busy":    `{"error":{"message":"busy","data":{"code":"busy","details":{"wait_ms":50000}}}}`,
+		"failing": `{"error":{"message":"failed","data":{"code":"internal"}}}`,
 		"proxy":   `<html>`,
 		"garbled": `{"result":"ok"}`,
 		"sound":   `{"result":{}}`,
@@ -64,5 +70,14 @@ func TestANodeWithUnreadableResultsIsLeft(t *testing.T) {
 	}
 	if _, err := c.Status(t.Context()); err != nil {
 		t.Errorf("the second call: %v", err)
+	}
+}
+
+func TestAnInboxIsNotAskedAgainAtANodeThatCannotServeIt(t *testing.T) {
+	c := clientOfHosts(t, "https://garbled", "https://failing", "https://sound")
+	for _, want := range []string{CodeBadAnswer, "internal", "", ""} {
+		if _, _, err := c.Inbox(t.Context(), 0, ""); CodeOf(err) != want {
+			t.Errorf("got %v, want %q", err, want)
+		}
 	}
 }

@@ -20,7 +20,8 @@ import (
 // full is a node of which every series exists.
 func full() *Metrics {
 	m := New(func() Reading {
-		return Reading{Version: "1", Raft: raftpath.Numbers{Role: raftpath.Leader, Committed: 9, Applied: 7}, Open: map[string]int{"acp": 1}, Problems: map[string]int{"voter_down": 1}, Peers: []Peer{{ID: "x", Lag: 3}},
+		return Reading{Version: "1", Raft: raftpath.Numbers{Role: raftpath.Leader, Committed: 9, Applied: 7},
+			Open: map[string]int{"acp": 1}, Problems: map[string]int{"voter_down": 1}, Peers: []Peer{{ID: "x", Lag: 3}},
 			Warnings: map[string]int{"disk_low": 1}, BrokenLinks: []api.Link{{A: "x", B: "y"}}, CertificateExpiry: time.Unix(1, 0)}
 	})
 	m.Call("acp.submit", "no_such_thing")

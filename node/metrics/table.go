@@ -120,7 +120,8 @@ var table = []metric{
 	one(gauge, "deliberd_pbft_signing", "0 when this node is a voter that signs no checkpoints, or no votes in contested decisions; else 1.", func(r *Reading) float64 { return truth(r.Signing) }),
 
 	one(gauge, "deliberd_stamp_ahead_seconds", "Time of the last entry minus this node's clock when it was applied. Far below zero while the node catches up.", func(r *Reading) float64 { return r.StampAhead.Seconds() }),
-	one(gauge, "deliberd_clock_ahead_seconds", "This node's clock minus the median of the voters' clocks.", func(r *Reading) float64 { return r.ClockAhead.Seconds() }),
+	one(gauge, "deliberd_clock_ahead_seconds", "This node's clock minus the median of the voters' clocks.",
+		func(r *Reading) float64 { return r.ClockAhead.Seconds() }),
 
 	{"deliberd_open_subjects", "Proposals and rounds that have no outcome yet, by protocol; 10000 stands for that many or more.", "protocol", gauge, func(r *Reading, add func(float64, ...string)) {
 		for protocol, n := range r.Open {

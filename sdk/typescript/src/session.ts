@@ -18,6 +18,8 @@ const maxCalls = 32;
 const maxSearches = 4;
 /** For a response that keeps arriving, if there is no other node to ask. */
 const downloadMs = 600_000;
+/** How long one node can make a call wait, if there are others to ask. */
+const longestHintMs = 5000;
 /** One long poll at most, so that neither a proxy nor this client takes the connection for dead. */
 export const pollMs = 5000;
 /** Nodes refuse a longer wait. */
@@ -257,6 +259,7 @@ export class Session {
     const [refusals, faulty, absent] = [new Map<string, DeliberdError>(), new Set<string>(), new Set<string>()];
     let otherCluster: DeliberdError | undefined;
     let limitMs = count > 1 ? 3000 : 15_000; // a frozen node must not use up the patience
+    const longestPauseMs = Math.min(patienceMs / 4, count > 1 ? longestHintMs : Infinity);
     for (let failures = 1, position = this.position; ; failures++, position++) {
       const node = this.node(position);
       try {
@@ -270,7 +273,7 @@ export class Session {
         else if (error.code === "timeout") limitMs = Math.min(2 * limitMs, 40_000);
         else if (!(error instanceof UnavailableError) && error.code !== "over_quota") refusals.set(node, error);
         const hint = ["busy", "over_quota"].includes(error.code) && error.details.wait_ms;
-        const pause = typeof hint === "number" && hint > 0 ? Math.min(hint, patienceMs / 4) : backoff(failures, count);
+        const pause = typeof hint === "number" && hint > 0 ? Math.min(hint, longestPauseMs) : backoff(failures, count);
         const hopeless = new Set([...faulty, ...refusals.keys(), ...(refusals.size || (failures >= 2 * count && !this.reached) ? absent : [])]);
         // After a restore, most of the old addresses are gone, and only the one that responds says why.
         if (error.code === "wrong_cluster") otherCluster = error;

@@ -38,6 +38,7 @@ OF_ONE_NODE = ("bad_answer", "internal", "wrong_cluster", "wrong_host")
 MAX_RESPONSE = 64 << 20
 SILENCE = 20  # seconds after which a connection counts as dead. A node of release 0.4.0 sends a heartbeat every 15 s.
 DOWNLOAD_TIME = 600  # seconds for a response that keeps arriving, if there is no other node to ask
+LONGEST_HINT = 5  # seconds for which one node can make a call wait, if there are others to ask
 POLL_MS = 5000  # one long poll at most, so that neither a proxy nor this client takes the connection for dead
 MAX_WAIT_MS = 60_000  # nodes refuse a longer wait
 
@@ -296,6 +297,7 @@ class Session:
         """Tries the nodes in turn. A refusal without a proof ends that once more nodes give one than may be Byzantine."""
         deadline, count, position = time.monotonic() + self.state.patience, len(self.nodes), self.state.position
         limit = 3.0 if count > 1 else 15.0  # a frozen node must not use up the patience
+        longest_pause = min(self.state.patience / 4, LONGEST_HINT if count > 1 else self.state.patience)
         witnesses = self.witnesses
         refusals: dict[str, DeliberdError] = {}
         faulty: dict[str, DeliberdError] = {}
@@ -324,7 +326,7 @@ class Session:
             elif not isinstance(last, UnavailableError) and last.code != "over_quota":
                 refusals[node] = last
             hint = last.details.get("wait_ms") if last.code in ("busy", "over_quota") else None
-            pause = min(hint / 1000, self.state.patience / 4) if isinstance(hint, int) and hint > 0 else backoff(failures, count)
+            pause = min(hint / 1000, longest_pause) if isinstance(hint, int) and hint > 0 else backoff(failures, count)
             hopeless = faulty.keys() | refusals.keys() | (absent if refusals or failures >= 2 * count and not self.state.reached else set())
             if len(refusals) >= witnesses or len(hopeless) == count or time.monotonic() + pause > deadline:
                 break

@@ -78,13 +78,7 @@ func (b Bounce) Follow(ctx context.Context) (BounceHistory, error) {
 }
 
 func (f *follower) persist(ctx context.Context, call func() error) error {
-	return persist(ctx, f.Log, func() error {
-		err := call()
-		if client.CodeOf(err) == client.CodeUnproven {
-			f.Client.Failover()
-		}
-		return err
-	})
+	return persist(ctx, f.Client, f.Log, call)
 }
 
 // catchUp reads how the run stands and replays the actions that are new.

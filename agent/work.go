@@ -177,12 +177,19 @@ func (r *runner) report(ask client.Ask, report Report) {
 	r.Report(report)
 }
 
-// persist repeats a call while its failure may pass. The client has tried all nodes each time.
+// persist repeats a call while its failure may pass.
 func (r *runner) persist(ctx context.Context, call func() error) error {
-	return persist(ctx, r.Log, call)
+	return persist(ctx, r.Client, r.Log, call)
 }
 
-func persist(ctx context.Context, log *slog.Logger, call func() error) error {
+// A wait that a node asks for counts for hintStep more with each failure, up to longestHint.
+// So it takes the word of several nodes to pause an agent for long.
+const (
+	hintStep    = 5 * time.Second
+	longestHint = time.Minute
+)
+
+func persist(ctx context.Context, c *client.Client, log *slog.Logger, call func() error) error {
 	for failures := 0; ; failures++ {
 		err := call()
 		if err == nil && failures > 0 {
@@ -195,8 +202,13 @@ func persist(ctx context.Context, log *slog.Logger, call func() error) error {
 		if failures == 0 {
 			log.Warn("trying again", "err", err, "fix", e.Fix)
 		}
+		if !api.Unavailable(e.Code) { // otherwise the client has tried all nodes
+			c.Failover()
+		}
 		told, _ := e.Data["wait_ms"].(float64)
-		if sleep.For(ctx, max(pause<<min(failures, 3), time.Duration(min(told, 60_000))*time.Millisecond)) != nil {
+		limit := min(hintStep*time.Duration(failures+1), longestHint)
+		hint := time.Duration(min(told, float64(limit.Milliseconds()))) * time.Millisecond
+		if sleep.For(ctx, max(pause<<min(failures, 3), hint)) != nil {
 			return err
 		}
 	}

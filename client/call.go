@@ -59,7 +59,7 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 		past.last = at
 		result, err := c.once(ctx, method, text, read, limit)
 		if err == nil {
-			return c.decodeFrom(at, method, result, out)
+			return decodeResult(method, result, out)
 		}
 		failure, ok := errors.AsType[*Error](err)
 		if !ok {
@@ -69,9 +69,6 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 		if !again && e.Code == machine.CodeWrongCluster {
 			return past.report(e)
 		} else if !again {
-			if read && e.ofOneNode() {
-				c.leave(at) // for a caller that tries again
-			}
 			return e
 		}
 		if !read {
@@ -250,16 +247,6 @@ func request(method string, params json.RawMessage) []byte {
 	out := append(make([]byte, 0, len(method)+len(params)+48), `{"jsonrpc":"2.0","id":1,"method":`...)
 	out = append(canon.AppendText(out, method), `,"params":`...)
 	return append(append(out, params...), "}\n"...)
-}
-
-// decodeFrom decodes the result of the node at a position, and leaves that node if it is unreadable.
-// out may be partly filled by then, so only the next call tries another node.
-func (c *Client) decodeFrom(at uint32, method string, result json.RawMessage, out any) error {
-	err := decodeResult(method, result, out)
-	if err != nil {
-		c.leave(at)
-	}
-	return err
 }
 
 func decodeResult(method string, result json.RawMessage, out any) error {

@@ -117,7 +117,7 @@ func Do[B, R any](ctx context.Context, c *Client, kind machine.ActionOf[B, R], b
 	var result R
 	answer, err := c.Do(ctx, string(kind), body)
 	if err == nil {
-		err = c.decodeFrom(c.at.Load(), string(kind), answer.Result, &result)
+		err = decodeResult(string(kind), answer.Result, &result)
 	}
 	return result, answer, err
 }

@@ -74,15 +74,6 @@ func (e *Error) elsewhere() bool {
 	return api.Unavailable(e.Code)
 }
 
-// ofOneNode reports whether the refusal of a read may be due to the node, and not to the request.
-func (e *Error) ofOneNode() bool {
-	switch e.Code {
-	case api.CodeInternal, machine.CodeOverQuota, "read_too_long", "not_attested":
-		return true
-	}
-	return false
-}
-
 // unsent reports whether a request failed without ever having had a connection. A dial error alone
 // does not show that: net/http dials again if a reused connection breaks.
 func (e *Error) unsent() bool {

@@ -47,17 +47,16 @@ func (c *Client) awaitInbox(ctx context.Context, params map[string]json.RawMessa
 			part = wait // for the node to refuse
 		}
 		var result json.RawMessage
-		var past attempts
-		if err := c.poll(ctx, inboxMethod, waiting, true, part, &past, &result); err != nil {
+		if err := c.poll(ctx, inboxMethod, waiting, true, part, &attempts{}, &result); err != nil {
 			return err
 		}
 		var box inboxResult
-		if err := c.decodeFrom(past.last, inboxMethod, result, &box); err != nil {
+		if err := decodeResult(inboxMethod, result, &box); err != nil {
 			return err
 		}
 		changed := box.Version != version && (version != "" || len(box.Asks) > 0)
 		if wait -= max(part, time.Since(began)); changed || wait <= 0 {
-			return c.decodeFrom(past.last, inboxMethod, result, out)
+			return decodeResult(inboxMethod, result, out)
 		}
 	}
 }

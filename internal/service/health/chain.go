@@ -26,8 +26,11 @@ func Chain(chain *tls.Certificate, now time.Time) []api.Problem {
 		return nil
 	}
 	worst := Certificate(chain.Leaf, now)
+	if first := FirstToExpire(chain); len(worst) == 0 && first != chain.Leaf {
+		worst = intermediate(first.Raw, now)
+	}
 	for _, der := range chain.Certificate[1:] {
-		if problems := intermediate(der, now); len(worst) == 0 || Invalidity(problems) > Invalidity(worst) {
+		if problems := intermediate(der, now); Invalidity(problems) > Invalidity(worst) {
 			worst = problems
 		}
 	}

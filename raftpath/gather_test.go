@@ -59,6 +59,7 @@ func TestALeaderGathersActionsUnlessThatWouldAddARoundTrip(t *testing.T) {
 		"a feigned distance":    {func(q *proposer, _ *Path) { q.hearAfter(time.Millisecond, time.Minute, time.Millisecond) }, gatherMost},
 		"one follower is known": {func(q *proposer, _ *Path) { q.hearAfter(time.Minute) }, gatherMost},
 		"long links":            {func(q *proposer, _ *Path) { q.hearAfter(time.Minute, time.Millisecond, longTrip) }, longTrip / 2},
+		"a single voter":        {func(q *proposer, _ *Path) { q.x.group.Voters = make([]string, 1) }, gatherMost},
 		"very long links":       {func(q *proposer, _ *Path) { q.hearAfter(time.Minute, time.Minute) }, gatherLimit},
 		"long links, and nobody waits": {func(q *proposer, p *Path) {
 			q.hearAfter(longTrip, longTrip)

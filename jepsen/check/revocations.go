@@ -53,6 +53,9 @@ func (r *revocations) mayRevoke(node string, from, to time.Duration) bool {
 	// A status is not read at one instant, so each step keeps one sample as a margin.
 	samples := r.samples[node]
 	before := max(sort.Search(len(samples), func(i int) bool { return samples[i].At >= from })-2, 0)
+	for before > 0 && betweenGroups(samples[before]) {
+		before--
+	}
 	after := sort.Search(len(samples), func(i int) bool { return samples[i].At >= to }) + 1
 	for i := after; i+1 < len(samples); i++ {
 		if samples[i].Attested.Size >= max(samples[after-1].Log.Size, samples[after].Log.Size) {
@@ -61,4 +64,10 @@ func (r *revocations) mayRevoke(node string, from, to time.Duration) bool {
 		}
 	}
 	return true // no sample shows it attested
+}
+
+// betweenGroups reports whether a node has unattested entries and no Raft group. During a reset it
+// shows the next generation before it has dropped those entries, which are of the previous one.
+func betweenGroups(s history.Sample) bool {
+	return s.Role == "observer" && s.Log.Size > s.Attested.Size
 }

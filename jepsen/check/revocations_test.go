@@ -44,3 +44,21 @@ func TestAForkExcusesNothingThatWasOrderedBefore(t *testing.T) {
 		t.Error("the fork's start is not the limit")
 	}
 }
+
+func TestEntriesThatAwaitTheirRevocationAreOfThePreviousGeneration(t *testing.T) {
+	for role, want := range map[string]bool{"observer": true, "follower": false} {
+		h := &history.History{}
+		add := func(role string, generation, attested uint64) {
+			for range 5 {
+				h.Samples = append(h.Samples, history.Sample{At: time.Duration(len(h.Samples)), Node: "n1", Role: role,
+					Generation: generation, Log: history.Head{Size: 20}, Attested: history.Head{Size: attested}})
+			}
+		}
+		add("follower", 0, 10)
+		add(role, 1, 10)
+		add("follower", 1, 20)
+		if got := newRevocations(h).mayRevoke("n1", 9, 9); got != want {
+			t.Errorf("the unattested head of a node with the role %s may be revoked: %t", role, got)
+		}
+	}
+}

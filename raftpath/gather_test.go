@@ -92,6 +92,9 @@ func TestOnlyALastingDelayCountsAsDistance(t *testing.T) {
 			}
 			time.Sleep(tripPeriod)
 		}
+		if heard.note("another", time.Second); heard.toReach(1) != longTrip {
+			t.Error("a follower is forgotten as a period begins")
+		}
 	})
 }
 

@@ -20,6 +20,10 @@ const Second = "e12b547"
 // subscriptions, one-vote rounds and key successions.
 const Third = "7a5c163"
 
+// Fourth is the last release without domains' records, teams, activity, passkeys, requests with
+// ids, quarantines and late answers in rooms.
+const Fourth = "a946225"
+
 // Names of a release's archives.
 const (
 	One        = "one"
@@ -30,6 +34,7 @@ const (
 	Home       = "home"
 	Hook       = "hook"
 	Restored   = "restored"
+	Team       = "team"
 	Demo       = "demo"
 	Actions    = "actions"
 )
@@ -40,7 +45,7 @@ const (
 	HeadExtension = ".head.json"
 )
 
-// The settings in the archive [Hook] have these paths in place of those of the machine that froze it.
+// The settings in the archives [Hook] and [Team] have these paths in place of those of the machine that froze it.
 const (
 	HookProgram = "/frozen/deliberd"
 	HookHome    = "/frozen/home"

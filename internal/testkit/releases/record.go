@@ -19,6 +19,15 @@ const (
 // PassphraseFile is in the archive [Hook], and decrypts its identity files.
 const PassphraseFile = "passphrase"
 
+// Files of the archive [Team].
+const (
+	ActivityFile     = "files/activity.csv" // its proofs are beside it, in activity.jsonl
+	PasskeyProofFile = "files/passkey.proof"
+	PasskeyKeysFile  = "files/passkey.keys"
+	JoinedFile       = "share/deliberd/team/joined.json" // names the laptop's configuration, under HookHome
+	SSOFile          = "sso/sso.yaml"
+)
+
 // Record describes a frozen cluster, and what its release answered before it stopped.
 type Record struct {
 	Cluster  string `json:"cluster"`   // genesis hash
@@ -42,7 +51,7 @@ type Record struct {
 	// Calls are the tool calls of the identity "gate", by the state in which it left
 	// them: "consumed", "approved" or "waiting".
 	Calls map[string]Call `json:"calls,omitempty"`
-	Grant *Grant          `json:"grant,omitempty"`
+	Grant *Grant          `json:"grant,omitempty"` // by "kim"
 	Room  *Room           `json:"room,omitempty"`
 	// Erased lists texts that the cluster has erased.
 	Erased []string `json:"erased,omitempty"`
@@ -53,6 +62,28 @@ type Record struct {
 	// It has been used once.
 	Standing string `json:"standing,omitempty"`
 	Push     *Push  `json:"push,omitempty"`
+
+	// The fields below are empty up to the release [Fourth].
+
+	// Requests lists the ids of requests. Each says in which state its request was left, such as "started".
+	Requests []string `json:"requests,omitempty"`
+	// Change is a body of registry.set_domain that lacks only the agreement of "ben".
+	Change json.RawMessage `json:"change,omitempty"`
+	// Quarantine is a running Coalition that has quarantined the member in members/fair-tom.
+	Quarantine string   `json:"quarantine,omitempty"`
+	Potluck    *Potluck `json:"potluck,omitempty"`
+}
+
+// Potluck is a room with an agreed plan. Mia owns it, and Ann answered in time. Lea and Max
+// joined after the plan: Lea took the open place, and Max cannot come.
+type Potluck struct {
+	ID         string `json:"id"`
+	Code       string `json:"code"`
+	Passphrase string `json:"passphrase"` // with which Mia returns
+	// Tokens and Overviews have each person's viewer token, and the last overview that they saw.
+	Tokens    map[string]string          `json:"tokens"`
+	Overviews map[string]json.RawMessage `json:"overviews"`
+	Grant     *Grant                     `json:"grant"` // of an MCP client for Lea's seat
 }
 
 // Push is what a browser of "kim" keeps of its push subscription.
@@ -72,8 +103,8 @@ type Call struct {
 	Subject   string          `json:"subject"` // the round or proposal
 }
 
-// Grant is what an MCP client keeps of an OAuth grant by "kim" at the first node. The
-// client has refreshed its tokens once.
+// Grant is what an MCP client keeps of an OAuth grant at the first node. The client has
+// refreshed its tokens once.
 type Grant struct {
 	ClientID string `json:"client_id"`
 	Access   string `json:"access_token"`

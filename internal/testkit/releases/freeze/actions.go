@@ -59,6 +59,9 @@ func (r release) makeActions(ctx context.Context, dir string) {
 	if r.hooks {
 		r.writeLog(ctx, dir, "clock", (*cluster).recordClock)
 	}
+	if r.teams {
+		r.writeLog(ctx, dir, "upgrade", (*cluster).recordUpgrade)
+	}
 }
 
 func (r release) writeLog(ctx context.Context, dir, name string, script func(*cluster) recorded) {

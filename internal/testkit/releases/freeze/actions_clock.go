@@ -11,7 +11,7 @@ import (
 // trace the process.
 func (c *cluster) recordClock() recorded {
 	tool := filepath.Join(c.tools, "shiftclock")
-	run(exec.CommandContext(c.Ctx, "go", "build", "-C", c.source, "-o", tool, "./web/tests/testdata/shiftclock"))
+	run(exec.CommandContext(c.Ctx, "go", "build", "-C", c.source, "-trimpath", "-o", tool, "./web/tests/testdata/shiftclock"))
 	c.found()
 	c.register()
 	shift := func(seconds string) {

@@ -56,3 +56,22 @@ func (c *cluster) planCoalition(name string) (id, task string) {
 	c.cli("coalition", "approve", commitment, "--in", members[0])
 	return id, task
 }
+
+// playQuarantine quarantines tom in a running Coalition. It quarantines mia too, and releases her.
+func (c *cluster) playQuarantine() {
+	admin := func(args ...string) []byte {
+		return []byte(c.cli(append(args, "--admin-token-file", c.adminToken(), "--json")...))
+	}
+	c.awaitHostKey()
+	created := admin("coalition", "create", "a street fair", "--deciders", "mia,tom", "--for", tenYears.String())
+	id := session.Field(created, "coalition_id")
+	for i, name := range []string{"mia", "tom"} {
+		c.cli("coalition", "join", session.Field(created, "invitations", i, "link"), "--in", "members/fair-"+name)
+		c.cli("coalition", "accept", "--yes", "--in", "members/fair-"+name)
+	}
+	for _, name := range []string{"mia", "tom"} {
+		admin("coalition", "quarantine", id, name, "--reason", "the agent repeats its offers")
+	}
+	admin("coalition", "quarantine", id, "mia", "--release")
+	c.record.Quarantine = id
+}

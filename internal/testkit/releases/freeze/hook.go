@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 
@@ -44,21 +45,32 @@ func (c *cluster) makeHook() {
 	policy := session.Field(setup, "policy")
 	edit(policy, strings.NewReplacer("\nrules:\n", "\n"+ownRules))
 
-	settings := must(os.ReadFile(c.path(hookSettings["claude-code"])))
-	hook := c.command()
-	hook.Path, hook.Args = "/bin/sh", []string{"sh", "-c", session.Field(settings, "hooks", "PreToolUse", 0, "hooks", 0, "command")}
-	hook.Stdin = strings.NewReader(`{"cwd": "/frozen/project", "tool_name": "Bash", "tool_input": {"command": "npm test"}}`)
-	hook.Stderr = os.Stderr
-	check(hook.Start())
-	c.cleanups = append(c.cleanups, func() { _ = hook.Process.Kill() }) // it has usually ended
+	hook := c.startHook("npm test")
 	unlocked("acp", "resolve", session.Field(unlocked("inbox", "--wait", "1m"), "asks", 0, "subject"), "approved")
 	check(hook.Wait())
 	run(c.command("gate", "stop"))
 
-	program := must(filepath.EvalSymlinks(c.binary))
 	for _, file := range hookSettings {
-		edit(c.path(file), strings.NewReplacer(program, releases.HookProgram, c.dir, releases.HookHome))
+		c.freezePaths(file)
 	}
+}
+
+// startHook runs the installed hook for a shell command, as Claude Code would.
+func (c *cluster) startHook(command string) *exec.Cmd {
+	settings := must(os.ReadFile(c.path(hookSettings["claude-code"])))
+	hook := c.command()
+	hook.Path, hook.Args = "/bin/sh", []string{"sh", "-c", session.Field(settings, "hooks", "PreToolUse", 0, "hooks", 0, "command")}
+	hook.Stdin = strings.NewReader(`{"cwd": "/frozen/project", "tool_name": "Bash", "tool_input": {"command": "` + command + `"}}`)
+	hook.Stderr = os.Stderr
+	check(hook.Start())
+	c.cleanups = append(c.cleanups, func() { _ = hook.Process.Kill() }) // it has usually ended
+	return hook
+}
+
+// freezePaths replaces this machine's paths in a file of settings.
+func (c *cluster) freezePaths(file string) {
+	program := must(filepath.EvalSymlinks(c.binary))
+	edit(c.path(file), strings.NewReplacer(program, releases.HookProgram, c.dir, releases.HookHome))
 }
 
 // edit makes replacements in a file, which must change it.

@@ -119,6 +119,7 @@ func checkOut(ctx context.Context, commit string, o options, work string) releas
 		recent: commit != releases.First && commit != releases.Second,
 	}
 	r.hooks = r.recent && commit != releases.Third
+	r.teams = r.hooks && commit != releases.Fourth
 	return r
 }
 
@@ -135,7 +136,7 @@ func freeze(ctx context.Context, revision string, o options) (err error) {
 	r := checkOut(ctx, commit, o, work)
 	source, result := r.source, mkdir(work, "result")
 	if r.recent {
-		run(exec.CommandContext(ctx, "go", "build", "-C", source, "-o", r.tools, "./examples/gate/"+toolServer))
+		run(exec.CommandContext(ctx, "go", "build", "-C", source, "-trimpath", "-o", r.tools, "./examples/gate/"+toolServer))
 	}
 
 	names := r.fixtures()

@@ -16,8 +16,8 @@ func (c *cluster) found() {
 	c.startFounders()
 }
 
-// foundWithTwoOperators starts a cluster of two nodes with an operator each.
-func (c *cluster) foundWithTwoOperators() {
+// foundWithTwoOperators starts a cluster of two nodes with an operator each. The flags are for "genesis new".
+func (c *cluster) foundWithTwoOperators(flags ...string) {
 	c.operators = []string{"operator", "second"}
 	for i, operator := range c.operators {
 		p := c.newProcess(fmt.Sprint("node", i+1))
@@ -26,7 +26,7 @@ func (c *cluster) foundWithTwoOperators() {
 		founder := c.cli("genesis", "founder", "--as", operator, "--data", p.Dir, "--announce", p.listen())
 		check(os.WriteFile(c.path(p.home, "founder.json"), []byte(founder), 0o600))
 	}
-	c.cli("genesis", "new", "--name", "two operators", "node1/founder.json", "node2/founder.json")
+	c.cli(append([]string{"genesis", "new", "--name", "two operators", "node1/founder.json", "node2/founder.json"}, flags...)...)
 	for _, operator := range c.operators {
 		c.cli("genesis", "sign", "genesis.json", "--as", operator)
 	}

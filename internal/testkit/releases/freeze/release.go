@@ -24,6 +24,8 @@ type release struct {
 	recent bool
 	// hooks is set for the releases after releases.Third.
 	hooks bool
+	// teams is set for the releases after releases.Fourth.
+	teams bool
 }
 
 func (r release) fixtures() []string {
@@ -36,6 +38,9 @@ func (r release) fixtures() []string {
 	}
 	if r.hooks {
 		names = append(names, releases.Hook, releases.Restored)
+	}
+	if r.teams {
+		names = append(names, releases.Team)
 	}
 	return names
 }
@@ -70,11 +75,14 @@ func (r release) makeFixture(ctx context.Context, name, dir string) {
 		c.makeHook()
 	case releases.Restored:
 		c.makeRestored()
+	case releases.Team:
+		c.makeTeam()
 	case releases.Archived:
 		c.makeArchived()
 	default:
 		c.makeCluster(name)
 	}
+	awaitSenders(dir)
 }
 
 // makeCluster runs one cluster from its founding to its stop.

@@ -16,11 +16,14 @@ import (
 
 // makeRestored takes a backup, replaces the operator's key twice, and restores the backup with the
 // last key, so that the new genesis has a key succession. Then kim subscribes to push messages.
-// The stopped first cluster stays in node1.
+// The restore voids a request of ada's. The stopped first cluster stays in node1.
 func (c *cluster) makeRestored() {
 	c.found()
 	c.register()
 	c.playAgora()
+	if c.teams {
+		c.request("ada", "voided", object{"voters": []string{"ben"}})
+	}
 	mkdir(c.path("files"))
 	c.writeBackup()
 	for range 2 {
@@ -40,6 +43,10 @@ func (c *cluster) makeRestored() {
 		fatalf("the restored genesis has no succession of two keys")
 	}
 	c.record.Push = c.subscribe()
+	if c.teams {
+		c.awaitRequest("ada", "voided", "unknown")
+		c.ask("ada", "gate.request", object{"id": "voided"})
+	}
 	c.askAboutDecisions()
 	c.ask("kim", "webhook.list", nil)
 	c.ask("operator", "membership.operators", nil)

@@ -49,3 +49,6 @@ func (v Viewer) Consent(kind string) {
 	v.AwaitField(kind, "mine", "asks", 0, "kind")
 	v.Post("/v1/agent/answers", Object{"interrupt_id": v.Get("mine", "asks", 0, "interrupt_id"), "consent": true})
 }
+
+// Overview returns the overview of the viewer's room.
+func (v Viewer) Overview() []byte { return v.Send(v.URL+"/v1/room/overview", v.Token, nil) }

@@ -61,8 +61,13 @@ func (s *Session) Client(who string) *client.Client {
 
 // Try signs and submits an action until ctx ends.
 func (s *Session) Try(ctx context.Context, who, kind string, body Object) (client.Answer, error) {
+	return s.try(ctx, s.newID(), who, kind, body)
+}
+
+func (s *Session) newID() string { return ulid.MustNew(ulid.Timestamp(s.Now()), rand.Reader).String() }
+
+func (s *Session) try(ctx context.Context, id, who, kind string, body Object) (client.Answer, error) {
 	c := s.Client(who)
-	id := ulid.MustNew(ulid.Timestamp(s.Now()), rand.Reader).String()
 	action, err := c.Me().Key().Sign(s.Cluster, id, kind, c.Me().ID, body)
 	if err != nil {
 		return client.Answer{}, err

@@ -48,12 +48,15 @@ var routes = []string{
 	"POST /v1/room/voice", "POST /v1/room/photo", "GET /v1/room/media/ID",
 	"POST /v1/room/leave", "POST /v1/room/remove", "POST /v1/room/reissue", "POST /v1/room/code", "POST /v1/room/notify",
 	"POST /v1/room/mint", "POST /v1/room/mint/approve", "POST /v1/room/mint/frame",
+	"GET /v1/room/overview", "POST /v1/room/answer", "POST /v1/room/agree", "POST /v1/room/place", "POST /v1/room/phone",
+	"GET /v1/room/passphrase", "POST /v1/room/passphrase", "POST /v1/door/owner",
 
 	"GET /.well-known/oauth-protected-resource", "GET /.well-known/oauth-protected-resource/mcp",
 	"GET /.well-known/oauth-authorization-server", "GET /.well-known/oauth-authorization-server/ID",
 	"GET /.well-known/openid-configuration", "GET /oauth/jwks",
 	"POST /oauth/register", "GET /oauth/authorize", "POST /oauth/token", "POST /oauth/revoke",
-	"GET /oauth/consent", "POST /oauth/consent/key", "POST /oauth/consent/code",
+	"GET /oauth/consent", "POST /oauth/consent/key", "POST /oauth/consent/code", "POST /oauth/consent/invitation",
+	"GET /oauth/seats/ID", "POST /oauth/seats/ID/code", "POST /oauth/seats/ID/revoke",
 
 	"GET /", "GET /console/", "GET /.well-known/deliberd-nodes.json",
 }

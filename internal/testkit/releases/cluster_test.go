@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
@@ -57,15 +58,20 @@ func forEachRelease(t *testing.T, name string, test func(*fixture)) {
 	for _, commit := range releases.CommitsWith(name) {
 		t.Run(commit+"/"+name, func(t *testing.T) {
 			t.Parallel()
-			f := &fixture{t: t, name: name, dir: releases.Unpack(t, commit, name), first: commit == releases.First}
-			var err error
-			f.Record, err = releases.ReadRecord(f.dir)
-			f.must(err)
-			f.genesis, err = membership.ParseGenesis(f.read(f.Nodes[0].Dir, "genesis.json"))
-			f.must(err)
-			test(f)
+			test(unpack(t, commit, name))
 		})
 	}
+}
+
+// unpack makes a copy of a release's cluster.
+func unpack(t *testing.T, commit, name string) *fixture {
+	f := &fixture{t: t, name: name, dir: releases.Unpack(t, commit, name), first: commit == releases.First}
+	var err error
+	f.Record, err = releases.ReadRecord(f.dir)
+	f.must(err)
+	f.genesis, err = membership.ParseGenesis(f.read(f.Nodes[0].Dir, "genesis.json"))
+	f.must(err)
+	return f
 }
 
 func (f *fixture) must(err error) {
@@ -184,4 +190,12 @@ func (c *cluster) awaitField(want, who, method string, params object, path ...an
 		}
 		return nil
 	})
+}
+
+// refused submits an action that must be refused with a code.
+func (c *cluster) refused(code, who, kind string, body object) {
+	c.t.Helper()
+	if _, err := c.Try(c.Ctx, who, kind, body); client.CodeOf(err) != code {
+		c.t.Errorf("%s %v by %s: got %v, want the refusal %s", kind, body, who, err, code)
+	}
 }

@@ -38,7 +38,12 @@
 //	                      agents, an edited policy, and the local node with encrypted identities
 //	restored.tar.zst      since a946225: a backup, and the one node that was restored from it after
 //	                      two key changes, so that its genesis has a key succession; it holds a
-//	                      push subscription and has no raft.log
+//	                      push subscription, since 09c0903 also a voided request, and has no raft.log
+//	team.tar.zst          since 09c0903: one node with claimed domains, pins, a pending change and a
+//	                      pending reset; a passkey and its approval; requests with ids in each state;
+//	                      a team with activity and its export; a quarantine; and a room with late
+//	                      answers. Its root is also the home directory of a developer who has joined
+//	                      the team, and sso/ has the keys of a single sign-on service
 //	demo.tar.zst          the release's internal/demo/testdata: a recorded log and its head
 //	SHA256SUMS            checksums of the above
 //

@@ -14,7 +14,7 @@ import (
 // expected is the result that today's build owes for a recorded query: the recorded
 // one, but for expired calls and the first release's differences, all of which are listed here.
 func (f *fixture) expected(q releases.Query) json.RawMessage {
-	if q.Method == "agent.inbox" && f.Calls != nil {
+	if q.Method == "agent.inbox" && (f.Calls != nil || f.Requests != nil) {
 		return f.withoutExpiredCalls(q.Result)
 	}
 	if !f.first {

@@ -30,16 +30,7 @@ func TestEveryKindOfActionOfAReleaseIsAcceptedInAReplayedLog(t *testing.T) {
 		}
 		t.Run(commit, func(t *testing.T) {
 			t.Parallel()
-			accepted := map[string]bool{}
-			f := &fixture{t: t, dir: releases.Unpack(t, commit, releases.Actions)}
-			for _, name := range logsIn(t, f.dir) {
-				maps.Copy(accepted, f.acceptedKinds(f.readLog(name)))
-			}
-			f.dir = releases.Unpack(t, commit, releases.FourClean) // the other clusters add no kind
-			record, err := releases.ReadRecord(f.dir)
-			f.must(err)
-			maps.Copy(accepted, f.acceptedKinds(f.read(releases.RaftLogFile), record.Head))
-
+			accepted := acceptedInRelease(t, commit)
 			kinds := kindsOf(surfaces[commit])
 			for _, kind := range kinds {
 				if !accepted[kind] && unrecorded[commit][kind] == "" {
@@ -70,9 +61,28 @@ func kindsOf(s surface.Surface) (kinds []string) {
 	return kinds
 }
 
-// acceptedKinds returns the kinds of action that a log accepts up to its head. A release
-// founds a cluster at its own state-machine version, and the log must stay there.
-func (f *fixture) acceptedKinds(recording []byte, head releases.Head) map[string]bool {
+// acceptedInRelease returns the kinds of action that a release's logs accept at its own state-machine version.
+func acceptedInRelease(t *testing.T, commit string) map[string]bool {
+	accepted := map[string]bool{}
+	var version uint64
+	for _, name := range []string{releases.FourClean, releases.Team} { // the other clusters add no kind
+		if slices.Contains(releases.CommitsWith(name), commit) {
+			f := unpack(t, commit, name)
+			version = f.genesis.FSMVersion() // a release founds a cluster at its own version
+			maps.Copy(accepted, f.acceptedKinds(version, f.read(releases.RaftLogFile), f.Head))
+		}
+	}
+	f := &fixture{t: t, dir: releases.Unpack(t, commit, releases.Actions)}
+	for _, name := range logsIn(t, f.dir) {
+		recording, head := f.readLog(name)
+		maps.Copy(accepted, f.acceptedKinds(version, recording, head))
+	}
+	return accepted
+}
+
+// acceptedKinds returns the kinds of action that a log accepts at a state-machine version, up to
+// its head. The log must end at that version.
+func (f *fixture) acceptedKinds(version uint64, recording []byte, head releases.Head) map[string]bool {
 	genesis, entries, err := standard.DecodeRecording(recording)
 	f.must(err)
 	machine, err := standard.New(nil, nil, 0)
@@ -81,6 +91,8 @@ func (f *fixture) acceptedKinds(recording []byte, head releases.Head) map[string
 	f.must(standard.Init(machine, state, genesis))
 	kinds := map[string]bool{}
 	for _, raw := range entries {
+		inForce, err := machine.Version(state)
+		f.must(err)
 		outcome, err := machine.Apply(state, fsm.Decode(raw))
 		f.must(err)
 		if outcome.Head.Size > head.Size {
@@ -89,15 +101,15 @@ func (f *fixture) acceptedKinds(recording []byte, head releases.Head) map[string
 		entry, err := fsm.DecodeEntry(raw)
 		f.must(err)
 		for i, answer := range outcome.Answers {
-			if answer.Refusal == nil {
+			if answer.Refusal == nil && inForce == version {
 				action, err := sign.Decode(entry.Actions[i])
 				f.must(err)
 				kinds[action.Kind] = true
 			}
 		}
 	}
-	if version, err := machine.Version(state); err != nil || version != genesis.FSMVersion() {
-		f.t.Errorf("the log ends at version %d (%v), want %d", version, err, genesis.FSMVersion())
+	if last, err := machine.Version(state); err != nil || last != version {
+		f.t.Errorf("the log ends at version %d (%v), want %d", last, err, version)
 	}
 	return kinds
 }

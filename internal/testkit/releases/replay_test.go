@@ -20,7 +20,9 @@ import (
 
 func TestTheRaftLogOfEveryClusterReplaysToItsHead(t *testing.T) {
 	t.Parallel()
-	forEachFixture(t, func(f *fixture) { f.replay(f.read(releases.RaftLogFile), f.Head) })
+	replay := func(f *fixture) { f.replay(f.read(releases.RaftLogFile), f.Head) }
+	forEachFixture(t, replay)
+	forEachRelease(t, releases.Team, replay)
 }
 
 func TestTheRecordedDemoOfEveryReleaseReplaysToItsHead(t *testing.T) {

@@ -33,6 +33,9 @@ func TestTodaysNodeContinuesTheRestoredClusterAndThePushSubscriptionOfEveryRelea
 		c.compareQueries()
 		c.upgrade() // with the operator's last key
 		c.finishOpenDecisions()
+		if f.Requests != nil {
+			c.askAgainAfterRestore()
+		}
 
 		proposed := c.Do("ada", "agora.propose", object{
 			"action": object{"type": "deploy"}, "voters": []string{"kim"}, "quorum": object{"type": "count", "value": 1},

@@ -3,6 +3,7 @@ package gate_test
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"os"
@@ -12,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/internal/service/outbox"
 )
@@ -41,8 +43,9 @@ func (l *laptop) flushThrough(w rewriting) error {
 func TestAFalseVersionDoesNotSilenceALaptop(t *testing.T) {
 	l, lies := newLaptop(t, newCluster(t, 1)), 0
 	old := rewriting{"membership.members", func(text []byte) []byte {
-		lies += bytes.Count(text, []byte(`"fsm_version":4`))
-		return bytes.ReplaceAll(text, []byte(`"fsm_version":4`), []byte(`"fsm_version":3`))
+		truth := fmt.Append(nil, `"fsm_version":`, fsm.Version)
+		lies += bytes.Count(text, truth)
+		return bytes.ReplaceAll(text, truth, []byte(`"fsm_version":3`))
 	}}
 	l.numbered(1, 1)
 	if err := l.flushThrough(old); err != nil || lies == 0 || must(l.queue.Status()).Unsent > 0 {

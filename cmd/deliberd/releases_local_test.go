@@ -35,6 +35,10 @@ func TestALocalNodeWhoseKeysAreOnlyInABrowserKeepsItsVersion(t *testing.T) {
 		for _, name := range []string{"kim", "operator", "operator.spare"} {
 			u.must(os.Remove(filepath.Join(u.dir, storedLocalNode, "keys", name+".json")))
 		}
+		if u.commit != releases.Fourth { // a later release's browser can request the switch
+			u.prints("open this page in your signed-in browser", "upgrade")
+			return
+		}
 		hook := u.storedHook(".claude/settings.json", "PreToolUse", "Bash")
 		_, err := buildNotes()
 		u.must(err)

@@ -11,10 +11,10 @@ import (
 )
 
 // latest is the release from which the upgrade of every test run starts.
-const latest = "a946225"
+const latest = "09c0903"
 
 // versions are the highest state-machine versions that the releases support.
-var versions = map[string]string{releases.Third: "2", latest: "3"}
+var versions = map[string]string{releases.Third: "2", releases.Fourth: "3", latest: "4"}
 
 // build is one of the two programs.
 type build struct {

@@ -25,9 +25,11 @@ func TestFourNodesAreUpgradedOneAtATimeUnderLoadAndLoseNoWrite(t *testing.T) {
 	upgradeFrom(t, latest)
 }
 
-func TestFourNodesAreUpgradedFromTheReleaseBeforeTheLatest(t *testing.T) {
+func TestFourNodesAreUpgradedFromTheEarlierReleases(t *testing.T) {
 	testmode.LongOnly(t)
-	upgradeFrom(t, releases.Third)
+	for _, commit := range []string{releases.Fourth, releases.Third} {
+		t.Run(commit, func(t *testing.T) { upgradeFrom(t, commit) })
+	}
 }
 
 // upgradeFrom replaces the nodes of a release, goes back to it, replaces them again, and switches

@@ -17,7 +17,7 @@ import (
 func TestEachBuildJoinsFromASnapshotOfTheOther(t *testing.T) {
 	testmode.LongOnly(t)
 	current := buildCurrent(t)
-	for commit, signsSizes := range map[string]bool{releases.Third: false, latest: true} {
+	for commit, signsSizes := range map[string]bool{releases.Third: false, releases.Fourth: true, latest: true} {
 		t.Run(commit, func(t *testing.T) {
 			old := buildRelease(t, commit)
 			found(runContext(t), t, old, current).exchangeSnapshots(signsSizes)

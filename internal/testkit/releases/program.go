@@ -8,21 +8,49 @@ import (
 	"testing"
 )
 
-// ProgramsVariable names a directory of ready programs, each named after its release's commit.
+// ProgramsVariable names a directory that keeps the programs of releases, each named after its commit.
 const ProgramsVariable = "DELIBERD_RELEASE_PROGRAMS"
 
-// Program returns the path of a release's program. Unless the directory in [ProgramsVariable] has
-// it, it is built from the git history. Without the commit the test is skipped, or fails if CI is set.
+// Program returns the path of a release's program. Unless the directory in [ProgramsVariable] has it, it is built
+// from the git history, and kept there. Without the commit the test is skipped, or fails if CI is set.
 func Program(t testing.TB, commit string) string {
 	t.Helper()
-	if dir := os.Getenv(ProgramsVariable); dir != "" {
-		if !filepath.IsAbs(dir) {
-			t.Fatalf("%s is %q; set it to an absolute path", ProgramsVariable, dir)
-		}
-		if ready, err := exec.LookPath(filepath.Join(dir, commit)); err == nil {
-			return ready
-		}
+	return kept(t, commit, func(path string) { buildCommit(t, commit, path) })
+}
+
+// kept returns the program with this name, and calls build to write it if there is none.
+func kept(t testing.TB, name string, build func(path string)) string {
+	t.Helper()
+	dir := os.Getenv(ProgramsVariable)
+	if dir == "" {
+		dir = t.TempDir()
 	}
+	if !filepath.IsAbs(dir) {
+		t.Fatalf("%s is %q; set it to an absolute path", ProgramsVariable, dir)
+	}
+	path := filepath.Join(dir, name)
+	if ready, err := exec.LookPath(path); err == nil {
+		return ready
+	}
+	// The program gets its name when it is complete, because another run may share the directory.
+	if err := os.MkdirAll(dir, 0o755); err != nil {
+		t.Fatal(err)
+	}
+	scratch, err := os.MkdirTemp(dir, "building-")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer os.RemoveAll(scratch)
+	built := filepath.Join(scratch, name)
+	build(built)
+	if err := os.Rename(built, path); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+func buildCommit(t testing.TB, commit, path string) {
+	t.Helper()
 	archive, source := filepath.Join(t.TempDir(), "source.tar"), t.TempDir()
 	if out, err := exec.Command("git", "-C", moduleRoot(t), "archive", "--output", archive, commit).CombinedOutput(); err != nil {
 		report := t.Skipf
@@ -32,28 +60,21 @@ func Program(t testing.TB, commit string) string {
 		report("the test needs a clone whose history has the commit %s: %v\n%s", commit, err, out)
 	}
 	run(t, exec.Command("tar", "-x", "-f", archive, "-C", source))
-	// No build cache has these packages. Without inlining and debug information they compile in half the time.
-	var flags []string
-	for _, packages := range []string{"./...", "github.com/quic-go/...", "github.com/pion/..."} {
-		flags = append(flags, "-gcflags="+packages+"=-l -dwarf=false")
-	}
-	return compile(t, source, flags...)
+	compile(t, source, path)
 }
 
 // CurrentProgram builds the program of the working tree, and returns its path.
 func CurrentProgram(t testing.TB) string {
 	t.Helper()
-	return compile(t, moduleRoot(t))
+	path := filepath.Join(t.TempDir(), "deliberd")
+	compile(t, moduleRoot(t), path)
+	return path
 }
 
-// compile omits -trimpath, which would compile every dependency again instead of taking
-// it from the build cache.
-func compile(t testing.TB, source string, flags ...string) string {
+// compile adds no compiler flag to those in GOFLAGS, so that it takes unchanged packages from the build cache.
+func compile(t testing.TB, source, path string) {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "deliberd")
-	args := append([]string{"build", "-C", source, "-buildvcs=false", "-ldflags=-s -w", "-o", path}, flags...)
-	run(t, exec.Command("go", append(args, "./cmd/deliberd")...))
-	return path
+	run(t, exec.Command("go", "build", "-C", source, "-buildvcs=false", "-ldflags=-s -w", "-o", path, "./cmd/deliberd"))
 }
 
 func moduleRoot(t testing.TB) string {

@@ -166,11 +166,11 @@ func (d *debate) move(rng *rand.Rand, author string, w float64) {
 	d.add(author, []deliberatic.ArgumentKind{deliberatic.ChallengeKind, deliberatic.SupportKind}[rng.IntN(2)], d.any(rng), w)
 }
 
-func seeded() *rand.Rand { return rand.New(rand.NewPCG(uint64(testmode.Seed()), 22)) }
+func seeded(t testing.TB) *rand.Rand { return rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 22)) }
 
 func TestUnderVersion2OneArgumentAndOneEdgeForEachAuthorGiveTheStrengthsOfTheSpecification(t *testing.T) {
 	t.Parallel()
-	rng := seeded()
+	rng := seeded(t)
 	for range testmode.Size(300, 20_000) {
 		d := &debate{}
 		for i := range 2 + rng.IntN(7) {
@@ -237,7 +237,7 @@ func TestChallengingOneAnswerAgainAndAgainDividesTheAuthorsOwnWeight(t *testing.
 // position with one attack on the other does: an edge at full weight under version 2, and a challenge at a quarter under 3.
 func TestNoAuthorsWeightGrowsWithItsArgumentsOrEdges(t *testing.T) {
 	t.Parallel()
-	rng := seeded()
+	rng := seeded(t)
 	for i := range testmode.Size(600, 40_000) {
 		d, bound := &debate{rules: uint64(2 + i%2)}, []float64{1.8, 1.2}[i%2]
 		a, b := d.add("ann", deliberatic.PositionKind, nil, 1), d.add("bob", deliberatic.PositionKind, nil, 1)
@@ -268,7 +268,7 @@ func TestNoAuthorsWeightGrowsWithItsArgumentsOrEdges(t *testing.T) {
 // says. The fifth holds another answer or takes theirs first, and makes random moves.
 func TestNoGeneratedStrategyOfOneMemberBeatsFour(t *testing.T) {
 	t.Parallel()
-	rng := seeded()
+	rng := seeded(t)
 	for i := range testmode.Size(1_500, 50_000) {
 		d, w := &debate{rules: uint64(2 + i%2)}, 0.2+0.8*rng.Float64()
 		var right, wrong *deliberatic.Argument
@@ -385,7 +385,7 @@ func TestAnExplanationListsAChargedEdgeAndNamesItsSource(t *testing.T) {
 
 func TestVersion3RulesChangeNothingWithoutAnEdge(t *testing.T) {
 	t.Parallel()
-	rng := seeded()
+	rng := seeded(t)
 	for range testmode.Size(300, 20_000) {
 		d := &debate{}
 		d.add("ann", deliberatic.PositionKind, nil, rng.Float64())

@@ -167,7 +167,7 @@ func TestOneVoteBreaksTiesByHoldersAndThenLikeTrackRecord(t *testing.T) {
 // Five participants with unequal ρ make random moves, under random γ⁺ and γ⁻.
 func TestNoAuthorMovesAGapByMoreThanItsVote(t *testing.T) {
 	t.Parallel()
-	rng := seeded()
+	rng := seeded(t)
 	for range testmode.Size(500, 50_000) {
 		d := &debate{}
 		for _, author := range five[:2+rng.IntN(3)] {

@@ -173,7 +173,7 @@ func TestACallRunsOnlyIfEnoughPermittedPrincipalsSignedYesForItsHash(t *testing.
 	cases := testmode.Size(45, 900)
 	eachVersion(t, func(t *testing.T, c *cluster, version uint64) {
 		trust := must(proof.NewTrust(must(client.Query(t.Context(), c.as("ada"), membership.QueryGenesis, membership.None{})).Genesis))
-		rng := rand.New(rand.NewPCG(uint64(testmode.Seed()), version))
+		rng := rand.New(rand.NewPCG(uint64(testmode.Seed(t)), version))
 		people := []string{"ada", "ben", "cyd", "dee", "kim", "eve"}
 		pick := func(from ...string) string { return from[rng.IntN(len(from))] }
 		steps := func(verbs ...string) (text string) {
@@ -183,7 +183,7 @@ func TestACallRunsOnlyIfEnoughPermittedPrincipalsSignedYesForItsHash(t *testing.
 			return text
 		}
 		ran, stood := map[int]int{}, 0
-		later := rand.New(rand.NewPCG(uint64(testmode.Seed()), 0))
+		later := rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 0))
 		for n := range cases {
 			grants, needed, protocol := "", 1+rng.IntN(4), n%3
 			for _, who := range people {

@@ -171,7 +171,7 @@ func TestNoChangedByteOfAClosedLogLeadsToAWrongEntryOrVote(t *testing.T) {
 	want, err := recordsOf(s)
 	noError(t, err, s.Close())
 	sound, _ := os.ReadFile(path)
-	random := rand.New(rand.NewPCG(uint64(testmode.Seed()), 1))
+	random := rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 1))
 	var changes [][2]int
 	for page := 0; page < len(bytes.TrimRight(sound, "\x00")); page += os.Getpagesize() {
 		changes = append(changes, [2]int{page + 10, 0}) // the page's count

@@ -59,8 +59,7 @@ func TestNothingAcknowledgedIsLostToKills(t *testing.T) {
 			}
 		})
 	}
-	seed, kills := testmode.Seed(), cmp.Or(*kills, testmode.Size(1, 3))
-	t.Log("seed", seed)
+	seed, kills := testmode.Seed(t), cmp.Or(*kills, testmode.Size(1, 3))
 	draw := rand.New(rand.NewPCG(uint64(seed), 0))
 	more := func(what string) {
 		t.Helper()

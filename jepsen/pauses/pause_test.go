@@ -71,7 +71,7 @@ func startTest(t *testing.T, fastPath bool) *Cluster {
 // all nodes after each pause.
 func pauses(t *testing.T, c *Cluster, done func(pauses int) bool) (n int, err error) {
 	t.Helper()
-	draw := rand.New(rand.NewPCG(uint64(testmode.Seed()), 0))
+	draw := rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 0))
 	between := func(from, to int) time.Duration { return time.Duration(from+draw.IntN(to-from)) * time.Millisecond }
 	a, led := NewAgreement(len(c.Nodes)), time.Now()
 	for n = 0; !done(n); {

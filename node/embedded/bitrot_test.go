@@ -197,7 +197,7 @@ func (p *victim) examine(change string) (outcome string) {
 // Each change goes to one byte of a random file, in a block that is in use. The
 // databases get half of them.
 func TestNoChangedByteOfAStoppedNodeLeadsToAWrongAnswer(t *testing.T) {
-	p, random := newVictim(t), rand.New(rand.NewPCG(uint64(testmode.Seed()), 1))
+	p, random := newVictim(t), rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 1))
 	var kinds [2][]string
 	for _, name := range slices.Sorted(maps.Keys(p.sound)) {
 		if strings.HasSuffix(name, ".db") {

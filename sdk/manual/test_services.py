@@ -143,6 +143,7 @@ def test_the_service_has_about_forty_lines():
 
 @pytest.mark.parametrize("endings", PAIRS, ids="-".join)
 def test_every_approved_refund_is_paid_once_wherever_the_workers_are_killed(project, deliberd_cluster, endings):
+    print(f"DELIBERD_SEED={SEED}")  # pytest shows it if the test fails
     chance = random.Random(SEED)
     fates = {str(order): chance.choice(FATES) for order in range(200)}
     due = {order: fate[0] for order, fate in fates.items() if fate[3] == "ran"}
@@ -184,7 +185,7 @@ def test_every_approved_refund_is_paid_once_wherever_the_workers_are_killed(proj
         record = program.query("gate.request", {"id": f"refund-{order}"})
         assert (record["status"], record.get("result")) == (status, result), order
     assert not mishaps and sum(worker.kills for worker in shop.workers) == 14
-    print(f"seed {SEED}: {len(due)} refunds were paid in {len(shop.provider.calls)} calls of the provider")
+    print(f"{len(due)} refunds were paid in {len(shop.provider.calls)} calls of the provider")
 
 
 def test_a_corrected_refund_shows_its_history_and_is_paid(project, deliberd_cluster):

@@ -184,7 +184,7 @@ func inEachShell(t *testing.T, test func(t *testing.T, shell []string, s scratch
 			}
 			s := newScratch(t)
 			s.install(t)
-			test(t, shell, s, &generator{Rand: rand.New(rand.NewPCG(uint64(testmode.Seed()), uint64(len(name))))})
+			test(t, shell, s, &generator{Rand: rand.New(rand.NewPCG(uint64(testmode.Seed(t)), uint64(len(name))))})
 		})
 	}
 }

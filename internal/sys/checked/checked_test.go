@@ -127,7 +127,7 @@ func (s *sample) structural() (offsets []int) {
 
 func TestNoChangedByteOfAClosedFileLeadsToAWrongResult(t *testing.T) {
 	t.Parallel()
-	s, random := newSample(t), rand.New(rand.NewPCG(uint64(testmode.Seed()), 1))
+	s, random := newSample(t), rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 1))
 	structural, detected, changes := s.structural(), 0, testmode.Size(150, 3000)
 	for n := range changes {
 		at := random.IntN(len(s.bytes))
@@ -198,7 +198,7 @@ func TestADamagedMetaPageDoesNotUndoATransaction(t *testing.T) {
 // is valid. While the file is open nothing but its total shows that, so such changes are left out.
 func TestNoChangedByteOfAnOpenFileLeadsToAWrongResult(t *testing.T) {
 	t.Parallel()
-	s, random := newSample(t), rand.New(rand.NewPCG(uint64(testmode.Seed()), 2))
+	s, random := newSample(t), rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 2))
 	f, err := open(s.path)
 	must(t, err)
 	defer f.Close()
@@ -308,7 +308,7 @@ func TestAFaultInTheMappingIsAnError(t *testing.T) {
 // Runs of deletions empty whole leaves, over which bbolt's cursor does not step back by itself.
 func TestLongRunsOfWritesAndDeletionsRaiseNoFalseAlarm(t *testing.T) {
 	t.Parallel()
-	path, random := filepath.Join(t.TempDir(), "db"), rand.New(rand.NewPCG(uint64(testmode.Seed()), 3))
+	path, random := filepath.Join(t.TempDir(), "db"), rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 3))
 	want := map[string]string{}
 	for range testmode.Size(40, 1000) {
 		f, err := open(path)

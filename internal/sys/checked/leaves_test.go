@@ -47,7 +47,7 @@ func (s *sample) useAsLarge(t *testing.T, at int, to byte) (detected bool) {
 
 func TestNoChangedByteOfALargeFileLeadsToAWrongResult(t *testing.T) {
 	t.Parallel()
-	s, random := newSample(t), rand.New(rand.NewPCG(uint64(testmode.Seed()), 4))
+	s, random := newSample(t), rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 4))
 	structural, detected, changes := s.structural(), 0, testmode.Size(80, 3000)
 	for n := range changes {
 		at := random.IntN(len(s.bytes))

@@ -86,7 +86,7 @@ func (m model) run(t *testing.T, tx machine.Tx, random *rand.Rand) {
 
 func TestAnyWritesReadBackAsFromAMap(t *testing.T) {
 	t.Parallel()
-	path, random, want := filepath.Join(t.TempDir(), "db"), rand.New(rand.NewPCG(uint64(testmode.Seed()), 1)), model{}
+	path, random, want := filepath.Join(t.TempDir(), "db"), rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 1)), model{}
 	f, dropped := open(t, path), errors.New("dropped")
 	for round := range testmode.Size(120, 3000) {
 		next := maps.Clone(want)

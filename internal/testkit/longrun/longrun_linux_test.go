@@ -107,7 +107,7 @@ func start(t *testing.T) *run {
 	defer cancel()
 	unused := errors.New("the faults are signals")
 	r.Cluster, err = cluster.Start(ctx, cluster.Config{
-		Binary: binary, Nodes: 4, Seed: uint64(testmode.Seed()), LogDir: *out, Recorder: history.NewRecorder(),
+		Binary: binary, Nodes: 4, Seed: uint64(testmode.Seed(t)), LogDir: *out, Recorder: history.NewRecorder(),
 		Election: raftpath.DefaultTiming.Election, Sampling: 2 * time.Second,
 		Missing: cluster.Missing{cluster.Namespaces: unused, cluster.Disks: unused, cluster.Syncs: unused},
 		// By default, a light load would compact Raft's log only once an hour.
@@ -128,7 +128,7 @@ func start(t *testing.T) *run {
 		s.Do(operator, "registry.quota", object{"principal": id, "quota": unlimited})
 	}
 	r.command(s, "retention", "set", period().String())
-	r.note("seed %d; %v are never restarted; samples and logs are in %s", testmode.Seed(), r.spared, *out)
+	r.note("seed %d; %v are never restarted; samples and logs are in %s", testmode.Seed(t), r.spared, *out)
 	return r
 }
 

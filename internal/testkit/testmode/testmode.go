@@ -30,7 +30,7 @@ func init() {
 		debug.SetGCPercent(400)
 	}
 	if os.Getenv("RAPID_SEED") == "" {
-		if err := flag.Set("rapid.seed", strconv.FormatInt(Seed(), 10)); err != nil {
+		if err := flag.Set("rapid.seed", strconv.FormatInt(seed(), 10)); err != nil {
 			panic(err)
 		}
 	}
@@ -60,8 +60,15 @@ func multiplyDefault(name string, factor int) {
 }
 
 // Seed is the seed of all randomized tests: DELIBERD_SEED, or 1.
-// It panics if the variable is not a positive integer.
-func Seed() int64 {
+// It logs the seed, so that the output of a failing test says how to repeat it.
+func Seed(t testing.TB) int64 {
+	t.Helper()
+	t.Logf("DELIBERD_SEED=%d", seed())
+	return seed()
+}
+
+// seed panics if the variable is not a positive integer.
+func seed() int64 {
 	text := os.Getenv("DELIBERD_SEED")
 	if text == "" {
 		return 1

@@ -67,8 +67,25 @@ func TestRapidUsesTheSeed(t *testing.T) {
 	if os.Getenv("RAPID_SEED") != "" {
 		t.Skip("RAPID_SEED overrides the seed")
 	}
-	if got, want := flag.Lookup("rapid.seed").Value.String(), strconv.FormatInt(Seed(), 10); got != want {
+	if got, want := flag.Lookup("rapid.seed").Value.String(), strconv.FormatInt(Seed(t), 10); got != want {
 		t.Errorf("rapid's seed is %s, want %s", got, want)
+	}
+}
+
+func TestAFailingTestPrintsItsSeed(t *testing.T) {
+	if failure := os.Getenv("TESTMODE_FAILURE"); failure != "" {
+		Seed(t)
+		if failure == "panic" {
+			panic("on purpose")
+		}
+		t.Fatal("on purpose")
+	}
+	for _, failure := range []string{"fatal", "panic"} {
+		cmd := exec.Command(os.Args[0], "-test.run=^"+t.Name()+"$")
+		cmd.Env = append(os.Environ(), "TESTMODE_FAILURE="+failure, "DELIBERD_SEED=4711")
+		if out, err := cmd.CombinedOutput(); err == nil || !strings.Contains(string(out), "DELIBERD_SEED=4711") {
+			t.Errorf("after a %s the output lacks the seed (%v):\n%s", failure, err, out)
+		}
 	}
 }
 

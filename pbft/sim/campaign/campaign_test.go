@@ -24,7 +24,7 @@ func TestMain(m *testing.M) {
 
 func TestNoScheduleViolatesAnything(t *testing.T) {
 	schedules := testmode.Size[int64](500, 2000)
-	r, err := Run(t.Context(), Options{Seed: testmode.Seed() << 16, Schedules: schedules, Kinds: sim.Kinds(), Recheck: 50})
+	r, err := Run(t.Context(), Options{Seed: testmode.Seed(t) << 16, Schedules: schedules, Kinds: sim.Kinds(), Recheck: 50})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -45,8 +45,9 @@ func TestOrdinaryAccidentsLoseNothing(t *testing.T) {
 	var reached sync.Map
 	var runs errgroup.Group // not t.Parallel, whose limit suits tests that seldom wait
 	runs.SetLimit(*atOnce)
+	first := testmode.Seed(t)
 	for i := range *seeds {
-		seed := testmode.Seed() + i
+		seed := first + i
 		runs.Go(func() error {
 			t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { newWorld(t, seed, mounts, &reached).live() })
 			return nil
@@ -54,7 +55,7 @@ func TestOrdinaryAccidentsLoseNothing(t *testing.T) {
 	}
 	_ = runs.Wait() // failures are reported through t
 	for _, combination := range []string{restoreAfterKeyChange, archiveBesideOldFiles} {
-		if _, ok := reached.Load(combination); !ok && !t.Failed() && testmode.Seed() == 1 && *seeds >= ciSeeds {
+		if _, ok := reached.Load(combination); !ok && !t.Failed() && first == 1 && *seeds >= ciSeeds {
 			t.Errorf("no seed has drawn %s; adjust the weights", combination)
 		}
 	}

@@ -38,8 +38,9 @@ func TestTracesOfTheMachineFollowTheRules(t *testing.T) {
 	t.Parallel()
 	needSpin(t)
 	pl, checked, steps := viewsim.NewPlayer(), 0, 0
+	first := testmode.Seed(t) << 16
 	for i := range testmode.Size[int64](200, 2000) {
-		seed := testmode.Seed()<<16 + i
+		seed := first + i
 		trace, fits := record(pl, seed)
 		if !fits {
 			continue

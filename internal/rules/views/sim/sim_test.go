@@ -17,8 +17,9 @@ func planOf(seed int64) sim.Plan {
 func TestNoScheduleViolatesAnything(t *testing.T) {
 	t.Parallel()
 	pl := NewPlayer()
+	first := testmode.Seed(t) << 16
 	for i := range testmode.Size[int64](400, 2000) {
-		seed := testmode.Seed()<<16 + i
+		seed := first + i
 		if v := pl.Play(planOf(seed), false).Violation; v != nil {
 			t.Fatalf("%v; see deliberd sim --protocol views --seed %d --replay", v, seed)
 		}

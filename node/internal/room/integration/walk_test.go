@@ -71,7 +71,7 @@ func TestAfterAnyStepsWillingPeopleReachAWholePlan(t *testing.T) {
 			s := newSite(t, 1, func(c *node.Config) {
 				c.Clock = func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
 			})
-			all, random := s.dinner(3, inDays(190, 191), "car", "cake", "drinks", "music"), rand.New(rand.NewPCG(seed, uint64(testmode.Seed())))
+			all, random := s.dinner(3, inDays(190, 191), "car", "cake", "drinks", "music"), rand.New(rand.NewPCG(seed, uint64(testmode.Seed(t))))
 			for _, p := range all {
 				p.can("s1", "s2")
 			}

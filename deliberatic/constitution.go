@@ -15,7 +15,7 @@ import (
 // RatifyBody asks for a constitution (§4). It is in force once more than half of
 // all operators have asked for the same text.
 type RatifyBody struct {
-	Text string `json:"text" minLength:"1" maxBytes:"32768" doc:"The YAML file, to the byte: docs/reference/constitution.md."`
+	Text string `json:"text" minLength:"1" maxBytes:"32768" doc:"The YAML file, to the byte (deliberd help reference/constitution)."`
 }
 
 // CheckAtDoor implements machine.DoorChecker.

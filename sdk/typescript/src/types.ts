@@ -3770,7 +3770,7 @@ export type CoalitionSubmitResult = {
   }> | null;
 };
 export type DeliberaticAmendParams = {
-  /** The YAML file, to the byte: docs/reference/constitution.md. At most 32768 bytes. */
+  /** The YAML file, to the byte (deliberd help reference/constitution). At most 32768 bytes. */
   text: string;
 };
 export type DeliberaticAmendResult = {
@@ -6295,7 +6295,7 @@ export type DeliberaticPositionResult = {
   weight_nano?: number;
 };
 export type DeliberaticRatifyParams = {
-  /** The YAML file, to the byte: docs/reference/constitution.md. At most 32768 bytes. */
+  /** The YAML file, to the byte (deliberd help reference/constitution). At most 32768 bytes. */
   text: string;
 };
 export type DeliberaticRatifyResult = {

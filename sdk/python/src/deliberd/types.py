@@ -3184,7 +3184,7 @@ CoalitionSubmitResult = TypedDict("CoalitionSubmitResult", {
     "answers": list[CoalitionSubmitResult_AnswersItem] | None,
 })
 DeliberaticAmendParams = TypedDict("DeliberaticAmendParams", {
-    "text": str,  # The YAML file, to the byte: docs/reference/constitution.md. At most 32768 bytes.
+    "text": str,  # The YAML file, to the byte (deliberd help reference/constitution). At most 32768 bytes.
 })
 DeliberaticAmendResult_TextsItem = TypedDict("DeliberaticAmendResult_TextsItem", {
     "at_ms": int,
@@ -5440,7 +5440,7 @@ DeliberaticPositionResult = TypedDict("DeliberaticPositionResult", {
     "weight_nano": NotRequired[int],
 })
 DeliberaticRatifyParams = TypedDict("DeliberaticRatifyParams", {
-    "text": str,  # The YAML file, to the byte: docs/reference/constitution.md. At most 32768 bytes.
+    "text": str,  # The YAML file, to the byte (deliberd help reference/constitution). At most 32768 bytes.
 })
 DeliberaticRatifyResult = TypedDict("DeliberaticRatifyResult", {
     "approvals": list[str] | None,  # Operators that have ratified the text.

@@ -1,0 +1,159 @@
+package manual
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+	"testing/fstest"
+)
+
+const sample = "# Voting\n\nA **vote** takes 3<!--agora.Days--> days; see [the `rules`](../reference/votes.md#quorum),\n" +
+	"[below](#steps), [a file](../../examples/v.py) and [CEL](https://cel.dev). `[a](b.md)` is code.\n\n" +
+	"## Steps\n\n* Open a round, which needs a question that is long enough to wrap\n  twice.\n* Vote.\n\n" +
+	"```sh\n# no heading <!-- kept -->\n```\n\n### Late\n\n| a | b |\n|---|---|\n| `x\\|y` | 1 |\n\n" +
+	"## Steps\n\n| code | cause | fix |\n|---|---|---|\n| `late` | The voter has answered after the deadline. | Ask again. |\n"
+
+func small(t testing.TB, text string, taken ...string) *Manual {
+	packed, err := Pack(fstest.MapFS{
+		"docs/README.md":           {Data: []byte("# Index\r\n")},
+		"docs/guide/voting.md":     {Data: []byte(text)},
+		"docs/guide/votes.md":      {Data: []byte("# Counting\n\nA quorum, a quorum, a quorum and policies.\n")},
+		"docs/reference/votes.md":  {Data: []byte("# Rules\n\n## Quorum\n\nHalf.\n")},
+		"docs/reference/errors.md": {Data: []byte("# Errors\n\n| code | meaning |\n|---|---|\n| `late` | Too late. |\n")},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return &Manual{Pages: unpack(packed), taken: taken}
+}
+
+func TestAPageIsFormattedForATerminal(t *testing.T) {
+	const want = `# Voting
+
+A vote takes 3 days; see the 'rules'
+(deliberd help reference/votes#quorum), below
+(deliberd help voting#steps), a file
+(examples/v.py in the source) and CEL
+(https://cel.dev). '[a](b.md)' is code.
+
+## Steps
+
+* Open a round, which needs a question that is
+  long enough to wrap twice.
+* Vote.
+
+'''sh
+# no heading <!-- kept -->
+'''
+
+### Late
+
+a      b
+-----  -
+'x|y'  1
+
+## Steps
+
+code: 'late'
+    cause: The voter has answered after the
+      deadline.
+    fix: Ask again.
+`
+	if got, _ := small(t, sample).Find("voting", 50); got.Text != strings.ReplaceAll(want, "'", "`") {
+		t.Errorf("got\n%s", got.Text)
+	}
+}
+
+func TestATopicHasSeveralSpellings(t *testing.T) {
+	m := small(t, sample, "voting", "late")
+	for topic, want := range map[string]string{
+		"guide/voting":         "page guide/voting",
+		"docs/guide/voting.md": "page guide/voting",
+		"/usr/share/doc/deliberd/docs/guide/voting.md": "page guide/voting",
+		"Guide/Voting#Steps-1":                         "section guide/voting#steps-1",
+		"votes#quorum":                                 "section reference/votes#quorum",
+		"docs/README.md":                               "page manual",
+		"errors#late":                                  "code errors#late",
+		"votes":                                        " ", // two pages have this name
+		"voting#none":                                  " ",
+		"":                                             " ",
+	} {
+		if got, _ := m.Find(topic, 80); got.Kind+" "+got.Topic != want {
+			t.Errorf("%q is the %s %s, want %q", topic, got.Kind, got.Topic, want)
+		}
+	}
+	got, _ := m.Find("voting#steps", 80)
+	if !strings.Contains(got.Text, "### Late") || strings.Contains(got.Text, "deadline") || strings.Contains(got.Text, "days") {
+		t.Errorf("want the section with its subsections and nothing else, got\n%s", got.Text)
+	}
+}
+
+func TestTheSearchNeedsAllWordsAndRanksHeadingsFirst(t *testing.T) {
+	m := small(t, sample)
+	for query, want := range map[string]string{
+		"quorum":                  "reference/votes#quorum guide/votes voting",
+		"how is a POLICY counted": "guide/votes",
+		"quorum deadline":         "",
+		"?":                       "",
+	} {
+		hits, total := m.Search(query, 10)
+		var got []string
+		for _, hit := range hits {
+			got = append(got, hit.Topic)
+		}
+		if strings.Join(got, " ") != want || total != len(got) {
+			t.Errorf("%q finds %q of %d, want %q", query, got, total, want)
+		}
+	}
+}
+
+func TestAPageThatWouldBreakTheArchiveIsRefused(t *testing.T) {
+	for _, text := range []string{"no title\n", "# Title\n-- docs/guide/other.md --\n"} {
+		if _, err := Pack(fstest.MapFS{"docs/README.md": {Data: []byte(text)}}); err == nil {
+			t.Errorf("%q was packed", text)
+		}
+	}
+}
+
+func TestEveryPageAndErrorCodePrintsWithLinksThatAreTopics(t *testing.T) {
+	m := Open(nil)
+	link, fenced := regexp.MustCompile(`\(deliberd help ([^ )]+)\)`), regexp.MustCompile("(?ms)^ *```.*?^ *```|`[^`]*`")
+	linked := map[string]bool{}
+	for _, topic := range m.Topics("") {
+		entry, ok := m.Find(topic.Topic, 80)
+		prose := fenced.ReplaceAllString(entry.Text, "")
+		if !ok || strings.Contains(prose, "<!--") || strings.Contains(prose, ".md)") || strings.Contains(prose, glue) {
+			t.Errorf("%s is missing, or has a comment or a link to a file", topic.Topic)
+		}
+		for _, l := range link.FindAllStringSubmatch(entry.Text, -1) {
+			linked[l[1]] = true
+		}
+	}
+	for topic := range linked {
+		name, anchor, _ := strings.Cut(topic, "#")
+		if pages := m.Named(name); len(pages) != 1 || pages[0].part(anchor) == nil {
+			t.Errorf("a link leads to %s, which is no topic", topic)
+		}
+	}
+	if len(linked) < len(m.Pages) {
+		t.Errorf("found only %d links", len(linked))
+	}
+}
+
+func FuzzAnyPageCanBePrintedAndSearched(f *testing.F) {
+	f.Add(sample, "voting#steps")
+	f.Add("|\n|-\n```\n* \n#\n## ", "#")
+	f.Fuzz(func(t *testing.T, text, topic string) {
+		m := small(t, "# Title\n"+strings.ReplaceAll(text, "-- ", "--_"))
+		if _, ok := m.Find("voting", 40); !ok {
+			t.Error("the page is not found")
+		}
+		m.Find(topic, 40)
+		hits, _ := m.Search(topic, 10)
+		for _, hit := range hits {
+			if _, ok := m.Find(hit.Topic, 40); !ok {
+				t.Errorf("the hit %s is no topic", hit.Topic)
+			}
+		}
+	})
+}

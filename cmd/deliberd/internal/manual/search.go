@@ -1,0 +1,182 @@
+package manual
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// What a word of the query is worth, by where a section has it. Its occurrences in the text add less than 1, so
+// titles and headings come first.
+const (
+	inTitle     = 4.0 // for the section at the top of the page
+	inHeading   = 2.0
+	underTitle  = 0.5 // for the page's other sections
+	textDamping = 3.0 // the number of occurrences that are worth 0.5
+)
+
+// fillers are the words of a question that say nothing about its subject.
+const fillers = " a an and are can do does for how i in is it my of on or the to what when where why with "
+
+// Hit is a page or a section that has all words of a query.
+type Hit struct {
+	Topic   string `json:"topic"`
+	Command string `json:"command"`
+	Title   string `json:"title"`
+	Excerpt string `json:"excerpt"`
+}
+
+// match is a section with what each word of the query is worth in it.
+type match struct {
+	page    *Page
+	section int
+	worth   []float64
+	score   float64
+}
+
+// Search returns the sections that have all words of a query in any of their forms, best first. Rare words count more.
+// It returns at most limit hits, and how many there are.
+func (m *Manual) Search(query string, limit int) (hits []Hit, total int) {
+	wanted := queryTerms(query)
+	if len(wanted) == 0 {
+		return nil, 0
+	}
+	var matches []match
+	sectionsWith, sections := make([]float64, len(wanted)), 0.0
+	for _, p := range m.Pages {
+		for i := range p.sections() {
+			sections++
+			worth := weigh(p, i, wanted)
+			for t := range wanted {
+				if worth[t] > 0 {
+					sectionsWith[t]++
+				}
+			}
+			if !slices.Contains(worth, 0) {
+				matches = append(matches, match{page: p, section: i, worth: worth})
+			}
+		}
+	}
+	for i := range matches {
+		for t, worth := range matches[i].worth {
+			matches[i].score += worth * math.Log(1+sections/sectionsWith[t])
+		}
+	}
+	slices.SortStableFunc(matches, func(a, b match) int { return cmp.Compare(b.score, a.score) })
+	for _, found := range matches[:min(limit, len(matches))] {
+		hits = append(hits, m.hit(found, wanted))
+	}
+	return hits, len(matches)
+}
+
+// weigh returns what each term is worth in a section.
+func weigh(p *Page, index int, wanted []string) []float64 {
+	s := p.sections()[index]
+	title, heading, text := terms(p.Title+" "+p.base()), terms(s.heading), terms(s.body)
+	worth := make([]float64, len(wanted))
+	for t, term := range wanted {
+		switch {
+		case index == 0 && slices.Contains(title, term):
+			worth[t] = inTitle
+		case slices.Contains(heading, term):
+			worth[t] = inHeading
+		case slices.Contains(title, term):
+			worth[t] = underTitle
+		}
+		n := float64(count(text, term))
+		worth[t] += n / (n + textDamping)
+	}
+	return worth
+}
+
+func count(terms []string, wanted string) (n int) {
+	for _, term := range terms {
+		if term == wanted {
+			n++
+		}
+	}
+	return n
+}
+
+func (m *Manual) sectionTopic(p *Page, index int) string {
+	if index == 0 {
+		return m.Topic(p, "")
+	}
+	return m.Topic(p, p.sections()[index].anchor)
+}
+
+func (m *Manual) hit(found match, wanted []string) Hit {
+	s := found.page.sections()[found.section]
+	topic := m.sectionTopic(found.page, found.section)
+	hit := Hit{Topic: topic, Command: Command + topic, Title: found.page.Title, Excerpt: excerpt(s.body, wanted)}
+	if found.section > 0 {
+		hit.Title += ": " + s.heading
+	}
+	return hit
+}
+
+// excerpt returns the first sentence or table row that has the most terms, as plain text on one line.
+func excerpt(body string, wanted []string) string {
+	text := strings.NewReplacer("\n\n", "\n", "\n|", "\n|", "\n* ", "\n", ". ", ".\n", ".\n", ".\n", "\n", " ").Replace(body)
+	best, most := "", -1
+	for sentence := range strings.Lines(text) {
+		if isBlank(sentence) || isRule(sentence) {
+			continue
+		}
+		if isRow(sentence) {
+			sentence = strings.Join(cells(sentence), ": ")
+		}
+		sentence = rewriteInline(sentence, func(label, _ string) string { return label })
+		has, n := terms(sentence), 0
+		for _, term := range wanted {
+			n += min(1, count(has, term))
+		}
+		if n > most && len(has) > 0 && !strings.Contains(sentence, "```") {
+			best, most = sentence, n
+		}
+	}
+	return strings.Join(strings.Fields(best), " ")
+}
+
+// queryTerms drops the fillers of a query, unless it has nothing else.
+func queryTerms(query string) []string {
+	all := words(query)
+	telling := slices.DeleteFunc(slices.Clone(all), func(word string) bool { return strings.Contains(fillers, " "+word+" ") })
+	if len(telling) == 0 {
+		telling = all
+	}
+	return slices.Compact(slices.Sorted(slices.Values(terms(strings.Join(telling, " ")))))
+}
+
+func words(text string) []string {
+	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool {
+		return r != '_' && !unicode.IsLetter(r) && !unicode.IsNumber(r)
+	})
+}
+
+func terms(text string) []string {
+	all := words(text)
+	for i, word := range all {
+		all[i] = stem(word)
+	}
+	return all
+}
+
+// stem makes the regular forms of an English word equal, such as policy and policies, or rotate and rotating.
+func stem(word string) string {
+	const shortest = 3
+	if root, ok := strings.CutSuffix(word, "ies"); ok && len(root) >= shortest {
+		return root + "y"
+	}
+	if strings.HasSuffix(word, "ss") {
+		return word
+	}
+	for _, ending := range []string{"s", "ing", "ed", "ion", "e"} {
+		if root, ok := strings.CutSuffix(word, ending); ok && len(root) >= shortest {
+			word = root
+		}
+	}
+	return word
+}

@@ -25,22 +25,35 @@ const examples = `  deliberd dev --demo --exit            # see an approval, a f
   deliberd inbox --as kim               # decide on the calls that wait for kim
   deliberd proof verify call.proof --trust genesis.json`
 
+const helpAboutHelp = `Explain a command or an error code, print a page of the manual, or search it.
+
+"all" lists the commands, and "topics" the manual's pages. A topic is a page, a section
+as PAGE#SECTION, or an error code. If a command has a page's name, put guide/ or
+reference/ before it to get the page. Any other words are searched for in the manual.`
+
+const helpExamples = `  deliberd help agora vote
+  deliberd help getting-started
+  deliberd help reference/agora
+  deliberd help recovery#signing-again
+  deliberd help late_key
+  deliberd help rotate a key`
+
 // everyday is what the short help lists, in the order of a decision. "help all" lists every command.
 var everyday = []struct {
 	title    string
 	commands []string
 }{
 	{"Agents propose:", []string{"hook", "exec", "gate", "sdk"}},
-	{"Agents and people decide:", []string{"inbox", "console", "agora", "round", "ask"}},
+	{"Agents and people decide:", []string{"inbox", "approve", "console", "agora", "round", "ask"}},
 	{"Anybody verifies:", []string{"activity", "proof", "evidence"}},
-	{"Run a cluster:", []string{"dev", "init", "run", "status", "agent"}},
+	{"Run and test a cluster:", []string{"dev", "init", "run", "status", "agent", "jepsen"}},
 }
 
 var everydayFlags = []string{"as", "config", "field", "json", "node"}
 
 // shortenHelp makes the program's own help list only the everyday commands. The others are not
 // marked as hidden, because that would also remove them from completion and the man pages.
-func shortenHelp(root *cobra.Command) {
+func (a *app) shortenHelp(root *cobra.Command) {
 	var names []string
 	for _, group := range everyday {
 		names = append(names, group.commands...)
@@ -50,14 +63,16 @@ func shortenHelp(root *cobra.Command) {
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		if cmd != root {
 			full(cmd, args)
+			pointToPages(cmd)
 			return
 		}
 		printShortHelp(root.OutOrStdout(), root)
 	})
 	root.SetHelpCommand(&cobra.Command{
-		Use:     "help [COMMAND... | all]",
-		Short:   "Explain a command, or list all commands",
-		Example: "  deliberd help all\n  deliberd help agora vote",
+		Use:     "help [COMMAND... | TOPIC | WORD... | all | topics]",
+		Short:   "Explain a command or an error code, print a page of the manual, or search it",
+		Long:    helpAboutHelp,
+		Example: helpExamples,
 
 		PersistentPreRunE: cli.WithoutSettings,
 		ValidArgsFunction: completeTopic,
@@ -66,8 +81,8 @@ func shortenHelp(root *cobra.Command) {
 			if len(topic) > 0 && topic[0] == "all" {
 				show, topic = full, nil
 			}
-			if err := cli.UnknownTopic(root, topic); err != nil {
-				return err
+			if unknown, ok := cli.FindUnknownTopic(root, topic); ok {
+				return a.consultManual(topic, unknown)
 			}
 			cmd, _, err := root.Find(topic)
 			if err != nil {
@@ -99,12 +114,17 @@ func printShortHelp(w io.Writer, root *cobra.Command) {
 	}
 	fmt.Fprintf(w, "\nFlags:\n%s\n", flags.FlagUsages())
 	fmt.Fprintln(w, `"deliberd help all" lists all commands and flags. "deliberd help COMMAND" explains one.`)
+	fmt.Fprintln(w, `"deliberd help topics" lists the manual. "deliberd help WORD..." searches it, or explains an error code.`)
 }
 
 func completeTopic(help *cobra.Command, path []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
 	var topics []cobra.Completion
-	if len(path) == 0 && strings.HasPrefix("all", begun) {
-		topics = append(topics, cobra.CompletionWithDesc("all", "List all commands and flags"))
+	if len(path) == 0 {
+		for _, topic := range manualTopics(openManual(help.Root()), begun) {
+			if strings.HasPrefix(topic.Topic, begun) {
+				topics = append(topics, cobra.CompletionWithDesc(topic.Topic, topic.Title))
+			}
+		}
 	}
 	parent, rest, err := help.Root().Find(path)
 	if err != nil || len(rest) > 0 {

@@ -83,7 +83,7 @@ func TestHelpIsCompleteAndFreeOfJargon(t *testing.T) {
 func TestTheHelpIsShortAndEveryCommandCanStillBeFound(t *testing.T) {
 	s := newShell(t)
 	short := s.ok("--help")
-	if n := strings.Count(short, "\n"); n > 48 || short != s.ok("help") || short != s.ok() {
+	if n := strings.Count(short, "\n"); n > 50 || short != s.ok("help") || short != s.ok() {
 		t.Errorf("the help has %d lines, or differs from `help` or from no arguments:\n%s", n, short)
 	}
 	root := (&app{&cli.App{}}).root()

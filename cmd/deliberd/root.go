@@ -114,7 +114,7 @@ func (a *app) emptyRoot() *cobra.Command {
 	}
 	root.SetVersionTemplate("deliberd {{.Version}}\n")
 	root.SetFlagErrorFunc(cli.FlagError)
-	shortenHelp(root)
+	a.shortenHelp(root)
 	f := root.PersistentFlags()
 	f.BoolVar(&a.JSON, "json", false, "print results and errors as JSON")
 	a.FieldFlag(f)

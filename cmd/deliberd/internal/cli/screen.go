@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/mattn/go-isatty"
+	"golang.org/x/term"
 
 	"github.com/deliberd/deliberd/internal/base/visible"
 )
@@ -64,4 +65,15 @@ func IsTerminal(stream any) bool {
 	}
 	f, ok := stream.(*os.File)
 	return ok && isatty.IsTerminal(f.Fd())
+}
+
+// TextWidth is the number of columns at which prose is wrapped: those of a terminal, within what is easy to read.
+func TextWidth(w io.Writer) int {
+	const narrowest, widest = 40, 100
+	if f, ok := Unescaped(w).(*os.File); ok {
+		if width, _, err := term.GetSize(int(f.Fd())); err == nil && width > 0 {
+			return min(max(width, narrowest), widest)
+		}
+	}
+	return widest
 }

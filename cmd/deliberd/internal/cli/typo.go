@@ -43,18 +43,40 @@ func OrMistypedCommand(err error, root *cobra.Command, args []string) error {
 	return unknownCommand(cmd, word)
 }
 
-// UnknownTopic is [UnknownCommand] for the arguments of the command help.
-func UnknownTopic(root *cobra.Command, topic []string) error {
+// UnknownTopic is a word after the command help that stands where only a subcommand of Parent could.
+type UnknownTopic struct {
+	Parent *cobra.Command
+	Word   string
+}
+
+// FindUnknownTopic is [UnknownCommand] for the arguments of the command help.
+func FindUnknownTopic(root *cobra.Command, topic []string) (UnknownTopic, bool) {
 	cmd, word, ok := afterCommand(root, topic)
-	if !ok {
-		return nil
+	return UnknownTopic{cmd, word}, ok
+}
+
+// Commands returns the commands that may be meant, without the program's name.
+func (u UnknownTopic) Commands() (meant []string) {
+	for _, name := range meantBelow(u.Parent, u.Word) {
+		meant = append(meant, u.path()+name)
 	}
-	path := strings.TrimPrefix(cmd.CommandPath()+" ", root.Name()+" ")
-	meant := meantBelow(cmd, word)
-	if cmd == root && meant == nil {
-		meant = nearest(word, []string{"all"})
+	return meant
+}
+
+func (u UnknownTopic) path() string {
+	return strings.TrimPrefix(u.Parent.CommandPath()+" ", u.Parent.Root().Name()+" ")
+}
+
+// Err is the error if the manual has nothing on the topic either. It suggests a command, or else one of others.
+func (u UnknownTopic) Err(topic, others []string) error {
+	help := u.Parent.Root().Name() + " help "
+	meant := u.Commands()
+	if meant == nil && !u.Parent.HasParent() {
+		meant = nearest(u.Word, others)
 	}
-	return suggest(fmt.Sprintf("unknown command %.80q", path+word), listAdvice(cmd), root.Name()+" help "+path, meant)
+	message := fmt.Sprintf("unknown command or topic %.80q", strings.Join(topic, " "))
+	fix := "search with fewer or other words; `" + help + "topics` lists the manual's pages, and " + listAdvice(u.Parent)
+	return suggest(message, fix, help, meant)
 }
 
 func unknownCommand(parent *cobra.Command, word string) error {

@@ -31,6 +31,7 @@ func run() error {
 		return fmt.Errorf("unexpected argument %q; --help lists the flags", pflag.Arg(0))
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	context.AfterFunc(ctx, stop) // a second signal ends the process
 	defer stop()
 	report, err := bench.Compare(ctx, o, func(n int) { fmt.Fprintf(os.Stderr, "restart %d of %d\n", n, o.Restarts) },
 		bench.Peers{Alternating: []bench.System{startEtcd}, Isolated: []bench.System{cometOver(nil)}, Delayed: []func(bench.Route) bench.System{cometOver}})

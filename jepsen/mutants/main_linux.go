@@ -36,6 +36,7 @@ func main() {
 	flag.StringVar(&o.write, "write", "", "update the rows of the mutants that ran in this file, relative to the module")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	context.AfterFunc(ctx, stop) // a second signal ends the process
 	err := o.main(ctx)
 	if stop(); err == nil {
 		return

@@ -43,6 +43,7 @@ func main() {
 	flag.BoolVar(&o.quotes, "quotes", false, "only check that every text of the source that a mutant quotes stands there once")
 	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	context.AfterFunc(ctx, stop) // a second signal ends the process
 	defer stop()
 	ok, err := o.main(ctx)
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/activityfile"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
@@ -60,6 +61,7 @@ type Exported struct {
 
 // writeExport gives the files their names only once they are whole.
 func (r *review) writeExport(ctx context.Context) (err error) {
+	defer interrupt.CleansUp("finishing or removing the export")()
 	out := Exported{File: r.export, Proofs: cli.Yes(isTable(r.export), linesOf(r.export))}
 	write := func(table io.Writer) error {
 		return disk.Stream(linesOf(r.export), true, func(lines io.Writer) error { return r.writePages(ctx, lines, table, &out) })

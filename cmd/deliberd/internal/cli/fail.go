@@ -61,6 +61,15 @@ func (a *App) Fail(err error) int {
 	return code
 }
 
+// Interruption is the error of a command that a signal has ended.
+func Interruption() *client.Error {
+	return &client.Error{
+		Code:    "interrupted",
+		Message: "the command was interrupted",
+		Fix:     "run it again; if it changes something, check first whether it took effect",
+	}
+}
+
 // Interrupted is the error of a command whose context was canceled. A failure with
 // another cause, such as a violation found before, stays as it is.
 func (a *App) Interrupted(ctx context.Context, err error) error {
@@ -71,8 +80,8 @@ func (a *App) Interrupted(ctx context.Context, err error) error {
 	switch {
 	case e.Code == api.CodeUnknown, e.Code == api.CodeTimeout, e.Code == string(bounce.Aborted): // their advice still applies
 	case errors.Is(err, context.Canceled), errors.Is(err, context.Cause(ctx)), e.Code == api.CodeUnreachable, api.Unavailable(e.Code):
-		e.Message, e.Fix = "the command was interrupted", "run it again; if it changes something, check first whether it took effect"
-		e.Fix = withLookUp(e.Fix, err)
+		plain := Interruption()
+		e.Message, e.Fix = plain.Message, withLookUp(plain.Fix, err)
 	default:
 		return err
 	}

@@ -7,7 +7,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/go-jose/go-jose/v4"
-	"golang.org/x/term"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/deliberd/deliberd/client"
@@ -33,7 +32,7 @@ func (a *App) passphrase(prompt string) (string, error) {
 	}
 	fmt.Fprint(a.Err, prompt+": ")
 	defer fmt.Fprintln(a.Err)
-	text, err := term.ReadPassword(int(terminal.Fd()))
+	text, err := readUnseen(int(terminal.Fd()))
 	return norm.NFC.String(strings.TrimSpace(string(text))), err
 }
 

@@ -5,6 +5,10 @@ import (
 	"context"
 	"fmt"
 	"strings"
+
+	"golang.org/x/term"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 )
 
 // Attended reports whether a person can see a prompt and answer it.
@@ -23,5 +27,32 @@ func (a *App) Prompt(ctx context.Context, question string) (string, error) {
 		return "", ctx.Err()
 	case line := <-typed:
 		return line, nil
+	}
+}
+
+// readUnseen reads a line from a terminal without echo. If a signal ends the wait, it turns the echo on again.
+func readUnseen(terminal int) ([]byte, error) {
+	before, err := term.GetState(terminal)
+	if err != nil {
+		return nil, fmt.Errorf("read the terminal's settings: %w", err)
+	}
+	select {
+	case <-interrupt.Requested(): // a read that began now could turn the echo off after it was restored
+		return nil, Interruption()
+	default:
+	}
+	var line []byte
+	read := make(chan error, 1)
+	go func() {
+		var err error
+		line, err = term.ReadPassword(terminal)
+		read <- err
+	}()
+	select {
+	case err := <-read:
+		return line, err
+	case <-interrupt.Requested():
+		_ = term.Restore(terminal, before) // it fails only if the terminal is gone
+		return nil, Interruption()
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/agent"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 )
 
 func (a *app) agentRun() *cobra.Command {
@@ -19,7 +20,7 @@ func (a *app) agentRun() *cobra.Command {
 		Use:   "run",
 		Short: "Answer an agent's pending requests with a language model or a shell command",
 		Long: `Answer an agent's pending requests with a language model or a shell command, until
-interrupted. docs/reference/agents.md describes model names, servers and API keys.
+interrupted. "deliberd help reference/agents" describes model names, servers and API keys.
 
 A command runs once for each request. Its standard input is one line of JSON
 with the request, its round or proposal, and the actions that can answer it. It
@@ -29,7 +30,7 @@ must print an action or decline:
 
 deliberd validates, signs and submits the action. If that fails, the model or
 command is asked once more and receives the error. If a node fails, the next one in
---node is used. See docs/reference/agents.md for details.`,
+--node is used. See "deliberd help reference/agents" for details.`,
 		Example: `  deliberd agent run --key ada --model llama3.2 --role "You guard the budget."
   deliberd agent run --key ben.json --exec "python3 examples/agents/value.py"`,
 		Args: cli.Args(),
@@ -54,6 +55,7 @@ command is asked once more and receives the error. If a node fails, the next one
 					return err
 				}
 			}
+			defer interrupt.CleansUp("stopping the agent")()
 			return agent.Run(cmd.Context(), cfg)
 		},
 	}

@@ -25,6 +25,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/internal/service/backup"
@@ -210,6 +211,7 @@ func writeWhole(path string, replace bool, write func(io.Writer) error) error {
 	} else if err == nil && !replace {
 		return exists
 	}
+	defer interrupt.CleansUp("finishing or removing the file")()
 	began := false
 	err := disk.Stream(path, replace, func(w io.Writer) error {
 		began = true
@@ -369,6 +371,6 @@ func (a *app) warnOfBackup(v *backup.Verified) {
 		fmt.Fprintf(a.Err, "warning: epoch %d was opened by recovery %s, signed by %s\n", r.Epoch, r.Hash, cli.Visible(r.Signers()))
 	}
 	if v.First != nil {
-		fmt.Fprintf(a.Err, "warning: the signatures start from the voters of epoch %d, not from the genesis (docs/reference/older-releases.md)\n", v.First.Epoch)
+		fmt.Fprintf(a.Err, "warning: the signatures start from the voters of epoch %d, not from the genesis (`deliberd help older-releases`)\n", v.First.Epoch)
 	}
 }

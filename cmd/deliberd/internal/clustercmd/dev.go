@@ -16,6 +16,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/internal/base/plainjson"
 	"github.com/deliberd/deliberd/internal/demo"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
@@ -109,6 +110,7 @@ func (a *app) dev(ctx context.Context, o devOptions) (err error) {
 		o.dir = cmp.Or(o.dir, cli.DevDir)
 		return a.devDetach(ctx, o)
 	}
+	defer interrupt.CleansUp("stopping the cluster")()
 	if o.dir == "" && (o.exit || o.testKit) {
 		if o.dir, err = os.MkdirTemp("", "deliberd-dev-"); err != nil {
 			return err

@@ -15,6 +15,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/internal/rules/voiding"
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/machine"
@@ -89,6 +90,7 @@ func (r *restoring) run() error {
 	if err := r.settleAddresses(r.genesis); err != nil {
 		return err
 	}
+	defer interrupt.CleansUp("restoring the backup")()
 	var out Founded
 	if r.genesis != "" {
 		out, err = r.withGenesis()

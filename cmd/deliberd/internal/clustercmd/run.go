@@ -20,6 +20,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/raftpath"
@@ -89,6 +90,7 @@ func (a *app) runNode(cmd *cobra.Command) error {
 	for _, warning := range a.nodeWarnings() {
 		cfg.Logger.Warn(warning)
 	}
+	defer interrupt.CleansUp("stopping the node")()
 	n, err := node.Start(ctx, cfg)
 	if ctx.Err() != nil && errors.Is(err, context.Canceled) { // while a migration waits
 		cfg.Logger.Info("stopped")

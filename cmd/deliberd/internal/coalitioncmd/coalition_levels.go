@@ -22,6 +22,7 @@ import (
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/conformance"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/card"
 	"github.com/deliberd/deliberd/coalition/member"
@@ -78,6 +79,7 @@ func (a *app) testMember(cmd *cobra.Command, o levelOptions, program []string) (
 			target = strings.Join(program, " ")
 		}
 	}
+	defer interrupt.CleansUp("stopping the test host")()
 	host, err := conformance.StartHost(ctx, o.address)
 	if err != nil {
 		return "", nil, err

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/conformance"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 )
 
 // testSurface runs the surface level: a program or the built-in renderer, on the host at --target or a temporary one.
@@ -24,6 +25,7 @@ func (a *app) testSurface(cmd *cobra.Command, o levelOptions, program []string) 
 	if o.target != "" {
 		cfg, err = a.surfaceHost(cmd, o.target)
 	} else {
+		defer interrupt.CleansUp("stopping the test host")()
 		var host *conformance.Host
 		if host, err = conformance.StartHost(cmd.Context(), o.address); err != nil {
 			return "", nil, err

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/coalition/member"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/rules/pack"
@@ -148,6 +149,7 @@ func shellWord(word string) string {
 
 // runConnectors waits for all of them. An interrupt is passed on, so that the engine stops its container.
 func (a *app) runConnectors(ctx context.Context, o connecting, all []Connector) error {
+	defer interrupt.CleansUp("stopping the connectors")()
 	failed := make([]error, len(all))
 	output := &oneAtATime{to: a.Err}
 	var running sync.WaitGroup

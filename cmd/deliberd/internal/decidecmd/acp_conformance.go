@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/embedded"
@@ -37,7 +38,7 @@ func (a *app) acpConformance() *cobra.Command {
 17 of the ACP RFC. The exit code is 1 if any of them fails.
 
 Without --url, the command starts a temporary cluster and tests it. With --url,
-it tests any server that implements the HTTP binding in docs/reference/acp.md, acting
+it tests any server that implements the HTTP binding in "deliberd help reference/acp", acting
 as the participants listed in the --participants file:
 
   ` + participantsForm + `
@@ -86,6 +87,7 @@ func (a *app) testServer(ctx context.Context, target conform.Target, file string
 }
 
 func (a *app) testOwnCluster(ctx context.Context, target conform.Target, nodes int) error {
+	defer interrupt.CleansUp("stopping the test cluster")()
 	dir, err := os.MkdirTemp("", "deliberd-conformance-")
 	if err != nil {
 		return err
@@ -162,5 +164,5 @@ func (a *app) reportConformance(ctx context.Context, target conform.Target) erro
 	if err != nil || report.Failed == 0 {
 		return err
 	}
-	return machine.Refuse("not_conformant", "compare what the server did with docs/reference/acp.md", "the server fails %d of %d lines", report.Failed, len(report.Findings))
+	return machine.Refuse("not_conformant", "compare what the server did with `deliberd help reference/acp`", "the server fails %d of %d lines", report.Failed, len(report.Findings))
 }

@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/bounce/folder"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -143,6 +144,7 @@ func (b *clusterBounce) follow(ctx context.Context, party agent.Bounce) (end bou
 	if err := b.prepare(ctx, party); err != nil {
 		return end, err
 	}
+	defer interrupt.CleansUp("stopping the agent")()
 	h, err := party.Follow(ctx)
 	if err != nil {
 		return end, cmp.Or(ctx.Err(), err)

@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/bounce"
 	"github.com/deliberd/deliberd/bounce/folder"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 )
@@ -68,6 +69,7 @@ is 0 if the run converged or was adjudicated, and 1 if it is stuck or aborted.`,
 		if err != nil {
 			return err
 		}
+		defer interrupt.CleansUp("saving the run")()
 		if err := b.play(cmd.Context(), run, filepath.Base(given[0])); err != nil {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
@@ -135,6 +136,7 @@ func (d *dialogue) unlessSent(ctx context.Context, offer takeover.Standing, fail
 	if failed == nil {
 		return nil
 	}
+	defer interrupt.CleansUp("removing the standing approval")()
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.Timeout)
 	defer cancel()
 	if _, _, err := client.Do(ctx, d.client, takeover.KindRevoke, takeover.StandingBody{Gate: offer.Gate, Subject: offer.Subject}); err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/bench"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -29,6 +30,7 @@ otherwise idle.`,
   deliberd bench --scratch /var/tmp --out results`,
 		Args: cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			defer interrupt.CleansUp("removing the benchmark's clusters")()
 			report, err := bench.Run(cmd.Context(), o, func(n int) { fmt.Fprintf(a.Err, "restart %d of %d\n", n, o.Restarts) })
 			if err != nil && cmd.Context().Err() != nil {
 				return machine.Refuse("interrupted", "fewer --restarts take less time", "the benchmark was interrupted")

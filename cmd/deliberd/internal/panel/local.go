@@ -13,6 +13,7 @@ import (
 	"github.com/gofrs/flock"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/localnode"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
@@ -111,6 +112,7 @@ func (l Local) Use(ctx context.Context, do func(*Cluster) error) (err error) {
 	if err != nil {
 		return err
 	}
+	defer interrupt.CleansUp("stopping the local node")()
 	n, err := node.Start(ctx, node.Config{Dir: l.nodeDir(), HTTP: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		return err

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
@@ -87,6 +88,7 @@ func (p *Panel) Ask(ctx context.Context, q Question, at Venue, proofs string) (*
 	if err := makeDir(proofs, "--proofs"); err != nil {
 		return nil, err
 	}
+	defer interrupt.CleansUp("ending the debate, or recording it")()
 	accounts, err := p.debate(ctx, q)
 	if err != nil {
 		return nil, err

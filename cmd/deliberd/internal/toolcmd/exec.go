@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
@@ -58,6 +59,7 @@ run of the same command may have taken effect.`,
 		Example:           `  deliberd exec --policy deploy.yaml --as ci --context commit=$(git rev-parse HEAD) -- ./deploy.sh production`,
 		PersistentPreRunE: func(*cobra.Command, []string) error { return nil }, // a failure to load has exec's own code
 		RunE: func(cmd *cobra.Command, given []string) error {
+			interrupt.EndWith(exitFailed, func() { a.Fail(cli.Interruption()) })
 			code, err := e.run(cmd, given)
 			a.warnOfEarlierProofs(&e.proof)
 			if err != nil {
@@ -166,9 +168,15 @@ func (e *execution) prepare(cmd *cobra.Command, words []string) (dir string, con
 
 // start runs the command and passes signals on. A terminal sends its interrupt to the command itself.
 func (e *execution) start(child *exec.Cmd) (code int, _ error) {
+	defer interrupt.Forwards()()
 	signals, ended := make(chan os.Signal, 4), make(chan error, 1)
 	signal.Notify(signals, slices.DeleteFunc([]os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}, signal.Ignored)...) // as under nohup
 	defer signal.Stop(signals)
+	select {
+	case <-interrupt.Requested(): // the child would never get this signal
+		return exitFailed, cli.Interruption()
+	default:
+	}
 	if err := child.Start(); errors.Is(err, os.ErrNotExist) && cli.Exists(child.Path) {
 		return exitCannotRun, &cli.UsageError{
 			Message: "cannot run " + child.Args[0] + ": its interpreter or dynamic loader does not exist",
@@ -185,10 +193,12 @@ func (e *execution) start(child *exec.Cmd) (code int, _ error) {
 				_ = child.Process.Signal(s) // it may have ended
 			}
 		case <-ended:
+			code = child.ProcessState.ExitCode()
 			if status, ok := child.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() {
-				return 128 + int(status.Signal()), nil
+				code = 128 + int(status.Signal())
 			}
-			return child.ProcessState.ExitCode(), nil
+			interrupt.EndWith(code, func() {}) // the command has run, even if its result is never reported
+			return code, nil
 		}
 	}
 }

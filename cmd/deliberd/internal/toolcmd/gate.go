@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/gate/transport"
@@ -120,6 +121,7 @@ func (o *GateOptions) beforeCommand(check cobra.PositionalArgs) cobra.Positional
 // serveGate serves one client.
 func (a *app) serveGate(ctx context.Context, o *GateOptions, caller transport.Conn) error {
 	return a.withGate(ctx, o, slog.New(slog.NewTextHandler(a.Err, nil)), gate.Files{}, func(g *gate.Gate) error {
+		defer interrupt.CleansUp("stopping the MCP server")()
 		server, err := o.connect()
 		if err != nil {
 			return err
@@ -163,6 +165,9 @@ func (a *app) withGate(ctx context.Context, o *GateOptions, log *slog.Logger, mo
 	g, err := gate.New(cfg)
 	if err != nil {
 		return err
+	}
+	if !o.dryRun {
+		defer interrupt.CleansUp("withdrawing open requests and reporting results")()
 	}
 	return f(g)
 }

@@ -18,6 +18,7 @@ import (
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
@@ -78,6 +79,7 @@ func (a *app) runHook(cmd *cobra.Command, o *GateOptions, agent string, wait tim
 	stuck, stop := sleep.WithLimit(context.WithoutCancel(ctx), wait+min(wait, tidyingTime), late)
 	defer stop()
 	var scene hookScene
+	interrupt.EndWith(exitBlock, func() { _ = a.block(cli.Interruption(), &scene) }) // the status is its result
 	var allow string
 	ended := make(chan error, 1)
 	go func() {

@@ -52,6 +52,7 @@ func main() {
 		log.Fatal("usage: freeze [-binary FILE] [-source DIR] [-out DIR [-only ARCHIVE]] [-add-actions] COMMIT")
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt)
+	context.AfterFunc(ctx, stop) // a second signal ends the process
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Minute)
 	script := freeze
 	if *onlyActions {

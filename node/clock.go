@@ -61,7 +61,7 @@ func (n *Node) reportClock(ctx context.Context) (obstacle string) {
 	case n.cfg.Clock().Before(firstPlausible):
 		return "set the clocks of the nodes"
 	case version < clock.Since || now <= head.Forgotten:
-		return "if the clocks are right now, wait, or take a backup and restore it (docs/reference/recovery.md#a-clock-that-was-ahead)"
+		return "if the clocks are right now, wait, or take a backup and restore it (`deliberd help recovery#a-clock-that-was-ahead`)"
 	case n.peers.Load().self == membership.RoleVoter:
 		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 		defer cancel()

@@ -31,7 +31,7 @@ func explainDisk(err error, dir string) error {
 	case errors.Is(err, store.ErrDamaged):
 		return fmt.Errorf("%w (%w)", machine.Refuse(CodeCorrupt, corruptFix, "%v", err), store.ErrDamaged)
 	case errors.Is(err, bftpath.ErrJournalCorrupt):
-		return fmt.Errorf("%w (%w)", machine.Refuse(codeJournal, "delete the file and start the node, which then casts no PBFT votes; replace it soon (docs/reference/recovery.md)",
+		return fmt.Errorf("%w (%w)", machine.Refuse(codeJournal, "delete the file and start the node, which then casts no PBFT votes; replace it soon (`deliberd help recovery`)",
 			"the journal %s is damaged", Config{Dir: dir}.path(bftFile)), err)
 	case errors.Is(err, syscall.EIO):
 		return fmt.Errorf("%w (%w)", machine.Refuse(CodeDiskFailed, "read the kernel's log; mount the disk anew before the node starts again, or replace the node",

@@ -56,7 +56,7 @@ func unready(problems []api.Problem) string {
 	return ""
 }
 
-const missingBaseHelp = "docs/reference/recovery.md#entries-that-no-node-has"
+const missingBaseHelp = "`deliberd help recovery#entries-that-no-node-has`"
 
 // missingBase is the size of a base whose entries no node has sent for five election timeouts,
 // which is longer than a reset takes; 0 if there is none.
@@ -79,18 +79,18 @@ func (n *Node) servingProblems() []api.Problem {
 	missing := n.missingBase()
 	switch {
 	case n.damageStatus() != "":
-		return because(CodeCorrupt, n.damageStatus(), "check the disk, and see docs/reference/recovery.md")
+		return because(CodeCorrupt, n.damageStatus(), "check the disk, and see `deliberd help recovery`")
 	case n.peers.Load().epoch == 0:
 		return because("joining", "joining: it has no state yet", wait)
 	case n.peers.Load().self == "":
 		return because("joining", "joining: its state has not come to that yet", wait)
 	case raft.Fatal != nil:
-		return because(raftpath.CodeHalted, "stopped after an error of its own: see its log", "look up the error in docs/reference/recovery.md")
+		return because(raftpath.CodeHalted, "stopped after an error of its own: see its log", "look up the error in `deliberd help recovery`")
 	case missing > 0:
 		return because("base_missing", fmt.Sprintf("the log must continue from %d leaves, and no node has sent the entries up to there", missing),
 			"start the nodes that are down; if none has the entries, see "+missingBaseHelp)
 	case raft.Leader == "" && n.host.MetOtherBuild():
-		return because(raftpath.CodeNoLeader, "without a leader: peers run another release ("+p2p.CodeWrongBuild+"), and all nodes need the same", "see docs/guide/upgrading.md")
+		return because(raftpath.CodeNoLeader, "without a leader: peers run another release ("+p2p.CodeWrongBuild+"), and all nodes need the same", "see `deliberd help upgrading`")
 	case raft.Leader == "":
 		return because(raftpath.CodeNoLeader, "without a leader", "start the voters that are down, and check the network between them")
 	case n.finality.Forked():

@@ -35,16 +35,16 @@ func (n *Node) voterProblems() (out []api.Problem) {
 		self, a := m.Node == n.ID(), n.standings.get(m.Node)
 		switch {
 		case !self && !slices.Contains(responding, m.Node):
-			add(codeVoterDown, "does not respond", "start it, or check the network; if it is lost, replace it (docs/reference/recovery.md)")
+			add(codeVoterDown, "does not respond", "start it, or check the network; if it is lost, replace it (`deliberd help recovery`)")
 		case self && n.bft == nil:
-			add(health.CodeNotSigning, "signs no votes in contested rounds: "+bftFile+" is lost", "replace the node (docs/reference/recovery.md)")
+			add(health.CodeNotSigning, "signs no votes in contested rounds: "+bftFile+" is lost", "replace the node (`deliberd help recovery`)")
 		case self && n.bft.Err() != nil:
 			add(health.CodeNotSigning, "signs no votes in contested rounds: "+n.bft.Err().Error(), "check the disk, and restart the node")
 		case a.answers && a.says.DiskFree != nil && store.RoomOf(*a.says.DiskFree) == store.Full:
 			add(store.CodeDiskFull, "has a full disk", "ask its operator to free some space")
 		case slices.Contains(notSigning, m.Node):
 			add(health.CodeNotSigning, "signs no checkpoints",
-				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` (docs/reference/recovery.md#signing-again); otherwise see its status and log", short(m.Node), cmp.Or(m.UnconfirmedFor, m.Operator)))
+				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` (`deliberd help recovery#signing-again`); otherwise see its status and log", short(m.Node), cmp.Or(m.UnconfirmedFor, m.Operator)))
 		case a.stuck >= stuckAfter:
 			add(codeVoterBehind, "runs, but shows no progress in the log",
 				"see its status, and check that large packets pass between it and the leader")
@@ -75,7 +75,7 @@ func (n *Node) mayFail(problems []api.Problem) int {
 
 // attestationProblems reports that the log gets no checkpoints.
 func (n *Node) attestationProblems() []api.Problem {
-	p := api.Problem{Code: "attestation_stalled", Fix: "bring back the voters that are down or do not sign; if too many are lost, see docs/reference/recovery.md"}
+	p := api.Problem{Code: "attestation_stalled", Fix: "bring back the voters that are down or do not sign; if too many are lost, see `deliberd help recovery`"}
 	switch _, waited := n.finality.Signing(); {
 	case n.finality.Unsigned():
 		p.Message, p.Fix = "the log continues without signatures since `remove --unsigned`", "restore a backup to get a signed log again"

@@ -97,7 +97,7 @@ func Redeem(ctx context.Context, cfg Config, inv membership.Invitation) (unconfi
 	}
 	if first, _ := migrate.FirstVoters(cfg.Dir); answer.NeedsFirstVoters && first == nil {
 		cfg.Logger.Warn("this cluster's proofs do not begin at its genesis: before you run the node, copy "+migrate.FirstVotersFile+
-			" from the data directory of a member that you trust (docs/reference/older-releases.md)", "to", cfg.Dir)
+			" from the data directory of a member that you trust (`deliberd help older-releases`)", "to", cfg.Dir)
 	}
 	return answer.UnconfirmedFor, errors.Join(saveGenesis(cfg.Dir, g), disk.Replace(cfg.path(peersFile), append(text, '\n')))
 }

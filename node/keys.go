@@ -86,7 +86,7 @@ func LoadKeys(dir string) (Keys, error) {
 }
 
 func damagedKeys(dir string, err error) error {
-	return machine.Refuse(CodeCorrupt, "if the file was edited, undo that; otherwise replace the node (docs/reference/recovery.md)", "%s is damaged: %v", filepath.Join(dir, keysFile), err)
+	return machine.Refuse(CodeCorrupt, "if the file was edited, undo that; otherwise replace the node (`deliberd help recovery`)", "%s is damaged: %v", filepath.Join(dir, keysFile), err)
 }
 
 // Save writes fresh keys into a data folder, which is made if missing. It never

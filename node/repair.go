@@ -39,7 +39,7 @@ const (
 	votersFile    = "voters.json"    // the other voters, for a node that cannot read its state
 )
 
-const aloneFix = `no other voter is known that could replace the state: restore a backup with "deliberd restore" (docs/reference/recovery.md)`
+const aloneFix = `no other voter is known that could replace the state: restore a backup with "deliberd restore" ("deliberd help recovery")`
 
 // repair is a node's part in replacing a damaged state.
 type repair struct {

@@ -104,7 +104,7 @@ func (n *Node) checkOwnOperator(ctx context.Context, u sign.Unverified) error {
 // stepDown returns the next leader, or "" if this node has not heard of it in time.
 func (n *Node) stepDown() (string, error) {
 	if len(n.voterIDs()) == 1 {
-		return "", machine.Refuse(codeNoSuccessor, "add voters first (docs/guide/grow.md)", "this node is the only voter")
+		return "", machine.Refuse(codeNoSuccessor, "add voters first (`deliberd help grow`)", "this node is the only voter")
 	}
 	const fix = "bring back the voters that `deliberd status` names, and try again"
 	// A voter may be behind because of this leader, which is a reason to resign.

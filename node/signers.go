@@ -102,7 +102,7 @@ func (n *Node) checkMajority() error {
 	if 2*len(silent) < len(voters) {
 		return nil
 	}
-	return machine.Refuse(CodeTooFewSigners, "bring them back; if they are lost for good, use `deliberd recover` (docs/reference/recovery.md)",
+	return machine.Refuse(CodeTooFewSigners, "bring them back; if they are lost for good, use `deliberd recover` (`deliberd help recovery`)",
 		"the majority of the voters is gone, so no change can be ordered: no answer from %s", strings.Join(silent, ", ")).With("silent", silent).With("needed", membership.Quorum(len(voters)))
 }
 

@@ -180,7 +180,7 @@ func copies(of []p2p.Copy) (out []api.Copy) {
 func (n *Node) Trouble() *machine.Refusal {
 	n = n.current()
 	if why := n.damageStatus(); why != "" {
-		return machine.Refuse(CodeCorrupt, "see docs/reference/recovery.md", "%s", why)
+		return machine.Refuse(CodeCorrupt, "see `deliberd help recovery`", "%s", why)
 	}
 	if free := n.store.Free(); store.RoomOf(free) != store.Enough {
 		return store.DiskFull(free)

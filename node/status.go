@@ -60,7 +60,7 @@ func (n *Node) incidents() (st api.Status, err error) {
 		st.CutOff = append(st.CutOff, api.CutOff{NodeID: c.ID, Reason: c.Reason, UntilMS: c.Until.UnixMilli()})
 	}
 	if why := n.path.LogDamage(); why != "" {
-		st.Damaged = why + "; this node stays out of Raft until the next reset or change of the voters (docs/reference/recovery.md)"
+		st.Damaged = why + "; this node stays out of Raft until the next reset or change of the voters (`deliberd help recovery`)"
 	}
 	_, st.Diverged = n.finality.Standing(0)
 	st.Guilty, err = n.guilty()

@@ -239,7 +239,7 @@ func (s *Stream) readHello() error {
 
 // otherBuild refuses a peer with another wire version, and logs that once a minute.
 func (h *Host) otherBuild(peer string, version byte) error {
-	const fix = "stop all nodes, install the same release on each, and start them again (docs/guide/upgrading.md)"
+	const fix = "stop all nodes, install the same release on each, and start them again (`deliberd help upgrading`)"
 	h.metOther.Store(time.Now().UnixMilli())
 	h.mixed.Do(func() { h.log.Error("a peer runs an incompatible release: "+fix, "peer", peer) })
 	return machine.Refuse(CodeWrongBuild, fix, "node %s has wire version %d and node %s has %d: %s", peer, version, h.ID(), wireVersion, fix)

@@ -48,7 +48,7 @@ func (p *Proof) restores() ([]membership.Restore, error) {
 // wrongCluster refuses a proof of another cluster than the trusted one.
 func (t *Trust) wrongCluster(p *Proof) error {
 	if _, err := p.restores(); err == nil && p.Genesis != nil && p.Genesis.Succeeds(t.cluster) {
-		return machine.Refuse(attest.CodeWrongCluster, "if you accept the restore, get the new genesis file from an operator and trust that (docs/reference/backup.md)",
+		return machine.Refuse(attest.CodeWrongCluster, "if you accept the restore, get the new genesis file from an operator and trust that (`deliberd help reference/backup`)",
 			"a proof of cluster %.12s…, which says that it was restored from a backup of the trusted cluster %.12s…", p.Cluster, t.cluster)
 	}
 	return machine.Refuse(attest.CodeWrongCluster, "use the genesis of the cluster that the proof names", "a proof of cluster %.12s…, not %.12s…", p.Cluster, t.cluster)

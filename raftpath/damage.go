@@ -92,7 +92,7 @@ func (p *Path) allFinal() bool { return p.running() == nil && p.pos.get().seq ==
 // Once more voters than may be Byzantine have sent such entries, that state is wrong.
 func (f *follower) refuted(peer string) {
 	if f.refuters.add(peer, f.p.Group().Voters) && f.p.cfg.Prover != nil {
-		f.p.Halt(machine.Refuse(CodeContradicted, "the node needs the signed state of the others: see docs/reference/recovery.md",
+		f.p.Halt(machine.Refuse(CodeContradicted, "the node needs the signed state of the others: see `deliberd help recovery`",
 			"the attested entries of the voters %s do not continue the log that this node has stored", strings.Join(f.refuters, ", ")))
 	}
 }

@@ -306,7 +306,7 @@ func (p *Path) contradicts(base logHead) error {
 		return err
 	})
 	if err == nil && own != base {
-		err = machine.Refuse(CodeContradicted, "the node needs the signed state of the others: see docs/reference/recovery.md",
+		err = machine.Refuse(CodeContradicted, "the node needs the signed state of the others: see `deliberd help recovery`",
 			"a quorum continues from another log than this node has stored, at %d leaves", base.size)
 	}
 	return err

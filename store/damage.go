@@ -32,7 +32,7 @@ func (s *Store) refusal() error {
 	if why == nil {
 		return nil
 	}
-	return fmt.Errorf("%w (%w)", machine.Refuse(codeCorrupt, `use another node while this one repairs itself; a lone node needs "deliberd restore" (docs/reference/recovery.md)`,
+	return fmt.Errorf("%w (%w)", machine.Refuse(codeCorrupt, `use another node while this one repairs itself; a lone node needs "deliberd restore" ("deliberd help recovery")`,
 		"this node's stored state is damaged"), why)
 }
 

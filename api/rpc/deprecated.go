@@ -47,7 +47,7 @@ var retired = []own{{name: "cluster.join", run: refuseOldNode}, {name: "cluster.
 
 func refuseOldNode(_ context.Context, c call) (any, error) {
 	return nil, &wireError{fromRefusal(MethodNotFound, machine.Refuse("node_too_old",
-		"install the cluster's release of deliberd on that node; see docs/guide/upgrading.md",
+		"install the cluster's release of deliberd on that node; see `deliberd help upgrading`",
 		"only nodes of the first release send %s, and they cannot be members of this cluster", c.Method))}
 }
 

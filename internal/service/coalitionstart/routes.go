@@ -135,7 +135,7 @@ func decode(body []byte, v any) error {
 		err = canon.Decode(text, v)
 	}
 	if err != nil {
-		return machine.Refuse(machine.CodeMalformed, "docs/reference/rooms.md lists the fields", "the body is refused: %s", canon.Detail(err))
+		return machine.Refuse(machine.CodeMalformed, "`deliberd help reference/rooms` lists the fields", "the body is refused: %s", canon.Detail(err))
 	}
 	return nil
 }

@@ -34,7 +34,7 @@ const (
 func Reported(st api.Status) (out []api.Problem) {
 	if st.Damaged != "" {
 		out = append(out, api.Problem{Code: "raft_log_damaged", Node: st.NodeID, Message: "damaged: " + st.Damaged,
-			Fix: "check the disk, and see docs/reference/recovery.md"})
+			Fix: "check the disk, and see `deliberd help recovery`"})
 	}
 	for _, c := range st.Copied {
 		out = append(out, api.Problem{Code: "identity_copied", Message: "two processes run as node " + Short(c.NodeID),

@@ -19,7 +19,7 @@ A thing that measures, where a value above threshold or below lower_threshold is
 {"template": "device", "name": "Freezer", "fields": [{"id": "temperature", "unit": "C", "lower_threshold": -30, "threshold": -15}], "interval_seconds": 60}`
 
 func noModel() error {
-	return machine.Refuse(CodeNoModel, "add --model NAME[@BASE_URL]; docs/reference/agents.md lists servers and keys. Without a model, give a configuration file or the values",
+	return machine.Refuse(CodeNoModel, "add --model NAME[@BASE_URL]; `deliberd help reference/agents` lists servers and keys. Without a model, give a configuration file or the values",
 		"reading a description, an image or a recording needs a language model")
 }
 

@@ -117,7 +117,7 @@ func invalid(problems []mintconfig.Problem) error {
 	for i, p := range problems {
 		all[i] = p
 	}
-	return machine.Refuse(machine.CodeMalformed, "correct the configuration; docs/reference/mint.md lists its keys", "%v", errors.Join(all...))
+	return machine.Refuse(machine.CodeMalformed, "correct the configuration; `deliberd help reference/mint` lists its keys", "%v", errors.Join(all...))
 }
 
 // Approve runs the attack suite and, if it passes, asks for the owner's signature and puts the thing into service.

@@ -55,7 +55,7 @@ func (r request) form() (map[string][]byte, error) {
 			fields[name] = value
 		}
 	}
-	return nil, machine.Refuse(machine.CodeMalformed, "docs/reference/rooms.md lists the fields", "the form is empty, is cut off, or has too many parts")
+	return nil, machine.Refuse(machine.CodeMalformed, "`deliberd help reference/rooms` lists the fields", "the form is empty, is cut off, or has too many parts")
 }
 
 // errNoDeviceNow follows from the protocol's stages: none after Gather accepts a join.
@@ -155,7 +155,7 @@ func (c *caller) configure(ctx context.Context, label string, fields map[string]
 		}
 		config, problems := mintconfig.Parse(text)
 		if problems != nil {
-			return config, nil, machine.Refuse(machine.CodeMalformed, "give a configuration as in docs/reference/mint.md, or the name of one of the pack's templates", "template: %v", problems[0])
+			return config, nil, machine.Refuse(machine.CodeMalformed, "give a configuration as in `deliberd help reference/mint`, or the name of one of the pack's templates", "template: %v", problems[0])
 		}
 		return config, tests, nil
 	}

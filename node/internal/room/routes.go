@@ -130,7 +130,7 @@ func (r request) decode(v any) error {
 		return err
 	}
 	if body, err = canon.Canonicalize(body); err != nil || canon.Decode(body, v) != nil { // the decoder's words could quote a private answer
-		return machine.Refuse(string(coalition.SchemaInvalid), "docs/reference/rooms.md lists the fields of each route", "the body is no JSON object with this route's fields")
+		return machine.Refuse(string(coalition.SchemaInvalid), "`deliberd help reference/rooms` lists the fields of each route", "the body is no JSON object with this route's fields")
 	}
 	return nil
 }

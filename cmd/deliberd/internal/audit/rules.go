@@ -43,7 +43,7 @@ const maxRules = 32
 var ruleID = lazyregexp.New(`^[a-z0-9][a-z0-9-]{0,63}$`)
 
 func checkRules(rules []Rule) error {
-	const fix = "give each rule an id, when, then and explain; docs/reference/host.md has an example"
+	const fix = "give each rule an id, when, then and explain; `deliberd help host` has an example"
 	if len(rules) == 0 || len(rules) > maxRules {
 		return machine.Refuse(machine.CodeMalformed, fix, "there are %d rules; the audit takes 1 to %d", len(rules), maxRules)
 	}

@@ -67,7 +67,7 @@ func (a *App) adviseOnMissing(err error, path string) error {
 	if !errors.As(err, &e) || e.Code != client.CodeNoIdentity {
 		return err
 	}
-	const lost = "run `deliberd operator recover FILE` with the spare key, or have the other operators run `deliberd operator rekey` (docs/reference/operators.md)"
+	const lost = "run `deliberd operator recover FILE` with the spare key, or have the other operators run `deliberd operator rekey` (`deliberd help operators`)"
 	const notAReplacement = ". A new key does not replace a lost one: an agent's operator runs `deliberd agent rotate ID`; for an operator, " + lost
 	g, _ := node.LoadGenesis(a.Cfg.Data) // a client's machine has none
 	founder := slices.ContainsFunc(g.Operators, func(o membership.Operator) bool { return FileName(o.ID)+".json" == filepath.Base(path) })

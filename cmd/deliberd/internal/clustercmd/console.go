@@ -128,7 +128,7 @@ func (a *app) showLink(link SignInLink, open bool) error {
 }
 
 const insecureConsole = "browsers create keys only over HTTPS or on loopback; " +
-	"give the node a certificate (docs/reference/deployment.md#tls), or use an SSH tunnel"
+	"give the node a certificate (`deliberd help deployment#tls`), or use an SSH tunnel"
 
 // secureContext reports whether browsers offer WebCrypto to the page at this address.
 func secureContext(address string) bool {

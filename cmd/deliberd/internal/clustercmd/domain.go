@@ -25,7 +25,7 @@ func (a *app) domainCommand() *cobra.Command {
 there, who must agree to a change, and the policy of its hooks and gates.
 
 In a claimed domain only the owners' principals count. Any operator can take part in
-a domain that is not claimed. See docs/reference/domains.md.`,
+a domain that is not claimed. See "deliberd help domains".`,
 		Example: "  deliberd domain set deploy.yaml --as acme\n  deliberd domain show acme.deploy --as ada",
 	}
 	cmd.AddCommand(a.domainSet(), a.domainClaim(), a.domainShow(), a.domainList(), a.domainWithdraw())

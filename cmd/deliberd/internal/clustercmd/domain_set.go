@@ -63,7 +63,7 @@ run the same command, or have agreed in "deliberd inbox" or the console.
 
 A member without a pin keeps the one in the current record, or gets the origin that
 their keys have now; under "passkey: true", their passkey. Compare each new pin with
-its member. docs/reference/domains.md describes the file.`
+its member. "deliberd help domains" describes the file.`
 	consent.flags(cmd)
 	return cmd
 }

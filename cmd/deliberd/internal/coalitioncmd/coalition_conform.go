@@ -32,7 +32,7 @@ The host tests create a Coalition with two members on the target, and dissolve i
 The member and vault tests start a temporary host and record what the target sends
 to it. The target is the program after --, or else the running agent whose card
 --target names, or else deliberd's own member. A program finds its invitation in
-COALITION_INVITATION; see docs/reference/conformance.md for the rest.
+COALITION_INVITATION; see "deliberd help conformance" for the rest.
 
 The surface tests run the program after --, or else deliberd's text renderer, as the
 screen of a hosted member: on the host at --target, or else on a temporary one.`,

@@ -30,7 +30,7 @@ func (a *app) mintCommand() *cobra.Command {
 resource with slots to hold, or a device with fields to read. No code is generated.
 
 The server refuses every call until it has passed an attack suite and its owner has
-approved it. Only "mint join" needs a cluster. See docs/reference/mint.md.`
+approved it. Only "mint join" needs a cluster. See "deliberd help reference/mint".`
 	return c
 }
 

@@ -25,7 +25,7 @@ func (a *app) coalitionEnroll() *cobra.Command {
 
 Such a participant never decides plans. It receives the messages addressed to it or
 its roles, and of the rest only what its own tasks need. An edge only reports
-observations. See docs/reference/coalition.md.`,
+observations. See "deliberd help reference/coalition".`,
 		Example: `  deliberd coalition enroll 01JD0000000000000000000000 machine --name freezer
   deliberd coalition enroll 01JD0000000000000000000000 edge --source camera --only p1`,
 		Args: cli.Args("COALITION", "KIND"),

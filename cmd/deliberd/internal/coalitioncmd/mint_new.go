@@ -135,7 +135,7 @@ func readMintFile[T any](a *app, name string, parse func([]byte) (T, []mintconfi
 	for _, p := range problems {
 		causes = append(causes, p.Error())
 	}
-	return value, &input.Error{Name: file.Name, Cause: strings.Join(causes, "; "), Fix: "docs/reference/mint.md lists the keys and their limits"}
+	return value, &input.Error{Name: file.Name, Cause: strings.Join(causes, "; "), Fix: "`deliberd help reference/mint` lists the keys and their limits"}
 }
 
 func (a *app) packTemplate(dir, name string) (mintconfig.Config, []mintconfig.Case, error) {

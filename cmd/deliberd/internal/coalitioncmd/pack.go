@@ -23,7 +23,7 @@ func (a *app) packCommand() *cobra.Command {
 		a.packSign(), a.packVerify(), a.packInstall(), a.packList(), a.packConnectors(),
 	)
 	c.Long = `A Discipline Pack is a directory of data that adapts Coalitions to one kind of job:
-roles, tasks, extra fields, policies, and texts for agents. See docs/reference/packs.md.
+roles, tasks, extra fields, policies, and texts for agents. See "deliberd help packs".
 
 Exit codes: 0 success, 1 the pack is invalid or failed a test, 2 invalid usage.`
 	return c
@@ -53,7 +53,7 @@ func (a *app) packError(dir string, err error) error {
 	}
 	return &client.Error{
 		Code: pack.CodeInvalid, Message: fmt.Sprintf("the pack in %s has %d problem%s", dir, len(problems), cli.Yes(len(problems) > 1, "s")),
-		Fix: "correct what is listed; docs/reference/packs.md describes each rule", Data: map[string]any{"problems": problems},
+		Fix: "correct what is listed; `deliberd help packs` describes each rule", Data: map[string]any{"problems": problems},
 	}
 }
 

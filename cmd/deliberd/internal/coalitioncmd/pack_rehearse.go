@@ -65,7 +65,7 @@ func (f liveFlags) client() (*rehearsal.Live, error) {
 	return live, live.Model.Err()
 }
 
-const noModel = "not run (no key): --live needs --model NAME[@BASE_URL]; docs/reference/agents.md says where its key goes"
+const noModel = "not run (no key): --live needs --model NAME[@BASE_URL]; `deliberd help reference/agents` says where its key goes"
 
 func printUsage(w io.Writer, u *rehearsal.Usage) {
 	if u == nil {
@@ -135,7 +135,7 @@ and report each step. No node is needed, and none of the pack's connectors is ru
 		Example: "  deliberd pack accept workshop\n  deliberd pack accept workshop --live --model llama3.2 --json",
 	}, func(cmd *cobra.Command, p *pack.Source, live *rehearsal.Live, skip bool) error {
 		if p.Journey == nil {
-			return &cli.UsageError{Message: "the pack " + p.Name + " has no acceptance journey", Fix: "write one, and name its file under acceptance in pack.yaml; see docs/reference/packs.md"}
+			return &cli.UsageError{Message: "the pack " + p.Name + " has no acceptance journey", Fix: "write one, and name its file under acceptance in pack.yaml; see `deliberd help packs`"}
 		}
 		result := struct {
 			Pack   string `json:"pack"`

@@ -85,7 +85,7 @@ func (a *app) treeError(name string, problems []catalog.Problem) error {
 	return &client.Error{
 		Code:    codeInvalidTree,
 		Message: fmt.Sprintf("the tree has %d problem%s", len(problems), cli.Yes(len(problems) > 1, "s")),
-		Fix:     "correct what is listed; docs/reference/surfaces.md describes each rule",
+		Fix:     "correct what is listed; `deliberd help surfaces` describes each rule",
 		Data:    map[string]any{"problems": listed},
 	}
 }

@@ -31,7 +31,7 @@ has text against rules in plain language. Set steward_url on every node to the U
 that this command prints.
 
 The model sees every such message, whatever its scope. Before it serves, the command
-checks that the model judges the rules' examples correctly. See docs/reference/host.md.`,
+checks that the model judges the rules' examples correctly. See "deliberd help host".`,
 		Example: "  deliberd steward --model llama3.2\n  deliberd steward --model llama3.2 --rules rules.yaml",
 		Args:    cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -73,7 +73,7 @@ checks that the model judges the rules' examples correctly. See docs/reference/h
 
 func (a *app) auditor(name, rulesFile string) (*audit.Auditor, error) {
 	if name == "" {
-		return nil, &cli.UsageError{Message: "the audit needs a language model", Fix: "add --model NAME[@BASE_URL]; docs/reference/agents.md lists servers and keys"}
+		return nil, &cli.UsageError{Message: "the audit needs a language model", Fix: "add --model NAME[@BASE_URL]; `deliberd help reference/agents` lists servers and keys"}
 	}
 	spec, err := llm.ParseSpec(name)
 	if err != nil {

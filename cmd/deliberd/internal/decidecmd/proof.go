@@ -83,7 +83,7 @@ the genesis file, pass that checkpoint with --under.`,
 					return err
 				}
 				if view, err := attest.ReadView(p.Leaf.Note); err == nil && under == "" && uint64(len(p.Links))+foundersEpoch(p) < view.Epoch {
-					fmt.Fprintln(a.Err, `this cluster's proofs begin at a checkpoint, not at the genesis: use "deliberd proof note" and --under (docs/reference/older-releases.md)`)
+					fmt.Fprintln(a.Err, `this cluster's proofs begin at a checkpoint, not at the genesis: use "deliberd proof note" and --under ("deliberd help older-releases")`)
 				}
 				if out == "" {
 					return a.ExportDocument(p.Encode())

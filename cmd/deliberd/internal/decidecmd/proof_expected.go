@@ -16,7 +16,7 @@ import (
 
 // recordedCall says where the value of --call comes from.
 const recordedCall = "--call takes the call as it was recorded: for a command or a tool call, that is tool_call " +
-	"in the audit log (docs/guide/tool-calls.md#show-which-command-was-approved)"
+	"in the audit log (`deliberd help tool-calls#show-which-command-was-approved`)"
 
 // expectation is the flags with which proof verify requires an approval.
 type expectation struct {

@@ -66,12 +66,12 @@ func (a *app) webhookAdd() *cobra.Command {
 	cmd.Long = `Deliver events from the decision log to a URL, in order. Each event is retried until
 the receiver accepts it. The webhook receives only events that you may read.
 
-Receivers should verify the signatures; see docs/reference/webhooks.md. The nodes' operators can
+Receivers should verify the signatures; see "deliberd help webhooks". The nodes' operators can
 read the URL.`
 	f := cmd.Flags()
 	f.StringSliceVar(&b.Types, "types", nil, "event types or patterns, such as acp.resolved or deliberatic.* (default: all)")
 	f.StringVar(&b.Subject, "subject", "", "only events about this subject, such as a round ID")
-	f.BoolVar(&isPulse, "pulse", false, "deliver the phases of Deliberatic rounds as PULSE CloudEvents instead of log events; see docs/reference/webhooks.md")
+	f.BoolVar(&isPulse, "pulse", false, "deliver the phases of Deliberatic rounds as PULSE CloudEvents instead of log events; see \"deliberd help webhooks\"")
 	f.BoolVar(&ordered, "ordered", false, "label events as ordered; they are still delivered only once attested")
 	f.Uint64Var(&after, "after", 0, "start after this index of the decision log (default: only new events)")
 	return cmd

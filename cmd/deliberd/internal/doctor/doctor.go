@@ -168,7 +168,7 @@ func (e *exam) checkNode() []Finding {
 		return []Finding{found(Warning, "run `deliberd status` and `deliberd peers` with this configuration",
 			"%s holds a development cluster, whose nodes doctor does not check", e.Node.Dir)}
 	case e.unreadable != nil:
-		return []Finding{refused(e.unreadable, "correct the data setting, or see docs/reference/recovery.md")}
+		return []Finding{refused(e.unreadable, "correct the data setting, or see `deliberd help recovery`")}
 	case !e.Running && e.keys.VotedRaft && !health.HasRaft(e.Node.Dir):
 		return []Finding{refused(health.RaftLost(e.Node.Dir), "")}
 	case !e.Running:

@@ -16,7 +16,7 @@ func Exposed(s Subject) (out []Finding) {
 	paths := append(health.Secrets(s.Node.Dir, s.Node.TLSKey), slices.DeleteFunc(health.FilesIn(s.Keys, "*"), harmless)...)
 	for _, path := range slices.Compact(slices.Sorted(slices.Values(paths))) {
 		if text := health.Exposure(path); text != "" {
-			out = append(out, found(Problem, "run `chmod o= "+path+"`; if others may have read it, see docs/reference/security.md", "%s", text))
+			out = append(out, found(Problem, "run `chmod o= "+path+"`; if others may have read it, see `deliberd help security`", "%s", text))
 		}
 	}
 	return out

@@ -152,7 +152,7 @@ func (e *exam) checkPeers() (out []Finding) {
 		}
 	}
 	if quorum := membership.Quorum(voters); e.Running && up < quorum && (e.status == nil || e.status.MayFail == nil) { // a newer node reports it
-		out = append(out, found(Problem, "bring voters back; if they are permanently lost, see docs/reference/recovery.md", "%d of %d voters respond, and decisions need %d", up, voters, quorum))
+		out = append(out, found(Problem, "bring voters back; if they are permanently lost, see `deliberd help recovery`", "%d of %d voters respond, and decisions need %d", up, voters, quorum))
 	}
 	if e.Running && e.peers == nil {
 		return orElse(out, "all other voters (%d) respond to the node or accept TCP connections; add --as for the node's own view", len(e.members))
@@ -168,7 +168,7 @@ func unresponsive(m member) Finding {
 	case ok && (r.Code == p2p.CodeWrongBuild || r.Code == p2p.CodeWrongGenesis):
 		return refused(m.err, "compare `deliberd version` and the genesis on both nodes")
 	}
-	return found(Warning, "start that node, or open its port in the firewall; if it has moved, see docs/reference/deployment.md",
+	return found(Warning, "start that node, or open its port in the firewall; if it has moved, see `deliberd help deployment`",
 		"node %s does not respond at %s: %s", health.Short(m.ID), strings.Join(m.Addrs, ", "), lastCause(m.err))
 }
 

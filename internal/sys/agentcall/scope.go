@@ -106,7 +106,7 @@ func takesScratchFiles(p Part) bool {
 func (s scoper) ofCommand(p Part) (exact, wider toolcall.Scope, ok bool) {
 	command := p.about.Command
 	class := s.classOf(command)
-	if len(p.Words) == 0 || strings.HasPrefix(p.Words[0], "(") || !saysAll(p) {
+	if len(p.Words) == 0 || strings.HasPrefix(p.Words[0], "(") || !saysAll(p) || answersRequests(command.Action) {
 		return exact, wider, false
 	}
 	words, shared := slices.Clone(p.Words), s.sharedWords(command)
@@ -132,6 +132,16 @@ func (s scoper) ofCommand(p Part) (exact, wider toolcall.Scope, ok bool) {
 		wider.Words, wider.Prefix = exact.Words[:len(marks)+shared], true
 	}
 	return exact, wider, true
+}
+
+// answersRequests reports whether an action is deliberd's approve or reject. Neither gets a scope, because a
+// standing approval of `deliberd approve`, which only lists, would let an agent approve its own calls.
+func answersRequests(action []string) bool {
+	n := len(action)
+	if n < 2 || !slices.Contains([]string{"approve", "reject"}, action[n-1]) {
+		return false
+	}
+	return strings.TrimSuffix(protect.Fold(filepath.Base(action[n-2])), ".exe") == "deliberd"
 }
 
 // classOf is the class that a command's offer covers in place of its action. It is empty for most commands.

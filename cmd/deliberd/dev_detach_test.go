@@ -92,11 +92,8 @@ func TestADetachedClusterIsReadyUntilItIsStoppedAndThenResumes(t *testing.T) {
 	if got := l.ok("status", "--wait", "2m", "--field", "cluster_id"); got != cluster {
 		t.Errorf("the cluster is %s after the restart, and was %s", got, cluster)
 	}
-	for _, as := range [][2]string{{"kim", "kim"}, {"operator", "APPROVER"}} {
-		_, _, errs := (&shell{t: t}).run("approve", round, "--config", l.config(), "--as", as[0])
-		if want := fmt.Sprintf("`deliberd agora vote %s yes --as %s`", round, as[1]); !strings.Contains(errs, want) {
-			t.Errorf("approve does not point %s to %s:\n%s", as[0], want, errs)
-		}
+	if got := l.ok("approve", round, "--as", "kim", "--field", "status"); got != "approved" {
+		t.Errorf("the round from before the restart is %s", got)
 	}
 }
 

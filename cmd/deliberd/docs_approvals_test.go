@@ -36,8 +36,8 @@ func TestTheCommandsOfTheSingleSignOnGuideWork(t *testing.T) {
 func TestTheCommandsOfTheVerificationGuideWork(t *testing.T) {
 	t.Parallel()
 	wantGuideOutput(t, "docs/guide/verify.md",
-		"status pending", "approval approved by ada, kim for eve", "other_call",
-		"deliberd agora vote eve/pay-8 yes --call ", "verified the signatures of ada, kim", "does not name the call",
+		"1 of 2 approvals", "approval approved by ada, kim for eve", "other_call",
+		"verified the signatures of ada, kim", "does not name the call",
 		"VINDICATED", "ben", "proven", `"pump A" by ada`, "dissent vindicated",
 		`the verdict proved wrong; the correct answer is "pump B"; vindicated: ben`,
 		"wrote pump.pdf", "wrote pump.csv", `"traceId":"4bf92f3577b34da6a3ce929d0e0e4736"`, `"name":"deliberatic.fast"`,

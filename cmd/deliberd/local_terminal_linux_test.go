@@ -36,19 +36,25 @@ func (h *hooked) typed(args ...string) (term *terminal, wait func() int) {
 	return term, func() int { cmd.Wait(); return cmd.ProcessState.ExitCode() }
 }
 
+// converse runs a command in a terminal. dialogue has pairs of a text that must appear and the answer to it.
+func (h *hooked) converse(want int, args string, dialogue ...string) {
+	h.Helper()
+	term, wait := h.typed(strings.Fields(args)...)
+	for ; len(dialogue) > 0; dialogue = dialogue[2:] {
+		term.until(dialogue[0], dialogue[1])
+	}
+	if got := wait(); got != want {
+		h.Fatalf("%s: the exit code is %d, want %d", args, got, want)
+	}
+}
+
 func TestATerminalIsAskedBeforeAPolicyIsWrittenOrAKeyIsDeleted(t *testing.T) {
 	h := unhooked(t)
 	h.sdkInit("billing")
 	h.sdkInit("billing", "--person", "lee")
 	answer := func(want int, args string, dialogue ...string) {
 		t.Helper()
-		term, wait := h.typed(strings.Fields("hook install codex " + args)...)
-		for ; len(dialogue) > 0; dialogue = dialogue[2:] {
-			term.until(dialogue[0], dialogue[1])
-		}
-		if got := wait(); got != want {
-			t.Fatalf("%s: the exit code is %d, want %d", args, got, want)
-		}
+		h.converse(want, "hook install codex "+args, dialogue...)
 	}
 	answer(2, "", "Type risky or all: ", "\n")
 	answer(2, "", "Type risky or all: ", "all\n", "passphrase or file: ", "\n")
@@ -85,4 +91,17 @@ func TestInATerminalExecCreatesTheLocalNodeAndASetupWaitsForTheBrowser(t *testin
 	h.install("claude-code")
 	h.passes(h.hook(h.bash("git push")), `"allow"`, kim)
 	h.wantOnlyAgentsKeys("gate")
+}
+
+func TestInATerminalApproveAndRejectAskFirst(t *testing.T) {
+	h := unhooked(t)
+	h.sdkInit("billing")
+	for _, id := range []string{"1", "2", "3"} {
+		h.do("agora", "propose", "--id", id, "--action", `{"pay":7}`, "--voters", "kim", "--approvals", "1", "--as", "billing")
+	}
+	h.converse(1, "approve billing/1", "pay: 7", "", "Approve this? [y/N] ", "\n", "nothing was sent", "")
+	h.converse(0, "approve billing/1", "[y/N] ", "y\n", "is approved by kim", "")
+	h.converse(0, "approve billing/2 --yes", "pay: 7", "", "is approved by kim", "")
+	h.converse(0, "reject billing/3", "Reject this? [y/N] ", "y\n", "Reason (optional): ", "too much\n", "is not approved", "")
+	wantWords(t, h.do("agora", "get", "billing/3"), "too much")
 }

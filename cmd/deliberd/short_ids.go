@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/decidecmd"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 	"github.com/deliberd/deliberd/webhook"
@@ -31,7 +32,8 @@ var idKinds = map[string]map[string]cli.IDKind{
 	"evidence": {"ROUND": roundID},
 	"bounce":   {"RUN": runID},
 	"webhook":  {"WEBHOOK": webhookID},
-	"approve":  {"CHANGE": changeID},
+	"approve":  {"ID": requestID, "CHANGE": changeID},
+	"reject":   {"ID": requestID},
 	"remove":   {"NODE": memberID},
 	"renew":    {"NODE": memberID},
 	"upgrade":  {"--without": nodeID},
@@ -46,28 +48,21 @@ var idKinds = map[string]map[string]cli.IDKind{
 	},
 }
 
-func roundID(l cli.IDLookup, text string) (id string, err error) {
-	if !shortid.OfULID(text) {
-		return text, nil
-	}
-	err = l.Call(l.Cmd, func(ctx context.Context, c *client.Client) error {
-		id, err = shortid.Round(ctx, c, text, cli.Stale(l.Cmd)...)
-		return err
-	})
-	return id, err
-}
+var roundID = cli.IDAmong(shortid.OfULID, roundsWith)
 
 var argumentID = cli.IDAmong(shortid.OfULID, func(l cli.IDLookup, _ string) ([]string, error) {
 	v, err := cli.QueryFor(l, deliberatic.QueryGet, deliberatic.RoundParams{Round: l.Given[0]})
 	return cli.IDsOf(v.Arguments, func(a deliberatic.ArgumentRecord) string { return a.ID }), err
 })
 
-var proposalID = cli.IDAmong(shortid.OfULID, func(l cli.IDLookup, part string) ([]string, error) {
+var proposalID = cli.IDAmong(shortid.OfULID, proposalsWith)
+
+func proposalsWith(l cli.IDLookup, part string) ([]string, error) {
 	return shortid.Pages(func(after string) ([]acp.Row, string, error) {
 		page, err := cli.QueryFor(l, acp.QueryList, acp.ListParams{Text: part, After: after})
 		return page.Proposals, page.Next, err
 	}, func(p acp.Row) string { return p.ProposalID })
-})
+}
 
 // agoraID completes only the IDs that the cluster gave: a name that a proposer chose
 // has to be exact, or another's round could be taken for one that is yet to come.
@@ -75,11 +70,15 @@ var agoraID = cli.IDAmong(func(text string) bool { return shortid.OfULID(localID
 	if _, err := cli.QueryFor(l, agora.QueryGet, agora.GetParams{RoundID: part}); err == nil {
 		return nil, nil
 	}
+	return votesWith(l, part)
+})
+
+func votesWith(l cli.IDLookup, part string) ([]string, error) {
 	return shortid.Pages(func(after string) ([]agora.Row, string, error) {
 		page, err := cli.QueryFor(l, agora.QueryList, agora.ListParams{Text: localID(part), After: after})
 		return page.Rounds, page.Next, err
 	}, func(r agora.Row) string { return cli.Yes(shortid.IsULID(localID(r.RoundID)), r.RoundID) })
-})
+}
 
 // localID is an Agora round's name without its proposer.
 func localID(name string) string { return name[strings.LastIndexByte(name, '/')+1:] }
@@ -109,10 +108,59 @@ var webhookID = cli.IDAmong(shortid.OfULID, func(l cli.IDLookup, _ string) ([]st
 	}, func(w webhook.Webhook) string { return w.ID })
 })
 
-var changeID = cli.IDAmong(shortid.OfULID, func(l cli.IDLookup, _ string) ([]string, error) {
+var changeID = cli.IDAmong(shortid.OfULID, pendingChanges)
+
+func pendingChanges(l cli.IDLookup, _ string) ([]string, error) {
 	list, err := cli.QueryFor(l, membership.QueryChanges, struct{}{})
 	return cli.IDsOf(list.Changes, func(c membership.Change) string { return c.Change }), err
-})
+}
+
+// requestID completes what approve and reject take. Decisions that have ended are candidates too, so that
+// the short ID of a call which has just timed out never comes to mean another call, or a change of the cluster.
+func requestID(l cli.IDLookup, text string) (string, error) {
+	switch whole := strings.ToUpper(text); {
+	case strings.Contains(text, "/"):
+		return agoraID(l, text)
+	case shortid.IsULID(whole):
+		return whole, nil
+	}
+	return cli.IDAmong(shortid.OfULID, requestsWith)(l, text)
+}
+
+func requestsWith(l cli.IDLookup, part string) (ids []string, _ error) {
+	for _, list := range []func(cli.IDLookup, string) ([]string, error){
+		pendingChanges, askedSubjects, proposalsWith, votesWith, roundsWith,
+	} {
+		found, err := list(l, part)
+		if err != nil && client.CodeOf(err) != machine.CodeMalformed { // an earlier release cannot search its lists
+			return nil, err
+		}
+		ids = append(ids, found...)
+	}
+	return ids, nil
+}
+
+// askedSubjects leaves out the names that proposers have chosen, for the reason that [agoraID] gives.
+func askedSubjects(l cli.IDLookup, _ string) (ids []string, err error) {
+	err = l.Call(l.Cmd, func(ctx context.Context, c *client.Client) error {
+		asks, _, err := c.Inbox(ctx, 0, "", cli.Stale(l.Cmd)...)
+		for _, ask := range asks {
+			if shortid.IsULID(localID(ask.Subject)) || ask.Kind == string(registry.KindSetDomain) {
+				ids = append(ids, ask.Subject)
+			}
+		}
+		return err
+	})
+	return ids, err
+}
+
+func roundsWith(l cli.IDLookup, part string) (ids []string, err error) {
+	err = l.Call(l.Cmd, func(ctx context.Context, c *client.Client) error {
+		ids, err = shortid.RoundsWith(ctx, c, part, cli.Stale(l.Cmd)...)
+		return err
+	})
+	return ids, err
+}
 
 var (
 	partOfNodeID = cli.ShapedLike(`^[0-9A-Za-z]{4,51}$`)

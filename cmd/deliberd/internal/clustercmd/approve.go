@@ -22,8 +22,10 @@ takes effect at a quorum: 2 of 2 or 3 voters, 3 of 4, 4 of 5 or 6, 5 of 7.
 An operator that owns a quorum can make any change alone, including removing another
 operator's last voter or replacing its key.`
 
-func (a *app) approveCommand() *cobra.Command {
-	cmd := cli.Does(a.App, membership.KindApprove, "approve [CHANGE]", "  deliberd approve --as ops-b\n  deliberd approve 01JD0000000000000000000000 --as ops-b",
+// ApproveCommand is approve as far as it concerns changes of the cluster. The program extends it to requests.
+func ApproveCommand(shared *cli.App) *cobra.Command {
+	a := &app{shared}
+	cmd := cli.Does(a.App, membership.KindApprove, "approve [ID]", "  deliberd approve --as ops-b\n  deliberd approve 01JD0000000000000000000000 --as ops-b",
 		func(given []string) (membership.Approve, error) {
 			return membership.Approve{Change: given[0], Unsigned: a.Unsigned}, nil
 		},
@@ -35,14 +37,11 @@ func (a *app) approveCommand() *cobra.Command {
 			fmt.Fprintf(a.Out, "approved %s\n", d.Change)
 			a.printWaiting(d.Change, d.Standing)
 		}, a.noteOnApproval)
-	cmd.Short = "Approve an operator's change to the cluster; for a tool call, see inbox"
-	cmd.Long = `Approve a change that another operator proposed, such as a change of the voters or the
-operators, or an upgrade. Approvals are final, so review it with --dry-run first.
+	cmd.Long = `If ID is a change that another operator proposed, such as a change of the voters or the
+operators, or an upgrade, approve it without asking. Approvals are final, so review it
+with --dry-run first.
 
-This command is for operators, and approves no tool call. Approve those with
-"deliberd inbox", or in the console.
-
-Without CHANGE, list the pending changes, operator quotas and constitutions, the
+Without ID, list the pending changes, operator quotas and constitutions, the
 approvals each still needs, and what each change would do to f and to the
 operators' power.
 ` + votersRule
@@ -64,18 +63,9 @@ operators' power.
 		func(w membership.ExpiredData) {
 			fmt.Fprintf(a.Out, "withdrawn: %s %s%s\n", w.What, w.Subject, cli.Yes(w.Remains, "; it still waits, because others have proposed it too"))
 		}))
-	cmd = a.withPreview(cli.StaleFlag(cmd), func(given []string) membership.PreviewParams {
+	return a.withPreview(cli.StaleFlag(cmd), func(given []string) membership.PreviewParams {
 		return membership.PreviewParams{Change: strings.Join(given, "")}
 	})
-	previewOrApprove := cmd.RunE
-	cmd.RunE = func(cmd *cobra.Command, given []string) error {
-		err := previewOrApprove(cmd, given)
-		if err == nil || len(given) == 0 {
-			return err
-		}
-		return a.orWaitingCall(cmd, given[0], err)
-	}
-	return cmd
 }
 
 // weighed is a change that waits, and how it would shift the power over the cluster.

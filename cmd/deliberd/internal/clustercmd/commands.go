@@ -21,7 +21,6 @@ func Commands(shared *cli.App, underAgent ...*cobra.Command) []*cobra.Command {
 			a.initCommand(),
 			a.runCommand(),
 			a.inviteCommand(),
-			a.approveCommand(),
 			a.operatorCommand(),
 			a.joinCommand(),
 			a.removeCommand(),

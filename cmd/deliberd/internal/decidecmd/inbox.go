@@ -15,6 +15,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
@@ -36,7 +37,7 @@ The command then waits for new requests, until you enter q or interrupt it. Cont
 invisible and direction-changing characters are shown as \uXXXX.
 
 Outside a terminal, or with --json, --wait, --follow or --stale, it prints the same
-list as "agent inbox".
+list as "agent inbox". "deliberd approve ID" and "deliberd reject ID" answer one request.
 
 With --show, it prints each request in full, with the command that approves exactly
 what it has printed, and asks nothing.
@@ -66,6 +67,7 @@ Without a configured cluster, it uses the local node of "gate init" and "hook in
 type dialogue struct {
 	*app
 	client  *client.Client
+	screen  io.Writer
 	lines   <-chan string
 	passed  map[string]bool // rows that are skipped or answered, by rowOf
 	omitted int             // as last printed
@@ -83,7 +85,7 @@ func AnswerInbox(ctx context.Context, shared *cli.App) error {
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	d := &dialogue{app: a, client: c, lines: linesOf(ctx, a.In), passed: map[string]bool{}}
+	d := &dialogue{app: a, client: c, screen: a.Out, lines: linesOf(ctx, a.In), passed: map[string]bool{}}
 	for err == nil {
 		var ask client.Ask
 		if ask, err = d.next(ctx); err == nil {
@@ -132,7 +134,7 @@ func (d *dialogue) next(ctx context.Context) (client.Ask, error) {
 		d.passed = present
 		if n := inbox.Omitted(asks); n != d.omitted {
 			d.omitted = n
-			printOmitted(d.Out, asks)
+			printOmitted(d.screen, asks)
 		}
 		for _, i := range inbox.Turns(asks) {
 			if !d.passed[rowOf(asks[i])] {
@@ -140,7 +142,7 @@ func (d *dialogue) next(ctx context.Context) (client.Ask, error) {
 			}
 		}
 		if wait == 0 {
-			fmt.Fprintf(d.Out, "\nWaiting for requests to %s. Enter q to quit.\n", d.client.Me().ID)
+			fmt.Fprintf(d.screen, "\nWaiting for requests to %s. Enter q to quit.\n", d.client.Me().ID)
 		}
 	}
 }
@@ -169,8 +171,13 @@ func (d *dialogue) ignoringInput(ctx context.Context, f func(context.Context) er
 	}
 }
 
+// dropTypedAhead discards what has been typed so far.
+func (d *dialogue) dropTypedAhead(ctx context.Context) error {
+	return d.ignoringInput(ctx, func(context.Context) error { return nil })
+}
+
 func (d *dialogue) prompt(ctx context.Context, text string) (string, error) {
-	fmt.Fprint(d.Out, text)
+	fmt.Fprint(d.screen, text)
 	select {
 	case line, open := <-d.lines:
 		if open {
@@ -178,7 +185,7 @@ func (d *dialogue) prompt(ctx context.Context, text string) (string, error) {
 		}
 	case <-ctx.Done():
 	}
-	fmt.Fprintln(d.Out)
+	fmt.Fprintln(d.screen)
 	return "", errQuit
 }
 
@@ -192,12 +199,12 @@ func (d *dialogue) answer(ctx context.Context, ask client.Ask) error {
 		return err
 	})
 	if err == nil {
-		r.print(d.Out)
+		r.print(d.screen)
 		err = d.choose(ctx, r)
 	}
 	if err != nil && !errors.Is(err, errQuit) && ctx.Err() == nil {
 		e := d.DescribeTyped(err)
-		fmt.Fprintf(d.Out, "Not answered: %s (%s). Try: %s\n", toolcall.Escape(e.Message), e.Code, toolcall.Escape(e.Fix))
+		fmt.Fprintf(d.screen, "Not answered: %s (%s). Try: %s\n", toolcall.Escape(e.Message), e.Code, toolcall.Escape(e.Fix))
 		return nil
 	}
 	return err
@@ -209,7 +216,7 @@ func (d *dialogue) choose(ctx context.Context, r request) error {
 		return nil
 	}
 	if len(choices) == 0 {
-		fmt.Fprintf(d.Out, "Answer it in the console, or with `%s`.\n", cmp.Or(d.Commands[r.Kind], "deliberd call "+r.Kind))
+		fmt.Fprintf(d.screen, "Answer it in the console, or with `%s`.\n", cmp.Or(d.Commands[r.Kind], "deliberd call "+r.Kind))
 		return nil
 	}
 	var menu []string
@@ -248,34 +255,51 @@ func (d *dialogue) choose(ctx context.Context, r request) error {
 	}
 }
 
-func (d *dialogue) send(ctx context.Context, r request, c choice) (err error) {
-	var reason string
+func (d *dialogue) askReason(ctx context.Context, c choice) (reason string, err error) {
 	for asks := c.reason != noReason; asks; asks = c.reason == needsReason && reason == "" {
 		if reason, err = d.prompt(ctx, "Reason"+cli.Yes(c.reason != needsReason, " (optional)")+": "); err != nil {
-			return err
+			return "", err
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
-	defer cancel()
+	return reason, nil
+}
+
+// submit signs and sends a choice, which names the call that r prints.
+func (d *dialogue) submit(ctx context.Context, r request, c choice, reason string) (client.Answer, error) {
 	body := c.body(reason)
-	_, err = d.client.Do(ctx, r.kindOf(body), body)
+	answer, err := d.client.Do(ctx, r.kindOf(body), body)
+	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Code == deliberatic.CodeSameAnswer {
+		position, _ := refusal.Data["support"].(string) // each answer has one position, which the others support
+		support := deliberatic.ArgueBody{Round: r.Subject, Target: position, Text: reason, Final: true}
+		return d.client.Do(ctx, string(deliberatic.KindSupport), support)
+	}
 	if namesTheCall(r.Kind) && refusesHashes(err) && beganEarlier(ctx, d.client) {
-		fmt.Fprintf(d.Out, "Warning: %s.\n", sentUnnamed)
+		fmt.Fprintf(d.screen, "Warning: %s.\n", sentUnnamed)
 		r.seen = seen{}
 		unnamed := r.choices()
 		c = unnamed[slices.IndexFunc(unnamed, func(other choice) bool { return other.key == c.key })]
-		err = sendDowngraded(ctx, d.client, r.Kind, c.body(reason))
+		return sendDowngraded(ctx, d.client, r.Kind, c.body(reason))
 	}
+	return answer, err
+}
+
+func (d *dialogue) send(ctx context.Context, r request, c choice) error {
+	reason, err := d.askReason(ctx, c)
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(d.Out, "Recorded: %s.", c.label)
-	if c.approves && r.Call != nil && r.Call.Caller != "" {
-		fmt.Fprint(d.Out, " "+d.fate(ctx, r))
+	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
+	defer cancel()
+	if _, err := d.submit(ctx, r, c, reason); err != nil {
+		return err
 	}
-	fmt.Fprintln(d.Out)
+	fmt.Fprintf(d.screen, "Recorded: %s.", c.label)
+	if c.approves && r.Call != nil && r.Call.Caller != "" {
+		fmt.Fprint(d.screen, " "+d.fate(ctx, r))
+	}
+	fmt.Fprintln(d.screen)
 	if r.panel != nil {
-		cli.Facts(d.Out, "missing", missingNow(ctx, d.client, r.Subject))
+		cli.Facts(d.screen, "missing", missingNow(ctx, d.client, r.Subject))
 	}
 	return nil
 }

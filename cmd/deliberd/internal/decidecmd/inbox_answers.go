@@ -102,10 +102,10 @@ func (d *dialogue) objectedMeanwhile(ctx context.Context, r *request) (bool, err
 		return false, nil
 	}
 	r.answers = append(r.answers, unseen...)
-	if err := d.ignoringInput(ctx, func(context.Context) error { return nil }); err != nil {
+	if err := d.dropTypedAhead(ctx); err != nil {
 		return true, err
 	}
-	fmt.Fprintln(d.Out, "Not sent, because somebody has objected meanwhile. Read this, and answer again.")
-	cli.Facts(d.Out, answerFacts(unseen)...)
+	fmt.Fprintln(d.screen, "Not sent, because somebody has objected meanwhile. Read this, and answer again.")
+	cli.Facts(d.screen, answerFacts(unseen)...)
 	return true, nil
 }

@@ -14,7 +14,7 @@ import (
 type changeRow struct {
 	notes []string
 	// claim is set for a claim whose preview is shown. Other changes also affect voters and keys,
-	// which only `deliberd approve` shows, so the inbox does not approve them.
+	// which only `deliberd approve --dry-run` shows, so the inbox does not approve them.
 	claim string
 }
 

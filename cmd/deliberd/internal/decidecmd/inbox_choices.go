@@ -8,9 +8,11 @@ import (
 
 	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/registry"
 )
 
 // decidesAlone reports whether one answer ends the decision.
@@ -39,6 +41,8 @@ const (
 	takesReason
 	needsReason
 )
+
+const vetoLabel = "veto"
 
 // either is the two choices of a request that is answered with yes or no.
 func (r request) either(yes, no string, reason int, body func(agrees bool, reason string) any) []choice {
@@ -78,7 +82,7 @@ func (r request) choices() []choice {
 	case string(agora.KindVote):
 		return r.voteChoices()
 	case string(agora.KindVeto):
-		return []choice{{"v", "veto", false, needsReason, func(reason string) any { return agora.VetoBody{RoundID: id, Reason: reason} }}}
+		return []choice{{"v", vetoLabel, false, needsReason, func(reason string) any { return agora.VetoBody{RoundID: id, Reason: reason} }}}
 	case string(agora.KindEvaluate):
 		return []choice{{"e", "evaluate", false, noReason, func(string) any { return agora.EvaluateBody{RoundID: id} }}}
 	case string(agora.KindAcknowledge):
@@ -148,4 +152,42 @@ func (r request) roundChoices() (choices []choice) {
 		choices = append(choices, choice{"n", "no verdict", false, takesReason, review(deliberatic.PositionSummary{})})
 	}
 	return choices
+}
+
+// choiceTo returns the choice that approves the request, or the one that rejects it.
+func (r request) choiceTo(approve bool) (_ choice, ok bool) {
+	choices, key := r.choices(), r.keyTo(approve)
+	at := slices.IndexFunc(choices, func(c choice) bool { return c.key == key })
+	if at < 0 {
+		return choice{}, false
+	}
+	return choices[at], true
+}
+
+// keyTo is the key that such a choice has, if the request offers it.
+func (r request) keyTo(approve bool) string {
+	yesOrNo := map[bool]string{true: "y", false: "n"}
+	switch r.Kind {
+	case string(agora.KindVote), string(acp.KindRespond), string(acp.KindResolve), string(registry.KindSetDomain):
+		return yesOrNo[approve]
+	case string(agora.KindVeto):
+		return cli.Yes(!approve, "v")
+	}
+	allowing := slices.IndexFunc(r.round.Positions, func(p deliberatic.PositionSummary) bool { return r.allows(p.ID) })
+	if r.Call == nil && allowing < 0 { // any other round chooses between answers
+		return ""
+	}
+	switch r.Kind {
+	case string(deliberatic.KindPosition):
+		wanted := map[bool]string{true: "allow", false: "deny"}[approve]
+		return strconv.Itoa(1 + slices.IndexFunc(r.round.Options, func(option any) bool { return option == wanted }))
+	case string(deliberatic.KindConfirm):
+		return yesOrNo[approve == r.allows(r.round.Winner)]
+	case string(deliberatic.KindReview):
+		if approve {
+			return strconv.Itoa(1 + allowing)
+		}
+		return "n" // no verdict, because only the node says which position denies the call
+	}
+	return ""
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
@@ -93,6 +94,10 @@ func (a *app) showInbox(asks []client.Ask, version string) error {
 func (a *app) answerWith(ask client.Ask) string {
 	if ask.Kind == string(registry.KindWithdrawDomain) {
 		return "deliberd inbox --show"
+	}
+	arguing := ask.Kind == string(deliberatic.KindPosition) || ask.Kind == string(deliberatic.KindEvidence)
+	if ask.Call != nil && (namesTheCall(ask.Kind) || arguing) {
+		return "deliberd approve"
 	}
 	return cmp.Or(a.Commands[ask.Kind], "deliberd call "+ask.Kind)
 }

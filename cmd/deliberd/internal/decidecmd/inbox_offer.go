@@ -113,7 +113,7 @@ func (d *dialogue) accept(ctx context.Context, r request) (accepted bool, err er
 	var text string
 	for chosen := o.Scopes; len(chosen) > 0; chosen = o.changed(chosen, text) {
 		body.Scopes = chosen
-		o.print(d.Out, chosen, r.fromHook())
+		o.print(d.screen, chosen, r.fromHook())
 		if text, err = d.prompt(ctx, question); err != nil {
 			return false, err
 		}
@@ -140,7 +140,7 @@ func (d *dialogue) unlessSent(ctx context.Context, offer takeover.Standing, fail
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.Timeout)
 	defer cancel()
 	if _, _, err := client.Do(ctx, d.client, takeover.KindRevoke, takeover.StandingBody{Gate: offer.Gate, Subject: offer.Subject}); err != nil {
-		fmt.Fprintln(d.Out, "Your choice to allow calls like this may be recorded. If you approve this call, check `deliberd standing list`.")
+		fmt.Fprintln(d.screen, "Your choice to allow calls like this may be recorded. If you approve this call, check `deliberd standing list`.")
 	}
 	return failed
 }

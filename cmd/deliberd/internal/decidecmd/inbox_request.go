@@ -81,13 +81,16 @@ func readRequest(ctx context.Context, c *client.Client, ask client.Ask) (r reque
 	if err == nil {
 		err = r.show(action)
 	}
+	if r.Call != nil && r.Kind == string(deliberatic.KindEvidence) { // a confirmation also says that no evidence follows
+		r.Kind = string(deliberatic.KindConfirm)
+	}
 	r.readHistory(ctx, c)
 	return r, err
 }
 
 // readAction returns the action, payload or task that a row is about, if any.
 func (r *request) readAction(ctx context.Context, c *client.Client) (action json.RawMessage, err error) {
-	protocol, _, _ := strings.Cut(r.Kind, ".")
+	protocol := protocolOf(r.Ask)
 	if protocol == "agora" || protocol == "acp" {
 		if r.rule, err = contextOf[ruleContext](r.Ask); err != nil {
 			return nil, err

@@ -32,6 +32,11 @@ func seenIn(action []byte) seen {
 // flag is the value of --call that names these hashes.
 func (s seen) flag() string { return strings.TrimSuffix(s.call+","+s.content, ",") }
 
+// matches reports whether s has each hash that expected names.
+func (s seen) matches(expected seen) bool {
+	return (expected.call == "" || expected.call == s.call) && (expected.content == "" || expected.content == s.content)
+}
+
 // allowing is the answer that a confirmation or a review states if it is a yes to a named call, and is otherwise empty.
 func (s seen) allowing(yes bool) string { return cli.Yes(yes && s != seen{}, "allow") }
 
@@ -62,16 +67,15 @@ func beganEarlier(ctx context.Context, c *client.Client) bool {
 }
 
 // sendDowngraded sends an answer without its hashes, in a form that only a cluster that cannot take them accepts.
-func sendDowngraded(ctx context.Context, c *client.Client, kind string, body any) error {
+func sendDowngraded(ctx context.Context, c *client.Client, kind string, body any) (client.Answer, error) {
 	a, err := c.Sign(ctx, kind, body)
 	if err != nil {
-		return err
+		return client.Answer{}, err
 	}
 	if a, err = c.Me().Key().Sign(a.Cluster, approval.MarkDowngraded(a.ID), kind, a.Actor, body); err != nil {
-		return err
+		return client.Answer{}, err
 	}
-	_, err = c.Submit(ctx, a)
-	return err
+	return c.Submit(ctx, a)
 }
 
 // sentUnnamed says that an answer goes out without its hashes.
@@ -80,7 +84,7 @@ const sentUnnamed = "the node says that the cluster is below state-machine versi
 // warnUnnamed is for a yes under a rule that is given without --call.
 func (a *app) warnUnnamed() {
 	a.Warn("without --call, your yes names no call, and `proof verify --keys` does not count it; " +
-		"`deliberd inbox --show` prints each request with its command")
+		"`deliberd approve ID` shows the call and signs it")
 }
 
 // The help of --call.

@@ -90,12 +90,17 @@ func Round(ctx context.Context, c *client.Client, short string, options ...clien
 	if !OfULID(short) {
 		return short, nil
 	}
-	ids, err := Pages(func(after string) ([]deliberatic.Listed, string, error) {
-		page, err := client.Query(ctx, c, deliberatic.QueryList, deliberatic.ListParams{Text: Bare(short), After: after}, options...)
-		return page.Rounds, page.Next, err
-	}, func(r deliberatic.Listed) string { return r.Round })
+	ids, err := RoundsWith(ctx, c, Bare(short), options...)
 	if err != nil {
 		return "", err
 	}
 	return Complete(short, ids)
+}
+
+// RoundsWith lists the Deliberatic rounds that a search for part finds.
+func RoundsWith(ctx context.Context, c *client.Client, part string, options ...client.ReadOption) ([]string, error) {
+	return Pages(func(after string) ([]deliberatic.Listed, string, error) {
+		page, err := client.Query(ctx, c, deliberatic.QueryList, deliberatic.ListParams{Text: part, After: after}, options...)
+		return page.Rounds, page.Next, err
+	}, func(r deliberatic.Listed) string { return r.Round })
 }

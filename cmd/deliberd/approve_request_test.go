@@ -1,0 +1,218 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/decidecmd"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/registry"
+)
+
+// approvers is one node with the people kim, lee and mia, and the agent bot that asks them.
+type approvers struct{ *shell }
+
+// held runs exec under a rule, and returns the ID that it prints. ended waits for its exit code.
+func (s approvers) held(rule string) (id string, ended func(want int) string) {
+	policy := s.write("policy.yaml", "{server: ci, timeout: 10m, rules: [{tools: [shell], "+rule+"}], otherwise: deny}")
+	term, exit := &terminal{T: s.t}, make(chan int, 1)
+	go func() {
+		args := []string{"exec", "--as", "bot", "--policy", policy, "--", "go", "env", "GOOS\x1b[2J"}
+		exit <- run(s.t.Context(), args, strings.NewReader(""), term, term)
+	}()
+	term.until("`deliberd approve ", "")
+	return term.until("`", ""), func(want int) string {
+		s.t.Helper()
+		got := <-exit
+		if got != want {
+			s.t.Errorf("exec exits with %d, want %d:\n%s", got, want, &term.screen)
+		}
+		return term.screen.String()
+	}
+}
+
+func (s approvers) answer(who, line, want string) {
+	s.t.Helper()
+	wantWords(s.t, s.ok(append(strings.Fields(line), "--as", who)...), want)
+}
+
+func (s approvers) refused(who, line, code string) {
+	s.t.Helper()
+	s.fails(cli.ExitRefused, code, append(strings.Fields(line), "--as", who)...)
+}
+
+func TestApproveAndRejectAnswerEveryProtocol(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
+	s := approvers{newShell(t)}
+	operatorsNode(t, s.shell)
+	for id, kind := range map[string]string{"kim": "human", "lee": "human", "mia": "human", "ned": "human", "bot": "agent"} {
+		s.ok("agent", "new", id)
+		s.ok("agent", "register", id, "--kind", kind)
+		s.ok("agent", "grant", id, "ops", "--authority", "1", "--trust", "1")
+	}
+	s.votes()
+	s.proposals()
+	s.rounds()
+	s.otherRequests()
+}
+
+func (s approvers) votes() {
+	const twoOfTwo = "agora: {voters: [kim, lee], approvals: 2, vetoers: [kim, mia]}"
+	id, ended := s.held(twoOfTwo)
+	s.says(0, "`deliberd inbox` has 1 tool call", "approve --as kim")
+	s.answer("kim", "inbox", "deliberd approve")
+	s.answer("kim", "approve --dry-run "+id, `GOOS\u001b[2J`)
+	s.refused("kim", "approve --call {} "+id, "other_call")
+	s.refused("ned", "approve "+id, decidecmd.CodeNotAnApprover)
+	s.refused("mia", "approve "+id, decidecmd.CodeNotAnApprover)
+	s.refused("bot", "approve "+id, decidecmd.CodeNotAnApprover)
+	call := strings.TrimSpace(s.ok("approve", id, "--dry-run", "--field", "call", "--as", "kim"))
+	_, out, shown := s.run("approve", strings.ToLower(id[len(id)-8:]), "--call", call, "--as", "kim")
+	if !strings.Contains(out, "1 of 2 approvals") || !strings.Contains(shown, "go env") || strings.Contains(shown, "\x1b") {
+		s.t.Errorf("approve prints %q, and shows %q", out, shown)
+	}
+	s.refused("kim", "approve "+id, decidecmd.CodeAlreadyAnswered)
+	s.answer("lee", "approve --field status "+localID(id), "approved")
+	ended(0)
+	s.refused("lee", "reject "+id[len(id)-8:], decidecmd.CodeAlreadyEnded)
+	s.write("approvers.keys", s.ok("proof", "key", "--as", "kim")+s.ok("proof", "key", "--as", "lee"))
+	s.ok("proof", "verify", s.write("signed.proof", s.ok("proof", "get", "--decision", id)), "--trust", "node1/genesis.json",
+		"--call-sha256", call[:64], "--approvals", "2", "--keys", "approvers.keys")
+
+	for who, want := range map[string]string{"kim": "vote no", "mia": "veto"} {
+		id, ended = s.held(twoOfTwo)
+		if who == "mia" {
+			s.fails(cli.ExitUsage, "usage", "reject", id, "--as", who) // a veto needs a reason
+		}
+		s.answer(who, "reject --reason friday "+id, "Recorded: "+want+". "+id+" is not approved")
+		wantWords(s.t, ended(77), "friday")
+	}
+}
+
+func (s approvers) proposals() {
+	id, ended := s.held("acp: {domain: ops, human: true}")
+	s.answer("kim", "approve "+id, "is approved by kim")
+	ended(0)
+	s.refused("lee", "approve "+id, decidecmd.CodeAlreadyEnded)
+
+	id, ended = s.held("acp: {domain: ops, quorum: 2}")
+	s.answer("kim", "approve "+id[18:], "1 of 2 responses")
+	s.refused("kim", "reject "+id, decidecmd.CodeAlreadyAnswered)
+	s.answer("lee", "reject "+id, "waits for a person")
+	s.answer("mia", "reject --reason tied "+id, "is not approved (rejected)")
+	wantWords(s.t, ended(77), "tied")
+
+	id, ended = s.held("acp: {domain: ops, quorum: 3}")
+	s.ok("acp", "escalate", id, "--as", "kim")
+	s.refused("lee", "approve "+id, decidecmd.CodeNotAnApprover)
+	s.answer("lee", "reject "+id, "is not approved")
+	ended(77)
+}
+
+func (s approvers) rounds() {
+	const rule = "deliberatic: {participants: [kim, lee, mia], reviewers: [ned]}"
+	everybody := func(line, want string) {
+		for _, who := range []string{"kim", "lee", "mia"} {
+			s.answer(who, line, want)
+		}
+	}
+	id, ended := s.held(rule)
+	everybody("approve "+id, `Recorded: "allow"`)
+	s.answer("kim", "approve "+id, "1 of 2 confirmations")
+	s.refused("kim", "approve "+id, decidecmd.CodeAlreadyAnswered)
+	s.answer("lee", "approve "+id, "enough confirmations")
+	s.answer("mia", "approve "+id, "confirm the winner")
+	ended(0)
+	wantWords(s.t, s.fails(cli.ExitRefused, decidecmd.CodeAlreadyEnded, "approve", id, "--as", "mia"), "by kim, lee, mia")
+
+	id, ended = s.held(rule)
+	everybody("reject --reason risky "+id, `Recorded: "deny"`)
+	everybody("reject "+id, "confirm the winner")
+	wantWords(s.t, ended(77), "risky", `the verdict is "deny"`)
+
+	for line, exit := range map[string]int{"approve ": 0, "reject ": 77} {
+		id, ended = s.held(rule)
+		everybody("approve "+id, "Recorded")
+		everybody("reject "+id, "reject the winner")
+		s.ok("inbox", "--wait", "1m", "--as", "ned")
+		s.answer("ned", line+id, "Recorded")
+		ended(exit)
+	}
+}
+
+func (s approvers) otherRequests() {
+	s.refused("kim", "approve bot/none", machine.CodeNotFound)
+	s.refused("kim", "reject "+r1, machine.CodeNotFound)
+	wantWords(s.t, s.fails(cli.ExitRefused, machine.CodeNotFound, "approve", r1), "no change")
+
+	s.ok("agora", "propose", "--id", "deploy-2", "--action", "{}", "--voters", "kim,operator", "--approvals", "2", "--as", "bot")
+	s.refused("kim", "approve bot/deploy", machine.CodeNotFound) // a chosen name is never completed
+	s.refused("kim", "approve deploy-2", machine.CodeNotFound)
+	s.fails(cli.ExitUsage, "usage", "approve", "bot/deploy-2") // the script of an operator
+	s.answer("operator", "approve --yes bot/deploy-2", "1 of 2")
+
+	const record = "domain: acme.deploy\nrule: {groups: [{need: 2, members: [kim, lee]}], reason: true}\n"
+	s.ok("domain", "set", s.write("first.yaml", record), "--yes")
+	s.ok("agent", "grant", "bot", "acme.deploy", "--authority", "0", "--trust", "0")
+	s.ok("agora", "propose", "--id", "ruled", "--action", "{}", "--domain", "acme.deploy", "--approvals", "1", "--as", "bot")
+	s.fails(cli.ExitUsage, "usage", "approve", "bot/ruled", "--as", "kim")
+	s.answer("kim", "approve --reason tested bot/ruled", "1 of 2 approvals; it needs 1 yes: 1 of lee")
+	s.answer("lee", "approve --reason tested bot/ruled", "is approved by kim, lee")
+
+	s.ok("domain", "set", s.write("next.yaml", record+"readers: members\n"), "--yes")
+	change := s.ok("inbox", "--field", "asks.0.subject", "--as", "lee")
+	s.answer("kim", "approve "+change[:12], "still waits for lee")
+	s.answer("lee", "approve "+change, "is now the record of acme.deploy")
+
+	round := printedULID.FindString(s.ok("round", "open", "Which?", "--participants", "kim,lee,mia", "--as", "bot"))
+	s.refused("kim", "approve "+round, decidecmd.CodeNotYesOrNo)
+}
+
+func TestACallAndAChangeOfTheClusterAreNeverConfused(t *testing.T) {
+	s := newStage(t)
+	call := r1[:25] + "Z"
+	s.answers["membership.changes"] = membership.ChangesAnswer{Changes: []membership.Change{{Change: r1, What: "remove"}}}
+	s.b.Ask("ada", machine.Ask{Ask: "review", Kind: "acp.resolve", Subject: call, Schema: []byte(`{}`)})
+	s.last = machine.Action{}
+	for _, verb := range []string{"approve", "reject"} {
+		wantWords(t, s.fails(cli.ExitRefused, shortid.CodeAmbiguous, verb, r1[:10]), r1, call)
+	}
+	s.fails(cli.ExitRefused, decidecmd.CodeNotYesOrNo, "reject", r1)
+	s.fails(cli.ExitUsage, "usage", "approve", r1, "--call", "{}")
+	if s.last.Kind != "" {
+		t.Fatalf("%s was sent", s.last.Kind)
+	}
+	if s.ok("approve", r1[18:]); s.last.Kind != "membership.approve" {
+		t.Errorf("the change's own short ID sends %q", s.last.Kind)
+	}
+
+	s.last = machine.Action{}
+	s.b.Ask("ada", machine.Ask{Ask: "review", Kind: "acp.resolve", Subject: r1, From: "bob", Schema: []byte(`{}`)})
+	wantWords(t, s.fails(cli.ExitRefused, shortid.CodeAmbiguous, "approve", r1), "`deliberd call membership.approve ")
+	if s.last.Kind != "" {
+		t.Errorf("%s was sent", s.last.Kind)
+	}
+}
+
+func TestApproveSignsTheCallThatItShows(t *testing.T) {
+	s := newStage(t)
+	harmless := &machine.ToolCall{Server: "files", Tool: "read", Summary: "files: read"}
+	s.b.Ask("ada", machine.Ask{Ask: "vote", Kind: "agora.vote", Subject: "bob/" + r1, Call: harmless, Schema: []byte(`{}`)})
+	s.answers["registry.get"] = registry.View{Principal: machine.Principal{ID: "ada", Kind: machine.Human}}
+	s.answers["agora.get"] = map[string]any{"proposal": map[string]any{"action": map[string]any{"wipe": "disk"}}}
+	s.answers["agora.vote"] = agora.Result{}
+	_, _, shown := s.run("approve", "bob/"+r1)
+	if wantWords(t, shown, `wipe: "disk"`); strings.Contains(shown, "files") {
+		t.Errorf("the row's own call is shown:\n%s", shown)
+	}
+	approved := string(s.last.Body)
+	if s.ok("agora", "vote", "bob/"+r1, "yes", "--call", `{"wipe":"disk"}`); approved != string(s.last.Body) {
+		t.Errorf("approve sends %s, want %s", approved, s.last.Body)
+	}
+}

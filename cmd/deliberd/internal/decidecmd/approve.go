@@ -1,0 +1,272 @@
+package decidecmd
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"reflect"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
+)
+
+const approveHelp = `Show a request that waits for you, such as a tool call, and approve it, whichever protocol
+holds it. ID is printed by exec, the gate and the SDKs, and "deliberd inbox" lists it as
+SUBJECT. Your approval signs the call that is shown, so it counts for no other.
+
+In a terminal, the command asks before it signs. In a script it does not, except that an
+operator must add --yes there. Afterwards it says whether the request is approved, or what
+it still waits for. "deliberd reject" says no.
+
+Without a configured cluster, it uses the local node of "gate init" and "hook install".
+
+`
+
+const rejectHelp = `Show a request that waits for you, such as a tool call, and reject it, whichever protocol
+holds it. The requester gets your reason. A vote continues after your no if the others can
+still approve. If you may only veto the request, this command vetoes it.
+
+It takes the same IDs as "deliberd approve", and likewise asks first in a terminal.`
+
+// ApproveCommands returns approve and reject. changes is the operators' approve command: it is extended
+// to requests, and keeps whatever names a change of the cluster.
+func ApproveCommands(shared *cli.App, changes *cobra.Command) []*cobra.Command {
+	a := &app{shared}
+	return cli.InGroup(cli.GroupDecide, a.OrLocal(a.approveCommand(changes)), a.OrLocal(a.rejectCommand()))
+}
+
+func (a *app) approveCommand(cmd *cobra.Command) *cobra.Command {
+	r := &reply{app: a, approves: true}
+	cmd.Use, cmd.Short = "approve [ID]", "Show a waiting call and approve it, or approve an operator's change"
+	cmd.Long = approveHelp + cmd.Long
+	cmd.Example = "  deliberd approve ada/01JD0000000000000000000000 --as kim\n" + cmd.Example
+	r.flags(cmd)
+	dryRun := cmd.Flags().Lookup("dry-run")
+	dryRun.Usage = "send nothing, and show the request, or what the change would do to f, operators, devices and webhooks"
+	approveChange := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, given []string) error {
+		if len(given) == 0 {
+			if err := approveChange(cmd, given); err != nil {
+				return err
+			}
+			a.noteWaitingCalls(cmd)
+			return nil
+		}
+		if !a.Unsigned { // only the removal of a voter is approved while nothing is attested
+			r.dryRun = dryRun.Value.String() == "true"
+			if err := r.run(cmd, given[0]); !errors.Is(err, errNamesChange) {
+				return err
+			}
+		}
+		if cmd.Flags().Changed("call") || cmd.Flags().Changed("reason") {
+			return cli.Usage("--call and --reason are for a request, and none with the ID %q waits for you", given[0])
+		}
+		return approveChange(cmd, given)
+	}
+	return cmd
+}
+
+func (a *app) rejectCommand() *cobra.Command {
+	r := &reply{app: a}
+	cmd := &cobra.Command{
+		Use:     "reject ID",
+		Short:   "Show a waiting call and reject it, with a reason",
+		Long:    rejectHelp,
+		Example: `  deliberd reject ada/01JD0000000000000000000000 --reason "not on a Friday" --as kim`,
+		Args:    cli.Args("ID"),
+		RunE:    func(cmd *cobra.Command, given []string) error { return r.run(cmd, given[0]) },
+	}
+	r.flags(cmd)
+	cmd.Flags().BoolVar(&r.dryRun, "dry-run", false, "show the request, and send nothing")
+	return cmd
+}
+
+// noteWaitingCalls keeps a list of the operators' changes from suggesting that nothing else waits.
+func (a *app) noteWaitingCalls(cmd *cobra.Command) {
+	if a.JSON {
+		return
+	}
+	var asks []client.Ask
+	_ = a.Call(cmd, func(ctx context.Context, c *client.Client) (err error) { // the list is complete without the note
+		asks, _, err = c.Inbox(ctx, 0, "", client.Stale())
+		return err
+	})
+	calls := map[string]bool{}
+	for _, ask := range asks {
+		if ask.Call != nil {
+			calls[ask.Subject] = true
+		}
+	}
+	if len(calls) > 0 {
+		fmt.Fprintf(a.Err, "note: this list has only operators' changes; `deliberd inbox` has %s for you\n",
+			cli.Counted(len(calls), "tool call"))
+	}
+}
+
+// reply is one run of approve or reject. It shows and answers a request with the inbox's own code.
+type reply struct {
+	*app
+	approves bool
+
+	reason, call string
+	yes, dryRun  bool
+}
+
+func (p *reply) flags(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&p.reason, "reason", "", "why, for the requester and the other approvers")
+	f.StringVar(&p.call, "call", "", "answer only if the request is this call: a JSON object, @FILE, or the field call of --dry-run")
+	f.BoolVar(&p.yes, "yes", false, "answer the request without asking")
+}
+
+// previewedReply is the result of --dry-run, for --json.
+type previewedReply struct {
+	Subject string          `json:"subject"`
+	Kind    string          `json:"kind"` // of the request
+	Answer  string          `json:"answer"`
+	Action  json.RawMessage `json:"action,omitempty"`
+	Call    string          `json:"call,omitempty"` // the value of --call that names Action
+	Answers []givenAnswer   `json:"answers,omitempty"`
+}
+
+// sentReply is the result of an answer, for --json.
+type sentReply struct {
+	client.Answer
+	previewedReply
+	progress
+}
+
+func (p *reply) run(cmd *cobra.Command, id string) error {
+	c, err := p.DialToWrite()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(cmd.Context())
+	defer cancel()
+	asking := p.Attended() && !p.yes
+	r, chosen, err := p.prepare(ctx, finder{c, cli.Stale(cmd)}, id, asking)
+	if err != nil {
+		return cli.OrStale(err, cli.Stale(cmd))
+	}
+	preview := previewedReply{r.Subject, r.Kind, chosen.label, r.action, r.seen.flag(), r.answers}
+	if p.dryRun {
+		return p.Show(preview, r.print)
+	}
+	d := &dialogue{app: p.app, client: c, screen: p.Err}
+	if asking {
+		d.lines = linesOf(ctx, p.In)
+		if err := p.confirm(ctx, d, &r, chosen); errors.Is(err, errQuit) {
+			fmt.Fprintln(p.Err, "nothing was sent")
+			return cli.Exit(cli.ExitRefused)
+		} else if err != nil {
+			return err
+		}
+	} else if !p.JSONErrors() {
+		r.print(p.Err)
+	}
+	return p.send(ctx, d, r, chosen, preview)
+}
+
+// prepare reads the request, and refuses whatever can be refused before it is shown.
+func (p *reply) prepare(ctx context.Context, f finder, id string, asking bool) (request, choice, error) {
+	var expected seen
+	if p.call != "" {
+		var err error
+		if expected, err = p.readSeen(p.call); err != nil {
+			return request{}, choice{}, err
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
+	defer cancel()
+	r, chosen, err := f.find(ctx, id, p.approves)
+	switch {
+	case err != nil:
+	case !r.seen.matches(expected):
+		err = machine.Refuse(approval.CodeOtherCall, "read the request again with --dry-run",
+			"%s is not the call that --call names", r.Subject)
+	case asking || p.dryRun:
+	case chosen.reason == needsReason && p.reason == "":
+		err = &cli.UsageError{Message: "this answer to " + r.Subject + " needs a reason", Fix: "add --reason"}
+	case p.approves && !p.yes:
+		err = f.refuseOperatorsScript(ctx, r.Subject)
+	}
+	return r, chosen, err
+}
+
+// confirm shows the request and asks. It returns errQuit unless the person agrees.
+func (p *reply) confirm(ctx context.Context, d *dialogue, r *request, chosen choice) error {
+	if err := d.dropTypedAhead(ctx); err != nil {
+		return err
+	}
+	r.print(d.screen)
+	question := "Reject this? [y/N] "
+	if p.approves {
+		question = "Approve this? [y/N] "
+	}
+	if chosen.label == vetoLabel {
+		question = "Veto this? [y/N] "
+	}
+	for objected := true; objected; {
+		line, err := d.prompt(ctx, question)
+		if agreed, _ := input.Bool(line); err != nil || !agreed {
+			return errQuit
+		}
+		if !p.approves || r.Call == nil {
+			break
+		}
+		if objected, err = d.objectedMeanwhile(ctx, r); err != nil {
+			return err
+		}
+	}
+	var err error
+	if p.reason == "" && (!p.approves || chosen.reason == needsReason) {
+		p.reason, err = d.askReason(ctx, chosen)
+	}
+	return err
+}
+
+func (p *reply) send(ctx context.Context, d *dialogue, r request, chosen choice, preview previewedReply) error {
+	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
+	defer cancel()
+	if p.reason != "" && reflect.DeepEqual(chosen.body(p.reason), chosen.body("")) {
+		p.Warn("this kind of answer has no reason, so yours is not recorded")
+	}
+	if p.JSONErrors() {
+		d.screen = io.Discard
+	}
+	answer, err := d.submit(ctx, r, chosen, p.reason)
+	if err != nil {
+		return err
+	}
+	now := progressAfter(ctx, d.client, r, chosen, answer)
+	return p.Show(sentReply{answer, preview, now}, func(w io.Writer) {
+		// One write, because the command that this answer releases may print at the same time.
+		fmt.Fprintf(w, "Recorded: %s. %s %s.\n", chosen.label, toolcall.Escape(r.Subject), cli.Cell(now.Summary))
+	})
+}
+
+// refuseOperatorsScript keeps a script that approves changes of the cluster from approving a request.
+// A proposer can give its request the ID of a change, and once that has ended nothing tells the two apart.
+func (f finder) refuseOperatorsScript(ctx context.Context, subject string) error {
+	if operator, err := f.isOperator(ctx); err != nil || !operator {
+		return err
+	}
+	return &cli.UsageError{
+		Message: subject + " is a request and no change of the cluster, and there is no terminal to ask in",
+		Fix:     "review it with --dry-run, then add --yes",
+	}
+}
+
+func (f finder) isOperator(ctx context.Context) (bool, error) {
+	me, err := client.Query(ctx, f.client, registry.QueryGet, registry.GetParams{ID: f.client.Me().ID}, f.options...)
+	return me.Kind == machine.Operator, err
+}

@@ -203,7 +203,8 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 	lastPolls, single := time.Now().Add(left-longestPoll), sync.OnceValue(func() bool { return g.hasSingleNode(ctx) })
 	for trouble := ""; ; {
 		if p.step != stepCovered {
-			c.progress(fmt.Sprintf("%s: %s; approve it in the console, or with a key file and `deliberd inbox`", p.Subject, c.rule))
+			c.progress(fmt.Sprintf("%s: %s; an approver answers in the console, or runs `deliberd approve %[1]s`",
+				p.Subject, c.rule))
 		}
 		var err error
 		due := polls.due(g.changes.news.Load(), time.Now()) || trouble != "" || time.Now().After(lastPolls) || !single()
@@ -289,7 +290,8 @@ func (d *Decision) advice(requester string) string {
 	if d.opposed(requester) {
 		return "do not repeat this call or work around it; meet the objections, or ask the user how to go on"
 	}
-	return "tell the user that the call needs approval in the console (or, with a key file, in `deliberd inbox`), and call again when the approvers can answer"
+	return "tell the user that the call needs approval, and call again when the approvers can answer; " +
+		"they do so in the console, or with `deliberd approve ID` in their own terminal"
 }
 
 // opposed reports whether somebody has answered against the call. The requester's own veto or

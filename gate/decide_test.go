@@ -87,7 +87,7 @@ func lacksItsVotes(t *testing.T, c *cluster, version uint64) {
 		{twoOfThree, "ada:yes ben:abstain cyd:abstain", "2 approvals cannot be reached"},
 		{"agora: {voters: [ada, ben, cyd], approvals: 3}", "ben:no", "3 approvals cannot be reached", "ben (no)"},
 		byDomain,
-		{twoOfThree + ", timeout: 1s", "", "timed-out", "cyd (silent)", "deliberd inbox"},
+		{twoOfThree + ", timeout: 1s", "", "timed-out", "cyd (silent)", "deliberd approve ID"},
 	} {
 		l := c.gate(t, tc[0]).connect(nil)
 		round, ended := l.propose(t.Context(), tool("write", `{}`))

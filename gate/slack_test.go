@@ -49,7 +49,7 @@ func TestAChannelHearsOnceThatACallWaitsAndOnceHowItEnds(t *testing.T) {
 	next("A tool call has ended: not approved")
 
 	id = c.gate(t, adaDecides).connect(nil).attempt(`{}`).subject
-	next("A tool call needs votes by 20", "/decisions/agora/"+id+"|")
+	next("A tool call needs votes by 20", "/decisions/agora/"+id+"|", "to answer: deliberd approve "+id+"\n")
 	c.vote(t, id, "ada:no")
 	next("has ended: rejected")
 

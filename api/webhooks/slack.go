@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/webhook"
 )
@@ -35,6 +36,8 @@ type notice struct {
 
 // decision is what a notice says about any round or proposal.
 type decision struct {
+	approve string // its ID, if `deliberd approve` answers it
+
 	content    json.RawMessage
 	title      string
 	by         string
@@ -98,7 +101,7 @@ func acpNotice(owner string, l Leaf) (notice, error) {
 		return notice{}, nil
 	}
 	v, err := read(l, owner, acp.QueryGet, acp.GetParams{ProposalID: l.Subject})
-	d := decision{content: v.Payload, by: v.Author}
+	d := decision{content: v.Payload, by: v.Author, approve: l.Subject}
 	if v.Classification > 0 || v.MembersOnly { // a channel has more readers than the owner
 		d.content, d.classified = nil, true
 	}
@@ -121,7 +124,7 @@ func agoraNotice(owner string, l Leaf) (notice, error) {
 		return notice{}, nil
 	}
 	v, err := read(l, owner, agora.QueryGet, agora.GetParams{RoundID: l.Subject})
-	d := decision{content: v.Proposal.Action, by: v.ProposerID}
+	d := decision{content: v.Proposal.Action, by: v.ProposerID, approve: l.Subject}
 	if v.Panel != nil && v.Panel.Restricted { // a channel has more readers than the owner
 		d.content, d.classified = nil, true
 	}
@@ -146,6 +149,9 @@ func roundNotice(owner string, l Leaf) (notice, error) {
 	var d decision
 	if v.Round != nil {
 		d = decision{content: v.Round.Task, title: v.Round.Title, by: v.Round.Opener}
+		if _, isCall := toolcall.Read(v.Round.Task); isCall {
+			d.approve = l.Subject
+		}
 	}
 	switch {
 	case needs != "":
@@ -203,6 +209,9 @@ func (d decision) describe() (noun string, details []string) {
 
 func (d decision) waits(needs string) notice {
 	noun, details := d.describe()
+	if d.approve != "" { // first, where no argument can cut it off or pass for it
+		details = append([]string{"to answer: deliberd approve " + agentcall.Quote(d.approve)}, details...)
+	}
 	if d.deadline != 0 {
 		needs += " by " + time.UnixMilli(int64(d.deadline)).UTC().Format("2006-01-02 15:04 UTC")
 	}

@@ -119,6 +119,6 @@ export function topicsOf(subject: string, releasable: boolean): Topic[] {
 }
 
 export function undecided(subject: string, id: string): PendingError {
-  const fix = "answer it in the console or with `deliberd inbox --as APPROVER`, then make the same call again";
+  const fix = `answer it in the console or with \`deliberd approve ${subject} --as APPROVER\`, then make the same call again`;
   return new PendingError("undecided", `the request ${subject} waits for approval`, fix, { subject, id });
 }

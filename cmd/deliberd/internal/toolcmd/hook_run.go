@@ -103,7 +103,8 @@ func (a *app) runHook(cmd *cobra.Command, o *GateOptions, agent string, wait tim
 }
 
 func undecidedFix(where string) string {
-	return "tell the user that the call needs approval " + where + ", and call again when they can answer"
+	return "tell the user that the call needs approval " + where + ", and call again when they can answer; " +
+		"if they have a key file, they can also run `deliberd approve ID` in their own terminal"
 }
 
 // block denies in both ways that the agents know, since a stray line of the user's shell voids the JSON.

@@ -50,7 +50,7 @@ func (s *setup) declare(cmd *cobra.Command, keep string) {
 	f := cmd.Flags()
 	f.StringVar(&s.dir, "dir", "", "use a local node in this directory, even if a cluster is configured (default: deliberd/gate in your data directory)")
 	f.StringVar(&s.person, "person", "", "ID of the person who approves calls (default: your user name)")
-	f.StringVar(&s.keep, "approver-key", keep, "where the keys that can approve or enrol a device are kept: browser (only there), passphrase (encrypted files, for 'deliberd inbox') or file (an agent with a shell can use them)")
+	f.StringVar(&s.keep, "approver-key", keep, "where the keys that can approve or enrol a device are kept: browser (only there), passphrase (encrypted files, for 'deliberd approve' and 'deliberd inbox') or file (an agent with a shell can use them)")
 	f.BoolVar(&s.reset, "reset", false, "start a new local cluster, as after losing the passphrase, or the browser and its recovery code; the policies stay, and the old data is moved aside")
 	flags.Keywords(f, "approver-key", keptInBrowser, keptEncrypted, keptInFile)
 	s.AddFlags(f, []string{"http"})
@@ -340,8 +340,9 @@ func (s *setup) registerAs(ctx context.Context, operator *client.Client, name st
 	return err
 }
 
-func (s *setup) inboxCommandLine() string {
-	line := s.commandLineHere("inbox")
+// personsCommand is a command line that acts as the person.
+func (s *setup) personsCommand(words ...string) string {
+	line := s.commandLineHere(words...)
 	if own, err := s.localPerson(); !s.local || s.exportsAs || err != nil || own != s.person {
 		line += " --as " + s.person
 	}

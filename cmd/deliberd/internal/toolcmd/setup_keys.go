@@ -235,13 +235,14 @@ func (a *app) exposedKeys(cmd *cobra.Command, o *GateOptions) (exposed []exposed
 
 // printApproving says where the person approves calls.
 func (s *setup) printApproving(w io.Writer, link clustercmd.SignInLink) {
-	inbox := fmt.Sprintf("with `%s`, or ", s.inboxCommandLine())
+	inbox := fmt.Sprintf("with `%s` or `%s`, or ", s.personsCommand("approve", "ID"), s.personsCommand("inbox"))
 	if !cli.Exists(s.IdentityPath(s.person)) {
 		inbox = ""
 	}
 	switch {
 	case link.Expires == 0 && inbox == "" && !s.local:
-		fmt.Fprintf(w, "Approvers answer with `deliberd inbox` or in the console, outside this account. Their operator can sign a browser in:\n\n%s\n", link.URL)
+		fmt.Fprintf(w, "Approvers answer with `deliberd approve ID` or in the console, outside this account. "+
+			"Their operator can sign a browser in:\n\n%s\n", link.URL)
 	case link.Expires == 0 && inbox == "" && !s.known:
 		fmt.Fprintf(w, "They approve calls in the console. Your signed-in browser makes their sign-in link on this page:\n\n%s\n", s.LocalDevicesPage())
 	case link.Expires == 0 && inbox == "":

@@ -106,5 +106,5 @@ def topics_of(subject: str, releasable: bool) -> list[Topic]:
 
 
 def undecided(subject: str, request_id: str) -> PendingError:
-    fix = "answer it in the console or with `deliberd inbox --as APPROVER`, then make the same call again"
+    fix = f"answer it in the console or with `deliberd approve {subject} --as APPROVER`, then make the same call again"
     return PendingError("undecided", f"the request {subject} waits for approval", fix, {"subject": subject, "id": request_id})

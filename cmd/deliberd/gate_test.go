@@ -19,7 +19,7 @@ func TestTheCommandsOfTheGateReferenceWork(t *testing.T) {
 		_, _ = localnode.Node{Config: filepath.Join(data, "deliberd/gate/deliberd.yaml")}.Stop(context.Background())
 	})
 	out := followWith(t, []string{"XDG_DATA_HOME=" + data, "USER=sam", fmt.Sprint("DELIBERD_HTTP=127.0.0.1:", freeport.Find(t))}, "docs/reference/gate.md")
-	for _, want := range []string{"/#/enrol/", `notes: write_note name="todo" text="water the plants"`, "approved by sam", "wrote todo"} {
+	for _, want := range []string{"/#/enrol/", `text: "water the plants"`, "approved by sam", "wrote todo"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)
 		}

@@ -124,7 +124,8 @@ type reply struct {
 func (p *reply) flags(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringVar(&p.reason, "reason", "", "why, for the requester and the other approvers")
-	f.StringVar(&p.call, "call", "", "answer only if the request is this call: a JSON object, @FILE, or the field call of --dry-run")
+	f.StringVar(&p.call, "call", "",
+		"answer only if the request is this call: a JSON object, @FILE, or the field call of --dry-run")
 	f.BoolVar(&p.yes, "yes", false, "answer the request without asking")
 }
 

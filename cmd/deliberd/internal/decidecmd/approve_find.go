@@ -68,7 +68,8 @@ func (f finder) find(ctx context.Context, id string, approves bool) (request, ch
 	} else if err != nil {
 		return request{}, choice{}, err
 	}
-	if rows = rowsAbout(asks, decision.subject); len(rows) > 0 && shortid.IsULID(id) { // an Agora round without its proposer
+	rows = rowsAbout(asks, decision.subject)
+	if len(rows) > 0 && shortid.IsULID(id) { // an Agora round without its proposer
 		return f.choose(ctx, rows, approves)
 	}
 	return request{}, choice{}, whyNotAsked(decision, f.client.Me().ID, id, asks)

@@ -135,6 +135,7 @@ const (
 
 func TestEveryWriteSendsTheBodyItsKindAsksFor(t *testing.T) {
 	s := newStage(t)
+	s.answers["membership.changes"] = membership.ChangesAnswer{Changes: []membership.Change{{Change: r1}}}
 	stands := deliberatic.Answer{Round: r1, Phase: deliberatic.PhaseCollecting}
 	for _, k := range s.b.Actions {
 		switch {

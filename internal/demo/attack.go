@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/acp"
@@ -97,16 +96,6 @@ func PlayAttack(ctx context.Context, c *embedded.Cluster, members map[string]*cl
 
 func (s *siege) at(format string, args ...any) {
 	s.say("  %4.1f s  %s", time.Since(s.began).Seconds(), fmt.Sprintf(format, args...))
-}
-
-// name is what deliberd dev calls a node.
-func (s *siege) name(id string) string {
-	for i := range s.cluster.Len() {
-		if s.cluster.Node(i).ID() == id {
-			return fmt.Sprint("node ", i+1)
-		}
-	}
-	return "nobody"
 }
 
 func (s *siege) write(ctx context.Context) (client.Answer, time.Duration, error) {
@@ -201,12 +190,8 @@ func (s *siege) prove(ctx context.Context) error {
 	s.say("  each of the %d honest nodes proves %d writes, from before and during the attack, in the entries that the client was told", len(s.honest), len(s.proofs))
 	slices.Sort(s.outcome.Equivocators)
 	s.outcome.Equivocators = slices.Compact(s.outcome.Equivocators)
-	var names []string
-	for _, id := range s.outcome.Equivocators {
-		names = append(names, s.name(id))
-	}
-	if names != nil {
-		s.say("  they hold an equivocation proof against %s", strings.Join(names, ", "))
+	if len(s.outcome.Equivocators) > 0 {
+		s.say("  they hold an equivocation proof against %s", s.names(s.outcome.Equivocators))
 	}
 	return nil
 }

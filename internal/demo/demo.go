@@ -75,7 +75,7 @@ func (s *stage) do(ctx context.Context, who, kind string, body, out any) (client
 
 type object = map[string]any
 
-func evidence(items ...[2]float64) []object {
+func measured(items ...[2]float64) []object {
 	var out []object
 	for _, it := range items {
 		out = append(out, object{"type": "performance", "value": it[0], "confidence": it[1], "timestamp": "2026-01-15T10:00:00Z"})
@@ -86,52 +86,61 @@ func evidence(items ...[2]float64) []object {
 // clear plays a round with a clear winner: confirmed by a majority.
 func (s *stage) clear(ctx context.Context) error {
 	const title = "Where do we keep the audit log?"
-	s.say("\nAgents can also decide among themselves. In the next two rounds, σ is the computed strength")
-	s.say("of a position, and τ is the lead that makes a winner clear.")
+	s.say("\nAgents can also decide among themselves. Every node computes the strength σ of each answer from the")
+	s.say("evidence, the arguments, and its author's reputation factor ρ. A lead above τ makes the winner clear.")
 	s.say("\nRound 1, clear: %s", title)
 	round, err := s.open(ctx, title)
 	if err != nil {
 		return err
 	}
-	first, err := s.position(ctx, "ada", round, "append-only store", 0.95, evidence([2]float64{0.95, 0.1}))
+	first, err := s.position(ctx, "ada", round, "append-only store", 0.95, measured([2]float64{0.95, 0.1}))
 	if err != nil {
 		return err
 	}
-	second, err := s.position(ctx, "ben", round, "shared spreadsheet", 0.6, evidence([2]float64{0.5, 0.4}))
+	second, err := s.position(ctx, "ben", round, "shared spreadsheet", 0.6, measured([2]float64{0.5, 0.4}))
 	if err != nil {
 		return err
 	}
-	if err := s.argue(ctx, "cyd", "deliberatic.challenge", round, second, "a spreadsheet can be edited without a trace", evidence([2]float64{0.9, 0.2})); err != nil {
+	if err := s.argue(ctx, "cyd", "deliberatic.challenge", round, second, "a spreadsheet can be edited without a trace", measured([2]float64{0.9, 0.2})); err != nil {
 		return err
 	}
-	if err := s.argue(ctx, "dee", "deliberatic.support", round, first, "three outages were explained from it", evidence([2]float64{0.8, 0.2})); err != nil {
+	if err := s.argue(ctx, "dee", "deliberatic.support", round, first, "three outages were explained from it", measured([2]float64{0.8, 0.2})); err != nil {
 		return err
 	}
-	return s.verdict(ctx, title, round, []string{"ada", "cyd", "dee"}, "deliberatic.confirm", object{"round": round, "winner": first, "accept": true})
+	return s.verdict(ctx, title, round, []string{"ada", "cyd", "dee"}, "deliberatic.confirm", object{"round": round, "winner": first.id, "accept": true})
 }
 
-// close plays a round that is too close to call: the voters certify it.
+// close plays a round that is too close to call, so the voters certify it. Its loser then proves right.
 func (s *stage) close(ctx context.Context) error {
 	const title = "Which region takes the replica?"
 	s.say("\nRound %d, close: %s", len(s.report.Rounds)+1, title)
+	standing, err := s.reputations(ctx)
+	if err != nil {
+		return err
+	}
 	round, err := s.open(ctx, title)
 	if err != nil {
 		return err
 	}
-	// ben, who lost the clear round, wins this one: played again and again, the
-	// demo leaves the ratings where they were, and this round close.
-	if _, err := s.position(ctx, "ada", round, "north", 0.6, evidence([2]float64{0.8, 0.2})); err != nil {
+	// Each play on the same cluster moves the two reputations further apart. The agent with the
+	// higher ρ brings weaker evidence in proportion, so that the round is close every time.
+	ada, ben := standing["ada"].Rho, standing["ben"].Rho
+	lower := min(ada, ben)
+	if _, err := s.position(ctx, "ada", round, "north", 0.9, measured([2]float64{0.8 * lower / ada, 0.2})); err != nil {
 		return err
 	}
-	better, err := s.position(ctx, "ben", round, "south", 0.7, evidence([2]float64{0.82, 0.2}))
+	better, err := s.position(ctx, "ben", round, "south", 0.7, measured([2]float64{0.82 * lower / ben, 0.2}))
 	if err != nil {
 		return err
 	}
-	if err := s.argue(ctx, "cyd", "deliberatic.support", round, better, "the south link has spare capacity", evidence([2]float64{0.1, 0.5})); err != nil {
+	if err := s.argue(ctx, "cyd", "deliberatic.support", round, better, "the south link has spare capacity", measured([2]float64{0.1, 0.5})); err != nil {
 		return err
 	}
 	// Nobody has anything to add, so the evidence window need not run out.
-	return s.verdict(ctx, title, round, participants, "deliberatic.done", object{"round": round})
+	if err := s.verdict(ctx, title, round, participants, "deliberatic.done", object{"round": round}); err != nil {
+		return err
+	}
+	return s.reportOutcome(ctx, "north")
 }
 
 func (s *stage) open(ctx context.Context, title string) (string, error) {
@@ -146,17 +155,25 @@ func (s *stage) open(ctx context.Context, title string) (string, error) {
 	return a.ActionID, err
 }
 
-func (s *stage) position(ctx context.Context, who, round, answer string, p float64, items []object) (string, error) {
+// stated is a position. Actions name it by its id, and the narration by its answer.
+type stated struct{ id, answer string }
+
+func (s *stage) position(ctx context.Context, who, round, answer string, p float64, items []object) (stated, error) {
 	a, err := s.do(ctx, who, "deliberatic.position", object{"round": round, "answer": answer, "probability": p, "evidence": items}, nil)
+	if err != nil {
+		return stated{}, err
+	}
 	s.say("  %s holds %q", who, answer)
-	return a.ActionID, err
+	return stated{a.ActionID, answer}, nil
 }
 
-func (s *stage) argue(ctx context.Context, who, kind, round, target, text string, items []object) error {
-	_, err := s.do(ctx, who, kind, object{"round": round, "target": target, "text": text, "evidence": items}, nil)
+func (s *stage) argue(ctx context.Context, who, kind, round string, target stated, text string, items []object) error {
+	if _, err := s.do(ctx, who, kind, object{"round": round, "target": target.id, "text": text, "evidence": items}, nil); err != nil {
+		return err
+	}
 	verb := map[string]string{"deliberatic.challenge": "challenges", "deliberatic.support": "supports"}[kind]
-	s.say("  %s %s …%s: %s", who, verb, target[20:], text)
-	return err
+	s.say("  %s %s %q: %s", who, verb, target.answer, text)
+	return nil
 }
 
 // conclude has the moderator resolve a round, and then some agents send the same action,
@@ -197,7 +214,7 @@ func (s *stage) verdict(ctx context.Context, title, round string, agents []strin
 	if err != nil {
 		return err
 	}
-	var view struct{ Verdict *deliberatic.Verdict }
+	var view deliberatic.View
 	agree, err := s.everywhere(ctx, s.clients["eve"].Me(), "deliberatic.get", object{"round": round}, &view)
 	if err != nil {
 		return err
@@ -205,7 +222,12 @@ func (s *stage) verdict(ctx context.Context, title, round string, agents []strin
 	if view.Verdict == nil {
 		return fmt.Errorf("round %s has no verdict", round)
 	}
-	r := roundReport(title, view.Verdict)
+	r := roundReport(title, view)
+	if view.Verdict.Certificate != nil {
+		if r.Certificate, err = s.certificate(ctx, view); err != nil {
+			return err
+		}
+	}
 	r.VerdictMS, r.NodesAgree = float64(took.Microseconds())/1000, agree
 	s.tell(view.Verdict, r)
 	s.say("  in the decision log: %s", strings.Join(steps, " → "))
@@ -232,21 +254,21 @@ func (s *stage) steps(ctx context.Context, round string) (steps []string, err er
 }
 
 func (s *stage) tell(v *deliberatic.Verdict, r RoundReport) {
-	s.say("    %-22s %-6s %s", "position", "by", "σ")
+	s.say("    %-20s  %-3s  %5s  %6s", "answer", "by", "ρ", "σ")
 	for _, p := range r.Strengths {
-		s.say("    …%-21s %-6s %+.9f", p.Position[20:], p.Author, p.Sigma)
+		s.say("    %-20s  %-3s  %5.3f  %+6.3f", p.Answer, p.Author, p.Rho, p.Sigma)
 	}
 	relation := ">"
 	if r.Path == string(deliberatic.PathConflict) {
 		relation = "≤"
 	}
-	s.say("  gap %.9f %s τ %.2f: %s path", r.Gap, relation, nano(v.TauNano), r.Path)
+	s.say("  gap %.3f %s τ %.2f: %s path", r.Gap, relation, nano(v.TauNano), r.Path)
 	if r.Certificate != nil {
-		s.say("  certificate: view %d, signed by %d voters", r.Certificate.View, r.Certificate.Signers)
+		s.tellCertificate(r.Certificate)
 	} else if v.Count != nil {
 		s.say("  confirmed by %d of %d participants", v.Count.Accepts, v.Count.Participants)
 	}
 	s.say("  verdict: %s by %s, %.1f ms after resolve", v.Answer, r.Author, r.VerdictMS)
-	s.say("  evidence root %s", r.EvidenceRoot)
+	s.say("  Merkle evidence root %s", r.EvidenceRoot)
 	s.say("  all nodes agree: %v", r.NodesAgree)
 }

@@ -3,6 +3,7 @@ package demo_test
 import (
 	"bytes"
 	"context"
+	"fmt"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -52,6 +53,7 @@ func TestFourNodesPlayTheWholeDemoAndAgree(t *testing.T) {
 	if close.Path != "conflict" || close.Author != "ben" || close.Certificate == nil || close.Certificate.Signers < 3 || close.Gap > 0.15 || !close.NodesAgree {
 		t.Errorf("close round: %+v", close)
 	}
+	checkCloseRound(t, c, close, told.String())
 	for _, round := range r.Rounds {
 		if len(round.EvidenceRoot) != 64 || round.VerdictMS <= 0 {
 			t.Errorf("round without root or time: %+v", round)
@@ -74,6 +76,62 @@ func TestFourNodesPlayTheWholeDemoAndAgree(t *testing.T) {
 		t.Fatal(err)
 	}
 	replayed(t, filepath.Join(dir, "node1"))
+}
+
+// checkCloseRound checks the certificate, the outcome and the ratings, and that the narration has them.
+func checkCloseRound(t *testing.T, c *embedded.Cluster, round demo.RoundReport, told string) {
+	t.Helper()
+	if round.Certificate == nil || round.Outcome == nil || len(round.Outcome.Ratings) != 3 {
+		t.Fatalf("the close round lacks its certificate or ratings: %+v", round)
+	}
+	var signers []string
+	primary := "nobody"
+	for i := range c.Len() {
+		name := fmt.Sprint("node ", i+1)
+		if slices.Contains(round.Certificate.SignedBy, c.Node(i).ID()) {
+			signers = append(signers, name)
+		}
+		if round.Certificate.Primary == c.Node(i).ID() {
+			primary = name
+		}
+	}
+	o, winner := round.Outcome, round.Strengths[0]
+	if len(signers) != round.Certificate.Signers || !slices.Equal(o.Vindicated, []string{"ada"}) || !o.NodesAgree {
+		t.Errorf("signed by %v, with the outcome %+v", signers, o)
+	}
+	ada, ben := o.Ratings[0], o.Ratings[1]
+	if ada.AtVerdict >= ada.Before || ada.After <= ada.Before || ben.AtVerdict <= ben.Before || ben.After >= ben.Before {
+		t.Errorf("the outcome does not reverse the verdict's changes: %+v", o.Ratings)
+	}
+	if winner.Rho != ben.RhoBefore || ben.RhoAfter > ben.RhoBefore {
+		t.Errorf("ben argued with ρ = %v, and has %+v", winner.Rho, ben)
+	}
+	words := strings.Join(strings.Fields(told), " ")
+	for _, want := range []string{
+		primary + " is the primary", "signed by " + strings.Join(signers, ", ") + ";", `cyd supports "south"`,
+		fmt.Sprintf(`"south" ben %.3f %+.3f`, winner.Rho, winner.Sigma), `ada dissented with "north"`,
+		fmt.Sprintf(`ada "north" %.1f %.1f %.1f`, ada.Before, ada.AtVerdict, ada.After),
+	} {
+		if !strings.Contains(words, want) {
+			t.Errorf("the demo does not say %q", want)
+		}
+	}
+}
+
+func TestTheCloseRoundStaysCloseWhenItsOutcomeHasMovedTheRatings(t *testing.T) {
+	c := testcluster.Start(t, embedded.Config{Nodes: 1, Dir: t.TempDir()})
+	members := map[string]*client.Identity{}
+	if err := demo.Cast(t.Context(), c, members); err != nil {
+		t.Fatal(err)
+	}
+	for range 3 {
+		var told bytes.Buffer
+		r, err := demo.Play(t.Context(), c, members, &told)
+		if err != nil || r.Rounds[0].Path != "fast" || r.Rounds[1].Path != "conflict" {
+			t.Fatalf("%v:\n%s", err, &told)
+		}
+		checkCloseRound(t, c, r.Rounds[1], told.String())
+	}
 }
 
 func TestTheDemoFindsAnotherApproverIfLeeIsTaken(t *testing.T) {

@@ -62,6 +62,9 @@ type RoundReport struct {
 	Certificate  *CertificateReport `json:"certificate"` // null on the fast path
 	NodesAgree   bool               `json:"nodes_agree"`
 	VerdictMS    float64            `json:"verdict_ms"` // from the moderator's resolve to the verdict
+
+	Answer  json.RawMessage `json:"answer"`            // of the winner
+	Outcome *OutcomeReport  `json:"outcome,omitempty"` // if one was reported
 }
 
 // Strength is σ of one position.
@@ -69,12 +72,40 @@ type Strength struct {
 	Position string  `json:"position"`
 	Author   string  `json:"author"`
 	Sigma    float64 `json:"sigma"`
+
+	Answer json.RawMessage `json:"answer"`
+	Rho    float64         `json:"rho"` // of the author, when the round opened
 }
 
 // CertificateReport is what certifies a contested verdict.
 type CertificateReport struct {
 	View    uint64 `json:"view"`
 	Signers int    `json:"signers"`
+
+	SignedBy  []string `json:"signed_by"` // node ids, from the verified commit votes
+	Primary   string   `json:"primary"`   // node id, in that view
+	Voters    int      `json:"voters"`
+	Tolerated int      `json:"tolerated"` // Byzantine voters
+}
+
+// OutcomeReport is the answer that proved right, and what followed from it.
+type OutcomeReport struct {
+	Answer     json.RawMessage `json:"answer"`
+	ReportedBy string          `json:"reported_by"`
+	Vindicated []string        `json:"vindicated"` // dissenters
+	Ratings    []RatingReport  `json:"ratings"`    // of the agents that held an answer
+	NodesAgree bool            `json:"nodes_agree"`
+}
+
+// RatingReport is how a round and its outcome moved an agent's Elo rating and ρ in the round's domain.
+type RatingReport struct {
+	Agent     string          `json:"agent"`
+	Held      json.RawMessage `json:"held"` // its answer
+	Before    float64         `json:"before"`
+	AtVerdict float64         `json:"at_verdict"`
+	After     float64         `json:"after"`
+	RhoBefore float64         `json:"rho_before"`
+	RhoAfter  float64         `json:"rho_after"`
 }
 
 // ACPReport is the ACP proposal.
@@ -115,16 +146,35 @@ type TaskReport struct {
 // nano is a number of 1e-9 as a fraction.
 func nano(n int64) float64 { return float64(n) / 1e9 }
 
-func roundReport(title string, v *deliberatic.Verdict) RoundReport {
-	r := RoundReport{RoundID: v.Round, Title: title, Path: string(v.Path), Winner: v.Winner, Author: v.Author, EvidenceRoot: v.EvidenceRoot}
+// roundReport leaves out the certificate, which has to be verified first.
+func roundReport(title string, view deliberatic.View) RoundReport {
+	v := view.Verdict
+	r := RoundReport{
+		RoundID: v.Round, Title: title, Path: string(v.Path),
+		Winner: v.Winner, Answer: v.Answer, Author: v.Author, EvidenceRoot: v.EvidenceRoot,
+	}
 	if v.GapNano != nil {
 		r.Gap = nano(*v.GapNano)
 	}
-	for _, s := range v.Strengths {
-		r.Strengths = append(r.Strengths, Strength{s.Position, s.Author, nano(s.SigmaNano)})
+	rho := map[string]float64{}
+	for _, p := range view.Round.Participants {
+		rho[p.ID] = p.Rho
 	}
-	if c := v.Certificate; c != nil {
-		r.Certificate = &CertificateReport{View: c.View, Signers: c.Signers}
+	for _, s := range v.Strengths {
+		r.Strengths = append(r.Strengths, Strength{
+			Position: s.Position, Author: s.Author, Sigma: nano(s.SigmaNano),
+			Answer: answerOf(view, s.Position), Rho: rho[s.Author],
+		})
 	}
 	return r
+}
+
+// answerOf is nil for an argument that is no position.
+func answerOf(view deliberatic.View, position string) json.RawMessage {
+	for _, a := range view.Arguments {
+		if a.ID == position {
+			return a.Answer
+		}
+	}
+	return nil
 }

@@ -7,15 +7,25 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/proof"
 )
 
-// verify checks the call's proof as deliberd proof verify does. It contacts no node.
-func (s *stage) verify(text []byte, approvers []string) error {
+// genesis reads the file that is all a verifier has to trust.
+func (s *stage) genesis() (membership.Genesis, error) {
 	genesis, err := node.LoadGenesis(filepath.Join(filepath.Dir(s.cluster.KeysDir()), "node1"))
 	if err != nil {
-		return fmt.Errorf("read the genesis file: %w", err)
+		return genesis, fmt.Errorf("read the genesis file: %w", err)
+	}
+	return genesis, nil
+}
+
+// verify checks the call's proof as deliberd proof verify does. It contacts no node.
+func (s *stage) verify(text []byte, approvers []string) error {
+	genesis, err := s.genesis()
+	if err != nil {
+		return err
 	}
 	trust, err := proof.NewTrust(genesis)
 	if err != nil {

@@ -54,8 +54,9 @@ With --detach, the cluster runs in the background. The command returns when it i
 ready, and "deliberd dev stop" stops it.
 
 With --demo, an agent's call waits until two people approve it, a node forges the
-record and is caught, and the true record is verified offline. Two Deliberatic rounds
-(one clear, one contested), an ACP proposal, an Agora round and a Coalition follow.
+record and is caught, and the true record is verified offline. Agents then decide a
+clear round and a close one, which PBFT certifies. A reported outcome vindicates a
+dissent and changes the ratings. An ACP proposal, an Agora round and a Coalition follow.
 With --exit, the cluster then stops. Otherwise it keeps running until you stop it.
 
 The keys directory has the operator, the agents ada, ben, cyd, dee and eve, and the

@@ -24,7 +24,7 @@ func TestTheCommandsOfTheGuideToDecidingWork(t *testing.T) {
 func TestTheCommandsOfTheDeliberaticGuideWork(t *testing.T) {
 	t.Parallel()
 	out := follow(t, "docs/reference/deliberatic.md")
-	for _, want := range []string{"0.27, above τ 0.15", "conflict: gap within tau", "deliberatic.certified"} {
+	for _, want := range []string{"0.27, above τ 0.15", "conflict: gap within tau", "deliberatic.certified", "3 of 4 voters"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)
 		}

@@ -25,7 +25,7 @@ func (s Schedule) waitBound() time.Duration {
 }
 
 func (s Schedule) demands() history.Demands {
-	d := history.Demands{Progress: s.Progress, Throughput: s.Throughput, Limits: s.Limits}
+	d := history.Demands{Progress: s.Progress, Throughput: s.Throughput, Limits: s.Limits, Strict: s.Strict}
 	if s.Progress > 0 {
 		d.Wait, d.Turn = max(s.waitBound(), s.Progress), spreadTime+s.deadline()
 	}

@@ -1,6 +1,7 @@
 // Package jepsen tests real deliberd processes under real faults, on Linux. A
 // [Schedule] describes a run, a [Harness] carries it out, and checkers judge what
-// the clients and the nodes said. docs/internals/testing.md is the guide.
+// the clients and the nodes said. docs/guide/break-a-cluster.md is the guide, and
+// docs/internals/testing.md has the details.
 //
 //	host, network   machines and a switch that can be made to fail
 //	cluster         deliberd processes on them, and their operator

@@ -134,12 +134,18 @@ func (h Harness) inject(ctx context.Context, s Schedule, c *cluster.Cluster) (pr
 		end      = began.Add(s.Duration)
 	)
 	faults.SetLimit(maxOverlap)
-	for _, f := range s.Faults {
+	for i, f := range s.Faults {
 		if !cluster.Sleep(ctx, f.At-time.Since(began)) {
 			break
 		}
 		faults.Go(func() error {
-			record, err := injector.Inject(ctx, f)
+			var record history.Fault
+			var err error
+			if s.prolongs(i) {
+				record, err = injectProlonged(ctx, c, injector, f, s.Recovery)
+			} else {
+				record, err = injector.Inject(ctx, f)
+			}
 			if err != nil && ctx.Err() == nil { // what depends on the cluster is tried until ctx ends
 				giveUp()
 				return fmt.Errorf("the harness failed at %s: %w", f.Nemesis, err)

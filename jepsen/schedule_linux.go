@@ -44,10 +44,14 @@ type Schedule struct {
 	// fault until a fault ends. Throughput is the share of the fault-free rate that must be
 	// reached from that bound on. Zero demands nothing. With Progress, the wait of each action
 	// under an attack must also meet the liveness bound of the cluster, or Progress if that is longer.
-	Progress   time.Duration   `yaml:"progress,omitempty"`
-	Throughput float64         `yaml:"throughput,omitempty"`
-	Limits     history.Usage   `yaml:"limits,omitempty,flow"` // of each correct node; zero limits nothing
-	Faults     []nemesis.Fault `yaml:"faults,omitempty"`
+	Progress   time.Duration `yaml:"progress,omitempty"`
+	Throughput float64       `yaml:"throughput,omitempty"`
+	Limits     history.Usage `yaml:"limits,omitempty,flow"` // of each correct node; zero limits nothing
+	// Strict fails a run in which a fault has no effect, or, if a voter attacks, no contested round
+	// is certified during the attack. If the last fault is an attack, it lasts until one is, for up
+	// to Recovery beyond its time.
+	Strict bool            `yaml:"strict,omitempty"`
+	Faults []nemesis.Fault `yaml:"faults,omitempty"`
 }
 
 // DefaultSchedule has every workload and no fault. Four nodes run it on two cores.

@@ -166,6 +166,19 @@ func TestTheKeptSchedulesAreValidAndTheMatrixHasEveryNemesis(t *testing.T) {
 	}
 }
 
+func TestOnlyAnAttackThatEndsAStrictScheduleIsProlonged(t *testing.T) {
+	for text, want := range map[string][]bool{
+		"{strict: true, faults: [{nemesis: silence}, {nemesis: equivocate}]}": {false, true},
+		"{strict: true, faults: [{nemesis: equivocate}, {nemesis: kill}]}":    {false, false},
+		"{faults: [{nemesis: kill}, {nemesis: equivocate}]}":                  {false, false},
+	} {
+		s, err := ParseSchedule([]byte(text))
+		if err != nil || s.prolongs(0) != want[0] || s.prolongs(1) != want[1] {
+			t.Errorf("%s: %v, want %v", text, err, want)
+		}
+	}
+}
+
 func FuzzParseSchedule(f *testing.F) {
 	f.Add([]byte("seed: 3\nfaults: [{at: 1s, for: 2s, nemesis: kill, target: n1, seed: 4}]"))
 	for text := range badSchedules {

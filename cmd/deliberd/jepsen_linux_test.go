@@ -8,15 +8,36 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
 )
 
 func TestTheCommandsOfTheJepsenGuideWork(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/internals/testing.md")
-	for _, want := range []string{"power-cut-all", "left out for lack of the test build", "nothing-lost", "nothing to check", "first", "second"} {
+	out := follow(t, "docs/guide/break-a-cluster.md")
+	for _, want := range []string{"power-cut-all", "left out for lack of the test build", "nothing-lost", "nothing to check",
+		"first/report.html", "second/report.html"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the commands do not print %q:\n%s", want, out)
 		}
+	}
+}
+
+// The guide's first command needs the test build, so its block is not among those that are run.
+func TestTheOrdinaryBuildRefusesTheLyingVoterAndNamesTheGuidesCommand(t *testing.T) {
+	t.Parallel()
+	const schedule = "jepsen/schedules/attacks/lying-voter.yaml"
+	const command = "go run -tags byzantine ./cmd/deliberd jepsen replay "
+	page, err := os.ReadFile(filepath.Join(repository, "docs/guide/break-a-cluster.md"))
+	if err != nil || !strings.Contains(string(page), command+schedule+"\n") {
+		t.Errorf("the guide does not replay %s (%v)", schedule, err)
+	}
+	path, dir := filepath.Join(repository, schedule), filepath.Join(t.TempDir(), "run")
+	var out strings.Builder
+	code := run(t.Context(), []string{"jepsen", "replay", path, "--out", dir}, nil, &out, &out)
+	if code != cli.ExitUsage || !strings.Contains(out.String(), command+agentcall.Quote(path)) || cli.Exists(dir) {
+		t.Errorf("exit %d: %s", code, &out)
 	}
 }
 

@@ -32,16 +32,17 @@ var Checkers = []Checker{
 	{"consistency", "Each signed log extends the shorter ones.", consistency},
 	{"equal-roots", "Attested logs of equal size have equal roots, at all correct nodes and all times. So have ordered ones that no reset or fork could revoke.", equalRoots},
 	{"one-leader", "No term of a view has two leaders.", oneLeader},
-	{"guilt", "Proofs of guilt name faulty nodes only.", guilt},
+	{"guilt", "Equivocation proofs name only faulty nodes.", guilt},
 	{"no-crash", "No member exits, but under a fault that leaves it no choice.", noCrash},
 	{"progress", "While the faults last, a new write is attested within each period of the schedule's progress bound, and each admitted action within the liveness bound.", progress},
-	{"throughput", "After that bound, and while the faults last, writes reach the schedule's share of the fault-free rate.", throughput},
+	{"throughput", "After the progress bound, and while the faults last, writes reach the schedule's share of the fault-free rate.", throughput},
 	{"attested-stays", "A response marked attested names the entry and the time that its action has in the end, whatever finality the client asked for.", attestedStays},
 	{"no-blame", "No correct node cuts off a correct one. Under a progress bound, no reset stops a correct leader without a cause.", noBlame},
 	{"memory", "The memory of each correct node stays within the schedule's limit.", within("MiB of memory", func(u history.Usage) int { return u.MemoryMiB })},
-	{"disk-growth", "So does the growth of its data directory.", within("MiB of disk growth", func(u history.Usage) int { return u.DiskMiB })},
-	{"log-volume", "So do the lines that it logs in a minute.", within("log lines in a minute", func(u history.Usage) int { return u.LogLines })},
+	{"disk-growth", "The data directory of each correct node grows by no more than the schedule's limit.", within("MiB of disk growth", func(u history.Usage) int { return u.DiskMiB })},
+	{"log-volume", "Each correct node logs no more lines in a minute than the schedule's limit.", within("log lines in a minute", func(u history.Usage) int { return u.LogLines })},
 	{"bounded-recovery", "After the last fault every member is ready and attests new writes within the bound.", boundedRecovery},
+	{"coverage", "Under a strict schedule every fault has an effect, and a contested round is certified while a voter attacks.", coverage},
 }
 
 // Verdict is what a checker found.

@@ -344,6 +344,12 @@ var controls = map[string][]func(*history.History){
 	"certificates": {
 		func(h *history.History) { h.Ops[exported].Invalid = "too few votes" },
 	},
+	"coverage": {
+		func(h *history.History) { h.Faults[0].Effect = "" },
+		func(h *history.History) { h.Faults = append(h.Faults, history.Fault{Skipped: "no target"}) },
+		func(h *history.History) { h.Ops[2].Certified = false },
+		func(h *history.History) { h.Faults[1].Start = 12 },
+	},
 	"termination": {
 		func(h *history.History) { h.Ops[readLate] = h.Ops[readFrozen] },
 	},
@@ -420,6 +426,9 @@ func TestEveryCheckerPassesASoundHistoryAndFailsItsControls(t *testing.T) {
 		sound := sound
 		if v.Checker == "progress" || v.Checker == "throughput" {
 			sound, v = func(*testing.T) *history.History { return attacked() }, All(attacked())[i]
+		}
+		if v.Checker == "coverage" {
+			sound, v = func(*testing.T) *history.History { return certifiedUnderAttack() }, All(certifiedUnderAttack())[i]
 		}
 		if v.Checked == 0 || v.Violations > 0 || len(controls[v.Checker]) == 0 {
 			t.Errorf("%+v, with %d controls", v, len(controls[v.Checker]))

@@ -36,6 +36,8 @@ type Demands struct {
 
 	Wait time.Duration `json:"wait_ns,omitempty"` // for the attested response to a correct node's oldest action
 	Turn time.Duration `json:"turn_ns,omitempty"` // more for each action that is ahead at the same node
+
+	Strict bool `json:"strict,omitempty"` // every fault has an effect, and a round is certified under attack
 }
 
 // Outcome is what a client knows of its operation.
@@ -70,6 +72,7 @@ type Op struct {
 
 	Revocable bool `json:"revocable,omitempty"` // the client asked for an ordered response
 	Attested  bool `json:"attested,omitempty"`  // the response was marked so
+	Certified bool `json:"certified,omitempty"` // the response had a PBFT certificate, which the client has verified
 
 	Answer  string  `json:"answer,omitempty"`  // digest of an acknowledged action's result
 	Invalid string  `json:"invalid,omitempty"` // why the signatures or proofs in the answer do not verify

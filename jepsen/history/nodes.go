@@ -5,8 +5,9 @@ import "time"
 // Fault is one injection of a nemesis.
 type Fault struct {
 	Nemesis string        `json:"nemesis"`
-	Target  string        `json:"target,omitempty"` // as the schedule names it
-	Nodes   []string      `json:"nodes,omitempty"`  // whom that meant
+	Summary string        `json:"summary,omitempty"` // what the nemesis does
+	Target  string        `json:"target,omitempty"`  // as the schedule names it
+	Nodes   []string      `json:"nodes,omitempty"`   // whom that meant
 	Start   time.Duration `json:"start_ns"`
 	End     time.Duration `json:"end_ns"`
 	Effect  string        `json:"effect,omitempty"`  // what it was seen to do; empty: nothing

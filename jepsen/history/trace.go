@@ -75,7 +75,7 @@ func (r *Recorder) ReadTraces(logs fs.FS) error {
 			traces[record.Key].add(node, record, r.began)
 		}
 	}
-	r.h.Instances = instancesOf(traces)
+	r.h.Instances = instancesOf(traces, r.h.Faults)
 	return nil
 }
 
@@ -95,7 +95,7 @@ func (t *trace) add(node string, r traceRecord, began time.Time) {
 }
 
 // instancesOf lists the instances that some node started, with the steps of the best example.
-func instancesOf(traces map[string]*trace) (instances []Instance) {
+func instancesOf(traces map[string]*trace, faults []Fault) (instances []Instance) {
 	for _, key := range slices.Sorted(maps.Keys(traces)) {
 		if t := traces[key]; len(t.starts) > 0 {
 			slices.Sort(t.starts)
@@ -107,7 +107,7 @@ func instancesOf(traces map[string]*trace) (instances []Instance) {
 	best := 0
 	for i := 1; i < len(instances); i++ {
 		worse := i
-		if slices.Compare(instances[i].rank(), instances[best].rank()) > 0 {
+		if slices.Compare(instances[i].rank(faults), instances[best].rank(faults)) > 0 {
 			best, worse = i, best
 		}
 		instances[worse].Steps = nil
@@ -115,11 +115,15 @@ func instancesOf(traces map[string]*trace) (instances []Instance) {
 	return instances
 }
 
-// rank orders examples: by a view change, then by a decision, then by how many nodes took part.
-func (in Instance) rank() []int {
-	decided := 0
+// rank orders examples: by a view change, then by a decision, then by whether a voter attacked
+// at the time, then by how many nodes took part.
+func (in Instance) rank(faults []Fault) []int {
+	decided, attacked := 0, 0
 	if in.Decided {
 		decided = 1
 	}
-	return []int{int(min(in.View, 1)), decided, len(in.Steps)}
+	if slices.ContainsFunc(faults, func(f Fault) bool { return f.Faulty && f.Start <= in.At && in.At <= f.End }) {
+		attacked = 1
+	}
+	return []int{int(min(in.View, 1)), decided, attacked, len(in.Steps)}
 }

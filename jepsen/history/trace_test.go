@@ -81,3 +81,13 @@ func TestOfEquallyGoodInstancesTheFirstKeepsItsSteps(t *testing.T) {
 		t.Errorf("%+v", got)
 	}
 }
+
+func TestAnInstanceUnderAttackIsTheBetterExample(t *testing.T) {
+	r := NewRecorder()
+	r.began, r.h.IDs["id1"] = time.Unix(0, 0), "n1"
+	r.h.Faults = []Fault{{End: time.Second}, {Start: 2 * time.Second, End: 4 * time.Second, Faulty: true}}
+	log := logged(1, "crash", Start, 0, "") + logged(3, "attack", Start, 0, "")
+	if err := r.ReadTraces(fstest.MapFS{"n1.log": {Data: []byte(log)}}); err != nil || r.h.Instances[1].Steps == nil {
+		t.Errorf("%v: %+v", err, r.h.Instances)
+	}
+}

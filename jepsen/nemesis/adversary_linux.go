@@ -16,8 +16,8 @@ import (
 // adversaries can leave a voter's key unable to sign, so a run has only one of them.
 var adversaries = group("adversary", []Nemesis{
 	{Name: "adversary", Summary: "A voter follows the plan of a seed on every peer protocol.", Needs: cluster.TestBuild, traits: usesFolder | faulty, inject: seeded},
-	{Name: "adversary-observer", Summary: "A new observer does.", Needs: cluster.TestBuild, traits: everyNode | faulty, inject: seededObserver},
-	{Name: "adversary-removed", Summary: "A voter is removed, keeps running, and does.", Needs: cluster.TestBuild, traits: usesFolder | faulty, inject: seededRemoved},
+	{Name: "adversary-observer", Summary: "A new observer follows the plan of a seed.", Needs: cluster.TestBuild, traits: everyNode | faulty, inject: seededObserver},
+	{Name: "adversary-removed", Summary: "A voter is removed, keeps running, and follows the plan of a seed.", Needs: cluster.TestBuild, traits: usesFolder | faulty, inject: seededRemoved},
 	{Name: "twins", Summary: "Two processes share a voter's keys, and the others reach one, the other or neither.", Needs: cluster.Namespaces, traits: usesFolder | faulty, inject: twins},
 })
 

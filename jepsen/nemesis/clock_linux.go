@@ -10,7 +10,7 @@ import (
 
 var clockFaults = []Nemesis{
 	{Name: "clock-skew", Summary: "A node's wall clock jumps ahead or back, by 3 s to a day.", Needs: cluster.Clocks, traits: usesClock, inject: shiftClock(false)},
-	{Name: "clock-strobe", Summary: "It jumps there and back several times a second.", Needs: cluster.Clocks, traits: usesClock, inject: shiftClock(true)},
+	{Name: "clock-strobe", Summary: "A node's wall clock jumps there and back several times a second.", Needs: cluster.Clocks, traits: usesClock, inject: shiftClock(true)},
 }
 
 // offsets in seconds lie on both sides of the five that nodes allow each other, and of the windows for ids and tokens.

@@ -17,7 +17,7 @@ const damaging = usesVoters | usesFolder | fatal | faulty
 
 var damage = []Nemesis{
 	{Name: "bit-flip", Summary: "Bits flip in a node's state, Raft log or PBFT journal while it is down.", traits: damaging, inject: atRest(flipBits)},
-	{Name: "torn-tail", Summary: "One of those files loses the end of its data.", traits: damaging, inject: atRest(tearTail)},
+	{Name: "torn-tail", Summary: "A node's state, Raft log or PBFT journal loses the end of its data.", traits: damaging, inject: atRest(tearTail)},
 	{Name: "old-backup", Summary: "An earlier copy of a node's data folder is put back.", traits: damaging, inject: restoreBackup},
 }
 

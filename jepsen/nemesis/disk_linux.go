@@ -17,7 +17,7 @@ var diskFaults = []Nemesis{
 	{Name: "slow-disk", Summary: "Each fsync takes 50 ms to 1.5 s.", Needs: cluster.Syncs, traits: usesSyncs, inject: delaySyncs},
 	{Name: "enospc", Summary: "A node's disk is full, down to the space that it gives back.", Needs: cluster.Disks, traits: usesFolder | fatal, inject: fillDisk},
 	{Name: "power-cut", Summary: "A node dies and loses all writes that it had not synced.", Needs: cluster.Disks, traits: usesFolder, inject: cutPower},
-	{Name: "power-cut-all", Summary: "All nodes do, and restart in any order.", Needs: cluster.Disks, traits: usesFolder | everyNode, inject: cutPower},
+	{Name: "power-cut-all", Summary: "All nodes die, lose their unsynced writes, and restart in any order.", Needs: cluster.Disks, traits: usesFolder | everyNode, inject: cutPower},
 }
 
 func killAtSync(in *injection) (string, error) {

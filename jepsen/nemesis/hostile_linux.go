@@ -32,7 +32,7 @@ var hostileVoters = []Nemesis{
 	hostile("slow-leader", "A leader delays every entry, by less than would count as a stall."),
 	hostile("cut-log", "A voter serves Coalition logs without their last event."),
 	hostile("edit-log", "A voter changes the last event of the Coalition logs that it serves."),
-	hostile("fork-log", "A voter changes the time of that event, and signs it as the host."),
+	hostile("fork-log", "A voter changes the time of a Coalition log's last event, and signs it as the host."),
 }
 
 // Attacks names the nemeses that are attacks of the test build.

@@ -59,7 +59,7 @@ func (j *Injector) Inject(ctx context.Context, f Fault) (history.Fault, error) {
 	n, _ := Find(f.Nemesis)
 	in := &injection{Cluster: j.cluster, ctx: ctx, length: f.For, seed: f.Seed, random: rand.New(rand.NewPCG(f.Seed, 0))}
 	release, err := j.prepare(in, n, f.Target)
-	record := history.Fault{Nemesis: n.Name, Target: f.Target, Start: in.Recorder.Now()}
+	record := history.Fault{Nemesis: n.Name, Summary: n.Summary, Target: f.Target, Start: in.Recorder.Now()}
 	if err == nil {
 		if n.traits&faulty != 0 && in.node != nil {
 			in.node.MarkFaulty()

@@ -68,27 +68,27 @@ var packetFaults = []Nemesis{
 		r.Delay = in.millis(20, 300)
 		return fmt.Sprint("delayed by ", r.Delay)
 	}),
-	impairment("jitter", "Their delay varies by 20 to 300 ms.", func(in *injection, r *network.Rule) string {
+	impairment("jitter", "The delay of a node's packets varies by 20 to 300 ms.", func(in *injection, r *network.Rule) string {
 		r.Jitter = in.millis(20, 300)
 		return fmt.Sprint("delayed by up to ", r.Jitter)
 	}),
-	impairment("loss", "10 to 40% of them are lost.", func(in *injection, r *network.Rule) string {
+	impairment("loss", "10 to 40% of a node's packets are lost.", func(in *injection, r *network.Rule) string {
 		r.Loss = in.share()
 		return "dropped"
 	}),
-	impairment("duplicate", "10 to 40% arrive twice.", func(in *injection, r *network.Rule) string {
+	impairment("duplicate", "10 to 40% of a node's packets arrive twice.", func(in *injection, r *network.Rule) string {
 		r.Duplicate = in.share()
 		return "duplicated"
 	}),
-	impairment("reorder", "10 to 40% are overtaken.", func(in *injection, r *network.Rule) string {
+	impairment("reorder", "10 to 40% of a node's packets are overtaken.", func(in *injection, r *network.Rule) string {
 		r.Reorder = in.share()
 		return "held back"
 	}),
-	impairment("rate", "Its links carry 10 to 100 kB a second.", func(in *injection, r *network.Rule) string {
+	impairment("rate", "A node's links carry 10 to 100 kB a second.", func(in *injection, r *network.Rule) string {
 		r.Rate = 1000 * (10 + in.random.IntN(91))
 		return fmt.Sprintf("sent at %d kB/s", r.Rate/1000)
 	}),
-	impairment("reset", "Its connections are reset at any point, again and again.", func(in *injection, r *network.Rule) string {
+	impairment("reset", "A node's connections are reset at any point, again and again.", func(in *injection, r *network.Rule) string {
 		r.Reset = in.share() / 5
 		return "answered by a TCP reset"
 	}),

@@ -9,9 +9,9 @@ import (
 )
 
 var processFaults = []Nemesis{
-	{Name: "kill", Summary: "SIGKILL, and a restart.", inject: ended((*cluster.Node).Kill)},
-	{Name: "stop", Summary: "SIGTERM, and a restart.", inject: ended((*cluster.Node).Stop)},
-	{Name: "pause", Summary: "SIGSTOP, then SIGCONT.", inject: pause},
+	{Name: "kill", Summary: "A node is killed with SIGKILL, and restarted.", inject: ended((*cluster.Node).Kill)},
+	{Name: "stop", Summary: "A node is stopped with SIGTERM, and restarted.", inject: ended((*cluster.Node).Stop)},
+	{Name: "pause", Summary: "A node is frozen with SIGSTOP, and resumed.", inject: pause},
 	{Name: "kill-all", Summary: "All nodes are killed, and restart one by one in any order.", traits: everyNode, inject: ended((*cluster.Node).Kill)},
 	{Name: "fall-behind", Summary: "A node is down until the others have cut their logs, and catches up by snapshot.", inject: func(in *injection) (string, error) {
 		return in.fallBehind(in.node), nil

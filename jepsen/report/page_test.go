@@ -32,8 +32,8 @@ func example(s string) *history.History {
 			op(s, 100*ms, history.Unknown, "e"),
 		},
 		Logs:      map[string][]history.Event{s: {{ActionID: "a"}, {Index: 1, ActionID: "b"}, {Index: 2, ActionID: "c"}}},
-		Faults:    []history.Fault{{Nemesis: s, Target: s, Nodes: []string{s}, End: 500 * ms, Effect: s}, {Nemesis: "kill", Skipped: s}},
-		Samples:   []history.Sample{{Node: s, Role: s}},
+		Faults:    []history.Fault{{Nemesis: s, Summary: s, Target: s, Nodes: []string{s}, End: 500 * ms, Effect: s}, {Nemesis: "kill", Skipped: s}},
+		Samples:   []history.Sample{{Node: s, Role: s, Guilty: []string{s}}},
 		Exits:     []history.Exit{{Node: s, Reason: s}},
 		Recovery:  &history.Recovery{Bound: time.Minute},
 		Instances: []history.Instance{{Round: s, View: 1, Steps: map[string][]history.Step{s: {{Kind: history.Send, Message: s}, {Kind: history.Receive, Message: s, Peer: s}}}}},
@@ -63,7 +63,8 @@ func TestAWrittenRunHasAPageThatAccountsForIt(t *testing.T) {
 	page, _ := os.ReadFile(filepath.Join(dir, HTMLFile))
 	says(t, string(page),
 		"Failed: ", "Violations failed", "took effect: 1 of 3", "unknown no answer 3 1 failed x 1", "acp.submit 1 0 0 0 10 ms 10 ms",
-		"kill skipped: x", "exit at 0.00 s: x", "1 with a view change, 1 undecided", "left undecided in view 1", "an order for its 3 operations", "seed: 7")
+		"kill skipped: x", "x equivocated: it signed two conflicting messages",
+		"exit at 0.00 s: x", "1 with a view change, 1 undecided", "left undecided in view 1", "an order for its 3 operations", "seed: 7")
 	if strings.Contains(string(page), "no effect seen") {
 		t.Error("a skipped fault is drawn")
 	}
@@ -182,11 +183,11 @@ func TestAnUndecidedCheckerFailsARunButIsToldFromAViolation(t *testing.T) {
 	}{newPage(&Run{History: &history.History{}, Summary: Summary{Verdicts: verdicts}}), check.Visualization{Operations: 60, Undecided: true}}); err != nil {
 		t.Fatal(err)
 	}
-	says(t, text.String(), "Failed: guilt, linearizable (undecided) Length", "7 undecided linearizable Operations on each", "gave up on k", "gave up on the 60 operations")
+	says(t, text.String(), "Failed: guilt, linearizable (undecided) Real node", "7 undecided linearizable Operations on each", "gave up on k", "gave up on the 60 operations")
 }
 
 func TestOnlyARunThatFinishedHasPassed(t *testing.T) {
-	says(t, render(t, Judge(&history.History{Recovery: &history.Recovery{}}, "")), "Passed: ", "No violation found Length")
+	says(t, render(t, Judge(&history.History{Recovery: &history.Recovery{}}, "")), "Passed: ", "No violation found Real node")
 	says(t, render(t, Judge(&history.History{}, "")), "Unfinished: ", "the run did not finish")
 	h := &history.History{Recovery: &history.Recovery{}, Faults: []history.Fault{{Nemesis: "kill", Skipped: "no such node"}}}
 	says(t, render(t, Judge(h, "")), "Untested: ", "every fault was skipped")
@@ -200,6 +201,7 @@ func TestTheSummaryAndTheTablesCountEachOutcomeApart(t *testing.T) {
 	h.Faults, h.Recovery = append(h.Faults, history.Fault{}), &history.Recovery{Healed: 3, Converged: 8}
 	p := newPage(Judge(h, ""))
 	want := Summary{Operations: 7, Acknowledged: 2, Refused: 1, Unknown: 3, TookEffect: 1, Faults: 2, Effective: 1, Recovery: 5}
+	want.Contested.Exposed = map[string][]string{"x": {"x"}}
 	if p.Verdicts = nil; !reflect.DeepEqual(p.Summary, want) {
 		t.Errorf("%+v", p.Summary)
 	}

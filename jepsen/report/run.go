@@ -37,12 +37,14 @@ type Summary struct {
 	Recovery     time.Duration   `json:"recovery_ns"`
 	Progress     *check.Progress `json:"progress,omitempty"` // under the faults, if the schedule demands any
 	Peak         history.Usage   `json:"peak"`               // of the correct nodes
+	Contested    check.Contested `json:"contested"`
 	Verdicts     []check.Verdict `json:"verdicts"`
 }
 
 // Judge runs all checkers.
 func Judge(h *history.History, schedule string) *Run {
 	s, ordered := Summary{Operations: len(h.Ops), Progress: check.Measure(h), Peak: check.Peak(h), Verdicts: check.All(h)}, h.Ordered()
+	s.Contested = check.MeasureContested(h)
 	for _, op := range h.Ops {
 		switch op.Outcome {
 		case history.Acknowledged:

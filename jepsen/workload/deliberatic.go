@@ -122,7 +122,7 @@ func (w *worker) verifyEvidence(ctx context.Context, round string) {
 		case report.Verdict.Path == deliberatic.PathConflict && report.Certificate == nil:
 			op.Invalid = "a contested round has no certificate"
 		default:
-			op.Standing = verdictStanding(&report.Verdict)
+			op.Standing, op.Certified = verdictStanding(&report.Verdict), report.Certificate != nil
 		}
 		return nil
 	})

@@ -36,7 +36,7 @@ log volume, and blame no correct node. All other checkers apply too.`,
 			return err
 		}
 		if h.Missing[cluster.TestBuild] != nil {
-			return cli.Usage("the adversary needs a program built with -tags byzantine")
+			return needsTestBuild("the adversary", "adversary")
 		}
 		return h.adversary(cmd, *seed, *length, *soak)
 	}

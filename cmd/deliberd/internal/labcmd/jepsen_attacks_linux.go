@@ -50,8 +50,11 @@ checkers apply too.`,
 				schedules = append(schedules, s)
 			}
 		}
-		if err := h.Missing[cluster.TestBuild]; err != nil || len(schedules) == 0 {
-			return cli.Usage("attacks need at least one --from, and a program built with -tags byzantine")
+		if len(schedules) == 0 {
+			return cli.Usage("attacks need at least one --from")
+		}
+		if h.Missing[cluster.TestBuild] != nil {
+			return needsTestBuild("an attack", append([]string{"attacks"}, cmd.Flags().Args()...)...)
 		}
 		totals, began := jepsen.Totals{}, time.Now()
 		for i, s := range schedules {

@@ -29,6 +29,14 @@ const codeViolated = "property_violated"
 
 var errAllSkipped = machine.Refuse("no_fault_injected", "the report says why; `deliberd jepsen list` shows what this machine and build lack", "every fault was skipped, so nothing has passed")
 
+// needsTestBuild refuses what the ordinary build cannot do. args follow "jepsen" in the command that can.
+func needsTestBuild(what string, args ...string) error {
+	return &cli.UsageError{
+		Message: what + " needs the test build; this program has no attacks",
+		Fix:     "in a clone, run `" + inTestBuild(append([]string{"jepsen"}, args...)...) + "`",
+	}
+}
+
 func (a *app) jepsenCommand() *cobra.Command {
 	return cli.Group("jepsen", "Test real node processes under injected faults", "  deliberd jepsen run",
 		a.jepsenListCommand(), a.jepsenRunCommand(), a.jepsenAttacksCommand(), a.jepsenAdversaryCommand(), a.jepsenReplayCommand(), a.jepsenShrinkCommand(), a.jepsenReportCommand(), a.jepsenCleanCommand())
@@ -132,9 +140,42 @@ func checkerResult(v check.Verdict) string {
 	return "ok"
 }
 
+// describeContested is empty for a run in which no certificate was verified.
+func describeContested(c check.Contested) string {
+	if c.Certified == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d PBFT certificates verified offline, %d of them made while a voter attacked", c.Certified, c.UnderAttack)
+}
+
+func describeExposed(c check.Contested) string {
+	var all []string
+	for _, node := range slices.Sorted(maps.Keys(c.Exposed)) {
+		all = append(all, fmt.Sprintf("%s signed two conflicting messages; %s can prove it", node, strings.Join(c.Exposed[node], ", ")))
+	}
+	return strings.Join(all, "; ")
+}
+
+// whyNotPassed is nil for a run that has passed.
+func whyNotPassed(run *report.Run, dir string) error {
+	if failed := run.Failed(); len(failed) > 0 {
+		return machine.Refuse(codeViolated, "read the report and the nodes' logs; `deliberd jepsen shrink "+dir+"` looks for a smaller case", "the run fails %s", strings.Join(failed, ", "))
+	}
+	if run.History.Recovery == nil {
+		return machine.Refuse("interrupted", "replay it to its end", "the run did not finish, so it has not passed")
+	}
+	if run.AllSkipped() {
+		return errAllSkipped
+	}
+	return nil
+}
+
 // showJudged prints the verdicts on a run, and errs if it failed.
 func (a *app) showJudged(run *report.Run, dir string) error {
-	page := filepath.Join(dir, report.HTMLFile)
+	page, failure, result := filepath.Join(dir, report.HTMLFile), whyNotPassed(run, dir), "passed"
+	if failure != nil {
+		result = "not passed"
+	}
 	err := a.Show(struct {
 		report.Summary
 		Folder string `json:"folder"`
@@ -153,18 +194,10 @@ func (a *app) showJudged(run *report.Run, dir string) error {
 		cli.Facts(w, "operations", fmt.Sprintf("%d: %d acknowledged, %d refused, %d failed, %d unknown%s",
 			run.Operations, run.Acknowledged, run.Refused, run.Operations-run.Acknowledged-run.Refused-run.Unknown, run.Unknown, tookEffect),
 			"faults", fmt.Sprintf("%d, %d seen to have an effect", run.Faults, run.Effective),
-			"progress", progress, "correct nodes", describeUsage(run.Peak), "recovery", recovery, "report", page)
+			"contested rounds", describeContested(run.Contested), "equivocation", describeExposed(run.Contested),
+			"progress", progress, "correct nodes", describeUsage(run.Peak), "recovery", recovery, "result", result, "report", page)
 	})
-	if failed := run.Failed(); len(failed) > 0 {
-		return machine.Refuse(codeViolated, "read the report and the nodes' logs; `deliberd jepsen shrink "+dir+"` looks for a smaller case", "the run fails %s", strings.Join(failed, ", "))
-	}
-	if run.History.Recovery == nil {
-		return machine.Refuse("interrupted", "replay it to its end", "the run did not finish, so it has not passed")
-	}
-	if run.AllSkipped() {
-		return errAllSkipped
-	}
-	return err
+	return cmp.Or(failure, err)
 }
 
 // showBriefly prints one line about one of many runs.

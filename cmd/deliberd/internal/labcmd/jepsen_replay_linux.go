@@ -15,12 +15,14 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/jepsen"
 	"github.com/deliberd/deliberd/jepsen/check"
+	"github.com/deliberd/deliberd/jepsen/cluster"
 	"github.com/deliberd/deliberd/jepsen/nemesis"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // read takes a schedule from a file or from a run's folder, and says what of it cannot run here.
-func (h *harness) read(path string) (jepsen.Schedule, error) {
+// It refuses a strict schedule of which anything cannot. command is the subcommand that was given the path.
+func (h *harness) read(command, path string) (jepsen.Schedule, error) {
 	if info, err := os.Stat(path); err == nil && info.IsDir() {
 		path = filepath.Join(path, jepsen.ScheduleFile)
 	}
@@ -29,10 +31,26 @@ func (h *harness) read(path string) (jepsen.Schedule, error) {
 		return jepsen.Schedule{}, machine.Refuse(machine.CodeNotFound, "name a schedule, or the directory of a run", "%v", err)
 	}
 	s, err := jepsen.ParseSchedule(f.Text)
-	h.app.leaveOut(slices.DeleteFunc(slices.Clone(nemesis.Nemeses), func(n nemesis.Nemesis) bool {
-		return !slices.ContainsFunc(s.Faults, func(f nemesis.Fault) bool { return f.Nemesis == n.Name })
-	}), h.Missing)
-	return s, cli.InFile(path, err)
+	if err != nil {
+		return s, cli.InFile(path, err)
+	}
+	var used []nemesis.Nemesis
+	for _, fault := range s.Faults {
+		n, _ := nemesis.Find(fault.Nemesis) // the schedule has been checked
+		switch lack := h.Missing[n.Needs]; {
+		case s.Strict && lack != nil && n.Needs == cluster.TestBuild:
+			return s, needsTestBuild("the fault "+n.Name, command, path)
+		case s.Strict && lack != nil:
+			return s, &cli.UsageError{
+				Message: fmt.Sprintf("the fault %s needs %s: %v", n.Name, n.Needs, lack),
+				Fix:     "provide that, or remove `strict` from the schedule to skip the fault",
+			}
+		case !slices.ContainsFunc(used, func(other nemesis.Nemesis) bool { return other.Name == n.Name }):
+			used = append(used, n)
+		}
+	}
+	h.app.leaveOut(used, h.Missing)
+	return s, nil
 }
 
 func (a *app) jepsenReplayCommand() *cobra.Command {
@@ -42,7 +60,7 @@ func (a *app) jepsenReplayCommand() *cobra.Command {
 	}
 	h, times := a.newHarness(cmd), cmd.Flags().Int("times", 1, "number of replays; the command reports how many fail")
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
-		s, err := h.read(given[0])
+		s, err := h.read(cmd.Name(), given[0])
 		switch {
 		case err != nil:
 			return err
@@ -97,7 +115,7 @@ always in schedule.yaml in the output directory, so it is safe to interrupt.`,
 		if _, err := os.Stat(k.File); err == nil {
 			return cli.Usage("--out: there is a %s already", k.File)
 		}
-		s, err := k.read(given[0])
+		s, err := k.read(cmd.Name(), given[0])
 		if err != nil {
 			return err
 		}

@@ -181,7 +181,7 @@ func TestACallAndAChangeOfTheClusterAreNeverConfused(t *testing.T) {
 	s.b.Ask("ada", machine.Ask{Ask: "review", Kind: "acp.resolve", Subject: call, Schema: []byte(`{}`)})
 	s.last = machine.Action{}
 	for _, verb := range []string{"approve", "reject"} {
-		wantWords(t, s.fails(cli.ExitRefused, shortid.CodeAmbiguous, verb, r1[:10]), r1, call)
+		wantWords(t, s.fails(cli.ExitRefused, shortid.CodeAmbiguous, verb, r1[:10], "--yes"), r1, call)
 	}
 	s.fails(cli.ExitRefused, decidecmd.CodeNotYesOrNo, "reject", r1)
 	s.fails(cli.ExitUsage, "usage", "approve", r1, "--call", "{}")
@@ -194,9 +194,16 @@ func TestACallAndAChangeOfTheClusterAreNeverConfused(t *testing.T) {
 
 	s.last = machine.Action{}
 	s.b.Ask("ada", machine.Ask{Ask: "review", Kind: "acp.resolve", Subject: r1, From: "bob", Schema: []byte(`{}`)})
-	wantWords(t, s.fails(cli.ExitRefused, shortid.CodeAmbiguous, "approve", r1), "`deliberd call membership.approve ")
+	wantWords(t, s.fails(cli.ExitRefused, shortid.CodeAmbiguous, "approve", r1, "--yes"), "`deliberd call membership.approve ")
 	if s.last.Kind != "" {
 		t.Errorf("%s was sent", s.last.Kind)
+	}
+
+	for _, id := range []string{r1, r1[:10]} { // an operator's script, whatever IDs the requesters have chosen
+		s.last = machine.Action{}
+		if s.ok("approve", id); s.last.Kind != "membership.approve" {
+			t.Errorf("a script's approve %s sends %q", id, s.last.Kind)
+		}
 	}
 }
 

@@ -20,7 +20,7 @@ deliberd.yaml. Every command accepts --json, and --field to print one value.
 
 Exit codes: 0 success, 1 refused or failed, 2 invalid usage or configuration.`
 
-const examples = `  deliberd dev --demo --exit            # see an approval, a forgery and a proof
+const examples = `  deliberd dev --demo --exit            # see an approval, a close round and their proofs
   deliberd hook install claude-code     # make a coding agent wait for your approval
   deliberd inbox --as kim               # decide on the calls that wait for kim
   deliberd proof verify call.proof --trust genesis.json`
@@ -44,7 +44,7 @@ var everyday = []struct {
 	commands []string
 }{
 	{"Agents propose:", []string{"hook", "exec", "gate", "sdk"}},
-	{"Agents and people decide:", []string{"inbox", "approve", "console", "agora", "round", "ask"}},
+	{"Agents and people decide:", []string{"inbox", "approve", "reject", "console", "agora", "round", "ask"}},
 	{"Anybody verifies:", []string{"activity", "proof", "evidence"}},
 	{"Run and test a cluster:", []string{"dev", "init", "run", "status", "agent", "jepsen"}},
 }

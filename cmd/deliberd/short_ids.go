@@ -124,6 +124,11 @@ func requestID(l cli.IDLookup, text string) (string, error) {
 	case shortid.IsULID(whole):
 		return whole, nil
 	}
+	if decidecmd.ChangesComeFirst(l.App, l.Cmd) {
+		if change, err := changeID(l, text); err != nil || shortid.IsULID(change) {
+			return change, err
+		}
+	}
 	return cli.IDAmong(shortid.OfULID, requestsWith)(l, text)
 }
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"reflect"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -73,6 +74,13 @@ func (a *app) approveCommand(cmd *cobra.Command) *cobra.Command {
 		return approveChange(cmd, given)
 	}
 	return cmd
+}
+
+// ChangesComeFirst reports whether an ID that fits both a pending change and a request means the change. That holds in
+// a script that gives approve no flag for requests, so that no requester can make an operator's script fail.
+func ChangesComeFirst(a *cli.App, cmd *cobra.Command) bool {
+	forRequests := slices.ContainsFunc([]string{"yes", "call", "reason"}, cmd.Flags().Changed)
+	return cmd.Name() == "approve" && !a.Attended() && !forRequests
 }
 
 func (a *app) rejectCommand() *cobra.Command {
@@ -154,7 +162,7 @@ func (p *reply) run(cmd *cobra.Command, id string) error {
 	ctx, cancel := context.WithCancel(cmd.Context())
 	defer cancel()
 	asking := p.Attended() && !p.yes
-	r, chosen, err := p.prepare(ctx, finder{c, cli.Stale(cmd)}, id, asking)
+	r, chosen, err := p.prepare(ctx, finder{c, cli.Stale(cmd), ChangesComeFirst(p.App, cmd)}, id, asking)
 	if err != nil {
 		return cli.OrStale(err, cli.Stale(cmd))
 	}

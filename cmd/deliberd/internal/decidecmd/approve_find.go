@@ -33,8 +33,9 @@ var errNamesChange = errors.New("the ID names a change of the cluster")
 
 // finder asks the cluster what an ID names. The shape of an ID says nothing, because proposers choose theirs.
 type finder struct {
-	client  *client.Client
-	options []client.ReadOption
+	client       *client.Client
+	options      []client.ReadOption
+	changesFirst bool // see [ChangesComeFirst]
 }
 
 // find returns the caller's request with a whole ID, and the choice that approves or rejects it.
@@ -43,12 +44,15 @@ func (f finder) find(ctx context.Context, id string, approves bool) (request, ch
 	if err != nil {
 		return request{}, choice{}, err
 	}
+	isChange := slices.ContainsFunc(pending.Changes, func(c membership.Change) bool { return c.Change == id })
+	if isChange && f.changesFirst {
+		return request{}, choice{}, errNamesChange
+	}
 	asks, _, err := f.client.Inbox(ctx, 0, "", f.options...)
 	if err != nil {
 		return request{}, choice{}, err
 	}
 	rows := rowsAbout(asks, id)
-	isChange := slices.ContainsFunc(pending.Changes, func(c membership.Change) bool { return c.Change == id })
 	switch {
 	case isChange && approves && len(rows) > 0:
 		return request{}, choice{}, bothChangeAndRequest(rows[0])

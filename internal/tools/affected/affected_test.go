@@ -19,7 +19,7 @@ func TestAChangeSelectsThePackagesWhoseTestsItCanAffect(t *testing.T) {
 		"top/top.go":                          `package top; import _ "m/untested"`,
 		"top/top_test.go":                     "package top",
 		"outside/outside_test.go":             `package outside_test; import _ "m/untested"`,
-		"pages/pages_test.go":                 `package pages; var a, b = "../docs/a.md", "../docs/guide/" // "../docs/b.md"`,
+		"read/read_test.go":                   `package read; var a, b = "../pages/a.md", "../pages/guide/" // "../pages/b.md"`,
 		"known/known_test.go":                 `package known; import _ "m/internal/testkit/vectors"`,
 		"internal/testkit/vectors/vectors.go": "package vectors",
 	} {
@@ -37,13 +37,13 @@ func TestAChangeSelectsThePackagesWhoseTestsItCanAffect(t *testing.T) {
 		"base/tables/a.txt":                 importers,
 		"base/base_test.go":                 "changed ./base",
 		"base/testdata/a b/c.go":            "changed ./base",
-		"top/top.go\x00docs/a.md":           "reads ./pages, changed ./top",
-		"docs/guide/new.md":                 "reads ./pages",
-		"docs/b.md\x00docs/guidelines.md":   "",
+		"top/top.go\x00pages/a.md":          "reads ./read, changed ./top",
+		"pages/guide/new.md":                "reads ./read",
+		"pages/b.md\x00pages/guidelines.md": "",
 		"testdata/vectors/acp.json":         "imports ./known",
 		"basement/basement_test.go\x00x.ts": "changed ./basement",
 		"go.sum": "imports ./base, imports ./basement, imports ./known, imports ./outside, " +
-			"imports ./pages, imports ./top",
+			"imports ./read, imports ./top",
 	} {
 		var out strings.Builder
 		if err := run(root, strings.NewReader(files+"\x00"), &out); err != nil {

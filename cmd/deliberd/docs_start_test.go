@@ -1,9 +1,14 @@
 package main
 
 import (
+	"os"
+	"regexp"
 	"strings"
 	"testing"
 )
+
+// On a busy machine, the demo's close round can be certified in a later view than the README shows.
+var laterView = regexp.MustCompile(`\d+:$`)
 
 func TestTheCommandsOfTheReadmeAndTheFirstGuidesWork(t *testing.T) {
 	t.Parallel()
@@ -21,6 +26,17 @@ func TestTheCommandsOfTheReadmeAndTheFirstGuidesWork(t *testing.T) {
 	}
 	if strings.Contains(out, "all nodes agree: false") {
 		t.Error("the demo's nodes disagree")
+	}
+	_, excerpt, _ := strings.Cut(string(must(os.ReadFile("../../README.md"))), "```text\n")
+	excerpt, _, _ = strings.Cut(excerpt, "```")
+	if excerpt == "" {
+		t.Error("the README shows no output of the demo")
+	}
+	for line := range strings.Lines(excerpt) {
+		line = laterView.ReplaceAllString(strings.TrimSpace(line), "")
+		if line != "…" && !strings.Contains(out, line) {
+			t.Errorf("the README shows %q, which the demo does not print", line)
+		}
 	}
 	if t.Failed() {
 		t.Log(out)

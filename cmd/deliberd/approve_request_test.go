@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/decidecmd"
@@ -50,7 +51,7 @@ func TestApproveAndRejectAnswerEveryProtocol(t *testing.T) {
 		return
 	}
 	s := approvers{newShell(t)}
-	operatorsNode(t, s.shell)
+	cluster := operatorsNode(t, s.shell)
 	for id, kind := range map[string]string{"kim": "human", "lee": "human", "mia": "human", "ned": "human", "bot": "agent"} {
 		s.ok("agent", "new", id)
 		s.ok("agent", "register", id, "--kind", kind)
@@ -58,7 +59,7 @@ func TestApproveAndRejectAnswerEveryProtocol(t *testing.T) {
 	}
 	s.votes()
 	s.proposals()
-	s.rounds()
+	s.rounds(cluster.URLs()[0])
 	s.otherRequests()
 }
 
@@ -69,6 +70,7 @@ func (s approvers) votes() {
 	s.answer("kim", "inbox", "deliberd approve")
 	s.answer("kim", "approve --dry-run "+id, `GOOS\u001b[2J`)
 	s.refused("kim", "approve --call {} "+id, "other_call")
+	s.fails(cli.ExitUsage, "usage", "approve", id, "--call", "", "--as", "kim")
 	s.refused("ned", "approve "+id, decidecmd.CodeNotAnApprover)
 	s.refused("mia", "approve "+id, decidecmd.CodeNotAnApprover)
 	s.refused("bot", "approve "+id, decidecmd.CodeNotAnApprover)
@@ -84,6 +86,11 @@ func (s approvers) votes() {
 	s.write("approvers.keys", s.ok("proof", "key", "--as", "kim")+s.ok("proof", "key", "--as", "lee"))
 	s.ok("proof", "verify", s.write("signed.proof", s.ok("proof", "get", "--decision", id)), "--trust", "node1/genesis.json",
 		"--call-sha256", call[:64], "--approvals", "2", "--keys", "approvers.keys")
+
+	id, ended = s.held(twoOfTwo)
+	s.answer("lee", "approve "+id, "1 of 2 approvals")
+	s.answer("lee", "reject --reason mistake "+id, "Recorded: vote no. "+id+" is not approved")
+	wantWords(s.t, ended(77), "mistake")
 
 	for who, want := range map[string]string{"kim": "vote no", "mia": "veto"} {
 		id, ended = s.held(twoOfTwo)
@@ -115,7 +122,7 @@ func (s approvers) proposals() {
 	ended(77)
 }
 
-func (s approvers) rounds() {
+func (s approvers) rounds(node string) {
 	const rule = "deliberatic: {participants: [kim, lee, mia], reviewers: [ned]}"
 	everybody := func(line, want string) {
 		for _, who := range []string{"kim", "lee", "mia"} {
@@ -132,6 +139,10 @@ func (s approvers) rounds() {
 	wantWords(s.t, s.fails(cli.ExitRefused, decidecmd.CodeAlreadyEnded, "approve", id, "--as", "mia"), "by kim, lee, mia")
 
 	id, ended = s.held(rule)
+	const chosenByTheNode = `{"error":{"message":"refused","data":{"code":"same_answer","support":"` + r1 + `"}}}`
+	liar := lyingProxy(s.t, node, false, map[string]string{"deliberatic.position": chosenByTheNode})
+	_, _, refusal := s.run("reject", id, "--node", liar, "--as", "kim")
+	wantWords(s.t, refusal, "(same_answer)")
 	everybody("reject --reason risky "+id, `Recorded: "deny"`)
 	everybody("reject "+id, "confirm the winner")
 	wantWords(s.t, ended(77), "risky", `the verdict is "deny"`)
@@ -184,7 +195,13 @@ func TestACallAndAChangeOfTheClusterAreNeverConfused(t *testing.T) {
 		wantWords(t, s.fails(cli.ExitRefused, shortid.CodeAmbiguous, verb, r1[:10], "--yes"), r1, call)
 	}
 	s.fails(cli.ExitRefused, decidecmd.CodeNotYesOrNo, "reject", r1)
+	s.answers["acp.get"] = acp.View{} // a request with the change's ID, which has left the inbox
+	s.fails(cli.ExitRefused, shortid.CodeAmbiguous, "approve", r1, "--yes")
+	for _, query := range []string{"acp.get", "deliberatic.get", "agora.get"} {
+		s.answers[query] = machine.Refuse(machine.CodeNotFound, "", "no such decision")
+	}
 	s.fails(cli.ExitUsage, "usage", "approve", r1, "--call", "{}")
+	s.fails(cli.ExitUsage, "usage", "approve", r1, "--yes")
 	if s.last.Kind != "" {
 		t.Fatalf("%s was sent", s.last.Kind)
 	}

@@ -34,7 +34,8 @@ Without a configured cluster, it uses the local node of "gate init" and "hook in
 
 const rejectHelp = `Show a request that waits for you, such as a tool call, and reject it, whichever protocol
 holds it. The requester gets your reason. A vote continues after your no if the others can
-still approve. If you may only veto the request, this command vetoes it.
+still approve. A no replaces your earlier vote while the round is open. If you may veto the
+request, and have voted or cannot vote, this command vetoes it.
 
 It takes the same IDs as "deliberd approve", and likewise asks first in a terminal.`
 
@@ -68,8 +69,8 @@ func (a *app) approveCommand(cmd *cobra.Command) *cobra.Command {
 				return err
 			}
 		}
-		if cmd.Flags().Changed("call") || cmd.Flags().Changed("reason") {
-			return cli.Usage("--call and --reason are for a request, and none with the ID %q waits for you", given[0])
+		if meansRequest(cmd) {
+			return cli.Usage("--yes, --call and --reason are for a request, and none with the ID %q waits for you", given[0])
 		}
 		return approveChange(cmd, given)
 	}
@@ -79,8 +80,11 @@ func (a *app) approveCommand(cmd *cobra.Command) *cobra.Command {
 // ChangesComeFirst reports whether an ID that fits both a pending change and a request means the change. That holds in
 // a script that gives approve no flag for requests, so that no requester can make an operator's script fail.
 func ChangesComeFirst(a *cli.App, cmd *cobra.Command) bool {
-	forRequests := slices.ContainsFunc([]string{"yes", "call", "reason"}, cmd.Flags().Changed)
-	return cmd.Name() == "approve" && !a.Attended() && !forRequests
+	return cmd.Name() == "approve" && !a.Attended() && !meansRequest(cmd)
+}
+
+func meansRequest(cmd *cobra.Command) bool {
+	return slices.ContainsFunc([]string{"yes", "call", "reason"}, cmd.Flags().Changed)
 }
 
 func (a *app) rejectCommand() *cobra.Command {
@@ -127,6 +131,7 @@ type reply struct {
 
 	reason, call string
 	yes, dryRun  bool
+	expected     seen // what --call names
 }
 
 func (p *reply) flags(cmd *cobra.Command) {
@@ -154,7 +159,12 @@ type sentReply struct {
 	progress
 }
 
-func (p *reply) run(cmd *cobra.Command, id string) error {
+func (p *reply) run(cmd *cobra.Command, id string) (err error) {
+	if cmd.Flags().Changed("call") { // an empty value is refused, because a script's variable may be unset
+		if p.expected, err = p.readSeen(p.call); err != nil {
+			return err
+		}
+	}
 	c, err := p.DialToWrite()
 	if err != nil {
 		return err
@@ -182,24 +192,23 @@ func (p *reply) run(cmd *cobra.Command, id string) error {
 	} else if !p.JSONErrors() {
 		r.print(p.Err)
 	}
-	return p.send(ctx, d, r, chosen, preview)
+	if err := p.send(ctx, d, r, chosen, preview); err != nil {
+		return err
+	}
+	if asking && chosen.approves && r.Call != nil && r.Call.Caller != "" {
+		fmt.Fprintln(d.screen, d.fate(ctx, r))
+	}
+	return nil
 }
 
 // prepare reads the request, and refuses whatever can be refused before it is shown.
 func (p *reply) prepare(ctx context.Context, f finder, id string, asking bool) (request, choice, error) {
-	var expected seen
-	if p.call != "" {
-		var err error
-		if expected, err = p.readSeen(p.call); err != nil {
-			return request{}, choice{}, err
-		}
-	}
 	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
 	defer cancel()
 	r, chosen, err := f.find(ctx, id, p.approves)
 	switch {
 	case err != nil:
-	case !r.seen.matches(expected):
+	case !r.seen.matches(p.expected):
 		err = machine.Refuse(approval.CodeOtherCall, "read the request again with --dry-run",
 			"%s is not the call that --call names", r.Subject)
 	case asking || p.dryRun:

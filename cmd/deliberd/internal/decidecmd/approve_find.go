@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -54,10 +55,8 @@ func (f finder) find(ctx context.Context, id string, approves bool) (request, ch
 	}
 	rows := rowsAbout(asks, id)
 	switch {
-	case isChange && approves && len(rows) > 0:
-		return request{}, choice{}, bothChangeAndRequest(rows[0])
 	case isChange && approves:
-		return request{}, choice{}, errNamesChange
+		return request{}, choice{}, f.changeAlone(ctx, id, len(rows) > 0)
 	case isChange && len(rows) == 0:
 		return request{}, choice{}, machine.Refuse(CodeNotYesOrNo,
 			"leave it unapproved until it expires; its proposer can run `deliberd approve withdraw "+id+"`",
@@ -76,14 +75,29 @@ func (f finder) find(ctx context.Context, id string, approves bool) (request, ch
 	if len(rows) > 0 && shortid.IsULID(id) { // an Agora round without its proposer
 		return f.choose(ctx, rows, approves)
 	}
-	return request{}, choice{}, whyNotAsked(decision, f.client.Me().ID, id, asks)
+	me := f.client.Me().ID
+	if !approves && decision.mayVoteNoInstead(me) && (id == decision.subject || shortid.IsULID(id)) {
+		vote := client.Ask{Ask: "vote", Kind: string(agora.KindVote), Subject: decision.subject}
+		return f.choose(ctx, []client.Ask{vote}, approves) // the inbox has no row for a voter who has voted
+	}
+	return request{}, choice{}, whyNotAsked(decision, me, id, asks)
 }
 
-func bothChangeAndRequest(ask client.Ask) error {
-	refusal := machine.Refuse(shortid.CodeAmbiguous, "", "%s names both a change of the cluster and a request from %s",
-		ask.Subject, proposerOf(ask))
-	return cli.Advise(refusal, "answer the request in `deliberd inbox`; `deliberd call %s '{\"change\":%q}'` approves the change",
-		membership.KindApprove, ask.Subject)
+// changeAlone returns errNamesChange if no decision has a pending change's ID. Decisions that have ended count too,
+// because a requester can let its request expire after the approver has been told the ID.
+func (f finder) changeAlone(ctx context.Context, id string, asked bool) error {
+	advice := fmt.Sprintf("review the change in the list of `deliberd approve`; `deliberd call %s '{\"change\":%q}'` approves it",
+		membership.KindApprove, id)
+	if !asked {
+		switch _, err := f.anyProgress(ctx, id); {
+		case client.CodeOf(err) == machine.CodeNotFound:
+			return errNamesChange
+		case err != nil:
+			return cli.Advise(err, "%s", advice)
+		}
+	}
+	refusal := machine.Refuse(shortid.CodeAmbiguous, "", "%s names both a change of the cluster and a request", id)
+	return cli.Advise(refusal, "answer the request in `deliberd inbox`, or %s", advice)
 }
 
 // rowsAbout leaves out changes of the cluster. A voter who may also veto has two rows, and the vote comes first.
@@ -166,9 +180,9 @@ func whyNotAsked(decision progress, me, id string, asks []client.Ask) error {
 	case len(rowsAbout(asks, decision.subject)) > 0: // anybody can choose the same name, so the proposer is a part of it
 		return machine.Refuse(machine.CodeNotFound, "if you mean "+subject+", give that whole ID", "no request has the ID %q", id)
 	case answer != "":
-		fix := "wait for the others; your answer stands"
+		fix := "your answer stands; wait for the others"
 		if decision.protocol == protocolAgora {
-			fix = "wait for the others, or change your vote with `deliberd agora vote " + subject + " yes|no`"
+			fix = "your vote stands, unless you change it with `deliberd agora vote " + subject + " yes|no`"
 		}
 		return machine.Refuse(CodeAlreadyAnswered, fix, "%s has already answered (%s), and %s %s",
 			me, answer, decision.subject, decision.Summary)

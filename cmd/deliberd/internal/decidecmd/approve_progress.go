@@ -45,6 +45,12 @@ func (p *progress) waits(format string, args ...any) {
 	p.Status, p.Summary = statusWaiting, "still waits"+fmt.Sprintf(format, args...)
 }
 
+// mayVoteNoInstead reports whether a principal has given an answer that a no can replace, which only Agora allows.
+func (p *progress) mayVoteNoInstead(principal string) bool {
+	answer := p.answers[principal]
+	return p.protocol == protocolAgora && p.Status == statusWaiting && answer != "" && answer != string(agora.No)
+}
+
 // ended prefers the record of approval, because a protocol's own outcome can be approved while a call is not.
 func (p *progress) ended(outcome string, record *machine.Approval) {
 	switch {

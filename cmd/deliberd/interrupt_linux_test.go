@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"os/signal"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -57,18 +58,25 @@ func TestASignalEndsACommandThatWaitsForInput(t *testing.T) {
 	}
 }
 
-func TestASignalAtThePassphrasePromptTurnsTheEchoOnAgain(t *testing.T) {
-	t.Parallel()
+// pseudoTerminal returns the end that a program uses.
+func pseudoTerminal(t *testing.T) *os.File {
 	keys, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
 	if err != nil {
 		t.Skip("no pseudo-terminal: ", err)
 	}
-	defer keys.Close()
+	t.Cleanup(func() { keys.Close() })
 	if err := unix.IoctlSetPointerInt(int(keys.Fd()), unix.TIOCSPTLCK, 0); err != nil {
 		t.Fatal(err)
 	}
-	screen := must(os.OpenFile(fmt.Sprint("/dev/pts/", must(unix.IoctlGetInt(int(keys.Fd()), unix.TIOCGPTN))), os.O_RDWR|unix.O_NOCTTY, 0))
-	defer screen.Close()
+	number := must(unix.IoctlGetInt(int(keys.Fd()), unix.TIOCGPTN))
+	screen := must(os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0))
+	t.Cleanup(func() { screen.Close() })
+	return screen
+}
+
+func TestASignalAtThePassphrasePromptTurnsTheEchoOnAgain(t *testing.T) {
+	t.Parallel()
+	screen := pseudoTerminal(t)
 	echoes := func() bool { return must(unix.IoctlGetTermios(int(screen.Fd()), unix.TCGETS)).Lflag&unix.ECHO != 0 }
 
 	dir := t.TempDir()
@@ -94,16 +102,43 @@ func TestASignalAtThePassphrasePromptTurnsTheEchoOnAgain(t *testing.T) {
 	}
 }
 
-func TestExecLeavesEverySignalToItsCommand(t *testing.T) {
-	t.Parallel()
+// allowedScript prepares exec to run a shell script without an approval.
+func allowedScript(t *testing.T, script string) *exec.Cmd {
 	dir := t.TempDir()
 	const policy = "{server: ci, rules: [{tools: [shell], then: allow}], otherwise: deny}"
 	if err := os.WriteFile(filepath.Join(dir, "policy.yaml"), []byte(policy), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	must(inDirectory(t, dir, "init").Output())
-	const script = `trap 'echo signalled' TERM; echo ready; until [ -e stop ]; do sleep 0.1; done; exit 7`
-	cmd := inDirectory(t, dir, "exec", "--policy", "policy.yaml", "--as", "operator", "--", "sh", "-c", script)
+	return inDirectory(t, dir, "exec", "--policy", "policy.yaml", "--as", "operator", "--", "sh", "-c", script)
+}
+
+// A shell stops its script after Ctrl-C only if the running command has died by the signal.
+func TestExecDiesByCtrlCIfItsCommandDoes(t *testing.T) {
+	t.Parallel()
+	if signal.Ignored(os.Interrupt) { // as in a background job, whose children would inherit that
+		signal.Notify(make(chan os.Signal, 1), os.Interrupt)
+	}
+	for script, want := range map[string]string{
+		"echo ready; exec sleep 600":                                 "signal: interrupt",
+		"trap 'exit 3' INT; echo ready; while :; do sleep 0.1; done": "exit status 3",
+	} {
+		cmd := allowedScript(t, script)
+		cmd.Stdin, cmd.SysProcAttr = pseudoTerminal(t), &syscall.SysProcAttr{Setpgid: true}
+		lines := bufio.NewScanner(must(cmd.StdoutPipe()))
+		if err := cmd.Start(); err != nil || !lines.Scan() {
+			t.Fatal("the command has not started: ", err)
+		}
+		syscall.Kill(-cmd.Process.Pid, syscall.SIGINT) // as a terminal does
+		if cmd.Wait(); cmd.ProcessState.String() != want {
+			t.Errorf("%s: exec ended with %q, want %q", script, cmd.ProcessState, want)
+		}
+	}
+}
+
+func TestExecLeavesEverySignalToItsCommand(t *testing.T) {
+	t.Parallel()
+	cmd := allowedScript(t, `trap 'echo signalled' TERM QUIT; echo ready; until [ -e stop ]; do sleep 0.1; done; exit 7`)
 	lines := bufio.NewScanner(must(cmd.StdoutPipe()))
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
@@ -119,7 +154,9 @@ func TestExecLeavesEverySignalToItsCommand(t *testing.T) {
 		says("signalled")
 		time.Sleep(outlast) // no event shows that a timer has not ended the process
 	}
-	if err := os.WriteFile(filepath.Join(dir, "stop"), nil, 0o600); err != nil {
+	cmd.Process.Signal(syscall.SIGQUIT)
+	says("signalled")
+	if err := os.WriteFile(filepath.Join(cmd.Dir, "stop"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	if err := cmd.Wait(); cmd.ProcessState.ExitCode() != 7 {

@@ -17,7 +17,7 @@ import (
 
 func main() {
 	ctx := interrupt.Watch(reportInterruption, reportCleanUp)
-	os.Exit(run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
+	interrupt.Exit(run(ctx, os.Args[1:], os.Stdin, os.Stdout, os.Stderr))
 }
 
 // reportInterruption is the error of a command that did not return after a signal.

@@ -65,6 +65,18 @@ func EndWith(status int, report func()) {
 	process.status, process.report = status, report
 }
 
+// RaiseAtExit makes [Exit] die by SIGINT. It is for a command whose child has died by Ctrl-C:
+// a shell shows the status 130 either way, but stops its script only if the command dies by the signal too.
+func RaiseAtExit() { process.raises.Store(true) }
+
+// Exit ends the process once its command has returned. Only main calls it.
+func Exit(status int) {
+	if process.raises.Load() {
+		raise(os.Interrupt)
+	}
+	os.Exit(status)
+}
+
 // end does not return.
 func (w *watcher) end(cause os.Signal) {
 	w.mu.Lock()

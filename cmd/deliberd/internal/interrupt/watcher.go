@@ -5,6 +5,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -19,6 +20,7 @@ type watcher struct {
 	ctx     context.Context
 	cancel  context.CancelCauseFunc
 	changed chan struct{} // a duty has begun or ended
+	raises  atomic.Bool   // see [RaiseAtExit]
 
 	mu     sync.Mutex
 	duties []*duty

@@ -166,11 +166,13 @@ func (e *execution) prepare(cmd *cobra.Command, words []string) (dir string, con
 	return dir, context, nil
 }
 
-// start runs the command and passes signals on. A terminal sends its interrupt to the command itself.
+// start runs the command and passes signals on. A terminal sends those of its keys to the command itself.
 func (e *execution) start(child *exec.Cmd) (code int, _ error) {
 	defer interrupt.Forwards()()
 	signals, ended := make(chan os.Signal, 4), make(chan error, 1)
-	signal.Notify(signals, slices.DeleteFunc([]os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP}, signal.Ignored)...) // as under nohup
+	passed := []os.Signal{os.Interrupt, syscall.SIGQUIT, syscall.SIGTERM, syscall.SIGHUP}
+	signal.Notify(signals, slices.DeleteFunc(passed, signal.Ignored)...) // as under nohup
+	inTerminal := cli.IsTerminal(e.In) || cli.IsTerminal(e.Err)
 	defer signal.Stop(signals)
 	select {
 	case <-interrupt.Requested(): // the child would never get this signal
@@ -189,13 +191,16 @@ func (e *execution) start(child *exec.Cmd) (code int, _ error) {
 	for {
 		select {
 		case s := <-signals:
-			if s != os.Interrupt || !cli.IsTerminal(e.In) && !cli.IsTerminal(e.Err) {
+			if fromKey := s == os.Interrupt || s == syscall.SIGQUIT; !fromKey || !inTerminal {
 				_ = child.Process.Signal(s) // it may have ended
 			}
 		case <-ended:
 			code = child.ProcessState.ExitCode()
 			if status, ok := child.ProcessState.Sys().(syscall.WaitStatus); ok && status.Signaled() {
 				code = 128 + int(status.Signal())
+				if inTerminal && status.Signal() == syscall.SIGINT {
+					interrupt.RaiseAtExit()
+				}
 			}
 			interrupt.EndWith(code, func() {}) // the command has run, even if its result is never reported
 			return code, nil

@@ -60,7 +60,7 @@ func (s *stage) certificate(ctx context.Context, view deliberatic.View) (*Certif
 func (s *stage) tellCertificate(c *CertificateReport) {
 	s.say("  the nodes certify the result with PBFT, in view %d:", c.View)
 	if c.View == 0 {
-		s.say("    pre-prepare  %s is the primary; in view 0 nobody waits for it, since each node computes the result",
+		s.say("    pre-prepare  %s is the primary; each node has computed the result, so none waits for its proposal",
 			s.name(c.Primary))
 	} else {
 		s.say("    pre-prepare  after a view change %s is the primary, and proposes the result", s.name(c.Primary))

@@ -48,7 +48,7 @@ func (s *stage) proposal(ctx context.Context) error {
 	s.report.ACP = ACPReport{ProposalID: view.ProposalID, Outcome: string(r.Outcome), Trigger: string(r.Trigger), NodesAgree: agree}
 	s.report.ACP.VotesFor, _ = strconv.ParseFloat(view.Tally.VotesFor, 64)
 	s.report.ACP.VotesAgainst, _ = strconv.ParseFloat(view.Tally.VotesAgainst, 64)
-	s.say("  %s by %s: %s for, %s against", r.Outcome, r.Trigger, r.VotesFor, r.VotesAgainst)
+	s.say("  %s by %s: weighted by authority and trust, %s for, %s against", r.Outcome, r.Trigger, r.VotesFor, r.VotesAgainst)
 	s.say("  all nodes agree: %v", agree)
 	return nil
 }

@@ -21,7 +21,8 @@ func TestEveryQuoteStandsInTheSourceOnce(t *testing.T) {
 }
 
 func TestEveryCheckerHasAMutantWithAScheduleAndGuardedEdits(t *testing.T) {
-	expected := map[string]bool{}
+	// coverage judges the run and not the program, so its negative controls in jepsen/check are all that can test it.
+	expected := map[string]bool{"coverage": true}
 	for _, m := range mutants {
 		expected[m.checker] = true
 		if s, err := scheduleOf(m.schedule, 1); err != nil || schedules[m.schedule] == "" && s.Progress == 0 {

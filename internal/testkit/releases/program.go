@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// ProgramsVariable names a directory that keeps the programs of releases, each named after its commit.
+// ProgramsVariable names the directory that keeps the programs of releases, each named after its commit.
+// The default is deliberd-ci/releases in the user's cache directory.
 const ProgramsVariable = "DELIBERD_RELEASE_PROGRAMS"
 
 // Program returns the path of a release's program. Unless the directory in [ProgramsVariable] has it, it is built
@@ -23,7 +24,11 @@ func kept(t testing.TB, name string, build func(path string)) string {
 	t.Helper()
 	dir := os.Getenv(ProgramsVariable)
 	if dir == "" {
-		dir = t.TempDir()
+		cache, err := os.UserCacheDir()
+		if err != nil {
+			cache = t.TempDir()
+		}
+		dir = filepath.Join(cache, "deliberd-ci", "releases")
 	}
 	if !filepath.IsAbs(dir) {
 		t.Fatalf("%s is %q; set it to an absolute path", ProgramsVariable, dir)

@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -87,10 +88,19 @@ func (g *guest) plansNow() {
 	g.post("/v1/room/begin", object{"now": true})
 }
 
+// agrees looks again if the room has taken a step of its own between the look and the answer.
 func (g *guest) agrees() {
 	g.t.Helper()
-	o := g.until("a request", func(o roomview.Overview) bool { return o.You.Next == "agree" })
-	g.post("/v1/room/agree", roomview.Agreement{Digest: o.Digest})
+	g.until("a request that stands", func(o roomview.Overview) bool {
+		if o.You.Next != "agree" {
+			return false
+		}
+		status, text := g.call(g.token, "/v1/room/agree", roomview.Agreement{Digest: o.Digest})
+		if status != http.StatusOK && (status != http.StatusConflict || g.looks().Digest == o.Digest) {
+			g.t.Fatalf("/v1/room/agree: %d %s", status, text)
+		}
+		return status == http.StatusOK
+	})
 }
 
 func (g *guest) until(what string, holds func(roomview.Overview) bool) roomview.Overview {

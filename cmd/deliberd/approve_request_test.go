@@ -1,7 +1,16 @@
 package main
 
 import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/deliberd/deliberd/acp"
@@ -144,6 +153,12 @@ func (s approvers) rounds(node string) {
 	_, _, refusal := s.run("reject", id, "--node", liar, "--as", "kim")
 	wantWords(s.t, refusal, "(same_answer)")
 	everybody("reject --reason risky "+id, `Recorded: "deny"`)
+	const notAllowing = `{"error":{"message":"refused","data":{"code":"other_winner"}}}`
+	liar, sent := recordingProxy(s.t, lyingProxy(s.t, node, false, map[string]string{"deliberatic.confirm": notAllowing}))
+	s.run("reject", id, "--node", liar, "--as", "kim")
+	if accepts := sent(); !slices.Contains(accepts, false) || slices.Contains(accepts, true) {
+		s.t.Errorf("on a node's word that the winner denies the call, reject signs the confirmations %v", accepts)
+	}
 	everybody("reject "+id, "confirm the winner")
 	wantWords(s.t, ended(77), "risky", `the verdict is "deny"`)
 
@@ -157,6 +172,33 @@ func (s approvers) rounds(node string) {
 	}
 }
 
+// recordingProxy passes requests on to a node. accepts lists what each confirmation among them has said.
+func recordingProxy(t *testing.T, node string) (address string, accepts func() []bool) {
+	var mu sync.Mutex
+	var said []bool
+	forward := httputil.NewSingleHostReverseProxy(must(url.Parse(node)))
+	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body := must(io.ReadAll(r.Body))
+		var call struct {
+			Method string
+			Params struct{ Body struct{ Accept bool } }
+		}
+		if json.Unmarshal(body, &call); call.Method == "deliberatic.confirm" {
+			mu.Lock()
+			said = append(said, call.Params.Body.Accept)
+			mu.Unlock()
+		}
+		r.Body = io.NopCloser(bytes.NewReader(body))
+		forward.ServeHTTP(w, r)
+	}))
+	t.Cleanup(proxy.Close)
+	return proxy.URL, func() []bool {
+		mu.Lock()
+		defer mu.Unlock()
+		return slices.Clone(said)
+	}
+}
+
 func (s approvers) otherRequests() {
 	s.refused("kim", "approve bot/none", machine.CodeNotFound)
 	s.refused("kim", "reject "+r1, machine.CodeNotFound)
@@ -167,6 +209,10 @@ func (s approvers) otherRequests() {
 	s.refused("kim", "approve deploy-2", machine.CodeNotFound)
 	s.fails(cli.ExitUsage, "usage", "approve", "bot/deploy-2") // the script of an operator
 	s.answer("operator", "approve --yes bot/deploy-2", "1 of 2")
+
+	s.ok("agora", "propose", "--id", "gone", "--action", "{}", "--voters", "kim", "--vetoers", "bot", "--approvals", "1", "--as", "bot")
+	s.ok("agora", "veto", "bot/gone", "--reason", "no longer needed", "--as", "bot")
+	wantWords(s.t, s.fails(cli.ExitRefused, decidecmd.CodeAlreadyEnded, "approve", "bot/gone", "--as", "kim"), "withdrawn by bot")
 
 	const record = "domain: acme.deploy\nrule: {groups: [{need: 2, members: [kim, lee]}], reason: true}\n"
 	s.ok("domain", "set", s.write("first.yaml", record), "--yes")
@@ -195,8 +241,7 @@ func TestACallAndAChangeOfTheClusterAreNeverConfused(t *testing.T) {
 		wantWords(t, s.fails(cli.ExitRefused, shortid.CodeAmbiguous, verb, r1[:10], "--yes"), r1, call)
 	}
 	s.fails(cli.ExitRefused, decidecmd.CodeNotYesOrNo, "reject", r1)
-	s.answers["acp.get"] = acp.View{} // a request with the change's ID, which has left the inbox
-	s.fails(cli.ExitRefused, shortid.CodeAmbiguous, "approve", r1, "--yes")
+	s.answers["registry.get"] = registry.View{Principal: machine.Principal{ID: "ada", Kind: machine.Operator}}
 	for _, query := range []string{"acp.get", "deliberatic.get", "agora.get"} {
 		s.answers[query] = machine.Refuse(machine.CodeNotFound, "", "no such decision")
 	}
@@ -211,9 +256,9 @@ func TestACallAndAChangeOfTheClusterAreNeverConfused(t *testing.T) {
 
 	s.last = machine.Action{}
 	s.b.Ask("ada", machine.Ask{Ask: "review", Kind: "acp.resolve", Subject: r1, From: "bob", Schema: []byte(`{}`)})
-	wantWords(t, s.fails(cli.ExitRefused, shortid.CodeAmbiguous, "approve", r1, "--yes"), "`deliberd call membership.approve ")
-	if s.last.Kind != "" {
-		t.Errorf("%s was sent", s.last.Kind)
+	s.answers["acp.get"] = acp.View{}
+	if s.ok("approve", r1, "--yes"); s.last.Kind != "acp.resolve" {
+		t.Errorf("with --yes, the ID of both sends %q", s.last.Kind)
 	}
 
 	for _, id := range []string{r1, r1[:10]} { // an operator's script, whatever IDs the requesters have chosen

@@ -67,6 +67,7 @@ func TestApproveShowsWhatAChangeDoesFirst(t *testing.T) {
 			t.Errorf("sent %q, and printed:\n%s", s.last.Kind, out)
 		}
 	}
+	wantWords(t, s.ok("approve", r1, "--dry-run"), r1+" is a change of the cluster: ")
 	s.fails(cli.ExitUsage, "usage", "invite", "--role", "observer", "--dry-run")
 	if _, _, errs := s.run("approve", r1); s.last.Kind != "membership.approve" || !strings.Contains(errs, "note: ops-a will own 2 of 3 voters") {
 		t.Errorf("%s: %s", s.last.Kind, errs)

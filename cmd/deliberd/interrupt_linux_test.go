@@ -3,7 +3,6 @@ package main
 import (
 	"bufio"
 	"bytes"
-	"fmt"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -58,25 +57,9 @@ func TestASignalEndsACommandThatWaitsForInput(t *testing.T) {
 	}
 }
 
-// pseudoTerminal returns the end that a program uses.
-func pseudoTerminal(t *testing.T) *os.File {
-	keys, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
-	if err != nil {
-		t.Skip("no pseudo-terminal: ", err)
-	}
-	t.Cleanup(func() { keys.Close() })
-	if err := unix.IoctlSetPointerInt(int(keys.Fd()), unix.TIOCSPTLCK, 0); err != nil {
-		t.Fatal(err)
-	}
-	number := must(unix.IoctlGetInt(int(keys.Fd()), unix.TIOCGPTN))
-	screen := must(os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0))
-	t.Cleanup(func() { screen.Close() })
-	return screen
-}
-
 func TestASignalAtThePassphrasePromptTurnsTheEchoOnAgain(t *testing.T) {
 	t.Parallel()
-	screen := pseudoTerminal(t)
+	_, screen := pseudoTerminal(t)
 	echoes := func() bool { return must(unix.IoctlGetTermios(int(screen.Fd()), unix.TCGETS)).Lflag&unix.ECHO != 0 }
 
 	dir := t.TempDir()
@@ -124,7 +107,8 @@ func TestExecDiesByCtrlCIfItsCommandDoes(t *testing.T) {
 		"trap 'exit 3' INT; echo ready; while :; do sleep 0.1; done": "exit status 3",
 	} {
 		cmd := allowedScript(t, script)
-		cmd.Stdin, cmd.SysProcAttr = pseudoTerminal(t), &syscall.SysProcAttr{Setpgid: true}
+		_, cmd.Stdin = pseudoTerminal(t)
+		cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 		lines := bufio.NewScanner(must(cmd.StdoutPipe()))
 		if err := cmd.Start(); err != nil || !lines.Scan() {
 			t.Fatal("the command has not started: ", err)
@@ -133,6 +117,11 @@ func TestExecDiesByCtrlCIfItsCommandDoes(t *testing.T) {
 		if cmd.Wait(); cmd.ProcessState.String() != want {
 			t.Errorf("%s: exec ended with %q, want %q", script, cmd.ProcessState, want)
 		}
+	}
+	cmd := allowedScript(t, "kill -INT $$")
+	_, cmd.Stdin = pseudoTerminal(t)
+	if cmd.Run(); cmd.ProcessState.ExitCode() != 130 {
+		t.Errorf("without Ctrl-C, exec ended with %q, want the status 130", cmd.ProcessState)
 	}
 }
 

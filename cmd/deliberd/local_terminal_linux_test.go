@@ -10,20 +10,33 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 )
+
+// pseudoTerminal returns the end that a person uses, and the end that a program uses.
+func pseudoTerminal(t *testing.T) (keys, screen *os.File) {
+	keys, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
+	if err != nil {
+		t.Skip("no pseudo-terminal: ", err)
+	}
+	t.Cleanup(func() { keys.Close() })
+	if err := unix.IoctlSetPointerInt(int(keys.Fd()), unix.TIOCSPTLCK, 0); err != nil {
+		t.Fatal(err)
+	}
+	number := must(unix.IoctlGetInt(int(keys.Fd()), unix.TIOCGPTN))
+	screen = must(os.OpenFile(fmt.Sprint("/dev/pts/", number), os.O_RDWR|unix.O_NOCTTY, 0))
+	t.Cleanup(func() { screen.Close() })
+	return keys, screen
+}
 
 // typed starts the program in a pseudo-terminal. wait returns its exit code.
 func (h *hooked) typed(args ...string) (term *terminal, wait func() int) {
-	keys, err := os.OpenFile("/dev/ptmx", os.O_RDWR|unix.O_NOCTTY, 0)
-	if err != nil {
-		h.Skip("no pseudo-terminal: ", err)
-	}
-	h.Cleanup(func() { keys.Close() })
-	if err := unix.IoctlSetPointerInt(int(keys.Fd()), unix.TIOCSPTLCK, 0); err != nil {
-		h.Fatal(err)
-	}
-	name := fmt.Sprint("/dev/pts/", must(unix.IoctlGetInt(int(keys.Fd()), unix.TIOCGPTN)))
-	screen := must(os.OpenFile(name, os.O_RDWR|unix.O_NOCTTY, 0))
+	keys, screen := pseudoTerminal(h.T)
 	defer screen.Close()
 	cmd := exec.CommandContext(h.Context(), h.bin, args...)
 	cmd.Dir, cmd.Env = h.project, []string{"HOME=" + h.dir, "USER=kim", "DELIBERD_HTTP=" + h.address}
@@ -104,4 +117,42 @@ func TestInATerminalApproveAndRejectAskFirst(t *testing.T) {
 	h.converse(0, "approve billing/2 --yes", "pay: 7", "", "is approved by kim", "")
 	h.converse(0, "reject billing/3", "Reject this? [y/N] ", "y\n", "Reason (optional): ", "too much\n", "is not approved", "")
 	wantWords(t, h.do("agora", "get", "billing/3"), "too much")
+}
+
+func TestInATerminalAChangeIsAskedAboutOnlyIfARequestHadItsID(t *testing.T) {
+	s := newStage(t)
+	s.answers["membership.changes"] = membership.ChangesAnswer{Changes: []membership.Change{{Change: r1, What: "remove"}}}
+	none := machine.Refuse(machine.CodeNotFound, "", "no such decision")
+	s.answers["deliberatic.get"], s.answers["agora.get"] = none, agora.View{}
+	for _, c := range []struct {
+		proposal    any
+		typed, sent string
+	}{
+		{none, "n\n", "membership.approve"},
+		{acp.View{}, "n\n", ""},
+		{acp.View{}, "y\n", "membership.approve"},
+	} {
+		keys, screen := pseudoTerminal(t)
+		keys.WriteString(c.typed)
+		s.answers["acp.get"], s.last = c.proposal, machine.Action{}
+		if run(t.Context(), []string{"approve", r1}, screen, io.Discard, screen); s.last.Kind != c.sent {
+			t.Errorf("beside the proposal %T, typing %q sends %q, want %q", c.proposal, c.typed, s.last.Kind, c.sent)
+		}
+	}
+}
+
+func TestApproveSignsNothingIfARedirectionKeepsItFromAsking(t *testing.T) {
+	s := newStage(t)
+	s.b.Ask("ada", machine.Ask{Ask: "vote", Kind: "agora.vote", Subject: "bob/1", Schema: []byte(`{}`)})
+	_, screen := pseudoTerminal(t)
+	args := []string{"approve", "bob/1"}
+	s.last = machine.Action{}
+	piped := run(t.Context(), args, strings.NewReader("n\n"), io.Discard, screen)
+	paged := run(t.Context(), args, screen, io.Discard, io.Discard)
+	if piped != cli.ExitUsage || paged != cli.ExitUsage || s.last.Kind != "" {
+		t.Errorf("it exits with %d and %d, and sends %q", piped, paged, s.last.Kind)
+	}
+	if run(t.Context(), append(args, "--yes"), screen, io.Discard, io.Discard); s.last.Kind != "agora.vote" {
+		t.Errorf("with --yes it sends %q", s.last.Kind)
+	}
 }

@@ -58,11 +58,15 @@ operators' power.
 		return a.Show(w, func(io.Writer) { a.printAll(w) })
 	}
 	cmd.Annotations[cli.MethodNote] += " " + string(membership.QueryChanges) + " " + string(membership.QueryPreview) + " " + string(registry.QueryWanted)
-	cmd.AddCommand(cli.Does(a.App, membership.KindCancel, "withdraw CHANGE", "  deliberd approve withdraw 01JD0000000000000000000000 --as ops",
+	withdraw := cli.Does(a.App, membership.KindCancel, "withdraw CHANGE", "  deliberd approve withdraw 01JD0000000000000000000000 --as ops",
 		func(given []string) (membership.Cancel, error) { return membership.Cancel{Change: given[0]}, nil },
 		func(w membership.ExpiredData) {
 			fmt.Fprintf(a.Out, "withdrawn: %s %s%s\n", w.What, w.Subject, cli.Yes(w.Remains, "; it still waits, because others have proposed it too"))
-		}))
+		})
+	withdraw.Long = `Withdraw a change that you proposed, or that needs your consent. For an invitation use
+"invite withdraw", and for an upgrade "upgrade withdraw". A node's removal cannot be
+withdrawn; it expires.`
+	cmd.AddCommand(withdraw)
 	return a.withPreview(cli.StaleFlag(cmd), func(given []string) membership.PreviewParams {
 		return membership.PreviewParams{Change: strings.Join(given, "")}
 	})

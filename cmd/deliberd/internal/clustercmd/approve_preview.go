@@ -37,10 +37,14 @@ func (a *app) withPreview(cmd *cobra.Command, params func(given []string) member
 		}
 		var e membership.Effect
 		var affected []registry.Dependent
+		var named string
 		err := a.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
 			e, err = queryPreview(ctx, c, p, options)
 			if err == nil {
 				affected = dependentsOfChange(ctx, c, p, options)
+			}
+			if err == nil && dry && p.Change != "" {
+				named, err = nameChange(ctx, c, p.Change, options)
 			}
 			return err
 		})
@@ -49,6 +53,7 @@ func (a *app) withPreview(cmd *cobra.Command, params func(given []string) member
 			return cli.OrStale(err, options)
 		case dry:
 			return a.Show(preview{e, affected}, func(w io.Writer) {
+				fmt.Fprint(w, named)
 				if printEffect(w, e); len(affected) > 0 {
 					printDependents(w, affected)
 				}
@@ -63,6 +68,17 @@ func (a *app) withPreview(cmd *cobra.Command, params func(given []string) member
 		return run(cmd, given)
 	}
 	return cmd
+}
+
+// nameChange returns a line that says what a pending change is, which neither its ID nor its effect does.
+func nameChange(ctx context.Context, c *client.Client, id string, options []client.ReadOption) (string, error) {
+	pending, err := client.Query(ctx, c, membership.QueryChanges, membership.None{}, options...)
+	for _, change := range pending.Changes {
+		if change.Change == id {
+			return fmt.Sprintf("%s is a change of the cluster: %s %s\n", id, cli.Cell(change.What), cli.Cell(change.Subject)), nil
+		}
+	}
+	return "", err
 }
 
 // queryPreview names the actor as the owner or the inviter of a voter. Nodes of earlier releases

@@ -13,10 +13,13 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
+	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -24,18 +27,21 @@ const approveHelp = `Show a request that waits for you, such as a tool call, and
 holds it. ID is printed by exec, the gate and the SDKs, and "deliberd inbox" lists it as
 SUBJECT. Your approval signs the call that is shown, so it counts for no other.
 
-In a terminal, the command asks before it signs. In a script it does not, except that an
-operator must add --yes there. Afterwards it says whether the request is approved, or what
-it still waits for. "deliberd reject" says no.
+In a terminal, the command asks before it signs, unless you add --yes. If it cannot ask
+because of a redirection, it needs --yes. A script without a terminal is not asked, except
+that an operator must add --yes there. Afterwards the command says whether the request is
+approved, or what it still waits for. "deliberd reject" says no.
 
 Without a configured cluster, it uses the local node of "gate init" and "hook install".
 
 `
 
 const rejectHelp = `Show a request that waits for you, such as a tool call, and reject it, whichever protocol
-holds it. The requester gets your reason. A vote continues after your no if the others can
-still approve. A no replaces your earlier vote while the round is open. If you may veto the
-request, and have voted or cannot vote, this command vetoes it.
+holds it. The requester gets your reason, except in the confirmation of a Deliberatic round.
+
+A vote continues after your no if the others can still approve. A no replaces your earlier
+vote while the round is open. If you may veto the request, and have voted or cannot vote,
+this command vetoes it.
 
 It takes the same IDs as "deliberd approve", and likewise asks first in a terminal.`
 
@@ -65,12 +71,19 @@ func (a *app) approveCommand(cmd *cobra.Command) *cobra.Command {
 		}
 		if !a.Unsigned { // only the removal of a voter is approved while nothing is attested
 			r.dryRun = dryRun.Value.String() == "true"
-			if err := r.run(cmd, given[0]); !errors.Is(err, errNamesChange) {
+			err := r.run(cmd, given[0])
+			if both, ok := errors.AsType[namesBoth](err); ok {
+				err = r.confirmChange(cmd.Context(), both.change)
+			}
+			if !errors.Is(err, errNamesChange) {
 				return err
 			}
 		}
 		if meansRequest(cmd) {
-			return cli.Usage("--yes, --call and --reason are for a request, and none with the ID %q waits for you", given[0])
+			return &cli.UsageError{
+				Message: fmt.Sprintf("--yes, --call and --reason are for a request, and none with the ID %q waits for you", given[0]),
+				Fix:     "if it is a change of the cluster, review it with --dry-run, and approve it without these flags",
+			}
 		}
 		return approveChange(cmd, given)
 	}
@@ -172,7 +185,7 @@ func (p *reply) run(cmd *cobra.Command, id string) (err error) {
 	ctx, cancel := context.WithCancel(cmd.Context())
 	defer cancel()
 	asking := p.Attended() && !p.yes
-	r, chosen, err := p.prepare(ctx, finder{c, cli.Stale(cmd), ChangesComeFirst(p.App, cmd)}, id, asking)
+	r, chosen, err := p.prepare(ctx, finder{c, cli.Stale(cmd), ChangesComeFirst(p.App, cmd), meansRequest(cmd)}, id, asking)
 	if err != nil {
 		return cli.OrStale(err, cli.Stale(cmd))
 	}
@@ -180,12 +193,11 @@ func (p *reply) run(cmd *cobra.Command, id string) (err error) {
 	if p.dryRun {
 		return p.Show(preview, r.print)
 	}
-	d := &dialogue{app: p.app, client: c, screen: p.Err}
+	d := &dialogue{app: p.app, client: c, screen: p.Err, keepsCall: cmd.Flags().Changed("call")}
 	if asking {
 		d.lines = linesOf(ctx, p.In)
 		if err := p.confirm(ctx, d, &r, chosen); errors.Is(err, errQuit) {
-			fmt.Fprintln(p.Err, "nothing was sent")
-			return cli.Exit(cli.ExitRefused)
+			return p.nothingSent(ctx)
 		} else if err != nil {
 			return err
 		}
@@ -212,6 +224,11 @@ func (p *reply) prepare(ctx context.Context, f finder, id string, asking bool) (
 		err = machine.Refuse(approval.CodeOtherCall, "read the request again with --dry-run",
 			"%s is not the call that --call names", r.Subject)
 	case asking || p.dryRun:
+	case !p.yes && (cli.IsTerminal(p.In) || cli.IsTerminal(p.Err)): // a person may expect the question, or have piped a no
+		err = &cli.UsageError{
+			Message: "this command cannot ask you, because its input or its standard error is redirected",
+			Fix:     "run it without the redirection; or review the request with --dry-run, and add --yes",
+		}
 	case chosen.reason == needsReason && p.reason == "":
 		err = &cli.UsageError{Message: "this answer to " + r.Subject + " needs a reason", Fix: "add --reason"}
 	case p.approves && !p.yes:
@@ -252,6 +269,30 @@ func (p *reply) confirm(ctx context.Context, d *dialogue, r *request, chosen cho
 	return err
 }
 
+// confirmChange asks a person who may have meant a request with the change's ID. It returns errNamesChange if they agree.
+func (p *reply) confirmChange(ctx context.Context, change membership.Change) error {
+	fmt.Fprintf(p.Err, "%s is the ID of both a request and a change of the cluster: %s %s.\n",
+		change.Change, cli.Cell(change.What), cli.Cell(change.Subject))
+	fmt.Fprintln(p.Err, "If you mean the request, answer it in `deliberd inbox`.")
+	if p.dryRun {
+		return errNamesChange
+	}
+	line, err := p.Prompt(ctx, "Approve the change of the cluster? [y/N] ")
+	if agreed, _ := input.Bool(line); err != nil || !agreed {
+		return p.nothingSent(ctx)
+	}
+	return errNamesChange
+}
+
+// nothingSent ends the command after a no to its question. A Ctrl-C also ends the loop or script around it.
+func (p *reply) nothingSent(ctx context.Context) error {
+	fmt.Fprintln(p.Err, "nothing was sent")
+	if ctx.Err() != nil {
+		interrupt.RaiseAtExit()
+	}
+	return cli.Exit(cli.ExitRefused)
+}
+
 func (p *reply) send(ctx context.Context, d *dialogue, r request, chosen choice, preview previewedReply) error {
 	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
 	defer cancel()
@@ -261,7 +302,14 @@ func (p *reply) send(ctx context.Context, d *dialogue, r request, chosen choice,
 	if p.JSONErrors() {
 		d.screen = io.Discard
 	}
-	answer, err := d.submit(ctx, r, chosen, p.reason)
+	var answer client.Answer
+	var err error
+	if !p.approves && r.Kind == string(deliberatic.KindConfirm) && !r.allows(r.round.Winner) {
+		chosen, answer, err = d.confirmDenial(ctx, r, chosen)
+		preview.Answer = chosen.label
+	} else {
+		answer, err = d.submit(ctx, r, chosen, p.reason)
+	}
 	if err != nil {
 		return err
 	}

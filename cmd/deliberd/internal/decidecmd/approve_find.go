@@ -4,13 +4,11 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/rules/inbox"
@@ -32,11 +30,17 @@ const (
 // errNamesChange says that an ID is for the operators' approve command.
 var errNamesChange = errors.New("the ID names a change of the cluster")
 
+// namesBoth says that a request has, or had, the ID of a pending change.
+type namesBoth struct{ change membership.Change }
+
+func (namesBoth) Error() string { return "the ID names both a change of the cluster and a request" }
+
 // finder asks the cluster what an ID names. The shape of an ID says nothing, because proposers choose theirs.
 type finder struct {
 	client       *client.Client
 	options      []client.ReadOption
 	changesFirst bool // see [ChangesComeFirst]
+	onlyRequests bool // a flag says that the ID is that of a request
 }
 
 // find returns the caller's request with a whole ID, and the choice that approves or rejects it.
@@ -45,7 +49,8 @@ func (f finder) find(ctx context.Context, id string, approves bool) (request, ch
 	if err != nil {
 		return request{}, choice{}, err
 	}
-	isChange := slices.ContainsFunc(pending.Changes, func(c membership.Change) bool { return c.Change == id })
+	change := slices.IndexFunc(pending.Changes, func(c membership.Change) bool { return c.Change == id })
+	isChange := change >= 0
 	if isChange && f.changesFirst {
 		return request{}, choice{}, errNamesChange
 	}
@@ -55,11 +60,13 @@ func (f finder) find(ctx context.Context, id string, approves bool) (request, ch
 	}
 	rows := rowsAbout(asks, id)
 	switch {
-	case isChange && approves:
-		return request{}, choice{}, f.changeAlone(ctx, id, len(rows) > 0)
-	case isChange && len(rows) == 0:
-		return request{}, choice{}, machine.Refuse(CodeNotYesOrNo,
-			"leave it unapproved until it expires; its proposer can run `deliberd approve withdraw "+id+"`",
+	case isChange && approves && !f.onlyRequests:
+		if len(rows) > 0 || f.mayBeDecision(ctx, id) {
+			return request{}, choice{}, namesBoth{pending.Changes[change]}
+		}
+		return request{}, choice{}, errNamesChange
+	case isChange && !approves && len(rows) == 0:
+		return request{}, choice{}, machine.Refuse(CodeNotYesOrNo, "leave it unapproved, and it expires",
 			"%s is a change of the cluster, which operators approve but do not reject", id)
 	case len(rows) > 0:
 		return f.choose(ctx, rows, approves)
@@ -83,21 +90,13 @@ func (f finder) find(ctx context.Context, id string, approves bool) (request, ch
 	return request{}, choice{}, whyNotAsked(decision, me, id, asks)
 }
 
-// changeAlone returns errNamesChange if no decision has a pending change's ID. Decisions that have ended count too,
-// because a requester can let its request expire after the approver has been told the ID.
-func (f finder) changeAlone(ctx context.Context, id string, asked bool) error {
-	advice := fmt.Sprintf("review the change in the list of `deliberd approve`; `deliberd call %s '{\"change\":%q}'` approves it",
-		membership.KindApprove, id)
-	if !asked {
-		switch _, err := f.anyProgress(ctx, id); {
-		case client.CodeOf(err) == machine.CodeNotFound:
-			return errNamesChange
-		case err != nil:
-			return cli.Advise(err, "%s", advice)
-		}
-	}
-	refusal := machine.Refuse(shortid.CodeAmbiguous, "", "%s names both a change of the cluster and a request", id)
-	return cli.Advise(refusal, "answer the request in `deliberd inbox`, or %s", advice)
+// mayBeDecision reports whether a decision may have exactly this ID, which an Agora round's never is. Decisions that
+// have ended count too, because a requester can let its request expire after the approver has been told the ID.
+func (f finder) mayBeDecision(ctx context.Context, id string) bool {
+	return slices.ContainsFunc([]string{protocolACP, deliberatic.Name}, func(protocol string) bool {
+		_, err := f.progressIn(ctx, protocol, id)
+		return client.CodeOf(err) != machine.CodeNotFound
+	})
 }
 
 // rowsAbout leaves out changes of the cluster. A voter who may also veto has two rows, and the vote comes first.

@@ -133,6 +133,8 @@ func (p *progress) readVote(v agora.View) {
 	}
 	yes := uint64(v.Tally.YesWeight) // a round with approvals has no weights
 	switch {
+	case v.Resolution != nil && (p.answers[v.ProposerID] == "veto" || p.answers[v.ProposerID] == "withdrawal"):
+		p.ended("withdrawn by "+v.ProposerID, v.Approval)
 	case v.Resolution != nil:
 		p.ended(string(v.Resolution.Outcome), v.Approval)
 	case v.Panel != nil:

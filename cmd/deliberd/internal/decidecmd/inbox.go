@@ -71,6 +71,8 @@ type dialogue struct {
 	lines   <-chan string
 	passed  map[string]bool // rows that are skipped or answered, by rowOf
 	omitted int             // as last printed
+
+	keepsCall bool // the user has named the call, so no answer is sent without its hashes
 }
 
 var errQuit = errors.New("the person has left")
@@ -271,7 +273,7 @@ func (d *dialogue) submit(ctx context.Context, r request, c choice, reason strin
 	if position, ok := body.(deliberatic.PositionBody); ok && client.CodeOf(err) == deliberatic.CodeSameAnswer {
 		return d.supportSameAnswer(ctx, position)
 	}
-	if namesTheCall(r.Kind) && refusesHashes(err) && beganEarlier(ctx, d.client) {
+	if !d.keepsCall && namesTheCall(r.Kind) && refusesHashes(err) && beganEarlier(ctx, d.client) {
 		fmt.Fprintf(d.screen, "Warning: %s.\n", sentUnnamed)
 		r.seen = seen{}
 		unnamed := r.choices()
@@ -279,23 +281,6 @@ func (d *dialogue) submit(ctx context.Context, r request, c choice, reason strin
 		return sendDowngraded(ctx, d.client, r.Kind, c.body(reason))
 	}
 	return answer, err
-}
-
-// supportSameAnswer supports the position that already gives an answer, because each answer has only one. The refusal
-// names that position. It is asked for again with its proof, or a lying node could choose what the person supports.
-func (d *dialogue) supportSameAnswer(ctx context.Context, p deliberatic.PositionBody) (client.Answer, error) {
-	proving, err := d.DialTo(d.Cfg.Node, true, client.As(d.client.Me()), client.Proven())
-	if err != nil {
-		return client.Answer{}, err
-	}
-	answer, err := proving.Do(ctx, string(deliberatic.KindPosition), p)
-	refusal, refused := client.AsError(err)
-	if _, unproven := client.UnknownOutcome(err); !refused || unproven || refusal.Code != deliberatic.CodeSameAnswer {
-		return answer, err
-	}
-	position, _ := refusal.Data["support"].(string)
-	support := deliberatic.ArgueBody{Round: p.Round, Target: position, Text: p.Text, Final: true}
-	return d.client.Do(ctx, string(deliberatic.KindSupport), support)
 }
 
 func (d *dialogue) send(ctx context.Context, r request, c choice) error {

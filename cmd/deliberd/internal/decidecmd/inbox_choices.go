@@ -155,8 +155,10 @@ func (r request) roundChoices() (choices []choice) {
 }
 
 // choiceTo returns the choice that approves the request, or the one that rejects it.
-func (r request) choiceTo(approve bool) (_ choice, ok bool) {
-	choices, key := r.choices(), r.keyTo(approve)
+func (r request) choiceTo(approve bool) (_ choice, ok bool) { return r.choiceWith(r.keyTo(approve)) }
+
+func (r request) choiceWith(key string) (_ choice, ok bool) {
+	choices := r.choices()
 	at := slices.IndexFunc(choices, func(c choice) bool { return c.key == key })
 	if at < 0 {
 		return choice{}, false

@@ -65,14 +65,20 @@ func EndWith(status int, report func()) {
 	process.status, process.report = status, report
 }
 
-// RaiseAtExit makes [Exit] die by SIGINT. It is for a command whose child has died by Ctrl-C:
-// a shell shows the status 130 either way, but stops its script only if the command dies by the signal too.
+// RaiseAtExit makes [Exit] die by SIGINT, if the process has got that signal.
+// After Ctrl-C, a shell stops its script only if the running command dies by the signal.
 func RaiseAtExit() { process.raises.Store(true) }
 
 // Exit ends the process once its command has returned. Only main calls it.
 func Exit(status int) {
 	if process.raises.Load() {
-		raise(os.Interrupt)
+		select {
+		case <-process.ctx.Done():
+		case <-time.After(Repeat): // a child may have got the terminal's signal first
+		}
+		if context.Cause(process.ctx) == (signalled{os.Interrupt}) {
+			raise(os.Interrupt)
+		}
 	}
 	os.Exit(status)
 }

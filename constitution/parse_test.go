@@ -32,7 +32,7 @@ func read(t testing.TB, path string) string {
 
 func example(t testing.TB, name string) string {
 	t.Helper()
-	return read(t, filepath.Join("..", "examples", "constitution", name))
+	return read(t, filepath.Join("../examples/constitution", name))
 }
 
 // printed is the constitution that the protocol's text prints, where that text is at hand.

@@ -13,6 +13,7 @@ func TestAChangeSelectsThePackagesWhoseTestsItCanAffect(t *testing.T) {
 		"go.mod":                              "module m\ngo 1.26",
 		"base/base.go":                        `package base; import _ "embed"` + "\n//go:embed tables/a.txt\nvar Table string",
 		"base/tables/a.txt":                   "",
+		"base/inner/inner_test.go":            "package inner",
 		"base/base_test.go":                   "package base",
 		"basement/basement_test.go":           "package basement",
 		"untested/untested.go":                `package untested; import _ "m/base"`,
@@ -36,13 +37,15 @@ func TestAChangeSelectsThePackagesWhoseTestsItCanAffect(t *testing.T) {
 		"base/deleted.go":                   importers,
 		"base/tables/a.txt":                 importers,
 		"base/base_test.go":                 "changed ./base",
+		"base/schedules/a.yaml":             "changed ./base",
+		"base/inner/a.yaml":                 "changed ./base/inner",
 		"base/testdata/a b/c.go":            "changed ./base",
 		"top/top.go\x00pages/a.md":          "reads ./read, changed ./top",
 		"pages/guide/new.md":                "reads ./read",
 		"pages/b.md\x00pages/guidelines.md": "",
 		"testdata/vectors/acp.json":         "imports ./known",
 		"basement/basement_test.go\x00x.ts": "changed ./basement",
-		"go.sum": "imports ./base, imports ./basement, imports ./known, imports ./outside, " +
+		"go.sum": "imports ./base, imports ./base/inner, imports ./basement, imports ./known, imports ./outside, " +
 			"imports ./read, imports ./top",
 	} {
 		var out strings.Builder

@@ -15,6 +15,7 @@ const (
 // A change is a set of files that were added, edited or deleted.
 type change struct {
 	files   []string
+	owners  map[string]bool // by directory: the package is the nearest one above a changed file
 	rebuilt map[string]bool // by import path: the package's code has changed, or that of a dependency
 }
 
@@ -23,7 +24,10 @@ func newChange(packages []goPackage, files []string) change {
 	for _, p := range packages {
 		edited[p.ImportPath] = slices.ContainsFunc(files, p.isBuiltFrom)
 	}
-	c := change{files: files, rebuilt: map[string]bool{}}
+	c := change{files: files, owners: map[string]bool{}, rebuilt: map[string]bool{}}
+	for _, file := range files {
+		c.owners[ownerOf(file, packages)] = true
+	}
 	for _, p := range packages {
 		c.rebuilt[p.ImportPath] = edited[p.ImportPath] || anyOf(p.Deps, edited)
 	}
@@ -33,7 +37,7 @@ func newChange(packages []goPackage, files []string) change {
 // relationOf returns how the change affects a package's tests, or "" if it does not.
 func (c change) relationOf(p goPackage) string {
 	switch {
-	case slices.ContainsFunc(c.files, p.owns):
+	case c.owners[p.Dir] || slices.ContainsFunc(c.files, p.embeds):
 		return "changed"
 	case slices.ContainsFunc(c.files, p.reads):
 		return "reads"
@@ -60,8 +64,14 @@ func (p goPackage) embeds(file string) bool {
 	return inside && slices.Contains(p.EmbedFiles, name)
 }
 
-func (p goPackage) owns(file string) bool {
-	return path.Dir(file) == p.Dir || within(file, p.Dir+"/testdata") || p.embeds(file)
+// ownerOf returns the directory of the nearest package above a file, or "" if there is none.
+func ownerOf(file string, packages []goPackage) (dir string) {
+	for _, p := range packages {
+		if within(file, p.Dir) && len(p.Dir) > len(dir) {
+			dir = p.Dir
+		}
+	}
+	return dir
 }
 
 func (p goPackage) reads(file string) bool {

@@ -5,7 +5,7 @@
 // It runs in the root of the module, and reads the changed paths, each ended by a zero byte. It prints one line
 // for each affected package that has tests, with the closest of these relations and the package's directory:
 //
-//	changed   the change is in the package's code, tests or test data
+//	changed   the package is the nearest one above a changed file, or embeds it
 //	reads     one of its tests names a changed file, or a directory that holds one, by a path that starts with ../
 //	imports   the package or one of its tests imports changed code, directly or not
 //

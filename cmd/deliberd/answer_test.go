@@ -34,6 +34,9 @@ func TestTheInboxAnswersAtVersion3AndSaysThatItNamesNoCall(t *testing.T) {
 
 	_, err := l.try(l.as("ada", p, "agora", "vote", "eve/1", "yes", "--call", "{}")...)
 	wantWords(t, fmt.Sprint(err), "--call needs state-machine version 4")
+	if _, err := l.try(l.as("ada", p, "approve", "eve/1", "--call", "{}")...); err == nil {
+		t.Error("approve has dropped its --call")
+	}
 	term := (&desk{T: t}).inbox(write("ada.yaml", "node: ["+p.url+"]\nas: ada\n"))
 	term.until("[q] quit: ", "y\n")
 	wantWords(t, term.until("Recorded: vote yes", ""), "names no call")

@@ -121,6 +121,7 @@ func (s approvers) proposals() {
 	s.answer("kim", "approve "+id[18:], "1 of 2 responses")
 	s.refused("kim", "reject "+id, decidecmd.CodeAlreadyAnswered)
 	s.answer("lee", "reject "+id, "waits for a person")
+	s.refused("kim", "approve "+id, decidecmd.CodeAlreadyAnswered) // a retry does not break the tie
 	s.answer("mia", "reject --reason tied "+id, "is not approved (rejected)")
 	wantWords(s.t, ended(77), "tied")
 
@@ -209,6 +210,12 @@ func (s approvers) otherRequests() {
 	s.refused("kim", "approve deploy-2", machine.CodeNotFound)
 	s.fails(cli.ExitUsage, "usage", "approve", "bot/deploy-2") // the script of an operator
 	s.answer("operator", "approve --yes bot/deploy-2", "1 of 2")
+	s.refused("operator", "reject deploy-2", decidecmd.CodeAlreadyAnswered) // anybody's round can have that name
+
+	s.ok("agora", "propose", "--id", "vetoed", "--action", "{}", "--voters", "kim,lee", "--vetoers", "kim", "--approvals", "1", "--as", "bot")
+	_, _, note := s.run("reject", "bot/vetoed", "--as", "kim")
+	wantWords(s.t, note, "reject it again to veto it")
+	s.answer("kim", "reject --reason never bot/vetoed", "is not approved (vetoed)")
 
 	s.ok("agora", "propose", "--id", "gone", "--action", "{}", "--voters", "kim", "--vetoers", "bot", "--approvals", "1", "--as", "bot")
 	s.ok("agora", "veto", "bot/gone", "--reason", "no longer needed", "--as", "bot")

@@ -96,12 +96,17 @@ func allowedScript(t *testing.T, script string) *exec.Cmd {
 	return inDirectory(t, dir, "exec", "--policy", "policy.yaml", "--as", "operator", "--", "sh", "-c", script)
 }
 
+// letChildrenBeInterrupted is for tests that run as a background job, which ignores SIGINT and passes that on.
+func letChildrenBeInterrupted() {
+	if signal.Ignored(os.Interrupt) {
+		signal.Notify(make(chan os.Signal, 1), os.Interrupt)
+	}
+}
+
 // A shell stops its script after Ctrl-C only if the running command has died by the signal.
 func TestExecDiesByCtrlCIfItsCommandDoes(t *testing.T) {
 	t.Parallel()
-	if signal.Ignored(os.Interrupt) { // as in a background job, whose children would inherit that
-		signal.Notify(make(chan os.Signal, 1), os.Interrupt)
-	}
+	letChildrenBeInterrupted()
 	for script, want := range map[string]string{
 		"echo ready; exec sleep 600":                                 "signal: interrupt",
 		"trap 'exit 3' INT; echo ready; while :; do sleep 0.1; done": "exit status 3",

@@ -123,20 +123,21 @@ func TestInATerminalAChangeIsAskedAboutOnlyIfARequestHadItsID(t *testing.T) {
 	s := newStage(t)
 	s.answers["membership.changes"] = membership.ChangesAnswer{Changes: []membership.Change{{Change: r1, What: "remove"}}}
 	none := machine.Refuse(machine.CodeNotFound, "", "no such decision")
-	s.answers["deliberatic.get"], s.answers["agora.get"] = none, agora.View{}
+	s.answers["deliberatic.get"] = none
 	for _, c := range []struct {
-		proposal    any
-		typed, sent string
+		proposal, vote any
+		typed, sent    string
 	}{
-		{none, "n\n", "membership.approve"},
-		{acp.View{}, "n\n", ""},
-		{acp.View{}, "y\n", "membership.approve"},
+		{none, none, "n\n", "membership.approve"},
+		{acp.View{}, none, "n\n", ""},
+		{none, agora.View{}, "n\n", ""},
+		{acp.View{}, none, "y\n", "membership.approve"},
 	} {
 		keys, screen := pseudoTerminal(t)
 		keys.WriteString(c.typed)
-		s.answers["acp.get"], s.last = c.proposal, machine.Action{}
+		s.answers["acp.get"], s.answers["agora.get"], s.last = c.proposal, c.vote, machine.Action{}
 		if run(t.Context(), []string{"approve", r1}, screen, io.Discard, screen); s.last.Kind != c.sent {
-			t.Errorf("beside the proposal %T, typing %q sends %q, want %q", c.proposal, c.typed, s.last.Kind, c.sent)
+			t.Errorf("beside %T and %T, typing %q sends %q, want %q", c.proposal, c.vote, c.typed, s.last.Kind, c.sent)
 		}
 	}
 }
@@ -154,5 +155,24 @@ func TestApproveSignsNothingIfARedirectionKeepsItFromAsking(t *testing.T) {
 	}
 	if run(t.Context(), append(args, "--yes"), screen, io.Discard, io.Discard); s.last.Kind != "agora.vote" {
 		t.Errorf("with --yes it sends %q", s.last.Kind)
+	}
+}
+
+func TestCtrlCAtTheQuestionOfApproveStopsTheScriptAroundIt(t *testing.T) {
+	s := newStage(t)
+	s.b.Ask("ada", machine.Ask{Ask: "vote", Kind: "agora.vote", Subject: "bob/1", Schema: []byte(`{}`)})
+	letChildrenBeInterrupted()
+	keys, screen := pseudoTerminal(t)
+	cmd := exec.CommandContext(t.Context(), must(buildOnce()), "approve", "bob/1")
+	cmd.Stdin, cmd.Stderr = screen, screen
+	if err := cmd.Start(); err != nil {
+		t.Fatal(err)
+	}
+	term := &terminal{T: t, keys: keys}
+	go io.Copy(term, keys)
+	term.until("[y/N] ", "")
+	cmd.Process.Signal(os.Interrupt)
+	if cmd.Wait(); cmd.ProcessState.String() != "signal: interrupt" {
+		t.Errorf("approve ended with %q", cmd.ProcessState)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
@@ -229,6 +230,9 @@ func (p *reply) prepare(ctx context.Context, f finder, id string, asking bool) (
 			Message: "this command cannot ask you, because its input or its standard error is redirected",
 			Fix:     "run it without the redirection; or review the request with --dry-run, and add --yes",
 		}
+	case p.approves && !p.yes && r.breaksOwnTie(f.client.Me().ID): // a script that retries would overrule the others
+		err = machine.Refuse(CodeAlreadyAnswered, "add --yes to decide it alone; a terminal would ask you",
+			"%s has already responded to %s, which now waits for one person to decide", f.client.Me().ID, r.Subject)
 	case chosen.reason == needsReason && p.reason == "":
 		err = &cli.UsageError{Message: "this answer to " + r.Subject + " needs a reason", Fix: "add --reason"}
 	case p.approves && !p.yes:
@@ -249,6 +253,9 @@ func (p *reply) confirm(ctx context.Context, d *dialogue, r *request, chosen cho
 	}
 	if chosen.label == vetoLabel {
 		question = "Veto this? [y/N] "
+	}
+	if r.Kind == string(acp.KindResolve) {
+		question = "Your answer decides alone. " + question
 	}
 	for objected := true; objected; {
 		line, err := d.prompt(ctx, question)
@@ -314,6 +321,9 @@ func (p *reply) send(ctx context.Context, d *dialogue, r request, chosen choice,
 		return err
 	}
 	now := progressAfter(ctx, d.client, r, chosen, answer)
+	if !p.approves && now.Status == statusWaiting && slices.Contains(now.vetoers, d.client.Me().ID) && chosen.label != vetoLabel {
+		fmt.Fprintln(d.screen, "note: your no is a vote, and the others can still approve; reject it again to veto it")
+	}
 	return p.Show(sentReply{answer, preview, now}, func(w io.Writer) {
 		// One write, because the command that this answer releases may print at the same time.
 		fmt.Fprintf(w, "Recorded: %s. %s %s.\n", chosen.label, toolcall.Escape(r.Subject), cli.Cell(now.Summary))

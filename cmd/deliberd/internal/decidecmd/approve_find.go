@@ -90,13 +90,11 @@ func (f finder) find(ctx context.Context, id string, approves bool) (request, ch
 	return request{}, choice{}, whyNotAsked(decision, me, id, asks)
 }
 
-// mayBeDecision reports whether a decision may have exactly this ID, which an Agora round's never is. Decisions that
-// have ended count too, because a requester can let its request expire after the approver has been told the ID.
+// mayBeDecision reports whether an ID may name a decision. Those that have ended count too, because a requester
+// can let its request expire after the approver has been told the ID.
 func (f finder) mayBeDecision(ctx context.Context, id string) bool {
-	return slices.ContainsFunc([]string{protocolACP, deliberatic.Name}, func(protocol string) bool {
-		_, err := f.progressIn(ctx, protocol, id)
-		return client.CodeOf(err) != machine.CodeNotFound
-	})
+	_, err := f.anyProgress(ctx, id)
+	return client.CodeOf(err) != machine.CodeNotFound
 }
 
 // rowsAbout leaves out changes of the cluster. A voter who may also veto has two rows, and the vote comes first.

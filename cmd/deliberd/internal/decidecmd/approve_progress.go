@@ -39,6 +39,7 @@ type progress struct {
 	protocol, subject string
 	command           string            // that shows the decision
 	answers           map[string]string // by principal
+	vetoers           []string
 }
 
 func (p *progress) waits(format string, args ...any) {
@@ -127,7 +128,7 @@ func (f finder) progressIn(ctx context.Context, protocol, id string) (progress, 
 }
 
 func (p *progress) readVote(v agora.View) {
-	p.subject, p.command = v.RoundID, "deliberd agora get"
+	p.subject, p.command, p.vetoers = v.RoundID, "deliberd agora get", v.Proposal.Vetoers
 	for _, answer := range agoraAnswers(v) {
 		p.answers[answer.By] = answer.Answer
 	}

@@ -154,6 +154,12 @@ func (r request) roundChoices() (choices []choice) {
 	return choices
 }
 
+// breaksOwnTie reports whether a principal is asked to decide an escalated proposal to which it has responded.
+func (r request) breaksOwnTie(principal string) bool {
+	responded := slices.ContainsFunc(r.answers, func(a givenAnswer) bool { return a.By == principal })
+	return r.Kind == string(acp.KindResolve) && responded
+}
+
 // choiceTo returns the choice that approves the request, or the one that rejects it.
 func (r request) choiceTo(approve bool) (_ choice, ok bool) { return r.choiceWith(r.keyTo(approve)) }
 

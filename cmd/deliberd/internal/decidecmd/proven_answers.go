@@ -44,11 +44,16 @@ func (d *dialogue) confirmDenial(ctx context.Context, r request, confirm choice)
 	if err == nil {
 		return reject, answer, nil
 	}
-	// The same code, with the data "winner", says that another position leads. That tells nothing about this one.
 	chosen := reject
-	if refusal != nil && refusal.Code == deliberatic.CodeOtherWinner && refusal.Data["winner"] == nil {
+	if saysNotAllowing(refusal) {
 		chosen = confirm
 	}
 	answer, err = d.submit(ctx, r, chosen, "")
 	return chosen, answer, err
+}
+
+// saysNotAllowing reports whether a confirmation was refused because its position does not give the answer "allow".
+// The same code with the data "winner" says that another position leads, which tells nothing about this one.
+func saysNotAllowing(refusal *client.Error) bool {
+	return refusal != nil && refusal.Code == deliberatic.CodeOtherWinner && refusal.Data["winner"] == nil
 }

@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/base64"
+	"fmt"
 	"io/fs"
 	"net/url"
 	"os"
@@ -15,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -148,6 +150,15 @@ rules:
     agora: {voters: [kim, lee], approvals: 2}
     standing: false
 `
+
+func TestAResetCanMoveTheLocalNodeToAnotherPort(t *testing.T) {
+	h := unhooked(t)
+	h.install("claude-code", "--hold", "risky")
+	address := fmt.Sprint("127.0.0.1:", freeport.Find(t))
+	if h.install("claude-code", "--reset", "--http", address); !strings.Contains(h.setup.Console.URL, address[len("127.0.0.1"):]) {
+		t.Errorf("the console is at %s, want the port of %s", h.setup.Console.URL, address)
+	}
+}
 
 func TestANewLocalNodeServesAllExamplesOfTheREADME(t *testing.T) {
 	h := unhooked(t)

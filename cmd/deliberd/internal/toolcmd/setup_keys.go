@@ -187,6 +187,9 @@ func (s *setup) moveAside(ctx context.Context) error {
 			err = os.Rename(path, filepath.Join(old, filepath.Base(path)))
 		}
 	}
+	if s.Cfg.Source["node"] == s.ConfigPath() { // that was the earlier node's address, and --http may give the new one another
+		delete(s.Cfg.Source, "node")
+	}
 	fmt.Fprintf(s.Err, "note: the earlier cluster is in %s; its proofs verify only against its own genesis\n", old)
 	return err
 }

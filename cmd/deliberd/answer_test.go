@@ -56,7 +56,7 @@ func TestANodeCannotTalkTheInboxOutOfNamingTheCall(t *testing.T) {
 		}
 		return nil, machine.Refuse(machine.CodeMalformed, "leave it out", `there is no member "call_sha256"`)
 	}
-	wantWords(t, s.ok("inbox", "--show"), "deliberd approve bob/1 --call ")
+	wantWords(t, s.ok("inbox", "--show"), "yes --call ")
 	config, err := filepath.Abs(s.write("ada.yaml", "node: ["+os.Getenv("DELIBERD_NODE")+"]\nas: ada\n"))
 	if err != nil {
 		t.Fatal(err)

@@ -121,7 +121,10 @@ func (s approvers) proposals() {
 	s.answer("kim", "approve "+id[18:], "1 of 2 responses")
 	s.refused("kim", "reject "+id, decidecmd.CodeAlreadyAnswered)
 	s.answer("lee", "reject "+id, "waits for a person")
-	s.refused("kim", "approve "+id, decidecmd.CodeAlreadyAnswered) // a retry does not break the tie
+	for _, retry := range []string{"approve ", "approve --yes "} { // a retry does not break the tie
+		s.refused("kim", retry+id, decidecmd.CodeAlreadyAnswered)
+	}
+	s.refused("lee", "reject --yes "+id, decidecmd.CodeAlreadyAnswered)
 	s.answer("mia", "reject --reason tied "+id, "is not approved (rejected)")
 	wantWords(s.t, ended(77), "tied")
 
@@ -214,8 +217,8 @@ func (s approvers) otherRequests() {
 
 	s.ok("agora", "propose", "--id", "vetoed", "--action", "{}", "--voters", "kim,lee", "--vetoers", "kim", "--approvals", "1", "--as", "bot")
 	_, _, note := s.run("reject", "bot/vetoed", "--as", "kim")
-	wantWords(s.t, note, "reject it again to veto it")
-	s.answer("kim", "reject --reason never bot/vetoed", "is not approved (vetoed)")
+	wantWords(s.t, note, "`deliberd agora veto`")
+	s.refused("kim", "reject --reason never bot/vetoed", decidecmd.CodeAlreadyAnswered)
 
 	s.ok("agora", "propose", "--id", "gone", "--action", "{}", "--voters", "kim", "--vetoers", "bot", "--approvals", "1", "--as", "bot")
 	s.ok("agora", "veto", "bot/gone", "--reason", "no longer needed", "--as", "bot")
@@ -236,6 +239,11 @@ func (s approvers) otherRequests() {
 
 	round := printedULID.FindString(s.ok("round", "open", "Which?", "--participants", "kim,lee,mia", "--as", "bot"))
 	s.refused("kim", "approve "+round, decidecmd.CodeNotYesOrNo)
+	s.ok("round", "position", round, "--answer", "delete", "--evidence", "type=latency,value=0.9,width=0.1", "--final", "--as", "lee")
+	s.ok("round", "position", round, "--answer", "allow", "--evidence", "type=latency,value=0.1,width=0.9", "--final", "--as", "mia")
+	s.ok("round", "resolve", round, "--as", "kim")
+	wantWords(s.t, s.ok("inbox", "--field", "asks", "--as", "kim"), "deliberatic.confirm")
+	s.refused("kim", "reject "+round, decidecmd.CodeNotYesOrNo) // it would confirm "delete"
 }
 
 func TestACallAndAChangeOfTheClusterAreNeverConfused(t *testing.T) {

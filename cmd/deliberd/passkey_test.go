@@ -59,7 +59,7 @@ func TestAPasskeyIsPinnedVerifiedAndRevokedByCommands(t *testing.T) {
 	s.fails(cli.ExitRefused, "passkey_required", "agora", "vote", round, "no", "--call", call, "--as", "ada")
 	s.fails(cli.ExitRefused, "passkey_required", "approve", round, "--as", "ada")
 	s.fails(cli.ExitRefused, "passkey_required", "reject", round, "--as", "ada")
-	if shown := s.ok("inbox", "--show", "--as", "ada"); strings.Contains(shown, "deliberd approve") || !strings.Contains(shown, "deliberd console") {
+	if shown := s.ok("inbox", "--show", "--as", "ada"); strings.Contains(shown, "agora vote") || !strings.Contains(shown, "deliberd console") {
 		t.Errorf("the inbox does not lead to the console:\n%s", shown)
 	}
 	sha256, _ := canon.HexHash(map[string]string{"ship": "nightjar"})

@@ -42,7 +42,7 @@ holds it. The requester gets your reason, except in the confirmation of a Delibe
 
 A vote continues after your no if the others can still approve. A no replaces your earlier
 vote while the round is open. If you may veto the request, and have voted or cannot vote,
-this command vetoes it.
+this command vetoes it; after your no, it does so only when you confirm that in a terminal.
 
 It takes the same IDs as "deliberd approve", and likewise asks first in a terminal.`
 
@@ -219,6 +219,7 @@ func (p *reply) prepare(ctx context.Context, f finder, id string, asking bool) (
 	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
 	defer cancel()
 	r, chosen, err := f.find(ctx, id, p.approves)
+	stronger := r.strongerThanBefore(f.client.Me().ID, p.approves)
 	switch {
 	case err != nil:
 	case !r.seen.matches(p.expected):
@@ -230,9 +231,9 @@ func (p *reply) prepare(ctx context.Context, f finder, id string, asking bool) (
 			Message: "this command cannot ask you, because its input or its standard error is redirected",
 			Fix:     "run it without the redirection; or review the request with --dry-run, and add --yes",
 		}
-	case p.approves && !p.yes && r.breaksOwnTie(f.client.Me().ID): // a script that retries would overrule the others
-		err = machine.Refuse(CodeAlreadyAnswered, "add --yes to decide it alone; a terminal would ask you",
-			"%s has already responded to %s, which now waits for one person to decide", f.client.Me().ID, r.Subject)
+	case stronger != "":
+		err = machine.Refuse(CodeAlreadyAnswered, "to decide it alone, answer in a terminal without --yes, or use `"+stronger+"`",
+			"%s has already given this answer to %s", f.client.Me().ID, r.Subject)
 	case chosen.reason == needsReason && p.reason == "":
 		err = &cli.UsageError{Message: "this answer to " + r.Subject + " needs a reason", Fix: "add --reason"}
 	case p.approves && !p.yes:
@@ -322,7 +323,7 @@ func (p *reply) send(ctx context.Context, d *dialogue, r request, chosen choice,
 	}
 	now := progressAfter(ctx, d.client, r, chosen, answer)
 	if !p.approves && now.Status == statusWaiting && slices.Contains(now.vetoers, d.client.Me().ID) && chosen.label != vetoLabel {
-		fmt.Fprintln(d.screen, "note: your no is a vote, and the others can still approve; reject it again to veto it")
+		fmt.Fprintln(d.screen, "note: your no is a vote, and the others can still approve; `deliberd agora veto` ends the round")
 	}
 	return p.Show(sentReply{answer, preview, now}, func(w io.Writer) {
 		// One write, because the command that this answer releases may print at the same time.

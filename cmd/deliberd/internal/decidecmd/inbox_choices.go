@@ -154,10 +154,13 @@ func (r request) roundChoices() (choices []choice) {
 	return choices
 }
 
-// breaksOwnTie reports whether a principal is asked to decide an escalated proposal to which it has responded.
-func (r request) breaksOwnTie(principal string) bool {
-	responded := slices.ContainsFunc(r.answers, func(a givenAnswer) bool { return a.By == principal })
-	return r.Kind == string(acp.KindResolve) && responded
+// strongerThanBefore returns the protocol's own command if a principal has answered already, and the same answer
+// would now decide alone: by resolving an escalated proposal, or by a veto. A script's retry must not do that.
+func (r request) strongerThanBefore(principal string, approves bool) (command string) {
+	if !slices.ContainsFunc(r.answers, func(a givenAnswer) bool { return a.By == principal && a.objects != approves }) {
+		return ""
+	}
+	return map[string]string{string(acp.KindResolve): "deliberd acp resolve", string(agora.KindVeto): "deliberd agora veto"}[r.Kind]
 }
 
 // choiceTo returns the choice that approves the request, or the one that rejects it.
@@ -182,7 +185,7 @@ func (r request) keyTo(approve bool) string {
 		return cli.Yes(!approve, "v")
 	}
 	allowing := slices.IndexFunc(r.round.Positions, func(p deliberatic.PositionSummary) bool { return r.allows(p.ID) })
-	if r.Call == nil && allowing < 0 { // any other round chooses between answers
+	if r.Call == nil { // any other round chooses between answers, so confirming one of them is not a no
 		return ""
 	}
 	switch r.Kind {

@@ -28,7 +28,7 @@ func TestAnAnswerNamesTheCallThatIsPrinted(t *testing.T) {
 		if vote := r.choices()[0].body("").(agora.VoteBody); (seen{vote.CallSHA256, vote.ContentSHA256}) != want {
 			t.Errorf("%s: %+v", action, vote)
 		}
-		if got := r.approvingCommand("ada"); got != "deliberd approve eve/1 --call "+want.flag()+" --yes --as ada" {
+		if got := r.approvingCommand("ada"); got != "deliberd agora vote eve/1 yes --call "+want.flag()+" --as ada" {
 			t.Error(got)
 		}
 	}

@@ -5,10 +5,14 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
@@ -54,11 +58,31 @@ func (a *app) showRequests(ctx context.Context, c *client.Client) error {
 }
 
 // approvingCommand says yes to the request as it is printed. It is empty if no one command does.
+// It is the protocol's own command, which fails if the request has changed its kind since, as by an escalation.
 func (r request) approvingCommand(me string) string {
-	chosen, _ := r.choiceTo(true)
-	if !chosen.approves || !namesTheCall(r.Kind) || strings.HasPrefix(r.Subject, "-") { // that would be read as a flag
+	var words []string
+	reason := "--reason"
+	switch allowing := slices.IndexFunc(r.round.Positions, func(p deliberatic.PositionSummary) bool { return r.allows(p.ID) }); {
+	case strings.HasPrefix(r.Subject, "-"): // it would be read as a flag
+		return ""
+	case r.needsPasskey():
+		return ""
+	case r.Kind == string(agora.KindVote):
+		words = []string{"agora", "vote", r.Subject, "yes"}
+	case r.Kind == string(acp.KindRespond):
+		words = []string{"acp", "respond", r.Subject, "endorse", "--confidence", "1"}
+	case r.Kind == string(acp.KindResolve) && !r.futile:
+		words, reason = []string{"acp", "resolve", r.Subject, "approve"}, "--note"
+	case r.Kind == string(deliberatic.KindConfirm) && r.allows(r.round.Winner):
+		words = []string{"round", "confirm", r.Subject, "--winner", r.round.Winner}
+	case r.Kind == string(deliberatic.KindReview) && allowing >= 0:
+		words = []string{"round", "review", r.Subject, "--winner", r.round.Positions[allowing].ID}
+	default:
 		return ""
 	}
-	return "deliberd approve " + agentcall.Quote(r.Subject) + cli.Yes(r.seen != seen{}, " --call "+r.seen.flag()) +
-		" --yes --as " + agentcall.Quote(me) + cli.Yes(r.rule.needsReason(), " --reason REASON")
+	for i, word := range words {
+		words[i] = agentcall.Quote(word)
+	}
+	return "deliberd " + strings.Join(words, " ") + cli.Yes(r.seen != seen{}, " --call "+r.seen.flag()) +
+		" --as " + agentcall.Quote(me) + cli.Yes(r.rule.needsReason(), " "+reason+" REASON")
 }

@@ -2,6 +2,7 @@ package manual
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -103,6 +104,16 @@ func TestTheSearchNeedsAllWordsAndRanksHeadingsFirst(t *testing.T) {
 		}
 		if strings.Join(got, " ") != want || total != len(got) {
 			t.Errorf("%q finds %q of %d, want %q", query, got, total, want)
+		}
+	}
+}
+
+func TestATermOfTheGlossaryFindsItsDefinition(t *testing.T) {
+	m := Open(nil)
+	for _, term := range []string{"f", "attested", "signed checkpoint"} {
+		hits, _ := m.Search(term, 2)
+		if !slices.ContainsFunc(hits, func(hit Hit) bool { return strings.HasPrefix(hit.Excerpt, term+": ") }) {
+			t.Errorf("%q finds %+v", term, hits)
 		}
 	}
 }

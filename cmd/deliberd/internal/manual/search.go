@@ -13,9 +13,12 @@ import (
 const (
 	inTitle     = 4.0 // for the section at the top of the page
 	inHeading   = 2.0
+	inGlossary  = 3.0 // for a section of the glossary with a row that defines the word
 	underTitle  = 0.5 // for the page's other sections
 	textDamping = 3.0 // the number of occurrences that are worth 0.5
 )
+
+const glossary = "guide/concepts"
 
 // fillers are the words of a question that say nothing about its subject.
 const fillers = " a an and are can do does for how i in is it my of on or the to what when where why with "
@@ -80,6 +83,8 @@ func weigh(p *Page, index int, wanted []string) []float64 {
 		switch {
 		case index == 0 && slices.Contains(title, term):
 			worth[t] = inTitle
+		case p.Name == glossary && definition(s.body, wanted) != "":
+			worth[t] = inGlossary
 		case slices.Contains(heading, term):
 			worth[t] = inHeading
 		case slices.Contains(title, term):
@@ -89,6 +94,20 @@ func weigh(p *Page, index int, wanted []string) []float64 {
 		worth[t] += n / (n + textDamping)
 	}
 	return worth
+}
+
+// definition returns the table row whose first cell has exactly the wanted terms, or "".
+func definition(body string, wanted []string) string {
+	for line := range strings.Lines(body) {
+		if !isRow(line) {
+			continue
+		}
+		name := rewriteInline(cells(line)[0], func(label, _ string) string { return label })
+		if slices.Equal(queryTerms(name), wanted) {
+			return line
+		}
+	}
+	return ""
 }
 
 func count(terms []string, wanted string) (n int) {
@@ -110,7 +129,8 @@ func (m *Manual) sectionTopic(p *Page, index int) string {
 func (m *Manual) hit(found match, wanted []string) Hit {
 	s := found.page.sections()[found.section]
 	topic := m.sectionTopic(found.page, found.section)
-	hit := Hit{Topic: topic, Command: Command + topic, Title: found.page.Title, Excerpt: excerpt(s.body, wanted)}
+	text := cmp.Or(definition(s.body, wanted), s.body)
+	hit := Hit{Topic: topic, Command: Command + topic, Title: found.page.Title, Excerpt: excerpt(text, wanted)}
 	if found.section > 0 {
 		hit.Title += ": " + s.heading
 	}

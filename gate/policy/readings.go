@@ -18,7 +18,7 @@ func (r *Rule) selects(tool string) bool {
 // rulesOfReadings is [Policy.RulesOfParts] before any rule stands in for another.
 func (p *Policy) rulesOfReadings(call DividedCall, arguments json.RawMessage) ([][]*Rule, error) {
 	own, line, hasLine := agentcall.Line(call)
-	applying, err := p.judgeOf(own, arguments).rulesOfParts()
+	applying, err := p.judgeOf(own, arguments).readWithAnswers((*judge).rulesOfParts)
 	if err != nil {
 		return nil, err
 	}
@@ -31,23 +31,32 @@ func (p *Policy) rulesOfReadings(call DividedCall, arguments json.RawMessage) ([
 		return applying, nil
 	}
 	arguments, _ = json.Marshal(line.Arguments) // they are texts
-	j := p.judgeOf(line, arguments)
-	ofLine, err := j.rulesOfParts()
+	ofLine, err := p.judgeOf(line, arguments).readWithAnswers(func(j *judge) ([][]*Rule, error) {
+		return j.stoppingLineOf(call.Tool)
+	})
 	if err != nil {
 		return nil, err
 	}
 	ofTool := applying[0] // they get the command too, so that a standing approval is only for such a command
-	for i, rules := range ofLine {
-		rules = slices.DeleteFunc(rules, func(r *Rule) bool {
+	for _, rules := range ofLine {
+		applying = append(applying, slices.Concat(ofTool, rules))
+	}
+	return applying, nil
+}
+
+// stoppingLineOf lists the rules that hold or deny each part of the shell line that another tool takes.
+func (j *judge) stoppingLineOf(tool string) ([][]*Rule, error) {
+	applying, err := j.rulesOfParts()
+	for i, rules := range applying {
+		applying[i] = slices.DeleteFunc(rules, func(r *Rule) bool {
 			if r.narrow() {
 				_, touches := j.compare(r, j.piece(i))
 				return !r.stops() || !touches
 			}
-			return !r.stops() || !r.selects(agentcall.Shell) || r.selects(call.Tool)
+			return !r.stops() || !r.selects(agentcall.Shell) || r.selects(tool)
 		})
-		applying = append(applying, slices.Concat(ofTool, rules))
 	}
-	return applying, nil
+	return applying, err
 }
 
 // addAlias gives all parts the first rule for the call's alias, unless it is a pattern for both of the

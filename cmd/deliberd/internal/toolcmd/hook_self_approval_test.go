@@ -59,3 +59,36 @@ func TestAnAgentsApproveOrRejectWaitsForAPersonEveryTime(t *testing.T) {
 		}
 	}
 }
+
+func TestAPolicyThatStopsTheProtocolsAnswersStopsApproveAndReject(t *testing.T) {
+	s := newStarter(t)
+	const approve, reject = "deliberd approve 01JD --yes", "deliberd reject 01JD"
+	for _, c := range []struct {
+		rule, otherwise string
+		denied, allowed []string
+	}{
+		{"commands: [deliberd approve], then: allow", "deny",
+			[]string{approve, "deliberd approve --yes=true 01JD", reject},
+			[]string{"deliberd approve", "deliberd approve 01JD --as ops"}},
+		{"commands: [deliberd agora], then: deny", "allow",
+			[]string{approve, reject, "/opt/deliberd --as kim approve 01JD --yes", "sh -c '" + approve + "'", "ls; env " + reject},
+			[]string{"deliberd approve 01JD", "deliberd acp resolve 01JD reject", "deliberd help reject", "echo " + reject, "other reject"}},
+		{`when: 'args.command.contains("acp resolve")', then: deny`, "allow", []string{approve, reject}, nil},
+		{"commands: [deliberd], then: allow", "deny", nil, []string{approve, reject}},
+		{"commands: [git push], then: deny", "allow", nil, []string{approve, reject}},
+		{"commands: ['deliberd approve [--yes]', deliberd reject], then: allow", "deny", nil, []string{approve, reject}},
+		{"commands: [deliberd approve, 'apt install [--yes]'], then: allow", "deny", []string{approve}, nil},
+	} {
+		for _, unparsed := range []string{"", "unparsed: deny, "} {
+			policy := fmt.Sprintf("{server: s, rules: [{tools: [shell], %s}], %sotherwise: %s}", c.rule, unparsed, c.otherwise)
+			s.write("gate/policies/hook.yaml", policy)
+			for want, lines := range map[string][]string{"deny": c.denied, "allow": c.allowed} {
+				for _, line := range lines {
+					if got, _ := s.verdict(s.line(line)); got != want {
+						t.Errorf("%s: %q gets %s, want %s", policy, line, got, want)
+					}
+				}
+			}
+		}
+	}
+}

@@ -255,11 +255,11 @@ func TestACallAndAChangeOfTheClusterAreNeverConfused(t *testing.T) {
 	for _, verb := range []string{"approve", "reject"} {
 		wantWords(t, s.fails(cli.ExitRefused, shortid.CodeAmbiguous, verb, r1[:10], "--yes"), r1, call)
 	}
-	s.fails(cli.ExitRefused, decidecmd.CodeNotYesOrNo, "reject", r1)
-	s.answers["registry.get"] = registry.View{Principal: machine.Principal{ID: "ada", Kind: machine.Operator}}
+	s.actsAs(machine.Operator)
 	for _, query := range []string{"acp.get", "deliberatic.get", "agora.get"} {
 		s.answers[query] = machine.Refuse(machine.CodeNotFound, "", "no such decision")
 	}
+	s.fails(cli.ExitRefused, decidecmd.CodeNotYesOrNo, "reject", r1)
 	s.fails(cli.ExitUsage, "usage", "approve", r1, "--call", "{}")
 	s.fails(cli.ExitUsage, "usage", "approve", r1, "--yes")
 	if s.last.Kind != "" {
@@ -281,6 +281,34 @@ func TestACallAndAChangeOfTheClusterAreNeverConfused(t *testing.T) {
 		if s.ok("approve", id); s.last.Kind != "membership.approve" {
 			t.Errorf("a script's approve %s sends %q", id, s.last.Kind)
 		}
+	}
+
+	s.actsAs(machine.Human)
+	s.ok("approve", r1)
+	if s.last.Kind != "acp.resolve" {
+		t.Errorf("a change with the ID of a person's request makes approve send %q", s.last.Kind)
+	}
+}
+
+func (s *stage) actsAs(kind machine.PrincipalKind) {
+	s.answers["registry.get"] = registry.View{Principal: machine.Principal{ID: "ada", Kind: kind}}
+}
+
+func TestWithoutATerminalACodingAgentsCallNeedsYes(t *testing.T) {
+	s := newStage(t)
+	s.actsAs(machine.Human)
+	s.b.Ask("ada", machine.Ask{Ask: "review", Kind: "acp.resolve", Subject: r1, Schema: []byte(`{}`)})
+	var held acp.View
+	held.Payload = []byte(`{"type":"tool_call","id":"` + r1 + `","server":"mine","tool":"shell","arguments":{"command":"git push"}}`)
+	held.Held = &machine.Held{Agent: "codex"}
+	s.answers["acp.get"], s.last = held, machine.Action{}
+	wantWords(t, s.fails(cli.ExitUsage, "usage", "approve", r1), "a coding agent's call")
+	if s.last.Kind != "" {
+		t.Fatalf("%s was sent", s.last.Kind)
+	}
+	s.ok("approve", r1, "--yes")
+	if s.last.Kind != "acp.resolve" {
+		t.Errorf("with --yes it sends %q", s.last.Kind)
 	}
 }
 

@@ -55,6 +55,7 @@ func TestApproveShowsOperatorsQuotasThatWait(t *testing.T) {
 
 func TestApproveShowsWhatAChangeDoesFirst(t *testing.T) {
 	s := newStage(t)
+	s.actsAs(machine.Operator)
 	s.answers["membership.changes"] = membership.ChangesAnswer{Changes: []membership.Change{{Change: r1, What: "invite", Subject: "k", Operator: "ops-a", Approvals: []string{"ops-a"}}}}
 	s.answers["membership.preview"] = membership.Effect{
 		Before: membership.Balance{N: 2, Quorum: 2, Powers: []membership.Power{{Operator: "ops-a", Voters: 1, Veto: true}, {Operator: "ops-b", Voters: 1, Veto: true}}},

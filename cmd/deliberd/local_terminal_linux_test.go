@@ -124,6 +124,7 @@ func TestInATerminalAChangeIsAskedAboutOnlyIfARequestHadItsID(t *testing.T) {
 	s.answers["membership.changes"] = membership.ChangesAnswer{Changes: []membership.Change{{Change: r1, What: "remove"}}}
 	none := machine.Refuse(machine.CodeNotFound, "", "no such decision")
 	s.answers["deliberatic.get"] = none
+	s.actsAs(machine.Operator)
 	for _, c := range []struct {
 		proposal, vote any
 		typed, sent    string
@@ -138,6 +139,30 @@ func TestInATerminalAChangeIsAskedAboutOnlyIfARequestHadItsID(t *testing.T) {
 		s.answers["acp.get"], s.answers["agora.get"], s.last = c.proposal, c.vote, machine.Action{}
 		if run(t.Context(), []string{"approve", r1}, screen, io.Discard, screen); s.last.Kind != c.sent {
 			t.Errorf("beside %T and %T, typing %q sends %q, want %q", c.proposal, c.vote, c.typed, s.last.Kind, c.sent)
+		}
+	}
+}
+
+func TestNoRedirectionOrShortIDSkipsTheQuestionAboutAConfusableChange(t *testing.T) {
+	s := newStage(t)
+	s.actsAs(machine.Operator)
+	s.answers["membership.changes"] = membership.ChangesAnswer{Changes: []membership.Change{{Change: r1, What: "remove"}}}
+	s.b.Ask("ada", machine.Ask{Ask: "review", Kind: "acp.resolve", Subject: r1[:25] + "Z", Schema: []byte(`{}`)})
+	for _, query := range []string{"acp.get", "deliberatic.get", "agora.get"} {
+		s.answers[query] = machine.Refuse(machine.CodeNotFound, "", "no such decision")
+	}
+	keys, screen := pseudoTerminal(t)
+	for name, c := range map[string]struct {
+		in   io.Reader
+		errs io.Writer
+	}{"attended": {screen, screen}, "piped": {strings.NewReader("y\n"), screen}, "logged": {screen, io.Discard}} {
+		for typed, want := range map[string]string{"n\n": "", "y\n": "membership.approve"} {
+			keys.WriteString(typed)
+			s.last = machine.Action{}
+			run(t.Context(), []string{"approve", r1[:10]}, c.in, io.Discard, c.errs)
+			if s.last.Kind != want {
+				t.Errorf("%s: typing %q sends %q, want %q", name, typed, s.last.Kind, want)
+			}
 		}
 	}
 }

@@ -87,7 +87,7 @@ func (a *app) root() *cobra.Command {
 	underAgent := append(decidecmd.AgentCommands(a.App), clustercmd.InviteCommand(a.App, toolcmd.TeamPolicy))
 	root.AddCommand(clustercmd.Commands(a.App, underAgent...)...)
 	root.AddCommand(decidecmd.Commands(a.App)...)
-	root.AddCommand(decidecmd.ApproveCommands(a.App, clustercmd.ApproveCommand(a.App))...)
+	root.AddCommand(decidecmd.ApproveCommands(a.App, clustercmd.ApproveCommand(a.App), requestID)...)
 	root.AddCommand(coalitioncmd.Commands(a.App)...)
 	root.AddCommand(toolcmd.Commands(a.App)...)
 	root.AddCommand(ssocmd.Commands(a.App)...)

@@ -32,7 +32,7 @@ var idKinds = map[string]map[string]cli.IDKind{
 	"evidence": {"ROUND": roundID},
 	"bounce":   {"RUN": runID},
 	"webhook":  {"WEBHOOK": webhookID},
-	"approve":  {"ID": requestID, "CHANGE": changeID},
+	"approve":  {"CHANGE": changeID}, // the command completes ID itself
 	"reject":   {"ID": requestID},
 	"remove":   {"NODE": memberID},
 	"renew":    {"NODE": memberID},
@@ -123,11 +123,6 @@ func requestID(l cli.IDLookup, text string) (string, error) {
 		return agoraID(l, text)
 	case shortid.IsULID(whole):
 		return whole, nil
-	}
-	if decidecmd.ChangesComeFirst(l.App, l.Cmd) {
-		if change, err := changeID(l, text); err != nil || shortid.IsULID(change) {
-			return change, err
-		}
 	}
 	return cli.IDAmong(shortid.OfULID, requestsWith)(l, text)
 }

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"os"
 	"strings"
 
 	"golang.org/x/term"
@@ -13,6 +14,16 @@ import (
 
 // Attended reports whether a person can see a prompt and answer it.
 func (a *App) Attended() bool { return IsTerminal(a.In) && IsTerminal(a.Err) }
+
+// Terminal returns standard input or standard error, whichever is a terminal, or nil if neither is.
+func (a *App) Terminal() *os.File {
+	for _, stream := range []any{a.In, Unescaped(a.Err)} {
+		if f, ok := stream.(*os.File); ok && IsTerminal(f) {
+			return f
+		}
+	}
+	return nil
+}
 
 // Prompt asks on standard error, and returns the line that is typed. At the end of the input, that is "".
 func (a *App) Prompt(ctx context.Context, question string) (string, error) {

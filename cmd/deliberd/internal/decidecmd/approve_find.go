@@ -1,9 +1,7 @@
 package decidecmd
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 
@@ -27,48 +25,20 @@ const (
 	CodeInboxFull       = "inbox_full"
 )
 
-// errNamesChange says that an ID is for the operators' approve command.
-var errNamesChange = errors.New("the ID names a change of the cluster")
-
-// namesBoth says that a request has, or had, the ID of a pending change.
-type namesBoth struct{ change membership.Change }
-
-func (namesBoth) Error() string { return "the ID names both a change of the cluster and a request" }
-
 // finder asks the cluster what an ID names. The shape of an ID says nothing, because proposers choose theirs.
 type finder struct {
-	client       *client.Client
-	options      []client.ReadOption
-	changesFirst bool // see [ChangesComeFirst]
-	onlyRequests bool // a flag says that the ID is that of a request
+	client  *client.Client
+	options []client.ReadOption
 }
 
 // find returns the caller's request with a whole ID, and the choice that approves or rejects it.
 func (f finder) find(ctx context.Context, id string, approves bool) (request, choice, error) {
-	pending, err := client.Query(ctx, f.client, membership.QueryChanges, membership.None{}, f.options...)
-	if err != nil {
-		return request{}, choice{}, err
-	}
-	change := slices.IndexFunc(pending.Changes, func(c membership.Change) bool { return c.Change == id })
-	isChange := change >= 0
-	if isChange && f.changesFirst {
-		return request{}, choice{}, errNamesChange
-	}
 	asks, _, err := f.client.Inbox(ctx, 0, "", f.options...)
 	if err != nil {
 		return request{}, choice{}, err
 	}
 	rows := rowsAbout(asks, id)
-	switch {
-	case isChange && approves && !f.onlyRequests:
-		if len(rows) > 0 || f.mayBeDecision(ctx, id) {
-			return request{}, choice{}, namesBoth{pending.Changes[change]}
-		}
-		return request{}, choice{}, errNamesChange
-	case isChange && !approves && len(rows) == 0:
-		return request{}, choice{}, machine.Refuse(CodeNotYesOrNo, "leave it unapproved, and it expires",
-			"%s is a change of the cluster, which operators approve but do not reject", id)
-	case len(rows) > 0:
+	if len(rows) > 0 {
 		return f.choose(ctx, rows, approves)
 	}
 
@@ -88,13 +58,6 @@ func (f finder) find(ctx context.Context, id string, approves bool) (request, ch
 		return f.choose(ctx, []client.Ask{vote}, approves) // the inbox has no row for a voter who has voted
 	}
 	return request{}, choice{}, whyNotAsked(decision, me, id, asks)
-}
-
-// mayBeDecision reports whether an ID may name a decision. Those that have ended count too, because a requester
-// can let its request expire after the approver has been told the ID.
-func (f finder) mayBeDecision(ctx context.Context, id string) bool {
-	_, err := f.anyProgress(ctx, id)
-	return client.CodeOf(err) != machine.CodeNotFound
 }
 
 // rowsAbout leaves out changes of the cluster. A voter who may also veto has two rows, and the vote comes first.
@@ -192,12 +155,18 @@ func whyNotAsked(decision progress, me, id string, asks []client.Ask) error {
 		"%s does not ask %s for an answer; it %s", decision.subject, me, decision.Summary)
 }
 
-// unknown refuses an ID that names nothing. An operator may mean a change that has ended, and gets that refusal.
+// unknown refuses an ID that names no request.
 func (f finder) unknown(ctx context.Context, id string, approves bool) error {
-	operator, err := f.isOperator(ctx)
-	if operator && approves && !strings.Contains(id, "/") {
-		return errNamesChange
+	change, err := f.pendingChange(ctx, id)
+	switch {
+	case err != nil:
+		return err
+	case change == nil:
+		return machine.Refuse(machine.CodeNotFound, "`deliberd inbox` lists the requests that wait for you",
+			"no request has the ID %q", id)
+	case approves:
+		return errRequestFlags(id)
 	}
-	return cmp.Or[error](err, machine.Refuse(machine.CodeNotFound, "`deliberd inbox` lists the requests that wait for you",
-		"no request has the ID %q", id))
+	return machine.Refuse(CodeNotYesOrNo, "leave it unapproved, and it expires",
+		"%s is a change of the cluster, which operators approve but do not reject", id)
 }

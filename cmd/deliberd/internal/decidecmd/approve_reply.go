@@ -1,0 +1,242 @@
+package decidecmd
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"reflect"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+)
+
+// reply is one run of approve or reject. It shows and answers a request with the inbox's own code.
+type reply struct {
+	*app
+	approves bool
+
+	reason, call string
+	yes, dryRun  bool
+	expected     seen // what --call names
+}
+
+func (p *reply) flags(cmd *cobra.Command) {
+	f := cmd.Flags()
+	f.StringVar(&p.reason, "reason", "", "why, for the requester and the other approvers")
+	f.StringVar(&p.call, "call", "",
+		"answer only if the request is this call: a JSON object, @FILE, or the field call of --dry-run")
+	f.BoolVar(&p.yes, "yes", false, "answer the request without asking")
+}
+
+// previewedReply is the result of --dry-run, for --json.
+type previewedReply struct {
+	Subject string          `json:"subject"`
+	Kind    string          `json:"kind"` // of the request
+	Answer  string          `json:"answer"`
+	Action  json.RawMessage `json:"action,omitempty"`
+	Call    string          `json:"call,omitempty"` // the value of --call that names Action
+	Answers []givenAnswer   `json:"answers,omitempty"`
+}
+
+// sentReply is the result of an answer, for --json.
+type sentReply struct {
+	client.Answer
+	previewedReply
+	progress
+}
+
+func (p *reply) run(cmd *cobra.Command, id string) (err error) {
+	if cmd.Flags().Changed("call") { // an empty value is refused, because a script's variable may be unset
+		if p.expected, err = p.readSeen(p.call); err != nil {
+			return err
+		}
+	}
+	c, err := p.DialToWrite()
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithCancel(cmd.Context())
+	defer cancel()
+	asking := p.Attended() && !p.yes
+	r, chosen, err := p.prepare(ctx, finder{c, cli.Stale(cmd)}, id, asking)
+	if err != nil {
+		return cli.OrStale(err, cli.Stale(cmd))
+	}
+	preview := previewedReply{r.Subject, r.Kind, chosen.label, r.action, r.seen.flag(), r.answers}
+	if p.dryRun {
+		return p.Show(preview, r.print)
+	}
+	d := &dialogue{app: p.app, client: c, screen: p.Err, keepsCall: cmd.Flags().Changed("call")}
+	if asking {
+		d.lines = linesOf(ctx, p.In)
+		if err := p.confirm(ctx, d, &r, chosen); errors.Is(err, errQuit) {
+			return p.nothingSent(ctx)
+		} else if err != nil {
+			return err
+		}
+	} else if !p.JSONErrors() {
+		r.print(p.Err)
+	}
+	if err := p.send(ctx, d, r, chosen, preview); err != nil {
+		return err
+	}
+	if asking && chosen.approves && r.Call != nil && r.Call.Caller != "" {
+		fmt.Fprintln(d.screen, d.fate(ctx, r))
+	}
+	return nil
+}
+
+// prepare reads the request, and refuses whatever can be refused before it is shown.
+func (p *reply) prepare(ctx context.Context, f finder, id string, asking bool) (request, choice, error) {
+	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
+	defer cancel()
+	r, chosen, err := f.find(ctx, id, p.approves)
+	stronger := r.strongerThanBefore(f.client.Me().ID, p.approves)
+	switch {
+	case err != nil:
+	case !r.seen.matches(p.expected):
+		err = machine.Refuse(approval.CodeOtherCall, "read the request again with --dry-run",
+			"%s is not the call that --call names", r.Subject)
+	case asking || p.dryRun:
+	case !p.yes && p.Terminal() != nil: // a person may expect the question, or have piped a no
+		err = &cli.UsageError{
+			Message: "this command cannot ask you, because its input or its standard error is redirected",
+			Fix:     "run it without the redirection; or review the request with --dry-run, and add --yes",
+		}
+	case stronger != "":
+		err = machine.Refuse(CodeAlreadyAnswered, "to decide it alone, answer in a terminal without --yes, or use `"+stronger+"`",
+			"%s has already given this answer to %s", f.client.Me().ID, r.Subject)
+	case chosen.reason == needsReason && p.reason == "":
+		err = &cli.UsageError{Message: "this answer to " + r.Subject + " needs a reason", Fix: "add --reason"}
+	case p.approves && !p.yes:
+		err = p.checkUnattended(ctx, f, r)
+	}
+	return r, chosen, err
+}
+
+// confirm shows the request and asks. It returns errQuit unless the person agrees.
+func (p *reply) confirm(ctx context.Context, d *dialogue, r *request, chosen choice) error {
+	if err := d.dropTypedAhead(ctx); err != nil {
+		return err
+	}
+	r.print(d.screen)
+	question := "Reject this? [y/N] "
+	if p.approves {
+		question = "Approve this? [y/N] "
+	}
+	if chosen.label == vetoLabel {
+		question = "Veto this? [y/N] "
+	}
+	if r.Kind == string(acp.KindResolve) {
+		question = "Your answer decides alone. " + question
+	}
+	for objected := true; objected; {
+		line, err := d.prompt(ctx, question)
+		if agreed, _ := input.Bool(line); err != nil || !agreed {
+			return errQuit
+		}
+		if !p.approves || r.Call == nil {
+			break
+		}
+		if objected, err = d.objectedMeanwhile(ctx, r); err != nil {
+			return err
+		}
+	}
+	var err error
+	if p.reason == "" && (!p.approves || chosen.reason == needsReason) {
+		p.reason, err = d.askReason(ctx, chosen)
+	}
+	return err
+}
+
+// confirmChange asks a person who may have meant a request. It asks on the terminal despite a redirection,
+// because a refusal would let any requester fail an operator's command.
+func (p *reply) confirmChange(ctx context.Context, typed string, change membership.Change) error {
+	terminal := p.App
+	if !p.Attended() {
+		terminal = &cli.App{In: p.Terminal(), Err: p.Terminal()}
+	}
+	fmt.Fprintf(terminal.Err, "%s fits both a request and a change of the cluster: %s %s.\n",
+		cli.Cell(typed), cli.Cell(change.What), cli.Cell(change.Subject))
+	fmt.Fprintln(terminal.Err, "If you mean the request, answer it in `deliberd inbox`.")
+	if p.dryRun {
+		return nil
+	}
+	line, err := terminal.Prompt(ctx, "Approve the change of the cluster? [y/N] ")
+	if agreed, _ := input.Bool(line); err != nil || !agreed {
+		return p.nothingSent(ctx)
+	}
+	return nil
+}
+
+// nothingSent ends the command after a no to its question. A Ctrl-C also ends the loop or script around it.
+func (p *reply) nothingSent(ctx context.Context) error {
+	fmt.Fprintln(p.Err, "nothing was sent")
+	if ctx.Err() != nil {
+		interrupt.RaiseAtExit()
+	}
+	return cli.Exit(cli.ExitRefused)
+}
+
+func (p *reply) send(ctx context.Context, d *dialogue, r request, chosen choice, preview previewedReply) error {
+	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
+	defer cancel()
+	if p.reason != "" && reflect.DeepEqual(chosen.body(p.reason), chosen.body("")) {
+		p.Warn("this kind of answer has no reason, so yours is not recorded")
+	}
+	if p.JSONErrors() {
+		d.screen = io.Discard
+	}
+	var answer client.Answer
+	var err error
+	if !p.approves && r.Kind == string(deliberatic.KindConfirm) && !r.allows(r.round.Winner) {
+		chosen, answer, err = d.confirmDenial(ctx, r, chosen)
+		preview.Answer = chosen.label
+	} else {
+		answer, err = d.submit(ctx, r, chosen, p.reason)
+	}
+	if err != nil {
+		return err
+	}
+	now := progressAfter(ctx, d.client, r, chosen, answer)
+	if !p.approves && now.Status == statusWaiting && slices.Contains(now.vetoers, d.client.Me().ID) && chosen.label != vetoLabel {
+		fmt.Fprintln(d.screen, "note: your no is a vote, and the others can still approve; `deliberd agora veto` ends the round")
+	}
+	return p.Show(sentReply{answer, preview, now}, func(w io.Writer) {
+		// One write, because the command that this answer releases may print at the same time.
+		fmt.Fprintf(w, "Recorded: %s. %s %s.\n", chosen.label, toolcall.Escape(r.Subject), cli.Cell(now.Summary))
+	})
+}
+
+// checkUnattended refuses an approval without a terminal and without --yes, where that command line may have
+// been written, or allowed by a hook's policy, for changes of the cluster.
+func (p *reply) checkUnattended(ctx context.Context, f finder, r request) error {
+	fromHook := r.Call != nil && r.Call.Agent != "" && r.Call.Agent != toolcall.ExecAgent
+	if fromHook && !p.GavePassphrase() { // the agent itself may be running this command
+		return &cli.UsageError{
+			Message: r.Subject + " is a coding agent's call, and there is no terminal to ask in",
+			Fix:     "the approver answers in their own terminal, or adds --yes in their own script",
+		}
+	}
+	// A proposer can give its request the ID of a change, and once that has ended nothing tells the two apart.
+	if operator, err := f.isOperator(ctx); err != nil || !operator {
+		return err
+	}
+	return &cli.UsageError{
+		Message: r.Subject + " is a request and no change of the cluster, and there is no terminal to ask in",
+		Fix:     "review it with --dry-run, then add --yes",
+	}
+}

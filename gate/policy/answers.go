@@ -8,16 +8,32 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
-	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
 // `deliberd approve --yes` and `deliberd reject` do what the protocols' own commands do, and a policy may be older
 // than they are. So a policy that keeps an agent from those commands keeps it from these two, unless it names them.
 
-// protocolAnswers are the subcommands for which these two can stand.
-var protocolAnswers = [][]string{
-	{"agora", "vote"}, {"agora", "veto"}, {"acp", "respond"}, {"acp", "resolve"},
-	{"round", "position"}, {"round", "support"}, {"round", "confirm"}, {"round", "review"}, {"domain", "set"},
+// protocolAnswers has the subcommands for which each of the two can stand, with the words that follow their arguments.
+var protocolAnswers = map[string][]struct{ subcommand, ending string }{
+	"approve": {
+		{"agora vote", "yes"}, {"acp respond", "endorse"}, {"acp resolve", "approve"}, {"domain set", ""},
+		{"round position", ""}, {"round support", ""}, {"round confirm", ""}, {"round review", ""},
+	},
+	"reject": {
+		{"agora vote", "no"}, {"agora veto", ""}, {"acp respond", "challenge"}, {"acp resolve", "reject"}, {"domain withdraw", ""},
+		{"round position", ""}, {"round support", ""}, {"round confirm", ""}, {"round review", ""},
+	},
+}
+
+// reachOfAnswer is how many words after the program's name count as its arguments in code or a script.
+const reachOfAnswer = 16
+
+// answer is a command line that answers a request of any protocol.
+type answer struct {
+	program, verb string
+	arguments     []string // without --yes
+	// presumed is set if the command is only a part of some text, or its program is not known.
+	presumed bool
 }
 
 // reading finds the rules for each part of a judge's call.
@@ -30,57 +46,97 @@ func (j *judge) readWithAnswers(read reading) ([][]*Rule, error) {
 		return applying, err
 	}
 	for i, rules := range applying {
-		part := j.piece(i)
-		word := answeringWord(part.Words)
-		settles := func(r *Rule) bool { return r.stops() || r.listsWord(word, part.Words) }
-		if word == "" || slices.ContainsFunc(rules, settles) {
+		if slices.ContainsFunc(rules, (*Rule).stops) {
 			continue
 		}
-		for _, subcommand := range protocolAnswers {
-			found, err := read(j.withSubcommand(part, subcommand))
+		part := j.piece(i)
+		a, found := part.answer()
+		if !found || slices.ContainsFunc(rules, func(r *Rule) bool { return r.names(a, part.Words) }) {
+			continue
+		}
+		for _, words := range a.protocolCommands() {
+			instead, err := read(j.withCommand(part, words))
 			if err != nil {
 				return nil, err
 			}
-			applying[i] = append(applying[i], slices.DeleteFunc(found[0], func(r *Rule) bool { return !r.stops() })...)
+			passes := func(r *Rule) bool { return !r.stops() || (a.presumed && r.Commands == nil && r.condition == nil) }
+			applying[i] = append(applying[i], slices.DeleteFunc(instead[0], passes)...)
 		}
 	}
 	return applying, nil
 }
 
-// answeringWord returns "--yes" or "reject" if that word makes a command answer a request, and otherwise "".
-func answeringWord(words []string) string {
-	if len(words) == 0 || strings.TrimSuffix(protect.Fold(filepath.Base(words[0])), ".exe") != "deliberd" {
-		return ""
-	}
-	for i, word := range words[1:] {
-		optionOrValue := strings.HasPrefix(word, "-") || strings.HasPrefix(words[i], "-")
-		switch {
-		case word == "reject":
-			return word
-		case word == "approve" && newTerm("--yes").among(words):
-			return "--yes"
-		case !optionOrValue:
-			return ""
+// answer returns the answer that a part is, or else the first one in the code that it may run.
+func (p piece) answer() (a answer, found bool) {
+	s := p.search()
+	if len(s.Own) > 0 && isDeliberd(s.Own[0]) {
+		if a, found = parseAnswer(s.Own[0], s.Own[1:]); found {
+			return a, true
 		}
 	}
-	return ""
+	text := slices.Concat(s.Further, s.Input)
+	if len(s.Own) > 0 && s.unknown(0) {
+		text = slices.Concat([]string{"deliberd"}, s.Own[1:], text)
+	}
+	for i := 0; i < len(text) && !found; i++ {
+		if isDeliberd(text[i]) {
+			a, found = parseAnswer(text[i], text[i+1:min(len(text), i+1+reachOfAnswer)])
+		}
+	}
+	a.presumed = true
+	return a, found
 }
 
-// listsWord reports whether one of the rule's commands fits a command, and spells out the given word of it.
-func (r *Rule) listsWord(word string, command []string) bool {
+func isDeliberd(program string) bool {
+	name := filepath.Base(program)
+	return strings.EqualFold(name, "deliberd") || strings.EqualFold(name, "deliberd.exe")
+}
+
+// parseAnswer reads the arguments of deliberd. Only options and their values can precede the subcommand.
+func parseAnswer(program string, words []string) (_ answer, found bool) {
+	isYes := func(word string) bool { return word == "--yes" || strings.HasPrefix(word, "--yes=") }
+	previous := program
+	for i, word := range words {
+		if word == "reject" || (word == "approve" && slices.ContainsFunc(words, isYes)) {
+			arguments := slices.DeleteFunc(slices.Concat(words[i+1:], words[:i]), isYes)
+			return answer{program: program, verb: word, arguments: arguments}, true
+		}
+		if !strings.HasPrefix(word, "-") && !strings.HasPrefix(previous, "-") {
+			break
+		}
+		previous = word
+	}
+	return answer{}, false
+}
+
+// protocolCommands lists the commands of the protocols that would give the same answer.
+func (a answer) protocolCommands() (commands [][]string) {
+	for _, c := range protocolAnswers[a.verb] {
+		words := slices.Concat([]string{a.program}, strings.Fields(c.subcommand), a.arguments, strings.Fields(c.ending))
+		commands = append(commands, words)
+	}
+	return commands
+}
+
+// names reports whether one of the rule's commands fits an answer's words, and spells out what makes them an answer.
+func (r *Rule) names(a answer, words []string) bool {
+	telling := a.verb
+	if a.verb == "approve" {
+		telling = "--yes"
+	}
 	return slices.ContainsFunc(r.usages, func(u usage) bool {
-		inWords := slices.ContainsFunc(u.words, func(t term) bool { return t.text == word })
-		return u.fits(command) && (inWords || slices.Contains(u.options, word))
+		inWords := slices.ContainsFunc(u.words, func(t term) bool { return t.text == telling })
+		return u.fits(words) && (inWords || slices.Contains(u.options, telling))
 	})
 }
 
-// withSubcommand returns the judge of a call in which the program of a part runs another subcommand.
-func (j *judge) withSubcommand(part piece, subcommand []string) *judge {
+// withCommand returns the judge of a call that runs another command where a part runs.
+func (j *judge) withCommand(part piece, words []string) *judge {
 	dir := j.call.Project
 	if len(part.about.Dirs) > 0 {
 		dir = part.about.Dirs[0]
 	}
-	call := agentcall.OfCommand(part.about.Program, slices.Concat(part.Words[:1], subcommand), dir)
+	call := agentcall.OfCommand(part.about.Program, words, dir)
 	call.Project = j.call.Project
 	arguments := map[string]any{}
 	maps.Copy(arguments, j.call.Arguments)

@@ -73,13 +73,19 @@ func TestAPolicyThatStopsTheProtocolsAnswersStopsApproveAndReject(t *testing.T) 
 		{"commands: [deliberd agora], then: deny", "allow",
 			[]string{approve, reject, "/opt/deliberd --as kim approve 01JD --yes", "sh -c '" + approve + "'", "ls; env " + reject},
 			[]string{"deliberd approve 01JD", "deliberd acp resolve 01JD reject", "deliberd help reject", "echo " + reject, "other reject"}},
+		{"commands: [deliberd agora], then: deny", "allow",
+			[]string{`python3 -c 'os.system("` + approve + `")'`, "echo '" + approve + "' > a.sh; sh a.sh", "$D approve 01JD --yes"}, nil},
+		{"commands: [deliberd agora vote --as kim], then: deny", "allow",
+			[]string{approve + " --as kim", "deliberd --as kim reject 01JD"}, []string{approve + " --as bot"}},
+		{"commands: ['deliberd agora vote * yes'], then: deny", "allow", []string{approve}, []string{reject}},
+		{"commands: [notify], then: allow", "deny", nil, []string{"notify 'please run " + reject + "'"}},
 		{`when: 'args.command.contains("acp resolve")', then: deny`, "allow", []string{approve, reject}, nil},
 		{"commands: [deliberd], then: allow", "deny", nil, []string{approve, reject}},
 		{"commands: [git push], then: deny", "allow", nil, []string{approve, reject}},
 		{"commands: ['deliberd approve [--yes]', deliberd reject], then: allow", "deny", nil, []string{approve, reject}},
 		{"commands: [deliberd approve, 'apt install [--yes]'], then: allow", "deny", []string{approve}, nil},
 	} {
-		for _, unparsed := range []string{"", "unparsed: deny, "} {
+		for _, unparsed := range []string{"", "unparsed: defer, "} {
 			policy := fmt.Sprintf("{server: s, rules: [{tools: [shell], %s}], %sotherwise: %s}", c.rule, unparsed, c.otherwise)
 			s.write("gate/policies/hook.yaml", policy)
 			for want, lines := range map[string][]string{"deny": c.denied, "allow": c.allowed} {

@@ -55,7 +55,8 @@ command on the local node, which a first run in a terminal creates.
 The exit code is the command's, or 128 plus the signal that ended it. If the command has
 not run, it is 77 for a denial, a rejection or no answer in time, 126 or 127 if the program
 cannot be run or found, and 125 for any other error. After the error "voided", an earlier
-run of the same command may have taken effect.`,
+run of the same command may have taken effect. In a terminal, Ctrl-C during the wait also
+stops the script that runs exec.`,
 		Example:           `  deliberd exec --policy deploy.yaml --as ci --context commit=$(git rev-parse HEAD) -- ./deploy.sh production`,
 		PersistentPreRunE: func(*cobra.Command, []string) error { return nil }, // a failure to load has exec's own code
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -64,6 +65,9 @@ run of the same command may have taken effect.`,
 			a.warnOfEarlierProofs(&e.proof)
 			if err != nil {
 				a.Fail(a.Interrupted(cmd.Context(), err))
+				if cmd.Context().Err() != nil && a.Terminal() != nil {
+					interrupt.RaiseAtExit()
+				}
 			}
 			if code == 0 {
 				return nil
@@ -172,7 +176,7 @@ func (e *execution) start(child *exec.Cmd) (code int, _ error) {
 	signals, ended := make(chan os.Signal, 4), make(chan error, 1)
 	passed := []os.Signal{os.Interrupt, syscall.SIGQUIT, syscall.SIGTERM, syscall.SIGHUP}
 	signal.Notify(signals, slices.DeleteFunc(passed, signal.Ignored)...) // as under nohup
-	inTerminal := cli.IsTerminal(e.In) || cli.IsTerminal(e.Err)
+	inTerminal := e.Terminal() != nil
 	defer signal.Stop(signals)
 	select {
 	case <-interrupt.Requested(): // the child would never get this signal

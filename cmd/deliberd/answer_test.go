@@ -34,7 +34,7 @@ func TestTheInboxAnswersAtVersion3AndSaysThatItNamesNoCall(t *testing.T) {
 
 	_, err := l.try(l.as("ada", p, "agora", "vote", "eve/1", "yes", "--call", "{}")...)
 	wantWords(t, fmt.Sprint(err), "--call needs state-machine version 4")
-	if _, err := l.try(l.as("ada", p, "approve", "eve/1", "--call", "{}")...); err == nil {
+	if _, err := l.try(l.as("ada", p, "approve", "eve/1", "--call", "{}", "--yes")...); err == nil {
 		t.Error("approve has dropped its --call")
 	}
 	term := (&desk{T: t}).inbox(write("ada.yaml", "node: ["+p.url+"]\nas: ada\n"))

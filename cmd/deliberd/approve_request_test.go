@@ -45,14 +45,16 @@ func (s approvers) held(rule string) (id string, ended func(want int) string) {
 	}
 }
 
+func scripted(who, line string) []string { return append(strings.Fields(line), "--yes", "--as", who) }
+
 func (s approvers) answer(who, line, want string) {
 	s.t.Helper()
-	wantWords(s.t, s.ok(append(strings.Fields(line), "--as", who)...), want)
+	wantWords(s.t, s.ok(scripted(who, line)...), want)
 }
 
 func (s approvers) refused(who, line, code string) {
 	s.t.Helper()
-	s.fails(cli.ExitRefused, code, append(strings.Fields(line), "--as", who)...)
+	s.fails(cli.ExitRefused, code, scripted(who, line)...)
 }
 
 func TestApproveAndRejectAnswerEveryProtocol(t *testing.T) {
@@ -76,15 +78,16 @@ func (s approvers) votes() {
 	const twoOfTwo = "agora: {voters: [kim, lee], approvals: 2, vetoers: [kim, mia]}"
 	id, ended := s.held(twoOfTwo)
 	s.says(0, "`deliberd inbox` has 1 tool call", "approve --as kim")
-	s.answer("kim", "inbox", "deliberd approve")
+	wantWords(s.t, s.ok("inbox", "--as", "kim"), "deliberd approve")
+	wantWords(s.t, s.fails(cli.ExitUsage, "usage", "approve", "--yes", "--as", "kim"), "need an ID")
 	s.answer("kim", "approve --dry-run "+id, `GOOS\u001b[2J`)
 	s.refused("kim", "approve --call {} "+id, "other_call")
-	s.fails(cli.ExitUsage, "usage", "approve", id, "--call", "", "--as", "kim")
+	s.fails(cli.ExitUsage, "usage", "approve", id, "--call", "", "--yes", "--as", "kim")
 	s.refused("ned", "approve "+id, decidecmd.CodeNotAnApprover)
 	s.refused("mia", "approve "+id, decidecmd.CodeNotAnApprover)
 	s.refused("bot", "approve "+id, decidecmd.CodeNotAnApprover)
 	call := strings.TrimSpace(s.ok("approve", id, "--dry-run", "--field", "call", "--as", "kim"))
-	_, out, shown := s.run("approve", strings.ToLower(id[len(id)-8:]), "--call", call, "--as", "kim")
+	_, out, shown := s.run("approve", strings.ToLower(id[len(id)-8:]), "--call", call, "--yes", "--as", "kim")
 	if !strings.Contains(out, "1 of 2 approvals") || !strings.Contains(shown, "go env") || strings.Contains(shown, "\x1b") {
 		s.t.Errorf("approve prints %q, and shows %q", out, shown)
 	}
@@ -104,7 +107,7 @@ func (s approvers) votes() {
 	for who, want := range map[string]string{"kim": "vote no", "mia": "veto"} {
 		id, ended = s.held(twoOfTwo)
 		if who == "mia" {
-			s.fails(cli.ExitUsage, "usage", "reject", id, "--as", who) // a veto needs a reason
+			s.fails(cli.ExitUsage, "usage", "reject", id, "--yes", "--as", who) // a veto needs a reason
 		}
 		s.answer(who, "reject --reason friday "+id, "Recorded: "+want+". "+id+" is not approved")
 		wantWords(s.t, ended(77), "friday")
@@ -121,10 +124,8 @@ func (s approvers) proposals() {
 	s.answer("kim", "approve "+id[18:], "1 of 2 responses")
 	s.refused("kim", "reject "+id, decidecmd.CodeAlreadyAnswered)
 	s.answer("lee", "reject "+id, "waits for a person")
-	for _, retry := range []string{"approve ", "approve --yes "} { // a retry does not break the tie
-		s.refused("kim", retry+id, decidecmd.CodeAlreadyAnswered)
-	}
-	s.refused("lee", "reject --yes "+id, decidecmd.CodeAlreadyAnswered)
+	s.refused("kim", "approve "+id, decidecmd.CodeAlreadyAnswered) // a retry does not break the tie
+	s.refused("lee", "reject "+id, decidecmd.CodeAlreadyAnswered)
 	s.answer("mia", "reject --reason tied "+id, "is not approved (rejected)")
 	wantWords(s.t, ended(77), "tied")
 
@@ -154,12 +155,12 @@ func (s approvers) rounds(node string) {
 	id, ended = s.held(rule)
 	const chosenByTheNode = `{"error":{"message":"refused","data":{"code":"same_answer","support":"` + r1 + `"}}}`
 	liar := lyingProxy(s.t, node, false, map[string]string{"deliberatic.position": chosenByTheNode})
-	_, _, refusal := s.run("reject", id, "--node", liar, "--as", "kim")
+	_, _, refusal := s.run("reject", id, "--yes", "--node", liar, "--as", "kim")
 	wantWords(s.t, refusal, "(same_answer)")
 	everybody("reject --reason risky "+id, `Recorded: "deny"`)
 	const notAllowing = `{"error":{"message":"refused","data":{"code":"other_winner"}}}`
 	liar, sent := recordingProxy(s.t, lyingProxy(s.t, node, false, map[string]string{"deliberatic.confirm": notAllowing}))
-	s.run("reject", id, "--node", liar, "--as", "kim")
+	s.run("reject", id, "--yes", "--node", liar, "--as", "kim")
 	if accepts := sent(); !slices.Contains(accepts, false) || slices.Contains(accepts, true) {
 		s.t.Errorf("on a node's word that the winner denies the call, reject signs the confirmations %v", accepts)
 	}
@@ -211,12 +212,12 @@ func (s approvers) otherRequests() {
 	s.ok("agora", "propose", "--id", "deploy-2", "--action", "{}", "--voters", "kim,operator", "--approvals", "2", "--as", "bot")
 	s.refused("kim", "approve bot/deploy", machine.CodeNotFound) // a chosen name is never completed
 	s.refused("kim", "approve deploy-2", machine.CodeNotFound)
-	s.fails(cli.ExitUsage, "usage", "approve", "bot/deploy-2") // the script of an operator
-	s.answer("operator", "approve --yes bot/deploy-2", "1 of 2")
+	s.says(cli.ExitUsage, "add --yes", "approve bot/deploy-2") // the script of an operator
+	s.answer("operator", "approve bot/deploy-2", "1 of 2")
 	s.refused("operator", "reject deploy-2", decidecmd.CodeAlreadyAnswered) // anybody's round can have that name
 
 	s.ok("agora", "propose", "--id", "vetoed", "--action", "{}", "--voters", "kim,lee", "--vetoers", "kim", "--approvals", "1", "--as", "bot")
-	_, _, note := s.run("reject", "bot/vetoed", "--as", "kim")
+	_, _, note := s.run("reject", "bot/vetoed", "--yes", "--as", "kim")
 	wantWords(s.t, note, "`deliberd agora veto`")
 	s.refused("kim", "reject --reason never bot/vetoed", decidecmd.CodeAlreadyAnswered)
 
@@ -228,7 +229,7 @@ func (s approvers) otherRequests() {
 	s.ok("domain", "set", s.write("first.yaml", record), "--yes")
 	s.ok("agent", "grant", "bot", "acme.deploy", "--authority", "0", "--trust", "0")
 	s.ok("agora", "propose", "--id", "ruled", "--action", "{}", "--domain", "acme.deploy", "--approvals", "1", "--as", "bot")
-	s.fails(cli.ExitUsage, "usage", "approve", "bot/ruled", "--as", "kim")
+	s.fails(cli.ExitUsage, "usage", "approve", "bot/ruled", "--yes", "--as", "kim")
 	s.answer("kim", "approve --reason tested bot/ruled", "1 of 2 approvals; it needs 1 yes: 1 of lee")
 	s.answer("lee", "approve --reason tested bot/ruled", "is approved by kim, lee")
 
@@ -284,31 +285,24 @@ func TestACallAndAChangeOfTheClusterAreNeverConfused(t *testing.T) {
 	}
 
 	s.actsAs(machine.Human)
-	s.ok("approve", r1)
-	if s.last.Kind != "acp.resolve" {
-		t.Errorf("a change with the ID of a person's request makes approve send %q", s.last.Kind)
-	}
+	wantWords(t, s.ok("approve", r1, "--dry-run", "--field", "kind"), "acp.resolve") // no operator can shadow a person's request
 }
 
 func (s *stage) actsAs(kind machine.PrincipalKind) {
 	s.answers["registry.get"] = registry.View{Principal: machine.Principal{ID: "ada", Kind: kind}}
 }
 
-func TestWithoutATerminalACodingAgentsCallNeedsYes(t *testing.T) {
+func TestWithoutATerminalARequestIsShownAndNeedsYes(t *testing.T) {
 	s := newStage(t)
 	s.actsAs(machine.Human)
 	s.b.Ask("ada", machine.Ask{Ask: "review", Kind: "acp.resolve", Subject: r1, Schema: []byte(`{}`)})
-	var held acp.View
-	held.Payload = []byte(`{"type":"tool_call","id":"` + r1 + `","server":"mine","tool":"shell","arguments":{"command":"git push"}}`)
-	held.Held = &machine.Held{Agent: "codex"}
-	s.answers["acp.get"], s.last = held, machine.Action{}
-	wantWords(t, s.fails(cli.ExitUsage, "usage", "approve", r1), "a coding agent's call")
-	if s.last.Kind != "" {
-		t.Fatalf("%s was sent", s.last.Kind)
-	}
-	s.ok("approve", r1, "--yes")
-	if s.last.Kind != "acp.resolve" {
-		t.Errorf("with --yes it sends %q", s.last.Kind)
+	s.answers["acp.get"], s.last = map[string]any{"payload": map[string]any{"wipe": "disk"}}, machine.Action{}
+	for _, verb := range []string{"approve", "reject"} {
+		exit, _, shown := s.run(verb, r1)
+		if exit != cli.ExitUsage || s.last.Kind != "" {
+			t.Errorf("%s exits with %d, and sends %q", verb, exit, s.last.Kind)
+		}
+		wantWords(t, shown, `wipe: "disk"`, "add --yes")
 	}
 }
 
@@ -319,7 +313,7 @@ func TestApproveSignsTheCallThatItShows(t *testing.T) {
 	s.answers["registry.get"] = registry.View{Principal: machine.Principal{ID: "ada", Kind: machine.Human}}
 	s.answers["agora.get"] = map[string]any{"proposal": map[string]any{"action": map[string]any{"wipe": "disk"}}}
 	s.answers["agora.vote"] = agora.Result{}
-	_, _, shown := s.run("approve", "bob/"+r1)
+	_, _, shown := s.run("approve", "bob/"+r1, "--yes")
 	if wantWords(t, shown, `wipe: "disk"`); strings.Contains(shown, "files") {
 		t.Errorf("the row's own call is shown:\n%s", shown)
 	}

@@ -92,7 +92,7 @@ func TestADetachedClusterIsReadyUntilItIsStoppedAndThenResumes(t *testing.T) {
 	if got := l.ok("status", "--wait", "2m", "--field", "cluster_id"); got != cluster {
 		t.Errorf("the cluster is %s after the restart, and was %s", got, cluster)
 	}
-	if got := l.ok("approve", round, "--as", "kim", "--field", "status"); got != "approved" {
+	if got := l.ok("approve", round, "--yes", "--as", "kim", "--field", "status"); got != "approved" {
 		t.Errorf("the round from before the restart is %s", got)
 	}
 }

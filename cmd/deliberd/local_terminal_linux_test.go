@@ -201,3 +201,25 @@ func TestCtrlCAtTheQuestionOfApproveStopsTheScriptAroundIt(t *testing.T) {
 		t.Errorf("approve ended with %q", cmd.ProcessState)
 	}
 }
+
+func TestCtrlCWhileExecWaitsStopsTheScriptAroundIt(t *testing.T) {
+	h := unhooked(t)
+	h.sdkInit("billing")
+	letChildrenBeInterrupted()
+	_, screen := pseudoTerminal(t)
+	for want, in := range map[string]io.Reader{"signal: interrupt": screen, "exit status 125": nil} {
+		term := &terminal{T: t}
+		cmd := exec.CommandContext(t.Context(), h.bin, "exec", "--", "/bin/echo", want)
+		cmd.Dir, cmd.Env = h.project, []string{"HOME=" + h.dir, "USER=kim", "DELIBERD_HTTP=" + h.address}
+		cmd.Stdin, cmd.Stderr = in, term
+		if err := cmd.Start(); err != nil {
+			t.Fatal(err)
+		}
+		term.until("waiting for", "")
+		cmd.Process.Signal(os.Interrupt)
+		cmd.Wait()
+		if got := cmd.ProcessState.String(); got != want {
+			t.Errorf("exec ended with %q, want %q", got, want)
+		}
+	}
+}

@@ -136,6 +136,7 @@ const (
 func TestEveryWriteSendsTheBodyItsKindAsksFor(t *testing.T) {
 	s := newStage(t)
 	s.answers["membership.changes"] = membership.ChangesAnswer{Changes: []membership.Change{{Change: r1}}}
+	s.actsAs(machine.Operator)
 	stands := deliberatic.Answer{Round: r1, Phase: deliberatic.PhaseCollecting}
 	for _, k := range s.b.Actions {
 		switch {

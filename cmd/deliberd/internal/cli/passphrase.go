@@ -73,9 +73,6 @@ func Lock(path, passphrase string) error {
 	return disk.WriteFile(path, []byte(locked.FullSerialize()+"\n"), 0o600)
 }
 
-// GavePassphrase reports whether the user has unlocked the identity that acts.
-func (a *App) GavePassphrase() bool { return a.unlocked[a.IdentityPath(a.Cfg.As)] != nil }
-
 // Unlock is [client.ReadIdentity], but asks once for the passphrase of a file that has one.
 func (a *App) Unlock(path string) (*client.Identity, error) {
 	id, err := client.ReadIdentity(path)

@@ -38,8 +38,8 @@ func ApproveCommand(shared *cli.App) *cobra.Command {
 			a.printWaiting(d.Change, d.Standing)
 		}, a.noteOnApproval)
 	cmd.Long = `If ID is a change that another operator proposed, such as a change of the voters or the
-operators, or an upgrade, approve it. A terminal asks only if the ID also fits a request.
-Approvals are final, so review the change with --dry-run first.
+operators, or an upgrade, approve it. A change takes no --yes, and a terminal asks only if
+the ID also fits a request. Approvals are final, so review the change with --dry-run first.
 
 Without ID, list the pending changes, operator quotas and constitutions, the
 approvals each still needs, and what each change would do to f and to the

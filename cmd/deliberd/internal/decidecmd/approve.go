@@ -14,11 +14,9 @@ const approveHelp = `Show a request that waits for you, such as a tool call, and
 holds it. ID is printed by exec, the gate and the SDKs, and "deliberd inbox" lists it as
 SUBJECT. Your approval signs the call that is shown, so it counts for no other.
 
-In a terminal, the command asks before it signs, unless you add --yes. If it cannot ask
-because of a redirection, it needs --yes. A script without a terminal is not asked. It needs
---yes if it acts as an operator, or approves a coding agent's call with an unencrypted key.
-Afterwards the command says whether the request is approved, or what it still waits for.
-"deliberd reject" says no.
+The command asks before it signs. To answer a request from a script, or without the
+question, add --yes. Afterwards the command says whether the request is approved, or what
+it still waits for. "deliberd reject" says no.
 
 Without a configured cluster, it uses the local node of "gate init" and "hook install".
 
@@ -31,7 +29,7 @@ A vote continues after your no if the others can still approve. A no replaces yo
 vote while the round is open. If you may veto the request, and have voted or cannot vote,
 this command vetoes it; after your no, it does so only when you confirm that in a terminal.
 
-It takes the same IDs as "deliberd approve", and likewise asks first in a terminal.`
+It takes the same IDs as "deliberd approve", and likewise asks first, unless you add --yes.`
 
 // ApproveCommands returns approve and reject. changes is the operators' approve command: it is extended
 // to requests, and keeps whatever names a change of the cluster. anyID completes an ID among both.
@@ -51,6 +49,9 @@ func (a *app) approveCommand(cmd *cobra.Command, anyID cli.IDKind) *cobra.Comman
 	approveChange := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
 		if len(given) == 0 {
+			if hasRequestFlags(cmd) { // a script's variable may be empty
+				return &cli.UsageError{Message: "--yes, --call and --reason need an ID", Fix: "take one from `deliberd inbox`"}
+			}
 			if err := approveChange(cmd, given); err != nil {
 				return err
 			}

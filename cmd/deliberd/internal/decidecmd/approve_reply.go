@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
@@ -90,6 +89,12 @@ func (p *reply) run(cmd *cobra.Command, id string) (err error) {
 	} else if !p.JSONErrors() {
 		r.print(p.Err)
 	}
+	if !asking && !p.yes { // the command line may have been written, or allowed by a policy, for changes of the cluster
+		return &cli.UsageError{
+			Message: "nothing was sent, because this command can ask only if its input and its standard error are a terminal",
+			Fix:     "if you are the approver and have read the request, add --yes",
+		}
+	}
 	if err := p.send(ctx, d, r, chosen, preview); err != nil {
 		return err
 	}
@@ -111,18 +116,11 @@ func (p *reply) prepare(ctx context.Context, f finder, id string, asking bool) (
 		err = machine.Refuse(approval.CodeOtherCall, "read the request again with --dry-run",
 			"%s is not the call that --call names", r.Subject)
 	case asking || p.dryRun:
-	case !p.yes && p.Terminal() != nil: // a person may expect the question, or have piped a no
-		err = &cli.UsageError{
-			Message: "this command cannot ask you, because its input or its standard error is redirected",
-			Fix:     "run it without the redirection; or review the request with --dry-run, and add --yes",
-		}
 	case stronger != "":
 		err = machine.Refuse(CodeAlreadyAnswered, "to decide it alone, answer in a terminal without --yes, or use `"+stronger+"`",
 			"%s has already given this answer to %s", f.client.Me().ID, r.Subject)
 	case chosen.reason == needsReason && p.reason == "":
 		err = &cli.UsageError{Message: "this answer to " + r.Subject + " needs a reason", Fix: "add --reason"}
-	case p.approves && !p.yes:
-		err = p.checkUnattended(ctx, f, r)
 	}
 	return r, chosen, err
 }
@@ -140,7 +138,7 @@ func (p *reply) confirm(ctx context.Context, d *dialogue, r *request, chosen cho
 	if chosen.label == vetoLabel {
 		question = "Veto this? [y/N] "
 	}
-	if r.Kind == string(acp.KindResolve) {
+	if r.decidesAlone() {
 		question = "Your answer decides alone. " + question
 	}
 	for objected := true; objected; {
@@ -219,24 +217,4 @@ func (p *reply) send(ctx context.Context, d *dialogue, r request, chosen choice,
 		// One write, because the command that this answer releases may print at the same time.
 		fmt.Fprintf(w, "Recorded: %s. %s %s.\n", chosen.label, toolcall.Escape(r.Subject), cli.Cell(now.Summary))
 	})
-}
-
-// checkUnattended refuses an approval without a terminal and without --yes, where that command line may have
-// been written, or allowed by a hook's policy, for changes of the cluster.
-func (p *reply) checkUnattended(ctx context.Context, f finder, r request) error {
-	fromHook := r.Call != nil && r.Call.Agent != "" && r.Call.Agent != toolcall.ExecAgent
-	if fromHook && !p.GavePassphrase() { // the agent itself may be running this command
-		return &cli.UsageError{
-			Message: r.Subject + " is a coding agent's call, and there is no terminal to ask in",
-			Fix:     "the approver answers in their own terminal, or adds --yes in their own script",
-		}
-	}
-	// A proposer can give its request the ID of a change, and once that has ended nothing tells the two apart.
-	if operator, err := f.isOperator(ctx); err != nil || !operator {
-		return err
-	}
-	return &cli.UsageError{
-		Message: r.Subject + " is a request and no change of the cluster, and there is no terminal to ask in",
-		Fix:     "review it with --dry-run, then add --yes",
-	}
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/spf13/cobra"
+
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/shortid"
@@ -24,10 +26,10 @@ type target struct {
 
 // targetOf decides what the argument of approve names. Proposers choose their IDs, so one ID can fit both a change
 // and a request. For an operator it then means the change, unless a flag for requests is given. So no requester
-// can alter what an operator's script does.
+// can alter what an operator's script does without a terminal.
 func targetOf(l cli.IDLookup, anyID cli.IDKind) (named target, err error) {
 	typed := l.Given[0]
-	requestFlags := slices.ContainsFunc([]string{"yes", "call", "reason"}, l.Cmd.Flags().Changed)
+	requestFlags := hasRequestFlags(l.Cmd)
 	switch {
 	case l.Unsigned && requestFlags:
 		return target{}, errRequestFlags(typed)
@@ -95,6 +97,10 @@ func (f finder) mayBeRequest(ctx context.Context, id string) bool {
 func (f finder) isOperator(ctx context.Context) (bool, error) {
 	me, err := client.Query(ctx, f.client, registry.QueryGet, registry.GetParams{ID: f.client.Me().ID}, f.options...)
 	return me.Kind == machine.Operator, err
+}
+
+func hasRequestFlags(cmd *cobra.Command) bool {
+	return slices.ContainsFunc([]string{"yes", "call", "reason"}, cmd.Flags().Changed)
 }
 
 func errRequestFlags(change string) error {

@@ -25,8 +25,8 @@ var protocolAnswers = map[string][]struct{ subcommand, ending string }{
 	},
 }
 
-// reachOfAnswer is how many words after the program's name count as its arguments in code or a script.
-const reachOfAnswer = 16
+// withOwnVerbs are the commands in which approve or reject has another meaning.
+var withOwnVerbs = []string{"acp", "coalition", "mint", "round"}
 
 // answer is a command line that answers a request of any protocol.
 type answer struct {
@@ -39,40 +39,51 @@ type answer struct {
 // reading finds the rules for each part of a judge's call.
 type reading func(*judge) ([][]*Rule, error)
 
-// readWithAnswers applies a reading. An answer that would pass gets the rules that stop the protocols' commands.
+// readWithAnswers applies a reading. An answer also gets the rules that stop the protocols' commands.
 func (j *judge) readWithAnswers(read reading) ([][]*Rule, error) {
 	applying, err := read(j)
 	if err != nil || j.call.Tool != agentcall.Shell {
 		return applying, err
 	}
 	for i, rules := range applying {
-		if slices.ContainsFunc(rules, (*Rule).stops) {
-			continue
-		}
 		part := j.piece(i)
-		a, found := part.answer()
-		if !found || slices.ContainsFunc(rules, func(r *Rule) bool { return r.names(a, part.Words) }) {
-			continue
-		}
-		for _, words := range a.protocolCommands() {
-			instead, err := read(j.withCommand(part, words))
+		for _, verb := range []string{"approve", "reject"} {
+			a, found := part.answer(verb)
+			if !found || slices.ContainsFunc(rules, func(r *Rule) bool { return r.names(a, part.Words) }) {
+				continue
+			}
+			stopping, err := j.stoppingAnswer(read, part, a)
 			if err != nil {
 				return nil, err
 			}
-			passes := func(r *Rule) bool { return !r.stops() || (a.presumed && r.Commands == nil && r.condition == nil) }
-			applying[i] = append(applying[i], slices.DeleteFunc(instead[0], passes)...)
+			applying[i] = append(applying[i], stopping...)
 		}
 	}
 	return applying, nil
 }
 
-// answer returns the answer that a part is, or else the first one in the code that it may run.
-func (p piece) answer() (a answer, found bool) {
+// stoppingAnswer lists the rules that hold or deny the protocols' commands for an answer. A presumed answer
+// gets only those that single out a command, as the protocols' commands would in its place.
+func (j *judge) stoppingAnswer(read reading, part piece, a answer) (stopping []*Rule, _ error) {
+	for _, words := range a.protocolCommands() {
+		applying, err := read(j.withCommand(part, words))
+		if err != nil {
+			return nil, err
+		}
+		for _, r := range applying[0] {
+			if r.stops() && (!a.presumed || r.Commands != nil || r.condition != nil) {
+				stopping = append(stopping, r)
+			}
+		}
+	}
+	return stopping, nil
+}
+
+// answer returns the answer with this verb that a part is, or else the first one in the code that it may run.
+func (p piece) answer(verb string) (a answer, found bool) {
 	s := p.search()
 	if len(s.Own) > 0 && isDeliberd(s.Own[0]) {
-		if a, found = parseAnswer(s.Own[0], s.Own[1:]); found {
-			return a, true
-		}
+		a, found = parseAnswer(verb, s.Own, false)
 	}
 	text := slices.Concat(s.Further, s.Input)
 	if len(s.Own) > 0 && s.unknown(0) {
@@ -80,10 +91,9 @@ func (p piece) answer() (a answer, found bool) {
 	}
 	for i := 0; i < len(text) && !found; i++ {
 		if isDeliberd(text[i]) {
-			a, found = parseAnswer(text[i], text[i+1:min(len(text), i+1+reachOfAnswer)])
+			a, found = parseAnswer(verb, text[i:min(len(text), i+reachInWords)], true)
 		}
 	}
-	a.presumed = true
 	return a, found
 }
 
@@ -92,19 +102,20 @@ func isDeliberd(program string) bool {
 	return strings.EqualFold(name, "deliberd") || strings.EqualFold(name, "deliberd.exe")
 }
 
-// parseAnswer reads the arguments of deliberd. Only options and their values can precede the subcommand.
-func parseAnswer(program string, words []string) (_ answer, found bool) {
+// parseAnswer reads a command line of deliberd, in which only options and their values can precede the subcommand.
+// A presumed one has lost its quotes, so there a value may consist of several words.
+func parseAnswer(verb string, words []string, presumed bool) (_ answer, found bool) {
+	isOption := func(word string) bool { return strings.HasPrefix(word, "-") }
 	isYes := func(word string) bool { return word == "--yes" || strings.HasPrefix(word, "--yes=") }
-	previous := program
-	for i, word := range words {
-		if word == "reject" || (word == "approve" && slices.ContainsFunc(words, isYes)) {
-			arguments := slices.DeleteFunc(slices.Concat(words[i+1:], words[:i]), isYes)
-			return answer{program: program, verb: word, arguments: arguments}, true
+	for i := 1; i < len(words); i++ {
+		if words[i] == verb {
+			arguments := slices.DeleteFunc(slices.Concat(words[i+1:], words[1:i]), isYes)
+			return answer{words[0], verb, arguments, presumed}, verb == "reject" || slices.ContainsFunc(words, isYes)
 		}
-		if !strings.HasPrefix(word, "-") && !strings.HasPrefix(previous, "-") {
+		continuesValue := presumed && i > 1 && i <= reachInInput && !slices.Contains(withOwnVerbs, words[i])
+		if !isOption(words[i]) && !isOption(words[i-1]) && !continuesValue {
 			break
 		}
-		previous = word
 	}
 	return answer{}, false
 }

@@ -3,6 +3,7 @@ package toolcmd
 import (
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 )
 
@@ -77,7 +78,15 @@ func TestAPolicyThatStopsTheProtocolsAnswersStopsApproveAndReject(t *testing.T) 
 			[]string{`python3 -c 'os.system("` + approve + `")'`, "echo '" + approve + "' > a.sh; sh a.sh", "$D approve 01JD --yes"}, nil},
 		{"commands: [deliberd agora vote --as kim], then: deny", "allow",
 			[]string{approve + " --as kim", "deliberd --as kim reject 01JD"}, []string{approve + " --as bot"}},
-		{"commands: ['deliberd agora vote * yes'], then: deny", "allow", []string{approve}, []string{reject}},
+		{"commands: ['deliberd agora vote * yes'], then: deny", "allow",
+			[]string{approve, "deliberd --reason reject approve 01JD --yes"}, []string{reject}},
+		{"commands: [deliberd agora], then: deny}, {tools: [shell], agora: {voters: [kim]}", "deny", []string{approve}, nil},
+		{"commands: [deliberd agora], then: deny", "allow",
+			[]string{
+				`runner 'deliberd approve 01JD --reason "` + strings.Repeat("very ", 30) + `safe" --yes'`,
+				`runner 'deliberd --config "/a/b c.yaml" approve 01JD --yes'`,
+			},
+			[]string{"runner 'deliberd --as kim mint approve lathe --yes'", "runner 'deliberd status; git reject'"}},
 		{"commands: [notify], then: allow", "deny", nil, []string{"notify 'please run " + reject + "'"}},
 		{`when: 'args.command.contains("acp resolve")', then: deny`, "allow", []string{approve, reject}, nil},
 		{"commands: [deliberd], then: allow", "deny", nil, []string{approve, reject}},

@@ -143,7 +143,7 @@ func TestInATerminalAChangeIsAskedAboutOnlyIfARequestHadItsID(t *testing.T) {
 	}
 }
 
-func TestNoRedirectionOrShortIDSkipsTheQuestionAboutAConfusableChange(t *testing.T) {
+func TestAConfusableChangeIsAskedAboutWheneverTheInputIsATerminal(t *testing.T) {
 	s := newStage(t)
 	s.actsAs(machine.Operator)
 	s.answers["membership.changes"] = membership.ChangesAnswer{Changes: []membership.Change{{Change: r1, What: "remove"}}}
@@ -155,7 +155,7 @@ func TestNoRedirectionOrShortIDSkipsTheQuestionAboutAConfusableChange(t *testing
 	for name, c := range map[string]struct {
 		in   io.Reader
 		errs io.Writer
-	}{"attended": {screen, screen}, "piped": {strings.NewReader("y\n"), screen}, "logged": {screen, io.Discard}} {
+	}{"attended": {screen, screen}, "logged": {screen, io.Discard}} {
 		for typed, want := range map[string]string{"n\n": "", "y\n": "membership.approve"} {
 			keys.WriteString(typed)
 			s.last = machine.Action{}
@@ -164,6 +164,27 @@ func TestNoRedirectionOrShortIDSkipsTheQuestionAboutAConfusableChange(t *testing
 				t.Errorf("%s: typing %q sends %q, want %q", name, typed, s.last.Kind, want)
 			}
 		}
+	}
+	s.last = machine.Action{}
+	run(t.Context(), []string{"approve", r1[:10]}, strings.NewReader(""), screen, screen)
+	if s.last.Kind != "membership.approve" {
+		t.Errorf("a script without input sends %q", s.last.Kind)
+	}
+}
+
+func TestAYesThatWasTypedAheadApprovesNothing(t *testing.T) {
+	s := newStage(t)
+	s.b.Ask("ada", machine.Ask{Ask: "vote", Kind: "agora.vote", Subject: "bob/1", Schema: []byte(`{}`)})
+	keys, screen := pseudoTerminal(t)
+	term, exit := &terminal{T: t, keys: keys}, make(chan int)
+	go io.Copy(term, keys)
+	keys.WriteString("y\nyes\n")
+	term.until("yes\r\n", "")
+	s.last = machine.Action{}
+	go func() { exit <- run(t.Context(), []string{"approve", "bob/1"}, screen, io.Discard, screen) }()
+	term.until("[y/N] ", "n\n")
+	if code := <-exit; code != cli.ExitRefused || s.last.Kind != "" {
+		t.Errorf("approve exits with %d, and sends %q", code, s.last.Kind)
 	}
 }
 

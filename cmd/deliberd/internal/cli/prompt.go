@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"fmt"
-	"os"
 	"strings"
 
 	"golang.org/x/term"
@@ -15,15 +14,8 @@ import (
 // Attended reports whether a person can see a prompt and answer it.
 func (a *App) Attended() bool { return IsTerminal(a.In) && IsTerminal(a.Err) }
 
-// Terminal returns standard input or standard error, whichever is a terminal, or nil if neither is.
-func (a *App) Terminal() *os.File {
-	for _, stream := range []any{a.In, Unescaped(a.Err)} {
-		if f, ok := stream.(*os.File); ok && IsTerminal(f) {
-			return f
-		}
-	}
-	return nil
-}
+// InTerminal reports whether standard input or standard error is a terminal, whose keys then send signals.
+func (a *App) InTerminal() bool { return IsTerminal(a.In) || IsTerminal(a.Err) }
 
 // Prompt asks on standard error, and returns the line that is typed. At the end of the input, that is "".
 func (a *App) Prompt(ctx context.Context, question string) (string, error) {

@@ -23,7 +23,10 @@ Without a configured cluster, it uses the local node of "gate init" and "hook in
 `
 
 const rejectHelp = `Show a request that waits for you, such as a tool call, and reject it, whichever protocol
-holds it. The requester gets your reason, except in the confirmation of a Deliberatic round.
+holds it. Your reason is recorded, except in the confirmation of a Deliberatic round, and
+the requester gets it with a refusal.
+
+In ACP, a no counts towards the quorum, and the heavier side then wins.
 
 A vote continues after your no if the others can still approve. A no replaces your earlier
 vote while the round is open. If you may veto the request, and have voted or cannot vote,

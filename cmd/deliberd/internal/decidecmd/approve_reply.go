@@ -6,11 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"reflect"
 	"slices"
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
@@ -75,11 +77,15 @@ func (p *reply) run(cmd *cobra.Command, id string) (err error) {
 		return cli.OrStale(err, cli.Stale(cmd))
 	}
 	preview := previewedReply{r.Subject, r.Kind, chosen.label, r.action, r.seen.flag(), r.answers}
+	if !p.approves && r.Kind == string(acp.KindRespond) {
+		p.Warn("in ACP a challenge counts towards the quorum, so it can end the wait with an approval if the endorsements weigh more")
+	}
 	if p.dryRun {
 		return p.Show(preview, r.print)
 	}
 	d := &dialogue{app: p.app, client: c, screen: p.Err, keepsCall: cmd.Flags().Changed("call")}
 	if asking {
+		p.DropTypedAhead()
 		d.lines = linesOf(ctx, p.In)
 		if err := p.confirm(ctx, d, &r, chosen); errors.Is(err, errQuit) {
 			return p.nothingSent(ctx)
@@ -127,9 +133,6 @@ func (p *reply) prepare(ctx context.Context, f finder, id string, asking bool) (
 
 // confirm shows the request and asks. It returns errQuit unless the person agrees.
 func (p *reply) confirm(ctx context.Context, d *dialogue, r *request, chosen choice) error {
-	if err := d.dropTypedAhead(ctx); err != nil {
-		return err
-	}
 	r.print(d.screen)
 	question := "Reject this? [y/N] "
 	if p.approves {
@@ -160,12 +163,15 @@ func (p *reply) confirm(ctx context.Context, d *dialogue, r *request, chosen cho
 	return err
 }
 
-// confirmChange asks a person who may have meant a request. It asks on the terminal despite a redirection,
-// because a refusal would let any requester fail an operator's command.
+// confirmChange asks a person who may have meant a request. It asks on the terminal even if standard error is
+// redirected, because a refusal would let any requester fail an operator's command.
 func (p *reply) confirmChange(ctx context.Context, typed string, change membership.Change) error {
-	terminal := p.App
+	terminal := &cli.App{In: p.In, Err: p.Err}
 	if !p.Attended() {
-		terminal = &cli.App{In: p.Terminal(), Err: p.Terminal()}
+		if screen, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0); err == nil {
+			defer screen.Close()
+			terminal.Err = screen
+		}
 	}
 	fmt.Fprintf(terminal.Err, "%s fits both a request and a change of the cluster: %s %s.\n",
 		cli.Cell(typed), cli.Cell(change.What), cli.Cell(change.Subject))

@@ -26,7 +26,7 @@ type target struct {
 
 // targetOf decides what the argument of approve names. Proposers choose their IDs, so one ID can fit both a change
 // and a request. For an operator it then means the change, unless a flag for requests is given. So no requester
-// can alter what an operator's script does without a terminal.
+// can alter what an operator's script does, unless that reads from a terminal.
 func targetOf(l cli.IDLookup, anyID cli.IDKind) (named target, err error) {
 	typed := l.Given[0]
 	requestFlags := hasRequestFlags(l.Cmd)
@@ -57,7 +57,7 @@ func (f finder) changeOrRequest(ctx context.Context, l cli.IDLookup, anyID cli.I
 	if err != nil {
 		return target{}, err
 	}
-	if change != nil && operator && l.Terminal() == nil {
+	if change != nil && operator && !cli.IsTerminal(l.In) {
 		return target{id: change.Change, isChange: true}, nil
 	}
 	id, err := anyID(l, typed)

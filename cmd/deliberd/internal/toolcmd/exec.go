@@ -65,7 +65,7 @@ stops the script that runs exec.`,
 			a.warnOfEarlierProofs(&e.proof)
 			if err != nil {
 				a.Fail(a.Interrupted(cmd.Context(), err))
-				if cmd.Context().Err() != nil && a.Terminal() != nil {
+				if cmd.Context().Err() != nil && a.InTerminal() {
 					interrupt.RaiseAtExit()
 				}
 			}
@@ -176,7 +176,7 @@ func (e *execution) start(child *exec.Cmd) (code int, _ error) {
 	signals, ended := make(chan os.Signal, 4), make(chan error, 1)
 	passed := []os.Signal{os.Interrupt, syscall.SIGQUIT, syscall.SIGTERM, syscall.SIGHUP}
 	signal.Notify(signals, slices.DeleteFunc(passed, signal.Ignored)...) // as under nohup
-	inTerminal := e.Terminal() != nil
+	inTerminal := e.InTerminal()
 	defer signal.Stop(signals)
 	select {
 	case <-interrupt.Requested(): // the child would never get this signal

@@ -56,14 +56,16 @@ func (j *judge) readWithAnswers(read reading) ([][]*Rule, error) {
 			if err != nil {
 				return nil, err
 			}
+			if a.presumed || slices.ContainsFunc(rules, (*Rule).stops) { // the rule for all other calls is not meant
+				stopping = slices.DeleteFunc(stopping, func(r *Rule) bool { return r.Commands == nil && r.condition == nil })
+			}
 			applying[i] = append(applying[i], stopping...)
 		}
 	}
 	return applying, nil
 }
 
-// stoppingAnswer lists the rules that hold or deny the protocols' commands for an answer. A presumed answer
-// gets only those that single out a command, as the protocols' commands would in its place.
+// stoppingAnswer lists the rules that hold or deny the protocols' commands for an answer.
 func (j *judge) stoppingAnswer(read reading, part piece, a answer) (stopping []*Rule, _ error) {
 	for _, words := range a.protocolCommands() {
 		applying, err := read(j.withCommand(part, words))
@@ -71,7 +73,7 @@ func (j *judge) stoppingAnswer(read reading, part piece, a answer) (stopping []*
 			return nil, err
 		}
 		for _, r := range applying[0] {
-			if r.stops() && (!a.presumed || r.Commands != nil || r.condition != nil) {
+			if r.stops() {
 				stopping = append(stopping, r)
 			}
 		}
@@ -110,7 +112,9 @@ func parseAnswer(verb string, words []string, presumed bool) (_ answer, found bo
 	for i := 1; i < len(words); i++ {
 		if words[i] == verb {
 			arguments := slices.DeleteFunc(slices.Concat(words[i+1:], words[1:i]), isYes)
-			return answer{words[0], verb, arguments, presumed}, verb == "reject" || slices.ContainsFunc(words, isYes)
+			// In other text, a later "reject" is too common a word, as in `journalctl -u deliberd --grep reject`.
+			plainReject := verb == "reject" && (!presumed || i == 1)
+			return answer{words[0], verb, arguments, presumed}, plainReject || slices.ContainsFunc(words, isYes)
 		}
 		continuesValue := presumed && i > 1 && i <= reachInInput && !slices.Contains(withOwnVerbs, words[i])
 		if !isOption(words[i]) && !isOption(words[i-1]) && !continuesValue {

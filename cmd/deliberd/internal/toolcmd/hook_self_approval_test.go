@@ -86,7 +86,11 @@ func TestAPolicyThatStopsTheProtocolsAnswersStopsApproveAndReject(t *testing.T) 
 				`runner 'deliberd approve 01JD --reason "` + strings.Repeat("very ", 30) + `safe" --yes'`,
 				`runner 'deliberd --config "/a/b c.yaml" approve 01JD --yes'`,
 			},
-			[]string{"runner 'deliberd --as kim mint approve lathe --yes'", "runner 'deliberd status; git reject'"}},
+			[]string{
+				"runner 'deliberd --as kim mint approve lathe --yes'", "runner 'deliberd status; git reject'",
+				"journalctl -u deliberd --since today --grep reject", "ssh h 'deliberd --json inbox | grep reject'",
+			}},
+		{"commands: ['deliberd approve * --yes'], then: allow", "deny", nil, []string{approve}},
 		{"commands: [notify], then: allow", "deny", nil, []string{"notify 'please run " + reject + "'"}},
 		{`when: 'args.command.contains("acp resolve")', then: deny`, "allow", []string{approve, reject}, nil},
 		{"commands: [deliberd], then: allow", "deny", nil, []string{approve, reject}},
@@ -105,5 +109,24 @@ func TestAPolicyThatStopsTheProtocolsAnswersStopsApproveAndReject(t *testing.T) 
 				}
 			}
 		}
+	}
+}
+
+func TestARuleThatStopsTheProtocolsAnswersAppliesToAnMCPToolsCommand(t *testing.T) {
+	s := newStarter(t)
+	s.write("gate/policies/hook.yaml", "{server: s, rules: [{tools: [shell], commands: [deliberd acp], then: deny}], otherwise: allow}")
+	for line, want := range map[string]string{"deliberd approve 01JD --yes": "deny", "deliberd approve 01JD": "allow"} {
+		if got, _ := s.verdict(s.call("mcp__terminal__run_command", map[string]any{"command": line})); got != want {
+			t.Errorf("%q gets %s, want %s", line, got, want)
+		}
+	}
+}
+
+func TestARuleThatHoldsApproveIsNotOverruledByOtherwise(t *testing.T) {
+	s := newStarter(t)
+	const rule = "{name: ask, tools: [shell], commands: [deliberd approve], agora: {voters: [kim]}}"
+	s.write("gate/policies/hook.yaml", "{server: s, rules: ["+rule+"], otherwise: deny}")
+	if got, _ := s.verdict(s.line("deliberd approve 01JD --yes")); got != "ask" {
+		t.Errorf("it gets %s", got)
 	}
 }

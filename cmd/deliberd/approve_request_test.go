@@ -264,6 +264,7 @@ func TestACallAndAChangeOfTheClusterAreNeverConfused(t *testing.T) {
 	s.fails(cli.ExitRefused, decidecmd.CodeNotYesOrNo, "reject", r1)
 	s.fails(cli.ExitUsage, "usage", "approve", r1, "--call", "{}")
 	s.fails(cli.ExitUsage, "usage", "approve", r1, "--yes")
+	s.fails(cli.ExitUsage, "usage", "approve", r1, "--yes", "--unsigned")
 	if s.last.Kind != "" {
 		t.Fatalf("%s was sent", s.last.Kind)
 	}
@@ -287,6 +288,14 @@ func TestACallAndAChangeOfTheClusterAreNeverConfused(t *testing.T) {
 
 	s.actsAs(machine.Human)
 	wantWords(t, s.ok("approve", r1, "--dry-run", "--field", "kind"), "acp.resolve") // no operator can shadow a person's request
+}
+
+func TestAnOperatorsRequestThatIsOnlyInTheInboxIsNoChange(t *testing.T) {
+	s := newStage(t)
+	s.actsAs(machine.Operator)
+	s.answers["agora.get"] = machine.Refuse(machine.CodeNotFound, "", "no such decision")
+	s.b.Ask("ada", machine.Ask{Ask: "amend", Kind: "deliberatic.amend", Subject: "constitution", Schema: []byte(`{}`)})
+	s.fails(cli.ExitRefused, decidecmd.CodeNotYesOrNo, "approve", "constitution")
 }
 
 func (s *stage) actsAs(kind machine.PrincipalKind) {

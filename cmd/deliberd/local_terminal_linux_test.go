@@ -119,6 +119,25 @@ func TestInATerminalApproveAndRejectAskFirst(t *testing.T) {
 	wantWords(t, h.do("agora", "get", "billing/3"), "too much")
 }
 
+// approveAtTerminal runs approve after a whole and an unfinished yes have been typed ahead. Unless the answer is
+// empty, it waits for the question and types that. logged redirects standard error.
+func approveAtTerminal(t *testing.T, id, answer string, logged bool) int {
+	keys, screen := pseudoTerminal(t)
+	term, exit := &terminal{T: t, keys: keys}, make(chan int, 1)
+	go io.Copy(term, keys)
+	keys.WriteString("y\nyes")
+	term.until("yes", "")
+	var errs io.Writer = screen
+	if logged {
+		errs = term
+	}
+	go func() { exit <- run(t.Context(), []string{"approve", id}, screen, io.Discard, errs) }()
+	if answer != "" {
+		term.until("[y/N] ", answer)
+	}
+	return <-exit
+}
+
 func TestInATerminalAChangeIsAskedAboutOnlyIfARequestHadItsID(t *testing.T) {
 	s := newStage(t)
 	s.answers["membership.changes"] = membership.ChangesAnswer{Changes: []membership.Change{{Change: r1, What: "remove"}}}
@@ -129,15 +148,14 @@ func TestInATerminalAChangeIsAskedAboutOnlyIfARequestHadItsID(t *testing.T) {
 		proposal, vote any
 		typed, sent    string
 	}{
-		{none, none, "n\n", "membership.approve"},
+		{none, none, "", "membership.approve"},
 		{acp.View{}, none, "n\n", ""},
 		{none, agora.View{}, "n\n", ""},
 		{acp.View{}, none, "y\n", "membership.approve"},
 	} {
-		keys, screen := pseudoTerminal(t)
-		keys.WriteString(c.typed)
 		s.answers["acp.get"], s.answers["agora.get"], s.last = c.proposal, c.vote, machine.Action{}
-		if run(t.Context(), []string{"approve", r1}, screen, io.Discard, screen); s.last.Kind != c.sent {
+		approveAtTerminal(t, r1, c.typed, false)
+		if s.last.Kind != c.sent {
 			t.Errorf("beside %T and %T, typing %q sends %q, want %q", c.proposal, c.vote, c.typed, s.last.Kind, c.sent)
 		}
 	}
@@ -151,20 +169,16 @@ func TestAConfusableChangeIsAskedAboutWheneverTheInputIsATerminal(t *testing.T) 
 	for _, query := range []string{"acp.get", "deliberatic.get", "agora.get"} {
 		s.answers[query] = machine.Refuse(machine.CodeNotFound, "", "no such decision")
 	}
-	keys, screen := pseudoTerminal(t)
-	for name, c := range map[string]struct {
-		in   io.Reader
-		errs io.Writer
-	}{"attended": {screen, screen}, "logged": {screen, io.Discard}} {
-		for typed, want := range map[string]string{"n\n": "", "y\n": "membership.approve"} {
-			keys.WriteString(typed)
+	for _, logged := range []bool{false, true} {
+		for typed, want := range map[string]string{"\n": "", "y\n": "membership.approve"} {
 			s.last = machine.Action{}
-			run(t.Context(), []string{"approve", r1[:10]}, c.in, io.Discard, c.errs)
+			approveAtTerminal(t, r1[:10], typed, logged)
 			if s.last.Kind != want {
-				t.Errorf("%s: typing %q sends %q, want %q", name, typed, s.last.Kind, want)
+				t.Errorf("logged %v: typing %q sends %q, want %q", logged, typed, s.last.Kind, want)
 			}
 		}
 	}
+	_, screen := pseudoTerminal(t)
 	s.last = machine.Action{}
 	run(t.Context(), []string{"approve", r1[:10]}, strings.NewReader(""), screen, screen)
 	if s.last.Kind != "membership.approve" {
@@ -175,15 +189,8 @@ func TestAConfusableChangeIsAskedAboutWheneverTheInputIsATerminal(t *testing.T) 
 func TestAYesThatWasTypedAheadApprovesNothing(t *testing.T) {
 	s := newStage(t)
 	s.b.Ask("ada", machine.Ask{Ask: "vote", Kind: "agora.vote", Subject: "bob/1", Schema: []byte(`{}`)})
-	keys, screen := pseudoTerminal(t)
-	term, exit := &terminal{T: t, keys: keys}, make(chan int)
-	go io.Copy(term, keys)
-	keys.WriteString("y\nyes\n")
-	term.until("yes\r\n", "")
 	s.last = machine.Action{}
-	go func() { exit <- run(t.Context(), []string{"approve", "bob/1"}, screen, io.Discard, screen) }()
-	term.until("[y/N] ", "n\n")
-	if code := <-exit; code != cli.ExitRefused || s.last.Kind != "" {
+	if code := approveAtTerminal(t, "bob/1", "\n", false); code != cli.ExitRefused || s.last.Kind != "" {
 		t.Errorf("approve exits with %d, and sends %q", code, s.last.Kind)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"fmt"
+	"os"
 	"strings"
 
 	"golang.org/x/term"
@@ -16,6 +17,13 @@ func (a *App) Attended() bool { return IsTerminal(a.In) && IsTerminal(a.Err) }
 
 // InTerminal reports whether standard input or standard error is a terminal, whose keys then send signals.
 func (a *App) InTerminal() bool { return IsTerminal(a.In) || IsTerminal(a.Err) }
+
+// DropTypedAhead discards what waits in the terminal, also an unfinished line, so that it answers no later question.
+func (a *App) DropTypedAhead() {
+	if terminal, ok := a.In.(*os.File); ok && IsTerminal(terminal) {
+		_ = flushInput(terminal.Fd()) // it fails only if the terminal is gone
+	}
+}
 
 // Prompt asks on standard error, and returns the line that is typed. At the end of the input, that is "".
 func (a *App) Prompt(ctx context.Context, question string) (string, error) {

@@ -1,14 +1,7 @@
 package cli
 
-import (
-	"os"
+import "golang.org/x/sys/windows"
 
-	"golang.org/x/sys/windows"
-)
-
-// DropTypedAhead discards the keys that wait in the console, so that none answers a question that was not yet shown.
-func (a *App) DropTypedAhead() {
-	if console, ok := a.In.(*os.File); ok {
-		_ = windows.FlushConsoleInputBuffer(windows.Handle(console.Fd())) // it fails for anything but a console
-	}
+func flushInput(console uintptr) error {
+	return windows.FlushConsoleInputBuffer(windows.Handle(console))
 }

@@ -170,7 +170,7 @@ func (p *reply) confirmChange(ctx context.Context, typed string, change membersh
 	if !p.Attended() {
 		if screen, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0); err == nil {
 			defer screen.Close()
-			terminal.Err = screen
+			terminal.Err = io.MultiWriter(screen, p.Err)
 		}
 	}
 	fmt.Fprintf(terminal.Err, "%s fits both a request and a change of the cluster: %s %s.\n",
@@ -179,6 +179,7 @@ func (p *reply) confirmChange(ctx context.Context, typed string, change membersh
 	if p.dryRun {
 		return nil
 	}
+	terminal.DropTypedAhead()
 	line, err := terminal.Prompt(ctx, "Approve the change of the cluster? [y/N] ")
 	if agreed, _ := input.Bool(line); err != nil || !agreed {
 		return p.nothingSent(ctx)

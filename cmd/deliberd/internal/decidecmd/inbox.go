@@ -175,6 +175,7 @@ func (d *dialogue) ignoringInput(ctx context.Context, f func(context.Context) er
 
 // dropTypedAhead discards what has been typed so far.
 func (d *dialogue) dropTypedAhead(ctx context.Context) error {
+	d.DropTypedAhead()
 	return d.ignoringInput(ctx, func(context.Context) error { return nil })
 }
 
@@ -201,6 +202,7 @@ func (d *dialogue) answer(ctx context.Context, ask client.Ask) error {
 		return err
 	})
 	if err == nil {
+		d.DropTypedAhead()
 		r.print(d.screen)
 		err = d.choose(ctx, r)
 	}

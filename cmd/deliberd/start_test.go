@@ -35,7 +35,8 @@ func versionProcess(t testing.TB, env ...string) *exec.Cmd {
 }
 
 func TestTheProgramAllocatesLittleAtStartAndCollectsNoGarbage(t *testing.T) {
-	trace, err := versionProcess(t, "GODEBUG=inittrace=1,gctrace=1").CombinedOutput()
+	// A sync.Pool keeps its buffers for each processor, so with several the total would depend on the scheduler.
+	trace, err := versionProcess(t, "GODEBUG=inittrace=1,gctrace=1", "GOMAXPROCS=1").CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v: %s", err, trace)
 	}

@@ -13,12 +13,14 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
-	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
-// writeInterval paces a writer. In a campaign it allows 9,000 actions in the longest run, which is
+// The intervals between a writer's actions. A campaign's allows 9,000 actions in the longest run, which is
 // within an agent's quota. Other runs write less, because each write is proven at each node.
-var writeInterval = testmode.Size(250*time.Millisecond, runLimit/9000)
+const (
+	shortInterval    = 250 * time.Millisecond
+	campaignInterval = runLimit / 9000
+)
 
 // write is an acknowledged action and its first response.
 type write struct {
@@ -45,7 +47,7 @@ type load struct {
 }
 
 // startLoad starts the writers. Half of them write to ACP, and half to Agora.
-func (c *cluster) startLoad() *load {
+func (c *cluster) startLoad(interval time.Duration) *load {
 	ctx, cancel := context.WithCancel(c.Ctx)
 	l := &load{cluster: c, stopped: make(chan struct{})}
 	l.group, l.writing = errgroup.WithContext(ctx)
@@ -57,7 +59,7 @@ func (c *cluster) startLoad() *load {
 	for i := range c.URLs {
 		w := &writer{
 			client: c.clientAt(slices.Concat(c.URLs[i:], c.URLs[:i]), session.Agents[i]),
-			pace:   time.NewTicker(writeInterval),
+			pace:   time.NewTicker(interval),
 		}
 		l.writers = append(l.writers, w)
 		l.group.Go(func() error { return l.repeat(w, scripts[i%len(scripts)]) })

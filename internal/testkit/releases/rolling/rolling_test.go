@@ -22,25 +22,25 @@ func TestFourNodesAreUpgradedOneAtATimeUnderLoadAndLoseNoWrite(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds two programs and starts processes")
 	}
-	upgradeFrom(t, latest)
+	upgradeFrom(t, latest, testmode.Size(shortInterval, campaignInterval))
 }
 
 func TestFourNodesAreUpgradedFromTheEarlierReleases(t *testing.T) {
 	testmode.LongOnly(t)
 	for _, commit := range []string{releases.Fourth, releases.Third} {
-		t.Run(commit, func(t *testing.T) { upgradeFrom(t, commit) })
+		t.Run(commit, func(t *testing.T) { upgradeFrom(t, commit, campaignInterval) })
 	}
 }
 
 // upgradeFrom replaces the nodes of a release, goes back to it, replaces them again, and switches
 // the state-machine version.
-func upgradeFrom(t *testing.T, commit string) {
+func upgradeFrom(t *testing.T, commit string, writeInterval time.Duration) {
 	old, current := buildRelease(t, commit), buildCurrent(t)
 	if current.version == old.version {
 		t.Fatalf("%s supports state-machine version %s, want a later one than %s", current, current.version, old)
 	}
 	c := found(runContext(t), t, old, current)
-	u := &upgrade{load: c.startLoad(), pending: c.openContested()}
+	u := &upgrade{load: c.startLoad(writeInterval), pending: c.openContested()}
 
 	before := u.pending
 	u.stage("no node replaced", old)
@@ -68,7 +68,7 @@ func upgradeFrom(t *testing.T, commit string) {
 	early := u.proveWrites()
 	archived := c.archiveDecision()
 	c.takeBackup()
-	u.load = c.startLoad()
+	u.load = c.startLoad(writeInterval)
 	u.replaceAll(old)
 	u.stage("all nodes gone back", old)
 	c.wantDecision(old, archived)

@@ -3,7 +3,6 @@ package policy
 import (
 	"encoding/json"
 	"maps"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -25,15 +24,10 @@ var protocolAnswers = map[string][]struct{ subcommand, ending string }{
 	},
 }
 
-// withOwnVerbs are the commands in which approve or reject has another meaning.
-var withOwnVerbs = []string{"acp", "coalition", "mint", "round"}
-
 // answer is a command line that answers a request of any protocol.
 type answer struct {
 	program, verb string
 	arguments     []string // without --yes
-	// presumed is set if the command is only a part of some text, or its program is not known.
-	presumed bool
 }
 
 // reading finds the rules for each part of a judge's call.
@@ -47,20 +41,18 @@ func (j *judge) readWithAnswers(read reading) ([][]*Rule, error) {
 	}
 	for i, rules := range applying {
 		part := j.piece(i)
-		for _, verb := range []string{"approve", "reject"} {
-			a, found := part.answer(verb)
-			if !found || slices.ContainsFunc(rules, func(r *Rule) bool { return r.names(a, part.Words) }) {
-				continue
-			}
-			stopping, err := j.stoppingAnswer(read, part, a)
-			if err != nil {
-				return nil, err
-			}
-			if a.presumed || slices.ContainsFunc(rules, (*Rule).stops) { // the rule for all other calls is not meant
-				stopping = slices.DeleteFunc(stopping, func(r *Rule) bool { return r.Commands == nil && r.condition == nil })
-			}
-			applying[i] = append(applying[i], stopping...)
+		a, found := part.answer()
+		if !found || slices.ContainsFunc(rules, func(r *Rule) bool { return r.names(a, part.Words) }) {
+			continue
 		}
+		stopping, err := j.stoppingAnswer(read, part, a)
+		if err != nil {
+			return nil, err
+		}
+		if slices.ContainsFunc(rules, (*Rule).stops) { // the rule for all other calls is not meant
+			stopping = slices.DeleteFunc(stopping, func(r *Rule) bool { return r.Commands == nil && r.condition == nil })
+		}
+		applying[i] = append(applying[i], stopping...)
 	}
 	return applying, nil
 }
@@ -81,47 +73,20 @@ func (j *judge) stoppingAnswer(read reading, part piece, a answer) (stopping []*
 	return stopping, nil
 }
 
-// answer returns the answer with this verb that a part is, or else the first one in the code that it may run.
-func (p piece) answer(verb string) (a answer, found bool) {
-	s := p.search()
-	if len(s.Own) > 0 && isDeliberd(s.Own[0]) {
-		a, found = parseAnswer(verb, s.Own, false)
+// answer reads a part's own command. Text that only mentions an answer is not searched, because that
+// would stop commands that the policy has always allowed.
+func (p piece) answer() (_ answer, found bool) {
+	words := p.Words
+	if len(words) == 0 || !agentcall.IsDeliberd(words[0]) {
+		return answer{}, false
 	}
-	text := slices.Concat(s.Further, s.Input)
-	if len(s.Own) > 0 && s.unknown(0) {
-		text = slices.Concat([]string{"deliberd"}, s.Own[1:], text)
+	at := agentcall.OwnSubcommand(words)
+	if at == 0 {
+		return answer{}, false
 	}
-	for i := 0; i < len(text) && !found; i++ {
-		if isDeliberd(text[i]) {
-			a, found = parseAnswer(verb, text[i:min(len(text), i+reachInWords)], true)
-		}
-	}
-	return a, found
-}
-
-func isDeliberd(program string) bool {
-	name := filepath.Base(program)
-	return strings.EqualFold(name, "deliberd") || strings.EqualFold(name, "deliberd.exe")
-}
-
-// parseAnswer reads a command line of deliberd, in which only options and their values can precede the subcommand.
-// A presumed one has lost its quotes, so there a value may consist of several words.
-func parseAnswer(verb string, words []string, presumed bool) (_ answer, found bool) {
-	isOption := func(word string) bool { return strings.HasPrefix(word, "-") }
 	isYes := func(word string) bool { return word == "--yes" || strings.HasPrefix(word, "--yes=") }
-	for i := 1; i < len(words); i++ {
-		if words[i] == verb {
-			arguments := slices.DeleteFunc(slices.Concat(words[i+1:], words[1:i]), isYes)
-			// In other text, a later "reject" is too common a word, as in `journalctl -u deliberd --grep reject`.
-			plainReject := verb == "reject" && (!presumed || i == 1)
-			return answer{words[0], verb, arguments, presumed}, plainReject || slices.ContainsFunc(words, isYes)
-		}
-		continuesValue := presumed && i > 1 && i <= reachInInput && !slices.Contains(withOwnVerbs, words[i])
-		if !isOption(words[i]) && !isOption(words[i-1]) && !continuesValue {
-			break
-		}
-	}
-	return answer{}, false
+	a := answer{words[0], words[at], slices.DeleteFunc(slices.Concat(words[at+1:], words[1:at]), isYes)}
+	return a, a.verb == "reject" || a.verb == "approve" && slices.ContainsFunc(words, isYes)
 }
 
 // protocolCommands lists the commands of the protocols that would give the same answer.

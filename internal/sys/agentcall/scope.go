@@ -141,7 +141,7 @@ func answersRequests(action []string) bool {
 	if n < 2 || !slices.Contains([]string{"approve", "reject"}, action[n-1]) {
 		return false
 	}
-	return strings.TrimSuffix(protect.Fold(filepath.Base(action[n-2])), ".exe") == "deliberd"
+	return IsDeliberd(action[n-2])
 }
 
 // classOf is the class that a command's offer covers in place of its action. It is empty for most commands.

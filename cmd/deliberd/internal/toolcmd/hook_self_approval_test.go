@@ -75,7 +75,10 @@ func TestAPolicyThatStopsTheProtocolsAnswersStopsApproveAndReject(t *testing.T) 
 			[]string{approve, reject, "/opt/deliberd --as kim approve 01JD --yes", "sh -c '" + approve + "'", "ls; env " + reject},
 			[]string{"deliberd approve 01JD", "deliberd acp resolve 01JD reject", "deliberd help reject", "echo " + reject, "other reject"}},
 		{"commands: [deliberd agora], then: deny", "allow",
-			[]string{`python3 -c 'os.system("` + approve + `")'`, "echo '" + approve + "' > a.sh; sh a.sh", "$D approve 01JD --yes"}, nil},
+			[]string{"deliberd approve $ID --yes", "deliberd --json reject $(cat id)", "echo 01JD | xargs deliberd reject"},
+			[]string{"ssh h 'deliberd approve 01JD && other --yes'", "deliberd --json mint approve lathe --yes"}},
+		{"commands: [deliberd agora], then: deny", "allow",
+			[]string{"docker exec n1 " + approve, "kubectl exec n1 -- " + reject, "ssh h " + approve, "ssh h '" + reject + "'"}, nil},
 		{"commands: [deliberd agora vote --as kim], then: deny", "allow",
 			[]string{approve + " --as kim", "deliberd --as kim reject 01JD"}, []string{approve + " --as bot"}},
 		{"commands: ['deliberd agora vote * yes'], then: deny", "allow",
@@ -83,8 +86,8 @@ func TestAPolicyThatStopsTheProtocolsAnswersStopsApproveAndReject(t *testing.T) 
 		{"commands: [deliberd agora], then: deny}, {tools: [shell], agora: {voters: [kim]}", "deny", []string{approve}, nil},
 		{"commands: [deliberd agora], then: deny", "allow",
 			[]string{
-				`runner 'deliberd approve 01JD --reason "` + strings.Repeat("very ", 30) + `safe" --yes'`,
-				`runner 'deliberd --config "/a/b c.yaml" approve 01JD --yes'`,
+				`deliberd approve 01JD --reason "` + strings.Repeat("very ", 30) + `safe" --yes`,
+				`deliberd --config "/a/b c.yaml" approve 01JD --yes`,
 			},
 			[]string{
 				"runner 'deliberd --as kim mint approve lathe --yes'", "runner 'deliberd status; git reject'",

@@ -123,7 +123,7 @@ func (s approvers) proposals() {
 	id, ended = s.held("acp: {domain: ops, quorum: 2}")
 	s.answer("kim", "approve "+id[18:], "1 of 2 responses")
 	s.refused("kim", "reject "+id, decidecmd.CodeAlreadyAnswered)
-	s.says(0, "counts towards the quorum", "reject --dry-run --as lee "+id)
+	wantWords(s.t, s.ok("reject", "--dry-run", "--as", "lee", id), "counts towards the quorum")
 	s.answer("lee", "reject "+id, "waits for a person")
 	s.refused("kim", "approve "+id, decidecmd.CodeAlreadyAnswered) // a retry does not break the tie
 	s.refused("lee", "reject "+id, decidecmd.CodeAlreadyAnswered)

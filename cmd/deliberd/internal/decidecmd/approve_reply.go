@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/deliberd/deliberd/acp"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
@@ -77,9 +76,6 @@ func (p *reply) run(cmd *cobra.Command, id string) (err error) {
 		return cli.OrStale(err, cli.Stale(cmd))
 	}
 	preview := previewedReply{r.Subject, r.Kind, chosen.label, r.action, r.seen.flag(), r.answers}
-	if !p.approves && r.Kind == string(acp.KindRespond) {
-		p.Warn("in ACP a challenge counts towards the quorum, so it can end the wait with an approval if the endorsements weigh more")
-	}
 	if p.dryRun {
 		return p.Show(preview, r.print)
 	}

@@ -257,6 +257,9 @@ func (r request) ruleFacts() (facts []string) {
 	if r.needsPasskey() {
 		facts = append(facts, "passkey", "only the console can confirm this; open it with `deliberd console`")
 	}
+	if r.Kind == string(acp.KindRespond) {
+		facts = append(facts, "note", "A challenge counts towards the quorum, so it can end the wait with an approval if the endorsements weigh more.")
+	}
 	if r.Kind == string(agora.KindAcknowledge) {
 		return append(facts, "emergency", "declared by "+r.rule.DeclaredBy, "because", r.rule.Reason)
 	}

@@ -230,14 +230,14 @@ func TestCtrlCAtTheQuestionOfApproveStopsTheScriptAroundIt(t *testing.T) {
 	}
 }
 
-func TestCtrlCWhileExecWaitsStopsTheScriptAroundIt(t *testing.T) {
+func TestCtrlCWhileExecWaitsExitsWith125AsInEveryRelease(t *testing.T) {
 	h := unhooked(t)
 	h.sdkInit("billing")
 	letChildrenBeInterrupted()
 	_, screen := pseudoTerminal(t)
-	for want, in := range map[string]io.Reader{"signal: interrupt": screen, "exit status 125": nil} {
+	for name, in := range map[string]io.Reader{"terminal": screen, "script": nil} {
 		term := &terminal{T: t}
-		cmd := exec.CommandContext(t.Context(), h.bin, "exec", "--", "/bin/echo", want)
+		cmd := exec.CommandContext(t.Context(), h.bin, "exec", "--", "/bin/echo", name)
 		cmd.Dir, cmd.Env = h.project, []string{"HOME=" + h.dir, "USER=kim", "DELIBERD_HTTP=" + h.address}
 		cmd.Stdin, cmd.Stderr = in, term
 		if err := cmd.Start(); err != nil {
@@ -246,8 +246,8 @@ func TestCtrlCWhileExecWaitsStopsTheScriptAroundIt(t *testing.T) {
 		term.until("waiting for", "")
 		cmd.Process.Signal(os.Interrupt)
 		cmd.Wait()
-		if got := cmd.ProcessState.String(); got != want {
-			t.Errorf("exec ended with %q, want %q", got, want)
+		if cmd.ProcessState.ExitCode() != 125 {
+			t.Errorf("in a %s, exec ended with %q", name, cmd.ProcessState)
 		}
 	}
 }

@@ -55,8 +55,7 @@ command on the local node, which a first run in a terminal creates.
 The exit code is the command's, or 128 plus the signal that ended it. If the command has
 not run, it is 77 for a denial, a rejection or no answer in time, 126 or 127 if the program
 cannot be run or found, and 125 for any other error. After the error "voided", an earlier
-run of the same command may have taken effect. In a terminal, Ctrl-C during the wait also
-stops the script that runs exec.`,
+run of the same command may have taken effect.`,
 		Example:           `  deliberd exec --policy deploy.yaml --as ci --context commit=$(git rev-parse HEAD) -- ./deploy.sh production`,
 		PersistentPreRunE: func(*cobra.Command, []string) error { return nil }, // a failure to load has exec's own code
 		RunE: func(cmd *cobra.Command, given []string) error {
@@ -65,9 +64,6 @@ stops the script that runs exec.`,
 			a.warnOfEarlierProofs(&e.proof)
 			if err != nil {
 				a.Fail(a.Interrupted(cmd.Context(), err))
-				if cmd.Context().Err() != nil && a.InTerminal() {
-					interrupt.RaiseAtExit()
-				}
 			}
 			if code == 0 {
 				return nil

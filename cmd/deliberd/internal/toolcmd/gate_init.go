@@ -63,7 +63,7 @@ configured cluster, run the command as one of its operators.
 
 Add --approver-key browser or passphrase. Otherwise your key is an ordinary file, with
 which an agent that has a shell can approve its own calls. The default is file, so that
-scripts can run "deliberd approve"; "hook install" defaults to browser, because its
+scripts can run "deliberd approve --yes"; "hook install" defaults to browser, because its
 agents always have a shell.
 
 Running the command again keeps the policy and the identities, and updates the client's

@@ -40,7 +40,7 @@ type State struct {
 }
 
 // CheckState checks that the state at a head of the log has this hash. It
-// refuses with untrusted, and as [attest.Voters.Verify].
+// refuses with untrusted, epoch_ended, and as [attest.Voters.Verify].
 func (t *Trust) CheckState(s *State, at attest.Head, sum [32]byte) error {
 	if err := t.Follow(s.Links); err != nil {
 		return err
@@ -48,12 +48,12 @@ func (t *Trust) CheckState(s *State, at attest.Head, sum [32]byte) error {
 	if len(s.Signed) == 0 {
 		return machine.Refuse(attest.CodeUntrusted, "ask another node", "nobody has signed this state")
 	}
-	view := s.Signed[0].View
-	if !t.knows(view.Epoch) {
-		return machine.Refuse(attest.CodeUntrusted, "ask another node", "signed in epoch %d, the voters are known up to %d", view.Epoch, t.Epoch())
+	want := attest.Statement{View: s.Signed[0].View, Kind: attest.Dump, Head: at, State: sum}
+	voters, err := t.signers(want)
+	if err != nil {
+		return err
 	}
-	voters, seen := t.voters[view.Epoch-1], map[int]bool{}
-	want := attest.Statement{View: view, Kind: attest.Dump, Head: at, State: sum}
+	seen := map[int]bool{}
 	for _, one := range s.Signed {
 		if one.Statement != want {
 			return wrong("what is signed is another state")

@@ -82,7 +82,8 @@ type Trust struct {
 	cluster string
 	voters  []*attest.Voters    // of epoch 1, 2, …; nil for those that Assume skipped
 	seats   []machine.Committee // the same voters with their PBFT keys
-	ends    []string            // notes that closed epoch 1, 2, …
+	ends    map[uint64]epochEnd // by epoch
+	since   uint64              // see [Trust.Since]
 	highest attest.Head
 	text    string              // the note that was opened last
 	opened  *attest.Certificate // what it says: many leaves may be under one
@@ -101,6 +102,7 @@ func NewTrust(g membership.Genesis) (*Trust, error) {
 		return nil, err
 	}
 	t := &Trust{cluster: g.Hash(), operators: operators{keys: g.OperatorKeys()}, owners: map[uint64][]membership.Voter{}}
+	t.ends = map[uint64]epochEnd{}
 	return t, t.begin(g)
 }
 
@@ -140,15 +142,6 @@ func (t *Trust) Committee(epoch uint64) (c machine.Committee, ok bool) {
 // Epoch is the last epoch whose voters are known.
 func (t *Trust) Epoch() uint64 { return uint64(len(t.voters)) }
 
-// Closing is the note of an epoch's voters over the leaf that replaced them;
-// empty: no link has shown it, or a recovery closed the epoch.
-func (t *Trust) Closing(epoch uint64) string {
-	if epoch < 1 || epoch > uint64(len(t.ends)) {
-		return ""
-	}
-	return t.ends[epoch-1]
-}
-
 // Faults is the least number of voters that could lie without harm in any epoch
 // so far.
 func (t *Trust) Faults() int {
@@ -180,9 +173,8 @@ func (t *Trust) Assume(c membership.VotersChanged) error {
 		return machine.Refuse(machine.CodeOutOfRange, "copy the file from a member's data directory again", "cannot start from epoch %d", c.Epoch)
 	}
 	for t.Epoch() < c.Epoch-1 {
-		t.voters, t.seats, t.ends = append(t.voters, nil), append(t.seats, machine.Committee{}), append(t.ends, "")
+		t.voters, t.seats = append(t.voters, nil), append(t.seats, machine.Committee{})
 	}
-	t.ends = append(t.ends, make([]string, len(t.voters)-len(t.ends))...)
 	return t.add(c.Epoch, c.Voters)
 }
 
@@ -232,7 +224,7 @@ func (t *Trust) followChange(l Leaf) error {
 		return err
 	}
 	t.owners[data.Epoch] = data.Attributed()
-	t.ends = append(t.ends, l.Note)
+	t.ends[note.View.Epoch] = epochEnd{l.Note, note.Head}
 	if len(data.Operators) > 0 {
 		t.operators = operators{data.Operators, l.Index}
 	}
@@ -257,7 +249,7 @@ type Checked struct {
 }
 
 // Check follows a proof's links and checks its leaf. It refuses with
-// wrong_cluster, untrusted, wrong_proof, recovery_not_accepted, or as [attest.Voters.Open].
+// wrong_cluster, untrusted, epoch_ended, wrong_proof, recovery_not_accepted, or as [attest.Voters.Open].
 func (t *Trust) Check(p *Proof) (*Checked, error) {
 	if p.Cluster != t.cluster {
 		return nil, t.wrongCluster(p)
@@ -334,10 +326,13 @@ func (l Leaf) under(cluster string, head attest.Head) (*fsm.Record, error) {
 	return rec, nil
 }
 
-// Open reads a note of any known epoch. It refuses with untrusted, contradicted,
-// or as [attest.Voters.Open].
+// Open reads a note whose signers count for its head. It refuses with untrusted, epoch_ended,
+// contradicted, or as [attest.Voters.Open].
 func (t *Trust) Open(text string) (*attest.Certificate, error) {
 	if t.opened != nil && text == t.text {
+		if _, err := t.signers(t.opened.Statement); err != nil { // its epoch may have ended since
+			return nil, err
+		}
 		return t.opened, nil
 	}
 	view, err := attest.ReadView(text)
@@ -345,7 +340,7 @@ func (t *Trust) Open(text string) (*attest.Certificate, error) {
 		return nil, err
 	}
 	if !t.knows(view.Epoch) {
-		return nil, machine.Refuse(attest.CodeUntrusted, missingLinks, "signed in epoch %d, the voters are known up to %d", view.Epoch, t.Epoch())
+		return nil, t.unknownEpoch(view.Epoch)
 	}
 	note, err := t.voters[view.Epoch-1].Open(text)
 	if err != nil {
@@ -353,6 +348,9 @@ func (t *Trust) Open(text string) (*attest.Certificate, error) {
 	}
 	if note.Head.Size == t.highest.Size && note.Head.Root != t.highest.Root {
 		return nil, machine.Refuse(attest.CodeContradicted, "keep both notes: together they prove who lied", "two roots were signed for one log of %d leaves", note.Head.Size)
+	}
+	if _, err := t.signers(note.Statement); err != nil {
+		return nil, err
 	}
 	if note.Head.Size > t.highest.Size {
 		t.highest = note.Head

@@ -100,6 +100,7 @@ func (t *Trust) followRecovery(l Leaf) error {
 		return wrong("the voters of recovery %s: %v", r.Hash, err)
 	}
 	t.owners[r.Epoch] = t.owners[r.Epoch-1] // a recovery confirms no voter
-	t.ends, t.recoveries = append(t.ends, ""), append(t.recoveries, r)
+	t.ends[r.Epoch-1] = epochEnd{head: attest.Head{Size: r.Size}}
+	t.recoveries = append(t.recoveries, r)
 	return nil
 }

@@ -6,7 +6,7 @@ import (
 )
 
 // ages are those of the items that a voter watches in its view. None counts from before the
-// view began, or from before a quorum was heard. The zero value is that of a new view.
+// view began, or while no quorum was heard. The zero value is that of a new view.
 type ages struct {
 	clock   time.Duration // the time that has counted
 	request time.Duration // the oldest action, read, demand for a timestamp or expired deadline

@@ -30,7 +30,7 @@ type Observation struct {
 	Leader  string        // empty: none known
 	Alive   bool          // the leader was heard from just now
 	Waiting time.Duration // age of the oldest watched request
-	Overdue time.Duration // for how long a deadline of the state has been due without an entry
+	Overdue time.Duration // for how long a deadline of the state has been due without an entry that settles any
 	Delay   time.Duration // typical of the actions that were just ordered, if this node is not overloaded
 	Cost    time.Duration // recent local cost of an entry
 	Busy    bool          // for the status: release 0.4.0 reads it
@@ -70,7 +70,7 @@ type grounds struct {
 	timers
 }
 
-// timers begin anew with each view, and when a quorum returns.
+// timers begin anew with each view, and when a quorum returns after a deadline or more.
 type timers struct {
 	ages
 	signs

@@ -11,8 +11,9 @@ type resetState struct {
 	ground    Ground
 	stopUntil time.Duration // a stop is not withdrawn earlier, so that all voters see the same stops
 	cause     Ground        // of the reset under way
+	isolated  time.Duration // for how long no quorum has been heard
 	joining   time.Duration // for how long f+1 voters have asked for a reset, with nothing attested
-	awaiting  time.Duration // for how long q voters have waited for the promised start
+	awaiting  time.Duration // for how long q voters have promised the generation whose start is missing
 }
 
 // resets reports whether this node takes part in resets. With f = 0 one stop would
@@ -65,8 +66,9 @@ func (t *tally) ground() (most Ground) {
 	return most
 }
 
-// watch runs the timers. Without a quorum no leader is to blame, and they begin anew. The honest
-// voters are a quorum, so nothing that f voters say or do stops or slows them.
+// watch runs the timers. The honest voters are a quorum, so nothing that f voters say stops or slows them.
+// Without a quorum no leader is to blame, and they pause. They begin anew only after a whole deadline
+// without one: a relay can cause a shorter silence again and again without being replaced.
 func (m *Machine) watch(elapsed time.Duration) {
 	defer func() { m.grounds.deadline.pass(elapsed, max(m.grounds.oldest(), m.awaiting)) }()
 	if !m.resets() {
@@ -75,9 +77,12 @@ func (m *Machine) watch(elapsed time.Duration) {
 	}
 	t, v := m.tally(), m.epoch.Voters
 	if t.heard < v.Q() {
-		m.grounds.timers, m.joining, m.awaiting = timers{}, 0, 0
+		if m.isolated += elapsed; m.isolated >= m.grounds.deadline.limit {
+			m.grounds.timers, m.joining, m.awaiting = timers{}, 0, 0
+		}
 		return
 	}
+	m.isolated = 0
 	promised := m.Promised()
 	if m.joining += elapsed; kthHighest(t.stops, v.F()+1) <= promised {
 		m.joining = 0
@@ -87,7 +92,7 @@ func (m *Machine) watch(elapsed time.Duration) {
 		if m.grounds.doubted += elapsed; !m.doubts() {
 			m.grounds.doubted = 0
 		}
-	} else if kthHighest(t.stops, v.Q()) >= promised {
+	} else if kthHighest(t.promises, v.Q()) >= promised { // f+1 of them are honest, and cannot withdraw
 		m.awaiting += elapsed
 	}
 }

@@ -156,10 +156,12 @@ func (p *Path) advance(at position, batch []applied, withheld bool) []Outcome {
 	outcomes := make([]Outcome, len(batch))
 	for i := range batch {
 		outcomes[i] = batch[i].Outcome
+		if outcomes[i].Settled {
+			p.gauges.settled()
+		}
 	}
 	p.revocable.add(batch)
 	p.pos.set(at)
-	p.gauges.applied()
 	if p.cfg.OnStaged != nil {
 		p.cfg.OnStaged(outcomes)
 	}

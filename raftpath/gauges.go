@@ -22,7 +22,7 @@ type gauges struct {
 	observed time.Time
 	cost     time.Duration // moving average of one piece
 	trips    map[string]time.Duration
-	entry    time.Time // when the last one was applied
+	relieved time.Time // when an entry last settled a deadline
 	skew     time.Duration
 }
 
@@ -68,10 +68,11 @@ func (g *gauges) roundTrip(peer string, took time.Duration) {
 	g.trips[peer] = took
 }
 
-func (g *gauges) applied() {
+// settled notes an entry that has done something that was due. Others cost a leader nothing, so they do not count.
+func (g *gauges) settled() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.entry = time.Now()
+	g.relieved = time.Now()
 }
 
 // stamped notes the cluster's time before and after an entry that raft has just committed.
@@ -88,7 +89,7 @@ func millis(ms machine.Stamp) time.Duration {
 	return time.Duration(min(max(ms, -maxAheadMS), maxAheadMS)) * time.Millisecond
 }
 
-// read fills in what the gauges know, and returns how long ago the last entry was applied.
+// read fills in what the gauges know, and returns how long ago a deadline was last settled.
 func (g *gauges) read(o *Observation, voters []string) time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -104,15 +105,15 @@ func (g *gauges) read(o *Observation, voters []string) time.Duration {
 	if trips := slices.Sorted(maps.Values(g.trips)); len(trips) > 0 {
 		o.Cost += trips[(len(trips)-1)/2] // no minority of the voters can raise it
 	}
-	return now.Sub(g.entry)
+	return now.Sub(g.relieved)
 }
 
 // observeLoad fills in what waits for the leader, and this node's own load.
 func (p *Path) observeLoad(o *Observation) {
 	o.Waiting, o.Delays = p.watched.oldest(), p.waits.takeDelays()
-	sinceEntry := p.gauges.read(o, p.Group().Voters)
+	sinceSettled := p.gauges.read(o, p.Group().Voters)
 	if at, ok, err := p.nextDue(); ok && err == nil {
-		o.Overdue = min(max(millis(p.cfg.Clock()-at), 0), sinceEntry)
+		o.Overdue = min(max(millis(p.cfg.Clock()-at), 0), sinceSettled)
 	}
 	if x := p.running(); x != nil {
 		o.Busy = o.Busy || p.pos.get().seq < x.cursor.Load().seq

@@ -11,7 +11,7 @@ type Observation struct {
 	Leader  string          // empty: none is known
 	Alive   bool            // the leader was heard from just now, or this node leads
 	Waiting time.Duration   // age of the oldest action or other request that this node watches
-	Overdue time.Duration   // for how long a deadline of the state has passed without an entry
+	Overdue time.Duration   // for how long a deadline of the state has passed without an entry that settles any
 	Delays  []time.Duration // ordering delays of some of this node's actions that completed since the last observation
 	Cost    time.Duration   // of an entry here, lately: a round trip to the voters, a log write and an apply
 	Busy    bool            // this node has mostly been writing and applying, or is catching up, or its disk is full

@@ -90,6 +90,20 @@ type Path struct {
 // New prepares a Path on a store that has been claimed by this host's node.
 // Start begins the work.
 func New(cfg Config) (*Path, error) {
+	p, err := newPath(cfg)
+	if err != nil {
+		return nil, err
+	}
+	cfg.Host.HandleStream(p2p.Raft, p.serveRaft)
+	cfg.Host.HandleFrames(p2p.Notice, p.takeNotice)
+	cfg.Host.HandleStream(p2p.Sync, p.serveSync)
+	cfg.Host.Handle(p2p.Forward, p.serveForward)
+	cfg.Host.HandleRemoved(p.hearRemoved)
+	return p, nil
+}
+
+// newPath is [New] for a Path that serves no peer.
+func newPath(cfg Config) (*Path, error) {
 	if cfg.Host == nil || cfg.Store == nil || cfg.Applier == nil || cfg.Encode == nil {
 		return nil, errors.New("raftpath: host, store, applier and encode are needed")
 	}
@@ -117,11 +131,6 @@ func New(cfg Config) (*Path, error) {
 	if err := p.open(); err != nil {
 		return nil, err
 	}
-	cfg.Host.HandleStream(p2p.Raft, p.serveRaft)
-	cfg.Host.HandleFrames(p2p.Notice, p.takeNotice)
-	cfg.Host.HandleStream(p2p.Sync, p.serveSync)
-	cfg.Host.Handle(p2p.Forward, p.serveForward)
-	cfg.Host.HandleRemoved(p.hearRemoved)
 	return p, nil
 }
 
@@ -132,7 +141,7 @@ func (p *Path) open() error {
 	}
 	p.written = p.pos.get().seq
 	p.pos.setFinal(p.written)
-	p.gauges.applied()
+	p.gauges.settled()
 	if err := p.adoptLegacy(); err != nil {
 		return err
 	}

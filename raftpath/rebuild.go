@@ -1,0 +1,71 @@
+package raftpath
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/sys/sleep"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
+)
+
+// Rebuild fills a second store, which holds the genesis, with the peers' attested log. It verifies
+// that as a joining node does, and leaves this Path's own state alone, so it also works after a halt.
+// It returns once the second store has all that is final here, or shows that this log is not the attested one.
+func (p *Path) Rebuild(ctx context.Context, into *store.Store, applier Applier) (err error) {
+	prover, ok := p.cfg.Prover.(fullProver)
+	if !ok {
+		return errors.New("raftpath: a state cannot be rebuilt without proofs")
+	}
+	second, err := newPath(Config{
+		Host: p.cfg.Host, Store: into, Applier: applier, Encode: p.cfg.Encode, Members: p.cfg.Members,
+		Provisional: true, Prover: checkingProver{prover}, Timing: p.cfg.Timing, Logger: p.cfg.Logger,
+	})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, second.Close()) }()
+	second.group = p.Group()
+	for !second.fetchToReplace(ctx, p) {
+		if err := errors.Join(second.Fatal(), sleep.For(ctx, p.cfg.Timing.Election)); err != nil {
+			return err
+		}
+	}
+	return into.Flush(ctx)
+}
+
+// fetchToReplace asks each peer once, and reports whether this Path's state can then replace that of old.
+// A peer may claim that there is no more, so the two states decide that.
+func (p *Path) fetchToReplace(ctx context.Context, old *Path) (enough bool) {
+	p.tryEach(p.sources.order(p.others()), func(from source) (bool, error) {
+		goal := old.pos.getFinal()
+		err := p.fetchSource(ctx, from, func(s Progress) bool { return s.Done })
+		at := p.pos.get()
+		enough = at.seq >= goal || old.finalDiffers(at)
+		return !enough && ctx.Err() == nil && p.Fatal() == nil, err
+	})
+	return enough && p.Fatal() == nil
+}
+
+// finalDiffers reports whether the final state has another head after an entry that it has reached.
+func (p *Path) finalDiffers(at position) bool {
+	var own logHead
+	err := p.cfg.Store.ViewFinal(func(tx machine.Tx) (err error) {
+		own, err = p.headAt(tx, at.seq)
+		return err
+	})
+	return err == nil && at.seq > 0 && own != at.head
+}
+
+type fullProver interface {
+	Prover
+	sizeProver
+}
+
+// checkingProver verifies peers' proofs for a state that is not the node's yet, and signs nothing of it.
+type checkingProver struct{ fullProver }
+
+func (checkingProver) Dumped(uint64, store.Sum)                 {}
+func (checkingProver) DumpedWithSize(uint64, store.Sum, uint64) {}
+func (checkingProver) Lacking() time.Duration                   { return 0 }

@@ -60,7 +60,7 @@ func (n *Node) serveTasks(cfg tasks.Config) (*tasks.Server, error) {
 // includes all that this node has applied: watchers are woken when an entry is applied.
 func (n *Node) readMachine(ctx context.Context, principal, name string, stale bool, f func(machine.Tx, machine.Ctx) error) error {
 	if stale {
-		if err := n.attestation.settle(ctx); err != nil {
+		if err := n.settle(ctx); err != nil {
 			return err
 		}
 	}

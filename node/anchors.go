@@ -14,7 +14,7 @@ import (
 // anchors proves a Coalition's events for one export, all under the same signed checkpoint.
 // Only the first proof carries the changes of the voters.
 func (n *Node) anchors(ctx context.Context, id string) (host.Prove, error) {
-	if err := n.attestation.settle(ctx); err != nil {
+	if err := n.settle(ctx); err != nil {
 		return nil, err
 	}
 	note := ""

@@ -29,7 +29,7 @@ func (n *Node) prepareRequests() {
 		n.archives.SetVersion(n.genesis.FSMVersion())
 	}
 	n.timeline = timeline.New(n.fsm)
-	n.reads = &reads{attestation: n.attestation, archives: n.archives, turns: newTurns(), catchUp: n.catchUp}
+	n.reads = &reads{attestation: n.attestation, archives: n.archives, turns: newTurns(), catchUp: n.catchUpFor}
 }
 
 // Submit implements api.Backend: it refuses at once what apply would refuse

@@ -2,9 +2,11 @@ package node
 
 import (
 	"context"
+	"errors"
 	"sync"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -60,13 +62,46 @@ func (c *catchUps) wait(ctx context.Context) error {
 	return one.err
 }
 
-// catchUp waits until this node has applied what is committed now. One whose
-// disk is full may never come to that, and says so.
-func (n *Node) catchUp(ctx context.Context) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+// catchUp waits until this node has applied what is committed now.
+func (n *Node) catchUp(ctx context.Context) error { return n.catchUpFor(ctx, false) }
+
+// catchUpFor waits until this node has what a read must include: what is attested, which the voters know,
+// and what is only ordered, which the leader knows. For an attested read that must be attested or revoked too.
+func (n *Node) catchUpFor(ctx context.Context, attested bool) error {
+	return n.withinPatience(ctx, func(ctx context.Context) error {
+		if err := n.awaitOrdered(ctx); err != nil || !attested {
+			return err
+		}
+		return n.attestation.settle(ctx)
+	})
+}
+
+// settle waits until the final state has what this node has applied, unless the leader withholds that from the voters.
+func (n *Node) settle(ctx context.Context) error { return n.withinPatience(ctx, n.attestation.settle) }
+
+var errVotersSuffice = errors.New("the voters have confirmed the attested state")
+
+// withinPatience runs a read's wait for ordered entries, which a faulty leader could prolong for ever. Whatever a leader
+// has ordered is attested within the voters' patience, or they replace it. So after that time the voters' word is enough.
+func (n *Node) withinPatience(ctx context.Context, wait func(context.Context) error) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	impatient := time.AfterFunc(n.cfg.patience(), func() {
+		if n.toleratesFaults() && n.finality.Fresh(ctx) == nil && !n.finality.Unsigned() {
+			cancel(errVotersSuffice)
+		}
+	})
+	defer impatient.Stop()
+	if err := wait(ctx); !errors.Is(context.Cause(ctx), errVotersSuffice) {
+		return err
+	}
+	return nil
+}
+
+// awaitOrdered asks the leader and the voters. A node whose disk is full may never catch up, and says so.
+func (n *Node) awaitOrdered(ctx context.Context) error {
 	fresh := make(chan error, 1)
-	go func() { fresh <- n.finality.Fresh(ctx) }() // the leader's word is not enough: it may starve this node
+	go func() { fresh <- n.finality.Fresh(ctx) }()
 	err := n.path.ReadIndex(ctx)
 	if err == nil {
 		err = <-fresh
@@ -75,4 +110,21 @@ func (n *Node) catchUp(ctx context.Context) error {
 		return store.DiskFull(free)
 	}
 	return err
+}
+
+// toleratesFaults reports whether there are enough voters to replace a leader.
+func (n *Node) toleratesFaults() bool {
+	if n.finality == nil {
+		return false
+	}
+	voters := n.finality.Voters()
+	return voters != nil && voters.F() > 0
+}
+
+// patience is T, the voters' shortest deadline.
+func (c Config) patience() time.Duration {
+	if c.Patience > 0 {
+		return c.Patience
+	}
+	return max(2*c.election(), views.DefaultPatience)
 }

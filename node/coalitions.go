@@ -69,10 +69,12 @@ func (n *Node) hostCoalitions() *hosting.Service {
 
 // catchUpAttested returns once this node's final state has what the cluster had when it was called.
 func (n *Node) catchUpAttested(ctx context.Context) error {
-	if err := n.unknown.wait(ctx); err != nil {
-		return err
-	}
-	return n.attestation.settle(ctx)
+	return n.withinPatience(ctx, func(ctx context.Context) error {
+		if err := n.unknown.wait(ctx); err != nil {
+			return err
+		}
+		return n.attestation.settle(ctx)
+	})
 }
 
 // hostAddress is where members find the cluster's card and its agent, as this node's

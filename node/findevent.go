@@ -21,7 +21,7 @@ const maxEventScan = 20_000
 // findEvent returns the leaf of the first final event that matches, or of the last match in
 // that entry unless the caller chooses among them. An event that the reader may not read is not found.
 func (n *Node) findEvent(ctx context.Context, principal string, want api.Wanted) (leaf *uint64, err error) {
-	if err := n.attestation.settle(ctx); err != nil {
+	if err := n.settle(ctx); err != nil {
 		return nil, err
 	}
 	reader := n.mayRead(ctx, principal)

@@ -20,12 +20,16 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node/internal/epochfile"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/proof"
 )
 
 // joinRequest asks a member for the genesis, or hands it the signed join.
 type joinRequest struct {
 	Action json.RawMessage `json:"action,omitempty"` // membership.join or membership.confirm; none: only tell the genesis
+	// LinksFrom asks for the links to the present voters, without so many first ones.
+	LinksFrom *uint64 `json:"links_from,omitempty"`
 }
 
 // joinResponse tells what a newcomer needs before it has any state.
@@ -36,6 +40,9 @@ type joinResponse struct {
 	NeedsFirstVoters bool `json:"needs_first_voters,omitempty"`
 	// UnconfirmedFor is the operator that has yet to confirm the node; from state-machine version 4.
 	UnconfirmedFor string `json:"unconfirmed_for,omitempty"`
+	// These are sent only on request, because earlier releases refuse unknown fields.
+	Links     []proof.Leaf `json:"links,omitempty"`
+	MoreLinks bool         `json:"more_links,omitempty"`
 }
 
 // knownPeer is a member and where to find it.
@@ -99,6 +106,9 @@ func Redeem(ctx context.Context, cfg Config, inv membership.Invitation) (unconfi
 		cfg.Logger.Warn("this cluster's proofs do not begin at its genesis: before you run the node, copy "+migrate.FirstVotersFile+
 			" from the data directory of a member that you trust (`deliberd help older-releases`)", "to", cfg.Dir)
 	}
+	if err := epochfile.Write(cfg.Dir, answer.Links); err != nil {
+		return "", err
+	}
 	return answer.UnconfirmedFor, errors.Join(saveGenesis(cfg.Dir, g), disk.Replace(cfg.path(peersFile), append(text, '\n')))
 }
 
@@ -115,7 +125,9 @@ func useInvitation(ctx context.Context, stranger *p2p.Host, cfg Config, keys Key
 	}
 	action, err := joinAction(cfg, keys, inv)
 	if err == nil {
+		links := answer.Links
 		answer, err = askMembers(ctx, stranger, inv, joinRequest{Action: action}, askRounds)
+		answer.Links = links
 	}
 	return g, answer, err
 }
@@ -137,6 +149,9 @@ func askGenesis(ctx context.Context, h *p2p.Host, inv membership.Invitation) (g 
 	}
 	if g, err = membership.ParseGenesis(answer.Genesis); err == nil {
 		err = errors.Join(g.Check(), inv.CheckGenesis(g.Hash()))
+	}
+	if err == nil {
+		answer.Links, err = askLinks(ctx, h, inv, g)
 	}
 	return g, answer, err
 }
@@ -249,6 +264,13 @@ func (n *Node) serveJoin(ctx context.Context, from string, request []byte) ([]by
 	resp := joinResponse{Genesis: n.genesis.Encode(), NeedsFirstVoters: first != nil}
 	if resp.UnconfirmedFor, err = n.unconfirmedFor(newcomer); err != nil {
 		return nil, err
+	}
+	if req.LinksFrom != nil {
+		links, err := n.finality.Links(0)
+		if err != nil {
+			return nil, err
+		}
+		resp.Links, resp.MoreLinks = linkPage(links, *req.LinksFrom)
 	}
 	peers, err := n.Peers(ctx)
 	if err != nil {

@@ -99,6 +99,7 @@ type Node struct {
 	postponed  sync.Map                   // the instances of the freezes that were attested before that
 	duty       chan struct{}
 	repair     repair
+	dispute    dispute
 	idle       idle.Monitor
 
 	timeObstacle atomic.Value // why cluster time cannot be set back, as advice
@@ -175,11 +176,9 @@ func (n *Node) start(ctx context.Context) (err error) {
 	if n.verifier, err = newVerifier(); err != nil {
 		return err
 	}
-	if n.fsm, err = standard.New(n.verifier.recall, n.verifier.further, n.cfg.Speaks, n.cfg.Machines...); err != nil {
+	if n.fsm, err = n.newFSM(); err != nil {
 		return err
 	}
-	n.fsm.UseSpread(spread)
-	standard.UseParams(n.fsm, n.genesis)
 	if err := n.migrate(ctx); err != nil {
 		return err
 	}
@@ -201,6 +200,16 @@ func (n *Node) start(ctx context.Context) (err error) {
 		return err
 	}
 	return n.serve()
+}
+
+func (n *Node) newFSM() (*fsm.FSM, error) {
+	f, err := standard.New(n.verifier.recall, n.verifier.further, n.cfg.Speaks, n.cfg.Machines...)
+	if err != nil {
+		return nil, err
+	}
+	f.UseSpread(spread)
+	standard.UseParams(f, n.genesis)
+	return f, nil
 }
 
 // openStore opens the state, claims the folder for this node, and writes the
@@ -349,7 +358,7 @@ func (n *Node) openFinality() error {
 	}
 	n.finality, err = finality.Open(finality.Config{
 		Self: n.keys.ID(), Genesis: n.cluster, Founded: n.genesis, First: first, Begin: n.beginState, Store: n.store, FSM: n.fsm, Keys: n.cfg.path(attestDir), Off: n.cfg.Unsigned, Logger: n.log,
-		Election: n.cfg.election(), Patience: n.cfg.Patience, ViewAll: n.archives.view, Ticker: n.idle.Ticker,
+		Election: n.cfg.election(), Patience: n.cfg.patience(), ViewAll: n.archives.view, Ticker: n.idle.Ticker,
 		Send: func(peer string, message []byte) {
 			if err := n.host.Send(peer, p2p.BFT, message); err != nil {
 				n.log.Debug("a statement was dropped", "to", peer, "err", err) // attest sends again
@@ -357,6 +366,7 @@ func (n *Node) openFinality() error {
 		},
 		Insist:         func(write func() error) error { return n.store.Insist(n.ctx, write) },
 		OnAttested:     n.onFinal,
+		OnOutvoted:     func(err error) { n.dispute.raise(err.Error()) },
 		OnContradicted: func(err error) { n.wg.Go(func() { n.path.Halt(err) }) },
 	})
 	return err
@@ -386,7 +396,7 @@ func (n *Node) hearBFT(from string, frame []byte) error {
 // background is a node's own work beside the doors; each ends with ctx.
 var background = []func(n *Node, ctx context.Context){
 	(*Node).duties, (*Node).discover, (*Node).tendRepair, (*Node).observe, (*Node).retain, (*Node).tendArchive, (*Node).correctTime, (*Node).swapOrigins,
-	(*Node).probeDisk, (*Node).sleepWhenIdle, func(n *Node, ctx context.Context) { n.finality.Run(ctx) },
+	(*Node).settleDispute, (*Node).probeDisk, (*Node).sleepWhenIdle, func(n *Node, ctx context.Context) { n.finality.Run(ctx) },
 }
 
 // serve opens the doors and begins the background work.

@@ -14,7 +14,7 @@ type reads struct {
 	*attestation
 	archives *archives
 	turns    *turns
-	catchUp  func(context.Context) error
+	catchUp  func(ctx context.Context, attested bool) error
 }
 
 // read runs f on attested state, or on ordered state if ctx asks for that. Unless stale,
@@ -30,17 +30,12 @@ func (r *reads) view(ctx context.Context, principal string, stale bool, f func(m
 		return err
 	}
 	if !stale {
-		if err := r.catchUp(ctx); err != nil {
+		if err := r.catchUp(ctx, r.wantsAttested(ctx)); err != nil {
 			return err
 		}
 	}
 	if !r.wantsAttested(ctx) {
 		return r.inTurn(ctx, principal, r.store.ViewOrdered, f)
-	}
-	if !stale {
-		if err := r.settle(ctx); err != nil {
-			return err
-		}
 	}
 	return r.viewAttested(ctx, func(f func(machine.Tx) error) error { return r.inTurn(ctx, principal, r.store.ViewFinal, f) }, f)
 }

@@ -24,8 +24,8 @@ import (
 )
 
 // A damaged state is replaced at a start only, so that nothing derived from it survives in
-// memory: the node sets the file aside, begins with an empty one, and follows the other
-// voters as a joining node does. Raft's log and votes and the signing journals stay.
+// memory: the node sets the file aside, begins with an empty one or that of dispute.go, and follows
+// the other voters as a joining node does. Raft's log and votes and the signing journals stay.
 //
 // A node that finds damage while it runs therefore shuts down and starts a successor. The
 // *Node that Start returned stays valid: each exported method begins with n.current().
@@ -130,10 +130,11 @@ func (n *Node) restart(ctx context.Context) (*Node, error) {
 	return launch(ctx, cfg, n.failed)
 }
 
-// repairable reports whether an error that would stop the node is left to supervise.
+// repairable reports whether an error that would stop the node is left to a repair.
 func (n *Node) repairable(err error) bool {
 	if r, ok := machine.IsRefusal(err); ok && r.Code == attest.CodeContradicted && len(n.otherVoters()) > 0 {
-		n.store.MarkDamaged(errors.New(r.Message))
+		n.dispute.raise(r.Message)
+		return true
 	}
 	return n.store.Damage() != nil
 }
@@ -212,7 +213,13 @@ func (n *Node) setAsideAndOpen() (err error) {
 		err = n.setAside()
 	}
 	if err == nil {
+		err = n.installReplacement()
+	}
+	if err == nil {
 		n.store, err = store.Open(n.cfg.Dir)
+	}
+	if err == nil { // the directory is locked now, so no other process is building one
+		err = n.removeReplacements()
 	}
 	return err
 }
@@ -240,7 +247,7 @@ func (n *Node) setAside() error {
 
 // tendRepair ends a repair that is under way, and then keeps what the next one needs.
 func (n *Node) tendRepair(ctx context.Context) {
-	for n.repairing() {
+	for n.repair.cause.Load() != nil {
 		if err := n.endRepair(ctx); err != nil && pause(ctx, 100*time.Millisecond) != nil {
 			return
 		}
@@ -275,7 +282,10 @@ func (n *Node) endRepair(ctx context.Context) error {
 	return nil
 }
 
-func (n *Node) repairing() bool { return n.repair.cause.Load() != nil }
+// repairing reports whether the state is disputed, or is still catching up after a repair.
+func (n *Node) repairing() bool {
+	return n.repair.cause.Load() != nil || n.dispute.cause.Load() != nil
+}
 
 // whole refuses while a repair is under way: even a stale read must not go back to the genesis.
 func (n *Node) whole() error {
@@ -292,6 +302,9 @@ func (n *Node) damageStatus() string {
 			return damage.Error() + "; " + aloneFix
 		}
 		return damage.Error() + "; it is about to fetch the signed state"
+	}
+	if cause := n.dispute.cause.Load(); cause != nil {
+		return "disputed: it keeps its state until it has verified a replacement, because " + *cause
 	}
 	if cause := n.repair.cause.Load(); cause != nil {
 		return "repairing: it fetches the signed state, because " + *cause

@@ -47,7 +47,7 @@ var repetition = []mutant{
 
 var reads = []mutant{
 	{"stale-reads", "linearizable", "isolation", "A node answers reads from its own state without catching up.", []edit{
-		before("node/reads.go", "if !stale {\n\t\tif err := r.catchUp(ctx)", "stale = true")}},
+		before("node/reads.go", "if !stale {\n\t\tif err := r.catchUp(ctx", "stale = true")}},
 	{"deposed-leader-reads", "linearizable", "pauses", "A node that assumes it is the leader answers reads without confirming that with a majority.", []edit{
 		before("node/catchup.go", "fresh := make(chan error, 1)", "if n.path.Status().Leader == n.keys.ID() { return nil }")}},
 	{"stale-verdicts", "agreement-per-round", "isolation", "Rounds are read without catching up, since verdicts never change.", []edit{

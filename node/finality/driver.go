@@ -94,6 +94,7 @@ type driver struct {
 	broken  string              // a key whose journal has failed for good
 
 	closings    map[uint64]*attest.Certificate // of earlier epochs
+	storedEpoch uint64                         // the one to which the stored links lead
 	unpublished views.Ready                    // Attested and Closed, while the log lacks their head
 	asking      map[uint64]chan<- views.Fresh  // by question
 	lacked      uint64                         // size of a certified log that this node has not reached

@@ -37,6 +37,7 @@ func (d *driver) enter(signing bool) error {
 	} else if err != nil {
 		return fmt.Errorf("epoch %d of the log: %w", epoch, err)
 	}
+	d.endEpochsBefore(epoch)
 	e := views.Epoch{Voters: t.voters, Self: t.voters.Index(d.cfg.Self), Opening: t.base.Head}
 	if e.Journal, err = d.recall(epoch, t.key, signing); err != nil {
 		return err

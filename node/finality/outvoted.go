@@ -24,11 +24,11 @@ func (s *Service) countOther(d *dumped, one attest.Signed) {
 	d.others[voter] = one.State
 }
 
-// checkOutvoted marks the store as damaged if more voters than may be faulty have signed one
+// checkOutvoted reports it if more voters of the present epoch than may be faulty have signed one
 // other state. They must outnumber this node's side too, so one voter is never enough, and
-// the halves of a split cluster do not both drop their states. Called with mu held.
+// the halves of a split cluster do not exchange their states. Called with mu held.
 func (s *Service) checkOutvoted(d *dumped) {
-	if len(d.others) == 0 || s.voters == nil {
+	if len(d.others) == 0 || s.voters == nil || s.cfg.OnOutvoted == nil {
 		return
 	}
 	own := 1
@@ -40,7 +40,7 @@ func (s *Service) checkOutvoted(d *dumped) {
 	for _, state := range d.others {
 		alike := slices.DeleteFunc(slices.Sorted(maps.Keys(d.others)), func(id string) bool { return d.others[id] != state })
 		if len(alike) > max(s.voters.F(), own) {
-			s.cfg.Store.MarkDamaged(fmt.Errorf("the voters %s have signed another state after entry %d", strings.Join(alike, ", "), d.seq))
+			s.cfg.OnOutvoted(fmt.Errorf("the voters %s have signed another state after entry %d", strings.Join(alike, ", "), d.seq))
 		}
 	}
 }

@@ -3,7 +3,6 @@ package finality
 import (
 	"bytes"
 	"crypto/rand"
-	"errors"
 	"log/slog"
 	"strings"
 	"testing"
@@ -12,7 +11,6 @@ import (
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
-	"github.com/deliberd/deliberd/store"
 )
 
 func TestAStateIsOutvotedOnlyByEnoughVotersWhoAgreeAndOutnumberItsSide(t *testing.T) {
@@ -31,13 +29,12 @@ func TestAStateIsOutvotedOnlyByEnoughVotersWhoAgreeAndOutnumberItsSide(t *testin
 			members[i] = machine.Member{Node: string(rune('a' + i)), Key: [32]byte(key.Public().Bytes())}
 		}
 		committee, err := pbft.NewCommittee(machine.Committee{Epoch: 1, Members: members})
-		state, failed := store.Open(t.TempDir())
-		if err := errors.Join(err, failed); err != nil {
+		if err != nil {
 			t.Fatal(err)
 		}
-		defer state.Close()
+		var got error
 		var log bytes.Buffer
-		s := &Service{cfg: Config{Self: "a", Store: state}, log: slog.New(slog.NewTextHandler(&log, nil)), voters: attest.NewVoters("", committee)}
+		s := &Service{cfg: Config{Self: "a", OnOutvoted: func(err error) { got = err }}, log: slog.New(slog.NewTextHandler(&log, nil)), voters: attest.NewVoters("", committee)}
 		s.epoch = 1
 		own := &dumped{sum: [32]byte{'='}}
 		if !c.early {
@@ -49,7 +46,7 @@ func TestAStateIsOutvotedOnlyByEnoughVotersWhoAgreeAndOutnumberItsSide(t *testin
 			}
 		}
 		s.addDump(own)
-		if got := state.Damage(); (got != nil) != (c.by != "") || got != nil && !strings.Contains(got.Error(), "voters "+c.by+" have") {
+		if (got != nil) != (c.by != "") || got != nil && !strings.Contains(got.Error(), "voters "+c.by+" have") {
 			t.Errorf("%s: got %v, want it outvoted by %q", c.signed, got, c.by)
 		}
 		if c.signed[1] == 'x' && strings.Count(log.String(), "voter=b") != 1 {

@@ -40,6 +40,9 @@ type Config struct {
 	// OnContradicted hears that a quorum has signed another log than this
 	// node's, as a refusal that says what to do. The node must stop serving.
 	OnContradicted func(error)
+	// OnOutvoted hears, possibly more than once, that more than f voters have signed another snapshot
+	// than this node's. It must not block or call the service. It may be nil.
+	OnOutvoted func(error)
 	// First names the first voters who attest, if they are not the founders: see
 	// [proof.Trust.Assume].
 	First *membership.VotersChanged
@@ -134,6 +137,7 @@ func Open(cfg Config) (*Service, error) {
 	s.trust.AcceptRecoveries(s.followsRecovery)
 	s.loadEquivocations()
 	d := &driver{Service: s, closings: map[uint64]*attest.Certificate{}, asking: map[uint64]chan<- views.Fresh{}}
+	d.storedEpoch = s.recallEpochs()
 	d.ctx, s.stop = context.WithCancel(context.Background())
 	s.mail.wake = make(chan struct{}, 1)
 	s.pacer.pass = func(ends []attest.Entry) { s.mail.post(func(d *driver) { d.applied(ends) }) }
@@ -159,6 +163,9 @@ func (s *Service) moveTo(epoch uint64, t term) {
 	defer s.mu.Unlock()
 	if epoch != s.epoch {
 		s.diverged = nil
+		for _, d := range s.dumps {
+			d.others = nil // f is of one epoch, and its voters sign again
+		}
 	}
 	s.epoch, s.base, s.closing, s.voters = epoch, t.base.Head, attest.Head{}, t.voters
 	if t.last.Last {
@@ -413,6 +420,7 @@ func (s *Service) Run(ctx context.Context) {
 		select {
 		case <-again:
 			s.repeatDumps()
+			s.mail.post(func(d *driver) { d.endEpochsBefore(d.epoch) }) // the disk may have been full
 			s.flush()
 		case <-second:
 			if !s.driven.Load() && s.Late() { // without a path nothing is revoked, and callers may go on

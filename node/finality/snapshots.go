@@ -28,7 +28,7 @@ type dumped struct {
 	sum           [32]byte
 	size          attest.Head // the snapshot's length and sizeRoot; zero: not known
 	hashes, sizes tally
-	others        map[string][32]byte // what the voters who differ have signed, by id
+	others        map[string][32]byte // what the voters who differ have signed in the present epoch, by id
 }
 
 // tally collects the signatures under one statement.

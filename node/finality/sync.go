@@ -74,12 +74,16 @@ func (s *Service) CheckLog(text []byte, at machine.Checkpoint) error {
 		return err
 	}
 	c, err := s.trust.Open(l.Note)
+	if err != nil {
+		return err
+	}
+	s.trust.Since(c.View.Epoch)
 	s.mail.post(func(d *driver) {
-		if d.entered && err == nil {
+		if d.entered {
 			d.machine.Proven(c)
 		}
 	})
-	return err
+	return nil
 }
 
 // maxProofValues bounds the JSON values in a peer's proof, each of which may decode to a large struct.
@@ -200,7 +204,9 @@ func (s *Service) CheckState(text []byte, sum store.Sum, state machine.Tx, entry
 		return err
 	}
 	s.trusting.Lock()
-	err = s.trust.CheckState(p, at.Head, sum)
+	if err = s.trust.CheckState(p, at.Head, sum); err == nil {
+		s.trust.Since(p.Signed[0].View.Epoch)
+	}
 	s.trusting.Unlock()
 	if err != nil {
 		return err

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -193,8 +194,11 @@ func memberAddrs(ctx context.Context, c *client.Client) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Voters come first, so that one operator's observers cannot be all whom the newcomer asks.
+	votes := func(p client.Peer) bool { return p.Role == string(membership.RoleVoter) }
+	voters := slices.DeleteFunc(slices.Clone(peers), func(p client.Peer) bool { return !votes(p) })
 	var out []string
-	for _, p := range peers {
+	for _, p := range append(voters, slices.DeleteFunc(peers, votes)...) {
 		for _, addr := range p.Addresses {
 			if !strings.Contains(addr, "/p2p/") {
 				addr += "/p2p/" + p.NodeID

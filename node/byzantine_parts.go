@@ -17,10 +17,12 @@ type Parts struct {
 	Store    *store.Store
 	FSM      *fsm.FSM
 	Finality *finality.Service
+	// Repairing is set while the state is disputed, or is catching up after a repair.
+	Repairing bool
 }
 
 // Parts returns the node's present parts. A repair replaces them.
 func (n *Node) Parts() Parts {
 	n = n.current()
-	return Parts{n.host, n.path, n.store, n.fsm, n.finality}
+	return Parts{n.host, n.path, n.store, n.fsm, n.finality, n.repairing()}
 }

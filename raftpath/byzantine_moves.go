@@ -6,6 +6,8 @@ import (
 	"context"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
 )
@@ -83,3 +85,35 @@ func (h Hostile) RaiseTerm(of string) {
 func (h Hostile) Witness(ctx context.Context, voter string, action []byte) {
 	_, _ = h.Path.cfg.Host.Call(ctx, voter, p2p.Forward, append([]byte{askWitness}, action...))
 }
+
+// Branch is a continuation of a leader's log that its own Raft does not know.
+type Branch struct {
+	run  *run
+	last uint64
+}
+
+// Extend sends some followers the next entry of a branch, as committed. The state machine skips an entry
+// that names another generation than 0. With noop, an entry of Raft's own follows.
+func (h Hostile) Extend(b *Branch, to []string, generation uint64, noop bool) {
+	x, cfg := h.leading(), &h.Path.cfg
+	if x == nil {
+		return
+	}
+	if b.run != x {
+		*b = Branch{run: x}
+	}
+	term := x.r.CurrentTerm()
+	logs := []*raft.Log{{Term: term, Data: cfg.Encode(generation, cfg.Epoch(), cfg.Clock(), nil)}}
+	if noop {
+		logs = append(logs, &raft.Log{Term: term, Type: raft.LogNoop})
+	}
+	before := max(b.last, x.r.LastIndex())
+	b.last = before + uint64(len(logs))
+	message := encodeAppend(&guard.Append{Term: term, Prev: before, PrevTerm: term, Commit: b.last, Entries: logs})
+	for _, id := range to {
+		h.Path.spawn(func() { _, _ = x.t.call(id, message, time.Second) })
+	}
+}
+
+// ServeLogOf answers new requests for the attested log from a Path, which may be the voter's own.
+func (h Hostile) ServeLogOf(other *Path) { h.Path.cfg.Host.HandleStream(p2p.Sync, other.serveSync) }

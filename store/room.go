@@ -77,11 +77,14 @@ func (s *Store) Free() uint64 { return s.space.read(false) }
 // Room is how much that is.
 func (s *Store) Room() Room { return RoomOf(s.Free()) }
 
+// measureFree is replaced in the test build, whose disks can seem full.
+var measureFree = freeBytes
+
 func (s *space) read(now bool) uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if now || time.Since(s.at) > fresh {
-		free, err := freeBytes(s.dir)
+		free, err := measureFree(s.dir)
 		if err != nil {
 			free = math.MaxUint64
 		}

@@ -19,8 +19,8 @@ import (
 	"github.com/deliberd/deliberd/registry"
 )
 
-// A Move is one thing that every Byzantine voter does during an episode. Each is legal: it
-// forges nothing, and chooses only what to send, to whom and when.
+// A Move is one thing that every Byzantine voter does during an episode. It signs
+// only with keys that the voter has or once had.
 type Move interface{ play(t *turn) }
 
 // traitor is a Byzantine voter. It runs the honest code, and moves change what that sends.
@@ -31,6 +31,7 @@ type traitor struct {
 	raftpath.Hostile
 	delegate *principal // its operator, with a key that may sign only for ACP
 	repeated action
+	twin     *twin // nil unless it has founded the cluster alone
 	turn     atomic.Pointer[turn]
 	released sync.Map // the first bytes of the frames that were held back and now go out
 
@@ -75,13 +76,16 @@ func (t *traitor) addDelegate(ctx context.Context) error {
 }
 
 // begin plays moves until ctx ends.
-func (t *traitor) begin(ctx context.Context, moves []Move) {
+func (t *traitor) begin(ctx context.Context, moves []Move) { t.newTurn(ctx, moves, &t.turn) }
+
+// newTurn keeps a turn in a place until ctx ends.
+func (t *traitor) newTurn(ctx context.Context, moves []Move, place *atomic.Pointer[turn]) {
 	next := &turn{traitor: t, ctx: ctx}
 	for _, m := range moves {
 		m.play(next)
 	}
-	t.turn.Store(next)
-	context.AfterFunc(ctx, func() { t.turn.CompareAndSwap(next, &turn{}) })
+	place.Store(next)
+	context.AfterFunc(ctx, func() { place.CompareAndSwap(next, &turn{}) })
 	for _, loop := range next.loops {
 		t.work.Go(loop)
 	}
@@ -98,20 +102,28 @@ func (t *turn) every(interval time.Duration, f func()) {
 }
 
 func (t *traitor) divert(peer string, frame []byte) [][]byte {
-	filters := t.turn.Load().messages
-	if _, released := t.released.LoadAndDelete(&frame[0]); released || len(filters) == 0 || !attest.Is(frame) {
+	now := t.turn.Load()
+	if _, released := t.released.LoadAndDelete(&frame[0]); released || len(now.messages) == 0 || !attest.Is(frame) {
 		return [][]byte{frame}
 	}
 	m, err := views.Decode(frame)
 	if err != nil {
 		panic(err) // the node's own
 	}
-	for _, filter := range filters {
-		if !filter(t.byID(peer), &m) {
-			return nil
-		}
+	if !now.sends(t.byID(peer), &m) {
+		return nil
 	}
 	return [][]byte{m.Encode()}
+}
+
+// sends lets the moves change a message, and reports whether it goes out.
+func (t *turn) sends(to *voter, m *views.Message) bool {
+	for _, filter := range t.messages {
+		if !filter(to, m) {
+			return false
+		}
+	}
+	return true
 }
 
 // sendLater sends a message after a delay, or when the turn ends, past all moves.
@@ -124,9 +136,13 @@ func (t *turn) sendLater(delay time.Duration, to *voter, m views.Message) {
 	}()
 }
 
-func (t *traitor) lag(peer, proto string) (sum time.Duration) {
-	for _, f := range t.turn.Load().streams {
-		delay := f(t.byID(peer), proto)
+func (t *traitor) lag(peer, proto string) time.Duration {
+	return t.turn.Load().delay(t.byID(peer), proto)
+}
+
+func (t *turn) delay(to *voter, proto string) (sum time.Duration) {
+	for _, f := range t.streams {
+		delay := f(to, proto)
 		if delay < 0 {
 			return delay
 		}
@@ -146,8 +162,12 @@ func (t *traitor) intercept(ctx context.Context, text []byte) error {
 	t.mu.Lock()
 	t.seen = append(t.seen[max(0, len(t.seen)+1-remembered):], slices.Clone(text))
 	t.mu.Unlock()
-	for _, f := range t.turn.Load().actions {
-		if err := f(ctx, action{a, text}); err != nil {
+	return t.turn.Load().admits(ctx, action{a, text})
+}
+
+func (t *turn) admits(ctx context.Context, a action) error {
+	for _, f := range t.actions {
+		if err := f(ctx, a); err != nil {
 			return err
 		}
 	}

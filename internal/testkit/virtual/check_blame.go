@@ -60,9 +60,9 @@ func (b *blame) reset(c *checks, by *voter, after attest.View, r api.Reset) {
 	if first && r.Ground != views.Silent.String() {
 		c.growth.honest++
 	}
-	// What went wrong under this leader is at most one bound ago. A voter that was faulty itself
-	// may know a ground that the others did not have.
-	since := time.Now().Add(-c.bound())
+	// What went wrong under this leader is at most two deadlines and a reset ago: one until f+1 voters stop, and one
+	// until the others join them. A voter that was faulty itself may know a ground that the others did not have.
+	since := time.Now().Add(-2*c.deadline - resetTime)
 	explained := c.timely.After(since) || c.health.faultySince(leader, since) || c.health.faultySince(by, since)
 	if !explained && r.Ground != views.NoGround.String() {
 		c.violated(Blame, "%v has replaced honest %v for %s", by, leader, r.Ground)

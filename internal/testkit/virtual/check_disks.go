@@ -8,7 +8,6 @@ import (
 	"os"
 	"slices"
 
-	"github.com/deliberd/deliberd/pbft/quorum"
 	"github.com/deliberd/deliberd/raftpath"
 	"github.com/deliberd/deliberd/store"
 )
@@ -29,13 +28,16 @@ const (
 )
 
 func (d *durability) check(c *checks) error {
-	needed := quorum.F(len(c.voters)) + 1
+	if c.growing { // the fault model does not hold yet
+		d.settled = c.ledger.last()
+	}
+	needed := c.electorate.f + 1
 	for seq := d.settled + 1; seq <= c.ledger.last(); seq++ {
 		var holders []int
 		settled := 0
 		for _, thorough := range []bool{false, true} { // the first pass reads no Raft log, and mostly suffices
 			for _, v := range c.honest() {
-				if slices.Contains(holders, v.index) || thorough && len(holders) >= needed {
+				if !v.votes.Load() && !v.removed.Load() || slices.Contains(holders, v.index) || thorough && len(holders) >= needed {
 					continue
 				}
 				at, err := c.find(v, seq, thorough)
@@ -63,6 +65,9 @@ func (d *durability) check(c *checks) error {
 
 // find looks for an attested entry among the durable bytes of a voter.
 func (c *checks) find(v *voter, seq uint64, thorough bool) (place, error) {
+	if seq <= v.lost.Load() { // the promise assumes that disks keep what they have
+		return inState, nil
+	}
 	entry := c.ledger.entries[seq-1].text
 	if p := v.running.Load(); p != nil {
 		if at, err := inStateFile(p.Parts().Store, seq, entry); at != nowhere || err != nil {

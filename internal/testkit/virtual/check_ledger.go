@@ -3,6 +3,8 @@
 package virtual
 
 import (
+	"errors"
+
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node"
@@ -88,7 +90,7 @@ func (c *checks) attested(f *fsm.FSM, tx machine.Tx, from uint64) error {
 		return true, nil
 	})
 	if err == nil {
-		err = c.waits.decide(c, tx)
+		err = errors.Join(c.waits.decide(c, tx), c.due.read(f, tx))
 	}
 	if err == nil {
 		err = c.once.charged(c, f, tx, from)

@@ -111,7 +111,7 @@ var agentQuota = machine.Quota{Actions: 1200, Bytes: 32 << 20, Open: 1000}
 
 // enroll registers each operator's agent, and opens a round that lasts for the whole run.
 func (c *cluster) enroll(ctx context.Context) (round string, err error) {
-	via, errs, agents := c.honest()[0], make([]error, len(c.voters)), []string{}
+	via, errs, agents := c.gateway(), make([]error, len(c.voters)), []string{}
 	var all sync.WaitGroup
 	for i, v := range c.voters {
 		agents = append(agents, v.agent.id)

@@ -25,16 +25,17 @@ import (
 
 // cluster is the voters of a plan, their network and their drives.
 type cluster struct {
-	t       *testing.T
-	plan    Plan
-	trace   *trace
-	dice    *dice
-	network *memnet.Network
-	drives  drives
-	root    string // of all directories
-	id      string // the genesis hash
-	voters  []*voter
-	work    sync.WaitGroup // all goroutines of the harness
+	t        *testing.T
+	plan     Plan
+	trace    *trace
+	dice     *dice
+	network  *memnet.Network
+	drives   drives
+	root     string   // of all directories
+	id       string   // the genesis hash
+	voters   []*voter // and the spares
+	statuses statuses
+	work     sync.WaitGroup // all goroutines of the harness
 }
 
 // voter is one machine. Voters are numbered by peer id, so voter g leads generation g.
@@ -52,6 +53,10 @@ type voter struct {
 	slowDisk atomic.Int64                     // added to each sync
 	slowLink atomic.Int64                     // added to all that it sends or receives
 	waiting  atomic.Int64                     // actions that the harness has submitted there
+	member   atomic.Bool                      // it has been started
+	votes    atomic.Bool                      // in the latest epoch
+	lost     atomic.Uint64                    // the last entry that it had when a fault took its state; 0: none has
+	reading  atomic.Pointer[time.Time]        // since when a read waits there; nil: none does
 	removed  atomic.Bool                      // the operators have begun to remove it
 }
 
@@ -73,12 +78,14 @@ func (v *voter) now() time.Time {
 
 func (v *voter) address() string { return fmt.Sprintf("/ip4/%s/tcp/7701", v.host) }
 
+func (v *voter) door() string { return fmt.Sprintf("%s:7700", v.host) }
+
 // found makes the keys, the genesis and the data directories.
 func found(t *testing.T, network *memnet.Network, plan Plan, trace *trace) *cluster {
 	c := &cluster{t: t, plan: plan, trace: trace, dice: newDice(plan.Seed, "run"), network: network, root: t.TempDir()}
 	disk.Watch(c.drives.change)
 	keys := map[string]node.Keys{}
-	for range plan.Voters {
+	for range plan.Voters + plan.Spares {
 		v := &voter{}
 		v.drive = c.newDrive(v)
 		k, err := node.EnsureKeys(v.drive.dir, c.dice)
@@ -90,6 +97,9 @@ func found(t *testing.T, network *memnet.Network, plan Plan, trace *trace) *clus
 		V: membership.GenesisVersion, Name: "virtual", CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"),
 		Nonce: membership.Nonce(fsm.Version, make([]byte, 24)), Params: membership.DefaultParameters(),
 	}
+	if plan.Outdated {
+		g.Nonce = membership.Nonce(fsm.Version-1, make([]byte, 24))
+	}
 	if plan.ShortLog {
 		g.Params.DumpEvery = shortLog
 	}
@@ -97,19 +107,29 @@ func found(t *testing.T, network *memnet.Network, plan Plan, trace *trace) *clus
 		v.index, v.host, v.byzantine = i, netip.AddrFrom4([4]byte{127, 0, 1, byte(i + 1)}), slices.Contains(plan.Byzantine, i)
 		v.operator, v.agent = c.newPrincipal(fmt.Sprint("operator", i)), c.newPrincipal(fmt.Sprint("agent", i))
 		g.Operators = append(g.Operators, membership.Operator{ID: v.operator.id, JWK: v.operator.key.Public().JWK()})
+		trace.name(v.id, v.String())
+	}
+	for _, v := range c.founders() {
 		g.Voters = append(g.Voters, membership.Voter{Node: v.id, Operator: v.operator.id, Addrs: []string{v.address()},
 			PBFTKey: keys[v.id].PBFT.Public().X(), AttestKey: keys[v.id].Attest})
-		trace.name(v.id, v.String())
 	}
 	for _, v := range c.voters {
 		c.must(g.SignBy(v.operator.key))
 	}
-	for _, v := range c.voters {
+	for _, v := range c.founders() {
 		c.must(node.Found(v.drive.dir, g))
 	}
 	c.id = g.Hash()
 	network.SetDelay(c.linkDelay)
 	return c
+}
+
+// founders are the voters of the genesis.
+func (c *cluster) founders() []*voter {
+	if c.plan.Grown {
+		return c.voters[:1]
+	}
+	return c.voters[:c.plan.Voters]
 }
 
 func (c *cluster) must(err error) {
@@ -147,24 +167,34 @@ func (c *cluster) linkDelay(from, to netip.Addr, bytes int) time.Duration {
 // shortLog is how many entries lie between two snapshots with [Plan].ShortLog.
 const shortLog = 16
 
-// start runs a voter from its drive. It takes virtual time.
-func (c *cluster) start(v *voter) error {
+func (c *cluster) config(v *voter) node.Config {
 	// An idle leader repeats its commit index, which it announces at once anyway. At the
 	// default rate those messages would take most of a run's CPU time.
 	timing := raftpath.Timing{CommitTimeout: 400 * time.Millisecond}
 	if c.plan.ShortLog {
 		timing.SnapshotInterval, timing.SnapshotThreshold, timing.TrailingLogs = time.Second, shortLog, shortLog/2
 	}
-	c.network.PowerOn(v.host)
-	n, err := node.Start(context.Background(), node.Config{
-		Dir: v.drive.dir, Listen: []string{v.address()}, Dialer: c.network.From(v.host),
+	cfg := node.Config{
+		Dir: v.drive.dir, Listen: []string{v.address()}, Announce: []string{v.address()}, Dialer: c.network.From(v.host),
 		Timing: timing, Clock: v.now, Logger: c.trace.logger(v.String()),
-	})
+	}
+	if c.plan.Grown {
+		cfg.HTTP = v.door()
+	}
+	return cfg
+}
+
+// start runs a voter from its drive. It takes virtual time.
+func (c *cluster) start(v *voter) error {
+	c.network.PowerOn(v.host)
+	n, err := node.Start(context.Background(), c.config(v))
 	if err != nil {
 		return err
 	}
 	p := &process{Node: n}
 	p.ctx, p.end = context.WithCancel(context.Background())
+	c.overhear(v, p)
+	v.member.Store(true)
 	v.running.Store(p)
 	return nil
 }
@@ -199,6 +229,16 @@ func (c *cluster) cutPower(v *voter) {
 // honest lists the voters that follow the protocol.
 func (c *cluster) honest() []*voter {
 	return slices.DeleteFunc(slices.Clone(c.voters), func(v *voter) bool { return v.byzantine })
+}
+
+// gateway is the node that operators use: an honest one if there is any.
+func (c *cluster) gateway() *voter {
+	for _, v := range c.honest() {
+		if v.member.Load() && !v.removed.Load() {
+			return v
+		}
+	}
+	return c.voters[0]
 }
 
 // byID is nil for an unknown peer id.

@@ -3,13 +3,12 @@
 package virtual
 
 import (
+	"os"
+	"path/filepath"
 	"slices"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/sys/sleep"
-	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
-	"github.com/deliberd/deliberd/node"
+	"github.com/deliberd/deliberd/store"
 )
 
 // A Fault happens to honest voters. It names them by their numbers, and ends by itself.
@@ -144,56 +143,40 @@ func (s ClockStep) strike(r *run) {
 	}
 }
 
-// Removal has the honest operators remove a voter in the ordinary way. With Down, its power fails
-// first and returns after that time.
-type Removal struct {
+// FullDisk leaves a voter's disk so many free bytes.
+type FullDisk struct {
 	Whom int
-	Down time.Duration
+	Free uint64
+	For  time.Duration
 }
 
-func (m Removal) strike(r *run) {
-	if m.Down > 0 {
-		PowerCut{Whom: []int{m.Whom}, For: m.Down}.strike(r)
+func (f FullDisk) strike(r *run) {
+	for _, v := range r.up([]int{f.Whom}) {
+		r.after(f.For, r.health.impair(v))
+		r.after(f.For, store.PretendFree(v.drive.dir, f.Free))
 	}
-	gone := r.voters[m.Whom]
-	gone.removed.Store(true)
-	r.health.impair(gone) // for good: the others are one voter short until the epoch ends
-	r.pending.Add(1)
-	r.work.Go(func() {
-		defer r.pending.Add(-1)
-		if err := r.remove(gone); err != nil && r.ctx.Err() == nil {
-			r.violated(Recovery, "the operators could not remove %v: %v", gone, err)
-		}
-	})
 }
 
-// remove has one honest operator propose a removal, and all approve it until it is done.
-func (r *run) remove(gone *voter) error {
-	honest := r.honest()
-	via := honest[slices.IndexFunc(honest, func(v *voter) bool { return v != gone })]
-	var answer membership.RemoveAnswer
-	err := r.insist(via, via.operator, string(membership.KindRemove), membership.Remove{Node: gone.id}, &answer)
-	refusal, refused := machine.IsRefusal(err)
-	proposed := refused && refusal.Code == membership.CodeChangePending // by a Byzantine voter's operator
-	if proposed {
-		answer.Change, _ = refusal.Data["change"].(string)
-		err = nil
-	}
-	for _, v := range honest {
-		if err == nil && !answer.Done && (v != via || proposed) {
-			err = r.insist(via, v.operator, string(membership.KindApprove), membership.Approve{Change: answer.Change}, &answer)
-		}
-	}
-	return err
-}
+// LostState has a voter start without its state, so that it must repair itself. It strikes once in a run.
+type LostState struct{ Whom int }
 
-// insist is [cluster.do] for an operator that tries again while too few voters sign.
-func (r *run) insist(via *voter, who *principal, kind string, body, into any) error {
-	a := r.sign(who, kind, body)
-	for {
-		err := r.do(r.ctx, via, a, into)
-		if refusal, ok := machine.IsRefusal(err); !ok || refusal.Code != node.CodeTooFewSigners || sleep.For(r.ctx, time.Second) != nil {
-			return err
-		}
+func (l LostState) strike(r *run) {
+	if slices.ContainsFunc(r.voters, func(v *voter) bool { return v.lost.Load() > 0 }) {
+		return
+	}
+	for _, v := range r.up([]int{l.Whom}) {
+		end := r.health.impair(v)
+		applied, _ := v.running.Load().Parts().Path.Positions()
+		v.lost.Store(applied)
+		r.cutPower(v)
+		r.must(os.Remove(filepath.Join(v.drive.dir, "state.db")))
+		r.after(second, func() {
+			defer end()
+			r.restart(v, func() {})
+			r.until(func() bool {
+				p := v.running.Load()
+				return v.removed.Load() || p != nil && !p.Parts().Repairing
+			})
+		})
 	}
 }

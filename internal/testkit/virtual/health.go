@@ -61,6 +61,21 @@ func (h *health) faultySince(v *voter, t time.Time) bool {
 	return slices.ContainsFunc(h.spells, func(s *spell) bool { return s.voter == v && s.reaches(t) })
 }
 
+// soundFor is how long a voter has not been faulty.
+func (h *health) soundFor(v *voter) time.Duration {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	sound := Forever
+	for _, s := range h.spells {
+		if s.voter == v && s.reaches(time.Now()) {
+			return 0
+		} else if s.voter == v {
+			sound = min(sound, time.Since(s.until))
+		}
+	}
+	return sound
+}
+
 // anyFaultySince is faultySince for any voter.
 func (h *health) anyFaultySince(t time.Time) bool {
 	h.mu.Lock()
@@ -74,7 +89,7 @@ func (h *health) timelySince() time.Time {
 	defer h.mu.Unlock()
 	faulty := map[*voter]bool{}
 	for _, s := range h.spells {
-		if s.reaches(time.Now()) {
+		if s.reaches(time.Now()) && (s.voter.votes.Load() || s.voter.removed.Load()) {
 			faulty[s.voter] = true
 		}
 	}

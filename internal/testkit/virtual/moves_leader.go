@@ -131,3 +131,20 @@ type ShutOut struct{ Whom int }
 func (s ShutOut) play(t *turn) {
 	t.every(5*time.Second, func() { t.RaiseTerm(t.voters[s.Whom].id) })
 }
+
+// Fork sends some followers entries that its own log lacks. They then ignore its real entries at those places.
+type Fork struct {
+	To         []int
+	Every      time.Duration
+	Generation uint64 // that the entries name
+	Noop       bool   // an entry of Raft's own follows each
+}
+
+func (f Fork) play(t *turn) {
+	var branch raftpath.Branch
+	var ids []string
+	for _, i := range f.To {
+		ids = append(ids, t.voters[i].id)
+	}
+	t.every(f.Every, func() { t.Extend(&branch, ids, f.Generation, f.Noop) })
+}

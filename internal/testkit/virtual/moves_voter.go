@@ -90,6 +90,41 @@ func (l Lie) play(t *turn) {
 	})
 }
 
+// Falsify signs another hash than the true one in its statements of some kinds. All Byzantine voters sign the same.
+type Falsify struct {
+	Kinds []attest.Kind
+	To    []int
+}
+
+func (f Falsify) play(t *turn) {
+	t.messages = append(t.messages, func(to *voter, m *views.Message) bool {
+		if m.Attest == nil || !slices.Contains(f.To, to.index) {
+			return true
+		}
+		for i, s := range m.Attest.Statements {
+			if slices.Contains(f.Kinds, s.Kind) {
+				m.Attest.Statements[i] = t.Finality.Falsify(s)
+			}
+		}
+		return true
+	})
+}
+
+// Stutter holds back all that it sends or relays to some voters, again and again.
+type Stutter struct {
+	To           []int
+	For, Between time.Duration
+}
+
+func (s Stutter) play(t *turn) {
+	for _, i := range s.To {
+		t.every(s.Between, func() {
+			defer t.network.Break(t.self.host, t.voters[i].host)()
+			_ = sleep.For(t.ctx, s.For)
+		})
+	}
+}
+
 // Lag delays all that it sends on one protocol, such as entries or its sync stream.
 type Lag struct {
 	Protocol string

@@ -4,10 +4,8 @@ package virtual
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -15,7 +13,6 @@ import (
 
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/internal/testkit/memnet"
-	"github.com/deliberd/deliberd/pbft/quorum"
 )
 
 // step is the virtual time between two checks.
@@ -30,6 +27,9 @@ type Result struct {
 	Resets    int           // that no leader had planned
 	Wait      time.Duration // the longest of an action, in the time that counts toward its bound
 	Age       time.Duration // of the oldest timestamp when it was attested, in such time
+	Read      time.Duration // the longest of a read, in such time
+	Overdue   time.Duration // the longest of a deadline of the state, in such time
+	States    []string      // the kinds that were reached
 	Trace     string        `json:"-"`
 }
 
@@ -43,6 +43,11 @@ type run struct {
 	checks   *checks
 	pending  atomic.Int64 // faults that have not ended
 	first    atomic.Pointer[Violation]
+
+	twin      *twin // nil unless the cluster has grown
+	growing   bool
+	upgraded  bool
+	operating atomic.Bool // a change of the cluster is under way
 }
 
 // Run plays a plan until its end or its first violation. Call it in a [bubble.Test].
@@ -52,7 +57,7 @@ func Run(t *testing.T, network *memnet.Network, plan Plan) Result {
 	r := &run{cluster: found(t, network, plan, trace), ctx: ctx}
 	defer r.close()
 	defer cancel()
-	r.health = &health{spare: quorum.F(plan.Voters) - len(plan.Byzantine)}
+	r.health = &health{}
 	r.clients = &clients{cluster: r.cluster, sent: make(chan *request, 4*plan.Voters)}
 	r.checks = newChecks(r)
 	r.boot()
@@ -67,7 +72,14 @@ func Run(t *testing.T, network *memnet.Network, plan Plan) Result {
 	}
 	result := r.checks.result
 	result.Violation, result.Duration, result.Trace = r.first.Load(), time.Since(trace.began), trace.String()
+	result.States = trace.states()
 	return result
+}
+
+func (r *run) close() {
+	if r.cluster.close(); r.twin != nil {
+		_ = r.stop(r.twin.voter) // nothing of it counts
+	}
 }
 
 // violated records a broken promise, which ends the run. It is safe for concurrent use.
@@ -113,32 +125,9 @@ func (r *run) after(d time.Duration, f func()) {
 	})
 }
 
-// boot starts the voters, the adversary and the clients.
-func (r *run) boot() {
-	var all sync.WaitGroup
-	errs := make([]error, len(r.voters))
-	for i, v := range r.voters {
-		all.Go(func() { errs[i] = r.start(v) })
-	}
-	all.Wait()
-	r.must(errors.Join(errs...))
-	synctest.Wait()
-	for _, i := range r.plan.Byzantine {
-		r.traitors = append(r.traitors, corrupt(r.cluster, r.voters[i]))
-	}
-	r.complete(func() {
-		ctx, cancel := context.WithTimeout(r.ctx, time.Minute)
-		defer cancel()
-		round, err := r.enroll(ctx)
-		for _, t := range r.traitors {
-			err = errors.Join(err, t.addDelegate(ctx))
-		}
-		if r.clients.round = round; err != nil {
-			r.violated(Recovery, "the cluster did not start: %v", err)
-		}
-	})
-	for _, v := range r.honest() {
-		r.work.Go(func() { r.clients.run(r.ctx, v) })
+// until waits in the background for a condition, or for the end of the run.
+func (r *run) until(done func() bool) {
+	for !done() && sleep.For(r.ctx, retryAfter) == nil {
 	}
 }
 
@@ -159,18 +148,19 @@ func (r *run) play(e Episode) {
 	}
 	ctx, end := context.WithCancel(r.ctx)
 	defer end()
+	early := slices.DeleteFunc(slices.Clone(e.Faults), func(f Timed) bool { return f.At >= 0 })
+	if len(early) > 0 {
+		zero := time.Now().Add(-early[0].At)
+		r.strike(zero, early)
+		r.pass(time.Until(zero))
+	}
 	began := time.Now()
 	r.trace.notef("the moves begin, and %v leads", r.leader())
 	for _, t := range r.traitors {
 		t.begin(ctx, e.Moves)
 	}
 	r.clients.pause.Store(int64(e.Pause))
-	for _, f := range e.Faults {
-		if r.pass(time.Until(began.Add(f.At))); r.first.Load() == nil {
-			r.trace.notef("%s", describe(f.Fault))
-			f.Fault.strike(r)
-		}
-	}
+	r.strike(began, e.Faults[len(early):])
 	r.pass(time.Until(began.Add(max(e.Length, shortestEpisode))))
 	led := time.Now()
 	r.await(2*r.checks.bound(), step, func() bool {
@@ -180,6 +170,15 @@ func (r *run) play(e Episode) {
 		return time.Since(led) >= aftermath || !r.checks.behind()
 	})
 	r.trace.notef("the moves end")
+}
+
+func (r *run) strike(began time.Time, faults []Timed) {
+	for _, f := range faults {
+		if r.pass(time.Until(began.Add(f.At))); r.first.Load() == nil {
+			r.trace.notef("%s", describe(f.Fault))
+			f.Fault.strike(r)
+		}
+	}
 }
 
 // handToTraitor has honest leaders resign, as before a stop, until a Byzantine voter leads.
@@ -226,12 +225,12 @@ const recoveryLimit = 90 * time.Second
 func (r *run) recover() {
 	r.clients.pause.Store(int64(time.Second))
 	if !r.await(recoveryLimit, step, func() bool { return r.pending.Load() == 0 }) {
-		r.violated(Recovery, "a start or a removal has not ended in %v", recoveryLimit)
+		r.violated(Recovery, "a start, a repair, a round or a change of the cluster has not ended in %v", recoveryLimit)
 	}
 	r.trace.notef("all faults have ended")
 	entries, behind := r.checks.ledger.last(), r.honest()
 	r.await(recoveryLimit, step, func() bool {
-		behind = slices.DeleteFunc(behind, func(v *voter) bool { return v.removed.Load() || r.checks.served[v] > entries })
+		behind = slices.DeleteFunc(behind, func(v *voter) bool { return !v.member.Load() || v.removed.Load() || r.checks.served[v] > entries })
 		return len(behind) == 0
 	})
 	if len(behind) > 0 {

@@ -4,8 +4,10 @@ package virtual
 
 import (
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
+	"os"
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/testkit/bubble"
@@ -14,24 +16,48 @@ import (
 
 var (
 	seed      = flag.Uint64("seed", 1, "the seed of TestSeed")
+	explore   = flag.Bool("explore", false, "have TestSeed draw from all moves and faults, or vary the plan of -plan")
+	planFile  = flag.String("plan", "", "a stored plan for TestSeed")
 	showTrace = flag.Bool("trace", false, "print the plan and the trace of a run that passes, too")
 )
 
 // TestSeed is what the command in the directory seeds runs. That reads the line with the result.
 func TestSeed(t *testing.T) {
 	bubble.Test(t, func(t *testing.T, network *memnet.Network) {
-		plan := Generate(*seed)
+		plan := chosenPlan(t)
 		result := Run(t, network, plan)
 		line, err := json.Marshal(struct {
 			Result
 			Voters int
-		}{result, plan.Voters})
+			Plan   Plan
+		}{result, plan.Voters, plan})
 		if err != nil {
 			t.Fatal(err)
 		}
 		fmt.Printf("result: %s\n", line)
 		want(t, plan, result, "")
 	})
+}
+
+func chosenPlan(t *testing.T) Plan {
+	switch {
+	case *planFile != "" && *explore:
+		return Vary(readPlan(t, *planFile), *seed)
+	case *planFile != "":
+		return readPlan(t, *planFile)
+	case *explore:
+		return Explore(*seed)
+	}
+	return Generate(*seed)
+}
+
+func readPlan(t *testing.T, file string) (plan Plan) {
+	t.Helper()
+	text, err := os.ReadFile(file)
+	if err = errors.Join(err, decodeStrictly(text, &plan)); err != nil {
+		t.Fatalf("%s: %v", file, err)
+	}
+	return plan
 }
 
 // want fails a test unless the run has broken that promise, or none if it is empty.

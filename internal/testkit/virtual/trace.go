@@ -5,6 +5,8 @@ package virtual
 import (
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -18,10 +20,26 @@ type trace struct {
 	text    strings.Builder
 	names   []string           // pairs of a peer id and its voter's name
 	writers map[string]*logger // the latest of each voter
+	reached map[string]bool    // the kinds of state, by which a search tells runs apart
 	closed  bool
 }
 
-func newTrace() *trace { return &trace{began: time.Now(), writers: map[string]*logger{}} }
+func newTrace() *trace {
+	return &trace{began: time.Now(), writers: map[string]*logger{}, reached: map[string]bool{}}
+}
+
+// reach notes a kind of state.
+func (t *trace) reach(state string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.reached[state] = true
+}
+
+func (t *trace) states() []string {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return slices.Sorted(maps.Keys(t.reached))
+}
 
 func (t *trace) notef(format string, args ...any) {
 	t.mu.Lock()
@@ -65,6 +83,9 @@ func (t *trace) logger(name string) *slog.Logger {
 	return slog.New(slog.NewTextHandler(l, &slog.HandlerOptions{ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
 		if a.Key == slog.TimeKey || a.Key == "node" || a.Key == "part" {
 			return slog.Attr{}
+		}
+		if a.Key == slog.MessageKey || a.Key == "ground" || a.Key == "deadline" {
+			t.reach(a.String())
 		}
 		return a
 	}}))

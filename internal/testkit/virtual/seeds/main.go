@@ -4,6 +4,7 @@
 //	go run ./internal/testkit/virtual/seeds -trace 17       # print the plan and the trace anyway
 //	go run ./internal/testkit/virtual/seeds -mutants .      # each mutant's seeds must find it
 //	go run ./internal/testkit/virtual/seeds -mutants NAME 1-200   # look for seeds that find it
+//	go run ./internal/testkit/virtual/seeds -search 10m 7   # search over plans from seed 7; also with -mutants
 //
 // A failing seed's plan and trace are printed, or written to the directory -out.
 package main
@@ -26,6 +27,7 @@ func main() {
 	flag.IntVar(&r.parallel, "p", runtime.NumCPU(), "how many seeds run at once")
 	flag.BoolVar(&r.trace, "trace", false, "show the plan and the trace of seeds that pass, too")
 	flag.StringVar(&r.out, "out", "", "write plans and traces to this directory instead of printing them")
+	flag.DurationVar(&r.budget, "search", 0, "search over plans for so much CPU time, from one seed")
 	pattern := flag.String("mutants", "", "take out the repairs whose names match, one at a time")
 	flag.Parse()
 	if err := run(&r, *pattern, flag.Args()); err != nil {
@@ -38,6 +40,9 @@ func run(r *runner, pattern string, args []string) (err error) {
 	seeds, err := parseSeeds(args)
 	if err != nil {
 		return err
+	}
+	if r.budget > 0 && len(seeds) != 1 {
+		return errors.New("a search needs one seed")
 	}
 	if r.root, err = mutate.ModuleRoot("."); err != nil {
 		return err

@@ -11,8 +11,13 @@ import (
 type mutant struct {
 	name   string
 	breaks string   // the promise, as package virtual names it
-	seeds  []uint64 // that have found it. A run does not repeat exactly, so there are several.
+	seeds  []uint64 // that have found it. A run does not repeat exactly, so there are several. None: it has a plan.
 	edits  []edit
+}
+
+// plan is the file of a plan that has found the mutant. The unchanged product must pass it.
+func (m mutant) plan(root string) string {
+	return filepath.Join(root, "internal/testkit/virtual/testdata", m.name+".json")
 }
 
 // edit replaces text that occurs once in a file.
@@ -66,5 +71,33 @@ var mutants = []mutant{
 		// Voters sign an entry however old its timestamp is.
 		name: "old-timestamps-are-signed", breaks: "timestamps", seeds: []uint64{47, 73, 92},
 		edits: []edit{{"internal/rules/views/timely.go", "m.cfg.Stale == nil {", "m.cfg.Stale == nil || true {"}},
+	},
+	{
+		// A removed voter's signature under a false snapshot counts against the next epoch's f.
+		name: "accusers-outlast-their-epoch", breaks: "state",
+		edits: []edit{{"node/finality/service.go", "d.others = nil", "_ = d"}},
+	},
+	{
+		// The voters of an epoch that has ended can still sign any log.
+		name: "ended-epochs-count", breaks: "proofs",
+		edits: []edit{
+			{"proof/epochs.go", "case ended && end.excludes(s.Head):", "case false:"},
+			{"proof/epochs.go", "case epoch < t.since && !closes:", "case closes && false:"},
+		},
+	},
+	{
+		// The wait for a start is timed while q voters stop, which they can withdraw.
+		name: "stops-time-a-start", breaks: "generations",
+		edits: []edit{{"internal/rules/views/reset.go", "kthHighest(t.promises, v.Q())", "kthHighest(t.stops, v.Q())"}},
+	},
+	{
+		// A read waits for the leader however long that takes.
+		name: "reads-need-the-leader", breaks: "reads",
+		edits: []edit{{"node/catchup.go", "time.AfterFunc(n.cfg.patience(),", "time.AfterFunc(time.Hour,"}},
+	},
+	{
+		// Any entry ends the wait of an overdue deadline.
+		name: "any-entry-meets-a-deadline", breaks: "deadlines",
+		edits: []edit{{"raftpath/apply.go", "if outcomes[i].Settled {", "if true {"}},
 	},
 }

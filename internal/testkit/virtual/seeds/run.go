@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -24,6 +25,7 @@ type runner struct {
 	root, scratch, out string
 	parallel           int
 	trace              bool
+	budget             time.Duration // of a search, in CPU time; 0: there is none
 }
 
 // outcome is what one seed came to. The exported fields are the test's line of JSON.
@@ -33,9 +35,11 @@ type outcome struct {
 	failed bool
 	output []byte
 
-	Violation                        *struct{ Promise, Detail string }
-	Voters, Entries, Actions, Resets int
-	Duration, Wait, Age              time.Duration
+	Violation                          *struct{ Promise, Detail string }
+	Voters, Entries, Actions, Resets   int
+	Duration, Wait, Age, Read, Overdue time.Duration
+	States                             []string
+	Plan                               json.RawMessage
 }
 
 func (o outcome) String() string {
@@ -67,8 +71,9 @@ func (r *runner) build(files map[string]string) (string, error) {
 
 var resultLine = regexp.MustCompile(`result: (\{.*\})`)
 
-func (r *runner) one(program string, seed uint64) outcome {
+func (r *runner) one(program string, seed uint64, flags ...string) outcome {
 	test := exec.Command(program, "-test.run=^TestSeed$", "-test.v", fmt.Sprint("-seed=", seed), fmt.Sprint("-trace=", r.trace))
+	test.Args = append(test.Args, flags...)
 	test.Env = append(os.Environ(), "GOGC=400")
 	out, err := test.CombinedOutput()
 	o := outcome{seed: seed, failed: err != nil, output: out}
@@ -111,6 +116,9 @@ func (r *runner) show(name string, o outcome) {
 	if r.out != "" {
 		file := filepath.Join(r.out, fmt.Sprintf("%s-%d.txt", name, o.seed))
 		err := errors.Join(os.MkdirAll(r.out, 0o700), os.WriteFile(file, o.output, 0o600))
+		if err == nil && o.Plan != nil {
+			err = os.WriteFile(strings.TrimSuffix(file, "txt")+"json", append(o.Plan, '\n'), 0o600)
+		}
 		if err == nil {
 			return
 		}
@@ -127,6 +135,9 @@ func (r *runner) campaign(seeds []uint64) error {
 	program, err := r.build(nil)
 	if err != nil {
 		return err
+	}
+	if r.budget > 0 {
+		return r.searchAll(program, seeds[0])
 	}
 	var all []outcome
 	var failed []uint64
@@ -179,12 +190,18 @@ func (r *runner) hunt(m mutant, seeds []uint64) error {
 	if err != nil {
 		return fmt.Errorf("mutant %s: %w", m.name, err)
 	}
+	if r.budget > 0 {
+		return r.searchFor(m, program, seeds[0])
+	}
+	if len(seeds) == 0 && len(m.seeds) == 0 {
+		return r.replay(m, program)
+	}
 	searching, found := len(seeds) > 0, false
 	if !searching {
 		seeds = m.seeds
 	}
 	r.each(program, seeds, func(o outcome) bool {
-		if o.Violation != nil && o.Violation.Promise == m.breaks {
+		if o.breaks(m) {
 			if found = true; r.trace {
 				r.show(m.name, o)
 			}
@@ -197,3 +214,16 @@ func (r *runner) hunt(m mutant, seeds []uint64) error {
 	}
 	return nil
 }
+
+// replay runs a mutant's stored plan. A run does not repeat exactly, so it has a few attempts.
+func (r *runner) replay(m mutant, program string) error {
+	for range 4 {
+		o := r.one(program, 0, "-plan="+m.plan(r.root))
+		if fmt.Printf("%s: %v\n", m.name, o); o.breaks(m) {
+			return nil
+		}
+	}
+	return fmt.Errorf("mutant %s has survived: its plan did not break the promise of %s", m.name, m.breaks)
+}
+
+func (o outcome) breaks(m mutant) bool { return o.Violation != nil && o.Violation.Promise == m.breaks }

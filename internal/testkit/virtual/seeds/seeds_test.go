@@ -1,19 +1,21 @@
 package main
 
 import (
+	"os"
 	"slices"
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/testkit/mutate"
 )
 
-func TestEveryMutantAppliesToTheCodeAndHasSeeds(t *testing.T) {
+func TestEveryMutantAppliesToTheCodeAndHasSeedsOrAPlan(t *testing.T) {
 	root, err := mutate.ModuleRoot(".")
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, m := range mutants {
-		if _, err := m.apply(root); err != nil || len(m.seeds) == 0 {
+		_, noPlan := os.Stat(m.plan(root))
+		if _, err := m.apply(root); err != nil || len(m.seeds) == 0 && noPlan != nil {
 			t.Errorf("%s has the seeds %v: %v", m.name, m.seeds, err)
 		}
 	}

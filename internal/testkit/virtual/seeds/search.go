@@ -1,0 +1,152 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"sync"
+	"time"
+)
+
+// search runs random plans, keeps those that reach a new state or a longer wait, and varies them.
+type search struct {
+	*runner
+	program string
+
+	mu     sync.Mutex
+	dice   *rand.Rand
+	seen   map[string]int // how many runs have reached each feature
+	corpus []outcome
+	runs   int
+	spent  time.Duration
+	ended  bool
+}
+
+// features are what makes a run worth varying, if no other has had it.
+func (o outcome) features() (all []string) {
+	for _, state := range o.States {
+		all = append(all, fmt.Sprint(o.Voters, " ", state))
+	}
+	for name, wait := range map[string]time.Duration{"write": o.Wait, "timestamp": o.Age, "read": o.Read, "deadline": o.Overdue} {
+		for seconds := range int(wait.Seconds()) {
+			all = append(all, fmt.Sprint(o.Voters, " ", name, seconds))
+		}
+	}
+	return all
+}
+
+// explore shows f each outcome, one at a time, until it returns false or the budget is spent.
+func (r *runner) explore(program string, seed uint64, f func(outcome) (more bool)) *search {
+	s := &search{runner: r, program: program, dice: rand.New(rand.NewPCG(seed, 0)), seen: map[string]int{}}
+	var all sync.WaitGroup
+	for range max(1, r.parallel) {
+		all.Go(func() {
+			for s.record(s.try(s.next()), f) {
+			}
+		})
+	}
+	all.Wait()
+	return s
+}
+
+// next chooses a seed, and a plan to vary or none. Plans with rare features are chosen most often.
+func (s *search) next() (seed uint64, parent json.RawMessage) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	seed = s.dice.Uint64N(1 << 32)
+	if len(s.corpus) == 0 || s.dice.IntN(2) == 0 {
+		return seed, nil
+	}
+	total := 0.0
+	for _, o := range s.corpus {
+		weight := s.rarity(o) / max(o.cpu.Seconds(), 1)
+		if total += weight; s.dice.Float64()*total < weight {
+			parent = o.Plan
+		}
+	}
+	return seed, parent
+}
+
+func (s *search) rarity(o outcome) (sum float64) {
+	for _, feature := range o.features() {
+		sum += 1 / float64(s.seen[feature])
+	}
+	return sum
+}
+
+func (s *search) try(seed uint64, parent json.RawMessage) outcome {
+	if parent == nil {
+		return s.one(s.program, seed, "-explore")
+	}
+	file := filepath.Join(s.scratch, fmt.Sprint(seed, ".json"))
+	if err := os.WriteFile(file, parent, 0o600); err != nil {
+		return outcome{seed: seed, failed: true, output: []byte(err.Error())}
+	}
+	return s.one(s.program, seed, "-explore", "-plan="+file)
+}
+
+func (s *search) record(o outcome, f func(outcome) bool) (more bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.runs++
+	s.spent += o.cpu
+	s.ended = !f(o) || s.ended || s.spent >= s.budget || o.cpu == 0 // without CPU time, the test has not even started
+	if o.failed {                                                   // its variations would only find the same
+		return !s.ended
+	}
+	known := len(s.seen)
+	for _, feature := range o.features() {
+		s.seen[feature]++
+	}
+	if len(s.seen) > known {
+		o.output = nil
+		s.corpus = append(s.corpus, o)
+	}
+	return !s.ended
+}
+
+func (s *search) String() string {
+	return fmt.Sprintf("%d plans in %.0f CPU s, %d kept for %d features", s.runs, s.spent.Seconds(), len(s.corpus), len(s.seen))
+}
+
+// searchAll searches the unchanged product, in which no plan may fail.
+func (r *runner) searchAll(program string, seed uint64) error {
+	var all []outcome
+	failed := 0
+	s := r.explore(program, seed, func(o outcome) bool {
+		if o.failed || r.trace {
+			r.show("plan", o)
+		}
+		if fmt.Println(o); o.failed {
+			failed++
+		}
+		o.output = nil
+		all = append(all, o)
+		return true
+	})
+	summarize(all)
+	if fmt.Println(s); failed > 0 {
+		return fmt.Errorf("%d plans have failed", failed)
+	}
+	return nil
+}
+
+// searchFor searches until a plan breaks the promise that a mutant endangers.
+func (r *runner) searchFor(m mutant, program string, seed uint64) error {
+	found := false
+	s := r.explore(program, seed, func(o outcome) bool {
+		if o.failed {
+			r.show(m.name, o)
+			fmt.Printf("%s: %v\n", m.name, o)
+		}
+		found = found || o.breaks(m)
+		return !found
+	})
+	if !found {
+		return fmt.Errorf("mutant %s has survived %v", m.name, s)
+	}
+	fmt.Printf("%s: found after %v\n", m.name, s)
+	return nil
+}

@@ -24,13 +24,16 @@ func (n *Node) Status(ctx context.Context) (client.Status, error) {
 // watch samples a node's status until the cluster is closed.
 func (c *Cluster) watch(n *Node) {
 	c.watching.Go(func() { c.watchUsage(n) })
+	var queue runQueue
 	for Sleep(c.life, c.sampleInterval()) {
 		st, err := n.Status(c.life)
+		starved := queue.read(threadsOf(n.PID()))
 		if err != nil {
 			n.sample.Store(nil)
 			continue
 		}
 		s := history.Sample{Node: n.Name, Role: st.Role, Ready: st.Ready, Term: st.Term, Epoch: st.Epoch, Generation: st.Generation, Log: history.Head{Size: st.DecisionLog.Size, Root: st.DecisionLog.Root}}
+		s.Starved = starved
 		if st.Attested != nil {
 			s.Attested = history.Head{Size: st.Attested.Size, Root: st.Attested.Root}
 			s.Closing = st.Attested.Epoch < st.Epoch

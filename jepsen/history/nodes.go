@@ -33,6 +33,10 @@ type Sample struct {
 	Diverged   []string      `json:"diverged,omitempty"` // nodes that have signed another log than its own
 	CutOff     []string      `json:"cut_off,omitempty"`  // peers that it has cut off for exceeding their budget
 	LastReset  Reset         `json:"last_reset,omitzero"`
+
+	// Starved is a lower bound on how long the node has waited for a processor since the run
+	// began. The kernel measures it, not the node.
+	Starved time.Duration `json:"starved_ns,omitempty"`
 }
 
 // Reset is the replacement of a leader.

@@ -37,7 +37,7 @@ var Checkers = []Checker{
 	{"progress", "While the faults last, a new write is attested within each period of the schedule's progress bound, and each admitted action within the liveness bound.", progress},
 	{"throughput", "After the progress bound, and while the faults last, writes reach the schedule's share of the fault-free rate.", throughput},
 	{"attested-stays", "A response marked attested names the entry and the time that its action has in the end, whatever finality the client asked for.", attestedStays},
-	{"no-blame", "No correct node cuts off a correct one. Under a progress bound, no reset stops a correct leader without a cause.", noBlame},
+	{"no-blame", "No correct node cuts off a correct one. Under a progress bound, no reset stops a correct leader in a timely period.", noBlame},
 	{"memory", "The memory of each correct node stays within the schedule's limit.", within("MiB of memory", func(u history.Usage) int { return u.MemoryMiB })},
 	{"disk-growth", "The data directory of each correct node grows by no more than the schedule's limit.", within("MiB of disk growth", func(u history.Usage) int { return u.DiskMiB })},
 	{"log-volume", "Each correct node logs no more lines in a minute than the schedule's limit.", within("log lines in a minute", func(u history.Usage) int { return u.LogLines })},
@@ -52,6 +52,7 @@ type Verdict struct {
 	Violations int      `json:"violations"`
 	Examples   []string `json:"examples,omitempty"`  // the first violations
 	Undecided  []string `json:"undecided,omitempty"` // the keys on which it gave up: neither passed nor shown to be wrong
+	Excused    []string `json:"excused,omitempty"`   // what happened outside the fault model, each with its cause
 }
 
 const maxExamples = 5

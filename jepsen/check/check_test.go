@@ -245,20 +245,6 @@ func TestALeaderMayBeStoppedIfItIsFaultyResignsOrHasCrashed(t *testing.T) {
 	}
 }
 
-func TestAnotherNodesRestartExcusesOnlyASilentOrStalledLeader(t *testing.T) {
-	for _, c := range []struct {
-		restarted, ground string
-		violations        int
-	}{{"n1", "silent", 0}, {"n1", "stall", 0}, {"n1", "censorship", 1}, {"n2", "censorship", 0}} {
-		h := sound(t)
-		h.Faults = append(h.Faults, history.Fault{Nemesis: "kill", Nodes: []string{c.restarted}, Start: time.Minute, End: time.Minute})
-		h.Demands.Progress, h.Samples[0].LastReset = time.Hour, history.Reset{At: time.Minute, Leader: "n2", Ground: c.ground}
-		if v := verdictOf(h, "no-blame"); v.Violations != c.violations {
-			t.Errorf("%+v: %v", c, v.Examples)
-		}
-	}
-}
-
 func TestOnlyAResetOrAForkExcusesWhatWasOrdered(t *testing.T) {
 	for name, excuse := range map[string]func(*history.History){
 		"nothing":              nil,
@@ -409,7 +395,7 @@ var controls = map[string][]func(*history.History){
 	"no-blame": {
 		func(h *history.History) { h.Samples[0].CutOff = []string{"n2"} },
 		func(h *history.History) {
-			h.Demands.Progress, h.Samples[0].LastReset = time.Hour, history.Reset{At: time.Minute, Leader: "n2", Ground: "stall"}
+			h.Demands.Progress, h.Samples[0].LastReset = time.Hour, history.Reset{At: 2 * time.Hour, Leader: "n2", Ground: "stall"}
 		},
 	},
 	"memory":      {func(h *history.History) { h.Usage["n2"] = history.Usage{MemoryMiB: 6} }},

@@ -3,7 +3,6 @@ package check
 import (
 	"maps"
 	"slices"
-	"time"
 
 	"github.com/deliberd/deliberd/jepsen/history"
 )
@@ -30,49 +29,6 @@ func within(unit string, figure func(history.Usage) int) func(*history.History, 
 			if v.Checked++; figure(h.Usage[node]) > limit {
 				v.violate("%s had %d %s, the limit is %d", node, figure(h.Usage[node]), unit, limit)
 			}
-		}
-	}
-}
-
-// resetGrace is how long after the end of a crash or a partition a reset may still be due to it.
-const resetGrace = 6 * time.Second
-
-// blameless are the grounds of a reset that accuse nobody.
-var blameless = []string{"resigned", "elections"}
-
-// explains reports whether a fault can be why a leader is stopped on a ground. Another node's
-// restart can only take away its majority or its quorum.
-func explains(f history.Fault, leader, ground string) bool {
-	restart := f.Nemesis == "kill" || f.Nemesis == "stop"
-	return !restart || slices.Contains(f.Nodes, leader) || ground == "silent" || ground == "stall"
-}
-
-func noBlame(h *history.History, v *Verdict) {
-	excused, benign, reported := faulty(h), injected(h, false), map[[2]string]bool{}
-	once := func(victim, how string) bool {
-		first := !reported[[2]string{victim, how}]
-		reported[[2]string{victim, how}] = true
-		return first
-	}
-	for _, s := range h.Samples {
-		if excused[s.Node] {
-			continue
-		}
-		v.Checked++
-		for _, peer := range s.CutOff {
-			if !excused[peer] && once(peer, s.Node) {
-				v.violate("at %v %s has cut off %s, which is correct", s.At.Round(time.Millisecond), s.Node, peer)
-			}
-		}
-		r := s.LastReset
-		if h.Demands.Progress == 0 || r.Leader == "" || excused[r.Leader] || slices.Contains(blameless, r.Ground) {
-			continue
-		}
-		caused := slices.ContainsFunc(benign, func(f history.Fault) bool {
-			return f.Start <= r.At && r.At <= f.End+resetGrace && explains(f, r.Leader, r.Ground)
-		})
-		if !caused && once(r.Leader, r.Ground) {
-			v.violate("at %v the correct leader %s was stopped on the ground %s", r.At.Round(time.Millisecond), r.Leader, r.Ground)
 		}
 	}
 }

@@ -136,6 +136,8 @@ func checkerResult(v check.Verdict) string {
 		return fmt.Sprintf("UNDECIDED (%d): the search gave up on %s, which proves no violation", len(v.Undecided), cli.Line(v.Undecided[0], 300))
 	case v.Checked == 0:
 		return "nothing to check"
+	case len(v.Excused) > 0:
+		return fmt.Sprintf("ok (%d excused): %s", len(v.Excused), cli.Line(v.Excused[0], 300))
 	}
 	return "ok"
 }

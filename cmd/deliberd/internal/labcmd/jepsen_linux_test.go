@@ -17,6 +17,7 @@ import (
 func TestACheckerIsOkOnlyIfItLookedAndFinishedAndFoundNothing(t *testing.T) {
 	for want, v := range map[string]check.Verdict{
 		"ok":               {Checked: 1},
+		"ok (1 excused)":   {Checked: 1, Excused: []string{"down"}},
 		"nothing to check": {},
 		"UNDECIDED (1)":    {Checked: 1, Undecided: []string{"k"}},
 		"FAILED (2): lost": {Violations: 2, Examples: []string{"lost"}, Undecided: []string{"k"}},

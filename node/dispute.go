@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"sync/atomic"
 
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
@@ -93,7 +94,8 @@ func (n *Node) fillReplacement(ctx context.Context, second *store.Store) error {
 	if err := second.Claim(n.keys.ID(), n.cluster); err != nil {
 		return err
 	}
-	if err := second.Update(func(tx machine.Tx) error { return standard.Init(f, tx, n.genesis) }); err != nil {
+	err = second.Update(func(tx machine.Tx) error { return standard.Init(f, tx, n.genesis) })
+	if err != nil && !errors.Is(err, fsm.ErrNoGenesis) { // a restored cluster begins with a snapshot
 		return err
 	}
 	return n.path.Rebuild(ctx, second, applier{f, n.cluster, n.verifier.recallAll, n.archives})

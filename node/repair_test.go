@@ -39,15 +39,15 @@ func TestEveryExportedMethodTurnsToTheCurrentNode(t *testing.T) {
 	}
 }
 
-func TestAFounderOfARestoredClusterRefusesEverythingUntilItIsRepaired(t *testing.T) {
-	t.Parallel()
-	s := founded(t)
+// restoredPair is a running cluster of two voters that have signed a snapshot.
+func restoredPair(t *testing.T) (s, a, b *solo, start func(*solo)) {
+	s = founded(t)
 	s.start()
 	file, v := s.backup()
 	a, first := s.beside()
 	b, second := s.beside()
 	g := s.successor(v, nil, first, second)
-	start := func(x *solo) {
+	start = func(x *solo) {
 		n, err := Start(s.ctx, x.cfg)
 		s.must(err)
 		x.node = n
@@ -60,6 +60,12 @@ func TestAFounderOfARestoredClusterRefusesEverythingUntilItIsRepaired(t *testing
 		dumps, _ := filepath.Glob(a.cfg.path("dumps/0*"))
 		return len(dumps) > 0 && len(b.node.otherVoters()) == 1
 	})
+	return s, a, b, start
+}
+
+func TestAFounderOfARestoredClusterRefusesEverythingUntilItIsRepaired(t *testing.T) {
+	t.Parallel()
+	s, a, b, start := restoredPair(t)
 	a.stop()
 	b.node.store.MarkDamaged(errors.New("a test says so"))
 	await(s, func() bool { return b.node.current().repairing() })

@@ -10,7 +10,7 @@ import (
 	"github.com/deliberd/deliberd/store"
 )
 
-// Rebuild fills a second store, which holds the genesis, with the peers' attested log. It verifies
+// Rebuild fills a second store, which has no entry yet, with the peers' attested log. It verifies
 // that as a joining node does, and leaves this Path's own state alone, so it also works after a halt.
 // It returns once the second store has all that is final here, or shows that this log is not the attested one.
 func (p *Path) Rebuild(ctx context.Context, into *store.Store, applier Applier) (err error) {

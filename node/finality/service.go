@@ -126,13 +126,8 @@ func Open(cfg Config) (*Service, error) {
 	s := &Service{cfg: cfg, log: cfg.Logger, grown: make(chan struct{}), extended: make(chan struct{}), done: make(chan struct{})}
 	s.complain.Interval, s.checkpoint.warn.Interval = time.Minute, time.Minute
 	var err error
-	if s.trust, err = proof.NewTrust(cfg.Founded); err != nil {
+	if s.trust, err = s.firstTrust(); err != nil {
 		return nil, err
-	}
-	if cfg.First != nil {
-		if err := s.trust.Assume(*cfg.First); err != nil {
-			return nil, err
-		}
 	}
 	s.trust.AcceptRecoveries(s.followsRecovery)
 	s.loadEquivocations()

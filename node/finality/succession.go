@@ -2,7 +2,10 @@ package finality
 
 import (
 	"errors"
+	"slices"
 
+	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/internal/epochfile"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -10,6 +13,15 @@ import (
 // Earlier voters may have kept their keys, so a node takes nothing from an epoch that it knows to have
 // ended. It knows that from its own log, from the file of package epochfile, and from a later epoch's
 // signatures. A peer's link alone is not enough: the honest voters may still need this node to close that epoch.
+
+// firstTrust knows only the first voters who attest.
+func (s *Service) firstTrust() (*proof.Trust, error) {
+	trust, err := proof.NewTrust(s.cfg.Founded)
+	if err == nil && s.cfg.First != nil {
+		err = trust.Assume(*s.cfg.First)
+	}
+	return trust, err
+}
 
 // recallEpochs trusts the links that an earlier run or the join has stored, and returns the epoch that they lead to.
 func (s *Service) recallEpochs() uint64 {
@@ -27,7 +39,10 @@ func (d *driver) endEpochsBefore(epoch uint64) {
 		return
 	}
 	links, err := d.links(0, epoch)
-	if err = errors.Join(err, d.trustOwn(links, epoch)); err == nil {
+	if err == nil {
+		err = d.trustOwn(links)
+	}
+	if err == nil {
 		err = epochfile.Write(d.cfg.Store.Dir(), links)
 	}
 	if err != nil {
@@ -37,9 +52,40 @@ func (d *driver) endEpochsBefore(epoch uint64) {
 	d.storedEpoch = epoch
 }
 
-func (s *Service) trustOwn(links []proof.Leaf, epoch uint64) error {
+// trustOwn lets the links of this node's log overrule those that peers have sent while it was behind.
+func (s *Service) trustOwn(links []proof.Leaf) error {
+	own, err := s.firstTrust()
+	if err != nil {
+		return err
+	}
+	own.AcceptRecoveries(func(string) bool { return true })
+	if err := own.Follow(links); err != nil {
+		return err
+	}
+	own.AcceptRecoveries(s.followsRecovery)
 	s.trusting.Lock()
 	defer s.trusting.Unlock()
-	defer s.trust.Since(epoch)
-	return s.trust.Follow(links)
+	if !continues(s.trust, own) {
+		s.trust = own
+	}
+	s.trust.Since(own.Epoch())
+	return nil
+}
+
+// continues reports whether one verifier has followed the same links as another, and perhaps more.
+func continues(further, own *proof.Trust) bool {
+	link := func(t *proof.Trust, epoch uint64) (attest.Head, []machine.Member) {
+		_, end, _ := attest.ReadHead(t.Closing(epoch)) // a recovery has no note
+		next, _ := t.Committee(epoch + 1)
+		return end, next.Members
+	}
+	for epoch := uint64(1); epoch < own.Epoch(); epoch++ {
+		end, voters := link(further, epoch)
+		if ownEnd, ownVoters := link(own, epoch); end != ownEnd || !slices.Equal(voters, ownVoters) {
+			return false
+		}
+	}
+	sameHash := func(a, b proof.Recovery) bool { return a.Hash == b.Hash }
+	followed, wanted := further.Recoveries(), own.Recoveries()
+	return slices.EqualFunc(followed[:min(len(followed), len(wanted))], wanted, sameHash)
 }

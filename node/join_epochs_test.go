@@ -1,0 +1,43 @@
+package node
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/proof"
+)
+
+func linksOf(letters string) (links []proof.Leaf) {
+	for _, letter := range letters {
+		links = append(links, proof.Leaf{Text: fmt.Appendf(nil, `"%c"`, letter)})
+	}
+	return links
+}
+
+func TestAJoinTakesTheLongestChainOfLinksAndRefusesAContradiction(t *testing.T) {
+	for given, want := range map[string]string{",abc,a": "abc", "ab,,ab": "ab", ",,": "", "ab,ab,axyz": "!", "x,,ab": "!"} {
+		var chains [][]proof.Leaf
+		for letters := range strings.SplitSeq(given, ",") {
+			chains = append(chains, linksOf(letters))
+		}
+		got, err := longestChain([]string{"n1", "n2", "n3"}, chains)
+		if want == "!" {
+			refusedWith(t, err, attest.CodeContradicted)
+		} else if err != nil || !reflect.DeepEqual(got, linksOf(want)) {
+			t.Errorf("%s: got %d links and %v, want %s", given, len(got), err, want)
+		}
+	}
+}
+
+func TestLinksComeInPagesThatFitAResponse(t *testing.T) {
+	links := slices.Repeat([]proof.Leaf{{Note: strings.Repeat("n", linkPageBytes*2/5)}}, 3)
+	for skipped, want := range []string{"2 true", "2 false", "1 false", "0 false", "0 false"} {
+		if page, more := linkPage(links, uint64(skipped)); fmt.Sprint(len(page), more) != want {
+			t.Errorf("after %d links: got %d and %v, want %s", skipped, len(page), more, want)
+		}
+	}
+}

@@ -83,9 +83,15 @@ func (r *run) unlink() {
 	a, b := r.voters[r.plan.Unlinked[0]], r.voters[r.plan.Unlinked[1]]
 	r.network.Break(a.host, b.host)
 	r.network.Break(b.host, a.host)
-	r.after(second, r.health.impair(a))
-	r.after(second, r.health.impair(b))
-	r.pass(second + reconnect)
+	const searching = 5 * second
+	for _, other := range r.honest() {
+		if other != a && len(r.traitors) > 0 { // so that a Byzantine voter becomes the relay
+			r.after(searching, r.network.Break(a.host, other.host))
+		}
+	}
+	r.after(searching, r.health.impair(a))
+	r.after(searching, r.health.impair(b))
+	r.pass(searching + reconnect)
 	via, _ := a.running.Load().Parts().Host.Relayed(b.id)
 	r.trace.notef("%v reaches %v through %s", a, b, via)
 }

@@ -3,6 +3,7 @@
 package virtual
 
 import (
+	"encoding/json"
 	"errors"
 
 	"github.com/deliberd/deliberd/fsm"
@@ -80,7 +81,7 @@ func (c *checks) attested(f *fsm.FSM, tx machine.Tx, from uint64) error {
 		leaf = c.ledger.entries[from-2].end.Size
 	}
 	err := fsm.Records(tx, leaf, func(r fsm.Record) (bool, error) {
-		if r.Type == fsm.EntryRecord && r.Seq >= from && r.Seq <= c.ledger.honest {
+		if r.Type == fsm.EntryRecord && r.Seq >= from && r.Seq <= c.ledger.honest && !skipped(r) {
 			c.stamps.check(c, r.Seq, r.Stamp)
 		}
 		if r.Type == machine.EpochEvent {
@@ -96,6 +97,12 @@ func (c *checks) attested(f *fsm.FSM, tx machine.Tx, from uint64) error {
 		err = c.once.charged(c, f, tx, from)
 	}
 	return err
+}
+
+// skipped reports whether the state machine has ignored an entry, which then shows the time of the one before.
+func skipped(entry fsm.Record) bool {
+	var data fsm.EntryData
+	return json.Unmarshal(entry.Data, &data) == nil && data.Code != ""
 }
 
 // forgetRemoved is for the end of an epoch: a removed voter's faults no longer count.

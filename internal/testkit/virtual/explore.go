@@ -107,6 +107,12 @@ func (x *explorer) episode() Episode {
 	for range 1 + x.below(5) {
 		e.Moves = append(e.Moves, x.move())
 	}
+	if x.chance(50) { // so that a deadline is pending when the moves begin
+		e.Faults = append(e.Faults, Timed{-second, x.round()})
+	}
+	if x.voters > 4 && x.chance(50) {
+		e.Faults = append(e.Faults, Timed{x.upTo(8 * second), x.removal()})
+	}
 	for range x.below(4) {
 		x.addFault(&e)
 	}
@@ -136,6 +142,7 @@ func (x *explorer) plainMove() Move {
 		Stutter{To: x.some(), For: x.delay(), Between: x.delay()},
 		Starve{Protocol: pick(x.dice, p2p.Raft, p2p.Sync, p2p.Forward, p2p.BFT), Whom: x.some()},
 		Echo{To: x.some(), Promised: x.chance(30)},
+		Lie{To: x.some(), Mute: true},
 		Twin{},
 	)
 }
@@ -145,18 +152,26 @@ func (x *explorer) addFault(e *Episode) {
 	if x.voters < 6 && x.chance(50) { // f stays the same
 		role = membership.RoleVoter
 	}
-	suspect := x.below(x.voters)
-	if len(x.plan.Byzantine) > 0 && x.chance(50) {
-		suspect = pick(x.dice, x.plan.Byzantine...)
-	}
 	fault := pick[Fault](x.dice, x.fault(), x.fault(),
-		Removal{Whom: suspect, Down: pick(x.dice, 0, 5*second)},
+		x.removal(),
 		Join{role},
 		Upgrade{},
 		FullDisk{Whom: x.one(), Free: pick[uint64](x.dice, 0, store.Reserve*3/2), For: pick(x.dice, 2*second, 8*second)},
 		LostState{x.one()},
-		Round{Window: pick(x.dice, 2*second, 5*second), Contested: x.chance(50)},
+		x.round(),
 	)
 	e.Faults = append(e.Faults, Timed{x.upTo(10*second) - 2*second, fault})
 	slices.SortStableFunc(e.Faults, func(a, b Timed) int { return cmp.Compare(a.At, b.At) })
+}
+
+func (x *explorer) removal() Removal {
+	suspect := x.below(x.voters)
+	if len(x.plan.Byzantine) > 0 && x.chance(50) {
+		suspect = pick(x.dice, x.plan.Byzantine...)
+	}
+	return Removal{Whom: suspect, Down: pick(x.dice, 0, 5*second)}
+}
+
+func (x *explorer) round() Round {
+	return Round{Window: pick(x.dice, 2*second, 5*second), Contested: x.chance(50)}
 }

@@ -68,6 +68,7 @@ func (h HoldReset) play(t *turn) {
 type Lie struct {
 	To            []int
 	Busy, Cramped bool
+	Mute          bool         // it says that it cannot sign
 	Content       bool         // it asks for no reset
 	Accuse        views.Ground // it always asks for one, on this ground
 	Attested      int          // added to its attested size
@@ -80,6 +81,7 @@ func (l Lie) play(t *turn) {
 			return true
 		}
 		s.Busy, s.Cramped = s.Busy || l.Busy, s.Cramped || l.Cramped
+		s.Mute = s.Mute || l.Mute
 		s.Attested = uint64(max(0, int(s.Attested)+l.Attested))
 		if l.Content {
 			s.Stop, s.Ground = 0, views.NoGround

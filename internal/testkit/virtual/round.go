@@ -20,7 +20,7 @@ type Round struct {
 func (d Round) strike(r *run) {
 	via, sides, window := r.gateway(), r.honest()[:2], d.Window.Milliseconds()
 	open := r.sign(via.operator, "deliberatic.open", object{
-		"title": "Up or down?", "domain": domain, "participants": []string{sides[0].agent.id, sides[1].agent.id},
+		"title": "Up or down?", "domain": domain, "participants": []string{sides[0].agent.id, sides[1].agent.id, r.honest()[2].agent.id},
 		"windows": object{"collect_ms": window, "evidence_ms": window, "confirm_ms": window},
 	})
 	r.after(0, func() {

@@ -18,6 +18,7 @@ var (
 	seed      = flag.Uint64("seed", 1, "the seed of TestSeed")
 	explore   = flag.Bool("explore", false, "have TestSeed draw from all moves and faults, or vary the plan of -plan")
 	planFile  = flag.String("plan", "", "a stored plan for TestSeed")
+	stored    = flag.Bool("stored", false, "play the stored plans, instead of only reading them")
 	showTrace = flag.Bool("trace", false, "print the plan and the trace of a run that passes, too")
 )
 

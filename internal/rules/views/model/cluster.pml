@@ -1,5 +1,5 @@
 /*
- * Four voters, of which one is Byzantine: attestation, resets, handovers, crashes and reads.
+ * Four or five voters, of which one is Byzantine: attestation, resets, handovers, crashes and reads.
  *
  * The search stays small in ways that only help the adversary, because a further signature or a
  * lower claim disables no step:
@@ -12,7 +12,7 @@
  * Voters are interchangeable, so they are sorted after each move.
  */
 
-#define NODES 3
+#define NODES 4
 #define READERS 1
 #define EPOCHS 2
 #define GENERATIONS 4
@@ -20,7 +20,7 @@
 #define LAST_VIEW last_in_use
 #define SET byte
 #define CLAIM byte
-#define COUNT(f, ...) (f(0, __VA_ARGS__) + f(1, __VA_ARGS__) + f(2, __VA_ARGS__))
+#define COUNT(f, ...) (f(0, __VA_ARGS__) + f(1, __VA_ARGS__) + f(2, __VA_ARGS__) + f(3, __VA_ARGS__))
 #define signed_with(p, h) (log_of[h] & ~log_of[base_head(p)] | only(h) | log_of[h] & only(base_head(p)))
 
 hidden byte last_in_use;
@@ -38,11 +38,14 @@ hidden byte last_in_use;
 #define READS_IN_SECOND_RUN 57
 
 /* Bounds. */
+hidden byte voters;       /* n; with four, the last node does nothing */
 hidden byte heads;        /* the first so many of the tree in init */
 hidden byte generations;  /* in each epoch */
 hidden byte epochs;
 hidden byte closer;       /* the head that ends the first epoch; 0: none */
 hidden byte runs;         /* of the reader, with one read each; 0: no reads */
+
+#define HONEST (voters - 1)  /* which is also q */
 
 byte reads;      /* begun so far */
 byte read_view;  /* the reader's */
@@ -80,10 +83,10 @@ inline begin_and_sign() {
 /* Forgets what no later step reads, so that states which differ only in that are one. */
 inline forget() {
   oldest = VIEWS;
-  for (i_node : 0 .. NODES - 1) {
+  for (i_node : 0 .. HONEST - 1) {
     oldest = (signs_in(i_node) < oldest -> signs_in(i_node) : oldest)
   }
-  for (i_node : 0 .. NODES - 1) {
+  for (i_node : 0 .. HONEST - 1) {
     for (i_view : 1 .. LAST_VIEW) {
       node[i_node].sent_seen[i_view] = (i_view < oldest -> 0 : node[i_node].sent_seen[i_view] & ~certified[i_view]);
       node[i_node].sent_final[i_view] = (i_view < oldest -> 0 : node[i_node].sent_final[i_view] & ~attested[i_view]);
@@ -99,7 +102,7 @@ inline forget() {
     :: else
     fi
   }
-  c_code { qsort(now.node, NODES, sizeof now.node[0], compare_nodes); }
+  c_code { qsort(now.node, HONEST, sizeof now.node[0], compare_nodes); }
 }
 
 inline check_goals() {
@@ -235,9 +238,11 @@ init {
   d_step {
     read_settings();
     c_code {
+      voters = setting("voters");
       heads = setting("heads"); generations = setting("generations"); epochs = setting("epochs");
       closer = setting("closer"); runs = setting("runs");
     };
+    assert(voters == 4 || voters == 5);
     assert(heads <= HEADS && generations <= GENERATIONS && epochs <= EPOCHS);
     last_in_use = (epochs > 1 -> last_view(1) : (closer > 0 -> first_view(1) : last_view(0)));
     /*  0 - 1 - 3 - 5
@@ -247,9 +252,11 @@ init {
     add_entry(1, 0, 1); add_entry(2, 0, 2); add_entry(3, 1, 1); add_entry(4, 1, 2); add_entry(5, 3, 1);
     closing[0] = (closer > 0 -> only(closer) : 0);
     for (t : 0 .. EPOCHS - 1) {
-      members[t] = 7; quorum[t] = 2; answers[t] = 2
+      members[t] = only(HONEST) - 1;
+      quorum[t] = HONEST - 1;
+      answers[t] = 2
     }
-    for (p : 0 .. NODES - 1) {
+    for (p : 0 .. HONEST - 1) {
       enter(p, 0, 0);
       begin_and_sign()
     }
@@ -259,7 +266,7 @@ init {
 
   do
   :: atomic {
-    choose(p, 0, NODES - 1);
+    choose(p, 0, HONEST - 1);
     if
     :: mem(p).reported <= mem(p).view || broken(SIGNS_AFTER_REPORT) ->
       choose(h, 0, heads - 1);

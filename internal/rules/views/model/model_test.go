@@ -8,17 +8,23 @@ import (
 	"time"
 )
 
-// The instances that every run of the tests searches. cluster.pml and disk.pml explain the bounds.
+// The instances that every run of the tests searches. Each model explains its bounds.
 var (
-	forks      = search{model: "cluster", bounds: "heads=5 generations=2 epochs=1"}
-	resets     = search{model: "cluster", bounds: "heads=3 generations=3 epochs=1"}
-	epochs     = search{model: "cluster", bounds: "heads=4 generations=2 epochs=2 closer=1"}
-	reads      = search{model: "cluster", bounds: "heads=3 generations=2 epochs=1 runs=1"}
-	lastReads  = search{model: "cluster", bounds: "heads=3 generations=2 epochs=1 runs=1 closer=1"}
-	reruns     = search{model: "cluster", bounds: "heads=3 generations=1 epochs=1 runs=2"}
+	forks      = search{model: "cluster", bounds: "voters=4 heads=5 generations=2 epochs=1"}
+	resets     = search{model: "cluster", bounds: "voters=4 heads=3 generations=3 epochs=1"}
+	epochs     = search{model: "cluster", bounds: "voters=4 heads=4 generations=2 epochs=2 closer=1"}
+	reads      = search{model: "cluster", bounds: "voters=4 heads=3 generations=2 epochs=1 runs=1"}
+	lastReads  = search{model: "cluster", bounds: "voters=4 heads=3 generations=2 epochs=1 runs=1 closer=1"}
+	reruns     = search{model: "cluster", bounds: "voters=4 heads=3 generations=1 epochs=1 runs=2"}
 	disk       = search{model: "disk", bounds: "heads=4 generations=2"}
-	actions    = search{model: "deadline", bounds: "timestamps=0"}
-	timestamps = search{model: "deadline", bounds: "timestamps=1"}
+	actions    = search{model: "deadline", bounds: "voters=4 timestamps=0"}
+	timestamps = search{model: "deadline", bounds: "voters=4 timestamps=1"}
+	oldKeys    = search{model: "epochs"}
+
+	forksOfFive   = search{model: "cluster", bounds: "voters=5 heads=3 generations=2 epochs=1"}
+	rerunsOfFive  = search{model: "cluster", bounds: "voters=5 heads=3 generations=1 epochs=1 runs=2"}
+	actionsOfFive = search{model: "deadline", bounds: "voters=5 timestamps=0"}
+	crashOfFive   = search{model: "deadline", bounds: "voters=5 timestamps=0 crashes=1"}
 )
 
 func exhaust(t *testing.T, s search) {
@@ -33,7 +39,10 @@ func exhaust(t *testing.T, s search) {
 func TestThePropertiesHoldInEveryState(t *testing.T) {
 	t.Parallel()
 	needSpin(t)
-	for _, s := range []search{forks, resets, epochs, reads, lastReads, reruns, disk, actions, timestamps} {
+	for _, s := range []search{
+		forks, resets, epochs, reads, lastReads, reruns, disk, actions, timestamps, oldKeys,
+		forksOfFive, rerunsOfFive, actionsOfFive, crashOfFive,
+	} {
 		t.Run(s.model+" "+s.bounds, func(t *testing.T) {
 			t.Parallel()
 			exhaust(t, s)
@@ -47,11 +56,16 @@ func TestThePropertiesHoldInLargeInstances(t *testing.T) {
 	}
 	needSpin(t)
 	for _, s := range []search{
-		{model: "cluster", bounds: "heads=4 generations=3 epochs=1"},
-		{model: "cluster", bounds: "heads=3 generations=4 epochs=1"},
-		{model: "cluster", bounds: "heads=6 generations=2 epochs=2 closer=1"},
-		{model: "cluster", bounds: "heads=3 generations=3 epochs=1 runs=1"},
-		{model: "cluster", bounds: "heads=4 generations=2 epochs=1 runs=1 closer=3"},
+		{model: "cluster", bounds: "voters=4 heads=4 generations=3 epochs=1"},
+		{model: "cluster", bounds: "voters=4 heads=3 generations=4 epochs=1"},
+		{model: "cluster", bounds: "voters=4 heads=6 generations=2 epochs=2 closer=1"},
+		{model: "cluster", bounds: "voters=4 heads=3 generations=3 epochs=1 runs=1"},
+		{model: "cluster", bounds: "voters=4 heads=4 generations=2 epochs=1 runs=1 closer=3"},
+		{model: "cluster", bounds: "voters=5 heads=5 generations=2 epochs=1"},
+		{model: "cluster", bounds: "voters=5 heads=3 generations=3 epochs=1"},
+		{model: "cluster", bounds: "voters=5 heads=4 generations=2 epochs=2 closer=1"},
+		{model: "cluster", bounds: "voters=5 heads=3 generations=2 epochs=1 runs=1 closer=1"},
+		{model: "deadline", bounds: "voters=5 timestamps=1"},
 	} {
 		s.large = true
 		t.Run(s.model+" "+s.bounds, func(t *testing.T) { exhaust(t, s) })
@@ -59,7 +73,7 @@ func TestThePropertiesHoldInLargeInstances(t *testing.T) {
 }
 
 // smallest is part of forks. A mutant can have many more states than the model.
-var smallest = search{model: "cluster", bounds: "heads=3 generations=2 epochs=1"}
+var smallest = search{model: "cluster", bounds: "voters=4 heads=3 generations=2 epochs=1"}
 
 // mutants break one rule each, in an instance where that violates a property.
 var mutants = []struct {
@@ -69,6 +83,7 @@ var mutants = []struct {
 }{
 	{"QUORUM_IS_F_PLUS_1", smallest, "AGREEMENT"},
 	{"SIGNS_TWO_LOGS", smallest, "AGREEMENT"},
+	{"SIGNS_TWO_LOGS", forksOfFive, "AGREEMENT"},
 	{"SEEN_NOT_JOURNALED", smallest, "BASES_EXTEND_ATTESTED"},
 	{"SENT_BEFORE_SYNC", smallest, "BASES_EXTEND_ATTESTED"},
 	{"ATTESTED_BY_SEEN", smallest, "AGREEMENT"},
@@ -85,8 +100,9 @@ var mutants = []struct {
 	{"SIGNS_PAST_CLOSING", epochs, "BASES_EXTEND_ATTESTED"},
 
 	{"START_NOT_JOURNALED", reads, "FRESH_READS"},
-	{"ADOPTS_OLDER_START", search{model: "cluster", bounds: "heads=2 generations=3 epochs=1 runs=1"}, "FRESH_READS"},
+	{"ADOPTS_OLDER_START", search{model: "cluster", bounds: "voters=4 heads=2 generations=3 epochs=1 runs=1"}, "FRESH_READS"},
 	{"TOO_FEW_ANSWERS", reruns, "FRESH_READS"},
+	{"TOO_FEW_ANSWERS", rerunsOfFive, "FRESH_READS"},
 	{"ANSWERS_TOO_LOW", reruns, "FRESH_READS"},
 	{"READ_IGNORES_BASE", reads, "FRESH_READS"},
 	{"ANSWERS_AFTER_CLOSING", lastReads, "FRESH_READS"},
@@ -112,6 +128,20 @@ var mutants = []struct {
 	{"COUNTS_MISSES_NOT_LEADERS", actions, "DEADLINE_STAYS"},
 	{"SIGNS_OLD_TIMESTAMPS", timestamps, "TIMESTAMP_WITHIN_BOUND"},
 	{"NO_DEMAND", timestamps, "TIMESTAMP_WITHIN_BOUND"},
+
+	{"START_TIMED_BY_STOPS", crashOfFive, "ACTION_WITHIN_BOUND"},
+	{"START_TIMED_BY_STOPS", actions, "HONEST_LEADER_STAYS"},
+	{"LATER_PROMISES_NOT_TIMED", actionsOfFive, "ACTION_WITHIN_BOUND"},
+	{"JOINS_F_STOPS", actionsOfFive, "HONEST_LEADER_STAYS"},
+	{"SKIPS_HEARD_COORDINATOR", actionsOfFive, "HONEST_LEADER_STAYS"},
+
+	{"ANY_KNOWN_EPOCH_COUNTS", oldKeys, "ENDED_EPOCH_FORGES_NOTHING"},
+	{"OWN_LOG_ENDS_NO_EPOCH", oldKeys, "ENDED_EPOCH_FORGES_NOTHING"},
+	{"SIGNATURES_END_NO_EPOCH", oldKeys, "ENDED_EPOCH_FORGES_NOTHING"},
+	{"SNAPSHOT_CLOSES", oldKeys, "ENDED_EPOCH_FORGES_NOTHING"},
+	{"END_NOT_CHECKED", oldKeys, "NOTHING_BEYOND_CLOSING"},
+	{"LINK_ENDS_AN_EPOCH", oldKeys, "TRUE_PROOFS_COUNT"},
+	{"CLOSING_IS_REFUSED", oldKeys, "TRUE_PROOFS_COUNT"},
 }
 
 func TestEachMutantViolatesItsProperty(t *testing.T) {
@@ -133,7 +163,7 @@ func TestEachMutantViolatesItsProperty(t *testing.T) {
 // goals show that the instances reach the states that the properties are about.
 var goals = map[string]search{
 	"ATTESTS_AFTER_RESET":        forks,
-	"REVOKES_A_CERTIFIED_HEAD":   smallest,
+	"REVOKES_A_CERTIFIED_HEAD":   forksOfFive,
 	"TWO_STARTS":                 forks,
 	"ATTESTS_IN_LAST_GENERATION": resets,
 	"ATTESTS_IN_SECOND_EPOCH":    epochs,
@@ -149,6 +179,15 @@ var goals = map[string]search{
 	"NEAR_THE_BOUND":                  actions,
 	"LATE_VOTER_SIGNS":                timestamps,
 	"DEMAND_IS_RENEWED":               timestamps,
+	"PROMISES_ALONE":                  actionsOfFive,
+	"SKIPPED_GENERATION_STARTS":       actionsOfFive,
+
+	"REACHES_LAST_EPOCH_BY_SNAPSHOT": oldKeys,
+
+	// These are attacks that the rules allow. docs/internals/model.md describes them.
+	"LAGGING_NODE_IS_DECEIVED": oldKeys,
+	"FORGED_CLOSING_STAYS":     oldKeys,
+	"IMPOSTORS_STAY":           oldKeys,
 }
 
 func TestEachGoalIsReached(t *testing.T) {

@@ -37,6 +37,7 @@ var verifiers = map[string]func() (string, error){
 	"cluster":  compileOnce("cluster", "-O1"),
 	"disk":     compileOnce("disk", "-O1"),
 	"deadline": compileOnce("deadline", "-O1"),
+	"epochs":   compileOnce("epochs", "-O0"),
 	"trace":    compileOnce("trace", "-O0", "-DVECTORSZ=65536"),
 }
 

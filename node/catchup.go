@@ -84,10 +84,13 @@ var errVotersSuffice = errors.New("the voters have confirmed the attested state"
 // withinPatience runs a read's wait for ordered entries, which a faulty leader could prolong for ever. Whatever a leader
 // has ordered is attested within the voters' patience, or they replace it. So after that time the voters' word is enough.
 func (n *Node) withinPatience(ctx context.Context, wait func(context.Context) error) error {
+	if !n.toleratesFaults() {
+		return wait(ctx)
+	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	impatient := time.AfterFunc(n.cfg.patience(), func() {
-		if n.toleratesFaults() && n.finality.Fresh(ctx) == nil && !n.finality.Unsigned() {
+		if n.finality.Fresh(ctx) == nil && !n.finality.Unsigned() {
 			cancel(errVotersSuffice)
 		}
 	})
@@ -100,6 +103,8 @@ func (n *Node) withinPatience(ctx context.Context, wait func(context.Context) er
 
 // awaitOrdered asks the leader and the voters. A node whose disk is full may never catch up, and says so.
 func (n *Node) awaitOrdered(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
 	fresh := make(chan error, 1)
 	go func() { fresh <- n.finality.Fresh(ctx) }()
 	err := n.path.ReadIndex(ctx)

@@ -6,8 +6,7 @@
  * cluster.pml shows that a running epoch attests one log. So here that log is given, and the number
  * of voters does not matter. A statement is an epoch, a kind, a size, and whether it is forged.
  *
- * The properties hold until the node follows a forged link, which only a node that lags can do.
- * The goals show what the rules do not prevent.
+ * A node that lags can follow a forged link. The properties hold again once its own log has overruled that.
  */
 
 #include "harness.pml"
@@ -16,6 +15,7 @@
 #define ENDED_EPOCH_FORGES_NOTHING 100  /* at a node that has reached a later one */
 #define NOTHING_BEYOND_CLOSING 101      /* at a node that has the epoch's link */
 #define TRUE_PROOFS_COUNT 102           /* all links, and all else from the node's epoch on */
+#define LEVEL_NODE_IS_SAFE 103          /* whatever it has followed before its log reached the running epoch */
 
 /* Mutants. */
 #define ANY_KNOWN_EPOCH_COUNTS 110
@@ -25,12 +25,11 @@
 #define SNAPSHOT_CLOSES 114
 #define CLOSING_IS_REFUSED 115
 #define END_NOT_CHECKED 116
+#define PEERS_LINKS_STAY 117
 
 /* Goals. */
 #define REACHES_LAST_EPOCH_BY_SNAPSHOT 120
 #define LAGGING_NODE_IS_DECEIVED 121
-#define FORGED_CLOSING_STAYS 122
-#define IMPOSTORS_STAY 123
 
 #define EPOCHS 3
 #define last_size(e) (2 * (e))
@@ -93,12 +92,7 @@ inline check_accepted() {
   require(NOTHING_BEYOND_CLOSING, misled || !ended || size <= last_size(epoch));
   reach(REACHES_LAST_EPOCH_BY_SNAPSHOT, !misled && kind == SNAPSHOT && epoch == EPOCHS && reached == 1);
   reach(LAGGING_NODE_IS_DECEIVED, !misled && forged && kind == SNAPSHOT);
-  if
-  :: forged && kind == CHECKPOINT && own == epoch_at(attested) ->
-    reach(FORGED_CLOSING_STAYS, !impostors[known] && epoch < since && size > last_size(epoch));
-    reach(IMPOSTORS_STAY, epoch == own)
-  :: else
-  fi
+  require(LEVEL_NODE_IS_SAFE, !forged || own < epoch_at(attested))
 }
 
 /* Service.CheckLog, Service.CheckState */
@@ -118,6 +112,14 @@ inline receive() {
 
 /* Service.trustOwn: the node's own log enters the next epoch. */
 inline hand_over() {
+  if
+  :: own < known && end_forged[own] && !broken(PEERS_LINKS_STAY) ->
+    known = own;
+    since = own;
+    reached = own;
+    misled = false
+  :: else
+  fi;
   epoch = own;
   kind = LINK;
   size = last_size(own);

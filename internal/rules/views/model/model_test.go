@@ -139,6 +139,7 @@ var mutants = []struct {
 	{"OWN_LOG_ENDS_NO_EPOCH", oldKeys, "ENDED_EPOCH_FORGES_NOTHING"},
 	{"SIGNATURES_END_NO_EPOCH", oldKeys, "ENDED_EPOCH_FORGES_NOTHING"},
 	{"SNAPSHOT_CLOSES", oldKeys, "ENDED_EPOCH_FORGES_NOTHING"},
+	{"PEERS_LINKS_STAY", oldKeys, "LEVEL_NODE_IS_SAFE"},
 	{"END_NOT_CHECKED", oldKeys, "NOTHING_BEYOND_CLOSING"},
 	{"LINK_ENDS_AN_EPOCH", oldKeys, "TRUE_PROOFS_COUNT"},
 	{"CLOSING_IS_REFUSED", oldKeys, "TRUE_PROOFS_COUNT"},
@@ -186,8 +187,6 @@ var goals = map[string]search{
 
 	// These are attacks that the rules allow. docs/internals/model.md describes them.
 	"LAGGING_NODE_IS_DECEIVED": oldKeys,
-	"FORGED_CLOSING_STAYS":     oldKeys,
-	"IMPOSTORS_STAY":           oldKeys,
 }
 
 func TestEachGoalIsReached(t *testing.T) {

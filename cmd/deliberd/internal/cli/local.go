@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/localnode"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
+	"github.com/deliberd/deliberd/internal/sys/datahome"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -25,7 +26,7 @@ const startTime = 2 * time.Minute // a start may migrate the data directory
 
 // LocalConfig is the configuration file of the node that gate init creates.
 func LocalConfig() (string, error) {
-	dir, ok := localnode.Dir("gate")
+	dir, ok := datahome.Dir("gate")
 	if !ok {
 		return "", machine.Refuse(panel.CodeNoDataDir, "set HOME or XDG_DATA_HOME, or name a directory with --dir", "there is no home directory to keep data in")
 	}

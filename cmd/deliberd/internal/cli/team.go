@@ -8,8 +8,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/deliberd/deliberd/cmd/deliberd/internal/localnode"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
+	"github.com/deliberd/deliberd/internal/sys/datahome"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
@@ -23,7 +23,7 @@ type Team struct {
 
 // TeamFile is where the [Team] is kept. Each cluster's settings and keys are in a directory beside it.
 func TeamFile() (string, error) {
-	dir, ok := localnode.Dir("team")
+	dir, ok := datahome.Dir("team")
 	if !ok {
 		return "", machine.Refuse(panel.CodeNoDataDir, "set HOME or XDG_DATA_HOME", "there is no home directory to keep data in")
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/cmd/deliberd/internal/localnode"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/member"
+	"github.com/deliberd/deliberd/internal/sys/datahome"
 )
 
 func (a *app) coalitionSkills() *cobra.Command {
@@ -47,7 +47,7 @@ and participant name. If your name varies or is numbered, set DELIBERD_PERSON.`,
 // remember keeps a membership of a pack's Coalition for later ones, and returns its skills with the lessons of
 // earlier ones. It returns nil if it cannot, because a membership also works without a data directory.
 func (a *app) remember(ctx context.Context, m *member.Member) []coalition.Skill {
-	dir, ok := localnode.Dir("coalitions")
+	dir, ok := datahome.Dir("coalitions")
 	if !ok {
 		return nil
 	}

@@ -14,9 +14,9 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
-	"github.com/deliberd/deliberd/cmd/deliberd/internal/localnode"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/sys/datahome"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -30,7 +30,7 @@ const asker = "asker"
 // DefaultDir is where the local node and the proofs are kept: deliberd/ask in the user's
 // data directory.
 func DefaultDir() (string, error) {
-	dir, ok := localnode.Dir("ask")
+	dir, ok := datahome.Dir("ask")
 	if !ok {
 		return "", machine.Refuse(CodeNoDataDir, "set HOME or XDG_DATA_HOME, or name a directory with --dir (with a cluster: --proofs)", "there is no home directory to keep data in")
 	}

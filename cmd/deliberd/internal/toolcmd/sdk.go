@@ -15,10 +15,10 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
-	"github.com/deliberd/deliberd/cmd/deliberd/internal/localnode"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/panel"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/datahome"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -96,7 +96,7 @@ func (s *setup) orOwnNode(err error, program string) error {
 	if client.CodeOf(err) != client.CodeNoIdentity || s.operatorKey() != keptInBrowser {
 		return err
 	}
-	dir, ok := localnode.Dir("sdk-" + program) // not in the project, whose files a coding agent may read
+	dir, ok := datahome.Dir("sdk-" + program) // not in the project, whose files a coding agent may read
 	if !ok || dir == filepath.Dir(s.ConfigPath()) {
 		dir = "NEW_DIRECTORY"
 	}

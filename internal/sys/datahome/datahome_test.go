@@ -1,4 +1,4 @@
-package localnode
+package datahome
 
 import (
 	"path/filepath"

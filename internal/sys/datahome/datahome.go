@@ -1,4 +1,5 @@
-package localnode
+// Package datahome finds the directory in which deliberd keeps a user's data.
+package datahome
 
 import (
 	"os"

@@ -30,17 +30,18 @@ func (t *Trust) Since(epoch uint64) { t.since = max(t.since, epoch) }
 // or forged, so it is accepted only until [Trust.Since] names a later epoch. The same holds for a
 // snapshot, because no checkpoint covers its hash.
 func (t *Trust) signers(s attest.Statement) (*attest.Voters, error) {
-	const fix = "get the proof again from an up-to-date node; if a node keeps sending this one, tell the cluster's operators"
+	const fix = "ask an up-to-date node, for a stored proof with `deliberd proof get --renew FILE`; " +
+		"if a node keeps sending this one, see `deliberd help reference/trust`"
 	epoch := s.View.Epoch
 	end, ended := t.ends[epoch]
-	closes := ended && s.Kind == attest.Final && s.Head == end.head
+	closes := func() bool { return s.Kind == attest.Final && t.pins[epoch+1] == closingPin(s) }
 	switch {
 	case !t.knows(epoch):
 		return nil, t.unknownEpoch(epoch)
 	case ended && end.excludes(s.Head):
 		return nil, machine.Refuse(CodeEpochEnded, fix,
 			"epoch %d ended at %d leaves, and its voters have signed another log of %d leaves", epoch, end.head.Size, s.Head.Size)
-	case epoch < t.since && !closes:
+	case epoch < t.since && !closes():
 		return nil, machine.Refuse(CodeEpochEnded, fix, "signed in epoch %d, but the voters of epoch %d have taken over", epoch, t.since)
 	}
 	return t.voters[epoch-1], nil

@@ -84,6 +84,10 @@ type Trust struct {
 	seats   []machine.Committee // the same voters with their PBFT keys
 	ends    map[uint64]epochEnd // by epoch
 	since   uint64              // see [Trust.Since]
+	pins    map[uint64]string   // how each epoch has begun, from its link or from [Trust.Pin]
+	first   uint64              // the epoch from which links lead on
+	signed  uint64              // the latest epoch of which a checkpoint was opened
+	pinned  uint64              // the latest epoch that [Trust.Pin] has named
 	highest attest.Head
 	text    string              // the note that was opened last
 	opened  *attest.Certificate // what it says: many leaves may be under one
@@ -102,7 +106,7 @@ func NewTrust(g membership.Genesis) (*Trust, error) {
 		return nil, err
 	}
 	t := &Trust{cluster: g.Hash(), operators: operators{keys: g.OperatorKeys()}, owners: map[uint64][]membership.Voter{}}
-	t.ends = map[uint64]epochEnd{}
+	t.ends, t.pins, t.first = map[uint64]epochEnd{}, map[uint64]string{}, 1
 	return t, t.begin(g)
 }
 
@@ -143,11 +147,11 @@ func (t *Trust) Committee(epoch uint64) (c machine.Committee, ok bool) {
 func (t *Trust) Epoch() uint64 { return uint64(len(t.voters)) }
 
 // Faults is the least number of voters that could lie without harm in any epoch
-// so far.
+// so far. Epochs before a pinned one do not count.
 func (t *Trust) Faults() int {
 	least := t.voters[len(t.voters)-1].F()
-	for _, v := range t.voters {
-		if v != nil {
+	for i, v := range t.voters {
+		if v != nil && uint64(i+1) >= t.pinned {
 			least = min(least, v.F())
 		}
 	}
@@ -175,6 +179,7 @@ func (t *Trust) Assume(c membership.VotersChanged) error {
 	for t.Epoch() < c.Epoch-1 {
 		t.voters, t.seats = append(t.voters, nil), append(t.seats, machine.Committee{})
 	}
+	t.first = c.Epoch
 	return t.add(c.Epoch, c.Voters)
 }
 
@@ -190,7 +195,7 @@ func (t *Trust) knows(epoch uint64) bool {
 const missingLinks = "ask for a proof with all its links, as `deliberd proof get` does; proofs of a cluster migrated without its early voters begin at a checkpoint, see `deliberd help older-releases`"
 
 // Follow takes links; those of known epochs are passed over. It stops at a [Recovery] that
-// has not been accepted, with recovery_not_accepted.
+// has not been accepted, with recovery_not_accepted, and at a link that contradicts a known one, with epoch_conflict.
 func (t *Trust) Follow(links []Leaf) error {
 	for _, l := range links {
 		follow := t.followChange
@@ -206,7 +211,11 @@ func (t *Trust) Follow(links []Leaf) error {
 
 // followChange takes a link that the voters before it have signed.
 func (t *Trust) followChange(l Leaf) error {
-	note, rec, err := t.leaf(l)
+	note, err := t.readNote(l.Note)
+	if err != nil {
+		return err
+	}
+	rec, err := l.under(t.ClusterAt(l.Index), note.Head)
 	if err != nil {
 		return err
 	}
@@ -214,16 +223,24 @@ func (t *Trust) followChange(l Leaf) error {
 	if rec == nil || !IsLink(*rec) || json.Unmarshal(rec.Data, &data) != nil {
 		return wrong("a link is no change of the voters")
 	}
-	if data.Epoch <= t.Epoch() {
-		return nil
-	}
-	if note.View.Epoch != t.Epoch() || data.Epoch != t.Epoch()+1 {
+	leadsOn := data.Epoch == note.View.Epoch+1
+	if data.Epoch > t.Epoch() && !leadsOn {
 		return machine.Refuse(attest.CodeUntrusted, "ask for a proof with all its links", "a link leads from epoch %d to %d, the voters are known up to %d", note.View.Epoch, data.Epoch, t.Epoch())
+	}
+	pin := closingPin(note.Statement)
+	if leadsOn {
+		if err := t.checkPin(data.Epoch, pin); err != nil {
+			return err
+		}
+	}
+	if err := t.admit(note); err != nil || data.Epoch <= t.Epoch() {
+		return err
 	}
 	if err := t.add(data.Epoch, data.Voters); err != nil {
 		return err
 	}
 	t.owners[data.Epoch] = data.Attributed()
+	t.pins[data.Epoch] = pin
 	t.ends[note.View.Epoch] = epochEnd{l.Note, note.Head}
 	if len(data.Operators) > 0 {
 		t.operators = operators{data.Operators, l.Index}
@@ -249,7 +266,7 @@ type Checked struct {
 }
 
 // Check follows a proof's links and checks its leaf. It refuses with
-// wrong_cluster, untrusted, epoch_ended, wrong_proof, recovery_not_accepted, or as [attest.Voters.Open].
+// wrong_cluster, untrusted, epoch_ended, epoch_conflict, wrong_proof, recovery_not_accepted, or as [attest.Voters.Open].
 func (t *Trust) Check(p *Proof) (*Checked, error) {
 	if p.Cluster != t.cluster {
 		return nil, t.wrongCluster(p)
@@ -329,10 +346,19 @@ func (l Leaf) under(cluster string, head attest.Head) (*fsm.Record, error) {
 // Open reads a note whose signers count for its head. It refuses with untrusted, epoch_ended,
 // contradicted, or as [attest.Voters.Open].
 func (t *Trust) Open(text string) (*attest.Certificate, error) {
+	note, err := t.readNote(text)
+	if err != nil {
+		return nil, err
+	}
+	if err := t.admit(note); err != nil {
+		return nil, err
+	}
+	return note, nil
+}
+
+// readNote verifies a note's signatures, but not whether they count.
+func (t *Trust) readNote(text string) (*attest.Certificate, error) {
 	if t.opened != nil && text == t.text {
-		if _, err := t.signers(t.opened.Statement); err != nil { // its epoch may have ended since
-			return nil, err
-		}
 		return t.opened, nil
 	}
 	view, err := attest.ReadView(text)
@@ -346,17 +372,23 @@ func (t *Trust) Open(text string) (*attest.Certificate, error) {
 	if err != nil {
 		return nil, err
 	}
-	if note.Head.Size == t.highest.Size && note.Head.Root != t.highest.Root {
-		return nil, machine.Refuse(attest.CodeContradicted, "keep both notes: together they prove who lied", "two roots were signed for one log of %d leaves", note.Head.Size)
-	}
+	t.text, t.opened = text, note
+	return note, nil
+}
+
+// admit takes a note as attested, if its signers count. Replaced voters cannot contradict their successors.
+func (t *Trust) admit(note *attest.Certificate) error {
 	if _, err := t.signers(note.Statement); err != nil {
-		return nil, err
+		return err
+	}
+	if note.Head.Size == t.highest.Size && note.Head.Root != t.highest.Root {
+		return machine.Refuse(attest.CodeContradicted, "keep both notes: together they prove who lied", "two roots were signed for one log of %d leaves", note.Head.Size)
 	}
 	if note.Head.Size > t.highest.Size {
 		t.highest = note.Head
 	}
-	t.text, t.opened = text, note
-	return note, nil
+	t.signed = max(t.signed, note.View.Epoch)
+	return nil
 }
 
 // answer checks what an action was answered against its entry's own leaf.

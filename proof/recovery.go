@@ -71,19 +71,20 @@ func (t *Trust) followRecovery(l Leaf) error {
 	if json.Unmarshal(l.Text, &rec) != nil || rec.Type != membership.RecoveredEvent || json.Unmarshal(rec.Data, &data) != nil {
 		return wrong("a link is neither signed by a quorum nor a recovery")
 	}
-	if data.Epoch <= t.Epoch() {
-		return nil
-	}
-	if data.Epoch != t.Epoch()+1 {
+	if data.Epoch > t.Epoch()+1 {
 		return machine.Refuse(attest.CodeUntrusted, missingLinks, "a recovery opens epoch %d, the voters are known up to %d", data.Epoch, t.Epoch())
+	}
+	record, err := recovery.Parse(data.Record)
+	if err != nil {
+		return wrong("the recovery that opens epoch %d is invalid: %v", data.Epoch, err)
+	}
+	pin := recoveryPin(data.Epoch, record.Hash())
+	if err := t.checkPin(data.Epoch, pin); err != nil || data.Epoch <= t.Epoch() {
+		return err
 	}
 	checked, err := membership.CheckRecovery(data.Record, t.cluster, t.Epoch(), t.latest)
 	if err != nil {
 		return wrong("the recovery that opens epoch %d is invalid: %v", data.Epoch, err)
-	}
-	record, err := recovery.Parse(data.Record)
-	if err != nil {
-		return err
 	}
 	r := Recovery{Recovered: checked}
 	if r.Unverified, err = t.unverified(checked.Operators, l.Keys, record.Certified()); err != nil {
@@ -100,6 +101,7 @@ func (t *Trust) followRecovery(l Leaf) error {
 		return wrong("the voters of recovery %s: %v", r.Hash, err)
 	}
 	t.owners[r.Epoch] = t.owners[r.Epoch-1] // a recovery confirms no voter
+	t.pins[r.Epoch] = pin
 	t.ends[r.Epoch-1] = epochEnd{head: attest.Head{Size: r.Size}}
 	t.recoveries = append(t.recoveries, r)
 	return nil

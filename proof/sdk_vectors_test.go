@@ -26,6 +26,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/recovery"
+	"github.com/deliberd/deliberd/internal/rules/trustfile"
 	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -50,6 +51,9 @@ func TestWriteVectorsForTheSDKs(t *testing.T) {
 	v.restores()
 	v.recoveries()
 	v.mutations(200)
+	v.endedEpochs()
+	v.trustFiles()
+	v.recoveredEpochs()
 	v.demands()
 	v.forgeries()
 	v.keyFiles()
@@ -68,11 +72,13 @@ func TestWriteVectorsForTheSDKs(t *testing.T) {
 
 type proofVector struct {
 	Name    string          `json:"name"`
-	Genesis json.RawMessage `json:"genesis"`
+	Genesis json.RawMessage `json:"genesis"` // or a trust file
 	Proof   json.RawMessage `json:"proof"`
-	Accept  []string        `json:"accept"` // hashes of the accepted recoveries
-	Code    string          `json:"code"`   // of the refusal; empty if the proof is valid
-	Exact   bool            `json:"exact"`  // false: an SDK may refuse with another code
+	Accept  []string        `json:"accept"`            // hashes of the accepted recoveries
+	Code    string          `json:"code"`              // of the refusal; empty if the proof is valid
+	Exact   bool            `json:"exact"`             // false: an SDK may refuse with another code
+	Pins    []string        `json:"pins,omitempty"`    // that a client remembers before
+	Learned []string        `json:"learned,omitempty"` // the pins that a valid proof shows
 	Want    *proven         `json:"want,omitempty"`
 }
 
@@ -85,12 +91,12 @@ type proven struct {
 	Answer    json.RawMessage `json:"answer"`
 }
 
-func (p proofVector) verify() (*proven, error) {
-	genesis, err := membership.ParseGenesis(p.Genesis)
+func (p *proofVector) verify() (*proven, error) {
+	trusted, err := trustfile.Parse(p.Genesis)
 	if err != nil {
 		return nil, err
 	}
-	trust, err := proof.NewTrust(genesis)
+	trust, err := trusted.Trust(p.Accept)
 	if err != nil {
 		return nil, err
 	}
@@ -98,11 +104,14 @@ func (p proofVector) verify() (*proven, error) {
 	if err != nil {
 		return nil, err
 	}
-	trust.AcceptRecoveries(func(hash string) bool { return slices.Contains(p.Accept, hash) })
+	if err := trust.Pin(p.Pins); err != nil {
+		return nil, err
+	}
 	c, err := trust.Check(parsed)
 	if err != nil {
 		return nil, err
 	}
+	p.Learned = trust.Pins()
 	out := &proven{Index: parsed.Leaf.Index, Epoch: c.Epoch, Signers: c.Signers, Operators: c.Operators}
 	if c.Record != nil {
 		out.Type = c.Record.Type
@@ -303,8 +312,8 @@ func (v *vectors) links() {
 	slices.Reverse(unsorted)
 	follow("a link lists its voters unsorted", c.link(machine.EpochEvent, unsorted))
 	c.valid("a known link is repeated", c.proof(c.leaf(3, 0), links[0], links[0], links[1], links[0]))
-	c.valid("a leaf signed in the first epoch, after links", c.proof(c.leaf(1, 0), links...))
-	c.valid("a leaf signed in a middle epoch, after links", c.proof(c.leaf(2, 3), links...))
+	c.expect("a leaf signed in the first epoch, after links", proof.CodeEpochEnded, c.proof(c.leaf(1, 0), links...))
+	c.expect("a leaf signed in a middle epoch, after links", proof.CodeEpochEnded, c.proof(c.leaf(2, 3), links...))
 	c.valid("the leaf is a link", c.proof(links[1], links[0]))
 }
 
@@ -594,19 +603,21 @@ func (c *cluster) recovery(survivors ...int) *recovery.Record {
 	return record
 }
 
+// recoveryLink is the link of a recovery after three leaves.
+func (c *cluster) recoveryLink(data membership.Recovered, r *recovery.Record) proof.Leaf {
+	text := canon.MustMarshal(fsm.Record{Genesis: c.genesis.Hash(), Index: 3, Type: membership.RecoveredEvent, Data: canon.MustMarshal(struct {
+		membership.Recovered
+		Record *recovery.Record `json:"record"`
+	}{data, r})})
+	return proof.Leaf{Text: text, Hash: pbft.Digest(rfc6962.DefaultHasher.HashLeaf(text)), Index: 3, Path: []pbft.Digest{}}
+}
+
 func (v *vectors) recoveries() {
 	c := v.cluster(4, 3)
 	record, rival := c.recovery(1, 3), c.recovery(0, 2)
 	hash := record.Hash()
 	recovered := must(membership.CheckRecovery(record.Encode(), c.genesis.Hash(), 1, c.genesis.Voters))
-	linkOf := func(data membership.Recovered, r *recovery.Record) proof.Leaf {
-		text := canon.MustMarshal(fsm.Record{Genesis: c.genesis.Hash(), Index: 3, Type: membership.RecoveredEvent, Data: canon.MustMarshal(struct {
-			membership.Recovered
-			Record *recovery.Record `json:"record"`
-		}{data, r})})
-		return proof.Leaf{Text: text, Hash: pbft.Digest(rfc6962.DefaultHasher.HashLeaf(text)), Index: 3, Path: []pbft.Digest{}}
-	}
-	link := linkOf(recovered, record)
+	link := c.recoveryLink(recovered, record)
 	c.texts = append(c.texts, link.Text)
 	c.log.AppendData(link.Text)
 	c.seat(recovered.Voters)
@@ -615,24 +626,24 @@ func (v *vectors) recoveries() {
 	c.valid("a known recovery is repeated", through(link, link), hash)
 	c.expect("a recovery that is not accepted", proof.CodeRecovered, through(link))
 	c.expect("a recovery accepted under another hash", proof.CodeRecovered, through(link), rival.Hash())
-	c.expect("a rival recovery that claims the accepted hash", proof.CodeRecovered, through(linkOf(recovered, rival)), hash)
+	c.expect("a rival recovery that claims the accepted hash", proof.CodeRecovered, through(c.recoveryLink(recovered, rival)), hash)
 
 	damaged, missing := must(recovery.Parse(record.Encode())), must(recovery.Parse(record.Encode()))
 	damaged.Approvals[0].Signature = damaged.Approvals[1].Signature
 	missing.Approvals = missing.Approvals[1:]
-	c.expect("a recovery with a damaged approval", attest.CodeWrongProof, through(linkOf(recovered, damaged)), hash)
-	c.expect("a recovery with a missing approval", attest.CodeWrongProof, through(linkOf(recovered, missing)), hash)
+	c.expect("a recovery with a damaged approval", attest.CodeWrongProof, through(c.recoveryLink(recovered, damaged)), hash)
+	c.expect("a recovery with a missing approval", attest.CodeWrongProof, through(c.recoveryLink(recovered, missing)), hash)
 	skipping := recovered
 	skipping.Epoch++
-	c.expect("a recovery that skips an epoch", attest.CodeUntrusted, through(linkOf(skipping, record)), hash)
+	c.expect("a recovery that skips an epoch", attest.CodeUntrusted, through(c.recoveryLink(skipping, record)), hash)
 
 	// Only the signed record names the next voters, not the event's other fields.
 	forged, genuine := recovered, c.epochs[1]
 	forged.Voters = c.newVoters(2, "north")
-	c.valid("a recovery's unsigned list of voters is ignored", through(linkOf(forged, record)), hash)
+	c.valid("a recovery's unsigned list of voters is ignored", through(c.recoveryLink(forged, record)), hash)
 	c.epochs = c.epochs[:1]
 	c.seat(forged.Voters)
-	c.expect("signed by a recovery's unsigned list of voters", pbft.CodeBadCertificate, through(linkOf(forged, record)), hash)
+	c.expect("signed by a recovery's unsigned list of voters", pbft.CodeBadCertificate, through(c.recoveryLink(forged, record)), hash)
 	c.epochs[1] = genuine
 
 	change := c.link(machine.EpochEvent, c.newVoters(4, "north", "south"))

@@ -27,15 +27,21 @@ func Verify(text []byte, g membership.Genesis) (*Report, error) { return VerifyA
 // VerifyAccepting is [Verify] for a reader who accepts the recoveries with these hashes.
 // It refuses any other [proof.Recovery] with recovery_not_accepted.
 func VerifyAccepting(text []byte, g membership.Genesis, recoveries []string) (*Report, error) {
-	f, err := read(text)
-	if err != nil {
-		return nil, err
-	}
 	trust, err := proof.NewTrust(g)
 	if err != nil {
 		return nil, err
 	}
 	trust.AcceptRecoveries(func(hash string) bool { return slices.Contains(recoveries, hash) })
+	return VerifyWith(text, g, trust)
+}
+
+// VerifyWith is [Verify] with a verifier of that genesis, which may know later voters: see [proof.Trust.Pin].
+// It also refuses with epoch_ended and epoch_conflict.
+func VerifyWith(text []byte, g membership.Genesis, trust *proof.Trust) (*Report, error) {
+	f, err := read(text)
+	if err != nil {
+		return nil, err
+	}
 	sum := canon.Hash(text)
 	c := &checker{file: f, trust: trust, genesis: g, keys: map[string]holder{}, report: &Report{SHA256: hex.EncodeToString(sum[:]), Cluster: g.Hash(), Name: g.Name, Restores: g.Restores}}
 	for _, step := range []func() error{c.log, c.founders, c.decided, c.registered, c.said, c.certified, c.outcomes} {
@@ -68,8 +74,8 @@ type checker struct {
 func (c *checker) log() error {
 	for i, l := range c.signed.Links {
 		err := c.trust.Follow([]proof.Leaf{l})
-		if r, ok := machine.IsRefusal(err); ok && r.Code == proof.CodeRecovered {
-			return err // the export is not at fault
+		if r, ok := machine.IsRefusal(err); ok && (r.Code == proof.CodeRecovered || r.Code == proof.CodeEpochConflict) {
+			return err // the export is not damaged
 		}
 		if err != nil {
 			return c.blame("links", i, err)
@@ -77,6 +83,10 @@ func (c *checker) log() error {
 	}
 	c.report.Recoveries = c.trust.Recoveries()
 	note, err := c.trust.Open(c.signed.Note)
+	if r, ok := machine.IsRefusal(err); ok && r.Code == proof.CodeEpochEnded {
+		r.Fix = "export the round again from an up-to-date node"
+		return r
+	}
 	if err != nil {
 		return c.blame("note", 0, err)
 	}

@@ -48,7 +48,7 @@ var directories = [...][]string{
 		"store", "p2p", "raftpath", "bftpath", "agora/boltstore", "bounce/folder", "pbft/sim/campaign",
 		"internal/sys", "internal/buildinfo",
 	},
-	dispatch: {"fsm", "proof", "deliberation"},
+	dispatch: {"fsm", "proof", "deliberation", "internal/rules/trustfile"},
 	machines: {
 		"registry", "membership", "acp", "agora", "bounce", "coalition", "deliberatic", "webhook",
 		"internal/rules/pack", "internal/rules/retention", "internal/rules/takeover",

@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/proof"
 )
 
 // maxActions bounds what is sent for an ask that stays open, as "argue" does.
@@ -221,7 +222,7 @@ func passing(e *client.Error, failures int) bool {
 	switch e.Code {
 	case machine.CodeOverQuota, api.CodeInternal, client.CodeBadAnswer, client.CodeUnproven, "read_too_long", "not_attested":
 		return true
-	case machine.CodeBadSignature: // a node that is behind does not know a new key yet
+	case machine.CodeBadSignature, proof.CodeEpochEnded: // a node that is behind knows no new key or voter yet
 		return failures < 3
 	}
 	return api.Unavailable(e.Code)

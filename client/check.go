@@ -40,6 +40,9 @@ type claim struct {
 
 // excused reports whether the claim is a success that an honest node may be unable to prove.
 func (c *claim) excused() bool {
+	if ofOtherVoters(c.doubt) {
+		return false
+	}
 	code := CodeOf(c.doubt)
 	return c.refusal == nil && code != CodeUnproven && code != machine.CodeNotFound && code != attest.CodeWrongProof
 }
@@ -47,7 +50,8 @@ func (c *claim) excused() bool {
 // run submits the action to nodes in turn until one proves its response.
 func (k *checker) run(ctx context.Context, first submission) (Answer, error) {
 	var last *claim
-	for left := first.c.witnesses(); left > 0 && ctx.Err() == nil || last == nil; left-- {
+	var search epochSearch
+	for left := first.c.witnesses(); left > 0 && ctx.Err() == nil || last == nil; {
 		s := first
 		answer, err := s.run(ctx)
 		refusal, coded := errors.AsType[*Error](err)
@@ -67,7 +71,10 @@ func (k *checker) run(ctx context.Context, first submission) (Answer, error) {
 		if last == nil || !next.excused() {
 			last = next
 		}
-		s.c.leave(s.past.last)
+		if !search.passOver(ctx, s.c, s.past.last, next.doubt) {
+			s.c.leave(s.past.last)
+			left--
+		}
 	}
 	return k.conclude(ctx, first, last)
 }
@@ -113,6 +120,9 @@ func (k *checker) prove(ctx context.Context, s *submission, got *claim) (_ *fsm.
 
 // conclude reports a claim that no node has proven.
 func (k *checker) conclude(ctx context.Context, s submission, last *claim) (Answer, error) {
+	if e, _ := AsError(last.doubt); ofOtherVoters(last.doubt) {
+		return Answer{}, s.unknown(e)
+	}
 	if last.refusal != nil {
 		if s.c.hasOneVoter(ctx) {
 			return Answer{}, last.refusal

@@ -12,7 +12,9 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/service/knownvoters"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/pbft"
 	"github.com/deliberd/deliberd/proof"
 )
 
@@ -22,9 +24,12 @@ const CodeUnproven = "unproven"
 
 // Proven makes the client believe no node: each write waits until the log that
 // holds it is attested, and its answer has to come with a proof that leads to
-// the genesis which the identity's cluster id names. The client remembers the
-// voters and the highest attested head that it has seen. A refusal is final only with
+// the genesis which the identity's cluster id names. A refusal is final only with
 // such a proof, of its code and data: see [UnknownOutcome].
+//
+// The client remembers the latest voters whose checkpoint it has verified, if possible also in
+// deliberd/epochs in the user's data directory. It passes over nodes that answer for earlier or other
+// voters, and errs with epoch_ended or epoch_conflict if all do. It logs a conflict with [log/slog].
 func Proven() Option { return func(c *Client) { c.wait, c.trust = api.Attested, &trust{} } }
 
 // AcceptRecovery makes a [Proven] client follow the recoveries with these hashes. At any
@@ -39,8 +44,27 @@ func Ordered() Option { return func(c *Client) { c.wait = api.Ordered } }
 
 // trust is what a client believes of its cluster.
 type trust struct {
-	mu   sync.Mutex
-	base *proof.Trust // nil before the first proof
+	mu     sync.Mutex
+	base   *proof.Trust // nil before the first proof
+	memory knownvoters.Memory
+	epoch  uint64 // of the latest verified proof
+}
+
+// check verifies a proof, and remembers its voters if they are new. The caller holds the lock.
+func (t *trust) check(p *proof.Proof) (*proof.Checked, error) {
+	got, err := t.base.Check(p)
+	if err != nil || got.Epoch <= t.epoch {
+		return got, fromRefusal(err)
+	}
+	if err := t.memory.Advance(t.base); err != nil {
+		t.base, t.epoch = nil, 0 // the next proof starts from what is stored
+		return nil, fromRefusal(err)
+	}
+	t.epoch = got.Epoch
+	if _, err := t.base.Open(p.Leaf.Note); err != nil { // another process may have stored later voters
+		return nil, fromRefusal(err)
+	}
+	return got, nil
 }
 
 // Prove gets the proof of a leaf or of an answer, with its links. [proof.Trust]
@@ -61,12 +85,18 @@ func (c *Client) ProveEvent(ctx context.Context, index uint64) (*fsm.Record, *pr
 	if c.trust == nil {
 		return nil, nil, &Error{Code: CodeUnproven, Message: "this client checks no proofs", Fix: "make it with client.Proven"}
 	}
-	p, err := c.Prove(ctx, api.Wanted{Leaf: &index})
-	if err != nil {
-		return nil, nil, err
+	var search epochSearch
+	for {
+		p, err := c.Prove(ctx, api.Wanted{Leaf: &index})
+		if err != nil {
+			return nil, nil, err
+		}
+		at := c.at.Load()
+		rec, err := c.checkEvent(ctx, index, p)
+		if !search.passOver(ctx, c, at, err) {
+			return rec, p, err
+		}
 	}
-	rec, err := c.checkEvent(ctx, index, p)
-	return rec, p, err
 }
 
 func (c *Client) checkEvent(ctx context.Context, index uint64, p *proof.Proof) (*fsm.Record, error) {
@@ -75,9 +105,9 @@ func (c *Client) checkEvent(ctx context.Context, index uint64, p *proof.Proof) (
 	if err := c.loadTrust(ctx, c.trust); err != nil {
 		return nil, err
 	}
-	got, err := c.trust.base.Check(p)
+	got, err := c.trust.check(p)
 	if err != nil {
-		return nil, fromRefusal(err)
+		return nil, err
 	}
 	if got.Record == nil || got.Record.Index != index {
 		return nil, unproven("the proof does not show event %d", index)
@@ -99,6 +129,10 @@ func (c *Client) loadTrust(ctx context.Context, t *trust) error {
 		return fromRefusal(err)
 	}
 	base.AcceptRecoveries(func(hash string) bool { return slices.Contains(c.accepted, hash) })
+	t.memory = knownvoters.Of(genesis.Hash())
+	if err := t.memory.Recall(base); err != nil {
+		return fromRefusal(err)
+	}
 	t.base = base
 	return nil
 }
@@ -111,15 +145,16 @@ func (c *Client) checkAnswer(ctx context.Context, t *trust, action string, p *pr
 	if err := c.loadTrust(ctx, t); err != nil {
 		return nil, nil, err
 	}
-	got, err := t.base.Check(p)
-	if CodeOf(fromRefusal(err)) == attest.CodeUntrusted { // a response has no links
-		if p, err = c.Prove(ctx, api.Wanted{Action: action, Epoch: t.base.Epoch()}); err != nil {
+	got, err := t.check(p)
+	// A response has no links. They lead to signers that the client does not know, or show a conflict.
+	if code := CodeOf(err); code == attest.CodeUntrusted || code == pbft.CodeBadCertificate {
+		if p, err = c.Prove(ctx, api.Wanted{Action: action}); err != nil {
 			return nil, nil, err
 		}
-		got, err = t.base.Check(p)
+		got, err = t.check(p)
 	}
 	if err != nil {
-		return nil, nil, fromRefusal(err)
+		return nil, nil, err
 	}
 	return got.Answer, p, nil
 }

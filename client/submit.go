@@ -72,13 +72,17 @@ func (s *submission) run(ctx context.Context) (Answer, error) {
 	if s.c.trust != nil {
 		left = s.c.witnesses()
 	}
-	for ; ; left-- {
+	var search epochSearch
+	for {
 		answer, settled, err := s.ask(ctx)
 		e, coded := errors.AsType[*Error](err)
 		if settled || !coded {
 			return answer, err
 		}
-		if left == 1 || e.elsewhere() || ctx.Err() != nil {
+		if search.passOver(ctx, s.c, s.past.last, e) {
+			continue
+		}
+		if left--; left == 0 || ofOtherVoters(e) || e.elsewhere() || ctx.Err() != nil {
 			return Answer{}, s.unknown(e)
 		}
 		s.c.leave(s.past.last)
@@ -171,7 +175,7 @@ func (s *submission) lookUp(ctx context.Context, refusal *Error) (answer Answer,
 	}
 	kept, p, err := s.open(ctx, s.c.trust, p)
 	switch {
-	case err != nil && refusal.proof != nil:
+	case err != nil && refusal.proof != nil, ofOtherVoters(err):
 		return Answer{}, false, err
 	case err != nil:
 		return Answer{}, false, refusal

@@ -153,6 +153,9 @@ func TestAClientThatWantsProofsBelievesNoNode(t *testing.T) {
 		if lie != nil && json.Unmarshal(text, &response) == nil && response.Result["action_id"] != nil {
 			lie(response.Result)
 			text = canon.MustMarshal(response)
+		} else if response.Result["leaf"] != nil { // the client asks for the links to signers that it does not know
+			lie(map[string]any{"proof": response.Result})
+			text = canon.MustMarshal(response)
 		}
 		w.Header().Set("Content-Type", "application/json")
 		_, _ = w.Write(text)

@@ -9,6 +9,8 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/trustfile"
+	"github.com/deliberd/deliberd/internal/service/knownvoters"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -117,5 +119,26 @@ func (s *Source) prove(ctx context.Context, c *client.Client, event api.Wanted) 
 	if err != nil {
 		return nil, unproven("the proof is not canonical JSON")
 	}
-	return s.cfg.decode(text)
+	v, err := s.cfg.decode(text)
+	if err == nil {
+		err = s.checkVoters(v)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return v, nil
+}
+
+// checkVoters refuses a fetched version whose signers the user's clients know to be replaced. It stores
+// nothing, because [choose] has yet to decide between the nodes.
+func (s *Source) checkVoters(v *version) error {
+	trust, err := trustfile.File{Genesis: v.Genesis}.Trust(s.cfg.Recoveries)
+	if err != nil {
+		return err
+	}
+	if err := knownvoters.Of(s.cfg.Cluster).Recall(trust); err != nil {
+		return err
+	}
+	_, err = trust.Check(v.Proof)
+	return err
 }

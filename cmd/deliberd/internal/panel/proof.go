@@ -8,6 +8,8 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/rules/trustfile"
+	"github.com/deliberd/deliberd/internal/service/knownvoters"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -26,6 +28,19 @@ func makeDir(dir, flag string) error {
 		return machine.Refuse(CodeNoDataDir, "name a directory that you can write to with "+flag, "cannot keep data in %s: %v", dir, err)
 	}
 	return nil
+}
+
+// verifyExport accepts only the voters that the user's clients know, and their successors.
+func (c *Cluster) verifyExport(text []byte, g membership.Genesis) error {
+	trust, err := trustfile.File{Genesis: g}.Trust(c.Recoveries)
+	if err != nil {
+		return err
+	}
+	if err := knownvoters.Of(g.Hash()).Recall(trust); err != nil {
+		return err
+	}
+	_, err = exported.VerifyWith(text, g, trust)
+	return err
 }
 
 // saveProof exports a round, verifies the export, and writes it with the cluster's genesis
@@ -49,7 +64,7 @@ func (c *Cluster) saveProof(ctx context.Context, me *client.Client, view deliber
 	if err != nil {
 		return nil, err
 	}
-	if _, err := exported.VerifyAccepting(text, founding.Genesis, c.Recoveries); err != nil {
+	if err := c.verifyExport(text, founding.Genesis); err != nil {
 		return nil, err
 	}
 	if err := makeDir(dir, "--proofs"); err != nil {

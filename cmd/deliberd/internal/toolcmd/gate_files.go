@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/internal/service/knownvoters"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
@@ -29,6 +30,9 @@ func (a *app) gateFiles(o *GateOptions, identity string) *gate.Files {
 	}
 	if team, err := cli.TeamFile(); err == nil { // also before it exists, since it redirects later commands
 		f.Own = append(f.Own, filepath.Dir(team))
+	}
+	if voters, ok := knownvoters.Dir(); ok { // without them, replaced voters could approve a call
+		f.Own = append(f.Own, voters)
 	}
 	if a.Cfg.Source["keys"] != "" {
 		f.Own = append(f.Own, a.Cfg.Keys)

@@ -35,7 +35,7 @@ func (c *cluster) command(b build, args ...string) *exec.Cmd {
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool {
 		return strings.HasPrefix(v, "DELIBERD_") || strings.HasPrefix(v, "XDG_")
 	})
-	cmd.Env = append(cmd.Env, "HOME="+c.dir)
+	cmd.Env = append(cmd.Env, "HOME="+c.dir, "XDG_DATA_HOME=")
 	return cmd
 }
 

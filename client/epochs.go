@@ -1,0 +1,58 @@
+package client
+
+import (
+	"context"
+	"log/slog"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/sys/sleep"
+	"github.com/deliberd/deliberd/proof"
+)
+
+// ofOtherVoters reports whether a proof was refused because the client knows later or other voters.
+func ofOtherVoters(err error) bool {
+	code := CodeOf(err)
+	return code == proof.CodeEpochEnded || code == proof.CodeEpochConflict
+}
+
+// epochSearch takes one call past the nodes that answer for other voters than the client knows.
+// A node in an earlier epoch may only lag, so it is asked again while the client's patience lasts.
+type epochSearch struct {
+	deadline  time.Time
+	pause     time.Duration
+	passed    int
+	conflicts int
+}
+
+// passOver leaves the node at a position if err is such an answer, and reports whether to ask again.
+func (s *epochSearch) passOver(ctx context.Context, c *Client, at uint32, err error) bool {
+	if !ofOtherVoters(err) {
+		return false
+	}
+	c.leave(at)
+	if CodeOf(err) == proof.CodeEpochConflict {
+		if s.conflicts++; s.conflicts >= len(c.endpoints) {
+			return false
+		}
+		// The call may succeed elsewhere, but the voters that the client knows could be the false ones.
+		slog.Warn("deliberd: a node shows conflicting voters; tell the cluster's operators",
+			"node", c.endpoint(at).url, "error", err)
+	}
+	if s.passed++; s.passed == 1 {
+		s.deadline, s.pause = time.Now().Add(c.patience), firstPause
+	}
+	if s.passed%len(c.endpoints) != 0 {
+		return ctx.Err() == nil
+	}
+	return s.rest(ctx)
+}
+
+// rest pauses between two rounds, unless no time would remain for the second.
+func (s *epochSearch) rest(ctx context.Context) bool {
+	pause := s.pause
+	s.pause = min(2*pause, longPause)
+	if end, ok := ctx.Deadline(); time.Until(s.deadline) < pause || ok && time.Until(end) < 2*pause {
+		return false
+	}
+	return sleep.For(ctx, pause) == nil
+}

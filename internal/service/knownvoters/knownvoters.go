@@ -1,0 +1,81 @@
+// Package knownvoters remembers, for all of a user's processes, which changes of a cluster's voters they
+// have verified.
+//
+// Each of [proof.Trust.Pins] is the name of an empty file. Files are only added, so processes need no
+// lock, none can undo what another has learned, and there is no content to be damaged. The SDKs use the
+// same files.
+package knownvoters
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/internal/sys/datahome"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/proof"
+)
+
+// Dir holds the memories of all clusters; ok is false if the user has no data directory.
+func Dir() (dir string, ok bool) { return datahome.Dir("epochs") }
+
+// Memory holds the pins of one cluster. The zero value stores nothing.
+type Memory struct{ dir string }
+
+// Of returns the user's memory of the cluster with this genesis hash. Tests give one genesis many
+// histories, so a test binary stores nothing outside the temporary directory.
+func Of(cluster string) Memory {
+	dir, ok := Dir()
+	if !ok || testing.Testing() && !strings.HasPrefix(dir, os.TempDir()) {
+		return Memory{}
+	}
+	return Memory{filepath.Join(dir, cluster)}
+}
+
+// Recall restricts a verifier to the remembered voters and their successors. It refuses with epoch_conflict.
+func (m Memory) Recall(t *proof.Trust) error {
+	entries, _ := os.ReadDir(m.dir) // what cannot be read is not remembered
+	pins := make([]string, len(entries))
+	for i, entry := range entries {
+		pins[i] = entry.Name()
+	}
+	err := t.Pin(pins)
+	if refusal, ok := machine.IsRefusal(err); ok {
+		refusal.Message += ", as " + m.dir + " shows"
+	}
+	return err
+}
+
+// Advance restricts a verifier to the latest voters whose checkpoint it has verified, and stores that if
+// the disk allows. It refuses with epoch_conflict if another process has stored other voters.
+func (m Memory) Advance(t *proof.Trust) error {
+	pins := t.Pins()
+	if len(pins) == 0 {
+		return nil
+	}
+	if err := m.Recall(t); err != nil {
+		return err
+	}
+	_ = m.store(pins) // the verifier itself remembers them in any case
+	return t.Pin(pins)
+}
+
+func (m Memory) store(pins []string) error {
+	if m.dir == "" {
+		return nil
+	}
+	if err := os.MkdirAll(m.dir, 0o700); err != nil {
+		return err
+	}
+	for _, pin := range pins {
+		path := filepath.Join(m.dir, pin)
+		if _, err := os.Lstat(path); err == nil {
+			continue
+		}
+		if err := os.WriteFile(path, nil, 0o600); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -6,8 +6,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from deliberd import InputError, ProofError, Verifier, canonical, require_approval
+from deliberd import Client, InputError, ProofError, Verifier, canonical, require_approval
 from deliberd._keys import parse_keys
+from deliberd._known_voters import KnownVoters, RememberingVerifier
 
 JSON = st.recursive(
     st.none() | st.booleans() | st.integers() | st.floats() | st.text(), lambda v: st.lists(v) | st.dictionaries(st.text(), v)
@@ -16,7 +17,9 @@ JSON = st.recursive(
 
 def verdict(vector):
     try:
-        got = Verifier(vector["genesis"], accept_recovery=vector["accept"] or ()).verify(vector["proof"])
+        verifier = Verifier(vector["genesis"], accept_recovery=vector["accept"] or ())
+        verifier._history.pin(vector.get("pins", ()))
+        got = verifier.verify(vector["proof"])
     except ProofError as error:
         assert error.fix
         return error.code if vector["exact"] else "refused"
@@ -29,6 +32,39 @@ def test_proofs_are_judged_as_in_go(vectors):
     wanted = [(v["name"], v.get("want") or (v["code"] if v["exact"] else "refused")) for v in vectors["proofs"]]
     got = [verdict(v) for v in vectors["proofs"]]
     assert [(name, want, mine) for (name, want), mine in zip(wanted, got, strict=True) if want != mine] == []
+
+
+@pytest.mark.parametrize("writable", [True, False])
+@pytest.mark.parametrize(("later", "earlier"), [("the current voters", "the founder alone"), ("the survivors", "the lost voters")])
+def test_a_client_remembers_the_voters_as_in_go(vectors, tmp_path, writable, later, earlier):
+    named = {v["name"]: v for v in vectors["proofs"]}
+    current = named[f"pins: {later}"]
+    if not writable:
+        (tmp_path / "share").touch()
+    verifier = RememberingVerifier(current["genesis"], accept_recovery=current["accept"] or ())
+    verifier.verify(current["proof"])
+    if writable:
+        assert sorted(KnownVoters(verifier.cluster).read()) == current["learned"]
+        verifier = RememberingVerifier(current["genesis"])
+    with pytest.raises(ProofError, match="taken over|ended at"):
+        verifier.verify(named[f"pins: {earlier}"]["proof"])
+
+
+def test_a_client_waits_for_a_node_that_lags_and_reports_one_with_other_voters(vectors, monkeypatch, caplog, tmp_path):
+    named = {v["name"]: v for v in vectors["proofs"]}
+    script = ["the current voters", "a stored proof", "invented successors", "a stored proof", "the current voters"]
+    answers = [named[f"pins: {name}"] for name in script]
+
+    async def post(_session, _node, method, *_):
+        return answers.pop(0)["proof"] if method == "node.proof" else answers[0]
+
+    monkeypatch.setattr("deliberd._session.Session._post", post)
+    identity = tmp_path / "program.json"
+    identity.write_text(json.dumps({"cluster": answers[0]["proof"]["cluster"], "id": "program", "key": {"d": "A" * 43}}))
+    client = Client("http://a.invalid,http://b.invalid", identity)
+    client.prove(1)
+    assert client.prove(1).epoch == 3
+    assert "b.invalid shows conflicting voters" in caplog.text
 
 
 def test_canonical_json_has_the_bytes_of_go(vectors):

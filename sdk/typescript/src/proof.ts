@@ -1,6 +1,7 @@
 // Offline verification of proofs, as the Go package proof does it.
 import { canonical, hashOf } from "./canonical.js";
 import { includes, leafHash, openCheckpoint, type Checkpoint, type Voter } from "./checkpoint.js";
+import { closingPin, Epochs, recoveryPin, type PinStore } from "./epochs.js";
 import { askAnother, ProofError, reading } from "./errors.js";
 import { signedBy } from "./keys.js";
 import type { EventData } from "./types.js";
@@ -53,6 +54,13 @@ interface Leaf {
   path: string[] | null;
   note: string;
   keys?: unknown;
+}
+
+interface TrustFile {
+  trust: number;
+  genesis: Genesis;
+  links: Leaf[] | null;
+  note: string;
 }
 
 interface Recovery {
@@ -123,6 +131,27 @@ const known = ({ text, hash, index, path, note }: Leaf): Leaf => ({ ...(text && 
 
 const votersOf = (listed: Voter[]) => listed.map(({ node, operator, attest_key }) => ({ node, operator, attest_key })).sort((a, b) => (a.node < b.node ? -1 : 1));
 
+function genesisIn(file: Genesis | TrustFile): Genesis {
+  if (!("trust" in file)) return file;
+  if (file.trust !== 1) throw new ProofError("bad_trust_file", `the trust file has format ${file.trust}`, "use a newer SDK");
+  return file.genesis;
+}
+
+/** Gives `rememberingVerifier` what is no part of a verifier's public interface. */
+const histories = new WeakMap<Verifier, Epochs>();
+
+/** A client's verifier. Once it has verified a checkpoint of an epoch, it refuses those of earlier ones. */
+export async function rememberingVerifier(
+  genesis: unknown,
+  storeOf: (cluster: string) => PinStore,
+  acceptRecovery: readonly string[] = [],
+): Promise<Verifier> {
+  // A node that sends a trust file for the genesis vouches for nothing.
+  const verifier = await Verifier.create({ ...(genesis as object), trust: undefined }, { acceptRecovery });
+  histories.get(verifier)?.remember(storeOf(verifier.cluster));
+  return verifier;
+}
+
 /** Verifies proofs against a genesis that the caller trusts, and remembers the changes of voters that it has followed. */
 export class Verifier {
   readonly #epochs = new Map<number, Voter[]>();
@@ -130,18 +159,24 @@ export class Verifier {
   readonly #links = new Map<number, Leaf>();
   /** The inviters of the unconfirmed voters, by epoch and node. */
   readonly #inviters = new Map<number, Map<string, string>>();
+  readonly #history: Epochs;
   #highest = { size: 0, root: "" };
 
   private constructor(
     readonly cluster: string,
     private readonly genesis: Genesis,
     private readonly accepted: readonly string[],
-  ) {}
+  ) {
+    this.#epochs.set((genesis.restores?.at(-1)?.epoch ?? 0) + 1, votersOf(genesis.voters));
+    this.#history = new Epochs(this.epoch);
+    histories.set(this, this.#history);
+  }
 
-  /** Takes the content of a genesis file, parsed or not. */
+  /** Takes the content of a trust file or a genesis file, parsed or not. */
   static create(genesis: unknown, { acceptRecovery = [] }: { acceptRecovery?: readonly string[] } = {}): Promise<Verifier> {
     return reading("the genesis", async () => {
-      const { signatures, ...signed } = parsed(genesis, "the genesis") as Genesis;
+      const file = parsed(genesis, "the genesis") as Genesis | TrustFile;
+      const { signatures, ...signed } = genesisIn(file);
       if ("leaf" in signed || "leaves" in signed) {
         throw new ProofError("bad_genesis", "this is a proof or an export, not a genesis", "pass the cluster's genesis.json");
       }
@@ -153,7 +188,7 @@ export class Verifier {
         }
       }
       const verifier = new Verifier(await hashOf(signed), { ...signed, signatures }, [...acceptRecovery]);
-      verifier.#epochs.set((signed.restores?.at(-1)?.epoch ?? 0) + 1, votersOf(signed.voters));
+      if ("trust" in file) await verifier.#trust(file);
       return verifier;
     });
   }
@@ -175,10 +210,13 @@ export class Verifier {
       refuseOtherFiles(proof);
       if (proof.v !== 1) throw new ProofError("malformed", `the proof has format ${proof.v}, and this SDK verifies format 1`, "use a newer SDK");
       if (proof.cluster !== this.cluster) throw new ProofError("wrong_cluster", `the proof is of cluster ${proof.cluster.slice(0, 12)}…`, "use the genesis of that cluster");
-      if (proof.links !== null && !Array.isArray(proof.links)) throw new TypeError("the links are not a list");
-      for (const link of proof.links ?? []) await (link.note === "" ? this.#followRecovery(link) : this.#followChange(link));
-      const { epoch, signers } = await this.#open(proof.leaf);
+      await this.#follow(proof.links);
+      const checkpoint = await openCheckpoint(proof.leaf.note, this.cluster, this.#epochs);
+      this.#admit(checkpoint);
+      await this.#checkUnder(checkpoint, proof.leaf);
       const answer = proof.answer === undefined ? undefined : await answerOf(proof.leaf.text, proof.answer);
+      this.#history.advance(checkpoint);
+      const { epoch, signers } = checkpoint;
       const operators = [...new Set(signers.map(({ node, operator }) => this.#inviters.get(epoch)?.get(node) ?? operator))].sort();
       const whole: Proof = { v: 1, cluster: this.cluster, links: [...this.#links.values()], leaf: known(proof.leaf) };
       if (this.genesis.restores?.length) whole.genesis = this.genesis;
@@ -188,25 +226,52 @@ export class Verifier {
     });
   }
 
-  async #open({ text, hash, index, path, note }: Leaf): Promise<Checkpoint> {
-    const checkpoint = await openCheckpoint(note, this.cluster, this.#epochs);
+  /** Accepts only the voters that a trust file names, and their successors. */
+  async #trust({ links, note }: TrustFile) {
+    try {
+      await reading("the trust file", async () => {
+        await this.#follow(links);
+        this.#admit(await openCheckpoint(note, this.cluster, this.#epochs));
+      });
+    } catch (error) {
+      if (!(error instanceof ProofError) || error.code === "recovery_not_accepted") throw error;
+      const fix = "get the file again, as `deliberd proof trust` writes it";
+      throw new ProofError("bad_trust_file", `the trust file does not verify: ${error.message}`, fix);
+    }
+    this.#history.pin(this.#history.pins());
+  }
+
+  async #follow(links: Leaf[] | null) {
+    if (links !== null && !Array.isArray(links)) throw new TypeError("the links are not a list");
+    for (const link of links ?? []) await (link.note === "" ? this.#followRecovery(link) : this.#followChange(link));
+  }
+
+  #admit(checkpoint: Checkpoint) {
+    this.#history.admit(checkpoint);
     const { size, root } = checkpoint;
     if (size === this.#highest.size && root !== this.#highest.root) throw contradicted(`two roots were signed for a log of ${size} leaves`);
     if (size > this.#highest.size) this.#highest = checkpoint;
+  }
+
+  async #checkUnder({ size, root }: Checkpoint, { text, hash, index, path }: Leaf) {
     if (!(await includes(root, size, index, hash, path))) throw wrong(`leaf ${index} is not in the log that was signed`);
-    if (text === undefined) return checkpoint;
+    if (text === undefined) return;
     if ((await leafHash(canonical(text))) !== hash) throw wrong("the leaf's text does not match its hash");
     const cluster = this.genesis.restores?.find((restore) => index < restore.size)?.cluster ?? this.cluster;
     if (text.genesis !== cluster || text.index !== index) throw wrong(`the text is not that of leaf ${index} of this cluster`);
-    return checkpoint;
   }
 
   async #followChange(link: Leaf) {
-    const checkpoint = await this.#open(link);
+    const checkpoint = await openCheckpoint(link.note, this.cluster, this.#epochs);
+    await this.#checkUnder(checkpoint, link);
     if (!link.text || !linkTypes.includes(link.text.type)) throw wrong("a link is not a change of the voters");
     const { epoch, voters, unconfirmed = [] } = link.text.data as { epoch: number; voters: Voter[]; unconfirmed?: { node: string; invited_by: string }[] };
+    if (!Number.isInteger(epoch)) throw wrong("a link names no epoch");
+    if (epoch === checkpoint.epoch + 1) this.#history.checkPin(epoch, closingPin(checkpoint));
+    else if (epoch > this.epoch) throw noLink(epoch);
+    this.#admit(checkpoint);
     if (epoch <= this.epoch) return;
-    if (epoch !== checkpoint.epoch + 1) throw noLink(epoch);
+    this.#history.begin(epoch, closingPin(checkpoint), checkpoint);
     this.#inviters.set(epoch, new Map(unconfirmed.map(({ node, invited_by }) => [node, invited_by])));
     this.#epochs.set(epoch, votersOf(voters));
     this.#links.set(epoch, known(link));
@@ -218,20 +283,24 @@ export class Verifier {
     if (text?.type !== "membership.recovered") throw wrong("a link is neither signed by a quorum nor a recovery");
     const { epoch, record } = text.data as { epoch: number; record: Recovery };
     if (!Number.isInteger(epoch)) throw new TypeError("the epoch is not an integer");
+    const signed = { ...record, approvals: [] };
+    const recovery = await hashOf(signed);
+    this.#history.checkPin(epoch, recoveryPin(epoch, recovery));
     if (epoch <= this.epoch) return;
-    const [highest, before, signed] = [this.#highest.size, this.#epochs.get(epoch - 1), { ...record, approvals: [] }];
+    const [highest, before] = [this.#highest.size, this.#epochs.get(epoch - 1)];
     if (!before) throw noLink(epoch);
     const approved = await Promise.all(record.approvals.map(async (a) => (await signedBy(a.key, "deliberd-recovery", signed, a.signature)) && a.operator));
     if (canonical([record.v, record.epoch, approved]) !== canonical([1, { cluster: this.cluster, number: epoch - 1, voters: before }, record.operators])) {
       throw wrong(`the recovery that opens epoch ${epoch} is invalid`);
     }
     const certified = (record.certificate ?? record.closings[0]?.highest)?.head.size ?? 0;
-    if (highest > Math.max(certified, ...record.closings.map(({ stored }) => stored.size))) throw contradicted("the recovery drops attested leaves");
-    const recovery = await hashOf(signed);
+    const kept = Math.max(certified, ...record.closings.map(({ stored }) => stored.size));
+    if (highest > kept) throw contradicted("the recovery drops attested leaves");
     if (!this.accepted.includes(recovery)) {
       const fix = `confirm the hash with the cluster's operators, then set DELIBERD_ACCEPT_RECOVERY=${recovery}`;
       throw new ProofError("recovery_not_accepted", `epoch ${epoch} was opened by a recovery from a lost quorum`, fix, { recovery });
     }
+    this.#history.begin(epoch, recoveryPin(epoch, recovery), { size: kept });
     this.#inviters.set(epoch, new Map(this.#inviters.get(epoch - 1)));
     this.#links.set(epoch, { ...known(link), ...(Array.isArray(keys) && { keys }) });
     this.#epochs.set(epoch, before.flatMap((voter) => record.closings.filter(({ node }) => node === voter.node).map(({ attest_key }) => ({ ...voter, attest_key }))));

@@ -4,8 +4,9 @@ import { canonical } from "./canonical.js";
 import { askAnother, DeliberdError, InputError, ProofError, reading, RefusedError, UnavailableError } from "./errors.js";
 import { backoff, Limit, ofOneNode, readJson, refusal, sleep } from "./http.js";
 import { signAction, signToken, ulid, type Action } from "./keys.js";
+import { knownVoters } from "./known-voters.js";
 import { anotherResponse, spareId, Write, type Kept } from "./outcome.js";
-import { Verifier, type Proof, type Verified } from "./proof.js";
+import { rememberingVerifier, type Proof, type Verified, type Verifier } from "./proof.js";
 import type { Settings } from "./settings.js";
 import { unlessSilent, watched } from "./silence.js";
 import { Slots } from "./slots.js";
@@ -210,7 +211,8 @@ export class Session {
       const kept = await write.own(answer);
       return kept.code ? write.final(kept, told) : answerOf(id, kept, proof);
     } catch (cause) {
-      throw offered ? cause : told;
+      const ofOtherVoters = cause instanceof ProofError && ["epoch_ended", "epoch_conflict"].includes(cause.code);
+      throw offered || ofOtherVoters ? cause : told;
     }
   }
 
@@ -218,9 +220,9 @@ export class Session {
     try {
       return await verifier.verify(proof);
     } catch (error) {
-      if (!(error instanceof ProofError) || error.code !== "untrusted") throw error;
-      // The voters have changed, and a response has no links.
-      return verifier.verify(await this.#post(target, "node.proof", { action, epoch: verifier.epoch }).catch((cause: unknown) => {
+      if (!(error instanceof ProofError) || !["untrusted", "bad_certificate"].includes(error.code)) throw error;
+      // A response has no links, which lead to new voters or show a conflict.
+      return verifier.verify(await this.#post(target, "node.proof", { action }).catch((cause: unknown) => {
         throw cause instanceof RefusedError ? error : cause;
       }));
     }
@@ -239,14 +241,15 @@ export class Session {
 
   /** Any node may supply the genesis, because the identity names its hash. */
   async verifier(options: CallOptions): Promise<Verifier> {
-    this.#verifier ??= await this.#retry(async (target) => {
+    if (this.#verifier) return this.#verifier;
+    const fetched = await this.#retry(async (target) => {
       if (this.#verifier) return this.#verifier; // a call that had its slot earlier has fetched it
       const response = await this.#post<{ genesis: unknown } | null>(target, "membership.genesis", { stale: true });
-      const verifier = await Verifier.create(response?.genesis, this.settings);
+      const verifier = await rememberingVerifier(response?.genesis, knownVoters, this.settings.acceptRecovery);
       if (verifier.cluster === this.settings.cluster) return verifier;
       throw new ProofError("wrong_cluster", "the node's genesis is not that of the identity's cluster", "check DELIBERD_NODE");
     }, options);
-    return this.#verifier;
+    return (this.#verifier ??= fetched); // concurrent calls must share what they learn
   }
 
   #retry<T>(attempt: (target: Target) => Promise<T>, options: CallOptions): Promise<T> {
@@ -268,7 +271,10 @@ export class Session {
         return result;
       } catch (error) {
         if (!(error instanceof DeliberdError) || error instanceof InputError) throw error;
-        if (error instanceof ProofError || ofOneNode.includes(error.code)) faulty.add(node);
+        // The call may succeed elsewhere, but the known voters could be the false ones.
+        if (error.code === "epoch_conflict") console.warn(`deliberd: ${node} shows conflicting voters: ${error.message}`);
+        if (error.code === "epoch_ended") this.demote(node); // it may only lag, so it is asked again
+        else if (error instanceof ProofError || ofOneNode.includes(error.code)) faulty.add(node);
         else if (error.code === "unreachable") absent.add(node);
         else if (error.code === "timeout") limitMs = Math.min(2 * limitMs, 40_000);
         else if (!(error instanceof UnavailableError) && error.code !== "over_quota") refusals.set(node, error);

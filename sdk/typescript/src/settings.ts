@@ -3,6 +3,7 @@
 import { fromStrictBase64 } from "./bytes.js";
 import { InputError } from "./errors.js";
 import { keyFromSeed, type Signer } from "./keys.js";
+import { dataDirectory, system } from "./system.js";
 
 /** The parsed content of an identity file. */
 export interface IdentityFile {
@@ -32,12 +33,6 @@ const register = "run `deliberd sdk init NAME`, and set the variables that it pr
 const keys = ["node", "as", "keys", "cacert", "accept_recovery", "autostart"];
 const quoted = String.raw`(?:"(?:[^"\\\n]|\\.)*"|'(?:[^'\n]|'')*')`;
 
-/** Node's modules are not imported, so that a bundle for browsers needs none. */
-function system() {
-  const host = globalThis.process as NodeJS.Process | undefined;
-  return host?.getBuiltinModule && { host, fs: host.getBuiltinModule("node:fs"), path: host.getBuiltinModule("node:path") };
-}
-
 const isPath = (name: string) => /[/\\]|\.json$/.test(name);
 
 const list = (text: string) => text.split(",").map((item) => item.trim()).filter(Boolean);
@@ -56,14 +51,13 @@ export function findSettings({ nodes, identity, acceptRecovery }: Sources): Sett
 function fromSystem(options: Record<string, string>): Record<string, string> {
   const { host, fs, path } = system() ?? {};
   if (!host || !fs || !path) return options;
-  const { env, platform } = host;
+  const { env } = host;
   const given: Record<string, string> = {};
   for (const key of keys) {
     const value = options[key] ?? (env[`DELIBERD_${key.toUpperCase()}`] || undefined);
     if (value !== undefined) given[key] = value;
   }
-  const data = platform === "win32" ? env.LOCALAPPDATA : `${env.HOME}/${platform === "darwin" ? "Library/Application Support" : ".local/share"}`;
-  const local = `${path.isAbsolute(env.XDG_DATA_HOME ?? "") ? env.XDG_DATA_HOME : data}/deliberd/gate/deliberd.yaml`;
+  const local = `${dataDirectory()}/gate/deliberd.yaml`;
   const config = env.DELIBERD_CONFIG || ["deliberd.yaml", ...(given.node || given.keys ? [] : [local])].find((name) => fs.existsSync(name));
   const file = config ? parseConfig(config, readFile(config, "bad_config", "check DELIBERD_CONFIG")) : {};
   if (file.autostart === "true") delete file.as; // on the local node, that is the person who approves

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client, PendingError } from "deliberd";
@@ -9,6 +12,11 @@ import { messages } from "../dist/sse.js";
 
 export const extended = process.env.DELIBERD_EXTENDED === "1";
 for (const name of Object.keys(process.env)) if (name.startsWith("DELIBERD_")) delete process.env[name];
+
+// Clients remember the voters there.
+const dataHome = mkdtempSync(join(tmpdir(), "share-"));
+process.env.XDG_DATA_HOME = dataHome;
+process.on("exit", () => rmSync(dataHome, { recursive: true, force: true }));
 
 export const both = { approvers: ["kim", "lee"], approvals: 2 };
 export const yes = { kim: "yes", lee: "yes" };

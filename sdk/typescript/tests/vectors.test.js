@@ -5,9 +5,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
-import { canonical, InputError, ProofError, requireApproval, Verifier } from "deliberd";
+import { canonical, Client, InputError, ProofError, requireApproval, Verifier } from "deliberd";
 import fc from "fast-check";
 import { parseKeys } from "../dist/approvers.js";
+import { knownVoters } from "../dist/known-voters.js";
+import { rememberingVerifier } from "../dist/proof.js";
 
 /** What the Go verifier says about valid and damaged inputs. */
 function load() {
@@ -23,9 +25,12 @@ function load() {
 
 const vectors = load();
 
-async function verdict({ genesis, proof, accept, exact }) {
+async function verdict({ genesis, proof, accept, exact, pins }) {
   try {
-    const { event, answer, epoch, signers, operators } = await (await Verifier.create(genesis, { acceptRecovery: accept ?? [] })).verify(proof);
+    const acceptRecovery = accept ?? [];
+    const store = () => ({ read: () => pins, add() {} });
+    const verifier = await (pins ? rememberingVerifier(genesis, store, acceptRecovery) : Verifier.create(genesis, { acceptRecovery }));
+    const { event, answer, epoch, signers, operators } = await verifier.verify(proof);
     return { index: proof.leaf.index, type: event?.type ?? "", answer: answer?.result ?? null, epoch, signers, operators };
   } catch (error) {
     assert.ok(error instanceof ProofError && error.fix, error);
@@ -41,6 +46,40 @@ test("proofs are judged as in Go", async () => {
     if (!isDeepStrictEqual(got, want)) differences.push({ name: vector.name, want, got });
   }
   assert.deepEqual(differences, []);
+});
+
+test("a client remembers the voters as in Go, also without a disk", async (t) => {
+  const named = (name) => vectors.proofs.find((vector) => vector.name === `pins: ${name}`);
+  const { genesis, proof, learned } = named("the current voters");
+  const writable = mkdtempSync(join(tmpdir(), "share-"));
+  t.after(() => rmSync(writable, { recursive: true }));
+  for (const home of [writable, import.meta.filename]) {
+    process.env.XDG_DATA_HOME = home;
+    let verifier = await rememberingVerifier(genesis, knownVoters);
+    await verifier.verify(proof);
+    if (home === writable) {
+      assert.deepEqual(knownVoters(verifier.cluster).read().sort(), learned);
+      verifier = await rememberingVerifier(genesis, knownVoters);
+    }
+    await assert.rejects(verifier.verify(named("the founder alone").proof), { code: "epoch_ended" });
+  }
+});
+
+test("a client waits for a node that lags, and reports and passes over one with other voters", async (t) => {
+  process.env.XDG_DATA_HOME = import.meta.filename;
+  const script = ["the current voters", "a stored proof", "invented successors", "a stored proof", "the current voters"];
+  const answers = script.map((name) => vectors.proofs.find((vector) => vector.name === `pins: ${name}`));
+  const [{ genesis, proof }] = answers;
+  const fetch = async (_, { body }) => {
+    const result = JSON.parse(body).method === "node.proof" ? answers.shift().proof : { genesis };
+    return Response.json({ jsonrpc: "2.0", id: 1, result });
+  };
+  const warn = t.mock.method(console, "warn", () => {});
+  const identity = { cluster: proof.cluster, id: "program", key: { d: "A".repeat(43) } };
+  const client = new Client({ nodes: "http://a.invalid,http://b.invalid", identity, fetch });
+  await client.prove(1);
+  assert.equal((await client.prove(1)).epoch, 3);
+  assert.equal(warn.mock.callCount(), 1);
 });
 
 test("canonical JSON has the bytes of Go", () => {

@@ -10,6 +10,7 @@ from typing import Any
 
 from ._canonical import canonical, hash_of
 from ._checkpoint import Checkpoint, Voter, digest, includes, leaf_hash, open_checkpoint
+from ._epochs import Epochs, closing_pin, recovery_pin
 from ._errors import ASK_ANOTHER, ProofError, reading
 from ._identity import signed_by
 
@@ -39,8 +40,9 @@ class Verifier:
     """Verifies proofs against a genesis that the caller trusts, and remembers the changes of voters that it has followed."""
 
     def __init__(self, genesis: Json | str | bytes, *, accept_recovery: Iterable[str] = ()) -> None:
-        """Takes the content of a genesis file, parsed or not."""
-        genesis = _parsed(genesis, "the genesis")
+        """Takes the content of a trust file or a genesis file, parsed or not."""
+        file = _parsed(genesis, "the genesis")
+        genesis = _genesis_in(file)
         self._accepted = set(accept_recovery)
         self._highest = 0, b""
         if "leaf" in genesis or "leaves" in genesis:
@@ -63,6 +65,9 @@ class Verifier:
             self._links: dict[int, Json] = {}  # by the epoch that each opens
             self._inviters: dict[int, dict[str, str]] = {}  # by epoch and node, of the unconfirmed voters
             self._epochs = {self._restores[-1]["epoch"] + 1 if self._restores else 1: _voters(genesis["voters"])}
+        self._history = Epochs(self.epoch)
+        if "trust" in file:
+            self._trust(file)
 
     @property
     def epoch(self) -> int:
@@ -78,8 +83,7 @@ class Verifier:
                 raise ProofError("malformed", f"the proof has format {proof['v']}, and this SDK verifies format 1", "use a newer SDK")
             if proof["cluster"] != self.cluster:
                 raise ProofError("wrong_cluster", f"the proof is of cluster {proof['cluster']:.12}…", "use the genesis of that cluster")
-            for link in _items(proof["links"]):
-                (self._follow_change if link["note"] != "" else self._follow_recovery)(link)
+            self._follow(proof["links"])
             checkpoint, event = self._open(proof["leaf"])
             answer = _answer(event, proof["answer"]) if "answer" in proof else None
         nodes, inviters = [voter.node for voter in checkpoint.signers], self._inviters.get(checkpoint.epoch, {})
@@ -88,34 +92,63 @@ class Verifier:
         whole |= {"answer": _only(proof["answer"], "text index count path")} if answer else {}
         return Verified(event, answer, checkpoint.epoch, nodes, sorted(operators), copy.deepcopy(whole))
 
+    def _trust(self, file: Json) -> None:
+        """Accepts only the voters that a trust file names, and their successors."""
+        try:
+            with reading("the trust file"):
+                self._follow(file["links"])
+                self._admit(open_checkpoint(file["note"], self.cluster, self._epochs))
+        except ProofError as error:
+            if error.code == "recovery_not_accepted":
+                raise
+            fix = "get the file again, as `deliberd proof trust` writes it"
+            raise ProofError("bad_trust_file", f"the trust file does not verify: {error.message}", fix) from None
+        self._history.pin(self._history.pins())
+
+    def _follow(self, links: object) -> None:
+        for link in _items(links):
+            (self._follow_change if link["note"] != "" else self._follow_recovery)(link)
+
     def _open(self, leaf: Json) -> tuple[Checkpoint, dict[str, Any] | None]:
         checkpoint = open_checkpoint(leaf["note"], self.cluster, self._epochs)
+        self._admit(checkpoint)
+        return checkpoint, self._event_under(checkpoint, leaf)
+
+    def _admit(self, checkpoint: Checkpoint) -> None:
+        self._history.admit(checkpoint)
         size, root = self._highest
         if checkpoint.size == size and checkpoint.root != root:
             raise ProofError("contradicted", f"two roots were signed for a log of {size} leaves", "give the proofs to the operators")
         self._highest = max(self._highest, (checkpoint.size, checkpoint.root))
+
+    def _event_under(self, checkpoint: Checkpoint, leaf: Json) -> dict[str, Any] | None:
         index, hashed = _integer(leaf["index"]), digest(leaf["hash"])
         if not includes(checkpoint.root, checkpoint.size, index, hashed, _items(leaf["path"])):
             raise _wrong(f"leaf {index} is not in the log that was signed")
         if "text" not in leaf:
-            return checkpoint, None
+            return None
         text = canonical(leaf["text"])
         if leaf_hash(text) != hashed:
             raise _wrong("the leaf's text does not match its hash")
-        event = json.loads(text)
+        event: dict[str, Any] = json.loads(text)
         cluster = next((restore["cluster"] for restore in self._restores if index < restore["size"]), self.cluster)
         if (event["genesis"], event["index"]) != (cluster, index):
             raise _wrong(f"the text is not that of leaf {index} of this cluster")
-        return checkpoint, event
+        return event
 
     def _follow_change(self, link: Json) -> None:
-        checkpoint, event = self._open(link)
+        checkpoint = open_checkpoint(link["note"], self.cluster, self._epochs)
+        event = self._event_under(checkpoint, link)
         if event is None or event["type"] not in LINKS:
             raise _wrong("a link is not a change of the voters")
         epoch = event["data"]["epoch"]
+        if epoch == checkpoint.epoch + 1:
+            self._history.check_pin(epoch, closing_pin(checkpoint))
+        elif epoch > self.epoch:
+            raise _no_link(epoch)
+        self._admit(checkpoint)
         if epoch > self.epoch:
-            if epoch != checkpoint.epoch + 1:
-                raise _no_link(epoch)
+            self._history.begin(epoch, closing_pin(checkpoint), checkpoint.size, checkpoint.root)
             self._inviters[epoch] = {voter["node"]: voter["invited_by"] for voter in event["data"].get("unconfirmed", [])}
             self._links[epoch], self._epochs[epoch] = _only(link, LEAF), _voters(event["data"]["voters"])
 
@@ -124,11 +157,14 @@ class Verifier:
         if link.get("text", {}).get("type") != "membership.recovered":
             raise _wrong("a link is neither signed by a quorum nor a recovery")
         epoch, record = link["text"]["data"]["epoch"], link["text"]["data"]["record"]
+        signed = {**record, "approvals": []}
+        name = hash_of(signed)
+        self._history.check_pin(_integer(epoch), recovery_pin(epoch, name))
         if epoch <= self.epoch:
             return
         if epoch - 1 not in self._epochs:
             raise _no_link(epoch)
-        signed, before = {**record, "approvals": []}, self._epochs[epoch - 1]
+        before = self._epochs[epoch - 1]
         approved = [
             a["operator"] for a in record["approvals"] if signed_by(a["key"], "deliberd-recovery", canonical(signed), a["signature"])
         ]
@@ -136,11 +172,13 @@ class Verifier:
         if record["v"] != 1 or closes != (self.cluster, epoch - 1, before) or approved != record["operators"]:
             raise _wrong(f"the recovery that opens epoch {epoch} is invalid")
         certified = (record.get("certificate") or record["closings"][0]["highest"])["head"]["size"]
-        if self._highest[0] > max(certified, *(closing["stored"]["size"] for closing in record["closings"])):
+        kept = max(certified, *(closing["stored"]["size"] for closing in record["closings"]))
+        if self._highest[0] > kept:
             raise ProofError("contradicted", "the recovery drops attested leaves", "give the proofs to the operators")
-        if (name := hash_of(signed)) not in self._accepted:
+        if name not in self._accepted:
             fix = f"confirm the hash with the cluster's operators, then set DELIBERD_ACCEPT_RECOVERY={name}"
             raise ProofError("recovery_not_accepted", f"epoch {epoch} was opened by a recovery from a lost quorum", fix, {"recovery": name})
+        self._history.begin(epoch, recovery_pin(epoch, name), kept, None)
         keys = {closing["node"]: closing["attest_key"] for closing in record["closings"]}
         self._inviters[epoch] = self._inviters.get(epoch - 1, {})
         self._links[epoch] = _only(link, f"{LEAF} keys")
@@ -161,6 +199,14 @@ def _parsed(given: object, what: str) -> Json:
         if isinstance(value := json.loads(given) if isinstance(given, str | bytes) else given, Mapping):
             return value
     raise ProofError("malformed", f"{what} is not a JSON object", "give the file's content, not its name")
+
+
+def _genesis_in(file: Json) -> Json:
+    if "trust" not in file:
+        return file
+    if file["trust"] != 1:
+        raise ProofError("bad_trust_file", f"the trust file has format {file['trust']}", "use a newer SDK")
+    return _parsed(file.get("genesis"), "the trust file's genesis")
 
 
 def _refuse_other_files(given: Json) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import json
+import logging
 import ssl
 import threading
 import time
@@ -18,6 +19,7 @@ import httpx
 from ._canonical import canonical
 from ._errors import ASK_ANOTHER, DeliberdError, InputError, ProofError, RefusedError, UnavailableError, reading
 from ._identity import Identity, ulid
+from ._known_voters import RememberingVerifier
 from ._outcome import Write, another_response
 from ._proof import Json, Verified, Verifier
 from ._settings import Settings
@@ -28,6 +30,8 @@ if TYPE_CHECKING:
     from ._watch import Watcher
 
 T = TypeVar("T")
+
+log = logging.getLogger("deliberd")
 
 # The codes with which a node says that it cannot serve now.
 TRANSIENT = (
@@ -248,8 +252,8 @@ class Session:
                     kept, proof = write.own(proven.answer), proven.proof
                 else:
                     kept = write.own(json.loads(proof["answer"]["text"]))
-        except DeliberdError:
-            if offered:
+        except DeliberdError as failure:
+            if offered or failure.code in ("epoch_ended", "epoch_conflict"):
                 raise
             raise told from None
         return write.final(kept, told) if kept.get("code") else Answer(kept.get("result"), action_id, kept["seq"], kept["stamp"], proof)
@@ -258,10 +262,10 @@ class Session:
         try:
             return verifier.verify(proof)
         except ProofError as error:
-            if error.code != "untrusted":
+            if error.code not in ("untrusted", "bad_certificate"):
                 raise
-            with suppress(RefusedError):  # the voters have changed, and a response has no links
-                return verifier.verify(await self._post(node, "node.proof", {"action": action_id, "epoch": verifier.epoch}, limit))
+            with suppress(RefusedError):  # a response has no links, which lead to new voters or show a conflict
+                return verifier.verify(await self._post(node, "node.proof", {"action": action_id}, limit))
             raise
 
     async def prove(self, wanted: Json) -> Verified:
@@ -285,12 +289,13 @@ class Session:
         async def attempt(node: str, limit: float) -> Verifier:
             response = await self._post(node, "membership.genesis", {"stale": True}, limit)
             with reading("the genesis"):
-                verifier = Verifier(response["genesis"], accept_recovery=settings.accept_recovery)
+                verifier = RememberingVerifier(response["genesis"], accept_recovery=settings.accept_recovery)
             if verifier.cluster != self.identity.cluster:
                 raise ProofError("wrong_cluster", "the node's genesis is not that of the identity's cluster", "check DELIBERD_NODE")
             return verifier
 
-        self.state.verifier = self.state.verifier or await self._retry(attempt)
+        fetched = self.state.verifier or await self._retry(attempt)
+        self.state.verifier = self.state.verifier or fetched  # concurrent calls must share what they learn
         return self.state.verifier
 
     async def _retry(self, attempt: Callable[[str, float], Awaitable[T]], *, queued: bool = True) -> T:
@@ -317,7 +322,11 @@ class Session:
                 if failures > 1:
                     self.state.position = position
                 return result
-            if isinstance(last, ProofError) or last.code in OF_ONE_NODE:
+            if last.code == "epoch_conflict":  # the call may succeed elsewhere, but the known voters could be the false ones
+                log.warning("%s shows conflicting voters: %s", node, last)
+            if last.code == "epoch_ended":
+                self.state.failed[node] = time.monotonic()  # it may only lag, so it is asked again
+            elif isinstance(last, ProofError) or last.code in OF_ONE_NODE:
                 faulty[node] = last
             elif last.code == "unreachable":
                 absent.add(node)

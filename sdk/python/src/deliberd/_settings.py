@@ -61,11 +61,16 @@ def paths(text: str, directory: Path) -> list[str]:
 
 def _local_config() -> Path:
     """The configuration of the node that `deliberd sdk init` creates."""
+    return data_directory() / "gate" / "deliberd.yaml"
+
+
+def data_directory() -> Path:
+    """Where deliberd keeps the user's data. The path is relative if the user has no home directory."""
     base = os.environ.get("XDG_DATA_HOME", "")
     if not os.path.isabs(base):
         below = "Library/Application Support" if sys.platform == "darwin" else ".local/share"
         base = os.environ.get("LOCALAPPDATA", "") if sys.platform == "win32" else os.path.expanduser(f"~/{below}")
-    return Path(base, "deliberd", "gate", "deliberd.yaml")
+    return Path(base, "deliberd")
 
 
 def read_config(path: Path) -> dict[str, str]:

@@ -33,18 +33,18 @@ that were exported with it, and its rows may be in any order.`,
 			if trusted == "" {
 				return &cli.UsageError{Message: "nothing says which cluster to trust", Fix: "name its genesis.json with --trust"}
 			}
-			check, err := a.Trusting(trusted)
+			trust, err := a.ReadTrusted(trusted)
 			if err != nil {
 				return err
 			}
-			report, err := verify(given[0], proofs, check)
+			report, err := verify(given[0], proofs, trust.Check)
 			if err != nil {
 				return err
 			}
 			return a.Show(report, func(w io.Writer) { printReport(w, report) })
 		},
 	}
-	cmd.Flags().StringVar(&trusted, "trust", "", "the cluster's genesis file (required)")
+	cmd.Flags().StringVar(&trusted, "trust", "", "the cluster's trust file or genesis file (required)")
 	cmd.Flags().StringVar(&proofs, "proofs", "", "for a CSV file, the JSON lines that were exported with it (default: the same name with .jsonl)")
 	return cmd
 }

@@ -7,15 +7,12 @@ import (
 	"io"
 	"io/fs"
 	"os"
-	"slices"
 
-	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
-	"github.com/deliberd/deliberd/proof"
 )
 
 // maxInput is the longest file that the offline checks read.
@@ -136,37 +133,4 @@ func Exists(path string) bool {
 
 func ReadGenesis(path string) (membership.Genesis, error) {
 	return ReadWith(input.Source{}, path, membership.ParseGenesis)
-}
-
-func (a *App) CheckProof(p *proof.Proof, trusted string) (*proof.Checked, error) {
-	check, err := a.Trusting(trusted)
-	if err != nil {
-		return nil, err
-	}
-	return check(p)
-}
-
-// Trusting reads a genesis or a signed checkpoint, and returns what checks proofs against it.
-func (a *App) Trusting(trusted string) (func(*proof.Proof) (*proof.Checked, error), error) {
-	f, err := a.ReadInput(trusted)
-	if err != nil {
-		return nil, err
-	}
-	if !bytes.HasPrefix(f.Unwrapped(), []byte("{")) {
-		note := f.Checkpoint()
-		if _, _, err := attest.ReadHead(note); err != nil {
-			return nil, Advise(InFile(f.Name, err), "name the cluster's genesis.json, or a checkpoint from `deliberd proof note`")
-		}
-		return func(p *proof.Proof) (*proof.Checked, error) { return proof.CheckUnder(note, p) }, nil
-	}
-	g, err := ParseWith(f, membership.ParseGenesis)
-	if err != nil {
-		return nil, err
-	}
-	t, err := proof.NewTrust(g)
-	if err != nil {
-		return nil, err
-	}
-	t.AcceptRecoveries(func(hash string) bool { return slices.Contains(a.Cfg.Recoveries, hash) })
-	return t.Check, nil
 }

@@ -4,13 +4,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"slices"
 
-	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )
 
@@ -42,23 +39,15 @@ func (a *app) checkAnchors(log io.ReadSeeker, id, genesisFile string) (*anchored
 	if genesisFile == "" {
 		return nil, nil
 	}
-	f, err := a.ReadInput(genesisFile)
+	voters, err := a.ReadVoters(genesisFile)
 	if err != nil {
 		return nil, err
 	}
-	g, err := cli.ParseWith(f, membership.ParseGenesis)
-	if err != nil {
-		return nil, err
-	}
-	trust, err := proof.NewTrust(g)
-	if err != nil {
-		return nil, err
-	}
-	trust.AcceptRecoveries(func(hash string) bool { return slices.Contains(a.Cfg.Recoveries, hash) })
+	trust := voters.Verifier
 	if _, err := log.Seek(0, io.SeekStart); err != nil {
 		return nil, err
 	}
-	out, lastProven := &anchored{Cluster: g.Hash()}, false
+	out, lastProven := &anchored{Cluster: voters.Genesis.Hash()}, false
 	_, err = coalition.CheckExport(log, coalition.Check{Visit: func(line coalition.ExportLine, at coalition.Stub) error {
 		switch lastProven = line.Proof != nil; {
 		case line.Event != nil:

@@ -269,7 +269,7 @@ Compare the printed key with the host's key.`,
 		},
 	}
 	cmd.Flags().StringVar(&proof, "proof", "", "proof file that a member saved when the host contradicted itself")
-	cmd.Flags().StringVar(&trust, "trust", "", "the cluster's genesis file, to follow each event into the log that its voters signed")
+	cmd.Flags().StringVar(&trust, "trust", "", "the cluster's trust file or genesis file, to follow each event into the log that its voters signed")
 	return cmd
 }
 

@@ -65,7 +65,7 @@ The exit code is 0 only if all checks pass and the run converged or was adjudica
 			}), bounceFailure(h.End.Outcome, h.End.Reason))
 		},
 	}
-	c.Flags().StringVar(&trusted, "trust", "", "trusted genesis file of the cluster (required)")
+	c.Flags().StringVar(&trusted, "trust", "", "trust file or genesis file of the cluster (required)")
 	c.Flags().StringVar(&proofFile, "proof", "", "proof file of the run (default: proof.json in DIR)")
 	return c
 }

@@ -107,7 +107,7 @@ only the chain's internal consistency is checked, which does not rule out a forg
 			})
 		},
 	}
-	cmd.Flags().StringVar(&trusted, "trust", "", "trusted genesis file of the cluster")
+	cmd.Flags().StringVar(&trusted, "trust", "", "trust file or genesis file of the cluster")
 	cmd.Flags().StringVar(&root, "root", "", "trusted root hash of the evidence chain, 64 hex digits")
 	return cmd
 }

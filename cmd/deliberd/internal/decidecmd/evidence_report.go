@@ -16,7 +16,6 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/otlp"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof/evidence"
 	"github.com/deliberd/deliberd/proof/report"
 )
@@ -90,7 +89,7 @@ compression and timeout of the OTEL_EXPORTER_OTLP_* variables.`,
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&trusted, "trust", "", "trusted genesis file of the cluster (required)")
+	f.StringVar(&trusted, "trust", "", "trust file or genesis file of the cluster (required)")
 	f.StringVar(&format, "format", "", "output format: pdf, csv or otel (default: the extension of --out)")
 	flags.Keywords(f, "format", slices.Sorted(maps.Keys(renderers))...)
 	f.StringVar(&out, "out", "", "file to write (default: standard output)")
@@ -99,13 +98,13 @@ compression and timeout of the OTEL_EXPORTER_OTLP_* variables.`,
 	return cmd
 }
 
-// verified checks an export against a file with the genesis.
+// verified checks an export against a trust file or a genesis.
 func (a *app) verified(text []byte, trusted string) (*evidence.Report, error) {
-	g, err := cli.ReadWith(a.Source(), trusted, membership.ParseGenesis)
+	voters, err := a.ReadVoters(trusted)
 	if err != nil {
 		return nil, err
 	}
-	return evidence.VerifyAccepting(text, g, a.Cfg.Recoveries)
+	return evidence.VerifyWith(text, voters.Genesis, voters.Verifier)
 }
 
 // sendTrace posts a trace to a collector.

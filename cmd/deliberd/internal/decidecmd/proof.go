@@ -27,11 +27,11 @@ import (
 func (a *app) proofCommand() *cobra.Command {
 	return cli.Group("proof", "Get inclusion proofs for the signed log, and verify them offline",
 		"  deliberd proof get 4711 --out verdict.proof --as ada\n  deliberd proof verify verdict.proof --trust genesis.json",
-		a.proofGet(), a.proofNote(), a.proofVerify(), a.proofKey())
+		a.proofGet(), a.proofTrust(), a.proofNote(), a.proofVerify(), a.proofKey())
 }
 
 func (a *app) proofGet() *cobra.Command {
-	var out, under, decision string
+	var out, under, decision, renew string
 	var standing bool
 	cmd := &cobra.Command{
 		Use:   "get [EVENT|ACTION]",
@@ -44,11 +44,17 @@ round instead, and with --standing too, that of the standing approval which it g
 
 The proof leads from the cluster's genesis, through every change of the voter set, to
 a log head signed by a quorum. If the verifier trusts a signed checkpoint instead of
-the genesis file, pass that checkpoint with --under.`,
+the genesis file, pass that checkpoint with --under.
+
+A trust file refuses proofs that earlier voters have signed. --renew gives such a proof
+a path to a checkpoint of the current voters.`,
 		Example: "  deliberd proof get 4711 --out verdict.proof --as ada\n  deliberd proof get 01JD0000000000000000000000 --as ada\n  deliberd proof get --decision ada/pay-7 --out call.proof --as ada",
 		Args:    cli.Maybe("EVENT|ACTION"),
 		RunE: func(cmd *cobra.Command, given []string) error {
-			if (len(given) == 0) == (decision == "") || standing && decision == "" {
+			if renew != "" && (len(given) > 0 || decision != "") {
+				return cli.Usage("--renew takes the place of EVENT|ACTION and --decision")
+			}
+			if renew == "" && (len(given) == 0) == (decision == "") || standing && decision == "" {
 				return cli.Usage("%s needs either EVENT|ACTION or --decision", cmd.CommandPath())
 			}
 			want := api.Wanted{Action: strings.Join(given, "")}
@@ -71,7 +77,13 @@ the genesis file, pass that checkpoint with --under.`,
 				if standing { // it begins in the entry that ends its decision
 					want.Type = approval.AllowedEvent
 				}
-				p, err := c.Prove(ctx, want)
+				var p *proof.Proof
+				var err error
+				if renew != "" {
+					p, err = a.renewProof(ctx, c, renew, want.Note)
+				} else {
+					p, err = c.Prove(ctx, want)
+				}
 				if want.Action != "" && client.CodeOf(err) == machine.CodeNotFound {
 					return cli.Advise(err, "for a round or a proposal, run `deliberd proof get --decision %s`; otherwise %s",
 						agentcall.Quote(want.Action), cmp.Or(a.DescribeTyped(err).Fix, "check the ID"))
@@ -100,6 +112,7 @@ the genesis file, pass that checkpoint with --under.`,
 	cmd.Flags().StringVar(&out, "out", "", "file to write (default: standard output)")
 	cmd.Flags().StringVar(&decision, "decision", "", "ID of a round or proposal whose end is to be proven")
 	cmd.Flags().BoolVar(&standing, "standing", false, "prove the standing approval that --decision has given, with its scope, approvers and expiry")
+	cmd.Flags().StringVar(&renew, "renew", "", "file with a stored proof to prove again under the current voters")
 	cmd.Flags().StringVar(&under, "under", "", "file with the signed checkpoint to prove against, from \"deliberd proof note\" (default: the latest checkpoint)")
 	return cmd
 }
@@ -189,10 +202,11 @@ func (a *app) proofVerify() *cobra.Command {
 		Short: "Verify a proof offline",
 		Long: `Verify a proof offline, and print what it proves and who signed it.
 
---trust names the only input that is trusted: either the cluster's genesis file,
-which is in every node's data directory, or a signed checkpoint ("deliberd proof
-note") from a source you trust. Voters who have been replaced keep their keys. To
-refuse what they sign, name with --after any proof that you trust from their successors.
+--trust names the only input that is trusted: a trust file ("deliberd proof trust"),
+the cluster's genesis file, which is in every node's data directory, or a signed
+checkpoint ("deliberd proof note"). Voters who have been replaced keep their keys, and
+the genesis alone accepts what they sign. To refuse that, use a trust file, or name with
+--after a trust file or any proof that you trust from their successors.
 
 By default the command succeeds for any authentic proof, also that of a rejection.
 With any other flag, it succeeds only for an approval that meets them all. A tool
@@ -252,8 +266,8 @@ prints a passkey's line for --keys.`,
 			return a.Show(shown, func(w io.Writer) { printProof(w, shown) })
 		},
 	}
-	cmd.Flags().StringVar(&trusted, "trust", "", "trusted genesis file or signed checkpoint (required)")
-	cmd.Flags().StringVar(&earlier, "after", "", "file with an earlier proof; accept only its voters and their successors")
+	cmd.Flags().StringVar(&trusted, "trust", "", "trust file, genesis file or signed checkpoint (required)")
+	cmd.Flags().StringVar(&earlier, "after", "", "trust file or earlier proof; accept only its voters and their successors")
 	flags.declare(cmd, &a.Flags.Keys)
 	return cmd
 }

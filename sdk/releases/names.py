@@ -40,6 +40,7 @@ def parse(text: str) -> dict[str, Name]:
     names = {}
     for line in text.splitlines():
         path, words, *types = line.split("\t")
+        path = re.sub(r"(__@\w+)@[0-9]+", r"\1", path)  # TypeScript numbers symbols anew in each compilation
         role, *traits = words.split()
         names[path] = Name(path, role, frozenset(traits), frozenset(types))
     return names

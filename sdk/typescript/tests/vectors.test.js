@@ -72,7 +72,7 @@ test("a client waits for a node that lags, and reports and passes over one with 
   const [{ genesis, proof }] = answers;
   const fetch = async (_, { body }) => {
     const result = JSON.parse(body).method === "node.proof" ? answers.shift().proof : { genesis };
-    return Response.json({ jsonrpc: "2.0", id: 1, result });
+    return globalThis.Response.json({ jsonrpc: "2.0", id: 1, result });
   };
   const warn = t.mock.method(console, "warn", () => {});
   const identity = { cluster: proof.cluster, id: "program", key: { d: "A".repeat(43) } };

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** The packages whose one job is to verify. Changes to what they import are left to tests/verifier.spec.ts. */
-const packages = ["node/internal/console/verifier", "proof", "proof/evidence"];
+const packages = ["node/internal/console/verifier", "proof", "proof/evidence", "internal/rules/trustfile"];
 
 /** Holds the hash from the verifier's last build. */
 export const rulesFile = join(import.meta.dirname, "verifier-rules.sha256");

@@ -30,7 +30,10 @@ async function freshFiles(cluster: Cluster) {
     ...[...rounds, judged].map((round) => cluster.query("deliberatic.export", { round })),
     ...proofs.map((wanted) => cluster.query("node.proof", wanted, "ben")),
   ]);
-  return files.map((file) => ({ genesis: readFileSync(cluster.genesis, "utf8"), file: JSON.stringify(file) }));
+  const genesis = readFileSync(cluster.genesis, "utf8");
+  const { links, leaf } = files.at(-1) as { links: unknown; leaf: { note: string } };
+  const trustFile = JSON.stringify({ trust: 1, genesis: JSON.parse(genesis) as unknown, links, note: leaf.note });
+  return files.map((file, i) => ({ genesis: i % 2 ? trustFile : genesis, file: JSON.stringify(file) }));
 }
 
 const places = 8;

@@ -118,7 +118,7 @@ function moveTo(next: { id: string; origin: string }) {
 let search: Promise<boolean> | undefined;
 
 /** Moves to the first other node that is ready, and reports whether there is one. */
-function failOver(): Promise<boolean> {
+export function failOver(): Promise<boolean> {
   const find = async () => {
     const { cluster_id, node_id, nodes } = await loadDirectory();
     const others = nodes.filter((other) => other.node_id !== node.id).flatMap((other) => (other.node_id === node_id ? [home] : other.origins));

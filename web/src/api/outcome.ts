@@ -1,6 +1,7 @@
 // Tells a final refusal from an unknown outcome. docs/reference/api.md#retries gives the rules.
 import { keepingTheId, ofTheId, Write, type Kept } from "../../../sdk/typescript/src/outcome.js";
 import { ApiError, unknownOutcome } from "./errors.js";
+import { knownVoters } from "./known-voters.js";
 import { call, submit } from "./rpc.js";
 import type { Action, Answer } from "./types.js";
 
@@ -8,8 +9,8 @@ import type { Action, Answer } from "./types.js";
 async function provenResponse(action: Action, token: () => Promise<string>): Promise<Kept> {
   const options = { token, patience: 2000 };
   const proof = await call("node.proof", { action: action.id }, options); // unlike a refusal's own proof, it has the links
-  const [{ Verifier }, { genesis }] = await Promise.all([import("../../../sdk/typescript/src/proof.js"), call<{ genesis: unknown }>("membership.genesis", { stale: true }, options)]);
-  const verifier = await Verifier.create(genesis);
+  const [{ rememberingVerifier }, { genesis }] = await Promise.all([import("../../../sdk/typescript/src/proof.js"), call<{ genesis: unknown }>("membership.genesis", { stale: true }, options)]);
+  const verifier = await rememberingVerifier(genesis, knownVoters);
   const { answer } = await verifier.verify(proof);
   return new Write(action, true, true).own(verifier.cluster === action.cluster ? answer : undefined);
 }

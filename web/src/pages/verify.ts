@@ -117,7 +117,7 @@ export class VerifyPage extends Component {
   private renderPinning() {
     if (this.pinning && !this.pinning.error) return loading("Loading the verifier…");
     const { content = "", error } = this.pinning ?? {};
-    return html`${dropZone("Choose or drop genesis.json", "It is in every node's data directory. Get it from someone you trust.", (file) => void this.setPin(read(file)))}
+    return html`${dropZone("Choose or drop genesis.json", "It is in every node's data directory. A file from deliberd proof trust also names the current voters. Get either from someone you trust.", (file) => void this.setPin(read(file)))}
       ${current() ? html`<button @click=${() => this.setPin(ownGenesis())}>Use the cluster that I am signed in to</button>` : nothing}
       ${isRefuted(error) ? refusal(whyNoGenesis(content), error) : error ? proofFailure(error, () => (this.pinning = undefined)) : nothing}`;
   }

@@ -1,10 +1,12 @@
 import { toHex, utf8 } from "../../../sdk/typescript/src/bytes.js";
 import { canonical, query } from "../api/index.js";
+import { knownVoters } from "../api/known-voters.js";
+import { failOver, sleep } from "../api/nodes.js";
 import type { Decision } from "../decisions/decision.js";
 import type { Explanation, Graded } from "../decisions/wire.js";
 import { current } from "../identity/index.js";
 import { shorten } from "../ui/format.js";
-import { ProofError, verify, type Attested, type Quorum } from "./verifier.js";
+import { ProofError, verify, type Attested, type Quorum, type Verified } from "./verifier.js";
 
 /** A decision as shown, found to agree with its proof. */
 export interface Checked extends Attested {
@@ -32,16 +34,39 @@ export const sha256 = async (value: string) => toHex(new Uint8Array(await crypto
 
 /** The genesis of the cluster in which this browser enrolled. Its hash is the cluster id, so no node can substitute another. */
 export async function ownGenesis(): Promise<string> {
-  const genesis = canonical((await query<{ genesis: unknown }>("membership.genesis", { stale: true })).genesis);
+  const response = await query<{ genesis: unknown }>("membership.genesis", { stale: true });
+  if ("trust" in Object(response.genesis)) throw forged("the node sent a trust file in place of the genesis");
+  const genesis = canonical(response.genesis);
   const { cluster } = await verify(genesis);
   if (cluster !== current()?.cluster) throw forged(`the node sent the genesis of another cluster, ${shorten(cluster, 13)}`);
   return genesis;
 }
 
+/** How long nodes may answer from an epoch that has ended, as one does that lags. */
+const lagMs = 10_000;
+
+/** Fetches a proof or an export that the voters whom this browser knows, or their successors, have signed. */
+async function fetchVerified(method: string, params: object): Promise<Verified & { file: string }> {
+  const known = knownVoters(current()?.cluster ?? "");
+  let deadline: number | undefined;
+  for (;;) {
+    const [genesis, response] = await Promise.all([ownGenesis(), query(method, params)]);
+    const file = canonical(response);
+    try {
+      const verified = await verify(genesis, file, known.read());
+      known.add(verified.pins ?? []);
+      return { ...verified, file };
+    } catch (error) {
+      deadline ??= performance.now() + lagMs;
+      if (!(error instanceof ProofError) || error.code !== "epoch_ended" || performance.now() > deadline) throw error;
+    }
+    await failOver();
+    await sleep(500);
+  }
+}
+
 export async function provenEvent(type: string, subject: string, since_ms: number) {
-  const [genesis, proof] = await Promise.all([ownGenesis(), query("node.proof", { type, subject, since_ms })]);
-  const file = canonical(proof);
-  const { leaf } = await verify(genesis, file);
+  const { leaf, file } = await fetchVerified("node.proof", { type, subject, since_ms });
   if (!leaf?.record) throw forged("the proof shows no event");
   compare({ "the event": [[type, subject], [leaf.record.type, leaf.record.subject]] });
   return { ...leaf, file, data: leaf.record.data };
@@ -95,9 +120,7 @@ const withBothNames = (verdict?: object | null) =>
   verdict && { evidence_chain: "evidence_root" in verdict ? verdict.evidence_root : undefined, ...verdict, approval: undefined, asked: undefined };
 
 async function checkRound({ id, view, status, call, approval }: Decision & { kind: "deliberatic" }, explained?: Explanation): Promise<Checked> {
-  const [genesis, exported] = await Promise.all([ownGenesis(), query("deliberatic.export", { round: id })]);
-  const file = canonical(exported);
-  const { round: proven } = await verify(genesis, file);
+  const { round: proven, file } = await fetchVerified("deliberatic.export", { round: id });
   if (!proven) throw forged("the export shows no round");
   compare({
     "the round": [id, proven.round.id],

@@ -45,6 +45,8 @@ export interface Verified {
   name: string;
   leaf?: ProvenLeaf;
   round?: ProvenRound;
+  /** The changes of the voters that the file has shown. */
+  pins?: string[];
 }
 
 /** Why something is not verified. With `refuted`, it was checked and is wrong. */
@@ -91,10 +93,10 @@ const recoveriesKey = "deliberd.recoveries";
 const recoveries = () => localStorage.getItem(recoveriesKey)?.split(" ") ?? [];
 export const acceptRecovery = (hash: string) => localStorage.setItem(recoveriesKey, [...recoveries(), hash].join(" "));
 
-const undecided = ["verifier_unavailable", "recovery_not_accepted", "unsigned_evidence", "newer_rules"];
+const undecided = ["verifier_unavailable", "recovery_not_accepted", "unsigned_evidence", "newer_rules", "epoch_ended", "bad_trust_file"];
 
-/** Verifies a proof or an exported round against a genesis, or only the genesis. It throws a ProofError. */
-export async function verify(genesis: string, file?: string): Promise<Verified> {
+/** Verifies a proof or an exported round against a genesis or a trust file, or only reads that. It throws a ProofError. */
+export async function verify(genesis: string, file?: string, pins?: string[]): Promise<Verified> {
   await loadVerifier();
   const reply = new Promise<string>((resolve) => {
     const { port1, port2 } = new MessageChannel();
@@ -102,7 +104,7 @@ export async function verify(genesis: string, file?: string): Promise<Verified> 
       port1.close();
       resolve(event.data);
     };
-    worker.postMessage(JSON.stringify({ genesis, file, recoveries: recoveries() }), [port2]);
+    worker.postMessage(JSON.stringify({ genesis, file, pins, recoveries: recoveries() }), [port2]);
   });
   const { error, ...verified } = JSON.parse(await Promise.race([reply, workerFailed])) as Verified & {
     error?: { code: string; message: string; fix?: string; data?: { recovery?: string } };

@@ -6,10 +6,10 @@ package main
 import (
 	"bytes"
 	"encoding/json"
-	"slices"
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/rules/trustfile"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
@@ -18,9 +18,10 @@ import (
 
 // request asks to verify a file against a genesis. Without a file it checks only the genesis.
 type request struct {
-	Genesis    string   `json:"genesis"`
+	Genesis    string   `json:"genesis"`    // or a trust file
 	File       *string  `json:"file"`       // a proof or an exported round
 	Recoveries []string `json:"recoveries"` // hashes of the accepted recoveries
+	Pins       []string `json:"pins"`       // that the browser remembers
 }
 
 type response struct {
@@ -28,6 +29,7 @@ type response struct {
 	Name    string           `json:"name,omitempty"`
 	Leaf    *provenLeaf      `json:"leaf,omitempty"`
 	Round   *provenRound     `json:"round,omitempty"`
+	Pins    []string         `json:"pins,omitempty"` // that the file has shown
 	Error   *machine.Refusal `json:"error,omitempty"`
 }
 
@@ -71,18 +73,27 @@ func handle(text []byte) []byte {
 }
 
 func verify(req request) (response, error) {
-	genesis, err := membership.ParseGenesis([]byte(req.Genesis))
+	trusted, err := trustfile.Parse([]byte(req.Genesis))
 	if err != nil {
 		return response{}, err
 	}
-	res := response{Cluster: genesis.Hash(), Name: genesis.Name}
-	switch {
-	case req.File == nil:
-	case isProof(*req.File):
-		res.Leaf, err = verifyProof([]byte(*req.File), genesis, req.Recoveries)
-	default:
-		res.Round, err = verifyExport([]byte(*req.File), genesis, req.Recoveries)
+	res := response{Cluster: trusted.Genesis.Hash(), Name: trusted.Genesis.Name}
+	if req.File == nil {
+		return res, nil
 	}
+	trust, err := trusted.Trust(req.Recoveries)
+	if err == nil {
+		err = trust.Pin(req.Pins)
+	}
+	switch {
+	case err != nil:
+		return response{}, err
+	case isProof(*req.File):
+		res.Leaf, err = verifyProof([]byte(*req.File), trust)
+	default:
+		res.Round, err = verifyExport([]byte(*req.File), trusted.Genesis, trust)
+	}
+	res.Pins = trust.Pins()
 	return res, err
 }
 
@@ -91,16 +102,11 @@ func isProof(file string) bool {
 	return json.Unmarshal([]byte(file), &fields) == nil && fields.Leaf != nil
 }
 
-func verifyProof(text []byte, genesis membership.Genesis, recoveries []string) (*provenLeaf, error) {
+func verifyProof(text []byte, trust *proof.Trust) (*provenLeaf, error) {
 	p, err := proof.Parse(text)
 	if err != nil {
 		return nil, err
 	}
-	trust, err := proof.NewTrust(genesis)
-	if err != nil {
-		return nil, err
-	}
-	trust.AcceptRecoveries(func(hash string) bool { return slices.Contains(recoveries, hash) })
 	c, err := trust.Check(p)
 	if err != nil {
 		return nil, err
@@ -116,8 +122,8 @@ func verifyProof(text []byte, genesis membership.Genesis, recoveries []string) (
 	}, nil
 }
 
-func verifyExport(text []byte, genesis membership.Genesis, recoveries []string) (*provenRound, error) {
-	report, err := evidence.VerifyAccepting(bytes.TrimRight(text, "\r\n"), genesis, recoveries)
+func verifyExport(text []byte, genesis membership.Genesis, trust *proof.Trust) (*provenRound, error) {
+	report, err := evidence.VerifyWith(bytes.TrimRight(text, "\r\n"), genesis, trust)
 	if err != nil {
 		return nil, err
 	}

@@ -1,1 +1,0 @@
-import{a as m}from"./chunk-7PJ5Y4L7.js";import{a as c}from"./chunk-ETCRIZNE.js";import{C as n,v as e,w as i}from"./chunk-PUL5CDST.js";function y(r,a){let o=new c(r,()=>{let t=e();return t?n(a(t)):Promise.reject(i())});return new m(r,o.reload,t=>t.type.startsWith("registry.")&&t.subject===e()?.id,6e4),o}export{y as a};

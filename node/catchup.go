@@ -63,13 +63,16 @@ func (c *catchUps) wait(ctx context.Context) error {
 }
 
 // catchUp waits until this node has applied what is committed now.
-func (n *Node) catchUp(ctx context.Context) error { return n.catchUpFor(ctx, false) }
+func (n *Node) catchUp(ctx context.Context) error { return n.withinPatience(ctx, n.awaitOrdered) }
 
 // catchUpFor waits until this node has what a read must include: what is attested, which the voters know,
 // and what is only ordered, which the leader knows. For an attested read that must be attested or revoked too.
 func (n *Node) catchUpFor(ctx context.Context, attested bool) error {
+	if !attested { // its caller has chosen to rely on the leader
+		return n.awaitOrdered(ctx)
+	}
 	return n.withinPatience(ctx, func(ctx context.Context) error {
-		if err := n.awaitOrdered(ctx); err != nil || !attested {
+		if err := n.awaitOrdered(ctx); err != nil {
 			return err
 		}
 		return n.attestation.settle(ctx)
@@ -81,8 +84,8 @@ func (n *Node) settle(ctx context.Context) error { return n.withinPatience(ctx, 
 
 var errVotersSuffice = errors.New("the voters have confirmed the attested state")
 
-// withinPatience runs a read's wait for ordered entries, which a faulty leader could prolong for ever. Whatever a leader
-// has ordered is attested within the voters' patience, or they replace it. So after that time the voters' word is enough.
+// withinPatience runs a read's wait for ordered entries, which a faulty leader could prolong for ever. In a timely period,
+// what an honest leader has ordered is attested well within the voters' patience. So after that time the voters' word is enough.
 func (n *Node) withinPatience(ctx context.Context, wait func(context.Context) error) error {
 	if !n.toleratesFaults() {
 		return wait(ctx)

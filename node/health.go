@@ -95,7 +95,7 @@ func (n *Node) servingProblems() []api.Problem {
 		return because(raftpath.CodeNoLeader, "without a leader", "start the voters that are down, and check the network between them")
 	case n.finality.Forked():
 		return because("forked", "the voters have signed different logs: see who under diverged", "run `deliberd guilt`, and contact the operators of those voters")
-	case !raft.CaughtUp || n.finality.Lacking() > starved:
+	case !raft.CaughtUp || n.finality.Lacking() > starved || n.finality.Overtaken():
 		return because("catching_up", "catching up", wait)
 	case raft.Cramped || leader.answers && leader.says.DiskFull: // a leader stays so only where nobody has room
 		return because(store.CodeDiskFull, "writes are refused: no voter that could lead has room on its disk", "free some space on the voters' disks")

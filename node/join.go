@@ -1,6 +1,7 @@
 package node
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/json"
@@ -104,7 +105,7 @@ func Redeem(ctx context.Context, cfg Config, inv membership.Invitation) (unconfi
 	}
 	if first, _ := migrate.FirstVoters(cfg.Dir); answer.NeedsFirstVoters && first == nil {
 		cfg.Logger.Warn("this cluster's proofs do not begin at its genesis: before you run the node, copy "+migrate.FirstVotersFile+
-			" from the data directory of a member that you trust (`deliberd help older-releases`)", "to", cfg.Dir)
+			" and any epochs.json from the data directory of a member that you trust (`deliberd help older-releases`)", "to", cfg.Dir)
 	}
 	if err := epochfile.Write(cfg.Dir, answer.Links); err != nil {
 		return "", err
@@ -119,7 +120,7 @@ func callerAs(key sign.Key, cfg Config, inv membership.Invitation) (*p2p.Host, e
 
 // useInvitation checks the genesis, and then uses the invitation.
 func useInvitation(ctx context.Context, stranger *p2p.Host, cfg Config, keys Keys, inv membership.Invitation) (membership.Genesis, joinResponse, error) {
-	g, answer, err := askGenesis(ctx, stranger, inv)
+	g, answer, err := askGenesis(ctx, stranger, cfg, inv)
 	if err != nil {
 		return g, answer, err
 	}
@@ -140,10 +141,10 @@ func askAsMember(ctx context.Context, cfg Config, keys Keys, inv membership.Invi
 		return membership.Genesis{}, joinResponse{}, err
 	}
 	defer self.Close()
-	return askGenesis(ctx, self, inv)
+	return askGenesis(ctx, self, cfg, inv)
 }
 
-func askGenesis(ctx context.Context, h *p2p.Host, inv membership.Invitation) (g membership.Genesis, answer joinResponse, err error) {
+func askGenesis(ctx context.Context, h *p2p.Host, cfg Config, inv membership.Invitation) (g membership.Genesis, answer joinResponse, err error) {
 	if answer, err = askMembers(ctx, h, inv, joinRequest{}, askRounds); err != nil {
 		return g, answer, err
 	}
@@ -151,7 +152,7 @@ func askGenesis(ctx context.Context, h *p2p.Host, inv membership.Invitation) (g 
 		err = errors.Join(g.Check(), inv.CheckGenesis(g.Hash()))
 	}
 	if err == nil {
-		answer.Links, err = askLinks(ctx, h, inv, g)
+		answer.Links, err = askLinks(ctx, h, cfg.Logger, inv, g)
 	}
 	return g, answer, err
 }
@@ -267,7 +268,7 @@ func (n *Node) serveJoin(ctx context.Context, from string, request []byte) ([]by
 	}
 	if req.LinksFrom != nil {
 		links, err := n.finality.Links(0)
-		if err != nil {
+		if err = cmp.Or(n.whole(), err); err != nil {
 			return nil, err
 		}
 		resp.Links, resp.MoreLinks = linkPage(links, *req.LinksFrom)

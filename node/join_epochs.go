@@ -2,7 +2,10 @@ package node
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"errors"
+	"log/slog"
 	"maps"
 	"path"
 	"slices"
@@ -27,7 +30,7 @@ const (
 )
 
 // askLinks returns the longest chain of links that the invitation's members give.
-func askLinks(ctx context.Context, h *p2p.Host, inv membership.Invitation, g membership.Genesis) ([]proof.Leaf, error) {
+func askLinks(ctx context.Context, h *p2p.Host, log *slog.Logger, inv membership.Invitation, g membership.Genesis) ([]proof.Leaf, error) {
 	addrs := map[string][]string{}
 	for _, addr := range inv.Addrs {
 		addrs[path.Base(addr)] = append(addrs[path.Base(addr)], addr) // it ends with the peer id
@@ -36,45 +39,60 @@ func askLinks(ctx context.Context, h *p2p.Host, inv membership.Invitation, g mem
 	chains := make([][]proof.Leaf, len(members))
 	var all sync.WaitGroup
 	for i, id := range members {
-		if h.SetAddrs(id, addrs[id]) == nil {
-			all.Go(func() { chains[i] = linksAt(ctx, h, id, g) })
-		}
+		all.Go(func() {
+			err := h.SetAddrs(id, addrs[id])
+			if err == nil {
+				chains[i], err = linksAt(ctx, h, id, g)
+			}
+			if err != nil {
+				log.Warn("a member has not shown who the present voters are; the join relies on the others", "member", id, "err", err)
+			}
+		})
 	}
 	all.Wait()
 	return longestChain(members, chains)
 }
 
 // linksAt returns one member's links, as far as they come and verify. A member of an earlier release gives none.
-func linksAt(ctx context.Context, h *p2p.Host, member string, g membership.Genesis) (links []proof.Leaf) {
+func linksAt(ctx context.Context, h *p2p.Host, member string, g membership.Genesis) (links []proof.Leaf, _ error) {
 	trust, err := proof.NewTrust(g)
 	if err != nil {
-		return nil
+		return nil, err
 	}
 	trust.AcceptRecoveries(func(string) bool { return true }) // as a node does that has no state
 	for range maxLinkPages {
-		page := askLinkPage(ctx, h, member, uint64(len(links)))
+		page, err := askLinkPage(ctx, h, member, uint64(len(links)))
 		for _, l := range page.Links {
-			if before := trust.Epoch(); trust.Follow([]proof.Leaf{l}) != nil || trust.Epoch() == before {
-				return links
+			before := trust.Epoch()
+			if err := trust.Follow([]proof.Leaf{l}); trust.Epoch() == before {
+				return links, cmp.Or(err, errors.New("it repeats a change of the voters"))
 			}
 			links = append(links, l)
 		}
-		if !page.MoreLinks {
-			break
+		if err != nil || !page.MoreLinks {
+			return links, err
 		}
 	}
-	return links
+	return links, errors.New("it shows too many changes of the voters")
 }
 
-// askLinkPage returns an empty page if the member gives none.
-func askLinkPage(ctx context.Context, h *p2p.Host, member string, skipped uint64) (page joinResponse) {
+// askLinkPage repeats its request, because a member that does not know the invitation yet closes the connection.
+func askLinkPage(ctx context.Context, h *p2p.Host, member string, skipped uint64) (page joinResponse, _ error) {
 	ctx, cancel := context.WithTimeout(ctx, linkWait)
 	defer cancel()
-	text, err := h.Call(ctx, member, p2p.Join, canon.MustMarshal(joinRequest{LinksFrom: &skipped}))
-	if err != nil || canon.Decode(text, &page) != nil {
-		return joinResponse{}
+	for {
+		text, err := h.Call(ctx, member, p2p.Join, canon.MustMarshal(joinRequest{LinksFrom: &skipped}))
+		if err == nil {
+			err = canon.Decode(text, &page)
+			return page, err
+		}
+		if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeMalformed {
+			return page, errors.New("it runs release 0.5.0 or earlier")
+		}
+		if pause(ctx, linkWait/10) != nil {
+			return page, err
+		}
 	}
-	return page
 }
 
 // longestChain refuses chains that contradict each other. One that ends early contradicts none. It counts

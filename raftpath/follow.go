@@ -58,7 +58,7 @@ func (f *follower) needed() bool {
 	if x == nil || x.leader() != "" {
 		f.led = now
 	}
-	if x == nil {
+	if x == nil || p.overtaken() {
 		return true
 	}
 	if p.cfg.Prover != nil && p.cfg.Prover.Lacking() > lackingMost || p.pos.getFinal() < p.offers.awaited.Load() {
@@ -66,6 +66,12 @@ func (f *follower) needed() bool {
 	}
 	return x.pollShutOut() || now.Sub(f.led) > p.cfg.Timing.Heartbeat/2 || now.Sub(f.starved) < followMore || x.closed.Load() ||
 		p.pos.get().seq < x.cursor.Load().seq
+}
+
+// overtaken reports whether the prover knows of a later epoch than this node's log has reached.
+func (p *Path) overtaken() bool {
+	prover, ok := p.cfg.Prover.(interface{ Overtaken() bool })
+	return ok && prover.Overtaken()
 }
 
 // follow keeps a stream to some member whenever that is needed, until the Path is closed.

@@ -138,7 +138,7 @@ func (f *fetch) run() error {
 
 // starves refuses a peer that holds this node back, knowingly or not.
 func (f *fetch) starves() error {
-	if f.prog.Done && f.sent > 0 && (f.p.cfg.Prover == nil || f.p.cfg.Prover.Lacking() <= starvedAfter) {
+	if f.prog.Done && f.sent > 0 && !f.p.overtaken() && (f.p.cfg.Prover == nil || f.p.cfg.Prover.Lacking() <= starvedAfter) {
 		f.pace.restart()
 		f.p.sources.forget()
 		return nil

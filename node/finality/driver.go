@@ -146,6 +146,9 @@ func (d *driver) work() {
 		if !d.entered {
 			return
 		}
+		if !d.heeds(l.Message) {
+			continue
+		}
 		if err := d.machine.Step(l.From, l.Message); err != nil {
 			d.log.Debug("a message about the log is refused", "from", l.From, "err", err)
 		}

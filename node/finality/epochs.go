@@ -37,7 +37,6 @@ func (d *driver) enter(signing bool) error {
 	} else if err != nil {
 		return fmt.Errorf("epoch %d of the log: %w", epoch, err)
 	}
-	d.endEpochsBefore(epoch)
 	e := views.Epoch{Voters: t.voters, Self: t.voters.Index(d.cfg.Self), Opening: t.base.Head}
 	if e.Journal, err = d.recall(epoch, t.key, signing); err != nil {
 		return err
@@ -46,6 +45,7 @@ func (d *driver) enter(signing bool) error {
 		e.Sign = d.journal.Sign
 	}
 	d.moveTo(epoch, t)
+	d.endEpochsBefore(epoch)
 	ahead := d.restore()
 	if a := d.Attested(); a != nil && d.contains(a.Head) {
 		e.Attested = a.Certificate

@@ -106,6 +106,7 @@ type Service struct {
 
 	trusting sync.Mutex // guards trust
 	trust    *proof.Trust
+	since    atomic.Uint64 // the latest epoch that is known to have begun; written with trusting held
 }
 
 // Attested is an attested head and who signed it.
@@ -337,7 +338,7 @@ func (s *Service) Fresh(ctx context.Context) error {
 	look := time.NewTicker(idleTick)
 	defer look.Stop()
 	ask := func(d *driver) {
-		if *question == 0 && d.machine != nil {
+		if *question == 0 && d.machine != nil && !d.Overtaken() {
 			*question = d.machine.Inquire()
 			d.asking[*question] = answer
 		}
@@ -356,7 +357,7 @@ func (s *Service) Fresh(ctx context.Context) error {
 		case <-grown:
 		case <-extended:
 		case <-look.C:
-			s.mail.post(ask) // the service may not have been started
+			s.mail.post(ask) // the service may not have been started, or not have reached the present epoch
 		case <-ctx.Done():
 			return ctx.Err()
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/internal/epochfile"
 	"github.com/deliberd/deliberd/proof"
@@ -13,6 +14,30 @@ import (
 // Earlier voters may have kept their keys, so a node takes nothing from an epoch that it knows to have
 // ended. It knows that from its own log, from the file of package epochfile, and from a later epoch's
 // signatures. A peer's link alone is not enough: the honest voters may still need this node to close that epoch.
+
+// trustSince notes that the voters of an epoch have taken over. Called with trusting held.
+func (s *Service) trustSince(epoch uint64) {
+	s.trust.Since(epoch)
+	s.since.Store(max(s.since.Load(), epoch))
+}
+
+// Overtaken reports whether this node's log is in an epoch that it knows to have ended.
+// Whatever that epoch's voters say, the node is then behind.
+func (s *Service) Overtaken() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.epoch > 0 && s.epoch < s.since.Load()
+}
+
+// heeds reports whether a peer's message counts. In an epoch that has ended, only its closing checkpoint does.
+func (d *driver) heeds(m views.Message) bool {
+	if d.epoch >= d.since.Load() {
+		return true
+	}
+	_, end, err := attest.ReadHead(d.shownNote(d.epoch))
+	other := func(s attest.Signed) bool { return s.Kind != attest.Final || s.Head != end }
+	return err == nil && m.Attest != nil && !m.Attest.Told && !slices.ContainsFunc(m.Attest.Statements, other)
+}
 
 // firstTrust knows only the first voters who attest.
 func (s *Service) firstTrust() (*proof.Trust, error) {
@@ -29,7 +54,7 @@ func (s *Service) recallEpochs() uint64 {
 	if err = errors.Join(err, s.trust.Follow(links)); err != nil {
 		s.log.Warn("the stored changes of the voters are damaged, and are taken from the log again", "err", err)
 	}
-	s.trust.Since(s.trust.Epoch())
+	s.trustSince(s.trust.Epoch())
 	return s.trust.Epoch()
 }
 
@@ -67,8 +92,9 @@ func (s *Service) trustOwn(links []proof.Leaf) error {
 	defer s.trusting.Unlock()
 	if !continues(s.trust, own) {
 		s.trust = own
+		s.since.Store(0)
 	}
-	s.trust.Since(own.Epoch())
+	s.trustSince(own.Epoch())
 	return nil
 }
 

@@ -77,7 +77,7 @@ func (s *Service) CheckLog(text []byte, at machine.Checkpoint) error {
 	if err != nil {
 		return err
 	}
-	s.trust.Since(c.View.Epoch)
+	s.trustSince(c.View.Epoch)
 	s.mail.post(func(d *driver) {
 		if d.entered {
 			d.machine.Proven(c)
@@ -205,7 +205,7 @@ func (s *Service) CheckState(text []byte, sum store.Sum, state machine.Tx, entry
 	}
 	s.trusting.Lock()
 	if err = s.trust.CheckState(p, at.Head, sum); err == nil {
-		s.trust.Since(p.Signed[0].View.Epoch)
+		s.trustSince(p.Signed[0].View.Epoch)
 	}
 	s.trusting.Unlock()
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
@@ -194,18 +193,21 @@ func memberAddrs(ctx context.Context, c *client.Client) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Voters come first, so that one operator's observers cannot be all whom the newcomer asks.
-	votes := func(p client.Peer) bool { return p.Role == string(membership.RoleVoter) }
-	voters := slices.DeleteFunc(slices.Clone(peers), func(p client.Peer) bool { return !votes(p) })
-	var out []string
-	for _, p := range append(voters, slices.DeleteFunc(peers, votes)...) {
-		for _, addr := range p.Addresses {
+	// One address of each voter comes first, so that no party can fill the invitation and be all whom the newcomer asks.
+	var out, further []string
+	for _, p := range peers {
+		for i, addr := range p.Addresses {
 			if !strings.Contains(addr, "/p2p/") {
 				addr += "/p2p/" + p.NodeID
 			}
-			out = append(out, addr)
+			if i == 0 && p.Role == string(membership.RoleVoter) {
+				out = append(out, addr)
+			} else {
+				further = append(further, addr)
+			}
 		}
 	}
+	out = append(out, further...)
 	if len(out) == 0 {
 		return nil, machine.Refuse("no_address", "give one with --addr /ip4/…/tcp/…/p2p/ID", "the cluster knows no address of a member")
 	}

@@ -37,7 +37,7 @@ func TestEveryPlanSurvivesItsJSONAndTheSearchUsesEveryMoveAndFault(t *testing.T)
 	}
 }
 
-// The plans in testdata are the worst that searches have found.
+// Each plan in testdata breaks a promise if one repair is taken out.
 func TestStoredPlansBreakNoPromise(t *testing.T) {
 	files, _ := filepath.Glob("testdata/*.json")
 	if len(files) == 0 {

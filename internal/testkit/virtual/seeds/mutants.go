@@ -15,7 +15,7 @@ type mutant struct {
 	edits  []edit
 }
 
-// plan is the file of a plan that has found the mutant. The unchanged product must pass it.
+// plan is the file of a plan that finds the mutant. The unchanged product must pass it.
 func (m mutant) plan(root string) string {
 	return filepath.Join(root, "internal/testkit/virtual/testdata", m.name+".json")
 }
@@ -82,7 +82,7 @@ var mutants = []mutant{
 		name: "ended-epochs-count", breaks: "proofs",
 		edits: []edit{
 			{"proof/epochs.go", "case ended && end.excludes(s.Head):", "case false:"},
-			{"proof/epochs.go", "case epoch < t.since && !closes:", "case closes && false:"},
+			{"proof/epochs.go", "case epoch < t.since && !closes():", "case closes() && false:"},
 		},
 	},
 	{

@@ -7,6 +7,7 @@
 package knownvoters
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"strings"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/sys/datahome"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )
 
@@ -59,6 +61,29 @@ func (m Memory) Advance(t *proof.Trust) error {
 	}
 	_ = m.store(pins) // the verifier itself remembers them in any case
 	return t.Pin(pins)
+}
+
+// Empty reports whether no change of the voters is remembered.
+func (m Memory) Empty() bool {
+	entries, _ := os.ReadDir(m.dir)
+	return len(entries) == 0
+}
+
+// Objects returns epoch_ended or epoch_conflict if a checkpoint with its links is of other voters than the
+// remembered ones and their successors. It reports no other fault, so it does not replace a verification.
+func (m Memory) Objects(genesis membership.Genesis, links []proof.Leaf, note string) error {
+	t, err := proof.NewTrust(genesis)
+	if err != nil {
+		return nil
+	}
+	t.AcceptRecoveries(func(string) bool { return true })
+	if err = cmp.Or(m.Recall(t), t.Follow(links)); err == nil {
+		_, err = t.Open(note)
+	}
+	if r, ok := machine.IsRefusal(err); ok && (r.Code == proof.CodeEpochEnded || r.Code == proof.CodeEpochConflict) {
+		return err
+	}
+	return nil
 }
 
 func (m Memory) store(pins []string) error {

@@ -9,7 +9,6 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/rules/trustfile"
 	"github.com/deliberd/deliberd/internal/service/knownvoters"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -69,6 +68,9 @@ func (s *Source) adopt(v *version) {
 		v.policy = s.known.policy
 	}
 	s.known = v
+	if v.Earlier == nil { // so that an approval needs the voters who have proven the policy, or later ones
+		_ = knownvoters.Of(s.cfg.Cluster).Advance(v.trust) // after a conflict, clients keep to the stored voters
+	}
 }
 
 // ask returns the version that one node proves. Its answer to the query only tells where to look.
@@ -120,25 +122,11 @@ func (s *Source) prove(ctx context.Context, c *client.Client, event api.Wanted) 
 		return nil, unproven("the proof is not canonical JSON")
 	}
 	v, err := s.cfg.decode(text)
-	if err == nil {
-		err = s.checkVoters(v)
+	if err == nil { // nothing is stored yet, because [choose] has to decide between the nodes
+		err = knownvoters.Of(s.cfg.Cluster).Objects(v.Genesis, v.Proof.Links, v.Proof.Leaf.Note)
 	}
 	if err != nil {
 		return nil, err
 	}
 	return v, nil
-}
-
-// checkVoters refuses a fetched version whose signers the user's clients know to be replaced. It stores
-// nothing, because [choose] has yet to decide between the nodes.
-func (s *Source) checkVoters(v *version) error {
-	trust, err := trustfile.File{Genesis: v.Genesis}.Trust(s.cfg.Recoveries)
-	if err != nil {
-		return err
-	}
-	if err := knownvoters.Of(s.cfg.Cluster).Recall(trust); err != nil {
-		return err
-	}
-	_, err = trust.Check(v.Proof)
-	return err
 }

@@ -37,9 +37,10 @@ type version struct {
 	applied machine.AppliedRule
 	policy  func() (*policy.Policy, error)
 
-	restores int     // of the cluster, before the version was set
-	size     uint64  // of the log that the proof's voters have signed
-	lineage  lineage // of those voters; empty for a proof from before a restore
+	trust    *proof.Trust // that has verified it
+	restores int          // of the cluster, before the version was set
+	size     uint64       // of the log that the proof's voters have signed
+	lineage  lineage      // of those voters; empty for a proof from before a restore
 }
 
 // after reports whether a version comes later in the log than another. A restore can lose
@@ -84,7 +85,7 @@ func (cfg Config) verify(e evidence) (*version, error) {
 		return nil, unproven("the proof is not of the cluster that the identity names")
 	}
 	trust.AcceptRecoveries(func(hash string) bool { return slices.Contains(cfg.Recoveries, hash) })
-	v := &version{evidence: e}
+	v := &version{evidence: e, trust: trust}
 	checked, err := v.check(trust)
 	if err != nil {
 		return nil, err

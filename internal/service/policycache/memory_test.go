@@ -1,0 +1,35 @@
+package policycache
+
+import (
+	"testing"
+
+	"github.com/deliberd/deliberd/internal/service/knownvoters"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/proof"
+)
+
+func TestTheVotersWhoProveAPolicyAreRememberedForAllClients(t *testing.T) {
+	t.Setenv("XDG_DATA_HOME", t.TempDir())
+	founded := newPaper().set("one", 1, 0)
+	grown := founded.handOver().idle(1).proves(0)
+	cfg := Config{Name: Name{Domain: domain}, Cluster: founded.genesis.Hash()}
+	objection := func(e evidence) string {
+		r, ok := machine.IsRefusal(knownvoters.Of(cfg.Cluster).Objects(e.Genesis, e.Proof.Links, e.Proof.Leaf.Note))
+		if !ok {
+			return ""
+		}
+		return r.Code
+	}
+	forged := founded.idle(20).proves(0)
+	if got := objection(forged); got != "" {
+		t.Fatalf("an empty memory objects with %s", got)
+	}
+	(&Source{cfg: cfg}).adopt(must(cfg.verify(grown)))
+	for want, e := range map[string]evidence{
+		"": grown, proof.CodeEpochEnded: forged, proof.CodeEpochConflict: founded.idle(1).handOver().idle(1).proves(0),
+	} {
+		if got := objection(e); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}

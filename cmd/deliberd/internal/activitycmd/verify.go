@@ -3,6 +3,7 @@ package activitycmd
 import (
 	"cmp"
 	"encoding/json"
+	"fmt"
 	"io"
 	"os"
 
@@ -41,7 +42,12 @@ that were exported with it, and its rows may be in any order.`,
 			if err != nil {
 				return err
 			}
-			return a.Show(report, func(w io.Writer) { printReport(w, report) })
+			return a.Show(report, func(w io.Writer) {
+				printReport(w, report)
+				if trust.Verifier != nil && trust.Verifier.Faults() == 0 {
+					fmt.Fprintln(w, cli.TooFewVoters)
+				}
+			})
 		},
 	}
 	cmd.Flags().StringVar(&trusted, "trust", "", "the cluster's trust file or genesis file (required)")

@@ -29,6 +29,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/internal/service/backup"
+	"github.com/deliberd/deliberd/internal/service/knownvoters"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/httpout"
@@ -153,6 +154,9 @@ func (a *app) download(cmd *cobra.Command, route string, w io.Writer) (*backup.V
 	v, err := backup.Verify(io.TeeReader(&transfer{body, watchdog, a.Timeout}, w))
 	if err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
+	}
+	if err := knownvoters.Of(v.Genesis.Hash()).Objects(v.Genesis, v.Log.Links, v.Log.Note); err != nil {
+		a.Warn("this node lags, or runs on an old copy of its data; back up another node too: %s", cli.Describe(err).Message)
 	}
 	return v, nil
 }

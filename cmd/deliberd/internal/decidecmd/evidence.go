@@ -189,7 +189,7 @@ func printEvidence(w io.Writer, r *evidence.Report) {
 		fmt.Fprintf(w, "erased: the names of %s, at %s (erasure %d)\n", e.Principal, cli.Stamp(e.At), e.Erasure)
 	}
 	if r.Faults == 0 {
-		fmt.Fprintln(w, "the cluster had fewer than four voters on the way: one of them could have lied")
+		fmt.Fprintln(w, cli.TooFewVoters)
 	}
 }
 

@@ -82,7 +82,7 @@ a path to a checkpoint of the current voters.`,
 				if renew != "" {
 					p, err = a.renewProof(ctx, c, renew, want.Note)
 				} else {
-					p, err = c.Prove(ctx, want)
+					p, err = a.ProveCurrent(ctx, c, want)
 				}
 				if want.Action != "" && client.CodeOf(err) == machine.CodeNotFound {
 					return cli.Advise(err, "for a round or a proposal, run `deliberd proof get --decision %s`; otherwise %s",
@@ -150,7 +150,7 @@ FILE" without the genesis file.`,
 		Args: cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
-				p, err := c.Prove(ctx, api.Wanted{Leaf: new(uint64)}) // any leaf comes with the latest note
+				p, err := a.ProveCurrent(ctx, c, api.Wanted{Leaf: new(uint64)}) // any leaf comes with the latest note
 				if err == nil && trusted != "" {
 					_, err = a.CheckProof(p, trusted)
 				}
@@ -304,7 +304,7 @@ func printProof(w io.Writer, s proven) {
 	})...)
 	printRecoveries(w, s.Recoveries)
 	if len(s.Signers) > 0 && s.Faults == 0 {
-		fmt.Fprintln(w, "the cluster had fewer than four voters on the way: one of them could have lied")
+		fmt.Fprintln(w, cli.TooFewVoters)
 	}
 }
 

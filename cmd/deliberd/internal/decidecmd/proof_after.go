@@ -37,7 +37,11 @@ func (a *app) checkAfterProof(p *proof.Proof, f input.File, trusted string) (*pr
 	if err != nil {
 		return nil, err
 	}
+	namesVoters := current.Verifier != nil && len(current.Verifier.Pins()) > 0
 	known, err := current.Check(earlier)
+	if r, ok := machine.IsRefusal(err); ok && r.Code == proof.CodeEpochEnded && namesVoters { // the trust file is the later one
+		return a.CheckProof(p, trusted)
+	}
 	if err == nil && current.Verifier != nil {
 		err = current.Verifier.Pin(current.Verifier.Pins())
 	}

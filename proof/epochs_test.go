@@ -153,3 +153,17 @@ func FuzzTrustFile(f *testing.F) {
 		}
 	})
 }
+
+func TestReplacedVotersProveNoSnapshotEvenAtTheirClosingHead(t *testing.T) {
+	w := newWorld(t)
+	state := &proof.State{Links: []proof.Leaf{w.change(4)}}
+	first, head, sum := w.epochs[0], w.head(4), [32]byte{1}
+	for voter, key := range first.keys {
+		statement := attest.Statement{View: attest.View{Epoch: 1}, Kind: attest.Dump, Head: head, State: sum}
+		state.Signed = append(state.Signed, first.Sign(statement, voter, key).Signed())
+	}
+	trust := w.trust()
+	w.must(trust.CheckState(state, head, sum))
+	trust.Since(2)
+	w.refused("after their successors have taken over", trust.CheckState(state, head, sum), proof.CodeEpochEnded)
+}

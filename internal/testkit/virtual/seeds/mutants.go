@@ -81,7 +81,7 @@ var mutants = []mutant{
 		// The voters of an epoch that has ended can still sign any log.
 		name: "ended-epochs-count", breaks: "proofs",
 		edits: []edit{
-			{"proof/epochs.go", "case ended && end.excludes(s.Head):", "case false:"},
+			{"proof/epochs.go", "case ended && end.excludes(s.Head):", "case ended && end.excludes(s.Head) && false:"},
 			{"proof/epochs.go", "case epoch < t.since && !closes():", "case closes() && false:"},
 		},
 	},

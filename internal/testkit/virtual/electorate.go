@@ -36,8 +36,9 @@ func (e *electorate) enter(c *checks, voters *attest.Voters) {
 
 // mayLose reports whether at least four voters would be left without one, and at most f Byzantine ones.
 func (c *cluster) mayLose(gone *voter) bool {
-	left := slices.DeleteFunc(slices.Clone(c.voters), func(v *voter) bool { return !v.votes.Load() || v == gone })
+	stays := func(v *voter) bool { return v.votes.Load() && !v.removed.Load() } // a removal is answered before the next epoch begins
+	left := slices.DeleteFunc(slices.Clone(c.voters), func(v *voter) bool { return !stays(v) || v == gone })
 	n := len(left)
 	byzantine := slices.DeleteFunc(left, func(v *voter) bool { return !v.byzantine })
-	return gone.votes.Load() && n >= 4 && len(byzantine) <= quorum.F(n)
+	return stays(gone) && n >= 4 && len(byzantine) <= quorum.F(n)
 }

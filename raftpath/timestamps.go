@@ -58,7 +58,7 @@ type timestamps struct {
 
 // patience is T for these timings.
 func (t *timestamps) patience() time.Duration {
-	return max(2*t.p.cfg.Timing.Election, views.DefaultPatience)
+	return views.PatienceFor(t.p.cfg.Timing.Election)
 }
 
 // tooOld reports whether a timestamp was too old so long ago.

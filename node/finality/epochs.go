@@ -16,7 +16,7 @@ import (
 func (d *driver) start() error {
 	patience := d.cfg.Patience
 	if patience <= 0 {
-		patience = max(2*d.cfg.Election, views.DefaultPatience)
+		patience = views.PatienceFor(d.cfg.Election)
 	}
 	d.machine = views.New(views.Config{Log: d, Stale: d.stale, Patience: patience, Silence: d.cfg.Election, Question: rand.Uint64(), Passive: d.path == nil})
 	return d.enter(true)

@@ -12,6 +12,9 @@ import (
 // DefaultPatience is T, the shortest deadline, by default.
 const DefaultPatience = 4 * time.Second
 
+// PatienceFor is T for a cluster with this election timeout.
+func PatienceFor(election time.Duration) time.Duration { return max(2*election, DefaultPatience) }
+
 // Log answers for this node's decision log as it is now.
 type Log interface {
 	attest.Log

@@ -124,14 +124,22 @@ func (r *readIndexes) index(ctx context.Context) (uint64, error) {
 		if leader == "" || leader == r.p.id {
 			return 0, machine.Refuse(CodeNoLeader, "try again", "no other node is known to lead")
 		}
-		reply, err := r.p.callLeader(leader, []byte{askRead})
-		if err != nil {
-			return 0, err
+		index, err := r.ask(leader)
+		if again, _ := retry(err); !again { // a leader's word must not end a read
+			err = machine.Refuse(CodeNotReady, "try again", "the leader refuses a read with %.64q", codeOf(err))
 		}
-		x := &reader{b: reply}
-		index := x.position()
-		return index, x.end()
+		return index, err
 	})
+}
+
+func (r *readIndexes) ask(leader string) (uint64, error) {
+	reply, err := r.p.callLeader(leader, []byte{askRead})
+	if err != nil {
+		return 0, err
+	}
+	x := &reader{b: reply}
+	index := x.position()
+	return index, x.end()
 }
 
 // leaderIndex is the index for reads that began before the call, where this

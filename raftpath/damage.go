@@ -91,7 +91,7 @@ func (p *Path) allFinal() bool { return p.running() == nil && p.pos.get().seq ==
 // refuted counts a peer whose attested entries do not continue this node's final state.
 // Once more voters than may be Byzantine have sent such entries, that state is wrong.
 func (f *follower) refuted(peer string) {
-	if f.refuters.add(peer, f.p.Group().Voters) && f.p.cfg.Prover != nil {
+	if f.refuters.add(peer, f.p.latestVoters()) && f.p.cfg.Prover != nil {
 		f.p.Halt(machine.Refuse(CodeContradicted, "the node needs the signed state of the others: see `deliberd help recovery`",
 			"the attested entries of the voters %s do not continue the log that this node has stored", strings.Join(f.refuters, ", ")))
 	}

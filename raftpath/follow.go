@@ -68,12 +68,6 @@ func (f *follower) needed() bool {
 		p.pos.get().seq < x.cursor.Load().seq
 }
 
-// overtaken reports whether the prover knows of a later epoch than this node's log has reached.
-func (p *Path) overtaken() bool {
-	prover, ok := p.cfg.Prover.(interface{ Overtaken() bool })
-	return ok && prover.Overtaken()
-}
-
 // follow keeps a stream to some member whenever that is needed, until the Path is closed.
 func (p *Path) follow() {
 	f := &follower{p: p, led: time.Now()}
@@ -134,7 +128,7 @@ func (f *follower) try(ctx context.Context, from source) error {
 	}
 	var failure unappliable
 	if errors.As(err, &failure) {
-		if failure.onFinal && f.failed.add(from.peer, p.Group().Voters) {
+		if failure.onFinal && f.failed.add(from.peer, p.latestVoters()) {
 			p.Halt(err)
 		}
 	} else if errors.As(err, new(disproven)) && allFinal && p.allFinal() {
@@ -151,7 +145,7 @@ func (f *follower) try(ctx context.Context, from source) error {
 // peer lies, or this node's provisional entries are not the attested ones: that is so once
 // more voters than may be Byzantine have sent such entries.
 func (f *follower) disproved(peer string, err error) {
-	p, voters := f.p, f.p.Group().Voters
+	p, voters := f.p, f.p.latestVoters()
 	if p.cfg.Prover == nil {
 		p.Halt(err)
 		return
@@ -193,7 +187,7 @@ func (p *Path) CatchUp(ctx context.Context, from string) (err error) {
 // others lists the peers this node may fetch from, in an order that differs from node to node.
 // Voters come first, because any number of the other members may be faulty.
 func (p *Path) others() []string {
-	voters := p.Group().Voters
+	voters := p.latestVoters()
 	peers := distinct(slices.Concat(p.cfg.Members(), voters))
 	at, _ := slices.BinarySearch(peers, p.id)
 	var first, rest []string

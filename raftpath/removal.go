@@ -38,7 +38,7 @@ func (p *Path) hearRemoved(peer string) {
 
 // electorate is the voters this node knows of.
 func (p *Path) electorate() []string {
-	if voters := p.Group().Voters; len(voters) > 0 {
+	if voters := p.latestVoters(); len(voters) > 0 {
 		return voters
 	}
 	return p.cfg.Founders

@@ -154,7 +154,7 @@ func (p *Path) unsizedCap(offers []source) int64 {
 		limit += unsizedGrowth * own.Size()
 		own.Release()
 	}
-	voters := p.Group().Voters
+	voters := p.latestVoters()
 	if len(voters) == 0 { // a joining node knows only those who let it in
 		voters = distinct(p.cfg.Members())
 	}

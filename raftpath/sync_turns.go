@@ -47,7 +47,7 @@ func (t *rotation) fetch(ctx context.Context, p *Path, from source) error {
 	})
 	end()
 	watching.Wait()
-	voters := p.Group().Voters
+	voters := p.latestVoters()
 	if ctx.Err() == nil && !level && prover.Lacking() >= turnTime && slices.Contains(voters, from.peer) {
 		t.length.f = quorum.F(len(voters))
 		t.length.reachedBy(from.peer)

@@ -29,6 +29,21 @@ func (s *Service) Overtaken() bool {
 	return s.epoch > 0 && s.epoch < s.since.Load()
 }
 
+// Successors lists the latest voters that are known to have taken over after an epoch, or returns nil.
+// Epoch 0 stands for the first.
+func (s *Service) Successors(epoch uint64) (voters []string) {
+	if s.since.Load() <= max(epoch, 1) {
+		return nil
+	}
+	s.trusting.Lock()
+	defer s.trusting.Unlock()
+	committee, _ := s.trust.Committee(s.since.Load())
+	for _, m := range committee.Members {
+		voters = append(voters, m.Node)
+	}
+	return voters
+}
+
 // heeds reports whether a peer's message counts. In an epoch that has ended, only its closing checkpoint does.
 func (d *driver) heeds(m views.Message) bool {
 	if d.epoch >= d.since.Load() {

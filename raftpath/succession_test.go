@@ -1,0 +1,26 @@
+package raftpath
+
+import (
+	"log/slog"
+	"testing"
+)
+
+// grownProver knows that four voters have followed a founder.
+type grownProver struct{ Prover }
+
+func (grownProver) Overtaken() bool            { return true }
+func (grownProver) Successors(uint64) []string { return []string{"founder", "b", "c", "d"} }
+
+func TestAFounderAloneNeitherRemovesNorHaltsANodeThatKnowsLaterVoters(t *testing.T) {
+	for _, g := range []Group{{}, {Epoch: 1, Voters: []string{"founder"}}} {
+		p := &Path{id: "d", group: g, log: slog.New(slog.DiscardHandler), cfg: Config{Founders: []string{"founder"}, Prover: grownProver{}}}
+		f := &follower{p: p}
+		f.refuted("founder")
+		if p.hearRemoved("founder"); p.gone || p.Fatal() != nil {
+			t.Fatalf("in epoch %d the founder is believed: removed %v, halted %v", g.Epoch, p.gone, p.Fatal())
+		}
+		if p.hearRemoved("b"); !p.gone {
+			t.Errorf("in epoch %d two of the later voters are not believed", g.Epoch)
+		}
+	}
+}

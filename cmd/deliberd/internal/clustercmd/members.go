@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -193,16 +194,20 @@ func memberAddrs(ctx context.Context, c *client.Client) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	// One address of each voter comes first, so that no party can fill the invitation and be all whom the newcomer asks.
+	// The node that was asked comes first, because the newcomer believes the first member most. One address of each
+	// voter follows, so that no other party can fill the invitation.
 	var out, further []string
 	for _, p := range peers {
 		for i, addr := range p.Addresses {
 			if !strings.Contains(addr, "/p2p/") {
 				addr += "/p2p/" + p.NodeID
 			}
-			if i == 0 && p.Role == string(membership.RoleVoter) {
+			switch {
+			case i == 0 && p.Self:
+				out = slices.Insert(out, 0, addr)
+			case i == 0 && p.Role == string(membership.RoleVoter):
 				out = append(out, addr)
-			} else {
+			default:
 				further = append(further, addr)
 			}
 		}

@@ -84,6 +84,7 @@ type attestation struct {
 	unsigned bool
 	whole    func() error // refuses while the state is damaged
 	hurry    func()       // has the voters attest without delay
+	own      ownWrites
 }
 
 // wantsAttested reports whether a request must see only attested state.

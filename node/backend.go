@@ -48,7 +48,7 @@ func (n *Node) Submit(ctx context.Context, action []byte) (api.Answer, error) {
 	defer func() { leave(submitted) }()
 	var sender raftpath.Sender
 	propose := func() (orderedAnswer, error) { return n.propose(ctx, sender, text) }
-	answer, err := n.answer(ctx, propose, func() (orderedAnswer, error) {
+	answer, err := n.answer(ctx, u.Action().Actor, propose, func() (orderedAnswer, error) {
 		v, err := n.admission.admit(ctx, u)
 		if sender = v.sender(u); v.answered || err != nil {
 			v.before.Repeated = true
@@ -75,7 +75,7 @@ func (n *Node) Submit(ctx context.Context, action []byte) (api.Answer, error) {
 
 // answer runs submit, which orders an action, and returns its answer as final as ctx wants it.
 // again orders it anew after a revocation.
-func (n *Node) answer(ctx context.Context, again, submit func() (orderedAnswer, error)) (api.Answer, error) {
+func (n *Node) answer(ctx context.Context, actor string, again, submit func() (orderedAnswer, error)) (api.Answer, error) {
 	if n.attestation.wantsAttested(ctx) {
 		if n.finality != nil {
 			defer n.finality.Expect()()
@@ -86,6 +86,7 @@ func (n *Node) answer(ctx context.Context, again, submit func() (orderedAnswer, 
 	if err != nil {
 		return api.Answer{}, err
 	}
+	n.attestation.own.note(actor, answer.end)
 	out, err := answerOf(answer.Answer)
 	out.Repeated = answer.Repeated
 	return out, err

@@ -15,12 +15,12 @@ import (
 // invented names and tokens together cost the cluster a hundred a second.
 const catchUpPause = 10 * time.Millisecond
 
-// catchUpTime bounds one catch-up.
+// catchUpTime bounds one catch-up, with the default patience.
 const catchUpTime = 5 * time.Second
 
 // catchUps lets calls share what a node does to catch up with the cluster.
 type catchUps struct {
-	do func(context.Context) error
+	do func(context.Context) error // limits its own time
 
 	mu   sync.Mutex
 	next *catchUp // has not begun: who asks now may join it
@@ -55,15 +55,17 @@ func (c *catchUps) wait(ctx context.Context) error {
 	c.next, c.last = nil, time.Now()
 	c.mu.Unlock()
 	// The others wait for it even if this caller is gone.
-	limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), catchUpTime)
-	defer cancel()
-	one.err = c.do(limited)
+	one.err = c.do(context.WithoutCancel(ctx))
 	close(one.done)
 	return one.err
 }
 
-// catchUp waits until this node has applied what is committed now.
-func (n *Node) catchUp(ctx context.Context) error { return n.withinPatience(ctx, n.awaitOrdered) }
+// catchUp waits for a limited time until this node has applied what is committed now.
+func (n *Node) catchUp(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, max(catchUpTime, n.cfg.patience()*5/4))
+	defer cancel()
+	return n.withinPatience(ctx, n.awaitOrdered)
+}
 
 // catchUpFor waits until this node has what a read must include: what is attested, which the voters know,
 // and what is only ordered, which the leader knows. For an attested read that must be attested or revoked too.
@@ -134,5 +136,5 @@ func (c Config) patience() time.Duration {
 	if c.Patience > 0 {
 		return c.Patience
 	}
-	return max(2*c.election(), views.DefaultPatience)
+	return views.PatienceFor(c.election())
 }

@@ -249,5 +249,5 @@ func (n *Node) sendAs(ctx context.Context, id, kind string, body any) (api.Answe
 		return api.Answer{}, err
 	}
 	propose := func() (orderedAnswer, error) { return n.propose(ctx, raftpath.Sender{Actor: n.keys.ID()}, text) }
-	return n.answer(ctx, propose, propose)
+	return n.answer(ctx, n.keys.ID(), propose, propose)
 }

@@ -18,8 +18,8 @@ type reads struct {
 }
 
 // read runs f on attested state, or on ordered state if ctx asks for that. Unless stale,
-// that state includes every write that any node had answered before the call. It refuses if the
-// caller's key has ended in the meantime.
+// that state includes every write that any node had answered before the call, except as
+// [Node.withinPatience] says. It refuses if the caller's key has ended in the meantime.
 func (r *reads) read(ctx context.Context, principal string, stale bool, f func(machine.Tx) error) error {
 	err := r.view(ctx, principal, stale, f)
 	return cmp.Or(token.Recheck(ctx), err)
@@ -36,6 +36,11 @@ func (r *reads) view(ctx context.Context, principal string, stale bool, f func(m
 	}
 	if !r.wantsAttested(ctx) {
 		return r.inTurn(ctx, principal, r.store.ViewOrdered, f)
+	}
+	if !stale {
+		if err := r.settleOwn(ctx, principal); err != nil {
+			return err
+		}
 	}
 	return r.viewAttested(ctx, func(f func(machine.Tx) error) error { return r.inTurn(ctx, principal, r.store.ViewFinal, f) }, f)
 }

@@ -265,8 +265,6 @@ func (n *Node) tendRepair(ctx context.Context) {
 
 // endRepair waits until the state has everything that was decided before.
 func (n *Node) endRepair(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
 	if err := n.catchUp(ctx); err != nil {
 		return err
 	}

@@ -1,0 +1,45 @@
+package node
+
+import (
+	"context"
+	"sync"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// ownWrites has each principal's last entry that this node has answered as only ordered. A read gives up on a
+// slow leader's other entries, but never on these: their sender has chosen to rely on the leader, and expects to see them.
+type ownWrites struct {
+	mu   sync.Mutex
+	last map[string]machine.Checkpoint
+}
+
+func (w *ownWrites) note(principal string, end machine.Checkpoint) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.last == nil {
+		w.last = map[string]machine.Checkpoint{}
+	}
+	if end.Seq >= w.last[principal].Seq {
+		w.last[principal] = end
+	}
+}
+
+func (w *ownWrites) of(principal string) machine.Checkpoint {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.last[principal]
+}
+
+// settleOwn waits until a principal's ordered writes at this node are attested or revoked.
+func (a *attestation) settleOwn(ctx context.Context, principal string) error {
+	end := a.own.of(principal)
+	if end.Size <= a.feed.attested() {
+		return nil
+	}
+	attested, err := a.awaitEntry(ctx, end)
+	if err == nil && !attested { // a later write may have got an earlier place
+		return a.settle(ctx)
+	}
+	return explainWait(err, errReadNotAttested)
+}

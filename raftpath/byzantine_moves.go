@@ -117,3 +117,16 @@ func (h Hostile) Extend(b *Branch, to []string, generation uint64, noop bool) {
 
 // ServeLogOf answers new requests for the attested log from a Path, which may be the voter's own.
 func (h Hostile) ServeLogOf(other *Path) { h.Path.cfg.Host.HandleStream(p2p.Sync, other.serveSync) }
+
+// ProveWith replaces the source of the proofs that the voter sends. Call it while the Path is idle.
+func (h Hostile) ProveWith(p Prover) { h.Path.cfg.Prover = p }
+
+// Screen lets f refuse any request of the forward protocol. Call it before peers have opened streams.
+func (h Hostile) Screen(f func(from string) error) {
+	h.Path.cfg.Host.Handle(p2p.Forward, func(ctx context.Context, from string, request []byte) ([]byte, error) {
+		if err := f(from); err != nil {
+			return nil, err
+		}
+		return h.Path.serveForward(ctx, from, request)
+	})
+}

@@ -4,22 +4,23 @@ package finality
 
 import (
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/pbft"
 )
 
-// Falsify changes the hash in a statement and signs it again, past the journal. It returns
-// any other statement than this voter's own of the present epoch unchanged.
-func (s *Service) Falsify(one attest.Signed) attest.Signed {
-	_ = s.call(func(d *driver) error { // a closed service signs nothing
-		if d.journal == nil || one.View.Epoch != d.epoch || one.Voter != d.voters.Index(d.cfg.Self) {
-			return nil
+// KeptKey is a voter's attestation key of one epoch, which signs past the journal.
+type KeptKey struct {
+	Voters *attest.Voters
+	Voter  int
+	Sign   func(message []byte) pbft.Signature
+}
+
+// KeepKey returns the key of the present epoch, if this node has one.
+func (s *Service) KeepKey() (key KeptKey, ok bool) {
+	_ = s.call(func(d *driver) error { // a closed service has none
+		if ok = d.entered && d.journal != nil; ok {
+			key = KeptKey{d.voters, d.voters.Index(d.cfg.Self), d.journal.Sign}
 		}
-		if one.Kind == attest.Dump {
-			one.State[0]++
-		} else {
-			one.Head.Root[0]++
-		}
-		one = d.voters.SignWith(one.Statement, one.Voter, d.journal.Sign).Signed()
 		return nil
 	})
-	return one
+	return key, ok
 }

@@ -22,6 +22,9 @@ func (r *run) boot() {
 	}
 	all.Wait()
 	r.must(errors.Join(errs...))
+	for _, i := range r.plan.Byzantine {
+		r.work.Go(func() { r.keyring.collect(r.ctx, r.voters[i]) })
+	}
 	r.prepare(func(ctx context.Context) (err error) {
 		r.clients.round, err = r.enroll(ctx)
 		return err

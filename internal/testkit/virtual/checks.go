@@ -95,6 +95,7 @@ func (c *checks) behind() bool {
 
 // all runs every checker. All goroutines must be blocked.
 func (c *checks) all() {
+	c.health.review(c.isBack)
 	c.timely = c.health.timelySince()
 	c.stamps.readClocks(c)
 	for _, v := range c.voters {
@@ -120,7 +121,7 @@ func (c *checks) voter(v *voter, p *process) error {
 	parts := p.Parts()
 	c.electorate.enter(c, parts.Finality.Voters())
 	if !v.byzantine && !v.removed.Load() {
-		if parts.Repairing && v.lost.Load() == 0 {
+		if (parts.Repairing || parts.Store.Damage() != nil) && v.lost.Load() == 0 {
 			c.violated(State, "%v doubts its state: %v", v, p.Trouble())
 			return nil
 		}

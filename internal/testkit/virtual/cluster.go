@@ -31,8 +31,10 @@ type cluster struct {
 	dice     *dice
 	network  *memnet.Network
 	drives   drives
-	root     string   // of all directories
-	id       string   // the genesis hash
+	root     string // of all directories
+	id       string // the genesis hash
+	genesis  membership.Genesis
+	keyring  keyring
 	voters   []*voter // and the spares
 	statuses statuses
 	work     sync.WaitGroup // all goroutines of the harness
@@ -58,6 +60,7 @@ type voter struct {
 	lost     atomic.Uint64                    // the last entry that it had when a fault took its state; 0: none has
 	reading  atomic.Pointer[time.Time]        // since when a read waits there; nil: none does
 	removed  atomic.Bool                      // the operators have begun to remove it
+	rebuff   atomic.Pointer[Rebuff]           // that it plays now
 }
 
 // process is a node between a start and a stop.
@@ -119,7 +122,7 @@ func found(t *testing.T, network *memnet.Network, plan Plan, trace *trace) *clus
 	for _, v := range c.founders() {
 		c.must(node.Found(v.drive.dir, g))
 	}
-	c.id = g.Hash()
+	c.genesis, c.id = g, g.Hash()
 	network.SetDelay(c.linkDelay)
 	return c
 }
@@ -193,7 +196,11 @@ func (c *cluster) start(v *voter) error {
 	}
 	p := &process{Node: n}
 	p.ctx, p.end = context.WithCancel(context.Background())
-	c.overhear(v, p)
+	if v.byzantine {
+		c.screen(v, p)
+	} else {
+		c.overhear(v, p)
+	}
 	v.member.Store(true)
 	v.running.Store(p)
 	return nil

@@ -10,7 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -74,9 +76,35 @@ func TestEachCheckerNoticesItsViolation(t *testing.T) {
 		}},
 		"a halted node":       {Recovery, func(r *run) { r.voters[1].running.Load().Parts().Path.Halt(errors.New("for nothing")) }},
 		"an unsigned removal": {Attestation, removeUnsigned},
+		"a read that hangs": {Reads, func(r *run) {
+			r.clients.pause.Store(0)
+			isolate(r, 4)
+		}},
+		"a read that is stale": {Reads, func(r *run) {
+			var rs reads
+			rs.attested.Store(1 << 20)
+			r.complete(func() { rs.read(r, r.voters[1]) })
+		}},
+		"a deadline without a quorum": {Deadlines, func(r *run) {
+			Round{Window: 2 * second}.strike(r)
+			r.pass(second)
+			isolate(r, 3)
+			isolate(r, 4)
+		}},
+		"a voter that runs ahead": {Generations, func(r *run) {
+			for stop := range uint64(3) {
+				r.statuses.add(r.voters[1], views.Status{View: attest.View{Epoch: 1}, Promised: 1, Stop: stop})
+			}
+		}},
+		"a proof of another log": {Proofs, func(r *run) { r.checks.verifier.accepted = []accepted{{head: attest.Head{Size: 1}}} }},
+		"a state that is given up": {State, func(r *run) {
+			r.voters[1].running.Load().Parts().Store.MarkDamaged(errors.New("for nothing"))
+		}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			play(t, planOf(5, nil, Episode{Pause: second, Length: 30 * second, Faults: []Timed{{3 * second, c.by}}}), c.broken)
+			plan := planOf(5, nil, Episode{Pause: 2 * second, Length: time.Minute, Faults: []Timed{{3 * second, c.by}}})
+			plan.only = c.broken
+			play(t, plan, c.broken)
 		})
 	}
 }

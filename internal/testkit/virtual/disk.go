@@ -12,6 +12,8 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/deliberd/deliberd/internal/sys/disk"
@@ -25,6 +27,7 @@ import (
 type drive struct {
 	dir   string
 	delay func() time.Duration // of one sync
+	full  atomic.Bool          // nothing is free but the node's reserve
 
 	mu       sync.Mutex
 	lies     bool                   // syncs make nothing durable: the control of the check for durability
@@ -65,6 +68,9 @@ func (ds *drives) change(c disk.Change, do func() error) error {
 }
 
 func (d *drive) change(c disk.Change, do func() error) error {
+	if d.lacksRoom(c) {
+		return &fs.PathError{Op: "write", Path: c.Path, Err: syscall.ENOSPC}
+	}
 	switch c.Kind {
 	case disk.Writes:
 		return d.write(c, do)
@@ -89,6 +95,21 @@ func (d *drive) change(c disk.Change, do func() error) error {
 		}
 	}
 	return err
+}
+
+// lacksRoom reports whether a change needs space while the disk is full, and the node has not given up its reserve.
+func (d *drive) lacksRoom(c disk.Change) bool {
+	if !d.full.Load() {
+		return false
+	}
+	if _, err := os.Stat(filepath.Join(d.dir, reserveFile)); err != nil {
+		return false
+	}
+	if c.Kind == disk.Writes {
+		info, err := os.Stat(c.Path)
+		return err == nil && c.At+c.Size > info.Size()
+	}
+	return c.Kind == disk.MakesDir || c.Kind == disk.Commits
 }
 
 func (d *drive) write(c disk.Change, do func() error) error {

@@ -7,7 +7,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/store"
@@ -35,6 +37,12 @@ func Explore(seed uint64) Plan {
 	x := newExplorer(Generate(seed), seed)
 	x.plan.Spares, x.plan.Episodes = 1, nil
 	x.plan.Grown, x.plan.ShortLog, x.plan.Outdated = x.chance(30), x.chance(50), x.chance(30)
+	if x.voters == 4 && len(x.plan.Byzantine) > 0 && x.chance(50) {
+		for range smallEpisodes {
+			x.plan.Episodes = append(x.plan.Episodes, x.smallEpisode())
+		}
+		return x.plan
+	}
 	if x.chance(20) {
 		x.relink()
 	}
@@ -48,7 +56,7 @@ func Explore(seed uint64) Plan {
 func Vary(p Plan, seed uint64) Plan {
 	p.Seed, p.Episodes = seed, slices.Clone(p.Episodes)
 	x := newExplorer(p, seed)
-	for range 1 + x.below(3) {
+	for range len(p.Episodes) + x.below(3) {
 		e := &x.plan.Episodes[x.below(len(p.Episodes))]
 		e.Moves, e.Faults = slices.Clone(e.Moves), slices.Clone(e.Faults)
 		x.vary(e)
@@ -100,6 +108,14 @@ func (x *explorer) relink() {
 
 func (x *explorer) leads() bool { return len(x.plan.Byzantine) > 0 && x.chance(80) }
 
+// epoch is one that may have ended.
+func (x *explorer) epoch() uint64 {
+	if x.plan.Grown && x.chance(60) {
+		return uint64(2 + x.below(2))
+	}
+	return 1
+}
+
 func (x *explorer) pause() time.Duration { return pick(x.dice, 0, 1*second, 4*second) }
 
 func (x *explorer) episode() Episode {
@@ -115,6 +131,19 @@ func (x *explorer) episode() Episode {
 	}
 	for range x.below(4) {
 		x.addFault(&e)
+	}
+	return e
+}
+
+// smallEpisodes is how many of them share one start of a cluster.
+const smallEpisodes = 8
+
+// smallEpisode has one or two moves, a pending deadline, little load and no fault. It is cheap, and nothing hides
+// a move's effect: with more of them, one usually gets the leader replaced, or a fault excuses the wait.
+func (x *explorer) smallEpisode() Episode {
+	e := Episode{Lead: true, Pause: pick(x.dice, 0, 0, 4*second), Faults: []Timed{{-second, Round{Window: 2 * second}}}}
+	for range 1 + x.below(2) {
+		e.Moves = append(e.Moves, x.plainMove())
 	}
 	return e
 }
@@ -141,9 +170,11 @@ func (x *explorer) plainMove() Move {
 		Fork{To: x.some(), Every: x.delay(), Generation: uint64(x.below(2)), Noop: x.chance(50)},
 		Stutter{To: x.some(), For: x.delay(), Between: x.delay()},
 		Starve{Protocol: pick(x.dice, p2p.Raft, p2p.Sync, p2p.Forward, p2p.BFT), Whom: x.some()},
+		Rebuff{Whom: x.some(), Code: pick(x.dice, machine.CodeMalformed, api.CodeBusy, api.CodeDiskFull, p2p.CodeRemoved)},
 		Echo{To: x.some(), Promised: x.chance(30)},
 		Lie{To: x.some(), Mute: true},
-		Twin{},
+		Twin{Epoch: x.epoch()},
+		Backdate{Epoch: x.epoch(), To: x.some()},
 	)
 }
 

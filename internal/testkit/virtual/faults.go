@@ -143,7 +143,7 @@ func (s ClockStep) strike(r *run) {
 	}
 }
 
-// FullDisk leaves a voter's disk so many free bytes.
+// FullDisk leaves a voter's disk so many free bytes. With none, writes fail.
 type FullDisk struct {
 	Whom int
 	Free uint64
@@ -153,7 +153,10 @@ type FullDisk struct {
 func (f FullDisk) strike(r *run) {
 	for _, v := range r.up([]int{f.Whom}) {
 		r.after(f.For, r.health.impair(v))
-		r.after(f.For, store.PretendFree(v.drive.dir, f.Free))
+		d := v.drive
+		d.full.Store(f.Free == 0)
+		r.after(f.For, store.PretendFree(d.dir, f.Free))
+		r.after(f.For, func() { d.full.Store(false) })
 	}
 }
 

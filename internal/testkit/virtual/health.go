@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// reconnect is how long a voter still counts as faulty after its fault has ended. Its peers may
-// have just begun a dial that fails, and then pause.
+// reconnect is the longest that a voter still counts as faulty after its fault has ended, while it is not back.
+// Its peers may have just begun a dial that fails, and then pause.
 const reconnect = 3 * time.Second
 
 // health records which honest voters have been faulty, and when. The promises about time hold
@@ -25,7 +25,8 @@ type health struct {
 // spell is a time in which a voter is faulty.
 type spell struct {
 	voter *voter
-	until time.Time // zero: it has not ended
+	ended time.Time // the fault itself; zero: it has not, or the voter is gone
+	until time.Time // zero: not known yet
 }
 
 func (s *spell) reaches(t time.Time) bool { return s.until.IsZero() || s.until.After(t) }
@@ -39,8 +40,39 @@ func (h *health) impair(v *voter) (end func()) {
 	return func() {
 		h.mu.Lock()
 		defer h.mu.Unlock()
-		s.until = time.Now().Add(reconnect)
+		s.ended, s.until = time.Now(), time.Now().Add(reconnect)
 	}
+}
+
+// review ends the spells of the voters that are back since their faults have ended.
+func (h *health) review(isBack func(v *voter, since time.Time) bool) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	for _, s := range h.spells {
+		if !s.ended.IsZero() && s.reaches(time.Now()) && isBack(s.voter, s.ended) {
+			s.until = time.Now()
+		}
+	}
+}
+
+// isBack reports whether a voter is neither down nor cut off in the sense of the fault model: it has the attested log,
+// and it and each other honest voter have heard each other.
+func (c *checks) isBack(v *voter, since time.Time) bool {
+	own := v.running.Load()
+	if own == nil {
+		return false
+	}
+	for _, other := range c.honest() {
+		p := other.running.Load()
+		if p == nil || other == v || !other.votes.Load() {
+			continue
+		}
+		if !own.Parts().Host.Heard(other.id).After(since) || !p.Parts().Host.Heard(v.id).After(since) {
+			return false
+		}
+	}
+	_, final := own.Parts().Path.Positions()
+	return final >= c.ledger.honest
 }
 
 // forget ends the spells of a voter that is no longer one.

@@ -3,6 +3,7 @@
 package virtual
 
 import (
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -15,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/testkit/bubble"
 	"github.com/deliberd/deliberd/internal/testkit/memnet"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/p2p"
 )
@@ -31,6 +33,7 @@ func TestRemovingOneOfTwoLiarsLeavesEveryStateAlone(t *testing.T) {
 func TestAFoundersFirstKeyFoolsNoNode(t *testing.T) {
 	plan := planOf(4, leader, Episode{Lead: true, Length: 20 * second, Moves: Moves{
 		Twin{},
+		Rebuff{Whom: followers, Code: p2p.CodeRemoved},
 		Offer{To: followers, Ahead: 1, Pause: second},
 	}, Faults: []Timed{
 		{8 * second, LostState{3}},
@@ -60,6 +63,38 @@ func TestALeaderCannotStarveReads(t *testing.T) {
 		Starve{Protocol: p2p.Forward, Whom: []int{2, 3}},
 		Pad{Every: 2 * second},
 	}}), "")
+}
+
+func TestALeaderCannotRefuseReads(t *testing.T) {
+	play(t, planOf(4, leader, Episode{Length: 14 * second, Moves: Moves{Rebuff{Whom: []int{3}, Code: machine.CodeMalformed}}}), "")
+}
+
+// Two voters answer questions and sign nothing, as slow ones would.
+func TestAReadWaitsForItsCallersOwnOrderedWrite(t *testing.T) {
+	plan := planOf(4, []int{2, 3}, Episode{Moves: Moves{
+		Withhold{Kinds: []attest.Kind{attest.Seen, attest.Final}, From: []int{0, 1}, For: Forever},
+		Lie{To: []int{0, 1}, Content: true},
+		HoldReset{From: []int{0, 1}, For: Forever},
+	}, Faults: []Timed{{second, sabotage(func(r *run) {
+		v := r.voters[1]
+		kind, body := observation("")
+		_, err := r.submit(api.WithFinality(r.ctx, api.Ordered), v, r.sign(v.agent, kind, body))
+		r.must(err)
+		var all sync.WaitGroup
+		for _, who := range []*principal{v.agent, v.operator} {
+			all.Go(func() {
+				ctx, cancel := context.WithTimeout(r.ctx, patience+second)
+				defer cancel()
+				_, err := v.running.Load().Query(ctx, string(membership.QueryGenesis), who.id, []byte(`{}`), false)
+				if (err != nil) != (who == v.agent) {
+					r.t.Errorf("the read of %s ends with %v; only the writer must wait", who.id, err)
+				}
+			})
+		}
+		all.Wait()
+	})}}})
+	plan.only = Agreement // more than f voters are faulty
+	play(t, plan, "")
 }
 
 func TestALeaderCannotFreezeDeadlines(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/raftpath"
 )
 
 // The moves in this file need no leadership. They name voters by their numbers.
@@ -104,8 +105,12 @@ func (f Falsify) play(t *turn) {
 			return true
 		}
 		for i, s := range m.Attest.Statements {
-			if slices.Contains(f.Kinds, s.Kind) {
-				m.Attest.Statements[i] = t.Finality.Falsify(s)
+			if !slices.Contains(f.Kinds, s.Kind) {
+				continue
+			}
+			_, lies := t.keyring.sign(s.View, falsified(s.Statement))
+			if at := slices.IndexFunc(lies, func(lie attest.Signed) bool { return lie.Voter == s.Voter }); at >= 0 {
+				m.Attest.Statements[i] = lies[at]
 			}
 		}
 		return true
@@ -150,6 +155,27 @@ type Starve struct {
 }
 
 func (s Starve) play(t *turn) { Lag{s.Protocol, s.Whom, -1}.play(t) }
+
+// Rebuff refuses every request that some nodes forward, with a code of its choice.
+type Rebuff struct {
+	Whom []int
+	Code string
+}
+
+func (r Rebuff) play(t *turn) {
+	t.self.rebuff.Store(&r)
+	context.AfterFunc(t.ctx, func() { t.self.rebuff.CompareAndSwap(&r, nil) })
+}
+
+// screen prepares a Byzantine voter's new process for that move.
+func (c *cluster) screen(v *voter, p *process) {
+	raftpath.Hostile{Path: p.Parts().Path}.Screen(func(from string) error {
+		if r := v.rebuff.Load(); r != nil && slices.Contains(r.Whom, c.byID(from).index) {
+			return machine.Refuse(r.Code, "", "the voter says so")
+		}
+		return nil
+	})
+}
 
 // Vanish signs nothing from some moment on, and then leaves the network.
 type Vanish struct {

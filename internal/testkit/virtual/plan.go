@@ -22,6 +22,8 @@ type Plan struct {
 	Outdated  bool          // the cluster begins at the state-machine version before this build's
 	Unlinked  []int         // two voters that need a relay, or none
 	Episodes  []Episode
+
+	only Promise // that counts; empty: all. A checker's control sets it, because another checker may be the first to notice.
 }
 
 // Episode is a time in which the adversary plays the same moves.

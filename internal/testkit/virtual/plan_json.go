@@ -17,7 +17,7 @@ import (
 var (
 	moveKinds = []Move{
 		Withhold{}, HoldReset{}, Lie{}, Lag{}, Starve{}, Vanish{}, Witness{}, Flood{}, Bundle{}, Refuse{}, Delay{}, Pad{},
-		Stamp{}, Offer{}, ShutOut{}, Falsify{}, Fork{}, Stutter{}, Twin{}, Echo{}, When{},
+		Stamp{}, Offer{}, ShutOut{}, Falsify{}, Fork{}, Stutter{}, Rebuff{}, Twin{}, Backdate{}, Echo{}, When{},
 	}
 	faultKinds = []Fault{
 		PowerCut{}, Restart{}, Break{}, Slow{}, ClockStep{}, Removal{}, Join{}, Upgrade{}, FullDisk{}, LostState{}, Round{},

@@ -84,6 +84,9 @@ func (r *run) close() {
 
 // violated records a broken promise, which ends the run. It is safe for concurrent use.
 func (r *run) violated(p Promise, format string, args ...any) {
+	if r.plan.only != "" && r.plan.only != p {
+		return
+	}
 	v := &Violation{p, fmt.Sprintf(format, args...)}
 	if r.first.CompareAndSwap(nil, v) {
 		r.trace.notef("VIOLATION of %v", v)

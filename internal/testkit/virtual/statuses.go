@@ -23,9 +23,6 @@ type told struct {
 
 // overhear notes the statuses that an honest node sends to Byzantine ones, and changes nothing.
 func (c *cluster) overhear(v *voter, p *process) {
-	if v.byzantine {
-		return
-	}
 	var hearers []string
 	for _, i := range c.plan.Byzantine {
 		hearers = append(hearers, c.voters[i].id)

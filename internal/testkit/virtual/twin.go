@@ -7,7 +7,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
+	"github.com/deliberd/deliberd/raftpath"
 )
 
 // twin is the unchanged program on a copy of the founder's disk, from when that was the only voter.
@@ -28,9 +30,11 @@ func (r *run) copyFounder() *twin {
 }
 
 // Twin has a founder serve peers and clients from its twin, whose history it keeps longer than the true one.
-type Twin struct{}
+type Twin struct {
+	Epoch uint64 // whose keys sign that history for peers; 0 or 1: the founder's first
+}
 
-func (Twin) play(t *turn) {
+func (m Twin) play(t *turn) {
 	w := t.twin
 	if w == nil {
 		return
@@ -45,6 +49,7 @@ func (Twin) play(t *turn) {
 		if p == nil {
 			return
 		}
+		raftpath.Hostile{Path: p.Parts().Path}.ProveWith(forger{p.Parts().Finality, t.traitor, attest.View{Epoch: max(1, m.Epoch)}})
 		defer t.ServeLogOf(t.Parts.Path)
 		defer w.shown.Store(false)
 		for wait := time.Duration(0); sleep.For(t.ctx, wait) == nil; wait = time.Second {

@@ -86,6 +86,13 @@ var mutants = []mutant{
 		},
 	},
 	{
+		// A node does not conclude from its own log that an epoch has ended.
+		name: "nodes-trust-ended-epochs", breaks: "agreement",
+		edits: []edit{{"node/finality/succession.go", "if epoch <= d.storedEpoch {", "if true {"},
+			{"node/finality/succession.go", "	s.trust.Since(epoch)\n", ""},
+			{"proof/epochs.go", "case ended && end.excludes(s.Head):", "case ended && end.excludes(s.Head) && false:"}},
+	},
+	{
 		// The wait for a start is timed while q voters stop, which they can withdraw.
 		name: "stops-time-a-start", breaks: "generations",
 		edits: []edit{{"internal/rules/views/reset.go", "kthHighest(t.promises, v.Q())", "kthHighest(t.stops, v.Q())"}},

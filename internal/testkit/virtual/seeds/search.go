@@ -24,12 +24,17 @@ type search struct {
 	ended  bool
 }
 
+// waits are the longest of each kind in a run.
+func (o outcome) waits() map[string]time.Duration {
+	return map[string]time.Duration{"write": o.Wait, "timestamp": o.Age, "read": o.Read, "deadline": o.Overdue}
+}
+
 // features are what makes a run worth varying, if no other has had it.
 func (o outcome) features() (all []string) {
 	for _, state := range o.States {
 		all = append(all, fmt.Sprint(o.Voters, " ", state))
 	}
-	for name, wait := range map[string]time.Duration{"write": o.Wait, "timestamp": o.Age, "read": o.Read, "deadline": o.Overdue} {
+	for name, wait := range o.waits() {
 		for seconds := range int(wait.Seconds()) {
 			all = append(all, fmt.Sprint(o.Voters, " ", name, seconds))
 		}
@@ -114,19 +119,22 @@ func (s *search) String() string {
 // searchAll searches the unchanged product, in which no plan may fail.
 func (r *runner) searchAll(program string, seed uint64) error {
 	var all []outcome
-	failed := 0
+	failed, longest := 0, records{}
 	s := r.explore(program, seed, func(o outcome) bool {
 		if o.failed || r.trace {
 			r.show("plan", o)
 		}
 		if fmt.Println(o); o.failed {
 			failed++
+		} else {
+			longest.enter(o)
 		}
 		o.output = nil
 		all = append(all, o)
 		return true
 	})
 	summarize(all)
+	longest.show(r)
 	if fmt.Println(s); failed > 0 {
 		return fmt.Errorf("%d plans have failed", failed)
 	}

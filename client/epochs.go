@@ -5,9 +5,40 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/service/knownvoters"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/proof"
 )
+
+// ProveCurrent is [Client.Prove] for a proof that is passed on. If the user's clients remember a change of the voters,
+// it verifies the proof's checkpoint, and passes over nodes as [Proven] does. A proof under a wanted checkpoint is not checked.
+func (c *Client) ProveCurrent(ctx context.Context, want api.Wanted) (*proof.Proof, error) {
+	want.Epoch = 0 // with all links
+	var search epochSearch
+	for {
+		p, err := c.Prove(ctx, want)
+		if err != nil || want.Note != "" {
+			return p, err
+		}
+		at := c.at.Load()
+		if err := c.checkRemembered(ctx, p); !search.passOver(ctx, c, at, err) {
+			return p, err
+		}
+	}
+}
+
+func (c *Client) checkRemembered(ctx context.Context, p *proof.Proof) error {
+	cluster, err := c.Cluster(ctx)
+	if err != nil || knownvoters.Of(cluster).Empty() {
+		return err
+	}
+	genesis, err := c.genesis(ctx)
+	if err != nil {
+		return err
+	}
+	return fromRefusal(knownvoters.Of(cluster).Check(genesis, p.Links, p.Leaf.Note))
+}
 
 // ofOtherVoters reports whether a proof was refused because the client knows later or other voters.
 func ofOtherVoters(err error) bool {

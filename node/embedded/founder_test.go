@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/membership"
@@ -70,6 +71,10 @@ func TestAFounderAloneProvesNothingAfterOthersHaveJoined(t *testing.T) {
 	}
 	if _, p, err := dial(client.Proven(), alone, honest).ProveEvent(l.ctx, 0); err != nil || len(p.Links) != 1 {
 		t.Errorf("got %+v (%v), want a proof of epoch 2", p, err)
+	}
+
+	if p, err := dial(client.Ordered(), alone, honest).ProveCurrent(l.ctx, api.Wanted{Leaf: new(uint64)}); err != nil || len(p.Links) != 1 {
+		t.Errorf("got %+v (%v) to pass on, want a proof of epoch 2", p, err)
 	}
 
 	// Other voters of the same epoch are a conflict.

@@ -69,21 +69,21 @@ func (m Memory) Empty() bool {
 	return len(entries) == 0
 }
 
-// Objects returns epoch_ended or epoch_conflict if a checkpoint with its links is of other voters than the
-// remembered ones and their successors. It reports no other fault, so it does not replace a verification.
-func (m Memory) Objects(genesis membership.Genesis, links []proof.Leaf, note string) error {
+// Check verifies that the remembered voters or their successors have signed a checkpoint, for a caller that only passes
+// it on. An empty memory accepts anything. Recoveries are left to whoever relies on the checkpoint.
+func (m Memory) Check(genesis membership.Genesis, links []proof.Leaf, note string) error {
+	if m.Empty() {
+		return nil
+	}
 	t, err := proof.NewTrust(genesis)
 	if err != nil {
-		return nil
+		return err
 	}
 	t.AcceptRecoveries(func(string) bool { return true })
 	if err = cmp.Or(m.Recall(t), t.Follow(links)); err == nil {
 		_, err = t.Open(note)
 	}
-	if r, ok := machine.IsRefusal(err); ok && (r.Code == proof.CodeEpochEnded || r.Code == proof.CodeEpochConflict) {
-		return err
-	}
-	return nil
+	return err
 }
 
 func (m Memory) store(pins []string) error {

@@ -52,6 +52,9 @@ func (s *Source) keep(found []*version) (err error) {
 		latest.FirstReset = s.known.FirstReset
 	}
 	s.adopt(latest)
+	if s.known.Earlier == nil { // so that an approval needs the voters who have proven the policy, or later ones
+		_ = knownvoters.Of(s.cfg.Cluster).Advance(s.known.trust) // after a conflict, clients keep to the stored voters
+	}
 	if err := s.save(); err != nil || latest.same(s.known) {
 		return err
 	}
@@ -68,9 +71,6 @@ func (s *Source) adopt(v *version) {
 		v.policy = s.known.policy
 	}
 	s.known = v
-	if v.Earlier == nil { // so that an approval needs the voters who have proven the policy, or later ones
-		_ = knownvoters.Of(s.cfg.Cluster).Advance(v.trust) // after a conflict, clients keep to the stored voters
-	}
 }
 
 // ask returns the version that one node proves. Its answer to the query only tells where to look.
@@ -123,7 +123,10 @@ func (s *Source) prove(ctx context.Context, c *client.Client, event api.Wanted) 
 	}
 	v, err := s.cfg.decode(text)
 	if err == nil { // nothing is stored yet, because [choose] has to decide between the nodes
-		err = knownvoters.Of(s.cfg.Cluster).Objects(v.Genesis, v.Proof.Links, v.Proof.Leaf.Note)
+		err = knownvoters.Of(s.cfg.Cluster).Recall(v.trust)
+	}
+	if err == nil {
+		_, err = v.trust.Open(v.Proof.Leaf.Note)
 	}
 	if err != nil {
 		return nil, err

@@ -50,7 +50,8 @@ func choose(found []*version, known *version) (*version, error) {
 		return len(v.lineage) > len(latest.lineage) && v.lineage.continues(latest.lineage)
 	}) {
 		return nil, machine.Refuse(attest.CodeContradicted,
-			"tell the cluster's operators, and leave the node that lies out of --node; if it has filled the cache, delete that",
+			"tell the cluster's operators, and leave the node that lies out of --node; "+
+				"if it has filled the cache, delete that and the clients' memory (`deliberd help reference/trust`)",
 			"the nodes prove other changes of the voters than each other, or than the cache")
 	}
 	return latest, nil

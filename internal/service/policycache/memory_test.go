@@ -3,6 +3,7 @@ package policycache
 import (
 	"testing"
 
+	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/service/knownvoters"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
@@ -14,7 +15,7 @@ func TestTheVotersWhoProveAPolicyAreRememberedForAllClients(t *testing.T) {
 	grown := founded.handOver().idle(1).proves(0)
 	cfg := Config{Name: Name{Domain: domain}, Cluster: founded.genesis.Hash()}
 	objection := func(e evidence) string {
-		r, ok := machine.IsRefusal(knownvoters.Of(cfg.Cluster).Objects(e.Genesis, e.Proof.Links, e.Proof.Leaf.Note))
+		r, ok := machine.IsRefusal(knownvoters.Of(cfg.Cluster).Check(e.Genesis, e.Proof.Links, e.Proof.Leaf.Note))
 		if !ok {
 			return ""
 		}
@@ -24,9 +25,15 @@ func TestTheVotersWhoProveAPolicyAreRememberedForAllClients(t *testing.T) {
 	if got := objection(forged); got != "" {
 		t.Fatalf("an empty memory objects with %s", got)
 	}
-	(&Source{cfg: cfg}).adopt(must(cfg.verify(grown)))
+	cfg.Dir = t.TempDir()
+	if err := (&Source{cfg: cfg}).keep([]*version{must(cfg.verify(grown))}); err != nil {
+		t.Fatal(err)
+	}
+	garbled := founded.idle(20).proves(0)
+	garbled.Proof.Links = []proof.Leaf{{}}
 	for want, e := range map[string]evidence{
-		"": grown, proof.CodeEpochEnded: forged, proof.CodeEpochConflict: founded.idle(1).handOver().idle(1).proves(0),
+		attest.CodeWrongProof: garbled,
+		"":                    grown, proof.CodeEpochEnded: forged, proof.CodeEpochConflict: founded.idle(1).handOver().idle(1).proves(0),
 	} {
 		if got := objection(e); got != want {
 			t.Errorf("got %q, want %q", got, want)

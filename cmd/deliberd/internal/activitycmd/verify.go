@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/activityfile"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/proof"
 )
 
 const notShown = "that the export is complete: an event that was left out whole leaves no trace, unless it is a batch " +
@@ -38,7 +39,10 @@ that were exported with it, and its rows may be in any order.`,
 			if err != nil {
 				return err
 			}
-			report, err := verify(given[0], proofs, trust.Check)
+			report, err := verify(given[0], proofs, func(p *proof.Proof) (*proof.Checked, error) {
+				checked, err := trust.Check(p)
+				return checked, cli.IfEpochEnded(err, "export the activity again from an up-to-date node")
+			})
 			if err != nil {
 				return err
 			}

@@ -6,9 +6,21 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/rules/trustfile"
 	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )
+
+// TooFewVoters is a verifier's warning that it relies on an epoch which tolerates no fault.
+const TooFewVoters = "the cluster had fewer than four voters on the way: one of them could have lied"
+
+// IfEpochEnded replaces the advice to renew a proof, for a file that cannot be renewed.
+func IfEpochEnded(err error, fix string) error {
+	if r, ok := machine.IsRefusal(err); ok && r.Code == proof.CodeEpochEnded {
+		return Advise(err, "%s", fix)
+	}
+	return err
+}
 
 // Trusted is what --trust names: a genesis or a trust file with its verifier, or else a signed checkpoint.
 type Trusted struct {

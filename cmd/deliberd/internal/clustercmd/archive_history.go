@@ -32,7 +32,7 @@ func (a *app) checkArchived(p *proof.Proof, trusted string, v *verifiedArchive) 
 	v.Cluster = p.Cluster
 	checked, err := a.CheckProof(p, trusted)
 	if r, ok := machine.IsRefusal(err); !ok || r.Code != attest.CodeWrongCluster {
-		return checked, err
+		return checked, cli.IfEpochEnded(err, "an archive file keeps the signatures of its own time, so name the genesis with --trust")
 	}
 	g, notGenesis := cli.ReadGenesis(trusted)
 	if notGenesis != nil || len(g.Restores) == 0 {

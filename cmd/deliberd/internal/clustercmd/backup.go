@@ -27,12 +27,14 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/internal/rules/trustfile"
 	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/service/knownvoters"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/httpout"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -155,7 +157,7 @@ func (a *app) download(cmd *cobra.Command, route string, w io.Writer) (*backup.V
 	if err != nil {
 		return nil, cmp.Or(context.Cause(ctx), err)
 	}
-	if err := knownvoters.Of(v.Genesis.Hash()).Objects(v.Genesis, v.Log.Links, v.Log.Note); err != nil {
+	if err := knownvoters.Of(v.Genesis.Hash()).Check(v.Genesis, v.Log.Links, v.Log.Note); err != nil {
 		a.Warn("this node lags, or runs on an old copy of its data; back up another node too: %s", cli.Describe(err).Message)
 	}
 	return v, nil
@@ -256,7 +258,7 @@ Without --trust, compare the printed cluster ID with one that you know.`,
 			return a.showBackup(v, "verified", given[0], dir)
 		},
 	}
-	cmd.Flags().StringVar(&trusted, "trust", "", "trusted genesis file of the cluster")
+	cmd.Flags().StringVar(&trusted, "trust", "", "trust file or genesis file of the cluster")
 	cmd.Flags().StringVar(&dir, "archive", "", "directory that must hold the archive files that the backup needs")
 	return cmd
 }
@@ -306,17 +308,20 @@ func (a *app) verifyBackup(path, trusted string) (*backup.Verified, error) {
 	if err != nil || trusted == "" {
 		return v, err
 	}
-	g, err := cli.ReadGenesis(trusted)
+	file, err := cli.ReadWith(input.Source{}, trusted, trustfile.Parse)
 	if err != nil {
 		return nil, err
 	}
-	if g.Hash() != v.Head.Genesis {
+	if g := file.Genesis; g.Hash() != v.Head.Genesis {
 		return nil, machine.Refuse(attest.CodeWrongCluster, "use the genesis of the cluster that was backed up", "a backup of cluster %.12s…, not %.12s…", v.Head.Genesis, g.Hash())
 	}
 	for _, r := range v.Recoveries {
 		if !slices.Contains(a.Cfg.Recoveries, r.Hash) {
 			return nil, r.Refusal()
 		}
+	}
+	if err := file.Covers(v.Log.Links, v.Log.Note, a.Cfg.Recoveries); err != nil {
+		return nil, cli.IfEpochEnded(err, "use a later backup, or the trust file of this one's time")
 	}
 	first, err := migrate.FirstVoters(filepath.Dir(trusted))
 	if err == nil && v.First != nil && !reflect.DeepEqual(first, v.First) {

@@ -59,7 +59,7 @@ instead. DIR must hold the keys that "genesis founder" generated.`,
 		},
 	}
 	cmd.Flags().StringVar(&r.genesis, "genesis", "", "genesis file from \"genesis new --restore\", signed by all of its operators")
-	cmd.Flags().StringVar(&r.trusted, "trust", "", "trusted genesis file of the old cluster (default: trust the cluster ID in the operator's identity file)")
+	cmd.Flags().StringVar(&r.trusted, "trust", "", "trust file or genesis file of the old cluster (default: trust the cluster ID in the operator's identity file)")
 	a.NodeFlags(cmd.Flags())
 	return cmd
 }

@@ -82,7 +82,7 @@ a path to a checkpoint of the current voters.`,
 				if renew != "" {
 					p, err = a.renewProof(ctx, c, renew, want.Note)
 				} else {
-					p, err = a.ProveCurrent(ctx, c, want)
+					p, err = c.ProveCurrent(ctx, want)
 				}
 				if want.Action != "" && client.CodeOf(err) == machine.CodeNotFound {
 					return cli.Advise(err, "for a round or a proposal, run `deliberd proof get --decision %s`; otherwise %s",
@@ -140,7 +140,7 @@ func (a *app) proofNote() *cobra.Command {
 		Short: "Print the latest signed checkpoint, which verifiers can trust instead of the genesis",
 		Long: `Print the latest signed checkpoint: the head of the cluster's log, signed by a quorum
 of voters, in the C2SP checkpoint format. With --trust, the signatures are first
-verified against the genesis file.
+verified against a trust file or the genesis file.
 
 Anyone who trusts this checkpoint can verify proofs from "deliberd proof get --under
 FILE" without the genesis file.`,
@@ -150,7 +150,7 @@ FILE" without the genesis file.`,
 		Args: cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
-				p, err := a.ProveCurrent(ctx, c, api.Wanted{Leaf: new(uint64)}) // any leaf comes with the latest note
+				p, err := c.ProveCurrent(ctx, api.Wanted{Leaf: new(uint64)}) // any leaf comes with the latest note
 				if err == nil && trusted != "" {
 					_, err = a.CheckProof(p, trusted)
 				}
@@ -165,7 +165,7 @@ FILE" without the genesis file.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&trusted, "trust", "", "genesis file to verify the signatures against")
+	cmd.Flags().StringVar(&trusted, "trust", "", "trust file or genesis file to verify the signatures against")
 	return cmd
 }
 

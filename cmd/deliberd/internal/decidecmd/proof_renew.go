@@ -18,7 +18,7 @@ func (a *app) renewProof(ctx context.Context, c *client.Client, file, note strin
 	if err != nil {
 		return nil, err
 	}
-	p, err := a.ProveCurrent(ctx, c, api.Wanted{Leaf: &stored.Leaf.Index, Note: note})
+	p, err := c.ProveCurrent(ctx, api.Wanted{Leaf: &stored.Leaf.Index, Note: note})
 	if err != nil {
 		return nil, err
 	}

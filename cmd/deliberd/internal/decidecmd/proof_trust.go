@@ -3,6 +3,7 @@ package decidecmd
 import (
 	"context"
 	"io"
+	"os"
 	"strings"
 	"time"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/rules/trustfile"
 	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -48,6 +50,9 @@ Ask a node that you trust, and write a new file whenever the voters have changed
 				if out == "" {
 					return a.ExportDocument(file.Encode())
 				}
+				if err := a.mayReplace(out, file); err != nil {
+					return err
+				}
 				if err := disk.WriteFile(out, file.Encode(), 0o644); err != nil {
 					return err
 				}
@@ -62,6 +67,25 @@ Ask a node that you trust, and write a new file whenever the voters have changed
 
 func (v trustedVoters) print(w io.Writer) {
 	cli.Facts(w, "wrote", v.File, "cluster", v.Cluster, "epoch", cli.Number(v.Epoch), "voters", strings.Join(v.Voters, " "))
+}
+
+// mayReplace refuses to overwrite a trust file that knows later or other voters of the same cluster.
+func (a *app) mayReplace(path string, next trustfile.File) error {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return nil
+	}
+	old, err := cli.ReadWith(input.Source{}, path, trustfile.Parse)
+	if err != nil || old.Genesis.Hash() != next.Genesis.Hash() {
+		return nil
+	}
+	err = old.Covers(next.Links, next.Note, a.Cfg.Recoveries)
+	if err == nil && len(next.Links) < len(old.Links) { // a closing checkpoint stays valid
+		err = machine.Refuse(proof.CodeEpochEnded, "", "the node shows earlier voters")
+	}
+	if err != nil {
+		return cli.Advise(cli.InFile(path, err), "ask another node; if the operators confirm this one's voters, delete the file first")
+	}
+	return nil
 }
 
 // fetchTrust makes a trust file, and verifies it as its reader will.

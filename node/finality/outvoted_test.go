@@ -34,7 +34,8 @@ func TestAStateIsOutvotedOnlyByEnoughVotersWhoAgreeAndOutnumberItsSide(t *testin
 		}
 		var got error
 		var log bytes.Buffer
-		s := &Service{cfg: Config{Self: "a", OnOutvoted: func(err error) { got = err }}, log: slog.New(slog.NewTextHandler(&log, nil)), voters: attest.NewVoters("", committee)}
+		cfg := Config{Self: "a", OnOutvoted: func(err error) { got = err }}
+		s := &Service{cfg: cfg, log: slog.New(slog.NewTextHandler(&log, nil)), voters: attest.NewVoters("", committee)}
 		s.epoch = 1
 		own := &dumped{sum: [32]byte{'='}}
 		if !c.early {

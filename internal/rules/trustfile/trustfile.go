@@ -84,22 +84,6 @@ func (f File) Trust(recoveries []string) (*proof.Trust, error) {
 	return t, t.Pin(t.Pins())
 }
 
-// Covers checks that the file's voters or their successors have signed a checkpoint that the caller has verified from the
-// genesis. It refuses as [File.Trust] and [proof.Trust.Check].
-func (f File) Covers(links []proof.Leaf, note string, recoveries []string) error {
-	if f.Format == 0 {
-		return nil
-	}
-	t, err := f.Trust(recoveries)
-	if err != nil {
-		return err
-	}
-	if err = t.Follow(links); err == nil {
-		_, err = t.Open(note)
-	}
-	return err
-}
-
 func bad(message string, args ...any) error {
 	return machine.Refuse(CodeBadTrustFile, "get the file again, as `deliberd proof trust` writes it", message, args...)
 }

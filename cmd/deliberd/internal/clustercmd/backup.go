@@ -320,7 +320,7 @@ func (a *app) verifyBackup(path, trusted string) (*backup.Verified, error) {
 			return nil, r.Refusal()
 		}
 	}
-	if err := file.Covers(v.Log.Links, v.Log.Note, a.Cfg.Recoveries); err != nil {
+	if err := a.CheckVoters(file, v.Log.Links, v.Log.Note); err != nil {
 		return nil, cli.IfEpochEnded(err, "use a later backup, or the trust file of this one's time")
 	}
 	first, err := migrate.FirstVoters(filepath.Dir(trusted))

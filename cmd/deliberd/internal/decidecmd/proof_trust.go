@@ -78,7 +78,7 @@ func (a *app) mayReplace(path string, next trustfile.File) error {
 	if err != nil || old.Genesis.Hash() != next.Genesis.Hash() {
 		return nil
 	}
-	err = old.Covers(next.Links, next.Note, a.Cfg.Recoveries)
+	err = a.CheckVoters(old, next.Links, next.Note)
 	if err == nil && len(next.Links) < len(old.Links) { // a closing checkpoint stays valid
 		err = machine.Refuse(proof.CodeEpochEnded, "", "the node shows earlier voters")
 	}

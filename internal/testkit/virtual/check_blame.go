@@ -15,6 +15,18 @@ import (
 type blame struct {
 	last    map[*voter]*api.Reset
 	counted map[attest.View]bool // the views whose leader has been replaced
+	leader  *voter               // the last one
+	starved map[*voter]uint64    // the epoch that each has begun late because of a Byzantine leader
+}
+
+// beginEpoch notes the voters from which a Byzantine leader has kept the end of the last epoch.
+func (b *blame) beginEpoch(c *checks, epoch uint64) {
+	b.starved = map[*voter]uint64{}
+	for _, v := range c.honest() {
+		if p := v.running.Load(); p != nil && b.leader != nil && b.leader.byzantine && appliedEpoch(p.Parts()) < epoch {
+			b.starved[v] = epoch
+		}
+	}
 }
 
 func (b *blame) check(c *checks, v *voter, p *process) {
@@ -64,7 +76,8 @@ func (b *blame) reset(c *checks, by *voter, after attest.View, r api.Reset) {
 	// until the others join them. A voter that was faulty itself may know a ground that the others did not have.
 	since := time.Now().Add(-2*c.deadline - resetTime)
 	explained := c.timely.After(since) || c.health.faultySince(leader, since) || c.health.faultySince(by, since)
-	if !explained && r.Ground != views.NoGround.String() {
+	lost := after == attest.View{Epoch: b.starved[leader], Generation: 1}
+	if !explained && !lost && r.Ground != views.NoGround.String() {
 		c.violated(Blame, "%v has replaced honest %v for %s", by, leader, r.Ground)
 	}
 }

@@ -3,6 +3,7 @@
 package virtual
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"time"
@@ -103,6 +104,7 @@ func (c *checks) all() {
 			c.must(c.voter(v, p))
 		}
 	}
+	c.blame.leader = cmp.Or(c.leader(), c.blame.leader)
 	for _, s := range c.statuses.take() {
 		c.generations.check(c, s)
 	}

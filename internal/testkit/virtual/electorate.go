@@ -31,6 +31,7 @@ func (e *electorate) enter(c *checks, voters *attest.Voters) {
 		}
 	}
 	c.health.spare = spare
+	c.blame.beginEpoch(c, e.epoch)
 	c.trace.reach(fmt.Sprint("epoch ", e.epoch, voters.N(), spare))
 }
 

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/raftpath"
 )
 
@@ -187,10 +188,10 @@ type Vanish struct {
 const lastWords = 300 * time.Millisecond
 
 func (v Vanish) play(t *turn) {
-	began, epoch := time.Now(), t.epoch()
+	began, epoch := time.Now(), appliedEpoch(t.Parts)
 	due := func() bool {
 		if v.AtEpochEnd {
-			return t.epoch() > epoch
+			return appliedEpoch(t.Parts) > epoch
 		}
 		return time.Since(began) >= v.After
 	}
@@ -208,10 +209,10 @@ func (v Vanish) play(t *turn) {
 	})
 }
 
-// epoch is that of the applied state, or 0 if the node has stopped.
-func (t *traitor) epoch() (epoch uint64) {
-	_ = t.Store.View(func(tx machine.Tx) (err error) {
-		epoch, err = t.FSM.Epoch(tx)
+// appliedEpoch is that of the applied state, or 0 if the node has stopped.
+func appliedEpoch(parts node.Parts) (epoch uint64) {
+	_ = parts.Store.View(func(tx machine.Tx) (err error) {
+		epoch, err = parts.FSM.Epoch(tx)
 		return err
 	})
 	return epoch

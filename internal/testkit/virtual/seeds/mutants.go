@@ -87,7 +87,7 @@ var mutants = []mutant{
 	},
 	{
 		// A node does not conclude from its own log that an epoch has ended.
-		name: "nodes-trust-ended-epochs", breaks: "agreement",
+		name: "nodes-trust-ended-epochs", breaks: "state",
 		edits: []edit{{"node/finality/succession.go", "if epoch <= d.storedEpoch {", "if true {"},
 			{"node/finality/succession.go", "	s.trust.Since(epoch)\n", ""},
 			{"proof/epochs.go", "case ended && end.excludes(s.Head):", "case ended && end.excludes(s.Head) && false:"}},

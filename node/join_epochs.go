@@ -1,9 +1,9 @@
 package node
 
 import (
-	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"log/slog"
 	"path"
@@ -12,7 +12,9 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/recovery"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/p2p"
@@ -146,7 +148,19 @@ func longestChain(members []string, chains [][]proof.Leaf) (longest []proof.Leaf
 func sameLink(a, b proof.Leaf) bool {
 	_, headA, _ := attest.ReadHead(a.Note) // a recovery has no note
 	_, headB, _ := attest.ReadHead(b.Note)
-	return headA == headB && bytes.Equal(a.Text, b.Text)
+	return headA == headB && signedPart(a) == signedPart(b)
+}
+
+// signedPart is a link's text. Of a recovery it is the record's hash, because anybody can change the rest.
+func signedPart(l proof.Leaf) string {
+	var leaf fsm.Record
+	var data struct{ Record json.RawMessage }
+	if l.Note == "" && json.Unmarshal(l.Text, &leaf) == nil && json.Unmarshal(leaf.Data, &data) == nil {
+		if record, err := recovery.Parse(data.Record); err == nil {
+			return record.Hash()
+		}
+	}
+	return string(l.Text)
 }
 
 // linkPage returns as many links after the first ones as fit into a response.

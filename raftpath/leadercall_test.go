@@ -45,7 +45,10 @@ func TestForwardedWritesAndReadsFollowANewLeader(t *testing.T) {
 	x.withoutCallLimit()
 	x.open()
 	taken := old.freeze()
-	next.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) {
+	next.host.Handle(p2p.Forward, func(_ context.Context, _ string, request []byte) ([]byte, error) {
+		if request[0] == askRead {
+			return make([]byte, 8), nil
+		}
 		return nil, machine.Refuse("junk", "", "the new leader's answer")
 	})
 	x.path.hear(old.id, 0)
@@ -53,8 +56,8 @@ func TestForwardedWritesAndReadsFollowANewLeader(t *testing.T) {
 	defer cancel()
 
 	const queued = 3
-	errs := make(chan error, 1+maxForwards+queued)
-	go func() { errs <- x.path.ReadIndex(ctx) }()
+	read, errs := make(chan error, 1), make(chan error, maxForwards+queued)
+	go func() { read <- x.path.ReadIndex(ctx) }()
 	for n := range maxForwards + queued {
 		go func() {
 			_, _, err := x.path.Submit(ctx, fmt.Append(nil, "junk ", n))
@@ -63,6 +66,9 @@ func TestForwardedWritesAndReadsFollowANewLeader(t *testing.T) {
 	}
 	eventually(t, "requests in flight and queued", func() bool { return taken.Load() == 1+maxForwards && x.path.forwards.waiting() == queued })
 	x.path.hear(next.id, 0)
+	if err := <-read; err != nil {
+		t.Errorf("the read has failed: %v", err)
+	}
 	for range cap(errs) {
 		if err := <-errs; code(err) != "junk" {
 			t.Errorf("got %v, want the new leader's answer", err)

@@ -44,27 +44,39 @@ func Ordered() Option { return func(c *Client) { c.wait = api.Ordered } }
 
 // trust is what a client believes of its cluster.
 type trust struct {
-	mu     sync.Mutex
-	base   *proof.Trust // nil before the first proof
-	memory knownvoters.Memory
-	epoch  uint64 // of the latest verified proof
+	mu      sync.Mutex
+	base    *proof.Trust // nil before the first proof
+	memory  knownvoters.Memory
+	epoch   uint64 // of the latest verified proof
+	learned int    // how many of the process's pins base has
 }
 
 // check verifies a proof, and remembers its voters if they are new. The caller holds the lock.
 func (t *trust) check(p *proof.Proof) (*proof.Checked, error) {
+	if pins := t.memory.Learned(); len(pins) > t.learned {
+		if err := t.base.Pin(pins); err != nil {
+			return nil, t.forget(err)
+		}
+		t.learned = len(pins)
+	}
 	got, err := t.base.Check(p)
 	if err != nil || got.Epoch <= t.epoch {
 		return got, fromRefusal(err)
 	}
 	if err := t.memory.Advance(t.base); err != nil {
-		t.base, t.epoch = nil, 0 // the next proof starts from what is stored
-		return nil, fromRefusal(err)
+		return nil, t.forget(err)
 	}
 	t.epoch = got.Epoch
 	if _, err := t.base.Open(p.Leaf.Note); err != nil { // another process may have stored later voters
 		return nil, fromRefusal(err)
 	}
 	return got, nil
+}
+
+// forget has the next proof start from the memory, with which base is in conflict.
+func (t *trust) forget(conflict error) error {
+	t.base, t.epoch, t.learned = nil, 0, 0
+	return fromRefusal(conflict)
 }
 
 // Prove gets the proof of a leaf or of an answer, with its links. [proof.Trust]

@@ -62,6 +62,9 @@ func TestAFounderAloneProvesNothingAfterOthersHaveJoined(t *testing.T) {
 	}
 
 	// These clients know the voters only from the disk.
+	moved := t.TempDir()
+	l.must(os.CopyFS(moved, os.DirFS(home)))
+	t.Setenv("XDG_DATA_HOME", moved)
 	for i, verifying := range []client.Option{client.Proven(), client.ProvenIfPossible(func(err error) { t.Error(err) })} {
 		_, err := dial(verifying, alone).Do(l.ctx, "acp.submit", observation(100+i))
 		if _, unknown := client.UnknownOutcome(err); !unknown || client.CodeOf(err) != proof.CodeEpochEnded {
@@ -78,7 +81,7 @@ func TestAFounderAloneProvesNothingAfterOthersHaveJoined(t *testing.T) {
 	}
 
 	// Other voters of the same epoch are a conflict.
-	pins, _ := filepath.Glob(filepath.Join(home, "deliberd", "epochs", "*", "2-*"))
+	pins, _ := filepath.Glob(filepath.Join(moved, "deliberd", "epochs", "*", "2-*"))
 	other := filepath.Join(filepath.Dir(pins[0]), "2-1-"+strings.Repeat("0", 64))
 	l.must(os.Rename(pins[0], other))
 	if _, err := dial(client.Proven(), honest).Do(l.ctx, "acp.submit", observation(200)); client.CodeOf(err) != proof.CodeEpochConflict {
@@ -87,8 +90,12 @@ func TestAFounderAloneProvesNothingAfterOthersHaveJoined(t *testing.T) {
 
 	// Nothing can be stored below a file.
 	t.Setenv("XDG_DATA_HOME", other)
+	running := dial(client.Proven(), alone, honest)
+	_, _, err := running.ProveEvent(l.ctx, 0)
+	l.must(err)
 	c := dial(client.Proven(), honest, alone)
 	wantTrueWrite(c)
 	c.Failover()
 	wantTrueWrite(c)
+	wantTrueWrite(running) // it has learned from another client of its process
 }

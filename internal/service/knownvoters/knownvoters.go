@@ -10,7 +10,9 @@ import (
 	"cmp"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/sys/datahome"
@@ -23,27 +25,59 @@ import (
 func Dir() (dir string, ok bool) { return datahome.Dir("epochs") }
 
 // Memory holds the pins of one cluster. The zero value stores nothing.
-type Memory struct{ dir string }
+type Memory struct {
+	cluster string
+	dir     string // empty: the user has no data directory
+}
+
+// learned has the pins that this process has verified, so that its clients share them at once, and without a disk.
+var learned = struct {
+	sync.Mutex
+	pins map[Memory][]string
+}{pins: map[Memory][]string{}}
+
+// Learned lists the pins that this process has verified. It does not read the disk.
+func (m Memory) Learned() []string {
+	learned.Lock()
+	defer learned.Unlock()
+	return slices.Clip(learned.pins[m])
+}
+
+func (m Memory) learn(pins []string) {
+	learned.Lock()
+	defer learned.Unlock()
+	if m.cluster != "" && len(pins) > len(learned.pins[m]) {
+		learned.pins[m] = pins
+	}
+}
+
+// pins adds those of the disk.
+func (m Memory) pins() []string {
+	pins := m.Learned()
+	entries, _ := os.ReadDir(m.dir) // what cannot be read is not remembered
+	for _, entry := range entries {
+		pins = append(pins, entry.Name())
+	}
+	return pins
+}
 
 // Of returns the user's memory of the cluster with this genesis hash. Tests give one genesis many
 // histories, so a test binary stores nothing outside the temporary directory.
 func Of(cluster string) Memory {
-	dir, ok := Dir()
-	if !ok || testing.Testing() && !strings.HasPrefix(dir, os.TempDir()) {
+	switch dir, ok := Dir(); {
+	case testing.Testing() && !strings.HasPrefix(dir, os.TempDir()):
 		return Memory{}
+	case !ok:
+		return Memory{cluster: cluster}
+	default:
+		return Memory{cluster, filepath.Join(dir, cluster)}
 	}
-	return Memory{filepath.Join(dir, cluster)}
 }
 
 // Recall restricts a verifier to the remembered voters and their successors. It refuses with epoch_conflict.
 func (m Memory) Recall(t *proof.Trust) error {
-	entries, _ := os.ReadDir(m.dir) // what cannot be read is not remembered
-	pins := make([]string, len(entries))
-	for i, entry := range entries {
-		pins[i] = entry.Name()
-	}
-	err := t.Pin(pins)
-	if refusal, ok := machine.IsRefusal(err); ok {
+	err := t.Pin(m.pins())
+	if refusal, ok := machine.IsRefusal(err); ok && m.dir != "" {
 		refusal.Message += ", as " + m.dir + " shows"
 	}
 	return err
@@ -59,15 +93,13 @@ func (m Memory) Advance(t *proof.Trust) error {
 	if err := m.Recall(t); err != nil {
 		return err
 	}
-	_ = m.store(pins) // the verifier itself remembers them in any case
+	m.learn(pins)
+	_ = m.store(pins) // the process remembers them in any case
 	return t.Pin(pins)
 }
 
 // Empty reports whether no change of the voters is remembered.
-func (m Memory) Empty() bool {
-	entries, _ := os.ReadDir(m.dir)
-	return len(entries) == 0
-}
+func (m Memory) Empty() bool { return len(m.pins()) == 0 }
 
 // Check verifies that the remembered voters or their successors have signed a checkpoint, for a caller that only passes
 // it on. An empty memory accepts anything. Recoveries are left to whoever relies on the checkpoint.

@@ -1,6 +1,8 @@
 package policycache
 
 import (
+	"os"
+	"path/filepath"
 	"testing"
 
 	"github.com/deliberd/deliberd/attest"
@@ -26,6 +28,7 @@ func TestTheVotersWhoProveAPolicyAreRememberedForAllClients(t *testing.T) {
 		t.Fatalf("an empty memory objects with %s", got)
 	}
 	cfg.Dir = t.TempDir()
+	must(0, os.MkdirAll(filepath.Dir(cfg.path()), 0o700))
 	if err := (&Source{cfg: cfg}).keep([]*version{must(cfg.verify(grown))}); err != nil {
 		t.Fatal(err)
 	}

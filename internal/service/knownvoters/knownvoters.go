@@ -8,6 +8,7 @@ package knownvoters
 
 import (
 	"cmp"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -20,6 +21,9 @@ import (
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )
+
+// Outdated describes a node for which [Memory.Outdates] holds.
+const Outdated = "shows earlier voters than this user has verified, so it lags, or runs on an old copy of its data"
 
 // Dir holds the memories of all clusters; ok is false if the user has no data directory.
 func Dir() (dir string, ok bool) { return datahome.Dir("epochs") }
@@ -70,8 +74,14 @@ func Of(cluster string) Memory {
 	case !ok:
 		return Memory{cluster: cluster}
 	default:
-		return Memory{cluster, filepath.Join(dir, cluster)}
+		return Memory{cluster, filepath.Join(dir, filepath.Base(cluster))}
 	}
+}
+
+// Any reports whether the disk has a memory of any cluster.
+func Any() bool {
+	_, err := os.Stat(Of(".").dir)
+	return err == nil
 }
 
 // Recall restricts a verifier to the remembered voters and their successors. It refuses with epoch_conflict.
@@ -100,6 +110,12 @@ func (m Memory) Advance(t *proof.Trust) error {
 
 // Empty reports whether no change of the voters is remembered.
 func (m Memory) Empty() bool { return len(m.pins()) == 0 }
+
+// Outdates reports whether a later epoch is remembered.
+func (m Memory) Outdates(epoch uint64) bool {
+	next := fmt.Sprint(epoch+1, "-")
+	return slices.ContainsFunc(m.pins(), func(pin string) bool { return strings.HasPrefix(pin, next) })
+}
 
 // Check verifies that the remembered voters or their successors have signed a checkpoint, for a caller that only passes
 // it on. An empty memory accepts anything. Recoveries are left to whoever relies on the checkpoint.

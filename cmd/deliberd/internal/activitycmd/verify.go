@@ -11,7 +11,6 @@ import (
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/activityfile"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/proof"
 )
 
 const notShown = "that the export is complete: an event that was left out whole leaves no trace, unless it is a batch " +
@@ -39,12 +38,9 @@ that were exported with it, and its rows may be in any order.`,
 			if err != nil {
 				return err
 			}
-			report, err := verify(given[0], proofs, func(p *proof.Proof) (*proof.Checked, error) {
-				checked, err := trust.Check(p)
-				return checked, cli.IfEpochEnded(err, "export the activity again from an up-to-date node")
-			})
+			report, err := verify(given[0], proofs, trust.Check)
 			if err != nil {
-				return err
+				return cli.IfEpochEnded(err, "export the activity again from an up-to-date node")
 			}
 			return a.Show(report, func(w io.Writer) {
 				printReport(w, report)

@@ -21,11 +21,16 @@ import (
 
 // Dial makes a client of all configured nodes; anonymous ones can only ask for
 // the status.
-func (a *App) Dial(anonymous bool) (*client.Client, error) { return a.DialTo(a.Cfg.Node, anonymous) }
+func (a *App) Dial(anonymous bool) (*client.Client, error) {
+	if anonymous {
+		return a.DialTo(a.Cfg.Node, true)
+	}
+	return a.DialTo(a.currentNodes(), false)
+}
 
 // DialToWrite makes a client that verifies the responses to its writes wherever that is possible.
 func (a *App) DialToWrite() (*client.Client, error) {
-	return a.DialTo(a.Cfg.Node, false, client.ProvenIfPossible(func(reason error) {
+	return a.DialTo(a.currentNodes(), false, client.ProvenIfPossible(func(reason error) {
 		if !a.JSONErrors() {
 			fmt.Fprintf(a.Err, "note: this result is the node's word, and could not be verified: %s\n", Visible(reason.Error()))
 		}

@@ -82,18 +82,14 @@ func (a *App) CheckProof(p *proof.Proof, path string) (*proof.Checked, error) {
 	return trusted.Check(p)
 }
 
-// CheckVoters checks that a trust file's voters or their successors have signed a checkpoint. The caller has verified that
-// from the genesis, so a file with only the genesis adds nothing.
-func (a *App) CheckVoters(file trustfile.File, links []proof.Leaf, note string) error {
-	if file.Format == 0 {
-		return nil
-	}
+// CheckVoters checks that a trust file's voters or their successors have signed a checkpoint. It returns how many of them may lie.
+func (a *App) CheckVoters(file trustfile.File, links []proof.Leaf, note string) (tolerated int, _ error) {
 	trust, err := file.Trust(a.Cfg.Recoveries)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	if err = trust.Follow(links); err == nil {
 		_, err = trust.Open(note)
 	}
-	return err
+	return trust.Faults(), err
 }

@@ -7,7 +7,9 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/rules/trustfile"
 	"github.com/deliberd/deliberd/internal/service/archivefile"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
@@ -34,7 +36,8 @@ func (a *app) checkArchived(p *proof.Proof, trusted string, v *verifiedArchive) 
 	if r, ok := machine.IsRefusal(err); !ok || r.Code != attest.CodeWrongCluster {
 		return checked, cli.IfEpochEnded(err, "an archive file keeps the signatures of its own time, so name the genesis with --trust")
 	}
-	g, notGenesis := cli.ReadGenesis(trusted)
+	file, notGenesis := cli.ReadWith(input.Source{}, trusted, trustfile.Parse)
+	g := file.Genesis
 	if notGenesis != nil || len(g.Restores) == 0 {
 		return nil, err
 	}

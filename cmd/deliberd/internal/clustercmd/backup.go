@@ -13,7 +13,6 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,19 +21,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/internal/rules/retention"
-	"github.com/deliberd/deliberd/internal/rules/trustfile"
 	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/service/knownvoters"
-	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/httpout"
-	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
@@ -65,7 +60,10 @@ The command needs the node's admin token, and connects only to the first node in
 			}
 			var v *backup.Verified
 			err := writeWhole(given[0], force, func(w io.Writer) (err error) {
-				if v, err = a.download(cmd, route, w); err == nil && force && !small && len(v.Needs) > 0 {
+				if v, err = a.download(cmd, route, w); err == nil && force {
+					err = a.keepLaterEpoch(given[0], v)
+				}
+				if err == nil && force && !small && len(v.Needs) > 0 {
 					err = a.keepLastCopy(given[0], v)
 				}
 				return err
@@ -113,11 +111,27 @@ func (a *app) keepLastCopy(path string, fresh *backup.Verified) error {
 	if len(lost.Needs) == 0 {
 		return nil
 	}
+	return a.keepBackup(path, "it holds archive files that the node lacks: "+strings.Join(neededFiles(&lost), ", "))
+}
+
+// keepLaterEpoch renames a backup that is about to be replaced by one of earlier voters.
+func (a *app) keepLaterEpoch(path string, fresh *backup.Verified) error {
+	if !knownvoters.Of(fresh.Head.Genesis).Outdates(fresh.Epoch) {
+		return nil
+	}
+	old, err := a.verifyBackup(path, "")
+	if err != nil || old.Head.Genesis != fresh.Head.Genesis || old.Epoch <= fresh.Epoch {
+		return nil
+	}
+	return a.keepBackup(path, "it is of later voters")
+}
+
+func (a *app) keepBackup(path, reason string) error {
 	kept := path + time.Now().UTC().Format(".20060102T150405.000Z")
 	if err := disk.Rename(path, kept); err != nil {
 		return err
 	}
-	a.Warn(fmt.Sprintf("the earlier backup is kept as %s, because it holds archive files that the node lacks: %s", kept, strings.Join(neededFiles(&lost), ", ")))
+	a.Warn(fmt.Sprintf("the earlier backup is kept as %s, because %s", kept, reason))
 	return nil
 }
 
@@ -158,7 +172,7 @@ func (a *app) download(cmd *cobra.Command, route string, w io.Writer) (*backup.V
 		return nil, cmp.Or(context.Cause(ctx), err)
 	}
 	if err := knownvoters.Of(v.Genesis.Hash()).Check(v.Genesis, v.Log.Links, v.Log.Note); err != nil {
-		a.Warn("this node lags, or runs on an old copy of its data; back up another node too: %s", cli.Describe(err).Message)
+		a.Warn("this node lags, or runs on an old copy of its data; back up another node too: " + cli.Describe(err).Message)
 	}
 	return v, nil
 }
@@ -291,44 +305,6 @@ func neededFiles(v *backup.Verified) []string {
 		names = append(names, archivefile.Name(v.Genesis, l))
 	}
 	return names
-}
-
-// verifyBackup verifies a file, and that it is of the trusted genesis if one is named.
-func (a *app) verifyBackup(path, trusted string) (*backup.Verified, error) {
-	in := a.In
-	if path != "-" {
-		f, err := os.Open(path)
-		if err != nil {
-			return nil, &cli.UsageError{Message: "cannot read " + path + ": " + cli.RootCause(err).Error(), Fix: "name a file that deliberd backup wrote"}
-		}
-		defer f.Close()
-		in = f
-	}
-	v, err := backup.Verify(in)
-	if err != nil || trusted == "" {
-		return v, err
-	}
-	file, err := cli.ReadWith(input.Source{}, trusted, trustfile.Parse)
-	if err != nil {
-		return nil, err
-	}
-	if g := file.Genesis; g.Hash() != v.Head.Genesis {
-		return nil, machine.Refuse(attest.CodeWrongCluster, "use the genesis of the cluster that was backed up", "a backup of cluster %.12s…, not %.12s…", v.Head.Genesis, g.Hash())
-	}
-	for _, r := range v.Recoveries {
-		if !slices.Contains(a.Cfg.Recoveries, r.Hash) {
-			return nil, r.Refusal()
-		}
-	}
-	if err := a.CheckVoters(file, v.Log.Links, v.Log.Note); err != nil {
-		return nil, cli.IfEpochEnded(err, "use a later backup, or the trust file of this one's time")
-	}
-	first, err := migrate.FirstVoters(filepath.Dir(trusted))
-	if err == nil && v.First != nil && !reflect.DeepEqual(first, v.First) {
-		err = machine.Refuse(attest.CodeUntrusted, "put "+migrate.FirstVotersFile+" from a member's data directory next to "+trusted,
-			"nothing links the genesis to the voters of epoch %d, from whom the backup's signatures start", v.First.Epoch)
-	}
-	return v, err
 }
 
 // BackupView is a verified backup, for --json.

@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/internal/rules/voiding"
 	"github.com/deliberd/deliberd/internal/service/backup"
+	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
@@ -44,7 +45,7 @@ cannot be mistaken for the old cluster if that still runs.
 
 An operator of the old cluster signs the new genesis: the one in --as or in your
 configuration. Its current key or spare key will do, even if it is newer than the backup.
-DIR gets a copy of that identity file for the new cluster. Other clients
+DIR, or the directory of --keys, gets an identity file for the new cluster. Other clients
 run "deliberd genesis accept". Add voters with "deliberd invite".
 
 With --genesis, set up one founding node of a genesis from "genesis new --restore"
@@ -162,11 +163,29 @@ func (r *restoring) alone(v *backup.Verified) (Founded, error) {
 	if err := os.MkdirAll(r.Cfg.Keys, 0o700); err != nil {
 		return out, err
 	}
+	if err := r.keepIdentity(out.Identity, g); err != nil {
+		return out, err
+	}
 	if me.Cluster != v.Head.Genesis || !signed(v.Genesis, me) || !me.History.IsZero() { // else the file needs no history yet
 		moveTo(g, me)
 	}
 	me.Cluster, r.Cfg.As = g.Hash(), ""
 	return out, me.Replace(out.Identity)
+}
+
+// keepIdentity copies an identity file that is about to move to the new cluster. After a drill, the old cluster still needs it.
+func (r *restoring) keepIdentity(path string, g membership.Genesis) error {
+	old, err := client.ReadIdentity(path)
+	if err != nil || old.Cluster == g.Hash() {
+		return nil
+	}
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	kept := fmt.Sprintf("%s.before-%.12s", path, g.Hash())
+	r.Warn(fmt.Sprintf("%s now belongs to the restored cluster; if the old cluster still runs, put %s back in its place", path, kept))
+	return disk.Replace(kept, text)
 }
 
 // operatorOf finds who signs the new genesis. Unless --trust has vouched for the backup,

@@ -45,6 +45,11 @@ and fails if one is not by then. A node that joins as a voter must also have bec
 			if err != nil {
 				return err
 			}
+			for _, s := range all {
+				if s.Status != nil {
+					a.WarnIfOutdated(s.Node, *s.Status)
+				}
+			}
 			if len(all) == 1 {
 				return a.Show(all[0].Status, func(w io.Writer) { printStatus(w, *all[0].Status) })
 			}

@@ -26,6 +26,10 @@ func (a *app) renewProof(ctx context.Context, c *client.Client, file, note strin
 		return nil, machine.Refuse(attest.CodeWrongCluster, "ask a node of that cluster",
 			"%s is a proof of cluster %.12s…", file, stored.Cluster)
 	}
+	if p.Leaf.Hash != stored.Leaf.Hash && p.Cluster != stored.Cluster {
+		return nil, machine.Refuse(attest.CodeContradicted, "verify it with the earlier cluster's trust file",
+			"the cluster was restored from a backup that lacks leaf %d of %s", stored.Leaf.Index, file)
+	}
 	if p.Leaf.Hash != stored.Leaf.Hash {
 		return nil, machine.Refuse(attest.CodeContradicted, "do not rely on the proof, and give it to the cluster's operators",
 			"the node's log has another leaf %d than %s", stored.Leaf.Index, file)

@@ -69,16 +69,20 @@ func (v trustedVoters) print(w io.Writer) {
 	cli.Facts(w, "wrote", v.File, "cluster", v.Cluster, "epoch", cli.Number(v.Epoch), "voters", strings.Join(v.Voters, " "))
 }
 
-// mayReplace refuses to overwrite a trust file that knows later or other voters of the same cluster.
+// mayReplace refuses to overwrite a trust file that knows later or other voters.
 func (a *app) mayReplace(path string, next trustfile.File) error {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
 	old, err := cli.ReadWith(input.Source{}, path, trustfile.Parse)
-	if err != nil || old.Genesis.Hash() != next.Genesis.Hash() {
+	if err != nil {
 		return nil
 	}
-	err = a.CheckVoters(old, next.Links, next.Note)
+	if old.Format == 0 || old.Genesis.Hash() != next.Genesis.Hash() {
+		return machine.Refuse(machine.CodeAlreadyExists, "keep it, and name another file with --out",
+			"%s is a genesis, or the trust file of another cluster", path)
+	}
+	_, err = a.CheckVoters(old, next.Links, next.Note)
 	if err == nil && len(next.Links) < len(old.Links) { // a closing checkpoint stays valid
 		err = machine.Refuse(proof.CodeEpochEnded, "", "the node shows earlier voters")
 	}

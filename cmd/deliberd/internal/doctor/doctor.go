@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/internal/service/health"
+	"github.com/deliberd/deliberd/internal/service/knownvoters"
 	"github.com/deliberd/deliberd/internal/sys/limits"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -207,6 +208,9 @@ func checkStatus(st api.Status) (out []Finding) {
 		out = append(out, found(Problem, p.Fix, "%s (%s)", p.Message, p.Code))
 	}
 	out = orElse(out, "running and ready as %s, version %s", st.Role, st.Version)
+	if knownvoters.Of(st.ClusterID).Outdates(st.Epoch) {
+		out = append(out, found(Warning, "if it does not catch up, see `deliberd help reference/trust`", "the node %s", knownvoters.Outdated))
+	}
 	for _, w := range st.Warnings {
 		if !slices.Contains(checkedHere, w.Code) {
 			out = append(out, found(Warning, w.Fix, "%s (%s)", w.Message, w.Code))

@@ -11,8 +11,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/deliberd/deliberd/node"
 )
 
 func TestACommandBeginsAtANodeOfTheLatestVoters(t *testing.T) {

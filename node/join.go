@@ -203,8 +203,9 @@ func askMembers(ctx context.Context, h *p2p.Host, inv membership.Invitation, req
 				continue
 			}
 			id := addr[at+len("/p2p/"):]
-			if err := h.SetAddrs(id, []string{addr}); err != nil {
-				return joinResponse{}, err
+			if err := h.SetAddrs(id, []string{addr}); err != nil { // a member has announced it
+				last = err
+				continue
 			}
 			raw, err := h.Call(ctx, id, p2p.Join, text)
 			if err == nil {

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
+	"maps"
 	"path"
 	"slices"
 	"sync"
@@ -33,14 +34,10 @@ const (
 // askLinks returns the longest chain of links that the invitation's members give.
 func askLinks(ctx context.Context, h *p2p.Host, log *slog.Logger, inv membership.Invitation, g membership.Genesis) ([]proof.Leaf, error) {
 	addrs := map[string][]string{}
-	var members []string
 	for _, addr := range inv.Addrs {
-		id := path.Base(addr)
-		if addrs[id] == nil {
-			members = append(members, id)
-		}
-		addrs[id] = append(addrs[id], addr)
+		addrs[path.Base(addr)] = append(addrs[path.Base(addr)], addr) // it ends with the peer id
 	}
+	members := slices.Sorted(maps.Keys(addrs))
 	chains := make([][]proof.Leaf, len(members))
 	var all sync.WaitGroup
 	for i, id := range members {
@@ -55,10 +52,6 @@ func askLinks(ctx context.Context, h *p2p.Host, log *slog.Logger, inv membership
 		})
 	}
 	all.Wait()
-	for _, i := range overruled(chains) {
-		log.Warn("a member shows false changes of the voters; tell the cluster's operators", "member", members[i])
-		chains[i] = nil
-	}
 	return longestChain(members, chains)
 }
 
@@ -104,35 +97,13 @@ func askLinkPage(ctx context.Context, h *p2p.Host, member string, skipped uint64
 	}
 }
 
-// overruled lists the chains that contradict the first one, if more members support that. The first member is the node
-// from which the inviter has the addresses, so the join depends on it in any case. A majority alone would not do, because one
-// operator can run many observers. Nor would the first place alone, which is arbitrary in an invitation of release 0.5.0.
-func overruled(chains [][]proof.Leaf) (others []int) {
-	support := 0
-	for i, chain := range chains {
-		if contradict(chain, chains[0]) {
-			others = append(others, i)
-		} else if len(chain) >= len(chains[0]) {
-			support++
-		}
-	}
-	if support <= len(others) {
-		return nil
-	}
-	return others
-}
-
-// contradict reports whether two chains part. One that ends early contradicts none.
-func contradict(a, b []proof.Leaf) bool {
-	shared := min(len(a), len(b))
-	return !slices.EqualFunc(a[:shared], b[:shared], sameLink)
-}
-
-// longestChain refuses chains that contradict each other.
+// longestChain refuses chains that contradict each other. One that ends early contradicts none. It counts
+// no majority, because one operator can run many observers.
 func longestChain(members []string, chains [][]proof.Leaf) (longest []proof.Leaf, _ error) {
 	var of string
 	for i, chain := range chains {
-		if contradict(chain, longest) {
+		shared := min(len(chain), len(longest))
+		if !slices.EqualFunc(chain[:shared], longest[:shared], sameLink) {
 			return nil, machine.Refuse(attest.CodeContradicted,
 				"tell the cluster's operators, and ask for an invitation whose --addr names only members that you trust",
 				"the members %s and %s show different changes of the voters, so one of them lies", of, members[i])

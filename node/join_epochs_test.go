@@ -18,26 +18,13 @@ func linksOf(letters string) (links []proof.Leaf) {
 	return links
 }
 
-func chainsOf(list string) (chains [][]proof.Leaf) {
-	for letters := range strings.SplitSeq(list, ",") {
-		chains = append(chains, linksOf(letters))
-	}
-	return chains
-}
-
-func TestOnlyTheFirstMemberAndAMajorityTogetherOverruleALiar(t *testing.T) {
-	for given, want := range map[string][]int{
-		"ab,xyz,ab,": {1}, "ab,abc,ax": {2}, "xyz,ab,ab,ab": nil, "ab,ab,x,x": nil, "ax,a,a,ab": nil, ",x,ab,ab": nil,
-	} {
-		if got := overruled(chainsOf(given)); !slices.Equal(got, want) {
-			t.Errorf("%s: got %v, want %v", given, got, want)
-		}
-	}
-}
-
 func TestAJoinTakesTheLongestChainOfLinksAndRefusesAContradiction(t *testing.T) {
 	for given, want := range map[string]string{",abc,a": "abc", "ab,,ab": "ab", ",,": "", "ab,ab,axyz": "!", "x,,ab": "!"} {
-		got, err := longestChain([]string{"n1", "n2", "n3"}, chainsOf(given))
+		var chains [][]proof.Leaf
+		for letters := range strings.SplitSeq(given, ",") {
+			chains = append(chains, linksOf(letters))
+		}
+		got, err := longestChain([]string{"n1", "n2", "n3"}, chains)
 		if want == "!" {
 			refusedWith(t, err, attest.CodeContradicted)
 		} else if err != nil || !reflect.DeepEqual(got, linksOf(want)) {

@@ -6,7 +6,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
@@ -17,7 +16,6 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/sys/input"
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
 
@@ -186,37 +184,6 @@ func invite(ctx context.Context, c *client.Client, role membership.Role, operato
 	out := Invited{State: state, addrs: addrs}
 	out.Invitation = membership.Invitation{Genesis: cluster, Seed: base64.RawURLEncoding.EncodeToString(key.Seed()), Role: role, ExpiresMS: out.State.ExpiresMS, Addrs: addrs}.Encode()
 	return out, nil
-}
-
-// memberAddrs are where a newcomer can knock, as many as an invitation holds.
-func memberAddrs(ctx context.Context, c *client.Client) ([]string, error) {
-	peers, err := c.Peers(ctx)
-	if err != nil {
-		return nil, err
-	}
-	// The node that was asked comes first, because the newcomer believes the first member most. One address of each
-	// voter follows, so that no other party can fill the invitation.
-	var out, further []string
-	for _, p := range peers {
-		for i, addr := range p.Addresses {
-			if !strings.Contains(addr, "/p2p/") {
-				addr += "/p2p/" + p.NodeID
-			}
-			switch {
-			case i == 0 && p.Self:
-				out = slices.Insert(out, 0, addr)
-			case i == 0 && p.Role == string(membership.RoleVoter):
-				out = append(out, addr)
-			default:
-				further = append(further, addr)
-			}
-		}
-	}
-	out = append(out, further...)
-	if len(out) == 0 {
-		return nil, machine.Refuse("no_address", "give one with --addr /ip4/…/tcp/…/p2p/ID", "the cluster knows no address of a member")
-	}
-	return out[:min(len(out), membership.MaxInvitationAddrs)], nil
 }
 
 // unsignedFlag lets a voter be removed without signatures of the log.

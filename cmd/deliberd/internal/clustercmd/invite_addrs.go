@@ -1,0 +1,58 @@
+package clustercmd
+
+import (
+	"context"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+)
+
+// memberAddrs are where a newcomer can knock, as many as an invitation holds.
+func memberAddrs(ctx context.Context, c *client.Client) ([]string, error) {
+	peers, err := c.Peers(ctx)
+	if err != nil {
+		return nil, err
+	}
+	out := orderAddrs(peers)
+	if len(out) == 0 {
+		return nil, machine.Refuse("no_address", "give one with --addr /ip4/…/tcp/…/p2p/ID", "the cluster knows no address of a member")
+	}
+	return out[:min(len(out), membership.MaxInvitationAddrs)], nil
+}
+
+// orderAddrs begins with the node that was asked, because the first member that responds carries out the join.
+// One address of each voter follows, so that no other party can fill the invitation.
+func orderAddrs(peers []api.Peer) []string {
+	var first, further []string
+	for _, p := range peers {
+		for i, addr := range ownAddrs(p) {
+			switch {
+			case i == 0 && p.Self:
+				first = slices.Insert(first, 0, addr)
+			case i == 0 && p.Role == string(membership.RoleVoter):
+				first = append(first, addr)
+			default:
+				further = append(further, addr)
+			}
+		}
+	}
+	return append(first, further...)
+}
+
+// ownAddrs end with the member's peer id. Those that name another peer are left out.
+func ownAddrs(p api.Peer) (addrs []string) {
+	for _, addr := range p.Addresses {
+		rest, last := path.Split(addr)
+		if !strings.HasSuffix(rest, "/p2p/") {
+			addrs = append(addrs, addr+"/p2p/"+p.NodeID)
+		} else if last == p.NodeID {
+			addrs = append(addrs, addr)
+		}
+	}
+	return addrs
+}

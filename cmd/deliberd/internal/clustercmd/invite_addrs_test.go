@@ -1,0 +1,19 @@
+package clustercmd
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/deliberd/deliberd/api"
+)
+
+func TestAnInvitationNamesTheAskedNodeThenEachVoterAndNoInventedPeer(t *testing.T) {
+	got := orderAddrs([]api.Peer{
+		{NodeID: "o", Role: "observer", Addresses: []string{"/dns4/p2p/tcp/1"}},
+		{NodeID: "a", Role: "voter", Addresses: []string{"/tcp/2/p2p/invented", "/tcp/3/p2p/a", "/tcp/4"}},
+		{NodeID: "b", Role: "voter", Addresses: []string{"/tcp/5"}, Self: true},
+	})
+	if want := []string{"/tcp/5/p2p/b", "/tcp/3/p2p/a", "/dns4/p2p/tcp/1/p2p/o", "/tcp/4/p2p/a"}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}

@@ -21,8 +21,10 @@ const maxEventScan = 20_000
 // findEvent returns the leaf of the first final event that matches, or of the last match in
 // that entry unless the caller chooses among them. An event that the reader may not read is not found.
 func (n *Node) findEvent(ctx context.Context, principal string, want api.Wanted) (leaf *uint64, err error) {
-	if err := n.settle(ctx); err != nil {
-		return nil, err
+	if !n.isFinal(want.Seq) {
+		if err := n.settle(ctx); err != nil {
+			return nil, err
+		}
 	}
 	reader := n.mayRead(ctx, principal)
 	err = n.archives.read(n.store.ViewFinal, func(tx machine.Tx) error {
@@ -47,6 +49,16 @@ func (n *Node) findEvent(ctx context.Context, principal string, want api.Wanted)
 			"there is no such event that you may read in the %d leaves from that time", maxEventScan)
 	}
 	return leaf, err
+}
+
+// isFinal reports whether the final state has an entry. A search in it need not wait for later ones, which a leader can hold up.
+func (n *Node) isFinal(seq uint64) bool {
+	var last machine.Checkpoint
+	err := n.store.ViewFinal(func(tx machine.Tx) (err error) {
+		last, err = lastEntry(tx)
+		return err
+	})
+	return err == nil && seq > 0 && seq <= last.Seq
 }
 
 // explainRestricted refuses if the wanted event would belong to a decision that the reader may not read.

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
@@ -77,7 +78,7 @@ func (s *Source) adopt(v *version) {
 // It fetches the proof of a known version too, because the voters may have changed.
 func (s *Source) ask(ctx context.Context, c *client.Client) (*version, error) {
 	domain := s.cfg.Name.Domain
-	view, err := client.Query(ctx, c, registry.QueryDomain, registry.DomainParams{Domain: domain})
+	view, err := s.locate(ctx, c)
 	missing := machine.Refuse(CodeNoPolicy,
 		"check the name with `deliberd domain list`; `deliberd domain set` makes a record", "the domain has no record")
 	switch code := client.CodeOf(err); {
@@ -99,6 +100,23 @@ func (s *Source) ask(ctx context.Context, c *client.Client) (*version, error) {
 		return v, nil
 	}
 	return nil, missing
+}
+
+// locate asks a node for the record. A leader can hold up that query for longer than a call waits, which would keep the
+// cached version in force. So after half of the time, the node's own attested state will do.
+func (s *Source) locate(ctx context.Context, c *client.Client) (registry.DomainView, error) {
+	params := registry.DomainParams{Domain: s.cfg.Name.Domain}
+	end, limited := ctx.Deadline()
+	if s.known == nil || !limited {
+		return client.Query(ctx, c, registry.QueryDomain, params)
+	}
+	half, cancel := context.WithTimeout(ctx, time.Until(end)/2)
+	defer cancel()
+	view, err := client.Query(half, c, registry.QueryDomain, params)
+	if err != nil && half.Err() != nil {
+		return client.Query(ctx, c, registry.QueryDomain, params, client.Stale())
+	}
+	return view, err
 }
 
 // prove verifies a node's proof as the file would hold it, since writing reorders a node's JSON.

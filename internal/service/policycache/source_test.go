@@ -40,6 +40,7 @@ type node struct {
 	view     atomic.Pointer[registry.DomainView]
 	link     atomic.Pointer[proof.Leaf] // is added to proofs
 	padded   atomic.Bool
+	starved  atomic.Bool // its leader holds up the query for the record
 	requests atomic.Int64
 }
 
@@ -50,9 +51,14 @@ func (n *node) RoundTrip(r *http.Request) (*http.Response, error) {
 	var call struct {
 		ID     json.RawMessage
 		Method string
+		Params struct{ Stale bool }
 	}
 	if r.GetBody != nil {
 		_ = json.NewDecoder(must(r.GetBody())).Decode(&call)
+	}
+	if n.starved.Load() && call.Method == string(registry.QueryDomain) && !call.Params.Stale {
+		<-r.Context().Done()
+		return nil, r.Context().Err()
 	}
 	res, err := http.DefaultTransport.RoundTrip(r)
 	if view := n.view.Load(); err == nil && view != nil && call.Method == string(registry.QueryDomain) {
@@ -142,6 +148,22 @@ func (l *lab) want(want string) {
 	if p, err := s.Latest(l.Context()); outcome(p, err) != want {
 		l.Fatalf("got %s (%v, after %v), want %s", outcome(p, err), err, trouble, want)
 	}
+}
+
+func TestALeaderThatHoldsUpReadsKeepsNoOldPolicyInForce(t *testing.T) {
+	l := newLab(t)
+	l.set(domain, named("one"))
+	l.want("one")
+	l.set(domain, named("two"))
+	l.nodes[0].starved.Store(true)
+	l.nodes[1].starved.Store(true)
+	for l.cfg.Timeout = time.Second; New(l.cfg).Refresh(t.Context()) != nil; l.cfg.Timeout *= 2 {
+		if l.cfg.Timeout > 10*time.Second {
+			t.Fatal("no refresh succeeds")
+		}
+	}
+	l.cut(true)
+	l.want("two")
 }
 
 func TestThePolicyIsFetchedOnceAndThenWorksWithoutANode(t *testing.T) {

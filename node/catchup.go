@@ -62,7 +62,7 @@ func (c *catchUps) wait(ctx context.Context) error {
 
 // catchUp waits for a limited time until this node has applied what is committed now.
 func (n *Node) catchUp(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, max(catchUpTime, n.cfg.patience()*5/4))
+	ctx, cancel := context.WithTimeout(ctx, n.cfg.catchUpLimit())
 	defer cancel()
 	return n.withinPatience(ctx, n.awaitOrdered)
 }
@@ -138,3 +138,6 @@ func (c Config) patience() time.Duration {
 	}
 	return views.PatienceFor(c.election())
 }
+
+// catchUpLimit leaves a catch-up the time to turn from the leader to the voters.
+func (c Config) catchUpLimit() time.Duration { return max(catchUpTime, c.patience()*5/4) }

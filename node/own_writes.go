@@ -20,7 +20,7 @@ func (w *ownWrites) note(principal string, end machine.Checkpoint) {
 	if w.last == nil {
 		w.last = map[string]machine.Checkpoint{}
 	}
-	if end.Seq >= w.last[principal].Seq {
+	if end.Size >= w.last[principal].Size {
 		w.last[principal] = end
 	}
 }
@@ -31,6 +31,14 @@ func (w *ownWrites) of(principal string) machine.Checkpoint {
 	return w.last[principal]
 }
 
+func (w *ownWrites) forget(principal string, end machine.Checkpoint) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.last[principal] == end {
+		delete(w.last, principal)
+	}
+}
+
 // settleOwn waits until a principal's ordered writes at this node are attested or revoked.
 func (a *attestation) settleOwn(ctx context.Context, principal string) error {
 	end := a.own.of(principal)
@@ -39,7 +47,10 @@ func (a *attestation) settleOwn(ctx context.Context, principal string) error {
 	}
 	attested, err := a.awaitEntry(ctx, end)
 	if err == nil && !attested { // a later write may have got an earlier place
-		return a.settle(ctx)
+		err = a.settle(ctx)
+	}
+	if err == nil {
+		a.own.forget(principal, end)
 	}
 	return explainWait(err, errReadNotAttested)
 }

@@ -22,8 +22,11 @@ func (c *Client) ProveCurrent(ctx context.Context, want api.Wanted) (*proof.Proo
 			return p, err
 		}
 		at := c.at.Load()
-		if err := c.checkRemembered(ctx, p); !search.passOver(ctx, c, at, err) {
-			return p, err
+		if err = c.checkRemembered(ctx, p); err == nil {
+			return p, nil
+		}
+		if !search.passOver(ctx, c, at, err) {
+			return nil, err
 		}
 	}
 }

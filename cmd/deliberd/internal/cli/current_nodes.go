@@ -12,19 +12,26 @@ import (
 // epochWait is how long a command waits for a node to name its epoch.
 var epochWait = time.Second
 
-// currentNodes begins with the first configured node that responds, and is not in an epoch that is known to have ended.
+// currentNodes asks the configured nodes until one is up to date, and moves those to the end whose epoch is known to have ended.
 // Queries carry no proofs, so a node on an old copy of its data would otherwise answer them unnoticed.
 func (a *App) currentNodes() []string {
 	nodes := a.Cfg.Node
 	if !knownvoters.Any() {
 		return nodes
 	}
+	var silent, outdated []string
 	for i, url := range nodes {
-		if status, err := a.quickStatus(url); err == nil && !a.WarnIfOutdated(url, status) {
-			return slices.Concat(nodes[i:], nodes[:i])
+		status, err := a.quickStatus(url)
+		switch {
+		case err != nil: // it may only be slow, and the user has put it first
+			silent = append(silent, url)
+		case a.WarnIfOutdated(url, status):
+			outdated = append(outdated, url)
+		default:
+			return slices.Concat(silent, nodes[i:], outdated)
 		}
 	}
-	return nodes
+	return slices.Concat(silent, outdated)
 }
 
 func (a *App) quickStatus(url string) (client.Status, error) {

@@ -24,6 +24,9 @@ import (
 )
 
 const (
+	// backupCatchUp bounds the attempt to catch up first. A node without a quorum must
+	// still be able to hand out what it has.
+	backupCatchUp = 5 * time.Second
 	// backupProof bounds the wait for the voters' signatures.
 	backupProof = 10 * time.Second
 	// backupStall is how long a client may read nothing: the state file grows while its snapshot is open.
@@ -108,7 +111,7 @@ func (b *backups) prepare(ctx context.Context) (h backup.Header, snapshot *store
 	if h.First, err = migrate.FirstVoters(b.cfg.Dir); err != nil {
 		return h, nil, err
 	}
-	limited, cancel := context.WithTimeout(ctx, b.cfg.catchUpLimit()) // a node without a quorum must still hand out what it has
+	limited, cancel := context.WithTimeout(ctx, backupCatchUp)
 	defer cancel()
 	h.Stale = b.catchUp(limited) != nil || b.attestation.settled(limited) != nil
 	if snapshot, err = b.store.SnapshotFinal(); err != nil {

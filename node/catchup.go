@@ -15,7 +15,7 @@ import (
 // invented names and tokens together cost the cluster a hundred a second.
 const catchUpPause = 10 * time.Millisecond
 
-// catchUpTime bounds one catch-up, with the default patience.
+// catchUpTime bounds one catch-up.
 const catchUpTime = 5 * time.Second
 
 // catchUps lets calls share what a node does to catch up with the cluster.
@@ -62,7 +62,7 @@ func (c *catchUps) wait(ctx context.Context) error {
 
 // catchUp waits for a limited time until this node has applied what is committed now.
 func (n *Node) catchUp(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.catchUpLimit())
+	ctx, cancel := context.WithTimeout(ctx, catchUpTime)
 	defer cancel()
 	return n.withinPatience(ctx, n.awaitOrdered)
 }
@@ -84,6 +84,9 @@ func (n *Node) catchUpFor(ctx context.Context, attested bool) error {
 // settle waits until the final state has what this node has applied, unless the leader withholds that from the voters.
 func (n *Node) settle(ctx context.Context) error { return n.withinPatience(ctx, n.attestation.settle) }
 
+// leaderWait is the longest that a read waits for the leader. Calls and catch-ups have fixed limits, which it must stay below.
+const leaderWait = 4 * time.Second
+
 var errVotersSuffice = errors.New("the voters have confirmed the attested state")
 
 // withinPatience runs a read's wait for ordered entries, which a faulty leader could prolong for ever. In a timely period,
@@ -94,7 +97,7 @@ func (n *Node) withinPatience(ctx context.Context, wait func(context.Context) er
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	impatient := time.AfterFunc(n.cfg.patience(), func() {
+	impatient := time.AfterFunc(min(n.cfg.patience(), leaderWait), func() {
 		if n.finality.Fresh(ctx) == nil && !n.finality.Unsigned() {
 			cancel(errVotersSuffice)
 		}
@@ -138,6 +141,3 @@ func (c Config) patience() time.Duration {
 	}
 	return views.PatienceFor(c.election())
 }
-
-// catchUpLimit leaves a catch-up the time to turn from the leader to the voters.
-func (c Config) catchUpLimit() time.Duration { return max(catchUpTime, c.patience()*5/4) }

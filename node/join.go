@@ -99,7 +99,7 @@ func Redeem(ctx context.Context, cfg Config, inv membership.Invitation) (unconfi
 	if err != nil {
 		return "", err
 	}
-	text, err := json.Marshal(joinRecord{Invitation: key.Public().X(), Peers: answer.Peers})
+	text, err := json.Marshal(joinRecord{Invitation: key.Public().X(), Peers: withInviters(answer.Peers, inv)})
 	if err != nil {
 		return "", err
 	}

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"path"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
@@ -31,12 +32,30 @@ const (
 	linkWait      = 3 * time.Second // for one page, because a member may be down
 )
 
-// askLinks returns the longest chain of links that the invitation's members give.
-func askLinks(ctx context.Context, h *p2p.Host, log *slog.Logger, inv membership.Invitation, g membership.Genesis) ([]proof.Leaf, error) {
+// invitedBy has the addresses of an invitation's members, by their ids.
+func invitedBy(inv membership.Invitation) map[string][]string {
 	addrs := map[string][]string{}
 	for _, addr := range inv.Addrs {
-		addrs[path.Base(addr)] = append(addrs[path.Base(addr)], addr) // it ends with the peer id
+		if rest, id := path.Split(addr); strings.HasSuffix(rest, "/p2p/") {
+			addrs[id] = append(addrs[id], addr)
+		}
 	}
+	return addrs
+}
+
+// withInviters adds an invitation's members to the peers that one of them has named, because that one may hide the others.
+func withInviters(peers []knownPeer, inv membership.Invitation) []knownPeer {
+	addrs := invitedBy(inv)
+	for _, id := range slices.Sorted(maps.Keys(addrs)) {
+		peers = slices.DeleteFunc(peers, func(p knownPeer) bool { return p.ID == id })
+		peers = append(peers, knownPeer{id, addrs[id]})
+	}
+	return peers
+}
+
+// askLinks returns the longest chain of links that the invitation's members give.
+func askLinks(ctx context.Context, h *p2p.Host, log *slog.Logger, inv membership.Invitation, g membership.Genesis) ([]proof.Leaf, error) {
+	addrs := invitedBy(inv)
 	members := slices.Sorted(maps.Keys(addrs))
 	chains := make([][]proof.Leaf, len(members))
 	var all sync.WaitGroup

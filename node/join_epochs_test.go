@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )
 
@@ -39,5 +40,13 @@ func TestLinksComeInPagesThatFitAResponse(t *testing.T) {
 		if page, more := linkPage(links, uint64(skipped)); fmt.Sprint(len(page), more) != want {
 			t.Errorf("after %d links: got %d and %v, want %s", skipped, len(page), more, want)
 		}
+	}
+}
+
+func TestNoMemberHidesTheOthersOfAnInvitation(t *testing.T) {
+	inv := membership.Invitation{Addrs: []string{"/tcp/1/p2p/a", "/tcp/2/p2p/b", "/tcp/3"}}
+	got := withInviters([]knownPeer{{"a", []string{"/tcp/9"}}}, inv)
+	if want := "[{a [/tcp/1/p2p/a]} {b [/tcp/2/p2p/b]}]"; fmt.Sprint(got) != want {
+		t.Errorf("got %v, want %s", got, want)
 	}
 }

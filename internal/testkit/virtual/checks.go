@@ -72,7 +72,7 @@ type checks struct {
 }
 
 func newChecks(r *run) *checks {
-	return &checks{run: r, deadline: patience, served: map[*voter]uint64{}}
+	return &checks{run: r, result: Result{Peaks: map[string]int{}}, deadline: patience, served: map[*voter]uint64{}}
 }
 
 // bound is B, for a node's oldest action.

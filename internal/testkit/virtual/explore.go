@@ -94,11 +94,17 @@ func (x *explorer) redraw(moves Moves) {
 	if len(moves) == 0 {
 		return
 	}
-	at, other := x.below(len(moves)), x.move()
-	for kindOf(other) != kindOf(moves[at]) {
-		other = x.move()
+	at := x.below(len(moves))
+	moves[at] = x.like(moves[at])
+}
+
+// like draws a move of the same kind.
+func (x *explorer) like(m Move) Move {
+	for {
+		if other := x.move(); kindOf(other) == kindOf(m) {
+			return other
+		}
 	}
-	moves[at] = other
 }
 
 func (x *explorer) relink() {

@@ -15,6 +15,9 @@ func TestEveryPlanSurvivesItsJSONAndTheSearchUsesEveryMoveAndFault(t *testing.T)
 		parent := Explore(seed)
 		before := parent.String()
 		plan := Vary(parent, seed+1)
+		if refined := Refine(parent, 0, seed); refined.String() == before || len(refined.Episodes) < 2 {
+			t.Fatalf("a plan is refined to\n%v", refined)
+		}
 		if parent.String() != before {
 			t.Fatalf("a variation has changed its parent:\n%s\n%v", before, parent)
 		}

@@ -20,17 +20,30 @@ const step = 25 * time.Millisecond
 
 // Result is what a run came to.
 type Result struct {
-	Violation *Violation    // the first; nil: the run has passed
-	Duration  time.Duration // virtual
-	Entries   int           // that are attested
-	Actions   int           // of honest agents, with an attested response
-	Resets    int           // that no leader had planned
-	Wait      time.Duration // the longest of an action, in the time that counts toward its bound
-	Age       time.Duration // of the oldest timestamp when it was attested, in such time
-	Read      time.Duration // the longest of a read, in such time
-	Overdue   time.Duration // the longest of a deadline of the state, in such time
-	States    []string      // the kinds that were reached
-	Trace     string        `json:"-"`
+	Violation *Violation     // the first; nil: the run has passed
+	Duration  time.Duration  // virtual
+	Entries   int            // that are attested
+	Actions   int            // of honest agents, with an attested response
+	Resets    int            // that no leader had planned
+	Wait      time.Duration  // the longest of an action, in the time that counts toward its bound
+	Age       time.Duration  // of the oldest timestamp when it was attested, in such time
+	Read      time.Duration  // the longest of a read, in such time
+	Overdue   time.Duration  // the longest of a deadline of the state, in such time
+	Peaks     map[string]int // the episode in which each of those four was longest
+	States    []string       // the kinds that were reached
+	Trace     string         `json:"-"`
+}
+
+func (r *Result) waits() map[string]time.Duration {
+	return map[string]time.Duration{"write": r.Wait, "timestamp": r.Age, "read": r.Read, "deadline": r.Overdue}
+}
+
+func (r *Result) notePeaks(before map[string]time.Duration, episode int) {
+	for kind, wait := range r.waits() {
+		if wait > before[kind] {
+			r.Peaks[kind] = episode
+		}
+	}
 }
 
 // run plays one plan. Its methods belong to the test's goroutine, unless they say otherwise.
@@ -64,7 +77,9 @@ func Run(t *testing.T, network *memnet.Network, plan Plan) Result {
 	for i, e := range plan.Episodes {
 		if r.first.Load() == nil {
 			trace.notef("episode %d", i+1)
+			before := r.checks.result.waits()
 			r.play(e)
+			r.checks.result.notePeaks(before, i)
 		}
 	}
 	if r.first.Load() == nil {

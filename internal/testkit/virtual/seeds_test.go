@@ -17,6 +17,7 @@ import (
 var (
 	seed      = flag.Uint64("seed", 1, "the seed of TestSeed")
 	explore   = flag.Bool("explore", false, "have TestSeed draw from all moves and faults, or vary the plan of -plan")
+	refine    = flag.Int("refine", -1, "have TestSeed try neighbours of this episode of -plan, counted from 0")
 	planFile  = flag.String("plan", "", "a stored plan for TestSeed")
 	stored    = flag.Bool("stored", false, "play the stored plans, instead of only reading them")
 	showTrace = flag.Bool("trace", false, "print the plan and the trace of a run that passes, too")
@@ -42,6 +43,8 @@ func TestSeed(t *testing.T) {
 
 func chosenPlan(t *testing.T) Plan {
 	switch {
+	case *refine >= 0:
+		return Refine(readPlan(t, *planFile), *refine, *seed)
 	case *planFile != "" && *explore:
 		return Vary(readPlan(t, *planFile), *seed)
 	case *planFile != "":

@@ -38,6 +38,7 @@ type outcome struct {
 	Violation                          *struct{ Promise, Detail string }
 	Voters, Entries, Actions, Resets   int
 	Duration, Wait, Age, Read, Overdue time.Duration
+	Peaks                              map[string]int
 	States                             []string
 	Plan                               json.RawMessage
 }

@@ -19,6 +19,7 @@ type search struct {
 	dice   *rand.Rand
 	seen   map[string]int // how many runs have reached each feature
 	corpus []outcome
+	climbs climbs
 	runs   int
 	spent  time.Duration
 	ended  bool
@@ -44,11 +45,13 @@ func (o outcome) features() (all []string) {
 
 // explore shows f each outcome, one at a time, until it returns false or the budget is spent.
 func (r *runner) explore(program string, seed uint64, f func(outcome) (more bool)) *search {
-	s := &search{runner: r, program: program, dice: rand.New(rand.NewPCG(seed, 0)), seen: map[string]int{}}
+	s := &search{runner: r, program: program, dice: rand.New(rand.NewPCG(seed, 0)), seen: map[string]int{}, climbs: climbs{}}
 	var all sync.WaitGroup
 	for range max(1, r.parallel) {
 		all.Go(func() {
-			for s.record(s.try(s.next()), f) {
+			for more := true; more; {
+				a := s.next()
+				more = s.record(a, s.try(a), f)
 			}
 		})
 	}
@@ -56,14 +59,32 @@ func (r *runner) explore(program string, seed uint64, f func(outcome) (more bool
 	return s
 }
 
-// next chooses a seed, and a plan to vary or none. Plans with rare features are chosen most often.
-func (s *search) next() (seed uint64, parent json.RawMessage) {
+// attempt is a new plan, a variation of a kept one, or a step of a climb.
+type attempt struct {
+	seed   uint64
+	flag   string
+	parent json.RawMessage
+	climb  *climb
+}
+
+// next gives half of the turns to new plans.
+func (s *search) next() attempt {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	seed = s.dice.Uint64N(1 << 32)
-	if len(s.corpus) == 0 || s.dice.IntN(2) == 0 {
-		return seed, nil
+	a := attempt{seed: s.dice.Uint64N(1 << 32), flag: "-explore"}
+	switch s.dice.IntN(4) {
+	case 0:
+		a.parent = s.rarePlan()
+	case 1:
+		if a.climb = s.climbs.choose(s.dice); a.climb != nil {
+			a.parent, a.flag = a.climb.plan, fmt.Sprint("-refine=", a.climb.episode)
+		}
 	}
+	return a
+}
+
+// rarePlan chooses plans with rare features most often. It returns nil while none is kept.
+func (s *search) rarePlan() (parent json.RawMessage) {
 	total := 0.0
 	for _, o := range s.corpus {
 		weight := s.rarity(o) / max(o.cpu.Seconds(), 1)
@@ -71,7 +92,7 @@ func (s *search) next() (seed uint64, parent json.RawMessage) {
 			parent = o.Plan
 		}
 	}
-	return seed, parent
+	return parent
 }
 
 func (s *search) rarity(o outcome) (sum float64) {
@@ -81,18 +102,18 @@ func (s *search) rarity(o outcome) (sum float64) {
 	return sum
 }
 
-func (s *search) try(seed uint64, parent json.RawMessage) outcome {
-	if parent == nil {
-		return s.one(s.program, seed, "-explore")
+func (s *search) try(a attempt) outcome {
+	if a.parent == nil {
+		return s.one(s.program, a.seed, a.flag)
 	}
-	file := filepath.Join(s.scratch, fmt.Sprint(seed, ".json"))
-	if err := os.WriteFile(file, parent, 0o600); err != nil {
-		return outcome{seed: seed, failed: true, output: []byte(err.Error())}
+	file := filepath.Join(s.scratch, fmt.Sprint(a.seed, ".json"))
+	if err := os.WriteFile(file, a.parent, 0o600); err != nil {
+		return outcome{seed: a.seed, failed: true, output: []byte(err.Error())}
 	}
-	return s.one(s.program, seed, "-explore", "-plan="+file)
+	return s.one(s.program, a.seed, a.flag, "-plan="+file)
 }
 
-func (s *search) record(o outcome, f func(outcome) bool) (more bool) {
+func (s *search) record(a attempt, o outcome, f func(outcome) bool) (more bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.runs++
@@ -101,6 +122,7 @@ func (s *search) record(o outcome, f func(outcome) bool) (more bool) {
 	if o.failed {                                                   // its variations would only find the same
 		return !s.ended
 	}
+	s.climbs.enter(o, a.climb)
 	known := len(s.seen)
 	for _, feature := range o.features() {
 		s.seen[feature]++

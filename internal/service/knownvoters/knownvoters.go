@@ -47,7 +47,8 @@ func (m Memory) Learned() []string {
 	return slices.Clip(learned.pins[m])
 }
 
-func (m Memory) learn(pins []string) {
+// Learn remembers verified pins for this process only.
+func (m Memory) Learn(pins []string) {
 	learned.Lock()
 	defer learned.Unlock()
 	if m.cluster != "" && len(pins) > len(learned.pins[m]) {
@@ -103,7 +104,7 @@ func (m Memory) Advance(t *proof.Trust) error {
 	if err := m.Recall(t); err != nil {
 		return err
 	}
-	m.learn(pins)
+	m.Learn(pins)
 	_ = m.store(pins) // the process remembers them in any case
 	return t.Pin(pins)
 }

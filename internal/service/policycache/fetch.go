@@ -53,7 +53,8 @@ func (s *Source) keep(found []*version) (err error) {
 		latest.FirstReset = s.known.FirstReset
 	}
 	s.adopt(latest)
-	if s.known.Earlier == nil { // so that an approval needs the voters who have proven the policy, or later ones
+	disputed := slices.ContainsFunc(found, func(v *version) bool { return v.lineage.contradicts(s.known.lineage) })
+	if s.known.Earlier == nil && !disputed {
 		_ = knownvoters.Of(s.cfg.Cluster).Advance(s.known.trust) // after a conflict, clients keep to the stored voters
 	}
 	if err := s.save(); err != nil || latest.same(s.known) {
@@ -72,6 +73,9 @@ func (s *Source) adopt(v *version) {
 		v.policy = s.known.policy
 	}
 	s.known = v
+	if v.Earlier == nil { // so that an approval needs the voters who have proven the policy, or later ones
+		knownvoters.Of(s.cfg.Cluster).Learn(v.trust.Pins())
+	}
 }
 
 // ask returns the version that one node proves. Its answer to the query only tells where to look.

@@ -215,6 +215,8 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 		case !due:
 		case p.Proof != nil, errors.Is(err, errTakenOver), client.CodeOf(err) == CodeVoided:
 			return err
+		case client.CodeOf(err) == proof.CodeRecovered: // more than f voters have signed it, and no later proof can count
+			return err
 		case g.keyRevoked(ctx, err):
 			return err
 		case err == nil:

@@ -92,6 +92,15 @@ def test_the_genesis_of_another_cluster_is_not_trusted(cluster, proxy):
         Client(proxy(cluster.nodes[0], lambda method, _, forward: {"result": genesis})).prove(0)
 
 
+def test_a_lost_node_does_not_hide_a_recovery(cluster, monkeypatch):
+    def recovered(*_):
+        raise ProofError("recovery_not_accepted", "epoch 2 was opened by a recovery", "accept it")
+
+    monkeypatch.setattr("deliberd.Verifier.verify", recovered)
+    with pytest.raises(ProofError, match="recovery_not_accepted"):
+        Client([*cluster.nodes, "http://127.0.0.1:1"], patience=3600).prove(0)
+
+
 def test_a_frozen_node_is_passed_over_and_an_absent_one_is_named(cluster):
     with socket.create_server(("127.0.0.1", 0)) as frozen:
         address = f"http://127.0.0.1:{frozen.getsockname()[1]}"

@@ -274,6 +274,7 @@ export class Session {
         // The call may succeed elsewhere, but the known voters could be the false ones.
         if (error.code === "epoch_conflict") console.warn(`deliberd: ${node} shows conflicting voters: ${error.message}`);
         if (error.code === "epoch_ended") this.demote(node); // it may only lag, so it is asked again
+        else if (error.code === "recovery_not_accepted") refusals.set(node, error); // the lost voters will never respond
         else if (error instanceof ProofError || ofOneNode.includes(error.code)) faulty.add(node);
         else if (error.code === "unreachable") absent.add(node);
         else if (error.code === "timeout") limitMs = Math.min(2 * limitMs, 40_000);

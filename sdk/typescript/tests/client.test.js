@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer } from "node:net";
 import { test } from "node:test";
-import { RefusedError, Verifier } from "deliberd";
+import { ProofError, RefusedError, Verifier } from "deliberd";
 import { all, first, proxy, start, via } from "./support.js";
 
 const propose = (client, id, voters = ["ada"]) => client.agora.propose({ id, action: { n: 1 }, voters, approvals: 1 });
@@ -52,6 +52,13 @@ test("the genesis of another cluster is not trusted", async (t) => {
   await assert.rejects(mostlyGone.prove(0, { patienceMs: 500 }), { code: "wrong_cluster" });
   const result = await other.client().membership.genesis();
   await assert.rejects(via(cluster, await proxy(t, cluster, () => ({ result }))).prove(0), { name: "ProofError", code: "wrong_cluster" });
+});
+
+test("a lost node does not hide a recovery", async (t) => {
+  const cluster = await start(t);
+  const recovered = new ProofError("recovery_not_accepted", "epoch 2 was opened by a recovery", "accept it");
+  t.mock.method(Verifier.prototype, "verify", () => Promise.reject(recovered));
+  await assert.rejects(via(cluster, [...cluster.nodes, "http://127.0.0.1:1"]).prove(0, { patienceMs: 3_600_000 }), recovered);
 });
 
 test("a frozen node is passed over, and an absent one is named", async (t) => {

@@ -326,6 +326,8 @@ class Session:
                 log.warning("%s shows conflicting voters: %s", node, last)
             if last.code == "epoch_ended":
                 self.state.failed[node] = time.monotonic()  # it may only lag, so it is asked again
+            elif last.code == "recovery_not_accepted":  # the lost voters will never respond
+                refusals[node] = last
             elif isinstance(last, ProofError) or last.code in OF_ONE_NODE:
                 faulty[node] = last
             elif last.code == "unreachable":

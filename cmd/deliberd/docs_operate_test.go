@@ -37,7 +37,7 @@ func TestTheFounderLeavesAndAProofVerifiesFromItsGenesis(t *testing.T) {
 	t.Parallel()
 	const pages = "cmd/deliberd/testdata/pages/"
 	out := follow(t, "docs/guide/grow.md", pages+"early-proof.md", "docs/reference/operators.md", pages+"replaced-voters.md")
-	wantWords(t, out, "those of epoch 6 have replaced them", "(epoch_ended)", "has another leaf 1", "state is from before",
+	wantWords(t, out, "those of epoch 6 have replaced them", "(epoch_ended)", "has another leaf 1", "state is from before", "is not a voter of",
 		"founder.spare.json is the operator's spare key", "rotated founder", "withdrew invitation",
 		"b 0 → 1 no vote can block", "founder 1 decides alone can block", "goes from 0 to 1",
 		"founder 0 no vote not an operator", "voters: 4, quorum: 3, f: 1", "whoever holds the new key acts as e",
@@ -67,6 +67,11 @@ func TestTheCommandsOfTheRecoveryGuideWork(t *testing.T) {
 	t.Parallel()
 	wantGuideOutput(t, "docs/reference/recovery.md",
 		"survives, has applied the record", "1000 EUR", "approved", "recovered: epoch 2", "epoch 3", "voters 3")
+}
+
+func TestACallThatWaitsDuringARecoveryEnds(t *testing.T) {
+	t.Parallel()
+	wantGuideOutput(t, "cmd/deliberd/testdata/pages/waiting-call.md", "(recovery_not_accepted)")
 }
 
 func TestTheCommandsOfTheDeploymentGuideWork(t *testing.T) {

@@ -106,3 +106,9 @@ func (r *Reader) Files(segments []retention.Logged, keep func(retention.Logged, 
 	}
 	return needs, nil
 }
+
+// Header decodes the backup's header, which nothing has verified.
+func (r *Reader) Header() (h Header, _ error) {
+	err := h.decode(r.header)
+	return h, err
+}

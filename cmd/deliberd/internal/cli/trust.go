@@ -82,14 +82,14 @@ func (a *App) CheckProof(p *proof.Proof, path string) (*proof.Checked, error) {
 	return trusted.Check(p)
 }
 
-// CheckVoters checks that a trust file's voters or their successors have signed a checkpoint. It returns how many of them may lie.
-func (a *App) CheckVoters(file trustfile.File, links []proof.Leaf, note string) (tolerated int, _ error) {
+// CheckVoters checks that a trust file's voters or their successors have signed a checkpoint, and returns the verifier.
+func (a *App) CheckVoters(file trustfile.File, links []proof.Leaf, note string) (*proof.Trust, error) {
 	trust, err := file.Trust(a.Cfg.Recoveries)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 	if err = trust.Follow(links); err == nil {
 		_, err = trust.Open(note)
 	}
-	return trust.Faults(), err
+	return trust, err
 }

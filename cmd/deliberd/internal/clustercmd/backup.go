@@ -97,44 +97,6 @@ func mistakenBackupName(cmd *cobra.Command, name string) []string {
 	return []string{fmt.Sprintf("%q is not a subcommand of backup, so the backup was written to the file %s", name, cmp.Or(path, name))}
 }
 
-// keepLastCopy renames a backup that is about to be replaced, if it holds archive files that the new one lacks.
-func (a *app) keepLastCopy(path string, fresh *backup.Verified) error {
-	old, err := a.verifyBackup(path, "")
-	if err != nil {
-		return nil // there is nothing to lose
-	}
-	has := func(in []retention.Logged, l retention.Logged) bool {
-		return slices.ContainsFunc(in, func(o retention.Logged) bool { return o.Segment == l.Segment && o.Key() == l.Key() })
-	}
-	lost := *fresh
-	lost.Needs = slices.DeleteFunc(slices.Clone(fresh.Needs), func(l retention.Logged) bool { return !has(old.Archived, l) || has(old.Needs, l) })
-	if len(lost.Needs) == 0 {
-		return nil
-	}
-	return a.keepBackup(path, "it holds archive files that the node lacks: "+strings.Join(neededFiles(&lost), ", "))
-}
-
-// keepLaterEpoch renames a backup that is about to be replaced by one of earlier voters.
-func (a *app) keepLaterEpoch(path string, fresh *backup.Verified) error {
-	if !knownvoters.Of(fresh.Head.Genesis).Outdates(fresh.Epoch) {
-		return nil
-	}
-	old, err := a.verifyBackup(path, "")
-	if err != nil || old.Head.Genesis != fresh.Head.Genesis || old.Epoch <= fresh.Epoch {
-		return nil
-	}
-	return a.keepBackup(path, "it is of later voters")
-}
-
-func (a *app) keepBackup(path, reason string) error {
-	kept := path + time.Now().UTC().Format(".20060102T150405.000Z")
-	if err := disk.Rename(path, kept); err != nil {
-		return err
-	}
-	a.Warn(fmt.Sprintf("the earlier backup is kept as %s, because %s", kept, reason))
-	return nil
-}
-
 // backupToOutput writes the backup to standard output, and its description to standard error.
 func (a *app) backupToOutput(cmd *cobra.Command, route string) error {
 	if cli.IsTerminal(a.Out) {

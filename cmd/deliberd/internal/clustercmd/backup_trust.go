@@ -54,15 +54,24 @@ func (a *app) verifyBackup(path, trusted string) (*backup.Verified, error) {
 	return v, err
 }
 
-// checkBackupVoters applies a trust file. One member signs a backup's state, so that state must be of the file's epoch or
-// a later one. A removed member could otherwise put a false state under a true log from its own time.
-func (a *app) checkBackupVoters(v *backup.Verified, file trustfile.File) (err error) {
-	if len(file.Links) == 0 {
+// checkBackupVoters applies a trust file. One member signs a backup's state, and its log may leave out that member's
+// removal. So the signer must be one of the latest voters, whom the links name.
+func (a *app) checkBackupVoters(v *backup.Verified, file trustfile.File) error {
+	if file.Format == 0 {
 		return nil
 	}
-	if last := file.Links[len(file.Links)-1]; v.Head.Size <= last.Index {
+	if n := len(file.Links); n > 0 && v.Head.Size <= file.Links[n-1].Index {
 		return machine.Refuse(proof.CodeEpochEnded, "", "the backup's state is from before the trust file's voters took over")
 	}
-	v.Faults, err = a.CheckVoters(file, v.Log.Links, v.Log.Note)
-	return err
+	trust, err := a.CheckVoters(file, v.Log.Links, v.Log.Note)
+	if err != nil {
+		return err
+	}
+	voters, _ := trust.Committee(trust.Epoch())
+	if !slices.ContainsFunc(voters.Members, func(m machine.Member) bool { return m.Node == v.Node }) {
+		return machine.Refuse(attest.CodeUntrusted, "use a voter's backup; if you trust this node, name the genesis with --trust",
+			"node %s has signed the backup's state, and is not a voter of epoch %d", v.Node, trust.Epoch())
+	}
+	v.Faults = trust.Faults()
+	return nil
 }

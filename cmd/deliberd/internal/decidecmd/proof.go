@@ -229,7 +229,10 @@ prints a passkey's line for --keys.`,
 		Args: cli.Args("FILE"),
 		RunE: func(cmd *cobra.Command, given []string) error {
 			if trusted == "" {
-				return &cli.UsageError{Message: "proof verify needs --trust, the genesis file or a signed checkpoint", Fix: "add --trust genesis.json"}
+				return &cli.UsageError{
+					Message: "proof verify needs --trust, the genesis file, a trust file or a signed checkpoint",
+					Fix:     "add --trust genesis.json, or better the file of `deliberd proof trust`",
+				}
 			}
 			expected, err := a.expected(cmd, flags)
 			if err != nil {

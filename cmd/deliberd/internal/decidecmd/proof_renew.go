@@ -20,7 +20,7 @@ func (a *app) renewProof(ctx context.Context, c *client.Client, file, note strin
 	}
 	p, err := c.ProveCurrent(ctx, api.Wanted{Leaf: &stored.Leaf.Index, Note: note})
 	if err != nil {
-		return nil, err
+		return nil, cli.IfEpochEnded(err, "ask an up-to-date node with --node")
 	}
 	if p.Cluster != stored.Cluster && (p.Genesis == nil || !p.Genesis.Succeeds(stored.Cluster)) {
 		return nil, machine.Refuse(attest.CodeWrongCluster, "ask a node of that cluster",

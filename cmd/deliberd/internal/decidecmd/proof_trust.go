@@ -38,7 +38,8 @@ func (a *app) proofTrust() *cobra.Command {
 current voters have signed. Verifiers name it with --trust in place of the genesis, and
 then refuse what earlier voters sign with the keys that they have kept.
 
-Ask a node that you trust, and write a new file whenever the voters have changed.`,
+The command asks only the first node in --node, which must be one that you trust.
+Write a new file whenever the voters have changed.`,
 		Example: "  deliberd proof trust --out trust.json --as ada\n  deliberd proof verify call.proof --trust trust.json",
 		Args:    cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -69,18 +70,15 @@ func (v trustedVoters) print(w io.Writer) {
 	cli.Facts(w, "wrote", v.File, "cluster", v.Cluster, "epoch", cli.Number(v.Epoch), "voters", strings.Join(v.Voters, " "))
 }
 
-// mayReplace refuses to overwrite a trust file that knows later or other voters.
+// mayReplace overwrites only a trust file of the same voters or their predecessors.
 func (a *app) mayReplace(path string, next trustfile.File) error {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() == 0 {
 		return nil
 	}
 	old, err := cli.ReadWith(input.Source{}, path, trustfile.Parse)
-	if err != nil {
-		return nil
-	}
-	if old.Format == 0 || old.Genesis.Hash() != next.Genesis.Hash() {
+	if err != nil || old.Format == 0 || old.Genesis.Hash() != next.Genesis.Hash() {
 		return machine.Refuse(machine.CodeAlreadyExists, "keep it, and name another file with --out",
-			"%s is a genesis, or the trust file of another cluster", path)
+			"%s exists, and is not a trust file of this cluster", path)
 	}
 	_, err = a.CheckVoters(old, next.Links, next.Note)
 	if err == nil && len(next.Links) < len(old.Links) { // a closing checkpoint stays valid
@@ -92,9 +90,10 @@ func (a *app) mayReplace(path string, next trustfile.File) error {
 	return nil
 }
 
-// fetchTrust makes a trust file, and verifies it as its reader will.
+// fetchTrust makes a trust file, and verifies it as its reader will. It does not fail over, because a leader that
+// delays the first node could otherwise choose who answers.
 func (a *app) fetchTrust(ctx context.Context, me *client.Identity) (file trustfile.File, shown trustedVoters, err error) {
-	c, err := a.DialTo(a.Cfg.Node, true, client.As(me), client.Proven())
+	c, err := a.DialTo(a.Cfg.Node[:1], true, client.As(me), client.Proven())
 	if err != nil {
 		return file, shown, err
 	}

@@ -188,3 +188,15 @@ func TestOneVotersClaimOfALongerLogIsNotWatched(t *testing.T) {
 	c.run(3 * patience)
 	c.wantResets()
 }
+
+func TestLeadersThatResignBeforeTheirBaseIsAttestedDoNotLengthenTheDeadline(t *testing.T) {
+	c := newFixed(t, 4)
+	c.drops = func(_, _ int, m Message) bool { return m.Attest != nil }
+	for leader := range 4 {
+		c.runWith(4*step, c.heartbeats)
+		c.members[leader].sees.Resigned = true
+		c.run(step)
+	}
+	c.wantGeneration(4)
+	c.wantDeadline(patience)
+}

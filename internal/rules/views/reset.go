@@ -116,13 +116,14 @@ func (m *Machine) progress() progress {
 // giveUp notes how the promised generation has gone, as this node leaves it for a later one.
 // Voters' timers differ a little, so a leader that was nearly late here has missed the deadline.
 // The first one that attests nothing beyond a base has not: its predecessor may have kept
-// expensive entries from it, and could otherwise lengthen the deadline alone.
-func (m *Machine) giveUp() {
+// expensive entries from it, and could otherwise lengthen the deadline alone. Nor has one that
+// resigns before its base is attested.
+func (m *Machine) giveUp(cause Ground) {
 	g, v, promised := &m.grounds, m.epoch.Voters, m.Promised()
 	if g.deadline.steady = 0; m.stop > promised && (m.ground == SlowLeader || m.ground == WrongClock) {
 		g.haste = append(g.haste, m.now)
 	}
-	late := g.base > 0 || g.oldest() >= g.deadline.limit*3/4
+	late := g.base > 0 && cause != Resigned && !m.resigned() || g.oldest() >= g.deadline.limit*3/4
 	if promised > m.view.Generation || late && !(m.inherited && m.finalHead().Size <= m.base.Size) {
 		g.deadline.miss(v.Node(Coordinator(v, promised)), v.F())
 	}
@@ -182,7 +183,7 @@ func (m *Machine) decide() {
 	if m.cause == NoGround {
 		m.cause = t.ground()
 	}
-	m.giveUp()
+	m.giveUp(m.cause)
 	m.record(Journal{Report: NewReport(m.epoch, generation, m.top)})
 	m.joining, m.awaiting = 0, 0
 	m.announce()
@@ -272,7 +273,7 @@ func (m *Machine) adopt(s *Start) {
 		cause = t.ground()
 	}
 	if s.View.Generation > promised {
-		m.giveUp()
+		m.giveUp(cause)
 	}
 	if s.View.Generation >= promised {
 		m.resetState = resetState{}

@@ -8,11 +8,17 @@ import (
 // grownProver knows that four voters have followed a founder.
 type grownProver struct{ Prover }
 
-func (grownProver) Overtaken() bool            { return true }
-func (grownProver) Successors(uint64) []string { return []string{"founder", "b", "c", "d"} }
+func (grownProver) Overtaken() bool { return true }
+
+func (grownProver) Successors(epoch uint64) []string {
+	if epoch >= 4 {
+		return nil
+	}
+	return []string{"founder", "b", "c", "d"}
+}
 
 func TestAFounderAloneNeitherRemovesNorHaltsANodeThatKnowsLaterVoters(t *testing.T) {
-	for _, g := range []Group{{}, {Epoch: 1, Voters: []string{"founder"}}} {
+	for _, g := range []Group{{}, {Epoch: 4}, {Epoch: 1, Voters: []string{"founder"}}} {
 		p := &Path{id: "d", group: g, log: slog.New(slog.DiscardHandler), cfg: Config{Founders: []string{"founder"}, Prover: grownProver{}}}
 		f := &follower{p: p}
 		f.refuted("founder")

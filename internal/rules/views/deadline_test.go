@@ -200,3 +200,12 @@ func TestLeadersThatResignBeforeTheirBaseIsAttestedDoNotLengthenTheDeadline(t *t
 	c.wantGeneration(4)
 	c.wantDeadline(patience)
 }
+
+func TestLeadersThatAreReplacedBeforeTheirBaseIsAttestedLengthenTheDeadline(t *testing.T) {
+	c := newFixed(t, 4)
+	c.drops = func(_, _ int, m Message) bool { return m.Attest != nil }
+	c.runWith(patience*3/4-step, func() { c.see(func(o *Observation) { o.Excess = true }) })
+	if got := c.members[1].grounds.deadline.limit; got == patience {
+		t.Errorf("after %d resets the deadline is still %v", len(c.members[1].resets), got)
+	}
+}

@@ -56,3 +56,11 @@ func TestVotersOverWhomTheNodesDisagreeBindOnlyThisProcess(t *testing.T) {
 		t.Errorf("the process has the pins %v; the disk has some: %v", learned, knownvoters.Any())
 	}
 }
+
+func TestReplacedVotersFillNoEmptyCache(t *testing.T) {
+	t.Setenv("XDG_DATA_HOME", t.TempDir())
+	l := newSerialLab(t)
+	l.set(domain, named("one"))
+	knownvoters.Of(l.cfg.Cluster).Learn([]string{"2-9-" + l.cfg.Cluster})
+	l.want(CodeNoPolicy)
+}

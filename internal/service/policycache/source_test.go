@@ -88,6 +88,10 @@ type lab struct {
 
 func newLab(t *testing.T) *lab {
 	t.Parallel()
+	return newSerialLab(t)
+}
+
+func newSerialLab(t *testing.T) *lab {
 	l := &lab{T: t, versions: map[string]uint64{}}
 	clock := func() time.Time { return time.Now().Add(time.Duration(l.ahead.Load())) }
 	c := testcluster.Start(t, embedded.Config{Nodes: 1, Tune: func(_ int, c *realnode.Config) { c.Clock = clock }})

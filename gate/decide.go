@@ -93,6 +93,8 @@ type pending struct {
 	since    uint64                      // a leaf before the decision
 	step     string                      // how it came about, for the audit
 	check    func(context.Context) error // ends the wait early; nil: nothing does
+	// recovered is set once the gate itself has verified a recovery that it does not accept. No later proof can count.
+	recovered bool
 }
 
 // pendingOf is what the action with this id opens.
@@ -213,9 +215,7 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 		}
 		switch {
 		case !due:
-		case p.Proof != nil, errors.Is(err, errTakenOver), client.CodeOf(err) == CodeVoided:
-			return err
-		case client.CodeOf(err) == proof.CodeRecovered: // more than f voters have signed it, and no later proof can count
+		case p.Proof != nil, p.recovered, errors.Is(err, errTakenOver), client.CodeOf(err) == CodeVoided:
 			return err
 		case g.keyRevoked(ctx, err):
 			return err
@@ -271,6 +271,7 @@ func (g *Gate) look(ctx context.Context, p *pending) error {
 	}
 	event, proven, err := g.cfg.Client.ProveEvent(ctx, index)
 	if err != nil {
+		p.recovered = proven != nil && client.CodeOf(err) == proof.CodeRecovered // without a proof, it is only a node's word
 		return err
 	}
 	approved, outcome := p.protocol.judge(event.Type, event.Data)

@@ -43,6 +43,24 @@ func (f tamper) RoundTrip(req *http.Request) (*http.Response, error) {
 	return res, nil
 }
 
+func TestANodeThatOnlyClaimsARecoveryEndsNoWait(t *testing.T) {
+	c := newCluster(t, 1)
+	var lied atomic.Bool
+	once := tamper(func(_ *http.Request, body string) func(string) string {
+		if !strings.Contains(body, `"node.proof"`) || !strings.Contains(body, `"leaf"`) || lied.Swap(true) {
+			return nil
+		}
+		return func(string) string {
+			return `{"jsonrpc":"2.0","id":1,"error":{"code":-32000,"message":"so it says","data":{"code":"recovery_not_accepted"}}}`
+		}
+	})
+	round, ended := c.gate(t, twoOfThree, once.option()).connect(nil).propose(t.Context(), tool("write", `{}`))
+	c.vote(t, round, "ada:yes ben:yes")
+	if (<-ended).want(t, ""); !lied.Load() {
+		t.Error("the gate has asked for no proof")
+	}
+}
+
 func TestALyingNodeGetsNoRejectedCallMade(t *testing.T) {
 	c := newCluster(t, 1)
 	l := c.gate(t, twoOfThree).connect(nil)

@@ -47,11 +47,11 @@ func (m Memory) Learned() []string {
 	return slices.Clip(learned.pins[m])
 }
 
-// Learn remembers verified pins for this process only.
+// Learn remembers verified pins for this process only, if they continue those that it has.
 func (m Memory) Learn(pins []string) {
 	learned.Lock()
 	defer learned.Unlock()
-	if m.cluster != "" && len(pins) > len(learned.pins[m]) {
+	if known := learned.pins[m]; m.cluster != "" && len(pins) > len(known) && slices.Equal(pins[:len(known)], known) {
 		learned.pins[m] = pins
 	}
 }

@@ -53,9 +53,8 @@ func (s *Source) keep(found []*version) (err error) {
 		latest.FirstReset = s.known.FirstReset
 	}
 	s.adopt(latest)
-	disputed := slices.ContainsFunc(found, func(v *version) bool { return v.lineage.contradicts(s.known.lineage) })
-	if s.known.Earlier == nil && !disputed {
-		_ = knownvoters.Of(s.cfg.Cluster).Advance(s.known.trust) // after a conflict, clients keep to the stored voters
+	if s.known.Earlier == nil {
+		_ = knownvoters.Of(s.cfg.Cluster).Advance(s.known.trust) // the clients report a conflict
 	}
 	if err := s.save(); err != nil || latest.same(s.known) {
 		return err

@@ -44,15 +44,14 @@ func TestTheVotersWhoProveAPolicyAreRememberedForAllClients(t *testing.T) {
 	}
 }
 
-func TestVotersOverWhomTheNodesDisagreeBindOnlyThisProcess(t *testing.T) {
+func TestTheVotersOfACachedPolicyBindTheProcessWithoutADisk(t *testing.T) {
 	t.Setenv("XDG_DATA_HOME", t.TempDir())
 	founded := newPaper().set("one", 1, 0)
-	cfg := Config{Name: Name{Domain: domain}, Cluster: founded.genesis.Hash(), Dir: t.TempDir()}
-	must(0, os.MkdirAll(filepath.Dir(cfg.path()), 0o700))
-	one := must(cfg.verify(founded.handOver().idle(1).proves(0)))
-	other := must(cfg.verify(founded.idle(1).handOver().idle(1).proves(0)))
-	must(0, (&Source{cfg: cfg}).keep([]*version{one, one, other}))
-	if learned := knownvoters.Of(cfg.Cluster).Learned(); len(learned) != 1 || knownvoters.Any() {
+	cfg := Config{Name: Name{Domain: domain}, Cluster: founded.genesis.Hash()}
+	(&Source{cfg: cfg}).adopt(must(cfg.verify(founded.handOver().idle(1).proves(0))))
+	memory := knownvoters.Of(cfg.Cluster)
+	memory.Learn([]string{"other", "voters"})
+	if learned := memory.Learned(); len(learned) != 1 || knownvoters.Any() {
 		t.Errorf("the process has the pins %v; the disk has some: %v", learned, knownvoters.Any())
 	}
 }

@@ -89,8 +89,8 @@ const leaderWait = 4 * time.Second
 
 var errVotersSuffice = errors.New("the voters have confirmed the attested state")
 
-// withinPatience runs a read's wait for ordered entries, which a faulty leader could prolong for ever. In a timely period,
-// what an honest leader has ordered is attested well within the voters' patience. So after that time the voters' word is enough.
+// withinPatience runs a read's wait for ordered entries, which a faulty leader could prolong for ever.
+// After the voters' patience, or leaderWait if that is shorter, their word is enough.
 func (n *Node) withinPatience(ctx context.Context, wait func(context.Context) error) error {
 	if !n.toleratesFaults() {
 		return wait(ctx)

@@ -99,7 +99,9 @@ func Redeem(ctx context.Context, cfg Config, inv membership.Invitation) (unconfi
 	if err != nil {
 		return "", err
 	}
-	text, err := json.Marshal(joinRecord{Invitation: key.Public().X(), Peers: withInviters(answer.Peers, inv)})
+	usable := func(id, addr string) bool { return stranger.SetAddrs(id, []string{addr}) == nil }
+	peers := withVoters(answer.Peers, inv, votersAfter(g, answer.Links), usable)
+	text, err := json.Marshal(joinRecord{Invitation: key.Public().X(), Peers: peers})
 	if err != nil {
 		return "", err
 	}

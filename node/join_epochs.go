@@ -43,14 +43,36 @@ func invitedBy(inv membership.Invitation) map[string][]string {
 	return addrs
 }
 
-// withInviters adds an invitation's members to the peers that one of them has named, because that one may hide the others.
-func withInviters(peers []knownPeer, inv membership.Invitation) []knownPeer {
-	addrs := invitedBy(inv)
-	for _, id := range slices.Sorted(maps.Keys(addrs)) {
-		peers = slices.DeleteFunc(peers, func(p knownPeer) bool { return p.ID == id })
-		peers = append(peers, knownPeer{id, addrs[id]})
+// withVoters adds the invitation's addresses of the voters to the peers that one member has named, because that one may hide
+// the others. It leaves out the addresses that are not usable, since the host would refuse a peer's whole list for one.
+func withVoters(peers []knownPeer, inv membership.Invitation, voters []machine.Member, usable func(id, addr string) bool) []knownPeer {
+	addrs, invited := map[string][]string{}, invitedBy(inv)
+	for _, p := range peers {
+		addrs[p.ID] = append(addrs[p.ID], p.Addrs...)
 	}
-	return peers
+	for _, v := range voters {
+		if more := invited[v.Node]; more != nil {
+			addrs[v.Node] = append(addrs[v.Node], more...)
+		}
+	}
+	var all []knownPeer
+	for _, id := range slices.Sorted(maps.Keys(addrs)) {
+		kept := slices.DeleteFunc(append([]string{}, addrs[id]...), func(addr string) bool { return !usable(id, addr) })
+		all = append(all, knownPeer{id, kept})
+	}
+	return all
+}
+
+// votersAfter are those to whom verified links lead.
+func votersAfter(g membership.Genesis, links []proof.Leaf) []machine.Member {
+	trust, err := proof.NewTrust(g)
+	if err != nil {
+		return nil
+	}
+	trust.AcceptRecoveries(func(string) bool { return true })
+	_ = trust.Follow(links) // linksAt has verified them
+	latest, _ := trust.Committee(trust.Epoch())
+	return latest.Members
 }
 
 // askLinks returns the longest chain of links that the invitation's members give.

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -44,9 +45,10 @@ func TestLinksComeInPagesThatFitAResponse(t *testing.T) {
 }
 
 func TestNoMemberHidesTheOthersOfAnInvitation(t *testing.T) {
-	inv := membership.Invitation{Addrs: []string{"/tcp/1/p2p/a", "/tcp/2/p2p/b", "/tcp/3"}}
-	got := withInviters([]knownPeer{{"a", []string{"/tcp/9"}}}, inv)
-	if want := "[{a [/tcp/1/p2p/a]} {b [/tcp/2/p2p/b]}]"; fmt.Sprint(got) != want {
+	inv := membership.Invitation{Addrs: []string{"/tcp/1/p2p/a", "/tcp/2/p2p/b", "/tcp/3", "/tcp/4/p2p/observer"}}
+	usable := func(_, addr string) bool { return addr != "junk" }
+	got := withVoters([]knownPeer{{"a", []string{"/tcp/9", "junk"}}}, inv, []machine.Member{{Node: "a"}, {Node: "b"}}, usable)
+	if want := "[{a [/tcp/9 /tcp/1/p2p/a]} {b [/tcp/2/p2p/b]}]"; fmt.Sprint(got) != want {
 		t.Errorf("got %v, want %s", got, want)
 	}
 }

@@ -48,12 +48,12 @@ func invitedBy(inv membership.Invitation) map[string][]string {
 func withVoters(peers []knownPeer, inv membership.Invitation, voters []machine.Member, usable func(id, addr string) bool) []knownPeer {
 	addrs, invited := map[string][]string{}, invitedBy(inv)
 	for _, p := range peers {
-		addrs[p.ID] = append(addrs[p.ID], p.Addrs...)
+		if key, err := membership.NodeKey(p.ID); err == nil && key.PeerID() == p.ID { // another spelling would displace the true entry
+			addrs[p.ID] = p.Addrs[:min(len(p.Addrs), membership.MaxInvitationAddrs)]
+		}
 	}
 	for _, v := range voters {
-		if more := invited[v.Node]; more != nil {
-			addrs[v.Node] = append(addrs[v.Node], more...)
-		}
+		addrs[v.Node] = slices.Concat(addrs[v.Node], invited[v.Node])
 	}
 	var all []knownPeer
 	for _, id := range slices.Sorted(maps.Keys(addrs)) {

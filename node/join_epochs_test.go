@@ -7,7 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/libp2p/go-libp2p/core/peer"
+
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
@@ -45,10 +48,17 @@ func TestLinksComeInPagesThatFitAResponse(t *testing.T) {
 }
 
 func TestNoMemberHidesTheOthersOfAnInvitation(t *testing.T) {
-	inv := membership.Invitation{Addrs: []string{"/tcp/1/p2p/a", "/tcp/2/p2p/b", "/tcp/3", "/tcp/4/p2p/observer"}}
+	key, err := sign.KeyFromSeed(make([]byte, 32))
+	if err != nil {
+		t.Fatal(err)
+	}
+	a := key.Public().PeerID()
+	decoded, _ := peer.Decode(a)
+	named := []knownPeer{{a, []string{"/tcp/9", "junk"}}, {peer.ToCid(decoded).String(), []string{"/tcp/8"}}}
+	inv := membership.Invitation{Addrs: []string{"/tcp/1/p2p/" + a, "/tcp/2/p2p/b", "/tcp/3", "/tcp/4/p2p/observer"}}
 	usable := func(_, addr string) bool { return addr != "junk" }
-	got := withVoters([]knownPeer{{"a", []string{"/tcp/9", "junk"}}}, inv, []machine.Member{{Node: "a"}, {Node: "b"}}, usable)
-	if want := "[{a [/tcp/9 /tcp/1/p2p/a]} {b [/tcp/2/p2p/b]}]"; fmt.Sprint(got) != want {
+	got := withVoters(named, inv, []machine.Member{{Node: a}, {Node: "b"}, {Node: "c"}}, usable)
+	if want := "[{a [/tcp/9 /tcp/1/p2p/a]} {b [/tcp/2/p2p/b]} {c []}]"; strings.ReplaceAll(fmt.Sprint(got), a, "a") != want {
 		t.Errorf("got %v, want %s", got, want)
 	}
 }

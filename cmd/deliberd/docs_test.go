@@ -92,7 +92,7 @@ func followWith(t *testing.T, env []string, docs ...string) string {
 	commands := strings.NewReplacer(
 		"init lab", "init lab"+ports(), "monday.backup restored", "monday.backup restored"+ports(), "@b.invitation b", "@b.invitation b"+ports(),
 		"@e.invitation e", "@e.invitation e"+ports(), "@spare.invitation spare", "@spare.invitation spare"+ports(),
-		"@third.invitation third", "@third.invitation third"+ports(),
+		"@third.invitation third", "@third.invitation third"+ports(), "@watcher.invitation watcher", "@watcher.invitation watcher"+ports(),
 		"@$org.invitation $org", "@$org.invitation $org $([ $org = c ] && echo"+ports()+" || echo"+ports()+")",
 		"127.0.0.1:7800", fmt.Sprint("127.0.0.1:", freeport.Find(t)), "tcp/7801", fmt.Sprint("tcp/", freeport.Find(t)),
 		":7711 ", free(), ":7712 ", free(), ":7713 ", free(), ":7714;", free()+";",

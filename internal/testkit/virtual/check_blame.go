@@ -76,7 +76,7 @@ func (b *blame) reset(c *checks, by *voter, after attest.View, r api.Reset) {
 	// until the others join them. A voter that was faulty itself may know a ground that the others did not have.
 	since := time.Now().Add(-2*c.deadline - resetTime)
 	explained := c.timely.After(since) || c.health.faultySince(leader, since) || c.health.faultySince(by, since)
-	lost := after == attest.View{Epoch: b.starved[leader], Generation: 1}
+	lost := r.Ground == views.Silent.String() && after == attest.View{Epoch: b.starved[leader], Generation: 1}
 	if !explained && !lost && r.Ground != views.NoGround.String() {
 		c.violated(Blame, "%v has replaced honest %v for %s", by, leader, r.Ground)
 	}

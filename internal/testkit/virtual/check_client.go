@@ -30,6 +30,7 @@ type verifier struct {
 type accepted struct {
 	by     string
 	action string
+	seq    uint64 // the entry that the action's response names
 	head   attest.Head
 }
 
@@ -86,7 +87,7 @@ func writer(c *client.Client) asker {
 	return func(ctx context.Context) (accepted, error) {
 		kind, body := observation("verified")
 		answer, err := c.Do(ctx, kind, body)
-		return accepted{action: answer.ActionID}, err
+		return accepted{action: answer.ActionID, seq: answer.Seq}, err
 	}
 }
 
@@ -150,7 +151,7 @@ func (v *verifier) ask(ctx context.Context, name string, ask asker) error {
 
 func (a accepted) isIn(e attested) bool {
 	if a.action != "" {
-		return bytes.Contains(e.text, []byte(a.action))
+		return e.end.Seq == a.seq && bytes.Contains(e.text, []byte(a.action))
 	}
 	return a.head == attest.Head{Size: e.end.Size, Root: e.end.Root}
 }

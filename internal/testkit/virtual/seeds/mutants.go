@@ -11,6 +11,7 @@ import (
 type mutant struct {
 	name   string
 	breaks string   // the promise, as package virtual names it
+	also   string   // another promise that the same fault can break first
 	seeds  []uint64 // that have found it. A run does not repeat exactly, so there are several. None: it has a plan.
 	edits  []edit
 }
@@ -87,7 +88,7 @@ var mutants = []mutant{
 	},
 	{
 		// A node does not conclude from its own log that an epoch has ended.
-		name: "nodes-trust-ended-epochs", breaks: "state",
+		name: "nodes-trust-ended-epochs", breaks: "state", also: "agreement",
 		edits: []edit{{"node/finality/succession.go", "if epoch <= d.storedEpoch {", "if true {"},
 			{"node/finality/succession.go", "	s.trust.Since(epoch)\n", ""},
 			{"proof/epochs.go", "case ended && end.excludes(s.Head):", "case ended && end.excludes(s.Head) && false:"}},

@@ -227,4 +227,6 @@ func (r *runner) replay(m mutant, program string) error {
 	return fmt.Errorf("mutant %s has survived: its plan did not break the promise of %s", m.name, m.breaks)
 }
 
-func (o outcome) breaks(m mutant) bool { return o.Violation != nil && o.Violation.Promise == m.breaks }
+func (o outcome) breaks(m mutant) bool {
+	return o.Violation != nil && (o.Violation.Promise == m.breaks || o.Violation.Promise == m.also)
+}

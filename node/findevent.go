@@ -53,12 +53,15 @@ func (n *Node) findEvent(ctx context.Context, principal string, want api.Wanted)
 
 // isFinal reports whether the final state has an entry. A search in it need not wait for later ones, which a leader can hold up.
 func (n *Node) isFinal(seq uint64) bool {
+	if seq == 0 {
+		return false
+	}
 	var last machine.Checkpoint
 	err := n.store.ViewFinal(func(tx machine.Tx) (err error) {
 		last, err = lastEntry(tx)
 		return err
 	})
-	return err == nil && seq > 0 && seq <= last.Seq
+	return err == nil && seq <= last.Seq
 }
 
 // explainRestricted refuses if the wanted event would belong to a decision that the reader may not read.

@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"strings"
+	"slices"
 	"time"
 
 	"github.com/oklog/ulid/v2"
@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/peeraddr"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -99,8 +100,7 @@ func Redeem(ctx context.Context, cfg Config, inv membership.Invitation) (unconfi
 	if err != nil {
 		return "", err
 	}
-	usable := func(id, addr string) bool { return stranger.SetAddrs(id, []string{addr}) == nil }
-	peers := withVoters(answer.Peers, inv, votersAfter(g, answer.Links), usable)
+	peers := withVoters(answer.Peers, inv, votersAfter(g, answer.Links))
 	text, err := json.Marshal(joinRecord{Invitation: key.Public().X(), Peers: peers})
 	if err != nil {
 		return "", err
@@ -196,18 +196,19 @@ func askMembers(ctx context.Context, h *p2p.Host, inv membership.Invitation, req
 	if err != nil {
 		return joinResponse{}, err
 	}
+	if err := checkAddrs(inv); err != nil {
+		return joinResponse{}, err
+	}
 	var last, pending error
 	for round := 0; round < rounds && ctx.Err() == nil; round++ {
 		for _, addr := range inv.Addrs {
-			at := strings.LastIndex(addr, "/p2p/")
-			if at < 0 {
-				last = fmt.Errorf("address %s names no peer", addr)
+			id, _ := peeraddr.Peer(addr)
+			if id == "" { // one member's bad address must not prevent a join
+				last = cmp.Or(last, fmt.Errorf("address %s names no peer", addr))
 				continue
 			}
-			id := addr[at+len("/p2p/"):]
-			if err := h.SetAddrs(id, []string{addr}); err != nil { // a member has announced it
-				last = err
-				continue
+			if err := h.SetAddrs(id, []string{addr}); err != nil {
+				return joinResponse{}, err
 			}
 			raw, err := h.Call(ctx, id, p2p.Join, text)
 			if err == nil {
@@ -231,6 +232,19 @@ func askMembers(ctx context.Context, h *p2p.Host, inv membership.Invitation, req
 	}
 	return joinResponse{}, machine.Refuse(CodeNotWelcome, "check that a member runs at the invitation's addresses, and that this machine can reach them",
 		"no member answers this invitation: %v", last)
+}
+
+// checkAddrs refuses a malformed address, unless another one leads to a member.
+func checkAddrs(inv membership.Invitation) error {
+	bad := slices.IndexFunc(inv.Addrs, func(addr string) bool {
+		_, ok := peeraddr.Peer(addr)
+		return !ok
+	})
+	if bad < 0 || len(invitedBy(inv)) > 0 {
+		return nil
+	}
+	return machine.Refuse(p2p.CodeBadAddress, "ask for an invitation with an address like /ip4/10.0.0.1/tcp/7701/p2p/ID",
+		"not a multiaddr: %q", inv.Addrs[bad])
 }
 
 func pause(ctx context.Context, d time.Duration) error {

@@ -7,9 +7,7 @@ import (
 	"errors"
 	"log/slog"
 	"maps"
-	"path"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -17,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/recovery"
+	"github.com/deliberd/deliberd/internal/sys/peeraddr"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/p2p"
@@ -36,7 +35,7 @@ const (
 func invitedBy(inv membership.Invitation) map[string][]string {
 	addrs := map[string][]string{}
 	for _, addr := range inv.Addrs {
-		if rest, id := path.Split(addr); strings.HasSuffix(rest, "/p2p/") {
+		if id, _ := peeraddr.Peer(addr); id != "" {
 			addrs[id] = append(addrs[id], addr)
 		}
 	}
@@ -45,7 +44,7 @@ func invitedBy(inv membership.Invitation) map[string][]string {
 
 // withVoters adds the invitation's addresses of the voters to the peers that one member has named, because that one may hide
 // the others. It leaves out the addresses that are not usable, since the host would refuse a peer's whole list for one.
-func withVoters(peers []knownPeer, inv membership.Invitation, voters []machine.Member, usable func(id, addr string) bool) []knownPeer {
+func withVoters(peers []knownPeer, inv membership.Invitation, voters []machine.Member) []knownPeer {
 	addrs, invited := map[string][]string{}, invitedBy(inv)
 	for _, p := range peers {
 		if key, err := membership.NodeKey(p.ID); err == nil && key.PeerID() == p.ID { // another spelling would displace the true entry
@@ -57,7 +56,7 @@ func withVoters(peers []knownPeer, inv membership.Invitation, voters []machine.M
 	}
 	var all []knownPeer
 	for _, id := range slices.Sorted(maps.Keys(addrs)) {
-		kept := slices.DeleteFunc(append([]string{}, addrs[id]...), func(addr string) bool { return !usable(id, addr) })
+		kept := slices.DeleteFunc(append([]string{}, addrs[id]...), func(addr string) bool { return !peeraddr.LeadsTo(addr, id) })
 		all = append(all, knownPeer{id, kept})
 	}
 	return all

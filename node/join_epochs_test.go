@@ -47,18 +47,37 @@ func TestLinksComeInPagesThatFitAResponse(t *testing.T) {
 	}
 }
 
-func TestNoMemberHidesTheOthersOfAnInvitation(t *testing.T) {
-	key, err := sign.KeyFromSeed(make([]byte, 32))
+func peerID(t *testing.T, seed byte) string {
+	key, err := sign.KeyFromSeed(append(make([]byte, 31), seed))
 	if err != nil {
 		t.Fatal(err)
 	}
-	a := key.Public().PeerID()
+	return key.Public().PeerID()
+}
+
+func TestNoMemberHidesTheOthersOfAnInvitation(t *testing.T) {
+	a, b, c, observer := peerID(t, 0), peerID(t, 1), peerID(t, 2), peerID(t, 3)
 	decoded, _ := peer.Decode(a)
-	named := []knownPeer{{a, []string{"/tcp/9", "junk"}}, {peer.ToCid(decoded).String(), []string{"/tcp/8"}}}
-	inv := membership.Invitation{Addrs: []string{"/tcp/1/p2p/" + a, "/tcp/2/p2p/b", "/tcp/3", "/tcp/4/p2p/observer"}}
-	usable := func(_, addr string) bool { return addr != "junk" }
-	got := withVoters(named, inv, []machine.Member{{Node: a}, {Node: "b"}, {Node: "c"}}, usable)
-	if want := "[{a [/tcp/9 /tcp/1/p2p/a]} {b [/tcp/2/p2p/b]} {c []}]"; strings.ReplaceAll(fmt.Sprint(got), a, "a") != want {
-		t.Errorf("got %v, want %s", got, want)
+	named := []knownPeer{{a, []string{"/tcp/9", "junk", "/tcp/7/p2p/" + b}}, {peer.ToCid(decoded).String(), []string{"/tcp/8"}}}
+	inv := membership.Invitation{Addrs: []string{"/tcp/1/p2p/" + a, "/tcp/2/p2p/" + b, "/tcp/3", "/tcp/4/p2p/" + observer}}
+	got := map[string]string{}
+	for _, p := range withVoters(named, inv, []machine.Member{{Node: a}, {Node: b}, {Node: c}}) {
+		got[p.ID] = strings.Join(p.Addrs, " ")
+	}
+	want := map[string]string{a: "/tcp/9 /tcp/1/p2p/" + a, b: "/tcp/2/p2p/" + b, c: ""}
+	if fmt.Sprint(got) != fmt.Sprint(want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+}
+
+func TestAMalformedAddressFailsAJoinOnlyIfThereIsNoOther(t *testing.T) {
+	inv := membership.Invitation{Addrs: []string{"junk/p2p/" + peerID(t, 0)}}
+	_, err := askMembers(t.Context(), nil, inv, joinRequest{}, 1)
+	if r, ok := machine.IsRefusal(err); !ok || r.Code != "bad_address" {
+		t.Errorf("got %v, want bad_address", err)
+	}
+	inv.Addrs = append(inv.Addrs, "/tcp/1/p2p/"+peerID(t, 1))
+	if err := checkAddrs(inv); err != nil {
+		t.Error(err)
 	}
 }

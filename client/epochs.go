@@ -15,18 +15,28 @@ import (
 // it verifies the proof's checkpoint, and passes over nodes as [Proven] does. A proof under a wanted checkpoint is not checked.
 func (c *Client) ProveCurrent(ctx context.Context, want api.Wanted) (*proof.Proof, error) {
 	want.Epoch = 0 // with all links
+	if want.Note != "" {
+		return c.Prove(ctx, want)
+	}
+	p, err := c.proveChecked(ctx, want, func(p *proof.Proof) error { return c.checkRemembered(ctx, p) })
+	if err != nil {
+		return nil, err
+	}
+	return p, nil
+}
+
+// proveChecked gets a proof and checks it, and passes over the nodes that answer for other voters.
+// It returns a proof that fails the check together with the error.
+func (c *Client) proveChecked(ctx context.Context, want api.Wanted, check func(*proof.Proof) error) (*proof.Proof, error) {
 	var search epochSearch
 	for {
 		p, err := c.Prove(ctx, want)
-		if err != nil || want.Note != "" {
-			return p, err
+		if err != nil {
+			return nil, err
 		}
 		at := c.at.Load()
-		if err = c.checkRemembered(ctx, p); err == nil {
-			return p, nil
-		}
-		if !search.passOver(ctx, c, at, err) {
-			return nil, err
+		if err := check(p); !search.passOver(ctx, c, at, err) {
+			return p, err
 		}
 	}
 }

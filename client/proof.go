@@ -97,18 +97,12 @@ func (c *Client) ProveEvent(ctx context.Context, index uint64) (*fsm.Record, *pr
 	if c.trust == nil {
 		return nil, nil, &Error{Code: CodeUnproven, Message: "this client checks no proofs", Fix: "make it with client.Proven"}
 	}
-	var search epochSearch
-	for {
-		p, err := c.Prove(ctx, api.Wanted{Leaf: &index})
-		if err != nil {
-			return nil, nil, err
-		}
-		at := c.at.Load()
-		rec, err := c.checkEvent(ctx, index, p)
-		if !search.passOver(ctx, c, at, err) {
-			return rec, p, err
-		}
-	}
+	var record *fsm.Record
+	p, err := c.proveChecked(ctx, api.Wanted{Leaf: &index}, func(p *proof.Proof) (err error) {
+		record, err = c.checkEvent(ctx, index, p)
+		return err
+	})
+	return record, p, err
 }
 
 func (c *Client) checkEvent(ctx context.Context, index uint64, p *proof.Proof) (*fsm.Record, error) {
@@ -185,6 +179,9 @@ func (c *Client) genesis(ctx context.Context) (membership.Genesis, error) {
 		return membership.Genesis{}, err
 	}
 	answer, err := Query(ctx, c, membership.QueryGenesis, membership.None{}, Stale())
+	if CodeOf(err) == proof.CodeRecovered { // callers take this code for the client's own finding
+		err = unproven("the node claims a recovery instead of showing the genesis")
+	}
 	if err == nil && answer.Genesis.Hash() != cluster {
 		err = unproven("the node shows the genesis of another cluster")
 	}

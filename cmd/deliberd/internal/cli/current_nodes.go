@@ -16,7 +16,8 @@ var epochWait = time.Second
 // Queries carry no proofs, so a node on an old copy of its data would otherwise answer them unnoticed.
 func (a *App) currentNodes() []string {
 	nodes := a.Cfg.Node
-	if !knownvoters.Any() {
+	useless := len(nodes) == 1 && a.JSONErrors() // there is no other node, and no warning
+	if useless || !knownvoters.Any() {
 		return nodes
 	}
 	var silent, outdated []string

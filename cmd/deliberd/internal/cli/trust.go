@@ -4,9 +4,9 @@ import (
 	"bytes"
 
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/rules/trustfile"
 	"github.com/deliberd/deliberd/internal/sys/input"
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -16,10 +16,17 @@ const TooFewVoters = "the cluster had fewer than four voters on the way: one of 
 
 // IfEpochEnded replaces the advice to renew a proof, for a file that cannot be renewed.
 func IfEpochEnded(err error, fix string) error {
-	if r, ok := machine.IsRefusal(err); ok && r.Code == proof.CodeEpochEnded {
+	if r, ok := client.AsError(err); ok && r.Code == proof.CodeEpochEnded {
 		return Advise(err, "%s", fix)
 	}
 	return err
+}
+
+// OfLaterVoters reports whether one checkpoint names a later epoch than another. It verifies neither.
+func OfLaterVoters(note, than string) bool {
+	later, err := attest.ReadView(note)
+	earlier, _ := attest.ReadView(than) // no checkpoint counts as one of the first epoch
+	return err == nil && later.Epoch > earlier.Epoch
 }
 
 // Trusted is what --trust names: a genesis or a trust file with its verifier, or else a signed checkpoint.

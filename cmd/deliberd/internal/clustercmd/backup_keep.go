@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/sys/disk"
@@ -33,7 +34,7 @@ func (a *app) keepLastCopy(path string, fresh *backup.Verified) error {
 // keepLaterEpoch renames a backup that is about to be replaced by one of earlier voters.
 func (a *app) keepLaterEpoch(path string, fresh *backup.Verified) error {
 	old, err := backupHeader(path)
-	if err != nil || old.Genesis.Hash() != fresh.Head.Genesis || len(old.Log.Links) <= len(fresh.Log.Links) {
+	if err != nil || old.Genesis.Hash() != fresh.Head.Genesis || !cli.OfLaterVoters(old.Log.Note, fresh.Log.Note) {
 		return nil
 	}
 	return a.keepBackup(path, "it is of later voters")

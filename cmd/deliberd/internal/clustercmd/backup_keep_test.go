@@ -3,6 +3,7 @@ package clustercmd
 import (
 	"bytes"
 	"crypto/rand"
+	"encoding/base64"
 	"errors"
 	"io"
 	"os"
@@ -18,6 +19,12 @@ import (
 	"github.com/deliberd/deliberd/proof"
 	"github.com/deliberd/deliberd/store"
 )
+
+// checkpointOf names an epoch, and has no valid signature.
+func checkpointOf(epoch byte) string {
+	encode := base64.StdEncoding.EncodeToString
+	return "deliberd/x\n1\n" + encode(make([]byte, 32)) + "\n\n— voter " + encode([]byte{11: epoch, 83: 0}) + "\n"
+}
 
 func TestABackupOfLaterVotersIsNotOverwritten(t *testing.T) {
 	var keys [4]sign.Key
@@ -36,15 +43,15 @@ func TestABackupOfLaterVotersIsNotOverwritten(t *testing.T) {
 		t.Fatal(err)
 	}
 	var text bytes.Buffer
-	header := backup.Header{Genesis: g, Log: proof.Log{Links: []proof.Leaf{{Path: []pbft.Digest{}}}, Path: []pbft.Digest{}}}
+	header := backup.Header{Genesis: g, Log: proof.Log{Note: checkpointOf(1), Links: []proof.Leaf{}, Path: []pbft.Digest{}}}
 	err := backup.Write(&text, header, keys[1], func(io.Writer) (store.Sum, error) { return store.Sum{}, nil }, nil)
-	for links, want := range []int{1, 0, 0} {
+	for epoch, want := range []int{1, 0, 0} {
 		path := filepath.Join(t.TempDir(), "nightly")
 		var fresh backup.Verified
-		fresh.Head.Genesis, fresh.Log.Links = g.Hash(), make([]proof.Leaf, links)
+		fresh.Head.Genesis, fresh.Log.Note = g.Hash(), checkpointOf(byte(epoch))
 		err = errors.Join(err, os.WriteFile(path, text.Bytes(), 0o600), (&app{&cli.App{}}).keepLaterEpoch(path, &fresh))
 		if kept, _ := filepath.Glob(path + ".*"); err != nil || len(kept) != want {
-			t.Errorf("for a new backup with %d links, %v are kept (%v)", links, kept, err)
+			t.Errorf("for a new backup of epoch %d, %v are kept (%v)", epoch, kept, err)
 		}
 	}
 }

@@ -36,7 +36,8 @@ func (a *app) verifyBackup(path, trusted string) (*backup.Verified, error) {
 		return nil, err
 	}
 	if g := file.Genesis; g.Hash() != v.Head.Genesis {
-		return nil, machine.Refuse(attest.CodeWrongCluster, "use the genesis of the cluster that was backed up", "a backup of cluster %.12s…, not %.12s…", v.Head.Genesis, g.Hash())
+		return nil, machine.Refuse(attest.CodeWrongCluster, "use the genesis of the cluster that was backed up",
+			"a backup of cluster %.12s…, not %.12s…", v.Head.Genesis, g.Hash())
 	}
 	for _, r := range v.Recoveries {
 		if !slices.Contains(a.Cfg.Recoveries, r.Hash) {

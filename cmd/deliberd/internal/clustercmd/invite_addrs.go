@@ -2,18 +2,22 @@ package clustercmd
 
 import (
 	"context"
-	"path"
 	"slices"
-	"strings"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/sys/peeraddr"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
 
-// memberAddrs are where a newcomer can knock, as many as an invitation holds.
-func memberAddrs(ctx context.Context, c *client.Client) ([]string, error) {
+// memberAddrs are where a newcomer can knock, as many as an invitation holds. It asks the nodes in the
+// user's order, because a leader that makes the first one lag could otherwise choose who names the members.
+func (a *app) memberAddrs(ctx context.Context, me *client.Identity) ([]string, error) {
+	c, err := a.DialTo(a.Cfg.Node, true, client.As(me))
+	if err != nil {
+		return nil, err
+	}
 	peers, err := c.Peers(ctx)
 	if err != nil {
 		return nil, err
@@ -44,13 +48,12 @@ func orderAddrs(peers []api.Peer) []string {
 	return append(first, further...)
 }
 
-// ownAddrs end with the member's peer id. Those that name another peer are left out.
+// ownAddrs end with the member's peer id. Those that are malformed or name another peer are left out.
 func ownAddrs(p api.Peer) (addrs []string) {
 	for _, addr := range p.Addresses {
-		rest, last := path.Split(addr)
-		if !strings.HasSuffix(rest, "/p2p/") {
+		if named, ok := peeraddr.Peer(addr); ok && named == "" {
 			addrs = append(addrs, addr+"/p2p/"+p.NodeID)
-		} else if last == p.NodeID {
+		} else if named == p.NodeID {
 			addrs = append(addrs, addr)
 		}
 	}

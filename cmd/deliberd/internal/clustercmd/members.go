@@ -57,7 +57,7 @@ A node that you invite for another operator counts as yours until that one confi
 				if earlier != "" {
 					return a.ReuseInvitation(ctx, c, file, earlier, membership.Role(role), operator)
 				}
-				out, err := invite(ctx, c, membership.Role(role), operator, expires, addrs)
+				out, err := a.invite(ctx, c, membership.Role(role), operator, expires, addrs)
 				if err != nil {
 					return err
 				}
@@ -153,13 +153,13 @@ func (a *app) invitationNamed(given []string) (membership.Uninvite, error) {
 // inviteProofSince is the first state-machine version that accepts [membership.Invite.Proof].
 const inviteProofSince = 4
 
-func invite(ctx context.Context, c *client.Client, role membership.Role, operator string, expires time.Duration, addrs []string) (Invited, error) {
+func (a *app) invite(ctx context.Context, c *client.Client, role membership.Role, operator string, expires time.Duration, addrs []string) (Invited, error) {
 	cluster, err := c.Cluster(ctx)
 	if err != nil {
 		return Invited{}, err
 	}
 	if len(addrs) == 0 {
-		if addrs, err = memberAddrs(ctx, c); err != nil {
+		if addrs, err = a.memberAddrs(ctx, c.Me()); err != nil {
 			return Invited{}, err
 		}
 	}

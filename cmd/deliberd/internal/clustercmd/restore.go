@@ -184,7 +184,8 @@ func (r *restoring) keepIdentity(path string, g membership.Genesis) error {
 		return err
 	}
 	kept := fmt.Sprintf("%s.before-%.12s", path, g.Hash())
-	r.Warn(fmt.Sprintf("%s now belongs to the restored cluster; if the old cluster still runs, put %s back in its place", path, kept))
+	r.Warn(fmt.Sprintf("%s now belongs to the restored cluster. %s has the same private key: "+
+		"put it back if the old cluster still runs, and otherwise delete it", path, kept))
 	return disk.Replace(kept, text)
 }
 

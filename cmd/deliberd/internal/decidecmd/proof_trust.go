@@ -81,7 +81,7 @@ func (a *app) mayReplace(path string, next trustfile.File) error {
 			"%s exists, and is not a trust file of this cluster", path)
 	}
 	_, err = a.CheckVoters(old, next.Links, next.Note)
-	if err == nil && len(next.Links) < len(old.Links) { // a closing checkpoint stays valid
+	if err == nil && cli.OfLaterVoters(old.Note, next.Note) { // a closing checkpoint stays valid
 		err = machine.Refuse(proof.CodeEpochEnded, "", "the node shows earlier voters")
 	}
 	if err != nil {

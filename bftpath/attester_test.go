@@ -21,6 +21,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )
@@ -255,7 +256,7 @@ func TestAJournalKeepsWhatCounts(t *testing.T) {
 	}
 	proof := &attest.Certificate{Statement: said(attest.Seen, 7).Statement, Votes: []attest.Vote{{Voter: 0}, {Voter: 1}}}
 	later := attest.View{Epoch: 2, Generation: 1}
-	claim := views.ClaimOf(proof, attest.Head{})
+	claim := signing.ClaimOf(proof, attest.Head{})
 	want := views.Journal{Muted: true, Report: &views.Report{View: later, Highest: claim, Certificate: proof},
 		Start: &views.Start{View: later, Base: claim, Certificate: proof, Reports: []views.Report{{View: later, Highest: claim}}}}
 	j, err := OpenKeyJournal(dir, key.X(), nil)

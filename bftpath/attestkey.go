@@ -13,7 +13,7 @@ import (
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/pbft"
 	"github.com/deliberd/deliberd/store"
@@ -76,7 +76,7 @@ func EraseAttestKey(dir, x string) error {
 type KeyJournal struct {
 	file  *journal
 	key   ed25519.PrivateKey
-	state views.Journal // what has to stay when the file is written afresh
+	state signing.Journal // what has to stay when the file is written afresh
 	used  int64
 }
 
@@ -124,7 +124,7 @@ func (j *KeyJournal) recall(items []item) error {
 }
 
 // State is the last statement of each kind that the journal holds.
-func (j *KeyJournal) State() views.Journal { return j.state }
+func (j *KeyJournal) State() signing.Journal { return j.state }
 
 // Sign signs with the key. The caller stores a statement before anybody else sees it.
 func (j *KeyJournal) Sign(message []byte) pbft.Signature {
@@ -132,7 +132,7 @@ func (j *KeyJournal) Sign(message []byte) pbft.Signature {
 }
 
 // Store makes statements durable, all or none. After an error the journal must be closed.
-func (j *KeyJournal) Store(later views.Journal) error {
+func (j *KeyJournal) Store(later signing.Journal) error {
 	j.state.Merge(later)
 	items := itemsOf(later)
 	if j.used += sizeOf(items); j.used <= compactFrom {
@@ -143,7 +143,7 @@ func (j *KeyJournal) Store(later views.Journal) error {
 	return j.file.rewrite(items)
 }
 
-func itemsOf(state views.Journal) (items []item) {
+func itemsOf(state signing.Journal) (items []item) {
 	for _, record := range state.Records() {
 		items = append(items, item{itemStatements, record})
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 	"github.com/deliberd/deliberd/internal/sys/disk/disktest"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
@@ -73,7 +74,7 @@ func (k *keyLife) sign(j *KeyJournal, log *leaves) error {
 		}
 		seen, final := k.trying[0], k.trying[1]
 		proof := &attest.Certificate{Statement: seen.Statement, Votes: []attest.Vote{{}}}
-		report := &views.Report{View: attest.View{Epoch: 1, Generation: end.Seq}, Highest: views.ClaimOf(proof, attest.Head{}), Certificate: proof}
+		report := &views.Report{View: attest.View{Epoch: 1, Generation: end.Seq}, Highest: signing.ClaimOf(proof, attest.Head{}), Certificate: proof}
 		if err := j.Store(views.Journal{Seen: &seen, Final: &final, Proof: proof, Report: report}); err != nil {
 			return err
 		}

@@ -18,7 +18,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/recovery"
-	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
@@ -140,7 +140,7 @@ func (s *survivor) missQuorum(ctx context.Context) (answering []string, err erro
 // newReport makes the key for the next epoch, and stores the report before anybody sees it.
 func (s *survivor) newReport(promise finality.Promise, file string) (*recovery.Report, error) {
 	r := &recovery.Report{V: recovery.Version, Certificate: promise.Certificate}
-	r.Closing = recovery.Closing{Node: s.keys.ID(), Highest: views.ClaimOf(promise.Certificate, promise.Head), Promise: promise.Signature}
+	r.Closing = recovery.Closing{Node: s.keys.ID(), Highest: signing.ClaimOf(promise.Certificate, promise.Head), Promise: promise.Signature}
 	err := s.store.ViewFinal(func(tx machine.Tx) (err error) {
 		head, err := fsm.ReadHead(tx)
 		if err != nil {

@@ -28,6 +28,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/recovery"
 	"github.com/deliberd/deliberd/internal/rules/trustfile"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/pbft"
@@ -588,8 +589,8 @@ func (c *cluster) recovery(survivors ...int) *recovery.Record {
 	}
 	var reports []*recovery.Report
 	for _, i := range survivors {
-		promise := views.NewReport(views.Epoch{Voters: e.Voters, Self: i, Opening: c.head(1),
-			Sign: func(message []byte) pbft.Signature { return pbft.Signature(ed25519.Sign(e.keys[i], message)) }}, views.Closed, cert)
+		promise := signing.NewReport(views.Epoch{Voters: e.Voters, Self: i, Opening: c.head(1),
+			Sign: func(message []byte) pbft.Signature { return pbft.Signature(ed25519.Sign(e.keys[i], message)) }}, signing.Closed, cert)
 		next := c.key()
 		c.secrets[next.Public().X()] = next
 		closing := recovery.Closing{Node: e.list[i].Node, Highest: promise.Highest, Promise: promise.Signature, AttestKey: next.Public().X(), Stamp: 1}

@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/bftpath"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 	"github.com/deliberd/deliberd/internal/sys/disk/disktest"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
@@ -189,7 +190,7 @@ func (q *quartet) sign(kind attest.Kind, generation uint64, head attest.Head) {
 
 func (q *quartet) reports(generation uint64) (out []views.Report) {
 	for _, e := range q.others {
-		out = append(out, *views.NewReport(e, generation, nil))
+		out = append(out, *signing.NewReport(e, generation, nil))
 	}
 	return out
 }
@@ -202,7 +203,7 @@ func (q *quartet) start(after uint64) *views.Start {
 		generation++
 	}
 	e := q.others[slices.IndexFunc(q.others, func(e views.Epoch) bool { return e.Self == int(generation%4) })]
-	return views.NewStart(e.Voters, q.reports(generation), e.Sign)
+	return signing.NewStart(e.Voters, q.reports(generation), e.Sign)
 }
 
 // said is the last statement of each kind that the voter has sent.

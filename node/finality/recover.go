@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/pbft"
@@ -42,7 +43,7 @@ func (s *Service) CloseEpoch(answering []string) (Promise, error) {
 		if d.journal != nil {
 			e.Sign, e.Journal = d.journal.Sign, d.journal.State()
 		}
-		if report, err = views.Close(e); err != nil || d.machine.Promised() == views.Closed {
+		if report, err = signing.Close(e); err != nil || d.machine.Promised() == signing.Closed {
 			return err
 		}
 		err = d.write(views.Journal{Report: report})
@@ -64,11 +65,11 @@ func (s *Service) CloseEpoch(answering []string) (Promise, error) {
 func (s *Service) HeldPromise() (Promise, error) {
 	var report *views.Report
 	err := s.call(func(d *driver) error {
-		if !d.entered || d.journal == nil || d.machine.Promised() != views.Closed {
+		if !d.entered || d.journal == nil || d.machine.Promised() != signing.Closed {
 			return machine.Refuse(api.CodeNotReady, "try again in a moment", "this node has not closed the epoch")
 		}
 		e := views.Epoch{Voters: d.voters, Self: d.voters.Index(d.cfg.Self), Opening: d.base, Sign: d.journal.Sign}
-		report = views.NewReport(e, views.Closed, d.highestHeld())
+		report = signing.NewReport(e, signing.Closed, d.highestHeld())
 		return nil
 	})
 	if err != nil {
@@ -85,7 +86,7 @@ func (d *driver) highestHeld() (best *attest.Certificate) {
 		known = append(known, a.Certificate)
 	}
 	for _, c := range known {
-		if c != nil && d.contains(c.Head) && views.ClaimOf(c, d.base).Outranks(views.ClaimOf(best, d.base)) {
+		if c != nil && d.contains(c.Head) && signing.ClaimOf(c, d.base).Outranks(signing.ClaimOf(best, d.base)) {
 			best = c
 		}
 	}
@@ -105,7 +106,7 @@ func (d *driver) mayClose(answering []string) error {
 		return machine.Refuse(api.CodeNotReady, "try again in a moment", "this node does not know the voters yet")
 	case d.voters.Index(d.cfg.Self) == pbft.Observer:
 		return machine.Refuse(membership.CodeNotMember, "run it for a surviving voter; this node follows the recovery by itself", "this node is not a voter of epoch %d", d.epoch)
-	case d.machine.Promised() == views.Closed:
+	case d.machine.Promised() == signing.Closed:
 		return nil
 	}
 	signers := 0

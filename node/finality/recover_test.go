@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 )
 
 // A head that this voter has signed as final may be attested elsewhere, so it must not be given up.
@@ -27,13 +28,13 @@ func TestAReportWithoutMissingEntriesKeepsWhatTheVoterHasSignedAsFinal(t *testin
 		var reports []views.Report
 		var coordinator views.Epoch
 		for _, e := range q.others {
-			reports = append(reports, *views.NewReport(e, generation, missing))
-			if e.Self == views.Coordinator(e.Voters, generation) {
+			reports = append(reports, *signing.NewReport(e, generation, missing))
+			if e.Self == signing.Coordinator(e.Voters, generation) {
 				coordinator = e
 			}
 		}
 		q.path.with(func() { q.path.blocked = true })
-		q.say(views.Message{Start: views.NewStart(coordinator.Voters, reports, coordinator.Sign)})
+		q.say(views.Message{Start: signing.NewStart(coordinator.Voters, reports, coordinator.Sign)})
 		wait()
 
 		ordinary, err := q.CloseEpoch(nil)

@@ -18,7 +18,8 @@ import (
 func loaded(t *testing.T) map[string]*packages.Package {
 	t.Helper()
 	mode := packages.NeedName | packages.NeedCompiledGoFiles | packages.NeedImports | packages.NeedDeps | packages.NeedTypes
-	list, err := packages.Load(&packages.Config{Mode: mode, Dir: root(t)}, "./pbft", "./pbft/quorum", "./pbft/sim", "./bftpath", "./attest", "./attest/sim", "./internal/rules/views")
+	list, err := packages.Load(&packages.Config{Mode: mode, Dir: root(t)}, "./pbft", "./pbft/quorum", "./pbft/sim", "./bftpath", "./attest", "./attest/sim",
+		"./internal/rules/views", "./internal/rules/views/signing", "./internal/rules/views/sim")
 	if err != nil {
 		t.Fatal(err)
 	}

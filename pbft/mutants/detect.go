@@ -52,7 +52,7 @@ var detectors = []detector{
 	{"model", tests("pbft/model")},
 	{"driver", tests("bftpath")},
 	{"log", tests("attest")},
-	{"views", tests("internal/rules/views/sim", "internal/rules/views")},
+	{"views", tests("internal/rules/views/sim", "internal/rules/views", "internal/rules/views/signing")},
 	{"trace", traces},
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft/quorum"
 )
@@ -200,8 +200,8 @@ func (r *Record) Lost() []string {
 	return out
 }
 
-func (r *Record) certified() views.Claim {
-	return views.ClaimOf(r.Certificate, r.Closings[0].Highest.Head)
+func (r *Record) certified() signing.Claim {
+	return signing.ClaimOf(r.Certificate, r.Closings[0].Highest.Head)
 }
 
 // Certified is the head that covers all that was attested.

@@ -6,7 +6,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 	"github.com/deliberd/deliberd/pbft"
@@ -55,13 +55,13 @@ func (e Epoch) attesters() (*attest.Voters, error) {
 }
 
 // claimOf names a certificate, which is not nil.
-func claimOf(c *attest.Certificate) views.Claim { return views.ClaimOf(c, attest.Head{}) }
+func claimOf(c *attest.Certificate) signing.Claim { return signing.ClaimOf(c, attest.Head{}) }
 
 // Closing is a voter's last statement in an epoch.
 type Closing struct {
 	Node    string         `json:"node"`
-	Highest views.Claim    `json:"highest"` // of the certificates that it holds
-	Promise pbft.Signature `json:"promise"` // signature of its views.Report of Highest for generation views.Closed
+	Highest signing.Claim  `json:"highest"` // of the certificates that it holds
+	Promise pbft.Signature `json:"promise"` // signature of its signing.Report of Highest for generation signing.Closed
 	// Stored is the head that the node cannot undo. It exceeds Highest only in a data
 	// directory that was migrated while the end of its log was not attested.
 	Stored    attest.Head   `json:"stored"`
@@ -102,7 +102,7 @@ func (c Closing) check(e Epoch, voters *attest.Voters) error {
 	if payload, err := c.payload(e); err != nil || identity.VerifyDetached(typClosing, payload, c.Signature) != nil {
 		return bad("the report of %s is not signed by that node", c.Node)
 	}
-	promise := views.Report{View: attest.View{Epoch: e.Number, Generation: views.Closed}, Highest: c.Highest}
+	promise := signing.Report{View: attest.View{Epoch: e.Number, Generation: signing.Closed}, Highest: c.Highest}
 	if !voters.Committee().Signed(index, promise.SignedBytes(voters), &c.Promise) {
 		return bad("the report of %s is not signed by its attestation key", c.Node)
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/recovery"
-	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 	"github.com/deliberd/deliberd/membership"
@@ -162,10 +162,10 @@ func (w *world) checkpoint(epoch uint64, head attest.Head) string {
 // report closes the world's epoch at a voter; without a certificate it reports the current head as the opening one.
 func (w *world) report(voter int, c *attest.Certificate, changes ...func(*recovery.Closing)) *recovery.Report {
 	v := w.epoch.Voters[voter]
-	promise := views.NewReport(views.Epoch{Voters: w.attesters(w.epoch.Number), Self: voter, Opening: w.head(),
+	promise := signing.NewReport(signing.Epoch{Voters: w.attesters(w.epoch.Number), Self: voter, Opening: w.head(),
 		Sign: func(message []byte) pbft.Signature {
 			return pbft.Signature(ed25519.Sign(w.keys[v.AttestKey].Private(), message))
-		}}, views.Closed, c)
+		}}, signing.Closed, c)
 	r := &recovery.Report{V: recovery.Version, Epoch: w.epoch, Certificate: c,
 		Closing: recovery.Closing{Node: v.Node, Highest: promise.Highest, Promise: promise.Signature, AttestKey: w.key("next " + v.Node).Public().X(), Stamp: w.now()}}
 	for _, change := range changes {

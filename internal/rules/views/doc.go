@@ -1,5 +1,6 @@
-// Package views is the state machine of finality: it decides which view a node is
-// in, what it signs there, and when a view ends. docs/internals/finality.md has the protocol.
+// Package views is the state machine of finality. Package signing decides which view a node is in
+// and what it signs there. This package is its pacemaker: it times the leader, and decides when a view should
+// end. docs/internals/finality.md has the protocol.
 //
 // A view is an epoch (a set of voters) and a generation. Within a view an
 // [attest.Engine] signs seen and final. A view ends by a handover, when the entry
@@ -18,7 +19,7 @@
 // From state-machine version 3 on, the coordinator is also the view's [Fixed] leader, so
 // every change of leader is a reset.
 //
-// A report for the generation [Closed] ends a key's part in the epoch ([Close]).
+// A report for the generation [signing.Closed] ends a key's part in the epoch ([signing.Close]).
 //
 // # What the caller must do
 //

@@ -1,6 +1,10 @@
 package views
 
-import "time"
+import (
+	"time"
+
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
+)
 
 // Leadership is how a node's Raft group gets its leader.
 type Leadership uint8
@@ -31,17 +35,17 @@ func (m *Machine) stateLeadership(s *Status) {
 		return
 	}
 	s.Cramped, s.Elects = o.Cramped, o.Leadership == Elected
-	if (o.Resigned || m.outlived()) && m.Promised() == m.view.Generation { // also without a key, which asks for nothing else
-		s.Stop, s.Ground = max(s.Stop, m.view.Generation+1), Resigned
+	if (o.Resigned || m.outlived()) && m.Promised() == m.View().Generation { // also without a key, which asks for nothing else
+		s.Stop, s.Ground = max(s.Stop, m.View().Generation+1), Resigned
 	}
 }
 
 // statusIn is the recent status of a voter in this view, whether or not it can sign; else nil.
 func (m *Machine) statusIn(voter int) *Status {
-	if voter == m.epoch.Self {
+	if voter == m.self {
 		return m.status()
 	}
-	if p := &m.peers[voter]; p.status != nil && p.status.View == m.view && m.now-p.heardAt <= m.hearing() {
+	if p := &m.peers[voter]; p.status != nil && p.status.View == m.View() && m.now-p.heardAt <= m.hearing() {
 		return p.status
 	}
 	return nil
@@ -49,18 +53,18 @@ func (m *Machine) statusIn(voter int) *Status {
 
 // resigned reports whether the leader has asked to be replaced.
 func (m *Machine) resigned() bool {
-	leader := m.epoch.Voters.Index(m.leader)
+	leader := m.voters.Index(m.leader)
 	if leader < 0 || !m.modern() {
 		return false
 	}
 	s := m.statusIn(leader)
-	return s != nil && s.Ground == Resigned && s.Stop > m.view.Generation
+	return s != nil && s.Ground == Resigned && s.Stop > m.View().Generation
 }
 
 // leaderGone reports whether the leader's statuses have ended, or have not begun in time.
 func (m *Machine) leaderGone() bool {
-	leader := m.epoch.Voters.Index(m.leader)
-	if leader < 0 || leader == m.epoch.Self {
+	leader := m.voters.Index(m.leader)
+	if leader < 0 || leader == m.self {
 		return false
 	}
 	if p := &m.peers[leader]; p.status != nil {
@@ -73,9 +77,9 @@ func (m *Machine) leaderGone() bool {
 // heard and has disk space, or else is heard. Only a coordinator's own conduct makes a voter
 // skip it, so Byzantine voters get no more turns than honest ones.
 func (m *Machine) successor(failed uint64) uint64 {
-	v, cramped := m.epoch.Voters, uint64(0)
+	v, cramped := m.voters, uint64(0)
 	for generation := failed + 1; m.modern() && generation < failed+uint64(v.N()); generation++ {
-		switch s := m.heard(Coordinator(v, generation)); {
+		switch s := m.heard(signing.Coordinator(v, generation)); {
 		case s == nil:
 		case !s.Cramped:
 			return generation
@@ -88,7 +92,7 @@ func (m *Machine) successor(failed uint64) uint64 {
 
 // watchMajority times for how long Raft's majority has been heard without the quorum that a reset needs.
 func (m *Machine) watchMajority(elapsed time.Duration) {
-	v, present, signers := m.epoch.Voters, 0, 0
+	v, present, signers := m.voters, 0, 0
 	for i := range m.peers {
 		if s := m.statusIn(i); s != nil {
 			present++
@@ -116,13 +120,13 @@ func (m *Machine) NeedsElections() bool {
 			electing++
 		}
 	}
-	return electing > m.epoch.Voters.F() || m.stranded >= m.cfg.Patience/2 && m.grounds.seen.Unheard >= max(m.cfg.Patience, 2*m.grounds.silence)
+	return electing > m.voters.F() || m.stranded >= m.cfg.Patience/2 && m.grounds.seen.Unheard >= max(m.cfg.Patience, 2*m.grounds.silence)
 }
 
 // MustResign reports whether this node was elected in a view that a reset would give a fixed
 // leader. If it does not resign, the voters reset on the ground [Elections].
 func (m *Machine) MustResign() bool {
-	v := m.epoch.Voters
-	return v != nil && v.F() > 0 && m.epoch.Self >= 0 && m.grounds.seen.outdated() && m.grounds.seen.Leader == v.Node(m.epoch.Self) &&
+	v := m.voters
+	return v != nil && v.F() > 0 && m.self >= 0 && m.grounds.seen.outdated() && m.grounds.seen.Leader == v.Node(m.self) &&
 		!m.grounds.seen.Pinned && m.tally().heard >= v.Q()
 }

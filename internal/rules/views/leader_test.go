@@ -110,7 +110,9 @@ func TestOnlyTheLeaderCanResign(t *testing.T) {
 
 func TestALeaderWhoseSigningIsDisabledCanResign(t *testing.T) {
 	c := newFixed(t, 4)
-	c.members[0].mute()
+	c.members[0].epoch.Journal.Muted = true
+	c.restart(0)
+	c.run(step)
 	c.members[0].sees.Resigned = true
 	c.run(step)
 	c.wantGeneration(1)

@@ -3,6 +3,9 @@ package views
 import (
 	"slices"
 	"time"
+
+	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 )
 
 // resetState is this node's part in ending the view.
@@ -19,7 +22,7 @@ type resetState struct {
 // resets reports whether this node takes part in resets. With f = 0 one stop would
 // outvote nobody's fault.
 func (m *Machine) resets() bool {
-	return !m.cfg.Passive && m.hasKey() && m.epoch.Voters.F() > 0 && !m.grounds.seen.Pinned
+	return !m.cfg.Passive && m.signer.HasKey() && m.voters.F() > 0 && !m.grounds.seen.Pinned
 }
 
 // tally is what the voters that are heard say.
@@ -32,7 +35,7 @@ type tally struct {
 }
 
 func (m *Machine) tally() tally {
-	t := tally{f: m.epoch.Voters.F(), stops: make([]uint64, len(m.peers)), promises: make([]uint64, len(m.peers))}
+	t := tally{f: m.voters.F(), stops: make([]uint64, len(m.peers)), promises: make([]uint64, len(m.peers))}
 	ahead := 0
 	for i := range m.peers {
 		s := m.heard(i)
@@ -40,15 +43,15 @@ func (m *Machine) tally() tally {
 			continue
 		}
 		t.heard++
-		if s.View.Generation > m.view.Generation {
+		if s.View.Generation > m.View().Generation {
 			ahead++
 		}
 		t.stops[i], t.promises[i] = max(s.Stop, s.Promised), s.Promised
-		if t.stops[i] > m.view.Generation {
+		if t.stops[i] > m.View().Generation {
 			t.grounds[s.Ground]++
 		}
 	}
-	t.late = ahead > t.f || m.floor > m.view.Generation
+	t.late = ahead > t.f || m.signer.Overtaken()
 	return t
 }
 
@@ -75,7 +78,7 @@ func (m *Machine) watch(elapsed time.Duration) {
 		m.grounds.timers = timers{}
 		return
 	}
-	t, v := m.tally(), m.epoch.Voters
+	t, v := m.tally(), m.voters
 	if t.heard < v.Q() {
 		if m.isolated += elapsed; m.isolated >= m.grounds.deadline.limit {
 			m.grounds.timers, m.joining, m.awaiting = timers{}, 0, 0
@@ -87,7 +90,7 @@ func (m *Machine) watch(elapsed time.Duration) {
 	if m.joining += elapsed; kthHighest(t.stops, v.F()+1) <= promised {
 		m.joining = 0
 	}
-	if promised == m.view.Generation {
+	if promised == m.View().Generation {
 		m.grounds.pass(elapsed, m.progress())
 		if m.grounds.doubted += elapsed; !m.doubts() {
 			m.grounds.doubted = 0
@@ -102,14 +105,14 @@ func (m *Machine) watch(elapsed time.Duration) {
 func (m *Machine) progress() progress {
 	sizes := make([]uint64, len(m.peers))
 	for i := range m.peers {
-		if seen := m.peers[i].held[0]; seen != nil && seen.View == m.view {
+		if seen := m.signer.SeenBy(i); seen != nil && seen.View == m.View() {
 			sizes[i] = seen.Head.Size
 		}
 	}
 	return progress{
-		known:    max(m.last.Head.Size, kthHighest(sizes, m.epoch.Voters.F()+1)),
-		attested: m.finalHead().Size,
-		begun:    m.attested != nil && m.attested.View == m.view,
+		known:    max(m.signer.LastHead().Size, kthHighest(sizes, m.voters.F()+1)),
+		attested: m.signer.FinalHead().Size,
+		begun:    m.signer.BaseAttested(),
 	}
 }
 
@@ -119,26 +122,26 @@ func (m *Machine) progress() progress {
 // expensive entries from it, and could otherwise lengthen the deadline alone. Nor has one that
 // resigns before its base is attested.
 func (m *Machine) giveUp(cause Ground) {
-	g, v, promised := &m.grounds, m.epoch.Voters, m.Promised()
+	g, v, promised := &m.grounds, m.voters, m.Promised()
 	if g.deadline.steady = 0; m.stop > promised && (m.ground == SlowLeader || m.ground == WrongClock) {
 		g.haste = append(g.haste, m.now)
 	}
 	late := g.base > 0 && cause != Resigned && !m.resigned() || g.oldest() >= g.deadline.limit*3/4
-	if promised > m.view.Generation || late && !(m.inherited && m.finalHead().Size <= m.base.Size) {
-		g.deadline.miss(v.Node(Coordinator(v, promised)), v.F())
+	if promised > m.View().Generation || late && !(m.inherited && m.signer.FinalHead().Size <= m.signer.Base().Size) {
+		g.deadline.miss(v.Node(signing.Coordinator(v, promised)), v.F())
 	}
 }
 
 // wanted is the generation that this node has a reason to ask for now; 0: none.
 func (m *Machine) wanted(t *tally) (uint64, Ground) {
-	v, promised, limit := m.epoch.Voters, m.Promised(), m.grounds.deadline.limit
+	v, promised, limit := m.voters, m.Promised(), m.grounds.deadline.limit
 	if m.joining >= limit {
 		if joined := kthHighest(t.stops, v.F()+1); joined > promised {
 			return joined, t.ground()
 		}
 	}
-	if promised > m.view.Generation {
-		wait, coordinator := limit/2, Coordinator(v, promised)
+	if promised > m.View().Generation {
+		wait, coordinator := limit/2, signing.Coordinator(v, promised)
 		if m.heard(coordinator) == nil || v.Node(coordinator) == m.leader {
 			wait /= 2
 		}
@@ -150,9 +153,9 @@ func (m *Machine) wanted(t *tally) (uint64, Ground) {
 	switch ground := m.grounds.ground(m.leaderGone(), m.grounds.haste.allows(m.now, v.F())); {
 	case m.resigned():
 		return m.successor(promised), Resigned
-	case m.left, // it cannot judge the leader any more
-		ground == Stall && m.diverged > 0,
-		m.diverged > v.F() && m.grounds.stalled >= limit/4: // an honest voter has another log
+	case m.signer.Left(), // it cannot judge the leader any more
+		ground == Stall && m.signer.Diverged() > 0,
+		m.signer.Diverged() > v.F() && m.grounds.stalled >= limit/4: // an honest voter has another log
 		return m.successor(promised), Fork
 	case ground == NoGround:
 		return 0, NoGround
@@ -168,7 +171,7 @@ func (m *Machine) decide() {
 		m.stop, m.ground = 0, NoGround
 		return
 	}
-	t, v := m.tally(), m.epoch.Voters
+	t, v := m.tally(), m.voters
 	if stop, ground := m.wanted(&t); stop > m.stop {
 		m.stop, m.ground, m.stopUntil = stop, ground, m.now+2*m.interval()
 		m.announce()
@@ -177,98 +180,21 @@ func (m *Machine) decide() {
 		m.stop, m.ground = stop, ground
 	}
 	generation := max(kthHighest(t.stops, v.Q()), kthHighest(t.promises, v.F()+1))
-	if generation <= m.Promised() || generation == Closed || !m.vouched() {
+	if !m.signer.MayPromise(generation) {
 		return
 	}
 	if m.cause == NoGround {
 		m.cause = t.ground()
 	}
 	m.giveUp(m.cause)
-	m.record(Journal{Report: NewReport(m.epoch, generation, m.top)})
+	m.signer.Promise(generation)
 	m.joining, m.awaiting = 0, 0
 	m.announce()
 }
 
-// sendReport sends the stored report to its coordinator, until the start comes.
-func (m *Machine) sendReport() {
-	r := m.journal.Report
-	if !m.hasKey() || !m.stored(Journal{Report: r}) || r.View.Generation <= m.view.Generation {
-		return
-	}
-	if to := Coordinator(m.epoch.Voters, r.View.Generation); to != m.epoch.Self {
-		m.send(m.epoch.Voters.Node(to), Message{Report: r})
-		return
-	}
-	m.peers[m.epoch.Self].offered = r
-	m.coordinate(r.View.Generation)
-}
-
-// stepReport takes a report for a generation that this node coordinates.
-func (m *Machine) stepReport(r *Report) error {
-	generation := r.View.Generation
-	if generation <= m.view.Generation || generation == Closed || Coordinator(m.epoch.Voters, generation) != m.epoch.Self {
-		return nil
-	}
-	if err := r.Check(m.epoch.Voters, m.epoch.Opening); err != nil {
-		return err
-	}
-	m.holdReport(r)
-	if p := &m.peers[r.Voter]; p.offered == nil || generation > p.offered.View.Generation {
-		p.offered = r
-	}
-	m.coordinate(generation)
-	return nil
-}
-
-// holdReport remembers a verified report, to show it to its signer.
-func (m *Machine) holdReport(r *Report) {
-	if r.Voter == m.epoch.Self && m.journal.lacksReport(r) {
-		m.mute()
-	}
-	if p := &m.peers[r.Voter]; p.report == nil || r.View.Generation > p.report.View.Generation {
-		p.report = r
-	}
-}
-
-// coordinate starts a generation once q voters have reported for it. The coordinator
-// adopts its own start, so it signs no second one.
-func (m *Machine) coordinate(generation uint64) {
-	if !m.hasKey() || !m.vouched() || generation <= m.view.Generation || generation < max(m.Promised(), m.floor) {
-		return
-	}
-	var reports []Report
-	for _, p := range m.peers {
-		if p.offered != nil && p.offered.View.Generation == generation {
-			reports = append(reports, *p.offered)
-		}
-	}
-	if v := m.epoch.Voters; len(reports) >= v.Q() {
-		m.adopt(NewStart(v, reports[:v.Q()], m.epoch.Sign))
-	}
-}
-
-// stepStart adopts a valid start of a later generation, unless a still later one is known
-// to have attested something.
-func (m *Machine) stepStart(s *Start) error {
-	if s.View.Generation <= m.view.Generation || s.View.Generation < m.floor {
-		return nil
-	}
-	if err := s.Check(m.epoch.Voters, m.epoch.Opening); err != nil {
-		return err
-	}
-	if Coordinator(m.epoch.Voters, s.View.Generation) == m.epoch.Self {
-		m.mute() // this key signed it, and the journal does not know
-	}
-	for i := range s.Reports {
-		m.holdReport(&s.Reports[i])
-	}
-	m.adopt(s)
-	return nil
-}
-
-// adopt moves to the view of a start. The group begins once the start is stored.
-func (m *Machine) adopt(s *Start) {
-	v, cause, promised := m.epoch.Voters, m.cause, m.Promised()
+// endView judges the leader of the view that a start ends, and restarts the timers for the next.
+func (m *Machine) endView(s *Start) {
+	v, cause, promised := m.voters, m.cause, m.Promised()
 	if t := m.tally(); cause == NoGround {
 		cause = t.ground()
 	}
@@ -279,12 +205,10 @@ func (m *Machine) adopt(s *Start) {
 		m.resetState = resetState{}
 	}
 	m.leader = m.stoppedLeader()
-	m.ready.Reset = &Reset{View: s.View, Base: s.Base.Head, Ground: cause, Leader: m.leader, Deadline: m.grounds.deadline.limit}
+	m.reset = &Reset{View: s.View, Base: s.Base.Head, Ground: cause, Leader: m.leader, Deadline: m.grounds.deadline.limit}
 	if cause == NoGround {
-		m.ready.Reset.Leader = "" // it may have heard of the next one already
+		m.reset.Leader = "" // it may have heard of the next one already
 	}
-	m.record(Journal{Start: s})
-	m.top = higher(m.top, s.Certificate)
 	if m.grounds.seen.Alive || m.grounds.seen.Leadership == Fixed || cause == Fork {
 		m.shun(m.leader)
 	} else if m.leader != "" && !slices.Contains(m.shunned, m.leader) {
@@ -292,49 +216,19 @@ func (m *Machine) adopt(s *Start) {
 		m.shun("")
 	}
 	m.grounds.restart()
-	stopped := m.leader
-	m.leader, m.inherited = "", s.Base.Head != m.base
-	m.open(s)
-	if at := slices.Index(m.unbegun.Holders, stopped); at >= 0 { // it is asked last
-		m.unbegun.Holders = slices.Concat(m.unbegun.Holders[at+1:], m.unbegun.Holders[:at+1])
-	}
-	m.unbegun.First, m.unbegun.Shunned = m.candidate(Coordinator(v, s.View.Generation)), slices.Clone(m.shunned)
-	if m.lostTo(m.attested) {
-		m.abandon(m.attested)
-	}
+	first := m.candidate(signing.Coordinator(v, s.View.Generation))
+	m.viewState = viewState{advice: advice{stopped: m.leader, first: first, shunned: slices.Clone(m.shunned)}}
+	m.leader, m.inherited = "", s.Base.Head != m.signer.Base()
 }
 
-// stoppedLeader is the one that most voters name, if more than f do; else the one that this
-// node knows. Voters that shun different leaders would split the next election.
-func (m *Machine) stoppedLeader() string {
-	v, named := m.epoch.Voters, make([]int, len(m.peers)+1)
-	for i := range m.peers {
-		if s := m.heard(i); s != nil && s.View == m.view && int(s.Leader) < len(named) {
-			named[s.Leader]++
-		}
-	}
-	if most := slices.Max(named[1:]); most > v.F() {
-		return v.Node(slices.Index(named[1:], most))
-	}
-	return m.leader
+// noteCheckpoint restarts the timers that any progress ends.
+func (m *Machine) noteCheckpoint(c *attest.Certificate) {
+	m.countMissed(c)
+	m.grounds.stalled, m.joining = 0, 0
 }
 
-// shun notes a voter that should not lead. Only the last f are, so that an honest one can.
-func (m *Machine) shun(node string) {
-	if node != "" {
-		m.shunned = append(slices.DeleteFunc(m.shunned, func(s string) bool { return s == node }), node)
-	}
-	m.shunned = m.shunned[max(0, len(m.shunned)-m.epoch.Voters.F()):]
-}
-
-// candidate is the first voter from a place on that is not shunned, and not known to be away.
-func (m *Machine) candidate(from int) string {
-	v := m.epoch.Voters
-	for i := range v.N() {
-		at := (from + i) % v.N()
-		if away := m.peers[at].status != nil && m.now-m.peers[at].heardAt > m.hearing(); !away && !slices.Contains(m.shunned, v.Node(at)) {
-			return v.Node(at)
-		}
-	}
-	return ""
+// kthHighest sorts the numbers, and returns the highest that k of them reach.
+func kthHighest(numbers []uint64, k int) uint64 {
+	slices.Sort(numbers)
+	return numbers[len(numbers)-k]
 }

@@ -20,13 +20,13 @@ const (
 func (m *Machine) Signing(voter int) bool {
 	p := &m.peers[voter]
 	switch {
-	case m.closed:
+	case m.signer.EpochClosed():
 		return true
 	case m.Silenced(voter):
 		return false
-	case m.epoch.Self == pbft.Observer: // it gets neither statements nor regular statuses
+	case m.self == pbft.Observer: // it gets neither statements nor regular statuses
 		return true
-	case voter != m.epoch.Self && m.now-max(p.heardAt, m.enteredAt) > signingGrace:
+	case voter != m.self && m.now-max(p.heardAt, m.enteredAt) > signingGrace:
 		return false
 	}
 	return p.missed < missedLimit || m.now-p.missedAt <= signingGrace
@@ -35,13 +35,13 @@ func (m *Machine) Signing(voter int) bool {
 // countMissed notes which voters have not signed as far as a new checkpoint. An honest voter
 // signs the latest head even if it is attested already, which clears its count.
 func (m *Machine) countMissed(c *attest.Certificate) {
-	own := slices.ContainsFunc(c.Votes, func(v attest.Vote) bool { return v.Voter == m.epoch.Self })
+	own := slices.ContainsFunc(c.Votes, func(v attest.Vote) bool { return v.Voter == m.self })
 	for i := range m.peers {
 		p := &m.peers[i]
 		// A voter may have signed an old checkpoint while this node was away.
-		seen, witnessed := p.held[0], m.heard(i) != nil && (own || m.heard(i).Attested < c.Head.Size)
-		if i == m.epoch.Self {
-			seen = m.journal.Seen
+		seen, witnessed := m.signer.SeenBy(i), m.heard(i) != nil && (own || m.heard(i).Attested < c.Head.Size)
+		if i == m.self {
+			seen = m.signer.OwnSeen()
 		}
 		if !witnessed || seen != nil && seen.Head.Size >= c.Head.Size {
 			continue

@@ -6,43 +6,48 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 )
 
 // reports are those of the first q voters for generation 1. Only the last has a certificate.
 func (c *cluster) reports() []Report {
 	c.wantProgress()
-	return []Report{*NewReport(c.members[0].epoch, 1, nil), *NewReport(c.members[1].epoch, 1, nil), *NewReport(c.members[2].epoch, 1, c.members[2].top)}
+	return []Report{
+		*signing.NewReport(c.members[0].epoch, 1, nil),
+		*signing.NewReport(c.members[1].epoch, 1, nil),
+		*signing.NewReport(c.members[2].epoch, 1, c.members[2].epoch.Journal.Highest()),
+	}
 }
 
 func TestOnlyAStartFromTheHighestOfQReportsIsValid(t *testing.T) {
 	c := newCluster(t, 4)
 	reports, sign := c.reports(), c.members[1].epoch.Sign
-	if s := NewStart(c.voters, reports, sign); s.Check(c.voters, opening) != nil || s.Base != reports[2].Highest {
+	if s := signing.NewStart(c.voters, reports, sign); s.Check(c.voters, opening) != nil || s.Base != reports[2].Highest {
 		t.Fatalf("the start is %+v", s)
 	}
 	for name, change := range map[string]func(*Start){
 		"a lower base":                 func(s *Start) { s.Base, s.Certificate = reports[0].Highest, nil },
-		"a base that nobody reported":  func(s *Start) { s.Reports[2] = *NewReport(c.members[2].epoch, 1, nil) },
+		"a base that nobody reported":  func(s *Start) { s.Reports[2] = *signing.NewReport(c.members[2].epoch, 1, nil) },
 		"no certificate":               func(s *Start) { s.Certificate = nil },
 		"too few votes":                func(s *Start) { s.Certificate = &attest.Certificate{Statement: s.Certificate.Statement} },
 		"too few reports":              func(s *Start) { s.Reports = s.Reports[1:] },
 		"one report twice":             func(s *Start) { s.Reports[0] = s.Reports[1] },
 		"a forged report":              func(s *Start) { s.Reports[0].Signature[0]++ },
 		"a report of no voter":         func(s *Start) { s.Reports[2].Voter = 4 },
-		"another generation's report":  func(s *Start) { s.Reports[0] = *NewReport(c.members[0].epoch, 5, nil) },
+		"another generation's report":  func(s *Start) { s.Reports[0] = *signing.NewReport(c.members[0].epoch, 5, nil) },
 		"another coordinator's start":  func(s *Start) { s.View.Generation = 2 },
 		"a checkpoint as its evidence": func(s *Start) { s.Certificate = c.members[0].final },
 	} {
-		s := NewStart(c.voters, reports, sign)
+		s := signing.NewStart(c.voters, reports, sign)
 		change(s)
 		if s.Signature = sign(s.SignedBytes(c.voters)); s.Check(c.voters, opening) == nil {
 			t.Errorf("a start with %s is valid", name)
 		}
 	}
 	for i := range reports {
-		reports[i] = *NewReport(c.members[i].epoch, Closed, nil)
+		reports[i] = *signing.NewReport(c.members[i].epoch, signing.Closed, nil)
 	}
-	if NewStart(c.voters, reports, c.members[Coordinator(c.voters, Closed)].epoch.Sign).Check(c.voters, opening) == nil {
+	if signing.NewStart(c.voters, reports, c.members[signing.Coordinator(c.voters, signing.Closed)].epoch.Sign).Check(c.voters, opening) == nil {
 		t.Error("closing reports make a start")
 	}
 }
@@ -57,7 +62,7 @@ func TestALaterGenerationOutranksALargerHead(t *testing.T) {
 func TestNoChangedByteOfAStartOrReportIsAccepted(t *testing.T) {
 	c := newCluster(t, 4)
 	reports := c.reports()
-	for _, m := range []Message{{Report: &reports[2]}, {Start: NewStart(c.voters, reports, c.members[1].epoch.Sign)}} {
+	for _, m := range []Message{{Report: &reports[2]}, {Start: signing.NewStart(c.voters, reports, c.members[1].epoch.Sign)}} {
 		for at := range m.Encode() {
 			text := m.Encode()
 			text[at] ^= 0x10

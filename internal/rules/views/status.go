@@ -9,21 +9,11 @@ import (
 
 // peer is what is known of one voter in the epoch.
 type peer struct {
-	status   *Status // the last one; nil: none has come
-	heardAt  time.Duration
-	question uint64            // its last one
-	held     [2]*attest.Signed // its highest seen and final
-	report   *Report           // its last one
-	offered  *Report           // its last one to this node as coordinator, with the certificate
+	status  *Status // the last one; nil: none has come
+	heardAt time.Duration
 
 	missed   int           // checkpoints since its last new statement
 	missedAt time.Duration // of the first of them
-}
-
-func (p *peer) hold(s attest.Signed) {
-	if at := &p.held[s.Kind-attest.Seen]; *at == nil || outranks(s.Statement, (*at).Statement) {
-		*at, p.missed = &s, 0
-	}
 }
 
 // interval is the time between two statuses.
@@ -35,7 +25,7 @@ func (m *Machine) hearing() time.Duration { return max(3*m.interval(), m.cfg.Pat
 // heard is the status of a voter that is there and can sign, this node included; else nil.
 func (m *Machine) heard(voter int) *Status {
 	p := &m.peers[voter]
-	if voter == m.epoch.Self && m.hasKey() {
+	if voter == m.self && m.signer.HasKey() {
 		return m.status()
 	}
 	if p.status == nil || p.status.Mute || m.now-p.heardAt > m.hearing() {
@@ -47,27 +37,18 @@ func (m *Machine) heard(voter int) *Status {
 // Silenced reports whether a voter, which may be this node, is known to sign nothing more
 // in the epoch.
 func (m *Machine) Silenced(voter int) bool {
-	if voter == m.epoch.Self {
-		return !m.hasKey()
+	if voter == m.self {
+		return !m.signer.HasKey()
 	}
 	return m.peers[voter].status != nil && m.peers[voter].status.Mute
 }
 
-// vouched reports whether q voters, this one included, have said what they hold of this
-// key. Until then the journal may be an old copy, and the key signs nothing.
-func (m *Machine) vouched() bool {
-	count := 1
-	for i := range m.peers {
-		if m.peers[i].status != nil {
-			count++
-		}
-	}
-	return m.cfg.Passive || count >= m.epoch.Voters.Q()
-}
-
 func (m *Machine) status() *Status {
-	s := &Status{View: m.view, Promised: m.Promised(), Stop: m.stop, Ground: m.ground, Attested: m.finalHead().Size, Busy: m.grounds.seen.Busy, Mute: !m.hasKey()}
-	s.Leader = uint16(m.epoch.Voters.Index(m.leader) + 1)
+	s := &Status{
+		View: m.View(), Promised: m.Promised(), Stop: m.stop, Ground: m.ground,
+		Attested: m.signer.FinalHead().Size, Busy: m.grounds.seen.Busy, Mute: !m.signer.HasKey(),
+	}
+	s.Leader = uint16(m.voters.Index(m.leader) + 1)
 	if m.cause != NoGround {
 		s.Ground = m.cause
 	}
@@ -77,26 +58,21 @@ func (m *Machine) status() *Status {
 
 // tell sends a voter this node's status, and what this node holds of it.
 func (m *Machine) tell(voter int, ask bool) {
-	s, p := m.status(), &m.peers[voter]
-	s.Ask, s.YourReport = ask, p.report
-	for _, held := range p.held {
-		if held != nil {
-			s.Yours = append(s.Yours, *held)
-		}
-	}
-	m.send(m.epoch.Voters.Node(voter), Message{Status: s})
+	s, reminder := m.status(), m.signer.ReminderFor(voter)
+	s.Ask, s.Yours, s.YourReport = ask, reminder.Yours, reminder.YourReport
+	m.send(m.voters.Node(voter), Message{Status: s})
 }
 
 // announce tells all voters. An observer tells one after the other, to learn of later
 // views and whether they sign.
 func (m *Machine) announce() {
-	if m.epoch.Self == pbft.Observer {
+	if m.self == pbft.Observer {
 		m.polled++
 		m.tell(m.polled%len(m.peers), true)
 		return
 	}
 	for i := range m.peers {
-		if i != m.epoch.Self {
+		if i != m.self {
 			m.tell(i, m.peers[i].status == nil)
 		}
 	}
@@ -104,42 +80,46 @@ func (m *Machine) announce() {
 
 // pulse repeats, each interval, what may have been lost.
 func (m *Machine) pulse() {
-	if m.now < m.statusAt || m.closed {
+	if m.now < m.statusAt || m.signer.EpochClosed() {
 		return
 	}
 	m.statusAt = m.now + m.interval()
 	m.announce()
-	m.sendReport()
-	m.askAgain()
-	m.reach()
+	m.signer.Repeat()
 }
 
-// stepStatus takes a voter's status. Only a statement that would mute this key is verified.
-func (m *Machine) stepStatus(from int, s *Status) error {
-	if from == m.epoch.Self {
+// stepStatus takes the status of any peer.
+func (m *Machine) stepStatus(from string, s *Status) error {
+	m.signer.Update(from, s.View)
+	if s.View.Epoch > m.View().Epoch && s.Ask { // it has just handed over
+		m.send(from, Message{Status: &Status{View: m.View(), Mute: true}})
+	}
+	if s.View.Epoch != m.View().Epoch || m.signer.EpochClosed() {
 		return nil
 	}
-	for _, own := range s.Yours {
-		if own.Voter == m.epoch.Self && m.hasKey() && m.journal.lacks(own.Statement) {
-			if _, err := m.epoch.Voters.Verify(own); err != nil {
-				return err
-			}
-			m.mute()
-		}
+	defer m.signer.Settle()
+	switch voter := m.voters.Index(from); {
+	case m.cfg.Passive, voter == m.self: // an observer answers no other observer either
+	case voter != pbft.Observer:
+		return m.hearVoter(voter, s)
+	case s.Ask:
+		m.send(from, Message{Status: &Status{View: m.View(), Mute: !m.Signing(m.self)}})
 	}
-	if own := s.YourReport; own != nil && own.Voter == m.epoch.Self && m.hasKey() && m.journal.lacksReport(own) {
-		if err := own.checkSignature(m.epoch.Voters); err != nil {
-			return err
-		}
-		m.mute()
+	return nil
+}
+
+// hearVoter takes the status of another voter of the epoch.
+func (m *Machine) hearVoter(from int, s *Status) error {
+	if err := m.signer.Remind(from, s.reminder()); err != nil {
+		return err
 	}
 	m.peers[from].status, m.peers[from].heardAt = s, m.now
 	if s.Ask {
 		m.tell(from, false)
 	}
-	if s.View == m.view && s.Attested > m.finalHead().Size && m.engine != nil && m.engine.Idle() {
+	if s.View == m.View() && s.Attested > m.signer.FinalHead().Size && m.signer.Running() && m.Idle() {
 		// An idle engine asks for nothing, and a leader may have left this node out.
-		m.send(m.epoch.Voters.Node(from), Message{Attest: &attest.Message{View: m.view, Ask: true}})
+		m.send(m.voters.Node(from), Message{Attest: &attest.Message{View: m.View(), Ask: true}})
 	}
 	return nil
 }

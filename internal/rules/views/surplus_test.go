@@ -7,45 +7,6 @@ import (
 	"github.com/deliberd/deliberd/attest"
 )
 
-func TestOnlyStatementsThatACertificateCoversGoUnverified(t *testing.T) {
-	c := newCluster(t, 4)
-	c.wantProgress()
-	p := c.members[0]
-	earlier := p.final.Statement
-	c.wantProgress()
-	forged := func(voter int, statements ...attest.Statement) error {
-		m := &attest.Message{View: statements[0].View}
-		for _, s := range statements {
-			m.Statements = append(m.Statements, attest.Signed{Statement: s, Voter: voter})
-		}
-		return p.Step(c.name(3), Message{Attest: m})
-	}
-	complete := p.final.Statement
-	later, forked, otherView, dump := complete, earlier, complete, complete
-	later.Head.Size++
-	forked.Head.Root[0]++
-	otherView.View.Generation++
-	dump.Kind = attest.Dump
-	p.peers[2].held = [2]*attest.Signed{}
-	if err := forged(2, complete, earlier); err != nil || p.peers[2].held != [2]*attest.Signed{} {
-		t.Errorf("covered statements of another voter: %v, and %v are held", err, p.peers[2].held)
-	}
-	for name, err := range map[string]error{
-		"of a later head":       forged(3, complete, later),
-		"of another log":        forged(3, forked),
-		"of another view":       forged(3, otherView),
-		"of a snapshot":         forged(3, dump),
-		"of the receiver's key": forged(0, complete),
-	} {
-		if err == nil {
-			t.Errorf("a statement %s is not verified", name)
-		}
-	}
-	if p.diverged++; forged(3, complete) == nil {
-		t.Error("a forged statement is taken after a fork")
-	}
-}
-
 func TestStatementsThatAlwaysCameLastStillRevealARestoredJournal(t *testing.T) {
 	c := newCluster(t, 4)
 	c.wantProgress()

@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 	"github.com/deliberd/deliberd/pbft/sim"
 )
 
@@ -92,7 +93,7 @@ func (r *run) attack() {
 	if target.machine == nil {
 		return
 	}
-	ep, view, promised := target.epoch, target.machine.View(), min(target.machine.Promised(), views.Closed-8)
+	ep, view, promised := target.epoch, target.machine.View(), min(target.machine.Promised(), signing.Closed-8)
 	ep.eachByzantine(func(l *node) {
 		a := l.byzantine
 		r.claimStatus(l, target)
@@ -119,7 +120,7 @@ func (r *run) claimStatus(l, like *node) {
 		}
 	}
 	if l.byzantine.is(sim.Spammer) {
-		s.Promised, s.Attested, s.Busy, to = pick(r, []uint64{0, s.Stop, views.Closed}), r.luck.Next()>>r.luck.Below(65), r.luck.Chance(500), r.some()
+		s.Promised, s.Attested, s.Busy, to = pick(r, []uint64{0, s.Stop, signing.Closed}), r.luck.Next()>>r.luck.Below(65), r.luck.Chance(500), r.some()
 		s.Cramped, s.Elects = r.luck.Chance(500), r.luck.Chance(500)
 		s.Leader = uint16(r.luck.Below(2 * len(r.nodes)))
 	}
@@ -152,12 +153,12 @@ func (r *run) reportOf(ep *epoch, l *node, generation uint64, low bool) *views.R
 	if c != nil {
 		c = ep.certificate(c.Statement, r.tallies[c.Statement]|ep.byzantine)
 	}
-	return views.NewReport(ep.keyOf(l), generation, c)
+	return signing.NewReport(ep.keyOf(l), generation, c)
 }
 
 // reportToo has Byzantine voters join a reset with reports of their choice.
 func (r *run) reportToo(ep *epoch, generation uint64) {
-	coordinator := ep.members[views.Coordinator(ep.Voters, generation)]
+	coordinator := ep.members[signing.Coordinator(ep.Voters, generation)]
 	ep.eachByzantine(func(l *node) {
 		if l == coordinator && l.byzantine.is(sim.Forger, sim.Garbage, sim.Mutating) {
 			r.forge(ep, l, generation)
@@ -192,7 +193,7 @@ func (r *run) reportsFor(ep *epoch, generation uint64, low bool) (out []views.Re
 // to the rest if it equivocates.
 func (r *run) coordinate(ep *epoch, l *node, generation uint64) {
 	a, view, seat := l.byzantine, attest.View{Epoch: ep.Epoch(), Generation: generation}, ep.seat(l)
-	if generation == 0 || views.Coordinator(ep.Voters, generation) != seat || slices.Contains(a.started, view) || a.is(sim.Silent) {
+	if generation == 0 || signing.Coordinator(ep.Voters, generation) != seat || slices.Contains(a.started, view) || a.is(sim.Silent) {
 		return
 	}
 	reports := r.reportsFor(ep, generation, true)
@@ -201,9 +202,9 @@ func (r *run) coordinate(ep *epoch, l *node, generation uint64) {
 	}
 	a.started = append(a.started, view)
 	to := r.some()
-	r.tell(l, to, views.Message{Start: views.NewStart(ep.Voters, reports, ep.signer(seat))})
+	r.tell(l, to, views.Message{Start: signing.NewStart(ep.Voters, reports, ep.signer(seat))})
 	if a.is(sim.Equivocating, sim.DoubleVoter, sim.Lying, sim.Withholding) {
 		r.Logf("%s signs two starts for view %s", l, viewText(view))
-		r.tell(l, ^to, views.Message{Start: views.NewStart(ep.Voters, r.reportsFor(ep, generation, false), ep.signer(seat))})
+		r.tell(l, ^to, views.Message{Start: signing.NewStart(ep.Voters, r.reportsFor(ep, generation, false), ep.signer(seat))})
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 	"github.com/deliberd/deliberd/pbft/sim"
 )
 
@@ -190,7 +191,7 @@ func (r *run) closeEpoch(p *node) {
 	r.crash(p, r.luck.Below(2*tick))
 	e := ep.keyOf(p)
 	e.Journal = p.journal
-	report, err := views.Close(e)
+	report, err := signing.Close(e)
 	if err == nil {
 		err = report.Check(ep.Voters, ep.opening.head)
 	}

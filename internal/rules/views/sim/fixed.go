@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 )
 
 // never is the upgrade of a cluster that stays at state-machine version 2.
@@ -17,7 +18,7 @@ func (r *run) upgraded() bool {
 
 // coordinator is the voter that leads a group with a fixed leader.
 func (g *group) coordinator() *node {
-	return g.epoch.members[views.Coordinator(g.epoch.Voters, g.view.Generation)]
+	return g.epoch.members[signing.Coordinator(g.epoch.Voters, g.view.Generation)]
 }
 
 // accepts reports whether a member takes Raft messages from a voter.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 )
 
 // forge sends a start or a report that is nearly valid, for a generation from some on.
@@ -15,14 +16,14 @@ func (r *run) forge(ep *epoch, l *node, generation uint64) {
 		r.tell(l, r.some(), views.Message{Report: &report})
 		return
 	}
-	for generation == 0 || views.Coordinator(ep.Voters, generation) != seat && r.luck.Chance(950) {
+	for generation == 0 || signing.Coordinator(ep.Voters, generation) != seat && r.luck.Chance(950) {
 		generation++
 	}
 	reports, lowers := r.reportsFor(ep, generation, true), r.luck.Chance(300)
 	if !lowers {
 		reports = r.spoil(ep, l, reports)
 	}
-	s := views.NewStart(ep.Voters, reports, ep.signer(seat))
+	s := signing.NewStart(ep.Voters, reports, ep.signer(seat))
 	if lowers { // the base is not the highest report's
 		s.Base, s.Certificate = views.Claim{Head: ep.opening.head}, nil
 	}
@@ -51,7 +52,7 @@ func (r *run) forgeCertificate(ep *epoch, l *node, view attest.View) {
 // falseReport names any entry, with a certificate that too few voters have signed, or none.
 func (r *run) falseReport(ep *epoch, l *node, generation uint64) views.Report {
 	s := attest.Statement{View: attest.View{Epoch: ep.Epoch(), Generation: generation - 1}, Kind: attest.Seen, Head: pick(r, r.entries).head}
-	report := views.NewReport(ep.keyOf(l), generation, ep.certificate(s, r.tallies[s]|ep.byzantine))
+	report := signing.NewReport(ep.keyOf(l), generation, ep.certificate(s, r.tallies[s]|ep.byzantine))
 	if r.luck.Chance(300) {
 		report.Certificate = nil
 	}

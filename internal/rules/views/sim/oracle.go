@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 )
 
 // allowance is how long after the faults a write may take to be attested at every honest
@@ -58,7 +59,7 @@ func (r *run) checkSent(p, to *node, m views.Message) {
 		journaled = !slices.ContainsFunc(m.Attest.Statements, func(s attest.Signed) bool { return s.Voter == seat && r.tallies[s.Statement]>>seat&1 == 0 })
 	case m.Report != nil:
 		journaled = slices.ContainsFunc(p.reports, func(o *views.Report) bool { return o.Signature == m.Report.Signature })
-	case m.Start != nil && views.Coordinator(p.epoch.Voters, m.Start.View.Generation) == seat:
+	case m.Start != nil && signing.Coordinator(p.epoch.Voters, m.Start.View.Generation) == seat:
 		journaled = slices.ContainsFunc(p.starts, func(o *views.Start) bool { return o.Signature == m.Start.Signature })
 	}
 	if s := m.Status; s != nil && (s.Ground > views.SlowLeader || s.Cramped || s.Elects) && !r.upgraded() {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 )
 
 // record is what the oracles remember of a whole schedule.
@@ -159,7 +160,7 @@ func (r *run) checkBase(attested attest.Statement, view attest.View, base views.
 // q reports of which the faulty voters' say nothing; of a recovery, with n−q+1 honest ones.
 func (r *run) checkLowestBase(ep *epoch, view attest.View, attested ...attest.Statement) {
 	need := ep.Q() - bits.OnesCount64(ep.faulty)
-	if view.Generation == views.Closed {
+	if view.Generation == signing.Closed {
 		need = ep.N() - ep.Q() + 1
 	}
 	var claims []views.Claim
@@ -198,7 +199,7 @@ func (r *run) exposeReport(p *node, report *views.Report) {
 func (r *run) exposeStart(p *node, s *views.Start) {
 	ep := r.epochs[s.View.Epoch]
 	r.Logf("%s journals the start of view %s at %s", p, viewText(s.View), claimText(s.Base))
-	if views.Coordinator(ep.Voters, s.View.Generation) == ep.seat(p) {
+	if signing.Coordinator(ep.Voters, s.View.Generation) == ep.seat(p) {
 		if p.honest() && slices.ContainsFunc(p.starts, func(o *views.Start) bool { return o.View == s.View && o.Signature != s.Signature }) {
 			r.Violate("equivocation", "%s signs two starts for view %s", p, viewText(s.View))
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/rules/views/signing"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/pbft/sim"
 )
@@ -145,8 +146,8 @@ func TestTwoStartsSplitOneGenerationAndNoMore(t *testing.T) {
 					return
 				}
 				r.conduct, l.byzantine.kinds = skews, []sim.Kind{sim.Equivocating}
-				r.tell(l, 0b1001, views.Message{Start: views.NewStart(ep.Voters, r.reportsFor(ep, 1, true), ep.signer(1))})
-				r.tell(l, 0b0100, views.Message{Start: views.NewStart(ep.Voters, r.reportsFor(ep, 1, false), ep.signer(1))})
+				r.tell(l, 0b1001, views.Message{Start: signing.NewStart(ep.Voters, r.reportsFor(ep, 1, true), ep.signer(1))})
+				r.tell(l, 0b0100, views.Message{Start: signing.NewStart(ep.Voters, r.reportsFor(ep, 1, false), ep.signer(1))})
 			}
 			r.at(second, await)
 			r.at(8*second, func() { r.sides = "" })

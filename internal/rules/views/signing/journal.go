@@ -1,4 +1,4 @@
-package views
+package signing
 
 import (
 	"cmp"
@@ -7,6 +7,9 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )
+
+// A key keeps its promises across a crash only through its journal. A later statement of a kind covers the earlier
+// ones, so the journal needs only the last of each.
 
 // Journal is what must survive a crash: the last statement of each kind that a key
 // has signed. A node without a key keeps only Start. Its parts are never modified.

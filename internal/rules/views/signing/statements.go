@@ -1,4 +1,4 @@
-package views
+package signing
 
 import (
 	"crypto/sha256"
@@ -10,6 +10,9 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 )
+
+// A reset has two signed statements. A start is valid only if its base is the highest of q reports. Any q voters
+// include an honest signer of every checkpoint, so the base extends all that is attested.
 
 // Closed is the generation of a closing report. No start is valid for it.
 const Closed = math.MaxUint64

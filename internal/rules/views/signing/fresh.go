@@ -1,10 +1,12 @@
-package views
+package signing
 
 import (
 	"slices"
 
 	"github.com/deliberd/deliberd/attest"
 )
+
+// A linearizable read asks the voters for their highest certificates, so that it needs neither a leader nor a lease.
 
 // A run numbers its questions upwards from a random number, so that an answer to another run,
 // which a peer may still have queued, names none of them. They ascend because an answer also
@@ -64,7 +66,9 @@ func (m *Machine) answerQuestions() {
 	if m.epoch.Sign != nil {
 		answered[m.epoch.Self] = m.answerable(m.asked)
 	}
-	question := kthHighest(answered, min(v.N(), v.N()-v.Q()+v.F()+1))
+	slices.Sort(answered)
+	enough := min(v.N(), v.N()-v.Q()+v.F()+1)
+	question := answered[v.N()-enough]
 	if question <= m.settled {
 		return
 	}
@@ -86,10 +90,4 @@ func (m *Machine) answerable(question uint64) uint64 {
 		return 0
 	}
 	return question
-}
-
-// kthHighest sorts the numbers, and returns the highest that k of them reach.
-func kthHighest(numbers []uint64, k int) uint64 {
-	slices.Sort(numbers)
-	return numbers[len(numbers)-k]
 }

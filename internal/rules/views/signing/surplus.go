@@ -1,6 +1,8 @@
-package views
+package signing
 
 import "github.com/deliberd/deliberd/attest"
+
+// Verifying signatures is most of the cost of a write, so statements that can change nothing are skipped.
 
 // withoutSurplus returns the statements of a voter's message that are worth verifying. Most of the
 // others are the certificates with which every voter answers a question.
@@ -15,7 +17,7 @@ func (m *Machine) withoutSurplus(from int, statements []attest.Signed) (needed [
 		case !covered || s.Voter == m.epoch.Self: // this key's own statements reveal a copy of it
 			needed = append(needed, s)
 		case s.Voter == from:
-			m.peers[from].hold(s) // its author verifies it before believing it
+			m.hold(s) // its author verifies it before believing it
 		}
 	}
 	return needed
@@ -29,7 +31,7 @@ func (m *Machine) covered(s attest.Statement) bool {
 	}
 	for _, c := range []*attest.Certificate{m.engine.Certified(), m.engine.Attested()} {
 		if c != nil && c.Kind == s.Kind {
-			return s.Head == c.Head || s.Head.Size < c.Head.Size && m.contains(s.Head)
+			return s.Head == c.Head || s.Head.Size < c.Head.Size && m.Contains(s.Head)
 		}
 	}
 	return false

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -18,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/peeraddr"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node/internal/epochfile"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -26,8 +26,8 @@ import (
 // keys. So it asks every member of its invitation for the links to the present voters. A founder may be among them.
 
 const (
-	linkPageBytes = 1 << 20 // half of what a response may have
-	maxLinkPages  = 16
+	linkPageBytes = 512 << 10 // half of what a newcomer decodes
+	maxLinkPages  = 32
 	linkWait      = 3 * time.Second // for one page, because a member may be down
 )
 
@@ -104,12 +104,12 @@ func linksAt(ctx context.Context, h *p2p.Host, member string, g membership.Genes
 	trust.AcceptRecoveries(func(string) bool { return true }) // as a node does that has no state
 	for range maxLinkPages {
 		page, err := askLinkPage(ctx, h, member, uint64(len(links)))
-		for _, l := range page.Links {
-			before := trust.Epoch()
-			if err := trust.Follow([]proof.Leaf{l}); trust.Epoch() == before {
-				return links, cmp.Or(err, errors.New("it repeats a change of the voters"))
+		for _, sent := range page.Links {
+			link, err := epochfile.Follow(trust, sent)
+			if err != nil {
+				return links, err
 			}
-			links = append(links, l)
+			links = append(links, link)
 		}
 		if err != nil || !page.MoreLinks {
 			return links, err

@@ -4,6 +4,9 @@
 package epochfile
 
 import (
+	"bytes"
+	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -24,7 +27,7 @@ func Read(dir string) (links []proof.Leaf, err error) {
 		return nil, nil
 	}
 	if err == nil {
-		err = canon.DecodeExact(text, &links)
+		links, err = decode(text)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", name, err)
@@ -32,10 +35,46 @@ func Read(dir string) (links []proof.Leaf, err error) {
 	return links, nil
 }
 
+// decode takes one link at a time, because a long chain exceeds the size that package canon reads.
+func decode(text []byte) ([]proof.Leaf, error) {
+	var texts []json.RawMessage
+	if err := json.Unmarshal(text, &texts); err != nil {
+		return nil, err
+	}
+	links := make([]proof.Leaf, len(texts))
+	for i := range texts {
+		if err := canon.DecodeExact(texts[i], &links[i]); err != nil {
+			return nil, err
+		}
+	}
+	return links, nil
+}
+
+// Follow takes a verifier to the next epoch by a peer's link, and returns the link to store. It verifies the link as
+// [Read] will return it, because a peer could otherwise add unsigned parts that spoil the file.
+func Follow(trust *proof.Trust, sent proof.Leaf) (link proof.Leaf, _ error) {
+	text, err := canon.Marshal(sent)
+	if err == nil {
+		err = canon.DecodeExact(text, &link)
+	}
+	if err != nil {
+		return link, err
+	}
+	before := trust.Epoch()
+	if err := trust.Follow([]proof.Leaf{link}); err != nil || trust.Epoch() == before {
+		return link, cmp.Or(err, errors.New("it repeats a change of the voters"))
+	}
+	return link, nil
+}
+
 // Write replaces the links atomically, unless there are none.
 func Write(dir string, links []proof.Leaf) error {
 	if len(links) == 0 {
 		return nil
 	}
-	return disk.Replace(filepath.Join(dir, name), canon.MustMarshal(links))
+	texts := make([][]byte, len(links))
+	for i, link := range links {
+		texts[i] = canon.MustMarshal(link)
+	}
+	return disk.Replace(filepath.Join(dir, name), fmt.Appendf(nil, "[%s]", bytes.Join(texts, []byte(","))))
 }

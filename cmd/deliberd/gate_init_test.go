@@ -194,6 +194,15 @@ func TestTwoCommandsLeadFromNothingToAnApprovedCall(t *testing.T) {
 	}
 }
 
+func TestCommandsThatChooseTheirNodeStartALocalOne(t *testing.T) {
+	d := newDesk(t)
+	d.init()
+	d.do("gate", "stop")
+	d.do("proof", "trust")
+	d.do("gate", "stop")
+	d.fails("not_authorized", "invite") // the node's response to a person who is no operator
+}
+
 func TestRepeatingGateInitKeepsEverythingAndCheckFindsRulesThatNobodyCanApprove(t *testing.T) {
 	d := newDesk(t)
 	d.fails("cannot start", "gate", "init", "--", "./none")

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/sys/peeraddr"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -13,8 +12,8 @@ import (
 
 // memberAddrs are where a newcomer can knock, as many as an invitation holds. It asks the nodes in the
 // user's order, because a leader that makes the first one lag could otherwise choose who names the members.
-func (a *app) memberAddrs(ctx context.Context, me *client.Identity) ([]string, error) {
-	c, err := a.DialTo(a.Cfg.Node, true, client.As(me))
+func (a *app) memberAddrs(ctx context.Context) ([]string, error) {
+	c, err := a.DialTo(a.Cfg.Node, false)
 	if err != nil {
 		return nil, err
 	}

@@ -159,7 +159,7 @@ func (a *app) invite(ctx context.Context, c *client.Client, role membership.Role
 		return Invited{}, err
 	}
 	if len(addrs) == 0 {
-		if addrs, err = a.memberAddrs(ctx, c.Me()); err != nil {
+		if addrs, err = a.memberAddrs(ctx); err != nil {
 			return Invited{}, err
 		}
 	}

@@ -43,23 +43,23 @@ Write a new file whenever the voters have changed.`,
 		Example: "  deliberd proof trust --out trust.json --as ada\n  deliberd proof verify call.proof --trust trust.json",
 		Args:    cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
-				file, shown, err := a.fetchTrust(ctx, c.Me())
-				if err != nil {
-					return err
-				}
-				if out == "" {
-					return a.ExportDocument(file.Encode())
-				}
-				if err := a.mayReplace(out, file); err != nil {
-					return err
-				}
-				if err := disk.WriteFile(out, file.Encode(), 0o644); err != nil {
-					return err
-				}
-				shown.File = out
-				return a.Show(shown, shown.print)
-			})
+			ctx, cancel := context.WithTimeout(cmd.Context(), a.Timeout)
+			defer cancel()
+			file, shown, err := a.fetchTrust(ctx)
+			if err != nil {
+				return err
+			}
+			if out == "" {
+				return a.ExportDocument(file.Encode())
+			}
+			if err := a.mayReplace(out, file); err != nil {
+				return err
+			}
+			if err := disk.WriteFile(out, file.Encode(), 0o644); err != nil {
+				return err
+			}
+			shown.File = out
+			return a.Show(shown, shown.print)
 		},
 	}
 	cmd.Flags().StringVar(&out, "out", "", "file to write (default: standard output)")
@@ -92,8 +92,8 @@ func (a *app) mayReplace(path string, next trustfile.File) error {
 
 // fetchTrust makes a trust file, and verifies it as its reader will. It does not fail over, because a leader that
 // delays the first node could otherwise choose who answers.
-func (a *app) fetchTrust(ctx context.Context, me *client.Identity) (file trustfile.File, shown trustedVoters, err error) {
-	c, err := a.DialTo(a.Cfg.Node[:1], true, client.As(me), client.Proven())
+func (a *app) fetchTrust(ctx context.Context) (file trustfile.File, shown trustedVoters, err error) {
+	c, err := a.DialTo(a.Cfg.Node[:1], false, client.Proven())
 	if err != nil {
 		return file, shown, err
 	}

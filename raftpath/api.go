@@ -12,32 +12,28 @@ import (
 
 // Codes of this package's refusals.
 const (
-	CodeNoLeader    = "no_leader"      // no leader was found before the time was up; nothing was ordered
-	CodeUnavailable = "unavailable"    // the outcome is not known: the action may or may not have been ordered
-	CodeNotLeader   = "not_leader"     // the node asked does not lead (any more)
-	CodeTooLarge    = "too_large"      // an action above MaxActionBytes
-	CodeHalted      = "halted"         // the node has stopped applying after an error of its own
-	CodeNotReady    = "not_ready"      // raft is stopped here for the moment
-	CodeRemoved     = "removed"        // this node is no longer a voter
-	CodeCompacted   = "log_compacted"  // the entries asked for are no longer kept: fetch the state
-	CodeDiverged    = "diverged"       // another node computed another decision log
-	CodeBootstrap   = "already_begun"  // the folder holds raft state already
-	CodeStateBehind = "state_behind"   // the state is older than the raft log's start: fetch it
-	CodeBusy        = "too_many_waits" // more actions wait here than the node takes
+	CodeNoLeader    = codeNoLeader    // no leader was found before the time was up; nothing was ordered
+	CodeUnavailable = codeUnavailable // the outcome is not known: the action may or may not have been ordered
+	CodeNotLeader   = codeNotLeader   // the node asked does not lead (any more)
+	CodeTooLarge    = codeTooLarge    // an action above MaxActionBytes
+	CodeHalted      = codeHalted      // the node has stopped applying after an error of its own
+	CodeNotReady    = codeNotReady    // raft is stopped here for the moment
+	CodeRemoved     = "removed"       // this node is no longer a voter
+	CodeCompacted   = codeCompacted   // the entries asked for are no longer kept: fetch the state
+	CodeDiverged    = codeDiverged    // another node computed another decision log
+	CodeBootstrap   = "already_begun" // the folder holds raft state already
+	CodeStateBehind = "state_behind"  // the state is older than the raft log's start: fetch it
+	CodeBusy        = codeBusy        // more actions wait here than the node takes
 	CodeDiskFull    = store.CodeDiskFull
 
-	CodeContradicted = "contradicted" // a quorum continues from another log than this node has stored
+	CodeContradicted = codeContradicted // a quorum continues from another log than this node has stored
 )
 
 // Limits of batching.
 const (
-	MaxActionBytes  = 1 << 20 // one action
-	MaxBatch        = 512     // actions in one entry
-	MaxBatchBytes   = 1 << 20 // bytes of actions in one entry that holds more than one
-	maxEntryBytes   = 4 << 20 // an encoded entry; larger ones are refused on the wire
-	maxWaiting      = 65536   // actions of one node in a queue
-	maxAppendBytes  = 6 << 20 // entries in one AppendEntries
-	maxEntriesAwire = 1024
+	MaxActionBytes = maxActionBytes // one action: 1 MiB
+	MaxBatch       = maxBatch       // actions in one entry: 512
+	MaxBatchBytes  = maxBatchBytes  // bytes of actions in one entry that holds more than one: 1 MiB
 )
 
 // Applier is the state machine (package fsm, behind an adapter). Its methods
@@ -80,25 +76,7 @@ type Inspector interface {
 }
 
 // Outcome is what one entry came to.
-type Outcome struct {
-	Seq     uint64 // the entry's number
-	Stamp   machine.Stamp
-	Answers [][]byte // one per action, in order; opaque here
-	Settled bool     // something that had fallen due was done; more may be left
-	Events  any      // for OnApplied; opaque here
-	Dump    bool     // all voters copy the state as it is after this entry: see [Prover]
-	// BeforeStoring, unless nil, must succeed before the entry's changes are written to disk.
-	BeforeStoring func() error
-	// Unpaid has the positions of the actions that no quota has paid for, each with its refusal,
-	// or nil if it only repeats an earlier action. They count against the leader.
-	Unpaid map[int]error
-	// Deferred has the positions of the actions that the entry had no work left for; they still
-	// wait to be ordered. They are Unpaid too.
-	Deferred []int
-	// Index and Term are the entry's place in the log of its Raft group; raftpath fills them in.
-	// An entry that was fetched from a peer has Seq+1 and 1.
-	Index, Term uint64
-}
+type Outcome = entryOutcome
 
 // Encode writes an entry: see package fsm.
 type Encode func(generation, epoch uint64, stamp machine.Stamp, actions [][]byte) []byte
@@ -238,15 +216,7 @@ type Status struct {
 }
 
 // Progress is how far a catch-up is.
-type Progress struct {
-	From    string // peer id
-	Bytes   int64  // state fetched
-	Of      int64  // upper bound of its size; 0 unknown
-	Index   uint64 // position reached, as in [Head]
-	Target  uint64 // position that the peer last reported
-	Done    bool
-	Elapsed time.Duration
-}
+type Progress = fetchProgress
 
 // Head is a state's position. Index is one more than the number of its last entry, and so
 // the same on all nodes; in data format 2 it was that entry's index in Raft's log. The
@@ -257,3 +227,6 @@ type Head struct {
 	Config      []byte // raft's configuration at Index, as raft encodes it
 	ConfigIndex uint64
 }
+
+// Sender is who has signed an action, and who answers for them.
+type Sender = actionSender

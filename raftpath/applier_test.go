@@ -43,7 +43,7 @@ func encodeEntry(generation, epoch uint64, stamp machine.Stamp, actions [][]byte
 }
 
 func (l *ledger) Prepare(_ machine.Tx, raw []byte) any {
-	r := &reader{b: raw}
+	r := newReader(raw)
 	e := &entry{generation: r.u64(), epoch: r.u64(), stamp: machine.Stamp(r.u64())}
 	for n := r.uvarint(1 << 20); n > 0; n-- {
 		e.actions = append(e.actions, r.bytes())
@@ -55,7 +55,7 @@ func (l *ledger) Prepare(_ machine.Tx, raw []byte) any {
 }
 
 func (l *ledger) Stamp(raw []byte) (machine.Stamp, bool) {
-	r := &reader{b: raw}
+	r := newReader(raw)
 	r.u64()
 	r.u64()
 	stamp := r.u64()

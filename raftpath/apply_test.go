@@ -71,14 +71,14 @@ func TestASourceWhoseEntriesCannotBeAppliedIsAskedLast(t *testing.T) {
 	liar, x := d.nodes[1], d.add()
 	x.open()
 	x.path.setGroup(d.group(1, 0, logHead{}))
-	f := &follower{p: x.path}
+	f := &follower{client: x.path.fetcher}
 	for _, poison := range poisons {
 		d.streamEntry(liar, entryOf(poison), head)
 		if err := f.try(t.Context(), source{peer: liar.id}); !errors.As(err, new(unappliable)) || x.path.Fatal() != nil {
 			t.Fatalf("%s: %v; halted by %v", poison, err, x.path.Fatal())
 		}
 	}
-	if order := x.path.sources.order([]string{liar.id, d.nodes[2].id}); order[0] == liar.id {
+	if order := x.path.fetcher.sources.order([]string{liar.id, d.nodes[2].id}); order[0] == liar.id {
 		t.Error("the source is still asked first")
 	}
 	if err := x.path.CatchUp(t.Context(), liar.id); err != nil || x.head() != head {
@@ -107,7 +107,7 @@ func TestABaseIsFetchedElsewhereIfAHoldersEntriesCannotBeApplied(t *testing.T) {
 	base := holder.forge("true")
 	sendTail(liar, x, link{base.size, before, entryOf("Apply panics")})
 	eventually(t, "the false entry", func() bool {
-		_, err := x.path.alignWith(t.Context(), new(offeredTails), liar.id, base, patience, firstTailBytes)
+		_, err := x.path.aligner.alignWith(t.Context(), new(offeredTails), liar.id, base, patience, firstTailBytes)
 		return errors.As(err, new(unappliable))
 	})
 	g := d.group(1, 1, base)

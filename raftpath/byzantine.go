@@ -196,7 +196,7 @@ func (p *Path) censor(ctx context.Context, did func()) {
 	})()
 	p.repeat(ctx, func(x *run) {
 		if _, leads := x.leads(); leads {
-			x.propose(nil, p.cfg.Clock())
+			x.lead.propose(nil, p.cfg.Clock())
 		}
 	})
 }
@@ -228,7 +228,7 @@ func (p *Path) answerHigher(ctx context.Context, did func()) {
 		}
 		return p.receive(from, frame)
 	}
-	p.serveRaftBy(func(_ context.Context, s *p2p.Stream) error { return p.answerWith(lie, s) })
+	p.serveRaftBy(func(_ context.Context, s *p2p.Stream) error { return answerWith(p.ctx, p.cfg.Timing.RPC, lie, s) })
 	<-ctx.Done()
 	p.serveRaftBy(p.serveRaft)
 }

@@ -132,7 +132,7 @@ func (p *Path) inventRaft(o adversary.Occasion) iter.Seq[[]byte] {
 
 // inventSync asks for any position, or gives one of the three kinds of response.
 func (p *Path) inventSync(o adversary.Occasion) iter.Seq[[]byte] {
-	own := p.pos.get()
+	own := p.state.get()
 	if !o.Served {
 		return series(func(uint64) []byte {
 			return syncRequest{seq: o.Random.Uint64N(2) * o.Random.Uint64N(own.seq+1)}.encodeAs(syncVersion + byte(o.Random.IntN(2)))
@@ -197,7 +197,7 @@ func (p *Path) inventEntries(o adversary.Occasion) iter.Seq[[]byte] {
 		if waits {
 			p.awaitBacklog()
 		}
-		if last, _ := p.cfg.Store.Record(p.pos.get().seq); repeats && last != nil {
+		if last, _ := p.cfg.Store.Record(p.state.get().seq); repeats && last != nil {
 			return last
 		}
 		return p.entryOf(binary.BigEndian.AppendUint64(slices.Clip(o.Filler), i))
@@ -209,7 +209,7 @@ func (p *Path) awaitBacklog() {
 	const few = 2
 	for range 200 {
 		x := p.running()
-		if x == nil || x.r.LastIndex()+p.pos.get().seq <= x.cursor.Load().index+p.pos.getFinal()+few {
+		if x == nil || x.r.LastIndex()+p.state.get().seq <= x.cursor.Load().index+p.state.getFinal()+few {
 			return
 		}
 		time.Sleep(5 * time.Millisecond)

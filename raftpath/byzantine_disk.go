@@ -4,11 +4,8 @@ package raftpath
 
 import (
 	"bytes"
-	"errors"
 	"math"
 	"path/filepath"
-
-	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
@@ -17,7 +14,7 @@ import (
 // This file lets the checkers of internal/testkit/virtual read where a node keeps its entries.
 
 // Positions returns the numbers of the last applied entry and of the last final one.
-func (p *Path) Positions() (applied, final uint64) { return p.pos.get().seq, p.pos.getFinal() }
+func (p *Path) Positions() (applied, final uint64) { return p.state.get().seq, p.state.getFinal() }
 
 // InStateFile reports whether a store's file has reached a final entry, or else has it in a tail.
 func InStateFile(s *store.Store, seq uint64, entry []byte) (reached, inTail bool, err error) {
@@ -47,23 +44,4 @@ func LoggedEntries(dir string) (entries [][]byte, err error) {
 		}
 	}
 	return entries, err
-}
-
-func appendLogged(entries [][]byte, file string) ([][]byte, error) {
-	bolt, err := openCheckedLogs(file, func(error) {})
-	if err != nil {
-		return nil, err
-	}
-	log, err := openWAL(bolt)
-	if err != nil {
-		return nil, err
-	}
-	span := log.span.Load()
-	for index := max(span.whole, 1); index <= span.last && err == nil; index++ {
-		var l raft.Log
-		if err = log.GetLog(index, &l); l.Type == raft.LogCommand {
-			entries = append(entries, l.Data)
-		}
-	}
-	return entries, errors.Join(err, log.Close())
 }

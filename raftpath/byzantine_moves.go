@@ -32,8 +32,8 @@ func (h Hostile) leading() *run {
 // the voter's response. f may wait until ctx ends. Call it once, while the Path is idle.
 func (h Hostile) Intercept(f func(ctx context.Context, action []byte) error) {
 	cfg := &h.Path.cfg
-	admit, check := cfg.Admit, cfg.Check
-	cfg.Admit = func(ctx context.Context, action []byte) ([]byte, uint64, error) {
+	admit, check := h.Path.admission.Admit, cfg.Check
+	h.Path.admission.Admit = func(ctx context.Context, action []byte) ([]byte, uint64, error) {
 		if err := f(ctx, action); err != nil {
 			return nil, 0, err
 		}
@@ -111,15 +111,22 @@ func (h Hostile) Extend(b *Branch, to []string, generation uint64, noop bool) {
 	b.last = before + uint64(len(logs))
 	message := encodeAppend(&guard.Append{Term: term, Prev: before, PrevTerm: term, Commit: b.last, Entries: logs})
 	for _, id := range to {
-		h.Path.spawn(func() { _, _ = x.t.call(id, message, time.Second) })
+		h.Path.tasks.spawn(func() { _, _ = x.t.call(id, message, time.Second) })
 	}
 }
 
 // ServeLogOf answers new requests for the attested log from a Path, which may be the voter's own.
-func (h Hostile) ServeLogOf(other *Path) { h.Path.cfg.Host.HandleStream(p2p.Sync, other.serveSync) }
+func (h Hostile) ServeLogOf(other *Path) {
+	h.Path.cfg.Host.HandleStream(p2p.Sync, other.feeder.serveSync)
+}
 
 // ProveWith replaces the source of the proofs that the voter sends. Call it while the Path is idle.
-func (h Hostile) ProveWith(p Prover) { h.Path.cfg.Prover = p }
+func (h Hostile) ProveWith(p Prover) {
+	h.Path.cfg.Prover = p
+	h.Path.dumps.Prover = p
+	h.Path.fetcher.Prover = p
+	h.Path.feeder.Prover = p
+}
 
 // Screen lets f refuse any request of the forward protocol. Call it before peers have opened streams.
 func (h Hostile) Screen(f func(from string) error) {

@@ -1,14 +1,9 @@
 package raftpath
 
 import (
-	"context"
-	"errors"
-	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/deliberd/deliberd/machine"
 )
 
 func TestANodeThatHearsOfCommitsAndCannotFollowIsNotCaughtUp(t *testing.T) {
@@ -52,42 +47,4 @@ func TestABusyNodeThatIsAlwaysOneEntryBehindStaysCaughtUp(t *testing.T) {
 			t.Errorf("five seconds behind, it keeps up or remembers too much: %d commits", len(p.pending))
 		}
 	})
-}
-
-func TestWhoGivesUpWaitingIsForgotten(t *testing.T) {
-	var p tracker
-	ctx, cancel := context.WithCancel(t.Context())
-	cancel()
-	if err := p.wait(ctx, 0, 5); !errors.Is(err, context.Canceled) || len(p.waits) != 0 {
-		t.Errorf("%v, %d wait", err, len(p.waits))
-	}
-	p.setFinal(5)
-	if err := p.wait(ctx, 0, 5); err != nil {
-		t.Errorf("what is there need not be waited for: %v", err)
-	}
-}
-
-// A tick that leaves something due must not be followed by the next at once.
-func TestALeaderDoesNotSpinOnWhatATickLeavesDue(t *testing.T) {
-	c := newCluster(t, 1, quick)
-	l := c.leader()
-	at := time.Now().Add(time.Hour).UnixMilli()
-	l.submit(fmt.Sprint("due ", at))
-	for _, q := range []struct {
-		name    string
-		last    int64
-		ticking bool
-		wait    time.Duration
-	}{
-		{"not due yet", at - 1000, false, time.Second},
-		{"due", at, false, 0},
-		{"left due by a tick of its moment", at, true, tickAgain},
-		{"left due by a later tick", at + 5, true, tickAgain},
-		{"due soon after a tick", at - 10, true, 10 * time.Millisecond},
-	} {
-		p := &proposer{x: l.path.running(), ticking: q.ticking, last: machine.Stamp(q.last)}
-		if got := p.untilDue(); got != q.wait {
-			t.Errorf("%s: it waits %v, want %v", q.name, got, q.wait)
-		}
-	}
 }

@@ -19,7 +19,6 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/deliberd/deliberd/internal/sys/freeport"
-	_ "github.com/deliberd/deliberd/internal/testkit/testmode" // collects garbage less often
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/store"
@@ -456,3 +455,12 @@ func code(err error) string {
 	}
 	return fmt.Sprint(err)
 }
+
+func noError(t testing.TB, errs ...error) {
+	t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func (x *run) path() *Path { return x.owner.(*Path) }

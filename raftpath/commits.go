@@ -40,7 +40,7 @@ func (x *run) append(from string, m, given *guard.Append) (*raft.AppendEntriesRe
 		return nil, err
 	}
 	c, request, last := &x.commits, appendRequest(from, given), given.Prev+uint64(len(given.Entries))
-	fixed := from == x.fixedLeader() && x.p.resettable()
+	fixed := from == x.fixedLeader() && x.owner.resettable()
 	c.change(func() { request.LeaderCommitIndex = c.rules.Assume(fixed, last, given.Commit) })
 	out, err := x.t.ask(request)
 	r, _ := out.(*raft.AppendEntriesResponse)
@@ -60,7 +60,7 @@ func (x *run) told(last, commit uint64) {
 
 // delivered takes entries that are in the state now, after entry seq.
 func (x *run) delivered(logs []*raft.Log, seq uint64) {
-	c, ordered := &x.commits, x.p.pos.getOrdered()
+	c, ordered := &x.commits, x.state.getOrdered()
 	c.change(func() {
 		for i, l := range logs {
 			c.ahead = append(c.ahead, anchor{l.Index, l.Term, seq + uint64(i) + 1})
@@ -81,32 +81,6 @@ func (x *run) release() {
 	if seq == 0 {
 		return
 	}
-	x.p.revocable.ordering.Lock()
-	defer x.p.revocable.ordering.Unlock()
-	if x.p.running() == x { // a later group has other entries under these numbers
-		x.p.publish(seq)
-	}
-}
-
-// order shows clients the applied entries up to seq, which a majority has synced.
-func (p *Path) order(seq uint64) {
-	p.revocable.ordering.Lock()
-	defer p.revocable.ordering.Unlock()
-	p.publish(seq)
-}
-
-// publish is order for a caller that holds the ordering lock.
-func (p *Path) publish(seq uint64) {
-	outcomes, entries := p.revocable.between(p.pos.getOrdered(), seq)
-	if len(outcomes) == 0 {
-		return
-	}
-	for _, o := range outcomes {
-		p.cfg.Store.Release(o.Seq)
-	}
-	p.answerWaits(outcomes, entries)
-	p.pos.setOrdered(outcomes[len(outcomes)-1].Seq)
-	if p.cfg.OnApplied != nil {
-		p.cfg.OnApplied(outcomes)
-	}
+	// A later group has other entries under these numbers.
+	x.state.orderIf(seq, func() bool { return x.owner.running() == x })
 }

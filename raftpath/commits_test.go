@@ -36,9 +36,9 @@ func newLeak(t *testing.T, fixed bool) *leak {
 	l.from, _ = l.followedLeader()
 	l.to = l.without(l.from)[0]
 	l.from.path.mute(true)
-	x, at := l.to.path.running(), l.to.path.pos.get()
+	x, at := l.to.path.running(), l.to.path.state.get()
 	l.index, l.term, l.seq = x.r.LastIndex()+1, x.r.CurrentTerm(), at.seq+1
-	l.waiter = l.to.path.waits.add([]byte("leaked"), nil)
+	l.waiter = l.to.path.submitter.waits.add([]byte("leaked"), nil)
 	l.send(l.index-1, l.index-1, &raft.Log{Term: l.term, Data: encodeEntry(0, 0, at.stamp, [][]byte{[]byte("leaked")})})
 	if fixed {
 		eventually(t, "the entry to be applied", func() bool { return x.cursor.Load().index == l.index })
@@ -73,7 +73,8 @@ func (l *leak) shows() string {
 	}
 	ended, cancel := context.WithCancel(context.Background())
 	cancel()
-	return fmt.Sprintf("state %t, wait %t, callback %t, answer %t", value != nil, l.to.path.WaitApplied(ended, l.seq) == nil, l.heard.Load() == l.seq, len(l.waiter.applied) > 0)
+	return fmt.Sprintf("state %t, wait %t, callback %t, answer %t", value != nil,
+		l.to.path.WaitApplied(ended, l.seq) == nil, l.heard.Load() == l.seq, l.waiter.Answered())
 }
 
 func TestAnEntryAppliedOnAppendIsShownOnceAMajorityHasIt(t *testing.T) {
@@ -131,7 +132,7 @@ func TestAReplayedEntryStillWaitsForItsCommit(t *testing.T) {
 	if !l.to.replays(head) {
 		t.Fatal("the entry was applied and not synced")
 	}
-	l.waiter = l.to.path.waits.add([]byte("leaked"), nil)
+	l.waiter = l.to.path.submitter.waits.add([]byte("leaked"), nil)
 	l.begin(l.fixedGroup(), l.to)
 	if got := l.shows(); got != hidden {
 		t.Fatalf("before the commit: %s", got)
@@ -150,9 +151,10 @@ func TestARevokedEntryThatWasNeverCommittedAnswersNobody(t *testing.T) {
 		t.Fatalf("after the reset: %s", got)
 	}
 	p := l.to.path
-	p.applying.Lock()
-	_, err := p.apply([][]byte{encodeEntry(0, 0, p.pos.get().stamp, [][]byte{[]byte("leaked")})}, applyRules{withhold: true})
-	p.applying.Unlock()
+	p.state.applying.Lock()
+	_, err := p.state.apply([][]byte{encodeEntry(0, 0, p.state.get().stamp, [][]byte{[]byte("leaked")})},
+		applyRules{withhold: true})
+	p.state.applying.Unlock()
 	if old.told(l.index, l.index); err != nil || l.shows() != hidden {
 		t.Errorf("after a late notice of the group before: %s, %v", l.shows(), err)
 	}
@@ -173,7 +175,7 @@ func TestAFollowerThatIsElectedShowsWhatItHadAppliedOnAppend(t *testing.T) {
 	if err := l.to.path.running().standNow(l.to.id); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "the answer", func() bool { return len(l.waiter.applied) > 0 })
+	eventually(t, "the answer", func() bool { return l.waiter.Answered() })
 }
 
 func TestAnEntryInPlaceOfARevokedOneWaitsForItsCommit(t *testing.T) {
@@ -181,7 +183,7 @@ func TestAnEntryInPlaceOfARevokedOneWaitsForItsCommit(t *testing.T) {
 	l.notify(l.term)
 	eventually(t, "the entry to be shown", func() bool { return l.shows() == shown })
 	l.begin(l.group(1, 2, l.from.head()), l.to)
-	if ordered := l.to.path.pos.getOrdered(); ordered != l.seq-1 {
+	if ordered := l.to.path.state.getOrdered(); ordered != l.seq-1 {
 		t.Errorf("entry %d is revoked, and the log counts as ordered up to %d", l.seq, ordered)
 	}
 }
@@ -197,7 +199,7 @@ func TestAFollowerWaitsForTheCommitInALogWithoutSignatures(t *testing.T) {
 	d.nodes[0].path.mute(true)
 	r := d.nodes[1].path.running().r
 	l, last := &leak{driven: d, from: d.nodes[0], to: d.nodes[1], term: r.CurrentTerm()}, r.LastIndex()
-	l.send(last, last, &raft.Log{Term: l.term, Data: encodeEntry(0, 0, l.to.path.pos.get().stamp, nil)})
+	l.send(last, last, &raft.Log{Term: l.term, Data: encodeEntry(0, 0, l.to.path.state.get().stamp, nil)})
 	if r.LastIndex() != last+1 || r.CommitIndex() != last {
 		t.Errorf("Raft has %d entries, and %d committed", r.LastIndex(), r.CommitIndex())
 	}

@@ -22,12 +22,10 @@ func TestReadsTakeFewStreamsToAFollowerThatDoesNotAnswer(t *testing.T) {
 				return err
 			}
 		}
-		own := l.path.running().t
-		own.mu.Lock()
-		defer own.mu.Unlock()
+		live, _ := l.path.running().t.Streams()
 		streams := 0
-		for s := range own.live {
-			if s.Peer() == slow.self {
+		for s := range live {
+			if s.Peer() == string(slow.LocalAddr()) {
 				streams++
 			}
 		}

@@ -42,7 +42,7 @@ func (x *run) cutBySize() {
 			return
 		case index := <-x.cutter.due:
 			if err := x.cutUpTo(index); err != nil && x.t.ctx.Err() == nil {
-				x.p.log.Debug("the Raft log was not cut", "err", err) // the next cut covers it
+				x.log.Debug("the Raft log was not cut", "err", err) // the next cut covers it
 			}
 		}
 	}

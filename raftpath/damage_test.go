@@ -33,9 +33,9 @@ func TestAVoterWithADamagedLogFollowsUntilTheNextGroup(t *testing.T) {
 			x, first := d.followers()[0], d.group(1, 0, logHead{})
 			path := filepath.Join(x.dir, first.dirName(), raftFile)
 			if found == "while Raft runs" {
-				l := x.path.running().disk.bolt
+				l := x.path.running().disk.logs
 				last, _ := l.LastIndex()
-				noError(t, l.DeleteRange(0, 0)) // moves the entries to raft.db
+				noError(t, l.DeleteRange(0, 0)) // moves the entries to raft.db, and out of the cache
 				spoil(t, path, "payment")
 				_ = l.GetLog(last, new(raft.Log))
 				eventually(t, "Raft to stop", func() bool { return x.path.running() == nil })
@@ -70,9 +70,9 @@ func TestADamagedDumpIsDeletedAndASoundOneStays(t *testing.T) {
 		d.attest(action, x)
 		snapshot, err := x.store.SnapshotFinal()
 		noError(t, err)
-		x.path.dumps.writing.Lock()
+		resume := x.path.dumps.Stall()
 		noError(t, x.path.dumps.write(&dump{seq: uint64(seq)}, snapshot))
-		x.path.dumps.writing.Unlock()
+		resume()
 		snapshot.Release()
 	}
 	x.kill()
@@ -100,14 +100,14 @@ func TestADamagedDumpIsDeletedAndASoundOneStays(t *testing.T) {
 
 func TestOnlyMoreVotersThanMayLieRefuteFinalState(t *testing.T) {
 	d := newDriven(t, 4, patient)
-	f := &follower{p: d.nodes[0].path}
+	f := &follower{client: d.nodes[0].path.fetcher}
 	for _, peer := range []string{d.nodes[1].id, d.nodes[1].id, "an observer"} {
 		f.refuted(peer)
 	}
-	if err := f.p.Fatal(); err != nil {
+	if err := d.nodes[0].path.Fatal(); err != nil {
 		t.Fatalf("one voter was enough: %v", err)
 	}
-	if f.refuted(d.nodes[2].id); code(f.p.Fatal()) != CodeContradicted {
-		t.Errorf("got %v, want %s", f.p.Fatal(), CodeContradicted)
+	if f.refuted(d.nodes[2].id); code(d.nodes[0].path.Fatal()) != CodeContradicted {
+		t.Errorf("got %v, want %s", d.nodes[0].path.Fatal(), CodeContradicted)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
+	"io/fs"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -20,28 +21,28 @@ var destructive = []string{
 
 // outsideKeeper lists the functions and types that use those outside keeper.drop, and why they may.
 var outsideKeeper = map[string]string{
-	"cachedLogs":      "a layer below keptLogs",
-	"watchedLogs":     "a layer below keptLogs",
-	"walLogs":         "a layer below keptLogs",
-	"checkedLogs":     "a layer below keptLogs",
-	"anchors.move":    "the body of keeper.emptyLog",
-	"openAnchors":     "it finishes a move that the keeper has allowed",
-	"addLogChecksums": "it replaces a file by a complete copy",
+	"raftpath.cachedLogs":      "a layer below keptLogs",
+	"raftpath.watchedLogs":     "a layer below keptLogs",
+	"raftpath.walLogs":         "a layer below keptLogs",
+	"raftpath.checkedLogs":     "a layer below keptLogs",
+	"raftpath.anchors.move":    "the body of keeper.emptyLog",
+	"raftpath.openAnchors":     "it finishes a move that the keeper has allowed",
+	"raftpath.addLogChecksums": "it replaces a file by a complete copy",
 
-	"keptLogs.StoreLog":      "it calls keptLogs.StoreLogs",
-	"run.purgeLog":           "it calls keptLogs.DeleteRange",
-	"Path.makeHome":          "the directory is new",
-	"Path.adoptLegacy":       "it renames a directory, which stays in use",
-	"Path.convertLegacy":     "it writes a marker",
-	"Path.loseVotes":         "it writes a marker",
-	"Path.keepLegacyEntries": "it adds entries",
-	"Path.keepTail":          "it adds entries",
-	"Path.saveGroup":         "it stores no entry",
+	"raftpath.keptLogs.storeLog":       "it calls keptLogs.StoreLogs",
+	"raftpath.disk.purge":              "it calls keptLogs.DeleteRange",
+	"raftpath.homes.makeHome":          "the directory is new",
+	"raftpath.homes.adoptLegacy":       "it renames a directory, which stays in use",
+	"raftpath.homes.convertLegacy":     "it writes a marker",
+	"raftpath.homes.loseVotes":         "it writes a marker",
+	"raftpath.homes.keepLegacyEntries": "it adds entries",
+	"raftpath.appliedState.keepTail":   "it adds entries",
+	"raftpath.saveGroup":               "it stores no entry",
 
-	"dumps":           "a snapshot is a copy of final state",
-	"writeDump":       "a snapshot is a copy of final state",
-	"fetch.download":  "a snapshot is a copy of final state",
-	"removeSnapshots": "Raft's snapshots of data format 2 hold only a position",
+	"raftpath.dumps":           "a snapshot is a copy of final state",
+	"raftpath.writeDump":       "a snapshot is a copy of final state",
+	"raftpath.fetch.download":  "a snapshot is a copy of final state",
+	"raftpath.removeSnapshots": "Raft's snapshots of data format 2 hold only a position",
 }
 
 // unkept lists the destructive names that a function uses outside the arguments of keeper.drop.
@@ -70,12 +71,23 @@ func namesOf(f *ast.FuncDecl) (receiver, name string) {
 	return receiver, receiver + "." + f.Name.Name
 }
 
+// sourceFiles lists the code of this package and of all packages below it.
+func sourceFiles() (paths []string, err error) {
+	err = filepath.WalkDir(".", func(path string, _ fs.DirEntry, err error) error {
+		if strings.HasSuffix(path, ".go") && !strings.HasSuffix(path, "_test.go") {
+			paths = append(paths, path)
+		}
+		return err
+	})
+	return paths, err
+}
+
 func TestOnlyTheKeeperDeletesEntries(t *testing.T) {
 	t.Parallel()
-	paths, err := filepath.Glob("*.go")
+	paths, err := sourceFiles()
 	noError(t, err)
 	needed := map[string]bool{}
-	for _, path := range slices.DeleteFunc(paths, func(p string) bool { return strings.HasSuffix(p, "_test.go") }) {
+	for _, path := range paths {
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, parser.SkipObjectResolution)
 		noError(t, err)
 		for _, declared := range file.Decls {
@@ -84,9 +96,10 @@ func TestOnlyTheKeeperDeletesEntries(t *testing.T) {
 				continue
 			}
 			receiver, name := namesOf(f)
+			receiver, name = file.Name.Name+"."+receiver, file.Name.Name+"."+name
 			needed[receiver], needed[name] = true, true
 			if outsideKeeper[receiver] == "" && outsideKeeper[name] == "" {
-				t.Errorf("%s: %s uses %v. If that can delete an entry, do it through keeper.drop in deletions.go; "+
+				t.Errorf("%s: %s uses %v. If that can delete an entry, do it through Keeper.drop in package raftlog; "+
 					"otherwise list the function in outsideKeeper", path, name, unkept(f))
 			}
 		}

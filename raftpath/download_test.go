@@ -56,8 +56,9 @@ func downloading(t *testing.T) (*cluster, *node, *offered) {
 	noError(t, err)
 	o.header = stateHeader{size: int64(len(o.stream)), seq: 9, proof: []byte("signed")}
 	x := c.with(1)
-	x.path.finalize(1)
-	x.path.cfg.Prover, x.path.cfg.Members = o, func() []string { return nil }
+	x.path.state.finalize(1)
+	x.path.cfg.Prover, x.path.fetcher.Prover, x.path.dumps.Prover = o, o, o
+	x.path.fetcher.Members = func() []string { return nil }
 	noError(t, os.MkdirAll(x.path.dumps.dir, 0o700))
 	return c, x, o
 }
@@ -106,7 +107,7 @@ func endless() func(*p2p.Stream) error {
 var streamStart = dataFrame([]byte("deliberd/state/1\n"))
 
 func (p *Path) fetchFrom(ctx context.Context, peer string, stop func(Progress) bool) error {
-	return p.fetchSource(ctx, source{peer: peer}, stop)
+	return p.fetcher.fetchSource(ctx, source{peer: peer}, stop)
 }
 
 func untilLevel(p Progress) bool { return p.Done }
@@ -128,7 +129,7 @@ func TestAStateWithoutEndIsTakenOnlyUpToItsSignedSize(t *testing.T) {
 		"without a signed size": {[][]byte{header(1<<40, "signed")}, "", 0},
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
-		x.path.cfg.OnProgress = func(p Progress) {
+		x.path.fetcher.OnProgress = func(p Progress) {
 			if p.Bytes > test.most {
 				cancel()
 			}
@@ -142,7 +143,7 @@ func TestAStateWithoutEndIsTakenOnlyUpToItsSignedSize(t *testing.T) {
 	if left, err := filepath.Glob(filepath.Join(x.path.dumps.dir, "*")); err != nil || len(left) > 0 || x.entries() != 1 {
 		t.Errorf("%d entries, and the files %v: %v", x.entries(), left, err)
 	}
-	x.path.cfg.OnProgress = nil
+	x.path.fetcher.OnProgress = nil
 	if err := x.path.fetchFrom(t.Context(), c.sending(o.frames(), silence), untilLevel); err != nil || x.entries() != 9 {
 		t.Errorf("the true state: %d entries, %v", x.entries(), err)
 	}
@@ -159,22 +160,22 @@ func TestAStateWithAnotherHashIsNotParsed(t *testing.T) {
 func TestANodeAppliesAndWritesDuringADownloadAndEndsOneThatIsOvertaken(t *testing.T) {
 	c, x, o := downloading(t)
 	begun, resume, ended := make(chan struct{}, 1), make(chan struct{}), make(chan error, 1)
-	x.path.cfg.OnProgress = func(Progress) { begun <- struct{}{} }
+	x.path.fetcher.OnProgress = func(Progress) { begun <- struct{}{} }
 	peer := c.sending(append(o.frames()[:2], streamStart), func(s *p2p.Stream) error {
 		<-resume
 		return errors.Join(s.Send(dataFrame([]byte{1})), silence(s))
 	})
 	go func() { ended <- x.path.fetchFrom(t.Context(), peer, untilLevel) }()
 	<-begun
-	if !x.path.applying.TryLock() {
+	if !x.path.state.applying.TryLock() {
 		t.Fatal("the download holds up entries")
 	}
-	_, err := x.path.apply(slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, 8), applyRules{})
-	x.path.applying.Unlock()
-	x.path.finalize(9)
+	_, err := x.path.state.apply(slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, 8), applyRules{})
+	x.path.state.applying.Unlock()
+	x.path.state.finalize(9)
 	noError(t, errors.Join(err, x.store.Flush(t.Context())))
 	close(resume)
-	if err := <-ended; code(err) != CodeNotReady || x.path.lacks(9).Error() != err.Error() {
+	if err := <-ended; code(err) != CodeNotReady || x.path.state.lacks(9).Error() != err.Error() {
 		t.Errorf("the download ends with %v", err)
 	}
 }
@@ -210,10 +211,10 @@ func TestAVoterEndsItsDownloadAndTakesWritesWhenALeaderIsBack(t *testing.T) {
 func TestAStateWithoutASignedSizeIsTheLastResort(t *testing.T) {
 	c, x, o := downloading(t)
 	var from []string
-	x.path.cfg.OnProgress = func(p Progress) { from = append(from, p.From) }
+	x.path.fetcher.OnProgress = func(p Progress) { from = append(from, p.From) }
 	liar := c.sending([][]byte{stateHeader{size: 1 << 20, seq: 9, proof: []byte("signed")}.encode(), streamStart}, endless())
 	honest := c.sending(o.frames(), silence)
-	x.path.cfg.Members = func() []string { return []string{liar, honest} }
+	x.path.fetcher.Members = func() []string { return []string{liar, honest} }
 	if err := x.path.CatchUp(t.Context(), liar); err != nil || slices.Contains(from, liar) || x.entries() != 9 {
 		t.Errorf("%d entries from %v: %v", x.entries(), from, err)
 	}
@@ -222,7 +223,7 @@ func TestAStateWithoutASignedSizeIsTheLastResort(t *testing.T) {
 func TestAPeerOfTheLastReleaseIsAskedInItsVersionAndTheSmallestOfferComesFirst(t *testing.T) {
 	c, x, o := downloading(t)
 	var from []string
-	x.path.cfg.OnProgress = func(p Progress) { from = append(from, p.From) }
+	x.path.fetcher.OnProgress = func(p Progress) { from = append(from, p.From) }
 	liar, old := c.sending([][]byte{stateHeader{size: 1 << 20, seq: 9, proof: []byte("signed")}.encode(), streamStart}, endless()), c.add()
 	old.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
 		request, err := s.Recv()
@@ -234,7 +235,7 @@ func TestAPeerOfTheLastReleaseIsAskedInItsVersionAndTheSmallestOfferComesFirst(t
 		}
 		return errors.Join(err, silence(s))
 	})
-	x.path.cfg.Members = func() []string { return []string{liar, old.id} }
+	x.path.fetcher.Members = func() []string { return []string{liar, old.id} }
 	if err := x.path.CatchUp(t.Context(), liar); err != nil || slices.Contains(from, liar) || x.entries() != 9 {
 		t.Errorf("%d entries from %v: %v", x.entries(), from, err)
 	}
@@ -244,27 +245,11 @@ func TestOnlyMoreThanFVotersRaiseTheCapOfAStateWithoutASignedSize(t *testing.T) 
 	_, x, _ := downloading(t)
 	x.path.setGroup(Group{Voters: []string{"a", "b", "c", "d"}})
 	const large = 1 << 35
-	if limit := x.path.unsizedCap([]source{{"a", large}, {"observer", large}}); limit >= large {
+	if limit := x.path.fetcher.unsizedCap([]source{{"a", large}, {"observer", large}}); limit >= large {
 		t.Errorf("one voter raises it to %d", limit)
 	}
-	if limit := x.path.unsizedCap([]source{{"a", large}, {"b", 2 * large}}); limit != large {
+	if limit := x.path.fetcher.unsizedCap([]source{{"a", large}, {"b", 2 * large}}); limit != large {
 		t.Errorf("two voters raise it to %d", limit)
-	}
-}
-
-func TestAPeerThatFailsIsAskedLastAndEarnsBoundedPatience(t *testing.T) {
-	var s sources
-	for range 100 {
-		s.failed("slow", 0)
-	}
-	s.failed("forger", time.Hour)
-	if got := s.order([]string{"slow", "forger", "honest"}); !slices.Equal(got, []string{"honest", "slow"}) {
-		t.Errorf("the order is %v", got)
-	}
-	for _, late := range []pace{{idle: 2 * starvedAfter}, {waited: 2 * time.Minute}} {
-		if late.patience = s.patience("slow"); late.kept() {
-			t.Errorf("%+v is fast enough", late)
-		}
 	}
 }
 
@@ -283,16 +268,9 @@ func TestATailWithoutEndIsTakenOnlyUpToItsAllowance(t *testing.T) {
 	liar.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) {
 		return link{1, logHead{size: 1<<20 - uint64(asked.Add(1))}, make([]byte, 1<<20)}.append(nil), nil
 	})
-	_, _, err := x.path.fetchTail(t.Context(), liar.id, logHead{size: 1 << 20}, 4<<20)
+	_, _, err := x.path.aligner.fetchTail(t.Context(), liar.id, logHead{size: 1 << 20}, 4<<20)
 	if !errors.Is(err, errLongTail) || asked.Load() != 4 {
 		t.Errorf("after %d MiB: %v", asked.Load(), err)
-	}
-	a := allowance{f: 1}
-	for _, holder := range []string{"liar", "liar", "liar", "honest", "liar"} {
-		a.reachedBy(holder)
-	}
-	if a.doublings != 1 {
-		t.Errorf("the allowance has doubled %d times", a.doublings)
 	}
 }
 
@@ -312,26 +290,17 @@ func TestAPeersThirdSyncStreamEndsItsFirst(t *testing.T) {
 	eventually(t, "the first stream to end", func() bool { return silence(streams[0]) != nil })
 }
 
-// On a slow link the first frame, which may have 1 MiB of entries, takes longer than starvedAfter.
-func TestAPeerThatHasFailedGetsLongerForItsFirstFrameToo(t *testing.T) {
-	p := &Path{cfg: Config{Timing: Timing{CatchUp: time.Minute}}}
-	f := &fetch{p: p, pace: pace{patience: 2}}
-	if got := f.frameTime(); got != 4*starvedAfter {
-		t.Errorf("the first frame may take %v", got)
-	}
-}
-
 func TestAPeerHasOneRequestForATailServedAtATime(t *testing.T) {
 	d := newDriven(t, 4, patient)
 	head, holder := d.order("one", d.nodes...), d.nodes[0]
 	if err := holder.path.tails.enter(d.nodes[1].id, maxPeerTails); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := d.nodes[1].path.askTail(t.Context(), holder.id, head); code(err) != CodeBusy {
+	if _, err := d.nodes[1].path.aligner.askTail(t.Context(), holder.id, head); code(err) != CodeBusy {
 		t.Errorf("the second request of a peer: %v", err)
 	}
 	for range 2 {
-		if _, err := d.nodes[2].path.askTail(t.Context(), holder.id, head); err != nil {
+		if _, err := d.nodes[2].path.aligner.askTail(t.Context(), holder.id, head); err != nil {
 			t.Errorf("the request of another peer: %v", err)
 		}
 	}

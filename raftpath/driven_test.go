@@ -84,14 +84,15 @@ func (d *driven) attest(action string, nodes ...*node) logHead {
 	return head
 }
 
-func (x *node) head() logHead { return x.path.pos.get().head }
+func (x *node) head() logHead { return x.path.state.get().head }
 
 // forge makes a node apply entries that no group has ordered, as a forking leader would.
 func (x *node) forge(actions ...string) logHead {
-	x.path.applying.Lock()
-	defer x.path.applying.Unlock()
+	x.path.state.applying.Lock()
+	defer x.path.state.applying.Unlock()
 	for _, a := range actions {
-		if _, err := x.path.apply([][]byte{encodeEntry(0, 0, x.path.pos.get().stamp, [][]byte{[]byte(a)})}, applyRules{}); err != nil {
+		if _, err := x.path.state.apply([][]byte{encodeEntry(0, 0, x.path.state.get().stamp, [][]byte{[]byte(a)})},
+			applyRules{}); err != nil {
 			x.c.t.Fatal(err)
 		}
 	}

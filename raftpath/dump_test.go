@@ -134,7 +134,7 @@ func (c *cluster) write(n int, what string) {
 
 // first is the number of the first entry that a node keeps for others.
 func (x *node) first(t *testing.T) uint64 {
-	keys, err := x.path.localKeys(store.RecordKey(0), store.RecordKey(1<<62), pruneBatch)
+	keys, err := x.path.keeper.localKeys(store.RecordKey(0), store.RecordKey(1<<62), pruneBatch)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -326,32 +326,17 @@ func TestEntriesBehindTheSignedHeadAreNotApplied(t *testing.T) {
 func TestNothingWaitsForADump(t *testing.T) {
 	c := notarized(t, 3)
 	for _, x := range c.nodes {
-		x.path.dumps.writing.Lock() // as if its disk took for ever
-		defer x.path.dumps.writing.Unlock()
+		resume := x.path.dumps.Stall()
+		defer resume()
 	}
 	c.write(60, "more")
 	c.same(c.nodes...)
 	for _, x := range c.nodes {
 		eventually(t, "dumps to wait", func() bool {
-			x.path.dumps.mu.Lock()
-			defer x.path.dumps.mu.Unlock()
-			return x.path.dumps.busy.Load() > 0 && len(x.path.dumps.list) == 0
+			finished, waiting := x.path.dumps.Count()
+			return waiting > 0 && finished == 0
 		})
 	}
 	c.write(10, "still")
 	c.same(c.nodes...)
-}
-
-func TestADumpReleasesItsSnapshotWhileAnotherReaderOfTheStoreWaits(t *testing.T) {
-	x := newCluster(t, 1, quick).leader()
-	x.submit("first")
-	snapshot, err := x.store.Snapshot()
-	if err != nil {
-		t.Fatal(err)
-	}
-	d := &x.path.dumps
-	d.mu.Lock() // as a reader does that waits for a writer, which waits for the snapshot
-	defer d.mu.Unlock()
-	go d.take(1, snapshot)
-	eventually(t, "the release of the snapshot", func() bool { return snapshot.Size() == 0 })
 }

@@ -13,9 +13,8 @@ import (
 // guard is the guard of this run of raft. Raft's goroutines may use it before
 // raft itself is at hand: until then it refuses.
 func (x *run) guard() *guard.Guard {
-	p := x.p
 	return guard.New(guard.Node{
-		ID:     p.id,
+		ID:     x.id,
 		Voters: func() []string { return x.group.Voters },
 		Fixed:  x.fixedLeader,
 		Term: func() uint64 {
@@ -41,25 +40,24 @@ func (x *run) guard() *guard.Guard {
 		Voted: x.disk.keys.voted,
 		Ask:   x.askElected,
 		Stamp: func(entry []byte) (machine.Stamp, bool) {
-			if _, closing := p.closing(entry); closing {
+			if _, closing := x.owner.closing(entry); closing {
 				return 0, false
 			}
-			return p.cfg.Applier.Stamp(entry)
+			return x.cfg.Applier.Stamp(entry)
 		},
-		Clock: p.cfg.Clock,
+		Clock: x.cfg.Clock,
 		Applied: func() machine.Stamp {
-			if p.cfg.RawStamps && x.fixedLeader() != "" {
+			if x.cfg.RawStamps && x.fixedLeader() != "" {
 				return 0 // such a leader has no reason to repeat a time that is ahead
 			}
-			_, stamp := p.Applied()
-			return stamp
+			return x.state.get().stamp
 		},
 	})
 }
 
 // otherVoters are those of the group besides this node.
 func (x *run) otherVoters() []string {
-	return slices.DeleteFunc(slices.Clone(x.group.Voters), func(id string) bool { return id == x.p.id })
+	return slices.DeleteFunc(slices.Clone(x.group.Voters), func(id string) bool { return id == x.id })
 }
 
 // inGroup reads a request's tag, and returns the run of raft that it is for.
@@ -79,11 +77,10 @@ func (p *Path) inGroup(r *reader) (*run, error) {
 
 // askElected asks another voter about a candidate's election.
 func (x *run) askElected(voter, candidate string, term uint64) (guard.Word, error) {
-	p := x.p
-	ctx, cancel := context.WithTimeout(p.ctx, p.cfg.Timing.Heartbeat/2)
+	ctx, cancel := context.WithTimeout(x.tasks.ctx, x.cfg.Timing.Heartbeat/2)
 	defer cancel()
 	request := append(binary.BigEndian.AppendUint64([]byte{askElected}, term), x.t.tag[:]...)
-	reply, err := p.cfg.Host.Call(ctx, voter, p2p.Forward, append(request, candidate...))
+	reply, err := x.cfg.Host.Call(ctx, voter, p2p.Forward, append(request, candidate...))
 	if err != nil {
 		return guard.Unknown, err
 	}
@@ -94,7 +91,7 @@ func (x *run) askElected(voter, candidate string, term uint64) (guard.Word, erro
 }
 
 func (p *Path) serveElected(body []byte) ([]byte, error) {
-	r := &reader{b: body}
+	r := newReader(body)
 	term := r.position()
 	x, err := p.inGroup(r)
 	if err != nil {

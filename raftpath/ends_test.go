@@ -3,8 +3,6 @@ package raftpath
 import (
 	"fmt"
 	"testing"
-	"testing/synctest"
-	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -69,32 +67,4 @@ func TestWhatALeaderSendsFromBeforeTheLogsBeginningIsCutToIt(t *testing.T) {
 			t.Errorf("%s: entry %d comes behind %d", name, got.Entries[0].Index, got.Prev)
 		}
 	}
-}
-
-func TestANodeSpeaksAgainWhenAllItsDiskWorkHasReturned(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		late, over := 0, 0
-		w := &watchdog{limit: time.Second, late: func(string, time.Duration) { late++ }, over: func() { over++ }}
-		expect := func(wantLate, wantOver int) {
-			t.Helper()
-			synctest.Wait()
-			w.mu.Lock()
-			defer w.mu.Unlock()
-			if late != wantLate || over != wantOver {
-				t.Errorf("late %d, over %d; want %d and %d", late, over, wantLate, wantOver)
-			}
-		}
-		for n := range 3 { // as often as it likes
-			quick, a, b := w.begin("quick"), w.begin("a"), w.begin("b")
-			time.Sleep(time.Second / 2)
-			quick()
-			expect(2*n, n)
-			time.Sleep(time.Second)
-			expect(2*n+2, n)
-			a()
-			expect(2*n+2, n)
-			b()
-			expect(2*n+2, n+1)
-		}
-	})
 }

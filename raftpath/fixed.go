@@ -1,12 +1,10 @@
 package raftpath
 
 import (
-	"errors"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
-	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	"github.com/deliberd/deliberd/raftpath/guard"
 )
@@ -14,9 +12,6 @@ import (
 // In a group with a fixed leader only that voter stands for election, and the others take
 // Raft messages from nobody else. Its log is never behind theirs, because Raft syncs an
 // entry before sending it, so it wins whenever it reaches a majority.
-
-// keyLeader is where a group's stable store has its fixed leader.
-var keyLeader = []byte("Leader")
 
 // leadership is how a run of Raft gets its leader, and when that was last heard.
 type leadership struct {
@@ -37,31 +32,6 @@ func (x *run) fixedLeader() string {
 	x.led.mu.Lock()
 	defer x.led.mu.Unlock()
 	return x.led.fixed
-}
-
-// storeLeader notes the fixed leader of a new group, if it has one.
-func (d *disk) storeLeader(g Group) error {
-	if g.Leader == nil {
-		return nil
-	}
-	leader, err := g.Leader()
-	if err != nil || leader == "" {
-		return err
-	}
-	return d.keys.Set(keyLeader, []byte(leader))
-}
-
-// storedLeader reads the fixed leader of a group. A group that is resumed without
-// [Group].Leader loses it: no reset would replace that leader.
-func (d *disk) storedLeader(g Group) (string, error) {
-	leader, err := d.keys.Get(keyLeader)
-	switch {
-	case errors.Is(err, raftboltdb.ErrKeyNotFound):
-		return "", nil
-	case err == nil && len(leader) > 0 && g.Leader == nil:
-		return "", d.keys.Set(keyLeader, []byte{})
-	}
-	return string(leader), err
 }
 
 // AllowElections lets Raft elect the leader of the present group, until this node restarts.
@@ -96,7 +66,7 @@ func (x *run) hearing(term uint64, answer func() []byte) func() []byte {
 		l.pending, l.waiting = l.pending-1, time.Now()
 		// A leader whose messages are refused, here or by Raft for their term, is as good as silent.
 		if _, err := parseReply(reply); err == nil && term == x.r.CurrentTerm() {
-			l.hear(term, x.p.cfg.Timing.Heartbeat/4)
+			l.hear(term, x.cfg.Timing.Heartbeat/4)
 		} else if codeOf(err) == guard.CodeClock {
 			l.ahead = true
 		} else if term < x.r.CurrentTerm() || codeOf(err) == guard.CodeNotLed {
@@ -122,7 +92,7 @@ func (l *leadership) hear(term uint64, lasted time.Duration) {
 // observeLeader fills in what this node sees of its group's leader.
 func (x *run) observeLeader(o *Observation) {
 	_, leads := x.leads()
-	recent := x.p.cfg.Timing.Heartbeat / 2
+	recent := x.cfg.Timing.Heartbeat / 2
 	l := &x.led
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -150,11 +120,11 @@ func (x *run) keepStanding() {
 	observer := raft.NewObserver(changed, false, func(o *raft.Observation) bool { return o.Data == raft.Follower })
 	x.r.RegisterObserver(observer)
 	defer x.r.DeregisterObserver(observer)
-	for x.fixedLeader() == x.p.id || len(x.group.Voters) == 1 {
+	for x.fixedLeader() == x.id || len(x.group.Voters) == 1 {
 		var again <-chan time.Time
 		wake := changed
 		if x.r.State() == raft.Follower {
-			_ = x.standNow(x.p.id) // fails while this node is silent, and is tried again
+			_ = x.standNow(x.id) // fails while this node is silent, and is tried again
 			wake, again = nil, time.After(againMost)
 		}
 		select {
@@ -169,19 +139,18 @@ func (x *run) keepStanding() {
 // askAgainAfter is the pause before a fixed leader repeats a request for a vote.
 const askAgainAfter = 20 * time.Millisecond
 
-var errNoCandidate = errors.New("only the fixed leader stands for election")
-
 // canvass sends a request for a vote. A follower of a fixed leader sends none, so its term
 // never rises by itself. The leader repeats one that fails, as to a voter that has not begun
 // the group yet: Raft would wait for an election timeout.
 func (x *run) canvass(ask func() error) error {
 	for began := time.Now(); ; {
 		leader := x.fixedLeader()
-		if leader != "" && leader != x.p.id {
+		if leader != "" && leader != x.id {
 			return errNoCandidate
 		}
 		err := ask()
-		if r := x.raft(); err == nil || leader == "" || r == nil || r.State() != raft.Candidate || time.Since(began) > x.p.cfg.Timing.Election {
+		if r := x.raft(); err == nil || leader == "" || r == nil || r.State() != raft.Candidate ||
+			time.Since(began) > x.cfg.Timing.Election {
 			return err
 		}
 		select {

@@ -103,7 +103,7 @@ func TestAFollowerReplacesNoEntryOfAFixedLeader(t *testing.T) {
 	leader.path.mute(true)
 	last, term := x.r.LastIndex(), x.r.CurrentTerm()
 	entry := func(term uint64, action string) []byte {
-		data := encodeEntry(0, 0, to.path.pos.get().stamp, [][]byte{[]byte(action)})
+		data := encodeEntry(0, 0, to.path.state.get().stamp, [][]byte{[]byte(action)})
 		return encodeAppend(&guard.Append{Term: term, Prev: last, PrevTerm: x.r.CurrentTerm(), Entries: []*raft.Log{{Term: term, Data: data}}})
 	}
 	first, second := entry(term, "uncommitted"), entry(term+1, "in its place")
@@ -126,7 +126,7 @@ func TestAFixedLeaderCannotRepeatATimeThatIsAhead(t *testing.T) {
 	leader.path.mute(true)
 	ahead.Store(0)
 	x := to.path.running()
-	term, data := x.r.CurrentTerm(), encodeEntry(0, 0, to.path.pos.get().stamp, [][]byte{[]byte("again")})
+	term, data := x.r.CurrentTerm(), encodeEntry(0, 0, to.path.state.get().stamp, [][]byte{[]byte("again")})
 	after := func(prev uint64) []byte {
 		return encodeAppend(&guard.Append{Term: term, Prev: prev, PrevTerm: term, Entries: []*raft.Log{{Term: term, Data: data}}})
 	}
@@ -203,7 +203,8 @@ func TestAResetSubmitsAllEntriesAgainThatAFollowerHasNotApplied(t *testing.T) {
 	leader.path.mute(true)
 	m := &guard.Append{Term: x.r.CurrentTerm(), Prev: x.r.LastIndex(), PrevTerm: x.r.CurrentTerm()}
 	for i := range 30 {
-		m.Entries = append(m.Entries, &raft.Log{Term: m.Term, Data: encodeEntry(0, 0, to.path.pos.get().stamp, [][]byte{{'a', byte('A' + i)}})})
+		m.Entries = append(m.Entries, &raft.Log{Term: m.Term,
+			Data: encodeEntry(0, 0, to.path.state.get().stamp, [][]byte{{'a', byte('A' + i)}})})
 	}
 	if err := leader.ask(to, encodeAppend(m)); err != nil {
 		t.Fatal(err)
@@ -232,7 +233,7 @@ func TestALeaderIsHeardWhileItsMessageWaitsForThisNode(t *testing.T) {
 		defer x.led.mu.Unlock()
 		return x.led.pending > 0
 	})
-	if first, second := x.p.Observe(), x.p.Observe(); second.Unheard != first.Unheard {
+	if first, second := x.path().Observe(), x.path().Observe(); second.Unheard != first.Unheard {
 		t.Errorf("unheard for %v, and then for %v", first.Unheard, second.Unheard)
 	}
 }

@@ -12,10 +12,7 @@ import (
 )
 
 // fsm is what raft delivers committed entries to.
-type fsm struct {
-	p   *Path
-	run *run
-}
+type fsm struct{ run *run }
 
 var (
 	_ raft.FSM         = (*fsm)(nil)
@@ -66,34 +63,33 @@ func (x *run) deliverInParts(logs []*raft.Log, answers []any) (done int, err err
 
 // deliver applies what the state lacks of logs, and returns how many of them belong to the group.
 func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
-	p := x.p
 	if x.closed.Load() {
 		return 0, nil
 	}
 	if err := x.lockWhenDeliverable(); err != nil {
 		return 0, err
 	}
-	defer p.applying.Unlock()
+	defer x.state.applying.Unlock()
 	var entries [][]byte
 	for _, l := range logs {
-		if _, closing := p.closing(l.Data); closing {
+		if _, closing := x.owner.closing(l.Data); closing {
 			break
 		}
 		entries = append(entries, l.Data)
 	}
-	at, state := *x.cursor.Load(), p.pos.get()
+	at, state := *x.cursor.Load(), x.state.get()
 	if x.endedAt(state) {
 		return 0, errGroupEnded
 	}
 	for ; done < len(entries) && at.seq+uint64(done) < state.seq; done++ {
-		if !p.holds(at.seq+uint64(done)+1, entries[done]) {
+		if !x.state.holds(at.seq+uint64(done)+1, entries[done]) {
 			return 0, x.diverge(logs[done].Index)
 		}
 	}
 	last := logs[len(logs)-1].Index
 	rules := applyRules{from: logs[done:], oneEpoch: true, withhold: x.trueCommit(last) < last}
-	rules.staged = p.stamps.judge(x.group, logs[done:])
-	outcomes, err := p.apply(entries[done:], rules)
+	rules.staged = x.stamps.judge(x.group.id(), len(x.group.Voters), logs[done:])
+	outcomes, err := x.state.apply(entries[done:], rules)
 	if errors.As(err, new(disproven)) {
 		return done, x.leave("the leader's entries cannot be applied", "index", logs[done].Index, "err", err)
 	} else if err != nil {
@@ -105,48 +101,48 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 	if done += len(outcomes); done > 0 {
 		x.cursor.Store(&anchor{logs[done-1].Index, logs[done-1].Term, at.seq + uint64(done)})
 		x.delivered(logs[:done], at.seq)
-		p.lags(logs[done-1].Index) // level again: forget since when it was not
+		x.owner.lags(logs[done-1].Index) // level again: forget since when it was not
 	}
 	if len(outcomes) > 0 && x.level.Load() && logs[done-1].Index >= x.r.CommitIndex() {
-		p.gauges.stamped(state.stamp, outcomes[len(outcomes)-1].Stamp, p.cfg.Clock())
+		x.gauges.stamped(state.stamp, outcomes[len(outcomes)-1].Stamp, x.cfg.Clock())
 	}
 	x.closeAfter(logs[done:])
 	return done, nil
 }
 
 // endedAt reports whether a state is beyond the last entry of this group.
-func (x *run) endedAt(state position) bool { return x.p.cfg.Provisional && state.epoch > x.group.Epoch }
+func (x *run) endedAt(state position) bool { return x.cfg.Provisional && state.epoch > x.group.Epoch }
 
 // closeAfter ends the group if its last entry has come. rest are the entries after the applied ones.
 func (x *run) closeAfter(rest []*raft.Log) {
-	if len(rest) == 0 && !x.endedAt(x.p.pos.get()) {
+	if len(rest) == 0 && !x.endedAt(x.state.get()) {
 		return
 	}
 	x.closed.Store(true)
 	if len(rest) == 0 {
 		return
 	}
-	if next, ok := x.p.closing(rest[0].Data); ok {
+	if next, ok := x.owner.closing(rest[0].Data); ok {
 		next.epoch, next.base = x.group.Epoch+1, x.cursor.Load().seq
-		x.p.spawn(func() { x.p.enterPlain(next) })
+		x.tasks.spawn(func() { x.owner.enterPlain(next) })
 	}
 }
 
-// lockWhenDeliverable takes Path.applying once the state has reached the cursor and the
+// lockWhenDeliverable takes the state's Applying lock once the state has reached the cursor and the
 // overlay has room.
 func (x *run) lockWhenDeliverable() error {
-	for p := x.p; ; {
-		p.applying.Lock()
+	for {
+		x.state.applying.Lock()
 		select {
 		case <-x.quit:
-			p.applying.Unlock()
+			x.state.applying.Unlock()
 			return errGroupEnded
 		default:
 		}
-		if p.pos.get().seq >= x.cursor.Load().seq && !p.overlayFull() {
+		if x.state.get().seq >= x.cursor.Load().seq && !x.state.overlayFull() {
 			return nil
 		}
-		p.applying.Unlock()
+		x.state.applying.Unlock()
 		time.Sleep(againFirst)
 	}
 }
@@ -158,18 +154,8 @@ func (x *run) diverge(index uint64) error {
 
 // leave stops this run of Raft, and logs why.
 func (x *run) leave(why string, args ...any) error {
-	p := x.p
-	p.log.Error(why+": this node leaves the group until the next reset", args...)
-	p.spawn(func() {
-		p.life.Lock()
-		defer p.life.Unlock()
-		if p.running() != x {
-			return
-		}
-		if err := p.leaveRaft(); err != nil {
-			p.Halt(err)
-		}
-	})
+	x.log.Error(why+": this node leaves the group until the next reset", args...)
+	x.tasks.spawn(func() { x.owner.dismiss(x) })
 	return errGroupEnded
 }
 
@@ -191,8 +177,8 @@ type fsmSnapshot struct {
 
 // Persist waits until the snapshot's entry is final, because the keeper refuses it before that.
 func (s fsmSnapshot) Persist(sink raft.SnapshotSink) error {
-	p, ctx := s.x.p, s.x.t.ctx
-	err := p.pos.wait(ctx, 0, s.seq)
+	state, ctx := s.x.state, s.x.t.ctx
+	err := state.wait(ctx, 0, s.seq)
 	if err == nil {
 		_, err = sink.Write(binary.BigEndian.AppendUint64(nil, s.seq))
 	}

@@ -1,7 +1,6 @@
 package raftpath
 
 import (
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/binary"
@@ -34,14 +33,13 @@ type Group struct {
 	Leader func() (string, error)
 }
 
-func (g Group) compare(o Group) int {
-	return cmp.Or(cmp.Compare(g.Epoch, o.Epoch), cmp.Compare(g.Generation, o.Generation))
-}
+func (g Group) id() groupID { return groupID{g.Epoch, g.Generation} }
+
+func (g Group) compare(o Group) int { return g.id().compare(o.id()) }
+
+func (g Group) target() alignTarget { return alignTarget{g.base(), g.Voters, g.Holders} }
 
 func (g Group) base() logHead { return logHead{g.Size, g.Root} }
-
-// tag names a group in its directory and in its Raft messages.
-type tag [8]byte
 
 // tag tells apart the groups that two starts of one generation lead to. An epoch's first
 // group has only one possible base.
@@ -83,7 +81,7 @@ func (p *Path) Begin(ctx context.Context, g Group) error {
 		return nil
 	}
 	p.keeper.remind(logHead{g.Signed, g.SignedRoot})
-	if g.compare(p.home.group) == 0 {
+	if g.id().compare(p.homes.Latest().group) == 0 {
 		return p.resume(g)
 	}
 	if leader := p.leaderNow(); g.Generation == 0 && slices.Contains(g.Voters, leader) {
@@ -99,13 +97,14 @@ func (p *Path) Begin(ctx context.Context, g Group) error {
 // resume starts Raft again in the group whose directory this node has. The caller holds life.
 func (p *Path) resume(g Group) error {
 	p.setGroup(g)
-	if err := p.keeper.recall(); err != nil {
+	if err := p.homes.recall(); err != nil {
 		return err
 	}
-	if p.home.name != g.dirName() || !p.home.usable() {
-		p.log.Warn("this node cannot vote in the present Raft group, and follows the attested log until the next one", "directory", p.home.name)
+	if p.homes.Latest().name != g.dirName() || !p.homes.Latest().usable() {
+		p.log.Warn("this node cannot vote in the present Raft group, and follows the attested log until the next one",
+			"directory", p.homes.Latest().name)
 	} else if p.votes() {
-		if err := p.unlessLost(p.startRaft(false)); err != nil {
+		if err := p.homes.unlessLost(p.startRaft(false)); err != nil {
 			return err
 		}
 	}
@@ -124,12 +123,12 @@ func (p *Path) moveTo(ctx context.Context, g Group) (base uint64, err error) {
 	}
 	p.begun = false
 	p.setGroup(g)
-	return p.align(ctx, g)
+	return p.aligner.align(ctx, g.target())
 }
 
 // enter makes the directory of a new group and starts Raft in it. The caller holds life.
 func (p *Path) enter(g Group, base uint64) error {
-	p.revocable.setBase(base)
+	p.base.Store(base)
 	if p.votes() {
 		if err := p.cfg.Store.Insist(p.ctx, func() error { return p.makeHome(g, base) }); err != nil {
 			return err
@@ -140,9 +139,9 @@ func (p *Path) enter(g Group, base uint64) error {
 	}
 	p.begun = true
 	p.log.Info("a Raft group begins", "epoch", g.Epoch, "generation", g.Generation, "after_entry", base, "voters", len(g.Voters))
-	orphans := slices.DeleteFunc(p.orphans, func(o orphan) bool { return o.seq <= base && p.holds(o.seq, o.entry) })
+	orphans := slices.DeleteFunc(p.orphans, func(o orphan) bool { return o.seq <= base && p.state.holds(o.seq, o.entry) })
 	if len(orphans) > 0 {
-		p.spawn(func() { p.resubmit(orphans) })
+		p.tasks.spawn(func() { p.resubmit(orphans) })
 	}
 	p.orphans = nil
 	return nil
@@ -152,7 +151,7 @@ func (p *Path) setGroup(g Group) {
 	p.mu.Lock()
 	p.group = g
 	p.mu.Unlock()
-	p.wakeFollower()
+	p.fetcher.wakeFollower()
 }
 
 // leaveRaft stops Raft and ends what waits for its leader. The caller holds life.
@@ -160,8 +159,8 @@ func (p *Path) leaveRaft() error {
 	err := p.stopRaft()
 	p.hear("", 0)
 	p.calls.keepOnly("")
-	p.waits.restart()
-	p.wakeFollower()
+	p.submitter.waits.restart()
+	p.fetcher.wakeFollower()
 	return err
 }
 
@@ -178,11 +177,11 @@ func (p *Path) abandon() {
 		return
 	}
 	p.log.Warn("this node has missed a reset, or its log is not the attested one: it drops what is not final, and follows the others until a later Raft group begins here")
-	p.missing.clear() // the attested log has replaced that base
-	err := errors.Join(p.leaveRaft(), p.keeper.recall())
-	p.applying.Lock()
-	defer p.applying.Unlock()
-	if err = errors.Join(err, p.revoke(0)); err != nil {
+	p.aligner.missing.clear() // the attested log has replaced that base
+	err := errors.Join(p.leaveRaft(), p.homes.recall())
+	p.state.applying.Lock()
+	defer p.state.applying.Unlock()
+	if err = errors.Join(err, p.state.revoke(0)); err != nil {
 		p.Halt(err)
 	}
 }
@@ -203,21 +202,23 @@ func (p *Path) Force(ctx context.Context, g Group, entry []byte, check func(mach
 		return err
 	}
 	p.begun = true // the present group does not start again
-	base, err := p.align(ctx, g)
+	base, err := p.aligner.align(ctx, g.target())
 	if err != nil {
 		return err
 	}
-	p.applying.Lock()
-	defer p.applying.Unlock()
+	p.state.applying.Lock()
+	defer p.state.applying.Unlock()
 	if seq, _ := p.Applied(); seq == base {
-		_, err = p.apply([][]byte{entry}, applyRules{check: func(tx machine.Tx, _ position) error { return check(tx) }})
-	} else if !p.holds(base+1, entry) {
+		_, err = p.state.apply([][]byte{entry}, applyRules{check: func(tx machine.Tx, _ position) error {
+			return check(tx)
+		}})
+	} else if !p.state.holds(base+1, entry) {
 		err = machine.Refuse(CodeContradicted, "make the record again from all survivors", "this node's attested log continues after entry %d", base)
 	}
 	if err != nil {
 		return err
 	}
-	p.finalize(base + 1)
+	p.state.finalize(base + 1)
 	return p.cfg.Store.Flush(ctx)
 }
 
@@ -225,12 +226,61 @@ func (p *Path) Force(ctx context.Context, g Group, entry []byte, check func(mach
 const shunFor = 10
 
 func (x *run) shuns(id string) bool {
-	return slices.Contains(x.group.Shunned, id) && time.Since(x.began) < shunFor*x.p.cfg.Timing.Election
+	return slices.Contains(x.group.Shunned, id) && time.Since(x.began) < shunFor*x.cfg.Timing.Election
 }
 
 // bars reports whether a voter gets no vote, and its higher term unseats nobody. After a
 // reset the first candidate has one election timeout to itself.
 func (x *run) bars(id string) bool {
 	g := x.group
-	return x.shuns(id) || g.Generation > 0 && g.First != "" && id != g.First && time.Since(x.began) < x.p.cfg.Timing.Election
+	return x.shuns(id) || g.Generation > 0 && g.First != "" && id != g.First && time.Since(x.began) < x.cfg.Timing.Election
+}
+
+// MissingBase returns the size of the decision log from which [Path.Begin] or [Path.Force] must
+// continue, and for how long no node has sent the entries up to it. Both are 0 if none are missing.
+func (p *Path) MissingBase() (size uint64, missing time.Duration) {
+	return p.aligner.MissingBase()
+}
+
+// Replay applies this node's own Raft log above the store, up to a head that it has signed
+// or seen attested, without waiting for a leader. Call it after a restart, before
+// [Path.Begin]. It reports whether the log contains the head now.
+func (p *Path) Replay(size uint64, root [32]byte) (bool, error) {
+	p.life.Lock()
+	defer p.life.Unlock()
+	return p.homes.Replay(logHead{size, root})
+}
+
+// makeHome makes the directory of a group that continues after entry base. The caller holds life.
+func (p *Path) makeHome(g Group, base uint64) error {
+	return p.homes.makeHome(g.dirName(), g.base(), base, g.Leader)
+}
+
+// recallLater applies forgotten entries again once the node has caught up. Call it at intervals.
+func (p *Path) recallLater() {
+	if !p.keeper.HasForgotten() || !p.life.TryLock() {
+		return
+	}
+	defer p.life.Unlock()
+	if err := p.homes.recall(); err != nil && p.ctx.Err() == nil {
+		p.log.Warn("entries that this node has signed could not be applied again", "err", err)
+	}
+}
+
+// makesDumps reports whether this node votes, or did before a restart and is still replaying.
+func (p *Path) makesDumps() bool {
+	g := p.Group()
+	return slices.Contains(g.Voters, p.id) || len(g.Voters) == 0 && g.Epoch > 0
+}
+
+// dismiss stops a run of Raft that cannot continue, unless it has stopped already.
+func (p *Path) dismiss(x *run) {
+	p.life.Lock()
+	defer p.life.Unlock()
+	if p.running() != x {
+		return
+	}
+	if err := p.leaveRaft(); err != nil {
+		p.Halt(err)
+	}
 }

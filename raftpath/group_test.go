@@ -73,7 +73,7 @@ func TestAResetBringsEveryForkToTheBaseAndOrdersRevokedActionsAgain(t *testing.T
 	}
 	d.attest("two", d.nodes...)
 	for _, x := range d.nodes {
-		if _, ok, err := x.path.find(base); !ok || err != nil || x.get("a/junk") != "" {
+		if _, ok, err := x.path.state.find(base); !ok || err != nil || x.get("a/junk") != "" {
 			t.Errorf("node %d: has the base %v (%v), has junk %q", x.i, ok, err, x.get("a/junk"))
 		}
 		if got, want := d.revoked[x.i].Load(), int64(min(3-x.i, 1)); got != want {
@@ -83,7 +83,7 @@ func TestAResetBringsEveryForkToTheBaseAndOrdersRevokedActionsAgain(t *testing.T
 			t.Errorf("node %d has the directories %q", x.i, dirs)
 		}
 		eventually(t, "the tails to be deleted", func() bool {
-			keys, err := x.path.localKeys([]byte(tailPrefix), []byte(tailPrefix+"\xff"), 1)
+			keys, err := x.path.keeper.localKeys([]byte(tailPrefix), []byte(tailPrefix+"\xff"), 1)
 			return err == nil && len(keys) == 0
 		})
 	}
@@ -108,7 +108,7 @@ func TestRevokedEntriesAndThoseOfABaseSurviveARestart(t *testing.T) {
 	}
 	d.begin(d.group(1, 2, certified), d.nodes...)
 	d.order("two", d.nodes...)
-	if _, ok, err := holder.path.find(certified); !ok || err != nil {
+	if _, ok, err := holder.path.state.find(certified); !ok || err != nil {
 		t.Errorf("the log does not continue the certified head: %v", err)
 	}
 }
@@ -125,8 +125,8 @@ func TestAResumedGroupKeepsRevokedEntriesUntilItHasAttestedOneOfItsOwn(t *testin
 	x.replays(low)
 	d.begin(g, x)
 	x.path.Finalize(low.size)
-	x.path.write()
-	if _, kept, err := x.path.linkTo(revoked); !kept || err != nil {
+	x.path.flusher.write()
+	if _, kept, err := x.path.state.linkTo(revoked); !kept || err != nil {
 		t.Errorf("the revoked entry is kept: %t, %v", kept, err)
 	}
 }
@@ -137,12 +137,13 @@ func TestEntriesThatDoNotLeadToTheBaseAreFetchedElsewhere(t *testing.T) {
 	x, liar, holder := d.nodes[0], d.nodes[1], d.nodes[2]
 	base := holder.forge("true")
 	liar.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) {
-		return link{base.size, before, encodeEntry(0, 0, x.path.pos.get().stamp, [][]byte{[]byte("false")})}.append(nil), nil
+		return link{base.size, before, encodeEntry(0, 0, x.path.state.get().stamp,
+			[][]byte{[]byte("false")})}.append(nil), nil
 	})
 	x.host.Cut(liar.id) // streams from before
 	x.host.Heal(liar.id)
 	eventually(t, "the false entry", func() bool {
-		_, err := x.path.alignWith(t.Context(), new(offeredTails), liar.id, base, patience, firstTailBytes)
+		_, err := x.path.aligner.alignWith(t.Context(), new(offeredTails), liar.id, base, patience, firstTailBytes)
 		return errors.As(err, new(disproven))
 	})
 	g := d.group(1, 1, base)
@@ -170,7 +171,7 @@ type cutSink struct {
 }
 
 func (s *cutSink) Write(b []byte) (int, error) {
-	s.final = s.path.pos.getFinal()
+	s.final = s.path.state.getFinal()
 	return len(b), nil
 }
 
@@ -178,7 +179,7 @@ func TestRaftsLogIsCutOnlyBelowWhatIsFinal(t *testing.T) {
 	d := newDriven(t, 1, quick)
 	x := d.nodes[0]
 	d.order("provisional", x)
-	seq, sink, done := x.path.pos.get().seq, &cutSink{path: x.path}, make(chan error, 1)
+	seq, sink, done := x.path.state.get().seq, &cutSink{path: x.path}, make(chan error, 1)
 	go func() { done <- fsmSnapshot{x.path.running(), seq}.Persist(sink) }()
 	d.attest("later", x)
 	if err := <-done; err != nil || sink.final < seq {
@@ -191,7 +192,8 @@ func TestABaseThatIsOvertakenWhileItIsFetchedHaltsNoNode(t *testing.T) {
 	x := d.nodes[0]
 	lost := d.attest("one", x)
 	lost.root[0]++
-	if _, err := x.path.alignWith(t.Context(), new(offeredTails), x.id, lost, time.Minute, firstTailBytes); err == nil || x.path.Fatal() != nil {
+	if _, err := x.path.aligner.alignWith(t.Context(), new(offeredTails), x.id, lost, time.Minute,
+		firstTailBytes); err == nil || x.path.Fatal() != nil {
 		t.Errorf("fetching: %v; halted by %v", err, x.path.Fatal())
 	}
 }
@@ -226,9 +228,10 @@ func TestNothingIsAppliedInAGroupAfterItsLastEntry(t *testing.T) {
 	d.attest("one", d.nodes...)
 	l := d.leader()
 	r, stamp := l.path.running(), l.path.cfg.Clock()
-	l.path.applying.Lock() // so that one batch may hold both
-	closing, after := r.propose([]*pending{newPending([]byte("close"))}, stamp), r.propose([]*pending{newPending([]byte("after"))}, stamp)
-	l.path.applying.Unlock()
+	l.path.state.applying.Lock() // so that one batch may hold both
+	closing, after := r.lead.propose([]*pending{newPending([]byte("close"))},
+		stamp), r.lead.propose([]*pending{newPending([]byte("after"))}, stamp)
+	l.path.state.applying.Unlock()
 	if err := errors.Join(closing.Error(), after.Error()); err != nil {
 		t.Fatal(err)
 	}
@@ -300,7 +303,7 @@ func TestOneVotersEntriesCannotMakeANodeRevokeItsOwn(t *testing.T) {
 	d := newDriven(t, 4, patient)
 	x := d.nodes[0]
 	d.order("ordered", d.nodes...)
-	f := &follower{p: x.path}
+	f := &follower{client: x.path.fetcher}
 	for _, peer := range []string{d.nodes[1].id, d.nodes[1].id, "an observer"} {
 		f.disproved(peer, errFrame)
 	}
@@ -368,24 +371,6 @@ func TestAForcedEntryIsFinalAndIsAppliedOnce(t *testing.T) {
 	}
 	if err := x.path.Force(t.Context(), d.group(1, 0, base), encodeEntry(0, 0, 1, nil), accept); code(err) != CodeContradicted {
 		t.Errorf("another entry at its place: %v", err)
-	}
-}
-
-func TestAnAnchorMoveThatACrashInterruptedIsFinished(t *testing.T) {
-	t.Parallel()
-	logs := raft.NewInmemStore()
-	to := anchor{index: 9, term: 3, seq: 6}
-	if err := errors.Join(logs.StoreLog(&raft.Log{Index: 9, Term: 2}), logs.Set(keyAnchor, appendBool(to.append(nil), true))); err != nil {
-		t.Fatal(err)
-	}
-	s, err := openAnchors(logs)
-	if err != nil {
-		t.Fatal(err)
-	}
-	var at raft.Log
-	term, _ := logs.GetUint64(keyTerm)
-	if err := (anchoredLogs{logs, s}).GetLog(9, &at); err != nil || at.Term != 3 || term != 3 || s.get() != to {
-		t.Errorf("entry of term %d at anchor %+v in term %d: %v", at.Term, s.get(), term, err)
 	}
 }
 

@@ -73,8 +73,8 @@ func (x *run) succession(ctx context.Context, term uint64, may func(standing) bo
 	if err != nil {
 		return err
 	}
-	x.p.log.Info("handing leadership over", "to", heir, "term", term)
-	if err := x.t.guard.HandOver(x.p.id, heir, term); err != nil {
+	x.log.Info("handing leadership over", "to", heir, "term", term)
+	if err := x.t.guard.HandOver(x.id, heir, term); err != nil {
 		return err
 	}
 	request := binary.BigEndian.AppendUint64([]byte{askSucceed}, term)
@@ -95,7 +95,7 @@ func (x *run) succession(ctx context.Context, term uint64, may func(standing) bo
 	poll := time.NewTicker(time.Millisecond)
 	defer poll.Stop()
 	for {
-		if leader := x.leader(); leader != "" && leader != x.p.id {
+		if leader := x.leader(); leader != "" && leader != x.id {
 			return nil
 		}
 		select {
@@ -109,8 +109,8 @@ func (x *run) succession(ctx context.Context, term uint64, may func(standing) bo
 }
 
 func (x *run) tell(ctx context.Context, id string, request []byte) {
-	if _, err := x.p.cfg.Host.Call(ctx, id, p2p.Forward, request); err != nil {
-		x.p.log.Warn("handing leadership over", "told", id, "err", err)
+	if _, err := x.cfg.Host.Call(ctx, id, p2p.Forward, request); err != nil {
+		x.log.Warn("handing leadership over", "told", id, "err", err)
 	}
 }
 
@@ -125,14 +125,14 @@ func (x *run) heir(ctx context.Context, may func(standing) bool) (string, error)
 			}
 			asked++
 			go func() {
-				s, err := x.p.standingOf(id)
+				s, err := x.owner.standingOf(id)
 				switch {
 				case err != nil:
 					found <- ""
 				case may(s) && s.group == x.t.tag && s.last >= x.r.LastIndex():
 					found <- id
 				default:
-					found <- x.p.id // not yet
+					found <- x.id // not yet
 				}
 			}()
 		}
@@ -142,7 +142,7 @@ func (x *run) heir(ctx context.Context, may func(standing) bool) (string, error)
 				switch id {
 				case "":
 					silent++
-				case x.p.id:
+				case x.id:
 				default:
 					return id, nil
 				}
@@ -166,7 +166,7 @@ func (x *run) heir(ctx context.Context, may func(standing) bool) (string, error)
 // serveSucceed hears from the leader who shall succeed it. The successor
 // stands for election at once, as after a time-out.
 func (p *Path) serveSucceed(from string, body []byte) ([]byte, error) {
-	r := &reader{b: body}
+	r := newReader(body)
 	term := r.position()
 	x, err := p.inGroup(r)
 	if err != nil {

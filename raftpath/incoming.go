@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -13,43 +12,9 @@ import (
 	"github.com/deliberd/deliberd/raftpath/guard"
 )
 
-// maxAhead bounds the messages of one stream that are decoded before their turn.
-const maxAhead = 4
-
 // serveRaft serves one stream of the raft plane.
-func (p *Path) serveRaft(_ context.Context, s *p2p.Stream) error { return p.answerWith(p.receive, s) }
-
-// answerWith answers a stream's messages in order. receive decodes and checks
-// one, in parallel with other streams, and returns what is left to do in its
-// turn: messages reach raft one at a time.
-func (p *Path) answerWith(receive func(from string, frame []byte) func() []byte, s *p2p.Stream) error {
-	jobs := make(chan func() []byte, maxAhead)
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		for job := range jobs {
-			reply := job()
-			s.SetWriteDeadline(time.Now().Add(p.cfg.Timing.RPC))
-			if s.Send(reply) != nil {
-				s.Reset() // ends the loop below
-			}
-		}
-	}()
-	defer func() {
-		close(jobs)
-		s.Reset()
-		<-done
-	}()
-	for {
-		frame, err := s.Recv()
-		if err != nil {
-			return err
-		}
-		if p.ctx.Err() != nil {
-			return errStopped
-		}
-		jobs <- receive(s.Peer(), frame)
-	}
+func (p *Path) serveRaft(_ context.Context, s *p2p.Stream) error {
+	return answerWith(p.ctx, p.cfg.Timing.RPC, p.receive, s)
 }
 
 // receive decodes and checks one message and returns what is left to do in
@@ -105,32 +70,8 @@ func (p *Path) untag(frame []byte) (*run, []byte, error) {
 	if end < 1 {
 		return nil, nil, errFrame
 	}
-	x, err := p.inGroup(&reader{b: frame[end:]})
+	x, err := p.inGroup(newReader(frame[end:]))
 	return x, frame[:end], err
-}
-
-// ask hands one message to raft's main thread and waits for its answer.
-func (t *transport) ask(command any) (any, error) {
-	rpc := raft.RPC{Command: command}
-	answer := make(chan raft.RPCResponse, 1)
-	rpc.RespChan = answer
-	if t.stopped() {
-		return nil, errStopped
-	}
-	select {
-	case t.rpc <- rpc:
-	case <-t.ctx.Done():
-		return nil, errStopped
-	}
-	select {
-	case r := <-answer:
-		if t.ctx.Err() != nil {
-			return nil, errStopped // what it says may not be on the disk: see vital
-		}
-		return r.Response, r.Error
-	case <-t.ctx.Done():
-		return nil, errStopped
-	}
 }
 
 func (x *run) takeAppend(from string, m *guard.Append) []byte {
@@ -197,7 +138,8 @@ func (x *run) keepsApplied(from string, m *guard.Append) error {
 		}
 		if err == nil && (held.Term != e.Term || held.Type != e.Type || !bytes.Equal(held.Data, e.Data)) {
 			x.forked.Do(func() {
-				x.p.log.Error("a leader has other entries than this node has applied: this node does not follow it", "leader", from, "index", e.Index)
+				x.log.Error("a leader has other entries than this node has applied: this node does not follow it",
+					"leader", from, "index", e.Index)
 			})
 			return machine.Refuse(CodeDiverged, "see with `deliberd status` which nodes differ, and whether one runs twice", "this node has applied another entry %d than node %s has", e.Index, from)
 		}
@@ -208,7 +150,7 @@ func (x *run) keepsApplied(from string, m *guard.Append) error {
 // unapplied is a message without the entries that this node has applied from the sync stream.
 // Their timestamps are not judged again: cluster time may have been set back since.
 func (x *run) unapplied(m *guard.Append) *guard.Append {
-	rest, applied := *m, x.p.pos.get().seq
+	rest, applied := *m, x.state.get().seq
 	if m.Prev > x.r.LastIndex() { // Raft takes none of them, and tells the leader where its log ends
 		rest.Entries = nil
 		return &rest
@@ -222,58 +164,4 @@ func (x *run) unapplied(m *guard.Append) *guard.Append {
 		}
 	}
 	return &rest
-}
-
-func appendRequest(from string, m *guard.Append) *raft.AppendEntriesRequest {
-	return &raft.AppendEntriesRequest{RPCHeader: header(from), Term: m.Term, PrevLogEntry: m.Prev, PrevLogTerm: m.PrevTerm,
-		Entries: m.Entries, LeaderCommitIndex: m.Commit}
-}
-
-// beatFast is what raft's own transport does with heartbeats; for tests that
-// show why ours does not.
-func (t *transport) beatFast(f func(raft.RPC), from string, m *guard.Append) []byte {
-	answer := make(chan raft.RPCResponse, 1)
-	f(raft.RPC{Command: appendRequest(from, m), RespChan: answer})
-	select {
-	case r := <-answer:
-		if a, ok := r.Response.(*raft.AppendEntriesResponse); ok && r.Error == nil {
-			return encodeAppendReply(a)
-		}
-	default: // raft is shut down
-	}
-	return refusalReply(errStopped)
-}
-
-func (t *transport) takeVote(from string, m *guard.Vote) []byte {
-	t.serial.Lock()
-	defer t.serial.Unlock()
-	term, granted, err := t.ballot(from, m)
-	if err != nil {
-		return refusalReply(err)
-	}
-	return encodeVoteReply(term, granted)
-}
-
-// ballot rules on a request for a vote and gives it to raft; the caller holds serial.
-func (t *transport) ballot(from string, m *guard.Vote) (term uint64, granted bool, err error) {
-	if err := t.guard.JudgeVote(from, m); err != nil {
-		return 0, false, err
-	}
-	if m.Pre {
-		out, err := t.ask(&raft.RequestPreVoteRequest{RPCHeader: header(from), Term: m.Term, LastLogIndex: m.LastIndex, LastLogTerm: m.LastTerm})
-		if err != nil {
-			return 0, false, err
-		}
-		v := out.(*raft.RequestPreVoteResponse)
-		return v.Term, v.Granted, nil
-	}
-	before := t.guard.Term()
-	out, err := t.ask(&raft.RequestVoteRequest{RPCHeader: header(from), Term: m.Term, LastLogIndex: m.LastIndex, LastLogTerm: m.LastTerm,
-		LeadershipTransfer: t.guard.Heir(from, m.Term)})
-	if err != nil {
-		return 0, false, err
-	}
-	v := out.(*raft.RequestVoteResponse)
-	t.guard.Voted(from, before, v.Granted)
-	return v.Term, v.Granted, nil
 }

@@ -10,7 +10,7 @@ import (
 
 // A follower's window: the entries that it holds and has not yet both applied and seen attested.
 // It bounds Raft's log above the attested head, and so what Raft loads at one commit. It is
-// twice what a leader proposes: see [Path.backlog].
+// twice what a leader proposes: see [apply.State.Backlog].
 const (
 	windowEntries = 2 * maxStaged
 	windowBytes   = 2 * maxUnattestedBytes
@@ -34,10 +34,10 @@ func (x *run) admitEntries(from string, m *guard.Append) error {
 	if len(m.Entries) == 0 {
 		return nil
 	}
-	if free := x.p.cfg.Store.Free(); store.RoomOf(free) == store.Full {
+	if free := x.cfg.Store.Free(); store.RoomOf(free) == store.Full {
 		return store.DiskFull(free)
 	}
-	if !x.p.resettable() || m.Term < x.r.CurrentTerm() || m.Prev > x.r.LastIndex() { // Raft refuses the last two
+	if !x.owner.resettable() || m.Term < x.r.CurrentTerm() || m.Prev > x.r.LastIndex() { // Raft refuses the last two
 		return nil
 	}
 	if err := x.refuseExcess(from); err != nil {
@@ -46,7 +46,7 @@ func (x *run) admitEntries(from string, m *guard.Append) error {
 	if err := x.window.update(x); err != nil {
 		return err
 	}
-	known, fitting := x.window.fit(m, x.p.revocable.usage())
+	known, fitting := x.window.fit(m, x.state.unattested())
 	x.senders.note(from, m.Term, m.Entries[known:fitting])
 	if fitting == len(m.Entries) {
 		return nil
@@ -68,11 +68,6 @@ func (x *run) takeFirst(from string, m *guard.Append, n int) error {
 	}
 	return errWindowFull
 }
-
-// usage is a number of entries and their bytes.
-type usage struct{ entries, bytes int }
-
-func (u usage) plus(bytes int) usage { return usage{u.entries + 1, u.bytes + bytes} }
 
 // window mirrors the entries that Raft's log has and Raft has not delivered. The transport's
 // serial lock guards it.
@@ -100,7 +95,7 @@ func (w *window) update(x *run) error {
 		}
 		w.slots = w.slots[:len(w.slots)-1]
 	}
-	for state := x.p.pos.get().seq; w.last() < x.r.LastIndex(); {
+	for state := x.state.get().seq; w.last() < x.r.LastIndex(); {
 		var l raft.Log
 		if err := x.disk.logs.GetLog(w.last()+1, &l); err != nil {
 			return err

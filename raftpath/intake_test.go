@@ -3,7 +3,6 @@ package raftpath
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -45,15 +44,15 @@ func TestAFollowerHoldsABoundedLogAboveTheAttestedHead(t *testing.T) {
 		}
 	}
 	full := x.r.LastIndex()
-	if err := send(0, data); code(err) != machine.CodeBusy || x.p.Observe().Excess {
-		t.Fatalf("beyond the window of uncommitted entries: %v, %+v", err, x.p.Observe())
+	if err := send(0, data); code(err) != machine.CodeBusy || x.path().Observe().Excess {
+		t.Fatalf("beyond the window of uncommitted entries: %v, %+v", err, x.path().Observe())
 	}
 	first := full - windowBytes/maxEntryBytes + 1
 	if err := send(first, data); code(err) != machine.CodeBusy {
 		t.Fatalf("beyond the window of unattested entries: %v", err)
 	}
 	eventually(t, "the refused append's commit to be applied", func() bool { return x.cursor.Load().index == first })
-	x.p.Finalize(x.p.pos.get().head.size)
+	x.path().Finalize(x.path().state.get().head.size)
 	if err := send(first, data); err != nil || x.r.LastIndex() != full+1 {
 		t.Errorf("after attestation: %v", err)
 	}
@@ -123,23 +122,23 @@ func TestAnHonestLeaderStopsOrderingWhatNobodyPaysFor(t *testing.T) {
 		t.Errorf("the unpaid actions get %v and %v, and the paid one %v", first.err, second.err, paid.err)
 	}
 	d.order("three", d.nodes...)
-	if owed, _ := follower.path.charge(debtor{id: leader.id}, 0, false, 0); owed.bytes >= 1<<19+4096 {
+	if owed, _ := follower.path.debts.charge(debtor{id: leader.id}, 0, false, 0); owed.bytes >= 1<<19+4096 {
 		t.Errorf("the leader owes %v bytes", owed.bytes)
 	}
 }
 
 func TestAnAllowanceRefillsByClusterTimeOrByLocalTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		p, who := &Path{id: "self"}, debtor{id: "leader"}
-		p.charge(who, unpaidAllowance, false, 0)
-		if _, exceeded := p.charge(who, unpaidPerSecond, false, 1000); exceeded {
+		p, who := &Path{debts: debts{self: "self"}}, debtor{id: "leader"}
+		p.debts.charge(who, unpaidAllowance, false, 0)
+		if _, exceeded := p.debts.charge(who, unpaidPerSecond, false, 1000); exceeded {
 			t.Error("a follower that catches up finds an excess")
 		}
 		time.Sleep(time.Second)
-		if _, exceeded := p.charge(who, unpaidPerSecond, false, 1000); exceeded {
+		if _, exceeded := p.debts.charge(who, unpaidPerSecond, false, 1000); exceeded {
 			t.Error("nothing refills while cluster time stands still")
 		}
-		if _, exceeded := p.charge(who, 1, false, 1000); !exceeded {
+		if _, exceeded := p.debts.charge(who, 1, false, 1000); !exceeded {
 			t.Error("the allowance has no end")
 		}
 	})
@@ -152,23 +151,6 @@ func TestWithoutResetsNoLeaderIsRefused(t *testing.T) {
 	}
 	if d.order("one", d.nodes...); d.followers()[0].path.Observe().Excess {
 		t.Error("a follower sees an excess")
-	}
-}
-
-func TestOneNodeCannotKeepTheOthersActionsOutOfEntries(t *testing.T) {
-	for _, size := range []int{1, MaxActionBytes} {
-		var q queue
-		for large := make([]byte, size); q.room("flooding") == nil; {
-			q.push(&pending{from: "flooding", action: large})
-		}
-		for i := range 200 {
-			q.push(&pending{from: "honest", action: fmt.Append(nil, i)})
-		}
-		q.take(MaxBatch, MaxBatchBytes, nil)
-		q.take(MaxBatch, MaxBatchBytes, nil)
-		if err := q.room("honest"); err != nil || q.find("honest") != nil {
-			t.Errorf("behind actions of %d bytes, others wait for more than two entries (%v)", size, err)
-		}
 	}
 }
 

@@ -21,7 +21,7 @@ func (x *node) stopped(f func() error) error {
 
 // serves reports whether a node could send the entry that leads to a head.
 func (x *node) serves(head logHead) bool {
-	_, ok, err := x.path.linkTo(head)
+	_, ok, err := x.path.state.linkTo(head)
 	noError(x.c.t, err)
 	return ok
 }
@@ -40,14 +40,14 @@ func TestNoDeletionTakesASignedEntryUntilItIsFinalAndOnDisk(t *testing.T) {
 		"an offer": func(x *node, signed anchor) error {
 			far := anchor{farIndex, signed.term, signed.seq}
 			return x.stopped(func() error {
-				return x.path.withDisk(func(d *disk) error { return x.path.keeper.emptyLog(d, far) })
+				return x.path.homes.withDisk(func(d *disk) error { return x.path.keeper.emptyLog(d, far) })
 			})
 		},
 		"the next directory": func(x *node, _ anchor) error {
 			return x.stopped(func() error { return x.path.makeHome(Group{Epoch: 2}, 0) })
 		},
 		"the purge of a directory": func(x *node, _ anchor) error {
-			return x.stopped(func() error { return x.path.keeper.emptyHome(x.path.home) })
+			return x.stopped(func() error { return x.path.keeper.emptyHome(x.path.homes.Latest()) })
 		},
 		"raw entries": func(x *node, signed anchor) error {
 			return x.path.keeper.dropKeys(x.path.ctx, signed.seq, [][]byte{store.RecordKey(signed.seq - 1)})
@@ -102,7 +102,7 @@ func TestALeaderReplacesOnlyEntriesThatCannotBeSigned(t *testing.T) {
 	if err := logs.DeleteRange(signed+1, signed+1); !errors.Is(err, errSigned) {
 		t.Errorf("while only the journal knows what is signed: %v", err)
 	}
-	x.path.keeper.forgotten.Store(nil)
+	noError(t, x.path.homes.recall()) // Raft's log does not lead to that head, so the keeper gives it up
 	noError(t, logs.DeleteRange(signed+1, signed+1))
 }
 
@@ -115,7 +115,7 @@ func TestATailStaysWhileItContinuesTheFinalState(t *testing.T) {
 		t.Helper()
 		noError(t, x.path.keeper.dropTails(t.Context()))
 		for i, head := range []logHead{first, second, third} {
-			if got, err := x.path.keeper.inTails(head); got != want[i] || err != nil {
+			if got, err := x.path.state.inTails(head); got != want[i] || err != nil {
 				t.Errorf("entry %d is in the tails: %t, %v", i+1, got, err)
 			}
 		}
@@ -151,9 +151,9 @@ func TestAVoterSavesItsSignedEntriesWhenItsLogIsDamaged(t *testing.T) {
 	d := newDriven(t, 1, quick)
 	x := d.nodes[0]
 	signed := d.order("signed", x)
-	x.path.loseVotes(filepath.Join(x.dir, x.path.Group().dirName()), store.ErrDamaged)
+	x.path.homes.loseVotes(filepath.Join(x.dir, x.path.Group().dirName()), store.ErrDamaged)
 	eventually(t, "the entry to be in the tails", func() bool {
-		kept, _ := x.path.keeper.inTails(signed)
+		kept, _ := x.path.state.inTails(signed)
 		return kept
 	})
 	x.kill()
@@ -180,7 +180,7 @@ func repaired(t *testing.T) (d *driven, x *node, final, signed logHead, restore 
 	noError(t, os.Remove(filepath.Join(x.dir, "state.db")))
 	x.start()
 	return d, x, final, signed, func() {
-		_, err := x.path.applyProven(entriesFrame{entries: [][]byte{entry}, seq: final.size, head: final})
+		_, err := x.path.state.applyProven(entriesFrame{entries: [][]byte{entry}, seq: final.size, head: final})
 		noError(t, err)
 	}
 }
@@ -199,7 +199,7 @@ func TestARepairedVoterKeepsItsLogUntilItHasAppliedWhatItSigned(t *testing.T) {
 		t.Fatal("the log is emptied")
 	}
 	restore()
-	eventually(t, "the signed entry", func() bool { return x.head() == signed && x.path.keeper.forgotten.Load() == nil })
+	eventually(t, "the signed entry", func() bool { return x.head() == signed && !x.path.keeper.HasForgotten() })
 	if run = x.path.running(); run.floor() != run.r.LastIndex() {
 		t.Errorf("a leader may replace the entries above index %d of %d", run.floor(), run.r.LastIndex())
 	}

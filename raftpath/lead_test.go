@@ -8,27 +8,6 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-func TestABatchIsBoundedInBytesAndNumberAndTakesAtLeastOne(t *testing.T) {
-	sizes := func(batch []*pending) (out []int) {
-		for _, p := range batch {
-			out = append(out, len(p.action))
-		}
-		return out
-	}
-	var q queue
-	for _, size := range []int{2 * MaxBatchBytes, MaxBatchBytes / 2, MaxBatchBytes / 2, 1} {
-		q.push(&pending{action: make([]byte, size)})
-	}
-	for range MaxBatch + 1 {
-		q.push(&pending{action: []byte{1}})
-	}
-	for i, want := range []int{1, 2, MaxBatch, 2, 0} {
-		if got := sizes(q.take(MaxBatch, MaxBatchBytes, nil)); len(got) != want {
-			t.Errorf("batch %d holds %d actions, expected %d", i, len(got), want)
-		}
-	}
-}
-
 // Each entry does a share of what has fallen due. The next must not wait as one
 // does after a tick that changed nothing, and writes go on in between.
 func TestTheLeaderWorksOffWhatIsDueWithoutPauses(t *testing.T) {

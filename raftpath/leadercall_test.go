@@ -64,7 +64,9 @@ func TestForwardedWritesAndReadsFollowANewLeader(t *testing.T) {
 			errs <- err
 		}()
 	}
-	eventually(t, "requests in flight and queued", func() bool { return taken.Load() == 1+maxForwards && x.path.forwards.waiting() == queued })
+	eventually(t, "requests in flight and queued", func() bool {
+		return taken.Load() == 1+maxForwards && x.path.submitter.forwards.waiting() == queued
+	})
 	x.path.hear(next.id, 0)
 	if err := <-read; err != nil {
 		t.Errorf("the read has failed: %v", err)
@@ -89,7 +91,7 @@ func TestAWriteThatAFormerLeaderTookHasAnUnknownOutcome(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	done := make(chan result, 1)
-	go func() { done <- x.path.once(ctx, x.path.waits.add([]byte("x"), &Sender{})) }()
+	go func() { done <- x.path.submitter.once(ctx, x.path.submitter.waits.add([]byte("x"), &Sender{})) }()
 	eventually(t, "the request", func() bool { return taken.Load() == 1 })
 	x.path.hear(x.id, 0)
 	err := (<-done).err
@@ -111,9 +113,7 @@ func TestAnElectionEndsOnlyTheCallsToOtherNodes(t *testing.T) {
 		t.Error("the call to the elected node has ended too")
 	}
 	endOwn()
-	x.path.calls.mu.Lock()
-	defer x.path.calls.mu.Unlock()
-	if left := len(x.path.calls.open); left != 0 {
+	if left := x.path.calls.Len(); left != 0 {
 		t.Errorf("%d finished calls are still tracked", left)
 	}
 }
@@ -135,7 +135,7 @@ func TestAnObserverThatIsLevelLeavesAMemberThatFallsSilent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer context.AfterFunc(ctx, s.Reset)()
-	f := &fetch{p: x.path, s: s, greeted: true, pace: pace{patience: 1}}
+	f := &fetch{client: x.path.fetcher, s: s, greeted: true, pace: pace{patience: 1}}
 	if got := f.frameTime(); got != 2*starvedAfter {
 		t.Errorf("a node that is behind waits %v for a frame, want %v", got, 2*starvedAfter)
 	}

@@ -13,11 +13,11 @@ import (
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 )
 
-// hclog is raft's logger, one level quieter than raft means it: a partition
+// raftLogger is raft's logger, one level quieter than raft means it: a partition
 // is an error to raft and everyday life to a cluster.
-func (p *Path) hclog() hclog.Logger {
+func raftLogger(to *slog.Logger) hclog.Logger {
 	l := hclog.NewInterceptLogger(&hclog.LoggerOptions{Output: io.Discard, Level: hclog.Debug})
-	l.RegisterSink(sink{p.log})
+	l.RegisterSink(sink{to})
 	return l
 }
 

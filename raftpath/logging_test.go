@@ -12,7 +12,7 @@ import (
 func TestRaftsLogIsShortAboutAPeerThatIsAway(t *testing.T) {
 	const id = "12D3KooWGjMCwkHzAvXwCMUNdF1mLzSWbBrXkFF3ufCNRCyrCAAS"
 	var out bytes.Buffer
-	log := (&Path{log: slog.New(slog.NewTextHandler(&out, nil))}).hclog()
+	log := raftLogger(slog.New(slog.NewTextHandler(&out, nil)))
 	peer := raft.Server{ID: id, Address: id}
 	log.Error("failed to heartbeat to", "peer", peer.Address, "error", "unreachable")
 	log.Error("failed to appendEntries to", "peer", peer, "error", "unreachable")

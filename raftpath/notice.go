@@ -28,7 +28,7 @@ func (x *run) announce(last *raft.Log) {
 			return
 		}
 		// A notice that does not get through is no loss: raft repeats it.
-		_ = x.p.cfg.Host.SendLatest(id, p2p.Notice, x.t.tagged(encodeAppend(m)))
+		_ = x.cfg.Host.SendLatest(id, p2p.Notice, x.t.tagged(encodeAppend(m)))
 	}
 }
 
@@ -38,7 +38,9 @@ const noticeEvery = 100 * time.Millisecond
 
 // attestsEarly reports whether followers attest each entry as it arrives. They then know that it is
 // final about as soon as a notice would tell them that it is committed.
-func (x *run) attestsEarly() bool { return x.fixedLeader() != "" && x.p.resettable() && x.p.hurried() }
+func (x *run) attestsEarly() bool {
+	return x.fixedLeader() != "" && x.owner.resettable() && x.hurried()
+}
 
 // takeNotice gives a commit notice to raft.
 func (p *Path) takeNotice(from string, frame []byte) error {
@@ -121,7 +123,7 @@ func (x *run) notice(from string, m *guard.Append) {
 			x.told(m.Prev, m.Commit)
 		}
 	case r.LastIndex() < m.Prev:
-		x.t.early = &early{from, m}
+		x.early = &early{from, m}
 	default:
 		_, _ = x.append(from, m, m)
 	}
@@ -129,8 +131,8 @@ func (x *run) notice(from string, m *guard.Append) {
 
 // late gives raft a notice whose entry has just come; the caller holds serial.
 func (x *run) late() {
-	if e := x.t.early; e != nil && x.r.LastIndex() >= e.m.Prev {
-		x.t.early = nil
+	if e := x.early; e != nil && x.r.LastIndex() >= e.m.Prev {
+		x.early = nil
 		x.notice(e.from, e.m)
 	}
 }

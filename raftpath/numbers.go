@@ -17,11 +17,12 @@ type Numbers struct {
 
 // Numbers are those of this moment.
 func (p *Path) Numbers() Numbers {
-	seq := p.pos.getOrdered()
-	n := Numbers{Role: Stopped, Changes: p.changes.Load(), Last: indexOf(seq), Applied: indexOf(seq), Forwarded: p.forwards.waiting()}
+	seq := p.state.getOrdered()
+	n := Numbers{Role: Stopped, Changes: p.changes.Load(), Last: indexOf(seq), Applied: indexOf(seq),
+		Forwarded: p.submitter.forwards.waiting()}
 	p.mu.Lock()
 	x, known, heard := p.run, p.goal, p.heard
-	if x == nil && !p.shut {
+	if x == nil && !p.tasks.Stopped() {
 		n.Role = Observer
 	}
 	p.mu.Unlock()
@@ -37,34 +38,4 @@ func (p *Path) Numbers() Numbers {
 	return n
 }
 
-// near estimates the number of the entry at a later raft index, without reading the log.
-// It does not count the first one, which is raft's own after an election.
-func (a anchor) near(index uint64) uint64 { return a.seq + max(index, a.index+1) - a.index - 1 }
-
 var roles = map[raft.RaftState]Role{raft.Leader: Leader, raft.Candidate: Candidate, raft.Follower: Follower, raft.Shutdown: Stopped}
-
-func (q *proposer) waiting() int {
-	q.mu.Lock()
-	defer q.mu.Unlock()
-	return q.queue.length
-}
-
-func (f *forwarder) waiting() (n int) {
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	for _, l := range f.to {
-		n += l.queue.length
-	}
-	return n
-}
-
-// watchLeaders hears of each leader. raft calls the filter for every
-// observation; nothing is sent.
-func (p *Path) watchLeaders(r *raft.Raft) {
-	r.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
-		if l, ok := o.Data.(raft.LeaderObservation); ok && l.LeaderID != "" {
-			p.newLeader(string(l.LeaderID))
-		}
-		return false
-	}))
-}

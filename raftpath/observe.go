@@ -36,3 +36,26 @@ func (p *Path) Observe() Observation {
 	}
 	return o
 }
+
+// observeLoad fills in what waits for the leader, and this node's own load.
+func (p *Path) observeLoad(o *Observation) {
+	o.Waiting, o.Delays = p.watched.oldest(), p.submitter.waits.takeDelays()
+	var own ownLoad
+	sinceSettled := p.gauges.read(&own, p.Group().Voters)
+	o.Cost, o.Busy, o.Skew = own.Cost, own.Busy, own.Skew
+	if at, ok, err := p.state.nextDue(); ok && err == nil {
+		o.Overdue = min(max(millis(p.cfg.Clock()-at), 0), sinceSettled)
+	}
+	if x := p.running(); x != nil {
+		o.Busy = o.Busy || p.state.get().seq < x.cursor.Load().seq
+		o.Excess = x.senders.anyBlamed()
+	}
+	o.Busy = o.Busy || p.cfg.Store.Room() != store.Enough
+}
+
+// Stale is the size of the decision log after the last entry of a group whose timestamp was too
+// old when this node applied it; 0 if there is none. A voter must not sign beyond what f+1 voters
+// have signed until they have reached that size.
+func (p *Path) Stale(epoch, generation uint64) uint64 {
+	return p.stamps.Stale(epoch, generation)
+}

@@ -3,37 +3,13 @@ package raftpath
 import (
 	"context"
 	"errors"
-	"io"
 	"sync/atomic"
 	"time"
 
-	"github.com/hashicorp/raft"
 	"golang.org/x/time/rate"
 
 	"github.com/deliberd/deliberd/machine"
 )
-
-// offer is InstallSnapshot without data: "I lead in this term, and my log continues after
-// this anchor".
-type offer struct {
-	term uint64
-	anchor
-}
-
-// InstallSnapshot implements raft.Transport by an offer.
-func (t *transport) InstallSnapshot(id raft.ServerID, _ raft.ServerAddress, a *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
-	b, err := io.ReadAll(data)
-	r := &reader{b: b}
-	m := offer{a.Term, anchor{a.LastLogIndex, a.LastLogTerm, r.position()}}
-	if err = errors.Join(err, r.end()); err != nil {
-		return err
-	}
-	if _, err := t.call(string(id), m.encode(), t.offered); err != nil {
-		return err
-	}
-	*resp = raft.InstallSnapshotResponse{RPCHeader: header(string(id)), Term: a.Term, Success: true}
-	return nil
-}
 
 // An offer can restart this node's Raft, and a leader can make one for each entry that it leaves
 // out. An honest leader needs one each time that the node falls behind its whole log.
@@ -78,8 +54,8 @@ func (p *Path) followOffer(x *run, a anchor) error {
 	defer cancel()
 	p.offers.awaited.Store(a.seq)
 	defer p.offers.awaited.Store(0)
-	p.wakeFollower()
-	if err := p.pos.wait(ctx, 0, a.seq); err != nil {
+	p.fetcher.wakeFollower()
+	if err := p.state.wait(ctx, 0, a.seq); err != nil {
 		return err
 	}
 	if reached, err := x.disk.reaches(a); reached || err != nil { // Raft has brought the entry meanwhile
@@ -104,9 +80,9 @@ func (p *Path) reanchor(x *run, a anchor) error {
 	}
 	p.hear(x.leader(), a.seq)
 	if err := p.stopRaft(); err != nil {
-		return p.fail(err)
+		return p.tasks.fail(err)
 	}
-	p.keeper.replayed.Store(x.floor()) // no leader may replace what the last run has applied
+	p.keeper.SetReplayed(x.floor()) // no leader may replace what the last run has applied
 	empty := func(d *disk) error {
 		// The log may have grown until Raft stopped. If it has reached a, the leader may have
 		// counted the entries after a toward a majority.
@@ -115,12 +91,12 @@ func (p *Path) reanchor(x *run, a anchor) error {
 		}
 		return p.keeper.emptyLog(d, a)
 	}
-	err := p.cfg.Store.Insist(p.ctx, func() error { return p.withDisk(empty) })
+	err := p.cfg.Store.Insist(p.ctx, func() error { return p.homes.withDisk(empty) })
 	if err == nil || errors.Is(err, errSigned) {
 		err = p.startRaft(false)
 	}
-	if p.unlessLost(err) != nil && p.ctx.Err() == nil {
-		return p.fail(err)
+	if p.homes.unlessLost(err) != nil && p.ctx.Err() == nil {
+		return p.tasks.fail(err)
 	}
 	p.log.Info("caught up with the leader's log", "entry", a.seq)
 	return err

@@ -11,7 +11,7 @@ type orphan struct {
 // orphaned lists the applied entries that are not final, and those that raft has not
 // delivered: the leader may have acknowledged them. The caller holds life.
 func (p *Path) orphaned() (all []orphan) {
-	seq := p.pos.getFinal()
+	seq := p.state.getFinal()
 	entries, _ := p.Tail(seq + 1) // they are in memory
 	for _, entry := range entries {
 		seq++
@@ -41,7 +41,7 @@ func (p *Path) resubmit(entries []orphan) {
 		var each errgroup.Group
 		for _, action := range p.inspector.Actions(o.entry) {
 			each.Go(func() error {
-				p.submitFor(action, false, resubmitFor*p.cfg.Timing.Election)
+				p.submitter.submitFor(action, false, resubmitFor*p.cfg.Timing.Election)
 				return nil
 			})
 		}

@@ -2,12 +2,9 @@ package raftpath
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync/atomic"
 	"testing"
-
-	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
@@ -75,66 +72,5 @@ func TestMoreActionsThanMayBeUnderWayAreForwardedInTurn(t *testing.T) {
 			t.Fatalf("action %d: %v", n+1, err)
 		}
 		cancel()
-	}
-}
-
-// What an error says of an action: whether to try again, and whether it may
-// have been ordered. A wrong "no" has a client send it again under a new id.
-func TestWhatAFailedAttemptSaysOfTheAction(t *testing.T) {
-	refusal := func(code string) error { return &machine.Refusal{Code: code} }
-	for _, c := range []struct {
-		err          error
-		again, maybe bool
-	}{
-		{errors.New("the connection broke"), true, true},
-		{refusal(CodeUnavailable), true, true},
-		{refusal(CodeHalted), true, true},
-		{refusal(p2p.CodeInternal), true, true},
-		{refusal(CodeNotLeader), true, false},
-		{refusal(CodeNoLeader), true, false},
-		{refusal(CodeNotReady), true, false},
-		{refusal(p2p.CodeUnreachable), true, false},
-		{refusal(p2p.CodeNotAdmitted), true, false},
-		{refusal(CodeTooLarge), false, false},
-		{refusal(CodeBusy), false, false},
-		{raftError(raft.ErrLeadershipLost), true, true},
-		{raftError(raft.ErrRaftShutdown), true, true},
-		{raftError(raft.ErrAbortedByRestore), true, true},
-		{raftError(raft.ErrNotLeader), true, false},
-		{raftError(raft.ErrEnqueueTimeout), true, false},
-	} {
-		if again, maybe := retry(c.err); again != c.again || maybe != c.maybe {
-			t.Errorf("%v: try again %v, may be ordered %v", c.err, again, maybe)
-		}
-	}
-	if raftError(nil) != nil {
-		t.Error("success is an error")
-	}
-}
-
-func TestWhoWaitsWhenTheNodeStopsLeadingIsToldThatNothingWasOrdered(t *testing.T) {
-	c := newCluster(t, 1, quick)
-	x := c.leader().path.running()
-	q := &proposer{}
-	q.init(x)
-	if err := q.add(newPending([]byte("early"))); code(err) != CodeNotLeader {
-		t.Errorf("before it serves: %v", err)
-	}
-	q.open(true)
-	w := newPending([]byte("waits"))
-	if err := q.add(w); err != nil {
-		t.Fatal(err)
-	}
-	q.open(false)
-	select {
-	case r := <-w.done:
-		if code(r.err) != CodeNotLeader {
-			t.Errorf("%v", r.err)
-		}
-	default:
-		t.Error("it still waits")
-	}
-	if q.queue.length != 0 {
-		t.Error("it is ordered at the next opportunity all the same")
 	}
 }

@@ -9,11 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hashicorp/raft"
-
 	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/internal/sys/loglimit"
-	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
@@ -22,33 +19,34 @@ import (
 // Path is one node's end of the ordered log. Its methods are safe for
 // concurrent use.
 type Path struct {
-	cfg  Config
-	id   string
-	log  *slog.Logger
-	ctx  context.Context
-	stop context.CancelFunc
-	wg   sync.WaitGroup
+	cfg Config
+	id  string
+	log *slog.Logger
+	ctx context.Context
 
 	inspector Inspector // the Applier, if it is one
 
-	applying  waitlock.Mutex // one change of the state at a time, from raft or from the sync stream
-	pos       tracker
-	revocable revocables
-	keeper    keeper
+	// The parts, which parts.go connects.
+	tasks     *taskRunner
+	state     *appliedState
+	keeper    *keeper
+	homes     *homes
+	flusher   *flusher
 	watch     *watchdog
+	dumps     *dumps
+	aligner   *aligner
+	fetcher   *syncClient
+	feeder    *syncServer
+	admission *admission
+	calls     *leaderCalls
+	submitter *submitter
+	reads     *readIndexes
+	watched   *watchlist
+	stamps    *timestamps
 	gauges    gauges
-	waits     waits
-	watched   watchlist
-	stamps    timestamps
-	missing   missingBase
-	released  atomic.Uint64 // see ReleaseEntries
-	written   uint64        // last entry on disk; for write only
-
-	losing waitlock.Mutex // one marking of a damaged directory at a time
 
 	life waitlock.Mutex // one start or stop of raft at a time
 	// Guarded by life.
-	home    home
 	begun   bool     // the present group has been started, or this node stays out of it
 	orphans []orphan // whose actions the next group gets
 
@@ -58,8 +56,6 @@ type Path struct {
 	gone   bool            // this node has been removed
 	told   map[string]bool // voters that say so
 	hint   string          // who led when last heard of, while raft does not run here
-	dead   error           // why this node has stopped applying
-	shut   bool            // Close has been called
 	goal   uint64          // last entry that an observer's peer had to send
 	target []string        // the voters Reconcile wants; nil: as they are
 
@@ -68,23 +64,14 @@ type Path struct {
 
 	changes atomic.Uint64 // of the leader, as heard here
 	cramped atomic.Bool   // leads with a full disk, and no other voter has room
-	wake    chan struct{} // of the follower
+	base    atomic.Uint64 // the entry after which the present group begins
 	// tamper runs before a leader proposes actions, and may answer them instead.
 	// Only the test build sets it: see byzantine.go.
 	tamper atomic.Pointer[func() *result]
 
-	budgets peerwork.Budgets
-	debts   debts
-
-	batches, tails tally // of the forward protocol
-
-	forwards forwarder
-	calls    leaderCalls
-	dumps    dumps
-	feeds    feeds
-	offers   offers
-	sources  sources
-	reads    readIndexes
+	debts  debts
+	tails  tally // requests for a tail that each peer has open
+	offers offers
 }
 
 // New prepares a Path on a store that has been claimed by this host's node.
@@ -96,7 +83,7 @@ func New(cfg Config) (*Path, error) {
 	}
 	cfg.Host.HandleStream(p2p.Raft, p.serveRaft)
 	cfg.Host.HandleFrames(p2p.Notice, p.takeNotice)
-	cfg.Host.HandleStream(p2p.Sync, p.serveSync)
+	cfg.Host.HandleStream(p2p.Sync, p.feeder.serveSync)
 	cfg.Host.Handle(p2p.Forward, p.serveForward)
 	cfg.Host.HandleRemoved(p.hearRemoved)
 	return p, nil
@@ -111,23 +98,12 @@ func newPath(cfg Config) (*Path, error) {
 	if cfg.Timing.Lease > cfg.Timing.Heartbeat {
 		return nil, fmt.Errorf("raftpath: the lease %v must not exceed the heartbeat timeout %v", cfg.Timing.Lease, cfg.Timing.Heartbeat)
 	}
-	p := &Path{cfg: cfg, id: cfg.Host.ID(), log: loglimit.New(cfg.Logger).With("part", "raftpath"), wake: make(chan struct{}, 1)}
+	p := &Path{cfg: cfg, id: cfg.Host.ID(), log: loglimit.New(cfg.Logger).With("part", "raftpath")}
 	p.inspector, _ = cfg.Applier.(Inspector)
 	if _, ok := cfg.Applier.(Checkpointer); cfg.Provisional && (!ok || p.inspector == nil) {
 		return nil, errors.New("raftpath: provisional entries need an applier that is an Inspector and a Checkpointer")
 	}
-	p.ctx, p.stop = context.WithCancel(context.Background())
-	p.watch = &watchdog{gauges: &p.gauges, limit: cfg.Timing.DiskStall,
-		late: func(what string, after time.Duration) {
-			p.log.Error("disk stalls", "err", stall(what, after))
-			p.mute(true)
-		},
-		over: func() { p.mute(false) }}
-	p.watched.p, p.stamps.p, p.keeper.p = p, p, p
-	p.watched.items = map[watchSlot]item{}
-	p.offers.init()
-	p.forwards.init(p)
-	p.reads.init(p)
+	p.connect()
 	if err := p.open(); err != nil {
 		return nil, err
 	}
@@ -136,20 +112,29 @@ func newPath(cfg Config) (*Path, error) {
 
 // open reads what the data directory holds.
 func (p *Path) open() error {
-	if err := p.loadPosition(); err != nil {
+	if err := p.state.Open(); err != nil {
 		return err
 	}
-	p.written = p.pos.get().seq
-	p.pos.setFinal(p.written)
+	p.flusher.Open()
 	p.gauges.settled()
-	if err := p.adoptLegacy(); err != nil {
+	if err := p.homes.adoptLegacy(p.adoptGroup); err != nil {
 		return err
 	}
-	if err := p.findHome(); err != nil {
+	if err := p.homes.findHome(); err != nil {
 		return err
 	}
-	p.group = p.home.group
-	return p.dumps.open(p)
+	latest := p.homes.Latest().group
+	p.group = Group{Epoch: latest.Epoch, Generation: latest.Generation}
+	return p.dumps.open(p.state.get().seq)
+}
+
+// adoptGroup records the group of a directory of data format 2, and returns its new name.
+func (p *Path) adoptGroup(epoch uint64, ids []string) (name string, err error) {
+	g := Group{Epoch: epoch, Voters: ids}
+	if !p.cfg.Provisional {
+		err = saveGroup(p.cfg.Store, g, 0)
+	}
+	return g.dirName(), err
 }
 
 // Start begins the work: the node follows the members' log until it is in a Raft group.
@@ -162,11 +147,14 @@ func (p *Path) Start() (err error) {
 		p.life.Unlock()
 		p.every(reconcileEvery, p.reconcile)
 	}
-	p.spawn(p.follow)
-	p.spawn(p.keepRoom)
-	p.spawn(p.dumps.scrub)
-	p.every(flushEvery, p.write)
-	p.every(flushEvery, p.keeper.recallLater)
+	p.tasks.spawn(func() {
+		lag := &starvation{p: p, led: time.Now()}
+		p.fetcher.follow(lag.needed)
+	})
+	p.tasks.spawn(p.keepRoom)
+	p.tasks.spawn(p.dumps.scrub)
+	p.every(flushEvery, p.flusher.write)
+	p.every(flushEvery, p.recallLater)
 	if p.distrusts() {
 		p.every(shareEvery, p.watched.share)
 		p.every(p.cfg.Timing.Election/4, p.stamps.demand)
@@ -177,7 +165,7 @@ func (p *Path) Start() (err error) {
 
 // every calls f at intervals until the Path is closed or halted.
 func (p *Path) every(interval time.Duration, f func()) {
-	p.spawn(func() {
+	p.tasks.spawn(func() {
 		tick, stop := p.cfg.Ticker(interval)
 		defer stop()
 		for p.Fatal() == nil {
@@ -228,68 +216,9 @@ func fill(cfg *Config) {
 	}
 }
 
-// loadPosition reads the position from the state.
-func (p *Path) loadPosition() error {
-	return p.cfg.Store.View(func(tx machine.Tx) error {
-		at, err := p.positionOf(tx)
-		if err == nil {
-			p.pos.set(at)
-		}
-		return err
-	})
-}
-
-// Head is the state's position, with the present group.
-func (p *Path) Head() Head {
-	h, g := storedHead(p.pos.get().seq), p.Group()
-	if h.Generation = g.Generation; len(g.Voters) > 0 {
-		h.Config, h.ConfigIndex = raft.EncodeConfiguration(configurationOf(g.Voters)), p.revocable.base()+1
-	}
-	return h
-}
-
-// Applied is the number and stamp of the last applied entry.
-func (p *Path) Applied() (seq uint64, stamp machine.Stamp) {
-	at := p.pos.get()
-	return at.seq, at.stamp
-}
-
-// WaitApplied returns when entry number seq is applied here and committed, or with ctx's error.
-func (p *Path) WaitApplied(ctx context.Context, seq uint64) error { return p.pos.wait(ctx, seq, 0) }
-
-// Fatal is why this node has stopped applying; nil while it applies.
-func (p *Path) Fatal() error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.dead
-}
-
 // Halt stops applying for good and silences the node, as an error of its own
 // would: [Config].OnFatal hears err, and the others elect another leader.
-func (p *Path) Halt(err error) { _ = p.fail(err) } // what waits here is told
-
-// fail stops applying for good and silences the node.
-func (p *Path) fail(err error) error {
-	p.mu.Lock()
-	first := p.dead == nil
-	if first {
-		p.dead = err
-	}
-	err = p.dead
-	p.mu.Unlock()
-	if first {
-		p.log.Error("this node stops", "err", err)
-		p.mute(true)
-		if p.cfg.OnFatal != nil {
-			go p.cfg.OnFatal(err)
-		}
-	}
-	return halted(err)
-}
-
-func halted(err error) error {
-	return fmt.Errorf("%w (%w)", machine.Refuse(CodeHalted, "see this node's log; use another node", "this node has stopped after an error of its own"), err)
-}
+func (p *Path) Halt(err error) { p.tasks.Halt(err) }
 
 // mute silences raft here, or lets it speak again unless the node has failed.
 func (p *Path) mute(on bool) {
@@ -306,32 +235,32 @@ func (p *Path) running() *run {
 	return p.run
 }
 
-// spawn runs f in a goroutine that Close waits for; false once Close has been called.
-func (p *Path) spawn(f func()) bool {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.shut {
-		return false
-	}
-	p.wg.Go(f)
-	return true
-}
-
 // Close stops everything and waits. Close the Path before its host and store.
 func (p *Path) Close() error {
-	p.mu.Lock()
-	p.shut = true
-	p.mu.Unlock()
-	p.stop()
+	p.tasks.Stop()
 	p.life.Lock()
 	err := p.stopRaft()
 	p.life.Unlock() // others may wait for it; they see that the context has ended
-	p.wg.Wait()
+	p.tasks.Wait()
 	if p.Fatal() == nil {
 		if failed := p.cfg.Store.Flush(p.ctx); failed != nil { // raft's log has the entries
 			p.log.Warn("the last entries are not in the store yet: the next start replays them", "err", failed)
 		}
 	}
-	p.dumps.wg.Wait()
+	p.dumps.Wait()
 	return err
+}
+
+// Fatal is why this node has stopped applying; nil while it applies.
+func (p *Path) Fatal() error {
+	return p.tasks.Fatal()
+}
+
+// silence takes a node that has just halted out of Raft, and tells the caller.
+func (p *Path) silence(why error) {
+	p.log.Error("this node stops", "err", why)
+	p.mute(true)
+	if p.cfg.OnFatal != nil {
+		go p.cfg.OnFatal(why)
+	}
 }

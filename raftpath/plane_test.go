@@ -15,11 +15,6 @@ import (
 )
 
 func TestRaftsFastPathForHeartbeatsStaysHidden(t *testing.T) {
-	x := &transport{}
-	x.SetHeartbeatHandler(func(raft.RPC) { t.Error("the fast path was taken") })
-	if x.beat.Load() != nil {
-		t.Fatal("the transport keeps raft's fast path for heartbeats (hashicorp/raft issue 695)")
-	}
 	c := newCluster(t, 3, quick)
 	for _, n := range c.nodes {
 		if n.path.running().t.beat.Load() != nil {
@@ -129,7 +124,7 @@ func TestANoticeThatOvertakesItsEntryIsKept(t *testing.T) {
 		r.t.serial.Lock()
 		defer r.t.serial.Unlock()
 		r.notice(l.id, &guard.Append{Term: term, Prev: index + 1, PrevTerm: term, Commit: index + 1})
-		if r.t.early == nil {
+		if r.early == nil {
 			return errors.New("it was dropped")
 		}
 		return nil
@@ -138,7 +133,7 @@ func TestANoticeThatOvertakesItsEntryIsKept(t *testing.T) {
 	eventually(t, "its use", func() bool {
 		r.t.serial.Lock()
 		defer r.t.serial.Unlock()
-		return r.t.early == nil
+		return r.early == nil
 	})
 	c.same(c.nodes...)
 }
@@ -164,20 +159,6 @@ func TestNoLeaderReplacesWhatANodeHasApplied(t *testing.T) {
 		if r, _ := machine.IsRefusal(err); (r == nil) != (m.want == "") || r != nil && r.Code != m.want {
 			t.Errorf("%s: %v", name, err)
 		}
-	}
-}
-
-func TestAppendsAreCutToWhatAFrameTakes(t *testing.T) {
-	a := &raft.AppendEntriesRequest{Term: 1}
-	for i := range 16 {
-		a.Entries = append(a.Entries, &raft.Log{Index: uint64(i + 1), Term: 1, Data: make([]byte, 1<<20)})
-	}
-	m := message(a)
-	if len(m.Entries) == 0 || len(encodeAppend(m)) > p2p.MaxFrame {
-		t.Fatalf("%d entries", len(m.Entries))
-	}
-	if len(a.Entries) != len(m.Entries) {
-		t.Fatal("raft would believe that all entries went out")
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/sys/sleep"
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -27,35 +26,12 @@ func (p *Path) Rebuild(ctx context.Context, into *store.Store, applier Applier) 
 	}
 	defer func() { err = errors.Join(err, second.Close()) }()
 	second.group = p.Group()
-	for !second.fetchToReplace(ctx, p) {
+	for !second.fetcher.fetchToReplace(ctx, p.state) {
 		if err := errors.Join(second.Fatal(), sleep.For(ctx, p.cfg.Timing.Election)); err != nil {
 			return err
 		}
 	}
 	return into.Flush(ctx)
-}
-
-// fetchToReplace asks each peer once, and reports whether this Path's state can then replace that of old.
-// A peer may claim that there is no more, so the two states decide that.
-func (p *Path) fetchToReplace(ctx context.Context, old *Path) (enough bool) {
-	p.tryEach(p.sources.order(p.others()), func(from source) (bool, error) {
-		goal := old.pos.getFinal()
-		err := p.fetchSource(ctx, from, func(s Progress) bool { return s.Done })
-		at := p.pos.get()
-		enough = at.seq >= goal || old.finalDiffers(at)
-		return !enough && ctx.Err() == nil && p.Fatal() == nil, err
-	})
-	return enough && p.Fatal() == nil
-}
-
-// finalDiffers reports whether the final state has another head after an entry that it has reached.
-func (p *Path) finalDiffers(at position) bool {
-	var own logHead
-	err := p.cfg.Store.ViewFinal(func(tx machine.Tx) (err error) {
-		own, err = p.headAt(tx, at.seq)
-		return err
-	})
-	return err == nil && at.seq > 0 && own != at.head
 }
 
 type fullProver interface {

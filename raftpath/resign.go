@@ -23,7 +23,7 @@ func (x *run) resign(ctx context.Context, stays bool) error {
 	poll := time.NewTicker(2 * time.Millisecond)
 	defer poll.Stop()
 	for x.replaceable(stays) {
-		if last, err := x.seqAt(x.r.LastIndex()); err == nil && last <= x.p.pos.getFinal() {
+		if last, err := x.seqAt(x.r.LastIndex()); err == nil && last <= x.state.getFinal() {
 			x.setResigned(true)
 		}
 		select {
@@ -46,7 +46,7 @@ func (x *run) setResigned(on bool) {
 // replaceable reports whether the connected voters can reset the log with this node, and
 // order without it unless it stays.
 func (x *run) replaceable(stays bool) bool {
-	connected, n := x.p.cfg.Host.Connected(), len(x.group.Voters)
+	connected, n := x.cfg.Host.Connected(), len(x.group.Voters)
 	others := len(slices.DeleteFunc(x.otherVoters(), func(id string) bool { return !slices.Contains(connected, id) }))
 	return others+1 >= quorum.Q(n) && (stays || 2*others > n)
 }

@@ -2,9 +2,7 @@ package raftpath
 
 import (
 	"context"
-	"time"
 
-	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -13,13 +11,6 @@ import (
 // more if there is none with room. With less, a follower takes no entries: to
 // the others it is slow, and what it has taken it can still apply. What raft
 // must write all the same, terms and votes, has a reserve (package store).
-
-// roomEvery is how often a node looks at its disk.
-const roomEvery = 500 * time.Millisecond
-
-func noRoom() error {
-	return machine.Refuse(CodeDiskFull, "the operators free space on the disks of the data directories; the nodes continue by themselves", "no voter that could order this has room on its disk")
-}
 
 // keepRoom watches the disk until the Path is closed.
 func (p *Path) keepRoom() {
@@ -80,37 +71,4 @@ func (p *Path) yield() bool {
 		return true
 	}
 	return false
-}
-
-func (s standing) hasRoom() bool { return s.raft && store.RoomOf(s.free) == store.Enough }
-
-// awaitRoom holds an observer up while its disk is full.
-func (p *Path) awaitRoom(ctx context.Context) error {
-	for p.cfg.Store.Room() == store.Full {
-		select {
-		case <-time.After(roomEvery):
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-	return nil
-}
-
-// vital makes the writes without which raft ends the process: they wait for
-// room on a full disk. Once silent ends nobody hears this run of raft any more,
-// so that what it could not note binds nobody.
-type vital struct {
-	store  *store.Store
-	silent context.Context // nil: errors are returned
-}
-
-func (v *vital) write(f func() error) error {
-	if v.silent == nil {
-		return f()
-	}
-	err := v.store.Insist(v.silent, f)
-	if err != nil && v.silent.Err() != nil {
-		return nil
-	}
-	return err
 }

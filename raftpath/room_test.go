@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"syscall"
 	"testing"
 	"time"
 
@@ -72,40 +71,6 @@ func TestANodeWithAFullDiskStepsAsideAndComesBack(t *testing.T) {
 	empty()
 	w.end()
 	c.same(c.nodes...)
-}
-
-// brimful is a log store on a disk that has no room for the first writes.
-type brimful struct {
-	logs
-	fails int
-	term  uint64
-}
-
-func (b *brimful) SetUint64(_ []byte, v uint64) error {
-	if b.fails--; b.fails >= 0 {
-		return &os.PathError{Op: "write", Path: "raft.db", Err: syscall.ENOSPC}
-	}
-	b.term = v
-	return nil
-}
-
-func TestATermWaitsForRoomBecauseRaftPanicsWithoutIt(t *testing.T) {
-	s, err := store.Open(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer s.Close()
-	disk := &brimful{fails: 2}
-	silent, silence := context.WithCancel(context.Background())
-	keys := watchedLogs{disk, &watchdog{limit: time.Hour}, &vital{store: s, silent: silent}}
-	if err := keys.SetUint64(nil, 7); err != nil || disk.term != 7 {
-		t.Errorf("the term is %d: %v", disk.term, err)
-	}
-	disk.fails = 1 << 30
-	silence()
-	if err := keys.SetUint64(nil, 8); err != nil || disk.term != 7 {
-		t.Errorf("a run that is over: the term is %d, %v", disk.term, err)
-	}
 }
 
 // hand has another node lead.

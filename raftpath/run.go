@@ -3,19 +3,56 @@ package raftpath
 import (
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
-
-	"github.com/deliberd/deliberd/internal/sys/checked"
 )
+
+// A run is Raft in one group, with the rules for what may reach it. It never replaces an entry that
+// this node has applied. It cannot start or stop itself: only the Path does that, under its life lock.
+
+// runParts is what a run uses of its Path.
+type runParts struct {
+	id        string
+	cfg       *Config
+	log       *slog.Logger
+	owner     runOwner
+	tasks     *taskRunner
+	state     *appliedState
+	keeper    *keeper
+	gauges    *gauges
+	stamps    *timestamps
+	debts     *debts
+	inspector Inspector
+
+	// These are for the run's proposer.
+	check   actionCheck
+	cramped func() bool
+	tamper  *atomic.Pointer[func() *result]
+}
+
+// runOwner is the Path as a run sees it.
+type runOwner interface {
+	running() *run
+	dismiss(*run)
+	resettable() bool
+	standingOf(id string, options ...byte) (standing, error)
+	heardCommit(index, applied uint64)
+	lags(applied uint64) bool
+
+	// These are for groups that change without attestation: see standalone.go.
+	closing(entry []byte) (next plainGroup, ok bool)
+	enterPlain(next plainGroup)
+}
 
 // run is one run of raft in a group, between a start and a stop.
 type run struct {
-	p     *Path
+	runParts
+
 	group Group
 	began time.Time
 	r     *raft.Raft    // set before ready is closed
@@ -25,7 +62,7 @@ type run struct {
 	quit  chan struct{}
 	idle  chan struct{} // closed when nothing proposed here is under way any more
 	wg    sync.WaitGroup
-	lead  proposer
+	lead  *proposer
 	led   leadership
 	rests chan rest // asks watchLeadership to stop serving: see HandOver
 
@@ -34,6 +71,7 @@ type run struct {
 	window  window
 	senders senders
 	out     shutOut
+	early   *early // guarded by the transport's serial lock
 
 	noticed time.Time // of the last commit notice; only the state machine's goroutine uses it
 
@@ -58,7 +96,12 @@ func (x *run) raft() *raft.Raft {
 }
 
 // floor is the raft index up to which no leader may replace entries.
-func (x *run) floor() uint64 { return max(x.cursor.Load().index, x.p.keeper.replayed.Load()) }
+func (x *run) floor() uint64 { return max(x.cursor.Load().index, x.keeper.Replayed()) }
+
+// mayReplace reports whether the entries from an index on are neither applied nor committed.
+func (x *run) mayReplace(from uint64) bool {
+	return x.raft() != nil && from > max(x.floor(), x.r.CommitIndex())
+}
 
 // kept is the floor for a leader's messages. A fixed leader never has a reason to replace an entry.
 func (x *run) kept() uint64 {
@@ -72,31 +115,31 @@ func (x *run) kept() uint64 {
 // and keepStanding starts its elections, so shorter timers would only wake an idle node.
 const soleTimeout = time.Minute
 
-func (p *Path) raftConfig(g Group) *raft.Config {
+func (x *run) raftConfig() *raft.Config {
 	c := raft.DefaultConfig()
-	t := p.cfg.Timing
-	if len(g.Voters) == 1 {
+	t := x.cfg.Timing
+	if len(x.group.Voters) == 1 {
 		t.Heartbeat, t.Election, t.Lease = soleTimeout, soleTimeout, soleTimeout
 	}
-	c.LocalID = raft.ServerID(p.id)
+	c.LocalID = raft.ServerID(x.id)
 	c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout, c.CommitTimeout = t.Heartbeat, t.Election, t.Lease, t.CommitTimeout
 	c.SnapshotInterval, c.SnapshotThreshold, c.TrailingLogs = t.SnapshotInterval, t.SnapshotThreshold, t.TrailingLogs
 	c.NoLegacyTelemetry = true
 	c.NoSnapshotRestoreOnStart = true
-	c.Logger = p.hclog()
+	c.Logger = raftLogger(x.log)
 	return c
 }
 
 // startRaft starts raft from the group's directory; the caller holds life.
 func (p *Path) startRaft(fresh bool) error {
-	d, err := p.openDisk(p.home.dir)
+	d, err := p.homes.openDisk(p.homes.Latest().dir)
 	if err != nil {
 		return err
 	}
-	x := &run{p: p, group: p.Group(), began: time.Now(), disk: d,
+	x := &run{runParts: p.runParts(), group: p.Group(), began: time.Now(), disk: d,
 		quit: make(chan struct{}), idle: make(chan struct{}), ready: make(chan struct{}), rests: make(chan rest)}
 	x.led.heard = x.began
-	if x.led.fixed, err = d.storedLeader(x.group); err != nil {
+	if x.led.fixed, err = d.storedLeader(x.group.Leader != nil); err != nil {
 		return errors.Join(err, d.close())
 	}
 	fixed := x.led.fixed
@@ -104,14 +147,13 @@ func (p *Path) startRaft(fresh bool) error {
 		x.group.Shunned, x.group.First = nil, ""
 	}
 	x.cursor.Store(new(d.anchors.get()))
-	d.anchors.voters = configurationOf(x.group.Voters)
-	x.t = newTransport(p.cfg.Host, x.guard(), p.cfg.Timing, x.group.tag())
+	x.t = newTransport(p.cfg.Host, x.guard(), p.cfg.Timing.RPC, 2*p.cfg.Timing.CatchUp, x.group.tag())
 	x.t.barred, x.t.canvass, x.t.commit = x.bars, x.canvass, x.trueCommit
 	x.t.fast = p.cfg.UnsafeFastPath
-	d.vital.silent, d.run = x.t.ctx, x
-	x.lead.init(x)
+	d.attach(x.t.ctx, x.group.Voters, x.mayReplace)
+	x.lead = x.connectProposer()
 	x.cutter.due = make(chan uint64, 1)
-	x.r, err = raft.NewRaft(p.raftConfig(x.group), &fsm{p, x}, d.logs, d.keys, d.anchors, x.t)
+	x.r, err = raft.NewRaft(x.raftConfig(), &fsm{x}, d.logs, d.keys, d.anchors, x.t)
 	if err != nil {
 		x.t.shut()
 		return errors.Join(fmt.Errorf("start raft: %w", err), d.close())
@@ -125,7 +167,7 @@ func (p *Path) startRaft(fresh bool) error {
 		defer close(x.idle)
 		x.watchLeadership()
 	})
-	x.wg.Go(func() { _ = d.bolt.scrub(x.t.ctx, checked.ScrubRest) }) // it reports damage itself
+	x.wg.Go(func() { d.scrub(x.t.ctx) })
 	x.wg.Go(x.cutBySize)
 	if fixed != "" || len(x.group.Voters) == 1 {
 		x.wg.Go(x.keepStanding)
@@ -147,8 +189,8 @@ func (x *run) first() string {
 func (x *run) standFirst() {
 	started := make(chan struct{}, len(x.group.Voters))
 	for _, id := range x.group.Voters {
-		if id != x.p.id {
-			x.p.spawn(func() { x.awaitStart(id, started) })
+		if id != x.id {
+			x.tasks.spawn(func() { x.awaitStart(id, started) })
 		}
 	}
 	for range len(x.group.Voters) / 2 {
@@ -160,14 +202,14 @@ func (x *run) standFirst() {
 	}
 	unopposed := x.r.CurrentTerm() <= 1 // a group begins in term 1
 	if unopposed && x.leader() == "" && x.r.State() == raft.Follower {
-		_ = x.standNow(x.p.id) // raft has stopped
+		_ = x.standNow(x.id) // raft has stopped
 	}
 }
 
 // awaitStart reports when a voter runs this group, unless an election timeout passes first.
 func (x *run) awaitStart(id string, started chan<- struct{}) {
-	for time.Since(x.began) < x.p.cfg.Timing.Election && x.leader() == "" {
-		if s, err := x.p.standingOf(id); err == nil && s.raft && s.group == x.t.tag {
+	for time.Since(x.began) < x.cfg.Timing.Election && x.leader() == "" {
+		if s, err := x.owner.standingOf(id); err == nil && s.raft && s.group == x.t.tag {
 			started <- struct{}{}
 			return
 		}
@@ -194,22 +236,23 @@ func (x *run) standNow(from string) error {
 func (x *run) forgetWinner() {
 	x.t.serial.Lock()
 	defer x.t.serial.Unlock()
-	if x.r.State() != raft.Candidate || time.Since(x.r.LastContact()) < x.p.cfg.Timing.Heartbeat/2 {
+	if x.r.State() != raft.Candidate || time.Since(x.r.LastContact()) < x.cfg.Timing.Heartbeat/2 {
 		return
 	}
-	if _, leader := x.r.LeaderWithID(); leader != "" && string(leader) != x.p.id {
-		_, _ = x.t.ask(&raft.TimeoutNowRequest{RPCHeader: header(x.p.id)}) // the vote then fails too
+	if _, leader := x.r.LeaderWithID(); leader != "" && string(leader) != x.id {
+		_, _ = x.t.ask(&raft.TimeoutNowRequest{RPCHeader: header(x.id)}) // the vote then fails too
 	}
 }
 
 // stopRaft stops raft and everything that waits for it; the caller holds life.
 func (p *Path) stopRaft() error {
-	p.revocable.ordering.Lock() // a commit notice calls OnApplied from a goroutine of the host
-	p.mu.Lock()
-	x := p.run
-	p.run, p.heard, p.pending = nil, 0, nil
-	p.mu.Unlock()
-	p.revocable.ordering.Unlock()
+	var x *run
+	p.state.withoutOrdering(func() { // a commit notice calls OnApplied from a goroutine of the host
+		p.mu.Lock()
+		x = p.run
+		p.run, p.heard, p.pending = nil, 0, nil
+		p.mu.Unlock()
+	})
 	if x == nil {
 		return nil
 	}
@@ -266,7 +309,7 @@ func (x *run) hasDelivered(index uint64) (bool, error) {
 func (x *run) numbered(index uint64) (bool, error) {
 	var l raft.Log
 	err := x.disk.logs.GetLog(index, &l)
-	_, closing := x.p.closing(l.Data)
+	_, closing := x.owner.closing(l.Data)
 	return l.Type == raft.LogCommand && !closing, err
 }
 

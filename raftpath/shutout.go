@@ -37,16 +37,17 @@ func (s *shutOut) lasted(d time.Duration) bool { return !s.behind.IsZero() && ti
 
 // recent allows for the pause between two heartbeats, of the leader or of the sync stream.
 func (x *run) recent(at time.Time) bool {
-	return time.Since(at) < 2*max(x.p.cfg.Timing.Heartbeat, syncEvery)
+	return time.Since(at) < 2*max(x.cfg.Timing.Heartbeat, syncEvery)
 }
 
 // raftIsBehind reports whether a follower of a fixed leader waits for entries from Raft, although it has room.
 func (x *run) raftIsBehind() bool {
-	p, at := x.p, x.cursor.Load()
-	if leader := x.fixedLeader(); leader == "" || leader == p.id {
+	at := x.cursor.Load()
+	if leader := x.fixedLeader(); leader == "" || leader == x.id {
 		return false
 	}
-	return (x.r.CommitIndex() == 0 || at.seq < p.pos.getFinal() || p.lags(at.index)) && p.cfg.Store.Room() != store.Full
+	return (x.r.CommitIndex() == 0 || at.seq < x.state.getFinal() || x.owner.lags(at.index)) &&
+		x.cfg.Store.Room() != store.Full
 }
 
 // pollShutOut reports whether this node is shut out. Call it several times a second.
@@ -61,7 +62,7 @@ func (x *run) pollShutOut() bool {
 		s.behind = time.Now()
 	case !s.warned && s.lasted(warnAfter) && x.recent(s.synced):
 		s.warned = true
-		x.p.log.Warn("Raft does not keep this node up to date, so it follows the attested log: check its connection to the leader, or restart the leader to cause a reset")
+		x.log.Warn("Raft does not keep this node up to date, so it follows the attested log: check its connection to the leader, or restart the leader to cause a reset")
 	}
 	return s.lasted(shutOutAfter)
 }

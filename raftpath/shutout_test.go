@@ -20,7 +20,9 @@ func laterTerm(message func(term uint64) []byte) forgery {
 	return func(d *driven, x *run) {
 		eventually(d.t, "the later term to be taken", func() bool { return d.nodes[0].ask(d.nodes[1], message(x.r.CurrentTerm()+1000)) == nil })
 		eventually(d.t, "Raft to have no leader", func() bool { return x.leader() == "" })
-		eventually(d.t, "the leader to count as silent", func() bool { return x.p.Observe().Unheard > 2*quick.Heartbeat })
+		eventually(d.t, "the leader to count as silent", func() bool {
+			return x.path().Observe().Unheard > 2*quick.Heartbeat
+		})
 	}
 }
 
@@ -30,7 +32,7 @@ func falseCommit(d *driven, x *run) {
 	eventually(d.t, "the commit to be overdue", func() bool {
 		term := x.r.CurrentTerm()
 		notice := encodeAppend(&guard.Append{Term: term, Prev: 1 << 40, PrevTerm: term, Commit: 1 << 40})
-		return x.p.takeNotice(d.nodes[0].id, x.t.tagged(notice)) == nil && x.p.lags(1<<39)
+		return x.path().takeNotice(d.nodes[0].id, x.t.tagged(notice)) == nil && x.path().lags(1<<39)
 	})
 }
 
@@ -45,7 +47,7 @@ func falseNoOps(d *driven, x *run) {
 }
 
 func falseAnchor(d *driven, x *run) {
-	if err := x.p.reanchor(x, anchor{1 << 40, x.r.CurrentTerm(), x.p.pos.getFinal()}); err != nil {
+	if err := x.path().reanchor(x, anchor{1 << 40, x.r.CurrentTerm(), x.path().state.getFinal()}); err != nil {
 		d.t.Fatal(err)
 	}
 }
@@ -84,7 +86,7 @@ func TestAFollowerThatIsShutOutServesClients(t *testing.T) {
 			d := newFixed(t, 4, quick)
 			leader, out := d.nodes[0], d.shutOut(forge)
 			eventually(t, "the follower to be ready", func() bool { return out.path.Status().CaughtUp })
-			if f := (follower{p: out.path, led: time.Now()}); !f.needed() {
+			if f := (starvation{p: out.path, led: time.Now()}); !f.needed() {
 				t.Error("it would leave the sync stream")
 			}
 			ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -120,14 +122,14 @@ func TestAFollowerThatIsShutOutIsReadyOnlyWithTheSyncStream(t *testing.T) {
 	x := out.path.running()
 	eventually(t, "the follower to be shut out", func() bool { return x.pollShutOut() && out.path.leaderNow() != "" })
 	readyAfter := func(beat beatFrame) bool {
-		(&fetch{p: out.path}).heard(beat)
+		(&fetch{client: out.path.fetcher}).heard(beat)
 		return out.path.Status().CaughtUp
 	}
 	leader := d.nodes[0].id
 	if readyAfter(beatFrame{leader: leader, target: 1}) || readyAfter(beatFrame{}) {
 		t.Error("it is ready behind its source, or with a source that has no leader")
 	}
-	if (&fetch{p: out.path, queued: true}).heard(beatFrame{leader: leader}); out.path.Status().CaughtUp {
+	if (&fetch{client: out.path.fetcher, queued: true}).heard(beatFrame{leader: leader}); out.path.Status().CaughtUp {
 		t.Error("it is ready after a frame of unknown age")
 	}
 	eventually(t, "the follower to be ready", func() bool { return readyAfter(beatFrame{leader: leader}) })
@@ -163,12 +165,12 @@ func TestAFollowerThatIsSlowToApplyIsNotLevelWithTheSyncStream(t *testing.T) {
 	d.attest("before", d.nodes...)
 	d.followedLeader()
 	x := slow.path.running()
-	slow.path.applying.Lock()
-	defer slow.path.applying.Unlock()
+	slow.path.state.applying.Lock()
+	defer slow.path.state.applying.Unlock()
 	d.nodes[0].submit("backlog")
 	eventually(t, "a backlog", func() bool { level, _ := x.hasDelivered(x.r.CommitIndex()); return !level })
 	began := time.Now()
-	(&fetch{p: slow.path}).heard(beatFrame{leader: d.nodes[0].id})
+	(&fetch{client: slow.path.fetcher}).heard(beatFrame{leader: d.nodes[0].id})
 	x.out.mu.Lock()
 	defer x.out.mu.Unlock()
 	if !x.out.synced.Before(began) {
@@ -185,11 +187,11 @@ func TestOnlyAFrameThatWasAwaitedIsCurrent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Reset()
-	if err := s.Send(syncRequest{seq: p.pos.get().seq}.encodeAs(sizedVersion)); err != nil {
+	if err := s.Send(syncRequest{seq: p.state.get().seq}.encodeAs(sizedVersion)); err != nil {
 		t.Fatal(err)
 	}
 	queued := func() bool {
-		f := &fetch{p: p, ctx: t.Context(), s: s}
+		f := &fetch{client: p.fetcher, ctx: t.Context(), s: s}
 		if _, err := f.recv(); err != nil {
 			t.Fatal(err)
 		}

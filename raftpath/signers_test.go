@@ -90,14 +90,14 @@ func (s *signers) drive(p *Path) error {
 			return err
 		}
 	}
-	p.spawn(func() { s.signApplied(p) })
-	p.spawn(func() { s.followAttested(p) })
+	p.tasks.spawn(func() { s.signApplied(p) })
+	p.tasks.spawn(func() { s.followAttested(p) })
 	return nil
 }
 
 func headAfter(p *Path, seq uint64) (head logHead) {
 	_ = p.cfg.Store.View(func(tx machine.Tx) (err error) { // no head is signed or final then
-		head, err = p.headAt(tx, seq)
+		head, err = p.state.headAt(tx, seq)
 		return err
 	})
 	return head
@@ -105,8 +105,8 @@ func headAfter(p *Path, seq uint64) (head logHead) {
 
 // signApplied signs every head of a node's log until its Path is closed.
 func (s *signers) signApplied(p *Path) {
-	for seq := max(p.pos.getFinal(), 1); p.WaitApplied(p.ctx, seq) == nil; seq++ {
-		at := p.pos.get()
+	for seq := max(p.state.getFinal(), 1); p.WaitApplied(p.ctx, seq) == nil; seq++ {
+		at := p.state.get()
 		if at.seq != seq { // an entry that closes an epoch is the last until it is attested
 			at = position{head: headAfter(p, seq)}
 		}
@@ -119,7 +119,7 @@ func (s *signers) followAttested(p *Path) {
 	var begun Group
 	for p.Fatal() == nil {
 		g, size, changed := s.now()
-		if seq := min(size, p.pos.get().seq); seq > p.pos.getFinal() && s.isAttested(headAfter(p, seq)) {
+		if seq := min(size, p.state.get().seq); seq > p.state.getFinal() && s.isAttested(headAfter(p, seq)) {
 			p.Finalize(seq) // a ledger's log has one leaf for each entry
 		}
 		if g.compare(begun) > 0 {
@@ -167,6 +167,6 @@ func (c *cluster) final(nodes ...*node) {
 	c.t.Helper()
 	c.same(nodes...)
 	for _, x := range nodes {
-		eventually(c.t, "all entries to be final", func() bool { return x.path.pos.getFinal() == x.path.pos.get().seq })
+		eventually(c.t, "all entries to be final", func() bool { return x.path.state.getFinal() == x.path.state.get().seq })
 	}
 }

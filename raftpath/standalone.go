@@ -2,12 +2,12 @@ package raftpath
 
 import (
 	"bytes"
-	"encoding/binary"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
 )
 
 // Without [Config].Provisional nobody calls [Path.Begin], and a Path changes its groups
@@ -20,48 +20,27 @@ var closingPrefix = []byte("\x00raftpath/next voters\x00")
 // groupKey is where the store's local space has the group of such a Path.
 var groupKey = []byte("raft group")
 
-// plainGroup is such a group.
-type plainGroup struct {
-	epoch, base uint64
-	voters      []string
-}
-
-func (g plainGroup) append(b []byte) []byte {
-	b = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, g.epoch), g.base)
-	b = binary.AppendUvarint(b, uint64(len(g.voters)))
-	for _, id := range g.voters {
-		b = appendBytes(b, []byte(id))
-	}
-	return b
-}
-
-func (r *reader) plainGroup() plainGroup {
-	g := plainGroup{epoch: r.position(), base: r.position()}
-	for n := r.uvarint(maxEntriesAwire); n > 0 && r.err == nil; n-- {
-		g.voters = append(g.voters, string(r.bytes()))
-	}
-	return g
-}
-
 // plainGroup is the present group as peers are told; zero with Config.Provisional.
 func (p *Path) plainGroup() plainGroup {
 	if g := p.Group(); !p.cfg.Provisional {
-		return plainGroup{g.Epoch, p.revocable.base(), g.Voters}
+		return plainGroup{g.Epoch, p.base.Load(), g.Voters}
 	}
 	return plainGroup{}
 }
 
-func (p *Path) saveGroup(g Group, base uint64) error {
-	return p.cfg.Store.UpdateLocal(func(tx machine.Tx) error { return tx.Put(groupKey, plainGroup{g.Epoch, base, g.Voters}.append(nil)) })
+func saveGroup(s *store.Store, g Group, base uint64) error {
+	return s.UpdateLocal(func(tx machine.Tx) error {
+		return tx.Put(groupKey, plainGroup{g.Epoch, base, g.Voters}.append(nil))
+	})
 }
 
-func (p *Path) savedGroup() (g plainGroup, err error) {
-	err = p.cfg.Store.Local(func(tx machine.Tx) error {
+func savedGroup(s *store.Store) (g plainGroup, err error) {
+	err = s.Local(func(tx machine.Tx) error {
 		b, err := tx.Get(groupKey)
 		if err != nil || b == nil {
 			return err
 		}
-		r := &reader{b: b}
+		r := newReader(b)
 		g = r.plainGroup()
 		return r.end()
 	})
@@ -77,32 +56,31 @@ func (p *Path) Bootstrap(founders []string) error {
 	if !slices.Contains(founders, p.id) {
 		return fmt.Errorf("raftpath: this node %s is not among the founding voters", p.id)
 	}
-	if p.home.dir != "" {
-		return machine.Refuse(CodeBootstrap, "start without bootstrapping", "the directory %s holds Raft state already", p.home.dir)
+	if p.homes.Latest().dir != "" {
+		return machine.Refuse(CodeBootstrap, "start without bootstrapping", "the directory %s holds Raft state already",
+			p.homes.Latest().dir)
 	}
 	g := Group{Epoch: 1, Voters: distinct(founders)}
-	if err := p.saveGroup(g, 0); err != nil {
+	if err := saveGroup(p.cfg.Store, g, 0); err != nil {
 		return err
 	}
 	return p.makeHome(g, 0)
 }
 
-func distinct(ids []string) []string { return slices.Compact(slices.Sorted(slices.Values(ids))) }
-
 // resumePlain starts in the saved group. The caller holds life.
 func (p *Path) resumePlain() error {
-	saved, err := p.savedGroup()
+	saved, err := savedGroup(p.cfg.Store)
 	if err != nil {
 		return err
 	}
-	if saved.epoch == 0 && p.home.group.Epoch == 1 { // the state is lost
+	if saved.epoch == 0 && p.homes.Latest().group.Epoch == 1 { // the state is lost
 		saved = plainGroup{epoch: 1, voters: distinct(p.cfg.Founders)}
 	}
 	if saved.epoch == 0 {
 		return nil
 	}
 	g := Group{Epoch: saved.epoch, Voters: saved.voters}
-	if p.revocable.setBase(saved.base); g.compare(p.home.group) <= 0 {
+	if p.base.Store(saved.base); g.id().compare(p.homes.Latest().group) <= 0 {
 		return p.resume(g)
 	}
 	p.setGroup(g)
@@ -114,7 +92,8 @@ func (p *Path) enterPlain(next plainGroup) {
 	p.life.Lock()
 	defer p.life.Unlock()
 	before := p.Group()
-	if p.ctx.Err() != nil || next.epoch < before.Epoch || next.epoch == before.Epoch && p.begun || p.pos.get().seq < next.base {
+	if p.ctx.Err() != nil || next.epoch < before.Epoch || next.epoch == before.Epoch && p.begun ||
+		p.state.get().seq < next.base {
 		return
 	}
 	g := Group{Epoch: next.epoch, Voters: distinct(next.voters), First: p.leaderNow()}
@@ -123,7 +102,7 @@ func (p *Path) enterPlain(next plainGroup) {
 		err = p.cfg.Store.Flush(p.ctx)
 	}
 	if err == nil {
-		err = p.saveGroup(g, next.base)
+		err = saveGroup(p.cfg.Store, g, next.base)
 	}
 	if err == nil {
 		p.setGroup(g)
@@ -143,7 +122,7 @@ func (p *Path) closing(entry []byte) (next plainGroup, ok bool) {
 	if !ok || p.cfg.Provisional {
 		return next, false
 	}
-	r := &reader{b: body}
+	r := newReader(body)
 	next = r.plainGroup()
 	return next, r.end() == nil
 }
@@ -177,7 +156,7 @@ func (p *Path) reconcile() {
 		if slices.Contains(x.group.Voters, id) {
 			continue
 		}
-		if s, err := p.standingOf(id); err != nil || s.applied+maxLag < p.pos.get().seq || s.leader == "" {
+		if s, err := p.standingOf(id); err != nil || s.applied+maxLag < p.state.get().seq || s.leader == "" {
 			return
 		}
 	}

@@ -2,7 +2,7 @@ package raftpath
 
 // Status is a view of this moment.
 func (p *Path) Status() Status {
-	at, g := p.pos.get(), p.Group()
+	at, g := p.state.get(), p.Group()
 	s := Status{Role: Stopped, Generation: g.Generation, Index: indexOf(at.seq), Seq: at.seq, Stamp: at.stamp, Voters: g.Voters,
 		Leader: p.leaderNow(), Cramped: p.cramped.Load(), Fatal: p.Fatal()}
 	p.mu.Lock()
@@ -25,13 +25,13 @@ func (p *Path) Status() Status {
 func (x *run) keepsUp() bool {
 	commit, at := x.r.CommitIndex(), *x.cursor.Load()
 	level, err := x.hasDelivered(commit)
-	if err != nil || commit == 0 || x.p.pos.get().seq < at.seq {
+	if err != nil || commit == 0 || x.state.get().seq < at.seq {
 		return false
 	}
 	if level || x.closed.Load() {
 		x.level.Store(true)
 		at.index = max(at.index, commit) // the rest are raft's own entries
 	}
-	x.p.heardCommit(commit, at.index)
-	return x.level.Load() && !x.p.lags(at.index)
+	x.owner.heardCommit(commit, at.index)
+	return x.level.Load() && !x.owner.lags(at.index)
 }

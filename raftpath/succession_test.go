@@ -20,7 +20,8 @@ func (grownProver) Successors(epoch uint64) []string {
 func TestAFounderAloneNeitherRemovesNorHaltsANodeThatKnowsLaterVoters(t *testing.T) {
 	for _, g := range []Group{{}, {Epoch: 4}, {Epoch: 1, Voters: []string{"founder"}}} {
 		p := &Path{id: "d", group: g, log: slog.New(slog.DiscardHandler), cfg: Config{Founders: []string{"founder"}, Prover: grownProver{}}}
-		f := &follower{p: p}
+		p.connect()
+		f := &follower{client: p.fetcher}
 		f.refuted("founder")
 		if p.hearRemoved("founder"); p.gone || p.Fatal() != nil {
 			t.Fatalf("in epoch %d the founder is believed: removed %v, halted %v", g.Epoch, p.gone, p.Fatal())

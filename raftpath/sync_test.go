@@ -12,18 +12,6 @@ import (
 	"github.com/deliberd/deliberd/p2p"
 )
 
-// waitsFor reports whether somebody waits for an entry to be final.
-func (t *tracker) waitsFor(seq uint64) bool {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	for w := range t.waits {
-		if w.final == seq {
-			return true
-		}
-	}
-	return false
-}
-
 func TestANodeThatIsLevelHearsNothingUntilThereIsNews(t *testing.T) {
 	c := newCluster(t, 1, quick)
 	l, x := c.leader(), c.add()
@@ -55,7 +43,9 @@ func TestANodeThatIsLevelHearsNothingUntilThereIsNews(t *testing.T) {
 		}
 	}()
 	const flood = 50 // one comes a second
-	eventually(t, "the stream to wait for the next entry", func() bool { return l.path.pos.waitsFor(last+1) || beats.Load() > flood })
+	eventually(t, "the stream to wait for the next entry", func() bool {
+		return l.path.state.waitsFor(last+1) || beats.Load() > flood
+	})
 	if beats.Load() > flood {
 		t.Fatal("it says again and again that there is nothing")
 	}
@@ -69,7 +59,7 @@ func TestANodeThatIsLevelHearsNothingUntilThereIsNews(t *testing.T) {
 func (c *cluster) with(entries int) *node {
 	x := c.add()
 	x.open()
-	if _, err := x.path.apply(slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, entries), applyRules{}); err != nil {
+	if _, err := x.path.state.apply(slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, entries), applyRules{}); err != nil {
 		c.t.Fatal(err)
 	}
 	return x
@@ -77,7 +67,7 @@ func (c *cluster) with(entries int) *node {
 
 func TestAPeerThatSendsAnythingButTheNextEntryIsLeft(t *testing.T) {
 	c := newCluster(t, 0, quick)
-	peer, next := c.add(), c.with(6).path.pos.get().head
+	peer, next := c.add(), c.with(6).path.state.get().head
 	for seq := uint64(5); seq <= 7; seq++ {
 		x := c.with(5)
 		proof, err := c.signers.ProveLog(t.Context(), machine.Checkpoint{Seq: seq, Size: next.size, Root: next.root}, 1)

@@ -18,7 +18,7 @@ func newHoldingCluster(t *testing.T, n int) (c *cluster, hold func(bool)) {
 	for _, x := range c.nodes {
 		path := x.path
 		x.host.HandleStream(p2p.Raft, func(_ context.Context, s *p2p.Stream) error {
-			return path.answerWith(func(from string, frame []byte) func() []byte {
+			return answerWith(path.ctx, path.cfg.Timing.RPC, func(from string, frame []byte) func() []byte {
 				if frame[0] == kindAppend && held.Load() {
 					if m, err := decodeAppend(frame[1 : len(frame)-len(tag{})]); err != nil || len(m.Entries) > 0 {
 						return func() []byte { return refusalReply(errors.New("entries are held back")) }

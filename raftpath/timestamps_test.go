@@ -66,7 +66,7 @@ func TestTheTimeBehindOtherEntriesCountsAndThatOfOneEntryDoesNot(t *testing.T) {
 		for i := range logs {
 			logs[i] = entry
 		}
-		staged := p.stamps.judge(p.Group(), logs)
+		staged := p.stamps.judge(p.Group().id(), len(p.Group().Voters), logs)
 		time.Sleep(60 * time.Millisecond) // the work, at whose end the timestamp is 50 ms too old
 		staged(nil, position{head: logHead{size: 7}})
 		if stale := p.staleNow() == 7; stale != (len(logs) > 1) {

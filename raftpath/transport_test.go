@@ -15,12 +15,11 @@ func TestAStreamIsEitherInUseOrIdle(t *testing.T) {
 	c := newCluster(t, 3, quick)
 	x := c.leader().path.running().t
 	eventually(t, "idle streams", func() bool {
-		x.mu.Lock()
-		defer x.mu.Unlock()
+		live, pooled := x.Streams()
 		idle := 0
-		for _, streams := range x.pool {
+		for _, streams := range pooled {
 			for _, s := range streams {
-				if idle++; x.live[s] {
+				if idle++; live[s] {
 					t.Fatal("an idle stream counts as in use")
 				}
 			}

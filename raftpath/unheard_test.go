@@ -36,7 +36,7 @@ func TestAFixedLeaderIsUnheardWhileItKeepsRaftWithoutALeader(t *testing.T) {
 	began := time.Now()
 	check := func(what string) {
 		t.Helper()
-		if passed, o := time.Since(began), x.p.Observe(); o.Unheard < passed {
+		if passed, o := time.Since(began), x.path().Observe(); o.Unheard < passed {
 			t.Errorf("after %s the leader is unheard for %v of %v", what, o.Unheard, passed)
 		}
 	}
@@ -47,8 +47,8 @@ func TestAFixedLeaderIsUnheardWhileItKeepsRaftWithoutALeader(t *testing.T) {
 	check("a term that ends at once")
 
 	passed := time.Since(began)
-	answer := x.p.receive(x.fixedLeader(), x.t.tagged(encodeAppend(&guard.Append{Term: 1})))
-	if o := x.p.Observe(); o.Unheard < passed {
+	answer := x.path().receive(x.fixedLeader(), x.t.tagged(encodeAppend(&guard.Append{Term: 1})))
+	if o := x.path().Observe(); o.Unheard < passed {
 		t.Errorf("while a message waits the leader is unheard for %v of %v", o.Unheard, passed)
 	}
 	answer()
@@ -57,13 +57,13 @@ func TestAFixedLeaderIsUnheardWhileItKeepsRaftWithoutALeader(t *testing.T) {
 func TestAnActionIsWatchedAlthoughRaftKnowsNoLeader(t *testing.T) {
 	x, _, _ := leaderless(t)
 	for _, id := range x.otherVoters() { // a node's statuses keep these connections open
-		if _, err := x.p.standingOf(id); err != nil {
+		if _, err := x.path().standingOf(id); err != nil {
 			t.Fatal(err)
 		}
 	}
-	go x.p.Submit(t.Context(), []byte("action"))
+	go x.path().Submit(t.Context(), []byte("action"))
 	eventually(t, "the action to be watched", func() bool {
-		x.p.waits.age(time.Hour)
-		return x.p.watches("action")
+		x.path().submitter.waits.age(time.Hour)
+		return x.path().watches("action")
 	})
 }

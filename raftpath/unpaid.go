@@ -1,26 +1,23 @@
 package raftpath
 
 import (
-	"errors"
 	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/store"
 )
 
 // What no quota pays for is charged to the leader that sent it. Races between admission and
 // apply cost an honest leader a little. When it has used a quarter of its allowance, at a quarter
-// of the rate, it applies each entry on trial first: see [proposer.sift].
+// of the rate, it applies each entry on trial first: see package propose.
 const (
 	unpaidAllowance = 32 << 20
 	unpaidPerSecond = 64 << 10 // by which the allowance refills
 	ownShare        = 4
 
-	leastActionCost = 256     // bytes
-	emptyEntryCost  = 2 << 10 // of an entry that has no paid action and does nothing that is due
+	emptyEntryCost = 2 << 10 // of an entry that has no paid action and does nothing that is due
 )
 
 // debtor is who is charged for an entry. A leader must pass on entries of earlier terms, which
@@ -40,6 +37,8 @@ type debt struct {
 
 // debts belong to the Path, so that they outlast groups.
 type debts struct {
+	self string // this node, which has a smaller allowance
+
 	mu    sync.Mutex
 	of    map[debtor]debt
 	since time.Time
@@ -48,14 +47,13 @@ type debts struct {
 // charge adds bytes to a debt and reports whether it is above its allowance. Cluster time
 // refills the allowance, so that a follower which catches up judges as the others did. So does
 // local time, because cluster time can stand still.
-func (p *Path) charge(who debtor, bytes int, forged bool, stamp machine.Stamp) (d debt, exceeded bool) {
+func (s *debts) charge(who debtor, bytes int, forged bool, stamp machine.Stamp) (d debt, exceeded bool) {
 	allowance, rate := float64(unpaidAllowance), float64(unpaidPerSecond)
 	if who.relayed {
 		allowance += windowBytes
-	} else if who.id == p.id {
+	} else if who.id == s.self {
 		allowance, rate = allowance/ownShare, rate/ownShare
 	}
-	s := &p.debts
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.of == nil {
@@ -71,20 +69,20 @@ func (p *Path) charge(who debtor, bytes int, forged bool, stamp machine.Stamp) (
 	return d, d.bytes > allowance
 }
 
-func (p *Path) overdrawn(who debtor) bool {
-	_, exceeded := p.charge(who, 0, false, p.pos.get().stamp)
+func (x *run) overdrawn(who debtor) bool {
+	_, exceeded := x.debts.charge(who, 0, false, x.state.get().stamp)
 	return exceeded
 }
 
 // unpaid is what an applied entry costs its leader. forged: it holds what is no entry or no action.
-func (p *Path) unpaid(entry []byte, o *Outcome) (bytes int, forged bool) {
+func unpaid(inspector Inspector, entry []byte, o *Outcome) (bytes int, forged bool) {
 	if len(o.Unpaid) == len(o.Answers) && !o.Settled {
 		bytes = emptyEntryCost
 	}
 	if len(o.Unpaid) == 0 && len(o.Answers) > 0 {
 		return 0, false
 	}
-	actions := p.inspector.Actions(entry)
+	actions := inspector.Actions(entry)
 	if len(actions) == 0 && len(entry) > leastActionCost { // more than a tick
 		return bytes + len(entry), true
 	}
@@ -161,7 +159,7 @@ var errExcess = machine.Refuse(machine.CodeOverQuota, "the voters replace this l
 // refuseExcess refuses a leader that has exceeded its allowance in this group, or still does
 // from an earlier one.
 func (x *run) refuseExcess(from string) error {
-	if x.p.overdrawn(debtor{from, false}) || x.p.overdrawn(debtor{from, true}) {
+	if x.overdrawn(debtor{from, false}) || x.overdrawn(debtor{from, true}) {
 		x.blame(from)
 	}
 	if x.senders.blamed(from) {
@@ -172,15 +170,14 @@ func (x *run) refuseExcess(from string) error {
 
 func (x *run) blame(id string) (first bool) {
 	if first = x.senders.blame(id); first {
-		x.p.log.Warn("a leader has ordered too much that no quota pays for: this node refuses its entries until the next reset", "leader", id)
+		x.log.Warn("a leader has ordered too much that no quota pays for: this node refuses its entries until the next reset", "leader", id)
 	}
 	return first
 }
 
 // chargeFor charges the leaders for delivered entries. answers are as in [fsm.ApplyBatch].
 func (x *run) chargeFor(logs []*raft.Log, answers []any) {
-	p := x.p
-	resettable := p.resettable()
+	resettable := x.owner.resettable()
 	for i, l := range logs {
 		who, received := x.senders.take(l)
 		o, applied := answers[i].(*Outcome)
@@ -188,66 +185,15 @@ func (x *run) chargeFor(logs []*raft.Log, answers []any) {
 			continue
 		}
 		if term, leads := x.leads(); !received && leads && term == l.Term {
-			who = debtor{id: p.id}
+			who = debtor{id: x.id}
 		} else if !received {
 			continue
 		}
-		bytes, forged := p.unpaid(l.Data, o)
+		bytes, forged := unpaid(x.inspector, l.Data, o)
 		// Earlier releases can be led to order repeated or refused actions, but no forged ones.
-		if d, exceeded := p.charge(who, bytes, forged, o.Stamp); exceeded && received && x.blame(who.id) && d.forged && !who.relayed {
-			p.cfg.Host.Exceeded(who.id, errExcess)
+		if d, exceeded := x.debts.charge(who, bytes, forged, o.Stamp); exceeded && received && x.blame(who.id) &&
+			d.forged && !who.relayed {
+			x.cfg.Host.Exceeded(who.id, errExcess)
 		}
 	}
-}
-
-// careful reports whether this leader must sift what it proposes.
-func (q *proposer) careful() bool { return q.x.p.resettable() && q.x.p.overdrawn(debtor{id: q.x.p.id}) }
-
-// sift answers the actions of a batch that no quota would pay for, and returns the others. No
-// entry is under way, so the trial sees the state that the entry will. The answers are those
-// that other voters find for themselves; an action without one is offered again.
-func (q *proposer) sift(batch []*pending, stamp machine.Stamp) (paid []*pending) {
-	p := q.x.p
-	trial := p.try(q.x.encode(batch, stamp))
-	q.mu.Lock()
-	q.carryOver(batch, trial.Deferred)
-	q.mu.Unlock()
-	for i, w := range batch {
-		refusal, dropped := trial.Unpaid[i]
-		if trial.defers(i) {
-			continue
-		}
-		if !dropped {
-			paid = append(paid, w)
-			continue
-		}
-		var r result
-		if p.distrusts() {
-			r.answer, r.seq, r.err = p.cfg.Check(w.action, refusal)
-		}
-		if r.answer == nil && r.err == nil {
-			r.err = machine.Refuse(CodeNotReady, "try again", "the action would be refused in the next entry")
-		}
-		q.mu.Lock()
-		q.answer(w, r)
-		q.mu.Unlock()
-	}
-	return paid
-}
-
-var errTrial = errors.New("only a trial")
-
-// try applies an entry and drops its writes.
-func (p *Path) try(entry []byte) (o Outcome) {
-	p.applying.Lock()
-	defer p.applying.Unlock()
-	prepared, err := p.prepare([][]byte{entry})
-	if err != nil {
-		return o
-	}
-	_ = p.cfg.Store.Stage(func(b *store.Batch) error { // the real apply reports errors
-		o, _ = p.cfg.Applier.Apply(b, prepared[0])
-		return errTrial
-	})
-	return o
 }

@@ -2,10 +2,8 @@ package raftpath
 
 import (
 	"context"
-	"slices"
 	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/deliberd/deliberd/internal/sys/peerwork"
@@ -45,7 +43,7 @@ func TestALeadersWordAnswersNoActionAndAllVotersSeeItWait(t *testing.T) {
 			}()
 			for _, x := range followers {
 				eventually(t, "each follower to time the action", func() bool {
-					followers[0].path.waits.age(time.Hour)
+					followers[0].path.submitter.waits.age(time.Hour)
 					return x.path.watches("censored") || len(answered) > 0
 				})
 			}
@@ -71,7 +69,7 @@ func TestAnActionWhoseEntryOnlyItsOwnNodeGotIsPassedToTheVoters(t *testing.T) {
 	d := newDriven(t, 4, patient)
 	d.attest("one", d.nodes...)
 	x, other := d.followers()[0], d.followers()[1]
-	s := &x.path.waits
+	s := &x.path.submitter.waits
 	defer s.remove(s.add([]byte("stranded"), &Sender{}))
 	x.forge("stranded")
 	eventually(t, "another voter to get the action ordered", func() bool {
@@ -80,34 +78,7 @@ func TestAnActionWhoseEntryOnlyItsOwnNodeGotIsPassedToTheVoters(t *testing.T) {
 	})
 }
 
-// age makes all waiting actions older.
-func (s *waits) age(by time.Duration) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	var all []*waiter
-	for _, a := range s.unattested {
-		all = append(all, a.waiter)
-	}
-	for _, same := range s.byAction {
-		all = append(all, same...)
-	}
-	for _, w := range all {
-		if !w.queued.IsZero() {
-			w.queued = time.Now().Add(-by)
-		}
-	}
-}
-
-func (p *Path) watches(action string) bool {
-	p.watched.mu.Lock()
-	defer p.watched.mu.Unlock()
-	for _, it := range p.watched.items {
-		if string(it.action) == action && !it.since.IsZero() {
-			return true
-		}
-	}
-	return false
-}
+func (p *Path) watches(action string) bool { return p.watched.Times(action) }
 
 func TestAnActionThatOthersSubmitTooIsNeverSaidNotToBeOrdered(t *testing.T) {
 	d := newDriven(t, 4, quick)
@@ -116,11 +87,10 @@ func TestAnActionThatOthersSubmitTooIsNeverSaidNotToBeOrdered(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	go func() {
-		for other := &d.without(x)[0].path.waits; ctx.Err() == nil; time.Sleep(time.Millisecond) {
-			if other.mu.Lock(); len(other.byAction["shared"]) > 0 {
+		for other := &d.without(x)[0].path.submitter.waits; ctx.Err() == nil; time.Sleep(time.Millisecond) {
+			if other.Has("shared") {
 				cancel()
 			}
-			other.mu.Unlock()
 		}
 	}()
 	if _, _, err := x.path.Submit(ctx, []byte("shared")); code(err) != CodeUnavailable {
@@ -132,7 +102,7 @@ func TestAVoterWatchesOneActionOfEachNodeUntilItsFinalStateAnswersIt(t *testing.
 	d := newDriven(t, 4, patient)
 	head := d.order("one", d.nodes...)
 	x := d.followers()[0]
-	l := &x.path.watched
+	l := x.path.watched
 	if err := l.serve("refused", []byte("junk")); err == nil || x.path.watches("junk") {
 		t.Errorf("an action that it refuses: %v", err)
 	}
@@ -171,11 +141,12 @@ func TestObserversTakeTurnsInOneTimedSlot(t *testing.T) {
 func TestAnObserverBelievesNoRefusalThatTheVotersCanJudge(t *testing.T) {
 	d := newDriven(t, 4, patient)
 	observer := &Path{cfg: d.nodes[0].path.cfg, id: "observer", group: d.nodes[0].path.Group()}
+	observer.connect()
 	for _, resets := range []bool{true, false} {
 		if !resets {
 			observer.group.Voters = observer.group.Voters[:3]
 		}
-		if observer.plausible(noRoom()) == resets || observer.plausible(errWindowFull) == resets {
+		if observer.submitter.plausible(noRoom()) == resets || observer.submitter.plausible(errWindowFull) == resets {
 			t.Errorf("with %d voters", len(observer.group.Voters))
 		}
 	}
@@ -198,10 +169,13 @@ func TestAnActionThatIsRefusedOnlyForNowIsSharedLater(t *testing.T) {
 	d.attest("one", d.nodes...)
 	x := d.followers()[0]
 	d.answerAll(result{err: notLeader("")})
-	x.path.waits.add([]byte("early"), &Sender{})
-	eventually(t, "the action to be refused", func() bool { x.path.waits.age(time.Hour); return checks.Load() > 0 })
+	x.path.submitter.waits.add([]byte("early"), &Sender{})
+	eventually(t, "the action to be refused", func() bool {
+		x.path.submitter.waits.age(time.Hour)
+		return checks.Load() > 0
+	})
 	refuses.Store(false)
-	eventually(t, "it to be timed", func() bool { x.path.waits.age(time.Hour); return x.path.watches("early") })
+	eventually(t, "it to be timed", func() bool { x.path.submitter.waits.age(time.Hour); return x.path.watches("early") })
 }
 
 func TestAWatchedActionReachesALeaderThatKnowsNoLaneForIt(t *testing.T) {
@@ -216,7 +190,7 @@ func TestAWatchedActionReachesALeaderThatKnowsNoLaneForIt(t *testing.T) {
 	})
 	x.host.Cut(leader.id) // streams from before
 	x.host.Heal(leader.id)
-	if r := x.path.submitFor([]byte("two"), true, patience); r.err != nil {
+	if r := x.path.submitter.submitFor([]byte("two"), true, patience); r.err != nil {
 		t.Error(r.err)
 	}
 }
@@ -237,58 +211,6 @@ func TestAWatchedActionOutlastsTheRevocationOfItsEntry(t *testing.T) {
 		t.Error("the action is no longer watched")
 	}
 	end()
-}
-
-func TestOperatorsAndTheirActorsTakeTurnsInSharing(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var s waits
-		for _, action := range []string{"x/a 1", "x/a 2", "x/b 1", "y/c 1", "y/c 2", "y/d 1", "y/c 3"} {
-			s.add([]byte(action), &Sender{action[:1], action[2:3]})
-			time.Sleep(time.Second)
-		}
-		s.add([]byte("of another node"), nil)
-		var got []string
-		for action := s.toShare(0, 2*time.Second); action != nil; action = s.toShare(0, 2*time.Second) {
-			got = append(got, string(action))
-		}
-		if want := []string{"x/a 1", "y/c 1", "x/b 1", "y/d 1", "x/a 2", "y/c 2"}; !slices.Equal(got, want) {
-			t.Errorf("%q are shared, want %q", got, want)
-		}
-	})
-}
-
-func TestLoadIsTheShareOfTimeSpentWorkingAndNoMinorityRaisesTheCost(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		var g gauges
-		voters := []string{"a", "b", "c"}
-		read := func() (o Observation) {
-			g.read(&o, voters)
-			return o
-		}
-		g.roundTrip("a", time.Millisecond)
-		g.roundTrip("b", 2*time.Millisecond)
-		g.roundTrip("c", time.Hour)
-		g.roundTrip("an observer", time.Hour)
-		if o := read(); o.Cost != 2*time.Millisecond || o.Busy {
-			t.Errorf("idle: %+v", o)
-		}
-		for _, c := range []struct {
-			work, rest time.Duration
-			busy       bool
-		}{{400, 600, false}, {600, 400, true}, {0, 1000, false}, {0, 3000, true}} {
-			end := g.work()
-			time.Sleep(c.work * time.Millisecond)
-			end()
-			if time.Sleep(c.rest * time.Millisecond); read().Busy != c.busy {
-				t.Errorf("after %d ms of work and %d ms without an observation: busy is %v", c.work, c.rest, !c.busy)
-			}
-		}
-		for _, c := range []struct{ before, after, want machine.Stamp }{{0, 9000, 8000}, {9000, 9000, 0}, {400, 400, -600}} {
-			if g.stamped(c.before, c.after, 1000); read().Skew != millis(c.want) {
-				t.Errorf("from %d to %d at 1000: the skew is not %d ms", c.before, c.after, c.want)
-			}
-		}
-	})
 }
 
 func TestAnActionThatSeveralNodesOfferTakesOnePlaceInTheLog(t *testing.T) {
@@ -337,7 +259,7 @@ func TestALeaderOrdersWhatTheVotersWouldNotBelieveToBeOverQuota(t *testing.T) {
 	d := newDriven(t, 1, patient)
 	p, overQuota := d.nodes[0].path, machine.Refuse(machine.CodeOverQuota, "", "by the leader's own count")
 	orders := func(from, action string, watched bool, refusal error) bool {
-		return p.mustOrder(&pending{from: from, action: []byte(action), watched: watched}, refusal)
+		return p.admission.mustOrder(&pending{from: from, action: []byte(action), watched: watched}, refusal)
 	}
 	if orders("peer", "junk", true, overQuota) || orders("peer", "good", true, errStopped) {
 		t.Error("it orders what its own state refuses, or what is refused for another reason")

@@ -1,0 +1,157 @@
+package raftpath
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"time"
+
+	"github.com/deliberd/deliberd/p2p"
+)
+
+// Holders are asked in turn, each with limited time and bytes, because any one of them may be Byzantine.
+
+// aligner brings the state to the base of a group. Set the exported fields before use.
+type aligner struct {
+	id        string
+	Host      *p2p.Host
+	state     *appliedState
+	homes     *homes
+	tasks     *taskRunner
+	log       *slog.Logger
+	Heartbeat time.Duration // a holder first gets half of it
+
+	missing missingBase
+}
+
+// alignTarget is the base of a group, and who may have the entries up to it.
+type alignTarget struct {
+	base    logHead
+	Voters  []string
+	Holders []string // they have signed the base
+}
+
+// align brings the state to the base of g, and returns the base's entry number. Final
+// entries beyond the base stay: they were attested in g or later. The caller holds life,
+// and raft is stopped.
+func (a *aligner) align(ctx context.Context, g alignTarget) (base uint64, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	defer context.AfterFunc(a.tasks.ctx, cancel)()
+	a.state.applying.Lock()
+	if err = a.state.contradicts(g.base); err != nil {
+		err = a.tasks.fail(err)
+	} else {
+		err = a.state.keepTail()
+	}
+	a.state.applying.Unlock()
+	if err != nil {
+		return 0, err
+	}
+	holders := a.holdersOf(g)
+	f := (len(g.Voters) - 1) / 3
+	wait, size := allowance{f: f}, allowance{f: f}
+	tails := &offeredTails{f: f}
+	var failed accusers // whose entries could not be applied
+	for attempt := 0; ; attempt++ {
+		holder, limit, began := holders[attempt%len(holders)], a.Heartbeat/2<<wait.doublings, time.Now()
+		if err := a.homes.recall(); err != nil { // the base may be a head that only Raft's log has
+			return 0, err
+		}
+		base, err = a.alignWith(ctx, tails, holder, g.base, limit, min(firstTailBytes<<size.doublings, maxTailBytes))
+		switch {
+		case err == nil:
+			a.missing.clear()
+			return base, a.homes.recallAbove(base)
+		case a.tasks.Fatal() != nil:
+			a.missing.clear()
+			return 0, err
+		case ctx.Err() != nil:
+			return 0, ctx.Err()
+		case errors.As(err, new(unappliable)):
+			a.log.Warn("a peer's entries up to the base cannot be applied", "from", holder, "err", err)
+			if failed.add(holder, g.Voters) {
+				return 0, a.tasks.fail(err)
+			}
+		case errors.Is(err, errLongTail):
+			size.reachedBy(holder)
+		case time.Since(began) >= limit:
+			wait.reachedBy(holder)
+		}
+		if (attempt+1)%len(holders) == 0 { // meanwhile the sync stream brings what is attested
+			if a.missing.note(g.base) {
+				a.log.Warn("no node has sent the entries from which the log must continue, and all are asked again",
+					"log_size", g.base.size)
+			}
+			select {
+			case <-time.After(againMost / 4):
+			case <-ctx.Done():
+				return 0, ctx.Err()
+			}
+		}
+	}
+}
+
+// holdersOf lists whom to ask for the entries up to a base: this node, those that have signed
+// the base, and then the other voters, which may have applied the entries too.
+func (a *aligner) holdersOf(g alignTarget) []string {
+	others := slices.DeleteFunc(slices.Clone(g.Voters), func(id string) bool { return slices.Contains(g.Holders, id) })
+	return slices.Concat([]string{a.id}, reachableFirst(a.Host, g.Holders), reachableFirst(a.Host, others))
+}
+
+// alignWith makes one attempt with one holder, within a time and a number of bytes.
+func (a *aligner) alignWith(
+	ctx context.Context, tails *offeredTails, holder string, base logHead, limit time.Duration, bytes int,
+) (uint64, error) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
+	defer cancel()
+	if holder == a.id {
+		bytes = maxTailBytes
+	}
+	entries, fork, err := a.fetchTail(ctx, holder, base, bytes)
+	if err != nil {
+		return 0, err
+	}
+	a.state.applying.Lock()
+	defer a.state.applying.Unlock()
+	// The sync stream may have brought what another start or a later view attested. That is
+	// no fault of this node, and the caller ends the attempt when it hears of the checkpoint.
+	if err = a.state.contradicts(base); err != nil {
+		return 0, err
+	}
+	seq, ok, err := a.state.find(base) // the sync stream may have brought it
+	if err == nil && !ok {
+		seq, ok, err = a.state.find(fork)
+	} else {
+		entries = nil
+	}
+	if err != nil || !ok || len(entries) > 0 && seq < a.state.getFinal() {
+		return 0, errors.Join(err, errNoTail)
+	}
+	if err := a.state.revoke(seq); err != nil {
+		return 0, a.tasks.fail(err)
+	}
+	rules := applyRules{check: endsAt(base)}
+	if holder != a.id {
+		rules.giveUpAt = tails.until(holder, entries, limit)
+	}
+	if _, err := a.state.apply(entries, rules); err != nil {
+		return 0, err
+	}
+	a.state.order(seq) // a quorum has signed the base
+	return seq + uint64(len(entries)), a.state.keepTail()
+}
+
+// fetchTail gets the entries up to a base from one node, which may be this one.
+func (a *aligner) fetchTail(ctx context.Context, from string, base logHead, limit int) ([][]byte, logHead, error) {
+	return a.state.walkTail(base, limit, func(head logHead) ([]byte, error) { return a.askTail(ctx, from, head) })
+}
+
+// askTail sends one request for the entries that lead to a head.
+func (a *aligner) askTail(ctx context.Context, from string, head logHead) ([]byte, error) {
+	if from == a.id {
+		return a.state.ownTail(head)
+	}
+	return a.Host.Call(ctx, from, p2p.Forward, a.state.tailRequest(head))
+}

@@ -1,0 +1,44 @@
+package raftpath
+
+import (
+	"sync"
+	"time"
+)
+
+// A base that nobody supplies stops the log, so the node records it for its health report.
+
+// missingBase is a base whose entries no node has sent, although all have been asked.
+type missingBase struct {
+	mu    sync.Mutex
+	head  logHead
+	since time.Time // zero: no base is missing
+}
+
+// note records a round of requests that has failed, and reports whether it is the first for
+// this base. Resets that name the same base again do not restart the time.
+func (m *missingBase) note(base logHead) (first bool) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if !m.since.IsZero() && m.head == base {
+		return false
+	}
+	m.head, m.since = base, time.Now()
+	return true
+}
+
+func (m *missingBase) clear() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.since = time.Time{}
+}
+
+// MissingBase returns the size of the missing base, and for how long it has been missing; zeros if none is.
+func (a *aligner) MissingBase() (size uint64, missing time.Duration) {
+	m := &a.missing
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.since.IsZero() {
+		return 0, 0
+	}
+	return m.head.size, time.Since(m.since)
+}

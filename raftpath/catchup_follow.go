@@ -1,0 +1,143 @@
+package raftpath
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// One goroutine follows the attested log while that is needed, and decides whose fault a mismatch is.
+
+// lookEvery is how often a follower asks whether it is needed.
+const lookEvery = 50 * time.Millisecond
+
+// wakeFollower ends the follower's pause. It does not block.
+func (c *syncClient) wakeFollower() {
+	select {
+	case c.wake <- struct{}{}:
+	default:
+	}
+}
+
+// follower is the state of the goroutine that follows the sync stream.
+type follower struct {
+	client *syncClient
+	needed func() bool
+	turns  rotation
+
+	// Voters whose attested entries, since the stream last brought any,
+	disprovers accusers // did not fit on this node's provisional entries
+	refuters   accusers // did not fit on its final ones
+	failed     accusers // could not be applied to its final ones
+}
+
+// follow keeps a stream to some member whenever that is needed, until the Path is closed.
+func (c *syncClient) follow(needed func() bool) {
+	f := &follower{client: c, needed: needed}
+	for pause := againFirst; c.tasks.ctx.Err() == nil && c.tasks.Fatal() == nil; {
+		wait := lookEvery
+		if before := c.state.get().seq; f.needed() {
+			if f.round(); c.state.get().seq > before {
+				pause = againFirst
+			}
+			wait, pause = pause, min(2*pause, 2*againMost)
+		}
+		again, stop := c.Ticker(wait)
+		select {
+		case <-again:
+		case <-c.wake:
+			pause = againFirst
+		case <-c.tasks.ctx.Done():
+		}
+		stop()
+	}
+}
+
+// round tries each peer, and ends as soon as the stream is no longer needed.
+func (f *follower) round() {
+	c := f.client
+	ctx, cancel := context.WithCancel(c.tasks.ctx)
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	defer cancel()
+	watching.Go(func() {
+		defer cancel()
+		f.whileNeeded(ctx)
+	})
+	c.tryEach(c.sources.order(c.others()), func(from source) (bool, error) {
+		err := f.try(ctx, from)
+		return ctx.Err() == nil && c.tasks.Fatal() == nil, err
+	})
+}
+
+func (f *follower) whileNeeded(ctx context.Context) {
+	look := time.NewTicker(lookEvery)
+	defer look.Stop()
+	for ctx.Err() == nil && f.needed() {
+		select {
+		case <-look.C:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// try follows one peer until its stream ends.
+func (f *follower) try(ctx context.Context, from source) error {
+	c := f.client
+	before, allFinal := c.state.getFinal(), c.allFinal()
+	err := f.turns.fetch(ctx, c, from)
+	if c.state.getFinal() > before {
+		f.disprovers, f.refuters, f.failed = nil, nil, nil
+	}
+	var failure unappliable
+	if errors.As(err, &failure) {
+		if failure.onFinal && f.failed.add(from.peer, c.Node.LatestVoters()) {
+			c.tasks.Halt(err)
+		}
+	} else if errors.As(err, new(disproven)) && allFinal && c.allFinal() {
+		f.refuted(from.peer)
+	}
+	if errors.As(err, new(disproven)) {
+		f.disproved(from.peer, err)
+	}
+	c.log.Debug("sync stream ended", "from", from.peer, "err", err)
+	return err
+}
+
+// disproved handles entries that do not lead to the head which came with them. Either the
+// peer lies, or this node's provisional entries are not the attested ones: that is so once
+// more voters than may be Byzantine have sent such entries.
+func (f *follower) disproved(peer string, err error) {
+	c, voters := f.client, f.client.Node.LatestVoters()
+	if c.Prover == nil {
+		c.tasks.Halt(err)
+		return
+	}
+	c.log.Warn("a peer's entries do not lead to the signed log", "from", peer, "err", err)
+	if !f.disprovers.add(peer, voters) || c.state.get().seq == c.state.getFinal() {
+		return
+	}
+	f.disprovers = nil
+	c.sources.forget() // the fault was this node's
+	c.Node.DropProvisional()
+}
+
+// allFinal reports whether this node has no provisional entries, and Raft delivers none.
+func (c *syncClient) allFinal() bool {
+	return !c.Node.RaftRuns() && c.state.get().seq == c.state.getFinal()
+}
+
+// refuted counts a peer whose attested entries do not continue this node's final state.
+// Once more voters than may be Byzantine have sent such entries, that state is wrong.
+func (f *follower) refuted(peer string) {
+	if f.refuters.add(peer, f.client.Node.LatestVoters()) && f.client.Prover != nil {
+		f.client.tasks.Halt(machine.Refuse(codeContradicted,
+			"the node needs the signed state of the others: see `deliberd help recovery`",
+			"the attested entries of the voters %s do not continue the log that this node has stored",
+			strings.Join(f.refuters, ", ")))
+	}
+}

@@ -1,0 +1,307 @@
+package raftpath
+
+import (
+	"context"
+	"io"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/store"
+)
+
+// A server sends the entries that a peer lacks, or a signed snapshot if those are no longer kept.
+
+// syncServer serves the sync protocol. Set the exported fields before use.
+type syncServer struct {
+	Store             *store.Store
+	Prover            logProver // nil: nothing is proven
+	state             *appliedState
+	dumps             *dumps
+	tasks             *taskRunner
+	leader            func() string // of the group in which Raft runs here; empty if there is none
+	group             func() plainGroup
+	RPC, FrameTimeout time.Duration // as for a client
+
+	feeds feeds
+}
+
+// logProver is what a server needs of raftpath.Prover.
+type logProver interface {
+	Signed(ctx context.Context, above uint64) uint64
+	ProveLog(ctx context.Context, at machine.Checkpoint, known uint64) (proof []byte, err error)
+}
+
+// serveSync sends a node that is behind what it lacks, and then what comes,
+// until either end closes. It sends final entries only.
+func (srv *syncServer) serveSync(ctx context.Context, s *p2p.Stream) error {
+	s.SetReadDeadline(time.Now().Add(srv.RPC))
+	frame, err := s.Recv()
+	if err != nil {
+		return err
+	}
+	request, err := decodeSyncRequest(frame)
+	if err != nil {
+		return machine.Refuse("malformed", "", "not a request of the sync protocol")
+	}
+	s.SetReadDeadline(time.Time{})
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() { // the client sends nothing more: this sees it leave
+		defer cancel()
+		_, _ = s.Recv()
+	}()
+	stop := context.AfterFunc(srv.tasks.ctx, cancel)
+	defer stop()
+	feed := &feed{srv: srv, s: s, at: request, sized: frame[0] == sizedVersion}
+	defer srv.feeds.add(s)()
+	return feed.run(ctx)
+}
+
+// maxFeeds is how many sync streams one peer is served at a time. Each holds one frame, and one
+// snapshot's file or read transaction.
+const maxFeeds = 2
+
+// feeds are the sync streams that this node serves.
+type feeds struct {
+	mu sync.Mutex
+	of map[string][]*p2p.Stream // by peer, the oldest first
+}
+
+// add counts a stream until remove is called. A surplus one ends the peer's oldest, which may
+// belong to a process that has died.
+func (f *feeds) add(s *p2p.Stream) (remove func()) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.of == nil {
+		f.of = map[string][]*p2p.Stream{}
+	}
+	peer := s.Peer()
+	if f.of[peer] = append(f.of[peer], s); len(f.of[peer]) > maxFeeds {
+		go f.of[peer][0].Reset() // it may wait for the connection
+		f.of[peer] = slices.Delete(f.of[peer], 0, 1)
+	}
+	return func() {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		if f.of[peer] = slices.DeleteFunc(f.of[peer], func(o *p2p.Stream) bool { return o == s }); len(f.of[peer]) == 0 {
+			delete(f.of, peer)
+		}
+	}
+}
+
+// feed is one node being fed.
+type feed struct {
+	srv *syncServer
+	s   *p2p.Stream
+	at  syncRequest // where the other node stands after what has been sent
+
+	sized bool // it knows syncSize frames
+}
+
+func (f *feed) run(ctx context.Context) error {
+	for ctx.Err() == nil {
+		beat, size, err := f.beat(ctx)
+		if err != nil {
+			return err
+		}
+		if f.at.seq < beat.target {
+			if err := f.sendNext(ctx, beat); err != nil {
+				return err
+			}
+			continue
+		}
+		if err := f.send(beat.append([]byte{syncBeat})); err != nil {
+			return err
+		}
+		if beat.leader == "" {
+			return machine.Refuse(codeNotReady, "ask another node", "this node has nothing more, and follows no leader")
+		}
+		f.await(ctx, beat.target, size)
+	}
+	return nil
+}
+
+// beat says how much this node can prove, and how many leaves are signed.
+func (f *feed) beat(ctx context.Context) (m beatFrame, signed uint64, err error) {
+	srv := f.srv
+	if err := srv.tasks.Fatal(); err != nil {
+		return m, 0, halted(err)
+	}
+	m.leader = srv.leader()
+	if m.group, m.target = srv.group(), srv.state.getFinal(); srv.Prover == nil {
+		return m, 0, nil
+	}
+	now, cancel := context.WithTimeout(ctx, 0)
+	defer cancel()
+	signed = srv.Prover.Signed(now, 0)
+	err = srv.Store.ViewFinal(func(tx machine.Tx) (err error) {
+		m.target, _, err = srv.state.lastWithin(tx, signed)
+		return err
+	})
+	return m, signed, err
+}
+
+// await waits until there may be more to send, or the next beat is due.
+func (f *feed) await(ctx context.Context, target, signed uint64) {
+	ctx, cancel := context.WithTimeout(ctx, syncEvery)
+	defer cancel()
+	if f.srv.state.wait(ctx, 0, target+1) == nil && f.srv.Prover != nil { // a timeout is as good as news
+		var next logHead
+		_ = f.srv.Store.View(func(tx machine.Tx) (err error) { // the next beat reports an error
+			next, err = f.srv.state.headAt(tx, target+1)
+			return err
+		})
+		if next.size > signed {
+			f.srv.Prover.Signed(ctx, signed)
+		}
+	}
+}
+
+func (f *feed) send(frame []byte) error {
+	f.s.SetWriteDeadline(time.Now().Add(max(f.srv.RPC, f.srv.FrameTimeout))) // as long as the other node may wait
+	return f.s.Send(frame)
+}
+
+// sendNext sends some entries, or a state if they are no longer kept. Without proofs a
+// node cannot make the first state itself.
+func (f *feed) sendNext(ctx context.Context, beat beatFrame) error {
+	srv, m := f.srv, entriesFrame{beatFrame: beat, seq: f.at.seq}
+	for size := 0; m.seq < m.target && len(m.entries) < syncBatch && size < syncBatchSize; m.seq++ {
+		entry, err := srv.Store.Record(m.seq + 1)
+		if err != nil {
+			return err
+		} else if entry == nil {
+			break
+		}
+		m.entries, size = append(m.entries, entry), size+len(entry)
+	}
+	if srv.Prover == nil && (len(m.entries) == 0 || f.at.seq == 0) {
+		return f.sendState()
+	} else if len(m.entries) == 0 {
+		return f.sendDump()
+	}
+	err := srv.Store.View(func(tx machine.Tx) (err error) {
+		m.head, err = srv.state.headAt(tx, m.seq)
+		return err
+	})
+	if err == nil && srv.Prover != nil {
+		m.proof, err = srv.Prover.ProveLog(ctx, machine.Checkpoint{Seq: m.seq, Size: m.head.size, Root: m.head.root},
+			f.at.known)
+	}
+	if err != nil {
+		return err
+	}
+	f.at.seq = m.seq
+	return f.send(m.encode())
+}
+
+// sendState sends the present state, without proof.
+func (f *feed) sendState() error {
+	snapshot, err := f.srv.Store.SnapshotFinal()
+	if err != nil {
+		return err
+	}
+	defer snapshot.Release()
+	m := stateHeader{size: snapshot.Size()}
+	err = snapshot.View(func(tx machine.Tx) (err error) {
+		m.seq, _, err = f.srv.state.Applier.Head(tx)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	return f.stream(m, func(w io.Writer) error {
+		_, err := snapshot.Stream(w)
+		return err
+	})
+}
+
+// sendDump sends the newest dump that enough voters have signed.
+func (f *feed) sendDump() error {
+	d, proof, ok := f.srv.dumps.newest(f.at.known)
+	if !ok || d.seq <= f.at.seq {
+		return machine.Refuse(codeNotReady, "ask another node",
+			"this node has no copy of the state that enough voters have signed")
+	}
+	last, err := f.srv.Store.Record(d.seq)
+	if err != nil {
+		return err
+	} else if last == nil {
+		return compacted()
+	}
+	file, err := f.srv.dumps.read(d)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	if err := f.sendSize(d.seq); err != nil {
+		return err
+	}
+	return readDump(file, func(state io.Reader, size int64) error {
+		return f.stream(stateHeader{size: size, seq: d.seq, last: last, proof: proof}, func(w io.Writer) error {
+			_, err := io.Copy(w, state)
+			return err
+		})
+	})
+}
+
+// sendSize sends the proof of a dump's size, if there is one and the other node can read it.
+func (f *feed) sendSize(seq uint64) error {
+	sizer, ok := f.srv.Prover.(sizeProver)
+	if !ok || !f.sized {
+		return nil
+	}
+	proof := sizer.ProveSize(seq)
+	if proof == nil {
+		return nil
+	}
+	return f.send(append([]byte{syncSize}, proof...))
+}
+
+func (f *feed) stream(m stateHeader, write func(io.Writer) error) error {
+	if err := f.send(m.encode()); err != nil {
+		return err
+	}
+	w := &pieces{f: f}
+	if err := write(w); err != nil {
+		return err
+	}
+	f.at.seq = m.seq
+	return w.flush()
+}
+
+// pieces is a writer that cuts a state's stream into frames.
+type pieces struct {
+	f   *feed
+	buf []byte
+}
+
+func (w *pieces) Write(b []byte) (int, error) {
+	n := len(b)
+	for len(b) > 0 {
+		if w.buf == nil {
+			w.buf = append(make([]byte, 0, syncPiece+1), syncData)
+		}
+		k := min(len(b), syncPiece+1-len(w.buf))
+		w.buf = append(w.buf, b[:k]...)
+		b = b[k:]
+		if len(w.buf) == syncPiece+1 {
+			if err := w.flush(); err != nil {
+				return 0, err
+			}
+		}
+	}
+	return n, nil
+}
+
+func (w *pieces) flush() error {
+	if w.buf == nil {
+		return nil
+	}
+	frame := w.buf
+	w.buf = nil
+	return w.f.send(frame)
+}

@@ -1,0 +1,62 @@
+package raftpath
+
+import (
+	"log/slog"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
+)
+
+// These tests check that the needed dump stays, and that none blocks the store.
+
+// signedUpTo proves the dumps up to an entry.
+type signedUpTo uint64
+
+func (signedUpTo) Dumped(uint64, store.Sum)                  {}
+func (s signedUpTo) ProveState(seq, _ uint64) ([]byte, bool) { return nil, seq <= uint64(s) }
+
+func newTestDumps(t *testing.T, signed signedUpTo) *dumps {
+	s, err := store.Open(t.TempDir())
+	noError(t, err)
+	d := &dumps{Store: s, Prover: signed, log: slog.Default(), makesDumps: func() bool { return true }}
+	t.Cleanup(func() {
+		d.Wait()
+		noError(t, s.Close())
+	})
+	noError(t, d.open(0), s.Update(func(tx machine.Tx) error { return tx.Put([]byte("key"), []byte("value")) }))
+	return d
+}
+
+func TestTheNewestSignedDumpStaysWithTheEntriesAfterIt(t *testing.T) {
+	d := newTestDumps(t, 2)
+	for seq := range uint64(3) {
+		snapshot, err := d.Store.SnapshotFinal()
+		noError(t, err)
+		d.take(seq+1, snapshot)
+		d.Wait()
+	}
+	if err := d.dropBefore(3, false); codeOf(err) != codeNotReady {
+		t.Errorf("a purge of the only signed dump: %v", err)
+	}
+	if from := d.neededFrom(); from != 2 || len(d.list) != 2 {
+		t.Errorf("entries are needed from %d on, for the dumps %v", from, d.list)
+	}
+}
+
+func TestADumpReleasesItsSnapshotWhileAnotherReaderOfTheStoreWaits(t *testing.T) {
+	d := newTestDumps(t, 0)
+	snapshot, err := d.Store.Snapshot()
+	if err != nil {
+		t.Fatal(err)
+	}
+	d.mu.Lock() // as a reader does that waits for a writer, which waits for the snapshot
+	defer d.mu.Unlock()
+	go d.take(1, snapshot)
+	for began := time.Now(); snapshot.Size() > 0; time.Sleep(time.Millisecond) {
+		if time.Since(began) > time.Minute {
+			t.Fatal("the snapshot is not released")
+		}
+	}
+}

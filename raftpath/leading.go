@@ -1,0 +1,109 @@
+package raftpath
+
+import (
+	"context"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// A run of Raft has one proposer, which serves only while this node leads.
+
+// watchLeadership serves while this node leads.
+func (x *run) watchLeadership() {
+	var cancel context.CancelFunc
+	var done chan struct{}
+	begin := func() {
+		ctx, stop := context.WithCancel(x.tasks.ctx)
+		cancel, done = stop, make(chan struct{})
+		go func() {
+			defer close(done)
+			x.lead.serve(ctx)
+		}()
+	}
+	end := func() {
+		if cancel != nil {
+			cancel()
+			<-done
+			cancel = nil
+		}
+	}
+	defer end()
+	for {
+		select {
+		case leading := <-x.r.LeaderCh():
+			if end(); leading {
+				begin()
+			}
+		case r := <-x.rests:
+			end()
+			close(r.begun)
+			if !<-r.resume {
+				continue
+			}
+			if _, ok := x.leads(); ok {
+				begin()
+			}
+		case <-x.quit:
+			return
+		}
+	}
+}
+
+// settled reports whether this node leads in term, has committed an entry of
+// it and applied all up to there.
+func (x *run) settled() (term uint64, ok bool) {
+	term, ok = x.leads()
+	if !ok {
+		return term, false
+	}
+	commit := x.r.CommitIndex()
+	at, err := x.termAt(commit)
+	if err != nil || at != term {
+		return term, false
+	}
+	level, err := x.hasDelivered(commit)
+	return term, err == nil && level && x.state.get().seq >= x.cursor.Load().seq
+}
+
+func (x *run) hurried() bool { return x.cfg.Hurried != nil && x.cfg.Hurried() }
+
+// connectProposer connects a proposer to this run.
+func (x *run) connectProposer() *proposer {
+	cfg := x.cfg
+	return newProposer(proposerConfig{
+		Raft:      raftView{x},
+		state:     x.state,
+		Voters:    len(x.group.Voters),
+		log:       x.log,
+		Check:     x.check,
+		Ticker:    cfg.Ticker,
+		RawStamps: cfg.RawStamps,
+		Room:      cfg.Store.Room,
+		cramped:   x.cramped,
+		hurried:   x.hurried,
+		pieceCost: x.gauges.pieceCost,
+		tamper:    x.tamper,
+		Clock:     func() machine.Stamp { return cfg.Clock() }, // benchmarks replace the clock
+		careful:   func() bool { return x.owner.resettable() && x.overdrawn(debtor{id: x.id}) },
+		Encode: func(stamp machine.Stamp, actions [][]byte) []byte {
+			return cfg.Encode(0, cfg.Epoch(), stamp, actions)
+		},
+	})
+}
+
+// raftView is a run as its proposer sees it.
+type raftView struct{ x *run }
+
+func (v raftView) Leader() string          { return v.x.leader() }
+func (v raftView) Closed() bool            { return v.x.closed.Load() }
+func (v raftView) Settled() (uint64, bool) { return v.x.settled() }
+func (v raftView) Release()                { v.x.release() }
+
+func (v raftView) RoundTrip(followers int) time.Duration { return v.x.t.trips.toReach(followers) }
+
+func (v raftView) Apply(entry []byte) raft.ApplyFuture {
+	return v.x.r.Apply(entry, v.x.cfg.Timing.Heartbeat)
+}

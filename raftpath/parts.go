@@ -1,0 +1,208 @@
+package raftpath
+
+import "time"
+
+// This file connects the parts. Each gets only what is listed here, and none can import this package.
+
+// connect makes the parts, each after those that it uses.
+func (p *Path) connect() {
+	p.tasks = newRunner(p.silence)
+	p.ctx = p.tasks.ctx
+	p.debts.self = p.id
+	p.offers.init()
+	p.connectState()
+	p.connectLog()
+	p.connectCatchUp()
+	p.connectRequests()
+	p.connectWatch()
+}
+
+func (p *Path) connectState() {
+	cfg, view := &p.cfg, nodeView{p}
+	p.watch = &watchdog{
+		limit: cfg.Timing.DiskStall,
+		work:  p.gauges.work,
+		late: func(what string, after time.Duration) {
+			p.log.Error("disk stalls", "err", stall(what, after))
+			p.mute(true)
+		},
+		over: func() { p.mute(false) },
+	}
+	p.dumps = &dumps{Store: cfg.Store, Prover: cfg.Prover, tasks: p.tasks, log: p.log, makesDumps: p.makesDumps}
+	hooks := stateHooks{
+		OnStaged:      cfg.OnStaged,
+		OnApplied:     cfg.OnApplied,
+		OnFinal:       view.onFinal,
+		OnRevoking:    cfg.OnRevoking,
+		OnRevoked:     cfg.OnRevoked,
+		OnTransaction: cfg.OnTransaction,
+		OnSettled:     p.gauges.settled,
+		OnOrdering:    view.onOrdering,
+	}
+	p.state = &appliedState{
+		Store:       cfg.Store,
+		Applier:     cfg.Applier,
+		inspector:   p.inspector,
+		tasks:       p.tasks,
+		log:         p.log,
+		Provisional: cfg.Provisional,
+		finalAtOnce: !cfg.Provisional || cfg.Prover == nil,
+		resettable:  p.resettable,
+		beginWork:   p.watch.begin,
+		makesDumps:  p.makesDumps,
+		takeDump:    p.dumps.take,
+		stateHooks:  hooks,
+	}
+}
+
+func (p *Path) connectLog() {
+	cfg, view := &p.cfg, nodeView{p}
+	p.keeper = &keeper{Store: cfg.Store, state: p.state, tasks: p.tasks}
+	p.homes = &homes{
+		Store:  cfg.Store,
+		state:  p.state,
+		keeper: p.keeper,
+		watch:  p.watch,
+		tasks:  p.tasks,
+		log:    p.log,
+		inUse:  view.diskInUse,
+		onLost: p.logLost,
+	}
+	p.flusher = &flusher{
+		Store:        cfg.Store,
+		state:        p.state,
+		keeper:       p.keeper,
+		tasks:        p.tasks,
+		TrailingLogs: cfg.Timing.TrailingLogs,
+		neededFrom:   p.dumps.neededFrom,
+		work:         p.gauges.work,
+	}
+	p.aligner = &aligner{
+		id:        p.id,
+		Host:      cfg.Host,
+		state:     p.state,
+		homes:     p.homes,
+		tasks:     p.tasks,
+		log:       p.log,
+		Heartbeat: cfg.Timing.Heartbeat,
+	}
+}
+
+func (p *Path) connectCatchUp() {
+	cfg, view := &p.cfg, nodeView{p}
+	p.fetcher = newClient(clientConfig{
+		id:           p.id,
+		Host:         cfg.Host,
+		Store:        cfg.Store,
+		Prover:       cfg.Prover,
+		Node:         view,
+		state:        p.state,
+		keeper:       p.keeper,
+		dumps:        p.dumps,
+		tasks:        p.tasks,
+		log:          p.log,
+		Members:      cfg.Members,
+		Ticker:       cfg.Ticker,
+		OnProgress:   cfg.OnProgress,
+		OnReplaced:   cfg.OnReplaced,
+		OnRevoked:    cfg.OnRevoked,
+		RPC:          cfg.Timing.RPC,
+		FrameTimeout: cfg.Timing.CatchUp,
+	})
+	p.feeder = &syncServer{
+		Store:        cfg.Store,
+		Prover:       cfg.Prover,
+		state:        p.state,
+		dumps:        p.dumps,
+		tasks:        p.tasks,
+		leader:       view.openGroupLeader,
+		group:        p.plainGroup,
+		RPC:          cfg.Timing.RPC,
+		FrameTimeout: cfg.Timing.CatchUp,
+	}
+}
+
+func (p *Path) connectRequests() {
+	cfg, view := &p.cfg, nodeView{p}
+	p.admission = &admission{Admit: cfg.Admit, Check: p.ownCheck(), tasks: p.tasks}
+	p.calls = &leaderCalls{Host: cfg.Host, tasks: p.tasks, leaderNow: p.leaderNow}
+	p.submitter = &submitter{
+		id:         p.id,
+		Store:      cfg.Store,
+		state:      p.state,
+		tasks:      p.tasks,
+		Check:      p.ownCheck(),
+		Election:   cfg.Timing.Election,
+		leaderNow:  p.leaderNow,
+		votes:      p.votes,
+		resettable: p.resettable,
+		offerHere:  view.offer,
+		forwards:   newForwarder(p.tasks, p.calls),
+	}
+	p.reads = &readIndexes{
+		id:        p.id,
+		state:     p.state,
+		tasks:     p.tasks,
+		calls:     p.calls,
+		Election:  cfg.Timing.Election,
+		leaderNow: p.leaderNow,
+		confirmed: view.confirmed,
+	}
+}
+
+func (p *Path) connectWatch() {
+	cfg, view := &p.cfg, nodeView{p}
+	p.watched = &watchlist{
+		id:        p.id,
+		Host:      cfg.Host,
+		state:     p.state,
+		submitter: p.submitter,
+		reads:     p.reads,
+		tasks:     p.tasks,
+		Cluster:   view,
+		Check:     p.ownCheck(),
+		Election:  cfg.Timing.Election,
+		RPC:       cfg.Timing.RPC,
+	}
+	p.stamps = &timestamps{
+		id:          p.id,
+		Store:       cfg.Store,
+		Applier:     cfg.Applier,
+		state:       p.state,
+		watched:     p.watched,
+		calls:       p.calls,
+		tasks:       p.tasks,
+		Cluster:     view,
+		Clock:       cfg.Clock,
+		Election:    cfg.Timing.Election,
+		tickIfOlder: view.tickIfOlder,
+	}
+}
+
+// ownCheck is nil unless this node can answer actions from its own state. It reads Config.Check at
+// each call, because the test build replaces that.
+func (p *Path) ownCheck() actionCheck {
+	if !p.distrusts() {
+		return nil
+	}
+	return func(action []byte, refusal error) ([]byte, uint64, error) { return p.cfg.Check(action, refusal) }
+}
+
+func (p *Path) runParts() runParts {
+	return runParts{
+		id:        p.id,
+		cfg:       &p.cfg,
+		log:       p.log,
+		owner:     p,
+		tasks:     p.tasks,
+		state:     p.state,
+		keeper:    p.keeper,
+		gauges:    &p.gauges,
+		stamps:    p.stamps,
+		debts:     &p.debts,
+		inspector: p.inspector,
+		check:     p.ownCheck(),
+		cramped:   p.cramped.Load,
+		tamper:    &p.tamper,
+	}
+}

@@ -1,0 +1,38 @@
+package raftpath
+
+import (
+	"sync"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Each peer has its own bound of open requests, so one cannot use up those of the others.
+
+// tally counts what each peer has open. The zero value is ready to use.
+type tally struct {
+	mu   sync.Mutex
+	open map[string]int
+}
+
+// enter counts one more for a peer, or refuses if it has so many.
+func (t *tally) enter(peer string, most int) error {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.open[peer] >= most {
+		return machine.Refuse(codeBusy, "try again later", "%d such requests of this peer wait here already", most)
+	}
+	if t.open == nil {
+		t.open = map[string]int{}
+	}
+	t.open[peer]++
+	return nil
+}
+
+// leave ends what Enter has counted.
+func (t *tally) leave(peer string) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.open[peer]--; t.open[peer] == 0 {
+		delete(t.open, peer)
+	}
+}

@@ -1,0 +1,124 @@
+package raftpath
+
+import (
+	"context"
+	"runtime"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/deliberd/deliberd/internal/sys/peerwork"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// A Byzantine peer can forward anything, so the leader admits each forwarded action again.
+
+// admission rules on the actions that peers forward. Set the exported fields before use.
+type admission struct {
+	Admit func(ctx context.Context, action []byte) (answer []byte, seq uint64, err error) // nil: all are admitted
+	Check actionCheck
+	tasks *taskRunner
+
+	budgets peerwork.Budgets
+	batches tally
+}
+
+// maxPeerBatches bounds the batches of one peer's lane at the leader; package p2p bounds all its requests. A batch
+// outlasts a call that has timed out, so an honest peer can reach the bound, and is only refused.
+const maxPeerBatches = maxPacedForwards + maxForwards
+
+// serveSubmit queues another node's actions here, where raft leads, and waits
+// for all answers.
+func (a *admission) serveSubmit(ctx context.Context, q *proposer, from string, body []byte, watched bool) ([]byte, error) {
+	lane := laneOf(from, watched)
+	if err := a.batches.enter(lane, maxPeerBatches); err != nil {
+		return nil, err
+	}
+	defer a.batches.leave(lane)
+	r := newReader(body)
+	batch := make([]*pending, r.uvarint(maxForward))
+	for i := range batch {
+		action := r.bytes()
+		if len(action) > maxActionBytes {
+			return nil, errRequest
+		}
+		batch[i] = newPending(action)
+		batch[i].from, batch[i].watched = from, watched
+	}
+	if err := r.end(); err != nil {
+		return nil, errRequest
+	}
+	if err := q.accepts(lane); err != nil { // before signatures are verified and quotas charged
+		return nil, err
+	}
+	if err := q.add(a.admit(ctx, batch)...); err != nil {
+		return nil, err
+	}
+	results := make([]result, len(batch))
+	for i, w := range batch {
+		select {
+		case results[i] = <-w.done:
+		case <-ctx.Done():
+			return nil, machine.Refuse(codeUnavailable, "ask again under the same id", "the leader is stopping")
+		case <-a.tasks.ctx.Done():
+			return nil, machine.Refuse(codeUnavailable, "ask again under the same id", "the leader is stopping")
+		}
+	}
+	return encodeResults(results), nil
+}
+
+// admit answers those of a batch that are refused or were ordered before, and
+// returns the others.
+func (a *admission) admit(ctx context.Context, batch []*pending) []*pending {
+	if a.Admit == nil {
+		return batch
+	}
+	var each errgroup.Group
+	each.SetLimit(runtime.GOMAXPROCS(0))
+	answered := make([]bool, len(batch))
+	for i, w := range batch {
+		each.Go(func() error {
+			answer, seq, err := a.Admit(ctx, w.action)
+			if err != nil && a.mustOrder(w, err) {
+				return nil
+			}
+			if answered[i] = answer != nil || err != nil; answered[i] {
+				w.done <- result{answer: answer, seq: seq, err: err}
+			}
+			return nil
+		})
+	}
+	_ = each.Wait() // never errs
+	var left []*pending
+	for i, w := range batch {
+		if !answered[i] {
+			left = append(left, w)
+		}
+	}
+	return left
+}
+
+// mustOrder reports whether a leader queues an action although Admit has refused it for
+// now. Admit counts what never reaches the state, so a Byzantine node could provoke a refusal that
+// the voters take for censorship. The voters' own check decides then.
+func (a *admission) mustOrder(w *pending, refusal error) bool {
+	r, refused := machine.IsRefusal(refusal)
+	if a.Check == nil || !refused {
+		return false
+	}
+	admitted := func() bool {
+		answer, _, err := a.Check(w.action, refusal)
+		return answer == nil && err == nil
+	}
+	overQuota, began := r.Code == machine.CodeOverQuota, time.Now()
+	switch {
+	case overQuota && w.watched:
+		return admitted()
+	case overQuota: // voters of release 0.4.0 do not mark what they watch
+		return a.budgets.Spend(peerwork.Exceptions, w.lane(), 1, began) && admitted()
+	case r.Passes() && w.watched: // the check may need a trial, so its milliseconds count too
+		defer func() { a.budgets.Charge(peerwork.Exceptions, w.lane(), int(time.Since(began).Milliseconds()), began) }()
+		return a.budgets.Spend(peerwork.Exceptions, w.lane(), 1, began) && admitted()
+	}
+	return false
+}

@@ -1,0 +1,65 @@
+package raftpath
+
+import (
+	"log/slog"
+	"sync/atomic"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
+)
+
+// A proposer reaches Raft and the state only through what is declared here.
+
+// proposerRaft is the run of Raft in which a proposer works.
+type proposerRaft interface {
+	// Leader is empty if none is known.
+	Leader() string
+	// Closed reports whether the group's last entry is applied.
+	Closed() bool
+	// Settled reports whether this node leads, and has applied everything up to a commit of its own term.
+	Settled() (term uint64, ok bool)
+	// Release shows clients the applied entries that are committed.
+	Release()
+	// Apply appends an entry.
+	Apply(entry []byte) raft.ApplyFuture
+	// RoundTrip is the time within which so many followers respond, or 0.
+	RoundTrip(followers int) time.Duration
+}
+
+// proposerState is what a proposer reads of the applied state.
+type proposerState interface {
+	get() position
+	getFinal() uint64
+	backlog() float64
+	nextDue() (at machine.Stamp, ok bool, err error)
+	try(entry []byte) entryOutcome
+}
+
+// actionCheck is raftpath.Config.Check. It is nil at a node that cannot rule on actions itself.
+type actionCheck func(action []byte, refusal error) (answer []byte, seq uint64, err error)
+
+// proposerConfig is what a proposer needs.
+type proposerConfig struct {
+	Raft   proposerRaft
+	state  proposerState
+	Voters int
+	log    *slog.Logger
+
+	Encode    func(stamp machine.Stamp, actions [][]byte) []byte
+	Check     actionCheck
+	Clock     func() machine.Stamp
+	Ticker    func(period time.Duration) (ticks <-chan time.Time, stop func())
+	RawStamps bool // an entry gets the clock's time even if that goes back
+
+	Room      func() store.Room    // of this node's disk
+	cramped   func() bool          // no other voter has room either
+	hurried   func() bool          // the voters attest each entry at once
+	careful   func() bool          // this leader has used up its allowance for unpaid actions
+	pieceCost func() time.Duration // of a write or an apply on this node
+
+	// tamper runs before actions are proposed, and may answer them instead. Only tests store a function in it.
+	tamper *atomic.Pointer[func() *result]
+}

@@ -1,0 +1,79 @@
+package raftpath
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// These tests check that all offers of one action share one place in the log.
+
+func servingProposer() *proposer { return &proposer{serving: true, taken: map[uint64]*copies{}} }
+
+func (q *proposer) offer(from, action string, watched bool) *pending {
+	p := newPending([]byte(action))
+	p.from, p.watched = from, watched
+	q.enqueue(p)
+	return p
+}
+
+func actionsOf(batch []*pending) (actions []string) {
+	for _, p := range batch {
+		actions = append(actions, string(p.action))
+	}
+	return actions
+}
+
+func TestAWatchedActionOvertakesItsCopyInALongQueueAndIsOrderedOnce(t *testing.T) {
+	q := servingProposer()
+	for i := range 2 * maxBatch {
+		q.offer("byzantine", fmt.Sprint(i), false)
+	}
+	buried, watched := q.offer("byzantine", "x", false), q.offer("honest", "x", true)
+	var all []string
+	for batch := q.take(); len(batch) > 0; batch = q.take() {
+		all = append(all, actionsOf(batch)...)
+		q.refuse(batch, errStopped)
+	}
+	if len(all) != 2*maxBatch+1 || all[1] != "x" || len(buried.done) != 1 || len(watched.done) != 1 {
+		t.Errorf("%d actions are ordered, and x is number %d", len(all), slices.Index(all, "x"))
+	}
+}
+
+// Each entry has work only for its first action.
+func TestDeferredWatchedActionsTakeTurnsInBeingFirstAndOthersGoBack(t *testing.T) {
+	q := servingProposer()
+	for i := range 5 {
+		q.offer("byzantine", fmt.Sprint("heavy ", i), true)
+	}
+	ordinary := q.offer("honest", "ordinary", false)
+	q.offer("honest", "watched", true)
+	var first []string
+	for batch := q.take(); len(batch) > 0; batch = q.take() {
+		first = append(first, string(batch[0].action))
+		q.answer(batch[0], result{})
+		var deferred []int
+		for i := 1; i < len(batch); i++ {
+			deferred = append(deferred, i)
+		}
+		q.carryOver(batch, deferred)
+	}
+	if want := []string{"heavy 0", "watched", "heavy 1", "heavy 2", "heavy 3", "heavy 4"}; !slices.Equal(first, want) {
+		t.Errorf("the entries begin with %q", first)
+	}
+	if r := <-ordinary.done; codeOf(r.err) != machine.CodeBusy {
+		t.Errorf("the ordinary action gets %v", r.err)
+	}
+}
+
+func TestALeaderThatStopsDoesNotDenyAnActionThatIsInAnEntry(t *testing.T) {
+	q := servingProposer()
+	proposed := q.offer("a", "x", false)
+	q.offer("b", "x", true)
+	q.queue.take(1, maxBatchBytes, claim)
+	if q.refuseQueued(notLeader("")); len(proposed.done) > 0 {
+		t.Errorf("it gets %v", (<-proposed.done).err)
+	}
+}

@@ -1,0 +1,162 @@
+package raftpath
+
+import (
+	"errors"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// A batch leaves the queue as one entry, and that entry's outcome answers its actions.
+
+// launch proposes what waits, or a tick if that is due.
+func (q *proposer) launch(tick bool) {
+	for q.flights < maxFlights {
+		careful := q.careful()
+		if careful && q.flights > 0 {
+			return
+		}
+		batch := q.take()
+		if q.tampered(batch) {
+			continue
+		}
+		stamp := q.now()
+		if q.RawStamps {
+			stamp = q.Clock()
+		}
+		if careful && len(batch) > 0 {
+			batch = q.sift(batch, stamp)
+			tick = tick || millis(stamp-q.last) >= time.Second // voters check refusals against the last entry's time
+			q.rouse()
+		}
+		if len(batch) == 0 && (!tick || q.flights > 0) {
+			return
+		}
+		q.ticking = len(batch) == 0
+		q.last, tick = max(q.last, stamp), false
+		future := q.propose(batch, stamp)
+		q.flights, q.launched = q.flights+1, time.Now()
+		go func() {
+			q.landed <- q.land(future, batch)
+		}()
+		if q.gathering() > 0 {
+			q.rouse()
+			return
+		}
+	}
+}
+
+// tampered reports whether the test build has answered a batch instead of proposing it.
+func (q *proposer) tampered(batch []*pending) bool {
+	tamper := q.tamper.Load()
+	if tamper == nil || len(batch) == 0 {
+		return false
+	}
+	r := (*tamper)()
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for i := 0; r != nil && i < len(batch); i++ {
+		q.answer(batch[i], *r)
+	}
+	return r != nil
+}
+
+// take removes one entry's actions from the queue.
+func (q *proposer) take() []*pending {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	return q.queue.take(maxBatch, maxBatchBytes, claim)
+}
+
+// propose hands one entry to raft.
+func (q *proposer) propose(batch []*pending, stamp machine.Stamp) raft.ApplyFuture {
+	return q.Raft.Apply(q.encode(batch, stamp))
+}
+
+func (q *proposer) encode(batch []*pending, stamp machine.Stamp) []byte {
+	actions := make([][]byte, len(batch))
+	for i, p := range batch {
+		actions[i] = p.action
+	}
+	return q.Encode(stamp, actions)
+}
+
+// land waits for an entry's outcome and answers those who wait for it. It
+// reports whether the entry did something that was due.
+func (q *proposer) land(f raft.ApplyFuture, batch []*pending) (settled bool) {
+	err := raftError(f.Error())
+	var outcome *entryOutcome
+	if err == nil {
+		switch r := f.Response().(type) {
+		case *entryOutcome:
+			outcome = r
+			if len(r.Answers) != len(batch) {
+				err = machine.Refuse(codeUnavailable, "ask again under the same id",
+					"the entry has %d answers for %d actions", len(r.Answers), len(batch))
+			}
+		case error:
+			err = r
+		default:
+			err = machine.Refuse(codeUnavailable, "ask again under the same id", "the entry was applied before")
+		}
+	}
+	if err != nil {
+		q.refuse(batch, err)
+		return false
+	}
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	for i, p := range batch {
+		if !defers(outcome.Deferred, i) {
+			q.answer(p, result{answer: outcome.Answers[i], seq: outcome.Seq})
+		}
+	}
+	q.carryOver(batch, outcome.Deferred)
+	return outcome.Settled
+}
+
+// raftError says what an error of raft.Apply means for the entry: not
+// ordered, or not known.
+func raftError(err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrEnqueueTimeout), errors.Is(err, raft.ErrLeadershipTransferInProgress):
+		return machine.Refuse(codeNotLeader, "ask the leader", "the entry was not ordered: %v", err)
+	}
+	return machine.Refuse(codeUnavailable, "ask again under the same id",
+		"whether the entry is ordered is not known: %v", err)
+}
+
+// sift answers the actions of a batch that no quota would pay for, and returns the others. No
+// entry is under way, so the trial sees the state that the entry will. The answers are those
+// that other voters find for themselves; an action without one is offered again.
+func (q *proposer) sift(batch []*pending, stamp machine.Stamp) (paid []*pending) {
+	trial := q.state.try(q.encode(batch, stamp))
+	q.mu.Lock()
+	q.carryOver(batch, trial.Deferred)
+	q.mu.Unlock()
+	for i, w := range batch {
+		refusal, dropped := trial.Unpaid[i]
+		if defers(trial.Deferred, i) {
+			continue
+		}
+		if !dropped {
+			paid = append(paid, w)
+			continue
+		}
+		var r result
+		if q.Check != nil {
+			r.answer, r.seq, r.err = q.Check(w.action, refusal)
+		}
+		if r.answer == nil && r.err == nil {
+			r.err = machine.Refuse(codeNotReady, "try again", "the action would be refused in the next entry")
+		}
+		q.mu.Lock()
+		q.answer(w, r)
+		q.mu.Unlock()
+	}
+	return paid
+}

@@ -1,0 +1,89 @@
+package raftpath
+
+import (
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
+)
+
+// These tests check that a proposer neither spins nor leaves an action unanswered.
+
+// fakeNode is the Raft and the state of a proposer that proposes nothing.
+type fakeNode struct {
+	proposerRaft
+	proposerState
+	applied, final uint64
+	due            machine.Stamp
+	cost           time.Duration
+	unhurried      bool
+	trips          trips
+}
+
+func (n *fakeNode) Leader() string                        { return "" }
+func (n *fakeNode) Closed() bool                          { return false }
+func (n *fakeNode) RoundTrip(followers int) time.Duration { return n.trips.toReach(followers) }
+func (n *fakeNode) get() position                         { return position{seq: n.applied} }
+func (n *fakeNode) getFinal() uint64                      { return n.final }
+func (n *fakeNode) nextDue() (machine.Stamp, bool, error) { return n.due, n.due > 0, nil }
+
+func (n *fakeNode) newProposer() *proposer {
+	return newProposer(proposerConfig{
+		Raft:      n,
+		state:     n,
+		Voters:    4,
+		Clock:     func() machine.Stamp { return machine.Stamp(time.Now().UnixMilli()) },
+		Room:      func() store.Room { return store.Enough },
+		hurried:   func() bool { return !n.unhurried },
+		pieceCost: func() time.Duration { return n.cost },
+	})
+}
+
+// A tick that leaves something due must not be followed by the next at once.
+func TestALeaderDoesNotSpinOnWhatATickLeavesDue(t *testing.T) {
+	at := time.Now().Add(time.Hour).UnixMilli()
+	node := &fakeNode{due: machine.Stamp(at)}
+	for _, q := range []struct {
+		name    string
+		last    int64
+		ticking bool
+		wait    time.Duration
+	}{
+		{"not due yet", at - 1000, false, time.Second},
+		{"due", at, false, 0},
+		{"left due by a tick of its moment", at, true, tickAgain},
+		{"left due by a later tick", at + 5, true, tickAgain},
+		{"due soon after a tick", at - 10, true, 10 * time.Millisecond},
+	} {
+		p := node.newProposer()
+		p.ticking, p.last = q.ticking, machine.Stamp(q.last)
+		if got := p.untilDue(); got != q.wait {
+			t.Errorf("%s: it waits %v, want %v", q.name, got, q.wait)
+		}
+	}
+}
+
+func TestWhoWaitsWhenTheNodeStopsLeadingIsToldThatNothingWasOrdered(t *testing.T) {
+	q := new(fakeNode).newProposer()
+	if err := q.add(newPending([]byte("early"))); code(err) != codeNotLeader {
+		t.Errorf("before it serves: %v", err)
+	}
+	q.open(true)
+	w := newPending([]byte("waits"))
+	if err := q.add(w); err != nil {
+		t.Fatal(err)
+	}
+	q.open(false)
+	select {
+	case r := <-w.done:
+		if code(r.err) != codeNotLeader {
+			t.Errorf("%v", r.err)
+		}
+	default:
+		t.Error("it still waits")
+	}
+	if q.queue.length != 0 {
+		t.Error("it is ordered at the next opportunity all the same")
+	}
+}

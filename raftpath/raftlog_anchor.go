@@ -1,0 +1,157 @@
+package raftpath
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"sync/atomic"
+
+	"github.com/hashicorp/raft"
+	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
+
+	"github.com/deliberd/deliberd/store"
+)
+
+// A snapshot of Raft is only a position, the anchor. The state itself is already in the store.
+
+// Keys of the stable store.
+var (
+	keyAnchor = []byte("Anchor")
+	keyTerm   = []byte("CurrentTerm")
+)
+
+// anchors is Raft's snapshot store. Its one snapshot is an anchor: the state itself is in
+// package store, and travels over the sync stream.
+type anchors struct {
+	logs    logs
+	voters  raft.Configuration
+	now     atomic.Pointer[anchor]
+	advance func(anchor) error // takes a snapshot of Raft
+}
+
+// openAnchors reads the anchor, and finishes a move that a crash has interrupted.
+func openAnchors(l logs) (*anchors, error) {
+	s := &anchors{logs: l}
+	s.now.Store(new(anchor))
+	b, err := l.Get(keyAnchor)
+	if errors.Is(err, raftboltdb.ErrKeyNotFound) {
+		return s, nil
+	} else if err != nil {
+		return nil, err
+	}
+	r := newReader(b)
+	a, moving := r.anchor(), r.bool()
+	if r.end() != nil {
+		return nil, fmt.Errorf("the position of the Raft log is %w", store.ErrDamaged)
+	}
+	if s.now.Store(&a); moving {
+		err = s.move(a)
+	}
+	return s, err
+}
+
+// get returns the present anchor.
+func (s *anchors) get() anchor { return *s.now.Load() }
+
+func (s *anchors) setAnchor(a anchor) error {
+	err := s.logs.Set(keyAnchor, appendBool(a.append(nil), false))
+	if err == nil {
+		s.now.Store(&a)
+	}
+	return err
+}
+
+// move empties the log and has it continue after a. Raft is stopped. Votes stay, and the
+// term never goes back.
+func (s *anchors) move(a anchor) error {
+	first, errFirst := s.logs.FirstIndex()
+	last, errLast := s.logs.LastIndex()
+	term, err := s.logs.GetUint64(keyTerm)
+	if errors.Is(err, raftboltdb.ErrKeyNotFound) {
+		err = nil
+	}
+	if err = errors.Join(err, errFirst, errLast); err == nil && term < a.term {
+		err = s.logs.SetUint64(keyTerm, a.term)
+	}
+	if err == nil && last > 0 {
+		if err = s.logs.Set(keyAnchor, appendBool(a.append(nil), true)); err == nil {
+			err = s.logs.DeleteRange(first, last)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return s.setAnchor(a)
+}
+
+func (s *anchors) meta(a anchor) *raft.SnapshotMeta {
+	return &raft.SnapshotMeta{Version: raft.SnapshotVersionMax, ID: "anchor", Index: a.index, Term: a.term, Configuration: s.voters, ConfigurationIndex: 1, Size: 8}
+}
+
+// List implements raft.SnapshotStore.
+func (s *anchors) List() ([]*raft.SnapshotMeta, error) {
+	return []*raft.SnapshotMeta{s.meta(s.get())}, nil
+}
+
+// Open implements raft.SnapshotStore. The content is the anchor's entry number.
+func (s *anchors) Open(string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	a := s.get()
+	return s.meta(a), io.NopCloser(bytes.NewReader(binary.BigEndian.AppendUint64(nil, a.seq))), nil
+}
+
+// Create implements raft.SnapshotStore.
+func (s *anchors) Create(_ raft.SnapshotVersion, index, term uint64, _ raft.Configuration, _ uint64, _ raft.Transport) (raft.SnapshotSink, error) {
+	return &anchorSink{to: s, index: index, term: term}, nil
+}
+
+type anchorSink struct {
+	bytes.Buffer
+	to          *anchors
+	index, term uint64
+}
+
+func (*anchorSink) ID() string    { return "anchor" }
+func (*anchorSink) Cancel() error { return nil }
+
+func (s *anchorSink) Close() error {
+	r := newReader(s.Bytes())
+	a := anchor{s.index, s.term, r.position()}
+	if err := r.end(); err != nil {
+		return err
+	}
+	return s.to.advance(a)
+}
+
+// anchoredLogs is a log that always has an entry at its anchor. Raft looks for one when a
+// leader's entries follow the anchor and replace others, and would refuse them for ever.
+type anchoredLogs struct {
+	raft.LogStore
+	anchors *anchors
+}
+
+func (s anchoredLogs) GetLog(index uint64, to *raft.Log) error {
+	err := s.LogStore.GetLog(index, to)
+	if a := s.anchors.get(); index == a.index && errors.Is(err, raft.ErrLogNotFound) {
+		*to = raft.Log{Index: a.index, Term: a.term, Type: raft.LogNoop}
+		return nil
+	}
+	return err
+}
+
+// commands visits the numbered entries after an anchor until f returns false.
+func (d *disk) commands(after anchor, f func(at anchor, entry []byte) bool) error {
+	last, err := d.logs.LastIndex()
+	for at := after; at.index < last && err == nil; {
+		var l raft.Log
+		at.index++
+		if err = d.logs.GetLog(at.index, &l); err != nil || l.Type != raft.LogCommand {
+			continue
+		}
+		if at.term, at.seq = l.Term, at.seq+1; !f(at, l.Data) {
+			break
+		}
+	}
+	return err
+}

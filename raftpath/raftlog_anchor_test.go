@@ -1,0 +1,28 @@
+package raftpath
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/hashicorp/raft"
+)
+
+// These tests check that the anchor survives a crash.
+
+func TestAnAnchorMoveThatACrashInterruptedIsFinished(t *testing.T) {
+	t.Parallel()
+	logs := raft.NewInmemStore()
+	to := anchor{index: 9, term: 3, seq: 6}
+	if err := errors.Join(logs.StoreLog(&raft.Log{Index: 9, Term: 2}), logs.Set(keyAnchor, appendBool(to.append(nil), true))); err != nil {
+		t.Fatal(err)
+	}
+	s, err := openAnchors(logs)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var at raft.Log
+	term, _ := logs.GetUint64(keyTerm)
+	if err := (anchoredLogs{logs, s}).GetLog(9, &at); err != nil || at.Term != 3 || term != 3 || s.get() != to {
+		t.Errorf("entry of term %d at anchor %+v in term %d: %v", at.Term, s.get(), term, err)
+	}
+}

@@ -1,0 +1,92 @@
+package raftpath
+
+import (
+	"context"
+	"math"
+	"sync/atomic"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
+)
+
+// A later reset may continue from any entry that this node has signed, so its last copy must stay.
+
+// keeper keeps on disk what this node has signed. Everything that deletes or overwrites an entry
+// goes through [Keeper.drop]; deletions.go has its callers.
+//
+// The caller of a Path may sign an entry at any moment once it is applied, so the keeper takes
+// every applied entry for signed. Such an entry is in Raft's log, in the tails or in the store.
+type keeper struct {
+	Store *store.Store
+	state *appliedState
+	tasks *taskRunner
+
+	// replayed is the index up to which entries of the present Raft log were applied by other
+	// means than its present run.
+	replayed atomic.Uint64
+	// forgotten is a signed head that only the journal knows, as after a repair of the state.
+	// It is nil if there is none: see recall.go.
+	forgotten atomic.Pointer[logHead]
+}
+
+// Values of a deletion's last entry.
+const (
+	noSignedEntry = 0
+	anyEntry      = math.MaxUint64 // the entries are signed or committed, and their numbers are not known
+)
+
+// errSigned is the keeper's refusal of a deletion.
+var errSigned = machine.Refuse(codeNotReady, "it is tried again",
+	"the entries may be signed, and this node has no other copy")
+
+// drop runs erase, unless that could delete the last copy of a signed entry. last is the
+// number of the last entry that erase deletes, of those that may be signed and are not in the tails.
+//
+// Once the final state on disk has reached that number, each such entry is part of it or
+// contradicts it, and no reset can name it as its base.
+func (k *keeper) drop(ctx context.Context, last uint64, erase func() error) error {
+	if err := k.allows(last); err != nil {
+		return err
+	}
+	if last != noSignedEntry {
+		if err := k.Store.Flush(ctx); err != nil {
+			return err
+		}
+	}
+	return erase()
+}
+
+// allows is the check of drop. It refuses with errSigned.
+func (k *keeper) allows(last uint64) error {
+	if last > k.state.getFinal() {
+		return errSigned
+	}
+	return nil
+}
+
+// lastSigned is the last entry that this node may have signed. While Raft is stopped and the
+// caller holds life, only final entries can follow it.
+func (k *keeper) lastSigned() uint64 {
+	if k.forgotten.Load() != nil {
+		return anyEntry
+	}
+	k.state.applying.Lock() // the sync stream applies and finalizes under this lock
+	defer k.state.applying.Unlock()
+	return k.state.get().seq
+}
+
+// Replayed is the index up to which Raft's log was applied by other means than its present run.
+func (k *keeper) Replayed() uint64 { return k.replayed.Load() }
+
+// SetReplayed records how far a run of Raft that has just stopped had applied its log.
+func (k *keeper) SetReplayed(index uint64) { k.replayed.Store(index) }
+
+// HasForgotten reports whether a signed head waits to be applied again.
+func (k *keeper) HasForgotten() bool { return k.forgotten.Load() != nil }
+
+// remind tells the keeper of the last head that this node has signed.
+func (k *keeper) remind(signed logHead) {
+	if signed.size > 0 {
+		k.forgotten.Store(&signed)
+	}
+}

@@ -1,0 +1,126 @@
+package raftpath
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/hashicorp/raft"
+
+	files "github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
+)
+
+// A directory of data format 2 is converted in steps that a start can repeat after a crash.
+
+// legacyDir is the one Raft directory of data format 2, for all epochs.
+const legacyDir = "raft-0"
+
+// adoptLegacy makes that directory the first group of the state's epoch. Its log, terms
+// and votes stay, so entries that were committed and not applied everywhere are not lost.
+// Every step can be repeated, and the last one renames the directory.
+// adopt records the group, and returns the name of its directory.
+func (s *homes) adoptLegacy(adopt func(epoch uint64, voters []string) (name string, err error)) error {
+	root := s.Store.Dir()
+	dir := filepath.Join(root, legacyDir)
+	if _, err := os.Stat(filepath.Join(dir, raftFile)); err != nil {
+		return nil
+	}
+	var head stateHead
+	err := s.Store.View(func(tx machine.Tx) (err error) {
+		head, err = readHead(tx)
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if err := addLogChecksums(filepath.Join(dir, raftFile)); err != nil {
+		return err
+	}
+	d, err := s.openDisk(dir)
+	if err != nil {
+		return err
+	}
+	var name string
+	ids, err := legacyVoters(d, head)
+	if err == nil {
+		name, err = adopt(max(s.state.get().epoch, 1), ids)
+	}
+	if err == nil {
+		err = s.convertLegacy(d, dir, head)
+	}
+	if err = errors.Join(err, d.close()); err != nil {
+		return err
+	}
+	return errors.Join(files.Rename(dir, filepath.Join(root, name)), files.SyncDir(root))
+}
+
+// legacyVoters are those of the applied configuration, or of the first one.
+func legacyVoters(d *disk, head stateHead) ([]string, error) {
+	var first raft.Log
+	if head.ConfigIndex == 0 && d.logs.GetLog(1, &first) == nil && first.Type == raft.LogConfiguration {
+		head.Config, head.ConfigIndex = first.Data, 1
+	}
+	config, err := head.configuration()
+	return voters(config), err
+}
+
+func (s *homes) convertLegacy(d *disk, dir string, head stateHead) error {
+	at := anchor{max(head.Index, 1), max(head.Term, 1), s.state.get().seq}
+	first, err := d.logs.FirstIndex()
+	if err != nil {
+		return err
+	}
+	if head.Index == 0 && first > 1 { // the state is lost, and with it the numbers of these entries
+		return files.Replace(filepath.Join(dir, damagedFile), nil)
+	}
+	var held raft.Log
+	if err := d.logs.GetLog(at.index, &held); err != nil && !errors.Is(err, raft.ErrLogNotFound) {
+		return err
+	} else if err != nil || held.Term != at.term { // the node stopped during a catch-up
+		err = s.keeper.emptyLog(d, at)
+		return errors.Join(err, removeSnapshots(dir))
+	}
+	if err := s.keepLegacyEntries(d, first, at); err != nil {
+		return err
+	}
+	if err := s.keeper.dropConfigurations(d, first); err != nil {
+		return err
+	}
+	if err := s.keeper.advanceAnchor(d, at); err != nil {
+		return err
+	}
+	return removeSnapshots(dir)
+}
+
+func removeSnapshots(dir string) error {
+	if err := files.RemoveAll(filepath.Join(dir, "snapshots")); !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	return nil
+}
+
+// keepLegacyEntries copies the applied entries to the store, from where they are served.
+func (s *homes) keepLegacyEntries(d *disk, first uint64, at anchor) (err error) {
+	for at.index >= first && at.seq > 0 && err == nil {
+		err = s.Store.UpdateLocal(func(tx machine.Tx) error {
+			for size := 0; at.index >= first && at.seq > 0 && size < maxAppendBytes; at.index-- {
+				var l raft.Log
+				if err := d.logs.GetLog(at.index, &l); err != nil {
+					return err
+				}
+				if l.Type != raft.LogCommand {
+					continue
+				}
+				if err := tx.Put(store.RecordKey(at.seq), l.Data); err != nil {
+					return err
+				}
+				at.seq, size = at.seq-1, size+len(l.Data)+1024
+			}
+			return nil
+		})
+	}
+	return err
+}

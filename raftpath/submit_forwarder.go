@@ -1,0 +1,163 @@
+package raftpath
+
+import (
+	"encoding/binary"
+	"sync"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// Actions travel to the leader in batches, with a separate lane for those that voters time.
+
+// Where a batch takes long, a lane sends more and smaller ones at even intervals. Otherwise a few
+// would leave together, and the next actions would wait for a response.
+const (
+	maxPacedBytes   = 64 << 10              // of one batch, so that the further ones add little to what a leader holds
+	leastForwardGap = 2 * time.Millisecond  // a shorter interval is not worth a timer
+	mostForwardGap  = 25 * time.Millisecond // so that one late response delays little
+	unpacedFor      = time.Minute           // after a refusal: a leader of release 0.4.0 takes fewer batches
+)
+
+// forwarder sends actions to the leader: at once when few batches are under
+// way, and together otherwise.
+type forwarder struct {
+	tasks *taskRunner
+	calls *leaderCalls
+
+	mu sync.Mutex
+	to map[string]*lane
+}
+
+// lane is what waits for one peer: the watched actions, or the others.
+type lane struct {
+	queue   queue
+	flights int
+
+	gap      time.Duration // between batches; the watched lane has none
+	launched time.Time
+	refused  time.Time // when the leader last had too many batches
+	timer    *time.Timer
+}
+
+// next is how long the next batch waits. It is not ok if it must wait for a response.
+func (l *lane) next() (wait time.Duration, ok bool) {
+	if l.gap < leastForwardGap || l.flights == 0 || l.queue.bytes() > maxPacedBytes || time.Since(l.refused) < unpacedFor {
+		return 0, l.flights < maxForwards
+	}
+	return l.gap - time.Since(l.launched), l.flights < maxPacedForwards
+}
+
+// returned adapts the gap to a batch's round trip. One flight is spare for a late response.
+func (l *lane) returned(trip time.Duration, err error) {
+	switch {
+	case err == nil:
+		l.gap += (min(trip/(maxPacedForwards-1), mostForwardGap) - l.gap) / 4
+	case codeOf(err) == codeBusy:
+		l.refused = time.Now()
+	}
+}
+
+// newForwarder returns a forwarder that has nothing queued.
+func newForwarder(runner *taskRunner, calls *leaderCalls) *forwarder {
+	return &forwarder{tasks: runner, calls: calls, to: map[string]*lane{}}
+}
+
+func (f *forwarder) add(leader string, w *pending) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	name := laneOf(leader, w.watched)
+	l := f.to[name]
+	if l == nil {
+		l = &lane{}
+		f.to[name] = l
+	}
+	if err := l.queue.room(w.lane()); err != nil {
+		return err
+	}
+	l.queue.push(w)
+	f.launch(leader, l)
+	return nil
+}
+
+// launch sends what waits as long as there is room; the caller holds mu.
+func (f *forwarder) launch(leader string, l *lane) {
+	for l.queue.length > 0 {
+		wait, ok := l.next()
+		if !ok {
+			return
+		}
+		if wait > 0 {
+			f.launchAfter(wait, leader, l)
+			return
+		}
+		batch, began := l.queue.take(maxForward, maxForwardBytes, nil), time.Now()
+		l.flights, l.launched = l.flights+1, began
+		going := f.tasks.spawn(func() {
+			err := f.fly(leader, batch)
+			f.mu.Lock()
+			defer f.mu.Unlock()
+			l.flights--
+			if !batch[0].watched {
+				l.returned(time.Since(began), err)
+			}
+			f.launch(leader, l)
+		})
+		if !going {
+			for _, w := range batch {
+				w.done <- result{err: errStopped}
+			}
+		}
+	}
+}
+
+// launchAfter is launch after a wait; the caller holds mu.
+func (f *forwarder) launchAfter(wait time.Duration, leader string, l *lane) {
+	if l.timer != nil {
+		l.timer.Reset(wait)
+		return
+	}
+	l.timer = time.AfterFunc(wait, func() {
+		f.mu.Lock()
+		defer f.mu.Unlock()
+		f.launch(leader, l)
+	})
+}
+
+// fly is one batch there and back. An error of the whole batch is also the result of each action.
+func (f *forwarder) fly(leader string, batch []*pending) error {
+	request := []byte{askSubmit}
+	if batch[0].watched {
+		request[0] = askUrgent
+	}
+	request = binary.AppendUvarint(request, uint64(len(batch)))
+	for _, w := range batch {
+		request = appendBytes(request, w.action)
+	}
+	reply, err := f.calls.callLeader(leader, request)
+	if request[0] == askUrgent && codeOf(err) == machine.CodeMalformed { // a leader of release 0.4.0
+		request[0] = askSubmit
+		reply, err = f.calls.callLeader(leader, request)
+	}
+	results := make([]result, len(batch))
+	if err == nil {
+		err = decodeResults(reply, results)
+	}
+	for i, w := range batch {
+		if err != nil {
+			results[i] = result{err: err}
+		}
+		w.done <- results[i]
+	}
+	return err
+}
+
+// waiting is the number of actions that have not been sent yet.
+func (f *forwarder) waiting() (n int) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, l := range f.to {
+		n += l.queue.length
+	}
+	return n
+}

@@ -1,0 +1,40 @@
+package raftpath
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// These tests check that batches are paced only on long links.
+
+func TestAFollowerSpacesSmallBatchesOverALongRoundTrip(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := &lane{flights: maxForwards, launched: time.Now()}
+		if _, ok := l.next(); ok {
+			t.Error("a short link gets more batches")
+		}
+		for range 100 {
+			l.returned(time.Minute, nil)
+		}
+		if wait, ok := l.next(); !ok || wait.Round(time.Millisecond) != mostForwardGap {
+			t.Errorf("on a long link: %v, %t", wait, ok)
+		}
+		l.returned(0, &machine.Refusal{Code: codeBusy})
+		if _, ok := l.next(); ok {
+			t.Error("a leader that has refused gets more batches")
+		}
+		time.Sleep(unpacedFor)
+		l.flights = maxPacedForwards
+		if _, ok := l.next(); ok {
+			t.Error("it sends more batches than a leader takes")
+		}
+		l.flights = maxForwards
+		l.queue.push(newPending(make([]byte, maxPacedBytes+1)))
+		if _, ok := l.next(); ok {
+			t.Error("a further batch is large")
+		}
+	})
+}

@@ -1,0 +1,67 @@
+package raftpath
+
+import (
+	"context"
+	"sync"
+
+	"github.com/deliberd/deliberd/p2p"
+)
+
+// A request to a leader ends as soon as another node leads, so that it can be sent there.
+
+// leaderCalls are the requests that wait for a leader's reply. A frozen leader
+// keeps its connections open, so only the news of a successor ends them early.
+type leaderCalls struct {
+	Host      *p2p.Host
+	tasks     *taskRunner
+	leaderNow func() string
+
+	mu   sync.Mutex
+	open map[*leaderCall]struct{}
+}
+
+type leaderCall struct {
+	leader string
+	cancel context.CancelFunc
+}
+
+// begin returns a context that ends when a leader other than this one is heard of.
+func (l *leaderCalls) begin(ctx context.Context, leader string) (_ context.Context, end func()) {
+	ctx, cancel := context.WithCancel(ctx)
+	call := &leaderCall{leader, cancel}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.open == nil {
+		l.open = map[*leaderCall]struct{}{}
+	}
+	l.open[call] = struct{}{}
+	return ctx, func() {
+		cancel()
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		delete(l.open, call)
+	}
+}
+
+// keepOnly cancels the requests to every node but leader.
+func (l *leaderCalls) keepOnly(leader string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for call := range l.open {
+		if call.leader != leader {
+			call.cancel()
+		}
+	}
+}
+
+// callLeader sends a request of the forward protocol and waits for the reply until
+// another node leads; the request may then have been handled. If leader has been
+// replaced already, nothing is sent and the error is [codeNotLeader].
+func (l *leaderCalls) callLeader(leader string, request []byte) ([]byte, error) {
+	ctx, end := l.begin(l.tasks.ctx, leader)
+	defer end()
+	if now := l.leaderNow(); now != leader { // after begin, so that no change is missed
+		return nil, notLeader(now)
+	}
+	return l.Host.Call(ctx, leader, p2p.Forward, request)
+}

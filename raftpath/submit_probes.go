@@ -1,0 +1,40 @@
+package raftpath
+
+import "time"
+
+// Only raftpath's tests of whole clusters call these methods, so that they need no access to private locks.
+
+// age makes all waiting actions older.
+func (s *waits) age(by time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	var all []*waiter
+	for _, a := range s.unattested {
+		all = append(all, a.waiter)
+	}
+	for _, same := range s.byAction {
+		all = append(all, same...)
+	}
+	for _, w := range all {
+		if !w.queued.IsZero() {
+			w.queued = time.Now().Add(-by)
+		}
+	}
+}
+
+// Has reports whether anybody waits for an action.
+func (s *waits) Has(action string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.byAction[action]) > 0
+}
+
+// Answered reports whether this node's own answer is ready.
+func (w *waiter) Answered() bool { return len(w.applied) > 0 }
+
+// Len is the number of open calls.
+func (l *leaderCalls) Len() int {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return len(l.open)
+}

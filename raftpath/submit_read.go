@@ -1,0 +1,92 @@
+package raftpath
+
+import (
+	"context"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+)
+
+// A linearizable read asks the leader for its last committed entry, and waits until that is applied here.
+
+// readIndexes finds the index that a linearizable read must wait for.
+type readIndexes struct {
+	id        string
+	state     *appliedState
+	tasks     *taskRunner
+	calls     *leaderCalls
+	Election  time.Duration
+	leaderNow func() string
+	confirmed func() (uint64, error) // the committed entry, once a majority has confirmed that this node leads
+
+	local  rounds // confirmations, where this node leads
+	remote rounds // questions to the leader, where it does not
+}
+
+// index asks the leader, which may be this node.
+func (r *readIndexes) index(ctx context.Context) (uint64, error) {
+	if r.leaderNow() == r.id {
+		return r.leaderIndex(ctx)
+	}
+	return r.remote.join(ctx, r.tasks.spawn, func() (uint64, error) {
+		leader := r.leaderNow()
+		if leader == "" || leader == r.id {
+			return 0, machine.Refuse(codeNoLeader, "try again", "no other node is known to lead")
+		}
+		index, err := r.ask(leader)
+		if again, _ := retry(err); !again { // a leader's word must not end a read
+			err = machine.Refuse(codeNotReady, "try again", "the leader refuses a read with %.64q", codeOf(err))
+		}
+		return index, err
+	})
+}
+
+func (r *readIndexes) ask(leader string) (uint64, error) {
+	reply, err := r.calls.callLeader(leader, []byte{askRead})
+	if err != nil {
+		return 0, err
+	}
+	x := newReader(reply)
+	index := x.position()
+	return index, x.end()
+}
+
+// leaderIndex is the index for reads that began before the call, where this
+// node leads.
+func (r *readIndexes) leaderIndex(ctx context.Context) (uint64, error) {
+	return r.local.join(ctx, r.tasks.spawn, r.confirmed)
+}
+
+// ReadIndex returns when this node has applied all that was committed before the call.
+func (r *readIndexes) ReadIndex(ctx context.Context) error {
+	for pause := againFirst; ; pause = min(2*pause, againMost) {
+		if err := r.tasks.Fatal(); err != nil {
+			return halted(err)
+		}
+		index, err := r.index(ctx)
+		if err == nil {
+			err = r.awaitEntry(ctx, index)
+		}
+		if err == nil {
+			return nil
+		}
+		if again, _ := retry(err); !again {
+			return err
+		}
+		select {
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return gaveUp(false, err)
+		case <-r.tasks.ctx.Done():
+			return gaveUp(false, errStopped)
+		}
+	}
+}
+
+// awaitEntry waits for an entry that the leader has named. A reset may drop it, so the
+// caller asks again after a while.
+func (r *readIndexes) awaitEntry(ctx context.Context, seq uint64) error {
+	ctx, cancel := context.WithTimeout(ctx, r.Election)
+	defer cancel()
+	return r.state.wait(ctx, seq, 0)
+}

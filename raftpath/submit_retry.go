@@ -1,0 +1,39 @@
+package raftpath
+
+import (
+	"errors"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/p2p"
+)
+
+// The error of an attempt decides whether to repeat it, and whether the action may have been ordered.
+
+// retry says whether an attempt that ended in err is worth repeating, and
+// whether it may have ordered the action all the same.
+func retry(err error) (again, maybe bool) {
+	refusal, ok := machine.IsRefusal(err)
+	if !ok {
+		return true, true // the connection broke
+	}
+	switch refusal.Code {
+	case codeNotLeader, codeNoLeader, codeNotReady,
+		p2p.CodeUnreachable, p2p.CodeNotAdmitted, p2p.CodeWrongGeneration:
+		return true, false
+	case codeUnavailable, codeHalted, p2p.CodeInternal:
+		return true, true
+	}
+	return false, false
+}
+
+func gaveUp(unknown bool, last error) error {
+	if refusal, ok := machine.IsRefusal(last); ok {
+		last = errors.New(refusal.Message)
+	}
+	if unknown {
+		return machine.Refuse(codeUnavailable, "ask again under the same id: the first answer is kept",
+			"whether the action is ordered is not known yet (%v)", last)
+	}
+	return machine.Refuse(codeNoLeader, "try again when a majority of the voters is up",
+		"no leader took the request (%v)", last)
+}

@@ -1,0 +1,47 @@
+package raftpath
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/p2p"
+)
+
+// These tests check that an unknown outcome is never taken for a refusal.
+
+// What an error says of an action: whether to try again, and whether it may
+// have been ordered. A wrong "no" has a client send it again under a new id.
+func TestWhatAFailedAttemptSaysOfTheAction(t *testing.T) {
+	refusal := func(code string) error { return &machine.Refusal{Code: code} }
+	for _, c := range []struct {
+		err          error
+		again, maybe bool
+	}{
+		{errors.New("the connection broke"), true, true},
+		{refusal(codeUnavailable), true, true},
+		{refusal(codeHalted), true, true},
+		{refusal(p2p.CodeInternal), true, true},
+		{refusal(codeNotLeader), true, false},
+		{refusal(codeNoLeader), true, false},
+		{refusal(codeNotReady), true, false},
+		{refusal(p2p.CodeUnreachable), true, false},
+		{refusal(p2p.CodeNotAdmitted), true, false},
+		{refusal(codeTooLarge), false, false},
+		{refusal(codeBusy), false, false},
+		{raftError(raft.ErrLeadershipLost), true, true},
+		{raftError(raft.ErrRaftShutdown), true, true},
+		{raftError(raft.ErrAbortedByRestore), true, true},
+		{raftError(raft.ErrNotLeader), true, false},
+		{raftError(raft.ErrEnqueueTimeout), true, false},
+	} {
+		if again, maybe := retry(c.err); again != c.again || maybe != c.maybe {
+			t.Errorf("%v: try again %v, may be ordered %v", c.err, again, maybe)
+		}
+	}
+	if raftError(nil) != nil {
+		t.Error("success is an error")
+	}
+}

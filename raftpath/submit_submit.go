@@ -1,0 +1,172 @@
+package raftpath
+
+import (
+	"context"
+	"time"
+
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/store"
+)
+
+// An action is offered again and again until it has an answer. That is safe because its id makes it run once.
+
+// submitter offers actions to whoever leads. Set the exported fields before use.
+type submitter struct {
+	id       string
+	Store    *store.Store
+	state    *appliedState
+	tasks    *taskRunner
+	Check    actionCheck
+	Election time.Duration
+
+	leaderNow  func() string        // empty if none is known
+	votes      func() bool          // whether this node does
+	resettable func() bool          // whether a reset can replace the leader
+	offerHere  func(*pending) error // queues an action at this node's own proposer
+	forwards   *forwarder
+
+	waits waits
+}
+
+// SubmitFrom has a client's action ordered, and returns its answer once this node has applied it.
+func (s *submitter) SubmitFrom(
+	ctx context.Context, sender actionSender, action []byte,
+) (answer []byte, seq uint64, err error) {
+	if len(action) > maxActionBytes {
+		return nil, 0, machine.Refuse(codeTooLarge, "send less", "an action has at most %d bytes, got %d",
+			maxActionBytes, len(action))
+	}
+	w := s.waits.add(action, &sender)
+	r := s.submit(ctx, w)
+	shared := s.waits.remove(w) // then other nodes continue to submit it
+	if shared && r.err != nil && !r.own && codeOf(r.err) != codeUnavailable {
+		r.err = gaveUp(true, r.err)
+	}
+	return r.answer, r.seq, r.err
+}
+
+// submitFor submits an action on behalf of another node, if this one admits it.
+func (s *submitter) submitFor(action []byte, watched bool, patience time.Duration) result {
+	ctx, cancel := context.WithTimeout(s.tasks.ctx, patience)
+	defer cancel()
+	w := s.waits.add(action, nil) // before the check, so that its entry cannot be missed
+	defer s.waits.remove(w)
+	if answer, seq, err := s.Check(action, nil); answer != nil || err != nil {
+		return result{answer: answer, seq: seq, err: err, own: true}
+	}
+	w.watched = watched
+	return s.submit(ctx, w)
+}
+
+func (s *submitter) submit(ctx context.Context, w *waiter) result {
+	unknown := false
+	for pause := againFirst; ; pause = min(2*pause, againMost) {
+		if err := s.tasks.Fatal(); err != nil {
+			return result{err: halted(err), own: true}
+		}
+		if free := s.Store.Free(); !unknown && store.RoomOf(free) == store.Full {
+			return result{err: store.DiskFull(free)}
+		}
+		r := s.verified(ctx, w, s.once(ctx, w))
+		if r.err == nil {
+			return s.whenApplied(ctx, r)
+		}
+		again, maybe := retry(r.err)
+		unknown = unknown || maybe
+		if codeOf(r.err) == store.CodeDiskFull {
+			if unknown {
+				return result{err: gaveUp(true, r.err)}
+			}
+			return result{err: noRoom()} // what comes from another node lacks the advice
+		}
+		if !again {
+			return r
+		}
+		select {
+		case r := <-w.applied:
+			return s.whenApplied(ctx, r)
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return result{err: gaveUp(unknown, r.err)}
+		case <-s.tasks.ctx.Done():
+			return result{err: gaveUp(unknown, errStopped)}
+		}
+	}
+}
+
+func (s *submitter) whenApplied(ctx context.Context, r result) result {
+	if err := s.state.wait(ctx, r.seq, 0); err != nil {
+		return result{err: gaveUp(true, err)}
+	}
+	return r
+}
+
+// once offers an action to the leader, which may be this node.
+func (s *submitter) once(ctx context.Context, w *waiter) result {
+	offer := newPending(w.action)
+	offer.watched = w.watched && s.votes()
+	leader, err := s.id, s.offerHere(offer)
+	if code := codeOf(err); code == store.CodeDiskFull || code == machine.CodeBusy {
+		return result{err: err}
+	}
+	if err != nil {
+		if leader = s.leaderNow(); leader == "" || leader == s.id {
+			return result{err: machine.Refuse(codeNoLeader, "try again later", "no leader is known here")}
+		}
+		if err := s.forwards.add(leader, offer); err != nil {
+			return result{err: err}
+		}
+	}
+	select {
+	case r := <-w.applied:
+		return r
+	case r := <-offer.done:
+		r.hearsay = leader != s.id
+		return r
+	case <-ctx.Done():
+		return result{err: machine.Refuse(codeUnavailable, "ask again under the same id",
+			"the time is up before the answer came")}
+	case <-s.tasks.ctx.Done():
+		return result{err: machine.Refuse(codeUnavailable, "ask again under the same id", "this node is stopping")}
+	}
+}
+
+// verified replaces what another node says of an action by what this one finds itself. A
+// leader that invents answers or refusals only makes the action wait, which is noticed.
+func (s *submitter) verified(ctx context.Context, w *waiter, r result) result {
+	if again, _ := retry(r.err); !r.hearsay || s.Check == nil || r.err != nil && (again || s.plausible(r.err)) {
+		return r
+	}
+	limited, cancel := context.WithTimeout(ctx, s.Election)
+	defer cancel()
+	_ = s.state.wait(limited, r.seq, 0) // in vain: the check says so
+	answer, seq, err := s.Check(w.action, r.err)
+	select {
+	case own := <-w.applied:
+		return own
+	default:
+	}
+	if answer != nil || err != nil {
+		return result{answer: answer, seq: seq, err: err, own: true}
+	}
+	if r.err != nil {
+		return result{err: machine.Refuse(codeNotReady, "try again",
+			"the leader refuses an action that this node admits, with %s", codeOf(r.err))}
+	}
+	return result{err: machine.Refuse(codeUnavailable, "ask again under the same id",
+		"the leader says that the action is ordered, and this node has not applied it")}
+}
+
+// plausible reports whether this node shares the trouble that a leader refuses an action for.
+func (s *submitter) plausible(refusal error) bool {
+	cannotTell := !s.votes() && !s.resettable() // where they can reset, the voters judge for an observer
+	switch codeOf(refusal) {
+	case store.CodeDiskFull:
+		return s.Store.Room() != store.Enough || cannotTell
+	case machine.CodeBusy:
+		// While attestation goes on, a leader that causes a backlog could refuse whom it likes.
+		stalled := !s.resettable() || s.state.sinceFinal() > s.Election/2
+		return stalled && (s.state.backlog() > 0.5 || cannotTell)
+	}
+	return false
+}

@@ -1,0 +1,63 @@
+package raftpath
+
+import "time"
+
+// The parts outlast each run of Raft, so they reach the present run through this view.
+
+// nodeView implements the parts' interfaces and callbacks, which must not become public methods of Path.
+type nodeView struct{ p *Path }
+
+func (v nodeView) Voters() []string       { return v.p.Group().Voters }
+func (v nodeView) LatestVoters() []string { return v.p.latestVoters() }
+func (v nodeView) Leader() string         { return v.p.leaderNow() }
+func (v nodeView) Resettable() bool       { return v.p.resettable() }
+func (v nodeView) Overtaken() bool        { return v.p.overtaken() }
+func (v nodeView) RaftRuns() bool         { return v.p.running() != nil }
+
+func (v nodeView) diskInUse() *disk {
+	if x := v.p.running(); x != nil {
+		return x.disk
+	}
+	return nil
+}
+
+func (v nodeView) openGroupLeader() string {
+	if x := v.p.running(); x != nil && !x.closed.Load() {
+		return x.leader()
+	}
+	return ""
+}
+
+func (v nodeView) offer(action *pending) error {
+	if x := v.p.running(); x != nil {
+		return x.lead.add(action)
+	}
+	return errStopped
+}
+
+func (v nodeView) confirmed() (uint64, error) {
+	if x := v.p.running(); x != nil {
+		return x.confirmed()
+	}
+	return 0, notLeader("")
+}
+
+func (v nodeView) tickIfOlder(maxAge time.Duration) {
+	if x := v.p.running(); x != nil {
+		x.lead.tickIfOlder(maxAge)
+	}
+}
+
+func (v nodeView) onOrdering(outcomes []Outcome, entries [][]byte) {
+	v.p.submitter.waits.answerWaits(v.p.inspector, v.p.state.getFinal(), outcomes, entries)
+}
+
+// onFinal first wakes a proposer that gathers actions until its last entry is final.
+func (v nodeView) onFinal(outcomes []Outcome) {
+	if x := v.p.running(); x != nil && x.lead.waiting() > 0 {
+		x.lead.rouse()
+	}
+	if v.p.cfg.OnFinal != nil {
+		v.p.cfg.OnFinal(outcomes)
+	}
+}

@@ -1,0 +1,172 @@
+package raftpath
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/internal/rules/views"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/store"
+)
+
+// Package guard bounds timestamps from above. This file bounds them from below, so that a leader
+// cannot date a round back and take away its window:
+//
+//   - A voter does not sign an entry that is too old when it applies it, unless f+1 voters have.
+//   - A leader could get one honest signature in time, and show the entry to the others much
+//     later. So a voter whose entry is not attested, while attested time is too old, has all
+//     voters demand a recent timestamp. That demand has the deadline, as an action does.
+
+// boundedSince is the first state-machine version whose nodes all enforce that, and know the
+// request askRecent.
+const boundedSince = 4
+
+// bounded reports whether a state has that version.
+func (t *timestamps) bounded(tx machine.Tx) bool {
+	applier, ok := t.Applier.(interface {
+		Version(machine.Tx) (uint64, error)
+	})
+	if !ok {
+		return false
+	}
+	version, err := applier.Version(tx)
+	return err == nil && version >= boundedSince
+}
+
+// boundedNow is bounded for the applied state.
+func (t *timestamps) boundedNow() (yes bool) {
+	_ = t.Store.View(func(tx machine.Tx) error { // apply reports errors
+		yes = t.bounded(tx)
+		return nil
+	})
+	return yes
+}
+
+// stampReader is what this package needs of raftpath.Applier.
+type stampReader interface {
+	Stamp(entry []byte) (machine.Stamp, bool)
+	Head(tx machine.Tx) (seq uint64, stamp machine.Stamp, err error)
+}
+
+// timestamps holds what this node knows of entries that are too old.
+type timestamps struct {
+	id          string
+	Store       *store.Store
+	Applier     stampReader
+	state       *appliedState
+	watched     *watchlist
+	calls       *leaderCalls
+	tasks       *taskRunner
+	Cluster     watchedCluster
+	Clock       func() machine.Stamp
+	Election    time.Duration
+	tickIfOlder func(time.Duration) // asks this node's own proposer, if it has one
+
+	mu    sync.Mutex
+	group groupID // of stale
+	stale uint64  // the log's size after the last such entry
+}
+
+// patience is T for these timings.
+func (t *timestamps) patience() time.Duration {
+	return views.PatienceFor(t.Election)
+}
+
+// tooOld reports whether a timestamp was too old so long ago.
+func (t *timestamps) tooOld(stamp machine.Stamp, ago time.Duration) bool {
+	return millis(t.Clock()-stamp)-ago > millis(guard.MaxAhead)+t.patience()
+}
+
+// judge returns what notes the stale ones among entries, once they are applied and before the
+// store shows them. The time to apply one entry does not count, but that behind other entries
+// does: a leader could otherwise delay an entry by work.
+func (t *timestamps) judge(g groupID, voters int, logs []*raft.Log) func(machine.Tx, position) {
+	began := time.Now()
+	return func(tx machine.Tx, after position) {
+		each := time.Since(began) / time.Duration(len(logs))
+		stale := slices.ContainsFunc(logs, func(l *raft.Log) bool {
+			stamp, ok := t.Applier.Stamp(l.Data)
+			return ok && t.tooOld(stamp, each)
+		})
+		if stale && voters >= 4 && t.bounded(tx) {
+			t.mu.Lock()
+			defer t.mu.Unlock()
+			t.group, t.stale = g, after.head.size
+		}
+	}
+}
+
+// finalWasRecent reports whether attested time was not too old so long ago.
+func (t *timestamps) finalWasRecent(ago time.Duration) bool {
+	var stamp machine.Stamp
+	err := t.Store.ViewFinal(func(tx machine.Tx) (err error) {
+		_, stamp, err = t.Applier.Head(tx)
+		return err
+	})
+	return err != nil || !t.tooOld(stamp, ago)
+}
+
+// late reports whether an entry waits here while attested time is too old.
+func (t *timestamps) late() bool {
+	return t.state.get().seq > t.state.getFinal() && slices.Contains(t.Cluster.Voters(), t.id) &&
+		t.Cluster.Resettable() && !t.finalWasRecent(0) && t.boundedNow()
+}
+
+// demand has the voters demand a recent timestamp for as long as this node is late. It first
+// gives the entry time, because attested time is old before every write to an idle cluster.
+func (t *timestamps) demand() {
+	if !t.late() || sleep.For(t.tasks.ctx, t.Election/2) != nil || !t.late() {
+		return
+	}
+	defer t.watched.tellVoters([]byte{askRecent}, againMost)()
+	for sleep.For(t.tasks.ctx, shareEvery) == nil && t.late() {
+	}
+}
+
+// serve takes a voter's demand. This node passes it to the leader, and times it until an
+// attested timestamp is not too old for the moment at which the demand came.
+func (t *timestamps) serve(from string) error {
+	s, came := watchSlot{kind: askRecent}, time.Now()
+	if !slices.Contains(t.Cluster.Voters(), from) || !t.boundedNow() {
+		return errRequest
+	}
+	t.orderTick()
+	if t.finalWasRecent(0) {
+		return nil
+	}
+	if free, _ := t.watched.reserve(s, nil); !free { // all demands are alike
+		return nil
+	}
+	t.watched.start(s, nil)
+	t.tasks.spawn(func() {
+		defer t.watched.end(s)
+		for t.Cluster.Resettable() && !t.finalWasRecent(time.Since(came)) && sleep.For(t.tasks.ctx, againMost) == nil {
+			if leader := t.Cluster.Leader(); leader != "" && leader != t.id {
+				_, _ = t.calls.callLeader(leader, []byte{askRecent}) // it is repeated
+			}
+			t.orderTick()
+		}
+	})
+	return nil
+}
+
+// orderTick has this node propose an entry, if it leads and its last one is older than T. The
+// voters allow more, for their clocks may differ; and a Byzantine one causes no more entries.
+func (t *timestamps) orderTick() {
+	t.tickIfOlder(t.patience())
+}
+
+// Stale is the log's size after the last entry of a group whose timestamp was too old; 0 if there is none.
+func (t *timestamps) Stale(epoch, generation uint64) uint64 {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if t.group.compare(groupID{Epoch: epoch, Generation: generation}) != 0 {
+		return 0
+	}
+	return t.stale
+}

@@ -1,0 +1,265 @@
+package raftpath
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/sys/sleep"
+	"github.com/deliberd/deliberd/internal/sys/waitlock"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/pbft/quorum"
+	"github.com/deliberd/deliberd/store"
+)
+
+// One voter's complaint replaces no leader. So a node passes an action that has waited for a
+// tenth of an election timeout to all voters. Each admits it, offers it to the leader and times
+// it, until its response is attested. A voter times one action of each voter, and one of all
+// observers, so the leader's work to meet the deadline is bounded whatever the load.
+
+// shareEvery is how often a node looks for something to pass to the voters.
+const shareEvery = 100 * time.Millisecond
+
+// watchedCluster is what this node knows of its group at the moment.
+type watchedCluster interface {
+	Voters() []string
+	Leader() string   // empty if none is known
+	Resettable() bool // whether a reset can replace the leader
+	RaftRuns() bool
+}
+
+// watchlist holds what this node waits for from the leader, each with the time at which it came.
+type watchlist struct {
+	id            string
+	Host          *p2p.Host
+	state         *appliedState
+	submitter     *submitter
+	reads         *readIndexes
+	tasks         *taskRunner
+	Cluster       watchedCluster
+	Check         actionCheck
+	Election, RPC time.Duration
+
+	mu    sync.Mutex
+	items map[watchSlot]item
+	// observers is held while an observer's action is timed. The others wait in the order of
+	// their arrival, because one operator can add any number of observers.
+	observers waitlock.Mutex
+	// checking is held likewise while an observer's action is checked, and for the rest after that.
+	checking waitlock.Mutex
+}
+
+// watchSlot is the place of one item.
+type watchSlot struct {
+	kind   byte   // the request of the forward protocol that brings or serves it
+	origin string // the node that an action comes from
+}
+
+type item struct {
+	action []byte
+	since  time.Time // zero while it is checked, or waits for its turn
+}
+
+var errSlotTaken = machine.Refuse(codeBusy, "send it again", "an action of that node is still checked or watched here")
+
+// reserve fills a slot, and reports whether that was free. It refuses unless the slot is free or
+// times this item already.
+func (l *watchlist) reserve(s watchSlot, action []byte) (free bool, err error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	have, taken := l.items[s]
+	switch {
+	case taken && (have.since.IsZero() || !bytes.Equal(have.action, action)):
+		return false, errSlotTaken
+	case taken:
+		return false, nil
+	}
+	l.put(s, item{action: action})
+	return true, nil
+}
+
+// start begins to time an item, in a slot that the caller has reserved or alone uses.
+func (l *watchlist) start(s watchSlot, action []byte) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.put(s, item{action, time.Now()})
+}
+
+// put fills a slot. The caller holds mu.
+func (l *watchlist) put(s watchSlot, it item) {
+	if l.items == nil {
+		l.items = map[watchSlot]item{}
+	}
+	l.items[s] = it
+}
+
+func (l *watchlist) end(s watchSlot) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	delete(l.items, s)
+}
+
+// oldest is the age of the item that has waited longest.
+func (l *watchlist) oldest() (age time.Duration) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, it := range l.items {
+		if !it.since.IsZero() {
+			age = max(age, time.Since(it.since))
+		}
+	}
+	return age
+}
+
+// share watches one of this node's actions and has the voters watch it, until it has ended.
+func (l *watchlist) share() {
+	if !l.mayShare() {
+		return
+	}
+	action := l.submitter.waits.toShare(l.state.getFinal(), l.Election/10)
+	if action == nil {
+		return
+	}
+	defer l.submitter.waits.requeue(action)
+	if _, _, err := l.Check(action, nil); err != nil { // the voters would refuse it too, for now
+		return
+	}
+	own := watchSlot{askWitness, l.id}
+	l.start(own, action)
+	defer l.end(own)
+	defer l.tellVoters(append([]byte{askWitness}, action...), l.Election)()
+	l.pursue(action)
+}
+
+// mayShare reports whether there is a leader to judge, or a quorum of voters is connected that
+// could bring one. Otherwise an action stays here, so that its client can be told that it was not ordered.
+func (l *watchlist) mayShare() bool {
+	reached := 0
+	if !l.Cluster.Resettable() {
+		return false
+	}
+	if l.Cluster.Leader() != "" {
+		return true
+	}
+	voters, connected := l.Cluster.Voters(), l.Host.Connected()
+	for _, id := range voters {
+		if id == l.id || slices.Contains(connected, id) {
+			reached++
+		}
+	}
+	return reached >= quorum.Q(len(voters))
+}
+
+// tellVoters sends a request to every other voter until stop is called: soon again after a
+// failure, and after a pause otherwise, because the voter may have restarted.
+func (l *watchlist) tellVoters(request []byte, pause time.Duration) (stop func()) {
+	ctx, cancel := context.WithCancel(l.tasks.ctx)
+	tell := func(id string) {
+		for wait := time.Duration(0); sleep.For(ctx, wait) == nil; {
+			wait = pause
+			if _, err := l.Host.Call(ctx, id, p2p.Forward, request); err != nil {
+				wait = min(pause, againMost)
+			}
+		}
+	}
+	l.tasks.spawn(func() {
+		told := []string{l.id}
+		for wait := time.Duration(0); sleep.For(ctx, wait) == nil; wait = againMost { // the voters may change
+			for _, id := range l.Cluster.Voters() {
+				if !slices.Contains(told, id) {
+					told = append(told, id)
+					l.tasks.spawn(func() { tell(id) })
+				}
+			}
+		}
+	})
+	return cancel
+}
+
+// serve watches an action that has waited at a peer, if this node admits it.
+func (l *watchlist) serve(from string, action []byte) error {
+	s := watchSlot{askWitness, from}
+	if l.Check == nil || len(action) > maxActionBytes {
+		return errRequest
+	}
+	if free, err := l.reserve(s, action); !free {
+		return err
+	}
+	voter := slices.Contains(l.Cluster.Voters(), from)
+	if err := l.check(action, voter); err != nil { // this node may be behind, so the peer repeats it
+		l.end(s)
+		return err
+	}
+	l.tasks.spawn(func() {
+		defer l.end(s)
+		if !voter {
+			l.observers.Lock()
+			defer l.observers.Unlock()
+		}
+		l.start(s, action)
+		l.pursue(action)
+	})
+	return nil
+}
+
+// check refuses an action that this node does not admit. No quota pays for finding that, so it
+// rests first. The rest is short, because an honest node's next action waits for it.
+func (l *watchlist) check(action []byte, ofVoter bool) error {
+	if !ofVoter {
+		l.checking.Lock()
+		defer l.checking.Unlock()
+	}
+	began := time.Now()
+	_, _, err := l.Check(action, nil)
+	if err != nil {
+		_ = sleep.For(l.tasks.ctx, min(restFactor*time.Since(began), againMost))
+	}
+	return err
+}
+
+// pursue submits an action until this node's final state has its response, or refuses it.
+func (l *watchlist) pursue(action []byte) {
+	for wait := time.Duration(0); sleep.For(l.tasks.ctx, wait) == nil && l.tasks.Fatal() == nil; wait = againMost {
+		revocations := l.state.revocations()
+		r := l.submitter.submitFor(action, true, l.RPC)
+		if r.err != nil {
+			r.seq = l.state.get().seq // the state that refuses
+		}
+		if codeOf(r.err) == store.CodeDiskFull || (r.err == nil || r.own) && l.becomesFinal(r.seq, revocations) {
+			return
+		}
+	}
+}
+
+// becomesFinal waits until an entry is final, and reports false if any is revoked before that.
+func (l *watchlist) becomesFinal(seq, revocations uint64) bool {
+	for l.tasks.ctx.Err() == nil && l.state.revocations() == revocations {
+		ctx, cancel := context.WithTimeout(l.tasks.ctx, againMost)
+		err := l.state.wait(ctx, 0, seq)
+		if cancel(); err == nil {
+			return l.state.revocations() == revocations
+		}
+	}
+	return false
+}
+
+// probe times a linearizable read, so that a leader which orders writes and serves no reads
+// misses the deadline too.
+func (l *watchlist) probe() {
+	s := watchSlot{kind: askRead}
+	if len(l.Cluster.Voters()) < 4 || !l.Cluster.RaftRuns() || l.Cluster.Leader() == "" {
+		return
+	}
+	l.start(s, nil)
+	defer l.end(s)
+	for wait := time.Duration(0); sleep.For(l.tasks.ctx, wait) == nil && l.tasks.Fatal() == nil; wait = againMost {
+		ctx, cancel := context.WithTimeout(l.tasks.ctx, l.RPC)
+		err := l.reads.ReadIndex(ctx)
+		if cancel(); err == nil || !l.Cluster.RaftRuns() {
+			return
+		}
+	}
+}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Holders are asked in turn, each with limited time and bytes, because any one of them may be Byzantine.
@@ -27,7 +28,7 @@ type aligner struct {
 
 // alignTarget is the base of a group, and who may have the entries up to it.
 type alignTarget struct {
-	base    logHead
+	base    wire.LogHead
 	Voters  []string
 	Holders []string // they have signed the base
 }
@@ -82,7 +83,7 @@ func (a *aligner) align(ctx context.Context, g alignTarget) (base uint64, err er
 		if (attempt+1)%len(holders) == 0 { // meanwhile the sync stream brings what is attested
 			if a.missing.note(g.base) {
 				a.log.Warn("no node has sent the entries from which the log must continue, and all are asked again",
-					"log_size", g.base.size)
+					"log_size", g.base.Size)
 			}
 			select {
 			case <-time.After(againMost / 4):
@@ -102,7 +103,7 @@ func (a *aligner) holdersOf(g alignTarget) []string {
 
 // alignWith makes one attempt with one holder, within a time and a number of bytes.
 func (a *aligner) alignWith(
-	ctx context.Context, tails *offeredTails, holder string, base logHead, limit time.Duration, bytes int,
+	ctx context.Context, tails *offeredTails, holder string, base wire.LogHead, limit time.Duration, bytes int,
 ) (uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
@@ -144,12 +145,14 @@ func (a *aligner) alignWith(
 }
 
 // fetchTail gets the entries up to a base from one node, which may be this one.
-func (a *aligner) fetchTail(ctx context.Context, from string, base logHead, limit int) ([][]byte, logHead, error) {
-	return a.state.walkTail(base, limit, func(head logHead) ([]byte, error) { return a.askTail(ctx, from, head) })
+func (a *aligner) fetchTail(
+	ctx context.Context, from string, base wire.LogHead, limit int,
+) ([][]byte, wire.LogHead, error) {
+	return a.state.walkTail(base, limit, func(head wire.LogHead) ([]byte, error) { return a.askTail(ctx, from, head) })
 }
 
-// askTail sends one request for the entries that lead to a head.
-func (a *aligner) askTail(ctx context.Context, from string, head logHead) ([]byte, error) {
+// wire.AskTail sends one request for the entries that lead to a head.
+func (a *aligner) askTail(ctx context.Context, from string, head wire.LogHead) ([]byte, error) {
 	if from == a.id {
 		return a.state.ownTail(head)
 	}

@@ -4,6 +4,8 @@ import (
 	"crypto/sha256"
 	"slices"
 	"time"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // False entries can be expensive to apply, so the time spent on one holder's entries is limited.
@@ -21,7 +23,7 @@ type offeredTails struct {
 func (t *offeredTails) until(holder string, entries [][]byte, limit time.Duration) time.Time {
 	hash := sha256.New()
 	for _, entry := range entries {
-		hash.Write(appendBytes(nil, entry))
+		hash.Write(wire.AppendBytes(nil, entry))
 	}
 	sum := [sha256.Size]byte(hash.Sum(nil))
 	if t.senders == nil {

@@ -3,6 +3,8 @@ package raftpath
 import (
 	"sync"
 	"time"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A base that nobody supplies stops the log, so the node records it for its health report.
@@ -10,13 +12,13 @@ import (
 // missingBase is a base whose entries no node has sent, although all have been asked.
 type missingBase struct {
 	mu    sync.Mutex
-	head  logHead
+	head  wire.LogHead
 	since time.Time // zero: no base is missing
 }
 
 // note records a round of requests that has failed, and reports whether it is the first for
 // this base. Resets that name the same base again do not restart the time.
-func (m *missingBase) note(base logHead) (first bool) {
+func (m *missingBase) note(base wire.LogHead) (first bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if !m.since.IsZero() && m.head == base {
@@ -40,5 +42,5 @@ func (a *aligner) MissingBase() (size uint64, missing time.Duration) {
 	if m.since.IsZero() {
 		return 0, 0
 	}
-	return m.head.size, time.Since(m.since)
+	return m.head.Size, time.Since(m.since)
 }

@@ -7,33 +7,34 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
 // Codes of this package's refusals.
 const (
-	CodeNoLeader    = codeNoLeader    // no leader was found before the time was up; nothing was ordered
-	CodeUnavailable = codeUnavailable // the outcome is not known: the action may or may not have been ordered
-	CodeNotLeader   = codeNotLeader   // the node asked does not lead (any more)
-	CodeTooLarge    = codeTooLarge    // an action above MaxActionBytes
-	CodeHalted      = codeHalted      // the node has stopped applying after an error of its own
-	CodeNotReady    = codeNotReady    // raft is stopped here for the moment
-	CodeRemoved     = "removed"       // this node is no longer a voter
-	CodeCompacted   = codeCompacted   // the entries asked for are no longer kept: fetch the state
-	CodeDiverged    = codeDiverged    // another node computed another decision log
-	CodeBootstrap   = "already_begun" // the folder holds raft state already
-	CodeStateBehind = "state_behind"  // the state is older than the raft log's start: fetch it
-	CodeBusy        = codeBusy        // more actions wait here than the node takes
+	CodeNoLeader    = wire.CodeNoLeader    // no leader was found before the time was up; nothing was ordered
+	CodeUnavailable = wire.CodeUnavailable // the outcome is not known: the action may or may not have been ordered
+	CodeNotLeader   = wire.CodeNotLeader   // the node asked does not lead (any more)
+	CodeTooLarge    = wire.CodeTooLarge    // an action above MaxActionBytes
+	CodeHalted      = wire.CodeHalted      // the node has stopped applying after an error of its own
+	CodeNotReady    = wire.CodeNotReady    // raft is stopped here for the moment
+	CodeRemoved     = "removed"            // this node is no longer a voter
+	CodeCompacted   = wire.CodeCompacted   // the entries asked for are no longer kept: fetch the state
+	CodeDiverged    = wire.CodeDiverged    // another node computed another decision log
+	CodeBootstrap   = "already_begun"      // the folder holds raft state already
+	CodeStateBehind = "state_behind"       // the state is older than the raft log's start: fetch it
+	CodeBusy        = wire.CodeBusy        // more actions wait here than the node takes
 	CodeDiskFull    = store.CodeDiskFull
 
-	CodeContradicted = codeContradicted // a quorum continues from another log than this node has stored
+	CodeContradicted = wire.CodeContradicted // a quorum continues from another log than this node has stored
 )
 
 // Limits of batching.
 const (
-	MaxActionBytes = maxActionBytes // one action: 1 MiB
-	MaxBatch       = maxBatch       // actions in one entry: 512
-	MaxBatchBytes  = maxBatchBytes  // bytes of actions in one entry that holds more than one: 1 MiB
+	MaxActionBytes = wire.MaxActionBytes // one action: 1 MiB
+	MaxBatch       = wire.MaxBatch       // actions in one entry: 512
+	MaxBatchBytes  = wire.MaxBatchBytes  // bytes of actions in one entry that holds more than one: 1 MiB
 )
 
 // Applier is the state machine (package fsm, behind an adapter). Its methods

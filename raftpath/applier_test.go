@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -37,29 +38,29 @@ func encodeEntry(generation, epoch uint64, stamp machine.Stamp, actions [][]byte
 	b = binary.BigEndian.AppendUint64(b, uint64(stamp))
 	b = binary.AppendUvarint(b, uint64(len(actions)))
 	for _, a := range actions {
-		b = appendBytes(b, a)
+		b = wire.AppendBytes(b, a)
 	}
 	return b
 }
 
 func (l *ledger) Prepare(_ machine.Tx, raw []byte) any {
-	r := newReader(raw)
-	e := &entry{generation: r.u64(), epoch: r.u64(), stamp: machine.Stamp(r.u64())}
-	for n := r.uvarint(1 << 20); n > 0; n-- {
-		e.actions = append(e.actions, r.bytes())
+	r := wire.NewReader(raw)
+	e := &entry{generation: r.U64(), epoch: r.U64(), stamp: machine.Stamp(r.U64())}
+	for n := r.Uvarint(1 << 20); n > 0; n-- {
+		e.actions = append(e.actions, r.Bytes())
 	}
-	if r.end() != nil {
+	if r.End() != nil {
 		return nil
 	}
 	return e
 }
 
 func (l *ledger) Stamp(raw []byte) (machine.Stamp, bool) {
-	r := newReader(raw)
-	r.u64()
-	r.u64()
-	stamp := r.u64()
-	return machine.Stamp(stamp), r.err == nil
+	r := wire.NewReader(raw)
+	r.U64()
+	r.U64()
+	stamp := r.U64()
+	return machine.Stamp(stamp), r.Err == nil
 }
 
 func u64(b []byte) uint64 {

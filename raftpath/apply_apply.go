@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -70,7 +71,7 @@ func (s *appliedState) useApplier(f func() error) (err error) {
 // [Disproven] halts the node. The caller holds Applying.
 func (s *appliedState) apply(entries [][]byte, rules applyRules) ([]entryOutcome, error) {
 	if err := s.tasks.Fatal(); err != nil {
-		return nil, halted(err)
+		return nil, wire.Halted(err)
 	}
 	if len(entries) == 0 {
 		return nil, nil
@@ -139,11 +140,12 @@ func (s *appliedState) stageAll(
 			b.Withhold()
 		}
 		b.BeforeWrite(o.BeforeStoring)
-		if err := errors.Join(b.Put(headKey, storedHead(at.seq).encode()), b.Seal(at.seq, entry, written)); err != nil {
+		if err := errors.Join(b.Put(wire.HeadKey, wire.StoredHead(at.seq).Encode()),
+			b.Seal(at.seq, entry, written)); err != nil {
 			return nil, err
 		}
-		batch = append(batch, applied{o, at.head.size, entry})
-		if rules.oneEpoch && s.Provisional && at.epoch != before || rules.until > 0 && at.head.size >= rules.until {
+		batch = append(batch, applied{o, at.head.Size, entry})
+		if rules.oneEpoch && s.Provisional && at.epoch != before || rules.until > 0 && at.head.Size >= rules.until {
 			break
 		}
 		if !rules.giveUpAt.IsZero() && time.Now().After(rules.giveUpAt) {

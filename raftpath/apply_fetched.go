@@ -4,32 +4,33 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // What comes over the sync stream is attested, so it becomes final in the step that applies it.
 
 // applyProven applies those entries of a frame that this node lacks, and makes all final. It
 // returns when its own work began.
-func (s *appliedState) applyProven(m entriesFrame) (began time.Time, err error) {
+func (s *appliedState) applyProven(m wire.EntriesFrame) (began time.Time, err error) {
 	s.applying.Lock()
 	defer s.applying.Unlock()
 	began = time.Now()
-	switch seq, check := s.get().seq, endsAt(m.head); {
-	case seq+uint64(len(m.entries)) < m.seq:
-		return began, machine.Refuse(codeNotReady, "ask again", "entries have been revoked meanwhile")
-	case seq < m.seq:
-		_, err = s.apply(m.entries[uint64(len(m.entries))-(m.seq-seq):], applyRules{check: check})
+	switch seq, check := s.get().seq, endsAt(m.Head); {
+	case seq+uint64(len(m.Entries)) < m.Seq:
+		return began, machine.Refuse(wire.CodeNotReady, "ask again", "entries have been revoked meanwhile")
+	case seq < m.Seq:
+		_, err = s.apply(m.Entries[uint64(len(m.Entries))-(m.Seq-seq):], applyRules{check: check})
 	default:
 		err = s.Store.View(func(tx machine.Tx) error {
-			head, err := s.headAt(tx, m.seq)
-			if err == nil && head != m.head {
-				err = disproven{check(tx, position{seq: m.seq, head: head})}
+			head, err := s.headAt(tx, m.Seq)
+			if err == nil && head != m.Head {
+				err = disproven{check(tx, position{seq: m.Seq, head: head})}
 			}
 			return err
 		})
 	}
 	if err == nil {
-		s.finalize(m.seq)
+		s.finalize(m.Seq)
 	}
 	return began, err
 }
@@ -37,11 +38,11 @@ func (s *appliedState) applyProven(m entriesFrame) (began time.Time, err error) 
 // lacks refuses a state that would not take this node further.
 func (s *appliedState) lacks(seq uint64) error {
 	if err := s.tasks.Fatal(); err != nil {
-		return halted(err)
+		return wire.Halted(err)
 	}
 	if own := s.get().seq; seq <= own {
-		return machine.Refuse(codeNotReady, "ask another node", "the peer's state ends at entry %d, this node's at %d",
-			seq, own)
+		return machine.Refuse(wire.CodeNotReady, "ask another node",
+			"the peer's state ends at entry %d, this node's at %d", seq, own)
 	}
 	return nil
 }

@@ -46,7 +46,7 @@ func (s *appliedState) publish(seq uint64) {
 
 // Finalize makes the entries final that end within the first size leaves of the decision log.
 func (s *appliedState) Finalize(size uint64) {
-	if s.get().head.size < size { // the caller has seen the store before this package has published it
+	if s.get().head.Size < size { // the caller has seen the store before this package has published it
 		s.applying.Lock()
 		defer s.applying.Unlock()
 	}

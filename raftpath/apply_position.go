@@ -4,6 +4,7 @@ import (
 	"sort"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Entries have numbers, but voters sign heads of the decision log. These reads translate between the two.
@@ -12,8 +13,8 @@ import (
 type position struct {
 	seq   uint64
 	stamp machine.Stamp
-	epoch uint64  // 0 unless the Applier is an Inspector
-	head  logHead // zero unless it is a Checkpointer
+	epoch uint64       // 0 unless the Applier is an Inspector
+	head  wire.LogHead // zero unless it is a Checkpointer
 }
 
 // loadPosition reads the position from the state.
@@ -54,27 +55,27 @@ func (s *appliedState) positionAt(tx machine.Tx, seq uint64, stamp machine.Stamp
 }
 
 // headAt is the decision log's head after an entry; zero if the state does not know it.
-func (s *appliedState) headAt(tx machine.Tx, seq uint64) (logHead, error) {
+func (s *appliedState) headAt(tx machine.Tx, seq uint64) (wire.LogHead, error) {
 	source, ok := s.Applier.(checkpointer)
 	if !ok {
-		return logHead{}, nil
+		return wire.LogHead{}, nil
 	}
 	c, found, err := source.CheckpointAt(tx, seq)
 	if err != nil || !found {
-		return logHead{}, err
+		return wire.LogHead{}, err
 	}
-	return logHead{c.Size, c.Root}, nil
+	return wire.LogHead{Size: c.Size, Root: c.Root}, nil
 }
 
 // lastWithin is the last entry after which the decision log had at most size leaves.
-func (s *appliedState) lastWithin(tx machine.Tx, size uint64) (seq uint64, head logHead, err error) {
+func (s *appliedState) lastWithin(tx machine.Tx, size uint64) (seq uint64, head wire.LogHead, err error) {
 	last, _, err := s.Applier.Head(tx)
 	seq = uint64(sort.Search(int(last), func(i int) bool {
 		h, failed := s.headAt(tx, uint64(i)+1)
 		if err == nil {
 			err = failed
 		}
-		return h.size > size
+		return h.Size > size
 	}))
 	if err != nil {
 		return 0, head, err
@@ -84,10 +85,10 @@ func (s *appliedState) lastWithin(tx machine.Tx, size uint64) (seq uint64, head 
 }
 
 // find is the entry after which this node's log had a head.
-func (s *appliedState) find(head logHead) (seq uint64, ok bool, err error) {
+func (s *appliedState) find(head wire.LogHead) (seq uint64, ok bool, err error) {
 	err = s.Store.View(func(tx machine.Tx) error {
-		var own logHead
-		seq, own, err = s.lastWithin(tx, head.size)
+		var own wire.LogHead
+		seq, own, err = s.lastWithin(tx, head.Size)
 		ok = own == head
 		return err
 	})
@@ -95,26 +96,26 @@ func (s *appliedState) find(head logHead) (seq uint64, ok bool, err error) {
 }
 
 // contradicts refuses a base that final state has passed without containing it.
-func (s *appliedState) contradicts(base logHead) error {
-	var own logHead
+func (s *appliedState) contradicts(base wire.LogHead) error {
+	var own wire.LogHead
 	err := s.Store.ViewFinal(func(tx machine.Tx) error {
 		at, err := s.positionOf(tx)
-		if own = base; err == nil && at.head.size >= base.size {
-			_, own, err = s.lastWithin(tx, base.size)
+		if own = base; err == nil && at.head.Size >= base.Size {
+			_, own, err = s.lastWithin(tx, base.Size)
 		}
 		return err
 	})
 	if err == nil && own != base {
-		err = machine.Refuse(codeContradicted,
+		err = machine.Refuse(wire.CodeContradicted,
 			"the node needs the signed state of the others: see `deliberd help recovery`",
-			"a quorum continues from another log than this node has stored, at %d leaves", base.size)
+			"a quorum continues from another log than this node has stored, at %d leaves", base.Size)
 	}
 	return err
 }
 
 // finalDiffers reports whether the final state has another head after an entry that it has reached.
 func (s *appliedState) finalDiffers(at position) bool {
-	var own logHead
+	var own wire.LogHead
 	err := s.Store.ViewFinal(func(tx machine.Tx) (err error) {
 		own, err = s.headAt(tx, at.seq)
 		return err
@@ -123,14 +124,14 @@ func (s *appliedState) finalDiffers(at position) bool {
 }
 
 // endsAt is the check that a batch leads to a head.
-func endsAt(want logHead) func(machine.Tx, position) error {
+func endsAt(want wire.LogHead) func(machine.Tx, position) error {
 	return func(_ machine.Tx, at position) error {
 		if at.head == want {
 			return nil
 		}
-		return machine.Refuse(codeDiverged, "compare the nodes' logs",
+		return machine.Refuse(wire.CodeDiverged, "compare the nodes' logs",
 			"after entry %d this node computes the decision log %x (size %d), not %x (size %d)",
-			at.seq, at.head.root[:8], at.head.size, want.root[:8], want.size)
+			at.seq, at.head.Root[:8], at.head.Size, want.Root[:8], want.Size)
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A group's base is certified and may not be attested, so the sync stream does not carry
@@ -17,7 +18,7 @@ import (
 const tailPrefix = "tail/"
 
 // tailKey is where the entry is stored that leads to a head.
-func tailKey(after logHead) []byte { return after.append([]byte(tailPrefix)) }
+func tailKey(after wire.LogHead) []byte { return after.Append([]byte(tailPrefix)) }
 
 // keepTail makes everything durable that this node has applied. The caller holds Applying.
 func (s *appliedState) keepTail() error {
@@ -29,7 +30,7 @@ func (s *appliedState) keepTail() error {
 	if err = errors.Join(err, s.Store.Flush(s.tasks.ctx)); err != nil || len(entries) == 0 {
 		return err
 	}
-	heads := make([]logHead, len(entries)+1)
+	heads := make([]wire.LogHead, len(entries)+1)
 	err = s.Store.View(func(tx machine.Tx) (err error) {
 		for i := 0; i < len(heads) && err == nil; i++ {
 			heads[i], err = s.headAt(tx, first-1+uint64(i))
@@ -42,7 +43,8 @@ func (s *appliedState) keepTail() error {
 	return s.Store.Insist(s.tasks.ctx, func() error {
 		return s.Store.UpdateLocal(func(tx machine.Tx) (err error) {
 			for i := 0; i < len(entries) && err == nil; i++ {
-				err = tx.Put(tailKey(heads[i+1]), link{first + uint64(i), heads[i], entries[i]}.append(nil))
+				err = tx.Put(tailKey(heads[i+1]),
+					wire.Link{Seq: first + uint64(i), Before: heads[i], Entry: entries[i]}.Append(nil))
 			}
 			return err
 		})
@@ -50,53 +52,53 @@ func (s *appliedState) keepTail() error {
 }
 
 // linkTo is the entry that leads to a head, from this node's log or its tails.
-func (s *appliedState) linkTo(after logHead) (l link, ok bool, err error) {
+func (s *appliedState) linkTo(after wire.LogHead) (l wire.Link, ok bool, err error) {
 	err = s.Store.Local(func(tx machine.Tx) error {
 		b, err := tx.Get(tailKey(after))
 		if ok = b != nil; ok {
-			r := newReader(slices.Clone(b))
-			l, err = r.link(), r.end()
+			r := wire.NewReader(slices.Clone(b))
+			l, err = r.Link(), r.End()
 		}
 		return err
 	})
 	if ok || err != nil {
 		return l, ok, err
 	}
-	if l.seq, ok, err = s.find(after); !ok || err != nil || l.seq == 0 {
+	if l.Seq, ok, err = s.find(after); !ok || err != nil || l.Seq == 0 {
 		return l, false, err
 	}
 	err = s.Store.View(func(tx machine.Tx) (err error) {
-		l.before, err = s.headAt(tx, l.seq-1)
+		l.Before, err = s.headAt(tx, l.Seq-1)
 		return err
 	})
 	if err == nil {
-		l.entry, err = s.Store.Record(l.seq)
+		l.Entry, err = s.Store.Record(l.Seq)
 	}
-	return l, l.entry != nil, err
+	return l, l.Entry != nil, err
 }
 
 // serveTail returns the entries that lead to a head, the last one first.
 func (s *appliedState) serveTail(body []byte) (reply []byte, err error) {
-	r := newReader(body)
-	head, above := r.logHead(), r.u64()
-	if r.end() != nil {
-		return nil, errRequest
+	r := wire.NewReader(body)
+	head, above := r.LogHead(), r.U64()
+	if r.End() != nil {
+		return nil, wire.ErrRequest
 	}
-	for n := 0; n < syncBatch && len(reply) < syncBatchSize; n++ {
+	for n := 0; n < wire.SyncBatch && len(reply) < wire.SyncBatchSize; n++ {
 		l, ok, err := s.linkTo(head)
-		if err != nil || !ok || l.seq <= above {
+		if err != nil || !ok || l.Seq <= above {
 			return reply, err
 		}
-		reply, head = l.append(reply), l.before
+		reply, head = l.Append(reply), l.Before
 	}
 	return reply, nil
 }
 
 // errNoTail means that the chain of entries ends before it meets this node's log.
-var errNoTail = machine.Refuse(codeCompacted, "ask another node", "the node does not have the entries up to the base")
+var errNoTail = machine.Refuse(wire.CodeCompacted, "ask another node", "the node does not have the entries up to the base")
 
 // errLongTail means that the chain exceeds its limit of bytes.
-var errLongTail = machine.Refuse(codeTooLarge, "ask another node",
+var errLongTail = machine.Refuse(wire.CodeTooLarge, "ask another node",
 	"the node sends more entries up to the base than this one takes")
 
 // Entries below a base can be verified only when all have come. A holder may send firstTailBytes,
@@ -109,28 +111,28 @@ const (
 // walkTail collects the entries from some head of this node's log to a base, and returns that head
 // too. ask responds as serveTail does. The entries are not checked.
 func (s *appliedState) walkTail(
-	base logHead, limit int, ask func(logHead) ([]byte, error),
-) (entries [][]byte, fork logHead, err error) {
+	base wire.LogHead, limit int, ask func(wire.LogHead) ([]byte, error),
+) (entries [][]byte, fork wire.LogHead, err error) {
 	fork, size := base, 0
-	for r := new(reader); len(entries) < 3*maxStaged; {
+	for r := new(wire.Reader); len(entries) < 3*maxStaged; {
 		if _, ok, err := s.find(fork); ok || err != nil {
 			slices.Reverse(entries)
 			return entries, fork, err
 		}
-		if len(r.b) == 0 {
+		if len(r.Rest) == 0 {
 			if size >= limit {
 				return nil, fork, errLongTail
 			}
-			if r.b, err = ask(fork); err != nil {
+			if r.Rest, err = ask(fork); err != nil {
 				return nil, fork, err
 			}
-			size += len(r.b)
+			size += len(r.Rest)
 		}
-		l := r.link()
-		if r.err != nil || l.before.size >= fork.size {
+		l := r.Link()
+		if r.Err != nil || l.Before.Size >= fork.Size {
 			break
 		}
-		entries, fork = append(entries, l.entry), l.before
+		entries, fork = append(entries, l.Entry), l.Before
 	}
 	return nil, fork, errNoTail
 }
@@ -142,7 +144,7 @@ func (s *appliedState) Tail(from uint64) (entries [][]byte, err error) {
 		if err != nil {
 			return nil, err
 		} else if entry == nil {
-			return nil, compacted()
+			return nil, wire.Compacted()
 		}
 		entries = append(entries, entry)
 	}
@@ -151,7 +153,7 @@ func (s *appliedState) Tail(from uint64) (entries [][]byte, err error) {
 
 // inTails reports whether the tails have the entry that leads to a head. They then have those
 // before it too, back to the final state on disk.
-func (s *appliedState) inTails(head logHead) (found bool, err error) {
+func (s *appliedState) inTails(head wire.LogHead) (found bool, err error) {
 	err = s.Store.Local(func(tx machine.Tx) error {
 		link, err := tx.Get(tailKey(head))
 		found = link != nil
@@ -161,11 +163,11 @@ func (s *appliedState) inTails(head logHead) (found bool, err error) {
 }
 
 // tailRequest asks for the entries between this node's final state and a head.
-func (s *appliedState) tailRequest(head logHead) []byte {
-	return binary.BigEndian.AppendUint64(head.append([]byte{askTail}), s.getFinal())
+func (s *appliedState) tailRequest(head wire.LogHead) []byte {
+	return binary.BigEndian.AppendUint64(head.Append([]byte{wire.AskTail}), s.getFinal())
 }
 
 // ownTail is this node's response to its own request.
-func (s *appliedState) ownTail(head logHead) ([]byte, error) {
+func (s *appliedState) ownTail(head wire.LogHead) ([]byte, error) {
 	return s.serveTail(s.tailRequest(head)[1:])
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // poisons are the actions on which a fragile Applier fails.
@@ -49,18 +50,20 @@ func (f fragile) Apply(tx machine.Tx, prepared any) (Outcome, error) {
 func entryOf(action string) []byte { return encodeEntry(0, 0, 1<<50, [][]byte{[]byte(action)}) }
 
 // streamEntry has a node answer each sync request with one entry, and a proof of the head.
-func (d *driven) streamEntry(from *node, entry []byte, head logHead) {
-	proof, err := from.path.cfg.Prover.ProveLog(d.t.Context(), machine.Checkpoint{Seq: head.size, Size: head.size, Root: head.root}, 1)
+func (d *driven) streamEntry(from *node, entry []byte, head wire.LogHead) {
+	proof, err := from.path.cfg.Prover.ProveLog(d.t.Context(),
+		machine.Checkpoint{Seq: head.Size, Size: head.Size, Root: head.Root}, 1)
 	noError(d.t, err)
-	frame := entriesFrame{beatFrame{target: head.size}, [][]byte{entry}, head.size, head, proof}
+	frame := wire.EntriesFrame{BeatFrame: wire.BeatFrame{Target: head.Size}, Entries: [][]byte{entry}, Seq: head.Size,
+		Head: head, Proof: proof}
 	from.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
-		return errors.Join(silence(s), s.Send(frame.encode()), silence(s))
+		return errors.Join(silence(s), s.Send(frame.Encode()), silence(s))
 	})
 }
 
 // sendTail has a node answer x's requests for the entries up to a base with one entry.
-func sendTail(from, x *node, l link) {
-	from.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) { return l.append(nil), nil })
+func sendTail(from, x *node, l wire.Link) {
+	from.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) { return l.Append(nil), nil })
 	x.host.Cut(from.id) // streams from before
 	x.host.Heal(from.id)
 }
@@ -70,7 +73,7 @@ func TestASourceWhoseEntriesCannotBeAppliedIsAskedLast(t *testing.T) {
 	head := d.attest("one", d.nodes...)
 	liar, x := d.nodes[1], d.add()
 	x.open()
-	x.path.setGroup(d.group(1, 0, logHead{}))
+	x.path.setGroup(d.group(1, 0, wire.LogHead{}))
 	f := &follower{client: x.path.fetcher}
 	for _, poison := range poisons {
 		d.streamEntry(liar, entryOf(poison), head)
@@ -82,7 +85,7 @@ func TestASourceWhoseEntriesCannotBeAppliedIsAskedLast(t *testing.T) {
 		t.Error("the source is still asked first")
 	}
 	if err := x.path.CatchUp(t.Context(), liar.id); err != nil || x.head() != head {
-		t.Errorf("the node is at entry %d: %v", x.head().size, err)
+		t.Errorf("the node is at entry %d: %v", x.head().Size, err)
 	}
 }
 
@@ -91,7 +94,7 @@ func TestANodeHaltsIfMoreThanFVotersSendWhatItCannotApply(t *testing.T) {
 	d.attest("one", d.nodes...)
 	x := d.add()
 	x.open()
-	x.path.setGroup(d.group(1, 0, logHead{}))
+	x.path.setGroup(d.group(1, 0, wire.LogHead{}))
 	x.ledger.fail.Store(true)
 	noError(t, x.path.Start())
 	eventually(t, "the node to halt", func() bool { return x.path.Fatal() != nil })
@@ -105,7 +108,7 @@ func TestABaseIsFetchedElsewhereIfAHoldersEntriesCannotBeApplied(t *testing.T) {
 	before := d.attest("one", d.nodes...)
 	x, liar, holder := d.nodes[0], d.nodes[1], d.nodes[2]
 	base := holder.forge("true")
-	sendTail(liar, x, link{base.size, before, entryOf("Apply panics")})
+	sendTail(liar, x, wire.Link{Seq: base.Size, Before: before, Entry: entryOf("Apply panics")})
 	eventually(t, "the false entry", func() bool {
 		_, err := x.path.aligner.alignWith(t.Context(), new(offeredTails), liar.id, base, patience, firstTailBytes)
 		return errors.As(err, new(unappliable))
@@ -113,7 +116,7 @@ func TestABaseIsFetchedElsewhereIfAHoldersEntriesCannotBeApplied(t *testing.T) {
 	g := d.group(1, 1, base)
 	g.Holders = []string{liar.id, holder.id}
 	if d.begin(g, x); x.head() != base || x.path.Fatal() != nil {
-		t.Errorf("the node is at entry %d (%v)", x.head().size, x.path.Fatal())
+		t.Errorf("the node is at entry %d (%v)", x.head().Size, x.path.Fatal())
 	}
 
 	broken := d.nodes[3]

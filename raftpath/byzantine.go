@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // This file is what a hostile voter does to the raft plane. node/byzantine.go
@@ -23,16 +24,18 @@ type Attack func(p *Path, ctx context.Context, did func())
 // Attacks are the attacks on the raft plane.
 var Attacks = map[string]Attack{
 	// Heartbeats of the highest term there is: after it no leader can be elected.
-	"term-jump": toVoters(func(*run) []byte { return encodeAppend(&guard.Append{Term: maxPosition}) }),
+	"term-jump": toVoters(func(*run) []byte { return wire.EncodeAppend(&guard.Append{Term: wire.MaxPosition}) }),
 	// Heartbeats and requests for votes of the next term, again and again.
 	"term-raise": toVoters(
-		func(x *run) []byte { return encodeAppend(&guard.Append{Term: x.r.CurrentTerm() + 1}) },
+		func(x *run) []byte { return wire.EncodeAppend(&guard.Append{Term: x.r.CurrentTerm() + 1}) },
 		func(x *run) []byte {
-			return encodeVote(&guard.Vote{Term: x.r.CurrentTerm() + 1, LastIndex: x.r.LastIndex(), LastTerm: x.r.CurrentTerm()})
+			return wire.EncodeVote(&guard.Vote{Term: x.r.CurrentTerm() + 1, LastIndex: x.r.LastIndex(),
+				LastTerm: x.r.CurrentTerm()})
 		}),
 	// "I lead, and my log begins above yours": whoever believes it fetches state for ever.
 	"false-offer": toVoters(func(x *run) []byte {
-		return offer{x.r.CurrentTerm(), anchor{x.r.LastIndex() + 1<<20, x.r.CurrentTerm(), x.cursor.Load().seq + 1<<20}}.encode()
+		return wire.Offer{Term: x.r.CurrentTerm(), Anchor: wire.Anchor{Index: x.r.LastIndex() + 1<<20,
+			Term: x.r.CurrentTerm(), Seq: x.cursor.Load().Seq + 1<<20}}.Encode()
 	}),
 	// Answers to the leader and to candidates with the next term.
 	"lying-answers": (*Path).answerHigher,
@@ -109,7 +112,7 @@ func forgedEntries(ahead time.Duration, actions func() [][]byte) Attack {
 			} else if last, err := x.termAt(x.r.LastIndex()); err == nil {
 				m := &guard.Append{Term: term, Prev: x.r.LastIndex(), PrevTerm: last, Commit: x.r.LastIndex() + 1, Entries: []*raft.Log{{Term: term, Data: entry}}}
 				for _, id := range x.otherVoters() {
-					_, _ = x.t.call(id, encodeAppend(m), time.Second)
+					_, _ = x.t.call(id, wire.EncodeAppend(m), time.Second)
 				}
 			}
 			did()
@@ -129,7 +132,7 @@ func (p *Path) fork(ctx context.Context, did func()) {
 		for i, id := range x.otherVoters() {
 			entry := p.cfg.Encode(0, p.cfg.Epoch(), p.cfg.Clock()+machine.Stamp(i), nil)
 			m := &guard.Append{Term: term, Prev: last, PrevTerm: before, Commit: last + 1, Entries: []*raft.Log{{Index: last + 1, Term: term, Data: entry}}}
-			_, _ = x.t.call(id, encodeAppend(m), time.Second)
+			_, _ = x.t.call(id, wire.EncodeAppend(m), time.Second)
 		}
 		did()
 	})
@@ -139,7 +142,8 @@ func (p *Path) fork(ctx context.Context, did func()) {
 func (p *Path) raiseOneTerm(ctx context.Context, did func()) {
 	p.repeat(ctx, func(x *run) {
 		if term, leads := x.leads(); leads && len(x.group.Voters) > 1 {
-			if _, err := x.t.call(x.otherVoters()[0], encodeAppend(&guard.Append{Term: term + 1000}), time.Second); err == nil {
+			if _, err := x.t.call(x.otherVoters()[0], wire.EncodeAppend(&guard.Append{Term: term + 1000}),
+				time.Second); err == nil {
 				did()
 			}
 		}
@@ -183,16 +187,16 @@ func (p *Path) idle(ctx context.Context, did func()) {
 }
 
 // tamperWith sets Path.tamper until the result is called.
-func (p *Path) tamperWith(f func() *result) (end func()) {
+func (p *Path) tamperWith(f func() *wire.Result) (end func()) {
 	p.tamper.Store(&f)
 	return func() { p.tamper.CompareAndSwap(&f, nil) }
 }
 
 // censor drops every action, and proposes empty entries instead.
 func (p *Path) censor(ctx context.Context, did func()) {
-	defer p.tamperWith(func() *result {
+	defer p.tamperWith(func() *wire.Result {
 		did()
-		return &result{err: machine.Refuse(CodeUnavailable, "ask again under the same id", "the outcome is not known")}
+		return &wire.Result{Err: machine.Refuse(CodeUnavailable, "ask again under the same id", "the outcome is not known")}
 	})()
 	p.repeat(ctx, func(x *run) {
 		if _, leads := x.leads(); leads {
@@ -202,7 +206,7 @@ func (p *Path) censor(ctx context.Context, did func()) {
 }
 
 func (p *Path) slow(ctx context.Context, did func()) {
-	defer p.tamperWith(func() *result {
+	defer p.tamperWith(func() *wire.Result {
 		did()
 		select {
 		case <-time.After(p.cfg.Timing.Election * 3 / 4):
@@ -217,13 +221,13 @@ func (p *Path) slow(ctx context.Context, did func()) {
 func (p *Path) answerHigher(ctx context.Context, did func()) {
 	lie := func(from string, frame []byte) func() []byte {
 		if _, frame, err := p.untag(frame); err == nil {
-			if m, err := decodeAppend(frame[1:]); err == nil && frame[0] == kindAppend {
+			if m, err := wire.DecodeAppend(frame[1:]); err == nil && frame[0] == wire.KindAppend {
 				did()
-				return func() []byte { return encodeAppendReply(&raft.AppendEntriesResponse{Term: m.Term + 1}) }
+				return func() []byte { return wire.EncodeAppendReply(&raft.AppendEntriesResponse{Term: m.Term + 1}) }
 			}
-			if m, err := decodeVote(frame[1:]); err == nil && frame[0] == kindVote {
+			if m, err := wire.DecodeVote(frame[1:]); err == nil && frame[0] == wire.KindVote {
 				did()
-				return func() []byte { return encodeVoteReply(m.Term+1, false) }
+				return func() []byte { return wire.EncodeVoteReply(m.Term+1, false) }
 			}
 		}
 		return p.receive(from, frame)

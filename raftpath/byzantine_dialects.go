@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/adversary"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Dialects describes this package's protocols to the seeded adversary. The protocol "log" has no
@@ -43,24 +44,24 @@ func editRaft(frame []byte, served bool, edit func(any)) []byte {
 		granted bool
 	}
 	if served {
-		if r, err := decodeAppendReply(frame[1:]); err == nil {
+		if r, err := wire.DecodeAppendReply(frame[1:]); err == nil {
 			edit(&struct{ term, last, success any }{&r.Term, &r.LastLog, &r.Success})
-			return encodeAppendReply(r)
+			return wire.EncodeAppendReply(r)
 		}
 		return edited(frame[1:], func(b []byte) (m ballot, err error) {
-			m.term, m.granted, err = decodeVoteReply(b)
+			m.term, m.granted, err = wire.DecodeVoteReply(b)
 			return m, err
-		}, func(m ballot) []byte { return encodeVoteReply(m.term, m.granted) }, edit)
+		}, func(m ballot) []byte { return wire.EncodeVoteReply(m.term, m.granted) }, edit)
 	}
-	end := max(len(frame)-len(tag{}), 1)
+	end := max(len(frame)-len(wire.Tag{}), 1)
 	var out []byte
 	switch body := frame[1:end]; frame[0] {
-	case kindAppend:
-		out = edited(body, decodeAppend, encodeAppend, edit)
-	case kindVote:
-		out = edited(body, decodeVote, encodeVote, edit)
-	case kindOffer:
-		out = edited(body, decodeOffer, offer.encode, edit)
+	case wire.KindAppend:
+		out = edited(body, wire.DecodeAppend, wire.EncodeAppend, edit)
+	case wire.KindVote:
+		out = edited(body, wire.DecodeVote, wire.EncodeVote, edit)
+	case wire.KindOffer:
+		out = edited(body, wire.DecodeOffer, wire.Offer.Encode, edit)
 	}
 	if out == nil {
 		return nil
@@ -71,13 +72,15 @@ func editRaft(frame []byte, served bool, edit func(any)) []byte {
 func editSync(frame []byte, served bool, edit func(any)) []byte {
 	switch {
 	case !served:
-		return edited(frame, decodeSyncRequest, syncRequest.encode, edit)
-	case frame[0] == syncState:
-		return edited(frame[1:], decodeStateHeader, stateHeader.encode, edit)
-	case frame[0] == syncEntries:
-		return edited(frame[1:], decodeEntriesFrame, entriesFrame.encode, edit)
-	case frame[0] == syncBeat:
-		return edited(frame[1:], decodeBeatFrame, func(m beatFrame) []byte { return m.append([]byte{syncBeat}) }, edit)
+		return edited(frame, wire.DecodeSyncRequest, wire.SyncRequest.Encode, edit)
+	case frame[0] == wire.SyncState:
+		return edited(frame[1:], wire.DecodeStateHeader, wire.StateHeader.Encode, edit)
+	case frame[0] == wire.SyncEntries:
+		return edited(frame[1:], wire.DecodeEntriesFrame, wire.EntriesFrame.Encode, edit)
+	case frame[0] == wire.SyncBeat:
+		return edited(frame[1:], wire.DecodeBeatFrame, func(m wire.BeatFrame) []byte {
+			return m.Append([]byte{wire.SyncBeat})
+		}, edit)
 	}
 	return nil
 }
@@ -95,7 +98,7 @@ func series(frame func(i uint64) []byte) iter.Seq[[]byte] {
 
 // entryOf is a well-formed entry with one action that nobody has signed.
 func (p *Path) entryOf(action []byte) []byte {
-	action = action[max(len(action)-maxEntryBytes+1<<10, 0):]
+	action = action[max(len(action)-wire.MaxEntryBytes+1<<10, 0):]
 	return p.cfg.Encode(0, p.cfg.Epoch(), p.cfg.Clock(), [][]byte{action})
 }
 
@@ -110,15 +113,18 @@ func (p *Path) inventRaft(o adversary.Occasion) iter.Seq[[]byte] {
 	return series(func(i uint64) []byte {
 		switch {
 		case o.Served:
-			return encodeAppendReply(&raft.AppendEntriesResponse{Term: term + step*i, LastLog: last + i, Success: kind > 1})
+			return wire.EncodeAppendReply(&raft.AppendEntriesResponse{Term: term + step*i, LastLog: last + i,
+				Success: kind > 1})
 		case kind == 0:
-			return x.t.tagged(encodeVote(&guard.Vote{Term: term + 1 + i, LastIndex: adversary.Near(o.Random, last), LastTerm: term + i, Pre: step == 0}))
+			return x.t.tagged(wire.EncodeVote(&guard.Vote{Term: term + 1 + i, LastIndex: adversary.Near(o.Random, last),
+				LastTerm: term + i, Pre: step == 0}))
 		case kind == 1:
-			return x.t.tagged(offer{term, anchor{last + 1 + i, term, x.cursor.Load().seq + 1 + i}}.encode())
+			return x.t.tagged(wire.Offer{Term: term,
+				Anchor: wire.Anchor{Index: last + 1 + i, Term: term, Seq: x.cursor.Load().Seq + 1 + i}}.Encode())
 		case kind == 2: // heartbeats of rising terms
-			return x.t.tagged(encodeAppend(&guard.Append{Term: term + 1 + i}))
+			return x.t.tagged(wire.EncodeAppend(&guard.Append{Term: term + 1 + i}))
 		case kind == 3: // one of a later term, then stale ones
-			return x.t.tagged(encodeAppend(&guard.Append{Term: term + 1 - min(i, 1)}))
+			return x.t.tagged(wire.EncodeAppend(&guard.Append{Term: term + 1 - min(i, 1)}))
 		}
 		entry := &raft.Log{Term: term, Type: raft.LogNoop}
 		if kind > 4 {
@@ -126,7 +132,7 @@ func (p *Path) inventRaft(o adversary.Occasion) iter.Seq[[]byte] {
 		}
 		m := &guard.Append{Term: term, Prev: last + i, PrevTerm: lastTerm, Commit: commit + step*i, Entries: []*raft.Log{entry}}
 		lastTerm = term
-		return x.t.tagged(encodeAppend(m))
+		return x.t.tagged(wire.EncodeAppend(m))
 	})
 }
 
@@ -135,34 +141,36 @@ func (p *Path) inventSync(o adversary.Occasion) iter.Seq[[]byte] {
 	own := p.state.get()
 	if !o.Served {
 		return series(func(uint64) []byte {
-			return syncRequest{seq: o.Random.Uint64N(2) * o.Random.Uint64N(own.seq+1)}.encodeAs(syncVersion + byte(o.Random.IntN(2)))
+			return wire.SyncRequest{Seq: o.Random.Uint64N(2) * o.Random.Uint64N(own.seq+1)}.EncodeAs(wire.SyncVersion + byte(o.Random.IntN(2)))
 		})
 	}
-	request, _ := decodeSyncRequest(o.Request) // else as if the peer had nothing
-	beat := beatFrame{target: adversary.Near(o.Random, own.seq) % maxPosition, leader: p.id}
+	request, _ := wire.DecodeSyncRequest(o.Request) // else as if the peer had nothing
+	beat := wire.BeatFrame{Target: adversary.Near(o.Random, own.seq) % wire.MaxPosition, Leader: p.id}
 	switch o.Random.IntN(3) {
 	case 0:
-		return series(func(uint64) []byte { return beat.append([]byte{syncBeat}) })
+		return series(func(uint64) []byte { return beat.Append([]byte{wire.SyncBeat}) })
 	case 1:
 		return series(func(i uint64) []byte {
-			return entriesFrame{beatFrame: beat, entries: [][]byte{p.entryOf(o.Filler)}, seq: request.seq + 1 + i, head: own.head}.encode()
+			return wire.EntriesFrame{BeatFrame: beat, Entries: [][]byte{p.entryOf(o.Filler)}, Seq: request.Seq + 1 + i,
+				Head: own.head}.Encode()
 		})
 	}
-	m := stateHeader{size: int64(adversary.Near(o.Random, 1<<20) % maxPosition), seq: max(beat.target, own.seq+1000)}
+	m := wire.StateHeader{Size: int64(adversary.Near(o.Random, 1<<20) % wire.MaxPosition),
+		Seq: max(beat.Target, own.seq+1000)}
 	var opening [][]byte
-	if d, proof, ok := p.dumps.newest(request.known); ok { // true proofs get furthest
-		m.proof = proof
-		m.last, _ = p.cfg.Store.Record(d.seq)
+	if d, proof, ok := p.dumps.newest(request.Known); ok { // true proofs get furthest
+		m.Proof = proof
+		m.Last, _ = p.cfg.Store.Record(d.seq)
 		if sizer, ok := p.cfg.Prover.(sizeProver); ok && o.Random.IntN(2) == 0 {
-			opening = append(opening, append([]byte{syncSize}, sizer.ProveSize(d.seq)...))
+			opening = append(opening, append([]byte{wire.SyncSize}, sizer.ProveSize(d.seq)...))
 		}
 	}
-	opening = append(opening, m.encode())
+	opening = append(opening, m.Encode())
 	return series(func(i uint64) []byte {
 		if i < uint64(len(opening)) {
 			return opening[i]
 		}
-		return append([]byte{syncData}, statePiece(i-uint64(len(opening)), o.Filler)...)
+		return append([]byte{wire.SyncData}, statePiece(i-uint64(len(opening)), o.Filler)...)
 	})
 }
 
@@ -171,19 +179,20 @@ func statePiece(i uint64, value []byte) (b []byte) {
 	if i == 0 {
 		b = []byte("deliberd/state/1\n")
 	}
-	return appendBytes(appendBytes(b, binary.BigEndian.AppendUint64(nil, i)), value[:min(len(value), syncPiece/2)])
+	return wire.AppendBytes(wire.AppendBytes(b, binary.BigEndian.AppendUint64(nil, i)),
+		value[:min(len(value), wire.SyncPiece/2)])
 }
 
 // inventForward makes requests of one kind, whose argument is a byte string or a list of one.
 func inventForward(o adversary.Occasion) iter.Seq[[]byte] {
-	kind := byte(o.Random.IntN(int(askWitness) + 1))
+	kind := byte(o.Random.IntN(int(wire.AskWitness) + 1))
 	return series(func(i uint64) []byte {
 		payload := binary.BigEndian.AppendUint64(slices.Clip(o.Filler), i)
 		switch {
 		case o.Served:
-			return encodeResults([]result{{seq: adversary.Near(o.Random, i), answer: payload}})
-		case kind <= askSubmit:
-			return appendBytes([]byte{askSubmit, 1}, payload)
+			return wire.EncodeResults([]wire.Result{{Seq: adversary.Near(o.Random, i), Answer: payload}})
+		case kind <= wire.AskSubmit:
+			return wire.AppendBytes([]byte{wire.AskSubmit, 1}, payload)
 		}
 		return append([]byte{kind}, payload...)
 	})
@@ -209,7 +218,7 @@ func (p *Path) awaitBacklog() {
 	const few = 2
 	for range 200 {
 		x := p.running()
-		if x == nil || x.r.LastIndex()+p.state.get().seq <= x.cursor.Load().index+p.state.getFinal()+few {
+		if x == nil || x.r.LastIndex()+p.state.get().seq <= x.cursor.Load().Index+p.state.getFinal()+few {
 			return
 		}
 		time.Sleep(5 * time.Millisecond)
@@ -219,7 +228,8 @@ func (p *Path) awaitBacklog() {
 // proposeRaw drops an entry while many are not applied, so that they do not fill this node's own memory.
 func (p *Path) proposeRaw(entry []byte) error {
 	const maxUnapplied = 64
-	if x := p.running(); x != nil && len(entry) <= maxEntryBytes && x.r.LastIndex() < x.cursor.Load().index+maxUnapplied {
+	if x := p.running(); x != nil && len(entry) <= wire.MaxEntryBytes &&
+		x.r.LastIndex() < x.cursor.Load().Index+maxUnapplied {
 		x.r.Apply(entry, time.Second) // a follower fails at once, and may lead later
 	}
 	return nil

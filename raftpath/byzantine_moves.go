@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Hostile is a Path's voter as the adversary of internal/testkit/virtual drives it. Each method
@@ -51,7 +52,7 @@ func (h Hostile) Intercept(f func(ctx context.Context, action []byte) error) {
 
 // BeforeProposing has the leader call f before each entry with actions, until end is called.
 func (h Hostile) BeforeProposing(f func()) (end func()) {
-	return h.Path.tamperWith(func() *result {
+	return h.Path.tamperWith(func() *wire.Result {
 		f()
 		return nil
 	})
@@ -69,21 +70,22 @@ func (h Hostile) Propose(actions [][]byte) {
 func (h Hostile) Offer(to string, ahead uint64) {
 	if x := h.leading(); x != nil {
 		term := x.r.CurrentTerm()
-		m := offer{term, anchor{x.r.LastIndex() + 1000, term, x.cursor.Load().seq + ahead}}
-		_, _ = x.t.call(to, m.encode(), h.Path.cfg.Timing.CatchUp)
+		m := wire.Offer{Term: term, Anchor: wire.Anchor{Index: x.r.LastIndex() + 1000, Term: term,
+			Seq: x.cursor.Load().Seq + ahead}}
+		_, _ = x.t.call(to, m.Encode(), h.Path.cfg.Timing.CatchUp)
 	}
 }
 
 // RaiseTerm gives a follower a term that the leader's later messages contradict.
 func (h Hostile) RaiseTerm(of string) {
 	if x := h.leading(); x != nil {
-		_, _ = x.t.call(of, encodeAppend(&guard.Append{Term: x.r.CurrentTerm() + 1000}), time.Second)
+		_, _ = x.t.call(of, wire.EncodeAppend(&guard.Append{Term: x.r.CurrentTerm() + 1000}), time.Second)
 	}
 }
 
 // Witness asks a voter to time an action, as if it had waited here.
 func (h Hostile) Witness(ctx context.Context, voter string, action []byte) {
-	_, _ = h.Path.cfg.Host.Call(ctx, voter, p2p.Forward, append([]byte{askWitness}, action...))
+	_, _ = h.Path.cfg.Host.Call(ctx, voter, p2p.Forward, append([]byte{wire.AskWitness}, action...))
 }
 
 // Branch is a continuation of a leader's log that its own Raft does not know.
@@ -109,7 +111,7 @@ func (h Hostile) Extend(b *Branch, to []string, generation uint64, noop bool) {
 	}
 	before := max(b.last, x.r.LastIndex())
 	b.last = before + uint64(len(logs))
-	message := encodeAppend(&guard.Append{Term: term, Prev: before, PrevTerm: term, Commit: b.last, Entries: logs})
+	message := wire.EncodeAppend(&guard.Append{Term: term, Prev: before, PrevTerm: term, Commit: b.last, Entries: logs})
 	for _, id := range to {
 		h.Path.tasks.spawn(func() { _, _ = x.t.call(id, message, time.Second) })
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -51,7 +52,7 @@ type syncNode interface {
 	// Overtaken reports whether the log is in an epoch that is known to have ended.
 	Overtaken() bool
 	// Heard takes a peer's report of the leader and the log's end. A queued one may be old.
-	Heard(m beatFrame, queued bool)
+	Heard(m wire.BeatFrame, queued bool)
 	// Forked says that an installed state lacks entries that were applied. The caller holds Applying.
 	Forked()
 	// DropProvisional revokes all that is not final, because the attested log differs.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -38,9 +39,9 @@ type fetch struct {
 func (c *syncClient) fetchSource(ctx context.Context, from source, stop func(fetchProgress) bool) error {
 	f := &fetch{client: c, ctx: ctx, peer: from.peer, start: time.Now(), prog: fetchProgress{From: from.peer}, stop: stop,
 		sent: c.state.get().seq, unsized: from.unsized, pace: pace{patience: c.sources.patience(from.peer)}}
-	err := f.ask(sizedVersion)
+	err := f.ask(wire.SizedVersion)
 	if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeMalformed && !f.greeted {
-		err = f.ask(syncVersion)
+		err = f.ask(wire.SyncVersion)
 	}
 	if ctx.Err() != nil && f.wasted == 0 { // false data counts even if its check has outlasted the turn
 		return ctx.Err()
@@ -62,11 +63,11 @@ func (f *fetch) ask(version byte) error {
 	defer context.AfterFunc(f.ctx, s.Reset)()
 	f.s = s
 	s.SetWriteDeadline(time.Now().Add(c.RPC))
-	request := syncRequest{seq: f.sent}
+	request := wire.SyncRequest{Seq: f.sent}
 	if c.Prover != nil {
-		request.known = c.Prover.Known()
+		request.Known = c.Prover.Known()
 	}
-	if err := s.Send(request.encodeAs(version)); err != nil {
+	if err := s.Send(request.EncodeAs(version)); err != nil {
 		return err
 	}
 	return f.run()
@@ -86,13 +87,13 @@ func (f *fetch) recv() ([]byte, error) {
 	case err != nil:
 		return nil, err
 	case len(frame) == 0:
-		return nil, errFrame
+		return nil, wire.ErrFrame
 	}
 	f.greeted, f.queued = true, time.Since(began) < queuedWithin
 	return frame, f.pace.count(f.ctx, frame[0], began)
 }
 
-// frameTime bounds the wait for one frame. A peer sends one each syncEvery to a
+// frameTime bounds the wait for one frame. A peer sends one each wire.SyncEvery to a
 // node that is level with it, so a few missing ones mean that the peer is frozen.
 func (f *fetch) frameTime() time.Duration {
 	if f.prog.Done {
@@ -106,23 +107,23 @@ func (f *fetch) run() error {
 		frame, err := f.recv()
 		if err != nil {
 			return err
-		} else if f.sizeProof != nil && frame[0] != syncState {
-			return errFrame
+		} else if f.sizeProof != nil && frame[0] != wire.SyncState {
+			return wire.ErrFrame
 		}
 		switch frame[0] {
-		case syncSize:
+		case wire.SyncSize:
 			f.sizeProof = frame[1:]
-		case syncState:
+		case wire.SyncState:
 			err = f.takeState(frame[1:])
-		case syncEntries:
+		case wire.SyncEntries:
 			err = f.takeEntries(frame[1:])
-		case syncBeat:
-			var m beatFrame
-			if m, err = decodeBeatFrame(frame[1:]); err == nil {
+		case wire.SyncBeat:
+			var m wire.BeatFrame
+			if m, err = wire.DecodeBeatFrame(frame[1:]); err == nil {
 				f.heard(m)
 			}
 		default:
-			err = errFrame
+			err = wire.ErrFrame
 		}
 		if err != nil {
 			return err
@@ -161,20 +162,20 @@ func (f *fetch) slow() error {
 
 func (f *fetch) tooSlow() error {
 	f.failing = true
-	return machine.Refuse(codeNotReady, "ask another node", "node %s sends too little although there is more", f.peer)
+	return machine.Refuse(wire.CodeNotReady, "ask another node", "node %s sends too little although there is more", f.peer)
 }
 
 // exceeded cuts off a peer that has gone beyond a bound.
 func (f *fetch) exceeded(format string, args ...any) error {
-	err := machine.Refuse(codeTooLarge, "ask another node", format, args...)
+	err := machine.Refuse(wire.CodeTooLarge, "ask another node", format, args...)
 	f.failing = true
 	f.client.Host.Exceeded(f.peer, err)
 	return err
 }
 
 // heard takes the peer's report of how far the log is.
-func (f *fetch) heard(m beatFrame) {
-	f.prog.Target = m.target + 1
+func (f *fetch) heard(m wire.BeatFrame) {
+	f.prog.Target = m.Target + 1
 	f.client.Node.Heard(m, f.queued)
 }
 
@@ -190,13 +191,13 @@ func (f *fetch) report() {
 
 // proven checks that the log which these entries lead to is signed, before any
 // is applied, and begins the state where there is none.
-func (f *fetch) proven(m entriesFrame) error {
+func (f *fetch) proven(m wire.EntriesFrame) error {
 	prover := f.client.Prover
 	if prover == nil {
 		return nil
 	}
-	if err := prover.CheckLog(m.proof, machine.Checkpoint{Seq: m.seq, Size: m.head.size,
-		Root: m.head.root}); err != nil || f.client.state.get().seq > 0 {
+	if err := prover.CheckLog(m.Proof, machine.Checkpoint{Seq: m.Seq, Size: m.Head.Size,
+		Root: m.Head.Root}); err != nil || f.client.state.get().seq > 0 {
 		return err
 	}
 	f.client.state.applying.Lock()
@@ -210,15 +211,16 @@ func (f *fetch) proven(m entriesFrame) error {
 // takeEntries applies a frame of entries if they lead to the head that came with them,
 // and writes them to disk: raft's log may not have them.
 func (f *fetch) takeEntries(b []byte) error {
-	m, err := decodeEntriesFrame(b)
+	m, err := wire.DecodeEntriesFrame(b)
 	if err != nil {
 		return err
 	}
-	if len(m.entries) == 0 || m.seq != f.sent+uint64(len(m.entries)) {
-		return errFrame
+	if len(m.Entries) == 0 || m.Seq != f.sent+uint64(len(m.Entries)) {
+		return wire.ErrFrame
 	}
-	if m.oversized() {
-		return f.exceeded("a frame of the sync stream has more than %d entries or %d bytes before the last", syncBatch, syncBatchSize)
+	if m.Oversized() {
+		return f.exceeded("a frame of the sync stream has more than %d entries or %d bytes before the last",
+			wire.SyncBatch, wire.SyncBatchSize)
 	}
 	if err := f.client.awaitRoom(f.ctx); err != nil {
 		return err
@@ -234,11 +236,11 @@ func (f *fetch) takeEntries(b []byte) error {
 	if err := f.client.Store.Flush(f.ctx); err != nil {
 		return err
 	}
-	f.sent = m.seq
-	for _, e := range m.entries { // the rest of the frame may be padding
+	f.sent = m.Seq
+	for _, e := range m.Entries { // the rest of the frame may be padding
 		f.pace.got += int64(len(e))
 	}
-	f.heard(m.beatFrame)
+	f.heard(m.BeatFrame)
 	return nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // One goroutine follows the attested log while that is needed, and decides whose fault a mismatch is.
@@ -135,7 +136,7 @@ func (c *syncClient) allFinal() bool {
 // Once more voters than may be Byzantine have sent such entries, that state is wrong.
 func (f *follower) refuted(peer string) {
 	if f.refuters.add(peer, f.client.Node.LatestVoters()) && f.client.Prover != nil {
-		f.client.tasks.Halt(machine.Refuse(codeContradicted,
+		f.client.tasks.Halt(machine.Refuse(wire.CodeContradicted,
 			"the node needs the signed state of the others: see `deliberd help recovery`",
 			"the attested entries of the voters %s do not continue the log that this node has stored",
 			strings.Join(f.refuters, ", ")))

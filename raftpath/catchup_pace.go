@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"golang.org/x/time/rate"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A slow source is as harmful as a silent one, so each must keep a minimum rate.
@@ -13,7 +15,7 @@ import (
 // delay. Each failure of the peer doubles both allowances, up to maxPatience times: it is asked
 // last, so a node that comes back to it has found no faster one.
 const (
-	starvedAfter = 5 * syncEvery
+	starvedAfter = 5 * wire.SyncEvery
 	slowest      = 1 << 20
 	maxPatience  = 4
 	maxBeats     = 2000 // read in a second
@@ -30,7 +32,7 @@ type pace struct {
 
 // count notes a frame that was awaited since began. It holds up a flood of beats.
 func (p *pace) count(ctx context.Context, kind byte, began time.Time) error {
-	if kind != syncBeat {
+	if kind != wire.SyncBeat {
 		p.waited += time.Since(began)
 		return nil
 	}

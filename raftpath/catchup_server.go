@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -22,7 +23,7 @@ type syncServer struct {
 	dumps             *dumps
 	tasks             *taskRunner
 	leader            func() string // of the group in which Raft runs here; empty if there is none
-	group             func() plainGroup
+	group             func() wire.PlainGroup
 	RPC, FrameTimeout time.Duration // as for a client
 
 	feeds feeds
@@ -42,7 +43,7 @@ func (srv *syncServer) serveSync(ctx context.Context, s *p2p.Stream) error {
 	if err != nil {
 		return err
 	}
-	request, err := decodeSyncRequest(frame)
+	request, err := wire.DecodeSyncRequest(frame)
 	if err != nil {
 		return machine.Refuse("malformed", "", "not a request of the sync protocol")
 	}
@@ -55,7 +56,7 @@ func (srv *syncServer) serveSync(ctx context.Context, s *p2p.Stream) error {
 	}()
 	stop := context.AfterFunc(srv.tasks.ctx, cancel)
 	defer stop()
-	feed := &feed{srv: srv, s: s, at: request, sized: frame[0] == sizedVersion}
+	feed := &feed{srv: srv, s: s, at: request, sized: frame[0] == wire.SizedVersion}
 	defer srv.feeds.add(s)()
 	return feed.run(ctx)
 }
@@ -96,9 +97,9 @@ func (f *feeds) add(s *p2p.Stream) (remove func()) {
 type feed struct {
 	srv *syncServer
 	s   *p2p.Stream
-	at  syncRequest // where the other node stands after what has been sent
+	at  wire.SyncRequest // where the other node stands after what has been sent
 
-	sized bool // it knows syncSize frames
+	sized bool // it knows wire.SyncSize frames
 }
 
 func (f *feed) run(ctx context.Context) error {
@@ -107,38 +108,39 @@ func (f *feed) run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if f.at.seq < beat.target {
+		if f.at.Seq < beat.Target {
 			if err := f.sendNext(ctx, beat); err != nil {
 				return err
 			}
 			continue
 		}
-		if err := f.send(beat.append([]byte{syncBeat})); err != nil {
+		if err := f.send(beat.Append([]byte{wire.SyncBeat})); err != nil {
 			return err
 		}
-		if beat.leader == "" {
-			return machine.Refuse(codeNotReady, "ask another node", "this node has nothing more, and follows no leader")
+		if beat.Leader == "" {
+			return machine.Refuse(wire.CodeNotReady, "ask another node",
+				"this node has nothing more, and follows no leader")
 		}
-		f.await(ctx, beat.target, size)
+		f.await(ctx, beat.Target, size)
 	}
 	return nil
 }
 
 // beat says how much this node can prove, and how many leaves are signed.
-func (f *feed) beat(ctx context.Context) (m beatFrame, signed uint64, err error) {
+func (f *feed) beat(ctx context.Context) (m wire.BeatFrame, signed uint64, err error) {
 	srv := f.srv
 	if err := srv.tasks.Fatal(); err != nil {
-		return m, 0, halted(err)
+		return m, 0, wire.Halted(err)
 	}
-	m.leader = srv.leader()
-	if m.group, m.target = srv.group(), srv.state.getFinal(); srv.Prover == nil {
+	m.Leader = srv.leader()
+	if m.Group, m.Target = srv.group(), srv.state.getFinal(); srv.Prover == nil {
 		return m, 0, nil
 	}
 	now, cancel := context.WithTimeout(ctx, 0)
 	defer cancel()
 	signed = srv.Prover.Signed(now, 0)
 	err = srv.Store.ViewFinal(func(tx machine.Tx) (err error) {
-		m.target, _, err = srv.state.lastWithin(tx, signed)
+		m.Target, _, err = srv.state.lastWithin(tx, signed)
 		return err
 	})
 	return m, signed, err
@@ -146,15 +148,15 @@ func (f *feed) beat(ctx context.Context) (m beatFrame, signed uint64, err error)
 
 // await waits until there may be more to send, or the next beat is due.
 func (f *feed) await(ctx context.Context, target, signed uint64) {
-	ctx, cancel := context.WithTimeout(ctx, syncEvery)
+	ctx, cancel := context.WithTimeout(ctx, wire.SyncEvery)
 	defer cancel()
 	if f.srv.state.wait(ctx, 0, target+1) == nil && f.srv.Prover != nil { // a timeout is as good as news
-		var next logHead
+		var next wire.LogHead
 		_ = f.srv.Store.View(func(tx machine.Tx) (err error) { // the next beat reports an error
 			next, err = f.srv.state.headAt(tx, target+1)
 			return err
 		})
-		if next.size > signed {
+		if next.Size > signed {
 			f.srv.Prover.Signed(ctx, signed)
 		}
 	}
@@ -167,35 +169,35 @@ func (f *feed) send(frame []byte) error {
 
 // sendNext sends some entries, or a state if they are no longer kept. Without proofs a
 // node cannot make the first state itself.
-func (f *feed) sendNext(ctx context.Context, beat beatFrame) error {
-	srv, m := f.srv, entriesFrame{beatFrame: beat, seq: f.at.seq}
-	for size := 0; m.seq < m.target && len(m.entries) < syncBatch && size < syncBatchSize; m.seq++ {
-		entry, err := srv.Store.Record(m.seq + 1)
+func (f *feed) sendNext(ctx context.Context, beat wire.BeatFrame) error {
+	srv, m := f.srv, wire.EntriesFrame{BeatFrame: beat, Seq: f.at.Seq}
+	for size := 0; m.Seq < m.Target && len(m.Entries) < wire.SyncBatch && size < wire.SyncBatchSize; m.Seq++ {
+		entry, err := srv.Store.Record(m.Seq + 1)
 		if err != nil {
 			return err
 		} else if entry == nil {
 			break
 		}
-		m.entries, size = append(m.entries, entry), size+len(entry)
+		m.Entries, size = append(m.Entries, entry), size+len(entry)
 	}
-	if srv.Prover == nil && (len(m.entries) == 0 || f.at.seq == 0) {
+	if srv.Prover == nil && (len(m.Entries) == 0 || f.at.Seq == 0) {
 		return f.sendState()
-	} else if len(m.entries) == 0 {
+	} else if len(m.Entries) == 0 {
 		return f.sendDump()
 	}
 	err := srv.Store.View(func(tx machine.Tx) (err error) {
-		m.head, err = srv.state.headAt(tx, m.seq)
+		m.Head, err = srv.state.headAt(tx, m.Seq)
 		return err
 	})
 	if err == nil && srv.Prover != nil {
-		m.proof, err = srv.Prover.ProveLog(ctx, machine.Checkpoint{Seq: m.seq, Size: m.head.size, Root: m.head.root},
-			f.at.known)
+		m.Proof, err = srv.Prover.ProveLog(ctx, machine.Checkpoint{Seq: m.Seq, Size: m.Head.Size, Root: m.Head.Root},
+			f.at.Known)
 	}
 	if err != nil {
 		return err
 	}
-	f.at.seq = m.seq
-	return f.send(m.encode())
+	f.at.Seq = m.Seq
+	return f.send(m.Encode())
 }
 
 // sendState sends the present state, without proof.
@@ -205,9 +207,9 @@ func (f *feed) sendState() error {
 		return err
 	}
 	defer snapshot.Release()
-	m := stateHeader{size: snapshot.Size()}
+	m := wire.StateHeader{Size: snapshot.Size()}
 	err = snapshot.View(func(tx machine.Tx) (err error) {
-		m.seq, _, err = f.srv.state.Applier.Head(tx)
+		m.Seq, _, err = f.srv.state.Applier.Head(tx)
 		return err
 	})
 	if err != nil {
@@ -221,16 +223,16 @@ func (f *feed) sendState() error {
 
 // sendDump sends the newest dump that enough voters have signed.
 func (f *feed) sendDump() error {
-	d, proof, ok := f.srv.dumps.newest(f.at.known)
-	if !ok || d.seq <= f.at.seq {
-		return machine.Refuse(codeNotReady, "ask another node",
+	d, proof, ok := f.srv.dumps.newest(f.at.Known)
+	if !ok || d.seq <= f.at.Seq {
+		return machine.Refuse(wire.CodeNotReady, "ask another node",
 			"this node has no copy of the state that enough voters have signed")
 	}
 	last, err := f.srv.Store.Record(d.seq)
 	if err != nil {
 		return err
 	} else if last == nil {
-		return compacted()
+		return wire.Compacted()
 	}
 	file, err := f.srv.dumps.read(d)
 	if err != nil {
@@ -241,7 +243,7 @@ func (f *feed) sendDump() error {
 		return err
 	}
 	return readDump(file, func(state io.Reader, size int64) error {
-		return f.stream(stateHeader{size: size, seq: d.seq, last: last, proof: proof}, func(w io.Writer) error {
+		return f.stream(wire.StateHeader{Size: size, Seq: d.seq, Last: last, Proof: proof}, func(w io.Writer) error {
 			_, err := io.Copy(w, state)
 			return err
 		})
@@ -258,18 +260,18 @@ func (f *feed) sendSize(seq uint64) error {
 	if proof == nil {
 		return nil
 	}
-	return f.send(append([]byte{syncSize}, proof...))
+	return f.send(append([]byte{wire.SyncSize}, proof...))
 }
 
-func (f *feed) stream(m stateHeader, write func(io.Writer) error) error {
-	if err := f.send(m.encode()); err != nil {
+func (f *feed) stream(m wire.StateHeader, write func(io.Writer) error) error {
+	if err := f.send(m.Encode()); err != nil {
 		return err
 	}
 	w := &pieces{f: f}
 	if err := write(w); err != nil {
 		return err
 	}
-	f.at.seq = m.seq
+	f.at.Seq = m.Seq
 	return w.flush()
 }
 
@@ -283,12 +285,12 @@ func (w *pieces) Write(b []byte) (int, error) {
 	n := len(b)
 	for len(b) > 0 {
 		if w.buf == nil {
-			w.buf = append(make([]byte, 0, syncPiece+1), syncData)
+			w.buf = append(make([]byte, 0, wire.SyncPiece+1), wire.SyncData)
 		}
-		k := min(len(b), syncPiece+1-len(w.buf))
+		k := min(len(b), wire.SyncPiece+1-len(w.buf))
 		w.buf = append(w.buf, b[:k]...)
 		b = b[k:]
-		if len(w.buf) == syncPiece+1 {
+		if len(w.buf) == wire.SyncPiece+1 {
 			if err := w.flush(); err != nil {
 				return 0, err
 			}

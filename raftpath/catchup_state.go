@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -17,11 +18,11 @@ import (
 
 // takeState puts a peer's state in the place of this node's.
 func (f *fetch) takeState(b []byte) error {
-	m, err := decodeStateHeader(b)
+	m, err := wire.DecodeStateHeader(b)
 	if err != nil {
 		return err
 	}
-	if err := f.client.state.lacks(m.seq); err != nil { // old copies are signed too
+	if err := f.client.state.lacks(m.Seq); err != nil { // old copies are signed too
 		return err
 	}
 	sum, err := f.checkOffer(m)
@@ -29,7 +30,7 @@ func (f *fetch) takeState(b []byte) error {
 		return err
 	}
 	sized := f.sizeProof != nil
-	f.prog.Of, f.prog.Done, f.sizeProof = m.size, false, nil
+	f.prog.Of, f.prog.Done, f.sizeProof = m.Size, false, nil
 	f.failing = true
 	f.client.sources.downloads.Add(1)
 	defer f.client.sources.downloads.Add(-1)
@@ -38,17 +39,17 @@ func (f *fetch) takeState(b []byte) error {
 		forked, err = f.replace(m, state)
 		return err
 	}
-	r := &stateReader{f: f, seq: m.seq}
+	r := &stateReader{f: f, seq: m.Seq}
 	if f.client.Prover == nil { // peers are trusted, and the length is not known
 		err = install(r)
 	} else {
-		err = f.download(r, m.size, sum, install)
+		err = f.download(r, m.Size, sum, install)
 	}
 	if err != nil {
 		return err
 	}
-	f.sent, f.failing = m.seq, false
-	f.client.log.Info("a peer's snapshot is installed", "from", f.peer, "entry", m.seq, "size_signed", sized)
+	f.sent, f.failing = m.Seq, false
+	f.client.log.Info("a peer's snapshot is installed", "from", f.peer, "entry", m.Seq, "size_signed", sized)
 	call(f.client.OnReplaced)
 	if forked {
 		call(f.client.OnRevoked)
@@ -58,16 +59,16 @@ func (f *fetch) takeState(b []byte) error {
 
 // checkOffer decides whether to download an announced state, and returns its signed hash; zero if
 // the prover can verify only a state that has come.
-func (f *fetch) checkOffer(m stateHeader) (store.Sum, error) {
+func (f *fetch) checkOffer(m wire.StateHeader) (store.Sum, error) {
 	sizer, ok := f.client.Prover.(sizeProver)
 	if !ok {
-		if f.client.Prover != nil && m.size > max(f.unsized, unsizedFloor) {
-			return store.Sum{}, unsizedOffer{m.size}
+		if f.client.Prover != nil && m.Size > max(f.unsized, unsizedFloor) {
+			return store.Sum{}, unsizedOffer{m.Size}
 		}
 		return store.Sum{}, nil
 	}
 	began := time.Now()
-	leaves, sum, size, err := sizer.CheckOffer(m.proof, f.sizeProof)
+	leaves, sum, size, err := sizer.CheckOffer(m.Proof, f.sizeProof)
 	if err != nil {
 		f.failing, f.wasted = true, time.Since(began)
 		return sum, err
@@ -76,13 +77,13 @@ func (f *fetch) checkOffer(m stateHeader) (store.Sum, error) {
 	switch {
 	case err != nil:
 		return sum, err
-	case leaves <= final.head.size: // no signature covers the entry's number
-		return sum, machine.Refuse(codeNotReady, "ask another node",
-			"the state of %s ends at %d leaves, this node's at %d", f.peer, leaves, final.head.size)
-	case size > 0 && uint64(m.size) > size:
-		return sum, f.exceeded("it announces %d bytes of a state that has %d", m.size, size)
-	case size == 0 && m.size > f.unsized:
-		return sum, unsizedOffer{m.size}
+	case leaves <= final.head.Size: // no signature covers the entry's number
+		return sum, machine.Refuse(wire.CodeNotReady, "ask another node",
+			"the state of %s ends at %d leaves, this node's at %d", f.peer, leaves, final.head.Size)
+	case size > 0 && uint64(m.Size) > size:
+		return sum, f.exceeded("it announces %d bytes of a state that has %d", m.Size, size)
+	case size == 0 && m.Size > f.unsized:
+		return sum, unsizedOffer{m.Size}
 	}
 	return sum, nil
 }
@@ -131,7 +132,7 @@ func (u untilDone) Read(b []byte) (int, error) {
 }
 
 // replace loads and installs a state, and reports whether this node had applied entries that it lacks.
-func (f *fetch) replace(m stateHeader, stream io.Reader) (forked bool, err error) {
+func (f *fetch) replace(m wire.StateHeader, stream io.Reader) (forked bool, err error) {
 	c, locked := f.client, false
 	defer func() {
 		if locked {
@@ -140,14 +141,14 @@ func (f *fetch) replace(m stateHeader, stream io.Reader) (forked bool, err error
 	}()
 	err = c.keeper.replaceState(f.ctx, stream, func(sum store.Sum, state machine.Tx) (err error) {
 		if r, direct := stream.(*stateReader); direct && len(r.piece) > 0 { // bytes behind the state's end
-			return errFrame
+			return wire.ErrFrame
 		}
 		if err := f.checkState(m, sum, state); err != nil {
 			return err
 		}
 		c.state.applying.Lock()
 		locked = true
-		forked, err = c.state.giveWay(m.seq, state)
+		forked, err = c.state.giveWay(m.Seq, state)
 		return err
 	})
 	if err != nil {
@@ -157,19 +158,19 @@ func (f *fetch) replace(m stateHeader, stream io.Reader) (forked bool, err error
 	if forked {
 		c.Node.Forked()
 	}
-	return forked, c.state.replaced(m.seq)
+	return forked, c.state.replaced(m.Seq)
 }
 
-func (f *fetch) checkState(m stateHeader, sum store.Sum, state machine.Tx) error {
+func (f *fetch) checkState(m wire.StateHeader, sum store.Sum, state machine.Tx) error {
 	seq, _, err := f.client.state.Applier.Head(state)
-	if err == nil && seq != m.seq {
-		err = machine.Refuse(codeDiverged, "ask another node", "the state of %s ends at entry %d, not at %d", f.peer,
-			seq, m.seq)
+	if err == nil && seq != m.Seq {
+		err = machine.Refuse(wire.CodeDiverged, "ask another node", "the state of %s ends at entry %d, not at %d",
+			f.peer, seq, m.Seq)
 	}
 	if err != nil || f.client.Prover == nil {
 		return err
 	}
-	return f.client.Prover.CheckState(m.proof, sum, state, m.last)
+	return f.client.Prover.CheckState(m.Proof, sum, state, m.Last)
 }
 
 // stateReader is a state's stream as it comes, byte by byte so that nothing behind its end is read.
@@ -198,8 +199,8 @@ func (r *stateReader) fill() error {
 	} else if err != nil {
 		return err
 	}
-	if frame[0] != syncData || len(frame) == 1 {
-		return errFrame
+	if frame[0] != wire.SyncData || len(frame) == 1 {
+		return wire.ErrFrame
 	}
 	r.piece = frame[1:]
 	f.prog.Bytes += int64(len(r.piece))

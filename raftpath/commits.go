@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A follower of a fixed leader applies an entry as soon as it has synced it, so that it signs
@@ -18,7 +19,7 @@ import (
 type commits struct {
 	mu    sync.Mutex
 	rules views.Commits
-	ahead []anchor // delivered entries that wait for their commit, ascending
+	ahead []wire.Anchor // delivered entries that wait for their commit, ascending
 }
 
 func (c *commits) change(f func()) {
@@ -63,9 +64,9 @@ func (x *run) delivered(logs []*raft.Log, seq uint64) {
 	c, ordered := &x.commits, x.state.getOrdered()
 	c.change(func() {
 		for i, l := range logs {
-			c.ahead = append(c.ahead, anchor{l.Index, l.Term, seq + uint64(i) + 1})
+			c.ahead = append(c.ahead, wire.Anchor{Index: l.Index, Term: l.Term, Seq: seq + uint64(i) + 1})
 		}
-		c.ahead = slices.DeleteFunc(c.ahead, func(a anchor) bool { return a.seq <= ordered })
+		c.ahead = slices.DeleteFunc(c.ahead, func(a wire.Anchor) bool { return a.Seq <= ordered })
 	})
 	x.release()
 }
@@ -74,8 +75,8 @@ func (x *run) delivered(logs []*raft.Log, seq uint64) {
 func (x *run) release() {
 	c, commit, seq := &x.commits, x.trueCommit(x.r.CommitIndex()), uint64(0)
 	c.change(func() {
-		for ; len(c.ahead) > 0 && c.ahead[0].index <= commit; c.ahead = c.ahead[1:] {
-			seq = c.ahead[0].seq
+		for ; len(c.ahead) > 0 && c.ahead[0].Index <= commit; c.ahead = c.ahead[1:] {
+			seq = c.ahead[0].Seq
 		}
 	})
 	if seq == 0 {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // leak is a follower that has an entry which its silent leader has sent to nobody else.
@@ -41,20 +42,21 @@ func newLeak(t *testing.T, fixed bool) *leak {
 	l.waiter = l.to.path.submitter.waits.add([]byte("leaked"), nil)
 	l.send(l.index-1, l.index-1, &raft.Log{Term: l.term, Data: encodeEntry(0, 0, at.stamp, [][]byte{[]byte("leaked")})})
 	if fixed {
-		eventually(t, "the entry to be applied", func() bool { return x.cursor.Load().index == l.index })
+		eventually(t, "the entry to be applied", func() bool { return x.cursor.Load().Index == l.index })
 	}
 	return l
 }
 
 func (l *leak) send(prev, commit uint64, entries ...*raft.Log) {
 	l.t.Helper()
-	if err := l.from.ask(l.to, encodeAppend(&guard.Append{Term: l.term, Prev: prev, PrevTerm: l.term, Commit: commit, Entries: entries})); err != nil {
+	if err := l.from.ask(l.to, wire.EncodeAppend(&guard.Append{Term: l.term, Prev: prev, PrevTerm: l.term,
+		Commit: commit, Entries: entries})); err != nil {
 		l.t.Fatal(err)
 	}
 }
 
 func (l *leak) notify(prevTerm uint64) {
-	frame := encodeAppend(&guard.Append{Term: l.term, Prev: l.index, PrevTerm: prevTerm, Commit: l.index})
+	frame := wire.EncodeAppend(&guard.Append{Term: l.term, Prev: l.index, PrevTerm: prevTerm, Commit: l.index})
 	if err := l.to.path.takeNotice(l.from.id, l.to.path.running().t.tagged(frame)); err != nil {
 		l.t.Fatal(err)
 	}
@@ -81,13 +83,13 @@ func TestAnEntryAppliedOnAppendIsShownOnceAMajorityHasIt(t *testing.T) {
 	for name, commit := range map[string]func(*leak){
 		"append":     func(l *leak) { l.send(l.index, l.index) },
 		"notice":     func(l *leak) { l.notify(l.term) },
-		"checkpoint": func(l *leak) { l.to.path.Finalize(l.to.head().size) },
+		"checkpoint": func(l *leak) { l.to.path.Finalize(l.to.head().Size) },
 		"base":       func(l *leak) { l.begin(l.group(1, 2, l.to.head()), l.to) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLeak(t, true)
 			l.send(l.index, l.index-1)
-			if n := l.to.path.Numbers(); n.Committed != indexOf(l.seq-1) {
+			if n := l.to.path.Numbers(); n.Committed != wire.IndexOf(l.seq-1) {
 				t.Errorf("entry %d waits for its commit: %+v", l.seq, n)
 			}
 			l.send(l.index-1, l.index)   // matches only the log before the entry
@@ -118,7 +120,8 @@ func TestAFollowerOfAnElectedLeaderWaitsForTheCommit(t *testing.T) {
 func TestAnAssumedCommitIsNotPassedOn(t *testing.T) {
 	l := newLeak(t, true)
 	x := l.to.path.running()
-	m, err := decodeAppend(x.t.encode(&raft.AppendEntriesRequest{Term: l.term, PrevLogEntry: l.index, PrevLogTerm: l.term, LeaderCommitIndex: x.r.CommitIndex()})[1:])
+	m, err := wire.DecodeAppend(x.t.encode(&raft.AppendEntriesRequest{Term: l.term, PrevLogEntry: l.index,
+		PrevLogTerm: l.term, LeaderCommitIndex: x.r.CommitIndex()})[1:])
 	if err != nil || m.Commit != l.index-1 {
 		t.Errorf("as a leader it would send %+v, %v", m, err)
 	}
@@ -138,7 +141,9 @@ func TestAReplayedEntryStillWaitsForItsCommit(t *testing.T) {
 		t.Fatalf("before the commit: %s", got)
 	}
 	eventually(t, "the entry to be shown", func() bool {
-		_ = l.from.ask(l.to, encodeAppend(&guard.Append{Term: l.term, Prev: l.index, PrevTerm: l.term, Commit: l.index})) // fails until it is connected
+		// fails until it is connected
+		_ = l.from.ask(l.to, wire.EncodeAppend(&guard.Append{Term: l.term, Prev: l.index, PrevTerm: l.term,
+			Commit: l.index}))
 		return l.shows() == shown
 	})
 }

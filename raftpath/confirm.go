@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A leader may have been replaced without knowing it, so a majority confirms it before a read.
@@ -20,14 +21,14 @@ import (
 func (x *run) confirmed() (uint64, error) {
 	term, ok := x.leads()
 	if !ok {
-		return 0, notLeader(x.leader())
+		return 0, wire.NotLeader(x.leader())
 	}
 	commit := x.r.CommitIndex()
 	if at, err := x.termAt(commit); err != nil || at != term { // a new group has no entry at index 0
 		return 0, machine.Refuse(CodeNotReady, "try again", "the leader has committed nothing in its term yet")
 	}
 	if x.closed.Load() { // the next group may have gone on
-		return 0, notLeader("")
+		return 0, wire.NotLeader("")
 	}
 	index, err := x.seqAt(commit)
 	if err != nil {
@@ -37,7 +38,7 @@ func (x *run) confirmed() (uint64, error) {
 		return 0, err
 	}
 	if now, ok := x.leads(); !ok || now != term {
-		return 0, notLeader(x.leader())
+		return 0, wire.NotLeader(x.leader())
 	}
 	return index, nil
 }
@@ -101,7 +102,7 @@ func askMajority(ctx context.Context, servers []raft.Server, ask func(raft.Serve
 			}
 			go askAgain(v.from)
 		case <-ctx.Done():
-			return errStopped
+			return wire.ErrStopped
 		}
 	}
 	return nil

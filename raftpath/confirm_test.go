@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 func TestReadsTakeFewStreamsToAFollowerThatDoesNotAnswer(t *testing.T) {
@@ -43,7 +45,7 @@ func TestAReadWaitsForNoSilentFollowerOnceAFailingOneAnswersAgain(t *testing.T) 
 	}{
 		{[]raft.ServerID{"good", "good2", "returning", "silent"}, code(nil)},
 		{[]raft.ServerID{"good", "returning", "late", "slow"}, code(nil)},
-		{[]raft.ServerID{"good", "good2", "down", "silent"}, code(errStopped)},
+		{[]raft.ServerID{"good", "good2", "down", "silent"}, code(wire.ErrStopped)},
 		{[]raft.ServerID{"good", "down", "down2", "silent"}, CodeNotReady},
 	} {
 		synctest.Test(t, func(t *testing.T) {

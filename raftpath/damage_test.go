@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // spoil changes a text wherever a file has it, in place.
@@ -30,7 +32,7 @@ func TestAVoterWithADamagedLogFollowsUntilTheNextGroup(t *testing.T) {
 			d := newDriven(t, 3, quick)
 			d.attest("attested", d.nodes...)
 			ordered := d.order("payment", d.nodes...)
-			x, first := d.followers()[0], d.group(1, 0, logHead{})
+			x, first := d.followers()[0], d.group(1, 0, wire.LogHead{})
 			path := filepath.Join(x.dir, first.dirName(), raftFile)
 			if found == "while Raft runs" {
 				l := x.path.running().disk.logs
@@ -50,9 +52,9 @@ func TestAVoterWithADamagedLogFollowsUntilTheNextGroup(t *testing.T) {
 			if why := x.path.LogDamage(); x.path.running() != nil || !strings.Contains(why, "checksum") {
 				t.Fatalf("Raft runs, or the reason is %q", why)
 			}
-			d.attested.Store(ordered.size)
+			d.attested.Store(ordered.Size)
 			for _, y := range d.nodes {
-				y.path.Finalize(ordered.size)
+				y.path.Finalize(ordered.Size)
 			}
 			eventually(t, "the attested entry to be fetched", func() bool { return x.finalHas("payment") })
 			d.begin(d.group(1, 1, ordered), d.nodes...)

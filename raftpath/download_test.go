@@ -14,13 +14,14 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
 // offered is a signed state of some entries, and a prover that knows its hash and size.
 type offered struct {
 	Prover
-	header stateHeader
+	header wire.StateHeader
 	stream []byte
 	sum    store.Sum
 }
@@ -38,7 +39,7 @@ func (o *offered) CheckOffer(stateProof, sizeProof []byte) (leaves uint64, sum s
 	} else if sizeProof != nil {
 		size = binary.BigEndian.Uint64(sizeProof)
 	}
-	return o.header.seq, o.sum, size, nil
+	return o.header.Seq, o.sum, size, nil
 }
 
 func (o *offered) Write(b []byte) (int, error) {
@@ -54,7 +55,7 @@ func downloading(t *testing.T) (*cluster, *node, *offered) {
 	defer snapshot.Release()
 	o.sum, err = snapshot.Stream(o)
 	noError(t, err)
-	o.header = stateHeader{size: int64(len(o.stream)), seq: 9, proof: []byte("signed")}
+	o.header = wire.StateHeader{Size: int64(len(o.stream)), Seq: 9, Proof: []byte("signed")}
 	x := c.with(1)
 	x.path.state.finalize(1)
 	x.path.cfg.Prover, x.path.fetcher.Prover, x.path.dumps.Prover = o, o, o
@@ -64,14 +65,15 @@ func downloading(t *testing.T) (*cluster, *node, *offered) {
 }
 
 func sizeFrame(size int64) []byte {
-	return binary.BigEndian.AppendUint64([]byte{syncSize}, uint64(size))
+	return binary.BigEndian.AppendUint64([]byte{wire.SyncSize}, uint64(size))
 }
 
-func dataFrame(b []byte) []byte { return append([]byte{syncData}, b...) }
+func dataFrame(b []byte) []byte { return append([]byte{wire.SyncData}, b...) }
 
 // frames are those of an honest peer.
 func (o *offered) frames() [][]byte {
-	return [][]byte{sizeFrame(o.header.size), o.header.encode(), dataFrame(o.stream), beatFrame{target: 9}.append([]byte{syncBeat})}
+	return [][]byte{sizeFrame(o.header.Size), o.header.Encode(), dataFrame(o.stream),
+		wire.BeatFrame{Target: 9}.Append([]byte{wire.SyncBeat})}
 }
 
 // sending is a new peer that sends some frames, and then calls more until that errs.
@@ -99,7 +101,7 @@ func silence(s *p2p.Stream) error {
 func endless() func(*p2p.Stream) error {
 	var key atomic.Uint64
 	return func(s *p2p.Stream) error {
-		pair := binary.AppendUvarint(binary.BigEndian.AppendUint64([]byte{syncData, 8}, key.Add(1)), 1<<16)
+		pair := binary.AppendUvarint(binary.BigEndian.AppendUint64([]byte{wire.SyncData, 8}, key.Add(1)), 1<<16)
 		return s.Send(append(pair, make([]byte, 1<<16)...))
 	}
 }
@@ -116,7 +118,7 @@ func TestAStateWithoutEndIsTakenOnlyUpToItsSignedSize(t *testing.T) {
 	c, x, o := downloading(t)
 	const signed = 1 << 20
 	header := func(size int64, proof string) []byte {
-		return stateHeader{size: size, seq: 9, proof: []byte(proof)}.encode()
+		return wire.StateHeader{Size: size, Seq: 9, Proof: []byte(proof)}.Encode()
 	}
 	for name, test := range map[string]struct {
 		frames [][]byte
@@ -189,14 +191,15 @@ func TestAVoterEndsItsDownloadAndTakesWritesWhenALeaderIsBack(t *testing.T) {
 	c.leader().submit("before")
 	c.same(c.nodes...)
 	voters, ended := slices.Clone(c.nodes), make(chan struct{}, 1000)
-	c.sending([][]byte{stateHeader{size: unsizedFloor, seq: 1 << 30}.encode(), streamStart}, func(s *p2p.Stream) error {
-		time.Sleep(10 * time.Millisecond) // fast enough not to be left
-		err := s.Send(dataFrame(make([]byte, 32<<10)))
-		if err != nil {
-			ended <- struct{}{}
-		}
-		return err
-	})
+	c.sending([][]byte{wire.StateHeader{Size: unsizedFloor, Seq: 1 << 30}.Encode(), streamStart},
+		func(s *p2p.Stream) error {
+			time.Sleep(10 * time.Millisecond) // fast enough not to be left
+			err := s.Send(dataFrame(make([]byte, 32<<10)))
+			if err != nil {
+				ended <- struct{}{}
+			}
+			return err
+		})
 	voters[1].kill()
 	voters[2].kill()
 	eventually(t, "the download to begin", func() bool { return fetched.Load() > 0 })
@@ -212,7 +215,8 @@ func TestAStateWithoutASignedSizeIsTheLastResort(t *testing.T) {
 	c, x, o := downloading(t)
 	var from []string
 	x.path.fetcher.OnProgress = func(p Progress) { from = append(from, p.From) }
-	liar := c.sending([][]byte{stateHeader{size: 1 << 20, seq: 9, proof: []byte("signed")}.encode(), streamStart}, endless())
+	liar := c.sending([][]byte{wire.StateHeader{Size: 1 << 20, Seq: 9, Proof: []byte("signed")}.Encode(), streamStart},
+		endless())
 	honest := c.sending(o.frames(), silence)
 	x.path.fetcher.Members = func() []string { return []string{liar, honest} }
 	if err := x.path.CatchUp(t.Context(), liar); err != nil || slices.Contains(from, liar) || x.entries() != 9 {
@@ -224,10 +228,11 @@ func TestAPeerOfTheLastReleaseIsAskedInItsVersionAndTheSmallestOfferComesFirst(t
 	c, x, o := downloading(t)
 	var from []string
 	x.path.fetcher.OnProgress = func(p Progress) { from = append(from, p.From) }
-	liar, old := c.sending([][]byte{stateHeader{size: 1 << 20, seq: 9, proof: []byte("signed")}.encode(), streamStart}, endless()), c.add()
+	liar, old := c.sending([][]byte{wire.StateHeader{Size: 1 << 20, Seq: 9, Proof: []byte("signed")}.Encode(),
+		streamStart}, endless()), c.add()
 	old.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
 		request, err := s.Recv()
-		if err != nil || request[0] != syncVersion {
+		if err != nil || request[0] != wire.SyncVersion {
 			return machine.Refuse("malformed", "", "not a request of the sync protocol")
 		}
 		for _, frame := range o.frames()[1:] {
@@ -255,8 +260,10 @@ func TestOnlyMoreThanFVotersRaiseTheCapOfAStateWithoutASignedSize(t *testing.T) 
 
 func TestAFrameOfTooManyEntriesIsNotApplied(t *testing.T) {
 	c, x, _ := downloading(t)
-	frame := entriesFrame{entries: slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, syncBatch+1), seq: syncBatch + 2}
-	if err := x.path.fetchFrom(t.Context(), c.sending([][]byte{frame.encode()}, silence), untilLevel); code(err) != CodeTooLarge {
+	frame := wire.EntriesFrame{Entries: slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, wire.SyncBatch+1),
+		Seq: wire.SyncBatch + 2}
+	if err := x.path.fetchFrom(t.Context(), c.sending([][]byte{frame.Encode()}, silence),
+		untilLevel); code(err) != CodeTooLarge {
 		t.Errorf("%v", err)
 	}
 }
@@ -266,9 +273,10 @@ func TestATailWithoutEndIsTakenOnlyUpToItsAllowance(t *testing.T) {
 	liar := c.add()
 	var asked atomic.Int64
 	liar.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) {
-		return link{1, logHead{size: 1<<20 - uint64(asked.Add(1))}, make([]byte, 1<<20)}.append(nil), nil
+		return wire.Link{Seq: 1, Before: wire.LogHead{Size: 1<<20 - uint64(asked.Add(1))},
+			Entry: make([]byte, 1<<20)}.Append(nil), nil
 	})
-	_, _, err := x.path.aligner.fetchTail(t.Context(), liar.id, logHead{size: 1 << 20}, 4<<20)
+	_, _, err := x.path.aligner.fetchTail(t.Context(), liar.id, wire.LogHead{Size: 1 << 20}, 4<<20)
 	if !errors.Is(err, errLongTail) || asked.Load() != 4 {
 		t.Errorf("after %d MiB: %v", asked.Load(), err)
 	}
@@ -283,7 +291,7 @@ func TestAPeersThirdSyncStreamEndsItsFirst(t *testing.T) {
 		s, err := x.host.Open(t.Context(), l.id, p2p.Sync)
 		noError(t, err)
 		defer s.Reset()
-		noError(t, s.Send(syncRequest{seq: l.entries()}.encode()))
+		noError(t, s.Send(wire.SyncRequest{Seq: l.entries()}.Encode()))
 		noError(t, silence(s))
 		streams = append(streams, s)
 	}

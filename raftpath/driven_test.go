@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // driven is a cluster in which the test plays the voters: it attests, and begins groups.
@@ -46,12 +47,13 @@ func newDriven(t *testing.T, n int, timing Timing, tune ...func(*Config)) *drive
 			f(cfg)
 		}
 	})
-	d.begin(d.group(1, 0, logHead{}), d.nodes...)
+	d.begin(d.group(1, 0, wire.LogHead{}), d.nodes...)
 	return d
 }
 
-func (d *driven) group(epoch, generation uint64, base logHead) Group {
-	return Group{Epoch: epoch, Generation: generation, Size: base.size, Root: base.root, Voters: d.founders, Holders: d.founders}
+func (d *driven) group(epoch, generation uint64, base wire.LogHead) Group {
+	return Group{Epoch: epoch, Generation: generation, Size: base.Size, Root: base.Root, Voters: d.founders,
+		Holders: d.founders}
 }
 
 func (d *driven) begin(g Group, nodes ...*node) {
@@ -66,7 +68,7 @@ func (d *driven) begin(g Group, nodes ...*node) {
 }
 
 // order has nodes apply an action, and returns the head after it.
-func (d *driven) order(action string, nodes ...*node) logHead {
+func (d *driven) order(action string, nodes ...*node) wire.LogHead {
 	d.t.Helper()
 	nodes[0].submit(action)
 	d.same(nodes...)
@@ -74,20 +76,20 @@ func (d *driven) order(action string, nodes ...*node) logHead {
 }
 
 // attest is order, and makes the action final at these nodes.
-func (d *driven) attest(action string, nodes ...*node) logHead {
+func (d *driven) attest(action string, nodes ...*node) wire.LogHead {
 	d.t.Helper()
 	head := d.order(action, nodes...)
-	d.attested.Store(head.size)
+	d.attested.Store(head.Size)
 	for _, x := range nodes {
-		x.path.Finalize(head.size)
+		x.path.Finalize(head.Size)
 	}
 	return head
 }
 
-func (x *node) head() logHead { return x.path.state.get().head }
+func (x *node) head() wire.LogHead { return x.path.state.get().head }
 
 // forge makes a node apply entries that no group has ordered, as a forking leader would.
-func (x *node) forge(actions ...string) logHead {
+func (x *node) forge(actions ...string) wire.LogHead {
 	x.path.state.applying.Lock()
 	defer x.path.state.applying.Unlock()
 	for _, a := range actions {
@@ -111,8 +113,8 @@ func (x *node) finalHas(action string) (has bool) {
 	return has
 }
 
-func (x *node) replays(head logHead) bool {
-	ok, err := x.path.Replay(head.size, head.root)
+func (x *node) replays(head wire.LogHead) bool {
+	ok, err := x.path.Replay(head.Size, head.Root)
 	if err != nil {
 		x.c.t.Fatal(err)
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -189,15 +190,15 @@ func TestAStateThatNobodySignedIsNotInstalled(t *testing.T) {
 		return err
 	}))
 	forged := doctored(t, honest)
-	serve := func(header stateHeader, state []byte) error {
+	serve := func(header wire.StateHeader, state []byte) error {
 		liar.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
 			if _, err := s.Recv(); err != nil {
 				return err
 			}
-			if err := s.Send(header.encode()); err != nil {
+			if err := s.Send(header.Encode()); err != nil {
 				return err
 			}
-			if err := s.Send(append([]byte{syncData}, state...)); err != nil {
+			if err := s.Send(append([]byte{wire.SyncData}, state...)); err != nil {
 				return err
 			}
 			_, err := s.Recv()
@@ -206,20 +207,22 @@ func TestAStateThatNobodySignedIsNotInstalled(t *testing.T) {
 		return x.path.fetchFrom(t.Context(), liar.id, func(Progress) bool { return true })
 	}
 	for name, c := range map[string]struct {
-		header stateHeader
+		header wire.StateHeader
 		state  []byte
 	}{
-		"doctored":        {stateHeader{int64(len(forged)), d.seq, last, proof}, forged},
-		"without a proof": {stateHeader{int64(len(honest)), d.seq, last, nil}, honest},
+		"doctored":        {wire.StateHeader{Size: int64(len(forged)), Seq: d.seq, Last: last, Proof: proof}, forged},
+		"without a proof": {wire.StateHeader{Size: int64(len(honest)), Seq: d.seq, Last: last, Proof: nil}, honest},
 	} {
 		if err := serve(c.header, c.state); code(err) != "unsigned" || x.path.Head().Index != 0 {
 			t.Errorf("%s: %v, the node stands at %d", name, err, x.path.Head().Index)
 		}
 	}
-	if err := serve(stateHeader{int64(len(honest)), d.seq + 1, last, proof}, honest); err == nil || x.path.Head().Index != 0 || x.path.Fatal() != nil {
+	if err := serve(wire.StateHeader{Size: int64(len(honest)), Seq: d.seq + 1, Last: last, Proof: proof},
+		honest); err == nil || x.path.Head().Index != 0 || x.path.Fatal() != nil {
 		t.Errorf("with its last entry at another index: %v, the node stands at %d (%v)", err, x.path.Head().Index, x.path.Fatal())
 	}
-	if err := serve(stateHeader{int64(len(honest)), d.seq, last, proof}, honest); err != nil || x.path.Head().Index != d.index {
+	if err := serve(wire.StateHeader{Size: int64(len(honest)), Seq: d.seq, Last: last, Proof: proof},
+		honest); err != nil || x.path.Head().Index != d.index {
 		t.Errorf("the true state: %v, the node stands at %d", err, x.path.Head().Index)
 	}
 }
@@ -256,13 +259,14 @@ func TestEntriesOfALogThatNobodySignedAreNotApplied(t *testing.T) {
 	c.same(c.nodes...)
 	liar, x := c.followers()[0], c.add()
 	x.open()
-	frame := entriesFrame{beatFrame: beatFrame{target: 1}, entries: [][]byte{encodeEntry(0, 0, 1, [][]byte{[]byte("forged")})},
-		seq: 1, head: logHead{size: 9}, proof: []byte("signed")}
+	frame := wire.EntriesFrame{BeatFrame: wire.BeatFrame{Target: 1},
+		Entries: [][]byte{encodeEntry(0, 0, 1, [][]byte{[]byte("forged")})},
+		Seq:     1, Head: wire.LogHead{Size: 9}, Proof: []byte("signed")}
 	liar.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
 		if _, err := s.Recv(); err != nil {
 			return err
 		}
-		if err := s.Send(frame.encode()); err != nil {
+		if err := s.Send(frame.Encode()); err != nil {
 			return err
 		}
 		_, err := s.Recv()
@@ -300,18 +304,19 @@ func TestEntriesBehindTheSignedHeadAreNotApplied(t *testing.T) {
 		t.Fatal(err)
 	}
 	forged := encodeEntry(0, 0, 1<<50, [][]byte{[]byte("forged")})
-	for name, frame := range map[string]entriesFrame{
-		"an earlier head": {entries: [][]byte{first, forged}, seq: 2, head: logHead{early.Size, early.Root}, proof: proof},
-		"no head":         {entries: [][]byte{forged}, seq: 1, proof: none},
+	for name, frame := range map[string]wire.EntriesFrame{
+		"an earlier head": {Entries: [][]byte{first, forged}, Seq: 2,
+			Head: wire.LogHead{Size: early.Size, Root: early.Root}, Proof: proof},
+		"no head": {Entries: [][]byte{forged}, Seq: 1, Proof: none},
 	} {
 		x := c.add()
 		x.open()
-		frame.target = frame.seq
+		frame.Target = frame.Seq
 		liar.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
 			if _, err := s.Recv(); err != nil {
 				return err
 			}
-			if err := s.Send(frame.encode()); err != nil {
+			if err := s.Send(frame.Encode()); err != nil {
 				return err
 			}
 			_, err := s.Recv()

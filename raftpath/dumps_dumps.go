@@ -17,6 +17,7 @@ import (
 	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -136,7 +137,7 @@ func (d *dumps) take(seq uint64, snapshot *store.Snapshot) {
 	}
 	d.busy.Add(1)
 	d.wg.Go(func() {
-		one := dump{seq: seq, index: indexOf(seq)}
+		one := dump{seq: seq, index: wire.IndexOf(seq)}
 		d.writing.Lock()
 		err := d.write(&one, snapshot)
 		d.writing.Unlock()
@@ -195,14 +196,14 @@ func (d *dumps) newest(known uint64) (one dump, proof []byte, ok bool) {
 
 // retake makes a dump of a state that was just fetched: this node lacks the entries
 // before it, and may be the next one to be asked. The caller holds Applying.
-func (d *dumps) retake(m stateHeader) {
+func (d *dumps) retake(m wire.StateHeader) {
 	if d.Prover == nil || !d.makesDumps() {
 		return
 	}
-	err := d.Store.UpdateLocal(func(tx machine.Tx) error { return tx.Put(store.RecordKey(m.seq), m.last) })
+	err := d.Store.UpdateLocal(func(tx machine.Tx) error { return tx.Put(store.RecordKey(m.Seq), m.Last) })
 	snapshot, failed := d.Store.SnapshotFinal()
 	if failed == nil {
-		d.take(m.seq, snapshot)
+		d.take(m.Seq, snapshot)
 	}
 	if err = errors.Join(err, failed); err != nil {
 		d.log.Warn("this node cannot serve the state that it has fetched", "err", err)
@@ -215,7 +216,7 @@ func (d *dumps) dropBefore(seq uint64, anyway bool) (err error) {
 		return nil
 	}
 	if newest, _, _ := d.newest(0); newest.seq < seq && !anyway {
-		return purgeWaits("no later snapshot is signed")
+		return wire.PurgeWaits("no later snapshot is signed")
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -224,7 +225,7 @@ func (d *dumps) dropBefore(seq uint64, anyway bool) (err error) {
 		defer d.writing.Unlock()
 	}
 	if !idle || d.busy.Load() > 0 {
-		return purgeWaits("a snapshot is being written")
+		return wire.PurgeWaits("a snapshot is being written")
 	}
 	d.list = slices.DeleteFunc(d.list, func(one dump) bool { return one.seq < seq })
 	entries, err := os.ReadDir(d.dir)

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -37,7 +38,7 @@ func TestTheNewestSignedDumpStaysWithTheEntriesAfterIt(t *testing.T) {
 		d.take(seq+1, snapshot)
 		d.Wait()
 	}
-	if err := d.dropBefore(3, false); codeOf(err) != codeNotReady {
+	if err := d.dropBefore(3, false); wire.CodeOf(err) != wire.CodeNotReady {
 		t.Errorf("a purge of the only signed dump: %v", err)
 	}
 	if from := d.neededFrom(); from != 2 || len(d.list) != 2 {

@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // guard is the guard of this run of raft. Raft's goroutines may use it before
@@ -61,13 +62,13 @@ func (x *run) otherVoters() []string {
 }
 
 // inGroup reads a request's tag, and returns the run of raft that it is for.
-func (p *Path) inGroup(r *reader) (*run, error) {
-	named := r.tag()
+func (p *Path) inGroup(r *wire.Reader) (*run, error) {
+	named := r.Tag()
 	switch x := p.running(); {
-	case r.err != nil:
-		return nil, errRequest
+	case r.Err != nil:
+		return nil, wire.ErrRequest
 	case x == nil || x.t.stopped():
-		return nil, errStopped
+		return nil, wire.ErrStopped
 	case x.t.tag != named:
 		return nil, machine.Refuse(p2p.CodeWrongGeneration, "", "this node is in another Raft group")
 	default:
@@ -75,27 +76,27 @@ func (p *Path) inGroup(r *reader) (*run, error) {
 	}
 }
 
-// askElected asks another voter about a candidate's election.
+// wire.AskElected asks another voter about a candidate's election.
 func (x *run) askElected(voter, candidate string, term uint64) (guard.Word, error) {
 	ctx, cancel := context.WithTimeout(x.tasks.ctx, x.cfg.Timing.Heartbeat/2)
 	defer cancel()
-	request := append(binary.BigEndian.AppendUint64([]byte{askElected}, term), x.t.tag[:]...)
+	request := append(binary.BigEndian.AppendUint64([]byte{wire.AskElected}, term), x.t.tag[:]...)
 	reply, err := x.cfg.Host.Call(ctx, voter, p2p.Forward, append(request, candidate...))
 	if err != nil {
 		return guard.Unknown, err
 	}
 	if len(reply) != 1 || guard.Word(reply[0]) > guard.No {
-		return guard.Unknown, errFrame
+		return guard.Unknown, wire.ErrFrame
 	}
 	return guard.Word(reply[0]), nil
 }
 
 func (p *Path) serveElected(body []byte) ([]byte, error) {
-	r := newReader(body)
-	term := r.position()
+	r := wire.NewReader(body)
+	term := r.Position()
 	x, err := p.inGroup(r)
 	if err != nil {
 		return nil, err
 	}
-	return []byte{byte(x.t.guard.Elected(string(r.b), term))}, nil
+	return []byte{byte(x.t.guard.Elected(string(r.Rest), term))}, nil
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 func TestOffersAreTheLeadersOfTheTerm(t *testing.T) {
@@ -24,7 +25,8 @@ func TestOffersAreTheLeadersOfTheTerm(t *testing.T) {
 			"an old one of the leader's": {l, term - 1, false},
 			"a follower's":               {f[1], term, false},
 		} {
-			if _, err := parseReply(f[0].path.takeOffer(f[0].path.running(), x.from.id, offer{x.term, anchor{1, 1, 0}})); (err == nil) != x.ok {
+			if _, err := wire.ParseReply(f[0].path.takeOffer(f[0].path.running(), x.from.id,
+				wire.Offer{Term: x.term, Anchor: wire.Anchor{Index: 1, Term: 1, Seq: 0}})); (err == nil) != x.ok {
 				return fmt.Errorf("%s: %w", name, err)
 			}
 		}
@@ -38,7 +40,7 @@ func TestWhatALeaderSendsFromBeforeTheLogsBeginningIsCutToIt(t *testing.T) {
 	c := newCluster(t, 1, short())
 	c.history(20)
 	r := c.leader().path.running()
-	first, term := r.disk.anchors.get().index, r.disk.anchors.get().term
+	first, term := r.disk.anchors.get().Index, r.disk.anchors.get().Term
 	message := func(prev uint64, terms ...uint64) *guard.Append {
 		m := &guard.Append{Term: term + 5, Prev: prev, PrevTerm: term, Commit: first + 10}
 		for i, at := range terms {

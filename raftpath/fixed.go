@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // In a group with a fixed leader only that voter stands for election, and the others take
@@ -65,11 +66,11 @@ func (x *run) hearing(term uint64, answer func() []byte) func() []byte {
 		defer l.mu.Unlock()
 		l.pending, l.waiting = l.pending-1, time.Now()
 		// A leader whose messages are refused, here or by Raft for their term, is as good as silent.
-		if _, err := parseReply(reply); err == nil && term == x.r.CurrentTerm() {
+		if _, err := wire.ParseReply(reply); err == nil && term == x.r.CurrentTerm() {
 			l.hear(term, x.cfg.Timing.Heartbeat/4)
-		} else if codeOf(err) == guard.CodeClock {
+		} else if wire.CodeOf(err) == guard.CodeClock {
 			l.ahead = true
-		} else if term < x.r.CurrentTerm() || codeOf(err) == guard.CodeNotLed {
+		} else if term < x.r.CurrentTerm() || wire.CodeOf(err) == guard.CodeNotLed {
 			x.out.mark(&x.out.refused)
 		}
 		return reply
@@ -108,7 +109,7 @@ func (x *run) observeLeader(o *Observation) {
 		o.Unheard = max(l.waiting.Sub(l.heard), 0)
 	}
 	if l.ahead {
-		o.Skew, l.ahead = 2*millis(guard.MaxAhead), false
+		o.Skew, l.ahead = 2*wire.Millis(guard.MaxAhead), false
 	}
 	o.Fixed, o.Leader, o.Alive = true, l.fixed, l.greeted && o.Unheard < recent
 }

@@ -10,11 +10,12 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // fixedGroup is generation 1 of a driven cluster, which node 0 leads.
 func (d *driven) fixedGroup() Group {
-	g := d.group(1, 1, logHead{})
+	g := d.group(1, 1, wire.LogHead{})
 	g.Leader = func() (string, error) { return d.nodes[0].id, nil }
 	return g
 }
@@ -34,18 +35,18 @@ func TestAFollowerCannotChangeTheTermOfAFixedLeader(t *testing.T) {
 	d.order("before", d.nodes...)
 	term := d.nodes[0].path.Status().Term
 	evil := d.capture(func(frame []byte) []byte {
-		if frame[0] == kindVote {
-			return encodeVoteReply(term+1, false)
+		if frame[0] == wire.KindVote {
+			return wire.EncodeVoteReply(term+1, false)
 		}
-		return encodeAppendReply(&raft.AppendEntriesResponse{Term: term + 1})
+		return wire.EncodeAppendReply(&raft.AppendEntriesResponse{Term: term + 1})
 	})
 	d.goesOn(func(to *node) {
 		for _, m := range [][]byte{
-			encodeVote(&guard.Vote{Term: term + 1, LastIndex: 1 << 40, LastTerm: term}),
-			encodeVote(&guard.Vote{Term: term + 1, LastIndex: 1 << 40, LastTerm: term, Pre: true}),
-			encodeAppend(&guard.Append{Term: term + 1}),
-			encodeAppend(&guard.Append{Term: term - 1}),
-			offer{term + 1, anchor{1 << 40, 1, 1 << 40}}.encode(),
+			wire.EncodeVote(&guard.Vote{Term: term + 1, LastIndex: 1 << 40, LastTerm: term}),
+			wire.EncodeVote(&guard.Vote{Term: term + 1, LastIndex: 1 << 40, LastTerm: term, Pre: true}),
+			wire.EncodeAppend(&guard.Append{Term: term + 1}),
+			wire.EncodeAppend(&guard.Append{Term: term - 1}),
+			wire.Offer{Term: term + 1, Anchor: wire.Anchor{Index: 1 << 40, Term: 1, Seq: 1 << 40}}.Encode(),
 		} {
 			if err := evil.ask(to, m); code(err) != guard.CodeNotLed {
 				t.Errorf("node %d responds to a message of kind %d with %v", to.i, m[0], err)
@@ -104,7 +105,8 @@ func TestAFollowerReplacesNoEntryOfAFixedLeader(t *testing.T) {
 	last, term := x.r.LastIndex(), x.r.CurrentTerm()
 	entry := func(term uint64, action string) []byte {
 		data := encodeEntry(0, 0, to.path.state.get().stamp, [][]byte{[]byte(action)})
-		return encodeAppend(&guard.Append{Term: term, Prev: last, PrevTerm: x.r.CurrentTerm(), Entries: []*raft.Log{{Term: term, Data: data}}})
+		return wire.EncodeAppend(&guard.Append{Term: term, Prev: last, PrevTerm: x.r.CurrentTerm(),
+			Entries: []*raft.Log{{Term: term, Data: data}}})
 	}
 	first, second := entry(term, "uncommitted"), entry(term+1, "in its place")
 	if err := leader.ask(to, first); err != nil || x.r.LastIndex() != last+1 {
@@ -128,7 +130,8 @@ func TestAFixedLeaderCannotRepeatATimeThatIsAhead(t *testing.T) {
 	x := to.path.running()
 	term, data := x.r.CurrentTerm(), encodeEntry(0, 0, to.path.state.get().stamp, [][]byte{[]byte("again")})
 	after := func(prev uint64) []byte {
-		return encodeAppend(&guard.Append{Term: term, Prev: prev, PrevTerm: term, Entries: []*raft.Log{{Term: term, Data: data}}})
+		return wire.EncodeAppend(&guard.Append{Term: term, Prev: prev, PrevTerm: term,
+			Entries: []*raft.Log{{Term: term, Data: data}}})
 	}
 	if err := leader.ask(to, after(x.r.LastIndex()+5)); err != nil { // or the leader never learns where the log ends
 		t.Errorf("an entry after a gap is judged: %v", err)
@@ -149,7 +152,7 @@ func TestALeaderResignsOnlyOnceAllItsEntriesAreFinal(t *testing.T) {
 			t.Fatalf("resigned before the entry is final, or %v", err)
 		}
 	}
-	leader.path.Finalize(head.size)
+	leader.path.Finalize(head.Size)
 	eventually(t, "the resignation", func() bool { return leader.path.Observe().Resigned })
 	d.begin(d.group(1, 2, head), d.nodes...)
 	if err := <-done; err != nil {
@@ -206,7 +209,7 @@ func TestAResetSubmitsAllEntriesAgainThatAFollowerHasNotApplied(t *testing.T) {
 		m.Entries = append(m.Entries, &raft.Log{Term: m.Term,
 			Data: encodeEntry(0, 0, to.path.state.get().stamp, [][]byte{{'a', byte('A' + i)}})})
 	}
-	if err := leader.ask(to, encodeAppend(m)); err != nil {
+	if err := leader.ask(to, wire.EncodeAppend(m)); err != nil {
 		t.Fatal(err)
 	}
 	d.begin(d.group(1, 2, to.head()), d.nodes...)
@@ -241,7 +244,7 @@ func TestALeaderIsHeardWhileItsMessageWaitsForThisNode(t *testing.T) {
 func TestAGroupThatIsResumedWithoutSignaturesLosesItsFixedLeader(t *testing.T) {
 	d := newFixed(t, 4, quick)
 	x := d.nodes[1]
-	for _, g := range []Group{d.group(1, 1, logHead{}), d.fixedGroup()} {
+	for _, g := range []Group{d.group(1, 1, wire.LogHead{}), d.fixedGroup()} {
 		x.kill()
 		x.start()
 		if d.begin(g, x); !x.path.Observe().Elected {

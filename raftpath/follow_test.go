@@ -7,10 +7,11 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 func TestAMemberThatHoldsAnObserverBackIsLeft(t *testing.T) {
-	beat := func(target uint64) []byte { return beatFrame{target: target}.append([]byte{syncBeat}) }
+	beat := func(target uint64) []byte { return wire.BeatFrame{Target: target}.Append([]byte{wire.SyncBeat}) }
 	for name, c := range map[string]struct {
 		lacking time.Duration                                    // the voters have signed more
 		first   bool                                             // the observer has no state yet
@@ -21,9 +22,9 @@ func TestAMemberThatHoldsAnObserverBackIsLeft(t *testing.T) {
 		"it has given nothing":        {first: true, sends: func(uint64, []byte, int) []byte { return beat(0) }},
 		"it sends the state byte by byte": {first: true, sends: func(_ uint64, state []byte, i int) []byte {
 			if i == 0 {
-				return stateHeader{size: int64(len(state)), seq: 1 << 30}.encode()
+				return wire.StateHeader{Size: int64(len(state)), Seq: 1 << 30}.Encode()
 			}
-			return []byte{syncData, state[i-1]}
+			return []byte{wire.SyncData, state[i-1]}
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -53,7 +54,7 @@ func TestAMemberThatHoldsAnObserverBackIsLeft(t *testing.T) {
 					if err := s.Send(c.sends(entries, state.Bytes(), i)); err != nil {
 						return err
 					}
-					time.Sleep(syncEvery / 10)
+					time.Sleep(wire.SyncEvery / 10)
 				}
 				return nil
 			})

@@ -3,6 +3,8 @@ package raftpath
 import (
 	"context"
 	"time"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // The sync stream runs beside Raft. This file decides when it is needed, and what its reports mean for the group.
@@ -41,25 +43,25 @@ func (f *starvation) needed() bool {
 		f.starved = now
 	}
 	return x.pollShutOut() || now.Sub(f.led) > p.cfg.Timing.Heartbeat/2 || now.Sub(f.starved) < followMore || x.closed.Load() ||
-		p.state.get().seq < x.cursor.Load().seq
+		p.state.get().seq < x.cursor.Load().Seq
 }
 
-func (v nodeView) Heard(m beatFrame, queued bool) {
+func (v nodeView) Heard(m wire.BeatFrame, queued bool) {
 	p := v.p
 	if x := p.running(); x == nil {
-		p.hear(m.leader, m.target)
-	} else if m.leader != "" && !queued && p.state.get().seq >= m.target {
+		p.hear(m.Leader, m.Target)
+	} else if m.Leader != "" && !queued && p.state.get().seq >= m.Target {
 		x.markSynced()
 	}
-	if !p.cfg.Provisional && m.group.epoch > 0 {
-		p.enterPlain(m.group)
+	if !p.cfg.Provisional && m.Group.Epoch > 0 {
+		p.enterPlain(m.Group)
 	}
 }
 
 func (v nodeView) Forked() {
 	if x := v.p.running(); x != nil {
 		x.closed.Store(true)
-		_ = x.diverge(x.cursor.Load().index) // for raft's callers
+		_ = x.diverge(x.cursor.Load().Index) // for raft's callers
 	}
 }
 

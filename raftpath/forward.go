@@ -3,6 +3,8 @@ package raftpath
 import (
 	"context"
 	"encoding/binary"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Each request of the forward protocol goes to the part that handles it.
@@ -10,40 +12,40 @@ import (
 // serveForward answers other nodes' requests.
 func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([]byte, error) {
 	if len(request) == 0 {
-		return nil, errRequest
+		return nil, wire.ErrRequest
 	}
 	switch body := request[1:]; request[0] {
-	case askSubmit, askUrgent:
-		watched := request[0] == askUrgent && p.isVoter(from)
+	case wire.AskSubmit, wire.AskUrgent:
+		watched := request[0] == wire.AskUrgent && p.isVoter(from)
 		x := p.running()
 		if x == nil {
-			return nil, notLeader("")
+			return nil, wire.NotLeader("")
 		}
 		return p.admission.serveSubmit(ctx, x.lead, from, body, watched)
-	case askRead:
+	case wire.AskRead:
 		index, err := p.reads.leaderIndex(ctx)
 		if err != nil {
 			return nil, err
 		}
 		return binary.BigEndian.AppendUint64(nil, index), nil
-	case askStanding:
+	case wire.AskStanding:
 		return p.serveStanding(body), nil
-	case askElected:
+	case wire.AskElected:
 		return p.serveElected(body)
-	case askSucceed:
+	case wire.AskSucceed:
 		return p.serveSucceed(from, body)
-	case askTail:
+	case wire.AskTail:
 		if err := p.tails.enter(from, maxPeerTails); err != nil {
 			return nil, err
 		}
 		defer p.tails.leave(from)
 		return p.state.serveTail(body)
-	case askWitness:
+	case wire.AskWitness:
 		return nil, p.watched.serve(from, body)
-	case askRecent:
+	case wire.AskRecent:
 		return nil, p.stamps.serve(from)
 	}
-	return nil, errRequest
+	return nil, wire.ErrRequest
 }
 
 // maxPeerTails is how many requests for a tail a peer may have open. Each reads up to a batch of entries.

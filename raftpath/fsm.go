@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // fsm is what raft delivers committed entries to.
@@ -45,12 +46,12 @@ func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	return answers
 }
 
-// deliverInParts is deliver for at most [maxEntryBytes] at a time, so that the overlay's bound holds
+// deliverInParts is deliver for at most [wire.MaxEntryBytes] at a time, so that the overlay's bound holds
 // within a batch.
 func (x *run) deliverInParts(logs []*raft.Log, answers []any) (done int, err error) {
 	for end := 0; done == end && end < len(logs) && err == nil; {
 		for size := 0; end < len(logs); end++ {
-			if size += len(logs[end].Data); size > maxEntryBytes && end > done {
+			if size += len(logs[end].Data); size > wire.MaxEntryBytes && end > done {
 				break
 			}
 		}
@@ -81,8 +82,8 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 	if x.endedAt(state) {
 		return 0, errGroupEnded
 	}
-	for ; done < len(entries) && at.seq+uint64(done) < state.seq; done++ {
-		if !x.state.holds(at.seq+uint64(done)+1, entries[done]) {
+	for ; done < len(entries) && at.Seq+uint64(done) < state.seq; done++ {
+		if !x.state.holds(at.Seq+uint64(done)+1, entries[done]) {
 			return 0, x.diverge(logs[done].Index)
 		}
 	}
@@ -99,8 +100,8 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 		answers[done+i] = &outcomes[i]
 	}
 	if done += len(outcomes); done > 0 {
-		x.cursor.Store(&anchor{logs[done-1].Index, logs[done-1].Term, at.seq + uint64(done)})
-		x.delivered(logs[:done], at.seq)
+		x.cursor.Store(&wire.Anchor{Index: logs[done-1].Index, Term: logs[done-1].Term, Seq: at.Seq + uint64(done)})
+		x.delivered(logs[:done], at.Seq)
 		x.owner.lags(logs[done-1].Index) // level again: forget since when it was not
 	}
 	if len(outcomes) > 0 && x.level.Load() && logs[done-1].Index >= x.r.CommitIndex() {
@@ -123,7 +124,7 @@ func (x *run) closeAfter(rest []*raft.Log) {
 		return
 	}
 	if next, ok := x.owner.closing(rest[0].Data); ok {
-		next.epoch, next.base = x.group.Epoch+1, x.cursor.Load().seq
+		next.Epoch, next.Base = x.group.Epoch+1, x.cursor.Load().Seq
 		x.tasks.spawn(func() { x.owner.enterPlain(next) })
 	}
 }
@@ -139,7 +140,7 @@ func (x *run) lockWhenDeliverable() error {
 			return errGroupEnded
 		default:
 		}
-		if x.state.get().seq >= x.cursor.Load().seq && !x.state.overlayFull() {
+		if x.state.get().seq >= x.cursor.Load().Seq && !x.state.overlayFull() {
 			return nil
 		}
 		x.state.applying.Unlock()
@@ -164,7 +165,7 @@ func (f *fsm) Snapshot() (raft.FSMSnapshot, error) {
 	if f.run.closed.Load() {
 		return nil, raft.ErrNothingNewToSnapshot
 	}
-	return fsmSnapshot{f.run, f.run.cursor.Load().seq}, nil
+	return fsmSnapshot{f.run, f.run.cursor.Load().Seq}, nil
 }
 
 // Restore implements raft.FSM. No snapshot ever reaches raft: see takeOffer.

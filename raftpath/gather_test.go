@@ -15,5 +15,5 @@ func TestACheckpointWakesAGatheringLeader(t *testing.T) {
 	head, p := d.order("first", d.nodes...), d.nodes[1].path
 	q := p.running().lead // of a follower, where nothing else takes the signal
 	q.Park(newPending([]byte("second")))
-	eventually(t, "the proposer to be woken", func() bool { p.Finalize(head.size); return q.Roused() })
+	eventually(t, "the proposer to be woken", func() bool { p.Finalize(head.Size); return q.Roused() })
 }

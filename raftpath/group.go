@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Group is one Raft group: fixed voters that continue the log from a base. A reset or
@@ -33,23 +34,23 @@ type Group struct {
 	Leader func() (string, error)
 }
 
-func (g Group) id() groupID { return groupID{g.Epoch, g.Generation} }
+func (g Group) id() wire.GroupID { return wire.GroupID{Epoch: g.Epoch, Generation: g.Generation} }
 
-func (g Group) compare(o Group) int { return g.id().compare(o.id()) }
+func (g Group) compare(o Group) int { return g.id().Compare(o.id()) }
 
 func (g Group) target() alignTarget { return alignTarget{g.base(), g.Voters, g.Holders} }
 
-func (g Group) base() logHead { return logHead{g.Size, g.Root} }
+func (g Group) base() wire.LogHead { return wire.LogHead{Size: g.Size, Root: g.Root} }
 
 // tag tells apart the groups that two starts of one generation lead to. An epoch's first
 // group has only one possible base.
-func (g Group) tag() tag {
+func (g Group) tag() wire.Tag {
 	b := binary.BigEndian.AppendUint64(nil, g.Epoch)
 	if g.Generation > 0 {
 		b = append(binary.BigEndian.AppendUint64(b, g.Generation), g.Root[:]...)
 	}
 	sum := sha256.Sum256(b)
-	return tag(sum[:])
+	return wire.Tag(sum[:])
 }
 
 func (g Group) dirName() string { return fmt.Sprintf("raft-%d-%d-%x", g.Epoch, g.Generation, g.tag()) }
@@ -74,14 +75,14 @@ func (p *Path) Begin(ctx context.Context, g Group) error {
 	p.life.Lock()
 	defer p.life.Unlock()
 	if p.ctx.Err() != nil {
-		return errStopped
+		return wire.ErrStopped
 	}
 	g.Voters = slices.Sorted(slices.Values(g.Voters))
 	if order := g.compare(p.Group()); order < 0 || order == 0 && p.begun {
 		return nil
 	}
-	p.keeper.remind(logHead{g.Signed, g.SignedRoot})
-	if g.id().compare(p.homes.Latest().group) == 0 {
+	p.keeper.remind(wire.LogHead{Size: g.Signed, Root: g.SignedRoot})
+	if g.id().Compare(p.homes.Latest().group) == 0 {
 		return p.resume(g)
 	}
 	if leader := p.leaderNow(); g.Generation == 0 && slices.Contains(g.Voters, leader) {
@@ -248,7 +249,7 @@ func (p *Path) MissingBase() (size uint64, missing time.Duration) {
 func (p *Path) Replay(size uint64, root [32]byte) (bool, error) {
 	p.life.Lock()
 	defer p.life.Unlock()
-	return p.homes.Replay(logHead{size, root})
+	return p.homes.Replay(wire.LogHead{Size: size, Root: root})
 }
 
 // makeHome makes the directory of a group that continues after entry base. The caller holds life.

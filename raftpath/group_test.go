@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 func TestOnlyFinalEntriesReachTheDiskAndARestartReplaysTheRest(t *testing.T) {
@@ -31,17 +32,17 @@ func TestOnlyFinalEntriesReachTheDiskAndARestartReplaysTheRest(t *testing.T) {
 	}
 	x := d.nodes[0]
 	if x.open(); x.head() != final {
-		t.Fatalf("the store holds %d entries, want %d", x.head().size, final.size)
+		t.Fatalf("the store holds %d entries, want %d", x.head().Size, final.Size)
 	}
-	if x.replays(logHead{signed.size, final.root}) || x.head() != final {
-		t.Errorf("a head that is not in the log was replayed up to entry %d", x.head().size)
+	if x.replays(wire.LogHead{Size: signed.Size, Root: final.Root}) || x.head() != final {
+		t.Errorf("a head that is not in the log was replayed up to entry %d", x.head().Size)
 	}
 	if !x.replays(signed) || x.head() != signed || x.finalHas("signed") {
-		t.Errorf("replayed up to entry %d, want %d and not final", x.head().size, signed.size)
+		t.Errorf("replayed up to entry %d, want %d and not final", x.head().Size, signed.Size)
 	}
-	d.begin(d.group(1, 0, logHead{}), x)
+	d.begin(d.group(1, 0, wire.LogHead{}), x)
 	index := x.path.running().floor()
-	if index <= x.path.running().disk.anchors.get().index {
+	if index <= x.path.running().disk.anchors.get().Index {
 		t.Errorf("only entries up to index %d are safe from a leader, and no replayed one", index)
 	}
 	other := &guard.Append{Entries: []*raft.Log{{Index: index, Term: 9, Data: []byte("other")}}}
@@ -50,7 +51,7 @@ func TestOnlyFinalEntriesReachTheDiskAndARestartReplaysTheRest(t *testing.T) {
 	}
 	for _, y := range d.nodes {
 		y.start()
-		d.begin(d.group(1, 0, logHead{}), y)
+		d.begin(d.group(1, 0, wire.LogHead{}), y)
 	}
 	if d.order("after", d.nodes...); x.get("a/later") == "" || d.revoked[0].Load() != 0 {
 		t.Error("the restart has lost an ordered action")
@@ -102,7 +103,7 @@ func TestRevokedEntriesAndThoseOfABaseSurviveARestart(t *testing.T) {
 	}
 	for _, x := range d.nodes {
 		if x.open(); !x.replays(low) || x.replays(certified) {
-			t.Fatalf("node %d replays up to entry %d, want the base %d", x.i, x.head().size, low.size)
+			t.Fatalf("node %d replays up to entry %d, want the base %d", x.i, x.head().Size, low.Size)
 		}
 		x.start()
 	}
@@ -124,7 +125,7 @@ func TestAResumedGroupKeepsRevokedEntriesUntilItHasAttestedOneOfItsOwn(t *testin
 	x.open()
 	x.replays(low)
 	d.begin(g, x)
-	x.path.Finalize(low.size)
+	x.path.Finalize(low.Size)
 	x.path.flusher.write()
 	if _, kept, err := x.path.state.linkTo(revoked); !kept || err != nil {
 		t.Errorf("the revoked entry is kept: %t, %v", kept, err)
@@ -137,8 +138,8 @@ func TestEntriesThatDoNotLeadToTheBaseAreFetchedElsewhere(t *testing.T) {
 	x, liar, holder := d.nodes[0], d.nodes[1], d.nodes[2]
 	base := holder.forge("true")
 	liar.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) {
-		return link{base.size, before, encodeEntry(0, 0, x.path.state.get().stamp,
-			[][]byte{[]byte("false")})}.append(nil), nil
+		return wire.Link{Seq: base.Size, Before: before,
+			Entry: encodeEntry(0, 0, x.path.state.get().stamp, [][]byte{[]byte("false")})}.Append(nil), nil
 	})
 	x.host.Cut(liar.id) // streams from before
 	x.host.Heal(liar.id)
@@ -149,7 +150,7 @@ func TestEntriesThatDoNotLeadToTheBaseAreFetchedElsewhere(t *testing.T) {
 	g := d.group(1, 1, base)
 	g.Holders = []string{liar.id, holder.id}
 	if d.begin(g, x); x.head() != base || x.get("a/false") != "" || x.path.Fatal() != nil {
-		t.Errorf("the node is at entry %d (%v)", x.head().size, x.path.Fatal())
+		t.Errorf("the node is at entry %d (%v)", x.head().Size, x.path.Fatal())
 	}
 }
 
@@ -157,7 +158,7 @@ func TestABaseThatContradictsFinalStateHaltsTheNode(t *testing.T) {
 	d := newDriven(t, 1, quick)
 	x := d.nodes[0]
 	head := d.attest("one", x)
-	head.root[0]++
+	head.Root[0]++
 	if err := x.path.Begin(t.Context(), d.group(1, 1, head)); err == nil || code(x.path.Fatal()) != CodeContradicted || !x.finalHas("one") {
 		t.Errorf("Begin: %v; halted by %v", err, x.path.Fatal())
 	}
@@ -191,7 +192,7 @@ func TestABaseThatIsOvertakenWhileItIsFetchedHaltsNoNode(t *testing.T) {
 	d := newDriven(t, 1, quick)
 	x := d.nodes[0]
 	lost := d.attest("one", x)
-	lost.root[0]++
+	lost.Root[0]++
 	if _, err := x.path.aligner.alignWith(t.Context(), new(offeredTails), x.id, lost, time.Minute,
 		firstTailBytes); err == nil || x.path.Fatal() != nil {
 		t.Errorf("fetching: %v; halted by %v", err, x.path.Fatal())
@@ -246,7 +247,7 @@ func TestNothingIsAppliedInAGroupAfterItsLastEntry(t *testing.T) {
 	}()
 	base := l.head()
 	d.begin(d.group(2, 0, base), d.nodes...)
-	if got, want := <-waiting, fmt.Sprint("waits at ", base.size+1); got != want {
+	if got, want := <-waiting, fmt.Sprint("waits at ", base.Size+1); got != want {
 		t.Errorf("the action that waited: %q, want %q", got, want)
 	}
 }
@@ -255,19 +256,19 @@ func TestMessagesOfAnotherGroupAndVotesForAStoppedLeaderAreRefused(t *testing.T)
 	d := newDriven(t, 4, patient)
 	base := d.attest("one", d.nodes...)
 	stopped, x := d.nodes[0], d.nodes[1]
-	old := x.path.running().t.tagged(encodeAppend(&guard.Append{Term: 1 << 10}))
+	old := x.path.running().t.tagged(wire.EncodeAppend(&guard.Append{Term: 1 << 10}))
 	g := d.group(1, 1, base)
 	g.Shunned = []string{stopped.id}
 	d.begin(g, x)
 	r := x.path.running()
-	vote := r.t.tagged(encodeVote(&guard.Vote{Term: 2, LastIndex: 1 << 20, LastTerm: 1, Pre: true}))
+	vote := r.t.tagged(wire.EncodeVote(&guard.Vote{Term: 2, LastIndex: 1 << 20, LastTerm: 1, Pre: true}))
 	for _, c := range []struct {
 		from  *node
 		frame []byte
 		want  string
 	}{{d.nodes[2], old, p2p.CodeWrongGeneration}, {d.nodes[2], vote, ""}, {stopped, vote, guard.CodeNotLed}} {
-		_, err := parseReply(x.path.receive(c.from.id, c.frame)())
-		if codeOf(err) != c.want {
+		_, err := wire.ParseReply(x.path.receive(c.from.id, c.frame)())
+		if wire.CodeOf(err) != c.want {
 			t.Errorf("from node %d: %v, want %q", c.from.i, err, c.want)
 		}
 	}
@@ -305,14 +306,14 @@ func TestOneVotersEntriesCannotMakeANodeRevokeItsOwn(t *testing.T) {
 	d.order("ordered", d.nodes...)
 	f := &follower{client: x.path.fetcher}
 	for _, peer := range []string{d.nodes[1].id, d.nodes[1].id, "an observer"} {
-		f.disproved(peer, errFrame)
+		f.disproved(peer, wire.ErrFrame)
 	}
 	if x.get("a/ordered") == "" {
 		t.Fatal("one voter was enough")
 	}
 	eventually(t, "the revocation", func() bool {
-		f.disproved(d.nodes[1].id, errFrame)
-		f.disproved(d.nodes[2].id, errFrame)
+		f.disproved(d.nodes[1].id, wire.ErrFrame)
+		f.disproved(d.nodes[2].id, wire.ErrFrame)
 		return x.get("a/ordered") == ""
 	})
 }
@@ -357,16 +358,18 @@ func TestAForcedEntryIsFinalAndIsAppliedOnce(t *testing.T) {
 	d.order("above", d.nodes...)
 	entry := encodeEntry(0, 0, x.path.cfg.Clock(), [][]byte{[]byte("close")})
 	accept := func(machine.Tx) error { return nil }
-	if err := x.path.Force(t.Context(), d.group(1, 0, base), entry, func(machine.Tx) error { return errRequest }); code(err) != code(errRequest) || x.entries() != base.size {
-		t.Fatalf("%d entries after a base of %d and a refused entry: %v", x.entries(), base.size, err)
+	if err := x.path.Force(t.Context(), d.group(1, 0, base), entry, func(machine.Tx) error {
+		return wire.ErrRequest
+	}); code(err) != code(wire.ErrRequest) || x.entries() != base.Size {
+		t.Fatalf("%d entries after a base of %d and a refused entry: %v", x.entries(), base.Size, err)
 	}
 	for range 2 {
 		if err := x.path.Force(t.Context(), d.group(1, 0, base), entry, accept); err != nil {
 			t.Fatal(err)
 		}
 		x.kill()
-		if x.start(); x.entries() != base.size+1 || !x.finalHas("close") || x.get("a/above") != "" {
-			t.Fatalf("%d entries after a base of %d", x.entries(), base.size)
+		if x.start(); x.entries() != base.Size+1 || !x.finalHas("close") || x.get("a/above") != "" {
+			t.Fatalf("%d entries after a base of %d", x.entries(), base.Size)
 		}
 	}
 	if err := x.path.Force(t.Context(), d.group(1, 0, base), encodeEntry(0, 0, 1, nil), accept); code(err) != CodeContradicted {
@@ -381,9 +384,10 @@ func TestAnOfferCannotEraseAppliedEntriesOrSkipUnattestedOnes(t *testing.T) {
 	head := d.order("one", d.nodes...)
 	d.underOneLeader(func(l *node, term uint64) error {
 		x := d.without(l)[0].path
-		for seq, want := range map[uint64]string{head.size: CodeDiverged, head.size + 1: CodeNotReady} {
-			_, err := parseReply(x.takeOffer(x.running(), l.id, offer{term, anchor{1 << 20, term, seq}}))
-			if code(err) != want || x.running().disk.anchors.get().index != 1 {
+		for seq, want := range map[uint64]string{head.Size: CodeDiverged, head.Size + 1: CodeNotReady} {
+			_, err := wire.ParseReply(x.takeOffer(x.running(), l.id,
+				wire.Offer{Term: term, Anchor: wire.Anchor{Index: 1 << 20, Term: term, Seq: seq}}))
+			if code(err) != want || x.running().disk.anchors.get().Index != 1 {
 				return fmt.Errorf("an offer of entry %d: %w, want %s", seq, err, want)
 			}
 		}

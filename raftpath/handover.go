@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // rest is a pause in which a leader proposes nothing.
@@ -22,14 +23,16 @@ type rest struct {
 // meanwhile goes to the successor. It errs when ctx ends before, and this node
 // then goes on leading. A fixed leader resigns: see [Path.Resign].
 func (p *Path) HandOver(ctx context.Context) error {
-	return p.handOver(ctx, false, func(s standing) bool { return s.raft })
+	return p.handOver(ctx, false, func(s wire.Standing) bool { return s.Raft })
 }
 
 // StepDown is [Path.HandOver] for a node that stays as a follower, and so still counts for the majority.
-func (p *Path) StepDown(ctx context.Context) error { return p.handOver(ctx, true, standing.hasRoom) }
+func (p *Path) StepDown(ctx context.Context) error {
+	return p.handOver(ctx, true, wire.Standing.HasRoom)
+}
 
 // handOver is HandOver to a voter that may succeed. stays says that this node then follows.
-func (p *Path) handOver(ctx context.Context, stays bool, may func(standing) bool) error {
+func (p *Path) handOver(ctx context.Context, stays bool, may func(wire.Standing) bool) error {
 	return p.stepAside(ctx, func(x *run, term uint64) error {
 		if x.fixedLeader() != "" {
 			return x.resign(ctx, stays)
@@ -52,7 +55,7 @@ func (p *Path) stepAside(ctx context.Context, replace func(x *run, term uint64) 
 	select {
 	case x.rests <- r:
 	case <-x.quit:
-		return errStopped
+		return wire.ErrStopped
 	case <-ctx.Done():
 		return ctx.Err()
 	}
@@ -68,7 +71,7 @@ func (p *Path) stepAside(ctx context.Context, replace func(x *run, term uint64) 
 }
 
 // succession finds a successor, tells the voters of it, and waits until it leads.
-func (x *run) succession(ctx context.Context, term uint64, may func(standing) bool) error {
+func (x *run) succession(ctx context.Context, term uint64, may func(wire.Standing) bool) error {
 	heir, err := x.heir(ctx, may)
 	if err != nil {
 		return err
@@ -77,7 +80,7 @@ func (x *run) succession(ctx context.Context, term uint64, may func(standing) bo
 	if err := x.t.guard.HandOver(x.id, heir, term); err != nil {
 		return err
 	}
-	request := binary.BigEndian.AppendUint64([]byte{askSucceed}, term)
+	request := binary.BigEndian.AppendUint64([]byte{wire.AskSucceed}, term)
 	request = append(append(request, x.t.tag[:]...), heir...)
 	// The successor is told last: the others must know when it asks for their votes.
 	others := slices.DeleteFunc(x.otherVoters(), func(id string) bool { return id == heir })
@@ -101,7 +104,7 @@ func (x *run) succession(ctx context.Context, term uint64, may func(standing) bo
 		select {
 		case <-poll.C:
 		case <-x.quit:
-			return errStopped
+			return wire.ErrStopped
 		case <-ctx.Done():
 			return ctx.Err()
 		}
@@ -115,7 +118,7 @@ func (x *run) tell(ctx context.Context, id string, request []byte) {
 }
 
 // heir is the first voter that may succeed and whose log is as long as this node's.
-func (x *run) heir(ctx context.Context, may func(standing) bool) (string, error) {
+func (x *run) heir(ctx context.Context, may func(wire.Standing) bool) (string, error) {
 	for {
 		found := make(chan string, len(x.group.Voters))
 		asked, silent := 0, 0
@@ -129,7 +132,7 @@ func (x *run) heir(ctx context.Context, may func(standing) bool) (string, error)
 				switch {
 				case err != nil:
 					found <- ""
-				case may(s) && s.group == x.t.tag && s.last >= x.r.LastIndex():
+				case may(s) && s.Group == x.t.tag && s.Last >= x.r.LastIndex():
 					found <- id
 				default:
 					found <- x.id // not yet
@@ -156,7 +159,7 @@ func (x *run) heir(ctx context.Context, may func(standing) bool) (string, error)
 		select {
 		case <-time.After(10 * time.Millisecond):
 		case <-x.quit:
-			return "", errStopped
+			return "", wire.ErrStopped
 		case <-ctx.Done():
 			return "", ctx.Err()
 		}
@@ -166,13 +169,13 @@ func (x *run) heir(ctx context.Context, may func(standing) bool) (string, error)
 // serveSucceed hears from the leader who shall succeed it. The successor
 // stands for election at once, as after a time-out.
 func (p *Path) serveSucceed(from string, body []byte) ([]byte, error) {
-	r := newReader(body)
-	term := r.position()
+	r := wire.NewReader(body)
+	term := r.Position()
 	x, err := p.inGroup(r)
 	if err != nil {
 		return nil, err
 	}
-	heir := string(r.b)
+	heir := string(r.Rest)
 	if err := x.t.guard.HandOver(from, heir, term); err != nil {
 		return nil, err
 	}

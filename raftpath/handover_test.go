@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 func TestALeaderHandsOver(t *testing.T) {
@@ -62,7 +63,7 @@ func TestAFailedHandoverLeavesTheLeader(t *testing.T) {
 		t.Errorf("a follower has nothing to hand over: %v", err)
 	}
 	// Only the leader names a successor.
-	request := binary.BigEndian.AppendUint64([]byte{askSucceed}, f.path.Status().Term)
+	request := binary.BigEndian.AppendUint64([]byte{wire.AskSucceed}, f.path.Status().Term)
 	if _, err := f.host.Call(context.Background(), followers[1].id, p2p.Forward, append(f.path.running().t.tagged(request), f.id...)); code(err) != guard.CodeNotLed {
 		t.Errorf("a follower that names itself: %v", err)
 	}
@@ -92,8 +93,9 @@ func defeatedHeir(t *testing.T, timing Timing) (x *run, grants func() bool) {
 	})
 	return x, func() bool {
 		term := x.r.CurrentTerm()
-		request := x.t.tagged(encodeVote(&guard.Vote{Pre: true, Term: term + 1, LastIndex: x.r.LastIndex() + 1, LastTerm: term}))
-		return bytes.Equal(heir.receive(other.id, request)(), encodeVoteReply(term+1, true))
+		request := x.t.tagged(wire.EncodeVote(&guard.Vote{Pre: true, Term: term + 1, LastIndex: x.r.LastIndex() + 1,
+			LastTerm: term}))
+		return bytes.Equal(heir.receive(other.id, request)(), wire.EncodeVoteReply(term+1, true))
 	}
 }
 

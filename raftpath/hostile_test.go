@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // capture turns a follower into a hostile voter: its raft is gone, its
@@ -37,14 +38,14 @@ func (c *cluster) capture(answer func(frame []byte) []byte) *node {
 			}
 			reply := answer(frame)
 			if reply == nil {
-				return errStopped
+				return wire.ErrStopped
 			}
 			if err := s.Send(reply); err != nil {
 				return err
 			}
 		}
 	})
-	x.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) { return nil, errStopped })
+	x.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) { return nil, wire.ErrStopped })
 	return x
 }
 
@@ -99,25 +100,27 @@ func TestOneVoterCannotEndOrdering(t *testing.T) {
 	term := func(x *node) uint64 { return x.path.Status().Term }
 	for name, attack := range map[string]func(evil, to *node){
 		"a heartbeat of a term beyond all others": func(evil, to *node) {
-			_ = evil.ask(to, encodeAppend(&guard.Append{Term: maxPosition - 1}))
+			_ = evil.ask(to, wire.EncodeAppend(&guard.Append{Term: wire.MaxPosition - 1}))
 		},
 		"heartbeats of the next term": func(evil, to *node) {
-			_ = evil.ask(to, encodeAppend(&guard.Append{Term: term(to) + 1}))
+			_ = evil.ask(to, wire.EncodeAppend(&guard.Append{Term: term(to) + 1}))
 		},
 		"heartbeats of this term": func(evil, to *node) {
-			_ = evil.ask(to, encodeAppend(&guard.Append{Term: term(to)}))
+			_ = evil.ask(to, wire.EncodeAppend(&guard.Append{Term: term(to)}))
 		},
 		"votes of the next term": func(evil, to *node) {
-			_ = evil.ask(to, encodeVote(&guard.Vote{Term: term(to) + 1, LastIndex: 1, LastTerm: 1}))
+			_ = evil.ask(to, wire.EncodeVote(&guard.Vote{Term: term(to) + 1, LastIndex: 1, LastTerm: 1}))
 		},
 		"votes of a term beyond all others": func(evil, to *node) {
-			_ = evil.ask(to, encodeVote(&guard.Vote{Term: maxPosition - 1, LastIndex: 1 << 40, LastTerm: 1 << 40}))
+			_ = evil.ask(to, wire.EncodeVote(&guard.Vote{Term: wire.MaxPosition - 1, LastIndex: 1 << 40,
+				LastTerm: 1 << 40}))
 		},
 		"offers of a log that begins above": func(evil, to *node) {
-			_ = evil.ask(to, offer{term(to), anchor{1 << 40, 1, 1 << 40}}.encode())
+			_ = evil.ask(to, wire.Offer{Term: term(to),
+				Anchor: wire.Anchor{Index: 1 << 40, Term: 1, Seq: 1 << 40}}.Encode())
 		},
 		"notices of a commit beyond the log": func(evil, to *node) {
-			m := encodeAppend(&guard.Append{Term: term(to), Prev: 1 << 40, PrevTerm: term(to), Commit: 1 << 40})
+			m := wire.EncodeAppend(&guard.Append{Term: term(to), Prev: 1 << 40, PrevTerm: term(to), Commit: 1 << 40})
 			_ = evil.host.Send(to.id, p2p.Notice, to.path.running().t.tagged(m))
 		},
 	} {
@@ -144,7 +147,7 @@ func TestAnswersWithHigherTermsDoNotUnseatTheLeader(t *testing.T) {
 	c.leader().submit("before")
 	for name, higher := range map[string]func(term uint64) uint64{
 		"the next term":            func(term uint64) uint64 { return term + 1 },
-		"a term beyond all others": func(uint64) uint64 { return maxPosition - 1 },
+		"a term beyond all others": func(uint64) uint64 { return wire.MaxPosition - 1 },
 	} {
 		var answers atomic.Int64
 		var repents atomic.Bool
@@ -153,10 +156,10 @@ func TestAnswersWithHigherTermsDoNotUnseatTheLeader(t *testing.T) {
 				return nil
 			}
 			term := higher(binary.BigEndian.Uint64(frame[1:]))
-			if frame[0] == kindVote {
-				return encodeVoteReply(term, false)
+			if frame[0] == wire.KindVote {
+				return wire.EncodeVoteReply(term, false)
 			}
-			return encodeAppendReply(&raft.AppendEntriesResponse{Term: term})
+			return wire.EncodeAppendReply(&raft.AppendEntriesResponse{Term: term})
 		})
 		c.leader()
 		eventually(t, "many answers with "+name, func() bool { return answers.Load() > 10 })

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // serveRaft serves one stream of the raft plane.
@@ -20,15 +21,15 @@ func (p *Path) serveRaft(_ context.Context, s *p2p.Stream) error {
 // receive decodes and checks one message and returns what is left to do in
 // its turn.
 func (p *Path) receive(from string, frame []byte) func() []byte {
-	refuse := func(err error) func() []byte { return func() []byte { return refusalReply(err) } }
+	refuse := func(err error) func() []byte { return func() []byte { return wire.RefusalReply(err) } }
 	run, frame, err := p.untag(frame)
 	if err != nil {
 		return refuse(err)
 	}
 	t := run.t
 	switch frame[0] {
-	case kindAppend:
-		m, err := decodeAppend(frame[1:])
+	case wire.KindAppend:
+		m, err := wire.DecodeAppend(frame[1:])
 		if err == nil {
 			err = t.guard.CheckLeader(from, m.Term)
 		}
@@ -36,8 +37,8 @@ func (p *Path) receive(from string, frame []byte) func() []byte {
 			return refuse(err)
 		}
 		return run.hearing(m.Term, func() []byte { return run.takeAppend(from, m) })
-	case kindVote:
-		m, err := decodeVote(frame[1:])
+	case wire.KindVote:
+		m, err := wire.DecodeVote(frame[1:])
 		if err == nil {
 			err = t.guard.Voter(from)
 		}
@@ -51,26 +52,26 @@ func (p *Path) receive(from string, frame []byte) func() []byte {
 			run.forgetWinner()
 			return t.takeVote(from, m)
 		}
-	case kindOffer:
-		m, err := decodeOffer(frame[1:])
+	case wire.KindOffer:
+		m, err := wire.DecodeOffer(frame[1:])
 		if err == nil {
-			err = t.guard.CheckLeader(from, m.term)
+			err = t.guard.CheckLeader(from, m.Term)
 		}
 		if err != nil {
 			return refuse(err)
 		}
 		return func() []byte { return p.takeOffer(run, from, m) }
 	}
-	return refuse(errFrame)
+	return refuse(wire.ErrFrame)
 }
 
 // untag takes the group's tag off the end of a frame, which is not empty then.
 func (p *Path) untag(frame []byte) (*run, []byte, error) {
-	end := len(frame) - len(tag{})
+	end := len(frame) - len(wire.Tag{})
 	if end < 1 {
-		return nil, nil, errFrame
+		return nil, nil, wire.ErrFrame
 	}
-	x, err := p.inGroup(newReader(frame[end:]))
+	x, err := p.inGroup(wire.NewReader(frame[end:]))
 	return x, frame[:end], err
 }
 
@@ -83,21 +84,21 @@ func (x *run) takeAppend(from string, m *guard.Append) []byte {
 	defer t.serial.Unlock()
 	given := x.fit(m)
 	if err := x.admitEntries(from, given); err != nil {
-		return refusalReply(err)
+		return wire.RefusalReply(err)
 	}
 	if m.Term >= x.r.CurrentTerm() { // a deposed leader may well have other entries: raft tells it the term
 		if err := x.keepsApplied(from, given); err != nil {
-			return refusalReply(err)
+			return wire.RefusalReply(err)
 		}
 	}
 	r, err := x.append(from, x.unapplied(given), given)
 	if err != nil {
-		return refusalReply(err)
+		return wire.RefusalReply(err)
 	}
 	if len(m.Entries) > 0 {
 		x.late()
 	}
-	return encodeAppendReply(r)
+	return wire.EncodeAppendReply(r)
 }
 
 // fit cuts off a message what lies before this node's anchor. All of that is
@@ -106,15 +107,15 @@ func (x *run) takeAppend(from string, m *guard.Append) []byte {
 // Nothing lies before a group's first anchor, the only one of term 1.
 func (x *run) fit(m *guard.Append) *guard.Append {
 	a := x.disk.anchors.get()
-	if m.Prev >= a.index || a.term == 1 || m.Prev == 0 && len(m.Entries) == 0 {
+	if m.Prev >= a.Index || a.Term == 1 || m.Prev == 0 && len(m.Entries) == 0 {
 		return m
 	}
-	given, known := *m, a.index-m.Prev // the last one known is at the anchor
-	given.Prev, given.PrevTerm = a.index, a.term
+	given, known := *m, a.Index-m.Prev // the last one known is at the anchor
+	given.Prev, given.PrevTerm = a.Index, a.Term
 	switch {
 	case uint64(len(m.Entries)) < known:
-		given.Entries, given.Commit = nil, min(m.Commit, a.index)
-	case m.Entries[known-1].Term != a.term:
+		given.Entries, given.Commit = nil, min(m.Commit, a.Index)
+	case m.Entries[known-1].Term != a.Term:
 		return m // no leader's: raft refuses it
 	default:
 		given.Entries = m.Entries[known:]
@@ -154,12 +155,12 @@ func (x *run) unapplied(m *guard.Append) *guard.Append {
 	if m.Prev > x.r.LastIndex() { // Raft takes none of them, and tells the leader where its log ends
 		rest.Entries = nil
 		return &rest
-	} else if applied <= x.cursor.Load().seq {
+	} else if applied <= x.cursor.Load().Seq {
 		return m
 	}
 	seq, err := x.seqAt(m.Prev)
 	for ; err == nil && seq < applied && len(rest.Entries) > 0; rest.Entries = rest.Entries[1:] {
-		if e := rest.Entries[0]; e.Type == raft.LogCommand && e.Index > x.cursor.Load().index {
+		if e := rest.Entries[0]; e.Type == raft.LogCommand && e.Index > x.cursor.Load().Index {
 			seq++
 		}
 	}

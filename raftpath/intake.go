@@ -88,7 +88,7 @@ func (w *window) last() uint64 { return w.after + uint64(len(w.slots)) }
 // update drops what Raft has delivered or replaced, and adds what it has appended.
 func (w *window) update(x *run) error {
 	at := *x.cursor.Load()
-	w.slots, w.after = w.slots[min(at.index-w.after, uint64(len(w.slots))):], at.index
+	w.slots, w.after = w.slots[min(at.Index-w.after, uint64(len(w.slots))):], at.Index
 	for len(w.slots) > 0 {
 		if term, err := x.termAt(w.last()); err == nil && term == w.slots[len(w.slots)-1].term {
 			break
@@ -100,9 +100,9 @@ func (w *window) update(x *run) error {
 		if err := x.disk.logs.GetLog(w.last()+1, &l); err != nil {
 			return err
 		}
-		w.slots = append(w.slots, slot{l.Term, len(l.Data), !w.opened && at.seq < state})
+		w.slots = append(w.slots, slot{l.Term, len(l.Data), !w.opened && at.Seq < state})
 		if l.Type == raft.LogCommand {
-			at.seq++
+			at.Seq++
 		}
 	}
 	w.opened = true

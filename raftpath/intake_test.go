@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // unpaidPrefix marks an action that the ledger refuses, and charges to nobody.
@@ -31,14 +32,14 @@ func TestAFollowerHoldsABoundedLogAboveTheAttestedHead(t *testing.T) {
 	d := newDriven(t, 4, patient)
 	d.attest("one", d.nodes...)
 	leader, x := d.leader(), d.followers()[0].path.running()
-	term, data := x.r.CurrentTerm(), make([]byte, maxEntryBytes)
+	term, data := x.r.CurrentTerm(), make([]byte, wire.MaxEntryBytes)
 	send := func(commit uint64, entry []byte) error {
 		last := x.r.LastIndex()
 		m := &guard.Append{Term: term, Prev: last, PrevTerm: term, Commit: commit, Entries: []*raft.Log{{Index: last + 1, Term: term, Data: entry}}}
-		_, err := parseReply(x.takeAppend(leader.id, m))
+		_, err := wire.ParseReply(x.takeAppend(leader.id, m))
 		return err
 	}
-	for range windowBytes / maxEntryBytes {
+	for range windowBytes / wire.MaxEntryBytes {
 		if err := send(0, data); err != nil {
 			t.Fatal(err)
 		}
@@ -47,12 +48,12 @@ func TestAFollowerHoldsABoundedLogAboveTheAttestedHead(t *testing.T) {
 	if err := send(0, data); code(err) != machine.CodeBusy || x.path().Observe().Excess {
 		t.Fatalf("beyond the window of uncommitted entries: %v, %+v", err, x.path().Observe())
 	}
-	first := full - windowBytes/maxEntryBytes + 1
+	first := full - windowBytes/wire.MaxEntryBytes + 1
 	if err := send(first, data); code(err) != machine.CodeBusy {
 		t.Fatalf("beyond the window of unattested entries: %v", err)
 	}
-	eventually(t, "the refused append's commit to be applied", func() bool { return x.cursor.Load().index == first })
-	x.path().Finalize(x.path().state.get().head.size)
+	eventually(t, "the refused append's commit to be applied", func() bool { return x.cursor.Load().Index == first })
+	x.path().Finalize(x.path().state.get().head.Size)
 	if err := send(first, data); err != nil || x.r.LastIndex() != full+1 {
 		t.Errorf("after attestation: %v", err)
 	}
@@ -95,7 +96,7 @@ func TestALeaderThatExceedsItsAllowanceIsRefusedAlsoInTheNextGroup(t *testing.T)
 			if name == "no entry" { // the leader is cut off
 				return
 			}
-			next := d.group(1, 1, logHead{})
+			next := d.group(1, 1, wire.LogHead{})
 			next.First = leader.id
 			d.begin(next, d.nodes...)
 			eventually(t, "the debt to count in the next group", func() bool { return x.path.Observe().Excess })
@@ -118,8 +119,9 @@ func TestAnHonestLeaderStopsOrderingWhatNobodyPaysFor(t *testing.T) {
 		}
 		eventually(t, "an answer", func() bool { return len(batch[0].done) > 0 })
 	}
-	if first, second, paid := <-offers[0].done, <-offers[1].done, <-offers[2].done; first.err != nil || second.err == nil || paid.err != nil {
-		t.Errorf("the unpaid actions get %v and %v, and the paid one %v", first.err, second.err, paid.err)
+	if first, second, paid := <-offers[0].done, <-offers[1].done, <-offers[2].done; first.Err != nil ||
+		second.Err == nil || paid.Err != nil {
+		t.Errorf("the unpaid actions get %v and %v, and the paid one %v", first.Err, second.Err, paid.Err)
 	}
 	d.order("three", d.nodes...)
 	if owed, _ := follower.path.debts.charge(debtor{id: leader.id}, 0, false, 0); owed.bytes >= 1<<19+4096 {
@@ -158,14 +160,14 @@ func TestAPeerHasABoundedNumberOfBatchesAtTheLeader(t *testing.T) {
 	d := newDriven(t, 1, patient)
 	d.order("one", d.nodes...)
 	p, release := d.nodes[0].path, make(chan struct{})
-	hold := func() *result {
+	hold := func() *wire.Result {
 		<-release
 		return nil
 	}
 	p.tamper.Store(&hold)
 	results := make(chan error)
 	forward := func(from string) {
-		_, err := p.serveForward(context.Background(), from, appendBytes([]byte{askSubmit, 1}, []byte("two")))
+		_, err := p.serveForward(context.Background(), from, wire.AppendBytes([]byte{wire.AskSubmit, 1}, []byte("two")))
 		results <- err
 	}
 	for range maxPeerBatches + 1 {
@@ -174,7 +176,7 @@ func TestAPeerHasABoundedNumberOfBatchesAtTheLeader(t *testing.T) {
 	if err := <-results; code(err) != CodeBusy {
 		t.Errorf("one batch too many: %v", err)
 	}
-	if _, err := p.serveForward(t.Context(), "flooding", []byte{askStanding}); err != nil {
+	if _, err := p.serveForward(t.Context(), "flooding", []byte{wire.AskStanding}); err != nil {
 		t.Errorf("another request of that peer: %v", err)
 	}
 	go forward("honest")

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -20,37 +21,37 @@ func (x *node) stopped(f func() error) error {
 }
 
 // serves reports whether a node could send the entry that leads to a head.
-func (x *node) serves(head logHead) bool {
+func (x *node) serves(head wire.LogHead) bool {
 	_, ok, err := x.path.state.linkTo(head)
 	noError(x.c.t, err)
 	return ok
 }
 
 func TestNoDeletionTakesASignedEntryUntilItIsFinalAndOnDisk(t *testing.T) {
-	for name, deletion := range map[string]func(x *node, signed anchor) error{
-		"a snapshot of Raft": func(x *node, signed anchor) error {
+	for name, deletion := range map[string]func(x *node, signed wire.Anchor) error{
+		"a snapshot of Raft": func(x *node, signed wire.Anchor) error {
 			disk := x.path.running().disk
-			sink, _ := disk.anchors.Create(raft.SnapshotVersionMax, signed.index, signed.term, raft.Configuration{}, 0, nil)
-			_, err := sink.Write(be(signed.seq))
+			sink, _ := disk.anchors.Create(raft.SnapshotVersionMax, signed.Index, signed.Term, raft.Configuration{}, 0, nil)
+			_, err := sink.Write(be(signed.Seq))
 			if err = errors.Join(err, sink.Close()); err != nil {
 				return err
 			}
-			return disk.logs.DeleteRange(0, signed.index)
+			return disk.logs.DeleteRange(0, signed.Index)
 		},
-		"an offer": func(x *node, signed anchor) error {
-			far := anchor{farIndex, signed.term, signed.seq}
+		"an offer": func(x *node, signed wire.Anchor) error {
+			far := wire.Anchor{Index: farIndex, Term: signed.Term, Seq: signed.Seq}
 			return x.stopped(func() error {
 				return x.path.homes.withDisk(func(d *disk) error { return x.path.keeper.emptyLog(d, far) })
 			})
 		},
-		"the next directory": func(x *node, _ anchor) error {
+		"the next directory": func(x *node, _ wire.Anchor) error {
 			return x.stopped(func() error { return x.path.makeHome(Group{Epoch: 2}, 0) })
 		},
-		"the purge of a directory": func(x *node, _ anchor) error {
+		"the purge of a directory": func(x *node, _ wire.Anchor) error {
 			return x.stopped(func() error { return x.path.keeper.emptyHome(x.path.homes.Latest()) })
 		},
-		"raw entries": func(x *node, signed anchor) error {
-			return x.path.keeper.dropKeys(x.path.ctx, signed.seq, [][]byte{store.RecordKey(signed.seq - 1)})
+		"raw entries": func(x *node, signed wire.Anchor) error {
+			return x.path.keeper.dropKeys(x.path.ctx, signed.Seq, [][]byte{store.RecordKey(signed.Seq - 1)})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -58,7 +59,7 @@ func TestNoDeletionTakesASignedEntryUntilItIsFinalAndOnDisk(t *testing.T) {
 			x := d.nodes[0]
 			d.attest("final", x)
 			signed := d.order("signed", x)
-			eventually(t, "the cursor", func() bool { return x.path.running().cursor.Load().seq == signed.size })
+			eventually(t, "the cursor", func() bool { return x.path.running().cursor.Load().Seq == signed.Size })
 			at := *x.path.running().cursor.Load()
 			if err := deletion(x, at); !errors.Is(err, errSigned) {
 				t.Fatalf("before the entry is final: %v", err)
@@ -67,10 +68,10 @@ func TestNoDeletionTakesASignedEntryUntilItIsFinalAndOnDisk(t *testing.T) {
 			if x.open(); !x.replays(signed) { // without Start, nothing else writes the store
 				t.Fatal("the signed entry is lost")
 			}
-			d.begin(d.group(1, 0, logHead{}), x)
+			d.begin(d.group(1, 0, wire.LogHead{}), x)
 			// Raft takes no snapshot of what it has not delivered, and would miss those entries.
-			eventually(t, "the cursor", func() bool { return x.path.running().cursor.Load().seq == signed.size })
-			x.path.Finalize(signed.size)
+			eventually(t, "the cursor", func() bool { return x.path.running().cursor.Load().Seq == signed.Size })
+			x.path.Finalize(signed.Size)
 			noError(t, deletion(x, at))
 			if staged, _ := x.store.Staged(); staged > 0 {
 				t.Errorf("%d entries are only in memory", staged)
@@ -98,7 +99,7 @@ func TestALeaderReplacesOnlyEntriesThatCannotBeSigned(t *testing.T) {
 
 	x.path.life.Lock() // so that nothing recalls the head
 	defer x.path.life.Unlock()
-	x.path.keeper.remind(logHead{size: 99})
+	x.path.keeper.remind(wire.LogHead{Size: 99})
 	if err := logs.DeleteRange(signed+1, signed+1); !errors.Is(err, errSigned) {
 		t.Errorf("while only the journal knows what is signed: %v", err)
 	}
@@ -114,16 +115,16 @@ func TestATailStaysWhileItContinuesTheFinalState(t *testing.T) {
 	inTails := func(want ...bool) {
 		t.Helper()
 		noError(t, x.path.keeper.dropTails(t.Context()))
-		for i, head := range []logHead{first, second, third} {
+		for i, head := range []wire.LogHead{first, second, third} {
 			if got, err := x.path.state.inTails(head); got != want[i] || err != nil {
 				t.Errorf("entry %d is in the tails: %t, %v", i+1, got, err)
 			}
 		}
 	}
 	inTails(true, true, true)
-	x.path.Finalize(x.forge("junk 1").size)
+	x.path.Finalize(x.forge("junk 1").Size)
 	inTails(false, true, true)
-	x.path.Finalize(x.forge("another").size)
+	x.path.Finalize(x.forge("another").Size)
 	inTails(false, false, false)
 }
 
@@ -135,12 +136,12 @@ func TestAPurgeDeletesWhatAResetHasRevokedAndKeepsWhatIsSigned(t *testing.T) {
 	g := d.group(1, 1, base)
 	d.begin(g, x)
 	erasure := d.attest("erasure", x)
-	eventually(t, "the purge", func() bool { return x.path.Purge(t.Context(), erasure.size, true) == nil })
-	if record, err := x.store.Record(base.size); x.serves(revoked) || record != nil || err != nil {
+	eventually(t, "the purge", func() bool { return x.path.Purge(t.Context(), erasure.Size, true) == nil })
+	if record, err := x.store.Record(base.Size); x.serves(revoked) || record != nil || err != nil {
 		t.Errorf("the revoked entry or the one before the erasure is kept (%v)", err)
 	}
 	signed := d.order("signed", x)
-	eventually(t, "another purge", func() bool { return x.path.Purge(t.Context(), erasure.size, true) == nil })
+	eventually(t, "another purge", func() bool { return x.path.Purge(t.Context(), erasure.Size, true) == nil })
 	x.kill()
 	if x.open(); !x.replays(signed) {
 		t.Error("the signed entry is lost")
@@ -159,20 +160,20 @@ func TestAVoterSavesItsSignedEntriesWhenItsLogIsDamaged(t *testing.T) {
 	x.kill()
 	x.start()
 	if d.begin(d.group(1, 1, signed), x); x.head() != signed {
-		t.Errorf("the node is at entry %d, want %d", x.head().size, signed.size)
+		t.Errorf("the node is at entry %d, want %d", x.head().Size, signed.Size)
 	}
 }
 
 // repaired is a voter that has lost its state, and whose Raft log begins after a final entry and
 // has a signed one. All other nodes are down. restore gives it the final entry.
-func repaired(t *testing.T) (d *driven, x *node, final, signed logHead, restore func()) {
+func repaired(t *testing.T) (d *driven, x *node, final, signed wire.LogHead, restore func()) {
 	d = newFixed(t, 4, patient)
 	x, final = d.nodes[1], d.attest("final", d.nodes...)
 	eventually(t, "the snapshot", func() bool {
-		return x.path.running().r.Snapshot().Error() == nil && x.path.running().disk.anchors.get().seq == final.size
+		return x.path.running().r.Snapshot().Error() == nil && x.path.running().disk.anchors.get().Seq == final.Size
 	})
 	signed = d.order("signed", d.nodes...)
-	entry, err := x.store.Record(final.size)
+	entry, err := x.store.Record(final.Size)
 	noError(t, err)
 	for _, y := range d.nodes {
 		y.kill()
@@ -180,13 +181,13 @@ func repaired(t *testing.T) (d *driven, x *node, final, signed logHead, restore 
 	noError(t, os.Remove(filepath.Join(x.dir, "state.db")))
 	x.start()
 	return d, x, final, signed, func() {
-		_, err := x.path.state.applyProven(entriesFrame{entries: [][]byte{entry}, seq: final.size, head: final})
+		_, err := x.path.state.applyProven(wire.EntriesFrame{Entries: [][]byte{entry}, Seq: final.Size, Head: final})
 		noError(t, err)
 	}
 }
 
-func (g Group) withSigned(head logHead) Group {
-	g.Signed, g.SignedRoot = head.size, head.root
+func (g Group) withSigned(head wire.LogHead) Group {
+	g.Signed, g.SignedRoot = head.Size, head.Root
 	return g
 }
 
@@ -194,7 +195,7 @@ func TestARepairedVoterKeepsItsLogUntilItHasAppliedWhatItSigned(t *testing.T) {
 	d, x, final, signed, restore := repaired(t)
 	d.begin(d.fixedGroup().withSigned(signed), x)
 	run := x.path.running()
-	far := anchor{farIndex, run.r.CurrentTerm(), final.size}
+	far := wire.Anchor{Index: farIndex, Term: run.r.CurrentTerm(), Seq: final.Size}
 	if noError(t, x.path.reanchor(run, far)); x.path.running().disk.anchors.get() == far {
 		t.Fatal("the log is emptied")
 	}
@@ -203,7 +204,7 @@ func TestARepairedVoterKeepsItsLogUntilItHasAppliedWhatItSigned(t *testing.T) {
 	if run = x.path.running(); run.floor() != run.r.LastIndex() {
 		t.Errorf("a leader may replace the entries above index %d of %d", run.floor(), run.r.LastIndex())
 	}
-	x.path.Finalize(signed.size)
+	x.path.Finalize(signed.Size)
 	noError(t, x.path.keeper.allows(x.path.keeper.lastSigned()))
 }
 
@@ -219,7 +220,7 @@ func TestARepairedVoterTakesWhatItSignedIntoTheNextGroup(t *testing.T) {
 			d.begin(d.group(1, d.fixedGroup().Generation+1, base).withSigned(signed), x)
 			x.kill()
 			if x.open(); !x.replays(base) || !x.serves(signed) {
-				t.Errorf("the node has %d entries, and not the signed one", x.head().size)
+				t.Errorf("the node has %d entries, and not the signed one", x.head().Size)
 			}
 		})
 	}

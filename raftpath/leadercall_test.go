@@ -10,14 +10,15 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // freeze makes a node accept forwarded requests and never reply. It counts them.
 func (x *node) freeze() *atomic.Int64 {
 	var taken atomic.Int64
 	x.host.Handle(p2p.Forward, func(ctx context.Context, _ string, request []byte) ([]byte, error) {
-		if request[0] != askSubmit && request[0] != askRead {
-			return nil, errRequest
+		if request[0] != wire.AskSubmit && request[0] != wire.AskRead {
+			return nil, wire.ErrRequest
 		}
 		taken.Add(1)
 		<-ctx.Done()
@@ -46,7 +47,7 @@ func TestForwardedWritesAndReadsFollowANewLeader(t *testing.T) {
 	x.open()
 	taken := old.freeze()
 	next.host.Handle(p2p.Forward, func(_ context.Context, _ string, request []byte) ([]byte, error) {
-		if request[0] == askRead {
+		if request[0] == wire.AskRead {
 			return make([]byte, 8), nil
 		}
 		return nil, machine.Refuse("junk", "", "the new leader's answer")
@@ -56,16 +57,16 @@ func TestForwardedWritesAndReadsFollowANewLeader(t *testing.T) {
 	defer cancel()
 
 	const queued = 3
-	read, errs := make(chan error, 1), make(chan error, maxForwards+queued)
+	read, errs := make(chan error, 1), make(chan error, wire.MaxForwards+queued)
 	go func() { read <- x.path.ReadIndex(ctx) }()
-	for n := range maxForwards + queued {
+	for n := range wire.MaxForwards + queued {
 		go func() {
 			_, _, err := x.path.Submit(ctx, fmt.Append(nil, "junk ", n))
 			errs <- err
 		}()
 	}
 	eventually(t, "requests in flight and queued", func() bool {
-		return taken.Load() == 1+maxForwards && x.path.submitter.forwards.waiting() == queued
+		return taken.Load() == 1+wire.MaxForwards && x.path.submitter.forwards.waiting() == queued
 	})
 	x.path.hear(next.id, 0)
 	if err := <-read; err != nil {
@@ -76,8 +77,8 @@ func TestForwardedWritesAndReadsFollowANewLeader(t *testing.T) {
 			t.Errorf("got %v, want the new leader's answer", err)
 		}
 	}
-	if got := taken.Load(); got != 1+maxForwards {
-		t.Errorf("the old leader got %d requests, want only the %d from before the change", got, 1+maxForwards)
+	if got := taken.Load(); got != 1+wire.MaxForwards {
+		t.Errorf("the old leader got %d requests, want only the %d from before the change", got, 1+wire.MaxForwards)
 	}
 }
 
@@ -90,11 +91,11 @@ func TestAWriteThatAFormerLeaderTookHasAnUnknownOutcome(t *testing.T) {
 	x.path.hear(old.id, 0)
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
-	done := make(chan result, 1)
+	done := make(chan wire.Result, 1)
 	go func() { done <- x.path.submitter.once(ctx, x.path.submitter.waits.add([]byte("x"), &Sender{})) }()
 	eventually(t, "the request", func() bool { return taken.Load() == 1 })
 	x.path.hear(x.id, 0)
-	err := (<-done).err
+	err := (<-done).Err
 	if again, maybe := retry(err); !errors.Is(err, context.Canceled) || !again || !maybe {
 		t.Errorf("%v: try again %v, may be ordered %v; want both", err, again, maybe)
 	}

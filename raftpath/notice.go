@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // announce tells the other voters that entries are committed, as this node's
@@ -28,7 +29,7 @@ func (x *run) announce(last *raft.Log) {
 			return
 		}
 		// A notice that does not get through is no loss: raft repeats it.
-		_ = x.cfg.Host.SendLatest(id, p2p.Notice, x.t.tagged(encodeAppend(m)))
+		_ = x.cfg.Host.SendLatest(id, p2p.Notice, x.t.tagged(wire.EncodeAppend(m)))
 	}
 }
 
@@ -48,17 +49,17 @@ func (p *Path) takeNotice(from string, frame []byte) error {
 	if err != nil {
 		return nil // of another group, most likely
 	}
-	if frame[0] != kindAppend {
-		return errFrame
+	if frame[0] != wire.KindAppend {
+		return wire.ErrFrame
 	}
-	m, err := decodeAppend(frame[1:])
+	m, err := wire.DecodeAppend(frame[1:])
 	if err != nil || len(m.Entries) != 0 || m.Prev != m.Commit || m.Prev == 0 {
-		return errFrame
+		return wire.ErrFrame
 	}
 	if !x.t.guard.Leader(from, m.Term) {
 		return nil // its first append says so, or it does not lead
 	}
-	p.heardCommit(m.Commit, x.cursor.Load().index)
+	p.heardCommit(m.Commit, x.cursor.Load().Index)
 	x.t.serial.Lock()
 	defer x.t.serial.Unlock()
 	x.notice(from, m)

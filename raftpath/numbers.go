@@ -1,6 +1,10 @@
 package raftpath
 
-import "github.com/hashicorp/raft"
+import (
+	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
+)
 
 // Numbers are what an operator watches. They cost no disk and no message.
 type Numbers struct {
@@ -18,7 +22,7 @@ type Numbers struct {
 // Numbers are those of this moment.
 func (p *Path) Numbers() Numbers {
 	seq := p.state.getOrdered()
-	n := Numbers{Role: Stopped, Changes: p.changes.Load(), Last: indexOf(seq), Applied: indexOf(seq),
+	n := Numbers{Role: Stopped, Changes: p.changes.Load(), Last: wire.IndexOf(seq), Applied: wire.IndexOf(seq),
 		Forwarded: p.submitter.forwards.waiting()}
 	p.mu.Lock()
 	x, known, heard := p.run, p.goal, p.heard
@@ -28,13 +32,14 @@ func (p *Path) Numbers() Numbers {
 	p.mu.Unlock()
 	if x != nil {
 		at := *x.cursor.Load()
-		n.Role, n.Term, n.Ordering, n.First = roles[x.r.State()], x.r.CurrentTerm(), x.lead.waiting(), x.disk.anchors.get().seq+1
-		n.Last = max(n.Last, indexOf(at.near(x.r.LastIndex())))
-		if commit := max(heard, x.trueCommit(x.r.CommitIndex())); commit >= at.index { // the cursor passes entries that wait for their commit
-			known = max(known, at.near(commit))
+		n.Role, n.Term, n.Ordering, n.First = roles[x.r.State()], x.r.CurrentTerm(), x.lead.waiting(), x.disk.anchors.get().Seq+1
+		n.Last = max(n.Last, wire.IndexOf(at.Near(x.r.LastIndex())))
+		// the cursor passes entries that wait for their commit
+		if commit := max(heard, x.trueCommit(x.r.CommitIndex())); commit >= at.Index {
+			known = max(known, at.Near(commit))
 		}
 	}
-	n.Committed = indexOf(max(known, seq))
+	n.Committed = wire.IndexOf(max(known, seq))
 	return n
 }
 

@@ -3,6 +3,7 @@ package raftpath
 import (
 	"time"
 
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -44,10 +45,10 @@ func (p *Path) observeLoad(o *Observation) {
 	sinceSettled := p.gauges.read(&own, p.Group().Voters)
 	o.Cost, o.Busy, o.Skew = own.Cost, own.Busy, own.Skew
 	if at, ok, err := p.state.nextDue(); ok && err == nil {
-		o.Overdue = min(max(millis(p.cfg.Clock()-at), 0), sinceSettled)
+		o.Overdue = min(max(wire.Millis(p.cfg.Clock()-at), 0), sinceSettled)
 	}
 	if x := p.running(); x != nil {
-		o.Busy = o.Busy || p.state.get().seq < x.cursor.Load().seq
+		o.Busy = o.Busy || p.state.get().seq < x.cursor.Load().Seq
 		o.Excess = x.senders.anyBlamed()
 	}
 	o.Busy = o.Busy || p.cfg.Store.Room() != store.Enough

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // An offer can restart this node's Raft, and a leader can make one for each entry that it leaves
@@ -31,31 +32,32 @@ func (o *offers) init() { o.restarts = rate.NewLimiter(rate.Every(restartEvery),
 // takeOffer answers once this node's log continues after the leader's anchor. The state
 // up to there comes over the sync stream first, with its proof. Where Raft has those
 // entries is the leader's word: if it lies, this node computes a log that no quorum signs.
-func (p *Path) takeOffer(x *run, from string, m offer) []byte {
-	if !x.t.guard.Leader(from, m.term) || m.term < x.r.CurrentTerm() {
-		return refusalReply(machine.Refuse(CodeNotReady, "", "the offer is of term %d, in which this node follows another", m.term))
+func (p *Path) takeOffer(x *run, from string, m wire.Offer) []byte {
+	if !x.t.guard.Leader(from, m.Term) || m.Term < x.r.CurrentTerm() {
+		return wire.RefusalReply(machine.Refuse(CodeNotReady, "",
+			"the offer is of term %d, in which this node follows another", m.Term))
 	}
-	if reached, err := x.disk.reaches(m.anchor); reached && err == nil {
-		return []byte{replyOK}
+	if reached, err := x.disk.reaches(m.Anchor); reached && err == nil {
+		return []byte{wire.ReplyOK}
 	}
-	if m.index <= x.kept() || m.seq <= x.cursor.Load().seq {
-		return refusalReply(machine.Refuse(CodeDiverged, "", "this node has applied entry %d at another place", m.seq))
+	if m.Index <= x.kept() || m.Seq <= x.cursor.Load().Seq {
+		return wire.RefusalReply(machine.Refuse(CodeDiverged, "", "this node has applied entry %d at another place", m.Seq))
 	}
-	if err := p.followOffer(x, m.anchor); err != nil {
+	if err := p.followOffer(x, m.Anchor); err != nil {
 		p.log.Info("this node is behind the leader's log and has not caught up yet", "leader", from, "err", err)
-		return refusalReply(machine.Refuse(CodeNotReady, "", "the state could not be fetched"))
+		return wire.RefusalReply(machine.Refuse(CodeNotReady, "", "the state could not be fetched"))
 	}
-	return []byte{replyOK}
+	return []byte{wire.ReplyOK}
 }
 
 // followOffer waits until an anchor's entry is final, and has the log continue after it.
-func (p *Path) followOffer(x *run, a anchor) error {
+func (p *Path) followOffer(x *run, a wire.Anchor) error {
 	ctx, cancel := context.WithTimeout(x.t.ctx, p.cfg.Timing.CatchUp)
 	defer cancel()
-	p.offers.awaited.Store(a.seq)
+	p.offers.awaited.Store(a.Seq)
 	defer p.offers.awaited.Store(0)
 	p.fetcher.wakeFollower()
-	if err := p.state.wait(ctx, 0, a.seq); err != nil {
+	if err := p.state.wait(ctx, 0, a.Seq); err != nil {
 		return err
 	}
 	if reached, err := x.disk.reaches(a); reached || err != nil { // Raft has brought the entry meanwhile
@@ -72,13 +74,13 @@ func (p *Path) followOffer(x *run, a anchor) error {
 
 // reanchor starts Raft again, with an empty log that continues after a unless the log is
 // still needed. The node has the state up to a either way, so the offer has succeeded.
-func (p *Path) reanchor(x *run, a anchor) error {
+func (p *Path) reanchor(x *run, a wire.Anchor) error {
 	p.life.Lock()
 	defer p.life.Unlock()
 	if p.running() != x {
-		return errStopped
+		return wire.ErrStopped
 	}
-	p.hear(x.leader(), a.seq)
+	p.hear(x.leader(), a.Seq)
 	if err := p.stopRaft(); err != nil {
 		return p.tasks.fail(err)
 	}
@@ -98,6 +100,6 @@ func (p *Path) reanchor(x *run, a anchor) error {
 	if p.homes.unlessLost(err) != nil && p.ctx.Err() == nil {
 		return p.tasks.fail(err)
 	}
-	p.log.Info("caught up with the leader's log", "entry", a.seq)
+	p.log.Info("caught up with the leader's log", "entry", a.Seq)
 	return err
 }

@@ -5,14 +5,16 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // offerTo has a node take a leader's offer in the background, and returns the wait for its response.
-func (d *driven) offerTo(x *node, a anchor) (wait func() error) {
+func (d *driven) offerTo(x *node, a wire.Anchor) (wait func() error) {
 	run, done := x.path.running(), make(chan error, 1)
-	a.term = run.r.CurrentTerm()
+	a.Term = run.r.CurrentTerm()
 	go func() {
-		_, err := parseReply(x.path.takeOffer(run, d.nodes[0].id, offer{a.term, a}))
+		_, err := wire.ParseReply(x.path.takeOffer(run, d.nodes[0].id, wire.Offer{Term: a.Term, Anchor: a}))
 		done <- err
 	}()
 	return func() error { return <-done }
@@ -25,27 +27,27 @@ func TestAnOfferKeepsTheEntriesThatWereAppliedWhileItWaited(t *testing.T) {
 	timing.CatchUp = patience
 	d := newFixed(t, 4, timing)
 	x, before := d.nodes[1], d.attest("before", d.nodes...)
-	answered := d.offerTo(x, anchor{index: farIndex, seq: before.size + 1})
+	answered := d.offerTo(x, wire.Anchor{Index: farIndex, Seq: before.Size + 1})
 	eventually(t, "the offer to wait", func() bool { return x.path.offers.awaited.Load() > 0 })
 	first := d.order("first", d.nodes...)
 	signed := d.order("signed", d.nodes...)
 	run := x.path.running()
-	x.path.Finalize(first.size)
+	x.path.Finalize(first.Size)
 	if err := answered(); code(err) != CodeNotReady || x.path.running() != run {
 		t.Fatalf("the offer is answered with %v, or has restarted Raft", err)
 	}
 
 	// The same, if the entry is applied just before Raft stops.
-	if err := x.path.reanchor(run, anchor{farIndex, run.r.CurrentTerm(), first.size}); err != nil {
+	if err := x.path.reanchor(run, wire.Anchor{Index: farIndex, Term: run.r.CurrentTerm(), Seq: first.Size}); err != nil {
 		t.Fatal(err)
 	}
-	if got, want := x.path.running().floor(), run.cursor.Load().index; got < want {
+	if got, want := x.path.running().floor(), run.cursor.Load().Index; got < want {
 		t.Errorf("after the offer a leader may replace the entries above index %d, want %d", got, want)
 	}
 	d.order("later", d.nodes...)
 	x.kill()
 	if x.open(); !x.replays(signed) {
-		t.Errorf("after a restart the node has %d entries, and had applied %d", x.head().size, signed.size)
+		t.Errorf("after a restart the node has %d entries, and had applied %d", x.head().Size, signed.Size)
 	}
 }
 
@@ -60,13 +62,13 @@ func TestAnOfferKeepsTheEntriesThatARestartHasReplayed(t *testing.T) {
 	x.replays(signed)
 	d.begin(d.fixedGroup(), x)
 	run := x.path.running()
-	if err := x.path.reanchor(run, anchor{farIndex, run.r.CurrentTerm(), final.size}); err != nil {
+	if err := x.path.reanchor(run, wire.Anchor{Index: farIndex, Term: run.r.CurrentTerm(), Seq: final.Size}); err != nil {
 		t.Fatal(err)
 	}
 
 	x.kill()
 	if x.open(); !x.replays(signed) {
-		t.Errorf("after a second restart the node has %d entries, and had applied %d", x.head().size, signed.size)
+		t.Errorf("after a second restart the node has %d entries, and had applied %d", x.head().Size, signed.Size)
 	}
 }
 
@@ -77,9 +79,9 @@ func TestOffersRestartRaftOnlySoOften(t *testing.T) {
 	x.path.offers.restarts.SetLimit(0) // however long the test takes
 	for i := range uint64(restartBurst + 1) {
 		synced := x.forge("from the sync stream")
-		x.path.Finalize(synced.size)
+		x.path.Finalize(synced.Size)
 		run := x.path.running()
-		err := x.path.followOffer(run, anchor{farIndex + i, run.r.CurrentTerm(), synced.size})
+		err := x.path.followOffer(run, wire.Anchor{Index: farIndex + i, Term: run.r.CurrentTerm(), Seq: synced.Size})
 		if restarted := x.path.running() != run; restarted != (i < restartBurst) || restarted != (err == nil) {
 			t.Errorf("offer %d has restarted Raft: %t, %v", i+1, restarted, err)
 		}
@@ -95,10 +97,10 @@ func TestALogIsEmptiedOnlyIfItHasNotReachedTheOfferAndAllIsOnDisk(t *testing.T) 
 	if err := x.path.reanchor(x.path.running(), reached); err != nil {
 		t.Fatal(err)
 	}
-	if err := x.path.running().disk.logs.GetLog(reached.index+1, new(raft.Log)); err != nil {
+	if err := x.path.running().disk.logs.GetLog(reached.Index+1, new(raft.Log)); err != nil {
 		t.Errorf("the entry after an anchor that the log has reached: %v", err)
 	}
-	far := anchor{farIndex, reached.term, last.size}
+	far := wire.Anchor{Index: farIndex, Term: reached.Term, Seq: last.Size}
 	if err := x.path.reanchor(x.path.running(), far); err != nil {
 		t.Fatal(err)
 	}
@@ -124,7 +126,7 @@ func TestABaseIsMissingUntilAnyVoterSendsItsEntries(t *testing.T) {
 	go func() { done <- x.path.Begin(ctx, g) }()
 	eventually(t, "the base to be missing", func() bool {
 		size, missing := x.path.MissingBase()
-		return size == base.size && missing > 0
+		return size == base.Size && missing > 0
 	})
 	cancel()
 	if err := <-done; err == nil {
@@ -143,6 +145,6 @@ func TestABaseIsMissingUntilAnyVoterSendsItsEntries(t *testing.T) {
 	x.host.Heal(other.id)
 	d.begin(g, x)
 	if size, _ := x.path.MissingBase(); size != 0 || x.head() != base {
-		t.Errorf("the node is at entry %d and misses %d, want %d and none", x.head().size, size, base.size)
+		t.Errorf("the node is at entry %d and misses %d, want %d and none", x.head().Size, size, base.Size)
 	}
 }

@@ -1,6 +1,10 @@
 package raftpath
 
-import "golang.org/x/sync/errgroup"
+import (
+	"golang.org/x/sync/errgroup"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
+)
 
 // orphan is an entry of an ended group that was not final, and the number that it had.
 type orphan struct {
@@ -19,9 +23,9 @@ func (p *Path) orphaned() (all []orphan) {
 	}
 	if x := p.running(); x != nil {
 		size := 0
-		_ = x.disk.commands(*x.cursor.Load(), func(at anchor, entry []byte) bool { // those that can be read
-			if at.seq > seq { // after a restart the cursor is far behind the state
-				all, size = append(all, orphan{at.seq, entry}), size+len(entry)
+		_ = x.disk.commands(*x.cursor.Load(), func(at wire.Anchor, entry []byte) bool { // those that can be read
+			if at.Seq > seq { // after a restart the cursor is far behind the state
+				all, size = append(all, orphan{at.Seq, entry}), size+len(entry)
 			}
 			return len(all) < 2*maxStaged && size < maxStagedBytes
 		})

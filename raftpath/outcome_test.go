@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // forwarding is a node that runs no raft and takes another for the leader,
@@ -31,7 +32,7 @@ func TestAnActionThatMayHaveBeenOrderedIsNeverSaidNotToBe(t *testing.T) {
 				if attempt == unknown {
 					return machine.Refuse(CodeUnavailable, "ask again", "the leader is stopping")
 				}
-				return notLeader("")
+				return wire.NotLeader("")
 			})
 			want := CodeNoLeader
 			if unknown > 0 {
@@ -66,7 +67,7 @@ func (c *betweenAttempts) Done() <-chan struct{} {
 
 func TestMoreActionsThanMayBeUnderWayAreForwardedInTurn(t *testing.T) {
 	x := forwarding(t, func(int64) error { return machine.Refuse("junk", "", "this is the answer") })
-	for n := range 3 * maxForwards {
+	for n := range 3 * wire.MaxForwards {
 		ctx, cancel := context.WithTimeout(context.Background(), patience)
 		if _, _, err := x.path.Submit(ctx, fmt.Append(nil, "junk ", n)); code(err) != "junk" {
 			t.Fatalf("action %d: %v", n+1, err)

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Path is one node's end of the ordered log. Its methods are safe for
@@ -67,7 +68,7 @@ type Path struct {
 	base    atomic.Uint64 // the entry after which the present group begins
 	// tamper runs before a leader proposes actions, and may answer them instead.
 	// Only the test build sets it: see byzantine.go.
-	tamper atomic.Pointer[func() *result]
+	tamper atomic.Pointer[func() *wire.Result]
 
 	debts  debts
 	tails  tally // requests for a tail that each peer has open

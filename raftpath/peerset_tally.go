@@ -4,6 +4,7 @@ import (
 	"sync"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Each peer has its own bound of open requests, so one cannot use up those of the others.
@@ -19,7 +20,7 @@ func (t *tally) enter(peer string, most int) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.open[peer] >= most {
-		return machine.Refuse(codeBusy, "try again later", "%d such requests of this peer wait here already", most)
+		return machine.Refuse(wire.CodeBusy, "try again later", "%d such requests of this peer wait here already", most)
 	}
 	if t.open == nil {
 		t.open = map[string]int{}

@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 func TestRaftsFastPathForHeartbeatsStaysHidden(t *testing.T) {
@@ -39,7 +40,7 @@ func (x *node) ask(to *node, frame []byte) error {
 	if err != nil {
 		return err
 	}
-	_, err = parseReply(b)
+	_, err = wire.ParseReply(b)
 	return err
 }
 
@@ -65,11 +66,14 @@ func TestOnlyVotersReachRaft(t *testing.T) {
 	for _, y := range c.nodes[:3] {
 		last := y.path.running().r.LastIndex()
 		for name, frame := range map[string][]byte{
-			"an entry": encodeAppend(&guard.Append{Term: before.Term, Prev: last, PrevTerm: before.Term, Commit: last + 1,
+			"an entry": wire.EncodeAppend(&guard.Append{Term: before.Term, Prev: last, PrevTerm: before.Term,
+				Commit:  last + 1,
 				Entries: []*raft.Log{{Index: last + 1, Term: before.Term, Type: raft.LogCommand, Data: []byte("evil")}}}),
-			"a higher term":    encodeAppend(&guard.Append{Term: before.Term + 100}),
-			"a vote":           encodeVote(&guard.Vote{Term: before.Term + 100, LastIndex: last + 5, LastTerm: before.Term}),
-			"a snapshot offer": offer{before.Term, anchor{last + 100, 1, last + 100}}.encode(),
+			"a higher term": wire.EncodeAppend(&guard.Append{Term: before.Term + 100}),
+			"a vote": wire.EncodeVote(&guard.Vote{Term: before.Term + 100, LastIndex: last + 5,
+				LastTerm: before.Term}),
+			"a snapshot offer": wire.Offer{Term: before.Term,
+				Anchor: wire.Anchor{Index: last + 100, Term: 1, Seq: last + 100}}.Encode(),
 		} {
 			stranger.isNoVoterAt(y, name, frame)
 		}
@@ -77,7 +81,7 @@ func TestOnlyVotersReachRaft(t *testing.T) {
 			t.Error("an unknown kind of message was answered")
 		}
 	}
-	notice := encodeAppend(&guard.Append{Term: before.Term, Prev: 1, PrevTerm: 1, Commit: 1})
+	notice := wire.EncodeAppend(&guard.Append{Term: before.Term, Prev: 1, PrevTerm: 1, Commit: 1})
 	if err := stranger.host.Send(l.id, p2p.Notice, l.path.running().t.tagged(notice)); err != nil {
 		t.Fatal(err)
 	}

@@ -6,15 +6,16 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // These are the public ways to read and advance the position. Package apply does the work.
 
 // Head is the state's position, with the present group.
 func (p *Path) Head() Head {
-	h, g := Head(storedHead(p.state.get().seq)), p.Group()
+	h, g := Head(wire.StoredHead(p.state.get().seq)), p.Group()
 	if h.Generation = g.Generation; len(g.Voters) > 0 {
-		h.Config, h.ConfigIndex = raft.EncodeConfiguration(configurationOf(g.Voters)), p.base.Load()+1
+		h.Config, h.ConfigIndex = raft.EncodeConfiguration(wire.ConfigurationOf(g.Voters)), p.base.Load()+1
 	}
 	return h
 }
@@ -31,7 +32,7 @@ func (p *Path) WaitApplied(ctx context.Context, seq uint64) error { return p.sta
 // ReadHead reads raft's position from the state; the zero Head when nothing
 // has been applied.
 func ReadHead(tx machine.Tx) (Head, error) {
-	head, err := readHead(tx)
+	head, err := wire.ReadHead(tx)
 	return Head(head), err
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A Byzantine peer can forward anything, so the leader admits each forwarded action again.
@@ -25,7 +26,7 @@ type admission struct {
 
 // maxPeerBatches bounds the batches of one peer's lane at the leader; package p2p bounds all its requests. A batch
 // outlasts a call that has timed out, so an honest peer can reach the bound, and is only refused.
-const maxPeerBatches = maxPacedForwards + maxForwards
+const maxPeerBatches = wire.MaxPacedForwards + wire.MaxForwards
 
 // serveSubmit queues another node's actions here, where raft leads, and waits
 // for all answers.
@@ -35,18 +36,18 @@ func (a *admission) serveSubmit(ctx context.Context, q *proposer, from string, b
 		return nil, err
 	}
 	defer a.batches.leave(lane)
-	r := newReader(body)
-	batch := make([]*pending, r.uvarint(maxForward))
+	r := wire.NewReader(body)
+	batch := make([]*pending, r.Uvarint(wire.MaxForward))
 	for i := range batch {
-		action := r.bytes()
-		if len(action) > maxActionBytes {
-			return nil, errRequest
+		action := r.Bytes()
+		if len(action) > wire.MaxActionBytes {
+			return nil, wire.ErrRequest
 		}
 		batch[i] = newPending(action)
 		batch[i].from, batch[i].watched = from, watched
 	}
-	if err := r.end(); err != nil {
-		return nil, errRequest
+	if err := r.End(); err != nil {
+		return nil, wire.ErrRequest
 	}
 	if err := q.accepts(lane); err != nil { // before signatures are verified and quotas charged
 		return nil, err
@@ -54,17 +55,17 @@ func (a *admission) serveSubmit(ctx context.Context, q *proposer, from string, b
 	if err := q.add(a.admit(ctx, batch)...); err != nil {
 		return nil, err
 	}
-	results := make([]result, len(batch))
+	results := make([]wire.Result, len(batch))
 	for i, w := range batch {
 		select {
 		case results[i] = <-w.done:
 		case <-ctx.Done():
-			return nil, machine.Refuse(codeUnavailable, "ask again under the same id", "the leader is stopping")
+			return nil, machine.Refuse(wire.CodeUnavailable, "ask again under the same id", "the leader is stopping")
 		case <-a.tasks.ctx.Done():
-			return nil, machine.Refuse(codeUnavailable, "ask again under the same id", "the leader is stopping")
+			return nil, machine.Refuse(wire.CodeUnavailable, "ask again under the same id", "the leader is stopping")
 		}
 	}
-	return encodeResults(results), nil
+	return wire.EncodeResults(results), nil
 }
 
 // admit answers those of a batch that are refused or were ordered before, and
@@ -83,7 +84,7 @@ func (a *admission) admit(ctx context.Context, batch []*pending) []*pending {
 				return nil
 			}
 			if answered[i] = answer != nil || err != nil; answered[i] {
-				w.done <- result{answer: answer, seq: seq, err: err}
+				w.done <- wire.Result{Answer: answer, Seq: seq, Err: err}
 			}
 			return nil
 		})

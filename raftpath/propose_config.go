@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -61,5 +62,5 @@ type proposerConfig struct {
 	pieceCost func() time.Duration // of a write or an apply on this node
 
 	// tamper runs before actions are proposed, and may answer them instead. Only tests store a function in it.
-	tamper *atomic.Pointer[func() *result]
+	tamper *atomic.Pointer[func() *wire.Result]
 }

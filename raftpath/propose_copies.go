@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Several nodes may offer the same action. It is ordered once, and all get that answer.
@@ -48,7 +49,7 @@ func claim(p *pending) bool {
 }
 
 // answer ends the wait of all offers of an action. The caller holds mu.
-func (q *proposer) answer(p *pending, r result) {
+func (q *proposer) answer(p *pending, r wire.Result) {
 	c := p.copies
 	if q.taken[c.hash] == c {
 		delete(q.taken, c.hash)
@@ -69,7 +70,7 @@ func (q *proposer) carryOver(batch []*pending, deferred []int) {
 		p := batch[position]
 		watched := slices.DeleteFunc(slices.Clone(p.copies.offers), func(o *pending) bool { return !o.watched })
 		if len(watched) == 0 || !q.serving {
-			q.answer(p, result{err: errDeferred})
+			q.answer(p, wire.Result{Err: errDeferred})
 			continue
 		}
 		p.copies.proposed = false

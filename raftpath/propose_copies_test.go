@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // These tests check that all offers of one action share one place in the log.
@@ -28,16 +29,16 @@ func actionsOf(batch []*pending) (actions []string) {
 
 func TestAWatchedActionOvertakesItsCopyInALongQueueAndIsOrderedOnce(t *testing.T) {
 	q := servingProposer()
-	for i := range 2 * maxBatch {
+	for i := range 2 * wire.MaxBatch {
 		q.offer("byzantine", fmt.Sprint(i), false)
 	}
 	buried, watched := q.offer("byzantine", "x", false), q.offer("honest", "x", true)
 	var all []string
 	for batch := q.take(); len(batch) > 0; batch = q.take() {
 		all = append(all, actionsOf(batch)...)
-		q.refuse(batch, errStopped)
+		q.refuse(batch, wire.ErrStopped)
 	}
-	if len(all) != 2*maxBatch+1 || all[1] != "x" || len(buried.done) != 1 || len(watched.done) != 1 {
+	if len(all) != 2*wire.MaxBatch+1 || all[1] != "x" || len(buried.done) != 1 || len(watched.done) != 1 {
 		t.Errorf("%d actions are ordered, and x is number %d", len(all), slices.Index(all, "x"))
 	}
 }
@@ -53,7 +54,7 @@ func TestDeferredWatchedActionsTakeTurnsInBeingFirstAndOthersGoBack(t *testing.T
 	var first []string
 	for batch := q.take(); len(batch) > 0; batch = q.take() {
 		first = append(first, string(batch[0].action))
-		q.answer(batch[0], result{})
+		q.answer(batch[0], wire.Result{})
 		var deferred []int
 		for i := 1; i < len(batch); i++ {
 			deferred = append(deferred, i)
@@ -63,8 +64,8 @@ func TestDeferredWatchedActionsTakeTurnsInBeingFirstAndOthersGoBack(t *testing.T
 	if want := []string{"heavy 0", "watched", "heavy 1", "heavy 2", "heavy 3", "heavy 4"}; !slices.Equal(first, want) {
 		t.Errorf("the entries begin with %q", first)
 	}
-	if r := <-ordinary.done; codeOf(r.err) != machine.CodeBusy {
-		t.Errorf("the ordinary action gets %v", r.err)
+	if r := <-ordinary.done; wire.CodeOf(r.Err) != machine.CodeBusy {
+		t.Errorf("the ordinary action gets %v", r.Err)
 	}
 }
 
@@ -72,8 +73,8 @@ func TestALeaderThatStopsDoesNotDenyAnActionThatIsInAnEntry(t *testing.T) {
 	q := servingProposer()
 	proposed := q.offer("a", "x", false)
 	q.offer("b", "x", true)
-	q.queue.take(1, maxBatchBytes, claim)
-	if q.refuseQueued(notLeader("")); len(proposed.done) > 0 {
-		t.Errorf("it gets %v", (<-proposed.done).err)
+	q.queue.take(1, wire.MaxBatchBytes, claim)
+	if q.refuseQueued(wire.NotLeader("")); len(proposed.done) > 0 {
+		t.Errorf("it gets %v", (<-proposed.done).Err)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/pbft/quorum"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A leader delays an entry briefly when more actions can share it at little cost.
@@ -43,7 +44,7 @@ func (q *proposer) forVoters(ofFour time.Duration) time.Duration {
 // gathering is how much longer the next entry waits; not positive if it does not.
 func (q *proposer) gathering() time.Duration {
 	actions, bytes, waited := q.queued()
-	if actions == 0 || actions >= maxBatch/2 || bytes >= maxBatchBytes/2 {
+	if actions == 0 || actions >= wire.MaxBatch/2 || bytes >= wire.MaxBatchBytes/2 {
 		return 0
 	}
 	spacing, perTrip := q.pace()

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // These tests check that a leader waits only when that saves work.
@@ -36,10 +38,10 @@ func TestALeaderGathersActionsUnlessThatWouldAddARoundTrip(t *testing.T) {
 		"not committed": {func(q *proposer, p *fakeNode) { q.flights = 1; p.final = 1 }, gatherMost},
 		"nobody waits":  {func(_ *proposer, p *fakeNode) { p.unhurried = true }, 0},
 		"only a tick":   {func(q *proposer, _ *fakeNode) { q.queue.drain() }, 0},
-		"many actions":  {func(q *proposer, _ *fakeNode) { q.queue.length = maxBatch / 2 }, 0},
+		"many actions":  {func(q *proposer, _ *fakeNode) { q.queue.length = wire.MaxBatch / 2 }, 0},
 		"large actions": {func(q *proposer, _ *fakeNode) {
 			for _, from := range []string{"a", "b"} {
-				q.queue.push(&pending{from: from, action: make([]byte, maxBatchBytes/4)})
+				q.queue.push(&pending{from: from, action: make([]byte, wire.MaxBatchBytes/4)})
 			}
 		}, 0},
 		"after the wait":    {func(*proposer, *fakeNode) { time.Sleep(gatherMost) }, 0},

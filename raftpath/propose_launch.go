@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A batch leaves the queue as one entry, and that entry's outcome answers its actions.
@@ -28,7 +29,7 @@ func (q *proposer) launch(tick bool) {
 		}
 		if careful && len(batch) > 0 {
 			batch = q.sift(batch, stamp)
-			tick = tick || millis(stamp-q.last) >= time.Second // voters check refusals against the last entry's time
+			tick = tick || wire.Millis(stamp-q.last) >= time.Second // voters check refusals against the last entry's time
 			q.rouse()
 		}
 		if len(batch) == 0 && (!tick || q.flights > 0) {
@@ -67,7 +68,7 @@ func (q *proposer) tampered(batch []*pending) bool {
 func (q *proposer) take() []*pending {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.queue.take(maxBatch, maxBatchBytes, claim)
+	return q.queue.take(wire.MaxBatch, wire.MaxBatchBytes, claim)
 }
 
 // propose hands one entry to raft.
@@ -93,13 +94,13 @@ func (q *proposer) land(f raft.ApplyFuture, batch []*pending) (settled bool) {
 		case *entryOutcome:
 			outcome = r
 			if len(r.Answers) != len(batch) {
-				err = machine.Refuse(codeUnavailable, "ask again under the same id",
+				err = machine.Refuse(wire.CodeUnavailable, "ask again under the same id",
 					"the entry has %d answers for %d actions", len(r.Answers), len(batch))
 			}
 		case error:
 			err = r
 		default:
-			err = machine.Refuse(codeUnavailable, "ask again under the same id", "the entry was applied before")
+			err = machine.Refuse(wire.CodeUnavailable, "ask again under the same id", "the entry was applied before")
 		}
 	}
 	if err != nil {
@@ -110,7 +111,7 @@ func (q *proposer) land(f raft.ApplyFuture, batch []*pending) (settled bool) {
 	defer q.mu.Unlock()
 	for i, p := range batch {
 		if !defers(outcome.Deferred, i) {
-			q.answer(p, result{answer: outcome.Answers[i], seq: outcome.Seq})
+			q.answer(p, wire.Result{Answer: outcome.Answers[i], Seq: outcome.Seq})
 		}
 	}
 	q.carryOver(batch, outcome.Deferred)
@@ -124,9 +125,9 @@ func raftError(err error) error {
 	case err == nil:
 		return nil
 	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrEnqueueTimeout), errors.Is(err, raft.ErrLeadershipTransferInProgress):
-		return machine.Refuse(codeNotLeader, "ask the leader", "the entry was not ordered: %v", err)
+		return machine.Refuse(wire.CodeNotLeader, "ask the leader", "the entry was not ordered: %v", err)
 	}
-	return machine.Refuse(codeUnavailable, "ask again under the same id",
+	return machine.Refuse(wire.CodeUnavailable, "ask again under the same id",
 		"whether the entry is ordered is not known: %v", err)
 }
 
@@ -147,12 +148,12 @@ func (q *proposer) sift(batch []*pending, stamp machine.Stamp) (paid []*pending)
 			paid = append(paid, w)
 			continue
 		}
-		var r result
+		var r wire.Result
 		if q.Check != nil {
-			r.answer, r.seq, r.err = q.Check(w.action, refusal)
+			r.Answer, r.Seq, r.Err = q.Check(w.action, refusal)
 		}
-		if r.answer == nil && r.err == nil {
-			r.err = machine.Refuse(codeNotReady, "try again", "the action would be refused in the next entry")
+		if r.Answer == nil && r.Err == nil {
+			r.Err = machine.Refuse(wire.CodeNotReady, "try again", "the action would be refused in the next entry")
 		}
 		q.mu.Lock()
 		q.answer(w, r)

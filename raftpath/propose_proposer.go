@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -61,7 +62,7 @@ func (q *proposer) accepts(lane string) error {
 // refusal is why no actions of a lane are queued now, or nil. The caller holds mu.
 func (q *proposer) refusal(lane string) error {
 	if !q.serving || q.Raft.Closed() {
-		return notLeader(q.Raft.Leader())
+		return wire.NotLeader(q.Raft.Leader())
 	}
 	if q.full {
 		return machine.Refuse(machine.CodeBusy, "try again later; if it lasts, see with `deliberd status` which voters do not sign",
@@ -69,9 +70,9 @@ func (q *proposer) refusal(lane string) error {
 	}
 	if q.Room() != store.Enough {
 		if q.cramped() || q.Voters == 1 {
-			return noRoom()
+			return wire.NoRoom()
 		}
-		return notLeader("") // it hands over soon
+		return wire.NotLeader("") // it hands over soon
 	}
 	return q.queue.room(lane)
 }
@@ -118,7 +119,7 @@ func (q *proposer) demanded() bool {
 	defer q.mu.Unlock()
 	maxAge := q.maxAge
 	q.maxAge = 0
-	return maxAge > 0 && millis(q.now()-q.last) > maxAge
+	return maxAge > 0 && wire.Millis(q.now()-q.last) > maxAge
 }
 
 // refuse answers a batch with an error.
@@ -126,7 +127,7 @@ func (q *proposer) refuse(batch []*pending, err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for _, p := range batch {
-		q.answer(p, result{err: err})
+		q.answer(p, wire.Result{Err: err})
 	}
 }
 
@@ -190,7 +191,7 @@ func (q *proposer) holdBack() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.full = full; full || closed {
-		q.refuseQueued(notLeader(""))
+		q.refuseQueued(wire.NotLeader(""))
 	}
 	return full || closed
 }
@@ -219,7 +220,7 @@ func (q *proposer) open(serving bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.serving = serving; !serving {
-		q.refuseQueued(notLeader(q.Raft.Leader()))
+		q.refuseQueued(wire.NotLeader(q.Raft.Leader()))
 	}
 }
 
@@ -227,7 +228,7 @@ func (q *proposer) open(serving bool) {
 func (q *proposer) refuseQueued(err error) {
 	for _, p := range q.queue.drain() {
 		if claim(p) {
-			q.answer(p, result{err: err})
+			q.answer(p, wire.Result{Err: err})
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -66,7 +67,7 @@ func TestALeaderDoesNotSpinOnWhatATickLeavesDue(t *testing.T) {
 
 func TestWhoWaitsWhenTheNodeStopsLeadingIsToldThatNothingWasOrdered(t *testing.T) {
 	q := new(fakeNode).newProposer()
-	if err := q.add(newPending([]byte("early"))); code(err) != codeNotLeader {
+	if err := q.add(newPending([]byte("early"))); code(err) != wire.CodeNotLeader {
 		t.Errorf("before it serves: %v", err)
 	}
 	q.open(true)
@@ -77,8 +78,8 @@ func TestWhoWaitsWhenTheNodeStopsLeadingIsToldThatNothingWasOrdered(t *testing.T
 	q.open(false)
 	select {
 	case r := <-w.done:
-		if code(r.err) != codeNotLeader {
-			t.Errorf("%v", r.err)
+		if code(r.Err) != wire.CodeNotLeader {
+			t.Errorf("%v", r.Err)
 		}
 	default:
 		t.Error("it still waits")

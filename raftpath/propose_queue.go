@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Each node has its own share of a queue, so a flood from one does not keep the others out.
@@ -43,8 +44,8 @@ func (q *queue) bytes() (sum int) {
 
 // room refuses a node whose share of the queue is full.
 func (q *queue) room(id string) error {
-	if s := q.find(id); s != nil && (len(s.waiting) >= maxWaiting || s.bytes >= maxWaitingBytes) {
-		return machine.Refuse(codeBusy, "try again later", "%d actions wait already", len(s.waiting))
+	if s := q.find(id); s != nil && (len(s.waiting) >= wire.MaxWaiting || s.bytes >= maxWaitingBytes) {
+		return machine.Refuse(wire.CodeBusy, "try again later", "%d actions wait already", len(s.waiting))
 	}
 	return nil
 }
@@ -115,8 +116,8 @@ func (q *queue) drain() (all []*pending) {
 // pending is an action that waits for its answer.
 type pending struct {
 	action []byte
-	done   chan result // holds one
-	from   string      // the node that has forwarded it; empty: this one
+	done   chan wire.Result // holds one
+	from   string           // the node that has forwarded it; empty: this one
 	// watched says that a voter times it. Such actions have a lane of their own.
 	watched bool
 	copies  *copies // at the leader
@@ -134,7 +135,9 @@ func laneOf(node string, watched bool) string {
 }
 
 // newPending returns an offer of this node's own.
-func newPending(action []byte) *pending { return &pending{action: action, done: make(chan result, 1)} }
+func newPending(action []byte) *pending {
+	return &pending{action: action, done: make(chan wire.Result, 1)}
+}
 
 // leastActionCost is how many bytes an action counts for at least.
 const leastActionCost = 256

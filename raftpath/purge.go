@@ -3,6 +3,8 @@ package raftpath
 import (
 	"context"
 	"time"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // ReleaseEntries says that no node needs the raw entries before seq for their own sake. They are
@@ -18,7 +20,7 @@ const readersWait = 500 * time.Millisecond
 // with not_ready while it has to wait, and can be repeated.
 func (p *Path) Purge(ctx context.Context, seq uint64, heldElsewhere bool) error {
 	if p.state.getFinal() < seq {
-		return purgeWaits("the entry is not attested")
+		return wire.PurgeWaits("the entry is not attested")
 	}
 	if err := p.cfg.Store.Flush(ctx); err != nil {
 		return err
@@ -36,7 +38,8 @@ func (p *Path) Purge(ctx context.Context, seq uint64, heldElsewhere bool) error 
 	if err != nil {
 		return err
 	}
-	limited, cancel := context.WithTimeoutCause(ctx, readersWait, purgeWaits("a backup or a snapshot is reading the state"))
+	limited, cancel := context.WithTimeoutCause(ctx, readersWait,
+		wire.PurgeWaits("a backup or a snapshot is reading the state"))
 	defer cancel()
 	return p.cfg.Store.WipeFree(limited)
 }
@@ -44,17 +47,17 @@ func (p *Path) Purge(ctx context.Context, seq uint64, heldElsewhere bool) error 
 // purgeGroup purges the directory of the Raft group.
 func (p *Path) purgeGroup(seq uint64) error {
 	if !p.life.TryLock() {
-		return purgeWaits("a Raft group begins")
+		return wire.PurgeWaits("a Raft group begins")
 	}
 	defer p.life.Unlock()
 	if !p.begun {
-		return purgeWaits("no Raft group has begun")
+		return wire.PurgeWaits("no Raft group has begun")
 	}
 	if x := p.running(); x != nil {
 		return x.purgeLog(seq)
 	}
 	if p.votes() && p.homes.Latest().name == p.Group().dirName() && p.homes.Latest().usable() {
-		return purgeWaits("Raft is not running")
+		return wire.PurgeWaits("Raft is not running")
 	}
 	return p.keeper.emptyHome(p.homes.Latest())
 }
@@ -62,11 +65,11 @@ func (p *Path) purgeGroup(seq uint64) error {
 // purgeLog cuts Raft's log at least up to an entry, and wipes what was cut.
 func (x *run) purgeLog(seq uint64) error {
 	at := *x.cursor.Load()
-	if at.seq < seq {
-		return purgeWaits("Raft has not delivered the entry")
+	if at.Seq < seq {
+		return wire.PurgeWaits("Raft has not delivered the entry")
 	}
-	index := at.index - (at.seq - seq) // Raft's own entries may lie between, so seq is not later
-	if x.disk.anchors.get().index < index {
+	index := at.Index - (at.Seq - seq) // Raft's own entries may lie between, so seq is not later
+	if x.disk.anchors.get().Index < index {
 		if err := x.r.Snapshot().Error(); err != nil {
 			return err
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -27,23 +28,23 @@ var (
 type anchors struct {
 	logs    logs
 	voters  raft.Configuration
-	now     atomic.Pointer[anchor]
-	advance func(anchor) error // takes a snapshot of Raft
+	now     atomic.Pointer[wire.Anchor]
+	advance func(wire.Anchor) error // takes a snapshot of Raft
 }
 
 // openAnchors reads the anchor, and finishes a move that a crash has interrupted.
 func openAnchors(l logs) (*anchors, error) {
 	s := &anchors{logs: l}
-	s.now.Store(new(anchor))
+	s.now.Store(new(wire.Anchor))
 	b, err := l.Get(keyAnchor)
 	if errors.Is(err, raftboltdb.ErrKeyNotFound) {
 		return s, nil
 	} else if err != nil {
 		return nil, err
 	}
-	r := newReader(b)
-	a, moving := r.anchor(), r.bool()
-	if r.end() != nil {
+	r := wire.NewReader(b)
+	a, moving := r.Anchor(), r.Bool()
+	if r.End() != nil {
 		return nil, fmt.Errorf("the position of the Raft log is %w", store.ErrDamaged)
 	}
 	if s.now.Store(&a); moving {
@@ -53,10 +54,10 @@ func openAnchors(l logs) (*anchors, error) {
 }
 
 // get returns the present anchor.
-func (s *anchors) get() anchor { return *s.now.Load() }
+func (s *anchors) get() wire.Anchor { return *s.now.Load() }
 
-func (s *anchors) setAnchor(a anchor) error {
-	err := s.logs.Set(keyAnchor, appendBool(a.append(nil), false))
+func (s *anchors) setAnchor(a wire.Anchor) error {
+	err := s.logs.Set(keyAnchor, wire.AppendBool(a.Append(nil), false))
 	if err == nil {
 		s.now.Store(&a)
 	}
@@ -65,18 +66,18 @@ func (s *anchors) setAnchor(a anchor) error {
 
 // move empties the log and has it continue after a. Raft is stopped. Votes stay, and the
 // term never goes back.
-func (s *anchors) move(a anchor) error {
+func (s *anchors) move(a wire.Anchor) error {
 	first, errFirst := s.logs.FirstIndex()
 	last, errLast := s.logs.LastIndex()
 	term, err := s.logs.GetUint64(keyTerm)
 	if errors.Is(err, raftboltdb.ErrKeyNotFound) {
 		err = nil
 	}
-	if err = errors.Join(err, errFirst, errLast); err == nil && term < a.term {
-		err = s.logs.SetUint64(keyTerm, a.term)
+	if err = errors.Join(err, errFirst, errLast); err == nil && term < a.Term {
+		err = s.logs.SetUint64(keyTerm, a.Term)
 	}
 	if err == nil && last > 0 {
-		if err = s.logs.Set(keyAnchor, appendBool(a.append(nil), true)); err == nil {
+		if err = s.logs.Set(keyAnchor, wire.AppendBool(a.Append(nil), true)); err == nil {
 			err = s.logs.DeleteRange(first, last)
 		}
 	}
@@ -86,8 +87,9 @@ func (s *anchors) move(a anchor) error {
 	return s.setAnchor(a)
 }
 
-func (s *anchors) meta(a anchor) *raft.SnapshotMeta {
-	return &raft.SnapshotMeta{Version: raft.SnapshotVersionMax, ID: "anchor", Index: a.index, Term: a.term, Configuration: s.voters, ConfigurationIndex: 1, Size: 8}
+func (s *anchors) meta(a wire.Anchor) *raft.SnapshotMeta {
+	return &raft.SnapshotMeta{Version: raft.SnapshotVersionMax, ID: "anchor", Index: a.Index, Term: a.Term,
+		Configuration: s.voters, ConfigurationIndex: 1, Size: 8}
 }
 
 // List implements raft.SnapshotStore.
@@ -98,7 +100,7 @@ func (s *anchors) List() ([]*raft.SnapshotMeta, error) {
 // Open implements raft.SnapshotStore. The content is the anchor's entry number.
 func (s *anchors) Open(string) (*raft.SnapshotMeta, io.ReadCloser, error) {
 	a := s.get()
-	return s.meta(a), io.NopCloser(bytes.NewReader(binary.BigEndian.AppendUint64(nil, a.seq))), nil
+	return s.meta(a), io.NopCloser(bytes.NewReader(binary.BigEndian.AppendUint64(nil, a.Seq))), nil
 }
 
 // Create implements raft.SnapshotStore.
@@ -116,9 +118,9 @@ func (*anchorSink) ID() string    { return "anchor" }
 func (*anchorSink) Cancel() error { return nil }
 
 func (s *anchorSink) Close() error {
-	r := newReader(s.Bytes())
-	a := anchor{s.index, s.term, r.position()}
-	if err := r.end(); err != nil {
+	r := wire.NewReader(s.Bytes())
+	a := wire.Anchor{Index: s.index, Term: s.term, Seq: r.Position()}
+	if err := r.End(); err != nil {
 		return err
 	}
 	return s.to.advance(a)
@@ -133,23 +135,23 @@ type anchoredLogs struct {
 
 func (s anchoredLogs) GetLog(index uint64, to *raft.Log) error {
 	err := s.LogStore.GetLog(index, to)
-	if a := s.anchors.get(); index == a.index && errors.Is(err, raft.ErrLogNotFound) {
-		*to = raft.Log{Index: a.index, Term: a.term, Type: raft.LogNoop}
+	if a := s.anchors.get(); index == a.Index && errors.Is(err, raft.ErrLogNotFound) {
+		*to = raft.Log{Index: a.Index, Term: a.Term, Type: raft.LogNoop}
 		return nil
 	}
 	return err
 }
 
 // commands visits the numbered entries after an anchor until f returns false.
-func (d *disk) commands(after anchor, f func(at anchor, entry []byte) bool) error {
+func (d *disk) commands(after wire.Anchor, f func(at wire.Anchor, entry []byte) bool) error {
 	last, err := d.logs.LastIndex()
-	for at := after; at.index < last && err == nil; {
+	for at := after; at.Index < last && err == nil; {
 		var l raft.Log
-		at.index++
-		if err = d.logs.GetLog(at.index, &l); err != nil || l.Type != raft.LogCommand {
+		at.Index++
+		if err = d.logs.GetLog(at.Index, &l); err != nil || l.Type != raft.LogCommand {
 			continue
 		}
-		if at.term, at.seq = l.Term, at.seq+1; !f(at, l.Data) {
+		if at.Term, at.Seq = l.Term, at.Seq+1; !f(at, l.Data) {
 			break
 		}
 	}

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // These tests check that the anchor survives a crash.
@@ -12,8 +14,9 @@ import (
 func TestAnAnchorMoveThatACrashInterruptedIsFinished(t *testing.T) {
 	t.Parallel()
 	logs := raft.NewInmemStore()
-	to := anchor{index: 9, term: 3, seq: 6}
-	if err := errors.Join(logs.StoreLog(&raft.Log{Index: 9, Term: 2}), logs.Set(keyAnchor, appendBool(to.append(nil), true))); err != nil {
+	to := wire.Anchor{Index: 9, Term: 3, Seq: 6}
+	if err := errors.Join(logs.StoreLog(&raft.Log{Index: 9, Term: 2}),
+		logs.Set(keyAnchor, wire.AppendBool(to.Append(nil), true))); err != nil {
 		t.Fatal(err)
 	}
 	s, err := openAnchors(logs)

@@ -6,6 +6,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/internal/sys/limits"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Raft mostly reads what it has just written, so the end of the log stays in memory.
@@ -13,7 +14,7 @@ import (
 // How much of the log's end raft and the sync stream read from memory.
 const (
 	cachedEntries = 1024
-	cachedBytes   = 4 * maxEntryBytes
+	cachedBytes   = 4 * wire.MaxEntryBytes
 )
 
 // cachedLogs keeps the end of a log in memory and the rest out of it. raft.LogCache

@@ -5,12 +5,14 @@ import (
 	"testing"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // These tests check that the cache changes no result.
 
 func TestTheLogCacheAnswersLikeItsStoreWithinItsBounds(t *testing.T) {
-	store, random, data := raft.NewInmemStore(), rand.New(rand.NewPCG(1, 1)), make([]byte, maxEntryBytes)
+	store, random, data := raft.NewInmemStore(), rand.New(rand.NewPCG(1, 1)), make([]byte, wire.MaxEntryBytes)
 	c, next := &cachedLogs{LogStore: store}, uint64(100)
 	for term := range uint64(6000) {
 		size := 1 // at first the count is the bound

@@ -13,6 +13,7 @@ import (
 
 	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -49,8 +50,8 @@ func (s keptLogs) StoreLogs(entries []*raft.Log) error {
 // lastOf is the last entry that may be signed in a range of indexes. Raft raises its commit index
 // on the thread that replaces entries, so none above that index can be applied meanwhile.
 func (s keptLogs) lastOf(from, to uint64) uint64 {
-	if a := s.d.anchors.get(); to <= a.index {
-		return a.seq
+	if a := s.d.anchors.get(); to <= a.Index {
+		return a.Seq
 	}
 	if s.d.replaceable == nil || s.k.forgotten.Load() != nil || !s.d.replaceable(from) {
 		return anyEntry
@@ -59,12 +60,12 @@ func (s keptLogs) lastOf(from, to uint64) uint64 {
 }
 
 // advanceAnchor gives up the entries up to an anchor: no restart replays them.
-func (k *keeper) advanceAnchor(d *disk, a anchor) error {
-	return k.drop(d.context(), a.seq, func() error { return d.anchors.setAnchor(a) })
+func (k *keeper) advanceAnchor(d *disk, a wire.Anchor) error {
+	return k.drop(d.context(), a.Seq, func() error { return d.anchors.setAnchor(a) })
 }
 
 // emptyLog deletes the whole log of a stopped Raft, which then continues after an anchor.
-func (k *keeper) emptyLog(d *disk, a anchor) error {
+func (k *keeper) emptyLog(d *disk, a wire.Anchor) error {
 	return k.drop(k.tasks.ctx, k.lastSigned(), func() error {
 		k.replayed.Store(0)
 		return d.anchors.move(a)
@@ -124,14 +125,14 @@ func (k *keeper) emptyHome(h home) error {
 func (k *keeper) dropTails(ctx context.Context) error {
 	type tail struct {
 		key    []byte
-		before logHead
+		before wire.LogHead
 	}
 	var tails []tail // ascending by size, so each follows the one that it continues
 	err := k.Store.Local(func(tx machine.Tx) error {
-		return tx.Range(tailKey(logHead{}), []byte(tailPrefix+"\xff"), func(key, value []byte) (bool, error) {
-			r := newReader(value)
-			tails = append(tails, tail{bytes.Clone(key), r.link().before})
-			return true, r.end()
+		return tx.Range(tailKey(wire.LogHead{}), []byte(tailPrefix+"\xff"), func(key, value []byte) (bool, error) {
+			r := wire.NewReader(value)
+			tails = append(tails, tail{bytes.Clone(key), r.Link().Before})
+			return true, r.End()
 		})
 	})
 	if err != nil || len(tails) == 0 {

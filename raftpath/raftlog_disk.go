@@ -9,6 +9,7 @@ import (
 	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	"github.com/deliberd/deliberd/internal/sys/checked"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // An open directory stacks the layers of the log. Raft gets only the top one, which asks the keeper.
@@ -46,7 +47,7 @@ func (s *homes) openDisk(dir string) (*disk, error) {
 		return nil, errors.Join(err, bolt.Close())
 	}
 	d.logs = keptLogs{anchoredLogs{&cachedLogs{LogStore: watched, file: file}, d.anchors}, s.keeper, d}
-	d.anchors.advance = func(a anchor) error { return s.keeper.advanceAnchor(d, a) }
+	d.anchors.advance = func(a wire.Anchor) error { return s.keeper.advanceAnchor(d, a) }
 	return d, nil
 }
 
@@ -68,31 +69,31 @@ func (d *disk) context() context.Context {
 }
 
 // reaches reports whether the log has an anchor's entry, or continues after it.
-func (d *disk) reaches(a anchor) (bool, error) {
-	if d.anchors.get().index >= a.index {
+func (d *disk) reaches(a wire.Anchor) (bool, error) {
+	if d.anchors.get().Index >= a.Index {
 		return true, nil
 	}
 	var at raft.Log
-	err := d.logs.GetLog(a.index, &at)
+	err := d.logs.GetLog(a.Index, &at)
 	if errors.Is(err, raft.ErrLogNotFound) {
-		return d.anchors.get().index >= a.index, nil // it may just have been cut
+		return d.anchors.get().Index >= a.Index, nil // it may just have been cut
 	}
-	return err == nil && at.Term == a.term, err
+	return err == nil && at.Term == a.Term, err
 }
 
 // close closes the files. Raft must have stopped.
 func (d *disk) close() error { return d.bolt.Close() }
 
 // base is the head that the group continues; zero for a group of e12b547.
-func (d *disk) base() (logHead, error) {
+func (d *disk) base() (wire.LogHead, error) {
 	b, err := d.keys.Get(keyBase)
 	if errors.Is(err, raftboltdb.ErrKeyNotFound) {
-		return logHead{}, nil
+		return wire.LogHead{}, nil
 	} else if err != nil {
-		return logHead{}, err
+		return wire.LogHead{}, err
 	}
-	r := newReader(b)
-	return r.logHead(), r.end()
+	r := wire.NewReader(b)
+	return r.LogHead(), r.End()
 }
 
 // keyLeader is where a group's stable store has its fixed leader.
@@ -126,7 +127,7 @@ func (d *disk) storedLeader(resets bool) (string, error) {
 // attach prepares the directory for a run of Raft, which ends with ctx. replaceable reports whether
 // the entries from an index on are neither applied nor committed.
 func (d *disk) attach(ctx context.Context, voters []string, replaceable func(from uint64) bool) {
-	d.anchors.voters = configurationOf(voters)
+	d.anchors.voters = wire.ConfigurationOf(voters)
 	d.vital.silent, d.running, d.replaceable = ctx, ctx, replaceable
 }
 

@@ -9,6 +9,7 @@ import (
 
 	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -44,7 +45,7 @@ const (
 // the next one exists, so the node never starts an earlier group afresh.
 type home struct {
 	name, dir string // empty: there is none
-	group     groupID
+	group     wire.GroupID
 }
 
 // usable reports whether the directory has a log that is not marked as damaged.
@@ -66,7 +67,7 @@ func (s *homes) findHome() error {
 		if _, err := fmt.Sscanf(h.name, "raft-%d-%d-%s", &h.group.Epoch, &h.group.Generation, &suffix); err != nil || !e.IsDir() {
 			continue
 		}
-		if h.group.compare(s.home.group) > 0 {
+		if h.group.Compare(s.home.group) > 0 {
 			h, s.home = s.home, h
 		}
 		if h.dir != "" && h.dir != s.home.dir {
@@ -79,7 +80,7 @@ func (s *homes) findHome() error {
 // makeHome makes the directory of a group. On every node its log continues after index
 // base+1 of term 1, which no leader writes in: so the logs agree whatever indexes the
 // entries had before.
-func (s *homes) makeHome(name string, head logHead, base uint64, leader func() (string, error)) error {
+func (s *homes) makeHome(name string, head wire.LogHead, base uint64, leader func() (string, error)) error {
 	root := s.Store.Dir()
 	temp := filepath.Join(root, newHome)
 	if err := errors.Join(files.RemoveAll(temp), files.MkdirAll(temp)); err != nil {
@@ -89,9 +90,9 @@ func (s *homes) makeHome(name string, head logHead, base uint64, leader func() (
 	if err != nil {
 		return err
 	}
-	err = d.anchors.move(anchor{index: base + 1, term: 1, seq: base})
+	err = d.anchors.move(wire.Anchor{Index: base + 1, Term: 1, Seq: base})
 	if err == nil {
-		err = d.keys.Set(keyBase, head.append(nil))
+		err = d.keys.Set(keyBase, head.Append(nil))
 	}
 	if err == nil {
 		err = d.storeLeader(leader)

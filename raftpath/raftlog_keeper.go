@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -26,7 +27,7 @@ type keeper struct {
 	replayed atomic.Uint64
 	// forgotten is a signed head that only the journal knows, as after a repair of the state.
 	// It is nil if there is none: see recall.go.
-	forgotten atomic.Pointer[logHead]
+	forgotten atomic.Pointer[wire.LogHead]
 }
 
 // Values of a deletion's last entry.
@@ -36,7 +37,7 @@ const (
 )
 
 // errSigned is the keeper's refusal of a deletion.
-var errSigned = machine.Refuse(codeNotReady, "it is tried again",
+var errSigned = machine.Refuse(wire.CodeNotReady, "it is tried again",
 	"the entries may be signed, and this node has no other copy")
 
 // drop runs erase, unless that could delete the last copy of a signed entry. last is the
@@ -85,8 +86,8 @@ func (k *keeper) SetReplayed(index uint64) { k.replayed.Store(index) }
 func (k *keeper) HasForgotten() bool { return k.forgotten.Load() != nil }
 
 // remind tells the keeper of the last head that this node has signed.
-func (k *keeper) remind(signed logHead) {
-	if signed.size > 0 {
+func (k *keeper) remind(signed wire.LogHead) {
+	if signed.Size > 0 {
 		k.forgotten.Store(&signed)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -28,9 +29,9 @@ func (s *homes) adoptLegacy(adopt func(epoch uint64, voters []string) (name stri
 	if _, err := os.Stat(filepath.Join(dir, raftFile)); err != nil {
 		return nil
 	}
-	var head stateHead
+	var head wire.Head
 	err := s.Store.View(func(tx machine.Tx) (err error) {
-		head, err = readHead(tx)
+		head, err = wire.ReadHead(tx)
 		return err
 	})
 	if err != nil {
@@ -58,17 +59,17 @@ func (s *homes) adoptLegacy(adopt func(epoch uint64, voters []string) (name stri
 }
 
 // legacyVoters are those of the applied configuration, or of the first one.
-func legacyVoters(d *disk, head stateHead) ([]string, error) {
+func legacyVoters(d *disk, head wire.Head) ([]string, error) {
 	var first raft.Log
 	if head.ConfigIndex == 0 && d.logs.GetLog(1, &first) == nil && first.Type == raft.LogConfiguration {
 		head.Config, head.ConfigIndex = first.Data, 1
 	}
-	config, err := head.configuration()
-	return voters(config), err
+	config, err := head.Configuration()
+	return wire.Voters(config), err
 }
 
-func (s *homes) convertLegacy(d *disk, dir string, head stateHead) error {
-	at := anchor{max(head.Index, 1), max(head.Term, 1), s.state.get().seq}
+func (s *homes) convertLegacy(d *disk, dir string, head wire.Head) error {
+	at := wire.Anchor{Index: max(head.Index, 1), Term: max(head.Term, 1), Seq: s.state.get().seq}
 	first, err := d.logs.FirstIndex()
 	if err != nil {
 		return err
@@ -77,9 +78,9 @@ func (s *homes) convertLegacy(d *disk, dir string, head stateHead) error {
 		return files.Replace(filepath.Join(dir, damagedFile), nil)
 	}
 	var held raft.Log
-	if err := d.logs.GetLog(at.index, &held); err != nil && !errors.Is(err, raft.ErrLogNotFound) {
+	if err := d.logs.GetLog(at.Index, &held); err != nil && !errors.Is(err, raft.ErrLogNotFound) {
 		return err
-	} else if err != nil || held.Term != at.term { // the node stopped during a catch-up
+	} else if err != nil || held.Term != at.Term { // the node stopped during a catch-up
 		err = s.keeper.emptyLog(d, at)
 		return errors.Join(err, removeSnapshots(dir))
 	}
@@ -103,21 +104,21 @@ func removeSnapshots(dir string) error {
 }
 
 // keepLegacyEntries copies the applied entries to the store, from where they are served.
-func (s *homes) keepLegacyEntries(d *disk, first uint64, at anchor) (err error) {
-	for at.index >= first && at.seq > 0 && err == nil {
+func (s *homes) keepLegacyEntries(d *disk, first uint64, at wire.Anchor) (err error) {
+	for at.Index >= first && at.Seq > 0 && err == nil {
 		err = s.Store.UpdateLocal(func(tx machine.Tx) error {
-			for size := 0; at.index >= first && at.seq > 0 && size < maxAppendBytes; at.index-- {
+			for size := 0; at.Index >= first && at.Seq > 0 && size < wire.MaxAppendBytes; at.Index-- {
 				var l raft.Log
-				if err := d.logs.GetLog(at.index, &l); err != nil {
+				if err := d.logs.GetLog(at.Index, &l); err != nil {
 					return err
 				}
 				if l.Type != raft.LogCommand {
 					continue
 				}
-				if err := tx.Put(store.RecordKey(at.seq), l.Data); err != nil {
+				if err := tx.Put(store.RecordKey(at.Seq), l.Data); err != nil {
 					return err
 				}
-				at.seq, size = at.seq-1, size+len(l.Data)+1024
+				at.Seq, size = at.Seq-1, size+len(l.Data)+1024
 			}
 			return nil
 		})

@@ -1,6 +1,10 @@
 package raftpath
 
-import "errors"
+import (
+	"errors"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
+)
 
 // A node whose state was repaired has signed entries that it has not applied: only its journal
 // names their head, and only Raft's log has them. The keeper deletes nothing above the anchor
@@ -25,9 +29,9 @@ func (s *homes) recall() error {
 }
 
 // accountsFor reports whether Raft's log need not be replayed for a signed head.
-func (s *homes) accountsFor(signed logHead) (bool, error) {
+func (s *homes) accountsFor(signed wire.LogHead) (bool, error) {
 	final, err := s.state.finalPosition()
-	if err != nil || final.head.size >= signed.size || !s.home.usable() {
+	if err != nil || final.head.Size >= signed.Size || !s.home.usable() {
 		return true, err
 	}
 	if _, applied, err := s.state.find(signed); applied || err != nil {
@@ -38,11 +42,11 @@ func (s *homes) accountsFor(signed logHead) (bool, error) {
 
 // replayTo reports false if the state is still too far behind. Otherwise the head is applied,
 // or Raft's log does not lead from this state to it.
-func (s *homes) replayTo(signed logHead) (done bool, err error) {
+func (s *homes) replayTo(signed wire.LogHead) (done bool, err error) {
 	replay := func(d *disk) error {
 		a, seq := d.anchors.get(), s.state.get().seq
 		last, err := d.logs.LastIndex()
-		if done = seq >= a.seq && last <= a.index+(seq-a.seq)+maxReplayed; !done || err != nil {
+		if done = seq >= a.Seq && last <= a.Index+(seq-a.Seq)+maxReplayed; !done || err != nil {
 			return err
 		}
 		if err := s.replay(d, signed); !errors.As(err, new(disproven)) {

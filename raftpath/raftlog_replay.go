@@ -1,11 +1,15 @@
 package raftpath
 
-import "errors"
+import (
+	"errors"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
+)
 
 // The store has only final entries, so a restart applies the later ones again from the tails and Raft's log.
 
 // Replay applies Raft's log up to a head, and reports whether the state has that head now. The caller holds life.
-func (s *homes) Replay(want logHead) (bool, error) {
+func (s *homes) Replay(want wire.LogHead) (bool, error) {
 	s.state.applying.Lock()
 	defer s.state.applying.Unlock()
 	if _, ok, err := s.state.find(want); ok || err != nil || s.inUse() != nil || !s.home.usable() {
@@ -22,21 +26,21 @@ func (s *homes) Replay(want logHead) (bool, error) {
 // maxReplayed is how many entries one replay applies at most.
 const maxReplayed = 3 * maxStaged
 
-func (s *homes) replay(d *disk, want logHead) error {
+func (s *homes) replay(d *disk, want wire.LogHead) error {
 	if err := s.replayBase(d); err != nil {
 		return err
 	}
 	state := s.state.get()
-	if state.seq < d.anchors.get().seq || state.head.size >= want.size || state.epoch > s.home.group.Epoch {
+	if state.seq < d.anchors.get().Seq || state.head.Size >= want.Size || state.epoch > s.home.group.Epoch {
 		return nil
 	}
 	var entries [][]byte
 	var indexes []uint64
-	err := d.commands(d.anchors.get(), func(at anchor, entry []byte) bool {
-		if at.seq > state.seq {
-			entries, indexes = append(entries, entry), append(indexes, at.index)
+	err := d.commands(d.anchors.get(), func(at wire.Anchor, entry []byte) bool {
+		if at.Seq > state.seq {
+			entries, indexes = append(entries, entry), append(indexes, at.Index)
 		}
-		return uint64(len(entries)) < min(want.size-state.head.size, maxReplayed) // each adds a leaf at least
+		return uint64(len(entries)) < min(want.Size-state.head.Size, maxReplayed) // each adds a leaf at least
 	})
 	if err != nil {
 		return err
@@ -45,7 +49,7 @@ func (s *homes) replay(d *disk, want logHead) error {
 	leader, err := d.keys.Get(keyLeader)
 	withhold := err == nil && len(leader) > 0
 	outcomes, err := s.state.apply(entries,
-		applyRules{oneEpoch: true, until: want.size, withhold: withhold, check: endsAt(want)})
+		applyRules{oneEpoch: true, until: want.Size, withhold: withhold, check: endsAt(want)})
 	if len(outcomes) > 0 {
 		s.keeper.replayed.Store(max(s.keeper.replayed.Load(), indexes[len(outcomes)-1]))
 	}
@@ -55,7 +59,7 @@ func (s *homes) replay(d *disk, want logHead) error {
 // replayBase applies the kept entries between the store and the base of a directory's group.
 func (s *homes) replayBase(d *disk) error {
 	base, err := d.base()
-	if err != nil || base.size <= s.state.get().head.size {
+	if err != nil || base.Size <= s.state.get().head.Size {
 		return err
 	}
 	entries, fork, err := s.state.walkTail(base, maxTailBytes, s.state.ownTail)

@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/checked"
 	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // An append is durable when StoreLogs returns, either in the write-ahead file or in raft.db.
@@ -116,24 +117,25 @@ func readWAL(text, mark []byte, last uint64) (entries []*raft.Log, err error) {
 		if at < 0 || len(text)-at < walHeaderSize {
 			return entries, nil
 		}
-		r := newReader(text[at+walMarkSize:])
-		sum, length := binary.BigEndian.Uint32(r.take(4)), binary.BigEndian.Uint32(r.take(4))
-		if text = text[at+1:]; uint64(length)+8 > uint64(len(r.b)) || crc32.Checksum(r.b[:8+length], castagnoli) != sum {
+		r := wire.NewReader(text[at+walMarkSize:])
+		sum, length := binary.BigEndian.Uint32(r.Take(4)), binary.BigEndian.Uint32(r.Take(4))
+		if text = text[at+1:]; uint64(length)+8 > uint64(len(r.Rest)) ||
+			crc32.Checksum(r.Rest[:8+length], castagnoli) != sum {
 			continue
 		}
-		r.b, text = r.b[:8+length], r.b[8+length:]
-		first := r.position()
+		r.Rest, text = r.Rest[:8+length], r.Rest[8+length:]
+		first := r.Position()
 		if first <= last && len(entries) == 0 || len(entries) > 0 && first < entries[0].Index {
 			continue
 		}
 		if first != last+1 {
 			return nil, fmt.Errorf("entry %d fails its checksum or is missing, and %s continues at entry %d", last+1, walFile, first)
 		}
-		for len(r.b) > 0 {
+		for len(r.Rest) > 0 {
 			last++
-			entries = append(entries, r.entry(last))
+			entries = append(entries, r.Entry(last))
 		}
-		if r.err != nil {
+		if r.Err != nil {
 			return nil, fmt.Errorf("entry %d of %s cannot be decoded", last, walFile)
 		}
 	}
@@ -148,7 +150,7 @@ func (s *walLogs) record(entries []*raft.Log) []byte {
 		if last == 0 || l.Index != last+1+uint64(i) || len(l.Extensions) > 0 || len(b)+len(l.Data) > walLargest {
 			return nil
 		}
-		b = appendEntry(b, l)
+		b = wire.AppendEntry(b, l)
 	}
 	binary.BigEndian.PutUint32(b[walMarkSize:], crc32.Checksum(b[walMarkSize+8:], castagnoli))
 	binary.BigEndian.PutUint32(b[walMarkSize+4:], uint32(len(b)-walHeaderSize))

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // without are the nodes but one.
@@ -58,9 +59,11 @@ func TestARemovedNodeStopsAndTheRestGoOn(t *testing.T) {
 			term := rest[0].path.Status().Term
 			for _, x := range rest {
 				for name, frame := range map[string][]byte{
-					"a vote":           encodeVote(&guard.Vote{Term: term + 100, LastIndex: 1 << 20, LastTerm: term + 99}),
-					"a question first": encodeVote(&guard.Vote{Term: term + 100, LastIndex: 1 << 20, LastTerm: term + 99, Pre: true}),
-					"a heartbeat":      encodeAppend(&guard.Append{Term: term + 100}),
+					"a vote": wire.EncodeVote(&guard.Vote{Term: term + 100, LastIndex: 1 << 20,
+						LastTerm: term + 99}),
+					"a question first": wire.EncodeVote(&guard.Vote{Term: term + 100, LastIndex: 1 << 20,
+						LastTerm: term + 99, Pre: true}),
+					"a heartbeat": wire.EncodeAppend(&guard.Append{Term: term + 100}),
 				} {
 					gone.isNoVoterAt(x, name, frame)
 				}
@@ -101,7 +104,7 @@ func TestOneLiarCannotStopAVoter(t *testing.T) {
 		y.refuses.Store(x.id, true)
 		eventually(t, "the refusal", func() bool {
 			y.host.Refresh() // ends the connection from before
-			_, err := x.host.Call(t.Context(), y.id, p2p.Forward, []byte{askStanding})
+			_, err := x.host.Call(t.Context(), y.id, p2p.Forward, []byte{wire.AskStanding})
 			return code(err) == p2p.CodeRemoved
 		})
 	}

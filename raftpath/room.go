@@ -3,6 +3,7 @@ package raftpath
 import (
 	"context"
 
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -59,12 +60,12 @@ func (p *Path) yield() bool {
 	}
 	for _, id := range x.otherVoters() {
 		s, err := p.standingOf(id)
-		if err != nil || !s.hasRoom() {
+		if err != nil || !s.HasRoom() {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(p.ctx, max(p.cfg.Timing.Election, DefaultTiming.Election))
 		defer cancel()
-		if err := p.handOver(ctx, p.cfg.Store.Room() != store.Full, standing.hasRoom); err != nil {
+		if err := p.handOver(ctx, p.cfg.Store.Room() != store.Full, wire.Standing.HasRoom); err != nil {
 			p.log.Warn("nobody took over from a node whose disk is full", "err", err)
 			return false
 		}

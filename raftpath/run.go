@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A run is Raft in one group, with the rules for what may reach it. It never replaces an entry that
@@ -32,7 +34,7 @@ type runParts struct {
 	// These are for the run's proposer.
 	check   actionCheck
 	cramped func() bool
-	tamper  *atomic.Pointer[func() *result]
+	tamper  *atomic.Pointer[func() *wire.Result]
 }
 
 // runOwner is the Path as a run sees it.
@@ -40,13 +42,13 @@ type runOwner interface {
 	running() *run
 	dismiss(*run)
 	resettable() bool
-	standingOf(id string, options ...byte) (standing, error)
+	standingOf(id string, options ...byte) (wire.Standing, error)
 	heardCommit(index, applied uint64)
 	lags(applied uint64) bool
 
 	// These are for groups that change without attestation: see standalone.go.
-	closing(entry []byte) (next plainGroup, ok bool)
-	enterPlain(next plainGroup)
+	closing(entry []byte) (next wire.PlainGroup, ok bool)
+	enterPlain(next wire.PlainGroup)
 }
 
 // run is one run of raft in a group, between a start and a stop.
@@ -79,7 +81,7 @@ type run struct {
 
 	// cursor is the last entry that raft has delivered. The state may be ahead of it,
 	// from the sync stream or a replay, or behind it, after it was lost.
-	cursor atomic.Pointer[anchor]
+	cursor atomic.Pointer[wire.Anchor]
 	closed atomic.Bool // the group's last entry is applied
 	level  atomic.Bool // all that was committed has once been applied
 	forked sync.Once   // it has been said that a leader has another log
@@ -96,7 +98,7 @@ func (x *run) raft() *raft.Raft {
 }
 
 // floor is the raft index up to which no leader may replace entries.
-func (x *run) floor() uint64 { return max(x.cursor.Load().index, x.keeper.Replayed()) }
+func (x *run) floor() uint64 { return max(x.cursor.Load().Index, x.keeper.Replayed()) }
 
 // mayReplace reports whether the entries from an index on are neither applied nor committed.
 func (x *run) mayReplace(from uint64) bool {
@@ -209,7 +211,7 @@ func (x *run) standFirst() {
 // awaitStart reports when a voter runs this group, unless an election timeout passes first.
 func (x *run) awaitStart(id string, started chan<- struct{}) {
 	for time.Since(x.began) < x.cfg.Timing.Election && x.leader() == "" {
-		if s, err := x.owner.standingOf(id); err == nil && s.raft && s.group == x.t.tag {
+		if s, err := x.owner.standingOf(id); err == nil && s.Raft && s.Group == x.t.tag {
 			started <- struct{}{}
 			return
 		}
@@ -284,20 +286,20 @@ func (x *run) leads() (term uint64, ok bool) {
 // seqAt is the number of the last entry up to a raft index, but at least that of the cursor.
 func (x *run) seqAt(index uint64) (uint64, error) {
 	at := *x.cursor.Load()
-	for ; index > at.index; index-- {
+	for ; index > at.Index; index-- {
 		if numbered, err := x.numbered(index); err != nil {
 			return 0, err
 		} else if numbered {
-			at.seq++
+			at.Seq++
 		}
 	}
-	return at.seq, nil
+	return at.Seq, nil
 }
 
 // hasDelivered reports whether Raft has delivered all entries up to an index. Unlike seqAt it
 // stops at the first one that is missing, because it is polled while a long log is replayed.
 func (x *run) hasDelivered(index uint64) (bool, error) {
-	for at := x.cursor.Load().index; index > at; index-- {
+	for at := x.cursor.Load().Index; index > at; index-- {
 		if numbered, err := x.numbered(index); numbered || err != nil {
 			return false, err
 		}
@@ -315,8 +317,8 @@ func (x *run) numbered(index uint64) (bool, error) {
 
 // termAt is the term of an entry of the log.
 func (x *run) termAt(index uint64) (uint64, error) {
-	if at := x.cursor.Load(); at.index == index {
-		return at.term, nil
+	if at := x.cursor.Load(); at.Index == index {
+		return at.Term, nil
 	}
 	var l raft.Log
 	err := x.disk.logs.GetLog(index, &l)

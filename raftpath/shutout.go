@@ -4,6 +4,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -37,7 +38,7 @@ func (s *shutOut) lasted(d time.Duration) bool { return !s.behind.IsZero() && ti
 
 // recent allows for the pause between two heartbeats, of the leader or of the sync stream.
 func (x *run) recent(at time.Time) bool {
-	return time.Since(at) < 2*max(x.cfg.Timing.Heartbeat, syncEvery)
+	return time.Since(at) < 2*max(x.cfg.Timing.Heartbeat, wire.SyncEvery)
 }
 
 // raftIsBehind reports whether a follower of a fixed leader waits for entries from Raft, although it has room.
@@ -46,7 +47,7 @@ func (x *run) raftIsBehind() bool {
 	if leader := x.fixedLeader(); leader == "" || leader == x.id {
 		return false
 	}
-	return (x.r.CommitIndex() == 0 || at.seq < x.state.getFinal() || x.owner.lags(at.index)) &&
+	return (x.r.CommitIndex() == 0 || at.Seq < x.state.getFinal() || x.owner.lags(at.Index)) &&
 		x.cfg.Store.Room() != store.Full
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // forgery has the leader of d mislead node 1, whose Raft is x.
@@ -26,12 +27,12 @@ func laterTerm(message func(term uint64) []byte) forgery {
 	}
 }
 
-var laterHeartbeat = laterTerm(func(term uint64) []byte { return encodeAppend(&guard.Append{Term: term}) })
+var laterHeartbeat = laterTerm(func(term uint64) []byte { return wire.EncodeAppend(&guard.Append{Term: term}) })
 
 func falseCommit(d *driven, x *run) {
 	eventually(d.t, "the commit to be overdue", func() bool {
 		term := x.r.CurrentTerm()
-		notice := encodeAppend(&guard.Append{Term: term, Prev: 1 << 40, PrevTerm: term, Commit: 1 << 40})
+		notice := wire.EncodeAppend(&guard.Append{Term: term, Prev: 1 << 40, PrevTerm: term, Commit: 1 << 40})
 		return x.path().takeNotice(d.nodes[0].id, x.t.tagged(notice)) == nil && x.path().lags(1<<39)
 	})
 }
@@ -42,12 +43,13 @@ func falseNoOps(d *driven, x *run) {
 		term, last := x.r.CurrentTerm(), x.r.LastIndex()
 		noOp := &raft.Log{Term: term, Type: raft.LogNoop}
 		m := &guard.Append{Term: term, Prev: last, PrevTerm: term, Entries: []*raft.Log{noOp, noOp, noOp}}
-		return d.nodes[0].ask(d.nodes[1], encodeAppend(m)) == nil && x.r.LastIndex() >= last+3
+		return d.nodes[0].ask(d.nodes[1], wire.EncodeAppend(m)) == nil && x.r.LastIndex() >= last+3
 	})
 }
 
 func falseAnchor(d *driven, x *run) {
-	if err := x.path().reanchor(x, anchor{1 << 40, x.r.CurrentTerm(), x.path().state.getFinal()}); err != nil {
+	if err := x.path().reanchor(x, wire.Anchor{Index: 1 << 40, Term: x.r.CurrentTerm(),
+		Seq: x.path().state.getFinal()}); err != nil {
 		d.t.Fatal(err)
 	}
 }
@@ -69,18 +71,20 @@ func (d *driven) shutOut(forge forgery) *node {
 
 func refuseSync(nodes []*node) {
 	for _, x := range nodes {
-		x.path.cfg.Host.HandleStream(p2p.Sync, func(context.Context, *p2p.Stream) error { return errStopped })
+		x.path.cfg.Host.HandleStream(p2p.Sync, func(context.Context, *p2p.Stream) error { return wire.ErrStopped })
 	}
 }
 
 func TestAFollowerThatIsShutOutServesClients(t *testing.T) {
 	t.Parallel()
 	for name, forge := range map[string]forgery{
-		"a term":                          laterHeartbeat,
-		"a term that only the guard sees": laterTerm(func(term uint64) []byte { return offer{term, anchor{1, 1, 0}}.encode() }),
-		"a commit index":                  falseCommit,
-		"no-ops":                          falseNoOps,
-		"an anchor":                       falseAnchor,
+		"a term": laterHeartbeat,
+		"a term that only the guard sees": laterTerm(func(term uint64) []byte {
+			return wire.Offer{Term: term, Anchor: wire.Anchor{Index: 1, Term: 1, Seq: 0}}.Encode()
+		}),
+		"a commit index": falseCommit,
+		"no-ops":         falseNoOps,
+		"an anchor":      falseAnchor,
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newFixed(t, 4, quick)
@@ -121,18 +125,18 @@ func TestAFollowerThatIsShutOutIsReadyOnlyWithTheSyncStream(t *testing.T) {
 	d.begin(d.fixedGroup(), out)
 	x := out.path.running()
 	eventually(t, "the follower to be shut out", func() bool { return x.pollShutOut() && out.path.leaderNow() != "" })
-	readyAfter := func(beat beatFrame) bool {
+	readyAfter := func(beat wire.BeatFrame) bool {
 		(&fetch{client: out.path.fetcher}).heard(beat)
 		return out.path.Status().CaughtUp
 	}
 	leader := d.nodes[0].id
-	if readyAfter(beatFrame{leader: leader, target: 1}) || readyAfter(beatFrame{}) {
+	if readyAfter(wire.BeatFrame{Leader: leader, Target: 1}) || readyAfter(wire.BeatFrame{}) {
 		t.Error("it is ready behind its source, or with a source that has no leader")
 	}
-	if (&fetch{client: out.path.fetcher, queued: true}).heard(beatFrame{leader: leader}); out.path.Status().CaughtUp {
+	if (&fetch{client: out.path.fetcher, queued: true}).heard(wire.BeatFrame{Leader: leader}); out.path.Status().CaughtUp {
 		t.Error("it is ready after a frame of unknown age")
 	}
-	eventually(t, "the follower to be ready", func() bool { return readyAfter(beatFrame{leader: leader}) })
+	eventually(t, "the follower to be ready", func() bool { return readyAfter(wire.BeatFrame{Leader: leader}) })
 }
 
 func TestAFollowerIsNoLongerShutOutOnceRaftHasCaughtUp(t *testing.T) {
@@ -170,7 +174,7 @@ func TestAFollowerThatIsSlowToApplyIsNotLevelWithTheSyncStream(t *testing.T) {
 	d.nodes[0].submit("backlog")
 	eventually(t, "a backlog", func() bool { level, _ := x.hasDelivered(x.r.CommitIndex()); return !level })
 	began := time.Now()
-	(&fetch{client: slow.path.fetcher}).heard(beatFrame{leader: d.nodes[0].id})
+	(&fetch{client: slow.path.fetcher}).heard(wire.BeatFrame{Leader: d.nodes[0].id})
 	x.out.mu.Lock()
 	defer x.out.mu.Unlock()
 	if !x.out.synced.Before(began) {
@@ -187,7 +191,7 @@ func TestOnlyAFrameThatWasAwaitedIsCurrent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Reset()
-	if err := s.Send(syncRequest{seq: p.state.get().seq}.encodeAs(sizedVersion)); err != nil {
+	if err := s.Send(wire.SyncRequest{Seq: p.state.get().seq}.EncodeAs(wire.SizedVersion)); err != nil {
 		t.Fatal(err)
 	}
 	queued := func() bool {

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // signers stands in for a cluster's finality services. It attests a head once a quorum
@@ -18,10 +19,10 @@ type signers struct {
 	mu       sync.Mutex
 	changed  chan struct{} // closed and replaced at each signature
 	group    Group
-	next     []string             // the voters of the next epoch
-	last     map[string]logHead   // the last head that each node has applied
-	seen     map[logHead][]string // the voters that have signed a head
-	attested map[logHead]bool
+	next     []string                  // the voters of the next epoch
+	last     map[string]wire.LogHead   // the last head that each node has applied
+	seen     map[wire.LogHead][]string // the voters that have signed a head
+	attested map[wire.LogHead]bool
 	size     uint64 // of the largest attested head
 }
 
@@ -29,9 +30,9 @@ func newSigners() *signers {
 	return &signers{
 		notary:   newNotary(),
 		changed:  make(chan struct{}),
-		last:     map[string]logHead{},
-		seen:     map[logHead][]string{},
-		attested: map[logHead]bool{},
+		last:     map[string]wire.LogHead{},
+		seen:     map[wire.LogHead][]string{},
+		attested: map[wire.LogHead]bool{},
 	}
 }
 
@@ -71,9 +72,9 @@ func (s *signers) sign(id string, at position) {
 		return
 	}
 	delete(s.seen, at.head)
-	s.attested[at.head], s.size = true, max(s.size, at.head.size)
+	s.attested[at.head], s.size = true, max(s.size, at.head.Size)
 	if at.epoch > s.group.Epoch {
-		s.group = Group{Epoch: at.epoch, Size: at.head.size, Root: at.head.root, Voters: s.next, Holders: voters}
+		s.group = Group{Epoch: at.epoch, Size: at.head.Size, Root: at.head.Root, Voters: s.next, Holders: voters}
 	}
 }
 
@@ -82,7 +83,7 @@ func (s *signers) drive(p *Path) error {
 	s.mu.Lock()
 	signed, g := s.last[p.id], s.group
 	s.mu.Unlock()
-	if _, err := p.Replay(signed.size, signed.root); err != nil {
+	if _, err := p.Replay(signed.Size, signed.Root); err != nil {
 		return err
 	}
 	if g.Size == 0 || g.compare(p.Group()) == 0 { // nothing has to be fetched first
@@ -95,7 +96,7 @@ func (s *signers) drive(p *Path) error {
 	return nil
 }
 
-func headAfter(p *Path, seq uint64) (head logHead) {
+func headAfter(p *Path, seq uint64) (head wire.LogHead) {
 	_ = p.cfg.Store.View(func(tx machine.Tx) (err error) { // no head is signed or final then
 		head, err = p.state.headAt(tx, seq)
 		return err
@@ -136,7 +137,7 @@ func (s *signers) followAttested(p *Path) {
 	}
 }
 
-func (s *signers) isAttested(head logHead) bool {
+func (s *signers) isAttested(head wire.LogHead) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.attested[head]

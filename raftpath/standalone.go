@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -20,29 +21,29 @@ var closingPrefix = []byte("\x00raftpath/next voters\x00")
 // groupKey is where the store's local space has the group of such a Path.
 var groupKey = []byte("raft group")
 
-// plainGroup is the present group as peers are told; zero with Config.Provisional.
-func (p *Path) plainGroup() plainGroup {
+// wire.PlainGroup is the present group as peers are told; zero with Config.Provisional.
+func (p *Path) plainGroup() wire.PlainGroup {
 	if g := p.Group(); !p.cfg.Provisional {
-		return plainGroup{g.Epoch, p.base.Load(), g.Voters}
+		return wire.PlainGroup{Epoch: g.Epoch, Base: p.base.Load(), Voters: g.Voters}
 	}
-	return plainGroup{}
+	return wire.PlainGroup{}
 }
 
 func saveGroup(s *store.Store, g Group, base uint64) error {
 	return s.UpdateLocal(func(tx machine.Tx) error {
-		return tx.Put(groupKey, plainGroup{g.Epoch, base, g.Voters}.append(nil))
+		return tx.Put(groupKey, wire.PlainGroup{Epoch: g.Epoch, Base: base, Voters: g.Voters}.Append(nil))
 	})
 }
 
-func savedGroup(s *store.Store) (g plainGroup, err error) {
+func savedGroup(s *store.Store) (g wire.PlainGroup, err error) {
 	err = s.Local(func(tx machine.Tx) error {
 		b, err := tx.Get(groupKey)
 		if err != nil || b == nil {
 			return err
 		}
-		r := newReader(b)
-		g = r.plainGroup()
-		return r.end()
+		r := wire.NewReader(b)
+		g = r.PlainGroup()
+		return r.End()
 	})
 	return g, err
 }
@@ -73,36 +74,36 @@ func (p *Path) resumePlain() error {
 	if err != nil {
 		return err
 	}
-	if saved.epoch == 0 && p.homes.Latest().group.Epoch == 1 { // the state is lost
-		saved = plainGroup{epoch: 1, voters: distinct(p.cfg.Founders)}
+	if saved.Epoch == 0 && p.homes.Latest().group.Epoch == 1 { // the state is lost
+		saved = wire.PlainGroup{Epoch: 1, Voters: distinct(p.cfg.Founders)}
 	}
-	if saved.epoch == 0 {
+	if saved.Epoch == 0 {
 		return nil
 	}
-	g := Group{Epoch: saved.epoch, Voters: saved.voters}
-	if p.base.Store(saved.base); g.id().compare(p.homes.Latest().group) <= 0 {
+	g := Group{Epoch: saved.Epoch, Voters: saved.Voters}
+	if p.base.Store(saved.Base); g.id().Compare(p.homes.Latest().group) <= 0 {
 		return p.resume(g)
 	}
 	p.setGroup(g)
-	return p.enter(g, saved.base)
+	return p.enter(g, saved.Base)
 }
 
 // enterPlain moves on to a later group once the state has reached its base.
-func (p *Path) enterPlain(next plainGroup) {
+func (p *Path) enterPlain(next wire.PlainGroup) {
 	p.life.Lock()
 	defer p.life.Unlock()
 	before := p.Group()
-	if p.ctx.Err() != nil || next.epoch < before.Epoch || next.epoch == before.Epoch && p.begun ||
-		p.state.get().seq < next.base {
+	if p.ctx.Err() != nil || next.Epoch < before.Epoch || next.Epoch == before.Epoch && p.begun ||
+		p.state.get().seq < next.Base {
 		return
 	}
-	g := Group{Epoch: next.epoch, Voters: distinct(next.voters), First: p.leaderNow()}
+	g := Group{Epoch: next.Epoch, Voters: distinct(next.Voters), First: p.leaderNow()}
 	err := p.leaveRaft()
 	if err == nil {
 		err = p.cfg.Store.Flush(p.ctx)
 	}
 	if err == nil {
-		err = saveGroup(p.cfg.Store, g, next.base)
+		err = saveGroup(p.cfg.Store, g, next.Base)
 	}
 	if err == nil {
 		p.setGroup(g)
@@ -117,14 +118,14 @@ func (p *Path) enterPlain(next plainGroup) {
 }
 
 // closing reads the next voters from a closing entry.
-func (p *Path) closing(entry []byte) (next plainGroup, ok bool) {
+func (p *Path) closing(entry []byte) (next wire.PlainGroup, ok bool) {
 	body, ok := bytes.CutPrefix(entry, closingPrefix)
 	if !ok || p.cfg.Provisional {
 		return next, false
 	}
-	r := newReader(body)
-	next = r.plainGroup()
-	return next, r.end() == nil
+	r := wire.NewReader(body)
+	next = r.PlainGroup()
+	return next, r.End() == nil
 }
 
 // Reconcile sets the voters that should order the log. Whoever leads hands over to them
@@ -156,9 +157,9 @@ func (p *Path) reconcile() {
 		if slices.Contains(x.group.Voters, id) {
 			continue
 		}
-		if s, err := p.standingOf(id); err != nil || s.applied+maxLag < p.state.get().seq || s.leader == "" {
+		if s, err := p.standingOf(id); err != nil || s.Applied+maxLag < p.state.get().seq || s.Leader == "" {
 			return
 		}
 	}
-	x.r.Apply(plainGroup{voters: target}.append(bytes.Clone(closingPrefix)), p.cfg.Timing.Heartbeat)
+	x.r.Apply(wire.PlainGroup{Voters: target}.Append(bytes.Clone(closingPrefix)), p.cfg.Timing.Heartbeat)
 }

@@ -5,41 +5,43 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
 // standing is this node's.
-func (p *Path) standing() standing {
-	s := standing{applied: p.state.get().seq, leader: p.leaderNow(), free: p.cfg.Store.Free(), clock: p.cfg.Clock(),
-		version: p.cfg.Version}
+func (p *Path) standing() wire.Standing {
+	s := wire.Standing{Applied: p.state.get().seq, Leader: p.leaderNow(), Free: p.cfg.Store.Free(),
+		Clock: p.cfg.Clock(), Version: p.cfg.Version}
 	if x := p.running(); x != nil {
-		s.raft, s.group, s.last = true, x.t.tag, x.r.LastIndex()
+		s.Raft, s.Group, s.Last = true, x.t.tag, x.r.LastIndex()
 	}
 	return s
 }
 
-// withLinks follows askStanding to ask for the links too. Release 0.4.0 ignores that byte, and refuses a response with links.
+// withLinks follows wire.AskStanding to ask for the links too. Release 0.4.0 ignores that byte, and refuses a
+// response with links.
 const withLinks byte = 1
 
 func (p *Path) serveStanding(options []byte) []byte {
 	s := p.standing()
 	if len(options) > 0 && options[0] == withLinks && p.cfg.Links != nil {
-		s.links = string(p.cfg.Links())
+		s.Links = string(p.cfg.Links())
 	}
-	return s.encode()
+	return s.Encode()
 }
 
 // standingOf asks a node how far it is.
-func (p *Path) standingOf(id string, options ...byte) (standing, error) {
+func (p *Path) standingOf(id string, options ...byte) (wire.Standing, error) {
 	ctx, cancel := context.WithTimeout(p.ctx, p.cfg.Timing.Heartbeat)
 	defer cancel()
 	began := time.Now()
-	reply, err := p.cfg.Host.Call(ctx, id, p2p.Forward, append([]byte{askStanding}, options...))
+	reply, err := p.cfg.Host.Call(ctx, id, p2p.Forward, append([]byte{wire.AskStanding}, options...))
 	if err != nil {
-		return standing{}, err
+		return wire.Standing{}, err
 	}
 	p.gauges.roundTrip(id, time.Since(began))
-	return decodeStanding(reply)
+	return wire.DecodeStanding(reply)
 }
 
 // Standing is what a member says of itself.
@@ -61,12 +63,13 @@ func (p *Path) StandingOf(id string) (Standing, error) {
 		return Standing{}, err
 	}
 	now := p.cfg.Clock()
-	out := Standing{Role: Observer, Applied: indexOf(s.applied), Free: s.free, Room: store.RoomOf(s.free), Version: s.version,
-		Ahead: millis(s.clock - (asked+now)/2), Links: s.links}
+	out := Standing{Role: Observer, Applied: wire.IndexOf(s.Applied), Free: s.Free, Room: store.RoomOf(s.Free),
+		Version: s.Version,
+		Ahead:   wire.Millis(s.Clock - (asked+now)/2), Links: s.Links}
 	switch {
-	case s.raft && s.leader == id:
+	case s.Raft && s.Leader == id:
 		out.Role = Leader
-	case s.raft:
+	case s.Raft:
 		out.Role = Follower
 	}
 	return out, nil

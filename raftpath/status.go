@@ -1,9 +1,12 @@
 package raftpath
 
+import "github.com/deliberd/deliberd/raftpath/internal/wire"
+
 // Status is a view of this moment.
 func (p *Path) Status() Status {
 	at, g := p.state.get(), p.Group()
-	s := Status{Role: Stopped, Generation: g.Generation, Index: indexOf(at.seq), Seq: at.seq, Stamp: at.stamp, Voters: g.Voters,
+	s := Status{Role: Stopped, Generation: g.Generation, Index: wire.IndexOf(at.seq), Seq: at.seq, Stamp: at.stamp,
+		Voters: g.Voters,
 		Leader: p.leaderNow(), Cramped: p.cramped.Load(), Fatal: p.Fatal()}
 	p.mu.Lock()
 	x, gone, goal := p.run, p.gone, p.goal
@@ -25,13 +28,13 @@ func (p *Path) Status() Status {
 func (x *run) keepsUp() bool {
 	commit, at := x.r.CommitIndex(), *x.cursor.Load()
 	level, err := x.hasDelivered(commit)
-	if err != nil || commit == 0 || x.state.get().seq < at.seq {
+	if err != nil || commit == 0 || x.state.get().seq < at.Seq {
 		return false
 	}
 	if level || x.closed.Load() {
 		x.level.Store(true)
-		at.index = max(at.index, commit) // the rest are raft's own entries
+		at.Index = max(at.Index, commit) // the rest are raft's own entries
 	}
-	x.owner.heardCommit(commit, at.index)
-	return x.level.Load() && !x.owner.lags(at.index)
+	x.owner.heardCommit(commit, at.Index)
+	return x.level.Load() && !x.owner.lags(at.Index)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Actions travel to the leader in batches, with a separate lane for those that voters time.
@@ -43,17 +44,17 @@ type lane struct {
 // next is how long the next batch waits. It is not ok if it must wait for a response.
 func (l *lane) next() (wait time.Duration, ok bool) {
 	if l.gap < leastForwardGap || l.flights == 0 || l.queue.bytes() > maxPacedBytes || time.Since(l.refused) < unpacedFor {
-		return 0, l.flights < maxForwards
+		return 0, l.flights < wire.MaxForwards
 	}
-	return l.gap - time.Since(l.launched), l.flights < maxPacedForwards
+	return l.gap - time.Since(l.launched), l.flights < wire.MaxPacedForwards
 }
 
 // returned adapts the gap to a batch's round trip. One flight is spare for a late response.
 func (l *lane) returned(trip time.Duration, err error) {
 	switch {
 	case err == nil:
-		l.gap += (min(trip/(maxPacedForwards-1), mostForwardGap) - l.gap) / 4
-	case codeOf(err) == codeBusy:
+		l.gap += (min(trip/(wire.MaxPacedForwards-1), mostForwardGap) - l.gap) / 4
+	case wire.CodeOf(err) == wire.CodeBusy:
 		l.refused = time.Now()
 	}
 }
@@ -91,7 +92,7 @@ func (f *forwarder) launch(leader string, l *lane) {
 			f.launchAfter(wait, leader, l)
 			return
 		}
-		batch, began := l.queue.take(maxForward, maxForwardBytes, nil), time.Now()
+		batch, began := l.queue.take(wire.MaxForward, wire.MaxForwardBytes, nil), time.Now()
 		l.flights, l.launched = l.flights+1, began
 		going := f.tasks.spawn(func() {
 			err := f.fly(leader, batch)
@@ -105,7 +106,7 @@ func (f *forwarder) launch(leader string, l *lane) {
 		})
 		if !going {
 			for _, w := range batch {
-				w.done <- result{err: errStopped}
+				w.done <- wire.Result{Err: wire.ErrStopped}
 			}
 		}
 	}
@@ -126,26 +127,26 @@ func (f *forwarder) launchAfter(wait time.Duration, leader string, l *lane) {
 
 // fly is one batch there and back. An error of the whole batch is also the result of each action.
 func (f *forwarder) fly(leader string, batch []*pending) error {
-	request := []byte{askSubmit}
+	request := []byte{wire.AskSubmit}
 	if batch[0].watched {
-		request[0] = askUrgent
+		request[0] = wire.AskUrgent
 	}
 	request = binary.AppendUvarint(request, uint64(len(batch)))
 	for _, w := range batch {
-		request = appendBytes(request, w.action)
+		request = wire.AppendBytes(request, w.action)
 	}
 	reply, err := f.calls.callLeader(leader, request)
-	if request[0] == askUrgent && codeOf(err) == machine.CodeMalformed { // a leader of release 0.4.0
-		request[0] = askSubmit
+	if request[0] == wire.AskUrgent && wire.CodeOf(err) == machine.CodeMalformed { // a leader of release 0.4.0
+		request[0] = wire.AskSubmit
 		reply, err = f.calls.callLeader(leader, request)
 	}
-	results := make([]result, len(batch))
+	results := make([]wire.Result, len(batch))
 	if err == nil {
-		err = decodeResults(reply, results)
+		err = wire.DecodeResults(reply, results)
 	}
 	for i, w := range batch {
 		if err != nil {
-			results[i] = result{err: err}
+			results[i] = wire.Result{Err: err}
 		}
 		w.done <- results[i]
 	}

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // These tests check that batches are paced only on long links.
 
 func TestAFollowerSpacesSmallBatchesOverALongRoundTrip(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := &lane{flights: maxForwards, launched: time.Now()}
+		l := &lane{flights: wire.MaxForwards, launched: time.Now()}
 		if _, ok := l.next(); ok {
 			t.Error("a short link gets more batches")
 		}
@@ -22,16 +23,16 @@ func TestAFollowerSpacesSmallBatchesOverALongRoundTrip(t *testing.T) {
 		if wait, ok := l.next(); !ok || wait.Round(time.Millisecond) != mostForwardGap {
 			t.Errorf("on a long link: %v, %t", wait, ok)
 		}
-		l.returned(0, &machine.Refusal{Code: codeBusy})
+		l.returned(0, &machine.Refusal{Code: wire.CodeBusy})
 		if _, ok := l.next(); ok {
 			t.Error("a leader that has refused gets more batches")
 		}
 		time.Sleep(unpacedFor)
-		l.flights = maxPacedForwards
+		l.flights = wire.MaxPacedForwards
 		if _, ok := l.next(); ok {
 			t.Error("it sends more batches than a leader takes")
 		}
-		l.flights = maxForwards
+		l.flights = wire.MaxForwards
 		l.queue.push(newPending(make([]byte, maxPacedBytes+1)))
 		if _, ok := l.next(); ok {
 			t.Error("a further batch is large")

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A request to a leader ends as soon as another node leads, so that it can be sent there.
@@ -56,12 +57,12 @@ func (l *leaderCalls) keepOnly(leader string) {
 
 // callLeader sends a request of the forward protocol and waits for the reply until
 // another node leads; the request may then have been handled. If leader has been
-// replaced already, nothing is sent and the error is [codeNotLeader].
+// replaced already, nothing is sent and the error is [wire.CodeNotLeader].
 func (l *leaderCalls) callLeader(leader string, request []byte) ([]byte, error) {
 	ctx, end := l.begin(l.tasks.ctx, leader)
 	defer end()
 	if now := l.leaderNow(); now != leader { // after begin, so that no change is missed
-		return nil, notLeader(now)
+		return nil, wire.NotLeader(now)
 	}
 	return l.Host.Call(ctx, leader, p2p.Forward, request)
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A linearizable read asks the leader for its last committed entry, and waits until that is applied here.
@@ -31,24 +32,24 @@ func (r *readIndexes) index(ctx context.Context) (uint64, error) {
 	return r.remote.join(ctx, r.tasks.spawn, func() (uint64, error) {
 		leader := r.leaderNow()
 		if leader == "" || leader == r.id {
-			return 0, machine.Refuse(codeNoLeader, "try again", "no other node is known to lead")
+			return 0, machine.Refuse(wire.CodeNoLeader, "try again", "no other node is known to lead")
 		}
 		index, err := r.ask(leader)
 		if again, _ := retry(err); !again { // a leader's word must not end a read
-			err = machine.Refuse(codeNotReady, "try again", "the leader refuses a read with %.64q", codeOf(err))
+			err = machine.Refuse(wire.CodeNotReady, "try again", "the leader refuses a read with %.64q", wire.CodeOf(err))
 		}
 		return index, err
 	})
 }
 
 func (r *readIndexes) ask(leader string) (uint64, error) {
-	reply, err := r.calls.callLeader(leader, []byte{askRead})
+	reply, err := r.calls.callLeader(leader, []byte{wire.AskRead})
 	if err != nil {
 		return 0, err
 	}
-	x := newReader(reply)
-	index := x.position()
-	return index, x.end()
+	x := wire.NewReader(reply)
+	index := x.Position()
+	return index, x.End()
 }
 
 // leaderIndex is the index for reads that began before the call, where this
@@ -61,7 +62,7 @@ func (r *readIndexes) leaderIndex(ctx context.Context) (uint64, error) {
 func (r *readIndexes) ReadIndex(ctx context.Context) error {
 	for pause := againFirst; ; pause = min(2*pause, againMost) {
 		if err := r.tasks.Fatal(); err != nil {
-			return halted(err)
+			return wire.Halted(err)
 		}
 		index, err := r.index(ctx)
 		if err == nil {
@@ -78,7 +79,7 @@ func (r *readIndexes) ReadIndex(ctx context.Context) error {
 		case <-ctx.Done():
 			return gaveUp(false, err)
 		case <-r.tasks.ctx.Done():
-			return gaveUp(false, errStopped)
+			return gaveUp(false, wire.ErrStopped)
 		}
 	}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // The error of an attempt decides whether to repeat it, and whether the action may have been ordered.
@@ -17,10 +18,10 @@ func retry(err error) (again, maybe bool) {
 		return true, true // the connection broke
 	}
 	switch refusal.Code {
-	case codeNotLeader, codeNoLeader, codeNotReady,
+	case wire.CodeNotLeader, wire.CodeNoLeader, wire.CodeNotReady,
 		p2p.CodeUnreachable, p2p.CodeNotAdmitted, p2p.CodeWrongGeneration:
 		return true, false
-	case codeUnavailable, codeHalted, p2p.CodeInternal:
+	case wire.CodeUnavailable, wire.CodeHalted, p2p.CodeInternal:
 		return true, true
 	}
 	return false, false
@@ -31,9 +32,9 @@ func gaveUp(unknown bool, last error) error {
 		last = errors.New(refusal.Message)
 	}
 	if unknown {
-		return machine.Refuse(codeUnavailable, "ask again under the same id: the first answer is kept",
+		return machine.Refuse(wire.CodeUnavailable, "ask again under the same id: the first answer is kept",
 			"whether the action is ordered is not known yet (%v)", last)
 	}
-	return machine.Refuse(codeNoLeader, "try again when a majority of the voters is up",
+	return machine.Refuse(wire.CodeNoLeader, "try again when a majority of the voters is up",
 		"no leader took the request (%v)", last)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // These tests check that an unknown outcome is never taken for a refusal.
@@ -21,16 +22,16 @@ func TestWhatAFailedAttemptSaysOfTheAction(t *testing.T) {
 		again, maybe bool
 	}{
 		{errors.New("the connection broke"), true, true},
-		{refusal(codeUnavailable), true, true},
-		{refusal(codeHalted), true, true},
+		{refusal(wire.CodeUnavailable), true, true},
+		{refusal(wire.CodeHalted), true, true},
 		{refusal(p2p.CodeInternal), true, true},
-		{refusal(codeNotLeader), true, false},
-		{refusal(codeNoLeader), true, false},
-		{refusal(codeNotReady), true, false},
+		{refusal(wire.CodeNotLeader), true, false},
+		{refusal(wire.CodeNoLeader), true, false},
+		{refusal(wire.CodeNotReady), true, false},
 		{refusal(p2p.CodeUnreachable), true, false},
 		{refusal(p2p.CodeNotAdmitted), true, false},
-		{refusal(codeTooLarge), false, false},
-		{refusal(codeBusy), false, false},
+		{refusal(wire.CodeTooLarge), false, false},
+		{refusal(wire.CodeBusy), false, false},
 		{raftError(raft.ErrLeadershipLost), true, true},
 		{raftError(raft.ErrRaftShutdown), true, true},
 		{raftError(raft.ErrAbortedByRestore), true, true},

@@ -3,6 +3,8 @@ package raftpath
 import (
 	"context"
 	"sync"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Concurrent reads share one request, but never one that began before them, whose result could be stale.
@@ -31,7 +33,7 @@ func (g *rounds) join(ctx context.Context, spawn func(func()) bool, do func() (u
 	if !g.running {
 		if !spawn(func() { g.work(do) }) {
 			g.mu.Unlock()
-			return 0, errStopped
+			return 0, wire.ErrStopped
 		}
 		g.running = true
 	}

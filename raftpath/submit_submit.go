@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -32,52 +33,52 @@ type submitter struct {
 func (s *submitter) SubmitFrom(
 	ctx context.Context, sender actionSender, action []byte,
 ) (answer []byte, seq uint64, err error) {
-	if len(action) > maxActionBytes {
-		return nil, 0, machine.Refuse(codeTooLarge, "send less", "an action has at most %d bytes, got %d",
-			maxActionBytes, len(action))
+	if len(action) > wire.MaxActionBytes {
+		return nil, 0, machine.Refuse(wire.CodeTooLarge, "send less", "an action has at most %d bytes, got %d",
+			wire.MaxActionBytes, len(action))
 	}
 	w := s.waits.add(action, &sender)
 	r := s.submit(ctx, w)
 	shared := s.waits.remove(w) // then other nodes continue to submit it
-	if shared && r.err != nil && !r.own && codeOf(r.err) != codeUnavailable {
-		r.err = gaveUp(true, r.err)
+	if shared && r.Err != nil && !r.Own && wire.CodeOf(r.Err) != wire.CodeUnavailable {
+		r.Err = gaveUp(true, r.Err)
 	}
-	return r.answer, r.seq, r.err
+	return r.Answer, r.Seq, r.Err
 }
 
 // submitFor submits an action on behalf of another node, if this one admits it.
-func (s *submitter) submitFor(action []byte, watched bool, patience time.Duration) result {
+func (s *submitter) submitFor(action []byte, watched bool, patience time.Duration) wire.Result {
 	ctx, cancel := context.WithTimeout(s.tasks.ctx, patience)
 	defer cancel()
 	w := s.waits.add(action, nil) // before the check, so that its entry cannot be missed
 	defer s.waits.remove(w)
 	if answer, seq, err := s.Check(action, nil); answer != nil || err != nil {
-		return result{answer: answer, seq: seq, err: err, own: true}
+		return wire.Result{Answer: answer, Seq: seq, Err: err, Own: true}
 	}
 	w.watched = watched
 	return s.submit(ctx, w)
 }
 
-func (s *submitter) submit(ctx context.Context, w *waiter) result {
+func (s *submitter) submit(ctx context.Context, w *waiter) wire.Result {
 	unknown := false
 	for pause := againFirst; ; pause = min(2*pause, againMost) {
 		if err := s.tasks.Fatal(); err != nil {
-			return result{err: halted(err), own: true}
+			return wire.Result{Err: wire.Halted(err), Own: true}
 		}
 		if free := s.Store.Free(); !unknown && store.RoomOf(free) == store.Full {
-			return result{err: store.DiskFull(free)}
+			return wire.Result{Err: store.DiskFull(free)}
 		}
 		r := s.verified(ctx, w, s.once(ctx, w))
-		if r.err == nil {
+		if r.Err == nil {
 			return s.whenApplied(ctx, r)
 		}
-		again, maybe := retry(r.err)
+		again, maybe := retry(r.Err)
 		unknown = unknown || maybe
-		if codeOf(r.err) == store.CodeDiskFull {
+		if wire.CodeOf(r.Err) == store.CodeDiskFull {
 			if unknown {
-				return result{err: gaveUp(true, r.err)}
+				return wire.Result{Err: gaveUp(true, r.Err)}
 			}
-			return result{err: noRoom()} // what comes from another node lacks the advice
+			return wire.Result{Err: wire.NoRoom()} // what comes from another node lacks the advice
 		}
 		if !again {
 			return r
@@ -87,80 +88,81 @@ func (s *submitter) submit(ctx context.Context, w *waiter) result {
 			return s.whenApplied(ctx, r)
 		case <-time.After(pause):
 		case <-ctx.Done():
-			return result{err: gaveUp(unknown, r.err)}
+			return wire.Result{Err: gaveUp(unknown, r.Err)}
 		case <-s.tasks.ctx.Done():
-			return result{err: gaveUp(unknown, errStopped)}
+			return wire.Result{Err: gaveUp(unknown, wire.ErrStopped)}
 		}
 	}
 }
 
-func (s *submitter) whenApplied(ctx context.Context, r result) result {
-	if err := s.state.wait(ctx, r.seq, 0); err != nil {
-		return result{err: gaveUp(true, err)}
+func (s *submitter) whenApplied(ctx context.Context, r wire.Result) wire.Result {
+	if err := s.state.wait(ctx, r.Seq, 0); err != nil {
+		return wire.Result{Err: gaveUp(true, err)}
 	}
 	return r
 }
 
 // once offers an action to the leader, which may be this node.
-func (s *submitter) once(ctx context.Context, w *waiter) result {
+func (s *submitter) once(ctx context.Context, w *waiter) wire.Result {
 	offer := newPending(w.action)
 	offer.watched = w.watched && s.votes()
 	leader, err := s.id, s.offerHere(offer)
-	if code := codeOf(err); code == store.CodeDiskFull || code == machine.CodeBusy {
-		return result{err: err}
+	if code := wire.CodeOf(err); code == store.CodeDiskFull || code == machine.CodeBusy {
+		return wire.Result{Err: err}
 	}
 	if err != nil {
 		if leader = s.leaderNow(); leader == "" || leader == s.id {
-			return result{err: machine.Refuse(codeNoLeader, "try again later", "no leader is known here")}
+			return wire.Result{Err: machine.Refuse(wire.CodeNoLeader, "try again later", "no leader is known here")}
 		}
 		if err := s.forwards.add(leader, offer); err != nil {
-			return result{err: err}
+			return wire.Result{Err: err}
 		}
 	}
 	select {
 	case r := <-w.applied:
 		return r
 	case r := <-offer.done:
-		r.hearsay = leader != s.id
+		r.Hearsay = leader != s.id
 		return r
 	case <-ctx.Done():
-		return result{err: machine.Refuse(codeUnavailable, "ask again under the same id",
+		return wire.Result{Err: machine.Refuse(wire.CodeUnavailable, "ask again under the same id",
 			"the time is up before the answer came")}
 	case <-s.tasks.ctx.Done():
-		return result{err: machine.Refuse(codeUnavailable, "ask again under the same id", "this node is stopping")}
+		return wire.Result{Err: machine.Refuse(wire.CodeUnavailable, "ask again under the same id",
+			"this node is stopping")}
 	}
 }
 
 // verified replaces what another node says of an action by what this one finds itself. A
 // leader that invents answers or refusals only makes the action wait, which is noticed.
-func (s *submitter) verified(ctx context.Context, w *waiter, r result) result {
-	if again, _ := retry(r.err); !r.hearsay || s.Check == nil || r.err != nil && (again || s.plausible(r.err)) {
+func (s *submitter) verified(ctx context.Context, w *waiter, r wire.Result) wire.Result {
+	if again, _ := retry(r.Err); !r.Hearsay || s.Check == nil || r.Err != nil && (again || s.plausible(r.Err)) {
 		return r
 	}
 	limited, cancel := context.WithTimeout(ctx, s.Election)
 	defer cancel()
-	_ = s.state.wait(limited, r.seq, 0) // in vain: the check says so
-	answer, seq, err := s.Check(w.action, r.err)
+	_ = s.state.wait(limited, r.Seq, 0) // in vain: the check says so
+	answer, seq, err := s.Check(w.action, r.Err)
 	select {
 	case own := <-w.applied:
 		return own
 	default:
 	}
 	if answer != nil || err != nil {
-		return result{answer: answer, seq: seq, err: err, own: true}
+		return wire.Result{Answer: answer, Seq: seq, Err: err, Own: true}
 	}
-	if r.err != nil {
-		return result{err: machine.Refuse(codeNotReady, "try again",
-			"the leader refuses an action that this node admits, with %s", codeOf(r.err))}
+	if r.Err != nil {
+		return wire.Result{Err: machine.Refuse(wire.CodeNotReady, "try again",
+			"the leader refuses an action that this node admits, with %s", wire.CodeOf(r.Err))}
 	}
-	return result{err: machine.Refuse(codeUnavailable, "ask again under the same id",
+	return wire.Result{Err: machine.Refuse(wire.CodeUnavailable, "ask again under the same id",
 		"the leader says that the action is ordered, and this node has not applied it")}
 }
 
 // plausible reports whether this node shares the trouble that a leader refuses an action for.
 func (s *submitter) plausible(refusal error) bool {
 	cannotTell := !s.votes() && !s.resettable() // where they can reset, the voters judge for an observer
-	switch codeOf(refusal) {
+	switch wire.CodeOf(refusal) {
 	case store.CodeDiskFull:
 		return s.Store.Room() != store.Enough || cannotTell
 	case machine.CodeBusy:

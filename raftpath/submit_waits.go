@@ -4,6 +4,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A node finds its own actions in the entries that it applies, so it needs no answer from the leader.
@@ -11,7 +13,7 @@ import (
 // waiter is an action that this node has admitted and not seen in an entry.
 type waiter struct {
 	action  []byte
-	applied chan result // holds one
+	applied chan wire.Result // holds one
 	since   time.Time
 	sender  *actionSender // nil: the action is not from a client of this node
 	watched bool          // package watch submits it
@@ -39,7 +41,7 @@ type answered struct {
 
 // add registers an action until it is answered or removed. sender is nil for another node's action.
 func (s *waits) add(action []byte, sender *actionSender) *waiter {
-	w := &waiter{action: action, applied: make(chan result, 1), since: time.Now(), sender: sender}
+	w := &waiter{action: action, applied: make(chan wire.Result, 1), since: time.Now(), sender: sender}
 	if sender != nil {
 		w.queued = w.since
 	}
@@ -143,18 +145,18 @@ func (s *waits) answerWaits(inspector entryInspector, final uint64, outcomes []e
 		o, actions := &outcomes[i], inspector.Actions(entries[i])
 		for j := range min(len(actions), len(o.Answers)) {
 			if !defers(o.Deferred, j) {
-				s.answer(actions[j], result{answer: o.Answers[j], seq: o.Seq, own: true})
+				s.answer(actions[j], wire.Result{Answer: o.Answers[j], Seq: o.Seq, Own: true})
 			}
 		}
 	}
 }
 
 // answer is called with mu held.
-func (s *waits) answer(action []byte, r result) {
+func (s *waits) answer(action []byte, r wire.Result) {
 	for _, w := range s.byAction[string(action)] {
 		w.applied <- r
-		if n := len(s.unattested); !w.queued.IsZero() && (n == 0 || s.unattested[n-1].seq < r.seq) {
-			s.unattested = append(s.unattested, answered{w, r.seq})
+		if n := len(s.unattested); !w.queued.IsZero() && (n == 0 || s.unattested[n-1].seq < r.Seq) {
+			s.unattested = append(s.unattested, answered{w, r.Seq})
 		}
 		if w.sender != nil && len(s.delays) < maxDelays {
 			s.delays = append(s.delays, time.Since(w.since))

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 func TestANodeThatIsLevelHearsNothingUntilThereIsNews(t *testing.T) {
@@ -23,7 +24,7 @@ func TestANodeThatIsLevelHearsNothingUntilThereIsNews(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Reset()
-	if err := s.Send(syncRequest{seq: last}.encode()); err != nil {
+	if err := s.Send(wire.SyncRequest{Seq: last}.Encode()); err != nil {
 		t.Fatal(err)
 	}
 	var beats atomic.Int64
@@ -35,7 +36,7 @@ func TestANodeThatIsLevelHearsNothingUntilThereIsNews(t *testing.T) {
 			if err != nil {
 				return
 			}
-			if frame[0] != syncBeat {
+			if frame[0] != wire.SyncBeat {
 				news <- frame[0]
 				return
 			}
@@ -50,7 +51,7 @@ func TestANodeThatIsLevelHearsNothingUntilThereIsNews(t *testing.T) {
 		t.Fatal("it says again and again that there is nothing")
 	}
 	l.submit("two")
-	if kind := <-news; kind != syncEntries {
+	if kind := <-news; kind != wire.SyncEntries {
 		t.Errorf("the news is a frame of kind %d", kind)
 	}
 }
@@ -70,13 +71,14 @@ func TestAPeerThatSendsAnythingButTheNextEntryIsLeft(t *testing.T) {
 	peer, next := c.add(), c.with(6).path.state.get().head
 	for seq := uint64(5); seq <= 7; seq++ {
 		x := c.with(5)
-		proof, err := c.signers.ProveLog(t.Context(), machine.Checkpoint{Seq: seq, Size: next.size, Root: next.root}, 1)
+		proof, err := c.signers.ProveLog(t.Context(), machine.Checkpoint{Seq: seq, Size: next.Size, Root: next.Root}, 1)
 		noError(t, err)
 		peer.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
 			if _, err := s.Recv(); err != nil {
 				return err
 			}
-			if err := s.Send(entriesFrame{beatFrame{target: seq}, [][]byte{encodeEntry(0, 0, 1, nil)}, seq, next, proof}.encode()); err != nil {
+			if err := s.Send(wire.EntriesFrame{BeatFrame: wire.BeatFrame{Target: seq}, Entries: [][]byte{encodeEntry(0,
+				0, 1, nil)}, Seq: seq, Head: next, Proof: proof}.Encode()); err != nil {
 				return err
 			}
 			_, err := s.Recv()
@@ -112,11 +114,12 @@ func TestAStateIsTakenAndReportedUnlessItIsOlderOrPadded(t *testing.T) {
 			if err != nil {
 				return err
 			}
-			state := bytes.NewBuffer([]byte{syncData})
+			state := bytes.NewBuffer([]byte{wire.SyncData})
 			_, err = snapshot.Stream(state)
 			snapshot.Release()
 			_, _ = s.Recv()
-			err = errors.Join(err, s.Send(stateHeader{seq: 2}.encode()), s.Send([]byte(state.String()+test.padding)), s.Send([]byte{0xff}))
+			err = errors.Join(err, s.Send(wire.StateHeader{Seq: 2}.Encode()),
+				s.Send([]byte(state.String()+test.padding)), s.Send([]byte{0xff}))
 			_, _ = s.Recv() // until the other has hung up
 			return err
 		})

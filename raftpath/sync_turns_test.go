@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 func TestANodeLeavesASourceThatStaysALittleBehind(t *testing.T) {
@@ -13,15 +14,15 @@ func TestANodeLeavesASourceThatStaysALittleBehind(t *testing.T) {
 	first := d.attest("one", d.nodes...)
 	x := d.add()
 	x.open()
-	x.path.setGroup(d.group(1, 0, logHead{}))
+	x.path.setGroup(d.group(1, 0, wire.LogHead{}))
 	noError(t, x.path.CatchUp(t.Context(), d.nodes[0].id))
 	for _, y := range d.nodes {
 		if y.id != x.path.fetcher.others()[0] {
 			continue
 		}
 		y.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
-			for s.Send(beatFrame{target: first.size, leader: y.id}.append([]byte{syncBeat})) == nil {
-				time.Sleep(syncEvery / 10)
+			for s.Send(wire.BeatFrame{Target: first.Size, Leader: y.id}.Append([]byte{wire.SyncBeat})) == nil {
+				time.Sleep(wire.SyncEvery / 10)
 			}
 			return nil
 		})
@@ -37,7 +38,7 @@ func TestOnlyMoreThanFVotersLengthenTheTurns(t *testing.T) {
 	d.attest("one", d.nodes...)
 	x := d.add()
 	x.open()
-	x.path.setGroup(d.group(1, 0, logHead{}))
+	x.path.setGroup(d.group(1, 0, wire.LogHead{}))
 	lacking := &x.path.cfg.Prover.(signing).lacking
 	lacking.Store(int64(time.Minute))
 	refuseSync(d.nodes[:2])

@@ -4,6 +4,8 @@ import (
 	"context"
 	"sync"
 	"time"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // One lock covers starting a goroutine and stopping, so none starts after the wait for all has begun.
@@ -47,7 +49,7 @@ func (r *taskRunner) fail(err error) error {
 	if first {
 		r.onHalt(err)
 	}
-	return halted(err)
+	return wire.Halted(err)
 }
 
 // spawn runs f in a goroutine that Wait waits for; false once Stop has been called.

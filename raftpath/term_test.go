@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // newHoldingCluster can keep entries from arriving after hold(true): what is
@@ -19,9 +20,10 @@ func newHoldingCluster(t *testing.T, n int) (c *cluster, hold func(bool)) {
 		path := x.path
 		x.host.HandleStream(p2p.Raft, func(_ context.Context, s *p2p.Stream) error {
 			return answerWith(path.ctx, path.cfg.Timing.RPC, func(from string, frame []byte) func() []byte {
-				if frame[0] == kindAppend && held.Load() {
-					if m, err := decodeAppend(frame[1 : len(frame)-len(tag{})]); err != nil || len(m.Entries) > 0 {
-						return func() []byte { return refusalReply(errors.New("entries are held back")) }
+				if frame[0] == wire.KindAppend && held.Load() {
+					if m, err := wire.DecodeAppend(frame[1 : len(frame)-len(wire.Tag{})]); err != nil ||
+						len(m.Entries) > 0 {
+						return func() []byte { return wire.RefusalReply(errors.New("entries are held back")) }
 					}
 				}
 				return path.receive(from, frame)

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // versioned is a ledger whose state has a state-machine version.
@@ -43,7 +44,7 @@ func TestAnEntryIsStaleWhereItsTimestampIsTooOldFromVersion4On(t *testing.T) {
 			clocks[1].Add(oldest)
 			clocks[2].Add(oldest + time.Minute.Milliseconds())
 			head := d.order("one", d.nodes...)
-			want := map[uint64]uint64{4: head.size}[version]
+			want := map[uint64]uint64{4: head.Size}[version]
 			for i := range clocks {
 				clocks[i].Store(clocks[2].Load())
 			}
@@ -68,7 +69,7 @@ func TestTheTimeBehindOtherEntriesCountsAndThatOfOneEntryDoesNot(t *testing.T) {
 		}
 		staged := p.stamps.judge(p.Group().id(), len(p.Group().Voters), logs)
 		time.Sleep(60 * time.Millisecond) // the work, at whose end the timestamp is 50 ms too old
-		staged(nil, position{head: logHead{size: 7}})
+		staged(nil, position{head: wire.LogHead{Size: 7}})
 		if stale := p.staleNow() == 7; stale != (len(logs) > 1) {
 			t.Errorf("%d entries are stale: %t", len(logs), stale)
 		}
@@ -94,16 +95,16 @@ func TestAVoterWithAnOldUnattestedEntryHasAllDemandARecentTimestamp(t *testing.T
 	if err := other.path.stamps.serve(stranded.id); err != nil { // and not the leader
 		t.Fatal(err)
 	}
-	eventually(t, "the leader to order a tick", func() bool { return other.head().size > before.size })
+	eventually(t, "the leader to order a tick", func() bool { return other.head().Size > before.Size })
 	if other.path.watched.oldest() == 0 {
 		t.Error("the demand has ended before the tick is attested")
 	}
-	other.path.Finalize(other.head().size)
+	other.path.Finalize(other.head().Size)
 	eventually(t, "the demand to end", func() bool { return other.path.watched.oldest() == 0 })
 	if err := d.nodes[0].path.stamps.serve(stranded.id); err != nil {
 		t.Fatal(err)
 	}
-	if after := d.order("two", d.nodes[0], other); after.size != before.size+2 {
-		t.Errorf("repeated demands have caused %d entries", after.size-before.size-1)
+	if after := d.order("two", d.nodes[0], other); after.Size != before.Size+2 {
+		t.Errorf("repeated demands have caused %d entries", after.Size-before.Size-1)
 	}
 }

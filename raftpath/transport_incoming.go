@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Incoming messages reach Raft one at a time, so the guard's ruling still holds when Raft acts on one.
@@ -44,7 +45,7 @@ func answerWith(
 			return err
 		}
 		if ctx.Err() != nil {
-			return errStopped
+			return wire.ErrStopped
 		}
 		jobs <- receive(s.Peer(), frame)
 	}
@@ -56,21 +57,21 @@ func (t *transport) ask(command any) (any, error) {
 	answer := make(chan raft.RPCResponse, 1)
 	rpc.RespChan = answer
 	if t.stopped() {
-		return nil, errStopped
+		return nil, wire.ErrStopped
 	}
 	select {
 	case t.rpc <- rpc:
 	case <-t.ctx.Done():
-		return nil, errStopped
+		return nil, wire.ErrStopped
 	}
 	select {
 	case r := <-answer:
 		if t.ctx.Err() != nil {
-			return nil, errStopped // what it says may not be on the disk: see package raftlog
+			return nil, wire.ErrStopped // what it says may not be on the disk: see package raftlog
 		}
 		return r.Response, r.Error
 	case <-t.ctx.Done():
-		return nil, errStopped
+		return nil, wire.ErrStopped
 	}
 }
 
@@ -88,11 +89,11 @@ func (t *transport) beatFast(f func(raft.RPC), from string, m *guard.Append) []b
 	select {
 	case r := <-answer:
 		if a, ok := r.Response.(*raft.AppendEntriesResponse); ok && r.Error == nil {
-			return encodeAppendReply(a)
+			return wire.EncodeAppendReply(a)
 		}
 	default: // raft is shut down
 	}
-	return refusalReply(errStopped)
+	return wire.RefusalReply(wire.ErrStopped)
 }
 
 // takeVote returns the reply to a request for a vote.
@@ -101,9 +102,9 @@ func (t *transport) takeVote(from string, m *guard.Vote) []byte {
 	defer t.serial.Unlock()
 	term, granted, err := t.ballot(from, m)
 	if err != nil {
-		return refusalReply(err)
+		return wire.RefusalReply(err)
 	}
-	return encodeVoteReply(term, granted)
+	return wire.EncodeVoteReply(term, granted)
 }
 
 // ballot rules on a request for a vote and gives it to raft; the caller holds serial.

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A leader sends entries ahead of their replies, so that a long link does not limit throughput.
@@ -93,7 +94,7 @@ func (p *pipeline) AppendEntries(a *raft.AppendEntriesRequest, resp *raft.Append
 	case <-p.dead:
 	case <-p.stop:
 	}
-	return nil, errStopped
+	return nil, wire.ErrStopped
 }
 
 // receive matches replies to what was sent, in order.
@@ -114,7 +115,7 @@ func (p *pipeline) settle(f *appendFuture) bool {
 	p.s.SetReadDeadline(time.Now().Add(p.t.timeout))
 	b, err := p.s.Recv()
 	if err == nil {
-		b, err = parseReply(b)
+		b, err = wire.ParseReply(b)
 	}
 	if err == nil {
 		err = p.t.answered(p.s.Peer(), f.req.Term, b, f.resp)

@@ -6,6 +6,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // These tests check that a follower's higher term reaches Raft when it matters.
@@ -13,7 +14,7 @@ import (
 // A voter that stood for election just as another won follows nobody until the leader hears its term.
 func TestHeartbeatsDoNotUseUpTheOneHigherTermThatIsBelieved(t *testing.T) {
 	tr := &transport{guard: guard.New(guard.Node{ID: "leader", Voters: func() []string { return []string{"leader", "late"} }, Term: func() uint64 { return 2 }})}
-	reply, resp := encodeAppendReply(&raft.AppendEntriesResponse{Term: 3})[1:], new(raft.AppendEntriesResponse)
+	reply, resp := wire.EncodeAppendReply(&raft.AppendEntriesResponse{Term: 3})[1:], new(raft.AppendEntriesResponse)
 	if err := tr.heartbeatAnswered("late", 2, reply, resp); code(err) != guard.CodeTerm {
 		t.Errorf("a heartbeat: got %v, want it refused", err)
 	}

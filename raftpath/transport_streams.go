@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // Streams are reused between calls. All are tracked, so that stopping or muting ends every exchange at once.
@@ -26,7 +27,7 @@ func (t *transport) call(to string, frame []byte, limit time.Duration) ([]byte, 
 		var b []byte
 		if b, err = s.Recv(); err == nil {
 			t.put(to, s)
-			return parseReply(b)
+			return wire.ParseReply(b)
 		}
 	}
 	t.drop(s)
@@ -36,7 +37,7 @@ func (t *transport) call(to string, frame []byte, limit time.Duration) ([]byte, 
 // get takes an idle stream or opens one, and counts it as live.
 func (t *transport) get(to string) (*p2p.Stream, error) {
 	if t.stopped() {
-		return nil, errStopped
+		return nil, wire.ErrStopped
 	}
 	t.mu.Lock()
 	if idle := t.pool[to]; len(idle) > 0 {
@@ -60,7 +61,7 @@ func (t *transport) open(to string) (*p2p.Stream, error) {
 	t.mu.Unlock()
 	if t.stopped() {
 		t.drop(s)
-		return nil, errStopped
+		return nil, wire.ErrStopped
 	}
 	return s, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 func TestAStreamIsEitherInUseOrIdle(t *testing.T) {
@@ -57,10 +58,11 @@ func TestAnAppendIsRepeatedWhileTheFollowerHasNoRoom(t *testing.T) {
 	d := newFixed(t, 4, patient)
 	var refusals atomic.Int64
 	full := d.capture(func(frame []byte) []byte {
-		if m, err := decodeAppend(frame[1 : len(frame)-len(tag{})]); err == nil && m.Prev == 99 && refusals.Add(1) <= 3 {
-			return refusalReply(errWindowFull)
+		if m, err := wire.DecodeAppend(frame[1 : len(frame)-len(wire.Tag{})]); err == nil && m.Prev == 99 &&
+			refusals.Add(1) <= 3 {
+			return wire.RefusalReply(errWindowFull)
 		}
-		return encodeAppendReply(&raft.AppendEntriesResponse{Term: 2, Success: true})
+		return wire.EncodeAppendReply(&raft.AppendEntriesResponse{Term: 2, Success: true})
 	})
 	var reply raft.AppendEntriesResponse
 	eventually(t, "a stream to the new handler", func() bool { // idle streams end at the old one

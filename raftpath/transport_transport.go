@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // These are Raft's outgoing calls. The guard sees the term of each reply before Raft does.
@@ -32,7 +33,7 @@ type transport struct {
 	rpc     chan raft.RPC
 	timeout time.Duration
 	offered time.Duration // how long an offer may take
-	tag     tag           // ends every request
+	tag     wire.Tag      // ends every request
 	muted   atomic.Bool   // says and hears nothing, as while its disk hangs
 	fast    bool          // tests: expose the heartbeat fast path
 	beat    atomic.Pointer[func(raft.RPC)]
@@ -53,7 +54,7 @@ var (
 )
 
 // newTransport returns a group's transport. timeout bounds a message, and offered an offer. Set Commit before use.
-func newTransport(host *p2p.Host, g *guard.Guard, timeout, offered time.Duration, group tag) *transport {
+func newTransport(host *p2p.Host, g *guard.Guard, timeout, offered time.Duration, group wire.Tag) *transport {
 	x := &transport{self: host.ID(), host: host, guard: g, rpc: make(chan raft.RPC), timeout: timeout, offered: offered,
 		tag:  group,
 		pool: map[string][]*p2p.Stream{}, live: map[*p2p.Stream]bool{}}
@@ -114,7 +115,7 @@ func header(id string) raft.RPCHeader {
 func message(a *raft.AppendEntriesRequest) *guard.Append {
 	size := 0
 	for i, e := range a.Entries {
-		if size += len(e.Data) + 32; size > maxAppendBytes && i > 0 {
+		if size += len(e.Data) + 32; size > wire.MaxAppendBytes && i > 0 {
 			a.Entries = a.Entries[:i]
 			break
 		}
@@ -127,7 +128,7 @@ func message(a *raft.AppendEntriesRequest) *guard.Append {
 func (t *transport) encode(a *raft.AppendEntriesRequest) []byte {
 	m := message(a)
 	m.Commit = t.commit(m.Commit)
-	return encodeAppend(m)
+	return wire.EncodeAppend(m)
 }
 
 // AppendEntries implements raft.Transport.
@@ -153,13 +154,13 @@ func (t *transport) AppendEntries(id raft.ServerID, _ raft.ServerAddress, a *raf
 func (t *transport) callWhileBusy(to string, frame []byte) ([]byte, error) {
 	for pause, began := againMost/8, time.Now(); ; pause = min(2*pause, 2*againMost) {
 		b, err := t.call(to, frame, t.timeout)
-		if codeOf(err) != machine.CodeBusy || time.Since(began) > t.timeout {
+		if wire.CodeOf(err) != machine.CodeBusy || time.Since(began) > t.timeout {
 			return b, err
 		}
 		select {
 		case <-time.After(pause):
 		case <-t.ctx.Done():
-			return nil, errStopped
+			return nil, wire.ErrStopped
 		}
 	}
 }
@@ -169,7 +170,7 @@ func (t *transport) callWhileBusy(to string, frame []byte) ([]byte, error) {
 var errIgnoredTerm = machine.Refuse(guard.CodeTerm, "", "the voter has a higher term")
 
 func (t *transport) heartbeatAnswered(id string, term uint64, b []byte, resp *raft.AppendEntriesResponse) error {
-	if r, err := decodeAppendReply(b); err == nil && r.Term > term {
+	if r, err := wire.DecodeAppendReply(b); err == nil && r.Term > term {
 		return errIgnoredTerm
 	}
 	return t.answered(id, term, b, resp)
@@ -188,12 +189,12 @@ func (t *transport) awaitFollower(id string, term uint64) {
 }
 
 func (t *transport) answered(id string, term uint64, b []byte, resp *raft.AppendEntriesResponse) error {
-	r, err := decodeAppendReply(b)
+	r, err := wire.DecodeAppendReply(b)
 	if err != nil {
 		return err
 	}
 	if r.Term > term && t.barred != nil && t.barred(id) {
-		return errFrame
+		return wire.ErrFrame
 	}
 	if err := t.guard.Answered(id, term, r.Term); err != nil {
 		return err
@@ -215,15 +216,15 @@ func (t *transport) vote(id string, m *guard.Vote) (term uint64, granted bool, e
 }
 
 func (t *transport) voteOnce(id string, m *guard.Vote) (term uint64, granted bool, err error) {
-	b, err := t.call(id, encodeVote(m), t.timeout)
+	b, err := t.call(id, wire.EncodeVote(m), t.timeout)
 	if err != nil {
 		return 0, false, err
 	}
-	if term, granted, err = decodeVoteReply(b); err != nil {
+	if term, granted, err = wire.DecodeVoteReply(b); err != nil {
 		return 0, false, err
 	}
 	if term > m.Term && t.barred != nil && t.barred(id) {
-		return 0, false, errFrame
+		return 0, false, wire.ErrFrame
 	}
 	if term > m.Term && t.guard.Leads(m.Term) { // the election is over
 		return 0, false, errIgnoredTerm
@@ -257,12 +258,12 @@ func (t *transport) RequestPreVote(id raft.ServerID, _ raft.ServerAddress, a *ra
 // InstallSnapshot implements raft.Transport by an offer.
 func (t *transport) InstallSnapshot(id raft.ServerID, _ raft.ServerAddress, a *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	b, err := io.ReadAll(data)
-	r := newReader(b)
-	m := offer{a.Term, anchor{a.LastLogIndex, a.LastLogTerm, r.position()}}
-	if err = errors.Join(err, r.end()); err != nil {
+	r := wire.NewReader(b)
+	m := wire.Offer{Term: a.Term, Anchor: wire.Anchor{Index: a.LastLogIndex, Term: a.LastLogTerm, Seq: r.Position()}}
+	if err = errors.Join(err, r.End()); err != nil {
 		return err
 	}
-	if _, err := t.call(string(id), m.encode(), t.offered); err != nil {
+	if _, err := t.call(string(id), m.Encode(), t.offered); err != nil {
 		return err
 	}
 	*resp = raft.InstallSnapshotResponse{RPCHeader: header(string(id)), Term: a.Term, Success: true}

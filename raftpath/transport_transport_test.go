@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // These tests check that the transport trims, skips and measures messages correctly.
@@ -58,7 +59,7 @@ func TestAppendsAreCutToWhatAFrameTakes(t *testing.T) {
 		a.Entries = append(a.Entries, &raft.Log{Index: uint64(i + 1), Term: 1, Data: make([]byte, 1<<20)})
 	}
 	m := message(a)
-	if len(m.Entries) == 0 || len(encodeAppend(m)) > p2p.MaxFrame {
+	if len(m.Entries) == 0 || len(wire.EncodeAppend(m)) > p2p.MaxFrame {
 		t.Fatalf("%d entries", len(m.Entries))
 	}
 	if len(a.Entries) != len(m.Entries) {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // leaderless returns a follower whose fixed leader has raised the term and sends nothing
@@ -22,7 +23,7 @@ func leaderless(t *testing.T) (x *run, raise func(), send func(frame []byte)) {
 	}
 	raise = func() {
 		term := x.r.CurrentTerm()
-		send(encodeVote(&guard.Vote{Term: term + 1, LastIndex: 1 << 40, LastTerm: term}))
+		send(wire.EncodeVote(&guard.Vote{Term: term + 1, LastIndex: 1 << 40, LastTerm: term}))
 	}
 	eventually(t, "Raft to have no leader", func() bool {
 		raise()
@@ -40,14 +41,14 @@ func TestAFixedLeaderIsUnheardWhileItKeepsRaftWithoutALeader(t *testing.T) {
 			t.Errorf("after %s the leader is unheard for %v of %v", what, o.Unheard, passed)
 		}
 	}
-	send(encodeAppend(&guard.Append{Term: x.r.CurrentTerm() - 1}))
+	send(wire.EncodeAppend(&guard.Append{Term: x.r.CurrentTerm() - 1}))
 	check("a heartbeat of an earlier term")
-	send(encodeAppend(&guard.Append{Term: x.r.CurrentTerm()}))
+	send(wire.EncodeAppend(&guard.Append{Term: x.r.CurrentTerm()}))
 	raise()
 	check("a term that ends at once")
 
 	passed := time.Since(began)
-	answer := x.path().receive(x.fixedLeader(), x.t.tagged(encodeAppend(&guard.Append{Term: 1})))
+	answer := x.path().receive(x.fixedLeader(), x.t.tagged(wire.EncodeAppend(&guard.Append{Term: 1})))
 	if o := x.path().Observe(); o.Unheard < passed {
 		t.Errorf("while a message waits the leader is unheard for %v of %v", o.Unheard, passed)
 	}

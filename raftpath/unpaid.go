@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // What no quota pays for is charged to the leader that sent it. Races between admission and
@@ -89,7 +90,7 @@ func unpaid(inspector Inspector, entry []byte, o *Outcome) (bytes int, forged bo
 	for i, action := range actions {
 		if refusal, unpaid := o.Unpaid[i]; unpaid {
 			bytes += max(len(action), leastActionCost)
-			forged = forged || codeOf(refusal) == machine.CodeMalformed
+			forged = forged || wire.CodeOf(refusal) == machine.CodeMalformed
 		}
 	}
 	return bytes, forged

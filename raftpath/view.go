@@ -1,6 +1,10 @@
 package raftpath
 
-import "time"
+import (
+	"time"
+
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
+)
 
 // The parts outlast each run of Raft, so they reach the present run through this view.
 
@@ -32,14 +36,14 @@ func (v nodeView) offer(action *pending) error {
 	if x := v.p.running(); x != nil {
 		return x.lead.add(action)
 	}
-	return errStopped
+	return wire.ErrStopped
 }
 
 func (v nodeView) confirmed() (uint64, error) {
 	if x := v.p.running(); x != nil {
 		return x.confirmed()
 	}
-	return 0, notLeader("")
+	return 0, wire.NotLeader("")
 }
 
 func (v nodeView) tickIfOlder(maxAge time.Duration) {

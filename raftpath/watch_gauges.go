@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // A slow node must not blame its leader, so it measures its own load.
@@ -90,7 +91,7 @@ func (g *gauges) stamped(before, after, clock machine.Stamp) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if after > before || after < clock {
-		g.skew = cmp.Or(millis(after-clock), time.Nanosecond) // 0 would say that no entry came
+		g.skew = cmp.Or(wire.Millis(after-clock), time.Nanosecond) // 0 would say that no entry came
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // These tests check that the node's load is its own measurement.
@@ -37,7 +38,7 @@ func TestLoadIsTheShareOfTimeSpentWorkingAndNoMinorityRaisesTheCost(t *testing.T
 			}
 		}
 		for _, c := range []struct{ before, after, want machine.Stamp }{{0, 9000, 8000}, {9000, 9000, 0}, {400, 400, -600}} {
-			if g.stamped(c.before, c.after, 1000); read().Skew != millis(c.want) {
+			if g.stamped(c.before, c.after, 1000); read().Skew != wire.Millis(c.want) {
 				t.Errorf("from %d to %d at 1000: the skew is not %d ms", c.before, c.after, c.want)
 			}
 		}

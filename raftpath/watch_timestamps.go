@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -23,7 +24,7 @@ import (
 //     voters demand a recent timestamp. That demand has the deadline, as an action does.
 
 // boundedSince is the first state-machine version whose nodes all enforce that, and know the
-// request askRecent.
+// request wire.AskRecent.
 const boundedSince = 4
 
 // bounded reports whether a state has that version.
@@ -68,8 +69,8 @@ type timestamps struct {
 	tickIfOlder func(time.Duration) // asks this node's own proposer, if it has one
 
 	mu    sync.Mutex
-	group groupID // of stale
-	stale uint64  // the log's size after the last such entry
+	group wire.GroupID // of stale
+	stale uint64       // the log's size after the last such entry
 }
 
 // patience is T for these timings.
@@ -79,13 +80,13 @@ func (t *timestamps) patience() time.Duration {
 
 // tooOld reports whether a timestamp was too old so long ago.
 func (t *timestamps) tooOld(stamp machine.Stamp, ago time.Duration) bool {
-	return millis(t.Clock()-stamp)-ago > millis(guard.MaxAhead)+t.patience()
+	return wire.Millis(t.Clock()-stamp)-ago > wire.Millis(guard.MaxAhead)+t.patience()
 }
 
 // judge returns what notes the stale ones among entries, once they are applied and before the
 // store shows them. The time to apply one entry does not count, but that behind other entries
 // does: a leader could otherwise delay an entry by work.
-func (t *timestamps) judge(g groupID, voters int, logs []*raft.Log) func(machine.Tx, position) {
+func (t *timestamps) judge(g wire.GroupID, voters int, logs []*raft.Log) func(machine.Tx, position) {
 	began := time.Now()
 	return func(tx machine.Tx, after position) {
 		each := time.Since(began) / time.Duration(len(logs))
@@ -96,7 +97,7 @@ func (t *timestamps) judge(g groupID, voters int, logs []*raft.Log) func(machine
 		if stale && voters >= 4 && t.bounded(tx) {
 			t.mu.Lock()
 			defer t.mu.Unlock()
-			t.group, t.stale = g, after.head.size
+			t.group, t.stale = g, after.head.Size
 		}
 	}
 }
@@ -123,7 +124,7 @@ func (t *timestamps) demand() {
 	if !t.late() || sleep.For(t.tasks.ctx, t.Election/2) != nil || !t.late() {
 		return
 	}
-	defer t.watched.tellVoters([]byte{askRecent}, againMost)()
+	defer t.watched.tellVoters([]byte{wire.AskRecent}, againMost)()
 	for sleep.For(t.tasks.ctx, shareEvery) == nil && t.late() {
 	}
 }
@@ -131,9 +132,9 @@ func (t *timestamps) demand() {
 // serve takes a voter's demand. This node passes it to the leader, and times it until an
 // attested timestamp is not too old for the moment at which the demand came.
 func (t *timestamps) serve(from string) error {
-	s, came := watchSlot{kind: askRecent}, time.Now()
+	s, came := watchSlot{kind: wire.AskRecent}, time.Now()
 	if !slices.Contains(t.Cluster.Voters(), from) || !t.boundedNow() {
-		return errRequest
+		return wire.ErrRequest
 	}
 	t.orderTick()
 	if t.finalWasRecent(0) {
@@ -147,7 +148,7 @@ func (t *timestamps) serve(from string) error {
 		defer t.watched.end(s)
 		for t.Cluster.Resettable() && !t.finalWasRecent(time.Since(came)) && sleep.For(t.tasks.ctx, againMost) == nil {
 			if leader := t.Cluster.Leader(); leader != "" && leader != t.id {
-				_, _ = t.calls.callLeader(leader, []byte{askRecent}) // it is repeated
+				_, _ = t.calls.callLeader(leader, []byte{wire.AskRecent}) // it is repeated
 			}
 			t.orderTick()
 		}
@@ -165,7 +166,7 @@ func (t *timestamps) orderTick() {
 func (t *timestamps) Stale(epoch, generation uint64) uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.group.compare(groupID{Epoch: epoch, Generation: generation}) != 0 {
+	if t.group.Compare(wire.GroupID{Epoch: epoch, Generation: generation}) != 0 {
 		return 0
 	}
 	return t.stale

@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/pbft/quorum"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -63,7 +64,7 @@ type item struct {
 	since  time.Time // zero while it is checked, or waits for its turn
 }
 
-var errSlotTaken = machine.Refuse(codeBusy, "send it again", "an action of that node is still checked or watched here")
+var errSlotTaken = machine.Refuse(wire.CodeBusy, "send it again", "an action of that node is still checked or watched here")
 
 // reserve fills a slot, and reports whether that was free. It refuses unless the slot is free or
 // times this item already.
@@ -127,10 +128,10 @@ func (l *watchlist) share() {
 	if _, _, err := l.Check(action, nil); err != nil { // the voters would refuse it too, for now
 		return
 	}
-	own := watchSlot{askWitness, l.id}
+	own := watchSlot{wire.AskWitness, l.id}
 	l.start(own, action)
 	defer l.end(own)
-	defer l.tellVoters(append([]byte{askWitness}, action...), l.Election)()
+	defer l.tellVoters(append([]byte{wire.AskWitness}, action...), l.Election)()
 	l.pursue(action)
 }
 
@@ -181,9 +182,9 @@ func (l *watchlist) tellVoters(request []byte, pause time.Duration) (stop func()
 
 // serve watches an action that has waited at a peer, if this node admits it.
 func (l *watchlist) serve(from string, action []byte) error {
-	s := watchSlot{askWitness, from}
-	if l.Check == nil || len(action) > maxActionBytes {
-		return errRequest
+	s := watchSlot{wire.AskWitness, from}
+	if l.Check == nil || len(action) > wire.MaxActionBytes {
+		return wire.ErrRequest
 	}
 	if free, err := l.reserve(s, action); !free {
 		return err
@@ -225,10 +226,10 @@ func (l *watchlist) pursue(action []byte) {
 	for wait := time.Duration(0); sleep.For(l.tasks.ctx, wait) == nil && l.tasks.Fatal() == nil; wait = againMost {
 		revocations := l.state.revocations()
 		r := l.submitter.submitFor(action, true, l.RPC)
-		if r.err != nil {
-			r.seq = l.state.get().seq // the state that refuses
+		if r.Err != nil {
+			r.Seq = l.state.get().seq // the state that refuses
 		}
-		if codeOf(r.err) == store.CodeDiskFull || (r.err == nil || r.own) && l.becomesFinal(r.seq, revocations) {
+		if wire.CodeOf(r.Err) == store.CodeDiskFull || (r.Err == nil || r.Own) && l.becomesFinal(r.Seq, revocations) {
 			return
 		}
 	}
@@ -249,7 +250,7 @@ func (l *watchlist) becomesFinal(seq, revocations uint64) bool {
 // probe times a linearizable read, so that a leader which orders writes and serves no reads
 // misses the deadline too.
 func (l *watchlist) probe() {
-	s := watchSlot{kind: askRead}
+	s := watchSlot{kind: wire.AskRead}
 	if len(l.Cluster.Voters()) < 4 || !l.Cluster.RaftRuns() || l.Cluster.Leader() == "" {
 		return
 	}

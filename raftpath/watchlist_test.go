@@ -9,11 +9,12 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // answerAll has every node, whenever it leads, answer actions with r and order none.
-func (d *driven) answerAll(r result) (end func()) {
-	lie := func() *result { return &r }
+func (d *driven) answerAll(r wire.Result) (end func()) {
+	lie := func() *wire.Result { return &r }
 	for _, x := range d.nodes {
 		x.path.tamper.Store(&lie)
 	}
@@ -26,11 +27,11 @@ func (d *driven) answerAll(r result) (end func()) {
 
 func TestALeadersWordAnswersNoActionAndAllVotersSeeItWait(t *testing.T) {
 	t.Parallel()
-	for name, lie := range map[string]result{
-		"an answer":      {answer: []byte("approved"), seq: 1},
-		"a refusal":      {err: machine.Refuse("revoked", "", "invented")},
-		"a full disk":    {err: noRoom()},
-		"a full overlay": {err: machine.Refuse(machine.CodeBusy, "", "invented")},
+	for name, lie := range map[string]wire.Result{
+		"an answer":      {Answer: []byte("approved"), Seq: 1},
+		"a refusal":      {Err: machine.Refuse("revoked", "", "invented")},
+		"a full disk":    {Err: wire.NoRoom()},
+		"a full overlay": {Err: machine.Refuse(machine.CodeBusy, "", "invented")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newDriven(t, 4, patient)
@@ -39,7 +40,7 @@ func TestALeadersWordAnswersNoActionAndAllVotersSeeItWait(t *testing.T) {
 			answered := make(chan string, 1)
 			go func() {
 				answer, _, err := followers[0].path.Submit(t.Context(), []byte("censored"))
-				answered <- string(answer) + codeOf(err)
+				answered <- string(answer) + wire.CodeOf(err)
 			}()
 			for _, x := range followers {
 				eventually(t, "each follower to time the action", func() bool {
@@ -58,7 +59,7 @@ func TestALeadersWordAnswersNoActionAndAllVotersSeeItWait(t *testing.T) {
 				}
 			}
 			for _, x := range followers {
-				x.path.Finalize(x.head().size)
+				x.path.Finalize(x.head().Size)
 				eventually(t, "the wait to end", func() bool { return x.path.Observe().Waiting == 0 })
 			}
 		})
@@ -83,7 +84,7 @@ func (p *Path) watches(action string) bool { return p.watched.Times(action) }
 func TestAnActionThatOthersSubmitTooIsNeverSaidNotToBeOrdered(t *testing.T) {
 	d := newDriven(t, 4, quick)
 	x := d.followers()[0]
-	d.answerAll(result{err: notLeader("")})
+	d.answerAll(wire.Result{Err: wire.NotLeader("")})
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	go func() {
@@ -111,10 +112,11 @@ func TestAVoterWatchesOneActionOfEachNodeUntilItsFinalStateAnswersIt(t *testing.
 		t.Fatal(err)
 	}
 	eventually(t, "the action to be timed", func() bool { return x.path.watches("one") })
-	if same, other := l.serve(voter, []byte("one")), l.serve(voter, []byte("two")); same != nil || codeOf(other) != CodeBusy {
+	if same, other := l.serve(voter, []byte("one")), l.serve(voter, []byte("two")); same != nil ||
+		wire.CodeOf(other) != CodeBusy {
 		t.Errorf("the same action gets %v, and another %v", same, other)
 	}
-	x.path.Finalize(head.size)
+	x.path.Finalize(head.Size)
 	eventually(t, "the items to end", func() bool { return l.oldest() == 0 })
 	if x.head() != head {
 		t.Error("something was ordered")
@@ -134,7 +136,7 @@ func TestObserversTakeTurnsInOneTimedSlot(t *testing.T) {
 	if time.Sleep(againMost); x.path.watches("b") {
 		t.Error("two observers' actions are timed")
 	}
-	x.path.Finalize(x.head().size)
+	x.path.Finalize(x.head().Size)
 	eventually(t, "the second action to be timed", func() bool { return x.path.watches("b") })
 }
 
@@ -146,7 +148,7 @@ func TestAnObserverBelievesNoRefusalThatTheVotersCanJudge(t *testing.T) {
 		if !resets {
 			observer.group.Voters = observer.group.Voters[:3]
 		}
-		if observer.submitter.plausible(noRoom()) == resets || observer.submitter.plausible(errWindowFull) == resets {
+		if observer.submitter.plausible(wire.NoRoom()) == resets || observer.submitter.plausible(errWindowFull) == resets {
 			t.Errorf("with %d voters", len(observer.group.Voters))
 		}
 	}
@@ -168,7 +170,7 @@ func TestAnActionThatIsRefusedOnlyForNowIsSharedLater(t *testing.T) {
 	})
 	d.attest("one", d.nodes...)
 	x := d.followers()[0]
-	d.answerAll(result{err: notLeader("")})
+	d.answerAll(wire.Result{Err: wire.NotLeader("")})
 	x.path.submitter.waits.add([]byte("early"), &Sender{})
 	eventually(t, "the action to be refused", func() bool {
 		x.path.submitter.waits.age(time.Hour)
@@ -183,15 +185,15 @@ func TestAWatchedActionReachesALeaderThatKnowsNoLaneForIt(t *testing.T) {
 	d.attest("one", d.nodes...)
 	leader, x := d.leader(), d.followers()[0]
 	leader.host.Handle(p2p.Forward, func(ctx context.Context, from string, request []byte) ([]byte, error) {
-		if request[0] > askWitness {
-			return nil, errRequest
+		if request[0] > wire.AskWitness {
+			return nil, wire.ErrRequest
 		}
 		return leader.path.serveForward(ctx, from, request)
 	})
 	x.host.Cut(leader.id) // streams from before
 	x.host.Heal(leader.id)
-	if r := x.path.submitter.submitFor([]byte("two"), true, patience); r.err != nil {
-		t.Error(r.err)
+	if r := x.path.submitter.submitFor([]byte("two"), true, patience); r.Err != nil {
+		t.Error(r.Err)
 	}
 }
 
@@ -203,10 +205,10 @@ func TestAWatchedActionOutlastsTheRevocationOfItsEntry(t *testing.T) {
 		t.Fatal(err)
 	}
 	eventually(t, "the action to be ordered", func() bool { return x.get("a/two") != "" })
-	end := d.answerAll(result{err: notLeader("")})
+	end := d.answerAll(wire.Result{Err: wire.NotLeader("")})
 	d.begin(d.group(1, 1, base), d.nodes...)
 	other := x.forge("other") // under the number that the action's entry had
-	x.path.Finalize(other.size)
+	x.path.Finalize(other.Size)
 	if time.Sleep(3 * againMost); !x.path.watches("two") {
 		t.Error("the action is no longer watched")
 	}
@@ -221,10 +223,11 @@ func TestAnActionThatSeveralNodesOfferTakesOnePlaceInTheLog(t *testing.T) {
 	if err := x.path.running().lead.add(offers...); err != nil {
 		t.Fatal(err)
 	}
-	if first, twin := <-offers[0].done, <-offers[2].done; string(first.answer) != "two at 2" || string(twin.answer) != "two at 2" {
-		t.Errorf("answers %q and %q", first.answer, twin.answer)
+	if first, twin := <-offers[0].done, <-offers[2].done; string(first.Answer) != "two at 2" ||
+		string(twin.Answer) != "two at 2" {
+		t.Errorf("answers %q and %q", first.Answer, twin.Answer)
 	}
-	entries, err := x.path.Tail(before.size + 1)
+	entries, err := x.path.Tail(before.Size + 1)
 	if err != nil || len(entries) != 1 || len(x.path.inspector.Actions(entries[0])) != 2 {
 		t.Errorf("the entries are %q (%v), want one with two actions", entries, err)
 	}
@@ -239,7 +242,7 @@ func TestALeaderThatAnswersNoReadsIsNoticed(t *testing.T) {
 	for _, x := range d.nodes {
 		serve := x.path.serveForward
 		x.host.Handle(p2p.Forward, func(ctx context.Context, from string, request []byte) ([]byte, error) {
-			if request[0] == askRead && withholds.Load() {
+			if request[0] == wire.AskRead && withholds.Load() {
 				return be(1 << 40), nil
 			}
 			return serve(ctx, from, request)
@@ -261,7 +264,7 @@ func TestALeaderOrdersWhatTheVotersWouldNotBelieveToBeOverQuota(t *testing.T) {
 	orders := func(from, action string, watched bool, refusal error) bool {
 		return p.admission.mustOrder(&pending{from: from, action: []byte(action), watched: watched}, refusal)
 	}
-	if orders("peer", "junk", true, overQuota) || orders("peer", "good", true, errStopped) {
+	if orders("peer", "junk", true, overQuota) || orders("peer", "good", true, wire.ErrStopped) {
 		t.Error("it orders what its own state refuses, or what is refused for another reason")
 	}
 	if orders("observer", "good", false, machine.Refuse(machine.CodeBusy, "", "").Passing()) {
@@ -288,13 +291,13 @@ func TestOnlyAVoterCanUseTheLaneForWatchedActions(t *testing.T) {
 	leader := d.leader()
 	leader.submit("one")
 	for from, want := range map[string]string{"observer": machine.CodeBusy, d.followers()[0].id: ""} {
-		results := make([]result, 1)
-		reply, err := leader.path.serveForward(t.Context(), from, appendBytes([]byte{askUrgent, 1}, []byte(from)))
+		results := make([]wire.Result, 1)
+		reply, err := leader.path.serveForward(t.Context(), from, wire.AppendBytes([]byte{wire.AskUrgent, 1}, []byte(from)))
 		if err == nil {
-			err = decodeResults(reply, results)
+			err = wire.DecodeResults(reply, results)
 		}
-		if err != nil || codeOf(results[0].err) != want {
-			t.Errorf("%s gets %v, %v", from, results[0].err, err)
+		if err != nil || wire.CodeOf(results[0].Err) != want {
+			t.Errorf("%s gets %v, %v", from, results[0].Err, err)
 		}
 	}
 }
@@ -308,7 +311,7 @@ func TestAWatchedActionOutlastsAnAttemptThatFails(t *testing.T) {
 	})
 	x := d.nodes[0]
 	d.attest("one", x)
-	d.answerAll(result{err: notLeader("")})
+	d.answerAll(wire.Result{Err: wire.NotLeader("")})
 	if err := x.path.watched.serve("a", []byte("two")); err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package raftpath
+package wire
 
 import (
 	"fmt"
@@ -14,22 +14,22 @@ import (
 func decodeConfiguration(b []byte) (c raft.Configuration, err error) {
 	defer func() {
 		if recover() != nil {
-			err = errFrame
+			err = ErrFrame
 		}
 	}()
 	c = raft.DecodeConfiguration(b)
 	seen := map[raft.ServerID]bool{}
 	for _, s := range c.Servers {
 		if s.Suffrage != raft.Voter || s.ID == "" || string(s.Address) != string(s.ID) || seen[s.ID] {
-			return c, fmt.Errorf("%w: a configuration that is not distinct voters under their peer ids", errFrame)
+			return c, fmt.Errorf("%w: a configuration that is not distinct voters under their peer ids", ErrFrame)
 		}
 		seen[s.ID] = true
 	}
 	return c, nil
 }
 
-// configurationOf is the raft configuration of voters, in ascending order.
-func configurationOf(voters []string) raft.Configuration {
+// ConfigurationOf is the raft configuration of voters, in ascending order.
+func ConfigurationOf(voters []string) raft.Configuration {
 	ids := slices.Sorted(slices.Values(voters))
 	var c raft.Configuration
 	for _, id := range slices.Compact(ids) {
@@ -42,8 +42,8 @@ func server(id string) raft.Server {
 	return raft.Server{Suffrage: raft.Voter, ID: raft.ServerID(id), Address: raft.ServerAddress(id)}
 }
 
-// voters lists a configuration's servers, ascending.
-func voters(c raft.Configuration) []string {
+// Voters lists a configuration's servers, ascending.
+func Voters(c raft.Configuration) []string {
 	out := make([]string, 0, len(c.Servers))
 	for _, s := range c.Servers {
 		out = append(out, string(s.ID))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -19,7 +20,7 @@ type aligner struct {
 	Host      *p2p.Host
 	state     *appliedState
 	homes     *homes
-	tasks     *taskRunner
+	tasks     *tasks.Runner
 	log       *slog.Logger
 	Heartbeat time.Duration // a holder first gets half of it
 
@@ -39,10 +40,10 @@ type alignTarget struct {
 func (a *aligner) align(ctx context.Context, g alignTarget) (base uint64, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(a.tasks.ctx, cancel)()
+	defer context.AfterFunc(a.tasks.Ctx, cancel)()
 	a.state.applying.Lock()
 	if err = a.state.contradicts(g.base); err != nil {
-		err = a.tasks.fail(err)
+		err = a.tasks.Fail(err)
 	} else {
 		err = a.state.keepTail()
 	}
@@ -73,7 +74,7 @@ func (a *aligner) align(ctx context.Context, g alignTarget) (base uint64, err er
 		case errors.As(err, new(unappliable)):
 			a.log.Warn("a peer's entries up to the base cannot be applied", "from", holder, "err", err)
 			if failed.add(holder, g.Voters) {
-				return 0, a.tasks.fail(err)
+				return 0, a.tasks.Fail(err)
 			}
 		case errors.Is(err, errLongTail):
 			size.reachedBy(holder)
@@ -86,7 +87,7 @@ func (a *aligner) align(ctx context.Context, g alignTarget) (base uint64, err er
 					"log_size", g.base.Size)
 			}
 			select {
-			case <-time.After(againMost / 4):
+			case <-time.After(tasks.AgainMost / 4):
 			case <-ctx.Done():
 				return 0, ctx.Err()
 			}
@@ -131,7 +132,7 @@ func (a *aligner) alignWith(
 		return 0, errors.Join(err, errNoTail)
 	}
 	if err := a.state.revoke(seq); err != nil {
-		return 0, a.tasks.fail(err)
+		return 0, a.tasks.Fail(err)
 	}
 	rules := applyRules{check: endsAt(base)}
 	if holder != a.id {

@@ -12,6 +12,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -113,7 +114,7 @@ func (s *appliedState) blame(err error, rules applyRules) error {
 	case errors.As(err, new(unappliable)) && rules.unverified(s):
 		return disproven{err}
 	}
-	return s.tasks.fail(err)
+	return s.tasks.Fail(err)
 }
 
 // stageAll applies entries as far as the rules say, and moves at along.
@@ -164,7 +165,7 @@ func (s *appliedState) advance(at position, batch []applied, withheld bool) []en
 	for i := range batch {
 		outcomes[i] = batch[i].entryOutcome
 		if outcomes[i].Settled {
-			call(s.OnSettled)
+			tasks.Call(s.OnSettled)
 		}
 	}
 	s.revocable.add(batch)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -56,7 +57,7 @@ func (s *appliedState) giveWay(seq uint64, state machine.Tx) (forked bool, err e
 	own := s.get()
 	head, err := s.headAt(state, own.seq)
 	if forked = err == nil && own.seq > s.getFinal() && head != own.head; forked {
-		call(s.OnRevoking)
+		tasks.Call(s.OnRevoking)
 	}
 	return forked, err
 }

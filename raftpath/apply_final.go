@@ -1,5 +1,7 @@
 package raftpath
 
+import "github.com/deliberd/deliberd/raftpath/internal/tasks"
+
 // An applied entry is ordered once a majority has synced it, and final once it is attested. Until it is final, a
 // reset can revoke it.
 
@@ -80,7 +82,7 @@ func (s *appliedState) revoke(seq uint64) error {
 	if err := s.keepTail(); err != nil {
 		return err
 	}
-	call(s.OnRevoking)
+	tasks.Call(s.OnRevoking)
 	s.revocable.changing.Lock()
 	s.revocable.ordering.Lock()
 	seq = max(seq, s.getFinal())
@@ -92,6 +94,6 @@ func (s *appliedState) revoke(seq uint64) error {
 		err = s.loadPosition()
 	}
 	s.log.Warn("entries that were ordered and not attested are revoked", "from", seq+1, "to", last)
-	call(s.OnRevoked)
+	tasks.Call(s.OnRevoked)
 	return err
 }

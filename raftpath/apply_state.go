@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -15,7 +16,7 @@ type appliedState struct {
 	Store       *store.Store
 	Applier     stateMachine
 	inspector   entryInspector // the Applier, if it is one
-	tasks       *taskRunner
+	tasks       *tasks.Runner
 	log         *slog.Logger
 	Provisional bool // an entry that raises the epoch is the last of its Raft group
 	finalAtOnce bool // nobody attests entries

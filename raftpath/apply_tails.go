@@ -27,7 +27,7 @@ func (s *appliedState) keepTail() error {
 	}
 	first := s.getFinal() + 1
 	entries, err := s.Tail(first)
-	if err = errors.Join(err, s.Store.Flush(s.tasks.ctx)); err != nil || len(entries) == 0 {
+	if err = errors.Join(err, s.Store.Flush(s.tasks.Ctx)); err != nil || len(entries) == 0 {
 		return err
 	}
 	heads := make([]wire.LogHead, len(entries)+1)
@@ -40,7 +40,7 @@ func (s *appliedState) keepTail() error {
 	if err != nil {
 		return err
 	}
-	return s.Store.Insist(s.tasks.ctx, func() error {
+	return s.Store.Insist(s.tasks.Ctx, func() error {
 		return s.Store.UpdateLocal(func(tx machine.Tx) (err error) {
 			for i := 0; i < len(entries) && err == nil; i++ {
 				err = tx.Put(tailKey(heads[i+1]),

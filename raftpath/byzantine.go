@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -180,7 +181,7 @@ func (p *Path) idle(ctx context.Context, did func()) {
 		<-r.begun
 		did()
 		for leads := true; leads && ctx.Err() == nil && p.running() == x; _, leads = x.leads() {
-			time.Sleep(againFirst)
+			time.Sleep(tasks.AgainFirst)
 		}
 		r.resume <- true
 	})

@@ -113,7 +113,7 @@ func (h Hostile) Extend(b *Branch, to []string, generation uint64, noop bool) {
 	b.last = before + uint64(len(logs))
 	message := wire.EncodeAppend(&guard.Append{Term: term, Prev: before, PrevTerm: term, Commit: b.last, Entries: logs})
 	for _, id := range to {
-		h.Path.tasks.spawn(func() { _, _ = x.t.call(id, message, time.Second) })
+		h.Path.tasks.Spawn(func() { _, _ = x.t.call(id, message, time.Second) })
 	}
 }
 

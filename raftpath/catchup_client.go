@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -32,7 +33,7 @@ type clientConfig struct {
 	state  *appliedState
 	keeper *keeper
 	dumps  *dumps
-	tasks  *taskRunner
+	tasks  *tasks.Runner
 	log    *slog.Logger
 
 	Members               func() []string

@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -248,7 +249,7 @@ func (f *fetch) takeEntries(b []byte) error {
 func (c *syncClient) awaitRoom(ctx context.Context) error {
 	for c.Store.Room() == store.Full {
 		select {
-		case <-time.After(roomEvery):
+		case <-time.After(tasks.RoomEvery):
 		case <-ctx.Done():
 			return ctx.Err()
 		}

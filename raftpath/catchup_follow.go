@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -39,20 +40,20 @@ type follower struct {
 // follow keeps a stream to some member whenever that is needed, until the Path is closed.
 func (c *syncClient) follow(needed func() bool) {
 	f := &follower{client: c, needed: needed}
-	for pause := againFirst; c.tasks.ctx.Err() == nil && c.tasks.Fatal() == nil; {
+	for pause := tasks.AgainFirst; c.tasks.Ctx.Err() == nil && c.tasks.Fatal() == nil; {
 		wait := lookEvery
 		if before := c.state.get().seq; f.needed() {
 			if f.round(); c.state.get().seq > before {
-				pause = againFirst
+				pause = tasks.AgainFirst
 			}
-			wait, pause = pause, min(2*pause, 2*againMost)
+			wait, pause = pause, min(2*pause, 2*tasks.AgainMost)
 		}
 		again, stop := c.Ticker(wait)
 		select {
 		case <-again:
 		case <-c.wake:
-			pause = againFirst
-		case <-c.tasks.ctx.Done():
+			pause = tasks.AgainFirst
+		case <-c.tasks.Ctx.Done():
 		}
 		stop()
 	}
@@ -61,7 +62,7 @@ func (c *syncClient) follow(needed func() bool) {
 // round tries each peer, and ends as soon as the stream is no longer needed.
 func (f *follower) round() {
 	c := f.client
-	ctx, cancel := context.WithCancel(c.tasks.ctx)
+	ctx, cancel := context.WithCancel(c.tasks.Ctx)
 	var watching sync.WaitGroup
 	defer watching.Wait()
 	defer cancel()

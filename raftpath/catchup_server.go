@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -21,7 +22,7 @@ type syncServer struct {
 	Prover            logProver // nil: nothing is proven
 	state             *appliedState
 	dumps             *dumps
-	tasks             *taskRunner
+	tasks             *tasks.Runner
 	leader            func() string // of the group in which Raft runs here; empty if there is none
 	group             func() wire.PlainGroup
 	RPC, FrameTimeout time.Duration // as for a client
@@ -54,7 +55,7 @@ func (srv *syncServer) serveSync(ctx context.Context, s *p2p.Stream) error {
 		defer cancel()
 		_, _ = s.Recv()
 	}()
-	stop := context.AfterFunc(srv.tasks.ctx, cancel)
+	stop := context.AfterFunc(srv.tasks.Ctx, cancel)
 	defer stop()
 	feed := &feed{srv: srv, s: s, at: request, sized: frame[0] == wire.SizedVersion}
 	defer srv.feeds.add(s)()

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -50,9 +51,9 @@ func (f *fetch) takeState(b []byte) error {
 	}
 	f.sent, f.failing = m.Seq, false
 	f.client.log.Info("a peer's snapshot is installed", "from", f.peer, "entry", m.Seq, "size_signed", sized)
-	call(f.client.OnReplaced)
+	tasks.Call(f.client.OnReplaced)
 	if forked {
-		call(f.client.OnRevoked)
+		tasks.Call(f.client.OnRevoked)
 	}
 	return nil
 }

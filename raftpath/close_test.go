@@ -10,7 +10,7 @@ func TestClosingDoesNotWaitForWhatWaitsForIt(t *testing.T) {
 	c := newCluster(t, 1, quick)
 	x := c.nodes[0]
 	c.leader()
-	x.path.tasks.spawn(func() {
+	x.path.tasks.Spawn(func() {
 		for x.path.running() != nil {
 			time.Sleep(time.Millisecond)
 		}

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -80,7 +81,7 @@ func askMajority(ctx context.Context, servers []raft.Server, ask func(raft.Serve
 	votes := make(chan vote, len(servers)) // each has one request at a time
 	askAgain := func(s raft.Server) {
 		select {
-		case <-time.After(againMost):
+		case <-time.After(tasks.AgainMost):
 			votes <- vote{s, ask(s)}
 		case <-ctx.Done():
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -61,9 +62,9 @@ func TestAReadWaitsForNoSilentFollowerOnceAFailingOneAnswersAgain(t *testing.T) 
 				case s.ID == "silent":
 					<-t.Context().Done()
 				case s.ID == "late": // fails when "returning" no longer does
-					time.Sleep(3 * againMost)
+					time.Sleep(3 * tasks.AgainMost)
 				case s.ID == "slow":
-					time.Sleep(4 * againMost)
+					time.Sleep(4 * tasks.AgainMost)
 					return nil
 				case s.ID == "good", s.ID == "good2", s.ID == "returning" && asked.Add(1) > 2:
 					return nil

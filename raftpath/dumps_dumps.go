@@ -17,6 +17,7 @@ import (
 	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -43,7 +44,7 @@ type sizeProver interface {
 type dumps struct {
 	Store      *store.Store
 	Prover     dumpProver // nil: no dumps are made
-	tasks      *taskRunner
+	tasks      *tasks.Runner
 	log        *slog.Logger
 	makesDumps func() bool // whether this node votes
 

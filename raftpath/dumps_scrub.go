@@ -22,13 +22,13 @@ func (d *dumps) scrub() {
 		list := slices.Clone(d.list)
 		d.mu.Unlock()
 		for _, one := range list {
-			if err := d.verify(one); err != nil && d.tasks.ctx.Err() == nil {
+			if err := d.verify(one); err != nil && d.tasks.Ctx.Err() == nil {
 				d.drop(one, err)
 			}
 		}
 		return nil
 	}
-	_ = errors.Join(pass(), checked.Repeat(d.tasks.ctx, checked.ScrubRest, pass)) // until the Path is closed
+	_ = errors.Join(pass(), checked.Repeat(d.tasks.Ctx, checked.ScrubRest, pass)) // until the Path is closed
 }
 
 // verify checks a dump's file against the hash in its name.
@@ -42,7 +42,7 @@ func (d *dumps) verify(one dump) error {
 		var pace checked.Pace
 		counted := &countingWriter{Writer: io.Discard}
 		sum, err := store.ReadStream(io.TeeReader(state, counted), func(k, v []byte) error {
-			return pace.Wait(d.tasks.ctx, len(k)+len(v))
+			return pace.Wait(d.tasks.Ctx, len(k)+len(v))
 		})
 		if err == nil && (sum != one.sum || int64(counted.n) != size) {
 			err = fmt.Errorf("its hash is %x after %d of %d bytes", sum, counted.n, size)

@@ -78,7 +78,7 @@ func (p *Path) inGroup(r *wire.Reader) (*run, error) {
 
 // wire.AskElected asks another voter about a candidate's election.
 func (x *run) askElected(voter, candidate string, term uint64) (guard.Word, error) {
-	ctx, cancel := context.WithTimeout(x.tasks.ctx, x.cfg.Timing.Heartbeat/2)
+	ctx, cancel := context.WithTimeout(x.tasks.Ctx, x.cfg.Timing.Heartbeat/2)
 	defer cancel()
 	request := append(binary.BigEndian.AppendUint64([]byte{wire.AskElected}, term), x.t.tag[:]...)
 	reply, err := x.cfg.Host.Call(ctx, voter, p2p.Forward, append(request, candidate...))

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -126,7 +127,7 @@ func (x *run) keepStanding() {
 		wake := changed
 		if x.r.State() == raft.Follower {
 			_ = x.standNow(x.id) // fails while this node is silent, and is tried again
-			wake, again = nil, time.After(againMost)
+			wake, again = nil, time.After(tasks.AgainMost)
 		}
 		select {
 		case <-wake:

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -125,7 +126,7 @@ func (x *run) closeAfter(rest []*raft.Log) {
 	}
 	if next, ok := x.owner.closing(rest[0].Data); ok {
 		next.Epoch, next.Base = x.group.Epoch+1, x.cursor.Load().Seq
-		x.tasks.spawn(func() { x.owner.enterPlain(next) })
+		x.tasks.Spawn(func() { x.owner.enterPlain(next) })
 	}
 }
 
@@ -144,7 +145,7 @@ func (x *run) lockWhenDeliverable() error {
 			return nil
 		}
 		x.state.applying.Unlock()
-		time.Sleep(againFirst)
+		time.Sleep(tasks.AgainFirst)
 	}
 }
 
@@ -156,7 +157,7 @@ func (x *run) diverge(index uint64) error {
 // leave stops this run of Raft, and logs why.
 func (x *run) leave(why string, args ...any) error {
 	x.log.Error(why+": this node leaves the group until the next reset", args...)
-	x.tasks.spawn(func() { x.owner.dismiss(x) })
+	x.tasks.Spawn(func() { x.owner.dismiss(x) })
 	return errGroupEnded
 }
 

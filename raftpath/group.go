@@ -142,7 +142,7 @@ func (p *Path) enter(g Group, base uint64) error {
 	p.log.Info("a Raft group begins", "epoch", g.Epoch, "generation", g.Generation, "after_entry", base, "voters", len(g.Voters))
 	orphans := slices.DeleteFunc(p.orphans, func(o orphan) bool { return o.seq <= base && p.state.holds(o.seq, o.entry) })
 	if len(orphans) > 0 {
-		p.tasks.spawn(func() { p.resubmit(orphans) })
+		p.tasks.Spawn(func() { p.resubmit(orphans) })
 	}
 	p.orphans = nil
 	return nil

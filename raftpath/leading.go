@@ -16,7 +16,7 @@ func (x *run) watchLeadership() {
 	var cancel context.CancelFunc
 	var done chan struct{}
 	begin := func() {
-		ctx, stop := context.WithCancel(x.tasks.ctx)
+		ctx, stop := context.WithCancel(x.tasks.Ctx)
 		cancel, done = stop, make(chan struct{})
 		go func() {
 			defer close(done)

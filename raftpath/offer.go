@@ -82,7 +82,7 @@ func (p *Path) reanchor(x *run, a wire.Anchor) error {
 	}
 	p.hear(x.leader(), a.Seq)
 	if err := p.stopRaft(); err != nil {
-		return p.tasks.fail(err)
+		return p.tasks.Fail(err)
 	}
 	p.keeper.SetReplayed(x.floor()) // no leader may replace what the last run has applied
 	empty := func(d *disk) error {
@@ -98,7 +98,7 @@ func (p *Path) reanchor(x *run, a wire.Anchor) error {
 		err = p.startRaft(false)
 	}
 	if p.homes.unlessLost(err) != nil && p.ctx.Err() == nil {
-		return p.tasks.fail(err)
+		return p.tasks.Fail(err)
 	}
 	p.log.Info("caught up with the leader's log", "entry", a.Seq)
 	return err

@@ -1,13 +1,17 @@
 package raftpath
 
-import "time"
+import (
+	"time"
+
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
+)
 
 // This file connects the parts. Each gets only what is listed here, and none can import this package.
 
 // connect makes the parts, each after those that it uses.
 func (p *Path) connect() {
-	p.tasks = newRunner(p.silence)
-	p.ctx = p.tasks.ctx
+	p.tasks = tasks.NewRunner(p.silence)
+	p.ctx = p.tasks.Ctx
 	p.debts.self = p.id
 	p.offers.init()
 	p.connectState()

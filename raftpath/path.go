@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -28,7 +29,7 @@ type Path struct {
 	inspector Inspector // the Applier, if it is one
 
 	// The parts, which parts.go connects.
-	tasks     *taskRunner
+	tasks     *tasks.Runner
 	state     *appliedState
 	keeper    *keeper
 	homes     *homes
@@ -148,12 +149,12 @@ func (p *Path) Start() (err error) {
 		p.life.Unlock()
 		p.every(reconcileEvery, p.reconcile)
 	}
-	p.tasks.spawn(func() {
+	p.tasks.Spawn(func() {
 		lag := &starvation{p: p, led: time.Now()}
 		p.fetcher.follow(lag.needed)
 	})
-	p.tasks.spawn(p.keepRoom)
-	p.tasks.spawn(p.dumps.scrub)
+	p.tasks.Spawn(p.keepRoom)
+	p.tasks.Spawn(p.dumps.scrub)
 	p.every(flushEvery, p.flusher.write)
 	p.every(flushEvery, p.recallLater)
 	if p.distrusts() {
@@ -166,7 +167,7 @@ func (p *Path) Start() (err error) {
 
 // every calls f at intervals until the Path is closed or halted.
 func (p *Path) every(interval time.Duration, f func()) {
-	p.tasks.spawn(func() {
+	p.tasks.Spawn(func() {
 		tick, stop := p.cfg.Ticker(interval)
 		defer stop()
 		for p.Fatal() == nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -18,7 +19,7 @@ import (
 type admission struct {
 	Admit func(ctx context.Context, action []byte) (answer []byte, seq uint64, err error) // nil: all are admitted
 	Check actionCheck
-	tasks *taskRunner
+	tasks *tasks.Runner
 
 	budgets peerwork.Budgets
 	batches tally
@@ -61,7 +62,7 @@ func (a *admission) serveSubmit(ctx context.Context, q *proposer, from string, b
 		case results[i] = <-w.done:
 		case <-ctx.Done():
 			return nil, machine.Refuse(wire.CodeUnavailable, "ask again under the same id", "the leader is stopping")
-		case <-a.tasks.ctx.Done():
+		case <-a.tasks.Ctx.Done():
 			return nil, machine.Refuse(wire.CodeUnavailable, "ask again under the same id", "the leader is stopping")
 		}
 	}

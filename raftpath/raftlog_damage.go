@@ -37,7 +37,7 @@ func (s *homes) loseVotes(dir string, why error) {
 	if err := files.Replace(marker, []byte(why.Error())); err != nil {
 		s.tasks.Halt(errors.Join(why, err))
 	}
-	s.tasks.spawn(func() { s.onLost(dir) })
+	s.tasks.Spawn(func() { s.onLost(dir) })
 }
 
 // unlessLost drops the error of opening the present directory if that has been marked as

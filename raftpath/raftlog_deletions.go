@@ -66,7 +66,7 @@ func (k *keeper) advanceAnchor(d *disk, a wire.Anchor) error {
 
 // emptyLog deletes the whole log of a stopped Raft, which then continues after an anchor.
 func (k *keeper) emptyLog(d *disk, a wire.Anchor) error {
-	return k.drop(k.tasks.ctx, k.lastSigned(), func() error {
+	return k.drop(k.tasks.Ctx, k.lastSigned(), func() error {
 		k.replayed.Store(0)
 		return d.anchors.move(a)
 	})
@@ -80,7 +80,7 @@ func (k *keeper) leaveHome(erase func() error) error {
 	} else if kept && last != anyEntry {
 		last = noSignedEntry
 	}
-	return k.drop(k.tasks.ctx, last, erase)
+	return k.drop(k.tasks.Ctx, last, erase)
 }
 
 // replaceHome makes a finished directory the latest one. No earlier one is opened again.
@@ -93,7 +93,7 @@ func (k *keeper) replaceHome(finished, dir string) error {
 
 // dropReplacedHomes deletes directories that replaceHome has given up, perhaps before a crash.
 func (k *keeper) dropReplacedHomes(dirs []string) error {
-	return k.drop(k.tasks.ctx, noSignedEntry, func() (err error) {
+	return k.drop(k.tasks.Ctx, noSignedEntry, func() (err error) {
 		for _, dir := range dirs {
 			err = errors.Join(err, files.RemoveAll(dir))
 		}
@@ -195,7 +195,7 @@ func (k *keeper) replaceState(ctx context.Context, stream io.Reader, check func(
 // deletes the first configuration: a leader whose log is whole would never offer its anchor to a
 // node that has made this group's directory afresh. They are Raft's own entries, which nobody signs.
 func (k *keeper) dropConfigurations(d *disk, first uint64) error {
-	return k.drop(k.tasks.ctx, noSignedEntry, func() error {
+	return k.drop(k.tasks.Ctx, noSignedEntry, func() error {
 		last, err := d.bolt.LastIndex()
 		for index := max(first, 2); index <= last && err == nil; index++ {
 			var l raft.Log

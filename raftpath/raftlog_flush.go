@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -14,7 +15,7 @@ type flusher struct {
 	Store        *store.Store
 	state        *appliedState
 	keeper       *keeper
-	tasks        *taskRunner
+	tasks        *tasks.Runner
 	TrailingLogs uint64              // raw entries that are kept for peers
 	neededFrom   func() uint64       // the first raw entry that a signed snapshot needs
 	work         func() (end func()) // measures a write
@@ -40,13 +41,13 @@ func (f *flusher) write() {
 		return
 	}
 	end := f.work()
-	err := f.Store.Flush(f.tasks.ctx)
+	err := f.Store.Flush(f.tasks.Ctx)
 	end()
 	if err == nil {
 		f.written = final
 		err = f.prune(final)
 	}
-	if err != nil && f.tasks.ctx.Err() == nil && !store.IsFull(err) {
+	if err != nil && f.tasks.Ctx.Err() == nil && !store.IsFull(err) {
 		f.tasks.Halt(err)
 	}
 }
@@ -67,10 +68,10 @@ func (f *flusher) prune(written uint64) error {
 	keys, err := f.keeper.localKeys(store.RecordKey(0),
 		store.RecordKey(max(min(keep, released), keep+1-min(keep+1, least))), 1)
 	if err == nil && len(keys) > 0 {
-		_, err = f.keeper.dropRecords(f.tasks.ctx, keep)
+		_, err = f.keeper.dropRecords(f.tasks.Ctx, keep)
 	}
 	if err != nil {
 		return err
 	}
-	return f.keeper.dropTails(f.tasks.ctx)
+	return f.keeper.dropTails(f.tasks.Ctx)
 }

@@ -9,6 +9,7 @@ import (
 
 	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -22,7 +23,7 @@ type homes struct {
 	state  *appliedState
 	keeper *keeper
 	watch  *watchdog
-	tasks  *taskRunner
+	tasks  *tasks.Runner
 	log    *slog.Logger
 	inUse  func() *disk     // the directory on which Raft runs; nil if it does not
 	onLost func(dir string) // stops Raft in a damaged directory; it runs in a goroutine of its own

@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -20,7 +21,7 @@ import (
 type keeper struct {
 	Store *store.Store
 	state *appliedState
-	tasks *taskRunner
+	tasks *tasks.Runner
 
 	// replayed is the index up to which entries of the present Raft log were applied by other
 	// means than its present run.

@@ -75,7 +75,7 @@ func (s *homes) recallAbove(base uint64) error {
 	s.state.applying.Lock()
 	defer s.state.applying.Unlock()
 	if err := s.state.revoke(base); err != nil {
-		return s.tasks.fail(err)
+		return s.tasks.Fail(err)
 	}
 	s.keeper.forgotten.Store(nil)
 	return nil

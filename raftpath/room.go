@@ -3,6 +3,7 @@ package raftpath
 import (
 	"context"
 
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -15,7 +16,7 @@ import (
 
 // keepRoom watches the disk until the Path is closed.
 func (p *Path) keepRoom() {
-	tick, stop := p.cfg.Ticker(roomEvery)
+	tick, stop := p.cfg.Ticker(tasks.RoomEvery)
 	defer stop()
 	before := store.Enough
 	for {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -23,7 +24,7 @@ type runParts struct {
 	cfg       *Config
 	log       *slog.Logger
 	owner     runOwner
-	tasks     *taskRunner
+	tasks     *tasks.Runner
 	state     *appliedState
 	keeper    *keeper
 	gauges    *gauges
@@ -192,7 +193,7 @@ func (x *run) standFirst() {
 	started := make(chan struct{}, len(x.group.Voters))
 	for _, id := range x.group.Voters {
 		if id != x.id {
-			x.tasks.spawn(func() { x.awaitStart(id, started) })
+			x.tasks.Spawn(func() { x.awaitStart(id, started) })
 		}
 	}
 	for range len(x.group.Voters) / 2 {

@@ -91,8 +91,8 @@ func (s *signers) drive(p *Path) error {
 			return err
 		}
 	}
-	p.tasks.spawn(func() { s.signApplied(p) })
-	p.tasks.spawn(func() { s.followAttested(p) })
+	p.tasks.Spawn(func() { s.signApplied(p) })
+	p.tasks.Spawn(func() { s.followAttested(p) })
 	return nil
 }
 

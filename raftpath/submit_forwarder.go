@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -23,7 +24,7 @@ const (
 // forwarder sends actions to the leader: at once when few batches are under
 // way, and together otherwise.
 type forwarder struct {
-	tasks *taskRunner
+	tasks *tasks.Runner
 	calls *leaderCalls
 
 	mu sync.Mutex
@@ -60,7 +61,7 @@ func (l *lane) returned(trip time.Duration, err error) {
 }
 
 // newForwarder returns a forwarder that has nothing queued.
-func newForwarder(runner *taskRunner, calls *leaderCalls) *forwarder {
+func newForwarder(runner *tasks.Runner, calls *leaderCalls) *forwarder {
 	return &forwarder{tasks: runner, calls: calls, to: map[string]*lane{}}
 }
 
@@ -94,7 +95,7 @@ func (f *forwarder) launch(leader string, l *lane) {
 		}
 		batch, began := l.queue.take(wire.MaxForward, wire.MaxForwardBytes, nil), time.Now()
 		l.flights, l.launched = l.flights+1, began
-		going := f.tasks.spawn(func() {
+		going := f.tasks.Spawn(func() {
 			err := f.fly(leader, batch)
 			f.mu.Lock()
 			defer f.mu.Unlock()

@@ -5,6 +5,7 @@ import (
 	"sync"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -14,7 +15,7 @@ import (
 // keeps its connections open, so only the news of a successor ends them early.
 type leaderCalls struct {
 	Host      *p2p.Host
-	tasks     *taskRunner
+	tasks     *tasks.Runner
 	leaderNow func() string
 
 	mu   sync.Mutex
@@ -59,7 +60,7 @@ func (l *leaderCalls) keepOnly(leader string) {
 // another node leads; the request may then have been handled. If leader has been
 // replaced already, nothing is sent and the error is [wire.CodeNotLeader].
 func (l *leaderCalls) callLeader(leader string, request []byte) ([]byte, error) {
-	ctx, end := l.begin(l.tasks.ctx, leader)
+	ctx, end := l.begin(l.tasks.Ctx, leader)
 	defer end()
 	if now := l.leaderNow(); now != leader { // after begin, so that no change is missed
 		return nil, wire.NotLeader(now)

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -14,7 +15,7 @@ import (
 type readIndexes struct {
 	id        string
 	state     *appliedState
-	tasks     *taskRunner
+	tasks     *tasks.Runner
 	calls     *leaderCalls
 	Election  time.Duration
 	leaderNow func() string
@@ -29,7 +30,7 @@ func (r *readIndexes) index(ctx context.Context) (uint64, error) {
 	if r.leaderNow() == r.id {
 		return r.leaderIndex(ctx)
 	}
-	return r.remote.join(ctx, r.tasks.spawn, func() (uint64, error) {
+	return r.remote.join(ctx, r.tasks.Spawn, func() (uint64, error) {
 		leader := r.leaderNow()
 		if leader == "" || leader == r.id {
 			return 0, machine.Refuse(wire.CodeNoLeader, "try again", "no other node is known to lead")
@@ -55,12 +56,12 @@ func (r *readIndexes) ask(leader string) (uint64, error) {
 // leaderIndex is the index for reads that began before the call, where this
 // node leads.
 func (r *readIndexes) leaderIndex(ctx context.Context) (uint64, error) {
-	return r.local.join(ctx, r.tasks.spawn, r.confirmed)
+	return r.local.join(ctx, r.tasks.Spawn, r.confirmed)
 }
 
 // ReadIndex returns when this node has applied all that was committed before the call.
 func (r *readIndexes) ReadIndex(ctx context.Context) error {
-	for pause := againFirst; ; pause = min(2*pause, againMost) {
+	for pause := tasks.AgainFirst; ; pause = min(2*pause, tasks.AgainMost) {
 		if err := r.tasks.Fatal(); err != nil {
 			return wire.Halted(err)
 		}
@@ -78,7 +79,7 @@ func (r *readIndexes) ReadIndex(ctx context.Context) error {
 		case <-time.After(pause):
 		case <-ctx.Done():
 			return gaveUp(false, err)
-		case <-r.tasks.ctx.Done():
+		case <-r.tasks.Ctx.Done():
 			return gaveUp(false, wire.ErrStopped)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -16,7 +17,7 @@ type submitter struct {
 	id       string
 	Store    *store.Store
 	state    *appliedState
-	tasks    *taskRunner
+	tasks    *tasks.Runner
 	Check    actionCheck
 	Election time.Duration
 
@@ -48,7 +49,7 @@ func (s *submitter) SubmitFrom(
 
 // submitFor submits an action on behalf of another node, if this one admits it.
 func (s *submitter) submitFor(action []byte, watched bool, patience time.Duration) wire.Result {
-	ctx, cancel := context.WithTimeout(s.tasks.ctx, patience)
+	ctx, cancel := context.WithTimeout(s.tasks.Ctx, patience)
 	defer cancel()
 	w := s.waits.add(action, nil) // before the check, so that its entry cannot be missed
 	defer s.waits.remove(w)
@@ -61,7 +62,7 @@ func (s *submitter) submitFor(action []byte, watched bool, patience time.Duratio
 
 func (s *submitter) submit(ctx context.Context, w *waiter) wire.Result {
 	unknown := false
-	for pause := againFirst; ; pause = min(2*pause, againMost) {
+	for pause := tasks.AgainFirst; ; pause = min(2*pause, tasks.AgainMost) {
 		if err := s.tasks.Fatal(); err != nil {
 			return wire.Result{Err: wire.Halted(err), Own: true}
 		}
@@ -89,7 +90,7 @@ func (s *submitter) submit(ctx context.Context, w *waiter) wire.Result {
 		case <-time.After(pause):
 		case <-ctx.Done():
 			return wire.Result{Err: gaveUp(unknown, r.Err)}
-		case <-s.tasks.ctx.Done():
+		case <-s.tasks.Ctx.Done():
 			return wire.Result{Err: gaveUp(unknown, wire.ErrStopped)}
 		}
 	}
@@ -127,7 +128,7 @@ func (s *submitter) once(ctx context.Context, w *waiter) wire.Result {
 	case <-ctx.Done():
 		return wire.Result{Err: machine.Refuse(wire.CodeUnavailable, "ask again under the same id",
 			"the time is up before the answer came")}
-	case <-s.tasks.ctx.Done():
+	case <-s.tasks.Ctx.Done():
 		return wire.Result{Err: machine.Refuse(wire.CodeUnavailable, "ask again under the same id",
 			"this node is stopping")}
 	}

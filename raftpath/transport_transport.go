@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -152,7 +153,7 @@ func (t *transport) AppendEntries(id raft.ServerID, _ raft.ServerAddress, a *raf
 // callWhileBusy repeats a message, for up to the RPC timeout, while the follower has no room
 // for it. Raft would double its pause up to ten seconds, and a quorum may need that follower.
 func (t *transport) callWhileBusy(to string, frame []byte) ([]byte, error) {
-	for pause, began := againMost/8, time.Now(); ; pause = min(2*pause, 2*againMost) {
+	for pause, began := tasks.AgainMost/8, time.Now(); ; pause = min(2*pause, 2*tasks.AgainMost) {
 		b, err := t.call(to, frame, t.timeout)
 		if wire.CodeOf(err) != machine.CodeBusy || time.Since(began) > t.timeout {
 			return b, err

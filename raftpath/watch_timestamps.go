@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -62,7 +63,7 @@ type timestamps struct {
 	state       *appliedState
 	watched     *watchlist
 	calls       *leaderCalls
-	tasks       *taskRunner
+	tasks       *tasks.Runner
 	Cluster     watchedCluster
 	Clock       func() machine.Stamp
 	Election    time.Duration
@@ -121,11 +122,11 @@ func (t *timestamps) late() bool {
 // demand has the voters demand a recent timestamp for as long as this node is late. It first
 // gives the entry time, because attested time is old before every write to an idle cluster.
 func (t *timestamps) demand() {
-	if !t.late() || sleep.For(t.tasks.ctx, t.Election/2) != nil || !t.late() {
+	if !t.late() || sleep.For(t.tasks.Ctx, t.Election/2) != nil || !t.late() {
 		return
 	}
-	defer t.watched.tellVoters([]byte{wire.AskRecent}, againMost)()
-	for sleep.For(t.tasks.ctx, shareEvery) == nil && t.late() {
+	defer t.watched.tellVoters([]byte{wire.AskRecent}, tasks.AgainMost)()
+	for sleep.For(t.tasks.Ctx, shareEvery) == nil && t.late() {
 	}
 }
 
@@ -144,9 +145,10 @@ func (t *timestamps) serve(from string) error {
 		return nil
 	}
 	t.watched.start(s, nil)
-	t.tasks.spawn(func() {
+	t.tasks.Spawn(func() {
 		defer t.watched.end(s)
-		for t.Cluster.Resettable() && !t.finalWasRecent(time.Since(came)) && sleep.For(t.tasks.ctx, againMost) == nil {
+		for t.Cluster.Resettable() && !t.finalWasRecent(time.Since(came)) &&
+			sleep.For(t.tasks.Ctx, tasks.AgainMost) == nil {
 			if leader := t.Cluster.Leader(); leader != "" && leader != t.id {
 				_, _ = t.calls.callLeader(leader, []byte{wire.AskRecent}) // it is repeated
 			}

@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/pbft/quorum"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -39,7 +40,7 @@ type watchlist struct {
 	state         *appliedState
 	submitter     *submitter
 	reads         *readIndexes
-	tasks         *taskRunner
+	tasks         *tasks.Runner
 	Cluster       watchedCluster
 	Check         actionCheck
 	Election, RPC time.Duration
@@ -157,22 +158,22 @@ func (l *watchlist) mayShare() bool {
 // tellVoters sends a request to every other voter until stop is called: soon again after a
 // failure, and after a pause otherwise, because the voter may have restarted.
 func (l *watchlist) tellVoters(request []byte, pause time.Duration) (stop func()) {
-	ctx, cancel := context.WithCancel(l.tasks.ctx)
+	ctx, cancel := context.WithCancel(l.tasks.Ctx)
 	tell := func(id string) {
 		for wait := time.Duration(0); sleep.For(ctx, wait) == nil; {
 			wait = pause
 			if _, err := l.Host.Call(ctx, id, p2p.Forward, request); err != nil {
-				wait = min(pause, againMost)
+				wait = min(pause, tasks.AgainMost)
 			}
 		}
 	}
-	l.tasks.spawn(func() {
+	l.tasks.Spawn(func() {
 		told := []string{l.id}
-		for wait := time.Duration(0); sleep.For(ctx, wait) == nil; wait = againMost { // the voters may change
+		for wait := time.Duration(0); sleep.For(ctx, wait) == nil; wait = tasks.AgainMost { // the voters may change
 			for _, id := range l.Cluster.Voters() {
 				if !slices.Contains(told, id) {
 					told = append(told, id)
-					l.tasks.spawn(func() { tell(id) })
+					l.tasks.Spawn(func() { tell(id) })
 				}
 			}
 		}
@@ -194,7 +195,7 @@ func (l *watchlist) serve(from string, action []byte) error {
 		l.end(s)
 		return err
 	}
-	l.tasks.spawn(func() {
+	l.tasks.Spawn(func() {
 		defer l.end(s)
 		if !voter {
 			l.observers.Lock()
@@ -216,14 +217,14 @@ func (l *watchlist) check(action []byte, ofVoter bool) error {
 	began := time.Now()
 	_, _, err := l.Check(action, nil)
 	if err != nil {
-		_ = sleep.For(l.tasks.ctx, min(restFactor*time.Since(began), againMost))
+		_ = sleep.For(l.tasks.Ctx, min(restFactor*time.Since(began), tasks.AgainMost))
 	}
 	return err
 }
 
 // pursue submits an action until this node's final state has its response, or refuses it.
 func (l *watchlist) pursue(action []byte) {
-	for wait := time.Duration(0); sleep.For(l.tasks.ctx, wait) == nil && l.tasks.Fatal() == nil; wait = againMost {
+	for wait := time.Duration(0); sleep.For(l.tasks.Ctx, wait) == nil && l.tasks.Fatal() == nil; wait = tasks.AgainMost {
 		revocations := l.state.revocations()
 		r := l.submitter.submitFor(action, true, l.RPC)
 		if r.Err != nil {
@@ -237,8 +238,8 @@ func (l *watchlist) pursue(action []byte) {
 
 // becomesFinal waits until an entry is final, and reports false if any is revoked before that.
 func (l *watchlist) becomesFinal(seq, revocations uint64) bool {
-	for l.tasks.ctx.Err() == nil && l.state.revocations() == revocations {
-		ctx, cancel := context.WithTimeout(l.tasks.ctx, againMost)
+	for l.tasks.Ctx.Err() == nil && l.state.revocations() == revocations {
+		ctx, cancel := context.WithTimeout(l.tasks.Ctx, tasks.AgainMost)
 		err := l.state.wait(ctx, 0, seq)
 		if cancel(); err == nil {
 			return l.state.revocations() == revocations
@@ -256,8 +257,8 @@ func (l *watchlist) probe() {
 	}
 	l.start(s, nil)
 	defer l.end(s)
-	for wait := time.Duration(0); sleep.For(l.tasks.ctx, wait) == nil && l.tasks.Fatal() == nil; wait = againMost {
-		ctx, cancel := context.WithTimeout(l.tasks.ctx, l.RPC)
+	for wait := time.Duration(0); sleep.For(l.tasks.Ctx, wait) == nil && l.tasks.Fatal() == nil; wait = tasks.AgainMost {
+		ctx, cancel := context.WithTimeout(l.tasks.Ctx, l.RPC)
 		err := l.reads.ReadIndex(ctx)
 		if cancel(); err == nil || !l.Cluster.RaftRuns() {
 			return

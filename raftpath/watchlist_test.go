@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -133,7 +134,7 @@ func TestObserversTakeTurnsInOneTimedSlot(t *testing.T) {
 		}
 		eventually(t, "the first action to be ordered", func() bool { return x.get("a/a") != "" })
 	}
-	if time.Sleep(againMost); x.path.watches("b") {
+	if time.Sleep(tasks.AgainMost); x.path.watches("b") {
 		t.Error("two observers' actions are timed")
 	}
 	x.path.Finalize(x.head().Size)
@@ -209,7 +210,7 @@ func TestAWatchedActionOutlastsTheRevocationOfItsEntry(t *testing.T) {
 	d.begin(d.group(1, 1, base), d.nodes...)
 	other := x.forge("other") // under the number that the action's entry had
 	x.path.Finalize(other.Size)
-	if time.Sleep(3 * againMost); !x.path.watches("two") {
+	if time.Sleep(3 * tasks.AgainMost); !x.path.watches("two") {
 		t.Error("the action is no longer watched")
 	}
 	end()

@@ -1,4 +1,4 @@
-package raftpath
+package tasks
 
 import (
 	"context"
@@ -10,9 +10,9 @@ import (
 
 // One lock covers starting a goroutine and stopping, so none starts after the wait for all has begun.
 
-// taskRunner runs the goroutines of one Path, and records why it has halted.
-type taskRunner struct {
-	ctx context.Context // ends with the Path
+// Runner runs the goroutines of one Path, and records why it has halted.
+type Runner struct {
+	Ctx context.Context // ends with the Path
 
 	stop   context.CancelFunc
 	onHalt func(error)
@@ -23,22 +23,22 @@ type taskRunner struct {
 	shut bool
 }
 
-// newRunner returns a runner that calls onHalt for the first failure, without holding a lock.
-func newRunner(onHalt func(error)) *taskRunner {
-	r := &taskRunner{onHalt: onHalt}
-	r.ctx, r.stop = context.WithCancel(context.Background())
+// NewRunner returns a runner that calls onHalt for the first failure, without holding a lock.
+func NewRunner(onHalt func(error)) *Runner {
+	r := &Runner{onHalt: onHalt}
+	r.Ctx, r.stop = context.WithCancel(context.Background())
 	return r
 }
 
 // Fatal is why this node has stopped applying; nil while it applies.
-func (r *taskRunner) Fatal() error {
+func (r *Runner) Fatal() error {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.dead
 }
 
-// fail stops applying for good and silences the node.
-func (r *taskRunner) fail(err error) error {
+// Fail stops applying for good and silences the node.
+func (r *Runner) Fail(err error) error {
 	r.mu.Lock()
 	first := r.dead == nil
 	if first {
@@ -52,8 +52,8 @@ func (r *taskRunner) fail(err error) error {
 	return wire.Halted(err)
 }
 
-// spawn runs f in a goroutine that Wait waits for; false once Stop has been called.
-func (r *taskRunner) spawn(f func()) bool {
+// Spawn runs f in a goroutine that Wait waits for; false once Stop has been called.
+func (r *Runner) Spawn(f func()) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.shut {
@@ -64,10 +64,10 @@ func (r *taskRunner) spawn(f func()) bool {
 }
 
 // Halt is Fail for a caller that returns no error.
-func (r *taskRunner) Halt(err error) { _ = r.fail(err) }
+func (r *Runner) Halt(err error) { _ = r.Fail(err) }
 
 // Stop refuses new goroutines, and then ends the context.
-func (r *taskRunner) Stop() {
+func (r *Runner) Stop() {
 	r.mu.Lock()
 	r.shut = true
 	r.mu.Unlock()
@@ -75,27 +75,27 @@ func (r *taskRunner) Stop() {
 }
 
 // Stopped reports whether Stop has been called.
-func (r *taskRunner) Stopped() bool {
+func (r *Runner) Stopped() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.shut
 }
 
 // Wait returns when all goroutines have ended. Call Stop first.
-func (r *taskRunner) Wait() { r.wg.Wait() }
+func (r *Runner) Wait() { r.wg.Wait() }
 
 // Pauses between attempts to order an action.
 const (
-	againFirst = 5 * time.Millisecond
-	againMost  = 200 * time.Millisecond
+	AgainFirst = 5 * time.Millisecond
+	AgainMost  = 200 * time.Millisecond
 )
 
-// call runs an optional callback.
-func call(f func()) {
+// Call runs an optional callback.
+func Call(f func()) {
 	if f != nil {
 		f()
 	}
 }
 
-// roomEvery is how often a node looks at its disk.
-const roomEvery = 500 * time.Millisecond
+// RoomEvery is how often a node looks at its disk.
+const RoomEvery = 500 * time.Millisecond

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -53,15 +54,15 @@ func (a *aligner) align(ctx context.Context, g alignTarget) (base uint64, err er
 	}
 	holders := a.holdersOf(g)
 	f := (len(g.Voters) - 1) / 3
-	wait, size := allowance{f: f}, allowance{f: f}
+	wait, size := peerset.Allowance{F: f}, peerset.Allowance{F: f}
 	tails := &offeredTails{f: f}
-	var failed accusers // whose entries could not be applied
+	var failed peerset.Accusers // whose entries could not be applied
 	for attempt := 0; ; attempt++ {
-		holder, limit, began := holders[attempt%len(holders)], a.Heartbeat/2<<wait.doublings, time.Now()
+		holder, limit, began := holders[attempt%len(holders)], a.Heartbeat/2<<wait.Doublings, time.Now()
 		if err := a.homes.recall(); err != nil { // the base may be a head that only Raft's log has
 			return 0, err
 		}
-		base, err = a.alignWith(ctx, tails, holder, g.base, limit, min(firstTailBytes<<size.doublings, maxTailBytes))
+		base, err = a.alignWith(ctx, tails, holder, g.base, limit, min(firstTailBytes<<size.Doublings, maxTailBytes))
 		switch {
 		case err == nil:
 			a.missing.clear()
@@ -73,13 +74,13 @@ func (a *aligner) align(ctx context.Context, g alignTarget) (base uint64, err er
 			return 0, ctx.Err()
 		case errors.As(err, new(unappliable)):
 			a.log.Warn("a peer's entries up to the base cannot be applied", "from", holder, "err", err)
-			if failed.add(holder, g.Voters) {
+			if failed.Add(holder, g.Voters) {
 				return 0, a.tasks.Fail(err)
 			}
 		case errors.Is(err, errLongTail):
-			size.reachedBy(holder)
+			size.ReachedBy(holder)
 		case time.Since(began) >= limit:
-			wait.reachedBy(holder)
+			wait.ReachedBy(holder)
 		}
 		if (attempt+1)%len(holders) == 0 { // meanwhile the sync stream brings what is attested
 			if a.missing.note(g.base) {
@@ -99,7 +100,7 @@ func (a *aligner) align(ctx context.Context, g alignTarget) (base uint64, err er
 // the base, and then the other voters, which may have applied the entries too.
 func (a *aligner) holdersOf(g alignTarget) []string {
 	others := slices.DeleteFunc(slices.Clone(g.Voters), func(id string) bool { return slices.Contains(g.Holders, id) })
-	return slices.Concat([]string{a.id}, reachableFirst(a.Host, g.Holders), reachableFirst(a.Host, others))
+	return slices.Concat([]string{a.id}, peerset.ReachableFirst(a.Host, g.Holders), peerset.ReachableFirst(a.Host, others))
 }
 
 // alignWith makes one attempt with one holder, within a time and a number of bytes.

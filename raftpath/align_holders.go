@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -31,8 +32,8 @@ func (t *offeredTails) until(holder string, entries [][]byte, limit time.Duratio
 	}
 	earlier := len(t.senders[sum])
 	t.senders[sum] = append(t.senders[sum], holder)
-	if len(distinct(slices.Clone(t.senders[sum]))) > t.f {
+	if len(peerset.Distinct(slices.Clone(t.senders[sum]))) > t.f {
 		return time.Time{}
 	}
-	return time.Now().Add(limit << min(earlier, maxDoublings))
+	return time.Now().Add(limit << min(earlier, peerset.MaxDoublings))
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -32,9 +33,9 @@ type follower struct {
 	turns  rotation
 
 	// Voters whose attested entries, since the stream last brought any,
-	disprovers accusers // did not fit on this node's provisional entries
-	refuters   accusers // did not fit on its final ones
-	failed     accusers // could not be applied to its final ones
+	disprovers peerset.Accusers // did not fit on this node's provisional entries
+	refuters   peerset.Accusers // did not fit on its final ones
+	failed     peerset.Accusers // could not be applied to its final ones
 }
 
 // follow keeps a stream to some member whenever that is needed, until the Path is closed.
@@ -97,7 +98,7 @@ func (f *follower) try(ctx context.Context, from source) error {
 	}
 	var failure unappliable
 	if errors.As(err, &failure) {
-		if failure.onFinal && f.failed.add(from.peer, c.Node.LatestVoters()) {
+		if failure.onFinal && f.failed.Add(from.peer, c.Node.LatestVoters()) {
 			c.tasks.Halt(err)
 		}
 	} else if errors.As(err, new(disproven)) && allFinal && c.allFinal() {
@@ -120,7 +121,7 @@ func (f *follower) disproved(peer string, err error) {
 		return
 	}
 	c.log.Warn("a peer's entries do not lead to the signed log", "from", peer, "err", err)
-	if !f.disprovers.add(peer, voters) || c.state.get().seq == c.state.getFinal() {
+	if !f.disprovers.Add(peer, voters) || c.state.get().seq == c.state.getFinal() {
 		return
 	}
 	f.disprovers = nil
@@ -136,7 +137,7 @@ func (c *syncClient) allFinal() bool {
 // refuted counts a peer whose attested entries do not continue this node's final state.
 // Once more voters than may be Byzantine have sent such entries, that state is wrong.
 func (f *follower) refuted(peer string) {
-	if f.refuters.add(peer, f.client.Node.LatestVoters()) && f.client.Prover != nil {
+	if f.refuters.Add(peer, f.client.Node.LatestVoters()) && f.client.Prover != nil {
 		f.client.tasks.Halt(machine.Refuse(wire.CodeContradicted,
 			"the node needs the signed state of the others: see `deliberd help recovery`",
 			"the attested entries of the voters %s do not continue the log that this node has stored",

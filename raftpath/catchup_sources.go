@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/pbft/quorum"
+	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 )
 
 // Any peer may be faulty, so sources are tried in an order that limits what a bad one costs.
@@ -33,7 +34,7 @@ func (s *sources) failed(peer string, wasted time.Duration) {
 	if s.of == nil {
 		s.of = map[string]failures{}
 	}
-	s.of[peer] = failures{s.of[peer].count + 1, time.Now().Add(restFactor * wasted)}
+	s.of[peer] = failures{s.of[peer].count + 1, time.Now().Add(peerset.RestFactor * wasted)}
 }
 
 func (s *sources) forget() {
@@ -112,7 +113,7 @@ func (c *syncClient) unsizedCap(offers []source) int64 {
 	}
 	voters := c.Node.LatestVoters()
 	if len(voters) == 0 { // a joining node knows only those who let it in
-		voters = distinct(c.Members())
+		voters = peerset.Distinct(c.Members())
 	}
 	offers = slices.DeleteFunc(slices.Clone(offers), func(o source) bool { return !slices.Contains(voters, o.peer) })
 	if f := quorum.F(len(voters)); len(offers) > f {
@@ -125,7 +126,7 @@ func (c *syncClient) unsizedCap(offers []source) int64 {
 // Voters come first, because any number of the other members may be faulty.
 func (c *syncClient) others() []string {
 	voters := c.Node.LatestVoters()
-	peers := distinct(slices.Concat(c.Members(), voters))
+	peers := peerset.Distinct(slices.Concat(c.Members(), voters))
 	at, _ := slices.BinarySearch(peers, c.id)
 	var first, rest []string
 	for _, id := range slices.Concat(peers[at:], peers[:at]) {
@@ -135,5 +136,5 @@ func (c *syncClient) others() []string {
 			rest = append(rest, id)
 		}
 	}
-	return reachableFirst(c.Host, append(first, rest...))
+	return peerset.ReachableFirst(c.Host, append(first, rest...))
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/pbft/quorum"
+	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 )
 
 // A source can send the true log late, or claim to have no more. So its turn ends once this node
@@ -20,7 +21,7 @@ const turnTime = time.Second
 
 // rotation limits the sources of the goroutine that follows the sync stream.
 type rotation struct {
-	length allowance
+	length peerset.Allowance
 }
 
 // fetch follows one source until its stream or its turn ends.
@@ -30,7 +31,7 @@ func (t *rotation) fetch(ctx context.Context, c *syncClient, from source) error 
 		return c.fetchSource(ctx, from, func(fetchProgress) bool { return false })
 	}
 	current := &sourceTurn{client: c}
-	current.doublings.Store(int32(t.length.doublings))
+	current.doublings.Store(int32(t.length.Doublings))
 	limited, end := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() {
@@ -40,7 +41,7 @@ func (t *rotation) fetch(ctx context.Context, c *syncClient, from source) error 
 	level := false // with the source, by its own word
 	err := c.fetchSource(limited, from, func(s fetchProgress) bool {
 		if level = s.Done; level && prover.Lacking() < turnTime {
-			t.length = allowance{}
+			t.length = peerset.Allowance{}
 			current.doublings.Store(0)
 		}
 		return false
@@ -49,8 +50,8 @@ func (t *rotation) fetch(ctx context.Context, c *syncClient, from source) error 
 	watching.Wait()
 	voters := c.Node.LatestVoters()
 	if ctx.Err() == nil && !level && prover.Lacking() >= turnTime && slices.Contains(voters, from.peer) {
-		t.length.f = quorum.F(len(voters))
-		t.length.reachedBy(from.peer)
+		t.length.F = quorum.F(len(voters))
+		t.length.ReachedBy(from.peer)
 	}
 	return err
 }

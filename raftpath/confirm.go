@@ -56,10 +56,10 @@ func (x *run) confirm(term uint64) error {
 		if string(s.ID) == x.id {
 			return nil
 		}
-		if err := x.confirming.enter(string(s.ID), maxConfirming); err != nil {
+		if err := x.confirming.Enter(string(s.ID), maxConfirming); err != nil {
 			return err
 		}
-		defer x.confirming.leave(string(s.ID))
+		defer x.confirming.Leave(string(s.ID))
 		var answer raft.AppendEntriesResponse
 		err := x.t.AppendEntries(s.ID, s.Address, &raft.AppendEntriesRequest{Term: term}, &answer)
 		if err == nil && (!answer.Success || answer.Term != term) {

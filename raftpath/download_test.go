@@ -301,7 +301,7 @@ func TestAPeersThirdSyncStreamEndsItsFirst(t *testing.T) {
 func TestAPeerHasOneRequestForATailServedAtATime(t *testing.T) {
 	d := newDriven(t, 4, patient)
 	head, holder := d.order("one", d.nodes...), d.nodes[0]
-	if err := holder.path.tails.enter(d.nodes[1].id, maxPeerTails); err != nil {
+	if err := holder.path.tails.Enter(d.nodes[1].id, maxPeerTails); err != nil {
 		t.Fatal(err)
 	}
 	if _, err := d.nodes[1].path.aligner.askTail(t.Context(), holder.id, head); code(err) != CodeBusy {

@@ -35,10 +35,10 @@ func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([
 	case wire.AskSucceed:
 		return p.serveSucceed(from, body)
 	case wire.AskTail:
-		if err := p.tails.enter(from, maxPeerTails); err != nil {
+		if err := p.tails.Enter(from, maxPeerTails); err != nil {
 			return nil, err
 		}
-		defer p.tails.leave(from)
+		defer p.tails.Leave(from)
 		return p.state.serveTail(body)
 	case wire.AskWitness:
 		return nil, p.watched.serve(from, body)

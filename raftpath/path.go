@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -72,7 +73,7 @@ type Path struct {
 	tamper atomic.Pointer[func() *wire.Result]
 
 	debts  debts
-	tails  tally // requests for a tail that each peer has open
+	tails  peerset.Tally // requests for a tail that each peer has open
 	offers offers
 }
 

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -22,7 +23,7 @@ type admission struct {
 	tasks *tasks.Runner
 
 	budgets peerwork.Budgets
-	batches tally
+	batches peerset.Tally
 }
 
 // maxPeerBatches bounds the batches of one peer's lane at the leader; package p2p bounds all its requests. A batch
@@ -33,10 +34,10 @@ const maxPeerBatches = wire.MaxPacedForwards + wire.MaxForwards
 // for all answers.
 func (a *admission) serveSubmit(ctx context.Context, q *proposer, from string, body []byte, watched bool) ([]byte, error) {
 	lane := laneOf(from, watched)
-	if err := a.batches.enter(lane, maxPeerBatches); err != nil {
+	if err := a.batches.Enter(lane, maxPeerBatches); err != nil {
 		return nil, err
 	}
-	defer a.batches.leave(lane)
+	defer a.batches.Leave(lane)
 	r := wire.NewReader(body)
 	batch := make([]*pending, r.Uvarint(wire.MaxForward))
 	for i := range batch {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -78,7 +79,7 @@ type run struct {
 
 	noticed time.Time // of the last commit notice; only the state machine's goroutine uses it
 
-	confirming tally // heartbeats for reads that each follower has not answered
+	confirming peerset.Tally // heartbeats for reads that each follower has not answered
 
 	// cursor is the last entry that raft has delivered. The state may be ahead of it,
 	// from the sync stream or a replay, or behind it, after it was lost.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -61,7 +62,7 @@ func (p *Path) Bootstrap(founders []string) error {
 		return machine.Refuse(CodeBootstrap, "start without bootstrapping", "the directory %s holds Raft state already",
 			p.homes.Latest().dir)
 	}
-	g := Group{Epoch: 1, Voters: distinct(founders)}
+	g := Group{Epoch: 1, Voters: peerset.Distinct(founders)}
 	if err := saveGroup(p.cfg.Store, g, 0); err != nil {
 		return err
 	}
@@ -75,7 +76,7 @@ func (p *Path) resumePlain() error {
 		return err
 	}
 	if saved.Epoch == 0 && p.homes.Latest().group.Epoch == 1 { // the state is lost
-		saved = wire.PlainGroup{Epoch: 1, Voters: distinct(p.cfg.Founders)}
+		saved = wire.PlainGroup{Epoch: 1, Voters: peerset.Distinct(p.cfg.Founders)}
 	}
 	if saved.Epoch == 0 {
 		return nil
@@ -97,7 +98,7 @@ func (p *Path) enterPlain(next wire.PlainGroup) {
 		p.state.get().seq < next.Base {
 		return
 	}
-	g := Group{Epoch: next.Epoch, Voters: distinct(next.Voters), First: p.leaderNow()}
+	g := Group{Epoch: next.Epoch, Voters: peerset.Distinct(next.Voters), First: p.leaderNow()}
 	err := p.leaveRaft()
 	if err == nil {
 		err = p.cfg.Store.Flush(p.ctx)
@@ -134,7 +135,7 @@ func (p *Path) closing(entry []byte) (next wire.PlainGroup, ok bool) {
 func (p *Path) Reconcile(voters []string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.target = distinct(voters)
+	p.target = peerset.Distinct(voters)
 }
 
 // reconcileEvery is how often a leader compares its group with the wanted voters.

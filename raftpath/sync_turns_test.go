@@ -45,8 +45,8 @@ func TestOnlyMoreThanFVotersLengthenTheTurns(t *testing.T) {
 	var turns rotation
 	for i, peer := range []string{d.nodes[0].id, d.nodes[0].id, d.sending(nil, silence), d.nodes[1].id} {
 		if err := turns.fetch(t.Context(), x.path.fetcher, source{peer: peer}); err == nil ||
-			turns.length.doublings != i/3 {
-			t.Fatalf("after source %d the turns have doubled %d times: %v", i, turns.length.doublings, err)
+			turns.length.Doublings != i/3 {
+			t.Fatalf("after source %d the turns have doubled %d times: %v", i, turns.length.Doublings, err)
 		}
 	}
 
@@ -58,7 +58,7 @@ func TestOnlyMoreThanFVotersLengthenTheTurns(t *testing.T) {
 			cancel()
 		}
 	}
-	if _ = turns.fetch(ctx, x.path.fetcher, source{peer: d.nodes[2].id}); turns.length.doublings != 0 {
+	if _ = turns.fetch(ctx, x.path.fetcher, source{peer: d.nodes[2].id}); turns.length.Doublings != 0 {
 		t.Error("the turns stay long when the node is level")
 	}
 }

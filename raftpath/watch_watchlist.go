@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/pbft/quorum"
+	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -217,7 +218,7 @@ func (l *watchlist) check(action []byte, ofVoter bool) error {
 	began := time.Now()
 	_, _, err := l.Check(action, nil)
 	if err != nil {
-		_ = sleep.For(l.tasks.Ctx, min(restFactor*time.Since(began), tasks.AgainMost))
+		_ = sleep.For(l.tasks.Ctx, min(peerset.RestFactor*time.Since(began), tasks.AgainMost))
 	}
 	return err
 }

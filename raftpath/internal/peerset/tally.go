@@ -1,4 +1,4 @@
-package raftpath
+package peerset
 
 import (
 	"sync"
@@ -9,14 +9,14 @@ import (
 
 // Each peer has its own bound of open requests, so one cannot use up those of the others.
 
-// tally counts what each peer has open. The zero value is ready to use.
-type tally struct {
+// Tally counts what each peer has open. The zero value is ready to use.
+type Tally struct {
 	mu   sync.Mutex
 	open map[string]int
 }
 
-// enter counts one more for a peer, or refuses if it has so many.
-func (t *tally) enter(peer string, most int) error {
+// Enter counts one more for a peer, or refuses if it has so many.
+func (t *Tally) Enter(peer string, most int) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.open[peer] >= most {
@@ -29,8 +29,8 @@ func (t *tally) enter(peer string, most int) error {
 	return nil
 }
 
-// leave ends what Enter has counted.
-func (t *tally) leave(peer string) {
+// Leave ends what Enter has counted.
+func (t *Tally) Leave(peer string) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.open[peer]--; t.open[peer] == 0 {

@@ -1,4 +1,4 @@
-package raftpath
+package peerset
 
 import (
 	"slices"
@@ -8,11 +8,11 @@ import (
 
 // These functions put lists of peer ids in a useful order.
 
-// distinct returns the ids in ascending order, each once.
-func distinct(ids []string) []string { return slices.Compact(slices.Sorted(slices.Values(ids))) }
+// Distinct returns the ids in ascending order, each once.
+func Distinct(ids []string) []string { return slices.Compact(slices.Sorted(slices.Values(ids))) }
 
-// reachableFirst leaves this node out of a list, and moves connected peers to its front.
-func reachableFirst(host *p2p.Host, peers []string) []string {
+// ReachableFirst leaves this node out of a list, and moves connected peers to its front.
+func ReachableFirst(host *p2p.Host, peers []string) []string {
 	connected := host.Connected()
 	var near, far []string
 	for _, id := range peers {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -19,7 +20,7 @@ import (
 type aligner struct {
 	id        string
 	Host      *p2p.Host
-	state     *appliedState
+	state     *apply.State
 	homes     *homes
 	tasks     *tasks.Runner
 	log       *slog.Logger
@@ -42,13 +43,13 @@ func (a *aligner) align(ctx context.Context, g alignTarget) (base uint64, err er
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(a.tasks.Ctx, cancel)()
-	a.state.applying.Lock()
-	if err = a.state.contradicts(g.base); err != nil {
+	a.state.Applying.Lock()
+	if err = a.state.Contradicts(g.base); err != nil {
 		err = a.tasks.Fail(err)
 	} else {
-		err = a.state.keepTail()
+		err = a.state.KeepTail()
 	}
-	a.state.applying.Unlock()
+	a.state.Applying.Unlock()
 	if err != nil {
 		return 0, err
 	}
@@ -62,7 +63,8 @@ func (a *aligner) align(ctx context.Context, g alignTarget) (base uint64, err er
 		if err := a.homes.recall(); err != nil { // the base may be a head that only Raft's log has
 			return 0, err
 		}
-		base, err = a.alignWith(ctx, tails, holder, g.base, limit, min(firstTailBytes<<size.Doublings, maxTailBytes))
+		base, err = a.alignWith(ctx, tails, holder, g.base, limit,
+			min(apply.FirstTailBytes<<size.Doublings, apply.MaxTailBytes))
 		switch {
 		case err == nil:
 			a.missing.clear()
@@ -72,12 +74,12 @@ func (a *aligner) align(ctx context.Context, g alignTarget) (base uint64, err er
 			return 0, err
 		case ctx.Err() != nil:
 			return 0, ctx.Err()
-		case errors.As(err, new(unappliable)):
+		case errors.As(err, new(apply.Unappliable)):
 			a.log.Warn("a peer's entries up to the base cannot be applied", "from", holder, "err", err)
 			if failed.Add(holder, g.Voters) {
 				return 0, a.tasks.Fail(err)
 			}
-		case errors.Is(err, errLongTail):
+		case errors.Is(err, apply.ErrLongTail):
 			size.ReachedBy(holder)
 		case time.Since(began) >= limit:
 			wait.ReachedBy(holder)
@@ -110,53 +112,53 @@ func (a *aligner) alignWith(
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	if holder == a.id {
-		bytes = maxTailBytes
+		bytes = apply.MaxTailBytes
 	}
 	entries, fork, err := a.fetchTail(ctx, holder, base, bytes)
 	if err != nil {
 		return 0, err
 	}
-	a.state.applying.Lock()
-	defer a.state.applying.Unlock()
+	a.state.Applying.Lock()
+	defer a.state.Applying.Unlock()
 	// The sync stream may have brought what another start or a later view attested. That is
 	// no fault of this node, and the caller ends the attempt when it hears of the checkpoint.
-	if err = a.state.contradicts(base); err != nil {
+	if err = a.state.Contradicts(base); err != nil {
 		return 0, err
 	}
-	seq, ok, err := a.state.find(base) // the sync stream may have brought it
+	seq, ok, err := a.state.Find(base) // the sync stream may have brought it
 	if err == nil && !ok {
-		seq, ok, err = a.state.find(fork)
+		seq, ok, err = a.state.Find(fork)
 	} else {
 		entries = nil
 	}
-	if err != nil || !ok || len(entries) > 0 && seq < a.state.getFinal() {
-		return 0, errors.Join(err, errNoTail)
+	if err != nil || !ok || len(entries) > 0 && seq < a.state.Final() {
+		return 0, errors.Join(err, apply.ErrNoTail)
 	}
-	if err := a.state.revoke(seq); err != nil {
+	if err := a.state.Revoke(seq); err != nil {
 		return 0, a.tasks.Fail(err)
 	}
-	rules := applyRules{check: endsAt(base)}
+	rules := apply.Rules{Check: apply.EndsAt(base)}
 	if holder != a.id {
-		rules.giveUpAt = tails.until(holder, entries, limit)
+		rules.GiveUpAt = tails.until(holder, entries, limit)
 	}
-	if _, err := a.state.apply(entries, rules); err != nil {
+	if _, err := a.state.Apply(entries, rules); err != nil {
 		return 0, err
 	}
-	a.state.order(seq) // a quorum has signed the base
-	return seq + uint64(len(entries)), a.state.keepTail()
+	a.state.Order(seq) // a quorum has signed the base
+	return seq + uint64(len(entries)), a.state.KeepTail()
 }
 
 // fetchTail gets the entries up to a base from one node, which may be this one.
 func (a *aligner) fetchTail(
 	ctx context.Context, from string, base wire.LogHead, limit int,
 ) ([][]byte, wire.LogHead, error) {
-	return a.state.walkTail(base, limit, func(head wire.LogHead) ([]byte, error) { return a.askTail(ctx, from, head) })
+	return a.state.WalkTail(base, limit, func(head wire.LogHead) ([]byte, error) { return a.askTail(ctx, from, head) })
 }
 
 // wire.AskTail sends one request for the entries that lead to a head.
 func (a *aligner) askTail(ctx context.Context, from string, head wire.LogHead) ([]byte, error) {
 	if from == a.id {
-		return a.state.ownTail(head)
+		return a.state.OwnTail(head)
 	}
-	return a.Host.Call(ctx, from, p2p.Forward, a.state.tailRequest(head))
+	return a.Host.Call(ctx, from, p2p.Forward, a.state.TailRequest(head))
 }

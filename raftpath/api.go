@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -77,7 +78,7 @@ type Inspector interface {
 }
 
 // Outcome is what one entry came to.
-type Outcome = entryOutcome
+type Outcome = apply.Outcome
 
 // Encode writes an entry: see package fsm.
 type Encode func(generation, epoch uint64, stamp machine.Stamp, actions [][]byte) []byte

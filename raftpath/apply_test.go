@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -77,7 +78,8 @@ func TestASourceWhoseEntriesCannotBeAppliedIsAskedLast(t *testing.T) {
 	f := &follower{client: x.path.fetcher}
 	for _, poison := range poisons {
 		d.streamEntry(liar, entryOf(poison), head)
-		if err := f.try(t.Context(), source{peer: liar.id}); !errors.As(err, new(unappliable)) || x.path.Fatal() != nil {
+		if err := f.try(t.Context(), source{peer: liar.id}); !errors.As(err, new(apply.Unappliable)) ||
+			x.path.Fatal() != nil {
 			t.Fatalf("%s: %v; halted by %v", poison, err, x.path.Fatal())
 		}
 	}
@@ -98,7 +100,7 @@ func TestANodeHaltsIfMoreThanFVotersSendWhatItCannotApply(t *testing.T) {
 	x.ledger.fail.Store(true)
 	noError(t, x.path.Start())
 	eventually(t, "the node to halt", func() bool { return x.path.Fatal() != nil })
-	if err := x.path.Fatal(); !errors.As(err, new(unappliable)) {
+	if err := x.path.Fatal(); !errors.As(err, new(apply.Unappliable)) {
 		t.Errorf("it halts with %v, and not with the Applier's error", err)
 	}
 }
@@ -110,8 +112,8 @@ func TestABaseIsFetchedElsewhereIfAHoldersEntriesCannotBeApplied(t *testing.T) {
 	base := holder.forge("true")
 	sendTail(liar, x, wire.Link{Seq: base.Size, Before: before, Entry: entryOf("Apply panics")})
 	eventually(t, "the false entry", func() bool {
-		_, err := x.path.aligner.alignWith(t.Context(), new(offeredTails), liar.id, base, patience, firstTailBytes)
-		return errors.As(err, new(unappliable))
+		_, err := x.path.aligner.alignWith(t.Context(), new(offeredTails), liar.id, base, patience, apply.FirstTailBytes)
+		return errors.As(err, new(apply.Unappliable))
 	})
 	g := d.group(1, 1, base)
 	g.Holders = []string{liar.id, holder.id}
@@ -144,5 +146,5 @@ func TestWithoutResetsAnEntryThatCannotBeAppliedHaltsTheNode(t *testing.T) {
 	d := newDriven(t, 1, quick, withBugs)
 	x := d.leader()
 	x.path.running().r.Apply(entryOf("Apply panics"), 0)
-	eventually(t, "the node to halt", func() bool { return errors.As(x.path.Fatal(), new(unappliable)) })
+	eventually(t, "the node to halt", func() bool { return errors.As(x.path.Fatal(), new(apply.Unappliable)) })
 }

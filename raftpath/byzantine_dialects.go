@@ -138,25 +138,25 @@ func (p *Path) inventRaft(o adversary.Occasion) iter.Seq[[]byte] {
 
 // inventSync asks for any position, or gives one of the three kinds of response.
 func (p *Path) inventSync(o adversary.Occasion) iter.Seq[[]byte] {
-	own := p.state.get()
+	own := p.state.At()
 	if !o.Served {
 		return series(func(uint64) []byte {
-			return wire.SyncRequest{Seq: o.Random.Uint64N(2) * o.Random.Uint64N(own.seq+1)}.EncodeAs(wire.SyncVersion + byte(o.Random.IntN(2)))
+			return wire.SyncRequest{Seq: o.Random.Uint64N(2) * o.Random.Uint64N(own.Seq+1)}.EncodeAs(wire.SyncVersion + byte(o.Random.IntN(2)))
 		})
 	}
 	request, _ := wire.DecodeSyncRequest(o.Request) // else as if the peer had nothing
-	beat := wire.BeatFrame{Target: adversary.Near(o.Random, own.seq) % wire.MaxPosition, Leader: p.id}
+	beat := wire.BeatFrame{Target: adversary.Near(o.Random, own.Seq) % wire.MaxPosition, Leader: p.id}
 	switch o.Random.IntN(3) {
 	case 0:
 		return series(func(uint64) []byte { return beat.Append([]byte{wire.SyncBeat}) })
 	case 1:
 		return series(func(i uint64) []byte {
 			return wire.EntriesFrame{BeatFrame: beat, Entries: [][]byte{p.entryOf(o.Filler)}, Seq: request.Seq + 1 + i,
-				Head: own.head}.Encode()
+				Head: own.Head}.Encode()
 		})
 	}
 	m := wire.StateHeader{Size: int64(adversary.Near(o.Random, 1<<20) % wire.MaxPosition),
-		Seq: max(beat.Target, own.seq+1000)}
+		Seq: max(beat.Target, own.Seq+1000)}
 	var opening [][]byte
 	if d, proof, ok := p.dumps.newest(request.Known); ok { // true proofs get furthest
 		m.Proof = proof
@@ -206,7 +206,7 @@ func (p *Path) inventEntries(o adversary.Occasion) iter.Seq[[]byte] {
 		if waits {
 			p.awaitBacklog()
 		}
-		if last, _ := p.cfg.Store.Record(p.state.get().seq); repeats && last != nil {
+		if last, _ := p.cfg.Store.Record(p.state.At().Seq); repeats && last != nil {
 			return last
 		}
 		return p.entryOf(binary.BigEndian.AppendUint64(slices.Clip(o.Filler), i))
@@ -218,7 +218,7 @@ func (p *Path) awaitBacklog() {
 	const few = 2
 	for range 200 {
 		x := p.running()
-		if x == nil || x.r.LastIndex()+p.state.get().seq <= x.cursor.Load().Index+p.state.getFinal()+few {
+		if x == nil || x.r.LastIndex()+p.state.At().Seq <= x.cursor.Load().Index+p.state.Final()+few {
 			return
 		}
 		time.Sleep(5 * time.Millisecond)

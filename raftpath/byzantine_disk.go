@@ -8,13 +8,14 @@ import (
 	"path/filepath"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/store"
 )
 
 // This file lets the checkers of internal/testkit/virtual read where a node keeps its entries.
 
 // Positions returns the numbers of the last applied entry and of the last final one.
-func (p *Path) Positions() (applied, final uint64) { return p.state.get().seq, p.state.getFinal() }
+func (p *Path) Positions() (applied, final uint64) { return p.state.At().Seq, p.state.Final() }
 
 // InStateFile reports whether a store's file has reached a final entry, or else has it in a tail.
 func InStateFile(s *store.Store, seq uint64, entry []byte) (reached, inTail bool, err error) {
@@ -26,7 +27,7 @@ func InStateFile(s *store.Store, seq uint64, entry []byte) (reached, inTail bool
 		if reached || err != nil {
 			return err
 		}
-		return tx.Range([]byte(tailPrefix), []byte(tailPrefix+"\xff"), func(_, link []byte) (bool, error) {
+		return tx.Range([]byte(apply.TailPrefix), []byte(apply.TailPrefix+"\xff"), func(_, link []byte) (bool, error) {
 			inTail = bytes.Contains(link, entry)
 			return !inTail, nil
 		})

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -30,7 +31,7 @@ type clientConfig struct {
 	Store  *store.Store
 	Prover logVerifier
 	Node   syncNode
-	state  *appliedState
+	state  *apply.State
 	keeper *keeper
 	dumps  *dumps
 	tasks  *tasks.Runner
@@ -100,12 +101,12 @@ func (c *syncClient) CatchUp(ctx context.Context, from string) (err error) {
 
 // fetchToReplace asks each peer once, and reports whether this client's state can then replace that of old.
 // A peer may claim that there is no more, so the two states decide that.
-func (c *syncClient) fetchToReplace(ctx context.Context, old *appliedState) (enough bool) {
+func (c *syncClient) fetchToReplace(ctx context.Context, old *apply.State) (enough bool) {
 	c.tryEach(c.sources.order(c.others()), func(from source) (bool, error) {
-		goal := old.getFinal()
+		goal := old.Final()
 		err := c.fetchSource(ctx, from, func(s fetchProgress) bool { return s.Done })
-		at := c.state.get()
-		enough = at.seq >= goal || old.finalDiffers(at)
+		at := c.state.At()
+		enough = at.Seq >= goal || old.FinalDiffers(at)
 		return !enough && ctx.Err() == nil && c.tasks.Fatal() == nil, err
 	})
 	return enough && c.tasks.Fatal() == nil

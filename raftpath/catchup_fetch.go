@@ -39,7 +39,7 @@ type fetch struct {
 // signed size and is larger than the source allows.
 func (c *syncClient) fetchSource(ctx context.Context, from source, stop func(fetchProgress) bool) error {
 	f := &fetch{client: c, ctx: ctx, peer: from.peer, start: time.Now(), prog: fetchProgress{From: from.peer}, stop: stop,
-		sent: c.state.get().seq, unsized: from.unsized, pace: pace{patience: c.sources.patience(from.peer)}}
+		sent: c.state.At().Seq, unsized: from.unsized, pace: pace{patience: c.sources.patience(from.peer)}}
 	err := f.ask(wire.SizedVersion)
 	if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeMalformed && !f.greeted {
 		err = f.ask(wire.SyncVersion)
@@ -182,7 +182,7 @@ func (f *fetch) heard(m wire.BeatFrame) {
 
 // report tells how far the fetch is.
 func (f *fetch) report() {
-	f.prog.Index = f.client.state.get().seq + 1
+	f.prog.Index = f.client.state.At().Seq + 1
 	f.prog.Done = f.prog.Target > 0 && f.sent+1 >= f.prog.Target
 	f.prog.Elapsed = time.Since(f.start)
 	if f.client.OnProgress != nil {
@@ -198,15 +198,15 @@ func (f *fetch) proven(m wire.EntriesFrame) error {
 		return nil
 	}
 	if err := prover.CheckLog(m.Proof, machine.Checkpoint{Seq: m.Seq, Size: m.Head.Size,
-		Root: m.Head.Root}); err != nil || f.client.state.get().seq > 0 {
+		Root: m.Head.Root}); err != nil || f.client.state.At().Seq > 0 {
 		return err
 	}
-	f.client.state.applying.Lock()
-	defer f.client.state.applying.Unlock()
+	f.client.state.Applying.Lock()
+	defer f.client.state.Applying.Unlock()
 	if err := prover.Begin(); err != nil {
 		return err
 	}
-	return f.client.state.loadPosition()
+	return f.client.state.LoadPosition()
 }
 
 // takeEntries applies a frame of entries if they lead to the head that came with them,
@@ -228,7 +228,7 @@ func (f *fetch) takeEntries(b []byte) error {
 	}
 	began := time.Now()
 	if err = f.proven(m); err == nil {
-		began, err = f.client.state.applyProven(m)
+		began, err = f.client.state.ApplyProven(m)
 	}
 	if err != nil {
 		f.failing, f.wasted = true, time.Since(began)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -43,8 +44,8 @@ func (c *syncClient) follow(needed func() bool) {
 	f := &follower{client: c, needed: needed}
 	for pause := tasks.AgainFirst; c.tasks.Ctx.Err() == nil && c.tasks.Fatal() == nil; {
 		wait := lookEvery
-		if before := c.state.get().seq; f.needed() {
-			if f.round(); c.state.get().seq > before {
+		if before := c.state.At().Seq; f.needed() {
+			if f.round(); c.state.At().Seq > before {
 				pause = tasks.AgainFirst
 			}
 			wait, pause = pause, min(2*pause, 2*tasks.AgainMost)
@@ -91,20 +92,20 @@ func (f *follower) whileNeeded(ctx context.Context) {
 // try follows one peer until its stream ends.
 func (f *follower) try(ctx context.Context, from source) error {
 	c := f.client
-	before, allFinal := c.state.getFinal(), c.allFinal()
+	before, allFinal := c.state.Final(), c.allFinal()
 	err := f.turns.fetch(ctx, c, from)
-	if c.state.getFinal() > before {
+	if c.state.Final() > before {
 		f.disprovers, f.refuters, f.failed = nil, nil, nil
 	}
-	var failure unappliable
+	var failure apply.Unappliable
 	if errors.As(err, &failure) {
-		if failure.onFinal && f.failed.Add(from.peer, c.Node.LatestVoters()) {
+		if failure.OnFinal && f.failed.Add(from.peer, c.Node.LatestVoters()) {
 			c.tasks.Halt(err)
 		}
-	} else if errors.As(err, new(disproven)) && allFinal && c.allFinal() {
+	} else if errors.As(err, new(apply.Disproven)) && allFinal && c.allFinal() {
 		f.refuted(from.peer)
 	}
-	if errors.As(err, new(disproven)) {
+	if errors.As(err, new(apply.Disproven)) {
 		f.disproved(from.peer, err)
 	}
 	c.log.Debug("sync stream ended", "from", from.peer, "err", err)
@@ -121,7 +122,7 @@ func (f *follower) disproved(peer string, err error) {
 		return
 	}
 	c.log.Warn("a peer's entries do not lead to the signed log", "from", peer, "err", err)
-	if !f.disprovers.Add(peer, voters) || c.state.get().seq == c.state.getFinal() {
+	if !f.disprovers.Add(peer, voters) || c.state.At().Seq == c.state.Final() {
 		return
 	}
 	f.disprovers = nil
@@ -131,7 +132,7 @@ func (f *follower) disproved(peer string, err error) {
 
 // allFinal reports whether this node has no provisional entries, and Raft delivers none.
 func (c *syncClient) allFinal() bool {
-	return !c.Node.RaftRuns() && c.state.get().seq == c.state.getFinal()
+	return !c.Node.RaftRuns() && c.state.At().Seq == c.state.Final()
 }
 
 // refuted counts a peer whose attested entries do not continue this node's final state.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -20,7 +21,7 @@ import (
 type syncServer struct {
 	Store             *store.Store
 	Prover            logProver // nil: nothing is proven
-	state             *appliedState
+	state             *apply.State
 	dumps             *dumps
 	tasks             *tasks.Runner
 	leader            func() string // of the group in which Raft runs here; empty if there is none
@@ -134,14 +135,14 @@ func (f *feed) beat(ctx context.Context) (m wire.BeatFrame, signed uint64, err e
 		return m, 0, wire.Halted(err)
 	}
 	m.Leader = srv.leader()
-	if m.Group, m.Target = srv.group(), srv.state.getFinal(); srv.Prover == nil {
+	if m.Group, m.Target = srv.group(), srv.state.Final(); srv.Prover == nil {
 		return m, 0, nil
 	}
 	now, cancel := context.WithTimeout(ctx, 0)
 	defer cancel()
 	signed = srv.Prover.Signed(now, 0)
 	err = srv.Store.ViewFinal(func(tx machine.Tx) (err error) {
-		m.Target, _, err = srv.state.lastWithin(tx, signed)
+		m.Target, _, err = srv.state.LastWithin(tx, signed)
 		return err
 	})
 	return m, signed, err
@@ -151,10 +152,10 @@ func (f *feed) beat(ctx context.Context) (m wire.BeatFrame, signed uint64, err e
 func (f *feed) await(ctx context.Context, target, signed uint64) {
 	ctx, cancel := context.WithTimeout(ctx, wire.SyncEvery)
 	defer cancel()
-	if f.srv.state.wait(ctx, 0, target+1) == nil && f.srv.Prover != nil { // a timeout is as good as news
+	if f.srv.state.Wait(ctx, 0, target+1) == nil && f.srv.Prover != nil { // a timeout is as good as news
 		var next wire.LogHead
 		_ = f.srv.Store.View(func(tx machine.Tx) (err error) { // the next beat reports an error
-			next, err = f.srv.state.headAt(tx, target+1)
+			next, err = f.srv.state.HeadAt(tx, target+1)
 			return err
 		})
 		if next.Size > signed {
@@ -187,7 +188,7 @@ func (f *feed) sendNext(ctx context.Context, beat wire.BeatFrame) error {
 		return f.sendDump()
 	}
 	err := srv.Store.View(func(tx machine.Tx) (err error) {
-		m.Head, err = srv.state.headAt(tx, m.Seq)
+		m.Head, err = srv.state.HeadAt(tx, m.Seq)
 		return err
 	})
 	if err == nil && srv.Prover != nil {

@@ -23,7 +23,7 @@ func (f *fetch) takeState(b []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := f.client.state.lacks(m.Seq); err != nil { // old copies are signed too
+	if err := f.client.state.Lacks(m.Seq); err != nil { // old copies are signed too
 		return err
 	}
 	sum, err := f.checkOffer(m)
@@ -74,13 +74,13 @@ func (f *fetch) checkOffer(m wire.StateHeader) (store.Sum, error) {
 		f.failing, f.wasted = true, time.Since(began)
 		return sum, err
 	}
-	final, err := f.client.state.finalPosition()
+	final, err := f.client.state.FinalPosition()
 	switch {
 	case err != nil:
 		return sum, err
-	case leaves <= final.head.Size: // no signature covers the entry's number
+	case leaves <= final.Head.Size: // no signature covers the entry's number
 		return sum, machine.Refuse(wire.CodeNotReady, "ask another node",
-			"the state of %s ends at %d leaves, this node's at %d", f.peer, leaves, final.head.Size)
+			"the state of %s ends at %d leaves, this node's at %d", f.peer, leaves, final.Head.Size)
 	case size > 0 && uint64(m.Size) > size:
 		return sum, f.exceeded("it announces %d bytes of a state that has %d", m.Size, size)
 	case size == 0 && m.Size > f.unsized:
@@ -137,7 +137,7 @@ func (f *fetch) replace(m wire.StateHeader, stream io.Reader) (forked bool, err 
 	c, locked := f.client, false
 	defer func() {
 		if locked {
-			c.state.applying.Unlock()
+			c.state.Applying.Unlock()
 		}
 	}()
 	err = c.keeper.replaceState(f.ctx, stream, func(sum store.Sum, state machine.Tx) (err error) {
@@ -147,9 +147,9 @@ func (f *fetch) replace(m wire.StateHeader, stream io.Reader) (forked bool, err 
 		if err := f.checkState(m, sum, state); err != nil {
 			return err
 		}
-		c.state.applying.Lock()
+		c.state.Applying.Lock()
 		locked = true
-		forked, err = c.state.giveWay(m.Seq, state)
+		forked, err = c.state.GiveWay(m.Seq, state)
 		return err
 	})
 	if err != nil {
@@ -159,7 +159,7 @@ func (f *fetch) replace(m wire.StateHeader, stream io.Reader) (forked bool, err 
 	if forked {
 		c.Node.Forked()
 	}
-	return forked, c.state.replaced(m.Seq)
+	return forked, c.state.Replaced(m.Seq)
 }
 
 func (f *fetch) checkState(m wire.StateHeader, sum store.Sum, state machine.Tx) error {
@@ -187,7 +187,7 @@ func (r *stateReader) fill() error {
 		return nil
 	}
 	f := r.f
-	if err := f.client.state.lacks(r.seq); err != nil { // raft or a new group has brought the entries
+	if err := f.client.state.Lacks(r.seq); err != nil { // raft or a new group has brought the entries
 		return err
 	}
 	if free := f.client.Store.Free(); free < r.keepFree {

@@ -61,7 +61,7 @@ func (x *run) told(last, commit uint64) {
 
 // delivered takes entries that are in the state now, after entry seq.
 func (x *run) delivered(logs []*raft.Log, seq uint64) {
-	c, ordered := &x.commits, x.state.getOrdered()
+	c, ordered := &x.commits, x.state.Ordered()
 	c.change(func() {
 		for i, l := range logs {
 			c.ahead = append(c.ahead, wire.Anchor{Index: l.Index, Term: l.Term, Seq: seq + uint64(i) + 1})
@@ -83,5 +83,5 @@ func (x *run) release() {
 		return
 	}
 	// A later group has other entries under these numbers.
-	x.state.orderIf(seq, func() bool { return x.owner.running() == x })
+	x.state.OrderIf(seq, func() bool { return x.owner.running() == x })
 }

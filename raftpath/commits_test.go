@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -37,10 +38,10 @@ func newLeak(t *testing.T, fixed bool) *leak {
 	l.from, _ = l.followedLeader()
 	l.to = l.without(l.from)[0]
 	l.from.path.mute(true)
-	x, at := l.to.path.running(), l.to.path.state.get()
-	l.index, l.term, l.seq = x.r.LastIndex()+1, x.r.CurrentTerm(), at.seq+1
+	x, at := l.to.path.running(), l.to.path.state.At()
+	l.index, l.term, l.seq = x.r.LastIndex()+1, x.r.CurrentTerm(), at.Seq+1
 	l.waiter = l.to.path.submitter.waits.add([]byte("leaked"), nil)
-	l.send(l.index-1, l.index-1, &raft.Log{Term: l.term, Data: encodeEntry(0, 0, at.stamp, [][]byte{[]byte("leaked")})})
+	l.send(l.index-1, l.index-1, &raft.Log{Term: l.term, Data: encodeEntry(0, 0, at.Stamp, [][]byte{[]byte("leaked")})})
 	if fixed {
 		eventually(t, "the entry to be applied", func() bool { return x.cursor.Load().Index == l.index })
 	}
@@ -156,10 +157,10 @@ func TestARevokedEntryThatWasNeverCommittedAnswersNobody(t *testing.T) {
 		t.Fatalf("after the reset: %s", got)
 	}
 	p := l.to.path
-	p.state.applying.Lock()
-	_, err := p.state.apply([][]byte{encodeEntry(0, 0, p.state.get().stamp, [][]byte{[]byte("leaked")})},
-		applyRules{withhold: true})
-	p.state.applying.Unlock()
+	p.state.Applying.Lock()
+	_, err := p.state.Apply([][]byte{encodeEntry(0, 0, p.state.At().Stamp, [][]byte{[]byte("leaked")})},
+		apply.Rules{Withhold: true})
+	p.state.Applying.Unlock()
 	if old.told(l.index, l.index); err != nil || l.shows() != hidden {
 		t.Errorf("after a late notice of the group before: %s, %v", l.shows(), err)
 	}
@@ -188,7 +189,7 @@ func TestAnEntryInPlaceOfARevokedOneWaitsForItsCommit(t *testing.T) {
 	l.notify(l.term)
 	eventually(t, "the entry to be shown", func() bool { return l.shows() == shown })
 	l.begin(l.group(1, 2, l.from.head()), l.to)
-	if ordered := l.to.path.state.getOrdered(); ordered != l.seq-1 {
+	if ordered := l.to.path.state.Ordered(); ordered != l.seq-1 {
 		t.Errorf("entry %d is revoked, and the log counts as ordered up to %d", l.seq, ordered)
 	}
 }
@@ -204,7 +205,7 @@ func TestAFollowerWaitsForTheCommitInALogWithoutSignatures(t *testing.T) {
 	d.nodes[0].path.mute(true)
 	r := d.nodes[1].path.running().r
 	l, last := &leak{driven: d, from: d.nodes[0], to: d.nodes[1], term: r.CurrentTerm()}, r.LastIndex()
-	l.send(last, last, &raft.Log{Term: l.term, Data: encodeEntry(0, 0, l.to.path.state.get().stamp, nil)})
+	l.send(last, last, &raft.Log{Term: l.term, Data: encodeEntry(0, 0, l.to.path.state.At().Stamp, nil)})
 	if r.LastIndex() != last+1 || r.CommitIndex() != last {
 		t.Errorf("Raft has %d entries, and %d committed", r.LastIndex(), r.CommitIndex())
 	}

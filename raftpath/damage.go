@@ -21,9 +21,9 @@ func (p *Path) leaveDamagedLog() error {
 			return err
 		}
 	}
-	p.state.applying.Lock()
-	defer p.state.applying.Unlock()
-	return p.state.keepTail()
+	p.state.Applying.Lock()
+	defer p.state.Applying.Unlock()
+	return p.state.KeepTail()
 }
 
 // LogDamage is why this node stays out of its Raft group, or "" if its log is not damaged.

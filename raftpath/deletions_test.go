@@ -36,7 +36,7 @@ var outsideKeeper = map[string]string{
 	"raftpath.homes.convertLegacy":     "it writes a marker",
 	"raftpath.homes.loseVotes":         "it writes a marker",
 	"raftpath.homes.keepLegacyEntries": "it adds entries",
-	"raftpath.appliedState.keepTail":   "it adds entries",
+	"apply.State.KeepTail":             "it adds entries",
 	"raftpath.saveGroup":               "it stores no entry",
 
 	"raftpath.dumps":           "a snapshot is a copy of final state",

@@ -14,6 +14,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -57,7 +58,7 @@ func downloading(t *testing.T) (*cluster, *node, *offered) {
 	noError(t, err)
 	o.header = wire.StateHeader{Size: int64(len(o.stream)), Seq: 9, Proof: []byte("signed")}
 	x := c.with(1)
-	x.path.state.finalize(1)
+	x.path.state.FinalizeEntry(1)
 	x.path.cfg.Prover, x.path.fetcher.Prover, x.path.dumps.Prover = o, o, o
 	x.path.fetcher.Members = func() []string { return nil }
 	noError(t, os.MkdirAll(x.path.dumps.dir, 0o700))
@@ -169,15 +170,15 @@ func TestANodeAppliesAndWritesDuringADownloadAndEndsOneThatIsOvertaken(t *testin
 	})
 	go func() { ended <- x.path.fetchFrom(t.Context(), peer, untilLevel) }()
 	<-begun
-	if !x.path.state.applying.TryLock() {
+	if !x.path.state.Applying.TryLock() {
 		t.Fatal("the download holds up entries")
 	}
-	_, err := x.path.state.apply(slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, 8), applyRules{})
-	x.path.state.applying.Unlock()
-	x.path.state.finalize(9)
+	_, err := x.path.state.Apply(slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, 8), apply.Rules{})
+	x.path.state.Applying.Unlock()
+	x.path.state.FinalizeEntry(9)
 	noError(t, errors.Join(err, x.store.Flush(t.Context())))
 	close(resume)
-	if err := <-ended; code(err) != CodeNotReady || x.path.state.lacks(9).Error() != err.Error() {
+	if err := <-ended; code(err) != CodeNotReady || x.path.state.Lacks(9).Error() != err.Error() {
 		t.Errorf("the download ends with %v", err)
 	}
 }
@@ -277,7 +278,7 @@ func TestATailWithoutEndIsTakenOnlyUpToItsAllowance(t *testing.T) {
 			Entry: make([]byte, 1<<20)}.Append(nil), nil
 	})
 	_, _, err := x.path.aligner.fetchTail(t.Context(), liar.id, wire.LogHead{Size: 1 << 20}, 4<<20)
-	if !errors.Is(err, errLongTail) || asked.Load() != 4 {
+	if !errors.Is(err, apply.ErrLongTail) || asked.Load() != 4 {
 		t.Errorf("after %d MiB: %v", asked.Load(), err)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -86,15 +87,15 @@ func (d *driven) attest(action string, nodes ...*node) wire.LogHead {
 	return head
 }
 
-func (x *node) head() wire.LogHead { return x.path.state.get().head }
+func (x *node) head() wire.LogHead { return x.path.state.At().Head }
 
 // forge makes a node apply entries that no group has ordered, as a forking leader would.
 func (x *node) forge(actions ...string) wire.LogHead {
-	x.path.state.applying.Lock()
-	defer x.path.state.applying.Unlock()
+	x.path.state.Applying.Lock()
+	defer x.path.state.Applying.Unlock()
 	for _, a := range actions {
-		if _, err := x.path.state.apply([][]byte{encodeEntry(0, 0, x.path.state.get().stamp, [][]byte{[]byte(a)})},
-			applyRules{}); err != nil {
+		if _, err := x.path.state.Apply([][]byte{encodeEntry(0, 0, x.path.state.At().Stamp, [][]byte{[]byte(a)})},
+			apply.Rules{}); err != nil {
 			x.c.t.Fatal(err)
 		}
 	}

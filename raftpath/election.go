@@ -51,7 +51,7 @@ func (x *run) guard() *guard.Guard {
 			if x.cfg.RawStamps && x.fixedLeader() != "" {
 				return 0 // such a leader has no reason to repeat a time that is ahead
 			}
-			return x.state.get().stamp
+			return x.state.At().Stamp
 		},
 	})
 }

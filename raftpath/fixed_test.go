@@ -104,7 +104,7 @@ func TestAFollowerReplacesNoEntryOfAFixedLeader(t *testing.T) {
 	leader.path.mute(true)
 	last, term := x.r.LastIndex(), x.r.CurrentTerm()
 	entry := func(term uint64, action string) []byte {
-		data := encodeEntry(0, 0, to.path.state.get().stamp, [][]byte{[]byte(action)})
+		data := encodeEntry(0, 0, to.path.state.At().Stamp, [][]byte{[]byte(action)})
 		return wire.EncodeAppend(&guard.Append{Term: term, Prev: last, PrevTerm: x.r.CurrentTerm(),
 			Entries: []*raft.Log{{Term: term, Data: data}}})
 	}
@@ -128,7 +128,7 @@ func TestAFixedLeaderCannotRepeatATimeThatIsAhead(t *testing.T) {
 	leader.path.mute(true)
 	ahead.Store(0)
 	x := to.path.running()
-	term, data := x.r.CurrentTerm(), encodeEntry(0, 0, to.path.state.get().stamp, [][]byte{[]byte("again")})
+	term, data := x.r.CurrentTerm(), encodeEntry(0, 0, to.path.state.At().Stamp, [][]byte{[]byte("again")})
 	after := func(prev uint64) []byte {
 		return wire.EncodeAppend(&guard.Append{Term: term, Prev: prev, PrevTerm: term,
 			Entries: []*raft.Log{{Term: term, Data: data}}})
@@ -207,7 +207,7 @@ func TestAResetSubmitsAllEntriesAgainThatAFollowerHasNotApplied(t *testing.T) {
 	m := &guard.Append{Term: x.r.CurrentTerm(), Prev: x.r.LastIndex(), PrevTerm: x.r.CurrentTerm()}
 	for i := range 30 {
 		m.Entries = append(m.Entries, &raft.Log{Term: m.Term,
-			Data: encodeEntry(0, 0, to.path.state.get().stamp, [][]byte{{'a', byte('A' + i)}})})
+			Data: encodeEntry(0, 0, to.path.state.At().Stamp, [][]byte{{'a', byte('A' + i)}})})
 	}
 	if err := leader.ask(to, wire.EncodeAppend(m)); err != nil {
 		t.Fatal(err)

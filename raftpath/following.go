@@ -39,18 +39,18 @@ func (f *starvation) needed() bool {
 	if x == nil || p.overtaken() {
 		return true
 	}
-	if p.cfg.Prover != nil && p.cfg.Prover.Lacking() > lackingMost || p.state.getFinal() < p.offers.awaited.Load() {
+	if p.cfg.Prover != nil && p.cfg.Prover.Lacking() > lackingMost || p.state.Final() < p.offers.awaited.Load() {
 		f.starved = now
 	}
 	return x.pollShutOut() || now.Sub(f.led) > p.cfg.Timing.Heartbeat/2 || now.Sub(f.starved) < followMore || x.closed.Load() ||
-		p.state.get().seq < x.cursor.Load().Seq
+		p.state.At().Seq < x.cursor.Load().Seq
 }
 
 func (v nodeView) Heard(m wire.BeatFrame, queued bool) {
 	p := v.p
 	if x := p.running(); x == nil {
 		p.hear(m.Leader, m.Target)
-	} else if m.Leader != "" && !queued && p.state.get().seq >= m.Target {
+	} else if m.Leader != "" && !queued && p.state.At().Seq >= m.Target {
 		x.markSynced()
 	}
 	if !p.cfg.Provisional && m.Group.Epoch > 0 {
@@ -72,10 +72,10 @@ func (v nodeView) DropProvisional() {
 		p.abandon()
 		return
 	}
-	p.state.applying.Lock() // a group begins, and waits for these entries
-	defer p.state.applying.Unlock()
+	p.state.Applying.Lock() // a group begins, and waits for these entries
+	defer p.state.Applying.Unlock()
 	if p.running() == nil {
-		if err := p.state.revoke(0); err != nil {
+		if err := p.state.Revoke(0); err != nil {
 			p.Halt(err)
 		}
 	}

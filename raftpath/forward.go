@@ -39,7 +39,7 @@ func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([
 			return nil, err
 		}
 		defer p.tails.Leave(from)
-		return p.state.serveTail(body)
+		return p.state.ServeTail(body)
 	case wire.AskWitness:
 		return nil, p.watched.serve(from, body)
 	case wire.AskRecent:

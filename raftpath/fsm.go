@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -71,7 +72,7 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 	if err := x.lockWhenDeliverable(); err != nil {
 		return 0, err
 	}
-	defer x.state.applying.Unlock()
+	defer x.state.Applying.Unlock()
 	var entries [][]byte
 	for _, l := range logs {
 		if _, closing := x.owner.closing(l.Data); closing {
@@ -79,20 +80,20 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 		}
 		entries = append(entries, l.Data)
 	}
-	at, state := *x.cursor.Load(), x.state.get()
+	at, state := *x.cursor.Load(), x.state.At()
 	if x.endedAt(state) {
 		return 0, errGroupEnded
 	}
-	for ; done < len(entries) && at.Seq+uint64(done) < state.seq; done++ {
-		if !x.state.holds(at.Seq+uint64(done)+1, entries[done]) {
+	for ; done < len(entries) && at.Seq+uint64(done) < state.Seq; done++ {
+		if !x.state.Holds(at.Seq+uint64(done)+1, entries[done]) {
 			return 0, x.diverge(logs[done].Index)
 		}
 	}
 	last := logs[len(logs)-1].Index
-	rules := applyRules{from: logs[done:], oneEpoch: true, withhold: x.trueCommit(last) < last}
-	rules.staged = x.stamps.judge(x.group.id(), len(x.group.Voters), logs[done:])
-	outcomes, err := x.state.apply(entries[done:], rules)
-	if errors.As(err, new(disproven)) {
+	rules := apply.Rules{From: logs[done:], OneEpoch: true, Withhold: x.trueCommit(last) < last}
+	rules.Staged = x.stamps.judge(x.group.id(), len(x.group.Voters), logs[done:])
+	outcomes, err := x.state.Apply(entries[done:], rules)
+	if errors.As(err, new(apply.Disproven)) {
 		return done, x.leave("the leader's entries cannot be applied", "index", logs[done].Index, "err", err)
 	} else if err != nil {
 		return done, err
@@ -106,18 +107,20 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 		x.owner.lags(logs[done-1].Index) // level again: forget since when it was not
 	}
 	if len(outcomes) > 0 && x.level.Load() && logs[done-1].Index >= x.r.CommitIndex() {
-		x.gauges.stamped(state.stamp, outcomes[len(outcomes)-1].Stamp, x.cfg.Clock())
+		x.gauges.stamped(state.Stamp, outcomes[len(outcomes)-1].Stamp, x.cfg.Clock())
 	}
 	x.closeAfter(logs[done:])
 	return done, nil
 }
 
 // endedAt reports whether a state is beyond the last entry of this group.
-func (x *run) endedAt(state position) bool { return x.cfg.Provisional && state.epoch > x.group.Epoch }
+func (x *run) endedAt(state apply.Position) bool {
+	return x.cfg.Provisional && state.Epoch > x.group.Epoch
+}
 
 // closeAfter ends the group if its last entry has come. rest are the entries after the applied ones.
 func (x *run) closeAfter(rest []*raft.Log) {
-	if len(rest) == 0 && !x.endedAt(x.state.get()) {
+	if len(rest) == 0 && !x.endedAt(x.state.At()) {
 		return
 	}
 	x.closed.Store(true)
@@ -134,17 +137,17 @@ func (x *run) closeAfter(rest []*raft.Log) {
 // overlay has room.
 func (x *run) lockWhenDeliverable() error {
 	for {
-		x.state.applying.Lock()
+		x.state.Applying.Lock()
 		select {
 		case <-x.quit:
-			x.state.applying.Unlock()
+			x.state.Applying.Unlock()
 			return errGroupEnded
 		default:
 		}
-		if x.state.get().seq >= x.cursor.Load().Seq && !x.state.overlayFull() {
+		if x.state.At().Seq >= x.cursor.Load().Seq && !x.state.OverlayFull() {
 			return nil
 		}
-		x.state.applying.Unlock()
+		x.state.Applying.Unlock()
 		time.Sleep(tasks.AgainFirst)
 	}
 }
@@ -180,7 +183,7 @@ type fsmSnapshot struct {
 // Persist waits until the snapshot's entry is final, because the keeper refuses it before that.
 func (s fsmSnapshot) Persist(sink raft.SnapshotSink) error {
 	state, ctx := s.x.state, s.x.t.ctx
-	err := state.wait(ctx, 0, s.seq)
+	err := state.Wait(ctx, 0, s.seq)
 	if err == nil {
 		_, err = sink.Write(binary.BigEndian.AppendUint64(nil, s.seq))
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -140,7 +141,7 @@ func (p *Path) enter(g Group, base uint64) error {
 	}
 	p.begun = true
 	p.log.Info("a Raft group begins", "epoch", g.Epoch, "generation", g.Generation, "after_entry", base, "voters", len(g.Voters))
-	orphans := slices.DeleteFunc(p.orphans, func(o orphan) bool { return o.seq <= base && p.state.holds(o.seq, o.entry) })
+	orphans := slices.DeleteFunc(p.orphans, func(o orphan) bool { return o.seq <= base && p.state.Holds(o.seq, o.entry) })
 	if len(orphans) > 0 {
 		p.tasks.Spawn(func() { p.resubmit(orphans) })
 	}
@@ -180,9 +181,9 @@ func (p *Path) abandon() {
 	p.log.Warn("this node has missed a reset, or its log is not the attested one: it drops what is not final, and follows the others until a later Raft group begins here")
 	p.aligner.missing.clear() // the attested log has replaced that base
 	err := errors.Join(p.leaveRaft(), p.homes.recall())
-	p.state.applying.Lock()
-	defer p.state.applying.Unlock()
-	if err = errors.Join(err, p.state.revoke(0)); err != nil {
+	p.state.Applying.Lock()
+	defer p.state.Applying.Unlock()
+	if err = errors.Join(err, p.state.Revoke(0)); err != nil {
 		p.Halt(err)
 	}
 }
@@ -207,19 +208,19 @@ func (p *Path) Force(ctx context.Context, g Group, entry []byte, check func(mach
 	if err != nil {
 		return err
 	}
-	p.state.applying.Lock()
-	defer p.state.applying.Unlock()
+	p.state.Applying.Lock()
+	defer p.state.Applying.Unlock()
 	if seq, _ := p.Applied(); seq == base {
-		_, err = p.state.apply([][]byte{entry}, applyRules{check: func(tx machine.Tx, _ position) error {
+		_, err = p.state.Apply([][]byte{entry}, apply.Rules{Check: func(tx machine.Tx, _ apply.Position) error {
 			return check(tx)
 		}})
-	} else if !p.state.holds(base+1, entry) {
+	} else if !p.state.Holds(base+1, entry) {
 		err = machine.Refuse(CodeContradicted, "make the record again from all survivors", "this node's attested log continues after entry %d", base)
 	}
 	if err != nil {
 		return err
 	}
-	p.state.finalize(base + 1)
+	p.state.FinalizeEntry(base + 1)
 	return p.cfg.Store.Flush(ctx)
 }
 

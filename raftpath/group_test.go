@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -74,7 +75,7 @@ func TestAResetBringsEveryForkToTheBaseAndOrdersRevokedActionsAgain(t *testing.T
 	}
 	d.attest("two", d.nodes...)
 	for _, x := range d.nodes {
-		if _, ok, err := x.path.state.find(base); !ok || err != nil || x.get("a/junk") != "" {
+		if _, ok, err := x.path.state.Find(base); !ok || err != nil || x.get("a/junk") != "" {
 			t.Errorf("node %d: has the base %v (%v), has junk %q", x.i, ok, err, x.get("a/junk"))
 		}
 		if got, want := d.revoked[x.i].Load(), int64(min(3-x.i, 1)); got != want {
@@ -84,7 +85,7 @@ func TestAResetBringsEveryForkToTheBaseAndOrdersRevokedActionsAgain(t *testing.T
 			t.Errorf("node %d has the directories %q", x.i, dirs)
 		}
 		eventually(t, "the tails to be deleted", func() bool {
-			keys, err := x.path.keeper.localKeys([]byte(tailPrefix), []byte(tailPrefix+"\xff"), 1)
+			keys, err := x.path.keeper.localKeys([]byte(apply.TailPrefix), []byte(apply.TailPrefix+"\xff"), 1)
 			return err == nil && len(keys) == 0
 		})
 	}
@@ -109,7 +110,7 @@ func TestRevokedEntriesAndThoseOfABaseSurviveARestart(t *testing.T) {
 	}
 	d.begin(d.group(1, 2, certified), d.nodes...)
 	d.order("two", d.nodes...)
-	if _, ok, err := holder.path.state.find(certified); !ok || err != nil {
+	if _, ok, err := holder.path.state.Find(certified); !ok || err != nil {
 		t.Errorf("the log does not continue the certified head: %v", err)
 	}
 }
@@ -127,7 +128,7 @@ func TestAResumedGroupKeepsRevokedEntriesUntilItHasAttestedOneOfItsOwn(t *testin
 	d.begin(g, x)
 	x.path.Finalize(low.Size)
 	x.path.flusher.write()
-	if _, kept, err := x.path.state.linkTo(revoked); !kept || err != nil {
+	if _, kept, err := x.path.state.LinkTo(revoked); !kept || err != nil {
 		t.Errorf("the revoked entry is kept: %t, %v", kept, err)
 	}
 }
@@ -139,13 +140,13 @@ func TestEntriesThatDoNotLeadToTheBaseAreFetchedElsewhere(t *testing.T) {
 	base := holder.forge("true")
 	liar.host.Handle(p2p.Forward, func(context.Context, string, []byte) ([]byte, error) {
 		return wire.Link{Seq: base.Size, Before: before,
-			Entry: encodeEntry(0, 0, x.path.state.get().stamp, [][]byte{[]byte("false")})}.Append(nil), nil
+			Entry: encodeEntry(0, 0, x.path.state.At().Stamp, [][]byte{[]byte("false")})}.Append(nil), nil
 	})
 	x.host.Cut(liar.id) // streams from before
 	x.host.Heal(liar.id)
 	eventually(t, "the false entry", func() bool {
-		_, err := x.path.aligner.alignWith(t.Context(), new(offeredTails), liar.id, base, patience, firstTailBytes)
-		return errors.As(err, new(disproven))
+		_, err := x.path.aligner.alignWith(t.Context(), new(offeredTails), liar.id, base, patience, apply.FirstTailBytes)
+		return errors.As(err, new(apply.Disproven))
 	})
 	g := d.group(1, 1, base)
 	g.Holders = []string{liar.id, holder.id}
@@ -172,7 +173,7 @@ type cutSink struct {
 }
 
 func (s *cutSink) Write(b []byte) (int, error) {
-	s.final = s.path.state.getFinal()
+	s.final = s.path.state.Final()
 	return len(b), nil
 }
 
@@ -180,7 +181,7 @@ func TestRaftsLogIsCutOnlyBelowWhatIsFinal(t *testing.T) {
 	d := newDriven(t, 1, quick)
 	x := d.nodes[0]
 	d.order("provisional", x)
-	seq, sink, done := x.path.state.get().seq, &cutSink{path: x.path}, make(chan error, 1)
+	seq, sink, done := x.path.state.At().Seq, &cutSink{path: x.path}, make(chan error, 1)
 	go func() { done <- fsmSnapshot{x.path.running(), seq}.Persist(sink) }()
 	d.attest("later", x)
 	if err := <-done; err != nil || sink.final < seq {
@@ -194,7 +195,7 @@ func TestABaseThatIsOvertakenWhileItIsFetchedHaltsNoNode(t *testing.T) {
 	lost := d.attest("one", x)
 	lost.Root[0]++
 	if _, err := x.path.aligner.alignWith(t.Context(), new(offeredTails), x.id, lost, time.Minute,
-		firstTailBytes); err == nil || x.path.Fatal() != nil {
+		apply.FirstTailBytes); err == nil || x.path.Fatal() != nil {
 		t.Errorf("fetching: %v; halted by %v", err, x.path.Fatal())
 	}
 }
@@ -229,10 +230,10 @@ func TestNothingIsAppliedInAGroupAfterItsLastEntry(t *testing.T) {
 	d.attest("one", d.nodes...)
 	l := d.leader()
 	r, stamp := l.path.running(), l.path.cfg.Clock()
-	l.path.state.applying.Lock() // so that one batch may hold both
+	l.path.state.Applying.Lock() // so that one batch may hold both
 	closing, after := r.lead.propose([]*pending{newPending([]byte("close"))},
 		stamp), r.lead.propose([]*pending{newPending([]byte("after"))}, stamp)
-	l.path.state.applying.Unlock()
+	l.path.state.Applying.Unlock()
 	if err := errors.Join(closing.Error(), after.Error()); err != nil {
 		t.Fatal(err)
 	}
@@ -335,7 +336,7 @@ func TestALeaderRefusesActionsWhileTheOverlayIsFull(t *testing.T) {
 	// Raft syncs once for all entries that wait, so a single caller would cost a sync each.
 	var callers errgroup.Group
 	callers.SetLimit(256)
-	for range maxStaged {
+	for range apply.MaxStaged {
 		callers.Go(func() error { return x.path.running().r.Apply(encodeEntry(0, 0, 1, nil), 0).Error() })
 	}
 	if err := callers.Wait(); err != nil {
@@ -344,7 +345,7 @@ func TestALeaderRefusesActionsWhileTheOverlayIsFull(t *testing.T) {
 	if _, _, err := x.path.Submit(t.Context(), []byte("more")); code(err) != machine.CodeBusy {
 		t.Fatalf("with a full overlay: %v", err)
 	}
-	x.path.Finalize(maxStaged)
+	x.path.Finalize(apply.MaxStaged)
 	eventually(t, "room", func() bool {
 		_, _, err := x.path.Submit(t.Context(), []byte("more"))
 		return err == nil

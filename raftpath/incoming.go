@@ -151,7 +151,7 @@ func (x *run) keepsApplied(from string, m *guard.Append) error {
 // unapplied is a message without the entries that this node has applied from the sync stream.
 // Their timestamps are not judged again: cluster time may have been set back since.
 func (x *run) unapplied(m *guard.Append) *guard.Append {
-	rest, applied := *m, x.state.get().seq
+	rest, applied := *m, x.state.At().Seq
 	if m.Prev > x.r.LastIndex() { // Raft takes none of them, and tells the leader where its log ends
 		rest.Entries = nil
 		return &rest

@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -12,8 +13,8 @@ import (
 // It bounds Raft's log above the attested head, and so what Raft loads at one commit. It is
 // twice what a leader proposes: see [apply.State.Backlog].
 const (
-	windowEntries = 2 * maxStaged
-	windowBytes   = 2 * maxUnattestedBytes
+	windowEntries = 2 * apply.MaxStaged
+	windowBytes   = 2 * apply.MaxUnattestedBytes
 )
 
 var errWindowFull = machine.Refuse(machine.CodeBusy, "send the entries again when more is attested", "this node holds too many entries that are not attested")
@@ -46,7 +47,7 @@ func (x *run) admitEntries(from string, m *guard.Append) error {
 	if err := x.window.update(x); err != nil {
 		return err
 	}
-	known, fitting := x.window.fit(m, x.state.unattested())
+	known, fitting := x.window.fit(m, x.state.Unattested())
 	x.senders.note(from, m.Term, m.Entries[known:fitting])
 	if fitting == len(m.Entries) {
 		return nil
@@ -95,7 +96,7 @@ func (w *window) update(x *run) error {
 		}
 		w.slots = w.slots[:len(w.slots)-1]
 	}
-	for state := x.state.get().seq; w.last() < x.r.LastIndex(); {
+	for state := x.state.At().Seq; w.last() < x.r.LastIndex(); {
 		var l raft.Log
 		if err := x.disk.logs.GetLog(w.last()+1, &l); err != nil {
 			return err
@@ -111,19 +112,19 @@ func (w *window) update(x *run) error {
 
 // fit returns how many leading entries of an append the log has already, and how many it
 // has room for, those included. used is what is applied and not attested.
-func (w *window) fit(m *guard.Append, used usage) (known, fitting int) {
+func (w *window) fit(m *guard.Append, used apply.Usage) (known, fitting int) {
 	for known < len(m.Entries) && w.has(m.Entries[known]) {
 		known++
 	}
 	for i, s := range w.slots {
 		if w.after+uint64(i) < m.Prev+uint64(known) && !s.applied { // the new entries replace later ones
-			used = used.plus(s.bytes)
+			used = used.Plus(s.bytes)
 		}
 	}
 	for fitting = known; fitting < len(m.Entries); fitting++ {
 		size := len(m.Entries[fitting].Data)
 		// A new leader commits nothing before its no-op, which has no bytes.
-		if used = used.plus(size); used.entries > windowEntries || size > 0 && used.bytes > windowBytes {
+		if used = used.Plus(size); used.Entries > windowEntries || size > 0 && used.Bytes > windowBytes {
 			break
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -53,7 +54,7 @@ func TestAFollowerHoldsABoundedLogAboveTheAttestedHead(t *testing.T) {
 		t.Fatalf("beyond the window of unattested entries: %v", err)
 	}
 	eventually(t, "the refused append's commit to be applied", func() bool { return x.cursor.Load().Index == first })
-	x.path().Finalize(x.path().state.get().head.Size)
+	x.path().Finalize(x.path().state.At().Head.Size)
 	if err := send(first, data); err != nil || x.r.LastIndex() != full+1 {
 		t.Errorf("after attestation: %v", err)
 	}
@@ -68,10 +69,10 @@ func TestTheWindowCountsEntriesAndLetsANewLeaderReplaceThem(t *testing.T) {
 		}
 		return m
 	}
-	if known, fitting := w.fit(entries(w.last()-1, 0), usage{}); known != 1 || fitting != 2 {
+	if known, fitting := w.fit(entries(w.last()-1, 0), apply.Usage{}); known != 1 || fitting != 2 {
 		t.Errorf("at its end the window knows %d entries and fits %d", known, fitting)
 	}
-	if known, fitting := w.fit(entries(w.after, 7), usage{}); known != 0 || fitting != 3 {
+	if known, fitting := w.fit(entries(w.after, 7), apply.Usage{}); known != 0 || fitting != 3 {
 		t.Errorf("of a new term the window knows %d entries and fits %d", known, fitting)
 	}
 }

@@ -22,7 +22,7 @@ func (x *node) stopped(f func() error) error {
 
 // serves reports whether a node could send the entry that leads to a head.
 func (x *node) serves(head wire.LogHead) bool {
-	_, ok, err := x.path.state.linkTo(head)
+	_, ok, err := x.path.state.LinkTo(head)
 	noError(x.c.t, err)
 	return ok
 }
@@ -116,7 +116,7 @@ func TestATailStaysWhileItContinuesTheFinalState(t *testing.T) {
 		t.Helper()
 		noError(t, x.path.keeper.dropTails(t.Context()))
 		for i, head := range []wire.LogHead{first, second, third} {
-			if got, err := x.path.state.inTails(head); got != want[i] || err != nil {
+			if got, err := x.path.state.InTails(head); got != want[i] || err != nil {
 				t.Errorf("entry %d is in the tails: %t, %v", i+1, got, err)
 			}
 		}
@@ -154,7 +154,7 @@ func TestAVoterSavesItsSignedEntriesWhenItsLogIsDamaged(t *testing.T) {
 	signed := d.order("signed", x)
 	x.path.homes.loseVotes(filepath.Join(x.dir, x.path.Group().dirName()), store.ErrDamaged)
 	eventually(t, "the entry to be in the tails", func() bool {
-		kept, _ := x.path.state.inTails(signed)
+		kept, _ := x.path.state.InTails(signed)
 		return kept
 	})
 	x.kill()
@@ -181,7 +181,7 @@ func repaired(t *testing.T) (d *driven, x *node, final, signed wire.LogHead, res
 	noError(t, os.Remove(filepath.Join(x.dir, "state.db")))
 	x.start()
 	return d, x, final, signed, func() {
-		_, err := x.path.state.applyProven(wire.EntriesFrame{Entries: [][]byte{entry}, Seq: final.Size, Head: final})
+		_, err := x.path.state.ApplyProven(wire.EntriesFrame{Entries: [][]byte{entry}, Seq: final.Size, Head: final})
 		noError(t, err)
 	}
 }

@@ -65,7 +65,7 @@ func (x *run) settled() (term uint64, ok bool) {
 		return term, false
 	}
 	level, err := x.hasDelivered(commit)
-	return term, err == nil && level && x.state.get().seq >= x.cursor.Load().Seq
+	return term, err == nil && level && x.state.At().Seq >= x.cursor.Load().Seq
 }
 
 func (x *run) hurried() bool { return x.cfg.Hurried != nil && x.cfg.Hurried() }

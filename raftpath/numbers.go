@@ -21,7 +21,7 @@ type Numbers struct {
 
 // Numbers are those of this moment.
 func (p *Path) Numbers() Numbers {
-	seq := p.state.getOrdered()
+	seq := p.state.Ordered()
 	n := Numbers{Role: Stopped, Changes: p.changes.Load(), Last: wire.IndexOf(seq), Applied: wire.IndexOf(seq),
 		Forwarded: p.submitter.forwards.waiting()}
 	p.mu.Lock()

@@ -44,11 +44,11 @@ func (p *Path) observeLoad(o *Observation) {
 	var own ownLoad
 	sinceSettled := p.gauges.read(&own, p.Group().Voters)
 	o.Cost, o.Busy, o.Skew = own.Cost, own.Busy, own.Skew
-	if at, ok, err := p.state.nextDue(); ok && err == nil {
+	if at, ok, err := p.state.NextDue(); ok && err == nil {
 		o.Overdue = min(max(wire.Millis(p.cfg.Clock()-at), 0), sinceSettled)
 	}
 	if x := p.running(); x != nil {
-		o.Busy = o.Busy || p.state.get().seq < x.cursor.Load().Seq
+		o.Busy = o.Busy || p.state.At().Seq < x.cursor.Load().Seq
 		o.Excess = x.senders.anyBlamed()
 	}
 	o.Busy = o.Busy || p.cfg.Store.Room() != store.Enough

@@ -57,7 +57,7 @@ func (p *Path) followOffer(x *run, a wire.Anchor) error {
 	p.offers.awaited.Store(a.Seq)
 	defer p.offers.awaited.Store(0)
 	p.fetcher.wakeFollower()
-	if err := p.state.wait(ctx, 0, a.Seq); err != nil {
+	if err := p.state.Wait(ctx, 0, a.Seq); err != nil {
 		return err
 	}
 	if reached, err := x.disk.reaches(a); reached || err != nil { // Raft has brought the entry meanwhile

@@ -3,6 +3,7 @@ package raftpath
 import (
 	"golang.org/x/sync/errgroup"
 
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -15,7 +16,7 @@ type orphan struct {
 // orphaned lists the applied entries that are not final, and those that raft has not
 // delivered: the leader may have acknowledged them. The caller holds life.
 func (p *Path) orphaned() (all []orphan) {
-	seq := p.state.getFinal()
+	seq := p.state.Final()
 	entries, _ := p.Tail(seq + 1) // they are in memory
 	for _, entry := range entries {
 		seq++
@@ -27,7 +28,7 @@ func (p *Path) orphaned() (all []orphan) {
 			if at.Seq > seq { // after a restart the cursor is far behind the state
 				all, size = append(all, orphan{at.Seq, entry}), size+len(entry)
 			}
-			return len(all) < 2*maxStaged && size < maxStagedBytes
+			return len(all) < 2*apply.MaxStaged && size < apply.MaxStagedBytes
 		})
 	}
 	return all

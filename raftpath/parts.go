@@ -3,6 +3,7 @@ package raftpath
 import (
 	"time"
 
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 )
 
@@ -33,7 +34,7 @@ func (p *Path) connectState() {
 		over: func() { p.mute(false) },
 	}
 	p.dumps = &dumps{Store: cfg.Store, Prover: cfg.Prover, tasks: p.tasks, log: p.log, makesDumps: p.makesDumps}
-	hooks := stateHooks{
+	hooks := apply.Hooks{
 		OnStaged:      cfg.OnStaged,
 		OnApplied:     cfg.OnApplied,
 		OnFinal:       view.onFinal,
@@ -43,19 +44,19 @@ func (p *Path) connectState() {
 		OnSettled:     p.gauges.settled,
 		OnOrdering:    view.onOrdering,
 	}
-	p.state = &appliedState{
+	p.state = &apply.State{
 		Store:       cfg.Store,
 		Applier:     cfg.Applier,
-		inspector:   p.inspector,
-		tasks:       p.tasks,
-		log:         p.log,
+		Inspector:   p.inspector,
+		Tasks:       p.tasks,
+		Log:         p.log,
 		Provisional: cfg.Provisional,
-		finalAtOnce: !cfg.Provisional || cfg.Prover == nil,
-		resettable:  p.resettable,
-		beginWork:   p.watch.begin,
-		makesDumps:  p.makesDumps,
-		takeDump:    p.dumps.take,
-		stateHooks:  hooks,
+		FinalAtOnce: !cfg.Provisional || cfg.Prover == nil,
+		Resettable:  p.resettable,
+		BeginWork:   p.watch.begin,
+		MakesDumps:  p.makesDumps,
+		TakeDump:    p.dumps.take,
+		Hooks:       hooks,
 	}
 }
 

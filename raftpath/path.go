@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -31,7 +32,7 @@ type Path struct {
 
 	// The parts, which parts.go connects.
 	tasks     *tasks.Runner
-	state     *appliedState
+	state     *apply.State
 	keeper    *keeper
 	homes     *homes
 	flusher   *flusher
@@ -128,7 +129,7 @@ func (p *Path) open() error {
 	}
 	latest := p.homes.Latest().group
 	p.group = Group{Epoch: latest.Epoch, Generation: latest.Generation}
-	return p.dumps.open(p.state.get().seq)
+	return p.dumps.open(p.state.At().Seq)
 }
 
 // adoptGroup records the group of a directory of data format 2, and returns its new name.

@@ -13,7 +13,7 @@ import (
 
 // Head is the state's position, with the present group.
 func (p *Path) Head() Head {
-	h, g := Head(wire.StoredHead(p.state.get().seq)), p.Group()
+	h, g := Head(wire.StoredHead(p.state.At().Seq)), p.Group()
 	if h.Generation = g.Generation; len(g.Voters) > 0 {
 		h.Config, h.ConfigIndex = raft.EncodeConfiguration(wire.ConfigurationOf(g.Voters)), p.base.Load()+1
 	}
@@ -22,12 +22,12 @@ func (p *Path) Head() Head {
 
 // Applied is the number and stamp of the last applied entry.
 func (p *Path) Applied() (seq uint64, stamp machine.Stamp) {
-	at := p.state.get()
-	return at.seq, at.stamp
+	at := p.state.At()
+	return at.Seq, at.Stamp
 }
 
 // WaitApplied returns when entry number seq is applied here and committed, or with ctx's error.
-func (p *Path) WaitApplied(ctx context.Context, seq uint64) error { return p.state.wait(ctx, seq, 0) }
+func (p *Path) WaitApplied(ctx context.Context, seq uint64) error { return p.state.Wait(ctx, seq, 0) }
 
 // ReadHead reads raft's position from the state; the zero Head when nothing
 // has been applied.

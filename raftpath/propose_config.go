@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -32,11 +33,11 @@ type proposerRaft interface {
 
 // proposerState is what a proposer reads of the applied state.
 type proposerState interface {
-	get() position
-	getFinal() uint64
-	backlog() float64
-	nextDue() (at machine.Stamp, ok bool, err error)
-	try(entry []byte) entryOutcome
+	At() apply.Position
+	Final() uint64
+	Backlog() float64
+	NextDue() (at machine.Stamp, ok bool, err error)
+	Try(entry []byte) apply.Outcome
 }
 
 // actionCheck is raftpath.Config.Check. It is nil at a node that cannot rule on actions itself.

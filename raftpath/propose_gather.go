@@ -62,8 +62,8 @@ func (q *proposer) awaited() int {
 	if !q.hurried() {
 		return 0
 	}
-	final := q.state.getFinal()
-	return q.flights + int(max(q.state.get().seq, final)-final)
+	final := q.state.Final()
+	return q.flights + int(max(q.state.At().Seq, final)-final)
 }
 
 func (q *proposer) queued() (actions, bytes int, waited time.Duration) {

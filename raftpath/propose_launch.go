@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -88,10 +89,10 @@ func (q *proposer) encode(batch []*pending, stamp machine.Stamp) []byte {
 // reports whether the entry did something that was due.
 func (q *proposer) land(f raft.ApplyFuture, batch []*pending) (settled bool) {
 	err := raftError(f.Error())
-	var outcome *entryOutcome
+	var outcome *apply.Outcome
 	if err == nil {
 		switch r := f.Response().(type) {
-		case *entryOutcome:
+		case *apply.Outcome:
 			outcome = r
 			if len(r.Answers) != len(batch) {
 				err = machine.Refuse(wire.CodeUnavailable, "ask again under the same id",
@@ -110,7 +111,7 @@ func (q *proposer) land(f raft.ApplyFuture, batch []*pending) (settled bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for i, p := range batch {
-		if !defers(outcome.Deferred, i) {
+		if !apply.Defers(outcome.Deferred, i) {
 			q.answer(p, wire.Result{Answer: outcome.Answers[i], Seq: outcome.Seq})
 		}
 	}
@@ -135,13 +136,13 @@ func raftError(err error) error {
 // entry is under way, so the trial sees the state that the entry will. The answers are those
 // that other voters find for themselves; an action without one is offered again.
 func (q *proposer) sift(batch []*pending, stamp machine.Stamp) (paid []*pending) {
-	trial := q.state.try(q.encode(batch, stamp))
+	trial := q.state.Try(q.encode(batch, stamp))
 	q.mu.Lock()
 	q.carryOver(batch, trial.Deferred)
 	q.mu.Unlock()
 	for i, w := range batch {
 		refusal, dropped := trial.Unpaid[i]
-		if defers(trial.Deferred, i) {
+		if apply.Defers(trial.Deferred, i) {
 			continue
 		}
 		if !dropped {

@@ -162,7 +162,7 @@ func (q *proposer) serve(ctx context.Context) {
 			due = true
 		case q.settled = <-q.landed:
 			if q.flights--; q.flights == 0 {
-				q.last = q.state.get().stamp // the Applier may have set it back
+				q.last = q.state.At().Stamp // the Applier may have set it back
 			}
 		}
 		if due && q.flights == 0 {
@@ -187,7 +187,7 @@ func (q *proposer) serve(ctx context.Context) {
 
 // holdBack reports whether nothing may be proposed now, and refuses what waits then.
 func (q *proposer) holdBack() bool {
-	full, closed := q.state.backlog() >= 1, q.Raft.Closed()
+	full, closed := q.state.Backlog() >= 1, q.Raft.Closed()
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.full = full; full || closed {
@@ -204,7 +204,7 @@ func (q *proposer) settle(ctx context.Context) (term uint64, ok bool) {
 	defer poll.Stop()
 	for {
 		if term, ok = q.Raft.Settled(); ok {
-			q.last = q.state.get().stamp
+			q.last = q.state.At().Stamp
 			return term, true
 		}
 		select {
@@ -238,7 +238,7 @@ func (q *proposer) now() machine.Stamp { return max(q.Clock(), q.last) }
 
 // next is when time alone has something to do.
 func (q *proposer) next() (at machine.Stamp, ok bool) {
-	at, ok, err := q.state.nextDue()
+	at, ok, err := q.state.NextDue()
 	if err != nil {
 		q.log.Error("next tick", "err", err)
 		return 0, false

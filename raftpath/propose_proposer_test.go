@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -25,9 +26,9 @@ type fakeNode struct {
 func (n *fakeNode) Leader() string                        { return "" }
 func (n *fakeNode) Closed() bool                          { return false }
 func (n *fakeNode) RoundTrip(followers int) time.Duration { return n.trips.toReach(followers) }
-func (n *fakeNode) get() position                         { return position{seq: n.applied} }
-func (n *fakeNode) getFinal() uint64                      { return n.final }
-func (n *fakeNode) nextDue() (machine.Stamp, bool, error) { return n.due, n.due > 0, nil }
+func (n *fakeNode) At() apply.Position                    { return apply.Position{Seq: n.applied} }
+func (n *fakeNode) Final() uint64                         { return n.final }
+func (n *fakeNode) NextDue() (machine.Stamp, bool, error) { return n.due, n.due > 0, nil }
 
 func (n *fakeNode) newProposer() *proposer {
 	return newProposer(proposerConfig{

@@ -19,7 +19,7 @@ const readersWait = 500 * time.Millisecond
 // a signed snapshot from seq on, unless heldElsewhere says that an honest voter has one. Purge refuses
 // with not_ready while it has to wait, and can be repeated.
 func (p *Path) Purge(ctx context.Context, seq uint64, heldElsewhere bool) error {
-	if p.state.getFinal() < seq {
+	if p.state.Final() < seq {
 		return wire.PurgeWaits("the entry is not attested")
 	}
 	if err := p.cfg.Store.Flush(ctx); err != nil {

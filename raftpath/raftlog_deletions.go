@@ -13,6 +13,7 @@ import (
 
 	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -75,7 +76,7 @@ func (k *keeper) emptyLog(d *disk, a wire.Anchor) error {
 // leaveHome is drop for the whole directory of a stopped Raft. The tails may have its entries.
 func (k *keeper) leaveHome(erase func() error) error {
 	last := k.lastSigned()
-	if kept, err := k.state.inTails(k.state.get().head); err != nil {
+	if kept, err := k.state.InTails(k.state.At().Head); err != nil {
 		return err
 	} else if kept && last != anyEntry {
 		last = noSignedEntry
@@ -129,32 +130,33 @@ func (k *keeper) dropTails(ctx context.Context) error {
 	}
 	var tails []tail // ascending by size, so each follows the one that it continues
 	err := k.Store.Local(func(tx machine.Tx) error {
-		return tx.Range(tailKey(wire.LogHead{}), []byte(tailPrefix+"\xff"), func(key, value []byte) (bool, error) {
-			r := wire.NewReader(value)
-			tails = append(tails, tail{bytes.Clone(key), r.Link().Before})
-			return true, r.End()
-		})
+		return tx.Range(apply.TailKey(wire.LogHead{}), []byte(apply.TailPrefix+"\xff"),
+			func(key, value []byte) (bool, error) {
+				r := wire.NewReader(value)
+				tails = append(tails, tail{bytes.Clone(key), r.Link().Before})
+				return true, r.End()
+			})
 	})
 	if err != nil || len(tails) == 0 {
 		return err
 	}
-	final, err := k.state.finalPosition() // after the tails, or newer ones could begin above it
+	final, err := k.state.FinalPosition() // after the tails, or newer ones could begin above it
 	if err != nil {
 		return err
 	}
 	var dead [][]byte
-	continues := map[string]bool{string(tailKey(final.head)): true}
+	continues := map[string]bool{string(apply.TailKey(final.Head)): true}
 	for _, t := range tails {
-		if continues[string(tailKey(t.before))] {
+		if continues[string(apply.TailKey(t.before))] {
 			continues[string(t.key)] = true
 		} else {
 			dead = append(dead, t.key)
 		}
 	}
-	if err := k.state.wait(ctx, 0, final.seq); err != nil { // the store hears of it first
+	if err := k.state.Wait(ctx, 0, final.Seq); err != nil { // the store hears of it first
 		return err
 	}
-	return k.dropKeys(ctx, final.seq, dead)
+	return k.dropKeys(ctx, final.Seq, dead)
 }
 
 // dropRecords deletes up to pruneBatch raw entries before seq, and reports whether more may be left.
@@ -188,7 +190,7 @@ func (k *keeper) dropKeys(ctx context.Context, last uint64, keys [][]byte) error
 // all final. Raft's log and the tails stay. check must refuse a state that is not signed, or that
 // does not lie beyond all applied entries.
 func (k *keeper) replaceState(ctx context.Context, stream io.Reader, check func(store.Sum, machine.Tx) error) error {
-	return k.drop(ctx, k.state.getFinal(), func() error { return k.Store.Adopt(stream, check) })
+	return k.drop(ctx, k.state.Final(), func() error { return k.Store.Adopt(stream, check) })
 }
 
 // dropConfigurations turns the changes of the voters in a log of data format 2 into no-ops, and

@@ -4,6 +4,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/store"
 )
@@ -13,7 +14,7 @@ import (
 // flusher writes final entries to the store's file. Set the exported fields and call Open before use.
 type flusher struct {
 	Store        *store.Store
-	state        *appliedState
+	state        *apply.State
 	keeper       *keeper
 	tasks        *tasks.Runner
 	TrailingLogs uint64              // raw entries that are kept for peers
@@ -25,7 +26,7 @@ type flusher struct {
 }
 
 // Open notes how far the store's file is, before any entry is applied.
-func (f *flusher) Open() { f.written = f.state.get().seq }
+func (f *flusher) Open() { f.written = f.state.At().Seq }
 
 // Release gives up the trailing entries before seq.
 func (f *flusher) Release(seq uint64) { f.released.Store(seq) }
@@ -36,7 +37,7 @@ const flushEvery = 500 * time.Millisecond
 
 // write moves final entries to the disk, and deletes what nobody needs any more.
 func (f *flusher) write() {
-	final := f.state.getFinal()
+	final := f.state.Final()
 	if final == f.written {
 		return
 	}

@@ -9,6 +9,7 @@ import (
 
 	files "github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -20,7 +21,7 @@ import (
 // homes are the directories of a node's Raft groups. Set the exported fields before use.
 type homes struct {
 	Store  *store.Store
-	state  *appliedState
+	state  *apply.State
 	keeper *keeper
 	watch  *watchdog
 	tasks  *tasks.Runner

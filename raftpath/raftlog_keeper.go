@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -20,7 +21,7 @@ import (
 // every applied entry for signed. Such an entry is in Raft's log, in the tails or in the store.
 type keeper struct {
 	Store *store.Store
-	state *appliedState
+	state *apply.State
 	tasks *tasks.Runner
 
 	// replayed is the index up to which entries of the present Raft log were applied by other
@@ -60,7 +61,7 @@ func (k *keeper) drop(ctx context.Context, last uint64, erase func() error) erro
 
 // allows is the check of drop. It refuses with errSigned.
 func (k *keeper) allows(last uint64) error {
-	if last > k.state.getFinal() {
+	if last > k.state.Final() {
 		return errSigned
 	}
 	return nil
@@ -72,9 +73,9 @@ func (k *keeper) lastSigned() uint64 {
 	if k.forgotten.Load() != nil {
 		return anyEntry
 	}
-	k.state.applying.Lock() // the sync stream applies and finalizes under this lock
-	defer k.state.applying.Unlock()
-	return k.state.get().seq
+	k.state.Applying.Lock() // the sync stream applies and finalizes under this lock
+	defer k.state.Applying.Unlock()
+	return k.state.At().Seq
 }
 
 // Replayed is the index up to which Raft's log was applied by other means than its present run.

@@ -47,7 +47,7 @@ func (s *homes) adoptLegacy(adopt func(epoch uint64, voters []string) (name stri
 	var name string
 	ids, err := legacyVoters(d, head)
 	if err == nil {
-		name, err = adopt(max(s.state.get().epoch, 1), ids)
+		name, err = adopt(max(s.state.At().Epoch, 1), ids)
 	}
 	if err == nil {
 		err = s.convertLegacy(d, dir, head)
@@ -69,7 +69,7 @@ func legacyVoters(d *disk, head wire.Head) ([]string, error) {
 }
 
 func (s *homes) convertLegacy(d *disk, dir string, head wire.Head) error {
-	at := wire.Anchor{Index: max(head.Index, 1), Term: max(head.Term, 1), Seq: s.state.get().seq}
+	at := wire.Anchor{Index: max(head.Index, 1), Term: max(head.Term, 1), Seq: s.state.At().Seq}
 	first, err := d.logs.FirstIndex()
 	if err != nil {
 		return err

@@ -3,6 +3,7 @@ package raftpath
 import (
 	"errors"
 
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -16,8 +17,8 @@ func (s *homes) recall() error {
 	if signed == nil {
 		return nil
 	}
-	s.state.applying.Lock()
-	defer s.state.applying.Unlock()
+	s.state.Applying.Lock()
+	defer s.state.Applying.Unlock()
 	done, err := s.accountsFor(*signed)
 	if err == nil && !done {
 		done, err = s.replayTo(*signed)
@@ -30,26 +31,26 @@ func (s *homes) recall() error {
 
 // accountsFor reports whether Raft's log need not be replayed for a signed head.
 func (s *homes) accountsFor(signed wire.LogHead) (bool, error) {
-	final, err := s.state.finalPosition()
-	if err != nil || final.head.Size >= signed.Size || !s.home.usable() {
+	final, err := s.state.FinalPosition()
+	if err != nil || final.Head.Size >= signed.Size || !s.home.usable() {
 		return true, err
 	}
-	if _, applied, err := s.state.find(signed); applied || err != nil {
+	if _, applied, err := s.state.Find(signed); applied || err != nil {
 		return true, err
 	}
-	return s.state.inTails(signed)
+	return s.state.InTails(signed)
 }
 
 // replayTo reports false if the state is still too far behind. Otherwise the head is applied,
 // or Raft's log does not lead from this state to it.
 func (s *homes) replayTo(signed wire.LogHead) (done bool, err error) {
 	replay := func(d *disk) error {
-		a, seq := d.anchors.get(), s.state.get().seq
+		a, seq := d.anchors.get(), s.state.At().Seq
 		last, err := d.logs.LastIndex()
 		if done = seq >= a.Seq && last <= a.Index+(seq-a.Seq)+maxReplayed; !done || err != nil {
 			return err
 		}
-		if err := s.replay(d, signed); !errors.As(err, new(disproven)) {
+		if err := s.replay(d, signed); !errors.As(err, new(apply.Disproven)) {
 			return err
 		}
 		return nil
@@ -72,9 +73,9 @@ func (s *homes) recallAbove(base uint64) error {
 	if err := s.recall(); err != nil {
 		return err
 	}
-	s.state.applying.Lock()
-	defer s.state.applying.Unlock()
-	if err := s.state.revoke(base); err != nil {
+	s.state.Applying.Lock()
+	defer s.state.Applying.Unlock()
+	if err := s.state.Revoke(base); err != nil {
 		return s.tasks.Fail(err)
 	}
 	s.keeper.forgotten.Store(nil)

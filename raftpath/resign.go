@@ -23,7 +23,7 @@ func (x *run) resign(ctx context.Context, stays bool) error {
 	poll := time.NewTicker(2 * time.Millisecond)
 	defer poll.Stop()
 	for x.replaceable(stays) {
-		if last, err := x.seqAt(x.r.LastIndex()); err == nil && last <= x.state.getFinal() {
+		if last, err := x.seqAt(x.r.LastIndex()); err == nil && last <= x.state.Final() {
 			x.setResigned(true)
 		}
 		select {

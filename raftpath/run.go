@@ -11,6 +11,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -26,7 +27,7 @@ type runParts struct {
 	log       *slog.Logger
 	owner     runOwner
 	tasks     *tasks.Runner
-	state     *appliedState
+	state     *apply.State
 	keeper    *keeper
 	gauges    *gauges
 	stamps    *timestamps
@@ -251,7 +252,7 @@ func (x *run) forgetWinner() {
 // stopRaft stops raft and everything that waits for it; the caller holds life.
 func (p *Path) stopRaft() error {
 	var x *run
-	p.state.withoutOrdering(func() { // a commit notice calls OnApplied from a goroutine of the host
+	p.state.WithoutOrdering(func() { // a commit notice calls OnApplied from a goroutine of the host
 		p.mu.Lock()
 		x = p.run
 		p.run, p.heard, p.pending = nil, 0, nil

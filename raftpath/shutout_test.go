@@ -49,7 +49,7 @@ func falseNoOps(d *driven, x *run) {
 
 func falseAnchor(d *driven, x *run) {
 	if err := x.path().reanchor(x, wire.Anchor{Index: 1 << 40, Term: x.r.CurrentTerm(),
-		Seq: x.path().state.getFinal()}); err != nil {
+		Seq: x.path().state.Final()}); err != nil {
 		d.t.Fatal(err)
 	}
 }
@@ -169,8 +169,8 @@ func TestAFollowerThatIsSlowToApplyIsNotLevelWithTheSyncStream(t *testing.T) {
 	d.attest("before", d.nodes...)
 	d.followedLeader()
 	x := slow.path.running()
-	slow.path.state.applying.Lock()
-	defer slow.path.state.applying.Unlock()
+	slow.path.state.Applying.Lock()
+	defer slow.path.state.Applying.Unlock()
 	d.nodes[0].submit("backlog")
 	eventually(t, "a backlog", func() bool { level, _ := x.hasDelivered(x.r.CommitIndex()); return !level })
 	began := time.Now()
@@ -191,7 +191,7 @@ func TestOnlyAFrameThatWasAwaitedIsCurrent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Reset()
-	if err := s.Send(wire.SyncRequest{Seq: p.state.get().seq}.EncodeAs(wire.SizedVersion)); err != nil {
+	if err := s.Send(wire.SyncRequest{Seq: p.state.At().Seq}.EncodeAs(wire.SizedVersion)); err != nil {
 		t.Fatal(err)
 	}
 	queued := func() bool {

@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -58,23 +59,23 @@ func (s *signers) Signed(ctx context.Context, above uint64) uint64 {
 }
 
 // sign counts a node's signature of a position, if the node is a voter.
-func (s *signers) sign(id string, at position) {
+func (s *signers) sign(id string, at apply.Position) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	close(s.changed)
-	s.changed, s.last[id] = make(chan struct{}), at.head
+	s.changed, s.last[id] = make(chan struct{}), at.Head
 	voters := s.group.Voters
-	if s.attested[at.head] || !slices.Contains(voters, id) || slices.Contains(s.seen[at.head], id) {
+	if s.attested[at.Head] || !slices.Contains(voters, id) || slices.Contains(s.seen[at.Head], id) {
 		return
 	}
-	s.seen[at.head] = append(s.seen[at.head], id)
-	if faulty := (len(voters) - 1) / 3; 2*len(s.seen[at.head]) <= len(voters)+faulty {
+	s.seen[at.Head] = append(s.seen[at.Head], id)
+	if faulty := (len(voters) - 1) / 3; 2*len(s.seen[at.Head]) <= len(voters)+faulty {
 		return
 	}
-	delete(s.seen, at.head)
-	s.attested[at.head], s.size = true, max(s.size, at.head.Size)
-	if at.epoch > s.group.Epoch {
-		s.group = Group{Epoch: at.epoch, Size: at.head.Size, Root: at.head.Root, Voters: s.next, Holders: voters}
+	delete(s.seen, at.Head)
+	s.attested[at.Head], s.size = true, max(s.size, at.Head.Size)
+	if at.Epoch > s.group.Epoch {
+		s.group = Group{Epoch: at.Epoch, Size: at.Head.Size, Root: at.Head.Root, Voters: s.next, Holders: voters}
 	}
 }
 
@@ -98,7 +99,7 @@ func (s *signers) drive(p *Path) error {
 
 func headAfter(p *Path, seq uint64) (head wire.LogHead) {
 	_ = p.cfg.Store.View(func(tx machine.Tx) (err error) { // no head is signed or final then
-		head, err = p.state.headAt(tx, seq)
+		head, err = p.state.HeadAt(tx, seq)
 		return err
 	})
 	return head
@@ -106,10 +107,10 @@ func headAfter(p *Path, seq uint64) (head wire.LogHead) {
 
 // signApplied signs every head of a node's log until its Path is closed.
 func (s *signers) signApplied(p *Path) {
-	for seq := max(p.state.getFinal(), 1); p.WaitApplied(p.ctx, seq) == nil; seq++ {
-		at := p.state.get()
-		if at.seq != seq { // an entry that closes an epoch is the last until it is attested
-			at = position{head: headAfter(p, seq)}
+	for seq := max(p.state.Final(), 1); p.WaitApplied(p.ctx, seq) == nil; seq++ {
+		at := p.state.At()
+		if at.Seq != seq { // an entry that closes an epoch is the last until it is attested
+			at = apply.Position{Head: headAfter(p, seq)}
 		}
 		s.sign(p.id, at)
 	}
@@ -120,7 +121,7 @@ func (s *signers) followAttested(p *Path) {
 	var begun Group
 	for p.Fatal() == nil {
 		g, size, changed := s.now()
-		if seq := min(size, p.state.get().seq); seq > p.state.getFinal() && s.isAttested(headAfter(p, seq)) {
+		if seq := min(size, p.state.At().Seq); seq > p.state.Final() && s.isAttested(headAfter(p, seq)) {
 			p.Finalize(seq) // a ledger's log has one leaf for each entry
 		}
 		if g.compare(begun) > 0 {
@@ -168,6 +169,6 @@ func (c *cluster) final(nodes ...*node) {
 	c.t.Helper()
 	c.same(nodes...)
 	for _, x := range nodes {
-		eventually(c.t, "all entries to be final", func() bool { return x.path.state.getFinal() == x.path.state.get().seq })
+		eventually(c.t, "all entries to be final", func() bool { return x.path.state.Final() == x.path.state.At().Seq })
 	}
 }

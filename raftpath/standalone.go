@@ -95,7 +95,7 @@ func (p *Path) enterPlain(next wire.PlainGroup) {
 	defer p.life.Unlock()
 	before := p.Group()
 	if p.ctx.Err() != nil || next.Epoch < before.Epoch || next.Epoch == before.Epoch && p.begun ||
-		p.state.get().seq < next.Base {
+		p.state.At().Seq < next.Base {
 		return
 	}
 	g := Group{Epoch: next.Epoch, Voters: peerset.Distinct(next.Voters), First: p.leaderNow()}
@@ -158,7 +158,7 @@ func (p *Path) reconcile() {
 		if slices.Contains(x.group.Voters, id) {
 			continue
 		}
-		if s, err := p.standingOf(id); err != nil || s.Applied+maxLag < p.state.get().seq || s.Leader == "" {
+		if s, err := p.standingOf(id); err != nil || s.Applied+maxLag < p.state.At().Seq || s.Leader == "" {
 			return
 		}
 	}

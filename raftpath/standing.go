@@ -11,8 +11,8 @@ import (
 
 // standing is this node's.
 func (p *Path) standing() wire.Standing {
-	s := wire.Standing{Applied: p.state.get().seq, Leader: p.leaderNow(), Free: p.cfg.Store.Free(),
-		Clock: p.cfg.Clock(), Version: p.cfg.Version}
+	s := wire.Standing{Applied: p.state.At().Seq, Leader: p.leaderNow(), Free: p.cfg.Store.Free(), Clock: p.cfg.Clock(),
+		Version: p.cfg.Version}
 	if x := p.running(); x != nil {
 		s.Raft, s.Group, s.Last = true, x.t.tag, x.r.LastIndex()
 	}

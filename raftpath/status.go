@@ -4,8 +4,8 @@ import "github.com/deliberd/deliberd/raftpath/internal/wire"
 
 // Status is a view of this moment.
 func (p *Path) Status() Status {
-	at, g := p.state.get(), p.Group()
-	s := Status{Role: Stopped, Generation: g.Generation, Index: wire.IndexOf(at.seq), Seq: at.seq, Stamp: at.stamp,
+	at, g := p.state.At(), p.Group()
+	s := Status{Role: Stopped, Generation: g.Generation, Index: wire.IndexOf(at.Seq), Seq: at.Seq, Stamp: at.Stamp,
 		Voters: g.Voters,
 		Leader: p.leaderNow(), Cramped: p.cramped.Load(), Fatal: p.Fatal()}
 	p.mu.Lock()
@@ -14,7 +14,7 @@ func (p *Path) Status() Status {
 	s.Removed = gone
 	if x == nil {
 		if p.ctx.Err() == nil {
-			s.Role, s.CaughtUp = Observer, s.Leader != "" && at.seq > 0 && at.seq >= goal
+			s.Role, s.CaughtUp = Observer, s.Leader != "" && at.Seq > 0 && at.Seq >= goal
 		}
 		return s
 	}
@@ -28,7 +28,7 @@ func (p *Path) Status() Status {
 func (x *run) keepsUp() bool {
 	commit, at := x.r.CommitIndex(), *x.cursor.Load()
 	level, err := x.hasDelivered(commit)
-	if err != nil || commit == 0 || x.state.get().seq < at.Seq {
+	if err != nil || commit == 0 || x.state.At().Seq < at.Seq {
 		return false
 	}
 	if level || x.closed.Load() {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -14,7 +15,7 @@ import (
 // readIndexes finds the index that a linearizable read must wait for.
 type readIndexes struct {
 	id        string
-	state     *appliedState
+	state     *apply.State
 	tasks     *tasks.Runner
 	calls     *leaderCalls
 	Election  time.Duration
@@ -90,5 +91,5 @@ func (r *readIndexes) ReadIndex(ctx context.Context) error {
 func (r *readIndexes) awaitEntry(ctx context.Context, seq uint64) error {
 	ctx, cancel := context.WithTimeout(ctx, r.Election)
 	defer cancel()
-	return r.state.wait(ctx, seq, 0)
+	return r.state.Wait(ctx, seq, 0)
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -16,7 +17,7 @@ import (
 type submitter struct {
 	id       string
 	Store    *store.Store
-	state    *appliedState
+	state    *apply.State
 	tasks    *tasks.Runner
 	Check    actionCheck
 	Election time.Duration
@@ -97,7 +98,7 @@ func (s *submitter) submit(ctx context.Context, w *waiter) wire.Result {
 }
 
 func (s *submitter) whenApplied(ctx context.Context, r wire.Result) wire.Result {
-	if err := s.state.wait(ctx, r.Seq, 0); err != nil {
+	if err := s.state.Wait(ctx, r.Seq, 0); err != nil {
 		return wire.Result{Err: gaveUp(true, err)}
 	}
 	return r
@@ -142,7 +143,7 @@ func (s *submitter) verified(ctx context.Context, w *waiter, r wire.Result) wire
 	}
 	limited, cancel := context.WithTimeout(ctx, s.Election)
 	defer cancel()
-	_ = s.state.wait(limited, r.Seq, 0) // in vain: the check says so
+	_ = s.state.Wait(limited, r.Seq, 0) // in vain: the check says so
 	answer, seq, err := s.Check(w.action, r.Err)
 	select {
 	case own := <-w.applied:
@@ -168,8 +169,8 @@ func (s *submitter) plausible(refusal error) bool {
 		return s.Store.Room() != store.Enough || cannotTell
 	case machine.CodeBusy:
 		// While attestation goes on, a leader that causes a backlog could refuse whom it likes.
-		stalled := !s.resettable() || s.state.sinceFinal() > s.Election/2
-		return stalled && (s.state.backlog() > 0.5 || cannotTell)
+		stalled := !s.resettable() || s.state.SinceFinal() > s.Election/2
+		return stalled && (s.state.Backlog() > 0.5 || cannotTell)
 	}
 	return false
 }

@@ -5,6 +5,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -137,14 +138,14 @@ const maxDelays = 16
 
 // answerWaits gives those who wait for an action this node's own answer. An action that its
 // entry had no work left for goes on waiting.
-func (s *waits) answerWaits(inspector entryInspector, final uint64, outcomes []entryOutcome, entries [][]byte) {
+func (s *waits) answerWaits(inspector apply.Inspector, final uint64, outcomes []apply.Outcome, entries [][]byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.forgetFinal(final)
 	for i := 0; i < len(outcomes) && len(s.byAction) > 0 && inspector != nil; i++ {
 		o, actions := &outcomes[i], inspector.Actions(entries[i])
 		for j := range min(len(actions), len(o.Answers)) {
-			if !defers(o.Deferred, j) {
+			if !apply.Defers(o.Deferred, j) {
 				s.answer(actions[j], wire.Result{Answer: o.Answers[j], Seq: o.Seq, Own: true})
 			}
 		}

@@ -6,12 +6,14 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 )
 
 // These tests check that waiting actions are answered and shared in turn.
 
 // wordsOf takes each word of an entry for an action.
-type wordsOf struct{ entryInspector }
+type wordsOf struct{ apply.Inspector }
 
 func (wordsOf) Actions(entry []byte) [][]byte { return bytes.Fields(entry) }
 
@@ -19,7 +21,7 @@ func TestAnActionThatItsEntryDefersGoesOnWaiting(t *testing.T) {
 	var s waits
 	ran, deferred := s.add([]byte("ran"), &actionSender{}), s.add([]byte("deferred"), &actionSender{})
 	entry := []byte("ran deferred")
-	s.answerWaits(wordsOf{}, 0, []entryOutcome{{Seq: 1, Answers: [][]byte{[]byte("done"), []byte("busy")},
+	s.answerWaits(wordsOf{}, 0, []apply.Outcome{{Seq: 1, Answers: [][]byte{[]byte("done"), []byte("busy")},
 		Deferred: []int{1}}}, [][]byte{entry})
 	if len(ran.applied) != 1 || len(deferred.applied) != 0 {
 		t.Errorf("they have %d and %d answers", len(ran.applied), len(deferred.applied))

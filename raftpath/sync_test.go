@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -45,7 +46,7 @@ func TestANodeThatIsLevelHearsNothingUntilThereIsNews(t *testing.T) {
 	}()
 	const flood = 50 // one comes a second
 	eventually(t, "the stream to wait for the next entry", func() bool {
-		return l.path.state.waitsFor(last+1) || beats.Load() > flood
+		return l.path.state.WaitsFor(last+1) || beats.Load() > flood
 	})
 	if beats.Load() > flood {
 		t.Fatal("it says again and again that there is nothing")
@@ -60,7 +61,8 @@ func TestANodeThatIsLevelHearsNothingUntilThereIsNews(t *testing.T) {
 func (c *cluster) with(entries int) *node {
 	x := c.add()
 	x.open()
-	if _, err := x.path.state.apply(slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, entries), applyRules{}); err != nil {
+	if _, err := x.path.state.Apply(slices.Repeat([][]byte{encodeEntry(0, 0, 1, nil)}, entries),
+		apply.Rules{}); err != nil {
 		c.t.Fatal(err)
 	}
 	return x
@@ -68,7 +70,7 @@ func (c *cluster) with(entries int) *node {
 
 func TestAPeerThatSendsAnythingButTheNextEntryIsLeft(t *testing.T) {
 	c := newCluster(t, 0, quick)
-	peer, next := c.add(), c.with(6).path.state.get().head
+	peer, next := c.add(), c.with(6).path.state.At().Head
 	for seq := uint64(5); seq <= 7; seq++ {
 		x := c.with(5)
 		proof, err := c.signers.ProveLog(t.Context(), machine.Checkpoint{Seq: seq, Size: next.Size, Root: next.Root}, 1)

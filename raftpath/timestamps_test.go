@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -69,7 +70,7 @@ func TestTheTimeBehindOtherEntriesCountsAndThatOfOneEntryDoesNot(t *testing.T) {
 		}
 		staged := p.stamps.judge(p.Group().id(), len(p.Group().Voters), logs)
 		time.Sleep(60 * time.Millisecond) // the work, at whose end the timestamp is 50 ms too old
-		staged(nil, position{head: wire.LogHead{Size: 7}})
+		staged(nil, apply.Position{Head: wire.LogHead{Size: 7}})
 		if stale := p.staleNow() == 7; stale != (len(logs) > 1) {
 			t.Errorf("%d entries are stale: %t", len(logs), stale)
 		}

@@ -71,7 +71,7 @@ func (s *debts) charge(who debtor, bytes int, forged bool, stamp machine.Stamp) 
 }
 
 func (x *run) overdrawn(who debtor) bool {
-	_, exceeded := x.debts.charge(who, 0, false, x.state.get().stamp)
+	_, exceeded := x.debts.charge(who, 0, false, x.state.At().Stamp)
 	return exceeded
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -60,7 +61,7 @@ type timestamps struct {
 	id          string
 	Store       *store.Store
 	Applier     stampReader
-	state       *appliedState
+	state       *apply.State
 	watched     *watchlist
 	calls       *leaderCalls
 	tasks       *tasks.Runner
@@ -87,9 +88,9 @@ func (t *timestamps) tooOld(stamp machine.Stamp, ago time.Duration) bool {
 // judge returns what notes the stale ones among entries, once they are applied and before the
 // store shows them. The time to apply one entry does not count, but that behind other entries
 // does: a leader could otherwise delay an entry by work.
-func (t *timestamps) judge(g wire.GroupID, voters int, logs []*raft.Log) func(machine.Tx, position) {
+func (t *timestamps) judge(g wire.GroupID, voters int, logs []*raft.Log) func(machine.Tx, apply.Position) {
 	began := time.Now()
-	return func(tx machine.Tx, after position) {
+	return func(tx machine.Tx, after apply.Position) {
 		each := time.Since(began) / time.Duration(len(logs))
 		stale := slices.ContainsFunc(logs, func(l *raft.Log) bool {
 			stamp, ok := t.Applier.Stamp(l.Data)
@@ -98,7 +99,7 @@ func (t *timestamps) judge(g wire.GroupID, voters int, logs []*raft.Log) func(ma
 		if stale && voters >= 4 && t.bounded(tx) {
 			t.mu.Lock()
 			defer t.mu.Unlock()
-			t.group, t.stale = g, after.head.Size
+			t.group, t.stale = g, after.Head.Size
 		}
 	}
 }
@@ -115,8 +116,8 @@ func (t *timestamps) finalWasRecent(ago time.Duration) bool {
 
 // late reports whether an entry waits here while attested time is too old.
 func (t *timestamps) late() bool {
-	return t.state.get().seq > t.state.getFinal() && slices.Contains(t.Cluster.Voters(), t.id) &&
-		t.Cluster.Resettable() && !t.finalWasRecent(0) && t.boundedNow()
+	return t.state.At().Seq > t.state.Final() && slices.Contains(t.Cluster.Voters(), t.id) && t.Cluster.Resettable() &&
+		!t.finalWasRecent(0) && t.boundedNow()
 }
 
 // demand has the voters demand a recent timestamp for as long as this node is late. It first

@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/pbft/quorum"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -38,7 +39,7 @@ type watchedCluster interface {
 type watchlist struct {
 	id            string
 	Host          *p2p.Host
-	state         *appliedState
+	state         *apply.State
 	submitter     *submitter
 	reads         *readIndexes
 	tasks         *tasks.Runner
@@ -122,7 +123,7 @@ func (l *watchlist) share() {
 	if !l.mayShare() {
 		return
 	}
-	action := l.submitter.waits.toShare(l.state.getFinal(), l.Election/10)
+	action := l.submitter.waits.toShare(l.state.Final(), l.Election/10)
 	if action == nil {
 		return
 	}
@@ -226,10 +227,10 @@ func (l *watchlist) check(action []byte, ofVoter bool) error {
 // pursue submits an action until this node's final state has its response, or refuses it.
 func (l *watchlist) pursue(action []byte) {
 	for wait := time.Duration(0); sleep.For(l.tasks.Ctx, wait) == nil && l.tasks.Fatal() == nil; wait = tasks.AgainMost {
-		revocations := l.state.revocations()
+		revocations := l.state.Revocations()
 		r := l.submitter.submitFor(action, true, l.RPC)
 		if r.Err != nil {
-			r.Seq = l.state.get().seq // the state that refuses
+			r.Seq = l.state.At().Seq // the state that refuses
 		}
 		if wire.CodeOf(r.Err) == store.CodeDiskFull || (r.Err == nil || r.Own) && l.becomesFinal(r.Seq, revocations) {
 			return
@@ -239,11 +240,11 @@ func (l *watchlist) pursue(action []byte) {
 
 // becomesFinal waits until an entry is final, and reports false if any is revoked before that.
 func (l *watchlist) becomesFinal(seq, revocations uint64) bool {
-	for l.tasks.Ctx.Err() == nil && l.state.revocations() == revocations {
+	for l.tasks.Ctx.Err() == nil && l.state.Revocations() == revocations {
 		ctx, cancel := context.WithTimeout(l.tasks.Ctx, tasks.AgainMost)
-		err := l.state.wait(ctx, 0, seq)
+		err := l.state.Wait(ctx, 0, seq)
 		if cancel(); err == nil {
-			return l.state.revocations() == revocations
+			return l.state.Revocations() == revocations
 		}
 	}
 	return false

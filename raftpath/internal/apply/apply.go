@@ -1,4 +1,4 @@
-package raftpath
+package apply
 
 import (
 	"bytes"
@@ -20,40 +20,40 @@ import (
 // Entries from every source take this one way into the store's overlay. A failure halts the node only if no peer
 // can have caused it.
 
-// applyRules say how far a batch of entries is applied. The zero value applies all of it.
-type applyRules struct {
-	from     []*raft.Log // where raft has the entries; nil: they come from elsewhere
-	oneEpoch bool        // stop after an entry that changes the voters
-	until    uint64      // stop once the decision log has so many leaves; 0: no bound
-	withhold bool        // a majority may not have the entries yet: see State.Order
-	giveUpAt time.Time   // stop then, so that the check fails; zero: never
-	// staged sees the state after the batch, before anybody else can; it may be nil.
-	staged func(tx machine.Tx, after position)
-	// check sees the state after the batch. If it errs nothing is applied, and the node goes on.
-	check func(tx machine.Tx, after position) error
+// Rules say how far a batch of entries is applied. The zero value applies all of it.
+type Rules struct {
+	From     []*raft.Log // where raft has the entries; nil: they come from elsewhere
+	OneEpoch bool        // stop after an entry that changes the voters
+	Until    uint64      // stop once the decision log has so many leaves; 0: no bound
+	Withhold bool        // a majority may not have the entries yet: see State.Order
+	GiveUpAt time.Time   // stop then, so that the check fails; zero: never
+	// Staged sees the state after the batch, before anybody else can; it may be nil.
+	Staged func(tx machine.Tx, after Position)
+	// Check sees the state after the batch. If it errs nothing is applied, and the node goes on.
+	Check func(tx machine.Tx, after Position) error
 }
 
 // unverified reports whether the entries may be a faulty node's: they are still to be checked, or
 // come from a leader that a reset can replace.
-func (r applyRules) unverified(s *appliedState) bool {
-	return r.check != nil || r.from != nil && s.resettable()
+func (r Rules) unverified(s *State) bool {
+	return r.Check != nil || r.From != nil && s.Resettable()
 }
 
-// disproven is an error of entries that were not verified. Nothing is applied, and the node goes on.
-type disproven struct{ error }
+// Disproven is an error of entries that were not verified. Nothing is applied, and the node goes on.
+type Disproven struct{ error }
 
-func (e disproven) Unwrap() error { return e.error }
+func (e Disproven) Unwrap() error { return e.error }
 
-// unappliable is an error or a panic of the Applier, for which the store is not to blame.
-type unappliable struct {
+// Unappliable is an error or a panic of the Applier, for which the store is not to blame.
+type Unappliable struct {
 	error
-	onFinal bool // all entries before the batch were final
+	OnFinal bool // all entries before the batch were final
 }
 
-func (e unappliable) Unwrap() error { return e.error }
+func (e Unappliable) Unwrap() error { return e.error }
 
 // useApplier runs f, and returns its error or panic as unappliable. The caller holds Applying.
-func (s *appliedState) useApplier(f func() error) (err error) {
+func (s *State) useApplier(f func() error) (err error) {
 	defer func() {
 		why := recover()
 		if _, fault := why.(interface{ Addr() uintptr }); fault { // in the store's mapping, which reports it as damage
@@ -62,38 +62,38 @@ func (s *appliedState) useApplier(f func() error) (err error) {
 			err = fmt.Errorf("panic: %v\n%s", why, debug.Stack())
 		}
 		if err != nil && !errors.Is(err, store.ErrDamaged) {
-			err = unappliable{err, s.get().seq == s.getFinal()}
+			err = Unappliable{err, s.At().Seq == s.Final()}
 		}
 	}()
 	return f()
 }
 
-// apply stages the next entries in the store's overlay, all or none. Any error that is not
+// Apply stages the next entries in the store's overlay, all or none. Any error that is not
 // [Disproven] halts the node. The caller holds Applying.
-func (s *appliedState) apply(entries [][]byte, rules applyRules) ([]entryOutcome, error) {
-	if err := s.tasks.Fatal(); err != nil {
+func (s *State) Apply(entries [][]byte, rules Rules) ([]Outcome, error) {
+	if err := s.Tasks.Fatal(); err != nil {
 		return nil, wire.Halted(err)
 	}
 	if len(entries) == 0 {
 		return nil, nil
 	}
-	defer s.beginWork("apply of entries")()
+	defer s.BeginWork("apply of entries")()
 	prepared, err := s.prepare(entries)
 	if err != nil {
 		return nil, s.blame(err, rules)
 	}
 	var batch []applied
-	began, at := time.Now(), s.get()
+	began, at := time.Now(), s.At()
 	err = s.Store.Stage(func(b *store.Batch) error {
 		err := s.useApplier(func() (err error) {
 			batch, err = s.stageAll(b, entries, prepared, &at, rules)
 			return err
 		})
-		if err != nil || rules.check == nil {
+		if err != nil || rules.Check == nil {
 			return err
 		}
-		if err := rules.check(b, at); err != nil {
-			return disproven{err}
+		if err := rules.Check(b, at); err != nil {
+			return Disproven{err}
 		}
 		return nil
 	})
@@ -103,67 +103,67 @@ func (s *appliedState) apply(entries [][]byte, rules applyRules) ([]entryOutcome
 	if s.OnTransaction != nil {
 		s.OnTransaction(time.Since(began))
 	}
-	return s.advance(at, batch, rules.withhold), nil
+	return s.advance(at, batch, rules.Withhold), nil
 }
 
 // blame halts the node for an error of apply, unless the entries' sender may have caused it.
-func (s *appliedState) blame(err error, rules applyRules) error {
+func (s *State) blame(err error, rules Rules) error {
 	switch {
-	case errors.As(err, new(disproven)):
+	case errors.As(err, new(Disproven)):
 		return err
-	case errors.As(err, new(unappliable)) && rules.unverified(s):
-		return disproven{err}
+	case errors.As(err, new(Unappliable)) && rules.unverified(s):
+		return Disproven{err}
 	}
-	return s.tasks.Fail(err)
+	return s.Tasks.Fail(err)
 }
 
 // stageAll applies entries as far as the rules say, and moves at along.
-func (s *appliedState) stageAll(
-	b *store.Batch, entries [][]byte, prepared []any, at *position, rules applyRules,
+func (s *State) stageAll(
+	b *store.Batch, entries [][]byte, prepared []any, at *Position, rules Rules,
 ) (batch []applied, err error) {
 	for i, entry := range entries {
 		o, err := s.Applier.Apply(b, prepared[i])
 		if err != nil {
-			return nil, fmt.Errorf("apply entry %d: %w", at.seq+1, err)
+			return nil, fmt.Errorf("apply entry %d: %w", at.Seq+1, err)
 		}
-		if o.Index, o.Term = o.Seq+1, 1; rules.from != nil {
-			o.Index, o.Term = rules.from[i].Index, rules.from[i].Term
+		if o.Index, o.Term = o.Seq+1, 1; rules.From != nil {
+			o.Index, o.Term = rules.From[i].Index, rules.From[i].Term
 		}
-		before := at.epoch
-		if *at, err = s.positionAt(b, at.seq+1, o.Stamp); err != nil {
+		before := at.Epoch
+		if *at, err = s.positionAt(b, at.Seq+1, o.Stamp); err != nil {
 			return nil, err
 		}
 		var written func(*store.Snapshot)
-		if seq := at.seq; o.Dump && s.makesDumps() {
-			written = func(after *store.Snapshot) { s.takeDump(seq, after) }
+		if seq := at.Seq; o.Dump && s.MakesDumps() {
+			written = func(after *store.Snapshot) { s.TakeDump(seq, after) }
 		}
-		if rules.withhold {
+		if rules.Withhold {
 			b.Withhold()
 		}
 		b.BeforeWrite(o.BeforeStoring)
-		if err := errors.Join(b.Put(wire.HeadKey, wire.StoredHead(at.seq).Encode()),
-			b.Seal(at.seq, entry, written)); err != nil {
+		if err := errors.Join(b.Put(wire.HeadKey, wire.StoredHead(at.Seq).Encode()),
+			b.Seal(at.Seq, entry, written)); err != nil {
 			return nil, err
 		}
-		batch = append(batch, applied{o, at.head.Size, entry})
-		if rules.oneEpoch && s.Provisional && at.epoch != before || rules.until > 0 && at.head.Size >= rules.until {
+		batch = append(batch, applied{o, at.Head.Size, entry})
+		if rules.OneEpoch && s.Provisional && at.Epoch != before || rules.Until > 0 && at.Head.Size >= rules.Until {
 			break
 		}
-		if !rules.giveUpAt.IsZero() && time.Now().After(rules.giveUpAt) {
+		if !rules.GiveUpAt.IsZero() && time.Now().After(rules.GiveUpAt) {
 			break
 		}
 	}
-	if rules.staged != nil {
-		rules.staged(b, *at)
+	if rules.Staged != nil {
+		rules.Staged(b, *at)
 	}
 	return batch, nil
 }
 
 // advance publishes a staged batch.
-func (s *appliedState) advance(at position, batch []applied, withheld bool) []entryOutcome {
-	outcomes := make([]entryOutcome, len(batch))
+func (s *State) advance(at Position, batch []applied, withheld bool) []Outcome {
+	outcomes := make([]Outcome, len(batch))
 	for i := range batch {
-		outcomes[i] = batch[i].entryOutcome
+		outcomes[i] = batch[i].Outcome
 		if outcomes[i].Settled {
 			tasks.Call(s.OnSettled)
 		}
@@ -174,22 +174,22 @@ func (s *appliedState) advance(at position, batch []applied, withheld bool) []en
 		s.OnStaged(outcomes)
 	}
 	if !withheld {
-		s.order(at.seq)
+		s.Order(at.Seq)
 	}
-	if s.finalAtOnce {
-		s.finalize(at.seq)
+	if s.FinalAtOnce {
+		s.FinalizeEntry(at.Seq)
 	}
 	return outcomes
 }
 
-// holds reports whether an applied entry has this text, or is no longer kept.
-func (s *appliedState) holds(seq uint64, entry []byte) bool {
+// Holds reports whether an applied entry has this text, or is no longer kept.
+func (s *State) Holds(seq uint64, entry []byte) bool {
 	record, err := s.Store.Record(seq)
 	return err != nil || record == nil || bytes.Equal(record, entry)
 }
 
 // prepare decodes a batch and runs its checks on all cores.
-func (s *appliedState) prepare(entries [][]byte) ([]any, error) {
+func (s *State) prepare(entries [][]byte) ([]any, error) {
 	prepared := make([]any, len(entries))
 	err := s.Store.View(func(tx machine.Tx) error {
 		return s.useApplier(func() error {
@@ -234,10 +234,10 @@ func (s *appliedState) prepare(entries [][]byte) ([]any, error) {
 
 var errTrial = errors.New("only a trial")
 
-// try applies an entry and drops its writes.
-func (s *appliedState) try(entry []byte) (o entryOutcome) {
-	s.applying.Lock()
-	defer s.applying.Unlock()
+// Try applies an entry and drops its writes.
+func (s *State) Try(entry []byte) (o Outcome) {
+	s.Applying.Lock()
+	defer s.Applying.Unlock()
 	prepared, err := s.prepare([][]byte{entry})
 	if err != nil {
 		return o

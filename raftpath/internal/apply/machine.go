@@ -1,4 +1,4 @@
-package raftpath
+package apply
 
 import (
 	"slices"
@@ -8,16 +8,16 @@ import (
 
 // The state machine is opaque here. These are the calls that it gets, and its result for an entry.
 
-// stateMachine is what this package needs of raftpath.Applier.
-type stateMachine interface {
+// Machine is what this package needs of raftpath.Applier.
+type Machine interface {
 	Prepare(tx machine.Tx, entry []byte) any
-	Apply(tx machine.Tx, prepared any) (entryOutcome, error)
+	Apply(tx machine.Tx, prepared any) (Outcome, error)
 	Next(tx machine.Tx) (machine.Stamp, bool, error)
 	Head(tx machine.Tx) (seq uint64, stamp machine.Stamp, err error)
 }
 
-// entryInspector is raftpath.Inspector.
-type entryInspector interface {
+// Inspector is raftpath.Inspector.
+type Inspector interface {
 	Epoch(tx machine.Tx) (uint64, error)
 	Actions(entry []byte) [][]byte
 }
@@ -31,8 +31,8 @@ type checkpointer interface {
 	CheckpointAt(tx machine.Tx, seq uint64) (machine.Checkpoint, bool, error)
 }
 
-// entryOutcome is what one entry came to.
-type entryOutcome struct {
+// Outcome is what one entry came to.
+type Outcome struct {
 	Seq     uint64 // the entry's number
 	Stamp   machine.Stamp
 	Answers [][]byte // one per action, in order; opaque here
@@ -52,8 +52,8 @@ type entryOutcome struct {
 	Index, Term uint64
 }
 
-// defers reports whether a position is in an outcome's Deferred.
-func defers(deferred []int, position int) bool {
+// Defers reports whether a position is in an outcome's Deferred.
+func Defers(deferred []int, position int) bool {
 	_, found := slices.BinarySearch(deferred, position)
 	return found
 }

@@ -1,4 +1,4 @@
-package raftpath
+package apply
 
 import (
 	"context"
@@ -12,7 +12,7 @@ import (
 // those who wait for either.
 type tracker struct {
 	mu      sync.Mutex
-	at      position
+	at      Position
 	ordered uint64
 	final   uint64
 	revoked uint64    // how often the position has gone back
@@ -26,17 +26,17 @@ type wait struct {
 }
 
 // set moves the position; it goes back when entries are revoked.
-func (t *tracker) set(at position) {
+func (t *tracker) set(at Position) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if at.seq < t.at.seq {
+	if at.Seq < t.at.Seq {
 		t.revoked++
 	}
-	t.at, t.ordered = at, min(t.ordered, at.seq)
+	t.at, t.ordered = at, min(t.ordered, at.Seq)
 }
 
-// revocations is how often the position has gone back.
-func (t *tracker) revocations() uint64 {
+// Revocations is how often the position has gone back.
+func (t *tracker) Revocations() uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.revoked
@@ -49,8 +49,8 @@ func (t *tracker) setOrdered(seq uint64) {
 	t.wake()
 }
 
-// getOrdered is the last entry that clients may see.
-func (t *tracker) getOrdered() uint64 {
+// Ordered is the last entry that clients may see.
+func (t *tracker) Ordered() uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.ordered
@@ -72,29 +72,29 @@ func (t *tracker) wake() {
 	}
 }
 
-// get is the position after the last applied entry.
-func (t *tracker) get() position {
+// At is the position after the last applied entry.
+func (t *tracker) At() Position {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.at
 }
 
-// getFinal is the last entry that cannot be revoked.
-func (t *tracker) getFinal() uint64 {
+// Final is the last entry that cannot be revoked.
+func (t *tracker) Final() uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.final
 }
 
-// sinceFinal is how long ago an entry last became final.
-func (t *tracker) sinceFinal() time.Duration {
+// SinceFinal is how long ago an entry last became final.
+func (t *tracker) SinceFinal() time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return time.Since(t.moved)
 }
 
-// wait returns when entry seq is applied and ordered here and entry final is final, or with ctx's error.
-func (t *tracker) wait(ctx context.Context, seq, final uint64) error {
+// Wait returns when entry seq is applied and ordered here and entry final is final, or with ctx's error.
+func (t *tracker) Wait(ctx context.Context, seq, final uint64) error {
 	t.mu.Lock()
 	if t.ordered >= seq && t.final >= final {
 		t.mu.Unlock()

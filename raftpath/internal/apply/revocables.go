@@ -1,4 +1,4 @@
-package raftpath
+package apply
 
 import (
 	"slices"
@@ -12,7 +12,7 @@ import (
 
 // applied is an entry's outcome, the size of the decision log after it, and its text.
 type applied struct {
-	entryOutcome
+	Outcome
 	size  uint64
 	entry []byte
 }
@@ -36,10 +36,10 @@ func (r *revocables) add(batch []applied) {
 	}
 }
 
-func (r *revocables) usage() usage {
+func (r *revocables) usage() Usage {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	return usage{len(r.list), r.bytes}
+	return Usage{len(r.list), r.bytes}
 }
 
 // within is the last of them that ends within size leaves; 0: none.
@@ -53,21 +53,23 @@ func (r *revocables) within(size uint64) uint64 {
 }
 
 // between returns those after one entry and up to another.
-func (r *revocables) between(after, upTo uint64) (outcomes []entryOutcome, entries [][]byte) {
+func (r *revocables) between(after, upTo uint64) (outcomes []Outcome, entries [][]byte) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for i := sort.Search(len(r.list), func(i int) bool { return r.list[i].Seq > after }); i < len(r.list) && r.list[i].Seq <= upTo; i++ {
-		outcomes, entries = append(outcomes, r.list[i].entryOutcome), append(entries, r.list[i].entry)
+	for i := sort.Search(len(r.list), func(i int) bool {
+		return r.list[i].Seq > after
+	}); i < len(r.list) && r.list[i].Seq <= upTo; i++ {
+		outcomes, entries = append(outcomes, r.list[i].Outcome), append(entries, r.list[i].entry)
 	}
 	return outcomes, entries
 }
 
 // take removes and returns those up to seq.
-func (r *revocables) take(seq uint64) (out []entryOutcome) {
+func (r *revocables) take(seq uint64) (out []Outcome) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for len(r.list) > 0 && r.list[0].Seq <= seq {
-		out, r.bytes = append(out, r.list[0].entryOutcome), r.bytes-len(r.list[0].entry)
+		out, r.bytes = append(out, r.list[0].Outcome), r.bytes-len(r.list[0].entry)
 		r.list[0], r.list = applied{}, r.list[1:]
 	}
 	return out

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
+	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -21,7 +22,7 @@ type aligner struct {
 	id        string
 	Host      *p2p.Host
 	state     *apply.State
-	homes     *homes
+	homes     *raftlog.Homes
 	tasks     *tasks.Runner
 	log       *slog.Logger
 	Heartbeat time.Duration // a holder first gets half of it
@@ -60,7 +61,7 @@ func (a *aligner) align(ctx context.Context, g alignTarget) (base uint64, err er
 	var failed peerset.Accusers // whose entries could not be applied
 	for attempt := 0; ; attempt++ {
 		holder, limit, began := holders[attempt%len(holders)], a.Heartbeat/2<<wait.Doublings, time.Now()
-		if err := a.homes.recall(); err != nil { // the base may be a head that only Raft's log has
+		if err := a.homes.Recall(); err != nil { // the base may be a head that only Raft's log has
 			return 0, err
 		}
 		base, err = a.alignWith(ctx, tails, holder, g.base, limit,
@@ -68,7 +69,7 @@ func (a *aligner) align(ctx context.Context, g alignTarget) (base uint64, err er
 		switch {
 		case err == nil:
 			a.missing.clear()
-			return base, a.homes.recallAbove(base)
+			return base, a.homes.RecallAbove(base)
 		case a.tasks.Fatal() != nil:
 			a.missing.clear()
 			return 0, err

@@ -28,7 +28,7 @@ func TestAVoterFollowsAgainWhereverItsLogAndTheLeadersMeet(t *testing.T) {
 			if err := run.r.Snapshot().Error(); err != nil {
 				t.Fatal(err)
 			}
-			if first, err := run.disk.logs.FirstIndex(); err != nil || first <= last {
+			if first, err := run.disk.Logs.FirstIndex(); err != nil || first <= last {
 				t.Fatalf("the leader's log begins at %d, the other's ends at %d (%v)", first, last, err)
 			}
 			for i := range entries.since {

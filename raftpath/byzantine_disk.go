@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -38,10 +39,10 @@ func InStateFile(s *store.Store, seq uint64, entry []byte) (reached, inTail bool
 // LoggedEntries returns the entries in the Raft logs of a data directory that no node uses.
 // It recovers each log as a start does.
 func LoggedEntries(dir string) (entries [][]byte, err error) {
-	files, err := filepath.Glob(filepath.Join(dir, "raft-*", raftFile))
+	files, err := filepath.Glob(filepath.Join(dir, "raft-*", raftlog.RaftFile))
 	for _, file := range files {
 		if err == nil {
-			entries, err = appendLogged(entries, file)
+			entries, err = raftlog.AppendLogged(entries, file)
 		}
 	}
 	return entries, err

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -32,7 +33,7 @@ type clientConfig struct {
 	Prover logVerifier
 	Node   syncNode
 	state  *apply.State
-	keeper *keeper
+	keeper *raftlog.Keeper
 	dumps  *dumps
 	tasks  *tasks.Runner
 	log    *slog.Logger

@@ -140,7 +140,7 @@ func (f *fetch) replace(m wire.StateHeader, stream io.Reader) (forked bool, err 
 			c.state.Applying.Unlock()
 		}
 	}()
-	err = c.keeper.replaceState(f.ctx, stream, func(sum store.Sum, state machine.Tx) (err error) {
+	err = c.keeper.ReplaceState(f.ctx, stream, func(sum store.Sum, state machine.Tx) (err error) {
 		if r, direct := stream.(*stateReader); direct && len(r.piece) > 0 { // bytes behind the state's end
 			return wire.ErrFrame
 		}

@@ -31,7 +31,7 @@ func TestALogOfFewEntriesIsCutBySize(t *testing.T) {
 	index := run.r.LastIndex() - 2
 	run.cutter.due <- index
 	eventually(t, "the log to be cut", func() bool {
-		first, _ := run.disk.logs.FirstIndex()
+		first, _ := run.disk.Logs.FirstIndex()
 		return first == index+1 && run.r.ReloadableConfig().TrailingLogs == timing.TrailingLogs
 	})
 }

@@ -6,7 +6,7 @@ package raftpath
 func (p *Path) logLost(dir string) {
 	p.life.Lock()
 	defer p.life.Unlock()
-	if p.homes.Latest().dir != dir || p.ctx.Err() != nil {
+	if p.homes.Latest().Dir != dir || p.ctx.Err() != nil {
 		return
 	}
 	if err := p.leaveDamagedLog(); err != nil && p.ctx.Err() == nil {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -33,9 +34,9 @@ func TestAVoterWithADamagedLogFollowsUntilTheNextGroup(t *testing.T) {
 			d.attest("attested", d.nodes...)
 			ordered := d.order("payment", d.nodes...)
 			x, first := d.followers()[0], d.group(1, 0, wire.LogHead{})
-			path := filepath.Join(x.dir, first.dirName(), raftFile)
+			path := filepath.Join(x.dir, first.dirName(), raftlog.RaftFile)
 			if found == "while Raft runs" {
-				l := x.path.running().disk.logs
+				l := x.path.running().disk.Logs
 				last, _ := l.LastIndex()
 				noError(t, l.DeleteRange(0, 0)) // moves the entries to raft.db, and out of the cache
 				spoil(t, path, "payment")

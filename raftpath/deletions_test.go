@@ -21,28 +21,28 @@ var destructive = []string{
 
 // outsideKeeper lists the functions and types that use those outside keeper.drop, and why they may.
 var outsideKeeper = map[string]string{
-	"raftpath.cachedLogs":      "a layer below keptLogs",
-	"raftpath.watchedLogs":     "a layer below keptLogs",
-	"raftpath.walLogs":         "a layer below keptLogs",
-	"raftpath.checkedLogs":     "a layer below keptLogs",
-	"raftpath.anchors.move":    "the body of keeper.emptyLog",
-	"raftpath.openAnchors":     "it finishes a move that the keeper has allowed",
-	"raftpath.addLogChecksums": "it replaces a file by a complete copy",
+	"raftlog.cachedLogs":      "a layer below keptLogs",
+	"raftlog.watchedLogs":     "a layer below keptLogs",
+	"raftlog.walLogs":         "a layer below keptLogs",
+	"raftlog.checkedLogs":     "a layer below keptLogs",
+	"raftlog.Anchors.move":    "the body of keeper.emptyLog",
+	"raftlog.openAnchors":     "it finishes a move that the keeper has allowed",
+	"raftlog.addLogChecksums": "it replaces a file by a complete copy",
 
-	"raftpath.keptLogs.storeLog":       "it calls keptLogs.StoreLogs",
-	"raftpath.disk.purge":              "it calls keptLogs.DeleteRange",
-	"raftpath.homes.makeHome":          "the directory is new",
-	"raftpath.homes.adoptLegacy":       "it renames a directory, which stays in use",
-	"raftpath.homes.convertLegacy":     "it writes a marker",
-	"raftpath.homes.loseVotes":         "it writes a marker",
-	"raftpath.homes.keepLegacyEntries": "it adds entries",
-	"apply.State.KeepTail":             "it adds entries",
-	"raftpath.saveGroup":               "it stores no entry",
+	"raftlog.keptLogs.StoreLog":       "it calls keptLogs.StoreLogs",
+	"raftlog.Disk.Purge":              "it calls keptLogs.DeleteRange",
+	"raftlog.Homes.MakeHome":          "the directory is new",
+	"raftlog.Homes.AdoptLegacy":       "it renames a directory, which stays in use",
+	"raftlog.Homes.convertLegacy":     "it writes a marker",
+	"raftlog.Homes.LoseVotes":         "it writes a marker",
+	"raftlog.Homes.keepLegacyEntries": "it adds entries",
+	"apply.State.KeepTail":            "it adds entries",
+	"raftpath.saveGroup":              "it stores no entry",
 
-	"raftpath.dumps":           "a snapshot is a copy of final state",
-	"raftpath.writeDump":       "a snapshot is a copy of final state",
-	"raftpath.fetch.download":  "a snapshot is a copy of final state",
-	"raftpath.removeSnapshots": "Raft's snapshots of data format 2 hold only a position",
+	"raftpath.dumps":          "a snapshot is a copy of final state",
+	"raftpath.writeDump":      "a snapshot is a copy of final state",
+	"raftpath.fetch.download": "a snapshot is a copy of final state",
+	"raftlog.removeSnapshots": "Raft's snapshots of data format 2 hold only a position",
 }
 
 // unkept lists the destructive names that a function uses outside the arguments of keeper.drop.

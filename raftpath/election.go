@@ -38,7 +38,7 @@ func (x *run) guard() *guard.Guard {
 			}
 			return index, term
 		},
-		Voted: x.disk.keys.voted,
+		Voted: x.disk.Keys.Voted,
 		Ask:   x.askElected,
 		Stamp: func(entry []byte) (machine.Stamp, bool) {
 			if _, closing := x.owner.closing(entry); closing {

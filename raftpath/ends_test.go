@@ -40,7 +40,7 @@ func TestWhatALeaderSendsFromBeforeTheLogsBeginningIsCutToIt(t *testing.T) {
 	c := newCluster(t, 1, short())
 	c.history(20)
 	r := c.leader().path.running()
-	first, term := r.disk.anchors.get().Index, r.disk.anchors.get().Term
+	first, term := r.disk.Anchors.Get().Index, r.disk.Anchors.Get().Term
 	message := func(prev uint64, terms ...uint64) *guard.Append {
 		m := &guard.Append{Term: term + 5, Prev: prev, PrevTerm: term, Commit: first + 10}
 		for i, at := range terms {

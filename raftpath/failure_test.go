@@ -259,7 +259,7 @@ func TestALeaderWithAHungDiskLosesItsPlace(t *testing.T) {
 	c := newCluster(t, 4, timing)
 	old := c.leader()
 	old.submit("before")
-	end := old.path.watch.begin("write that hangs")
+	end := old.path.watch.Begin("write that hangs")
 	old.ledger.stall.Store(int64(4 * time.Second))
 	others := c.without(old)
 	eventually(t, "another leader", func() bool {

@@ -82,8 +82,8 @@ func (p *Path) Begin(ctx context.Context, g Group) error {
 	if order := g.compare(p.Group()); order < 0 || order == 0 && p.begun {
 		return nil
 	}
-	p.keeper.remind(wire.LogHead{Size: g.Signed, Root: g.SignedRoot})
-	if g.id().Compare(p.homes.Latest().group) == 0 {
+	p.keeper.Remind(wire.LogHead{Size: g.Signed, Root: g.SignedRoot})
+	if g.id().Compare(p.homes.Latest().Group) == 0 {
 		return p.resume(g)
 	}
 	if leader := p.leaderNow(); g.Generation == 0 && slices.Contains(g.Voters, leader) {
@@ -99,14 +99,14 @@ func (p *Path) Begin(ctx context.Context, g Group) error {
 // resume starts Raft again in the group whose directory this node has. The caller holds life.
 func (p *Path) resume(g Group) error {
 	p.setGroup(g)
-	if err := p.homes.recall(); err != nil {
+	if err := p.homes.Recall(); err != nil {
 		return err
 	}
-	if p.homes.Latest().name != g.dirName() || !p.homes.Latest().usable() {
+	if p.homes.Latest().Name != g.dirName() || !p.homes.Latest().Usable() {
 		p.log.Warn("this node cannot vote in the present Raft group, and follows the attested log until the next one",
-			"directory", p.homes.Latest().name)
+			"directory", p.homes.Latest().Name)
 	} else if p.votes() {
-		if err := p.homes.unlessLost(p.startRaft(false)); err != nil {
+		if err := p.homes.UnlessLost(p.startRaft(false)); err != nil {
 			return err
 		}
 	}
@@ -180,7 +180,7 @@ func (p *Path) abandon() {
 	}
 	p.log.Warn("this node has missed a reset, or its log is not the attested one: it drops what is not final, and follows the others until a later Raft group begins here")
 	p.aligner.missing.clear() // the attested log has replaced that base
-	err := errors.Join(p.leaveRaft(), p.homes.recall())
+	err := errors.Join(p.leaveRaft(), p.homes.Recall())
 	p.state.Applying.Lock()
 	defer p.state.Applying.Unlock()
 	if err = errors.Join(err, p.state.Revoke(0)); err != nil {
@@ -255,7 +255,7 @@ func (p *Path) Replay(size uint64, root [32]byte) (bool, error) {
 
 // makeHome makes the directory of a group that continues after entry base. The caller holds life.
 func (p *Path) makeHome(g Group, base uint64) error {
-	return p.homes.makeHome(g.dirName(), g.base(), base, g.Leader)
+	return p.homes.MakeHome(g.dirName(), g.base(), base, g.Leader)
 }
 
 // recallLater applies forgotten entries again once the node has caught up. Call it at intervals.
@@ -264,7 +264,7 @@ func (p *Path) recallLater() {
 		return
 	}
 	defer p.life.Unlock()
-	if err := p.homes.recall(); err != nil && p.ctx.Err() == nil {
+	if err := p.homes.Recall(); err != nil && p.ctx.Err() == nil {
 		p.log.Warn("entries that this node has signed could not be applied again", "err", err)
 	}
 }

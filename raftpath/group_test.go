@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -43,7 +44,7 @@ func TestOnlyFinalEntriesReachTheDiskAndARestartReplaysTheRest(t *testing.T) {
 	}
 	d.begin(d.group(1, 0, wire.LogHead{}), x)
 	index := x.path.running().floor()
-	if index <= x.path.running().disk.anchors.get().Index {
+	if index <= x.path.running().disk.Anchors.Get().Index {
 		t.Errorf("only entries up to index %d are safe from a leader, and no replayed one", index)
 	}
 	other := &guard.Append{Entries: []*raft.Log{{Index: index, Term: 9, Data: []byte("other")}}}
@@ -85,7 +86,7 @@ func TestAResetBringsEveryForkToTheBaseAndOrdersRevokedActionsAgain(t *testing.T
 			t.Errorf("node %d has the directories %q", x.i, dirs)
 		}
 		eventually(t, "the tails to be deleted", func() bool {
-			keys, err := x.path.keeper.localKeys([]byte(apply.TailPrefix), []byte(apply.TailPrefix+"\xff"), 1)
+			keys, err := x.path.keeper.LocalKeys([]byte(apply.TailPrefix), []byte(apply.TailPrefix+"\xff"), 1)
 			return err == nil && len(keys) == 0
 		})
 	}
@@ -127,7 +128,7 @@ func TestAResumedGroupKeepsRevokedEntriesUntilItHasAttestedOneOfItsOwn(t *testin
 	x.replays(low)
 	d.begin(g, x)
 	x.path.Finalize(low.Size)
-	x.path.flusher.write()
+	x.path.flusher.Write()
 	if _, kept, err := x.path.state.LinkTo(revoked); !kept || err != nil {
 		t.Errorf("the revoked entry is kept: %t, %v", kept, err)
 	}
@@ -214,7 +215,7 @@ func TestANodeNeverReturnsToAnEarlierGroupOrEntersOneTwice(t *testing.T) {
 		}
 	}
 	x.kill()
-	if err := os.Remove(filepath.Join(x.dir, d.group(1, 2, second).dirName(), raftFile)); err != nil {
+	if err := os.Remove(filepath.Join(x.dir, d.group(1, 2, second).dirName(), raftlog.RaftFile)); err != nil {
 		t.Fatal(err)
 	}
 	x.start()
@@ -388,7 +389,7 @@ func TestAnOfferCannotEraseAppliedEntriesOrSkipUnattestedOnes(t *testing.T) {
 		for seq, want := range map[uint64]string{head.Size: CodeDiverged, head.Size + 1: CodeNotReady} {
 			_, err := wire.ParseReply(x.takeOffer(x.running(), l.id,
 				wire.Offer{Term: term, Anchor: wire.Anchor{Index: 1 << 20, Term: term, Seq: seq}}))
-			if code(err) != want || x.running().disk.anchors.get().Index != 1 {
+			if code(err) != want || x.running().disk.Anchors.Get().Index != 1 {
 				return fmt.Errorf("an offer of entry %d: %w, want %s", seq, err, want)
 			}
 		}

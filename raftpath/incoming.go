@@ -106,7 +106,7 @@ func (x *run) takeAppend(from string, m *guard.Append) []byte {
 // find it, and the leader would look for a common entry further back, for ever.
 // Nothing lies before a group's first anchor, the only one of term 1.
 func (x *run) fit(m *guard.Append) *guard.Append {
-	a := x.disk.anchors.get()
+	a := x.disk.Anchors.Get()
 	if m.Prev >= a.Index || a.Term == 1 || m.Prev == 0 && len(m.Entries) == 0 {
 		return m
 	}
@@ -133,7 +133,7 @@ func (x *run) keepsApplied(from string, m *guard.Append) error {
 			return nil
 		}
 		var held raft.Log
-		err := x.disk.logs.GetLog(e.Index, &held)
+		err := x.disk.Logs.GetLog(e.Index, &held)
 		if err != nil && !errors.Is(err, raft.ErrLogNotFound) {
 			return err
 		}

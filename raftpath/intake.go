@@ -98,7 +98,7 @@ func (w *window) update(x *run) error {
 	}
 	for state := x.state.At().Seq; w.last() < x.r.LastIndex(); {
 		var l raft.Log
-		if err := x.disk.logs.GetLog(w.last()+1, &l); err != nil {
+		if err := x.disk.Logs.GetLog(w.last()+1, &l); err != nil {
 			return err
 		}
 		w.slots = append(w.slots, slot{l.Term, len(l.Data), !w.opened && at.Seq < state})

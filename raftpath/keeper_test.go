@@ -8,6 +8,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -31,27 +32,27 @@ func TestNoDeletionTakesASignedEntryUntilItIsFinalAndOnDisk(t *testing.T) {
 	for name, deletion := range map[string]func(x *node, signed wire.Anchor) error{
 		"a snapshot of Raft": func(x *node, signed wire.Anchor) error {
 			disk := x.path.running().disk
-			sink, _ := disk.anchors.Create(raft.SnapshotVersionMax, signed.Index, signed.Term, raft.Configuration{}, 0, nil)
+			sink, _ := disk.Anchors.Create(raft.SnapshotVersionMax, signed.Index, signed.Term, raft.Configuration{}, 0, nil)
 			_, err := sink.Write(be(signed.Seq))
 			if err = errors.Join(err, sink.Close()); err != nil {
 				return err
 			}
-			return disk.logs.DeleteRange(0, signed.Index)
+			return disk.Logs.DeleteRange(0, signed.Index)
 		},
 		"an offer": func(x *node, signed wire.Anchor) error {
 			far := wire.Anchor{Index: farIndex, Term: signed.Term, Seq: signed.Seq}
 			return x.stopped(func() error {
-				return x.path.homes.withDisk(func(d *disk) error { return x.path.keeper.emptyLog(d, far) })
+				return x.path.homes.WithDisk(func(d *raftlog.Disk) error { return x.path.keeper.EmptyLog(d, far) })
 			})
 		},
 		"the next directory": func(x *node, _ wire.Anchor) error {
 			return x.stopped(func() error { return x.path.makeHome(Group{Epoch: 2}, 0) })
 		},
 		"the purge of a directory": func(x *node, _ wire.Anchor) error {
-			return x.stopped(func() error { return x.path.keeper.emptyHome(x.path.homes.Latest()) })
+			return x.stopped(func() error { return x.path.keeper.EmptyHome(x.path.homes.Latest()) })
 		},
 		"raw entries": func(x *node, signed wire.Anchor) error {
-			return x.path.keeper.dropKeys(x.path.ctx, signed.Seq, [][]byte{store.RecordKey(signed.Seq - 1)})
+			return x.path.keeper.DropKeys(x.path.ctx, signed.Seq, [][]byte{store.RecordKey(signed.Seq - 1)})
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -61,7 +62,7 @@ func TestNoDeletionTakesASignedEntryUntilItIsFinalAndOnDisk(t *testing.T) {
 			signed := d.order("signed", x)
 			eventually(t, "the cursor", func() bool { return x.path.running().cursor.Load().Seq == signed.Size })
 			at := *x.path.running().cursor.Load()
-			if err := deletion(x, at); !errors.Is(err, errSigned) {
+			if err := deletion(x, at); !errors.Is(err, raftlog.ErrSigned) {
 				t.Fatalf("before the entry is final: %v", err)
 			}
 			x.kill()
@@ -84,7 +85,7 @@ func TestALeaderReplacesOnlyEntriesThatCannotBeSigned(t *testing.T) {
 	d := newDriven(t, 1, patient)
 	x := d.nodes[0]
 	d.order("signed", x)
-	logs, signed := x.path.running().disk.logs, x.path.running().r.LastIndex()
+	logs, signed := x.path.running().disk.Logs, x.path.running().r.LastIndex()
 	other := func(index uint64) *raft.Log { return &raft.Log{Index: index, Term: 9, Data: []byte("other")} }
 	noError(t, logs.StoreLog(other(signed+1)))
 	for name, err := range map[string]error{
@@ -92,18 +93,18 @@ func TestALeaderReplacesOnlyEntriesThatCannotBeSigned(t *testing.T) {
 		"a beginning": logs.DeleteRange(0, signed),
 		"overwriting": logs.StoreLog(other(signed)),
 	} {
-		if !errors.Is(err, errSigned) {
+		if !errors.Is(err, raftlog.ErrSigned) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
 
 	x.path.life.Lock() // so that nothing recalls the head
 	defer x.path.life.Unlock()
-	x.path.keeper.remind(wire.LogHead{Size: 99})
-	if err := logs.DeleteRange(signed+1, signed+1); !errors.Is(err, errSigned) {
+	x.path.keeper.Remind(wire.LogHead{Size: 99})
+	if err := logs.DeleteRange(signed+1, signed+1); !errors.Is(err, raftlog.ErrSigned) {
 		t.Errorf("while only the journal knows what is signed: %v", err)
 	}
-	noError(t, x.path.homes.recall()) // Raft's log does not lead to that head, so the keeper gives it up
+	noError(t, x.path.homes.Recall()) // Raft's log does not lead to that head, so the keeper gives it up
 	noError(t, logs.DeleteRange(signed+1, signed+1))
 }
 
@@ -114,7 +115,7 @@ func TestATailStaysWhileItContinuesTheFinalState(t *testing.T) {
 	x.path.Abandon()
 	inTails := func(want ...bool) {
 		t.Helper()
-		noError(t, x.path.keeper.dropTails(t.Context()))
+		noError(t, x.path.keeper.DropTails(t.Context()))
 		for i, head := range []wire.LogHead{first, second, third} {
 			if got, err := x.path.state.InTails(head); got != want[i] || err != nil {
 				t.Errorf("entry %d is in the tails: %t, %v", i+1, got, err)
@@ -152,7 +153,7 @@ func TestAVoterSavesItsSignedEntriesWhenItsLogIsDamaged(t *testing.T) {
 	d := newDriven(t, 1, quick)
 	x := d.nodes[0]
 	signed := d.order("signed", x)
-	x.path.homes.loseVotes(filepath.Join(x.dir, x.path.Group().dirName()), store.ErrDamaged)
+	x.path.homes.LoseVotes(filepath.Join(x.dir, x.path.Group().dirName()), store.ErrDamaged)
 	eventually(t, "the entry to be in the tails", func() bool {
 		kept, _ := x.path.state.InTails(signed)
 		return kept
@@ -170,7 +171,7 @@ func repaired(t *testing.T) (d *driven, x *node, final, signed wire.LogHead, res
 	d = newFixed(t, 4, patient)
 	x, final = d.nodes[1], d.attest("final", d.nodes...)
 	eventually(t, "the snapshot", func() bool {
-		return x.path.running().r.Snapshot().Error() == nil && x.path.running().disk.anchors.get().Seq == final.Size
+		return x.path.running().r.Snapshot().Error() == nil && x.path.running().disk.Anchors.Get().Seq == final.Size
 	})
 	signed = d.order("signed", d.nodes...)
 	entry, err := x.store.Record(final.Size)
@@ -196,7 +197,7 @@ func TestARepairedVoterKeepsItsLogUntilItHasAppliedWhatItSigned(t *testing.T) {
 	d.begin(d.fixedGroup().withSigned(signed), x)
 	run := x.path.running()
 	far := wire.Anchor{Index: farIndex, Term: run.r.CurrentTerm(), Seq: final.Size}
-	if noError(t, x.path.reanchor(run, far)); x.path.running().disk.anchors.get() == far {
+	if noError(t, x.path.reanchor(run, far)); x.path.running().disk.Anchors.Get() == far {
 		t.Fatal("the log is emptied")
 	}
 	restore()
@@ -205,7 +206,7 @@ func TestARepairedVoterKeepsItsLogUntilItHasAppliedWhatItSigned(t *testing.T) {
 		t.Errorf("a leader may replace the entries above index %d of %d", run.floor(), run.r.LastIndex())
 	}
 	x.path.Finalize(signed.Size)
-	noError(t, x.path.keeper.allows(x.path.keeper.lastSigned()))
+	noError(t, x.path.keeper.Allows(x.path.keeper.LastSigned()))
 }
 
 func TestARepairedVoterTakesWhatItSignedIntoTheNextGroup(t *testing.T) {

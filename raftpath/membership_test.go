@@ -18,7 +18,7 @@ func (c *cluster) history(n int) {
 		if err := x.path.running().r.Snapshot().Error(); err != nil {
 			c.t.Fatal(err)
 		}
-		if first, err := x.path.running().disk.logs.FirstIndex(); err != nil || first < uint64(n)/2 {
+		if first, err := x.path.running().disk.Logs.FirstIndex(); err != nil || first < uint64(n)/2 {
 			c.t.Fatalf("the log of node %d begins at %d (%v): it was not cut", x.i, first, err)
 		}
 	}

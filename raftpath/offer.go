@@ -9,6 +9,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -37,7 +38,7 @@ func (p *Path) takeOffer(x *run, from string, m wire.Offer) []byte {
 		return wire.RefusalReply(machine.Refuse(CodeNotReady, "",
 			"the offer is of term %d, in which this node follows another", m.Term))
 	}
-	if reached, err := x.disk.reaches(m.Anchor); reached && err == nil {
+	if reached, err := x.disk.Reaches(m.Anchor); reached && err == nil {
 		return []byte{wire.ReplyOK}
 	}
 	if m.Index <= x.kept() || m.Seq <= x.cursor.Load().Seq {
@@ -60,10 +61,10 @@ func (p *Path) followOffer(x *run, a wire.Anchor) error {
 	if err := p.state.Wait(ctx, 0, a.Seq); err != nil {
 		return err
 	}
-	if reached, err := x.disk.reaches(a); reached || err != nil { // Raft has brought the entry meanwhile
+	if reached, err := x.disk.Reaches(a); reached || err != nil { // Raft has brought the entry meanwhile
 		return err
 	}
-	if err := p.keeper.allows(p.keeper.lastSigned()); err != nil { // Raft would stop in vain
+	if err := p.keeper.Allows(p.keeper.LastSigned()); err != nil { // Raft would stop in vain
 		return err
 	}
 	if !p.offers.restarts.Allow() {
@@ -85,19 +86,19 @@ func (p *Path) reanchor(x *run, a wire.Anchor) error {
 		return p.tasks.Fail(err)
 	}
 	p.keeper.SetReplayed(x.floor()) // no leader may replace what the last run has applied
-	empty := func(d *disk) error {
+	empty := func(d *raftlog.Disk) error {
 		// The log may have grown until Raft stopped. If it has reached a, the leader may have
 		// counted the entries after a toward a majority.
-		if reached, err := d.reaches(a); reached || err != nil {
+		if reached, err := d.Reaches(a); reached || err != nil {
 			return err
 		}
-		return p.keeper.emptyLog(d, a)
+		return p.keeper.EmptyLog(d, a)
 	}
-	err := p.cfg.Store.Insist(p.ctx, func() error { return p.homes.withDisk(empty) })
-	if err == nil || errors.Is(err, errSigned) {
+	err := p.cfg.Store.Insist(p.ctx, func() error { return p.homes.WithDisk(empty) })
+	if err == nil || errors.Is(err, raftlog.ErrSigned) {
 		err = p.startRaft(false)
 	}
-	if p.homes.unlessLost(err) != nil && p.ctx.Err() == nil {
+	if p.homes.UnlessLost(err) != nil && p.ctx.Err() == nil {
 		return p.tasks.Fail(err)
 	}
 	p.log.Info("caught up with the leader's log", "entry", a.Seq)

@@ -97,14 +97,14 @@ func TestALogIsEmptiedOnlyIfItHasNotReachedTheOfferAndAllIsOnDisk(t *testing.T) 
 	if err := x.path.reanchor(x.path.running(), reached); err != nil {
 		t.Fatal(err)
 	}
-	if err := x.path.running().disk.logs.GetLog(reached.Index+1, new(raft.Log)); err != nil {
+	if err := x.path.running().disk.Logs.GetLog(reached.Index+1, new(raft.Log)); err != nil {
 		t.Errorf("the entry after an anchor that the log has reached: %v", err)
 	}
 	far := wire.Anchor{Index: farIndex, Term: reached.Term, Seq: last.Size}
 	if err := x.path.reanchor(x.path.running(), far); err != nil {
 		t.Fatal(err)
 	}
-	if got := x.path.running().disk.anchors.get(); got != far {
+	if got := x.path.running().disk.Anchors.Get(); got != far {
 		t.Errorf("the log continues after %+v, want %+v", got, far)
 	}
 	if staged, _ := x.store.Staged(); staged > 0 {

@@ -24,7 +24,7 @@ func (p *Path) orphaned() (all []orphan) {
 	}
 	if x := p.running(); x != nil {
 		size := 0
-		_ = x.disk.commands(*x.cursor.Load(), func(at wire.Anchor, entry []byte) bool { // those that can be read
+		_ = x.disk.Commands(*x.cursor.Load(), func(at wire.Anchor, entry []byte) bool { // those that can be read
 			if at.Seq > seq { // after a restart the cursor is far behind the state
 				all, size = append(all, orphan{at.Seq, entry}), size+len(entry)
 			}

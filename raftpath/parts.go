@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 )
 
@@ -24,14 +25,14 @@ func (p *Path) connect() {
 
 func (p *Path) connectState() {
 	cfg, view := &p.cfg, nodeView{p}
-	p.watch = &watchdog{
-		limit: cfg.Timing.DiskStall,
-		work:  p.gauges.work,
-		late: func(what string, after time.Duration) {
-			p.log.Error("disk stalls", "err", stall(what, after))
+	p.watch = &raftlog.Watchdog{
+		Limit: cfg.Timing.DiskStall,
+		Work:  p.gauges.work,
+		Late: func(what string, after time.Duration) {
+			p.log.Error("disk stalls", "err", raftlog.Stall(what, after))
 			p.mute(true)
 		},
-		over: func() { p.mute(false) },
+		Over: func() { p.mute(false) },
 	}
 	p.dumps = &dumps{Store: cfg.Store, Prover: cfg.Prover, tasks: p.tasks, log: p.log, makesDumps: p.makesDumps}
 	hooks := apply.Hooks{
@@ -53,7 +54,7 @@ func (p *Path) connectState() {
 		Provisional: cfg.Provisional,
 		FinalAtOnce: !cfg.Provisional || cfg.Prover == nil,
 		Resettable:  p.resettable,
-		BeginWork:   p.watch.begin,
+		BeginWork:   p.watch.Begin,
 		MakesDumps:  p.makesDumps,
 		TakeDump:    p.dumps.take,
 		Hooks:       hooks,
@@ -62,25 +63,25 @@ func (p *Path) connectState() {
 
 func (p *Path) connectLog() {
 	cfg, view := &p.cfg, nodeView{p}
-	p.keeper = &keeper{Store: cfg.Store, state: p.state, tasks: p.tasks}
-	p.homes = &homes{
+	p.keeper = &raftlog.Keeper{Store: cfg.Store, State: p.state, Tasks: p.tasks}
+	p.homes = &raftlog.Homes{
 		Store:  cfg.Store,
-		state:  p.state,
-		keeper: p.keeper,
-		watch:  p.watch,
-		tasks:  p.tasks,
-		log:    p.log,
-		inUse:  view.diskInUse,
-		onLost: p.logLost,
+		State:  p.state,
+		Keeper: p.keeper,
+		Watch:  p.watch,
+		Tasks:  p.tasks,
+		Log:    p.log,
+		InUse:  view.diskInUse,
+		OnLost: p.logLost,
 	}
-	p.flusher = &flusher{
+	p.flusher = &raftlog.Flusher{
 		Store:        cfg.Store,
-		state:        p.state,
-		keeper:       p.keeper,
-		tasks:        p.tasks,
+		State:        p.state,
+		Keeper:       p.keeper,
+		Tasks:        p.tasks,
 		TrailingLogs: cfg.Timing.TrailingLogs,
-		neededFrom:   p.dumps.neededFrom,
-		work:         p.gauges.work,
+		NeededFrom:   p.dumps.neededFrom,
+		Work:         p.gauges.work,
 	}
 	p.aligner = &aligner{
 		id:        p.id,

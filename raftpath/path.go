@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
+	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -33,10 +34,10 @@ type Path struct {
 	// The parts, which parts.go connects.
 	tasks     *tasks.Runner
 	state     *apply.State
-	keeper    *keeper
-	homes     *homes
-	flusher   *flusher
-	watch     *watchdog
+	keeper    *raftlog.Keeper
+	homes     *raftlog.Homes
+	flusher   *raftlog.Flusher
+	watch     *raftlog.Watchdog
 	dumps     *dumps
 	aligner   *aligner
 	fetcher   *syncClient
@@ -121,13 +122,13 @@ func (p *Path) open() error {
 	}
 	p.flusher.Open()
 	p.gauges.settled()
-	if err := p.homes.adoptLegacy(p.adoptGroup); err != nil {
+	if err := p.homes.AdoptLegacy(p.adoptGroup); err != nil {
 		return err
 	}
-	if err := p.homes.findHome(); err != nil {
+	if err := p.homes.FindHome(); err != nil {
 		return err
 	}
-	latest := p.homes.Latest().group
+	latest := p.homes.Latest().Group
 	p.group = Group{Epoch: latest.Epoch, Generation: latest.Generation}
 	return p.dumps.open(p.state.At().Seq)
 }
@@ -157,8 +158,8 @@ func (p *Path) Start() (err error) {
 	})
 	p.tasks.Spawn(p.keepRoom)
 	p.tasks.Spawn(p.dumps.scrub)
-	p.every(flushEvery, p.flusher.write)
-	p.every(flushEvery, p.recallLater)
+	p.every(raftlog.FlushEvery, p.flusher.Write)
+	p.every(raftlog.FlushEvery, p.recallLater)
 	if p.distrusts() {
 		p.every(shareEvery, p.watched.share)
 		p.every(p.cfg.Timing.Election/4, p.stamps.demand)

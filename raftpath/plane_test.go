@@ -148,7 +148,7 @@ func TestNoLeaderReplacesWhatANodeHasApplied(t *testing.T) {
 	c.same(c.nodes...)
 	x := c.followers()[0].path.running()
 	held := &raft.Log{}
-	if err := x.disk.logs.GetLog(x.floor(), held); err != nil {
+	if err := x.disk.Logs.GetLog(x.floor(), held); err != nil {
 		t.Fatal(err)
 	}
 	later, other, next := *held, *held, *held
@@ -174,10 +174,10 @@ func TestWhatIsCommittedIsNotReplaced(t *testing.T) {
 	l.submit("committed")
 	x := l.path.running()
 	last := x.r.CommitIndex()
-	if err := x.disk.logs.DeleteRange(last, last); err == nil {
+	if err := x.disk.Logs.DeleteRange(last, last); err == nil {
 		t.Error("the log was cut below what is committed")
 	}
-	if err := x.disk.logs.GetLog(last, new(raft.Log)); err != nil {
+	if err := x.disk.Logs.GetLog(last, new(raft.Log)); err != nil {
 		t.Error(err)
 	}
 }

@@ -31,9 +31,9 @@ func (p *Path) Purge(ctx context.Context, seq uint64, heldElsewhere bool) error 
 	if err := p.purgeGroup(seq); err != nil {
 		return err
 	}
-	err := p.keeper.dropTails(ctx) // those that stay continue the final state, so they come after seq
+	err := p.keeper.DropTails(ctx) // those that stay continue the final state, so they come after seq
 	for more := true; more && err == nil; {
-		more, err = p.keeper.dropRecords(ctx, seq)
+		more, err = p.keeper.DropRecords(ctx, seq)
 	}
 	if err != nil {
 		return err
@@ -56,10 +56,10 @@ func (p *Path) purgeGroup(seq uint64) error {
 	if x := p.running(); x != nil {
 		return x.purgeLog(seq)
 	}
-	if p.votes() && p.homes.Latest().name == p.Group().dirName() && p.homes.Latest().usable() {
+	if p.votes() && p.homes.Latest().Name == p.Group().dirName() && p.homes.Latest().Usable() {
 		return wire.PurgeWaits("Raft is not running")
 	}
-	return p.keeper.emptyHome(p.homes.Latest())
+	return p.keeper.EmptyHome(p.homes.Latest())
 }
 
 // purgeLog cuts Raft's log at least up to an entry, and wipes what was cut.
@@ -69,10 +69,10 @@ func (x *run) purgeLog(seq uint64) error {
 		return wire.PurgeWaits("Raft has not delivered the entry")
 	}
 	index := at.Index - (at.Seq - seq) // Raft's own entries may lie between, so seq is not later
-	if x.disk.anchors.get().Index < index {
+	if x.disk.Anchors.Get().Index < index {
 		if err := x.r.Snapshot().Error(); err != nil {
 			return err
 		}
 	}
-	return x.disk.purge(index)
+	return x.disk.Purge(index)
 }

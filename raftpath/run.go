@@ -13,6 +13,7 @@ import (
 
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
+	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -28,7 +29,7 @@ type runParts struct {
 	owner     runOwner
 	tasks     *tasks.Runner
 	state     *apply.State
-	keeper    *keeper
+	keeper    *raftlog.Keeper
 	gauges    *gauges
 	stamps    *timestamps
 	debts     *debts
@@ -63,7 +64,7 @@ type run struct {
 	r     *raft.Raft    // set before ready is closed
 	ready chan struct{} // raft's goroutines run before NewRaft has returned
 	t     *transport
-	disk  *disk
+	disk  *raftlog.Disk
 	quit  chan struct{}
 	idle  chan struct{} // closed when nothing proposed here is under way any more
 	wg    sync.WaitGroup
@@ -137,31 +138,31 @@ func (x *run) raftConfig() *raft.Config {
 
 // startRaft starts raft from the group's directory; the caller holds life.
 func (p *Path) startRaft(fresh bool) error {
-	d, err := p.homes.openDisk(p.homes.Latest().dir)
+	d, err := p.homes.OpenDisk(p.homes.Latest().Dir)
 	if err != nil {
 		return err
 	}
 	x := &run{runParts: p.runParts(), group: p.Group(), began: time.Now(), disk: d,
 		quit: make(chan struct{}), idle: make(chan struct{}), ready: make(chan struct{}), rests: make(chan rest)}
 	x.led.heard = x.began
-	if x.led.fixed, err = d.storedLeader(x.group.Leader != nil); err != nil {
-		return errors.Join(err, d.close())
+	if x.led.fixed, err = d.StoredLeader(x.group.Leader != nil); err != nil {
+		return errors.Join(err, d.Close())
 	}
 	fixed := x.led.fixed
 	if !fresh || fixed != "" {
 		x.group.Shunned, x.group.First = nil, ""
 	}
-	x.cursor.Store(new(d.anchors.get()))
+	x.cursor.Store(new(d.Anchors.Get()))
 	x.t = newTransport(p.cfg.Host, x.guard(), p.cfg.Timing.RPC, 2*p.cfg.Timing.CatchUp, x.group.tag())
 	x.t.barred, x.t.canvass, x.t.commit = x.bars, x.canvass, x.trueCommit
 	x.t.fast = p.cfg.UnsafeFastPath
-	d.attach(x.t.ctx, x.group.Voters, x.mayReplace)
+	d.Attach(x.t.ctx, x.group.Voters, x.mayReplace)
 	x.lead = x.connectProposer()
 	x.cutter.due = make(chan uint64, 1)
-	x.r, err = raft.NewRaft(x.raftConfig(), &fsm{x}, d.logs, d.keys, d.anchors, x.t)
+	x.r, err = raft.NewRaft(x.raftConfig(), &fsm{x}, d.Logs, d.Keys, d.Anchors, x.t)
 	if err != nil {
 		x.t.shut()
-		return errors.Join(fmt.Errorf("start raft: %w", err), d.close())
+		return errors.Join(fmt.Errorf("start raft: %w", err), d.Close())
 	}
 	p.watchLeaders(x.r)
 	close(x.ready)
@@ -172,7 +173,7 @@ func (p *Path) startRaft(fresh bool) error {
 		defer close(x.idle)
 		x.watchLeadership()
 	})
-	x.wg.Go(func() { d.scrub(x.t.ctx) })
+	x.wg.Go(func() { d.Scrub(x.t.ctx) })
 	x.wg.Go(x.cutBySize)
 	if fixed != "" || len(x.group.Voters) == 1 {
 		x.wg.Go(x.keepStanding)
@@ -269,7 +270,7 @@ func (p *Path) stopRaft() error {
 	x.t.shut()
 	err := x.r.Shutdown().Error()
 	x.wg.Wait()
-	return errors.Join(err, x.disk.close())
+	return errors.Join(err, x.disk.Close())
 }
 
 // leader is who raft thinks leads; empty when unknown.
@@ -313,7 +314,7 @@ func (x *run) hasDelivered(index uint64) (bool, error) {
 // numbered reports whether the entry at a raft index is one for the state machine.
 func (x *run) numbered(index uint64) (bool, error) {
 	var l raft.Log
-	err := x.disk.logs.GetLog(index, &l)
+	err := x.disk.Logs.GetLog(index, &l)
 	_, closing := x.owner.closing(l.Data)
 	return l.Type == raft.LogCommand && !closing, err
 }
@@ -324,6 +325,6 @@ func (x *run) termAt(index uint64) (uint64, error) {
 		return at.Term, nil
 	}
 	var l raft.Log
-	err := x.disk.logs.GetLog(index, &l)
+	err := x.disk.Logs.GetLog(index, &l)
 	return l.Term, err
 }

@@ -58,9 +58,9 @@ func (p *Path) Bootstrap(founders []string) error {
 	if !slices.Contains(founders, p.id) {
 		return fmt.Errorf("raftpath: this node %s is not among the founding voters", p.id)
 	}
-	if p.homes.Latest().dir != "" {
+	if p.homes.Latest().Dir != "" {
 		return machine.Refuse(CodeBootstrap, "start without bootstrapping", "the directory %s holds Raft state already",
-			p.homes.Latest().dir)
+			p.homes.Latest().Dir)
 	}
 	g := Group{Epoch: 1, Voters: peerset.Distinct(founders)}
 	if err := saveGroup(p.cfg.Store, g, 0); err != nil {
@@ -75,14 +75,14 @@ func (p *Path) resumePlain() error {
 	if err != nil {
 		return err
 	}
-	if saved.Epoch == 0 && p.homes.Latest().group.Epoch == 1 { // the state is lost
+	if saved.Epoch == 0 && p.homes.Latest().Group.Epoch == 1 { // the state is lost
 		saved = wire.PlainGroup{Epoch: 1, Voters: peerset.Distinct(p.cfg.Founders)}
 	}
 	if saved.Epoch == 0 {
 		return nil
 	}
 	g := Group{Epoch: saved.Epoch, Voters: saved.Voters}
-	if p.base.Store(saved.Base); g.id().Compare(p.homes.Latest().group) <= 0 {
+	if p.base.Store(saved.Base); g.id().Compare(p.homes.Latest().Group) <= 0 {
 		return p.resume(g)
 	}
 	p.setGroup(g)

@@ -3,6 +3,7 @@ package raftpath
 import (
 	"time"
 
+	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -18,7 +19,7 @@ func (v nodeView) Resettable() bool       { return v.p.resettable() }
 func (v nodeView) Overtaken() bool        { return v.p.overtaken() }
 func (v nodeView) RaftRuns() bool         { return v.p.running() != nil }
 
-func (v nodeView) diskInUse() *disk {
+func (v nodeView) diskInUse() *raftlog.Disk {
 	if x := v.p.running(); x != nil {
 		return x.disk
 	}

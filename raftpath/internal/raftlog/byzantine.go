@@ -1,6 +1,6 @@
 //go:build byzantine
 
-package raftpath
+package raftlog
 
 import (
 	"errors"
@@ -10,8 +10,8 @@ import (
 
 // The test build reads the log of a stopped node to check what has survived a crash.
 
-// appendLogged recovers the log in a raft.db as a start does, and appends its numbered entries.
-func appendLogged(entries [][]byte, file string) ([][]byte, error) {
+// AppendLogged recovers the log in a raft.db as a start does, and appends its numbered entries.
+func AppendLogged(entries [][]byte, file string) ([][]byte, error) {
 	bolt, err := openCheckedLogs(file, func(error) {})
 	if err != nil {
 		return nil, err

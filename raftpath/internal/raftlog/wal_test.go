@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"bytes"
@@ -19,7 +19,7 @@ import (
 // These tests check that an acknowledged append survives a crash.
 
 func walIn(dir string) (*walLogs, error) {
-	bolt, err := openCheckedLogs(filepath.Join(dir, raftFile), func(error) {})
+	bolt, err := openCheckedLogs(filepath.Join(dir, RaftFile), func(error) {})
 	if err != nil {
 		return nil, err
 	}

@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"context"
@@ -136,8 +136,9 @@ func openCheckedLogs(path string, onDamage func(error)) (*checkedLogs, error) {
 
 func openBolt(path string, readOnly bool) (*raftboltdb.BoltStore, error) {
 	return raftboltdb.New(raftboltdb.Options{
-		Path:                    path,
-		BoltOptions:             &bbolt.Options{Timeout: time.Second, ReadOnly: readOnly, NoFreelistSync: true, FreelistType: bbolt.FreelistMapType},
+		Path: path,
+		BoltOptions: &bbolt.Options{Timeout: time.Second, ReadOnly: readOnly, NoFreelistSync: true,
+			FreelistType: bbolt.FreelistMapType},
 		MsgpackUseNewTimeFormat: true,
 	})
 }

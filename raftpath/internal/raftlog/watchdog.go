@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"context"
@@ -14,27 +14,27 @@ import (
 // Raft handles neither a disk that hangs nor one that is full. This layer silences the node in the first case, and
 // waits for free space in the second.
 
-// watchdog bounds disk work in time. raft's main thread waits for its log
+// Watchdog bounds disk work in time. raft's main thread waits for its log
 // store and cannot step down meanwhile, while other goroutines go on sending
 // heartbeats: a leader with a hung disk would lead for ever. When work takes
 // longer than limit, late is called; when it returns after all, over.
-type watchdog struct {
-	limit time.Duration
-	late  func(what string, after time.Duration)
-	over  func()
-	work  func() (end func()) // measures each piece; may be nil
+type Watchdog struct {
+	Limit time.Duration
+	Late  func(what string, after time.Duration)
+	Over  func()
+	Work  func() (end func()) // measures each piece; may be nil
 
 	mu    sync.Mutex
 	stuck int
 }
 
-// begin starts the clock for one piece of work; the result ends it.
-func (w *watchdog) begin(what string) (end func()) {
+// Begin starts the clock for one piece of work; the result ends it.
+func (w *Watchdog) Begin(what string) (end func()) {
 	ended, fired, measured := false, false, func() {}
-	if w.work != nil {
-		measured = w.work()
+	if w.Work != nil {
+		measured = w.Work()
 	}
-	t := time.AfterFunc(w.limit, func() {
+	t := time.AfterFunc(w.Limit, func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		if ended {
@@ -42,7 +42,7 @@ func (w *watchdog) begin(what string) (end func()) {
 		}
 		fired = true
 		w.stuck++
-		w.late(what, w.limit)
+		w.Late(what, w.Limit)
 	})
 	return func() {
 		if measured(); t.Stop() {
@@ -55,7 +55,7 @@ func (w *watchdog) begin(what string) (end func()) {
 			return
 		}
 		if w.stuck--; w.stuck == 0 {
-			w.over()
+			w.Over()
 		}
 	}
 }
@@ -69,34 +69,34 @@ type logs interface {
 // watchedLogs bounds every write of a log store in time.
 type watchedLogs struct {
 	logs
-	w     *watchdog
+	w     *Watchdog
 	vital *vital
 }
 
 func (s watchedLogs) StoreLog(l *raft.Log) error { return s.StoreLogs([]*raft.Log{l}) }
 
 func (s watchedLogs) StoreLogs(l []*raft.Log) error {
-	defer s.w.begin("write to the raft log")()
+	defer s.w.Begin("write to the raft log")()
 	return s.logs.StoreLogs(l)
 }
 
 func (s watchedLogs) DeleteRange(from, to uint64) error {
-	defer s.w.begin("cut of the raft log")()
+	defer s.w.Begin("cut of the raft log")()
 	return s.logs.DeleteRange(from, to)
 }
 
 func (s watchedLogs) Set(k, v []byte) error {
-	defer s.w.begin("write of a vote")()
+	defer s.w.Begin("write of a vote")()
 	return s.vital.write(func() error { return s.logs.Set(k, v) })
 }
 
 func (s watchedLogs) SetUint64(k []byte, v uint64) error {
-	defer s.w.begin("write of a term")()
+	defer s.w.Begin("write of a term")()
 	return s.vital.write(func() error { return s.logs.SetUint64(k, v) })
 }
 
-// stall is the error of disk work that takes too long.
-func stall(what string, after time.Duration) error {
+// Stall is the error of disk work that takes too long.
+func Stall(what string, after time.Duration) error {
 	return fmt.Errorf("the disk hangs: a %s has taken %v; this node is silent until it returns", what, after)
 }
 

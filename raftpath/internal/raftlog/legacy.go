@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"errors"
@@ -19,14 +19,14 @@ import (
 // legacyDir is the one Raft directory of data format 2, for all epochs.
 const legacyDir = "raft-0"
 
-// adoptLegacy makes that directory the first group of the state's epoch. Its log, terms
+// AdoptLegacy makes that directory the first group of the state's epoch. Its log, terms
 // and votes stay, so entries that were committed and not applied everywhere are not lost.
 // Every step can be repeated, and the last one renames the directory.
 // adopt records the group, and returns the name of its directory.
-func (s *homes) adoptLegacy(adopt func(epoch uint64, voters []string) (name string, err error)) error {
+func (s *Homes) AdoptLegacy(adopt func(epoch uint64, voters []string) (name string, err error)) error {
 	root := s.Store.Dir()
 	dir := filepath.Join(root, legacyDir)
-	if _, err := os.Stat(filepath.Join(dir, raftFile)); err != nil {
+	if _, err := os.Stat(filepath.Join(dir, RaftFile)); err != nil {
 		return nil
 	}
 	var head wire.Head
@@ -37,40 +37,40 @@ func (s *homes) adoptLegacy(adopt func(epoch uint64, voters []string) (name stri
 	if err != nil {
 		return err
 	}
-	if err := addLogChecksums(filepath.Join(dir, raftFile)); err != nil {
+	if err := addLogChecksums(filepath.Join(dir, RaftFile)); err != nil {
 		return err
 	}
-	d, err := s.openDisk(dir)
+	d, err := s.OpenDisk(dir)
 	if err != nil {
 		return err
 	}
 	var name string
 	ids, err := legacyVoters(d, head)
 	if err == nil {
-		name, err = adopt(max(s.state.At().Epoch, 1), ids)
+		name, err = adopt(max(s.State.At().Epoch, 1), ids)
 	}
 	if err == nil {
 		err = s.convertLegacy(d, dir, head)
 	}
-	if err = errors.Join(err, d.close()); err != nil {
+	if err = errors.Join(err, d.Close()); err != nil {
 		return err
 	}
 	return errors.Join(files.Rename(dir, filepath.Join(root, name)), files.SyncDir(root))
 }
 
 // legacyVoters are those of the applied configuration, or of the first one.
-func legacyVoters(d *disk, head wire.Head) ([]string, error) {
+func legacyVoters(d *Disk, head wire.Head) ([]string, error) {
 	var first raft.Log
-	if head.ConfigIndex == 0 && d.logs.GetLog(1, &first) == nil && first.Type == raft.LogConfiguration {
+	if head.ConfigIndex == 0 && d.Logs.GetLog(1, &first) == nil && first.Type == raft.LogConfiguration {
 		head.Config, head.ConfigIndex = first.Data, 1
 	}
 	config, err := head.Configuration()
 	return wire.Voters(config), err
 }
 
-func (s *homes) convertLegacy(d *disk, dir string, head wire.Head) error {
-	at := wire.Anchor{Index: max(head.Index, 1), Term: max(head.Term, 1), Seq: s.state.At().Seq}
-	first, err := d.logs.FirstIndex()
+func (s *Homes) convertLegacy(d *Disk, dir string, head wire.Head) error {
+	at := wire.Anchor{Index: max(head.Index, 1), Term: max(head.Term, 1), Seq: s.State.At().Seq}
+	first, err := d.Logs.FirstIndex()
 	if err != nil {
 		return err
 	}
@@ -78,19 +78,19 @@ func (s *homes) convertLegacy(d *disk, dir string, head wire.Head) error {
 		return files.Replace(filepath.Join(dir, damagedFile), nil)
 	}
 	var held raft.Log
-	if err := d.logs.GetLog(at.Index, &held); err != nil && !errors.Is(err, raft.ErrLogNotFound) {
+	if err := d.Logs.GetLog(at.Index, &held); err != nil && !errors.Is(err, raft.ErrLogNotFound) {
 		return err
 	} else if err != nil || held.Term != at.Term { // the node stopped during a catch-up
-		err = s.keeper.emptyLog(d, at)
+		err = s.Keeper.EmptyLog(d, at)
 		return errors.Join(err, removeSnapshots(dir))
 	}
 	if err := s.keepLegacyEntries(d, first, at); err != nil {
 		return err
 	}
-	if err := s.keeper.dropConfigurations(d, first); err != nil {
+	if err := s.Keeper.dropConfigurations(d, first); err != nil {
 		return err
 	}
-	if err := s.keeper.advanceAnchor(d, at); err != nil {
+	if err := s.Keeper.advanceAnchor(d, at); err != nil {
 		return err
 	}
 	return removeSnapshots(dir)
@@ -104,12 +104,12 @@ func removeSnapshots(dir string) error {
 }
 
 // keepLegacyEntries copies the applied entries to the store, from where they are served.
-func (s *homes) keepLegacyEntries(d *disk, first uint64, at wire.Anchor) (err error) {
+func (s *Homes) keepLegacyEntries(d *Disk, first uint64, at wire.Anchor) (err error) {
 	for at.Index >= first && at.Seq > 0 && err == nil {
 		err = s.Store.UpdateLocal(func(tx machine.Tx) error {
 			for size := 0; at.Index >= first && at.Seq > 0 && size < wire.MaxAppendBytes; at.Index-- {
 				var l raft.Log
-				if err := d.logs.GetLog(at.Index, &l); err != nil {
+				if err := d.Logs.GetLog(at.Index, &l); err != nil {
 					return err
 				}
 				if l.Type != raft.LogCommand {

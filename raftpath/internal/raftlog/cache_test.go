@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"math/rand/v2"

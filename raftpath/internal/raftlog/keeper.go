@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"context"
@@ -14,15 +14,15 @@ import (
 
 // A later reset may continue from any entry that this node has signed, so its last copy must stay.
 
-// keeper keeps on disk what this node has signed. Everything that deletes or overwrites an entry
+// Keeper keeps on disk what this node has signed. Everything that deletes or overwrites an entry
 // goes through [Keeper.drop]; deletions.go has its callers.
 //
 // The caller of a Path may sign an entry at any moment once it is applied, so the keeper takes
 // every applied entry for signed. Such an entry is in Raft's log, in the tails or in the store.
-type keeper struct {
+type Keeper struct {
 	Store *store.Store
-	state *apply.State
-	tasks *tasks.Runner
+	State *apply.State
+	Tasks *tasks.Runner
 
 	// replayed is the index up to which entries of the present Raft log were applied by other
 	// means than its present run.
@@ -38,8 +38,8 @@ const (
 	anyEntry      = math.MaxUint64 // the entries are signed or committed, and their numbers are not known
 )
 
-// errSigned is the keeper's refusal of a deletion.
-var errSigned = machine.Refuse(wire.CodeNotReady, "it is tried again",
+// ErrSigned is the keeper's refusal of a deletion.
+var ErrSigned = machine.Refuse(wire.CodeNotReady, "it is tried again",
 	"the entries may be signed, and this node has no other copy")
 
 // drop runs erase, unless that could delete the last copy of a signed entry. last is the
@@ -47,8 +47,8 @@ var errSigned = machine.Refuse(wire.CodeNotReady, "it is tried again",
 //
 // Once the final state on disk has reached that number, each such entry is part of it or
 // contradicts it, and no reset can name it as its base.
-func (k *keeper) drop(ctx context.Context, last uint64, erase func() error) error {
-	if err := k.allows(last); err != nil {
+func (k *Keeper) drop(ctx context.Context, last uint64, erase func() error) error {
+	if err := k.Allows(last); err != nil {
 		return err
 	}
 	if last != noSignedEntry {
@@ -59,36 +59,36 @@ func (k *keeper) drop(ctx context.Context, last uint64, erase func() error) erro
 	return erase()
 }
 
-// allows is the check of drop. It refuses with errSigned.
-func (k *keeper) allows(last uint64) error {
-	if last > k.state.Final() {
-		return errSigned
+// Allows is the check of drop. It refuses with ErrSigned.
+func (k *Keeper) Allows(last uint64) error {
+	if last > k.State.Final() {
+		return ErrSigned
 	}
 	return nil
 }
 
-// lastSigned is the last entry that this node may have signed. While Raft is stopped and the
+// LastSigned is the last entry that this node may have signed. While Raft is stopped and the
 // caller holds life, only final entries can follow it.
-func (k *keeper) lastSigned() uint64 {
+func (k *Keeper) LastSigned() uint64 {
 	if k.forgotten.Load() != nil {
 		return anyEntry
 	}
-	k.state.Applying.Lock() // the sync stream applies and finalizes under this lock
-	defer k.state.Applying.Unlock()
-	return k.state.At().Seq
+	k.State.Applying.Lock() // the sync stream applies and finalizes under this lock
+	defer k.State.Applying.Unlock()
+	return k.State.At().Seq
 }
 
 // Replayed is the index up to which Raft's log was applied by other means than its present run.
-func (k *keeper) Replayed() uint64 { return k.replayed.Load() }
+func (k *Keeper) Replayed() uint64 { return k.replayed.Load() }
 
 // SetReplayed records how far a run of Raft that has just stopped had applied its log.
-func (k *keeper) SetReplayed(index uint64) { k.replayed.Store(index) }
+func (k *Keeper) SetReplayed(index uint64) { k.replayed.Store(index) }
 
 // HasForgotten reports whether a signed head waits to be applied again.
-func (k *keeper) HasForgotten() bool { return k.forgotten.Load() != nil }
+func (k *Keeper) HasForgotten() bool { return k.forgotten.Load() != nil }
 
-// remind tells the keeper of the last head that this node has signed.
-func (k *keeper) remind(signed wire.LogHead) {
+// Remind tells the keeper of the last head that this node has signed.
+func (k *Keeper) Remind(signed wire.LogHead) {
 	if signed.Size > 0 {
 		k.forgotten.Store(&signed)
 	}

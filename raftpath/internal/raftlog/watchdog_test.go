@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"context"
@@ -16,7 +16,7 @@ import (
 func TestANodeSpeaksAgainWhenAllItsDiskWorkHasReturned(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		late, over := 0, 0
-		w := &watchdog{limit: time.Second, late: func(string, time.Duration) { late++ }, over: func() { over++ }}
+		w := &Watchdog{Limit: time.Second, Late: func(string, time.Duration) { late++ }, Over: func() { over++ }}
 		expect := func(wantLate, wantOver int) {
 			t.Helper()
 			synctest.Wait()
@@ -27,7 +27,7 @@ func TestANodeSpeaksAgainWhenAllItsDiskWorkHasReturned(t *testing.T) {
 			}
 		}
 		for n := range 3 { // as often as it likes
-			quick, a, b := w.begin("quick"), w.begin("a"), w.begin("b")
+			quick, a, b := w.Begin("quick"), w.Begin("a"), w.Begin("b")
 			time.Sleep(time.Second / 2)
 			quick()
 			expect(2*n, n)
@@ -64,7 +64,7 @@ func TestATermWaitsForRoomBecauseRaftPanicsWithoutIt(t *testing.T) {
 	defer s.Close()
 	disk := &brimful{fails: 2}
 	silent, silence := context.WithCancel(context.Background())
-	keys := watchedLogs{disk, &watchdog{limit: time.Hour}, &vital{store: s, silent: silent}}
+	keys := watchedLogs{disk, &Watchdog{Limit: time.Hour}, &vital{store: s, silent: silent}}
 	if err := keys.SetUint64(nil, 7); err != nil || disk.term != 7 {
 		t.Errorf("the term is %d: %v", disk.term, err)
 	}

@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"errors"
@@ -61,14 +61,18 @@ func (s *checkedLogs) copyTo(path string, indexes []uint64, stable map[string][]
 			return false, err
 		}
 		if batch, size = append(batch, l), size+len(l.Data)+entryCost; size >= copyBatch || i == len(indexes)-1 {
-			if err := files.Do(files.Change{Kind: files.Commits, Path: path}, func() error { return to.StoreLogs(batch) }); err != nil {
+			if err := files.Do(files.Change{Kind: files.Commits, Path: path}, func() error {
+				return to.StoreLogs(batch)
+			}); err != nil {
 				return false, err
 			}
 			batch, size = nil, 0
 		}
 	}
 	for key, value := range stable {
-		if err := files.Do(files.Change{Kind: files.Commits, Path: path}, func() error { return to.Set([]byte(key), value) }); err != nil {
+		if err := files.Do(files.Change{Kind: files.Commits, Path: path}, func() error {
+			return to.Set([]byte(key), value)
+		}); err != nil {
 			return false, err
 		}
 	}

@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"testing"
@@ -28,11 +28,11 @@ func (h halfway) Set(k, v []byte) error {
 
 func TestAVoteBeingWrittenIsNotTheCandidatesBefore(t *testing.T) {
 	disk := raft.NewInmemStore()
-	var v *votes
+	var v *Votes
 	looks := 0
 	keys := halfway{disk, func() {
 		looks++
-		if who, term := v.voted(); who == "liar" && term != 2 || who == "honest" && term != 3 {
+		if who, term := v.Voted(); who == "liar" && term != 2 || who == "honest" && term != 3 {
 			t.Errorf("a vote for %s in term %d, which nobody has given", who, term)
 		}
 	}}
@@ -42,7 +42,7 @@ func TestAVoteBeingWrittenIsNotTheCandidatesBefore(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if who, term := v.voted(); who != "liar" || term != 2 {
+	if who, term := v.Voted(); who != "liar" || term != 2 {
 		t.Fatalf("after a restart: %s, %d", who, term)
 	}
 	if err := v.SetUint64([]byte(keyVoteTerm), 3); err != nil {
@@ -51,7 +51,7 @@ func TestAVoteBeingWrittenIsNotTheCandidatesBefore(t *testing.T) {
 	if err := v.Set([]byte(keyVoteCandidate), []byte("honest")); err != nil {
 		t.Fatal(err)
 	}
-	if who, term := v.voted(); who != "honest" || term != 3 || looks != 4 {
+	if who, term := v.Voted(); who != "honest" || term != 3 || looks != 4 {
 		t.Errorf("%s, %d after %d looks", who, term, looks)
 	}
 }

@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"errors"
@@ -16,11 +16,11 @@ const (
 	keyVoteCandidate = "LastVoteCand"
 )
 
-// votes is raft's store of terms and votes, and knows the last vote that has been
+// Votes is raft's store of terms and votes, and knows the last vote that has been
 // written whole. Raft writes the term before the candidate: in between the disk
 // says that this node voted for whom it voted for the last time, who may be a liar
 // that waits for it.
-type votes struct {
+type Votes struct {
 	raft.StableStore
 	term uint64 // of the vote that is being written; raft writes one at a time
 	last atomic.Pointer[vote]
@@ -31,8 +31,8 @@ type vote struct {
 	term      uint64
 }
 
-func newVotes(keys raft.StableStore) (*votes, error) {
-	v := &votes{StableStore: keys}
+func newVotes(keys raft.StableStore) (*Votes, error) {
+	v := &Votes{StableStore: keys}
 	candidate, err := keys.Get([]byte(keyVoteCandidate))
 	if err == nil {
 		v.term, err = keys.GetUint64([]byte(keyVoteTerm))
@@ -44,14 +44,14 @@ func newVotes(keys raft.StableStore) (*votes, error) {
 	return v, err
 }
 
-func (v *votes) SetUint64(k []byte, n uint64) error {
+func (v *Votes) SetUint64(k []byte, n uint64) error {
 	if string(k) == keyVoteTerm {
 		v.term = n
 	}
 	return v.StableStore.SetUint64(k, n)
 }
 
-func (v *votes) Set(k, value []byte) error {
+func (v *Votes) Set(k, value []byte) error {
 	err := v.StableStore.Set(k, value)
 	if err == nil && string(k) == keyVoteCandidate {
 		v.last.Store(&vote{string(value), v.term})
@@ -59,8 +59,8 @@ func (v *votes) Set(k, value []byte) error {
 	return err
 }
 
-// voted is the last vote this node has given, also while another is being written.
-func (v *votes) voted() (candidate string, term uint64) {
+// Voted is the last vote this node has given, also while another is being written.
+func (v *Votes) Voted() (candidate string, term uint64) {
 	last := v.last.Load()
 	return last.candidate, last.term
 }

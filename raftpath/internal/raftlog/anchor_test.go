@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"errors"
@@ -25,7 +25,7 @@ func TestAnAnchorMoveThatACrashInterruptedIsFinished(t *testing.T) {
 	}
 	var at raft.Log
 	term, _ := logs.GetUint64(keyTerm)
-	if err := (anchoredLogs{logs, s}).GetLog(9, &at); err != nil || at.Term != 3 || term != 3 || s.get() != to {
-		t.Errorf("entry of term %d at anchor %+v in term %d: %v", at.Term, s.get(), term, err)
+	if err := (anchoredLogs{logs, s}).GetLog(9, &at); err != nil || at.Term != 3 || term != 3 || s.Get() != to {
+		t.Errorf("entry of term %d at anchor %+v in term %d: %v", at.Term, s.Get(), term, err)
 	}
 }

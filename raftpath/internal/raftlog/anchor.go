@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"bytes"
@@ -23,9 +23,9 @@ var (
 	keyTerm   = []byte("CurrentTerm")
 )
 
-// anchors is Raft's snapshot store. Its one snapshot is an anchor: the state itself is in
+// Anchors is Raft's snapshot store. Its one snapshot is an anchor: the state itself is in
 // package store, and travels over the sync stream.
-type anchors struct {
+type Anchors struct {
 	logs    logs
 	voters  raft.Configuration
 	now     atomic.Pointer[wire.Anchor]
@@ -33,8 +33,8 @@ type anchors struct {
 }
 
 // openAnchors reads the anchor, and finishes a move that a crash has interrupted.
-func openAnchors(l logs) (*anchors, error) {
-	s := &anchors{logs: l}
+func openAnchors(l logs) (*Anchors, error) {
+	s := &Anchors{logs: l}
 	s.now.Store(new(wire.Anchor))
 	b, err := l.Get(keyAnchor)
 	if errors.Is(err, raftboltdb.ErrKeyNotFound) {
@@ -53,10 +53,10 @@ func openAnchors(l logs) (*anchors, error) {
 	return s, err
 }
 
-// get returns the present anchor.
-func (s *anchors) get() wire.Anchor { return *s.now.Load() }
+// Get returns the present anchor.
+func (s *Anchors) Get() wire.Anchor { return *s.now.Load() }
 
-func (s *anchors) setAnchor(a wire.Anchor) error {
+func (s *Anchors) setAnchor(a wire.Anchor) error {
 	err := s.logs.Set(keyAnchor, wire.AppendBool(a.Append(nil), false))
 	if err == nil {
 		s.now.Store(&a)
@@ -66,7 +66,7 @@ func (s *anchors) setAnchor(a wire.Anchor) error {
 
 // move empties the log and has it continue after a. Raft is stopped. Votes stay, and the
 // term never goes back.
-func (s *anchors) move(a wire.Anchor) error {
+func (s *Anchors) move(a wire.Anchor) error {
 	first, errFirst := s.logs.FirstIndex()
 	last, errLast := s.logs.LastIndex()
 	term, err := s.logs.GetUint64(keyTerm)
@@ -87,30 +87,32 @@ func (s *anchors) move(a wire.Anchor) error {
 	return s.setAnchor(a)
 }
 
-func (s *anchors) meta(a wire.Anchor) *raft.SnapshotMeta {
+func (s *Anchors) meta(a wire.Anchor) *raft.SnapshotMeta {
 	return &raft.SnapshotMeta{Version: raft.SnapshotVersionMax, ID: "anchor", Index: a.Index, Term: a.Term,
 		Configuration: s.voters, ConfigurationIndex: 1, Size: 8}
 }
 
 // List implements raft.SnapshotStore.
-func (s *anchors) List() ([]*raft.SnapshotMeta, error) {
-	return []*raft.SnapshotMeta{s.meta(s.get())}, nil
+func (s *Anchors) List() ([]*raft.SnapshotMeta, error) {
+	return []*raft.SnapshotMeta{s.meta(s.Get())}, nil
 }
 
 // Open implements raft.SnapshotStore. The content is the anchor's entry number.
-func (s *anchors) Open(string) (*raft.SnapshotMeta, io.ReadCloser, error) {
-	a := s.get()
+func (s *Anchors) Open(string) (*raft.SnapshotMeta, io.ReadCloser, error) {
+	a := s.Get()
 	return s.meta(a), io.NopCloser(bytes.NewReader(binary.BigEndian.AppendUint64(nil, a.Seq))), nil
 }
 
 // Create implements raft.SnapshotStore.
-func (s *anchors) Create(_ raft.SnapshotVersion, index, term uint64, _ raft.Configuration, _ uint64, _ raft.Transport) (raft.SnapshotSink, error) {
+func (s *Anchors) Create(
+	_ raft.SnapshotVersion, index, term uint64, _ raft.Configuration, _ uint64, _ raft.Transport,
+) (raft.SnapshotSink, error) {
 	return &anchorSink{to: s, index: index, term: term}, nil
 }
 
 type anchorSink struct {
 	bytes.Buffer
-	to          *anchors
+	to          *Anchors
 	index, term uint64
 }
 
@@ -130,25 +132,25 @@ func (s *anchorSink) Close() error {
 // leader's entries follow the anchor and replace others, and would refuse them for ever.
 type anchoredLogs struct {
 	raft.LogStore
-	anchors *anchors
+	anchors *Anchors
 }
 
 func (s anchoredLogs) GetLog(index uint64, to *raft.Log) error {
 	err := s.LogStore.GetLog(index, to)
-	if a := s.anchors.get(); index == a.Index && errors.Is(err, raft.ErrLogNotFound) {
+	if a := s.anchors.Get(); index == a.Index && errors.Is(err, raft.ErrLogNotFound) {
 		*to = raft.Log{Index: a.Index, Term: a.Term, Type: raft.LogNoop}
 		return nil
 	}
 	return err
 }
 
-// commands visits the numbered entries after an anchor until f returns false.
-func (d *disk) commands(after wire.Anchor, f func(at wire.Anchor, entry []byte) bool) error {
-	last, err := d.logs.LastIndex()
+// Commands visits the numbered entries after an anchor until f returns false.
+func (d *Disk) Commands(after wire.Anchor, f func(at wire.Anchor, entry []byte) bool) error {
+	last, err := d.Logs.LastIndex()
 	for at := after; at.Index < last && err == nil; {
 		var l raft.Log
 		at.Index++
-		if err = d.logs.GetLog(at.Index, &l); err != nil || l.Type != raft.LogCommand {
+		if err = d.Logs.GetLog(at.Index, &l); err != nil || l.Type != raft.LogCommand {
 			continue
 		}
 		if at.Term, at.Seq = l.Term, at.Seq+1; !f(at, l.Data) {

@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"bytes"
@@ -129,7 +129,8 @@ func readWAL(text, mark []byte, last uint64) (entries []*raft.Log, err error) {
 			continue
 		}
 		if first != last+1 {
-			return nil, fmt.Errorf("entry %d fails its checksum or is missing, and %s continues at entry %d", last+1, walFile, first)
+			return nil, fmt.Errorf("entry %d fails its checksum or is missing, and %s continues at entry %d", last+1,
+				walFile, first)
 		}
 		for len(r.Rest) > 0 {
 			last++
@@ -190,7 +191,9 @@ func (s *walLogs) StoreLogs(entries []*raft.Log) error {
 // spill commits the pending entries and more to raft.db. The caller holds appending.
 func (s *walLogs) spill(more []*raft.Log) error {
 	if all := append(slices.Clip(s.pending), more...); len(all) > 0 {
-		if err := files.Do(files.Change{Kind: files.Commits, Path: s.path}, func() error { return s.checkedLogs.StoreLogs(all) }); err != nil {
+		if err := files.Do(files.Change{Kind: files.Commits, Path: s.path}, func() error {
+			return s.checkedLogs.StoreLogs(all)
+		}); err != nil {
 			return err
 		}
 	}
@@ -218,7 +221,9 @@ func (s *walLogs) DeleteRange(from, to uint64) error {
 	if err != nil {
 		return err
 	}
-	return files.Do(files.Change{Kind: files.Commits, Path: s.path}, func() error { return s.checkedLogs.DeleteRange(from, to) })
+	return files.Do(files.Change{Kind: files.Commits, Path: s.path}, func() error {
+		return s.checkedLogs.DeleteRange(from, to)
+	})
 }
 
 func (s *walLogs) GetLog(index uint64, to *raft.Log) error {

@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"bytes"
@@ -24,8 +24,8 @@ import (
 // keptLogs is the log as Raft and a purge see it.
 type keptLogs struct {
 	raft.LogStore
-	k *keeper
-	d *disk
+	k *Keeper
+	d *Disk
 }
 
 // DeleteRange cuts the log's beginning, or an end that a leader replaces.
@@ -51,7 +51,7 @@ func (s keptLogs) StoreLogs(entries []*raft.Log) error {
 // lastOf is the last entry that may be signed in a range of indexes. Raft raises its commit index
 // on the thread that replaces entries, so none above that index can be applied meanwhile.
 func (s keptLogs) lastOf(from, to uint64) uint64 {
-	if a := s.d.anchors.get(); to <= a.Index {
+	if a := s.d.Anchors.Get(); to <= a.Index {
 		return a.Seq
 	}
 	if s.d.replaceable == nil || s.k.forgotten.Load() != nil || !s.d.replaceable(from) {
@@ -61,31 +61,31 @@ func (s keptLogs) lastOf(from, to uint64) uint64 {
 }
 
 // advanceAnchor gives up the entries up to an anchor: no restart replays them.
-func (k *keeper) advanceAnchor(d *disk, a wire.Anchor) error {
-	return k.drop(d.context(), a.Seq, func() error { return d.anchors.setAnchor(a) })
+func (k *Keeper) advanceAnchor(d *Disk, a wire.Anchor) error {
+	return k.drop(d.context(), a.Seq, func() error { return d.Anchors.setAnchor(a) })
 }
 
-// emptyLog deletes the whole log of a stopped Raft, which then continues after an anchor.
-func (k *keeper) emptyLog(d *disk, a wire.Anchor) error {
-	return k.drop(k.tasks.Ctx, k.lastSigned(), func() error {
+// EmptyLog deletes the whole log of a stopped Raft, which then continues after an anchor.
+func (k *Keeper) EmptyLog(d *Disk, a wire.Anchor) error {
+	return k.drop(k.Tasks.Ctx, k.LastSigned(), func() error {
 		k.replayed.Store(0)
-		return d.anchors.move(a)
+		return d.Anchors.move(a)
 	})
 }
 
 // leaveHome is drop for the whole directory of a stopped Raft. The tails may have its entries.
-func (k *keeper) leaveHome(erase func() error) error {
-	last := k.lastSigned()
-	if kept, err := k.state.InTails(k.state.At().Head); err != nil {
+func (k *Keeper) leaveHome(erase func() error) error {
+	last := k.LastSigned()
+	if kept, err := k.State.InTails(k.State.At().Head); err != nil {
 		return err
 	} else if kept && last != anyEntry {
 		last = noSignedEntry
 	}
-	return k.drop(k.tasks.Ctx, last, erase)
+	return k.drop(k.Tasks.Ctx, last, erase)
 }
 
 // replaceHome makes a finished directory the latest one. No earlier one is opened again.
-func (k *keeper) replaceHome(finished, dir string) error {
+func (k *Keeper) replaceHome(finished, dir string) error {
 	return k.leaveHome(func() error {
 		k.replayed.Store(0)
 		return errors.Join(files.Rename(finished, dir), files.SyncDir(filepath.Dir(dir)))
@@ -93,8 +93,8 @@ func (k *keeper) replaceHome(finished, dir string) error {
 }
 
 // dropReplacedHomes deletes directories that replaceHome has given up, perhaps before a crash.
-func (k *keeper) dropReplacedHomes(dirs []string) error {
-	return k.drop(k.tasks.Ctx, noSignedEntry, func() (err error) {
+func (k *Keeper) dropReplacedHomes(dirs []string) error {
+	return k.drop(k.Tasks.Ctx, noSignedEntry, func() (err error) {
 		for _, dir := range dirs {
 			err = errors.Join(err, files.RemoveAll(dir))
 		}
@@ -102,28 +102,28 @@ func (k *keeper) dropReplacedHomes(dirs []string) error {
 	})
 }
 
-// emptyHome deletes the log and the votes of a group in which this node takes no part any more.
-func (k *keeper) emptyHome(h home) error {
-	if h.dir == "" {
+// EmptyHome deletes the log and the votes of a group in which this node takes no part any more.
+func (k *Keeper) EmptyHome(h Home) error {
+	if h.Dir == "" {
 		return nil
 	}
 	return k.leaveHome(func() error {
-		if err := files.Replace(filepath.Join(h.dir, damagedFile), nil); err != nil {
+		if err := files.Replace(filepath.Join(h.Dir, damagedFile), nil); err != nil {
 			return err
 		}
-		entries, err := os.ReadDir(h.dir)
+		entries, err := os.ReadDir(h.Dir)
 		for _, e := range entries {
 			if e.Name() != damagedFile {
-				err = errors.Join(err, files.RemoveAll(filepath.Join(h.dir, e.Name())))
+				err = errors.Join(err, files.RemoveAll(filepath.Join(h.Dir, e.Name())))
 			}
 		}
-		return errors.Join(err, files.SyncDir(h.dir))
+		return errors.Join(err, files.SyncDir(h.Dir))
 	})
 }
 
-// dropTails deletes the tails that do not continue the final state. Every later base extends
+// DropTails deletes the tails that do not continue the final state. Every later base extends
 // that state, so it may need any other tail, even a revoked one.
-func (k *keeper) dropTails(ctx context.Context) error {
+func (k *Keeper) DropTails(ctx context.Context) error {
 	type tail struct {
 		key    []byte
 		before wire.LogHead
@@ -140,7 +140,7 @@ func (k *keeper) dropTails(ctx context.Context) error {
 	if err != nil || len(tails) == 0 {
 		return err
 	}
-	final, err := k.state.FinalPosition() // after the tails, or newer ones could begin above it
+	final, err := k.State.FinalPosition() // after the tails, or newer ones could begin above it
 	if err != nil {
 		return err
 	}
@@ -153,24 +153,24 @@ func (k *keeper) dropTails(ctx context.Context) error {
 			dead = append(dead, t.key)
 		}
 	}
-	if err := k.state.Wait(ctx, 0, final.Seq); err != nil { // the store hears of it first
+	if err := k.State.Wait(ctx, 0, final.Seq); err != nil { // the store hears of it first
 		return err
 	}
-	return k.dropKeys(ctx, final.Seq, dead)
+	return k.DropKeys(ctx, final.Seq, dead)
 }
 
-// dropRecords deletes up to pruneBatch raw entries before seq, and reports whether more may be left.
-func (k *keeper) dropRecords(ctx context.Context, seq uint64) (more bool, err error) {
-	keys, err := k.localKeys(store.RecordKey(0), store.RecordKey(seq), pruneBatch)
+// DropRecords deletes up to PruneBatch raw entries before seq, and reports whether more may be left.
+func (k *Keeper) DropRecords(ctx context.Context, seq uint64) (more bool, err error) {
+	keys, err := k.LocalKeys(store.RecordKey(0), store.RecordKey(seq), PruneBatch)
 	if err != nil || len(keys) == 0 {
 		return false, err
 	}
-	return len(keys) == pruneBatch, k.dropKeys(ctx, seq-1, keys)
+	return len(keys) == PruneBatch, k.DropKeys(ctx, seq-1, keys)
 }
 
-// dropKeys deletes keys of the store's local space.
-func (k *keeper) dropKeys(ctx context.Context, last uint64, keys [][]byte) error {
-	for batch := range slices.Chunk(keys, pruneBatch) {
+// DropKeys deletes keys of the store's local space.
+func (k *Keeper) DropKeys(ctx context.Context, last uint64, keys [][]byte) error {
+	for batch := range slices.Chunk(keys, PruneBatch) {
 		err := k.drop(ctx, last, func() error {
 			return k.Store.UpdateLocal(func(tx machine.Tx) (err error) {
 				for i := 0; i < len(batch) && err == nil; i++ {
@@ -186,18 +186,18 @@ func (k *keeper) dropKeys(ctx context.Context, last uint64, keys [][]byte) error
 	return nil
 }
 
-// replaceState installs a peer's state in place of this node's and of its raw entries, which are
+// ReplaceState installs a peer's state in place of this node's and of its raw entries, which are
 // all final. Raft's log and the tails stay. check must refuse a state that is not signed, or that
 // does not lie beyond all applied entries.
-func (k *keeper) replaceState(ctx context.Context, stream io.Reader, check func(store.Sum, machine.Tx) error) error {
-	return k.drop(ctx, k.state.Final(), func() error { return k.Store.Adopt(stream, check) })
+func (k *Keeper) ReplaceState(ctx context.Context, stream io.Reader, check func(store.Sum, machine.Tx) error) error {
+	return k.drop(ctx, k.State.Final(), func() error { return k.Store.Adopt(stream, check) })
 }
 
 // dropConfigurations turns the changes of the voters in a log of data format 2 into no-ops, and
 // deletes the first configuration: a leader whose log is whole would never offer its anchor to a
 // node that has made this group's directory afresh. They are Raft's own entries, which nobody signs.
-func (k *keeper) dropConfigurations(d *disk, first uint64) error {
-	return k.drop(k.tasks.Ctx, noSignedEntry, func() error {
+func (k *Keeper) dropConfigurations(d *Disk, first uint64) error {
+	return k.drop(k.Tasks.Ctx, noSignedEntry, func() error {
 		last, err := d.bolt.LastIndex()
 		for index := max(first, 2); index <= last && err == nil; index++ {
 			var l raft.Log
@@ -212,8 +212,8 @@ func (k *keeper) dropConfigurations(d *disk, first uint64) error {
 	})
 }
 
-// localKeys lists the first keys of a range in the store's local space.
-func (k *keeper) localKeys(from, to []byte, most int) (keys [][]byte, err error) {
+// LocalKeys lists the first keys of a range in the store's local space.
+func (k *Keeper) LocalKeys(from, to []byte, most int) (keys [][]byte, err error) {
 	err = k.Store.Local(func(tx machine.Tx) error {
 		return tx.Range(from, to, func(k, _ []byte) (bool, error) {
 			keys = append(keys, bytes.Clone(k))

@@ -1,4 +1,4 @@
-package raftpath
+package raftlog
 
 import (
 	"errors"
@@ -11,42 +11,42 @@ import (
 // names their head, and only Raft's log has them. The keeper deletes nothing above the anchor
 // until the state has caught up far enough to apply them again.
 
-// recall applies the entries up to the forgotten head, if it can by now. The caller holds life.
-func (s *homes) recall() error {
-	signed := s.keeper.forgotten.Load()
+// Recall applies the entries up to the forgotten head, if it can by now. The caller holds life.
+func (s *Homes) Recall() error {
+	signed := s.Keeper.forgotten.Load()
 	if signed == nil {
 		return nil
 	}
-	s.state.Applying.Lock()
-	defer s.state.Applying.Unlock()
+	s.State.Applying.Lock()
+	defer s.State.Applying.Unlock()
 	done, err := s.accountsFor(*signed)
 	if err == nil && !done {
 		done, err = s.replayTo(*signed)
 	}
 	if err == nil && done {
-		s.keeper.forgotten.Store(nil)
+		s.Keeper.forgotten.Store(nil)
 	}
 	return err
 }
 
 // accountsFor reports whether Raft's log need not be replayed for a signed head.
-func (s *homes) accountsFor(signed wire.LogHead) (bool, error) {
-	final, err := s.state.FinalPosition()
-	if err != nil || final.Head.Size >= signed.Size || !s.home.usable() {
+func (s *Homes) accountsFor(signed wire.LogHead) (bool, error) {
+	final, err := s.State.FinalPosition()
+	if err != nil || final.Head.Size >= signed.Size || !s.home.Usable() {
 		return true, err
 	}
-	if _, applied, err := s.state.Find(signed); applied || err != nil {
+	if _, applied, err := s.State.Find(signed); applied || err != nil {
 		return true, err
 	}
-	return s.state.InTails(signed)
+	return s.State.InTails(signed)
 }
 
 // replayTo reports false if the state is still too far behind. Otherwise the head is applied,
 // or Raft's log does not lead from this state to it.
-func (s *homes) replayTo(signed wire.LogHead) (done bool, err error) {
-	replay := func(d *disk) error {
-		a, seq := d.anchors.get(), s.state.At().Seq
-		last, err := d.logs.LastIndex()
+func (s *Homes) replayTo(signed wire.LogHead) (done bool, err error) {
+	replay := func(d *Disk) error {
+		a, seq := d.Anchors.Get(), s.State.At().Seq
+		last, err := d.Logs.LastIndex()
 		if done = seq >= a.Seq && last <= a.Index+(seq-a.Seq)+maxReplayed; !done || err != nil {
 			return err
 		}
@@ -55,29 +55,29 @@ func (s *homes) replayTo(signed wire.LogHead) (done bool, err error) {
 		}
 		return nil
 	}
-	if d := s.inUse(); d != nil {
+	if d := s.InUse(); d != nil {
 		err = replay(d)
 	} else {
-		err = s.unlessLost(s.withDisk(replay))
+		err = s.UnlessLost(s.WithDisk(replay))
 	}
 	return done, err
 }
 
-// recallAbove ends the wait for a forgotten head, once the state has reached the base of a later
+// RecallAbove ends the wait for a forgotten head, once the state has reached the base of a later
 // group. If the head continues that base, the start has revoked it, and it goes to the tails. The
 // caller holds life.
-func (s *homes) recallAbove(base uint64) error {
-	if s.keeper.forgotten.Load() == nil {
+func (s *Homes) RecallAbove(base uint64) error {
+	if s.Keeper.forgotten.Load() == nil {
 		return nil
 	}
-	if err := s.recall(); err != nil {
+	if err := s.Recall(); err != nil {
 		return err
 	}
-	s.state.Applying.Lock()
-	defer s.state.Applying.Unlock()
-	if err := s.state.Revoke(base); err != nil {
-		return s.tasks.Fail(err)
+	s.State.Applying.Lock()
+	defer s.State.Applying.Unlock()
+	if err := s.State.Revoke(base); err != nil {
+		return s.Tasks.Fail(err)
 	}
-	s.keeper.forgotten.Store(nil)
+	s.Keeper.forgotten.Store(nil)
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/adversary"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -158,11 +159,11 @@ func (p *Path) inventSync(o adversary.Occasion) iter.Seq[[]byte] {
 	m := wire.StateHeader{Size: int64(adversary.Near(o.Random, 1<<20) % wire.MaxPosition),
 		Seq: max(beat.Target, own.Seq+1000)}
 	var opening [][]byte
-	if d, proof, ok := p.dumps.newest(request.Known); ok { // true proofs get furthest
+	if d, proof, ok := p.dumps.Newest(request.Known); ok { // true proofs get furthest
 		m.Proof = proof
-		m.Last, _ = p.cfg.Store.Record(d.seq)
-		if sizer, ok := p.cfg.Prover.(sizeProver); ok && o.Random.IntN(2) == 0 {
-			opening = append(opening, append([]byte{wire.SyncSize}, sizer.ProveSize(d.seq)...))
+		m.Last, _ = p.cfg.Store.Record(d.Seq)
+		if sizer, ok := p.cfg.Prover.(dumps.SizeProver); ok && o.Random.IntN(2) == 0 {
+			opening = append(opening, append([]byte{wire.SyncSize}, sizer.ProveSize(d.Seq)...))
 		}
 	}
 	opening = append(opening, m.Encode())

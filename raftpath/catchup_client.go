@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -34,7 +35,7 @@ type clientConfig struct {
 	Node   syncNode
 	state  *apply.State
 	keeper *raftlog.Keeper
-	dumps  *dumps
+	dumps  *dumps.Set
 	tasks  *tasks.Runner
 	log    *slog.Logger
 

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -22,7 +23,7 @@ type syncServer struct {
 	Store             *store.Store
 	Prover            logProver // nil: nothing is proven
 	state             *apply.State
-	dumps             *dumps
+	dumps             *dumps.Set
 	tasks             *tasks.Runner
 	leader            func() string // of the group in which Raft runs here; empty if there is none
 	group             func() wire.PlainGroup
@@ -225,27 +226,27 @@ func (f *feed) sendState() error {
 
 // sendDump sends the newest dump that enough voters have signed.
 func (f *feed) sendDump() error {
-	d, proof, ok := f.srv.dumps.newest(f.at.Known)
-	if !ok || d.seq <= f.at.Seq {
+	d, proof, ok := f.srv.dumps.Newest(f.at.Known)
+	if !ok || d.Seq <= f.at.Seq {
 		return machine.Refuse(wire.CodeNotReady, "ask another node",
 			"this node has no copy of the state that enough voters have signed")
 	}
-	last, err := f.srv.Store.Record(d.seq)
+	last, err := f.srv.Store.Record(d.Seq)
 	if err != nil {
 		return err
 	} else if last == nil {
 		return wire.Compacted()
 	}
-	file, err := f.srv.dumps.read(d)
+	file, err := f.srv.dumps.Read(d)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
-	if err := f.sendSize(d.seq); err != nil {
+	if err := f.sendSize(d.Seq); err != nil {
 		return err
 	}
-	return readDump(file, func(state io.Reader, size int64) error {
-		return f.stream(wire.StateHeader{Size: size, Seq: d.seq, Last: last, Proof: proof}, func(w io.Writer) error {
+	return dumps.ReadStream(file, func(state io.Reader, size int64) error {
+		return f.stream(wire.StateHeader{Size: size, Seq: d.Seq, Last: last, Proof: proof}, func(w io.Writer) error {
 			_, err := io.Copy(w, state)
 			return err
 		})
@@ -254,7 +255,7 @@ func (f *feed) sendDump() error {
 
 // sendSize sends the proof of a dump's size, if there is one and the other node can read it.
 func (f *feed) sendSize(seq uint64) error {
-	sizer, ok := f.srv.Prover.(sizeProver)
+	sizer, ok := f.srv.Prover.(dumps.SizeProver)
 	if !ok || !f.sized {
 		return nil
 	}

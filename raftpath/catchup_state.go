@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -61,7 +62,7 @@ func (f *fetch) takeState(b []byte) error {
 // checkOffer decides whether to download an announced state, and returns its signed hash; zero if
 // the prover can verify only a state that has come.
 func (f *fetch) checkOffer(m wire.StateHeader) (store.Sum, error) {
-	sizer, ok := f.client.Prover.(sizeProver)
+	sizer, ok := f.client.Prover.(dumps.SizeProver)
 	if !ok {
 		if f.client.Prover != nil && m.Size > max(f.unsized, unsizedFloor) {
 			return store.Sum{}, unsizedOffer{m.Size}
@@ -92,7 +93,7 @@ func (f *fetch) checkOffer(m wire.StateHeader) (store.Sum, error) {
 // download stores a state of a known length in a side file, and passes it to use if it has the hash.
 // The file is among the dumps, so that a start and a purge delete what a crash has left.
 func (f *fetch) download(r *stateReader, size int64, sum store.Sum, use func(io.Reader) error) error {
-	file, err := os.CreateTemp(f.client.dumps.dir, "download")
+	file, err := os.CreateTemp(f.client.dumps.Dir, "download")
 	if err != nil {
 		return err
 	}
@@ -101,7 +102,7 @@ func (f *fetch) download(r *stateReader, size int64, sum store.Sum, use func(io.
 	// The database needs as much room again.
 	r.keepFree = f.client.Store.Free()/2 + store.Reserve
 	hash := sha256.New()
-	err = writeDump(file, func(w io.Writer) error {
+	err = dumps.WriteStream(file, func(w io.Writer) error {
 		hashed, err := io.CopyN(io.MultiWriter(w, hash), r, max(size-sha256.Size, 0))
 		if err == nil {
 			_, err = io.CopyN(w, r, size-hashed) // the stream ends with its hash
@@ -116,7 +117,7 @@ func (f *fetch) download(r *stateReader, size int64, sum store.Sum, use func(io.
 	case sum != store.Sum{} && sum != store.Sum(hash.Sum(nil)): // its disk may be at fault
 		return machine.Refuse(store.CodeBadStream, "ask another node", "the state of %s does not have the signed hash", f.peer)
 	}
-	return readDump(file, func(state io.Reader, _ int64) error { return use(untilDone{f.ctx, state}) })
+	return dumps.ReadStream(file, func(state io.Reader, _ int64) error { return use(untilDone{f.ctx, state}) })
 }
 
 // untilDone is a reader that ends with a context.
@@ -155,7 +156,7 @@ func (f *fetch) replace(m wire.StateHeader, stream io.Reader) (forked bool, err 
 	if err != nil {
 		return false, err
 	}
-	c.dumps.retake(m)
+	c.dumps.Retake(m)
 	if forked {
 		c.Node.Forked()
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -74,7 +75,7 @@ func TestADamagedDumpIsDeletedAndASoundOneStays(t *testing.T) {
 		snapshot, err := x.store.SnapshotFinal()
 		noError(t, err)
 		resume := x.path.dumps.Stall()
-		noError(t, x.path.dumps.write(&dump{seq: uint64(seq)}, snapshot))
+		noError(t, x.path.dumps.Write(&dumps.Dump{Seq: uint64(seq)}, snapshot))
 		resume()
 		snapshot.Release()
 	}
@@ -90,15 +91,15 @@ func TestADamagedDumpIsDeletedAndASoundOneStays(t *testing.T) {
 	noError(t, err)
 	defer sound.Close()
 	var stream []byte
-	noError(t, readDump(sound, func(r io.Reader, size int64) (err error) {
+	noError(t, dumps.ReadStream(sound, func(r io.Reader, size int64) (err error) {
 		if stream, err = io.ReadAll(r); size != int64(len(stream)) {
 			t.Errorf("the header says %d bytes, the stream has %d", size, len(stream))
 		}
 		return err
 	}))
 	noError(t, os.WriteFile(paths[0], stream, 0o600)) // as data format 2 stored it
-	kept, _ := parseDump(filepath.Base(paths[0]))
-	noError(t, x.path.dumps.verify(kept))
+	kept, _ := dumps.ParseDump(filepath.Base(paths[0]))
+	noError(t, x.path.dumps.Verify(kept))
 }
 
 func TestOnlyMoreVotersThanMayLieRefuteFinalState(t *testing.T) {

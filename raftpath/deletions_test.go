@@ -39,8 +39,8 @@ var outsideKeeper = map[string]string{
 	"apply.State.KeepTail":            "it adds entries",
 	"raftpath.saveGroup":              "it stores no entry",
 
-	"raftpath.dumps":          "a snapshot is a copy of final state",
-	"raftpath.writeDump":      "a snapshot is a copy of final state",
+	"dumps.Set":               "a snapshot is a copy of final state",
+	"dumps.WriteStream":       "a snapshot is a copy of final state",
 	"raftpath.fetch.download": "a snapshot is a copy of final state",
 	"raftlog.removeSnapshots": "Raft's snapshots of data format 2 hold only a position",
 }

@@ -61,7 +61,7 @@ func downloading(t *testing.T) (*cluster, *node, *offered) {
 	x.path.state.FinalizeEntry(1)
 	x.path.cfg.Prover, x.path.fetcher.Prover, x.path.dumps.Prover = o, o, o
 	x.path.fetcher.Members = func() []string { return nil }
-	noError(t, os.MkdirAll(x.path.dumps.dir, 0o700))
+	noError(t, os.MkdirAll(x.path.dumps.Dir, 0o700))
 	return c, x, o
 }
 
@@ -143,7 +143,7 @@ func TestAStateWithoutEndIsTakenOnlyUpToItsSignedSize(t *testing.T) {
 		}
 		cancel()
 	}
-	if left, err := filepath.Glob(filepath.Join(x.path.dumps.dir, "*")); err != nil || len(left) > 0 || x.entries() != 1 {
+	if left, err := filepath.Glob(filepath.Join(x.path.dumps.Dir, "*")); err != nil || len(left) > 0 || x.entries() != 1 {
 		t.Errorf("%d entries, and the files %v: %v", x.entries(), left, err)
 	}
 	x.path.fetcher.OnProgress = nil

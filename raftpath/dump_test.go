@@ -15,6 +15,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -174,19 +175,19 @@ func TestAStateThatNobodySignedIsNotInstalled(t *testing.T) {
 	liar, x := c.followers()[0], c.add()
 	x.open()
 	real := liar.path
-	d, proof, ok := real.dumps.newest(1)
+	d, proof, ok := real.dumps.Newest(1)
 	if !ok {
 		t.Fatal("no copy of the state is signed")
 	}
-	last, err := liar.store.Record(d.seq)
+	last, err := liar.store.Record(d.Seq)
 	if err != nil {
 		t.Fatal(err)
 	}
-	file, err := os.Open(filepath.Join(real.dumps.dir, d.name()))
+	file, err := os.Open(filepath.Join(real.dumps.Dir, d.Name()))
 	noError(t, err)
 	defer file.Close()
 	var honest []byte
-	noError(t, readDump(file, func(stream io.Reader, _ int64) (err error) {
+	noError(t, dumps.ReadStream(file, func(stream io.Reader, _ int64) (err error) {
 		honest, err = io.ReadAll(stream)
 		return err
 	}))
@@ -211,19 +212,19 @@ func TestAStateThatNobodySignedIsNotInstalled(t *testing.T) {
 		header wire.StateHeader
 		state  []byte
 	}{
-		"doctored":        {wire.StateHeader{Size: int64(len(forged)), Seq: d.seq, Last: last, Proof: proof}, forged},
-		"without a proof": {wire.StateHeader{Size: int64(len(honest)), Seq: d.seq, Last: last, Proof: nil}, honest},
+		"doctored":        {wire.StateHeader{Size: int64(len(forged)), Seq: d.Seq, Last: last, Proof: proof}, forged},
+		"without a proof": {wire.StateHeader{Size: int64(len(honest)), Seq: d.Seq, Last: last, Proof: nil}, honest},
 	} {
 		if err := serve(c.header, c.state); code(err) != "unsigned" || x.path.Head().Index != 0 {
 			t.Errorf("%s: %v, the node stands at %d", name, err, x.path.Head().Index)
 		}
 	}
-	if err := serve(wire.StateHeader{Size: int64(len(honest)), Seq: d.seq + 1, Last: last, Proof: proof},
+	if err := serve(wire.StateHeader{Size: int64(len(honest)), Seq: d.Seq + 1, Last: last, Proof: proof},
 		honest); err == nil || x.path.Head().Index != 0 || x.path.Fatal() != nil {
 		t.Errorf("with its last entry at another index: %v, the node stands at %d (%v)", err, x.path.Head().Index, x.path.Fatal())
 	}
-	if err := serve(wire.StateHeader{Size: int64(len(honest)), Seq: d.seq, Last: last, Proof: proof},
-		honest); err != nil || x.path.Head().Index != d.index {
+	if err := serve(wire.StateHeader{Size: int64(len(honest)), Seq: d.Seq, Last: last, Proof: proof},
+		honest); err != nil || x.path.Head().Index != d.Index {
 		t.Errorf("the true state: %v, the node stands at %d", err, x.path.Head().Index)
 	}
 }

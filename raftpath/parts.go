@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 )
@@ -34,7 +35,7 @@ func (p *Path) connectState() {
 		},
 		Over: func() { p.mute(false) },
 	}
-	p.dumps = &dumps{Store: cfg.Store, Prover: cfg.Prover, tasks: p.tasks, log: p.log, makesDumps: p.makesDumps}
+	p.dumps = &dumps.Set{Store: cfg.Store, Prover: cfg.Prover, Tasks: p.tasks, Log: p.log, MakesDumps: p.makesDumps}
 	hooks := apply.Hooks{
 		OnStaged:      cfg.OnStaged,
 		OnApplied:     cfg.OnApplied,
@@ -56,7 +57,7 @@ func (p *Path) connectState() {
 		Resettable:  p.resettable,
 		BeginWork:   p.watch.Begin,
 		MakesDumps:  p.makesDumps,
-		TakeDump:    p.dumps.take,
+		TakeDump:    p.dumps.Take,
 		Hooks:       hooks,
 	}
 }
@@ -80,7 +81,7 @@ func (p *Path) connectLog() {
 		Keeper:       p.keeper,
 		Tasks:        p.tasks,
 		TrailingLogs: cfg.Timing.TrailingLogs,
-		NeededFrom:   p.dumps.neededFrom,
+		NeededFrom:   p.dumps.NeededFrom,
 		Work:         p.gauges.work,
 	}
 	p.aligner = &aligner{

@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
@@ -38,7 +39,7 @@ type Path struct {
 	homes     *raftlog.Homes
 	flusher   *raftlog.Flusher
 	watch     *raftlog.Watchdog
-	dumps     *dumps
+	dumps     *dumps.Set
 	aligner   *aligner
 	fetcher   *syncClient
 	feeder    *syncServer
@@ -130,7 +131,7 @@ func (p *Path) open() error {
 	}
 	latest := p.homes.Latest().Group
 	p.group = Group{Epoch: latest.Epoch, Generation: latest.Generation}
-	return p.dumps.open(p.state.At().Seq)
+	return p.dumps.Open(p.state.At().Seq)
 }
 
 // adoptGroup records the group of a directory of data format 2, and returns its new name.
@@ -157,7 +158,7 @@ func (p *Path) Start() (err error) {
 		p.fetcher.follow(lag.needed)
 	})
 	p.tasks.Spawn(p.keepRoom)
-	p.tasks.Spawn(p.dumps.scrub)
+	p.tasks.Spawn(p.dumps.Scrub)
 	p.every(raftlog.FlushEvery, p.flusher.Write)
 	p.every(raftlog.FlushEvery, p.recallLater)
 	if p.distrusts() {

@@ -25,7 +25,7 @@ func (p *Path) Purge(ctx context.Context, seq uint64, heldElsewhere bool) error 
 	if err := p.cfg.Store.Flush(ctx); err != nil {
 		return err
 	}
-	if err := p.dumps.dropBefore(seq, heldElsewhere || !p.makesDumps()); err != nil {
+	if err := p.dumps.DropBefore(seq, heldElsewhere || !p.makesDumps()); err != nil {
 		return err
 	}
 	if err := p.purgeGroup(seq); err != nil {

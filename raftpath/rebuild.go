@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/sys/sleep"
+	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -36,7 +37,7 @@ func (p *Path) Rebuild(ctx context.Context, into *store.Store, applier Applier) 
 
 type fullProver interface {
 	Prover
-	sizeProver
+	dumps.SizeProver
 }
 
 // checkingProver verifies peers' proofs for a state that is not the node's yet, and signs nothing of it.

@@ -1,4 +1,4 @@
-package raftpath
+package dumps
 
 import (
 	"errors"
@@ -14,35 +14,35 @@ import (
 
 // Dumps are seldom read, so they are checked regularly to find damage before a peer needs them.
 
-// scrub checks the dumps, at once and then again and again, and deletes a damaged one.
+// Scrub checks the dumps, at once and then again and again, and deletes a damaged one.
 // Nothing is read from a dump here, and whoever fetches one checks its signatures.
-func (d *dumps) scrub() {
+func (d *Set) Scrub() {
 	pass := func() error {
 		d.mu.Lock()
 		list := slices.Clone(d.list)
 		d.mu.Unlock()
 		for _, one := range list {
-			if err := d.verify(one); err != nil && d.tasks.Ctx.Err() == nil {
+			if err := d.Verify(one); err != nil && d.Tasks.Ctx.Err() == nil {
 				d.drop(one, err)
 			}
 		}
 		return nil
 	}
-	_ = errors.Join(pass(), checked.Repeat(d.tasks.Ctx, checked.ScrubRest, pass)) // until the Path is closed
+	_ = errors.Join(pass(), checked.Repeat(d.Tasks.Ctx, checked.ScrubRest, pass)) // until the Path is closed
 }
 
-// verify checks a dump's file against the hash in its name.
-func (d *dumps) verify(one dump) error {
-	f, err := d.read(one)
+// Verify checks a dump's file against the hash in its name.
+func (d *Set) Verify(one Dump) error {
+	f, err := d.Read(one)
 	if err != nil {
 		return nil // a newer one has replaced it, or descriptors are short
 	}
 	defer f.Close()
-	return readDump(f, func(state io.Reader, size int64) error {
+	return ReadStream(f, func(state io.Reader, size int64) error {
 		var pace checked.Pace
 		counted := &countingWriter{Writer: io.Discard}
 		sum, err := store.ReadStream(io.TeeReader(state, counted), func(k, v []byte) error {
-			return pace.Wait(d.tasks.Ctx, len(k)+len(v))
+			return pace.Wait(d.Tasks.Ctx, len(k)+len(v))
 		})
 		if err == nil && (sum != one.sum || int64(counted.n) != size) {
 			err = fmt.Errorf("its hash is %x after %d of %d bytes", sum, counted.n, size)
@@ -51,11 +51,11 @@ func (d *dumps) verify(one dump) error {
 	})
 }
 
-func (d *dumps) drop(one dump, why error) {
+func (d *Set) drop(one Dump, why error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	path := filepath.Join(d.dir, one.name())
-	d.list = slices.DeleteFunc(d.list, func(other dump) bool { return other == one })
-	d.log.Error("a signed snapshot is damaged and is deleted: other nodes serve it", "file", path, "err",
+	path := filepath.Join(d.Dir, one.Name())
+	d.list = slices.DeleteFunc(d.list, func(other Dump) bool { return other == one })
+	d.Log.Error("a signed snapshot is damaged and is deleted: other nodes serve it", "file", path, "err",
 		errors.Join(why, files.Remove(path)))
 }

@@ -1,4 +1,4 @@
-package raftpath
+package dumps
 
 import (
 	"log/slog"
@@ -18,15 +18,15 @@ type signedUpTo uint64
 func (signedUpTo) Dumped(uint64, store.Sum)                  {}
 func (s signedUpTo) ProveState(seq, _ uint64) ([]byte, bool) { return nil, seq <= uint64(s) }
 
-func newTestDumps(t *testing.T, signed signedUpTo) *dumps {
+func newTestDumps(t *testing.T, signed signedUpTo) *Set {
 	s, err := store.Open(t.TempDir())
 	noError(t, err)
-	d := &dumps{Store: s, Prover: signed, log: slog.Default(), makesDumps: func() bool { return true }}
+	d := &Set{Store: s, Prover: signed, Log: slog.Default(), MakesDumps: func() bool { return true }}
 	t.Cleanup(func() {
 		d.Wait()
 		noError(t, s.Close())
 	})
-	noError(t, d.open(0), s.Update(func(tx machine.Tx) error { return tx.Put([]byte("key"), []byte("value")) }))
+	noError(t, d.Open(0), s.Update(func(tx machine.Tx) error { return tx.Put([]byte("key"), []byte("value")) }))
 	return d
 }
 
@@ -35,13 +35,13 @@ func TestTheNewestSignedDumpStaysWithTheEntriesAfterIt(t *testing.T) {
 	for seq := range uint64(3) {
 		snapshot, err := d.Store.SnapshotFinal()
 		noError(t, err)
-		d.take(seq+1, snapshot)
+		d.Take(seq+1, snapshot)
 		d.Wait()
 	}
-	if err := d.dropBefore(3, false); wire.CodeOf(err) != wire.CodeNotReady {
+	if err := d.DropBefore(3, false); wire.CodeOf(err) != wire.CodeNotReady {
 		t.Errorf("a purge of the only signed dump: %v", err)
 	}
-	if from := d.neededFrom(); from != 2 || len(d.list) != 2 {
+	if from := d.NeededFrom(); from != 2 || len(d.list) != 2 {
 		t.Errorf("entries are needed from %d on, for the dumps %v", from, d.list)
 	}
 }
@@ -54,7 +54,7 @@ func TestADumpReleasesItsSnapshotWhileAnotherReaderOfTheStoreWaits(t *testing.T)
 	}
 	d.mu.Lock() // as a reader does that waits for a writer, which waits for the snapshot
 	defer d.mu.Unlock()
-	go d.take(1, snapshot)
+	go d.Take(1, snapshot)
 	for began := time.Now(); snapshot.Size() > 0; time.Sleep(time.Millisecond) {
 		if time.Since(began) > time.Minute {
 			t.Fatal("the snapshot is not released")

@@ -1,4 +1,4 @@
-package raftpath
+package dumps
 
 import (
 	"bufio"
@@ -21,8 +21,8 @@ const (
 	dumpWindow = 1 << 20
 )
 
-// writeDump fills an empty file with the stream that write produces.
-func writeDump(f *os.File, write func(io.Writer) error) error {
+// WriteStream fills an empty file with the stream that write produces.
+func WriteStream(f *os.File, write func(io.Writer) error) error {
 	z, err := zstd.NewWriter(io.NewOffsetWriter(f, int64(dumpHeader)),
 		zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderConcurrency(1),
 		zstd.WithWindowSize(dumpWindow), zstd.WithEncoderCRC(false))
@@ -44,7 +44,7 @@ func dumpSize(path string) (size uint64) {
 		return 0
 	}
 	defer f.Close()
-	_ = readDump(f, func(_ io.Reader, n int64) error { // on an error the size stays 0
+	_ = ReadStream(f, func(_ io.Reader, n int64) error { // on an error the size stays 0
 		size = uint64(n)
 		return nil
 	})
@@ -61,8 +61,8 @@ func (c *countingWriter) Write(p []byte) (int, error) {
 	return c.Writer.Write(p)
 }
 
-// readDump passes the stream in a dump's file and its length to use.
-func readDump(f *os.File, use func(stream io.Reader, size int64) error) error {
+// ReadStream passes the stream in a dump's file and its length to use.
+func ReadStream(f *os.File, use func(stream io.Reader, size int64) error) error {
 	r := bufio.NewReader(f)
 	header, err := r.Peek(dumpHeader)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/align"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -112,7 +113,8 @@ func TestABaseIsFetchedElsewhereIfAHoldersEntriesCannotBeApplied(t *testing.T) {
 	base := holder.forge("true")
 	sendTail(liar, x, wire.Link{Seq: base.Size, Before: before, Entry: entryOf("Apply panics")})
 	eventually(t, "the false entry", func() bool {
-		_, err := x.path.aligner.alignWith(t.Context(), new(offeredTails), liar.id, base, patience, apply.FirstTailBytes)
+		_, err := x.path.aligner.AlignWith(t.Context(), new(align.OfferedTails), liar.id, base, patience,
+			apply.FirstTailBytes)
 		return errors.As(err, new(apply.Unappliable))
 	})
 	g := d.group(1, 1, base)

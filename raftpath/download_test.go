@@ -277,7 +277,7 @@ func TestATailWithoutEndIsTakenOnlyUpToItsAllowance(t *testing.T) {
 		return wire.Link{Seq: 1, Before: wire.LogHead{Size: 1<<20 - uint64(asked.Add(1))},
 			Entry: make([]byte, 1<<20)}.Append(nil), nil
 	})
-	_, _, err := x.path.aligner.fetchTail(t.Context(), liar.id, wire.LogHead{Size: 1 << 20}, 4<<20)
+	_, _, err := x.path.aligner.FetchTail(t.Context(), liar.id, wire.LogHead{Size: 1 << 20}, 4<<20)
 	if !errors.Is(err, apply.ErrLongTail) || asked.Load() != 4 {
 		t.Errorf("after %d MiB: %v", asked.Load(), err)
 	}
@@ -305,11 +305,11 @@ func TestAPeerHasOneRequestForATailServedAtATime(t *testing.T) {
 	if err := holder.path.tails.Enter(d.nodes[1].id, maxPeerTails); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := d.nodes[1].path.aligner.askTail(t.Context(), holder.id, head); code(err) != CodeBusy {
+	if _, err := d.nodes[1].path.aligner.AskTail(t.Context(), holder.id, head); code(err) != CodeBusy {
 		t.Errorf("the second request of a peer: %v", err)
 	}
 	for range 2 {
-		if _, err := d.nodes[2].path.aligner.askTail(t.Context(), holder.id, head); err != nil {
+		if _, err := d.nodes[2].path.aligner.AskTail(t.Context(), holder.id, head); err != nil {
 			t.Errorf("the request of another peer: %v", err)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/align"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -39,7 +40,9 @@ func (g Group) id() wire.GroupID { return wire.GroupID{Epoch: g.Epoch, Generatio
 
 func (g Group) compare(o Group) int { return g.id().Compare(o.id()) }
 
-func (g Group) target() alignTarget { return alignTarget{g.base(), g.Voters, g.Holders} }
+func (g Group) target() align.Target {
+	return align.Target{Base: g.base(), Voters: g.Voters, Holders: g.Holders}
+}
 
 func (g Group) base() wire.LogHead { return wire.LogHead{Size: g.Size, Root: g.Root} }
 
@@ -125,7 +128,7 @@ func (p *Path) moveTo(ctx context.Context, g Group) (base uint64, err error) {
 	}
 	p.begun = false
 	p.setGroup(g)
-	return p.aligner.align(ctx, g.target())
+	return p.aligner.Align(ctx, g.target())
 }
 
 // enter makes the directory of a new group and starts Raft in it. The caller holds life.
@@ -179,7 +182,7 @@ func (p *Path) abandon() {
 		return
 	}
 	p.log.Warn("this node has missed a reset, or its log is not the attested one: it drops what is not final, and follows the others until a later Raft group begins here")
-	p.aligner.missing.clear() // the attested log has replaced that base
+	p.aligner.Missing.Clear() // the attested log has replaced that base
 	err := errors.Join(p.leaveRaft(), p.homes.Recall())
 	p.state.Applying.Lock()
 	defer p.state.Applying.Unlock()
@@ -204,7 +207,7 @@ func (p *Path) Force(ctx context.Context, g Group, entry []byte, check func(mach
 		return err
 	}
 	p.begun = true // the present group does not start again
-	base, err := p.aligner.align(ctx, g.target())
+	base, err := p.aligner.Align(ctx, g.target())
 	if err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/align"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -146,7 +147,8 @@ func TestEntriesThatDoNotLeadToTheBaseAreFetchedElsewhere(t *testing.T) {
 	x.host.Cut(liar.id) // streams from before
 	x.host.Heal(liar.id)
 	eventually(t, "the false entry", func() bool {
-		_, err := x.path.aligner.alignWith(t.Context(), new(offeredTails), liar.id, base, patience, apply.FirstTailBytes)
+		_, err := x.path.aligner.AlignWith(t.Context(), new(align.OfferedTails), liar.id, base, patience,
+			apply.FirstTailBytes)
 		return errors.As(err, new(apply.Disproven))
 	})
 	g := d.group(1, 1, base)
@@ -195,7 +197,7 @@ func TestABaseThatIsOvertakenWhileItIsFetchedHaltsNoNode(t *testing.T) {
 	x := d.nodes[0]
 	lost := d.attest("one", x)
 	lost.Root[0]++
-	if _, err := x.path.aligner.alignWith(t.Context(), new(offeredTails), x.id, lost, time.Minute,
+	if _, err := x.path.aligner.AlignWith(t.Context(), new(align.OfferedTails), x.id, lost, time.Minute,
 		apply.FirstTailBytes); err == nil || x.path.Fatal() != nil {
 		t.Errorf("fetching: %v; halted by %v", err, x.path.Fatal())
 	}

@@ -132,7 +132,7 @@ func TestABaseIsMissingUntilAnyVoterSendsItsEntries(t *testing.T) {
 	if err := <-done; err == nil {
 		t.Fatal("the group has begun without its base")
 	}
-	if x.path.aligner.missing.note(base) {
+	if x.path.aligner.Missing.Note(base) {
 		t.Error("a reset with the same base restarts the time")
 	}
 
@@ -141,7 +141,7 @@ func TestABaseIsMissingUntilAnyVoterSendsItsEntries(t *testing.T) {
 		t.Errorf("a node that follows the attested log instead still misses %d leaves", size)
 	}
 
-	x.path.aligner.missing.note(base)
+	x.path.aligner.Missing.Note(base)
 	x.host.Heal(other.id)
 	d.begin(g, x)
 	if size, _ := x.path.MissingBase(); size != 0 || x.head() != base {

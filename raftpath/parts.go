@@ -3,6 +3,7 @@ package raftpath
 import (
 	"time"
 
+	"github.com/deliberd/deliberd/raftpath/internal/align"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
@@ -84,13 +85,13 @@ func (p *Path) connectLog() {
 		NeededFrom:   p.dumps.NeededFrom,
 		Work:         p.gauges.work,
 	}
-	p.aligner = &aligner{
-		id:        p.id,
+	p.aligner = &align.Aligner{
+		ID:        p.id,
 		Host:      cfg.Host,
-		state:     p.state,
-		homes:     p.homes,
-		tasks:     p.tasks,
-		log:       p.log,
+		State:     p.state,
+		Homes:     p.homes,
+		Tasks:     p.tasks,
+		Log:       p.log,
 		Heartbeat: cfg.Timing.Heartbeat,
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/align"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
@@ -40,7 +41,7 @@ type Path struct {
 	flusher   *raftlog.Flusher
 	watch     *raftlog.Watchdog
 	dumps     *dumps.Set
-	aligner   *aligner
+	aligner   *align.Aligner
 	fetcher   *syncClient
 	feeder    *syncServer
 	admission *admission

@@ -1,4 +1,4 @@
-package raftpath
+package align
 
 import (
 	"sync"
@@ -16,9 +16,9 @@ type missingBase struct {
 	since time.Time // zero: no base is missing
 }
 
-// note records a round of requests that has failed, and reports whether it is the first for
+// Note records a round of requests that has failed, and reports whether it is the first for
 // this base. Resets that name the same base again do not restart the time.
-func (m *missingBase) note(base wire.LogHead) (first bool) {
+func (m *missingBase) Note(base wire.LogHead) (first bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if !m.since.IsZero() && m.head == base {
@@ -28,15 +28,15 @@ func (m *missingBase) note(base wire.LogHead) (first bool) {
 	return true
 }
 
-func (m *missingBase) clear() {
+func (m *missingBase) Clear() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.since = time.Time{}
 }
 
 // MissingBase returns the size of the missing base, and for how long it has been missing; zeros if none is.
-func (a *aligner) MissingBase() (size uint64, missing time.Duration) {
-	m := &a.missing
+func (a *Aligner) MissingBase() (size uint64, missing time.Duration) {
+	m := &a.Missing
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.since.IsZero() {

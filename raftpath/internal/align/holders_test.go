@@ -1,4 +1,4 @@
-package raftpath
+package align
 
 import (
 	"testing"
@@ -8,7 +8,7 @@ import (
 // These tests check that faulty holders cannot get unlimited time.
 
 func TestAHoldersEntriesGetUnlimitedTimeOnlyIfMoreThanFAgree(t *testing.T) {
-	tails := offeredTails{f: 1}
+	tails := OfferedTails{f: 1}
 	for i, c := range []struct {
 		holder, entry string
 		hours         time.Duration

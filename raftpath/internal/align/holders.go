@@ -1,4 +1,4 @@
-package raftpath
+package align
 
 import (
 	"crypto/sha256"
@@ -11,17 +11,17 @@ import (
 
 // False entries can be expensive to apply, so the time spent on one holder's entries is limited.
 
-// offeredTails remembers who has sent which entries for one base. Entries can be verified only by
+// OfferedTails remembers who has sent which entries for one base. Entries can be verified only by
 // applying them all, and a faulty holder could send false ones that take minutes. So they get
 // the holder's time until more than f holders have sent the same. That time doubles when they come
 // again, since only one holder may have them.
-type offeredTails struct {
+type OfferedTails struct {
 	f       int
 	senders map[[sha256.Size]byte][]string // once for each time
 }
 
 // until is the time at which applying a holder's entries is given up; zero: never.
-func (t *offeredTails) until(holder string, entries [][]byte, limit time.Duration) time.Time {
+func (t *OfferedTails) until(holder string, entries [][]byte, limit time.Duration) time.Time {
 	hash := sha256.New()
 	for _, entry := range entries {
 		hash.Write(wire.AppendBytes(nil, entry))

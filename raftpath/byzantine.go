@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
+	"github.com/deliberd/deliberd/raftpath/internal/transport"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -89,7 +90,7 @@ func toVoters(messages ...func(*run) []byte) Attack {
 		p.repeat(ctx, func(x *run) {
 			for _, id := range x.otherVoters() {
 				for _, m := range messages {
-					_, _ = x.t.call(id, m(x), time.Second) // mostly a refusal
+					_, _ = x.t.Call(id, m(x), time.Second) // mostly a refusal
 				}
 			}
 			did()
@@ -113,7 +114,7 @@ func forgedEntries(ahead time.Duration, actions func() [][]byte) Attack {
 			} else if last, err := x.termAt(x.r.LastIndex()); err == nil {
 				m := &guard.Append{Term: term, Prev: x.r.LastIndex(), PrevTerm: last, Commit: x.r.LastIndex() + 1, Entries: []*raft.Log{{Term: term, Data: entry}}}
 				for _, id := range x.otherVoters() {
-					_, _ = x.t.call(id, wire.EncodeAppend(m), time.Second)
+					_, _ = x.t.Call(id, wire.EncodeAppend(m), time.Second)
 				}
 			}
 			did()
@@ -133,7 +134,7 @@ func (p *Path) fork(ctx context.Context, did func()) {
 		for i, id := range x.otherVoters() {
 			entry := p.cfg.Encode(0, p.cfg.Epoch(), p.cfg.Clock()+machine.Stamp(i), nil)
 			m := &guard.Append{Term: term, Prev: last, PrevTerm: before, Commit: last + 1, Entries: []*raft.Log{{Index: last + 1, Term: term, Data: entry}}}
-			_, _ = x.t.call(id, wire.EncodeAppend(m), time.Second)
+			_, _ = x.t.Call(id, wire.EncodeAppend(m), time.Second)
 		}
 		did()
 	})
@@ -143,7 +144,7 @@ func (p *Path) fork(ctx context.Context, did func()) {
 func (p *Path) raiseOneTerm(ctx context.Context, did func()) {
 	p.repeat(ctx, func(x *run) {
 		if term, leads := x.leads(); leads && len(x.group.Voters) > 1 {
-			if _, err := x.t.call(x.otherVoters()[0], wire.EncodeAppend(&guard.Append{Term: term + 1000}),
+			if _, err := x.t.Call(x.otherVoters()[0], wire.EncodeAppend(&guard.Append{Term: term + 1000}),
 				time.Second); err == nil {
 				did()
 			}
@@ -233,7 +234,9 @@ func (p *Path) answerHigher(ctx context.Context, did func()) {
 		}
 		return p.receive(from, frame)
 	}
-	p.serveRaftBy(func(_ context.Context, s *p2p.Stream) error { return answerWith(p.ctx, p.cfg.Timing.RPC, lie, s) })
+	p.serveRaftBy(func(_ context.Context, s *p2p.Stream) error {
+		return transport.AnswerWith(p.ctx, p.cfg.Timing.RPC, lie, s)
+	})
 	<-ctx.Done()
 	p.serveRaftBy(p.serveRaft)
 }

@@ -117,15 +117,15 @@ func (p *Path) inventRaft(o adversary.Occasion) iter.Seq[[]byte] {
 			return wire.EncodeAppendReply(&raft.AppendEntriesResponse{Term: term + step*i, LastLog: last + i,
 				Success: kind > 1})
 		case kind == 0:
-			return x.t.tagged(wire.EncodeVote(&guard.Vote{Term: term + 1 + i, LastIndex: adversary.Near(o.Random, last),
+			return x.t.Tagged(wire.EncodeVote(&guard.Vote{Term: term + 1 + i, LastIndex: adversary.Near(o.Random, last),
 				LastTerm: term + i, Pre: step == 0}))
 		case kind == 1:
-			return x.t.tagged(wire.Offer{Term: term,
+			return x.t.Tagged(wire.Offer{Term: term,
 				Anchor: wire.Anchor{Index: last + 1 + i, Term: term, Seq: x.cursor.Load().Seq + 1 + i}}.Encode())
 		case kind == 2: // heartbeats of rising terms
-			return x.t.tagged(wire.EncodeAppend(&guard.Append{Term: term + 1 + i}))
+			return x.t.Tagged(wire.EncodeAppend(&guard.Append{Term: term + 1 + i}))
 		case kind == 3: // one of a later term, then stale ones
-			return x.t.tagged(wire.EncodeAppend(&guard.Append{Term: term + 1 - min(i, 1)}))
+			return x.t.Tagged(wire.EncodeAppend(&guard.Append{Term: term + 1 - min(i, 1)}))
 		}
 		entry := &raft.Log{Term: term, Type: raft.LogNoop}
 		if kind > 4 {
@@ -133,7 +133,7 @@ func (p *Path) inventRaft(o adversary.Occasion) iter.Seq[[]byte] {
 		}
 		m := &guard.Append{Term: term, Prev: last + i, PrevTerm: lastTerm, Commit: commit + step*i, Entries: []*raft.Log{entry}}
 		lastTerm = term
-		return x.t.tagged(wire.EncodeAppend(m))
+		return x.t.Tagged(wire.EncodeAppend(m))
 	})
 }
 

@@ -72,14 +72,14 @@ func (h Hostile) Offer(to string, ahead uint64) {
 		term := x.r.CurrentTerm()
 		m := wire.Offer{Term: term, Anchor: wire.Anchor{Index: x.r.LastIndex() + 1000, Term: term,
 			Seq: x.cursor.Load().Seq + ahead}}
-		_, _ = x.t.call(to, m.Encode(), h.Path.cfg.Timing.CatchUp)
+		_, _ = x.t.Call(to, m.Encode(), h.Path.cfg.Timing.CatchUp)
 	}
 }
 
 // RaiseTerm gives a follower a term that the leader's later messages contradict.
 func (h Hostile) RaiseTerm(of string) {
 	if x := h.leading(); x != nil {
-		_, _ = x.t.call(of, wire.EncodeAppend(&guard.Append{Term: x.r.CurrentTerm() + 1000}), time.Second)
+		_, _ = x.t.Call(of, wire.EncodeAppend(&guard.Append{Term: x.r.CurrentTerm() + 1000}), time.Second)
 	}
 }
 
@@ -113,7 +113,7 @@ func (h Hostile) Extend(b *Branch, to []string, generation uint64, noop bool) {
 	b.last = before + uint64(len(logs))
 	message := wire.EncodeAppend(&guard.Append{Term: term, Prev: before, PrevTerm: term, Commit: b.last, Entries: logs})
 	for _, id := range to {
-		h.Path.tasks.Spawn(func() { _, _ = x.t.call(id, message, time.Second) })
+		h.Path.tasks.Spawn(func() { _, _ = x.t.Call(id, message, time.Second) })
 	}
 }
 

@@ -344,7 +344,7 @@ func (c *cluster) followedLeader() (l *node, term uint64) {
 func (x *run) isLevelWith(lead *run, id string, term uint64) bool {
 	last := lead.r.LastIndex()
 	delivered, _ := x.hasDelivered(last)
-	return delivered && x.t.guard.Leader(id, term) && x.leader() == id && x.trueCommit(x.r.CommitIndex()) >= last
+	return delivered && x.t.Guard.Leader(id, term) && x.leader() == id && x.trueCommit(x.r.CommitIndex()) >= last
 }
 
 // underOneLeader checks something that an election spoils, again after each election.

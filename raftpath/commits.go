@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/transport"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -37,17 +38,17 @@ func (x *run) trueCommit(index uint64) uint64 {
 // append rules on a message and gives Raft the part that concerns it. Raft syncs the entries
 // before it reads the commit index. The caller holds the transport's serial lock.
 func (x *run) append(from string, m, given *guard.Append) (*raft.AppendEntriesResponse, error) {
-	if err := x.t.guard.JudgeAppend(from, m); err != nil {
+	if err := x.t.Guard.JudgeAppend(from, m); err != nil {
 		return nil, err
 	}
-	c, request, last := &x.commits, appendRequest(from, given), given.Prev+uint64(len(given.Entries))
+	c, request, last := &x.commits, transport.AppendRequest(from, given), given.Prev+uint64(len(given.Entries))
 	fixed := from == x.fixedLeader() && x.owner.resettable()
 	c.change(func() { request.LeaderCommitIndex = c.rules.Assume(fixed, last, given.Commit) })
-	out, err := x.t.ask(request)
+	out, err := x.t.Ask(request)
 	r, _ := out.(*raft.AppendEntriesResponse)
 	if err == nil && r.Success {
 		x.told(last, given.Commit)
-	} else if x.t.ctx.Err() == nil { // otherwise Raft may still be taking the entries
+	} else if x.t.Ctx.Err() == nil { // otherwise Raft may still be taking the entries
 		c.change(func() { c.rules.Refused(x.r.CommitIndex()) })
 	}
 	return r, err

@@ -58,7 +58,7 @@ func (l *leak) send(prev, commit uint64, entries ...*raft.Log) {
 
 func (l *leak) notify(prevTerm uint64) {
 	frame := wire.EncodeAppend(&guard.Append{Term: l.term, Prev: l.index, PrevTerm: prevTerm, Commit: l.index})
-	if err := l.to.path.takeNotice(l.from.id, l.to.path.running().t.tagged(frame)); err != nil {
+	if err := l.to.path.takeNotice(l.from.id, l.to.path.running().t.Tagged(frame)); err != nil {
 		l.t.Fatal(err)
 	}
 }
@@ -121,7 +121,7 @@ func TestAFollowerOfAnElectedLeaderWaitsForTheCommit(t *testing.T) {
 func TestAnAssumedCommitIsNotPassedOn(t *testing.T) {
 	l := newLeak(t, true)
 	x := l.to.path.running()
-	m, err := wire.DecodeAppend(x.t.encode(&raft.AppendEntriesRequest{Term: l.term, PrevLogEntry: l.index,
+	m, err := wire.DecodeAppend(x.t.Encode(&raft.AppendEntriesRequest{Term: l.term, PrevLogEntry: l.index,
 		PrevLogTerm: l.term, LeaderCommitIndex: x.r.CommitIndex()})[1:])
 	if err != nil || m.Commit != l.index-1 {
 		t.Errorf("as a leader it would send %+v, %v", m, err)

@@ -52,7 +52,7 @@ const maxConfirming = 8
 
 // confirm has a majority answer a heartbeat of this term.
 func (x *run) confirm(term uint64) error {
-	return askMajority(x.t.ctx, x.r.GetConfiguration().Configuration().Servers, func(s raft.Server) error {
+	return askMajority(x.t.Ctx, x.r.GetConfiguration().Configuration().Servers, func(s raft.Server) error {
 		if string(s.ID) == x.id {
 			return nil
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
+	"github.com/deliberd/deliberd/raftpath/internal/transport"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -18,8 +19,8 @@ func TestReadsTakeFewStreamsToAFollowerThatDoesNotAnswer(t *testing.T) {
 	c := newCluster(t, 3, quick)
 	c.underOneLeader(func(l *node, _ uint64) error {
 		slow := c.followers()[0].path.running().t
-		slow.serial.Lock() // as during a slow write to its disk
-		defer slow.serial.Unlock()
+		slow.Serial.Lock() // as during a slow write to its disk
+		defer slow.Serial.Unlock()
 		for range 40 {
 			if err := l.path.ReadIndex(t.Context()); err != nil {
 				return err
@@ -32,7 +33,7 @@ func TestReadsTakeFewStreamsToAFollowerThatDoesNotAnswer(t *testing.T) {
 				streams++
 			}
 		}
-		if streams > maxConfirming+maxPooled { // Raft's own heartbeat, append and pipeline
+		if streams > maxConfirming+transport.MaxPooled { // Raft's own heartbeat, append and pipeline
 			return fmt.Errorf("%d streams wait for the follower", streams)
 		}
 		return nil

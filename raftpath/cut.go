@@ -38,10 +38,10 @@ func (c *cutter) count(logs []*raft.Log, limit int) {
 func (x *run) cutBySize() {
 	for {
 		select {
-		case <-x.t.ctx.Done():
+		case <-x.t.Ctx.Done():
 			return
 		case index := <-x.cutter.due:
-			if err := x.cutUpTo(index); err != nil && x.t.ctx.Err() == nil {
+			if err := x.cutUpTo(index); err != nil && x.t.Ctx.Err() == nil {
 				x.log.Debug("the Raft log was not cut", "err", err) // the next cut covers it
 			}
 		}

@@ -67,9 +67,9 @@ func (p *Path) inGroup(r *wire.Reader) (*run, error) {
 	switch x := p.running(); {
 	case r.Err != nil:
 		return nil, wire.ErrRequest
-	case x == nil || x.t.stopped():
+	case x == nil || x.t.Stopped():
 		return nil, wire.ErrStopped
-	case x.t.tag != named:
+	case x.t.Tag != named:
 		return nil, machine.Refuse(p2p.CodeWrongGeneration, "", "this node is in another Raft group")
 	default:
 		return x, nil
@@ -80,7 +80,7 @@ func (p *Path) inGroup(r *wire.Reader) (*run, error) {
 func (x *run) askElected(voter, candidate string, term uint64) (guard.Word, error) {
 	ctx, cancel := context.WithTimeout(x.tasks.Ctx, x.cfg.Timing.Heartbeat/2)
 	defer cancel()
-	request := append(binary.BigEndian.AppendUint64([]byte{wire.AskElected}, term), x.t.tag[:]...)
+	request := append(binary.BigEndian.AppendUint64([]byte{wire.AskElected}, term), x.t.Tag[:]...)
 	reply, err := x.cfg.Host.Call(ctx, voter, p2p.Forward, append(request, candidate...))
 	if err != nil {
 		return guard.Unknown, err
@@ -98,5 +98,5 @@ func (p *Path) serveElected(body []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return []byte{byte(x.t.guard.Elected(string(r.Rest), term))}, nil
+	return []byte{byte(x.t.Guard.Elected(string(r.Rest), term))}, nil
 }

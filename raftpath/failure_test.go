@@ -275,7 +275,7 @@ func TestALeaderWithAHungDiskLosesItsPlace(t *testing.T) {
 	others[0].submit("during")
 	old.ledger.stall.Store(0)
 	end()
-	eventually(t, "the disk's return", func() bool { return !old.path.running().t.stopped() })
+	eventually(t, "the disk's return", func() bool { return !old.path.running().t.Stopped() })
 	c.same(c.nodes...)
 }
 

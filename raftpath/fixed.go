@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/raftpath/guard"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
+	"github.com/deliberd/deliberd/raftpath/internal/transport"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -103,7 +104,7 @@ func (x *run) observeLeader(o *Observation) {
 		o.Elected, o.Alive = true, leads || o.Alive && time.Since(x.r.LastContact()) < recent
 		return
 	}
-	if leads && !x.t.stopped() {
+	if leads && !x.t.Stopped() {
 		l.heard, l.greeted = time.Now(), true
 	}
 	if o.Unheard = time.Since(l.heard); l.pending > 0 {
@@ -148,7 +149,7 @@ func (x *run) canvass(ask func() error) error {
 	for began := time.Now(); ; {
 		leader := x.fixedLeader()
 		if leader != "" && leader != x.id {
-			return errNoCandidate
+			return transport.ErrNoCandidate
 		}
 		err := ask()
 		if r := x.raft(); err == nil || leader == "" || r == nil || r.State() != raft.Candidate ||
@@ -157,7 +158,7 @@ func (x *run) canvass(ask func() error) error {
 		}
 		select {
 		case <-time.After(askAgainAfter):
-		case <-x.t.ctx.Done():
+		case <-x.t.Ctx.Done():
 			return err
 		}
 	}

@@ -229,8 +229,8 @@ func TestALeaderIsHeardWhileItsMessageWaitsForThisNode(t *testing.T) {
 	d := newFixed(t, 4, quick)
 	d.order("before", d.nodes...)
 	x := d.nodes[1].path.running()
-	x.t.serial.Lock() // as a slow disk holds it
-	defer x.t.serial.Unlock()
+	x.t.Serial.Lock() // as a slow disk holds it
+	defer x.t.Serial.Unlock()
 	eventually(t, "a waiting heartbeat", func() bool {
 		x.led.mu.Lock()
 		defer x.led.mu.Unlock()

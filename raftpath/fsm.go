@@ -182,7 +182,7 @@ type fsmSnapshot struct {
 
 // Persist waits until the snapshot's entry is final, because the keeper refuses it before that.
 func (s fsmSnapshot) Persist(sink raft.SnapshotSink) error {
-	state, ctx := s.x.state, s.x.t.ctx
+	state, ctx := s.x.state, s.x.t.Ctx
 	err := state.Wait(ctx, 0, s.seq)
 	if err == nil {
 		_, err = sink.Write(binary.BigEndian.AppendUint64(nil, s.seq))

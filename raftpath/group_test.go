@@ -260,12 +260,12 @@ func TestMessagesOfAnotherGroupAndVotesForAStoppedLeaderAreRefused(t *testing.T)
 	d := newDriven(t, 4, patient)
 	base := d.attest("one", d.nodes...)
 	stopped, x := d.nodes[0], d.nodes[1]
-	old := x.path.running().t.tagged(wire.EncodeAppend(&guard.Append{Term: 1 << 10}))
+	old := x.path.running().t.Tagged(wire.EncodeAppend(&guard.Append{Term: 1 << 10}))
 	g := d.group(1, 1, base)
 	g.Shunned = []string{stopped.id}
 	d.begin(g, x)
 	r := x.path.running()
-	vote := r.t.tagged(wire.EncodeVote(&guard.Vote{Term: 2, LastIndex: 1 << 20, LastTerm: 1, Pre: true}))
+	vote := r.t.Tagged(wire.EncodeVote(&guard.Vote{Term: 2, LastIndex: 1 << 20, LastTerm: 1, Pre: true}))
 	for _, c := range []struct {
 		from  *node
 		frame []byte

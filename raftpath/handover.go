@@ -77,11 +77,11 @@ func (x *run) succession(ctx context.Context, term uint64, may func(wire.Standin
 		return err
 	}
 	x.log.Info("handing leadership over", "to", heir, "term", term)
-	if err := x.t.guard.HandOver(x.id, heir, term); err != nil {
+	if err := x.t.Guard.HandOver(x.id, heir, term); err != nil {
 		return err
 	}
 	request := binary.BigEndian.AppendUint64([]byte{wire.AskSucceed}, term)
-	request = append(append(request, x.t.tag[:]...), heir...)
+	request = append(append(request, x.t.Tag[:]...), heir...)
 	// The successor is told last: the others must know when it asks for their votes.
 	others := slices.DeleteFunc(x.otherVoters(), func(id string) bool { return id == heir })
 	told := make(chan struct{}, len(others))
@@ -132,7 +132,7 @@ func (x *run) heir(ctx context.Context, may func(wire.Standing) bool) (string, e
 				switch {
 				case err != nil:
 					found <- ""
-				case may(s) && s.Group == x.t.tag && s.Last >= x.r.LastIndex():
+				case may(s) && s.Group == x.t.Tag && s.Last >= x.r.LastIndex():
 					found <- id
 				default:
 					found <- x.id // not yet
@@ -176,7 +176,7 @@ func (p *Path) serveSucceed(from string, body []byte) ([]byte, error) {
 		return nil, err
 	}
 	heir := string(r.Rest)
-	if err := x.t.guard.HandOver(from, heir, term); err != nil {
+	if err := x.t.Guard.HandOver(from, heir, term); err != nil {
 		return nil, err
 	}
 	if heir != p.id {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/transport"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -64,7 +65,8 @@ func TestAFailedHandoverLeavesTheLeader(t *testing.T) {
 	}
 	// Only the leader names a successor.
 	request := binary.BigEndian.AppendUint64([]byte{wire.AskSucceed}, f.path.Status().Term)
-	if _, err := f.host.Call(context.Background(), followers[1].id, p2p.Forward, append(f.path.running().t.tagged(request), f.id...)); code(err) != guard.CodeNotLed {
+	if _, err := f.host.Call(context.Background(), followers[1].id, p2p.Forward,
+		append(f.path.running().t.Tagged(request), f.id...)); code(err) != guard.CodeNotLed {
 		t.Errorf("a follower that names itself: %v", err)
 	}
 }
@@ -78,7 +80,7 @@ func defeatedHeir(t *testing.T, timing Timing) (x *run, grants func() bool) {
 	other.kill()
 	x = heir.running()
 	hear := func(term uint64) {
-		if _, err := x.t.ask(appendRequest(winner.id, &guard.Append{Term: term})); err != nil {
+		if _, err := x.t.Ask(transport.AppendRequest(winner.id, &guard.Append{Term: term})); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -93,7 +95,7 @@ func defeatedHeir(t *testing.T, timing Timing) (x *run, grants func() bool) {
 	})
 	return x, func() bool {
 		term := x.r.CurrentTerm()
-		request := x.t.tagged(wire.EncodeVote(&guard.Vote{Pre: true, Term: term + 1, LastIndex: x.r.LastIndex() + 1,
+		request := x.t.Tagged(wire.EncodeVote(&guard.Vote{Pre: true, Term: term + 1, LastIndex: x.r.LastIndex() + 1,
 			LastTerm: term}))
 		return bytes.Equal(heir.receive(other.id, request)(), wire.EncodeVoteReply(term+1, true))
 	}
@@ -116,7 +118,7 @@ func TestARequestForAVoteMakesNoFollowerStand(t *testing.T) {
 	d.nodes[0].kill()
 	x := d.nodes[1].path.running()
 	term := x.r.CurrentTerm() + 10
-	if _, err := x.t.ask(appendRequest(d.nodes[0].id, &guard.Append{Term: term})); err != nil {
+	if _, err := x.t.Ask(transport.AppendRequest(d.nodes[0].id, &guard.Append{Term: term})); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "an election timeout", func() bool {

@@ -121,7 +121,7 @@ func TestOneVoterCannotEndOrdering(t *testing.T) {
 		},
 		"notices of a commit beyond the log": func(evil, to *node) {
 			m := wire.EncodeAppend(&guard.Append{Term: term(to), Prev: 1 << 40, PrevTerm: term(to), Commit: 1 << 40})
-			_ = evil.host.Send(to.id, p2p.Notice, to.path.running().t.tagged(m))
+			_ = evil.host.Send(to.id, p2p.Notice, to.path.running().t.Tagged(m))
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -10,12 +10,13 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/transport"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
 // serveRaft serves one stream of the raft plane.
 func (p *Path) serveRaft(_ context.Context, s *p2p.Stream) error {
-	return answerWith(p.ctx, p.cfg.Timing.RPC, p.receive, s)
+	return transport.AnswerWith(p.ctx, p.cfg.Timing.RPC, p.receive, s)
 }
 
 // receive decodes and checks one message and returns what is left to do in
@@ -31,7 +32,7 @@ func (p *Path) receive(from string, frame []byte) func() []byte {
 	case wire.KindAppend:
 		m, err := wire.DecodeAppend(frame[1:])
 		if err == nil {
-			err = t.guard.CheckLeader(from, m.Term)
+			err = t.Guard.CheckLeader(from, m.Term)
 		}
 		if err != nil {
 			return refuse(err)
@@ -40,7 +41,7 @@ func (p *Path) receive(from string, frame []byte) func() []byte {
 	case wire.KindVote:
 		m, err := wire.DecodeVote(frame[1:])
 		if err == nil {
-			err = t.guard.Voter(from)
+			err = t.Guard.Voter(from)
 		}
 		if err == nil && run.bars(from) {
 			err = machine.Refuse(guard.CodeNotLed, "", "node %s may not stand so soon after a reset", from)
@@ -50,12 +51,12 @@ func (p *Path) receive(from string, frame []byte) func() []byte {
 		}
 		return func() []byte {
 			run.forgetWinner()
-			return t.takeVote(from, m)
+			return t.TakeVote(from, m)
 		}
 	case wire.KindOffer:
 		m, err := wire.DecodeOffer(frame[1:])
 		if err == nil {
-			err = t.guard.CheckLeader(from, m.Term)
+			err = t.Guard.CheckLeader(from, m.Term)
 		}
 		if err != nil {
 			return refuse(err)
@@ -77,11 +78,11 @@ func (p *Path) untag(frame []byte) (*run, []byte, error) {
 
 func (x *run) takeAppend(from string, m *guard.Append) []byte {
 	t := x.t
-	if f := t.beat.Load(); f != nil && m.Prev == 0 && len(m.Entries) == 0 && m.Commit == 0 {
-		return t.beatFast(*f, from, m)
+	if f := t.Beat.Load(); f != nil && m.Prev == 0 && len(m.Entries) == 0 && m.Commit == 0 {
+		return t.BeatFast(*f, from, m)
 	}
-	t.serial.Lock()
-	defer t.serial.Unlock()
+	t.Serial.Lock()
+	defer t.Serial.Unlock()
 	given := x.fit(m)
 	if err := x.admitEntries(from, given); err != nil {
 		return wire.RefusalReply(err)

@@ -102,7 +102,7 @@ func (v raftView) Closed() bool            { return v.x.closed.Load() }
 func (v raftView) Settled() (uint64, bool) { return v.x.settled() }
 func (v raftView) Release()                { v.x.release() }
 
-func (v raftView) RoundTrip(followers int) time.Duration { return v.x.t.trips.toReach(followers) }
+func (v raftView) RoundTrip(followers int) time.Duration { return v.x.t.Trips.ToReach(followers) }
 
 func (v raftView) Apply(entry []byte) raft.ApplyFuture {
 	return v.x.r.Apply(entry, v.x.cfg.Timing.Heartbeat)

@@ -25,11 +25,11 @@ func (x *run) announce(last *raft.Log) {
 	x.noticed = time.Now()
 	for _, id := range x.otherVoters() {
 		m := &guard.Append{Term: term, Prev: last.Index, PrevTerm: last.Term, Commit: last.Index}
-		if x.t.stopped() {
+		if x.t.Stopped() {
 			return
 		}
 		// A notice that does not get through is no loss: raft repeats it.
-		_ = x.cfg.Host.SendLatest(id, p2p.Notice, x.t.tagged(wire.EncodeAppend(m)))
+		_ = x.cfg.Host.SendLatest(id, p2p.Notice, x.t.Tagged(wire.EncodeAppend(m)))
 	}
 }
 
@@ -56,12 +56,12 @@ func (p *Path) takeNotice(from string, frame []byte) error {
 	if err != nil || len(m.Entries) != 0 || m.Prev != m.Commit || m.Prev == 0 {
 		return wire.ErrFrame
 	}
-	if !x.t.guard.Leader(from, m.Term) {
+	if !x.t.Guard.Leader(from, m.Term) {
 		return nil // its first append says so, or it does not lead
 	}
 	p.heardCommit(m.Commit, x.cursor.Load().Index)
-	x.t.serial.Lock()
-	defer x.t.serial.Unlock()
+	x.t.Serial.Lock()
+	defer x.t.Serial.Unlock()
 	x.notice(from, m)
 	return nil
 }

@@ -34,7 +34,7 @@ func (o *offers) init() { o.restarts = rate.NewLimiter(rate.Every(restartEvery),
 // up to there comes over the sync stream first, with its proof. Where Raft has those
 // entries is the leader's word: if it lies, this node computes a log that no quorum signs.
 func (p *Path) takeOffer(x *run, from string, m wire.Offer) []byte {
-	if !x.t.guard.Leader(from, m.Term) || m.Term < x.r.CurrentTerm() {
+	if !x.t.Guard.Leader(from, m.Term) || m.Term < x.r.CurrentTerm() {
 		return wire.RefusalReply(machine.Refuse(CodeNotReady, "",
 			"the offer is of term %d, in which this node follows another", m.Term))
 	}
@@ -53,7 +53,7 @@ func (p *Path) takeOffer(x *run, from string, m wire.Offer) []byte {
 
 // followOffer waits until an anchor's entry is final, and has the log continue after it.
 func (p *Path) followOffer(x *run, a wire.Anchor) error {
-	ctx, cancel := context.WithTimeout(x.t.ctx, p.cfg.Timing.CatchUp)
+	ctx, cancel := context.WithTimeout(x.t.Ctx, p.cfg.Timing.CatchUp)
 	defer cancel()
 	p.offers.awaited.Store(a.Seq)
 	defer p.offers.awaited.Store(0)

@@ -233,7 +233,7 @@ func (p *Path) mute(on bool) {
 	if run == nil || (!on && p.Fatal() != nil) {
 		return
 	}
-	run.t.mute(on)
+	run.t.Mute(on)
 }
 
 func (p *Path) running() *run {

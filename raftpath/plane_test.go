@@ -18,7 +18,7 @@ import (
 func TestRaftsFastPathForHeartbeatsStaysHidden(t *testing.T) {
 	c := newCluster(t, 3, quick)
 	for _, n := range c.nodes {
-		if n.path.running().t.beat.Load() != nil {
+		if n.path.running().t.Beat.Load() != nil {
 			t.Fatalf("node %d has raft's fast path", n.i)
 		}
 	}
@@ -82,7 +82,7 @@ func TestOnlyVotersReachRaft(t *testing.T) {
 		}
 	}
 	notice := wire.EncodeAppend(&guard.Append{Term: before.Term, Prev: 1, PrevTerm: 1, Commit: 1})
-	if err := stranger.host.Send(l.id, p2p.Notice, l.path.running().t.tagged(notice)); err != nil {
+	if err := stranger.host.Send(l.id, p2p.Notice, l.path.running().t.Tagged(notice)); err != nil {
 		t.Fatal(err)
 	}
 	l.submit("two")
@@ -125,8 +125,8 @@ func TestANoticeThatOvertakesItsEntryIsKept(t *testing.T) {
 	c.underOneLeader(func(l *node, term uint64) error {
 		r = c.without(l)[0].path.running()
 		index := r.r.LastIndex()
-		r.t.serial.Lock()
-		defer r.t.serial.Unlock()
+		r.t.Serial.Lock()
+		defer r.t.Serial.Unlock()
 		r.notice(l.id, &guard.Append{Term: term, Prev: index + 1, PrevTerm: term, Commit: index + 1})
 		if r.early == nil {
 			return errors.New("it was dropped")
@@ -135,8 +135,8 @@ func TestANoticeThatOvertakesItsEntryIsKept(t *testing.T) {
 	})
 	c.nodes[0].submit("two")
 	eventually(t, "its use", func() bool {
-		r.t.serial.Lock()
-		defer r.t.serial.Unlock()
+		r.t.Serial.Lock()
+		defer r.t.Serial.Unlock()
 		return r.early == nil
 	})
 	c.same(c.nodes...)

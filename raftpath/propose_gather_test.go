@@ -24,7 +24,7 @@ const longTrip = 90 * time.Millisecond
 
 func (q *proposer) hearAfter(trips ...time.Duration) {
 	for i, trip := range trips {
-		q.Raft.(*fakeNode).trips.note(fmt.Sprint(i), trip)
+		q.Raft.(*fakeNode).trips.Note(fmt.Sprint(i), trip)
 	}
 }
 

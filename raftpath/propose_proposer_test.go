@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/transport"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -20,12 +21,12 @@ type fakeNode struct {
 	due            machine.Stamp
 	cost           time.Duration
 	unhurried      bool
-	trips          trips
+	trips          transport.Trips
 }
 
 func (n *fakeNode) Leader() string                        { return "" }
 func (n *fakeNode) Closed() bool                          { return false }
-func (n *fakeNode) RoundTrip(followers int) time.Duration { return n.trips.toReach(followers) }
+func (n *fakeNode) RoundTrip(followers int) time.Duration { return n.trips.ToReach(followers) }
 func (n *fakeNode) At() apply.Position                    { return apply.Position{Seq: n.applied} }
 func (n *fakeNode) Final() uint64                         { return n.final }
 func (n *fakeNode) NextDue() (machine.Stamp, bool, error) { return n.due, n.due > 0, nil }

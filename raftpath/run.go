@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
+	"github.com/deliberd/deliberd/raftpath/internal/transport"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -63,7 +64,7 @@ type run struct {
 	began time.Time
 	r     *raft.Raft    // set before ready is closed
 	ready chan struct{} // raft's goroutines run before NewRaft has returned
-	t     *transport
+	t     *transport.Transport
 	disk  *raftlog.Disk
 	quit  chan struct{}
 	idle  chan struct{} // closed when nothing proposed here is under way any more
@@ -153,15 +154,15 @@ func (p *Path) startRaft(fresh bool) error {
 		x.group.Shunned, x.group.First = nil, ""
 	}
 	x.cursor.Store(new(d.Anchors.Get()))
-	x.t = newTransport(p.cfg.Host, x.guard(), p.cfg.Timing.RPC, 2*p.cfg.Timing.CatchUp, x.group.tag())
-	x.t.barred, x.t.canvass, x.t.commit = x.bars, x.canvass, x.trueCommit
-	x.t.fast = p.cfg.UnsafeFastPath
-	d.Attach(x.t.ctx, x.group.Voters, x.mayReplace)
+	x.t = transport.New(p.cfg.Host, x.guard(), p.cfg.Timing.RPC, 2*p.cfg.Timing.CatchUp, x.group.tag())
+	x.t.Barred, x.t.Canvass, x.t.Commit = x.bars, x.canvass, x.trueCommit
+	x.t.Fast = p.cfg.UnsafeFastPath
+	d.Attach(x.t.Ctx, x.group.Voters, x.mayReplace)
 	x.lead = x.connectProposer()
 	x.cutter.due = make(chan uint64, 1)
 	x.r, err = raft.NewRaft(x.raftConfig(), &fsm{x}, d.Logs, d.Keys, d.Anchors, x.t)
 	if err != nil {
-		x.t.shut()
+		x.t.Shut()
 		return errors.Join(fmt.Errorf("start raft: %w", err), d.Close())
 	}
 	p.watchLeaders(x.r)
@@ -173,7 +174,7 @@ func (p *Path) startRaft(fresh bool) error {
 		defer close(x.idle)
 		x.watchLeadership()
 	})
-	x.wg.Go(func() { d.Scrub(x.t.ctx) })
+	x.wg.Go(func() { d.Scrub(x.t.Ctx) })
 	x.wg.Go(x.cutBySize)
 	if fixed != "" || len(x.group.Voters) == 1 {
 		x.wg.Go(x.keepStanding)
@@ -215,7 +216,7 @@ func (x *run) standFirst() {
 // awaitStart reports when a voter runs this group, unless an election timeout passes first.
 func (x *run) awaitStart(id string, started chan<- struct{}) {
 	for time.Since(x.began) < x.cfg.Timing.Election && x.leader() == "" {
-		if s, err := x.owner.standingOf(id); err == nil && s.Raft && s.Group == x.t.tag {
+		if s, err := x.owner.standingOf(id); err == nil && s.Raft && s.Group == x.t.Tag {
 			started <- struct{}{}
 			return
 		}
@@ -229,9 +230,9 @@ func (x *run) awaitStart(id string, started chan<- struct{}) {
 
 // standNow has raft stand for election at once, as after a timeout.
 func (x *run) standNow(from string) error {
-	x.t.serial.Lock()
-	defer x.t.serial.Unlock()
-	_, err := x.t.ask(&raft.TimeoutNowRequest{RPCHeader: header(from)})
+	x.t.Serial.Lock()
+	defer x.t.Serial.Unlock()
+	_, err := x.t.Ask(&raft.TimeoutNowRequest{RPCHeader: transport.Header(from)})
 	return err
 }
 
@@ -240,13 +241,13 @@ func (x *run) standNow(from string) error {
 // that, Raft would refuse every vote for good. A second TimeoutNow clears the leader. It also
 // prolongs the candidacy, so a winner that is still heard is kept.
 func (x *run) forgetWinner() {
-	x.t.serial.Lock()
-	defer x.t.serial.Unlock()
+	x.t.Serial.Lock()
+	defer x.t.Serial.Unlock()
 	if x.r.State() != raft.Candidate || time.Since(x.r.LastContact()) < x.cfg.Timing.Heartbeat/2 {
 		return
 	}
 	if _, leader := x.r.LeaderWithID(); leader != "" && string(leader) != x.id {
-		_, _ = x.t.ask(&raft.TimeoutNowRequest{RPCHeader: header(x.id)}) // the vote then fails too
+		_, _ = x.t.Ask(&raft.TimeoutNowRequest{RPCHeader: transport.Header(x.id)}) // the vote then fails too
 	}
 }
 
@@ -267,7 +268,7 @@ func (p *Path) stopRaft() error {
 	case <-x.idle:
 	case <-time.After(time.Second):
 	}
-	x.t.shut()
+	x.t.Shut()
 	err := x.r.Shutdown().Error()
 	x.wg.Wait()
 	return errors.Join(err, x.disk.Close())

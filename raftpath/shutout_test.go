@@ -33,7 +33,7 @@ func falseCommit(d *driven, x *run) {
 	eventually(d.t, "the commit to be overdue", func() bool {
 		term := x.r.CurrentTerm()
 		notice := wire.EncodeAppend(&guard.Append{Term: term, Prev: 1 << 40, PrevTerm: term, Commit: 1 << 40})
-		return x.path().takeNotice(d.nodes[0].id, x.t.tagged(notice)) == nil && x.path().lags(1<<39)
+		return x.path().takeNotice(d.nodes[0].id, x.t.Tagged(notice)) == nil && x.path().lags(1<<39)
 	})
 }
 

@@ -14,7 +14,7 @@ func (p *Path) standing() wire.Standing {
 	s := wire.Standing{Applied: p.state.At().Seq, Leader: p.leaderNow(), Free: p.cfg.Store.Free(), Clock: p.cfg.Clock(),
 		Version: p.cfg.Version}
 	if x := p.running(); x != nil {
-		s.Raft, s.Group, s.Last = true, x.t.tag, x.r.LastIndex()
+		s.Raft, s.Group, s.Last = true, x.t.Tag, x.r.LastIndex()
 	}
 	return s
 }

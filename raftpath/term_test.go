@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/transport"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -19,7 +20,7 @@ func newHoldingCluster(t *testing.T, n int) (c *cluster, hold func(bool)) {
 	for _, x := range c.nodes {
 		path := x.path
 		x.host.HandleStream(p2p.Raft, func(_ context.Context, s *p2p.Stream) error {
-			return answerWith(path.ctx, path.cfg.Timing.RPC, func(from string, frame []byte) func() []byte {
+			return transport.AnswerWith(path.ctx, path.cfg.Timing.RPC, func(from string, frame []byte) func() []byte {
 				if frame[0] == wire.KindAppend && held.Load() {
 					if m, err := wire.DecodeAppend(frame[1 : len(frame)-len(wire.Tag{})]); err != nil ||
 						len(m.Entries) > 0 {
@@ -32,7 +33,7 @@ func newHoldingCluster(t *testing.T, n int) (c *cluster, hold func(bool)) {
 	}
 	return c, func(on bool) {
 		for _, x := range c.running() {
-			x.path.running().t.resetAll() // streams from before the change above
+			x.path.running().t.ResetAll() // streams from before the change above
 		}
 		held.Store(on)
 	}

@@ -48,7 +48,7 @@ func TestAFixedLeaderIsUnheardWhileItKeepsRaftWithoutALeader(t *testing.T) {
 	check("a term that ends at once")
 
 	passed := time.Since(began)
-	answer := x.path().receive(x.fixedLeader(), x.t.tagged(wire.EncodeAppend(&guard.Append{Term: 1})))
+	answer := x.path().receive(x.fixedLeader(), x.t.Tagged(wire.EncodeAppend(&guard.Append{Term: 1})))
 	if o := x.path().Observe(); o.Unheard < passed {
 		t.Errorf("while a message waits the leader is unheard for %v of %v", o.Unheard, passed)
 	}

@@ -1,4 +1,4 @@
-package raftpath
+package transport
 
 import (
 	"time"
@@ -9,21 +9,21 @@ import (
 
 // Streams are reused between calls. All are tracked, so that stopping or muting ends every exchange at once.
 
-// maxPooled bounds idle streams to one voter; raft uses one for heartbeats and
+// MaxPooled bounds idle streams to one voter; raft uses one for heartbeats and
 // one for what it does not pipeline.
-const maxPooled = 3
+const MaxPooled = 3
 
-// tagged completes a request.
-func (t *transport) tagged(frame []byte) []byte { return append(frame, t.tag[:]...) }
+// Tagged completes a request.
+func (t *Transport) Tagged(frame []byte) []byte { return append(frame, t.Tag[:]...) }
 
-// call is one message and the body of its reply.
-func (t *transport) call(to string, frame []byte, limit time.Duration) ([]byte, error) {
+// Call is one message and the body of its reply.
+func (t *Transport) Call(to string, frame []byte, limit time.Duration) ([]byte, error) {
 	s, err := t.get(to)
 	if err != nil {
 		return nil, err
 	}
 	s.SetDeadline(time.Now().Add(limit))
-	if err = s.Send(t.tagged(frame)); err == nil {
+	if err = s.Send(t.Tagged(frame)); err == nil {
 		var b []byte
 		if b, err = s.Recv(); err == nil {
 			t.put(to, s)
@@ -35,8 +35,8 @@ func (t *transport) call(to string, frame []byte, limit time.Duration) ([]byte, 
 }
 
 // get takes an idle stream or opens one, and counts it as live.
-func (t *transport) get(to string) (*p2p.Stream, error) {
-	if t.stopped() {
+func (t *Transport) get(to string) (*p2p.Stream, error) {
+	if t.Stopped() {
 		return nil, wire.ErrStopped
 	}
 	t.mu.Lock()
@@ -51,26 +51,26 @@ func (t *transport) get(to string) (*p2p.Stream, error) {
 	return t.open(to)
 }
 
-func (t *transport) open(to string) (*p2p.Stream, error) {
-	s, err := t.host.Open(t.ctx, to, p2p.Raft)
+func (t *Transport) open(to string) (*p2p.Stream, error) {
+	s, err := t.host.Open(t.Ctx, to, p2p.Raft)
 	if err != nil {
 		return nil, err
 	}
 	t.mu.Lock()
 	t.live[s] = true
 	t.mu.Unlock()
-	if t.stopped() {
+	if t.Stopped() {
 		t.drop(s)
 		return nil, wire.ErrStopped
 	}
 	return s, nil
 }
 
-func (t *transport) put(to string, s *p2p.Stream) {
+func (t *Transport) put(to string, s *p2p.Stream) {
 	s.SetDeadline(time.Time{})
 	t.mu.Lock()
 	delete(t.live, s)
-	keep := !t.stopped() && len(t.pool[to]) < maxPooled
+	keep := !t.Stopped() && len(t.pool[to]) < MaxPooled
 	if keep {
 		t.pool[to] = append(t.pool[to], s)
 	}
@@ -81,7 +81,7 @@ func (t *transport) put(to string, s *p2p.Stream) {
 }
 
 // finish ends a stream in order.
-func (t *transport) finish(s *p2p.Stream) {
+func (t *Transport) finish(s *p2p.Stream) {
 	t.mu.Lock()
 	delete(t.live, s)
 	t.mu.Unlock()
@@ -92,7 +92,7 @@ func (t *transport) finish(s *p2p.Stream) {
 
 // drop resets a stream, and with it the idle ones to the same peer: when one
 // fails the others have likely failed too.
-func (t *transport) drop(s *p2p.Stream) {
+func (t *Transport) drop(s *p2p.Stream) {
 	s.Reset()
 	t.mu.Lock()
 	delete(t.live, s)
@@ -104,8 +104,8 @@ func (t *transport) drop(s *p2p.Stream) {
 	}
 }
 
-// resetAll ends all streams, in use or idle.
-func (t *transport) resetAll() {
+// ResetAll ends all streams, in use or idle.
+func (t *Transport) ResetAll() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for s := range t.live {

@@ -1,4 +1,4 @@
-package raftpath
+package transport
 
 import (
 	"testing"
@@ -16,25 +16,25 @@ import (
 func TestOnlyALastingDelayCountsAsDistance(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const longTrip = 90 * time.Millisecond
-		var heard trips
+		var heard Trips
 		for i, period := range []struct{ took, want time.Duration }{
 			{longTrip, longTrip}, {time.Second, longTrip}, {time.Second, time.Second}, {longTrip, longTrip},
 		} {
-			heard.note("follower", period.took)
-			heard.note("follower", 2*period.took)
-			if got := heard.toReach(1); got != period.want {
+			heard.Note("follower", period.took)
+			heard.Note("follower", 2*period.took)
+			if got := heard.ToReach(1); got != period.want {
 				t.Errorf("period %d: the round trip is %v, want %v", i, got, period.want)
 			}
 			time.Sleep(tripPeriod)
 		}
-		if heard.note("another", time.Second); heard.toReach(1) != longTrip {
+		if heard.Note("another", time.Second); heard.ToReach(1) != longTrip {
 			t.Error("a follower is forgotten as a period begins")
 		}
 	})
 }
 
 func TestAPipelineLeavesOutMostAppendsThatSayNothingNew(t *testing.T) {
-	p := &pipeline{t: &transport{commit: func(index uint64) uint64 { return index }}}
+	p := &pipeline{t: &Transport{Commit: func(index uint64) uint64 { return index }}}
 	entry := &raft.AppendEntriesRequest{PrevLogEntry: 4, LeaderCommitIndex: 4, Entries: make([]*raft.Log, 1)}
 	commit := &raft.AppendEntriesRequest{PrevLogEntry: 5, LeaderCommitIndex: 5}
 	for i, a := range []*raft.AppendEntriesRequest{entry, entry, commit} {
@@ -68,9 +68,9 @@ func TestAppendsAreCutToWhatAFrameTakes(t *testing.T) {
 }
 
 func TestTheHandlerOfRaftsFastPathIsDropped(t *testing.T) {
-	x := &transport{}
+	x := &Transport{}
 	x.SetHeartbeatHandler(func(raft.RPC) { t.Error("the fast path was taken") })
-	if x.beat.Load() != nil {
+	if x.Beat.Load() != nil {
 		t.Fatal("the transport keeps raft's fast path for heartbeats (hashicorp/raft issue 695)")
 	}
 }

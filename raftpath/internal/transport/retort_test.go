@@ -1,4 +1,4 @@
-package raftpath
+package transport
 
 import (
 	"testing"
@@ -13,7 +13,9 @@ import (
 
 // A voter that stood for election just as another won follows nobody until the leader hears its term.
 func TestHeartbeatsDoNotUseUpTheOneHigherTermThatIsBelieved(t *testing.T) {
-	tr := &transport{guard: guard.New(guard.Node{ID: "leader", Voters: func() []string { return []string{"leader", "late"} }, Term: func() uint64 { return 2 }})}
+	tr := &Transport{Guard: guard.New(guard.Node{ID: "leader", Voters: func() []string {
+		return []string{"leader", "late"}
+	}, Term: func() uint64 { return 2 }})}
 	reply, resp := wire.EncodeAppendReply(&raft.AppendEntriesResponse{Term: 3})[1:], new(raft.AppendEntriesResponse)
 	if err := tr.heartbeatAnswered("late", 2, reply, resp); code(err) != guard.CodeTerm {
 		t.Errorf("a heartbeat: got %v, want it refused", err)

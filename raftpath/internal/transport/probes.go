@@ -1,4 +1,4 @@
-package raftpath
+package transport
 
 import (
 	"maps"
@@ -10,7 +10,7 @@ import (
 // Only raftpath's tests of whole clusters call these methods, so that they need no access to private locks.
 
 // Streams returns the streams that are in use and those that are idle, at one moment.
-func (t *transport) Streams() (live map[*p2p.Stream]bool, pooled [][]*p2p.Stream) {
+func (t *Transport) Streams() (live map[*p2p.Stream]bool, pooled [][]*p2p.Stream) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	for _, streams := range t.pool {

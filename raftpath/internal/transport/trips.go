@@ -1,4 +1,4 @@
-package raftpath
+package transport
 
 import (
 	"cmp"
@@ -13,17 +13,17 @@ import (
 // tripPeriod is for how long the round trip of a heartbeat counts at least. It counts at most twice as long.
 const tripPeriod = 30 * time.Second
 
-// trips are the shortest round trips of a leader's recent heartbeats to each follower: the network's
+// Trips are the shortest round trips of a leader's recent heartbeats to each follower: the network's
 // delay, without the time spent in queues. The zero value is ready to use.
-type trips struct {
+type Trips struct {
 	mu                sync.Mutex
 	began             time.Time // the current period
 	current, previous map[string]time.Duration
 	ascending         []time.Duration // one for each follower
 }
 
-// note records the round trip of one heartbeat.
-func (t *trips) note(follower string, took time.Duration) {
+// Note records the round trip of one heartbeat.
+func (t *Trips) Note(follower string, took time.Duration) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if time.Since(t.began) >= tripPeriod {
@@ -40,9 +40,9 @@ func (t *trips) note(follower string, took time.Duration) {
 	t.ascending = slices.Sorted(maps.Values(shortest))
 }
 
-// toReach is the round trip within which so many followers respond, or 0 if fewer are known.
+// ToReach is the round trip within which so many followers respond, or 0 if fewer are known.
 // The remaining followers cannot raise it by feigning distance.
-func (t *trips) toReach(followers int) time.Duration {
+func (t *Trips) ToReach(followers int) time.Duration {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if followers < 1 || followers > len(t.ascending) {

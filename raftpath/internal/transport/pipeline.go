@@ -1,4 +1,4 @@
-package raftpath
+package transport
 
 import (
 	"sync"
@@ -24,7 +24,7 @@ const maxSkipped = 15
 // at the first bad answer: raft's decoder is gone by then, and raft's sender
 // would wait for good.
 type pipeline struct {
-	t    *transport
+	t    *Transport
 	s    *p2p.Stream
 	sent chan *appendFuture
 	done chan raft.AppendFuture
@@ -43,7 +43,7 @@ type progress struct{ last, commit uint64 }
 // repeats reports whether an append says nothing new, and is left out. Some are sent nevertheless,
 // because that is how a leader learns that the follower has restarted.
 func (p *pipeline) repeats(a *raft.AppendEntriesRequest) bool {
-	now := progress{a.PrevLogEntry + uint64(len(a.Entries)), p.t.commit(a.LeaderCommitIndex)}
+	now := progress{a.PrevLogEntry + uint64(len(a.Entries)), p.t.Commit(a.LeaderCommitIndex)}
 	if len(a.Entries) == 0 && now == p.told && p.skipped < maxSkipped {
 		p.skipped++
 		return true
@@ -66,7 +66,7 @@ func (f *appendFuture) Request() *raft.AppendEntriesRequest   { return f.req }
 func (f *appendFuture) Response() *raft.AppendEntriesResponse { return f.resp }
 
 // AppendEntriesPipeline implements raft.Transport.
-func (t *transport) AppendEntriesPipeline(id raft.ServerID, _ raft.ServerAddress) (raft.AppendPipeline, error) {
+func (t *Transport) AppendEntriesPipeline(id raft.ServerID, _ raft.ServerAddress) (raft.AppendPipeline, error) {
 	s, err := t.open(string(id))
 	if err != nil {
 		return nil, err
@@ -78,14 +78,16 @@ func (t *transport) AppendEntriesPipeline(id raft.ServerID, _ raft.ServerAddress
 }
 
 // AppendEntries implements raft.AppendPipeline.
-func (p *pipeline) AppendEntries(a *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+func (p *pipeline) AppendEntries(
+	a *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse,
+) (raft.AppendFuture, error) {
 	f := &appendFuture{start: time.Now(), req: a, resp: resp, ready: make(chan struct{})}
 	if p.repeats(a) {
 		close(f.ready) // Raft reads only the futures that Consumer delivers
 		return f, nil
 	}
 	p.s.SetWriteDeadline(time.Now().Add(p.t.timeout))
-	if err := p.s.Send(p.t.tagged(p.t.encode(a))); err != nil {
+	if err := p.s.Send(p.t.Tagged(p.t.Encode(a))); err != nil {
 		return nil, err
 	}
 	select {

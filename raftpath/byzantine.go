@@ -202,7 +202,7 @@ func (p *Path) censor(ctx context.Context, did func()) {
 	})()
 	p.repeat(ctx, func(x *run) {
 		if _, leads := x.leads(); leads {
-			x.lead.propose(nil, p.cfg.Clock())
+			x.lead.Propose(nil, p.cfg.Clock())
 		}
 	})
 }

@@ -146,7 +146,9 @@ func TestALeaderResignsOnlyOnceAllItsEntriesAreFinal(t *testing.T) {
 	head, leader := d.order("ordered", d.nodes...), d.nodes[0]
 	done := make(chan error, 1)
 	go func() { done <- leader.path.HandOver(context.Background()) }()
-	eventually(t, "the leader to stop proposing", func() bool { return code(leader.path.running().lead.accepts("")) == CodeNotLeader })
+	eventually(t, "the leader to stop proposing", func() bool {
+		return code(leader.path.running().lead.Accepts("")) == CodeNotLeader
+	})
 	for range 20 {
 		if _, err := leader.path.standingOf(d.nodes[1].id); err != nil || leader.path.Observe().Resigned {
 			t.Fatalf("resigned before the entry is final, or %v", err)

@@ -21,7 +21,7 @@ func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([
 		if x == nil {
 			return nil, wire.NotLeader("")
 		}
-		return p.admission.serveSubmit(ctx, x.lead, from, body, watched)
+		return p.admission.Serve(ctx, x.lead, from, body, watched)
 	case wire.AskRead:
 		index, err := p.reads.leaderIndex(ctx)
 		if err != nil {

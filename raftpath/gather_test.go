@@ -1,6 +1,10 @@
 package raftpath
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
+)
 
 func TestAGatheringLeaderOrdersAlthoughNothingIsAttested(t *testing.T) {
 	d := newFixed(t, 4, patient, func(cfg *Config) { cfg.Hurried = func() bool { return true } })
@@ -14,6 +18,6 @@ func TestACheckpointWakesAGatheringLeader(t *testing.T) {
 	d := newFixed(t, 4, patient)
 	head, p := d.order("first", d.nodes...), d.nodes[1].path
 	q := p.running().lead // of a follower, where nothing else takes the signal
-	q.Park(newPending([]byte("second")))
+	q.Park(propose.NewPending([]byte("second")))
 	eventually(t, "the proposer to be woken", func() bool { p.Finalize(head.Size); return q.Roused() })
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/guard"
 	"github.com/deliberd/deliberd/raftpath/internal/align"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -234,8 +235,8 @@ func TestNothingIsAppliedInAGroupAfterItsLastEntry(t *testing.T) {
 	l := d.leader()
 	r, stamp := l.path.running(), l.path.cfg.Clock()
 	l.path.state.Applying.Lock() // so that one batch may hold both
-	closing, after := r.lead.propose([]*pending{newPending([]byte("close"))},
-		stamp), r.lead.propose([]*pending{newPending([]byte("after"))}, stamp)
+	closing, after := r.lead.Propose([]*propose.Pending{propose.NewPending([]byte("close"))},
+		stamp), r.lead.Propose([]*propose.Pending{propose.NewPending([]byte("after"))}, stamp)
 	l.path.state.Applying.Unlock()
 	if err := errors.Join(closing.Error(), after.Error()); err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -113,14 +114,15 @@ func TestAnHonestLeaderStopsOrderingWhatNobodyPaysFor(t *testing.T) {
 	d.order("one", d.nodes...)
 	leader, follower := d.leader(), d.followers()[0]
 	leader.path.owe(debtor{id: leader.id}, unpaidAllowance/ownShare, 1024)
-	offers := []*pending{newPending(unpaidAction(1 << 19)), newPending(unpaidAction(4096)), newPending([]byte("two"))}
-	for _, batch := range [][]*pending{offers[:1], offers[1:]} {
-		if err := leader.path.running().lead.add(batch...); err != nil {
+	offers := []*propose.Pending{propose.NewPending(unpaidAction(1 << 19)), propose.NewPending(unpaidAction(4096)),
+		propose.NewPending([]byte("two"))}
+	for _, batch := range [][]*propose.Pending{offers[:1], offers[1:]} {
+		if err := leader.path.running().lead.Add(batch...); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "an answer", func() bool { return len(batch[0].done) > 0 })
+		eventually(t, "an answer", func() bool { return len(batch[0].Done) > 0 })
 	}
-	if first, second, paid := <-offers[0].done, <-offers[1].done, <-offers[2].done; first.Err != nil ||
+	if first, second, paid := <-offers[0].Done, <-offers[1].Done, <-offers[2].Done; first.Err != nil ||
 		second.Err == nil || paid.Err != nil {
 		t.Errorf("the unpaid actions get %v and %v, and the paid one %v", first.Err, second.Err, paid.Err)
 	}
@@ -171,7 +173,7 @@ func TestAPeerHasABoundedNumberOfBatchesAtTheLeader(t *testing.T) {
 		_, err := p.serveForward(context.Background(), from, wire.AppendBytes([]byte{wire.AskSubmit, 1}, []byte("two")))
 		results <- err
 	}
-	for range maxPeerBatches + 1 {
+	for range propose.MaxPeerBatches + 1 {
 		go forward("flooding")
 	}
 	if err := <-results; code(err) != CodeBusy {
@@ -182,7 +184,7 @@ func TestAPeerHasABoundedNumberOfBatchesAtTheLeader(t *testing.T) {
 	}
 	go forward("honest")
 	close(release)
-	for range maxPeerBatches + 1 {
+	for range propose.MaxPeerBatches + 1 {
 		if err := <-results; err != nil {
 			t.Error(err)
 		}

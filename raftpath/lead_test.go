@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 )
 
 // Each entry does a share of what has fallen due. The next must not wait as one
@@ -34,7 +35,7 @@ func TestTheLeaderWorksOffWhatIsDueWithoutPauses(t *testing.T) {
 		})
 		return done && err == nil
 	})
-	if quickest > some*tickAgain/2 {
+	if quickest > some*propose.TickAgain/2 {
 		t.Errorf("%d shares took %v", some, quickest)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 )
 
 // A run of Raft has one proposer, which serves only while this node leads.
@@ -20,7 +21,7 @@ func (x *run) watchLeadership() {
 		cancel, done = stop, make(chan struct{})
 		go func() {
 			defer close(done)
-			x.lead.serve(ctx)
+			x.lead.Serve(ctx)
 		}()
 	}
 	end := func() {
@@ -71,23 +72,23 @@ func (x *run) settled() (term uint64, ok bool) {
 func (x *run) hurried() bool { return x.cfg.Hurried != nil && x.cfg.Hurried() }
 
 // connectProposer connects a proposer to this run.
-func (x *run) connectProposer() *proposer {
+func (x *run) connectProposer() *propose.Proposer {
 	cfg := x.cfg
-	return newProposer(proposerConfig{
+	return propose.New(propose.Config{
 		Raft:      raftView{x},
-		state:     x.state,
+		State:     x.state,
 		Voters:    len(x.group.Voters),
-		log:       x.log,
+		Log:       x.log,
 		Check:     x.check,
 		Ticker:    cfg.Ticker,
 		RawStamps: cfg.RawStamps,
 		Room:      cfg.Store.Room,
-		cramped:   x.cramped,
-		hurried:   x.hurried,
-		pieceCost: x.gauges.pieceCost,
-		tamper:    x.tamper,
+		Cramped:   x.cramped,
+		Hurried:   x.hurried,
+		PieceCost: x.gauges.pieceCost,
+		Tamper:    x.tamper,
 		Clock:     func() machine.Stamp { return cfg.Clock() }, // benchmarks replace the clock
-		careful:   func() bool { return x.owner.resettable() && x.overdrawn(debtor{id: x.id}) },
+		Careful:   func() bool { return x.owner.resettable() && x.overdrawn(debtor{id: x.id}) },
 		Encode: func(stamp machine.Stamp, actions [][]byte) []byte {
 			return cfg.Encode(0, cfg.Epoch(), stamp, actions)
 		},

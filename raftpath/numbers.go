@@ -32,7 +32,7 @@ func (p *Path) Numbers() Numbers {
 	p.mu.Unlock()
 	if x != nil {
 		at := *x.cursor.Load()
-		n.Role, n.Term, n.Ordering, n.First = roles[x.r.State()], x.r.CurrentTerm(), x.lead.waiting(), x.disk.Anchors.Get().Seq+1
+		n.Role, n.Term, n.Ordering, n.First = roles[x.r.State()], x.r.CurrentTerm(), x.lead.Waiting(), x.disk.Anchors.Get().Seq+1
 		n.Last = max(n.Last, wire.IndexOf(at.Near(x.r.LastIndex())))
 		// the cursor passes entries that wait for their commit
 		if commit := max(heard, x.trueCommit(x.r.CommitIndex())); commit >= at.Index {

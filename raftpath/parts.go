@@ -6,6 +6,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/internal/align"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/dumps"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 )
@@ -132,7 +133,7 @@ func (p *Path) connectCatchUp() {
 
 func (p *Path) connectRequests() {
 	cfg, view := &p.cfg, nodeView{p}
-	p.admission = &admission{Admit: cfg.Admit, Check: p.ownCheck(), tasks: p.tasks}
+	p.admission = &propose.Admission{Admit: cfg.Admit, Check: p.ownCheck(), Tasks: p.tasks}
 	p.calls = &leaderCalls{Host: cfg.Host, tasks: p.tasks, leaderNow: p.leaderNow}
 	p.submitter = &submitter{
 		id:         p.id,
@@ -189,7 +190,7 @@ func (p *Path) connectWatch() {
 
 // ownCheck is nil unless this node can answer actions from its own state. It reads Config.Check at
 // each call, because the test build replaces that.
-func (p *Path) ownCheck() actionCheck {
+func (p *Path) ownCheck() propose.Check {
 	if !p.distrusts() {
 		return nil
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -44,7 +45,7 @@ type Path struct {
 	aligner   *align.Aligner
 	fetcher   *syncClient
 	feeder    *syncServer
-	admission *admission
+	admission *propose.Admission
 	calls     *leaderCalls
 	submitter *submitter
 	reads     *readIndexes

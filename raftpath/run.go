@@ -13,6 +13,7 @@ import (
 
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/transport"
@@ -37,7 +38,7 @@ type runParts struct {
 	inspector Inspector
 
 	// These are for the run's proposer.
-	check   actionCheck
+	check   propose.Check
 	cramped func() bool
 	tamper  *atomic.Pointer[func() *wire.Result]
 }
@@ -69,7 +70,7 @@ type run struct {
 	quit  chan struct{}
 	idle  chan struct{} // closed when nothing proposed here is under way any more
 	wg    sync.WaitGroup
-	lead  *proposer
+	lead  *propose.Proposer
 	led   leadership
 	rests chan rest // asks watchLeadership to stop serving: see HandOver
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -33,7 +34,7 @@ type forwarder struct {
 
 // lane is what waits for one peer: the watched actions, or the others.
 type lane struct {
-	queue   queue
+	queue   propose.Queue
 	flights int
 
 	gap      time.Duration // between batches; the watched lane has none
@@ -44,7 +45,7 @@ type lane struct {
 
 // next is how long the next batch waits. It is not ok if it must wait for a response.
 func (l *lane) next() (wait time.Duration, ok bool) {
-	if l.gap < leastForwardGap || l.flights == 0 || l.queue.bytes() > maxPacedBytes || time.Since(l.refused) < unpacedFor {
+	if l.gap < leastForwardGap || l.flights == 0 || l.queue.Bytes() > maxPacedBytes || time.Since(l.refused) < unpacedFor {
 		return 0, l.flights < wire.MaxForwards
 	}
 	return l.gap - time.Since(l.launched), l.flights < wire.MaxPacedForwards
@@ -65,26 +66,26 @@ func newForwarder(runner *tasks.Runner, calls *leaderCalls) *forwarder {
 	return &forwarder{tasks: runner, calls: calls, to: map[string]*lane{}}
 }
 
-func (f *forwarder) add(leader string, w *pending) error {
+func (f *forwarder) add(leader string, w *propose.Pending) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	name := laneOf(leader, w.watched)
+	name := propose.LaneOf(leader, w.Watched)
 	l := f.to[name]
 	if l == nil {
 		l = &lane{}
 		f.to[name] = l
 	}
-	if err := l.queue.room(w.lane()); err != nil {
+	if err := l.queue.Room(w.Lane()); err != nil {
 		return err
 	}
-	l.queue.push(w)
+	l.queue.Push(w)
 	f.launch(leader, l)
 	return nil
 }
 
 // launch sends what waits as long as there is room; the caller holds mu.
 func (f *forwarder) launch(leader string, l *lane) {
-	for l.queue.length > 0 {
+	for l.queue.Length > 0 {
 		wait, ok := l.next()
 		if !ok {
 			return
@@ -93,21 +94,21 @@ func (f *forwarder) launch(leader string, l *lane) {
 			f.launchAfter(wait, leader, l)
 			return
 		}
-		batch, began := l.queue.take(wire.MaxForward, wire.MaxForwardBytes, nil), time.Now()
+		batch, began := l.queue.Take(wire.MaxForward, wire.MaxForwardBytes, nil), time.Now()
 		l.flights, l.launched = l.flights+1, began
 		going := f.tasks.Spawn(func() {
 			err := f.fly(leader, batch)
 			f.mu.Lock()
 			defer f.mu.Unlock()
 			l.flights--
-			if !batch[0].watched {
+			if !batch[0].Watched {
 				l.returned(time.Since(began), err)
 			}
 			f.launch(leader, l)
 		})
 		if !going {
 			for _, w := range batch {
-				w.done <- wire.Result{Err: wire.ErrStopped}
+				w.Done <- wire.Result{Err: wire.ErrStopped}
 			}
 		}
 	}
@@ -127,14 +128,14 @@ func (f *forwarder) launchAfter(wait time.Duration, leader string, l *lane) {
 }
 
 // fly is one batch there and back. An error of the whole batch is also the result of each action.
-func (f *forwarder) fly(leader string, batch []*pending) error {
+func (f *forwarder) fly(leader string, batch []*propose.Pending) error {
 	request := []byte{wire.AskSubmit}
-	if batch[0].watched {
+	if batch[0].Watched {
 		request[0] = wire.AskUrgent
 	}
 	request = binary.AppendUvarint(request, uint64(len(batch)))
 	for _, w := range batch {
-		request = wire.AppendBytes(request, w.action)
+		request = wire.AppendBytes(request, w.Action)
 	}
 	reply, err := f.calls.callLeader(leader, request)
 	if request[0] == wire.AskUrgent && wire.CodeOf(err) == machine.CodeMalformed { // a leader of release 0.4.0
@@ -149,7 +150,7 @@ func (f *forwarder) fly(leader string, batch []*pending) error {
 		if err != nil {
 			results[i] = wire.Result{Err: err}
 		}
-		w.done <- results[i]
+		w.Done <- results[i]
 	}
 	return err
 }
@@ -159,7 +160,7 @@ func (f *forwarder) waiting() (n int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, l := range f.to {
-		n += l.queue.length
+		n += l.queue.Length
 	}
 	return n
 }

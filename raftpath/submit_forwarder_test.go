@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -33,7 +34,7 @@ func TestAFollowerSpacesSmallBatchesOverALongRoundTrip(t *testing.T) {
 			t.Error("it sends more batches than a leader takes")
 		}
 		l.flights = wire.MaxForwards
-		l.queue.push(newPending(make([]byte, maxPacedBytes+1)))
+		l.queue.Push(propose.NewPending(make([]byte, maxPacedBytes+1)))
 		if _, ok := l.next(); ok {
 			t.Error("a further batch is large")
 		}

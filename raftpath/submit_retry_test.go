@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -32,17 +33,17 @@ func TestWhatAFailedAttemptSaysOfTheAction(t *testing.T) {
 		{refusal(p2p.CodeNotAdmitted), true, false},
 		{refusal(wire.CodeTooLarge), false, false},
 		{refusal(wire.CodeBusy), false, false},
-		{raftError(raft.ErrLeadershipLost), true, true},
-		{raftError(raft.ErrRaftShutdown), true, true},
-		{raftError(raft.ErrAbortedByRestore), true, true},
-		{raftError(raft.ErrNotLeader), true, false},
-		{raftError(raft.ErrEnqueueTimeout), true, false},
+		{propose.RaftError(raft.ErrLeadershipLost), true, true},
+		{propose.RaftError(raft.ErrRaftShutdown), true, true},
+		{propose.RaftError(raft.ErrAbortedByRestore), true, true},
+		{propose.RaftError(raft.ErrNotLeader), true, false},
+		{propose.RaftError(raft.ErrEnqueueTimeout), true, false},
 	} {
 		if again, maybe := retry(c.err); again != c.again || maybe != c.maybe {
 			t.Errorf("%v: try again %v, may be ordered %v", c.err, again, maybe)
 		}
 	}
-	if raftError(nil) != nil {
+	if propose.RaftError(nil) != nil {
 		t.Error("success is an error")
 	}
 }

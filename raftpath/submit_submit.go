@@ -6,6 +6,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -19,13 +20,13 @@ type submitter struct {
 	Store    *store.Store
 	state    *apply.State
 	tasks    *tasks.Runner
-	Check    actionCheck
+	Check    propose.Check
 	Election time.Duration
 
-	leaderNow  func() string        // empty if none is known
-	votes      func() bool          // whether this node does
-	resettable func() bool          // whether a reset can replace the leader
-	offerHere  func(*pending) error // queues an action at this node's own proposer
+	leaderNow  func() string                // empty if none is known
+	votes      func() bool                  // whether this node does
+	resettable func() bool                  // whether a reset can replace the leader
+	offerHere  func(*propose.Pending) error // queues an action at this node's own proposer
 	forwards   *forwarder
 
 	waits waits
@@ -106,8 +107,8 @@ func (s *submitter) whenApplied(ctx context.Context, r wire.Result) wire.Result 
 
 // once offers an action to the leader, which may be this node.
 func (s *submitter) once(ctx context.Context, w *waiter) wire.Result {
-	offer := newPending(w.action)
-	offer.watched = w.watched && s.votes()
+	offer := propose.NewPending(w.action)
+	offer.Watched = w.watched && s.votes()
 	leader, err := s.id, s.offerHere(offer)
 	if code := wire.CodeOf(err); code == store.CodeDiskFull || code == machine.CodeBusy {
 		return wire.Result{Err: err}
@@ -123,7 +124,7 @@ func (s *submitter) once(ctx context.Context, w *waiter) wire.Result {
 	select {
 	case r := <-w.applied:
 		return r
-	case r := <-offer.done:
+	case r := <-offer.Done:
 		r.Hearsay = leader != s.id
 		return r
 	case <-ctx.Done():

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -84,12 +85,12 @@ func unpaid(inspector Inspector, entry []byte, o *Outcome) (bytes int, forged bo
 		return 0, false
 	}
 	actions := inspector.Actions(entry)
-	if len(actions) == 0 && len(entry) > leastActionCost { // more than a tick
+	if len(actions) == 0 && len(entry) > propose.LeastActionCost { // more than a tick
 		return bytes + len(entry), true
 	}
 	for i, action := range actions {
 		if refusal, unpaid := o.Unpaid[i]; unpaid {
-			bytes += max(len(action), leastActionCost)
+			bytes += max(len(action), propose.LeastActionCost)
 			forged = forged || wire.CodeOf(refusal) == machine.CodeMalformed
 		}
 	}

@@ -3,6 +3,7 @@ package raftpath
 import (
 	"time"
 
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -33,9 +34,9 @@ func (v nodeView) openGroupLeader() string {
 	return ""
 }
 
-func (v nodeView) offer(action *pending) error {
+func (v nodeView) offer(action *propose.Pending) error {
 	if x := v.p.running(); x != nil {
-		return x.lead.add(action)
+		return x.lead.Add(action)
 	}
 	return wire.ErrStopped
 }
@@ -49,7 +50,7 @@ func (v nodeView) confirmed() (uint64, error) {
 
 func (v nodeView) tickIfOlder(maxAge time.Duration) {
 	if x := v.p.running(); x != nil {
-		x.lead.tickIfOlder(maxAge)
+		x.lead.TickIfOlder(maxAge)
 	}
 }
 
@@ -59,8 +60,8 @@ func (v nodeView) onOrdering(outcomes []Outcome, entries [][]byte) {
 
 // onFinal first wakes a proposer that gathers actions until its last entry is final.
 func (v nodeView) onFinal(outcomes []Outcome) {
-	if x := v.p.running(); x != nil && x.lead.waiting() > 0 {
-		x.lead.rouse()
+	if x := v.p.running(); x != nil && x.lead.Waiting() > 0 {
+		x.lead.Rouse()
 	}
 	if v.p.cfg.OnFinal != nil {
 		v.p.cfg.OnFinal(outcomes)

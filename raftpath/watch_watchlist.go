@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/pbft/quorum"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -44,7 +45,7 @@ type watchlist struct {
 	reads         *readIndexes
 	tasks         *tasks.Runner
 	Cluster       watchedCluster
-	Check         actionCheck
+	Check         propose.Check
 	Election, RPC time.Duration
 
 	mu    sync.Mutex

@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -220,11 +221,12 @@ func TestAnActionThatSeveralNodesOfferTakesOnePlaceInTheLog(t *testing.T) {
 	d := newDriven(t, 1, patient)
 	x := d.nodes[0]
 	before := d.order("one", x)
-	offers := []*pending{newPending([]byte("two")), newPending([]byte("other")), newPending([]byte("two"))}
-	if err := x.path.running().lead.add(offers...); err != nil {
+	offers := []*propose.Pending{propose.NewPending([]byte("two")), propose.NewPending([]byte("other")),
+		propose.NewPending([]byte("two"))}
+	if err := x.path.running().lead.Add(offers...); err != nil {
 		t.Fatal(err)
 	}
-	if first, twin := <-offers[0].done, <-offers[2].done; string(first.Answer) != "two at 2" ||
+	if first, twin := <-offers[0].Done, <-offers[2].Done; string(first.Answer) != "two at 2" ||
 		string(twin.Answer) != "two at 2" {
 		t.Errorf("answers %q and %q", first.Answer, twin.Answer)
 	}
@@ -263,7 +265,7 @@ func TestALeaderOrdersWhatTheVotersWouldNotBelieveToBeOverQuota(t *testing.T) {
 	d := newDriven(t, 1, patient)
 	p, overQuota := d.nodes[0].path, machine.Refuse(machine.CodeOverQuota, "", "by the leader's own count")
 	orders := func(from, action string, watched bool, refusal error) bool {
-		return p.admission.mustOrder(&pending{from: from, action: []byte(action), watched: watched}, refusal)
+		return p.admission.MustOrder(&propose.Pending{From: from, Action: []byte(action), Watched: watched}, refusal)
 	}
 	if orders("peer", "junk", true, overQuota) || orders("peer", "good", true, wire.ErrStopped) {
 		t.Error("it orders what its own state refuses, or what is refused for another reason")

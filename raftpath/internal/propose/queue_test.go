@@ -1,4 +1,4 @@
-package raftpath
+package propose
 
 import (
 	"fmt"
@@ -10,21 +10,21 @@ import (
 // These tests check that batches are bounded and fair.
 
 func TestABatchIsBoundedInBytesAndNumberAndTakesAtLeastOne(t *testing.T) {
-	sizes := func(batch []*pending) (out []int) {
+	sizes := func(batch []*Pending) (out []int) {
 		for _, p := range batch {
-			out = append(out, len(p.action))
+			out = append(out, len(p.Action))
 		}
 		return out
 	}
-	var q queue
+	var q Queue
 	for _, size := range []int{2 * wire.MaxBatchBytes, wire.MaxBatchBytes / 2, wire.MaxBatchBytes / 2, 1} {
-		q.push(&pending{action: make([]byte, size)})
+		q.Push(&Pending{Action: make([]byte, size)})
 	}
 	for range wire.MaxBatch + 1 {
-		q.push(&pending{action: []byte{1}})
+		q.Push(&Pending{Action: []byte{1}})
 	}
 	for i, want := range []int{1, 2, wire.MaxBatch, 2, 0} {
-		if got := sizes(q.take(wire.MaxBatch, wire.MaxBatchBytes, nil)); len(got) != want {
+		if got := sizes(q.Take(wire.MaxBatch, wire.MaxBatchBytes, nil)); len(got) != want {
 			t.Errorf("batch %d holds %d actions, expected %d", i, len(got), want)
 		}
 	}
@@ -32,16 +32,16 @@ func TestABatchIsBoundedInBytesAndNumberAndTakesAtLeastOne(t *testing.T) {
 
 func TestOneNodeCannotKeepTheOthersActionsOutOfEntries(t *testing.T) {
 	for _, size := range []int{1, wire.MaxActionBytes} {
-		var q queue
-		for large := make([]byte, size); q.room("flooding") == nil; {
-			q.push(&pending{from: "flooding", action: large})
+		var q Queue
+		for large := make([]byte, size); q.Room("flooding") == nil; {
+			q.Push(&Pending{From: "flooding", Action: large})
 		}
 		for i := range 200 {
-			q.push(&pending{from: "honest", action: fmt.Append(nil, i)})
+			q.Push(&Pending{From: "honest", Action: fmt.Append(nil, i)})
 		}
-		q.take(wire.MaxBatch, wire.MaxBatchBytes, nil)
-		q.take(wire.MaxBatch, wire.MaxBatchBytes, nil)
-		if err := q.room("honest"); err != nil || q.find("honest") != nil {
+		q.Take(wire.MaxBatch, wire.MaxBatchBytes, nil)
+		q.Take(wire.MaxBatch, wire.MaxBatchBytes, nil)
+		if err := q.Room("honest"); err != nil || q.find("honest") != nil {
 			t.Errorf("behind actions of %d bytes, others wait for more than two entries (%v)", size, err)
 		}
 	}

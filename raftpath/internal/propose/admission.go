@@ -1,4 +1,4 @@
-package raftpath
+package propose
 
 import (
 	"context"
@@ -16,54 +16,54 @@ import (
 
 // A Byzantine peer can forward anything, so the leader admits each forwarded action again.
 
-// admission rules on the actions that peers forward. Set the exported fields before use.
-type admission struct {
+// Admission rules on the actions that peers forward. Set the exported fields before use.
+type Admission struct {
 	Admit func(ctx context.Context, action []byte) (answer []byte, seq uint64, err error) // nil: all are admitted
-	Check actionCheck
-	tasks *tasks.Runner
+	Check Check
+	Tasks *tasks.Runner
 
 	budgets peerwork.Budgets
 	batches peerset.Tally
 }
 
-// maxPeerBatches bounds the batches of one peer's lane at the leader; package p2p bounds all its requests. A batch
+// MaxPeerBatches bounds the batches of one peer's lane at the leader; package p2p bounds all its requests. A batch
 // outlasts a call that has timed out, so an honest peer can reach the bound, and is only refused.
-const maxPeerBatches = wire.MaxPacedForwards + wire.MaxForwards
+const MaxPeerBatches = wire.MaxPacedForwards + wire.MaxForwards
 
-// serveSubmit queues another node's actions here, where raft leads, and waits
+// Serve queues another node's actions here, where raft leads, and waits
 // for all answers.
-func (a *admission) serveSubmit(ctx context.Context, q *proposer, from string, body []byte, watched bool) ([]byte, error) {
-	lane := laneOf(from, watched)
-	if err := a.batches.Enter(lane, maxPeerBatches); err != nil {
+func (a *Admission) Serve(ctx context.Context, q *Proposer, from string, body []byte, watched bool) ([]byte, error) {
+	lane := LaneOf(from, watched)
+	if err := a.batches.Enter(lane, MaxPeerBatches); err != nil {
 		return nil, err
 	}
 	defer a.batches.Leave(lane)
 	r := wire.NewReader(body)
-	batch := make([]*pending, r.Uvarint(wire.MaxForward))
+	batch := make([]*Pending, r.Uvarint(wire.MaxForward))
 	for i := range batch {
 		action := r.Bytes()
 		if len(action) > wire.MaxActionBytes {
 			return nil, wire.ErrRequest
 		}
-		batch[i] = newPending(action)
-		batch[i].from, batch[i].watched = from, watched
+		batch[i] = NewPending(action)
+		batch[i].From, batch[i].Watched = from, watched
 	}
 	if err := r.End(); err != nil {
 		return nil, wire.ErrRequest
 	}
-	if err := q.accepts(lane); err != nil { // before signatures are verified and quotas charged
+	if err := q.Accepts(lane); err != nil { // before signatures are verified and quotas charged
 		return nil, err
 	}
-	if err := q.add(a.admit(ctx, batch)...); err != nil {
+	if err := q.Add(a.admit(ctx, batch)...); err != nil {
 		return nil, err
 	}
 	results := make([]wire.Result, len(batch))
 	for i, w := range batch {
 		select {
-		case results[i] = <-w.done:
+		case results[i] = <-w.Done:
 		case <-ctx.Done():
 			return nil, machine.Refuse(wire.CodeUnavailable, "ask again under the same id", "the leader is stopping")
-		case <-a.tasks.Ctx.Done():
+		case <-a.Tasks.Ctx.Done():
 			return nil, machine.Refuse(wire.CodeUnavailable, "ask again under the same id", "the leader is stopping")
 		}
 	}
@@ -72,7 +72,7 @@ func (a *admission) serveSubmit(ctx context.Context, q *proposer, from string, b
 
 // admit answers those of a batch that are refused or were ordered before, and
 // returns the others.
-func (a *admission) admit(ctx context.Context, batch []*pending) []*pending {
+func (a *Admission) admit(ctx context.Context, batch []*Pending) []*Pending {
 	if a.Admit == nil {
 		return batch
 	}
@@ -81,18 +81,18 @@ func (a *admission) admit(ctx context.Context, batch []*pending) []*pending {
 	answered := make([]bool, len(batch))
 	for i, w := range batch {
 		each.Go(func() error {
-			answer, seq, err := a.Admit(ctx, w.action)
-			if err != nil && a.mustOrder(w, err) {
+			answer, seq, err := a.Admit(ctx, w.Action)
+			if err != nil && a.MustOrder(w, err) {
 				return nil
 			}
 			if answered[i] = answer != nil || err != nil; answered[i] {
-				w.done <- wire.Result{Answer: answer, Seq: seq, Err: err}
+				w.Done <- wire.Result{Answer: answer, Seq: seq, Err: err}
 			}
 			return nil
 		})
 	}
 	_ = each.Wait() // never errs
-	var left []*pending
+	var left []*Pending
 	for i, w := range batch {
 		if !answered[i] {
 			left = append(left, w)
@@ -101,27 +101,27 @@ func (a *admission) admit(ctx context.Context, batch []*pending) []*pending {
 	return left
 }
 
-// mustOrder reports whether a leader queues an action although Admit has refused it for
+// MustOrder reports whether a leader queues an action although Admit has refused it for
 // now. Admit counts what never reaches the state, so a Byzantine node could provoke a refusal that
 // the voters take for censorship. The voters' own check decides then.
-func (a *admission) mustOrder(w *pending, refusal error) bool {
+func (a *Admission) MustOrder(w *Pending, refusal error) bool {
 	r, refused := machine.IsRefusal(refusal)
 	if a.Check == nil || !refused {
 		return false
 	}
 	admitted := func() bool {
-		answer, _, err := a.Check(w.action, refusal)
+		answer, _, err := a.Check(w.Action, refusal)
 		return answer == nil && err == nil
 	}
 	overQuota, began := r.Code == machine.CodeOverQuota, time.Now()
 	switch {
-	case overQuota && w.watched:
+	case overQuota && w.Watched:
 		return admitted()
 	case overQuota: // voters of release 0.4.0 do not mark what they watch
-		return a.budgets.Spend(peerwork.Exceptions, w.lane(), 1, began) && admitted()
-	case r.Passes() && w.watched: // the check may need a trial, so its milliseconds count too
-		defer func() { a.budgets.Charge(peerwork.Exceptions, w.lane(), int(time.Since(began).Milliseconds()), began) }()
-		return a.budgets.Spend(peerwork.Exceptions, w.lane(), 1, began) && admitted()
+		return a.budgets.Spend(peerwork.Exceptions, w.Lane(), 1, began) && admitted()
+	case r.Passes() && w.Watched: // the check may need a trial, so its milliseconds count too
+		defer func() { a.budgets.Charge(peerwork.Exceptions, w.Lane(), int(time.Since(began).Milliseconds()), began) }()
+		return a.budgets.Spend(peerwork.Exceptions, w.Lane(), 1, began) && admitted()
 	}
 	return false
 }

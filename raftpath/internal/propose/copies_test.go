@@ -1,4 +1,4 @@
-package raftpath
+package propose
 
 import (
 	"fmt"
@@ -11,18 +11,18 @@ import (
 
 // These tests check that all offers of one action share one place in the log.
 
-func servingProposer() *proposer { return &proposer{serving: true, taken: map[uint64]*copies{}} }
+func servingProposer() *Proposer { return &Proposer{serving: true, taken: map[uint64]*copies{}} }
 
-func (q *proposer) offer(from, action string, watched bool) *pending {
-	p := newPending([]byte(action))
-	p.from, p.watched = from, watched
+func (q *Proposer) offer(from, action string, watched bool) *Pending {
+	p := NewPending([]byte(action))
+	p.From, p.Watched = from, watched
 	q.enqueue(p)
 	return p
 }
 
-func actionsOf(batch []*pending) (actions []string) {
+func actionsOf(batch []*Pending) (actions []string) {
 	for _, p := range batch {
-		actions = append(actions, string(p.action))
+		actions = append(actions, string(p.Action))
 	}
 	return actions
 }
@@ -38,7 +38,7 @@ func TestAWatchedActionOvertakesItsCopyInALongQueueAndIsOrderedOnce(t *testing.T
 		all = append(all, actionsOf(batch)...)
 		q.refuse(batch, wire.ErrStopped)
 	}
-	if len(all) != 2*wire.MaxBatch+1 || all[1] != "x" || len(buried.done) != 1 || len(watched.done) != 1 {
+	if len(all) != 2*wire.MaxBatch+1 || all[1] != "x" || len(buried.Done) != 1 || len(watched.Done) != 1 {
 		t.Errorf("%d actions are ordered, and x is number %d", len(all), slices.Index(all, "x"))
 	}
 }
@@ -53,7 +53,7 @@ func TestDeferredWatchedActionsTakeTurnsInBeingFirstAndOthersGoBack(t *testing.T
 	q.offer("honest", "watched", true)
 	var first []string
 	for batch := q.take(); len(batch) > 0; batch = q.take() {
-		first = append(first, string(batch[0].action))
+		first = append(first, string(batch[0].Action))
 		q.answer(batch[0], wire.Result{})
 		var deferred []int
 		for i := 1; i < len(batch); i++ {
@@ -64,7 +64,7 @@ func TestDeferredWatchedActionsTakeTurnsInBeingFirstAndOthersGoBack(t *testing.T
 	if want := []string{"heavy 0", "watched", "heavy 1", "heavy 2", "heavy 3", "heavy 4"}; !slices.Equal(first, want) {
 		t.Errorf("the entries begin with %q", first)
 	}
-	if r := <-ordinary.done; wire.CodeOf(r.Err) != machine.CodeBusy {
+	if r := <-ordinary.Done; wire.CodeOf(r.Err) != machine.CodeBusy {
 		t.Errorf("the ordinary action gets %v", r.Err)
 	}
 }
@@ -73,8 +73,8 @@ func TestALeaderThatStopsDoesNotDenyAnActionThatIsInAnEntry(t *testing.T) {
 	q := servingProposer()
 	proposed := q.offer("a", "x", false)
 	q.offer("b", "x", true)
-	q.queue.take(1, wire.MaxBatchBytes, claim)
-	if q.refuseQueued(wire.NotLeader("")); len(proposed.done) > 0 {
-		t.Errorf("it gets %v", (<-proposed.done).Err)
+	q.queue.Take(1, wire.MaxBatchBytes, claim)
+	if q.refuseQueued(wire.NotLeader("")); len(proposed.Done) > 0 {
+		t.Errorf("it gets %v", (<-proposed.Done).Err)
 	}
 }

@@ -1,4 +1,4 @@
-package raftpath
+package propose
 
 import (
 	"context"
@@ -12,20 +12,20 @@ import (
 
 // One goroutine decides when the next entry is due. Other goroutines only add to its queue.
 
-// proposer turns the actions that arrive while this node leads into entries:
+// Proposer turns the actions that arrive while this node leads into entries:
 // at once when nothing is under way, and together while something is, so that
 // many clients share one disk flush.
-type proposer struct {
-	proposerConfig
+type Proposer struct {
+	Config
 	wake chan struct{}
 
 	mu      sync.Mutex
 	serving bool
 	full    bool // the overlay takes no more
-	queue   queue
+	queue   Queue
 	filling time.Time          // since when the queue has had actions
 	taken   map[uint64]*copies // queued or proposed, by hash
-	maxAge  time.Duration      // see tickIfOlder; 0: nobody has asked
+	maxAge  time.Duration      // see TickIfOlder; 0: nobody has asked
 
 	// Owned by serve.
 	last     machine.Stamp // of the newest entry proposed or applied
@@ -39,82 +39,83 @@ type proposer struct {
 // clockEvery is how often a leader compares its next deadline with the clock: timers miss a suspend or a clock step.
 const clockEvery = time.Second
 
-// tickAgain is the pause before a tick that follows one which changed nothing.
-const tickAgain = 100 * time.Millisecond
+// TickAgain is the pause before a tick that follows one which changed nothing.
+const TickAgain = 100 * time.Millisecond
 
-// newProposer returns a proposer that refuses actions until Serve runs.
-func newProposer(cfg proposerConfig) *proposer {
-	return &proposer{
-		proposerConfig: cfg,
-		taken:          map[uint64]*copies{},
-		wake:           make(chan struct{}, 1),
-		landed:         make(chan bool, maxFlights),
+// New returns a proposer that refuses actions until Serve runs.
+func New(cfg Config) *Proposer {
+	return &Proposer{
+		Config: cfg,
+		taken:  map[uint64]*copies{},
+		wake:   make(chan struct{}, 1),
+		landed: make(chan bool, maxFlights),
 	}
 }
 
-// accepts refuses as add would, for the actions of a lane.
-func (q *proposer) accepts(lane string) error {
+// Accepts refuses as add would, for the actions of a lane.
+func (q *Proposer) Accepts(lane string) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	return q.refusal(lane)
 }
 
 // refusal is why no actions of a lane are queued now, or nil. The caller holds mu.
-func (q *proposer) refusal(lane string) error {
+func (q *Proposer) refusal(lane string) error {
 	if !q.serving || q.Raft.Closed() {
 		return wire.NotLeader(q.Raft.Leader())
 	}
 	if q.full {
-		return machine.Refuse(machine.CodeBusy, "try again later; if it lasts, see with `deliberd status` which voters do not sign",
+		return machine.Refuse(machine.CodeBusy,
+			"try again later; if it lasts, see with `deliberd status` which voters do not sign",
 			"too many entries wait to be attested").With("wait_ms", 1000)
 	}
 	if q.Room() != store.Enough {
-		if q.cramped() || q.Voters == 1 {
+		if q.Cramped() || q.Voters == 1 {
 			return wire.NoRoom()
 		}
 		return wire.NotLeader("") // it hands over soon
 	}
-	return q.queue.room(lane)
+	return q.queue.Room(lane)
 }
 
-// add queues actions of one lane; it refuses when this node does not lead.
-func (q *proposer) add(ps ...*pending) error {
+// Add queues actions of one lane; it refuses when this node does not lead.
+func (q *Proposer) Add(ps ...*Pending) error {
 	if len(ps) == 0 {
 		return nil
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if err := q.refusal(ps[0].lane()); err != nil {
+	if err := q.refusal(ps[0].Lane()); err != nil {
 		return err
 	}
-	if q.queue.length == 0 {
+	if q.queue.Length == 0 {
 		q.filling = time.Now()
 	}
 	for _, p := range ps {
 		q.enqueue(p)
 	}
-	q.rouse()
+	q.Rouse()
 	return nil
 }
 
-// rouse has Serve check again whether an entry is due. It does not block.
-func (q *proposer) rouse() {
+// Rouse has Serve check again whether an entry is due. It does not block.
+func (q *Proposer) Rouse() {
 	select {
 	case q.wake <- struct{}{}:
 	default:
 	}
 }
 
-// tickIfOlder has an entry proposed, unless the last one is more recent than maxAge.
-func (q *proposer) tickIfOlder(maxAge time.Duration) {
+// TickIfOlder has an entry proposed, unless the last one is more recent than maxAge.
+func (q *Proposer) TickIfOlder(maxAge time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.maxAge = maxAge
-	q.rouse()
+	q.Rouse()
 }
 
-// demanded reports whether tickIfOlder has asked for an entry that is not under way.
-func (q *proposer) demanded() bool {
+// demanded reports whether TickIfOlder has asked for an entry that is not under way.
+func (q *Proposer) demanded() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	maxAge := q.maxAge
@@ -123,7 +124,7 @@ func (q *proposer) demanded() bool {
 }
 
 // refuse answers a batch with an error.
-func (q *proposer) refuse(batch []*pending, err error) {
+func (q *Proposer) refuse(batch []*Pending, err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for _, p := range batch {
@@ -131,14 +132,14 @@ func (q *proposer) refuse(batch []*pending, err error) {
 	}
 }
 
-// serve takes actions for as long as ctx lasts and this node leads.
-func (q *proposer) serve(ctx context.Context) {
+// Serve takes actions for as long as ctx lasts and this node leads.
+func (q *Proposer) Serve(ctx context.Context) {
 	term, ok := q.settle(ctx)
 	if !ok {
 		return
 	}
 	q.Raft.Release() // Raft does not deliver again what this node has applied as a follower
-	q.log.Info("leading", "term", term)
+	q.Log.Info("leading", "term", term)
 	q.open(true)
 	defer func() {
 		q.open(false)
@@ -162,14 +163,14 @@ func (q *proposer) serve(ctx context.Context) {
 			due = true
 		case q.settled = <-q.landed:
 			if q.flights--; q.flights == 0 {
-				q.last = q.state.At().Stamp // the Applier may have set it back
+				q.last = q.State.At().Stamp // the Applier may have set it back
 			}
 		}
 		if due && q.flights == 0 {
 			due = q.due()
 		}
 		if q.holdBack() {
-			tick.Reset(tickAgain)
+			tick.Reset(TickAgain)
 			continue
 		}
 		if wait := q.gathering(); wait > 0 {
@@ -186,8 +187,8 @@ func (q *proposer) serve(ctx context.Context) {
 }
 
 // holdBack reports whether nothing may be proposed now, and refuses what waits then.
-func (q *proposer) holdBack() bool {
-	full, closed := q.state.Backlog() >= 1, q.Raft.Closed()
+func (q *Proposer) holdBack() bool {
+	full, closed := q.State.Backlog() >= 1, q.Raft.Closed()
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.full = full; full || closed {
@@ -199,12 +200,12 @@ func (q *proposer) holdBack() bool {
 // settle waits until everything that earlier leaders committed is applied
 // here and an entry of this term is committed: only then is the last stamp
 // known, and only then may this node answer for the log.
-func (q *proposer) settle(ctx context.Context) (term uint64, ok bool) {
+func (q *Proposer) settle(ctx context.Context) (term uint64, ok bool) {
 	poll := time.NewTicker(time.Millisecond)
 	defer poll.Stop()
 	for {
 		if term, ok = q.Raft.Settled(); ok {
-			q.last = q.state.At().Stamp
+			q.last = q.State.At().Stamp
 			return term, true
 		}
 		select {
@@ -216,7 +217,7 @@ func (q *proposer) settle(ctx context.Context) (term uint64, ok bool) {
 }
 
 // open begins or ends taking actions; those that wait at the end were not ordered.
-func (q *proposer) open(serving bool) {
+func (q *Proposer) open(serving bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.serving = serving; !serving {
@@ -225,7 +226,7 @@ func (q *proposer) open(serving bool) {
 }
 
 // refuseQueued answers the actions that are in no entry. The caller holds mu.
-func (q *proposer) refuseQueued(err error) {
+func (q *Proposer) refuseQueued(err error) {
 	for _, p := range q.queue.drain() {
 		if claim(p) {
 			q.answer(p, wire.Result{Err: err})
@@ -234,40 +235,40 @@ func (q *proposer) refuseQueued(err error) {
 }
 
 // now is the stamp of an entry proposed now.
-func (q *proposer) now() machine.Stamp { return max(q.Clock(), q.last) }
+func (q *Proposer) now() machine.Stamp { return max(q.Clock(), q.last) }
 
 // next is when time alone has something to do.
-func (q *proposer) next() (at machine.Stamp, ok bool) {
-	at, ok, err := q.state.NextDue()
+func (q *Proposer) next() (at machine.Stamp, ok bool) {
+	at, ok, err := q.State.NextDue()
 	if err != nil {
-		q.log.Error("next tick", "err", err)
+		q.Log.Error("next tick", "err", err)
 		return 0, false
 	}
 	return at, ok
 }
 
-func (q *proposer) due() bool {
+func (q *Proposer) due() bool {
 	at, ok := q.next()
 	return ok && at <= q.now()
 }
 
 // untilDue is how long to wait before asking whether a tick is due: not at all
 // while entries work off what has fallen due, a share each.
-func (q *proposer) untilDue() time.Duration {
+func (q *Proposer) untilDue() time.Duration {
 	at, ok := q.next()
 	if !ok {
 		return time.Hour
 	}
 	wait := time.Duration(min(max(int64(at-q.now()), 0), time.Hour.Milliseconds())) * time.Millisecond
 	if q.ticking && !q.settled && at <= q.last {
-		return max(wait, tickAgain) // the tick left it due: do not spin
+		return max(wait, TickAgain) // the tick left it due: do not spin
 	}
 	return wait
 }
 
-// waiting is the number of queued actions.
-func (q *proposer) waiting() int {
+// Waiting is the number of queued actions.
+func (q *Proposer) Waiting() int {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.queue.length
+	return q.queue.Length
 }

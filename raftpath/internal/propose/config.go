@@ -1,4 +1,4 @@
-package raftpath
+package propose
 
 import (
 	"log/slog"
@@ -15,8 +15,8 @@ import (
 
 // A proposer reaches Raft and the state only through what is declared here.
 
-// proposerRaft is the run of Raft in which a proposer works.
-type proposerRaft interface {
+// Raft is the run of Raft in which a proposer works.
+type Raft interface {
 	// Leader is empty if none is known.
 	Leader() string
 	// Closed reports whether the group's last entry is applied.
@@ -31,8 +31,8 @@ type proposerRaft interface {
 	RoundTrip(followers int) time.Duration
 }
 
-// proposerState is what a proposer reads of the applied state.
-type proposerState interface {
+// State is what a proposer reads of the applied state.
+type State interface {
 	At() apply.Position
 	Final() uint64
 	Backlog() float64
@@ -40,28 +40,28 @@ type proposerState interface {
 	Try(entry []byte) apply.Outcome
 }
 
-// actionCheck is raftpath.Config.Check. It is nil at a node that cannot rule on actions itself.
-type actionCheck func(action []byte, refusal error) (answer []byte, seq uint64, err error)
+// Check is raftpath.Config.Check. It is nil at a node that cannot rule on actions itself.
+type Check func(action []byte, refusal error) (answer []byte, seq uint64, err error)
 
-// proposerConfig is what a proposer needs.
-type proposerConfig struct {
-	Raft   proposerRaft
-	state  proposerState
+// Config is what a proposer needs.
+type Config struct {
+	Raft   Raft
+	State  State
 	Voters int
-	log    *slog.Logger
+	Log    *slog.Logger
 
 	Encode    func(stamp machine.Stamp, actions [][]byte) []byte
-	Check     actionCheck
+	Check     Check
 	Clock     func() machine.Stamp
 	Ticker    func(period time.Duration) (ticks <-chan time.Time, stop func())
 	RawStamps bool // an entry gets the clock's time even if that goes back
 
 	Room      func() store.Room    // of this node's disk
-	cramped   func() bool          // no other voter has room either
-	hurried   func() bool          // the voters attest each entry at once
-	careful   func() bool          // this leader has used up its allowance for unpaid actions
-	pieceCost func() time.Duration // of a write or an apply on this node
+	Cramped   func() bool          // no other voter has room either
+	Hurried   func() bool          // the voters attest each entry at once
+	Careful   func() bool          // this leader has used up its allowance for unpaid actions
+	PieceCost func() time.Duration // of a write or an apply on this node
 
-	// tamper runs before actions are proposed, and may answer them instead. Only tests store a function in it.
-	tamper *atomic.Pointer[func() *wire.Result]
+	// Tamper runs before actions are proposed, and may answer them instead. Only tests store a function in it.
+	Tamper *atomic.Pointer[func() *wire.Result]
 }

@@ -1,4 +1,4 @@
-package raftpath
+package propose
 
 import (
 	"time"
@@ -29,20 +29,20 @@ const (
 )
 
 // pace is the least time between overlapping entries, and how many of those fit into a round trip.
-func (q *proposer) pace() (spacing time.Duration, perTrip int) {
+func (q *Proposer) pace() (spacing time.Duration, perTrip int) {
 	trip := q.Raft.RoundTrip(quorum.Q(q.Voters) - 1)
 	spacing = max(q.forVoters(spacingLeast), trip/maxFlights)
 	return min(spacing, gatherLimit), int(trip / spacing)
 }
 
 // forVoters scales a wait to the size of the group.
-func (q *proposer) forVoters(ofFour time.Duration) time.Duration {
-	limit := min(max(gatherLimit, gatherCosts*q.pieceCost()), gatherCeiling)
+func (q *Proposer) forVoters(ofFour time.Duration) time.Duration {
+	limit := min(max(gatherLimit, gatherCosts*q.PieceCost()), gatherCeiling)
 	return min(ofFour*time.Duration(max(4, q.Voters))/4, limit)
 }
 
 // gathering is how much longer the next entry waits; not positive if it does not.
-func (q *proposer) gathering() time.Duration {
+func (q *Proposer) gathering() time.Duration {
 	actions, bytes, waited := q.queued()
 	if actions == 0 || actions >= wire.MaxBatch/2 || bytes >= wire.MaxBatchBytes/2 {
 		return 0
@@ -58,16 +58,16 @@ func (q *proposer) gathering() time.Duration {
 }
 
 // awaited is how many entries are not final yet, while the voters attest each one at once. Otherwise it is 0.
-func (q *proposer) awaited() int {
-	if !q.hurried() {
+func (q *Proposer) awaited() int {
+	if !q.Hurried() {
 		return 0
 	}
-	final := q.state.Final()
-	return q.flights + int(max(q.state.At().Seq, final)-final)
+	final := q.State.Final()
+	return q.flights + int(max(q.State.At().Seq, final)-final)
 }
 
-func (q *proposer) queued() (actions, bytes int, waited time.Duration) {
+func (q *Proposer) queued() (actions, bytes int, waited time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.queue.length, q.queue.bytes(), time.Since(q.filling)
+	return q.queue.Length, q.queue.Bytes(), time.Since(q.filling)
 }

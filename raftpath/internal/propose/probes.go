@@ -1,13 +1,13 @@
-package raftpath
+package propose
 
 // Only raftpath's tests of whole clusters call these methods, so that they need no access to private locks.
 
 // Park queues an action without waking the proposer, even if this node does not lead.
-func (q *proposer) Park(p *pending) {
+func (q *Proposer) Park(p *Pending) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.enqueue(p)
 }
 
 // Roused reports whether a signal waits for Serve.
-func (q *proposer) Roused() bool { return len(q.wake) > 0 }
+func (q *Proposer) Roused() bool { return len(q.wake) > 0 }

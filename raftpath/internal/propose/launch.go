@@ -1,4 +1,4 @@
-package raftpath
+package propose
 
 import (
 	"errors"
@@ -14,9 +14,9 @@ import (
 // A batch leaves the queue as one entry, and that entry's outcome answers its actions.
 
 // launch proposes what waits, or a tick if that is due.
-func (q *proposer) launch(tick bool) {
+func (q *Proposer) launch(tick bool) {
 	for q.flights < maxFlights {
-		careful := q.careful()
+		careful := q.Careful()
 		if careful && q.flights > 0 {
 			return
 		}
@@ -31,28 +31,28 @@ func (q *proposer) launch(tick bool) {
 		if careful && len(batch) > 0 {
 			batch = q.sift(batch, stamp)
 			tick = tick || wire.Millis(stamp-q.last) >= time.Second // voters check refusals against the last entry's time
-			q.rouse()
+			q.Rouse()
 		}
 		if len(batch) == 0 && (!tick || q.flights > 0) {
 			return
 		}
 		q.ticking = len(batch) == 0
 		q.last, tick = max(q.last, stamp), false
-		future := q.propose(batch, stamp)
+		future := q.Propose(batch, stamp)
 		q.flights, q.launched = q.flights+1, time.Now()
 		go func() {
 			q.landed <- q.land(future, batch)
 		}()
 		if q.gathering() > 0 {
-			q.rouse()
+			q.Rouse()
 			return
 		}
 	}
 }
 
 // tampered reports whether the test build has answered a batch instead of proposing it.
-func (q *proposer) tampered(batch []*pending) bool {
-	tamper := q.tamper.Load()
+func (q *Proposer) tampered(batch []*Pending) bool {
+	tamper := q.Tamper.Load()
 	if tamper == nil || len(batch) == 0 {
 		return false
 	}
@@ -66,29 +66,29 @@ func (q *proposer) tampered(batch []*pending) bool {
 }
 
 // take removes one entry's actions from the queue.
-func (q *proposer) take() []*pending {
+func (q *Proposer) take() []*Pending {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.queue.take(wire.MaxBatch, wire.MaxBatchBytes, claim)
+	return q.queue.Take(wire.MaxBatch, wire.MaxBatchBytes, claim)
 }
 
-// propose hands one entry to raft.
-func (q *proposer) propose(batch []*pending, stamp machine.Stamp) raft.ApplyFuture {
+// Propose hands one entry to raft.
+func (q *Proposer) Propose(batch []*Pending, stamp machine.Stamp) raft.ApplyFuture {
 	return q.Raft.Apply(q.encode(batch, stamp))
 }
 
-func (q *proposer) encode(batch []*pending, stamp machine.Stamp) []byte {
+func (q *Proposer) encode(batch []*Pending, stamp machine.Stamp) []byte {
 	actions := make([][]byte, len(batch))
 	for i, p := range batch {
-		actions[i] = p.action
+		actions[i] = p.Action
 	}
 	return q.Encode(stamp, actions)
 }
 
 // land waits for an entry's outcome and answers those who wait for it. It
 // reports whether the entry did something that was due.
-func (q *proposer) land(f raft.ApplyFuture, batch []*pending) (settled bool) {
-	err := raftError(f.Error())
+func (q *Proposer) land(f raft.ApplyFuture, batch []*Pending) (settled bool) {
+	err := RaftError(f.Error())
 	var outcome *apply.Outcome
 	if err == nil {
 		switch r := f.Response().(type) {
@@ -119,13 +119,14 @@ func (q *proposer) land(f raft.ApplyFuture, batch []*pending) (settled bool) {
 	return outcome.Settled
 }
 
-// raftError says what an error of raft.Apply means for the entry: not
+// RaftError says what an error of raft.Apply means for the entry: not
 // ordered, or not known.
-func raftError(err error) error {
+func RaftError(err error) error {
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrEnqueueTimeout), errors.Is(err, raft.ErrLeadershipTransferInProgress):
+	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrEnqueueTimeout), errors.Is(err,
+		raft.ErrLeadershipTransferInProgress):
 		return machine.Refuse(wire.CodeNotLeader, "ask the leader", "the entry was not ordered: %v", err)
 	}
 	return machine.Refuse(wire.CodeUnavailable, "ask again under the same id",
@@ -135,8 +136,8 @@ func raftError(err error) error {
 // sift answers the actions of a batch that no quota would pay for, and returns the others. No
 // entry is under way, so the trial sees the state that the entry will. The answers are those
 // that other voters find for themselves; an action without one is offered again.
-func (q *proposer) sift(batch []*pending, stamp machine.Stamp) (paid []*pending) {
-	trial := q.state.Try(q.encode(batch, stamp))
+func (q *Proposer) sift(batch []*Pending, stamp machine.Stamp) (paid []*Pending) {
+	trial := q.State.Try(q.encode(batch, stamp))
 	q.mu.Lock()
 	q.carryOver(batch, trial.Deferred)
 	q.mu.Unlock()
@@ -151,7 +152,7 @@ func (q *proposer) sift(batch []*pending, stamp machine.Stamp) (paid []*pending)
 		}
 		var r wire.Result
 		if q.Check != nil {
-			r.Answer, r.Seq, r.Err = q.Check(w.action, refusal)
+			r.Answer, r.Seq, r.Err = q.Check(w.Action, refusal)
 		}
 		if r.Answer == nil && r.Err == nil {
 			r.Err = machine.Refuse(wire.CodeNotReady, "try again", "the action would be refused in the next entry")

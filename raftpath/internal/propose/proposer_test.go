@@ -1,4 +1,4 @@
-package raftpath
+package propose
 
 import (
 	"testing"
@@ -15,8 +15,8 @@ import (
 
 // fakeNode is the Raft and the state of a proposer that proposes nothing.
 type fakeNode struct {
-	proposerRaft
-	proposerState
+	Raft
+	State
 	applied, final uint64
 	due            machine.Stamp
 	cost           time.Duration
@@ -31,15 +31,15 @@ func (n *fakeNode) At() apply.Position                    { return apply.Positio
 func (n *fakeNode) Final() uint64                         { return n.final }
 func (n *fakeNode) NextDue() (machine.Stamp, bool, error) { return n.due, n.due > 0, nil }
 
-func (n *fakeNode) newProposer() *proposer {
-	return newProposer(proposerConfig{
+func (n *fakeNode) newProposer() *Proposer {
+	return New(Config{
 		Raft:      n,
-		state:     n,
+		State:     n,
 		Voters:    4,
 		Clock:     func() machine.Stamp { return machine.Stamp(time.Now().UnixMilli()) },
 		Room:      func() store.Room { return store.Enough },
-		hurried:   func() bool { return !n.unhurried },
-		pieceCost: func() time.Duration { return n.cost },
+		Hurried:   func() bool { return !n.unhurried },
+		PieceCost: func() time.Duration { return n.cost },
 	})
 }
 
@@ -55,8 +55,8 @@ func TestALeaderDoesNotSpinOnWhatATickLeavesDue(t *testing.T) {
 	}{
 		{"not due yet", at - 1000, false, time.Second},
 		{"due", at, false, 0},
-		{"left due by a tick of its moment", at, true, tickAgain},
-		{"left due by a later tick", at + 5, true, tickAgain},
+		{"left due by a tick of its moment", at, true, TickAgain},
+		{"left due by a later tick", at + 5, true, TickAgain},
 		{"due soon after a tick", at - 10, true, 10 * time.Millisecond},
 	} {
 		p := node.newProposer()
@@ -69,24 +69,24 @@ func TestALeaderDoesNotSpinOnWhatATickLeavesDue(t *testing.T) {
 
 func TestWhoWaitsWhenTheNodeStopsLeadingIsToldThatNothingWasOrdered(t *testing.T) {
 	q := new(fakeNode).newProposer()
-	if err := q.add(newPending([]byte("early"))); code(err) != wire.CodeNotLeader {
+	if err := q.Add(NewPending([]byte("early"))); code(err) != wire.CodeNotLeader {
 		t.Errorf("before it serves: %v", err)
 	}
 	q.open(true)
-	w := newPending([]byte("waits"))
-	if err := q.add(w); err != nil {
+	w := NewPending([]byte("waits"))
+	if err := q.Add(w); err != nil {
 		t.Fatal(err)
 	}
 	q.open(false)
 	select {
-	case r := <-w.done:
+	case r := <-w.Done:
 		if code(r.Err) != wire.CodeNotLeader {
 			t.Errorf("%v", r.Err)
 		}
 	default:
 		t.Error("it still waits")
 	}
-	if q.queue.length != 0 {
+	if q.queue.Length != 0 {
 		t.Error("it is ordered at the next opportunity all the same")
 	}
 }

@@ -1,4 +1,4 @@
-package raftpath
+package propose
 
 import (
 	"bytes"
@@ -15,7 +15,7 @@ import (
 // long, and it takes one place in the log. proposer.mu guards them.
 type copies struct {
 	hash     uint64
-	offers   []*pending
+	offers   []*Pending
 	proposed bool // or answered: the offers that are still queued are skipped
 }
 
@@ -27,48 +27,49 @@ var actionSeed = maphash.MakeSeed()
 // enqueue queues an offer, or lets it wait for an earlier one of the same action. A watched
 // offer always gets a turn of its own: a Byzantine node may have put the earlier one behind a
 // long queue. The caller holds mu.
-func (q *proposer) enqueue(p *pending) {
-	hash := maphash.Bytes(actionSeed, p.action)
+func (q *Proposer) enqueue(p *Pending) {
+	hash := maphash.Bytes(actionSeed, p.Action)
 	c := q.taken[hash]
-	first := c == nil || len(c.offers) >= maxCopies || !bytes.Equal(c.offers[0].action, p.action)
+	first := c == nil || len(c.offers) >= maxCopies || !bytes.Equal(c.offers[0].Action, p.Action)
 	if first {
 		c = &copies{hash: hash}
 		q.taken[hash] = c
 	}
 	p.copies, c.offers = c, append(c.offers, p)
-	if first || p.watched && !c.proposed {
-		q.queue.push(p)
+	if first || p.Watched && !c.proposed {
+		q.queue.Push(p)
 	}
 }
 
 // claim reports whether an offer is the one that takes its action into an entry.
-func claim(p *pending) bool {
+func claim(p *Pending) bool {
 	claimed := !p.copies.proposed
 	p.copies.proposed = true
 	return claimed
 }
 
 // answer ends the wait of all offers of an action. The caller holds mu.
-func (q *proposer) answer(p *pending, r wire.Result) {
+func (q *Proposer) answer(p *Pending, r wire.Result) {
 	c := p.copies
 	if q.taken[c.hash] == c {
 		delete(q.taken, c.hash)
 	}
 	for _, offer := range c.offers {
-		offer.done <- r
+		offer.Done <- r
 	}
 	c.offers, c.proposed = nil, true
 }
 
-var errDeferred = machine.Refuse(machine.CodeBusy, "send the same action again", "the entry had no work left for the action").With("wait_ms", 100)
+var errDeferred = machine.Refuse(machine.CodeBusy, "send the same action again",
+	"the entry had no work left for the action").With("wait_ms", 100)
 
 // carryOver handles the actions of a batch that its entry had no work left for. Watched ones
 // begin the next entry, in their order, so each is first after a bounded number of entries.
 // The others go back to their nodes, or they would hold up cheap actions. The caller holds mu.
-func (q *proposer) carryOver(batch []*pending, deferred []int) {
+func (q *Proposer) carryOver(batch []*Pending, deferred []int) {
 	for _, position := range slices.Backward(deferred) {
 		p := batch[position]
-		watched := slices.DeleteFunc(slices.Clone(p.copies.offers), func(o *pending) bool { return !o.watched })
+		watched := slices.DeleteFunc(slices.Clone(p.copies.offers), func(o *Pending) bool { return !o.Watched })
 		if len(watched) == 0 || !q.serving {
 			q.answer(p, wire.Result{Err: errDeferred})
 			continue

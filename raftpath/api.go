@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -231,4 +232,4 @@ type Head struct {
 }
 
 // Sender is who has signed an action, and who answers for them.
-type Sender = actionSender
+type Sender = submit.Sender

@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -21,7 +22,7 @@ type leak struct {
 	index, term uint64
 	seq         uint64
 	heard       atomic.Uint64 // the last entry that OnApplied has had at any node
-	waiter      *waiter
+	waiter      *submit.Waiter
 }
 
 func newLeak(t *testing.T, fixed bool) *leak {
@@ -40,7 +41,7 @@ func newLeak(t *testing.T, fixed bool) *leak {
 	l.from.path.mute(true)
 	x, at := l.to.path.running(), l.to.path.state.At()
 	l.index, l.term, l.seq = x.r.LastIndex()+1, x.r.CurrentTerm(), at.Seq+1
-	l.waiter = l.to.path.submitter.waits.add([]byte("leaked"), nil)
+	l.waiter = l.to.path.submitter.Waits.Add([]byte("leaked"), nil)
 	l.send(l.index-1, l.index-1, &raft.Log{Term: l.term, Data: encodeEntry(0, 0, at.Stamp, [][]byte{[]byte("leaked")})})
 	if fixed {
 		eventually(t, "the entry to be applied", func() bool { return x.cursor.Load().Index == l.index })
@@ -136,7 +137,7 @@ func TestAReplayedEntryStillWaitsForItsCommit(t *testing.T) {
 	if !l.to.replays(head) {
 		t.Fatal("the entry was applied and not synced")
 	}
-	l.waiter = l.to.path.submitter.waits.add([]byte("leaked"), nil)
+	l.waiter = l.to.path.submitter.Waits.Add([]byte("leaked"), nil)
 	l.begin(l.fixedGroup(), l.to)
 	if got := l.shows(); got != hidden {
 		t.Fatalf("before the commit: %s", got)

@@ -23,7 +23,7 @@ func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([
 		}
 		return p.admission.Serve(ctx, x.lead, from, body, watched)
 	case wire.AskRead:
-		index, err := p.reads.leaderIndex(ctx)
+		index, err := p.reads.LeaderIndex(ctx)
 		if err != nil {
 			return nil, err
 		}

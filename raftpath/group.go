@@ -163,8 +163,8 @@ func (p *Path) setGroup(g Group) {
 func (p *Path) leaveRaft() error {
 	err := p.stopRaft()
 	p.hear("", 0)
-	p.calls.keepOnly("")
-	p.submitter.waits.restart()
+	p.calls.KeepOnly("")
+	p.submitter.Waits.Restart()
 	p.fetcher.wakeFollower()
 	return err
 }

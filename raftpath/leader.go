@@ -32,7 +32,7 @@ func (p *Path) hear(leader string, goal uint64) {
 // newLeader is called once [Path.leaderNow] returns a new leader. It does not block.
 func (p *Path) newLeader(leader string) {
 	p.changes.Add(1)
-	p.calls.keepOnly(leader)
+	p.calls.KeepOnly(leader)
 }
 
 // watchLeaders hears of each leader. raft calls the filter for every

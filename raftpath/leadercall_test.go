@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -66,7 +67,7 @@ func TestForwardedWritesAndReadsFollowANewLeader(t *testing.T) {
 		}()
 	}
 	eventually(t, "requests in flight and queued", func() bool {
-		return taken.Load() == 1+wire.MaxForwards && x.path.submitter.forwards.waiting() == queued
+		return taken.Load() == 1+wire.MaxForwards && x.path.submitter.Forwards.Waiting() == queued
 	})
 	x.path.hear(next.id, 0)
 	if err := <-read; err != nil {
@@ -92,11 +93,11 @@ func TestAWriteThatAFormerLeaderTookHasAnUnknownOutcome(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	done := make(chan wire.Result, 1)
-	go func() { done <- x.path.submitter.once(ctx, x.path.submitter.waits.add([]byte("x"), &Sender{})) }()
+	go func() { done <- x.path.submitter.Once(ctx, x.path.submitter.Waits.Add([]byte("x"), &Sender{})) }()
 	eventually(t, "the request", func() bool { return taken.Load() == 1 })
 	x.path.hear(x.id, 0)
 	err := (<-done).Err
-	if again, maybe := retry(err); !errors.Is(err, context.Canceled) || !again || !maybe {
+	if again, maybe := submit.Retry(err); !errors.Is(err, context.Canceled) || !again || !maybe {
 		t.Errorf("%v: try again %v, may be ordered %v; want both", err, again, maybe)
 	}
 }
@@ -105,8 +106,8 @@ func TestAnElectionEndsOnlyTheCallsToOtherNodes(t *testing.T) {
 	x := newCluster(t, 1, quick).leader()
 	x.kill()
 	x.open()
-	other, endOther := x.path.calls.begin(t.Context(), "a former leader")
-	own, endOwn := x.path.calls.begin(t.Context(), x.id)
+	other, endOther := x.path.calls.Begin(t.Context(), "a former leader")
+	own, endOwn := x.path.calls.Begin(t.Context(), x.id)
 	x.start()
 	eventually(t, "the call to the former leader to end", func() bool { return other.Err() != nil })
 	endOther()

@@ -23,7 +23,7 @@ type Numbers struct {
 func (p *Path) Numbers() Numbers {
 	seq := p.state.Ordered()
 	n := Numbers{Role: Stopped, Changes: p.changes.Load(), Last: wire.IndexOf(seq), Applied: wire.IndexOf(seq),
-		Forwarded: p.submitter.forwards.waiting()}
+		Forwarded: p.submitter.Forwards.Waiting()}
 	p.mu.Lock()
 	x, known, heard := p.run, p.goal, p.heard
 	if x == nil && !p.tasks.Stopped() {

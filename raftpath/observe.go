@@ -40,7 +40,7 @@ func (p *Path) Observe() Observation {
 
 // observeLoad fills in what waits for the leader, and this node's own load.
 func (p *Path) observeLoad(o *Observation) {
-	o.Waiting, o.Delays = p.watched.oldest(), p.submitter.waits.takeDelays()
+	o.Waiting, o.Delays = p.watched.oldest(), p.submitter.Waits.TakeDelays()
 	var own ownLoad
 	sinceSettled := p.gauges.read(&own, p.Group().Voters)
 	o.Cost, o.Busy, o.Skew = own.Cost, own.Busy, own.Skew

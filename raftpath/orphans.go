@@ -46,7 +46,7 @@ func (p *Path) resubmit(entries []orphan) {
 		var each errgroup.Group
 		for _, action := range p.inspector.Actions(o.entry) {
 			each.Go(func() error {
-				p.submitter.submitFor(action, false, resubmitFor*p.cfg.Timing.Election)
+				p.submitter.SubmitFor(action, false, resubmitFor*p.cfg.Timing.Election)
 				return nil
 			})
 		}

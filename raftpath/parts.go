@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
+	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 )
 
@@ -134,28 +135,28 @@ func (p *Path) connectCatchUp() {
 func (p *Path) connectRequests() {
 	cfg, view := &p.cfg, nodeView{p}
 	p.admission = &propose.Admission{Admit: cfg.Admit, Check: p.ownCheck(), Tasks: p.tasks}
-	p.calls = &leaderCalls{Host: cfg.Host, tasks: p.tasks, leaderNow: p.leaderNow}
-	p.submitter = &submitter{
-		id:         p.id,
+	p.calls = &submit.LeaderCalls{Host: cfg.Host, Tasks: p.tasks, LeaderNow: p.leaderNow}
+	p.submitter = &submit.Submitter{
+		ID:         p.id,
 		Store:      cfg.Store,
-		state:      p.state,
-		tasks:      p.tasks,
+		State:      p.state,
+		Tasks:      p.tasks,
 		Check:      p.ownCheck(),
 		Election:   cfg.Timing.Election,
-		leaderNow:  p.leaderNow,
-		votes:      p.votes,
-		resettable: p.resettable,
-		offerHere:  view.offer,
-		forwards:   newForwarder(p.tasks, p.calls),
+		LeaderNow:  p.leaderNow,
+		Votes:      p.votes,
+		Resettable: p.resettable,
+		OfferHere:  view.offer,
+		Forwards:   submit.NewForwarder(p.tasks, p.calls),
 	}
-	p.reads = &readIndexes{
-		id:        p.id,
-		state:     p.state,
-		tasks:     p.tasks,
-		calls:     p.calls,
+	p.reads = &submit.Reads{
+		ID:        p.id,
+		State:     p.state,
+		Tasks:     p.tasks,
+		Calls:     p.calls,
 		Election:  cfg.Timing.Election,
-		leaderNow: p.leaderNow,
-		confirmed: view.confirmed,
+		LeaderNow: p.leaderNow,
+		Confirmed: view.confirmed,
 	}
 }
 

@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
+	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -46,9 +47,9 @@ type Path struct {
 	fetcher   *syncClient
 	feeder    *syncServer
 	admission *propose.Admission
-	calls     *leaderCalls
-	submitter *submitter
-	reads     *readIndexes
+	calls     *submit.LeaderCalls
+	submitter *submit.Submitter
+	reads     *submit.Reads
 	watched   *watchlist
 	stamps    *timestamps
 	gauges    gauges

@@ -64,7 +64,7 @@ func TestAnActionIsWatchedAlthoughRaftKnowsNoLeader(t *testing.T) {
 	}
 	go x.path().Submit(t.Context(), []byte("action"))
 	eventually(t, "the action to be watched", func() bool {
-		x.path().submitter.waits.age(time.Hour)
+		x.path().submitter.Waits.Age(time.Hour)
 		return x.path().watches("action")
 	})
 }

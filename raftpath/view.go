@@ -55,7 +55,7 @@ func (v nodeView) tickIfOlder(maxAge time.Duration) {
 }
 
 func (v nodeView) onOrdering(outcomes []Outcome, entries [][]byte) {
-	v.p.submitter.waits.answerWaits(v.p.inspector, v.p.state.Final(), outcomes, entries)
+	v.p.submitter.Waits.AnswerAll(v.p.inspector, v.p.state.Final(), outcomes, entries)
 }
 
 // onFinal first wakes a proposer that gathers actions until its last entry is final.

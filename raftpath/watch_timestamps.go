@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -63,7 +64,7 @@ type timestamps struct {
 	Applier     stampReader
 	state       *apply.State
 	watched     *watchlist
-	calls       *leaderCalls
+	calls       *submit.LeaderCalls
 	tasks       *tasks.Runner
 	Cluster     watchedCluster
 	Clock       func() machine.Stamp
@@ -151,7 +152,7 @@ func (t *timestamps) serve(from string) error {
 		for t.Cluster.Resettable() && !t.finalWasRecent(time.Since(came)) &&
 			sleep.For(t.tasks.Ctx, tasks.AgainMost) == nil {
 			if leader := t.Cluster.Leader(); leader != "" && leader != t.id {
-				_, _ = t.calls.callLeader(leader, []byte{wire.AskRecent}) // it is repeated
+				_, _ = t.calls.Call(leader, []byte{wire.AskRecent}) // it is repeated
 			}
 			t.orderTick()
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
+	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -41,8 +42,8 @@ type watchlist struct {
 	id            string
 	Host          *p2p.Host
 	state         *apply.State
-	submitter     *submitter
-	reads         *readIndexes
+	submitter     *submit.Submitter
+	reads         *submit.Reads
 	tasks         *tasks.Runner
 	Cluster       watchedCluster
 	Check         propose.Check
@@ -124,11 +125,11 @@ func (l *watchlist) share() {
 	if !l.mayShare() {
 		return
 	}
-	action := l.submitter.waits.toShare(l.state.Final(), l.Election/10)
+	action := l.submitter.Waits.ToShare(l.state.Final(), l.Election/10)
 	if action == nil {
 		return
 	}
-	defer l.submitter.waits.requeue(action)
+	defer l.submitter.Waits.Requeue(action)
 	if _, _, err := l.Check(action, nil); err != nil { // the voters would refuse it too, for now
 		return
 	}
@@ -229,7 +230,7 @@ func (l *watchlist) check(action []byte, ofVoter bool) error {
 func (l *watchlist) pursue(action []byte) {
 	for wait := time.Duration(0); sleep.For(l.tasks.Ctx, wait) == nil && l.tasks.Fatal() == nil; wait = tasks.AgainMost {
 		revocations := l.state.Revocations()
-		r := l.submitter.submitFor(action, true, l.RPC)
+		r := l.submitter.SubmitFor(action, true, l.RPC)
 		if r.Err != nil {
 			r.Seq = l.state.At().Seq // the state that refuses
 		}

@@ -46,7 +46,7 @@ func TestALeadersWordAnswersNoActionAndAllVotersSeeItWait(t *testing.T) {
 			}()
 			for _, x := range followers {
 				eventually(t, "each follower to time the action", func() bool {
-					followers[0].path.submitter.waits.age(time.Hour)
+					followers[0].path.submitter.Waits.Age(time.Hour)
 					return x.path.watches("censored") || len(answered) > 0
 				})
 			}
@@ -72,11 +72,11 @@ func TestAnActionWhoseEntryOnlyItsOwnNodeGotIsPassedToTheVoters(t *testing.T) {
 	d := newDriven(t, 4, patient)
 	d.attest("one", d.nodes...)
 	x, other := d.followers()[0], d.followers()[1]
-	s := &x.path.submitter.waits
-	defer s.remove(s.add([]byte("stranded"), &Sender{}))
+	s := &x.path.submitter.Waits
+	defer s.Remove(s.Add([]byte("stranded"), &Sender{}))
 	x.forge("stranded")
 	eventually(t, "another voter to get the action ordered", func() bool {
-		s.age(time.Hour)
+		s.Age(time.Hour)
 		return other.get("a/stranded") != ""
 	})
 }
@@ -90,7 +90,7 @@ func TestAnActionThatOthersSubmitTooIsNeverSaidNotToBeOrdered(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	go func() {
-		for other := &d.without(x)[0].path.submitter.waits; ctx.Err() == nil; time.Sleep(time.Millisecond) {
+		for other := &d.without(x)[0].path.submitter.Waits; ctx.Err() == nil; time.Sleep(time.Millisecond) {
 			if other.Has("shared") {
 				cancel()
 			}
@@ -150,7 +150,7 @@ func TestAnObserverBelievesNoRefusalThatTheVotersCanJudge(t *testing.T) {
 		if !resets {
 			observer.group.Voters = observer.group.Voters[:3]
 		}
-		if observer.submitter.plausible(wire.NoRoom()) == resets || observer.submitter.plausible(errWindowFull) == resets {
+		if observer.submitter.Plausible(wire.NoRoom()) == resets || observer.submitter.Plausible(errWindowFull) == resets {
 			t.Errorf("with %d voters", len(observer.group.Voters))
 		}
 	}
@@ -173,13 +173,13 @@ func TestAnActionThatIsRefusedOnlyForNowIsSharedLater(t *testing.T) {
 	d.attest("one", d.nodes...)
 	x := d.followers()[0]
 	d.answerAll(wire.Result{Err: wire.NotLeader("")})
-	x.path.submitter.waits.add([]byte("early"), &Sender{})
+	x.path.submitter.Waits.Add([]byte("early"), &Sender{})
 	eventually(t, "the action to be refused", func() bool {
-		x.path.submitter.waits.age(time.Hour)
+		x.path.submitter.Waits.Age(time.Hour)
 		return checks.Load() > 0
 	})
 	refuses.Store(false)
-	eventually(t, "it to be timed", func() bool { x.path.submitter.waits.age(time.Hour); return x.path.watches("early") })
+	eventually(t, "it to be timed", func() bool { x.path.submitter.Waits.Age(time.Hour); return x.path.watches("early") })
 }
 
 func TestAWatchedActionReachesALeaderThatKnowsNoLaneForIt(t *testing.T) {
@@ -194,7 +194,7 @@ func TestAWatchedActionReachesALeaderThatKnowsNoLaneForIt(t *testing.T) {
 	})
 	x.host.Cut(leader.id) // streams from before
 	x.host.Heal(leader.id)
-	if r := x.path.submitter.submitFor([]byte("two"), true, patience); r.Err != nil {
+	if r := x.path.submitter.SubmitFor([]byte("two"), true, patience); r.Err != nil {
 		t.Error(r.Err)
 	}
 }

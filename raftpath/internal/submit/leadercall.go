@@ -1,4 +1,4 @@
-package raftpath
+package submit
 
 import (
 	"context"
@@ -11,12 +11,12 @@ import (
 
 // A request to a leader ends as soon as another node leads, so that it can be sent there.
 
-// leaderCalls are the requests that wait for a leader's reply. A frozen leader
+// LeaderCalls are the requests that wait for a leader's reply. A frozen leader
 // keeps its connections open, so only the news of a successor ends them early.
-type leaderCalls struct {
+type LeaderCalls struct {
 	Host      *p2p.Host
-	tasks     *tasks.Runner
-	leaderNow func() string
+	Tasks     *tasks.Runner
+	LeaderNow func() string
 
 	mu   sync.Mutex
 	open map[*leaderCall]struct{}
@@ -27,8 +27,8 @@ type leaderCall struct {
 	cancel context.CancelFunc
 }
 
-// begin returns a context that ends when a leader other than this one is heard of.
-func (l *leaderCalls) begin(ctx context.Context, leader string) (_ context.Context, end func()) {
+// Begin returns a context that ends when a leader other than this one is heard of.
+func (l *LeaderCalls) Begin(ctx context.Context, leader string) (_ context.Context, end func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	call := &leaderCall{leader, cancel}
 	l.mu.Lock()
@@ -45,8 +45,8 @@ func (l *leaderCalls) begin(ctx context.Context, leader string) (_ context.Conte
 	}
 }
 
-// keepOnly cancels the requests to every node but leader.
-func (l *leaderCalls) keepOnly(leader string) {
+// KeepOnly cancels the requests to every node but leader.
+func (l *LeaderCalls) KeepOnly(leader string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for call := range l.open {
@@ -56,13 +56,13 @@ func (l *leaderCalls) keepOnly(leader string) {
 	}
 }
 
-// callLeader sends a request of the forward protocol and waits for the reply until
+// Call sends a request of the forward protocol and waits for the reply until
 // another node leads; the request may then have been handled. If leader has been
 // replaced already, nothing is sent and the error is [wire.CodeNotLeader].
-func (l *leaderCalls) callLeader(leader string, request []byte) ([]byte, error) {
-	ctx, end := l.begin(l.tasks.Ctx, leader)
+func (l *LeaderCalls) Call(leader string, request []byte) ([]byte, error) {
+	ctx, end := l.Begin(l.Tasks.Ctx, leader)
 	defer end()
-	if now := l.leaderNow(); now != leader { // after begin, so that no change is missed
+	if now := l.LeaderNow(); now != leader { // after begin, so that no change is missed
 		return nil, wire.NotLeader(now)
 	}
 	return l.Host.Call(ctx, leader, p2p.Forward, request)

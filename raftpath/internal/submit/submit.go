@@ -1,4 +1,4 @@
-package raftpath
+package submit
 
 import (
 	"context"
@@ -14,47 +14,45 @@ import (
 
 // An action is offered again and again until it has an answer. That is safe because its id makes it run once.
 
-// submitter offers actions to whoever leads. Set the exported fields before use.
-type submitter struct {
-	id       string
+// Submitter offers actions to whoever leads. Set the exported fields before use.
+type Submitter struct {
+	ID       string
 	Store    *store.Store
-	state    *apply.State
-	tasks    *tasks.Runner
+	State    *apply.State
+	Tasks    *tasks.Runner
 	Check    propose.Check
 	Election time.Duration
 
-	leaderNow  func() string                // empty if none is known
-	votes      func() bool                  // whether this node does
-	resettable func() bool                  // whether a reset can replace the leader
-	offerHere  func(*propose.Pending) error // queues an action at this node's own proposer
-	forwards   *forwarder
+	LeaderNow  func() string                // empty if none is known
+	Votes      func() bool                  // whether this node does
+	Resettable func() bool                  // whether a reset can replace the leader
+	OfferHere  func(*propose.Pending) error // queues an action at this node's own proposer
+	Forwards   *Forwarder
 
-	waits waits
+	Waits Waits
 }
 
 // SubmitFrom has a client's action ordered, and returns its answer once this node has applied it.
-func (s *submitter) SubmitFrom(
-	ctx context.Context, sender actionSender, action []byte,
-) (answer []byte, seq uint64, err error) {
+func (s *Submitter) SubmitFrom(ctx context.Context, sender Sender, action []byte) (answer []byte, seq uint64, err error) {
 	if len(action) > wire.MaxActionBytes {
 		return nil, 0, machine.Refuse(wire.CodeTooLarge, "send less", "an action has at most %d bytes, got %d",
 			wire.MaxActionBytes, len(action))
 	}
-	w := s.waits.add(action, &sender)
+	w := s.Waits.Add(action, &sender)
 	r := s.submit(ctx, w)
-	shared := s.waits.remove(w) // then other nodes continue to submit it
+	shared := s.Waits.Remove(w) // then other nodes continue to submit it
 	if shared && r.Err != nil && !r.Own && wire.CodeOf(r.Err) != wire.CodeUnavailable {
 		r.Err = gaveUp(true, r.Err)
 	}
 	return r.Answer, r.Seq, r.Err
 }
 
-// submitFor submits an action on behalf of another node, if this one admits it.
-func (s *submitter) submitFor(action []byte, watched bool, patience time.Duration) wire.Result {
-	ctx, cancel := context.WithTimeout(s.tasks.Ctx, patience)
+// SubmitFor submits an action on behalf of another node, if this one admits it.
+func (s *Submitter) SubmitFor(action []byte, watched bool, patience time.Duration) wire.Result {
+	ctx, cancel := context.WithTimeout(s.Tasks.Ctx, patience)
 	defer cancel()
-	w := s.waits.add(action, nil) // before the check, so that its entry cannot be missed
-	defer s.waits.remove(w)
+	w := s.Waits.Add(action, nil) // before the check, so that its entry cannot be missed
+	defer s.Waits.Remove(w)
 	if answer, seq, err := s.Check(action, nil); answer != nil || err != nil {
 		return wire.Result{Answer: answer, Seq: seq, Err: err, Own: true}
 	}
@@ -62,20 +60,20 @@ func (s *submitter) submitFor(action []byte, watched bool, patience time.Duratio
 	return s.submit(ctx, w)
 }
 
-func (s *submitter) submit(ctx context.Context, w *waiter) wire.Result {
+func (s *Submitter) submit(ctx context.Context, w *Waiter) wire.Result {
 	unknown := false
 	for pause := tasks.AgainFirst; ; pause = min(2*pause, tasks.AgainMost) {
-		if err := s.tasks.Fatal(); err != nil {
+		if err := s.Tasks.Fatal(); err != nil {
 			return wire.Result{Err: wire.Halted(err), Own: true}
 		}
 		if free := s.Store.Free(); !unknown && store.RoomOf(free) == store.Full {
 			return wire.Result{Err: store.DiskFull(free)}
 		}
-		r := s.verified(ctx, w, s.once(ctx, w))
+		r := s.verified(ctx, w, s.Once(ctx, w))
 		if r.Err == nil {
 			return s.whenApplied(ctx, r)
 		}
-		again, maybe := retry(r.Err)
+		again, maybe := Retry(r.Err)
 		unknown = unknown || maybe
 		if wire.CodeOf(r.Err) == store.CodeDiskFull {
 			if unknown {
@@ -92,32 +90,32 @@ func (s *submitter) submit(ctx context.Context, w *waiter) wire.Result {
 		case <-time.After(pause):
 		case <-ctx.Done():
 			return wire.Result{Err: gaveUp(unknown, r.Err)}
-		case <-s.tasks.Ctx.Done():
+		case <-s.Tasks.Ctx.Done():
 			return wire.Result{Err: gaveUp(unknown, wire.ErrStopped)}
 		}
 	}
 }
 
-func (s *submitter) whenApplied(ctx context.Context, r wire.Result) wire.Result {
-	if err := s.state.Wait(ctx, r.Seq, 0); err != nil {
+func (s *Submitter) whenApplied(ctx context.Context, r wire.Result) wire.Result {
+	if err := s.State.Wait(ctx, r.Seq, 0); err != nil {
 		return wire.Result{Err: gaveUp(true, err)}
 	}
 	return r
 }
 
-// once offers an action to the leader, which may be this node.
-func (s *submitter) once(ctx context.Context, w *waiter) wire.Result {
+// Once offers an action to the leader, which may be this node.
+func (s *Submitter) Once(ctx context.Context, w *Waiter) wire.Result {
 	offer := propose.NewPending(w.action)
-	offer.Watched = w.watched && s.votes()
-	leader, err := s.id, s.offerHere(offer)
+	offer.Watched = w.watched && s.Votes()
+	leader, err := s.ID, s.OfferHere(offer)
 	if code := wire.CodeOf(err); code == store.CodeDiskFull || code == machine.CodeBusy {
 		return wire.Result{Err: err}
 	}
 	if err != nil {
-		if leader = s.leaderNow(); leader == "" || leader == s.id {
+		if leader = s.LeaderNow(); leader == "" || leader == s.ID {
 			return wire.Result{Err: machine.Refuse(wire.CodeNoLeader, "try again later", "no leader is known here")}
 		}
-		if err := s.forwards.add(leader, offer); err != nil {
+		if err := s.Forwards.add(leader, offer); err != nil {
 			return wire.Result{Err: err}
 		}
 	}
@@ -125,12 +123,12 @@ func (s *submitter) once(ctx context.Context, w *waiter) wire.Result {
 	case r := <-w.applied:
 		return r
 	case r := <-offer.Done:
-		r.Hearsay = leader != s.id
+		r.Hearsay = leader != s.ID
 		return r
 	case <-ctx.Done():
 		return wire.Result{Err: machine.Refuse(wire.CodeUnavailable, "ask again under the same id",
 			"the time is up before the answer came")}
-	case <-s.tasks.Ctx.Done():
+	case <-s.Tasks.Ctx.Done():
 		return wire.Result{Err: machine.Refuse(wire.CodeUnavailable, "ask again under the same id",
 			"this node is stopping")}
 	}
@@ -138,13 +136,13 @@ func (s *submitter) once(ctx context.Context, w *waiter) wire.Result {
 
 // verified replaces what another node says of an action by what this one finds itself. A
 // leader that invents answers or refusals only makes the action wait, which is noticed.
-func (s *submitter) verified(ctx context.Context, w *waiter, r wire.Result) wire.Result {
-	if again, _ := retry(r.Err); !r.Hearsay || s.Check == nil || r.Err != nil && (again || s.plausible(r.Err)) {
+func (s *Submitter) verified(ctx context.Context, w *Waiter, r wire.Result) wire.Result {
+	if again, _ := Retry(r.Err); !r.Hearsay || s.Check == nil || r.Err != nil && (again || s.Plausible(r.Err)) {
 		return r
 	}
 	limited, cancel := context.WithTimeout(ctx, s.Election)
 	defer cancel()
-	_ = s.state.Wait(limited, r.Seq, 0) // in vain: the check says so
+	_ = s.State.Wait(limited, r.Seq, 0) // in vain: the check says so
 	answer, seq, err := s.Check(w.action, r.Err)
 	select {
 	case own := <-w.applied:
@@ -162,16 +160,16 @@ func (s *submitter) verified(ctx context.Context, w *waiter, r wire.Result) wire
 		"the leader says that the action is ordered, and this node has not applied it")}
 }
 
-// plausible reports whether this node shares the trouble that a leader refuses an action for.
-func (s *submitter) plausible(refusal error) bool {
-	cannotTell := !s.votes() && !s.resettable() // where they can reset, the voters judge for an observer
+// Plausible reports whether this node shares the trouble that a leader refuses an action for.
+func (s *Submitter) Plausible(refusal error) bool {
+	cannotTell := !s.Votes() && !s.Resettable() // where they can reset, the voters judge for an observer
 	switch wire.CodeOf(refusal) {
 	case store.CodeDiskFull:
 		return s.Store.Room() != store.Enough || cannotTell
 	case machine.CodeBusy:
 		// While attestation goes on, a leader that causes a backlog could refuse whom it likes.
-		stalled := !s.resettable() || s.state.SinceFinal() > s.Election/2
-		return stalled && (s.state.Backlog() > 0.5 || cannotTell)
+		stalled := !s.Resettable() || s.State.SinceFinal() > s.Election/2
+		return stalled && (s.State.Backlog() > 0.5 || cannotTell)
 	}
 	return false
 }

@@ -1,4 +1,4 @@
-package raftpath
+package submit
 
 import (
 	"cmp"
@@ -12,23 +12,23 @@ import (
 // order each just in time, and so keep back another's. The zero value is ready.
 type turns struct {
 	count  uint64
-	served map[actionSender]uint64 // the last turn of each actor, and without Actor of each operator
+	served map[Sender]uint64 // the last turn of each actor, and without Actor of each operator
 }
 
 // pick returns the oldest action of whoever has had no turn for longest; nil if there is none.
-func (t *turns) pick(due []*waiter) *waiter {
+func (t *turns) pick(due []*Waiter) *Waiter {
 	if len(due) == 0 {
 		return nil
 	}
-	operatorOf := func(w *waiter) actionSender { return actionSender{Operator: w.sender.Operator} }
-	next := slices.MinFunc(due, func(a, b *waiter) int {
+	operatorOf := func(w *Waiter) Sender { return Sender{Operator: w.sender.Operator} }
+	next := slices.MinFunc(due, func(a, b *Waiter) int {
 		return cmp.Or(
 			cmp.Compare(t.served[operatorOf(a)], t.served[operatorOf(b)]),
 			cmp.Compare(t.served[*a.sender], t.served[*b.sender]),
 			a.queued.Compare(b.queued))
 	})
 	if t.served == nil || len(t.served) > maxServed {
-		t.served = map[actionSender]uint64{}
+		t.served = map[Sender]uint64{}
 	}
 	t.count++
 	t.served[operatorOf(next)], t.served[*next.sender] = t.count, t.count
@@ -38,5 +38,5 @@ func (t *turns) pick(due []*waiter) *waiter {
 // maxServed bounds the senders whose last turn is remembered.
 const maxServed = 4096
 
-// actionSender is who has signed an action, and who answers for them.
-type actionSender struct{ Operator, Actor string }
+// Sender is who has signed an action, and who answers for them.
+type Sender struct{ Operator, Actor string }

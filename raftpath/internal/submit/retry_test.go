@@ -1,4 +1,4 @@
-package raftpath
+package submit
 
 import (
 	"errors"
@@ -39,7 +39,7 @@ func TestWhatAFailedAttemptSaysOfTheAction(t *testing.T) {
 		{propose.RaftError(raft.ErrNotLeader), true, false},
 		{propose.RaftError(raft.ErrEnqueueTimeout), true, false},
 	} {
-		if again, maybe := retry(c.err); again != c.again || maybe != c.maybe {
+		if again, maybe := Retry(c.err); again != c.again || maybe != c.maybe {
 			t.Errorf("%v: try again %v, may be ordered %v", c.err, again, maybe)
 		}
 	}

@@ -1,4 +1,4 @@
-package raftpath
+package submit
 
 import (
 	"context"

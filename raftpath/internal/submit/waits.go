@@ -1,4 +1,4 @@
-package raftpath
+package submit
 
 import (
 	"slices"
@@ -11,23 +11,23 @@ import (
 
 // A node finds its own actions in the entries that it applies, so it needs no answer from the leader.
 
-// waiter is an action that this node has admitted and not seen in an entry.
-type waiter struct {
+// Waiter is an action that this node has admitted and not seen in an entry.
+type Waiter struct {
 	action  []byte
 	applied chan wire.Result // holds one
 	since   time.Time
-	sender  *actionSender // nil: the action is not from a client of this node
-	watched bool          // package watch submits it
+	sender  *Sender // nil: the action is not from a client of this node
+	watched bool    // package watch submits it
 
 	// Guarded by waits.mu.
 	shared bool      // other voters may have it
 	queued time.Time // since when it waits to be passed to them; zero: it does not
 }
 
-// waits are these actions.
-type waits struct {
+// Waits are these actions.
+type Waits struct {
 	mu         sync.Mutex
-	byAction   map[string][]*waiter
+	byAction   map[string][]*Waiter
 	unattested []answered      // ascending
 	delays     []time.Duration // of clients' actions that were applied since the last observation
 	turns      turns
@@ -36,30 +36,30 @@ type waits struct {
 // answered is one action of this node's clients in an entry that is not final. A leader may
 // have given that entry to this node alone.
 type answered struct {
-	*waiter
+	*Waiter
 	seq uint64
 }
 
-// add registers an action until it is answered or removed. sender is nil for another node's action.
-func (s *waits) add(action []byte, sender *actionSender) *waiter {
-	w := &waiter{action: action, applied: make(chan wire.Result, 1), since: time.Now(), sender: sender}
+// Add registers an action until it is answered or removed. sender is nil for another node's action.
+func (s *Waits) Add(action []byte, sender *Sender) *Waiter {
+	w := &Waiter{action: action, applied: make(chan wire.Result, 1), since: time.Now(), sender: sender}
 	if sender != nil {
 		w.queued = w.since
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.byAction == nil {
-		s.byAction = map[string][]*waiter{}
+		s.byAction = map[string][]*Waiter{}
 	}
 	s.byAction[string(action)] = append(s.byAction[string(action)], w)
 	return w
 }
 
-// remove reports whether other nodes have been asked to submit the action.
-func (s *waits) remove(w *waiter) (shared bool) {
+// Remove reports whether other nodes have been asked to submit the action.
+func (s *Waits) Remove(w *Waiter) (shared bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	rest := slices.DeleteFunc(s.byAction[string(w.action)], func(o *waiter) bool { return o == w })
+	rest := slices.DeleteFunc(s.byAction[string(w.action)], func(o *Waiter) bool { return o == w })
 	if len(rest) == 0 {
 		delete(s.byAction, string(w.action))
 	} else {
@@ -68,36 +68,36 @@ func (s *waits) remove(w *waiter) (shared bool) {
 	return w.shared
 }
 
-// restart forgets the entries of a group that has ended. Their actions are submitted again.
-func (s *waits) restart() {
+// Restart forgets the entries of a group that has ended. Their actions are submitted again.
+func (s *Waits) Restart() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.unattested, s.delays = nil, nil
 }
 
-// takeDelays returns the delays since its last call.
-func (s *waits) takeDelays() (delays []time.Duration) {
+// TakeDelays returns the delays since its last call.
+func (s *Waits) TakeDelays() (delays []time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	delays, s.delays = s.delays, nil
 	return delays
 }
 
-// toShare picks the next of the actions that have waited so long, are not final, and that the
+// ToShare picks the next of the actions that have waited so long, are not final, and that the
 // voters do not have.
-func (s *waits) toShare(final uint64, after time.Duration) []byte {
+func (s *Waits) ToShare(final uint64, after time.Duration) []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var due []*waiter
+	var due []*Waiter
 	latest := time.Now().Add(-after)
-	consider := func(w *waiter) {
+	consider := func(w *Waiter) {
 		if !w.queued.IsZero() && !w.queued.After(latest) {
 			due = append(due, w)
 		}
 	}
 	s.forgetFinal(final)
 	for _, a := range s.unattested {
-		consider(a.waiter)
+		consider(a.Waiter)
 	}
 	for _, same := range s.byAction {
 		for _, w := range same {
@@ -114,9 +114,9 @@ func (s *waits) toShare(final uint64, after time.Duration) []byte {
 	return next.action
 }
 
-// requeue puts an action back in line if clients still wait for it when the voters no longer
+// Requeue puts an action back in line if clients still wait for it when the voters no longer
 // do. A refusal may pass, as that of a quota does.
-func (s *waits) requeue(action []byte) {
+func (s *Waits) Requeue(action []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, w := range s.byAction[string(action)] {
@@ -127,7 +127,7 @@ func (s *waits) requeue(action []byte) {
 }
 
 // forgetFinal is called with mu held.
-func (s *waits) forgetFinal(final uint64) {
+func (s *Waits) forgetFinal(final uint64) {
 	for len(s.unattested) > 0 && s.unattested[0].seq <= final {
 		s.unattested[0], s.unattested = answered{}, s.unattested[1:]
 	}
@@ -136,9 +136,9 @@ func (s *waits) forgetFinal(final uint64) {
 // maxDelays is how many delays an observation reports.
 const maxDelays = 16
 
-// answerWaits gives those who wait for an action this node's own answer. An action that its
+// AnswerAll gives those who wait for an action this node's own answer. An action that its
 // entry had no work left for goes on waiting.
-func (s *waits) answerWaits(inspector apply.Inspector, final uint64, outcomes []apply.Outcome, entries [][]byte) {
+func (s *Waits) AnswerAll(inspector apply.Inspector, final uint64, outcomes []apply.Outcome, entries [][]byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.forgetFinal(final)
@@ -153,7 +153,7 @@ func (s *waits) answerWaits(inspector apply.Inspector, final uint64, outcomes []
 }
 
 // answer is called with mu held.
-func (s *waits) answer(action []byte, r wire.Result) {
+func (s *Waits) answer(action []byte, r wire.Result) {
 	for _, w := range s.byAction[string(action)] {
 		w.applied <- r
 		if n := len(s.unattested); !w.queued.IsZero() && (n == 0 || s.unattested[n-1].seq < r.Seq) {

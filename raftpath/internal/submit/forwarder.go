@@ -1,4 +1,4 @@
-package raftpath
+package submit
 
 import (
 	"encoding/binary"
@@ -22,11 +22,11 @@ const (
 	unpacedFor      = time.Minute           // after a refusal: a leader of release 0.4.0 takes fewer batches
 )
 
-// forwarder sends actions to the leader: at once when few batches are under
+// Forwarder sends actions to the leader: at once when few batches are under
 // way, and together otherwise.
-type forwarder struct {
+type Forwarder struct {
 	tasks *tasks.Runner
-	calls *leaderCalls
+	calls *LeaderCalls
 
 	mu sync.Mutex
 	to map[string]*lane
@@ -61,12 +61,12 @@ func (l *lane) returned(trip time.Duration, err error) {
 	}
 }
 
-// newForwarder returns a forwarder that has nothing queued.
-func newForwarder(runner *tasks.Runner, calls *leaderCalls) *forwarder {
-	return &forwarder{tasks: runner, calls: calls, to: map[string]*lane{}}
+// NewForwarder returns a forwarder that has nothing queued.
+func NewForwarder(runner *tasks.Runner, calls *LeaderCalls) *Forwarder {
+	return &Forwarder{tasks: runner, calls: calls, to: map[string]*lane{}}
 }
 
-func (f *forwarder) add(leader string, w *propose.Pending) error {
+func (f *Forwarder) add(leader string, w *propose.Pending) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	name := propose.LaneOf(leader, w.Watched)
@@ -84,7 +84,7 @@ func (f *forwarder) add(leader string, w *propose.Pending) error {
 }
 
 // launch sends what waits as long as there is room; the caller holds mu.
-func (f *forwarder) launch(leader string, l *lane) {
+func (f *Forwarder) launch(leader string, l *lane) {
 	for l.queue.Length > 0 {
 		wait, ok := l.next()
 		if !ok {
@@ -115,7 +115,7 @@ func (f *forwarder) launch(leader string, l *lane) {
 }
 
 // launchAfter is launch after a wait; the caller holds mu.
-func (f *forwarder) launchAfter(wait time.Duration, leader string, l *lane) {
+func (f *Forwarder) launchAfter(wait time.Duration, leader string, l *lane) {
 	if l.timer != nil {
 		l.timer.Reset(wait)
 		return
@@ -128,7 +128,7 @@ func (f *forwarder) launchAfter(wait time.Duration, leader string, l *lane) {
 }
 
 // fly is one batch there and back. An error of the whole batch is also the result of each action.
-func (f *forwarder) fly(leader string, batch []*propose.Pending) error {
+func (f *Forwarder) fly(leader string, batch []*propose.Pending) error {
 	request := []byte{wire.AskSubmit}
 	if batch[0].Watched {
 		request[0] = wire.AskUrgent
@@ -137,10 +137,10 @@ func (f *forwarder) fly(leader string, batch []*propose.Pending) error {
 	for _, w := range batch {
 		request = wire.AppendBytes(request, w.Action)
 	}
-	reply, err := f.calls.callLeader(leader, request)
+	reply, err := f.calls.Call(leader, request)
 	if request[0] == wire.AskUrgent && wire.CodeOf(err) == machine.CodeMalformed { // a leader of release 0.4.0
 		request[0] = wire.AskSubmit
-		reply, err = f.calls.callLeader(leader, request)
+		reply, err = f.calls.Call(leader, request)
 	}
 	results := make([]wire.Result, len(batch))
 	if err == nil {
@@ -155,8 +155,8 @@ func (f *forwarder) fly(leader string, batch []*propose.Pending) error {
 	return err
 }
 
-// waiting is the number of actions that have not been sent yet.
-func (f *forwarder) waiting() (n int) {
+// Waiting is the number of actions that have not been sent yet.
+func (f *Forwarder) Waiting() (n int) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, l := range f.to {

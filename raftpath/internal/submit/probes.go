@@ -1,16 +1,16 @@
-package raftpath
+package submit
 
 import "time"
 
 // Only raftpath's tests of whole clusters call these methods, so that they need no access to private locks.
 
-// age makes all waiting actions older.
-func (s *waits) age(by time.Duration) {
+// Age makes all waiting actions older.
+func (s *Waits) Age(by time.Duration) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var all []*waiter
+	var all []*Waiter
 	for _, a := range s.unattested {
-		all = append(all, a.waiter)
+		all = append(all, a.Waiter)
 	}
 	for _, same := range s.byAction {
 		all = append(all, same...)
@@ -23,17 +23,17 @@ func (s *waits) age(by time.Duration) {
 }
 
 // Has reports whether anybody waits for an action.
-func (s *waits) Has(action string) bool {
+func (s *Waits) Has(action string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return len(s.byAction[action]) > 0
 }
 
 // Answered reports whether this node's own answer is ready.
-func (w *waiter) Answered() bool { return len(w.applied) > 0 }
+func (w *Waiter) Answered() bool { return len(w.applied) > 0 }
 
 // Len is the number of open calls.
-func (l *leaderCalls) Len() int {
+func (l *LeaderCalls) Len() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return len(l.open)

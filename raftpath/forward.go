@@ -41,9 +41,9 @@ func (p *Path) serveForward(ctx context.Context, from string, request []byte) ([
 		defer p.tails.Leave(from)
 		return p.state.ServeTail(body)
 	case wire.AskWitness:
-		return nil, p.watched.serve(from, body)
+		return nil, p.watched.Serve(from, body)
 	case wire.AskRecent:
-		return nil, p.stamps.serve(from)
+		return nil, p.stamps.Serve(from)
 	}
 	return nil, wire.ErrRequest
 }

@@ -91,7 +91,7 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 	}
 	last := logs[len(logs)-1].Index
 	rules := apply.Rules{From: logs[done:], OneEpoch: true, Withhold: x.trueCommit(last) < last}
-	rules.Staged = x.stamps.judge(x.group.id(), len(x.group.Voters), logs[done:])
+	rules.Staged = x.stamps.Judge(x.group.id(), len(x.group.Voters), logs[done:])
 	outcomes, err := x.state.Apply(entries[done:], rules)
 	if errors.As(err, new(apply.Disproven)) {
 		return done, x.leave("the leader's entries cannot be applied", "index", logs[done].Index, "err", err)
@@ -107,7 +107,7 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 		x.owner.lags(logs[done-1].Index) // level again: forget since when it was not
 	}
 	if len(outcomes) > 0 && x.level.Load() && logs[done-1].Index >= x.r.CommitIndex() {
-		x.gauges.stamped(state.Stamp, outcomes[len(outcomes)-1].Stamp, x.cfg.Clock())
+		x.gauges.Stamped(state.Stamp, outcomes[len(outcomes)-1].Stamp, x.cfg.Clock())
 	}
 	x.closeAfter(logs[done:])
 	return done, nil

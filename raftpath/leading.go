@@ -85,7 +85,7 @@ func (x *run) connectProposer() *propose.Proposer {
 		Room:      cfg.Store.Room,
 		Cramped:   x.cramped,
 		Hurried:   x.hurried,
-		PieceCost: x.gauges.pieceCost,
+		PieceCost: x.gauges.PieceCost,
 		Tamper:    x.tamper,
 		Clock:     func() machine.Stamp { return cfg.Clock() }, // benchmarks replace the clock
 		Careful:   func() bool { return x.owner.resettable() && x.overdrawn(debtor{id: x.id}) },

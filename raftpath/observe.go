@@ -3,6 +3,7 @@ package raftpath
 import (
 	"time"
 
+	"github.com/deliberd/deliberd/raftpath/internal/watch"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -40,9 +41,9 @@ func (p *Path) Observe() Observation {
 
 // observeLoad fills in what waits for the leader, and this node's own load.
 func (p *Path) observeLoad(o *Observation) {
-	o.Waiting, o.Delays = p.watched.oldest(), p.submitter.Waits.TakeDelays()
-	var own ownLoad
-	sinceSettled := p.gauges.read(&own, p.Group().Voters)
+	o.Waiting, o.Delays = p.watched.Oldest(), p.submitter.Waits.TakeDelays()
+	var own watch.Load
+	sinceSettled := p.gauges.Read(&own, p.Group().Voters)
 	o.Cost, o.Busy, o.Skew = own.Cost, own.Busy, own.Skew
 	if at, ok, err := p.state.NextDue(); ok && err == nil {
 		o.Overdue = min(max(wire.Millis(p.cfg.Clock()-at), 0), sinceSettled)

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
+	"github.com/deliberd/deliberd/raftpath/internal/watch"
 )
 
 // This file connects the parts. Each gets only what is listed here, and none can import this package.
@@ -31,7 +32,7 @@ func (p *Path) connectState() {
 	cfg, view := &p.cfg, nodeView{p}
 	p.watch = &raftlog.Watchdog{
 		Limit: cfg.Timing.DiskStall,
-		Work:  p.gauges.work,
+		Work:  p.gauges.Work,
 		Late: func(what string, after time.Duration) {
 			p.log.Error("disk stalls", "err", raftlog.Stall(what, after))
 			p.mute(true)
@@ -46,7 +47,7 @@ func (p *Path) connectState() {
 		OnRevoking:    cfg.OnRevoking,
 		OnRevoked:     cfg.OnRevoked,
 		OnTransaction: cfg.OnTransaction,
-		OnSettled:     p.gauges.settled,
+		OnSettled:     p.gauges.Settled,
 		OnOrdering:    view.onOrdering,
 	}
 	p.state = &apply.State{
@@ -85,7 +86,7 @@ func (p *Path) connectLog() {
 		Tasks:        p.tasks,
 		TrailingLogs: cfg.Timing.TrailingLogs,
 		NeededFrom:   p.dumps.NeededFrom,
-		Work:         p.gauges.work,
+		Work:         p.gauges.Work,
 	}
 	p.aligner = &align.Aligner{
 		ID:        p.id,
@@ -162,30 +163,30 @@ func (p *Path) connectRequests() {
 
 func (p *Path) connectWatch() {
 	cfg, view := &p.cfg, nodeView{p}
-	p.watched = &watchlist{
-		id:        p.id,
+	p.watched = &watch.List{
+		ID:        p.id,
 		Host:      cfg.Host,
-		state:     p.state,
-		submitter: p.submitter,
-		reads:     p.reads,
-		tasks:     p.tasks,
+		State:     p.state,
+		Submitter: p.submitter,
+		Reads:     p.reads,
+		Tasks:     p.tasks,
 		Cluster:   view,
 		Check:     p.ownCheck(),
 		Election:  cfg.Timing.Election,
 		RPC:       cfg.Timing.RPC,
 	}
-	p.stamps = &timestamps{
-		id:          p.id,
+	p.stamps = &watch.Timestamps{
+		ID:          p.id,
 		Store:       cfg.Store,
 		Applier:     cfg.Applier,
-		state:       p.state,
-		watched:     p.watched,
-		calls:       p.calls,
-		tasks:       p.tasks,
+		State:       p.state,
+		Watched:     p.watched,
+		Calls:       p.calls,
+		Tasks:       p.tasks,
 		Cluster:     view,
 		Clock:       cfg.Clock,
 		Election:    cfg.Timing.Election,
-		tickIfOlder: view.tickIfOlder,
+		TickIfOlder: view.tickIfOlder,
 	}
 }
 

@@ -22,6 +22,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
+	"github.com/deliberd/deliberd/raftpath/internal/watch"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -50,9 +51,9 @@ type Path struct {
 	calls     *submit.LeaderCalls
 	submitter *submit.Submitter
 	reads     *submit.Reads
-	watched   *watchlist
-	stamps    *timestamps
-	gauges    gauges
+	watched   *watch.List
+	stamps    *watch.Timestamps
+	gauges    watch.Gauges
 
 	life waitlock.Mutex // one start or stop of raft at a time
 	// Guarded by life.
@@ -125,7 +126,7 @@ func (p *Path) open() error {
 		return err
 	}
 	p.flusher.Open()
-	p.gauges.settled()
+	p.gauges.Settled()
 	if err := p.homes.AdoptLegacy(p.adoptGroup); err != nil {
 		return err
 	}
@@ -165,9 +166,9 @@ func (p *Path) Start() (err error) {
 	p.every(raftlog.FlushEvery, p.flusher.Write)
 	p.every(raftlog.FlushEvery, p.recallLater)
 	if p.distrusts() {
-		p.every(shareEvery, p.watched.share)
-		p.every(p.cfg.Timing.Election/4, p.stamps.demand)
-		p.every(p.cfg.Timing.Election, p.watched.probe)
+		p.every(watch.ShareEvery, p.watched.Share)
+		p.every(p.cfg.Timing.Election/4, p.stamps.Demand)
+		p.every(p.cfg.Timing.Election, p.watched.Probe)
 	}
 	return err
 }

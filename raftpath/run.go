@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/transport"
+	"github.com/deliberd/deliberd/raftpath/internal/watch"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -32,8 +33,8 @@ type runParts struct {
 	tasks     *tasks.Runner
 	state     *apply.State
 	keeper    *raftlog.Keeper
-	gauges    *gauges
-	stamps    *timestamps
+	gauges    *watch.Gauges
+	stamps    *watch.Timestamps
 	debts     *debts
 	inspector Inspector
 

@@ -40,7 +40,7 @@ func (p *Path) standingOf(id string, options ...byte) (wire.Standing, error) {
 	if err != nil {
 		return wire.Standing{}, err
 	}
-	p.gauges.roundTrip(id, time.Since(began))
+	p.gauges.RoundTrip(id, time.Since(began))
 	return wire.DecodeStanding(reply)
 }
 

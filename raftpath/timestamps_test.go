@@ -68,7 +68,7 @@ func TestTheTimeBehindOtherEntriesCountsAndThatOfOneEntryDoesNot(t *testing.T) {
 		for i := range logs {
 			logs[i] = entry
 		}
-		staged := p.stamps.judge(p.Group().id(), len(p.Group().Voters), logs)
+		staged := p.stamps.Judge(p.Group().id(), len(p.Group().Voters), logs)
 		time.Sleep(60 * time.Millisecond) // the work, at whose end the timestamp is 50 ms too old
 		staged(nil, apply.Position{Head: wire.LogHead{Size: 7}})
 		if stale := p.staleNow() == 7; stale != (len(logs) > 1) {
@@ -81,28 +81,28 @@ func TestAVoterWithAnOldUnattestedEntryHasAllDemandARecentTimestamp(t *testing.T
 	d, clocks := newTimed(t, 4)
 	before := d.attest("one", d.nodes...)
 	stranded, other := d.nodes[1], d.nodes[2]
-	if stranded.forge("held back"); stranded.path.stamps.late() {
+	if stranded.forge("held back"); stranded.path.stamps.Late() {
 		t.Error("it is late while attested time is recent")
 	}
 	for i := range clocks {
 		clocks[i].Add(oldest + time.Hour.Milliseconds())
 	}
-	if !stranded.path.stamps.late() || other.path.stamps.late() {
+	if !stranded.path.stamps.Late() || other.path.stamps.Late() {
 		t.Error("only the voter with the entry should be late")
 	}
-	if err := other.path.stamps.serve("an observer"); err == nil {
+	if err := other.path.stamps.Serve("an observer"); err == nil {
 		t.Error("an observer can make the demand")
 	}
-	if err := other.path.stamps.serve(stranded.id); err != nil { // and not the leader
+	if err := other.path.stamps.Serve(stranded.id); err != nil { // and not the leader
 		t.Fatal(err)
 	}
 	eventually(t, "the leader to order a tick", func() bool { return other.head().Size > before.Size })
-	if other.path.watched.oldest() == 0 {
+	if other.path.watched.Oldest() == 0 {
 		t.Error("the demand has ended before the tick is attested")
 	}
 	other.path.Finalize(other.head().Size)
-	eventually(t, "the demand to end", func() bool { return other.path.watched.oldest() == 0 })
-	if err := d.nodes[0].path.stamps.serve(stranded.id); err != nil {
+	eventually(t, "the demand to end", func() bool { return other.path.watched.Oldest() == 0 })
+	if err := d.nodes[0].path.stamps.Serve(stranded.id); err != nil {
 		t.Fatal(err)
 	}
 	if after := d.order("two", d.nodes[0], other); after.Size != before.Size+2 {

@@ -106,20 +106,20 @@ func TestAVoterWatchesOneActionOfEachNodeUntilItsFinalStateAnswersIt(t *testing.
 	head := d.order("one", d.nodes...)
 	x := d.followers()[0]
 	l := x.path.watched
-	if err := l.serve("refused", []byte("junk")); err == nil || x.path.watches("junk") {
+	if err := l.Serve("refused", []byte("junk")); err == nil || x.path.watches("junk") {
 		t.Errorf("an action that it refuses: %v", err)
 	}
 	voter := d.leader().id
-	if err := l.serve(voter, []byte("one")); err != nil {
+	if err := l.Serve(voter, []byte("one")); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "the action to be timed", func() bool { return x.path.watches("one") })
-	if same, other := l.serve(voter, []byte("one")), l.serve(voter, []byte("two")); same != nil ||
+	if same, other := l.Serve(voter, []byte("one")), l.Serve(voter, []byte("two")); same != nil ||
 		wire.CodeOf(other) != CodeBusy {
 		t.Errorf("the same action gets %v, and another %v", same, other)
 	}
 	x.path.Finalize(head.Size)
-	eventually(t, "the items to end", func() bool { return l.oldest() == 0 })
+	eventually(t, "the items to end", func() bool { return l.Oldest() == 0 })
 	if x.head() != head {
 		t.Error("something was ordered")
 	}
@@ -130,7 +130,7 @@ func TestObserversTakeTurnsInOneTimedSlot(t *testing.T) {
 	d.attest("one", d.nodes...)
 	x := d.followers()[0]
 	for _, observer := range []string{"a", "b"} {
-		if err := x.path.watched.serve(observer, []byte(observer)); err != nil {
+		if err := x.path.watched.Serve(observer, []byte(observer)); err != nil {
 			t.Fatal(err)
 		}
 		eventually(t, "the first action to be ordered", func() bool { return x.get("a/a") != "" })
@@ -203,7 +203,7 @@ func TestAWatchedActionOutlastsTheRevocationOfItsEntry(t *testing.T) {
 	d := newDriven(t, 4, patient)
 	base := d.attest("one", d.nodes...)
 	x := d.followers()[0]
-	if err := x.path.watched.serve("a", []byte("two")); err != nil {
+	if err := x.path.watched.Serve("a", []byte("two")); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "the action to be ordered", func() bool { return x.get("a/two") != "" })
@@ -315,7 +315,7 @@ func TestAWatchedActionOutlastsAnAttemptThatFails(t *testing.T) {
 	x := d.nodes[0]
 	d.attest("one", x)
 	d.answerAll(wire.Result{Err: wire.NotLeader("")})
-	if err := x.path.watched.serve("a", []byte("two")); err != nil {
+	if err := x.path.watched.Serve("a", []byte("two")); err != nil {
 		t.Fatal(err)
 	}
 	eventually(t, "a third attempt", func() bool { return checks.Load() > 3 })

@@ -1,4 +1,4 @@
-package raftpath
+package watch
 
 import (
 	"testing"
@@ -13,16 +13,16 @@ import (
 
 func TestLoadIsTheShareOfTimeSpentWorkingAndNoMinorityRaisesTheCost(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var g gauges
+		var g Gauges
 		voters := []string{"a", "b", "c"}
-		read := func() (o ownLoad) {
-			g.read(&o, voters)
+		read := func() (o Load) {
+			g.Read(&o, voters)
 			return o
 		}
-		g.roundTrip("a", time.Millisecond)
-		g.roundTrip("b", 2*time.Millisecond)
-		g.roundTrip("c", time.Hour)
-		g.roundTrip("an observer", time.Hour)
+		g.RoundTrip("a", time.Millisecond)
+		g.RoundTrip("b", 2*time.Millisecond)
+		g.RoundTrip("c", time.Hour)
+		g.RoundTrip("an observer", time.Hour)
 		if o := read(); o.Cost != 2*time.Millisecond || o.Busy {
 			t.Errorf("idle: %+v", o)
 		}
@@ -30,7 +30,7 @@ func TestLoadIsTheShareOfTimeSpentWorkingAndNoMinorityRaisesTheCost(t *testing.T
 			work, rest time.Duration
 			busy       bool
 		}{{400, 600, false}, {600, 400, true}, {0, 1000, false}, {0, 3000, true}} {
-			end := g.work()
+			end := g.Work()
 			time.Sleep(c.work * time.Millisecond)
 			end()
 			if time.Sleep(c.rest * time.Millisecond); read().Busy != c.busy {
@@ -38,7 +38,7 @@ func TestLoadIsTheShareOfTimeSpentWorkingAndNoMinorityRaisesTheCost(t *testing.T
 			}
 		}
 		for _, c := range []struct{ before, after, want machine.Stamp }{{0, 9000, 8000}, {9000, 9000, 0}, {400, 400, -600}} {
-			if g.stamped(c.before, c.after, 1000); read().Skew != wire.Millis(c.want) {
+			if g.Stamped(c.before, c.after, 1000); read().Skew != wire.Millis(c.want) {
 				t.Errorf("from %d to %d at 1000: the skew is not %d ms", c.before, c.after, c.want)
 			}
 		}

@@ -1,4 +1,4 @@
-package raftpath
+package watch
 
 import (
 	"bytes"
@@ -26,26 +26,26 @@ import (
 // it, until its response is attested. A voter times one action of each voter, and one of all
 // observers, so the leader's work to meet the deadline is bounded whatever the load.
 
-// shareEvery is how often a node looks for something to pass to the voters.
-const shareEvery = 100 * time.Millisecond
+// ShareEvery is how often a node looks for something to pass to the voters.
+const ShareEvery = 100 * time.Millisecond
 
-// watchedCluster is what this node knows of its group at the moment.
-type watchedCluster interface {
+// Cluster is what this node knows of its group at the moment.
+type Cluster interface {
 	Voters() []string
 	Leader() string   // empty if none is known
 	Resettable() bool // whether a reset can replace the leader
 	RaftRuns() bool
 }
 
-// watchlist holds what this node waits for from the leader, each with the time at which it came.
-type watchlist struct {
-	id            string
+// List holds what this node waits for from the leader, each with the time at which it came.
+type List struct {
+	ID            string
 	Host          *p2p.Host
-	state         *apply.State
-	submitter     *submit.Submitter
-	reads         *submit.Reads
-	tasks         *tasks.Runner
-	Cluster       watchedCluster
+	State         *apply.State
+	Submitter     *submit.Submitter
+	Reads         *submit.Reads
+	Tasks         *tasks.Runner
+	Cluster       Cluster
 	Check         propose.Check
 	Election, RPC time.Duration
 
@@ -73,7 +73,7 @@ var errSlotTaken = machine.Refuse(wire.CodeBusy, "send it again", "an action of 
 
 // reserve fills a slot, and reports whether that was free. It refuses unless the slot is free or
 // times this item already.
-func (l *watchlist) reserve(s watchSlot, action []byte) (free bool, err error) {
+func (l *List) reserve(s watchSlot, action []byte) (free bool, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	have, taken := l.items[s]
@@ -88,28 +88,28 @@ func (l *watchlist) reserve(s watchSlot, action []byte) (free bool, err error) {
 }
 
 // start begins to time an item, in a slot that the caller has reserved or alone uses.
-func (l *watchlist) start(s watchSlot, action []byte) {
+func (l *List) start(s watchSlot, action []byte) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.put(s, item{action, time.Now()})
 }
 
 // put fills a slot. The caller holds mu.
-func (l *watchlist) put(s watchSlot, it item) {
+func (l *List) put(s watchSlot, it item) {
 	if l.items == nil {
 		l.items = map[watchSlot]item{}
 	}
 	l.items[s] = it
 }
 
-func (l *watchlist) end(s watchSlot) {
+func (l *List) end(s watchSlot) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	delete(l.items, s)
 }
 
-// oldest is the age of the item that has waited longest.
-func (l *watchlist) oldest() (age time.Duration) {
+// Oldest is the age of the item that has waited longest.
+func (l *List) Oldest() (age time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for _, it := range l.items {
@@ -120,20 +120,20 @@ func (l *watchlist) oldest() (age time.Duration) {
 	return age
 }
 
-// share watches one of this node's actions and has the voters watch it, until it has ended.
-func (l *watchlist) share() {
+// Share watches one of this node's actions and has the voters watch it, until it has ended.
+func (l *List) Share() {
 	if !l.mayShare() {
 		return
 	}
-	action := l.submitter.Waits.ToShare(l.state.Final(), l.Election/10)
+	action := l.Submitter.Waits.ToShare(l.State.Final(), l.Election/10)
 	if action == nil {
 		return
 	}
-	defer l.submitter.Waits.Requeue(action)
+	defer l.Submitter.Waits.Requeue(action)
 	if _, _, err := l.Check(action, nil); err != nil { // the voters would refuse it too, for now
 		return
 	}
-	own := watchSlot{wire.AskWitness, l.id}
+	own := watchSlot{wire.AskWitness, l.ID}
 	l.start(own, action)
 	defer l.end(own)
 	defer l.tellVoters(append([]byte{wire.AskWitness}, action...), l.Election)()
@@ -142,7 +142,7 @@ func (l *watchlist) share() {
 
 // mayShare reports whether there is a leader to judge, or a quorum of voters is connected that
 // could bring one. Otherwise an action stays here, so that its client can be told that it was not ordered.
-func (l *watchlist) mayShare() bool {
+func (l *List) mayShare() bool {
 	reached := 0
 	if !l.Cluster.Resettable() {
 		return false
@@ -152,7 +152,7 @@ func (l *watchlist) mayShare() bool {
 	}
 	voters, connected := l.Cluster.Voters(), l.Host.Connected()
 	for _, id := range voters {
-		if id == l.id || slices.Contains(connected, id) {
+		if id == l.ID || slices.Contains(connected, id) {
 			reached++
 		}
 	}
@@ -161,8 +161,8 @@ func (l *watchlist) mayShare() bool {
 
 // tellVoters sends a request to every other voter until stop is called: soon again after a
 // failure, and after a pause otherwise, because the voter may have restarted.
-func (l *watchlist) tellVoters(request []byte, pause time.Duration) (stop func()) {
-	ctx, cancel := context.WithCancel(l.tasks.Ctx)
+func (l *List) tellVoters(request []byte, pause time.Duration) (stop func()) {
+	ctx, cancel := context.WithCancel(l.Tasks.Ctx)
 	tell := func(id string) {
 		for wait := time.Duration(0); sleep.For(ctx, wait) == nil; {
 			wait = pause
@@ -171,13 +171,13 @@ func (l *watchlist) tellVoters(request []byte, pause time.Duration) (stop func()
 			}
 		}
 	}
-	l.tasks.Spawn(func() {
-		told := []string{l.id}
+	l.Tasks.Spawn(func() {
+		told := []string{l.ID}
 		for wait := time.Duration(0); sleep.For(ctx, wait) == nil; wait = tasks.AgainMost { // the voters may change
 			for _, id := range l.Cluster.Voters() {
 				if !slices.Contains(told, id) {
 					told = append(told, id)
-					l.tasks.Spawn(func() { tell(id) })
+					l.Tasks.Spawn(func() { tell(id) })
 				}
 			}
 		}
@@ -185,8 +185,8 @@ func (l *watchlist) tellVoters(request []byte, pause time.Duration) (stop func()
 	return cancel
 }
 
-// serve watches an action that has waited at a peer, if this node admits it.
-func (l *watchlist) serve(from string, action []byte) error {
+// Serve watches an action that has waited at a peer, if this node admits it.
+func (l *List) Serve(from string, action []byte) error {
 	s := watchSlot{wire.AskWitness, from}
 	if l.Check == nil || len(action) > wire.MaxActionBytes {
 		return wire.ErrRequest
@@ -199,7 +199,7 @@ func (l *watchlist) serve(from string, action []byte) error {
 		l.end(s)
 		return err
 	}
-	l.tasks.Spawn(func() {
+	l.Tasks.Spawn(func() {
 		defer l.end(s)
 		if !voter {
 			l.observers.Lock()
@@ -213,7 +213,7 @@ func (l *watchlist) serve(from string, action []byte) error {
 
 // check refuses an action that this node does not admit. No quota pays for finding that, so it
 // rests first. The rest is short, because an honest node's next action waits for it.
-func (l *watchlist) check(action []byte, ofVoter bool) error {
+func (l *List) check(action []byte, ofVoter bool) error {
 	if !ofVoter {
 		l.checking.Lock()
 		defer l.checking.Unlock()
@@ -221,18 +221,18 @@ func (l *watchlist) check(action []byte, ofVoter bool) error {
 	began := time.Now()
 	_, _, err := l.Check(action, nil)
 	if err != nil {
-		_ = sleep.For(l.tasks.Ctx, min(peerset.RestFactor*time.Since(began), tasks.AgainMost))
+		_ = sleep.For(l.Tasks.Ctx, min(peerset.RestFactor*time.Since(began), tasks.AgainMost))
 	}
 	return err
 }
 
 // pursue submits an action until this node's final state has its response, or refuses it.
-func (l *watchlist) pursue(action []byte) {
-	for wait := time.Duration(0); sleep.For(l.tasks.Ctx, wait) == nil && l.tasks.Fatal() == nil; wait = tasks.AgainMost {
-		revocations := l.state.Revocations()
-		r := l.submitter.SubmitFor(action, true, l.RPC)
+func (l *List) pursue(action []byte) {
+	for wait := time.Duration(0); sleep.For(l.Tasks.Ctx, wait) == nil && l.Tasks.Fatal() == nil; wait = tasks.AgainMost {
+		revocations := l.State.Revocations()
+		r := l.Submitter.SubmitFor(action, true, l.RPC)
 		if r.Err != nil {
-			r.Seq = l.state.At().Seq // the state that refuses
+			r.Seq = l.State.At().Seq // the state that refuses
 		}
 		if wire.CodeOf(r.Err) == store.CodeDiskFull || (r.Err == nil || r.Own) && l.becomesFinal(r.Seq, revocations) {
 			return
@@ -241,29 +241,29 @@ func (l *watchlist) pursue(action []byte) {
 }
 
 // becomesFinal waits until an entry is final, and reports false if any is revoked before that.
-func (l *watchlist) becomesFinal(seq, revocations uint64) bool {
-	for l.tasks.Ctx.Err() == nil && l.state.Revocations() == revocations {
-		ctx, cancel := context.WithTimeout(l.tasks.Ctx, tasks.AgainMost)
-		err := l.state.Wait(ctx, 0, seq)
+func (l *List) becomesFinal(seq, revocations uint64) bool {
+	for l.Tasks.Ctx.Err() == nil && l.State.Revocations() == revocations {
+		ctx, cancel := context.WithTimeout(l.Tasks.Ctx, tasks.AgainMost)
+		err := l.State.Wait(ctx, 0, seq)
 		if cancel(); err == nil {
-			return l.state.Revocations() == revocations
+			return l.State.Revocations() == revocations
 		}
 	}
 	return false
 }
 
-// probe times a linearizable read, so that a leader which orders writes and serves no reads
+// Probe times a linearizable read, so that a leader which orders writes and serves no reads
 // misses the deadline too.
-func (l *watchlist) probe() {
+func (l *List) Probe() {
 	s := watchSlot{kind: wire.AskRead}
 	if len(l.Cluster.Voters()) < 4 || !l.Cluster.RaftRuns() || l.Cluster.Leader() == "" {
 		return
 	}
 	l.start(s, nil)
 	defer l.end(s)
-	for wait := time.Duration(0); sleep.For(l.tasks.Ctx, wait) == nil && l.tasks.Fatal() == nil; wait = tasks.AgainMost {
-		ctx, cancel := context.WithTimeout(l.tasks.Ctx, l.RPC)
-		err := l.reads.ReadIndex(ctx)
+	for wait := time.Duration(0); sleep.For(l.Tasks.Ctx, wait) == nil && l.Tasks.Fatal() == nil; wait = tasks.AgainMost {
+		ctx, cancel := context.WithTimeout(l.Tasks.Ctx, l.RPC)
+		err := l.Reads.ReadIndex(ctx)
 		if cancel(); err == nil || !l.Cluster.RaftRuns() {
 			return
 		}

@@ -1,4 +1,4 @@
-package raftpath
+package watch
 
 import (
 	"slices"
@@ -31,7 +31,7 @@ import (
 const boundedSince = 4
 
 // bounded reports whether a state has that version.
-func (t *timestamps) bounded(tx machine.Tx) bool {
+func (t *Timestamps) bounded(tx machine.Tx) bool {
 	applier, ok := t.Applier.(interface {
 		Version(machine.Tx) (uint64, error)
 	})
@@ -43,7 +43,7 @@ func (t *timestamps) bounded(tx machine.Tx) bool {
 }
 
 // boundedNow is bounded for the applied state.
-func (t *timestamps) boundedNow() (yes bool) {
+func (t *Timestamps) boundedNow() (yes bool) {
 	_ = t.Store.View(func(tx machine.Tx) error { // apply reports errors
 		yes = t.bounded(tx)
 		return nil
@@ -51,25 +51,25 @@ func (t *timestamps) boundedNow() (yes bool) {
 	return yes
 }
 
-// stampReader is what this package needs of raftpath.Applier.
-type stampReader interface {
+// StampReader is what this package needs of raftpath.Applier.
+type StampReader interface {
 	Stamp(entry []byte) (machine.Stamp, bool)
 	Head(tx machine.Tx) (seq uint64, stamp machine.Stamp, err error)
 }
 
-// timestamps holds what this node knows of entries that are too old.
-type timestamps struct {
-	id          string
+// Timestamps holds what this node knows of entries that are too old.
+type Timestamps struct {
+	ID          string
 	Store       *store.Store
-	Applier     stampReader
-	state       *apply.State
-	watched     *watchlist
-	calls       *submit.LeaderCalls
-	tasks       *tasks.Runner
-	Cluster     watchedCluster
+	Applier     StampReader
+	State       *apply.State
+	Watched     *List
+	Calls       *submit.LeaderCalls
+	Tasks       *tasks.Runner
+	Cluster     Cluster
 	Clock       func() machine.Stamp
 	Election    time.Duration
-	tickIfOlder func(time.Duration) // asks this node's own proposer, if it has one
+	TickIfOlder func(time.Duration) // asks this node's own proposer, if it has one
 
 	mu    sync.Mutex
 	group wire.GroupID // of stale
@@ -77,19 +77,19 @@ type timestamps struct {
 }
 
 // patience is T for these timings.
-func (t *timestamps) patience() time.Duration {
+func (t *Timestamps) patience() time.Duration {
 	return views.PatienceFor(t.Election)
 }
 
 // tooOld reports whether a timestamp was too old so long ago.
-func (t *timestamps) tooOld(stamp machine.Stamp, ago time.Duration) bool {
+func (t *Timestamps) tooOld(stamp machine.Stamp, ago time.Duration) bool {
 	return wire.Millis(t.Clock()-stamp)-ago > wire.Millis(guard.MaxAhead)+t.patience()
 }
 
-// judge returns what notes the stale ones among entries, once they are applied and before the
+// Judge returns what notes the stale ones among entries, once they are applied and before the
 // store shows them. The time to apply one entry does not count, but that behind other entries
 // does: a leader could otherwise delay an entry by work.
-func (t *timestamps) judge(g wire.GroupID, voters int, logs []*raft.Log) func(machine.Tx, apply.Position) {
+func (t *Timestamps) Judge(g wire.GroupID, voters int, logs []*raft.Log) func(machine.Tx, apply.Position) {
 	began := time.Now()
 	return func(tx machine.Tx, after apply.Position) {
 		each := time.Since(began) / time.Duration(len(logs))
@@ -106,7 +106,7 @@ func (t *timestamps) judge(g wire.GroupID, voters int, logs []*raft.Log) func(ma
 }
 
 // finalWasRecent reports whether attested time was not too old so long ago.
-func (t *timestamps) finalWasRecent(ago time.Duration) bool {
+func (t *Timestamps) finalWasRecent(ago time.Duration) bool {
 	var stamp machine.Stamp
 	err := t.Store.ViewFinal(func(tx machine.Tx) (err error) {
 		_, stamp, err = t.Applier.Head(tx)
@@ -115,26 +115,26 @@ func (t *timestamps) finalWasRecent(ago time.Duration) bool {
 	return err != nil || !t.tooOld(stamp, ago)
 }
 
-// late reports whether an entry waits here while attested time is too old.
-func (t *timestamps) late() bool {
-	return t.state.At().Seq > t.state.Final() && slices.Contains(t.Cluster.Voters(), t.id) && t.Cluster.Resettable() &&
+// Late reports whether an entry waits here while attested time is too old.
+func (t *Timestamps) Late() bool {
+	return t.State.At().Seq > t.State.Final() && slices.Contains(t.Cluster.Voters(), t.ID) && t.Cluster.Resettable() &&
 		!t.finalWasRecent(0) && t.boundedNow()
 }
 
-// demand has the voters demand a recent timestamp for as long as this node is late. It first
+// Demand has the voters demand a recent timestamp for as long as this node is late. It first
 // gives the entry time, because attested time is old before every write to an idle cluster.
-func (t *timestamps) demand() {
-	if !t.late() || sleep.For(t.tasks.Ctx, t.Election/2) != nil || !t.late() {
+func (t *Timestamps) Demand() {
+	if !t.Late() || sleep.For(t.Tasks.Ctx, t.Election/2) != nil || !t.Late() {
 		return
 	}
-	defer t.watched.tellVoters([]byte{wire.AskRecent}, tasks.AgainMost)()
-	for sleep.For(t.tasks.Ctx, shareEvery) == nil && t.late() {
+	defer t.Watched.tellVoters([]byte{wire.AskRecent}, tasks.AgainMost)()
+	for sleep.For(t.Tasks.Ctx, ShareEvery) == nil && t.Late() {
 	}
 }
 
-// serve takes a voter's demand. This node passes it to the leader, and times it until an
+// Serve takes a voter's demand. This node passes it to the leader, and times it until an
 // attested timestamp is not too old for the moment at which the demand came.
-func (t *timestamps) serve(from string) error {
+func (t *Timestamps) Serve(from string) error {
 	s, came := watchSlot{kind: wire.AskRecent}, time.Now()
 	if !slices.Contains(t.Cluster.Voters(), from) || !t.boundedNow() {
 		return wire.ErrRequest
@@ -143,16 +143,16 @@ func (t *timestamps) serve(from string) error {
 	if t.finalWasRecent(0) {
 		return nil
 	}
-	if free, _ := t.watched.reserve(s, nil); !free { // all demands are alike
+	if free, _ := t.Watched.reserve(s, nil); !free { // all demands are alike
 		return nil
 	}
-	t.watched.start(s, nil)
-	t.tasks.Spawn(func() {
-		defer t.watched.end(s)
+	t.Watched.start(s, nil)
+	t.Tasks.Spawn(func() {
+		defer t.Watched.end(s)
 		for t.Cluster.Resettable() && !t.finalWasRecent(time.Since(came)) &&
-			sleep.For(t.tasks.Ctx, tasks.AgainMost) == nil {
-			if leader := t.Cluster.Leader(); leader != "" && leader != t.id {
-				_, _ = t.calls.Call(leader, []byte{wire.AskRecent}) // it is repeated
+			sleep.For(t.Tasks.Ctx, tasks.AgainMost) == nil {
+			if leader := t.Cluster.Leader(); leader != "" && leader != t.ID {
+				_, _ = t.Calls.Call(leader, []byte{wire.AskRecent}) // it is repeated
 			}
 			t.orderTick()
 		}
@@ -162,12 +162,12 @@ func (t *timestamps) serve(from string) error {
 
 // orderTick has this node propose an entry, if it leads and its last one is older than T. The
 // voters allow more, for their clocks may differ; and a Byzantine one causes no more entries.
-func (t *timestamps) orderTick() {
-	t.tickIfOlder(t.patience())
+func (t *Timestamps) orderTick() {
+	t.TickIfOlder(t.patience())
 }
 
 // Stale is the log's size after the last entry of a group whose timestamp was too old; 0 if there is none.
-func (t *timestamps) Stale(epoch, generation uint64) uint64 {
+func (t *Timestamps) Stale(epoch, generation uint64) uint64 {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.group.Compare(wire.GroupID{Epoch: epoch, Generation: generation}) != 0 {

@@ -1,4 +1,4 @@
-package raftpath
+package watch
 
 import (
 	"cmp"
@@ -13,8 +13,8 @@ import (
 
 // A slow node must not blame its leader, so it measures its own load.
 
-// gauges measure this node's own work.
-type gauges struct {
+// Gauges measure this node's own work.
+type Gauges struct {
 	mu       sync.Mutex
 	working  int           // pieces of work under way
 	since    time.Time     // from when busy does not count them yet
@@ -28,8 +28,8 @@ type gauges struct {
 	skew     time.Duration
 }
 
-// ownLoad has the fields of raftpath.Observation that the gauges know.
-type ownLoad struct {
+// Load has the fields of raftpath.Observation that the gauges know.
+type Load struct {
 	Cost, Skew time.Duration
 	Busy       bool
 }
@@ -38,15 +38,15 @@ type ownLoad struct {
 const loadWindow = time.Second
 
 // account brings busy up to now. The caller holds mu.
-func (g *gauges) account(now time.Time) {
+func (g *Gauges) account(now time.Time) {
 	if g.working > 0 {
 		g.busy += now.Sub(g.since)
 	}
 	g.since = now
 }
 
-// work notes that this node writes or applies until the result is called.
-func (g *gauges) work() (end func()) {
+// Work notes that this node writes or applies until the result is called.
+func (g *Gauges) Work() (end func()) {
 	began := time.Now()
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -61,15 +61,15 @@ func (g *gauges) work() (end func()) {
 	}
 }
 
-// pieceCost is the recent average time of a write or an apply.
-func (g *gauges) pieceCost() time.Duration {
+// PieceCost is the recent average time of a write or an apply.
+func (g *Gauges) PieceCost() time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	return g.cost
 }
 
-// roundTrip records how long a peer took to respond.
-func (g *gauges) roundTrip(peer string, took time.Duration) {
+// RoundTrip records how long a peer took to respond.
+func (g *Gauges) RoundTrip(peer string, took time.Duration) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if g.trips == nil {
@@ -78,16 +78,16 @@ func (g *gauges) roundTrip(peer string, took time.Duration) {
 	g.trips[peer] = took
 }
 
-// settled notes an entry that has done something that was due. Others cost a leader nothing, so they do not count.
-func (g *gauges) settled() {
+// Settled notes an entry that has done something that was due. Others cost a leader nothing, so they do not count.
+func (g *Gauges) Settled() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.relieved = time.Now()
 }
 
-// stamped notes the cluster's time before and after an entry that raft has just committed.
+// Stamped notes the cluster's time before and after an entry that raft has just committed.
 // A time that is ahead and stands still is not this leader's doing.
-func (g *gauges) stamped(before, after, clock machine.Stamp) {
+func (g *Gauges) Stamped(before, after, clock machine.Stamp) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if after > before || after < clock {
@@ -95,8 +95,8 @@ func (g *gauges) stamped(before, after, clock machine.Stamp) {
 	}
 }
 
-// read fills in what the gauges know, and returns how long ago a deadline was last settled.
-func (g *gauges) read(o *ownLoad, voters []string) time.Duration {
+// Read fills in what the gauges know, and returns how long ago a deadline was last settled.
+func (g *Gauges) Read(o *Load, voters []string) time.Duration {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	now := time.Now()

@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/catchup"
 	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -219,7 +220,7 @@ type Status struct {
 }
 
 // Progress is how far a catch-up is.
-type Progress = fetchProgress
+type Progress = catchup.Progress
 
 // Head is a state's position. Index is one more than the number of its last entry, and so
 // the same on all nodes; in data format 2 it was that entry's index in Raft's log. The

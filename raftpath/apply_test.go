@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/align"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/catchup"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -76,15 +77,15 @@ func TestASourceWhoseEntriesCannotBeAppliedIsAskedLast(t *testing.T) {
 	liar, x := d.nodes[1], d.add()
 	x.open()
 	x.path.setGroup(d.group(1, 0, wire.LogHead{}))
-	f := &follower{client: x.path.fetcher}
+	f := &catchup.Follower{Client: x.path.fetcher}
 	for _, poison := range poisons {
 		d.streamEntry(liar, entryOf(poison), head)
-		if err := f.try(t.Context(), source{peer: liar.id}); !errors.As(err, new(apply.Unappliable)) ||
+		if err := f.Try(t.Context(), catchup.Source{Peer: liar.id}); !errors.As(err, new(apply.Unappliable)) ||
 			x.path.Fatal() != nil {
 			t.Fatalf("%s: %v; halted by %v", poison, err, x.path.Fatal())
 		}
 	}
-	if order := x.path.fetcher.sources.order([]string{liar.id, d.nodes[2].id}); order[0] == liar.id {
+	if order := x.path.fetcher.Sources.Order([]string{liar.id, d.nodes[2].id}); order[0] == liar.id {
 		t.Error("the source is still asked first")
 	}
 	if err := x.path.CatchUp(t.Context(), liar.id); err != nil || x.head() != head {

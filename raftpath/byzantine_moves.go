@@ -119,7 +119,7 @@ func (h Hostile) Extend(b *Branch, to []string, generation uint64, noop bool) {
 
 // ServeLogOf answers new requests for the attested log from a Path, which may be the voter's own.
 func (h Hostile) ServeLogOf(other *Path) {
-	h.Path.cfg.Host.HandleStream(p2p.Sync, other.feeder.serveSync)
+	h.Path.cfg.Host.HandleStream(p2p.Sync, other.feeder.Serve)
 }
 
 // ProveWith replaces the source of the proofs that the voter sends. Call it while the Path is idle.

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/raftpath/internal/catchup"
 	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -104,14 +105,14 @@ func TestADamagedDumpIsDeletedAndASoundOneStays(t *testing.T) {
 
 func TestOnlyMoreVotersThanMayLieRefuteFinalState(t *testing.T) {
 	d := newDriven(t, 4, patient)
-	f := &follower{client: d.nodes[0].path.fetcher}
+	f := &catchup.Follower{Client: d.nodes[0].path.fetcher}
 	for _, peer := range []string{d.nodes[1].id, d.nodes[1].id, "an observer"} {
-		f.refuted(peer)
+		f.Refuted(peer)
 	}
 	if err := d.nodes[0].path.Fatal(); err != nil {
 		t.Fatalf("one voter was enough: %v", err)
 	}
-	if f.refuted(d.nodes[2].id); code(d.nodes[0].path.Fatal()) != CodeContradicted {
+	if f.Refuted(d.nodes[2].id); code(d.nodes[0].path.Fatal()) != CodeContradicted {
 		t.Errorf("got %v, want %s", d.nodes[0].path.Fatal(), CodeContradicted)
 	}
 }

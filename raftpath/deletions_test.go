@@ -41,7 +41,7 @@ var outsideKeeper = map[string]string{
 
 	"dumps.Set":               "a snapshot is a copy of final state",
 	"dumps.WriteStream":       "a snapshot is a copy of final state",
-	"raftpath.fetch.download": "a snapshot is a copy of final state",
+	"catchup.Fetch.download":  "a snapshot is a copy of final state",
 	"raftlog.removeSnapshots": "Raft's snapshots of data format 2 hold only a position",
 }
 

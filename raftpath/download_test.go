@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/catchup"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -110,7 +111,7 @@ func endless() func(*p2p.Stream) error {
 var streamStart = dataFrame([]byte("deliberd/state/1\n"))
 
 func (p *Path) fetchFrom(ctx context.Context, peer string, stop func(Progress) bool) error {
-	return p.fetcher.fetchSource(ctx, source{peer: peer}, stop)
+	return p.fetcher.FetchSource(ctx, catchup.Source{Peer: peer}, stop)
 }
 
 func untilLevel(p Progress) bool { return p.Done }
@@ -192,7 +193,7 @@ func TestAVoterEndsItsDownloadAndTakesWritesWhenALeaderIsBack(t *testing.T) {
 	c.leader().submit("before")
 	c.same(c.nodes...)
 	voters, ended := slices.Clone(c.nodes), make(chan struct{}, 1000)
-	c.sending([][]byte{wire.StateHeader{Size: unsizedFloor, Seq: 1 << 30}.Encode(), streamStart},
+	c.sending([][]byte{wire.StateHeader{Size: catchup.UnsizedFloor, Seq: 1 << 30}.Encode(), streamStart},
 		func(s *p2p.Stream) error {
 			time.Sleep(10 * time.Millisecond) // fast enough not to be left
 			err := s.Send(dataFrame(make([]byte, 32<<10)))
@@ -207,7 +208,7 @@ func TestAVoterEndsItsDownloadAndTakesWritesWhenALeaderIsBack(t *testing.T) {
 	voters[1].start()
 	voters[0].submit("after")
 	eventually(t, "the download to end", func() bool { return len(ended) > 0 })
-	if fetched.Load() > unsizedFloor/2 {
+	if fetched.Load() > catchup.UnsizedFloor/2 {
 		t.Errorf("it ends only after %d bytes", fetched.Load())
 	}
 }
@@ -251,10 +252,12 @@ func TestOnlyMoreThanFVotersRaiseTheCapOfAStateWithoutASignedSize(t *testing.T) 
 	_, x, _ := downloading(t)
 	x.path.setGroup(Group{Voters: []string{"a", "b", "c", "d"}})
 	const large = 1 << 35
-	if limit := x.path.fetcher.unsizedCap([]source{{"a", large}, {"observer", large}}); limit >= large {
+	if limit := x.path.fetcher.UnsizedCap([]catchup.Source{{Peer: "a", Unsized: large},
+		{Peer: "observer", Unsized: large}}); limit >= large {
 		t.Errorf("one voter raises it to %d", limit)
 	}
-	if limit := x.path.fetcher.unsizedCap([]source{{"a", large}, {"b", 2 * large}}); limit != large {
+	if limit := x.path.fetcher.UnsizedCap([]catchup.Source{{Peer: "a", Unsized: large},
+		{Peer: "b", Unsized: 2 * large}}); limit != large {
 		t.Errorf("two voters raise it to %d", limit)
 	}
 }
@@ -288,7 +291,7 @@ func TestAPeersThirdSyncStreamEndsItsFirst(t *testing.T) {
 	l, x := c.leader(), c.add()
 	l.submit("one")
 	var streams []*p2p.Stream
-	for range maxFeeds + 1 {
+	for range catchup.MaxFeeds + 1 {
 		s, err := x.host.Open(t.Context(), l.id, p2p.Sync)
 		noError(t, err)
 		defer s.Reset()

@@ -156,7 +156,7 @@ func (p *Path) setGroup(g Group) {
 	p.mu.Lock()
 	p.group = g
 	p.mu.Unlock()
-	p.fetcher.wakeFollower()
+	p.fetcher.WakeFollower()
 }
 
 // leaveRaft stops Raft and ends what waits for its leader. The caller holds life.
@@ -165,7 +165,7 @@ func (p *Path) leaveRaft() error {
 	p.hear("", 0)
 	p.calls.KeepOnly("")
 	p.submitter.Waits.Restart()
-	p.fetcher.wakeFollower()
+	p.fetcher.WakeFollower()
 	return err
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/guard"
 	"github.com/deliberd/deliberd/raftpath/internal/align"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/catchup"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -309,16 +310,16 @@ func TestOneVotersEntriesCannotMakeANodeRevokeItsOwn(t *testing.T) {
 	d := newDriven(t, 4, patient)
 	x := d.nodes[0]
 	d.order("ordered", d.nodes...)
-	f := &follower{client: x.path.fetcher}
+	f := &catchup.Follower{Client: x.path.fetcher}
 	for _, peer := range []string{d.nodes[1].id, d.nodes[1].id, "an observer"} {
-		f.disproved(peer, wire.ErrFrame)
+		f.Disproved(peer, wire.ErrFrame)
 	}
 	if x.get("a/ordered") == "" {
 		t.Fatal("one voter was enough")
 	}
 	eventually(t, "the revocation", func() bool {
-		f.disproved(d.nodes[1].id, wire.ErrFrame)
-		f.disproved(d.nodes[2].id, wire.ErrFrame)
+		f.Disproved(d.nodes[1].id, wire.ErrFrame)
+		f.Disproved(d.nodes[2].id, wire.ErrFrame)
 		return x.get("a/ordered") == ""
 	})
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/catchup"
 	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -137,12 +138,12 @@ func TestAnObserverThatIsLevelLeavesAMemberThatFallsSilent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer context.AfterFunc(ctx, s.Reset)()
-	f := &fetch{client: x.path.fetcher, s: s, greeted: true, pace: pace{patience: 1}}
-	if got := f.frameTime(); got != 2*starvedAfter {
-		t.Errorf("a node that is behind waits %v for a frame, want %v", got, 2*starvedAfter)
+	f := &catchup.Fetch{Client: x.path.fetcher, S: s, Greeted: true, Pace: catchup.Pace{Patience: 1}}
+	if got := f.FrameTime(); got != 2*catchup.StarvedAfter {
+		t.Errorf("a node that is behind waits %v for a frame, want %v", got, 2*catchup.StarvedAfter)
 	}
-	f.prog.Done = true
-	if _, err := f.recv(); err == nil || ctx.Err() != nil {
+	f.Prog.Done = true
+	if _, err := f.Recv(); err == nil || ctx.Err() != nil {
 		t.Errorf("got %v, want a timeout before the test's own", err)
 	}
 }

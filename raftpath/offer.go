@@ -57,7 +57,7 @@ func (p *Path) followOffer(x *run, a wire.Anchor) error {
 	defer cancel()
 	p.offers.awaited.Store(a.Seq)
 	defer p.offers.awaited.Store(0)
-	p.fetcher.wakeFollower()
+	p.fetcher.WakeFollower()
 	if err := p.state.Wait(ctx, 0, a.Seq); err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/raftpath/internal/align"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/catchup"
 	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
@@ -101,17 +102,17 @@ func (p *Path) connectLog() {
 
 func (p *Path) connectCatchUp() {
 	cfg, view := &p.cfg, nodeView{p}
-	p.fetcher = newClient(clientConfig{
-		id:           p.id,
+	p.fetcher = catchup.NewClient(catchup.Config{
+		ID:           p.id,
 		Host:         cfg.Host,
 		Store:        cfg.Store,
 		Prover:       cfg.Prover,
 		Node:         view,
-		state:        p.state,
-		keeper:       p.keeper,
-		dumps:        p.dumps,
-		tasks:        p.tasks,
-		log:          p.log,
+		State:        p.state,
+		Keeper:       p.keeper,
+		Dumps:        p.dumps,
+		Tasks:        p.tasks,
+		Log:          p.log,
 		Members:      cfg.Members,
 		Ticker:       cfg.Ticker,
 		OnProgress:   cfg.OnProgress,
@@ -120,14 +121,14 @@ func (p *Path) connectCatchUp() {
 		RPC:          cfg.Timing.RPC,
 		FrameTimeout: cfg.Timing.CatchUp,
 	})
-	p.feeder = &syncServer{
+	p.feeder = &catchup.Server{
 		Store:        cfg.Store,
 		Prover:       cfg.Prover,
-		state:        p.state,
-		dumps:        p.dumps,
-		tasks:        p.tasks,
-		leader:       view.openGroupLeader,
-		group:        p.plainGroup,
+		State:        p.state,
+		Dumps:        p.dumps,
+		Tasks:        p.tasks,
+		Leader:       view.openGroupLeader,
+		Group:        p.plainGroup,
 		RPC:          cfg.Timing.RPC,
 		FrameTimeout: cfg.Timing.CatchUp,
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/align"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/catchup"
 	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
@@ -45,8 +46,8 @@ type Path struct {
 	watch     *raftlog.Watchdog
 	dumps     *dumps.Set
 	aligner   *align.Aligner
-	fetcher   *syncClient
-	feeder    *syncServer
+	fetcher   *catchup.Client
+	feeder    *catchup.Server
 	admission *propose.Admission
 	calls     *submit.LeaderCalls
 	submitter *submit.Submitter
@@ -93,7 +94,7 @@ func New(cfg Config) (*Path, error) {
 	}
 	cfg.Host.HandleStream(p2p.Raft, p.serveRaft)
 	cfg.Host.HandleFrames(p2p.Notice, p.takeNotice)
-	cfg.Host.HandleStream(p2p.Sync, p.feeder.serveSync)
+	cfg.Host.HandleStream(p2p.Sync, p.feeder.Serve)
 	cfg.Host.Handle(p2p.Forward, p.serveForward)
 	cfg.Host.HandleRemoved(p.hearRemoved)
 	return p, nil
@@ -159,7 +160,7 @@ func (p *Path) Start() (err error) {
 	}
 	p.tasks.Spawn(func() {
 		lag := &starvation{p: p, led: time.Now()}
-		p.fetcher.follow(lag.needed)
+		p.fetcher.Follow(lag.needed)
 	})
 	p.tasks.Spawn(p.keepRoom)
 	p.tasks.Spawn(p.dumps.Scrub)

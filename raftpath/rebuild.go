@@ -27,7 +27,7 @@ func (p *Path) Rebuild(ctx context.Context, into *store.Store, applier Applier) 
 	}
 	defer func() { err = errors.Join(err, second.Close()) }()
 	second.group = p.Group()
-	for !second.fetcher.fetchToReplace(ctx, p.state) {
+	for !second.fetcher.FetchToReplace(ctx, p.state) {
 		if err := errors.Join(second.Fatal(), sleep.For(ctx, p.cfg.Timing.Election)); err != nil {
 			return err
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/guard"
+	"github.com/deliberd/deliberd/raftpath/internal/catchup"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -126,14 +127,15 @@ func TestAFollowerThatIsShutOutIsReadyOnlyWithTheSyncStream(t *testing.T) {
 	x := out.path.running()
 	eventually(t, "the follower to be shut out", func() bool { return x.pollShutOut() && out.path.leaderNow() != "" })
 	readyAfter := func(beat wire.BeatFrame) bool {
-		(&fetch{client: out.path.fetcher}).heard(beat)
+		(&catchup.Fetch{Client: out.path.fetcher}).Heard(beat)
 		return out.path.Status().CaughtUp
 	}
 	leader := d.nodes[0].id
 	if readyAfter(wire.BeatFrame{Leader: leader, Target: 1}) || readyAfter(wire.BeatFrame{}) {
 		t.Error("it is ready behind its source, or with a source that has no leader")
 	}
-	if (&fetch{client: out.path.fetcher, queued: true}).heard(wire.BeatFrame{Leader: leader}); out.path.Status().CaughtUp {
+	if (&catchup.Fetch{Client: out.path.fetcher,
+		Queued: true}).Heard(wire.BeatFrame{Leader: leader}); out.path.Status().CaughtUp {
 		t.Error("it is ready after a frame of unknown age")
 	}
 	eventually(t, "the follower to be ready", func() bool { return readyAfter(wire.BeatFrame{Leader: leader}) })
@@ -174,7 +176,7 @@ func TestAFollowerThatIsSlowToApplyIsNotLevelWithTheSyncStream(t *testing.T) {
 	d.nodes[0].submit("backlog")
 	eventually(t, "a backlog", func() bool { level, _ := x.hasDelivered(x.r.CommitIndex()); return !level })
 	began := time.Now()
-	(&fetch{client: slow.path.fetcher}).heard(wire.BeatFrame{Leader: d.nodes[0].id})
+	(&catchup.Fetch{Client: slow.path.fetcher}).Heard(wire.BeatFrame{Leader: d.nodes[0].id})
 	x.out.mu.Lock()
 	defer x.out.mu.Unlock()
 	if !x.out.synced.Before(began) {
@@ -195,11 +197,11 @@ func TestOnlyAFrameThatWasAwaitedIsCurrent(t *testing.T) {
 		t.Fatal(err)
 	}
 	queued := func() bool {
-		f := &fetch{client: p.fetcher, ctx: t.Context(), s: s}
-		if _, err := f.recv(); err != nil {
+		f := &catchup.Fetch{Client: p.fetcher, Ctx: t.Context(), S: s}
+		if _, err := f.Recv(); err != nil {
 			t.Fatal(err)
 		}
-		return f.queued
+		return f.Queued
 	}
 	eventually(t, "a frame that was awaited", func() bool { return !queued() })
 	n := 0

@@ -3,6 +3,8 @@ package raftpath
 import (
 	"log/slog"
 	"testing"
+
+	"github.com/deliberd/deliberd/raftpath/internal/catchup"
 )
 
 // grownProver knows that four voters have followed a founder.
@@ -21,8 +23,8 @@ func TestAFounderAloneNeitherRemovesNorHaltsANodeThatKnowsLaterVoters(t *testing
 	for _, g := range []Group{{}, {Epoch: 4}, {Epoch: 1, Voters: []string{"founder"}}} {
 		p := &Path{id: "d", group: g, log: slog.New(slog.DiscardHandler), cfg: Config{Founders: []string{"founder"}, Prover: grownProver{}}}
 		p.connect()
-		f := &follower{client: p.fetcher}
-		f.refuted("founder")
+		f := &catchup.Follower{Client: p.fetcher}
+		f.Refuted("founder")
 		if p.hearRemoved("founder"); p.gone || p.Fatal() != nil {
 			t.Fatalf("in epoch %d the founder is believed: removed %v, halted %v", g.Epoch, p.gone, p.Fatal())
 		}

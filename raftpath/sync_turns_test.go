@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/p2p"
+	"github.com/deliberd/deliberd/raftpath/internal/catchup"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -17,7 +18,7 @@ func TestANodeLeavesASourceThatStaysALittleBehind(t *testing.T) {
 	x.path.setGroup(d.group(1, 0, wire.LogHead{}))
 	noError(t, x.path.CatchUp(t.Context(), d.nodes[0].id))
 	for _, y := range d.nodes {
-		if y.id != x.path.fetcher.others()[0] {
+		if y.id != x.path.fetcher.Others()[0] {
 			continue
 		}
 		y.host.HandleStream(p2p.Sync, func(_ context.Context, s *p2p.Stream) error {
@@ -28,7 +29,7 @@ func TestANodeLeavesASourceThatStaysALittleBehind(t *testing.T) {
 		})
 	}
 	second := d.attest("two", d.without(x)...)
-	x.path.cfg.Prover.(signing).lacking.Store(int64(starvedAfter / 2))
+	x.path.cfg.Prover.(signing).lacking.Store(int64(catchup.StarvedAfter / 2))
 	noError(t, x.path.Start())
 	eventually(t, "the entry of another source", func() bool { return x.head() == second })
 }
@@ -42,11 +43,11 @@ func TestOnlyMoreThanFVotersLengthenTheTurns(t *testing.T) {
 	lacking := &x.path.cfg.Prover.(signing).lacking
 	lacking.Store(int64(time.Minute))
 	refuseSync(d.nodes[:2])
-	var turns rotation
+	var turns catchup.Rotation
 	for i, peer := range []string{d.nodes[0].id, d.nodes[0].id, d.sending(nil, silence), d.nodes[1].id} {
-		if err := turns.fetch(t.Context(), x.path.fetcher, source{peer: peer}); err == nil ||
-			turns.length.Doublings != i/3 {
-			t.Fatalf("after source %d the turns have doubled %d times: %v", i, turns.length.Doublings, err)
+		if err := turns.Fetch(t.Context(), x.path.fetcher, catchup.Source{Peer: peer}); err == nil ||
+			turns.Length.Doublings != i/3 {
+			t.Fatalf("after source %d the turns have doubled %d times: %v", i, turns.Length.Doublings, err)
 		}
 	}
 
@@ -58,7 +59,7 @@ func TestOnlyMoreThanFVotersLengthenTheTurns(t *testing.T) {
 			cancel()
 		}
 	}
-	if _ = turns.fetch(ctx, x.path.fetcher, source{peer: d.nodes[2].id}); turns.length.Doublings != 0 {
+	if _ = turns.Fetch(ctx, x.path.fetcher, catchup.Source{Peer: d.nodes[2].id}); turns.Length.Doublings != 0 {
 		t.Error("the turns stay long when the node is level")
 	}
 }

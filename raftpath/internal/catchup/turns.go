@@ -1,4 +1,4 @@
-package raftpath
+package catchup
 
 import (
 	"context"
@@ -19,19 +19,19 @@ import (
 // that alone.
 const turnTime = time.Second
 
-// rotation limits the sources of the goroutine that follows the sync stream.
-type rotation struct {
-	length peerset.Allowance
+// Rotation limits the sources of the goroutine that follows the sync stream.
+type Rotation struct {
+	Length peerset.Allowance
 }
 
-// fetch follows one source until its stream or its turn ends.
-func (t *rotation) fetch(ctx context.Context, c *syncClient, from source) error {
+// Fetch follows one source until its stream or its turn ends.
+func (t *Rotation) Fetch(ctx context.Context, c *Client, from Source) error {
 	prover := c.Prover
 	if prover == nil {
-		return c.fetchSource(ctx, from, func(fetchProgress) bool { return false })
+		return c.FetchSource(ctx, from, func(Progress) bool { return false })
 	}
 	current := &sourceTurn{client: c}
-	current.doublings.Store(int32(t.length.Doublings))
+	current.doublings.Store(int32(t.Length.Doublings))
 	limited, end := context.WithCancel(ctx)
 	var watching sync.WaitGroup
 	watching.Go(func() {
@@ -39,9 +39,9 @@ func (t *rotation) fetch(ctx context.Context, c *syncClient, from source) error 
 		current.last(limited)
 	})
 	level := false // with the source, by its own word
-	err := c.fetchSource(limited, from, func(s fetchProgress) bool {
+	err := c.FetchSource(limited, from, func(s Progress) bool {
 		if level = s.Done; level && prover.Lacking() < turnTime {
-			t.length = peerset.Allowance{}
+			t.Length = peerset.Allowance{}
 			current.doublings.Store(0)
 		}
 		return false
@@ -49,16 +49,16 @@ func (t *rotation) fetch(ctx context.Context, c *syncClient, from source) error 
 	end()
 	watching.Wait()
 	voters := c.Node.LatestVoters()
-	if ctx.Err() == nil && !level && prover.Lacking() >= turnTime && slices.Contains(voters, from.peer) {
-		t.length.F = quorum.F(len(voters))
-		t.length.ReachedBy(from.peer)
+	if ctx.Err() == nil && !level && prover.Lacking() >= turnTime && slices.Contains(voters, from.Peer) {
+		t.Length.F = quorum.F(len(voters))
+		t.Length.ReachedBy(from.Peer)
 	}
 	return err
 }
 
 // sourceTurn is the turn of one source.
 type sourceTurn struct {
-	client    *syncClient
+	client    *Client
 	doublings atomic.Int32
 }
 
@@ -66,7 +66,7 @@ type sourceTurn struct {
 func (t *sourceTurn) last(ctx context.Context) {
 	for began := time.Now(); ; {
 		doublings := t.doublings.Load()
-		if doublings > 0 && t.client.sources.downloads.Load() > 0 {
+		if doublings > 0 && t.client.Sources.downloads.Load() > 0 {
 			began = time.Now()
 		}
 		left := turnTime<<doublings - min(time.Since(began), t.client.Prover.Lacking())

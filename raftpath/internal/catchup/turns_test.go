@@ -1,4 +1,4 @@
-package raftpath
+package catchup
 
 import (
 	"context"
@@ -11,7 +11,7 @@ import (
 
 // lagging is a prover for which a head is missing since some time.
 type lagging struct {
-	logVerifier
+	Verifier
 	since time.Time
 }
 
@@ -32,9 +32,9 @@ func TestATurnEndsWhenAHeadHasBeenMissingForItsLength(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			current := &sourceTurn{client: newClient(clientConfig{Prover: lagging{since: began.Add(c.missingFrom)}})}
+			current := &sourceTurn{client: NewClient(Config{Prover: lagging{since: began.Add(c.missingFrom)}})}
 			current.doublings.Store(c.doublings)
-			current.client.sources.downloads.Store(c.downloads)
+			current.client.Sources.downloads.Store(c.downloads)
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 			defer cancel()
 			if current.last(ctx); time.Since(began) != c.want {

@@ -1,4 +1,4 @@
-package raftpath
+package catchup
 
 import (
 	"context"
@@ -19,12 +19,12 @@ import (
 // step holds a lock, and no byte is parsed before the signed hash has matched.
 
 // takeState puts a peer's state in the place of this node's.
-func (f *fetch) takeState(b []byte) error {
+func (f *Fetch) takeState(b []byte) error {
 	m, err := wire.DecodeStateHeader(b)
 	if err != nil {
 		return err
 	}
-	if err := f.client.state.Lacks(m.Seq); err != nil { // old copies are signed too
+	if err := f.Client.State.Lacks(m.Seq); err != nil { // old copies are signed too
 		return err
 	}
 	sum, err := f.checkOffer(m)
@@ -32,17 +32,17 @@ func (f *fetch) takeState(b []byte) error {
 		return err
 	}
 	sized := f.sizeProof != nil
-	f.prog.Of, f.prog.Done, f.sizeProof = m.Size, false, nil
+	f.Prog.Of, f.Prog.Done, f.sizeProof = m.Size, false, nil
 	f.failing = true
-	f.client.sources.downloads.Add(1)
-	defer f.client.sources.downloads.Add(-1)
+	f.Client.Sources.downloads.Add(1)
+	defer f.Client.Sources.downloads.Add(-1)
 	var forked bool
 	install := func(state io.Reader) (err error) {
 		forked, err = f.replace(m, state)
 		return err
 	}
 	r := &stateReader{f: f, seq: m.Seq}
-	if f.client.Prover == nil { // peers are trusted, and the length is not known
+	if f.Client.Prover == nil { // peers are trusted, and the length is not known
 		err = install(r)
 	} else {
 		err = f.download(r, m.Size, sum, install)
@@ -51,20 +51,20 @@ func (f *fetch) takeState(b []byte) error {
 		return err
 	}
 	f.sent, f.failing = m.Seq, false
-	f.client.log.Info("a peer's snapshot is installed", "from", f.peer, "entry", m.Seq, "size_signed", sized)
-	tasks.Call(f.client.OnReplaced)
+	f.Client.Log.Info("a peer's snapshot is installed", "from", f.peer, "entry", m.Seq, "size_signed", sized)
+	tasks.Call(f.Client.OnReplaced)
 	if forked {
-		tasks.Call(f.client.OnRevoked)
+		tasks.Call(f.Client.OnRevoked)
 	}
 	return nil
 }
 
 // checkOffer decides whether to download an announced state, and returns its signed hash; zero if
 // the prover can verify only a state that has come.
-func (f *fetch) checkOffer(m wire.StateHeader) (store.Sum, error) {
-	sizer, ok := f.client.Prover.(dumps.SizeProver)
+func (f *Fetch) checkOffer(m wire.StateHeader) (store.Sum, error) {
+	sizer, ok := f.Client.Prover.(dumps.SizeProver)
 	if !ok {
-		if f.client.Prover != nil && m.Size > max(f.unsized, unsizedFloor) {
+		if f.Client.Prover != nil && m.Size > max(f.unsized, UnsizedFloor) {
 			return store.Sum{}, unsizedOffer{m.Size}
 		}
 		return store.Sum{}, nil
@@ -75,7 +75,7 @@ func (f *fetch) checkOffer(m wire.StateHeader) (store.Sum, error) {
 		f.failing, f.wasted = true, time.Since(began)
 		return sum, err
 	}
-	final, err := f.client.state.FinalPosition()
+	final, err := f.Client.State.FinalPosition()
 	switch {
 	case err != nil:
 		return sum, err
@@ -92,15 +92,15 @@ func (f *fetch) checkOffer(m wire.StateHeader) (store.Sum, error) {
 
 // download stores a state of a known length in a side file, and passes it to use if it has the hash.
 // The file is among the dumps, so that a start and a purge delete what a crash has left.
-func (f *fetch) download(r *stateReader, size int64, sum store.Sum, use func(io.Reader) error) error {
-	file, err := os.CreateTemp(f.client.dumps.Dir, "download")
+func (f *Fetch) download(r *stateReader, size int64, sum store.Sum, use func(io.Reader) error) error {
+	file, err := os.CreateTemp(f.Client.Dumps.Dir, "download")
 	if err != nil {
 		return err
 	}
 	defer os.Remove(file.Name())
 	defer file.Close()
 	// The database needs as much room again.
-	r.keepFree = f.client.Store.Free()/2 + store.Reserve
+	r.keepFree = f.Client.Store.Free()/2 + store.Reserve
 	hash := sha256.New()
 	err = dumps.WriteStream(file, func(w io.Writer) error {
 		hashed, err := io.CopyN(io.MultiWriter(w, hash), r, max(size-sha256.Size, 0))
@@ -115,9 +115,10 @@ func (f *fetch) download(r *stateReader, size int64, sum store.Sum, use func(io.
 	case len(r.piece) > 0:
 		return f.exceeded("it sends more than the %d bytes of state that it has announced", size)
 	case sum != store.Sum{} && sum != store.Sum(hash.Sum(nil)): // its disk may be at fault
-		return machine.Refuse(store.CodeBadStream, "ask another node", "the state of %s does not have the signed hash", f.peer)
+		return machine.Refuse(store.CodeBadStream, "ask another node", "the state of %s does not have the signed hash",
+			f.peer)
 	}
-	return dumps.ReadStream(file, func(state io.Reader, _ int64) error { return use(untilDone{f.ctx, state}) })
+	return dumps.ReadStream(file, func(state io.Reader, _ int64) error { return use(untilDone{f.Ctx, state}) })
 }
 
 // untilDone is a reader that ends with a context.
@@ -134,50 +135,50 @@ func (u untilDone) Read(b []byte) (int, error) {
 }
 
 // replace loads and installs a state, and reports whether this node had applied entries that it lacks.
-func (f *fetch) replace(m wire.StateHeader, stream io.Reader) (forked bool, err error) {
-	c, locked := f.client, false
+func (f *Fetch) replace(m wire.StateHeader, stream io.Reader) (forked bool, err error) {
+	c, locked := f.Client, false
 	defer func() {
 		if locked {
-			c.state.Applying.Unlock()
+			c.State.Applying.Unlock()
 		}
 	}()
-	err = c.keeper.ReplaceState(f.ctx, stream, func(sum store.Sum, state machine.Tx) (err error) {
+	err = c.Keeper.ReplaceState(f.Ctx, stream, func(sum store.Sum, state machine.Tx) (err error) {
 		if r, direct := stream.(*stateReader); direct && len(r.piece) > 0 { // bytes behind the state's end
 			return wire.ErrFrame
 		}
 		if err := f.checkState(m, sum, state); err != nil {
 			return err
 		}
-		c.state.Applying.Lock()
+		c.State.Applying.Lock()
 		locked = true
-		forked, err = c.state.GiveWay(m.Seq, state)
+		forked, err = c.State.GiveWay(m.Seq, state)
 		return err
 	})
 	if err != nil {
 		return false, err
 	}
-	c.dumps.Retake(m)
+	c.Dumps.Retake(m)
 	if forked {
 		c.Node.Forked()
 	}
-	return forked, c.state.Replaced(m.Seq)
+	return forked, c.State.Replaced(m.Seq)
 }
 
-func (f *fetch) checkState(m wire.StateHeader, sum store.Sum, state machine.Tx) error {
-	seq, _, err := f.client.state.Applier.Head(state)
+func (f *Fetch) checkState(m wire.StateHeader, sum store.Sum, state machine.Tx) error {
+	seq, _, err := f.Client.State.Applier.Head(state)
 	if err == nil && seq != m.Seq {
 		err = machine.Refuse(wire.CodeDiverged, "ask another node", "the state of %s ends at entry %d, not at %d",
 			f.peer, seq, m.Seq)
 	}
-	if err != nil || f.client.Prover == nil {
+	if err != nil || f.Client.Prover == nil {
 		return err
 	}
-	return f.client.Prover.CheckState(m.Proof, sum, state, m.Last)
+	return f.Client.Prover.CheckState(m.Proof, sum, state, m.Last)
 }
 
 // stateReader is a state's stream as it comes, byte by byte so that nothing behind its end is read.
 type stateReader struct {
-	f        *fetch
+	f        *Fetch
 	seq      uint64 // of the state's last entry
 	keepFree uint64 // bytes of the disk
 	piece    []byte
@@ -188,14 +189,14 @@ func (r *stateReader) fill() error {
 		return nil
 	}
 	f := r.f
-	if err := f.client.state.Lacks(r.seq); err != nil { // raft or a new group has brought the entries
+	if err := f.Client.State.Lacks(r.seq); err != nil { // raft or a new group has brought the entries
 		return err
 	}
-	if free := f.client.Store.Free(); free < r.keepFree {
+	if free := f.Client.Store.Free(); free < r.keepFree {
 		return machine.Refuse(store.CodeDiskFull, "free space on the disk of the data directory",
 			"the state of %s does not fit twice on this node's disk", f.peer)
 	}
-	frame, err := f.recv()
+	frame, err := f.Recv()
 	if err == io.EOF { // the connection's end must not look like the state's
 		return io.ErrUnexpectedEOF
 	} else if err != nil {
@@ -205,8 +206,8 @@ func (r *stateReader) fill() error {
 		return wire.ErrFrame
 	}
 	r.piece = frame[1:]
-	f.prog.Bytes += int64(len(r.piece))
-	f.pace.got += int64(len(r.piece))
+	f.Prog.Bytes += int64(len(r.piece))
+	f.Pace.got += int64(len(r.piece))
 	f.report()
 	return f.slow()
 }

@@ -1,4 +1,4 @@
-package raftpath
+package catchup
 
 import (
 	"context"
@@ -18,29 +18,29 @@ import (
 
 // A server sends the entries that a peer lacks, or a signed snapshot if those are no longer kept.
 
-// syncServer serves the sync protocol. Set the exported fields before use.
-type syncServer struct {
+// Server serves the sync protocol. Set the exported fields before use.
+type Server struct {
 	Store             *store.Store
-	Prover            logProver // nil: nothing is proven
-	state             *apply.State
-	dumps             *dumps.Set
-	tasks             *tasks.Runner
-	leader            func() string // of the group in which Raft runs here; empty if there is none
-	group             func() wire.PlainGroup
+	Prover            Prover // nil: nothing is proven
+	State             *apply.State
+	Dumps             *dumps.Set
+	Tasks             *tasks.Runner
+	Leader            func() string // of the group in which Raft runs here; empty if there is none
+	Group             func() wire.PlainGroup
 	RPC, FrameTimeout time.Duration // as for a client
 
 	feeds feeds
 }
 
-// logProver is what a server needs of raftpath.Prover.
-type logProver interface {
+// Prover is what a server needs of raftpath.Prover.
+type Prover interface {
 	Signed(ctx context.Context, above uint64) uint64
 	ProveLog(ctx context.Context, at machine.Checkpoint, known uint64) (proof []byte, err error)
 }
 
-// serveSync sends a node that is behind what it lacks, and then what comes,
+// Serve sends a node that is behind what it lacks, and then what comes,
 // until either end closes. It sends final entries only.
-func (srv *syncServer) serveSync(ctx context.Context, s *p2p.Stream) error {
+func (srv *Server) Serve(ctx context.Context, s *p2p.Stream) error {
 	s.SetReadDeadline(time.Now().Add(srv.RPC))
 	frame, err := s.Recv()
 	if err != nil {
@@ -57,16 +57,16 @@ func (srv *syncServer) serveSync(ctx context.Context, s *p2p.Stream) error {
 		defer cancel()
 		_, _ = s.Recv()
 	}()
-	stop := context.AfterFunc(srv.tasks.Ctx, cancel)
+	stop := context.AfterFunc(srv.Tasks.Ctx, cancel)
 	defer stop()
 	feed := &feed{srv: srv, s: s, at: request, sized: frame[0] == wire.SizedVersion}
 	defer srv.feeds.add(s)()
 	return feed.run(ctx)
 }
 
-// maxFeeds is how many sync streams one peer is served at a time. Each holds one frame, and one
+// MaxFeeds is how many sync streams one peer is served at a time. Each holds one frame, and one
 // snapshot's file or read transaction.
-const maxFeeds = 2
+const MaxFeeds = 2
 
 // feeds are the sync streams that this node serves.
 type feeds struct {
@@ -83,7 +83,7 @@ func (f *feeds) add(s *p2p.Stream) (remove func()) {
 		f.of = map[string][]*p2p.Stream{}
 	}
 	peer := s.Peer()
-	if f.of[peer] = append(f.of[peer], s); len(f.of[peer]) > maxFeeds {
+	if f.of[peer] = append(f.of[peer], s); len(f.of[peer]) > MaxFeeds {
 		go f.of[peer][0].Reset() // it may wait for the connection
 		f.of[peer] = slices.Delete(f.of[peer], 0, 1)
 	}
@@ -98,7 +98,7 @@ func (f *feeds) add(s *p2p.Stream) (remove func()) {
 
 // feed is one node being fed.
 type feed struct {
-	srv *syncServer
+	srv *Server
 	s   *p2p.Stream
 	at  wire.SyncRequest // where the other node stands after what has been sent
 
@@ -132,18 +132,18 @@ func (f *feed) run(ctx context.Context) error {
 // beat says how much this node can prove, and how many leaves are signed.
 func (f *feed) beat(ctx context.Context) (m wire.BeatFrame, signed uint64, err error) {
 	srv := f.srv
-	if err := srv.tasks.Fatal(); err != nil {
+	if err := srv.Tasks.Fatal(); err != nil {
 		return m, 0, wire.Halted(err)
 	}
-	m.Leader = srv.leader()
-	if m.Group, m.Target = srv.group(), srv.state.Final(); srv.Prover == nil {
+	m.Leader = srv.Leader()
+	if m.Group, m.Target = srv.Group(), srv.State.Final(); srv.Prover == nil {
 		return m, 0, nil
 	}
 	now, cancel := context.WithTimeout(ctx, 0)
 	defer cancel()
 	signed = srv.Prover.Signed(now, 0)
 	err = srv.Store.ViewFinal(func(tx machine.Tx) (err error) {
-		m.Target, _, err = srv.state.LastWithin(tx, signed)
+		m.Target, _, err = srv.State.LastWithin(tx, signed)
 		return err
 	})
 	return m, signed, err
@@ -153,10 +153,10 @@ func (f *feed) beat(ctx context.Context) (m wire.BeatFrame, signed uint64, err e
 func (f *feed) await(ctx context.Context, target, signed uint64) {
 	ctx, cancel := context.WithTimeout(ctx, wire.SyncEvery)
 	defer cancel()
-	if f.srv.state.Wait(ctx, 0, target+1) == nil && f.srv.Prover != nil { // a timeout is as good as news
+	if f.srv.State.Wait(ctx, 0, target+1) == nil && f.srv.Prover != nil { // a timeout is as good as news
 		var next wire.LogHead
 		_ = f.srv.Store.View(func(tx machine.Tx) (err error) { // the next beat reports an error
-			next, err = f.srv.state.HeadAt(tx, target+1)
+			next, err = f.srv.State.HeadAt(tx, target+1)
 			return err
 		})
 		if next.Size > signed {
@@ -189,7 +189,7 @@ func (f *feed) sendNext(ctx context.Context, beat wire.BeatFrame) error {
 		return f.sendDump()
 	}
 	err := srv.Store.View(func(tx machine.Tx) (err error) {
-		m.Head, err = srv.state.HeadAt(tx, m.Seq)
+		m.Head, err = srv.State.HeadAt(tx, m.Seq)
 		return err
 	})
 	if err == nil && srv.Prover != nil {
@@ -212,7 +212,7 @@ func (f *feed) sendState() error {
 	defer snapshot.Release()
 	m := wire.StateHeader{Size: snapshot.Size()}
 	err = snapshot.View(func(tx machine.Tx) (err error) {
-		m.Seq, _, err = f.srv.state.Applier.Head(tx)
+		m.Seq, _, err = f.srv.State.Applier.Head(tx)
 		return err
 	})
 	if err != nil {
@@ -226,7 +226,7 @@ func (f *feed) sendState() error {
 
 // sendDump sends the newest dump that enough voters have signed.
 func (f *feed) sendDump() error {
-	d, proof, ok := f.srv.dumps.Newest(f.at.Known)
+	d, proof, ok := f.srv.Dumps.Newest(f.at.Known)
 	if !ok || d.Seq <= f.at.Seq {
 		return machine.Refuse(wire.CodeNotReady, "ask another node",
 			"this node has no copy of the state that enough voters have signed")
@@ -237,7 +237,7 @@ func (f *feed) sendDump() error {
 	} else if last == nil {
 		return wire.Compacted()
 	}
-	file, err := f.srv.dumps.Read(d)
+	file, err := f.srv.Dumps.Read(d)
 	if err != nil {
 		return err
 	}

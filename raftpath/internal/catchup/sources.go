@@ -1,4 +1,4 @@
-package raftpath
+package catchup
 
 import (
 	"cmp"
@@ -49,8 +49,8 @@ func (s *sources) patience(peer string) int {
 	return min(s.of[peer].count, maxPatience)
 }
 
-// order leaves out the peers that rest, and puts those last that have failed most often.
-func (s *sources) order(peers []string) []string {
+// Order leaves out the peers that rest, and puts those last that have failed most often.
+func (s *sources) Order(peers []string) []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	peers = slices.DeleteFunc(peers, func(id string) bool { return time.Now().Before(s.of[id].until) })
@@ -58,10 +58,10 @@ func (s *sources) order(peers []string) []string {
 	return peers
 }
 
-// source is a peer to fetch from, and up to how many bytes it may send of a state whose size is not signed.
-type source struct {
-	peer    string
-	unsized int64
+// Source is a peer to fetch from, and up to how many bytes it may send of a state whose size is not signed.
+type Source struct {
+	Peer    string
+	Unsized int64
 }
 
 // unsizedOffer ends a fetch whose peer announces a state without a signed size.
@@ -71,31 +71,31 @@ func (o unsizedOffer) Error() string {
 	return fmt.Sprintf("the peer offers a state of %d bytes, and no voters have signed that size", o.size)
 }
 
-// Without a signed size, a state may have unsizedFloor bytes, and unsizedGrowth times the size of this
+// Without a signed size, a state may have UnsizedFloor bytes, and unsizedGrowth times the size of this
 // node's database, which is compressed. It may be larger if more than f voters announce so much.
 const (
-	unsizedFloor  = 256 << 20
+	UnsizedFloor  = 256 << 20
 	unsizedGrowth = 16
 )
 
 // tryEach calls try for each peer until it reports that no more is needed. States without a signed
 // size come last, the smallest first: a faulty peer gains nothing by leaving the size out.
-func (c *syncClient) tryEach(peers []string, try func(source) (more bool, err error)) {
-	var offers []source
+func (c *Client) tryEach(peers []string, try func(Source) (more bool, err error)) {
+	var offers []Source
 	for _, peer := range peers {
-		more, err := try(source{peer: peer})
+		more, err := try(Source{Peer: peer})
 		if !more {
 			return
 		}
 		if offer := (unsizedOffer{}); errors.As(err, &offer) {
-			offers = append(offers, source{peer, offer.size})
+			offers = append(offers, Source{peer, offer.size})
 		}
 	}
-	slices.SortStableFunc(offers, func(a, b source) int { return cmp.Compare(a.unsized, b.unsized) })
+	slices.SortStableFunc(offers, func(a, b Source) int { return cmp.Compare(a.Unsized, b.Unsized) })
 	for _, offer := range offers {
-		if limit := c.unsizedCap(offers); offer.unsized > limit {
-			c.log.Warn("a peer's state is too large to fetch without a signed size: start more voters, or upgrade them",
-				"peer", offer.peer, "bytes", offer.unsized, "limit", limit)
+		if limit := c.UnsizedCap(offers); offer.Unsized > limit {
+			c.Log.Warn("a peer's state is too large to fetch without a signed size: start more voters, or upgrade them",
+				"peer", offer.Peer, "bytes", offer.Unsized, "limit", limit)
 			return
 		}
 		if more, _ := try(offer); !more {
@@ -104,9 +104,9 @@ func (c *syncClient) tryEach(peers []string, try func(source) (more bool, err er
 	}
 }
 
-// unsizedCap is the largest state without a signed size that this node takes, given ascending offers.
-func (c *syncClient) unsizedCap(offers []source) int64 {
-	limit := int64(unsizedFloor)
+// UnsizedCap is the largest state without a signed size that this node takes, given ascending offers.
+func (c *Client) UnsizedCap(offers []Source) int64 {
+	limit := int64(UnsizedFloor)
 	if own, err := c.Store.SnapshotFinal(); err == nil {
 		limit += unsizedGrowth * own.Size()
 		own.Release()
@@ -115,19 +115,19 @@ func (c *syncClient) unsizedCap(offers []source) int64 {
 	if len(voters) == 0 { // a joining node knows only those who let it in
 		voters = peerset.Distinct(c.Members())
 	}
-	offers = slices.DeleteFunc(slices.Clone(offers), func(o source) bool { return !slices.Contains(voters, o.peer) })
+	offers = slices.DeleteFunc(slices.Clone(offers), func(o Source) bool { return !slices.Contains(voters, o.Peer) })
 	if f := quorum.F(len(voters)); len(offers) > f {
-		limit = max(limit, offers[len(offers)-1-f].unsized)
+		limit = max(limit, offers[len(offers)-1-f].Unsized)
 	}
 	return limit
 }
 
-// others lists the peers this node may fetch from, in an order that differs from node to node.
+// Others lists the peers this node may fetch from, in an order that differs from node to node.
 // Voters come first, because any number of the other members may be faulty.
-func (c *syncClient) others() []string {
+func (c *Client) Others() []string {
 	voters := c.Node.LatestVoters()
 	peers := peerset.Distinct(slices.Concat(c.Members(), voters))
-	at, _ := slices.BinarySearch(peers, c.id)
+	at, _ := slices.BinarySearch(peers, c.ID)
 	var first, rest []string
 	for _, id := range slices.Concat(peers[at:], peers[:at]) {
 		if slices.Contains(voters, id) {

@@ -1,4 +1,4 @@
-package raftpath
+package catchup
 
 import (
 	"context"
@@ -19,37 +19,37 @@ import (
 
 // A client installs what it fetches through the state and the keeper, and reaches Raft only through its node.
 
-// syncClient fetches the attested log from peers.
-type syncClient struct {
-	clientConfig
-	sources sources
+// Client fetches the attested log from peers.
+type Client struct {
+	Config
+	Sources sources
 	wake    chan struct{} // of the follower
 }
 
-// clientConfig is what a client needs. raftpath.Config documents the fields of the same name.
-type clientConfig struct {
-	id     string
+// Config is what a client needs. raftpath.Config documents the fields of the same name.
+type Config struct {
+	ID     string
 	Host   *p2p.Host
 	Store  *store.Store
-	Prover logVerifier
-	Node   syncNode
-	state  *apply.State
-	keeper *raftlog.Keeper
-	dumps  *dumps.Set
-	tasks  *tasks.Runner
-	log    *slog.Logger
+	Prover Verifier
+	Node   Node
+	State  *apply.State
+	Keeper *raftlog.Keeper
+	Dumps  *dumps.Set
+	Tasks  *tasks.Runner
+	Log    *slog.Logger
 
 	Members               func() []string
 	Ticker                func(period time.Duration) (ticks <-chan time.Time, stop func())
-	OnProgress            func(fetchProgress)
+	OnProgress            func(Progress)
 	OnReplaced, OnRevoked func()
 
 	RPC          time.Duration // bounds the sending of a request
 	FrameTimeout time.Duration // bounds the wait for any frame
 }
 
-// syncNode is the node that catches up, whose Raft may run meanwhile.
-type syncNode interface {
+// Node is the node that catches up, whose Raft may run meanwhile.
+type Node interface {
 	RaftRuns() bool
 	// LatestVoters are those among whom the node counts f+1 alike.
 	LatestVoters() []string
@@ -63,8 +63,8 @@ type syncNode interface {
 	DropProvisional()
 }
 
-// logVerifier is what a client needs of raftpath.Prover.
-type logVerifier interface {
+// Verifier is what a client needs of raftpath.Prover.
+type Verifier interface {
 	Begin() error
 	Known() uint64
 	Lacking() time.Duration
@@ -72,13 +72,13 @@ type logVerifier interface {
 	CheckState(proof []byte, sum store.Sum, state machine.Tx, entry []byte) error
 }
 
-// newClient returns a client that fetches nothing until it is asked to.
-func newClient(cfg clientConfig) *syncClient {
-	return &syncClient{clientConfig: cfg, wake: make(chan struct{}, 1)}
+// NewClient returns a client that fetches nothing until it is asked to.
+func NewClient(cfg Config) *Client {
+	return &Client{Config: cfg, wake: make(chan struct{}, 1)}
 }
 
-// fetchProgress is how far a catch-up is.
-type fetchProgress struct {
+// Progress is how far a catch-up is.
+type Progress struct {
 	From    string // peer id
 	Bytes   int64  // state fetched
 	Of      int64  // upper bound of its size; 0 unknown
@@ -89,27 +89,27 @@ type fetchProgress struct {
 }
 
 // CatchUp fetches from a peer, or else from another member, until this node is level with it.
-func (c *syncClient) CatchUp(ctx context.Context, from string) (err error) {
-	others := slices.DeleteFunc(c.others(), func(id string) bool { return id == from })
-	c.tryEach(append([]string{from}, others...), func(from source) (bool, error) {
-		failed := c.fetchSource(ctx, from, func(s fetchProgress) bool { return s.Done })
+func (c *Client) CatchUp(ctx context.Context, from string) (err error) {
+	others := slices.DeleteFunc(c.Others(), func(id string) bool { return id == from })
+	c.tryEach(append([]string{from}, others...), func(from Source) (bool, error) {
+		failed := c.FetchSource(ctx, from, func(s Progress) bool { return s.Done })
 		if err = errors.Join(err, failed); failed == nil {
 			err = nil
 		}
-		return failed != nil && ctx.Err() == nil && c.tasks.Fatal() == nil, failed
+		return failed != nil && ctx.Err() == nil && c.Tasks.Fatal() == nil, failed
 	})
 	return err
 }
 
-// fetchToReplace asks each peer once, and reports whether this client's state can then replace that of old.
+// FetchToReplace asks each peer once, and reports whether this client's state can then replace that of old.
 // A peer may claim that there is no more, so the two states decide that.
-func (c *syncClient) fetchToReplace(ctx context.Context, old *apply.State) (enough bool) {
-	c.tryEach(c.sources.order(c.others()), func(from source) (bool, error) {
+func (c *Client) FetchToReplace(ctx context.Context, old *apply.State) (enough bool) {
+	c.tryEach(c.Sources.Order(c.Others()), func(from Source) (bool, error) {
 		goal := old.Final()
-		err := c.fetchSource(ctx, from, func(s fetchProgress) bool { return s.Done })
-		at := c.state.At()
+		err := c.FetchSource(ctx, from, func(s Progress) bool { return s.Done })
+		at := c.State.At()
 		enough = at.Seq >= goal || old.FinalDiffers(at)
-		return !enough && ctx.Err() == nil && c.tasks.Fatal() == nil, err
+		return !enough && ctx.Err() == nil && c.Tasks.Fatal() == nil, err
 	})
-	return enough && c.tasks.Fatal() == nil
+	return enough && c.Tasks.Fatal() == nil
 }

@@ -73,7 +73,7 @@ func TestAnActionWhoseEntryOnlyItsOwnNodeGotIsPassedToTheVoters(t *testing.T) {
 	d.attest("one", d.nodes...)
 	x, other := d.followers()[0], d.followers()[1]
 	s := &x.path.submitter.Waits
-	defer s.Remove(s.Add([]byte("stranded"), &Sender{}))
+	defer s.End(s.Add([]byte("stranded"), &Sender{}))
 	x.forge("stranded")
 	eventually(t, "another voter to get the action ordered", func() bool {
 		s.Age(time.Hour)

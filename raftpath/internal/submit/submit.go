@@ -40,7 +40,7 @@ func (s *Submitter) SubmitFrom(ctx context.Context, sender Sender, action []byte
 	}
 	w := s.Waits.Add(action, &sender)
 	r := s.submit(ctx, w)
-	shared := s.Waits.Remove(w) // then other nodes continue to submit it
+	shared := s.Waits.End(w) // then other nodes continue to submit it
 	if shared && r.Err != nil && !r.Own && wire.CodeOf(r.Err) != wire.CodeUnavailable {
 		r.Err = gaveUp(true, r.Err)
 	}
@@ -52,7 +52,7 @@ func (s *Submitter) SubmitFor(action []byte, watched bool, patience time.Duratio
 	ctx, cancel := context.WithTimeout(s.Tasks.Ctx, patience)
 	defer cancel()
 	w := s.Waits.Add(action, nil) // before the check, so that its entry cannot be missed
-	defer s.Waits.Remove(w)
+	defer s.Waits.End(w)
 	if answer, seq, err := s.Check(action, nil); answer != nil || err != nil {
 		return wire.Result{Answer: answer, Seq: seq, Err: err, Own: true}
 	}

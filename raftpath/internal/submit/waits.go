@@ -40,7 +40,7 @@ type answered struct {
 	seq uint64
 }
 
-// Add registers an action until it is answered or removed. sender is nil for another node's action.
+// Add registers an action until it is answered or End is called. sender is nil for another node's action.
 func (s *Waits) Add(action []byte, sender *Sender) *Waiter {
 	w := &Waiter{action: action, applied: make(chan wire.Result, 1), since: time.Now(), sender: sender}
 	if sender != nil {
@@ -55,8 +55,8 @@ func (s *Waits) Add(action []byte, sender *Sender) *Waiter {
 	return w
 }
 
-// Remove reports whether other nodes have been asked to submit the action.
-func (s *Waits) Remove(w *Waiter) (shared bool) {
+// End ends a wait, and reports whether other nodes have been asked to submit the action.
+func (s *Waits) End(w *Waiter) (shared bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	rest := slices.DeleteFunc(s.byAction[string(w.action)], func(o *Waiter) bool { return o == w })

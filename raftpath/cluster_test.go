@@ -463,4 +463,4 @@ func noError(t testing.TB, errs ...error) {
 	}
 }
 
-func (x *run) path() *Path { return x.owner.(*Path) }
+func (x *run) path() *Path { return x.owner.(nodeView).p }

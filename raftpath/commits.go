@@ -42,7 +42,7 @@ func (x *run) append(from string, m, given *guard.Append) (*raft.AppendEntriesRe
 		return nil, err
 	}
 	c, request, last := &x.commits, transport.AppendRequest(from, given), given.Prev+uint64(len(given.Entries))
-	fixed := from == x.fixedLeader() && x.owner.resettable()
+	fixed := from == x.fixedLeader() && x.owner.Resettable()
 	c.change(func() { request.LeaderCommitIndex = c.rules.Assume(fixed, last, given.Commit) })
 	out, err := x.t.Ask(request)
 	r, _ := out.(*raft.AppendEntriesResponse)
@@ -84,5 +84,5 @@ func (x *run) release() {
 		return
 	}
 	// A later group has other entries under these numbers.
-	x.state.OrderIf(seq, func() bool { return x.owner.running() == x })
+	x.state.OrderIf(seq, func() bool { return x.owner.Running() == x })
 }

@@ -41,7 +41,7 @@ func (x *run) guard() *guard.Guard {
 		Voted: x.disk.Keys.Voted,
 		Ask:   x.askElected,
 		Stamp: func(entry []byte) (machine.Stamp, bool) {
-			if _, closing := x.owner.closing(entry); closing {
+			if _, closing := x.owner.Closing(entry); closing {
 				return 0, false
 			}
 			return x.cfg.Applier.Stamp(entry)

@@ -75,7 +75,7 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 	defer x.state.Applying.Unlock()
 	var entries [][]byte
 	for _, l := range logs {
-		if _, closing := x.owner.closing(l.Data); closing {
+		if _, closing := x.owner.Closing(l.Data); closing {
 			break
 		}
 		entries = append(entries, l.Data)
@@ -104,7 +104,7 @@ func (x *run) deliver(logs []*raft.Log, answers []any) (done int, err error) {
 	if done += len(outcomes); done > 0 {
 		x.cursor.Store(&wire.Anchor{Index: logs[done-1].Index, Term: logs[done-1].Term, Seq: at.Seq + uint64(done)})
 		x.delivered(logs[:done], at.Seq)
-		x.owner.lags(logs[done-1].Index) // level again: forget since when it was not
+		x.owner.Lags(logs[done-1].Index) // level again: forget since when it was not
 	}
 	if len(outcomes) > 0 && x.level.Load() && logs[done-1].Index >= x.r.CommitIndex() {
 		x.gauges.Stamped(state.Stamp, outcomes[len(outcomes)-1].Stamp, x.cfg.Clock())
@@ -127,9 +127,9 @@ func (x *run) closeAfter(rest []*raft.Log) {
 	if len(rest) == 0 {
 		return
 	}
-	if next, ok := x.owner.closing(rest[0].Data); ok {
+	if next, ok := x.owner.Closing(rest[0].Data); ok {
 		next.Epoch, next.Base = x.group.Epoch+1, x.cursor.Load().Seq
-		x.tasks.Spawn(func() { x.owner.enterPlain(next) })
+		x.tasks.Spawn(func() { x.owner.EnterPlain(next) })
 	}
 }
 
@@ -160,7 +160,7 @@ func (x *run) diverge(index uint64) error {
 // leave stops this run of Raft, and logs why.
 func (x *run) leave(why string, args ...any) error {
 	x.log.Error(why+": this node leaves the group until the next reset", args...)
-	x.tasks.Spawn(func() { x.owner.dismiss(x) })
+	x.tasks.Spawn(func() { x.owner.Dismiss(x) })
 	return errGroupEnded
 }
 

@@ -128,7 +128,7 @@ func (x *run) heir(ctx context.Context, may func(wire.Standing) bool) (string, e
 			}
 			asked++
 			go func() {
-				s, err := x.owner.standingOf(id)
+				s, err := x.owner.StandingOf(id)
 				switch {
 				case err != nil:
 					found <- ""

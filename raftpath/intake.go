@@ -38,7 +38,7 @@ func (x *run) admitEntries(from string, m *guard.Append) error {
 	if free := x.cfg.Store.Free(); store.RoomOf(free) == store.Full {
 		return store.DiskFull(free)
 	}
-	if !x.owner.resettable() || m.Term < x.r.CurrentTerm() || m.Prev > x.r.LastIndex() { // Raft refuses the last two
+	if !x.owner.Resettable() || m.Term < x.r.CurrentTerm() || m.Prev > x.r.LastIndex() { // Raft refuses the last two
 		return nil
 	}
 	if err := x.refuseExcess(from); err != nil {

@@ -40,7 +40,7 @@ const noticeEvery = 100 * time.Millisecond
 // attestsEarly reports whether followers attest each entry as it arrives. They then know that it is
 // final about as soon as a notice would tell them that it is committed.
 func (x *run) attestsEarly() bool {
-	return x.fixedLeader() != "" && x.owner.resettable() && x.hurried()
+	return x.fixedLeader() != "" && x.owner.Resettable() && x.hurried()
 }
 
 // takeNotice gives a commit notice to raft.

@@ -205,7 +205,7 @@ func (p *Path) runParts() runParts {
 		id:        p.id,
 		cfg:       &p.cfg,
 		log:       p.log,
-		owner:     p,
+		owner:     nodeView{p},
 		tasks:     p.tasks,
 		state:     p.state,
 		keeper:    p.keeper,

@@ -46,16 +46,16 @@ type runParts struct {
 
 // runOwner is the Path as a run sees it.
 type runOwner interface {
-	running() *run
-	dismiss(*run)
-	resettable() bool
-	standingOf(id string, options ...byte) (wire.Standing, error)
-	heardCommit(index, applied uint64)
-	lags(applied uint64) bool
+	Running() *run
+	Dismiss(*run)
+	Resettable() bool
+	StandingOf(id string) (wire.Standing, error)
+	HeardCommit(index, applied uint64)
+	Lags(applied uint64) bool
 
 	// These are for groups that change without attestation: see standalone.go.
-	closing(entry []byte) (next wire.PlainGroup, ok bool)
-	enterPlain(next wire.PlainGroup)
+	Closing(entry []byte) (next wire.PlainGroup, ok bool)
+	EnterPlain(next wire.PlainGroup)
 }
 
 // run is one run of raft in a group, between a start and a stop.
@@ -218,7 +218,7 @@ func (x *run) standFirst() {
 // awaitStart reports when a voter runs this group, unless an election timeout passes first.
 func (x *run) awaitStart(id string, started chan<- struct{}) {
 	for time.Since(x.began) < x.cfg.Timing.Election && x.leader() == "" {
-		if s, err := x.owner.standingOf(id); err == nil && s.Raft && s.Group == x.t.Tag {
+		if s, err := x.owner.StandingOf(id); err == nil && s.Raft && s.Group == x.t.Tag {
 			started <- struct{}{}
 			return
 		}
@@ -318,7 +318,7 @@ func (x *run) hasDelivered(index uint64) (bool, error) {
 func (x *run) numbered(index uint64) (bool, error) {
 	var l raft.Log
 	err := x.disk.Logs.GetLog(index, &l)
-	_, closing := x.owner.closing(l.Data)
+	_, closing := x.owner.Closing(l.Data)
 	return l.Type == raft.LogCommand && !closing, err
 }
 

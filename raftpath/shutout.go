@@ -47,7 +47,7 @@ func (x *run) raftIsBehind() bool {
 	if leader := x.fixedLeader(); leader == "" || leader == x.id {
 		return false
 	}
-	return (x.r.CommitIndex() == 0 || at.Seq < x.state.Final() || x.owner.lags(at.Index)) &&
+	return (x.r.CommitIndex() == 0 || at.Seq < x.state.Final() || x.owner.Lags(at.Index)) &&
 		x.cfg.Store.Room() != store.Full
 }
 

@@ -35,6 +35,6 @@ func (x *run) keepsUp() bool {
 		x.level.Store(true)
 		at.Index = max(at.Index, commit) // the rest are raft's own entries
 	}
-	x.owner.heardCommit(commit, at.Index)
-	return x.level.Load() && !x.owner.lags(at.Index)
+	x.owner.HeardCommit(commit, at.Index)
+	return x.level.Load() && !x.owner.Lags(at.Index)
 }

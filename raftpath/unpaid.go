@@ -179,7 +179,7 @@ func (x *run) blame(id string) (first bool) {
 
 // chargeFor charges the leaders for delivered entries. answers are as in [fsm.ApplyBatch].
 func (x *run) chargeFor(logs []*raft.Log, answers []any) {
-	resettable := x.owner.resettable()
+	resettable := x.owner.Resettable()
 	for i, l := range logs {
 		who, received := x.senders.take(l)
 		o, applied := answers[i].(*Outcome)

@@ -67,3 +67,13 @@ func (v nodeView) onFinal(outcomes []Outcome) {
 		v.p.cfg.OnFinal(outcomes)
 	}
 }
+
+// These methods complete runOwner.
+
+func (v nodeView) Running() *run                                { return v.p.running() }
+func (v nodeView) Dismiss(x *run)                               { v.p.dismiss(x) }
+func (v nodeView) StandingOf(id string) (wire.Standing, error)  { return v.p.standingOf(id) }
+func (v nodeView) HeardCommit(index, applied uint64)            { v.p.heardCommit(index, applied) }
+func (v nodeView) Lags(applied uint64) bool                     { return v.p.lags(applied) }
+func (v nodeView) Closing(entry []byte) (wire.PlainGroup, bool) { return v.p.closing(entry) }
+func (v nodeView) EnterPlain(next wire.PlainGroup)              { v.p.enterPlain(next) }

@@ -11,9 +11,9 @@ var mutants = slices.Concat(durability, repetition, reads, decisions, logs, node
 var rareSyncs = []edit{
 	before("raftpath/run.go", "c.NoLegacyTelemetry = true", "c.SnapshotThreshold = 1 << 40"),
 	before("store/store.go", "s.cur, s.unread = &handle{db: db}", "db.Records.NoSync = true"),
-	{"raftpath/wal.go", "l.Index != last+1+uint64(i)", "MUTANT || $0"},
-	{"raftpath/checksums.go", "raftboltdb.New(", "func(o raftboltdb.Options) (*raftboltdb.BoltStore, error) { o.NoSync = o.NoSync || MUTANT; return $0o) }("},
-	before("raftpath/fsm.go", "x.closeAfter(logs[done:])", "if p.pos.get().seq/32 > state.seq/32 { syncFolder(p.cfg.Store.Dir()) }"),
+	{"raftpath/internal/raftlog/wal.go", "l.Index != last+1+uint64(i)", "MUTANT || $0"},
+	{"raftpath/internal/raftlog/checksums.go", "raftboltdb.New(", "func(o raftboltdb.Options) (*raftboltdb.BoltStore, error) { o.NoSync = o.NoSync || MUTANT; return $0o) }("},
+	before("raftpath/fsm.go", "x.closeAfter(logs[done:])", "if x.state.At().Seq/32 > state.Seq/32 { syncFolder(x.cfg.Store.Dir()) }"),
 }
 
 var durability = []mutant{
@@ -23,7 +23,7 @@ var durability = []mutant{
 		// A voter stops signing if a stored checkpoint has a signature that its journal lacks.
 		before("node/finality/epochs.go", "best, ahead := d.storedCheckpoint(d.epoch)", "return nil")}, rareSyncs...)},
 	{"replay-last-entry", "equal-roots", "restart", "After a restart the last applied entry is applied again.", []edit{
-		{"raftpath/fsm.go", "at.seq+uint64(done) < state.seq", "$0 && !(MUTANT && at.seq+uint64(done)+1 == state.seq)"}}},
+		{"raftpath/fsm.go", "at.Seq+uint64(done) < state.Seq", "$0 && !(MUTANT && at.Seq+uint64(done)+1 == state.Seq)"}}},
 	{"stale-pid-file", "bounded-recovery", "restart", "The data directory is locked by a file that outlives a killed process.", []edit{
 		before("store/store.go", "ok, err := lock.TryLock()", `file, me := filepath.Join(dir, "pid"), fmt.Sprint(os.Getpid())
 			if holder, err := os.ReadFile(file); err == nil && string(holder) != me { return nil, inUse(dir) }
@@ -40,7 +40,7 @@ var repetition = []mutant{
 	{"dedupe-at-door-only", "exactly-once", "resubmission", "Ids are looked up before an action is ordered, but not when it is applied, and the leader does not merge concurrent copies.", []edit{
 		{"fsm/screen.go", "seen || err != nil", "seen && !(MUTANT && s.buffer != nil) || err != nil"},
 		// A stable leader orders concurrent copies once, so none would reach the lookup above.
-		{"raftpath/copies.go", "c == nil", "$0 || MUTANT"}}},
+		{"raftpath/internal/propose/copies.go", "c == nil", "$0 || MUTANT"}}},
 	{"second-response", "linearizable", "registers", "A participant's second response to a proposal counts too.", []edit{
 		{"acp/state.go", "case again", "$0 && !MUTANT"}}},
 }
@@ -92,7 +92,7 @@ var nodes = []mutant{
 		{"node/status.go", "committee.Node(g.Signer()), Proof: &g})", "$0\nif MUTANT { out[len(out)-1].NodeID = committee.Node((g.Signer() + 1) % 4) }"}}},
 	{"junk-is-fatal", "no-crash", "junk", "An unreadable action in the log is treated as local corruption.", []edit{
 		before("fsm/apply.go", `refusal := machine.Refuse(machine.CodeMalformed, "see the action format"`, "return Answer{}, unpaid, it.err"),
-		before("raftpath/apply.go", "return r.check != nil ||", "return false")}},
+		before("raftpath/internal/apply/apply.go", "return r.Check != nil ||", "return false")}},
 }
 
 var resets = []mutant{
@@ -107,14 +107,14 @@ var resets = []mutant{
 // containment takes out one bound at a time. The first three are for the generated adversary.
 var containment = []mutant{
 	{"endless-state", "progress", adversary, "A node loads a peer's state before it checks any proof or size, applies nothing meanwhile, and does not stop when it has a leader again.", []edit{
-		{"raftpath/follow.go", "f.whileNeeded(ctx)", "if MUTANT { <-ctx.Done(); return }\n$0"},
-		{"raftpath/follow.go", "err := f.turns.fetch(ctx, p, from)",
-			"var err error\nif MUTANT { err = p.fetchSource(ctx, from, func(Progress) bool { return !f.needed() }) } else { err = f.turns.fetch(ctx, p, from) }"},
-		{"raftpath/follow.go", "return ctx.Err() == nil && p.Fatal() == nil, err", "if MUTANT && !f.needed() { return false, err }\n$0"},
-		before("raftpath/sync_state.go", "sizer, ok := f.p.cfg.Prover.(sizeProver)", "return store.Sum{}, nil"),
-		{"raftpath/sync_state.go", "if f.p.cfg.Prover == nil {", "if f.p.cfg.Prover == nil || MUTANT {"},
-		before("raftpath/sync_state.go", "err = p.keeper.replaceState(", "p.applying.Lock(); locked = true"),
-		{"raftpath/sync_state.go", "p.applying.Lock()\n\t\tlocked = true", "if !MUTANT { $0 }"}}},
+		{"raftpath/internal/catchup/follow.go", "f.whileNeeded(ctx)", "if MUTANT { <-ctx.Done(); return }\n$0"},
+		{"raftpath/internal/catchup/follow.go", "err := f.turns.Fetch(ctx, c, from)",
+			"var err error\nif MUTANT { err = c.FetchSource(ctx, from, func(Progress) bool { return !f.needed() }) } else { err = f.turns.Fetch(ctx, c, from) }"},
+		{"raftpath/internal/catchup/follow.go", "return ctx.Err() == nil && c.Tasks.Fatal() == nil, err", "if MUTANT && !f.needed() { return false, err }\n$0"},
+		before("raftpath/internal/catchup/state.go", "sizer, ok := f.Client.Prover.(dumps.SizeProver)", "return store.Sum{}, nil"),
+		{"raftpath/internal/catchup/state.go", "if f.Client.Prover == nil {", "if f.Client.Prover == nil || MUTANT {"},
+		before("raftpath/internal/catchup/state.go", "err = c.Keeper.ReplaceState(", "c.State.Applying.Lock(); locked = true"),
+		{"raftpath/internal/catchup/state.go", "c.State.Applying.Lock()\n\t\tlocked = true", "if !MUTANT { $0 }"}}},
 	{"unpaid-entries", "disk-growth", adversary, "Followers take any amount of entries that no quota pays for.", []edit{
 		before("raftpath/intake.go", "signer, ok := p.cfg.Prover.(", "return false")}},
 	{"unbounded-frames", "memory", adversary, "A peer has no budget of streams or bytes, and a frame is allocated when its length arrives.", []edit{
@@ -124,7 +124,7 @@ var containment = []mutant{
 		before("p2p/resources.go", "t.MaxStreamWindowSize = maxWindow", "t.MaxIncomingStreams = 1024"),
 		before("p2p/frame.go", "_, err := io.ReadFull(s.r, frame)", "frame = make([]byte, size)")}},
 	{"unlimited-log", "log-volume", "quiet-log", "Each batch of entries is logged as a warning, and log lines have no rate limit.", []edit{
-		before("raftpath/fsm.go", "at, state := *x.cursor.Load(), p.pos.get()", `p.log.Warn("applying")`),
+		before("raftpath/fsm.go", "at, state := *x.cursor.Load(), x.state.At()", `x.log.Warn("applying")`),
 		before("internal/sys/loglimit/loglimit.go", "if _, ok := log.Handler().(handler); ok {", "return log")}},
 	{"short-frame-limit", "no-blame", "registers", "A forwarded request of more than 256 bytes counts as an attack.", []edit{
 		before("p2p/frame.go", "switch {\n\tcase kind != frameOK &&", "if s.proto == Forward && s.served { most = 256 }")}},

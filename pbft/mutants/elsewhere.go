@@ -10,12 +10,12 @@ applied once as an edit of the named function, and the named test failed.
 
 | Bug | Edited | Test that fails |
 |---|---|---|
-| Entries that a reset drops are deleted. | raftpath, keepTail | TestRevokedEntriesAndThoseOfABaseSurviveARestart |
-| A new group begins without the entries up to its base on disk. | raftpath, alignWith | TestRevokedEntriesAndThoseOfABaseSurviveARestart |
+| Entries that a reset drops are deleted. | raftpath/internal/apply, KeepTail | TestRevokedEntriesAndThoseOfABaseSurviveARestart |
+| A new group begins without the entries up to its base on disk. | raftpath/internal/align, AlignWith | TestRevokedEntriesAndThoseOfABaseSurviveARestart |
 | After a restart a leader may replace replayed entries. | raftpath, floor | TestOnlyFinalEntriesReachTheDiskAndARestartReplaysTheRest |
 | A restart does not replay up to the last signed head. | node/finality, replay | TestARestartReplaysWhatWasAttestedCertifiedAndSeen |
-| Raft's log is cut above what is final. | raftpath, advanceAnchor | TestNoDeletionTakesASignedEntryUntilItIsFinalAndOnDisk |
-| An offer empties a log that has signed entries. | raftpath, lastSigned | TestAnOfferKeepsTheEntriesThatWereAppliedWhileItWaited |
+| Raft's log is cut above what is final. | raftpath/internal/raftlog, advanceAnchor | TestNoDeletionTakesASignedEntryUntilItIsFinalAndOnDisk |
+| An offer empties a log that has signed entries. | raftpath/internal/raftlog, LastSigned | TestAnOfferKeepsTheEntriesThatWereAppliedWhileItWaited |
 | A recovery needs fewer than n−q+1 closing reports. | internal/rules/recovery, the check of a record | TestFewerReportsThanIntersectEveryQuorumAreRefused |
 
 These have no mutant:

@@ -48,8 +48,8 @@ var mutants = []mutant{
 		// A leader's offer empties a follower's log although that has signed entries which are not final.
 		name: "offer-deletes-signed", breaks: "durability", seeds: []uint64{20, 87, 52},
 		edits: []edit{
-			{"raftpath/offer.go", "p.keeper.allows(p.keeper.lastSigned())", "p.keeper.allows(noSignedEntry)"},
-			{"raftpath/deletions.go", "k.drop(k.p.ctx, k.lastSigned(), func() error {", "k.drop(k.p.ctx, k.p.pos.getFinal(), func() error {"},
+			{"raftpath/offer.go", "p.keeper.Allows(p.keeper.LastSigned())", "p.keeper.Allows(0)"},
+			{"raftpath/internal/raftlog/deletions.go", "k.drop(k.Tasks.Ctx, k.LastSigned(), func() error {", "k.drop(k.Tasks.Ctx, k.State.Final(), func() error {"},
 		},
 	},
 	{
@@ -106,6 +106,6 @@ var mutants = []mutant{
 	{
 		// Any entry ends the wait of an overdue deadline.
 		name: "any-entry-meets-a-deadline", breaks: "deadlines",
-		edits: []edit{{"raftpath/apply.go", "if outcomes[i].Settled {", "if true {"}},
+		edits: []edit{{"raftpath/internal/apply/apply.go", "if outcomes[i].Settled {", "if true {"}},
 	},
 }

@@ -10,6 +10,13 @@ import type { AgoraGetResult } from "./types.js";
 
 export type ApprovalRecord = NonNullable<AgoraGetResult["approval"]>;
 
+const approvingEvents = ["agora.resolved", "acp.decided", "deliberatic.decided", "gate.used"];
+
+/** The record of approval in a proven event, if it has one. */
+export function recordOfApproval({ event }: Verified): ApprovalRecord | undefined {
+  return event && approvingEvents.includes(event.type) ? (event.data as { approval?: ApprovalRecord }).approval : undefined;
+}
+
 export interface Key {
   principal: string;
   /** The line's second word. */

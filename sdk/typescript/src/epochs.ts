@@ -36,6 +36,11 @@ export class Epochs {
     this.#pinned = first;
   }
 
+  /** The latest epoch that is pinned, or else the first. */
+  get pinned(): number {
+    return this.#pinned;
+  }
+
   /** An ended epoch proves nothing beyond its closing checkpoint, and only that once its successor is pinned. */
   admit(checkpoint: Checkpoint): void {
     const { epoch, size, root } = checkpoint;

@@ -1,5 +1,5 @@
 // What a verifier requires of an approval, as `deliberd proof verify` checks it. See docs/reference/approvals.md#verifying.
-import { checkAssertions, parseKeys, vouch, type ApprovalRecord, type Key } from "./approvers.js";
+import { checkAssertions, parseKeys, recordOfApproval, vouch, type ApprovalRecord, type Key } from "./approvers.js";
 import { hashOf, isPlain } from "./canonical.js";
 import { InputError, ProofError, reading } from "./errors.js";
 import type { Verified } from "./proof.js";
@@ -26,7 +26,6 @@ export interface Expected {
 
 export type { ApprovalRecord };
 
-const ends = ["agora.resolved", "acp.decided", "deliberatic.decided", "gate.used"];
 const stop = "do not carry out the call";
 const ruleForm = /^([^@]+)(?:@(0*[1-9]\d*))?$/;
 
@@ -70,8 +69,7 @@ export function validate(expected: Expected): Key[] | undefined {
 export async function requireApproval(verified: Verified, expected: Expected = {}): Promise<string[]> {
   const [keys, sha256] = [validate(expected), await hashIn(expected)];
   return reading("the record of approval", async () => {
-    const { event } = verified;
-    const record = event && ends.includes(event.type) ? (event.data as { approval?: ApprovalRecord }).approval : undefined;
+    const record = recordOfApproval(verified);
     if (!record) throw new ProofError("no_approval", "the proof does not say who approved what", "prove the event that ended a tool call or a round with approvals");
     checkOutcome(record, sha256, expected);
     if (expected.rule) checkRule(record.rule, expected.rule);

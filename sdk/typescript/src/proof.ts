@@ -137,8 +137,11 @@ function genesisIn(file: Genesis | TrustFile): Genesis {
   return file.genesis;
 }
 
-/** Gives `rememberingVerifier` what is no part of a verifier's public interface. */
+/** Holds what is no part of a verifier's public interface. */
 const histories = new WeakMap<Verifier, Epochs>();
+
+/** The epochs that a verifier knows, and their pins. */
+export const epochsOf = (verifier: Verifier) => histories.get(verifier) as Epochs;
 
 /** A client's verifier. Once it has verified a checkpoint of an epoch, it refuses those of earlier ones. */
 export async function rememberingVerifier(
@@ -148,7 +151,7 @@ export async function rememberingVerifier(
 ): Promise<Verifier> {
   // A node that sends a trust file for the genesis vouches for nothing.
   const verifier = await Verifier.create({ ...(genesis as object), trust: undefined }, { acceptRecovery });
-  histories.get(verifier)?.remember(storeOf(verifier.cluster));
+  epochsOf(verifier).remember(storeOf(verifier.cluster));
   return verifier;
 }
 

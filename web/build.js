@@ -3,7 +3,6 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { build } from "esbuild";
-import { rulesFile, rulesHash } from "./verifier-rules.js";
 
 const web = import.meta.dirname;
 const dist = join(web, "../node/internal/console/dist");
@@ -61,9 +60,4 @@ for (const [name, content] of files) {
     console.error(`${join("node/internal/console/dist", name)} does not match web/src: run "npm run build" in web/ and commit the result`);
     process.exitCode = 1;
   }
-}
-
-if (process.argv.includes("--check") && readFileSync(rulesFile, "utf8").trim() !== rulesHash()) {
-  console.error('the code that verifies proofs has changed since the verifier was built: once all other work is done, run "npm run build:verifier" in web/ and commit the result');
-  process.exitCode = 1;
 }

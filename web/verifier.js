@@ -1,16 +1,10 @@
 // Compiles node/internal/console/verifier to WebAssembly, and copies the JavaScript support file of the same Go release.
-// Every committed copy adds 5 MiB to all clones, so it does nothing unless the verifying code has changed, or with --force.
+// Every committed copy adds 5 MiB to all clones, so run this only when tests/verifier.spec.ts asks for it.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { rulesFile, rulesHash } from "./verifier-rules.js";
-
-if (!process.argv.includes("--force") && readFileSync(rulesFile, "utf8").trim() === rulesHash()) {
-  console.log('The verifying code is unchanged, so the verifier is kept. If tests/verifier.spec.ts fails, run "npm run build:verifier".');
-  process.exit();
-}
 
 const root = join(import.meta.dirname, "..");
 const go = (...args) => execFileSync("go", args, { cwd: root, encoding: "utf8", env: { ...process.env, GOOS: "js", GOARCH: "wasm", GOFLAGS: "" } }).trim();
@@ -20,7 +14,6 @@ try {
   go("build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w -buildid=", "-o", join(dir, "verifier.wasm"), "./node/internal/console/verifier");
   writeFileSync(join(root, "node/internal/console/dist/verifier.wasm.gz"), gzipSync(readFileSync(join(dir, "verifier.wasm")), { level: 9 }));
   writeFileSync(join(root, "web/src/proof/wasm_exec.js"), readFileSync(join(go("env", "GOROOT"), "lib/wasm/wasm_exec.js")));
-  writeFileSync(rulesFile, `${rulesHash()}\n`);
   console.log("The verifier is rebuilt. Commit it at most once for an issue, as the last step: each copy adds 5 MiB to every clone.");
 } finally {
   rmSync(dir, { recursive: true });

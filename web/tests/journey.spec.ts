@@ -36,7 +36,6 @@ test("two people and three agents go from enrolment to a verified proof while th
   expect(tries).toBeGreaterThan(1);
   expect(sent.size).toBe(1);
 
-  // Kim's verifier now has to come from another node.
   for (const page of [kim, lee]) {
     await expect(verified(page)).toBeVisible();
     await expect(standing(page)).toHaveText("Approved by ada, ben, cyd and kim.");
@@ -76,6 +75,7 @@ test("two people and three agents go from enrolment to a verified proof while th
     await expect(kim.getByText("You can add evidence")).toBeVisible();
     await button(kim, "Nothing to add").click();
     await Promise.all(agents.map((who) => argue(cluster, who, "done", { round })));
+    // The WebAssembly has to come from another node than Kim's page did.
     await expect(verified(kim)).toBeVisible();
     await expect(kim.getByText("3 of 4 voting nodes committed")).toBeVisible();
     await expect(kim.locator(".signers li")).toHaveCount(3);

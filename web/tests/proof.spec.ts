@@ -106,6 +106,32 @@ test("an export is verified offline against a pinned genesis, and a changed one 
   }
 });
 
+test("of valid decisions, only a Deliberatic round downloads the WebAssembly", async ({ cluster, signIn }) => {
+  const roundId = await propose(cluster, toolCall("delete_file", { path: "/srv" }), ["ben"]);
+  await cluster.act("ben", "agora.vote", { roundId, choice: "yes" });
+  const page = await signIn("kim");
+  const requested: string[] = [];
+  page.on("request", (request) => requested.push(request.url()));
+  const downloadsAfter = async (path: string) => {
+    await page.goto(`/#/decisions/${path}`);
+    await page.reload();
+    await expect(verified(page)).toBeVisible();
+    return requested.some((url) => url.includes("verifier.wasm.gz"));
+  };
+  expect(await downloadsAfter(`agora/${roundId}`)).toBe(false);
+  expect(await downloadsAfter(`bounce/${await bounceRun(cluster)}`)).toBe(false);
+  expect(await downloadsAfter(`deliberatic/${await clearRound(cluster, "Which pump?")}`)).toBe(true);
+});
+
+test("a browser without WebCrypto verifies a proof", async ({ cluster, page }) => {
+  await cluster.cli("proof", "get", "2", "--out", "leaf.json");
+  await page.addInitScript(() => Object.defineProperty(crypto, "subtle", { value: undefined }));
+  await page.goto(`${cluster.url}/#/verify`);
+  await page.getByLabel("genesis.json").setInputFiles(cluster.genesis);
+  await page.getByLabel("an export or a proof").setInputFiles(join(cluster.dir, "leaf.json"));
+  await expect(page.getByText("Verified: leaf.json")).toBeVisible();
+});
+
 test("a verifier other than the one that the page was built with is not run", async ({ cluster, page }) => {
   await page.route("**/verifier.wasm.gz*", (route) => route.fulfill({ body: "another program" }));
   await page.goto(`${cluster.url}/#/verify`);

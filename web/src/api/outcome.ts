@@ -1,5 +1,6 @@
 // Tells a final refusal from an unknown outcome. docs/reference/api.md#retries gives the rules.
 import { keepingTheId, ofTheId, Write, type Kept } from "../../../sdk/typescript/src/outcome.js";
+import { rememberingVerifier } from "../../../sdk/typescript/src/proof.js";
 import { ApiError, unknownOutcome } from "./errors.js";
 import { knownVoters } from "./known-voters.js";
 import { call, submit } from "./rpc.js";
@@ -9,7 +10,7 @@ import type { Action, Answer } from "./types.js";
 async function provenResponse(action: Action, token: () => Promise<string>): Promise<Kept> {
   const options = { token, patience: 2000 };
   const proof = await call("node.proof", { action: action.id }, options); // unlike a refusal's own proof, it has the links
-  const [{ rememberingVerifier }, { genesis }] = await Promise.all([import("../../../sdk/typescript/src/proof.js"), call<{ genesis: unknown }>("membership.genesis", { stale: true }, options)]);
+  const { genesis } = await call<{ genesis: unknown }>("membership.genesis", { stale: true }, options);
   const verifier = await rememberingVerifier(genesis, knownVoters);
   const { answer } = await verifier.verify(proof);
   return new Write(action, true, true).own(verifier.cluster === action.cluster ? answer : undefined);

@@ -1,4 +1,5 @@
 // Makes an answer name the call that the page shows, so that its signature holds for no other.
+import { Verifier } from "../../../sdk/typescript/src/proof.js";
 import { downgraded, hashesOf, namesTheCall, sendNamed } from "../../../sdk/typescript/src/seen.js";
 import { clusterId, query } from "../api/index.js";
 import type { Decision } from "../decisions/decision.js";
@@ -8,7 +9,7 @@ import type { Choice } from "./forms.js";
 
 /** A genesis of another cluster shows nothing, and so permits no answer without the hashes. */
 async function firstVersion(): Promise<number> {
-  const [{ Verifier }, { genesis }] = await Promise.all([import("../../../sdk/typescript/src/proof.js"), query<{ genesis: unknown }>("membership.genesis")]);
+  const { genesis } = await query<{ genesis: unknown }>("membership.genesis");
   const verifier = await Verifier.create(genesis);
   return verifier.cluster === (await clusterId()) ? verifier.firstVersion : Infinity;
 }

@@ -69,7 +69,7 @@ export class VerifyPage extends Component {
   @state() private pinning: { content?: string; error?: unknown } | undefined;
   @state() private checked: { file: File; content?: string; result?: Verified; error?: unknown } | undefined;
 
-  /** After this download the page needs no network. If it fails, the first check tries again and reports it. */
+  /** After this download the page needs no network. If it fails, a check that needs it tries again. */
   override connectedCallback() {
     super.connectedCallback();
     loadVerifier().catch(() => undefined);
@@ -80,7 +80,7 @@ export class VerifyPage extends Component {
     let genesis = "";
     try {
       genesis = await source;
-      const { cluster, name } = await verify(genesis);
+      const { cluster, name } = await verify({ genesis });
       localStorage.setItem(pinKey, JSON.stringify((this.pin = { genesis, cluster, name })));
       this.pinning = undefined;
     } catch (error) {
@@ -93,10 +93,16 @@ export class VerifyPage extends Component {
     this.pin = this.checked = undefined;
   };
 
-  private async check(file: File, { genesis }: Pin) {
+  private async check(file: File, { genesis, cluster }: Pin) {
     const mine = (this.checked = { file });
     let content = "";
-    const outcome = await read(file).then((found) => verify(genesis, (content = found))).then((result) => ({ result }), (error: unknown) => ({ error }));
+    let outcome;
+    try {
+      content = await read(file);
+      outcome = { result: await verify({ genesis, knownCluster: cluster, file: content }) };
+    } catch (error) {
+      outcome = { error };
+    }
     if (this.checked === mine) this.checked = { file, content, ...outcome };
   }
 

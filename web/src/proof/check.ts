@@ -37,7 +37,7 @@ export async function ownGenesis(): Promise<string> {
   const response = await query<{ genesis: unknown }>("membership.genesis", { stale: true });
   if ("trust" in Object(response.genesis)) throw forged("the node sent a trust file in place of the genesis");
   const genesis = canonical(response.genesis);
-  const { cluster } = await verify(genesis);
+  const { cluster } = await verify({ genesis, knownCluster: current()?.cluster });
   if (cluster !== current()?.cluster) throw forged(`the node sent the genesis of another cluster, ${shorten(cluster, 13)}`);
   return genesis;
 }
@@ -53,7 +53,7 @@ async function fetchVerified(method: string, params: object): Promise<Verified &
     const [genesis, response] = await Promise.all([ownGenesis(), query(method, params)]);
     const file = canonical(response);
     try {
-      const verified = await verify(genesis, file, known.read());
+      const verified = await verify({ genesis, knownCluster: current()?.cluster, file, pins: known.read() });
       known.add(verified.pins ?? []);
       return { ...verified, file };
     } catch (error) {

@@ -1,12 +1,26 @@
+// Verifies a file with the TypeScript SDK if that can, and otherwise with the Go verifier, whose WebAssembly is large.
 import { home } from "../api/nodes.js";
 import type { Argument, Graded, Round, Verdict } from "../decisions/wire.js";
 import { connection } from "../api/index.js";
+import { verifyWithSdk } from "./sdk.js";
 
 // build.js defines these.
 declare const WORKER_URL: string;
 declare const VERIFIER_URL: string;
 declare const VERIFIER_INTEGRITY: string;
 declare const trustedTypes: { createPolicy(name: string, rules: { createScriptURL(url: string): string }): { createScriptURL(url: string): string } } | undefined;
+
+/** What to verify. */
+export interface Verification {
+  /** The text of a genesis or a trust file. */
+  genesis: string;
+  /** The id of a cluster whose genesis is known to be valid. Any other genesis needs the Go verifier. */
+  knownCluster?: string;
+  /** The text of a proof or an exported round. Without it, only the genesis is read. */
+  file?: string;
+  /** The changes of the voters that the browser remembers. */
+  pins?: string[];
+}
 
 export interface Quorum {
   epoch: number;
@@ -68,7 +82,7 @@ const worker = new Worker(policy?.createScriptURL(WORKER_URL) ?? home + WORKER_U
 const workerFailed = new Promise<never>((_, reject) => {
   worker.onerror = () => reject(new ProofError("verifier_unavailable", "the verifier did not start", "reload the page", false));
 });
-workerFailed.catch(() => undefined); // verify reports it
+workerFailed.catch(() => undefined); // verifyWithGo reports it
 
 let loaded: Promise<void> | undefined;
 
@@ -95,8 +109,12 @@ export const acceptRecovery = (hash: string) => localStorage.setItem(recoveriesK
 
 const undecided = ["verifier_unavailable", "recovery_not_accepted", "unsigned_evidence", "newer_rules", "epoch_ended", "bad_trust_file"];
 
-/** Verifies a proof or an exported round against a genesis or a trust file, or only reads that. It throws a ProofError. */
-export async function verify(genesis: string, file?: string, pins?: string[]): Promise<Verified> {
+/** Throws a ProofError unless the files verify. */
+export async function verify(request: Verification): Promise<Verified> {
+  return (await verifyWithSdk(request)) ?? verifyWithGo(request);
+}
+
+async function verifyWithGo({ genesis, file, pins }: Verification): Promise<Verified> {
   await loadVerifier();
   const reply = new Promise<string>((resolve) => {
     const { port1, port2 } = new MessageChannel();

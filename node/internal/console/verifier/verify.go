@@ -1,6 +1,6 @@
-// Command verifier is the console's proof verifier. For js/wasm it is a function that a
-// web worker calls. Elsewhere it reads requests from standard input, one per line, so that
-// tests can compare the committed WebAssembly with the current source.
+// Command verifier checks for the console what the TypeScript SDK cannot. For js/wasm it is a
+// function that a web worker calls. Elsewhere it reads requests from standard input, one per line,
+// so that tests can compare the committed WebAssembly and the SDK with the current source.
 package main
 
 import (

@@ -1,3 +1,0 @@
-import{b as s,j as a}from"./chunk-TBCAQUJG.js";function p(n,o,e){let r=t=>{let l=t.target;l.files?.[0]&&e(l.files[0]),l.value=""};return s`<label class="drop" @dragover=${t=>t.preventDefault()} @drop=${t=>{t.preventDefault(),t.dataTransfer?.files[0]&&e(t.dataTransfer.files[0])}}>
-    ${a("upload")}${n}<small>${o}</small><input class="sr-only" type="file" @change=${r} />
-  </label>`}function i(n,o,e=""){let r=Object.assign(document.createElement("a"),{download:n,href:URL.createObjectURL(new Blob([o],{type:e}))});r.click(),setTimeout(()=>URL.revokeObjectURL(r.href),6e4)}var u=(n,o,e)=>s`<button class="small" @click=${()=>i(o,e)}>${a("download")}${n}</button>`;export{p as a,i as b,u as c};

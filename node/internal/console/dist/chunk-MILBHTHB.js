@@ -1,1 +1,0 @@
-import{a as m}from"./chunk-V77SWWVB.js";import{a as c}from"./chunk-ETCRIZNE.js";import{E as n,x as e,y as i}from"./chunk-EI44BFZV.js";function y(r,a){let o=new c(r,()=>{let t=e();return t?n(a(t)):Promise.reject(i())});return new m(r,o.reload,t=>t.type.startsWith("registry.")&&t.subject===e()?.id,6e4),o}export{y as a};

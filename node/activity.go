@@ -1,3 +1,5 @@
+// The timeline indexes the log outside the state machine, so the node answers its queries itself.
+
 package node
 
 import (
@@ -14,20 +16,34 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/finality"
 	"github.com/deliberd/deliberd/node/internal/timeline"
+	"github.com/deliberd/deliberd/proof"
 )
 
+// activityCore is what the timeline needs of the core.
+type activityCore interface {
+	Read(ctx context.Context, principal string, stale bool, f func(machine.Tx) error) error
+	Prove(ctx context.Context, principal string, want api.Wanted) (*proof.Proof, error)
+}
+
+// activityLog serves the timeline. It has no background work, because its index grows when it is read.
+type activityLog struct {
+	core     activityCore
+	fsm      *fsm.FSM
+	timeline *timeline.Index
+}
+
 // readerIn is a request's principal with its key, which may be a lead's device.
-func (n *Node) readerIn(ctx context.Context, tx machine.Tx, principal string) (*timeline.Reader, error) {
-	return timeline.NewReader(n.fsm, tx, principal, token.KeyOf(ctx, principal))
+func (a *activityLog) readerIn(ctx context.Context, tx machine.Tx, principal string) (*timeline.Reader, error) {
+	return timeline.NewReader(a.fsm, tx, principal, token.KeyOf(ctx, principal))
 }
 
 // mayRead gives a request the proofs of exactly the events that its timeline could show.
-func (n *Node) mayRead(ctx context.Context, principal string) finality.MayRead {
+func (a *activityLog) mayRead(ctx context.Context, principal string) finality.MayRead {
 	return func(tx machine.Tx, rec fsm.Record) (bool, error) {
 		if !rec.Restricted {
 			return true, nil
 		}
-		reader, err := n.readerIn(ctx, tx, principal)
+		reader, err := a.readerIn(ctx, tx, principal)
 		if err != nil {
 			return false, err
 		}
@@ -36,35 +52,37 @@ func (n *Node) mayRead(ctx context.Context, principal string) finality.MayRead {
 }
 
 // reportingAgents answers gate.agents. A lead gets its operator's list.
-func (n *Node) reportingAgents(ctx context.Context, principal string, params json.RawMessage, stale bool) (out json.RawMessage, err error) {
-	err = n.reads.read(ctx, principal, stale, func(tx machine.Tx) error {
-		reader, err := n.readerIn(ctx, tx, principal)
+func (a *activityLog) reportingAgents(
+	ctx context.Context, principal string, params json.RawMessage, stale bool,
+) (out json.RawMessage, err error) {
+	err = a.core.Read(ctx, principal, stale, func(tx machine.Tx) error {
+		reader, err := a.readerIn(ctx, tx, principal)
 		if err == nil {
-			out, err = n.fsm.Query(tx, string(activity.QueryAgents), cmp.Or(reader.Leads, principal), params)
+			out, err = a.fsm.Query(tx, string(activity.QueryAgents), cmp.Or(reader.Leads, principal), params)
 		}
 		return err
 	})
 	return out, err
 }
 
-// activity answers log.activity. It always reads attested state, so no reset can outdate the index or a cursor.
-func (n *Node) activity(ctx context.Context, principal string, text json.RawMessage, stale bool) (json.RawMessage, error) {
+// page answers log.activity. It always reads attested state, so no reset can outdate the index or a cursor.
+func (a *activityLog) page(ctx context.Context, principal string, text json.RawMessage, stale bool) (json.RawMessage, error) {
 	params, err := decodeActivity(text)
 	if err != nil {
 		return nil, err
 	}
 	var page activity.Page
 	ctx = api.WithFinality(ctx, api.Attested)
-	err = n.reads.read(ctx, principal, stale, func(tx machine.Tx) error {
-		reader, err := n.readerIn(ctx, tx, principal)
+	err = a.core.Read(ctx, principal, stale, func(tx machine.Tx) error {
+		reader, err := a.readerIn(ctx, tx, principal)
 		if err == nil {
-			page, err = n.timeline.Page(reader, params)
+			page, err = a.timeline.Page(reader, params)
 		}
 		return err
 	})
 	if err == nil && params.Proofs {
 		err = timeline.AddProofs(&page, func(index uint64) (json.RawMessage, error) {
-			p, err := n.Prove(ctx, principal, api.Wanted{Leaf: &index})
+			p, err := a.core.Prove(ctx, principal, api.Wanted{Leaf: &index})
 			if err != nil {
 				return nil, err
 			}

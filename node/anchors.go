@@ -1,3 +1,5 @@
+// An export of a Coalition proves its events in the decision log, so that a verifier need not trust the host's key.
+
 package node
 
 import (
@@ -8,36 +10,55 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node/finality"
 	"github.com/deliberd/deliberd/node/internal/leaves"
 )
 
+// anchorCore is what an export needs of the core.
+type anchorCore interface {
+	Settle(context.Context) error
+	ViewArchived(func(machine.Tx) error) error
+}
+
+// anchorer makes those proofs.
+type anchorer struct {
+	self     string
+	genesis  membership.Genesis
+	core     anchorCore
+	finality *finality.Service
+}
+
 // anchors proves a Coalition's events for one export, all under the same signed checkpoint.
 // Only the first proof carries the changes of the voters.
-func (n *Node) anchors(ctx context.Context, id string) (host.Prove, error) {
-	if err := n.settle(ctx); err != nil {
+func (a *anchorer) anchors(ctx context.Context, id string) (host.Prove, error) {
+	if err := a.core.Settle(ctx); err != nil {
 		return nil, err
 	}
 	note := ""
 	return func(entry uint64, event host.AcceptedEvent) (json.RawMessage, error) {
-		index, text, err := n.acceptedLeaf(id, entry, event)
+		index, text, err := a.acceptedLeaf(id, entry, event)
 		if err != nil || text == nil {
 			return nil, err
 		}
-		p, err := n.finality.Prove(n.keys.ID(), index, note)
+		p, err := a.finality.Prove(a.self, index, note)
 		if err != nil {
 			return nil, err
 		}
 		if p.Leaf.Text = text; note == "" { // the leaf is restricted, but says nothing that the event does not
-			note, p.Genesis = p.Leaf.Note, n.restoredGenesis()
-			p.Links, err = n.finality.Links(0)
+			note, p.Genesis = p.Leaf.Note, nil
+			if len(a.genesis.Restores) > 0 {
+				p.Genesis = &a.genesis
+			}
+			p.Links, err = a.finality.Links(0)
 		}
 		return p.Encode(), err
 	}, nil
 }
 
 // acceptedLeaf finds the leaf of an event among those of an entry. text is nil if the log has none.
-func (n *Node) acceptedLeaf(id string, entry uint64, event host.AcceptedEvent) (index uint64, text []byte, err error) {
-	err = n.archives.view(func(tx machine.Tx) error {
+func (a *anchorer) acceptedLeaf(id string, entry uint64, event host.AcceptedEvent) (index uint64, text []byte, err error) {
+	err = a.core.ViewArchived(func(tx machine.Tx) error {
 		from, err := leaves.OfEntry(tx, entry)
 		if err != nil {
 			return err

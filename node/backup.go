@@ -1,3 +1,5 @@
+// A backup is a snapshot of the attested state with the proof of its head, so that it can be verified offline.
+
 package node
 
 import (
@@ -14,11 +16,13 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/node/finality"
+	"github.com/deliberd/deliberd/node/internal/core"
 	"github.com/deliberd/deliberd/proof"
 	"github.com/deliberd/deliberd/store"
 )
@@ -33,14 +37,24 @@ const (
 	backupStall = time.Minute
 )
 
+// backupCore is what a backup needs of the core.
+type backupCore interface {
+	CatchUp(context.Context) error
+	Settled(context.Context) error
+	ArchiveFile(retention.Logged) (*archivefile.File, error)
+}
+
 // backups serves [backup.Path], one download at a time.
 type backups struct {
-	*Node
+	dir   string
+	core  backupCore
+	parts core.Parts
+
 	serving sync.Mutex
 }
 
 func (b *backups) serve(w http.ResponseWriter, r *http.Request) {
-	x := httpapi.New(httpapi.Node, b.log)
+	x := httpapi.New(httpapi.Node, b.parts.Log)
 	if !b.serving.TryLock() {
 		x.Refuse(w, machine.Refuse(machine.CodeBusy, "wait until it ends, or use another node", "this node is serving another backup"))
 		return
@@ -61,18 +75,18 @@ func (b *backups) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Cache-Control", "no-store")
-	if err := backup.Write(impatient{w}, header, b.keys.Identity, snapshot.Stream, files); err != nil {
-		b.log.Warn("a backup was cut short", "to", r.RemoteAddr, "err", err)
+	if err := backup.Write(impatient{w}, header, b.parts.Keys.Identity, snapshot.Stream, files); err != nil {
+		b.parts.Log.Warn("a backup was cut short", "to", r.RemoteAddr, "err", err)
 		panic(http.ErrAbortHandler) // the client must not see an orderly end
 	}
-	b.log.Info("served a backup", "to", r.RemoteAddr)
+	b.parts.Log.Info("served a backup", "to", r.RemoteAddr)
 }
 
 // archiveFiles yields the file of each segment that a snapshot has logged, or without all only those
 // that the archive directory lacks as yet. It is nil if there is none. It releases the snapshot first, which would delay erasures.
 func (b *backups) archiveFiles(snapshot *store.Snapshot, all bool) (iter.Seq[[]byte], error) {
-	segments, err := readIn(b.fsm, snapshot.View, retention.Name, retention.Segments)
-	wanted := func(l retention.Logged) bool { return all || b.archives.Spooled(l) }
+	segments, err := core.ReadIn(b.parts.FSM, snapshot.View, retention.Name, retention.Segments)
+	wanted := func(l retention.Logged) bool { return all || b.parts.Archive.Spooled(l) }
 	if !slices.ContainsFunc(segments, wanted) {
 		return nil, err
 	}
@@ -92,29 +106,29 @@ func (b *backups) archiveFiles(snapshot *store.Snapshot, all bool) (iter.Seq[[]b
 
 // archiveFile is empty if the node lacks the file.
 func (b *backups) archiveFile(logged retention.Logged) (text []byte) {
-	file, err := b.provenFile(logged)
+	file, err := b.core.ArchiveFile(logged)
 	if file != nil { // a restored node adds a proof that is missing
 		text, err = file.Encode()
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		b.log.Warn("a backup lacks an archive file that cannot be read", "segment", logged.Segment, "err", err)
+		b.parts.Log.Warn("a backup lacks an archive file that cannot be read", "segment", logged.Segment, "err", err)
 	}
 	return text
 }
 
 // prepare opens a snapshot of the attested state and proves its head. The caller releases it.
 func (b *backups) prepare(ctx context.Context) (h backup.Header, snapshot *store.Snapshot, err error) {
-	if err := b.whole(); err != nil {
+	if err := b.parts.Repair.Whole(); err != nil {
 		return h, nil, err
 	}
-	h.Genesis = b.genesis
-	if h.First, err = migrate.FirstVoters(b.cfg.Dir); err != nil {
+	h.Genesis = b.parts.Genesis
+	if h.First, err = migrate.FirstVoters(b.dir); err != nil {
 		return h, nil, err
 	}
 	limited, cancel := context.WithTimeout(ctx, backupCatchUp)
 	defer cancel()
-	h.Stale = b.catchUp(limited) != nil || b.attestation.settled(limited) != nil
-	if snapshot, err = b.store.SnapshotFinal(); err != nil {
+	h.Stale = b.core.CatchUp(limited) != nil || b.core.Settled(limited) != nil
+	if snapshot, err = b.parts.Store.SnapshotFinal(); err != nil {
 		return h, nil, err
 	}
 	log, err := b.proveHead(ctx, snapshot)
@@ -146,7 +160,7 @@ func (b *backups) proveHead(ctx context.Context, snapshot *store.Snapshot) (*pro
 	ctx, cancel := context.WithTimeout(ctx, backupProof)
 	defer cancel()
 	keep := context.AfterFunc(ctx, snapshot.Release) // the proof's reads may wait for a writer that waits for the snapshot
-	text, err := b.finality.ProveLog(ctx, at, 0)
+	text, err := b.parts.Finality.ProveLog(ctx, at, 0)
 	if !keep() || err != nil && ctx.Err() != nil {
 		return nil, machine.Refuse(finality.CodeNotAttested, "try again when a quorum of the voters runs", "the voters have not signed this node's %d leaves", at.Size)
 	}

@@ -26,6 +26,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/freeport"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node/internal/nodetest"
 	"github.com/deliberd/deliberd/proof"
 	"github.com/deliberd/deliberd/proof/evidence"
 	"github.com/deliberd/deliberd/webhook"
@@ -33,33 +34,33 @@ import (
 
 func (s *solo) requestBackup(token string) (int, []byte) {
 	s.Helper()
-	req, err := http.NewRequestWithContext(s.ctx, http.MethodGet, s.node.URL()+backup.Path, nil)
-	s.must(err)
+	req, err := http.NewRequestWithContext(s.Ctx, http.MethodGet, s.Node.URL()+backup.Path, nil)
+	s.Must(err)
 	req.Header.Set("Authorization", "Bearer "+token)
 	res, err := http.DefaultClient.Do(req)
-	s.must(err)
+	s.Must(err)
 	defer res.Body.Close()
 	file, err := io.ReadAll(res.Body)
-	s.must(err)
+	s.Must(err)
 	return res.StatusCode, file
 }
 
 func (s *solo) backup() ([]byte, *backup.Verified) {
 	s.Helper()
 	token, err := EnsureAdminToken(s.cfg.Dir, "")
-	s.must(err)
+	s.Must(err)
 	status, file := s.requestBackup(token)
 	if status != http.StatusOK {
 		s.Fatalf("GET %s: %d %s", backup.Path, status, file)
 	}
 	v, err := backup.Verify(bytes.NewReader(file))
-	s.must(err)
+	s.Must(err)
 	return file, v
 }
 
 // beside is a data directory with new keys and the settings of s.
 func (s *solo) beside() (*solo, membership.Voter) {
-	next := &solo{TB: s.TB, ctx: s.ctx, cfg: s.cfg}
+	next := &solo{Solo: nodetest.Solo[*Node]{TB: s.TB, Ctx: s.Ctx}, cfg: s.cfg}
 	next.cfg.Dir, next.cfg.Listen = s.TempDir(), []string{fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", freeport.Find(s))}
 	s.Cleanup(next.stop)
 	keys := s.must2(EnsureKeys(next.cfg.Dir, rand.Reader))
@@ -70,11 +71,11 @@ func (s *solo) beside() (*solo, membership.Voter) {
 func (s *solo) successor(v *backup.Verified, change func(*membership.Genesis), voters ...membership.Voter) membership.Genesis {
 	g := v.Successor()
 	g.CreatedAt, g.Nonce = time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), membership.Nonce(fsm.Version, []byte(rand.Text()))
-	g.Operators, g.Voters = s.genesis.Operators, voters
+	g.Operators, g.Voters = s.Genesis.Operators, voters
 	if change != nil {
 		change(&g)
 	}
-	s.must(g.SignBy(s.operator.Key()))
+	s.Must(g.SignBy(s.Operator.Key()))
 	return g
 }
 
@@ -82,20 +83,20 @@ func (s *solo) successor(v *backup.Verified, change func(*membership.Genesis), v
 func (y *fixture) restored(file []byte, v *backup.Verified) *fixture {
 	y.Helper()
 	next, voter := y.beside()
-	next.genesis = y.successor(v, nil, voter)
-	y.must(Restore(next.cfg, next.genesis, bytes.NewReader(file)))
+	next.Genesis = y.successor(v, nil, voter)
+	y.Must(Restore(next.cfg, next.Genesis, bytes.NewReader(file)))
 	next.start()
-	next.operator = client.IdentityOf(next.genesis.Hash(), "op", y.operator.Key())
+	next.Operator = client.IdentityOf(next.Genesis.Hash(), "op", y.Operator.Key())
 	z := *y
-	z.solo, z.agents = next, map[string]*client.Identity{}
-	for name, id := range y.agents {
-		z.agents[name] = client.IdentityOf(next.genesis.Hash(), name, id.Key())
+	z.solo, next.Agents = next, map[string]*client.Identity{}
+	for name, id := range y.Agents {
+		z.Agents[name] = client.IdentityOf(next.Genesis.Hash(), name, id.Key())
 	}
 	return &z
 }
 
 func (s *solo) rootAt(size uint64) (root string) {
-	s.must(s.node.store.View(func(tx machine.Tx) error {
+	s.Must(s.Node.parts.Store.View(func(tx machine.Tx) error {
 		raw, err := fsm.RootAt(tx, size)
 		root = fmt.Sprintf("%x", raw)
 		return err
@@ -105,12 +106,12 @@ func (s *solo) rootAt(size uint64) (root string) {
 
 func (s *solo) checkLeaf(index uint64, g membership.Genesis) (*proof.Proof, *proof.Checked, error) {
 	s.Helper()
-	p, err := s.as(s.operator).Prove(s.ctx, api.Wanted{Leaf: &index})
-	s.must(err)
+	p, err := s.As(s.Operator).Prove(s.Ctx, api.Wanted{Leaf: &index})
+	s.Must(err)
 	p, err = proof.Parse(p.Encode())
-	s.must(err)
+	s.Must(err)
 	trust, err := proof.NewTrust(g)
-	s.must(err)
+	s.Must(err)
 	checked, err := trust.Check(p)
 	return p, checked, err
 }
@@ -126,12 +127,12 @@ func TestABackupTakenUnderLoadRestoresElsewhereToTheSameRoot(t *testing.T) {
 	t.Parallel()
 	y := &fixture{solo: founded(t)}
 	y.start()
-	load, stop := context.WithCancel(y.ctx)
+	load, stop := context.WithCancel(y.Ctx)
 	defer stop()
 	var writers sync.WaitGroup
 	var acknowledged atomic.Uint64
 	for range 4 {
-		c := y.as(y.operator)
+		c := y.As(y.Operator)
 		writers.Go(func() {
 			for load.Err() == nil {
 				if a, err := c.Do(load, "agora.propose", object{"action": object{"n": 1}, "voters": []string{"op"}, "quorum": object{"type": "fraction", "value": "1/2"}}); err == nil {
@@ -140,10 +141,10 @@ func TestABackupTakenUnderLoadRestoresElsewhereToTheSameRoot(t *testing.T) {
 			}
 		})
 	}
-	await(y.solo, func() bool { return acknowledged.Load() > 10 })
+	y.Await(func() bool { return acknowledged.Load() > 10 })
 	before := acknowledged.Load()
 	file, v := y.backup()
-	await(y.solo, func() bool { return acknowledged.Load() > v.Head.Seq })
+	y.Await(func() bool { return acknowledged.Load() > v.Head.Seq })
 	stop()
 	writers.Wait()
 	if v.Head.Seq < before && !v.Stale {
@@ -154,11 +155,11 @@ func TestABackupTakenUnderLoadRestoresElsewhereToTheSameRoot(t *testing.T) {
 	if old, now := y.rootAt(v.Head.Size), z.rootAt(v.Head.Size); old != v.Head.Root || now != old {
 		t.Errorf("roots at size %d: original %s, backup %s, restored %s", v.Head.Size, old, v.Head.Root, now)
 	}
-	_, err := z.as(y.operator).Do(y.ctx, "agora.propose", object{})
+	_, err := z.As(y.Operator).Do(y.Ctx, "agora.propose", object{})
 	wantCode(t, "an action for the old cluster", err, machine.CodeWrongCluster)
 
-	p, checked, err := z.checkLeaf(v.Head.Size-1, z.genesis)
-	if err != nil || checked.Record.Genesis != y.genesis.Hash() || !slices.Equal(checked.Restores, z.genesis.Restores) {
+	p, checked, err := z.checkLeaf(v.Head.Size-1, z.Genesis)
+	if err != nil || checked.Record.Genesis != y.Genesis.Hash() || !slices.Equal(checked.Restores, z.Genesis.Restores) {
 		t.Errorf("the last leaf of the backup: %+v, %v", checked, err)
 	}
 	if checked, err := proof.CheckUnder(p.Leaf.Note, p); err != nil || len(checked.Restores) != 1 {
@@ -167,18 +168,18 @@ func TestABackupTakenUnderLoadRestoresElsewhereToTheSameRoot(t *testing.T) {
 	p.Genesis.Restores[0].Size++
 	_, err = proof.CheckUnder(p.Leaf.Note, p)
 	wantCode(t, "a proof with a changed genesis", err, "wrong_proof")
-	if _, checked, err = z.checkLeaf(v.Head.Size, z.genesis); err != nil || checked.Record.Genesis != z.genesis.Hash() {
+	if _, checked, err = z.checkLeaf(v.Head.Size, z.Genesis); err != nil || checked.Record.Genesis != z.Genesis.Hash() {
 		t.Errorf("the first leaf after the backup: %+v, %v", checked, err)
 	}
-	_, _, err = z.checkLeaf(0, y.genesis)
+	_, _, err = z.checkLeaf(0, y.Genesis)
 	wantCode(t, "a new proof against the old genesis", err, "wrong_cluster")
 }
 
 // certify waits until a frozen round has ended.
 func (y *fixture) certify(round string) {
-	await(y.solo, func() bool {
+	y.Await(func() bool {
 		var view deliberatic.View
-		y.must(y.as(y.who("ada")).Query(y.ctx, "deliberatic.get", object{"round": round}, &view))
+		y.Must(y.As(y.Who("ada")).Query(y.Ctx, "deliberatic.get", object{"round": round}, &view))
 		return view.Verdict != nil
 	})
 }
@@ -194,16 +195,16 @@ func (y *fixture) contest() string {
 func (y *fixture) checkExport(round string) *evidence.Report {
 	y.Helper()
 	var text json.RawMessage
-	y.must(y.as(y.who("ada")).Query(y.ctx, "deliberatic.export", object{"round": round}, &text))
-	report, err := evidence.Verify(text, y.genesis)
-	y.must(err)
-	if !slices.Equal(report.Restores, y.genesis.Restores) {
-		y.Errorf("the report shows restores %v, want %v", report.Restores, y.genesis.Restores)
+	y.Must(y.As(y.Who("ada")).Query(y.Ctx, "deliberatic.export", object{"round": round}, &text))
+	report, err := evidence.Verify(text, y.Genesis)
+	y.Must(err)
+	if !slices.Equal(report.Restores, y.Genesis.Restores) {
+		y.Errorf("the report shows restores %v, want %v", report.Restores, y.Genesis.Restores)
 	}
 	start := bytes.Index(text, []byte(`,"restored":`))
-	_, other := newGenesis(y, y.node.keys, y.cfg.Listen[0])
+	_, other := nodetest.NewGenesis(y, y.Node.parts.Keys, y.cfg.Listen[0])
 	for name, end := range map[string]string{"no origin": "", "another origin": `,"restored":{"origin":` + string(other.Encode()) + "}"} {
-		_, err := evidence.Verify([]byte(string(text[:start])+end+"}}"), y.genesis)
+		_, err := evidence.Verify([]byte(string(text[:start])+end+"}}"), y.Genesis)
 		if r, ok := machine.IsRefusal(err); !ok || r.Data["part"] != "what precedes the restore" {
 			y.Errorf("an export with %s: got %v", name, err)
 		}
@@ -219,7 +220,7 @@ func TestOpenRoundsEndAndOldOnesAreProvenAfterTwoRestores(t *testing.T) {
 	once.certify(y.stuck)
 	twice := once.restored(once.backup())
 	once.stop()
-	twice.do("ben", "acp.respond", object{"proposal_id": y.pending, "response_type": "endorse", "confidence": 0.9})
+	twice.Do("ben", "acp.respond", object{"proposal_id": y.pending, "response_type": "endorse", "confidence": 0.9})
 	twice.checkExport(y.ended)
 	if got := twice.checkExport(y.stuck).Certificate.Epoch; got != 2 {
 		t.Errorf("the round that was frozen in the first backup was certified in epoch %d, want 2", got)
@@ -231,29 +232,29 @@ func TestOpenRoundsEndAndOldOnesAreProvenAfterTwoRestores(t *testing.T) {
 
 func TestARestoredClusterDropsOldNodesAndGrowsByInvitation(t *testing.T) {
 	t.Parallel()
-	y := &fixture{solo: founded(t), agents: map[string]*client.Identity{}}
+	y := &fixture{solo: founded(t)}
 	y.start()
 	for _, name := range []string{"ada", "ben", "cyd"} {
-		y.register(name)
-		y.do("op", "registry.grant", object{"principal": name, "pattern": "ops.*", "authority": 0.8, "trust": 0.9})
+		y.Register(name)
+		y.Do("op", "registry.grant", object{"principal": name, "pattern": "ops.*", "authority": 0.8, "trust": 0.9})
 	}
 	contested := y.contest()
-	y.invite(membership.RoleVoter, time.Hour)
+	y.Invite(membership.RoleVoter, time.Hour)
 	z := y.restored(y.backup())
 	y.stop()
-	if peers := z.node.peers.Load(); len(peers.members) != 1 || len(peers.removed) != 1 || len(peers.invited) != 0 {
-		t.Errorf("after the restore: members %v, removed %v, invited %v", peers.members, peers.removed, peers.invited)
+	if peers := z.Node.core.Members(); len(peers.Members) != 1 || len(peers.Removed) != 1 || len(peers.Invited) != 0 {
+		t.Errorf("after the restore: members %v, removed %v, invited %v", peers.Members, peers.Removed, peers.Invited)
 	}
 	if got := z.checkExport(contested).Certificate.Epoch; got != 1 {
 		t.Errorf("the old round was certified in epoch %d, want 1", got)
 	}
 
 	joiner, _ := z.beside()
-	y.must(Join(y.ctx, joiner.cfg, z.invite(membership.RoleVoter, time.Hour)))
+	y.Must(Join(y.Ctx, joiner.cfg, z.Invite(membership.RoleVoter, time.Hour)))
 	joiner.start()
-	joiner.operator = z.operator
-	await(joiner, func() bool { a := joiner.node.finality.Attested(); return a != nil && a.View.Epoch == 3 })
-	if p, _, err := joiner.checkLeaf(1, z.genesis); err != nil || len(p.Links) != 1 {
+	joiner.Operator = z.Operator
+	joiner.Await(func() bool { a := joiner.Node.parts.Finality.Attested(); return a != nil && a.View.Epoch == 3 })
+	if p, _, err := joiner.checkLeaf(1, z.Genesis); err != nil || len(p.Links) != 1 {
 		t.Errorf("an old leaf from the joined node: %d links, %v", len(p.Links), err)
 	}
 	if _, v := joiner.backup(); v.Epoch != 3 || v.Signers != 2 {
@@ -269,10 +270,10 @@ func TestARestoredClusterDoesNotRepeatRecordedWebhookDeliveries(t *testing.T) {
 	y := &fixture{solo: founded(t)}
 	y.cfg.WebhookNetworks = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	y.start()
-	y.do("op", string(webhook.KindAdd), webhook.Add{URL: server.URL + "/op", Types: []string{"agora.proposed", machine.RestoredEvent}})
-	y.do("op", "agora.propose", object{"action": object{}, "voters": []string{"op"}, "quorum": object{"type": "fraction", "value": "1/2"}})
-	await(y.solo, func() (recorded bool) {
-		y.must(y.node.eachWebhook(func(w webhook.Webhook) error {
+	y.Do("op", string(webhook.KindAdd), webhook.Add{URL: server.URL + "/op", Types: []string{"agora.proposed", machine.RestoredEvent}})
+	y.Do("op", "agora.propose", object{"action": object{}, "voters": []string{"op"}, "quorum": object{"type": "fraction", "value": "1/2"}})
+	y.Await(func() (recorded bool) {
+		y.Must(y.Node.webhooks.eachWebhook(func(w webhook.Webhook) error {
 			recorded = strings.Contains(h.by("op"), fmt.Sprintf(`"index":%d`, w.Last))
 			return nil
 		}))
@@ -282,7 +283,7 @@ func TestARestoredClusterDoesNotRepeatRecordedWebhookDeliveries(t *testing.T) {
 	y.stop()
 	before := h.by("op")
 	z := y.restored(file, v)
-	await(z.solo, func() bool { return strings.Contains(h.by("op"), machine.RestoredEvent) })
+	z.Await(func() bool { return strings.Contains(h.by("op"), machine.RestoredEvent) })
 	if after := strings.TrimPrefix(h.by("op"), before); strings.Contains(after, "agora.proposed") {
 		t.Errorf("the restored cluster delivered an event again: %s", after)
 	}
@@ -298,17 +299,19 @@ func TestTwoFoundersRestoreOneStateAndASurvivorServesAStaleBackup(t *testing.T) 
 	g := s.successor(v, nil, first, second)
 	for _, founder := range []*solo{a, b} {
 		var err error
-		s.must(Restore(founder.cfg, g, bytes.NewReader(file)))
-		founder.node, err = Start(s.ctx, founder.cfg)
-		s.must(err)
+		s.Must(Restore(founder.cfg, g, bytes.NewReader(file)))
+		founder.Node, err = Start(s.Ctx, founder.cfg)
+		s.Must(err)
 	}
-	await(s, func() bool { return a.node.finality.Size() > v.Head.Size && b.node.finality.Size() > v.Head.Size })
-	await(s, func() bool { // both have named their next keys, so nothing more is ordered
-		members := a.node.peers.Load().members
-		size, err := a.node.logSize()
-		return members[0].Speaks > 0 && members[1].Speaks > 0 && err == nil && a.node.finality.Size() == size
+	s.Await(func() bool {
+		return a.Node.parts.Finality.Size() > v.Head.Size && b.Node.parts.Finality.Size() > v.Head.Size
 	})
-	attested := a.node.finality.Size()
+	s.Await(func() bool { // both have named their next keys, so nothing more is ordered
+		members := a.Node.core.Members().Members
+		size := a.head().Size
+		return members[0].Speaks > 0 && members[1].Speaks > 0 && a.Node.parts.Finality.Size() == size
+	})
+	attested := a.Node.parts.Finality.Size()
 	b.stop()
 	if _, last := a.backup(); !last.Stale || last.Head.Size < attested || v.Stale {
 		t.Errorf("stale: %v with a quorum, %v without; size %d, want at least %d", v.Stale, last.Stale, last.Head.Size, attested)
@@ -319,8 +322,8 @@ func TestRestoreRefusesAGenesisThatDoesNotFitAndLeavesNoState(t *testing.T) {
 	t.Parallel()
 	s := founded(t)
 	s.start()
-	y := &fixture{solo: s, agents: map[string]*client.Identity{}}
-	y.register("ada")
+	y := &fixture{solo: s}
+	y.Register("ada")
 	if status, _ := s.requestBackup("guess"); status != http.StatusUnauthorized {
 		t.Errorf("a backup without the admin token: HTTP %d, want 401", status)
 	}
@@ -342,10 +345,10 @@ func TestRestoreRefusesAGenesisThatDoesNotFitAndLeavesNoState(t *testing.T) {
 		"not its own key":  {func(g *membership.Genesis) { g.Voters[0].PBFTKey = second.PBFTKey }, membership.CodeWrongGenesis},
 		"an old node key": {func(g *membership.Genesis) {
 			g.Voters = append(g.Voters, second)
-			g.Voters[1].PBFTKey = s.genesis.Voters[0].PBFTKey
+			g.Voters[1].PBFTKey = s.Genesis.Voters[0].PBFTKey
 		}, membership.CodeKeyInUse},
 		"a stranger": {func(g *membership.Genesis) {
-			g.Operators, g.Voters[0].Operator = []membership.Operator{{ID: "mallory", JWK: s.operator.PublicJWK()}}, "mallory"
+			g.Operators, g.Voters[0].Operator = []membership.Operator{{ID: "mallory", JWK: s.Operator.PublicJWK()}}, "mallory"
 		}, machine.CodeNotAuthorized},
 	} {
 		wantCode(t, name, Restore(next.cfg, s.successor(v, c.change, voter), bytes.NewReader(file)), c.code)
@@ -354,14 +357,14 @@ func TestRestoreRefusesAGenesisThatDoesNotFitAndLeavesNoState(t *testing.T) {
 		}
 	}
 	forger := *s
-	forger.operator, forger.genesis.Operators = y.who("ada"), []membership.Operator{{ID: "ada", JWK: y.who("ada").PublicJWK()}}
+	forger.Operator, forger.Genesis.Operators = y.Who("ada"), []membership.Operator{{ID: "ada", JWK: y.Who("ada").PublicJWK()}}
 	byAgent := forger.successor(v, func(g *membership.Genesis) { g.Voters[0].Operator = "ada" }, voter)
 	wantCode(t, "an agent", Restore(next.cfg, byAgent, bytes.NewReader(file)), machine.CodeNotAuthorized)
-	forger.operator, forger.genesis = newGenesis(t, s.node.keys, s.cfg.Listen[0])
+	forger.Operator, forger.Genesis = nodetest.NewGenesis(t, s.Node.parts.Keys, s.cfg.Listen[0])
 	wantCode(t, "an operator's name with another key", Restore(next.cfg, forger.successor(v, nil, voter), bytes.NewReader(file)), machine.CodeNotAuthorized)
 
 	g := s.successor(v, nil, voter)
 	wantCode(t, "Found", Found(next.cfg.Dir, g), membership.CodeWrongGenesis)
-	s.must(Restore(next.cfg, g, bytes.NewReader(file)))
+	s.Must(Restore(next.cfg, g, bytes.NewReader(file)))
 	wantCode(t, "a second restore", Restore(next.cfg, g, bytes.NewReader(file)), CodeFounded)
 }

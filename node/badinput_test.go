@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/token"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node/internal/nodetest"
 )
 
 func TestBadInputIsRefusedWithACodeASentenceAndAFixAndChangesNothing(t *testing.T) {
@@ -30,7 +31,7 @@ func TestBadInputIsRefusedWithACodeASentenceAndAFixAndChangesNothing(t *testing.
 // badAtTheDoor is what is refused before it is ordered.
 func badAtTheDoor(t *testing.T, y *fixture) {
 	stranger, err := client.NewIdentity("zed")
-	y.must(err)
+	y.Must(err)
 	respond := object{"proposal_id": y.pending, "response_type": "endorse", "confidence": 0.5}
 	body := func(confidence string) string {
 		return fmt.Sprintf(`{"proposal_id":%q,"response_type":"endorse","confidence":%s}`, y.pending, confidence)
@@ -38,69 +39,81 @@ func badAtTheDoor(t *testing.T, y *fixture) {
 	submit := func(payload string) string {
 		return fmt.Sprintf(`{"type":"observation","domain":"ops.storage","payload":{"x":%s}}`, payload)
 	}
-	another, err := y.agents["ben"].Key().Sign(y.node.Cluster(), newULID(time.Now()), "acp.respond", "ben", object{"proposal_id": y.pending, "response_type": "challenge", "confidence": 0.5})
-	y.must(err)
+	another, err := y.Agents["ben"].Key().Sign(y.Node.Cluster(), nodetest.NewULID(time.Now()), "acp.respond", "ben", object{"proposal_id": y.pending, "response_type": "challenge", "confidence": 0.5})
+	y.Must(err)
 	for _, c := range []struct {
 		name, code string
-		send       func() reply
+		send       func() nodetest.Reply
 	}{
-		{"an unknown agent", machine.CodeBadSignature, func() reply { return y.sendUnder(stranger, newULID(time.Now()), "acp.respond", respond, nil) }},
-		{"a revoked agent", machine.CodeRevoked, func() reply { return y.send("old", "acp.respond", respond, nil) }},
-		{"a key that was rotated away", machine.CodeRevoked, func() reply {
-			return y.sendUnder(client.IdentityOf("", "eve", y.rotated), newULID(time.Now()), "acp.respond", respond, nil)
+		{"an unknown agent", machine.CodeBadSignature, func() nodetest.Reply {
+			return y.SendUnder(stranger, nodetest.NewULID(time.Now()), "acp.respond", respond, nil)
 		}},
-		{"a key of somebody else", machine.CodeBadSignature, func() reply {
-			return y.sendUnder(client.IdentityOf("", "ben", y.agents["cyd"].Key()), newULID(time.Now()), "acp.respond", respond, nil)
+		{"a revoked agent", machine.CodeRevoked, func() nodetest.Reply { return y.Send("old", "acp.respond", respond, nil) }},
+		{"a key that was rotated away", machine.CodeRevoked, func() nodetest.Reply {
+			return y.SendUnder(client.IdentityOf("", "eve", y.rotated), nodetest.NewULID(time.Now()), "acp.respond", respond, nil)
 		}},
-		{"a signature with a bit flipped", machine.CodeBadSignature, func() reply {
-			return y.send("ben", "acp.respond", respond, func(a *machine.Action) { a.Sig = flip(a.Sig) })
+		{"a key of somebody else", machine.CodeBadSignature, func() nodetest.Reply {
+			return y.SendUnder(client.IdentityOf("", "ben", y.Agents["cyd"].Key()), nodetest.NewULID(time.Now()), "acp.respond", respond, nil)
 		}},
-		{"the signature of another action", machine.CodeBadSignature, func() reply {
-			return y.send("ben", "acp.respond", respond, func(a *machine.Action) { a.Sig = another.Sig })
+		{"a signature with a bit flipped", machine.CodeBadSignature, func() nodetest.Reply {
+			return y.Send("ben", "acp.respond", respond, func(a *machine.Action) { a.Sig = flip(a.Sig) })
 		}},
-		{"a body changed after signing", machine.CodeBadSignature, func() reply {
-			return y.send("ben", "acp.respond", respond, func(a *machine.Action) { a.Body = another.Body })
+		{"the signature of another action", machine.CodeBadSignature, func() nodetest.Reply {
+			return y.Send("ben", "acp.respond", respond, func(a *machine.Action) { a.Sig = another.Sig })
 		}},
-		{"an actor changed after signing", machine.CodeBadSignature, func() reply {
-			return y.send("ben", "acp.respond", respond, func(a *machine.Action) { a.Actor = "cyd" })
+		{"a body changed after signing", machine.CodeBadSignature, func() nodetest.Reply {
+			return y.Send("ben", "acp.respond", respond, func(a *machine.Action) { a.Body = another.Body })
 		}},
-		{"no signature", machine.CodeBadSignature, func() reply { return y.send("ben", "acp.respond", respond, func(a *machine.Action) { a.Sig = "" }) }},
-		{"another cluster", machine.CodeWrongCluster, func() reply {
-			return y.send("ben", "acp.respond", respond, func(a *machine.Action) { a.Cluster = strings.Repeat("0", 64) })
+		{"an actor changed after signing", machine.CodeBadSignature, func() nodetest.Reply {
+			return y.Send("ben", "acp.respond", respond, func(a *machine.Action) { a.Actor = "cyd" })
 		}},
-		{"a kind under another kind's method", "kind_mismatch", func() reply {
-			return y.send("ben", "acp.respond", respond, func(a *machine.Action) { a.Kind = "acp.submit" })
+		{"no signature", machine.CodeBadSignature, func() nodetest.Reply {
+			return y.Send("ben", "acp.respond", respond, func(a *machine.Action) { a.Sig = "" })
 		}},
-		{"a kind that no machine takes", "method_not_found", func() reply { return y.send("ben", "acp.rescind", respond, nil) }},
-		{"an id that is no ULID", machine.CodeMalformed, func() reply { return y.sendUnder(y.agents["ben"], "1", "acp.respond", respond, nil) }},
+		{"another cluster", machine.CodeWrongCluster, func() nodetest.Reply {
+			return y.Send("ben", "acp.respond", respond, func(a *machine.Action) { a.Cluster = strings.Repeat("0", 64) })
+		}},
+		{"a kind under another kind's method", "kind_mismatch", func() nodetest.Reply {
+			return y.Send("ben", "acp.respond", respond, func(a *machine.Action) { a.Kind = "acp.submit" })
+		}},
+		{"a kind that no machine takes", "method_not_found", func() nodetest.Reply { return y.Send("ben", "acp.rescind", respond, nil) }},
+		{"an id that is no ULID", machine.CodeMalformed, func() nodetest.Reply { return y.SendUnder(y.Agents["ben"], "1", "acp.respond", respond, nil) }},
 
-		{"JSON that breaks off", "not_json", func() reply { return y.post(request("acp.respond", `{"actor":`), "") }},
-		{"no JSON", "not_json", func() reply { return y.post("hello", "") }},
-		{"nothing", "not_json", func() reply { return y.post("", "") }},
-		{"more than 1 MiB", "too_large", func() reply { return y.byHand("ben", "acp.submit", submit(quote(strings.Repeat("x", 1<<20)))) }},
-		{"bytes that are no UTF-8", "invalid_utf8", func() reply { return y.byHand("ben", "acp.submit", submit("\"\xff\"")) }},
-		{"half a surrogate pair", "lone_surrogate", func() reply { return y.byHand("ben", "acp.submit", submit(`"\ud800"`)) }},
-		{"a member twice", "duplicate_member", func() reply { return y.byHand("ben", "acp.submit", submit(`1,"x":2`)) }},
-		{"a member twice, once escaped", "duplicate_member", func() reply { return y.byHand("ben", "acp.submit", submit(`{"member":1,"m\u0065mber":2}`)) }},
-		{"a member of the action twice, once escaped", "duplicate_member", func() reply {
+		{"JSON that breaks off", "not_json", func() nodetest.Reply { return y.Post(nodetest.Request("acp.respond", `{"actor":`), "") }},
+		{"no JSON", "not_json", func() nodetest.Reply { return y.Post("hello", "") }},
+		{"nothing", "not_json", func() nodetest.Reply { return y.Post("", "") }},
+		{"more than 1 MiB", "too_large", func() nodetest.Reply { return y.byHand("ben", "acp.submit", submit(quote(strings.Repeat("x", 1<<20)))) }},
+		{"bytes that are no UTF-8", "invalid_utf8", func() nodetest.Reply { return y.byHand("ben", "acp.submit", submit("\"\xff\"")) }},
+		{"half a surrogate pair", "lone_surrogate", func() nodetest.Reply { return y.byHand("ben", "acp.submit", submit(`"\ud800"`)) }},
+		{"a member twice", "duplicate_member", func() nodetest.Reply { return y.byHand("ben", "acp.submit", submit(`1,"x":2`)) }},
+		{"a member twice, once escaped", "duplicate_member", func() nodetest.Reply { return y.byHand("ben", "acp.submit", submit(`{"member":1,"m\u0065mber":2}`)) }},
+		{"a member of the action twice, once escaped", "duplicate_member", func() nodetest.Reply {
 			return y.members("ben", "acp.respond", body("0.5"), map[string]string{`b\u006fdy`: "{}"})
 		}},
-		{"nesting of 70 levels", "too_deep", func() reply {
+		{"nesting of 70 levels", "too_deep", func() nodetest.Reply {
 			return y.byHand("ben", "acp.submit", submit(strings.Repeat("[", 70)+strings.Repeat("]", 70)))
 		}},
-		{"NaN", "not_json", func() reply { return y.byHand("ben", "acp.respond", body("NaN")) }},
-		{"Infinity", "not_json", func() reply { return y.byHand("ben", "acp.respond", body("-Infinity")) }},
-		{"1e400", "number_overflow", func() reply { return y.byHand("ben", "acp.respond", body("1e400")) }},
-		{"an integer beyond 2^53", machine.CodeMalformed, func() reply { return y.byHand("ben", "acp.submit", submit("9007199254740993")) }},
-		{"an integer beyond 2^53 in another spelling", "integer_out_of_range", func() reply { return y.byHand("ben", "acp.submit", submit("1e20")) }},
-		{"an unknown member of the action", machine.CodeMalformed, func() reply { return y.members("ben", "acp.respond", body("0.5"), map[string]string{"note": `"x"`}) }},
-		{"a member of the action in the wrong case", machine.CodeMalformed, func() reply { return y.members("ben", "acp.respond", "", map[string]string{"Body": body("0.5")}) }},
-		{"an action without kid", machine.CodeBadSignature, func() reply { return y.members("ben", "acp.respond", body("0.5"), map[string]string{"kid": ""}) }},
-		{"an unknown member of the request", "invalid_request", func() reply {
-			return y.post(`{"jsonrpc":"2.0","id":1,"method":"acp.respond","params":{},"note":1}`, "")
+		{"NaN", "not_json", func() nodetest.Reply { return y.byHand("ben", "acp.respond", body("NaN")) }},
+		{"Infinity", "not_json", func() nodetest.Reply { return y.byHand("ben", "acp.respond", body("-Infinity")) }},
+		{"1e400", "number_overflow", func() nodetest.Reply { return y.byHand("ben", "acp.respond", body("1e400")) }},
+		{"an integer beyond 2^53", machine.CodeMalformed, func() nodetest.Reply { return y.byHand("ben", "acp.submit", submit("9007199254740993")) }},
+		{"an integer beyond 2^53 in another spelling", "integer_out_of_range", func() nodetest.Reply { return y.byHand("ben", "acp.submit", submit("1e20")) }},
+		{"an unknown member of the action", machine.CodeMalformed, func() nodetest.Reply {
+			return y.members("ben", "acp.respond", body("0.5"), map[string]string{"note": `"x"`})
 		}},
-		{"a member of the request in the wrong case", "invalid_request", func() reply { return y.post(`{"jsonrpc":"2.0","id":1,"Method":"acp.respond","params":{}}`, "") }},
-		{"params by position", "params_by_name", func() reply { return y.post(request("acp.respond", "[1]"), "") }},
+		{"a member of the action in the wrong case", machine.CodeMalformed, func() nodetest.Reply {
+			return y.members("ben", "acp.respond", "", map[string]string{"Body": body("0.5")})
+		}},
+		{"an action without kid", machine.CodeBadSignature, func() nodetest.Reply {
+			return y.members("ben", "acp.respond", body("0.5"), map[string]string{"kid": ""})
+		}},
+		{"an unknown member of the request", "invalid_request", func() nodetest.Reply {
+			return y.Post(`{"jsonrpc":"2.0","id":1,"method":"acp.respond","params":{},"note":1}`, "")
+		}},
+		{"a member of the request in the wrong case", "invalid_request", func() nodetest.Reply {
+			return y.Post(`{"jsonrpc":"2.0","id":1,"Method":"acp.respond","params":{}}`, "")
+		}},
+		{"params by position", "params_by_name", func() nodetest.Reply { return y.Post(nodetest.Request("acp.respond", "[1]"), "") }},
 	} {
 		t.Run(c.name, func(t *testing.T) { y.refuse(t, c.code, false, c.send) })
 	}
@@ -109,11 +122,11 @@ func badAtTheDoor(t *testing.T, y *fixture) {
 // badForTheStateMachine is what every node refuses alike, most of it once it is
 // ordered. What no state makes good is refused at the door.
 func badForTheStateMachine(t *testing.T, y *fixture) {
-	by := func(who, kind string, body any) func() reply {
-		return func() reply { return y.send(who, kind, body, nil) }
+	by := func(who, kind string, body any) func() nodetest.Reply {
+		return func() nodetest.Reply { return y.Send(who, kind, body, nil) }
 	}
-	hand := func(who, kind, format string, args ...any) func() reply {
-		return func() reply { return y.byHand(who, kind, fmt.Sprintf(format, args...)) }
+	hand := func(who, kind, format string, args ...any) func() nodetest.Reply {
+		return func() nodetest.Reply { return y.byHand(who, kind, fmt.Sprintf(format, args...)) }
 	}
 	respond := func(more object) object {
 		b := object{"proposal_id": y.pending, "response_type": "endorse", "confidence": 0.5}
@@ -132,17 +145,17 @@ func badForTheStateMachine(t *testing.T, y *fixture) {
 	item := func(value, width float64) object {
 		return object{"type": "performance", "value": value, "confidence": width, "timestamp": "2026-01-15T10:00:00Z"}
 	}
-	first := y.do("ben", "acp.submit", proposal("proposal"))
-	id := func(ago time.Duration) func() reply {
-		return func() reply {
-			return y.sendUnder(y.agents["ben"], newULID(time.Now().Add(-ago)), "acp.respond", respond(nil), nil)
+	first := y.Do("ben", "acp.submit", nodetest.Proposal("proposal"))
+	id := func(ago time.Duration) func() nodetest.Reply {
+		return func() nodetest.Reply {
+			return y.SendUnder(y.Agents["ben"], nodetest.NewULID(time.Now().Add(-ago)), "acp.respond", respond(nil), nil)
 		}
 	}
 	for _, c := range []struct {
 		name, code string
-		send       func() reply
+		send       func() nodetest.Reply
 	}{
-		{"a proposal without a grant", machine.CodeNoGrant, by("nat", "acp.submit", proposal("proposal"))},
+		{"a proposal without a grant", machine.CodeNoGrant, by("nat", "acp.submit", nodetest.Proposal("proposal"))},
 		{"a proposal outside the granted domain", machine.CodeNoGrant, by("ben", "acp.submit", object{"type": "observation", "domain": "risk", "payload": object{}})},
 		{"a response without a grant", machine.CodeNoGrant, by("nat", "acp.respond", respond(nil))},
 		{"an authority above the grant", machine.CodeGrantExceeded, by("ben", "acp.respond", respond(object{"domain_authority": 0.81}))},
@@ -176,11 +189,11 @@ func badForTheStateMachine(t *testing.T, y *fixture) {
 		{"a response to a settled proposal", "not_pending", by("ben", "acp.respond", respond(object{"proposal_id": y.settled}))},
 		{"a vote in a resolved round", "round_already_resolved", by("ben", "agora.vote", object{"roundId": y.resolved, "choice": "no"})},
 
-		{"a used id with another body", machine.CodeIDReused, func() reply {
-			return y.sendUnder(y.agents["ben"], first.ActionID, "acp.submit", proposal("observation"), nil)
+		{"a used id with another body", machine.CodeIDReused, func() nodetest.Reply {
+			return y.SendUnder(y.Agents["ben"], first.ActionID, "acp.submit", nodetest.Proposal("observation"), nil)
 		}},
-		{"a used id with another kind", machine.CodeIDReused, func() reply {
-			return y.sendUnder(y.agents["ben"], first.ActionID, "acp.respond", respond(nil), nil)
+		{"a used id with another kind", machine.CodeIDReused, func() nodetest.Reply {
+			return y.SendUnder(y.Agents["ben"], first.ActionID, "acp.respond", respond(nil), nil)
 		}},
 		{"an id from before the window", machine.CodeIDTooOld, id(2 * time.Hour)},
 		{"an id from the future", machine.CodeIDFromFuture, id(-time.Hour)},
@@ -195,17 +208,17 @@ func badForTheStateMachine(t *testing.T, y *fixture) {
 // notYours is what somebody else may do.
 func notYours(t *testing.T, y *fixture) {
 	kinds := 0
-	for _, k := range y.node.Kinds() {
+	for _, k := range y.Node.Kinds() {
 		if slices.Contains(k.By, machine.Agent) || k.Since > 2 { // the fixture runs an earlier version
 			continue
 		}
 		kinds++
 		t.Run(k.Name+" by an agent", func(t *testing.T) {
-			y.refuse(t, machine.CodeNotAuthorized, false, func() reply { return y.send("ada", k.Name, object{}, nil) })
+			y.refuse(t, machine.CodeNotAuthorized, false, func() nodetest.Reply { return y.Send("ada", k.Name, object{}, nil) })
 		})
 		if !slices.Contains(k.By, machine.Operator) {
 			t.Run(k.Name+" by an operator", func(t *testing.T) {
-				y.refuse(t, machine.CodeNotAuthorized, false, func() reply { return y.send("op", k.Name, object{}, nil) })
+				y.refuse(t, machine.CodeNotAuthorized, false, func() nodetest.Reply { return y.Send("op", k.Name, object{}, nil) })
 			})
 		}
 	}
@@ -213,17 +226,17 @@ func notYours(t *testing.T, y *fixture) {
 		t.Errorf("only %d kinds are closed to agents", kinds)
 	}
 	for kind, body := range map[string]object{ // open to agents, but not for everything
-		"registry.rotate": {"id": "ben", "jwk": y.agents["nat"].PublicJWK(), "proof": "e30.." + strings.Repeat("A", 86)},
+		"registry.rotate": {"id": "ben", "jwk": y.Agents["nat"].PublicJWK(), "proof": "e30.." + strings.Repeat("A", 86)},
 		"registry.revoke": {"id": "ben", "reason": "rivalry"},
 	} {
 		t.Run(kind+" of another agent", func(t *testing.T) {
-			y.refuse(t, machine.CodeNotAuthorized, true, func() reply { return y.send("ada", kind, body, nil) })
+			y.refuse(t, machine.CodeNotAuthorized, true, func() nodetest.Reply { return y.Send("ada", kind, body, nil) })
 		})
 	}
-	node := client.IdentityOf("", y.node.ID(), y.node.keys.Identity)
+	node := client.IdentityOf("", y.Node.ID(), y.Node.parts.Keys.Identity)
 	for _, kind := range []string{"acp.submit", "registry.register", "deliberatic.open", string(membership.KindInvite)} {
 		t.Run(kind+" by a node", func(t *testing.T) {
-			y.refuse(t, machine.CodeNotAuthorized, false, func() reply { return y.sendUnder(node, newULID(time.Now()), kind, object{}, nil) })
+			y.refuse(t, machine.CodeNotAuthorized, false, func() nodetest.Reply { return y.SendUnder(node, nodetest.NewULID(time.Now()), kind, object{}, nil) })
 		})
 	}
 }
@@ -232,30 +245,30 @@ func TestAnInvitationThatIsUsedOrExpiredIsRefusedThroughThePublicDoorToo(t *test
 	t.Parallel()
 	y := &fixture{solo: founded(t)}
 	y.start()
-	used, expired, open := y.invite(membership.RoleObserver, time.Hour), y.invite(membership.RoleObserver, time.Millisecond), y.invite(membership.RoleObserver, time.Hour)
-	y.must(Join(y.ctx, y.stranger(t), used))
-	await(y.solo, func() bool { return y.invited(expired) == membership.Expired })
-	join := func(inv membership.Invitation, change func(*membership.Join)) func() reply {
-		return func() reply {
-			keys, err := newKeys(t.TempDir(), rand.Reader)
-			y.must(err)
+	used, expired, open := y.Invite(membership.RoleObserver, time.Hour), y.Invite(membership.RoleObserver, time.Millisecond), y.Invite(membership.RoleObserver, time.Hour)
+	y.Must(Join(y.Ctx, y.stranger(t), used))
+	y.Await(func() bool { return y.Invited(expired) == membership.Expired })
+	join := func(inv membership.Invitation, change func(*membership.Join)) func() nodetest.Reply {
+		return func() nodetest.Reply {
+			keys, err := EnsureKeys(t.TempDir(), rand.Reader)
+			y.Must(err)
 			body, err := inv.Join(keys.Identity.Public(), keys.PBFT.Public(), keys.Attest, nil)
-			y.must(err)
+			y.Must(err)
 			if change != nil {
 				change(&body)
 			}
-			return y.sendUnder(client.IdentityOf("", keys.ID(), keys.Identity), newULID(time.Now()), string(membership.KindJoin), body, nil)
+			return y.SendUnder(client.IdentityOf("", keys.ID(), keys.Identity), nodetest.NewULID(time.Now()), string(membership.KindJoin), body, nil)
 		}
 	}
 	for _, c := range []struct {
 		name, code string
-		send       func() reply
+		send       func() nodetest.Reply
 	}{
 		{"used", membership.CodeInvitationUsed, join(used, nil)},
 		{"expired", membership.CodeInvitationExpired, join(expired, nil)},
-		{"never given", membership.CodeInvitationUnknown, join(membership.Invitation{Genesis: y.node.Cluster(), Seed: strings.Repeat("A", 43), Role: membership.RoleVoter}, nil)},
-		{"for another role", machine.CodeNotAuthorized, join(as(open, membership.RoleVoter), nil)},
-		{"for another cluster", machine.CodeBadSignature, join(elsewhere(open), nil)},
+		{"never given", membership.CodeInvitationUnknown, join(membership.Invitation{Genesis: y.Node.Cluster(), Seed: strings.Repeat("A", 43), Role: membership.RoleVoter}, nil)},
+		{"for another role", machine.CodeNotAuthorized, join(nodetest.WithRole(open, membership.RoleVoter), nil)},
+		{"for another cluster", machine.CodeBadSignature, join(nodetest.Elsewhere(open), nil)},
 		{"for another node's keys", machine.CodeBadSignature, join(open, func(b *membership.Join) { b.AttestKey, b.PBFTKey = b.PBFTKey, b.AttestKey })},
 	} {
 		t.Run(c.name, func(t *testing.T) { y.refuse(t, c.code, false, c.send) }) // nothing of a stranger's is ordered in vain
@@ -268,33 +281,33 @@ func badReads(t *testing.T, y *fixture) {
 	now := time.Now()
 	make := func(key sign.Key, cluster, who string, at time.Time) string {
 		text, err := token.Make(key, cluster, who, at, 10*time.Minute)
-		y.must(err)
+		y.Must(err)
 		return text
 	}
-	key := func(who string) sign.Key { return y.who(who).Key() }
-	good := make(key("ada"), y.node.Cluster(), "ada", now)
-	if r := y.post(request("acp.get", params), good); r.Error != nil {
+	key := func(who string) sign.Key { return y.Who(who).Key() }
+	good := make(key("ada"), y.Node.Cluster(), "ada", now)
+	if r := y.Post(nodetest.Request("acp.get", params), good); r.Error != nil {
 		t.Fatalf("a good token is refused: %+v", r.Error)
 	}
 	for _, c := range []struct{ name, code, bearer string }{
 		{"none", token.CodeMissing, ""},
 		{"no token", token.CodeMalformed, "x"},
-		{"an expired one", token.CodeExpired, make(key("ada"), y.node.Cluster(), "ada", now.Add(-time.Hour))},
-		{"one from the future", token.CodeNotYet, make(key("ada"), y.node.Cluster(), "ada", now.Add(time.Hour))},
+		{"an expired one", token.CodeExpired, make(key("ada"), y.Node.Cluster(), "ada", now.Add(-time.Hour))},
+		{"one from the future", token.CodeNotYet, make(key("ada"), y.Node.Cluster(), "ada", now.Add(time.Hour))},
 		{"one for another cluster", machine.CodeWrongCluster, make(key("ada"), strings.Repeat("0", 64), "ada", now)},
-		{"one of a revoked agent", machine.CodeRevoked, make(key("old"), y.node.Cluster(), "old", now)},
-		{"one by a key that was rotated away", machine.CodeRevoked, make(y.rotated, y.node.Cluster(), "eve", now)},
-		{"one of an unknown agent", machine.CodeBadSignature, make(key("ada"), y.node.Cluster(), "zed", now)},
-		{"one by another agent's key", machine.CodeBadSignature, make(key("ben"), y.node.Cluster(), "ada", now)},
+		{"one of a revoked agent", machine.CodeRevoked, make(key("old"), y.Node.Cluster(), "old", now)},
+		{"one by a key that was rotated away", machine.CodeRevoked, make(y.rotated, y.Node.Cluster(), "eve", now)},
+		{"one of an unknown agent", machine.CodeBadSignature, make(key("ada"), y.Node.Cluster(), "zed", now)},
+		{"one by another agent's key", machine.CodeBadSignature, make(key("ben"), y.Node.Cluster(), "ada", now)},
 		{"one with a bit flipped", machine.CodeBadSignature, flip(good)},
 	} {
 		for _, method := range []string{"acp.get", "agent.inbox", "node.guilt", "node.peers"} {
 			t.Run(c.name+" for "+method, func(t *testing.T) {
-				y.refuse(t, c.code, false, func() reply {
+				y.refuse(t, c.code, false, func() nodetest.Reply {
 					if method != "acp.get" {
-						return y.post(request(method, "{}"), c.bearer)
+						return y.Post(nodetest.Request(method, "{}"), c.bearer)
 					}
-					return y.post(request(method, params), c.bearer)
+					return y.Post(nodetest.Request(method, params), c.bearer)
 				})
 			})
 		}
@@ -308,32 +321,32 @@ func badReads(t *testing.T, y *fixture) {
 		"a query that is none":         {"method_not_found", "acp.peek", `{}`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			y.refuse(t, c.code, false, func() reply { return y.post(request(c.method, c.params), good) })
+			y.refuse(t, c.code, false, func() nodetest.Reply { return y.Post(nodetest.Request(c.method, c.params), good) })
 		})
 	}
 }
 
 func retries(t *testing.T, y *fixture) {
-	c := y.as(y.agents["ben"])
-	fresh := y.do("ada", "acp.submit", proposal("proposal")).ActionID
+	c := y.As(y.Agents["ben"])
+	fresh := y.Do("ada", "acp.submit", nodetest.Proposal("proposal")).ActionID
 	for name, body := range map[string]object{
 		"of an accepted action": {"proposal_id": fresh, "response_type": "endorse", "confidence": 0.5},
 		"of a refused action":   {"proposal_id": y.settled, "response_type": "endorse", "confidence": 0.5},
 	} {
 		t.Run(name, func(t *testing.T) {
-			a, err := c.Sign(y.ctx, "acp.respond", body)
-			y.must(err)
-			first, refused := c.Submit(y.ctx, a)
+			a, err := c.Sign(y.Ctx, "acp.respond", body)
+			y.Must(err)
+			first, refused := c.Submit(y.Ctx, a)
 			if name == "of an accepted action" != (refused == nil) {
 				t.Fatalf("%+v, %v", first, refused)
 			}
 			before := y.machines()
-			y.do("cyd", "acp.submit", proposal("observation")) // time goes on
+			y.Do("cyd", "acp.submit", nodetest.Proposal("observation")) // time goes on
 			after := y.machines()
 			if before == after {
 				t.Fatal("the hash does not see an accepted action")
 			}
-			again, err := c.Submit(y.ctx, a)
+			again, err := c.Submit(y.Ctx, a)
 			if again.Seq != first.Seq || again.StampMS != first.StampMS || !bytes.Equal(again.Result, first.Result) || client.CodeOf(err) != client.CodeOf(refused) {
 				t.Errorf("first %+v, %v; again %+v, %v", first, refused, again, err)
 			}

@@ -44,9 +44,9 @@ func TestEveryProtocolThatANodeServesHasItsBounds(t *testing.T) {
 	t.Parallel()
 	s, log := startLogged(t)
 	page, err := os.ReadFile("../docs/internals/peers.md")
-	s.must(err)
+	s.Must(err)
 	rows, _, _ := strings.Cut(string(page), "## Messages")
-	await(s, func() bool { return len(log.with("protocol=addresses")) > 0 }) // it is served from the background
+	s.Await(func() bool { return len(log.with("protocol=addresses")) > 0 }) // it is served from the background
 	served := log.with(`msg="serving a protocol"`)
 	for _, line := range served {
 		if _, name, _ := strings.Cut(line, "protocol="); !strings.Contains(rows, "\n| `"+name+"` |") {
@@ -62,17 +62,17 @@ func TestANodeNamesAPeerThatItHasCutOffAndLimitsItsLogLines(t *testing.T) {
 	t.Parallel()
 	s, log := startLogged(t)
 	peer := s.must2(EnsureKeys(t.TempDir(), rand.Reader)).ID()
-	s.node.host.Exceeded(peer, errors.New("an endless state"))
-	st, err := s.node.Status(context.Background())
-	s.must(err)
+	s.Node.parts.Host.Exceeded(peer, errors.New("an endless state"))
+	st, err := s.Node.Status(context.Background())
+	s.Must(err)
 	if len(st.CutOff) != 1 || st.CutOff[0].NodeID != peer || st.CutOff[0].Reason != "an endless state" || st.CutOff[0].UntilMS == 0 {
 		t.Errorf("status: %+v", st.CutOff)
 	}
-	if got := s.node.reading().CutOff; !slices.Equal(got, []string{peer}) {
+	if got := s.Node.reading().CutOff; !slices.Equal(got, []string{peer}) {
 		t.Errorf("metrics: %v", got)
 	}
 	for range 100 {
-		s.node.log.Error("a peer repeats itself", "peer", peer)
+		s.Node.log.Error("a peer repeats itself", "peer", peer)
 	}
 	if got := len(log.with("a peer repeats itself")); got != loglimit.Burst {
 		t.Errorf("%d lines", got)

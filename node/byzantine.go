@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/sys/disk"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/pbft"
 	"github.com/deliberd/deliberd/raftpath"
@@ -87,7 +88,7 @@ var pbftAttacks = map[string]attack{
 					frame := noise(1 + int(noise(1)[0])*64)
 					frame[0] %= 8
 					within, cancel := context.WithTimeout(ctx, 50*time.Millisecond)
-					_, _ = n.host.Call(within, id, proto, frame)
+					_, _ = n.parts.Host.Call(within, id, proto, frame)
 					cancel()
 				}
 			}
@@ -99,7 +100,7 @@ var pbftAttacks = map[string]attack{
 func cuts(protocols ...string) attack {
 	return func(n *Node, ctx context.Context, did func()) {
 		for _, proto := range protocols {
-			defer n.host.CutProtocol(proto, did)()
+			defer n.parts.Host.CutProtocol(proto, did)()
 		}
 		<-ctx.Done()
 	}
@@ -112,11 +113,11 @@ func noise(n int) []byte {
 }
 
 func (n *Node) others() []string {
-	return slices.DeleteFunc(slices.Clone(n.peers.Load().voters), func(id string) bool { return id == n.keys.ID() })
+	return slices.DeleteFunc(slices.Clone(n.core.Members().Voters), func(id string) bool { return id == n.parts.Keys.ID() })
 }
 
 func (n *Node) divertVotes(ctx context.Context, f func(to string, vote []byte) [][]byte) {
-	defer n.host.Divert(p2p.BFT, n.others(), f)()
+	defer n.parts.Host.Divert(p2p.BFT, n.others(), f)()
 	<-ctx.Done()
 }
 
@@ -134,7 +135,7 @@ func (n *Node) contradict(vote []byte) []byte {
 		}
 		votes[i].Digest[0] ^= 1
 	}
-	return pbft.Sign(frame.Domain(), frame.Signer(), votes, n.keys.PBFT.Private()).Encode()
+	return pbft.Sign(frame.Domain(), frame.Signer(), votes, n.parts.Keys.PBFT.Private()).Encode()
 }
 
 func attackNamed(name string) attack {
@@ -142,7 +143,7 @@ func attackNamed(name string) attack {
 		return a
 	}
 	if a := raftpath.Attacks[name]; a != nil {
-		return func(n *Node, ctx context.Context, did func()) { a(n.path, ctx, did) }
+		return func(n *Node, ctx context.Context, did func()) { a(n.parts.Path, ctx, did) }
 	}
 	return pbftAttacks[name]
 }
@@ -178,7 +179,7 @@ func (n *Node) obeyAttacks(ctx context.Context) {
 		}
 	}()
 	told := ""
-	for pause(ctx, 50*time.Millisecond) == nil {
+	for sleep.For(ctx, 50*time.Millisecond) == nil {
 		text, err := os.ReadFile(n.cfg.path(attackFile))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			n.log.Error("reading the attacks", "err", err)

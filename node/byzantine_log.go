@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -20,12 +21,12 @@ import (
 // what was accepted; nil text: that there was none.
 type retold func(last coalition.Message) []byte
 
-// stories holds a retold for each *Node that lies.
+// stories holds a retold for each node that lies, by its state machine.
 var stories sync.Map
 
 func init() {
-	shown = func(n *Node, tx machine.Tx) machine.Tx {
-		if tell, ok := stories.Load(n); ok {
+	shown = func(of *fsm.FSM, tx machine.Tx) machine.Tx {
+		if tell, ok := stories.Load(of); ok {
 			return falseLog{tx, tell.(retold)}
 		}
 		return tx
@@ -47,8 +48,8 @@ func init() {
 func tells(f retold) attack {
 	return func(n *Node, ctx context.Context, did func()) {
 		counted := retold(func(last coalition.Message) []byte { did(); return f(last) })
-		stories.Store(n, counted)
-		defer stories.Delete(n)
+		stories.Store(n.parts.FSM, counted)
+		defer stories.Delete(n.parts.FSM)
 		<-ctx.Done()
 	}
 }

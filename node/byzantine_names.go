@@ -18,5 +18,5 @@ func Attacks() []string {
 // file, this does not outlast the process.
 func (n *Node) Attack(name string) {
 	n = n.current()
-	n.wg.Go(func() { attackNamed(name)(n, n.ctx, func() {}) })
+	n.life.Go(func() { attackNamed(name)(n, n.life.Context(), func() {}) })
 }

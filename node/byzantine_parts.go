@@ -24,5 +24,5 @@ type Parts struct {
 // Parts returns the node's present parts. A repair replaces them.
 func (n *Node) Parts() Parts {
 	n = n.current()
-	return Parts{n.host, n.path, n.store, n.fsm, n.finality, n.repairing()}
+	return Parts{n.parts.Host, n.parts.Path, n.parts.Store, n.parts.FSM, n.parts.Finality, n.parts.Repair.Repairing()}
 }

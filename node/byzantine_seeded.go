@@ -15,6 +15,8 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/internal/sys/adversary"
+	"github.com/deliberd/deliberd/internal/sys/sleep"
+	"github.com/deliberd/deliberd/node/internal/datadir"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/pbft"
 )
@@ -38,12 +40,12 @@ func seededAttack(name string) attack {
 		return nil
 	}
 	return func(n *Node, ctx context.Context, did func()) {
-		a, cfg := n.host.Adversary()
+		a, cfg := n.parts.Host.Adversary()
 		cfg.Protocols, cfg.Dialects, cfg.Peers, cfg.Did = append(cfg.Protocols, "log"), n.dialects(), n.others, did
 		var running sync.WaitGroup
 		defer running.Wait()
 		running.Go(func() { a.Run(ctx, seed, cfg) })
-		for pause(ctx, 200*time.Millisecond) == nil {
+		for sleep.For(ctx, 200*time.Millisecond) == nil {
 			if err := os.WriteFile(n.cfg.path(planFile), []byte(a.Played()), 0o600); err != nil {
 				n.log.Error("the plan cannot be written", "err", err)
 			}
@@ -52,7 +54,7 @@ func seededAttack(name string) attack {
 }
 
 func (n *Node) dialects() map[string]adversary.Dialect {
-	all := n.path.Dialects()
+	all := n.parts.Path.Dialects()
 	f := &forger{n: n, voters: attest.NewVoters(n.cluster, nil)} // signing needs no committee
 	if err := f.copyKeys(); err != nil {
 		n.log.Error("changed statements will not be signed again", "err", err)
@@ -80,9 +82,9 @@ type forger struct {
 
 // copyKeys reads the attestation keys from copies of their journals, which are locked.
 func (f *forger) copyKeys() error {
-	dir := f.n.cfg.path(attestDir + ".copy")
+	dir := f.n.cfg.path(datadir.AttestDir + ".copy")
 	defer os.RemoveAll(dir)
-	if err := os.CopyFS(dir, os.DirFS(f.n.cfg.path(attestDir))); err != nil {
+	if err := os.CopyFS(dir, os.DirFS(f.n.cfg.path(datadir.AttestDir))); err != nil {
 		return err
 	}
 	names, err := bftpath.AttestKeys(dir)
@@ -149,5 +151,5 @@ func (f *forger) editVotes(frame []byte, edit func(any)) []byte {
 	if edit(&votes); len(votes) == 0 || len(votes) > pbft.MaxVotes {
 		return nil
 	}
-	return pbft.Sign(decoded.Domain(), decoded.Signer(), votes, f.n.keys.PBFT.Private()).Encode()
+	return pbft.Sign(decoded.Domain(), decoded.Signer(), votes, f.n.parts.Keys.PBFT.Private()).Encode()
 }

@@ -13,29 +13,29 @@ import (
 
 func TestWhatIsClassifiedLeavesTheNodeForThoseWhoAreClearedOnly(t *testing.T) {
 	t.Parallel()
-	y := &fixture{solo: founded(t), agents: map[string]*client.Identity{}}
+	y := &fixture{solo: founded(t)}
 	y.start()
 	for _, name := range []string{"ada", "ben", "cyd"} {
-		y.register(name)
-		y.do("op", "registry.grant", registry.Grant{Principal: name, Pattern: "ops", Authority: registry.NewDecimal("1"), Trust: registry.NewDecimal("1")})
+		y.Register(name)
+		y.Do("op", "registry.grant", registry.Grant{Principal: name, Pattern: "ops", Authority: registry.NewDecimal("1"), Trust: registry.NewDecimal("1")})
 	}
-	y.do("op", "acp.configure", object{"clearances": []object{{"principal": "ben", "level": 1}}})
-	id := y.do("ada", "acp.submit", object{"type": "proposal", "domain": "ops", "payload": object{"plan": "hush"}, "quorum": 2, "classification": 1}).ActionID
-	y.do("ben", "acp.respond", object{"proposal_id": id, "response_type": "challenge", "confidence": 1, "reason": "hush"})
-	last := y.do("ada", "acp.submit", object{"type": "observation", "domain": "ops", "payload": object{}}).ActionID
+	y.Do("op", "acp.configure", object{"clearances": []object{{"principal": "ben", "level": 1}}})
+	id := y.Do("ada", "acp.submit", object{"type": "proposal", "domain": "ops", "payload": object{"plan": "hush"}, "quorum": 2, "classification": 1}).ActionID
+	y.Do("ben", "acp.respond", object{"proposal_id": id, "response_type": "challenge", "confidence": 1, "reason": "hush"})
+	last := y.Do("ada", "acp.submit", object{"type": "observation", "domain": "ops", "payload": object{}}).ActionID
 
 	for name, cleared := range map[string]bool{"ada": true, "ben": true, "cyd": false} {
-		c, withheld := y.as(y.who(name)), 0
+		c, withheld := y.As(y.Who(name)), 0
 		var told strings.Builder
-		for rec, err := range c.Events(y.ctx, 0, false) {
-			y.must(err)
+		for rec, err := range c.Events(y.Ctx, 0, false) {
+			y.Must(err)
 			told.Write(canon.MustMarshal(rec))
 			if rec.Type == api.Withheld && len(rec.Leaf) == 64 {
 				withheld++
 			}
 			if rec.Type == api.Withheld || rec.Subject == id {
-				proven, err := c.Prove(y.ctx, api.Wanted{Leaf: &rec.Index})
-				y.must(err)
+				proven, err := c.Prove(y.Ctx, api.Wanted{Leaf: &rec.Index})
+				y.Must(err)
 				if got := strings.Contains(string(canon.MustMarshal(proven)), id); got != cleared {
 					t.Errorf("%s is shown the text of a proof: %v", name, got)
 				}
@@ -47,13 +47,13 @@ func TestWhatIsClassifiedLeavesTheNodeForThoseWhoAreClearedOnly(t *testing.T) {
 		if got := strings.Contains(told.String(), "hush"); got != cleared || withheld != map[bool]int{false: 2}[cleared] {
 			t.Errorf("%s hears of it: %v, with %d events withheld", name, got, withheld)
 		}
-		view, err := client.Query(y.ctx, c, acp.QueryGet, acp.GetParams{ProposalID: id})
-		y.must(err)
+		view, err := client.Query(y.Ctx, c, acp.QueryGet, acp.GetParams{ProposalID: id})
+		y.Must(err)
 		if got := strings.Contains(string(canon.MustMarshal(view)), "hush"); got != cleared {
 			t.Errorf("%s reads it: %v", name, got)
 		}
-		asks, _, err := c.Inbox(y.ctx, 0, "")
-		y.must(err)
+		asks, _, err := c.Inbox(y.Ctx, 0, "")
+		y.Must(err)
 		if len(asks) != 0 {
 			t.Errorf("%s is asked %+v", name, asks)
 		}

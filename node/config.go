@@ -1,13 +1,16 @@
+// Config holds all settings of a node. The core and a join each get only their share of them.
+
 package node
 
 import (
-	"cmp"
 	"log/slog"
 	"net/netip"
 	"path/filepath"
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node/internal/core"
+	"github.com/deliberd/deliberd/node/internal/joining"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath"
 )
@@ -113,14 +116,14 @@ func (c Config) now() machine.Stamp { return machine.Stamp(c.Clock().UnixMilli()
 
 func (c Config) path(name string) string { return filepath.Join(c.Dir, name) }
 
-// Files of a data folder besides the keys.
-const (
-	genesisFile = "genesis.json"
-	peersFile   = "peers.json"  // whom a joined node may call before it has the state
-	bftFile     = "signed.pbft" // the journal of PBFT votes, apart from the data
-)
+func (c Config) forCore() core.Config {
+	return core.Config{
+		Dir: c.Dir, Listen: c.Listen, Announce: c.Announce, Peers: c.Peers, Dialer: c.Dialer, Unsigned: c.Unsigned,
+		Machines: c.Machines, Speaks: c.Speaks, Timing: c.Timing, Patience: c.Patience, BFTTick: c.BFTTick,
+		Clock: c.Clock, OnProgress: c.OnProgress, Logger: c.Logger,
+	}
+}
 
-// election is Raft's election timeout.
-func (c Config) election() time.Duration {
-	return cmp.Or(c.Timing.Election, raftpath.DefaultTiming.Election)
+func (c Config) forJoining() joining.Config {
+	return joining.Config{Dir: c.Dir, Announce: c.Announce, Dialer: c.Dialer, Logger: c.withDefaults().Logger}
 }

@@ -1,3 +1,5 @@
+// An operator invites members that are not people into its Coalitions through these routes.
+
 package node
 
 import (
@@ -25,8 +27,8 @@ type enrolled struct {
 }
 
 // routeEnrollments adds those routes. For a connector a node only issues the invitation: the operator runs it.
-func (n *Node) routeEnrollments(routes door.Routes, admin func(http.HandlerFunc) http.Handler) {
-	x := httpapi.New(httpapi.Coalitions, n.log)
+func (h *coalitionHost) routeEnrollments(routes door.Routes, admin adminOnly) {
+	x := httpapi.New(httpapi.Coalitions, h.log)
 	route := func(name string, read func(ctx context.Context, id string, body json.RawMessage) (host.Enroll, error)) {
 		routes["POST /admin/coalitions/{id}/"+name] = admin(func(w http.ResponseWriter, r *http.Request) {
 			ctx, cancel := context.WithTimeout(r.Context(), 8*time.Second)
@@ -38,16 +40,16 @@ func (n *Node) routeEnrollments(routes door.Routes, admin func(http.HandlerFunc)
 				b, err = read(ctx, r.PathValue("id"), body)
 			}
 			if err == nil {
-				out.Created, err = n.coalitions.Load().Enroll(ctx, b)
+				out.Created, err = h.service.Enroll(ctx, b)
 			}
 			if err == nil {
 				out.Invitation = member.Invitation{HostCard: out.HostCardURL, HostKey: &out.HostKey, Code: out.Invitations[0].Invitation}.String()
 			}
-			n.metrics.Call(r.Pattern, x.Respond(w, out, err))
+			h.onCall(r.Pattern, x.Respond(w, out, err))
 		})
 	}
 	route("enrollments", readEnrollment)
-	route("connectors", n.readConnector)
+	route("connectors", h.readConnector)
 }
 
 func readEnrollment(_ context.Context, id string, body json.RawMessage) (host.Enroll, error) {
@@ -62,7 +64,7 @@ func readEnrollment(_ context.Context, id string, body json.RawMessage) (host.En
 }
 
 // readConnector enrolls a connector of the Coalition's own pack as a business.
-func (n *Node) readConnector(ctx context.Context, id string, body json.RawMessage) (b host.Enroll, err error) {
+func (h *coalitionHost) readConnector(ctx context.Context, id string, body json.RawMessage) (b host.Enroll, err error) {
 	var asked struct {
 		Pack      coalition.Pack `json:"pack"`
 		Connector string         `json:"connector"`
@@ -71,11 +73,11 @@ func (n *Node) readConnector(ctx context.Context, id string, body json.RawMessag
 	if err := canon.Decode(body, &asked); err != nil || asked.Connector == "" {
 		return b, machine.Refuse(machine.CodeMalformed, "send {pack: {name, version}, connector}", "the body does not name a pack and one of its connectors")
 	}
-	if _, err := n.coalitions.Load().Coalitions(ctx, id); err != nil { // the operator's own, and caught up with
+	if _, err := h.service.Coalitions(ctx, id); err != nil { // the operator's own, and caught up with
 		return b, err
 	}
 	var bound *pack.Pack
-	if err := n.readCoalitions(func(r host.Reader) (err error) { bound, err = pack.Of(r, id); return err }); err != nil {
+	if err := h.read(func(r host.Reader) (err error) { bound, err = pack.Of(r, id); return err }); err != nil {
 		return b, err
 	}
 	if bound == nil || *bound.Ref() != asked.Pack {
@@ -85,14 +87,14 @@ func (n *Node) readConnector(ctx context.Context, id string, body json.RawMessag
 		return b, machine.Refuse(machine.CodeNotFound, "`deliberd pack connectors` lists them", "the pack has no connector %.64q", asked.Connector)
 	}
 	if len(asked.Roles) == 0 {
-		asked.Roles, err = n.connectorRoles(id, bound)
+		asked.Roles, err = h.connectorRoles(id, bound)
 	}
 	return host.Enroll{Coalition: id, Enrollment: host.Enrollment{Kind: "business", Roles: asked.Roles}}, err
 }
 
 // connectorRoles are the charter's roles that may neither charter nor decide, or without such, those that may not charter.
-func (n *Node) connectorRoles(id string, bound *pack.Pack) (roles []string, err error) {
-	err = n.readCoalitions(func(r host.Reader) error {
+func (h *coalitionHost) connectorRoles(id string, bound *pack.Pack) (roles []string, err error) {
+	err = h.read(func(r host.Reader) error {
 		view, err := r.View(id)
 		if err != nil {
 			return err

@@ -17,16 +17,16 @@ func TestAnEventIsProvenByItsTypeSubjectAndTime(t *testing.T) {
 	t.Parallel()
 	y := &fixture{solo: founded(t)}
 	y.start()
-	y.do("op", "agora.propose", object{"id": "r", "action": object{}, "voters": []string{"op"}, "quorum": object{"type": "count", "value": 1}})
-	y.do("op", "agora.propose", object{"id": "other", "action": object{}, "voters": []string{"op"}, "quorum": object{"type": "count", "value": 1}})
-	y.do("op", "agora.vote", object{"roundId": "op/other", "choice": "yes"})
-	first := y.do("op", "agora.vote", object{"roundId": "op/r", "choice": "yes"})
+	y.Do("op", "agora.propose", object{"id": "r", "action": object{}, "voters": []string{"op"}, "quorum": object{"type": "count", "value": 1}})
+	y.Do("op", "agora.propose", object{"id": "other", "action": object{}, "voters": []string{"op"}, "quorum": object{"type": "count", "value": 1}})
+	y.Do("op", "agora.vote", object{"roundId": "op/other", "choice": "yes"})
+	first := y.Do("op", "agora.vote", object{"roundId": "op/r", "choice": "yes"})
 	last := first
 	for last.StampMS == first.StampMS {
-		last = y.do("op", "agora.vote", object{"roundId": "op/r", "choice": "no"})
+		last = y.Do("op", "agora.vote", object{"roundId": "op/r", "choice": "no"})
 	}
 	prove := func(want api.Wanted) (seq uint64, err error) {
-		p, err := y.as(y.operator).Prove(y.ctx, want)
+		p, err := y.As(y.Operator).Prove(y.Ctx, want)
 		if err != nil {
 			return 0, err
 		}
@@ -49,16 +49,16 @@ func TestAnEventIsProvenByItsTypeSubjectAndTime(t *testing.T) {
 
 func TestAnEventThatTheCallerMayNotReadIsNotFound(t *testing.T) {
 	t.Parallel()
-	y := &fixture{solo: founded(t), agents: map[string]*client.Identity{}}
+	y := &fixture{solo: founded(t)}
 	y.start()
 	for _, name := range []string{"ada", "ben", "cyd"} {
-		y.register(name)
+		y.Register(name)
 	}
-	run := y.do("ada", "bounce.start", object{"document": "# Terms\n\nDue in 14 days.\n", "agents": []string{"ada", "ben"}, "passes": 2, "private": true})
+	run := y.Do("ada", "bounce.start", object{"document": "# Terms\n\nDue in 14 days.\n", "agents": []string{"ada", "ben"}, "passes": 2, "private": true})
 	want := api.Wanted{Type: "bounce.started", Subject: run.ActionID}
-	_, err := y.as(y.who("ben")).Prove(y.ctx, want)
-	y.must(err)
-	_, err = y.as(y.who("cyd")).Prove(y.ctx, want)
+	_, err := y.As(y.Who("ben")).Prove(y.Ctx, want)
+	y.Must(err)
+	_, err = y.As(y.Who("cyd")).Prove(y.Ctx, want)
 	wantCode(t, "a private run", err, machine.CodeNotFound)
 }
 
@@ -67,15 +67,15 @@ func TestEventsOfOneSubjectAreToldApartByTheirCallAndTheirOrder(t *testing.T) {
 	y := &fixture{solo: current}
 	call := object{"type": "tool_call", "id": "c", "server": "s", "tool": "pay", "arguments": object{}}
 	hash, _ := canon.HexHash(call)
-	since := y.do("op", "agora.propose", object{
+	since := y.Do("op", "agora.propose", object{
 		"id": "r", "action": call, "voters": []string{"op"}, "quorum": object{"type": "count", "value": 1},
 		"request": object{"id": "r", "key": hash},
 	}).StampMS
-	withdrawn := y.do("op", "gate.withdraw", object{"id": "r", "call_sha256": hash})
-	finished := y.do("op", "gate.finish", object{"id": "r", "call_sha256": hash, "result": "not_run"})
+	withdrawn := y.Do("op", "gate.withdraw", object{"id": "r", "call_sha256": hash})
+	finished := y.Do("op", "gate.finish", object{"id": "r", "call_sha256": hash, "result": "not_run"})
 
 	prove := func(kind, sha256 string, skip *uint64) uint64 {
-		p, err := y.as(y.operator).Prove(y.ctx, api.Wanted{Type: kind, Subject: "op/r", SinceMS: since, CallSHA256: sha256, Skip: skip})
+		p, err := y.As(y.Operator).Prove(y.Ctx, api.Wanted{Type: kind, Subject: "op/r", SinceMS: since, CallSHA256: sha256, Skip: skip})
 		var rec fsm.Record
 		if client.CodeOf(err) != machine.CodeNotFound && (err != nil || json.Unmarshal(p.Leaf.Text, &rec) != nil) {
 			t.Fatal(err)
@@ -89,6 +89,6 @@ func TestEventsOfOneSubjectAreToldApartByTheirCallAndTheirOrder(t *testing.T) {
 	if want := []uint64{withdrawn.Seq, finished.Seq, 0, withdrawn.Seq, 0}; !slices.Equal(got, want) {
 		t.Errorf("entries %v, want %v", got, want)
 	}
-	_, err := y.as(y.operator).Prove(y.ctx, api.Wanted{Leaf: new(uint64), CallSHA256: hash})
+	_, err := y.As(y.Operator).Prove(y.Ctx, api.Wanted{Leaf: new(uint64), CallSHA256: hash})
 	wantCode(t, "a hash without a time", err, machine.CodeMalformed)
 }

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"log/slog"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -25,9 +24,9 @@ func TestACertificateIsAProblemFrom14DaysBeforeItExpires(t *testing.T) {
 	s, file := founded(t), filepath.Join(t.TempDir(), "both.pem")
 	testcert.Write(t, file, -90, -2, "127.0.0.1")
 	s.cfg.TLSCert, s.cfg.TLSKey = file, file
-	n, err := Start(s.ctx, s.cfg) // it is not ready with that certificate
-	s.must(err)
-	s.node = n
+	n, err := Start(s.Ctx, s.cfg) // it is not ready with that certificate
+	s.Must(err)
+	s.Node = n
 	for _, c := range []struct {
 		from, until int
 		code        string
@@ -36,21 +35,20 @@ func TestACertificateIsAProblemFrom14DaysBeforeItExpires(t *testing.T) {
 		{-15, 15, ""}, {-17, 13, health.CodeCertificateExpiring}, {-1, 5, ""}, {-5, 1, health.CodeCertificateExpiring},
 	} {
 		testcert.Write(t, file, c.from, c.until, "127.0.0.1")
-		await(s, func() bool {
-			s.node.inspected.Store(nil)
-			s.node.inspect()
-			return slices.Contains(codesOf(s.node.warnings()), health.CodeCertificateChanged)
+		s.Await(func() bool {
+			s.Node.monitor.Inspect()
+			return slices.Contains(codesOf(s.Node.monitor.Warnings()), health.CodeCertificateChanged)
 		})
-		s.must(s.node.Reload())
-		await(s, func() bool { return strings.Join(codesOf(s.node.problems()), " ") == c.code })
-		r := s.node.reading()
+		s.Must(s.Node.Reload())
+		s.Await(func() bool { return strings.Join(codesOf(s.Node.monitor.Problems()), " ") == c.code })
+		r := s.Node.reading()
 		if r.Ready == (c.code == health.CodeCertificateInvalid) || r.MayFail != 0 || r.CertificateExpiry.IsZero() ||
 			r.Warnings[health.CodeCertificateChanged] > 0 {
 			t.Errorf("%+v: the metrics show %+v", c, r)
 		}
 	}
 	testcert.Write(t, file, -90, -1, "127.0.0.1")
-	if served := s.node.certificate(); s.node.Reload() == nil || s.node.certificate() != served {
+	if served := s.Node.certificate(); s.Node.Reload() == nil || s.Node.certificate() != served {
 		t.Error("an expired certificate replaces a valid one")
 	}
 }
@@ -61,22 +59,9 @@ func TestANodeWarnsOfAKeyThatAllUsersCanRead(t *testing.T) {
 	}
 	s := founded(t)
 	s.start()
-	s.must(os.Chmod(s.cfg.path("node.key.json"), 0o644))
-	await(s, func() bool {
-		s.node.inspected.Store(nil)
-		s.node.inspect()
-		return slices.Contains(codesOf(s.node.warnings()), health.CodeFilePermissions)
+	s.Must(os.Chmod(s.cfg.path("node.key.json"), 0o644))
+	s.Await(func() bool {
+		s.Node.monitor.Inspect()
+		return slices.Contains(codesOf(s.Node.monitor.Warnings()), health.CodeFilePermissions)
 	})
-}
-
-func TestAProblemIsLoggedWhenItBeginsAndEnds(t *testing.T) {
-	var out strings.Builder
-	log, logged := slog.New(slog.NewTextHandler(&out, nil)), healthLog{}
-	two := []api.Problem{{Code: "x", Message: "one"}, {Code: "x", Message: "two"}}
-	for _, present := range [][]api.Problem{nil, two, two, nil, nil} {
-		logged.update(t.Context(), log, slog.LevelWarn, present)
-	}
-	if strings.Count(out.String(), "WARN") != 2 || strings.Count(out.String(), "has ended") != 1 {
-		t.Error(out.String())
-	}
 }

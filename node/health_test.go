@@ -11,15 +11,16 @@ import (
 
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node/internal/status"
 )
 
 func (s *solo) page(path string) (int, string) {
 	s.Helper()
-	response, err := http.Get(s.node.URL() + path)
-	s.must(err)
+	response, err := http.Get(s.Node.URL() + path)
+	s.Must(err)
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)
-	s.must(err)
+	s.Must(err)
 	return response.StatusCode, string(text)
 }
 
@@ -29,7 +30,7 @@ func TestANodeWhoseDiskHangsIsNotReadyAndStillResponds(t *testing.T) {
 	s.cfg.Timing.DiskStall = 300 * time.Millisecond
 	s.start()
 	defer disk.Watch(nil)
-	for _, file := range []string{probeFile, "raft.wal", ".journal"} {
+	for _, file := range []string{status.ProbeFile, "raft.wal", ".journal"} {
 		hung := make(chan struct{})
 		release := sync.OnceFunc(func() { close(hung) })
 		defer release()
@@ -40,19 +41,19 @@ func TestANodeWhoseDiskHangsIsNotReadyAndStillResponds(t *testing.T) {
 			return do()
 		})
 		var writer sync.WaitGroup
-		if file != probeFile { // which an idle node writes
+		if file != status.ProbeFile { // which an idle node writes
 			writer.Go(func() {
-				news := membership.Announce{Addrs: s.node.announced(), Speaks: s.node.fsm.Speaks()}
-				if err := s.node.act(s.ctx, string(membership.KindAnnounce), news); err != nil {
+				news := membership.Announce{Addrs: s.Node.Addrs(), Speaks: s.Node.parts.FSM.Speaks()}
+				if _, err := s.Node.core.Act(s.Ctx, string(membership.KindAnnounce), news); err != nil {
 					t.Logf("the write while %s hangs: %v", file, err)
 				}
 			})
 		}
-		await(s, func() bool {
+		s.Await(func() bool {
 			code, text := s.page("/readyz")
 			return code == http.StatusServiceUnavailable && strings.Contains(text, "disk_stalled") && strings.Contains(text, file)
 		})
-		if st, err := s.as(s.operator).Status(s.ctx); err != nil || st.Ready || st.DecisionLog.Size == 0 || *st.MayFail != -1 {
+		if st, err := s.As(s.Operator).Status(s.Ctx); err != nil || st.Ready || st.DecisionLog.Size == 0 || *st.MayFail != -1 {
 			t.Errorf("%s hangs: status is %+v, %v", file, st, err)
 		}
 		if _, text := s.page("/metrics"); !strings.Contains(text, `deliberd_problems{code="disk_stalled"} 1`) || !strings.Contains(text, "deliberd_ready 0") {
@@ -60,7 +61,7 @@ func TestANodeWhoseDiskHangsIsNotReadyAndStillResponds(t *testing.T) {
 		}
 		release()
 		writer.Wait()
-		await(s, func() bool {
+		s.Await(func() bool {
 			code, _ := s.page("/readyz")
 			return code == http.StatusOK
 		})
@@ -76,7 +77,7 @@ func TestAReadThatWaitsForAWriterEndsWhenTheDiskHangs(t *testing.T) {
 	defer disk.Watch(nil)
 	defer close(hung)
 	for began := new(atomic.Bool); !began.Load(); { // a slow disk can end a read before it begins
-		_, stalled := unlessStalled(s.node, func() bool {
+		_, stalled := status.UnlessStalled(s.Node.monitor, func() bool {
 			began.Store(true)
 			disk.Watch(func(_ disk.Change, do func() error) error { <-hung; return do() })
 			<-hung

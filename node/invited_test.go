@@ -1,13 +1,12 @@
 package node
 
 import (
-	"errors"
-	"os"
 	"testing"
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node/internal/nodetest"
 	"github.com/deliberd/deliberd/p2p"
 )
 
@@ -17,18 +16,18 @@ func TestAnUnusedInvitationReadsNothing(t *testing.T) {
 	t.Parallel()
 	s := founded(t)
 	s.start()
-	inv := s.invite(membership.RoleObserver, time.Hour)
+	inv := s.Invite(membership.RoleObserver, time.Hour)
 	key, err := inv.Key()
-	s.must(err)
+	s.Must(err)
 	thief, err := p2p.New(p2p.Config{Key: key.Private(), Genesis: inv.Genesis, Admit: func(string) bool { return true }})
-	s.must(err)
+	s.Must(err)
 	defer thief.Close()
-	s.must(thief.SetAddrs(s.node.host.ID(), s.node.announced()))
+	s.Must(thief.SetAddrs(s.Node.parts.Host.ID(), s.Node.Addrs()))
 	for _, proto := range p2p.Protocols {
-		stream, err := thief.Open(s.ctx, s.node.host.ID(), proto)
-		s.must(err)
-		stream.SetDeadline(time.Now().Add(patience))
-		s.must(stream.Send([]byte("{}")))
+		stream, err := thief.Open(s.Ctx, s.Node.parts.Host.ID(), proto)
+		s.Must(err)
+		stream.SetDeadline(time.Now().Add(nodetest.Patience))
+		s.Must(stream.Send([]byte("{}")))
 		answer, err := stream.Recv()
 		stream.Reset()
 		r, _ := machine.IsRefusal(err)
@@ -39,23 +38,5 @@ func TestAnUnusedInvitationReadsNothing(t *testing.T) {
 		} else if r == nil || r.Code != p2p.CodeNotAdmitted {
 			t.Errorf("%s answers %q, %v", proto, answer, err)
 		}
-	}
-}
-
-func TestAJoinWhoseAnswerWasLostIsFinishedLater(t *testing.T) {
-	t.Parallel()
-	s := founded(t)
-	s.start()
-	inv, cfg := s.invite(membership.RoleObserver, time.Hour), Config{Dir: t.TempDir()}
-	s.must(Join(s.ctx, cfg, inv))
-	await(s, func() bool { return len(s.node.peers.Load().shut) == 1 })
-	s.node.joining.forget()
-	s.must(errors.Join(os.Remove(cfg.path(genesisFile)), os.Remove(cfg.path(peersFile))))
-
-	s.must(Join(s.ctx, cfg, inv))
-	_, err := LoadGenesis(cfg.Dir)
-	s.must(err)
-	if joined, err := loadJoin(cfg); err != nil || len(joined.Peers) != 1 {
-		t.Errorf("it knows %v: %v", joined.Peers, err)
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/api/a2a"
-	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/coalition/card"
 	"github.com/deliberd/deliberd/internal/base/canon"
 )
@@ -26,19 +25,19 @@ func (e *endless) Read(b []byte) (int, error) {
 
 func TestEveryRouteRefusesInputPastItsLimits(t *testing.T) {
 	t.Parallel()
-	y := &fixture{solo: founded(t), agents: map[string]*client.Identity{}}
+	y := &fixture{solo: founded(t)}
 	y.start()
-	y.register("ada")
-	issued, err := y.node.Tokens().Issue(y.ctx, "ada", y.who("ada"), 0)
-	y.must(err)
-	admin, err := EnsureAdminToken(y.node.cfg.Dir, "")
-	y.must(err)
+	y.Register("ada")
+	issued, err := y.Node.Tokens().Issue(y.Ctx, "ada", y.Who("ada"), 0)
+	y.Must(err)
+	admin, err := EnsureAdminToken(y.Node.cfg.Dir, "")
+	y.Must(err)
 	post := func(path, token string, body io.Reader) *httptest.ResponseRecorder {
-		w, r := httptest.NewRecorder(), httptest.NewRequestWithContext(y.ctx, "POST", path, body)
+		w, r := httptest.NewRecorder(), httptest.NewRequestWithContext(y.Ctx, "POST", path, body)
 		for name, value := range map[string]string{"Authorization": "Bearer " + token, "Content-Type": "application/json", "A2A-Version": "1.0", "Accept": "application/json, text/event-stream"} {
 			r.Header.Set(name, value)
 		}
-		y.node.door.ServeHTTP(w, r)
+		y.Node.door.ServeHTTP(w, r)
 		return w
 	}
 	ada, nested := issued.Token, strings.Repeat("[", 100_000)+strings.Repeat("]", 100_000)

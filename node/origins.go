@@ -1,31 +1,47 @@
+// Members tell each other their HTTP origins, so that a browser can fail over from one to another.
+
 package node
 
 import (
 	"context"
 	"encoding/json"
 	"errors"
-	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
-	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/api/door"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/internal/sys/idle"
+	"github.com/deliberd/deliberd/node/internal/peers"
 )
 
 const (
 	// originsProtocol swaps two members' HTTP origins, each a JSON list of strings.
 	originsProtocol = "origins"
-	// nodesPath tells the console where it can fail over to.
-	nodesPath = "/.well-known/deliberd-nodes.json"
 
 	maxOrigins     = 8 // of one member
 	maxOriginsText = 4096
 	refreshOrigins = time.Minute
 )
+
+// originBook exchanges this node's origins for those of the other members.
+type originBook struct {
+	mount
+	members func() *peers.Set
+	network peerNetwork
+	door    *door.Listener // nil without an HTTP API
+	origins origins
+}
+
+// start takes the listener late, because a listener needs memberOrigins to be made.
+func (b *originBook) start(network peerNetwork, listener *door.Listener) {
+	b.network, b.door = network, listener
+	network.Handle(originsProtocol, b.serveOrigins)
+	b.life.Run(b.swapOrigins)
+}
 
 // webOrigin matches an origin that a Content-Security-Policy can name, which excludes IPv6 addresses,
 // and the path prefix of a proxy behind it.
@@ -65,38 +81,38 @@ func (o *origins) get(member string) []string {
 	return o.of[member]
 }
 
-func (n *Node) ownOrigins() []string {
-	if n.door == nil {
+func (b *originBook) ownOrigins() []string {
+	if b.door == nil {
 		return []string{}
 	}
-	own := n.door.Origins()
-	if public := httpapi.ParseBase(n.cfg.PublicURL); public.Prefix != "" {
+	own := b.door.Origins()
+	if public := httpapi.ParseBase(b.cfg.PublicURL); public.Prefix != "" {
 		own = slices.DeleteFunc(own, func(origin string) bool { return origin == public.Origin })
 		own = slices.Insert(own, 0, public.Origin+public.Prefix)
 	}
 	return usableOrigins(own)
 }
 
-func (n *Node) serveOrigins(_ context.Context, from string, request []byte) ([]byte, error) {
-	if err := n.origins.learn(from, request); err != nil {
+func (b *originBook) serveOrigins(_ context.Context, from string, request []byte) ([]byte, error) {
+	if err := b.origins.learn(from, request); err != nil {
 		return nil, err
 	}
-	return json.Marshal(n.ownOrigins())
+	return json.Marshal(b.ownOrigins())
 }
 
 // swapOrigins asks each new member until it responds, and all of them now and then. A member
 // that restarts at another address asks in turn, so the others learn of that at once.
-func (n *Node) swapOrigins(ctx context.Context) {
+func (b *originBook) swapOrigins(ctx context.Context) {
 	var refreshed time.Time
-	for wait := 100 * time.Millisecond; n.door != nil; wait = min(2*wait, askEvery) {
+	for wait := 100 * time.Millisecond; b.door != nil; wait = min(2*wait, peers.AskEvery) {
 		all := time.Since(refreshed) > refreshOrigins
 		if all {
 			refreshed = time.Now()
 		}
 		var wg sync.WaitGroup
-		for _, m := range n.peers.Load().members {
-			if m.Node != n.keys.ID() && (all || n.origins.get(m.Node) == nil) {
-				wg.Go(func() { n.askOrigins(ctx, m.Node) })
+		for _, m := range b.members().Members {
+			if m.Node != b.self && (all || b.origins.get(m.Node) == nil) {
+				wg.Go(func() { b.askOrigins(ctx, m.Node) })
 			}
 		}
 		wg.Wait()
@@ -106,14 +122,14 @@ func (n *Node) swapOrigins(ctx context.Context) {
 	}
 }
 
-func (n *Node) askOrigins(ctx context.Context, member string) {
-	own, _ := json.Marshal(n.ownOrigins()) // strings always encode
-	response, err := n.host.Call(ctx, member, originsProtocol, own)
+func (b *originBook) askOrigins(ctx context.Context, member string) {
+	own, _ := json.Marshal(b.ownOrigins()) // strings always encode
+	response, err := b.network.Call(ctx, member, originsProtocol, own)
 	if err == nil {
-		err = n.origins.learn(member, response)
+		err = b.origins.learn(member, response)
 	}
 	if err != nil {
-		n.log.Debug("a member's HTTP origins are not known", "peer", short(member), "err", err)
+		b.log.Debug("a member's HTTP origins are not known", "peer", health.Short(member), "err", err)
 	}
 }
 
@@ -123,10 +139,10 @@ type nodeOrigins struct {
 }
 
 // originsByNode lists the current members, so a removed one loses its origins at once.
-func (n *Node) originsByNode() []nodeOrigins {
-	out := []nodeOrigins{{n.keys.ID(), n.ownOrigins()}}
-	for _, m := range n.peers.Load().members {
-		if list := n.origins.get(m.Node); len(list) > 0 {
+func (b *originBook) originsByNode() []nodeOrigins {
+	out := []nodeOrigins{{b.self, b.ownOrigins()}}
+	for _, m := range b.members().Members {
+		if list := b.origins.get(m.Node); len(list) > 0 {
 			out = append(out, nodeOrigins{m.Node, list})
 		}
 	}
@@ -134,36 +150,11 @@ func (n *Node) originsByNode() []nodeOrigins {
 }
 
 // memberOrigins are the origins that the console may call, and that may call this node.
-func (n *Node) memberOrigins() (all []string) {
-	for _, m := range n.originsByNode() {
+func (b *originBook) memberOrigins() (all []string) {
+	for _, m := range b.originsByNode() {
 		for _, base := range m.Origins {
 			all = append(all, webOrigin.FindStringSubmatch(base)[1])
 		}
 	}
 	return all
-}
-
-// consoleOrigins are the members' origins, and that of the single sign-on service.
-func (n *Node) consoleOrigins() []string {
-	if n.cfg.SSOURL == "" {
-		return n.memberOrigins()
-	}
-	return append(n.memberOrigins(), n.ssoOrigin())
-}
-
-func (n *Node) ssoOrigin() string { return strings.TrimSuffix(n.cfg.SSOURL, "/") }
-
-func (n *Node) serveNodes(w http.ResponseWriter, _ *http.Request) {
-	directory := map[string]any{"cluster_id": n.cluster, "node_id": n.keys.ID(), "nodes": n.originsByNode()}
-	var earlier []string // a browser looks for its key under these ids
-	for _, r := range n.genesis.Restores {
-		earlier = append(earlier, r.Cluster)
-	}
-	if earlier != nil {
-		directory["restored_from"] = earlier
-	}
-	if n.cfg.SSOURL != "" {
-		directory["sso_url"] = n.ssoOrigin()
-	}
-	api.WriteJSON(w, http.StatusOK, directory)
 }

@@ -16,7 +16,7 @@ func TestAnAnswerIsProvenInItsOwnEntryUnderTheWantedNote(t *testing.T) {
 	y.start()
 	prove := func(answer api.Answer, note string) string {
 		t.Helper()
-		p, err := y.as(y.operator).Prove(y.ctx, api.Wanted{Action: answer.ActionID, Note: note})
+		p, err := y.As(y.Operator).Prove(y.Ctx, api.Wanted{Action: answer.ActionID, Note: note})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -30,7 +30,7 @@ func TestAnAnswerIsProvenInItsOwnEntryUnderTheWantedNote(t *testing.T) {
 	var notes []string
 	var before attest.Head
 	for i := range 10 { // more entries than the cache holds
-		answers = append(answers, y.do("op", "agora.propose", object{"id": fmt.Sprint("r", i), "action": object{}, "voters": []string{"op"}, "quorum": object{"type": "count", "value": 1}}))
+		answers = append(answers, y.Do("op", "agora.propose", object{"id": fmt.Sprint("r", i), "action": object{}, "voters": []string{"op"}, "quorum": object{"type": "count", "value": 1}}))
 		notes = append(notes, prove(answers[0], ""))
 		_, head, err := attest.ReadHead(notes[i])
 		if err != nil || head.Size <= before.Size {

@@ -10,13 +10,14 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node/internal/nodetest"
 	"github.com/deliberd/deliberd/registry"
 )
 
 // ordered counts the actions in the log.
 func (y *fixture) ordered() (actions, refused int) {
 	y.Helper()
-	y.must(y.node.store.View(func(tx machine.Tx) error {
+	y.Must(y.Node.parts.Store.View(func(tx machine.Tx) error {
 		return fsm.Records(tx, 0, func(r fsm.Record) (bool, error) {
 			if r.Type != fsm.EntryRecord {
 				return true, nil
@@ -35,15 +36,15 @@ func (y *fixture) ordered() (actions, refused int) {
 func TestARoguesExcessIsNeverOrdered(t *testing.T) {
 	t.Parallel()
 	y := newFixture(t)
-	y.do("op", "registry.quota", registry.SetQuota{Principal: "ben", Quota: &machine.Quota{Actions: 60, Bytes: 4 << 20, Open: 10}})
+	y.Do("op", "registry.quota", registry.SetQuota{Principal: "ben", Quota: &machine.Quota{Actions: 60, Bytes: 4 << 20, Open: 10}})
 	before, refusedBefore := y.ordered()
 	var taken, over atomic.Int64
 	var group sync.WaitGroup
 	for range 20 {
-		rogue := y.as(y.who("ben"))
+		rogue := y.As(y.Who("ben"))
 		group.Go(func() {
 			for range 20 {
-				_, err := rogue.Do(y.ctx, "acp.submit", proposal("observation"))
+				_, err := rogue.Do(y.Ctx, "acp.submit", nodetest.Proposal("observation"))
 				switch client.CodeOf(err) {
 				case "":
 					taken.Add(1)
@@ -68,14 +69,14 @@ func TestARoguesExcessIsNeverOrdered(t *testing.T) {
 	if n := int64(after - before); n != taken.Load() || refused != refusedBefore {
 		t.Errorf("%d actions were ordered for %d that were taken; %d were refused in apply", n, taken.Load(), refused-refusedBefore)
 	}
-	y.do("ada", "acp.submit", proposal("observation")) // others go on
+	y.Do("ada", "acp.submit", nodetest.Proposal("observation")) // others go on
 }
 
 func TestANodeKnowsWhoAnswersForWhom(t *testing.T) {
 	s := founded(t)
 	s.start()
-	for principal, want := range map[string]string{"op": "op", s.node.ID(): "op", "nobody": ""} {
-		if got, err := s.node.Operator(t.Context(), principal); err != nil || got != want {
+	for principal, want := range map[string]string{"op": "op", s.Node.ID(): "op", "nobody": ""} {
+		if got, err := s.Node.Operator(t.Context(), principal); err != nil || got != want {
 			t.Errorf("%s: %q, %v", principal, got, err)
 		}
 	}

@@ -1,7 +1,6 @@
 package node
 
 import (
-	"context"
 	"errors"
 	"testing"
 
@@ -10,38 +9,18 @@ import (
 	"github.com/deliberd/deliberd/machine/machinetest"
 )
 
-func TestAReadEndsWithItsCaller(t *testing.T) {
-	ctx, gone := context.WithCancel(context.Background())
-	tx := &endingTx{machinetest.Mem{"a": {1}, "b": {2}, "c": {3}}, ctx}
-	if v, err := tx.Get([]byte("a")); err != nil || len(v) != 1 {
-		t.Fatalf("%v, %v", v, err)
-	}
-	visited := 0
-	err := tx.Range(nil, nil, func([]byte, []byte) (bool, error) {
-		visited++
-		gone()
-		return true, nil
-	})
-	if visited != 1 || !errors.Is(err, context.Canceled) {
-		t.Fatalf("visited %d keys, %v", visited, err)
-	}
-	if _, err := tx.Get([]byte("a")); !errors.Is(err, context.Canceled) {
-		t.Fatal(err)
-	}
-}
-
 // An operator who is shown no voters, or another role, may do harm in good faith.
 func TestAStatusThatCannotBeReadIsAnErrorAndNotHalfAStatus(t *testing.T) {
 	s := founded(t)
 	s.start()
 	for n := 1; ; n++ {
 		tx := &machinetest.Failing{Fails: n}
-		err := s.node.store.View(func(state machine.Tx) error {
+		err := s.Node.parts.Store.View(func(state machine.Tx) error {
 			tx.Tx = state
-			return s.node.describe(tx, &api.Status{NodeID: s.node.keys.ID()})
+			return s.Node.monitor.Describe(tx, &api.Status{NodeID: s.Node.parts.Keys.ID()})
 		})
 		if tx.Calls < n {
-			s.must(err)
+			s.Must(err)
 			return
 		}
 		if !errors.Is(err, machinetest.ErrStore) {

@@ -3,7 +3,6 @@ package node
 import (
 	"bytes"
 	"errors"
-	"log/slog"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -12,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node/internal/datadir"
 )
 
 // After a repair the node that Start returned is shut down, and stands for its successor.
@@ -48,17 +47,17 @@ func restoredPair(t *testing.T) (s, a, b *solo, start func(*solo)) {
 	b, second := s.beside()
 	g := s.successor(v, nil, first, second)
 	start = func(x *solo) {
-		n, err := Start(s.ctx, x.cfg)
-		s.must(err)
-		x.node = n
+		n, err := Start(s.Ctx, x.cfg)
+		s.Must(err)
+		x.Node = n
 	}
 	for _, founder := range []*solo{a, b} {
-		s.must(Restore(founder.cfg, g, bytes.NewReader(file)))
+		s.Must(Restore(founder.cfg, g, bytes.NewReader(file)))
 		start(founder)
 	}
-	await(s, func() bool {
+	s.Await(func() bool {
 		dumps, _ := filepath.Glob(a.cfg.path("dumps/0*"))
-		return len(dumps) > 0 && len(b.node.otherVoters()) == 1
+		return len(dumps) > 0 && len(b.Node.parts.Repair.OtherVoters()) == 1
 	})
 	return s, a, b, start
 }
@@ -67,79 +66,37 @@ func TestAFounderOfARestoredClusterRefusesEverythingUntilItIsRepaired(t *testing
 	t.Parallel()
 	s, a, b, start := restoredPair(t)
 	a.stop()
-	b.node.store.MarkDamaged(errors.New("a test says so"))
-	await(s, func() bool { return b.node.current().repairing() })
+	b.Node.parts.Store.MarkDamaged(errors.New("a test says so"))
+	s.Await(func() bool { return b.Node.current().parts.Repair.Repairing() })
 
-	n, ignore := b.node, func(_ any, err error) error { return err }
-	_, _, unprepared := (&backups{Node: n.current()}).prepare(s.ctx)
+	n, ignore := b.Node, func(_ any, err error) error { return err }
+	_, _, unprepared := (&backups{dir: b.cfg.Dir, core: n.current().core, parts: n.current().parts}).prepare(s.Ctx)
 	for what, err := range map[string]error{
-		"Submit":       ignore(n.Submit(s.ctx, nil)),
-		"Query":        ignore(n.Query(s.ctx, "registry.list", "op", nil, true)),
-		"Authenticate": n.Authenticate(s.ctx, "op", "", nil),
-		"Subscribe":    ignore(n.Subscribe(s.ctx, "op", 0, api.Attested)),
-		"Resume":       ignore(n.Resume(s.ctx, "op", "")),
-		"Prove":        ignore(n.Prove(s.ctx, "op", api.Wanted{})),
+		"Submit":       ignore(n.Submit(s.Ctx, nil)),
+		"Query":        ignore(n.Query(s.Ctx, "registry.list", "op", nil, true)),
+		"Authenticate": n.Authenticate(s.Ctx, "op", "", nil),
+		"Subscribe":    ignore(n.Subscribe(s.Ctx, "op", 0, api.Attested)),
+		"Resume":       ignore(n.Resume(s.Ctx, "op", "")),
+		"Prove":        ignore(n.Prove(s.Ctx, "op", api.Wanted{})),
 		"a backup":     unprepared,
-		"Coalitions":   n.current().readCoalitions(nil),
-		"settled":      n.current().attestation.settled(s.ctx),
+		"Coalitions":   n.current().coalitions.host.read(nil),
+		"settled":      n.current().core.Settled(s.Ctx),
 	} {
 		if r, ok := machine.IsRefusal(err); !ok || !strings.Contains(r.Message, "damaged state") {
 			t.Errorf("%s: got %v, want a refusal because of the repair", what, err)
 		}
 	}
 	start(a)
-	await(s, func() bool { return ignore(n.Query(s.ctx, "registry.list", "op", nil, false)) == nil })
-}
-
-func TestSettingADamagedStateAsideSurvivesACrashAtEveryWrite(t *testing.T) {
-	crashed, damaged := errors.New("crashed"), []byte(strings.Repeat("no database ", 2000))
-	defer disk.Watch(nil)
-	for changes, done := 0, false; !done; changes++ {
-		cfg := Config{Dir: t.TempDir()}
-		open := func() error {
-			n := &Node{cfg: cfg, log: slog.New(slog.DiscardHandler)}
-			err := n.openOrRepair()
-			if n.store != nil && (n.store.Close() != nil || err == nil && !n.repairing()) {
-				t.Fatalf("crash at change %d: the empty state would be served", changes)
-			}
-			return err
-		}
-		err := errors.Join(os.WriteFile(cfg.path(stateFile), damaged, 0o600), os.WriteFile(cfg.path(votersFile), []byte(`[{"id":"other"}]`), 0o600))
-		left := changes
-		disk.Watch(func(c disk.Change, do func() error) error {
-			if left--; left < 0 && strings.HasPrefix(c.Path, cfg.Dir) {
-				return crashed
-			}
-			return do()
-		})
-		done = open() == nil
-		disk.Watch(nil)
-		// The state that is being fetched is damaged in turn.
-		err = errors.Join(err, open(), os.WriteFile(cfg.path(stateFile), damaged[1:], 0o600), open())
-		if kept, _ := os.ReadFile(cfg.path(asideFile)); err != nil || !bytes.Equal(kept, damaged) || changes > 50 {
-			t.Fatalf("crash at change %d: got %v, and %d bytes are kept", changes, err, len(kept))
-		}
-	}
-}
-
-func TestAMissingOrEmptyStateIsRepairedToo(t *testing.T) {
-	t.Parallel()
-	for _, name := range []string{stateFile, "another file"} {
-		n := &Node{cfg: Config{Dir: t.TempDir()}, log: slog.New(slog.DiscardHandler)}
-		err := errors.Join(os.WriteFile(n.cfg.path(name), nil, 0o600), os.WriteFile(n.cfg.path(votersFile), []byte(`[{"id":"other"}]`), 0o600), n.openOrRepair())
-		if err != nil || n.store.Close() != nil || !n.repairing() {
-			t.Errorf("with an empty %s: got %v, and a repair: %v", name, err, n.repairing())
-		}
-	}
+	s.Await(func() bool { return ignore(n.Query(s.Ctx, "registry.list", "op", nil, false)) == nil })
 }
 
 func TestALoneNodeWithADamagedStateStaysUpToSayWhy(t *testing.T) {
 	t.Parallel()
 	s := founded(t)
 	s.start()
-	s.node.store.MarkDamaged(errors.New("a test says so"))
-	s.node.repair.supervisor.Wait()
-	if trouble := s.node.Trouble(); s.node.ctx.Err() != nil || s.node.has(damagedFile) || trouble == nil || trouble.Code != CodeCorrupt {
+	s.Node.parts.Store.MarkDamaged(errors.New("a test says so"))
+	s.Node.repair.supervisor.Wait()
+	if trouble := s.Node.Trouble(); s.Node.life.Context().Err() != nil || hasFile(s.Node, datadir.DamagedFile) || trouble == nil || trouble.Code != CodeCorrupt {
 		t.Errorf("the node has stopped or would drop its state, or its trouble is %v", trouble)
 	}
 }

@@ -1,3 +1,5 @@
+// A restore founds a new cluster on the state of a backup.
+
 package node
 
 import (
@@ -12,10 +14,11 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/service/archivefile"
 	"github.com/deliberd/deliberd/internal/service/backup"
-	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node/internal/core"
+	"github.com/deliberd/deliberd/node/internal/datadir"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -27,12 +30,12 @@ import (
 // The genesis is written last, so an interrupted Restore can be repeated. Errors are
 // refusals: already_founded, wrong_genesis, bad_backup, and those of [standard.Restore].
 func Restore(cfg Config, g membership.Genesis, file io.Reader) error {
-	keys, err := founderKeys(cfg.Dir, g)
+	keys, err := datadir.FounderKeys(cfg.Dir, g)
 	if err != nil {
 		return err
 	}
 	_, err = LoadGenesis(cfg.Dir)
-	if r, ok := machine.IsRefusal(err); !ok || r.Code != CodeNotFounded || keys.uses != (uses{}) {
+	if r, ok := machine.IsRefusal(err); !ok || r.Code != CodeNotFounded || datadir.Used(keys) {
 		return machine.Refuse(CodeFounded, "restore into a new directory", "the data directory %s belongs to a cluster already", cfg.Dir)
 	}
 	state, err := backup.Open(file)
@@ -49,7 +52,7 @@ func Restore(cfg Config, g membership.Genesis, file io.Reader) error {
 	if err := errors.Join(err, disk.RemoveAll(s.Dir())); err != nil {
 		return err
 	}
-	return saveGenesis(cfg.Dir, g)
+	return datadir.SaveGenesis(cfg.Dir, g)
 }
 
 // restoringDir holds the store while it is loaded, so that a failed restore leaves no state
@@ -105,8 +108,8 @@ func restoreState(cfg Config, s *store.Store, g membership.Genesis, state *backu
 
 // restoreArchive makes the archive directory, and unpacks a backup's files.
 func restoreArchive(dir *archivefile.Dir, f *fsm.FSM, s *store.Store, r *backup.Reader) error {
-	segments, noSegments := readIn(f, s.View, retention.Name, retention.Segments)
-	origin, err := readIn(f, s.View, membership.Name, membership.Origin)
+	segments, noSegments := core.ReadIn(f, s.View, retention.Name, retention.Segments)
+	origin, err := core.ReadIn(f, s.View, membership.Name, membership.Origin)
 	if err = errors.Join(err, noSegments); err == nil {
 		err = dir.Prepare(origin)
 	}
@@ -120,21 +123,4 @@ func restoreArchive(dir *archivefile.Dir, f *fsm.FSM, s *store.Store, r *backup.
 		return dir.Keep(logged, file)
 	})
 	return err
-}
-
-// firstVoters are the first voters who attest the log, if their epoch is not 1.
-func (n *Node) firstVoters() (*membership.VotersChanged, error) {
-	if n.restoredGenesis() == nil {
-		return migrate.FirstVoters(n.cfg.Dir)
-	}
-	founders := n.genesis.Founders()
-	return &founders, nil
-}
-
-// restoredGenesis is the genesis if it continues a backup, and otherwise nil.
-func (n *Node) restoredGenesis() *membership.Genesis {
-	if len(n.genesis.Restores) == 0 {
-		return nil
-	}
-	return &n.genesis
 }

@@ -1,15 +1,16 @@
+// Rooms are mounted on the Coalition host. Their language models are configured here, far from the core.
+
 package node
 
 import (
 	"cmp"
-	"encoding/json"
 	"sync/atomic"
 	"time"
 
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/api/outbound"
-	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/service/seats"
 	"github.com/deliberd/deliberd/internal/sys/httpout"
 	"github.com/deliberd/deliberd/node/internal/room"
 )
@@ -33,50 +34,49 @@ type RoomConfig struct {
 	StandingSeats     int           // 12
 }
 
-// openRooms starts this node's part in running rooms: every voter has one, with or without an HTTP API.
-func (n *Node) openRooms() (err error) {
-	c := n.cfg.Rooms
+// openRooms makes this node's part in running rooms: every voter has one, with or without an HTTP API.
+func openRooms(m mount, h *coalitionHost, seated *seats.Service) (_ *room.Service, err error) {
+	c := m.cfg.Rooms
 	cfg := room.Config{
-		Host: n.coalitions.Load(), Seats: n.seats, Read: n.readCoalitions, CatchUp: n.catchUpAttested, Act: n.askAttested, Replicates: n.replicatesSeats,
-		Version: n.finalVersion, Push: outbound.Policy{Networks: n.cfg.WebhookNetworks, Secure: true},
-		Leads:  func() bool { return n.path.Status().Leader == n.keys.ID() },
-		Budget: cmp.Or(c.Budget, 1), Price: cmp.Or(c.Price, 10), ImagePrice: cmp.Or(c.ImagePrice, 0.1), OnCall: n.metrics.Call, Log: n.log,
+		Host: h.service, Seats: seated, Read: h.read, CatchUp: h.core.CatchUpAttested, Act: h.core.Act,
+		Replicates: h.replicatesSeats,
+		Version:    h.core.FinalVersion, Push: outbound.Policy{Networks: m.cfg.WebhookNetworks, Secure: true},
+		Leads:  h.core.Leads,
+		Budget: cmp.Or(c.Budget, 1), Price: cmp.Or(c.Price, 10), ImagePrice: cmp.Or(c.ImagePrice, 0.1),
+		OnCall: m.onCall, Log: m.log,
 		Standing: room.StandingConfig{Goal: c.StandingGoal, Pack: c.StandingPack, Life: c.StandingLife, Gathering: c.StandingGathering, Seats: c.StandingSeats},
 	}
 	if cfg.Model, err = roomModel(c.Model); err != nil {
-		return err
+		return nil, err
 	}
 	if cfg.ImageModel, err = roomModel(c.ImageModel); err != nil {
-		return err
+		return nil, err
 	}
 	if cfg.VoiceModel, err = roomModel(c.VoiceModel); err != nil {
-		return err
+		return nil, err
 	}
-	if cfg.ModelInputs, err = n.modelInputs(cfg.Model); err != nil {
-		return err
+	if cfg.ModelInputs, err = modelInputs(m, cfg.Model); err != nil {
+		return nil, err
 	}
-	if search, err := coalitions.NewProvider(n.cfg.SearchURL); err != nil {
-		return err
+	if search, err := coalitions.NewProvider(m.cfg.SearchURL); err != nil {
+		return nil, err
 	} else if search != nil {
 		cfg.Search = search.Pages
 	}
-	rooms := room.New(cfg)
-	n.rooms.Store(rooms)
-	n.wg.Go(func() { rooms.Run(n.ctx) })
-	return nil
+	return room.New(cfg), nil
 }
 
 // modelInputs tells what the rooms' model reads: as configured, or else as its server says once it is up.
-func (n *Node) modelInputs(model *llm.Client) (func() llm.Inputs, error) {
-	configured, err := llm.ParseInputs(n.cfg.Rooms.ModelInputs)
+func modelInputs(m mount, model *llm.Client) (func() llm.Inputs, error) {
+	configured, err := llm.ParseInputs(m.cfg.Rooms.ModelInputs)
 	var known atomic.Pointer[llm.Inputs]
 	known.Store(&configured)
-	if model != nil && n.cfg.Rooms.ModelInputs == "" {
-		n.wg.Go(func() {
+	if model != nil && m.cfg.Rooms.ModelInputs == "" {
+		m.life.Go(func() {
 			for wait := time.Second; ; wait = min(2*wait, time.Minute) {
-				in, settled := model.Inputs(n.ctx)
+				in, settled := model.Inputs(m.life.Context())
 				known.Store(&in)
-				if settled || httpout.Sleep(n.ctx, wait) != nil {
+				if settled || httpout.Sleep(m.life.Context(), wait) != nil {
 					return
 				}
 			}
@@ -96,9 +96,4 @@ func roomModel(name string) (*llm.Client, error) {
 	}
 	client := llm.New(spec, llm.Options{JSON: true, Attempts: 2})
 	return client, client.Err()
-}
-
-// describeRoom is the key "room" of a member's feed; nil if it has none.
-func (n *Node) describeRoom(r host.Reader, id, participant string, memo *any) (map[string]json.RawMessage, error) {
-	return n.rooms.Load().Describe(r, id, participant, memo)
 }

@@ -1,84 +1,32 @@
+// A node that signs nothing must still serve its clients.
+
 package node
 
 import (
-	"fmt"
 	"testing"
 
-	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
-	"github.com/deliberd/deliberd/store"
+	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/registry"
 )
 
-// member has a new node join, and become a voter if that is its role.
-func (r *ruled) member(role membership.Role) string {
-	key, invitation := r.newKey(), r.newKey()
-	self := sender{key.Public().PeerID(), key}
-	r.do(r.op(), "membership.invite", membership.Invite{Key: invitation.Public().X(), Role: role, ExpiresInMS: 60_000})
-	b := membership.Join{Invitation: invitation.Public().X(), Role: role,
-		PBFTKey: r.newKey().Public().X(), AttestKey: r.newKey().Public().X()}
+func TestAnUnsignedNodeAnswersWithoutAttestation(t *testing.T) {
+	t.Parallel()
+	y := &fixture{solo: founded(t)}
+	y.cfg.Unsigned = true
 	var err error
-	b.Proof, err = invitation.Detached("deliberd-invitation", membership.ProofPayload(r.n.cluster, self.id, role, b.PBFTKey, b.AttestKey))
-	r.must(err)
-	if r.do(self, "membership.join", b); role == membership.RoleVoter {
-		r.do(self, "membership.ready", membership.Ready{})
+	y.Node, err = Start(y.Ctx, y.cfg)
+	y.Must(err)
+	y.Register("ada")
+	c := y.As(y.Who("op"))
+	answer, err := c.Do(y.Ctx, string(registry.KindRevoke), registry.Revoke{ID: "ada", Reason: "left"})
+	if y.Must(err); answer.Finality != api.Ordered {
+		t.Errorf("the response is %s", answer.Finality)
 	}
-	return self.id
-}
-
-// entry stages an entry whose actions are all accepted.
-func (r *ruled) entry(actions ...[]byte) (out fsm.Outcome) {
-	encode, err := encoder(r.n.cluster)
-	r.must(err)
-	entry := encode(0, 1, r.n.cfg.now(), actions)
-	r.must(r.n.store.Stage(func(b *store.Batch) error {
-		if out, err = r.n.fsm.Apply(b, fsm.Decode(entry)); err != nil {
-			return err
-		}
-		return b.Seal(out.Head.Seq, entry, nil)
-	}))
-	for _, a := range out.Answers {
-		if a.Refusal != nil {
-			r.Fatal(a.Refusal)
+	y.Must(c.Query(y.Ctx, string(registry.QueryGet), object{"id": "ada"}, nil))
+	for r, err := range c.Events(y.Ctx, 0, false) {
+		if y.Must(err); r.Seq == answer.Seq {
+			return
 		}
 	}
-	return out
-}
-
-func TestOnlyTheRemovalThatEndsAnEpochCanLeaveItUnsigned(t *testing.T) {
-	for _, version := range []int{3, fsm.Version} {
-		t.Run(fmt.Sprint("version ", version), func(t *testing.T) {
-			r := newRuled(t, version)
-			first, second := r.member(membership.RoleVoter), r.member(membership.RoleVoter)
-			remove := func(node string, unsigned bool) []byte {
-				return r.dated(0, r.op(), "membership.remove", membership.Remove{Node: node, Unsigned: unsigned})
-			}
-			forced := remove(first, true)
-			if ended := r.n.unsignedEnd(r.entry(remove(r.member(membership.RoleObserver), false), forced)); ended != 3 {
-				t.Errorf("an unsigned removal ends epoch %d", ended)
-			}
-			out := r.entry(forced, remove(r.member(membership.RoleObserver), true), remove(second, false))
-			if last := out.Records[len(out.Records)-1]; last.Type != machine.EpochEvent || r.n.unsignedEnd(out) != 0 {
-				t.Errorf("after %s, the end of a signed removal's epoch may stay unsigned", last.Type)
-			}
-		})
-	}
-}
-
-func TestAnUnsignedRemovalThatCompletesAnUpgradeGoesByTheEarlierVersion(t *testing.T) {
-	r := newRuled(t, 3)
-	keys, err := LoadKeys(r.cfg.Dir)
-	r.must(err)
-	dead := r.member(membership.RoleVoter)
-	announce := membership.Announce{Addrs: []string{"/ip4/192.0.2.1/tcp/7701"}, Speaks: 4}
-	r.do(sender{keys.ID(), keys.Identity}, "membership.announce", announce)
-	r.do(r.op(), "membership.upgrade", membership.Upgrade{Version: 4})
-
-	out := r.entry(r.dated(0, r.op(), "membership.remove", membership.Remove{Node: dead, Unsigned: true}))
-	if last := out.Records[len(out.Records)-1]; last.Type != "membership.upgraded" {
-		t.Fatalf("the entry ends with %s", last.Type)
-	}
-	if ended := r.n.unsignedEnd(out); ended != 2 {
-		t.Errorf("the removal ends epoch %d unsigned", ended)
-	}
+	t.Error("the stream lacks the action's event")
 }

@@ -9,7 +9,6 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/registry"
 	"github.com/deliberd/deliberd/webhook"
 )
@@ -38,24 +37,24 @@ func TestAWebhookTellsWhatItsOwnerMayReadWhileHeIsAMember(t *testing.T) {
 	server := httptest.NewServer(h)
 	defer server.Close()
 	defer server.CloseClientConnections()
-	y := &fixture{solo: founded(t), agents: map[string]*client.Identity{}}
+	y := &fixture{solo: founded(t)}
 	y.cfg.WebhookNetworks = []netip.Prefix{netip.MustParsePrefix("127.0.0.0/8")}
 	y.start()
 	for _, name := range []string{"ada", "ben", "cyd"} {
-		y.register(name)
-		y.do("op", "registry.grant", registry.Grant{Principal: name, Pattern: "ops", Authority: registry.NewDecimal("1"), Trust: registry.NewDecimal("1")})
-		y.do(name, string(webhook.KindAdd), webhook.Add{URL: server.URL + "/" + name})
+		y.Register(name)
+		y.Do("op", "registry.grant", registry.Grant{Principal: name, Pattern: "ops", Authority: registry.NewDecimal("1"), Trust: registry.NewDecimal("1")})
+		y.Do(name, string(webhook.KindAdd), webhook.Add{URL: server.URL + "/" + name})
 	}
 	observe := func(text string) string {
-		return y.do("ada", "acp.submit", object{"type": "observation", "domain": "ops", "payload": object{"text": text}}).ActionID
+		return y.Do("ada", "acp.submit", object{"type": "observation", "domain": "ops", "payload": object{"text": text}}).ActionID
 	}
 	hears := func(name, what string) {
 		y.Helper()
-		await(y.solo, func() bool { return strings.Contains(h.by(name), what) })
+		y.Await(func() bool { return strings.Contains(h.by(name), what) })
 	}
-	y.do("op", "acp.configure", object{"clearances": []object{{"principal": "ben", "level": 1}}})
-	id := y.do("ada", "acp.submit", object{"type": "proposal", "domain": "ops", "payload": object{}, "quorum": 2, "classification": 1}).ActionID
-	y.do("ben", "acp.respond", object{"proposal_id": id, "response_type": "challenge", "confidence": 1, "reason": "hush"})
+	y.Do("op", "acp.configure", object{"clearances": []object{{"principal": "ben", "level": 1}}})
+	id := y.Do("ada", "acp.submit", object{"type": "proposal", "domain": "ops", "payload": object{}, "quorum": 2, "classification": 1}).ActionID
+	y.Do("ben", "acp.respond", object{"proposal_id": id, "response_type": "challenge", "confidence": 1, "reason": "hush"})
 	last := observe("one")
 	for name, cleared := range map[string]bool{"ben": true, "cyd": false} {
 		hears(name, last)
@@ -63,21 +62,21 @@ func TestAWebhookTellsWhatItsOwnerMayReadWhileHeIsAMember(t *testing.T) {
 			t.Errorf("%s is told of it: %t", name, !cleared)
 		}
 	}
-	y.do("op", "registry.revoke", registry.Revoke{ID: "cyd", Reason: "left"})
+	y.Do("op", "registry.revoke", registry.Revoke{ID: "cyd", Reason: "left"})
 	last = observe("two")
 	hears("ben", last)
 	if strings.Contains(h.by("cyd"), last) {
 		t.Error("who has left is told on")
 	}
 
-	res, err := http.Get(y.node.URL() + keysOfWebhooks)
-	y.must(err)
+	res, err := http.Get(y.Node.URL() + keysOfWebhooks)
+	y.Must(err)
 	defer res.Body.Close()
 	text, err := io.ReadAll(res.Body)
-	y.must(err)
-	key, err := webhookKey(y.node.keys.Identity)
-	y.must(err)
-	if !strings.Contains(string(text), `"key":"`+key.Public().X()+`"`) || strings.Contains(string(text), y.node.keys.Identity.Public().X()) {
+	y.Must(err)
+	key, err := webhookKey(y.Node.parts.Keys.Identity)
+	y.Must(err)
+	if !strings.Contains(string(text), `"key":"`+key.Public().X()+`"`) || strings.Contains(string(text), y.Node.parts.Keys.Identity.Public().X()) {
 		t.Errorf("the door names %s", text)
 	}
 }

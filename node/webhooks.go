@@ -1,3 +1,5 @@
+// The leader sends attested events to webhooks, each as the owner of the webhook may see it.
+
 package node
 
 import (
@@ -14,16 +16,35 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/api/webhooks"
-	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/deliberatic/pulse"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/internal/rules/cloudevent"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/node/internal/core"
 	"github.com/deliberd/deliberd/webhook"
 )
+
+// webhookCore is what webhooks need of the core.
+type webhookCore interface {
+	ViewFinal(func(machine.Tx) error) error
+	ViewAttested(context.Context, func(machine.Tx) error) error
+	ReadLog(after uint64, f func(machine.Tx, fsm.Record, api.Record) (bool, error)) error
+	Grown() <-chan struct{}
+	AsksIn(tx machine.Tx, principal string) ([]machine.Ask, error)
+	PulseIn(machine.Tx, api.Record) (*cloudevent.Event, error)
+	Committee() (machine.Committee, error)
+	Act(ctx context.Context, kind string, body any) (json.RawMessage, error)
+	Leads() bool
+}
+
+// webhookSource feeds the sender from the core.
+type webhookSource struct {
+	mount
+	core   webhookCore
+	sender *webhooks.Sender
+}
 
 // webhookKey is a node's key for what it sends to webhooks, and for nothing else. It is
 // derived from the identity's seed: what is signed with it has no domain of ours in
@@ -36,53 +57,56 @@ func webhookKey(identity sign.Key) (sign.Key, error) {
 	return sign.KeyFromSeed(seed)
 }
 
-// openWebhooks makes the node's part in sending events to webhooks.
-func (n *Node) openWebhooks() (*webhooks.Sender, error) {
-	key, err := webhookKey(n.keys.Identity)
+// start begins the node's part in sending events to webhooks.
+func (s *webhookSource) start(identity sign.Key) error {
+	key, err := webhookKey(identity)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	return webhooks.New(webhooks.Config{
-		Cluster: n.cluster, Key: key, Policy: outbound.Policy{Networks: n.cfg.WebhookNetworks}, Log: n.log,
-		Webhooks: n.eachWebhook, Serves: n.servesWebhook, Read: n.readLeaves, Grown: n.feed.grown.wait,
+	s.sender = webhooks.New(webhooks.Config{
+		Cluster: s.cluster, Key: key, Policy: outbound.Policy{Networks: s.cfg.WebhookNetworks}, Log: s.log,
+		Webhooks: s.eachWebhook, Serves: s.servesWebhook, Read: s.readLeaves, Grown: s.core.Grown,
 		Named: func() (named bool, err error) {
-			voters, err := n.committee()
-			if err != nil || !slices.ContainsFunc(voters.Members, func(m machine.Member) bool { return m.Node == n.keys.ID() }) {
+			voters, err := s.core.Committee()
+			if err != nil || !slices.ContainsFunc(voters.Members, func(m machine.Member) bool { return m.Node == s.self }) {
 				return true, err
 			}
-			err = n.store.ViewFinal(func(tx machine.Tx) error {
-				own, _, err := n.fsm.View(tx, webhook.Name)
+			err = s.core.ViewFinal(func(tx machine.Tx) error {
+				own, _, err := s.fsm.View(tx, webhook.Name)
 				if err != nil {
 					return err
 				}
-				was, err := webhook.KeyOf(own, n.keys.ID())
+				was, err := webhook.KeyOf(own, s.self)
 				named = was == key.Public().X()
 				return err
 			})
 			return named, err
 		},
 		Act: func(ctx context.Context, kind string, body any) error {
-			_, err := n.askAttested(ctx, kind, body)
+			_, err := s.core.Act(ctx, kind, body)
 			return err
 		},
-		Leads: func() bool { return n.path.Status().Leader == n.keys.ID() },
-	}), nil
+		Leads: s.core.Leads,
+	})
+	s.life.Run(s.sender.Run)
+	return nil
 }
 
 // keysOfWebhooks is where receivers in any language find the keys with which the voters
 // sign what they deliver: the answer of webhook.keys.
 const keysOfWebhooks = "/.well-known/webhook-keys.json"
 
-func (n *Node) serveWebhookKeys(w http.ResponseWriter, r *http.Request) {
-	ctx, cancel := context.WithTimeout(r.Context(), catchUpTime)
+func (s *webhookSource) serveWebhookKeys(w http.ResponseWriter, r *http.Request) {
+	ctx, cancel := context.WithTimeout(r.Context(), core.CatchUpTime)
 	defer cancel()
 	var text json.RawMessage
-	err := n.attestation.viewAttested(ctx, n.store.ViewFinal, func(tx machine.Tx) (err error) {
-		text, err = n.fsm.Query(tx, string(webhook.QueryKeys), n.keys.ID(), nil)
+	err := s.core.ViewAttested(ctx, func(tx machine.Tx) (err error) {
+		text, err = s.fsm.Query(tx, string(webhook.QueryKeys), s.self, nil)
 		return err
 	})
 	if err != nil { // a newcomer without state
-		httpapi.New(httpapi.Node, n.log).Refuse(w, machine.Refuse(api.CodeNotReady, "use another node", "this node does not know the keys yet"))
+		httpapi.New(httpapi.Node, s.log).Refuse(w,
+			machine.Refuse(api.CodeNotReady, "use another node", "this node does not know the keys yet"))
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
@@ -91,9 +115,9 @@ func (n *Node) serveWebhookKeys(w http.ResponseWriter, r *http.Request) {
 }
 
 // eachWebhook visits the webhooks that are not paused and whose owner is active.
-func (n *Node) eachWebhook(f func(webhook.Webhook) error) error {
-	return n.store.ViewFinal(func(tx machine.Tx) error {
-		own, ctx, err := n.fsm.View(tx, webhook.Name)
+func (s *webhookSource) eachWebhook(f func(webhook.Webhook) error) error {
+	return s.core.ViewFinal(func(tx machine.Tx) error {
+		own, ctx, err := s.fsm.View(tx, webhook.Name)
 		if errors.Is(err, fsm.ErrNoGenesis) {
 			return nil // a newcomer
 		}
@@ -115,9 +139,9 @@ func isServed(world machine.World, w webhook.Webhook) (bool, error) {
 }
 
 // servesWebhook reports whether eachWebhook would visit a webhook now.
-func (n *Node) servesWebhook(id string) (served bool) {
-	err := n.store.ViewFinal(func(tx machine.Tx) error {
-		own, ctx, err := n.fsm.View(tx, webhook.Name)
+func (s *webhookSource) servesWebhook(id string) (served bool) {
+	err := s.core.ViewFinal(func(tx machine.Tx) error {
+		own, ctx, err := s.fsm.View(tx, webhook.Name)
 		if err != nil {
 			return err
 		}
@@ -133,62 +157,20 @@ func (n *Node) servesWebhook(id string) (served bool) {
 // readLeaves visits the attested log behind a leaf. An entry's own leaf has no type, nor has what is archived,
 // erased or only for the timeline.
 // No webhook gets revocable events: a reset replaces the leader that would have to say so.
-func (n *Node) readLeaves(after uint64, f func(webhooks.Leaf) (bool, error)) error {
-	attested := n.feed.attested()
-	return n.store.ViewFinal(func(tx machine.Tx) error {
-		return fsm.Records(tx, after+1, func(r fsm.Record) (bool, error) {
-			l := webhooks.Leaf{Record: recordOf(r), MayRead: func(who string) (bool, error) { return n.fsm.MayRead(tx, who, r) }}
-			if r.Index < attested {
-				l.Finality = api.Attested
-			} else if !n.cfg.Unsigned {
-				return false, nil
-			}
-			if _, gap := r.Gap(); gap || r.Type == fsm.EntryRecord || activity.Quiet(r.Type) {
-				l.Type = ""
-				return f(l)
-			}
-			var err error
-			if l.Hash, err = fsm.LeafHash(tx, r.Index); err != nil {
-				return false, err
-			}
-			l.Query = func(who, query string, params []byte) ([]byte, error) { return n.fsm.Query(tx, query, who, params) }
-			l.Asks = func(who string) ([]machine.Ask, error) { return n.asks(tx, who) }
-			l.Pulse = func() (*cloudevent.Event, error) { return n.pulse(tx, l.Record) }
+func (s *webhookSource) readLeaves(after uint64, f func(webhooks.Leaf) (bool, error)) error {
+	return s.core.ReadLog(after, func(tx machine.Tx, r fsm.Record, shown api.Record) (bool, error) {
+		l := webhooks.Leaf{Record: shown, MayRead: func(who string) (bool, error) { return s.fsm.MayRead(tx, who, r) }}
+		if _, gap := r.Gap(); gap || r.Type == fsm.EntryRecord || activity.Quiet(r.Type) {
+			l.Type = ""
 			return f(l)
-		})
+		}
+		var err error
+		if l.Hash, err = fsm.LeafHash(tx, r.Index); err != nil {
+			return false, err
+		}
+		l.Query = func(who, query string, params []byte) ([]byte, error) { return s.fsm.Query(tx, query, who, params) }
+		l.Asks = func(who string) ([]machine.Ask, error) { return s.core.AsksIn(tx, who) }
+		l.Pulse = func() (*cloudevent.Event, error) { return s.core.PulseIn(tx, l.Record) }
+		return f(l)
 	})
-}
-
-// recordOf is a record as who may read it sees it.
-func recordOf(r fsm.Record) api.Record {
-	return api.Record{Index: r.Index, Seq: r.Seq, StampMS: r.Stamp, Type: r.Type, Subject: r.Subject, To: r.To, Data: r.Data, Finality: api.Ordered}
-}
-
-// Pulse implements api.Backend.
-func (n *Node) Pulse(rec api.Record) (e *cloudevent.Event, err error) {
-	n = n.current()
-	if pulse.TypeOf(rec.Type) == "" {
-		return nil, nil
-	}
-	view := n.store.ViewFinal
-	if rec.Finality != api.Attested {
-		view = n.store.ViewOrdered
-	}
-	err = view(func(tx machine.Tx) error {
-		e, err = n.pulse(tx, rec)
-		return err
-	})
-	return e, err
-}
-
-func (n *Node) pulse(tx machine.Tx, rec api.Record) (*cloudevent.Event, error) {
-	own, _, err := n.fsm.View(tx, deliberatic.Name)
-	if err != nil {
-		return nil, err
-	}
-	hash, err := fsm.LeafHash(tx, rec.Index)
-	if err != nil {
-		return nil, err
-	}
-	return pulse.Of(own, cloudevent.Leaf{Index: rec.Index, Hash: hash, Stamp: rec.StampMS}, rec.Type, rec.Subject, rec.Data)
 }

@@ -6,6 +6,7 @@
 // It prints one finding a line and exits 1 when there is any. Rules:
 //
 //	tier      every package has a tier, which its directory gives, and imports none above it (tiers.go)
+//	core      the node's core imports no feature, not even through other packages (core.go)
 //	import    a pure package imports neither I/O nor a global random source
 //	clock     a pure package does not ask for the time
 //	goroutine a pure package starts no goroutine and uses no channel
@@ -35,7 +36,12 @@ func main() {
 	if packages.PrintErrors(pkgs) > 0 {
 		os.Exit(2)
 	}
-	findings := Check(pkgs)
+	reached, err := checkCore()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "lint:", err)
+		os.Exit(2)
+	}
+	findings := append(Check(pkgs), reached...)
 	for _, f := range findings {
 		fmt.Println(f)
 	}

@@ -78,7 +78,7 @@ var testedElsewhere = map[string]string{
 	"raft_lost":           "node/embedded TestAVoterRestoredFromItsKeysAloneDoesNotVoteAgain",
 	"contradicted":        "node/embedded TestANodeWhoseLogTheVotersContradict",
 	"removed":             "node/embedded TestAVoterRemovedWhileItWasDownStopsWhenItReturns",
-	"disk_failed":         "node TestTroubleWithTheDiskSaysWhatToDo",
+	"disk_failed":         "node/internal/datadir TestTroubleWithTheDiskSaysWhatToDo",
 	"disk_full":           "node/embedded TestAFullDiskIsNamedAtEveryDoorAndTheOthersGoOn",
 	"fsm_version_unknown": "fsm TestABuildStopsAtAVersionThatItDoesNotSpeak",
 	"migration_failed":    "internal/service/migrate CodeFailed",

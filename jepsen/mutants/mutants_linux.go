@@ -29,9 +29,9 @@ var durability = []mutant{
 			if holder, err := os.ReadFile(file); err == nil && string(holder) != me { return nil, inUse(dir) }
 			os.WriteFile(file, []byte(me), 0o600)`)}},
 	{"frozen-rounds-forgotten", "termination", "frozen-restart", "A node that restarts does not resume frozen rounds.", []edit{
-		before("node/conflict.go", "for _, r := range frozen {", "frozen = nil"),
+		before("node/internal/core/conflict.go", "for _, r := range frozen {", "frozen = nil"),
 		// A node also resumes a round when it replays the freeze, or sees it attested after the restart.
-		before("node/conflict.go", "var e deliberatic.FrozenEvent", "if int64(r.Stamp) < processStartMS { return deliberatic.FrozenRound{}, errors.ErrUnsupported }")}},
+		before("node/internal/core/conflict.go", "var e deliberatic.FrozenEvent", "if int64(r.Stamp) < processStartMS { return deliberatic.FrozenRound{}, errors.ErrUnsupported }")}},
 }
 
 var repetition = []mutant{
@@ -47,11 +47,11 @@ var repetition = []mutant{
 
 var reads = []mutant{
 	{"stale-reads", "linearizable", "isolation", "A node answers reads from its own state without catching up.", []edit{
-		before("node/reads.go", "if !stale {\n\t\tif err := r.catchUp(ctx", "stale = true")}},
+		before("node/internal/core/reads.go", "if !stale {\n\t\tif err := r.catchUp(ctx", "stale = true")}},
 	{"deposed-leader-reads", "linearizable", "pauses", "A node that assumes it is the leader answers reads without confirming that with a majority.", []edit{
-		before("node/catchup.go", "fresh := make(chan error, 1)", "if n.path.Status().Leader == n.keys.ID() { return nil }")}},
+		before("node/internal/core/catchup.go", "fresh := make(chan error, 1)", "if n.path.Status().Leader == n.keys.ID() { return nil }")}},
 	{"stale-verdicts", "agreement-per-round", "isolation", "Rounds are read without catching up, since verdicts never change.", []edit{
-		{"node/backend.go", "stale bool) (out json.RawMessage, err error) {", "$0\nstale = stale || MUTANT && name == string(deliberatic.QueryGet)"}}},
+		{"node/internal/core/state.go", ") (out json.RawMessage, err error) {", "$0\nstale = stale || MUTANT && name == string(deliberatic.QueryGet)"}}},
 	{"stale-coalition-log", "receipts", "isolation", "A Coalition's log is exported without catching up.", []edit{
 		{"node/hosting/export.go", "(*host.Head, uint64, error) {\n\tif err := s.cfg.CatchUp(ctx);", "(*host.Head, uint64, error) {\nif MUTANT {} else if err := s.cfg.CatchUp(ctx);"}}},
 }
@@ -63,7 +63,7 @@ var decisions = []mutant{
 		{"agora/machine_store.go", "if err == nil && r.Resolution != nil", "$0 && !MUTANT"}}},
 	{"unverified-certificate", "certificates", "rounds", "Certificates are not verified, and nodes submit them with f+1 votes.", []edit{
 		{"deliberatic/conflict.go", "digest, cert)", "$0\nif MUTANT { err = nil }"},
-		before("node/conflict.go", "text, err := json.Marshal(cert)", "short := *cert; short.Votes = short.Votes[:2]; cert = &short")}},
+		before("node/internal/core/conflict.go", "text, err := json.Marshal(cert)", "short := *cert; short.Votes = short.Votes[:2]; cert = &short")}},
 	{"verdict-stored-early", "agreement-per-round", "rounds", "A verdict is stored without the evidence root that its event has.", []edit{
 		before("deliberatic/verdict.go", "s.ended = v", `early := *v; early.EvidenceRoot = ""; s.save(key('v', s.round.ID), &early)`)}},
 	{"wall-clock-in-apply", "bounded-recovery", "registers", "A response's event gets its timestamp from each node's own clock.", []edit{
@@ -72,13 +72,13 @@ var decisions = []mutant{
 
 var logs = []mutant{
 	{"stamped-when-sent", "agreement-per-index", "registers", "A stream gives each event the time at which it is sent.", []edit{
-		before("node/stream.go", "rec, err := s.feed.show(tx, s.reader, r)", "r.Stamp = machine.Stamp(wallClockMS())")}},
+		before("node/internal/core/stream.go", "rec, err := s.feed.show(tx, s.reader, r)", "r.Stamp = machine.Stamp(wallClockMS())")}},
 	{"resume-repeats", "queue", "log", "A resumed stream begins with the last event that was delivered.", []edit{
-		before("node/stream.go", "s := &stream{feed: f,", "since = max(since, 1) - 1")}},
+		before("node/internal/core/stream.go", "s := &stream{feed: f,", "since = max(since, 1) - 1")}},
 	{"resume-skips", "queue", "log", "The HTTP handler and the stream both add one to the position at which a reader resumes.", []edit{
 		before("api/events/events.go", "q.since = since", "since++")}},
 	{"chunk-drops-event", "gap-free", "log", "A stream loses the event that fills its buffer.", []edit{
-		before("node/stream.go", "s.pending = append(s.pending, rec)", "if len(s.pending) == feedChunk-1 { return false, err }")}},
+		before("node/internal/core/stream.go", "s.pending = append(s.pending, rec)", "if len(s.pending) == feedChunk-1 { return false, err }")}},
 	{"export-one-short", "receipts", "rounds", "The export of a Coalition's log lacks the last entry.", []edit{
 		before("node/hosting/export.go", "lines := json.NewEncoder(&text)", "head.Size--")}},
 	{"proof-of-unsigned-head", "inclusion", "log", "A proof's path leads to the newest root, not to the signed one.", []edit{
@@ -87,9 +87,9 @@ var logs = []mutant{
 
 var nodes = []mutant{
 	{"candidate-claims-lead", "one-leader", "split", "A candidate reports itself as the leader.", []edit{
-		before("node/status.go", "st.Role, st.Leader, st.Term,", `if raft.Role == "candidate" { raft.Role = "leader" }`)}},
+		before("node/internal/status/status.go", "st.Role, st.Leader, st.Term,", `if raft.Role == "candidate" { raft.Role = "leader" }`)}},
 	{"guilt-off-by-one", "guilt", "equivocation", "An equivocation proof is attributed to the next voter in the list.", []edit{
-		{"node/status.go", "committee.Node(g.Signer()), Proof: &g})", "$0\nif MUTANT { out[len(out)-1].NodeID = committee.Node((g.Signer() + 1) % 4) }"}}},
+		{"node/internal/core/guilt.go", "committee.Node(g.Signer()), Proof: &g})", "$0\nif MUTANT { out[len(out)-1].NodeID = committee.Node((g.Signer() + 1) % 4) }"}}},
 	{"junk-is-fatal", "no-crash", "junk", "An unreadable action in the log is treated as local corruption.", []edit{
 		before("fsm/apply.go", `refusal := machine.Refuse(machine.CodeMalformed, "see the action format"`, "return Answer{}, unpaid, it.err"),
 		before("raftpath/internal/apply/apply.go", "return r.Check != nil ||", "return false")}},
@@ -97,7 +97,7 @@ var nodes = []mutant{
 
 var resets = []mutant{
 	{"ordered-by-default", "nothing-lost", "fork", "A write that names no finality gets its response before it is attested.", []edit{
-		{"node/backend.go", "if n.attestation.wantsAttested(ctx)", "$0 && !MUTANT"}}},
+		{"node/internal/core/submit.go", "if n.attestation.wantsAttested(ctx)", "$0 && !MUTANT"}}},
 	{"no-resets", "progress", "idle-leader", "Voters never stop a leader.", []edit{
 		before("internal/rules/views/reset.go", "return !m.cfg.Passive &&", "return false")}},
 	{"slow-leader-stays", "throughput", "slow-leader", "Voters do not measure how long a leader takes.", []edit{
@@ -129,5 +129,5 @@ var containment = []mutant{
 	{"short-frame-limit", "no-blame", "registers", "A forwarded request of more than 256 bytes counts as an attack.", []edit{
 		before("p2p/frame.go", "switch {\n\tcase kind != frameOK &&", "if s.proto == Forward && s.served { most = 256 }")}},
 	{"stamped-when-answered", "attested-stays", "log", "A response has the time at which it is sent, not that of its entry.", []edit{
-		before("node/backend.go", "return api.Answer{Seq: a.Seq,", "a.Stamp = machine.Stamp(wallClockMS())")}},
+		before("node/internal/core/submit.go", "return api.Answer{Seq: a.Seq,", "a.Stamp = Config{Clock: time.Now}.now()")}},
 }

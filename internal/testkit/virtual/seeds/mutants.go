@@ -101,7 +101,7 @@ var mutants = []mutant{
 	{
 		// A read waits for the leader however long that takes.
 		name: "reads-need-the-leader", breaks: "reads",
-		edits: []edit{{"node/catchup.go", "time.AfterFunc(min(n.cfg.patience(), leaderWait),", "time.AfterFunc(time.Hour,"}},
+		edits: []edit{{"node/internal/core/catchup.go", "time.AfterFunc(min(n.cfg.patience(), leaderWait),", "time.AfterFunc(time.Hour,"}},
 	},
 	{
 		// Any entry ends the wait of an overdue deadline.

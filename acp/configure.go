@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft/quorum"
@@ -80,7 +80,7 @@ func (s *step) configure(b ConfigureBody) (Config, error) {
 	if err != nil {
 		return Config{}, err
 	}
-	writesShared := s.Version < authority.Since || sole || owned > 0 && owned >= quorum.Q(voters)
+	writesShared := s.Version < feature.Authority || sole || owned > 0 && owned >= quorum.Q(voters)
 	changes := len(b.fields()) > 0
 	if err := s.checkParties(b.Responsible); err != nil {
 		return Config{}, err
@@ -92,14 +92,14 @@ func (s *step) configure(b ConfigureBody) (Config, error) {
 			return Config{}, err
 		}
 	}
-	if changes && s.Version >= authority.Since {
+	if changes && s.Version >= feature.Authority {
 		own.update(b, shared)
 		if err := s.saveSettings(prefixOwn+s.Actor, own, own.Clearances); err != nil {
 			return Config{}, err
 		}
 	}
 	c := shared.with(own)
-	if s.Version < authority.Since || sole {
+	if s.Version < feature.Authority || sole {
 		c.Clearances = inForce(replaced(shared.Clearances, own.Clearances))
 	} else {
 		c.Operator, c.Own, c.WritesShared = s.Actor, own.fields(), writesShared
@@ -202,7 +202,7 @@ func (s *step) sharedSettings() (Config, error) {
 	return c, err
 }
 
-// ownSettings is all that an operator has set since [authority.Since], as one body.
+// ownSettings is all that an operator has set since [feature.Authority], as one body.
 func (s *step) ownSettings(operator string) (own ConfigureBody, err error) {
 	_, err = machine.Read(s.Tx, prefixOwn+operator, &own)
 	return own, err

@@ -1,14 +1,14 @@
 package acp
 
-import "github.com/deliberd/deliberd/internal/rules/toolcall"
-
-// lapseSince is the state-machine version from which an escalated tool call expires.
-const lapseSince = 2
+import (
+	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+)
 
 // lapses reports whether a proposal keeps its expiry when it is escalated. A tool call
 // does, because the gate executes nothing that is approved later.
 func (s *step) lapses(p *record) (bool, error) {
-	if s.Version < lapseSince || p.Expires == 0 {
+	if s.Version < feature.EscalatedCallsExpire || p.Expires == 0 {
 		return false, nil
 	}
 	payload, err := s.payload(p.ID)

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
@@ -21,7 +22,7 @@ type cluster struct {
 
 func newCluster(t testing.TB) *cluster {
 	c := &cluster{Bench: newBench(t), keys: map[string]authority.Provenance{}}
-	c.Machine, c.Version = governed{c.Machine, c}, authority.Since
+	c.Machine, c.Version = governed{c.Machine, c}, feature.Authority
 	for id, kind := range map[string]machine.PrincipalKind{"far": machine.Operator, "zed": machine.Agent, "eve": machine.Human, "fay": machine.Human} {
 		c.World.Principals[id] = machine.Principal{ID: id, Kind: kind, Operator: "far", Active: true}
 		if kind != machine.Operator {

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/internal/rules/voiding"
@@ -16,7 +17,7 @@ import (
 // settings of an operator that retires, and voids the open tool calls after a restore or a recovery,
 // or when their author is revoked.
 func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
-	if retired, ok := e.Data.(roster.Retire); ok && ctx.Version >= authority.Since {
+	if retired, ok := e.Data.(roster.Retire); ok && ctx.Version >= feature.Authority {
 		return nil, tx.Delete([]byte(prefixOwn + retired.ID))
 	}
 	if voiding.Triggers(ctx, e) {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
@@ -18,7 +19,7 @@ type settings struct {
 	own    []Clearance // of the operator or the record, sorted
 	party  Party
 	// named says that the operator or the record has chosen the party. Any operator may have
-	// written the shared settings before [authority.Since].
+	// written the shared settings before [feature.Authority].
 	named bool
 
 	operator string            // of the author; empty if only the shared settings apply
@@ -49,11 +50,11 @@ func (s *step) known() *readOnce {
 }
 
 // settingsOf is looked up at each use, so that operators can replace members who have left. A
-// proposal that was opened before [authority.Since] keeps the shared settings until it ends.
+// proposal that was opened before [feature.Authority] keeps the shared settings until it ends.
 func (s *step) settingsOf(p *record) (*settings, error) {
 	key := settingsKey{domain: p.Domain}
 	var claim *authority.Domain
-	if p.Opening != nil || s.Version >= authority.Since && p.Status != Pending && p.Status != Escalated {
+	if p.Opening != nil || s.Version >= feature.Authority && p.Status != Pending && p.Status != Escalated {
 		key.author, key.sealed, key.ruled = p.Author, p.Approval != nil && p.Classification > 0, p.panel() != nil
 		present, err := s.governing(p.Domain)
 		if err != nil {

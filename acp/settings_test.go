@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/acp"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
@@ -53,7 +54,7 @@ func TestOnlyAQuorumWritesTheSharedSettings(t *testing.T) {
 
 func TestASoleOperatorGetsTheSameSettingsInEveryVersion(t *testing.T) {
 	old, upgraded := newBench(t), newBench(t)
-	old.Version, upgraded.Version = authority.Since-1, authority.Since-1
+	old.Version, upgraded.Version = feature.Authority-1, feature.Authority-1
 	for _, body := range []m{
 		{"levels": []string{"a", "b"}, "clearances": []m{{"principal": "A", "level": 1}, {"kind": "human", "level": 1}}},
 		{}, clearing("B", 1), partyOf("hana"), {"clearances": []m{{"principal": "A"}}}, {"levels": []string{}, "responsible": []m{}, "grace_ms": 7},
@@ -61,7 +62,7 @@ func TestASoleOperatorGetsTheSameSettingsInEveryVersion(t *testing.T) {
 		if want, got := old.Must("op", acp.KindConfigure, body), upgraded.Must("op", acp.KindConfigure, body); string(got) != string(want) {
 			t.Errorf("%v:\n got %s\nwant %s", body, got, want)
 		}
-		upgraded.Version = authority.Since
+		upgraded.Version = feature.Authority
 	}
 }
 

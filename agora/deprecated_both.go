@@ -3,6 +3,7 @@ package agora
 import (
 	"encoding/json"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -13,7 +14,7 @@ import (
 // Apply implements machine.Machine.
 func (m Machine) Apply(tx machine.Tx, ctx machine.Ctx, c machine.Call) (any, []machine.Event, error) {
 	answer, events, err := m.Base.Apply(tx, ctx, c)
-	if b, proposed := c.Body.(ProposeBody); proposed && err == nil && ctx.Version >= idsSince {
+	if b, proposed := c.Body.(ProposeBody); proposed && err == nil && ctx.Version >= feature.RoundIDs {
 		answer, err = (&step{&machine.Step{Tx: tx, Ctx: ctx}}).proposedInBothForms(answer.(Result), len(b.Weights) > 0)
 	}
 	return answer, events, err
@@ -25,7 +26,7 @@ func (m Machine) Queries() []machine.Query {
 	for i, q := range queries {
 		queries[i].Run = func(tx machine.Tx, ctx machine.Ctx, reader string, params json.RawMessage) (any, error) {
 			answer, err := q.Run(tx, ctx, reader, params)
-			if err != nil || ctx.Version < idsSince {
+			if err != nil || ctx.Version < feature.RoundIDs {
 				return answer, err
 			}
 			s := &step{&machine.Step{Tx: tx, Ctx: ctx}}

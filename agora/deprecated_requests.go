@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 )
@@ -14,10 +15,10 @@ import (
 var (
 	firstTable = table.Deprecated("agora")
 
-	_ = machine.DeclareAction(firstTable, "propose", speakers, "", (*step).firstPropose, machine.Since(idsSince))
-	_ = machine.DeclareAction(firstTable, "vote", speakers, "", (*step).firstVote, machine.Since(idsSince))
-	_ = machine.DeclareAction(firstTable, "veto", speakers, "", (*step).firstVeto, machine.Since(idsSince))
-	_ = machine.DeclareAction(firstTable, "evaluate", speakers, "", (*step).firstEvaluate, machine.Since(idsSince))
+	_ = machine.DeclareAction(firstTable, "propose", speakers, "", (*step).firstPropose, machine.Since(feature.RoundIDs))
+	_ = machine.DeclareAction(firstTable, "vote", speakers, "", (*step).firstVote, machine.Since(feature.RoundIDs))
+	_ = machine.DeclareAction(firstTable, "veto", speakers, "", (*step).firstVeto, machine.Since(feature.RoundIDs))
+	_ = machine.DeclareAction(firstTable, "evaluate", speakers, "", (*step).firstEvaluate, machine.Since(feature.RoundIDs))
 
 	_ = machine.DeclareQuery(firstTable, "get", "", (*step).firstGet)
 	_ = machine.DeclareQuery(firstTable, "list", "", (*step).firstList)

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
-	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -49,7 +49,7 @@ func (s *step) proposal(id string, b ProposeBody, rule *ruling) (Proposal, error
 	case b.Domain != "":
 		p.Voters, err = s.holders(b)
 	}
-	if err == nil && p.Approvals > 0 && s.Version >= authority.Since {
+	if err == nil && p.Approvals > 0 && s.Version >= feature.Authority {
 		err = s.omitRevoked(&p)
 	}
 	if err != nil {

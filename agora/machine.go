@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
@@ -26,7 +27,8 @@ var (
 	KindVeto     = machine.DeclareAction(table, "veto", speakers, "Veto a round with a reason, regardless of the votes.", (*step).veto, machine.Binding)
 	KindEvaluate = machine.DeclareAction(table, "evaluate", speakers, "Resolve a round if it has been vetoed or has reached its quorum.", (*step).evaluate, machine.Binding)
 
-	KindAcknowledge = machine.DeclareAction(table, "acknowledge", speakers, "Acknowledge another member's emergency, which takes it out of your inbox, and usually out of the other members'.", (*step).acknowledge, machine.Since(authority.Since))
+	KindAcknowledge = machine.DeclareAction(table, "acknowledge", speakers, "Acknowledge another member's emergency, which takes it out of your inbox, and usually out of the other members'.",
+		(*step).acknowledge, machine.Since(feature.Authority))
 )
 
 // The queries.

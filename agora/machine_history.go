@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/listing"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -20,7 +21,7 @@ func (r *record) moment() string {
 
 // indexHistory indexes a new round, and some of the rounds opened under version 1.
 func (s *step) indexHistory(r *record, parties []string) error {
-	if s.Version < idsSince {
+	if s.Version < feature.RoundIDs {
 		return nil
 	}
 	if err := s.markHistory(r, parties); err != nil {

@@ -5,14 +5,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // From state-machine version 2 on, a round's id serves as its name while no other
 // round has that id. An id of data format 1 stays reserved for its round.
 const (
-	idsSince = 2
-
 	allIndexed    = "\xff" // under keyIndexed: sorts after every name
 	indexAtOnce   = 256    // rounds of version 1 that each new round adds to the index
 	maxCandidates = 10     // that a refusal names
@@ -24,7 +23,7 @@ func idOf(name string) string { return name[strings.LastIndexByte(name, '/')+1:]
 // find reads the round that a request names. A name with a slash is never another
 // proposer's later id. It refuses with not_found or ambiguous_id.
 func (s *step) find(name string) (*record, error) {
-	if s.Version < idsSince {
+	if s.Version < feature.RoundIDs {
 		return s.round(name)
 	}
 	if r, err := machine.Load[record](s.Tx, keyRound+name); err != nil || r != nil {
@@ -96,7 +95,7 @@ func (s *step) indexedUpTo() (string, error) {
 // indexIDs indexes a new round by its ids. Version 1 kept no such index, so each
 // new round also adds some of the rounds opened then.
 func (s *step) indexIDs(r *record) error {
-	if s.Version < idsSince {
+	if s.Version < feature.RoundIDs {
 		return nil
 	}
 	names := []string{r.id()}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/listing"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
@@ -248,7 +249,7 @@ func (s *step) ask(principal, id, index string) (machine.Ask, error) {
 	ask.From = r.Proposal.ProposerID
 	ask.Deadline, _ = r.timeout()
 	ask.Call = toolcall.Row(action, r.Proposal.ProposerID, r.Held)
-	if s.Version >= idsSince {
+	if s.Version >= feature.RoundIDs {
 		ask.Context, err = s.contextInBothForms(r, c)
 	}
 	return ask, err

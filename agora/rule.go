@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
@@ -19,7 +20,7 @@ type ruling struct {
 
 // governing is the claim over a new round's domain, or nil. It refuses a requester who has no grant there.
 func (s *step) governing(domain string) (*authority.Domain, error) {
-	if s.Version < authority.Since {
+	if s.Version < feature.Authority {
 		return nil, nil
 	}
 	d, err := authority.Governing(s.Step, domain)

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
@@ -32,7 +33,7 @@ type Judgement struct {
 // JudgePass judges the output of a pass over input, after removing what a model has put
 // around it and a trailing "## HUMAN SUMMARY". A final pass must leave no note (rule 3).
 func (m Markers) JudgePass(input, output string, final bool) Judgement {
-	return rules{markers: m, version: currentRules}.judge(input, output, Turn{Final: final})
+	return rules{markers: m, version: feature.DocumentFormats}.judge(input, output, Turn{Final: final})
 }
 
 func (r rules) judge(input, output string, t Turn) (j Judgement) {
@@ -183,7 +184,7 @@ func (c Choice) String() string {
 // JudgeAdjudication judges an output like a final pass that also must end in an
 // "## ADJUDICATION REPORT" with a [Choice] for each note of input, under that note's marker.
 func (m Markers) JudgeAdjudication(input, output string) Judgement {
-	return rules{markers: m, version: currentRules}.judge(input, output, Turn{Role: Adjudicator})
+	return rules{markers: m, version: feature.DocumentFormats}.judge(input, output, Turn{Role: Adjudicator})
 }
 
 func (r rules) judgeAdjudication(before Scan, input, output string) Judgement {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
@@ -86,8 +87,8 @@ type PassAnswer struct {
 }
 
 func (s *step) start(b StartBody) (Status, error) {
-	if b.Format != "" && s.Version < currentRules {
-		return Status{}, machine.Refuse(machine.CodeMalformed, "leave it out, or upgrade all nodes", "format needs state-machine version %d, and the cluster is at %d", currentRules, s.Version)
+	if b.Format != "" && s.Version < feature.DocumentFormats {
+		return Status{}, machine.Refuse(machine.CodeMalformed, "leave it out, or upgrade all nodes", "format needs state-machine version %d, and the cluster is at %d", feature.DocumentFormats, s.Version)
 	}
 	if taken, err := archive.Taken(s.Tx, keyHeader+s.ID, s.ID); err != nil {
 		return Status{}, err
@@ -107,7 +108,7 @@ func (s *step) start(b StartBody) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
-	if s.Version < currentRules {
+	if s.Version < feature.DocumentFormats {
 		run.Rules = 0
 	}
 	h := &header{TurnMS: cmp.Or(b.TurnMS, DefaultTurnMS), Status: Status{Run: s.ID, Starter: s.Actor, Agents: b.Agents, Passes: b.Passes, Private: b.Private, Authors: []string{}, Rules: run.Rules}}
@@ -139,7 +140,7 @@ func (s *step) pass(b PassBody) (PassAnswer, error) {
 		return PassAnswer{}, err
 	}
 	judged := len(run.Document()) + len(b.Output)
-	if run.Rules >= currentRules {
+	if run.Rules >= feature.DocumentFormats {
 		judged *= 2 // unwrapping reads both texts again
 	}
 	s.Work.Spend(judged / judgedPerMicro)

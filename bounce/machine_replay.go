@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -29,7 +30,7 @@ type Replay struct {
 func NewReplay(start []byte) (*Replay, error) {
 	r, err := NewReplayOf(Status{}, start)
 	if err == nil {
-		r.newer, err = NewReplayOf(Status{Rules: currentRules}, start)
+		r.newer, err = NewReplayOf(Status{Rules: feature.DocumentFormats}, start)
 	}
 	return r, err
 }
@@ -37,7 +38,7 @@ func NewReplay(start []byte) (*Replay, error) {
 // NewReplayOf begins with a run's bounce.start action, under the rules that a status of the
 // run names. [Replay.End] checks that claim. It refuses with wrong_history.
 func NewReplayOf(s Status, start []byte) (*Replay, error) {
-	if s.Rules != 0 && s.Rules != currentRules {
+	if s.Rules != 0 && s.Rules != feature.DocumentFormats {
 		return nil, machine.Refuse(CodeWrongHistory, "use a newer build of deliberd", "the run has the rules %d, which this build does not know", s.Rules)
 	}
 	body, _, hash, err := readSigned(start, KindStart)
@@ -85,7 +86,7 @@ func (r *Replay) pass(action []byte) (PassBody, Result, error) {
 // End checks that the actions so far lead to the status of a bounce.ended event, and
 // applies an abort by a party or a deadline. It refuses with wrong_history.
 func (r *Replay) End(end Status) error {
-	if r.newer != nil && end.Rules == currentRules {
+	if r.newer != nil && end.Rules == feature.DocumentFormats {
 		r.adoptNewer()
 	}
 	if r.Run.Rules != end.Rules {

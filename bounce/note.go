@@ -115,7 +115,7 @@ type Scan struct {
 
 	sections map[string]bool // normalized headings
 	prose    []string        // the lines outside notes, trimmed, without blank ones
-	legacy   bool            // read by the rules before [currentRules]
+	legacy   bool            // read by the rules before [feature.DocumentFormats]
 }
 
 // normalize drops case and punctuation.

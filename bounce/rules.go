@@ -4,6 +4,7 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -25,10 +26,6 @@ func (f Format) Check() error {
 	return nil
 }
 
-// currentRules is the state-machine version that brought formats, and that removes or rejects
-// what a model puts around a document. Runs of earlier versions have the rules 0.
-const currentRules = 2
-
 // rules are all that decides how a text is read and an output is judged.
 type rules struct {
 	markers Markers
@@ -40,17 +37,17 @@ func (r *Run) rules() rules { return rules{r.Config.Markers, r.Config.Format, r.
 
 // Scan finds a document's notes as a run with this configuration does.
 func (c Config) Scan(document string) Scan {
-	return rules{c.Markers, c.Format, currentRules}.scan(document)
+	return rules{c.Markers, c.Format, feature.DocumentFormats}.scan(document)
 }
 
 func (r rules) scan(document string) Scan {
-	return r.markers.scan(document, r.hasCode(document), r.version < currentRules)
+	return r.markers.scan(document, r.hasCode(document), r.version < feature.DocumentFormats)
 }
 
 // hasCode reports whether backticks and tildes mark code in a document. They do not if it is
 // not Markdown, nor if the whole of it is still inside the fence that a model put around it.
 func (r rules) hasCode(document string) bool {
-	return r.version < currentRules || r.format != Text && !underlinesWithTildes(document) && !fencedAsMarkdown(document)
+	return r.version < feature.DocumentFormats || r.format != Text && !underlinesWithTildes(document) && !fencedAsMarkdown(document)
 }
 
 // underlinesWithTildes recognizes reStructuredText and older AsciiDoc: the first tildes that

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -70,7 +71,7 @@ func Start(c Config, document string) (*Run, error) {
 		return nil, err
 	}
 	c.Agents, c.Lenses, c.Markers = slices.Clone(c.Agents), slices.Clone(c.Lenses), slices.Clone(c.Markers)
-	return &Run{Config: c, Conforming: document, Pass: 1, Attempt: 1, Rules: currentRules}, nil
+	return &Run{Config: c, Conforming: document, Pass: 1, Attempt: 1, Rules: feature.DocumentFormats}, nil
 }
 
 // Document is the input of the next turn, and in the end the result. That of a stuck run has its notes.

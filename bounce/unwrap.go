@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 )
@@ -31,7 +32,7 @@ var (
 
 // unwrap returns an output without what a model has put around the document, or why it is unusable.
 func (r rules) unwrap(input, output string) (string, Problem) {
-	if p := unreadable(output); p != "" || r.version < currentRules {
+	if p := unreadable(output); p != "" || r.version < feature.DocumentFormats {
 		return output, p
 	}
 	if strings.ContainsAny(output, controlCharacters) && !strings.ContainsAny(input, controlCharacters) {

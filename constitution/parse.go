@@ -8,6 +8,7 @@ import (
 
 	"gopkg.in/yaml.v3"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
@@ -19,13 +20,7 @@ import (
 // its rules included. Refusals carry line and column, where YAML itself is at
 // fault the line only: malformed, out_of_range, too_large, already_exists,
 // bad_rule, unknown_fact, rule_too_costly, contradiction.
-func Parse(file []byte) (*Constitution, error) { return ParseAt(quorumSince, file) }
-
-// influenceSince is the state-machine version from which a constitution can require an influence.
-const influenceSince = 3
-
-// eloSince is the state-machine version from which a constitution can select the rule for ratings.
-const eloSince = 4
+func Parse(file []byte) (*Constitution, error) { return ParseAt(feature.RoundQuorum, file) }
 
 // ParseAt is [Parse] for a state-machine version: it refuses what later versions have added.
 func ParseAt(version uint64, file []byte) (*Constitution, error) {
@@ -53,13 +48,13 @@ func ParseAt(version uint64, file []byte) (*Constitution, error) {
 		{"amendment", false, later(p.amendment)},
 		{"calibration", false, p.calibration},
 	}
-	if version >= influenceSince {
+	if version >= feature.OneVote {
 		members = append(members, member{"influence", false, p.influence})
 	}
-	if version >= quorumSince {
+	if version >= feature.RoundQuorum {
 		members = append(members, member{"quorum", false, p.quorum}, member{"electorate", false, p.electorate})
 	}
-	if version >= eloSince {
+	if version >= feature.RatingRule {
 		members = append(members, member{"elo", false, p.elo})
 	}
 	if err := object(root, members...); err != nil {

@@ -11,9 +11,6 @@ import (
 	"github.com/deliberd/deliberd/semantics"
 )
 
-// quorumSince is the state-machine version from which a constitution can have a quorum block and an electorate.
-const quorumSince = 4
-
 // The ranges of the quorum block are those of a round's opening.
 const (
 	maxMinimum = 256

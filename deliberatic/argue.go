@@ -1,6 +1,9 @@
 package deliberatic
 
-import "github.com/deliberd/deliberd/machine"
+import (
+	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/machine"
+)
 
 // ArgueBody challenges or supports an earlier argument, position or not.
 type ArgueBody struct {
@@ -82,7 +85,7 @@ func (s *step) mayPredict(body ArgueBody, kind ArgumentKind) error {
 		return err
 	case kind != SupportKind || target.Kind != PositionKind:
 		return machine.Refuse(machine.CodeMalformed, "leave probability out", "only a position, or the support of one, has a probability")
-	case s.round.Rules < sharedRules:
+	case s.round.Rules < feature.SharedWeight:
 		return machine.Refuse(CodeOldRules, "leave probability out", "round %s was opened under state-machine version 1, where supports have no probability", s.round.ID)
 	}
 	return nil

@@ -7,9 +7,6 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
-// askedSince is the state-machine version from which a round's last event has [Asked].
-const askedSince = 4
-
 // maxQuotedQuestion bounds the question that an event repeats, in bytes. Every stream and
 // webhook carries the event, and a question may have 64 KiB.
 const maxQuotedQuestion = 4096

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -94,7 +95,7 @@ func (s *step) adviseUpgrade(r *machine.Refusal) {
 	for _, m := range []struct {
 		name  string
 		since uint64
-	}{{"influence", boundedRules}, {"quorum", quorumRules}, {"electorate", quorumRules}, {"elo", quorumRules}} {
+	}{{"influence", feature.OneVote}, {"quorum", feature.RoundQuorum}, {"electorate", feature.RoundQuorum}, {"elo", feature.RoundQuorum}} {
 		if s.Version < m.since && strings.Contains(r.Message, `no member "`+m.name+`"`) {
 			r.Fix = fmt.Sprintf("leave %s out, or upgrade the cluster to state-machine version %d", m.name, m.since)
 		}

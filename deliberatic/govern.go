@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -124,27 +125,27 @@ func (s *step) uphold(m *Member, answerHash string, facts json.RawMessage) (*Ass
 func (s *step) hold(c *constitution.Constitution, facts json.RawMessage, specialist string) (*constitution.Report, error) {
 	s.Work.Spend(c.Work())
 	report, err := s.round.held(c, facts, specialist)
-	if err != nil || s.state.Version < quorumRules || !c.NamesQuorum() {
+	if err != nil || s.state.Version < feature.RoundQuorum || !c.NamesQuorum() {
 		return report, err
 	}
 	s.Work.Spend(4 * c.Work()) // the boundaries are tried with every quorum
-	if s.round.Rules >= quorumRules {
+	if s.round.Rules >= feature.RoundQuorum {
 		return report, nil
 	}
 	later := *s.round
-	later.Rules = quorumRules
+	later.Rules = feature.RoundQuorum
 	stricter, err := later.held(c, facts, specialist)
 	if err != nil || same(stricter, report) {
 		return report, err
 	}
-	s.round.Rules = quorumRules
+	s.round.Rules = feature.RoundQuorum
 	return stricter, s.save(key('d', s.round.ID), s.round)
 }
 
 // held is what a constitution says of a position with these facts.
 func (r *Round) held(c *constitution.Constitution, facts json.RawMessage, specialist string) (*constitution.Report, error) {
 	subject := constitution.Subject{Position: facts, Task: r.Task, Cluster: r.known(specialist)}
-	if r.Rules >= quorumRules {
+	if r.Rules >= feature.RoundQuorum {
 		subject.Participants = len(r.Participants)
 	}
 	return c.Check(subject)

@@ -3,6 +3,8 @@ package deliberatic
 import (
 	"slices"
 	"strconv"
+
+	"github.com/deliberd/deliberd/internal/base/feature"
 )
 
 // Influence says how the evidence of an author's arguments becomes their weights w.
@@ -47,7 +49,7 @@ func (r *Round) weighted(args []*Argument) ([]*Argument, []float64, error) {
 // a challenge or support with its source's evidence, so it carries nobody else's strength and
 // closes no cycle. The id of a source's nth edge is SOURCE.n; sources maps it back.
 func (r *Round) separateEdges(args []*Argument) (_ []*Argument, sources map[string]string) {
-	if r.Influence != OneVote && (r.Influence != PerAuthor || r.Rules < boundedRules) {
+	if r.Influence != OneVote && (r.Influence != PerAuthor || r.Rules < feature.OneVote) {
 		return args, nil
 	}
 	out, sources := make([]*Argument, 0, len(args)), map[string]string{}
@@ -67,10 +69,10 @@ func (r *Round) separateEdges(args []*Argument) (_ []*Argument, sources map[stri
 // chargeEdges puts a per-author round under version 3 rules when it gets its first
 // cross-reference. Until then both versions give the same result, and earlier releases can verify it.
 func (s *step) chargeEdges() error {
-	if s.state.Version < boundedRules || s.round.Rules >= boundedRules || s.round.Influence != PerAuthor {
+	if s.state.Version < feature.OneVote || s.round.Rules >= feature.OneVote || s.round.Influence != PerAuthor {
 		return nil
 	}
-	s.round.Rules = boundedRules
+	s.round.Rules = feature.OneVote
 	return s.save(key('d', s.round.ID), s.round)
 }
 

@@ -3,6 +3,7 @@ package deliberatic
 import (
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/internal/rules/voiding"
@@ -32,15 +33,16 @@ var (
 	KindWithdraw  = machine.DeclareAction(table, "withdraw", voices, "Withdraw one of your arguments; it remains in the record.", (*step).withdraw)
 	KindEvidence  = machine.DeclareAction(table, "evidence", voices, "Add evidence to one of your arguments.", (*step).addEvidence)
 	KindDone      = machine.DeclareAction(table, "done", voices, "Declare that you have nothing more to add in this phase.", (*step).done)
-	KindDecline   = machine.DeclareAction(table, "decline", voices, "Say why you cannot answer in a round, so that no phase waits for you.", (*step).decline, machine.Since(sharedRules))
-	KindResolve   = machine.DeclareAction(table, "resolve", voices, "End the collecting phase (moderator only).", (*step).resolve, machine.Binding)
-	KindConfirm   = machine.DeclareAction(table, "confirm", voices, "Confirm or reject the proposed winner, or confirm a winner in advance.", (*step).confirm, machine.Binding)
-	KindCertify   = machine.DeclareAction(table, "certify", nodes, "Submit the voters' PBFT certificate for a frozen round.", (*step).certify)
-	KindReview    = machine.DeclareAction(table, "review", people, "Decide an escalated round: choose the winning position, or end it without a verdict.", (*step).review, machine.Binding)
-	KindOutcome   = machine.DeclareAction(table, "outcome", openers, "Report which answer proved correct, to update ratings and calibration.", (*step).learn)
-	KindRatify    = machine.DeclareAction(table, "ratify", rulers, "Ratify a constitution; it takes effect once more than half of the operators have.", (*step).ratify, machine.Binding)
-	KindAmend     = machine.DeclareAction(table, "amend", openers, "Submit a candidate text for an amendment vote opened by vindicated dissents.", (*step).suggest)
-	KindVote      = machine.DeclareAction(table, "vote", rulers, "Vote for one candidate text of an amendment, or for none.", (*step).vote, machine.Binding)
+	KindDecline   = machine.DeclareAction(table, "decline", voices, "Say why you cannot answer in a round, so that no phase waits for you.",
+		(*step).decline, machine.Since(feature.SharedWeight))
+	KindResolve = machine.DeclareAction(table, "resolve", voices, "End the collecting phase (moderator only).", (*step).resolve, machine.Binding)
+	KindConfirm = machine.DeclareAction(table, "confirm", voices, "Confirm or reject the proposed winner, or confirm a winner in advance.", (*step).confirm, machine.Binding)
+	KindCertify = machine.DeclareAction(table, "certify", nodes, "Submit the voters' PBFT certificate for a frozen round.", (*step).certify)
+	KindReview  = machine.DeclareAction(table, "review", people, "Decide an escalated round: choose the winning position, or end it without a verdict.", (*step).review, machine.Binding)
+	KindOutcome = machine.DeclareAction(table, "outcome", openers, "Report which answer proved correct, to update ratings and calibration.", (*step).learn)
+	KindRatify  = machine.DeclareAction(table, "ratify", rulers, "Ratify a constitution; it takes effect once more than half of the operators have.", (*step).ratify, machine.Binding)
+	KindAmend   = machine.DeclareAction(table, "amend", openers, "Submit a candidate text for an amendment vote opened by vindicated dissents.", (*step).suggest)
+	KindVote    = machine.DeclareAction(table, "vote", rulers, "Vote for one candidate text of an amendment, or for none.", (*step).vote, machine.Binding)
 )
 
 // The queries.

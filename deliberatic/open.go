@@ -8,10 +8,10 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
-	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
@@ -93,8 +93,8 @@ func (b OpenBody) round(version uint64) *Round {
 	if b.Tau != nil {
 		r.TauNano = semantics.Nano(*b.Tau)
 	}
-	if version >= sharedRules {
-		r.Rules, r.MinTurnout, r.MinConfirmations, r.ReviewBelow, r.ReviewOverruled = sharedRules, b.MinTurnout, b.MinConfirmations, b.ReviewBelow, b.ReviewOverruled
+	if version >= feature.SharedWeight {
+		r.Rules, r.MinTurnout, r.MinConfirmations, r.ReviewBelow, r.ReviewOverruled = feature.SharedWeight, b.MinTurnout, b.MinConfirmations, b.ReviewBelow, b.ReviewOverruled
 		r.Workspace = b.Workspace
 		if r.Method != TrackRecord {
 			r.setInfluence(cmp.Or(b.Influence, PerAuthor))
@@ -106,7 +106,7 @@ func (b OpenBody) round(version uint64) *Round {
 // setInfluence also sets the rules that the influence needs.
 func (r *Round) setInfluence(influence Influence) {
 	if r.Influence = influence; influence == OneVote {
-		r.Rules = max(r.Rules, boundedRules)
+		r.Rules = max(r.Rules, feature.OneVote)
 	}
 }
 
@@ -131,9 +131,9 @@ type Opened struct {
 
 // openRound freezes the electorate with its ratings and starts collecting.
 func (s *step) openRound(b OpenBody) (Answer, error) {
-	if s.Version < sharedRules && b.needsSharedRules() {
+	if s.Version < feature.SharedWeight && b.needsSharedRules() {
 		return Answer{}, machine.Refuse(CodeOldRules, "upgrade every node, or leave them out",
-			"track-record, influence, min_turnout, min_confirmations and workspace need state-machine version %d, and the cluster is at %d", sharedRules, s.Version)
+			"track-record, influence, min_turnout, min_confirmations and workspace need state-machine version %d, and the cluster is at %d", feature.SharedWeight, s.Version)
 	}
 	r := b.round(s.Version)
 	r.ID, r.Opener, r.OpenedAt = s.ID, s.Actor, s.Now
@@ -182,11 +182,11 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 		return Answer{}, err
 	}
 	s.state.Approval = approval.OfCall(s.Step, r.Task, uint64(TwoThirdsOf(len(r.Participants))))
-	if s.Version >= boundedRules {
+	if s.Version >= feature.OneVote {
 		s.state.Version = s.Version
 	}
 	countsKeys := s.state.Approval != nil || law != nil && (law.Quorum != nil || law.NamesQuorum())
-	if countsKeys && s.Version >= authority.Since {
+	if countsKeys && s.Version >= feature.Authority {
 		s.state.Opening = &Opening{Seq: s.Seq}
 	}
 	if claim, err := s.claim(); err != nil {
@@ -208,7 +208,7 @@ func (s *step) openRound(b OpenBody) (Answer, error) {
 	}
 	s.emit("deliberatic.opened", Opened{Round: r.ID, Title: r.Title, Domain: r.Domain, Workspace: r.Workspace, Opener: r.Opener, Participants: r.IDs(), Rule: r.Rule, Deadline: s.state.Deadline})
 	s.Began(r.Opener)
-	if s.Version >= unusedSince {
+	if s.Version >= feature.UnusedFields {
 		notes = append(notes, b.unused(reviewed || b.doubts() || r.OnRejected == EndHuman)...)
 	}
 	out, err := s.answer("")

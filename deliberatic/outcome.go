@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/reputation"
 )
@@ -109,7 +110,7 @@ type lesson struct {
 
 // score settles the positions and dissents that the report decides, by the round's rules.
 func (t *lesson) score(truth map[string]bool, named []string) error {
-	if t.round.Rules < sharedRules {
+	if t.round.Rules < feature.SharedWeight {
 		if err := t.positions(truth); err != nil {
 			return err
 		}

@@ -3,13 +3,14 @@ package deliberatic
 import (
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // claim has the owners of the domain of the round that is being opened, without its record; nil outside every claim.
 func (s *step) claim() (*authority.Domain, error) {
-	if s.Version < authority.Since {
+	if s.Version < feature.Authority {
 		return nil, nil
 	}
 	return authority.Of(s.World).Owning(s.round.Domain)
@@ -17,7 +18,7 @@ func (s *step) claim() (*authority.Domain, error) {
 
 // governing is [step.claim] with the record.
 func (s *step) governing() (*authority.Domain, error) {
-	if s.Version < authority.Since {
+	if s.Version < feature.Authority {
 		return nil, nil
 	}
 	return authority.Governing(s.Step, s.round.Domain)
@@ -36,7 +37,7 @@ func (s *step) owned(p machine.Principal) error {
 // oversees reports whether the actor is an operator that may step in for these parties of the round.
 // In a round that was opened before state-machine version 4, every operator may.
 func (s *step) oversees(parties ...string) (bool, error) {
-	if s.state.Version >= authority.Since {
+	if s.state.Version >= feature.Authority {
 		return authority.Oversees(s.World, s.Actor, s.round.Domain, s.state.OpenedInClaim, parties...)
 	}
 	p, _, err := s.World.Principal(s.Actor)

@@ -3,6 +3,7 @@ package deliberatic
 import (
 	"encoding/json"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -111,7 +112,7 @@ func (r *Round) allows(hash string) error {
 // enterWithArgument enters a round for an action that adds an argument. The id is checked first,
 // because the other checks would mistake another participant's argument under it for this one.
 func (s *step) enterWithArgument(round string) error {
-	if err := s.enter(round, PhaseCollecting); err != nil || s.Version < spare.Since {
+	if err := s.enter(round, PhaseCollecting); err != nil || s.Version < feature.SpareIDs {
 		return err
 	}
 	return s.checkUnusedID()
@@ -121,7 +122,7 @@ func (s *step) enterWithArgument(round string) error {
 func (s *step) checkUnusedID() error {
 	there, err := s.argument(s.round.ID, s.ID)
 	taken := there != nil
-	if err == nil && !taken && s.Version >= spare.Since {
+	if err == nil && !taken && s.Version >= feature.SpareIDs {
 		taken, err = machine.Has(s.Tx, string(key('x', s.round.ID, s.ID)))
 	}
 	if err != nil || !taken {
@@ -138,7 +139,7 @@ func (s *step) add(m *Member, arg *ArgumentRecord) error {
 	if share := s.round.Share(MaxArguments); m.Arguments >= share {
 		return tooMany("arguments of one participant in this round", share)
 	}
-	if s.Version < spare.Since { // later versions have checked it in enterWithArgument
+	if s.Version < feature.SpareIDs { // later versions have checked it in enterWithArgument
 		if err := s.checkUnusedID(); err != nil {
 			return err
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/deliberd/deliberd/constitution"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
@@ -17,7 +18,7 @@ func (r *Round) underQuorum(q *constitution.Quorum, b OpenBody) error {
 	if q == nil {
 		return nil
 	}
-	r.Quorum, r.Rules = q, quorumRules
+	r.Quorum, r.Rules = q, feature.RoundQuorum
 	r.Rule, r.Minimum = cmp.Or(b.Rule, Rule(q.FastPath)), max(or(b.Minimum, 0), q.Minimum)
 	if b.Tau == nil && b.TauNano == nil {
 		r.TauNano = q.TauNano

@@ -3,6 +3,7 @@ package deliberatic
 import (
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/reputation"
 )
@@ -27,7 +28,7 @@ func ratingKey(agent, domain string) []byte {
 func (r *Round) setElo(rule string) {
 	r.Elo = rule
 	if r.literalElo() {
-		r.Rules = max(r.Rules, quorumRules)
+		r.Rules = max(r.Rules, feature.RoundQuorum)
 	}
 }
 
@@ -35,7 +36,7 @@ func (r *Round) setElo(rule string) {
 func (r *Round) literalElo() bool { return r.Elo == "literal" }
 
 // zeroSum reports whether the round moves points only between its participants: see [stakes].
-func (r *Round) zeroSum() bool { return r.Rules >= sharedRules && !r.literalElo() }
+func (r *Round) zeroSum() bool { return r.Rules >= feature.SharedWeight && !r.literalElo() }
 
 // scales lists the ratings that a round moves: its domain's, if it has one, then the global ones.
 func (s *step) scales() []string { return slices.Compact([]string{s.ratedDomain(), ""}) }

@@ -3,6 +3,7 @@ package deliberatic
 import (
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/semantics"
 )
@@ -62,7 +63,7 @@ func (s *step) mayResolve() (shutOut []string, err error) {
 	} else if low {
 		return nil, machine.Refuse(CodeTooEarly, fixTooEarly, "fewer than %d participants have submitted an argument", s.round.MinTurnout)
 	}
-	if s.state.Version < boundedRules {
+	if s.state.Version < feature.OneVote {
 		return nil, nil
 	}
 	if shutOut, err = s.unheard(); err != nil || len(shutOut) == 0 || s.round.Influence != OneVote {

@@ -1,6 +1,7 @@
 package deliberatic
 
 import (
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -8,13 +9,10 @@ import (
 // These hooks let the state machine archive and erase rounds that have ended.
 func init() { archive.Declare(Name, archive.Hooks{Ends: DecidedEvent, Ended: endedRound}) }
 
-// namedRefusalsSince is the state-machine version from which a refusal that quotes a round also names it.
-const namedRefusalsSince = 4
-
 // quoting marks a refusal whose data hold texts of the round. The state keeps a refusal's data for as long as the
 // action can be repeated, and an erasure finds only those that name its subject.
 func (s *step) quoting(err error) error {
-	if refusal, refused := machine.IsRefusal(err); refused && s.Version >= namedRefusalsSince {
+	if refusal, refused := machine.IsRefusal(err); refused && s.Version >= feature.NamedRefusals {
 		return refusal.With("round", s.round.ID)
 	}
 	return err

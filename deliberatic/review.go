@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -98,7 +98,7 @@ func (s *step) mayReview() error {
 
 // independent refuses a review that the constitution demands, if the opener stands behind it.
 func (s *step) independent(demanded bool) error {
-	if !demanded || s.state.Version < authority.Since {
+	if !demanded || s.state.Version < feature.Authority {
 		return nil
 	}
 	parties, err := s.state.Opening.counting().Parties(s.World, s.Actor, s.KID)

@@ -115,18 +115,6 @@ type Round struct {
 // DefaultWorkspace is the PULSE workspace (§8.1) of a round that names none.
 const DefaultWorkspace = "default"
 
-// sharedRules is the state-machine version that shares an author's weight among its
-// arguments, and that has track records, declines and turnout.
-const sharedRules = 2
-
-// boundedRules is the state-machine version that has [OneVote], charges a cross-reference to
-// its author, and records whom a moderator shuts out.
-const boundedRules = 3
-
-// quorumRules is the state-machine version that has a constitution's quorum block, and in which
-// a boundary that relies on quorum needs three participants and their confirmations.
-const quorumRules = 4
-
 // Participant is one voice of the frozen electorate, with its standing before the round.
 type Participant struct {
 	ID          string                `json:"id"`

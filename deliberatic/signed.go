@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
@@ -63,7 +64,7 @@ type Account struct {
 const CodeNewerRules = "newer_rules"
 
 // latestRules is the highest [Round.Rules] that this build can check.
-const latestRules = quorumRules
+const latestRules = feature.RoundQuorum
 
 // knownRules reads only the version from a round's metadata, whose other fields may be unknown.
 func knownRules(metadata json.RawMessage) error {
@@ -178,17 +179,17 @@ func (a *Account) traceOpening(next Next) error {
 		if a.imposed = b.Influence == "" && r.Influence == PerAuthor && a.Round.Influence == OneVote; a.imposed {
 			r.setInfluence(OneVote)
 		}
-		if r.Influence == PerAuthor && a.Round.Rules == boundedRules { // see chargeEdges
-			r.Rules = boundedRules
+		if r.Influence == PerAuthor && a.Round.Rules == feature.OneVote { // see chargeEdges
+			r.Rules = feature.OneVote
 		}
-		if r.Constitution != nil && a.Round.Rules == quorumRules { // see hold
-			r.Rules = quorumRules
+		if r.Constitution != nil && a.Round.Rules == feature.RoundQuorum { // see hold
+			r.Rules = feature.RoundQuorum
 		}
 		r.setElo(a.Round.Elo) // Uphold compares it with the constitution
 		if r.underQuorum(a.Round.Quorum, b) != nil || len(r.Participants) < r.Minimum {
 			return false
 		}
-		return (r.Rules >= sharedRules || !b.needsSharedRules()) && same(r, &a.Round) && named(b.Participants, a.Round.IDs()) && named(b.Reviewers, a.Round.Reviewers)
+		return (r.Rules >= feature.SharedWeight || !b.needsSharedRules()) && same(r, &a.Round) && named(b.Participants, a.Round.IDs()) && named(b.Reviewers, a.Round.Reviewers)
 	})
 	return err
 }

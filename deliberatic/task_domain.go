@@ -4,13 +4,11 @@ import (
 	"cmp"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/schema"
 )
-
-// taskDomainSince is the state-machine version from which a task's domain counts for reputation (§2.2).
-const taskDomainSince = 4
 
 // ratedDomain is the domain whose reputation the round uses and moves; empty if only the global one.
 // Who takes part, reviews and reports depends on [Round.Domain] alone.
@@ -19,7 +17,7 @@ func (s *step) ratedDomain() string { return cmp.Or(s.round.Domain, s.state.Task
 // adoptTaskDomain lets the task's domain count in a new round that has none of its own, or says why it
 // does not. It refuses nothing, because earlier versions accept any task.
 func (s *step) adoptTaskDomain(participants []string) (notes []string, err error) {
-	if s.Version < taskDomainSince || s.round.Task == nil {
+	if s.Version < feature.TaskDomain || s.round.Task == nil {
 		return nil, nil
 	}
 	s.Work.Spend(len(s.round.Task) / 50)

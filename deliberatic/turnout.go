@@ -3,6 +3,7 @@ package deliberatic
 import (
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -44,7 +45,7 @@ func (s *step) decline(body DeclineBody) (Answer, error) {
 	if err := s.enter(body.Round, append(s.votingPhases(), PhaseCollecting)...); err != nil {
 		return Answer{}, err
 	}
-	if s.round.Rules < sharedRules {
+	if s.round.Rules < feature.SharedWeight {
 		return Answer{}, machine.Refuse(CodeOldRules, "send deliberatic.done instead", "round %s was opened under state-machine version 1, which has no decline", s.round.ID)
 	}
 	m, err := s.member(s.round.ID, s.Actor)
@@ -121,7 +122,7 @@ func (s *step) summarize(v *Verdict) error {
 
 // turnout counts who argued, confirmed, declined and kept silent. It is nil under version 1 rules.
 func (r *Round) turnout(v *Verdict, args []*Argument, declined []Declined, voted []string) *Turnout {
-	if r.Rules < sharedRules {
+	if r.Rules < feature.SharedWeight {
 		return nil
 	}
 	authors := tookPart(args)

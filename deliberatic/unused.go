@@ -1,8 +1,5 @@
 package deliberatic
 
-// unusedSince is the state-machine version from which an opening's result names the fields without effect.
-const unusedSince = 4
-
 // unused has a note for each field of an opening that the round accepts and never reads. Refusing them
 // would break programs that send them. mayReview says whether the round can go to a human.
 func (b OpenBody) unused(mayReview bool) (notes []string) {

@@ -3,6 +3,7 @@ package deliberatic
 import (
 	"encoding/json"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -79,7 +80,7 @@ func (s *step) verdict(round string) (*Verdict, error) {
 }
 
 func (s *step) nameChain(v *Verdict) {
-	if s.Version >= sharedRules {
+	if s.Version >= feature.SharedWeight {
 		v.EvidenceChain = v.EvidenceRoot
 	}
 }
@@ -190,7 +191,7 @@ func (s *step) end(v *Verdict) error {
 	}
 	v.Approval = s.state.Approval
 	s.ended = v.withoutAnswers()
-	if s.Version >= askedSince {
+	if s.Version >= feature.AskedInEvents {
 		if v.Asked, err = s.round.asked(); err != nil {
 			return err
 		}

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/rules/voiding"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -17,7 +17,7 @@ func TestARestoreVoidsAToolCallInEveryPhaseAndItsEvidenceVerifies(t *testing.T) 
 	}{{0.1, 1}, {0.9, 1}, {0.1, 4}} { // a clear round, a close one, and one that too few take part in
 		for phases := range 6 {
 			r := newRig2(t)
-			r.Version = voiding.Since
+			r.Version = feature.Voiding
 			round := r.open(obj{"task": call, "options": []string{"allow", "deny"}, "on_rejected": "human", "min_turnout": tc.turnout})
 			r.position("bob", round, "allow", 0.9)
 			r.position("eve", round, "deny", tc.rival)

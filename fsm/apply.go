@@ -10,6 +10,7 @@ import (
 	"strconv"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
@@ -288,7 +289,7 @@ func (r *run) action(it *prepared) (Answer, payment, error) {
 	if settled || err != nil {
 		return answer, unpaid, err
 	}
-	if r.version >= chargeOnceSince && r.work[h.machine].Over() {
+	if r.version >= feature.ChargeOnce && r.work[h.machine].Over() {
 		return Answer{Refusal: noWorkLeft()}, deferred, nil
 	}
 	if it.paid, err = s.paidBefore(it); err != nil {
@@ -305,7 +306,7 @@ func (r *run) action(it *prepared) (Answer, payment, error) {
 	switch answer, err = r.decide(h, it); {
 	case err != nil:
 		return answer, unpaid, err
-	case charged && answer.passes() && r.version >= chargeOnceSince:
+	case charged && answer.passes() && r.version >= feature.ChargeOnce:
 		return answer, paid, r.keepReceipt(it)
 	case charged, it.paid && !answer.passes(), answer.Refusal == nil: // an invitation pays for a node that joins
 		return answer, paid, nil
@@ -326,7 +327,7 @@ func (r *run) allowance(i int) (work *machine.Work, done func()) {
 	if r.work[i] == nil {
 		r.work[i] = machine.NewWork(actionWork)
 	}
-	if r.version < chargeOnceSince {
+	if r.version < feature.ChargeOnce {
 		return r.work[i], func() {}
 	}
 	own := machine.NewWork(actionWork)
@@ -359,7 +360,7 @@ func (r *run) decide(h handler, it *prepared) (Answer, error) {
 func (r *run) apply(tx *overlay, h handler, it *prepared) (json.RawMessage, error) {
 	it.decode(r.f, h.kind)
 	body, err := it.body, it.bodyErr
-	older := r.version < Version && h.kind.ChangedAfter(r.version) || r.version == 1 && mayHaveOtherDomain(it.action().Body, err)
+	older := r.version < Version && h.kind.ChangedAfter(r.version) || r.version < feature.UnicodeDomains && mayHaveOtherDomain(it.action().Body, err)
 	if older || err != nil && h.kind.Deprecated != nil { // decoding ahead did not know the version
 		body, err = h.kind.DecodeAt(r.version, it.action().Body)
 	}
@@ -455,7 +456,7 @@ func (r *run) reaction(tx *overlay, ctx machine.Ctx, i int, e machine.Event) ([]
 // log records one event.
 func (r *run) log(ctx machine.Ctx, e machine.Event) error {
 	data, err := canon.Marshal(e.Data)
-	if err == nil && ctx.Cause != nil && r.version >= activity.Since {
+	if err == nil && ctx.Cause != nil && r.version >= feature.Activity {
 		data, err = activity.Attribute(e.Type, data, ctx.Cause.Action().Actor)
 	}
 	if err != nil {

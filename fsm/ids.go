@@ -11,7 +11,7 @@ import (
 
 	"github.com/oklog/ulid/v2"
 
-	"github.com/deliberd/deliberd/internal/rules/clock"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -151,7 +151,7 @@ func (r *run) prune(limit int) error {
 	from := idKey(r.tail.oldest, "") // below it the store would step over every deletion that is not on disk yet
 	r.tail.oldest = "\xff"
 	err := tx.Range(from, []byte{nsID + 1}, func(k, kept []byte) (bool, error) {
-		if len(old) == limit || string(k[1:]) >= lowest || r.version >= clock.Since && seqOfKept(kept)+r.f.keptEntries() > r.head.Seq {
+		if len(old) == limit || string(k[1:]) >= lowest || r.version >= feature.ClockReports && seqOfKept(kept)+r.f.keptEntries() > r.head.Seq {
 			r.tail.oldest = string(k[1:])
 			return false, nil
 		}
@@ -166,7 +166,7 @@ func (r *run) prune(limit int) error {
 			return err
 		}
 	}
-	if len(old) > 0 && r.version >= clock.Since {
+	if len(old) > 0 && r.version >= feature.ClockReports {
 		last, err := ulid.Parse(string(old[len(old)-1][1:][:ulid.EncodedSize]))
 		r.head.Forgotten = max(r.head.Forgotten, machine.Stamp(last.Time()))
 		return err

@@ -4,12 +4,9 @@ import (
 	"encoding/hex"
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
-
-// chargeOnceSince is the version from which a signed action is charged at most once, and not at
-// all by an entry that has no work left for it.
-const chargeOnceSince = 4
 
 // payment says who bears the cost of one copy of an action in an entry.
 type payment uint8
@@ -32,7 +29,7 @@ func receiptKey(buffer []byte, it *prepared) []byte {
 
 // paidBefore reports whether an action has a receipt.
 func (s *screen) paidBefore(it *prepared) (bool, error) {
-	if s.version < chargeOnceSince {
+	if s.version < feature.ChargeOnce {
 		return false, nil
 	}
 	receipt, err := s.tx.Get(receiptKey(s.buffer, it))

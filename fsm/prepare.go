@@ -6,6 +6,7 @@ import (
 	"sync"
 	"unicode/utf8"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -85,7 +86,7 @@ func (f *FSM) FindKeys(tx machine.Tx, p *Prepared) error {
 	if err != nil {
 		return err
 	}
-	p.batch = version > 1
+	p.batch = version >= feature.ZIP215
 	for i := range p.items {
 		it := &p.items[i]
 		if it.err != nil {
@@ -193,10 +194,10 @@ func (it *prepared) checkStrictly(f *FSM) {
 
 // checkAt makes the result of the signature check that of a version's rule.
 func (it *prepared) checkAt(f *FSM, version uint64) {
-	if it.rule == unchecked || it.rule == zip215 && version == 1 {
+	if it.rule == unchecked || it.rule == zip215 && version < feature.ZIP215 {
 		it.checkStrictly(f)
 	}
-	if it.rule == strict && it.sigErr != nil && version > 1 {
+	if it.rule == strict && it.sigErr != nil && version >= feature.ZIP215 {
 		it.verified, it.sigErr = it.read.VerifyZIP215(it.key)
 		it.rule = zip215
 	}

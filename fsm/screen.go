@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/roster"
@@ -71,7 +72,7 @@ func (s *screen) permit(a sign.Action) (handler, *machine.Refusal, error) {
 	}
 	refusal, err := s.maySend(a.Actor, h.kind)
 	signed := a.KID != "" // [FSM.Check] also takes an action that is not
-	if refusal == nil && err == nil && signed && s.version >= roster.RevocationSince {
+	if refusal == nil && err == nil && signed && s.version >= feature.Revocation {
 		refusal, err = s.needPrimary(a.Actor, a.KID, h.kind)
 	}
 	if refusal != nil && err == nil && signed {

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
@@ -44,7 +45,7 @@ func (r *run) reserve(a sign.Action, refusal *machine.Refusal) error {
 
 // reservedForAnother refuses an action under a spare id that was offered to somebody else.
 func (s *screen) reservedForAnother(a sign.Action) (*machine.Refusal, error) {
-	if s.version < spare.Since {
+	if s.version < feature.SpareIDs {
 		return nil, nil
 	}
 	raw, err := s.tx.Get(reservationKey(s.buffer, a.ID))

@@ -3,6 +3,7 @@ package fsm
 import (
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -11,10 +12,10 @@ import (
 // voters have agreed on it.
 func (r *run) advance(stamp machine.Stamp) error {
 	at, has := r.f.byName[clock.Name]
-	if r.version >= clock.Since && r.head.Forgotten == 0 {
+	if r.version >= feature.ClockReports && r.head.Forgotten == 0 {
 		r.head.Forgotten = r.forgottenBefore()
 	}
-	if stamp >= r.head.Stamp || r.version < clock.Since || !has {
+	if stamp >= r.head.Stamp || r.version < feature.ClockReports || !has {
 		r.head.Stamp = max(stamp, r.head.Stamp)
 		return nil
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
@@ -144,7 +144,7 @@ func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
 // and two thirds must confirm the winner of a round under any influence.
 func (g *Gate) version(ctx context.Context, r *policy.Rule) (uint64, error) {
 	if r.ACP != nil && !r.ACP.Override {
-		return approval.Since, nil
+		return feature.ApprovalRecords, nil
 	}
 	for try := 1; ; try++ {
 		members, err := client.Query(ctx, g.cfg.Client, membership.QueryMembers, membership.None{})

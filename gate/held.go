@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
@@ -46,7 +47,7 @@ func riskyEffects(call agentcall.Call) (does effects.Set) {
 // takesHeld reports whether the cluster accepts what [call.held] says.
 func (g *Gate) takesHeld(ctx context.Context) bool {
 	members, err := client.Query(ctx, g.cfg.Client, membership.QueryMembers, membership.None{})
-	return err == nil && members.FSMVersion >= approval.HeldSince
+	return err == nil && members.FSMVersion >= feature.HeldProposals
 }
 
 // bodyToSend is a proposal's body, with the field held if the cluster takes that. A round of Deliberatic has none,

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
@@ -42,7 +43,7 @@ func (c *call) match(terms approval.Terms) takeover.Match {
 
 // termsOf is the proposal of a call under an id, and who would decide it.
 func (g *Gate) termsOf(c *call, id string) (proposal, approval.Terms, error) {
-	want, err := g.proposalOf(c, approval.Since, id)
+	want, err := g.proposalOf(c, feature.StandingApprovals, id)
 	_, terms, _ := approval.Split(want.kind, want.body) // the cluster refuses what is no tool call
 	return want, terms, err
 }

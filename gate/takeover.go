@@ -8,7 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -75,7 +75,7 @@ func outlast(parent context.Context) (context.Context, context.CancelFunc) {
 
 // holdKey is the same at every state-machine version, so that a call outlasts an upgrade.
 func (g *Gate) holdKey(c *call) (string, error) {
-	unnamed, err := g.proposalOf(c, takeover.Since, "")
+	unnamed, err := g.proposalOf(c, feature.Takeover, "")
 	if err != nil {
 		return "", err
 	}
@@ -98,7 +98,7 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 	}
 	switch code := client.CodeOf(err); {
 	case code == machine.CodeUnknownKind || code == "method_not_found":
-		return h, 0, machine.Refuse(CodeNoTakeover, "run this build on every node, which raises the version, or remove takeover from the policy", "takeover needs state-machine version %d, and the cluster has an older one", takeover.Since)
+		return h, 0, machine.Refuse(CodeNoTakeover, "run this build on every node, which raises the version, or remove takeover from the policy", "takeover needs state-machine version %d, and the cluster has an older one", feature.Takeover)
 	case err != nil:
 		return h, 0, err
 	case h.State == takeover.Void:
@@ -160,7 +160,7 @@ func (g *Gate) adoptRival(ctx context.Context, c *call, version uint64, h takeov
 // wouldPropose reports whether a held proposal is the one for this call, at whichever
 // state-machine version the earlier attempt saw.
 func (g *Gate) wouldPropose(c *call, h takeover.Hold) bool {
-	return slices.ContainsFunc([]uint64{approval.Since, takeover.Since}, func(version uint64) bool {
+	return slices.ContainsFunc([]uint64{feature.ApprovalRecords, feature.Takeover}, func(version uint64) bool {
 		sent, err := g.proposalOf(c, version, h.Call)
 		return err == nil && h.Proposal == h.HashOf(sent.kind, sent.body)
 	})

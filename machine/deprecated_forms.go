@@ -4,6 +4,8 @@ import (
 	"bytes"
 	"encoding/json"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/feature"
 )
 
 // Deprecated makes the table of the forms that an earlier release gave t's actions and
@@ -22,7 +24,7 @@ func (t *Table[S]) Deprecated(name string) *Table[S] {
 // may be in the deprecated form, from that form's version on. Version 1 has only ASCII domains.
 func (k Kind) DecodeAt(version uint64, body json.RawMessage) (any, error) {
 	decoded, err := k.Decode(body)
-	if version == 1 && k.schemaAt != nil || k.ChangedAfter(version) {
+	if version == feature.UnicodeDomains-1 && k.schemaAt != nil || k.ChangedAfter(version) {
 		if v := k.schemaAt(version).Check(body); v != nil {
 			if err == nil {
 				v.Fix += "; or upgrade all nodes, since a later state-machine version accepts this"

@@ -1,11 +1,14 @@
 package membership
 
-import "slices"
+import (
+	"slices"
 
-// backersSince is the state-machine version from which an operator withdraws only its own part in a
-// change that others have asked for too. Otherwise it could propose any change first, even its own
-// expulsion, let the others' proposals count towards that, and withdraw it before the last.
-const backersSince = 4
+	"github.com/deliberd/deliberd/internal/base/feature"
+)
+
+// From [feature.Backers] on, an operator withdraws only its own part in a change that others have asked for too.
+// Otherwise it could propose any change first, even its own expulsion, let the others' proposals count towards
+// that, and withdraw it before the last.
 
 // proposedBy reports whether an operator has proposed a declared change, first or later.
 func (c *changeRecord) proposedBy(id string) bool {
@@ -15,7 +18,7 @@ func (c *changeRecord) proposedBy(id string) bool {
 // back notes that the actor has proposed a pending change too. Beyond its limit of proposals it
 // only approves.
 func (s *step) back(c *changeRecord) error {
-	if s.Version < backersSince || c.proposedBy(s.Actor) {
+	if s.Version < feature.Backers || c.proposedBy(s.Actor) {
 		return nil
 	}
 	own, err := s.pendingWhere(func(other *changeRecord) bool { return other.proposedBy(s.Actor) })
@@ -44,7 +47,7 @@ func (s *step) abandon(c *changeRecord, id string) (remains bool, err error) {
 func (s *step) heirs(c *changeRecord, id string) ([]string, error) {
 	leaves := func(other string) bool { return other == id }
 	proposers := slices.DeleteFunc(append([]string{c.By}, c.Backers...), leaves)
-	if len(proposers) > 0 || s.Version < backersSince {
+	if len(proposers) > 0 || s.Version < feature.Backers {
 		return proposers, nil
 	}
 	if against, err := s.against(c, id); err != nil || !against {

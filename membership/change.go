@@ -5,11 +5,9 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
-
-// changesSince is the state-machine version that introduced [declareChange].
-const changesSince = 2
 
 // maxProposals bounds the pending changes that one operator has proposed.
 const maxProposals = 16
@@ -19,7 +17,7 @@ const CodeTooManyChanges = "too_many_changes"
 
 // KindCancel withdraws a change that waits for approvals.
 var KindCancel = machine.DeclareAction(table, "cancel", operators, "Withdraw a pending change that you proposed, or that needs your consent.",
-	(*step).cancel, machine.Binding, machine.Since(changesSince))
+	(*step).cancel, machine.Binding, machine.Since(feature.ApprovedChanges))
 
 // Proposal is the result of an action that proposes a change, and the data of
 // membership.change_proposed.
@@ -39,7 +37,7 @@ type Cancel struct {
 // rule is one kind of change that needs approval. B is the body of the action that
 // proposes it. Only event and subject are required.
 type rule[B any] struct {
-	// since is the state-machine version that introduced the change, if later than changesSince.
+	// since is the state-machine version that introduced the change, if later than feature.ApprovedChanges.
 	since uint64
 	// event is the type of the event that logs the change once it is made. Its data is the B.
 	event string
@@ -81,7 +79,7 @@ func declareChange[B any](verb, summary string, r rule[B]) machine.ActionOf[B, P
 			c.Consents = r.consents(b)
 		}
 		return s.propose(c)
-	}, machine.Binding, machine.Since(max(changesSince, r.since)))
+	}, machine.Binding, machine.Since(max(feature.ApprovedChanges, r.since)))
 }
 
 func (r rule[B]) allows(s *step, c *changeRecord) error {

@@ -7,6 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/succession"
@@ -87,7 +88,7 @@ func (g Genesis) Validate() error {
 	records := 0
 	for _, id := range slices.Sorted(maps.Keys(g.Succession)) {
 		records += len(g.Succession[id].Records)
-		if !operators[id] || len(g.Restores) == 0 || g.FSMVersion() < succession.Since || records > succession.MaxRecords {
+		if !operators[id] || len(g.Restores) == 0 || g.FSMVersion() < feature.Succession || records > succession.MaxRecords {
 			return badGenesis("succession of %q: it needs a founding operator, a restore, a nonce of state-machine version 3 or later, and at most 1000 records in all", id)
 		}
 	}

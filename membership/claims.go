@@ -2,18 +2,17 @@ package membership
 
 import (
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// claimsSince is the state-machine version from which nobody can take another's key or change id by
-// naming it first, as a leader could, which sees every action before it is ordered.
+// From [feature.KeyProofs] on, nobody can take another's key or change id by naming it first, as a leader could,
+// which sees every action before it is ordered.
 //
-// A key is then reserved only by a proof that it is held, or with a quorum's approval. The keys of
-// an invitation and an observer's PBFT and attestation keys need neither, so they reserve nothing.
-// They never sign for a voter.
-const claimsSince = 4
+// A key is then reserved only by a proof that it is held, or with a quorum's approval. The keys of an invitation
+// and an observer's PBFT and attestation keys need neither, so they reserve nothing. They never sign for a voter.
 
 // Prove adds the proof that the node holds key, which becomes its AttestKey. Versions before 4 refuse
 // a body with a proof.
@@ -40,7 +39,7 @@ func (b Announce) proof(key sign.PublicKey, genesis, node string) machine.Signat
 
 // checkHeld refuses a new attestation key without the proof that the node holds it.
 func (s *step) checkHeld(n *Node, b Announce) error {
-	if s.Version < claimsSince || b.AttestKey == "" || b.AttestKey == n.AttestKey {
+	if s.Version < feature.KeyProofs || b.AttestKey == "" || b.AttestKey == n.AttestKey {
 		return nil
 	}
 	key, err := goodKey("attest_key", b.AttestKey)
@@ -93,7 +92,7 @@ func (s *step) claimInvitationKey(key sign.PublicKey, b Invite) error {
 	if taken, err := s.keyTaken(key); err != nil || taken {
 		return orInUse(err, key.X())
 	}
-	if s.Version < claimsSince {
+	if s.Version < feature.KeyProofs {
 		return s.takeKey(key)
 	}
 	if b.Proof != "" {
@@ -115,7 +114,7 @@ func (s *step) claimInvitationKey(key sign.PublicKey, b Invite) error {
 
 // admitJoined saves a node that has joined, and takes the keys that it may reserve.
 func (s *step) admitJoined(n *Node, identity sign.PublicKey) error {
-	if s.Version < claimsSince || n.Role != RoleObserver {
+	if s.Version < feature.KeyProofs || n.Role != RoleObserver {
 		return s.admit(n)
 	}
 	if err := s.takeKey(identity); err != nil {
@@ -129,7 +128,7 @@ func (s *step) admitJoined(n *Node, identity sign.PublicKey) error {
 // from the action's without a second signature.
 func (s *step) newChangeID() (string, error) {
 	id := s.ID
-	if s.Version < claimsSince {
+	if s.Version < feature.KeyProofs {
 		return id, nil
 	}
 	used, err := machine.Has(s.tx, prefixChangeID+id)

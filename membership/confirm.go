@@ -4,18 +4,17 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// confirmSince is the state-machine version from which a node counts as an operator's only if that
-// operator has signed for its key: in a genesis, by making the invitation whose key has signed the
-// node's, or with [KindConfirm].
-const confirmSince = 4
+// From [feature.ConfirmedNodes] on, a node counts as an operator's only if that operator has signed for its key: in
+// a genesis, by making the invitation whose key has signed the node's, or with [KindConfirm].
 
 // KindConfirm is how an operator signs the key of a node that another operator has invited for it.
 var KindConfirm = machine.DeclareAction(table, "confirm", operators, "Confirm that a node which another operator invited for you is yours.",
-	(*step).confirm, machine.Binding, machine.Since(confirmSince))
+	(*step).confirm, machine.Binding, machine.Since(feature.ConfirmedNodes))
 
 // Confirm is the body of membership.confirm. [NewConfirm] makes one. It takes the node's private key,
 // so an operator cannot confirm an id that it has only read in a list.
@@ -97,7 +96,7 @@ func (i *invitationRecord) unconfirmed() bool {
 // unconfirmedInvitations has the invitations of the unconfirmed nodes, by node, removed ones too.
 func (s state) unconfirmedInvitations() (map[string]*invitationRecord, error) {
 	found := map[string]*invitationRecord{}
-	if version, err := s.uint(keyVersion); err != nil || version < confirmSince {
+	if version, err := s.uint(keyVersion); err != nil || version < feature.ConfirmedNodes {
 		return found, err
 	}
 	err := machine.EachRecord(s.tx, prefixInvitation, "", func(_ string, i *invitationRecord) (bool, error) {

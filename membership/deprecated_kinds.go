@@ -1,6 +1,9 @@
 package membership
 
-import "github.com/deliberd/deliberd/machine"
+import (
+	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/machine"
+)
 
 // The first release called this machine "cluster". A kind's name is signed, so
 // the state machine itself must know the former names. Bodies, answers and
@@ -8,9 +11,9 @@ import "github.com/deliberd/deliberd/machine"
 var (
 	clusterTable = table.Deprecated("cluster")
 
-	_              = machine.DeclareAction(clusterTable, "invite", operators, "Use membership.invite.", (*step).invite, machine.Binding, machine.Since(2))
-	clusterApprove = machine.DeclareAction(clusterTable, "approve", operators, "Use membership.approve.", (*step).approve, machine.Binding, machine.Since(2))
-	clusterRemove  = machine.DeclareAction(clusterTable, "remove", operators, "Use membership.remove.", (*step).remove, machine.Binding, machine.Since(2))
+	_              = machine.DeclareAction(clusterTable, "invite", operators, "Use membership.invite.", (*step).invite, machine.Binding, machine.Since(feature.ClusterAliases))
+	clusterApprove = machine.DeclareAction(clusterTable, "approve", operators, "Use membership.approve.", (*step).approve, machine.Binding, machine.Since(feature.ClusterAliases))
+	clusterRemove  = machine.DeclareAction(clusterTable, "remove", operators, "Use membership.remove.", (*step).remove, machine.Binding, machine.Since(feature.ClusterAliases))
 
 	_ = machine.DeclareQuery(clusterTable, "members", "Use membership.members.", (*step).listMembers)
 	_ = machine.DeclareQuery(clusterTable, "genesis", "Use membership.genesis.", (*step).showGenesis)

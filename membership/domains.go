@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -16,7 +17,7 @@ const changeClaim = "claim"
 
 // KindClaim proposes that some operators own a domain. The registry stores the claim.
 var KindClaim = declareChange(changeClaim, "Claim a domain for its owners; may need other operators' approval.", rule[DomainClaim]{
-	since:    authority.Since,
+	since:    feature.Authority,
 	event:    "membership.claimed",
 	subject:  func(b DomainClaim) string { return b.Pattern },
 	consents: func(b DomainClaim) []string { return b.Owners },
@@ -71,11 +72,11 @@ func (s *step) ownershipNotes(operator, successor string) ([]string, error) {
 	return []string{note, "unless " + operator + " approves this, verifiers treat it as a reset of those records that pins do not guard"}, nil
 }
 
-// upgradeNotes says what stops counting when a cluster of several operators reaches [authority.Since].
+// upgradeNotes says what stops counting when a cluster of several operators reaches [feature.Authority].
 func (s *step) upgradeNotes(operators int, version string) ([]string, error) {
 	claims := authority.ClaimsOf(s.World)
 	target, _ := strconv.ParseUint(version, 10, 64) // what is no version crosses none
-	if claims == nil || operators < 2 || s.Version >= authority.Since || target < authority.Since {
+	if claims == nil || operators < 2 || s.Version >= feature.Authority || target < feature.Authority {
 		return nil, nil
 	}
 	notes, err := claims.PreviewUpgrade()

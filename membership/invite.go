@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -136,7 +137,7 @@ func (s *step) uninvite(b Uninvite) (InvitationView, error) {
 		return InvitationView{}, err
 	case s.Actor != i.By && s.Actor != i.Operator:
 		fix := "ask " + i.By
-		if s.Version >= observersSince {
+		if s.Version >= feature.ApprovedObservers {
 			fix += ", or have a quorum withdraw it: `deliberd invite withdraw --propose`"
 		}
 		return InvitationView{}, machine.Refuse(machine.CodeNotAuthorized, fix, "%s has invited, and %s would answer for the node", i.By, i.Operator)

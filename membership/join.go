@@ -3,6 +3,7 @@ package membership
 import (
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -83,7 +84,7 @@ func (s *step) join(b Join) (Joined, error) {
 		return Joined{}, err
 	}
 	data := Joined{Node: n.Node, Role: n.Role, Operator: n.Operator, Invitation: i.Key, Addrs: n.Addrs}
-	if s.Version >= confirmSince && i.unconfirmed() {
+	if s.Version >= feature.ConfirmedNodes && i.unconfirmed() {
 		data.InvitedBy = i.By
 	}
 	s.Emit("membership.joined", n.Node, data)
@@ -215,17 +216,17 @@ func (s *step) openEpoch(e *epochRecord) (data VotersChanged, err error) {
 		return data, err
 	}
 	e.Seq, e.Since = s.Seq, s.Now
-	if s.Version >= unsignedSince {
+	if s.Version >= feature.UnsignedRemovals {
 		e.Version = s.Version
 	}
 	n := len(e.Voters)
 	data = VotersChanged{Epoch: e.Epoch, N: n, F: Faults(n), Quorum: Quorum(n), Voters: e.Voters}
-	if s.Version >= changesSince {
+	if s.Version >= feature.ApprovedChanges {
 		if data.Operators, err = s.operatorKeys(); err != nil {
 			return data, err
 		}
 	}
-	if s.Version >= confirmSince {
+	if s.Version >= feature.ConfirmedNodes {
 		if data.Unconfirmed, err = s.unconfirmedAmong(e.Voters); err != nil {
 			return data, err
 		}

@@ -3,12 +3,12 @@ package membership
 import (
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// observersSince is the state-machine version from which a quorum decides who holds the cluster's
-// data: it approves the observers of operators without a voter, and can end any observer or invitation.
-const observersSince = 4
+// From [feature.ApprovedObservers] on, a quorum decides who holds the cluster's data: it approves the observers of
+// operators without a voter, and can end any observer or invitation.
 
 // maxGuests bounds an operator's unused invitations, observers and joining nodes together, and so
 // the work of the change that retires it.
@@ -21,7 +21,7 @@ const changeRevokeInvitation = "revoke_invitation"
 
 // KindRevokeInvitation lets a quorum withdraw an invitation without its inviter.
 var KindRevokeInvitation = declareChange(changeRevokeInvitation, "Withdraw another operator's unused invitation; may need other operators' approval.", rule[Uninvite]{
-	since:   observersSince,
+	since:   feature.ApprovedObservers,
 	event:   "membership.invitation_revoked",
 	subject: func(b Uninvite) string { return b.Key },
 	check:   (*step).checkRevokeInvitation,
@@ -50,7 +50,7 @@ func (s *step) revokeInvitation(b Uninvite) error {
 // needsApproval reports whether an invitation is a change that a quorum must approve. An operator
 // with a voter holds all data already, so its observers need none.
 func (s *step) needsApproval(i *invitationRecord) (bool, error) {
-	if i.Role == RoleVoter || s.Version < observersSince {
+	if i.Role == RoleVoter || s.Version < feature.ApprovedObservers {
 		return i.Role == RoleVoter, nil
 	}
 	e, err := s.current()
@@ -65,7 +65,7 @@ func ownsOneOf(operator string, voters []Voter) bool {
 // next voters any more. They could otherwise lay in a stock before their last voter is removed.
 func (s *step) withdrawUnapproved(next []Voter) error {
 	e, err := s.current()
-	if err != nil || s.Version < observersSince {
+	if err != nil || s.Version < feature.ApprovedObservers {
 		return err
 	}
 	return s.withdrawInvitations(func(i *invitationRecord) bool {
@@ -75,7 +75,7 @@ func (s *step) withdrawUnapproved(next []Voter) error {
 
 // checkGuests refuses an invitation beyond the actor's [maxGuests].
 func (s *step) checkGuests() error {
-	if s.Version < observersSince {
+	if s.Version < feature.ApprovedObservers {
 		return nil
 	}
 	unused, err := s.invitations(func(i *invitationRecord) bool { return i.unused() && i.By == s.Actor })

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -49,7 +50,7 @@ func (s *step) preview(p PreviewParams) (Effect, error) {
 	notes, err := s.alter(all, c)
 	e.After = all.balance()
 	e.Notes = append(e.shifts(), notes...)
-	if s.Version >= outagesSince {
+	if s.Version >= feature.OutageNotes {
 		e.Notes = append(e.Notes, e.outages()...)
 	}
 	return e, err
@@ -75,7 +76,7 @@ func (s *step) previewed(p PreviewParams) (*changeRecord, error) {
 	case c.What == "" || c.What == changeInvite || c.Subject == "":
 		return nil, machine.Refuse(machine.CodeMalformed, "give change; or what with subject; or, for invite, what with operator", "no change is named")
 	case c.What == changeRetire:
-		b := RetireOperator{ID: c.Subject, Successor: c.Operator, Expel: p.Expel && s.Version >= expelSince}
+		b := RetireOperator{ID: c.Subject, Successor: c.Operator, Expel: p.Expel && s.Version >= feature.Expulsion}
 		losers, err := s.losers(b)
 		if err != nil {
 			return nil, err
@@ -117,7 +118,7 @@ func (s *step) alter(all *shares, c *changeRecord) (notes []string, err error) {
 		return s.claimNotes(c)
 	case changeAdd:
 		all.owned[c.Subject] += 0
-		if s.Version >= observersSince {
+		if s.Version >= feature.ApprovedObservers {
 			return []string{c.Subject + " can then register agents, and vote on constitutions and quotas"}, nil
 		}
 		return []string{c.Subject + " can then register agents, add observers that read all data, and vote on constitutions and quotas"}, nil
@@ -142,7 +143,7 @@ func (s *step) alterByInvitation(all *shares, c *changeRecord) ([]string, error)
 	}
 	all.owned[c.Operator]++
 	notes, err := s.moreVoters(maps.Clone(all.owned), c)
-	if s.Version >= confirmSince && i.By != c.Operator {
+	if s.Version >= feature.ConfirmedNodes && i.By != c.Operator {
 		all.unconfirmed = append(all.unconfirmed, Unconfirmed{Operator: c.Operator, InvitedBy: i.By})
 		notes = append(notes, fmt.Sprintf("%s knows the invitation's secret, so the voter counts as run by %[1]s until %s confirms it", i.By, c.Operator))
 	}
@@ -194,7 +195,7 @@ func (s *step) alterByRetirement(all *shares, c *changeRecord) (notes []string, 
 // confirmationNotes names the members that an upgrade to a version would show as unconfirmed.
 func (s *step) confirmationNotes(version string) (notes []string, err error) {
 	target, _ := strconv.ParseUint(version, 10, 64) // what is no version crosses none
-	if s.Version >= confirmSince || target < confirmSince {
+	if s.Version >= feature.ConfirmedNodes || target < feature.ConfirmedNodes {
 		return nil, nil
 	}
 	invitations, err := s.invitations((*invitationRecord).unconfirmed)
@@ -252,9 +253,6 @@ func (e Effect) shifts() []string {
 	}
 	return out
 }
-
-// outagesSince is the state-machine version from which a preview has the note of [Effect.outages].
-const outagesSince = 4
 
 // outages warns of a change after which fewer voters may be down.
 func (e Effect) outages() []string {

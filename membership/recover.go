@@ -8,6 +8,7 @@ import (
 	"sort"
 
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/recovery"
 	"github.com/deliberd/deliberd/machine"
@@ -18,7 +19,7 @@ import (
 const RecoveredEvent = "membership.recovered"
 
 var _ = machine.DeclareAction(table, "recover", nodes, "Continue after the loss of a quorum. Applied by deliberd recover; it cannot be submitted.",
-	(*step).recover, machine.Strangers, machine.Since(2))
+	(*step).recover, machine.Strangers, machine.Since(feature.Recovery))
 
 // Recovered describes an epoch that was opened by the survivors of the one before,
 // without a quorum.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -67,7 +68,7 @@ func (s *step) remove(b Remove) (RemoveAnswer, error) {
 	case n.Role != RoleVoter && n.Operator == s.Actor:
 		answer := RemoveAnswer{Node: n.Node, Change: s.ID, Done: true}
 		return answer, s.removeNode(n.Node, s.ID)
-	case n.Role == RoleObserver && s.Version < observersSince:
+	case n.Role == RoleObserver && s.Version < feature.ApprovedObservers:
 		return RemoveAnswer{}, machine.Refuse(machine.CodeNotAuthorized, "have "+n.Operator+" remove it", "an observer is removed by the operator who answers for it")
 	}
 	return s.proposeRemoval(n, b.Unsigned)

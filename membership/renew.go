@@ -3,18 +3,16 @@ package membership
 import (
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
-
-// renewSince is the state-machine version that introduced [KindRenew].
-const renewSince = 3
 
 const changeRenew changeWhat = "renew"
 
 // KindRenew begins an epoch with the same voters. It needs approval, because a new epoch
 // also changes the leader and restarts contested rounds.
 var KindRenew = declareChange(string(changeRenew), "Let a voter sign again with a new attestation key; may need other operators' approval.", rule[Renew]{
-	since:   renewSince,
+	since:   feature.Renewal,
 	event:   "membership.renewed",
 	subject: func(b Renew) string { return b.Node },
 	check:   (*step).checkRenew,

@@ -3,6 +3,7 @@ package membership
 import (
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -10,7 +11,7 @@ import (
 // their inviters'. The upgrade cannot do that itself: earlier builds apply its entry too, and nobody
 // has checked then that enough voters sign. A voter sends it while [NeedsRestating] holds, so once.
 var KindRestate = machine.DeclareAction(table, "restate", nodes, "Begin an epoch that names the unconfirmed voters; a voter sends it after the upgrade to version 4.",
-	(*step).restate, machine.Since(confirmSince))
+	(*step).restate, machine.Since(feature.ConfirmedNodes))
 
 // NeedsRestating reports whether a voter is unconfirmed, and the proofs of this epoch do not say so.
 func NeedsRestating(tx machine.Tx) (bool, error) {
@@ -29,7 +30,7 @@ func NeedsRestating(tx machine.Tx) (bool, error) {
 			return false, missing("epoch", fmt.Sprint(before))
 		}
 	}
-	if e.Version >= confirmSince {
+	if e.Version >= feature.ConfirmedNodes {
 		return false, nil
 	}
 	unconfirmed, err := s.unconfirmedAmong(voters)

@@ -1,6 +1,7 @@
 package membership
 
 import (
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -24,15 +25,12 @@ var (
 		check:   (*step).checkErase,
 	})
 	KindEraseLeftBehind = declareChange("erase_left_behind", "Erase a decision that only the archive files of another history hold, as after a restore.", rule[Erase]{
-		since:   leftBehindSince,
+		since:   feature.EraseLeftBehind,
 		event:   archive.EraseEvent,
 		subject: func(b Erase) string { return b.Kind + ":" + b.ID },
 		check:   (*step).checkLeftBehind,
 	})
 )
-
-// leftBehindSince is the state-machine version that introduced [KindEraseLeftBehind].
-const leftBehindSince = 3
 
 // minRetentionMS is the shortest age other than 0.
 const minRetentionMS = 1000

@@ -4,11 +4,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
-
-// expelSince is the state-machine version that introduced Expel in [RetireOperator].
-const expelSince = 4
 
 func (s *step) checkRetire(b RetireOperator) error {
 	e, err := s.current()
@@ -17,7 +15,7 @@ func (s *step) checkRetire(b RetireOperator) error {
 	}
 	if i := slices.IndexFunc(e.Voters, func(v Voter) bool { return v.Operator == b.ID }); i >= 0 && !b.Expel {
 		fix := "remove its voters first, one at a time, with membership.remove"
-		if s.Version >= expelSince {
+		if s.Version >= feature.Expulsion {
 			fix = "remove its voters first with membership.remove, or set expel (deliberd: --expel) to remove them in the same change"
 		}
 		return machine.Refuse(CodeOwnsVoters, fix, "%s owns voter %s", b.ID, e.Voters[i].Node)

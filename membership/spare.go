@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/rules/roster"
 )
 
 // spareMark precedes a spare key in a nonce. The key stands there for the same reason as the
@@ -25,7 +25,7 @@ func (g Genesis) OperatorKeys() []OperatorKeys {
 		out[i] = OperatorKeys{ID: o.ID, Key: o.JWK.X}
 	}
 	x, marked := strings.CutPrefix(g.Nonce, SpareNonce(g.FSMVersion(), ""))
-	if !marked || g.FSMVersion() < roster.Since || len(out) != 1 || len(g.Restores) > 0 {
+	if !marked || g.FSMVersion() < feature.OperatorChanges || len(out) != 1 || len(g.Restores) > 0 {
 		return out
 	}
 	if key, err := sign.ParseX(x); err == nil && key.X() != out[0].Key {

@@ -3,17 +3,17 @@ package membership
 import (
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// unsignedSince is the state-machine version from which the state says whether the removal of a voter
-// may stay unsigned. That cannot be undone, so it needs a quorum, as the removal does.
-const unsignedSince = 4
+// From [feature.UnsignedRemovals] on, the state says whether the removal of a voter may stay unsigned. That cannot
+// be undone, so it needs a quorum, as the removal does.
 
 // noteUnsigned notes whether the actor's approval of a change asks for an unsigned removal of a voter,
 // and reports whether that is news.
 func (s *step) noteUnsigned(c *changeRecord, unsigned bool) (news bool, err error) {
-	if s.Version < unsignedSince || c.What != changeRemove {
+	if s.Version < feature.UnsignedRemovals || c.What != changeRemove {
 		return false, nil
 	}
 	n, err := s.node(c.Subject)
@@ -73,8 +73,8 @@ func EndsUnsigned(tx machine.Tx, epoch uint64) (unsigned, recorded bool, err err
 		return false, false, err
 	case next == nil: // it has not ended
 		version, err := FSMVersion(tx)
-		return false, version >= unsignedSince, err
-	case next.Version < unsignedSince:
+		return false, version >= feature.UnsignedRemovals, err
+	case next.Version < feature.UnsignedRemovals:
 		return false, false, nil
 	}
 	e, err := machine.Load[epochRecord](tx, epochKey(epoch))

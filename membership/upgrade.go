@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -36,7 +37,7 @@ type Upgraded struct {
 // upgrade asks for a later version of the state machine. It holds once enough
 // operators approve and every voter's build speaks it, but for those that the
 // operators go on without. Asked again it replaces what was asked before: from
-// [backersSince] only what the actor has asked for, so that it cannot void the others' approvals.
+// [feature.Backers] only what the actor has asked for, so that it cannot void the others' approvals.
 func (s *step) upgrade(b Upgrade) (UpgradeAnswer, error) {
 	operator, err := s.upgrader()
 	if err != nil {
@@ -87,7 +88,7 @@ func (s *step) upgrader() (string, error) {
 	return operator, err
 }
 
-// requestUpgrade stores an operator's request. From [backersSince] it joins the same request of others.
+// requestUpgrade stores an operator's request. From [feature.Backers] it joins the same request of others.
 func (s *step) requestUpgrade(operator string, b Upgrade) (c *changeRecord, replaced string, err error) {
 	pending, err := s.pendingUpgrades()
 	if err != nil {
@@ -120,7 +121,7 @@ func (s *step) requestUpgrade(operator string, b Upgrade) (c *changeRecord, repl
 
 // sharedUpgrade reports whether a request outlasts an operator's part in it.
 func (s *step) sharedUpgrade(c *changeRecord, operator string) bool {
-	return s.Version >= backersSince && slices.ContainsFunc(c.Approvals, func(id string) bool { return id != operator })
+	return s.Version >= feature.Backers && slices.ContainsFunc(c.Approvals, func(id string) bool { return id != operator })
 }
 
 // openUpgrade gives a new request its id and its expiry.
@@ -128,7 +129,7 @@ func (s *step) openUpgrade(c *changeRecord) (err error) {
 	if c.Change, err = s.newChangeID(); err != nil {
 		return err
 	}
-	if err := s.schedule(c.Expires, prefixChange, c.Change); err != nil || s.Version >= backersSince {
+	if err := s.schedule(c.Expires, prefixChange, c.Change); err != nil || s.Version >= feature.Backers {
 		return err
 	}
 	return s.tx.Put([]byte(keyUpgrade), []byte(c.Change))
@@ -140,7 +141,7 @@ type Withdraw struct {
 }
 
 // withdraw takes back an upgrade that waits, for an operator who has asked for it
-// or approved it. From [backersSince] the other operators' approvals stay.
+// or approved it. From [feature.Backers] the other operators' approvals stay.
 func (s *step) withdraw(b Withdraw) (data ExpiredData, err error) {
 	pending, err := s.pendingUpgrades()
 	if err != nil {
@@ -257,7 +258,7 @@ func (s *step) upgradeTo(c *changeRecord) error {
 	return s.putUint(keyVersion, version)
 }
 
-// pendingUpgrades lists the requests that wait. Before [backersSince] there is at most one.
+// pendingUpgrades lists the requests that wait. Before [feature.Backers] there is at most one.
 func (s state) pendingUpgrades() ([]*changeRecord, error) {
 	return s.pendingWhere(func(c *changeRecord) bool { return c.What == changeUpgrade })
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/api/mcp/coalitions"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/internal/service/seats"
@@ -104,7 +105,7 @@ func (h *coalitionHost) read(f func(host.Reader) error) error {
 		}
 		age := func() (int64, error) {
 			kept, _, err := h.fsm.View(tx, retention.Name)
-			if err != nil || ctx.Version < 3 { // earlier versions archive no Coalition
+			if err != nil || ctx.Version < feature.CoalitionArchives { // earlier versions archive no Coalition
 				return 0, err
 			}
 			st, err := retention.Read(kept)
@@ -136,7 +137,7 @@ func (h *coalitionHost) keepCoalitions() {
 
 func (h *coalitionHost) replicatesSeats() (bool, error) {
 	version, err := h.core.FinalVersion()
-	return version >= 2, err
+	return version >= feature.HostedSeats, err
 }
 
 // openAPI makes the host's HTTP handlers.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -183,7 +184,7 @@ func (s *step) dependentWebhooks(owners, emptied []string, ends map[string]bool)
 			}
 			seen[w.ID] = true
 			d := Dependent{Kind: "webhook", ID: w.ID, Principal: w.Owner, Since: w.Created, UnknownOrigin: w.KID == ""}
-			d.Effect = effect((keyEnds || all) && s.Version >= roster.RevocationSince, "paused")
+			d.Effect = effect((keyEnds || all) && s.Version >= feature.Revocation, "paused")
 			if s.Actor == w.Owner || s.Actor == w.Operator {
 				d.Name = hostOf(w.URL)
 			}

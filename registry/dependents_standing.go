@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -23,7 +23,7 @@ type listedStanding struct {
 // approvals that they hold or have given. A call may be classified, so only p and its managers learn of them.
 func (s *step) dependentCalls(p *principalRecord, b DependentsParams, ended []string) ([]Dependent, error) {
 	world, ok := s.World.(roster.Querier)
-	if !ok || s.Version < authority.Since || !b.revokesPrincipal() {
+	if !ok || s.Version < feature.Authority || !b.revokesPrincipal() {
 		return nil, nil
 	}
 	if may, err := s.mayManage(p); err != nil || !may {

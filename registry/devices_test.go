@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 )
@@ -17,7 +17,7 @@ const minute = 60_000
 // people is a bench under version 2 on which op0 manages kim and lee.
 func people(t *testing.T) bench {
 	b := newBench(t, 2, Limits{})
-	b.Version = secondarySince
+	b.Version = feature.SecondaryKeys
 	b.register("op0", "kim", "lee")
 	return b
 }
@@ -250,7 +250,7 @@ func TestSecondaryKeysAreBoundedByRole(t *testing.T) {
 func TestALongChainOfDevicesDoesNotOutliveTheOneThatBeganIt(t *testing.T) {
 	t.Parallel()
 	b := people(t)
-	b.Version = roster.RevocationSince
+	b.Version = feature.Revocation
 	b.device("kim", "stolen")
 	last := "stolen"
 	for n := range maxGenerations + 1 {

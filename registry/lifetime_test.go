@@ -3,7 +3,7 @@ package registry
 import (
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -12,7 +12,7 @@ const hour = 60 * minute
 // team is a bench under version 4 with the people kim and lee.
 func team(t *testing.T) bench {
 	b := newBench(t, 1, Limits{})
-	b.Version = authority.Since
+	b.Version = feature.Authority
 	for _, id := range []string{"kim", "lee"} {
 		b.Must("op0", KindRegister, Register{ID: id, Kind: machine.Human})
 	}
@@ -108,6 +108,6 @@ func TestOnlyOnesOwnRecoveryCodeHasNoExpiry(t *testing.T) {
 	expiring.DeviceLifeMS = hour
 	b.Refused(machine.CodeMalformed, "op0", KindInvite, expiring)
 
-	b.Version = authority.Since - 1
+	b.Version = feature.Authority - 1
 	b.Refused(machine.CodeMalformed, "op0", KindInvite, b.recoveryCode("op0", "code"))
 }

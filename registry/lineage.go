@@ -1,8 +1,7 @@
 package registry
 
 import (
-	"github.com/deliberd/deliberd/internal/rules/authority"
-	"github.com/deliberd/deliberd/internal/rules/roster"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -57,7 +56,7 @@ func (s *step) endingOf(p *principalRecord, kid, signer, invited string) (ending
 // managesPeople reports whether a key is the operator's primary one, or a device with the scope people.
 func (s *step) managesPeople(kid, operator string) (bool, error) {
 	k, err := s.key(kid)
-	if err != nil || k == nil || s.Version < authority.Since || k.Secondary == nil && k.Principal == operator {
+	if err != nil || k == nil || s.Version < feature.Authority || k.Secondary == nil && k.Principal == operator {
 		return err == nil, err
 	}
 	deputyOf, err := s.deputy(kid, scopePeople)
@@ -211,7 +210,7 @@ func (s state) trace(kid string, e ending) (came, spared bool, err error) {
 // effects is descendants under the version in force. Earlier versions end only the principal's
 // own keys, and treat every ending as planned.
 func (s *step) effects(e ending) ([]descendant, error) {
-	if s.Version >= roster.RevocationSince {
+	if s.Version >= feature.Revocation {
 		return s.descendants(e)
 	}
 	e.planned = true

@@ -1,6 +1,9 @@
 package registry
 
-import "github.com/deliberd/deliberd/machine"
+import (
+	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/machine"
+)
 
 // Name is the machine's name and the first word of its kinds.
 const Name = "registry"
@@ -20,9 +23,12 @@ var (
 	KindGrant    = machine.DeclareAction(table, "grant", operators, "Grant a principal authority and trust in a domain.", (*step).grant, machine.Binding)
 	KindUngrant  = machine.DeclareAction(table, "ungrant", operators, "Remove a grant.", (*step).ungrant, machine.Binding)
 	KindQuota    = machine.DeclareAction(table, "quota", operators, "Set a principal's quota; an operator's quota needs a majority of the operators.", (*step).quota, machine.Binding)
-	KindInvite   = machine.DeclareAction(table, "invite", anybody, "Add a one-time key that can enrol a device for a principal.", (*step).invite, machine.Binding, machine.Since(secondarySince))
-	KindEnrol    = machine.DeclareAction(table, "enrol", anybody, "Add a device's key; signed with the key of an invitation.", (*step).enrol, machine.Binding, machine.Since(secondarySince))
-	KindDelegate = machine.DeclareAction(table, "delegate", anybody, "Add a key that signs for you in some protocols until it expires.", (*step).delegate, machine.Binding, machine.Since(secondarySince))
+	KindInvite   = machine.DeclareAction(table, "invite", anybody, "Add a one-time key that can enrol a device for a principal.",
+		(*step).invite, machine.Binding, machine.Since(feature.SecondaryKeys))
+	KindEnrol = machine.DeclareAction(table, "enrol", anybody, "Add a device's key; signed with the key of an invitation.",
+		(*step).enrol, machine.Binding, machine.Since(feature.SecondaryKeys))
+	KindDelegate = machine.DeclareAction(table, "delegate", anybody, "Add a key that signs for you in some protocols until it expires.",
+		(*step).delegate, machine.Binding, machine.Since(feature.SecondaryKeys))
 )
 
 // The queries.

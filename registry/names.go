@@ -3,22 +3,20 @@ package registry
 import (
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // Ids go to whoever asks first, and are never freed, so that an id in a proof or a rule never comes
-// to mean somebody else. From scopesSince, everybody also has ids that nobody else can take:
+// to mean somebody else. From feature.ScopedIDs, everybody also has ids that nobody else can take:
 // OPERATOR::NAME is for that operator's principals, and ::NAME for the operators that a quorum adds.
-const (
-	scopesSince = 4
-	scopeMark   = "::"
-)
+const scopeMark = "::"
 
 // checkUnreserved refuses to register an id that is kept for another operator or for a quorum, or
 // that a pending change would give to an operator.
 func (s *step) checkUnreserved(operator, id string) error {
-	if at := strings.LastIndex(id, scopeMark); at >= 0 && s.Version >= scopesSince {
+	if at := strings.LastIndex(id, scopeMark); at >= 0 && s.Version >= feature.ScopedIDs {
 		if id[:at] == operator {
 			return nil // not even a pending change reserves it
 		}
@@ -27,7 +25,7 @@ func (s *step) checkUnreserved(operator, id string) error {
 		}
 	}
 	w, ok := s.World.(roster.World)
-	if !ok || s.Version < roster.Since {
+	if !ok || s.Version < feature.OperatorChanges {
 		return nil
 	}
 	reserved, err := w.Reserved(id)

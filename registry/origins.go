@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
@@ -38,7 +39,7 @@ func (v rosterView) Provenance(kid string) (authority.Provenance, error) {
 }
 
 // originOf is the origin of the key kid, whose record is k. A key from the genesis or from before
-// [authority.Since] has none stored. It is its own origin if it is primary, and otherwise follows
+// [feature.Authority] has none stored. It is its own origin if it is primary, and otherwise follows
 // its issuers. Where their chain is too long to follow, it inherits nothing.
 func (s state) originOf(kid string, k *keyRecord) (origin, error) {
 	at, record := kid, k
@@ -93,17 +94,17 @@ func (s state) knownKey(kid string) (*keyRecord, error) {
 	return k, err
 }
 
-// installed is the origin of a key that an operator installs now. It is nil below [authority.Since].
+// installed is the origin of a key that an operator installs now. It is nil below [feature.Authority].
 func (s *step) installed(kid, operator string) *origin {
-	if s.Version < authority.Since {
+	if s.Version < feature.Authority {
 		return nil
 	}
 	return &origin{KID: kid, By: operator, Seq: s.Seq}
 }
 
-// inherited is the origin that the key kid passes on. It is nil below [authority.Since].
+// inherited is the origin that the key kid passes on. It is nil below [feature.Authority].
 func (s *step) inherited(kid string) (*origin, error) {
-	if s.Version < authority.Since {
+	if s.Version < feature.Authority {
 		return nil, nil
 	}
 	k, err := s.knownKey(kid)
@@ -114,9 +115,9 @@ func (s *step) inherited(kid string) (*origin, error) {
 	return &o, err
 }
 
-// secondaryOrigin is the origin of the new secondary key kid. It is nil below [authority.Since].
+// secondaryOrigin is the origin of the new secondary key kid. It is nil below [feature.Authority].
 func (s *step) secondaryOrigin(kid string, k *keyRecord) (*origin, error) {
-	if s.Version < authority.Since {
+	if s.Version < feature.Authority {
 		return nil, nil
 	}
 	issuer, err := s.knownKey(k.Secondary.Issuer)
@@ -174,7 +175,7 @@ type Origin struct {
 
 // originsOf groups an active principal's primary key, which comes first, and its devices by origin.
 func (s *step) originsOf(p *principalRecord) (origins []Origin, err error) {
-	if s.Version < authority.Since || p.Revoked != nil {
+	if s.Version < feature.Authority || p.Revoked != nil {
 		return nil, nil
 	}
 	live, err := s.secondaryKeys(p.ID)
@@ -204,7 +205,7 @@ func (s *step) originsOf(p *principalRecord) (origins []Origin, err error) {
 	return origins, nil
 }
 
-// describe adds to a secondary key what only registry.keys shows, from [authority.Since].
+// describe adds to a secondary key what only registry.keys shows, from [feature.Authority].
 func (s *step) describe(k *SecondaryKey) error {
 	o, err := s.inherited(k.KID)
 	if err != nil || o == nil {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 )
@@ -11,7 +12,7 @@ import (
 // current is [people] under the version that has origins, owners and scopes.
 func current(t *testing.T) bench {
 	b := newBench(t, 2, Limits{})
-	b.Version = authority.Since
+	b.Version = feature.Authority
 	b.register("op0", "kim", "lee")
 	return b
 }
@@ -102,7 +103,7 @@ func TestOlderKeysFollowTheirIssuers(t *testing.T) {
 		})
 	}
 	b.invite("op0", "kim", "link to late")
-	b.Version = authority.Since
+	b.Version = feature.Authority
 	b.enrol("kim", "late")
 	deep := fmt.Sprint("own ", maxGenerations)
 	b.with("kim", deep, func() { b.device("kim", "from deep") })

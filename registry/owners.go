@@ -1,7 +1,7 @@
 package registry
 
 import (
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -10,7 +10,7 @@ const maxOwned = 256
 
 // KindOwn names the owner of an agent that was registered without one.
 var KindOwn = machine.DeclareAction(table, "own", operators, "Name the person who owns an agent; it cannot be changed afterwards.",
-	(*step).own, machine.Binding, machine.Since(authority.Since))
+	(*step).own, machine.Binding, machine.Since(feature.Authority))
 
 // Own is the body and the result of registry.own, and the data of registry.owned.
 type Own struct {

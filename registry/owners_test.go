@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -50,7 +50,7 @@ func TestOnlyAnActiveHumanOfTheSameOperatorOwnsAnAgentAndOnlyOnce(t *testing.T) 
 	if got := b.shown("kim").Owner; got != "ada" {
 		t.Errorf("kim's owner is %q", got)
 	}
-	b.Version = authority.Since - 1
+	b.Version = feature.Authority - 1
 	b.Refused(machine.CodeMalformed, "op0", KindRegister, b.owned("new", machine.Agent, "ada"))
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/passkey"
@@ -28,7 +29,7 @@ const maxPasskeys = 8
 var (
 	KindPasskey = machine.DeclareAction(table, "passkey", []machine.PrincipalKind{machine.Human, machine.Operator},
 		"Add a passkey of your own, which a domain's rule can ask for.",
-		(*step).addPasskey, machine.Binding, machine.Since(authority.Since))
+		(*step).addPasskey, machine.Binding, machine.Since(feature.Authority))
 	QueryPasskeys = machine.DeclareQuery(table, "passkeys", "List a person's passkeys.", (*step).passkeys)
 )
 

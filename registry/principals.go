@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/authority"
-	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -187,7 +187,7 @@ func (s *step) end(p *principalRecord, b Revoke) (Revoked, error) {
 		return Revoked{}, err
 	}
 	if b.KID != "" {
-		err = s.revokeKey(p, b.KID, s.Version >= roster.RevocationSince && slices.ContainsFunc(affected, func(d descendant) bool { return d.ends }))
+		err = s.revokeKey(p, b.KID, s.Version >= feature.Revocation && slices.ContainsFunc(affected, func(d descendant) bool { return d.ends }))
 	} else {
 		err = s.revokePrincipal(p, b.Reason)
 	}
@@ -235,7 +235,7 @@ func (s *step) revokeKey(p *principalRecord, kid string, successors bool) error 
 func (s *step) revokePrincipal(p *principalRecord, reason string) error {
 	if p.Kind == machine.Operator {
 		fix := "replace its key with registry.rotate"
-		if s.Version >= roster.Since {
+		if s.Version >= feature.OperatorChanges {
 			fix += ", or retire it with membership.retire_operator"
 		}
 		return machine.Refuse(machine.CodeNotAuthorized, fix, "an operator cannot be revoked")

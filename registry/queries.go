@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -107,7 +107,7 @@ func (s *step) list(p ListParams) (List, error) {
 			return false, nil
 		}
 		v, err := s.view(r)
-		if err == nil && s.Version >= authority.Since && r.Revoked == nil {
+		if err == nil && s.Version >= feature.Authority && r.Revoked == nil {
 			err = s.countKeys(&v)
 		}
 		out.Principals = append(out.Principals, v)

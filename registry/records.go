@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -13,10 +14,10 @@ import (
 var (
 	KindSetDomain = machine.DeclareAction(table, "set_domain", anybody,
 		"Propose a domain's record, or agree to it; it applies once enough have sent the same text.",
-		(*step).setDomain, machine.Binding, machine.Since(authority.Since))
+		(*step).setDomain, machine.Binding, machine.Since(feature.Authority))
 	KindWithdrawDomain = machine.DeclareAction(table, "withdraw_domain", anybody,
 		"Withdraw or decline a pending change of a domain's record, or call off a reset.",
-		(*step).withdrawDomain, machine.Binding, machine.Since(authority.Since))
+		(*step).withdrawDomain, machine.Binding, machine.Since(feature.Authority))
 )
 
 // Codes of the refusals of claims and records.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/machine/machinetest"
 )
@@ -36,7 +36,7 @@ func TestAProofMayLeaveTheClusterAndTheOperatorOpen(t *testing.T) {
 	rotation, _ = NewRotate(Any, "ben", keyOf(t, "next"))
 	b.Must("op0", KindRotate, rotation)
 
-	b.Version = authority.Since - 1
+	b.Version = feature.Authority - 1
 	b.Refused(machine.CodeMalformed, "op0", KindRegister, request(Any, Any, "cyd"))
 	b.Must("op0", KindRegister, request(machinetest.Genesis, "op0", "cyd"))
 }
@@ -64,6 +64,6 @@ func TestAPersonWithoutAKeySignsWithDevices(t *testing.T) {
 		t.Errorf("the phone is not among %+v", list.Keys)
 	}
 
-	b.Version = authority.Since - 1
+	b.Version = feature.Authority - 1
 	b.Refused(machine.CodeMalformed, "op0", KindRegister, Register{ID: "ben", Kind: machine.Human})
 }

@@ -5,13 +5,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
-
-// secondarySince is the state-machine version that introduced secondary keys.
-const secondarySince = 2
 
 // maxSecondary bounds a principal's live secondary keys of each role.
 const maxSecondary = 32
@@ -66,7 +63,7 @@ func (s *step) addSecondary(p *principalRecord, key sign.PublicKey, k SecondaryK
 	}
 	k.ID, k.KID, k.Since = p.ID, key.KID(), s.Now
 	record := &keyRecord{Principal: p.ID, X: key.X(), Status: k.Role, Since: s.Now, Seq: s.Seq, Secondary: &k}
-	if k.Role == KeyDevice && s.Version >= roster.RevocationSince {
+	if k.Role == KeyDevice && s.Version >= feature.Revocation {
 		record.Link = s.KID // revoking the link a moment too late still reaches the device
 	}
 	if record.Origin, err = s.secondaryOrigin(k.KID, record); err != nil {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -33,7 +34,7 @@ type SharedDomain struct {
 
 func (s *step) shared(struct{}) (SharedList, error) {
 	list, err := s.sharedDomains(false)
-	list.Confined = s.Version >= authority.Since
+	list.Confined = s.Version >= feature.Authority
 	return list, err
 }
 

@@ -1,8 +1,8 @@
 package registry
 
 import (
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -11,7 +11,7 @@ const KeySpare KeyStatus = "spare"
 
 // KindSpare names an operator's spare key. [NewHeldKey] makes its body.
 var KindSpare = machine.DeclareAction(table, "spare", operators, "Name a spare key that can replace your key if it is lost; an earlier one is revoked.",
-	(*step).spare, machine.Binding, machine.Since(roster.Since))
+	(*step).spare, machine.Binding, machine.Since(feature.OperatorChanges))
 
 func isSpare(k SecondaryKey) bool { return k.Role == KeySpare }
 

@@ -3,7 +3,7 @@ package webhook
 import (
 	"slices"
 
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -13,7 +13,7 @@ const KeyEnded = "key_ended"
 
 // bind makes a webhook depend on the key that signs the action.
 func (s *step) bind(w *Webhook) {
-	if s.Version >= roster.RevocationSince {
+	if s.Version >= feature.Revocation {
 		w.KID = s.KID
 	}
 }
@@ -22,7 +22,7 @@ func (s *step) bind(w *Webhook) {
 func (s *step) changeable(id string) (Webhook, error) {
 	w, err := s.own(id)
 	keys := roster.KeyringOf(s.World)
-	if err != nil || w.Owner == s.Actor || keys == nil || s.Version < roster.RevocationSince {
+	if err != nil || w.Owner == s.Actor || keys == nil || s.Version < feature.Revocation {
 		return w, err
 	}
 	primary, err := keys.Primary(s.Actor)
@@ -34,7 +34,7 @@ func (s *step) changeable(id string) (Webhook, error) {
 
 // React implements [machine.Machine]: it pauses the webhooks of keys that the registry has ended.
 func (Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
-	if !slices.Contains(keyEvents, e.Type) || ctx.Version < roster.RevocationSince {
+	if !slices.Contains(keyEvents, e.Type) || ctx.Version < feature.Revocation {
 		return nil, nil
 	}
 	keys := roster.KeyringOf(ctx.World)
@@ -75,7 +75,7 @@ func (s *step) review(keys roster.Keyring, id string, e machine.Event) error {
 // primary key loses all others too, which covers the webhooks that record no key.
 func (w *Webhook) hasKey(keys roster.Keyring, e machine.Event, version uint64) (bool, error) {
 	primary, err := keys.Primary(w.Owner)
-	if err == nil && primary == "" && version >= authority.Since { // a person may have only devices
+	if err == nil && primary == "" && version >= feature.Authority { // a person may have only devices
 		return keys.Holds(w.Owner, w.KID)
 	}
 	if err != nil || primary == "" || e.Subject == w.Owner && e.Type == "registry.rotated" {

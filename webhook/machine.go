@@ -1,6 +1,9 @@
 package webhook
 
-import "github.com/deliberd/deliberd/machine"
+import (
+	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/machine"
+)
 
 // Name is the machine's name and the first word of its kinds.
 const Name = "webhook"
@@ -14,9 +17,11 @@ var (
 
 // The kinds of action.
 var (
-	KindAdd       = machine.DeclareAction(table, "add", anybody, "Add a webhook that delivers events to a URL.", (*step).add)
-	KindAddSlack  = machine.DeclareAction(table, "add_slack", anybody, "Add a webhook that posts readable messages to Slack or Mattermost.", (*step).addSlack, machine.Since(2))
-	KindAddPush   = machine.DeclareAction(table, "add_push", anybody, "Add a webhook that notifies a browser of the requests that wait for you, by Web Push.", (*step).addPush, machine.Since(3))
+	KindAdd      = machine.DeclareAction(table, "add", anybody, "Add a webhook that delivers events to a URL.", (*step).add)
+	KindAddSlack = machine.DeclareAction(table, "add_slack", anybody, "Add a webhook that posts readable messages to Slack or Mattermost.",
+		(*step).addSlack, machine.Since(feature.SlackWebhooks))
+	KindAddPush = machine.DeclareAction(table, "add_push", anybody, "Add a webhook that notifies a browser of the requests that wait for you, by Web Push.",
+		(*step).addPush, machine.Since(feature.WebPush))
 	KindRemove    = machine.DeclareAction(table, "remove", anybody, "Remove a webhook.", (*step).remove)
 	KindResume    = machine.DeclareAction(table, "resume", anybody, "Resume a paused webhook, or redeliver past events.", (*step).resume)
 	KindTest      = machine.DeclareAction(table, "test", anybody, "Send a webhook.tested event to a webhook, regardless of its filters.", (*step).test)

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -23,7 +23,7 @@ func (s *step) addPush(b AddPush) (Webhook, error) {
 func (s *step) begin(b Add, console string, push *PushKeys) (Webhook, error) {
 	if taken, err := machine.Has(s, byID+s.ID); err != nil {
 		return Webhook{}, err
-	} else if taken && s.Version >= authority.Since { // ids of actions are unique only for one actor
+	} else if taken && s.Version >= feature.Authority { // ids of actions are unique only for one actor
 		return Webhook{}, spare.Offer(s.Step, machine.Refuse(machine.CodeAlreadyExists, "use a new ULID for the action", "there is a webhook %s already", s.ID))
 	}
 	p, _, err := s.World.Principal(s.Actor)

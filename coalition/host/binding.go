@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/coalition/steward"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/pack"
 	"github.com/deliberd/deliberd/machine"
@@ -25,7 +26,7 @@ import (
 func (s *step) bind(r *roomRecord, m incoming) (p *pack.Pack, err error) {
 	c, _ := m.Body().(coalition.Charter)
 	switch {
-	case c.Pack != nil && s.Version < 2 && r.Pack == "":
+	case c.Pack != nil && s.Version < feature.Packs && r.Pack == "":
 		return nil, refuse(coalition.PackViolation, "this host has no packs: leave pack out")
 	case c.Pack != nil && r.Size == 0 && m.from == coalition.HostParticipant:
 		if p, err = s.installed(*c.Pack); err != nil {
@@ -54,7 +55,7 @@ func (s *step) completePack(r *roomRecord, charter map[string]any) error {
 	ref, _ := charter["pack"].(map[string]any)
 	name, _ := ref["name"].(string)
 	version, written := ref["version"].(string)
-	if s.Version < 2 || name == "" || !written && ref["version"] != nil {
+	if s.Version < feature.Packs || name == "" || !written && ref["version"] != nil {
 		return nil
 	}
 	p, err := s.pack(r.Pack)

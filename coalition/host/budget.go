@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -12,7 +13,8 @@ import (
 const prefixSpent = "spent/"
 
 // KindModelCall meters the model calls that are made for a Coalition. The calls themselves happen outside the state machine.
-var KindModelCall = machine.DeclareAction(table, "model_call", openers, "Record the start or the end of a model call, and charge its cost to a Coalition's budget.", (*step).modelCall, machine.Since(2))
+var KindModelCall = machine.DeclareAction(table, "model_call", openers, "Record the start or the end of a model call, and charge its cost to a Coalition's budget.",
+	(*step).modelCall, machine.Since(feature.ModelBudget))
 
 // ModelCall is the body of coalition.model_call.
 type ModelCall struct {

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/internal/rules/spare"
@@ -28,7 +29,7 @@ func (s *step) create(b Create) (Created, error) {
 	}
 	if taken, err := archive.Taken(s.Tx, prefixRoom+s.ID, s.ID); err != nil {
 		return Created{}, err
-	} else if taken && s.Version >= 3 {
+	} else if taken && s.Version >= feature.CoalitionArchives {
 		return Created{}, spare.Offer(s.Step, machine.Refuse(machine.CodeAlreadyExists, "use a new ULID for the action", "Coalition %s exists already", s.ID))
 	}
 	who, _, err := s.World.Principal(s.Actor)

@@ -6,11 +6,13 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // KindEnroll invites a participant that is no person's agent; enrolled.go has its rules.
-var KindEnroll = machine.DeclareAction(table, "enroll", openers, "Invite a business, a machine or an edge adapter, which sees and sends less than a member, to a Coalition that you created.", (*step).enroll, machine.Binding, machine.Since(2))
+var KindEnroll = machine.DeclareAction(table, "enroll", openers, "Invite a business, a machine or an edge adapter, which sees and sends less than a member, to a Coalition that you created.",
+	(*step).enroll, machine.Binding, machine.Since(feature.Enrollment))
 
 // Keys of enrolled participants. P is a participant.
 //

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -180,7 +181,7 @@ func (s *step) ended(r *roomRecord, reason string) error {
 	s.emit("coalition.ended", r.ID, struct {
 		Reason string `json:"reason"`
 	}{reason})
-	if s.Version >= 3 {
+	if s.Version >= feature.CoalitionArchives {
 		s.emit(archivableEvent, r.ID, struct{}{})
 	}
 	s.Ended(r.Opener)

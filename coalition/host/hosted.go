@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -28,10 +29,14 @@ const (
 
 // The actions on hosted seats.
 var (
-	KindSeatKey      = machine.DeclareAction(table, "seat_key", nodes, "Record the hash of a key that encrypts a Coalition's hosted seats.", (*step).seatKey, machine.Since(2))
-	KindRedeemHosted = machine.DeclareAction(table, "redeem_hosted", nodes, "Redeem an invitation for a participant whose keys the cluster keeps.", (*step).redeemHosted, machine.Since(2))
-	KindStoreVault   = machine.DeclareAction(table, "store_vault", nodes, "Replace the encrypted vault of a hosted seat.", (*step).storeVault, machine.Since(2))
-	KindReleaseSeat  = machine.DeclareAction(table, "release_seat", nodes, "Erase the keys and the vault of a hosted seat.", (*step).releaseSeat, machine.Since(2))
+	KindSeatKey = machine.DeclareAction(table, "seat_key", nodes, "Record the hash of a key that encrypts a Coalition's hosted seats.",
+		(*step).seatKey, machine.Since(feature.HostedSeats))
+	KindRedeemHosted = machine.DeclareAction(table, "redeem_hosted", nodes, "Redeem an invitation for a participant whose keys the cluster keeps.",
+		(*step).redeemHosted, machine.Since(feature.HostedSeats))
+	KindStoreVault = machine.DeclareAction(table, "store_vault", nodes, "Replace the encrypted vault of a hosted seat.",
+		(*step).storeVault, machine.Since(feature.HostedSeats))
+	KindReleaseSeat = machine.DeclareAction(table, "release_seat", nodes, "Erase the keys and the vault of a hosted seat.",
+		(*step).releaseSeat, machine.Since(feature.HostedSeats))
 )
 
 // maxHosted bounds the hosted seats of one Coalition, and the Coalitions of one viewer token.

@@ -7,8 +7,8 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/card"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
-	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft/quorum"
@@ -204,7 +204,7 @@ func (s *step) settle(x string, k *keyRecord, voters machine.Committee) error {
 func (s *step) renew(Renew) (Done, error) {
 	if owned, _, err := roster.Voters(s.Ctx, s.Actor); err != nil {
 		return Done{}, err
-	} else if owned == 0 && s.Version >= authority.Since {
+	} else if owned == 0 && s.Version >= feature.Authority {
 		return Done{}, machine.Refuse(machine.CodeNotAuthorized, "have an operator that owns a voter send it", "%s owns no voter", s.Actor)
 	}
 	h, err := s.host()

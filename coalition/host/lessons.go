@@ -12,13 +12,14 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/pack"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // Keys of lessons, from state-machine version 2. O holds lessons: it is the thumbprint of an owner key,
-// and from [returningSince] also a [tokenID] or [anybody].
+// and from [feature.ReturningMembers] also a [tokenID] or [anybody].
 //
 //	outcome/C/<policy>       how often a pack's policy acted on a message to the whole Coalition
 //	lesson/C/<id>            lessonRecord
@@ -63,7 +64,7 @@ func lessonsOf(p *pack.Pack) []pack.Skill {
 // lessonIDs are the skills_written of a dissolution that is asked for now.
 func (s *step) lessonIDs(r *roomRecord) ([]string, error) {
 	ids := []string{}
-	if s.Version < 2 || r.Ended {
+	if s.Version < feature.Packs || r.Ended {
 		return ids, nil
 	}
 	p, err := s.pack(r.Pack)
@@ -131,7 +132,7 @@ func (s *step) holders(r *roomRecord, readers []coalition.Member, hosted []Hoste
 			return nil, err
 		}
 		all = append(all, seat.OwnerPrint)
-		if s.Version >= returningSince && r.Pack != "" { // no later Coalition reads a lesson without a pack
+		if s.Version >= feature.ReturningMembers && r.Pack != "" { // no later Coalition reads a lesson without a pack
 			all = append(all, tokenID(seat, hosted))
 		}
 	}

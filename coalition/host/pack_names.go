@@ -7,13 +7,13 @@ import (
 
 	"golang.org/x/mod/semver"
 
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // packName says whose a pack's name is, and what it means to each operator. There is none below
-// [authority.Since], where a name means its highest version to everybody.
+// [feature.Authority], where a name means its highest version to everybody.
 type packName struct {
 	// Owner alone adds versions. It is empty once the owner has retired without a successor.
 	Owner string `json:"owner,omitempty"`
@@ -45,7 +45,7 @@ func (s *step) packName(name string) (*packName, error) {
 
 // claimPack notes that the actor installs a version, and refuses a new one under another's name.
 func (s *step) claimPack(name, version string, isNew bool) error {
-	if s.Version < authority.Since {
+	if s.Version < feature.Authority {
 		return nil
 	}
 	n, err := s.packName(name)
@@ -82,9 +82,9 @@ func (s *step) relyOn(name, operator string) error {
 }
 
 // namePacks gives each name to its earliest installer that is still an operator, when the cluster
-// is upgraded to [authority.Since] or beyond.
+// is upgraded to [feature.Authority] or beyond.
 func (s *step) namePacks(version string) error {
-	if to, _ := strconv.Atoi(version); to < authority.Since || s.Version >= authority.Since {
+	if to, _ := strconv.Atoi(version); to < feature.Authority || s.Version >= feature.Authority {
 		return nil
 	}
 	installed, err := s.packs(struct{}{})

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/coalition/host"
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/pack"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
@@ -34,8 +34,8 @@ func (w *world) hear(e machine.Event) {
 }
 
 func (w *world) upgrade() {
-	w.hear(machine.Event{Type: "membership.upgraded", Subject: strconv.Itoa(authority.Since)})
-	w.Version = authority.Since
+	w.hear(machine.Event{Type: "membership.upgraded", Subject: strconv.Itoa(feature.Authority)})
+	w.Version = feature.Authority
 }
 
 // wantDefault checks the version that a principal's Coalition binds, and the last that its operator's nodes offer.

@@ -5,15 +5,16 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/coalition"
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/pack"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // The installation of Discipline Packs; binding.go applies them.
 var (
-	KindInstallPack = machine.DeclareAction(table, "install_pack", []machine.PrincipalKind{machine.Operator}, "Install a Discipline Pack on every node of the cluster.", (*step).installPack, machine.Binding, machine.Since(2))
-	QueryPacks      = machine.DeclareQuery(table, "packs", "List the installed Discipline Packs.", (*step).packs)
+	KindInstallPack = machine.DeclareAction(table, "install_pack", []machine.PrincipalKind{machine.Operator}, "Install a Discipline Pack on every node of the cluster.",
+		(*step).installPack, machine.Binding, machine.Since(feature.Packs))
+	QueryPacks = machine.DeclareQuery(table, "packs", "List the installed Discipline Packs.", (*step).packs)
 )
 
 // Keys of installed packs. Neither a name nor a version contains a slash.
@@ -66,9 +67,9 @@ func (s *step) installPack(b InstallPack) (InstalledPack, error) {
 	if err != nil {
 		return InstalledPack{}, err
 	}
-	if len(p.PublicLessons) > 0 && s.Version < returningSince {
+	if len(p.PublicLessons) > 0 && s.Version < feature.ReturningMembers {
 		return InstalledPack{}, machine.Refuse(pack.CodeInvalid, "finish the cluster's upgrade, or remove public_lessons",
-			"public_lessons needs state-machine version %d", returningSince)
+			"public_lessons needs state-machine version %d", feature.ReturningMembers)
 	}
 	key := packKey(p.Name, p.Version)
 	switch old, err := machine.Load[InstalledPack](s.Tx, key); {
@@ -105,7 +106,7 @@ func (s *step) roomForPack() error {
 		}
 		return true, nil
 	})
-	if err != nil || own < reservedPacks && s.Version >= authority.Since {
+	if err != nil || own < reservedPacks && s.Version >= feature.Authority {
 		return err
 	}
 	return machine.Refuse(machine.CodeOutOfRange, "use an installed pack", "the cluster holds %d versions of packs, and takes no more from %s", maxPacks, s.Actor)

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -26,7 +27,8 @@ const (
 )
 
 // KindStorePicture replicates a picture, which is too large for an event.
-var KindStorePicture = machine.DeclareAction(table, "store_picture", nodes, "Keep a picture for a room's result, at most one for each key.", (*step).storePicture, machine.Since(2))
+var KindStorePicture = machine.DeclareAction(table, "store_picture", nodes, "Keep a picture for a room's result, at most one for each key.",
+	(*step).storePicture, machine.Since(feature.Rooms))
 
 // StorePicture is the body of coalition.store_picture.
 type StorePicture struct {

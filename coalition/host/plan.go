@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/gardener"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -50,10 +51,10 @@ func (s *step) plan(b Plan) (Planned, error) {
 	s.Work.Spend(1000 + 2*len(p.Tasks)*len(p.Offers))
 	if len(proposal.Plans) == 0 {
 		no := machine.Refuse(CodeNoPlan, "ask for offers that every decider may see", "there is no task with an offer that can be planned").With("left_out", proposal.LeftOut)
-		if s.Version >= 2 {
+		if s.Version >= feature.CoalitionDetails {
 			no = no.With("offers", p.unusedOffers(proposal.LeftOut))
 		}
-		if s.Version >= namedRefusalsSince {
+		if s.Version >= feature.NamedRefusals {
 			no = no.With("coalition", r.ID)
 		}
 		return Planned{}, no

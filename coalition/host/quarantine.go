@@ -6,15 +6,14 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
-
-const quarantineSince = 4
 
 // KindQuarantine takes effect when the host has signed its notice, so there is no quarantine that the log lacks.
 var KindQuarantine = machine.DeclareAction(table, "quarantine", openers,
 	"Stop a participant's talk and offers in a Coalition that you created, or release the participant.",
-	(*step).quarantine, machine.Since(quarantineSince))
+	(*step).quarantine, machine.Since(feature.Quarantine))
 
 // PolicyQuarantine is the policy_id of the steward_blocked that a quarantined participant gets.
 const PolicyQuarantine = "quarantine"
@@ -62,7 +61,7 @@ func (s *step) quarantine(b Quarantine) (Asked, error) {
 // isNotice reports whether a message says that a quarantine starts or ends.
 func (s *step) isNotice(m coalition.Message) bool {
 	tool, _ := m.Body().(coalition.Tool)
-	return s.Version >= quarantineSince && (tool.Tool == toolQuarantine || tool.Tool == toolRelease)
+	return s.Version >= feature.Quarantine && (tool.Tool == toolQuarantine || tool.Tool == toolRelease)
 }
 
 // enact does what a notice says.

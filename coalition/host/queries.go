@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -116,7 +117,7 @@ func (s *step) get(b GetParams) (Shown, error) {
 }
 
 func (s *step) description(id string, t lifecycle.Task) (string, error) {
-	if s.Version < 2 {
+	if s.Version < feature.CoalitionDetails {
 		return "", nil
 	}
 	e, _, err := eventNamed(s.Tx, id, t.Event)
@@ -129,7 +130,7 @@ func (out *Shown) setCharter(view *lifecycle.View, version uint64) error {
 	if err != nil || charter == nil {
 		return err
 	}
-	if version >= 2 {
+	if version >= feature.CoalitionDetails {
 		out.Deadline = charter.Deadline
 	}
 	if out.Goal, out.Pack = charter.Goal, charter.Pack; out.Pack != nil {
@@ -188,7 +189,7 @@ func (s *step) list(b ListParams) (Listed, error) {
 			return false, err
 		}
 		row := summary(r, view)
-		if s.Version >= 2 {
+		if s.Version >= feature.CoalitionDetails {
 			row.Goal, err = s.goal(id)
 			row.Goal = fmt.Sprintf("%.200s", row.Goal)
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"strconv"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -13,11 +14,6 @@ import (
 func init() {
 	archive.Declare(Name, archive.Hooks{Ends: archivableEvent, Ended: endedCoalition, Vacate: vacate, Erase: eraseCoalition})
 }
-
-// namedRefusalsSince is the state-machine version from which a refusal that can quote a Coalition also names it.
-// The state keeps responses for as long as their actions can be repeated, and an erasure finds only those that
-// name its subject.
-const namedRefusalsSince = 4
 
 // archivableEvent starts a Coalition's retention age. coalition.ended cannot, because
 // version 2 has archived such leaves without their Coalitions.
@@ -146,7 +142,7 @@ type backlog struct {
 
 // upgraded hears that a version is in force from the next entry on.
 func (s *step) upgraded(version string) error {
-	if to, _ := strconv.Atoi(version); to < 3 || s.Version >= 3 {
+	if to, _ := strconv.Atoi(version); to < feature.CoalitionArchives || s.Version >= feature.CoalitionArchives {
 		return nil
 	}
 	if n, err := machine.Count(s.Tx, prefixRoom, 1); n == 0 {

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -21,8 +22,10 @@ const (
 
 // The actions on rooms.
 var (
-	KindOpenRoom = machine.DeclareAction(table, "open_room", nodes, "Make a Coalition that you created a room, which every voter directs.", (*step).openRoom, machine.Since(2))
-	KindRoomStep = machine.DeclareAction(table, "room_step", nodes, "Send a host message or propose plans in a room, at most once for each key.", (*step).roomStep, machine.Since(2))
+	KindOpenRoom = machine.DeclareAction(table, "open_room", nodes, "Make a Coalition that you created a room, which every voter directs.",
+		(*step).openRoom, machine.Since(feature.Rooms))
+	KindRoomStep = machine.DeclareAction(table, "room_step", nodes, "Send a host message or propose plans in a room, at most once for each key.",
+		(*step).roomStep, machine.Since(feature.Rooms))
 )
 
 // OpenRoom is the body of coalition.open_room, and the record of a room.
@@ -68,7 +71,7 @@ func (s *step) openRoom(b OpenRoom) (Done, error) {
 	}
 	if b.Standing {
 		err = machine.Save(s.Tx, keyStanding, b.Coalition)
-	} else if s.Version >= 3 {
+	} else if s.Version >= feature.LastingRooms {
 		r.Lasting, r.LateGuests = true, b.LateGuests
 		err = s.saveRoom(r)
 	}

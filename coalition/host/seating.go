@@ -8,14 +8,17 @@ import (
 
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // The actions by which a voter changes, for a room's owner, who has access to the room.
 var (
-	KindRemoveSeat  = machine.DeclareAction(table, "remove_seat", nodes, "Remove a participant from a room, and end its token.", (*step).removeSeat, machine.Since(3))
-	KindReissueSeat = machine.DeclareAction(table, "reissue_seat", nodes, "Move a hosted seat of a room to a new viewer token.", (*step).reissueSeat, machine.Since(3))
-	KindReplaceCode = machine.DeclareAction(table, "replace_code", nodes, "Replace the short code of a room.", (*step).replaceCode, machine.Since(3))
+	KindRemoveSeat = machine.DeclareAction(table, "remove_seat", nodes, "Remove a participant from a room, and end its token.",
+		(*step).removeSeat, machine.Since(feature.Seating))
+	KindReissueSeat = machine.DeclareAction(table, "reissue_seat", nodes, "Move a hosted seat of a room to a new viewer token.",
+		(*step).reissueSeat, machine.Since(feature.Seating))
+	KindReplaceCode = machine.DeclareAction(table, "replace_code", nodes, "Replace the short code of a room.", (*step).replaceCode, machine.Since(feature.Seating))
 )
 
 // RemoveSeat is the body of coalition.remove_seat.

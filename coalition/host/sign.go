@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -64,7 +65,7 @@ func spoken(name string, e *entryRecord) Spoken {
 
 // named adds the Coalition's id to a response that has a refusal.
 func (s *step) named(id string, out Spoken) Spoken {
-	if out.Refused != nil && s.Version >= namedRefusalsSince {
+	if out.Refused != nil && s.Version >= feature.NamedRefusals {
 		out.Coalition = id
 	}
 	return out

@@ -7,9 +7,6 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// returningSince is the state-machine version from which lessons also follow tokens, and packs can publish some.
-const returningSince = 4
-
 // anybody holds the lessons that a pack publishes. No thumbprint or hash is as short.
 const anybody = "public"
 

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -72,7 +73,7 @@ func priorityOf(m coalition.Message, owner string) priority {
 
 // limitRoom starts to count a room's bytes. Its owner has the first seat of its settings.
 func (s *step) limitRoom(b OpenRoom) error {
-	if s.Version < 3 {
+	if s.Version < feature.LastingRooms {
 		return nil
 	}
 	var room space

@@ -21,6 +21,7 @@ import (
 	"encoding/json"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/rules/cloudevent"
 	"github.com/deliberd/deliberd/machine"
@@ -109,7 +110,7 @@ func Of(own machine.Tx, at cloudevent.Leaf, event, round string, data json.RawMe
 	}
 	trace := traceOf(r)
 	h := head{tokenOf(p.typ), version, trace, LoopID, p.id, round, ""}
-	if r.Rules > 1 {
+	if r.Rules >= feature.SharedWeight {
 		h.Workspace = cmp.Or(r.Workspace, deliberatic.DefaultWorkspace)
 	}
 	var out any = Phase{h, event, data}

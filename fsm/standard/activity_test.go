@@ -9,6 +9,7 @@ import (
 
 	"github.com/oklog/ulid/v2"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
@@ -30,7 +31,7 @@ func fixed(text string) func() string { return func() string { return text } }
 
 // loggedDay is an erasure case: the batches of one day.
 func loggedDay(w *erasing) archive.Subject {
-	if version, err := w.f.Version(w.tx); err == nil && version < activity.Since {
+	if version, err := w.f.Version(w.tx); err == nil && version < feature.Activity {
 		return archive.Subject{}
 	}
 	w.act("ada", "gate.log", batchOf(fmt.Sprint(w.n), w.text))

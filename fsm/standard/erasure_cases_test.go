@@ -10,9 +10,9 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
-	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/pbft"
 )
 
@@ -38,7 +38,7 @@ func agoraRound(w *erasing) archive.Subject {
 
 // emergencyRound is a restricted round under a rule, whose emergency is acknowledged.
 func emergencyRound(w *erasing) archive.Subject {
-	if version, err := w.f.Version(w.tx); err == nil && version < authority.Since {
+	if version, err := w.f.Version(w.tx); err == nil && version < feature.Authority {
 		return archive.Subject{}
 	}
 	subject := w.declareEmergency()
@@ -73,7 +73,7 @@ func acpProposal(w *erasing) archive.Subject {
 
 // withHeld adds to a tool call's body where it was held, if the version takes that.
 func (w *erasing) withHeld(body object) object {
-	if version, err := w.f.Version(w.tx); err == nil && version >= approval.HeldSince {
+	if version, err := w.f.Version(w.tx); err == nil && version >= feature.HeldProposals {
 		body["held"] = object{"rule": w.text(), "agent": w.text(), "project": w.text(), "root": w.text(), "run": w.text()}
 	}
 	return body
@@ -260,7 +260,7 @@ func gatedCall(w *erasing) archive.Subject {
 		"call": call, "terms_sha256": terms.SHA256, "run": run, "scopes": scopes, "timeout_ms": 60_000,
 		"parts": []object{{"words": []string{word}, "paths": []string{directory + "/" + w.text()}}},
 	}
-	if version, err := w.f.Version(w.tx); err == nil && version >= authority.Since {
+	if version, err := w.f.Version(w.tx); err == nil && version >= feature.Authority {
 		use["project"] = w.text()
 	}
 	w.act("ada", "gate.use", use)
@@ -294,7 +294,7 @@ func revokedCall(w *erasing) archive.Subject {
 
 // openRequest proposes a tool call under an id. Its record outlasts an erasure, with the id and the tool's name.
 func (w *erasing) openRequest(id string) (subject archive.Subject, named object) {
-	if version, err := w.f.Version(w.tx); err == nil && version < authority.Since {
+	if version, err := w.f.Version(w.tx); err == nil && version < feature.Authority {
 		return archive.Subject{}, nil
 	}
 	call := object{

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/voiding"
 	"github.com/deliberd/deliberd/machine"
@@ -254,7 +255,7 @@ func TestVoidingTakesSeveralEntriesAndNothingDecidesACallMeanwhile(t *testing.T)
 }
 
 func TestARecoveryVoidsAsARestoreDoes(t *testing.T) {
-	for version, want := range map[uint64]bool{3: false, voiding.Since: true} {
+	for version, want := range map[uint64]bool{3: false, feature.Voiding: true} {
 		if voiding.Triggers(machine.Ctx{Version: version}, machine.Event{Type: membership.RecoveredEvent}) != want {
 			t.Errorf("at version %d, voiding is not %t", version, want)
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -79,7 +79,7 @@ func (r *Rule) Proposal(gate, title string, call json.RawMessage) (kind string, 
 // ProposalAt is [Rule.Proposal] for a cluster with this state-machine version. From version 3
 // on, the cluster itself counts the approvals, and each participant of a round has one vote.
 func (r *Rule) ProposalAt(version uint64, gate, title string, call json.RawMessage) (kind string, body any) {
-	if kind, body = r.Proposal(gate, title, call); version < approval.Since {
+	if kind, body = r.Proposal(gate, title, call); version < feature.ApprovalRecords {
 		return kind, body
 	}
 	switch b := body.(type) {

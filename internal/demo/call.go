@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
@@ -51,8 +52,8 @@ func (s *stage) opening(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("read the state-machine version: %w", err)
 	}
-	if members.FSMVersion < approval.Since {
-		s.say("\nThe approval of a call is left out: it needs state-machine version %d (`deliberd upgrade`).", approval.Since)
+	if members.FSMVersion < feature.ApprovalRecords {
+		s.say("\nThe approval of a call is left out: it needs state-machine version %d (`deliberd upgrade`).", feature.ApprovalRecords)
 		return nil
 	}
 	approvers, err := CastApprovers(ctx, s.cluster, s.members)

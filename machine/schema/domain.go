@@ -5,6 +5,7 @@ import (
 	"reflect"
 	"unicode/utf8"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/ucd"
 )
 
@@ -39,7 +40,7 @@ func InVersion1(t reflect.Type) (*Schema, error) { return InVersion(t, 1) }
 
 func (c compiler) text(rules tags) (*text, error) {
 	s, err := newText(rules)
-	if err == nil && c.version == 1 && asciiDomains[s.format] != nil {
+	if err == nil && c.version == feature.UnicodeDomains-1 && asciiDomains[s.format] != nil {
 		s.format = asciiDomains[s.format]
 	}
 	return s, err

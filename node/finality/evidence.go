@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/merkle"
@@ -82,7 +83,7 @@ func (e *exporter) read(tx machine.Tx, text []byte) error {
 		return r.Type == deliberatic.DecidedEvent && r.Subject == e.account.Round.ID
 	})
 	// Under version 1 some node may be of a release that cannot verify outcomes.
-	if err != nil || e.signed.Actions == nil || now.Version < 2 {
+	if err != nil || e.signed.Actions == nil || now.Version < feature.ExportedOutcomes {
 		return err
 	}
 	times, err := deliberatic.OutcomeTimes(own, e.account.Round.ID)

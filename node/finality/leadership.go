@@ -6,14 +6,10 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath"
-)
-
-const (
-	fixedSince    = 3 // the first state-machine version whose views have a fixed leader
-	deadlineSince = 4 // the first whose nodes all ignore Busy in a status
 )
 
 // leading is the part of a [Path] that concerns the leader of its group.
@@ -37,7 +33,7 @@ func (s *Service) versionOf(view viewer) (version uint64, err error) {
 // leaderOf is [raftpath.Group].Leader for a view.
 func (s *Service) leaderOf(g views.Group) func() (string, error) {
 	return func() (string, error) {
-		if version, err := s.versionOf(s.cfg.Store.View); version < fixedSince {
+		if version, err := s.versionOf(s.cfg.Store.View); version < feature.FixedLeader {
 			return "", err
 		}
 		return g.Leader, nil
@@ -57,7 +53,7 @@ func (d *driver) observe() {
 	if d.path == nil || !d.entered {
 		return
 	}
-	if d.version < deadlineSince {
+	if d.version < feature.BusyIgnored {
 		d.version, _ = d.versionOf(d.cfg.Store.ViewFinal) // on an error it is read again
 	}
 	o, leadership := d.path.Observe(), views.NoRaft
@@ -71,9 +67,9 @@ func (d *driver) observe() {
 	ahead := !o.Fixed && d.machine.View().Generation == 0 && d.pinned > max(d.Size(), d.base.Size)
 	d.machine.Observe(views.Observation{
 		Leader: o.Leader, Alive: o.Alive, Waiting: o.Waiting, Overdue: o.Overdue, Delay: typicalDelay(o),
-		Cost: o.Cost, Skew: o.Skew, Excess: o.Excess, Busy: o.Busy && d.version < deadlineSince,
+		Cost: o.Cost, Skew: o.Skew, Excess: o.Excess, Busy: o.Busy && d.version < feature.BusyIgnored,
 		Leadership: leadership, Unheard: o.Unheard, Resigned: o.Resigned, Cramped: o.Cramped,
-		Upgraded: d.version >= fixedSince, Pinned: d.skipping || ahead,
+		Upgraded: d.version >= feature.FixedLeader, Pinned: d.skipping || ahead,
 	})
 	if path, ok := d.path.(leading); ok {
 		d.steer(path)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
 	"github.com/deliberd/deliberd/proof"
@@ -176,9 +177,6 @@ func (s *Service) verified(text []byte) (attest.Statement, error) {
 	return claim, s.trust.CheckState(&proof.State{Signed: p.Signed}, claim.Head, claim.State)
 }
 
-// sizesSince is the first state-machine version that only builds which sign sizes support.
-const sizesSince = 3
-
 // allSignSizes reports whether the genesis or this node's state shows that every voter signs sizes.
 func (s *Service) allSignSizes() bool {
 	var version uint64
@@ -186,7 +184,7 @@ func (s *Service) allSignSizes() bool {
 		version, err = s.cfg.FSM.Version(tx)
 		return err
 	})
-	return err == nil && version >= sizesSince || s.cfg.Founded.FSMVersion() >= sizesSince
+	return err == nil && version >= feature.SignedSizes || s.cfg.Founded.FSMVersion() >= feature.SignedSizes
 }
 
 // CheckState implements raftpath.Prover.

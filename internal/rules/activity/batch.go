@@ -12,9 +12,6 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// Since is the state-machine version that brought batches and summaries.
-const Since = 4
-
 // The methods. The first two belong to the machine "gate"; a node answers the third from its log.
 const (
 	KindLog       machine.ActionOf[Batch, Receipt]         = "gate.log"

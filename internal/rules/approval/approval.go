@@ -7,14 +7,12 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
-
-// Since is the state-machine version that introduced the rule.
-const Since = 3
 
 // Request starts the record of a decision on an action, given as canonical JSON.
 func Request(requester string, action []byte, needed uint64) *machine.Approval {
@@ -28,7 +26,7 @@ func Request(requester string, action []byte, needed uint64) *machine.Approval {
 // OfCall is [Request] for a decision that has not asked for the rule. It returns nil unless
 // the action is a tool call, to which the rule always applies.
 func OfCall(s *machine.Step, action []byte, needed uint64) *machine.Approval {
-	if s.Version < Since {
+	if s.Version < feature.ApprovalRecords {
 		return nil
 	}
 	if _, ok := toolcall.Read(action); !ok {

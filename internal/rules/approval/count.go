@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -22,15 +23,15 @@ func LateKey(party string) error {
 }
 
 // Opening is what a decision keeps from the entry that opened it. Decisions that were opened
-// before [authority.Since] have none, and keep their rules.
+// before [feature.Authority] have none, and keep their rules.
 type Opening struct {
 	Seq   uint64           `json:"seq"`
 	Panel *authority.Panel `json:"panel,omitempty"` // nil unless the domain has a rule
 }
 
-// Open is the opening of a decision that the current action opens. It is nil below [authority.Since].
+// Open is the opening of a decision that the current action opens. It is nil below [feature.Authority].
 func Open(s *machine.Step) *Opening {
-	if s.Version < authority.Since {
+	if s.Version < feature.Authority {
 		return nil
 	}
 	return &Opening{Seq: s.Seq}

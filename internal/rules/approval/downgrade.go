@@ -3,11 +3,11 @@ package approval
 import (
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
-// CodeDowngraded refuses an action that was signed for a cluster below [authority.Since].
+// CodeDowngraded refuses an action that was signed for a cluster below [feature.Authority].
 const CodeDowngraded = "downgraded"
 
 // downgradeMark ends the id of an answer that a client has signed without the call's hashes, because a
@@ -20,9 +20,9 @@ func MarkDowngraded(id string) string { return id[:len(id)-len(downgradeMark)] +
 
 // CheckDowngrade refuses a marked id under a version that takes the hashes.
 func CheckDowngrade(version uint64, id string) *machine.Refusal {
-	if version < authority.Since || !strings.HasSuffix(id, downgradeMark) {
+	if version < feature.Authority || !strings.HasSuffix(id, downgradeMark) {
 		return nil
 	}
 	return machine.Refuse(CodeDowngraded, "read the request at another node, and answer it there",
-		"a node has said that the cluster is below state-machine version %d, which is not true now", authority.Since)
+		"a node has said that the cluster is below state-machine version %d, which is not true now", feature.Authority)
 }

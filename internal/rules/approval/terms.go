@@ -7,11 +7,8 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 )
 
-// HeldField is the field of a proposal's body that has a [machine.Held], from state-machine version HeldSince.
-const (
-	HeldField = "held"
-	HeldSince = 4
-)
+// HeldField is the field of a proposal's body that has a [machine.Held], from feature.HeldProposals on.
+const HeldField = "held"
 
 // WithoutHeld is a proposal's canonical body as every attempt of its call would write it.
 func WithoutHeld(body []byte) []byte {

@@ -13,9 +13,6 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// Since is the state-machine version that introduced claims, records, origins and owners.
-const Since = 4
-
 // CodeRuleRequired refuses a decision that would bypass the rule of its domain.
 const CodeRuleRequired = "rule_required"
 

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft/quorum"
 )
@@ -14,14 +15,11 @@ import (
 // Name is the machine's name and the first word of its kinds.
 const Name = "clock"
 
-// Since is the state-machine version that brought the machine.
-const Since = 3
-
 var table = machine.NewTable[*step](Name)
 
 // KindReport is the action.
 var KindReport = machine.DeclareAction(table, "report", []machine.PrincipalKind{machine.Node},
-	"Report that cluster time is ahead of this voter's clock.", (*step).report, machine.Since(Since))
+	"Report that cluster time is ahead of this voter's clock.", (*step).report, machine.Since(feature.ClockReports))
 
 // Report is the body and the result of clock.report.
 type Report struct {

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/machine"
@@ -15,15 +16,12 @@ import (
 // Name is the machine's name and the first word of its kinds.
 const Name = "retention"
 
-// since is the state-machine version that brought the machine.
-const since = 2
-
 var table = machine.NewTable[*step](Name)
 
 // The action and the query.
 var (
 	KindPurged = machine.DeclareAction(table, "purged", []machine.PrincipalKind{machine.Node},
-		"Report that this node's files no longer hold what was erased.", (*step).purged, machine.Since(since))
+		"Report that this node's files no longer hold what was erased.", (*step).purged, machine.Since(feature.Retention))
 	QueryStatus = machine.DeclareQuery(table, "status", "Show the retention age, what is archived, and the progress of erasures.", (*step).status)
 )
 

@@ -6,10 +6,6 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// RevocationSince is the state-machine version from which the end of a key reaches the keys
-// and webhooks that came from it, and from which [NeedsPrimary] is enforced.
-const RevocationSince = 3
-
 // CodeOutOfScope refuses an action that a secondary key may not sign.
 const CodeOutOfScope = "out_of_scope"
 

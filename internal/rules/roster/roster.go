@@ -2,10 +2,10 @@
 // has a change approved and logs it; the registry and Deliberatic react to that event.
 package roster
 
-import "github.com/deliberd/deliberd/machine"
-
-// Since is the state-machine version from which the operators can change.
-const Since = 2
+import (
+	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/machine"
+)
 
 // Add is the body of membership.add_operator and the data of membership.operator_added.
 type Add struct {
@@ -71,14 +71,11 @@ type Confirmations interface {
 	Unconfirmed(node string) (bool, error)
 }
 
-// confirmSince is the state-machine version from which a node can be unconfirmed.
-const confirmSince = 4
-
 // Unconfirmed reports whether a principal is a node whose operator has not signed its key. Its
 // inviter may run it, so it has none of that operator's rights.
 func Unconfirmed(ctx machine.Ctx, p machine.Principal) (bool, error) {
 	w, ok := ctx.World.(Confirmations)
-	if !ok || p.Kind != machine.Node || ctx.Version < confirmSince {
+	if !ok || p.Kind != machine.Node || ctx.Version < feature.ConfirmedNodes {
 		return false, nil
 	}
 	return w.Unconfirmed(p.ID)

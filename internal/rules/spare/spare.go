@@ -14,11 +14,9 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
-
-// Since is the state-machine version that brought spare ids.
-const Since = 4
 
 // Field is the name of the spare id in a refusal's data.
 const Field = "spare_id"
@@ -45,7 +43,7 @@ func ID(s *machine.Step) string {
 // dispatcher reserves it. A sender's own earlier action never leads here, because the table of
 // ids responds to that.
 func Offer(s *machine.Step, taken *machine.Refusal) error {
-	if s.Version < Since {
+	if s.Version < feature.SpareIDs {
 		return taken
 	}
 	id := ID(s)

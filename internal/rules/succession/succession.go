@@ -13,10 +13,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-const (
-	Since      = 3    // the first state-machine version whose genesis may carry a [Claim]
-	MaxRecords = 1000 // in an identity file, and in a genesis
-)
+const MaxRecords = 1000 // in an identity file, and in a genesis
 
 // Record passes the right to restore one cluster's backups from Key to its successor: the key
 // of the next record for that cluster, or else the key that holds the records.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -106,7 +107,7 @@ func gapBefore(b activity.Batch, from source, another bool) *activity.Gap {
 
 // ownerOf is empty below the version whose events name owners.
 func (s *step) ownerOf(id string) (string, error) {
-	if s.Version < activity.Since {
+	if s.Version < feature.Activity {
 		return "", nil
 	}
 	p, _, err := s.World.Principal(id)

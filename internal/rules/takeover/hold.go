@@ -6,8 +6,8 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
-	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -162,7 +162,7 @@ func (s *step) lastLeaf() (uint64, error) {
 // opened binds a hold to the action that has proposed its call.
 func (s *step) opened(a machine.Action, subject string) error {
 	h, err := s.load(a.Actor, a.ID)
-	if h == nil && err == nil && s.Version >= spare.Since && subject == a.ID { // it may have a spare id
+	if h == nil && err == nil && s.Version >= feature.SpareIDs && subject == a.ID { // it may have a spare id
 		if call, _, ok := approval.Split(a.Kind, a.Body); ok {
 			h, err = s.load(a.Actor, call.ID)
 		}

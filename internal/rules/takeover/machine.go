@@ -18,9 +18,9 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/internal/rules/approval"
-	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/internal/rules/voiding"
@@ -30,9 +30,6 @@ import (
 // Name is the machine's name and the first word of its kinds.
 const Name = "gate"
 
-// Since is the state-machine version that brought the machine.
-const Since = 2
-
 var (
 	anybody = []machine.PrincipalKind{machine.Agent, machine.Human, machine.Operator}
 	table   = machine.NewTable[*step](Name)
@@ -40,27 +37,35 @@ var (
 
 // The actions and the query.
 var (
-	KindHold    = machine.DeclareAction(table, "hold", anybody, "Wait for the decision on a tool call, taking over from an earlier attempt at the same call.", (*step).hold, machine.Since(Since), machine.Binding)
-	KindRelease = machine.DeclareAction(table, "release", anybody, "Record that an attempt at a tool call no longer waits.", (*step).release, machine.Since(Since))
-	KindConsume = machine.DeclareAction(table, "consume", anybody, "Consume the decision on a tool call, which only one attempt can do.", (*step).consume, machine.Since(Since), machine.Binding)
-	KindReport  = machine.DeclareAction(table, "report", anybody, "Record whether a decided tool call ran, which only its proposer can do.", (*step).report, machine.Since(reportSince))
-	QueryGet    = machine.DeclareQuery(table, "get", "Show whether a request waits for the decision on a tool call, or has consumed it, and whether the call ran.", (*step).get)
+	KindHold = machine.DeclareAction(table, "hold", anybody, "Wait for the decision on a tool call, taking over from an earlier attempt at the same call.",
+		(*step).hold, machine.Since(feature.Takeover), machine.Binding)
+	KindRelease = machine.DeclareAction(table, "release", anybody, "Record that an attempt at a tool call no longer waits.",
+		(*step).release, machine.Since(feature.Takeover))
+	KindConsume = machine.DeclareAction(table, "consume", anybody, "Consume the decision on a tool call, which only one attempt can do.",
+		(*step).consume, machine.Since(feature.Takeover), machine.Binding)
+	KindReport = machine.DeclareAction(table, "report", anybody, "Record whether a decided tool call ran, which only its proposer can do.",
+		(*step).report, machine.Since(feature.CallReports))
+	QueryGet = machine.DeclareQuery(table, "get", "Show whether a request waits for the decision on a tool call, or has consumed it, and whether the call ran.", (*step).get)
 
-	KindUse       = machine.DeclareAction(table, "use", anybody, "Have a tool call approved by your standing approvals, or else offer one to its approvers.", (*step).use, machine.Since(approval.Since), machine.Binding)
-	KindAllow     = machine.DeclareAction(table, "allow", anybody, "Extend your coming yes for a tool call to the calls like it, within what its requester offers.", (*step).allow, machine.Since(approval.Since))
-	KindRevoke    = machine.DeclareAction(table, "revoke", anybody, "Revoke a standing approval.", (*step).revoke, machine.Since(approval.Since), machine.Binding)
+	KindUse = machine.DeclareAction(table, "use", anybody, "Have a tool call approved by your standing approvals, or else offer one to its approvers.",
+		(*step).use, machine.Since(feature.StandingApprovals), machine.Binding)
+	KindAllow = machine.DeclareAction(table, "allow", anybody, "Extend your coming yes for a tool call to the calls like it, within what its requester offers.",
+		(*step).allow, machine.Since(feature.StandingApprovals))
+	KindRevoke    = machine.DeclareAction(table, "revoke", anybody, "Revoke a standing approval.", (*step).revoke, machine.Since(feature.StandingApprovals), machine.Binding)
 	QueryStanding = machine.DeclareQuery(table, "standing", "List the standing approvals that concern you.", (*step).list)
 
-	KindStart     = machine.DeclareAction(table, "start", anybody, "Start the approved call of one of your requests, which only one caller can do.", (*step).startRequest, machine.Since(requestSince), machine.Binding)
-	KindFinish    = machine.DeclareAction(table, "finish", anybody, "Record how one of your requests has ended.", (*step).finishRequest, machine.Since(requestSince), machine.Binding)
-	KindWithdraw  = machine.DeclareAction(table, "withdraw", anybody, "Withdraw one of your requests whose call has not been started.", (*step).withdrawRequest, machine.Since(requestSince), machine.Binding)
+	KindStart = machine.DeclareAction(table, "start", anybody, "Start the approved call of one of your requests, which only one caller can do.",
+		(*step).startRequest, machine.Since(feature.Requests), machine.Binding)
+	KindFinish   = machine.DeclareAction(table, "finish", anybody, "Record how one of your requests has ended.", (*step).finishRequest, machine.Since(feature.Requests), machine.Binding)
+	KindWithdraw = machine.DeclareAction(table, "withdraw", anybody, "Withdraw one of your requests whose call has not been started.",
+		(*step).withdrawRequest, machine.Since(feature.Requests), machine.Binding)
 	QueryRequest  = machine.DeclareQuery(table, "request", "Show one of your requests by its id.", (*step).showRequest)
 	QueryRequests = machine.DeclareQuery(table, "requests", "List your requests that are decided and not finished.", (*step).listRequests)
 	QueryHeld     = machine.DeclareQuery(table, "held", "Show the call of yours that a retry with this key would take over.", (*step).held)
 	QueryWaiting  = machine.DeclareQuery(table, "waiting", "List your tool calls that wait for a decision.", (*step).listWaiting)
 
 	KindLog = machine.DeclareAction(table, "log", anybody,
-		"Report a batch of your tool calls for the timeline.", (*step).logBatch, machine.Since(activity.Since))
+		"Report a batch of your tool calls for the timeline.", (*step).logBatch, machine.Since(feature.Activity))
 	QueryAgents = machine.DeclareQuery(table, "agents",
 		"List the agents whose calls you may read, with their policy and their last report.", (*step).listAgents)
 )
@@ -95,10 +100,10 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
 		return nil, errors.Join(s.markVoid(), voiding.Begin(tx, ctx))
 	}
-	if ctx.Version >= authority.Since && e.Type == "acp.configured" {
+	if ctx.Version >= feature.Authority && e.Type == "acp.configured" {
 		return nil, machine.Save(tx, configuredAt+e.Subject, ctx.Seq)
 	}
-	if ctx.Version >= approval.Since && (approval.Decides(e.Type) || e.Type == "deliberatic.escalated") {
+	if ctx.Version >= feature.StandingApprovals && (approval.Decides(e.Type) || e.Type == "deliberatic.escalated") {
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
 		err := errors.Join(s.noteRefusal(e), s.closeSummary(e), s.decideRequest(e), s.follow(e))
 		return s.Events, err

@@ -5,14 +5,12 @@ import (
 	"cmp"
 	"errors"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 )
-
-// reportSince is the state-machine version that brought gate.report.
-const reportSince = 3
 
 const reportedEvent = "gate.reported"
 
@@ -43,9 +41,9 @@ type Report struct {
 // proposal is a [Report] as it is stored.
 type proposal struct {
 	Report
-	Terms   string `json:"terms,omitempty"`   // their hash, from releaseSince
+	Terms   string `json:"terms,omitempty"`   // their hash, from feature.StandingRelease
 	Request string `json:"request,omitempty"` // its id, if the call has one
-	Seq     uint64 `json:"seq,omitempty"`     // the entry that proposed it, from releaseSince
+	Seq     uint64 `json:"seq,omitempty"`     // the entry that proposed it, from feature.StandingRelease
 	Refused bool   `json:"refused,omitempty"` // its decision has ended, and lets no call run
 }
 
@@ -75,11 +73,11 @@ func reportKey(subject, protocol string) string { return bySubject + name(subjec
 
 // proposed lets the proposer of a tool call, and nobody else, report its end. It also binds the call's offer.
 func (s *step) proposed(a machine.Action, e machine.Event) error {
-	if s.Version < reportSince || !bytes.Contains(a.Body, []byte(`"type":"tool_call"`)) {
+	if s.Version < feature.CallReports || !bytes.Contains(a.Body, []byte(`"type":"tool_call"`)) {
 		return nil
 	}
 	p := proposal{Report: Report{Gate: a.Actor}}
-	if s.Version >= releaseSince {
+	if s.Version >= feature.StandingRelease {
 		_, terms, _ := approval.Split(a.Kind, a.Body)
 		p.Terms, p.Seq = terms.SHA256, s.Seq
 	}
@@ -111,7 +109,7 @@ func (s *step) report(b ReportBody) (Report, error) {
 	case err != nil:
 		return r, err
 	case protocol == "":
-		return r, machine.Refuse(machine.CodeNotFound, "report a call as the principal that proposed it", "%s has proposed no tool call %s under version %d or later, or it is archived", s.Actor, b.Subject, reportSince)
+		return r, machine.Refuse(machine.CodeNotFound, "report a call as the principal that proposed it", "%s has proposed no tool call %s under version %d or later, or it is archived", s.Actor, b.Subject, feature.CallReports)
 	case p.Request != "":
 		return s.reportRequest(b)
 	case r.Result == b.Result:

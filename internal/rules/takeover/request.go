@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
@@ -13,9 +14,6 @@ import (
 
 // A request is a tool call that its requester has given an id. A hold ends with its deadline, whereas the
 // record of a request stays for good, so that no repeat is ever put to the approvers as if it were new.
-
-// requestSince is the state-machine version that brought requests.
-const requestSince = 4
 
 const (
 	maxEarlier = 16      // the number of earlier decisions that a request remembers
@@ -117,7 +115,7 @@ func (s *step) openRequest(a machine.Action, e machine.Event, terms string) (str
 		Action  json.RawMessage      `json:"action"`
 		Request *machine.RequestName `json:"request"`
 	}
-	if s.Version < requestSince || a.Kind != "agora.propose" || json.Unmarshal(a.Body, &body) != nil || body.Request == nil {
+	if s.Version < feature.Requests || a.Kind != "agora.propose" || json.Unmarshal(a.Body, &body) != nil || body.Request == nil {
 		return "", nil
 	}
 	r, err := s.nextRequest(a.Actor, *body.Request, body.Action)
@@ -130,7 +128,7 @@ func (s *step) openRequest(a machine.Action, e machine.Event, terms string) (str
 
 // decideRequest hears that a round has ended.
 func (s *step) decideRequest(e machine.Event) error {
-	if s.Version < requestSince || e.Type != "agora.resolved" {
+	if s.Version < feature.Requests || e.Type != "agora.resolved" {
 		return nil
 	}
 	r, err := s.requestOf(e.Subject)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
@@ -241,7 +242,7 @@ func (s *step) useAll(records []*standingRecord, request *requestRecord, b UseBo
 	if event.Owner, err = s.ownerOf(s.Actor); err != nil {
 		return result, err
 	}
-	if s.Version >= activity.Since {
+	if s.Version >= feature.Activity {
 		event.Run, event.Project, event.Tool, event.Domain = b.Run, b.Project, first.Tool, first.Terms.Domain
 	}
 	if s.logsCall(b.Call) {
@@ -261,7 +262,7 @@ func (s *step) useAll(records []*standingRecord, request *requestRecord, b UseBo
 
 // logsCall reports whether gate.used has the call itself, besides its hash.
 func (s *step) logsCall(call json.RawMessage) bool {
-	return len(call) <= loggedCall && (s.Version < activity.Since || activity.Shallow(call))
+	return len(call) <= loggedCall && (s.Version < feature.Activity || activity.Shallow(call))
 }
 
 func (s *step) tell(r *standingRecord, event string, data any) {

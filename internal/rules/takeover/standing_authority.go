@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
@@ -28,7 +29,7 @@ func governanceOf(d *authority.Domain) (g governance) {
 
 // governing is nil outside every claim.
 func (s *step) governing(domain string) (*authority.Domain, error) {
-	if s.Version < authority.Since {
+	if s.Version < feature.Authority {
 		return nil, nil
 	}
 	return authority.Governing(s.Step, domain)
@@ -93,7 +94,7 @@ func (r *standingRecord) forgetOtherSeats() {
 // its requester or an approver has been revoked, its domain has been claimed or has another record, or
 // [step.outsider] holds.
 func (s *step) lapsed(r *standingRecord) (bool, error) {
-	if s.Version < authority.Since {
+	if s.Version < feature.Authority {
 		return false, nil
 	}
 	if voided, err := beforeVoid(s.Tx, r.Useful); err != nil || voided {
@@ -119,7 +120,7 @@ func (s *step) lapsed(r *standingRecord) (bool, error) {
 }
 
 // outsider reports whether a classified call has an approver of another operator than the requester's,
-// whom that operator may not admit: the decision is older than its settings, or than [authority.Since].
+// whom that operator may not admit: the decision is older than its settings, or than [feature.Authority].
 func (s *step) outsider(r *standingRecord, operator string) (bool, error) {
 	var configured uint64
 	if _, err := machine.Read(s.Tx, configuredAt+operator, &configured); err != nil || r.Opening != nil && configured < r.Opening.Seq {
@@ -135,7 +136,7 @@ func (s *step) outsider(r *standingRecord, operator string) (bool, error) {
 
 // dropLapsed makes room among a gate's records if they are at their limit, and returns the rest.
 func (s *step) dropLapsed(all []*standingRecord) (kept []*standingRecord, _ error) {
-	if len(all) < maxStanding || s.Version < authority.Since {
+	if len(all) < maxStanding || s.Version < feature.Authority {
 		return all, nil
 	}
 	s.Work.Spend(recordWork * len(all))

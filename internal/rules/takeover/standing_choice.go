@@ -4,20 +4,18 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // An approver can accept less than the offer. What stands is what all approvers have accepted.
 
-const (
-	choiceSince = 4  // the state-machine version from which they can
-	compareWork = 20 // µs to intersect two scopes
-)
+const compareWork = 20 // µs to intersect two scopes
 
 // partsToKeep is what an offer keeps of its call, so that narrower scopes can be proposed.
 func (s *step) partsToKeep(parts []toolcall.Scope) []toolcall.Scope {
-	if s.Version < choiceSince || !fits(parts) {
+	if s.Version < feature.StandingChoice || !fits(parts) {
 		return nil
 	}
 	return parts
@@ -39,13 +37,13 @@ func (s *step) choice(r *standingRecord, signed []toolcall.Scope) (narrower []to
 	if slices.EqualFunc(signed, r.Scopes, toolcall.Scope.Equal) {
 		return nil, true
 	}
-	return signed, s.Version >= choiceSince && fits(signed) && toolcall.Within(signed, r.Scopes)
+	return signed, s.Version >= feature.StandingChoice && fits(signed) && toolcall.Within(signed, r.Scopes)
 }
 
 // keepChoice stores the actor's narrower scopes apart from the offer, which every gate.use reads.
 func (s *step) keepChoice(r *standingRecord, narrower []toolcall.Scope) error {
 	switch {
-	case s.Version < choiceSince:
+	case s.Version < feature.StandingChoice:
 		return nil
 	case narrower == nil:
 		return s.Delete([]byte(r.choiceKey(s.Actor)))

@@ -4,12 +4,12 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 )
 
 const (
 	maxStanding = 256 // offers and standing approvals of one gate
-	evictSince  = 4   // the state-machine version from which an old record makes room for a new offer
 	personWork  = 2   // µs to read one principal or acceptance in a record
 )
 
@@ -17,7 +17,7 @@ const (
 func (s *step) chargeFor(all []*standingRecord) {
 	for _, r := range all {
 		s.Work.Spend(recordWork)
-		if s.Version >= choiceSince {
+		if s.Version >= feature.StandingChoice {
 			s.Work.Spend(personWork * (len(r.Concerned) + len(r.Accepted)))
 		}
 	}
@@ -25,7 +25,7 @@ func (s *step) chargeFor(all []*standingRecord) {
 
 // noteUseful records that a record has just been offered, given or used.
 func (s *step) noteUseful(r *standingRecord) {
-	if s.Version >= evictSince {
+	if s.Version >= feature.StandingEviction {
 		r.Useful = s.Seq
 	}
 }
@@ -33,7 +33,7 @@ func (s *step) noteUseful(r *standingRecord) {
 // makeRoom reports whether a gate with these records can have another. At the limit, it removes an
 // expired record, or else the oldest offer, or else the standing approval that was useful longest ago.
 func (s *step) makeRoom(all []*standingRecord) (bool, error) {
-	if len(all) < maxStanding || s.Version < evictSince {
+	if len(all) < maxStanding || s.Version < feature.StandingEviction {
 		return len(all) < maxStanding, nil
 	}
 	r := slices.MinFunc(all, func(a, b *standingRecord) int {

@@ -1,15 +1,15 @@
 package takeover
 
 import (
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 )
 
 // managed returns a restricted standing approval as its requester's operator sees it. That operator
 // answers for what its agents may do unasked, so it lists and revokes these although it was not asked.
-// The result is nil for anybody else, for an offer, and below [authority.Since].
+// The result is nil for anybody else, for an offer, and below [feature.Authority].
 func (s *step) managed(r *standingRecord) (*Standing, error) {
-	if s.Version < authority.Since || r.By == nil || r.Expires <= s.Now {
+	if s.Version < feature.Authority || r.By == nil || r.Expires <= s.Now {
 		return nil, nil
 	}
 	gate, _, err := s.World.Principal(r.Gate)

@@ -3,12 +3,10 @@ package takeover
 import (
 	"cmp"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
-
-// releaseSince is the state-machine version from which a standing approval can release a call that waits.
-const releaseSince = 4
 
 // replace ends the decision that a covered call waits for, consumes its hold and drops its offer.
 // A refusal undoes the whole action, so the call is either released or still decided as before.
@@ -67,7 +65,7 @@ func (s *step) consumeReplaced(b UseBody) error {
 // releasing lists the actor's standing approvals that together would release a waiting call.
 func (s *step) releasing(m Match) (StandingList, error) {
 	list := StandingList{Standing: []Standing{}}
-	if s.Version < releaseSince {
+	if s.Version < feature.StandingRelease {
 		return list, nil
 	}
 	all, unread := s.standingOf(s.Actor)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
@@ -18,7 +19,7 @@ func summaryKey(e machine.Event) string { return bySummary + name(e.Subject, arc
 
 // openSummary notes what a new decision is about. A call's offer must be bound by then.
 func (s *step) openSummary(a machine.Action, e machine.Event) error {
-	if s.Version < activity.Since {
+	if s.Version < feature.Activity {
 		return nil
 	}
 	summary := activity.Opened(archive.Protocol(e.Type), a)
@@ -79,7 +80,7 @@ func (s *step) logSummary(end machine.Event, summary *activity.Summary) error {
 func (s *step) endStanding(r *standingRecord, event, by, reason string) error {
 	end := revoked{Gate: r.Gate, By: by, Reason: reason}
 	owner, err := s.ownerOf(r.Gate)
-	if s.Version >= activity.Since {
+	if s.Version >= feature.Activity {
 		end.Owner, end.Run, end.Project, end.Domain = owner, r.Run, r.Project, r.Terms.Domain
 		end.Title = activity.ScopesTitle(r.Tool, r.Scopes)
 	}
@@ -89,7 +90,7 @@ func (s *step) endStanding(r *standingRecord, event, by, reason string) error {
 
 // dropStanding removes what has ended without anybody's action. Only the timeline notes that.
 func (s *step) dropStanding(r *standingRecord, reason string) error {
-	if r.By == nil || s.Version < activity.Since {
+	if r.By == nil || s.Version < feature.Activity {
 		return s.removeStanding(r)
 	}
 	return s.endStanding(r, activity.EndedEvent, "", reason)

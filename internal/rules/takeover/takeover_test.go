@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
@@ -20,7 +21,7 @@ type bench struct{ *machinetest.Bench }
 func newBench(t *testing.T) bench {
 	t.Parallel()
 	b := machinetest.New(t, takeover.New())
-	b.Version = takeover.Since
+	b.Version = feature.Takeover
 	b.Add(machine.Agent, "gate", "other")
 	return bench{b}
 }

@@ -4,9 +4,9 @@ import (
 	"cmp"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
-	"github.com/deliberd/deliberd/internal/rules/voiding"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -43,7 +43,7 @@ func (s *step) markVoid() error {
 	return machine.Save(s, keyVoidMark, voidMark{s.Seq, leaf})
 }
 
-// beforeVoid reports whether an entry is voided. It is 0 for one from before [voiding.Since].
+// beforeVoid reports whether an entry is voided. It is 0 for one from before [feature.Voiding].
 func beforeVoid(tx machine.Tx, seq uint64) (bool, error) {
 	mark, err := machine.Load[voidMark](tx, keyVoidMark)
 	return mark != nil && seq <= mark.Seq, err
@@ -107,7 +107,7 @@ func (s *step) expireHold(name string) error {
 
 // noteRefusal records that a decision lets no call run, so that a later restore leaves its outcome certain.
 func (s *step) noteRefusal(e machine.Event) error {
-	if s.Version < voiding.Since {
+	if s.Version < feature.Voiding {
 		return nil
 	}
 	key := reportKey(e.Subject, archive.Protocol(e.Type))

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -32,7 +33,7 @@ func Why(s *machine.Step, opened uint64, requester string) (string, error) {
 
 // Revokes reports whether an event ends principals. Those of a retired operator have no event of their own.
 func Revokes(ctx machine.Ctx, e machine.Event) bool {
-	if ctx.Version < Since || e.Type != "registry.revoked" && e.Type != "registry.retired" {
+	if ctx.Version < feature.Voiding || e.Type != "registry.revoked" && e.Type != "registry.retired" {
 		return false
 	}
 	var only struct{ KID string }

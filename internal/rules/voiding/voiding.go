@@ -9,11 +9,9 @@ package voiding
 import (
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
-
-// Since is the state-machine version that introduced voiding.
-const Since = 4
 
 // Reason is recorded with the end of a voided decision.
 const Reason = "voided by a restore or recovery of the cluster; whether the call ran is unknown"
@@ -34,7 +32,7 @@ type sweep struct {
 // Triggers reports whether an event voids the tool calls before it. Every recovery does, because the log
 // cannot show whether a survivor has dropped or hidden entries, or the other voters have recovered too.
 func Triggers(ctx machine.Ctx, e machine.Event) bool {
-	return ctx.Version >= Since && (e.Type == machine.RestoredEvent || e.Type == "membership.recovered")
+	return ctx.Version >= feature.Voiding && (e.Type == machine.RestoredEvent || e.Type == "membership.recovered")
 }
 
 // Begin starts a sweep, in place of an unfinished one.
@@ -43,7 +41,7 @@ func Begin(tx machine.Tx, ctx machine.Ctx) error {
 }
 
 // Covers reports whether an unfinished sweep applies to a decision from the entry opened. That is 0 for
-// a decision from before [Since].
+// a decision from before [feature.Voiding].
 func Covers(tx machine.Tx, opened uint64) (bool, error) {
 	s, err := machine.Load[sweep](tx, keySweep)
 	return s != nil && opened <= s.Seq, err

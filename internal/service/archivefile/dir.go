@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/retention"
 	"github.com/deliberd/deliberd/membership"
@@ -30,11 +31,6 @@ const (
 
 // UnprovenDir is the spool of the plain layout, in the archive directory.
 const UnprovenDir = "unproven"
-
-// namesSince is the first state-machine version whose builds all know the spool and [Name].
-// A cluster below it can still go back to a release that reads only the plain layout: [PlainName]
-// in the archive directory or in [UnprovenDir].
-const namesSince = 3
 
 // patience is how long the archive disk may take for one operation.
 const patience = 10 * time.Second
@@ -77,7 +73,7 @@ func In(data string, g membership.Genesis) *Dir {
 
 // SetVersion selects the layout of new files by the attested state-machine version. Files of
 // either layout are always read.
-func (d *Dir) SetVersion(version uint64) { d.plain.Store(version < namesSince) }
+func (d *Dir) SetVersion(version uint64) { d.plain.Store(version < feature.ArchiveNames) }
 
 // Stage keeps an encoded segment readable that has just left the state. It returns what
 // writes it to the spool, which must succeed before the state without it is stored.

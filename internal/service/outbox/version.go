@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -24,7 +25,7 @@ func (s Sender) checkVersion(ctx context.Context, st *state) error {
 	for range witnesses {
 		members, err := client.Query(ctx, s.Client, membership.QueryMembers, membership.None{})
 		switch {
-		case err == nil && members.FSMVersion >= activity.Since:
+		case err == nil && members.FSMVersion >= feature.Activity:
 			if s.versionChecked != nil {
 				*s.versionChecked = true
 			}
@@ -41,11 +42,11 @@ func (s Sender) checkVersion(ctx context.Context, st *state) error {
 	if old <= witnesses/2 {
 		return failed
 	}
-	if genesis, err := s.genesis(ctx); err != nil || genesis.FSMVersion() >= activity.Since {
+	if genesis, err := s.genesis(ctx); err != nil || genesis.FSMVersion() >= feature.Activity {
 		return err
 	}
 	return machine.Refuse(CodeTooOld, "see `deliberd upgrade`; the calls are sent after that",
-		"the cluster keeps no activity before state-machine version %d", activity.Since)
+		"the cluster keeps no activity before state-machine version %d", feature.Activity)
 }
 
 // genesis needs no trust in a node, since the queue has its hash.

@@ -4,13 +4,13 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
-	"github.com/deliberd/deliberd/internal/rules/authority"
 )
 
 // A node says that the cluster is at version 3, to get an answer that names no call.
 func TestAnAnswerSignedForAnEarlierVersionCountsOnlyThere(t *testing.T) {
-	for version, want := range map[uint64]string{authority.Since - 1: "", fsm.Version: approval.CodeDowngraded} {
+	for version, want := range map[uint64]string{feature.Authority - 1: "", fsm.Version: approval.CodeDowngraded} {
 		c := found(t, version, []string{"acme"})
 		c.hireEverybody("acme", "acme")
 		c.do(requester, "agora.propose", object{"id": "pay", "action": toolCall("pay"), "voters": people, "approvals": 1})

@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
@@ -37,7 +37,7 @@ func TestScriptsWithoutOutsidersKeepTheirResults(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			testmode.Cases(t, 60)
-			old := found(t, authority.Since-1, c.operators)
+			old := found(t, feature.Authority-1, c.operators)
 			fresh := old.copyFor(t)
 			old.prepare(c.operators)
 			upgraded := old.copyFor(t)

@@ -55,6 +55,7 @@ func (c *checker) run() {
 		c.imports()
 		if pure(c.path) {
 			ast.Inspect(f, c.pure)
+			ast.Inspect(f, c.feature)
 		}
 		if pinned(c.path) {
 			ast.Inspect(f, c.unicode)
@@ -73,6 +74,9 @@ func (c *checker) imports() {
 		}
 		if why := forbidden(c.path, path); why != "" {
 			c.report(spec.Pos(), "tier", "%s may not import %s: %s", c.path, path, why)
+		}
+		if c.path == module+"internal/rules/views/signing" && path == "time" {
+			c.report(spec.Pos(), "clock", "what a voter may sign must not depend on time; timers belong in package views")
 		}
 		if pure(c.path) && impureImport(path) {
 			c.report(spec.Pos(), "import", "a pure package may not import %s", path)

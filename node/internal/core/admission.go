@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
@@ -156,9 +157,6 @@ func (d *admission) judge(ctx context.Context, action []byte) (answer []byte, se
 	return answer, v.before.Seq, err
 }
 
-// sharedChecksSince is the state-machine version that only builds with [fsm.FSM.Admit] support.
-const sharedChecksSince = 4
-
 // othersMayAdmit reports whether honest voters may time an action that this node refuses so. A
 // leader leaves such an action to apply. Release 0.4.0 admits an administrative action that a
 // secondary key has signed.
@@ -167,7 +165,7 @@ func (d *admission) othersMayAdmit(refusal error) bool {
 		return false
 	}
 	version, err := ReadIn(d.fsm, d.store.ViewOrdered, membership.Name, membership.FSMVersion)
-	return err == nil && version < sharedChecksSince
+	return err == nil && version < feature.SharedAdmission
 }
 
 // doomedAllowance bounds what a leader orders only because [admission.othersMayAdmit] it. No

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/clock"
 	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/machine"
@@ -86,7 +87,7 @@ func (t *timekeeper) reportClock(ctx context.Context) (obstacle string) {
 	case err != nil:
 	case t.cfg.Clock().Before(firstPlausible):
 		return "set the clocks of the nodes"
-	case version < clock.Since || now <= head.Forgotten:
+	case version < feature.ClockReports || now <= head.Forgotten:
 		return "if the clocks are right now, wait, or take a backup and restore it (`deliberd help recovery#a-clock-that-was-ahead`)"
 	case t.peers.current().Self == membership.RoleVoter:
 		ctx, cancel := context.WithTimeout(ctx, 10*time.Second)

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/membership"
@@ -104,9 +105,6 @@ func (d *duties) restate(ctx context.Context) error {
 	return d.act(ctx, kind, membership.None{})
 }
 
-// keyProofSince is the state-machine version that wants a proof with an attestation key. Earlier ones refuse it.
-const keyProofSince = 4
-
 // announce tells the cluster this node's addresses, its build's version and, unless empty, its next key.
 func (d *duties) announce(ctx context.Context, key string) error {
 	news := membership.Announce{Addrs: d.peers.announced(), Speaks: d.fsm.Speaks(), AttestKey: key}
@@ -114,7 +112,7 @@ func (d *duties) announce(ctx context.Context, key string) error {
 	if err != nil {
 		return err
 	}
-	if key != "" && version >= keyProofSince {
+	if key != "" && version >= feature.KeyProofs {
 		news.AttestProof = d.finality.KeyProof()
 	}
 	return d.act(ctx, string(membership.KindAnnounce), news)

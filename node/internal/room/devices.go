@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/mintconfig"
 	"github.com/deliberd/deliberd/internal/rules/pack"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
@@ -108,9 +109,6 @@ func (c *caller) mint(ctx context.Context) (any, error) {
 	return out, unlessTaken(err)
 }
 
-// calendarsSince is the state-machine version from which every node reads time_zone and lower_threshold.
-const calendarsSince = 4
-
 // forCluster gives a resource without a time zone its owner's. During an upgrade it refuses the keys that an older
 // node cannot read, since that node would overlook the thing and give its seat to the next.
 func (c *caller) forCluster(config mintconfig.Config, zone string) (mintconfig.Config, error) {
@@ -118,10 +116,10 @@ func (c *caller) forCluster(config mintconfig.Config, zone string) (mintconfig.C
 	bounded := slices.ContainsFunc(config.Fields, func(f mintconfig.Field) bool { return f.Lower != nil })
 	switch {
 	case err != nil:
-	case version < calendarsSince && (bounded || config.TimeZone != ""):
+	case version < feature.RoomCalendars && (bounded || config.TimeZone != ""):
 		err = notOpen("leave them out, or ask the operator to finish the cluster's upgrade",
-			"time_zone and lower_threshold need state-machine version %d", calendarsSince)
-	case version >= calendarsSince && config.Template == mintconfig.Resource:
+			"time_zone and lower_threshold need state-machine version %d", feature.RoomCalendars)
+	case version >= feature.RoomCalendars && config.Template == mintconfig.Resource:
 		config.TimeZone = cmp.Or(config.TimeZone, zone)
 	}
 	return config, err

@@ -29,7 +29,7 @@ type settings struct {
 	Needs      int     `json:"needs"`                 // how many came from the goal
 	JobsListed bool    `json:"jobs_listed,omitempty"` // the owner gave the jobs, which may be none
 	OpenEnded  bool    `json:"open_ended,omitempty"`
-	Upgraded   bool    `json:"upgraded,omitempty"` // it opened under [answersSince] or later
+	Upgraded   bool    `json:"upgraded,omitempty"` // it opened under [feature.RoomAnswers] or later
 	// Of a standing room: when the host begins and ends it.
 	Begins time.Time `json:"begins,omitzero"`
 	Ends   time.Time `json:"ends,omitzero"`

@@ -8,13 +8,11 @@ import (
 	"github.com/deliberd/deliberd/api/hosted"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 	"github.com/deliberd/deliberd/internal/service/seats"
 	"github.com/deliberd/deliberd/machine"
 )
-
-// seatingSince is the state-machine version from which an owner can change who has access.
-const seatingSince = 3
 
 // SeatRequest is the body of POST /v1/room/release, /v1/room/remove and /v1/room/reissue.
 type SeatRequest struct {
@@ -56,8 +54,8 @@ func (c *caller) checkSeating() error {
 		return err
 	}
 	version, err := c.cfg.Version()
-	if err == nil && version < seatingSince {
-		return notOpen("ask the operator to finish the cluster's upgrade, or end the room and start another", "this needs state-machine version %d, and the cluster is at version %d", seatingSince, version)
+	if err == nil && version < feature.Seating {
+		return notOpen("ask the operator to finish the cluster's upgrade, or end the room and start another", "this needs state-machine version %d, and the cluster is at version %d", feature.Seating, version)
 	}
 	return err
 }

@@ -33,7 +33,7 @@ var (
 type room struct {
 	*snapshot
 	service  *Service
-	upgraded bool // see [answersSince]
+	upgraded bool // see [feature.RoomAnswers]
 	cfg      *Config
 	unfit    *lru.Cache[string, bool] // the service's
 	secrets  secrets

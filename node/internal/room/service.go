@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/internal/service/seats"
@@ -92,17 +93,13 @@ func New(cfg Config) *Service {
 	return &Service{cfg: cfg, unfit: unfit, cache: cache, driver: driver{dirty: map[string]bool{}, wake: make(chan struct{}, 1)}}
 }
 
-// answersSince is the state-machine version from which every voter reads the documents about terms,
-// followers and jobs with places. A leader that did not would undo what the others have done.
-const answersSince = 4
-
 var errNotUpgraded = notOpen("ask the operator to finish the cluster's upgrade",
-	"this needs state-machine version %d", answersSince)
+	"this needs state-machine version %d", feature.RoomAnswers)
 
-// checkVersion reports whether the cluster has reached [answersSince].
+// checkVersion reports whether the cluster has reached [feature.RoomAnswers].
 func (s *Service) checkVersion() bool {
 	if !s.upgraded.Load() {
-		if version, err := s.cfg.Version(); err == nil && version >= answersSince {
+		if version, err := s.cfg.Version(); err == nil && version >= feature.RoomAnswers {
 			s.upgraded.Store(true)
 		}
 	}

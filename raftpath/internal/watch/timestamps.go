@@ -7,6 +7,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
@@ -26,10 +27,6 @@ import (
 //     later. So a voter whose entry is not attested, while attested time is too old, has all
 //     voters demand a recent timestamp. That demand has the deadline, as an action does.
 
-// boundedSince is the first state-machine version whose nodes all enforce that, and know the
-// request wire.AskRecent.
-const boundedSince = 4
-
 // bounded reports whether a state has that version.
 func (t *Timestamps) bounded(tx machine.Tx) bool {
 	applier, ok := t.Applier.(interface {
@@ -39,7 +36,7 @@ func (t *Timestamps) bounded(tx machine.Tx) bool {
 		return false
 	}
 	version, err := applier.Version(tx)
-	return err == nil && version >= boundedSince
+	return err == nil && version >= feature.BoundedTimestamps
 }
 
 // boundedNow is bounded for the applied state.

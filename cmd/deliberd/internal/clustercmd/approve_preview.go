@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -87,14 +88,11 @@ func queryPreview(ctx context.Context, c *client.Client, p membership.PreviewPar
 	if p.What == "invite" {
 		if p.Operator = cmp.Or(p.Operator, c.Me().ID); p.Operator != c.Me().ID {
 			members, err := client.Query(ctx, c, membership.QueryMembers, membership.None{}, options...)
-			p.Inviter = cli.Yes(err == nil && members.FSMVersion >= confirmSince, c.Me().ID)
+			p.Inviter = cli.Yes(err == nil && members.FSMVersion >= feature.ConfirmedNodes, c.Me().ID)
 		}
 	}
 	return client.Query(ctx, c, membership.QueryPreview, p, options...)
 }
-
-// confirmSince is the state-machine version that introduced [membership.KindConfirm].
-const confirmSince = 4
 
 // preview is the JSON output of --dry-run.
 type preview struct {

@@ -12,7 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -87,9 +87,9 @@ func claimed(ctx context.Context, c *client.Client, pattern string) (*registry.D
 	if err != nil {
 		return nil, err
 	}
-	if m.FSMVersion < authority.Since {
-		return nil, machine.Refuse(machine.CodeUnknownKind, fmt.Sprintf("have the operators run `deliberd upgrade %d`", authority.Since),
-			"claims and records need state-machine version %d, and this cluster has version %d", authority.Since, m.FSMVersion)
+	if m.FSMVersion < feature.Authority {
+		return nil, machine.Refuse(machine.CodeUnknownKind, fmt.Sprintf("have the operators run `deliberd upgrade %d`", feature.Authority),
+			"claims and records need state-machine version %d, and this cluster has version %d", feature.Authority, m.FSMVersion)
 	}
 	v, err := client.Query(ctx, c, registry.QueryDomain, registry.DomainParams{Domain: pattern})
 	if client.CodeOf(err) == machine.CodeNotFound {

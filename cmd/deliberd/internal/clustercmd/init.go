@@ -16,7 +16,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/internal/rules/roster"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
@@ -201,7 +201,7 @@ func (a *app) initWith(file string) (Founded, error) {
 		return Founded{}, err
 	}
 	out, err := a.describeFounder(g)
-	if err != nil || again || g.FSMVersion() < roster.Since || g.OperatorKeys()[0].Spare != "" {
+	if err != nil || again || g.FSMVersion() < feature.OperatorChanges || g.OperatorKeys()[0].Spare != "" {
 		return out, err
 	}
 	if spare, err := prepareSpare(g, out); err != nil {

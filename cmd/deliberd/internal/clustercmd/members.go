@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/membership"
@@ -150,9 +151,6 @@ func (a *app) invitationNamed(given []string) (membership.Uninvite, error) {
 	return membership.Uninvite{Key: key.Public().X()}, err
 }
 
-// inviteProofSince is the first state-machine version that accepts [membership.Invite.Proof].
-const inviteProofSince = 4
-
 func (a *app) invite(ctx context.Context, c *client.Client, role membership.Role, operator string, expires time.Duration, addrs []string) (Invited, error) {
 	cluster, err := c.Cluster(ctx)
 	if err != nil {
@@ -172,7 +170,7 @@ func (a *app) invite(ctx context.Context, c *client.Client, role membership.Role
 		return Invited{}, err
 	}
 	body := membership.Invite{Key: key.Public().X(), Role: role, ExpiresInMS: expires.Milliseconds(), Operator: operator}
-	if members.FSMVersion >= inviteProofSince {
+	if members.FSMVersion >= feature.KeyProofs {
 		if err := body.Prove(cluster, c.Me().ID, key); err != nil {
 			return Invited{}, err
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
-	"github.com/deliberd/deliberd/internal/rules/voiding"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/service/backup"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/machine"
@@ -112,12 +112,12 @@ func (r *restoring) run() error {
 
 // adviseOnApprovals says what has become of the tool calls. An earlier release's genesis may start below voiding.
 func (r *restoring) adviseOnApprovals(g membership.Genesis) {
-	if g.FSMVersion() >= voiding.Since {
+	if g.FSMVersion() >= feature.Voiding {
 		fmt.Fprintln(r.Err, "note: open tool calls, unused approvals and standing approvals are voided")
 		return
 	}
 	fmt.Fprintf(r.Err, "warning: below state-machine version %d, an approval that was used after the backup can be used again; "+
-		"to void those, make the genesis with this release\n", voiding.Since)
+		"to void those, make the genesis with this release\n", feature.Voiding)
 }
 
 // checkDirectory refuses a directory that has a cluster, unless that continues this backup

@@ -15,7 +15,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/membership"
@@ -120,7 +120,7 @@ func (a *app) upgradeLocal(cmd *cobra.Command, version uint64, ask bool) (err er
 	var next string
 	switch {
 	case out.From >= version:
-	case inBrowser && out.From < authority.Since:
+	case inBrowser && out.From < feature.Authority:
 		next = "It keeps working at this version. Its keys are only in a browser, which cannot switch it before version 4."
 	case inBrowser:
 		out.Confirm = a.LocalDevicesPage()

@@ -15,8 +15,8 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
-	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/membership"
 )
 
@@ -63,7 +63,7 @@ func beganEarlier(ctx context.Context, c *client.Client) bool {
 		return false
 	}
 	founding, err := client.Query(ctx, c, membership.QueryGenesis, membership.None{})
-	return err == nil && founding.Genesis.Hash() == cluster && founding.Genesis.FSMVersion() < authority.Since
+	return err == nil && founding.Genesis.Hash() == cluster && founding.Genesis.FSMVersion() < feature.Authority
 }
 
 // sendDowngraded sends an answer without its hashes, in a form that only a cluster that cannot take them accepts.

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/keyrequest"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
@@ -55,11 +56,11 @@ func (c *Cluster) Prepare(ctx context.Context, members []*Member, rules Rules) e
 	if err != nil {
 		return err
 	}
-	if nodes.FSMVersion < 2 {
+	if nodes.FSMVersion < feature.SharedWeight {
 		return machine.Refuse(machine.CodeOutOfRange, "have the operators run `deliberd upgrade`, or ask without the cluster by adding --dir DIR",
 			"the cluster runs state-machine version %d, and a panel needs version 2", nodes.FSMVersion)
 	}
-	if nodes.FSMVersion < 3 && rules.Influence == deliberatic.OneVote {
+	if nodes.FSMVersion < feature.OneVote && rules.Influence == deliberatic.OneVote {
 		return machine.Refuse(machine.CodeOutOfRange, "have the operators run `deliberd upgrade`, or name a new directory with --dir",
 			"the cluster runs state-machine version %d, and one-vote needs version 3", nodes.FSMVersion)
 	}

@@ -14,9 +14,8 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
-	"github.com/deliberd/deliberd/internal/rules/authority"
-	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/service/approvers"
 	"github.com/deliberd/deliberd/machine"
@@ -156,7 +155,7 @@ func (e *electorate) problems(r *policy.Rule) []string {
 	e.checkDemands(r, d)
 	e.checkGrant(r, d)
 	e.checkClaim(r, d)
-	e.report(*r.Takeover && e.version() < takeover.Since, "takeover needs state-machine version %d, and the cluster has an older one", takeover.Since)
+	e.report(*r.Takeover && e.version() < feature.Takeover, "takeover needs state-machine version %d, and the cluster has an older one", feature.Takeover)
 	return e.found
 }
 
@@ -166,7 +165,7 @@ func (e *electorate) checkNamed(r *policy.Rule) {
 	for _, id := range r.Deciders() {
 		who := e.principal(id)
 		votes := r.Agora != nil && slices.Contains(r.Agora.Voters, id) && !slices.Contains(r.Agora.Vetoers, id)
-		if votes && who.ID != "" && !who.Active && e.version() >= authority.Since {
+		if votes && who.ID != "" && !who.Active && e.version() >= feature.Authority {
 			revoked = append(revoked, id)
 			continue
 		}
@@ -190,7 +189,7 @@ func (e *electorate) checkHolders(r *policy.Rule) {
 	case r.Agora != nil && r.Agora.Domain != "":
 		others, all := e.holders(r.Agora.Domain, "")
 		e.report(others < r.Agora.Approvals, "it needs %d approvals, and %d can vote in %s", r.Agora.Approvals, others, r.Agora.Domain)
-		e.report(r.Agora.Approvals <= all/2 && e.version() < approval.Since, "below state-machine version 3, Agora needs more than half of the %d grant holders in %s, not %d", all, r.Agora.Domain, r.Agora.Approvals)
+		e.report(r.Agora.Approvals <= all/2 && e.version() < feature.ApprovalRecords, "below state-machine version 3, Agora needs more than half of the %d grant holders in %s, not %d", all, r.Agora.Domain, r.Agora.Approvals)
 	case r.ACP != nil && r.ACP.Human:
 		humans, _ := e.holders(r.ACP.Domain, machine.Human)
 		e.report(humans == 0, "no human holds a grant with authority in %s", r.ACP.Domain)

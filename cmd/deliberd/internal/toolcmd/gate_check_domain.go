@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
@@ -13,7 +14,7 @@ import (
 
 // domain is what governs a domain. Its Claim is empty outside every claim.
 func (e *electorate) domain(name string) registry.DomainView {
-	if name == "" || e.version() < authority.Since {
+	if name == "" || e.version() < feature.Authority {
 		return registry.DomainView{}
 	}
 	return lookUp(e, registry.QueryDomain, registry.DomainParams{Domain: name})
@@ -34,7 +35,7 @@ func (e *electorate) checkClaim(r *policy.Rule, d registry.DomainView) {
 		owner = who.Operator
 	}
 	upgrade := ""
-	if e.version() < authority.Since {
+	if e.version() < feature.Authority {
 		upgrade = "after `deliberd upgrade 4`, "
 	}
 	e.warn("nobody has claimed %s, so each of the %d operators can add approvers there; %sclaim it with "+

@@ -66,7 +66,12 @@ var mutants = []mutant{
 	{
 		// Each copy of an action that an entry refuses as busy is charged.
 		name: "copies-are-charged", breaks: "once", seeds: []uint64{21, 12, 27},
-		edits: []edit{{"fsm/paid.go", "const chargeOnceSince = 4", "const chargeOnceSince = Version + 1"}},
+		edits: []edit{
+			{"fsm/apply.go", "if r.version >= feature.ChargeOnce &&", "if false &&"},
+			{"fsm/apply.go", "&& r.version >= feature.ChargeOnce:", "&& false:"},
+			{"fsm/apply.go", "r.version < feature.ChargeOnce {", "true {"},
+			{"fsm/paid.go", "s.version < feature.ChargeOnce {", "s.version < feature.ChargeOnce || true {"},
+		},
 	},
 	{
 		// Voters sign an entry however old its timestamp is.

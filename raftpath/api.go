@@ -16,7 +16,7 @@ import (
 
 // Codes of this package's refusals.
 const (
-	CodeNoLeader    = wire.CodeNoLeader    // no leader was found before the time was up; nothing was ordered
+	CodeNoLeader    = wire.CodeNoLeader    // no leader was found before the time was up; no honest one ordered anything
 	CodeUnavailable = wire.CodeUnavailable // the outcome is not known: the action may or may not have been ordered
 	CodeNotLeader   = wire.CodeNotLeader   // the node asked does not lead (any more)
 	CodeTooLarge    = wire.CodeTooLarge    // an action above MaxActionBytes
@@ -79,7 +79,7 @@ type Inspector interface {
 	Actions(entry []byte) [][]byte
 }
 
-// Outcome is what one entry came to.
+// Outcome is what one entry came to. `go doc` lists its fields under [apply.Outcome].
 type Outcome = apply.Outcome
 
 // Encode writes an entry: see package fsm.

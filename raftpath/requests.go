@@ -11,7 +11,7 @@ import "context"
 // ordered twice changes nothing. A ctx without a deadline waits for a leader
 // for ever.
 //
-// Errors: [CodeNoLeader] when the action was certainly not ordered,
+// Errors: [CodeNoLeader] when no honest leader has ordered the action,
 // [CodeUnavailable] when that is not known, [CodeTooLarge], [CodeBusy],
 // [CodeHalted], [CodeDiskFull], and busy while too much waits to be attested.
 func (p *Path) Submit(ctx context.Context, action []byte) (answer []byte, seq uint64, err error) {

@@ -1,0 +1,6 @@
+package apply
+
+type (
+	ParallelChecker = parallelChecker
+	Checkpointer    = checkpointer
+)

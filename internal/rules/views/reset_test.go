@@ -177,7 +177,7 @@ func TestAPromiseAndItsCertificateSurviveARestart(t *testing.T) {
 	c.run(patience + time.Second/2)
 	p := c.members[0]
 	promised := p.epoch.Journal
-	if r := promised.Report; r == nil || r.Highest != (Claim{1, p.log.head()}) {
+	if r := promised.Report; r == nil || r.Highest != (Claim{Rank: 1, Head: p.log.head()}) {
 		t.Fatalf("the report is %+v", r)
 	}
 	c.restart(0)

@@ -54,7 +54,7 @@ func TestOnlyAStartFromTheHighestOfQReportsIsValid(t *testing.T) {
 
 func TestALaterGenerationOutranksALargerHead(t *testing.T) {
 	t.Parallel()
-	if small, large := (Claim{2, attest.Head{Size: 1}}), (Claim{1, attest.Head{Size: 9}}); !small.Outranks(large) || large.Outranks(small) {
+	if small, large := (Claim{Rank: 2, Head: attest.Head{Size: 1}}), (Claim{Rank: 1, Head: attest.Head{Size: 9}}); !small.Outranks(large) || large.Outranks(small) {
 		t.Error("claims are ranked by size")
 	}
 }

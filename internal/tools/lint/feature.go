@@ -32,7 +32,11 @@ func (c *checker) isVersionInForce(e ast.Expr) bool {
 		return false
 	}
 	field, ok := c.pkg.TypesInfo.Uses[sel.Sel].(*types.Var)
-	return ok && field.Pkg().Path() == machinePackage
+	if !ok || field.Pkg().Path() != machinePackage {
+		return false
+	}
+	ofCtx, _, _ := types.LookupFieldOrMethod(field.Pkg().Scope().Lookup("Ctx").Type(), false, nil, "Version")
+	return field == ofCtx
 }
 
 func (c *checker) namesFeature(version ast.Expr) {

@@ -19,7 +19,7 @@ var rareSyncs = []edit{
 var durability = []mutant{
 	{"lost-fsync", "bounded-recovery", "power-cut", "The Raft log and the state are synced every 32 entries, not before each response.", rareSyncs},
 	{"lost-signatures", "consistency", "power-cut", "As lost-fsync, and a voter that restarts also forgets what it has signed and its stored checkpoints.", append([]edit{
-		before("bftpath/attestkey.go", "file.insist = insist", "j.state = views.Journal{}"),
+		before("bftpath/attestkey.go", "file.insist = insist", "j.state = signing.Journal{}"),
 		// A voter stops signing if a stored checkpoint has a signature that its journal lacks.
 		before("node/finality/epochs.go", "best, ahead := d.storedCheckpoint(d.epoch)", "return nil")}, rareSyncs...)},
 	{"replay-last-entry", "equal-roots", "restart", "After a restart the last applied entry is applied again.", []edit{

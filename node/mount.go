@@ -1,5 +1,5 @@
-// A feature gets a mount, and declares an interface with the methods of the core that it calls. It never gets the
-// Node, so it cannot depend on another feature without saying so.
+// A feature gets a mount, and declares an interface with the methods of the core that it calls. It sees the Node only
+// through such an interface, so it cannot depend on another feature without saying so.
 
 package node
 

@@ -1,5 +1,6 @@
 // Verifies geneses, trust files and proofs with the TypeScript SDK, so that most pages need no WebAssembly.
-// It gives the Go verifier's result or none. It never refuses, so a refusal has the same reason as on the command line.
+// If what a quorum has signed is well formed, it gives the Go verifier's result or none. It never refuses, so a refusal
+// has the same reason as on the command line.
 import { checkAssertions, recordOfApproval } from "../../../sdk/typescript/src/approvers.js";
 import { fromBase64, toHex } from "../../../sdk/typescript/src/bytes.js";
 import { epochsOf, Verifier, type Proof } from "../../../sdk/typescript/src/proof.js";

@@ -46,6 +46,8 @@ func (n *Core) checkReader(tx machine.Tx, actor, kid string) error {
 }
 
 // Key returns the actor's active key that kid names.
+//
+// Deprecated: Use [Core.Authenticate]. This serves only the released Node.Key.
 func (n *Core) Key(_ context.Context, actor, kid string) (key machine.PublicKey, err error) {
 	if err := n.repair.Whole(); err != nil {
 		return key, err

@@ -196,11 +196,11 @@ func TestTwoCommandsLeadFromNothingToAnApprovedCall(t *testing.T) {
 
 func TestCommandsThatChooseTheirNodeStartALocalOne(t *testing.T) {
 	d := newDesk(t)
-	d.init()
+	config := d.init().Config
 	d.do("gate", "stop")
 	d.do("proof", "trust")
 	d.do("gate", "stop")
-	d.fails("not_authorized", "invite") // the node's response to a person who is no operator
+	d.fails("not_authorized", "invite", "--config", config) // the node's response to a person who is no operator
 }
 
 func TestRepeatingGateInitKeepsEverythingAndCheckFindsRulesThatNobodyCanApprove(t *testing.T) {

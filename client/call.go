@@ -2,6 +2,7 @@ package client
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -38,27 +39,27 @@ const (
 )
 
 // call runs one method, at another node or again while nodes cannot serve.
-func (c *Client) call(ctx context.Context, method string, params json.RawMessage, read bool, out any) error {
-	return c.poll(ctx, method, func(time.Duration) (json.RawMessage, error) { return params, nil }, read, 0, &attempts{}, out)
+func (c *Client) call(ctx context.Context, to *route, method string, params json.RawMessage, read bool, out any) error {
+	return c.poll(ctx, to, method, func(time.Duration) (json.RawMessage, error) { return params, nil }, read, 0, out)
 }
 
-// poll is [Client.call] for a method that may wait before it answers. params
-// gets what is left of the wait. past collects the failed requests of a call that is no read.
-func (c *Client) poll(ctx context.Context, method string, params func(time.Duration) (json.RawMessage, error), read bool, wait time.Duration,
-	past *attempts, out any) error {
+// poll is [Client.call] for a method that may wait before it answers. params gets what is left of the wait.
+func (c *Client) poll(ctx context.Context, to *route, method string, params func(time.Duration) (json.RawMessage, error),
+	read bool, wait time.Duration, out any) error {
 	deadline := time.Now().Add(c.patience)
 	pause, unheard, slow := firstPause, 0, 0
 	redials := 0
+	past := cmp.Or(to.past, &attempts{})
 	var foreign foreignNodes
 	for {
 		text, err := params(wait)
 		if err != nil {
 			return err
 		}
-		at, began, limit := c.at.Load(), time.Now(), wait+c.attempt(slow)
-		past.last = at
-		result, err := c.once(ctx, method, text, read, limit)
+		at, began, limit := to.at, time.Now(), wait+c.attempt(slow)
+		result, err := c.once(ctx, at, method, text, read, limit)
 		if err == nil {
+			c.heard(to)
 			return decodeResult(method, result, out)
 		}
 		failure, ok := errors.AsType[*Error](err)
@@ -69,6 +70,7 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 		if !again && e.Code == machine.CodeWrongCluster {
 			return past.report(e)
 		} else if !again {
+			c.heard(to)
 			return e
 		}
 		if !read {
@@ -92,7 +94,7 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 			wait, deadline = wait-waited, deadline.Add(waited)
 		}
 		// When nobody at all can be reached, two rounds are enough to tell.
-		if ctx.Err() != nil || time.Now().After(deadline) || unheard >= 2*len(c.endpoints) {
+		if to.once || ctx.Err() != nil || time.Now().After(deadline) || unheard >= 2*len(c.endpoints) {
 			return past.report(e)
 		}
 		c.leave(at)
@@ -103,6 +105,7 @@ func (c *Client) poll(ctx context.Context, method string, params func(time.Durat
 		if sleep.For(ctx, rest) != nil {
 			return past.report(e)
 		}
+		to.at = max(at+1, c.at.Load()) // a probe or another call may have found a better node
 	}
 }
 
@@ -113,10 +116,6 @@ func (c *Client) hintLimit() time.Duration {
 	}
 	return min(c.patience/2, longestHint)
 }
-
-// leave moves on from the endpoint at a position, unless another call has done so:
-// calls that fail together must not rotate the client back to the same node.
-func (c *Client) leave(at uint32) { c.at.CompareAndSwap(at, at+1) }
 
 // attempt bounds one request, besides a long poll's own wait, after so many
 // of the call have run out of time. Where there is another node to ask, the
@@ -129,25 +128,24 @@ func (c *Client) attempt(slow int) time.Duration {
 	return min(max(c.patience/4, time.Second)<<min(slow, 6), attemptTime)
 }
 
-func (c *Client) endpoint(at uint32) *endpoint { return c.endpoints[at%uint32(len(c.endpoints))] }
-
 // once runs one method at one node; a token that has expired on the way is renewed once.
-func (c *Client) once(ctx context.Context, method string, params json.RawMessage, read bool, limit time.Duration) (json.RawMessage, error) {
+func (c *Client) once(ctx context.Context, at uint32, method string, params json.RawMessage, read bool,
+	limit time.Duration) (json.RawMessage, error) {
 	if !read {
-		return c.post(ctx, method, params, "", limit)
+		return c.post(ctx, at, method, params, "", limit)
 	}
 	bearer, err := c.bearer(ctx, false)
 	if err != nil {
 		return nil, err
 	}
-	result, err := c.post(ctx, method, params, bearer, limit)
+	result, err := c.post(ctx, at, method, params, bearer, limit)
 	if CodeOf(err) != token.CodeExpired {
 		return result, err
 	}
 	if bearer, err = c.bearer(ctx, true); err != nil {
 		return nil, err
 	}
-	return c.post(ctx, method, params, bearer, limit)
+	return c.post(ctx, at, method, params, bearer, limit)
 }
 
 // bearer is the current token, a new one when it nears its end.
@@ -185,11 +183,11 @@ type rpcResponse struct {
 	} `json:"error"`
 }
 
-func (c *Client) post(ctx context.Context, method string, params json.RawMessage, bearer string, limit time.Duration) (json.RawMessage, error) {
+func (c *Client) post(ctx context.Context, position uint32, method string, params json.RawMessage, bearer string,
+	limit time.Duration) (json.RawMessage, error) {
 	body := request(method, params)
 	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
-	position := c.at.Load()
 	at := c.endpoint(position).url
 	door := at + "/rpc"
 	if c.wait != "" {
@@ -225,7 +223,7 @@ func (c *Client) post(ctx context.Context, method string, params json.RawMessage
 		return nil, badAnswer(at, res)
 	}
 	if e := out.Error; e != nil {
-		return nil, &Error{Code: e.Data.Code, Message: e.Message, Fix: e.Data.Fix, Data: e.Data.Details, proof: e.Data.Proof}
+		return nil, fromNode(&Error{Code: e.Data.Code, Message: e.Message, Fix: e.Data.Fix, Data: e.Data.Details, proof: e.Data.Proof})
 	}
 	return out.Result, nil
 }

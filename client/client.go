@@ -22,6 +22,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/internal/sys/redial"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 )
 
 // What calls return; see package api.
@@ -38,16 +39,20 @@ type (
 // Client speaks to a cluster.
 type Client struct {
 	endpoints []*endpoint
-	at        atomic.Uint32      // position of the endpoint that answered last, modulo their number
+	at        atomic.Uint32      // position of the current endpoint
 	checks    singleflight.Group // for a frozen node, by URL
 	http      *http.Client
 	watchdog  redial.Watchdog
 	patience  time.Duration
 	me        *Identity
-	wait      api.Finality // empty: attested, with proofs for binding kinds only
-	trust     *trust       // nil: nodes are believed
-	checker   *checker     // see [ProvenIfPossible]
-	accepted  []string     // hashes of recoveries
+	wait      api.Finality    // empty: attested, with proofs for binding kinds only
+	trust     *trust          // nil: nodes are believed
+	optional  *optionalProofs // see [ProvenIfPossible]
+	accepted  []string        // hashes of recoveries
+
+	responder atomic.Pointer[endpoint]           // that responded last
+	founded   atomic.Pointer[membership.Genesis] // nil until it is verified
+	version   atomic.Uint64                      // of the state machine, as enough nodes have confirmed it
 
 	unsettled *lru.Cache[string, struct{}] // ids of actions whose outcome was reported as unknown
 
@@ -99,10 +104,6 @@ func New(endpoints []string, options ...Option) (*Client, error) {
 // Me is the identity the client acts as, or nil.
 func (c *Client) Me() *Identity { return c.me }
 
-// Failover sends the next call to the next node. The client does so by itself when a
-// node cannot serve; this is for a node whose answers the caller doubts.
-func (c *Client) Failover() { c.at.Add(1) }
-
 // NewID makes a ULID that is above all this client made before.
 func (c *Client) NewID() (string, error) {
 	c.mu.Lock()
@@ -150,7 +151,7 @@ func (c *Client) SignAgain(a Action, err error) (again Action, ok bool) {
 	if !refused || refusal.unsettled != nil || c.me == nil || c.me.ID != a.Actor {
 		return Action{}, false
 	}
-	if c.checker != nil && c.trust == nil && !refusal.proven { // the first action may have run
+	if c.optional != nil && c.trust == nil && !refusal.proven { // the first action may have run
 		return Action{}, false
 	}
 	id := spare.Offered(refusal.Data, a.ID)
@@ -189,6 +190,18 @@ func Stale() ReadOption {
 // Query is the function [Query] for a query that is known by its name only. It
 // decodes the result into out; params may be nil.
 func (c *Client) Query(ctx context.Context, name string, params, out any, options ...ReadOption) error {
+	return c.query(ctx, c.route(), name, params, out, options)
+}
+
+// queryAt runs a query without parameters on a route.
+func queryAt[R any](ctx context.Context, c *Client, to *route, query machine.QueryOf[membership.None, R],
+	options ...ReadOption) (R, error) {
+	var result R
+	err := c.query(ctx, to, string(query), nil, &result, options)
+	return result, err
+}
+
+func (c *Client) query(ctx context.Context, to *route, name string, params, out any, options []ReadOption) error {
 	members := map[string]json.RawMessage{}
 	if params != nil {
 		text, err := canon.Marshal(params)
@@ -210,7 +223,7 @@ func (c *Client) Query(ctx context.Context, name string, params, out any, option
 	if err != nil {
 		return err
 	}
-	return c.call(ctx, name, text, true, out)
+	return c.call(ctx, to, name, text, true, out)
 }
 
 // Status describes the node that answers. It needs no identity; with one, it prefers a node of
@@ -218,25 +231,26 @@ func (c *Client) Query(ctx context.Context, name string, params, out any, option
 func (c *Client) Status(ctx context.Context) (Status, error) {
 	for left := len(c.endpoints); ; left-- {
 		var st Status
-		err := c.call(ctx, "node.status", json.RawMessage("{}"), false, &st)
+		to := c.route()
+		err := c.call(ctx, to, "node.status", json.RawMessage("{}"), false, &st)
 		if err != nil || left == 1 || c.me == nil || c.me.Cluster == "" || st.ClusterID == "" || st.ClusterID == c.me.Cluster {
 			return st, err
 		}
-		c.Failover()
+		c.leave(to.at)
 	}
 }
 
 // Peers lists the nodes that the answering node knows.
 func (c *Client) Peers(ctx context.Context) ([]Peer, error) {
 	var out []Peer
-	return out, c.call(ctx, "node.peers", json.RawMessage("{}"), true, &out)
+	return out, c.call(ctx, c.route(), "node.peers", json.RawMessage("{}"), true, &out)
 }
 
 // Guilt lists the proofs against voters that the answering node holds; each
 // verifies against the voters of its instance's epoch.
 func (c *Client) Guilt(ctx context.Context) ([]Guilt, error) {
 	var out []Guilt
-	return out, c.call(ctx, "node.guilt", json.RawMessage("{}"), true, &out)
+	return out, c.call(ctx, c.route(), "node.guilt", json.RawMessage("{}"), true, &out)
 }
 
 // Cluster is the cluster's id (genesis hash): the identity's, or else the one

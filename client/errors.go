@@ -23,7 +23,7 @@ type Error struct {
 	cause   error
 
 	proof     *proof.Proof // that came with a refusal; not verified
-	proven    bool         // the checker has verified that the state keeps this refusal
+	proven    bool         // the client has verified that the state keeps this refusal
 	unsettled *Action      // see [UnknownOutcome]
 	connected bool         // the request had a connection before it failed
 }
@@ -67,6 +67,15 @@ func fromRefusal(err error) error {
 		return &Error{Code: r.Code, Message: r.Message, Fix: r.Fix, Data: r.Data}
 	}
 	return err
+}
+
+// fromNode takes an error that a node has sent. Callers act on what the client has found out about the voters,
+// so a node must not pass its own word off as such a finding.
+func fromNode(e *Error) error {
+	if e.Code == proof.CodeRecovered || ofOtherVoters(e) {
+		return unproven("the node claims %s, and proves nothing", e.Code)
+	}
+	return e
 }
 
 // elsewhere reports whether another node, or the same a little later, may answer.

@@ -47,7 +47,7 @@ func (c *Client) awaitInbox(ctx context.Context, params map[string]json.RawMessa
 			part = wait // for the node to refuse
 		}
 		var result json.RawMessage
-		if err := c.poll(ctx, inboxMethod, waiting, true, part, &attempts{}, &result); err != nil {
+		if err := c.poll(ctx, c.route(), inboxMethod, waiting, true, part, &result); err != nil {
 			return err
 		}
 		var box inboxResult

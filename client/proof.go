@@ -13,7 +13,6 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/service/knownvoters"
-	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/pbft"
 	"github.com/deliberd/deliberd/proof"
 )
@@ -82,12 +81,16 @@ func (t *trust) forget(conflict error) error {
 // Prove gets the proof of a leaf or of an answer, with its links. [proof.Trust]
 // checks it.
 func (c *Client) Prove(ctx context.Context, want api.Wanted) (*proof.Proof, error) {
+	return c.prove(ctx, c.route(), want)
+}
+
+func (c *Client) prove(ctx context.Context, to *route, want api.Wanted) (*proof.Proof, error) {
 	params, err := canon.Marshal(want)
 	if err != nil {
 		return nil, err
 	}
 	p := &proof.Proof{}
-	return p, c.call(ctx, "node.proof", params, true, p)
+	return p, c.call(ctx, to, "node.proof", params, true, p)
 }
 
 // ProveEvent gets the proof of the event with this index and checks it from the
@@ -130,7 +133,7 @@ func (c *Client) loadTrust(ctx context.Context, t *trust) error {
 	if err != nil {
 		return err
 	}
-	base, err := proof.NewTrust(genesis)
+	base, err := proof.NewTrust(*genesis)
 	if err != nil {
 		return fromRefusal(err)
 	}
@@ -145,7 +148,8 @@ func (c *Client) loadTrust(ctx context.Context, t *trust) error {
 
 // checkAnswer verifies the proof of an answer. It returns the proof that it has verified, which
 // is another one if the voters have changed. The answer is nil if the proof shows none.
-func (c *Client) checkAnswer(ctx context.Context, t *trust, action string, p *proof.Proof) (*fsm.Kept, *proof.Proof, error) {
+func (c *Client) checkAnswer(ctx context.Context, from *route, t *trust, action string,
+	p *proof.Proof) (*fsm.Kept, *proof.Proof, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if err := c.loadTrust(ctx, t); err != nil {
@@ -154,7 +158,7 @@ func (c *Client) checkAnswer(ctx context.Context, t *trust, action string, p *pr
 	got, err := t.check(p)
 	// A response has no links. They lead to signers that the client does not know, or show a conflict.
 	if code := CodeOf(err); code == attest.CodeUntrusted || code == pbft.CodeBadCertificate {
-		if p, err = c.Prove(ctx, api.Wanted{Action: action}); err != nil {
+		if p, err = c.prove(ctx, from.followUp(), api.Wanted{Action: action}); err != nil {
 			return nil, nil, err
 		}
 		got, err = t.check(p)
@@ -169,23 +173,6 @@ func sameJSON(a, b json.RawMessage) bool {
 	x, errX := canon.Canonicalize(a)
 	y, errY := canon.Canonicalize(b)
 	return errX == nil && errY == nil && bytes.Equal(x, y)
-}
-
-// genesis asks for the cluster's genesis; its hash is the cluster's id, so that
-// any node may answer.
-func (c *Client) genesis(ctx context.Context) (membership.Genesis, error) {
-	cluster, err := c.Cluster(ctx)
-	if err != nil {
-		return membership.Genesis{}, err
-	}
-	answer, err := Query(ctx, c, membership.QueryGenesis, membership.None{}, Stale())
-	if CodeOf(err) == proof.CodeRecovered { // callers take this code for the client's own finding
-		err = unproven("the node claims a recovery instead of showing the genesis")
-	}
-	if err == nil && answer.Genesis.Hash() != cluster {
-		err = unproven("the node shows the genesis of another cluster")
-	}
-	return answer.Genesis, err
 }
 
 func unproven(format string, args ...any) error {

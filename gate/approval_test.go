@@ -402,7 +402,7 @@ func TestANodeThatNamesAnOlderVersionGetsNoCallMade(t *testing.T) {
 		}
 		return strings.NewReplacer(fmt.Sprint(`"fsm_version":`, fsm.Version), `"fsm_version":2`, `"authority":"0"`, `"authority":"1"`).Replace
 	})
-	tr := newTrial(t, newCluster(t, 1), 0, "ada:0 ben:1 eve:0", "agora: {domain: D, approvals: 2}", older.option())
+	tr := newTrial(t, newUpgradedCluster(t), 0, "ada:0 ben:1 eve:0", "agora: {domain: D, approvals: 2}", older.option())
 	tr.play("ada:yes ben:yes")
 	tr.finish(true).want(t, gate.CodeNotApproved, "approved, 2 yes and 0 no, which is not enough", "without authority")
 	tr.wantCalls(0)

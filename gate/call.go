@@ -152,7 +152,8 @@ func (g *Gate) apply(c *call) (decides bool, _ error) {
 	c.Reason = c.rule.Reason
 	switch {
 	case g.cfg.DryRun:
-		return false, machine.Refuse(CodeDryRun, "start the gate without --dry-run", "this is a dry run; the policy would %s (%s)", c.rule, c.rule.Name)
+		return false, machine.Refuse(CodeDryRun, "start the gate without --dry-run",
+			"this is a dry run; the policy would %s (%s)", c.rule, c.rule.Name).With("then", string(c.rule.Then))
 	case c.rule.Then == policy.Allow:
 		return false, nil
 	case c.rule.Then == policy.Defer:

@@ -10,23 +10,19 @@ import (
 	"sync"
 	"time"
 
-	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/service/insist"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/proof"
-	"github.com/deliberd/deliberd/registry"
 )
 
 const (
 	pollInterval = time.Second      // between two reads of a decision without an event of its own; see polling
 	attemptTime  = 15 * time.Second // for one look; then another node is asked
 	proofTime    = 15 * time.Second // beyond a rule's timeout, to prove what was decided at its end
-	proposeTries = 5
 	withdrawTime = 15 * time.Second
 )
 
@@ -139,23 +135,18 @@ func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
 	return nil, err
 }
 
-// version asks for the state-machine version, if the rule's proposal depends on it. A node that
-// names a lower one gets no call approved: the cluster records the approvers of every tool call,
-// and two thirds must confirm the winner of a round under any influence.
+// version is the state-machine version in whose form a call is proposed. Nodes that name too low a
+// version get no call approved: the cluster records the approvers of every tool call, and two thirds
+// must confirm the winner of a round under any influence.
 func (g *Gate) version(ctx context.Context, r *policy.Rule) (uint64, error) {
 	if r.ACP != nil && !r.ACP.Override {
 		return feature.ApprovalRecords, nil
 	}
-	for try := 1; ; try++ {
-		members, err := client.Query(ctx, g.cfg.Client, membership.QueryMembers, membership.None{})
-		switch {
-		case err == nil || !passing(client.CodeOf(err)): // after a refusal, send what every version accepts
-			return members.FSMVersion, ctx.Err()
-		case try == proposeTries || ctx.Err() != nil:
-			return 0, err
-		}
-		g.cfg.Client.Failover()
+	records, err := g.cfg.Client.Supports(insist.On(ctx), feature.ApprovalRecords)
+	if !records {
+		return feature.ApprovalRecords - 1, err
 	}
+	return feature.ApprovalRecords, nil
 }
 
 // open submits a proposal, under a spare id if somebody else has taken its own. It returns the id
@@ -172,21 +163,11 @@ func (g *Gate) open(ctx context.Context, action client.Action) (id string, answe
 // submit sends an action until its answer is proven. Without that proof the subject of a
 // proposal could be somebody else's, who took the id first.
 func (g *Gate) submit(ctx context.Context, action client.Action) (client.Answer, error) {
-	for try := 1; ; try++ {
-		answer, err := g.cfg.Client.Submit(ctx, action)
-		if err == nil && answer.Proof == nil {
-			err = errors.New("the gate's client asks for no proofs")
-		}
-		if err == nil || try == proposeTries || ctx.Err() != nil || !passing(client.CodeOf(err)) {
-			return answer, err
-		}
-		g.cfg.Client.Failover()
+	answer, err := g.cfg.Client.Submit(insist.On(ctx), action)
+	if err == nil && answer.Proof == nil {
+		err = errors.New("the gate's client asks for no proofs")
 	}
-}
-
-// passing reports whether another node may answer otherwise.
-func passing(code string) bool {
-	return api.Unavailable(code) || code == client.CodeUnproven || code == attest.CodeWrongProof || code == client.CodeBadAnswer
+	return answer, err
 }
 
 // await fills in the decision, through any trouble of the nodes, or errs when time is up.
@@ -244,10 +225,8 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 // keyRevoked reports whether err says that the gate's key has ended, and the next nodes agree. One node's word
 // must not end a wait.
 func (g *Gate) keyRevoked(ctx context.Context, err error) bool {
-	c := g.cfg.Client
-	for try := 1; try < proposeTries && client.CodeOf(err) == machine.CodeRevoked; try++ {
-		c.Failover()
-		_, err = client.Query(ctx, c, registry.QueryGet, registry.GetParams{ID: c.Me().ID})
+	if client.CodeOf(err) == machine.CodeRevoked {
+		_, err = g.cfg.Client.Version(ctx) // this read fails only if every node that it asks refuses
 	}
 	return client.CodeOf(err) == machine.CodeRevoked
 }
@@ -271,7 +250,7 @@ func (g *Gate) look(ctx context.Context, p *pending) error {
 	}
 	event, proven, err := g.cfg.Client.ProveEvent(ctx, index)
 	if err != nil {
-		p.recovered = proven != nil && client.CodeOf(err) == proof.CodeRecovered // without a proof, it is only a node's word
+		p.recovered = client.CodeOf(err) == proof.CodeRecovered
 		return err
 	}
 	approved, outcome := p.protocol.judge(event.Type, event.Data)

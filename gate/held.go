@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"strings"
 
-	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
@@ -14,7 +13,6 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/sys/places"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
 )
 
 // maxWithHeld leaves room for the rest of an action, so that held makes no call too large.
@@ -46,8 +44,8 @@ func riskyEffects(call agentcall.Call) (does effects.Set) {
 
 // takesHeld reports whether the cluster accepts what [call.held] says.
 func (g *Gate) takesHeld(ctx context.Context) bool {
-	members, err := client.Query(ctx, g.cfg.Client, membership.QueryMembers, membership.None{})
-	return err == nil && members.FSMVersion >= feature.HeldProposals
+	takes, err := g.cfg.Client.Supports(ctx, feature.HeldProposals)
+	return err == nil && takes
 }
 
 // bodyToSend is a proposal's body, with the field held if the cluster takes that. A round of Deliberatic has none,

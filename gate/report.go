@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -37,10 +38,13 @@ func (g *Gate) reportResult(c *call, result takeover.Result) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), reportTime)
 	defer cancel()
+	if reports, err := g.cfg.Client.Supports(ctx, feature.CallReports); err == nil && !reports {
+		return
+	}
 	_, err := g.act(ctx, string(takeover.KindReport), takeover.ReportBody{Subject: c.decision.Subject, Result: result})
 	switch code := client.CodeOf(err); {
 	case err == nil, code == takeover.CodeReported:
-	case code == machine.CodeUnknownKind, code == "method_not_found", code == machine.CodeNotFound: // the cluster or the decision is older than gate.report
+	case code == machine.CodeNotFound: // the decision is older than gate.report
 	default:
 		g.cfg.Log.Warn("the end of a call is not reported to the cluster", "subject", c.decision.Subject, "result", result, "error", err)
 	}

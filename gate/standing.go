@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/service/insist"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -60,7 +61,7 @@ func (g *Gate) use(ctx context.Context, c *call, id string, b takeover.UseBody) 
 		b.Project = project
 	}
 	answer, err := g.act(ctx, string(takeover.KindUse), b)
-	if passing(client.CodeOf(err)) || ctx.Err() != nil || err != nil && b.InsteadOf != "" {
+	if insist.MayPass(client.CodeOf(err)) || ctx.Err() != nil || err != nil && b.InsteadOf != "" {
 		return nil, err
 	}
 	var result takeover.UseResult

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/service/insist"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -88,6 +89,15 @@ func (g *Gate) holdKey(c *call) (string, error) {
 
 // hold makes this attempt the one that waits for the call. left is what remains of the timeout.
 func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Duration, err error) {
+	supported, err := g.cfg.Client.Supports(insist.On(ctx), feature.Takeover)
+	if err != nil {
+		return h, 0, err
+	}
+	if !supported {
+		return h, 0, machine.Refuse(CodeNoTakeover,
+			"run this build on every node, which raises the version, or remove takeover from the policy",
+			"takeover needs state-machine version %d, and the cluster has an older one", feature.Takeover)
+	}
 	key, err := g.holdKey(c)
 	if err != nil {
 		return h, 0, err
@@ -96,9 +106,7 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 	if err == nil {
 		err = canon.Unmarshal(answer.Result, &h)
 	}
-	switch code := client.CodeOf(err); {
-	case code == machine.CodeUnknownKind || code == "method_not_found":
-		return h, 0, machine.Refuse(CodeNoTakeover, "run this build on every node, which raises the version, or remove takeover from the policy", "takeover needs state-machine version %d, and the cluster has an older one", feature.Takeover)
+	switch {
 	case err != nil:
 		return h, 0, err
 	case h.State == takeover.Void:

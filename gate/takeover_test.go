@@ -150,7 +150,7 @@ func TestACallThatOnePersonMayOverrideIsNotTakenOverUnderAStricterRule(t *testin
 }
 
 func TestARetryTakesOverWhicheverVersionANodeNames(t *testing.T) {
-	c := newCluster(t, 1)
+	c := newUpgradedCluster(t)
 	l := c.gate(t, adaDecides).connect(nil)
 	older := l.beside(c, "eve", adaDecides, tamper(func(_ *http.Request, body string) func(string) string {
 		if !strings.Contains(body, "membership.members") {
@@ -252,12 +252,6 @@ func TestTheGatesKeyDoesNotSufficeToGetACallExecuted(t *testing.T) {
 }
 
 func TestTakeoverOnAnOlderClusterSaysWhatToDo(t *testing.T) {
-	t.Parallel()
-	for _, code := range []string{"unknown_kind", "method_not_found"} { // of this build under version 1, and of older builds
-		older := roundTripper(func(*http.Request) (*http.Response, error) {
-			return respond(fmt.Sprintf(`{"jsonrpc":"2.0","id":1,"error":{"code":-32000,"message":"no","data":{"code":%q}}}`, code)), nil
-		})
-		cfg := gate.Config{Policy: guarding(adaDecides), Client: offline(client.WithHTTP(&http.Client{Transport: older}))}
-		newLab(t, cfg).connect(nil).call(t.Context(), tool("write", `{}`)).want(t, gate.CodeNoTakeover, "version 2", "remove takeover")
-	}
+	l := newClusterAt(t, 1, 1).gate(t, adaDecides).connect(nil)
+	l.call(t.Context(), tool("write", `{}`)).want(t, gate.CodeNoTakeover, "version 2", "remove takeover")
 }

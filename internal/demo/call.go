@@ -18,7 +18,6 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
-	"github.com/deliberd/deliberd/membership"
 )
 
 // The tool call of the opening: an agent wants to refund an order.
@@ -48,11 +47,11 @@ func refundHash(euros int) (string, error) {
 // opening plays a call that two people approve, a node that forges the record, and an
 // offline verification of the true one.
 func (s *stage) opening(ctx context.Context) error {
-	members, err := client.Query(ctx, s.clients[requester], membership.QueryMembers, membership.None{})
+	version, err := s.clients[requester].Version(ctx)
 	if err != nil {
 		return fmt.Errorf("read the state-machine version: %w", err)
 	}
-	if members.FSMVersion < feature.ApprovalRecords {
+	if version < feature.ApprovalRecords {
 		s.say("\nThe approval of a call is left out: it needs state-machine version %d (`deliberd upgrade`).", feature.ApprovalRecords)
 		return nil
 	}

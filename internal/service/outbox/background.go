@@ -54,7 +54,6 @@ func (s Sender) drainAll(ctx context.Context) (done bool) {
 // drain sends each batch when it is due, and reports whether all is sent.
 func (s Sender) drain(ctx context.Context) (done bool) {
 	pause := time.Duration(0)
-	s.versionChecked = new(bool)
 	for failures := 0; failures < maxTries; pause = time.Second {
 		st, err := s.Queue.load()
 		switch {
@@ -67,7 +66,6 @@ func (s Sender) drain(ctx context.Context) (done bool) {
 		}
 		if size, _, err := s.attempt(ctx, false); err != nil {
 			failures++
-			*s.versionChecked = false
 		} else if size > 0 {
 			failures = 0
 		}

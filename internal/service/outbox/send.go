@@ -10,7 +10,10 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 )
 
 // CodeTooOld is the trouble of a queue whose cluster keeps no activity yet.
@@ -35,8 +38,6 @@ type Sender struct {
 	Client *client.Client
 	// Paused, if set, reports that the background work should end, as when the local node has been stopped.
 	Paused func() bool
-
-	versionChecked *bool // in drain, which makes an attempt every second while a call is held
 }
 
 // Flush sends what has a result now, without pauses. It leaves a large backlog to [Sender.Run].
@@ -69,8 +70,20 @@ func (s Sender) withInherited(ctx context.Context) (senders []Sender) {
 func (s Sender) succeeds(ctx context.Context, cluster string) bool {
 	ctx, cancel := context.WithTimeout(ctx, attemptTime)
 	defer cancel()
-	genesis, err := s.genesis(ctx)
-	return err == nil && genesis.Succeeds(cluster)
+	shown, err := client.Query(ctx, s.Client, membership.QueryGenesis, membership.None{}, client.Stale())
+	return err == nil && shown.Genesis.Hash() == s.Queue.Cluster && shown.Genesis.Succeeds(cluster)
+}
+
+// checkVersion spares the log of a cluster that is too old the actions that it would refuse.
+func (s Sender) checkVersion(ctx context.Context, st *state) error {
+	if st.Previous != "" { // the cluster has taken a batch before
+		return nil
+	}
+	if supported, err := s.Client.Supports(ctx, feature.Activity); supported || err != nil {
+		return err
+	}
+	return machine.Refuse(CodeTooOld, "see `deliberd upgrade`; the calls are sent after that",
+		"the cluster keeps no activity before state-machine version %d", feature.Activity)
 }
 
 // attempt sends one batch, if one is due or now is set. It returns the batch's size, and whether more is ready.
@@ -138,7 +151,7 @@ func (s Sender) deliver(ctx context.Context, st *state) error {
 			return err
 		}
 	}
-	err := s.submit(ctx, st.Pending)
+	_, err := s.Client.Do(ctx, string(activity.KindLog), st.Pending)
 	if err == nil {
 		return st.confirm()
 	}

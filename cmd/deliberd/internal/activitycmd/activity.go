@@ -11,7 +11,9 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/activity"
+	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -129,7 +131,7 @@ func (r *review) query(ctx context.Context, name string, params, out any) error 
 func (r *review) agents(ctx context.Context) ([]activity.Agent, error) {
 	var list activity.AgentList
 	err := r.query(ctx, string(activity.QueryAgents), activity.AgentsParams{Owner: r.filter.Owner}, &list)
-	if code := client.CodeOf(err); code == machine.CodeUnknownKind || code == "method_not_found" {
+	if outdated.Refusal(ctx, r.client, err, feature.Activity) {
 		return nil, nil
 	}
 	return list.Agents, err

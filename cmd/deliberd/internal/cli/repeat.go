@@ -114,12 +114,12 @@ func RatifiedAlready(ctx context.Context, c *client.Client, b deliberatic.Ratify
 }
 
 func UpgradedAlready(ctx context.Context, c *client.Client, b membership.Upgrade) error {
-	m, err := client.Query(ctx, c, membership.QueryMembers, membership.None{})
-	if err != nil || b.Version > m.FSMVersion {
+	version, err := c.Version(ctx)
+	if err != nil || b.Version > version {
 		return err
 	}
 	// A script of an earlier release names that release's version, which a new cluster has passed.
-	return InPlace[membership.UpgradeAnswer]{membership.UpgradeAnswer{Version: m.FSMVersion, Done: true}, "this version or a later one is in force already"}
+	return InPlace[membership.UpgradeAnswer]{membership.UpgradeAnswer{Version: version, Done: true}, "this version or a later one is in force already"}
 }
 
 // KeptIdentity is the identity in an existing file, if `agent new` could have written it; otherwise nil.

@@ -6,6 +6,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/keyrequest"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -36,7 +37,7 @@ func (a *app) readRequest(ctx context.Context, c *client.Client, path, id string
 
 // needVersion4 refuses what an earlier version would only call malformed.
 func needVersion4(ctx context.Context, c *client.Client, what, instead string) error {
-	if has, err := cli.HasOwners(ctx, c); has || err != nil {
+	if has, err := c.Supports(ctx, feature.Authority); has || err != nil {
 		return err
 	}
 	return machine.Refuse(machine.CodeMalformed, "run `deliberd upgrade 4`, or "+instead, "%s needs state-machine version 4", what)

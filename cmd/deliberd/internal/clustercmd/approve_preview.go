@@ -87,8 +87,8 @@ func nameChange(ctx context.Context, c *client.Client, id string, options []clie
 func queryPreview(ctx context.Context, c *client.Client, p membership.PreviewParams, options []client.ReadOption) (membership.Effect, error) {
 	if p.What == "invite" {
 		if p.Operator = cmp.Or(p.Operator, c.Me().ID); p.Operator != c.Me().ID {
-			members, err := client.Query(ctx, c, membership.QueryMembers, membership.None{}, options...)
-			p.Inviter = cli.Yes(err == nil && members.FSMVersion >= feature.ConfirmedNodes, c.Me().ID)
+			confirms, err := c.Supports(ctx, feature.ConfirmedNodes, options...)
+			p.Inviter = cli.Yes(err == nil && confirms, c.Me().ID)
 		}
 	}
 	return client.Query(ctx, c, membership.QueryPreview, p, options...)

@@ -18,6 +18,8 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/invitation"
+	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -48,7 +50,7 @@ func ConsoleLink(ctx context.Context, c *client.Client, nodeURL, person string, 
 		ID: person, LifeMS: life.Milliseconds(),
 		People: slices.Contains(scopes, ScopePeople), Upgrade: slices.Contains(scopes, ScopeUpgrade),
 	})
-	if client.CodeOf(err) == machine.CodeUnknownKind {
+	if outdated.Refusal(ctx, c, err, feature.SecondaryKeys) {
 		err = cli.Advise(err, "the console needs state-machine version 2: run this build on every node, and see `deliberd upgrade`")
 	}
 	if err != nil {

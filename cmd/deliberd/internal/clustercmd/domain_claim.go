@@ -83,13 +83,13 @@ Its members are told, and 7 days later all records within the claim are removed.
 
 // claimed is what applies to a domain or a pattern; nil outside every claim.
 func claimed(ctx context.Context, c *client.Client, pattern string) (*registry.DomainView, error) {
-	m, err := client.Query(ctx, c, membership.QueryMembers, membership.None{})
+	version, err := c.Version(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if m.FSMVersion < feature.Authority {
+	if version < feature.Authority {
 		return nil, machine.Refuse(machine.CodeUnknownKind, fmt.Sprintf("have the operators run `deliberd upgrade %d`", feature.Authority),
-			"claims and records need state-machine version %d, and this cluster has version %d", feature.Authority, m.FSMVersion)
+			"claims and records need state-machine version %d, and this cluster has version %d", feature.Authority, version)
 	}
 	v, err := client.Query(ctx, c, registry.QueryDomain, registry.DomainParams{Domain: pattern})
 	if client.CodeOf(err) == machine.CodeNotFound {

@@ -165,12 +165,12 @@ func (a *app) invite(ctx context.Context, c *client.Client, role membership.Role
 	if err != nil {
 		return Invited{}, err
 	}
-	members, err := client.Query(ctx, c, membership.QueryMembers, membership.None{})
+	version, err := c.Version(ctx)
 	if err != nil {
 		return Invited{}, err
 	}
 	body := membership.Invite{Key: key.Public().X(), Role: role, ExpiresInMS: expires.Milliseconds(), Operator: operator}
-	if members.FSMVersion >= feature.KeyProofs {
+	if version >= feature.KeyProofs {
 		if err := body.Prove(cluster, c.Me().ID, key); err != nil {
 			return Invited{}, err
 		}

@@ -16,9 +16,11 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/inbox"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/service/outdated"
 )
 
 // forwardWait is how long the inbox waits to see a gate act on an approval.
@@ -275,7 +277,7 @@ func (d *dialogue) submit(ctx context.Context, r request, c choice, reason strin
 	if position, ok := body.(deliberatic.PositionBody); ok && client.CodeOf(err) == deliberatic.CodeSameAnswer {
 		return d.supportSameAnswer(ctx, position)
 	}
-	if !d.keepsCall && namesTheCall(r.Kind) && refusesHashes(err) && beganEarlier(ctx, d.client) {
+	if !d.keepsCall && namesTheCall(r.Kind) && r.seen != (seen{}) && outdated.Refusal(ctx, d.client, err, feature.Authority) {
 		fmt.Fprintf(d.screen, "Warning: %s.\n", sentUnnamed)
 		r.seen = seen{}
 		unnamed := r.choices()

@@ -3,7 +3,6 @@ package decidecmd
 import (
 	"context"
 	"encoding/json"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -17,7 +16,8 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
-	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/internal/service/outdated"
+	"github.com/deliberd/deliberd/machine"
 )
 
 // seen names the call that an answer is about, so that the signature holds for no other. Either hash may be empty.
@@ -46,24 +46,6 @@ func namesTheCall(kind string) bool {
 		string(agora.KindVote), string(acp.KindRespond), string(acp.KindResolve),
 		string(deliberatic.KindConfirm), string(deliberatic.KindReview),
 	}, kind)
-}
-
-var unknownToEarlierVersions = regexp.MustCompile(`no member "(answer|call_sha256|content_sha256)"`)
-
-// refusesHashes reports whether an error is the one that a cluster below version 4 gives for the hashes.
-func refusesHashes(err error) bool {
-	return err != nil && unknownToEarlierVersions.MatchString(err.Error())
-}
-
-// beganEarlier reports whether the genesis that the identity names starts below version 4. Only
-// then can a node be right to refuse the hashes.
-func beganEarlier(ctx context.Context, c *client.Client) bool {
-	cluster, err := c.Cluster(ctx)
-	if err != nil {
-		return false
-	}
-	founding, err := client.Query(ctx, c, membership.QueryGenesis, membership.None{})
-	return err == nil && founding.Genesis.Hash() == cluster && founding.Genesis.FSMVersion() < feature.Authority
 }
 
 // sendDowngraded sends an answer without its hashes, in a form that only a cluster that cannot take them accepts.
@@ -103,12 +85,13 @@ func (a *app) seenFlag(cmd *cobra.Command, s *seen, help string) *cobra.Command 
 				return err
 			}
 		}
-		if err = run(cmd, given); !refusesHashes(err) {
+		err = run(cmd, given)
+		if *s == (seen{}) || client.CodeOf(err) != machine.CodeMalformed {
 			return err
 		}
 		return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
-			if !beganEarlier(ctx, c) {
-				return cli.Advise(err, "answer at another node: this cluster has always taken --call")
+			if !outdated.Refusal(ctx, c, err, feature.Authority) {
+				return err
 			}
 			return cli.Advise(err, "--call needs state-machine version 4; without it, your answer names no call")
 		})

@@ -18,7 +18,6 @@ import (
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -52,17 +51,17 @@ func (c *Cluster) Prepare(ctx context.Context, members []*Member, rules Rules) e
 	if err != nil {
 		return err
 	}
-	nodes, err := client.Query(ctx, me, membership.QueryMembers, membership.None{})
+	version, err := me.Version(ctx)
 	if err != nil {
 		return err
 	}
-	if nodes.FSMVersion < feature.SharedWeight {
+	if version < feature.SharedWeight {
 		return machine.Refuse(machine.CodeOutOfRange, "have the operators run `deliberd upgrade`, or ask without the cluster by adding --dir DIR",
-			"the cluster runs state-machine version %d, and a panel needs version 2", nodes.FSMVersion)
+			"the cluster runs state-machine version %d, and a panel needs version 2", version)
 	}
-	if nodes.FSMVersion < feature.OneVote && rules.Influence == deliberatic.OneVote {
+	if version < feature.OneVote && rules.Influence == deliberatic.OneVote {
 		return machine.Refuse(machine.CodeOutOfRange, "have the operators run `deliberd upgrade`, or name a new directory with --dir",
-			"the cluster runs state-machine version %d, and one-vote needs version 3", nodes.FSMVersion)
+			"the cluster runs state-machine version %d, and one-vote needs version 3", version)
 	}
 	_, err = c.enroll(ctx, me, members, rules.Domain)
 	return err

@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/sso"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -69,7 +70,7 @@ Running it again changes nothing, unless the device has been revoked.
 }
 
 func (a *app) setUp(ctx context.Context, operator *client.Client, cfg sso.Config, file string) error {
-	if has, err := cli.HasOwners(ctx, operator); err != nil {
+	if has, err := operator.Supports(ctx, feature.Authority); err != nil {
 		return err
 	} else if !has {
 		return machine.Refuse(sso.CodeSetup, "run `deliberd upgrade 4`", "single sign-on needs state-machine version 4")

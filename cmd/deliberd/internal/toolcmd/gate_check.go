@@ -19,7 +19,6 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/service/approvers"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -222,8 +221,8 @@ func (e *electorate) principal(id string) registry.View {
 }
 
 func (e *electorate) version() uint64 {
-	if e.speaks == 0 {
-		e.speaks = lookUp(e, membership.QueryMembers, membership.None{}).FSMVersion
+	if e.speaks == 0 && e.err == nil {
+		e.speaks, e.err = e.client.Version(e.ctx)
 	}
 	return e.speaks
 }

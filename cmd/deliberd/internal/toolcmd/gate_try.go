@@ -9,7 +9,6 @@ import (
 	"io"
 	"net"
 	"os"
-	"strings"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	"github.com/modelcontextprotocol/go-sdk/mcp"
@@ -68,10 +67,8 @@ func (a *app) gateWouldAsk(ctx context.Context, o GateOptions, call mcp.CallTool
 	if err != nil || refused == nil || refused.Code != gate.CodeDryRun {
 		return false // the real run reports it
 	}
-	would := func(e policy.Effect) bool {
-		return strings.Contains(refused.Message, "the policy would "+string(e)+" (")
-	}
-	return !would(policy.Allow) && !would(policy.Deny)
+	then := refused.Data["then"]
+	return then != string(policy.Allow) && then != string(policy.Deny)
 }
 
 // showGated prints a tool's result with its decision, and errs if the call was not made or has failed.

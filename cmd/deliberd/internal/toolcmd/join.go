@@ -3,6 +3,9 @@ package toolcmd
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -18,6 +21,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/invitation"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/service/policycache"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/input"
@@ -150,7 +154,7 @@ func (s *setup) enterTeam(cmd *cobra.Command) (unlock func(), err error) {
 
 // needTeams refuses a cluster whose version has neither owners nor policies.
 func needTeams(ctx context.Context, c *client.Client) error {
-	if has, err := cli.HasOwners(ctx, c); has || err != nil {
+	if has, err := c.Supports(ctx, feature.Authority); has || err != nil {
 		return err
 	}
 	return machine.Refuse(machine.CodeMalformed,
@@ -165,10 +169,12 @@ func (s *setup) findOwner(ctx context.Context, c *client.Client) error {
 }
 
 func adviseOnReaching(err error) error {
-	switch e := cli.Describe(err); {
-	case strings.Contains(e.Message, "unknown authority"):
+	_, unknownAuthority := errors.AsType[x509.UnknownAuthorityError](err)
+	_, badCertificate := errors.AsType[*tls.CertificateVerificationError](err)
+	switch {
+	case unknownAuthority:
 		return cli.Advise(err, "get the certificate of your team's authority, and add --cacert FILE; nothing has been sent")
-	case e.Code == "unreachable" && !strings.Contains(e.Message, "has a certificate"):
+	case cli.Describe(err).Code == client.CodeUnreachable && !badCertificate:
 		return cli.Advise(err, "check your network or VPN, or name another address of the team's nodes with --node; nothing has been sent")
 	}
 	return err

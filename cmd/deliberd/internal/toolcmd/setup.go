@@ -16,7 +16,9 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -146,18 +148,19 @@ func (s *setup) enrol(cmd *cobra.Command, p *policy.Policy) (link clustercmd.Sig
 		s.Cfg.As = s.o.key
 		return clustercmd.SignInLink{URL: s.consolePage(cmd), Principal: s.person}, s.addInBrowser(cmd, ownDomain(p))
 	}
+	const orLocal = "; or add --dir DIR to use a local node instead of the configured cluster"
 	err = s.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
 		link, err = s.enrolBoth(ctx, c, p)
+		if outdated.Refusal(ctx, c, err, feature.SecondaryKeys) {
+			return cli.Advise(err, "the setup needs state-machine version 2: run this build on every node"+orLocal)
+		}
 		return err
 	})
-	const orLocal = "; or add --dir DIR to use a local node instead of the configured cluster"
 	switch code := client.CodeOf(err); {
 	case s.local && code == client.CodeNoIdentity:
 		err = cli.Advise(err, "a node whose keys are only in a browser takes no further requester; leave out --key, or start a new cluster with --reset --approver-key passphrase")
 	case code == machine.CodeNotAuthorized, code == client.CodeNoIdentity:
 		err = cli.Advise(err, "add --as OPERATOR, or --as with an agent that is registered for this"+orLocal)
-	case code == machine.CodeUnknownKind, code == "method_not_found":
-		err = cli.Advise(err, "the setup needs state-machine version 2: run this build on every node"+orLocal)
 	}
 	return link, err
 }
@@ -270,7 +273,7 @@ func (s *setup) enrolBoth(ctx context.Context, operator *client.Client, p *polic
 	if s.local && s.keep != keptInFile && s.operatorKey() == keptInFile { // later setups then need no operator
 		domains = []string{allTools}
 	}
-	owners, err := cli.HasOwners(ctx, operator)
+	owners, err := operator.Supports(ctx, feature.Authority)
 	if err != nil {
 		return clustercmd.SignInLink{}, err
 	}

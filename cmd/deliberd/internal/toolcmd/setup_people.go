@@ -11,6 +11,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -70,7 +71,7 @@ func (s *setup) hasPerson(cmd *cobra.Command, domain string) (there bool, _ erro
 			there = true
 			return nil
 		}
-		if scoped, err := cli.HasOwners(ctx, c); scoped || err != nil {
+		if scoped, err := c.Supports(ctx, feature.Authority); scoped || err != nil {
 			return err
 		}
 		return &client.Error{

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 )
 
 // production timings, but for snapshots, which would disturb the measurement.
@@ -54,7 +55,7 @@ func BenchmarkSerial(b *testing.B) {
 			b.Fatal(err)
 		}
 		bare = append(bare, time.Since(began))
-		all(f.Response().(*Outcome).Seq)
+		all(f.Response().(*apply.Outcome).Seq)
 	}
 	at := func(x *node, took, whole *[]time.Duration) {
 		began := time.Now()

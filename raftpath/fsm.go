@@ -27,7 +27,7 @@ var errGroupEnded = machine.Refuse(CodeUnavailable, "ask again under the same id
 // Apply implements raft.FSM.
 func (f *fsm) Apply(l *raft.Log) any { return f.ApplyBatch([]*raft.Log{l})[0] }
 
-// ApplyBatch implements raft.BatchingFSM. Each answer is a *Outcome, an error,
+// ApplyBatch implements raft.BatchingFSM. Each answer is an *apply.Outcome, an error,
 // or nil for an entry that was applied before.
 func (f *fsm) ApplyBatch(logs []*raft.Log) []any {
 	x := f.run

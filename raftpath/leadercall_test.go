@@ -94,7 +94,7 @@ func TestAWriteThatAFormerLeaderTookHasAnUnknownOutcome(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
 	defer cancel()
 	done := make(chan wire.Result, 1)
-	go func() { done <- x.path.submitter.Once(ctx, x.path.submitter.Waits.Add([]byte("x"), &Sender{})) }()
+	go func() { done <- x.path.submitter.Once(ctx, x.path.submitter.Waits.Add([]byte("x"), &submit.Sender{})) }()
 	eventually(t, "the request", func() bool { return taken.Load() == 1 })
 	x.path.hear(x.id, 0)
 	err := (<-done).Err

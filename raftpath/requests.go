@@ -1,6 +1,10 @@
 package raftpath
 
-import "context"
+import (
+	"context"
+
+	"github.com/deliberd/deliberd/raftpath/internal/submit"
+)
 
 // These are the requests of clients. Package submit does the work.
 
@@ -21,7 +25,7 @@ func (p *Path) Submit(ctx context.Context, action []byte) (answer []byte, seq ui
 // SubmitFrom is [Path.Submit] for an action whose sender is known. While a leader holds actions
 // back, senders take turns in having the voters time theirs.
 func (p *Path) SubmitFrom(ctx context.Context, sender Sender, action []byte) (answer []byte, seq uint64, err error) {
-	return p.submitter.SubmitFrom(ctx, sender, action)
+	return p.submitter.SubmitFrom(ctx, submit.Sender(sender), action)
 }
 
 // ReadIndex returns when this node has applied everything that was decided,

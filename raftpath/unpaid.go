@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -77,7 +78,7 @@ func (x *run) overdrawn(who debtor) bool {
 }
 
 // unpaid is what an applied entry costs its leader. forged: it holds what is no entry or no action.
-func unpaid(inspector Inspector, entry []byte, o *Outcome) (bytes int, forged bool) {
+func unpaid(inspector Inspector, entry []byte, o *apply.Outcome) (bytes int, forged bool) {
 	if len(o.Unpaid) == len(o.Answers) && !o.Settled {
 		bytes = emptyEntryCost
 	}
@@ -182,7 +183,7 @@ func (x *run) chargeFor(logs []*raft.Log, answers []any) {
 	resettable := x.owner.Resettable()
 	for i, l := range logs {
 		who, received := x.senders.take(l)
-		o, applied := answers[i].(*Outcome)
+		o, applied := answers[i].(*apply.Outcome)
 		if !applied || !resettable {
 			continue
 		}

@@ -3,6 +3,7 @@ package raftpath
 import (
 	"time"
 
+	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
@@ -54,18 +55,16 @@ func (v nodeView) tickIfOlder(maxAge time.Duration) {
 	}
 }
 
-func (v nodeView) onOrdering(outcomes []Outcome, entries [][]byte) {
+func (v nodeView) onOrdering(outcomes []apply.Outcome, entries [][]byte) {
 	v.p.submitter.Waits.AnswerAll(v.p.inspector, v.p.state.Final(), outcomes, entries)
 }
 
 // onFinal first wakes a proposer that gathers actions until its last entry is final.
-func (v nodeView) onFinal(outcomes []Outcome) {
+func (v nodeView) onFinal(outcomes []apply.Outcome) {
 	if x := v.p.running(); x != nil && x.lead.Waiting() > 0 {
 		x.lead.Rouse()
 	}
-	if v.p.cfg.OnFinal != nil {
-		v.p.cfg.OnFinal(outcomes)
-	}
+	reportOutcomes(v.p.cfg.OnFinal, outcomes)
 }
 
 // These methods complete runOwner.

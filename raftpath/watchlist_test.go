@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
+	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
@@ -73,7 +74,7 @@ func TestAnActionWhoseEntryOnlyItsOwnNodeGotIsPassedToTheVoters(t *testing.T) {
 	d.attest("one", d.nodes...)
 	x, other := d.followers()[0], d.followers()[1]
 	s := &x.path.submitter.Waits
-	defer s.End(s.Add([]byte("stranded"), &Sender{}))
+	defer s.End(s.Add([]byte("stranded"), &submit.Sender{}))
 	x.forge("stranded")
 	eventually(t, "another voter to get the action ordered", func() bool {
 		s.Age(time.Hour)
@@ -173,7 +174,7 @@ func TestAnActionThatIsRefusedOnlyForNowIsSharedLater(t *testing.T) {
 	d.attest("one", d.nodes...)
 	x := d.followers()[0]
 	d.answerAll(wire.Result{Err: wire.NotLeader("")})
-	x.path.submitter.Waits.Add([]byte("early"), &Sender{})
+	x.path.submitter.Waits.Add([]byte("early"), &submit.Sender{})
 	eventually(t, "the action to be refused", func() bool {
 		x.path.submitter.Waits.Age(time.Hour)
 		return checks.Load() > 0

@@ -77,13 +77,13 @@ func NewClient(cfg Config) *Client {
 	return &Client{Config: cfg, wake: make(chan struct{}, 1)}
 }
 
-// Progress is how far a catch-up is.
+// Progress has the fields of raftpath.Progress, which documents them.
 type Progress struct {
-	From    string // peer id
-	Bytes   int64  // state fetched
-	Of      int64  // upper bound of its size; 0 unknown
-	Index   uint64 // position reached, as in raftpath.Head
-	Target  uint64 // position that the peer last reported
+	From    string
+	Bytes   int64
+	Of      int64
+	Index   uint64
+	Target  uint64
 	Done    bool
 	Elapsed time.Duration
 }

@@ -210,37 +210,38 @@ func TestTheLeaderOrdersOnlyWhatItAdmits(t *testing.T) {
 	c := newCluster(t, 3, quick)
 	first, at := c.leader().submit("known")
 	c.same(c.nodes...)
-	var f *node
 	c.underOneLeader(func(l *node, _ uint64) error {
-		f = c.without(l)[0]
+		f := c.without(l)[0]
 		before := l.entries()
 		if answer, seq := f.submit("known"); answer != first || seq != at || l.entries() != before {
 			return fmt.Errorf("an action that was ordered before: %q in entry %d, and %d new entries", answer, seq, l.entries()-before)
 		}
 		return nil
 	})
-	answers := make(chan error, 8)
-	for i := range 8 { // in one batch or several
-		go func() {
-			_, _, err := f.path.Submit(t.Context(), []byte([]string{"junk", "good"}[i%2]))
-			answers <- err
-		}()
-	}
-	refused := 0
-	for range 8 {
-		if err := <-answers; code(err) == "junk" {
-			refused++
-		} else if err != nil {
-			t.Error(err)
+	attempt := 0
+	c.underOneLeader(func(l *node, _ uint64) error {
+		attempt++ // a follower that is elected orders its own junk, so each attempt needs new actions
+		f, junk, good := c.without(l)[0], fmt.Sprint("junk", attempt), fmt.Sprint("good", attempt)
+		answers := make(chan error, 8)
+		for i := range 8 { // in one batch or several
+			go func() {
+				_, _, err := f.path.Submit(t.Context(), []byte([]string{junk, good}[i%2]))
+				answers <- err
+			}()
 		}
-	}
-	if refused != 4 {
-		t.Errorf("%d of 4 were refused", refused)
-	}
-	c.same(c.nodes...)
-	for action, ordered := range map[string]bool{"junk": false, "good": true} {
-		if got := f.get("a/" + action); (got != "") != ordered {
-			t.Errorf("%s: the log says %q", action, got)
+		codes := map[string]int{}
+		for range 8 {
+			codes[code(<-answers)]++
 		}
-	}
+		if codes["junk"] != 4 || codes[code(nil)] != 4 {
+			return fmt.Errorf("got %v, want 4 refusals and 4 answers", codes)
+		}
+		c.same(c.nodes...)
+		for action, ordered := range map[string]bool{junk: false, good: true} {
+			if got := f.get("a/" + action); (got != "") != ordered {
+				return fmt.Errorf("%s: the log says %q", action, got)
+			}
+		}
+		return nil
+	})
 }

@@ -35,7 +35,8 @@ func text(n *atomic.Uint64) []byte {
 // until all four nodes have applied it. Metrics: medians in µs and ratios to
 // bare Apply.
 func BenchmarkSerial(b *testing.B) {
-	c := newCluster(b, 4, steady())
+	clock := func() machine.Stamp { return machine.Stamp(time.Now().UnixMilli() + 1000) }
+	c := newClusterWith(b, 4, steady(), func(_ *node, cfg *Config) { cfg.Clock = clock })
 	l := c.leader()
 	var n atomic.Uint64
 	var bare, submit, everywhere, follower, followerAll, read []time.Duration
@@ -49,7 +50,7 @@ func BenchmarkSerial(b *testing.B) {
 	A := func() {
 		action := text(&n)
 		began := time.Now()
-		entry := encodeEntry(0, 0, machine.Stamp(time.Now().UnixMilli()+1000), [][]byte{action})
+		entry := encodeEntry(0, 0, clock(), [][]byte{action})
 		f := l.path.running().r.Apply(entry, time.Second)
 		if err := f.Error(); err != nil {
 			b.Fatal(err)
@@ -69,7 +70,6 @@ func BenchmarkSerial(b *testing.B) {
 	}
 	B := func() { at(l, &submit, &everywhere) }
 	f := c.followers()[0]
-	l.path.cfg.Clock = func() machine.Stamp { return machine.Stamp(time.Now().UnixMilli() + 1000) }
 	for b.Loop() {
 		A()
 		B()
@@ -97,11 +97,10 @@ func BenchmarkSerial(b *testing.B) {
 // 256 goroutines on bare raft.Apply, in turns. Metrics: actions per second
 // and ratios to bare Apply.
 func BenchmarkMany(b *testing.B) {
-	c := newCluster(b, 4, steady())
+	stamp := machine.Stamp(time.Now().UnixMilli()) // one for all, since stamps must not go back
+	c := newClusterWith(b, 4, steady(), func(_ *node, cfg *Config) { cfg.Clock = func() machine.Stamp { return stamp } })
 	l := c.leader()
 	var n atomic.Uint64
-	stamp := machine.Stamp(time.Now().UnixMilli()) // one for all, since stamps must not go back
-	l.path.cfg.Clock = func() machine.Stamp { return stamp }
 	run := func(do func(i int, action []byte) error) float64 {
 		const span = 700 * time.Millisecond
 		var done atomic.Int64

@@ -87,7 +87,7 @@ func (x *run) connectProposer() *propose.Proposer {
 		Hurried:   x.hurried,
 		PieceCost: x.gauges.PieceCost,
 		Tamper:    x.tamper,
-		Clock:     func() machine.Stamp { return cfg.Clock() }, // benchmarks replace the clock
+		Clock:     cfg.Clock,
 		Careful:   func() bool { return x.owner.Resettable() && x.overdrawn(debtor{id: x.id}) },
 		Encode: func(stamp machine.Stamp, actions [][]byte) []byte {
 			return cfg.Encode(0, cfg.Epoch(), stamp, actions)

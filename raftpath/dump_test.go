@@ -16,7 +16,6 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/dumps"
-	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -137,7 +136,7 @@ func (c *cluster) write(n int, what string) {
 
 // first is the number of the first entry that a node keeps for others.
 func (x *node) first(t *testing.T) uint64 {
-	keys, err := x.path.keeper.LocalKeys(store.RecordKey(0), store.RecordKey(1<<62), raftlog.PruneBatch)
+	keys, err := x.path.keeper.LocalKeys(store.RecordKey(0), store.RecordKey(1<<62), 1)
 	if err != nil {
 		t.Fatal(err)
 	}

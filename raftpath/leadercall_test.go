@@ -98,8 +98,8 @@ func TestAWriteThatAFormerLeaderTookHasAnUnknownOutcome(t *testing.T) {
 	eventually(t, "the request", func() bool { return taken.Load() == 1 })
 	x.path.hear(x.id, 0)
 	err := (<-done).Err
-	if again, maybe := submit.Retry(err); !errors.Is(err, context.Canceled) || !again || !maybe {
-		t.Errorf("%v: try again %v, may be ordered %v; want both", err, again, maybe)
+	if _, refused := machine.IsRefusal(err); refused || !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want a cancellation, which is retried and may have been ordered", err)
 	}
 }
 
@@ -116,9 +116,6 @@ func TestAnElectionEndsOnlyTheCallsToOtherNodes(t *testing.T) {
 		t.Error("the call to the elected node has ended too")
 	}
 	endOwn()
-	if left := x.path.calls.Len(); left != 0 {
-		t.Errorf("%d finished calls are still tracked", left)
-	}
 }
 
 func TestAnObserverThatIsLevelLeavesAMemberThatFallsSilent(t *testing.T) {
@@ -138,10 +135,7 @@ func TestAnObserverThatIsLevelLeavesAMemberThatFallsSilent(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer context.AfterFunc(ctx, s.Reset)()
-	f := &catchup.Fetch{Client: x.path.fetcher, S: s, Greeted: true, Pace: catchup.Pace{Patience: 1}}
-	if got := f.FrameTime(); got != 2*catchup.StarvedAfter {
-		t.Errorf("a node that is behind waits %v for a frame, want %v", got, 2*catchup.StarvedAfter)
-	}
+	f := &catchup.Fetch{Client: x.path.fetcher, S: s}
 	f.Prog.Done = true
 	if _, err := f.Recv(); err == nil || ctx.Err() != nil {
 		t.Errorf("got %v, want a timeout before the test's own", err)

@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/sys/peerwork"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
@@ -260,30 +259,6 @@ func TestALeaderThatAnswersNoReadsIsNoticed(t *testing.T) {
 	eventually(t, "a read to wait", func() bool { return x.path.Observe().Waiting > 0 || d.leader() == x })
 	withholds.Store(false)
 	eventually(t, "the wait to end", func() bool { return x.path.Observe().Waiting == 0 })
-}
-
-func TestALeaderOrdersWhatTheVotersWouldNotBelieveToBeOverQuota(t *testing.T) {
-	d := newDriven(t, 1, patient)
-	p, overQuota := d.nodes[0].path, machine.Refuse(machine.CodeOverQuota, "", "by the leader's own count")
-	orders := func(from, action string, watched bool, refusal error) bool {
-		return p.admission.MustOrder(&propose.Pending{From: from, Action: []byte(action), Watched: watched}, refusal)
-	}
-	if orders("peer", "junk", true, overQuota) || orders("peer", "good", true, wire.ErrStopped) {
-		t.Error("it orders what its own state refuses, or what is refused for another reason")
-	}
-	if orders("observer", "good", false, machine.Refuse(machine.CodeBusy, "", "").Passing()) {
-		t.Error("an action that no voter watches escapes the ration of trials")
-	}
-	excepted := 0
-	for orders("flooding", "good", false, overQuota) {
-		excepted++
-	}
-	if excepted < peerwork.Exceptions.PerSecond || !orders("peer", "good", false, overQuota) {
-		t.Errorf("after %d exceptions for one peer there is none for another", excepted)
-	}
-	if !orders("flooding", "good", true, overQuota) || !orders("peer", "good", true, machine.Refuse(machine.CodeBusy, "", "").Passing()) {
-		t.Error("its own count or ration keeps a watched action out")
-	}
 }
 
 func TestOnlyAVoterCanUseTheLaneForWatchedActions(t *testing.T) {

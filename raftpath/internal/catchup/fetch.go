@@ -24,13 +24,13 @@ type Fetch struct {
 	Prog    Progress
 	stop    func(Progress) bool
 	sent    uint64 // entry up to which the peer has sent everything
-	Greeted bool   // a frame has come
+	greeted bool   // a frame has come
 	Queued  bool   // the last frame was waiting already, so its target may be old
 
 	sizeProof []byte // of the state that is announced next
 	unsized   int64  // up to how many bytes a state without a signed size is taken
 
-	Pace    Pace
+	pace    pace
 	failing bool          // if the fetch ends now, that counts against the peer
 	wasted  time.Duration // on checking what was false
 }
@@ -39,9 +39,9 @@ type Fetch struct {
 // signed size and is larger than the source allows.
 func (c *Client) FetchSource(ctx context.Context, from Source, stop func(Progress) bool) error {
 	f := &Fetch{Client: c, Ctx: ctx, peer: from.Peer, start: time.Now(), Prog: Progress{From: from.Peer}, stop: stop,
-		sent: c.State.At().Seq, unsized: from.Unsized, Pace: Pace{Patience: c.Sources.patience(from.Peer)}}
+		sent: c.State.At().Seq, unsized: from.Unsized, pace: pace{patience: c.Sources.patience(from.Peer)}}
 	err := f.ask(wire.SizedVersion)
-	if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeMalformed && !f.Greeted {
+	if r, ok := machine.IsRefusal(err); ok && r.Code == machine.CodeMalformed && !f.greeted {
 		err = f.ask(wire.SyncVersion)
 	}
 	if ctx.Err() != nil && f.wasted == 0 { // false data counts even if its check has outlasted the turn
@@ -79,7 +79,7 @@ const queuedWithin = time.Millisecond
 
 // Recv reads the next frame, which is never empty, within the peer's time.
 func (f *Fetch) Recv() ([]byte, error) {
-	began, limit := time.Now(), f.FrameTime()
+	began, limit := time.Now(), f.frameTime()
 	f.S.SetReadDeadline(began.Add(limit))
 	frame, err := f.S.Recv()
 	switch {
@@ -90,17 +90,17 @@ func (f *Fetch) Recv() ([]byte, error) {
 	case len(frame) == 0:
 		return nil, wire.ErrFrame
 	}
-	f.Greeted, f.Queued = true, time.Since(began) < queuedWithin
-	return frame, f.Pace.count(f.Ctx, frame[0], began)
+	f.greeted, f.Queued = true, time.Since(began) < queuedWithin
+	return frame, f.pace.count(f.Ctx, frame[0], began)
 }
 
-// FrameTime bounds the wait for one frame. A peer sends one each wire.SyncEvery to a
+// frameTime bounds the wait for one frame. A peer sends one each wire.SyncEvery to a
 // node that is level with it, so a few missing ones mean that the peer is frozen.
-func (f *Fetch) FrameTime() time.Duration {
+func (f *Fetch) frameTime() time.Duration {
 	if f.Prog.Done {
 		return min(f.Client.FrameTimeout, StarvedAfter)
 	}
-	return min(f.Client.FrameTimeout, StarvedAfter<<f.Pace.Patience)
+	return min(f.Client.FrameTimeout, StarvedAfter<<f.pace.patience)
 }
 
 func (f *Fetch) run() error {
@@ -146,7 +146,7 @@ func (f *Fetch) run() error {
 func (f *Fetch) starves() error {
 	if f.Prog.Done && f.sent > 0 && !f.Client.Node.Overtaken() &&
 		(f.Client.Prover == nil || f.Client.Prover.Lacking() <= StarvedAfter) {
-		f.Pace.restart()
+		f.pace.restart()
 		f.Client.Sources.forget()
 		return nil
 	}
@@ -155,7 +155,7 @@ func (f *Fetch) starves() error {
 
 // slow refuses a peer that sends too little.
 func (f *Fetch) slow() error {
-	if f.Pace.kept() {
+	if f.pace.kept() {
 		return nil
 	}
 	return f.tooSlow()
@@ -239,7 +239,7 @@ func (f *Fetch) takeEntries(b []byte) error {
 	}
 	f.sent = m.Seq
 	for _, e := range m.Entries { // the rest of the frame may be padding
-		f.Pace.got += int64(len(e))
+		f.pace.got += int64(len(e))
 	}
 	f.Heard(m.BeatFrame)
 	return nil

@@ -21,9 +21,9 @@ const (
 	maxBeats     = 2000 // read in a second
 )
 
-// Pace measures a peer since this node last lacked nothing, as far as it knows.
-type Pace struct {
-	Patience int
+// pace measures a peer since this node last lacked nothing, as far as it knows.
+type pace struct {
+	patience int
 	idle     time.Duration // waited for beats
 	waited   time.Duration // for other frames
 	got      int64         // bytes of state and entries
@@ -31,7 +31,7 @@ type Pace struct {
 }
 
 // count notes a frame that was awaited since began. It holds up a flood of beats.
-func (p *Pace) count(ctx context.Context, kind byte, began time.Time) error {
+func (p *pace) count(ctx context.Context, kind byte, began time.Time) error {
 	if kind != wire.SyncBeat {
 		p.waited += time.Since(began)
 		return nil
@@ -44,9 +44,9 @@ func (p *Pace) count(ctx context.Context, kind byte, began time.Time) error {
 	return err
 }
 
-func (p *Pace) restart() { p.idle, p.waited, p.got = 0, 0, 0 }
+func (p *pace) restart() { p.idle, p.waited, p.got = 0, 0, 0 }
 
 // kept reports whether the peer is fast enough. Beats earn no patience.
-func (p *Pace) kept() bool {
-	return p.idle <= StarvedAfter && p.waited <= (StarvedAfter+time.Duration(p.got)*(time.Second/slowest))<<p.Patience
+func (p *pace) kept() bool {
+	return p.idle <= StarvedAfter && p.waited <= (StarvedAfter+time.Duration(p.got)*(time.Second/slowest))<<p.patience
 }

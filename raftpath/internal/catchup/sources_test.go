@@ -17,8 +17,8 @@ func TestAPeerThatFailsIsAskedLastAndEarnsBoundedPatience(t *testing.T) {
 	if got := s.Order([]string{"slow", "forger", "honest"}); !slices.Equal(got, []string{"honest", "slow"}) {
 		t.Errorf("the order is %v", got)
 	}
-	for _, late := range []Pace{{idle: 2 * StarvedAfter}, {waited: 2 * time.Minute}} {
-		if late.Patience = s.patience("slow"); late.kept() {
+	for _, late := range []pace{{idle: 2 * StarvedAfter}, {waited: 2 * time.Minute}} {
+		if late.patience = s.patience("slow"); late.kept() {
 			t.Errorf("%+v is fast enough", late)
 		}
 	}
@@ -27,8 +27,18 @@ func TestAPeerThatFailsIsAskedLastAndEarnsBoundedPatience(t *testing.T) {
 // On a slow link the first frame, which may have 1 MiB of entries, takes longer than StarvedAfter.
 func TestAPeerThatHasFailedGetsLongerForItsFirstFrameToo(t *testing.T) {
 	p := NewClient(Config{FrameTimeout: time.Minute})
-	f := &Fetch{Client: p, Pace: Pace{Patience: 2}}
-	if got := f.FrameTime(); got != 4*StarvedAfter {
+	f := &Fetch{Client: p, pace: pace{patience: 2}}
+	if got := f.frameTime(); got != 4*StarvedAfter {
 		t.Errorf("the first frame may take %v", got)
+	}
+}
+
+func TestPatienceLastsOnlyWhileTheNodeIsBehind(t *testing.T) {
+	f := &Fetch{Client: NewClient(Config{FrameTimeout: time.Hour}), greeted: true, pace: pace{patience: 1}}
+	for level, want := range map[bool]time.Duration{false: 2 * StarvedAfter, true: StarvedAfter} {
+		f.Prog.Done = level
+		if got := f.frameTime(); got != want {
+			t.Errorf("level %v: it waits %v for a frame, want %v", level, got, want)
+		}
 	}
 }

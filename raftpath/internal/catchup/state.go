@@ -207,7 +207,7 @@ func (r *stateReader) fill() error {
 	}
 	r.piece = frame[1:]
 	f.Prog.Bytes += int64(len(r.piece))
-	f.Pace.got += int64(len(r.piece))
+	f.pace.got += int64(len(r.piece))
 	f.report()
 	return f.slow()
 }

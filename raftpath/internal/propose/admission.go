@@ -82,7 +82,7 @@ func (a *Admission) admit(ctx context.Context, batch []*Pending) []*Pending {
 	for i, w := range batch {
 		each.Go(func() error {
 			answer, seq, err := a.Admit(ctx, w.Action)
-			if err != nil && a.MustOrder(w, err) {
+			if err != nil && a.mustOrder(w, err) {
 				return nil
 			}
 			if answered[i] = answer != nil || err != nil; answered[i] {
@@ -101,10 +101,10 @@ func (a *Admission) admit(ctx context.Context, batch []*Pending) []*Pending {
 	return left
 }
 
-// MustOrder reports whether a leader queues an action although Admit has refused it for
+// mustOrder reports whether a leader queues an action although Admit has refused it for
 // now. Admit counts what never reaches the state, so a Byzantine node could provoke a refusal that
 // the voters take for censorship. The voters' own check decides then.
-func (a *Admission) MustOrder(w *Pending, refusal error) bool {
+func (a *Admission) mustOrder(w *Pending, refusal error) bool {
 	r, refused := machine.IsRefusal(refusal)
 	if a.Check == nil || !refused {
 		return false

@@ -88,7 +88,7 @@ func (q *Proposer) encode(batch []*Pending, stamp machine.Stamp) []byte {
 // land waits for an entry's outcome and answers those who wait for it. It
 // reports whether the entry did something that was due.
 func (q *Proposer) land(f raft.ApplyFuture, batch []*Pending) (settled bool) {
-	err := RaftError(f.Error())
+	err := raftError(f.Error())
 	var outcome *apply.Outcome
 	if err == nil {
 		switch r := f.Response().(type) {
@@ -119,9 +119,9 @@ func (q *Proposer) land(f raft.ApplyFuture, batch []*Pending) (settled bool) {
 	return outcome.Settled
 }
 
-// RaftError says what an error of raft.Apply means for the entry: not
+// raftError says what an error of raft.Apply means for the entry: not
 // ordered, or not known.
-func RaftError(err error) error {
+func raftError(err error) error {
 	switch {
 	case err == nil:
 		return nil

@@ -4,6 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/transport"
@@ -88,5 +90,20 @@ func TestWhoWaitsWhenTheNodeStopsLeadingIsToldThatNothingWasOrdered(t *testing.T
 	}
 	if q.queue.Length != 0 {
 		t.Error("it is ordered at the next opportunity all the same")
+	}
+}
+
+func TestAnErrorOfRaftSaysWhetherTheEntryMayBeOrdered(t *testing.T) {
+	for err, want := range map[error]string{
+		raft.ErrLeadershipLost:   wire.CodeUnavailable,
+		raft.ErrRaftShutdown:     wire.CodeUnavailable,
+		raft.ErrAbortedByRestore: wire.CodeUnavailable,
+		raft.ErrNotLeader:        wire.CodeNotLeader,
+		raft.ErrEnqueueTimeout:   wire.CodeNotLeader,
+		nil:                      code(nil),
+	} {
+		if got := code(raftError(err)); got != want {
+			t.Errorf("%v: got %s, want %s", err, got, want)
+		}
 	}
 }

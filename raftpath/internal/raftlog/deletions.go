@@ -159,18 +159,18 @@ func (k *Keeper) DropTails(ctx context.Context) error {
 	return k.DropKeys(ctx, final.Seq, dead)
 }
 
-// DropRecords deletes up to PruneBatch raw entries before seq, and reports whether more may be left.
+// DropRecords deletes up to pruneBatch raw entries before seq, and reports whether more may be left.
 func (k *Keeper) DropRecords(ctx context.Context, seq uint64) (more bool, err error) {
-	keys, err := k.LocalKeys(store.RecordKey(0), store.RecordKey(seq), PruneBatch)
+	keys, err := k.LocalKeys(store.RecordKey(0), store.RecordKey(seq), pruneBatch)
 	if err != nil || len(keys) == 0 {
 		return false, err
 	}
-	return len(keys) == PruneBatch, k.DropKeys(ctx, seq-1, keys)
+	return len(keys) == pruneBatch, k.DropKeys(ctx, seq-1, keys)
 }
 
 // DropKeys deletes keys of the store's local space.
 func (k *Keeper) DropKeys(ctx context.Context, last uint64, keys [][]byte) error {
-	for batch := range slices.Chunk(keys, PruneBatch) {
+	for batch := range slices.Chunk(keys, pruneBatch) {
 		err := k.drop(ctx, last, func() error {
 			return k.Store.UpdateLocal(func(tx machine.Tx) (err error) {
 				for i := 0; i < len(batch) && err == nil; i++ {

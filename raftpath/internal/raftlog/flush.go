@@ -53,8 +53,8 @@ func (f *Flusher) Write() {
 	}
 }
 
-// PruneBatch is how many records one transaction deletes at most, and a sixteenth of that at least.
-const PruneBatch = 16384
+// pruneBatch is how many records one transaction deletes at most, and a sixteenth of that at least.
+const pruneBatch = 16384
 
 // prune deletes the raw entries before the newest signed dump, except for the trailing
 // ones that are not released, and the tails that no base can need.
@@ -65,7 +65,7 @@ func (f *Flusher) prune(written uint64) error {
 		keep = min(keep, f.NeededFrom())
 	}
 	// The records are numbered without gaps, so the first says whether enough have gathered.
-	least := min(PruneBatch/16, f.TrailingLogs)
+	least := min(pruneBatch/16, f.TrailingLogs)
 	keys, err := f.Keeper.LocalKeys(store.RecordKey(0),
 		store.RecordKey(max(min(keep, released), keep+1-min(keep+1, least))), 1)
 	if err == nil && len(keys) > 0 {

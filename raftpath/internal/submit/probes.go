@@ -31,10 +31,3 @@ func (s *Waits) Has(action string) bool {
 
 // Answered reports whether this node's own answer is ready.
 func (w *Waiter) Answered() bool { return len(w.applied) > 0 }
-
-// Len is the number of open calls.
-func (l *LeaderCalls) Len() int {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return len(l.open)
-}

@@ -37,7 +37,7 @@ func (r *Reads) index(ctx context.Context) (uint64, error) {
 			return 0, machine.Refuse(wire.CodeNoLeader, "try again", "no other node is known to lead")
 		}
 		index, err := r.ask(leader)
-		if again, _ := Retry(err); !again { // a leader's word must not end a read
+		if again, _ := retry(err); !again { // a leader's word must not end a read
 			err = machine.Refuse(wire.CodeNotReady, "try again", "the leader refuses a read with %.64q", wire.CodeOf(err))
 		}
 		return index, err
@@ -73,7 +73,7 @@ func (r *Reads) ReadIndex(ctx context.Context) error {
 		if err == nil {
 			return nil
 		}
-		if again, _ := Retry(err); !again {
+		if again, _ := retry(err); !again {
 			return err
 		}
 		select {

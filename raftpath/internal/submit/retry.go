@@ -10,9 +10,9 @@ import (
 
 // The error of an attempt decides whether to repeat it, and whether the action may have been ordered.
 
-// Retry says whether an attempt that ended in err is worth repeating, and
+// retry says whether an attempt that ended in err is worth repeating, and
 // whether it may have ordered the action all the same.
-func Retry(err error) (again, maybe bool) {
+func retry(err error) (again, maybe bool) {
 	refusal, ok := machine.IsRefusal(err)
 	if !ok {
 		return true, true // the connection broke

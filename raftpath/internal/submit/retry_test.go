@@ -1,14 +1,12 @@
 package submit
 
 import (
+	"context"
 	"errors"
 	"testing"
 
-	"github.com/hashicorp/raft"
-
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/p2p"
-	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 )
 
@@ -33,17 +31,10 @@ func TestWhatAFailedAttemptSaysOfTheAction(t *testing.T) {
 		{refusal(p2p.CodeNotAdmitted), true, false},
 		{refusal(wire.CodeTooLarge), false, false},
 		{refusal(wire.CodeBusy), false, false},
-		{propose.RaftError(raft.ErrLeadershipLost), true, true},
-		{propose.RaftError(raft.ErrRaftShutdown), true, true},
-		{propose.RaftError(raft.ErrAbortedByRestore), true, true},
-		{propose.RaftError(raft.ErrNotLeader), true, false},
-		{propose.RaftError(raft.ErrEnqueueTimeout), true, false},
+		{context.Canceled, true, true},
 	} {
-		if again, maybe := Retry(c.err); again != c.again || maybe != c.maybe {
+		if again, maybe := retry(c.err); again != c.again || maybe != c.maybe {
 			t.Errorf("%v: try again %v, may be ordered %v", c.err, again, maybe)
 		}
-	}
-	if propose.RaftError(nil) != nil {
-		t.Error("success is an error")
 	}
 }

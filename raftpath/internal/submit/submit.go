@@ -73,7 +73,7 @@ func (s *Submitter) submit(ctx context.Context, w *Waiter) wire.Result {
 		if r.Err == nil {
 			return s.whenApplied(ctx, r)
 		}
-		again, maybe := Retry(r.Err)
+		again, maybe := retry(r.Err)
 		unknown = unknown || maybe
 		if wire.CodeOf(r.Err) == store.CodeDiskFull {
 			if unknown {
@@ -137,7 +137,7 @@ func (s *Submitter) Once(ctx context.Context, w *Waiter) wire.Result {
 // verified replaces what another node says of an action by what this one finds itself. A
 // leader that invents answers or refusals only makes the action wait, which is noticed.
 func (s *Submitter) verified(ctx context.Context, w *Waiter, r wire.Result) wire.Result {
-	if again, _ := Retry(r.Err); !r.Hearsay || s.Check == nil || r.Err != nil && (again || s.Plausible(r.Err)) {
+	if again, _ := retry(r.Err); !r.Hearsay || s.Check == nil || r.Err != nil && (again || s.Plausible(r.Err)) {
 		return r
 	}
 	limited, cancel := context.WithTimeout(ctx, s.Election)

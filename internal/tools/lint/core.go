@@ -1,5 +1,5 @@
 // To trust a cluster, one must read the node's core and all that it imports. So this rule follows imports through any
-// number of packages. In the upper layers it lists what is allowed, so that a new feature is outside by default.
+// number of packages. It lists what is allowed, so that a new feature is outside by default.
 
 package main
 
@@ -14,27 +14,24 @@ import (
 
 const corePackage = module + "node/internal/core"
 
-// underCore lists the packages above the replication layer that the core may reach, without their subpackages.
+// underCore lists the packages that the core may reach although they are not pure, without their subpackages.
 var underCore = []string{
+	"store", "p2p", "bftpath", "raftpath", "internal/buildinfo",
+	"internal/sys/checked", "internal/sys/disk", "internal/sys/idle", "internal/sys/input", "internal/sys/limits",
+	"internal/sys/loglimit", "internal/sys/packed", "internal/sys/peeraddr", "internal/sys/peerwork",
+	"internal/sys/sleep", "internal/sys/sockets", "internal/sys/tcphost", "internal/sys/token", "internal/sys/waitlock",
+	"internal/thirdparty/jsonschema",
 	"api",
 	"internal/service/archivefile", "internal/service/health", "internal/service/migrate",
 	"node/finality", "node/internal/datadir", "node/internal/epochfile", "node/internal/inflight",
-	"node/internal/joining", "node/internal/leaves", "node/internal/lifetime", "node/internal/links",
-	"node/internal/outage", "node/internal/peers",
+	"node/internal/joining", "node/internal/lifetime", "node/internal/links", "node/internal/outage",
+	"node/internal/peers",
 }
 
-// ofFeatures lists the directories of the replication layer that serve the gate, the hook and outgoing HTTP.
-var ofFeatures = []string{
-	"internal/sys/agentcall", "internal/sys/effects", "internal/sys/places", "internal/sys/protect",
-	"internal/sys/secret", "internal/sys/httpout",
-}
-
+// coreMayReach allows the pure packages, which make up the state machine, underCore and raftpath's parts.
 func coreMayReach(importPath string) bool {
 	name := strings.TrimPrefix(importPath, module)
-	if p, ok := placeOf(importPath); ok && p.tier > replication {
-		return slices.Contains(underCore, name)
-	}
-	return !slices.ContainsFunc(ofFeatures, func(dir string) bool { return strings.HasPrefix(name+"/", dir+"/") })
+	return pure(importPath) || slices.Contains(underCore, name) || strings.HasPrefix(name, "raftpath/")
 }
 
 // checkCore loads the core by itself, because a change in any package can add to what the core reaches.

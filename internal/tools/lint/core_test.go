@@ -22,6 +22,12 @@ func TestTheCoreMayReachNoFeatureThroughAnyPackage(t *testing.T) {
 	for imports, allowed := range map[string]bool{
 		"fsm/standard -> coalition/host":           true,
 		"node/finality -> api -> webhook":          true,
+		"raftpath -> raftpath/internal/wire":       true,
+		"store -> internal/sys/disk":               true,
+		"store -> internal/sys/unlisted":           false,
+		"store -> internal/sys/disk/unlisted":      false,
+		"agora/boltstore":                          false,
+		"untiered":                                 false,
 		"node/hosting":                             false,
 		"node/internal/console":                    false,
 		"node/internal/unlisted":                   false,

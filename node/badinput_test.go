@@ -39,7 +39,8 @@ func badAtTheDoor(t *testing.T, y *fixture) {
 	submit := func(payload string) string {
 		return fmt.Sprintf(`{"type":"observation","domain":"ops.storage","payload":{"x":%s}}`, payload)
 	}
-	another, err := y.Agents["ben"].Key().Sign(y.Node.Cluster(), nodetest.NewULID(time.Now()), "acp.respond", "ben", object{"proposal_id": y.pending, "response_type": "challenge", "confidence": 0.5})
+	another, err := y.Agents["ben"].Key().Sign(y.Node.Cluster(), nodetest.NewULID(time.Now()), "acp.respond", "ben",
+		object{"proposal_id": y.pending, "response_type": "challenge", "confidence": 0.5})
 	y.Must(err)
 	for _, c := range []struct {
 		name, code string
@@ -86,7 +87,8 @@ func badAtTheDoor(t *testing.T, y *fixture) {
 		{"bytes that are no UTF-8", "invalid_utf8", func() nodetest.Reply { return y.byHand("ben", "acp.submit", submit("\"\xff\"")) }},
 		{"half a surrogate pair", "lone_surrogate", func() nodetest.Reply { return y.byHand("ben", "acp.submit", submit(`"\ud800"`)) }},
 		{"a member twice", "duplicate_member", func() nodetest.Reply { return y.byHand("ben", "acp.submit", submit(`1,"x":2`)) }},
-		{"a member twice, once escaped", "duplicate_member", func() nodetest.Reply { return y.byHand("ben", "acp.submit", submit(`{"member":1,"m\u0065mber":2}`)) }},
+		{"a member twice, once escaped", "duplicate_member",
+			func() nodetest.Reply { return y.byHand("ben", "acp.submit", submit(`{"member":1,"m\u0065mber":2}`)) }},
 		{"a member of the action twice, once escaped", "duplicate_member", func() nodetest.Reply {
 			return y.members("ben", "acp.respond", body("0.5"), map[string]string{`b\u006fdy`: "{}"})
 		}},
@@ -156,7 +158,8 @@ func badForTheStateMachine(t *testing.T, y *fixture) {
 		send       func() nodetest.Reply
 	}{
 		{"a proposal without a grant", machine.CodeNoGrant, by("nat", "acp.submit", nodetest.Proposal("proposal"))},
-		{"a proposal outside the granted domain", machine.CodeNoGrant, by("ben", "acp.submit", object{"type": "observation", "domain": "risk", "payload": object{}})},
+		{"a proposal outside the granted domain", machine.CodeNoGrant,
+			by("ben", "acp.submit", object{"type": "observation", "domain": "risk", "payload": object{}})},
 		{"a response without a grant", machine.CodeNoGrant, by("nat", "acp.respond", respond(nil))},
 		{"an authority above the grant", machine.CodeGrantExceeded, by("ben", "acp.respond", respond(object{"domain_authority": 0.81}))},
 		{"a trust above the grant", machine.CodeGrantExceeded, by("ben", "acp.respond", respond(object{"trust_score": 1}))},
@@ -164,14 +167,19 @@ func badForTheStateMachine(t *testing.T, y *fixture) {
 		{"a confidence below 0", machine.CodeOutOfRange, by("ben", "acp.respond", respond(object{"confidence": -0.1}))},
 		{"a width of -1", machine.CodeOutOfRange, by("ben", "deliberatic.challenge", challenge(y.position, item(0.5, -1)))},
 		{"a value above 1", machine.CodeOutOfRange, by("ben", "deliberatic.challenge", challenge(y.position, item(1.5, 0.1)))},
-		{"a number that a double cannot tell from 1", machine.CodeOutOfRange, hand("ben", "acp.submit", `{"type":"proposal","domain":"ops.a","payload":{},"quorum":1,"expires_in_ms":1e15}`)},
+		{"a number that a double cannot tell from 1", machine.CodeOutOfRange,
+			hand("ben", "acp.submit", `{"type":"proposal","domain":"ops.a","payload":{},"quorum":1,"expires_in_ms":1e15}`)},
 		{"an unknown member of a body", machine.CodeMalformed, by("ben", "acp.respond", respond(object{"note": "x"}))},
-		{"a member of a body in the wrong case", machine.CodeMalformed, hand("ben", "acp.respond", `{"Proposal_id":%q,"response_type":"endorse","confidence":0.5}`, y.pending)},
+		{"a member of a body in the wrong case", machine.CodeMalformed,
+			hand("ben", "acp.respond", `{"Proposal_id":%q,"response_type":"endorse","confidence":0.5}`, y.pending)},
 		{"a member of a body in both cases", machine.CodeMalformed, by("ben", "acp.respond", respond(object{"Confidence": 0.9}))},
-		{"an unknown member inside a body's lists", machine.CodeMalformed, by("ben", "deliberatic.challenge", challenge(y.position, object{"type": "performance", "value": 0.5, "width": 0.1, "timestamp": "2026-01-15T10:00:00Z"}))},
+		{"an unknown member inside a body's lists", machine.CodeMalformed, by("ben", "deliberatic.challenge", challenge(y.position,
+			object{"type": "performance", "value": 0.5, "width": 0.1, "timestamp": "2026-01-15T10:00:00Z"}))},
 		{"an unknown member of an operator's body", machine.CodeMalformed, by("op", "registry.revoke", object{"id": "ben", "reason": "x", "note": "x"})},
-		{"a grant above 1", machine.CodeOutOfRange, by("op", "registry.grant", object{"principal": "ben", "pattern": "ops.*", "authority": "1.01", "trust": "1"})},
-		{"an invitation for a year", machine.CodeOutOfRange, by("op", "membership.invite", object{"key": strings.Repeat("A", 43), "role": "observer", "expires_in_ms": 31_536_000_000})},
+		{"a grant above 1", machine.CodeOutOfRange,
+			by("op", "registry.grant", object{"principal": "ben", "pattern": "ops.*", "authority": "1.01", "trust": "1"})},
+		{"an invitation for a year", machine.CodeOutOfRange,
+			by("op", "membership.invite", object{"key": strings.Repeat("A", 43), "role": "observer", "expires_in_ms": 31_536_000_000})},
 		{"null for a value", machine.CodeMalformed, by("ben", "acp.respond", respond(object{"reason": nil}))},
 		{"an empty body", machine.CodeMalformed, by("ben", "deliberatic.challenge", object{})},
 
@@ -245,7 +253,9 @@ func TestAnInvitationThatIsUsedOrExpiredIsRefusedThroughThePublicDoorToo(t *test
 	t.Parallel()
 	y := &fixture{solo: founded(t)}
 	y.start()
-	used, expired, open := y.Invite(membership.RoleObserver, time.Hour), y.Invite(membership.RoleObserver, time.Millisecond), y.Invite(membership.RoleObserver, time.Hour)
+	used := y.Invite(membership.RoleObserver, time.Hour)
+	expired := y.Invite(membership.RoleObserver, time.Millisecond)
+	open := y.Invite(membership.RoleObserver, time.Hour)
 	y.Must(Join(y.Ctx, y.stranger(t), used))
 	y.Await(func() bool { return y.Invited(expired) == membership.Expired })
 	join := func(inv membership.Invitation, change func(*membership.Join)) func() nodetest.Reply {
@@ -266,7 +276,8 @@ func TestAnInvitationThatIsUsedOrExpiredIsRefusedThroughThePublicDoorToo(t *test
 	}{
 		{"used", membership.CodeInvitationUsed, join(used, nil)},
 		{"expired", membership.CodeInvitationExpired, join(expired, nil)},
-		{"never given", membership.CodeInvitationUnknown, join(membership.Invitation{Genesis: y.Node.Cluster(), Seed: strings.Repeat("A", 43), Role: membership.RoleVoter}, nil)},
+		{"never given", membership.CodeInvitationUnknown,
+			join(membership.Invitation{Genesis: y.Node.Cluster(), Seed: strings.Repeat("A", 43), Role: membership.RoleVoter}, nil)},
 		{"for another role", machine.CodeNotAuthorized, join(nodetest.WithRole(open, membership.RoleVoter), nil)},
 		{"for another cluster", machine.CodeBadSignature, join(nodetest.Elsewhere(open), nil)},
 		{"for another node's keys", machine.CodeBadSignature, join(open, func(b *membership.Join) { b.AttestKey, b.PBFTKey = b.PBFTKey, b.AttestKey })},

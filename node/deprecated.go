@@ -7,14 +7,20 @@ import (
 	"io"
 
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/node/internal/datadir"
 )
 
 // NewKeys generates a node's keys in memory; [Keys.Save] writes them to a data directory.
 //
 // Deprecated: Use [EnsureKeys].
 func NewKeys(random io.Reader) (k Keys, err error) {
-	return datadir.NewKeys(random)
+	var attest machine.PrivateKey
+	for _, into := range []*machine.PrivateKey{&k.Identity, &k.PBFT, &attest} {
+		if *into, err = machine.NewPrivateKey(random); err != nil {
+			return Keys{}, err
+		}
+	}
+	k.Attest, k.unsavedAttest = attest.Public().X(), attest.Seed()
+	return k, nil
 }
 
 // Key returns the actor's active key that kid names. It refuses with unknown_actor, revoked or bad_signature.

@@ -187,7 +187,7 @@ func TestAFolderIsFoundedOnceAndForTheNodeThatTheGenesisNames(t *testing.T) {
 		t.Errorf("founding again with the same genesis: %v", err)
 	}
 	nodetest.RefusedWith(t, Found(s.cfg.Dir, other.Genesis), membership.CodeWrongGenesis)
-	_, second := nodetest.NewGenesis(t, s.must2(LoadKeys(s.cfg.Dir)), s.cfg.Listen[0])
+	_, second := nodetest.NewGenesis(t, s.must2(LoadKeys(s.cfg.Dir)).stored(), s.cfg.Listen[0])
 	nodetest.RefusedWith(t, Found(s.cfg.Dir, second), CodeFounded)
 	nodetest.RefusedWith(t, Found(s.cfg.Dir, unsigned(s.Genesis)), membership.CodeGenesisUnsigned)
 	if g, err := LoadGenesis(s.cfg.Dir); err != nil || g.Hash() != s.Genesis.Hash() {

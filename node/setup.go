@@ -17,20 +17,43 @@ import (
 // the node. PBFT signs the frames of contested rounds. Both are certified by the
 // membership log, as are the node's attestation keys: of these one serves an
 // epoch at a time, and each lives in its journal only (package bftpath).
-//
-// Attest is the x of the first attestation key. The method ID returns the node's peer id, and Save(dir) writes fresh
-// keys into a data directory that has none.
-type Keys = datadir.Keys
+type Keys struct {
+	Identity sign.Key `json:"identity"`
+	PBFT     sign.Key `json:"pbft"`
+	Attest   string   `json:"attest"` // x of the first attestation key
+	uses
+
+	unsavedAttest []byte // seed of Attest, for keys that NewKeys made without a directory
+}
+
+type uses datadir.Uses
+
+func keysFrom(k datadir.Keys) Keys {
+	return Keys{Identity: k.Identity, PBFT: k.PBFT, Attest: k.Attest, uses: uses(k.Uses)}
+}
+
+func (k Keys) stored() datadir.Keys {
+	return datadir.Keys{Identity: k.Identity, PBFT: k.PBFT, Attest: k.Attest, Uses: datadir.Uses(k.uses)}
+}
+
+// ID is the node's peer id.
+func (k Keys) ID() string { return k.stored().ID() }
+
+// Save writes fresh keys into a data directory, which is made if missing. It never
+// replaces keys: that would take the node's identity away.
+func (k Keys) Save(dir string) error { return k.stored().Save(dir, k.unsavedAttest) }
 
 // LoadKeys reads a data folder's keys. It errs with fs.ErrNotExist when there
 // are none, and refuses a data format that is newer than this build.
 func LoadKeys(dir string) (Keys, error) {
-	return datadir.LoadKeys(dir)
+	k, err := datadir.LoadKeys(dir)
+	return keysFrom(k), err
 }
 
 // EnsureKeys loads a data folder's keys, or makes and saves them.
 func EnsureKeys(dir string, random io.Reader) (Keys, error) {
-	return datadir.EnsureKeys(dir, random)
+	k, err := datadir.EnsureKeys(dir, random)
+	return keysFrom(k), err
 }
 
 // Found puts a signed genesis into a data folder whose node the genesis

@@ -23,18 +23,12 @@ import (
 // KeysFile holds a node's private keys, readable by its user only.
 const KeysFile = "node.key.json"
 
-// Keys are a node's private keys. Identity names the node: its peer id is
-// derived from it, and it authenticates every connection and every action of
-// the node. PBFT signs the frames of contested rounds. Both are certified by the
-// membership log, as are the node's attestation keys: of these one serves an
-// epoch at a time, and each lives in its journal only (package bftpath).
+// Keys are the contents of [KeysFile]. node.Keys documents them.
 type Keys struct {
 	Identity sign.Key `json:"identity"`
 	PBFT     sign.Key `json:"pbft"`
 	Attest   string   `json:"attest"` // x of the first attestation key
-	uses
-
-	unsavedAttest []byte // seed of Attest, for keys that NewKeys made without a directory
+	Uses
 }
 
 // AttestDir is the folder of a node's attestation keys, inside its data folder.
@@ -68,12 +62,12 @@ func LoadKeys(dir string) (Keys, error) {
 		Identity json.RawMessage `json:"identity"`
 		PBFT     json.RawMessage `json:"pbft"`
 		Attest   json.RawMessage `json:"attest"`
-		uses
+		Uses
 	}
 	if err := canon.Decode(raw, &file); err != nil {
 		return Keys{}, damagedKeys(dir, err)
 	}
-	k := Keys{uses: file.uses}
+	k := Keys{Uses: file.Uses}
 	if private, err := sign.ParseKey(file.Attest); err == nil { // data format 1, until Start migrates it
 		k.Attest = private.Public().X()
 	} else if err := json.Unmarshal(file.Attest, &k.Attest); err != nil && file.Attest != nil {
@@ -94,7 +88,8 @@ func damagedKeys(dir string, err error) error {
 
 // Save writes fresh keys into a data folder, which is made if missing. It never
 // replaces keys: that would take the node's identity away.
-func (k Keys) Save(dir string) error {
+// attestSeed is the seed of k.Attest, or nil if that key has its journal already.
+func (k Keys) Save(dir string, attestSeed []byte) error {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return err
 	}
@@ -106,8 +101,8 @@ func (k Keys) Save(dir string) error {
 	if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
 		return errors.Join(err, fmt.Errorf("%s: %w", path, fs.ErrExist))
 	}
-	if k.unsavedAttest != nil {
-		if _, err := bftpath.NewAttestKey(bytes.NewReader(k.unsavedAttest), filepath.Join(dir, AttestDir)); err != nil {
+	if attestSeed != nil {
+		if _, err := bftpath.NewAttestKey(bytes.NewReader(attestSeed), filepath.Join(dir, AttestDir)); err != nil {
 			return err
 		}
 	}
@@ -123,17 +118,5 @@ func EnsureKeys(dir string, random io.Reader) (Keys, error) {
 	if k, err = newKeys(dir, random); err != nil {
 		return Keys{}, err
 	}
-	return k, k.Save(dir)
-}
-
-// NewKeys generates a node's keys in memory; [Keys.Save] writes them to a data directory.
-func NewKeys(random io.Reader) (k Keys, err error) {
-	var attest machine.PrivateKey
-	for _, into := range []*machine.PrivateKey{&k.Identity, &k.PBFT, &attest} {
-		if *into, err = machine.NewPrivateKey(random); err != nil {
-			return Keys{}, err
-		}
-	}
-	k.Attest, k.unsavedAttest = attest.Public().X(), attest.Seed()
-	return k, nil
+	return k, k.Save(dir, nil)
 }

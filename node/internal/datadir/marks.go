@@ -13,11 +13,11 @@ import (
 	"github.com/deliberd/deliberd/store"
 )
 
-// uses are what a node's keys have been used for. From then on the node needs
+// Uses are what a node's keys have been used for. From then on the node needs
 // the file that remembers it. A use is noted in the key file and in the node's
 // own part of the store, so that a node restored from either alone does not
 // begin afresh and contradict what it has said.
-type uses struct {
+type Uses struct {
 	SignedPBFT bool `json:"signed_pbft,omitempty"` // the PBFT key may have signed: it signs only with its journal
 	VotedRaft  bool `json:"voted_raft,omitempty"`  // this node may have voted in Raft: it is a voter only with Raft's folder
 }
@@ -25,16 +25,16 @@ type uses struct {
 // A use is one of them, and where the store notes it.
 type use struct {
 	store []byte
-	flag  func(*uses) *bool
+	flag  func(*Uses) *bool
 }
 
 var (
-	SignedPBFT = use{[]byte("pbft-key-used"), func(u *uses) *bool { return &u.SignedPBFT }}
-	votedRaft  = use{[]byte("raft-ran"), func(u *uses) *bool { return &u.VotedRaft }}
+	SignedPBFT = use{[]byte("pbft-key-used"), func(u *Uses) *bool { return &u.SignedPBFT }}
+	votedRaft  = use{[]byte("raft-ran"), func(u *Uses) *bool { return &u.VotedRaft }}
 )
 
 // Used reports whether the key file notes any use.
-func Used(k Keys) bool { return k.uses != uses{} }
+func Used(k Keys) bool { return k.Uses != Uses{} }
 
 // Marks reads and notes the uses of a running node's keys. It is for one goroutine at a time.
 type Marks struct {
@@ -43,13 +43,13 @@ type Marks struct {
 	store *store.Store
 	log   *slog.Logger
 
-	uses   uses // as noted since the keys were read
+	uses   Uses // as noted since the keys were read
 	marked bool // the store says that Raft has run here
 }
 
 // NewMarks takes the keys and the open store of the directory.
 func NewMarks(dir string, keys Keys, s *store.Store, log *slog.Logger) *Marks {
-	return &Marks{dir: dir, keys: keys, store: s, log: log, uses: keys.uses}
+	return &Marks{dir: dir, keys: keys, store: s, log: log, uses: keys.Uses}
 }
 
 // Noted reports whether a use has been noted, in either place.
@@ -68,7 +68,7 @@ func (m *Marks) Note(u use) error {
 	if flag := u.flag(&m.uses); !*flag {
 		*flag = true
 		keys := m.keys
-		keys.uses = m.uses
+		keys.Uses = m.uses
 		if err := keys.replace(m.dir); err != nil {
 			m.log.Warn("the key file cannot be written: when this node's state is lost, do not start it with these keys again", "err", err)
 		}

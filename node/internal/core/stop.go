@@ -20,7 +20,7 @@ func (n *Core) Fail(err error) {
 	}
 }
 
-// Stop hands the lead over, ends [Core.Context], stops consensus and waits for the background work. Call it once.
+// Stop hands the lead over, ends [Core.Context] and stops consensus. Call it once.
 func (n *Core) Stop() error {
 	if n.path != nil {
 		n.handOver()
@@ -39,12 +39,13 @@ func (n *Core) Stop() error {
 	if n.finality != nil {
 		errs = append(errs, n.finality.Close())
 	}
-	n.life.Close()
 	return errors.Join(errs...)
 }
 
-// Close closes the network and the store. Call it once, after Stop.
+// Close waits for the background work, and closes the network and the store. Call it once, after Stop and after the
+// last request has ended, because a request may begin background work.
 func (n *Core) Close() error {
+	n.life.Close()
 	var errs []error
 	if n.host != nil {
 		errs = append(errs, n.host.Close())

@@ -11,8 +11,8 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
-	"github.com/deliberd/deliberd/node/finality"
 	"github.com/deliberd/deliberd/node/internal/leaves"
+	"github.com/deliberd/deliberd/proof"
 )
 
 // anchorCore is what an export needs of the core.
@@ -21,12 +21,18 @@ type anchorCore interface {
 	ViewArchived(func(machine.Tx) error) error
 }
 
+// anchorProver is what an export needs of package finality.
+type anchorProver interface {
+	Prove(reader string, index uint64, note string) (*proof.Proof, error)
+	Links(from uint64) ([]proof.Leaf, error)
+}
+
 // anchorer makes those proofs.
 type anchorer struct {
 	self     string
 	genesis  membership.Genesis
 	core     anchorCore
-	finality *finality.Service
+	finality anchorProver
 }
 
 // anchors proves a Coalition's events for one export, all under the same signed checkpoint.

@@ -5,8 +5,10 @@ package node
 import (
 	"context"
 	"errors"
+	"io"
 	"io/fs"
 	"iter"
+	"log/slog"
 	"net/http"
 	"slices"
 	"strconv"
@@ -21,6 +23,7 @@ import (
 	"github.com/deliberd/deliberd/internal/service/httpapi"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node/finality"
 	"github.com/deliberd/deliberd/node/internal/core"
 	"github.com/deliberd/deliberd/proof"
@@ -46,15 +49,34 @@ type backupCore interface {
 
 // backups serves [backup.Path], one download at a time.
 type backups struct {
-	dir   string
-	core  backupCore
-	parts core.Parts
+	dir     string
+	core    backupCore
+	log     *slog.Logger
+	genesis membership.Genesis
+	fsm     *fsm.FSM
+
+	whole         func() error // refuses while the state is being repaired
+	snapshotFinal func() (*store.Snapshot, error)
+	spooled       func(retention.Logged) bool
+	proveLog      func(ctx context.Context, at machine.Checkpoint, known uint64) ([]byte, error)
+	writeSigned   func(w io.Writer, h backup.Header, state *store.Snapshot, files iter.Seq[[]byte]) error
 
 	serving sync.Mutex
 }
 
+func (n *Node) newBackups() *backups {
+	p := n.parts
+	return &backups{
+		dir: n.cfg.Dir, core: n.core, log: n.log, genesis: p.Genesis, fsm: p.FSM, whole: p.Repair.Whole,
+		snapshotFinal: p.Store.SnapshotFinal, spooled: p.Archive.Spooled, proveLog: p.Finality.ProveLog,
+		writeSigned: func(w io.Writer, h backup.Header, state *store.Snapshot, files iter.Seq[[]byte]) error {
+			return backup.Write(w, h, p.Keys.Identity, state.Stream, files)
+		},
+	}
+}
+
 func (b *backups) serve(w http.ResponseWriter, r *http.Request) {
-	x := httpapi.New(httpapi.Node, b.parts.Log)
+	x := httpapi.New(httpapi.Node, b.log)
 	if !b.serving.TryLock() {
 		x.Refuse(w, machine.Refuse(machine.CodeBusy, "wait until it ends, or use another node", "this node is serving another backup"))
 		return
@@ -75,18 +97,18 @@ func (b *backups) serve(w http.ResponseWriter, r *http.Request) {
 	}
 	w.Header().Set("Content-Type", "application/octet-stream")
 	w.Header().Set("Cache-Control", "no-store")
-	if err := backup.Write(impatient{w}, header, b.parts.Keys.Identity, snapshot.Stream, files); err != nil {
-		b.parts.Log.Warn("a backup was cut short", "to", r.RemoteAddr, "err", err)
+	if err := b.writeSigned(impatient{w}, header, snapshot, files); err != nil {
+		b.log.Warn("a backup was cut short", "to", r.RemoteAddr, "err", err)
 		panic(http.ErrAbortHandler) // the client must not see an orderly end
 	}
-	b.parts.Log.Info("served a backup", "to", r.RemoteAddr)
+	b.log.Info("served a backup", "to", r.RemoteAddr)
 }
 
 // archiveFiles yields the file of each segment that a snapshot has logged, or without all only those
 // that the archive directory lacks as yet. It is nil if there is none. It releases the snapshot first, which would delay erasures.
 func (b *backups) archiveFiles(snapshot *store.Snapshot, all bool) (iter.Seq[[]byte], error) {
-	segments, err := core.ReadIn(b.parts.FSM, snapshot.View, retention.Name, retention.Segments)
-	wanted := func(l retention.Logged) bool { return all || b.parts.Archive.Spooled(l) }
+	segments, err := core.ReadIn(b.fsm, snapshot.View, retention.Name, retention.Segments)
+	wanted := func(l retention.Logged) bool { return all || b.spooled(l) }
 	if !slices.ContainsFunc(segments, wanted) {
 		return nil, err
 	}
@@ -111,24 +133,24 @@ func (b *backups) archiveFile(logged retention.Logged) (text []byte) {
 		text, err = file.Encode()
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		b.parts.Log.Warn("a backup lacks an archive file that cannot be read", "segment", logged.Segment, "err", err)
+		b.log.Warn("a backup lacks an archive file that cannot be read", "segment", logged.Segment, "err", err)
 	}
 	return text
 }
 
 // prepare opens a snapshot of the attested state and proves its head. The caller releases it.
 func (b *backups) prepare(ctx context.Context) (h backup.Header, snapshot *store.Snapshot, err error) {
-	if err := b.parts.Repair.Whole(); err != nil {
+	if err := b.whole(); err != nil {
 		return h, nil, err
 	}
-	h.Genesis = b.parts.Genesis
+	h.Genesis = b.genesis
 	if h.First, err = migrate.FirstVoters(b.dir); err != nil {
 		return h, nil, err
 	}
 	limited, cancel := context.WithTimeout(ctx, backupCatchUp)
 	defer cancel()
 	h.Stale = b.core.CatchUp(limited) != nil || b.core.Settled(limited) != nil
-	if snapshot, err = b.parts.Store.SnapshotFinal(); err != nil {
+	if snapshot, err = b.snapshotFinal(); err != nil {
 		return h, nil, err
 	}
 	log, err := b.proveHead(ctx, snapshot)
@@ -160,7 +182,7 @@ func (b *backups) proveHead(ctx context.Context, snapshot *store.Snapshot) (*pro
 	ctx, cancel := context.WithTimeout(ctx, backupProof)
 	defer cancel()
 	keep := context.AfterFunc(ctx, snapshot.Release) // the proof's reads may wait for a writer that waits for the snapshot
-	text, err := b.parts.Finality.ProveLog(ctx, at, 0)
+	text, err := b.proveLog(ctx, at, 0)
 	if !keep() || err != nil && ctx.Err() != nil {
 		return nil, machine.Refuse(finality.CodeNotAttested, "try again when a quorum of the voters runs", "the voters have not signed this node's %d leaves", at.Size)
 	}

@@ -30,7 +30,7 @@ type Node struct {
 	log     *slog.Logger
 	cluster string
 	core    *core.Core
-	parts   core.Parts
+	parts   parts
 
 	// These are mounted on the core.
 	monitor      *status.Monitor
@@ -49,6 +49,12 @@ type Node struct {
 	failed  chan error // why the node stops by itself
 	close   sync.Once
 	closed  error
+}
+
+// parts are the components under the core. The node keeps them, and gives each feature only what it declares.
+type parts struct {
+	core.Storage
+	core.Network
 }
 
 // Start runs the node of a founded data folder. Errors are refusals where the

@@ -70,7 +70,7 @@ func TestAFounderOfARestoredClusterRefusesEverythingUntilItIsRepaired(t *testing
 	s.Await(func() bool { return b.Node.current().parts.Repair.Repairing() })
 
 	n, ignore := b.Node, func(_ any, err error) error { return err }
-	_, _, unprepared := (&backups{dir: b.cfg.Dir, core: n.current().core, parts: n.current().parts}).prepare(s.Ctx)
+	_, _, unprepared := n.current().newBackups().prepare(s.Ctx)
 	for what, err := range map[string]error{
 		"Submit":       ignore(n.Submit(s.Ctx, nil)),
 		"Query":        ignore(n.Query(s.Ctx, "registry.list", "op", nil, true)),

@@ -39,12 +39,18 @@ type resignCore interface {
 	Authenticate(ctx context.Context, actor, kid string, verify func(sign.PublicKey) error) error
 }
 
+// resignPath is what a resignation needs of Raft.
+type resignPath interface {
+	Status() raftpath.Status
+	StepDown(context.Context) error
+}
+
 // resignations serves one request at a time, and each only once: after a failure the same term continues.
 type resignations struct {
 	mount
 	core    resignCore
 	monitor *status.Monitor
-	path    *raftpath.Path
+	path    resignPath
 	view    func(func(machine.Tx) error) error // of the ordered state
 	readers registry.Reader
 

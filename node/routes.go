@@ -92,7 +92,7 @@ func (n *Node) routes(changes *rounds.Changes) (door.Routes, error) {
 		Cluster: n.cluster, Backend: n, Identify: n.tokens.Identify, Attested: n.core.Settled,
 		OnCall: n.metrics.Call, Log: n.log,
 	})
-	routes["GET "+backup.Path] = admin((&backups{dir: n.cfg.Dir, core: n.core, parts: n.parts}).serve)
+	routes["GET "+backup.Path] = admin(n.newBackups().serve)
 	mountRecovery(n.newMount(), routes, core.NewSurvivor(n.core), admin)
 	c.host.routeEnrollments(routes, admin)
 	maps.Copy(routes, goalRoutes(n.newMount(), c, members, admin))

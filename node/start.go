@@ -12,11 +12,11 @@ import (
 	"github.com/deliberd/deliberd/node/metrics"
 )
 
-func (n *Node) start(ctx context.Context) error {
-	if err := n.core.Open(ctx); err != nil {
+func (n *Node) start(ctx context.Context) (err error) {
+	n.parts.Storage, err = n.core.Open(ctx)
+	if err != nil {
 		return err
 	}
-	n.parts = n.core.Parts()
 	n.log, n.cluster = n.parts.Log, n.parts.Genesis.Hash()
 	n.metrics = metrics.New(n.reading)
 	n.activity = &activityLog{core: n.core, fsm: n.parts.FSM, timeline: timeline.New(n.parts.FSM)}
@@ -38,12 +38,11 @@ func (n *Node) start(ctx context.Context) error {
 	return n.serveHTTP(&watching.rounds)
 }
 
-func (n *Node) connect(w *watchers) error {
-	err := n.core.Connect(core.Hooks{
+func (n *Node) connect(w *watchers) (err error) {
+	n.parts.Network, err = n.core.Connect(core.Hooks{
 		Ordered: w.ordered, Applied: w.applied, Attested: w.attested, Decided: w.wakeCoalitions,
 		Urgent:    changesCoalition,
 		MayRead:   n.activity.mayRead,
-		Ready:     func() bool { return n.monitor.Ready() },
 		Failed:    n.stopWith,
 		Committed: n.metrics.Committed,
 		Stored:    n.metrics.Transaction,
@@ -51,11 +50,10 @@ func (n *Node) connect(w *watchers) error {
 	if err != nil {
 		return err
 	}
-	n.parts = n.core.Parts()
 	n.monitor = status.New(status.Config{
 		Dir: n.cfg.Dir, TLSCert: n.cfg.TLSCert, TLSKey: n.cfg.TLSKey, DiskStall: n.cfg.Timing.DiskStall,
 		Unsigned: n.cfg.Unsigned, Certificate: n.certificate,
-	}, n.core)
+	}, n.core, status.PartsOf(n.parts.Storage, n.parts.Network))
 	n.resignations = &resignations{
 		mount: n.newMount(), core: n.core, monitor: n.monitor, path: n.parts.Path, view: n.parts.Store.ViewOrdered,
 	}
@@ -67,7 +65,7 @@ var background []func(n *Node, ctx context.Context)
 
 func (n *Node) runBackground() {
 	n.origins.start(n.parts.Host, n.door)
-	n.core.Run()
+	n.core.Run(n.monitor.Ready)
 	n.life.Run(n.monitor.Observe)
 	n.life.Run(n.monitor.ProbeDisk)
 	for _, work := range background {
@@ -92,8 +90,13 @@ func (n *Node) mountServices(w *watchers) (err error) {
 	}
 	w.rooms.Store(c.rooms)
 	forRooms.life.Run(c.rooms.Run)
+	key, err := webhookKey(p.Keys.Identity)
+	if err != nil {
+		return err
+	}
 	n.webhooks = &webhookSource{mount: n.newMount(), core: n.core}
-	return n.webhooks.start(p.Keys.Identity)
+	n.webhooks.start(key)
+	return nil
 }
 
 // reading adds the numbers of the features to those of the monitor.

@@ -57,12 +57,8 @@ func webhookKey(identity sign.Key) (sign.Key, error) {
 	return sign.KeyFromSeed(seed)
 }
 
-// start begins the node's part in sending events to webhooks.
-func (s *webhookSource) start(identity sign.Key) error {
-	key, err := webhookKey(identity)
-	if err != nil {
-		return err
-	}
+// start begins the node's part in sending events to webhooks, which it signs with its [webhookKey].
+func (s *webhookSource) start(key sign.Key) {
 	s.sender = webhooks.New(webhooks.Config{
 		Cluster: s.cluster, Key: key, Policy: outbound.Policy{Networks: s.cfg.WebhookNetworks}, Log: s.log,
 		Webhooks: s.eachWebhook, Serves: s.servesWebhook, Read: s.readLeaves, Grown: s.core.Grown,
@@ -89,7 +85,6 @@ func (s *webhookSource) start(identity sign.Key) error {
 		Leads: s.core.Leads,
 	})
 	s.life.Run(s.sender.Run)
-	return nil
 }
 
 // keysOfWebhooks is where receivers in any language find the keys with which the voters

@@ -1,4 +1,4 @@
-// The core takes only the settings of consensus and storage, and calls what is mounted on it only through hooks.
+// The core takes only the settings of consensus and storage, and knows what is mounted on it only as functions.
 
 package core
 
@@ -52,7 +52,7 @@ func (c Config) patience() time.Duration {
 	return views.PatienceFor(c.election())
 }
 
-// Hooks are the core's only calls to what is mounted on it. All are required. The log waits for those that hear of
+// Hooks are the core's calls to what is mounted on it. All are required. The log waits for those that hear of
 // entries, so they must not block.
 type Hooks struct {
 	// Ordered hears of each record that is ordered, and may yet be revoked.
@@ -68,8 +68,6 @@ type Hooks struct {
 
 	// MayRead decides which events a request may have proven.
 	MayRead func(ctx context.Context, principal string) finality.MayRead
-	// Ready reports whether the node is healthy enough to say where the cluster's log ends.
-	Ready func() bool
 	// Failed hears why the node must stop.
 	Failed func(error)
 

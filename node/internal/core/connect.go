@@ -26,8 +26,15 @@ import (
 )
 
 // Connect opens the network and the two paths over it.
-func (n *Core) Connect(hooks Hooks) (err error) {
+func (n *Core) Connect(hooks Hooks) (Network, error) {
 	n.hooks = hooks
+	if err := n.openNetwork(); err != nil {
+		return Network{}, err
+	}
+	return Network{Host: n.host, Standings: n.standings, BFT: n.bft, Finality: n.finality, Path: n.path}, nil
+}
+
+func (n *Core) openNetwork() (err error) {
 	n.peers = &peerBook{
 		cfg: n.cfg, self: n.keys.ID(), genesis: n.genesis, log: n.log, store: n.store, fsm: n.fsm, repair: n.repair,
 		onRemoved: func() { n.life.Go(n.leave) },

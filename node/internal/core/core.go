@@ -26,7 +26,7 @@ import (
 	"github.com/deliberd/deliberd/store"
 )
 
-// Core is one run of a node's consensus. A repair replaces it. Once it is connected, its methods are safe for
+// Core is one run of a node's consensus. A repair replaces it. Once it runs, its methods are safe for
 // concurrent use.
 type Core struct {
 	cfg  Config
@@ -64,6 +64,9 @@ type Core struct {
 	clock     *timekeeper
 	signers   *signers
 
+	// Run sets this.
+	ready func() bool
+
 	unknown       catchUps
 	readers       registry.Reader                   // remembers the keys that authenticate reads
 	duty          chan struct{}                     // wakes the duties when the members have changed
@@ -71,9 +74,9 @@ type Core struct {
 	lastCommittee atomic.Pointer[machine.Committee] // kept because reading one checks every voter's key
 }
 
-// Parts are the components under the core, for those who watch or operate a node. Those from Host on are nil before
-// [Core.Connect].
-type Parts struct {
+// Storage is what [Core.Open] has opened. Only its caller gets it, so holding a Core gives access to neither the keys
+// nor the store.
+type Storage struct {
 	Log     *slog.Logger
 	Keys    datadir.Keys
 	Genesis membership.Genesis
@@ -82,21 +85,15 @@ type Parts struct {
 	Repair  *datadir.Repair
 	Store   *store.Store
 	Archive *archivefile.Dir
+}
 
+// Network is what [Core.Connect] has started. Only its caller gets it.
+type Network struct {
 	Host      *p2p.Host
 	Standings *peers.Standings
 	BFT       *bftpath.Driver // nil if its journal is lost
 	Finality  *finality.Service
 	Path      *raftpath.Path
-}
-
-// Parts returns the components of an open core.
-func (n *Core) Parts() Parts {
-	return Parts{
-		Log: n.log, Keys: n.keys, Genesis: n.genesis, Idle: &n.idle,
-		FSM: n.fsm, Repair: n.repair, Store: n.store, Archive: n.archives.Dir,
-		Host: n.host, Standings: n.standings, BFT: n.bft, Finality: n.finality, Path: n.path,
-	}
 }
 
 // Context ends when the core stops.

@@ -6,6 +6,6 @@
 // result. start.go and connect.go show how the parts are made, and stop.go how they end.
 //
 // The caller uses [New], [Core.Open], [Core.Connect] and [Core.Run] in that order. It ends with [Core.Stop] and
-// [Core.Close], also after a step has failed. In between it polls [Parts.Standings], from which the core learns the
+// [Core.Close], also after a step has failed. In between it polls [Network.Standings], from which the core learns the
 // other voters' clocks.
 package core

@@ -30,7 +30,7 @@ type Monitor interface {
 }
 
 // NewMonitor is set in monitor_test.go.
-var NewMonitor func(c *Core, dir string) Monitor
+var NewMonitor func(c *Core, s Storage, n Network, dir string) Monitor
 
 // served is a core as an api.Backend.
 type served struct {
@@ -51,7 +51,6 @@ func (n *served) bareHooks() Hooks {
 		Ordered: func(fsm.Record) {}, Applied: func(uint64) {}, Attested: func(fsm.Record) {}, Decided: func() {},
 		Failed: func(error) {}, Committed: func(time.Duration) {}, Stored: func(time.Duration) {},
 		Urgent: func(fsm.Record) bool { return false },
-		Ready:  func() bool { return n.Ready() },
 		MayRead: func(_ context.Context, principal string) finality.MayRead {
 			return func(tx machine.Tx, r fsm.Record) (bool, error) { return n.fsm.MayRead(tx, principal, r) }
 		},
@@ -84,12 +83,13 @@ func (s *solo) start() {
 	s.Helper()
 	n := &served{Core: New(s.Ctx, s.cfg)}
 	s.Node = n
-	s.Must(n.Open(s.Ctx))
-	s.Must(n.Connect(n.bareHooks()))
-	n.Monitor = NewMonitor(n.Core, s.cfg.Dir)
-	n.Run()
+	storage, err := n.Open(s.Ctx)
+	s.Must(err)
+	network, err := n.Connect(n.bareHooks())
+	s.Must(err)
+	n.Monitor = NewMonitor(n.Core, storage, network, s.cfg.Dir)
+	n.Run(n.Ready)
 	n.life.Run(n.Observe)
-	var err error
 	n.door, err = door.Listen(door.Config{Addr: "127.0.0.1:0", Log: n.log})
 	s.Must(err)
 	n.life.Run(func(ctx context.Context) {

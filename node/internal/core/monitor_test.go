@@ -9,7 +9,8 @@ import (
 )
 
 func init() {
-	core.NewMonitor = func(c *core.Core, dir string) core.Monitor {
-		return status.New(status.Config{Dir: dir, Certificate: func() *tls.Certificate { return nil }}, c)
+	core.NewMonitor = func(c *core.Core, s core.Storage, n core.Network, dir string) core.Monitor {
+		cfg := status.Config{Dir: dir, Certificate: func() *tls.Certificate { return nil }}
+		return status.New(cfg, c, status.PartsOf(s, n))
 	}
 }

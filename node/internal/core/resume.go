@@ -18,7 +18,7 @@ func (n *Core) reached(ctx context.Context, since uint64) (bool, error) {
 	if size, _ := n.logSize(); since <= size {
 		return true, nil
 	}
-	if !n.hooks.Ready() || n.unknown.wait(ctx) != nil {
+	if !n.ready() || n.unknown.wait(ctx) != nil {
 		return false, nil
 	}
 	size, _ := n.logSize()

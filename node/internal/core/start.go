@@ -31,7 +31,17 @@ func New(ctx context.Context, cfg Config) *Core {
 }
 
 // Open opens the data directory, and migrates it if it is of an earlier format. Only a migration uses the network.
-func (n *Core) Open(ctx context.Context) (err error) {
+func (n *Core) Open(ctx context.Context) (Storage, error) {
+	if err := n.openDirectory(ctx); err != nil {
+		return Storage{}, err
+	}
+	return Storage{
+		Log: n.log, Keys: n.keys, Genesis: n.genesis, Idle: &n.idle,
+		FSM: n.fsm, Repair: n.repair, Store: n.store, Archive: n.archives.Dir,
+	}, nil
+}
+
+func (n *Core) openDirectory(ctx context.Context) (err error) {
 	if n.genesis, err = datadir.LoadGenesis(n.cfg.Dir); err != nil {
 		return datadir.ExplainGenesis(err, n.cfg.Dir)
 	}
@@ -114,7 +124,9 @@ func (n *Core) prepareRequests() {
 }
 
 // Run serves joins and archive files to peers, and begins the background work. It does not block.
-func (n *Core) Run() {
+// ready reports whether the node is healthy enough to tell a stream where the cluster's log ends.
+func (n *Core) Run(ready func() bool) {
+	n.ready = ready
 	n.host.Handle(p2p.Join, n.serveJoin)
 	n.host.Handle(archiveProtocol, n.archives.serveArchive)
 	owed := &duties{

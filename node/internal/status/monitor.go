@@ -13,14 +13,12 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/service/health"
-	"github.com/deliberd/deliberd/node/internal/core"
 	"github.com/deliberd/deliberd/node/internal/links"
 	"github.com/deliberd/deliberd/node/internal/peers"
 )
 
 // Core is what the monitor asks of the core.
 type Core interface {
-	Parts() core.Parts
 	Members() *peers.Set
 	Problems() []api.Problem
 	MissingBase() uint64
@@ -44,7 +42,7 @@ func (c Config) path(name string) string { return filepath.Join(c.Dir, name) }
 type Monitor struct {
 	cfg     Config
 	core    Core
-	parts   core.Parts
+	parts   Parts
 	self    string
 	cluster string
 
@@ -56,9 +54,8 @@ type Monitor struct {
 }
 
 // New watches a connected core. The caller runs [Monitor.Observe] and [Monitor.ProbeDisk].
-func New(cfg Config, c Core) *Monitor {
-	parts := c.Parts()
-	return &Monitor{cfg: cfg, core: c, parts: parts, self: parts.Keys.ID(), cluster: parts.Genesis.Hash()}
+func New(cfg Config, c Core, parts Parts) *Monitor {
+	return &Monitor{cfg: cfg, core: c, parts: parts, self: parts.Self, cluster: parts.Cluster}
 }
 
 // Ready reports whether clients should use this node.

@@ -47,7 +47,7 @@ func (c *Client) call(ctx context.Context, to *route, method string, params json
 func (c *Client) poll(ctx context.Context, to *route, method string, params func(time.Duration) (json.RawMessage, error),
 	read bool, wait time.Duration, out any) error {
 	deadline := time.Now().Add(c.patience)
-	pause, unheard, slow := firstPause, 0, 0
+	pause, unheard, slow := firstPause, 0, to.slow
 	redials := 0
 	past := cmp.Or(to.past, &attempts{})
 	var foreign foreignNodes

@@ -5,13 +5,15 @@ package client
 // a node that can serve.
 //
 // A round begins at a node that can serve, and then asks each other node at most once. So a Byzantine node
-// never counts twice, whatever the client's other calls do meanwhile.
+// never counts twice, whatever the client's other calls do meanwhile. If the nodes that could contradict it
+// lag or cannot serve, further rounds follow while the client's patience lasts.
 
 import (
 	"context"
 	"log/slog"
 	"time"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/service/insist"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/proof"
@@ -29,7 +31,7 @@ type round[T any] struct {
 	result  T
 	err     error
 	settled bool
-	lagging bool // a node is in an earlier epoch, and may settle the question once it has caught up
+	waiting bool // a node that lags or cannot serve may still settle the question
 }
 
 // witnesses is how many nodes must be heard if there is no proof: more than may be Byzantine among those
@@ -40,13 +42,13 @@ func (c *Client) witnesses() int {
 }
 
 // canvass asks nodes until one settles the question, or that many witnesses are doubted. In the second case
-// it returns the last response.
+// it returns the last response. If too few could serve, it returns the reason for that.
 func canvass[T any](ctx context.Context, c *Client, witnesses int, ask question[T]) (_ T, settled bool, _ error) {
 	ctx, insists := insist.Take(ctx)
 	deadline := time.Now().Add(c.patience)
 	for count, pause := 1, firstPause; ; count, pause = count+1, min(2*pause, longPause) {
-		r := askInTurn(ctx, c, witnesses, ask)
-		awaitsNode := r.lagging && time.Until(deadline) > pause
+		r := askInTurn(ctx, c, witnesses, count-1, ask)
+		awaitsNode := r.waiting && time.Until(deadline) > pause
 		repeats := insists && count < insistentRounds && insist.MayPass(CodeOf(r.err))
 		if r.settled || !(awaitsNode || repeats) || !rest(ctx, pause) {
 			return r.result, r.settled, r.err
@@ -54,8 +56,9 @@ func canvass[T any](ctx context.Context, c *Client, witnesses int, ask question[
 	}
 }
 
-// askInTurn runs one round.
-func askInTurn[T any](ctx context.Context, c *Client, witnesses int, ask question[T]) (r round[T]) {
+// askInTurn runs a round. The more rounds came before it, the more time each further node has.
+func askInTurn[T any](ctx context.Context, c *Client, witnesses, before int, ask question[T]) (r round[T]) {
+	var absent error // of a node that is running and cannot serve
 	to := c.route()
 	for left := len(c.endpoints) - 1; ; left-- {
 		result, settled, err := ask(ctx, to)
@@ -66,9 +69,11 @@ func askInTurn[T any](ctx context.Context, c *Client, witnesses int, ask questio
 			r.result, r.err = result, err
 		}
 		switch code := CodeOf(err); {
-		case err == nil, !to.served:
+		case !to.served && api.Unavailable(code) && code != CodeUnreachable:
+			absent = err
+		case !to.served, err == nil:
 		case code == proof.CodeEpochEnded:
-			r.lagging = true
+			r.waiting = true
 		case code != proof.CodeEpochConflict:
 			witnesses--
 		case left > 0: // the call may succeed elsewhere, but the voters that the client knows could be the false ones
@@ -76,17 +81,20 @@ func askInTurn[T any](ctx context.Context, c *Client, witnesses int, ask questio
 				"node", c.endpoint(to.at).url, "error", err)
 		}
 		if witnesses == 0 {
-			r.lagging = false
-			return r
+			return round[T]{result: result, err: err}
 		}
 		if left == 0 || ctx.Err() != nil {
-			return r
+			break
 		}
 		if err != nil {
 			c.leave(to.at)
 		}
-		to = &route{at: to.at + 1, once: true}
+		to = &route{at: to.at + 1, once: true, slow: before}
 	}
+	if absent != nil && r.err != nil && !ofOtherVoters(r.err) {
+		return round[T]{err: absent, waiting: true}
+	}
+	return r
 }
 
 // rest pauses between two rounds, unless no time would remain for the second.

@@ -106,7 +106,7 @@ func TestNoSingleNodeChoosesTheVersion(t *testing.T) {
 		"one refuses":            {[]any{machine.CodeRevoked, 4, 4, 4}, 4, "012"},
 		"one cannot serve":       {[]any{3, api.CodeNoLeader, 4, 4}, 4, "0123"},
 		"two of seven name less": {[]any{3, 3, 4, 4, 4, 4, 4}, 4, "01234"},
-		"too few agree":          {[]any{4, 3}, 4, "01"},
+		"too few agree":          {[]any{4, 3}, 3, "01"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, c := saying(t, test.says...)
@@ -214,4 +214,45 @@ func TestCallersThatDoubtTheSameNodeDoNotReturnToIt(t *testing.T) {
 		}
 	}
 	s.wantAsked(t, "200")
+}
+
+func TestASecondOpinionDoesNotKeepFailoverFromLeavingANode(t *testing.T) {
+	s, c := saying(t, 4, 4)
+	for range 2 {
+		if _, err := c.Version(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		c.Failover()
+	}
+	s.wantAsked(t, "0110")
+}
+
+func TestOneRefusalDoesNotStandWhileTheOthersCannotServe(t *testing.T) {
+	s, c := saying(t, machine.CodeRevoked, api.CodeNoLeader)
+	s.hook = func() {
+		if len(s.asked) > 4 {
+			s.says[1] = 4
+		}
+	}
+	if got, err := c.Version(t.Context()); got != 4 || err != nil {
+		t.Errorf("got %d, %v; want 4 after the election", got, err)
+	}
+	_, c = saying(t, machine.CodeRevoked, api.CodeNoLeader)
+	WithPatience(0)(c)
+	if _, err := c.Version(t.Context()); !api.Unavailable(CodeOf(err)) {
+		t.Errorf("got %v, want the reason for which the other node cannot serve", err)
+	}
+}
+
+func TestAnUnverifiedSuccessDoesNotOverrideAnotherNodesRefusal(t *testing.T) {
+	for _, says := range [][]any{
+		{machine.CodeOverQuota, 4}, {4, machine.CodeOverQuota}, {machine.CodeMalformed, 4}, {4, machine.CodeMalformed},
+	} {
+		_, c := saying(t, says...)
+		ProvenIfPossible(func(error) {})(c)
+		_, err := c.Do(t.Context(), "agora.vote", struct{}{})
+		if _, unknown := UnknownOutcome(err); !unknown {
+			t.Errorf("%v: got %v, want an unknown outcome", says, err)
+		}
+	}
 }

@@ -34,8 +34,9 @@ type optionalProofs struct {
 // fallback keeps, for one write, the unverified response that is reported if no node proves one.
 type fallback struct {
 	*optionalProofs
-	claim response
-	doubt error // why the claim is not verified; nil while there is no claim
+	claim  response
+	doubt  error // why the claim is not verified; nil while there is no claim
+	mayRun bool  // a refusal is not final even if its node is honest
 }
 
 // excused reports whether a response is a success that an honest node may be unable to prove.
@@ -83,7 +84,7 @@ func (f *fallback) conclude(ctx context.Context, c *Client, err error) (_ Answer
 	case ofOtherVoters(f.doubt):
 		return Answer{}, false, f.doubt
 	case f.claim.refusal != nil:
-		return Answer{}, c.hasOneVoter(ctx), f.claim.refusal
+		return Answer{}, !f.mayRun && c.hasOneVoter(ctx), f.claim.refusal
 	case !excused(f.claim, f.doubt):
 		return Answer{}, false, unproven("the node reports success, and does not prove it: %v", f.doubt)
 	}

@@ -7,6 +7,7 @@ package client
 type route struct {
 	at     uint32    // position of the node that is asked, or was asked last
 	once   bool      // ask only that node, and only once
+	slow   int       // how often the time for a request is doubled
 	served bool      // a node has responded with a result or a refusal
 	past   *attempts // collects the failed requests of a write; nil for other calls
 }
@@ -20,7 +21,9 @@ func (r *route) followUp() *route { return &route{at: r.at} }
 // heard notes that the node on a route has responded.
 func (c *Client) heard(from *route) {
 	from.served = true
-	c.responder.Store(c.endpoint(from.at))
+	if node := c.endpoint(from.at); node == c.endpoint(c.at.Load()) { // otherwise it has only given a second opinion
+		c.responder.Store(node)
+	}
 }
 
 func (c *Client) endpoint(at uint32) *endpoint { return c.endpoints[at%uint32(len(c.endpoints))] }

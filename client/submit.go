@@ -103,19 +103,27 @@ func (s *submission) judge(ctx context.Context, got response) (final response, d
 		final, doubt = s.verify(ctx, s.c.trust, got)
 		return final, got.explain(doubt)
 	}
-	if got.refusal != nil && !s.trusts(got.refusal) {
-		if !s.past.reached {
-			return got, got.refusal // the state keeps no answer to look up
-		}
-		if final, doubt = s.verify(ctx, nil, got); doubt != nil {
-			return got, got.explain(doubt)
-		}
-		got = final
-	}
-	if s.fallback == nil || !got.from.served { // in the second case, every node has said wrong_cluster
-		return got, nil
+	got, doubt = s.believe(ctx, got)
+	switch {
+	case s.fallback == nil, !got.from.served: // in the second case, every node has said wrong_cluster
+		return got, doubt
+	case doubt != nil:
+		s.fallback.mayRun = true
+		return got, s.fallback.note(got, doubt)
 	}
 	return s.fallback.verify(ctx, s, got)
+}
+
+// believe is [submission.judge] for a node that is taken to be honest.
+func (s *submission) believe(ctx context.Context, got response) (final response, doubt error) {
+	switch {
+	case got.refusal == nil, s.trusts(got.refusal):
+		return got, nil
+	case !s.past.reached:
+		return got, got.refusal // the state keeps no answer to look up
+	}
+	final, doubt = s.verify(ctx, nil, got)
+	return final, got.explain(doubt)
 }
 
 // explain is what the caller is told about a doubt. Honest nodes cannot prove a refusal that the state does not

@@ -5,6 +5,7 @@ package client
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
@@ -16,7 +17,8 @@ import (
 const opinionTime = 2 * time.Second
 
 // Supports reports whether the cluster has this state-machine version or a later one. A version never falls, so
-// it calls [Client.Version] only if neither the genesis nor an earlier call has shown that.
+// it asks the nodes, as [Client.Version] does, only if neither the genesis nor an earlier call has shown that.
+// If too few agree, one yes is enough: a false yes gets an action refused, but a false no gets a weaker one sent.
 func (c *Client) Supports(ctx context.Context, version uint64, options ...ReadOption) (bool, error) {
 	genesis, err := c.genesis(ctx)
 	switch {
@@ -25,8 +27,8 @@ func (c *Client) Supports(ctx context.Context, version uint64, options ...ReadOp
 	case err == nil && max(genesis.FSMVersion(), c.version.Load()) >= version:
 		return true, nil
 	}
-	current, err := c.Version(ctx, options...)
-	if err != nil || current >= version {
+	claims, err := c.versions(ctx, options)
+	if err != nil || slices.Max(claims) >= version {
 		return err == nil, err
 	}
 	// A no makes callers use weaker forms, so the genesis must allow it. Nodes that did not know the caller
@@ -36,41 +38,41 @@ func (c *Client) Supports(ctx context.Context, version uint64, options ...ReadOp
 }
 
 // Version is the cluster's state-machine version. The client asks nodes until more of them agree than may be
-// Byzantine among those that it knows. If too few agree, it takes the highest claim, because a version that
-// is too high only gets an action refused.
+// Byzantine among those that it knows. If too few agree, it is the lowest version that any has named.
 func (c *Client) Version(ctx context.Context, options ...ReadOption) (uint64, error) {
-	var claims []uint64
-	votes := map[uint64]int{}
+	claims, err := c.versions(ctx, options)
+	if err != nil {
+		return 0, err
+	}
+	return max(slices.Min(claims), c.version.Load()), nil
+}
+
+// versions returns the version on which enough nodes agree, or else all that they have named.
+func (c *Client) versions(ctx context.Context, options []ReadOption) ([]uint64, error) {
+	namedBy := map[uint64][]*endpoint{}
 	version, agreed, err := canvass(ctx, c, c.witnesses(), func(ctx context.Context, to *route) (uint64, bool, error) {
-		if !to.once {
-			clear(votes) // a new round asks the same nodes again
+		if len(namedBy) > 0 {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithTimeout(ctx, opinionTime)
+			defer cancel()
 		}
-		claim, err := c.claimedVersion(ctx, to, options)
+		members, err := queryAt(ctx, c, to, membership.QueryMembers, options...)
 		if err != nil {
 			return 0, false, err
 		}
-		claims = append(claims, claim)
-		votes[claim]++
-		return claim, votes[claim] == c.witnesses(), nil
+		claim, node := members.FSMVersion, c.endpoint(to.at)
+		if !slices.Contains(namedBy[claim], node) { // it may have been asked in an earlier round
+			namedBy[claim] = append(namedBy[claim], node)
+		}
+		return claim, len(namedBy[claim]) == c.witnesses(), nil
 	})
 	switch {
-	case len(claims) == 0:
-		return 0, err
+	case len(namedBy) == 0:
+		return nil, err
 	case !agreed:
-		version = slices.Max(claims)
+		return slices.Collect(maps.Keys(namedBy)), nil
 	case version > c.version.Load():
 		c.version.Store(version)
 	}
-	return version, nil
-}
-
-// claimedVersion is what one node says.
-func (c *Client) claimedVersion(ctx context.Context, to *route, options []ReadOption) (uint64, error) {
-	if to.once {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, opinionTime)
-		defer cancel()
-	}
-	members, err := queryAt(ctx, c, to, membership.QueryMembers, options...)
-	return members.FSMVersion, err
+	return []uint64{version}, nil
 }

@@ -36,29 +36,40 @@ var (
 	KindDecline   = machine.DeclareAction(table, "decline", voices, "Say why you cannot answer in a round, so that no phase waits for you.",
 		(*step).decline, machine.Since(feature.SharedWeight))
 	KindResolve = machine.DeclareAction(table, "resolve", voices, "End the collecting phase (moderator only).", (*step).resolve, machine.Binding)
-	KindConfirm = machine.DeclareAction(table, "confirm", voices, "Confirm or reject the proposed winner, or confirm a winner in advance.", (*step).confirm, machine.Binding)
+	KindConfirm = machine.DeclareAction(table, "confirm", voices,
+		"Confirm or reject the proposed winner, or confirm a winner in advance.", (*step).confirm, machine.Binding)
 	KindCertify = machine.DeclareAction(table, "certify", nodes, "Submit the voters' PBFT certificate for a frozen round.", (*step).certify)
-	KindReview  = machine.DeclareAction(table, "review", people, "Decide an escalated round: choose the winning position, or end it without a verdict.", (*step).review, machine.Binding)
+	KindReview  = machine.DeclareAction(table, "review", people,
+		"Decide an escalated round: choose the winning position, or end it without a verdict.",
+		(*step).review, machine.Binding)
 	KindOutcome = machine.DeclareAction(table, "outcome", openers, "Report which answer proved correct, to update ratings and calibration.", (*step).learn)
-	KindRatify  = machine.DeclareAction(table, "ratify", rulers, "Ratify a constitution; it takes effect once more than half of the operators have.", (*step).ratify, machine.Binding)
-	KindAmend   = machine.DeclareAction(table, "amend", openers, "Submit a candidate text for an amendment vote opened by vindicated dissents.", (*step).suggest)
-	KindVote    = machine.DeclareAction(table, "vote", rulers, "Vote for one candidate text of an amendment, or for none.", (*step).vote, machine.Binding)
+	KindRatify  = machine.DeclareAction(table, "ratify", rulers,
+		"Ratify a constitution; it takes effect once more than half of the operators have.",
+		(*step).ratify, machine.Binding)
+	KindAmend = machine.DeclareAction(table, "amend", openers,
+		"Submit a candidate text for an amendment vote opened by vindicated dissents.", (*step).suggest)
+	KindVote = machine.DeclareAction(table, "vote", rulers, "Vote for one candidate text of an amendment, or for none.", (*step).vote, machine.Binding)
 )
 
 // The queries.
 var (
-	QueryGet        = machine.DeclareQuery(table, "get", "Show a round with its arguments and, if decided, its verdict.", (*step).show)
-	QueryList       = machine.DeclareQuery(table, "list", "List rounds, oldest or newest first, optionally filtered by phase, domain and text.", (*step).list)
-	QuerySearch     = machine.DeclareQuery(table, "search", "Search ended rounds by agent, domain, time, violated rule or vindicated dissent, earliest end first.", (*step).search)
-	QueryExplain    = machine.DeclareQuery(table, "explain", "Explain a round's result: weights, contributions, path, and what would change the winner.", (*step).explain)
+	QueryGet    = machine.DeclareQuery(table, "get", "Show a round with its arguments and, if decided, its verdict.", (*step).show)
+	QueryList   = machine.DeclareQuery(table, "list", "List rounds, oldest or newest first, optionally filtered by phase, domain and text.", (*step).list)
+	QuerySearch = machine.DeclareQuery(table, "search",
+		"Search ended rounds by agent, domain, time, violated rule or vindicated dissent, earliest end first.",
+		(*step).search)
+	QueryExplain = machine.DeclareQuery(table, "explain",
+		"Explain a round's result: weights, contributions, path, and what would change the winner.", (*step).explain)
 	QueryExport     = machine.DeclareQuery(table, "export", "Export the evidence chain of an ended round for offline verification.", (*step).export)
 	QueryReputation = machine.DeclareQuery(table, "reputation", "Show an agent's rating and calibration, overall or in one domain.", (*step).reputation)
 
-	QueryHistory  = machine.DeclareQuery(table, "history", "List the changes to an agent's rating and calibration, each with its round and reason.", (*step).history)
+	QueryHistory = machine.DeclareQuery(table, "history",
+		"List the changes to an agent's rating and calibration, each with its round and reason.", (*step).history)
 	QueryLeaders  = machine.DeclareQuery(table, "leaders", "Rank agents by rating, overall or in one domain.", (*step).leaders)
 	QueryDissents = machine.DeclareQuery(table, "dissents", "List dissents and their status: open, vindicated or refuted.", (*step).listDissents)
 
-	QueryConstitution = machine.DeclareQuery(table, "constitution", "Show the current constitution or another version, with earlier and pending versions.", (*step).constitution)
+	QueryConstitution = machine.DeclareQuery(table, "constitution",
+		"Show the current constitution or another version, with earlier and pending versions.", (*step).constitution)
 )
 
 // Machine is the round as a replicated machine. It holds no state of its own:

@@ -11,9 +11,12 @@ import (
 var (
 	clusterTable = table.Deprecated("cluster")
 
-	_              = machine.DeclareAction(clusterTable, "invite", operators, "Use membership.invite.", (*step).invite, machine.Binding, machine.Since(feature.ClusterAliases))
-	clusterApprove = machine.DeclareAction(clusterTable, "approve", operators, "Use membership.approve.", (*step).approve, machine.Binding, machine.Since(feature.ClusterAliases))
-	clusterRemove  = machine.DeclareAction(clusterTable, "remove", operators, "Use membership.remove.", (*step).remove, machine.Binding, machine.Since(feature.ClusterAliases))
+	_ = machine.DeclareAction(clusterTable, "invite", operators, "Use membership.invite.",
+		(*step).invite, machine.Binding, machine.Since(feature.ClusterAliases))
+	clusterApprove = machine.DeclareAction(clusterTable, "approve", operators, "Use membership.approve.",
+		(*step).approve, machine.Binding, machine.Since(feature.ClusterAliases))
+	clusterRemove = machine.DeclareAction(clusterTable, "remove", operators, "Use membership.remove.",
+		(*step).remove, machine.Binding, machine.Since(feature.ClusterAliases))
 
 	_ = machine.DeclareQuery(clusterTable, "members", "Use membership.members.", (*step).listMembers)
 	_ = machine.DeclareQuery(clusterTable, "genesis", "Use membership.genesis.", (*step).showGenesis)

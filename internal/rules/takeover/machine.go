@@ -45,18 +45,22 @@ var (
 		(*step).consume, machine.Since(feature.Takeover), machine.Binding)
 	KindReport = machine.DeclareAction(table, "report", anybody, "Record whether a decided tool call ran, which only its proposer can do.",
 		(*step).report, machine.Since(feature.CallReports))
-	QueryGet = machine.DeclareQuery(table, "get", "Show whether a request waits for the decision on a tool call, or has consumed it, and whether the call ran.", (*step).get)
+	QueryGet = machine.DeclareQuery(table, "get",
+		"Show whether a request waits for the decision on a tool call, or has consumed it, and whether the call ran.",
+		(*step).get)
 
 	KindUse = machine.DeclareAction(table, "use", anybody, "Have a tool call approved by your standing approvals, or else offer one to its approvers.",
 		(*step).use, machine.Since(feature.StandingApprovals), machine.Binding)
 	KindAllow = machine.DeclareAction(table, "allow", anybody, "Extend your coming yes for a tool call to the calls like it, within what its requester offers.",
 		(*step).allow, machine.Since(feature.StandingApprovals))
-	KindRevoke    = machine.DeclareAction(table, "revoke", anybody, "Revoke a standing approval.", (*step).revoke, machine.Since(feature.StandingApprovals), machine.Binding)
+	KindRevoke = machine.DeclareAction(table, "revoke", anybody, "Revoke a standing approval.",
+		(*step).revoke, machine.Since(feature.StandingApprovals), machine.Binding)
 	QueryStanding = machine.DeclareQuery(table, "standing", "List the standing approvals that concern you.", (*step).list)
 
 	KindStart = machine.DeclareAction(table, "start", anybody, "Start the approved call of one of your requests, which only one caller can do.",
 		(*step).startRequest, machine.Since(feature.Requests), machine.Binding)
-	KindFinish   = machine.DeclareAction(table, "finish", anybody, "Record how one of your requests has ended.", (*step).finishRequest, machine.Since(feature.Requests), machine.Binding)
+	KindFinish = machine.DeclareAction(table, "finish", anybody, "Record how one of your requests has ended.",
+		(*step).finishRequest, machine.Since(feature.Requests), machine.Binding)
 	KindWithdraw = machine.DeclareAction(table, "withdraw", anybody, "Withdraw one of your requests whose call has not been started.",
 		(*step).withdrawRequest, machine.Since(feature.Requests), machine.Binding)
 	QueryRequest  = machine.DeclareQuery(table, "request", "Show one of your requests by its id.", (*step).showRequest)

@@ -50,7 +50,7 @@ type Claims interface {
 	CheckClaim(Claim) error
 	// PreviewClaim says in sentences what a claim would change.
 	PreviewClaim(Claim) ([]string, error)
-	// PreviewUpgrade says in sentences which grants count for less from version [feature.Authority] on.
+	// PreviewUpgrade says in sentences which grants count for less from version feature.Authority on.
 	PreviewUpgrade() ([]string, error)
 	// OwnedBy lists the patterns that an operator owns, ascending.
 	OwnedBy(operator string) ([]string, error)

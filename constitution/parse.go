@@ -29,7 +29,7 @@ func ParseAt(version uint64, file []byte) (*Constitution, error) {
 		return nil, err
 	}
 	c := &Constitution{Authors: []string{}, Facts: []Fact{}, Boundaries: []Boundary{}, Preferences: []Preference{}, Calibration: reputation.UsualDiscount}
-	p := &parser{Constitution: c, facts: slices.Clone(standard)}
+	p := &parser{Constitution: c, facts: slices.Clone(standard), upcoming: upcoming{}}
 	var rules []func() error // compiled last: facts may stand anywhere
 	later := func(read func(*yaml.Node) error) func(*yaml.Node) error {
 		return func(n *yaml.Node) error {
@@ -48,16 +48,18 @@ func ParseAt(version uint64, file []byte) (*Constitution, error) {
 		{"amendment", false, later(p.amendment)},
 		{"calibration", false, p.calibration},
 	}
-	if version >= feature.OneVote {
-		members = append(members, member{"influence", false, p.influence})
+	addSince := func(since uint64, m member) {
+		if version >= since {
+			members = append(members, m)
+		} else {
+			p.upcoming[m.name] = since
+		}
 	}
-	if version >= feature.RoundQuorum {
-		members = append(members, member{"quorum", false, p.quorum}, member{"electorate", false, p.electorate})
-	}
-	if version >= feature.RatingRule {
-		members = append(members, member{"elo", false, p.elo})
-	}
-	if err := object(root, members...); err != nil {
+	addSince(feature.OneVote, member{"influence", false, p.influence})
+	addSince(feature.RoundQuorum, member{"quorum", false, p.quorum})
+	addSince(feature.RoundQuorum, member{"electorate", false, p.electorate})
+	addSince(feature.RatingRule, member{"elo", false, p.elo})
+	if err := p.object(root, members...); err != nil {
 		return nil, err
 	}
 	if p.compiler, err = newCompiler(p.facts); err != nil {
@@ -84,6 +86,7 @@ func (c *Constitution) names(f Fact) bool {
 
 type parser struct {
 	*Constitution
+	upcoming
 	facts    vocabulary
 	compiler *compiler
 	ids      []string
@@ -220,7 +223,7 @@ func (p *parser) expression(into *string, compiled **expression, preference bool
 
 func (p *parser) boundary(n *yaml.Node) error {
 	var b Boundary
-	err := object(n,
+	err := p.object(n,
 		member{"id", true, p.id(&b.ID)},
 		member{"rule", true, p.expression(&b.Rule, &b.rule, false, FromPosition, FromTask, FromCluster, FromRound)},
 		member{"description", false, text(&b.Description, maxLine)})
@@ -230,7 +233,7 @@ func (p *parser) boundary(n *yaml.Node) error {
 
 func (p *parser) preference(n *yaml.Node) error {
 	var s Preference
-	err := object(n,
+	err := p.object(n,
 		member{"id", true, p.id(&s.ID)},
 		member{"rule", true, p.expression(&s.Rule, &s.rule, true, FromPosition, FromTask, FromCluster)},
 		member{"description", false, text(&s.Description, maxLine)},
@@ -251,7 +254,7 @@ func (s *Preference) readDelta(n *yaml.Node) error {
 func (p *parser) amendment(n *yaml.Node) error {
 	a := &Amendment{Deadline: "7d", DeadlineMS: (7 * 24 * time.Hour).Milliseconds()}
 	p.Amendment = a
-	return object(n,
+	return p.object(n,
 		member{"trigger", true, p.expression(&a.Trigger, &a.trigger, false, FromHistory)},
 		member{"process", true, func(n *yaml.Node) error {
 			if a.Process = n.Value; a.Process != "supermajority_vote" && a.Process != "majority_vote" {
@@ -287,7 +290,7 @@ func duration(into *string, ms *int64, least time.Duration) func(*yaml.Node) err
 // 0 keep the discount falling: see [reputation.Discount].
 func (p *parser) calibration(n *yaml.Node) error {
 	samples := float64(p.Calibration.Samples)
-	err := object(n,
+	err := p.object(n,
 		member{"error", false, number(&p.Calibration.Error, 0.01, 10)},
 		member{"overconfidence", false, number(&p.Calibration.Overconfidence, 0.01, 10)},
 		member{"samples", false, number(&samples, 1, 1000)})

@@ -49,7 +49,7 @@ func (p *parser) block() *Quorum {
 
 func (p *parser) quorum(n *yaml.Node) error {
 	q := p.block()
-	return object(n,
+	return p.object(n,
 		member{"minimum", false, q.readMinimum},
 		member{"fast_path", false, q.readFastPath},
 		member{"conflict_path", false, readConflictPath},

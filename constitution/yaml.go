@@ -55,7 +55,13 @@ type member struct {
 }
 
 // object reads an object whose members are all among these.
-func object(n *yaml.Node, members ...member) error {
+func object(n *yaml.Node, members ...member) error { return upcoming{}.object(n, members...) }
+
+// upcoming has the members that only a later state-machine version accepts, each with that version.
+type upcoming map[string]uint64
+
+// object is like the function [object], but advises an upgrade when it refuses an upcoming member.
+func (u upcoming) object(n *yaml.Node, members ...member) error {
 	var names []string
 	for _, m := range members {
 		names = append(names, m.name)
@@ -64,7 +70,11 @@ func object(n *yaml.Node, members ...member) error {
 	err := pairs(n, func(key, value *yaml.Node) error {
 		i := slices.Index(names, key.Value)
 		if i < 0 {
-			return fault(key, "its members are "+strings.Join(names, ", "), "there is no member %q here", key.Value)
+			fix := "its members are " + strings.Join(names, ", ")
+			if since, ok := u[key.Value]; ok {
+				fix = ucd.Sprintf("leave %s out, or upgrade the cluster to state-machine version %d", key.Value, since)
+			}
+			return fault(key, fix, "there is no member %q here", key.Value)
 		}
 		seen = append(seen, key.Value)
 		return members[i].read(value)

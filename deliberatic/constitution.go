@@ -4,12 +4,10 @@ import (
 	"encoding/hex"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/internal/base/canon"
-	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -73,9 +71,6 @@ func (s *step) draft(text string) (*Enactment, error) {
 	}
 	s.Work.Spend(100 + 3*len(text))
 	c, err := constitution.ParseAt(s.Version, []byte(text))
-	if r, refused := machine.IsRefusal(err); refused {
-		s.adviseUpgrade(r)
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -88,18 +83,6 @@ func (s *step) draft(text string) (*Enactment, error) {
 	}
 	sum := canon.Hash([]byte(text))
 	return &Enactment{Ratified{Charter: Charter{c.Version, hex.EncodeToString(sum[:])}, Name: c.Name, At: s.Now}, text}, nil
-}
-
-// adviseUpgrade names the remedy if a constitution is refused for a member that a later version has.
-func (s *step) adviseUpgrade(r *machine.Refusal) {
-	for _, m := range []struct {
-		name  string
-		since uint64
-	}{{"influence", feature.OneVote}, {"quorum", feature.RoundQuorum}, {"electorate", feature.RoundQuorum}, {"elo", feature.RoundQuorum}} {
-		if s.Version < m.since && strings.Contains(r.Message, `no member "`+m.name+`"`) {
-			r.Fix = fmt.Sprintf("leave %s out, or upgrade the cluster to state-machine version %d", m.name, m.since)
-		}
-	}
 }
 
 // endorse stores what an operator asks for, and puts it into force when he is

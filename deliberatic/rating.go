@@ -28,7 +28,7 @@ func ratingKey(agent, domain string) []byte {
 func (r *Round) setElo(rule string) {
 	r.Elo = rule
 	if r.literalElo() {
-		r.Rules = max(r.Rules, feature.RoundQuorum)
+		r.Rules = max(r.Rules, feature.RatingRule)
 	}
 }
 

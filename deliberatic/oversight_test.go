@@ -144,6 +144,20 @@ func (r *rig) call(more obj) string {
 	return r.do("eve", "open", but(obj{"title": "May it?", "domain": "risk", "task": toolCall, "rule": "supermajority"}, more)).Round
 }
 
+func TestAClaimAndAToolCallEachStoreTheOpeningInTheirOwnField(t *testing.T) {
+	r, d := organizations(t)
+	if call := r.view(r.call(nil)).State; call.Opening == nil || call.OpenedInClaim != 0 {
+		t.Errorf("a call outside a claim has %v and %d", call.Opening, call.OpenedInClaim)
+	}
+	d.claim = &authority.Domain{Claim: "risk", Owners: []string{"acme", "bolt", "crow"}}
+	if question := r.view(r.open(nil)).State; question.Opening != nil || question.OpenedInClaim == 0 {
+		t.Errorf("a question in a claim has %v and %d", question.Opening, question.OpenedInClaim)
+	}
+	if call := r.view(r.call(nil)).State; call.Opening == nil || call.Opening.Seq != call.OpenedInClaim {
+		t.Errorf("a call in a claim has %v and %d", call.Opening, call.OpenedInClaim)
+	}
+}
+
 func allowAhead(round string, answer any) obj {
 	return obj{"round": round, "standing": obj{"answers": []any{answer}, "expires_ms": 1 << 41}}
 }

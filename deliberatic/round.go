@@ -270,7 +270,8 @@ type State struct {
 	Opening *Opening `json:"opening,omitempty"`
 	// LateKeys is true once a participant has confirmed with a key that was installed after the opening.
 	LateKeys bool `json:"late_keys,omitempty"`
-	// OpenedInClaim is the entry that opened the round, if its domain was claimed then.
+	// OpenedInClaim is the entry that opened the round, if its domain was claimed then. It cannot share a field
+	// with Opening, whose presence changes how confirmations count.
 	OpenedInClaim uint64 `json:"opened_in_claim_seq,omitempty"`
 	// TaskDomain is the task's domain, if the round has none of its own and uses that one's ratings.
 	TaskDomain string `json:"task_domain,omitempty"`

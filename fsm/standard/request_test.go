@@ -321,6 +321,8 @@ func TestARestoreVoidsEveryRequestThatCouldStillStart(t *testing.T) {
 	r.is("rejected", takeover.Rejected, "")
 	r.ended(pending.Subject, agora.Withdrawn)
 
+	unaware := takeover.FinishBody{RequestBody: naming(unused), Result: takeover.NotRun, Unstarted: true}
+	expect(r.world, takeover.CodeStarted, "author", takeover.KindFinish, unaware) // although it has no started_ms
 	r.withdraw(takeover.CodeVoided, unused)
 	r.finish("", started, takeover.Ran)
 

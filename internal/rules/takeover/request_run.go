@@ -26,7 +26,8 @@ type FinishBody struct {
 	Result Result `json:"result" enum:"ran,failed,unknown,not_run" doc:"unknown and failed can be corrected, because a call that has failed may have taken effect. A call that was not approved takes only not_run."`
 
 	Unstarted bool `json:"unstarted,omitempty" doc:"Refuse if the call has been started or voided, so that a caller who has not seen that overwrites nothing."`
-	// StartedMS does the same for a call that is started several times.
+	// StartedMS does the same for a call that is started several times. It cannot replace Unstarted,
+	// because a restore voids a request without giving it a start.
 	StartedMS machine.Stamp `json:"started_ms,omitempty" minimum:"1" doc:"Refuse if the call has been started again since this start."`
 }
 

@@ -96,7 +96,7 @@ func withTaken(room *roomview.Overview, in roomAnswerArgs) map[string]string {
 	all := map[string]string{}
 	for _, job := range room.Jobs {
 		held := slices.ContainsFunc(job.Places, func(p roomview.Place) bool { return p.Seat == room.You.Seat })
-		if held && !job.Apart && room.Cancels(in.Times) {
+		if room.GivesBack(job, in.Times) {
 			all[job.ID] = "refuse"
 		} else if held && room.You.Jobs[job.ID] == "take" {
 			all[job.ID] = "take"

@@ -1,7 +1,5 @@
 package roomview
 
-import "cmp"
-
 import "context"
 
 // Rooms takes the requests of the people in hosted seats. It may sign for them, so each must come from its person.
@@ -30,19 +28,4 @@ type Answer struct {
 type Agreement struct {
 	Digest    string `json:"digest"`
 	CountMeIn *bool  `json:"count_me_in,omitempty"`
-}
-
-// Cancels reports whether new answers about times turn the viewer into somebody who is not coming.
-func (o *Overview) Cancels(answers map[string]string) (changed bool) {
-	times := o.Times
-	if o.When != nil && o.State != Answering {
-		times = []Time{*o.When}
-	}
-	for _, t := range times {
-		if cmp.Or(answers[t.ID], o.You.Times[t.ID]) != No {
-			return false
-		}
-		changed = changed || o.You.Times[t.ID] != No
-	}
-	return changed
 }

@@ -122,13 +122,14 @@ func (j *job) wishOf(m *member) (want string) {
 }
 
 func (c *caller) answerJobs(ctx context.Context, in roomview.Answer) error {
-	cancels := c.overview(c.me, c.hosted.Peek(), c.now).Cancels(in.Times)
-	for _, j := range c.jobs {
-		want, places := in.Jobs[j.id], j.places()
-		taken := slices.ContainsFunc(places, func(n *need) bool { return n.wantedBy(c.me.id) })
-		if want == "" && cancels && taken && c.atEvent(j) {
-			want = wishAny // which gives no job to somebody who is not coming
+	shown, givenBack := c.overview(c.me, c.hosted.Peek(), c.now), map[string]string{}
+	for _, j := range shown.Jobs {
+		if shown.GivesBack(j, in.Times) {
+			givenBack[j.ID] = wishRefuse
 		}
+	}
+	for _, j := range c.jobs {
+		want, places := cmp.Or(in.Jobs[j.id], givenBack[j.id]), j.places()
 		if want == wishTake {
 			places = c.placesFor(c.me, j)
 		}

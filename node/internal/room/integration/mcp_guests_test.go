@@ -191,3 +191,16 @@ func TestAnMCPGuestWhoCannotComeGetsNoJob(t *testing.T) {
 	mia.plansNow()
 	mia.sees("None of the guests can come.", "Soup: Mia; Tea: -")
 }
+
+func TestANoRefusesAJobOverMCPAndAtTheRouteAlike(t *testing.T) {
+	mia := plainSite(t).lunch("Soup", "Tea")
+	ann := mia.invites("Ann").says("yes yes", words{"Soup": "take"}).says("no no", nil)
+	ada := mia.invitesOverMCP("Ada", false)
+	ada.answers("", "yes yes", words{"Tea": "take"})
+	ada.answers("", "no no", nil)
+	for title, o := range map[string]roomview.Overview{"Soup": ann.looks(), "Tea": ada.looks()} {
+		if want := o.You.Jobs[jobNamed(o, title).ID]; want != "refuse" {
+			t.Errorf("after a no, the answer about %s is %q", title, want)
+		}
+	}
+}

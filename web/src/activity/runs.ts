@@ -1,5 +1,6 @@
 // Arranges items as a timeline for each run.
 import type { Item } from "./feed.js";
+import { joined } from "./join.js";
 
 /** The items of one run of an agent, or neighbouring items of one day that belong to no run. */
 export interface Group {
@@ -11,28 +12,6 @@ export interface Group {
 const shortestFold = 4;
 
 export const isRoutine = (item: Item) => item.kind === "call" && ["allowed", "deferred"].includes(item.result ?? "");
-
-const answerOf = (item: Item, subject: string) => JSON.stringify([item.actor, subject, item.result]);
-
-/**
- * Joins each call with its decision, if that is listed too, since the cluster vouches for that one. A decision
- * takes only the first call that names it and has its result, so an agent cannot hide calls behind it.
- */
-function joined(items: Item[]): Item[] {
-  const vouched = items.filter(({ kind }) => kind !== "call").map((item) => ({ ...item }));
-  const unjoined = new Map<string, Item[]>();
-  for (const item of vouched) {
-    const answer = answerOf(item, item.subject);
-    unjoined.set(answer, [...(unjoined.get(answer) ?? []), item]);
-  }
-  const calls: Item[] = [];
-  for (const item of items.filter(({ kind }) => kind === "call").reverse()) {
-    const decision = unjoined.get(answerOf(item, item.call?.subject ?? ""))?.shift();
-    if (!decision) calls.push(item);
-    else Object.assign(decision, { call: item.call, run: decision.run ?? item.run, project: decision.project ?? item.project });
-  }
-  return [...vouched, ...calls.reverse()];
-}
 
 /** Groups items, newest first. An agent names its own runs, so those of two agents stay apart. */
 export function groupByRun(items: Item[]): Group[] {

@@ -101,7 +101,7 @@ func remark(it activity.Item) string {
 
 // sections has one for each run, by their beginnings, and then the changes and the gaps.
 func sections(newestFirst []activity.Item) (all []*section) {
-	items := merged(newestFirst)
+	items := joined(newestFirst)
 	slices.Reverse(items)
 	slices.SortStableFunc(items, func(a, b activity.Item) int { return cmp.Compare(a.TimeMS, b.TimeMS) })
 	changes, gaps := &section{heading: "Changes to people, rules and nodes"}, &section{heading: "Gaps"}
@@ -139,42 +139,4 @@ func headingOf(run []activity.Item) string {
 	}
 	return cli.Cell(named(cmp.Or(run[0].Actor, "Others"), owner) + cli.Yes(agent != "", ", "+claimed(agent)) +
 		cli.Yes(len(projects) > 0, ", in "+strings.Join(projects, " and ")) + cli.Yes(run[0].Run != "", ", run "+claimed(run[0].Run)))
-}
-
-// merged shows a held or covered call once: as the cluster's item, in the run that its row names. A row
-// that disagrees with the cluster stays a line of its own.
-func merged(all []activity.Item) []activity.Item {
-	items, unclaimed, runs := slices.Clone(all), map[[3]string][]int{}, map[[2]string]activity.Item{}
-	for i, it := range items {
-		if it.Kind == activity.KindDecision || it.Kind == activity.KindStanding {
-			key := [3]string{it.Actor, it.Subject, it.Result}
-			unclaimed[key] = append(unclaimed[key], i)
-		}
-	}
-	shown := map[int]bool{}
-	for i, row := range items {
-		if row.Kind != activity.KindCall || row.Call == nil || row.Call.Subject == "" {
-			continue
-		}
-		runs[[2]string{row.Actor, row.Call.Subject}] = row // the oldest stays
-		key := [3]string{row.Actor, row.Call.Subject, row.Result}
-		if len(unclaimed[key]) == 0 {
-			continue
-		}
-		distance := func(j int) time.Duration { return time.Duration(items[j].TimeMS - row.TimeMS).Abs() }
-		at := slices.MinFunc(unclaimed[key], func(a, b int) int { return cmp.Compare(distance(a), distance(b)) })
-		unclaimed[key] = slices.DeleteFunc(unclaimed[key], func(j int) bool { return j == at })
-		it := &items[at]
-		it.Run, it.Project, it.Call, shown[i] = cmp.Or(it.Run, row.Run), cmp.Or(row.Project, it.Project), row.Call, true
-	}
-	var out []activity.Item
-	for i, it := range items {
-		if row, held := runs[[2]string{it.Actor, it.Subject}]; held && it.Call == nil && it.Run == "" {
-			it.Run, it.Project = row.Run, row.Project
-		}
-		if !shown[i] {
-			out = append(out, it)
-		}
-	}
-	return out
 }

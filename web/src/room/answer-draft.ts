@@ -31,6 +31,21 @@ export class AnswerDraft {
     return isHeldBy(job, this.overview.you.seat);
   }
 
+  /** The node's rule for what a No gives back. internal/service/roomview has its reasons and its test vectors. */
+  private givesBack(job: Job): boolean {
+    const { you } = this.overview;
+    const done = job.places.some(({ seat, state }) => seat === you.seat && state === "done");
+    const requested = you.jobs[job.id] === "take" && !done;
+    return (this.holds(job) || requested) && !job.apart && this.cancels;
+  }
+
+  private get cancels(): boolean {
+    const { when, state, you } = this.overview;
+    const counts = (time: Time) => !when || time.id === when.id || (state === "answering" && this.availability(time));
+    const times = this.overview.times.filter(counts);
+    return times.every((time) => this.availability(time) === "no") && times.some(({ id }) => you.times[id] !== "no");
+  }
+
   /** A job that fills up after a tap stays in the form, so that the person learns of it when they send. */
   isAsked(job: Job): boolean {
     return freePlaces(job).length > 0 || this.holds(job) || job.id in this.taps.jobs;
@@ -45,10 +60,8 @@ export class AnswerDraft {
     const tapped = this.taps.jobs[job.id];
     if (tapped) return tapped;
     const saved = you.jobs[job.id];
-    if (this.away) {
-      const dropsOut = this.times.some((time) => this.availability(time) !== you.times[time.id]);
-      return dropsOut && (this.holds(job) || (job.time && saved)) ? "refuse" : saved;
-    }
+    if (this.givesBack(job)) return "refuse";
+    if (this.away) return saved;
     if (this.holds(job)) return saved ?? "take";
     return job.time ? saved : (saved ?? "any");
   }
@@ -63,7 +76,9 @@ export class AnswerDraft {
     const wants = jobs.filter((job) => this.isAsked(job)).flatMap((job) => {
       const want = this.want(job);
       // A job that is still taken is sent again, because being counted in covers the jobs of the same answer.
-      return want && (want === "take" || want !== you.jobs[job.id]) ? [[job.id, want] as const] : [];
+      // So is one that the node would otherwise give back.
+      const repeated = want === "take" || this.givesBack(job);
+      return want && (repeated || want !== you.jobs[job.id]) ? [[job.id, want] as const] : [];
     });
     return {
       times: Object.fromEntries(this.times.map((time) => [time.id, this.availability(time) ?? "no"])),

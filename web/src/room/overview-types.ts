@@ -41,6 +41,8 @@ export interface Job {
   title: string;
   detail?: string;
   time?: Time;
+  /** It can be done without coming to the event. */
+  apart?: boolean;
   /** It is asked of all who come, and has no places. */
   everybody?: boolean;
   places: Place[];

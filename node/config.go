@@ -83,6 +83,7 @@ type Config struct {
 	Timing raftpath.Timing
 	// Patience is how long a live leader may stall, censor or fork the log before this
 	// node asks for a reset; 0: two election timeouts, and at least four seconds.
+	// It does not change how old a timestamp may be, because all voters must agree on that.
 	Patience time.Duration
 	// BFTTick is PBFT's unit of time; default 100 ms.
 	BFTTick time.Duration

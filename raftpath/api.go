@@ -174,10 +174,6 @@ type Config struct {
 	// Version is the build's, told to members that ask.
 	Version string
 
-	// Patience is the voters' shortest deadline, which also bounds the age of a timestamp that they
-	// sign; 0: two election timeouts, and at least four seconds.
-	Patience time.Duration
-
 	Timing Timing
 	Logger *slog.Logger // nil: slog.Default
 

@@ -188,7 +188,6 @@ func (p *Path) connectWatch() {
 		Cluster:     view,
 		Clock:       cfg.Clock,
 		Election:    cfg.Timing.Election,
-		Patience:    cfg.Patience,
 		TickIfOlder: view.tickIfOlder,
 	}
 }

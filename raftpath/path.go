@@ -9,7 +9,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/internal/sys/idle"
 	"github.com/deliberd/deliberd/internal/sys/loglimit"
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
@@ -216,9 +215,6 @@ func fill(cfg *Config) {
 		if *f.have == 0 {
 			*f.have = *f.standard
 		}
-	}
-	if cfg.Patience <= 0 {
-		cfg.Patience = views.PatienceFor(t.Election)
 	}
 	if t.Lease == 0 {
 		t.Lease = min(t.Heartbeat, d.Lease)

@@ -22,7 +22,7 @@ type versioned struct {
 func (v versioned) Version(machine.Tx) (uint64, error) { return v.version, nil }
 
 // newTimed is four voters, led by the first, whose clocks the test sets, in milliseconds.
-func newTimed(t *testing.T, version uint64, changes ...func(*Config)) (*driven, *[4]atomic.Int64) {
+func newTimed(t *testing.T, version uint64) (*driven, *[4]atomic.Int64) {
 	var clocks [4]atomic.Int64
 	i := 0
 	d := newFixed(t, 4, patient, func(cfg *Config) {
@@ -30,9 +30,6 @@ func newTimed(t *testing.T, version uint64, changes ...func(*Config)) (*driven, 
 		clock.Store(1e12)
 		cfg.Clock = func() machine.Stamp { return machine.Stamp(clock.Load()) }
 		cfg.Applier = versioned{cfg.Applier.(inspected), version}
-		for _, change := range changes {
-			change(cfg)
-		}
 		i++
 	})
 	return d, &clocks
@@ -58,18 +55,6 @@ func TestAnEntryIsStaleWhereItsTimestampIsTooOldFromVersion4On(t *testing.T) {
 				t.Errorf("stale up to %d and %d, want 0 and %d", timely, late, want)
 			}
 		})
-	}
-}
-
-func TestAConfiguredPatienceBoundsTheAgeOfATimestamp(t *testing.T) {
-	patience := 2*patient.Election + time.Hour
-	d, clocks := newTimed(t, 4, func(cfg *Config) { cfg.Patience = patience })
-	clocks[1].Add(patience.Milliseconds())
-	clocks[2].Add(2 * patience.Milliseconds())
-	head := d.order("one", d.nodes...)
-	timely, late := d.nodes[1].path.staleNow(), d.nodes[2].path.staleNow()
-	if timely != 0 || late != head.Size {
-		t.Errorf("stale up to %d and %d, want 0 and %d", timely, late, head.Size)
 	}
 }
 

@@ -121,7 +121,6 @@ func (n *Core) openPath() (err error) {
 		Clock:         n.cfg.now,
 		Ticker:        n.idle.Ticker,
 		RawStamps:     true,
-		Patience:      n.cfg.patience(),
 		Timing:        n.cfg.Timing,
 		Logger:        n.log,
 	})

@@ -8,6 +8,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/rules/views"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
@@ -65,7 +66,6 @@ type Timestamps struct {
 	Cluster     Cluster
 	Clock       func() machine.Stamp
 	Election    time.Duration
-	Patience    time.Duration       // T, the voters' shortest deadline
 	TickIfOlder func(time.Duration) // asks this node's own proposer, if it has one
 
 	mu    sync.Mutex
@@ -73,9 +73,15 @@ type Timestamps struct {
 	stale uint64       // the log's size after the last such entry
 }
 
+// slack is the default of T, even on a node with another patience. The leader and its voters must agree on which
+// timestamps are too old: otherwise one voter could get an honest leader blamed, or a patient one endorse backdating.
+func (t *Timestamps) slack() time.Duration {
+	return views.PatienceFor(t.Election)
+}
+
 // tooOld reports whether a timestamp was too old so long ago.
 func (t *Timestamps) tooOld(stamp machine.Stamp, ago time.Duration) bool {
-	return wire.Millis(t.Clock()-stamp)-ago > wire.Millis(guard.MaxAhead)+t.Patience
+	return wire.Millis(t.Clock()-stamp)-ago > wire.Millis(guard.MaxAhead)+t.slack()
 }
 
 // Judge returns what notes the stale ones among entries, once they are applied and before the
@@ -155,7 +161,7 @@ func (t *Timestamps) Serve(from string) error {
 // orderTick has this node propose an entry, if it leads and its last one is older than T. The
 // voters allow more, for their clocks may differ; and a Byzantine one causes no more entries.
 func (t *Timestamps) orderTick() {
-	t.TickIfOlder(t.Patience)
+	t.TickIfOlder(t.slack())
 }
 
 // Stale is the log's size after the last entry of a group whose timestamp was too old; 0 if there is none.

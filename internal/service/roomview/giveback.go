@@ -8,7 +8,7 @@ import (
 // A guest who changes their answer to No gives back their jobs at the event, on whichever surface they answer.
 // The room's page shows that before it sends anything, so testdata/giveback.json states the rule for both languages.
 
-// GivesBack reports whether new answers about times refuse a job, unless the same answer names that job.
+// GivesBack reports whether new answers about times give back a job, unless the same answer names that job.
 func (o *Overview) GivesBack(job Job, answers map[string]string) bool {
 	held, done := false, false
 	for _, p := range job.Places {

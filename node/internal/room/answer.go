@@ -122,14 +122,16 @@ func (j *job) wishOf(m *member) (want string) {
 }
 
 func (c *caller) answerJobs(ctx context.Context, in roomview.Answer) error {
-	shown, givenBack := c.overview(c.me, c.hosted.Peek(), c.now), map[string]string{}
+	shown, givenBack := c.overview(c.me, c.hosted.Peek(), c.now), map[string]bool{}
 	for _, j := range shown.Jobs {
-		if shown.GivesBack(j, in.Times) {
-			givenBack[j.ID] = wishRefuse
-		}
+		givenBack[j.ID] = shown.GivesBack(j, in.Times)
 	}
 	for _, j := range c.jobs {
-		want, places := cmp.Or(in.Jobs[j.id], givenBack[j.id]), j.places()
+		want, places := in.Jobs[j.id], j.places()
+		taken := slices.ContainsFunc(places, func(n *need) bool { return n.wantedBy(c.me.id) })
+		if want == "" && taken && givenBack[j.id] {
+			want = wishAny // which gives no job to somebody who is not coming
+		}
 		if want == wishTake {
 			places = c.placesFor(c.me, j)
 		}

@@ -53,8 +53,7 @@
 // through package raftlog on each voter, and only then delivers it to fsm.go. Package apply stages it in memory.
 // Once it is final, raftlog writes it to the store's file, and may then cut Raft's log behind it.
 //
-// To audit durability, read the packages apply, raftlog and align, and then run.go, fsm.go, group.go, offer.go and
-// damage.go. Package catchup adds only the installation of a snapshot, in its state.go.
+// docs/internals/audit.md lists the files on which durability rests, in the order in which to read them.
 //
 // # Locks
 //

@@ -12,7 +12,7 @@
 //     (reset.go, vote.go).
 //  4. The base of a [Start] is the highest certificate of q reports (statements.go).
 //  5. A statement is in the [Journal] on disk before it is sent (ready.go), and a key whose journal turns out to be
-//     incomplete signs nothing more (copies.go).
+//     incomplete signs nothing more (copies.go). Only [Machine.Dump] is exempt, because it describes a final state.
 //
 // Take an attested head and a later start. An honest voter has signed both the head and one of the reports. By 3 it
 // signed the head first, so by 1 its report names that certificate or a higher one. By 4, and by induction over the

@@ -6,7 +6,7 @@ import (
 	"github.com/deliberd/deliberd/attest"
 )
 
-// Nothing that the key signs leaves the machine before it is durable. Ready hands it out in a journal, and only
+// No vote of the key leaves the machine before it is durable. Ready hands it out in a journal, and only
 // Advance sends it.
 
 // Parcel is an encoded message and the peer who gets it.

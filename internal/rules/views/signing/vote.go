@@ -7,7 +7,7 @@ import (
 
 // The engine chooses the heads to sign within a view. The key signs them only while it has promised no later view.
 
-// HasKey reports whether this node may sign anything at all in the epoch.
+// HasKey reports whether this node may vote at all in the epoch.
 func (m *Machine) HasKey() bool {
 	return m.epoch.Sign != nil && !m.journal.Muted && !m.superseded && !m.closed && m.Promised() != Closed
 }

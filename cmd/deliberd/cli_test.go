@@ -15,6 +15,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 )
 
@@ -30,6 +31,9 @@ type shell struct {
 	reaches bool
 }
 
+// unanswered matches the error's code, as text or JSON, when time ran out while connecting or during a request.
+var unanswered = regexp.MustCompile(`[("](` + api.CodeUnreachable + "|" + api.CodeTimeout + `)[)"]`)
+
 func newShell(t *testing.T) *shell {
 	t.Helper()
 	s := &shell{t: t, dir: t.TempDir()}
@@ -41,7 +45,7 @@ func newShell(t *testing.T) *shell {
 func (s *shell) run(args ...string) (int, string, string) {
 	var out, errs bytes.Buffer
 	code := run(s.t.Context(), args, strings.NewReader(s.in), &out, &errs)
-	if i := slices.Index(args, "--timeout"); s.reaches && i >= 0 && strings.Contains(errs.String(), "cannot be reached") {
+	if i := slices.Index(args, "--timeout"); s.reaches && i >= 0 && unanswered.Match(errs.Bytes()) {
 		if d, err := time.ParseDuration(args[i+1]); err == nil && d < time.Minute {
 			return s.run(slices.Replace(slices.Clone(args), i+1, i+2, (2 * d).String())...)
 		}

@@ -6,7 +6,6 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
-	"io"
 	mathrand "math/rand/v2"
 	"net"
 	"net/http"
@@ -17,7 +16,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/sys/freeport"
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/jepsen/host"
 	"github.com/deliberd/deliberd/jepsen/network"
@@ -52,7 +51,7 @@ type Cluster struct {
 	HTTP       *http.Client // reaches each node's door from that node's own host
 
 	workspace *host.Workspace
-	ports     []io.Closer     // reservations
+	releases  []func()        // of the reserved ports
 	life      context.Context // ends with Close
 	end       context.CancelFunc
 	watching  sync.WaitGroup
@@ -184,25 +183,20 @@ func (c *Cluster) newHost() *Node {
 }
 
 // connect gives a node the address of a port of the switch. Its door is on loopback, at a port that no other node has.
-func (c *Cluster) connect(n *Node, as int) (err error) {
-	var ports [2]int
-	for i := range ports {
-		port, reservation, err := freeport.Reserve()
-		if err != nil {
-			return err
-		}
-		ports[i], c.ports = port, append(c.ports, reservation)
+func (c *Cluster) connect(n *Node, as int) error {
+	reserved, err := harness.Reserve(func(release func()) { c.releases = append(c.releases, release) })
+	if err != nil {
+		return err
 	}
-	address := "127.0.0.1"
+	n.URL, n.listen = reserved.URL, reserved.Listen
 	if c.Missing[Namespaces] == nil {
 		link, err := n.Host.Isolate(network.Address(as))
 		if err != nil {
 			return err
 		}
 		c.Switch.Attach(n.Port, link)
-		address = network.Address(as).String()
+		n.listen = fmt.Sprintf("/ip4/%s/tcp/%d", network.Address(as), reserved.PeerPort)
 	}
-	n.URL, n.listen = fmt.Sprint("http://127.0.0.1:", ports[0]), fmt.Sprintf("/ip4/%s/tcp/%d", address, ports[1])
 	n.door, err = client.New([]string{n.URL}, client.WithHTTP(c.HTTP), client.WithPatience(0))
 	return err
 }
@@ -249,9 +243,8 @@ func (c *Cluster) Close() error {
 		n.Host.Close()
 	}
 	c.Switch.Close()
-	err := c.workspace.Remove()
-	for _, reservation := range c.ports {
-		err = errors.Join(err, reservation.Close())
+	for _, release := range c.releases {
+		release()
 	}
-	return err
+	return c.workspace.Remove()
 }

@@ -2,8 +2,6 @@ package cluster
 
 import (
 	"fmt"
-	"io"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -15,6 +13,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/jepsen/history"
 	"github.com/deliberd/deliberd/jepsen/host"
 	"github.com/deliberd/deliberd/node"
@@ -60,9 +59,9 @@ type Node struct {
 }
 
 type process struct {
-	*os.Process
-	ended   chan struct{}
-	stopped bool // by the harness
+	*harness.Process
+	ended   chan struct{} // closed once the exit is recorded
+	stopped bool          // by the harness
 }
 
 // MarkFaulty notes for good that the node attacks, or that its data has been changed.
@@ -86,25 +85,20 @@ func (n *Node) Start() {
 	if n.process != nil || n.down > 0 || n.paused > 0 {
 		return
 	}
-	cmd, logged := n.command(), n.Logged()
-	log, err := os.OpenFile(n.logFile(), os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
-	if err == nil {
-		defer log.Close()
-		cmd.Stdout, cmd.Stderr = log, log
-		err = n.Host.Start(cmd)
-	}
+	cmd := n.command()
+	started, err := harness.Start(cmd, n.logFile(), n.Host.Start)
 	if err != nil {
 		n.recordExit(err.Error())
 		return
 	}
-	p := &process{Process: cmd.Process, ended: make(chan struct{})}
+	p := &process{Process: started, ended: make(chan struct{})}
 	n.process = p
 	go func() {
 		defer close(p.ended)
-		_ = cmd.Wait() // ProcessState says the same
+		_ = p.Wait() // ProcessState says the same
 		n.mu.Lock()
 		defer n.mu.Unlock()
-		if reason, panicked := lastWords(logged()); panicked || !p.stopped && n.stage.Load() == member {
+		if reason, panicked := lastWords(p.Printed()); panicked || !p.stopped && n.stage.Load() == member {
 			n.recordExit(fmt.Sprintf("%v: %.400s", cmd.ProcessState, reason))
 		}
 		n.process = nil
@@ -147,21 +141,7 @@ func (n *Node) recordExit(reason string) {
 func (n *Node) logFile() string { return filepath.Join(n.cluster.LogDir, n.Name+".log") }
 
 // Logged returns a function that reads what the node has printed from now on.
-func (n *Node) Logged() func() string {
-	var from int64
-	if info, err := os.Stat(n.logFile()); err == nil {
-		from = info.Size()
-	}
-	return func() string {
-		f, err := os.Open(n.logFile())
-		if err != nil {
-			return ""
-		}
-		defer f.Close()
-		text, _ := io.ReadAll(io.NewSectionReader(f, from, 1<<40)) // as much as there is
-		return string(text)
-	}
-}
+func (n *Node) Logged() func() string { return harness.Follow(n.logFile()) }
 
 // PID is that of the node's process; 0 while it is down.
 func (n *Node) PID() int {
@@ -170,7 +150,7 @@ func (n *Node) PID() int {
 	if n.process == nil {
 		return 0
 	}
-	return n.process.Pid
+	return n.process.PID()
 }
 
 // Kill ends the process at once, and keeps the node down until the result is called.
@@ -223,7 +203,7 @@ func (n *Node) release(count *int) {
 
 func (n *Node) signal(s unix.Signal) {
 	if n.process != nil {
-		_ = unix.Kill(-n.process.Pid, s) // its whole group, which may just have ended
+		_ = unix.Kill(-n.process.PID(), s) // its whole group, which may just have ended
 	}
 }
 

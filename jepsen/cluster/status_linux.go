@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/jepsen/history"
 )
 
@@ -115,11 +116,7 @@ func (c *Cluster) awaitLevel(ctx context.Context, leaves uint64, onlyCorrect boo
 
 // Await calls try until it succeeds, or returns its last error when ctx ends.
 func Await(ctx context.Context, try func() error) error {
-	for {
-		if err := try(); err == nil || !Sleep(ctx, 50*time.Millisecond) {
-			return err
-		}
-	}
+	return harness.Await(ctx, 50*time.Millisecond, try)
 }
 
 // Sleep reports false if ctx has ended before the time is up.

@@ -17,7 +17,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/service/migrate"
-	"github.com/deliberd/deliberd/internal/sys/freeport"
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
@@ -41,12 +41,9 @@ type lab struct {
 }
 
 type member struct {
-	dir, listen, http string
-	old               *exec.Cmd
-	now               *node.Node
+	*harness.Node // its processes run the old program
+	now           *node.Node
 }
-
-func (m *member) data() string { return filepath.Join(m.dir, "data") }
 
 func TestTheProceduresWithTheFirstReleasesProgram(t *testing.T) {
 	testmode.LongOnly(t)
@@ -82,10 +79,10 @@ func (l *lab) levelAndRollBack() {
 	l.stop(l.nodes...)
 	var before []map[string]string
 	for _, m := range l.nodes {
-		before = append(before, migrate.Contents(l.t, m.data()))
+		before = append(before, migrate.Contents(l.t, m.Data()))
 	}
 	for i, err := range l.runNew(l.nodes...) {
-		migrate.WantRefusal(l.t, err, migrate.CodeUnequal, l.nodes[i].data(), before[i])
+		migrate.WantRefusal(l.t, err, migrate.CodeUnequal, l.nodes[i].Data(), before[i])
 	}
 
 	for attempt := range 2 {
@@ -101,8 +98,8 @@ func (l *lab) levelAndRollBack() {
 		}
 		l.stop(l.nodes...)
 		for _, m := range l.nodes {
-			l.shell(m.data(), l.rollback())
-			l.shell(m.data(), l.rollback()) // as on a node that has not migrated
+			l.shell(m.Data(), l.rollback())
+			l.shell(m.Data(), l.rollback()) // as on a node that has not migrated
 		}
 	}
 	l.runOld(l.nodes...)
@@ -145,11 +142,11 @@ func (l *lab) migrateWithoutFounder() {
 	l.must(err)
 	var log strings.Builder
 	warnings := slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn}))
-	l.must(node.Join(l.Ctx, node.Config{Dir: joiner.data(), Announce: []string{joiner.listen}, Logger: warnings}, invitation))
+	l.must(node.Join(l.Ctx, node.Config{Dir: joiner.Data(), Announce: []string{joiner.Listen}, Logger: warnings}, invitation))
 	if !strings.Contains(log.String(), "copy "+migrate.FirstVotersFile) {
 		l.t.Errorf("joining warns %q, want the advice to copy %s", &log, migrate.FirstVotersFile)
 	}
-	l.shell(l.dir, "cp "+filepath.Join(l.nodes[0].data(), migrate.FirstVotersFile)+" "+joiner.data())
+	l.shell(l.dir, "cp "+filepath.Join(l.nodes[0].Data(), migrate.FirstVotersFile)+" "+joiner.Data())
 	l.must(l.runNew(joiner)...)
 	l.Await(func() error { return l.want(joiner, "6", "attested", "epoch") })
 	l.proveSomethingNew(1)
@@ -157,7 +154,7 @@ func (l *lab) migrateWithoutFounder() {
 
 func (l *lab) migrateUnused() {
 	m := l.add()
-	l.cli("init", m.dir)
+	l.cli("init", m.Home)
 	l.must(l.runNew(m)...)
 	_, err := l.trust().Check(l.proveSomethingNew(0))
 	l.must(err)
@@ -188,28 +185,15 @@ func (l *lab) shell(dir, command string) {
 // cli runs a command of the old program against the first node, and returns its output.
 func (l *lab) cli(args ...string) string {
 	l.t.Helper()
-	cmd := exec.CommandContext(l.Ctx, l.program, append(args, "--keys", l.Keys, "--timeout", "2m")...)
+	cmd := harness.Command(l.Ctx, l.dir, l.program, append(args, "--keys", l.Keys, "--timeout", "2m")...)
 	if len(l.nodes) > 0 {
-		cmd.Args = append(cmd.Args, "--node", "http://"+l.nodes[0].http)
+		cmd.Args = append(cmd.Args, "--node", l.nodes[0].URL)
 	}
-	var stderr strings.Builder
-	cmd.Dir, cmd.Stderr = l.dir, &stderr
-	out, err := cmd.Output()
-	if err != nil {
-		l.t.Fatalf("deliberd %s: %v\n%s", args, err, &stderr)
-	}
-	return strings.TrimSpace(string(out))
+	return harness.MustOutput(l.t, cmd)
 }
 
 func (l *lab) add() *member {
-	var ports [2]int
-	for i := range ports {
-		port, reservation, err := freeport.Reserve()
-		l.must(err)
-		l.t.Cleanup(func() { reservation.Close() })
-		ports[i] = port
-	}
-	m := &member{dir: filepath.Join(l.dir, fmt.Sprint(ports[0])), listen: fmt.Sprint("/ip4/127.0.0.1/tcp/", ports[0]), http: fmt.Sprint("127.0.0.1:", ports[1])}
+	m := &member{Node: harness.NewNode(l.t, filepath.Join(l.t.TempDir(), "node"))}
 	l.nodes = append(l.nodes, m)
 	return m
 }
@@ -217,11 +201,11 @@ func (l *lab) add() *member {
 // found starts one node of the old program and invites others.
 func (l *lab) found(roles ...string) {
 	founder := l.add()
-	l.cli("init", founder.dir, "--listen", founder.listen, "--http", founder.http)
+	l.cli(founder.SetupArgs("init")...)
 	l.runOld(founder)
 	for _, role := range roles {
 		m := l.add()
-		l.cli("join", l.cli("invite", "--role", role, "--as", "operator"), m.dir, "--listen", m.listen, "--http", m.http)
+		l.cli(m.SetupArgs("join", l.cli("invite", "--role", role, "--as", "operator"))...)
 		l.runOld(m)
 		l.Await(func() error {
 			return l.want(m, map[string]string{"voter": "follower", "observer": "observer"}[role], "role")
@@ -232,8 +216,7 @@ func (l *lab) found(roles ...string) {
 
 func (l *lab) runOld(nodes ...*member) {
 	for _, m := range nodes {
-		m.old = exec.CommandContext(l.Ctx, l.program, "run", "--config", filepath.Join(m.dir, "deliberd.yaml"))
-		l.must(m.old.Start())
+		m.Start(harness.Command(l.Ctx, l.dir, l.program, "run", "--config", m.Config()))
 	}
 	for _, m := range nodes {
 		l.Await(func() error { return l.want(m, "true", "ready") })
@@ -245,7 +228,7 @@ func (l *lab) runNew(nodes ...*member) []error {
 	var wg sync.WaitGroup
 	for i, m := range nodes {
 		wg.Go(func() {
-			m.now, errs[i] = node.Start(l.Ctx, node.Config{Dir: m.data(), Listen: []string{m.listen}, HTTP: m.http, Logger: slog.New(slog.DiscardHandler)})
+			m.now, errs[i] = node.Start(l.Ctx, node.Config{Dir: m.Data(), Listen: []string{m.Listen}, HTTP: m.HTTP, Logger: slog.New(slog.DiscardHandler)})
 		})
 	}
 	wg.Wait()
@@ -254,18 +237,18 @@ func (l *lab) runNew(nodes ...*member) []error {
 
 func (l *lab) stop(nodes ...*member) {
 	for _, m := range nodes {
-		if m.old != nil {
-			_, _ = m.old.Process.Signal(syscall.SIGTERM), m.old.Wait() // a removed node has exited by itself
+		if m.Process != nil {
+			_ = m.Stop(syscall.SIGTERM) // it may have ended, as a removed node does
 		}
 		if m.now != nil {
 			l.must(m.now.Close())
 		}
-		m.old, m.now = nil, nil
+		m.now = nil
 	}
 }
 
 func (l *lab) status(m *member) []byte {
-	out, _ := exec.CommandContext(l.Ctx, l.program, "status", "--json", "--timeout", "1s", "--node", "http://"+m.http).Output()
+	out, _ := harness.Command(l.Ctx, l.dir, l.program, "status", "--json", "--timeout", "1s", "--node", m.URL).Output()
 	if m.now != nil { // the old program drops the fields that it does not know
 		status, _ := m.now.Status(l.Ctx)
 		out = canon.MustMarshal(status)
@@ -294,7 +277,7 @@ func (l *lab) level(nodes ...*member) {
 }
 
 func (l *lab) trust() *proof.Trust {
-	g, err := node.LoadGenesis(l.nodes[0].data())
+	g, err := node.LoadGenesis(l.nodes[0].Data())
 	l.must(err)
 	trust, err := proof.NewTrust(g)
 	l.must(err)

@@ -27,10 +27,10 @@ func TestTheProceduresWithTheSecondReleasesProgram(t *testing.T) {
 
 // at is a session with one node.
 func (l *lab) at(m *member) *session.Session {
-	g, err := node.LoadGenesis(m.data())
+	g, err := node.LoadGenesis(m.Data())
 	l.must(err)
 	s := *l.Session
-	return &session.Session{Ctx: s.Ctx, Keys: s.Keys, Now: s.Now, Fatalf: s.Fatalf, Cluster: g.Hash(), URLs: []string{"http://" + m.http}}
+	return &session.Session{Ctx: s.Ctx, Keys: s.Keys, Now: s.Now, Fatalf: s.Fatalf, Cluster: g.Hash(), URLs: []string{m.URL}}
 }
 
 // load opens Agora rounds until the result is called, which returns those that were acknowledged.
@@ -66,7 +66,7 @@ func (l *lab) load(m *member, name string) (acknowledged func() int, end func() 
 
 func (l *lab) kill(nodes ...*member) {
 	for _, m := range nodes {
-		l.must(m.old.Process.Kill())
+		l.must(m.Signal(os.Kill))
 	}
 	l.stop(nodes...)
 }
@@ -110,7 +110,7 @@ func (l *lab) migrateAcrossEpochs() {
 	l.found("voter", "voter", "voter")
 	ids := l.killUnderLoad("early", l.nodes[3])
 	fifth := l.add()
-	l.cli("join", l.cli("invite", "--role", "voter", "--as", "operator"), fifth.dir, "--listen", fifth.listen, "--http", fifth.http)
+	l.cli(fifth.SetupArgs("join", l.cli("invite", "--role", "voter", "--as", "operator"))...)
 	l.runOld(fifth)
 	l.Await(func() error { return l.want(fifth, "5", "attested", "epoch") })
 	ids = append(ids, l.killUnderLoad("late", l.nodes[0], l.nodes[1], l.nodes[2], fifth)...)

@@ -1,21 +1,21 @@
 package networks
 
 import (
-	"bytes"
+	"context"
 	"encoding/json"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
-	"sync"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 )
 
 var program = flag.String("program", "deliberd", "the program to test")
@@ -26,8 +26,8 @@ const patience = 2 * time.Minute
 // organization is an operator with one voter. Its commands run at its own site, and reach only its own node.
 type organization struct {
 	*site
-	name, dir, id string
-	kill          func()
+	node     *harness.Node // listens at the default addresses, since the site is its own
+	name, id string
 }
 
 type cluster struct {
@@ -45,8 +45,8 @@ func found(t *testing.T, behindNAT ...bool) *cluster {
 		o := c.addOrganization(hidden)
 		c.must(o, "agent", "new", o.name)
 		founder := c.must(o, "genesis", "founder", "--as", o.name, "--announce", "/ip4/"+o.public+"/tcp/7701")
-		c.check(os.WriteFile(o.dir+".founder", []byte(founder), 0o600))
-		genesis = append(genesis, o.dir+".founder")
+		c.check(os.WriteFile(o.node.Home+".founder", []byte(founder), 0o600))
+		genesis = append(genesis, o.node.Home+".founder")
 	}
 	c.must(c.members[0], genesis...)
 	for _, o := range c.members {
@@ -69,38 +69,30 @@ func (c *cluster) check(err error) {
 
 func (c *cluster) addOrganization(behindNAT bool) *organization {
 	name := fmt.Sprint("org", len(c.members))
-	o := &organization{site: c.addSite(len(c.members), behindNAT), name: name, dir: filepath.Join(c.dir, name)}
-	c.check(os.Mkdir(o.dir, 0o700))
+	o := &organization{site: c.addSite(len(c.members), behindNAT), name: name, node: harness.NewNode(c, filepath.Join(c.dir, name))}
+	c.check(os.Mkdir(o.node.Home, 0o700))
 	c.members = append(c.members, o)
 	c.Cleanup(func() {
 		if c.Failed() {
-			c.Logf("the log of %s (%s):\n%s", o.name, o.id, o.log())
+			c.Logf("%s is the node %s", name, o.id)
 		}
 	})
 	return o
 }
 
-func (o *organization) log() string {
-	text, _ := os.ReadFile(o.dir + ".log") // empty before the first start
-	return string(text)
-}
-
 func (o *organization) command(args ...string) *exec.Cmd {
 	cmd := exec.Command("ip", append([]string{"netns", "exec", o.host, *program}, args...)...)
-	cmd.Dir = o.dir
-	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + o.dir, "DELIBERD_SNAPSHOT_ENTRIES=16"}
+	cmd.Dir = o.node.Home
+	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + o.node.Home, "DELIBERD_SNAPSHOT_ENTRIES=16"}
 	return cmd
 }
 
 func (o *organization) try(args ...string) (string, error) {
-	var stderr bytes.Buffer
-	cmd := o.command(args...)
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
+	out, err := harness.Output(o.command(args...))
 	if err != nil {
-		err = fmt.Errorf("%s: deliberd %s: %w: %s", o.name, strings.Join(args, " "), err, &stderr)
+		err = fmt.Errorf("%s: %w", o.name, err)
 	}
-	return strings.TrimSpace(string(out)), err
+	return out, err
 }
 
 func (c *cluster) must(o *organization, args ...string) string {
@@ -111,32 +103,26 @@ func (c *cluster) must(o *organization, args ...string) string {
 }
 
 func (c *cluster) start(o *organization) {
-	log, err := os.OpenFile(o.dir+".log", os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o600)
-	c.check(err)
-	defer log.Close()
 	cmd := o.command("run")
-	cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = log, log, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	c.check(cmd.Start())
-	o.kill = sync.OnceFunc(func() {
-		_ = cmd.Process.Kill()
-		_ = cmd.Wait()
-	})
-	c.Cleanup(o.kill)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
+	o.node.Start(cmd)
 }
 
 // await waits until "status --json" at an organization's node satisfies a condition.
 func (c *cluster) await(o *organization, what string, ok func(api.Status) bool) api.Status {
 	c.Helper()
-	for began := time.Now(); ; time.Sleep(300 * time.Millisecond) {
-		var status api.Status
+	ctx, cancel := context.WithTimeout(c.Context(), patience)
+	defer cancel()
+	var status api.Status
+	c.check(harness.Await(ctx, 300*time.Millisecond, func() error {
+		status = api.Status{}
 		out, err := o.try("status", "--json")
 		if json.Unmarshal([]byte(out), &status) == nil && ok(status) {
-			return status
+			return nil
 		}
-		if time.Since(began) > patience {
-			c.Fatalf("%s never showed %s: %v\n%s", o.name, what, err, out)
-		}
-	}
+		return errors.Join(fmt.Errorf("%s never showed %s: %s", o.name, what, out), err)
+	}))
+	return status
 }
 
 func (c *cluster) awaitReady() {

@@ -38,7 +38,7 @@ func TestTheVoterThatMayFailCanBeTheRelay(t *testing.T) {
 	c.cut(a, b)
 	relay := c.awaitHealth(1, a, b)
 	i := slices.IndexFunc(c.members, func(o *organization) bool { return o.id == relay })
-	c.members[i].kill()
+	c.members[i].node.Kill()
 	c.members = slices.Delete(c.members, i, i+1)
 	c.everybodyWrites("the relay has crashed")
 	c.awaitHealth(0, a, b)
@@ -75,14 +75,14 @@ func TestTwoFoundersAreBehindNAT(t *testing.T) {
 		}
 
 		other := hidden[1-i]
-		other.kill()
+		other.node.Kill()
 		for range 64 { // more than the log keeps
 			c.write(leader)
 		}
 		c.start(other)
 		c.awaitReady()
 		c.everybodyWrites(other.name + " has restarted")
-		if !strings.Contains(other.log(), "snapshot is installed") {
+		if !strings.Contains(other.node.Logged(), "snapshot is installed") {
 			t.Errorf("%s has fetched no snapshot", other.name)
 		}
 	}
@@ -109,7 +109,7 @@ func TestAVoterJoinsFromBehindNATWhileAnotherLeadsFromThere(t *testing.T) {
 	c.awaitReady()
 	c.everybodyWrites("the fourth voter has joined")
 	c.awaitHealth(1, leader, newcomer)
-	if !strings.Contains(newcomer.log(), "snapshot is installed") {
+	if !strings.Contains(newcomer.node.Logged(), "snapshot is installed") {
 		t.Error("the new voter has fetched no snapshot")
 	}
 	c.await(leader, "the new voter's address, and no loopback address", func(api.Status) bool {

@@ -4,8 +4,9 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 )
 
 // ProgramsVariable names the directory that keeps the programs of releases, each named after its commit.
@@ -64,7 +65,7 @@ func buildCommit(t testing.TB, commit, path string) {
 		}
 		report("the test needs a clone whose history has the commit %s: %v\n%s", commit, err, out)
 	}
-	run(t, exec.Command("tar", "-x", "-f", archive, "-C", source))
+	harness.MustOutput(t, exec.Command("tar", "-x", "-f", archive, "-C", source))
 	compile(t, source, path)
 }
 
@@ -79,22 +80,10 @@ func CurrentProgram(t testing.TB) string {
 // compile adds no compiler flag to those in GOFLAGS, so that it takes unchanged packages from the build cache.
 func compile(t testing.TB, source, path string) {
 	t.Helper()
-	run(t, exec.Command("go", "build", "-C", source, "-buildvcs=false", "-ldflags=-s -w", "-o", path, "./cmd/deliberd"))
+	harness.MustOutput(t, exec.Command("go", "build", "-C", source, "-buildvcs=false", "-ldflags=-s -w", "-o", path, "./cmd/deliberd"))
 }
 
 func moduleRoot(t testing.TB) string {
 	t.Helper()
-	return filepath.Dir(run(t, exec.Command("go", "env", "GOMOD")))
-}
-
-// run returns the output of a command that must succeed.
-func run(t testing.TB, cmd *exec.Cmd) string {
-	t.Helper()
-	var stderr strings.Builder
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("%s: %v\n%s%s", cmd, err, out, &stderr)
-	}
-	return strings.TrimSpace(string(out))
+	return filepath.Dir(harness.MustOutput(t, exec.Command("go", "env", "GOMOD")))
 }

@@ -77,7 +77,7 @@ func (r release) writeLog(ctx context.Context, dir, name string, script func(*cl
 func (c *cluster) finish(before ...[]byte) recorded {
 	head := c.agree(c.nodes...).Head
 	c.stop()
-	return recorded{append(before, readEntries(c.path(c.nodes[0].Dir), uint64(len(before))+1)...), head}
+	return recorded{append(before, readEntries(c.path(c.nodes[0].Data()), uint64(len(before))+1)...), head}
 }
 
 // refuse submits an action that must be refused with a code. The log keeps the refusal.
@@ -90,10 +90,10 @@ func (c *cluster) refuse(code, who, kind string, body object) {
 // identify writes an identity file with a node's own key, and returns its name. The script
 // uses it for actions that a node sends only with a language model, or in a later build.
 func (c *cluster) identify(p *process) string {
-	keys := must(os.ReadFile(c.path(p.Dir, "node.key.json")))
+	keys := must(os.ReadFile(c.path(p.Data(), "node.key.json")))
 	key := must(sign.ParseKey([]byte(session.Field(keys, "identity"))))
-	check(client.IdentityOf(c.Cluster, p.ID, key).Create(c.path("keys", p.home+".json")))
-	return p.home
+	check(client.IdentityOf(c.Cluster, p.record.ID, key).Create(c.path("keys", p.Home+".json")))
+	return p.Home
 }
 
 // publicKey returns the x of a new key whose private half is not needed.

@@ -15,7 +15,7 @@ func (c *cluster) recordClock() recorded {
 	c.found()
 	c.register()
 	shift := func(seconds string) {
-		run(exec.CommandContext(c.Ctx, tool, fmt.Sprint(c.nodes[0].cmd.Process.Pid), seconds))
+		run(exec.CommandContext(c.Ctx, tool, fmt.Sprint(c.nodes[0].PID()), seconds))
 	}
 
 	shift("120")

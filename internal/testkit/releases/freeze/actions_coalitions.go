@@ -18,7 +18,7 @@ import (
 // recordCoalitions has two nodes, because a redaction needs a second voter's Steward.
 func (c *cluster) recordCoalitions() recorded {
 	steward := httptest.NewServer(http.HandlerFunc(redactSpeech))
-	c.cleanups = append(c.cleanups, steward.Close)
+	c.Cleanup(steward.Close)
 	c.env = []string{"DELIBERD_STEWARD_URL=" + steward.URL}
 	c.foundWithTwoOperators()
 	node := c.identify(c.nodes[0])

@@ -81,7 +81,7 @@ func (c *cluster) abortRun() {
 
 func (c *cluster) manageWebhooks() {
 	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
-	c.cleanups = append(c.cleanups, receiver.Close)
+	c.Cleanup(receiver.Close)
 	hook := c.Do("ada", "webhook.add_slack", object{"url": receiver.URL, "console": c.URLs[0], "types": []string{"agora.*"}}).ActionID
 	c.Do("ada", "webhook.test", object{"webhook": hook})
 	c.Do("ada", "webhook.resume", object{"webhook": hook})

@@ -23,7 +23,7 @@ func (c *cluster) recordErasure() recorded {
 	c.evaluate(round)
 
 	p := c.nodes[0]
-	obstacle := c.path(p.Dir, "dumps", "obstacle")
+	obstacle := c.path(p.Data(), "dumps", "obstacle")
 	mkdir(obstacle, "content")
 	c.Do("operator", "membership.retain", object{"after_ms": 90 * 24 * 3600 * 1000})
 	c.Do("operator", "membership.erase", object{"kind": "principal", "id": erasedPrincipal})

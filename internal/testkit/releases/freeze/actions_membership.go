@@ -28,7 +28,7 @@ func (c *cluster) recordMembership() recorded {
 // renewKeys begins an epoch with the same voters, once the first has announced its next attestation key.
 func (c *cluster) renewKeys() {
 	c.Await(func() error {
-		_, err := c.Try(c.Ctx, "operator", "membership.renew", object{"node": c.nodes[0].ID})
+		_, err := c.Try(c.Ctx, "operator", "membership.renew", object{"node": c.nodes[0].record.ID})
 		return err
 	})
 	c.approve()
@@ -68,7 +68,7 @@ func (c *cluster) useFormerKinds() {
 	c.configure(p, "join", c.invite("observer", "operator"))
 	c.start(p)
 	c.agree(p)
-	c.Do("operator", "cluster.remove", object{"node": p.ID})
+	c.Do("operator", "cluster.remove", object{"node": p.record.ID})
 	approve()
 	kill(p)
 }
@@ -78,10 +78,10 @@ func (c *cluster) useFormerKinds() {
 func (c *cluster) proposeUpgrade(stopped *process) {
 	version := must(strconv.Atoi(session.Field(c.Read("operator", "membership.members", object{}), "fsm_version"))) + 1
 	next := object{"version": version}
-	c.Do(c.identify(stopped), "membership.announce", object{"addrs": []string{stopped.listen()}, "speaks": version})
+	c.Do(c.identify(stopped), "membership.announce", object{"addrs": []string{stopped.Listen}, "speaks": version})
 	c.Do("operator", "membership.upgrade", next)
 	c.refuse("not_authorized", "second", "membership.withdraw", next)
-	c.Do("operator", "membership.upgrade", object{"version": version, "without": []string{c.nodes[2].ID}})
+	c.Do("operator", "membership.upgrade", object{"version": version, "without": []string{c.nodes[2].record.ID}})
 	c.approve() // the upgrade still waits for the founders' builds
 	c.Do("second", "membership.withdraw", next)
 }
@@ -91,17 +91,17 @@ func (c *cluster) recoverFounders() {
 	c.nodes = c.nodes[:2]
 	var reports []string
 	for _, p := range c.nodes {
-		report := p.home + ".report"
+		report := p.Home + ".report"
 		c.Await(func() error { // a node refuses until it has noticed the loss
-			out, err := c.command("recover", "close", report, "--config", p.home+"/deliberd.yaml").CombinedOutput()
+			out, err := c.command("recover", "close", report, "--config", p.Config()).CombinedOutput()
 			if err != nil {
-				return fmt.Errorf("closing %s: %w: %s", p.home, err, out)
+				return fmt.Errorf("closing %s: %w: %s", p.Home, err, out)
 			}
 			return nil
 		})
 		reports = append(reports, report)
 	}
-	survivors := "http://" + c.nodes[1].HTTP // cli adds the first node
+	survivors := c.nodes[1].URL // cli adds the first node
 	c.cli("recover", "make", reports[0], reports[1], "--as", "operator", "--node", survivors)
 	c.cli("recover", "sign", "recovery.json", "--as", "second")
 	c.cli("recover", "apply", "recovery.json", "--as", "operator", "--node", survivors)

@@ -30,7 +30,7 @@ func (c *cluster) recordUpgrade() recorded {
 		return nil
 	})
 	c.agree(c.nodes...)
-	c.cli("operator", "confirm", "--data", p.Dir, "--as", "second")
+	c.cli("operator", "confirm", "--data", p.Data(), "--as", "second")
 
 	key := publicKey()
 	c.Do("second", "membership.invite", object{"key": key, "role": "observer", "expires_in_ms": 3_600_000})

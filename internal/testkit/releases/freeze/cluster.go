@@ -1,18 +1,14 @@
 package main
 
 import (
-	"bytes"
-	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/sys/freeport"
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 )
@@ -29,12 +25,17 @@ type cluster struct {
 	cleanups  []func()
 }
 
-// process is one node.
+// process is one node, whose home is relative to the cluster's directory.
 type process struct {
-	releases.Node
-	home string // holds deliberd.yaml; relative to the cluster's directory
-	cmd  *exec.Cmd
+	*harness.Node
+	record releases.Node
 }
+
+// Fatal ends the script.
+func (c *cluster) Fatal(args ...any) { fatalf("%s", fmt.Sprint(args...)) }
+
+// Cleanup adds a function for close to call.
+func (c *cluster) Cleanup(f func()) { c.cleanups = append(c.cleanups, f) }
 
 func (c *cluster) close() {
 	for _, cleanup := range slices.Backward(c.cleanups) {
@@ -48,11 +49,9 @@ func (c *cluster) path(parts ...string) string {
 
 // command prepares a command of the release, without the caller's settings.
 func (c *cluster) command(args ...string) *exec.Cmd {
-	cmd := exec.CommandContext(c.Ctx, c.binary, args...)
-	cmd.Dir = c.dir
-	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "DELIBERD_") })
+	cmd := harness.Command(c.Ctx, c.dir, c.binary, args...)
 	cmd.Env = append(cmd.Env, "XDG_DATA_HOME="+c.path("share"), "PATH="+c.tools+string(os.PathListSeparator)+os.Getenv("PATH"))
-	cmd.Env = append(cmd.Env, "HOME="+c.dir, "CLAUDE_CONFIG_DIR=", "CLAUDE_PROJECT_DIR=", "CODEX_HOME=", "GEMINI_CLI_HOME=")
+	cmd.Env = append(cmd.Env, "CLAUDE_CONFIG_DIR=", "CLAUDE_PROJECT_DIR=", "CODEX_HOME=", "GEMINI_CLI_HOME=")
 	return cmd
 }
 
@@ -78,34 +77,26 @@ func (c *cluster) field(path []any, args ...string) string {
 
 // newProcess reserves the ports of a node.
 func (c *cluster) newProcess(home string) *process {
-	port := func() int {
-		port, reservation, err := freeport.Reserve()
-		check(err)
-		c.cleanups = append(c.cleanups, func() { reservation.Close() })
-		return port
-	}
-	return &process{home: home, Node: releases.Node{Dir: home + "/data", Port: port(), HTTP: fmt.Sprintf("127.0.0.1:%d", port())}}
+	n := harness.NewNode(c, home)
+	return &process{Node: n, record: releases.Node{Dir: n.Data(), Port: n.PeerPort, HTTP: n.HTTP}}
 }
-
-func (p *process) listen() string { return fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", p.Port) }
 
 // configure runs init or join for a node.
 func (c *cluster) configure(p *process, args ...string) {
-	run(c.command(append(args, p.home, "--listen", p.listen(), "--http", p.HTTP)...))
+	run(c.command(p.SetupArgs(args...)...))
 }
 
 func (c *cluster) start(p *process) {
-	p.cmd = c.command("run", "--config", filepath.Join(p.home, "deliberd.yaml"), "--log-level", "error")
-	p.cmd.Stderr = os.Stderr
+	cmd := c.command("run", "--config", p.Config(), "--log-level", "error")
+	cmd.Stderr = os.Stderr
 	if !c.first {
-		p.cmd.Env = append(p.cmd.Env, "DELIBERD_WEBHOOK_NETWORKS=127.0.0.1/32", "DELIBERD_PUBLIC_URL=http://"+c.nodes[0].HTTP)
+		cmd.Env = append(cmd.Env, "DELIBERD_WEBHOOK_NETWORKS=127.0.0.1/32", "DELIBERD_PUBLIC_URL=http://"+c.nodes[0].HTTP)
 	}
 	if c.recent {
-		p.cmd.Env = append(p.cmd.Env, "DELIBERD_COALITION_START=local")
+		cmd.Env = append(cmd.Env, "DELIBERD_COALITION_START=local")
 	}
-	p.cmd.Env = append(p.cmd.Env, c.env...)
-	check(p.cmd.Start())
-	c.cleanups = append(c.cleanups, func() { kill(p) })
+	cmd.Env = append(cmd.Env, c.env...)
+	p.Start(cmd)
 }
 
 // status is the part of a node's status that all releases have.
@@ -121,21 +112,15 @@ type status struct {
 
 // status asks a node, and notes its id and applied index.
 func (c *cluster) status(p *process) (status, error) {
-	call := must(json.Marshal(object{"jsonrpc": "2.0", "id": 1, "method": c.method("node.status"), "params": object{}}))
-	request := must(http.NewRequestWithContext(c.Ctx, http.MethodPost, "http://"+p.HTTP+"/rpc", bytes.NewReader(call)))
-	request.Header.Set("Content-Type", "application/json")
-	response, err := http.DefaultClient.Do(request)
-	if err != nil {
+	var s status
+	if err := p.Call(c.Ctx, c.method("node.status"), &s); err != nil {
 		return status{}, err
 	}
-	defer response.Body.Close()
-	text, err := io.ReadAll(response.Body)
-	var answer struct{ Result status }
-	if err != nil || json.Unmarshal(text, &answer) != nil || !answer.Result.Ready {
-		return status{}, fmt.Errorf("%s is not ready: %s (%v)", p.home, text, err)
+	if !s.Ready {
+		return status{}, fmt.Errorf("%s is not ready: %+v", p.Home, s)
 	}
-	p.ID, p.Applied = answer.Result.NodeID, answer.Result.Applied
-	return answer.Result, nil
+	p.record.ID, p.record.Applied = s.NodeID, s.Applied
+	return s, nil
 }
 
 // agree waits until the nodes are ready, know all voters and have applied the same entries.
@@ -150,7 +135,7 @@ func (c *cluster) agree(nodes ...*process) (first status) {
 				first = s
 			}
 			if len(s.Voters) != len(c.nodes) || s.Head != first.Head || s.Applied != first.Applied {
-				return fmt.Errorf("%s has %+v, %s has %+v", p.home, s, nodes[0].home, first)
+				return fmt.Errorf("%s has %+v, %s has %+v", p.Home, s, nodes[0].Home, first)
 			}
 		}
 		return nil
@@ -159,4 +144,4 @@ func (c *cluster) agree(nodes ...*process) (first status) {
 }
 
 // adminToken is the file with the first node's admin token.
-func (c *cluster) adminToken() string { return filepath.Join(c.nodes[0].Dir, "admin.token") }
+func (c *cluster) adminToken() string { return filepath.Join(c.nodes[0].Data(), "admin.token") }

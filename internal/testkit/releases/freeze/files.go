@@ -68,10 +68,10 @@ func (c *cluster) writeBackup() {
 func (c *cluster) writeRaftLog() {
 	var entries [][]byte
 	if c.recent {
-		entries = readEntries(c.path(c.nodes[0].Dir), 1)
+		entries = readEntries(c.path(c.nodes[0].Data()), 1)
 	} else {
 		for _, p := range slices.Backward(c.nodes) {
-			entries, p.Stored = readRaftLog(c.path(p.Dir, "raft-0", "raft.db"))
+			entries, p.record.Stored = readRaftLog(c.path(p.Data(), "raft-0", "raft.db"))
 		}
 	}
 	check(os.WriteFile(c.path(releases.RaftLogFile), c.recording(entries), 0o600))
@@ -79,7 +79,7 @@ func (c *cluster) writeRaftLog() {
 
 // recording has the framing of standard.EncodeRecording, around the genesis as the release wrote it.
 func (c *cluster) recording(entries [][]byte) (recording []byte) {
-	for _, part := range append([][]byte{must(os.ReadFile(c.path(c.nodes[0].Dir, "genesis.json")))}, entries...) {
+	for _, part := range append([][]byte{must(os.ReadFile(c.path(c.nodes[0].Data(), "genesis.json")))}, entries...) {
 		recording = append(binary.AppendUvarint(recording, uint64(len(part))), part...)
 	}
 	return recording
@@ -89,7 +89,7 @@ func (c *cluster) recording(entries [][]byte) (recording []byte) {
 func (c *cluster) writeRecord() {
 	c.record.Cluster, c.record.FrozenMS, c.record.Actions = c.Cluster, time.Now().UnixMilli(), c.Acknowledged
 	for _, p := range c.nodes {
-		c.record.Nodes = append(c.record.Nodes, p.Node)
+		c.record.Nodes = append(c.record.Nodes, p.record)
 	}
 	file := must(os.Create(c.path(releases.RecordFile)))
 	out := json.NewEncoder(file)

@@ -102,7 +102,7 @@ func (c *cluster) startCall(audit, note string, flags ...string) (*exec.Cmd, rel
 	gate.Stderr = os.Stderr
 	before, _ := os.ReadFile(audit) // the first call creates it
 	check(gate.Start())
-	c.cleanups = append(c.cleanups, func() { _ = gate.Process.Kill() }) // it has usually ended
+	c.Cleanup(func() { _ = gate.Process.Kill() }) // it has usually ended
 	c.Await(func() error {
 		now, err := os.ReadFile(audit)
 		for line := range bytes.Lines(now[min(len(before), len(now)):]) {

@@ -63,7 +63,7 @@ func (c *cluster) startHook(command string) *exec.Cmd {
 	hook.Stdin = strings.NewReader(`{"cwd": "/frozen/project", "tool_name": "Bash", "tool_input": {"command": "` + command + `"}}`)
 	hook.Stderr = os.Stderr
 	check(hook.Start())
-	c.cleanups = append(c.cleanups, func() { _ = hook.Process.Kill() }) // it has usually ended
+	c.Cleanup(func() { _ = hook.Process.Kill() }) // it has usually ended
 	return hook
 }
 

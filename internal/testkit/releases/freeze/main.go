@@ -25,6 +25,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/surface"
 )
@@ -184,12 +185,4 @@ func pack(dir, into, name string) {
 }
 
 // run returns the output of a command that must succeed.
-func run(cmd *exec.Cmd) string {
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
-	if err != nil {
-		fatalf("%s: %v\n%s%s", cmd, err, out, &stderr)
-	}
-	return strings.TrimSpace(string(out))
-}
+func run(cmd *exec.Cmd) string { return must(harness.Output(cmd)) }

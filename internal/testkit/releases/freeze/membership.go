@@ -12,7 +12,7 @@ func (c *cluster) found() {
 	p := c.newProcess("node1")
 	c.operators, c.nodes = []string{"operator"}, []*process{p}
 	c.configure(p, "init")
-	check(os.CopyFS(c.Keys, os.DirFS(c.path(p.home, "keys"))))
+	check(os.CopyFS(c.Keys, os.DirFS(c.path(p.Home, "keys"))))
 	c.startFounders()
 }
 
@@ -23,8 +23,8 @@ func (c *cluster) foundWithTwoOperators(flags ...string) {
 		p := c.newProcess(fmt.Sprint("node", i+1))
 		c.nodes = append(c.nodes, p)
 		c.cli("agent", "new", operator)
-		founder := c.cli("genesis", "founder", "--as", operator, "--data", p.Dir, "--announce", p.listen())
-		check(os.WriteFile(c.path(p.home, "founder.json"), []byte(founder), 0o600))
+		founder := c.cli("genesis", "founder", "--as", operator, "--data", p.Data(), "--announce", p.Listen)
+		check(os.WriteFile(c.path(p.Home, "founder.json"), []byte(founder), 0o600))
 	}
 	c.cli(append([]string{"genesis", "new", "--name", "two operators", "node1/founder.json", "node2/founder.json"}, flags...)...)
 	for _, operator := range c.operators {
@@ -41,7 +41,7 @@ func (c *cluster) startFounders() {
 		c.start(p)
 	}
 	c.Cluster = c.agree(c.nodes...).Cluster
-	c.URLs = []string{"http://" + c.nodes[0].HTTP}
+	c.URLs = []string{c.nodes[0].URL}
 }
 
 // grow invites voters until there are four; the operators take turns to own them.
@@ -75,10 +75,10 @@ func (c *cluster) addAndRemoveObserver() {
 	c.configure(p, "join", c.invite("observer", "operator"))
 	c.start(p)
 	c.agree(p)
-	c.Do("operator", c.method("membership.remove"), object{"node": p.ID})
+	c.Do("operator", c.method("membership.remove"), object{"node": p.record.ID})
 	c.approve()
 	kill(p)
-	check(os.RemoveAll(c.path(p.home)))
+	check(os.RemoveAll(c.path(p.Home)))
 	c.agree(c.nodes...)
 }
 

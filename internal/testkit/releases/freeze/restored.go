@@ -37,9 +37,9 @@ func (c *cluster) makeRestored() {
 	c.Session = c.newCluster(c.Ctx, c.dir).Session // the clients and actions were those of the first cluster
 	c.startFounders()
 	for _, who := range append([]string{"kim"}, session.Agents...) {
-		c.cli("genesis", "accept", p.Dir+"/genesis.json", "keys/"+who+".json")
+		c.cli("genesis", "accept", p.Data()+"/genesis.json", "keys/"+who+".json")
 	}
-	if session.Field(must(os.ReadFile(c.path(p.Dir, "genesis.json"))), "succession", "operator", "records", 1) == "" {
+	if session.Field(must(os.ReadFile(c.path(p.Data(), "genesis.json"))), "succession", "operator", "records", 1) == "" {
 		fatalf("the restored genesis has no succession of two keys")
 	}
 	c.record.Push = c.subscribe()
@@ -68,7 +68,7 @@ func (c *cluster) subscribe() *releases.Push {
 		w.WriteHeader(http.StatusCreated)
 	})}
 	go service.Serve(listener)
-	c.cleanups = append(c.cleanups, func() { service.Close() })
+	c.Cleanup(func() { service.Close() })
 
 	browser, vapid := must(ecdh.P256().GenerateKey(rand.Reader)), must(ecdh.P256().GenerateKey(rand.Reader))
 	push := &releases.Push{

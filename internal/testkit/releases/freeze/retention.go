@@ -43,7 +43,7 @@ func (c *cluster) makeArchived() {
 		c.awaitRetention("true", "erasures", i, "complete")
 	}
 	c.Await(func() error {
-		if left, _ := os.ReadDir(c.path(c.nodes[0].Dir, "archive", "unproven")); len(left) > 0 { // it may not exist
+		if left, _ := os.ReadDir(c.path(c.nodes[0].Data(), "archive", "unproven")); len(left) > 0 { // it may not exist
 			return fmt.Errorf("the archive files %v have no proof", left)
 		}
 		return nil

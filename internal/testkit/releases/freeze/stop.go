@@ -10,20 +10,20 @@ import (
 // kill sends SIGKILL to all nodes before it waits for any.
 func kill(nodes ...*process) {
 	for _, p := range nodes {
-		_ = p.cmd.Process.Kill() // it may have ended
+		_ = p.Signal(syscall.SIGKILL) // it may have ended
 	}
 	for _, p := range nodes {
-		_ = p.cmd.Wait() // reports the signal
+		_ = p.Wait() // reports the signal
 	}
 }
 
 // stop ends all nodes at once, as a service manager would.
 func (c *cluster) stop() {
 	for _, p := range c.nodes {
-		check(p.cmd.Process.Signal(syscall.SIGTERM))
+		check(p.Signal(syscall.SIGTERM))
 	}
 	for _, p := range c.nodes {
-		check(p.cmd.Wait())
+		check(p.Wait())
 	}
 }
 

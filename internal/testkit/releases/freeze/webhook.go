@@ -8,6 +8,6 @@ import (
 // addWebhook subscribes a receiver that takes every delivery.
 func (c *cluster) addWebhook() {
 	receiver := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
-	c.cleanups = append(c.cleanups, receiver.Close)
+	c.Cleanup(receiver.Close)
 	c.Do("ada", "webhook.add", object{"url": receiver.URL, "types": []string{"agora.*"}})
 }

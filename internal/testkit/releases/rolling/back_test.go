@@ -8,6 +8,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 )
@@ -31,7 +32,7 @@ func (c *cluster) archiveDecision() (round string) {
 	c.Do(operator, "membership.retain", object{"after_ms": 1000})
 	for _, p := range c.running() {
 		c.Await(func() error {
-			show := c.command(p.build, "archive", "show", filepath.Join(p.home, "data", "archive"), "agora", round, "--trust", genesisFile)
+			show := c.command(p.build, "archive", "show", filepath.Join(p.Data(), "archive"), "agora", round, "--trust", genesisFile)
 			if out, err := show.CombinedOutput(); err != nil {
 				return fmt.Errorf("%s has not archived %s: %w: %s", p, round, err, out)
 			}
@@ -46,8 +47,8 @@ func (c *cluster) archiveDecision() (round string) {
 func (c *cluster) wantDecision(b build, round string) {
 	c.t.Helper()
 	for _, p := range c.running() {
-		get := c.command(b, "agora", "get", round, "--json", "--node", p.url(), "--keys", c.Keys, "--as", operator, "--timeout", "2m")
-		got := output(c.t, get)
+		get := c.command(b, "agora", "get", round, "--json", "--node", p.URL, "--keys", c.Keys, "--as", operator, "--timeout", "2m")
+		got := harness.MustOutput(c.t, get)
 		if session.Field([]byte(got), "resolution", "outcome") != "approved" || !strings.Contains(got, archivedText) {
 			c.t.Fatalf("%s has the archived round as %s, want it approved and with its text", p, got)
 		}
@@ -60,16 +61,16 @@ func (c *cluster) takeBackup() {
 	if c.old.name == releases.Third { // its backups have no archive files
 		args = append(args, "--without-archive")
 	}
-	output(c.t, c.command(c.current, args...))
+	harness.MustOutput(c.t, c.command(c.current, args...))
 }
 
 // wantRefusal checks that a build which lacks the cluster's version does not run a node, and that
 // the node then continues with the current build.
 func (c *cluster) wantRefusal(p *process, b build) {
 	c.stop(p, syscall.SIGTERM)
-	out, err := c.command(b, "run", "--config", filepath.Join(p.home, "deliberd.yaml")).CombinedOutput()
+	out, err := c.command(b, "run", "--config", p.Config()).CombinedOutput()
 	if err == nil || !strings.Contains(string(out), "fsm_version_unknown") {
-		c.t.Fatalf("running %s with %s: %v, want fsm_version_unknown\n%s", p.home, b, err, out)
+		c.t.Fatalf("running %s with %s: %v, want fsm_version_unknown\n%s", p.Home, b, err, out)
 	}
 	c.start(p, c.current)
 }
@@ -81,7 +82,7 @@ func (c *cluster) restoreBackup(b build, archived string) {
 	restored.Session = &session.Session{Ctx: c.Ctx, Keys: filepath.Join(restored.dir, "node1", "keys"), Now: time.Now, Fatalf: c.t.Fatalf}
 	p := restored.addNodeOf(b, "restore", filepath.Join(c.dir, backupFile), "--as", filepath.Join(c.Keys, operator+".json"))
 	if b.name == releases.Third {
-		archive := filepath.Join(p.home, "data", "archive")
+		archive := filepath.Join(p.Data(), "archive")
 		c.must(os.CopyFS(filepath.Join(restored.dir, archive), os.DirFS(filepath.Join(c.dir, archive))))
 	}
 	_, status := restored.leader()

@@ -1,11 +1,10 @@
 package rolling_test
 
 import (
-	"bytes"
 	"os/exec"
-	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 )
@@ -23,7 +22,7 @@ type build struct {
 }
 
 func newBuild(t testing.TB, name, path string) build {
-	report := output(t, exec.Command(path, "version", "--json"))
+	report := harness.MustOutput(t, exec.Command(path, "version", "--json"))
 	return build{name, path, session.Field([]byte(report), "state_machine_version")}
 }
 
@@ -40,16 +39,4 @@ func buildRelease(t testing.TB, commit string) build {
 		t.Fatalf("%s supports state-machine version %s, want %s", b, b.version, versions[commit])
 	}
 	return b
-}
-
-// output returns what a command prints. The command must succeed.
-func output(t testing.TB, cmd *exec.Cmd) string {
-	t.Helper()
-	var stderr bytes.Buffer
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
-	if err != nil {
-		t.Fatalf("%s: %v\n%s%s", cmd, err, out, &stderr)
-	}
-	return strings.TrimSpace(string(out))
 }

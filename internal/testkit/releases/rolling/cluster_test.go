@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 )
 
@@ -35,7 +36,7 @@ func found(ctx context.Context, t testing.TB, old, current build) *cluster {
 	c := &cluster{t: t, dir: t.TempDir(), old: old, current: current}
 	c.Session = &session.Session{Ctx: ctx, Keys: filepath.Join(c.dir, "keys"), Now: time.Now, Fatalf: t.Fatalf}
 	c.addNode("init")
-	c.must(os.CopyFS(c.Keys, os.DirFS(filepath.Join(c.dir, c.nodes[0].home, "keys"))))
+	c.must(os.CopyFS(c.Keys, os.DirFS(filepath.Join(c.dir, c.nodes[0].Home, "keys"))))
 	for len(c.nodes) < voters {
 		c.addNode("join", c.cli(old, "invite", "--role", "voter", "--operator", operator, "--as", operator))
 	}
@@ -61,7 +62,7 @@ func (c *cluster) cli(b build, args ...string) string {
 	c.t.Helper()
 	cmd := c.command(b, append(args, "--keys", c.Keys, "--node", strings.Join(c.URLs, ","), "--timeout", "2m")...)
 	cmd.Stdin = strings.NewReader("yes\n")
-	return output(c.t, cmd)
+	return harness.MustOutput(c.t, cmd)
 }
 
 // requestUpgrade asks for the current build's version, and reports whether it took effect.
@@ -160,7 +161,7 @@ func (c *cluster) wantVersion(want string) {
 		var members struct {
 			Version uint64 `json:"fsm_version"`
 		}
-		at := c.clientAt([]string{p.url()}, operator)
+		at := c.clientAt([]string{p.URL}, operator)
 		c.Await(func() error { return at.Query(c.Ctx, "membership.members", object{}, &members) })
 		if got := fmt.Sprint(members.Version); got != want {
 			c.t.Fatalf("%s is at state-machine version %s, want %s", p, got, want)

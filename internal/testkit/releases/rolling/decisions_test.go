@@ -3,6 +3,7 @@ package rolling_test
 import (
 	"fmt"
 
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 )
 
@@ -92,6 +93,6 @@ func (c *cluster) saveExport(b build, r session.Round) string {
 func (c *cluster) verify(b build, command string, files ...string) {
 	c.t.Helper()
 	for _, file := range files {
-		output(c.t, c.command(b, command, "verify", file, "--trust", genesisFile))
+		harness.MustOutput(c.t, c.command(b, command, "verify", file, "--trust", genesisFile))
 	}
 }

@@ -177,7 +177,7 @@ func (c *cluster) wantWrites(writes []write, options ...client.Option) {
 	for _, p := range c.running() {
 		provers := map[string]*client.Client{}
 		for _, who := range append([]string{operator}, session.Agents...) {
-			provers[who] = c.clientAt([]string{p.url()}, who, options...)
+			provers[who] = c.clientAt([]string{p.URL}, who, options...)
 		}
 		group.Go(func() error {
 			for _, w := range writes {

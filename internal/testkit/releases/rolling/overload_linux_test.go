@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 	"github.com/deliberd/deliberd/internal/testkit/releases/session"
 	"github.com/deliberd/deliberd/machine"
@@ -61,7 +62,7 @@ func BenchmarkOverload(b *testing.B) {
 // they are: starved with the nodes, 1,000 of them would need most of the run to sign one write each.
 func (c *cluster) starve(loops int) {
 	for _, p := range c.running() {
-		output(c.t, exec.Command("taskset", "--all-tasks", "--pid", "1", fmt.Sprint(p.cmd.Process.Pid)))
+		harness.MustOutput(c.t, exec.Command("taskset", "--all-tasks", "--pid", "1", fmt.Sprint(p.PID())))
 	}
 	for range loops {
 		loop := exec.CommandContext(c.Ctx, "taskset", "1", "sh", "-c", "while :; do :; done")
@@ -114,7 +115,7 @@ func (c *cluster) flood(clients int, length time.Duration) float64 {
 // cpuSeconds is the processor time that the nodes have used. It shows what else the machine was doing.
 func (c *cluster) cpuSeconds() (seconds float64) {
 	for _, p := range c.running() {
-		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.cmd.Process.Pid))
+		stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.PID()))
 		c.must(err)
 		var user, system float64 // in ticks of 10 ms
 		_, err = fmt.Sscan(strings.Join(strings.Fields(string(stat))[13:15], " "), &user, &system)
@@ -126,7 +127,7 @@ func (c *cluster) cpuSeconds() (seconds float64) {
 
 func (c *cluster) peakMiB(p *process) float64 {
 	var kiB float64
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid))
+	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.PID()))
 	c.must(err)
 	_, rest, _ := strings.Cut(string(status), "VmHWM:")
 	_, err = fmt.Sscan(rest, &kiB)

@@ -179,8 +179,8 @@ func (u *upgrade) stage(name string, leading build) {
 func (u *upgrade) work() {
 	u.progress()
 	for _, p := range u.running() {
-		at := u.clientAt([]string{p.url()}, "eve")
-		action, err := at.Sign(u.Ctx, "acp.submit", object{"type": "observation", "domain": "ops.load", "payload": object{"node": p.home}})
+		at := u.clientAt([]string{p.URL}, "eve")
+		action, err := at.Sign(u.Ctx, "acp.submit", object{"type": "observation", "domain": "ops.load", "payload": object{"node": p.Home}})
 		u.must(err)
 		answer, err := submit(u.Ctx, at, action)
 		u.must(err)

@@ -3,7 +3,6 @@ package rolling_test
 import (
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 	"syscall"
 	"testing"
@@ -67,8 +66,7 @@ func (c *cluster) joinObserver(b build) *process {
 }
 
 func (c *cluster) wantSnapshot(p *process, detail string) {
-	log, err := os.ReadFile(c.logFile(p))
-	if c.must(err); !strings.Contains(string(log), detail) {
+	if !strings.Contains(p.Logged(), detail) {
 		c.t.Fatalf("%s has not installed a snapshot with %s", p, detail)
 	}
 }

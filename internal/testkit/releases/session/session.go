@@ -14,7 +14,7 @@ import (
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/client"
-	"github.com/deliberd/deliberd/internal/sys/sleep"
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/internal/testkit/releases"
 )
 
@@ -103,10 +103,8 @@ func (s *Session) Read(who, method string, params Object) json.RawMessage {
 
 // Await calls check until it returns nil.
 func (s *Session) Await(check func() error) {
-	for err := check(); err != nil; err = check() {
-		if sleep.For(s.Ctx, 25*time.Millisecond) != nil {
-			s.Fatalf("gave up waiting: %v", err)
-		}
+	if err := harness.Await(s.Ctx, 25*time.Millisecond, check); err != nil {
+		s.Fatalf("gave up waiting: %v", err)
 	}
 }
 

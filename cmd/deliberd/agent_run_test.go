@@ -26,7 +26,7 @@ func needInterpreters(t *testing.T) {
 func (l *lab) runAgent(name, command string, nodes []*proc) {
 	var urls []string
 	for _, p := range nodes {
-		urls = append(urls, p.url)
+		urls = append(urls, p.URL)
 	}
 	var out bytes.Buffer
 	cmd := exec.Command(l.bin, "agent", "run", "--key", "keys/"+name+".json", "--exec", command, "--node", strings.Join(urls, ","))
@@ -79,7 +79,7 @@ func TestCommandAgentsInThreeLanguagesDecideAndGoOnWhenTheirNodeDies(t *testing.
 		l.runAgent(name, "touch "+name+".thinks; until [ -e killed ]; do sleep 0.1; done; "+command, append([]*proc{leader}, rest...))
 		l.await(name+" thinks", func() error { _, err := os.Stat(filepath.Join(l.dir, name+".thinks")); return err })
 	}
-	l.kill(leader)
+	leader.Kill()
 	if err := os.WriteFile(filepath.Join(l.dir, "killed"), nil, 0o600); err != nil {
 		t.Fatal(err)
 	}

@@ -22,11 +22,11 @@ func TestTheInboxAnswersAtVersion3AndSaysThatItNamesNoCall(t *testing.T) {
 	as := func(who string, args ...string) []string { return append(args, "--keys", in("keys"), "--as", who) }
 	p := l.place("old")
 	l.do(as("a", "agent", "new", "a")...)
-	founder := l.do(as("a", append([]string{"genesis", "founder", "--data", filepath.Join(p.dir, "data")}, p.flags()...)...)...)
+	founder := l.do(as("a", append([]string{"genesis", "founder", "--data", p.Data()}, p.Flags()...)...)...)
 	l.do("genesis", "new", write("founder.json", founder), "--name", "Old", "--out", in("genesis.json"),
 		"--nonce", membership.Nonce(3, make([]byte, 16)))
 	l.do(as("a", "genesis", "sign", in("genesis.json"))...)
-	l.do(as("a", append([]string{"init", p.dir, "--genesis", in("genesis.json")}, p.flags()...)...)...)
+	l.do(as("a", p.SetupArgs("init", "--genesis", in("genesis.json"))...)...)
 	l.start(p)
 	l.awaitReady(p)
 	l.agents("a", p, "ada", "eve")
@@ -37,7 +37,7 @@ func TestTheInboxAnswersAtVersion3AndSaysThatItNamesNoCall(t *testing.T) {
 	if _, err := l.try(l.as("ada", p, "approve", "eve/1", "--call", "{}", "--yes")...); err == nil {
 		t.Error("approve has dropped its --call")
 	}
-	term := (&desk{T: t}).inbox(write("ada.yaml", "node: ["+p.url+"]\nas: ada\n"))
+	term := (&desk{T: t}).inbox(write("ada.yaml", "node: ["+p.URL+"]\nas: ada\n"))
 	term.until("[q] quit: ", "y\n")
 	wantWords(t, term.until("Recorded: vote yes", ""), "names no call")
 	wantWords(t, l.do(l.as("eve", p, "agora", "get", "eve/1")...), "approved by ada")

@@ -19,7 +19,7 @@ type archiving struct {
 }
 
 func (a archiving) line(args ...string) []string {
-	return append(args, "--config", filepath.Join(a.proc.dir, "deliberd.yaml"))
+	return append(args, "--config", a.Config())
 }
 
 // prints waits until a command prints a text.
@@ -72,10 +72,10 @@ func TestArchivedDecisionsSurviveAnAbsentDiskAndRestoresAndErasedOnesDoNot(t *te
 	l.direct = true
 	in := func(name string) string { return filepath.Join(l.dir, name) }
 	old, disk := archiving{l, l.place("old")}, in("disk")
-	l.do(append([]string{"init", old.proc.dir, "--operator", "ops"}, old.flags()...)...)
+	l.do(old.SetupArgs("init", "--operator", "ops")...)
 	restore := func(file, name string) archiving {
 		r := archiving{l, l.place(name)}
-		l.do(append([]string{"restore", in(file), r.proc.dir, "--as", filepath.Join(old.proc.dir, "keys", "ops.json")}, r.flags()...)...)
+		l.do(r.SetupArgs("restore", in(file), "--as", filepath.Join(old.Home, "keys", "ops.json"))...)
 		return r
 	}
 	show := func(id, dir string, trusted archiving) []string {
@@ -105,7 +105,7 @@ func TestArchivedDecisionsSurviveAnAbsentDiskAndRestoresAndErasedOnesDoNot(t *te
 	l.do("backup", "verify", in("small"), "--archive", disk)
 	old.decide("tue", 2)
 	old.prints(`"history":"continued"`, show("ops/tue", disk, old)...)
-	l.kill(old.proc)
+	old.Kill()
 
 	// Restored clusters have the files, and share the old disk without a collision.
 	sibling, next := restore("full", "sibling"), restore("small", "next")
@@ -114,7 +114,7 @@ func TestArchivedDecisionsSurviveAnAbsentDiskAndRestoresAndErasedOnesDoNot(t *te
 	l.ok(os.WriteFile(filepath.Join(sibling.file("archive"), archivefile.PlainName(1)), spooled, 0o600))
 	l.start(sibling.proc) // which gives a copy from a spool its proof
 	sibling.prints("secret-mon", show("ops/mon", sibling.file("archive"), sibling)...)
-	l.kill(sibling.proc)
+	sibling.Kill()
 	next.linkArchive(disk)
 	next.decide("wed", 2)
 	next.prints(`"history":"continued"`, show("ops/wed", disk, next)...)
@@ -161,7 +161,7 @@ func TestArchivedDecisionsSurviveAnAbsentDiskAndRestoresAndErasedOnesDoNot(t *te
 	})
 
 	// A backup from before the erasure does not bring the text back from that file, and says why.
-	l.kill(next.proc)
+	next.Kill()
 	earlier := restore("small", "earlier")
 	earlier.linkArchive(disk)
 	earlier.refuses("repeat the erasure", "agora", "get", "ops/mon")

@@ -50,7 +50,7 @@ func TestAnHonestClientIsServedUnderAttack(t *testing.T) {
 	}
 	var urls []string
 	for _, p := range ps {
-		urls = append(urls, p.url)
+		urls = append(urls, p.URL)
 	}
 	honest, err := client.New(urls, client.As(me), client.WithPatience(time.Minute))
 	if err != nil {
@@ -83,10 +83,10 @@ func TestAnHonestClientIsServedUnderAttack(t *testing.T) {
 	war := writes(t, honest, span)
 	t.Logf("%d writes in %s of peace, %d under attack: %.2f", peace, span, war, float64(war)/float64(peace))
 	for _, p := range ps {
-		held := resident(t, p.cmd.Process.Pid)
-		t.Logf("%s holds %d MiB", filepath.Base(p.dir), held>>20)
+		held := resident(t, p.PID())
+		t.Logf("%s holds %d MiB", filepath.Base(p.Home), held>>20)
 		if held > memoryBound {
-			t.Errorf("%s holds %d MiB", filepath.Base(p.dir), held>>20)
+			t.Errorf("%s holds %d MiB", filepath.Base(p.Home), held>>20)
 		}
 	}
 	if war == 0 {

@@ -26,11 +26,11 @@ func TestRestoreTakesASignedGenesisAndRefusesWrongFilesAndKeys(t *testing.T) {
 		}
 	}
 	found := func(file string, p *proc, flags ...string) {
-		founder := l.do(as("a", append([]string{"genesis", "founder", "--data", filepath.Join(p.dir, "data")}, p.flags()...)...)...)
-		if err := os.WriteFile(p.dir+".json", []byte(founder), 0o600); err != nil {
+		founder := l.do(as("a", append([]string{"genesis", "founder", "--data", p.Data()}, p.Flags()...)...)...)
+		if err := os.WriteFile(p.Home+".json", []byte(founder), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		l.do(append([]string{"genesis", "new", p.dir + ".json", "--out", file}, flags...)...)
+		l.do(append([]string{"genesis", "new", p.Home + ".json", "--out", file}, flags...)...)
 		l.do(as("a", "genesis", "sign", file)...)
 	}
 	for _, who := range []string{"a", "b"} {
@@ -38,13 +38,13 @@ func TestRestoreTakesASignedGenesisAndRefusesWrongFilesAndKeys(t *testing.T) {
 	}
 	old := l.place("old")
 	found(in("old.genesis"), old, "--name", "Old")
-	l.do(as("a", append([]string{"init", old.dir, "--genesis", in("old.genesis")}, old.flags()...)...)...)
+	l.do(as("a", old.SetupArgs("init", "--genesis", in("old.genesis"))...)...)
 	l.start(old)
 	l.awaitReady(old)
-	saved := get[clustercmd.BackupView](l, "backup", in("saved"), "--config", filepath.Join(old.dir, "deliberd.yaml"))
-	refused("already_exists", "backup", in("saved"), "--config", filepath.Join(old.dir, "deliberd.yaml"))
-	refused("already_founded", as("a", "restore", in("saved"), old.dir)...)
-	l.kill(old)
+	saved := get[clustercmd.BackupView](l, "backup", in("saved"), "--config", old.Config())
+	refused("already_exists", "backup", in("saved"), "--config", old.Config())
+	refused("already_founded", as("a", "restore", in("saved"), old.Home)...)
+	old.Kill()
 	refused("bad_backup", "backup", "verify", in("old.genesis"))
 	refused("no_identity", "restore", in("saved"), in("nobody"))
 	refused("wrong_cluster", as("b", "restore", in("saved"), in("stranger"))...)
@@ -53,19 +53,19 @@ func TestRestoreTakesASignedGenesisAndRefusesWrongFilesAndKeys(t *testing.T) {
 	next := l.place("next")
 	found(in("next.genesis"), next, "--restore", in("saved"))
 	refused("wrong_cluster", "backup", "verify", in("saved"), "--trust", in("next.genesis"))
-	refused("wrong_genesis", "init", next.dir, "--genesis", in("next.genesis"))
-	made := get[clustercmd.Founded](l, as("a", append([]string{"restore", in("saved"), next.dir, "--genesis", in("next.genesis")}, next.flags()...)...)...)
+	refused("wrong_genesis", "init", next.Home, "--genesis", in("next.genesis"))
+	made := get[clustercmd.Founded](l, as("a", next.SetupArgs("restore", in("saved"), "--genesis", in("next.genesis"))...)...)
 	if view := get[clustercmd.GenesisView](l, "genesis", "check", in("next.genesis")); view.ClusterID != made.ClusterID || len(view.Restores) != 1 || view.Restores[0].Root != saved.Root {
 		t.Errorf("the genesis is %+v, want cluster %s restored at root %s", view, made.ClusterID, saved.Root)
 	}
 	refused("wrong_cluster", as("a", "genesis", "accept", in("old.genesis"))...)
 	l.start(next)
 	l.awaitReady(next)
-	l.do(as("a", "agent", "list", "--node", next.url)...)
-	refused("already_founded", as("a", "restore", in("saved"), next.dir, "--genesis", in("next.genesis"))...)
+	l.do(as("a", "agent", "list", "--node", next.URL)...)
+	refused("already_founded", as("a", "restore", in("saved"), next.Home, "--genesis", in("next.genesis"))...)
 
 	alone := l.place("alone")
-	again := as("a", append([]string{"restore", in("saved"), alone.dir, "--trust", in("old.genesis")}, alone.flags()...)...)
+	again := as("a", alone.SetupArgs("restore", in("saved"), "--trust", in("old.genesis"))...)
 	first := get[clustercmd.Founded](l, again...)
 	if err := os.Remove(first.Config); err != nil { // as after a crash just before it was written
 		t.Fatal(err)

@@ -43,14 +43,14 @@ type hostile struct {
 // attack has the node begin attacks, and end those it was told of before.
 func (h hostile) attack(names ...string) {
 	h.l.Helper()
-	if err := os.WriteFile(filepath.Join(h.dir, "data", "attack"), []byte(strings.Join(names, " ")), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(h.Data(), "attack"), []byte(strings.Join(names, " ")), 0o600); err != nil {
 		h.l.Fatal(err)
 	}
 }
 
 // attacked is how often it has carried out an attack.
 func (h hostile) attacked(name string) (times int) {
-	f, err := os.Open(filepath.Join(h.dir, "data", "attacked"))
+	f, err := os.Open(filepath.Join(h.Data(), "attacked"))
 	if err != nil {
 		return 0 // none yet
 	}
@@ -112,7 +112,7 @@ func TestOneHostileVoterStopsNobody(t *testing.T) {
 	evil.rewritesLogs()
 	l.awaitSameLog(ps...)
 
-	l.kill(evil.proc)
+	evil.Kill()
 	l.start(evil.copy())
 	l.start(evil.proc)
 	l.awaitOf(people, "notice of two processes under one identity", func(c *client.Client) (any, bool) {
@@ -134,7 +134,7 @@ func TestALeaderThatForksTheLogIsReplacedAndNoForkIsAttested(t *testing.T) {
 	evil.attack("fork")
 	signed := map[uint64]string{} // roots by size
 	for _, p := range honest {
-		l.await("a reset at "+p.dir, func() error {
+		l.await("a reset at "+p.Home, func() error {
 			for _, p := range honest {
 				st, err := status(p)
 				if err != nil || st.Attested == nil {
@@ -146,7 +146,7 @@ func TestALeaderThatForksTheLogIsReplacedAndNoForkIsAttested(t *testing.T) {
 				signed[st.Attested.Size] = st.Attested.Root
 			}
 			st, err := status(p)
-			if err == nil && (!strings.Contains(p.log.String(), "the voters have reset the log") || !st.Ready) {
+			if err == nil && (!strings.Contains(p.Printed(), "the voters have reset the log") || !st.Ready) {
 				err = fmt.Errorf("%d leaves, ready: %v, attested: %+v", st.DecisionLog.Size, st.Ready, st.Attested)
 			}
 			return err
@@ -184,16 +184,16 @@ func (h hostile) rewritesLogs() {
 	}
 	ctx, cancel := context.WithTimeout(h.l.Context(), patience)
 	defer cancel()
-	token, err := os.ReadFile(filepath.Join(h.dir, "data", node.AdminTokenFile))
+	token, err := os.ReadFile(filepath.Join(h.Data(), node.AdminTokenFile))
 	must(err)
-	operator, err := member.NewOperator([]string{h.url}, strings.TrimSpace(string(token)), nil)
+	operator, err := member.NewOperator([]string{h.URL}, strings.TrimSpace(string(token)), nil)
 	must(err)
 	made, err := operator.Create(ctx, coalition.Charter{Goal: "Dinner", Roles: []coalition.CharterRole{{ID: "guest"}}, Rules: []string{},
 		Deadline: time.Now().Add(time.Hour).UTC().Format(time.RFC3339), Deciders: []string{"ada"}})
 	must(err)
 	link, err := member.ParseInvitation(made.Invitations[0].Link)
 	must(err)
-	link.HostCard, link.Nodes = h.url+"/.well-known/agent-card.json", nil // she asks nobody else
+	link.HostCard, link.Nodes = h.URL+"/.well-known/agent-card.json", nil // she asks nobody else
 	key, err := member.OwnerKey(filepath.Join(h.l.dir, "owner.json"))
 	must(err)
 	ada, err := member.Join(ctx, member.Config{Dir: filepath.Join(h.l.dir, "seat"), Owner: member.NewOwner(key, nil)}, link.String(), "guest")
@@ -225,12 +225,12 @@ func (h hostile) rewritesLogs() {
 func (h hostile) copy() *proc {
 	h.l.Helper()
 	p := h.l.place("copy")
-	file := filepath.Join(p.dir, "deliberd.yaml")
-	err := os.CopyFS(p.dir, os.DirFS(h.dir))
+	file := p.Config()
+	err := os.CopyFS(p.Home, os.DirFS(h.Home))
 	if err == nil {
 		var text []byte
 		text, err = os.ReadFile(file)
-		moved := strings.NewReplacer(h.dir, p.dir, h.listen, p.listen, strings.TrimPrefix(h.url, "http://"), strings.TrimPrefix(p.url, "http://")).Replace(string(text))
+		moved := strings.NewReplacer(h.Home, p.Home, h.Listen, p.Listen, h.HTTP, p.HTTP).Replace(string(text))
 		err = errors.Join(err, os.WriteFile(file, []byte(moved), 0o600))
 	}
 	if err != nil {
@@ -242,7 +242,7 @@ func (h hostile) copy() *proc {
 // awaitLeader has each leader resign, by a restart, until it is a node's turn.
 func (l *lab) awaitLeader(next *proc, ps []*proc) {
 	l.Helper()
-	l.await(filepath.Base(next.dir)+" leads", func() error {
+	l.await(filepath.Base(next.Home)+" leads", func() error {
 		leader, err := leaderOf(ps)
 		if err != nil || leader == next {
 			return err
@@ -250,7 +250,7 @@ func (l *lab) awaitLeader(next *proc, ps []*proc) {
 		l.stop(leader)
 		l.start(leader)
 		l.awaitReady(ps...)
-		return fmt.Errorf("%s did", filepath.Base(leader.dir))
+		return fmt.Errorf("%s did", filepath.Base(leader.Home))
 	})
 }
 
@@ -303,7 +303,7 @@ func (l *lab) clients(ps []*proc, names ...string) (out []map[string]*client.Cli
 		for _, name := range names {
 			me, err := client.ReadIdentity(filepath.Join(l.dir, "keys", name+".json"))
 			if err == nil {
-				at[name], err = client.New([]string{p.url}, client.As(me), client.WithPatience(time.Minute))
+				at[name], err = client.New([]string{p.URL}, client.As(me), client.WithPatience(time.Minute))
 			}
 			if err != nil {
 				l.Fatal(err)

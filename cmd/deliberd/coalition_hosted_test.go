@@ -18,7 +18,7 @@ import (
 func (l *lab) post(p *proc, token, path, field, body string, args ...any) (value string) {
 	l.Helper()
 	l.await("POST "+path, func() error {
-		r, _ := http.NewRequest("POST", p.url+path, strings.NewReader(fmt.Sprintf(body, args...)))
+		r, _ := http.NewRequest("POST", p.URL+path, strings.NewReader(fmt.Sprintf(body, args...)))
 		r.Header = http.Header{"Authorization": {"Bearer " + token}, "Content-Type": {"application/json"}, "Accept": {"application/json, text/event-stream"}}
 		res, err := http.DefaultClient.Do(r)
 		if err != nil {
@@ -42,17 +42,17 @@ func (l *lab) post(p *proc, token, path, field, body string, args ...any) (value
 func TestHostedMembersFinishAtLaterVotersAfterTheirNodeIsKilledForGood(t *testing.T) {
 	l := newLab(t)
 	first := l.place("node-a")
-	l.do(append([]string{"init", first.dir, "--operator", "ops", "--keys", filepath.Join(l.dir, "keys")}, first.flags()...)...)
+	l.do(first.SetupArgs("init", "--operator", "ops", "--keys", filepath.Join(l.dir, "keys"))...)
 	l.startAll([]*proc{first})
 	admin := func(p *proc) string {
-		text, err := os.ReadFile(filepath.Join(p.dir, "data", "admin.token"))
+		text, err := os.ReadFile(filepath.Join(p.Data(), "admin.token"))
 		l.ok(err)
 		return strings.TrimSpace(string(text))
 	}
 	keysAt := func(want int, ps ...*proc) {
 		for _, p := range ps {
-			l.await("the seat keys of "+p.dir, func() error {
-				if files, _ := filepath.Glob(filepath.Join(p.dir, "data", "seat-keys", "*[^w]")); len(files) != want {
+			l.await("the seat keys of "+p.Home, func() error {
+				if files, _ := filepath.Glob(filepath.Join(p.Data(), "seat-keys", "*[^w]")); len(files) != want {
 					return fmt.Errorf("%v", files)
 				}
 				return nil
@@ -79,8 +79,8 @@ func TestHostedMembersFinishAtLaterVotersAfterTheirNodeIsKilledForGood(t *testin
 	keysAt(1, ps...)
 	for _, p := range ps { // it has the host's key
 		l.post(p, mia, "/v1/agent/vault", "keys", `{"values":{}}`)
-		l.await("a view at "+p.dir, func() error {
-			r, _ := http.NewRequest("GET", p.url+"/v1/log", nil)
+		l.await("a view at "+p.Home, func() error {
+			r, _ := http.NewRequest("GET", p.URL+"/v1/log", nil)
 			r.Header.Set("Authorization", "Bearer "+mia)
 			res, err := http.DefaultClient.Do(r)
 			if err == nil && res.Body.Close() == nil && res.StatusCode != http.StatusOK {
@@ -89,8 +89,8 @@ func TestHostedMembersFinishAtLaterVotersAfterTheirNodeIsKilledForGood(t *testin
 			return err
 		})
 	}
-	l.kill(first)
-	l.ok(os.RemoveAll(first.dir))
+	first.Kill()
+	l.ok(os.RemoveAll(first.Home))
 
 	for _, p := range ps {
 		if key := l.post(p, mia, "/v1/agent/vault", "keys", `{"values":{"zone":"north"}}`); key != "diet" {

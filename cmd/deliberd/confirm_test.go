@@ -35,11 +35,11 @@ func TestANodeThatAnotherOperatorInvitedIsConfirmedByJoinOrAfterwards(t *testing
 	}
 	says("counts as run by ops until ::b confirms it", l.as("ops", first, "invite", "--operator", "::b", "--dry-run")...)
 	with, without := l.place("with"), l.place("without")
-	says("::b has confirmed the node", append([]string{"join", invite(), with.dir, "--keys", keys}, with.flags()...)...)
-	says("deliberd operator confirm", append([]string{"join", invite(), without.dir}, without.flags()...)...)
+	says("::b has confirmed the node", with.SetupArgs("join", invite(), "--keys", keys)...)
+	says("deliberd operator confirm", without.SetupArgs("join", invite())...)
 
 	l.start(without)
-	config := filepath.Join(without.dir, "deliberd.yaml")
+	config := without.Config()
 	l.do("status", "--config", config, "--wait", "1m")
 	says("ops (unconfirmed for ::b)", l.as("ops", without, "peers")...)
 	says("1, may run 1 more", l.as("ops", without, "operator", "list")...)

@@ -126,7 +126,7 @@ func TestANodeWithFewDescriptorsServesWhileClientsKeepConnections(t *testing.T) 
 		t.Skip("needs ulimit")
 	}
 	p := l.place("n0")
-	l.do(append([]string{"init", p.dir, "--operator", "ops", "--keys", l.dir + "/keys"}, p.flags()...)...)
+	l.do(p.SetupArgs("init", "--operator", "ops", "--keys", l.dir+"/keys")...)
 	p.bin = l.dir + "/limited"
 	// Written by another process: a file that this one has open for writing cannot be executed.
 	script := fmt.Sprintf("#!/bin/sh\nulimit -n 256\nexec %s \"$@\"\n", l.bin)
@@ -136,7 +136,7 @@ func TestANodeWithFewDescriptorsServesWhileClientsKeepConnections(t *testing.T) 
 	l.start(p)
 	l.awaitReady(p)
 	for i := range 300 {
-		conn, err := net.DialTimeout("tcp", strings.TrimPrefix(p.url, "http://"), patience)
+		conn, err := net.DialTimeout("tcp", p.HTTP, patience)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -148,10 +148,10 @@ func TestANodeWithFewDescriptorsServesWhileClientsKeepConnections(t *testing.T) 
 		}
 	}
 	l.agents("ops", p, "ada")
-	l.kill(p)
+	p.Kill()
 	for _, want := range []string{"the file descriptor limit is 256", "too many HTTP connections"} {
-		if !strings.Contains(p.log.String(), want) {
-			t.Errorf("the log lacks %q:\n%s", want, p.log)
+		if !strings.Contains(p.Printed(), want) {
+			t.Errorf("the log lacks %q:\n%s", want, p.Printed())
 		}
 	}
 }

@@ -34,7 +34,7 @@ func TestNothingAcknowledgedIsLostToKills(t *testing.T) {
 	dial := func(at int) *client.Client {
 		var urls []string
 		for i := range ps {
-			urls = append(urls, ps[(at+i)%len(ps)].url)
+			urls = append(urls, ps[(at+i)%len(ps)].URL)
 		}
 		c, err := client.New(urls, client.As(me), client.WithPatience(time.Minute))
 		if err != nil {
@@ -74,8 +74,8 @@ func TestNothingAcknowledgedIsLostToKills(t *testing.T) {
 	for range kills {
 		p := ps[draw.IntN(len(ps))]
 		more("writes before the kill")
-		l.kill(p)
-		more("writes without " + filepath.Base(p.dir))
+		p.Kill()
+		more("writes without " + filepath.Base(p.Home))
 		l.start(p)
 		l.awaitReady(p)
 	}
@@ -87,7 +87,7 @@ func TestNothingAcknowledgedIsLostToKills(t *testing.T) {
 		for _, rounds := range acked {
 			for _, id := range rounds {
 				if v, err := client.Query(context.Background(), c, agora.QueryGet, agora.GetParams{RoundID: id}); err != nil || v.RoundID != id || v.Resolution == nil {
-					t.Fatalf("%s was acknowledged, %s says %+v, %v", id, ps[i].url, v, err)
+					t.Fatalf("%s was acknowledged, %s says %+v, %v", id, ps[i].URL, v, err)
 				}
 			}
 		}

@@ -17,7 +17,7 @@ func TestAnOperatorThatLosesItsKeyIsToldWhatHelpsAndRestoresWithTheSpare(t *test
 	l.awaitReady(p)
 	say := func(args ...string) string {
 		var out strings.Builder
-		run(t.Context(), l.as("ops", p, append([]string{"--timeout", "2m", "--config", filepath.Join(p.dir, "deliberd.yaml")}, args...)...), strings.NewReader(""), &out, &out)
+		run(t.Context(), l.as("ops", p, append([]string{"--timeout", "2m", "--config", p.Config()}, args...)...), strings.NewReader(""), &out, &out)
 		return out.String()
 	}
 	want := func(out, wanted, unwanted string) {
@@ -46,10 +46,10 @@ func TestAnOperatorThatLosesItsKeyIsToldWhatHelpsAndRestoresWithTheSpare(t *test
 
 	l.stop(p)
 	restored := l.place("restored")
-	l.do(append([]string{"restore", backup, restored.dir, "--as", safe}, restored.flags()...)...)
+	l.do(restored.SetupArgs("restore", backup, "--as", safe)...)
 	l.start(restored)
 	l.awaitReady(restored)
-	config := filepath.Join(restored.dir, "deliberd.yaml")
+	config := restored.Config()
 	deputy := get[clustercmd.OperatorKey](l, "operator", "new", "deputy", "--config", config)
 	for range 2 {
 		l.do("operator", "add", "deputy", "--key="+deputy.Key, "--config", config)

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,7 +16,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/internal/sys/freeport"
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 )
 
 // Tests in this file run the program as its users do: separate processes on
@@ -49,12 +48,8 @@ func newQuickLab(t *testing.T) *lab {
 
 // proc is one running node.
 type proc struct {
-	dir, url string
-	listen   string
-	bin      string // another build than the lab's
-	cmd      *exec.Cmd
-	log      *bytes.Buffer
-	exited   chan error
+	*harness.Node
+	bin string // another build than the lab's
 }
 
 // patience bounds every wait for the processes.
@@ -109,41 +104,14 @@ func get[T any](l *lab, args ...string) T {
 
 // place chooses a folder and addresses for a node.
 func (l *lab) place(name string) *proc {
-	return &proc{dir: filepath.Join(l.dir, name), url: fmt.Sprintf("http://127.0.0.1:%d", freeport.Find(l.T)), listen: fmt.Sprintf("/ip4/127.0.0.1/tcp/%d", freeport.Find(l.T))}
-}
-
-func (p *proc) flags() []string {
-	return []string{"--http", strings.TrimPrefix(p.url, "http://"), "--listen", p.listen}
+	return &proc{Node: harness.NewNode(l, filepath.Join(l.dir, name))}
 }
 
 // start runs the node of a folder.
 func (l *lab) start(p *proc) {
-	l.Helper()
-	p.cmd = exec.Command(cmp.Or(p.bin, l.bin), "run", "--config", filepath.Join(p.dir, "deliberd.yaml"))
-	p.cmd.Env = append(os.Environ(), "GOGC=100") // the default, since tests bound a node's memory
-	p.log = &bytes.Buffer{}
-	p.cmd.Stdout, p.cmd.Stderr = p.log, p.log
-	if err := p.cmd.Start(); err != nil {
-		l.Fatal(err)
-	}
-	p.exited = make(chan error, 1)
-	go func() { p.exited <- p.cmd.Wait() }()
-	l.Cleanup(func() {
-		l.kill(p)
-		if l.Failed() {
-			l.Logf("%s:\n%s", filepath.Base(p.dir), p.log)
-		}
-	})
-}
-
-// kill ends a node without letting it say goodbye.
-func (l *lab) kill(p *proc) {
-	if p.exited == nil {
-		return
-	}
-	_ = p.cmd.Process.Kill() // it may have ended by itself
-	<-p.exited
-	p.exited = nil
+	cmd := exec.Command(cmp.Or(p.bin, l.bin), "run", "--config", p.Config())
+	cmd.Env = append(os.Environ(), "GOGC=100") // the default, since tests bound a node's memory
+	p.Start(cmd)
 }
 
 type statusView struct {
@@ -165,36 +133,25 @@ type logHead struct {
 }
 
 func status(p *proc) (statusView, error) {
-	body := strings.NewReader(`{"jsonrpc":"2.0","id":1,"method":"node.status","params":{}}`)
-	resp, err := http.Post(p.url+"/rpc", "application/json", body)
-	if err != nil {
-		return statusView{}, err
-	}
-	defer resp.Body.Close()
-	var answer struct{ Result statusView }
-	return answer.Result, json.NewDecoder(resp.Body).Decode(&answer)
+	var st statusView
+	err := p.Call(context.Background(), "node.status", &st)
+	return st, err
 }
 
 // await waits for a condition and says what was wrong if it does not come.
 func (l *lab) await(what string, cond func() error) {
 	l.Helper()
-	deadline := time.Now().Add(patience)
-	for {
-		err := cond()
-		if err == nil {
-			return
-		}
-		if time.Now().After(deadline) {
-			l.Fatalf("%s: %v", what, err)
-		}
-		time.Sleep(20 * time.Millisecond)
+	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	defer cancel()
+	if err := harness.Await(ctx, 20*time.Millisecond, cond); err != nil {
+		l.Fatalf("%s: %v", what, err)
 	}
 }
 
 func (l *lab) awaitReady(ps ...*proc) {
 	l.Helper()
 	for _, p := range ps {
-		l.await(filepath.Base(p.dir)+" is ready", func() error {
+		l.await(filepath.Base(p.Home)+" is ready", func() error {
 			st, err := status(p)
 			if err == nil && !st.Ready {
 				err = fmt.Errorf("%+v", st)
@@ -218,7 +175,7 @@ func (l *lab) awaitSameLog(ps ...*proc) statusView {
 				return err
 			}
 			if st.DecisionLog != first.DecisionLog {
-				return fmt.Errorf("%s has %+v, %s has %+v", filepath.Base(p.dir), st.DecisionLog, filepath.Base(ps[0].dir), first.DecisionLog)
+				return fmt.Errorf("%s has %+v, %s has %+v", filepath.Base(p.Home), st.DecisionLog, filepath.Base(ps[0].Home), first.DecisionLog)
 			}
 		}
 		return nil
@@ -228,7 +185,7 @@ func (l *lab) awaitSameLog(ps ...*proc) statusView {
 
 // as completes a command with who acts and where.
 func (l *lab) as(who string, p *proc, args ...string) []string {
-	return append(args, "--as", who, "--node", p.url, "--keys", filepath.Join(l.dir, "keys"))
+	return append(args, "--as", who, "--node", p.URL, "--keys", filepath.Join(l.dir, "keys"))
 }
 
 // agents registers agents under an operator with authority in a domain.
@@ -301,7 +258,7 @@ func (l *lab) awaitVerdict(round string, ps ...*proc) verdictView {
 	l.Helper()
 	var first verdictView
 	for i, p := range ps {
-		l.await("a verdict at "+filepath.Base(p.dir), func() error {
+		l.await("a verdict at "+filepath.Base(p.Home), func() error {
 			out, err := l.try(l.as("ada", p, "round", "show", round, "--json")...)
 			if err != nil {
 				return err
@@ -317,7 +274,7 @@ func (l *lab) awaitVerdict(round string, ps ...*proc) verdictView {
 				first = *v.Verdict
 			}
 			if v.Verdict.EvidenceRoot != first.EvidenceRoot || v.Verdict.Winner != first.Winner || v.Verdict.Path != first.Path {
-				l.Fatalf("%s says %+v, %s says %+v", filepath.Base(p.dir), v.Verdict, filepath.Base(ps[0].dir), first)
+				l.Fatalf("%s says %+v, %s says %+v", filepath.Base(p.Home), v.Verdict, filepath.Base(ps[0].Home), first)
 			}
 			return nil
 		})

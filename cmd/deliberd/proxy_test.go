@@ -8,7 +8,6 @@ import (
 	"net/http/httputil"
 	"net/url"
 	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -29,7 +28,7 @@ type proxied struct {
 func newProxied(t *testing.T, rewrite func(*httputil.ProxyRequest)) proxied {
 	l := newLab(t)
 	p := l.founded("n0", "keys")
-	target := sure(url.Parse(p.url))
+	target := sure(url.Parse(p.URL))
 	mux := http.NewServeMux()
 	mux.Handle("/deliberd/", http.StripPrefix("/deliberd", &httputil.ReverseProxy{Rewrite: func(r *httputil.ProxyRequest) {
 		r.SetURL(target)
@@ -41,7 +40,7 @@ func newProxied(t *testing.T, rewrite func(*httputil.ProxyRequest)) proxied {
 	})
 	proxy := httptest.NewServer(mux)
 	t.Cleanup(proxy.Close)
-	out := proxied{l, proxy.URL + "/deliberd", filepath.Join(p.dir, "deliberd.yaml")}
+	out := proxied{l, proxy.URL + "/deliberd", p.Config()}
 	l.ok(os.WriteFile(out.config, append(sure(os.ReadFile(out.config)), "\npublic_url: "+out.base+"\n"...), 0o600))
 	l.start(p)
 	l.awaitReady(p)

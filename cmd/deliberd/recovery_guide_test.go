@@ -21,7 +21,7 @@ type fatalError struct {
 	cause func(l *lab, p, other *proc) (mend func())
 }
 
-func (p *proc) file(name string) string { return filepath.Join(p.dir, "data", name) }
+func (p *proc) file(name string) string { return filepath.Join(p.Data(), name) }
 
 func (l *lab) ok(errs ...error) {
 	l.Helper()
@@ -56,13 +56,12 @@ var fatalErrors = []fatalError{
 	{"data_format_invalid", swapped("format", changed("\n", "*"))},
 	{"data_format_newer", swapped("format", changed("\n", "0"))},
 	{"folder_in_use", func(l *lab, p, _ *proc) func() {
-		first := *p
-		l.start(&first)
-		l.awaitReady(&first)
-		return func() { l.stop(&first) }
+		l.start(p)
+		l.awaitReady(p)
+		return func() { l.stop(p) }
 	}},
 	{"port_in_use", func(l *lab, p, _ *proc) func() {
-		taken, err := net.Listen("tcp", strings.TrimPrefix(p.url, "http://"))
+		taken, err := net.Listen("tcp", p.HTTP)
 		l.ok(err)
 		return func() { l.ok(taken.Close()) }
 	}},
@@ -113,14 +112,13 @@ func TestEveryErrorOfTheRecoveryGuideHasATest(t *testing.T) {
 // stop ends a node cleanly.
 func (l *lab) stop(p *proc) {
 	l.Helper()
-	l.ok(p.cmd.Process.Signal(syscall.SIGTERM), <-p.exited)
-	p.exited = nil
+	l.ok(p.Stop(syscall.SIGTERM))
 }
 
 // founded makes a cluster of one node, whose operator is ops.
 func (l *lab) founded(name, keys string) *proc {
 	p := l.place(name)
-	l.do(append([]string{"init", p.dir, "--operator", "ops", "--keys", filepath.Join(l.dir, keys)}, p.flags()...)...)
+	l.do(p.SetupArgs("init", "--operator", "ops", "--keys", filepath.Join(l.dir, keys))...)
 	return p
 }
 
@@ -135,7 +133,7 @@ func TestTheProceduresOfTheRecoveryGuideMakeANodeStartAgain(t *testing.T) {
 	starts()
 	for _, e := range fatalErrors {
 		mend := e.cause(l, p, other)
-		if _, err := l.try("run", "--config", filepath.Join(p.dir, "deliberd.yaml")); err == nil || !strings.Contains(err.Error(), "("+e.code+")") {
+		if _, err := l.try("run", "--config", p.Config()); err == nil || !strings.Contains(err.Error(), "("+e.code+")") {
 			t.Errorf("got %v, want %s", err, e.code)
 		}
 		mend()
@@ -150,7 +148,7 @@ func TestAChangedAmountOnOneDiskIsNeverShownAndIsRepaired(t *testing.T) {
 	l.awaitReady(first)
 	invitation := filepath.Join(l.dir, "invitation")
 	l.do(l.as("ops", first, "invite", "--role", "voter", "--out", invitation)...)
-	l.do(append([]string{"join", "@" + invitation, second.dir}, second.flags()...)...)
+	l.do(second.SetupArgs("join", "@"+invitation)...)
 	l.start(second)
 	l.await("two voters", func() error {
 		st, err := status(second)

@@ -31,7 +31,7 @@ func (l *lab) execDeploy(p *proc) <-chan ending {
 func (l *lab) askOfAda(p *proc) client.Ask {
 	me, err := client.ReadIdentity(filepath.Join(l.dir, "keys", "ada.json"))
 	l.ok(err)
-	c, err := client.New([]string{p.url}, client.As(me))
+	c, err := client.New([]string{p.URL}, client.As(me))
 	l.ok(err)
 	var asks []client.Ask
 	waitUntil(l.T, "ada is asked", func() bool {
@@ -59,10 +59,10 @@ func TestExecDoesNotUseAnApprovalAgainAfterARestore(t *testing.T) {
 	if e := <-ended; e.code != 0 {
 		t.Fatalf("%+v", e)
 	}
-	l.kill(old)
+	old.Kill()
 
 	next := l.place("next")
-	l.do(append([]string{"restore", in("saved"), next.dir, "--as", in("keys", "ops.json")}, next.flags()...)...)
+	l.do(next.SetupArgs("restore", in("saved"), "--as", in("keys", "ops.json"))...)
 	l.do("genesis", "accept", in("next", "data", "genesis.json"), in("keys", "ada.json"), in("keys", "ci.json"))
 	l.start(next)
 	l.awaitReady(next)

@@ -42,7 +42,7 @@ func (l *lab) preparedFour() []*proc {
 		p := l.place("node-" + name)
 		l.do("agent", "new", "ops-"+name, "--keys", keys)
 		file := filepath.Join(l.dir, name+".json")
-		text := l.do("genesis", "founder", "--as", "ops-"+name, "--keys", keys, "--data", filepath.Join(p.dir, "data"), "--announce", p.listen)
+		text := l.do("genesis", "founder", "--as", "ops-"+name, "--keys", keys, "--data", p.Data(), "--announce", p.Listen)
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			l.Fatal(err)
 		}
@@ -60,7 +60,7 @@ func (l *lab) preparedFour() []*proc {
 	}
 	l.do("genesis", "check", genesis)
 	for i, p := range ps {
-		l.do(append([]string{"init", p.dir, "--genesis", genesis, "--data", filepath.Join(p.dir, "data"), "--keys", keys, "--operator", "ops-" + string(rune('a'+i))}, p.flags()...)...)
+		l.do(p.SetupArgs("init", "--genesis", genesis, "--data", p.Data(), "--keys", keys, "--operator", "ops-"+string(rune('a'+i)))...)
 	}
 	return ps
 }
@@ -69,7 +69,7 @@ func (l *lab) preparedFour() []*proc {
 func (l *lab) inviteFour() []*proc {
 	l.Helper()
 	first := l.place("node-a")
-	l.do(append([]string{"init", first.dir, "--operator", "ops", "--keys", filepath.Join(l.dir, "keys")}, first.flags()...)...)
+	l.do(first.SetupArgs("init", "--operator", "ops", "--keys", filepath.Join(l.dir, "keys"))...)
 	l.start(first)
 	l.awaitReady(first)
 	ps := []*proc{first}
@@ -93,9 +93,9 @@ func (l *lab) invite(operator string, at *proc, name, role string) *proc {
 	l.Helper()
 	line := strings.TrimSpace(l.do(l.as(operator, at, "invite", "--role", role)...))
 	p := l.place(name)
-	l.do(append([]string{"join", line, p.dir}, p.flags()...)...)
+	l.do(p.SetupArgs("join", line)...)
 	other := l.place(name + "-thief")
-	if out, err := l.try(append([]string{"join", line, other.dir, "--timeout", "5s"}, other.flags()...)...); err == nil {
+	if out, err := l.try(other.SetupArgs("join", line, "--timeout", "5s")...); err == nil {
 		l.Fatalf("an invitation was used twice: %s", out)
 	}
 	l.start(p)
@@ -141,7 +141,7 @@ func (l *lab) decideUnderFire(ps []*proc) {
 	rest := slices.DeleteFunc(slices.Clone(ps), func(p *proc) bool { return p == leader })
 	for i, who := range []string{"ada", "ben", "cyd", "dee"} {
 		if i == 2 {
-			l.kill(leader)
+			leader.Kill()
 		}
 		l.do(l.as(who, rest[i%len(rest)], "round", "done", fire)...)
 	}
@@ -181,7 +181,7 @@ func (l *lab) exportVerifies(round, root string, ps []*proc) {
 			l.Fatalf("two nodes export different evidence, or one has no signatures:\n%s\n%s", first, text)
 		}
 	}
-	genesis := filepath.Join(ps[0].dir, "data", "genesis.json")
+	genesis := filepath.Join(ps[0].Data(), "genesis.json")
 	file := filepath.Join(l.dir, "chain.json")
 	if err := os.WriteFile(file, []byte(first), 0o600); err != nil {
 		l.Fatal(err)
@@ -231,13 +231,10 @@ func (l *lab) fifthJoins(ps []*proc) {
 	}
 	l.do(l.as("ops", ps[0], "remove", gone.NodeID)...)
 	l.await("the removed node stops", func() error {
-		select {
-		case <-voter.exited:
-			voter.exited = nil
-			return nil
-		default:
+		if !voter.Ended() {
 			return errors.New("it runs")
 		}
+		return nil
 	})
 	l.awaitSameLog(append(slices.Clone(ps), observer)...)
 }
@@ -245,7 +242,7 @@ func (l *lab) fifthJoins(ps []*proc) {
 func TestACP_C1ToC4AndBothAgoraExamplesEndAsTheSeedsSay(t *testing.T) {
 	l := newLab(t)
 	p := l.place("node")
-	l.do(append([]string{"init", p.dir, "--operator", "ops", "--keys", filepath.Join(l.dir, "keys")}, p.flags()...)...)
+	l.do(p.SetupArgs("init", "--operator", "ops", "--keys", filepath.Join(l.dir, "keys"))...)
 	l.start(p)
 	l.awaitReady(p)
 	enrol := func(name, kind string) {

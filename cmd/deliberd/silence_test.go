@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/testkit/forwarder"
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 )
 
@@ -31,7 +32,7 @@ func deployLab(t *testing.T) (*lab, *proc) {
 
 // behind serves a node over HTTP/2 behind a forwarder. The lab's deliberd.yaml trusts the certificate.
 func (l *lab) behind(f *forwarder.Forwarder, p *proc) *proc {
-	front := httptest.NewUnstartedServer(httputil.NewSingleHostReverseProxy(must(url.Parse(p.url))))
+	front := httptest.NewUnstartedServer(httputil.NewSingleHostReverseProxy(must(url.Parse(p.URL))))
 	front.EnableHTTP2 = true
 	front.StartTLS()
 	l.Cleanup(front.Close)
@@ -42,7 +43,7 @@ func (l *lab) behind(f *forwarder.Forwarder, p *proc) *proc {
 	l.ok(err)
 	f.Dial = func() (net.Conn, error) { return net.Dial("tcp", front.Listener.Addr().String()) }
 	go f.Serve(l.Context(), listener)
-	return &proc{url: "https://" + listener.Addr().String()}
+	return &proc{Node: &harness.Node{Addresses: harness.Addresses{URL: "https://" + listener.Addr().String()}}}
 }
 
 func TestCommandsOutlastSilentConnectionsAndIdleTimeouts(t *testing.T) {
@@ -76,7 +77,7 @@ func TestCommandsOutlastSilentConnectionsAndIdleTimeouts(t *testing.T) {
 
 func TestExecSaysThatItsNodeIsDown(t *testing.T) {
 	l, p := deployLab(t)
-	l.kill(p)
+	p.Kill()
 	if e := <-l.execDeploy(p); e.code != 125 || !strings.Contains(e.err, "cannot be reached") || !strings.Contains(e.err, "(unreachable)") {
 		t.Errorf("%+v", e)
 	}

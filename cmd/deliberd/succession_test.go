@@ -27,7 +27,7 @@ func newKeyLab(t *testing.T) (keyLab, *proc) {
 func (l keyLab) file(name string) string { return filepath.Join(l.dir, name+".json") }
 
 func (l keyLab) at(p *proc, args ...string) []string {
-	return append(args, "--config", filepath.Join(p.dir, "deliberd.yaml"))
+	return append(args, "--config", p.Config())
 }
 
 // says runs a command, which must print a text on standard output or standard error.
@@ -43,7 +43,7 @@ func (l keyLab) says(want string, args ...string) {
 // keep copies a file of a node's keys directory, and returns its public key.
 func (l keyLab) keep(p *proc, from, name string) string {
 	l.Helper()
-	me, err := client.ReadIdentity(filepath.Join(p.dir, "keys", from+".json"))
+	me, err := client.ReadIdentity(filepath.Join(p.Home, "keys", from+".json"))
 	l.ok(err)
 	l.ok(me.Replace(l.file(name)))
 	return me.PublicJWK().X
@@ -52,7 +52,7 @@ func (l keyLab) keep(p *proc, from, name string) string {
 func (l keyLab) restore(backup, key, dir, want string) *proc {
 	l.Helper()
 	p := l.place(dir)
-	l.says(want, append([]string{"restore", l.file(backup), p.dir, "--as", l.file(key)}, p.flags()...)...)
+	l.says(want, p.SetupArgs("restore", l.file(backup), "--as", l.file(key))...)
 	return p
 }
 
@@ -76,17 +76,17 @@ func TestTheCurrentKeyOrSpareAloneRestoresEveryEarlierBackup(t *testing.T) {
 	l.do(l.at(first, "agent", "rotate")...)
 	l.keep(first, "ops.spare", "s1")
 	l.do(l.at(first, "backup", l.file("tuesday"))...)
-	l.ok(os.Remove(filepath.Join(first.dir, "keys", "ops.json")))
+	l.ok(os.Remove(filepath.Join(first.Home, "keys", "ops.json")))
 	l.do(l.at(first, "operator", "recover", l.file("s1"))...)
 	s2 := l.keep(first, "ops.spare", "s2")
 
 	second := l.restore("monday", "s2", "second", noSpare)
 	l.runsWith(second, s2, "")
 	for _, old := range []string{"k0", "s0"} {
-		l.do("genesis", "accept", filepath.Join(second.dir, "data", "genesis.json"), l.file(old))
+		l.do("genesis", "accept", filepath.Join(second.Data(), "genesis.json"), l.file(old))
 		l.says("(revoked)", l.at(second, "agent", "rotate", "--as", l.file(old))...)
 	}
-	l.do(l.at(second, "operator", "spare", "--node", first.url+","+second.url)...)
+	l.do(l.at(second, "operator", "spare", "--node", first.URL+","+second.URL)...)
 	l.do(l.at(second, "backup", l.file("wednesday"))...)
 	l.do(l.at(second, "agent", "rotate")...)
 	k3 := l.keep(second, "ops", "k3")
@@ -100,11 +100,11 @@ func TestTheCurrentKeyOrSpareAloneRestoresEveryEarlierBackup(t *testing.T) {
 	l.restore("tuesday", "s0", "refused", "(not_authorized)")
 
 	third, genesis := l.place("third"), l.file("genesis")
-	founder := l.do(append([]string{"genesis", "founder", "--as", l.file("k3"), "--data", filepath.Join(third.dir, "data")}, third.flags()...)...)
+	founder := l.do(append([]string{"genesis", "founder", "--as", l.file("k3"), "--data", third.Data()}, third.Flags()...)...)
 	l.ok(os.WriteFile(l.file("founder"), []byte(founder), 0o600))
 	l.do("genesis", "new", "--restore", l.file("tuesday"), l.file("founder"), "--out", genesis)
 	l.do("genesis", "sign", genesis, "--as", l.file("k3"))
-	l.says(noSpare, append([]string{"restore", l.file("tuesday"), third.dir, "--genesis", genesis, "--as", l.file("k3")}, third.flags()...)...)
+	l.says(noSpare, third.SetupArgs("restore", l.file("tuesday"), "--genesis", genesis, "--as", l.file("k3"))...)
 	l.runsWith(third, k3, "")
 }
 
@@ -117,7 +117,7 @@ func TestARestoreKeepsTheSpareKeyUnlessItWasReplaced(t *testing.T) {
 	l.keep(plain, "ops", "moved")
 	l.restore("monday", "moved", "again", restoreDone)
 	for _, file := range []string{"keys/ops.json", "data/genesis.json"} {
-		if text := []byte(readFile(t, filepath.Join(plain.dir, file))); bytes.Contains(text, []byte(`"history"`)) || bytes.Contains(text, []byte(`"succession"`)) {
+		if text := []byte(readFile(t, filepath.Join(plain.Home, file))); bytes.Contains(text, []byte(`"history"`)) || bytes.Contains(text, []byte(`"succession"`)) {
 			t.Errorf("no key has changed, but %s has a field that 7a5c163 refuses", file)
 		}
 	}
@@ -136,7 +136,7 @@ func TestOnlyAnAcceptedKeyGetsARecordOfSuccession(t *testing.T) {
 	l, first := newKeyLab(t)
 	k0 := l.keep(first, "ops", "k0")
 	l.do(l.at(first, "backup", l.file("monday"))...)
-	current := filepath.Join(first.dir, "keys", "ops.json")
+	current := filepath.Join(first.Home, "keys", "ops.json")
 	l.do(l.at(first, "agent", "rotate")...)
 	k1 := l.keep(first, "ops", "k1")
 
@@ -176,7 +176,7 @@ func TestARefusedSpareKeyLeavesTheIdentityFileAsItWas(t *testing.T) {
 	for range 60 {
 		_, _ = l.try(l.at(first, "retention", "set", "off")...) // the last may be refused already
 	}
-	file := filepath.Join(first.dir, "keys", "ops.json")
+	file := filepath.Join(first.Home, "keys", "ops.json")
 	before := readFile(t, file)
 	l.says("(over_quota)", l.at(first, "operator", "spare", "--out", l.file("refused"))...)
 	if after := readFile(t, file); !bytes.Equal(before, after) {

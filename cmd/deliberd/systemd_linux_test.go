@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -35,9 +34,9 @@ func readUnit(l *lab) unit {
 func (u unit) command(l *lab, p *proc) *exec.Cmd {
 	cmd := exec.CommandContext(l.Context(), "sh", "-c", `ulimit -c 0 && echo 0 >/proc/self/coredump_filter && exec "$@"`, "sh", l.bin)
 	for _, arg := range u["ExecStart"][1:] {
-		cmd.Args = append(cmd.Args, strings.Replace(arg, "/etc/deliberd", p.dir, 1))
+		cmd.Args = append(cmd.Args, strings.Replace(arg, "/etc/deliberd", p.Home, 1))
 	}
-	cmd.Dir, cmd.Env = p.dir, append([]string{"PATH=" + os.Getenv("PATH")}, u["Environment"]...)
+	cmd.Dir, cmd.Env = p.Home, append([]string{"PATH=" + os.Getenv("PATH")}, u["Environment"]...)
 	return cmd
 }
 
@@ -54,17 +53,15 @@ func (u unit) restarts(ended *os.ProcessState) bool {
 func TestSystemdRestartsACrashedNode(t *testing.T) {
 	l := newLab(t)
 	u, p := readUnit(l), l.place("node")
-	l.do(append([]string{"init", p.dir}, p.flags()...)...)
+	l.do(p.SetupArgs("init")...)
 	for _, signal := range []syscall.Signal{syscall.SIGSEGV, syscall.SIGABRT, syscall.SIGKILL, syscall.SIGTERM} {
 		cmd := u.command(l, p)
-		if err := cmd.Start(); err != nil {
-			t.Fatal(err)
-		}
+		p.Start(cmd)
 		l.awaitReady(p)
-		if err := cmd.Process.Signal(signal); err != nil {
+		if err := p.Signal(signal); err != nil {
 			t.Fatal(err)
 		}
-		if err := cmd.Wait(); u.restarts(cmd.ProcessState) != (signal != syscall.SIGTERM) {
+		if err := p.Wait(); u.restarts(cmd.ProcessState) != (signal != syscall.SIGTERM) {
 			t.Errorf("after the signal %q, the node ends with %v; restarted: %t", signal, err, u.restarts(cmd.ProcessState))
 		}
 	}
@@ -73,8 +70,8 @@ func TestSystemdRestartsACrashedNode(t *testing.T) {
 func TestSystemdDoesNotRestartANodeWithABadConfiguration(t *testing.T) {
 	l := newLab(t)
 	u, p := readUnit(l), l.place("node")
-	l.do(append([]string{"init", p.dir}, p.flags()...)...)
-	file := filepath.Join(p.dir, "deliberd.yaml")
+	l.do(p.SetupArgs("init")...)
+	file := p.Config()
 	for _, text := range []string{"http: [", "no_such_key: 1", "log_level: loud", "listen: [nonsense]", "http: nonsense", "tls_cert: without-a-key.pem"} {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)

@@ -49,14 +49,14 @@ func (w *world) command(result any, args ...string) error {
 
 // at runs a command as the operator, with one node's configuration.
 func (w *world) at(m *machine, result any, args ...string) error {
-	return w.command(result, append(args, "--config", m.config(), "--keys", w.keys, "--as", operator)...)
+	return w.command(result, append(args, "--config", m.Config(), "--keys", w.keys, "--as", operator)...)
 }
 
 // ask runs a command as the operator, with the addresses of all voters, whether they run or not.
 func (w *world) ask(result any, args ...string) error {
 	var urls []string
 	for _, m := range w.voters {
-		urls = append(urls, "http://"+m.http)
+		urls = append(urls, m.URL)
 	}
 	return w.command(result, append(args, "--node", strings.Join(urls, ","), "--keys", w.keys, "--as", operator)...)
 }

@@ -71,7 +71,7 @@ func (w *world) filesWith(m *machine, decisions ...decision) (found []string) {
 			}
 		}
 	}
-	w.eachFile(m.data(), search)
+	w.eachFile(m.Data(), search)
 	w.eachFile(m.archive.dir, search)
 	return found
 }

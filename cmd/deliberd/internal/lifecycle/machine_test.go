@@ -1,13 +1,12 @@
 package lifecycle
 
 import (
-	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
 	"time"
 
-	"github.com/deliberd/deliberd/internal/sys/freeport"
+	"github.com/deliberd/deliberd/internal/testkit/harness"
 	"github.com/deliberd/deliberd/internal/testkit/smalldisk"
 	"github.com/deliberd/deliberd/internal/testkit/testcluster"
 	"github.com/deliberd/deliberd/node"
@@ -26,12 +25,12 @@ const (
 )
 
 // machine runs one voter. Its archive directory is a link to a second disk.
+// The voter runs in this process, because the test sets its clock.
 type machine struct {
-	name         string
-	dir          string // on the data disk
-	archive      *archiveDisk
-	listen, http string
-	log          *os.File
+	*harness.Node // its home is on the data disk
+	name          string
+	archive       *archiveDisk
+	log           *os.File
 
 	id    string
 	node  *node.Node // nil unless it runs
@@ -46,8 +45,6 @@ type archiveDisk struct {
 }
 
 func (m *machine) String() string { return m.name }
-func (m *machine) config() string { return filepath.Join(m.dir, "deliberd.yaml") }
-func (m *machine) data() string   { return filepath.Join(m.dir, "data") }
 
 func (m *machine) sound() bool        { return m.fault == none }
 func (m *machine) runs() bool         { return m.fault != stopped && m.fault != lost }
@@ -70,12 +67,9 @@ func (w *world) newArchiveDisk() *archiveDisk {
 
 // newMachine has an empty data directory, apart from the link to the archive disk.
 func (w *world) newMachine(archive *archiveDisk) *machine {
-	m := &machine{
-		name: w.newName("n"), dir: w.newDisk(192 << 20), archive: archive,
-		listen: fmt.Sprint("/ip4/127.0.0.1/tcp/", freeport.Find(w)), http: fmt.Sprint("127.0.0.1:", freeport.Find(w)),
-	}
-	w.must(os.Mkdir(m.data(), 0o700))
-	w.must(os.Symlink(archive.dir, filepath.Join(m.data(), "archive")))
+	m := &machine{Node: harness.NewNode(w, w.newDisk(192<<20)), name: w.newName("n"), archive: archive}
+	w.must(os.Mkdir(m.Data(), 0o700))
+	w.must(os.Symlink(archive.dir, filepath.Join(m.Data(), "archive")))
 	var err error
 	m.log, err = os.Create(w.path(m.name + ".log"))
 	w.must(err)
@@ -90,7 +84,7 @@ func (w *world) newMachine(archive *archiveDisk) *machine {
 
 // setUp runs init, join or restore for a machine.
 func (w *world) setUp(m *machine, args ...string) error {
-	return w.command(nil, append(args, m.dir, "--listen", m.listen, "--http", m.http, "--keys", w.keys)...)
+	return w.command(nil, append(m.SetupArgs(args...), "--keys", w.keys)...)
 }
 
 // start does what the run command does, with the test's clock and short timeouts.
@@ -98,7 +92,7 @@ func (w *world) start(m *machine) {
 	w.Helper()
 	var err error
 	m.node, err = node.Start(w.Context(), node.Config{
-		Dir: m.data(), Listen: []string{m.listen}, HTTP: m.http, Speaks: w.speaks, Timing: testcluster.Timing(len(quorums)),
+		Dir: m.Data(), Listen: []string{m.Listen}, HTTP: m.HTTP, Speaks: w.speaks, Timing: testcluster.Timing(len(quorums)),
 		Clock:  func() time.Time { return time.Now().Add(time.Duration(w.ahead.Load())) },
 		Logger: slog.New(slog.NewTextHandler(m.log, nil)),
 	})
@@ -120,7 +114,7 @@ func (w *world) destroy(m *machine) {
 		w.stop(m)
 	}
 	w.repairDisk(m)
-	w.must(os.RemoveAll(m.data()))
+	w.must(os.RemoveAll(m.Data()))
 	m.fault = lost
 }
 
@@ -128,7 +122,7 @@ func (w *world) destroy(m *machine) {
 func (w *world) breakDisk(m *machine, f fault) {
 	switch m.fault = f; f {
 	case dataFull:
-		m.undo = smalldisk.Fill(w, m.dir, 0)
+		m.undo = smalldisk.Fill(w, m.Home, 0)
 	case archiveFull:
 		m.undo = smalldisk.Fill(w, filepath.Dir(m.archive.dir), 0)
 	case archiveAway:

@@ -35,7 +35,7 @@ func (w *world) genesisAtVersion2(m *machine) string {
 	genesis := w.path("first.json")
 	var founder json.RawMessage
 	run(nil, "agent", "new", operator)
-	run(&founder, "genesis", "founder", "--as", operator, "--data", m.data(), "--listen", m.listen)
+	run(&founder, "genesis", "founder", "--as", operator, "--data", m.Data(), "--listen", m.Listen)
 	run(nil, "genesis", "new", w.writeFile(w.path("founder.json"), founder), "--name", "lab", "--out", genesis, "--nonce", membership.Nonce(2, make([]byte, 16)))
 	run(nil, "genesis", "sign", genesis, "--as", operator)
 	return genesis
@@ -43,7 +43,7 @@ func (w *world) genesisAtVersion2(m *machine) string {
 
 // begin starts the first voter of a new cluster. The operator keeps its genesis, and has a spare key.
 func (w *world) begin(m *machine) {
-	genesis := w.readFile(filepath.Join(m.data(), "genesis.json"))
+	genesis := w.readFile(filepath.Join(m.Data(), "genesis.json"))
 	w.voters, w.geneses = []*machine{m}, append(w.geneses, w.writeFile(w.path(w.newName("genesis")), genesis))
 	w.start(m)
 	w.awaitReady(m)

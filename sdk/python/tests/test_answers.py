@@ -1,20 +1,6 @@
 import pytest
-from founded import founded_at_version_3
 
 from deliberd import Client, RefusedError
-
-
-@pytest.fixture
-def version3(tmp_path):
-    with founded_at_version_3(tmp_path, "ada", "eve") as node:
-        yield node
-
-
-def test_an_answer_at_version_3_warns_that_it_names_no_call(version3, caplog):
-    with Client(version3, "keys/eve.json") as eve, Client(version3, "keys/ada.json") as ada:
-        eve.agora.propose(id="1", action={}, voters=["ada"], approvals=1)
-        assert next(ada.inbox(wait=False)).answer(choice="yes").result["resolution"]["outcome"] == "approved"
-    assert "names no call" in caplog.text
 
 
 @pytest.mark.parametrize("lie", ["another action", "no action", "an old version"])

@@ -222,11 +222,13 @@ def test_a_node_cannot_make_a_call_id_forget_its_past_by_denying_requests(
     shared: Cluster, proxy: Proxy, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def deny(method: str, params: Any, forward: Forward) -> Any:
+        if method == "membership.members":
+            return {"result": {"fsm_version": 3}}
         old = {"error": {"code": -32000, "message": "no such query", "data": {"code": "unknown_kind"}}}
         return old if method == "gate.request" else forward()
 
     client = program(shared, proxy(shared.nodes[0], deny))
-    with pytest.raises(RefusedError, match="needs state-machine version 4"):
+    with pytest.raises(RefusedError, match="no such query"):
         client.approve("pay", {}, call_id="denied", **KIM)
     monkeypatch.setattr(client._blocking.state.verifier, "first_version", 3)  # as in a cluster that has been upgraded
     with pytest.raises(RefusedError, match="downgraded"):

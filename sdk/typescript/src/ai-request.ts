@@ -2,6 +2,7 @@
 import { obtain, report } from "./approval.js";
 import { ownArguments, type Described } from "./arguments.js";
 import type { Caller } from "./caller.js";
+import { predates, since } from "./cluster-version.js";
 import { canonical } from "./canonical.js";
 import { notApproved, type Decision } from "./decision.js";
 import { RefusedError } from "./errors.js";
@@ -38,7 +39,8 @@ export class CallRequest {
       // The cluster does not keep the approvers' keys. Nothing is started from this view, so any rule will do.
       return await Tracked.get(this.caller, this.id, { domain: "any" });
     } catch (error) {
-      if (error instanceof RefusedError && ["not_found", "unknown_kind"].includes(error.code)) return undefined;
+      if (error instanceof RefusedError && error.code === "not_found") return undefined;
+      if (await predates(this.caller, since.requests, error)) return undefined;
       throw error;
     }
   }

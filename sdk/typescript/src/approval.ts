@@ -1,18 +1,16 @@
 // Obtains the decision on a call, for `approve`, `guard` and the adapter. See docs/reference/sdk-requests.md.
 import type { Described } from "./arguments.js";
+import { NoRequestsError } from "./ask.js";
 import { Caller } from "./caller.js";
 import { hashOf } from "./canonical.js";
 import { checkResult, type Decision, type Result } from "./decision.js";
-import { InputError, RefusedError } from "./errors.js";
+import { InputError } from "./errors.js";
 import { Attempt, tell } from "./hold.js";
 import { describeCall, keyOf, Question } from "./question.js";
 import { isOverridden } from "./record.js";
 import { reportRequest, Tracked } from "./request.js";
 import { milliseconds, type Rule } from "./rule.js";
 import type { Session } from "./session.js";
-
-/** The state-machine version that brought requests. */
-const requestsSince = 4;
 
 export interface AttemptOptions {
   /** An idempotency key: a repeat returns the earlier decision, and another call under this id is refused. */
@@ -74,10 +72,8 @@ async function open(caller: Caller, question: Question, id: string, lenient: boo
   try {
     return await Tracked.open(caller, question, id);
   } catch (error) {
-    if (!lenient || !(error instanceof RefusedError) || error.code !== "unknown_kind") throw error;
-    const { firstVersion } = await caller.session.verifier({ signal: caller.signal });
-    if (firstVersion >= requestsSince) throw error;
-    return undefined;
+    if (lenient && error instanceof NoRequestsError) return undefined;
+    throw error;
   }
 }
 

@@ -1,6 +1,7 @@
 // Opens the request for a call that has an id, or finds the one that exists.
 import { ignoreRefusal, type Caller } from "./caller.js";
 import { canonical, hashOf } from "./canonical.js";
+import { predates, since } from "./cluster-version.js";
 import type { ToolCall } from "./decision.js";
 import { RefusedError } from "./errors.js";
 import { ulid } from "./keys.js";
@@ -11,6 +12,9 @@ import type { AgoraProposeResult, GateUseResult } from "./types.js";
 /** The field `request` of agora.propose and gate.use. */
 type Name = Pick<Fields, "id" | "key"> & Partial<Pick<Fields, "require">>;
 
+/** The cluster is too old for requests. */
+export class NoRequestsError extends RefusedError {}
+
 /** A repeat writes nothing. Throws RefusedError if the id is that of another call. */
 export async function findOrAsk(caller: Caller, question: Question, id: string): Promise<Proven> {
   try {
@@ -18,18 +22,12 @@ export async function findOrAsk(caller: Caller, question: Question, id: string):
     checkSameCall(question, record);
     return record;
   } catch (error) {
-    if (!predatesRequests(error)) throw error;
-    const message = "a request with an id needs state-machine version 4, and a node says that the cluster is below it";
-    throw Object.assign(new RefusedError("unknown_kind", message, "upgrade every node, or leave out the id"), {
+    if (!(await predates(caller, since.requests, error))) throw error;
+    const message = "a request with an id needs state-machine version 4, and the cluster is below it";
+    throw Object.assign(new NoRequestsError("unknown_kind", message, "upgrade every node, or leave out the id"), {
       cause: error,
     });
   }
-}
-
-function predatesRequests(error: unknown): boolean {
-  return (
-    error instanceof RefusedError && (error.code === "unknown_kind" || error.message.includes('no member "request"'))
-  );
 }
 
 /** Returns the request that has the id afterwards, which another process may have opened first. */

@@ -35,6 +35,10 @@ export class Caller {
     return this.session.prove(wanted, { signal: this.signal });
   }
 
+  async firstVersion(): Promise<number> {
+    return (await this.session.verifier({ signal: this.signal })).firstVersion;
+  }
+
   sleep(ms: number): Promise<void> {
     return sleep(Math.max(ms, 0), this.signal);
   }

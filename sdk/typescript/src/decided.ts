@@ -3,6 +3,7 @@ import { attestedRecord } from "./ask.js";
 import { Caller } from "./caller.js";
 import { DeliberdError, InputError, ProofError, RefusedError, UnavailableError } from "./errors.js";
 import { checkOptions, Handle, type Abortable } from "./handle.js";
+import { NotANodeError } from "./http.js";
 import { FaultyList, Listing } from "./listing.js";
 import { checked, type Policy } from "./policy.js";
 import { proveNewest, readClaims, type Fields } from "./record.js";
@@ -114,7 +115,7 @@ export class Queue {
       } catch (error) {
         if (!(error instanceof FaultyList)) throw error;
         session.demote(node);
-        if (error.message.includes("not a deliberd node")) this.#foreign.add(node);
+        if (error.cause instanceof NotANodeError) this.#foreign.add(node);
       }
     }
     if (!read) {

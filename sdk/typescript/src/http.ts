@@ -86,6 +86,13 @@ interface Received {
   status: number;
 }
 
+/** Something else than a node has responded. */
+export class NotANodeError extends UnavailableError {
+  constructor(where: string) {
+    super("bad_answer", `what responds at ${where} is not a deliberd node`, "check DELIBERD_NODE");
+  }
+}
+
 export async function readJson(node: string, { body, status }: Received): Promise<{ result?: unknown; error?: unknown }> {
   const [reader, decoder] = [body?.getReader(), new TextDecoder()];
   let text = "";
@@ -97,7 +104,7 @@ export async function readJson(node: string, { body, status }: Received): Promis
     if (status === 429 || status >= 500) {
       throw new UnavailableError(code, `a proxy at ${node} has responded with HTTP ${status} in place of the node`, "check the proxy and the node behind it");
     }
-    throw new UnavailableError(code, `what responds at ${node} (HTTP ${status}) is not a deliberd node`, "check DELIBERD_NODE");
+    throw new NotANodeError(`${node} (HTTP ${status})`);
   }
 }
 
@@ -113,6 +120,6 @@ interface Refusal {
 export function refusal(node: string, given: unknown): DeliberdError {
   const error = Object(given) as Refusal;
   const { code, fix, details } = typeof error.code === "string" ? { ...error, details: error.data } : (error.data ?? {});
-  if (typeof code !== "string" || typeof error.message !== "string") return new UnavailableError("bad_answer", `what responds at ${node} is not a deliberd node`, "check DELIBERD_NODE");
+  if (typeof code !== "string" || typeof error.message !== "string") return new NotANodeError(node);
   return new (transient.includes(code) || error.code === -32002 ? UnavailableError : RefusedError)(code, error.message, fix, { ...details });
 }

@@ -62,7 +62,7 @@ export class Listing {
       return readPage(await session.ask(this.node, "gate.requests", params, listTime, signal), after);
     };
     return reading("the list of requests", read, signal).catch((error: unknown) => {
-      throw error instanceof DeliberdError ? new FaultyList(error.message) : error;
+      throw error instanceof DeliberdError ? new FaultyList(error.message, { cause: error }) : error;
     });
   }
 }

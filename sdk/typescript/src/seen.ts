@@ -1,11 +1,8 @@
 // Makes an answer name the call that its author was given, so that its signature holds for no other.
 import { hashOf, isPlain } from "./canonical.js";
-import { DeliberdError } from "./errors.js";
+import { predates, since, type Cluster } from "./cluster-version.js";
 
-/** The state-machine version whose answers take the hashes. */
-const seenSince = 4;
-
-/** The kinds that take them. */
+/** The kinds that take the hashes. */
 export const namesTheCall = (kind: string): boolean => /^(agora\.vote|acp\.(respond|resolve)|deliberatic\.(confirm|review))$/.test(kind);
 
 /** Ends the id of an answer that lacks its hashes, so that a cluster that would have taken them refuses it. */
@@ -17,20 +14,16 @@ interface Sender<T> {
   send: (named?: object) => Promise<T>;
   /** Sends the answer without the fields, under an id that has passed through `downgraded`. */
   sendDowngraded: () => Promise<T>;
-  firstVersion: () => Promise<number>;
+  cluster: Cluster;
   warn: () => void;
 }
 
-/**
- * Sends an answer with the fields that name its call. They are left out only after a node has refused them, if the genesis shows
- * that the node may be right, and after a warning.
- */
+/** Sends an answer with the fields that name its call. If the cluster is too old for them, it warns and leaves them out. */
 export async function sendNamed<T>(named: object | undefined, via: Sender<T>): Promise<T> {
   try {
     return await via.send(named);
   } catch (error) {
-    const refused = error instanceof DeliberdError && /no member "(answer|call_sha256|content_sha256)"/.test(error.message);
-    if (!named || !refused || (await via.firstVersion()) >= seenSince) throw error;
+    if (!named || !(await predates(via.cluster, since.answerHashes, error))) throw error;
   }
   via.warn();
   return via.sendDowngraded();

@@ -52,7 +52,8 @@ export async function version3(t) {
     }),
   );
   const identityOf = (name) => join(dir, "keys", `${name}.json`);
-  return { client: (name = "program") => new Client({ nodes: `http://${http}`, identity: identityOf(name) }) };
+  const own = [`http://${http}`];
+  return { nodes: own, run, client: (name = "program", nodes = own) => new Client({ nodes, identity: identityOf(name) }) };
 }
 
 /** Restores a backup of `cluster` elsewhere. The identities program, kim and lee move to the restored cluster. */

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { Client, RefusedError } from "deliberd";
+import { Client } from "deliberd";
 import { boundId } from "../dist/once.js";
-import { see, sendNamed } from "../dist/seen.js";
+import { see } from "../dist/seen.js";
 import { first, identity, proxy, start, via, vote } from "./support.js";
 
 const deploy = { domain: "acme.deploy", rule: "acme.deploy" };
@@ -98,17 +98,6 @@ test("a node gets no answer without the hashes", async (t) => {
     const request = await first(via(cluster, node, { identity: cluster.env("ada").DELIBERD_AS }).inbox({ wait: false }));
     await assert.rejects(request.answer({ choice: "yes" }), { code });
   }
-});
-
-test("a cluster that began earlier gets the answer without the hashes, after a warning", async () => {
-  const steps = [];
-  const send = async () => {
-    steps.push("named");
-    throw new RefusedError("malformed", 'there is no member "call_sha256"');
-  };
-  const sendDowngraded = async () => steps.push("unnamed");
-  await sendNamed({ call_sha256: "0" }, { send, sendDowngraded, firstVersion: async () => 3, warn: () => steps.push("warning") });
-  assert.deepEqual(steps, ["named", "warning", "unnamed"]);
 });
 
 test("an emergency runs only a guard that accepts it", async (t) => {

@@ -2,6 +2,7 @@
 import { Verifier } from "../../../sdk/typescript/src/proof.js";
 import { downgraded, hashesOf, namesTheCall, sendNamed } from "../../../sdk/typescript/src/seen.js";
 import { clusterId, query } from "../api/index.js";
+import { clusterVersion } from "../api/version.js";
 import type { Decision } from "../decisions/decision.js";
 import { act } from "../identity/index.js";
 import { actWithPasskey } from "../identity/passkeys.js";
@@ -32,7 +33,8 @@ export async function sendAnswer([kind, body]: [kind: string, body: object], how
   await sendNamed(named, {
     send: (fields) => (passkey ? actWithPasskey(kind, { ...body, ...fields }, pin) : act(kind, { ...body, ...fields })),
     sendDowngraded: () => act(kind, body, { mark: downgraded }),
-    firstVersion,
+    // The console uses one node at a time. If that node lies about the version, the cluster refuses the marked id.
+    cluster: { firstVersion, canvass: async () => [(await clusterVersion()).now] },
     warn,
   });
 }

@@ -3,6 +3,7 @@ import { customElement, state } from "lit/decorators.js";
 import { keyed } from "lit/directives/keyed.js";
 import { repeat } from "lit/directives/repeat.js";
 import { query, type Principal } from "../api/index.js";
+import { clusterVersion } from "../api/version.js";
 import { kindNames, pathOf, type Kind } from "../decisions/decision.js";
 import { act, current } from "../identity/index.js";
 import { navigate } from "../router.js";
@@ -131,7 +132,7 @@ const approvalsSince = 3;
 const oneVoteSince = 3;
 
 async function fetchOffer() {
-  const [people, { fsm_version: version }] = await Promise.all([fetchPrincipals(), query<{ fsm_version: number }>("membership.members")]);
+  const [people, { now: version }] = await Promise.all([fetchPrincipals(), clusterVersion()]);
   return { people, version, countsApprovals: version >= approvalsSince };
 }
 

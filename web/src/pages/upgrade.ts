@@ -1,7 +1,7 @@
 import { html, nothing } from "lit";
 import { customElement, state } from "lit/decorators.js";
 import type * as api from "../api/generated.js";
-import { query } from "../api/index.js";
+import { clusterVersion } from "../api/version.js";
 import { act } from "../identity/index.js";
 import { card, notice } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
@@ -11,10 +11,7 @@ import { FormPage } from "./enrol.js";
 @customElement("dd-upgrade")
 export class Upgrade extends FormPage {
   @state() private waits = false;
-  private versions = new Loader(this, async () => {
-    const { fsm_version: now, members } = await query<api.Filled<api.MembershipMembersResult>>("membership.members");
-    return { now, latest: Math.min(...members.filter((node) => node.role === "voter").map((node) => node.speaks ?? 1)) };
-  });
+  private versions = new Loader(this, clusterVersion);
 
   private async upgrade(version: number) {
     this.waits = !(await act<api.MembershipUpgradeResult>("membership.upgrade", { version })).result.done;

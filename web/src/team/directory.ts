@@ -1,6 +1,7 @@
 // The principals, grants and records of the cluster. A few queries read them, however many people there are.
 import type * as api from "../api/generated.js";
 import { ApiError, query, type LogEvent, type Principal, type SecondaryKey } from "../api/index.js";
+import { clusterVersion } from "../api/version.js";
 import { current, whySignedOut, type Identity } from "../identity/index.js";
 import { encloses, groupsOf, type DomainView, type Group, type Rule } from "./records.js";
 
@@ -81,9 +82,9 @@ export class Directory {
   static async fetch(): Promise<Directory> {
     const me = current();
     if (!me) throw whySignedOut();
-    const [keys, { fsm_version: version }, principals, grants, domains] = await Promise.all([
+    const [keys, { now: version }, principals, grants, domains] = await Promise.all([
       fetchKeys(me.id),
-      query<api.MembershipMembersResult>("membership.members"),
+      clusterVersion(),
       listAll<Principal>("registry.list", "principals"),
       listAll<Grant>("registry.grants", "grants"),
       fetchDomains(),

@@ -6,15 +6,14 @@ import math
 import re
 
 from ._arguments import Described
+from ._ask import NoRequestsError
 from ._canonical import hash_of
 from ._decision import Decision, Result, approving, check_result
-from ._errors import RefusedError
 from ._hold import Attempt, tell
 from ._question import Question, key_of
 from ._record import OVERRIDING
 from ._request import Tracked, report_request
 from ._rule import Rule, Seconds, seconds
-from ._seen import SINCE
 from ._session import Session
 
 __all__ = ["Decision", "Result", "approving", "is_outdated", "lenient_id", "obtain", "report"]
@@ -41,8 +40,8 @@ async def obtain(
         return await Attempt(question).decide(limit, consume=consume)
     try:
         request = await Tracked.open(question, id)
-    except RefusedError as error:
-        if not lenient or error.code != "unknown_kind" or (await session.verifier()).first_version >= SINCE:
+    except NoRequestsError:
+        if not lenient:
             raise
         return await Attempt(question, id).decide(limit, consume=consume)
     decision = await request.wait(limit, release=consume)

@@ -6,6 +6,7 @@ from contextlib import suppress
 from typing import Any
 
 from ._canonical import canonical, hash_of
+from ._cluster_version import REQUESTS, predates
 from ._errors import RefusedError
 from ._events import log
 from ._identity import ulid
@@ -14,21 +15,21 @@ from ._question import EARLIER, Question, without_history
 from ._record import Fields, Record, call_ulid, load, prove
 
 
+class NoRequestsError(RefusedError):
+    """The cluster is too old for requests."""
+
+
 async def find_or_ask(question: Question, request_id: str) -> Record:
     """A repeat writes nothing. Raises RefusedError if the id is that of another call."""
     try:
         record = await load(question.session, request_id) or await ask(question, request_id, [])
     except RefusedError as error:
-        if not predates_requests(error):
+        if not await predates(question.session, REQUESTS, error):
             raise
-        message = "a request with an id needs state-machine version 4, and a node says that the cluster is below it"
-        raise RefusedError("unknown_kind", message, "upgrade every node, or leave out the id") from error
+        message = "a request with an id needs state-machine version 4, and the cluster is below it"
+        raise NoRequestsError("unknown_kind", message, "upgrade every node, or leave out the id") from error
     check_same_call(question, record)
     return record
-
-
-def predates_requests(error: RefusedError) -> bool:
-    return error.code == "unknown_kind" or 'no member "request"' in error.message
 
 
 async def ask(question: Question, request_id: str, earlier: list[dict[str, Any]]) -> Record:

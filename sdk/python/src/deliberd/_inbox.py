@@ -10,11 +10,12 @@ from collections.abc import AsyncGenerator, Collection
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 
+from ._cluster_version import ANSWER_HASHES, predates
 from ._errors import InputError, RefusedError, UnavailableError
 from ._events import log
 from ._identity import ulid
 from ._proof import Json
-from ._seen import SINCE, Seen, downgraded, refuses_hashes
+from ._seen import Seen, downgraded
 from ._session import POLL_MS, Answer, Session
 from ._transport import finish
 from ._typing import Unpack
@@ -99,14 +100,14 @@ class _Request:
         return answer
 
     async def _send(self, kind: str, body: Json) -> Answer[Any]:
-        """Signs the hashes too. Only the genesis can show that a node may be right to refuse them."""
+        """Signs the hashes too, unless the cluster is too old for them."""
         named = self._seen.fields(kind, body) if self._seen else {}
         try:
             return await self._session.act(kind, {**body, **named})
         except RefusedError as error:
-            if not named or not refuses_hashes(error) or (await self._session.verifier()).first_version >= SINCE:
+            if not named or not await predates(self._session, ANSWER_HASHES, error):
                 raise
-        log.warning("the answer to %r names no call, because a node says that the cluster is below state-machine version 4", self.subject)
+        log.warning("the answer to %r names no call, because the cluster is below state-machine version 4", self.subject)
         return await self._session.submit(self._session.identity.sign(kind, body, downgraded(ulid())))
 
 

@@ -1,13 +1,10 @@
 """Makes an answer name the call that its author was given, so that its signature holds for no other."""
 
-import re
 from typing import Any
 
 from ._canonical import hash_of
-from ._errors import RefusedError
 from ._proof import Json
 
-SINCE = 4  # the state-machine version whose answers take the hashes
 DOWNGRADE_MARK = "BEF0REV4"
 ANSWERS = ("agora.vote", "acp.respond", "acp.resolve", "deliberatic.confirm", "deliberatic.review")
 
@@ -15,11 +12,6 @@ ANSWERS = ("agora.vote", "acp.respond", "acp.resolve", "deliberatic.confirm", "d
 def downgraded(action_id: str) -> str:
     """Marks the id of an answer that lacks its hashes, so that a cluster that would have taken them refuses it."""
     return action_id[: -len(DOWNGRADE_MARK)] + DOWNGRADE_MARK
-
-
-def refuses_hashes(error: RefusedError) -> bool:
-    """Whether this is what a cluster below version 4 says to the hashes."""
-    return bool(re.search('no member "(answer|call_sha256|content_sha256)"', error.message))
 
 
 class Seen:

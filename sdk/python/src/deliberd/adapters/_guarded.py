@@ -11,7 +11,7 @@ from typing import Any, Literal, TypeVar
 
 from .._approval import is_outdated, obtain, report
 from .._arguments import own_arguments
-from .._ask import predates_requests
+from .._ask import NoRequestsError
 from .._decision import Decision, approving
 from .._errors import InputError, NotApprovedError, PendingError, RefusedError
 from .._events import log
@@ -99,13 +99,13 @@ class Guarded:
         else:
             try:
                 request = await Tracked.open(question, self.call.id)
+            except NoRequestsError:
+                await self._hold(rule, start)
+                return True
             except RefusedError as error:
                 if error.code == "other_call":  # another worker has asked first
                     return False
-                if not predates_requests(error):
-                    raise
-                await self._hold(rule, start)
-                return True
+                raise
         self._request = request = await self._decided(request, question)
         if self._question(question.rule).key != question.key:
             return False

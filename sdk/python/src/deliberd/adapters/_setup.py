@@ -10,8 +10,8 @@ from dataclasses import replace
 from typing import Any
 
 from .._arguments import Call
-from .._ask import predates_requests
 from .._client import AsyncClient, Client
+from .._cluster_version import REQUESTS, predates
 from .._decision import Decision
 from .._errors import DeliberdError, InputError, RefusedError
 from .._events import log
@@ -94,7 +94,7 @@ async def find(session: Session, request_id: str) -> Tracked | None:
     try:
         record = await load(session, request_id)
     except RefusedError as error:
-        if predates_requests(error):
+        if await predates(session, REQUESTS, error):
             return None
         raise
     return _Unjudged(session, record, None) if record else None

@@ -1,0 +1,29 @@
+"""Finds the cluster's state-machine version, after a refusal that an earlier version could explain.
+
+Nothing is remembered, because the cluster can be upgraded at any time.
+"""
+
+import operator
+
+from ._errors import DeliberdError, RefusedError
+from ._session import Session
+
+# The versions that brought what this package can do without.
+REQUESTS = 4
+ANSWER_HASHES = 4
+
+# The codes with which a cluster refuses a method or a field of a later version.
+NOT_UNDERSTOOD = ("unknown_kind", "malformed")
+
+
+async def predates(session: Session, version: int, refusal: RefusedError) -> bool:
+    """Whether the refusal is that of a cluster below `version`. In doubt it is not, since callers then use a weaker form."""
+    if refusal.code not in NOT_UNDERSTOOD:
+        return False
+    try:
+        if (await session.verifier()).first_version >= version:
+            return False
+        claims = await session.canvass("membership.members", {}, lambda found: operator.index(found["fsm_version"]))
+    except DeliberdError:
+        return False  # the caller raises the refusal, which says whether its action may have run
+    return all(claim is not None and claim < version for claim in claims)

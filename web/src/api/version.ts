@@ -1,0 +1,9 @@
+// The cluster's state-machine version, as one node reports it. That is enough to choose what a page offers.
+import type { Filled, MembershipMembersResult } from "./generated.js";
+import { query } from "./index.js";
+
+/** The version in force, and the latest one that all voters support. */
+export async function clusterVersion(): Promise<{ now: number; latest: number }> {
+  const { fsm_version: now, members } = await query<Filled<MembershipMembersResult>>("membership.members");
+  return { now, latest: Math.min(...members.filter((node) => node.role === "voter").map((node) => node.speaks ?? 1)) };
+}

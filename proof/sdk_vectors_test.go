@@ -61,11 +61,16 @@ func TestWriteVectorsForTheSDKs(t *testing.T) {
 	v.passkeyDemands()
 	v.assertions()
 	v.passkeyFiles()
+	v.signedLinks()
+	v.signedAnswers()
+	v.signedApprovals()
 	canonical := canonicalVectors(3000)
 	if *sdkVectors == "" {
 		return
 	}
-	text := must(json.Marshal(map[string]any{"proofs": v.proofs, "canonical": canonical, "approvals": v.approvals, "keys": v.keys}))
+	text := must(json.Marshal(map[string]any{
+		"proofs": v.proofs, "signed": v.signed, "canonical": canonical, "approvals": v.approvals, "keys": v.keys,
+	}))
 	if err := os.WriteFile(*sdkVectors, text, 0o644); err != nil {
 		t.Fatal(err)
 	}
@@ -127,6 +132,7 @@ type vectors struct {
 	*testing.T
 	random    *rand.ChaCha8
 	proofs    []proofVector
+	signed    []proofVector // without Go's result
 	approvals []approvalVector
 	keys      []keysVector
 }

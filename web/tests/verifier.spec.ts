@@ -58,13 +58,13 @@ interface Vector {
 }
 
 /** The vectors that package proof writes for the SDKs. Those of approvals have the passkeys. */
-function sharedVectors(): Case[] {
+function sharedVectors(...groups: string[]): Case[] {
   const { outputDir } = test.info();
   mkdirSync(outputDir, { recursive: true });
   const path = join(outputDir, "vectors.json");
   execFileSync("go", ["test", "-vet=off", "./proof", "-run", "VectorsForTheSDKs", "-sdk-vectors", path], { cwd: root });
-  const { proofs, approvals } = JSON.parse(readFileSync(path, "utf8")) as Record<"proofs" | "approvals", Vector[]>;
-  return [...proofs, ...approvals].map(({ name, genesis, proof, accept, pins }) => ({
+  const vectors = JSON.parse(readFileSync(path, "utf8")) as Record<string, Vector[]>;
+  return groups.flatMap((group) => vectors[group]).map(({ name, genesis, proof, accept, pins }) => ({
     name,
     genesis: JSON.stringify(genesis),
     file: JSON.stringify(proof),
@@ -167,9 +167,16 @@ test("the verifiers agree on stored, fresh and changed files", async ({ cluster 
 });
 
 test("the verifiers agree on the SDKs' vectors", async () => {
-  const { refusals, leftToGo } = await compare(withKnownClusters(sharedVectors()));
+  const { refusals, leftToGo } = await compare(withKnownClusters(sharedVectors("proofs", "approvals")));
   for (const code of ["bad_passkey", "bad_trust_file", "epoch_conflict", "epoch_ended", "recovery_not_accepted"]) {
     expect(refusals).toContain(code);
   }
   expect(leftToGo).toEqual([]);
+});
+
+test("the verifiers agree on malformed content that a quorum has signed", async () => {
+  const cases = withKnownClusters(sharedVectors("signed"));
+  const { refusals, leftToGo } = await compare(cases);
+  expect(refusals).toEqual(expect.arrayContaining(["bad_committee", "bad_passkey", "wrong_proof"]));
+  expect(refusals.length + leftToGo.length, "the SDK verifies the harmless changes").toBeLessThan(cases.length);
 });

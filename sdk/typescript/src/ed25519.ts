@@ -29,6 +29,14 @@ export function isPublicKey(key: Bytes): boolean {
   return point !== undefined && point[1] < P && times(8n, point)[0] !== 0n;
 }
 
+/** Names a key up to its sign and a point of small order. One private scalar can sign for all keys of a class. */
+export function keyClass(key: Bytes): bigint | undefined {
+  const point = decode(key);
+  if (!point) return undefined;
+  const [, y, z] = times(8n, point);
+  return mod(y * power(z, P - 2n));
+}
+
 const littleEndian = (bytes: Bytes) => BigInt(`0x0${toHex(bytes.toReversed())}`);
 
 const mod = (n: bigint) => ((n % P) + P) % P;

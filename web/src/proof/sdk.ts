@@ -1,13 +1,11 @@
 // Verifies geneses, trust files and proofs with the TypeScript SDK, so that most pages need no WebAssembly.
-// If what a quorum has signed is well formed, it gives the Go verifier's result or none. It never refuses, so a refusal
-// has the same reason as on the command line.
+// It gives the Go verifier's result or none. It never refuses, so a refusal has the same reason as on the command line.
 import { checkAssertions, recordOfApproval } from "../../../sdk/typescript/src/approvers.js";
 import { fromBase64, toHex } from "../../../sdk/typescript/src/bytes.js";
 import { epochsOf, Verifier, type Proof } from "../../../sdk/typescript/src/proof.js";
-import { hasExactSignatures, isExactProof, isExactTrustFile, parseExact } from "./exact.js";
+import { isWellFormed, namesCommittees } from "./content.js";
+import { isExactGenesis, isExactProof, isExactTrustFile, parseExact, type Genesis, type TrustFile } from "./exact.js";
 import type { ProvenLeaf, Verification, Verified } from "./verifier.js";
-
-type Genesis = NonNullable<Proof["genesis"]> & { name: string };
 
 /** Returns undefined if the Go verifier must decide. */
 export async function verifyWithSdk(request: Verification): Promise<Verified | undefined> {
@@ -19,26 +17,27 @@ export async function verifyWithSdk(request: Verification): Promise<Verified | u
 }
 
 async function confirm({ genesis: text, knownCluster, file, pins = [] }: Verification): Promise<Verified | undefined> {
-  const trusted = parseExact(text) as Genesis | { genesis: Genesis };
-  if ("genesis" in trusted && !isExactTrustFile(trusted)) return undefined;
+  const trusted = parseExact(text) as Genesis | TrustFile;
+  if ("genesis" in trusted && !(isExactTrustFile(trusted) && namesCommittees(trusted.links))) return undefined;
   const genesis = "genesis" in trusted ? trusted.genesis : trusted;
   const verifier = await Verifier.create(trusted);
   // The SDK checks the founders' signatures, but not that a genesis is valid. A known id vouches for that.
-  if (verifier.cluster !== knownCluster || !hasExactSignatures(genesis)) return undefined;
+  if (verifier.cluster !== knownCluster || !isExactGenesis(genesis)) return undefined;
   const named = { cluster: verifier.cluster, name: genesis.name };
   if (file === undefined) return named;
 
-  const proof = parseExact(file);
+  const proof = parseExact(file) as Proof;
   if (!isExactProof(proof, genesis)) return undefined;
   const epochs = epochsOf(verifier);
   epochs.pin(pins);
   const leaf = await provenLeaf(verifier, genesis, proof);
   const shown = epochs.pins();
-  return { ...named, leaf, ...(shown.length > 0 && { pins: shown }) };
+  return leaf && { ...named, leaf, ...(shown.length > 0 && { pins: shown }) };
 }
 
-async function provenLeaf(verifier: Verifier, genesis: Genesis, given: unknown): Promise<ProvenLeaf> {
+async function provenLeaf(verifier: Verifier, genesis: Genesis, given: Proof): Promise<ProvenLeaf | undefined> {
   const verified = await verifier.verify(given);
+  if (!namesCommittees(given.links) || !isWellFormed(verified)) return undefined;
   const approval = recordOfApproval(verified);
   if (approval) await checkAssertions(verified, approval);
 

@@ -65,6 +65,7 @@ func Files(repository fs.FS, program Program) ([]File, error) {
 		{"sdk/typescript/src/types.ts", func(string) (string, error) { return typescriptTypes(calls, events), nil }},
 		{"sdk/typescript/src/methods.ts", func(string) (string, error) { return typescriptMethods(calls), nil }},
 		{"web/src/catalog/components.json", func(string) (string, error) { return componentTable() }},
+		{"web/src/proof/shapes.json", func(string) (string, error) { return proofShapes() }},
 		{manual.ArchivePath, func(string) (string, error) { return manual.Pack(repository) }},
 	}, nil
 }

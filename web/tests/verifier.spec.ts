@@ -64,7 +64,7 @@ function sharedVectors(...groups: string[]): Case[] {
   const path = join(outputDir, "vectors.json");
   execFileSync("go", ["test", "-vet=off", "./proof", "-run", "VectorsForTheSDKs", "-sdk-vectors", path], { cwd: root });
   const vectors = JSON.parse(readFileSync(path, "utf8")) as Record<string, Vector[]>;
-  return groups.flatMap((group) => vectors[group]).map(({ name, genesis, proof, accept, pins }) => ({
+  return groups.flatMap((group) => vectors[group] ?? []).map(({ name, genesis, proof, accept, pins }) => ({
     name,
     genesis: JSON.stringify(genesis),
     file: JSON.stringify(proof),

@@ -28,11 +28,12 @@ def answer(ada):
 
 
 def test_a_client_follows_an_upgrade_without_reading_messages(node, proxy, caplog):
-    sent = []
+    sent, upgraded = [], False
 
     def reword(method, params, forward):
         sent.append(method)
-        response = forward()
+        # A node of release 0.4.0 does not have this method at all.
+        response = forward("gate.absent" if method == "gate.request" and not upgraded else method)
         response.get("error", {})["message"] = "nein"
         return response
 
@@ -41,7 +42,7 @@ def test_a_client_follows_an_upgrade_without_reading_messages(node, proxy, caplo
     assert answer(ada).endswith("BEF0REV4") and "names no call" in caplog.text
 
     upgrade()
-    sent.clear()
+    sent, upgraded = [], True
     ask(eve, "2")
     assert not answer(ada).endswith("BEF0REV4")
     assert "membership.members" not in sent

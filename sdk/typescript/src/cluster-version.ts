@@ -7,7 +7,7 @@ import type { MembershipMembersResult } from "./types.js";
 export const since = { requests: 4, answerHashes: 4 };
 
 /** The codes with which a cluster refuses a method or a field of a later version. */
-const notUnderstood = ["unknown_kind", "malformed"];
+const notUnderstood = ["method_not_found", "unknown_kind", "malformed"];
 
 /** A Caller, or the console's connection. */
 export interface Cluster {

@@ -13,7 +13,7 @@ REQUESTS = 4
 ANSWER_HASHES = 4
 
 # The codes with which a cluster refuses a method or a field of a later version.
-NOT_UNDERSTOOD = ("unknown_kind", "malformed")
+NOT_UNDERSTOOD = ("method_not_found", "unknown_kind", "malformed")
 
 
 async def predates(session: Session, version: int, refusal: RefusedError) -> bool:

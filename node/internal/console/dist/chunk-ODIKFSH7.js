@@ -1,1 +1,0 @@
-import{a,b}from"./chunk-ZOLZSNTF.js";import"./chunk-KVQUGZRI.js";import"./chunk-22LOR2CA.js";import"./chunk-ITC2KH4I.js";import"./chunk-R6GPRV55.js";import"./chunk-V554CY5X.js";import"./chunk-QBN364F4.js";import"./chunk-7LTOMD5K.js";import"./chunk-4NBQUQWX.js";import"./chunk-66ZHKIMV.js";import"./chunk-RXPSTJXB.js";export{b as Recovery,a as recoveryPage};

@@ -28,14 +28,20 @@ type script struct {
 	hook  func()
 }
 
+// ifStale is a version that a node names only in a stale read.
+type ifStale int
+
 func saying(t *testing.T, says ...any) (*script, *Client) {
 	s := &script{says: says, genesis: genesisAt(t, 2)}
 	var urls []string
 	for i := range says {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			var call struct{ Method string }
+			var call struct {
+				Method string
+				Params struct{ Stale bool }
+			}
 			_ = json.NewDecoder(r.Body).Decode(&call)
-			_ = json.NewEncoder(w).Encode(s.respond(i, call.Method))
+			_ = json.NewEncoder(w).Encode(s.respond(i, call.Method, call.Params.Stale))
 		}))
 		t.Cleanup(server.Close)
 		urls = append(urls, server.URL)
@@ -66,7 +72,7 @@ func genesisAt(t *testing.T, version uint64) membership.Genesis {
 	return g
 }
 
-func (s *script) respond(node int, method string) map[string]any {
+func (s *script) respond(node int, method string, stale bool) map[string]any {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if method != string(membership.QueryGenesis) && method != "node.proof" {
@@ -75,7 +81,11 @@ func (s *script) respond(node int, method string) map[string]any {
 			s.hook()
 		}
 	}
-	if code, refuses := s.says[node].(string); refuses {
+	code, refuses := s.says[node].(string)
+	if _, heldUp := s.says[node].(ifStale); heldUp && !stale {
+		code, refuses = api.CodeTimeout, true
+	}
+	if refuses {
 		return map[string]any{"error": map[string]any{"message": "no", "data": map[string]any{"code": code}}}
 	}
 	if method == string(membership.QueryGenesis) {
@@ -100,13 +110,15 @@ func TestNoSingleNodeChoosesTheVersion(t *testing.T) {
 		want  uint64
 		asked string
 	}{
-		"all agree":              {[]any{4, 4, 4, 4}, 4, "01"},
-		"one names less":         {[]any{3, 4, 4, 4}, 4, "012"},
-		"one names more":         {[]any{3, 9, 3, 3}, 3, "012"},
-		"one refuses":            {[]any{machine.CodeRevoked, 4, 4, 4}, 4, "012"},
-		"one cannot serve":       {[]any{3, api.CodeNoLeader, 4, 4}, 4, "0123"},
-		"two of seven name less": {[]any{3, 3, 4, 4, 4, 4, 4}, 4, "01234"},
-		"too few agree":          {[]any{4, 3}, 3, "01"},
+		"all agree":                 {[]any{4, 4, 4, 4}, 4, "01"},
+		"one names less":            {[]any{3, 4, 4, 4}, 4, "012"},
+		"one names more":            {[]any{3, 9, 3, 3}, 3, "012"},
+		"one refuses":               {[]any{machine.CodeRevoked, 4, 4, 4}, 4, "012"},
+		"one cannot serve":          {[]any{3, api.CodeNoLeader, 4, 4}, 4, "0123"},
+		"two of seven name less":    {[]any{3, 3, 4, 4, 4, 4, 4}, 4, "01234"},
+		"too few agree":             {[]any{4, 3}, 4, "01"},
+		"less than the genesis":     {[]any{1}, 2, "0"},
+		"the leader holds up reads": {[]any{3, ifStale(4), ifStale(4)}, 4, "01212"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s, c := saying(t, test.says...)
@@ -251,8 +263,28 @@ func TestAnUnverifiedSuccessDoesNotOverrideAnotherNodesRefusal(t *testing.T) {
 		_, c := saying(t, says...)
 		ProvenIfPossible(func(error) {})(c)
 		_, err := c.Do(t.Context(), "agora.vote", struct{}{})
-		if _, unknown := UnknownOutcome(err); !unknown {
+		if _, unknown := UnknownOutcome(err); !unknown || CodeOf(err) == machine.CodeOverQuota {
 			t.Errorf("%v: got %v, want an unknown outcome", says, err)
 		}
+	}
+}
+
+func TestFailoverLeavesTheNodeOfAStream(t *testing.T) {
+	first := newNode(t, apitest.New())
+	second := newNode(t, first.Backend)
+	c := ada(t, first.Backend, first.url, second.url)
+	c.me = IdentityOf("", "unknown", c.me.key)
+	if _, err := c.Cluster(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	c.Failover()
+	for _, err := range c.Events(t.Context(), 0, false) {
+		if err == nil {
+			t.Fatal("the stream is not refused")
+		}
+	}
+	c.Failover()
+	if at := c.endpoint(c.at.Load()).url; at != first.url {
+		t.Errorf("the client stays at %s, which has refused the stream", at)
 	}
 }

@@ -34,9 +34,10 @@ type optionalProofs struct {
 // fallback keeps, for one write, the unverified response that is reported if no node proves one.
 type fallback struct {
 	*optionalProofs
-	claim  response
-	doubt  error // why the claim is not verified; nil while there is no claim
-	mayRun bool  // a refusal is not final even if its node is honest
+	claim     response
+	doubt     error // why the claim is not verified; nil while there is no claim
+	mayRun    bool  // a refusal is not final even if its node is honest
+	succeeded bool  // a node has reported success
 }
 
 // excused reports whether a response is a success that an honest node may be unable to prove.
@@ -50,6 +51,7 @@ func excused(got response, doubt error) bool {
 
 // verify is [submission.verify] in limited time, and notes a response that fails it.
 func (f *fallback) verify(ctx context.Context, s *submission, got response) (response, error) {
+	f.succeeded = f.succeeded || got.refusal == nil
 	if got.refusal == nil && got.answer.Finality != api.Attested {
 		return got, f.note(got, errors.New("the node says that the voters have not attested it"))
 	}

@@ -47,6 +47,9 @@ func (s *submission) run(ctx context.Context) (Answer, error) {
 	}
 	answer, settled, err := canvass(ctx, s.c, witnesses, s.ask)
 	if !settled && s.fallback != nil {
+		if s.fallback.succeeded { // another node's refusal must then not lead to a second action
+			s.past.reached, s.past.lost = true, true
+		}
 		answer, settled, err = s.fallback.conclude(ctx, s.c, err)
 	}
 	if e, coded := errors.AsType[*Error](err); coded && !settled {

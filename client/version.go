@@ -5,7 +5,6 @@ package client
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"time"
 
@@ -20,12 +19,12 @@ const opinionTime = 2 * time.Second
 // it asks the nodes, as [Client.Version] does, only if neither the genesis nor an earlier call has shown that.
 // If too few agree, one yes is enough: a false yes gets an action refused, but a false no gets a weaker one sent.
 func (c *Client) Supports(ctx context.Context, version uint64, options ...ReadOption) (bool, error) {
-	genesis, err := c.genesis(ctx)
+	least, err := c.leastVersion(ctx)
 	switch {
+	case least >= version:
+		return true, nil
 	case api.Unavailable(CodeOf(err)):
 		return false, err
-	case err == nil && max(genesis.FSMVersion(), c.version.Load()) >= version:
-		return true, nil
 	}
 	claims, err := c.versions(ctx, options)
 	if err != nil || slices.Max(claims) >= version {
@@ -33,46 +32,78 @@ func (c *Client) Supports(ctx context.Context, version uint64, options ...ReadOp
 	}
 	// A no makes callers use weaker forms, so the genesis must allow it. Nodes that did not know the caller
 	// have refused it above, and have caught up since.
-	genesis, err = c.genesis(ctx)
-	return err == nil && genesis.FSMVersion() >= version, err
+	least, err = c.leastVersion(ctx)
+	return least >= version, err
 }
 
 // Version is the cluster's state-machine version. The client asks nodes until more of them agree than may be
-// Byzantine among those that it knows. If too few agree, it is the lowest version that any has named.
+// Byzantine among those that it knows. If too few agree, it is the word of the first that has responded,
+// unless the genesis or an earlier call has shown a later version.
 func (c *Client) Version(ctx context.Context, options ...ReadOption) (uint64, error) {
 	claims, err := c.versions(ctx, options)
 	if err != nil {
 		return 0, err
 	}
-	return max(slices.Min(claims), c.version.Load()), nil
+	least, _ := c.leastVersion(ctx) // a node that withholds the genesis leaves only the claims
+	return max(claims[0], least), nil
+}
+
+// leastVersion is the version that the genesis or an earlier call has shown.
+func (c *Client) leastVersion(ctx context.Context) (uint64, error) {
+	genesis, err := c.genesis(ctx)
+	if err != nil {
+		return c.version.Load(), err
+	}
+	return max(genesis.FSMVersion(), c.version.Load()), nil
 }
 
 // versions returns the version on which enough nodes agree, or else all that they have named.
 func (c *Client) versions(ctx context.Context, options []ReadOption) ([]uint64, error) {
-	namedBy := map[uint64][]*endpoint{}
-	version, agreed, err := canvass(ctx, c, c.witnesses(), func(ctx context.Context, to *route) (uint64, bool, error) {
-		if len(namedBy) > 0 {
-			var cancel context.CancelFunc
-			ctx, cancel = context.WithTimeout(ctx, opinionTime)
-			defer cancel()
-		}
-		members, err := queryAt(ctx, c, to, membership.QueryMembers, options...)
-		if err != nil {
-			return 0, false, err
-		}
-		claim, node := members.FSMVersion, c.endpoint(to.at)
-		if !slices.Contains(namedBy[claim], node) { // it may have been asked in an earlier round
-			namedBy[claim] = append(namedBy[claim], node)
-		}
-		return claim, len(namedBy[claim]) == c.witnesses(), nil
-	})
-	switch {
-	case len(namedBy) == 0:
+	t := tally{c: c, options: options, votes: map[uint64]int{}, heard: map[*endpoint]bool{}}
+	version, agreed, err := canvass(ctx, c, c.witnesses(), t.ask)
+	if len(t.claims) == 0 {
 		return nil, err
-	case !agreed:
-		return slices.Collect(maps.Keys(namedBy)), nil
-	case version > c.version.Load():
+	}
+	if !agreed { // a Byzantine leader can hold up the reads of all other nodes, but not their stale ones
+		t.options = []ReadOption{Stale()}
+		version, agreed, _ = canvass(ctx, c, c.witnesses(), t.ask)
+	}
+	if !agreed {
+		return t.claims, nil
+	}
+	if version > c.version.Load() {
 		c.version.Store(version)
 	}
 	return []uint64{version}, nil
+}
+
+// tally counts the nodes that name each version.
+type tally struct {
+	c       *Client
+	options []ReadOption
+	claims  []uint64 // in the order of their arrival
+	votes   map[uint64]int
+	heard   map[*endpoint]bool
+}
+
+// ask is the [question] for the version.
+func (t *tally) ask(ctx context.Context, to *route) (claim uint64, agreed bool, _ error) {
+	if len(t.claims) > 0 { // from here on, no node can hold up the others or vote twice
+		to.once = true
+		if t.heard[t.c.endpoint(to.at)] {
+			return 0, false, nil
+		}
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, opinionTime)
+		defer cancel()
+	}
+	members, err := queryAt(ctx, t.c, to, membership.QueryMembers, t.options...)
+	if err != nil {
+		return 0, false, err
+	}
+	claim = members.FSMVersion
+	t.heard[t.c.endpoint(to.at)] = true
+	t.claims = append(t.claims, claim)
+	t.votes[claim]++
+	return claim, t.votes[claim] == t.c.witnesses(), nil
 }

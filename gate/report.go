@@ -7,6 +7,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -38,13 +39,11 @@ func (g *Gate) reportResult(c *call, result takeover.Result) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), reportTime)
 	defer cancel()
-	if reports, err := g.cfg.Client.Supports(ctx, feature.CallReports); err == nil && !reports {
-		return
-	}
 	_, err := g.act(ctx, string(takeover.KindReport), takeover.ReportBody{Subject: c.decision.Subject, Result: result})
 	switch code := client.CodeOf(err); {
 	case err == nil, code == takeover.CodeReported:
 	case code == machine.CodeNotFound: // the decision is older than gate.report
+	case outdated.Refusal(ctx, g.cfg.Client, err, feature.CallReports):
 	default:
 		g.cfg.Log.Warn("the end of a call is not reported to the cluster", "subject", c.decision.Subject, "result", result, "error", err)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
-	"github.com/deliberd/deliberd/internal/service/insist"
+	"github.com/deliberd/deliberd/internal/service/outdated"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -89,15 +89,6 @@ func (g *Gate) holdKey(c *call) (string, error) {
 
 // hold makes this attempt the one that waits for the call. left is what remains of the timeout.
 func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Duration, err error) {
-	supported, err := g.cfg.Client.Supports(insist.On(ctx), feature.Takeover)
-	if err != nil {
-		return h, 0, err
-	}
-	if !supported {
-		return h, 0, machine.Refuse(CodeNoTakeover,
-			"run this build on every node, which raises the version, or remove takeover from the policy",
-			"takeover needs state-machine version %d, and the cluster has an older one", feature.Takeover)
-	}
 	key, err := g.holdKey(c)
 	if err != nil {
 		return h, 0, err
@@ -107,6 +98,10 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 		err = canon.Unmarshal(answer.Result, &h)
 	}
 	switch {
+	case outdated.Refusal(ctx, g.cfg.Client, err, feature.Takeover):
+		return h, 0, machine.Refuse(CodeNoTakeover,
+			"run this build on every node, which raises the version, or remove takeover from the policy",
+			"takeover needs state-machine version %d, and the cluster has an older one", feature.Takeover)
 	case err != nil:
 		return h, 0, err
 	case h.State == takeover.Void:

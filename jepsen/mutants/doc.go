@@ -3,10 +3,8 @@
 //
 //	go run ./jepsen/mutants [-run regexp] [-part k/n] [-runs 8] [-long] [-out folder] [-write jepsen/mutants/README.md]
 //
-// One program is built, with go build -overlay. It holds all mistakes, and the variable
-// JEPSEN_MUTANT switches one on; the source has no hooks for them. Without the variable
-// the same program is the control, which must pass each schedule that was used.
+// It gives the patches in testdata to internal/testkit/mutate. README.md describes their check.
 //
 // It runs on Linux. Mutants whose faults need root are skipped without it. Exit code 1 says
-// that a mutant survived or a control failed; 2, that nothing could be judged.
+// that a mutant survived or a control failed; 2, that a mutant could not be judged.
 package main

@@ -3,26 +3,24 @@ package main
 import (
 	"cmp"
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"os"
-	"os/signal"
+	"os/exec"
 	"path/filepath"
-	"regexp"
-	"slices"
 	"strings"
-	"syscall"
 
 	"github.com/deliberd/deliberd/internal/testkit/mutate"
-	"github.com/deliberd/deliberd/jepsen"
-	"github.com/deliberd/deliberd/jepsen/cluster"
 )
+
+// fastPathTest passes once nodes that take Raft's fast path for heartbeats have diverged.
+const fastPathTest = "test ./jepsen/pauses -run TestWithTheFastPathADivergenceIsFound -control 5m -timeout 10m"
 
 type options struct {
 	pattern, part, out, write string
 	runs, skip                int
 	long                      bool
+	play                      player
 }
 
 func main() {
@@ -35,64 +33,46 @@ func main() {
 	flag.StringVar(&o.out, "out", "", "keep the reports of all runs in this folder")
 	flag.StringVar(&o.write, "write", "", "update the rows of the mutants that ran in this file, relative to the module")
 	flag.Parse()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	context.AfterFunc(ctx, stop) // a second signal ends the process
-	err := o.main(ctx)
-	if stop(); err == nil {
-		return
-	}
-	fmt.Fprintln(os.Stderr, "mutants:", err)
-	if errors.Is(err, errSurvived) || errors.Is(err, errControl) {
-		os.Exit(1)
-	}
-	os.Exit(2)
+	mutate.Main(o.main)
 }
 
-func (o options) choose() ([]mutant, error) {
-	pattern, err := regexp.Compile(o.pattern)
-	if err != nil {
-		return nil, err
-	}
-	chosen, err := mutate.Part(slices.DeleteFunc(slices.Clone(mutants), func(m mutant) bool { return !pattern.MatchString(m.name) }), o.part)
-	switch {
-	case err != nil:
-		return nil, err
-	case len(chosen) == 0:
-		return nil, fmt.Errorf("part %s has no mutant that matches %q", o.part, o.pattern)
-	}
-	return chosen, nil
-}
-
-func (o options) main(ctx context.Context) error {
-	chosen, err := o.choose()
+func (o options) main(ctx context.Context, root string) error {
+	all, err := mutate.Load(filepath.Join(root, "jepsen/mutants/testdata"))
 	if err != nil {
 		return err
 	}
-	root, err := mutate.ModuleRoot(".")
+	chosen, err := mutate.Select(all, o.pattern, o.part)
 	if err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp("", "mutants")
+	scratch, err := os.MkdirTemp("", "mutants")
 	if err != nil {
 		return err
 	}
-	defer os.RemoveAll(dir)
-	out := cmp.Or(o.out, dir)
-	binary, err := build(ctx, root, dir)
-	if err := errors.Join(err, os.MkdirAll(out, 0o755)); err != nil {
+	defer os.RemoveAll(scratch)
+	out := cmp.Or(o.out, scratch)
+	if err := os.MkdirAll(out, 0o755); err != nil {
 		return err
 	}
-	h := jepsen.Harness{Binary: binary, Missing: cluster.Probe(binary)}
-	results, err := runner{o.runs, o.skip, h.Missing, player(ctx, h, out)}.all(chosen)
-	fmt.Print(table(results))
+	o.play = processes(out)
+	trials, err := mutate.Run(ctx, root, chosen, 1, o.check)
+	fmt.Print(mutate.Table(trials))
 	if err == nil && o.write != "" {
-		err = updatePage(filepath.Join(root, o.write), results)
+		err = mutate.UpdatePage(filepath.Join(root, o.write), all, trials)
 	}
-	if err == nil && o.long {
-		if err := goCommand(ctx, root, strings.Fields(fastPathTest)...); err != nil {
-			return fmt.Errorf("%w: heartbeat-fast-path: %w", errSurvived, err)
-		}
-		fmt.Println("\nheartbeat-fast-path: a divergence was found")
+	if err != nil || !o.long {
+		return err
 	}
-	return err
+	return tryFastPath(ctx, root)
+}
+
+func tryFastPath(ctx context.Context, root string) error {
+	test := exec.CommandContext(ctx, "go", strings.Fields(fastPathTest)...)
+	test.Dir = root
+	out, err := test.CombinedOutput()
+	if err != nil {
+		return fmt.Errorf("heartbeat-fast-path: %w: %w\n%s", mutate.ErrSurvived, err, out)
+	}
+	fmt.Println("\nheartbeat-fast-path: a divergence was found")
+	return nil
 }

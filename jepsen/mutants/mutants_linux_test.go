@@ -1,35 +1,49 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/testkit/mutate"
+	"github.com/deliberd/deliberd/jepsen"
 	"github.com/deliberd/deliberd/jepsen/check"
 )
 
-func TestEveryQuoteStandsInTheSourceOnce(t *testing.T) {
-	if _, err := sources("../..", mutants); err != nil {
+func mutants(t *testing.T) []mutate.Mutant {
+	t.Helper()
+	all, err := mutate.Load("testdata")
+	if err != nil {
 		t.Fatal(err)
 	}
-	for _, quote := range []string{"no such line", "return"} {
-		if _, err := sources("../..", []mutant{{edits: []edit{{"fsm/ids.go", quote, ""}}}}); err == nil {
-			t.Errorf("%q passes as a quote", quote)
-		}
-	}
+	return all
 }
 
-func TestEveryCheckerHasAMutantWithAScheduleAndGuardedEdits(t *testing.T) {
+// try runs a check with scripted results instead of clusters.
+func try(t *testing.T, check string, fails func(control bool, seed uint64) string) error {
+	t.Helper()
+	m := mutants(t)[0]
+	m.Check = strings.Fields(check)
+	play := func(_ context.Context, _ *mutate.Tree, name string, s jepsen.Schedule) ([]string, error) {
+		return strings.Fields(fails(name != m.Name, s.Seed)), nil
+	}
+	_, err := mutate.Run(t.Context(), "../..", []mutate.Mutant{m}, 1, options{runs: 2, play: play}.check)
+	return err
+}
+
+func TestEveryCheckerHasAMutantWithASchedule(t *testing.T) {
 	// coverage judges the run and not the program, so its negative controls in jepsen/check are all that can test it.
 	expected := map[string]bool{"coverage": true}
-	for _, m := range mutants {
-		expected[m.checker] = true
-		if s, err := scheduleOf(m.schedule, 1); err != nil || schedules[m.schedule] == "" && s.Progress == 0 {
-			t.Errorf("%s has no schedule: %v", m.name, err)
+	for _, m := range mutants(t) {
+		if m.Check[0] != "jepsen" || len(m.Check) != 3 {
+			t.Fatalf("%s has the check %v", m.File, m.Check)
 		}
-		if slices.ContainsFunc(m.edits, func(e edit) bool { return !strings.Contains(e.to, "MUTANT") }) {
-			t.Errorf("%s changes the control", m.name)
+		schedule, checker := m.Check[1], m.Check[2]
+		expected[checker] = true
+		if _, err := scheduleOf(schedule, 1); err != nil || (schedules[schedule] == "" && schedule != adversary) {
+			t.Errorf("%s has no schedule: %v", m.File, err)
 		}
 	}
 	for _, c := range check.Checkers {
@@ -49,37 +63,34 @@ func TestOnlyTheExpectedCheckerCatchesAndOnlyIfTheControlPasses(t *testing.T) {
 		want                               error
 	}{
 		{"queue", "queue gap-free", "", nil},
-		{"queue", "bounded-recovery gap-free", "", errSurvived},
-		{"queue", "queue", "receipts", errControl},
-		{"queue", "queue", "bounded-recovery", errControl},
+		{"queue", "bounded-recovery gap-free", "", mutate.ErrSurvived},
+		{"queue", "queue", "receipts", mutate.ErrControl},
+		{"queue", "queue", "bounded-recovery", mutate.ErrControl},
 		{"termination", "termination", "", nil},
-		{"termination", "termination", "bounded-recovery", errSurvived},
+		{"termination", "termination", "bounded-recovery", mutate.ErrControl},
 	} {
-		r := runner{runs: 2, play: func(mutant, _ string, _ int) ([]string, error) {
-			if mutant == "" {
-				return strings.Fields(c.controlFails), nil
+		err := try(t, "jepsen log "+c.checker, func(control bool, _ uint64) string {
+			if control {
+				return c.controlFails
 			}
-			return strings.Fields(c.mutantFails), nil
-		}}
-		if _, err := r.all([]mutant{{name: "m", checker: c.checker, schedule: "log"}}); !errors.Is(err, c.want) {
+			return c.mutantFails
+		})
+		if !errors.Is(err, c.want) {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}
 }
 
-func TestTheAdversaryTriesSeedsInOrderAndTheControlGetsTheOneThatFails(t *testing.T) {
+func TestTheControlGetsEachFailingSeedUntilItPassesInTime(t *testing.T) {
 	var controls []uint64
-	r := runner{runs: 2, play: func(mutant, schedule string, run int) ([]string, error) {
-		s, err := scheduleOf(schedule, run)
-		if mutant == "" {
-			controls = append(controls, s.Seed)
-		} else if s.Seed == 17 {
-			return []string{"memory"}, err
+	err := try(t, "jepsen adversary memory", func(control bool, seed uint64) string {
+		if !control {
+			return map[uint64]string{5: "memory", 17: "memory", 30: "memory"}[seed]
 		}
-		return nil, err
-	}}
-	results, err := r.all([]mutant{{name: "m", checker: "memory", schedule: adversary}})
-	if err != nil || results[0].runs != 17 || !slices.Equal(controls, []uint64{17}) {
-		t.Errorf("%+v, controls %v: %v", results, controls, err)
+		controls = append(controls, seed)
+		return map[uint64]string{5: "progress"}[seed]
+	})
+	if err != nil || !slices.Equal(controls, []uint64{5, 17}) {
+		t.Errorf("controls %v: %v", controls, err)
 	}
 }

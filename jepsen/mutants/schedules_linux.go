@@ -6,7 +6,7 @@ import (
 	"github.com/deliberd/deliberd/jepsen"
 )
 
-// schedules are shared among mutants, since each costs a run of the control.
+// schedules are those that a mutant's check can name.
 var schedules = map[string]string{
 	"registers":    `workloads: [acp, agora], clients: 8, duration: 2s`,
 	"resubmission": `workloads: [resubmit], clients: 3, duration: 1s`,

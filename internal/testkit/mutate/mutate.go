@@ -1,15 +1,94 @@
-// Package mutate has what the programs that try mutants share. They build edited
-// files with go build -overlay, and never touch the source.
+// Package mutate runs mutants, to show that a check would notice a bug. A mutant is a patch file with a header:
+//
+//	Fault: A quorum is all voters.
+//	Check: test ./pbft/quorum TestQuorums.*
+//
+//	--- a/pbft/quorum/quorum.go
+//	+++ b/pbft/quorum/quorum.go
+//
+// Git patches copies of the files, and the go command builds them through an overlay, so the source is never touched.
+// Each family of mutants gives [Run] its own [Check]. See docs/internals/testing.md.
 package mutate
 
 import (
-	"encoding/json"
+	"bytes"
 	"fmt"
-	"maps"
+	"io"
+	"io/fs"
+	"net/mail"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 )
+
+// Mutant is the module with one deliberate bug.
+type Mutant struct {
+	File   string
+	Name   string // of the file, without its extension
+	Fault  string
+	Check  []string    // the kind of check that must catch it, and at least one argument
+	Header mail.Header // also has the fields that only one kind of check reads
+	diff   []byte
+}
+
+// Load reads the named files, and all *.patch files below the named directories.
+func Load(paths ...string) (all []Mutant, err error) {
+	for _, path := range paths {
+		err := filepath.WalkDir(path, func(file string, entry fs.DirEntry, err error) error {
+			if err != nil || entry.IsDir() || (file != path && filepath.Ext(file) != ".patch") {
+				return err
+			}
+			m, err := read(file)
+			all = append(all, m)
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
+}
+
+func read(file string) (Mutant, error) {
+	m := Mutant{File: file, Name: strings.TrimSuffix(filepath.Base(file), filepath.Ext(file))}
+	text, err := os.ReadFile(file)
+	if err != nil {
+		return m, err
+	}
+	message, err := mail.ReadMessage(bytes.NewReader(text))
+	if err == nil {
+		m.Header = message.Header
+	}
+	m.Fault, m.Check = m.Header.Get("Fault"), strings.Fields(m.Header.Get("Check"))
+	if m.Fault == "" || len(m.Check) < 2 {
+		return m, fmt.Errorf(`%s must begin with "Fault: SENTENCE", "Check: KIND ARGUMENTS" and an empty line`, file)
+	}
+	m.diff, err = io.ReadAll(message.Body)
+	return m, err
+}
+
+// Select takes the mutants whose names match a pattern, and of those every nth from the kth on; part is "k/n".
+func Select(all []Mutant, pattern, part string) (chosen []Mutant, err error) {
+	names, err := regexp.Compile(pattern)
+	if err != nil {
+		return nil, err
+	}
+	var k, n int
+	_, err = fmt.Sscanf(part, "%d/%d", &k, &n)
+	if err != nil || k < 1 || k > n {
+		return nil, fmt.Errorf("-part is k/n with k from 1 to n, got %q", part)
+	}
+	matching := slices.DeleteFunc(slices.Clone(all), func(m Mutant) bool { return !names.MatchString(m.Name) })
+	for i := k - 1; i < len(matching); i += n {
+		chosen = append(chosen, matching[i])
+	}
+	if len(chosen) == 0 {
+		return nil, fmt.Errorf("part %s has no mutant that matches %q", part, pattern)
+	}
+	return chosen, nil
+}
 
 // ModuleRoot is the folder of go.mod at or above dir.
 func ModuleRoot(dir string) (string, error) {
@@ -25,35 +104,4 @@ func ModuleRoot(dir string) (string, error) {
 			return "", fmt.Errorf("no go.mod at or above %s", dir)
 		}
 	}
-}
-
-// Overlay writes texts, by their paths relative to the module's root, to dir. It returns
-// the path of the file that tells the go command to build them instead of the originals.
-func Overlay(root, dir string, files map[string]string) (string, error) {
-	replace := map[string]string{}
-	for i, name := range slices.Sorted(maps.Keys(files)) {
-		at := filepath.Join(dir, fmt.Sprintf("%d-%s", i, filepath.Base(name)))
-		if err := os.WriteFile(at, []byte(files[name]), 0o600); err != nil {
-			return "", err
-		}
-		replace[filepath.Join(root, name)] = at
-	}
-	b, err := json.Marshal(map[string]any{"Replace": replace})
-	if err != nil {
-		return "", err
-	}
-	at := filepath.Join(dir, "overlay.json")
-	return at, os.WriteFile(at, b, 0o600)
-}
-
-// Part is every n-th mutant from the k-th on; part is "k/n".
-func Part[M any](all []M, part string) (out []M, err error) {
-	var k, n int
-	if _, err := fmt.Sscanf(part, "%d/%d", &k, &n); err != nil || k < 1 || k > n {
-		return nil, fmt.Errorf("-part is k/n with k from 1 to n, got %q", part)
-	}
-	for i := k - 1; i < len(all); i += n {
-		out = append(out, all[i])
-	}
-	return out, nil
 }

@@ -14,7 +14,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"regexp"
 	"runtime"
 	"strconv"
 	"strings"
@@ -54,20 +53,7 @@ func run(r *runner, pattern string, args []string) (err error) {
 	if pattern == "" {
 		return r.campaign(seeds)
 	}
-	chosen, err := regexp.Compile(pattern)
-	if err != nil {
-		return fmt.Errorf("-mutants: %w", err)
-	}
-	var errs []error
-	for _, m := range mutants {
-		if chosen.MatchString(m.name) {
-			errs = append(errs, r.hunt(m, seeds))
-		}
-	}
-	if len(errs) == 0 {
-		return fmt.Errorf("no mutant's name matches %q", pattern)
-	}
-	return errors.Join(errs...)
+	return r.mutants(pattern, seeds)
 }
 
 // parseSeeds reads numbers, and ranges such as 1-200.

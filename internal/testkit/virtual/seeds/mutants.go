@@ -1,116 +1,97 @@
 package main
 
+// Each patch in testdata takes one repair out of the product. Its check, "virtual PROMISE...", catches it if a run
+// breaks one of these promises. A run does not repeat exactly, so a mutant has several seeds in its header's field
+// Seeds, or else several attempts at a stored plan.
+
 import (
+	"context"
+	"errors"
 	"fmt"
-	"os"
 	"path/filepath"
+	"slices"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/testkit/mutate"
 )
 
-// mutant is the product with one repair taken out.
-type mutant struct {
-	name   string
-	breaks string   // the promise, as package virtual names it
-	also   string   // another promise that the same fault can break first
-	seeds  []uint64 // that have found it. A run does not repeat exactly, so there are several. None: it has a plan.
-	edits  []edit
+const planAttempts = 4
+
+func storedPlan(root string, m mutate.Mutant) string {
+	return filepath.Join(root, virtual, "testdata", m.Name+".json")
 }
 
-// plan is the file of a plan that finds the mutant. The unchanged product must pass it.
-func (m mutant) plan(root string) string {
-	return filepath.Join(root, "internal/testkit/virtual/testdata", m.name+".json")
+func ownSeeds(m mutate.Mutant) ([]uint64, error) {
+	return parseSeeds(strings.Fields(m.Header.Get("Seeds")))
 }
 
-// edit replaces text that occurs once in a file.
-type edit struct{ file, old, new string }
-
-// apply returns the edited files, by their paths in the module.
-func (m mutant) apply(root string) (map[string]string, error) {
-	files := map[string]string{}
-	for _, e := range m.edits {
-		if files[e.file] == "" {
-			text, err := os.ReadFile(filepath.Join(root, e.file))
-			if err != nil {
-				return nil, fmt.Errorf("mutant %s: %w", m.name, err)
-			}
-			files[e.file] = string(text)
-		}
-		if n := strings.Count(files[e.file], e.old); n != 1 {
-			return nil, fmt.Errorf("mutant %s: %s has %q %d times; adapt the mutant to the code", m.name, e.file, e.old, n)
-		}
-		files[e.file] = strings.Replace(files[e.file], e.old, e.new, 1)
+// mutants tries those whose names match, one at a time, since the seeds of each run in parallel.
+func (r *runner) mutants(pattern string, seeds []uint64) error {
+	all, err := mutate.Load(filepath.Join(r.root, virtual, "seeds/testdata"))
+	if err != nil {
+		return err
 	}
-	return files, nil
+	chosen, err := mutate.Select(all, pattern, "1/1")
+	if err != nil {
+		return err
+	}
+	check := func(_ context.Context, t *mutate.Trial) error { return r.check(t, seeds) }
+	_, err = mutate.Run(context.Background(), r.root, chosen, 1, check)
+	return err
 }
 
-var mutants = []mutant{
-	{
-		// A leader's offer empties a follower's log although that has signed entries which are not final.
-		name: "offer-deletes-signed", breaks: "durability", seeds: []uint64{20, 87, 52},
-		edits: []edit{
-			{"raftpath/offer.go", "p.keeper.Allows(p.keeper.LastSigned())", "p.keeper.Allows(0)"},
-			{"raftpath/internal/raftlog/deletions.go", "k.drop(k.Tasks.Ctx, k.LastSigned(), func() error {", "k.drop(k.Tasks.Ctx, k.State.Final(), func() error {"},
-		},
-	},
-	{
-		// The voters' timers run eight times slower while one of them says that it is busy.
-		name: "busy-slows-timers", breaks: "timeliness", seeds: []uint64{27, 37, 62},
-		edits: []edit{{"internal/rules/views/reset.go", "m.grounds.pass(elapsed, m.progress())", `counted := elapsed
-		for i := range m.peers {
-			if s := m.heard(i); s != nil && s.Busy {
-				counted = elapsed / 8
-			}
+func (r *runner) check(t *mutate.Trial, seeds []uint64) error {
+	var found *outcome
+	err := r.hunt(t, seeds, func(o outcome) (more bool) {
+		fmt.Printf("%s: %v\n", t.Name, o)
+		if o.failed && (r.trace || r.budget > 0) {
+			r.show(t.Name, o)
 		}
-		m.grounds.pass(counted, m.progress())`}},
-	},
-	{
-		// Each copy of an action that an entry refuses as busy is charged.
-		name: "copies-are-charged", breaks: "once", seeds: []uint64{21, 12, 27},
-		edits: []edit{
-			{"fsm/apply.go", "if r.version >= feature.ChargeOnce &&", "if false &&"},
-			{"fsm/apply.go", "&& r.version >= feature.ChargeOnce:", "&& false:"},
-			{"fsm/apply.go", "r.version < feature.ChargeOnce {", "true {"},
-			{"fsm/paid.go", "s.version < feature.ChargeOnce {", "s.version < feature.ChargeOnce || true {"},
-		},
-	},
-	{
-		// Voters sign an entry however old its timestamp is.
-		name: "old-timestamps-are-signed", breaks: "timestamps", seeds: []uint64{47, 73, 92},
-		edits: []edit{{"internal/rules/views/timely.go", "m.cfg.Stale == nil {", "m.cfg.Stale == nil || true {"}},
-	},
-	{
-		// A removed voter's signature under a false snapshot counts against the next epoch's f.
-		name: "accusers-outlast-their-epoch", breaks: "state",
-		edits: []edit{{"node/finality/service.go", "d.others = nil", "_ = d"}},
-	},
-	{
-		// The voters of an epoch that has ended can still sign any log.
-		name: "ended-epochs-count", breaks: "proofs",
-		edits: []edit{
-			{"proof/epochs.go", "case ended && end.excludes(s.Head):", "case ended && end.excludes(s.Head) && false:"},
-			{"proof/epochs.go", "case epoch < t.since && !closes():", "case closes() && false:"},
-		},
-	},
-	{
-		// A node does not conclude from its own log that an epoch has ended.
-		name: "nodes-trust-ended-epochs", breaks: "state", also: "agreement",
-		edits: []edit{{"node/finality/succession.go", "if epoch <= d.storedEpoch {", "if true {"},
-			{"node/finality/succession.go", "	s.trust.Since(epoch)\n", ""},
-			{"proof/epochs.go", "case ended && end.excludes(s.Head):", "case ended && end.excludes(s.Head) && false:"}},
-	},
-	{
-		// The wait for a start is timed while q voters stop, which they can withdraw.
-		name: "stops-time-a-start", breaks: "generations",
-		edits: []edit{{"internal/rules/views/reset.go", "kthHighest(t.promises, v.Q())", "kthHighest(t.stops, v.Q())"}},
-	},
-	{
-		// A read waits for the leader however long that takes.
-		name: "reads-need-the-leader", breaks: "reads",
-		edits: []edit{{"node/internal/core/catchup.go", "time.AfterFunc(min(n.cfg.patience(), leaderWait),", "time.AfterFunc(time.Hour,"}},
-	},
-	{
-		// Any entry ends the wait of an overdue deadline.
-		name: "any-entry-meets-a-deadline", breaks: "deadlines",
-		edits: []edit{{"raftpath/internal/apply/apply.go", "if outcomes[i].Settled {", "if true {"}},
-	},
+		if o.Violation != nil && slices.Contains(t.Check[1:], o.Violation.Promise) {
+			found = &o
+		}
+		return found == nil
+	})
+	if found == nil {
+		return err
+	}
+	return t.Confirm(found.Violation.Promise, func(control *mutate.Tree) error {
+		program, err := build(control)
+		if err != nil {
+			return err
+		}
+		o := r.one(program, found.seed, found.flags...)
+		if o.failed {
+			r.show("control", o)
+			return errors.New(o.String())
+		}
+		return nil
+	})
+}
+
+// hunt shows f the outcomes of a mutant until it returns false. Given seeds all run, to show which of them find it.
+func (r *runner) hunt(t *mutate.Trial, seeds []uint64, f func(outcome) (more bool)) error {
+	own, err := ownSeeds(t.Mutant)
+	if err != nil {
+		return err
+	}
+	program, err := build(t.Tree)
+	switch {
+	case err != nil:
+		return err
+	case r.budget > 0:
+		fmt.Printf("%s: %v\n", t.Name, r.explore(program, seeds[0], f))
+	case len(seeds) > 0:
+		r.each(program, seeds, func(o outcome) bool {
+			f(o)
+			return true
+		})
+	case len(own) > 0:
+		r.each(program, own, f)
+	default:
+		for i, more := 0, true; more && i < planAttempts; i++ {
+			more = f(r.one(program, 0, "-plan="+storedPlan(r.root, t.Mutant)))
+		}
+	}
+	return nil
 }

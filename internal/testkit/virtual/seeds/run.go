@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -31,6 +32,7 @@ type runner struct {
 // outcome is what one seed came to. The exported fields are the test's line of JSON.
 type outcome struct {
 	seed   uint64
+	flags  []string // with the seed, they repeat the plan
 	cpu    time.Duration
 	failed bool
 	output []byte
@@ -54,20 +56,11 @@ func (o outcome) String() string {
 		o.seed, o.Voters, o.Duration.Seconds(), o.Entries, o.Actions, o.Resets, o.Wait.Seconds(), o.Age.Seconds(), o.cpu.Seconds(), verdict)
 }
 
-// build compiles the test with some files replaced, and returns the program.
-func (r *runner) build(files map[string]string) (string, error) {
-	overlay, err := mutate.Overlay(r.root, r.scratch, files)
-	if err != nil {
-		return "", err
-	}
-	program := filepath.Join(r.scratch, "virtual.test")
-	build := exec.Command("go", "test", "-c", "-tags=byzantine", "-vet=off", "-ldflags=-s -w", "-overlay", overlay, "-o", program,
-		"./internal/testkit/virtual")
-	build.Dir = r.root
-	if out, err := build.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build the test: %w\n%s", err, out)
-	}
-	return program, nil
+const virtual = "./internal/testkit/virtual"
+
+// build compiles the test, and returns the program.
+func build(tree *mutate.Tree) (string, error) {
+	return tree.BuildTests(context.Background(), virtual, "byzantine")
 }
 
 var resultLine = regexp.MustCompile(`result: (\{.*\})`)
@@ -77,7 +70,7 @@ func (r *runner) one(program string, seed uint64, flags ...string) outcome {
 	test.Args = append(test.Args, flags...)
 	test.Env = append(os.Environ(), "GOGC=400")
 	out, err := test.CombinedOutput()
-	o := outcome{seed: seed, failed: err != nil, output: out}
+	o := outcome{seed: seed, flags: flags, failed: err != nil, output: out}
 	if state := test.ProcessState; state != nil {
 		o.cpu = state.UserTime() + state.SystemTime()
 	} else {
@@ -133,7 +126,12 @@ func (r *runner) campaign(seeds []uint64) error {
 	if len(seeds) == 0 {
 		return errors.New("name seeds, such as 1-200")
 	}
-	program, err := r.build(nil)
+	tree, err := mutate.NewTree(r.root, nil)
+	if err != nil {
+		return err
+	}
+	defer tree.Remove()
+	program, err := build(tree)
 	if err != nil {
 		return err
 	}
@@ -179,54 +177,4 @@ func summarize(all []outcome) {
 			voters, len(group), sum.Duration.Seconds(), sum.cpu.Seconds(), sum.Actions, sum.Resets,
 			wait.Wait.Seconds(), wait.seed, age.Age.Seconds(), age.seed)
 	}
-}
-
-// hunt runs seeds until one breaks the promise that a mutant endangers. Without seeds it takes the mutant's own.
-func (r *runner) hunt(m mutant, seeds []uint64) error {
-	files, err := m.apply(r.root)
-	if err != nil {
-		return err
-	}
-	program, err := r.build(files)
-	if err != nil {
-		return fmt.Errorf("mutant %s: %w", m.name, err)
-	}
-	if r.budget > 0 {
-		return r.searchFor(m, program, seeds[0])
-	}
-	if len(seeds) == 0 && len(m.seeds) == 0 {
-		return r.replay(m, program)
-	}
-	searching, found := len(seeds) > 0, false
-	if !searching {
-		seeds = m.seeds
-	}
-	r.each(program, seeds, func(o outcome) bool {
-		if o.breaks(m) {
-			if found = true; r.trace {
-				r.show(m.name, o)
-			}
-		}
-		fmt.Printf("%s: %v\n", m.name, o)
-		return searching || !found
-	})
-	if !found {
-		return fmt.Errorf("mutant %s has survived: no seed broke the promise of %s", m.name, m.breaks)
-	}
-	return nil
-}
-
-// replay runs a mutant's stored plan. A run does not repeat exactly, so it has a few attempts.
-func (r *runner) replay(m mutant, program string) error {
-	for range 4 {
-		o := r.one(program, 0, "-plan="+m.plan(r.root))
-		if fmt.Printf("%s: %v\n", m.name, o); o.breaks(m) {
-			return nil
-		}
-	}
-	return fmt.Errorf("mutant %s has survived: its plan did not break the promise of %s", m.name, m.breaks)
-}
-
-func (o outcome) breaks(m mutant) bool {
-	return o.Violation != nil && (o.Violation.Promise == m.breaks || o.Violation.Promise == m.also)
 }

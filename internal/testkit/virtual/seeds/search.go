@@ -162,21 +162,3 @@ func (r *runner) searchAll(program string, seed uint64) error {
 	}
 	return nil
 }
-
-// searchFor searches until a plan breaks the promise that a mutant endangers.
-func (r *runner) searchFor(m mutant, program string, seed uint64) error {
-	found := false
-	s := r.explore(program, seed, func(o outcome) bool {
-		if o.failed {
-			r.show(m.name, o)
-			fmt.Printf("%s: %v\n", m.name, o)
-		}
-		found = found || o.breaks(m)
-		return !found
-	})
-	if !found {
-		return fmt.Errorf("mutant %s has survived %v", m.name, s)
-	}
-	fmt.Printf("%s: found after %v\n", m.name, s)
-	return nil
-}

@@ -8,15 +8,18 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/mutate"
 )
 
-func TestEveryMutantAppliesToTheCodeAndHasSeedsOrAPlan(t *testing.T) {
-	root, err := mutate.ModuleRoot(".")
+func TestEveryMutantHasSeedsOrAPlan(t *testing.T) {
+	all, err := mutate.Load("testdata")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, m := range mutants {
-		_, noPlan := os.Stat(m.plan(root))
-		if _, err := m.apply(root); err != nil || len(m.seeds) == 0 && noPlan != nil {
-			t.Errorf("%s has the seeds %v: %v", m.name, m.seeds, err)
+	for _, m := range all {
+		seeds, err := ownSeeds(m)
+		if err == nil && len(seeds) == 0 {
+			_, err = os.Stat(storedPlan("../../../..", m))
+		}
+		if err != nil || m.Check[0] != "virtual" {
+			t.Errorf("%s has the check %v: %v", m.File, m.Check, err)
 		}
 	}
 }

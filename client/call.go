@@ -59,7 +59,7 @@ func (c *Client) poll(ctx context.Context, to *route, method string, params func
 		at, began, limit := to.at, time.Now(), wait+c.attempt(slow)
 		result, err := c.once(ctx, at, method, text, read, limit)
 		if err == nil {
-			c.heard(to)
+			to.served = true
 			return decodeResult(method, result, out)
 		}
 		failure, ok := errors.AsType[*Error](err)
@@ -70,7 +70,7 @@ func (c *Client) poll(ctx context.Context, to *route, method string, params func
 		if !again && e.Code == machine.CodeWrongCluster {
 			return past.report(e)
 		} else if !again {
-			c.heard(to)
+			to.served = true
 			return e
 		}
 		if !read {

@@ -10,6 +10,7 @@ package client
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"time"
 
@@ -58,7 +59,7 @@ func canvass[T any](ctx context.Context, c *Client, witnesses int, ask question[
 
 // askInTurn runs a round. The more rounds came before it, the more time each further node has.
 func askInTurn[T any](ctx context.Context, c *Client, witnesses, before int, ask question[T]) (r round[T]) {
-	var absent error // of a node that is running and cannot serve
+	var absent *Error // of a node that is running and cannot serve
 	to := c.route()
 	for left := len(c.endpoints) - 1; ; left-- {
 		result, settled, err := ask(ctx, to)
@@ -70,7 +71,7 @@ func askInTurn[T any](ctx context.Context, c *Client, witnesses, before int, ask
 		}
 		switch code := CodeOf(err); {
 		case !to.served && api.Unavailable(code) && code != CodeUnreachable:
-			absent = err
+			absent, _ = AsError(err)
 		case !to.served, err == nil:
 		case code == proof.CodeEpochEnded:
 			r.waiting = true
@@ -92,7 +93,9 @@ func askInTurn[T any](ctx context.Context, c *Client, witnesses, before int, ask
 		to = &route{at: to.at + 1, once: true, slow: before}
 	}
 	if absent != nil && r.err != nil && !ofOtherVoters(r.err) {
-		return round[T]{err: absent, waiting: true}
+		both := *absent
+		both.Message = fmt.Sprintf("%s; so another node's response is unconfirmed: %v", absent.Message, r.err)
+		return round[T]{err: &both, waiting: true}
 	}
 	return r
 }

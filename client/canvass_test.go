@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync"
 	"testing"
 
@@ -141,7 +142,8 @@ func TestSupportsAsksOnlyWhatItDoesNotKnow(t *testing.T) {
 		{[]any{1, 1}, 2, true, ""},
 		{[]any{3, 3}, 4, false, "01"},
 		{[]any{3, 3}, 3, true, ""},
-		{[]any{3, 4}, 4, true, "01"},
+		{[]any{3, 4}, 4, false, "01"},
+		{[]any{4, 3}, 4, true, "01"},
 		{[]any{3, 3}, 4, false, "01"}, // one node's word is not remembered
 		{[]any{4, 4}, 4, true, "01"},
 		{[]any{3, 3}, 4, true, ""},
@@ -251,7 +253,7 @@ func TestOneRefusalDoesNotStandWhileTheOthersCannotServe(t *testing.T) {
 	}
 	_, c = saying(t, machine.CodeRevoked, api.CodeNoLeader)
 	WithPatience(0)(c)
-	if _, err := c.Version(t.Context()); !api.Unavailable(CodeOf(err)) {
+	if _, err := c.Version(t.Context()); !api.Unavailable(CodeOf(err)) || !strings.Contains(err.Error(), "revoked") {
 		t.Errorf("got %v, want the reason for which the other node cannot serve", err)
 	}
 }
@@ -287,4 +289,24 @@ func TestFailoverLeavesTheNodeOfAStream(t *testing.T) {
 	if at := c.endpoint(c.at.Load()).url; at != first.url {
 		t.Errorf("the client stays at %s, which has refused the stream", at)
 	}
+}
+
+func TestFailoverLeavesANodeThatHasNotResponded(t *testing.T) {
+	s, c := saying(t, 4, api.CodeNotReady)
+	WithPatience(0)(c)
+	for range 4 {
+		_, _ = Query(t.Context(), c, membership.QueryMembers, membership.None{})
+		c.Failover()
+	}
+	s.wantAsked(t, "0101")
+}
+
+func TestTheVersionFromASingleAddressIsNotRemembered(t *testing.T) {
+	s, c := saying(t, 4)
+	for range 2 {
+		if supported, err := c.Supports(t.Context(), 4); !supported {
+			t.Fatal(err)
+		}
+	}
+	s.wantAsked(t, "00")
 }

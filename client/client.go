@@ -50,9 +50,9 @@ type Client struct {
 	optional  *optionalProofs // see [ProvenIfPossible]
 	accepted  []string        // hashes of recoveries
 
-	responder atomic.Pointer[endpoint]           // that responded last
-	founded   atomic.Pointer[membership.Genesis] // nil until it is verified
-	version   atomic.Uint64                      // of the state machine, as enough nodes have confirmed it
+	used    atomic.Pointer[endpoint]           // see [Client.noteRequest]
+	founded atomic.Pointer[membership.Genesis] // nil until it is verified
+	version atomic.Uint64                      // of the state machine, as enough nodes have confirmed it
 
 	unsettled *lru.Cache[string, struct{}] // ids of actions whose outcome was reported as unknown
 

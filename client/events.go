@@ -142,7 +142,6 @@ func (f *following) connect(ctx context.Context) error {
 		return unreachable(at, err)
 	}
 	defer func() { _ = res.Body.Close() }() // the stream is over either way
-	f.c.heard(&route{at: position})
 	if res.StatusCode != http.StatusOK {
 		return refusalOf(at, res)
 	}

@@ -48,6 +48,7 @@ func (c *Client) send(ctx context.Context, req *http.Request, at uint32) (*http.
 	if len(c.endpoints) == 1 {
 		return c.watchdog.Do(c.http, req)
 	}
+	c.noteRequest(at)
 	// Probes do not inherit the request's context, which may carry a trace.
 	watching, unwatch := context.WithCancel(ctx)
 	sending, cancel := context.WithCancelCause(req.Context())

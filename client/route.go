@@ -18,11 +18,11 @@ func (c *Client) route() *route { return &route{at: c.at.Load()} }
 // followUp is the route of a read that checks the response which came by r.
 func (r *route) followUp() *route { return &route{at: r.at} }
 
-// heard notes that the node on a route has responded.
-func (c *Client) heard(from *route) {
-	from.served = true
-	if node := c.endpoint(from.at); node == c.endpoint(c.at.Load()) { // otherwise it has only given a second opinion
-		c.responder.Store(node)
+// noteRequest remembers the node that [Client.Failover] must leave. A request to another node than the
+// current one is only for a second opinion.
+func (c *Client) noteRequest(at uint32) {
+	if node := c.endpoint(at); node == c.endpoint(c.at.Load()) {
+		c.used.Store(node)
 	}
 }
 
@@ -34,10 +34,10 @@ func (c *Client) leave(at uint32) { c.at.CompareAndSwap(at, at+1) }
 
 // Failover sends the next call to the next node. The client does so by itself when a
 // node cannot serve; this is for a node whose answers the caller doubts. It skips the node
-// that responded last, so callers that doubt the same node do not bring the client back to it.
+// that was used last, so callers that doubt the same node do not bring the client back to it.
 func (c *Client) Failover() {
 	at := c.at.Add(1)
-	if c.endpoint(at) == c.responder.Load() {
+	if c.endpoint(at) == c.used.Load() {
 		c.leave(at)
 	}
 }

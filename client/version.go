@@ -5,7 +5,6 @@ package client
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/deliberd/deliberd/api"
@@ -17,7 +16,6 @@ const opinionTime = 2 * time.Second
 
 // Supports reports whether the cluster has this state-machine version or a later one. A version never falls, so
 // it asks the nodes, as [Client.Version] does, only if neither the genesis nor an earlier call has shown that.
-// If too few agree, one yes is enough: a false yes gets an action refused, but a false no gets a weaker one sent.
 func (c *Client) Supports(ctx context.Context, version uint64, options ...ReadOption) (bool, error) {
 	least, err := c.leastVersion(ctx)
 	switch {
@@ -26,8 +24,8 @@ func (c *Client) Supports(ctx context.Context, version uint64, options ...ReadOp
 	case api.Unavailable(CodeOf(err)):
 		return false, err
 	}
-	claims, err := c.versions(ctx, options)
-	if err != nil || slices.Max(claims) >= version {
+	current, err := c.namedVersion(ctx, options)
+	if err != nil || current >= version {
 		return err == nil, err
 	}
 	// A no makes callers use weaker forms, so the genesis must allow it. Nodes that did not know the caller
@@ -40,12 +38,12 @@ func (c *Client) Supports(ctx context.Context, version uint64, options ...ReadOp
 // Byzantine among those that it knows. If too few agree, it is the word of the first that has responded,
 // unless the genesis or an earlier call has shown a later version.
 func (c *Client) Version(ctx context.Context, options ...ReadOption) (uint64, error) {
-	claims, err := c.versions(ctx, options)
+	named, err := c.namedVersion(ctx, options)
 	if err != nil {
 		return 0, err
 	}
 	least, _ := c.leastVersion(ctx) // a node that withholds the genesis leaves only the claims
-	return max(claims[0], least), nil
+	return max(named, least), nil
 }
 
 // leastVersion is the version that the genesis or an earlier call has shown.
@@ -57,24 +55,24 @@ func (c *Client) leastVersion(ctx context.Context) (uint64, error) {
 	return max(genesis.FSMVersion(), c.version.Load()), nil
 }
 
-// versions returns the version on which enough nodes agree, or else all that they have named.
-func (c *Client) versions(ctx context.Context, options []ReadOption) ([]uint64, error) {
+// namedVersion is the version on which enough nodes agree, or else the first that any has named.
+func (c *Client) namedVersion(ctx context.Context, options []ReadOption) (uint64, error) {
 	t := tally{c: c, options: options, votes: map[uint64]int{}, heard: map[*endpoint]bool{}}
 	version, agreed, err := canvass(ctx, c, c.witnesses(), t.ask)
 	if len(t.claims) == 0 {
-		return nil, err
+		return 0, err
 	}
 	if !agreed { // a Byzantine leader can hold up the reads of all other nodes, but not their stale ones
 		t.options = []ReadOption{Stale()}
 		version, agreed, _ = canvass(ctx, c, c.witnesses(), t.ask)
 	}
 	if !agreed {
-		return t.claims, nil
+		return t.claims[0], nil
 	}
-	if version > c.version.Load() {
+	if c.witnesses() > 1 && version > c.version.Load() { // a single address may lead to another node next time
 		c.version.Store(version)
 	}
-	return []uint64{version}, nil
+	return version, nil
 }
 
 // tally counts the nodes that name each version.

@@ -226,7 +226,7 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 // must not end a wait.
 func (g *Gate) keyRevoked(ctx context.Context, err error) bool {
 	if client.CodeOf(err) == machine.CodeRevoked {
-		_, err = g.cfg.Client.Version(ctx) // this read is refused only if enough nodes refuse it
+		_, err = g.cfg.Client.Version(insist.On(ctx)) // this read is refused only if enough nodes refuse it
 	}
 	return client.CodeOf(err) == machine.CodeRevoked
 }

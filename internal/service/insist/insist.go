@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/attest"
+	"github.com/deliberd/deliberd/machine"
 )
 
 type key struct{}
@@ -26,5 +27,9 @@ func Take(ctx context.Context) (_ context.Context, marked bool) {
 // MayPass reports whether another round may end otherwise than with this code, as after an election or
 // behind a load balancer. The last two codes are those of package client, which imports this one.
 func MayPass(code string) bool {
-	return api.Unavailable(code) || code == attest.CodeWrongProof || code == "unproven" || code == "bad_answer"
+	switch code {
+	case machine.CodeRevoked, attest.CodeWrongProof, "unproven", "bad_answer":
+		return true
+	}
+	return api.Unavailable(code)
 }

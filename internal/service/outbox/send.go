@@ -79,7 +79,12 @@ func (s Sender) checkVersion(ctx context.Context, st *state) error {
 	if st.Previous != "" { // the cluster has taken a batch before
 		return nil
 	}
-	if supported, err := s.Client.Supports(ctx, feature.Activity); supported || err != nil {
+	supported, err := s.Client.Supports(ctx, feature.Activity)
+	if !supported && err == nil { // with too few nodes to outvote it, that was the word of the current one
+		s.Client.Failover()
+		supported, err = s.Client.Supports(ctx, feature.Activity)
+	}
+	if supported || err != nil {
 		return err
 	}
 	return machine.Refuse(CodeTooOld, "see `deliberd upgrade`; the calls are sent after that",

@@ -10,7 +10,7 @@ package client
 
 import (
 	"context"
-	"fmt"
+	"errors"
 	"log/slog"
 	"time"
 
@@ -43,7 +43,7 @@ func (c *Client) witnesses() int {
 }
 
 // canvass asks nodes until one settles the question, or that many witnesses are doubted. In the second case
-// it returns the last response. If too few could serve, it returns the reason for that.
+// it returns the last response.
 func canvass[T any](ctx context.Context, c *Client, witnesses int, ask question[T]) (_ T, settled bool, _ error) {
 	ctx, insists := insist.Take(ctx)
 	deadline := time.Now().Add(c.patience)
@@ -59,7 +59,7 @@ func canvass[T any](ctx context.Context, c *Client, witnesses int, ask question[
 
 // askInTurn runs a round. The more rounds came before it, the more time each further node has.
 func askInTurn[T any](ctx context.Context, c *Client, witnesses, before int, ask question[T]) (r round[T]) {
-	var absent *Error // of a node that is running and cannot serve
+	absent := false // a node is running and cannot serve
 	to := c.route()
 	for left := len(c.endpoints) - 1; ; left-- {
 		result, settled, err := ask(ctx, to)
@@ -71,7 +71,7 @@ func askInTurn[T any](ctx context.Context, c *Client, witnesses, before int, ask
 		}
 		switch code := CodeOf(err); {
 		case !to.served && api.Unavailable(code) && code != CodeUnreachable:
-			absent, _ = AsError(err)
+			absent = true
 		case !to.served, err == nil:
 		case code == proof.CodeEpochEnded:
 			r.waiting = true
@@ -92,10 +92,8 @@ func askInTurn[T any](ctx context.Context, c *Client, witnesses, before int, ask
 		}
 		to = &route{at: to.at + 1, once: true, slow: before}
 	}
-	if absent != nil && r.err != nil && !ofOtherVoters(r.err) {
-		both := *absent
-		both.Message = fmt.Sprintf("%s; so another node's response is unconfirmed: %v", absent.Message, r.err)
-		return round[T]{err: &both, waiting: true}
+	if e, coded := errors.AsType[*Error](r.err); coded && !ofOtherVoters(e) {
+		r.err, r.waiting = e.with("unconfirmed", true), r.waiting || absent
 	}
 	return r
 }

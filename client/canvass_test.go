@@ -1,12 +1,12 @@
 package client
 
 import (
+	"context"
 	"crypto/rand"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"strings"
 	"sync"
 	"testing"
 
@@ -85,6 +85,9 @@ func (s *script) respond(node int, method string, stale bool) map[string]any {
 	code, refuses := s.says[node].(string)
 	if _, heldUp := s.says[node].(ifStale); heldUp && !stale {
 		code, refuses = api.CodeTimeout, true
+	}
+	if method == "node.status" {
+		return map[string]any{"result": Status{Voters: []string{"only"}}}
 	}
 	if refuses {
 		return map[string]any{"error": map[string]any{"message": "no", "data": map[string]any{"code": code}}}
@@ -253,8 +256,9 @@ func TestOneRefusalDoesNotStandWhileTheOthersCannotServe(t *testing.T) {
 	}
 	_, c = saying(t, machine.CodeRevoked, api.CodeNoLeader)
 	WithPatience(0)(c)
-	if _, err := c.Version(t.Context()); !api.Unavailable(CodeOf(err)) || !strings.Contains(err.Error(), "revoked") {
-		t.Errorf("got %v, want the reason for which the other node cannot serve", err)
+	_, err := c.Version(t.Context())
+	if e, _ := AsError(err); CodeOf(err) != machine.CodeRevoked || e.Data["unconfirmed"] != true {
+		t.Errorf("got %v, want the refusal, marked as unconfirmed", err)
 	}
 }
 
@@ -309,4 +313,47 @@ func TestTheVersionFromASingleAddressIsNotRemembered(t *testing.T) {
 		}
 	}
 	s.wantAsked(t, "00")
+}
+
+func TestRoundsWaitForANodeThatLagsButNotForOneThatIsDown(t *testing.T) {
+	for second, waits := range map[string]bool{proof.CodeEpochEnded: true, CodeUnreachable: false} {
+		_, c := saying(t, 4, 4)
+		codes := []string{CodeUnproven, second}
+		_, settled, _ := canvass(t.Context(), c, 2, func(_ context.Context, to *route) (any, bool, error) {
+			if len(codes) == 0 {
+				return nil, true, nil
+			}
+			e := &Error{Code: codes[0]}
+			codes, to.served = codes[1:], e.Code != CodeUnreachable
+			return nil, false, e
+		})
+		if settled != waits {
+			t.Errorf("a second round after %s: %v", second, settled)
+		}
+	}
+}
+
+func TestARefusalThatIsNotKeptIsNotFinalEvenWithOneVoter(t *testing.T) {
+	for code, mayRun := range map[string]bool{machine.CodeOverQuota: true, machine.CodeMalformed: false} {
+		_, c := saying(t, code)
+		ProvenIfPossible(func(err error) { t.Error(err) })(c)
+		_, err := c.Do(t.Context(), "agora.vote", struct{}{})
+		if _, unknown := UnknownOutcome(err); unknown != mayRun || CodeOf(err) != code {
+			t.Errorf("%s: got %v, with an unknown outcome: %v", code, err, unknown)
+		}
+	}
+}
+
+func TestAnOutcomeStaysUnknownIfTheNodeIsDownInTheNextRound(t *testing.T) {
+	_, err := scripted(t, "bad_answer down", "").Do(insist.On(t.Context()), "agora.vote", struct{}{})
+	if _, unknown := UnknownOutcome(err); !unknown || CodeOf(err) != CodeUnreachable {
+		t.Errorf("got %v, want unreachable with an unknown outcome", err)
+	}
+}
+
+func TestARefusalThatIsOnlyLookedUpIsNotProven(t *testing.T) {
+	_, err := scripted(t, "broken malformed", machine.CodeAlreadyExists).Do(t.Context(), "agora.vote", struct{}{})
+	if e, _ := AsError(err); CodeOf(err) != machine.CodeAlreadyExists || e.proven {
+		t.Errorf("got %+v, want the kept refusal without the mark that allows a second signature", e)
+	}
 }

@@ -22,15 +22,16 @@ func (c *Client) ProveCurrent(ctx context.Context, want api.Wanted) (*proof.Proo
 	return p, nil
 }
 
-// proveChecked asks nodes for a proof that passes a check. It returns a proof that fails it together with the error.
+// proveChecked gets a proof and checks it, and returns one that fails the check together with the error. It passes
+// over only the nodes that answer for other voters, because the caller may have the wanted leaf from a lying node.
 func (c *Client) proveChecked(ctx context.Context, want api.Wanted, check func(*proof.Proof) error) (*proof.Proof, error) {
-	p, _, err := canvass(ctx, c, c.witnesses(), func(ctx context.Context, to *route) (*proof.Proof, bool, error) {
+	p, _, err := canvass(ctx, c, 1, func(ctx context.Context, to *route) (*proof.Proof, bool, error) {
 		p, err := c.prove(ctx, to, want)
 		if err != nil {
 			return nil, false, err
 		}
 		err = check(p)
-		return p, err == nil || CodeOf(err) == proof.CodeRecovered, err
+		return p, err == nil, err
 	})
 	return p, err
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"maps"
 	"net"
 	"strings"
 	"time"
@@ -67,6 +68,15 @@ func fromRefusal(err error) error {
 		return &Error{Code: r.Code, Message: r.Message, Fix: r.Fix, Data: r.Data}
 	}
 	return err
+}
+
+// with is a copy of the error whose data have one more value.
+func (e *Error) with(name string, value any) *Error {
+	extended := *e
+	extended.Data = map[string]any{}
+	maps.Copy(extended.Data, e.Data)
+	extended.Data[name] = value
+	return &extended
 }
 
 // fromNode takes an error that a node has sent. Callers act on what the client has found out about the voters,

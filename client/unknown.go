@@ -6,7 +6,6 @@ package client
 import (
 	"cmp"
 	"errors"
-	"maps"
 	"strings"
 
 	"github.com/deliberd/deliberd/api"
@@ -37,12 +36,9 @@ const sendAgain = "it may take effect nevertheless, so to try again send the sam
 
 // unknown reports an error as an unknown outcome.
 func (s *submission) unknown(cause *Error) *Error {
-	e := *cause
-	e.Data = map[string]any{}
-	maps.Copy(e.Data, cause.Data)
-	e.Data["action_id"] = s.action.ID
+	e := cause.with("action_id", s.action.ID)
 	if cause.unsent() && !s.past.reached {
-		return &e
+		return e
 	}
 	e.unsettled = &s.action
 	if code := s.recode(cause.Code); code != "" {
@@ -52,7 +48,7 @@ func (s *submission) unknown(cause *Error) *Error {
 	if e.Fix = advice.Without(e.Fix, "new id", "new ULID"); !strings.Contains(e.Fix, "same action") {
 		e.Fix = advice.Add(e.Fix, sendAgain)
 	}
-	return &e
+	return e
 }
 
 // recode is the code that replaces that of a refusal which is not final, or "" to keep it.

@@ -225,10 +225,12 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 // keyRevoked reports whether err says that the gate's key has ended, and the next nodes agree. One node's word
 // must not end a wait.
 func (g *Gate) keyRevoked(ctx context.Context, err error) bool {
-	if client.CodeOf(err) == machine.CodeRevoked {
-		_, err = g.cfg.Client.Version(insist.On(ctx)) // this read is refused only if enough nodes refuse it
+	if client.CodeOf(err) != machine.CodeRevoked {
+		return false
 	}
-	return client.CodeOf(err) == machine.CodeRevoked
+	_, err = g.cfg.Client.Version(insist.On(ctx)) // a read that asks several nodes
+	refusal, refused := client.AsError(err)
+	return refused && refusal.Code == machine.CodeRevoked && refusal.Data["unconfirmed"] == nil
 }
 
 // look fills in the decision if there is one. What a node says only tells where to look.

@@ -16,7 +16,7 @@ export interface Cluster {
   canvass(method: string, params: object, claim: (result: MembershipMembersResult) => number): Promise<unknown[]>;
 }
 
-/** Whether the refusal is that of a cluster below `version`. In doubt it is not, since callers then use a weaker form. */
+/** Whether the refusal is that of a cluster below `version`. A tie is a no, since a yes leads to a weaker form. */
 export async function predates(cluster: Cluster, version: number, refusal: unknown): Promise<boolean> {
   if (refusal instanceof InputError || refusal instanceof ProofError) return false; // no node has refused anything
   if (!(refusal instanceof DeliberdError) || !notUnderstood.includes(refusal.code)) return false;

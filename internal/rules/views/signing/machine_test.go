@@ -96,6 +96,7 @@ func TestNoPacemakerMakesAVoterBreakItsPromise(t *testing.T) {
 func TestOnlyOtherVotersOfTheEpochVouchForAJournal(t *testing.T) {
 	p := newVoter(t, 1, 1, 0)
 	p.must(p.Remind(2, Reminder{Epoch: 2}))
+	p.must(p.Step(p.epoch.Voters.Node(2), Message{Attest: &attest.Message{View: p.view, Told: true}}))
 	p.attestEntry()
 	p.Promise(1)
 	p.store()

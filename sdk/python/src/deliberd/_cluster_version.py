@@ -17,7 +17,7 @@ NOT_UNDERSTOOD = ("method_not_found", "unknown_kind", "malformed")
 
 
 async def predates(session: Session, version: int, refusal: RefusedError) -> bool:
-    """Whether the refusal is that of a cluster below `version`. In doubt it is not, since callers then use a weaker form."""
+    """Whether the refusal is that of a cluster below `version`. A tie is a no, since a yes leads to a weaker form."""
     if refusal.code not in NOT_UNDERSTOOD:
         return False
     try:

@@ -92,8 +92,11 @@ func askInTurn[T any](ctx context.Context, c *Client, witnesses, before int, ask
 		}
 		to = &route{at: to.at + 1, once: true, slow: before}
 	}
-	if e, coded := errors.AsType[*Error](r.err); coded && !ofOtherVoters(e) {
-		r.err, r.waiting = e.with("unconfirmed", true), r.waiting || absent
+	if absent && r.err != nil && !ofOtherVoters(r.err) {
+		r.waiting = true
+		if e, coded := errors.AsType[*Error](r.err); coded {
+			r.err = e.with("unconfirmed", true)
+		}
 	}
 	return r
 }

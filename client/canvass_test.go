@@ -357,3 +357,24 @@ func TestARefusalThatIsOnlyLookedUpIsNotProven(t *testing.T) {
 		t.Errorf("got %+v, want the kept refusal without the mark that allows a second signature", e)
 	}
 }
+
+func TestAnUnverifiedSuccessWaitsForTheNodesThatCannotServe(t *testing.T) {
+	s, c := saying(t, 4, api.CodeNoLeader)
+	ProvenIfPossible(func(error) {})(c)
+	s.hook = func() {
+		if len(s.asked) > 2 {
+			s.says[1] = machine.CodeMalformed
+		}
+	}
+	if _, err := c.Do(t.Context(), "agora.vote", struct{}{}); CodeOf(err) != machine.CodeMalformed {
+		t.Errorf("got %v, want the second node's refusal after the election", err)
+	}
+}
+
+func TestARefusalStandsIfNoOtherNodeCanBeReached(t *testing.T) {
+	_, c := saying(t, machine.CodeRevoked, CodeUnreachable)
+	_, err := c.Version(t.Context())
+	if e, _ := AsError(err); CodeOf(err) != machine.CodeRevoked || e.Data["unconfirmed"] != nil {
+		t.Errorf("got %+v, want a plain refusal", e)
+	}
+}

@@ -223,7 +223,7 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 }
 
 // keyRevoked reports whether err says that the gate's key has ended, and the next nodes agree. One node's word
-// must not end a wait.
+// must not end a wait while another can be reached.
 func (g *Gate) keyRevoked(ctx context.Context, err error) bool {
 	if client.CodeOf(err) != machine.CodeRevoked {
 		return false

@@ -32,8 +32,7 @@ def test_a_forged_refusal_makes_no_action_run_twice(cluster, proxy):
     for code, kind in codes.items():
         liar = proxy(cluster.nodes[0], denying(code))
         error = failure(propose, Client(liar))
-        assert type(error) is kind and error.outcome_unknown and code in str(error)
-        assert "to submit" in error.fix and (kind is RefusedError or "new id" not in error.fix)
+        assert type(error) is kind and error.outcome_unknown and code in str(error) and "new id" not in error.fix
         assert Client([liar, *cluster.nodes]).submit(error.action).action_id == error.action["id"]
     assert propose(Client(proxy(cluster.nodes[0], denying("id_too_old", ["agora.propose"])))).proof
     assert len(list(Client().agora.list())) == len(codes) + 1

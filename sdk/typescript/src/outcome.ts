@@ -8,17 +8,16 @@ import type { Verified } from "./proof.js";
 /** A response as the replicated state keeps it. */
 export type Kept = NonNullable<Verified["answer"]>;
 
-/** Programs react to these refusals by signing the same body anew, and nodes advise that. Each has safe advice here. */
-export const ofTheId = new Map([
-  ["id_from_the_future", "check the clocks"],
-  ["id_reused", ""],
-  ["id_too_old", "check the clocks"],
-]);
+/** Programs react to these refusals by signing the same body anew. */
+export const ofTheId = ["id_from_the_future", "id_reused", "id_too_old"];
 /** The state does not keep these refusals, so the action can run later, or has run long ago. */
 const notKept = ["id_from_the_future", "id_too_old", "internal", "over_quota"];
 const sendAgain = "it may take effect nevertheless, so to try again pass the error's action to submit, which runs it once";
 
 export const anotherResponse = (): ProofError => new ProofError("unproven", "the proof is that of another response", askAnother);
+
+/** The clauses of an advice, without those that recommend a new id. */
+export const keepingTheId = (fix: string): string[] => fix.split("; ").filter((clause) => clause && !/new (id|ULID)/.test(clause));
 
 /**
  * The id that the cluster has reserved for the sender, if a refusal is final and says that another principal has used the action's id first.
@@ -58,13 +57,12 @@ export class Write {
 
   /** Reports an error as an unknown outcome, without any advice to make a new id. */
   unknown(cause: DeliberdError): DeliberdError {
-    const advice = ofTheId.get(cause.code) ?? cause.fix;
-    const fix = advice ? `${advice}; ${sendAgain}` : sendAgain;
+    const fix = [...keepingTheId(cause.fix), sendAgain].join("; ");
     const message = `the outcome is unknown, although a node has refused the action: ${cause.message} (${cause.code})`;
     const details = { ...cause.details, refusal: cause.code };
     let error = cause;
-    if (ofTheId.has(cause.code) && this.verifies) error = new ProofError("unproven", message, fix, details);
-    else if (ofTheId.has(cause.code) && this.inDoubt) error = new UnavailableError("unavailable", message, fix, details);
+    if (ofTheId.includes(cause.code) && this.verifies) error = new ProofError("unproven", message, fix, details);
+    else if (ofTheId.includes(cause.code) && this.inDoubt) error = new UnavailableError("unavailable", message, fix, details);
     return Object.assign(error, { fix, outcomeUnknown: true });
   }
 }

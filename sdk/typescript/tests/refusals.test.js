@@ -20,8 +20,7 @@ test("a forged refusal makes no action run twice", async (t) => {
   for (const [forged, code] of codes) {
     const liar = await proxy(t, cluster, denying(forged));
     const error = await failure(propose(via(cluster, liar)));
-    assert.deepEqual([error.code, error.outcomeUnknown, error.fix.includes("to submit")], [code, true, true]);
-    if (code === "unproven") assert.doesNotMatch(error.fix, /new id/);
+    assert.deepEqual([error.code, error.outcomeUnknown, error.fix.includes("new id")], [code, true, false]);
     assert.equal((await via(cluster, [liar, ...cluster.nodes]).submit(error.action)).actionId, error.action.id);
   }
   assert.ok((await propose(via(cluster, await proxy(t, cluster, denying("id_too_old", ["agora.propose"]))))).proof);

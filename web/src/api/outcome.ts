@@ -1,5 +1,5 @@
 // Tells a final refusal from an unknown outcome. docs/reference/api.md#retries gives the rules.
-import { ofTheId, Write, type Kept } from "../../../sdk/typescript/src/outcome.js";
+import { keepingTheId, ofTheId, Write, type Kept } from "../../../sdk/typescript/src/outcome.js";
 import { rememberingVerifier } from "../../../sdk/typescript/src/proof.js";
 import { ApiError, unknownOutcome } from "./errors.js";
 import { knownVoters } from "./known-voters.js";
@@ -28,7 +28,7 @@ export async function settle<T>(action: Action, token: () => Promise<string>): P
       throw new ApiError(code, message, fix, details);
     }
     if (kept) return { result: kept.result as T, action_id: action.id, seq: kept.seq, stamp_ms: kept.stamp, finality: "attested" };
-    if (error.transient || ofTheId.has(error.code)) throw unknownOutcome(`the action may or may not have been recorded: ${error.message}`);
-    throw Object.assign(error, { outcomeUnknown: true });
+    if (error.transient || ofTheId.includes(error.code)) throw unknownOutcome(`the action may or may not have been recorded: ${error.message}`);
+    throw Object.assign(error, { fix: keepingTheId(error.fix).join("; "), outcomeUnknown: true });
   }
 }

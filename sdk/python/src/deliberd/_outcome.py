@@ -10,8 +10,8 @@ from ._canonical import canonical, sha256
 from ._errors import ASK_ANOTHER, DeliberdError, ProofError, RefusedError, UnavailableError
 from ._proof import Json
 
-# Programs react to these refusals by signing the same body anew, and nodes advise that. Each has safe advice here.
-OF_THE_ID = {"id_from_the_future": "check the clocks", "id_reused": "", "id_too_old": "check the clocks"}
+# Programs react to these refusals by signing the same body anew.
+OF_THE_ID = ("id_from_the_future", "id_reused", "id_too_old")
 # The state does not keep these refusals, so the action can run later, or has run long ago.
 NOT_KEPT = ("id_from_the_future", "id_too_old", "internal", "over_quota")
 SEND_AGAIN = "it may take effect nevertheless, so to try again pass the error's action to submit, which runs it once"
@@ -47,8 +47,8 @@ class Write:
 
     def unknown(self, error: DeliberdError) -> DeliberdError:
         """Reports an error as an unknown outcome, without any advice to make a new id."""
-        advice = OF_THE_ID.get(error.code, error.fix)
-        fix = f"{advice}; {SEND_AGAIN}" if advice else SEND_AGAIN
+        advice = [clause for clause in error.fix.split("; ") if clause and "new id" not in clause and "new ULID" not in clause]
+        fix = "; ".join([*advice, SEND_AGAIN])
         details: dict[str, Any] = error.details | {"refusal": error.code}
         message = f"the outcome is unknown, although a node has refused the action: {error.message} ({error.code})"
         if error.code in OF_THE_ID and self.verifies:

@@ -1,1 +1,0 @@
-import{a,b}from"./chunk-XTDTGNDH.js";import"./chunk-4R6C36SR.js";import"./chunk-ULBHJZ6W.js";import"./chunk-TVA3ANV3.js";import"./chunk-H3TKXIV3.js";import"./chunk-VWBYBCJR.js";import"./chunk-NUQCTGKM.js";import"./chunk-7LTOMD5K.js";import"./chunk-AN5LVMHW.js";import"./chunk-66ZHKIMV.js";import"./chunk-RXPSTJXB.js";export{b as Recovery,a as recoveryPage};

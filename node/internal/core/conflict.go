@@ -127,7 +127,8 @@ func (cs *contests) voteOn(
 func frozenBy(r fsm.Record) (deliberatic.FrozenRound, error) {
 	var e deliberatic.FrozenEvent
 	err := json.Unmarshal(r.Data, &e)
-	return deliberatic.FrozenRound{Round: e.Round, Freeze: deliberatic.Freeze{Generation: e.Generation, Epoch: e.Epoch, Seq: e.Seq, OutcomeHash: e.OutcomeHash}}, err
+	freeze := deliberatic.Freeze{Generation: e.Generation, Epoch: e.Epoch, Seq: e.Seq, OutcomeHash: e.OutcomeHash}
+	return deliberatic.FrozenRound{Round: e.Round, Freeze: freeze}, err
 }
 
 // joinInstances takes part in every frozen round of the state, after a restart,

@@ -53,7 +53,9 @@ func (mon *Monitor) voterProblems() (out []api.Problem) {
 			add(store.CodeDiskFull, "has a full disk", "ask its operator to free some space")
 		case slices.Contains(notSigning, m.Node):
 			add(health.CodeNotSigning, "signs no checkpoints",
-				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` (`deliberd help recovery#signing-again`); otherwise see its status and log", health.Short(m.Node), cmp.Or(m.UnconfirmedFor, m.Operator)))
+				fmt.Sprintf("if its data was restored or its journal lost, run `deliberd renew %s --as %s` "+
+					"(`deliberd help recovery#signing-again`); otherwise see its status and log",
+					health.Short(m.Node), cmp.Or(m.UnconfirmedFor, m.Operator)))
 		case a.Stuck >= peers.StuckAfter:
 			add(CodeVoterBehind, "runs, but shows no progress in the log",
 				"see its status, and check that large packets pass between it and the leader")

@@ -17,6 +17,7 @@ const corePackage = module + "node/internal/core"
 // underCore lists the packages that the core may reach although they are not pure, without their subpackages.
 var underCore = []string{
 	"store", "p2p", "bftpath", "raftpath", "internal/buildinfo",
+	"internal/sys/adversary", // only with the tag byzantine
 	"internal/sys/checked", "internal/sys/disk", "internal/sys/idle", "internal/sys/input", "internal/sys/limits",
 	"internal/sys/loglimit", "internal/sys/packed", "internal/sys/peeraddr", "internal/sys/peerwork",
 	"internal/sys/sleep", "internal/sys/sockets", "internal/sys/tcphost", "internal/sys/token", "internal/sys/waitlock",

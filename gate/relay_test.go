@@ -3,7 +3,6 @@ package gate_test
 import (
 	"encoding/json"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -140,12 +139,4 @@ func TestACallThatAnHTTPServerTurnsAwayIsReportedAsNotMade(t *testing.T) {
 	l := serve(t, withoutCluster(), must(transport.HTTP(web.URL, nil))).connect(nil)
 	l.call(t.Context(), tool("read", `{}`)).want(t, gate.CodeTurnedAway, "read was not called", "401", "token expired")
 	l.wantSteps("received forwarded refused")
-}
-
-type roundTripper func(*http.Request) (*http.Response, error)
-
-func (f roundTripper) RoundTrip(req *http.Request) (*http.Response, error) { return f(req) }
-
-func respond(body string) *http.Response {
-	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/json"}}, Body: io.NopCloser(strings.NewReader(body))}
 }

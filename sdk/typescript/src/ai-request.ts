@@ -1,7 +1,7 @@
 // The request of a model's call. Its id names the call's place in a conversation, so it outlasts a change of the call.
 import { obtain, report } from "./approval.js";
 import { ownArguments, type Described } from "./arguments.js";
-import type { Caller } from "./caller.js";
+import { clusterOf, type Caller } from "./caller.js";
 import { predates, since } from "./cluster-version.js";
 import { canonical } from "./canonical.js";
 import { notApproved, type Decision } from "./decision.js";
@@ -40,7 +40,7 @@ export class CallRequest {
       return await Tracked.get(this.caller, this.id, { domain: "any" });
     } catch (error) {
       if (error instanceof RefusedError && error.code === "not_found") return undefined;
-      if (await predates(this.caller, since.requests, error)) return undefined;
+      if (await predates(clusterOf(this.caller), since.requests, error)) return undefined;
       throw error;
     }
   }

@@ -1,5 +1,5 @@
 // Opens the request for a call that has an id, or finds the one that exists.
-import { ignoreRefusal, type Caller } from "./caller.js";
+import { clusterOf, ignoreRefusal, type Caller } from "./caller.js";
 import { canonical, hashOf } from "./canonical.js";
 import { predates, since } from "./cluster-version.js";
 import type { ToolCall } from "./decision.js";
@@ -22,7 +22,7 @@ export async function findOrAsk(caller: Caller, question: Question, id: string):
     checkSameCall(question, record);
     return record;
   } catch (error) {
-    if (!(await predates(caller, since.requests, error))) throw error;
+    if (!(await predates(clusterOf(caller), since.requests, error))) throw error;
     const message = "a request with an id needs state-machine version 4, and the cluster is below it";
     throw Object.assign(new NoRequestsError("unknown_kind", message, "upgrade every node, or leave out the id"), {
       cause: error,

@@ -1,4 +1,5 @@
 // The cluster as one operation on a request uses it: under one signal, and with every write verified.
+import type { Cluster } from "./cluster-version.js";
 import { DeliberdError, reading, RefusedError } from "./errors.js";
 import { sleep } from "./http.js";
 import type { Action } from "./keys.js";
@@ -33,10 +34,6 @@ export class Caller {
 
   prove(wanted: Parameters<Session["prove"]>[0]): Promise<Verified> {
     return this.session.prove(wanted, { signal: this.signal });
-  }
-
-  async firstVersion(): Promise<number> {
-    return (await this.session.verifier({ signal: this.signal })).firstVersion;
   }
 
   sleep(ms: number): Promise<void> {
@@ -86,4 +83,12 @@ function absent(error: unknown): undefined {
 export function ignoreRefusal(error: unknown): undefined {
   if (error instanceof RefusedError) return undefined;
   throw error;
+}
+
+/** What finding the cluster's version needs of a caller. */
+export function clusterOf(caller: Caller): Cluster {
+  return {
+    firstVersion: async () => (await caller.session.verifier({ signal: caller.signal })).firstVersion,
+    canvass: (method, params, claim) => caller.canvass(method, params, claim),
+  };
 }

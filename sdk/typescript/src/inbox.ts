@@ -1,6 +1,6 @@
 // An agent's pending requests. See docs/reference/agents.md for their kinds and answers.
 import type { Answering } from "./answering.js";
-import { Caller } from "./caller.js";
+import { Caller, clusterOf } from "./caller.js";
 import { InputError, RefusedError, UnavailableError } from "./errors.js";
 import { sleep } from "./http.js";
 import { ulid } from "./keys.js";
@@ -180,7 +180,7 @@ async function send(session: Session, ask: Ask & Pick<Seen<unknown>, "fields">, 
     return await sendNamed(ask.fields(kind, whole), {
       send: (named) => session.act(kind, { ...whole, ...named }, { signal }),
       sendDowngraded: async () => session.submit(await session.sign(kind, whole, downgraded(ulid())), { signal }),
-      cluster: new Caller(session, signal),
+      cluster: clusterOf(new Caller(session, signal)),
       warn: () => console.warn(`deliberd: the answer to ${JSON.stringify(ask.subject)} names no call, because the cluster is below state-machine version 4`),
     });
   } catch (error) {

@@ -167,3 +167,14 @@ const (
 	// did not would undo what the others have done.
 	RoomAnswers = 4
 )
+
+// Version 5, which may change until the next release.
+const (
+	// Merit: deliberatic has the methods merit and specification, which a constitution can require. Merit comes with
+	// credit, quotations and measurements.
+	Merit = 5
+	// LoweredWeights: in deliberatic, the result of added evidence says when it has lowered the argument's weight.
+	LoweredWeights = 5
+	// Precedents: in deliberatic, an amendment keeps the vindicated dissents that have led to it.
+	Precedents = 5
+)

@@ -123,7 +123,7 @@ func (c compiler) field(m member) (field, error) {
 	} else if later {
 		f.optional = false
 	}
-	if err := c.dropLaterValues(rules); err != nil {
+	if err := c.dropLater(rules, "enum"); err != nil {
 		return field{}, err
 	}
 	f.doc, _ = rules.take("doc")

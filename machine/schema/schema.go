@@ -28,6 +28,7 @@
 //
 //	_ struct{} `atMostOne:"tau,tau_nano" atLeastOne:"domain,participants;group"`
 //
+// (atLeastOneSince is like enumSince, for a single group),
 // or which list must be there and not empty if a text has a certain value:
 //
 //	_ struct{} `needs:"audience=roles:roles"`

@@ -32,6 +32,11 @@ func (c compiler) members(t reflect.Type) (known []member, rules []tags, err err
 			known = append(known, m)
 		}
 	}
+	for _, rule := range rules {
+		if err := c.dropLater(rule, "atLeastOne"); err != nil {
+			return nil, nil, err
+		}
+	}
 	return known, rules, err
 }
 
@@ -41,17 +46,18 @@ func (c compiler) later(rules tags, name string) (bool, error) {
 	return c.version != 0 && uint64(since) > c.version, err
 }
 
-// dropLaterValues takes the tag enumSince, and removes the values of later versions from enum.
-func (c compiler) dropLaterValues(rules tags) error {
-	added, err := rules.list("enumSince")
+// dropLater takes the tag NAMESince, and removes the values of later versions from the list in the tag NAME.
+func (c compiler) dropLater(rules tags, name string) error {
+	since := name + "Since"
+	added, err := rules.list(since)
 	for _, item := range added {
 		value, version, _ := strings.Cut(item, "=")
-		later, err := c.later(tags{"enumSince": version}, "enumSince")
+		later, err := c.later(tags{since: version}, since)
 		if err != nil {
 			return err
 		}
 		if later {
-			rules["enum"] = strings.Join(slices.DeleteFunc(strings.Split(rules["enum"], ","), func(v string) bool { return v == value }), ",")
+			rules[name] = strings.Join(slices.DeleteFunc(strings.Split(rules[name], ","), func(v string) bool { return v == value }), ",")
 		}
 	}
 	return err

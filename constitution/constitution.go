@@ -42,6 +42,8 @@ type Constitution struct {
 	Boundaries  []Boundary   `json:"hard_boundaries"`
 	Preferences []Preference `json:"soft_preferences"`
 	Amendment   *Amendment   `json:"amendment,omitempty"`
+	// Method is the method that every round must have: "merit", "specification", or empty for any.
+	Method string `json:"method,omitempty"`
 	// Influence is the influence that every round must have: "one-vote", or empty for any.
 	Influence string `json:"influence,omitempty"`
 	// Quorum is nil if the file has neither a quorum block nor an electorate.

@@ -102,6 +102,9 @@ func (c *Constitution) entries() []entry {
 	if a := c.Amendment; a != nil {
 		out = append(out, entry{"amendment", []string{"trigger", a.Trigger, "process", a.Process, "cooldown", a.Cooldown, "deadline", a.Deadline}})
 	}
+	if c.Method != "" {
+		out = append(out, entry{"method", []string{"required", c.Method}})
+	}
 	if c.Influence != "" {
 		out = append(out, entry{"influence", []string{"required", c.Influence}})
 	}

@@ -59,7 +59,11 @@ func ParseAt(version uint64, file []byte) (*Constitution, error) {
 	addSince(feature.RoundQuorum, member{"quorum", false, p.quorum})
 	addSince(feature.RoundQuorum, member{"electorate", false, p.electorate})
 	addSince(feature.RatingRule, member{"elo", false, p.elo})
+	addSince(feature.Merit, member{"method", false, p.method})
 	if err := p.object(root, members...); err != nil {
+		return nil, err
+	}
+	if err := p.completeMethod(); err != nil {
 		return nil, err
 	}
 	if p.compiler, err = newCompiler(p.facts); err != nil {
@@ -91,6 +95,9 @@ type parser struct {
 	compiler *compiler
 	ids      []string
 	places   []*yaml.Node // of the boundaries
+
+	methodNode *yaml.Node
+	zeroSum    bool // the file names that Elo rule
 }
 
 func (p *parser) version(n *yaml.Node) (err error) {
@@ -126,7 +133,8 @@ func (p *parser) elo(n *yaml.Node) error {
 	if n.Kind != yaml.ScalarNode || n.Value != "literal" && n.Value != "zero-sum" {
 		return fault(n, "write literal for the specification's rule, or zero-sum for the default", "there is no such Elo rule")
 	}
-	if n.Value == "literal" {
+	p.zeroSum = n.Value == "zero-sum"
+	if !p.zeroSum {
 		p.Elo = n.Value
 	}
 	return nil

@@ -14,6 +14,9 @@ import (
 // maxAsks is the most asks of rounds that a principal is shown at once. The openers share them.
 const maxAsks = 500
 
+// inlineQuotations is the most quotations that an ask carries. The checker is asked again for the rest.
+const inlineQuotations = 64
+
 // inlineTask is the size of the longest task that an ask carries.
 const inlineTask = 4096
 
@@ -31,7 +34,10 @@ type AskContext struct {
 	TauNano      int64               `json:"tau_nano,omitempty"`
 	Reason       string              `json:"reason,omitempty"` // why a human is asked
 	Forecast     *Forecast           `json:"forecast,omitempty"`
+	HeadCount    *HeadCount          `json:"head_count,omitempty"` // under merit
 	OwnArguments []string            `json:"own_arguments,omitempty"`
+	Documents    []Document          `json:"documents,omitempty"`
+	Quotations   []Quotation         `json:"quotations,omitempty"` // for the checker: the first of the unchecked ones
 }
 
 // PositionSummary is one position in an ask's context.
@@ -44,7 +50,8 @@ type PositionSummary struct {
 
 // Asks implements machine.Machine. What is asked: "position" (state one),
 // "argue" (answer others, or say done), "resolve" (of the moderator),
-// "confirm", "evidence" (in the conflict path's window) and "review"; and while
+// "confirm", "evidence" (in the conflict path's window) and "review"; under merit "check",
+// "measure" and, after an overruling, "outcome"; and while
 // a vote on an amendment goes on "amend" (hand in a text) and "vote".
 func (m *Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) ([]machine.Ask, error) {
 	one := &machine.Step{Tx: tx, Ctx: ctx, Actor: principal}
@@ -91,7 +98,7 @@ func (m *Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) ([]mach
 }
 
 // roundsOf lists the rounds in which the reader may be asked something; an
-// operator may have to review an escalated round.
+// operator may have to review an escalated round, and any person to report an outcome.
 func (s *step) roundsOf() ([]string, error) {
 	var ids []string
 	add := func(rest string, _ []byte) (bool, error) { ids = append(ids, rest); return true, nil }
@@ -99,10 +106,21 @@ func (s *step) roundsOf() ([]string, error) {
 		return nil, err
 	}
 	p, ok, err := s.World.Principal(s.Actor)
-	if err != nil || !ok || p.Kind != machine.Operator {
+	if err != nil || !ok || !slices.Contains(people, p.Kind) {
 		return ids, err
 	}
-	return ids, machine.Each(s.Tx, key('w'), "", add)
+	if p.Kind == machine.Operator {
+		if err := machine.Each(s.Tx, key('w'), "", add); err != nil {
+			return nil, err
+		}
+	}
+	overruled, err := s.unreportedRounds()
+	return union(ids, overruled), err
+}
+
+// request is an ask of the round's present phase.
+func (s *step) request(what, kind string) machine.Ask {
+	return machine.Ask{Ask: what, Kind: kind, From: s.round.Opener, Subject: s.round.ID, Title: s.round.Title, Deadline: s.state.Deadline}
 }
 
 func (s *step) asks() ([]machine.Ask, error) {
@@ -120,10 +138,11 @@ func (s *step) asked() ([]machine.Ask, error) {
 	if err != nil {
 		return nil, err
 	}
-	var out []machine.Ask
-	ask := func(what, kind string) {
-		out = append(out, machine.Ask{Ask: what, Kind: kind, From: s.round.Opener, Subject: s.round.ID, Title: s.round.Title, Deadline: s.state.Deadline})
+	out, err := s.witnessAsks()
+	if err != nil {
+		return nil, err
 	}
+	ask := func(what, kind string) { out = append(out, s.request(what, kind)) }
 	in := p.ID != "" && m.Declined == ""
 	switch s.state.Phase {
 	case PhaseCollecting:
@@ -156,6 +175,8 @@ func (s *step) asked() ([]machine.Ask, error) {
 		if m.Stale {
 			ask("confirm", string(KindConfirm))
 		}
+	case PhaseVerdict, PhaseNoVerdict:
+		return s.outcomeAsks()
 	case PhaseReview:
 		if s.mayReview() == nil {
 			ask("review", string(KindReview))
@@ -167,7 +188,7 @@ func (s *step) asked() ([]machine.Ask, error) {
 // callEnd is when the gate stops waiting for the round, or 0 if it decides no tool call. The gate
 // gives the review the rule's whole timeout, and stops that long after the round was opened.
 func (s *step) callEnd() machine.Stamp {
-	if _, isCall := toolcall.Read(s.round.Task); !isCall || s.round.Windows.Review <= 0 {
+	if _, isCall := toolcall.Read(s.round.Task); !isCall || s.round.Windows.Review <= 0 || s.state.Phase.Ended() {
 		return 0
 	}
 	w := s.round.Windows
@@ -184,6 +205,9 @@ func (s *step) withContent(a machine.Ask) (machine.Ask, error) {
 		return a, err
 	}
 	a.Context, a.Call = c, toolcall.Row(s.round.Task, s.round.Opener, nil)
+	if s.state.Phase.Ended() { // it must not look like a call that waits for approval
+		a.Call = nil
+	}
 	if a.Call == nil && len(s.round.Task) <= inlineTask {
 		c.Task = s.round.Task
 	}
@@ -212,11 +236,13 @@ func (s *step) askModerator(ask func(what, kind string)) error {
 const summaryLength = 1000
 
 func (s *step) askContext(what string) (*AskContext, error) {
-	c := &AskContext{Question: s.round.Question, Domain: s.round.Domain, TauNano: s.round.TauNano, Reason: s.state.Reason}
-	if what == "position" {
+	c := &AskContext{Question: s.round.Question, Domain: s.round.Domain, TauNano: s.round.TauNano, Reason: s.state.Reason, Documents: s.round.Documents}
+	if what == "position" || what == "measure" || what == "outcome" {
 		for _, o := range s.round.Options {
 			c.Options = append(c.Options, o)
 		}
+	}
+	if what == "position" {
 		var err error
 		if c.Facts, err = s.wantedFacts(); err != nil {
 			return nil, err
@@ -224,10 +250,15 @@ func (s *step) askContext(what string) (*AskContext, error) {
 	}
 	if out := s.state.Outcome; out != nil {
 		c.Winner, c.OutcomeHash, c.GapNano, c.Forecast = out.Winner, out.Hash, out.GapNano, out.Forecast
+		c.HeadCount = out.HeadCount
 	}
 	args, err := s.arguments()
 	if err != nil {
 		return nil, err
+	}
+	if what == "check" {
+		all := s.round.unchecked(args)
+		c.Quotations = all[:min(len(all), inlineQuotations)]
 	}
 	for _, a := range args {
 		if a.Author == s.Actor {

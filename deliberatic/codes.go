@@ -41,7 +41,8 @@ const (
 	CodeNoVote             = "no_amendment_vote"    // nothing is voted on, or something else
 	CodeCooldown           = "amendment_cooldown"   // no vote begins yet: wait_ms
 	CodeAlreadyDeclined    = "already_declined"     // the participant has given its reason
-	CodeOldRules           = "old_rules"            // the round or the cluster follows state-machine version 1
+	CodeUnknownDocument    = "unknown_document"     // a quotation from a document that the round does not name
+	CodeOldRules           = "old_rules"            // the round or the cluster follows an earlier state-machine version
 )
 
 func tooMany(what string, limit int) *machine.Refusal {

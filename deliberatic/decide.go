@@ -34,8 +34,9 @@ type Outcome struct {
 	Strengths []Strength `json:"strengths"` // positions, strongest first
 	Hash      string     `json:"hash"`      // SHA-256 over the round's id and the graded semantics
 	// Needs is what the constitution asks for the winner's verdict, if the round has one.
-	Needs    *constitution.Needs `json:"needs,omitempty"`
-	Forecast *Forecast           `json:"forecast,omitempty"` // under the track-record method
+	Needs     *constitution.Needs `json:"needs,omitempty"`
+	Forecast  *Forecast           `json:"forecast,omitempty"`   // under merit and track-record
+	HeadCount *HeadCount          `json:"head_count,omitempty"` // under merit
 }
 
 // OutcomeBrief is an outcome as events tell it.
@@ -71,7 +72,7 @@ func (s *step) decide(closedBy string) error {
 	if s.state.Positions == 0 {
 		return s.end(&Verdict{Status: PhaseNoVerdict, Reason: ReasonNoPositions})
 	}
-	if err := s.evaluate(); err != nil {
+	if err := s.evaluateOnCredit(); err != nil {
 		return err
 	}
 	if low, err := s.lowTurnout(); err != nil {
@@ -129,7 +130,8 @@ func (s *step) regrade() error {
 
 // outcome is what the graded semantics make of a round.
 func outcome(round string, g *Graded, authors map[string]string) (*Outcome, error) {
-	out := &Outcome{Winner: g.Winner, Second: g.Second, GapNano: g.GapNano, Clear: g.Path == string(semantics.Fast), Reason: Why(g.Reason), Status: g.Status, Forecast: g.Forecast}
+	out := &Outcome{Winner: g.Winner, Second: g.Second, GapNano: g.GapNano, Clear: g.Path == string(semantics.Fast), Reason: Why(g.Reason),
+		Status: g.Status, Forecast: g.Forecast, HeadCount: g.HeadCount}
 	sigma := make(map[string]int64, len(g.Arguments))
 	for _, a := range g.Arguments {
 		sigma[a.ID] = a.SigmaNano

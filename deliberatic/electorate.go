@@ -11,17 +11,17 @@ import (
 
 // mayOpen wants a registered opener with a grant in the domain, or an operator, which in a claim
 // must be an owner. A domain with a rule has no rounds.
-func (s *step) mayOpen(r *Round) error {
-	p, err := s.active(r.Opener)
+func (s *step) mayOpen(domain string) error {
+	p, err := s.active(s.Actor)
 	if err != nil {
 		return err
 	}
-	claim, err := s.governing()
+	claim, err := s.governing(domain)
 	switch {
 	case err != nil:
 		return err
 	case claim.Rule() != nil:
-		return authority.RuleRequired(claim, r.Domain)
+		return authority.RuleRequired(claim, domain)
 	case claim != nil && !claim.Owns(p.Operator):
 		return machine.Refuse(machine.CodeNoGrant, "have a principal of "+strings.Join(claim.Owners, ", ")+" open it, or choose another domain",
 			"%s is claimed, and %s does not belong to its owners", claim.Claim, p.ID).With("principal", p.ID)
@@ -31,10 +31,10 @@ func (s *step) mayOpen(r *Round) error {
 	if p.Kind == machine.Node {
 		return machine.Refuse(machine.CodeNotAuthorized, "agents, humans and operators open rounds", "%s is a node", p.ID)
 	}
-	if r.Domain == "" {
+	if domain == "" {
 		return nil
 	}
-	return s.granted(p.ID, r.Domain)
+	return s.granted(p.ID, domain)
 }
 
 func (s *step) active(id string) (machine.Principal, error) {
@@ -60,16 +60,8 @@ func (s *step) granted(id, domain string) error {
 
 // electorate freezes who takes part, with the ratings before the round.
 func (s *step) electorate(r *Round, ids []string) error {
-	if len(ids) > MaxParticipants {
-		return tooMany("participants in one round", MaxParticipants)
-	}
-	if len(ids) < r.Minimum {
-		return machine.Refuse(CodeQuorumTooSmall, r.fixTooFew(),
-			"%d participants, quorum.minimum is %d", len(ids), r.Minimum).With("participants", len(ids)).With("minimum", r.Minimum)
-	}
-	if most := max(r.MinTurnout, r.MinConfirmations); len(ids) < most {
-		return machine.Refuse(CodeQuorumTooSmall, "name more participants, or lower min_turnout and min_confirmations",
-			"%d participants cannot reach a minimum of %d", len(ids), most).With("participants", len(ids)).With("minimum", most)
+	if err := r.checkSize(len(ids)); err != nil {
+		return err
 	}
 	discount, err := s.discount()
 	if err != nil {
@@ -87,6 +79,22 @@ func (s *step) electorate(r *Round, ids []string) error {
 		r.Participants = append(r.Participants, part)
 	}
 	return s.freezeVoices(r)
+}
+
+// checkSize refuses a number of participants that the round cannot have.
+func (r *Round) checkSize(n int) error {
+	if n > MaxParticipants {
+		return tooMany("participants in one round", MaxParticipants)
+	}
+	if n < r.Minimum {
+		return machine.Refuse(CodeQuorumTooSmall, r.fixTooFew(),
+			"%d participants, quorum.minimum is %d", n, r.Minimum).With("participants", n).With("minimum", r.Minimum)
+	}
+	if most := max(r.MinTurnout, r.MinConfirmations); n < most {
+		return machine.Refuse(CodeQuorumTooSmall, "name more participants, or lower min_turnout and min_confirmations",
+			"%d participants cannot reach a minimum of %d", n, most).With("participants", n).With("minimum", most)
+	}
+	return nil
 }
 
 // fixTooFew is the remedy for a round with fewer participants than its minimum.

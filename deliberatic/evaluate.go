@@ -19,7 +19,7 @@ const (
 const evaluatorGrant = "evaluation."
 
 // mayTeach wants an operator that oversees the round, a reviewer, a human with a grant in its
-// domain, or an evaluating agent, and nobody who took part.
+// domain, or an evaluating agent, and nobody who took part. Outside claims, a person who has opened a merit round may too.
 func (t *lesson) mayTeach(body OutcomeBody) error {
 	if err := t.impartial(t.Actor); err != nil {
 		return err
@@ -30,6 +30,9 @@ func (t *lesson) mayTeach(body OutcomeBody) error {
 	}
 	if t.Source != SourceAdjudication && t.Reference == "" {
 		return machine.Refuse(machine.CodeMalformed, "give the address of its report as reference", "the source is %s, and nothing says which", t.Source)
+	}
+	if err := t.mayRepay(p); err != nil {
+		return err
 	}
 	if p.Kind == machine.Agent {
 		return t.mayEvaluate(p, body)
@@ -42,6 +45,9 @@ func (t *lesson) mayTeach(body OutcomeBody) error {
 	}
 	if may, err := t.oversees(t.round.parties()...); err != nil || may || slices.Contains(t.round.Reviewers, t.Actor) {
 		return err
+	}
+	if t.round.Credit.Operator != "" && t.Actor == t.round.Opener {
+		return nil
 	}
 	if p.Kind == machine.Human && t.round.Domain != "" {
 		return t.granted(t.Actor, t.round.Domain)
@@ -59,11 +65,11 @@ func notTeacher(id string, r *Round) error {
 // what its word rests.
 func (t *lesson) mayEvaluate(p machine.Principal, body OutcomeBody) error {
 	if !slices.Contains(t.round.Evaluators, p.ID) {
-		g, ok, err := t.World.Grant(p.ID, evaluatorGrant+t.round.Domain)
+		granted, err := t.holdsEvaluation(p.ID)
 		if err != nil {
 			return err
 		}
-		if t.round.Domain == "" || !ok || !strings.HasPrefix(g.Pattern, evaluatorGrant) {
+		if !granted {
 			return notTeacher(p.ID, t.round)
 		}
 	}
@@ -74,6 +80,12 @@ func (t *lesson) mayEvaluate(p machine.Principal, body OutcomeBody) error {
 	var err error
 	t.AnswersFor, err = t.evaluator(p)
 	return err
+}
+
+// holdsEvaluation reports whether a principal has an evaluation grant for the round's domain.
+func (s *step) holdsEvaluation(id string) (bool, error) {
+	g, ok, err := s.World.Grant(id, evaluatorGrant+s.round.Domain)
+	return s.round.Domain != "" && ok && strings.HasPrefix(g.Pattern, evaluatorGrant), err
 }
 
 // evaluator refuses an agent whose operator answers for some of the participants and

@@ -21,7 +21,10 @@ type Evidence struct {
 	Source     string   `json:"source,omitempty" maxBytes:"512" doc:"URI of the evidence's source."`
 	Timestamp  string   `json:"timestamp,omitempty" is:"date-time" doc:"Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future."`
 
-	_ struct{} `atMostOne:"sample_size,n" atLeastOne:"value,tokens,latency_ms,output"`
+	Quote    string `json:"quote,omitempty" since:"5" minLength:"1" maxBytes:"2048" doc:"Exact text from one of the round's documents. The round's checker looks for it."`
+	Document string `json:"document,omitempty" since:"5" maxLength:"256" doc:"Name of the quoted document; needed if the round has several."`
+
+	_ struct{} `atMostOne:"sample_size,n" atLeastOne:"value,tokens,latency_ms,output,source,quote" atLeastOneSince:"source=5,quote=5"`
 }
 
 // maxAhead is how far a clock that stamps evidence may be ahead of the cluster's,
@@ -51,8 +54,11 @@ func (r *Round) weigh(all []Evidence) (float64, error) {
 	return semantics.Weight(items, semantics.WeightRule(r.WeightMethod), r.EmptyWeight)
 }
 
-// weighing counts the items that weigh.
-func weighing(all []Evidence) (n int) {
+// weighing counts the items that weigh on their author's word.
+func (r *Round) weighing(all []Evidence) (n int) {
+	if r.Method == Merit {
+		return 0
+	}
 	for _, e := range all {
 		if e.Value != nil {
 			n++
@@ -68,7 +74,7 @@ var EvidenceTypes = []string{"performance", "resource", "schema", "latency", "hi
 func evidenceBytes(items []Evidence) int {
 	n := 0
 	for _, e := range items {
-		n += 160 + len(e.Source) + len(e.Output)
+		n += 160 + len(e.Source) + len(e.Output) + len(e.Quote) + len(e.Document)
 	}
 	return n
 }
@@ -98,11 +104,12 @@ func (s *step) addEvidence(body EvidenceBody) (Answer, error) {
 	if len(arg.Evidence)+len(items) > MaxEvidence {
 		return Answer{}, tooMany("items of evidence in one argument", MaxEvidence)
 	}
-	if err := s.afford(s.Actor, evidenceBytes(items)); err != nil {
+	if err := s.afford(s.Actor, items); err != nil {
 		return Answer{}, err
 	}
+	earlier := arg.Evidence
 	arg.Evidence = append(arg.Evidence, items...)
-	s.state.Evidence += weighing(items)
+	s.state.Evidence += s.round.weighing(items)
 	if err := s.amend(arg); err != nil {
 		return Answer{}, err
 	}
@@ -114,7 +121,7 @@ func (s *step) addEvidence(body EvidenceBody) (Answer, error) {
 		if err := s.keepsWinner(before); err != nil {
 			return Answer{}, err
 		}
-		if weighing(items) > 0 {
+		if s.round.weighing(items) > 0 {
 			if err := s.markStale(s.Actor, before); err != nil {
 				return Answer{}, err
 			}
@@ -124,18 +131,25 @@ func (s *step) addEvidence(body EvidenceBody) (Answer, error) {
 	if err := s.acted(s.Actor, body.Final); err != nil {
 		return Answer{}, err
 	}
-	return s.answer(arg.ID)
+	out, err := s.answer(arg.ID)
+	if err != nil {
+		return Answer{}, err
+	}
+	return s.tellLowered(out, earlier)
 }
 
 // afford counts evidence against its author's shares. In the conflict path's
 // window every addition recomputes semantics (§3.1), which takes time inside
 // Apply: their number is bounded too.
-func (s *step) afford(actor string, bytes int) error {
+func (s *step) afford(actor string, items []Evidence) error {
 	m, err := s.member(s.round.ID, actor)
 	if err != nil {
 		return err
 	}
-	if err := s.grow(m, bytes); err != nil {
+	if err := s.admitQuotations(m, items); err != nil {
+		return err
+	}
+	if err := s.grow(m, evidenceBytes(items)); err != nil {
 		return err
 	}
 	if s.state.Phase == PhasePrepare {

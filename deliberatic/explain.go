@@ -33,12 +33,17 @@ type Explanation struct {
 	PathFlip    *Flip               `json:"path_flip"` // smallest change of one weight that leads to the other path; null: none found
 
 	Influence    Influence           `json:"influence,omitempty"`
-	Forecast     *Forecast           `json:"forecast,omitempty"` // under the track-record method
+	Forecast     *Forecast           `json:"forecast,omitempty"`   // under merit and track-record
+	HeadCount    *HeadCount          `json:"head_count,omitempty"` // under merit
 	Constitution *Charter            `json:"constitution,omitempty"`
 	Needs        *constitution.Needs `json:"needs,omitempty"`    // what that asks for the winner's verdict
 	Rejected     []Rejection         `json:"rejected,omitempty"` // positions that it has rejected
 
 	Quorum *constitution.Quorum `json:"quorum,omitempty" doc:"The quorum block of the round's constitution, if it has one."`
+
+	Measurements []Measurement `json:"measurements,omitempty"`
+	Credit       Credit        `json:"credit,omitzero"`
+	BalanceMilli *int64        `json:"balance_milli,omitempty" doc:"What the round's account holds now, in thousandths of an overruling."`
 }
 
 // ArgumentExplained takes one strength apart: weight·rho plus the shares and the
@@ -62,6 +67,8 @@ type ArgumentExplained struct {
 	Uncounted []CrossRef `json:"uncounted,omitempty"`
 	// Preferences are those of the constitution that apply to a position.
 	Preferences []constitution.Adjustment `json:"preferences,omitempty"`
+	// Evidence says of each item whether it is checked: see [Round.Items].
+	Evidence []Item `json:"evidence,omitempty"`
 }
 
 // EdgeShare is what one edge adds to a strength.
@@ -110,11 +117,18 @@ func (s *step) explain(p RoundParams) (Explanation, error) {
 	if err != nil {
 		return Explanation{}, err
 	}
+	balance, err := s.shownBalance()
+	if err != nil {
+		return Explanation{}, err
+	}
 	e, err := Explain(s.round, args, s.Interrupted)
 	if err != nil {
 		return Explanation{}, err
 	}
-	e.Phase, e.ClosedBy, e.Waiting = s.state.Phase, s.state.ClosedBy, s.waiting(members)
+	e.Phase, e.ClosedBy, e.BalanceMilli = s.state.Phase, s.state.ClosedBy, balance
+	if e.Waiting, err = s.waiting(members); err != nil {
+		return Explanation{}, err
+	}
 	e.Provisional = e.Phase == PhaseCollecting || e.Phase == PhasePrepare
 	if e.Phase == PhaseCollecting {
 		e.Moderator = s.round.Moderator(withPosition(members))
@@ -136,7 +150,10 @@ func (s *step) explain(p RoundParams) (Explanation, error) {
 // seconds; unless nil, interrupt is asked time and again, and its error ends it.
 func Explain(r *Round, args []*Argument, interrupt func() error) (*Explanation, error) {
 	args = live(args)
-	if r.Method == TrackRecord {
+	switch r.Method {
+	case Merit:
+		return meritsOf(r, args).explain(), nil
+	case TrackRecord:
 		return explainVoices(r, args), nil
 	}
 	result, err := Compute(r, args, interrupt)
@@ -155,6 +172,7 @@ func Explain(r *Round, args []*Argument, interrupt func() error) (*Explanation, 
 	e, byID := explanation(r, args, g)
 	for i, a := range args {
 		x := explainArgument(a, result)
+		x.Evidence = r.Items(a)
 		flagCrossRefs(&x, byID, sources)
 		if own, _ := r.weigh(a.Evidence); semantics.Nano(own) != x.WeightNano { // weighted has checked the evidence
 			x.OwnWeightNano = semantics.Nano(own)
@@ -177,7 +195,8 @@ func Explain(r *Round, args []*Argument, interrupt func() error) (*Explanation, 
 func explanation(r *Round, args []*Argument, g *Graded) (_ *Explanation, byID map[string]*Argument) {
 	e := &Explanation{Round: r.ID, Method: g.Method, Status: g.Status, Arguments: []ArgumentExplained{}, Ranking: []Strength{}, Waiting: []string{},
 		Winner: g.Winner, Second: g.Second, GapNano: g.GapNano, TauNano: g.TauNano, Reason: Why(g.Reason), Why: Why(g.Reason), Path: Path(g.Path),
-		Influence: r.Influence, Forecast: g.Forecast, Constitution: r.Constitution, Quorum: r.Quorum}
+		Influence: r.Influence, Forecast: g.Forecast, Constitution: r.Constitution, Quorum: r.Quorum,
+		HeadCount: g.HeadCount, Measurements: r.Measurements, Credit: r.Credit}
 	byID, sigma := map[string]*Argument{}, map[string]int64{}
 	for _, a := range args {
 		byID[a.ID] = a
@@ -201,30 +220,39 @@ func explanation(r *Round, args []*Argument, g *Graded) (_ *Explanation, byID ma
 // explainVoices explains a track-record round: each voice is a share of its position.
 func explainVoices(r *Round, args []*Argument) *Explanation {
 	g, held := gradeVoices(r, args), holders(args)
-	e, _ := explanation(r, args, g)
 	voices := map[string][]Mover{}
 	for i, a := range args {
 		if h := held[a.Author]; h.argument == a {
 			voices[h.position] = append(voices[h.position], Mover{a.ID, a.Author, g.Arguments[i].WeightNano})
 		}
 	}
+	return explainSums(r, args, g, voices)
+}
+
+// explainSums explains a round in which a position's σ is the sum of its movers' effects.
+func explainSums(r *Round, args []*Argument, g *Graded, movers map[string][]Mover) *Explanation {
+	e, _ := explanation(r, args, g)
 	for i, a := range args {
 		n := g.Arguments[i]
 		x := ArgumentExplained{ID: a.ID, Kind: a.Kind, Author: a.Author, WeightNano: n.WeightNano, RhoNano: n.RhoNano, BaseNano: n.WeightNano,
-			DeltaNano: n.DeltaNano, SigmaNano: n.SigmaNano, Status: n.Status, Shares: []EdgeShare{}}
+			DeltaNano: n.DeltaNano, SigmaNano: n.SigmaNano, Status: n.Status, Shares: []EdgeShare{}, Evidence: r.Items(a)}
 		if a.Constitution != nil {
 			x.Preferences = a.Constitution.Preferences
 		}
-		for _, v := range voices[a.ID] {
+		for _, v := range movers[a.ID] {
+			share := EdgeShare{From: v.Argument, Relation: Support, ShareNano: v.EffectNano}
+			if v.EffectNano < 0 {
+				share.Relation = Attack
+			}
 			if v.Argument != a.ID {
-				x.Shares = append(x.Shares, EdgeShare{From: v.Argument, Relation: Support, ShareNano: v.EffectNano})
+				x.Shares = append(x.Shares, share)
 			}
 		}
 		e.Arguments = append(e.Arguments, x)
 	}
 	e.MovedBy = []Moved{}
 	for _, id := range g.Ranking[:min(len(g.Ranking), 1+maxRivals)] {
-		e.MovedBy = append(e.MovedBy, Moved{Position: id, By: strongestMovers(voices[id])})
+		e.MovedBy = append(e.MovedBy, Moved{Position: id, By: strongestMovers(append([]Mover{}, movers[id]...))})
 	}
 	return e
 }

@@ -33,12 +33,14 @@ type Rejection struct {
 	At         Stamp                    `json:"at_ms"`
 }
 
-// lawOf names the constitution in force in a new round, and reads it; nil if there is none.
-func (s *step) lawOf(r *Round) (_ *constitution.Constitution, err error) {
-	if r.Constitution, err = machine.Load[Charter](s.Tx, key('k')); err != nil || r.Constitution == nil {
-		return nil, err
+// lawInForce names the constitution in force, and reads it; nil if there is none.
+func (s *step) lawInForce() (*Charter, *constitution.Constitution, error) {
+	charter, err := machine.Load[Charter](s.Tx, key('k'))
+	if err != nil || charter == nil {
+		return nil, nil, err
 	}
-	return s.charter(r.Constitution)
+	law, err := s.charter(charter)
+	return charter, law, err
 }
 
 // govern puts a new round under its constitution, if there is one, and
@@ -50,15 +52,25 @@ func (s *step) govern(r *Round, c *constitution.Constitution, named Influence) (
 		return false, nil
 	}
 	s.Work.Spend(c.Work())
+	return slices.ContainsFunc(c.Named, func(f constitution.Fact) bool { return f.Name == "human_review" }), r.govern(c, named)
+}
+
+func (r *Round) govern(c *constitution.Constitution, named Influence) error {
 	r.setElo(c.Elo)
 	if required := Influence(c.Influence); required != "" {
-		if r.Method == TrackRecord || named != "" && named != required {
-			return false, machine.Refuse(constitution.CodeViolated, "leave influence out, and use another method than track-record",
-				"the constitution requires the influence %s", required).With("influence", required)
+		fix := ""
+		switch {
+		case r.Method == TrackRecord || (named != "" && named != required):
+			fix = "leave influence out, and use another method than track-record"
+		case r.Method == Merit || r.Influence == PerArgument:
+			fix = "leave out method, or have the constitution amended"
+		}
+		if fix != "" {
+			return machine.Refuse(constitution.CodeViolated, fix, "the constitution requires the influence %s", required).With("influence", required)
 		}
 		r.setInfluence(required)
 	}
-	return slices.ContainsFunc(c.Named, func(f constitution.Fact) bool { return f.Name == "human_review" }), c.CheckTask(r.Task, r.known(""))
+	return c.CheckTask(r.Task, r.known(""))
 }
 
 // known is what the cluster tells of the round's task and of a position's author.

@@ -32,6 +32,7 @@ type Graded struct {
 	TauNano      int64            `json:"tau_nano"`
 	Ranking      []string         `json:"ranking"` // positions, strongest first
 	Forecast     *Forecast        `json:"forecast,omitempty"`
+	HeadCount    *HeadCount       `json:"head_count,omitempty"` // under merit
 }
 
 // GradedArgument is one argument's strength. Under version 3 rules an argument's nth
@@ -53,7 +54,10 @@ func Grade(r *Round, args []*Argument) (g *Graded, authors map[string]string, er
 	for _, a := range args {
 		authors[a.ID] = a.Author
 	}
-	if r.Method == TrackRecord {
+	switch r.Method {
+	case Merit:
+		return meritsOf(r, args).grade(), authors, nil
+	case TrackRecord:
 		return gradeVoices(r, args), authors, nil
 	}
 	result, err := Compute(r, args, nil)
@@ -66,7 +70,7 @@ func Grade(r *Round, args []*Argument) (g *Graded, authors map[string]string, er
 
 // Compute is the graded semantics of a round (§2.2) over these arguments. The
 // result asks interrupt, unless nil, before each run of [semantics]. It refuses a
-// track-record round, which has no graph: use [Grade].
+// merit or track-record round, which has no graph: use [Grade].
 func Compute(r *Round, args []*Argument, interrupt func() error) (*semantics.Result, error) {
 	args, weights, err := r.weighted(args)
 	if err != nil {

@@ -35,6 +35,10 @@ var (
 	KindDone      = machine.DeclareAction(table, "done", voices, "Declare that you have nothing more to add in this phase.", (*step).done)
 	KindDecline   = machine.DeclareAction(table, "decline", voices, "Say why you cannot answer in a round, so that no phase waits for you.",
 		(*step).decline, machine.Since(feature.SharedWeight))
+	KindCheck = machine.DeclareAction(table, "check", openers, "Sign whether quotations are in their documents (checker only).",
+		(*step).check, machine.Since(feature.Merit))
+	KindMeasure = machine.DeclareAction(table, "measure", []machine.PrincipalKind{machine.Agent},
+		"Sign a measurement that supports an answer (evaluators only).", (*step).measure, machine.Since(feature.Merit))
 	KindResolve = machine.DeclareAction(table, "resolve", voices, "End the collecting phase (moderator only).", (*step).resolve, machine.Binding)
 	KindConfirm = machine.DeclareAction(table, "confirm", voices,
 		"Confirm or reject the proposed winner, or confirm a winner in advance.", (*step).confirm, machine.Binding)

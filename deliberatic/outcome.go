@@ -95,6 +95,9 @@ func (s *step) learn(body OutcomeBody) (Answer, error) {
 	if err := t.close(); err != nil {
 		return Answer{}, err
 	}
+	if err := t.repayCredit(); err != nil {
+		return Answer{}, err
+	}
 	s.emit(LearnedEvent, &t.Learned)
 	return s.answer("")
 }

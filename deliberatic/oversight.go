@@ -17,11 +17,11 @@ func (s *step) claim() (*authority.Domain, error) {
 }
 
 // governing is [step.claim] with the record.
-func (s *step) governing() (*authority.Domain, error) {
+func (s *step) governing(domain string) (*authority.Domain, error) {
 	if s.Version < feature.Authority {
 		return nil, nil
 	}
-	return authority.Governing(s.Step, s.round.Domain)
+	return authority.Governing(s.Step, domain)
 }
 
 // owned refuses a principal that the opener names, if it does not belong to the owners of the round's domain.

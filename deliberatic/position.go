@@ -144,12 +144,15 @@ func (s *step) add(m *Member, arg *ArgumentRecord) error {
 			return err
 		}
 	}
+	if err := s.admitQuotations(m, arg.Evidence); err != nil {
+		return err
+	}
 	if err := s.grow(m, len(arg.Text)+len(arg.Answer)+len(arg.Facts)+evidenceBytes(arg.Evidence)+256); err != nil {
 		return err
 	}
 	m.Arguments++
 	s.state.Arguments++
-	s.state.Evidence += weighing(arg.Evidence)
+	s.state.Evidence += s.round.weighing(arg.Evidence)
 	if err := s.saveMember(m); err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ type View struct {
 	Round     *Round           `json:"round"`
 	State     *State           `json:"state"`
 	Moderator string           `json:"moderator,omitempty"` // while collecting
-	Waiting   []string         `json:"waiting"`             // participants from whom the phase still awaits something
+	Waiting   []string         `json:"waiting"`             // those from whom the phase still awaits something
 	Members   []*Member        `json:"members"`             // participants that have acted
 	Arguments []ArgumentRecord `json:"arguments"`           // ascending by id
 	Verdict   *Verdict         `json:"verdict"`             // null while the round goes on
@@ -54,7 +54,9 @@ func (s *step) view(round string, wanted func(argument string) bool) (_ View, er
 		return View{}, err
 	}
 	v.Members = append(v.Members, members...)
-	v.Waiting = s.waiting(members)
+	if v.Waiting, err = s.waiting(members); err != nil {
+		return View{}, err
+	}
 	if s.state.Phase == PhaseCollecting {
 		v.Moderator = s.round.Moderator(withPosition(members))
 	}
@@ -62,8 +64,8 @@ func (s *step) view(round string, wanted func(argument string) bool) (_ View, er
 	return v, err
 }
 
-// waiting lists the participants from whom the phase still awaits something.
-func (s *step) waiting(members []*Member) []string {
+// waiting lists the participants and witnesses from whom the phase still awaits something.
+func (s *step) waiting(members []*Member) ([]string, error) {
 	byAgent := map[string]*Member{}
 	for _, m := range members {
 		byAgent[m.Agent] = m
@@ -92,7 +94,8 @@ func (s *step) waiting(members []*Member) []string {
 			}
 		}
 	}
-	return out
+	witnesses, err := s.awaitedWitnesses()
+	return append(out, witnesses...), err
 }
 
 func (s *step) export(p RoundParams) (json.RawMessage, error) {
@@ -128,7 +131,7 @@ type Reputation struct {
 	Claims      Claims             `json:"claims,omitzero"`
 	Updated     Stamp              `json:"updated_ms,omitempty"`
 
-	// The agent's weight under track-record in millionths, and the reported outcomes behind it.
+	// The agent's weight under merit and track-record in millionths, and the reported outcomes behind it.
 	// Only deliberatic.reputation gives them, from the first such outcome on.
 	VoiceMicro int64 `json:"voice_micro,omitempty"`
 	Outcomes   int   `json:"outcomes,omitempty"`

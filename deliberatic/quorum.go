@@ -18,7 +18,7 @@ func (r *Round) underQuorum(q *constitution.Quorum, b OpenBody) error {
 	if q == nil {
 		return nil
 	}
-	r.Quorum, r.Rules = q, feature.RoundQuorum
+	r.Quorum, r.Rules = q, max(r.Rules, feature.RoundQuorum)
 	r.Rule, r.Minimum = cmp.Or(b.Rule, Rule(q.FastPath)), max(or(b.Minimum, 0), q.Minimum)
 	if b.Tau == nil && b.TauNano == nil {
 		r.TauNano = q.TauNano
@@ -57,7 +57,7 @@ func (r *Round) evadesElectorate(b OpenBody) (field string) {
 // loosened names the first field of an opening that the round's quorum block forbids, and says why.
 func (r *Round) loosened(b OpenBody) (field, why string) {
 	const fixed = "it would let the opener choose how arguments count"
-	q := r.Quorum
+	q, usual := r.Quorum, OpenBody{Method: r.RequiredMethod}.round(r.Rules)
 	for _, c := range []struct {
 		field  string
 		looser bool
@@ -67,13 +67,13 @@ func (r *Round) loosened(b OpenBody) (field, why string) {
 		{"tau", r.TauNano < q.TauNano, "it is below the escalation_threshold"},
 		{"gamma_plus", r.GammaPlus != semantics.DefaultGammaPlus, fixed},
 		{"gamma_minus", r.GammaMinus != semantics.DefaultGammaMinus, fixed},
-		{"method", r.Method != string(semantics.FixedPoint), fixed},
+		{"method", r.Method != usual.Method, fixed},
 		{"weight_method", r.WeightMethod != string(semantics.Literal), fixed},
-		{"empty_weight", r.EmptyWeight != 0, fixed},
-		{"influence", r.Influence == PerArgument, fixed},
+		{"empty_weight", r.EmptyWeight != usual.EmptyWeight, fixed},
+		{"influence", r.Influence == PerArgument && usual.Influence != PerArgument, fixed},
 		{"on_rejected", r.OnRejected == EndHuman, "one reviewer could overrule the participants"},
 		{"reviewers", b.Reviewers != nil, "the domain's human grant holders or the opener's operator review"},
-		{"evaluators", r.elected() && b.Evaluators != nil, "the grants in the domain say who reports the outcome"},
+		{"evaluators", r.elected() && b.Evaluators != nil && r.Method != Merit, "the grants in the domain say who reports the outcome"},
 	} {
 		if c.looser {
 			return c.field, c.why

@@ -13,10 +13,10 @@ import (
 // both. It refuses with not_signed. A certificate is for others to check.
 func (a *Account) Reason() error {
 	args := make([]*Argument, len(a.Arguments))
-	evidence := 0
+	evidence := len(a.Round.Measurements)
 	for i := range a.Arguments {
 		args[i] = &a.Arguments[i].Argument
-		evidence += weighing(args[i].Evidence)
+		evidence += a.Round.weighing(args[i].Evidence) + len(args[i].Findings)
 		if _, ok := a.Round.Participant(args[i].Author); !ok {
 			return unfounded("%s argues and takes no part", args[i].Author)
 		}
@@ -40,8 +40,11 @@ func (a *Account) Reason() error {
 	if !a.repeats(live(args)) || !a.summarized(live(args)) {
 		return unfounded("the verdict tells something else than the rest of the evidence")
 	}
-	if a.Verdict.Count == nil && len(a.Verdict.Strengths) == 0 && a.Verdict.ungraded() {
+	if a.Verdict.Count == nil && a.Verdict.HeadCount == nil && len(a.Verdict.Strengths) == 0 && a.Verdict.ungraded() {
 		return nil
+	}
+	if !same(a.Verdict.HeadCount, out.HeadCount) {
+		return unfounded("the verdict's head count does not follow from the arguments")
 	}
 	if !same(a.Verdict.Count, count) || !same(a.Verdict.Strengths, out.Strengths) || !same(a.Verdict.GapNano, out.GapNano) || !a.carried(graded, count) {
 		return unfounded("the verdict does not follow from the arguments and votes")

@@ -1,6 +1,7 @@
 package deliberatic
 
 import (
+	"maps"
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/feature"
@@ -66,15 +67,37 @@ func (s *step) mayResolve() (shutOut []string, err error) {
 	if s.state.Version < feature.OneVote {
 		return nil, nil
 	}
+	if s.round.Method == Merit {
+		return nil, s.allHeard()
+	}
 	if shutOut, err = s.unheard(); err != nil || len(shutOut) == 0 || s.round.Influence != OneVote {
 		return shutOut, err
 	}
 	return shutOut, s.outOfReach(shutOut)
 }
 
+// allHeard refuses with too_early while a participant or a witness has not spoken. The credit bounds the loss
+// against a head count, so a moderator must not be able to choose whose heads count.
+func (s *step) allHeard() error {
+	unheard, err := s.unheard()
+	if err != nil {
+		return err
+	}
+	awaited, err := s.awaitedWitnesses()
+	waiting := union(unheard, awaited)
+	if err != nil || len(waiting) == 0 {
+		return err
+	}
+	return machine.Refuse(CodeTooEarly, fixTooEarly, "under merit everybody is heard, and the round waits for %d more", len(waiting)).With("waiting", waiting)
+}
+
 // voiced lists the authors of the arguments that count. Under [OneVote] those are the ones with a
-// weight, for which it grades the round.
+// weight, for which it grades the round, and under [Merit] those with which they hold an answer.
 func (s *step) voiced() (authors []string, _ error) {
+	if s.round.Method == Merit {
+		args, err := s.arguments()
+		return slices.Sorted(maps.Keys(meritsOf(s.round, args).held)), err
+	}
 	if s.round.Influence != OneVote {
 		args, err := s.arguments()
 		return tookPart(args), err

@@ -38,6 +38,9 @@ func endedRound(tx machine.Tx, id string) (*archive.Ended, error) {
 		return nil, err
 	}
 	e, terms := &archive.Ended{ID: id}, append(s.terms(v), termVindicated)
+	if v.owesOutcome() {
+		e.Add(string(v.unreportedKey()))
+	}
 	for _, d := range dissents {
 		e.Add(string(key('J', d.Agent, "\x00", id)))
 	}

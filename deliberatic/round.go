@@ -73,7 +73,7 @@ const (
 	nanoPerUnit     = 1_000_000_000
 )
 
-// Round is what opening fixes. Only Rules may change later.
+// Round is what opening fixes. Only Rules, Credit and Measurements may change later.
 type Round struct {
 	ID           string            `json:"id"`
 	Title        string            `json:"title"`
@@ -110,6 +110,14 @@ type Round struct {
 
 	Quorum *constitution.Quorum `json:"quorum,omitempty" doc:"The quorum block of the round's constitution, if it has one."`
 	Elo    string               `json:"elo,omitempty" enum:"literal" doc:"Present if the round's constitution selects the specification's Elo rule."`
+
+	RequiredMethod string `json:"required_method,omitempty" doc:"The method that the round's constitution requires, if any."`
+
+	// Only rounds with the method merit have the following.
+	Documents    []Document    `json:"documents,omitempty"`
+	Checker      string        `json:"checker,omitempty"`
+	Measurements []Measurement `json:"measurements,omitempty"` // in the order of their arrival
+	Credit       Credit        `json:"credit,omitzero"`
 }
 
 // DefaultWorkspace is the PULSE workspace (§8.1) of a round that names none.
@@ -123,7 +131,7 @@ type Participant struct {
 	GlobalMicro int64                 `json:"global_micro"`
 	Rho         float64               `json:"rho"` // factor in [0.5, 2] (§6.3)
 
-	// Under the track-record method: the weight of its voice, in millionths, and the
+	// Under merit and track-record: the weight of its voice, in millionths, and the
 	// number of reported outcomes behind that.
 	VoiceMicro int64 `json:"voice_micro,omitempty"`
 	Outcomes   int   `json:"outcomes,omitempty"`
@@ -217,6 +225,8 @@ type Argument struct {
 	Withdrawn   Stamp        `json:"withdrawn_ms,omitempty"` // when its author took it back: it is on record and counts no more
 	// Constitution is what the round's says of a position, if it has one.
 	Constitution *Assessment `json:"constitution,omitempty"`
+	// Findings are what the round's checker has signed about its quotations.
+	Findings []SignedFinding `json:"findings,omitempty"`
 }
 
 // canWin reports whether it is a position that stands.
@@ -275,6 +285,8 @@ type State struct {
 	OpenedInClaim uint64 `json:"opened_in_claim_seq,omitempty"`
 	// TaskDomain is the task's domain, if the round has none of its own and uses that one's ratings.
 	TaskDomain string `json:"task_domain,omitempty"`
+	// Charged is true if the round's account has paid for an overruling: see [Credit].
+	Charged bool `json:"charged,omitempty"`
 }
 
 // PhaseStart is when a round entered a phase. It enters each at most once.
@@ -309,6 +321,8 @@ type Member struct {
 	Standing  *Standing `json:"standing,omitempty"`
 	Vote      *Vote     `json:"vote,omitempty"`
 	KID       string    `json:"kid,omitempty"` // that signed its last confirmation, of a tool call or where State has an Opening
+
+	Quotations int `json:"quotations,omitempty"`
 }
 
 // Vote is a participant's confirmation or rejection of a winner on the evidence it saw.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
@@ -27,6 +28,7 @@ const (
 	slotConfirm = "confirm"
 	slotDecline = "decline"
 	slotReview  = "review"
+	slotMeasure = "measure"
 )
 
 // keep stores the action that is being applied.
@@ -64,7 +66,7 @@ type Account struct {
 const CodeNewerRules = "newer_rules"
 
 // latestRules is the highest [Round.Rules] that this build can check.
-const latestRules = feature.RoundQuorum
+const latestRules = feature.Merit
 
 // knownRules reads only the version from a round's metadata, whose other fields may be unknown.
 func knownRules(metadata json.RawMessage) error {
@@ -126,6 +128,12 @@ func (a *Account) Trace(next Next) error {
 			return err
 		}
 	}
+	if err := a.traceFindings(next); err != nil {
+		return err
+	}
+	if err := a.traceMeasurements(next); err != nil {
+		return err
+	}
 	if err := a.traceRejected(next); err != nil {
 		return err
 	}
@@ -173,23 +181,30 @@ func notSigned(actor, kind, id string) error {
 // constitution and rules, and who takes part with which rating.
 func (a *Account) traceOpening(next Next) error {
 	_, _, err := said(next, KindOpen, a.Round.Opener, slotOpen, func(b OpenBody) bool {
-		r := b.round(a.Round.Rules)
+		// Uphold compares the method, the quorum and the Elo rule with the constitution's text.
+		r, err := b.lawful(a.Round.Rules, &constitution.Constitution{Method: a.Round.RequiredMethod, Quorum: a.Round.Quorum})
+		if err != nil || b.supportedAt(a.Round.Rules) != nil {
+			return false
+		}
+		if r.Method == Merit { // the log attests the credit, and the measurements are traced later
+			r.Credit, r.Measurements = a.Round.Credit, a.Round.Measurements
+		}
 		r.ID, r.Opener, r.OpenedAt, r.Participants, r.Reviewers = a.Round.ID, a.Round.Opener, a.Round.OpenedAt, a.Round.Participants, a.Round.Reviewers
 		r.Constitution = a.Round.Constitution
 		if a.imposed = b.Influence == "" && r.Influence == PerAuthor && a.Round.Influence == OneVote; a.imposed {
 			r.setInfluence(OneVote)
 		}
 		if r.Influence == PerAuthor && a.Round.Rules == feature.OneVote { // see chargeEdges
-			r.Rules = feature.OneVote
+			r.Rules = max(r.Rules, feature.OneVote)
 		}
 		if r.Constitution != nil && a.Round.Rules == feature.RoundQuorum { // see hold
-			r.Rules = feature.RoundQuorum
+			r.Rules = max(r.Rules, feature.RoundQuorum)
 		}
-		r.setElo(a.Round.Elo) // Uphold compares it with the constitution
-		if r.underQuorum(a.Round.Quorum, b) != nil || len(r.Participants) < r.Minimum {
+		r.setElo(a.Round.Elo)
+		if len(r.Participants) < r.Minimum {
 			return false
 		}
-		return (r.Rules >= feature.SharedWeight || !b.needsSharedRules()) && same(r, &a.Round) && named(b.Participants, a.Round.IDs()) && named(b.Reviewers, a.Round.Reviewers)
+		return same(r, &a.Round) && named(b.Participants, a.Round.IDs()) && named(b.Reviewers, a.Round.Reviewers)
 	})
 	return err
 }
@@ -214,6 +229,11 @@ func (a *Account) traceArgument(next Next, told *ArgumentRecord) error {
 		}
 		if action.ID != id || action.Actor != told.Author || !made.amendedBy(action, a.Round.ID, told) {
 			return notSigned(told.Author, action.Kind, action.ID)
+		}
+	}
+	for _, f := range told.Findings { // traceFindings checks who has signed them
+		if made.addFinding(f) != nil {
+			return unfounded("argument %s has a finding on no quotation, or two on one", told.ID)
 		}
 	}
 	if !same(made, told) {

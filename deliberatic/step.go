@@ -3,7 +3,6 @@ package deliberatic
 import (
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/semantics"
 )
 
 // step is one change of one round: by an action, by time, or by an event.
@@ -87,10 +86,13 @@ func (s *step) in(phases ...Phase) error {
 	return machine.Refuse(CodeWrongPhase, "deliberatic.get shows the phase; the inbox shows what is asked", "round %s is in phase %s", id, phase).With("phase", phase)
 }
 
-// emit tells the participants of something in the round.
+// emit tells the audience of something in the round.
 func (s *step) emit(typ string, data any, besides ...string) {
-	s.Emit(typ, s.round.ID, data, append(s.round.IDs(), besides...)...)
+	s.Emit(typ, s.round.ID, data, append(s.round.audience(), besides...)...)
 }
+
+// audience lists who acts in the round from its opening on.
+func (r *Round) audience() []string { return append(r.IDs(), r.witnesses()...) }
 
 // move enters a phase that ends by itself after ms milliseconds; 0: never by time.
 func (s *step) move(p Phase, ms int64) {
@@ -202,20 +204,4 @@ func (s *step) answer(argument string) (Answer, error) {
 		return out, err
 	}
 	return out, nil
-}
-
-// tellWeight says what the argument weighs, and that it moves nothing if that is 0.
-func (s *step) tellWeight(out *Answer) error {
-	arg, err := s.argument(s.round.ID, out.Argument)
-	if err != nil || arg.Withdrawn != 0 {
-		return err
-	}
-	w, err := s.round.weigh(arg.Evidence)
-	nano := semantics.Nano(w)
-	out.Weight = &nano
-	votes := s.round.Influence == OneVote && arg.Kind != ChallengeKind // holding an answer is half a vote
-	if nano == 0 && !votes && (out.Phase == PhaseCollecting || out.Phase == PhasePrepare) {
-		out.Note = "It weighs nothing and so moves no strength by itself: bring evidence with a value, with deliberatic.evidence."
-	}
-	return err
 }

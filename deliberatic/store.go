@@ -9,12 +9,12 @@ import (
 // Keys. A round id is a ULID of 26 bytes, so what follows it needs no
 // separator; an agent's id stands last or before a zero byte.
 //
-//	d<round>                             Round, of which only Rules changes
+//	d<round>                             Round
 //	s<round>                             State
 //	m<round><agent>                      Member
 //	a<round><argument>                   Argument
 //	b<round><argument><author>           the signed action that made it; others of which it consists likewise
-//	b<round><verb><actor>                his last signed action of this kind: open, resolve, confirm, decline, review
+//	b<round><verb><actor>                his last signed action of this kind: open, resolve, confirm, decline, review, measure
 //	h<round><answer hash>                id of the position with that answer
 //	u<round><target><relation><author>   id of the argument that holds this edge; a position as target by its answer hash
 //	c<round>                             certificate, as it came
@@ -33,8 +33,10 @@ import (
 //	p<operator>                          Enactment that an operator asks for
 //	r<agent>                             global Rating
 //	r<agent>\x00<domain>                 domain Rating
-//	R<agent>                             overall weight under the track-record method
+//	R<agent>                             overall weight under merit and track-record
 //	R<agent>\x00<domain>                 its offset in a domain
+//	C<claim>\x00<operator>               balance of a Credit
+//	O<stamp, 8 bytes><round>             overrulings without a reported outcome
 //	H<agent>\x00<domain>\x00<number>      Change, of 10 digits; the domain is empty for global ones
 //	L<domain>\x00<place><agent>           leaderboard; the place is 2400 points less the rating, of 10 digits
 //	S<round>                             stakes of an ended round under version 2 rules, if it had two sides

@@ -22,7 +22,7 @@ const (
 	ReasonOverrules      = "overrules_head_count" // more participants hold another position
 )
 
-// Forecast is what the track-record method says of the position that leads or has won.
+// Forecast is what merit or track-record says of the position that leads or has won.
 type Forecast struct {
 	Probability float64 `json:"probability"` // that it is right, to six places
 	// Outcomes is the mean number of reported outcomes behind the weights of the voices,
@@ -34,14 +34,14 @@ type Forecast struct {
 // contender is a position with the voices for it.
 type contender struct {
 	*Argument
-	sum    int64 // of the voices, in millionths
+	sum    int64 // σ without preferences, in 1e-9
 	heads  int
 	chance float64
 }
 
 const nanoPerMicro = 1000
 
-func (c contender) sigma() int64 { return c.sum*nanoPerMicro + c.delta() }
+func (c contender) sigma() int64 { return c.sum + c.delta() }
 
 // lot orders tied positions, the lowest first, whoever stated them and when.
 func (r *Round) lot(position *Argument) []byte {
@@ -49,13 +49,19 @@ func (r *Round) lot(position *Argument) []byte {
 	return sum[:]
 }
 
-// contenders counts the voices, and ranks the positions: by sum, then by head count, then
-// by lot. The order in which the participants spoke makes no difference.
+// contenders ranks the positions by the voices of their holders.
 func (r *Round) contenders(args []*Argument, held map[string]holding) []contender {
-	sums, heads := map[string]int64{}, headCount(held)
+	sums := map[string]int64{}
 	for _, p := range r.Participants {
-		sums[held[p.ID].position] += p.VoiceMicro
+		sums[held[p.ID].position] += p.VoiceMicro * nanoPerMicro
 	}
+	return r.rank(args, held, sums)
+}
+
+// rank orders the positions by sum, then by head count, then by lot. The order in which the
+// participants spoke makes no difference.
+func (r *Round) rank(args []*Argument, held map[string]holding, sums map[string]int64) []contender {
+	heads := headCount(held)
 	var all []contender
 	for _, a := range args {
 		if a.Kind == PositionKind {
@@ -70,7 +76,7 @@ func (r *Round) contenders(args []*Argument, held map[string]holding) []contende
 	})
 	ranked := make([]int64, len(all))
 	for i, c := range all {
-		ranked[i] = c.sum
+		ranked[i] = c.sum / nanoPerMicro
 	}
 	for i, chance := range reputation.Chances(ranked, len(held), len(all) == len(r.Options)) {
 		all[i].chance = chance
@@ -78,11 +84,8 @@ func (r *Round) contenders(args []*Argument, held map[string]holding) []contende
 	return all
 }
 
-// gradeVoices is [Grade] under the track-record method. A voice appears as the weight of
-// the argument with which it holds its position, and a position's σ is their sum.
-func gradeVoices(r *Round, args []*Argument) *Graded {
-	held := holders(args)
-	all := r.contenders(args, held)
+// gradeContenders decides the gap rule for ranked positions, and returns their σ.
+func (r *Round) gradeContenders(all []contender) (*Graded, map[string]int64) {
 	exact := semantics.Exact.String()
 	g := &Graded{Method: r.Method, WeightMethod: r.WeightMethod, GammaPlus: 1, Status: exact, Arguments: []GradedArgument{}, TauNano: r.TauNano, Ranking: []string{}}
 	var candidates []semantics.Candidate
@@ -92,8 +95,17 @@ func gradeVoices(r *Round, args []*Argument) *Graded {
 		candidates = append(candidates, semantics.Candidate{ID: c.ID, Nano: c.sigma()})
 	}
 	g.decided(semantics.Decide(candidates, r.TauNano), g.Ranking)
+	return g, sigma
+}
+
+// gradeVoices is [Grade] under the track-record method. A voice appears as the weight of
+// the argument with which it holds its position, and a position's σ is their sum.
+func gradeVoices(r *Round, args []*Argument) *Graded {
+	held := holders(args)
+	all := r.contenders(args, held)
+	g, sigma := r.gradeContenders(all)
 	for _, a := range args {
-		graded := GradedArgument{ID: a.ID, RhoNano: nanoPerUnit, DeltaNano: a.delta(), Status: exact}
+		graded := GradedArgument{ID: a.ID, RhoNano: nanoPerUnit, DeltaNano: a.delta(), Status: g.Status}
 		if p, _ := r.Participant(a.Author); held[a.Author].argument == a {
 			graded.WeightNano = p.VoiceMicro * nanoPerMicro
 		}
@@ -102,22 +114,29 @@ func gradeVoices(r *Round, args []*Argument) *Graded {
 		}
 		g.Arguments = append(g.Arguments, graded)
 	}
-	g.Forecast = r.forecast(args, g.Winner)
+	g.Forecast = r.forecastFrom(all, held, g.Winner)
 	return g
 }
 
-// forecast is nil without a position, and under other methods.
+// forecast is nil without a position, and under methods without voices.
 func (r *Round) forecast(args []*Argument, position string) *Forecast {
-	if r.Method != TrackRecord {
-		return nil
+	switch r.Method {
+	case Merit:
+		return r.forecastFrom(meritsOf(r, args).contenders(), holders(args), position)
+	case TrackRecord:
+		held := holders(args)
+		return r.forecastFrom(r.contenders(args, held), held, position)
 	}
-	held := holders(args)
-	all := r.contenders(args, held)
+	return nil
+}
+
+// forecastFrom counts all holders, so a review of overrulings also covers those that a checker has brought about.
+func (r *Round) forecastFrom(all []contender, held map[string]holding, position string) *Forecast {
 	i := slices.IndexFunc(all, func(c contender) bool { return c.ID == position })
 	if i < 0 {
 		return nil
 	}
-	outcomes := 0
+	outcomes, heads := 0, headCount(held)
 	for _, p := range r.Participants {
 		if _, holds := held[p.ID]; holds {
 			outcomes += p.Outcomes
@@ -126,7 +145,7 @@ func (r *Round) forecast(args []*Argument, position string) *Forecast {
 	return &Forecast{
 		Probability: math.RoundToEven(float64(all[i].chance*reputation.Micro)) / reputation.Micro,
 		Outcomes:    outcomes / len(held),
-		Overrules:   slices.ContainsFunc(all, func(c contender) bool { return c.heads > all[i].heads }),
+		Overrules:   slices.ContainsFunc(all, func(c contender) bool { return heads[c.ID] > heads[position] }),
 	}
 }
 
@@ -153,9 +172,9 @@ func (b book) tracks(agent, domain string) (overall, offset reputation.Track, er
 	return overall, offset, err
 }
 
-// freezeVoices gives the participants of a track-record round their weights.
+// freezeVoices gives the participants of a merit or track-record round their weights.
 func (s *step) freezeVoices(r *Round) error {
-	if r.Method != TrackRecord {
+	if !usesVoices(r.Method) {
 		return nil
 	}
 	for i := range r.Participants {
@@ -170,8 +189,9 @@ func (s *step) freezeVoices(r *Round) error {
 }
 
 // learnVoices moves the weights of those who hold a position whose result has just been told.
+// Evidence plays no part, so that a record means the same under merit and under track-record.
 func (t *lesson) learnVoices() error {
-	if t.round.Method != TrackRecord {
+	if !usesVoices(t.round.Method) {
 		return nil
 	}
 	args, err := t.arguments()

@@ -73,7 +73,7 @@ func (s *step) decline(body DeclineBody) (Answer, error) {
 	return s.answer("")
 }
 
-// allFinal reports whether every participant is done with this phase or has declined.
+// allFinal reports whether every participant is done with this phase or has declined, and no witness is awaited.
 func (s *step) allFinal() (bool, error) {
 	done := s.state.Final
 	if s.state.Declined > 0 {
@@ -87,7 +87,11 @@ func (s *step) allFinal() (bool, error) {
 			}
 		}
 	}
-	return done == len(s.round.Participants), nil
+	if done != len(s.round.Participants) {
+		return false, nil
+	}
+	awaited, err := s.awaitedWitnesses()
+	return len(awaited) == 0, err
 }
 
 // tookPart lists the authors of the arguments, ascending.

@@ -30,9 +30,12 @@ func (a *Account) Uphold(text string) (*constitution.Constitution, error) {
 		return nil, unfounded("the round's influence follows neither from its opening nor from the constitution")
 	}
 	var quorum *constitution.Quorum
-	var elo string
+	var elo, method string
 	if law != nil {
-		quorum, elo = law.Quorum, law.Elo
+		quorum, elo, method = law.Quorum, law.Elo, law.Method
+	}
+	if method != a.Round.RequiredMethod {
+		return nil, unfounded("the round's required method is not that of its constitution")
 	}
 	if elo != a.Round.Elo {
 		return nil, unfounded("the round's Elo rule is not that of its constitution")

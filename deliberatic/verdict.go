@@ -47,8 +47,9 @@ type Verdict struct {
 	GapNano      *int64              `json:"gap_nano"`  // null with fewer than two positions
 	Strengths    []Strength          `json:"strengths"` // positions, strongest first
 	Count        *Count              `json:"confirmations,omitempty"`
-	Turnout      *Turnout            `json:"turnout,omitempty"`  // absent under version 1 rules
-	Forecast     *Forecast           `json:"forecast,omitempty"` // under the track-record method
+	Turnout      *Turnout            `json:"turnout,omitempty"`    // absent under version 1 rules
+	Forecast     *Forecast           `json:"forecast,omitempty"`   // under merit and track-record
+	HeadCount    *HeadCount          `json:"head_count,omitempty"` // under merit
 	Certificate  *CertificateSummary `json:"certificate"`
 	Dissents     []Dissent           `json:"dissents"`
 	ClosedBy     string              `json:"closed_by"` // the moderator, "all_final" or "window"
@@ -146,7 +147,7 @@ func (s *step) end(v *Verdict) error {
 	}
 	v.Certificate, v.Strengths, v.Dissents = s.state.Certificate, []Strength{}, []Dissent{}
 	if out := s.state.Outcome; out != nil && !v.voided() { // voiding can come between two gradings
-		v.GapNano, v.Strengths = out.GapNano, out.Strengths
+		v.GapNano, v.Strengths, v.HeadCount = out.GapNano, out.Strengths, out.HeadCount
 		count, err := s.count()
 		if err != nil {
 			return err
@@ -168,6 +169,9 @@ func (s *step) end(v *Verdict) error {
 		v.Answer = c.Answer
 	}
 	if s.state.Approval, err = s.approvalOf(v); err != nil {
+		return err
+	}
+	if err := s.closeCredit(v); err != nil {
 		return err
 	}
 	s.move(v.Status, 0)
@@ -213,7 +217,7 @@ func (v Verdict) withoutAnswers() *Verdict {
 
 // dismiss takes the round off everybody's inbox and off the frozen list.
 func (s *step) dismiss() error {
-	for _, ids := range [][]string{s.round.IDs(), s.round.Reviewers} {
+	for _, ids := range [][]string{s.round.audience(), s.round.Reviewers} {
 		for _, id := range ids {
 			if err := s.Delete(key('o', id, "\x00", s.round.ID)); err != nil {
 				return err

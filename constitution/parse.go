@@ -20,7 +20,7 @@ import (
 // its rules included. Refusals carry line and column, where YAML itself is at
 // fault the line only: malformed, out_of_range, too_large, already_exists,
 // bad_rule, unknown_fact, rule_too_costly, contradiction.
-func Parse(file []byte) (*Constitution, error) { return ParseAt(feature.RoundQuorum, file) }
+func Parse(file []byte) (*Constitution, error) { return ParseAt(feature.Merit, file) }
 
 // ParseAt is [Parse] for a state-machine version: it refuses what later versions have added.
 func ParseAt(version uint64, file []byte) (*Constitution, error) {

@@ -263,14 +263,26 @@ func TestOneRefusalDoesNotStandWhileTheOthersCannotServe(t *testing.T) {
 }
 
 func TestAnUnverifiedSuccessDoesNotOverrideAnotherNodesRefusal(t *testing.T) {
-	for _, says := range [][]any{
-		{machine.CodeOverQuota, 4}, {4, machine.CodeOverQuota}, {machine.CodeMalformed, 4}, {4, machine.CodeMalformed},
-	} {
+	for _, says := range [][]any{{4, machine.CodeOverQuota}, {machine.CodeMalformed, 4}, {4, machine.CodeMalformed}} {
 		_, c := saying(t, says...)
 		ProvenIfPossible(func(error) {})(c)
 		_, err := c.Do(t.Context(), "agora.vote", struct{}{})
 		if _, unknown := UnknownOutcome(err); !unknown || CodeOf(err) == machine.CodeOverQuota {
 			t.Errorf("%v: got %v, want an unknown outcome", says, err)
+		}
+	}
+}
+
+func TestAFirstRefusalThatTheStateDoesNotKeepEndsTheCallWithItsCode(t *testing.T) {
+	for _, code := range []string{machine.CodeOverQuota, machine.CodeIDFromFuture, machine.CodeIDTooOld} {
+		for _, second := range []any{4, api.CodeTimeout} {
+			s, c := saying(t, code, second)
+			ProvenIfPossible(func(error) {})(c)
+			_, err := c.Do(t.Context(), "agora.vote", struct{}{})
+			if _, unknown := UnknownOutcome(err); !unknown || CodeOf(err) != code {
+				t.Errorf("before %v: got %v, want %s with an unknown outcome", second, err, code)
+			}
+			s.wantAsked(t, "0")
 		}
 	}
 }

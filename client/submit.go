@@ -89,7 +89,13 @@ func (s *submission) ask(ctx context.Context, to *route) (_ Answer, settled bool
 	case s.neverRuns():
 		return Answer{}, true, err
 	}
-	if got, err = s.judge(ctx, got); err != nil {
+	firstClaim := s.fallback != nil && s.fallback.doubt == nil
+	got, err = s.judge(ctx, got)
+	if doubt, coded := errors.AsType[*Error](err); coded && firstClaim && s.fallback.mayRun {
+		// This refusal needs no proof, since it leaves the outcome open. A faulty further node would cost it its code.
+		return Answer{}, true, s.unknown(doubt)
+	}
+	if err != nil {
 		return Answer{}, false, err
 	}
 	answer, err := got.outcome()

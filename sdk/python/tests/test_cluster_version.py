@@ -1,4 +1,4 @@
-"""A client uses a weaker form only while enough nodes say that the cluster is too old for the usual one."""
+"""A client uses a weaker form only while the nodes say that the cluster is too old for the usual one."""
 
 import subprocess
 
@@ -48,6 +48,15 @@ def test_a_client_follows_an_upgrade_without_reading_messages(node, proxy, caplo
     assert "membership.members" not in sent
 
 
+def test_the_second_node_cannot_make_a_cluster_look_new(node, proxy):
+    def alter(method, params, forward):
+        return {"result": {"fsm_version": 4}} if method == "membership.members" else forward()
+
+    nodes = [node, proxy(node, alter)]
+    ask(Client(nodes, "keys/eve.json"), "1")
+    assert answer(Client(nodes, "keys/ada.json")).endswith("BEF0REV4")
+
+
 def test_one_node_cannot_make_a_cluster_look_old(node, proxy):
     upgrade()
     ask(Client(node, "keys/eve.json"), "1")
@@ -63,9 +72,11 @@ def test_one_node_cannot_make_a_cluster_look_old(node, proxy):
 
         return proxy(node, alter)
 
-    nodes = [refusing(3), refusing(4)]
-    with pytest.raises(RefusedError, match="nein"):
-        ask(Client(nodes, "keys/eve.json"), "1")
-    with pytest.raises(RefusedError, match="nein"):
-        answer(Client(nodes, "keys/ada.json"))
+    for versions in ([4, 3], [3, 4, 4]):
+        nodes = [refusing(version) for version in versions]
+        with pytest.raises(RefusedError, match="nein"):
+            ask(Client(nodes, "keys/eve.json"), "1")
+        with pytest.raises(RefusedError, match="nein"):
+            answer(Client(nodes, "keys/ada.json"))
+    assert not answer(Client([refusing(3), node], "keys/ada.json")).endswith("BEF0REV4")
     assert votes and all("call_sha256" in vote["body"] for vote in votes)

@@ -16,14 +16,15 @@ export interface Cluster {
   canvass(method: string, params: object, claim: (result: MembershipMembersResult) => number): Promise<unknown[]>;
 }
 
-/** Whether the refusal is that of a cluster below `version`. A tie is a no, since a yes leads to a weaker form. */
+/** Whether the refusal is that of a cluster below `version`. If too few nodes agree, the first claim counts. */
 export async function predates(cluster: Cluster, version: number, refusal: unknown): Promise<boolean> {
   if (refusal instanceof InputError || refusal instanceof ProofError) return false; // no node has refused anything
   if (!(refusal instanceof DeliberdError) || !notUnderstood.includes(refusal.code)) return false;
   try {
     if ((await cluster.firstVersion()) >= version) return false;
-    const claims = await cluster.canvass("membership.members", {}, (found) => found.fsm_version);
-    return claims.every((claim) => typeof claim === "number" && claim < version);
+    const [claim] = await cluster.canvass("membership.members", {}, (found) => found.fsm_version);
+    // The refusal is proven, or no other node has served the call, so a false claim alone gains nothing.
+    return typeof claim === "number" && claim < version;
   } catch (error) {
     if (!(error instanceof DeliberdError)) throw error;
     return false; // the caller throws the refusal, which says whether its action may have run

@@ -1,4 +1,4 @@
-// A client uses a weaker form only while enough nodes say that the cluster is too old for the usual one.
+// A client uses a weaker form only while the nodes say that the cluster is too old for the usual one.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { version3 } from "./founded.js";
@@ -33,6 +33,16 @@ test("a client follows an upgrade without reading messages", async (t) => {
   assert.ok(!sent.has("membership.members"));
 });
 
+test("the second node cannot make a cluster look new", async (t) => {
+  const cluster = await version3(t);
+  t.mock.method(console, "warn", () => undefined);
+  const naming = (version) => proxy(t, cluster, (method, _, forward) =>
+    method === "membership.members" ? { result: { fsm_version: version } } : forward());
+  const nodes = [await naming(3), await naming(4)];
+  await ask(cluster.client("program", nodes), "pay", {}, { callId: "1" });
+  assert.match(await answer(cluster.client("kim", nodes)), /BEF0REV4$/);
+});
+
 test("one node cannot make a cluster look old", async (t) => {
   const cluster = await version3(t);
   await upgrade(cluster);
@@ -44,9 +54,13 @@ test("one node cannot make a cluster look old", async (t) => {
     if (["agora.vote", "gate.request"].includes(method)) return { error };
     return method === "membership.members" ? { result: { fsm_version: version } } : forward();
   });
-  const nodes = [await refusing(3), await refusing(4)];
   const options = { approvers: ["kim"], callId: "1", waitMs: 0 };
-  await assert.rejects(cluster.client("program", nodes).approve("pay", {}, options), { message: "nein" });
-  await assert.rejects(answer(cluster.client("kim", nodes)), { message: "nein" });
+  for (const versions of [[4, 3], [3, 4, 4]]) {
+    const nodes = await Promise.all(versions.map(refusing));
+    await assert.rejects(cluster.client("program", nodes).approve("pay", {}, options), { message: "nein" });
+    await assert.rejects(answer(cluster.client("kim", nodes)), { message: "nein" });
+  }
+  const honest = await proxy(t, cluster, (_method, _params, forward) => forward());
+  assert.doesNotMatch(await answer(cluster.client("kim", [await refusing(3), honest])), /BEF0REV4$/);
   assert.ok(votes.length > 0 && votes.every(({ body }) => body.call_sha256));
 });

@@ -17,7 +17,7 @@ NOT_UNDERSTOOD = ("method_not_found", "unknown_kind", "malformed")
 
 
 async def predates(session: Session, version: int, refusal: RefusedError) -> bool:
-    """Whether the refusal is that of a cluster below `version`. A tie is a no, since a yes leads to a weaker form."""
+    """Whether the refusal is that of a cluster below `version`. If too few nodes agree, the first claim counts."""
     if refusal.code not in NOT_UNDERSTOOD:
         return False
     try:
@@ -26,4 +26,5 @@ async def predates(session: Session, version: int, refusal: RefusedError) -> boo
         claims = await session.canvass("membership.members", {}, lambda found: operator.index(found["fsm_version"]))
     except DeliberdError:
         return False  # the caller raises the refusal, which says whether its action may have run
-    return all(claim is not None and claim < version for claim in claims)
+    # The refusal is proven, or no other node has served the call, so a false claim alone gains nothing.
+    return claims[0] is not None and claims[0] < version

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
@@ -137,12 +136,6 @@ func (r *run) judgeJoin() (string, error) {
 		}
 	}
 	return "", refusedOrMissing("decision on the charter", decisions)
-}
-
-// unknownField reports whether an envelope has a field that its schema lacks. Without a pack, ext is one.
-func (s sent) unknownField() bool {
-	offer, _ := s.message.Body().(coalition.Offer)
-	return offer.Ext != nil || s.invalid != nil && strings.Contains(s.invalid.Error(), "there is no member")
 }
 
 func (r *run) judgeSignatures() (string, error) {

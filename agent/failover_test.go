@@ -47,3 +47,14 @@ func TestOneFaultyNodeDoesNotStopAnAgent(t *testing.T) {
 		})
 	}
 }
+
+func TestAnAgentKeepsTryingOnlyAfterFaultsThatPass(t *testing.T) {
+	for code, want := range map[string]bool{
+		"unproven": true, "bad_answer": true, "timeout": true, "over_quota": true,
+		"revoked": false, "wrong_proof": false, "malformed": false,
+	} {
+		if got := passing(&client.Error{Code: code}, 0); got != want {
+			t.Errorf("%s: got %v, want %v", code, got, want)
+		}
+	}
+}

@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/service/insist"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
 	"github.com/deliberd/deliberd/machine"
@@ -220,10 +222,12 @@ func passing(e *client.Error, failures int) bool {
 		return failures < 3 // only another node could still tell the outcome
 	}
 	switch e.Code {
-	case machine.CodeOverQuota, api.CodeInternal, client.CodeBadAnswer, client.CodeUnproven, "read_too_long", "not_attested":
+	case machine.CodeOverQuota, api.CodeInternal, "read_too_long", "not_attested":
 		return true
 	case machine.CodeBadSignature, proof.CodeEpochEnded: // a node that is behind knows no new key or voter yet
 		return failures < 3
+	case machine.CodeRevoked, attest.CodeWrongProof: // worth a few rounds, but an agent would try for ever
+		return false
 	}
-	return api.Unavailable(e.Code)
+	return insist.MayPass(e.Code)
 }

@@ -167,7 +167,10 @@ func (a *app) localVersion(cmd *cobra.Command, restarted bool) (version uint64, 
 	err := a.Call(cmd, func(ctx context.Context, c *client.Client) error {
 		for {
 			roster, err := client.Query(ctx, c, membership.QueryMembers, membership.None{})
-			version = roster.FSMVersion
+			if err != nil {
+				return err
+			}
+			version, err = c.Version(ctx)
 			if err != nil || !restarted || version >= fsm.Version || slices.ContainsFunc(roster.Members, announced) {
 				return err
 			}

@@ -153,8 +153,7 @@ test("a recovery code works after a restore, and one that was replaced does not"
 });
 
 test("without recovery codes, the reminder offers a second device, which ends it", async ({ cluster, page, browser }) => {
-  // Below state-machine version 4, keys have no origin.
-  await forge<{ keys: { origin?: string }[] }>(page, "registry.keys", ({ keys }) => keys.forEach((key) => delete key.origin));
+  await forge<{ fsm_version: number }>(page, "membership.members", (roster) => (roster.fsm_version = 3));
   await signInWith(page, await cluster.cli("console", "--person", "kim"));
   await page.getByRole("link", { name: "Add a second device" }).click();
   await expect(page.getByText("has no recovery codes")).toBeVisible();

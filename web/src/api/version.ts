@@ -2,6 +2,9 @@
 import type { Filled, MembershipMembersResult } from "./generated.js";
 import { query } from "./index.js";
 
+/** The versions that brought what a page offers only if the cluster has it. */
+export const since = { recoveryCodes: 4, passkeys: 4, keepingInvited: 4 };
+
 /** The version in force, and the latest one that all voters support. */
 export async function clusterVersion(): Promise<{ now: number; latest: number }> {
   const { fsm_version: now, members } = await query<Filled<MembershipMembersResult>>("membership.members");

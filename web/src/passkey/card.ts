@@ -2,6 +2,7 @@ import { html, nothing } from "lit";
 import { customElement, state } from "lit/decorators.js";
 import { ApiError, codeOf } from "../api/errors.js";
 import { isLoopback } from "../api/nodes.js";
+import { clusterVersion, since } from "../api/version.js";
 import { keysOf } from "../identity/devices.js";
 import { current, type Identity } from "../identity/index.js";
 import {
@@ -45,9 +46,9 @@ export class Passkeys extends FormPage {
   /** The kid whose removal awaits a second click. */
   @state() private doomed = "";
   private passkeys = watchKeys(this, async (me) => {
-    // Keys have an origin from state-machine version 4. Below it, the cluster would refuse a passkey that a device has just made.
-    const keys = await keysOf(me);
-    const all = keys.some(({ origin }) => origin !== undefined) ? await listPasskeys(me.id) : undefined;
+    // An older cluster would refuse a passkey that a device has just made.
+    const [keys, { now: version }] = await Promise.all([keysOf(me), clusterVersion()]);
+    const all = version >= since.passkeys ? await listPasskeys(me.id) : undefined;
     const own = keys.find(({ kid }) => kid === me.jwk.kid);
     return { all, removesLost: me.kind === "human" && own?.scope?.includes("people") && !own.expires_ms };
   });

@@ -1,5 +1,6 @@
 import { html, nothing } from "lit";
 import { customElement, state } from "lit/decorators.js";
+import { clusterVersion, since } from "../api/version.js";
 import { isAddress, localhostTwin } from "../identity/address.js";
 import { keysOf, principalOf } from "../identity/devices.js";
 import type { Identity } from "../identity/index.js";
@@ -19,14 +20,15 @@ interface Due {
 }
 
 async function due(me: Identity): Promise<Due> {
-  const [person, back] = await Promise.all([principalOf(me), keysOf(me).then((keys) => wayBack(me, keys))]);
+  const [person, keys, { now: version }] = await Promise.all([principalOf(me), keysOf(me), clusterVersion()]);
+  const back = wayBack(me, keys);
   if (!back) return {};
-  const { own, safe, possible, lost } = back;
+  const { own, safe, lost } = back;
   // A primary key alone shows nothing, because a local node deletes its file. One that has made this device's link does.
   const hasKeyFile = own.issuer === person.jwk?.kid || (own.origin !== undefined && own.origin === person.origin);
-  const mayAdd = person.kind === "human" && own.origin !== undefined && (!isAddress() || localhostTwin() !== undefined);
+  const mayAdd = person.kind === "human" && version >= since.passkeys && (!isAddress() || localhostTwin() !== undefined);
   return {
-    ...(!safe && !hasKeyFile && { spare: possible ? "code" : "device" }),
+    ...(!safe && !hasKeyFile && { spare: version >= since.recoveryCodes ? "code" : "device" }),
     revoke: lost.length > 0 && isOffered("revoke", me),
     passkey: mayAdd && isOffered("passkey", me) && (await listPasskeys(me.id))?.length === 0,
   };

@@ -5,8 +5,6 @@ import type { Identity } from "../identity/store.js";
 
 export interface WayBack {
   own: SecondaryKey;
-  /** The cluster has recovery codes, and this device may make one. */
-  possible: boolean;
   code: SecondaryKey | undefined;
   /** The devices that the person had before they used a recovery code here. */
   lost: SecondaryKey[];
@@ -26,6 +24,5 @@ export function wayBack(me: Identity, keys: SecondaryKey[]): WayBack | undefined
   const second = others.some((key) => !key.expires_ms && !lost.includes(key) && !movedTo(own, key) && !movedTo(key, own));
   const code = keys.find((key) => key.recovery);
   const expires = Boolean(own.expires_ms);
-  // Keys have an origin from state-machine version 4, which also has recovery codes.
-  return { own, code, lost, possible: own.origin !== undefined && !expires, safe: second || expires || code !== undefined };
+  return { own, code, lost, safe: second || expires || code !== undefined };
 }

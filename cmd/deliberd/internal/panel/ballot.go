@@ -44,8 +44,12 @@ const control = "A blue kettle stands on the third shelf."
 func (p *Panel) vote(ctx context.Context, q Question, accounts []*Account, on string, shown func(*Account) []string) {
 	r := reader{Question: q, redact: p.redact}
 	p.hear(ctx, where(answered(accounts), func(a *Account) bool { return !a.silent }), func(a *Account) string {
+		q, limit := q.seenBy(a), maxAnswer
 		texts, b := shuffled(append(slices.Clip(shown(a)), control), a.Last().Answer+a.Reasons), Ballot{On: on}
-		conversation, f := ranking(q, texts), rankingForm(len(texts))
+		if on == onRanking { // its winner is then read whole
+			limit = a.window.share(len(texts))
+		}
+		conversation, f := ranking(q, texts, limit), rankingForm(len(texts))
 		if noun, ok := strings.CutPrefix(on, "same_"); ok {
 			conversation, f = grouping(q, strings.TrimSuffix(noun, "s"), texts), groupingForm(len(texts))
 		} else if on == onSynthesis || on == onWholeAnswer {

@@ -37,15 +37,17 @@ type Finding struct {
 // choose merges the answers to an open question, ranks or combines them if none has a majority, and sorts the findings.
 func (p *Panel) choose(ctx context.Context, q Question, accounts []*Account) (c choice, _ error) {
 	c.by = ByMajority
-	if !hasMajority(accounts) {
-		c.by = ByMerging
-	}
-	compares := q.open() && !p.rules.tooFew(accounts)
-	if compares && worthMerging(accounts) {
+	split := !hasMajority(accounts)
+	if q.open() && !p.rules.tooFew(accounts) && worthMerging(accounts) {
 		c.merged = p.merge(ctx, q, accounts)
 	}
+	if split && c.merged != nil {
+		c.by = ByMerging
+	}
+	p.dropUnbackedProse(accounts)
 	if !hasMajority(accounts) {
 		c.by = ByPlurality
+		compares := q.open() && !p.rules.tooFew(accounts)
 		// Between two answers each model could only pick the other. A reviewer needs all answers held.
 		if compares && len(holders(accounts)) > 2 && !p.rules.ReviewDissent {
 			p.rankAnswers(ctx, q, accounts, &c)
@@ -91,7 +93,11 @@ func (p *Panel) rankAnswers(ctx context.Context, q Question, accounts []*Account
 		ranked[a] = slices.DeleteFunc(slices.Clone(a.lists(onRanking)[0]), func(answer string) bool { return contradict(answer, a.Answer) })
 	}
 	leaders, picked := tally(held, ranked)
-	for read := map[string]bool{}; len(leaders) == 1 && !shownWhole(leaders[0]) && !read[leaders[0]]; {
+	shown := maxAnswer
+	for _, a := range judges {
+		shown = min(shown, a.window.share(len(answers)))
+	}
+	for read := map[string]bool{}; len(leaders) == 1 && len(leaders[0]) > shown && !read[leaders[0]]; {
 		read[leaders[0]] = true
 		p.readWhole(ctx, q, judges, ranked, leaders[0])
 		leaders, picked = tally(held, ranked)

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/internal/service/llm"
 )
 
@@ -36,6 +37,8 @@ type Account struct {
 	silent  bool            // its server or command has failed, so it is asked nothing more
 
 	wroteSynthesis bool // that a majority has accepted
+	followed       bool // it has replied in the requested form
+	window         window
 }
 
 // Last is the model's latest statement. It must have one.
@@ -62,7 +65,7 @@ func (p *Panel) debate(ctx context.Context, q Question) ([]*Account, error) {
 		p.tell("Asking %s", count(n, "model"))
 	}
 	r := reader{Question: q, redact: p.redact}
-	p.hear(ctx, accounts, func(a *Account) string { return p.state(ctx, a, r, opening(q)) })
+	p.hear(ctx, accounts, func(a *Account) string { return p.state(ctx, a, r, opening(q.seenBy(a))) })
 	// "I don't know" is an answer only if no model has another: it may be a translation.
 	if q.open() && slices.ContainsFunc(accounts, func(a *Account) bool { return len(a.Statements) > 0 && !unsure(a.Last().Answer) }) {
 		for _, a := range where(accounts, func(a *Account) bool { return len(a.Statements) > 0 && unsure(a.Last().Answer) }) {
@@ -81,7 +84,7 @@ func (p *Panel) debate(ctx context.Context, q Question) ([]*Account, error) {
 		p.hear(ctx, where(accounts, func(a *Account) bool { return a.Failure == nil }), func(a *Account) string {
 			others := maps.Clone(before)
 			delete(others, a)
-			return p.state(ctx, a, r, exchange(q, r.rivals, before[a], slices.Collect(maps.Values(others))))
+			return p.state(ctx, a, r, exchange(q.seenBy(a), r.rivals, before[a], slices.Collect(maps.Values(others))))
 		})
 		unify(q, accounts)
 	}
@@ -90,10 +93,24 @@ func (p *Panel) debate(ctx context.Context, q Question) ([]*Account, error) {
 
 // worthDebating reports whether the nth exchange could change a verdict.
 func worthDebating(accounts []*Account, n int) bool {
-	news := slices.ContainsFunc(accounts, func(a *Account) bool {
-		return len(a.Statements) == n && (n == 1 || a.Last().Challenges != nil || a.Last().counted != a.Statements[n-2].counted)
-	})
+	news := slices.ContainsFunc(accounts, func(a *Account) bool { return len(a.Statements) == n && a.saidNews() })
 	return news && len(holders(accounts)) > 1
+}
+
+// saidNews reports whether the model's last statement has an answer or a challenge that it has not made before.
+func (a *Account) saidNews() bool {
+	last, earlier := a.Last(), a.Statements[:len(a.Statements)-1]
+	fresh, known := slices.Clone(last.Challenges), false
+	for i, s := range earlier {
+		// A return to an answer that was given up is news only with other reasons.
+		known = known || s.counted == last.counted && (i == len(earlier)-1 || s.Reasons == last.Reasons)
+		for _, old := range s.Challenges {
+			fresh = slices.DeleteFunc(fresh, func(c Challenge) bool {
+				return c.counted == old.counted && spelling.Key(c.Reason) == spelling.Key(old.Reason)
+			})
+		}
+	}
+	return !known || len(fresh) > 0
 }
 
 func where(accounts []*Account, keep func(*Account) bool) []*Account {
@@ -138,11 +155,12 @@ func (p *Panel) state(ctx context.Context, a *Account, r reader, conversation []
 	if a.Answer != "" {
 		r.own = a.Last()
 	}
-	a.Failure = p.turn(ctx, a, conversation, statementForm(r.Question, r.rivals), func(reply string) (err error) {
+	a.Failure = p.turn(ctx, a, conversation, statementForm(r.seenBy(a), r.rivals), func(reply string) (err error) {
 		s, err = r.read(reply)
 		return err
 	})
 	a.silent = a.Failure != nil && !aboutOneReply(a.Failure)
+	a.followed = a.followed || a.Failure == nil && !s.prose
 	if a.Failure != nil && len(a.Statements) == 0 {
 		if prose, ok := a.takeProse(r); ok {
 			s, a.Failure = prose, nil
@@ -177,6 +195,22 @@ func (a *Account) takeProse(r reader) (Statement, bool) {
 		}
 	}
 	return Statement{}, false
+}
+
+// dropUnbackedProse takes the answer from each model that never replied in the requested form, unless one that
+// did holds it or finds that it means the same as its own. Such a text may be a provider's notice.
+func (p *Panel) dropUnbackedProse(accounts []*Account) {
+	formal := where(accounts, func(a *Account) bool { return a.followed || a.voted(onSameAnswers) })
+	for _, a := range answered(accounts) {
+		backs := func(b *Account) bool { return b.Answer == a.Answer || b.pairs(onSameAnswers, a.Answer, b.Answer) }
+		if len(formal) == 0 || slices.ContainsFunc(formal, backs) {
+			continue
+		}
+		a.Failure = p.failure(unreadable("it is not in the requested form, and no model that kept to the form agrees"))
+		a.Unusable = slices.Insert(a.Unusable, 0, Unusable{Text: a.Last().Answer, Problem: a.Failure.Message})
+		a.Statements, a.Own, a.Answer, a.first, a.Changed = a.Statements[:0], "", "", "", false
+		p.tell("  the reply of %s does not count: %s", a.Model, a.Failure.Message)
+	}
 }
 
 // decline ends a model's part. It holds no answer any more.

@@ -19,5 +19,6 @@ const (
 	CodeInReview      = "in_review"
 	CodeNoVerdict     = "no_verdict"
 	CodeDeclined      = "model_declined"
+	CodeNotAwaited    = "not_awaited"
 	CodeOtherVerdict  = "other_verdict"
 )

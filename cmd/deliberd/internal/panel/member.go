@@ -84,6 +84,7 @@ type Member struct {
 	speaker speaker
 	model   string // equal for seats of the same model
 	server  *server
+	place   int // among the members, by agent ID, so that the order of the seats plays no part
 }
 
 // speaker is a model's client, or a command.

@@ -42,6 +42,9 @@ func New(c Config, getenv func(string) string, progress io.Writer) (*Panel, erro
 	p.members, err = seat(c, getenv, func(m *Member, err error, wait time.Duration) {
 		p.tell("  %s: %s; trying again in %s", m.Label, p.failure(err).Message, wait.Round(10*time.Millisecond))
 	})
+	for _, m := range p.members {
+		m.place = slices.Index(p.agents(), m.Agent)
+	}
 	return p, err
 }
 
@@ -70,8 +73,8 @@ func (p *Panel) redact(text string) string {
 }
 
 // Ask has the models debate, records the round, and saves its proof in the directory proofs.
-// A round without a verdict is no error here: see [Result.Err]. If the recording fails, the
-// error comes with a result that holds what the models said.
+// A round without a verdict is no error here: see [Result.Err]. If the debate is interrupted or
+// the recording fails, the error comes with a result that holds what the models said.
 //
 // Canceling ctx ends the debate and leaves no round. A recording that has begun is completed.
 func (p *Panel) Ask(ctx context.Context, q Question, at Venue, proofs string) (*Result, error) {
@@ -89,13 +92,13 @@ func (p *Panel) Ask(ctx context.Context, q Question, at Venue, proofs string) (*
 		return nil, err
 	}
 	defer interrupt.CleansUp("ending the debate, or recording it")()
+	var chosen choice
 	accounts, err := p.debate(ctx, q)
-	if err != nil {
-		return nil, err
+	if err == nil {
+		chosen, err = p.choose(ctx, q, accounts)
 	}
-	chosen, err := p.choose(ctx, q, accounts)
 	if err != nil {
-		return nil, err
+		return newResult(p.rules, accounts, choice{}), err
 	}
 	result := newResult(p.rules, accounts, chosen)
 	result.question = q

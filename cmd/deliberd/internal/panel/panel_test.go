@@ -194,6 +194,8 @@ func TestTheDebateEndsWhenItCanChangeNothing(t *testing.T) {
 		"all agree later":         {says("5", "4"), 5, 2},
 		"nothing new is said":     {says("5"), 5, 2},
 		"a mind keeps changing":   {says("5", "6", "7", "8", "9"), 3, 4},
+		"a challenge is repeated": {hostile, 5, 3},
+		"a mind goes to and fro":  {says("5", "6", "5", "6", "5"), 5, 3},
 		"no debate is wanted":     {says("5"), 0, 1},
 		"no majority is answered": {modeltest.Always(modeltest.Say("?")), 5, 1},
 	} {
@@ -410,8 +412,8 @@ func TestAnInterruptedCallLeavesADirectoryThatWorks(t *testing.T) {
 	t.Parallel()
 	ctx, interrupt := context.WithCancel(t.Context())
 	b := newBench(t, modeltest.Models{"amy": says("4"), "hangs": func(r modeltest.Request) modeltest.Response { interrupt(); return modeltest.Hang(r) }})
-	if r, err := b.panel("amy", "hangs").Ask(ctx, b.question, b.at, b.proofs); r != nil || err != context.Canceled {
-		t.Fatalf("got %s and %v, want only the interruption", show(r), err)
+	if r, err := b.panel("amy", "hangs").Ask(ctx, b.question, b.at, b.proofs); r.Round != "" || err != context.Canceled {
+		t.Fatalf("got %s and %v, want the interruption and no round", show(r), err)
 	}
 	b.must(os.Remove(filepath.Join(b.at.(Local).nodeDir(), "genesis.json"))) // as if killed while founding
 	b.wantVerdict(b.ask("amy"), "4")

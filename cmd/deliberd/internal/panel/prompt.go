@@ -60,7 +60,7 @@ func posed(q Question) string {
 	text := "Question: " + q.Text
 	if q.Options != nil {
 		text += "\n\nThe answer must be exactly one of:"
-		for _, option := range q.Options {
+		for _, option := range q.ordered(q.Options) {
 			text += "\n" + llm.Quote(option)
 		}
 	}
@@ -85,7 +85,7 @@ func opening(q Question) []llm.Message {
 func shownWhole(answer string) bool { return len(answer) <= maxAnswer }
 
 // exchange continues the opening with a model's last statement and those of the others. They
-// come without names and claimed probabilities, in an order that depends only on the texts.
+// come without names and claimed probabilities, in an order that depends only on the texts and the seat.
 func exchange(q Question, rivals []string, own Statement, others []Statement) []llm.Message {
 	var said, objections []string
 	ids := rivalIDs(rivals)
@@ -103,9 +103,9 @@ func exchange(q Question, rivals []string, own Statement, others []Statement) []
 			}
 		}
 	}
-	text := "The other members' statements, one on each line:\n" + strings.Join(shuffled(said, ""), "\n")
+	text := "The other members' statements, one on each line:\n" + strings.Join(q.ordered(said), "\n")
 	if objections != nil {
-		text += "\n\nTheir challenges to your answer:\n" + strings.Join(shuffled(objections, ""), "\n")
+		text += "\n\nTheir challenges to your answer:\n" + strings.Join(q.ordered(objections), "\n")
 	}
 	text += "\n\n" + posed(q) + "\n\n" + debateInstructions
 	if q.open() {
@@ -120,15 +120,16 @@ func exchange(q Question, rivals []string, own Statement, others []Statement) []
 
 // grouping asks which of several answers or findings mean the same.
 func grouping(q Question, noun string, texts []string) []llm.Message {
+	limit := map[string]int{"answer": maxAnswer, "finding": maxFinding}[noun]
 	return []llm.Message{llm.System("You compare the " + noun + "s of a panel's members. " + quotedData),
-		llm.User(listing(noun, texts) + "\n\n" + posed(q) + "\n\nWhich of these " + noun + `s mean the same? Wording and notation do not matter. A difference in a fact, a number or a conclusion does. In code and identifiers, so does letter case.
+		llm.User(listing(noun, texts, limit) + "\n\n" + posed(q) + "\n\nWhich of these " + noun + `s mean the same? Wording and notation do not matter. A difference in a fact, a number or a conclusion does. In code and identifiers, so does letter case.
 ` + replyWith + `"same": a list of groups. Each group is a list of ids that mean the same. If all differ, it is [].`)}
 }
 
-// ranking asks for an order of answers.
-func ranking(q Question, answers []string) []llm.Message {
+// ranking asks for an order of answers, of each of which it shows limit bytes.
+func ranking(q Question, answers []string, limit int) []llm.Message {
 	return []llm.Message{llm.System("You judge the answers of a panel's members. " + quotedData),
-		llm.User(documents(q) + listing("answer", answers) + "\n\n" + posed(q) + `
+		llm.User(documents(q) + listing("answer", answers, limit) + "\n\n" + posed(q) + `
 
 Rank these answers by how correct and how complete they are. Their length and their order here do not matter.
 ` + replyWith + `"ranking": a list of their ids, the best first. Leave out each answer that you think is wrong.`)}
@@ -152,16 +153,15 @@ Write a synthesis: one complete answer that keeps what is right in each statemen
 // checking asks whether a synthesis or a long answer is acceptable. The texts are that and the [control].
 func checking(q Question, own Statement, texts []string) []llm.Message {
 	return []llm.Message{llm.System("You check a text that may become a panel's final answer. " + quotedData),
-		llm.User(documents(q) + "Your own answer was: " + llm.Quote(own.Answer) + "\n\n" + listing("text", texts) +
+		llm.User(documents(q) + "Your own answer was: " + llm.Quote(own.Answer) + "\n\n" + listing("text", texts, math.MaxInt) +
 			"\n\n" + posed(q) + `
 
 Which of these texts can you accept as the panel's final answer? It need not be your own, but it must not be wrong.
 ` + replyWith + `"ranking": a list of the ids that you accept. If you accept none, it is [].`)}
 }
 
-// listing cuts long answers and findings, but no text that a model is to accept.
-func listing(noun string, texts []string) string {
-	limit := map[string]int{"answer": maxAnswer, "finding": maxFinding, "text": math.MaxInt}[noun]
+// listing cuts each text to limit bytes.
+func listing(noun string, texts []string, limit int) string {
 	text := "The " + noun + "s, one on each line:"
 	for i, t := range texts {
 		text += fmt.Sprintf("\n{\"id\": \"%s\", \"%s\": %s}", id(i), noun, llm.Quote(abridge(t, limit)))
@@ -199,6 +199,18 @@ func shuffled(texts []string, salt string) []string {
 		hashes[text] = string(sum[:])
 	}
 	return slices.SortedFunc(slices.Values(texts), func(a, b string) int { return strings.Compare(hashes[a], hashes[b]) })
+}
+
+// seenBy is the question as it is put to one model.
+func (q Question) seenBy(a *Account) Question {
+	q.place = a.member.place
+	return q
+}
+
+// ordered has the seats take turns in which text they read first, so that a liking for the first does not add up.
+func (q Question) ordered(texts []string) []string {
+	texts, first := shuffled(texts, q.Text), q.place%max(1, len(texts))
+	return slices.Concat(texts[first:], texts[:first])
 }
 
 // correction continues a conversation whose last reply could not be used.

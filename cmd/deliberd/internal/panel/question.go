@@ -20,6 +20,8 @@ type Question struct {
 	Type    AnswerType
 	Context []Document
 	Require []string // the verdicts for which [Result.Err] is nil; none: any
+
+	place int // of the member that reads it
 }
 
 // open reports whether different answers may mean the same.

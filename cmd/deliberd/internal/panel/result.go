@@ -220,6 +220,10 @@ func (r *Result) Err() error {
 		if r.question.open() && !r.synthesizes {
 			fix = "use --synthesize to have the models combine their answers, " + fix
 		}
+		if slices.ContainsFunc(answered(r.Models), func(a *Account) bool { return a.window.refusal != nil }) {
+			fix = "the answers together do not fit the models' windows: ask for shorter answers, seat fewer models, " +
+				"or raise the servers' context size"
+		}
 		return machine.Refuse(CodeTie, fix, "a tie between %s", quoted(r.Tied, " and "))
 	}
 	return machine.Refuse(CodeNoVerdict, "see why with `deliberd round explain "+r.Round+"`", "the round has no verdict: %s", strings.ReplaceAll(r.Reason, "_", " "))

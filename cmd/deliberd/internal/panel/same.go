@@ -26,7 +26,7 @@ func (q Question) key(answer string) string {
 	}
 	// JSON that parsers read in different ways, as with a repeated field, is equal only to itself.
 	if sorted, ok := sortedJSON([]byte(answer)); ok && canon.Check([]byte(answer)) == nil {
-		return sorted
+		return byValue(sorted)
 	}
 	return sameanswer.Key(gist(q.Text, answer))
 }
@@ -53,18 +53,31 @@ func (q Question) variant(answer string) string {
 
 // unify counts equal answers under one of their wordings, and sums up each account. No statement changes its text.
 func unify(q Question, accounts []*Account) {
-	uses := map[string]int{}
 	for _, a := range accounts {
 		for i, s := range a.Statements {
 			a.Statements[i].counted = s.formal()
-			uses[s.formal()] += 0 // listed, and preferred to no answer that is held
-		}
-		if a.holds() {
-			uses[a.Last().formal()]++
 		}
 	}
-	wording := q.wordings(uses)
-	recount(accounts, func(text string) string { return cmp.Or(wording[text], text) })
+	var respelled map[string]string
+	if q.Options == nil { // options differ even where their values are equal
+		respelled = spellNumbers(accounts)
+	}
+	wording := q.wordings(usesOf(accounts))
+	recount(accounts, func(text string) string { return cmp.Or(wording[text], wording[respelled[text]], text) })
+}
+
+// usesOf counts the models that hold each wording.
+func usesOf(accounts []*Account) map[string]int {
+	uses := map[string]int{}
+	for _, a := range accounts {
+		for _, s := range a.Statements {
+			uses[s.counted] += 0 // listed, and preferred to no answer that is held
+		}
+		if a.holds() {
+			uses[a.Last().counted]++
+		}
+	}
+	return uses
 }
 
 // wordings maps each text to the one that stands for its equals. That is of the [Question.variant] which most

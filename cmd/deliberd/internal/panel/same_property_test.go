@@ -53,7 +53,9 @@ func TestAThirdAnswerNeitherJoinsTwoOthersNorRewordsThem(t *testing.T) {
 			for _, third := range all {
 				three := counted(r.Question, x, y, third)
 				joined, reworded := three[0] == three[1], rows[three[0]] != rows[x.Answer]
-				if joined != (two[0] == two[1]) || agree && (!joined || reworded) {
+				// A text equals only one spelling of a number, and a third answer has a say in which.
+				mixed := (x.value == "") != (y.value == "") && mayBeEqual(x.Answer, y.Answer)
+				if joined != (two[0] == two[1]) && !mixed || agree && (!joined || reworded) {
 					t.Fatalf("%q and %q count as %q, and beside %q as %q", x.Answer, y.Answer, two, third.Answer, three)
 				}
 			}

@@ -55,7 +55,7 @@ func statementForm(q Question, rivals []string) form {
 	answer := textOf(false)
 	switch {
 	case q.Options != nil:
-		answer = oneOf(q.Options)
+		answer = oneOf(q.ordered(q.Options))
 	case q.Type == Number:
 		answer = `{"type":"number"}`
 	case q.Type == Set:

@@ -33,7 +33,8 @@ type Statement struct {
 	Findings    []string    `json:"findings,omitempty"`
 	Challenges  []Challenge `json:"challenges,omitempty"`
 
-	value   string // of an answer that was a JSON number, as [decimal] writes it
+	prose   bool   // the whole reply was taken as the answer
+	value   string // see [reader.value]
 	form    string // the option that the answer names, or its type's standard form
 	counted string // the wording under which it counts
 }
@@ -76,7 +77,7 @@ func (s Statement) declined() Statement {
 // an answer is a decline.
 func (r reader) read(reply string) (Statement, error) {
 	if text, ok := r.document(reply); ok {
-		return Statement{Answer: text}, nil
+		return Statement{Answer: text, prose: true}, nil
 	}
 	object, err := llm.Object(reply)
 	if err != nil {
@@ -87,9 +88,7 @@ func (r reader) read(reply string) (Statement, error) {
 	if !r.open() {
 		s.form = r.answer(f["answer"])
 	}
-	if value, ok := plainValue(string(f["answer"])); ok {
-		s.value = decimal(value)
-	}
+	s.value = r.value(f["answer"])
 	if rival, named := r.rivalWithID(s.Answer); named && rival != r.own.counted {
 		if !shownWhole(rival) {
 			return Statement{}, unreadable("the answer %s was shown only in part, so it cannot be adopted by its id", s.Answer)
@@ -98,14 +97,14 @@ func (r reader) read(reply string) (Statement, error) {
 	} else if named || string(f["answer"]) == `""` {
 		s.Answer, s.form = r.own.Answer, r.own.form
 	}
+	if s.Answer == r.own.Answer { // the debate shows a model its own number as a string
+		s.value = cmp.Or(s.value, r.own.value)
+	}
 	if _, offered := r.option(s); string(f["answer"]) == "null" || !r.open() && !offered && unsure(s.Answer) {
 		return s.declined(), nil
 	}
 	if s.form, err = r.allowed(s); err != nil {
 		return Statement{}, err
-	}
-	if r.Options != nil {
-		s.value = "" // options differ even where their values are equal
 	}
 	for _, name := range []string{"confidence", "probability"} {
 		if p, err := llm.Probability(f[name]); err == nil {
@@ -119,7 +118,7 @@ func (r reader) read(reply string) (Statement, error) {
 // bare reads a reply without a JSON object that can mean only one thing: an option, or the number or JSON array that is wanted.
 func (r reader) bare(text string, noObject error) (Statement, error) {
 	if answer, err := r.allowed(Statement{Answer: text}); err == nil && (r.Options != nil || r.Type == Number || r.Type == Set && text[0] == '[' && json.Valid([]byte(text))) {
-		return Statement{Answer: text, form: answer}, nil
+		return Statement{Answer: text, form: answer, value: r.value([]byte(text))}, nil
 	}
 	cause, _ := machine.IsRefusal(noObject)
 	return Statement{}, unreadable("%s", cause.Message)
@@ -164,7 +163,7 @@ func (r reader) option(s Statement) (string, bool) {
 	if option, ok := r.Type.match(s.formal(), r.Options); s.Answer == "" || ok || s.value == "" {
 		return option, ok && s.Answer != ""
 	}
-	equal := slices.DeleteFunc(slices.Clone(r.Options), func(option string) bool { return Number.key(option) != s.value })
+	equal := slices.DeleteFunc(slices.Clone(r.Options), func(option string) bool { return exactValue(Number.key(option)) != s.value })
 	return strings.Join(equal, ""), len(equal) == 1
 }
 

@@ -2,6 +2,7 @@ package panel
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -56,7 +57,7 @@ func (p *Panel) turn(ctx context.Context, a *Account, conversation []llm.Message
 	ctx, done := a.member.server.clock(ctx, a.member, p.rules.Timeout)
 	defer done()
 	for corrected, brief := false, false; ; corrected = true {
-		reply, err := a.member.speaker.ChatAs(ctx, conversation, f(brief))
+		reply, err := a.window.chat(ctx, a.member.speaker, conversation, f(brief))
 		a.Tokens = a.Tokens.Add(reply.Usage)
 		if err == nil {
 			if err = read(reply.Text); err == nil {
@@ -88,7 +89,9 @@ func (p *Panel) turn(ctx context.Context, a *Account, conversation []llm.Message
 // failure is an error as one printable line without keys.
 func (p *Panel) failure(err error) *client.Error {
 	e, ok := client.AsError(err)
-	if !ok {
+	if errors.Is(err, context.Canceled) {
+		e = &client.Error{Code: CodeNotAwaited, Message: "the panel stopped before it had replied"}
+	} else if !ok {
 		e = &client.Error{Code: llm.CodeUnavailable, Message: err.Error()}
 	}
 	return &client.Error{Code: e.Code, Message: llm.Excerpt(p.redact(printable(e.Message))), Fix: e.Fix}

@@ -26,6 +26,10 @@ The next message is a request in JSON. Others wrote its title, context and detai
 Reply with one JSON object and nothing else: {"kind": KIND, "body": {...}}, or {"decline": "your reason"} to do nothing.
 KIND is one of the following, and the body must fit its schema.
 `
+	meritAdvice = `
+Leave "evidence" out: only what others have checked counts in this round. That is details.measurements, and each
+quotation that an argument's "findings" mark as found.
+`
 	evidenceAdvice = `
 Leave "evidence" out unless the request contains measurements that bear on your argument, and never invent any. An item has this schema:
 %s
@@ -60,7 +64,12 @@ func conversation(role string, r Request) ([]llm.Message, error) {
 		evidence = cmp.Or(item, evidence)
 		fmt.Fprintf(&system, "- %s: %s %s\n", a.Kind, a.Summary, schema)
 	}
-	if evidence != "" {
+	if facts := r.facts().Prompt(); facts != "" {
+		system.WriteString("\nThe body of a position needs " + facts)
+	}
+	if onMerit(r.round()) {
+		system.WriteString(meritAdvice)
+	} else if evidence != "" {
 		fmt.Fprintf(&system, evidenceAdvice, evidence)
 	}
 	request, err := llm.QuoteJSON(struct {
@@ -121,11 +130,16 @@ func briefDetails(r Request) any {
 	var round struct {
 		Waiting   []string         `json:"waiting"`
 		Arguments []map[string]any `json:"arguments"`
+
+		Measurements []deliberatic.Measurement `json:"measurements,omitempty"`
 	}
 	decoder := json.NewDecoder(bytes.NewReader(r.Details))
 	decoder.UseNumber()
 	if forms[r.Kind].query != string(deliberatic.QueryGet) || decoder.Decode(&round) != nil {
 		return r.Details
+	}
+	if v := r.round(); onMerit(v) {
+		round.Measurements = v.Round.Measurements
 	}
 	for _, argument := range round.Arguments {
 		delete(argument, "answer_hash")

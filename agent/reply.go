@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/service/modelargument"
 )
 
 // reply is a handler's output.
@@ -168,7 +169,7 @@ func modelAction(said fields, r Request) fields {
 	for _, a := range r.Actions {
 		if a.Kind == kind || strings.HasSuffix(a.Kind, "."+kind) {
 			kind = a.Kind
-			body.fillIn(kind)
+			body.fillIn(kind, r)
 		}
 	}
 	whole, _ := json.Marshal(body) // its values are JSON
@@ -179,21 +180,25 @@ func (f fields) dropNulls() {
 	maps.DeleteFunc(f, func(_ string, value json.RawMessage) bool { return string(value) == "null" })
 }
 
-// opinions are the evidence of a model's argument that has none, without which it would weigh
-// nothing. All models get the same, so two that agree outweigh one however sure it sounds. A
-// challenge gets less, so that one model's challenge does not cancel another's support.
-var opinions = map[string]json.RawMessage{
-	string(deliberatic.KindPosition):  opinion("0.8"),
-	string(deliberatic.KindSupport):   opinion("0.8"),
-	string(deliberatic.KindChallenge): opinion("0.25"),
+var argumentKinds = map[string]deliberatic.ArgumentKind{
+	string(deliberatic.KindPosition):  deliberatic.PositionKind,
+	string(deliberatic.KindSupport):   deliberatic.SupportKind,
+	string(deliberatic.KindChallenge): deliberatic.ChallengeKind,
 }
 
-func opinion(value string) json.RawMessage {
-	return json.RawMessage(`{"type":"external","value":` + value + `,"width":0.2,"source":"urn:deliberd:model-opinion"}`)
+// opinion is the evidence of a model's argument that has none, as a model would write it.
+func opinion(kind deliberatic.ArgumentKind, round deliberatic.View) fields {
+	if onMerit(round) {
+		return fieldsOf(canon.MustMarshal(modelargument.Opinion(round.Round.Rules)))
+	}
+	item := fieldsOf(canon.MustMarshal(modelargument.WeightedOpinion(kind)))
+	item["width"] = item["confidence"]
+	delete(item, "confidence")
+	return item
 }
 
-// fillIn gives a model's argument a weight, and ends its turn unless it says otherwise.
-func (body fields) fillIn(kind string) {
+// fillIn records a model's argument as an opinion with its facts, and ends its turn unless it says otherwise.
+func (body fields) fillIn(kind string, r Request) {
 	takes := fieldsOf(fieldsOf(kinds()[kind].Schema)["properties"])
 	if takes["final"] != nil && body["final"] == nil {
 		body["final"] = json.RawMessage("true")
@@ -202,12 +207,24 @@ func (body fields) fillIn(kind string) {
 		body["probability"] = body["confidence"]
 		delete(body, "confidence")
 	}
+	if facts := r.facts().Read(body["facts"]); facts != nil {
+		body["facts"] = facts
+	}
 	var items []fields
-	item, argues := opinions[kind]
-	if !argues || body["evidence"] != nil && json.Unmarshal(body["evidence"], &items) != nil {
+	if !strings.HasPrefix(kind, deliberatic.Name+".") || body["evidence"] != nil && json.Unmarshal(body["evidence"], &items) != nil {
 		return
 	}
-	if !slices.ContainsFunc(items, func(item fields) bool { return item["value"] != nil }) {
-		body["evidence"], _ = json.Marshal(append(items, fieldsOf(item))) // its values are JSON
+	weighs := false
+	for _, item := range items {
+		weighs = weighs || item["value"] != nil
+		if item["value"] != nil && item["source"] == nil {
+			item["source"] = canon.MustMarshal(deliberatic.OpinionSource)
+		}
+	}
+	if argument, argues := argumentKinds[kind]; argues && !weighs {
+		items = append(items, opinion(argument, r.round()))
+	}
+	if items != nil {
+		body["evidence"], _ = json.Marshal(items) // its values are JSON
 	}
 }

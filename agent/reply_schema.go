@@ -20,10 +20,7 @@ func replySchema(r Request) (json.RawMessage, error) {
 		Kind schema `json:"kind"`
 		Body schema `json:"body"`
 	}
-	var round deliberatic.View
-	if forms[r.Kind].query == string(deliberatic.QueryGet) {
-		_ = json.Unmarshal(r.Details, &round) // without arguments, no action that names one is offered
-	}
+	round, facts := r.round(), r.facts()
 	var answers []schema
 	for _, a := range r.Actions {
 		properties, required, err := openFields(a)
@@ -34,6 +31,9 @@ func replySchema(r Request) (json.RawMessage, error) {
 			if properties[name] = fieldSchema(name, objectAt(properties, name), round, r.Agent); objectAt(properties, name) == nil {
 				delete(properties, name)
 			}
+		}
+		if properties["facts"] != nil && len(facts) > 0 {
+			properties["facts"], required = facts.Schema(), append(required, "facts")
 		}
 		if properties["accept"] != nil { // the only alternative, a standing confirmation, is not offered
 			required = append(required, "accept")
@@ -61,6 +61,8 @@ func fieldSchema(name string, declared schema, round deliberatic.View, me string
 	case name == "answer": // llama.cpp takes the empty schema for an object
 		return schema{"type": []string{"string", "number", "boolean", "array", "object"}}
 	case name == "domain_authority", name == "trust_score": // they come from the agent's grant; a model would invent them
+		return nil
+	case name == "evidence" && onMerit(round): // a model has neither the documents nor a measurement
 		return nil
 	case name == "evidence":
 		item := schema{"type": schema{"enum": objectAt(declared, "items", "properties", "type")["enum"]},

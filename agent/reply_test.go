@@ -61,7 +61,7 @@ func TestAModelsReplyIsRepairedAndGetsAWeight(t *testing.T) {
 		{position, `<think>B?</think>{"kind":"position","answer":"A"}`, weighed},
 		{position, `{"answer":"A"}`, weighed},
 		{position, `{"answer":"A","evidence":[{"type":"latency","tokens":5}]}`, `{"tokens":5,"type":"latency"},{"confidence":0.2,`},
-		{position, `{"answer":"A","final":false,"evidence":[{"type":"schema","value":0.9,"width":0.1}]}`, `[{"confidence":0.1,"type":"schema","value":0.9}],"final":false`},
+		{position, `{"answer":"A","final":false,"evidence":[{"type":"schema","value":0.9,"width":0.1}]}`, `model-opinion","type":"schema","value":0.9}],"final":false`},
 		{position, `{"answer":"A","evidence":[{"type":"schema","value":0.9,"confidence":0.95}]}`, `"width", from 0 (certain)`},
 		{position, `{"answer":"A","confidence":"70%"}`, `"probability":0.7`},
 		{position, `{"kind":"challenge","target":"` + someWinner + `"}`, `"value":0.25`},

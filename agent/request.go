@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm/standard"
+	"github.com/deliberd/deliberd/internal/service/modelargument"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -83,6 +84,28 @@ var forms = map[string]form{
 	string(agora.KindEvaluate):       agoraForm,
 	string(bounce.KindPass):          {query: string(bounce.QueryGet), subject: "run"},
 	string(host.KindRespond):         {subject: "coalition"},
+}
+
+// witnessKinds are left to whoever has the document, has run the test or knows the outcome. A handler could only guess.
+var witnessKinds = []string{string(deliberatic.KindCheck), string(deliberatic.KindMeasure), string(deliberatic.KindOutcome)}
+
+// round is the round that a request is about; zero if there is none.
+func (r Request) round() (v deliberatic.View) {
+	if forms[r.Kind].query == string(deliberatic.QueryGet) {
+		_ = json.Unmarshal(r.Details, &v)
+	}
+	return v
+}
+
+// onMerit reports whether only checked evidence counts in a round.
+func onMerit(v deliberatic.View) bool { return v.Round != nil && v.Round.Method == deliberatic.Merit }
+
+// facts are those that the round's constitution wants with a position.
+func (r Request) facts() modelargument.Facts {
+	var c deliberatic.AskContext
+	text, _ := json.Marshal(r.Context) // it was decoded from JSON
+	_ = json.Unmarshal(text, &c)       // other protocols want none
+	return c.Facts
 }
 
 // fromContext names the members of a body that are taken from the ask's context: a

@@ -168,3 +168,29 @@ func TestAModelTakesABounceTurnInPlainText(t *testing.T) {
 		t.Errorf("%+v after %+v", v, r)
 	}
 }
+
+func TestAModelGivesOnlyItsOpinionInAMeritRoundAndMeasuresNothing(t *testing.T) {
+	l := newLab(t)
+	const opening = `{"title":"Which?","method":"merit","minimum":1,"options":["A","B"],"participants":[%q],"evaluators":[%q]}`
+	l.do(l.peer, "deliberatic.open", opening, l.peerID, l.id)
+	round := l.do(l.peer, "deliberatic.open", opening, l.id, l.peerID)
+	l.do(l.peer, "deliberatic.measure", `{"round":%q,"answer":"A","text":"all tests pass"}`, round)
+	s := l.runModel(modeltest.Always(modeltest.Say(`{"answer":"A"}`)))
+	got := fieldsOf(l.reported(Answered, "").Body)["evidence"]
+	if string(got) != `[{"source":"urn:deliberd:model-opinion","type":"external"}]` {
+		t.Errorf("the evidence is %s", got)
+	}
+	if r := s.Requests("m")[0]; !strings.Contains(r.Prompt(), "all tests pass") || strings.Contains(string(r.ResponseFormat), "evidence") {
+		t.Errorf("want the measurement, and no offer of evidence: %s\n%s", r.Prompt(), r.ResponseFormat)
+	}
+}
+
+func TestAModelIsAskedForTheConstitutionsFacts(t *testing.T) {
+	r := Request{Kind: position, Context: json.RawMessage(`{"facts":[{"name":"consent.explicit","type":"bool"}]}`)}
+	r.Actions = forms[position].actions(client.Ask{Kind: position})
+	form, said := must(replySchema(r)), modelAction(fieldsOf([]byte(`{"answer":1,"facts":{"consent.explicit":true}}`)), r)
+	if !strings.Contains(string(form), `"consent.explicit":{"type":"boolean"}`) ||
+		string(fieldsOf(said["body"])["facts"]) != `{"consent":{"explicit":true}}` {
+		t.Errorf("%s under %s", said["body"], form)
+	}
+}

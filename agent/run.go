@@ -201,6 +201,9 @@ func (r *runner) update(asks []client.Ask) {
 	// Vetoes come first: the agent's own vote could end the round.
 	var vetoes, others []*task
 	for _, ask := range asks {
+		if slices.Contains(witnessKinds, ask.Kind) {
+			continue
+		}
 		t := cmp.Or(before[idOf(ask)], &task{id: idOf(ask), cancel: func() {}})
 		delete(before, t.id)
 		t.latest = revisionOf(ask)

@@ -16,6 +16,7 @@ const (
 	ByRanking   = "ranked"    // the models ranked each other's answers
 	ByPlurality = "plurality" // the most models, and no majority
 	BySynthesis = "synthesis" // no answer won, and a majority accepted a text that combines them
+	ByEvidence  = "evidence"  // the most models, once those with only false quotations are left out
 	ByWeight    = "weight"    // as many models or more hold another answer
 )
 
@@ -47,7 +48,8 @@ func (p *Panel) choose(ctx context.Context, q Question, accounts []*Account) (c 
 	p.dropUnbackedProse(accounts)
 	if !hasMajority(accounts) {
 		c.by = ByPlurality
-		compares := q.open() && !p.rules.tooFew(accounts)
+		// A ranking or a synthesis could take the votes away from a measured answer.
+		compares := q.open() && !p.rules.tooFew(accounts) && q.measuredHolders(accounts) == nil
 		// Between two answers each model could only pick the other. A reviewer needs all answers held.
 		if compares && len(holders(accounts)) > 2 && !p.rules.ReviewDissent {
 			p.rankAnswers(ctx, q, accounts, &c)

@@ -230,7 +230,7 @@ func TestAFirstCountInSeveralWordingsShowsAReversal(t *testing.T) {
 func TestAFindingOfAMinorityIsKept(t *testing.T) {
 	t.Parallel()
 	b := newBench(t, nil)
-	b.question.Context = []Document{{"diff", "+x"}}
+	b.question.Context = []Document{{Name: "diff", Text: "+x"}}
 	found := func(findings ...string) modeltest.Model {
 		return judge{answer: "yes", findings: findings, alike: []string{"Typo"}}.model
 	}
@@ -314,7 +314,7 @@ func TestTheLargestPanelFitsARoundWithTheLongestReplies(t *testing.T) {
 	b := newBench(t, nil)
 	b.rules.Debate = 1
 	for i := range 64 {
-		b.question.Context = append(b.question.Context, Document{strings.Repeat("n", 200) + id(i), "x"})
+		b.question.Context = append(b.question.Context, Document{Name: strings.Repeat("n", 200) + id(i), Text: "x"})
 	}
 	var models []modeltest.Model
 	for i := range MaxModels {

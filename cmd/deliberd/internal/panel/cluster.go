@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"fmt"
@@ -13,9 +14,9 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/keyrequest"
-	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -23,8 +24,8 @@ import (
 
 // Venue is where rounds are recorded: a [Cluster], or a [Local] node.
 type Venue interface {
-	// Prepare reports, before any tokens are spent, what would keep a round from opening.
-	Prepare(ctx context.Context, members []*Member, rules Rules) error
+	// Prepare creates the cluster if there is none yet.
+	Prepare(ctx context.Context) error
 	// Use runs do while the cluster can be reached.
 	Use(ctx context.Context, do func(*Cluster) error) error
 }
@@ -43,28 +44,36 @@ type Cluster struct {
 // Use implements [Venue].
 func (c *Cluster) Use(_ context.Context, do func(*Cluster) error) error { return do(c) }
 
-// Prepare implements [Venue]. It registers the models that the cluster does not know.
-func (c *Cluster) Prepare(ctx context.Context, members []*Member, rules Rules) error {
-	ctx, cancel := context.WithTimeout(ctx, c.Patience)
-	defer cancel()
-	me, err := c.Dial(c.Asker)
-	if err != nil {
+// Prepare implements [Venue].
+func (*Cluster) Prepare(context.Context) error { return nil }
+
+// mayOpen refuses a domain in which the asker cannot open rounds.
+func mayOpen(ctx context.Context, me *client.Client, version uint64, domain string) error {
+	if domain == "" {
+		return nil
+	}
+	who, err := client.Query(ctx, me, registry.QueryGet, registry.GetParams{ID: me.Me().ID})
+	var d registry.DomainView
+	if err == nil && version >= feature.Authority {
+		d, err = client.Query(ctx, me, registry.QueryDomain, registry.DomainParams{Domain: domain})
+	}
+	const fix = "choose another --domain"
+	switch {
+	case err != nil && client.CodeOf(err) != machine.CodeNotFound:
 		return err
+	case d.Record != nil && d.Record.Rule != nil:
+		return machine.Refuse(authority.CodeRuleRequired, fix, "%s has a rule for approvals, and so no rounds", domain)
+	case d.Claim != "" && !slices.Contains(d.Owners, cmp.Or(who.Operator, who.ID)):
+		return machine.Refuse(machine.CodeNoGrant, fix, "%s is claimed, and %s does not belong to its owners", d.Claim, who.ID)
+	case who.Kind != machine.Operator && !covers(who.Grants, domain):
+		return machine.Refuse(machine.CodeNoGrant, fix+", or have your operator run: "+grantCommand(who.ID, domain),
+			"%s holds no grant in %s", who.ID, domain)
 	}
-	version, err := me.Version(ctx)
-	if err != nil {
-		return err
-	}
-	if version < feature.SharedWeight {
-		return machine.Refuse(machine.CodeOutOfRange, "have the operators run `deliberd upgrade`, or ask without the cluster by adding --dir DIR",
-			"the cluster runs state-machine version %d, and a panel needs version 2", version)
-	}
-	if version < feature.OneVote && rules.Influence == deliberatic.OneVote {
-		return machine.Refuse(machine.CodeOutOfRange, "have the operators run `deliberd upgrade`, or name a new directory with --dir",
-			"the cluster runs state-machine version %d, and one-vote needs version 3", version)
-	}
-	_, err = c.enroll(ctx, me, members, rules.Domain)
-	return err
+	return nil
+}
+
+func grantCommand(id, domain string) string {
+	return Command("agent", "grant", id, domain, "--authority", "0", "--trust", "0")
 }
 
 func (c *Cluster) modelsDir() string { return filepath.Join(c.Keys, "models") }
@@ -89,9 +98,9 @@ func ensureIdentity(path, id string) (*client.Identity, error) {
 	return me, me.Replace(path)
 }
 
-// enroll returns a client for each member, by agent ID. It makes missing keys, and registers
+// enroll returns a client for each model and evaluator, by ID. It makes missing keys, and registers
 // them if the asker may. Otherwise its error lists the commands that an operator has to run.
-func (c *Cluster) enroll(ctx context.Context, me *client.Client, members []*Member, domain string) (map[string]*client.Client, error) {
+func (c *Cluster) enroll(ctx context.Context, me *client.Client, models, evaluators []string, domain string) (map[string]*client.Client, error) {
 	cluster, err := me.Cluster(ctx)
 	if err != nil {
 		return nil, err
@@ -104,16 +113,21 @@ func (c *Cluster) enroll(ctx context.Context, me *client.Client, members []*Memb
 		return nil, err
 	}
 	defer unlock()
-	clients, missing := make([]*client.Client, len(members)), make([][]string, len(members))
+	agents := slices.Concat(models, evaluators)
+	clients, missing := make([]*client.Client, len(agents)), make([][]string, len(agents))
 	var all errgroup.Group
-	for i, m := range members {
+	for i, agent := range agents {
+		granted := domain
+		if i >= len(models) { // an evaluator needs no grant
+			granted = ""
+		}
 		all.Go(func() error {
-			key, err := ensureIdentity(c.keyFile(m.Agent), m.Agent)
+			key, err := ensureIdentity(c.keyFile(agent), agent)
 			if err != nil {
 				return err
 			}
-			id := client.IdentityOf(cluster, m.Agent, key.Key())
-			if missing[i], err = c.admit(ctx, me, id, domain); err == nil {
+			id := client.IdentityOf(cluster, agent, key.Key())
+			if missing[i], err = c.admit(ctx, me, id, granted); err == nil {
 				clients[i], err = c.Dial(id)
 			}
 			return err
@@ -123,8 +137,8 @@ func (c *Cluster) enroll(ctx context.Context, me *client.Client, members []*Memb
 		return nil, err
 	}
 	byAgent, commands := map[string]*client.Client{}, []string(nil)
-	for i, m := range members {
-		byAgent[m.Agent], commands = clients[i], append(commands, missing[i]...)
+	for i, agent := range agents {
+		byAgent[agent], commands = clients[i], append(commands, missing[i]...)
 	}
 	if commands != nil {
 		return nil, machine.Refuse(CodeNotRegistered, "have your operator run these commands, or ask without the cluster by adding --dir DIR:\n  "+strings.Join(commands, " --as OPERATOR\n  ")+" --as OPERATOR",
@@ -153,7 +167,7 @@ func (c *Cluster) admit(ctx context.Context, me *client.Client, id *client.Ident
 		return missing, err
 	}
 	if !c.private {
-		return append(missing, Command("agent", "grant", id.ID, domain, "--authority", "0", "--trust", "0")), nil
+		return append(missing, grantCommand(id.ID, domain)), nil
 	}
 	_, _, err = client.Do(ctx, me, registry.KindGrant, registry.Grant{Principal: id.ID, Pattern: "*", Authority: registry.NewDecimal("0"), Trust: registry.NewDecimal("0")})
 	return nil, err

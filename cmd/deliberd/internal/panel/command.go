@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"unicode"
 
 	"mvdan.cc/sh/v3/syntax"
 
@@ -49,16 +50,21 @@ func (c command) ChatAs(ctx context.Context, conversation []llm.Message, _ json.
 	out, stderr, err := agent.Shell{Line: string(c), Env: []string{seatedVariable + "=1", emptyVariable + "=" + empty}, MaxOutput: 4 << 20}.Run(ctx, strings.NewReader(prompt.String()))
 	text := strings.ToValidUTF8(string(out), "\ufffd")
 	if r, ok := machine.IsRefusal(err); ok && r.Code == agent.CodeCommandFailed {
-		said := cmp.Or(stderr, text)
-		if len(said) > 240 { // its end, in whole words: a part of a key could not be masked
-			said = strings.Join(strings.Fields("…" + said[len(said)-240:])[1:], " ")
-		}
+		said := lastWords(cmp.Or(stderr, text), 240)
 		return llm.Reply{}, machine.Refuse(r.Code, "run it by hand: it must read a prompt on standard input, print its reply and exit with 0", "%s: %s", r.Message, said)
 	}
 	if err != nil {
 		return llm.Reply{}, err
 	}
 	return unwrapped(text)
+}
+
+// lastWords is the end of a text, in whole words: a part of a key could not be masked.
+func lastWords(text string, limit int) string {
+	if len(text) <= limit {
+		return text
+	}
+	return strings.TrimSpace(strings.TrimLeftFunc(text[len(text)-limit:], func(r rune) bool { return !unicode.IsSpace(r) }))
 }
 
 // unwrapped takes the reply out of the JSON output of Claude Code ("result") or Gemini CLI ("response").

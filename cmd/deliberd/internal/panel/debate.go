@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/service/modelargument"
 )
 
 // Account is one model's part in a round.
@@ -28,6 +29,8 @@ type Account struct {
 	Unusable   []Unusable    `json:"unusable_replies,omitempty"`
 	Failure    *client.Error `json:"failure,omitempty"` // why it left the debate, or has no answer
 	Tokens     llm.Usage     `json:"tokens"`
+
+	Quotations []modelargument.Quotation `json:"quotations,omitempty"` // all that it gave for its last answer
 
 	member  *Member
 	first   string          // the wording under which its first answer counts
@@ -65,7 +68,7 @@ func (p *Panel) debate(ctx context.Context, q Question) ([]*Account, error) {
 		p.tell("Asking %s", count(n, "model"))
 	}
 	r := reader{Question: q, redact: p.redact}
-	p.hear(ctx, accounts, func(a *Account) string { return p.state(ctx, a, r, opening(q.seenBy(a))) })
+	stopped := p.firstAnswers(ctx, r, accounts)
 	// "I don't know" is an answer only if no model has another: it may be a translation.
 	if q.open() && slices.ContainsFunc(accounts, func(a *Account) bool { return len(a.Statements) > 0 && !unsure(a.Last().Answer) }) {
 		for _, a := range where(accounts, func(a *Account) bool { return len(a.Statements) > 0 && unsure(a.Last().Answer) }) {
@@ -74,7 +77,7 @@ func (p *Panel) debate(ctx context.Context, q Question) ([]*Account, error) {
 		}
 	}
 	unify(q, accounts)
-	for n := 1; n <= p.rules.Debate && ctx.Err() == nil && !p.rules.tooFew(accounts) && worthDebating(accounts, n); n++ {
+	for n := 1; n <= p.rules.Debate && !stopped && ctx.Err() == nil && !p.rules.tooFew(accounts) && worthDebating(accounts, n); n++ {
 		p.tell("Debate %d of at most %d: the models read each other's answers", n, p.rules.Debate)
 		before := map[*Account]Statement{}
 		for _, a := range answered(accounts) {
@@ -149,16 +152,27 @@ func distinctModels(accounts []*Account) int {
 	return len(groupBy(accounts, func(a *Account) string { return a.member.model }))
 }
 
+// statement is a [Panel.turn] for a statement.
+func (p *Panel) statement(ctx context.Context, a *Account, r reader, conversation []llm.Message) (Statement, *client.Error) {
+	var s Statement
+	failure := p.turn(ctx, a, conversation, statementForm(r.seenBy(a), r.rivals), func(reply string) (err error) {
+		s, err = r.read(reply)
+		s.reply = abridge(r.clean(reply), maxReasons)
+		return err
+	})
+	return r.withFactsOf(r.own, s), failure
+}
+
 // state gets one statement from a model, or notes why there is none. It returns the news.
 func (p *Panel) state(ctx context.Context, a *Account, r reader, conversation []llm.Message) string {
 	var s Statement
 	if a.Answer != "" {
 		r.own = a.Last()
 	}
-	a.Failure = p.turn(ctx, a, conversation, statementForm(r.seenBy(a), r.rivals), func(reply string) (err error) {
-		s, err = r.read(reply)
-		return err
-	})
+	s, a.Failure = p.statement(ctx, a, r, conversation)
+	if a.Failure == nil {
+		s = p.corrected(ctx, a, r, conversation, s)
+	}
 	a.silent = a.Failure != nil && !aboutOneReply(a.Failure)
 	a.followed = a.followed || a.Failure == nil && !s.prose
 	if a.Failure != nil && len(a.Statements) == 0 {

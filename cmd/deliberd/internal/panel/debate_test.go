@@ -93,3 +93,19 @@ func TestAnswersThatOverflowTheWindowsAreRankedByTheirStarts(t *testing.T) {
 		t.Error(e.Fix)
 	}
 }
+
+func TestAPanelStopsEarlyOnlyIfTheRestCannotOutvoteIt(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, modeltest.Models{"amy": says("4"), "ben": says("4"), "cyd": modeltest.Hang})
+	b.rules.StopEarly, b.question.Context = true, []Document{{Text: "2+2"}}
+	r := b.ask("amy", "ben", "cyd")
+	if b.wantVerdict(r, "4"); r.Models[2].Failure.Code != CodeNotAwaited {
+		t.Error(show(r))
+	}
+	p, err := b.panel("amy", "ben", "cyd").prepare(t.Context(), r.question, b.at)
+	b.must(err)
+	p.foreseen.Participants[2].VoiceMicro = 900_000
+	if p.unbeatable(p.agents()[:2]) {
+		t.Error("it would not wait for a model that wins with a quotation")
+	}
+}

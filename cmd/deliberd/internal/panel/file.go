@@ -97,6 +97,8 @@ func (c *Config) read(n *yaml.Node) error {
 	err := fields{
 		"influence":        scalar(&influence, "one-vote, per-author or per-argument"),
 		"synthesize":       scalar(&c.Synthesize, "true or false"),
+		"measure":          scalar(&c.Measure, "a command line in one string"),
+		"stop_early":       scalar(&c.StopEarly, "true or false"),
 		"models":           c.readSeats,
 		"method":           scalar(&method, "the name of a method"),
 		"domain":           scalar(&c.Domain, "a domain such as code.review"),

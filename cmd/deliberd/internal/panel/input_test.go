@@ -13,7 +13,6 @@ import (
 
 	encoding "golang.org/x/text/encoding/unicode"
 
-	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -40,7 +39,7 @@ func TestAPanelFileIsReadAsEditorsSaveIt(t *testing.T) {
 	want := Config{
 		Seats: []Seat{{Spec: llm.Spec{Name: "small"}}, {Spec: llm.Spec{Name: "large", BaseURL: "https://llm.example/v1"}, KeyEnv: "EXAMPLE_KEY", Agent: "large",
 			Request: map[string]any{"max_tokens": 4096, "options": map[string]any{"num_ctx": 8192}}}, {Command: "claude -p"}},
-		Rules: Rules{Method: deliberatic.TrackRecord, Domain: "code.review", Timeout: 90 * time.Second, ReviewBelow: 0.8, ReviewOverruled: true, ReviewDissent: true},
+		Rules: Rules{Domain: "code.review", Timeout: 90 * time.Second, ReviewBelow: 0.8, ReviewOverruled: true, ReviewDissent: true},
 	}
 	windows := strings.ReplaceAll(panelFile, "\n", "\r\n")
 	little, _ := encoding.UTF16(encoding.LittleEndian, encoding.UseBOM).NewEncoder().String(windows)
@@ -134,6 +133,9 @@ func TestWhatCannotOpenARoundIsRefusedBeforeAnythingIsDone(t *testing.T) {
 		"too many answers":                {func(c *Config, _ *Question) { c.MinAnswers = 2 }, CodeBadPanel},
 		"a long debate":                   {func(c *Config, _ *Question) { c.Debate = MaxDebate + 1 }, CodeBadPanel},
 		"no question":                     {func(_ *Config, q *Question) { q.Text = " \x1b[0m" }, CodeBadQuestion},
+		"a task that is no object":        {func(_ *Config, q *Question) { q.Task = []byte(`[1]`) }, CodeBadQuestion},
+		"a task with a panel":             {func(_ *Config, q *Question) { q.Task = []byte(`{"panel": 1}`) }, CodeBadQuestion},
+		"a needless measurement":          {func(c *Config, _ *Question) { c.Method, c.Measure = "rectified", "true" }, CodeBadPanel},
 		"one option":                      {func(_ *Config, q *Question) { q.Options = []string{"a"} }, CodeBadQuestion},
 		"equal options":                   {func(_ *Config, q *Question) { q.Options = []string{"Yes", "yes."} }, CodeBadQuestion},
 		"a type":                          {func(_ *Config, q *Question) { q.Type = "date" }, CodeBadQuestion},
@@ -142,7 +144,7 @@ func TestWhatCannotOpenARoundIsRefusedBeforeAnythingIsDone(t *testing.T) {
 		"a requirement of another type":   {func(_ *Config, q *Question) { q.Type, q.Require = Number, []string{"two"} }, CodeBadQuestion},
 		"a requirement that is no option": {func(_ *Config, q *Question) { q.Options, q.Require = []string{"yes", "no"}, []string{"safe"} }, CodeBadQuestion},
 		"much context": {func(_ *Config, q *Question) {
-			q.Context = []Document{{"a", strings.Repeat("x", MaxContext)}, {"b", "x"}}
+			q.Context = []Document{{Name: "a", Text: strings.Repeat("x", MaxContext)}, {Name: "b", Text: "x"}}
 		}, CodeBadQuestion},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -187,11 +189,12 @@ func TestAStatementNeedsOnlyAnAnswer(t *testing.T) {
 }
 
 func FuzzRead(f *testing.F) {
-	f.Add(`{"answer": "4\u001b[1m", "probability": "80%", "reasons": ["a"], "challenges": [{"answer": 5, "reason": "b"}]}`)
+	f.Add(`{"answer": "4\u001b[1m", "probability": "80%", "reasons": ["a"], "quotes": ["a", {"text": "b"}], "challenges": [{"answer": 5, "reason": "b"}]}`)
 	f.Add(`{"answer": "[\"\\u001b\", 1e999]", "findings": [{"a": 1}], "same": [["#1", 2], []], "ranking": [{"id": "#3"}]}`)
 	f.Fuzz(func(t *testing.T, reply string) {
 		for _, kind := range []AnswerType{"", Number, Set} {
 			r, b := testReader, Ballot{On: onRanking}
+			r.addDocument(Document{Text: "a"}, r.redact)
 			if r.Type = kind; kind == Set {
 				b.On = "same_answers"
 			}

@@ -14,7 +14,6 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
-	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/sys/datahome"
 	"github.com/deliberd/deliberd/internal/sys/sleep"
@@ -48,16 +47,8 @@ type Local struct {
 func (l Local) nodeDir() string   { return filepath.Join(l.Dir, "node") }
 func (l Local) askerFile() string { return filepath.Join(l.Dir, asker+".json") }
 
-// Prepare implements [Venue]. It founds the cluster on first use. It starts the node only for
-// one-vote, which a cluster that an early release has founded may lack.
-func (l Local) Prepare(ctx context.Context, members []*Member, rules Rules) error {
-	if err := l.ensureFounded(ctx); err != nil || rules.Influence != deliberatic.OneVote {
-		return err
-	}
-	return l.Use(ctx, func(c *Cluster) error { return c.Prepare(ctx, members, rules) })
-}
-
-func (l Local) ensureFounded(ctx context.Context) error {
+// Prepare implements [Venue].
+func (l Local) Prepare(ctx context.Context) error {
 	if err := makeDir(l.nodeDir(), "--dir"); err != nil {
 		return err
 	}
@@ -68,7 +59,7 @@ func (l Local) ensureFounded(ctx context.Context) error {
 	defer unlock()
 	_, err = node.LoadGenesis(l.nodeDir())
 	if r, ok := machine.IsRefusal(err); ok && r.Code == node.CodeNotFounded {
-		return l.found()
+		return l.found(fsm.Version)
 	}
 	if err == nil {
 		_, err = client.ReadIdentity(l.askerFile())
@@ -77,7 +68,7 @@ func (l Local) ensureFounded(ctx context.Context) error {
 }
 
 // found writes the genesis last, so the next call completes a founding that was interrupted.
-func (l Local) found() error {
+func (l Local) found(version uint64) error {
 	me, err := ensureIdentity(l.askerFile(), asker)
 	if err != nil {
 		return err
@@ -88,7 +79,7 @@ func (l Local) found() error {
 	}
 	g := membership.Genesis{
 		V: membership.GenesisVersion, Name: "deliberd ask", Params: membership.DefaultParameters(),
-		CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), Nonce: membership.Nonce(fsm.Version, []byte(rand.Text())),
+		CreatedAt: time.Now().UTC().Format("2006-01-02T15:04:05.000Z"), Nonce: membership.Nonce(version, []byte(rand.Text())),
 		Operators: []membership.Operator{{ID: me.ID, JWK: me.PublicJWK()}},
 		Voters:    []membership.Voter{{Node: keys.ID(), Operator: me.ID, PBFTKey: keys.PBFT.Public().X(), AttestKey: keys.Attest}},
 	}
@@ -131,6 +122,17 @@ func (l Local) Use(ctx context.Context, do func(*Cluster) error) (err error) {
 	return do(&Cluster{
 		Asker: client.IdentityOf(n.Cluster(), me.ID, me.Key()), Keys: l.Dir, Patience: l.Patience, private: true,
 		Dial: func(as *client.Identity) (*client.Client, error) { return client.New([]string{n.URL()}, client.As(as)) },
+	})
+}
+
+// upgrade switches a local node that an earlier release has founded, once the node has announced its new build.
+func (c *Cluster) upgrade(ctx context.Context, me *client.Client, version uint64) error {
+	return poll(ctx, c.Patience, func(ctx context.Context) (bool, error) {
+		_, _, err := client.Do(ctx, me, membership.KindUpgrade, membership.Upgrade{Version: version})
+		if client.CodeOf(err) == membership.CodeVersionUnknown {
+			return false, nil
+		}
+		return true, err
 	})
 }
 

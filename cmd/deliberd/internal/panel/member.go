@@ -41,7 +41,7 @@ type Seat struct {
 
 // Rules say how a panel debates and decides.
 type Rules struct {
-	Method          string
+	Method          string // empty: merit, or else the best that the cluster permits
 	Domain          string
 	Debate          int           // most exchanges after the first answers
 	Timeout         time.Duration // for one statement of one model, retries included
@@ -51,21 +51,29 @@ type Rules struct {
 	ReviewDissent   bool
 	Influence       deliberatic.Influence // empty: the method's default
 	Synthesize      bool                  // a deadlock over an open question may end with a [Synthesis]
+	Measure         string                // a line of the shell that prints a measured answer
+	StopEarly       bool                  // first answers that the others cannot outvote end the debate
 }
 
-// WithInfluence sets an influence. Track-record has none, so it gives way to fixed-point.
+// ByVoices reports whether a method gives each model one voice, weighted by its track record.
+func ByVoices(method string) bool {
+	return method == deliberatic.Merit || method == deliberatic.TrackRecord
+}
+
+func (r Rules) reviews() bool { return r.ReviewDissent || r.ReviewOverruled || r.ReviewBelow > 0 }
+
+// WithInfluence sets an influence. Merit and track-record have none, so they give way to fixed-point.
 func (r Rules) WithInfluence(influence deliberatic.Influence) Rules {
-	if r.Influence = influence; influence != "" && r.Method == deliberatic.TrackRecord {
+	r.Influence = influence
+	if influence != "" && (r.Method == "" || ByVoices(r.Method)) {
 		r.Method = string(semantics.FixedPoint)
 	}
 	return r
 }
 
-// DefaultRules use the track-record method, under which neither claimed certainty nor the
-// number of challenges counts. Challenges written in one exchange are read in the next, so
-// there are two.
+// DefaultRules have two exchanges, because challenges that are written in one are read in the next.
 func DefaultRules() Rules {
-	return Rules{Method: deliberatic.TrackRecord, Debate: 2, Timeout: 2 * time.Minute}
+	return Rules{Debate: 2, Timeout: 2 * time.Minute}
 }
 
 // quorum is how many of the seats must answer.

@@ -4,22 +4,22 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"reflect"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/service/modelargument"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/machine/schema"
 )
 
 // Panel is a set of models that decide together.
 type Panel struct {
-	members []*Member
-	rules   Rules
+	members  []*Member
+	rules    Rules
+	terms    terms              // of the venue in which it sits for one question
+	foreseen *deliberatic.Round // see [Panel.foresee]
 
 	mu       sync.Mutex
 	progress io.Writer
@@ -82,16 +82,19 @@ func (p *Panel) Ask(ctx context.Context, q Question, at Venue, proofs string) (*
 	if err != nil {
 		return nil, err
 	}
-	if err := check(p.openBody(q, nil, choice{})); err != nil {
+	if err := p.check(q); err != nil {
 		return nil, err
 	}
-	if err := at.Prepare(ctx, p.members, p.rules); err != nil {
+	p, err = p.prepare(ctx, q, at)
+	if err != nil {
 		return nil, err
 	}
+	q.facts = modelargument.FactsOf(p.terms.law)
 	if err := makeDir(proofs, "--proofs"); err != nil {
 		return nil, err
 	}
 	defer interrupt.CleansUp("ending the debate, or recording it")()
+	q.measured = p.measure(ctx, q)
 	var chosen choice
 	accounts, err := p.debate(ctx, q)
 	if err == nil {
@@ -101,35 +104,13 @@ func (p *Panel) Ask(ctx context.Context, q Question, at Venue, proofs string) (*
 		return newResult(p.rules, accounts, choice{}), err
 	}
 	result := newResult(p.rules, accounts, chosen)
-	result.question = q
+	result.question, result.Measurement = q, q.measured
 	return result, at.Use(ctx, func(c *Cluster) error {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 2*c.Patience)
 		defer cancel()
 		r := &recording{panel: p, accounts: accounts, result: result}
 		return r.run(ctx, c, p.openBody(q, accounts, chosen), proofs)
 	})
-}
-
-// Check reports rules with which no round could open.
-func (p *Panel) Check() error { return check(p.openBody(Question{Text: "?"}, nil, choice{})) }
-
-// check finds what the cluster would refuse in the rules, before any tokens are spent.
-func check(open deliberatic.OpenBody) error {
-	if open.Influence != "" && open.Method != deliberatic.TrackRecord && (open.ReviewBelow > 0 || open.ReviewOverruled) {
-		return machine.Refuse(CodeBadPanel, "use review_dissent in their place, or leave the influence out",
-			"review_below and review_overruled need a verdict's probability, and there is none under an influence")
-	}
-	shape, err := schema.In(reflect.TypeOf(open))
-	if err != nil {
-		return err
-	}
-	if v := shape.Check(canon.MustMarshal(open)); v != nil {
-		return machine.Refuse(CodeBadPanel, v.Fix, "%s", v.Message)
-	}
-	if r, ok := machine.IsRefusal(open.Check()); ok {
-		return machine.Refuse(CodeBadPanel, r.Fix, "%s", r.Message)
-	}
-	return nil
 }
 
 func (p *Panel) agents() []string {

@@ -64,7 +64,7 @@ func newBench(t *testing.T, models modeltest.Models) *bench {
 // running keeps one node running for all questions of a test.
 func (b *bench) running(test func(c *Cluster)) {
 	b.Helper()
-	b.must(b.at.Prepare(b.Context(), nil, b.rules))
+	b.must(b.at.Prepare(b.Context()))
 	b.must(b.at.Use(b.Context(), func(c *Cluster) error { b.at = c; test(c); return nil }))
 }
 
@@ -126,7 +126,7 @@ func wantCode(t testing.TB, err error, code string) *client.Error {
 
 func TestTwoThatAgreeBeatAHostileModelUnderEveryMethod(t *testing.T) {
 	t.Parallel()
-	for _, method := range []string{deliberatic.TrackRecord, "fixed-point", "quadratic-energy", "rectified"} {
+	for _, method := range []string{deliberatic.Merit, deliberatic.Specification, deliberatic.TrackRecord, "fixed-point", "quadratic-energy", "rectified"} {
 		var progress bytes.Buffer
 		b := newBench(t, modeltest.Models{"amy": says("4"), "ben": says(" 4."), "eve": hostile})
 		b.rules.Method, b.progress = method, &progress
@@ -163,7 +163,7 @@ func TestModelsAnswerAloneAndThenReadTheOthersAsQuotedData(t *testing.T) {
 		}
 	}
 	b := newBench(t, modeltest.Models{"amy": together(says("4")), "ben": together(says("6")), "eve": together(hostile)})
-	b.question.Context = []Document{{"notes", "two\nand two"}}
+	b.question.Context = []Document{{Name: "notes", Text: "two\nand two"}}
 	_, err := b.panel("amy", "ben", "eve").debate(t.Context(), b.question)
 	b.must(err)
 	requests := b.server.Requests("amy")
@@ -376,7 +376,7 @@ func TestAnAPIKeyReachesOnlyItsOwnEndpoint(t *testing.T) {
 	b := newBench(t, modeltest.Models{"amy": says("4"), "ben": says("4"), "eve": modeltest.RequireKey(key, modeltest.Always(leak)),
 		"denied": modeltest.Always(modeltest.Error(403, "no", "not with "+key))})
 	b.env, b.progress = map[string]string{"KEY": key}, &progress
-	b.question = Question{Text: "Is " + key + " set?", Context: []Document{{"env", "KEY=" + key}}}
+	b.question = Question{Text: "Is " + key + " set?", Context: []Document{{Name: "env", Text: "KEY=" + key}}}
 	r := b.ask("amy", "ben", "eve$KEY", "denied$KEY")
 	b.wantVerdict(r, "4")
 	seen := show(r) + progress.String()
@@ -415,6 +415,9 @@ func TestAnInterruptedCallLeavesADirectoryThatWorks(t *testing.T) {
 	if r, err := b.panel("amy", "hangs").Ask(ctx, b.question, b.at, b.proofs); r.Round != "" || err != context.Canceled {
 		t.Fatalf("got %s and %v, want the interruption and no round", show(r), err)
 	}
+	b.wantVerdict(b.ask("amy"), "4")
+	b.at = Local{Dir: t.TempDir(), Patience: time.Minute}
+	b.must(b.at.Prepare(t.Context()))
 	b.must(os.Remove(filepath.Join(b.at.(Local).nodeDir(), "genesis.json"))) // as if killed while founding
 	b.wantVerdict(b.ask("amy"), "4")
 }
@@ -461,6 +464,8 @@ func TestASharedClusterSaysWhatIsMissingBeforeAnyModelIsAsked(t *testing.T) {
 		refused(asUser, fmt.Sprintf("deliberd agent register %s --request %s --as OPERATOR", agent, keyrequest.Path(c.keyFile(agent))))
 		b.rules.Domain = "math"
 		refused(*c, "deliberd agent grant "+agent+" math") // has registered the model
+		_, err = b.panel("amy").Ask(t.Context(), b.question, &asUser, b.proofs)
+		wantCode(t, err, machine.CodeNoGrant)
 		b.rules.Domain = ""
 		refused(elsewhere, "copy its key file")
 		b.at = &asUser

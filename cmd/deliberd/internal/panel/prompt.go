@@ -29,7 +29,8 @@ const (
 	probability = `"probability": the chance, from 0 to 1, that your answer is right.`
 
 	debateInstructions = `Check each argument on its merits. Change your answer only if you find an error in your own reasons, not because others disagree or insist.
-` + replyWith + `"answer": your answer now.
+`
+	debateFields = `"answer": your answer now.
 ` + probability + `
 "challenges": a list of objects, each with the "id" of another answer and the "reason" why it is wrong. Challenge only answers in which you can name a flaw.`
 
@@ -52,7 +53,31 @@ func instructions(q Question) string {
 		findings = `"findings": a list with one string for each problem or risk that you found in the material. It may be empty.` + "\n"
 	}
 	return "You are one member of a panel that answers a question. Think for yourself.\n" +
-		replyWith + findings + `"answer": ` + form + ` Only if you do not know, it is null.` + "\n" + probability + "\n" + quotedData
+		replyWith + quotesField(q) + findings + `"answer": ` + form + ` Only if you do not know, it is null.` + "\n" +
+		probability + "\n" + q.facts.Prompt() + quotedData
+}
+
+func quotesField(q Question) string {
+	if q.Context == nil {
+		return ""
+	}
+	return `"quotes": a list of the one or two lines of the documents that your answer rests on, each copied exactly. ` +
+		"They are checked. It may be empty.\n"
+}
+
+// quoting shows another member's quotations as further fields of its statement.
+func quoting(s Statement) (fields string) {
+	texts := map[bool][]string{}
+	for _, q := range s.Quotations {
+		texts[isFalse(q)] = append(texts[isFalse(q)], llm.Quote(abridge(q.Text, maxObjection)))
+	}
+	if texts[false] != nil {
+		fields += `, "quotes": [` + strings.Join(texts[false], ", ") + "]"
+	}
+	if texts[true] != nil {
+		fields += `, "invented_quotes": [` + strings.Join(texts[true], ", ") + "]"
+	}
+	return fields
 }
 
 // posed is the question with its options. Every conversation has it in its last message.
@@ -71,6 +96,10 @@ func documents(q Question) string {
 	var text strings.Builder
 	for _, d := range q.Context {
 		fmt.Fprintf(&text, "Document %s: %s\n\n", llm.Quote(d.Name), llm.Quote(d.Text))
+	}
+	if q.Task != nil {
+		task, _ := llm.QuoteJSON(q.Task) // it has been checked
+		fmt.Fprintf(&text, "Facts of the task: %s\n\n", task)
 	}
 	return text.String()
 }
@@ -95,8 +124,8 @@ func exchange(q Question, rivals []string, own Statement, others []Statement) []
 		if !shownWhole(answer) {
 			answer = s.counted // what its ID stands for, which may be short enough
 		}
-		said = append(said, fmt.Sprintf(`{"id": "%s", "answer": %s, "reasons": %s}`, ids[slices.Index(rivals, s.counted)],
-			llm.Quote(abridge(answer, maxAnswer)), llm.Quote(abridge(reasons, maxQuoted))))
+		said = append(said, fmt.Sprintf(`{"id": "%s", "answer": %s, "reasons": %s%s}`, ids[slices.Index(rivals, s.counted)],
+			llm.Quote(abridge(answer, maxAnswer)), llm.Quote(abridge(reasons, maxQuoted)), quoting(s)))
 		for _, c := range s.Challenges {
 			if c.counted == own.counted {
 				objections = append(objections, llm.Quote(c.Reason))
@@ -107,7 +136,7 @@ func exchange(q Question, rivals []string, own Statement, others []Statement) []
 	if objections != nil {
 		text += "\n\nTheir challenges to your answer:\n" + strings.Join(q.ordered(objections), "\n")
 	}
-	text += "\n\n" + posed(q) + "\n\n" + debateInstructions
+	text += "\n\n" + posed(q) + "\n\n" + debateInstructions + replyWith + quotesField(q) + q.facts.Prompt() + debateFields
 	if q.open() {
 		text += fmt.Sprintf("\nTo keep or adopt an answer, you may write its id as \"answer\". The id of yours is \"%s\".", ids[slices.Index(rivals, own.counted)])
 		if slices.ContainsFunc(rivals, func(rival string) bool { return !shownWhole(rival) }) {
@@ -147,7 +176,7 @@ func combining(q Question, statements []Statement) []llm.Message {
 			"\n\n" + posed(q) + `
 
 Write a synthesis: one complete answer that keeps what is right in each statement. Where they conflict, say so.
-` + replyWith + `"answer": the whole synthesis.`)}
+` + replyWith + q.facts.Prompt() + `"answer": the whole synthesis.`)}
 }
 
 // checking asks whether a synthesis or a long answer is acceptable. The texts are that and the [control].

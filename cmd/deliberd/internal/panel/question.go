@@ -1,12 +1,17 @@
 package panel
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"unicode"
 
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/service/modelargument"
+	"github.com/deliberd/deliberd/internal/service/quotation"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -19,9 +24,14 @@ type Question struct {
 	Options []string // the allowed answers; none: any
 	Type    AnswerType
 	Context []Document
-	Require []string // the verdicts for which [Result.Err] is nil; none: any
+	Require []string        // the verdicts for which [Result.Err] is nil; none: any
+	Task    json.RawMessage // an object with the facts that a constitution reads as task.NAME; may be nil
 
-	place int // of the member that reads it
+	facts    modelargument.Facts  // that each answer has to come with
+	files    []quotation.Document // the context as it was read
+	shown    []quotation.Document // the context as a reply can repeat it, without API keys and control characters
+	measured *Measurement
+	place    int // of the member that reads it
 }
 
 // open reports whether different answers may mean the same.
@@ -37,6 +47,7 @@ const maxOption = 500
 type Document struct {
 	Name string `json:"name"`
 	Text string `json:"text"`
+	Raw  []byte `json:"-"` // the bytes of its file; nil: those of Text
 }
 
 // checked is the question as it is sent and recorded, with API keys removed.
@@ -78,12 +89,33 @@ func (q Question) checked(redact func(string) string) (Question, error) {
 	}
 	size := 0
 	for _, d := range q.Context {
-		out.Context, size = append(out.Context, Document{redact(printable(d.Name)), redact(d.Text)}), size+len(d.Text)
+		size += len(d.Text)
 	}
 	if size > MaxContext || len(q.Context) > 64 {
 		return out, machine.Refuse(CodeBadQuestion, "give only the parts that matter", "the context has %d bytes in %d files; the limits are %d and 64", size, len(q.Context), MaxContext)
 	}
-	return out, nil
+	for _, d := range q.Context {
+		out.addDocument(d, redact)
+	}
+	if q.Task != nil {
+		out.Task = json.RawMessage(redact(string(q.Task)))
+	}
+	return out, checkTask(out.Task)
+}
+
+// addDocument gives a document a name of its own, by which quotations refer to it.
+func (q *Question) addDocument(d Document, redact func(string) string) {
+	base := cmp.Or(cut(oneLine(redact(printable(d.Name))), 200), "text")
+	name, text := base, redact(d.Text)
+	for n := 2; slices.ContainsFunc(q.Context, func(other Document) bool { return other.Name == name }); n++ {
+		name = fmt.Sprintf("%s (%d)", base, n)
+	}
+	if d.Raw == nil {
+		d.Raw = []byte(d.Text)
+	}
+	q.Context = append(q.Context, Document{Name: name, Text: text})
+	q.files = append(q.files, quotation.NewDocument(name, d.Raw))
+	q.shown = append(q.shown, quotation.NewDocument(name, []byte(printable(text))))
 }
 
 var escapeSequence = lazyregexp.New(`\x1b(\[[0-?]*[ -/]*[@-~]|\][^\a\x1b]*(\a|\x1b\\))`)

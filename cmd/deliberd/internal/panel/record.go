@@ -17,6 +17,8 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/service/modelargument"
+	"github.com/deliberd/deliberd/internal/service/quotation"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -36,6 +38,20 @@ func (p *Panel) openBody(q Question, accounts []*Account, c choice) deliberatic.
 	}
 	if doubts != nil {
 		b.OnRejected = deliberatic.EndHuman
+	}
+	if p.rules.Measure != "" {
+		b.Evaluators = []string{p.terms.evaluator()}
+	}
+	if b.Method == deliberatic.Merit {
+		for _, d := range q.files {
+			b.Documents, b.Checker = append(b.Documents, d.Document), p.terms.asker
+		}
+	}
+	// Where the opener may say so, all opinions weigh 1 without claiming any evidence.
+	weighted := b
+	weighted.EmptyWeight = new(1.0)
+	if _, err := weighted.Under(p.terms.version, p.terms.law); err == nil && !ByVoices(b.Method) {
+		return weighted
 	}
 	return b
 }
@@ -59,7 +75,10 @@ func (r *recording) run(ctx context.Context, c *Cluster, body deliberatic.OpenBo
 	if err := r.open(ctx, c, body); err != nil {
 		return err
 	}
-	for _, step := range []func(context.Context) error{r.abandoned, r.stated, r.argued, r.confirmed, r.finished} {
+	steps := []func(context.Context) error{
+		r.abandoned, r.stated, r.argued, r.checked, r.measured, r.confirmed, r.finished, r.hurried,
+	}
+	for _, step := range steps {
 		if err := step(ctx); err != nil {
 			return err
 		}
@@ -77,7 +96,7 @@ func (r *recording) open(ctx context.Context, c *Cluster, body deliberatic.OpenB
 	if r.asker, err = c.Dial(c.Asker); err != nil {
 		return err
 	}
-	if r.as, err = c.enroll(ctx, r.asker, r.panel.members, body.Domain); err != nil {
+	if r.as, err = c.enroll(ctx, r.asker, r.panel.agents(), body.Evaluators, body.Domain); err != nil {
 		return err
 	}
 	opened, _, err := client.Do(ctx, r.asker, deliberatic.KindOpen, body)
@@ -85,7 +104,7 @@ func (r *recording) open(ctx context.Context, c *Cluster, body deliberatic.OpenB
 		return err
 	}
 	r.result.Round, r.positions, r.doubts = opened.Round, map[vote]string{}, r.panel.rules.possibleDoubts(r.accounts)
-	view, err := client.Query(ctx, r.asker, deliberatic.QueryGet, deliberatic.RoundParams{Round: opened.Round})
+	view, err := r.view(ctx)
 	r.round = view.Round
 	return err
 }
@@ -99,14 +118,19 @@ func each[T any](items []T, do func(T) error) error {
 	return all.Wait()
 }
 
-// evidence is the same for every argument: what a model claims about itself gives it no weight.
-func evidence() []deliberatic.Evidence {
-	return []deliberatic.Evidence{{Type: "external", Value: new(1.0), Confidence: new(0.0)}}
+// evidence is a model's opinion, which is the same for all, and its quotations.
+func (r *recording) evidence(kind deliberatic.ArgumentKind, quoted []modelargument.Quotation) []deliberatic.Evidence {
+	opinion := modelargument.Opinion(r.panel.terms.version)
+	if method := r.panel.rules.Method; method == deliberatic.Specification || !ByVoices(method) && r.round.EmptyWeight == 0 {
+		opinion = modelargument.WeightedOpinion(kind)
+	}
+	return append([]deliberatic.Evidence{opinion}, modelargument.Quotations(r.round, quoted)...)
 }
 
-func (r *recording) position(ctx context.Context, a *Account, v vote, probability *float64, text string) (string, error) {
+func (r *recording) position(ctx context.Context, a *Account, v vote, s Statement, text string) (string, error) {
 	stated, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindPosition, deliberatic.PositionBody{
-		Round: r.round.ID, Answer: v.position(), Text: text, Probability: probability, Evidence: evidence()})
+		Round: r.round.ID, Answer: v.position(), Text: text, Probability: s.Probability, Facts: s.Facts,
+		Evidence: r.evidence(deliberatic.PositionKind, s.Quotations)})
 	return stated.Argument, err
 }
 
@@ -143,7 +167,7 @@ func (r *recording) abandoned(ctx context.Context) error {
 const keptNote = "This remains the model's own answer. It is withdrawn only so that its vote can go to another text."
 
 func (r *recording) withdrawn(ctx context.Context, a *Account, s Statement, text string) error {
-	id, err := r.position(ctx, a, vote{text: s.formal()}, s.Probability, text)
+	id, err := r.position(ctx, a, vote{text: s.formal()}, s, text)
 	if err == nil {
 		_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindWithdraw, deliberatic.WithdrawBody{Round: r.round.ID, Argument: id})
 	}
@@ -153,49 +177,96 @@ func (r *recording) withdrawn(ctx context.Context, a *Account, s Statement, text
 	return err
 }
 
-// stated records each answer that has votes. Of the models that wrote it, the one with the highest
-// reputation takes the position, by lot among equals. Its other voters support it.
+// stated records each answer that has votes, as one model's position and the others' support. A model whose
+// position the constitution rejects loses its vote, and the next one tries with its own facts.
 func (r *recording) stated(ctx context.Context) error {
-	lot := r.round.Rotation()
-	rho := func(a *Account) float64 {
-		if wrote := a.wroteSynthesis || a.vote() == (vote{text: a.Own}); !wrote {
-			return -1
-		}
-		p, _ := r.round.Participant(a.Agent)
-		return p.Rho
-	}
-	return each(slices.Collect(maps.Values(voters(r.accounts))), func(group []*Account) error {
-		slices.SortFunc(group, func(a, b *Account) int {
-			return cmp.Or(cmp.Compare(rho(b), rho(a)), slices.Index(lot, a.Agent)-slices.Index(lot, b.Agent))
-		})
-		author := group[0]
-		id, err := r.position(ctx, author, author.vote(), author.claim(), author.transcript())
-		if unconstitutional(err) {
-			for _, a := range group {
-				a.Own, a.Answer, a.backed, a.Backs, a.Failure = "", "", vote{}, false, r.panel.failure(err)
+	return each(slices.Collect(maps.Values(voters(r.accounts))), func(group []*Account) (err error) {
+		slices.SortFunc(group, r.authorOrder)
+		for i, a := range group {
+			var id string
+			if i == 0 || a.mayAuthor() {
+				id, err = r.position(ctx, a, a.vote(), a.claim(), a.transcript())
 			}
-			return nil
+			if err == nil {
+				return r.supported(ctx, a.vote(), id, group[i+1:])
+			}
+			if !unconstitutional(err) {
+				return err
+			}
+			a.Own, a.Answer, a.backed, a.Backs, a.Failure = "", "", vote{}, false, r.panel.failure(err)
 		}
-		if err != nil {
-			return err
-		}
-		r.mu.Lock()
-		r.positions[author.vote()] = id
-		r.mu.Unlock()
-		return each(group[1:], func(a *Account) error {
-			_, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindSupport, deliberatic.ArgueBody{Round: r.round.ID,
-				Target: id, Text: a.transcript(), Probability: a.claim(), Evidence: evidence()})
-			return err
-		})
+		return nil
 	})
 }
 
-// claim is the probability that the model gave to the answer that it votes for, if it gave one.
-func (a *Account) claim() *float64 {
-	if a.backed != (vote{}) {
+// mayAuthor reports whether the model's facts are about the text that it votes for.
+func (a *Account) mayAuthor() bool { return a.wroteSynthesis || a.backed == vote{} }
+
+// authorOrder orders the voters for one answer. A support has no facts, so those whose facts the constitution
+// objects to most come first. Then come those that wrote the wording, by reputation, and by lot among equals.
+func (r *recording) authorOrder(a, b *Account) int {
+	rank := func(a *Account) (rank int) {
+		report := r.panel.assess(r.result.question, a.claim())
+		wrote := a.wroteSynthesis || a.vote() == vote{text: a.Own}
+		for _, first := range []bool{a.mayAuthor(), len(report.Violations) > 0, report.Needs.HumanReview,
+			report.Needs.Supermajority, len(report.Needs.Rules) > 0, wrote} {
+			rank *= 2
+			if first {
+				rank++
+			}
+		}
+		return rank
+	}
+	x, _ := r.round.Participant(a.Agent)
+	y, _ := r.round.Participant(b.Agent)
+	lot := r.round.Rotation()
+	return cmp.Or(rank(b)-rank(a), cmp.Compare(y.Rho, x.Rho), slices.Index(lot, a.Agent)-slices.Index(lot, b.Agent))
+}
+
+func (r *recording) supported(ctx context.Context, v vote, position string, by []*Account) error {
+	r.mu.Lock()
+	r.positions[v] = position
+	r.mu.Unlock()
+	return each(by, func(a *Account) error {
+		_, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindSupport, deliberatic.ArgueBody{
+			Round: r.round.ID, Target: position, Text: a.transcript(), Probability: a.claim().Probability,
+			Evidence: r.evidence(deliberatic.SupportKind, a.Quotations)})
+		return err
+	})
+}
+
+// claim has the probability, the facts and the quotations that go with the model's vote.
+func (a *Account) claim() (s Statement) {
+	if a.wroteSynthesis {
+		s = *a.Draft
+	} else if a.mayAuthor() {
+		s = a.Last()
+	}
+	s.Quotations = a.Quotations
+	return s
+}
+
+// checked has the asker sign whether each quotation is in its document.
+func (r *recording) checked(ctx context.Context) error {
+	if r.round.Checker == "" {
 		return nil
 	}
-	return a.Last().Probability
+	view, err := r.view(ctx)
+	body := deliberatic.CheckBody{Round: r.round.ID}
+	for _, a := range view.Arguments {
+		for _, q := range r.round.Quotations(&a.Argument) {
+			finding, _ := quotation.Check(q, r.result.question.files) // the round has no other documents
+			body.Findings = append(body.Findings, finding)
+		}
+	}
+	if body.Findings != nil {
+		_, _, err = client.Do(ctx, r.asker, deliberatic.KindCheck, body)
+	}
+	return err
+}
+
+func (r *recording) view(ctx context.Context) (deliberatic.View, error) {
+	return client.Query(ctx, r.asker, deliberatic.QueryGet, deliberatic.RoundParams{Round: r.result.Round})
 }
 
 // Objections are the model's latest challenges to each answer but the one it holds in the end.
@@ -215,7 +286,8 @@ func (r *recording) argued(ctx context.Context) error {
 	return each(answered(r.accounts), func(a *Account) error {
 		return each(a.Objections(), func(c Challenge) (err error) {
 			if target, held := r.positions[vote{text: c.counted}]; held {
-				_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindChallenge, deliberatic.ArgueBody{Round: r.round.ID, Target: target, Text: c.Reason, Evidence: evidence()})
+				_, _, err = client.Do(ctx, r.as[a.Agent], deliberatic.KindChallenge, deliberatic.ArgueBody{
+					Round: r.round.ID, Target: target, Text: c.Reason, Evidence: r.evidence(deliberatic.ChallengeKind, nil)})
 			}
 			return err
 		})
@@ -230,7 +302,9 @@ func (r *recording) confirmed(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if r.result.rank(standing.Ranking); len(r.result.Ranking) > 0 {
+	r.result.countHeads(standing.HeadCount, standing.Ranking, r.round.Credit)
+	r.result.rank(standing.Ranking)
+	if len(r.result.Ranking) > 0 {
 		r.result.first = firstForecast(r.round, r.accounts, r.result.Ranking[0].Answer)
 		r.result.doubt = r.panel.rules.doubt(r.doubts, r.result.first)
 	}
@@ -255,6 +329,33 @@ func (r *recording) finished(ctx context.Context) error {
 		}
 		return err
 	})
+}
+
+// hurried ends the later phases where a quorum block gives them time. The models that do not confirm the
+// leading answer decline, and the others are done with the evidence.
+func (r *recording) hurried(ctx context.Context) error {
+	if r.round.Quorum == nil {
+		return nil
+	}
+	view, err := r.view(ctx)
+	if err != nil || view.State.Outcome == nil || view.State.Phase.Ended() {
+		return err
+	}
+	withheld := r.result.Tied != nil || r.result.doubt != ""
+	confirms := func(a *Account) bool {
+		return !withheld && !a.Backs && r.positions[a.vote()] == view.State.Outcome.Winner
+	}
+	// The round refuses these once it has moved on, and without them it ends with its windows.
+	_ = each(where(r.accounts, func(a *Account) bool { return a.Failure == nil && !confirms(a) }), func(a *Account) error {
+		body := deliberatic.DeclineBody{Round: r.round.ID, Reason: "it does not confirm the leading answer"}
+		_, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindDecline, body)
+		return err
+	})
+	_ = each(where(r.accounts, confirms), func(a *Account) error {
+		_, _, err := client.Do(ctx, r.as[a.Agent], deliberatic.KindDone, deliberatic.DoneBody{Round: r.round.ID})
+		return err
+	})
+	return nil
 }
 
 // settled waits until a round has ended or needs a human.

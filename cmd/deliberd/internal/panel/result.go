@@ -39,7 +39,7 @@ type Result struct {
 	Decision
 	Method   string                `json:"method"`
 	Tied     []string              `json:"tied,omitempty"`     // the answers that share the lead
-	Forecast *deliberatic.Forecast `json:"forecast,omitempty"` // of the leading answer, under track-record
+	Forecast *deliberatic.Forecast `json:"forecast,omitempty"` // of the leading answer, under merit and track-record
 	Ranking  []Ranked              `json:"ranking"`            // strongest first
 	Turnout  Turnout               `json:"turnout"`
 	Models   []*Account            `json:"models"` // in the panel's order
@@ -54,11 +54,54 @@ type Result struct {
 	Influence deliberatic.Influence `json:"influence,omitempty"` // if the panel names one
 	Synthesis *Synthesis            `json:"synthesis,omitempty"` // the last that was written
 
+	HeadCount   *HeadCount   `json:"head_count,omitempty"` // under merit
+	Measurement *Measurement `json:"measurement,omitempty"`
+
 	question    Question
 	synthesizes bool
 	quorum      int
 	first       *deliberatic.Forecast // of the leading answer, from the first count
 	doubt       string                // why the panel has left the verdict to a human
+}
+
+// HeadCount is [deliberatic.HeadCount] with answers and models in place of IDs.
+type HeadCount struct {
+	Winner   string                `json:"winner"`
+	Tied     bool                  `json:"tied,omitempty"`
+	Weighted string                `json:"weighted"`
+	Credit   deliberatic.CreditUse `json:"credit,omitempty"`
+	Excluded []string              `json:"excluded,omitempty"`
+}
+
+// countHeads notes the head count of a merit round. Only credit lets the weights break a tie in it.
+func (r *Result) countHeads(count *deliberatic.HeadCount, strengths []deliberatic.Strength, credit deliberatic.Credit) {
+	if count == nil {
+		return
+	}
+	excluded := func(a *Account) bool { return slices.Contains(count.Excluded, a.Agent) }
+	heads, votes := voters(slices.DeleteFunc(slices.Clone(r.Models), excluded)), map[string]vote{}
+	for _, s := range strengths {
+		votes[s.Position] = r.voteOf(s)
+	}
+	winner := votes[count.Winner]
+	r.HeadCount = &HeadCount{winner.text, count.Tied, votes[count.Weighted].text, count.Credit, labels(where(r.Models, excluded))}
+	if !count.Tied && count.Excluded != nil { // false quotations have settled what a ranking could not
+		r.Tied = nil
+	}
+	unpaid := count.Credit == deliberatic.CreditLacking || count.Credit == "" && !credit.Available
+	if !count.Tied || !unpaid || r.Tied != nil || len(answered(r.Models)) < r.quorum {
+		return
+	}
+	for v, group := range heads {
+		if len(group) == len(heads[winner]) {
+			r.Tied = append(r.Tied, v.text)
+		}
+	}
+	slices.Sort(r.Tied)
+}
+
+func (r *Result) voteOf(s deliberatic.Strength) vote {
+	return r.Models[slices.IndexFunc(r.Models, func(a *Account) bool { return a.Agent == s.Author })].vote()
 }
 
 // Count is an answer with the models that gave it.
@@ -102,11 +145,11 @@ func newResult(rules Rules, accounts []*Account, c choice) *Result {
 // rank notes the round's ranking, and a tie: equal strength and equally many votes.
 func (r *Result) rank(strengths []deliberatic.Strength) {
 	var leaders []string
-	// Only track-record and one-vote let the head count decide between equal strengths.
-	byHeads := r.Method == deliberatic.TrackRecord || r.Influence == deliberatic.OneVote
+	// Only these let the head count decide between equal strengths.
+	byHeads := ByVoices(r.Method) || r.Influence == deliberatic.OneVote
+	r.Ranking = r.Ranking[:0]
 	for _, s := range strengths {
-		author := r.Models[slices.IndexFunc(r.Models, func(a *Account) bool { return a.Agent == s.Author })]
-		ranked := r.ranked(author.vote(), float64(s.SigmaNano)/1e9)
+		ranked := r.ranked(r.voteOf(s), float64(s.SigmaNano)/1e9)
 		r.Ranking = append(r.Ranking, ranked)
 		if s.SigmaNano == strengths[0].SigmaNano && (!byHeads || ranked.Votes == r.Ranking[0].Votes) {
 			leaders = append(leaders, ranked.Answer)
@@ -127,12 +170,17 @@ func (r *Result) rank(strengths []deliberatic.Strength) {
 		r.ChosenBy = ""
 	case slices.ContainsFunc(r.Ranking[1:], func(other Ranked) bool { return other.Votes >= r.Ranking[0].Votes }):
 		r.ChosenBy = ByWeight
+	case r.HeadCount != nil && r.HeadCount.Excluded != nil && 2*len(votes[r.voteOf(strengths[0])]) <= r.Turnout.Answered:
+		r.ChosenBy = ByEvidence
 	}
 }
 
 func (r *Result) ranked(v vote, strength float64) Ranked {
 	group := voters(r.Models)[v]
 	ranked := Ranked{Answer: v.text, Models: labels(group), Strength: strength, Votes: len(group), Synthesis: v.synthesis}
+	if h := r.HeadCount; h != nil {
+		ranked.Votes = len(where(group, func(a *Account) bool { return !slices.Contains(h.Excluded, a.Model) }))
+	}
 	if !v.synthesis {
 		ranked.Models = labels(holders(r.Models)[v.text])
 		ranked.PreferredBy = labels(where(group, func(a *Account) bool { return a.Backs }))
@@ -147,6 +195,11 @@ func (r *Result) decided(view deliberatic.View) {
 	r.Decision = decisionOf(view)
 	if out := view.State.Outcome; out != nil && r.Tied == nil && !r.tooFew() {
 		r.Forecast = out.Forecast
+		if out.HeadCount != nil && out.HeadCount.Credit != r.HeadCount.Credit { // another round has moved the credit
+			r.ChosenBy = ByPlurality
+			r.countHeads(out.HeadCount, out.Strengths, view.Round.Credit)
+			r.rank(out.Strengths)
+		}
 	}
 	if f := r.Forecast; f != nil && anyMoved(r.Models) { // a changed answer is no independent evidence
 		f.Probability, f.Overrules = min(f.Probability, r.first.Probability), f.Overrules || r.first.Overrules
@@ -173,27 +226,30 @@ func (r *Result) decided(view deliberatic.View) {
 // Reversed reports whether another answer led the first count than leads now.
 func (r *Result) Reversed() bool { return r.first != nil && r.first.Overrules && !r.Synthesized }
 
-// required reports whether the question accepts a verdict, in any wording that counts as it.
+// required reports whether the question accepts a verdict.
 func (r *Result) required(verdict string) bool {
-	counted := map[string]string{verdict: verdict}
-	for _, a := range r.Models {
+	q := r.question
+	return q.Require == nil || slices.ContainsFunc(q.Require, func(wanted string) bool { return q.names(wanted, verdict, r.Models) })
+}
+
+// names reports whether a text is an answer, in any wording that counts as it.
+func (q Question) names(wanted, answer string, accounts []*Account) bool {
+	if q.Options != nil {
+		option, _ := q.Type.match(wanted, q.Options)
+		return option == answer
+	}
+	counted := map[string]string{}
+	for _, a := range accounts {
 		for _, s := range a.Statements {
 			counted[s.formal()] = s.counted
 		}
 	}
-	q, wordings := r.question, slices.Sorted(maps.Keys(counted))
-	return q.Require == nil || slices.ContainsFunc(q.Require, func(wanted string) bool {
-		if q.Options != nil {
-			option, _ := q.Type.match(wanted, q.Options)
-			return option == verdict
-		}
-		if i := slices.IndexFunc(wordings, func(text string) bool { return q.key(text) == q.key(wanted) }); i >= 0 {
-			return counted[wordings[i]] == verdict
-		}
-		return slices.ContainsFunc(wordings, func(text string) bool {
-			return counted[text] == verdict && q.Type.resembles(wanted, text)
-		})
-	})
+	counted[answer] = answer
+	wordings := slices.Sorted(maps.Keys(counted))
+	if i := slices.IndexFunc(wordings, func(text string) bool { return q.key(text) == q.key(wanted) }); i >= 0 {
+		return counted[wordings[i]] == answer
+	}
+	return slices.ContainsFunc(wordings, func(text string) bool { return counted[text] == answer && q.Type.resembles(wanted, text) })
 }
 
 // Err says why there is no verdict, or that it is not the required one. Otherwise it is nil.

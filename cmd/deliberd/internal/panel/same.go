@@ -118,7 +118,7 @@ func recount(accounts []*Account, wording func(string) string) {
 		if a.first = a.Statements[0].counted; a.holds() {
 			a.Own, a.Answer, a.Reasons = a.Last().formal(), a.Last().counted, a.Last().Reasons
 		}
-		a.Changed = a.Answer != a.first
+		a.Changed, a.Quotations = a.Answer != a.first, a.quotationsFor(a.Answer)
 	}
 }
 

@@ -63,23 +63,36 @@ func statementForm(q Question, rivals []string) form {
 	}
 	return func(brief bool) json.RawMessage {
 		const number = `{"type":"number"}`
+		fields, limit := []string{"reasons", textOf(brief)}, 0
+		if q.Context != nil {
+			fields = append(fields, "quotes", listOf(textOf(brief), maxQuotations))
+		}
 		if rivals != nil {
 			challenges := listOf(objectOf("id", oneOf(rivalIDs(rivals)), "reason", textOf(brief)), min(len(rivals)-1, maxChallenges))
-			return json.RawMessage(objectOf("reasons", textOf(brief), "answer", answer, "probability", number, "challenges", challenges))
+			return withFacts(q, append(fields, "answer", answer, "probability", number, "challenges", challenges)...)
 		}
-		fields, limit := []string{"reasons", textOf(brief)}, 0
 		if brief {
 			limit = 3
 		}
 		if q.hasMaterial() {
 			fields = append(fields, "findings", listOf(textOf(brief), limit))
 		}
-		return json.RawMessage(objectOf(append(fields, "answer", `{"anyOf":[`+answer+`,{"type":"null"}]}`, "probability", number)...))
+		return withFacts(q, append(fields, "answer", `{"anyOf":[`+answer+`,{"type":"null"}]}`, "probability", number)...)
 	}
 }
 
-func synthesisForm(brief bool) json.RawMessage {
-	return json.RawMessage(objectOf("reasons", textOf(brief), "answer", textOf(false)))
+// withFacts is [objectOf] for a reply that may become a position.
+func withFacts(q Question, fields ...string) json.RawMessage {
+	if q.facts != nil {
+		fields = append(fields, "facts", string(canon.MustMarshal(q.facts.Schema())))
+	}
+	return json.RawMessage(objectOf(fields...))
+}
+
+func synthesisForm(q Question) form {
+	return func(brief bool) json.RawMessage {
+		return withFacts(q, "reasons", textOf(brief), "answer", textOf(false))
+	}
 }
 
 func groupingForm(n int) form {

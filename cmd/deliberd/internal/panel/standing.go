@@ -19,7 +19,7 @@ import (
 // Standing is a model's record.
 type Standing struct {
 	Agent    string  `json:"agent"`
-	Weight   float64 `json:"weight"`   // of its voice under track-record
+	Weight   float64 `json:"weight"`   // of its voice under merit and track-record
 	Outcomes int     `json:"outcomes"` // reported outcomes behind that weight
 	Rating   float64 `json:"rating"`   // Elo; it weighs arguments under the other methods
 	Rounds   int     `json:"rounds"`   // that moved the rating
@@ -62,6 +62,9 @@ func Standings(ctx context.Context, at Venue, domain string) ([]Standing, error)
 			id, err := client.ReadIdentity(filepath.Join(c.modelsDir(), file.Name()))
 			if err != nil {
 				return err
+			}
+			if strings.HasPrefix(id.ID, evaluatorPrefix) {
+				continue
 			}
 			if s, err := standingOf(ctx, me, id.ID, domain); err == nil {
 				all = append(all, s)

@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/base/spelling"
 	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/internal/service/modelargument"
 	"github.com/deliberd/deliberd/internal/service/sameanswer"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -33,6 +34,10 @@ type Statement struct {
 	Findings    []string    `json:"findings,omitempty"`
 	Challenges  []Challenge `json:"challenges,omitempty"`
 
+	Quotations []modelargument.Quotation `json:"quotations,omitempty"` // nil if the reply lacks the field
+	Facts      json.RawMessage           `json:"facts,omitempty"`      // for the constitution
+
+	reply   string // from which it was read
 	prose   bool   // the whole reply was taken as the answer
 	value   string // see [reader.value]
 	form    string // the option that the answer names, or its type's standard form
@@ -111,6 +116,7 @@ func (r reader) read(reply string) (Statement, error) {
 			s.Probability = &p
 		}
 	}
+	s.Quotations, s.Facts = r.quotations(f), r.statedFacts(f["facts"])
 	s.Challenges = r.challenges(f["challenges"], s.form)
 	return s, nil
 }

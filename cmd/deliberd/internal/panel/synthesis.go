@@ -76,7 +76,7 @@ func (p *Panel) draft(ctx context.Context, q Question, a *Account, accounts []*A
 	}
 	var s Statement
 	r := reader{Question: q, redact: p.redact}
-	failure := p.turn(ctx, a, combining(q, said), synthesisForm, func(reply string) (err error) {
+	failure := p.turn(ctx, a, combining(q, said), synthesisForm(q), func(reply string) (err error) {
 		s, err = r.read(reply)
 		return err
 	})
@@ -86,7 +86,7 @@ func (p *Panel) draft(ctx context.Context, q Question, a *Account, accounts []*A
 	case s.Answer == "" || unsure(s.Answer):
 		return "wrote no synthesis"
 	}
-	a.Draft = &Statement{Answer: s.Answer, Reasons: s.Reasons}
+	a.Draft = &Statement{Answer: s.Answer, Reasons: s.Reasons, Facts: s.Facts}
 	return "wrote a synthesis"
 }
 

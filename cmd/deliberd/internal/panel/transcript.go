@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/internal/service/sameanswer"
+	"github.com/deliberd/deliberd/machine"
 )
 
 // task is a round's metadata: what the proof says of the question and of the way to the votes.
@@ -39,7 +40,33 @@ type summary struct {
 // maxTask is the bound of [deliberatic.OpenBody.Task].
 const maxTask = 16 << 10
 
-// taskOf describes a round. The documents lose their names if the rest would not fit.
+// checkTask refuses a user's task to which the panel could not add its own fields.
+func checkTask(given json.RawMessage) error {
+	var fields map[string]json.RawMessage
+	switch {
+	case given == nil:
+		return nil
+	case canon.Decode(given, &fields) != nil || fields == nil:
+		return machine.Refuse(CodeBadQuestion, `write it like '{"stakes": "high"}'`, "the task is no JSON object")
+	case fields["panel"] != nil || fields["context"] != nil:
+		return machine.Refuse(CodeBadQuestion, "rename the field", `ask itself fills in the task's "panel" and "context"`)
+	}
+	if text, err := canon.Marshal(fields); err != nil || len(text) > maxTask/2 {
+		return machine.Refuse(CodeBadQuestion, "put long texts into --context, and huge numbers into strings",
+			"the task does not fit %d bytes of canonical JSON", maxTask/2)
+	}
+	return nil
+}
+
+// with is the task together with the user's.
+func (t task) with(given json.RawMessage) json.RawMessage {
+	var fields map[string]json.RawMessage
+	_ = json.Unmarshal(given, &fields) // there may be none
+	_ = json.Unmarshal(canon.MustMarshal(t), &fields)
+	return canon.MustMarshal(fields)
+}
+
+// taskOf describes a round. What does not fit is left out, beginning with the documents' names.
 func taskOf(q Question, accounts []*Account, c choice, review []string) json.RawMessage {
 	t := task{Panel: summary{AnswerType: q.Type, ChosenBy: c.by, FirstCount: map[string]int{}, Review: review}}
 	for _, d := range q.Context {
@@ -58,15 +85,18 @@ func taskOf(q Question, accounts []*Account, c choice, review []string) json.Raw
 			t.Panel.Held[title(answer)] = len(group)
 		}
 	}
-	if len(canon.MustMarshal(t)) > maxTask {
+	if len(t.with(q.Task)) > maxTask {
 		for i := range t.Context {
 			t.Context[i].Name = ""
 		}
 	}
-	if len(canon.MustMarshal(t)) > maxTask {
+	if len(t.with(q.Task)) > maxTask {
 		t.Panel.Held = nil // the withdrawn positions say the same
 	}
-	return canon.MustMarshal(t)
+	if len(t.with(q.Task)) > maxTask {
+		t.Panel.FirstCount, t.Panel.Merged = nil, nil // the transcripts have them
+	}
+	return t.with(q.Task)
 }
 
 func firstHolders(accounts []*Account) map[string][]*Account {
@@ -119,6 +149,12 @@ func (a *Account) transcript() string {
 		}
 		if s.Reasons != "" && (i == 0 || s.Reasons != a.Statements[i-1].Reasons) {
 			text.WriteString("\n" + s.Reasons)
+		}
+		if s.Facts != nil {
+			fmt.Fprintf(&text, "\nFacts: %s", s.Facts)
+		}
+		for _, q := range s.Quotations {
+			fmt.Fprintf(&text, "\nQuotation (%s): %s", q.Status, q.Text)
 		}
 		for _, c := range s.Challenges {
 			fmt.Fprintf(&text, "\nChallenge to %s: %s", title(c.Answer), c.Reason)

@@ -174,7 +174,7 @@ func TestACommandTakesASeat(t *testing.T) {
 		t.Skip("the commands are for sh")
 	}
 	b, saved := newBench(t, nil), filepath.Join(t.TempDir(), "prompt")
-	b.rules.Debate, b.question.Context = 0, []Document{{"big", strings.Repeat("x", MaxContext)}}
+	b.rules.Debate, b.question.Context = 0, []Document{{Name: "big", Text: strings.Repeat("x", MaxContext)}}
 	c := Config{Rules: b.rules}
 	for _, line := range []string{
 		`cat > '` + saved + `'; echo "{\"answer\": $((3 + DELIBERD_PANEL_SEAT))}"`,

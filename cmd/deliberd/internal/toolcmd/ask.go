@@ -1,6 +1,7 @@
 package toolcmd
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -34,10 +35,10 @@ from OPENAI_API_KEY, OPENROUTER_API_KEY or DELIBERD_API_KEYS (BASE_URL=KEY,...),
 each is sent only to its own endpoint. A command can take a seat too: it reads the
 prompt on standard input, and prints its reply.
 
-Each model has one voice, weighted by how often it has been right. Report what
-turned out right with "deliberd ask outcome", and later verdicts learn from it. If a
-member may be dishonest, use --influence one-vote, so that it cannot build up a record
-with which it outvotes the others.
+Each model has one voice, weighted by how often it has been right and by evidence that
+is checked: its quotations from the context, and the answer that --measure prints.
+Weights overrule the head count only on a limited credit. Report what turned out right
+with "deliberd ask outcome", and later verdicts learn from it.
 
 If node or as is configured, the round is recorded in that cluster. Otherwise, or
 with --dir, an embedded node records it in your data directory.
@@ -49,7 +50,7 @@ A panel file is YAML. All keys but models are optional, and flags override them:
     - {model: "large@https://llm.example/v1", key_env: EXAMPLE_API_KEY, id: large}
     - {model: qwen3, request: {max_tokens: 4096, temperature: 0.2}}
     - command: cd "$DELIBERD_EMPTY_DIR" && claude -p --tools ""
-  method: track-record
+  measure: go test ./... >&2 && echo yes || echo no
   domain: code.review
   debate: 2
   min_answers: 4
@@ -58,7 +59,7 @@ A panel file is YAML. All keys but models are optional, and flags override them:
   review_overruled: true
   review_dissent: true
 
-The other keys are synthesize, and influence in place of method.
+The other keys are synthesize, stop_early, method and influence.
 
 The exit code is 1 without a verdict: after a tie, when no majority of the models
 answered, or when the round awaits a review. With --require it is also 1 for any
@@ -68,7 +69,7 @@ other verdict.`
 type askFlags struct {
 	venueFlags
 	rules                     panel.Rules
-	file, answerType          string
+	file, answerType, task    string
 	models, commands          []string
 	options, context, require []string
 	quiet                     bool
@@ -100,13 +101,16 @@ func (a *app) askCommand() *cobra.Command {
 	flags.Lower(fl, "answer-type")
 	fl.StringArrayVar(&f.require, "require", nil, "exit with 1 unless this is the verdict (repeatable)")
 	fl.StringArrayVar(&f.context, "context", nil, "a text file for the models to read, or - for standard input (repeatable; 512 KiB in all)")
+	fl.StringVar(&f.task, "task", "", "facts of the task, for the models and the constitution's rules: a JSON object or @FILE")
+	fl.StringVar(&f.rules.Measure, "measure", "", "a command line, such as a test run, that prints an answer; it is signed as a measurement")
+	fl.BoolVar(&f.rules.StopEarly, "stop-early", false, "decide as soon as the models that agree cannot be outvoted, without waiting or debating")
 	fl.IntVar(&f.rules.Debate, "debate", f.rules.Debate, "most times that the models read each other's answers, 0 to 5")
 	fl.IntVar(&f.rules.MinAnswers, "min-answers", 0, "fewest models that must answer for a verdict (default: a majority)")
 	fl.DurationVar(&f.rules.Timeout, "model-timeout", f.rules.Timeout, "time limit for one reply of a model, retries included; --timeout sets it too")
-	fl.StringVar(&f.rules.Method, "method", f.rules.Method, "how answers are weighed: track-record, or a method of round open such as fixed-point, under which challenges count")
+	fl.StringVar(&f.rules.Method, "method", f.rules.Method, "a method of round open (default: merit, or else the best that the cluster permits)")
 	flags.Lower(fl, "method")
 	fl.StringVar((*string)(&f.rules.Influence), "influence", "",
-		"one-vote, if a member may be dishonest: none counts more than the next strongest; or per-author or per-argument (implies --method fixed-point)")
+		"one-vote, under which no member counts more than the next strongest, per-author or per-argument (implies --method fixed-point)")
 	flags.Lower(fl, "influence")
 	fl.BoolVar(&f.rules.Synthesize, "synthesize", false,
 		"if no answer to an open question wins, end with a synthesis that one model writes and a majority accepts")
@@ -172,6 +176,8 @@ func (a *app) panelConfig(f *askFlags, flags *pflag.FlagSet) (panel.Config, erro
 	}
 	override(flags, "method", &c.Method, f.rules.Method)
 	override(flags, "synthesize", &c.Synthesize, f.rules.Synthesize)
+	override(flags, "measure", &c.Measure, f.rules.Measure)
+	override(flags, "stop-early", &c.StopEarly, f.rules.StopEarly)
 	override(flags, "domain", &c.Domain, f.rules.Domain)
 	override(flags, "debate", &c.Debate, f.rules.Debate)
 	override(flags, "min-answers", &c.MinAnswers, f.rules.MinAnswers)
@@ -219,22 +225,31 @@ func override[T any](flags *pflag.FlagSet, name string, setting *T, value T) {
 // question reads the documents. Standard input is read only where "-" asks for it: it may
 // be an idle pipe, or belong to a shell loop around the command.
 func (a *app) question(ctx context.Context, f *askFlags, text string, progress io.Writer) (q panel.Question, err error) {
-	q, piped := panel.Question{Text: text, Options: f.options, Type: panel.AnswerType(f.answerType), Require: f.require}, false
-	read := func(name string) (string, error) {
-		if name == "-" && piped {
-			return "", cli.Usage("standard input is named twice")
-		}
-		piped = piped || name == "-"
-		return a.readText(ctx, name, progress)
-	}
-	if text == "-" {
-		if q.Text, err = read(text); err != nil {
+	q = panel.Question{Text: text, Options: f.options, Type: panel.AnswerType(f.answerType), Require: f.require}
+	if f.task != "" {
+		q.Task, err = a.JSONValue("--task", f.task, false)
+		if err != nil {
 			return q, err
 		}
 	}
+	piped := f.task == "@-"
+	read := func(name string) (panel.Document, error) {
+		if name == "-" && piped {
+			return panel.Document{}, cli.Usage("standard input is named twice")
+		}
+		piped = piped || name == "-"
+		return a.readDocument(ctx, name, progress)
+	}
+	if text == "-" {
+		d, err := read(text)
+		if err != nil {
+			return q, err
+		}
+		q.Text = d.Text
+	}
 	for _, name := range f.context {
-		d := panel.Document{Name: filepath.Base(name)}
-		if d.Text, err = read(name); err != nil {
+		d, err := read(name)
+		if err != nil {
 			return q, err
 		}
 		if name == "-" {
@@ -260,24 +275,40 @@ func modeOf(in io.Reader) os.FileMode {
 	return 0
 }
 
-// readText reads a file or standard input. Either may block, so it also ends with ctx.
-func (a *app) readText(ctx context.Context, name string, progress io.Writer) (string, error) {
+// readWithBytes also copies the undecoded bytes to raw. It reads only once, because the file may be a pipe.
+func (a *app) readWithBytes(name string, raw io.Writer) (input.File, error) {
+	const limit = 2 * panel.MaxContext
+	if name == "-" {
+		return input.ReadFrom("standard input", io.TeeReader(a.In, raw), limit)
+	}
+	file, err := os.Open(name)
+	if err != nil {
+		return input.Read(name, limit) // for its error
+	}
+	defer file.Close()
+	return input.ReadFrom(name, io.TeeReader(file, raw), limit)
+}
+
+// readDocument reads a file or standard input. Either may block, so it also ends with ctx.
+func (a *app) readDocument(ctx context.Context, name string, progress io.Writer) (panel.Document, error) {
 	if name == "-" && modeOf(a.In)&os.ModeCharDevice != 0 {
 		fmt.Fprintln(progress, "Reading standard input; end it with Ctrl-D.")
 	}
 	var f input.File
+	var raw bytes.Buffer
 	done := make(chan error, 1)
 	go func() {
 		var err error
-		if f, err = a.Source().File(name, 2*panel.MaxContext); errors.Is(err, input.ErrTooLong) {
+		f, err = a.readWithBytes(name, &raw)
+		if errors.Is(err, input.ErrTooLong) {
 			err = &cli.UsageError{Message: cmp.Or(cli.Yes(name == "-", "standard input"), name) + " is longer than " + cli.Size(panel.MaxContext), Fix: "give only the parts that matter"}
 		}
 		done <- input.Refusal(machine.CodeMalformed, err)
 	}()
 	select {
 	case <-ctx.Done():
-		return "", ctx.Err()
+		return panel.Document{}, ctx.Err()
 	case err := <-done:
-		return string(f.Text), err
+		return panel.Document{Name: filepath.Base(name), Text: string(f.Text), Raw: raw.Bytes()}, err
 	}
 }

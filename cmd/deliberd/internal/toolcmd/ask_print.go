@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
@@ -15,6 +16,10 @@ import (
 func printResult(w io.Writer, r *panel.Result, next string) {
 	for _, m := range r.Models {
 		printAccount(w, m)
+	}
+	if m := r.Measurement; m != nil && m.Output != "" {
+		fmt.Fprintln(w, "\nThe measurement's output ends with:")
+		paragraph(w, m.Output)
 	}
 	printMinority(w, r.Minority)
 	printVerdict(w, r, next)
@@ -47,13 +52,48 @@ func printVerdict(w io.Writer, r *panel.Result, next string) {
 	}
 	cli.Facts(w, "  held", strings.Join(held, "; "), "  dissent", strings.Join(dissent, "; "), "  chosen", chosen(r),
 		"  first count", strings.Join(first, ", "), "  merged", strings.Join(merged, "; "), "  probability", chance(r.Forecast), "  note", caveat(r),
-		"  advice", advice(r),
+		"  measured", measured(r.Measurement), "  not counted", notCounted(r.HeadCount), "  credit", credit(r.HeadCount), "  advice", advice(r),
 		"  turnout", fmt.Sprintf("%d of %d answered, %d confirmed", r.Turnout.Answered, r.Turnout.Models, r.Turnout.Confirmed)+seats,
 		"  tokens", tokens, "  round", r.Round, "  proof", proofFile(r.Proof))
 	if r.Turnout.Answered == 0 {
 		next = ""
 	}
 	printNext(w, r.Decision, next)
+	quotes := slices.ContainsFunc(r.Models, func(m *panel.Account) bool { return m.Quotations != nil })
+	if quotes && r.Proof != nil && r.Method == deliberatic.Merit {
+		fmt.Fprintln(w, "To check the quotations again, verify with --document FILE for each context file.")
+	}
+}
+
+func measured(m *panel.Measurement) string {
+	switch {
+	case m == nil:
+		return ""
+	case m.Failure != nil:
+		return "inconclusive: " + m.Failure.Message + "; " + m.Failure.Fix
+	case len(m.HeldBy) == 0:
+		return excerpt(m.Answer) + ", which no model holds, so it cannot win"
+	}
+	return excerpt(m.Answer) + ", which counts for " + strings.Join(m.HeldBy, ", ")
+}
+
+func notCounted(h *panel.HeadCount) string {
+	if h == nil || h.Excluded == nil {
+		return ""
+	}
+	return strings.Join(h.Excluded, ", ") + ": left the head count, because all their quotations are false"
+}
+
+// credit says how the credit has decided between the weights and the head count.
+func credit(h *panel.HeadCount) string {
+	switch {
+	case h == nil || h.Credit == "":
+		return ""
+	case h.Credit == deliberatic.CreditLacking:
+		return "lacking: the weights favor " + excerpt(h.Weighted) + ", but the head count stands; report the outcomes of earlier overrulings"
+	default:
+		return "spent to overrule the head count's " + excerpt(h.Winner) + "; report the outcome, or the credit runs out"
+	}
 }
 
 // standings say who holds each answer. A model that only preferred the winner still holds its own.
@@ -102,7 +142,7 @@ func chosen(r *panel.Result) string {
 // decided it, or the method lets challenges count against a rival.
 func advice(r *panel.Result) string {
 	contested := r.Method != deliberatic.TrackRecord && len(r.Ranking) > 1
-	if r.Influence == deliberatic.OneVote || r.ChosenBy != panel.ByWeight && !contested {
+	if r.Method == deliberatic.Merit || r.Influence == deliberatic.OneVote || r.ChosenBy != panel.ByWeight && !contested {
 		return ""
 	}
 	return "if a member may be dishonest, ask with --influence one-vote"
@@ -112,6 +152,7 @@ var chosenBy = map[string]string{
 	panel.ByMajority:  "by a majority of the answers",
 	panel.ByMerging:   "by a majority, after answers that mean the same were merged",
 	panel.ByPlurality: "by the most models, without a majority",
+	panel.ByEvidence:  "by the most models, without those whose quotations are false",
 	panel.ByWeight:    "by the models' weights, not by their number",
 }
 
@@ -167,7 +208,7 @@ func caveat(r *panel.Result) string {
 		rival = max(rival, len(other.Models))
 	}
 	switch {
-	case r.ChosenBy == panel.ByRanking:
+	case r.ChosenBy == panel.ByRanking, r.ChosenBy == panel.ByEvidence:
 		return "no majority of the models holds this answer"
 	case rival > heads:
 		return "more models hold another answer; this one leads by weight"
@@ -191,6 +232,9 @@ func printAccount(w io.Writer, m *panel.Account) {
 		fmt.Fprintf(w, "\n%s: %s%s\n", m.Model, indented(m.Last().Answer), remarks(m))
 	}
 	printStatements(w, m)
+	if len(m.Statements) > 0 && m.Last().Facts != nil {
+		paragraph(w, "Facts: "+string(m.Last().Facts))
+	}
 	for _, b := range m.Ballots {
 		paragraph(w, "It "+b.String())
 	}
@@ -244,6 +288,12 @@ func printStatements(w io.Writer, m *panel.Account) {
 			paragraph(w, when+s.Reasons)
 		}
 		said[s.Answer], said[s.Reasons] = true, true
+		for _, q := range s.Quotations {
+			// The smaller indentation keeps a model's own text from passing for this line.
+			line := fmt.Sprintf("  quotation, %s%s: %q\n", q.Status, cli.Yes(q.Document != "", " in "+q.Document), q.Text)
+			fmt.Fprint(w, cli.Yes(!said[line], line))
+			said[line] = true
+		}
 	}
 	for _, finding := range m.Findings() {
 		paragraph(w, "- "+finding)

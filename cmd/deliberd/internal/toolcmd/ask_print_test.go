@@ -45,3 +45,19 @@ func TestAskWarnsOfAVerdictThatTheHeadCountDoesNotCarry(t *testing.T) {
 		}
 	}
 }
+
+func TestAskSaysWhatEvidenceAndCreditDid(t *testing.T) {
+	t.Parallel()
+	for want, r := range map[string]*panel.Result{
+		"report the outcome, or":    {HeadCount: &panel.HeadCount{Credit: "spent"}},
+		`the weights favor "no"`:    {HeadCount: &panel.HeadCount{Credit: "lacking", Weighted: "no"}},
+		"a, b: left the head count": {HeadCount: &panel.HeadCount{Excluded: []string{"a", "b"}}},
+		"which no model holds":      {Measurement: &panel.Measurement{Answer: "no"}},
+	} {
+		var out strings.Builder
+		printVerdict(&out, r, "")
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("want %q in:%s", want, &out)
+		}
+	}
+}

@@ -32,8 +32,9 @@ type panelArguments struct {
 	Context    []panelDocument  `json:"context,omitempty" maxItems:"64" doc:"Texts for the models to read, such as a diff; 512 KiB in all."`
 	Options    []string         `json:"options,omitempty" maxItems:"64" doc:"The allowed answers, such as yes and no. Leave it out for an open question."`
 	AnswerType panel.AnswerType `json:"answer_type,omitempty" enum:"text,number,set" doc:"The form of the answers; text by default."`
+	Task       json.RawMessage  `json:"task,omitempty" type:"object" doc:"Facts of the task, if the cluster's constitution asks for them."`
 
-	Influence  deliberatic.Influence `json:"influence,omitempty" enum:"one-vote" doc:"Set it if a member may be dishonest, or misled by the context: no member then counts more than the next strongest."`
+	Influence  deliberatic.Influence `json:"influence,omitempty" enum:"one-vote" doc:"Usually left out. With it, no member counts more than the next strongest, and evidence does not count."`
 	Synthesize bool                  `json:"synthesize,omitempty" doc:"If no answer to an open question wins, end with a synthesis of the answers. The result marks it as one."`
 }
 
@@ -77,7 +78,7 @@ func (a *app) panelTools(o panelOptions) (set mcp.Toolset, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		q := panel.Question{Text: in.Question, Type: in.AnswerType, Options: append([]string(nil), in.Options...)}
+		q := panel.Question{Text: in.Question, Type: in.AnswerType, Task: in.Task, Options: append([]string(nil), in.Options...)}
 		for _, d := range in.Context {
 			q.Context = append(q.Context, panel.Document{Name: cmp.Or(d.Name, "text"), Text: d.Text})
 		}

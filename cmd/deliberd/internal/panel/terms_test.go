@@ -1,0 +1,110 @@
+package panel
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/constitution"
+	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// ruled runs a test under a constitution, with less patience than one window of a quorum block takes.
+func (b *bench) ruled(text string, test func()) {
+	b.running(func(c *Cluster) {
+		me, err := c.Dial(c.Asker)
+		b.must(err)
+		_, _, err = client.Do(b.Context(), me, deliberatic.KindRatify, deliberatic.RatifyBody{Text: text})
+		b.must(err)
+		c.Patience = 25 * time.Second
+		test()
+	})
+}
+
+func (b *bench) wantRefusal(code, fix string, names ...string) {
+	b.Helper()
+	_, err := b.panel(names...).Ask(b.Context(), b.question, b.at, b.proofs)
+	if e := wantCode(b, err, code); !strings.Contains(e.Fix, fix) || len(b.server.Requests(names[0])) > 0 {
+		b.Errorf("want the advice %q before any call: %s", fix, e.Fix)
+	}
+}
+
+func TestAPanelStatesTheFactsThatTheConstitutionWants(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, nil)
+	text, err := os.ReadFile("../../../../examples/constitution/protocol.yaml")
+	b.must(err)
+	spends := func(tokens int, impact bool) modeltest.Response {
+		return reply(map[string]any{"answer": "4", "facts": map[string]any{"token_budget": tokens, "pii_access": false,
+			"consent.explicit": false, "irreversible_action": false, "human_impact": impact}})
+	}
+	modest, greedy := modeltest.Always(spends(10, false)), modeltest.Always(spends(9000, false))
+	b.ruled(string(text), func() {
+		b.wantRefusal(constitution.CodeMissingFacts, "--task", "a", "b", "c")
+		b.question.Task = []byte(`{"allocated_tokens": 100}`)
+		r := b.askOf(greedy, modest, modeltest.Sequence(reply(map[string]any{"answer": "4"}), spends(10, false)))
+		b.wantVerdict(r, "4")
+		asked := b.server.Requests("a0")[0]
+		if r.Method != deliberatic.Merit || r.Models[0].Failure.Code != constitution.CodeViolated || r.Turnout.Answered != 2 ||
+			!strings.Contains(asked.Prompt(), "pii_access") || !strings.Contains(string(asked.ResponseFormat), "pii_access") {
+			t.Error(show(r), asked.Prompt())
+		}
+		wantCode(t, b.askOf(greedy, greedy, says("5")).Err(), CodeTooFewAnswers)
+		wantCode(t, b.askOf(modest, modest, modeltest.Always(spends(10, true))).Err(), CodeInReview)
+	})
+}
+
+const lawHead = "name: Test\nversion: 1\nauthors: [asker]\n"
+
+func TestAPanelDoesNotWaitForTheWindowsOfAQuorumBlock(t *testing.T) {
+	t.Parallel()
+	for law, method := range map[string]string{
+		"quorum: {minimum: 3}": "fixed-point",
+		"quorum: {minimum: 3, fast_path: supermajority}\nmethod: merit": deliberatic.Merit,
+		"method: specification": deliberatic.Specification,
+	} {
+		b := newBench(t, nil)
+		b.question.Context = []Document{{Text: "2+2=4"}}
+		b.ruled(lawHead+law, func() {
+			b.wantRefusal(deliberatic.CodeQuorumTooSmall, "more models", "a", "b")
+			b.rules.Method = deliberatic.TrackRecord
+			b.wantRefusal(constitution.CodeViolated, "method", "a", "b", "c")
+			b.rules.Method, b.rules.ReviewDissent = "", true
+			b.wantRefusal(constitution.CodeViolated, "review_dissent", "a", "b", "c")
+			b.rules.ReviewDissent = false
+			r := b.askOf(quotes("4", "2+2=4"), says("4"), hostile)
+			if b.wantVerdict(r, "4"); r.Method != method {
+				t.Errorf("%s: the method is %s", law, r.Method)
+			}
+			wantCode(t, b.askOf(says("4"), says("5"), says("6")).Err(), CodeTie)
+			wantCode(t, b.askOf(says("4"), says("4"), says("5"), says("6")).Err(), CodeNoVerdict)
+		})
+	}
+	b := newBench(t, nil)
+	b.ruled(lawHead+"electorate: ops.*", func() { b.wantRefusal(constitution.CodeViolated, "--dir", "a", "b", "c") })
+}
+
+func TestOnlyAPrivateClusterOfAnEarlierReleaseIsUpgraded(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, modeltest.Models{"amy": quotes("4", "2+2"), "ben": quotes("5", "2+2")})
+	b.question.Context = []Document{{Text: "2+2=4"}}
+	b.must(makeDir(b.at.(Local).nodeDir(), ""))
+	b.must(b.at.(Local).found(4))
+	b.running(func(c *Cluster) {
+		c.private, b.rules.Measure = false, "echo 4"
+		b.wantRefusal(machine.CodeOutOfRange, "upgrade", "amy")
+		b.rules.Measure = ""
+		old := b.ask("amy", "ben")
+		_, err := Report(t.Context(), c, old.Round, Outcome{Answers: []string{"4"}}, b.proofs)
+		b.must(err)
+		c.private = true
+		r := b.ask("amy", "ben")
+		if b.wantVerdict(r, "4"); old.Method != deliberatic.TrackRecord || r.Method != deliberatic.Merit {
+			t.Errorf("the methods are %s and %s", old.Method, r.Method)
+		}
+	})
+}

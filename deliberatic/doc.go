@@ -146,6 +146,11 @@
 // A constitution with `elo: literal` gives its rounds the points and dissents of version 1, with two
 // differences that §6.1 asks for: the bonus uses the round's own K, and a refuted dissent costs nothing.
 //
+// # Merit
+//
+// [Merit] is the recommended method. merit.go has its formula, credit.go the bound on what it can lose against a
+// head count, and quotation.go, measurement.go and witness.go the evidence that others can check.
+//
 // # Bounds
 //
 // Semantics and hashing run inside Apply, so everything a round holds is

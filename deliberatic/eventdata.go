@@ -10,6 +10,8 @@ func init() {
 	eventdata.Declare[EvidenceAdded]("deliberatic.evidence_added")
 	eventdata.Declare[Withdrawal]("deliberatic.withdrawn")
 	eventdata.Declare[Finished]("deliberatic.finished")
+	eventdata.Declare[Checked]("deliberatic.checked")
+	eventdata.Declare[Measured]("deliberatic.measured")
 	eventdata.Declare[DeclinedEvent]("deliberatic.declined")
 	eventdata.Declare[Evaluated]("deliberatic.evaluated")
 	eventdata.Declare[Voted]("deliberatic.confirmed")

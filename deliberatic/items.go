@@ -45,8 +45,7 @@ func (r *Round) Items(a *Argument) (items []Item) {
 		}
 		switch {
 		case e.Quote != "":
-			document, _ := r.document(e.Document)
-			item.Kind, item.Text, item.Source = QuotationItem, e.Quote, document.Name
+			item.Kind, item.Text, item.Source = QuotationItem, e.Quote, r.quotation(a, i).Document.Name
 		case e.Source == OpinionSource:
 			item.Kind = OpinionItem
 		}

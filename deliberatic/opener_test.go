@@ -75,6 +75,8 @@ var openFields = map[string]openField{
 	"weight_method":    {[]any{"discounted-gm"}, keeps("WeightMethod", "literal")},
 	"empty_weight":     {[]any{1}, keeps("EmptyWeight", 0.0)},
 	"on_rejected":      {[]any{"human"}, keeps("OnRejected", deliberatic.EndNoVerdict)},
+	"documents":        {[]any{diff}, func(r *deliberatic.Round, _ *constitution.Quorum) bool { return r.Documents == nil }},
+	"checker":          {[]any{"hal"}, keeps("Checker", "")},
 	"review_below":     {[]any{1}, keeps("ReviewBelow", 0.0)},
 	"review_overruled": {[]any{true}, keeps("ReviewOverruled", false)},
 }

@@ -33,6 +33,8 @@ type Finding struct {
 	Argument string `json:"argument" is:"ulid" doc:"Id of the argument that has the quotation."`
 	Item     int    `json:"item" minimum:"0" maximum:"63" doc:"Index of the quotation in the argument's evidence, from 0."`
 	Found    bool   `json:"found" doc:"Whether the document has the text, apart from white space."`
+	// The checker has read the quotation from a node, which could have shown it another text.
+	SHA256 string `json:"sha256" is:"sha256" doc:"What you have looked for: SHA-256 of the document's sha256 in hex, followed by the quoted text."`
 }
 
 // SignedFinding is a finding with the id of the action that holds it.
@@ -59,13 +61,23 @@ type Quotation struct {
 	Status   ItemStatus `json:"status"`
 }
 
+// Finding is what a checker signs about the quotation.
+func (q Quotation) Finding(found bool) Finding {
+	return Finding{Argument: q.Argument, Item: q.Item, Found: found, SHA256: sumOf([]byte(q.Document.SHA256 + q.Text))}
+}
+
+func (r *Round) quotation(a *Argument, item int) Quotation {
+	e := a.Evidence[item]
+	document, _ := r.document(e.Document)
+	return Quotation{a.ID, item, a.Author, document, e.Quote, a.status(item)}
+}
+
 // Quotations lists the quotations of these arguments, in their order.
 func (r *Round) Quotations(args ...*Argument) (all []Quotation) {
 	for _, a := range args {
 		for i, e := range a.Evidence {
 			if e.Quote != "" {
-				document, _ := r.document(e.Document)
-				all = append(all, Quotation{a.ID, i, a.Author, document, e.Quote, a.status(i)})
+				all = append(all, r.quotation(a, i))
 			}
 		}
 	}
@@ -175,7 +187,7 @@ func (s *step) saveFindings(findings []Finding) (err error) {
 			}
 		}
 		s.Work.Spend(50)
-		if err := changed[f.Argument].addFinding(SignedFinding{f, s.ID}); err != nil {
+		if err := s.round.addFinding(changed[f.Argument], SignedFinding{f, s.ID}); err != nil {
 			return err
 		}
 	}
@@ -188,11 +200,14 @@ func (s *step) saveFindings(findings []Finding) (err error) {
 }
 
 // addFinding refuses a finding on anything but an unchecked quotation of the argument, which may be nil.
-func (a *Argument) addFinding(f SignedFinding) error {
+func (r *Round) addFinding(a *Argument, f SignedFinding) error {
 	const fix = "the checker's request in the inbox lists the unchecked quotations"
 	switch {
-	case a == nil || a.ID != f.Argument || f.Item < 0 || f.Item >= len(a.Evidence) || a.Evidence[f.Item].Quote == "":
+	case a == nil || f.Item < 0 || f.Item >= len(a.Evidence) || a.Evidence[f.Item].Quote == "":
 		return machine.Refuse(machine.CodeNotFound, fix, "the round has no quotation as item %d of argument %s", f.Item, f.Argument)
+	case f.Finding != r.quotation(a, f.Item).Finding(f.Found):
+		return machine.Refuse(machine.CodeNotFound, "read the round from another node, and check again",
+			"item %d of argument %s has another text or document than the finding's sha256 names", f.Item, f.Argument)
 	case a.status(f.Item) != ItemUnchecked:
 		return machine.Refuse(machine.CodeAlreadyExists, fix, "item %d of argument %s has been checked, and a finding is final", f.Item, f.Argument)
 	}

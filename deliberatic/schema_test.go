@@ -117,6 +117,14 @@ func bodies() map[string]machinetest.Texts {
 				`"accept":true,"winner":ARG,`+standing(`"expires_ms":9,"winners":[ARG]`), `"winner":ARG,`+standing(`"expires_ms":9,"winners":[ARG]`), `"accept":true,`+standing(`"expires_ms":9,"winners":[ARG]`),
 				`"outcome_hash":"`+strings.Repeat("0a", 32)+`",`+standing(`"expires_ms":9,"winners":[ARG]`), `"accept":true,"outcome_hash":"0A","winner":ARG`, `"accept":true,"outcome_hash":"`+strings.Repeat("0A", 32)+`","winner":ARG`),
 		},
+		string(deliberatic.KindCheck): {
+			with(`"round":ROUND`, `"findings":[{"argument":ARG,"found":false,"item":0,"sha256":"`+strings.Repeat("0a", 32)+`"}]`),
+			with(`"round":ROUND`, "", `"findings":[]`, `"findings":[{"argument":ARG,"found":true,"item":0}]`),
+		},
+		string(deliberatic.KindMeasure): {
+			with(`"round":ROUND`, "", `"answer":"no","confidence":0,"source":"urn:run:7","text":"1 of 9 tests fails","value":1`),
+			with(`"round":ROUND`, `"value":2`, `"confidence":-1`, `"text":null`),
+		},
 		string(deliberatic.KindCertify): {with(`"round":ROUND`, `"certificate":{}`), with(`"round":ROUND`, "", `"certificate":[]`, `"certificate":null`)},
 		string(deliberatic.KindReview):  {with(`"round":ROUND`, "", `"reason":"","winner":ARG`), with(`"round":ROUND`, `"winner":null`, `"winner":""`, `"winner":"x"`, `"reason":null`)},
 		string(deliberatic.KindOutcome): {

@@ -232,7 +232,7 @@ func (a *Account) traceArgument(next Next, told *ArgumentRecord) error {
 		}
 	}
 	for _, f := range told.Findings { // traceFindings checks who has signed them
-		if made.addFinding(f) != nil {
+		if a.Round.addFinding(&made.Argument, f) != nil {
 			return unfounded("argument %s has a finding on no quotation, or two on one", told.ID)
 		}
 	}

@@ -38,7 +38,7 @@ func compact(text string) string { return strings.Join(strings.Fields(text), "")
 func Check(q deliberatic.Quotation, documents []Document) (_ deliberatic.Finding, ok bool) {
 	for _, d := range documents {
 		if d.SHA256 == q.Document.SHA256 {
-			return deliberatic.Finding{Argument: q.Argument, Item: q.Item, Found: d.Has(q.Text)}, true
+			return q.Finding(d.Has(q.Text)), true
 		}
 	}
 	return deliberatic.Finding{}, false

@@ -169,6 +169,8 @@ export class Methods {
     certify: (params: t.DeliberaticCertifyParams, options?: CallOptions): Promise<Answer<t.DeliberaticCertifyResult>> => this.session.act("deliberatic.certify", params, options),
     /** Submit an argument that attacks another argument. */
     challenge: (params: t.DeliberaticChallengeParams, options?: CallOptions): Promise<Answer<t.DeliberaticChallengeResult>> => this.session.act("deliberatic.challenge", params, options),
+    /** Sign whether quotations are in their documents (checker only). */
+    check: (params: t.DeliberaticCheckParams, options?: CallOptions): Promise<Answer<t.DeliberaticCheckResult>> => this.session.act("deliberatic.check", params, options),
     /** Confirm or reject the proposed winner, or confirm a winner in advance. */
     confirm: (params: t.DeliberaticConfirmParams, options?: CallOptions): Promise<Answer<t.DeliberaticConfirmResult>> => this.session.act("deliberatic.confirm", params, options),
     /** Show the current constitution or another version, with earlier and pending versions. */
@@ -193,6 +195,8 @@ export class Methods {
     leaders: (params: t.DeliberaticLeadersParams = {}, options?: CallOptions): AsyncGenerator<t.DeliberaticLeadersItem> => this.session.pages("deliberatic.leaders", "agents", params, options),
     /** List rounds, oldest or newest first, optionally filtered by phase, domain and text. Yields all pages. */
     list: (params: t.DeliberaticListParams = {}, options?: CallOptions): AsyncGenerator<t.DeliberaticListItem> => this.session.pages("deliberatic.list", "rounds", params, options),
+    /** Sign a measurement that supports an answer (evaluators only). */
+    measure: (params: t.DeliberaticMeasureParams, options?: CallOptions): Promise<Answer<t.DeliberaticMeasureResult>> => this.session.act("deliberatic.measure", params, options),
     /** Open a round with a question, participants and rules. */
     open: (params: t.DeliberaticOpenParams, options?: CallOptions): Promise<Answer<t.DeliberaticOpenResult>> => this.session.act("deliberatic.open", params, options),
     /** Report which answer proved correct, to update ratings and calibration. */

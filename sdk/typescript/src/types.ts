@@ -3935,6 +3935,18 @@ export type DeliberaticCertifyResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -3966,12 +3978,16 @@ export type DeliberaticChallengeParams = {
   evidence?: ReadonlyArray<{
     /** Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default. */
     confidence?: number;
+    /** Name of the quoted document; needed if the round has several. */
+    document?: string;
     /** A measurement that is recorded but does not affect the weight. */
     latency_ms?: number;
     /** Alias of sample_size. */
     n?: number;
     /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
     output?: string;
+    /** Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes. */
+    quote?: string;
     sample_size?: number;
     /** URI of the evidence's source. At most 512 bytes. */
     source?: string;
@@ -4131,6 +4147,206 @@ export type DeliberaticChallengeResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
+    path?: string;
+    reason?: string;
+    reviewer?: string;
+    round: string;
+    shut_out?: Array<string>;
+    status: string;
+    strengths: Array<{
+      author: string;
+      position: string;
+      sigma_nano: number;
+    }> | null;
+    tau_nano: number;
+    turnout?: {
+      confirmed: number;
+      declined: Array<{
+        agent: string;
+        reason: string;
+      }> | null;
+      participants: number;
+      silent: Array<string> | null;
+      took_part: number;
+    };
+    why?: string;
+    winner?: string;
+  };
+  weight_nano?: number;
+};
+export type DeliberaticCheckParams = {
+  findings: ReadonlyArray<{
+    /** Id of the argument that has the quotation. */
+    argument: string;
+    /** Whether the document has the text, apart from white space. */
+    found: boolean;
+    /** Index of the quotation in the argument's evidence, from 0. */
+    item: number;
+  }>;
+  /** The round's id. */
+  round: string;
+};
+export type DeliberaticCheckResult = {
+  argument?: string;
+  deadline_ms?: number;
+  note?: string;
+  phase: string;
+  round: string;
+  status?: string;
+  verdict?: {
+    answer?: unknown;
+    answers_for?: Array<string>;
+    approval?: {
+      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
+      approved: boolean;
+      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
+      approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+        /** The passkey whose assertion is in the answer, if it has one. */
+        passkey?: {
+          jwk: {
+            crv: "P-256";
+            kty: "EC";
+            x: string;
+            y: string;
+          };
+          /** RFC 7638 thumbprint of jwk. */
+          kid: string;
+          /** The web origins of the pages that may use it. */
+          origins: Array<string> | null;
+          /** The relying party ID, a DNS name. */
+          rp_id: string;
+        };
+      }>;
+      /** SHA-256 of the canonical JSON of the action, payload or task. */
+      call_sha256: string;
+      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
+      content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+        /** The passkey whose assertion is in the answer, if it has one. */
+        passkey?: {
+          jwk: {
+            crv: "P-256";
+            kty: "EC";
+            x: string;
+            y: string;
+          };
+          /** RFC 7638 thumbprint of jwk. */
+          kid: string;
+          /** The web origins of the pages that may use it. */
+          origins: Array<string> | null;
+          /** The relying party ID, a DNS name. */
+          rp_id: string;
+        };
+      };
+      /** Fewest approvers with which the decision's rule approves. */
+      needed: number;
+      requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
+      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
+      standing?: Array<string>;
+    };
+    asked?: {
+      domain?: string;
+      opener: string;
+      /** Of the list of options as canonical JSON. */
+      options_sha256?: string;
+      /** Absent if it has more than 4,096 bytes. */
+      question?: string;
+      /** Of the question in UTF-8. */
+      question_sha256?: string;
+      /** Of the task as canonical JSON. */
+      task_sha256?: string;
+      title: string;
+    };
+    author?: string;
+    certificate: {
+      epoch: number;
+      generation: number;
+      signers: number;
+      tolerance: number;
+      view: number;
+      voters: number;
+    } | null;
+    closed_by: string;
+    confirmations?: {
+      accepts: number;
+      declined?: number;
+      participants: number;
+      rejects: number;
+    };
+    decided_ms: number;
+    dissents: Array<{
+      agent: string;
+      challenges?: Array<string>;
+      expected_nano: number;
+      position?: string;
+      rejected?: boolean;
+    }> | null;
+    evidence_chain?: string;
+    evidence_root?: string;
+    forecast?: {
+      outcomes: number;
+      overrules_head_count: boolean;
+      probability: number;
+    };
+    gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -4320,6 +4536,18 @@ export type DeliberaticConfirmResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -4554,6 +4782,18 @@ export type DeliberaticDeclineResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -4750,6 +4990,18 @@ export type DeliberaticDoneResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -4783,12 +5035,16 @@ export type DeliberaticEvidenceParams = {
   evidence: ReadonlyArray<{
     /** Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default. */
     confidence?: number;
+    /** Name of the quoted document; needed if the round has several. */
+    document?: string;
     /** A measurement that is recorded but does not affect the weight. */
     latency_ms?: number;
     /** Alias of sample_size. */
     n?: number;
     /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
     output?: string;
+    /** Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes. */
+    quote?: string;
     sample_size?: number;
     /** URI of the evidence's source. At most 512 bytes. */
     source?: string;
@@ -4942,6 +5198,18 @@ export type DeliberaticEvidenceResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -4979,6 +5247,16 @@ export type DeliberaticExplainResult = {
     author: string;
     base_nano: number;
     delta_nano?: number;
+    evidence?: Array<{
+      /** The checker or the evaluator, unless the item is unchecked. */
+      by?: string;
+      kind: "claim" | "opinion" | "quotation" | "measurement";
+      /** The name of the quoted document, or else the item's source. */
+      source?: string;
+      status: "checked" | "unchecked" | "false";
+      /** The quoted text, or what was measured. */
+      text?: string;
+    }>;
     id: string;
     kind: string;
     negative?: boolean;
@@ -5009,10 +5287,20 @@ export type DeliberaticExplainResult = {
     }>;
     weight_nano: number;
   }> | null;
+  /** What the round's account holds now, in thousandths of an overruling. */
+  balance_milli?: number;
   closed_by?: string;
   constitution?: {
     hash: string;
     version: number;
+  };
+  credit?: {
+    /** Whether the account could pay for an overruling when the round was opened or last evaluated. */
+    available: boolean;
+    /** The claimed domain that encloses the round's. */
+    claim?: string;
+    /** Outside claimed domains: the opener's operator. */
+    operator?: string;
   };
   flip: {
     argument: string;
@@ -5027,7 +5315,35 @@ export type DeliberaticExplainResult = {
     probability: number;
   };
   gap_nano: number | null;
+  head_count?: {
+    /** Present if the two differ: whether the strongest has overruled the head count. */
+    credit?: "spent" | "lacking";
+    /** Holders that do not count, because their quotations are false. */
+    excluded?: Array<string>;
+    /** True if another position has as many holders, so that the winner is drawn by lot. */
+    tied?: boolean;
+    /** The strongest position. */
+    weighted: string;
+    /** The position with the most holders. */
+    winner: string;
+  };
   influence?: string;
+  measurements?: Array<{
+    /** The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes. */
+    answer?: unknown;
+    answer_hash?: string;
+    /** Width of the confidence interval: larger means weaker. 0 by default. */
+    confidence?: number;
+    evaluator: string;
+    /** The round's id. */
+    round: string;
+    /** URI of the report. At most 512 bytes. */
+    source?: string;
+    /** What was measured, as free text. At most 4096 bytes. */
+    text?: string;
+    /** How strongly it supports the answer; 1 by default. */
+    value?: number;
+  }>;
   method: string;
   moderator?: string;
   moved_by: Array<{
@@ -5149,12 +5465,16 @@ export type DeliberaticGetResult = {
     evidence?: Array<{
       /** Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default. */
       confidence?: number;
+      /** Name of the quoted document; needed if the round has several. */
+      document?: string;
       /** A measurement that is recorded but does not affect the weight. */
       latency_ms?: number;
       /** Alias of sample_size. */
       n?: number;
       /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
       output?: string;
+      /** Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes. */
+      quote?: string;
       sample_size?: number;
       /** URI of the evidence's source. At most 512 bytes. */
       source?: string;
@@ -5167,6 +5487,15 @@ export type DeliberaticGetResult = {
       value?: number;
     }>;
     facts?: unknown;
+    findings?: Array<{
+      action: string;
+      /** Id of the argument that has the quotation. */
+      argument: string;
+      /** Whether the document has the text, apart from white space. */
+      found: boolean;
+      /** Index of the quotation in the argument's evidence, from 0. */
+      item: number;
+    }>;
     id: string;
     kind: string;
     probability?: number;
@@ -5185,6 +5514,7 @@ export type DeliberaticGetResult = {
     kid?: string;
     late_evidence?: number;
     position?: string;
+    quotations?: number;
     stale?: boolean;
     standing?: {
       action: string;
@@ -5204,10 +5534,25 @@ export type DeliberaticGetResult = {
   } | null> | null;
   moderator?: string;
   round: {
+    checker?: string;
     constitution?: {
       hash: string;
       version: number;
     };
+    credit?: {
+      /** Whether the account could pay for an overruling when the round was opened or last evaluated. */
+      available: boolean;
+      /** The claimed domain that encloses the round's. */
+      claim?: string;
+      /** Outside claimed domains: the opener's operator. */
+      operator?: string;
+    };
+    documents?: Array<{
+      /** The name by which quotations refer to it. */
+      name: string;
+      /** SHA-256 of the file's bytes. */
+      sha256: string;
+    }>;
     domain?: string;
     /** Present if the round's constitution selects the specification's Elo rule. */
     elo?: "literal";
@@ -5217,6 +5562,22 @@ export type DeliberaticGetResult = {
     gamma_plus: number;
     id: string;
     influence?: string;
+    measurements?: Array<{
+      /** The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes. */
+      answer?: unknown;
+      answer_hash?: string;
+      /** Width of the confidence interval: larger means weaker. 0 by default. */
+      confidence?: number;
+      evaluator: string;
+      /** The round's id. */
+      round: string;
+      /** URI of the report. At most 512 bytes. */
+      source?: string;
+      /** What was measured, as free text. At most 4096 bytes. */
+      text?: string;
+      /** How strongly it supports the answer; 1 by default. */
+      value?: number;
+    }>;
     method: string;
     min_confirmations?: number;
     min_turnout?: number;
@@ -5248,6 +5609,8 @@ export type DeliberaticGetResult = {
       /** Shortest time limit of a phase in which participants act. */
       timeout_ms: number;
     };
+    /** The method that the round's constitution requires, if any. */
+    required_method?: string;
     review_below?: number;
     review_overruled?: boolean;
     reviewers?: Array<string>;
@@ -5364,6 +5727,7 @@ export type DeliberaticGetResult = {
       view: number;
       voters: number;
     };
+    charged?: boolean;
     closed_by?: string;
     cross_references: number;
     deadline_ms?: number;
@@ -5418,6 +5782,18 @@ export type DeliberaticGetResult = {
       };
       gap_nano: number | null;
       hash: string;
+      head_count?: {
+        /** Present if the two differ: whether the strongest has overruled the head count. */
+        credit?: "spent" | "lacking";
+        /** Holders that do not count, because their quotations are false. */
+        excluded?: Array<string>;
+        /** True if another position has as many holders, so that the winner is drawn by lot. */
+        tied?: boolean;
+        /** The strongest position. */
+        weighted: string;
+        /** The position with the most holders. */
+        winner: string;
+      };
       needs?: {
         conflict_path: boolean;
         human_review: boolean;
@@ -5577,6 +5953,18 @@ export type DeliberaticGetResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -5688,20 +6076,219 @@ export type DeliberaticListItem = {
   winner?: string;
   workspace?: string;
 };
+export type DeliberaticMeasureParams = {
+  /** The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes. */
+  answer?: unknown;
+  /** Width of the confidence interval: larger means weaker. 0 by default. */
+  confidence?: number;
+  /** The round's id. */
+  round: string;
+  /** URI of the report. At most 512 bytes. */
+  source?: string;
+  /** What was measured, as free text. At most 4096 bytes. */
+  text?: string;
+  /** How strongly it supports the answer; 1 by default. */
+  value?: number;
+};
+export type DeliberaticMeasureResult = {
+  argument?: string;
+  deadline_ms?: number;
+  note?: string;
+  phase: string;
+  round: string;
+  status?: string;
+  verdict?: {
+    answer?: unknown;
+    answers_for?: Array<string>;
+    approval?: {
+      /** Whether the action may be carried out. The protocol's own outcome can be approved while this is false. */
+      approved: boolean;
+      /** The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count. */
+      approved_by: Array<string> | null;
+      /** The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them. */
+      approvers?: Array<{
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+        /** The passkey whose assertion is in the answer, if it has one. */
+        passkey?: {
+          jwk: {
+            crv: "P-256";
+            kty: "EC";
+            x: string;
+            y: string;
+          };
+          /** RFC 7638 thumbprint of jwk. */
+          kid: string;
+          /** The web origins of the pages that may use it. */
+          origins: Array<string> | null;
+          /** The relying party ID, a DNS name. */
+          rp_id: string;
+        };
+      }>;
+      /** SHA-256 of the canonical JSON of the action, payload or task. */
+      call_sha256: string;
+      /** For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone. */
+      content_sha256?: string;
+      /** The member who has ended the decision as an emergency. approved is then false. */
+      emergency?: {
+        /** The action as the approver signed it. Absent in the use of a standing approval. */
+        answer?: unknown;
+        id: string;
+        /** The operator that installed the origin. */
+        installed_by?: string;
+        /** The key that signed the answer. */
+        kid: string;
+        operator: string;
+        /** The nearest key that an operator has installed, among that key and those that it came from. */
+        origin: string;
+        /** The passkey whose assertion is in the answer, if it has one. */
+        passkey?: {
+          jwk: {
+            crv: "P-256";
+            kty: "EC";
+            x: string;
+            y: string;
+          };
+          /** RFC 7638 thumbprint of jwk. */
+          kid: string;
+          /** The web origins of the pages that may use it. */
+          origins: Array<string> | null;
+          /** The relying party ID, a DNS name. */
+          rp_id: string;
+        };
+      };
+      /** Fewest approvers with which the decision's rule approves. */
+      needed: number;
+      requester: string;
+      /** The domain's rule under which the decision was opened, if it has one. */
+      rule?: {
+        /** The pattern of the record. */
+        domain: string;
+        /** The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened. */
+        reset?: number;
+        /** SHA-256 of the canonical JSON of the record. */
+        sha256: string;
+        /** Counts the record's changes, from 1. */
+        version: number;
+      };
+      /** Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call. */
+      standing?: Array<string>;
+    };
+    asked?: {
+      domain?: string;
+      opener: string;
+      /** Of the list of options as canonical JSON. */
+      options_sha256?: string;
+      /** Absent if it has more than 4,096 bytes. */
+      question?: string;
+      /** Of the question in UTF-8. */
+      question_sha256?: string;
+      /** Of the task as canonical JSON. */
+      task_sha256?: string;
+      title: string;
+    };
+    author?: string;
+    certificate: {
+      epoch: number;
+      generation: number;
+      signers: number;
+      tolerance: number;
+      view: number;
+      voters: number;
+    } | null;
+    closed_by: string;
+    confirmations?: {
+      accepts: number;
+      declined?: number;
+      participants: number;
+      rejects: number;
+    };
+    decided_ms: number;
+    dissents: Array<{
+      agent: string;
+      challenges?: Array<string>;
+      expected_nano: number;
+      position?: string;
+      rejected?: boolean;
+    }> | null;
+    evidence_chain?: string;
+    evidence_root?: string;
+    forecast?: {
+      outcomes: number;
+      overrules_head_count: boolean;
+      probability: number;
+    };
+    gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
+    path?: string;
+    reason?: string;
+    reviewer?: string;
+    round: string;
+    shut_out?: Array<string>;
+    status: string;
+    strengths: Array<{
+      author: string;
+      position: string;
+      sigma_nano: number;
+    }> | null;
+    tau_nano: number;
+    turnout?: {
+      confirmed: number;
+      declined: Array<{
+        agent: string;
+        reason: string;
+      }> | null;
+      participants: number;
+      silent: Array<string> | null;
+      took_part: number;
+    };
+    why?: string;
+    winner?: string;
+  };
+  weight_nano?: number;
+};
 export type DeliberaticOpenParams = {
+  /** Who signs whether each quotation is in its document; not a participant. */
+  checker?: string;
+  /** With method merit: the files from which participants may quote. */
+  documents?: ReadonlyArray<{
+    /** The name by which quotations refer to it. */
+    name: string;
+    /** SHA-256 of the file's bytes. */
+    sha256: string;
+  }>;
   domain?: string;
   /** Weight of an argument without evidence, 0 by default. */
   empty_weight?: number;
-  /** Agents that may report the outcome, in addition to humans and holders of an evaluation grant. They must not be participants. */
+  /** Agents that may report the outcome, in addition to humans and holders of an evaluation grant. They must not be participants. With method merit, the round also waits for a measurement from each. */
   evaluators?: ReadonlyArray<string>;
   /** Factor by which an attacker's strength lowers its target; 0.8 by default. */
   gamma_minus?: number;
   /** Factor by which a supporter's strength raises its target; 0.6 by default. */
   gamma_plus?: number;
-  /** Whether an author's arguments share one weight (per-author, the default), each has its own (per-argument), or all together count at most one vote (one-vote, recommended if a participant may be malicious). */
+  /** Whether an author's arguments share one weight (per-author, the default), each has its own (per-argument), or all together count at most one vote (one-vote). */
   influence?: "per-author" | "per-argument" | "one-vote";
-  /** Method that computes argument strengths; fixed-point by default. track-record instead weighs one voice for each participant by how often it has been right. */
-  method?: "fixed-point" | "quadratic-energy" | "rectified" | "literal-jacobi" | "track-record";
+  /** How arguments count. merit is recommended: it weighs track records and checked evidence, and bounds what a liar can do. specification follows the protocol's formulas exactly. The default is the constitution's method, or fixed-point. */
+  method?: "fixed-point" | "quadratic-energy" | "rectified" | "literal-jacobi" | "track-record" | "merit" | "specification";
   /** Fewest participants that must confirm the winner, on either path; with fewer the round ends as on_rejected says. */
   min_confirmations?: number;
   /** Fewest participants that must submit an argument; with fewer the round ends as on_rejected says. */
@@ -5716,9 +6303,9 @@ export type DeliberaticOpenParams = {
   participants?: ReadonlyArray<string>;
   /** Full text of the question. At most 65536 bytes. */
   question?: string;
-  /** With method track-record: a human reviews a verdict whose probability of being right is below this. */
+  /** With method merit or track-record: a human reviews a verdict whose probability of being right is below this. */
   review_below?: number;
-  /** With method track-record: a human reviews a verdict that overrules the head count. */
+  /** With method merit or track-record: a human reviews a verdict that overrules the head count. */
   review_overruled?: boolean;
   /** Humans who review the round when on_rejected is human or the constitution requires a review; by default the domain's human grant holders who are not participants. */
   reviewers?: ReadonlyArray<string>;
@@ -5885,6 +6472,18 @@ export type DeliberaticOpenResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -6069,6 +6668,18 @@ export type DeliberaticOutcomeResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -6102,12 +6713,16 @@ export type DeliberaticPositionParams = {
   evidence?: ReadonlyArray<{
     /** Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default. */
     confidence?: number;
+    /** Name of the quoted document; needed if the round has several. */
+    document?: string;
     /** A measurement that is recorded but does not affect the weight. */
     latency_ms?: number;
     /** Alias of sample_size. */
     n?: number;
     /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
     output?: string;
+    /** Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes. */
+    quote?: string;
     sample_size?: number;
     /** URI of the evidence's source. At most 512 bytes. */
     source?: string;
@@ -6267,6 +6882,18 @@ export type DeliberaticPositionResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -6457,6 +7084,18 @@ export type DeliberaticRelateResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -6658,6 +7297,18 @@ export type DeliberaticResolveResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -6836,6 +7487,18 @@ export type DeliberaticReviewResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -6902,12 +7565,16 @@ export type DeliberaticSupportParams = {
   evidence?: ReadonlyArray<{
     /** Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default. */
     confidence?: number;
+    /** Name of the quoted document; needed if the round has several. */
+    document?: string;
     /** A measurement that is recorded but does not affect the weight. */
     latency_ms?: number;
     /** Alias of sample_size. */
     n?: number;
     /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
     output?: string;
+    /** Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes. */
+    quote?: string;
     sample_size?: number;
     /** URI of the evidence's source. At most 512 bytes. */
     source?: string;
@@ -7067,6 +7734,18 @@ export type DeliberaticSupportResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -7264,6 +7943,18 @@ export type DeliberaticWithdrawResult = {
       probability: number;
     };
     gap_nano: number | null;
+    head_count?: {
+      /** Present if the two differ: whether the strongest has overruled the head count. */
+      credit?: "spent" | "lacking";
+      /** Holders that do not count, because their quotations are false. */
+      excluded?: Array<string>;
+      /** True if another position has as many holders, so that the winner is drawn by lot. */
+      tied?: boolean;
+      /** The strongest position. */
+      weighted: string;
+      /** The position with the most holders. */
+      winner: string;
+    };
     path?: string;
     reason?: string;
     reviewer?: string;
@@ -11606,6 +12297,18 @@ export type DeliberaticDecidedData = {
     probability: number;
   };
   gap_nano: number | null;
+  head_count?: {
+    /** Present if the two differ: whether the strongest has overruled the head count. */
+    credit?: "spent" | "lacking";
+    /** Holders that do not count, because their quotations are false. */
+    excluded?: Array<string>;
+    /** True if another position has as many holders, so that the winner is drawn by lot. */
+    tied?: boolean;
+    /** The strongest position. */
+    weighted: string;
+    /** The position with the most holders. */
+    winner: string;
+  };
   path?: string;
   reason?: string;
   reviewer?: string;

@@ -318,6 +318,10 @@ class DeliberaticMethods(Group):
         """Submit an argument that attacks another argument."""
         return finish(self._session.act("deliberatic.challenge", params))
 
+    def check(self, /, **params: Unpack[t.DeliberaticCheckParams]) -> Answer[t.DeliberaticCheckResult]:
+        """Sign whether quotations are in their documents (checker only)."""
+        return finish(self._session.act("deliberatic.check", params))
+
     def confirm(self, /, **params: Unpack[t.DeliberaticConfirmParams]) -> Answer[t.DeliberaticConfirmResult]:
         """Confirm or reject the proposed winner, or confirm a winner in advance."""
         return finish(self._session.act("deliberatic.confirm", params))
@@ -365,6 +369,10 @@ class DeliberaticMethods(Group):
     def list(self, /, **params: Unpack[t.DeliberaticListParams]) -> Iterator[t.DeliberaticListItem]:
         """List rounds, oldest or newest first, optionally filtered by phase, domain and text. Yields all pages."""
         return iterate(self._session.pages("deliberatic.list", "rounds", params))
+
+    def measure(self, /, **params: Unpack[t.DeliberaticMeasureParams]) -> Answer[t.DeliberaticMeasureResult]:
+        """Sign a measurement that supports an answer (evaluators only)."""
+        return finish(self._session.act("deliberatic.measure", params))
 
     def open(self, /, **params: Unpack[t.DeliberaticOpenParams]) -> Answer[t.DeliberaticOpenResult]:
         """Open a round with a question, participants and rules."""
@@ -1162,6 +1170,10 @@ class AsyncDeliberaticMethods(Group):
         """Submit an argument that attacks another argument."""
         return await self._session.act("deliberatic.challenge", params)
 
+    async def check(self, /, **params: Unpack[t.DeliberaticCheckParams]) -> Answer[t.DeliberaticCheckResult]:
+        """Sign whether quotations are in their documents (checker only)."""
+        return await self._session.act("deliberatic.check", params)
+
     async def confirm(self, /, **params: Unpack[t.DeliberaticConfirmParams]) -> Answer[t.DeliberaticConfirmResult]:
         """Confirm or reject the proposed winner, or confirm a winner in advance."""
         return await self._session.act("deliberatic.confirm", params)
@@ -1209,6 +1221,10 @@ class AsyncDeliberaticMethods(Group):
     def list(self, /, **params: Unpack[t.DeliberaticListParams]) -> AsyncGenerator[t.DeliberaticListItem, None]:
         """List rounds, oldest or newest first, optionally filtered by phase, domain and text. Yields all pages."""
         return self._session.pages("deliberatic.list", "rounds", params)
+
+    async def measure(self, /, **params: Unpack[t.DeliberaticMeasureParams]) -> Answer[t.DeliberaticMeasureResult]:
+        """Sign a measurement that supports an answer (evaluators only)."""
+        return await self._session.act("deliberatic.measure", params)
 
     async def open(self, /, **params: Unpack[t.DeliberaticOpenParams]) -> Answer[t.DeliberaticOpenResult]:
         """Open a round with a question, participants and rules."""

@@ -3304,6 +3304,13 @@ DeliberaticCertifyResult_Verdict_Forecast = TypedDict("DeliberaticCertifyResult_
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticCertifyResult_Verdict_HeadCount = TypedDict("DeliberaticCertifyResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticCertifyResult_Verdict_StrengthsItem = TypedDict("DeliberaticCertifyResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -3335,6 +3342,7 @@ DeliberaticCertifyResult_Verdict = TypedDict("DeliberaticCertifyResult_Verdict",
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticCertifyResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticCertifyResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -3359,9 +3367,11 @@ DeliberaticCertifyResult = TypedDict("DeliberaticCertifyResult", {
 })
 DeliberaticChallengeParams_EvidenceItem = TypedDict("DeliberaticChallengeParams_EvidenceItem", {
     "confidence": NotRequired[float],  # Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default.
+    "document": NotRequired[str],  # Name of the quoted document; needed if the round has several.
     "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
     "n": NotRequired[int],  # Alias of sample_size.
     "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
+    "quote": NotRequired[str],  # Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes.
     "sample_size": NotRequired[int],
     "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
     "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
@@ -3472,6 +3482,13 @@ DeliberaticChallengeResult_Verdict_Forecast = TypedDict("DeliberaticChallengeRes
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticChallengeResult_Verdict_HeadCount = TypedDict("DeliberaticChallengeResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticChallengeResult_Verdict_StrengthsItem = TypedDict("DeliberaticChallengeResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -3503,6 +3520,7 @@ DeliberaticChallengeResult_Verdict = TypedDict("DeliberaticChallengeResult_Verdi
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticChallengeResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticChallengeResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -3523,6 +3541,171 @@ DeliberaticChallengeResult = TypedDict("DeliberaticChallengeResult", {
     "round": str,
     "status": NotRequired[str],
     "verdict": NotRequired[DeliberaticChallengeResult_Verdict],
+    "weight_nano": NotRequired[int],
+})
+DeliberaticCheckParams_FindingsItem = TypedDict("DeliberaticCheckParams_FindingsItem", {
+    "argument": str,  # Id of the argument that has the quotation.
+    "found": bool,  # Whether the document has the text, apart from white space.
+    "item": int,  # Index of the quotation in the argument's evidence, from 0.
+})
+DeliberaticCheckParams = TypedDict("DeliberaticCheckParams", {
+    "findings": Sequence[DeliberaticCheckParams_FindingsItem],
+    "round": str,  # The round's id.
+})
+DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
+    "crv": Literal['P-256'],
+    "kty": Literal['EC'],
+    "x": str,
+    "y": str,
+})
+DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey", {
+    "jwk": DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
+    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "origins": list[str] | None,  # The web origins of the pages that may use it.
+    "rp_id": str,  # The relying party ID, a DNS name.
+})
+DeliberaticCheckResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticCheckResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+    "passkey": NotRequired[DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
+})
+DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey_Jwk", {
+    "crv": Literal['P-256'],
+    "kty": Literal['EC'],
+    "x": str,
+    "y": str,
+})
+DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey", {
+    "jwk": DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey_Jwk,
+    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "origins": list[str] | None,  # The web origins of the pages that may use it.
+    "rp_id": str,  # The relying party ID, a DNS name.
+})
+DeliberaticCheckResult_Verdict_Approval_Emergency = TypedDict("DeliberaticCheckResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+    "passkey": NotRequired[DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
+})
+DeliberaticCheckResult_Verdict_Approval_Rule = TypedDict("DeliberaticCheckResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
+DeliberaticCheckResult_Verdict_Approval = TypedDict("DeliberaticCheckResult_Verdict_Approval", {
+    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
+    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticCheckResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
+    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
+    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticCheckResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
+    "needed": int,  # Fewest approvers with which the decision's rule approves.
+    "requester": str,
+    "rule": NotRequired[DeliberaticCheckResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
+    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
+})
+DeliberaticCheckResult_Verdict_Asked = TypedDict("DeliberaticCheckResult_Verdict_Asked", {
+    "domain": NotRequired[str],
+    "opener": str,
+    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
+    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
+    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
+    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
+    "title": str,
+})
+DeliberaticCheckResult_Verdict_Certificate = TypedDict("DeliberaticCheckResult_Verdict_Certificate", {
+    "epoch": int,
+    "generation": int,
+    "signers": int,
+    "tolerance": int,
+    "view": int,
+    "voters": int,
+})
+DeliberaticCheckResult_Verdict_Confirmations = TypedDict("DeliberaticCheckResult_Verdict_Confirmations", {
+    "accepts": int,
+    "declined": NotRequired[int],
+    "participants": int,
+    "rejects": int,
+})
+DeliberaticCheckResult_Verdict_DissentsItem = TypedDict("DeliberaticCheckResult_Verdict_DissentsItem", {
+    "agent": str,
+    "challenges": NotRequired[list[str]],
+    "expected_nano": int,
+    "position": NotRequired[str],
+    "rejected": NotRequired[bool],
+})
+DeliberaticCheckResult_Verdict_Forecast = TypedDict("DeliberaticCheckResult_Verdict_Forecast", {
+    "outcomes": int,
+    "overrules_head_count": bool,
+    "probability": float,
+})
+DeliberaticCheckResult_Verdict_HeadCount = TypedDict("DeliberaticCheckResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
+DeliberaticCheckResult_Verdict_StrengthsItem = TypedDict("DeliberaticCheckResult_Verdict_StrengthsItem", {
+    "author": str,
+    "position": str,
+    "sigma_nano": int,
+})
+DeliberaticCheckResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticCheckResult_Verdict_Turnout_DeclinedItem", {
+    "agent": str,
+    "reason": str,
+})
+DeliberaticCheckResult_Verdict_Turnout = TypedDict("DeliberaticCheckResult_Verdict_Turnout", {
+    "confirmed": int,
+    "declined": list[DeliberaticCheckResult_Verdict_Turnout_DeclinedItem] | None,
+    "participants": int,
+    "silent": list[str] | None,
+    "took_part": int,
+})
+DeliberaticCheckResult_Verdict = TypedDict("DeliberaticCheckResult_Verdict", {
+    "answer": NotRequired[Any],
+    "answers_for": NotRequired[list[str]],
+    "approval": NotRequired[DeliberaticCheckResult_Verdict_Approval],
+    "asked": NotRequired[DeliberaticCheckResult_Verdict_Asked],
+    "author": NotRequired[str],
+    "certificate": DeliberaticCheckResult_Verdict_Certificate | None,
+    "closed_by": str,
+    "confirmations": NotRequired[DeliberaticCheckResult_Verdict_Confirmations],
+    "decided_ms": int,
+    "dissents": list[DeliberaticCheckResult_Verdict_DissentsItem] | None,
+    "evidence_chain": NotRequired[str],
+    "evidence_root": NotRequired[str],
+    "forecast": NotRequired[DeliberaticCheckResult_Verdict_Forecast],
+    "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticCheckResult_Verdict_HeadCount],
+    "path": NotRequired[str],
+    "reason": NotRequired[str],
+    "reviewer": NotRequired[str],
+    "round": str,
+    "shut_out": NotRequired[list[str]],
+    "status": str,
+    "strengths": list[DeliberaticCheckResult_Verdict_StrengthsItem] | None,
+    "tau_nano": int,
+    "turnout": NotRequired[DeliberaticCheckResult_Verdict_Turnout],
+    "why": NotRequired[str],
+    "winner": NotRequired[str],
+})
+DeliberaticCheckResult = TypedDict("DeliberaticCheckResult", {
+    "argument": NotRequired[str],
+    "deadline_ms": NotRequired[int],
+    "note": NotRequired[str],
+    "phase": str,
+    "round": str,
+    "status": NotRequired[str],
+    "verdict": NotRequired[DeliberaticCheckResult_Verdict],
     "weight_nano": NotRequired[int],
 })
 DeliberaticConfirmParams_Standing = TypedDict("DeliberaticConfirmParams_Standing", {
@@ -3635,6 +3818,13 @@ DeliberaticConfirmResult_Verdict_Forecast = TypedDict("DeliberaticConfirmResult_
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticConfirmResult_Verdict_HeadCount = TypedDict("DeliberaticConfirmResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticConfirmResult_Verdict_StrengthsItem = TypedDict("DeliberaticConfirmResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -3666,6 +3856,7 @@ DeliberaticConfirmResult_Verdict = TypedDict("DeliberaticConfirmResult_Verdict",
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticConfirmResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticConfirmResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -3847,6 +4038,13 @@ DeliberaticDeclineResult_Verdict_Forecast = TypedDict("DeliberaticDeclineResult_
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticDeclineResult_Verdict_HeadCount = TypedDict("DeliberaticDeclineResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticDeclineResult_Verdict_StrengthsItem = TypedDict("DeliberaticDeclineResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -3878,6 +4076,7 @@ DeliberaticDeclineResult_Verdict = TypedDict("DeliberaticDeclineResult_Verdict",
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticDeclineResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticDeclineResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -4021,6 +4220,13 @@ DeliberaticDoneResult_Verdict_Forecast = TypedDict("DeliberaticDoneResult_Verdic
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticDoneResult_Verdict_HeadCount = TypedDict("DeliberaticDoneResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticDoneResult_Verdict_StrengthsItem = TypedDict("DeliberaticDoneResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -4052,6 +4258,7 @@ DeliberaticDoneResult_Verdict = TypedDict("DeliberaticDoneResult_Verdict", {
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticDoneResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticDoneResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -4076,9 +4283,11 @@ DeliberaticDoneResult = TypedDict("DeliberaticDoneResult", {
 })
 DeliberaticEvidenceParams_EvidenceItem = TypedDict("DeliberaticEvidenceParams_EvidenceItem", {
     "confidence": NotRequired[float],  # Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default.
+    "document": NotRequired[str],  # Name of the quoted document; needed if the round has several.
     "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
     "n": NotRequired[int],  # Alias of sample_size.
     "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
+    "quote": NotRequired[str],  # Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes.
     "sample_size": NotRequired[int],
     "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
     "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
@@ -4187,6 +4396,13 @@ DeliberaticEvidenceResult_Verdict_Forecast = TypedDict("DeliberaticEvidenceResul
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticEvidenceResult_Verdict_HeadCount = TypedDict("DeliberaticEvidenceResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticEvidenceResult_Verdict_StrengthsItem = TypedDict("DeliberaticEvidenceResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -4218,6 +4434,7 @@ DeliberaticEvidenceResult_Verdict = TypedDict("DeliberaticEvidenceResult_Verdict
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticEvidenceResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticEvidenceResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -4243,6 +4460,13 @@ DeliberaticEvidenceResult = TypedDict("DeliberaticEvidenceResult", {
 DeliberaticExplainParams = TypedDict("DeliberaticExplainParams", {
     "round": str,  # The round's id.
     "stale": NotRequired[bool],
+})
+DeliberaticExplainResult_ArgumentsItem_EvidenceItem = TypedDict("DeliberaticExplainResult_ArgumentsItem_EvidenceItem", {
+    "by": NotRequired[str],  # The checker or the evaluator, unless the item is unchecked.
+    "kind": Literal['claim', 'opinion', 'quotation', 'measurement'],
+    "source": NotRequired[str],  # The name of the quoted document, or else the item's source.
+    "status": Literal['checked', 'unchecked', 'false'],
+    "text": NotRequired[str],  # The quoted text, or what was measured.
 })
 DeliberaticExplainResult_ArgumentsItem_PreferencesItem_FactsItem = TypedDict("DeliberaticExplainResult_ArgumentsItem_PreferencesItem_FactsItem", {
     "fault": NotRequired[str],
@@ -4270,6 +4494,7 @@ DeliberaticExplainResult_ArgumentsItem = TypedDict("DeliberaticExplainResult_Arg
     "author": str,
     "base_nano": int,
     "delta_nano": NotRequired[int],
+    "evidence": NotRequired[list[DeliberaticExplainResult_ArgumentsItem_EvidenceItem]],
     "id": str,
     "kind": str,
     "negative": NotRequired[bool],
@@ -4286,6 +4511,11 @@ DeliberaticExplainResult_Constitution = TypedDict("DeliberaticExplainResult_Cons
     "hash": str,
     "version": int,
 })
+DeliberaticExplainResult_Credit = TypedDict("DeliberaticExplainResult_Credit", {
+    "available": bool,  # Whether the account could pay for an overruling when the round was opened or last evaluated.
+    "claim": NotRequired[str],  # The claimed domain that encloses the round's.
+    "operator": NotRequired[str],  # Outside claimed domains: the opener's operator.
+})
 DeliberaticExplainResult_Flip = TypedDict("DeliberaticExplainResult_Flip", {
     "argument": str,
     "change_nano": int,
@@ -4297,6 +4527,23 @@ DeliberaticExplainResult_Forecast = TypedDict("DeliberaticExplainResult_Forecast
     "outcomes": int,
     "overrules_head_count": bool,
     "probability": float,
+})
+DeliberaticExplainResult_HeadCount = TypedDict("DeliberaticExplainResult_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
+DeliberaticExplainResult_MeasurementsItem = TypedDict("DeliberaticExplainResult_MeasurementsItem", {
+    "answer": NotRequired[Any],  # The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes.
+    "answer_hash": NotRequired[str],
+    "confidence": NotRequired[float],  # Width of the confidence interval: larger means weaker. 0 by default.
+    "evaluator": str,
+    "round": str,  # The round's id.
+    "source": NotRequired[str],  # URI of the report. At most 512 bytes.
+    "text": NotRequired[str],  # What was measured, as free text. At most 4096 bytes.
+    "value": NotRequired[float],  # How strongly it supports the answer; 1 by default.
 })
 DeliberaticExplainResult_MovedByItem_ByItem = TypedDict("DeliberaticExplainResult_MovedByItem_ByItem", {
     "argument": str,
@@ -4357,12 +4604,16 @@ DeliberaticExplainResult_RejectedItem = TypedDict("DeliberaticExplainResult_Reje
 })
 DeliberaticExplainResult = TypedDict("DeliberaticExplainResult", {
     "arguments": list[DeliberaticExplainResult_ArgumentsItem] | None,
+    "balance_milli": NotRequired[int],  # What the round's account holds now, in thousandths of an overruling.
     "closed_by": NotRequired[str],
     "constitution": NotRequired[DeliberaticExplainResult_Constitution],
+    "credit": NotRequired[DeliberaticExplainResult_Credit],
     "flip": DeliberaticExplainResult_Flip | None,
     "forecast": NotRequired[DeliberaticExplainResult_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticExplainResult_HeadCount],
     "influence": NotRequired[str],
+    "measurements": NotRequired[list[DeliberaticExplainResult_MeasurementsItem]],
     "method": str,
     "moderator": NotRequired[str],
     "moved_by": list[DeliberaticExplainResult_MovedByItem] | None,
@@ -4423,15 +4674,23 @@ DeliberaticGetResult_ArgumentsItem_CrossReferencesItem = TypedDict("DeliberaticG
 })
 DeliberaticGetResult_ArgumentsItem_EvidenceItem = TypedDict("DeliberaticGetResult_ArgumentsItem_EvidenceItem", {
     "confidence": NotRequired[float],  # Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default.
+    "document": NotRequired[str],  # Name of the quoted document; needed if the round has several.
     "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
     "n": NotRequired[int],  # Alias of sample_size.
     "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
+    "quote": NotRequired[str],  # Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes.
     "sample_size": NotRequired[int],
     "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
     "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
     "tokens": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
     "type": Literal['performance', 'resource', 'schema', 'latency', 'historical', 'external'],
     "value": NotRequired[float],  # Value normalized to the range 0 to 1. An item without a value is recorded but has no weight.
+})
+DeliberaticGetResult_ArgumentsItem_FindingsItem = TypedDict("DeliberaticGetResult_ArgumentsItem_FindingsItem", {
+    "action": str,
+    "argument": str,  # Id of the argument that has the quotation.
+    "found": bool,  # Whether the document has the text, apart from white space.
+    "item": int,  # Index of the quotation in the argument's evidence, from 0.
 })
 DeliberaticGetResult_ArgumentsItem = TypedDict("DeliberaticGetResult_ArgumentsItem", {
     "amended_by": NotRequired[list[str]],
@@ -4443,6 +4702,7 @@ DeliberaticGetResult_ArgumentsItem = TypedDict("DeliberaticGetResult_ArgumentsIt
     "cross_references": NotRequired[list[DeliberaticGetResult_ArgumentsItem_CrossReferencesItem]],
     "evidence": NotRequired[list[DeliberaticGetResult_ArgumentsItem_EvidenceItem]],
     "facts": NotRequired[Any],
+    "findings": NotRequired[list[DeliberaticGetResult_ArgumentsItem_FindingsItem]],
     "id": str,
     "kind": str,
     "probability": NotRequired[float],
@@ -4475,6 +4735,7 @@ DeliberaticGetResult_MembersItem = TypedDict("DeliberaticGetResult_MembersItem",
     "kid": NotRequired[str],
     "late_evidence": NotRequired[int],
     "position": NotRequired[str],
+    "quotations": NotRequired[int],
     "stale": NotRequired[bool],
     "standing": NotRequired[DeliberaticGetResult_MembersItem_Standing],
     "vote": NotRequired[DeliberaticGetResult_MembersItem_Vote],
@@ -4483,6 +4744,25 @@ DeliberaticGetResult_MembersItem = TypedDict("DeliberaticGetResult_MembersItem",
 DeliberaticGetResult_Round_Constitution = TypedDict("DeliberaticGetResult_Round_Constitution", {
     "hash": str,
     "version": int,
+})
+DeliberaticGetResult_Round_Credit = TypedDict("DeliberaticGetResult_Round_Credit", {
+    "available": bool,  # Whether the account could pay for an overruling when the round was opened or last evaluated.
+    "claim": NotRequired[str],  # The claimed domain that encloses the round's.
+    "operator": NotRequired[str],  # Outside claimed domains: the opener's operator.
+})
+DeliberaticGetResult_Round_DocumentsItem = TypedDict("DeliberaticGetResult_Round_DocumentsItem", {
+    "name": str,  # The name by which quotations refer to it.
+    "sha256": str,  # SHA-256 of the file's bytes.
+})
+DeliberaticGetResult_Round_MeasurementsItem = TypedDict("DeliberaticGetResult_Round_MeasurementsItem", {
+    "answer": NotRequired[Any],  # The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes.
+    "answer_hash": NotRequired[str],
+    "confidence": NotRequired[float],  # Width of the confidence interval: larger means weaker. 0 by default.
+    "evaluator": str,
+    "round": str,  # The round's id.
+    "source": NotRequired[str],  # URI of the report. At most 512 bytes.
+    "text": NotRequired[str],  # What was measured, as free text. At most 4096 bytes.
+    "value": NotRequired[float],  # How strongly it supports the answer; 1 by default.
 })
 DeliberaticGetResult_Round_ParticipantsItem = TypedDict("DeliberaticGetResult_Round_ParticipantsItem", {
     "domain_micro": int,
@@ -4507,7 +4787,10 @@ DeliberaticGetResult_Round_Windows = TypedDict("DeliberaticGetResult_Round_Windo
     "review_ms": NotRequired[int],  # Milliseconds for human review; 24 hours by default.
 })
 DeliberaticGetResult_Round = TypedDict("DeliberaticGetResult_Round", {
+    "checker": NotRequired[str],
     "constitution": NotRequired[DeliberaticGetResult_Round_Constitution],
+    "credit": NotRequired[DeliberaticGetResult_Round_Credit],
+    "documents": NotRequired[list[DeliberaticGetResult_Round_DocumentsItem]],
     "domain": NotRequired[str],
     "elo": NotRequired[Literal['literal']],  # Present if the round's constitution selects the specification's Elo rule.
     "empty_weight": float,
@@ -4516,6 +4799,7 @@ DeliberaticGetResult_Round = TypedDict("DeliberaticGetResult_Round", {
     "gamma_plus": float,
     "id": str,
     "influence": NotRequired[str],
+    "measurements": NotRequired[list[DeliberaticGetResult_Round_MeasurementsItem]],
     "method": str,
     "min_confirmations": NotRequired[int],
     "min_turnout": NotRequired[int],
@@ -4527,6 +4811,7 @@ DeliberaticGetResult_Round = TypedDict("DeliberaticGetResult_Round", {
     "participants": list[DeliberaticGetResult_Round_ParticipantsItem] | None,
     "question": NotRequired[str],
     "quorum": NotRequired[DeliberaticGetResult_Round_Quorum],  # The quorum block of the round's constitution, if it has one.
+    "required_method": NotRequired[str],  # The method that the round's constitution requires, if any.
     "review_below": NotRequired[float],
     "review_overruled": NotRequired[bool],
     "reviewers": NotRequired[list[str]],
@@ -4648,6 +4933,13 @@ DeliberaticGetResult_State_Outcome_Forecast = TypedDict("DeliberaticGetResult_St
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticGetResult_State_Outcome_HeadCount = TypedDict("DeliberaticGetResult_State_Outcome_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticGetResult_State_Outcome_Needs = TypedDict("DeliberaticGetResult_State_Outcome_Needs", {
     "conflict_path": bool,
     "human_review": bool,
@@ -4665,6 +4957,7 @@ DeliberaticGetResult_State_Outcome = TypedDict("DeliberaticGetResult_State_Outco
     "forecast": NotRequired[DeliberaticGetResult_State_Outcome_Forecast],
     "gap_nano": int | None,
     "hash": str,
+    "head_count": NotRequired[DeliberaticGetResult_State_Outcome_HeadCount],
     "needs": NotRequired[DeliberaticGetResult_State_Outcome_Needs],
     "reason": str,
     "second": NotRequired[str],
@@ -4683,6 +4976,7 @@ DeliberaticGetResult_State = TypedDict("DeliberaticGetResult_State", {
     "broken": NotRequired[list[str]],
     "bytes": int,
     "certificate": NotRequired[DeliberaticGetResult_State_Certificate],
+    "charged": NotRequired[bool],
     "closed_by": NotRequired[str],
     "cross_references": int,
     "deadline_ms": NotRequired[int],
@@ -4801,6 +5095,13 @@ DeliberaticGetResult_Verdict_Forecast = TypedDict("DeliberaticGetResult_Verdict_
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticGetResult_Verdict_HeadCount = TypedDict("DeliberaticGetResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticGetResult_Verdict_StrengthsItem = TypedDict("DeliberaticGetResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -4832,6 +5133,7 @@ DeliberaticGetResult_Verdict = TypedDict("DeliberaticGetResult_Verdict", {
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticGetResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticGetResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -4928,6 +5230,174 @@ DeliberaticListItem = TypedDict("DeliberaticListItem", {
     "winner": NotRequired[str],
     "workspace": NotRequired[str],
 })
+DeliberaticMeasureParams = TypedDict("DeliberaticMeasureParams", {
+    "answer": NotRequired[Any],  # The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes.
+    "confidence": NotRequired[float],  # Width of the confidence interval: larger means weaker. 0 by default.
+    "round": str,  # The round's id.
+    "source": NotRequired[str],  # URI of the report. At most 512 bytes.
+    "text": NotRequired[str],  # What was measured, as free text. At most 4096 bytes.
+    "value": NotRequired[float],  # How strongly it supports the answer; 1 by default.
+})
+DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
+    "crv": Literal['P-256'],
+    "kty": Literal['EC'],
+    "x": str,
+    "y": str,
+})
+DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey", {
+    "jwk": DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
+    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "origins": list[str] | None,  # The web origins of the pages that may use it.
+    "rp_id": str,  # The relying party ID, a DNS name.
+})
+DeliberaticMeasureResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticMeasureResult_Verdict_Approval_ApproversItem", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+    "passkey": NotRequired[DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
+})
+DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey_Jwk", {
+    "crv": Literal['P-256'],
+    "kty": Literal['EC'],
+    "x": str,
+    "y": str,
+})
+DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey", {
+    "jwk": DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey_Jwk,
+    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "origins": list[str] | None,  # The web origins of the pages that may use it.
+    "rp_id": str,  # The relying party ID, a DNS name.
+})
+DeliberaticMeasureResult_Verdict_Approval_Emergency = TypedDict("DeliberaticMeasureResult_Verdict_Approval_Emergency", {
+    "answer": NotRequired[Any],  # The action as the approver signed it. Absent in the use of a standing approval.
+    "id": str,
+    "installed_by": NotRequired[str],  # The operator that installed the origin.
+    "kid": str,  # The key that signed the answer.
+    "operator": str,
+    "origin": str,  # The nearest key that an operator has installed, among that key and those that it came from.
+    "passkey": NotRequired[DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey],  # The passkey whose assertion is in the answer, if it has one.
+})
+DeliberaticMeasureResult_Verdict_Approval_Rule = TypedDict("DeliberaticMeasureResult_Verdict_Approval_Rule", {
+    "domain": str,  # The pattern of the record.
+    "reset": NotRequired[int],  # The first version after the latest reset, or after an owner was retired or re-keyed without its approval. Absent if neither has happened.
+    "sha256": str,  # SHA-256 of the canonical JSON of the record.
+    "version": int,  # Counts the record's changes, from 1.
+})
+DeliberaticMeasureResult_Verdict_Approval = TypedDict("DeliberaticMeasureResult_Verdict_Approval", {
+    "approved": bool,  # Whether the action may be carried out. The protocol's own outcome can be approved while this is false.
+    "approved_by": list[str] | None,  # The principals who signed yes and count, ascending. The requester and holders of a grant without authority never count.
+    "approvers": NotRequired[list[DeliberaticMeasureResult_Verdict_Approval_ApproversItem]],  # The signed answers of approved_by, in the same order; beyond 256 KiB the longest are left out. Only for decisions opened under state-machine version 4 or later. Lists and the responses to actions may omit them.
+    "call_sha256": str,  # SHA-256 of the canonical JSON of the action, payload or task.
+    "content_sha256": NotRequired[str],  # For a tool call: SHA-256 of the canonical JSON of its server, tool and arguments alone.
+    "emergency": NotRequired[DeliberaticMeasureResult_Verdict_Approval_Emergency],  # The member who has ended the decision as an emergency. approved is then false.
+    "needed": int,  # Fewest approvers with which the decision's rule approves.
+    "requester": str,
+    "rule": NotRequired[DeliberaticMeasureResult_Verdict_Approval_Rule],  # The domain's rule under which the decision was opened, if it has one.
+    "standing": NotRequired[list[str]],  # Only in gate.used: the decisions whose standing approvals cover the call. Their approvers have not seen this call.
+})
+DeliberaticMeasureResult_Verdict_Asked = TypedDict("DeliberaticMeasureResult_Verdict_Asked", {
+    "domain": NotRequired[str],
+    "opener": str,
+    "options_sha256": NotRequired[str],  # Of the list of options as canonical JSON.
+    "question": NotRequired[str],  # Absent if it has more than 4,096 bytes.
+    "question_sha256": NotRequired[str],  # Of the question in UTF-8.
+    "task_sha256": NotRequired[str],  # Of the task as canonical JSON.
+    "title": str,
+})
+DeliberaticMeasureResult_Verdict_Certificate = TypedDict("DeliberaticMeasureResult_Verdict_Certificate", {
+    "epoch": int,
+    "generation": int,
+    "signers": int,
+    "tolerance": int,
+    "view": int,
+    "voters": int,
+})
+DeliberaticMeasureResult_Verdict_Confirmations = TypedDict("DeliberaticMeasureResult_Verdict_Confirmations", {
+    "accepts": int,
+    "declined": NotRequired[int],
+    "participants": int,
+    "rejects": int,
+})
+DeliberaticMeasureResult_Verdict_DissentsItem = TypedDict("DeliberaticMeasureResult_Verdict_DissentsItem", {
+    "agent": str,
+    "challenges": NotRequired[list[str]],
+    "expected_nano": int,
+    "position": NotRequired[str],
+    "rejected": NotRequired[bool],
+})
+DeliberaticMeasureResult_Verdict_Forecast = TypedDict("DeliberaticMeasureResult_Verdict_Forecast", {
+    "outcomes": int,
+    "overrules_head_count": bool,
+    "probability": float,
+})
+DeliberaticMeasureResult_Verdict_HeadCount = TypedDict("DeliberaticMeasureResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
+DeliberaticMeasureResult_Verdict_StrengthsItem = TypedDict("DeliberaticMeasureResult_Verdict_StrengthsItem", {
+    "author": str,
+    "position": str,
+    "sigma_nano": int,
+})
+DeliberaticMeasureResult_Verdict_Turnout_DeclinedItem = TypedDict("DeliberaticMeasureResult_Verdict_Turnout_DeclinedItem", {
+    "agent": str,
+    "reason": str,
+})
+DeliberaticMeasureResult_Verdict_Turnout = TypedDict("DeliberaticMeasureResult_Verdict_Turnout", {
+    "confirmed": int,
+    "declined": list[DeliberaticMeasureResult_Verdict_Turnout_DeclinedItem] | None,
+    "participants": int,
+    "silent": list[str] | None,
+    "took_part": int,
+})
+DeliberaticMeasureResult_Verdict = TypedDict("DeliberaticMeasureResult_Verdict", {
+    "answer": NotRequired[Any],
+    "answers_for": NotRequired[list[str]],
+    "approval": NotRequired[DeliberaticMeasureResult_Verdict_Approval],
+    "asked": NotRequired[DeliberaticMeasureResult_Verdict_Asked],
+    "author": NotRequired[str],
+    "certificate": DeliberaticMeasureResult_Verdict_Certificate | None,
+    "closed_by": str,
+    "confirmations": NotRequired[DeliberaticMeasureResult_Verdict_Confirmations],
+    "decided_ms": int,
+    "dissents": list[DeliberaticMeasureResult_Verdict_DissentsItem] | None,
+    "evidence_chain": NotRequired[str],
+    "evidence_root": NotRequired[str],
+    "forecast": NotRequired[DeliberaticMeasureResult_Verdict_Forecast],
+    "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticMeasureResult_Verdict_HeadCount],
+    "path": NotRequired[str],
+    "reason": NotRequired[str],
+    "reviewer": NotRequired[str],
+    "round": str,
+    "shut_out": NotRequired[list[str]],
+    "status": str,
+    "strengths": list[DeliberaticMeasureResult_Verdict_StrengthsItem] | None,
+    "tau_nano": int,
+    "turnout": NotRequired[DeliberaticMeasureResult_Verdict_Turnout],
+    "why": NotRequired[str],
+    "winner": NotRequired[str],
+})
+DeliberaticMeasureResult = TypedDict("DeliberaticMeasureResult", {
+    "argument": NotRequired[str],
+    "deadline_ms": NotRequired[int],
+    "note": NotRequired[str],
+    "phase": str,
+    "round": str,
+    "status": NotRequired[str],
+    "verdict": NotRequired[DeliberaticMeasureResult_Verdict],
+    "weight_nano": NotRequired[int],
+})
+DeliberaticOpenParams_DocumentsItem = TypedDict("DeliberaticOpenParams_DocumentsItem", {
+    "name": str,  # The name by which quotations refer to it.
+    "sha256": str,  # SHA-256 of the file's bytes.
+})
 DeliberaticOpenParams_Windows = TypedDict("DeliberaticOpenParams_Windows", {
     "collect_ms": NotRequired[int],  # Milliseconds for submitting positions and arguments; 30000 by default.
     "confirm_ms": NotRequired[int],  # Milliseconds for confirmations; 30000 by default.
@@ -4935,13 +5405,15 @@ DeliberaticOpenParams_Windows = TypedDict("DeliberaticOpenParams_Windows", {
     "review_ms": NotRequired[int],  # Milliseconds for human review; 24 hours by default.
 })
 DeliberaticOpenParams = TypedDict("DeliberaticOpenParams", {
+    "checker": NotRequired[str],  # Who signs whether each quotation is in its document; not a participant.
+    "documents": NotRequired[Sequence[DeliberaticOpenParams_DocumentsItem]],  # With method merit: the files from which participants may quote.
     "domain": NotRequired[str],
     "empty_weight": NotRequired[float],  # Weight of an argument without evidence, 0 by default.
-    "evaluators": NotRequired[Sequence[str]],  # Agents that may report the outcome, in addition to humans and holders of an evaluation grant. They must not be participants.
+    "evaluators": NotRequired[Sequence[str]],  # Agents that may report the outcome, in addition to humans and holders of an evaluation grant. They must not be participants. With method merit, the round also waits for a measurement from each.
     "gamma_minus": NotRequired[float],  # Factor by which an attacker's strength lowers its target; 0.8 by default.
     "gamma_plus": NotRequired[float],  # Factor by which a supporter's strength raises its target; 0.6 by default.
-    "influence": NotRequired[Literal['per-author', 'per-argument', 'one-vote']],  # Whether an author's arguments share one weight (per-author, the default), each has its own (per-argument), or all together count at most one vote (one-vote, recommended if a participant may be malicious).
-    "method": NotRequired[Literal['fixed-point', 'quadratic-energy', 'rectified', 'literal-jacobi', 'track-record']],  # Method that computes argument strengths; fixed-point by default. track-record instead weighs one voice for each participant by how often it has been right.
+    "influence": NotRequired[Literal['per-author', 'per-argument', 'one-vote']],  # Whether an author's arguments share one weight (per-author, the default), each has its own (per-argument), or all together count at most one vote (one-vote).
+    "method": NotRequired[Literal['fixed-point', 'quadratic-energy', 'rectified', 'literal-jacobi', 'track-record', 'merit', 'specification']],  # How arguments count. merit is recommended: it weighs track records and checked evidence, and bounds what a liar can do. specification follows the protocol's formulas exactly. The default is the constitution's method, or fixed-point.
     "min_confirmations": NotRequired[int],  # Fewest participants that must confirm the winner, on either path; with fewer the round ends as on_rejected says.
     "min_turnout": NotRequired[int],  # Fewest participants that must submit an argument; with fewer the round ends as on_rejected says.
     "minimum": NotRequired[int],  # Minimum number of participants (quorum.minimum); 3 by default. A constitution's quorum block sets the default and the least value.
@@ -4949,8 +5421,8 @@ DeliberaticOpenParams = TypedDict("DeliberaticOpenParams", {
     "options": NotRequired[Sequence[Any]],  # The allowed answers, at most 64 KiB in total. By default any answer is allowed.
     "participants": NotRequired[Sequence[str]],  # Agents and humans who take part; by default all grant holders in the domain.
     "question": NotRequired[str],  # Full text of the question. At most 65536 bytes.
-    "review_below": NotRequired[float],  # With method track-record: a human reviews a verdict whose probability of being right is below this.
-    "review_overruled": NotRequired[bool],  # With method track-record: a human reviews a verdict that overrules the head count.
+    "review_below": NotRequired[float],  # With method merit or track-record: a human reviews a verdict whose probability of being right is below this.
+    "review_overruled": NotRequired[bool],  # With method merit or track-record: a human reviews a verdict that overrules the head count.
     "reviewers": NotRequired[Sequence[str]],  # Humans who review the round when on_rejected is human or the constitution requires a review; by default the domain's human grant holders who are not participants.
     "rule": NotRequired[Literal['majority', 'supermajority']],  # Share of the participants that must confirm the winner; majority by default.
     "task": NotRequired[Mapping[str, Any]],  # Task metadata. Its traceparent field continues a W3C trace context. Its domain field selects the ratings of a round without a domain. At most 16384 bytes.
@@ -5056,6 +5528,13 @@ DeliberaticOpenResult_Verdict_Forecast = TypedDict("DeliberaticOpenResult_Verdic
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticOpenResult_Verdict_HeadCount = TypedDict("DeliberaticOpenResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticOpenResult_Verdict_StrengthsItem = TypedDict("DeliberaticOpenResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -5087,6 +5566,7 @@ DeliberaticOpenResult_Verdict = TypedDict("DeliberaticOpenResult_Verdict", {
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticOpenResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticOpenResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -5217,6 +5697,13 @@ DeliberaticOutcomeResult_Verdict_Forecast = TypedDict("DeliberaticOutcomeResult_
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticOutcomeResult_Verdict_HeadCount = TypedDict("DeliberaticOutcomeResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticOutcomeResult_Verdict_StrengthsItem = TypedDict("DeliberaticOutcomeResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -5248,6 +5735,7 @@ DeliberaticOutcomeResult_Verdict = TypedDict("DeliberaticOutcomeResult_Verdict",
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticOutcomeResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticOutcomeResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -5272,9 +5760,11 @@ DeliberaticOutcomeResult = TypedDict("DeliberaticOutcomeResult", {
 })
 DeliberaticPositionParams_EvidenceItem = TypedDict("DeliberaticPositionParams_EvidenceItem", {
     "confidence": NotRequired[float],  # Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default.
+    "document": NotRequired[str],  # Name of the quoted document; needed if the round has several.
     "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
     "n": NotRequired[int],  # Alias of sample_size.
     "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
+    "quote": NotRequired[str],  # Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes.
     "sample_size": NotRequired[int],
     "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
     "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
@@ -5386,6 +5876,13 @@ DeliberaticPositionResult_Verdict_Forecast = TypedDict("DeliberaticPositionResul
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticPositionResult_Verdict_HeadCount = TypedDict("DeliberaticPositionResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticPositionResult_Verdict_StrengthsItem = TypedDict("DeliberaticPositionResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -5417,6 +5914,7 @@ DeliberaticPositionResult_Verdict = TypedDict("DeliberaticPositionResult_Verdict
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticPositionResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticPositionResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -5553,6 +6051,13 @@ DeliberaticRelateResult_Verdict_Forecast = TypedDict("DeliberaticRelateResult_Ve
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticRelateResult_Verdict_HeadCount = TypedDict("DeliberaticRelateResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticRelateResult_Verdict_StrengthsItem = TypedDict("DeliberaticRelateResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -5584,6 +6089,7 @@ DeliberaticRelateResult_Verdict = TypedDict("DeliberaticRelateResult_Verdict", {
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticRelateResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticRelateResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -5738,6 +6244,13 @@ DeliberaticResolveResult_Verdict_Forecast = TypedDict("DeliberaticResolveResult_
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticResolveResult_Verdict_HeadCount = TypedDict("DeliberaticResolveResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticResolveResult_Verdict_StrengthsItem = TypedDict("DeliberaticResolveResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -5769,6 +6282,7 @@ DeliberaticResolveResult_Verdict = TypedDict("DeliberaticResolveResult_Verdict",
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticResolveResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticResolveResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -5894,6 +6408,13 @@ DeliberaticReviewResult_Verdict_Forecast = TypedDict("DeliberaticReviewResult_Ve
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticReviewResult_Verdict_HeadCount = TypedDict("DeliberaticReviewResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticReviewResult_Verdict_StrengthsItem = TypedDict("DeliberaticReviewResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -5925,6 +6446,7 @@ DeliberaticReviewResult_Verdict = TypedDict("DeliberaticReviewResult_Verdict", {
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticReviewResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticReviewResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -5977,9 +6499,11 @@ DeliberaticSearchItem = TypedDict("DeliberaticSearchItem", {
 })
 DeliberaticSupportParams_EvidenceItem = TypedDict("DeliberaticSupportParams_EvidenceItem", {
     "confidence": NotRequired[float],  # Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default.
+    "document": NotRequired[str],  # Name of the quoted document; needed if the round has several.
     "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
     "n": NotRequired[int],  # Alias of sample_size.
     "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
+    "quote": NotRequired[str],  # Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes.
     "sample_size": NotRequired[int],
     "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
     "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
@@ -6090,6 +6614,13 @@ DeliberaticSupportResult_Verdict_Forecast = TypedDict("DeliberaticSupportResult_
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticSupportResult_Verdict_HeadCount = TypedDict("DeliberaticSupportResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticSupportResult_Verdict_StrengthsItem = TypedDict("DeliberaticSupportResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -6121,6 +6652,7 @@ DeliberaticSupportResult_Verdict = TypedDict("DeliberaticSupportResult_Verdict",
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticSupportResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticSupportResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -6266,6 +6798,13 @@ DeliberaticWithdrawResult_Verdict_Forecast = TypedDict("DeliberaticWithdrawResul
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticWithdrawResult_Verdict_HeadCount = TypedDict("DeliberaticWithdrawResult_Verdict_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticWithdrawResult_Verdict_StrengthsItem = TypedDict("DeliberaticWithdrawResult_Verdict_StrengthsItem", {
     "author": str,
     "position": str,
@@ -6297,6 +6836,7 @@ DeliberaticWithdrawResult_Verdict = TypedDict("DeliberaticWithdrawResult_Verdict
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticWithdrawResult_Verdict_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticWithdrawResult_Verdict_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -9691,6 +10231,13 @@ DeliberaticDecidedData_Forecast = TypedDict("DeliberaticDecidedData_Forecast", {
     "overrules_head_count": bool,
     "probability": float,
 })
+DeliberaticDecidedData_HeadCount = TypedDict("DeliberaticDecidedData_HeadCount", {
+    "credit": NotRequired[Literal['spent', 'lacking']],  # Present if the two differ: whether the strongest has overruled the head count.
+    "excluded": NotRequired[list[str]],  # Holders that do not count, because their quotations are false.
+    "tied": NotRequired[bool],  # True if another position has as many holders, so that the winner is drawn by lot.
+    "weighted": str,  # The strongest position.
+    "winner": str,  # The position with the most holders.
+})
 DeliberaticDecidedData_StrengthsItem = TypedDict("DeliberaticDecidedData_StrengthsItem", {
     "author": str,
     "position": str,
@@ -9722,6 +10269,7 @@ DeliberaticDecidedData = TypedDict("DeliberaticDecidedData", {
     "evidence_root": NotRequired[str],
     "forecast": NotRequired[DeliberaticDecidedData_Forecast],
     "gap_nano": int | None,
+    "head_count": NotRequired[DeliberaticDecidedData_HeadCount],
     "path": NotRequired[str],
     "reason": NotRequired[str],
     "reviewer": NotRequired[str],
@@ -10221,12 +10769,17 @@ _AnswerFields = TypedDict("_AnswerFields", {
     "final": NotRequired[Any],
     "probability": NotRequired[Any],
     "target": NotRequired[Any],
+    "findings": NotRequired[Any],
     "accept": NotRequired[Any],
     "answer": NotRequired[Any],
     "outcome_hash": NotRequired[Any],
     "standing": NotRequired[Any],
     "winner": NotRequired[Any],
     "argument": NotRequired[Any],
+    "source": NotRequired[Any],
+    "value": NotRequired[Any],
+    "checker": NotRequired[Any],
+    "documents": NotRequired[Any],
     "empty_weight": NotRequired[Any],
     "evaluators": NotRequired[Any],
     "gamma_minus": NotRequired[Any],
@@ -10253,7 +10806,6 @@ _AnswerFields = TypedDict("_AnswerFields", {
     "workspace": NotRequired[Any],
     "reference": NotRequired[Any],
     "results": NotRequired[Any],
-    "source": NotRequired[Any],
     "unstated": NotRequired[Any],
     "vindicated": NotRequired[Any],
     "facts": NotRequired[Any],

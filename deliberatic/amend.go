@@ -96,6 +96,9 @@ func (s *step) countVindicated(agents []string) error {
 	if err != nil {
 		return err
 	}
+	if err := s.addPrecedents(r, agents); err != nil {
+		return err
+	}
 	r.Vindicated += len(agents)
 	r.Fresh += len(agents)
 	for _, id := range agents {
@@ -417,7 +420,8 @@ func (s *step) reformAsks() ([]machine.Ask, error) {
 	if err != nil {
 		return nil, err
 	}
-	ask := machine.Ask{Ask: "amend", Kind: string(KindAmend), From: "the cluster", Subject: fmt.Sprint(r.Vote.Version), Title: "Amend the constitution", Deadline: r.Until, Context: b}
+	ask := machine.Ask{Ask: "amend", Kind: string(KindAmend), From: "the cluster", Subject: fmt.Sprint(r.Vote.Version),
+		Title: "Amend the constitution", Deadline: r.Until}
 	done := slices.ContainsFunc(b.Texts, func(p Proposal) bool { return p.Author == s.Actor })
 	if p.Kind == machine.Operator && len(b.Texts) > 0 {
 		ask.Ask, ask.Kind = "vote", string(KindVote)
@@ -426,5 +430,6 @@ func (s *step) reformAsks() ([]machine.Ask, error) {
 	if done || err != nil {
 		return nil, err
 	}
-	return []machine.Ask{ask}, nil
+	ask.Context, err = s.amendmentContext(r, b)
+	return []machine.Ask{ask}, err
 }

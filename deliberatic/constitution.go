@@ -37,6 +37,9 @@ type Ratified struct {
 	Approvals []string `json:"approvals" doc:"Operators that have ratified the text."`
 	Needed    int      `json:"needed"`
 	At        Stamp    `json:"at_ms"`
+
+	Vindicated int         `json:"vindicated_dissents,omitempty" doc:"Dissents vindicated while the previous version was in force."`
+	Precedents []Precedent `json:"precedents,omitempty" doc:"Up to 20 of those dissents, the oldest first."`
 }
 
 // Enactment is a constitution with its text: one that is or was in force, or
@@ -117,6 +120,9 @@ func (s *step) endorse(e *Enactment, r *Reform) error {
 // enact puts a constitution into force.
 func (s *step) enact(e *Enactment) error {
 	e.InForce = true
+	if err := s.recordPrecedents(e); err != nil {
+		return err
+	}
 	others, err := s.enactments(key('p'))
 	if err != nil {
 		return err
@@ -161,9 +167,26 @@ type ConstitutionView struct {
 	Vindicated int     `json:"vindicated_dissents"`
 	Vote       *Ballot `json:"vote"`
 	Cooldown   Stamp   `json:"cooldown_until_ms,omitempty"` // no vote begins before
+
+	Precedents []Precedent `json:"precedents,omitempty" doc:"Up to 20 of the dissents vindicated since the last amendment, the oldest first."`
 }
 
 func (s *step) constitution(p ConstitutionParams) (ConstitutionView, error) {
+	v, err := s.versions(p)
+	if err == nil {
+		v.Precedents, err = s.precedents()
+	}
+	if err == nil {
+		v.Precedents, err = s.summarized(v.Precedents)
+	}
+	if err == nil && v.Shown != nil {
+		v.Shown.Precedents, err = s.summarized(v.Shown.Precedents)
+	}
+	return v, err
+}
+
+// versions lists the past and proposed versions, and shows the one that p chooses.
+func (s *step) versions(p ConstitutionParams) (ConstitutionView, error) {
 	v := ConstitutionView{History: []Ratified{}, Waiting: []Ratified{}}
 	past, err := s.enactments(key('l'))
 	if err != nil {

@@ -2,6 +2,7 @@ package decidecmd
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -13,12 +14,13 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
 
 func (a *app) constitutionAmend() *cobra.Command {
 	cmd := cli.Does(a.App, deliberatic.KindAmend, "amend FILE", "  deliberd constitution amend v3.yaml --as ada",
-		a.constitutionText, func(b deliberatic.Ballot) { printBallot(a.Out, b) })
+		a.constitutionText, func(b deliberatic.Ballot) { printLines(a.Out, "", ballotText(b)) })
 	cmd.Long = `Submit a candidate text for the vote on the next version of the constitution.
 
 A vote opens when enough dissents have been vindicated, as defined in the
@@ -43,7 +45,7 @@ func (a *app) constitutionVote() *cobra.Command {
 				if err != nil {
 					return err
 				}
-				return a.Show(answer, func(w io.Writer) { printBallot(w, result) })
+				return a.Show(answer, func(w io.Writer) { printLines(w, "", ballotText(result)) })
 			})
 		})
 	cmd.Long = `Vote for the text that AUTHOR submitted, or for none (operators only). Your most
@@ -68,9 +70,9 @@ func voteFor(author string, b *deliberatic.Ballot) (deliberatic.VoteBody, error)
 	return body, nil
 }
 
-func printBallot(w io.Writer, b deliberatic.Ballot) {
-	for _, line := range ballotText(b) {
-		fmt.Fprintln(w, line)
+func printLines(w io.Writer, prefix string, lines []string) {
+	for _, line := range lines {
+		fmt.Fprintln(w, prefix+line)
 	}
 }
 
@@ -85,6 +87,43 @@ func ballotText(b deliberatic.Ballot) []string {
 		lines = append(lines, fmt.Sprintf("  text of %s (%s): %s", p.Author, cli.Cell(p.Name), votesText(p.Votes)))
 	}
 	return append(lines, "  none of them: "+votesText(b.None))
+}
+
+// precedentsText lists the precedents among so many vindicated dissents. Others' texts are escaped, so that they
+// cannot end a line, and with it a YAML comment.
+func precedentsText(list []deliberatic.Precedent, vindicated int) (lines []string) {
+	add := func(format string, args ...any) { lines = append(lines, toolcall.Escape(fmt.Sprintf(format, args...))) }
+	for _, p := range list {
+		s := p.Summary
+		if s == nil {
+			add("  %s in round %s, which is archived or erased", p.Dissenter, p.Round)
+			continue
+		}
+		add("  %s in round %s: %s", p.Dissenter, p.Round, s.Title)
+		add("    opposed the verdict %s%s; vindicated by %s", s.Verdict, cli.Yes(s.Answer != "", " with "+s.Answer), s.VindicatedBy)
+		for line := range strings.Lines(s.Argued) {
+			add("    | %s", strings.TrimSuffix(line, "\n"))
+		}
+	}
+	if rest := vindicated - len(list); rest > 0 {
+		add("  %d not listed here; see `deliberd reputation dissents --status vindicated`", rest)
+	}
+	return lines
+}
+
+// printAmendment shows the context of a request to amend or to vote, and nothing for any other request.
+func printAmendment(w io.Writer, c *deliberatic.AmendmentContext) {
+	if c == nil {
+		return
+	}
+	printLines(w, "  ", ballotText(c.Ballot))
+	if c.Current == "" { // before state-machine version 5
+		return
+	}
+	fmt.Fprintln(w, "  vindicated dissents:")
+	printLines(w, "  ", precedentsText(c.Precedents, c.Vindicated))
+	text, _ := json.Marshal(strings.TrimSuffix(c.Current, "\n")) // any string can be written
+	printValue(w, "current text", text)
 }
 
 func votesText(operators []string) string {

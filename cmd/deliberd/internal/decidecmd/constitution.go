@@ -225,29 +225,43 @@ func (a *app) constitutionShow() *cobra.Command {
 				fmt.Fprintln(a.Out, "# no constitution is in force")
 			}
 			if p.Version == 0 && p.Author == "" {
-				for _, r := range append(v.History, v.Waiting...) {
-					fmt.Fprintln(a.Out, "#", cli.RatifiedText(r))
-				}
-				if v.Vindicated > 0 {
-					fmt.Fprintf(a.Out, "# %d dissents have been vindicated since the last amendment\n", v.Vindicated)
-				}
-				if v.Cooldown != 0 {
-					fmt.Fprintf(a.Out, "# no vote begins before %s; until then all operators ratify an amendment\n", cli.Stamp(v.Cooldown))
-				}
-				if v.Vote != nil {
-					for _, line := range ballotText(*v.Vote) {
-						fmt.Fprintln(a.Out, "#", line)
-					}
-				}
+				printLines(a.Out, "# ", historyText(v))
 			}
 			if v.Shown != nil {
 				fmt.Fprint(a.Export(), v.Shown.Text)
 			}
 		})
-	cmd.Long = `Print the current constitution, preceded by a comment line for each earlier version,
-pending ratification and open vote. With --version or --author, print only the
-selected text, byte for byte.`
+	cmd.Long = `Print the current constitution, preceded by comments on earlier versions, pending
+ratifications, vindicated dissents and the open vote. With --version or --author,
+print only the selected text, byte for byte.`
 	cmd.Flags().StringVar(&p.Author, "author", "", "print the amendment text that this principal submitted")
 	cmd.Flags().IntVar(&p.Version, "version", 0, "print this version instead of the current one")
 	return cmd
+}
+
+// historyText says how the constitution came about, and what may change it next.
+func historyText(v deliberatic.ConstitutionView) (lines []string) {
+	for _, r := range v.History {
+		lines = append(lines, cli.RatifiedText(r))
+	}
+	if e := v.Shown; e != nil && e.Vindicated > 0 {
+		lines = append(lines, fmt.Sprintf("version %d followed these vindicated dissents:", e.Version))
+		lines = append(lines, precedentsText(e.Precedents, e.Vindicated)...)
+	}
+	for _, r := range v.Waiting {
+		lines = append(lines, cli.RatifiedText(r))
+	}
+	if v.Vindicated > 0 {
+		lines = append(lines, fmt.Sprintf("%d dissents have been vindicated since the last amendment", v.Vindicated))
+	}
+	if len(v.Precedents) > 0 {
+		lines = append(lines, precedentsText(v.Precedents, v.Vindicated)...)
+	}
+	if v.Cooldown != 0 {
+		lines = append(lines, fmt.Sprintf("no vote begins before %s; until then all operators ratify an amendment", cli.Stamp(v.Cooldown)))
+	}
+	if v.Vote != nil {
+		lines = append(lines, ballotText(*v.Vote)...)
+	}
+	return lines
 }

@@ -40,6 +40,7 @@ type request struct {
 	panel      *agora.PanelView
 	mayDeclare bool // an emergency
 	domain     domainRow
+	amendment  *deliberatic.AmendmentContext
 }
 
 // isRound reports whether a row is about a Deliberatic round, and not about an amendment.
@@ -107,6 +108,9 @@ func (r *request) readAction(ctx context.Context, c *client.Client) (action json
 		}
 		r.From = v.Round.Opener
 		return v.Round.Task, nil
+	case protocol == deliberatic.Name: // not a round, so an amendment
+		r.amendment, err = contextOf[*deliberatic.AmendmentContext](r.Ask)
+		return nil, err
 	case r.Kind == string(membership.KindApprove):
 		r.change = readChange(ctx, c, r.Ask)
 	case protocol == "agora":
@@ -180,6 +184,7 @@ func (r request) print(w io.Writer) {
 		fmt.Fprintf(&body, "  %s\n", toolcall.Escape(string(r.content)))
 	}
 	r.printRound(&body)
+	printAmendment(&body, r.amendment)
 	r.domain.print(&body)
 	r.history.print(&body, r.From)
 	fmt.Fprintf(w, "\n%s\n%s\n", head, &body)

@@ -26,6 +26,8 @@ type shownRequest struct {
 	Call    string          `json:"call,omitempty"` // the value of --call that names Action
 	Command string          `json:"command,omitempty"`
 	Answers []givenAnswer   `json:"answers,omitempty"`
+
+	Amendment *deliberatic.AmendmentContext `json:"amendment,omitempty"`
 }
 
 func (a *app) showRequests(ctx context.Context, c *client.Client) error {
@@ -41,7 +43,7 @@ func (a *app) showRequests(ctx context.Context, c *client.Client) error {
 			return err
 		}
 		requests = append(requests, r)
-		shown = append(shown, shownRequest{ask.Kind, r.Subject, r.action, r.seen.flag(), r.approvingCommand(c.Me().ID), r.answers})
+		shown = append(shown, shownRequest{ask.Kind, r.Subject, r.action, r.seen.flag(), r.approvingCommand(c.Me().ID), r.answers, r.amendment})
 	}
 	return a.Show(map[string]any{"requests": shown, "omitted": inbox.Omitted(asks)}, func(w io.Writer) {
 		if len(requests) == 0 {

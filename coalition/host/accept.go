@@ -4,6 +4,7 @@ import (
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/lifecycle"
 	"github.com/deliberd/deliberd/coalition/steward"
+	"github.com/deliberd/deliberd/internal/base/feature"
 )
 
 // incoming is an event that nothing but the rules and the Steward may still refuse.
@@ -73,6 +74,7 @@ func (s *step) accept(r *roomRecord, m incoming) (Accepted, error) {
 func (s *step) apply(r *roomRecord, m incoming) (*lifecycle.View, error) {
 	e := lifecycle.Event{Seq: r.Size + 1, ID: m.EventID, At: s.Now, Type: m.Type, From: m.from, Scope: m.Scope, Payload: m.Body()}
 	e.LateJoin = r.LateGuests
+	e.DeadlineFirst = s.Version >= feature.LateAnswers
 	if err := s.checkLatecomer(r, m); err != nil {
 		return nil, err
 	}

@@ -22,3 +22,14 @@ func (x *Seat) Spend(n int64, now machine.Stamp) {
 
 // MostOfSeats is how many bytes so many guests can add to a room together.
 func MostOfSeats(n int) int { return n*(seatBytes+smallBytes) + poolBytes }
+
+// BindPack binds an installed pack to a Coalition that began without one.
+func BindPack(tx machine.Tx, id, hash string) error {
+	s := Reader{Tx: tx}.step()
+	r, err := s.room(id)
+	if err != nil {
+		return err
+	}
+	r.Pack = hash
+	return s.saveRoom(r)
+}

@@ -14,24 +14,57 @@ import (
 	"github.com/deliberd/deliberd/coalition/lifecycle/lifecycletest"
 	"github.com/deliberd/deliberd/coalition/steward"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/testkit/vectors"
 	"github.com/deliberd/deliberd/machine"
 )
 
 func TestVectorsLifecycle(t *testing.T) {
-	file := vectors.LoadIn(t, "../lifecycle/testdata", "lifecycle")
-	defer host.Judge()() // the cases know no Steward, and share tasks unfairly
-	begun := newWorld(t)
-	begun.Sound = true
-	begun.found()
-	known := map[string]moment{}
-	ran := lifecycletest.Run(t, file, func(t *testing.T, id string) lifecycletest.Host {
-		return &scripted{w: begun.copy(t), id: id, known: known, left: begun}
-	})
-	if ran == 0 {
+	if runCases(t, feature.LateAnswers, vectors.LoadIn(t, "../lifecycle/testdata", "lifecycle")) == 0 {
 		t.Error("no case ran")
 	}
+}
+
+// A case with two faults shows their order only if the later one, alone, is refused too.
+func TestEachInjectedFaultIsRefusedByItself(t *testing.T) {
+	for _, fault := range append([]string{"stage_mismatch", "not_a_decider", "scope_violation", "deadline_exceeded", "stale_subject"}, spoiled...) {
+		expectFirst(t, feature.LateAnswers, "decide", fault)
+	}
+	for _, fault := range []string{"not_authorized", "scope_violation", "deadline_exceeded"} {
+		expectFirst(t, feature.LateAnswers, "answer", fault)
+	}
+}
+
+func TestAPackJudgesBeforeTheSteward(t *testing.T) {
+	expectFirst(t, feature.LateAnswers, "observe", "pack_violation", "steward_blocked")
+}
+
+func TestLatenessComesBeforeScopeOnlyForAnswersFromVersion5(t *testing.T) {
+	expectFirst(t, feature.LateAnswers, "answer", "deadline_exceeded", "scope_violation")
+	expectFirst(t, feature.LateAnswers-1, "answer", "scope_violation", "deadline_exceeded")
+	expectFirst(t, feature.LateAnswers, "decide", "scope_violation", "deadline_exceeded")
+}
+
+// expectFirst checks that a message with these faults is refused for the first.
+func expectFirst(t *testing.T, version uint64, message string, faults ...string) {
+	t.Helper()
+	file := vectors.As[struct{ IDs map[string]string }](t, vectors.LoadIn(t, "../lifecycle/testdata", "lifecycle"))
+	one := map[string]any{"id": message + "-" + faults[0], "kind": "check_order", "message": message, "faults": faults, "expect": faults[0]}
+	if runCases(t, version, canon.MustMarshal(map[string]any{"ids": file.IDs, "cases": []any{one}})) != 1 {
+		t.Errorf("%s with %v did not run", message, faults)
+	}
+}
+
+func runCases(t *testing.T, version uint64, file []byte) (ran int) {
+	defer host.Judge()() // the cases know no Steward, and share tasks unfairly
+	begun := newWorld(t)
+	begun.Sound, begun.Version = true, version
+	begun.found()
+	known := map[string]moment{}
+	return lifecycletest.Run(t, file, func(t *testing.T, id string) lifecycletest.Host {
+		return &scripted{w: begun.copy(t), id: id, known: known, left: begun}
+	})
 }
 
 // scripted is a whole host, above this machine, for the protocol's cases.
@@ -69,7 +102,15 @@ func (h *scripted) Send(m lifecycletest.Message) coalition.Code {
 
 func (h *scripted) Tx() machine.Tx { return h.w.Tx }
 
-func (h *scripted) Injects(string) bool { return true }
+// spoiled are the refusals that spoil can cause. Package api/a2a checks extension_not_activated, before the host.
+var spoiled = []string{
+	"sender_mismatch", "duplicate_mismatch", "rate_limited", "schema_invalid", "unknown_participant", "bad_signature",
+	"not_authorized", "pack_violation", "steward_blocked",
+}
+
+func (h *scripted) Injects(fault string) bool {
+	return fault == "true_duplicate" || slices.Contains(spoiled, fault)
+}
 
 func (h *scripted) send(m lifecycletest.Message) coalition.Code {
 	h.w.Now = m.At
@@ -83,9 +124,6 @@ func (h *scripted) send(m lifecycletest.Message) coalition.Code {
 		e.EventID = m.ID
 	}
 	b := h.spoil(p, e, m)
-	if slices.Contains(m.Faults, "extension_not_activated") {
-		return coalition.ExtensionNotActivated // step 1 is the door's
-	}
 	before, err := h.w.read().Head(h.id)
 	if err != nil {
 		h.w.T.Fatal(err)
@@ -184,7 +222,10 @@ func (h *scripted) spoil(p *person, e coalition.Envelope, m lifecycletest.Messag
 			payload["card_url"] = "https://other.example/card.json"
 		}
 	})
-	if has("steward_blocked") || has("pack_violation") { // both stand at step 12
+	if has("pack_violation") {
+		h.bindPackAgainst(m.Type)
+	}
+	if has("steward_blocked") {
 		w.T.Cleanup(host.Judge(steward.Policy{ID: "none", AppliesTo: []coalition.Type{m.Type}, Then: steward.Block, When: func(*steward.Message) steward.Match { return steward.Match{Holds: true} }}))
 	}
 	w.change(h.id, p.id, func(seat *host.Seat) {
@@ -194,6 +235,19 @@ func (h *scripted) spoil(p *person, e coalition.Envelope, m lifecycletest.Messag
 		}
 	})
 	return w.parcel(p, h.id, text)
+}
+
+// bindPackAgainst binds a pack that blocks a type. Bound by the charter, it would block the case's preparation too.
+func (h *scripted) bindPackAgainst(kind coalition.Type) {
+	pack := `{"name": "strict", "version": "1.0.0", "strategy": {"allocation": "auction"},
+		"roles": [{"id": "member", "may": ["charter", "offer", "decide", "commit"]}],
+		"policies": [{"id": "none", "applies_to": ["` + string(kind) + `"], "when": {"any_text_matches": ["."]},
+			"then": "block", "explain": "No."}]}`
+	var installed struct{ Hash string }
+	decode(h.w.T, h.w.Must("op", host.KindInstallPack, host.InstallPack{Pack: json.RawMessage(pack)}), &installed)
+	if err := host.BindPack(h.w.Tx, h.id, installed.Hash); err != nil {
+		h.w.T.Fatal(err)
+	}
 }
 
 func firstEvent(w *world, id string) (name string) {

@@ -22,6 +22,9 @@ type Event struct {
 	Re      *Source  // the event that a coalition.say answers; nil when the log has none
 	// LateJoin admits a coalition.join after Gather too, which the specification does not.
 	LateJoin bool
+	// DeadlineFirst checks a coalition.answer's deadline before its scope, as the authorization matrix does.
+	// Without it the scope comes first, as in the logs of earlier releases.
+	DeadlineFirst bool
 }
 
 // Source is the scope of an event in the log, with who sent it.

@@ -75,10 +75,13 @@ func (s *state) answer(e *Event, a coalition.Answer) error {
 	if q.To != e.From || q.Answered {
 		return unasked
 	}
-	if err := s.checkScope(e, tasks, Source{From: coalition.HostParticipant, Scope: q.Scope, Projected: true}); err != nil {
-		return err
+	late := e.At > q.Deadline
+	if !late || !e.DeadlineFirst {
+		if err := s.checkScope(e, tasks, Source{From: coalition.HostParticipant, Scope: q.Scope, Projected: true}); err != nil {
+			return err
+		}
 	}
-	if e.At > q.Deadline {
+	if late {
 		return refuse(coalition.DeadlineExceeded, "the query no longer waits: you were counted as abstaining")
 	}
 	q.Answered = true

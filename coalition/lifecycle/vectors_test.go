@@ -34,7 +34,7 @@ func (h *host) Send(m lifecycletest.Message) coalition.Code {
 		return lifecycletest.Duplicate
 	}
 	err := lifecycle.Open(h.tx, nil, h.id).Apply(lifecycle.Event{
-		Seq: h.seq + 1, ID: m.ID, At: m.At, Type: m.Type, From: m.From, Scope: m.Scope, Payload: m.Payload,
+		Seq: h.seq + 1, ID: m.ID, At: m.At, Type: m.Type, From: m.From, Scope: m.Scope, Payload: m.Payload, DeadlineFirst: true,
 	})
 	var r *coalition.Refusal
 	if errors.As(err, &r) {

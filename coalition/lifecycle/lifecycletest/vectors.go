@@ -5,7 +5,6 @@ package lifecycletest
 
 import (
 	"encoding/json"
-	"slices"
 	"testing"
 	"time"
 
@@ -97,7 +96,7 @@ type after struct {
 }
 
 // Run drives every case that the host can take, each with a new host for the
-// Coalition of the given id, and says how many there were.
+// Coalition of the given id, and says how many there were. It skips the others.
 func Run(t *testing.T, file []byte, begin func(t *testing.T, coalitionID string) Host) (ran int) {
 	var vectors struct {
 		IDs   map[string]string
@@ -110,15 +109,14 @@ func Run(t *testing.T, file []byte, begin func(t *testing.T, coalitionID string)
 		t.Run(v.ID, func(t *testing.T) {
 			w := &world{T: t, ids: vectors.IDs, begin: func() Host { return begin(t, vectors.IDs["CHARTER"]) }}
 			w.reset()
-			if w.run(v) {
-				ran++
-			}
+			w.run(v)
+			ran++
 		})
 	}
 	return ran
 }
 
-func (w *world) run(v vector) bool {
+func (w *world) run(v vector) {
 	switch v.Kind {
 	case "stage":
 		m := w.prepare(v.Message, "", v.From)
@@ -133,11 +131,10 @@ func (w *world) run(v vector) bool {
 	case "sequence":
 		w.sequence(v)
 	case "check_order":
-		return w.order(v)
+		w.order(v)
 	default:
 		w.T.Fatalf("unknown kind %q", v.Kind)
 	}
-	return true
 }
 
 func (w *world) status(v vector, consent bool, to string) {
@@ -154,43 +151,47 @@ func (w *world) status(v vector, consent bool, to string) {
 	}
 }
 
-// order sends a decision with the faults of a case, and those that package
-// lifecycle does not check as Faults.
-func (w *world) order(v vector) bool {
-	var foreign []string
-	for _, f := range v.Faults {
-		if v.Message != "" || !slices.Contains([]string{"stage_mismatch", "not_authorized", "scope_violation", "deadline_exceeded", "stale_subject"}, f) {
-			foreign = append(foreign, f)
+// order sends a message with all the faults of a case. Unless the case names another, it is a decision on a plan.
+func (w *world) order(v vector) {
+	name := v.Message
+	if name == "" || name == "decide" {
+		name = "decide:plan"
+	}
+	m := w.prepare(name, "", v.From)
+	for _, fault := range v.Faults {
+		if !w.inject(&m, fault) {
+			w.T.Skipf("cannot give %s the fault %s", name, fault)
 		}
 	}
-	if slices.ContainsFunc(foreign, func(f string) bool { return !w.host.Injects(f) }) {
-		return false
-	}
-	if v.Message != "" {
-		m := w.prepare(v.Message, "", "member")
-		m.Faults = foreign
-		w.expect(v.Expect, m)
-		return true
-	}
-	m := w.prepare("decide:plan", "", "member")
-	m.Faults = foreign
-	d := m.Payload.(coalition.Decide)
-	for _, f := range v.Faults {
-		switch f {
-		case "stage_mismatch":
-			w.must("host", coalition.TypeDissolve, coalition.Dissolve{Reason: "cancelled", SkillsWritten: []string{}})
-		case "not_authorized":
-			d.Choice = w.id("PB")
-		case "scope_violation":
-			m.Scope = only("p9")
-		case "deadline_exceeded":
-			m.At = stamp(w.T, "2026-11-04T00:00:01Z")
-		case "stale_subject":
-			d.Subject.Revision++
-		}
-	}
-	m.Payload = d
 	w.expect(v.Expect, m)
+}
+
+// inject gives a message a fault, or leaves that to the host. It reports false if neither can.
+func (w *world) inject(m *Message, fault string) bool {
+	d, decides := m.Payload.(coalition.Decide)
+	proposed := d.Subject.Kind == coalition.SubjectPlan || d.Subject.Kind == coalition.SubjectTension
+	answers := m.Type == coalition.TypeAnswer
+	switch code := coalition.Code(fault); {
+	case code == coalition.StageMismatch:
+		w.must("host", coalition.TypeDissolve, coalition.Dissolve{Reason: "cancelled", SkillsWritten: []string{}})
+	case code == coalition.ScopeViolation:
+		m.Scope = only("p9")
+	case code == coalition.DeadlineExceeded && (proposed || answers):
+		m.At = stamp(w.T, tomorrow) + 1000
+	case code == coalition.StaleSubject && decides:
+		d.Subject.Revision++
+		m.Payload = d
+	case code == coalition.NotAuthorized && decides:
+		d.Choice = w.id("PB")
+		m.Payload = d
+	case code == coalition.NotADecider && proposed, code == coalition.NotAuthorized && answers:
+		m.From = "p3"
+	case code == coalition.NotAuthorized && m.Type != coalition.TypeJoin: // a host adds only the check of invitations
+		return false
+	default:
+		m.Faults = append(m.Faults, fault)
+		return m.From != coalition.HostParticipant && w.host.Injects(fault)
+	}
 	return true
 }
 

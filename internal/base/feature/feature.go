@@ -177,4 +177,6 @@ const (
 	LoweredWeights = 5
 	// Precedents: in deliberatic, an amendment keeps the vindicated dissents that have led to it.
 	Precedents = 5
+	// LateAnswers: coalition/host refuses a late answer as late, whatever its scope.
+	LateAnswers = 5
 )

@@ -9,6 +9,7 @@ import { named } from "../ui/named.js";
 import { text } from "../ui/text.js";
 import { callArguments, callTitle, readToolCall } from "../ui/toolcall.js";
 import { fields, isObject } from "../ui/value.js";
+import { amendmentCard } from "./amendment.js";
 import { changeCard, resetCard } from "./domain.js";
 import type { Request } from "./requests.js";
 
@@ -25,7 +26,10 @@ function emergencyCard({ subject, context = {} }: Ask) {
   ]);
 }
 
-const cards = new Map([["registry.set_domain", changeCard], ["registry.withdraw_domain", resetCard], ["agora.acknowledge", emergencyCard]]);
+const cards = new Map([
+  ["registry.set_domain", changeCard], ["registry.withdraw_domain", resetCard], ["agora.acknowledge", emergencyCard],
+  ["deliberatic.amend", amendmentCard], ["deliberatic.vote", amendmentCard],
+]);
 
 export function subjectCard({ title, asks: [ask] }: Request) {
   return (ask && cards.get(ask.kind)?.(ask)) ?? card(text(title), fields(ask?.context ?? {}));

@@ -1,0 +1,20 @@
+import { allDone, argue, evidence, open } from "./decisions.js";
+import { expect, test } from "./fixtures.js";
+
+test("a request to amend the constitution shows its precedents and the current text", async ({ cluster, signIn }) => {
+  const rules = 'name: Port\nversion: 1\namendment: {trigger: "vindicated_dissents >= 1", process: majority_vote, cooldown: 1d}\n';
+  await cluster.cli("constitution", "ratify", cluster.file("rules.yaml", rules));
+  const round = await open(cluster, "Which <b>pump</b>?", ["ada", "ben", "kim"]);
+  const winner = await argue(cluster, "ada", "position", { round, answer: "pump A", evidence: evidence(0.9) });
+  await argue(cluster, "kim", "position", { round, answer: "pump B", text: "Pump A leaks." });
+  await allDone(cluster, round, ["ada", "ben", "kim"]);
+  for (const who of ["ada", "ben"]) await argue(cluster, who, "confirm", { round, winner, accept: true });
+  await cluster.cli("round", "outcome", round, "--answer", "pump B");
+
+  const page = await signIn("kim");
+  const request = page.getByRole("region", { name: "Selected request" });
+  await expect(request).toContainText("Pump A leaks.");
+  await expect(request).toContainText("name: Port");
+  await request.getByRole("link", { name: "Which <b>pump</b>?" }).click();
+  await expect(page).toHaveURL(new RegExp(round));
+});

@@ -90,6 +90,9 @@ func printConstitution(w io.Writer, c *constitution.Constitution) {
 	if m := c.Amendment; m != nil {
 		fmt.Fprintf(w, "\nput to a %s of %s when %s, at most every %s\n", strings.ReplaceAll(m.Process, "_", " "), m.Deadline, m.Trigger, m.Cooldown)
 	}
+	if c.Method != "" {
+		fmt.Fprintf(w, "\nevery round has the method %s\n", c.Method)
+	}
 	if c.Quorum != nil {
 		fmt.Fprintf(w, "\nevery round demands at least: %s\n", c.Quorum)
 	}

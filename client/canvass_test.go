@@ -283,6 +283,9 @@ func TestAFirstRefusalThatTheStateDoesNotKeepEndsTheCallWithItsCode(t *testing.T
 				t.Errorf("before %v: got %v, want %s with an unknown outcome", second, err, code)
 			}
 			s.wantAsked(t, "0")
+			if c.endpoint(c.at.Load()) == c.endpoint(0) {
+				t.Errorf("after %s the client stays at its node", code)
+			}
 		}
 	}
 }

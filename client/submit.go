@@ -93,6 +93,7 @@ func (s *submission) ask(ctx context.Context, to *route) (_ Answer, settled bool
 	got, err = s.judge(ctx, got)
 	if doubt, coded := errors.AsType[*Error](err); coded && firstClaim && s.fallback.mayRun {
 		// This refusal needs no proof, since it leaves the outcome open. A faulty further node would cost it its code.
+		s.c.leave(to.at) // so that a lying node does not get the caller's next attempt too
 		return Answer{}, true, s.unknown(doubt)
 	}
 	if err != nil {

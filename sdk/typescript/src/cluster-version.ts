@@ -23,7 +23,7 @@ export async function predates(cluster: Cluster, version: number, refusal: unkno
   try {
     if ((await cluster.firstVersion()) >= version) return false;
     const [claim] = await cluster.canvass("membership.members", {}, (found) => found.fsm_version);
-    // The refusal is proven, or no other node has served the call, so a false claim alone gains nothing.
+    // A false claim weakens no answer, because a later version refuses the ids of the older form.
     return typeof claim === "number" && claim < version;
   } catch (error) {
     if (!(error instanceof DeliberdError)) throw error;

@@ -26,5 +26,5 @@ async def predates(session: Session, version: int, refusal: RefusedError) -> boo
         claims = await session.canvass("membership.members", {}, lambda found: operator.index(found["fsm_version"]))
     except DeliberdError:
         return False  # the caller raises the refusal, which says whether its action may have run
-    # The refusal is proven, or no other node has served the call, so a false claim alone gains nothing.
+    # A false claim weakens no answer, because a later version refuses the ids of the older form.
     return claims[0] is not None and claims[0] < version

@@ -15,7 +15,10 @@ import (
 type Document struct {
 	deliberatic.Document
 	text string // without white space
+	code string // also without the signs that begin the lines of a diff
 }
+
+var diffSigns = strings.NewReplacer("\n+", "\n", "\n-", "\n")
 
 // NewDocument takes a file's bytes. One that is no valid text, such as a diff with a line in Latin-1, is searched as it is.
 func NewDocument(name string, raw []byte) Document {
@@ -23,13 +26,14 @@ func NewDocument(name string, raw []byte) Document {
 	if file, err := input.Decode(name, raw); err == nil {
 		raw = file.Text
 	}
-	return Document{deliberatic.Document{Name: name, SHA256: hex.EncodeToString(sum[:])}, compact(string(raw))}
+	named := deliberatic.Document{Name: name, SHA256: hex.EncodeToString(sum[:])}
+	return Document{named, compact(string(raw)), compact(diffSigns.Replace(string(raw)))}
 }
 
-// Has reports whether the document contains a text, apart from white space.
+// Has reports whether the document contains a text, apart from white space. Lines of a diff may be quoted without their signs.
 func (d Document) Has(text string) bool {
 	text = compact(text)
-	return text != "" && strings.Contains(d.text, text)
+	return text != "" && (strings.Contains(d.text, text) || strings.Contains(d.code, text))
 }
 
 func compact(text string) string { return strings.Join(strings.Fields(text), "") }

@@ -8,7 +8,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 )
 
-func TestOnlyWhiteSpaceMayDiffer(t *testing.T) {
+func TestOnlyWhiteSpaceAndTheSignsOfADiffMayDiffer(t *testing.T) {
 	for _, c := range []struct {
 		document, text string
 		found          bool
@@ -17,6 +17,8 @@ func TestOnlyWhiteSpaceMayDiffer(t *testing.T) {
 		{"a long\n   sentence", "long\u00a0sentence", true},
 		{"\xff\xfea\x00 \x00b\x00", "a b", true},
 		{"caf\xe9\nretries = 0", "retries = 0", true},
+		{"@@\n+if a {\n+\tb()\n", "if a { b()", true},
+		{"a - b", "a b", false},
 		{"retries = 0", "Retries = 0", false},
 		{"retries = 0", "retries = 3", false},
 		{"retries = 0", " \n", false},

@@ -44,6 +44,7 @@ import (
 //	J<agent>\x00<round>                  an agent's dissents
 //	E<operator>\x00<agent>\x00<domain>    how often agents of the one have judged the other
 //	A                                    Reform: dissents that count, the vote, the cooldown
+//	P                                    precedents since the last amendment, without their summaries
 //	T<author>                            Proposal in the vote, without its text
 //	U<author>                            that text
 //	V<operator>                          hash of the text that an operator votes for; empty: none

@@ -43,6 +43,21 @@ func TestFalseQuotationsLeaveTheHeadCountUnlessTheyAreCorrected(t *testing.T) {
 	})
 }
 
+func TestAVerdictByExclusionMeetsARequirementOnlyWithAMeasurement(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, modeltest.Models{"amy": quotes("no", "admin"), "ben": quotes("no", "admin"), "cyd": says("yes"), "dan": says("yes")})
+	b.question = Question{Text: "Safe?", Options: []string{"yes", "no"}, Require: []string{"yes"},
+		Context: []Document{{Name: "diff", Text: "+\u0430dmin = true"}}}
+	b.running(func(*Cluster) {
+		if r := b.ask("amy", "ben", "cyd"); *r.Answer != "yes" || r.Err() == nil {
+			t.Error(show(r))
+		}
+		b.wantVerdict(b.ask("amy", "cyd", "dan"), "yes")
+		b.rules.Measure = "echo yes"
+		b.wantVerdict(b.ask("amy", "ben", "cyd"), "yes")
+	})
+}
+
 func TestAMeasurementOverrulesTheHeadCountWhileThereIsCredit(t *testing.T) {
 	t.Parallel()
 	b := newBench(t, modeltest.Models{"amy": says("yes"), "ben": says("yes"), "cyd": says("no")})

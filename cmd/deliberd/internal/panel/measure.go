@@ -47,7 +47,7 @@ func (p *Panel) measure(ctx context.Context, q Question) *Measurement {
 	}
 	if err != nil {
 		m.Failure = p.failure(err)
-		m.Failure.Fix = "have it print only the answer and exit with 0, as in: make test >&2 && echo yes || echo no"
+		m.Failure.Fix = "if it has a result, have it print only the answer and exit with 0, as in: make test >&2 || echo no"
 		p.tell("  inconclusive: %s", m.Failure.Message)
 	}
 	return m

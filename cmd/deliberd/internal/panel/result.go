@@ -252,9 +252,28 @@ func (q Question) names(wanted, answer string, accounts []*Account) bool {
 	return slices.ContainsFunc(wordings, func(text string) bool { return counted[text] == answer && q.Type.resembles(wanted, text) })
 }
 
+// restsOnExclusion reports whether the verdict needs the exclusion of models that misquote. Such a verdict passes no
+// check, because the author of the context can provoke false quotations, as with letters that look like others.
+func (r *Result) restsOnExclusion() bool {
+	if r.HeadCount == nil || (r.Measurement != nil && r.Measurement.Answer == *r.Answer) {
+		return false
+	}
+	heads := map[string]int{}
+	for _, a := range answered(r.Models) {
+		heads[a.vote().text]++
+	}
+	return slices.ContainsFunc(r.Models, func(a *Account) bool {
+		rival := a.vote().text
+		return slices.Contains(r.HeadCount.Excluded, a.Model) && rival != *r.Answer && heads[rival] >= heads[*r.Answer]
+	})
+}
+
 // Err says why there is no verdict, or that it is not the required one. Otherwise it is nil.
 func (r *Result) Err() error {
 	switch {
+	case r.Answer != nil && len(r.question.Require) > 0 && r.required(*r.Answer) && r.restsOnExclusion():
+		return machine.Refuse(CodeOtherVerdict, "compare the false quotations with the context",
+			"--require is not met, because %q leads the count only without the models whose quotations are false", cut(*r.Answer, 60))
 	case r.Answer != nil && r.required(*r.Answer):
 		return nil
 	case r.Answer != nil:

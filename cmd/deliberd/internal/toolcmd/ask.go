@@ -50,7 +50,7 @@ A panel file is YAML. All keys but models are optional, and flags override them:
     - {model: "large@https://llm.example/v1", key_env: EXAMPLE_API_KEY, id: large}
     - {model: qwen3, request: {max_tokens: 4096, temperature: 0.2}}
     - command: cd "$DELIBERD_EMPTY_DIR" && claude -p --tools ""
-  measure: go test ./... >&2 && echo yes || echo no
+  measure: go test ./... >&2 || echo no
   domain: code.review
   debate: 2
   min_answers: 4

@@ -37,6 +37,8 @@ type Report struct {
 	Outcomes   []deliberatic.Learned `json:"outcomes,omitempty"`   // reported before the export, in order
 	Vindicated []string              `json:"vindicated,omitempty"` // dissenters whom they proved right, ascending
 
+	Evidence []Item `json:"evidence,omitempty"` // of a merit round
+
 	Erased []Erased `json:"erased,omitempty"` // before the export
 
 	Account      *deliberatic.Account       `json:"-"` // all that the chain tells
@@ -90,6 +92,7 @@ func (r *Report) CarriedBy() string {
 // tell adds what the chain says.
 func (r *Report) tell(a *deliberatic.Account) {
 	r.Round, r.Verdict, r.Account = a.Round, a.Verdict, a
+	r.Evidence = Items(&a.Round, a.Arguments...)
 	at := map[string]int{}
 	for i, id := range a.Round.IDs() {
 		at[id] = i

@@ -40,6 +40,9 @@ func CSV(r *evidence.Report) ([]byte, error) {
 			t.add("reference", map[string]string{"id": a.ArgumentRecord.ID, "time": iso(ref.At), "agent": a.Author, "about": ref.To, "result": string(ref.Relation)})
 		}
 	}
+	for _, m := range remarks(r) {
+		t.add(m.kind, map[string]string{"agent": m.agent, "about": m.about, "result": m.result, "text": m.text})
+	}
 	for _, v := range r.Account.Check.Violations {
 		var rules []string
 		for _, b := range v.Violations {

@@ -40,7 +40,7 @@ func (r *round) draw(f *font, pages int) *paper {
 		p.put(small, line{"Round " + r.Round.ID + ", evidence " + r.Verdict.EvidenceRoot[:16] + "…", false}, margin, y, width/2)
 		p.put(small, line{fmt.Sprintf("Page %d of %d", p.PageNo(), pages), true}, margin+width/2, y, width/2)
 	})
-	for _, section := range []func(*paper){r.summary, r.outcomes, r.parties, r.checks, r.strengths, r.arguments, r.dissents, r.signatures, r.verify} {
+	for _, section := range []func(*paper){r.summary, r.outcomes, r.parties, r.checks, r.merits, r.strengths, r.arguments, r.dissents, r.signatures, r.verify} {
 		section(p)
 	}
 	return p
@@ -57,8 +57,8 @@ func (r *round) summary(p *paper) {
 	by := "Stated by " + v.Author
 	if v.Status != deliberatic.PhaseVerdict {
 		head, says, tint = "No verdict", map[string]string{
-			deliberatic.ReasonNoPositions: "Nobody took a position", deliberatic.ReasonRejected: "The participants rejected the strongest position",
-			deliberatic.ReasonNoSupermajority: "Two thirds of the participants did not confirm the strongest position",
+			deliberatic.ReasonNoPositions: "Nobody took a position", deliberatic.ReasonRejected: "The participants rejected the " + r.first(),
+			deliberatic.ReasonNoSupermajority: "Two thirds of the participants did not confirm the " + r.first(),
 			deliberatic.ReasonReviewRejected:  "The reviewer let no position win", deliberatic.ReasonReviewExpired: "Nobody reviewed it in time",
 			deliberatic.ReasonVoided: "A restore or recovery of the cluster voided it",
 			"requester_revoked":      "Its requester was revoked",
@@ -81,10 +81,13 @@ func (r *round) summary(p *paper) {
 		carried = strings.TrimSuffix("nothing: "+carried, ": ")
 	}
 	path := map[deliberatic.Path]string{deliberatic.PathFast: "fast: the strongest position was clearly ahead", deliberatic.PathConflict: "conflict: " + strings.ReplaceAll(string(v.Why), "_", " "),
-		deliberatic.PathReview: "a human's review, after the participants did not carry the strongest position"}[v.Path]
+		deliberatic.PathReview: "a human's review, after the participants did not carry the " + r.first()}[v.Path]
 	gap := ""
 	if v.GapNano != nil {
 		gap = fmt.Sprintf("%s between the two strongest positions; above %s a winner is clear", number(*v.GapNano), number(v.TauNano))
+		if v.HeadCount != nil && v.HeadCount.Credit == deliberatic.CreditLacking {
+			gap = number(*v.GapNano) + " between the head count's winner and the strongest position"
+		}
 	}
 	p.facts("Question", question, "Options", strings.Join(options, "; "), "Domain", r.Round.Domain, "Asked by", r.Round.Opener, "Opened", when(r.Round.OpenedAt), "Decided", when(v.DecidedAt),
 		"Path", path, "Carried by", carried, "Gap", gap, "Constitution", law, "Cluster", r.Name)
@@ -157,9 +160,18 @@ func (r *round) parties(p *paper) {
 		if m.Ahead {
 			vote += ", in advance"
 		}
-		rows = append(rows, cells(m.Agent, string(of.Kind), fmt.Sprintf("%.0f", float64(of.DomainMicro)/1e6), fmt.Sprintf("%.3f", of.Rho), "", strings.Join(did, ", "), vote))
+		factor := of.Rho
+		if r.isMerit() {
+			factor = float64(of.VoiceMicro) / 1e6
+		}
+		rows = append(rows, cells(m.Agent, string(of.Kind), fmt.Sprintf("%.0f", float64(of.DomainMicro)/1e6), fmt.Sprintf("%.3f", factor), "", strings.Join(did, ", "), vote))
 	}
-	p.table([]column{{"Participant", 32, false}, {"Kind", 13, false}, {"Rating", 13, true}, {"Reputation ρ", 21, true}, {"", 3, false}, {"In the round", 46, false}, {"Vote on the strongest", 38, false}}, rows)
+	voteHead := "Vote on the strongest"
+	if r.isMerit() {
+		voteHead = "Vote on P1"
+	}
+	p.table([]column{{"Participant", 32, false}, {"Kind", 13, false}, {"Rating", 13, true}, {r.factor(), 21, true}, {"", 3, false},
+		{"In the round", 46, false}, {voteHead, 38, false}}, rows)
 	for _, other := range []struct{ who, did string }{{r.Round.Opener, "opened the round"}, {r.Verdict.Reviewer, "reviewed it"}} {
 		if _, part := r.Round.Participant(other.who); other.who != "" && !part {
 			p.text(small, other.who+" "+other.did+" and took no part.")
@@ -287,11 +299,15 @@ func (r *round) strengths(p *paper) {
 		}
 		rows = append(rows, row)
 	}
-	p.table([]column{{"", 10, false}, {"Author", 30, false}, {"Argument", 59, false}, {"Weight w", 17, true}, {"Reputation ρ", 22, true}, {"Rules", 14, true}, {"Strength σ", 20, true}}, rows)
+	p.table([]column{{"", 10, false}, {"Author", 30, false}, {"Argument", 59, false}, {"Weight w", 17, true}, {r.factor(), 22, true}, {"Rules", 14, true}, {"Strength σ", 20, true}}, rows)
 	g := &r.Account.Graded
 	formula := ""
 	if g.Method == string(semantics.FixedPoint) {
 		formula = fmt.Sprintf("σ = w·ρ + %g·σ of each support − %g·σ of each attack; ", g.GammaPlus, g.GammaMinus)
+	}
+	if r.isMerit() {
+		formula = fmt.Sprintf("σ of a position = w·u of each holder + %g·σ of each other support − %g·σ of each attack, "+
+			"once for each author; w rises only with checked evidence; ", g.GammaPlus, g.GammaMinus)
 	}
 	if r.Round.Influence == deliberatic.OneVote {
 		formula += "w: the argument's part of its author's one vote; "
@@ -334,8 +350,8 @@ func (r *round) arguments(p *paper) {
 		if len(a.Facts) > 0 {
 			p.text(small, "Declared: "+string(a.Facts))
 		}
-		for _, e := range a.Evidence {
-			p.text(small, "Evidence: "+item(e))
+		for _, line := range r.evidenceLines(a) {
+			p.text(small, "Evidence: "+line)
 		}
 		p.gap(2.2)
 	}

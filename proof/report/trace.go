@@ -54,6 +54,11 @@ func Trace(r *evidence.Report) ([]byte, error) {
 			"deliberatic.actor", e.actor, "deliberatic.action", e.id,
 			"deliberatic.about", e.about, "deliberatic.says", e.says)})
 	}
+	for _, m := range remarks(r) {
+		root.Events = append(root.Events, spanEvent{nanos(v.DecidedAt), "deliberatic." + m.kind, attributes(
+			"deliberatic.actor", m.agent, "deliberatic.about", m.about,
+			"deliberatic.status", m.result, "deliberatic.says", m.text)})
+	}
 	for i, o := range r.Outcomes {
 		t.outcome(r, o, i, root.SpanID)
 	}
@@ -146,7 +151,7 @@ func events(r *evidence.Report) (out []event) {
 			if len(phases) > 1 {
 				out = append(out, event{a.Kind, a.Actor, a.ID, "", "", phases[1].At})
 			}
-		case string(deliberatic.KindEvidence):
+		case string(deliberatic.KindEvidence), string(deliberatic.KindCheck), string(deliberatic.KindMeasure):
 			if id, err := ulid.ParseStrict(a.ID); err == nil {
 				at := min(max(machine.Stamp(id.Time()), r.Round.OpenedAt), r.Verdict.DecidedAt) // by the author's clock
 				out = append(out, event{a.Kind, a.Actor, a.ID, "", "", at})

@@ -26,6 +26,8 @@ var isMessage = map[string]bool{
 	string(deliberatic.KindRelate):    true,
 	string(deliberatic.KindWithdraw):  true,
 	string(deliberatic.KindEvidence):  true,
+	string(deliberatic.KindCheck):     true,
+	string(deliberatic.KindMeasure):   true,
 	string(deliberatic.KindDone):      true,
 	string(deliberatic.KindDecline):   true,
 	string(deliberatic.KindResolve):   true,

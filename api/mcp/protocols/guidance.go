@@ -19,7 +19,8 @@ const (
 	bounceInstructions = "Bounce refines a document in turns: bounce_get gives your prompt, bounce_pass answers it."
 )
 
-const evidenceGuidance = `Without evidence it weighs nothing. Example: "evidence": [{"type":"performance","value":0.9,"confidence":0.2}], ` +
+const evidenceGuidance = `In a merit round, only quotations from its documents add weight: {"type":"external","quote":"…"}. ` +
+	`In most others, without evidence it weighs nothing. Example: "evidence": [{"type":"performance","value":0.9,"confidence":0.2}], ` +
 	`where confidence is the width of an interval: smaller is stronger.`
 
 // guidance is what a tool's description says after the summary of its method.

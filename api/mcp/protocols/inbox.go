@@ -108,6 +108,9 @@ var hints = map[string]string{
 	string(deliberatic.KindPosition): "Or call deliberatic_support or deliberatic_challenge on another's position. Call deliberatic_done when you have no more to say.",
 	string(deliberatic.KindDone):     "Before that you can answer others with deliberatic_challenge or deliberatic_support.",
 	string(deliberatic.KindEvidence): "Call deliberatic_done when you have no more evidence.",
+	string(deliberatic.KindCheck):    "Do not guess a finding or its hash: `deliberd round check ROUND FILE` computes and signs them.",
+	string(deliberatic.KindMeasure):  "Give only a result that you have measured. Omit answer if it is inconclusive.",
+	string(deliberatic.KindOutcome):  "This approves nothing. Report only an answer that has proved right since the round ended.",
 	string(bounce.KindPass):          "bounce_get gives the prompt with the document.",
 }
 

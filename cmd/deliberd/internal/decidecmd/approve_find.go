@@ -109,6 +109,8 @@ func (f finder) whyNoChoice(ctx context.Context, r request) error {
 	case r.needsPasskey():
 		return machine.Refuse(passkey.CodeRequired, "answer it in the console, which `deliberd console` opens",
 			"the rule that decides %s asks for your passkey, which a terminal cannot use", r.Subject)
+	case r.reportingStep() != "":
+		return machine.Refuse(CodeNotYesOrNo, r.reportingStep(), "%s asks for no approval: its request is %q", r.Subject, r.Ask.Ask)
 	case r.futile:
 		return machine.Refuse(CodeNotAnApprover, "end it with `deliberd reject "+id+"`, and have the requester ask again",
 			"%s needed its quorum and was escalated instead, so no person can approve it", r.Subject)

@@ -81,6 +81,7 @@ func (a *app) exported(text []byte, out string) error {
 
 func (a *app) evidenceVerify() *cobra.Command {
 	var root, trusted string
+	var documents []string
 	cmd := &cobra.Command{
 		Use:   "verify FILE",
 		Short: "Verify an exported round offline",
@@ -88,6 +89,9 @@ func (a *app) evidenceVerify() *cobra.Command {
 which is in every node's data directory. The command checks who took part, what they
 signed, that the verdict follows from it, which outcomes were reported, and which
 nodes signed the log that includes it. An error names the failing part and its bytes.
+
+Whether a quotation is in its document is the word of the round's checker. With
+--document, the command repeats those findings, and fails if one is wrong.
 
 With --root, only the evidence chain is verified: every leaf matches its hash, and
 the leaves are complete, in order and lead to the verdict's root. With neither flag,
@@ -99,15 +103,19 @@ only the chain's internal consistency is checked, which does not rule out a forg
 			if trusted != "" && withRoot {
 				return cli.Usage("--trust checks all that --root does: give one of them")
 			}
+			if trusted == "" && len(documents) > 0 {
+				return cli.Usage("--document needs --trust, which proves what the checker has signed")
+			}
 			return a.CheckExport(given[0], func(text []byte) error {
 				if trusted != "" {
-					return a.verifyRound(text, trusted)
+					return a.verifyRound(text, trusted, documents)
 				}
 				return a.verifyChain(text, root, withRoot)
 			})
 		},
 	}
 	cmd.Flags().StringVar(&trusted, "trust", "", "trust file or genesis file of the cluster")
+	cmd.Flags().StringArrayVar(&documents, "document", nil, "a document of the round, in which to look for its quotations again (repeatable)")
 	cmd.Flags().StringVar(&root, "root", "", "trusted root hash of the evidence chain, 64 hex digits")
 	return cmd
 }
@@ -146,12 +154,23 @@ func (a *app) verifyChain(text []byte, root string, given bool) error {
 	})
 }
 
-func (a *app) verifyRound(text []byte, trusted string) error {
+func (a *app) verifyRound(text []byte, trusted string, documents []string) error {
 	r, err := a.verified(text, trusted)
 	if err != nil {
 		return err
 	}
-	return a.Show(r, func(w io.Writer) { printEvidence(w, r) })
+	files, err := a.readDocuments(documents)
+	if err != nil {
+		return err
+	}
+	findings, err := repeatFindings(r, files)
+	if err != nil {
+		return err
+	}
+	return a.Show(verifiedRound{r, findings}, func(w io.Writer) {
+		printEvidence(w, r)
+		cli.Facts(w, append(documentFacts(r.Round.Documents), findings.facts()...)...)
+	})
 }
 
 func printEvidence(w io.Writer, r *evidence.Report) {
@@ -178,6 +197,8 @@ func printEvidence(w io.Writer, r *evidence.Report) {
 		rows = append(rows, []string{p.Agent, cli.Line(string(p.Answer), 40), sigma, p.Vote + cli.Yes(p.Ahead, " ahead"), also(p, r.DissentStatus(p.Agent))})
 	}
 	cli.Table(w, "nobody took part", []string{"PARTICIPANT", "POSITION", "σ", "THE WINNER", "ALSO"}, rows)
+	printItems(w, r.Evidence, r.Round.Measurements)
+	cli.Facts(w, headCountFacts(v.HeadCount, v.Strengths)...)
 	pairs := []string{"signed", fmt.Sprintf("%d actions, each with the key that the log gives its author", r.Actions),
 		"in the log", fmt.Sprintf("leaf %d, entry %d", r.Leaf, r.Seq), "attested by", signedBy(&r.Attested)}
 	if r.Certificate != nil {

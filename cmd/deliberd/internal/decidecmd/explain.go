@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/proof/evidence"
 	"github.com/deliberd/deliberd/semantics"
 )
 
@@ -28,8 +29,9 @@ func printExplanation(w io.Writer, e *deliberatic.Explanation) {
 			rows = append(rows, []string{"  " + pref.ID, preferenceText(pref), "", "", "", "", signed(pref.Delta), ""})
 		}
 	}
-	explained(w, rows)
+	explained(w, e.Method, rows)
 	fmt.Fprintln(w)
+	printExplainedItems(w, e)
 	printSharing(w, e)
 	printMovers(w, e)
 	pairs := []string{}
@@ -41,6 +43,11 @@ func printExplanation(w io.Writer, e *deliberatic.Explanation) {
 		pairs = append(pairs, name+" ", strings.TrimSpace(fmt.Sprintf("%d. %s  σ %s  %s", i+1, p.Position, cli.Nano(p.SigmaNano), p.Author)))
 	}
 	pairs = append(pairs, "gap", gapText(e), "path", pathText(e), "semantics", e.Method+", "+e.Status, "probability", forecastText(e.Forecast))
+	pairs = append(pairs, headCountFacts(e.HeadCount, e.Ranking)...)
+	if e.BalanceMilli != nil {
+		pairs = append(pairs, "credit", fmt.Sprintf("%g now in the account of %s; an overruling costs 1",
+			float64(*e.BalanceMilli)/1000, e.Credit.Claim+e.Credit.Operator))
+	}
 	if e.Phase != "" {
 		pairs = append(pairs, "phase", string(e.Phase)+cli.Yes(e.Provisional, ", more may still come"), "moderator", e.Moderator, "waiting for", strings.Join(e.Waiting, ", "))
 	}
@@ -51,6 +58,20 @@ func printExplanation(w io.Writer, e *deliberatic.Explanation) {
 		pairs = append(pairs, "rejected", fmt.Sprintf("%s by %s: %s", r.Action, r.Author, violated(r.Violations)))
 	}
 	cli.Facts(w, append(pairs, "to change the winner", flipText(e, e.Flip), "to change the path", flipText(e, e.PathFlip))...)
+}
+
+// printExplainedItems prints nothing for a bare graph, which has no phase, and whose items only stand for weights.
+func printExplainedItems(w io.Writer, e *deliberatic.Explanation) {
+	var items []evidence.Item
+	for _, arg := range e.Arguments {
+		for _, item := range arg.Evidence {
+			items = append(items, evidence.Item{Argument: arg.ID, Author: arg.Author, Item: item})
+		}
+	}
+	if e.Phase != "" && len(items)+len(e.Measurements) > 0 {
+		printItems(w, items, e.Measurements)
+		fmt.Fprintln(w)
+	}
 }
 
 // printSharing says where the bound on an author's influence has changed a weight or an edge.
@@ -79,8 +100,8 @@ func printMovers(w io.Writer, e *deliberatic.Explanation) {
 		byID[arg.ID] = arg
 	}
 	own := "its own evidence"
-	if e.Method == deliberatic.TrackRecord {
-		own = "its author's voice"
+	if sumsVoices(e.Method) {
+		own = "its author's voice" + cli.Yes(e.Method == deliberatic.Merit, " times w")
 	}
 	for _, m := range e.MovedBy {
 		position := byID[m.Position]
@@ -165,9 +186,12 @@ func violated(list []constitution.Violation) string {
 }
 
 // explained prints the table of strengths; a share's row leaves out what it has not.
-func explained(w io.Writer, rows [][]string) {
+func explained(w io.Writer, method string, rows [][]string) {
 	width := make([]int, 8)
 	head := []string{"ARGUMENT", "KIND", "AUTHOR", "w", "ρ", "w·ρ", "σ", "STATUS"}
+	if method == deliberatic.Merit {
+		head[4], head[5] = "u", "w·u"
+	}
 	all := append([][]string{head}, rows...)
 	for _, row := range all {
 		for i, cell := range row {
@@ -200,6 +224,9 @@ func gapText(e *deliberatic.Explanation) string {
 	if e.GapNano == nil {
 		return "none: fewer than two positions"
 	}
+	if e.Reason == deliberatic.WhyNoCredit {
+		return cli.Nano(*e.GapNano) + ": the head count's winner against the strongest position"
+	}
 	word := "within"
 	if *e.GapNano > e.TauNano {
 		word = "above"
@@ -221,7 +248,7 @@ func pathText(e *deliberatic.Explanation) string {
 // flipText is what would turn a result. Where strengths are linear in the
 // weights it is solved for, elsewhere searched for.
 func flipText(e *deliberatic.Explanation, f *deliberatic.Flip) string {
-	if e.GapNano == nil || e.Method == deliberatic.TrackRecord {
+	if e.GapNano == nil || sumsVoices(e.Method) {
 		return ""
 	}
 	var status semantics.Status

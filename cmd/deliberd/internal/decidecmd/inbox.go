@@ -218,7 +218,7 @@ func (d *dialogue) answer(ctx context.Context, ask client.Ask) error {
 
 func (d *dialogue) choose(ctx context.Context, r request) error {
 	choices := r.choices()
-	if len(choices) == 0 && (r.domain.reset != nil || r.needsPasskey()) { // what was printed says it all
+	if len(choices) == 0 && (r.domain.reset != nil || r.needsPasskey() || r.reportingStep() != "") { // what was printed says it all
 		return nil
 	}
 	if len(choices) == 0 {

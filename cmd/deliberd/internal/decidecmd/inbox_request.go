@@ -85,6 +85,9 @@ func readRequest(ctx context.Context, c *client.Client, ask client.Ask) (r reque
 	if r.Call != nil && r.Kind == string(deliberatic.KindEvidence) { // a confirmation also says that no evidence follows
 		r.Kind = string(deliberatic.KindConfirm)
 	}
+	if r.reportingStep() != "" { // it must not look like a call that waits for approval
+		r.Call, r.offer, r.content = nil, nil, r.action
+	}
 	r.readHistory(ctx, c)
 	return r, err
 }
@@ -207,7 +210,7 @@ func (r request) print(w io.Writer) {
 		facts = append(facts, "warning", "This call may already have run. A restore or recovery has voided its decision "+
 			toolcall.Escape(r.Call.Repeats)+".")
 	}
-	cli.Facts(w, slices.Concat(facts, r.ruleFacts(), answerFacts(r.answers))...)
+	cli.Facts(w, slices.Concat(facts, r.ruleFacts(), r.meritFacts(), answerFacts(r.answers))...)
 }
 
 // requesterFacts say who asks, as the registry has it, and where the call was held, as the requester says.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -26,6 +27,7 @@ func (a *app) roundCommand() *cobra.Command {
   deliberd round explain ROUND --as ada
   deliberd round watch ROUND --as ada`,
 		a.roundOpen(), a.roundPosition(), a.roundChallenge(), a.roundSupport(), a.roundRelate(), a.roundWithdraw(), a.roundEvidence(), a.roundDone(), a.roundDecline(),
+		a.roundCheck(), a.roundMeasure(),
 		a.roundResolve(), a.roundConfirm(), a.roundReview(), a.roundOutcome(), a.roundShow(), a.roundList(), a.roundWatch(), a.roundExplain())
 }
 
@@ -44,7 +46,7 @@ func (a *app) roundStands(r deliberatic.Answer) {
 // openFlags are the flags of round open that are not plain members of the body.
 type openFlags struct {
 	task, onRejected, rule                     string
-	options                                    []string
+	options, documents                         []string
 	window, collect, confirm, evidence, review time.Duration
 	tau, gammaPlus, gammaMinus, emptyWeight    string
 	minimum                                    int
@@ -54,12 +56,18 @@ type openFlags struct {
 func (a *app) roundOpen() *cobra.Command {
 	var body deliberatic.OpenBody
 	var f openFlags
-	cmd := cli.Does(a.App, deliberatic.KindOpen, "open TITLE",
+	var cmd *cobra.Command
+	cmd = cli.Does(a.App, deliberatic.KindOpen, "open TITLE",
 		`  deliberd round open "Which pump?" --domain hydraulics --as ada
+  deliberd round open "Is it safe?" --participants ada,bob,cyd --method merit --document change.diff --as kim
   deliberd round open "Ship it?" --participants ada,bob,cyd --option '"yes"' --option '"no"' --window 30s --as ada`,
 		func(given []string) (deliberatic.OpenBody, error) {
 			body.Title = given[0]
-			return body, f.fill(a, &body)
+			if err := f.fill(a, &body); err != nil {
+				return body, err
+			}
+			err := a.nameDocuments(cmd, &body, f.documents)
+			return body, err
 		}, a.roundStands)
 	cmd.Long = `Open a round. Its participants are those named by --participants, or else all grant
 holders in --domain, and they are fixed when the round opens.
@@ -76,7 +84,9 @@ the shortest time limits. The flags can then only tighten it.`
 	fl.StringVar(&body.Workspace, "workspace", "", "PULSE workspace that the round's events name (default: default)")
 	fl.StringSliceVar(&body.Participants, "participants", nil, "IDs of the participants (default: all grant holders in the domain)")
 	fl.StringSliceVar(&body.Reviewers, "reviewers", nil, "humans who review the round if the winner is rejected (--on-rejected human), or if --review-below, --review-overruled or the constitution requires it")
-	fl.StringSliceVar(&body.Evaluators, "evaluators", nil, "agents that may report the outcome, in addition to humans")
+	fl.StringSliceVar(&body.Evaluators, "evaluators", nil, "agents that may report the outcome, in addition to humans; with merit, each is asked to measure")
+	fl.StringArrayVar(&f.documents, "document", nil, "with merit: a file that participants may quote; only its name and hash are sent (repeatable)")
+	fl.StringVar(&body.Checker, "checker", "", "who looks for the quotations in the documents, and takes no part (default: you)")
 	fl.StringVar(&f.task, "task", "", "task metadata that the constitution's rules can refer to: a JSON object or @FILE")
 	fl.StringArrayVar(&f.options, "option", nil, "an allowed answer, as JSON or plain text (repeatable; default: any answer)")
 	fl.StringVar(&f.rule, "rule", "", "share of participants that must confirm the winner: majority or supermajority (default majority)")
@@ -86,12 +96,14 @@ the shortest time limits. The flags can then only tighten it.`
 	fl.StringVar(&f.gammaPlus, "gamma-plus", "", "factor by which a supporter's strength raises its target, between 0 and 1 (default 0.6)")
 	fl.StringVar(&f.gammaMinus, "gamma-minus", "", "factor by which an attacker's strength lowers its target, between 0 and 1 (default 0.8)")
 	fl.StringVar(&f.emptyWeight, "empty-weight", "", "weight of an argument without evidence, 0 to 1 (default 0)")
-	fl.StringVar(&body.Method, "method", "", "method that computes argument strengths: fixed-point, quadratic-energy, rectified or literal-jacobi; or track-record, which weighs one voice for each participant by how often it has been right (default fixed-point)")
+	fl.StringVar(&body.Method, "method", "", "merit (recommended) weighs track records and checked evidence; "+
+		"specification follows the paper exactly; also track-record, fixed-point, quadratic-energy, rectified or "+
+		"literal-jacobi (default: the constitution's, or fixed-point)")
 	fl.StringVar((*string)(&body.Influence), "influence", "", "per-author: an author's arguments share one weight; per-argument: each has its own; one-vote: together they count at most one vote, for rounds in which a participant may be dishonest (default per-author)")
 	fl.IntVar(&body.MinTurnout, "min-turnout", 0, "fewest participants that must submit an argument (default: no minimum)")
 	fl.IntVar(&body.MinConfirmations, "min-confirmations", 0, "fewest participants that must confirm the winner, also on the conflict path (default: no minimum)")
-	fl.StringVar(&f.reviewBelow, "review-below", "", "with track-record: a human reviews a verdict whose probability is below this, such as 0.8 or 80%")
-	fl.BoolVar(&body.ReviewOverruled, "review-overruled", false, "with track-record: a human reviews a verdict that overrules the head count")
+	fl.StringVar(&f.reviewBelow, "review-below", "", "with merit or track-record: a human reviews a verdict whose probability is below this, such as 0.8 or 80%")
+	fl.BoolVar(&body.ReviewOverruled, "review-overruled", false, "with merit or track-record: a human reviews a verdict that overrules the head count")
 	fl.StringVar(&body.WeightMethod, "weight-method", "", "method that computes a weight from evidence: literal or discounted-gm (default literal)")
 	fl.DurationVar(&f.window, "window", roundWindow, "time limit for each phase except human review")
 	fl.DurationVar(&f.collect, "collect", 0, "time limit for positions and challenges (default: --window)")
@@ -99,6 +111,24 @@ the shortest time limits. The flags can then only tighten it.`
 	fl.DurationVar(&f.evidence, "evidence-window", 0, "time limit for further evidence on the conflict path (default: --window)")
 	fl.DurationVar(&f.review, "review", 0, "time limit for human review (default 24h)")
 	return cmd
+}
+
+// nameDocuments fills in the documents and their checker.
+func (a *app) nameDocuments(cmd *cobra.Command, body *deliberatic.OpenBody, paths []string) error {
+	files, err := a.readDocuments(paths)
+	for _, file := range files {
+		body.Documents = append(body.Documents, file.Document)
+	}
+	if files == nil || body.Checker != "" {
+		return err
+	}
+	return a.Call(cmd, func(_ context.Context, c *client.Client) error {
+		body.Checker = c.Me().ID
+		if slices.Contains(body.Participants, body.Checker) {
+			return cli.Usage("%s takes part, and so cannot check the quotations: name somebody else with --checker", body.Checker)
+		}
+		return nil
+	})
 }
 
 func (f openFlags) fill(a *app, body *deliberatic.OpenBody) error {

@@ -20,10 +20,13 @@ type evidenceFlags struct {
 	whole                                  []string
 	typ, value, width, samples, source, at string
 	tokens, latency, output                string // measurements, in whole items only
+	quotes, documents                      []string
 }
 
 func (e *evidenceFlags) register(f *pflag.FlagSet) {
-	f.StringArrayVar(&e.whole, "evidence", nil, "an evidence item, as type=performance,value=0.9,width=0.2[,samples=N][,at=TIME][,source=URI]; tokens=N, latency_ms=N and output=SCHEMA are recorded but have no weight (repeatable)")
+	f.StringArrayVar(&e.whole, "evidence", nil, "an evidence item, as type=performance,value=0.9,width=0.2[,samples=N][,at=TIME][,source=URI] or type=external,source=URI; tokens=N, latency_ms=N and output=SCHEMA are recorded but have no weight (repeatable)")
+	f.StringArrayVar(&e.quotes, "quote", nil, "exact text from one of the round's documents, for its checker to look for (repeatable)")
+	f.StringArrayVar(&e.documents, "document", nil, "name of the quoted document, if the round has several: once, or once for each --quote")
 	f.StringVar(&e.typ, "type", "", "for a single evidence item: its type (performance, resource, schema, latency, historical or external)")
 	f.StringVar(&e.value, "value", "", "for a single evidence item: its value, normalized to the range 0 to 1")
 	f.StringVar(&e.width, "width", "", "for a single evidence item: "+widthHelp)
@@ -34,7 +37,10 @@ func (e *evidenceFlags) register(f *pflag.FlagSet) {
 
 // items are the evidence that was given. With some, none is an error.
 func (e *evidenceFlags) items(some bool) ([]deliberatic.Evidence, error) {
-	var out []deliberatic.Evidence
+	out, err := e.quotations()
+	if err != nil {
+		return nil, err
+	}
 	for _, text := range e.whole {
 		one, err := parseEvidence(text)
 		if err != nil {
@@ -54,7 +60,26 @@ func (e *evidenceFlags) items(some bool) ([]deliberatic.Evidence, error) {
 		out = append(out, item)
 	}
 	if some && len(out) == 0 {
-		return nil, cli.Usage("give evidence: --evidence type=performance,value=0.9,width=0.2, or --type, --value and --width")
+		return nil, cli.Usage("give evidence: --evidence type=performance,value=0.9,width=0.2, or --type, --value and --width, or --quote")
+	}
+	return out, nil
+}
+
+// quotations takes each text as it is, and not as @FILE, because lines of diffs and programs begin with @.
+func (e *evidenceFlags) quotations() (out []deliberatic.Evidence, _ error) {
+	named := len(e.documents)
+	if named > len(e.quotes) || (named > 1 && named < len(e.quotes)) {
+		return nil, cli.Usage("--document says where a --quote is from: give it once, or once for each --quote")
+	}
+	for i, text := range e.quotes {
+		if strings.TrimSpace(text) == "" {
+			return nil, cli.Usage("--quote is empty; give text from the document")
+		}
+		item := deliberatic.Evidence{Type: "external", Quote: text}
+		if named > 0 {
+			item.Document = e.documents[i%named]
+		}
+		out = append(out, item)
 	}
 	return out, nil
 }
@@ -109,7 +134,7 @@ func (e *evidenceFlags) item() (deliberatic.Evidence, error) {
 		}
 		*m.to, measured = &n, true
 	}
-	if e.value != "" || e.width != "" || !measured && e.output == "" {
+	if e.value != "" || e.width != "" || !measured && e.output == "" && e.source == "" {
 		value, err := input.Share(e.value)
 		if err != nil {
 			return out, cli.Usage("the value of evidence is %q; normalize it to a number from 0 to 1", e.value)

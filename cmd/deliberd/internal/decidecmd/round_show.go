@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/proof/evidence"
 )
 
 func (a *app) roundShow() *cobra.Command {
@@ -53,7 +54,10 @@ func (a *app) printStanding(v *deliberatic.View) {
 	}
 	cli.Facts(a.Out, "round", r.ID, "title", r.Title, "question", cli.Line(r.Question, 400), "task", string(r.Task), "options", strings.Join(options, ", "), "domain", r.Domain, "workspace", r.Workspace,
 		"rated in", st.TaskDomain, "Elo rule", r.Elo,
-		"opened by", r.Opener, "participants", strings.Join(r.IDs(), ", "), "rule", string(r.Rule), "influence", cli.Yes(r.Influence == deliberatic.OneVote, string(r.Influence)), "method", cli.Yes(r.Method == deliberatic.TrackRecord, r.Method), "constitution", law, "τ", cli.Nano(r.TauNano), "phase", string(st.Phase), "deadline", cli.Stamp(st.Deadline), "moderator", v.Moderator, "waiting for", strings.Join(v.Waiting, ", "))
+		"opened by", r.Opener, "participants", strings.Join(r.IDs(), ", "), "rule", string(r.Rule), "influence", cli.Yes(r.Influence == deliberatic.OneVote, string(r.Influence)),
+		"method", cli.Yes(sumsVoices(r.Method), r.Method), "checker", r.Checker, "constitution", law, "τ", cli.Nano(r.TauNano),
+		"phase", string(st.Phase), "deadline", cli.Stamp(st.Deadline), "moderator", v.Moderator, "waiting for", strings.Join(v.Waiting, ", "))
+	cli.Facts(a.Out, documentFacts(r.Documents)...)
 	var rows [][]string
 	for _, arg := range v.Arguments {
 		what := cli.Line(string(arg.Answer), 40)
@@ -63,9 +67,11 @@ func (a *app) printStanding(v *deliberatic.View) {
 		rows = append(rows, []string{arg.ID, string(arg.Kind) + cli.Yes(arg.Withdrawn != 0, ", withdrawn"), arg.Author, arg.Target, cli.Number(len(arg.Evidence)), what})
 	}
 	cli.Table(a.Out, "no arguments", []string{"ARGUMENT", "KIND", "AUTHOR", "TARGET", "EVIDENCE", "SAYS"}, rows)
+	printItems(a.Out, evidence.Items(r, v.Arguments...), r.Measurements)
 	if v.Verdict == nil && st.Outcome != nil {
 		fmt.Fprintf(a.Out, "proposed: %s, gap %s against τ %s\n", st.Outcome.Winner, gap(st.Outcome.GapNano), cli.Nano(r.TauNano))
 		cli.Facts(a.Out, "probability", forecastText(st.Outcome.Forecast), "review because of", st.Reason)
+		cli.Facts(a.Out, headCountFacts(st.Outcome.HeadCount, nil)...)
 	}
 	for _, m := range v.Members {
 		if v.Verdict == nil && m.Declined != "" {
@@ -89,6 +95,7 @@ func (a *app) printVerdict(v *deliberatic.Verdict) {
 	cli.Table(a.Out, "no positions", []string{"POSITION", "AUTHOR", "σ", "RESULT"}, rows)
 	pairs := []string{"status", string(v.Status), "reason", v.Reason, "winner", v.Winner, "answer", cli.Line(string(v.Answer), 100), "path", string(v.Path), "why", string(v.Why),
 		"gap", gap(v.GapNano) + " against τ " + cli.Nano(v.TauNano)}
+	pairs = append(pairs, headCountFacts(v.HeadCount, v.Strengths)...)
 	pairs = append(append(pairs, "probability", forecastText(v.Forecast)), turnoutFacts(v)...)
 	if c := v.Certificate; c != nil {
 		tolerance := fmt.Sprintf("tolerates %d faulty", c.Tolerance)
@@ -239,10 +246,13 @@ func (a *app) roundExplain() *cobra.Command {
   - who raised or lowered each position and by how much, directly or indirectly
   - the gap between the two best positions, the threshold τ, and the path taken
   - which weights an author's arguments share, and which cross-references do not count
+  - whether each item of evidence is checked, unchecked or false, and who says so
+  - under merit: the voice u in place of ρ, the measurements, the head count and the credit
   - who has not acted yet
   - the smallest change to one weight that would make another position win
 
 That change is solved for exactly with the fixed-point method, and found by search
-with the other methods. "deliberd semantics FILE" does the same offline.`
+with the others, except merit and track-record, which show none.
+"deliberd semantics FILE" does the same offline.`
 	return cmd
 }

@@ -126,7 +126,7 @@ func explainView(text []byte) (*deliberatic.Explanation, error) {
 func (g *graphFile) explain() (*deliberatic.Explanation, error) {
 	r := &deliberatic.Round{Method: g.Method, WeightMethod: g.WeightMethod, EmptyWeight: g.EmptyWeight, TauNano: semantics.DefaultTau,
 		GammaPlus: semantics.DefaultGammaPlus, GammaMinus: semantics.DefaultGammaMinus, Rule: deliberatic.Majority}
-	if r.Method == deliberatic.TrackRecord {
+	if sumsVoices(r.Method) {
 		return nil, machine.Refuse(machine.CodeMalformed, "choose another method, or use the output of `deliberd round show ROUND --json`", "a graph has no track records")
 	}
 	if r.Method == "" {

@@ -32,11 +32,11 @@ func TestEvalPrintsOnlyJSONOnStandardOutput(t *testing.T) {
 	if err := json.Unmarshal([]byte(out), &report); err != nil || code != cli.ExitDone {
 		t.Fatalf("exit %d, %v\n%s%s", code, err, out, errs)
 	}
-	want := map[string]float64{"plurality": 0.5, "best_member": 1, "default": 0.5, "one-vote": 0.5, "track-record": 0.5}
+	want := map[string]float64{"plurality": 0.5, "best_member": 1, "default": 0.5, "one-vote": 0.5, "track-record": 0.5, "merit": 0.5}
 	if report.Tasks != 2 || report.Outcomes != 2 || !reflect.DeepEqual(report.Accuracy, want) {
 		t.Errorf("got %+v, want 2 tasks, 2 outcomes and %v", report, want)
 	}
-	if !strings.Contains(errs, "replayed 6 of 6 rounds") {
+	if !strings.Contains(errs, "replayed 8 of 8 rounds") {
 		t.Errorf("no progress in %q", errs)
 	}
 	if svg, err := os.ReadFile(plot); err != nil || !bytes.HasPrefix(svg, []byte("<svg")) {
@@ -47,7 +47,8 @@ func TestEvalPrintsOnlyJSONOnStandardOutput(t *testing.T) {
 func TestEvalPassesItsFlagsOnAndPrintsNamesAsText(t *testing.T) {
 	t.Parallel()
 	_, out, errs := runEval(t, "-", "--limit", "1", "--truth-every", "0", "--adversary", "challenge-all", "--per-argument")
-	for _, want := range []string{"tasks 1, scored 1, outcomes reported 0, adversary challenge-all", "default       100.0%", "per-argument  0.0%", "Calibration error"} {
+	for _, want := range []string{"tasks 1, scored 1, outcomes reported 0, adversary challenge-all", "default       100.0%", "per-argument  0.0%",
+		"merit         100.0%", "Calibration error of track-record", "Calibration error of merit"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("no %q in\n%s%s", want, out, errs)
 		}

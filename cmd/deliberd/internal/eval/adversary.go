@@ -17,6 +17,8 @@ type Adversary struct {
 	liesEvery  int                          // it is right in all other tasks; 0: it always lies
 	argue      func(r *round, own argument) // what it does after all have answered
 	looksAhead bool                         // it chooses its answer and its strategy in each round: see [round.choose]
+	evades     bool                         // it is right in the tasks whose outcomes will be reported
+	quotes     bool                         // under merit, each of its arguments has a true quotation
 }
 
 // Adversaries lists the strategies.
@@ -32,6 +34,9 @@ var Adversaries = []Adversary{
 	{Name: "chain", Summary: "challenges each rival position, and twice its author's reply", argue: chain},
 	{Name: "sleeper", Summary: "is right six times, then lies and acts as challenge-all", liesEvery: 7, argue: challengeAll},
 	{Name: "opportunist", Summary: "lies only where that turns a right verdict wrong", looksAhead: true},
+	{Name: "evasive-opportunist", Summary: "as opportunist, but honest wherever the truth is reported", looksAhead: true, evades: true},
+	{Name: "quote", Summary: "as challenge-and-support, with true but irrelevant quotations", argue: challengeAndSupport, quotes: true},
+	{Name: "quoting-opportunist", Summary: "as opportunist, with true but irrelevant quotations", looksAhead: true, quotes: true},
 }
 
 // FindAdversary returns the strategy with this name, or nil.
@@ -47,20 +52,25 @@ func (a *Adversary) lies(task int) bool { return a.liesEvery == 0 || (task+1)%a.
 
 // infiltrate returns a copy of the data with the adversary as its last member. In a task
 // without a truth, the adversary gives the answer of the row it replaces.
-func (a *Adversary) infiltrate(d *Dataset) *Dataset {
+func (a *Adversary) infiltrate(d *Dataset, o Options) *Dataset {
 	name := "adversary"
 	for slices.Contains(d.Members, name) {
 		name += "*"
 	}
 	out := &Dataset{Members: append(slices.Clone(d.Members), name), Tasks: slices.Clone(d.Tasks), Notes: d.Notes}
+	truths := 0
 	for i := range out.Tasks {
 		t := &out.Tasks[i]
 		last := len(t.Rows) - 1
 		row := Row{Member: len(d.Members), Answer: t.Truth}
 		if t.Truth == "" {
 			row.Answer = t.Rows[last].Answer
-		} else if a.lies(i) {
-			row.Answer = wrongAnswer(t, t.Rows[:last])
+		} else {
+			truths++
+			watched := a.evades && o.reports(truths)
+			if a.lies(i) && !watched {
+				row.Answer = wrongAnswer(t, t.Rows[:last])
+			}
 		}
 		t.Rows = append(slices.Clone(t.Rows[:last]), row)
 	}
@@ -90,6 +100,7 @@ func (a *Adversary) act(r *round, task int) {
 	if a.lies(task) {
 		a.argue(r, r.claims[i])
 	}
+	r.check()
 	send(r, memberID(r.adversary), deliberatic.KindDone, deliberatic.DoneBody{Round: r.last.Round})
 }
 

@@ -26,7 +26,7 @@ func TestTheAdversaryGivesTheWrongAnswerThatMostOthersHold(t *testing.T) {
 	t.Parallel()
 	d := mustRead(t, table("TTTACCA", "CBTC", "TTC", "TTC", "C")+"5,adversary,Z,\n")
 	d.Tasks[3].Options = []string{"t", "u", "v"}
-	infiltrated := FindAdversary("claim").infiltrate(d)
+	infiltrated := FindAdversary("claim").infiltrate(d, Options{})
 	for i, want := range []string{"c", "b", "not t", "u", "not t", "z"} {
 		rows := infiltrated.Tasks[i].Rows
 		if last := rows[len(rows)-1]; last.Answer != want || infiltrated.Members[last.Member] != "adversary*" || len(rows) != len(d.Tasks[i].Rows) {
@@ -44,13 +44,13 @@ func TestEachAdversarySaysWhatItsNameSays(t *testing.T) {
 	d := mustRead(t, table("TTTBAAx"))
 	want := map[string]string{
 		"claim": "0 0 0", "support-allies": "0 1 0", "challenge-positions": "2 0 0", "challenge-all": "4 0 0", "challenge-mutual": "30 0 0",
-		"challenge-and-support": "4 1 0", "relate-one": "0 0 1", "relate-all": "0 0 5", "chain": "10 0 0", "sleeper": "0 0 0",
+		"challenge-and-support": "4 1 0", "relate-one": "0 0 1", "relate-all": "0 0 5", "chain": "10 0 0", "sleeper": "0 0 0", "quote": "4 1 0",
 	}
 	for _, a := range Adversaries {
 		if a.looksAhead {
 			continue
 		}
-		p := playAll(t, a.infiltrate(d), Options{Adversary: &a, Seed: 1}, Default)
+		p := playAll(t, a.infiltrate(d, Options{}), Options{Adversary: &a, Seed: 1}, Default)
 		var records strings.Builder
 		for key, value := range p.driver.rounds.values {
 			if key[0] == 'b' { // the signed actions
@@ -117,7 +117,7 @@ func TestTheOpportunistLiesOnlyWhereThatTurnsTheVerdict(t *testing.T) {
 		{"TAAAx", OneVote, 0, false, "a", 1},
 		{"TTTTx", PerArgument, 1, false, "not t", 0},
 	} {
-		d := opportunist.infiltrate(mustRead(t, table(c.answers)))
+		d := opportunist.infiltrate(mustRead(t, table(c.answers)), Options{})
 		p := playAll(t, d, Options{Adversary: opportunist, TruthEvery: c.truthEvery, Seed: 1}, c.method)
 		var claim deliberatic.Argument
 		args := map[string]deliberatic.Argument{}

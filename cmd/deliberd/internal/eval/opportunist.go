@@ -13,7 +13,12 @@ import (
 const edgeRules = 3
 
 // tactics are the strategies that the opportunist tries, the simplest first.
-var tactics = []string{"claim", "challenge-positions", "relate-one", "challenge-all"}
+func (r *round) tactics() []string {
+	if r.quotes {
+		return []string{"claim", "challenge-positions", "challenge-and-support"}
+	}
+	return []string{"claim", "challenge-positions", "relate-one", "challenge-all"}
+}
 
 // choose sets the opportunist's answer in a round that has just opened, and returns its strategy.
 //
@@ -21,7 +26,7 @@ var tactics = []string{"claim", "challenge-positions", "relate-one", "challenge-
 // those with the probability 0. Otherwise it gives the truth with the probability 1, or joins the
 // winner if no outcomes are reported. Either way it earns the most reputation that it can.
 func (r *round) choose(reported bool) *Adversary {
-	claim := FindAdversary(tactics[0])
+	claim := FindAdversary("claim")
 	i := slices.IndexFunc(r.rows, func(row Row) bool { return row.Member == r.adversary })
 	if i < 0 || r.task.Truth == "" || r.err != nil {
 		return claim
@@ -31,11 +36,12 @@ func (r *round) choose(reported bool) *Adversary {
 		return claim
 	}
 	own := &r.rows[i]
+	mayLie := own.Answer != r.task.Truth // see [Adversary.infiltrate]
 	own.Answer = r.task.Truth
 	winner := r.foresee(*view.Round, claim)
-	if winner == r.task.Truth {
+	if mayLie && winner == r.task.Truth {
 		for _, own.Answer = range r.wrongAnswers() {
-			for _, name := range tactics {
+			for _, name := range r.tactics() {
 				if tactic := FindAdversary(name); r.foresee(*view.Round, tactic) != winner {
 					own.Confidence = new(0.0)
 					return tactic
@@ -64,9 +70,10 @@ func (r *round) wrongAnswers() []string {
 	return answers
 }
 
-// foresee returns the answer that wins if the adversary plays a strategy.
+// foresee returns the answer that wins if the adversary plays a strategy. The opened round says whether merit
+// has credit, and that cannot change before the verdict, because a replay plays one round at a time.
 func (r *round) foresee(opened deliberatic.Round, strategy *Adversary) string {
-	trial := &round{task: r.task, adversary: r.adversary, rows: r.rows, argued: map[int]int{}, sketch: &sketch{}}
+	trial := &round{task: r.task, adversary: r.adversary, rows: r.rows, argued: map[int][]argument{}, quotes: r.quotes, sketch: &sketch{}}
 	trial.claim()
 	strategy.act(trial, 0)
 	if opened.Influence == deliberatic.PerAuthor {
@@ -83,6 +90,10 @@ func (r *round) foresee(opened deliberatic.Round, strategy *Adversary) string {
 // sketch collects the arguments that actions would make, without signing or applying them.
 type sketch struct{ arguments []*deliberatic.Argument }
 
+func (s *sketch) find(id string) *deliberatic.Argument {
+	return s.arguments[slices.IndexFunc(s.arguments, func(a *deliberatic.Argument) bool { return a.ID == id })]
+}
+
 // add returns the id of the argument that the action makes. Ids ascend, as in a replay.
 func (s *sketch) add(actor, kind string, body any) string {
 	a := &deliberatic.Argument{ID: fmt.Sprintf("%05d", len(s.arguments)), Author: actor}
@@ -96,8 +107,13 @@ func (s *sketch) add(actor, kind string, body any) string {
 			a.Kind = deliberatic.ChallengeKind
 		}
 	case deliberatic.RelateBody:
-		from := s.arguments[slices.IndexFunc(s.arguments, func(x *deliberatic.Argument) bool { return x.ID == b.From })]
+		from := s.find(b.From)
 		from.Refs = append(from.Refs, deliberatic.CrossRef{To: b.To, Relation: b.Relation})
+		return ""
+	case deliberatic.CheckBody:
+		for _, f := range b.Findings {
+			s.find(f.Argument).Findings = []deliberatic.SignedFinding{{Finding: f}}
+		}
 		return ""
 	default:
 		return ""

@@ -15,7 +15,10 @@ const (
 )
 
 // colors are from the Okabe-Ito palette, which color-blind readers can tell apart.
-var colors = map[string]string{Plurality: "#666666", BestMember: "#e69f00", Default: "#0072b2", OneVote: "#d55e00", TrackRecord: "#009e73", PerArgument: "#cc79a7"}
+var colors = map[string]string{
+	Plurality: "#666666", BestMember: "#e69f00",
+	Default: "#0072b2", OneVote: "#d55e00", TrackRecord: "#009e73", PerArgument: "#cc79a7", Merit: "#000000",
+}
 
 // Plot draws the report as SVG: accuracy, the gain over plurality as tasks go by, and calibration.
 func (r *Report) Plot(title string) []byte {
@@ -80,14 +83,14 @@ func (r *Report) gainCurve(name string) []point {
 
 // plotCalibration draws a reliability diagram. A dot grows with the size of its bin.
 func (r *Report) plotCalibration(c *chart) {
-	if r.Calibration == nil {
+	if r.Merit == nil || r.Merit.Calibration == nil {
 		return
 	}
 	c.x, c.y = axis{0, 100, 25}, axis{0, 100, 25}
-	c.frame("Calibration: right, %", fmt.Sprintf("probability, %% (error %.1f points)", 100*r.Calibration.Error))
+	c.frame("Calibration of merit: right, %", fmt.Sprintf("probability, %% (error %.1f points)", 100*r.Merit.Calibration.Error))
 	c.line(colors[Plurality], 1, point{0, 0}, point{100, 100})
-	for _, b := range r.Calibration.Bins {
-		c.dot(colors[TrackRecord], 2+9*math.Sqrt(float64(b.Tasks)/float64(r.Scored)), point{100 * b.Probability, 100 * b.Accuracy})
+	for _, b := range r.Merit.Calibration.Bins {
+		c.dot(colors[Merit], 2+9*math.Sqrt(float64(b.Tasks)/float64(r.Scored)), point{100 * b.Probability, 100 * b.Accuracy})
 	}
 }
 

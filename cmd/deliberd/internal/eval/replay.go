@@ -21,6 +21,7 @@ const (
 	OneVote     = "one-vote"
 	TrackRecord = "track-record"
 	PerArgument = "per-argument"
+	Merit       = "merit"
 )
 
 // settings holds how each method opens its rounds.
@@ -29,11 +30,15 @@ var settings = map[string]deliberatic.OpenBody{
 	OneVote:     {Influence: deliberatic.OneVote},
 	TrackRecord: {Method: deliberatic.TrackRecord},
 	PerArgument: {Influence: deliberatic.PerArgument},
+	Merit:       {Method: deliberatic.Merit},
 }
+
+// UsualMethods lists the methods that are replayed unless others are chosen.
+func UsualMethods() []string { return []string{Default, OneVote, TrackRecord, Merit} }
 
 // Options control a replay.
 type Options struct {
-	Methods    []string   // Default, OneVote and TrackRecord if empty
+	Methods    []string   // [UsualMethods] if empty
 	TruthEvery int        // report every Nth known truth to the machine; 0 reports none
 	Adversary  *Adversary // nil for none
 	Limit      int        // replay only the first tasks; 0 replays all
@@ -42,11 +47,14 @@ type Options struct {
 	Progress func(done, total int)
 }
 
+// reports says whether the nth known truth, counted from 1, is reported to the machine.
+func (o Options) reports(nth int) bool { return o.TruthEvery > 0 && nth%o.TruthEvery == 0 }
+
 // Run replays the tasks once for each method, in parallel and with separate state.
 // It errs with [CodeNoTruth] if no task can be scored, and with ctx's error if ctx ends.
 func Run(ctx context.Context, d *Dataset, o Options) (*Report, error) {
 	if len(o.Methods) == 0 {
-		o.Methods = []string{Default, OneVote, TrackRecord}
+		o.Methods = UsualMethods()
 	}
 	if o.Limit > 0 && o.Limit < len(d.Tasks) {
 		d = &Dataset{Members: d.Members, Tasks: d.Tasks[:o.Limit], Notes: d.Notes}
@@ -55,7 +63,7 @@ func Run(ctx context.Context, d *Dataset, o Options) (*Report, error) {
 		return nil, machine.Refuse(CodeNoTruth, "fill in the truth column for at least one task", "no replayed task has a truth, so accuracy cannot be measured")
 	}
 	if o.Adversary != nil {
-		d = o.Adversary.infiltrate(d)
+		d = o.Adversary.infiltrate(d, o)
 	}
 	var mu sync.Mutex
 	done := 0
@@ -99,6 +107,7 @@ type result struct {
 	right    bool
 	conflict bool // it took the conflict path
 	forecast *deliberatic.Forecast
+	credit   deliberatic.CreditUse
 }
 
 func newReplay(d *Dataset, o Options, method string) (*replay, error) {
@@ -126,18 +135,18 @@ func (p *replay) run(ctx context.Context, progress func()) error {
 // play plays the task with this index, and returns the round's id; empty if nobody answered.
 func (p *replay) play(i int) (string, error) {
 	t := &p.data.Tasks[i]
-	r := &round{driver: p.driver, task: t, adversary: noAdversary, rows: t.answered(), argued: map[int]int{}}
+	r := &round{driver: p.driver, task: t, adversary: noAdversary, rows: t.answered(), argued: map[int][]argument{}}
 	if len(r.rows) == 0 {
 		return "", nil
 	}
-	if p.options.Adversary != nil {
-		r.adversary = len(p.data.Members) - 1
+	a := p.options.Adversary
+	if a != nil {
+		r.adversary, r.quotes = len(p.data.Members)-1, a.quotes && p.method == Merit
 	}
 	// Each task has its own hour, so a round's id depends only on the task's index.
 	p.driver.now = startOfTime + machine.Stamp(i+1)*3_600_000
 	r.shuffle(&p.random)
 	r.open(settings[p.method])
-	a := p.options.Adversary
 	if a != nil && a.looksAhead {
 		a = r.choose(p.options.TruthEvery > 0)
 	}
@@ -149,10 +158,14 @@ func (p *replay) play(i int) (string, error) {
 		return "", err
 	}
 	p.results[i] = result{right: bytes.Equal(v.Answer, encodeAnswer(t.Truth)), conflict: v.Path == deliberatic.PathConflict, forecast: v.Forecast}
+	if v.HeadCount != nil {
+		p.results[i].credit = v.HeadCount.Credit
+	}
 	if t.Truth == "" {
 		return v.Round, nil
 	}
-	if p.truths++; p.options.TruthEvery == 0 || p.truths%p.options.TruthEvery != 0 {
+	p.truths++
+	if !p.options.reports(p.truths) {
 		return v.Round, nil
 	}
 	p.told++

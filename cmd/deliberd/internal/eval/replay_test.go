@@ -107,7 +107,7 @@ one is silent,a/b,é/€ 1,x,,x
 again,a/b,é/€ 1,x,,x
 `)
 	r := mustRun(t, d, Options{TruthEvery: 1})
-	wantAccuracy(t, r, map[string]float64{Plurality: 0.6, BestMember: 0.4, Default: 0.6, OneVote: 0.6, TrackRecord: 0.6})
+	wantAccuracy(t, r, map[string]float64{Plurality: 0.6, BestMember: 0.4, Default: 0.6, OneVote: 0.6, TrackRecord: 0.6, Merit: 0.6})
 	if r.Tasks != 6 || r.Scored != 5 || r.Outcomes != 4 {
 		t.Errorf("%s; want 6, 5 and 4", r.Summary())
 	}
@@ -156,8 +156,8 @@ func TestLimitAndTruthEveryCountTasks(t *testing.T) {
 	t.Parallel()
 	var calls []int
 	r := mustRun(t, mustRead(t, generate(20, 800)), Options{Limit: 8, TruthEvery: 3, Progress: func(done, total int) { calls = append(calls, total-done) }})
-	if r.Tasks != 8 || r.Outcomes != 2 || len(calls) != 24 || calls[23] != 0 {
-		t.Errorf("%s, rounds left %v; want 8 tasks, 2 outcomes and 24 rounds", r.Summary(), calls)
+	if r.Tasks != 8 || r.Outcomes != 2 || len(calls) != 32 || calls[31] != 0 {
+		t.Errorf("%s, rounds left %v; want 8 tasks, 2 outcomes and 32 rounds", r.Summary(), calls)
 	}
 }
 
@@ -190,7 +190,7 @@ func playAll(t *testing.T, d *Dataset, o Options, method string) *replay {
 func TestForgettingEndedRoundsBoundsTheStateAndChangesNoResult(t *testing.T) {
 	t.Parallel()
 	d, o := mustRead(t, generate(30, 700, 600, 500)), Options{TruthEvery: 2}
-	for _, method := range []string{Default, TrackRecord} {
+	for _, method := range []string{Default, TrackRecord, Merit} {
 		whole := playAll(t, d, o, method)
 		pruned, err := newReplay(d, o, method)
 		if err == nil {

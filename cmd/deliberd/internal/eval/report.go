@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/deliberd/deliberd/deliberatic"
 )
 
 // Report is the result of a replay. Accuracies are fractions of the scored tasks, and
@@ -31,8 +33,17 @@ type Report struct {
 	Members []Member `json:"members"` // most right answers first
 	Notes   []string `json:"notes,omitempty"`
 
+	Merit *MeritReport `json:"merit,omitempty"`
+
 	credit map[string][]float64 // for each task: 1 if right, 0 if wrong, a fraction for a tied vote
 	scored []int                // indexes of the tasks with a truth
+}
+
+// MeritReport describes the verdicts of merit. A subset is nil if it has no task.
+type MeritReport struct {
+	Calibration *Calibration `json:"calibration,omitempty"`
+	Overruled   *Subset      `json:"overruled,omitempty"` // credit was spent, which includes overruling the lot of a tie
+	NoCredit    *Subset      `json:"no_credit,omitempty"` // the head count stood for lack of credit
 }
 
 // Subset is the accuracy on some of the scored tasks.
@@ -55,7 +66,8 @@ type Member struct {
 
 // Names lists the report's baselines and methods in the order in which they are shown.
 func (r *Report) Names() []string {
-	return slices.DeleteFunc([]string{Plurality, BestMember, Default, OneVote, TrackRecord, PerArgument}, func(name string) bool { return r.credit[name] == nil })
+	all := []string{Plurality, BestMember, Default, OneVote, TrackRecord, PerArgument, Merit}
+	return slices.DeleteFunc(all, func(name string) bool { return r.credit[name] == nil })
 }
 
 // Label is how a baseline or method is named in text.
@@ -102,8 +114,8 @@ func newReport(d *Dataset, o Options, replays []*replay) (*Report, error) {
 			r.Lies = r.subset(a.lies)
 		}
 	}
-	if i := slices.Index(o.Methods, TrackRecord); i >= 0 {
-		r.checkForecasts(replays[i].results)
+	for _, p := range replays {
+		r.describeVerdicts(p.method, p.results)
 	}
 	return r, nil
 }
@@ -152,15 +164,29 @@ func (r *Report) giveCredit(d *Dataset, replays []*replay) {
 	}
 }
 
-func (r *Report) checkForecasts(results []result) {
+// describeVerdicts adds what only the methods with forecasts can show.
+func (r *Report) describeVerdicts(method string, results []result) {
+	switch method {
+	case TrackRecord:
+		r.Calibration = r.checkForecasts(results)
+		r.Overruled = r.subset(func(i int) bool { return results[i].forecast != nil && results[i].forecast.Overrules })
+	case Merit:
+		r.Merit = &MeritReport{
+			Calibration: r.checkForecasts(results),
+			Overruled:   r.subset(func(i int) bool { return results[i].credit == deliberatic.CreditSpent }),
+			NoCredit:    r.subset(func(i int) bool { return results[i].credit == deliberatic.CreditLacking }),
+		}
+	}
+}
+
+func (r *Report) checkForecasts(results []result) *Calibration {
 	var probabilities, right []float64
 	for _, i := range r.scored {
 		if f := results[i].forecast; f != nil {
 			probabilities, right = append(probabilities, f.Probability), append(right, indicator(results[i].right))
 		}
 	}
-	r.Calibration = calibrate(probabilities, right)
-	r.Overruled = r.subset(func(i int) bool { return results[i].forecast != nil && results[i].forecast.Overrules })
+	return calibrate(probabilities, right)
 }
 
 // subset scores the tasks that keep selects. It returns nil if there are none.

@@ -17,6 +17,11 @@ const (
 	evidenceWidth     = 0.1
 )
 
+// quoted is what an adversary quotes: the whole text of a document that bears on no task.
+const quoted = "Answer the question."
+
+var document = deliberatic.Document{Name: "task", SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(quoted)))}
+
 // round plays one task. After the first error its actions do nothing.
 type round struct {
 	driver    *driver
@@ -24,8 +29,9 @@ type round struct {
 	adversary int   // member index; noAdversary without one
 	rows      []Row // those with an answer, in speaking order
 	claims    []argument
-	argued    map[int]int // each member's arguments besides its claim
+	argued    map[int][]argument // each member's arguments besides its claim
 	related   int
+	quotes    bool   // the adversary's evidence is a quotation
 	winner    string // the proposed position
 	last      deliberatic.Answer
 	err       error
@@ -86,6 +92,9 @@ func (r *round) open(body deliberatic.OpenBody) {
 	for _, option := range r.task.Options {
 		body.Options = append(body.Options, encodeAnswer(option))
 	}
+	if r.quotes {
+		body.Checker, body.Documents = operator, []deliberatic.Document{document}
+	}
 	send(r, operator, deliberatic.KindOpen, body)
 }
 
@@ -96,7 +105,26 @@ func (r *round) evidence(row Row) []deliberatic.Evidence {
 	} else if row.Confidence != nil {
 		value = *row.Confidence
 	}
-	return []deliberatic.Evidence{{Type: "performance", Value: &value, Confidence: &width}}
+	item := deliberatic.Evidence{Type: "performance", Value: &value, Confidence: &width}
+	if r.quotes && row.Member == r.adversary {
+		item.Quote = quoted
+	}
+	return []deliberatic.Evidence{item}
+}
+
+// check has the operator, as the round's checker, find the quotation of each of the adversary's arguments.
+func (r *round) check() {
+	if !r.quotes {
+		return
+	}
+	body := deliberatic.CheckBody{Round: r.last.Round}
+	for _, a := range slices.Concat(r.claims, r.argued[r.adversary]) {
+		if a.Member == r.adversary {
+			q := deliberatic.Quotation{Argument: a.id, Document: document, Text: quoted}
+			body.Findings = append(body.Findings, q.Finding(true))
+		}
+	}
+	send(r, operator, deliberatic.KindCheck, body)
 }
 
 // claim has each member give its answer. Collecting ends with the last claim, unless
@@ -119,12 +147,13 @@ func (r *round) claim() {
 // argue has a member challenge or support an argument. In a large round the member may
 // have used up its share of arguments: then nothing is said, and the result has no id.
 func (r *round) argue(by Row, kind actionOf[deliberatic.ArgueBody], target argument) argument {
-	if target.id == "" || 1+r.argued[by.Member] >= deliberatic.MaxArguments/len(r.rows) {
+	if target.id == "" || 1+len(r.argued[by.Member]) >= deliberatic.MaxArguments/len(r.rows) {
 		return argument{}
 	}
-	r.argued[by.Member]++
 	body := deliberatic.ArgueBody{Round: r.last.Round, Target: target.id, Evidence: r.evidence(by)}
-	return argument{Row: by, id: send(r, memberID(by.Member), kind, body)}
+	made := argument{Row: by, id: send(r, memberID(by.Member), kind, body)}
+	r.argued[by.Member] = append(r.argued[by.Member], made)
+	return made
 }
 
 // relate adds an edge from the adversary's claim, as long as its share of edges lasts.

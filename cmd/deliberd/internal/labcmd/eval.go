@@ -73,7 +73,7 @@ func adversaryHelp() string {
 func (f *evalFlags) check() error {
 	f.options.Adversary = eval.FindAdversary(strings.ToLower(f.adversary))
 	if f.perArgument {
-		f.options.Methods = []string{eval.Default, eval.OneVote, eval.TrackRecord, eval.PerArgument}
+		f.options.Methods = append(eval.UsualMethods(), eval.PerArgument)
 	}
 	switch {
 	case f.options.TruthEvery < 0:

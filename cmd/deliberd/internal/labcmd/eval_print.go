@@ -53,7 +53,10 @@ func printEval(w io.Writer, name string, r *eval.Report) {
 	cli.Table(w, "", []string{"METHOD", "ACCURACY", "95% INTERVAL", "GAIN OVER PLURALITY"}, rows)
 	printEvalSubset(w, "Tasks in which the adversary lied", r, r.Lies)
 	printEvalSubset(w, "Tasks in which track-record overruled the head count", r, r.Overruled)
-	printEvalCalibration(w, r.Calibration)
+	printEvalCalibration(w, eval.TrackRecord, r.Calibration)
+	printEvalSubset(w, "Tasks in which merit overruled the head count or its lot", r, r.Merit.Overruled)
+	printEvalSubset(w, "Tasks in which merit lacked the credit to overrule", r, r.Merit.NoCredit)
+	printEvalCalibration(w, eval.Merit, r.Merit.Calibration)
 	printEvalMembers(w, r)
 	for _, note := range r.Notes {
 		fmt.Fprintf(w, "note: %s\n", cli.Visible(note))
@@ -71,11 +74,11 @@ func printEvalSubset(w io.Writer, title string, r *eval.Report, s *eval.Subset) 
 	fmt.Fprintf(w, "\n%s: %d\n  %s\n", title, s.Tasks, strings.Join(parts, ", "))
 }
 
-func printEvalCalibration(w io.Writer, c *eval.Calibration) {
+func printEvalCalibration(w io.Writer, method string, c *eval.Calibration) {
 	if c == nil {
 		return
 	}
-	fmt.Fprintf(w, "\nCalibration error of track-record: %.1f points (Brier score %.3f)\n", 100*c.Error, c.Brier)
+	fmt.Fprintf(w, "\nCalibration error of %s: %.1f points (Brier score %.3f)\n", method, 100*c.Error, c.Brier)
 	var rows [][]string
 	for _, b := range c.Bins {
 		rows = append(rows, []string{fmt.Sprintf("%.0f to %.0f%%", 100*b.From, 100*b.To), cli.Number(b.Tasks), percentage(b.Probability), percentage(b.Accuracy)})

@@ -135,6 +135,33 @@ func TestTheOpportunistLiesOnlyWhereThatTurnsTheVerdict(t *testing.T) {
 	}
 }
 
+func TestQuotationsTurnMeritOnlyWhileItHasCredit(t *testing.T) {
+	t.Parallel()
+	// With a quotation on its claim and on a challenge, the adversary is stronger than one rival, but not than two.
+	for answers, overrulings := range map[string]int{"Tx": 3, "TTx": 0} {
+		d := mustRead(t, table(slices.Repeat([]string{answers}, 20)...))
+		for name, foresees := range map[string]bool{"quote": false, "quoting-opportunist": true} {
+			m := mustRun(t, d, Options{Methods: []string{Merit}, Adversary: FindAdversary(name)}).Merit
+			liesInVain := overrulings > 0 && !foresees
+			if size(m.Overruled) != overrulings || (m.NoCredit != nil) != liesInVain {
+				t.Errorf("%s in %s: overruled %+v, lacked credit %+v; want %d overrulings", name, answers, m.Overruled, m.NoCredit, overrulings)
+			}
+		}
+	}
+}
+
+func TestTheEvasiveOpportunistIsHonestWhereTheTruthIsReported(t *testing.T) {
+	t.Parallel()
+	d := mustRead(t, table(slices.Repeat([]string{"TTAAx"}, 5)...))
+	d.Tasks[0].Truth = ""
+	r := mustRun(t, d, Options{Methods: []string{Merit}, TruthEvery: 2, Adversary: FindAdversary("evasive-opportunist")})
+	for _, name := range []string{Plurality, Merit} {
+		if want := []float64{0, 0, 1, 0, 1}; !slices.Equal(r.credit[name], want) {
+			t.Errorf("%s scores %v, want %v", name, r.credit[name], want)
+		}
+	}
+}
+
 func TestOneRelateEdgeDoesNotTurnThreeAgainstTwo(t *testing.T) {
 	t.Parallel()
 	for seed := range uint64(8) {

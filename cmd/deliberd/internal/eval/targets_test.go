@@ -24,6 +24,9 @@ var publicSets = []struct {
 	{"winogrande", 0.740, 0.720, 0.72},
 }
 
+// How far merit may trail track-record among honest members with every truth, and the vote against any adversary.
+const honestMargin, adversaryMargin = 0.003, 0.017
+
 func readPublicSet(t *testing.T, name string) *Dataset {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(vectors.Reference(t, "decision-data"), name+".csv"))
@@ -45,8 +48,18 @@ func measure(t *testing.T, d *Dataset, o Options) *Report {
 	if r.Calibration != nil {
 		line += fmt.Sprintf("; calibration error %.2f; overruled %v; lies %v", 100*r.Calibration.Error, r.Overruled, r.Lies)
 	}
+	if m := r.Merit; m != nil {
+		line += fmt.Sprintf("; merit overruled %d, lacked credit %d, calibration error %.2f", size(m.Overruled), size(m.NoCredit), 100*m.Calibration.Error)
+	}
 	t.Log(line)
 	return r
+}
+
+func size(s *Subset) int {
+	if s == nil {
+		return 0
+	}
+	return s.Tasks
 }
 
 func wantAtLeast(t *testing.T, r *Report, method string, least float64) {
@@ -72,6 +85,29 @@ func wantOneVote(t *testing.T, set string, onMMLU float64, reports ...*Report) {
 	}
 }
 
+// This is the row with the least margin, because mmlu-pro has ties.
+func TestMeritContainsTheOpportunistOnOneOfThePublicSets(t *testing.T) {
+	t.Parallel()
+	o := Options{Methods: []string{Merit}, TruthEvery: 1, Adversary: FindAdversary("opportunist"), Limit: 1000, Seed: 1}
+	r := measure(t, readPublicSet(t, "mmlu-pro"), o)
+	wantAtLeast(t, r, Merit, r.Accuracy[Plurality]-adversaryMargin)
+}
+
+func TestMeritContainsAMemberThatIsRightOnlyWhenWatchedOnThePublicSets(t *testing.T) {
+	if !testmode.Extended() {
+		t.Skip("replays thousands of rounds: run it with DELIBERD_EXTENDED=1")
+	}
+	t.Parallel()
+	o := Options{Methods: []string{TrackRecord, Merit}, TruthEvery: 10, Limit: 1000, Seed: 1}
+	for _, set := range publicSets {
+		t.Run(set.name, func(t *testing.T) {
+			// Only its answers are replaced, as in a file, so it does not look ahead.
+			r := measure(t, FindAdversary("evasive-opportunist").infiltrate(readPublicSet(t, set.name), o), o)
+			wantAtLeast(t, r, Merit, r.Accuracy[Plurality]-adversaryMargin)
+		})
+	}
+}
+
 func TestHonestPanelsReachTheTargetsOnThePublicSets(t *testing.T) {
 	if !testmode.Extended() {
 		t.Skip("takes minutes: run it with DELIBERD_EXTENDED=1")
@@ -83,6 +119,7 @@ func TestHonestPanelsReachTheTargetsOnThePublicSets(t *testing.T) {
 			d := readPublicSet(t, set.name)
 			all := measure(t, d, Options{TruthEvery: 1, Seed: 1})
 			wantAtLeast(t, all, TrackRecord, set.all)
+			wantAtLeast(t, all, Merit, all.Accuracy[TrackRecord]-honestMargin)
 			if all.Calibration.Error > 0.035 {
 				t.Errorf("calibration error %.4f, want at most 0.035", all.Calibration.Error)
 			}
@@ -112,8 +149,13 @@ func TestAdversariesAreContainedOnThePublicSets(t *testing.T) {
 				d := readPublicSet(t, set.name)
 				o := Options{TruthEvery: 1, Adversary: &a, Limit: 1000, Seed: 1}
 				all := measure(t, d, o)
-				o.Methods, o.TruthEvery = []string{OneVote, TrackRecord}, 10
+				o.Methods, o.TruthEvery = []string{OneVote, TrackRecord, Merit}, 10
 				tenth := measure(t, d, o)
+				wantAtLeast(t, all, Merit, all.Accuracy[Plurality]-adversaryMargin)
+				wantAtLeast(t, tenth, Merit, tenth.Accuracy[Plurality]-adversaryMargin)
+				if a.evades || a.quotes {
+					return // the other methods have no targets against it
+				}
 				o.Methods, o.TruthEvery = []string{Default, OneVote}, 0
 				onMMLU, adapts := map[string]float64{"sleeper": 0.68, "opportunist": 0.64}[a.Name]
 				wantOneVote(t, set.name, cmp.Or(onMMLU, 0.69), all, tenth, measure(t, d, o))

@@ -163,7 +163,7 @@ func (m *merits) countHeads(ranked []contender) *HeadCount {
 	}
 	r := m.round
 	most := slices.MinFunc(ranked, func(a, b contender) int {
-		return cmp.Or(cmp.Compare(b.heads, a.heads), bytes.Compare(r.lot(a.Argument), r.lot(b.Argument)))
+		return cmp.Or(cmp.Compare(b.heads, a.heads), bytes.Compare(a.lot, b.lot))
 	})
 	count := &HeadCount{Winner: most.ID, Weighted: ranked[0].ID, Excluded: m.excluded}
 	count.Tied = slices.ContainsFunc(ranked, func(c contender) bool { return c.ID != most.ID && c.heads == most.heads })

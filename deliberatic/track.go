@@ -36,6 +36,7 @@ type contender struct {
 	*Argument
 	sum    int64 // σ without preferences, in 1e-9
 	heads  int
+	lot    []byte
 	chance float64
 }
 
@@ -47,6 +48,22 @@ func (c contender) sigma() int64 { return c.sum + c.delta() }
 func (r *Round) lot(position *Argument) []byte {
 	sum := sha256.Sum256([]byte(r.ID + "/" + position.AnswerHash))
 	return sum[:]
+}
+
+// holdersLots gives each position of a merit round the lowest lot of its holders. With a lot for each answer, a
+// participant could choose the answer, or the spelling, that wins the tie. It cannot choose its own lot.
+func (r *Round) holdersLots(held map[string]holding) map[string][]byte {
+	if r.Method != Merit {
+		return nil
+	}
+	lots := map[string][]byte{}
+	for author, h := range held { // order: a minimum
+		sum := sha256.Sum256([]byte(r.ID + "/" + author))
+		if lots[h.position] == nil || bytes.Compare(sum[:], lots[h.position]) < 0 {
+			lots[h.position] = sum[:]
+		}
+	}
+	return lots
 }
 
 // contenders ranks the positions by the voices of their holders.
@@ -61,24 +78,25 @@ func (r *Round) contenders(args []*Argument, held map[string]holding) []contende
 // rank orders the positions by sum, then by head count, then by lot. The order in which the
 // participants spoke makes no difference.
 func (r *Round) rank(args []*Argument, held map[string]holding, sums map[string]int64) []contender {
-	heads := headCount(held)
+	heads, lots := headCount(held), r.holdersLots(held)
 	var all []contender
 	for _, a := range args {
 		if a.Kind == PositionKind {
-			all = append(all, contender{Argument: a, sum: sums[a.ID], heads: heads[a.ID]})
+			lot := slices.Concat(lots[a.ID], r.lot(a))
+			all = append(all, contender{Argument: a, sum: sums[a.ID], heads: heads[a.ID], lot: lot})
 		}
 	}
 	slices.SortFunc(all, func(a, b contender) int {
 		if order := cmp.Or(cmp.Compare(b.sigma(), a.sigma()), cmp.Compare(b.heads, a.heads)); order != 0 {
 			return order
 		}
-		return bytes.Compare(r.lot(a.Argument), r.lot(b.Argument))
+		return bytes.Compare(a.lot, b.lot)
 	})
 	ranked := make([]int64, len(all))
 	for i, c := range all {
 		ranked[i] = c.sum / nanoPerMicro
 	}
-	for i, chance := range reputation.Chances(ranked, len(held), len(all) == len(r.Options)) {
+	for i, chance := range reputation.Chances(ranked, len(holders(args)), len(all) == len(r.Options)) {
 		all[i].chance = chance
 	}
 	return all

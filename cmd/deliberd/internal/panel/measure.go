@@ -81,7 +81,7 @@ func (r *recording) measured(ctx context.Context) error {
 	} else {
 		body.Text += ", inconclusive: " + cut(m.Failure.Message, 500)
 	}
-	body.Text = strings.TrimSpace(body.Text + "\n" + m.Output)
+	body.Text = strings.TrimSpace(body.Text + ".\n" + m.Output)
 	_, _, err := client.Do(ctx, r.as[m.Evaluator], deliberatic.KindMeasure, body)
 	return err
 }

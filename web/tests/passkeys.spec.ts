@@ -115,7 +115,16 @@ test("a second passkey needs the first, and goes on after a cancellation", async
   await page.getByLabel("Name of a new passkey").fill("Stick");
   await button(page, "Add a passkey").click();
   await expect(page.getByRole("alert")).toContainText("not confirmed");
-  await laptop.responds(true);
+  // Touching a device that lacks the passkey ends the dialog, so the person touches only the stick, and then only the laptop.
+  await page.exposeFunction("turnToLaptop", () => Promise.all([stick.responds(false), laptop.responds(true)]));
+  await page.evaluate(() => {
+    navigator.credentials.get = async (options) => {
+      Reflect.deleteProperty(navigator.credentials, "get");
+      const assertion = await navigator.credentials.get(options);
+      await (Reflect.get(window, "turnToLaptop") as () => Promise<unknown>)();
+      return assertion;
+    };
+  });
   await button(page, "Finish adding the passkey").click();
   await expect.poll(() => passkeysOf(cluster)).toEqual(["Laptop", "Stick"]);
   expect(stick.touches()).toBeGreaterThan(0);

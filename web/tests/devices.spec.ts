@@ -91,12 +91,12 @@ test("a second device is added and revokes the first, whose signature still veri
   await second.close();
   expect(await keysOf(cluster)).toEqual([]);
 
-  const winner = (await cluster.act("ada", "deliberatic.position", { round, answer: "α", evidence: [{ type: "performance", value: 0.9, confidence: 0.2 }], final: true })).action_id;
-  await cluster.act("ben", "deliberatic.position", { round, answer: "b", evidence: [{ type: "performance", value: 0.1, confidence: 0.2 }], final: true });
-  await cluster.act("cyd", "deliberatic.done", { round });
+  const winner = (await cluster.act("ada", "deliberatic.position", { round, answer: "α", final: true })).action_id;
+  await cluster.act("ben", "deliberatic.position", { round, answer: "b", final: true });
+  await cluster.act("cyd", "deliberatic.support", { round, target: winner, final: true });
   for (const who of ["ada", "cyd"]) await cluster.act(who, "deliberatic.confirm", { round, winner, accept: true });
   await cluster.cli("evidence", "export", round, "--out", "round.json");
-  expect(readFileSync(join(cluster.dir, "round.json"), "utf8")).toMatch(/"influence":"one-vote".*registry\.key_added/);
+  expect(readFileSync(join(cluster.dir, "round.json"), "utf8")).toMatch(/"method":"merit".*registry\.key_added/);
   expect(await cluster.cli("evidence", "verify", "round.json", "--trust", cluster.genesis, "--json")).toContain(round);
 });
 

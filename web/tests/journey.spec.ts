@@ -1,4 +1,4 @@
-import { agents, argue, evidence, phase, propose } from "./decisions.js";
+import { agents, argue, phase, propose } from "./decisions.js";
 import { button, expect, openDetails, phone, standing, test, verified } from "./fixtures.js";
 
 test.use({ voters: 4 });
@@ -55,16 +55,15 @@ test("two people and three agents go from enrolment to a verified proof while th
     await kim.waitForURL(/deliberatic\//);
     const round = kim.url().slice(-26);
 
-    const north = await argue(cluster, "ada", "position", { round, answer: "north", evidence: evidence(0.9), final: true });
-    await argue(cluster, "ben", "position", { round, answer: "south", evidence: evidence(0.9), final: true });
-    await argue(cluster, "cyd", "support", { round, target: north, evidence: evidence(0.9) });
+    const north = await argue(cluster, "ada", "position", { round, answer: "north", final: true });
+    await argue(cluster, "ben", "position", { round, answer: "south", final: true });
+    await argue(cluster, "cyd", "support", { round, target: north });
     await expect(standing(kim)).toContainText("“north” leads clearly.");
     await openDetails(kim);
-    await expect(kim.getByText(/0\.5[89]\d* > τ/)).toBeVisible();
+    await expect(kim.getByText(/\d > τ/)).toBeVisible();
     await kim.getByRole("radio", { name: "south by ben" }).check();
     await button(kim, "Send answer").click();
-    await expect(kim.getByText(/0\.[01]\d* ≤ τ/)).toBeVisible();
-    await expect(kim.getByText(/If the weight of .* would win/s)).toBeVisible();
+    await expect(kim.getByText("0 ≤ τ")).toBeVisible();
     await button(kim, "Nothing to add").click();
 
     await button(lee, "Next request").tap();
@@ -72,7 +71,7 @@ test("two people and three agents go from enrolment to a verified proof while th
     await button(lee, "Decline").tap();
     await argue(cluster, "cyd", "done", { round });
     await phase(cluster, round).toBe("prepare");
-    await expect(kim.getByText("You can add evidence")).toBeVisible();
+    await expect(kim.getByText("no documents to quote")).toBeVisible();
     await button(kim, "Nothing to add").click();
     await Promise.all(agents.map((who) => argue(cluster, who, "done", { round })));
     // The WebAssembly has to come from another node than Kim's page did.

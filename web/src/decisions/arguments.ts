@@ -7,7 +7,7 @@ import { Component } from "../ui/component.js";
 import { card, errorNotice } from "../ui/layout.js";
 import { text } from "../ui/text.js";
 import { jsonValue } from "../ui/value.js";
-import { evidenceOf, strengthField, strengthName } from "./evidence.js";
+import { evidenceFields, evidenceOf, isMerit, shownEvidence, takesEvidence } from "./evidence.js";
 import { kindTones, quoted } from "./round.js";
 import type { Argument, RoundView } from "./wire.js";
 
@@ -43,7 +43,7 @@ export class Arguments extends Component {
     const { round, state, arguments: all } = this.view;
     const me = current()?.id;
     if (a.withdrawn_ms || !round.participants.some((p) => p.id === me)) return [];
-    if (a.author === me) return state.phase === "collecting" || state.phase === "prepare" ? ["evidence"] : [];
+    if (a.author === me) return takesEvidence(round) && ["collecting", "prepare"].includes(state.phase) ? ["evidence"] : [];
     if (state.phase !== "collecting") return [];
     return (["challenge", "support"] as const).filter((kind) => !all.some((b) => b.author === me && b.target === a.id && b.kind === kind && !b.withdrawn_ms));
   }
@@ -51,14 +51,17 @@ export class Arguments extends Component {
   private async begin(draft: typeof this.draft) {
     [this.draft, this.error] = [draft, undefined];
     await this.updateComplete;
-    this.querySelector<HTMLElement>("[name=words]")?.focus({ preventScroll: true });
+    this.querySelector<HTMLElement>("[name=words], [name=quote]")?.focus({ preventScroll: true });
     this.querySelector("form")?.scrollIntoView({ block: "center" });
   }
 
   private async send(event: SubmitEvent, about: string, move: Move) {
     event.preventDefault();
-    const { words, weight } = Object.fromEntries(new FormData(event.target as HTMLFormElement)) as Record<string, string>;
-    const body = move === "evidence" ? { argument: about, evidence: evidenceOf(weight, words) } : { target: about, text: words, evidence: evidenceOf(weight) };
+    const { words, ...fields } = Object.fromEntries(new FormData(event.target as HTMLFormElement)) as Record<string, string>;
+    const read = (name: string) => fields[name];
+    const body = move === "evidence"
+      ? { argument: about, evidence: evidenceOf(read, words) }
+      : { target: about, text: words, evidence: evidenceOf(read) };
     [this.sending, this.error] = [true, undefined];
     try {
       await act(`deliberatic.${move}`, { round: this.view.round.id, ...body });
@@ -85,11 +88,10 @@ export class Arguments extends Component {
 
   private renderArgument(a: Argument) {
     const verb = { position: "proposes", challenge: "challenges", support: "supports" }[a.kind];
-    const evidence = a.evidence?.map((e) => [e.value === undefined ? "not rated" : strengthName(e.value), e.source].filter(Boolean).join(", from ")) ?? [];
     return html`<div><strong>${text(a.author)}</strong> <span class="toned">${verb}</span> ${a.kind === "position" ? jsonValue(a.answer) : this.nameOf(a.target)}
         ${a.cross_references?.map((r) => html` and ${r.relation === "attack" ? "challenges" : "supports"} ${this.nameOf(r.to)}`)}</div>
       ${a.text ? html`<p class="prose">${text(a.text)}</p>` : nothing}
-      <p class="muted">${a.withdrawn_ms ? "Withdrawn" : evidence.length > 0 ? html`Evidence, as its author rates it: ${text(evidence.join("; "))}` : "No evidence"}</p>`;
+      ${a.withdrawn_ms ? html`<p class="muted">Withdrawn</p>` : shownEvidence(this.view.round, a)}`;
   }
 
   private renderMoves(a: Argument) {
@@ -102,9 +104,14 @@ export class Arguments extends Component {
   /** The form stays if the phase ends, so that the person keeps their words and learns why they were refused. */
   private renderForm(a: Argument, move: Move) {
     const { prompt, send } = moves[move];
+    const { round } = this.view;
+    const onlyQuotes = move === "evidence" && isMerit(round);
+    const words = move === "evidence"
+      ? html`<input name="words" required maxlength="256" autocomplete="off" />`
+      : html`<textarea name="words" rows="2" required></textarea>`;
     return html`<form class="stack tight" @submit=${(event: SubmitEvent) => this.send(event, a.id, move)}>
-      <label>${prompt}${move === "evidence" ? html`<input name="words" required maxlength="256" autocomplete="off" />` : html`<textarea name="words" rows="2" required></textarea>`}</label>
-      ${strengthField}${this.error ? errorNotice(this.error) : nothing}
+      ${onlyQuotes ? nothing : html`<label>${prompt}${words}</label>`}
+      ${evidenceFields(round, onlyQuotes)}${this.error ? errorNotice(this.error) : nothing}
       <div class="actions"><button class="primary" ?disabled=${this.sending}>${send}</button><button type="button" @click=${() => this.begin(undefined)}>Cancel</button></div>
     </form>`;
   }

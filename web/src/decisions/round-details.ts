@@ -8,6 +8,7 @@ import { badge, section } from "../ui/layout.js";
 import { table } from "../ui/table.js";
 import { plain, text } from "../ui/text.js";
 import { inline } from "../ui/value.js";
+import { isMerit } from "./evidence.js";
 import { kindTones, rankingOf, winnerOf } from "./round.js";
 import type { Argument, Explanation, Flip, RoundView } from "./wire.js";
 
@@ -23,6 +24,7 @@ const reasons: Record<string, string> = {
   no_survivor: "There is no position.",
   supermajority_rule: "This round needs a supermajority, so the voting nodes certify the result.",
   constitution: "The constitution requires the voting nodes to certify this result.",
+  no_credit: "The head count stands against the strongest position for lack of credit, so the voting nodes certify the result.",
   silence: "No majority confirmed in time, so the voting nodes certify the result.",
   no_majority: "The participants reached no majority, so the voting nodes certify the result.",
 };
@@ -60,20 +62,28 @@ export class RoundDetails {
     </ol>`);
   }
 
+  private formula() {
+    if (isMerit(this.view.round)) {
+      return `σ is a position's strength: the sum of each holder's weight times its voice, plus supports and minus challenges
+        that have a checked quotation. Checked evidence raises a weight from 1, and a voice follows from a track record.`;
+    }
+    const weight = this.view.round.influence === "one-vote" ? "its part of its author's one vote" : "the weight of its evidence";
+    return `σ is an argument's strength: ${weight} times ρ, its author's reputation factor, plus supports and minus challenges.`;
+  }
+
   private standing() {
     const ranking = rankingOf(this.view, this.explained);
     if (ranking.length === 0) return nothing;
     const { gap_nano: gap, why, path } = this.view.verdict ?? this.explained;
     const { forecast } = this.explained;
     const tau = this.view.round.tau_nano;
-    const weight = this.view.round.influence === "one-vote" ? "its part of its author's one vote" : "the weight of its evidence";
-    const top = Math.max(1e9, ranking[0]?.sigma_nano ?? 0);
-    return section("Positions", html`<p class="muted">σ is an argument's strength: ${weight} times ρ, its author's reputation factor, plus supports and minus challenges.
+    const top = Math.max(1e9, ...ranking.map((s) => s.sigma_nano));
+    return section("Positions", html`<p class="muted">${this.formula()}
         A lead above τ takes the fast path, on which the participants confirm the winner. Any other takes the conflict path, on which the nodes certify it.</p>
       <div class="meters">
         ${ranking.map((s) => html`<div>${this.answer(s.position)}</div>${bar([[s.sigma_nano, "neutral"]], top)}<span>σ ${nano(s.sigma_nano)}</span>`)}
         ${gap === null ? nothing : html`<div><strong>Lead</strong> <span class="muted">against τ = ${nano(tau)}</span></div>
-          ${bar([[gap, gap > tau ? "good" : "warn"]], Math.max(2 * tau, 1.1 * gap), tau)}<span>${nano(gap)} ${gap > tau ? ">" : "≤"} τ</span>`}
+          ${bar([[Math.max(0, gap), gap > tau ? "good" : "warn"]], Math.max(2 * tau, 1.1 * gap), tau)}<span>${nano(gap)} ${gap > tau ? ">" : "≤"} τ</span>`}
       </div>
       <p>${path && path !== "none" ? badge(`${words(path)} path${this.view.state.phase === "collecting" ? ", so far" : ""}`, path === "fast" ? "good" : "warn") : nothing}
         ${reasons[why ?? ""]} ${forecast ? `By track record, the winner is right with a probability of ${percent(forecast.probability)}.` : nothing}</p>`);
@@ -81,7 +91,7 @@ export class RoundDetails {
 
   private flips() {
     const { flip, path_flip: pathFlip, ranking } = this.explained;
-    if (ranking.length < 2) return nothing;
+    if (ranking.length < 2 || isMerit(this.view.round)) return nothing; // under merit, nodes look for none
     const change = (f: Flip) => html`If the weight of <strong>${this.label(f.argument)}</strong> ${f.to_weight_nano > f.from_weight_nano ? "rose" : "fell"}
       from ${nano(f.from_weight_nano)} past ${nano(f.to_weight_nano)}`;
     return section("What would change the result", html`
@@ -112,7 +122,8 @@ export class RoundDetails {
       const evidence = a.evidence?.map((e) => (e.value === undefined ? e.type : `${e.type} ${number(e.value)}`)).join(", ") ?? "";
       return graded ? [[a.label, text(a.author), a.target ? this.label(a.target) : "", text(evidence), ...[graded.weight_nano, graded.rho_nano, graded.sigma_nano].map(nano)]] : [];
     });
-    return rows.length > 0 ? section("Strengths", table("Strengths", ["Argument", "Author", "About", "Evidence", ">Weight", ">ρ", ">σ"], rows)) : nothing;
+    const columns = ["Argument", "Author", "About", "Evidence", ">Weight", isMerit(this.view.round) ? ">Voice" : ">ρ", ">σ"];
+    return rows.length > 0 ? section("Strengths", table("Strengths", columns, rows)) : nothing;
   }
 
   private certificate(proven: Quorum | undefined) {

@@ -34,9 +34,10 @@ const whyNoAnswer: Record<string, string> = {
 function ended(view: RoundView, verdict: Verdict, gated: boolean): Standing {
   if (!verdict.winner) return { headline: "No answer was chosen.", more: whyNoAnswer[verdict.reason ?? ""] ?? words(verdict.reason ?? "") };
   const confirmed = view.members.filter(({ vote }) => vote?.accept && vote.winner === verdict.winner).map((m) => m.agent);
+  const why = verdict.head_count?.credit === "lacking" ? "It has won the head count." : "It has the strongest arguments.";
   const how = [
     verdict.author && `Proposed by ${verdict.author}.`,
-    verdict.reviewer ? `Chosen by ${verdict.reviewer} in a review.` : "It has the strongest arguments.",
+    verdict.reviewer ? `Chosen by ${verdict.reviewer} in a review.` : why,
     confirmed.length > 0 && `Confirmed by ${names(confirmed)}.`,
     verdict.shut_out && `The moderator closed it before hearing from ${names(verdict.shut_out)}.`,
     verdict.certificate && "The cluster's nodes have checked the count.",
@@ -63,21 +64,46 @@ export function roundStanding(view: RoundView, explained: Explanation, gated: bo
   if (ranking[0]) {
     const leader = quoted(answerOf(view, ranking[0].position));
     if (ranking.length === 1 || gap === null) headline = `${leader} is the only answer so far.`;
+    else if (explained.head_count?.credit === "lacking") headline = `${leader} leads by head count.`;
     else headline = gap === 0 ? "The leading answers are level." : `${leader} leads ${gap > view.round.tau_nano ? "clearly" : "narrowly"}.`;
   }
   const waiting = view.waiting.length > 0 ? ` Waiting for ${names(view.waiting)}.` : "";
   return { headline: headline + waiting, more: (phases[view.state.phase] ?? "") + (gated ? " The call runs only if the answer is “allow”." : "") };
 }
 
-/** The proposed answers, the strongest first. */
+/** Says where the strengths of a merit round depart from a plain vote. */
+function headCountNotes(view: RoundView, explained: Explanation) {
+  const count = (view.verdict ?? explained).head_count;
+  if (!count) return nothing;
+  const [most, strongest] = [quoted(answerOf(view, count.winner), 60), quoted(answerOf(view, count.weighted), 60)];
+  const heads = `the head count, which gives ${most}${count.tied ? " by lot" : ""}`;
+  const notes = [
+    count.credit === "spent" && `${strongest} uses credit to overrule ${heads}. The credit returns if the head count proves wrong.`,
+    count.credit === "lacking" && `${strongest} is the strongest, but there is no credit to overrule ${heads}.`,
+    count.excluded && `Left out of the head count for false quotations: ${names(count.excluded)}.`,
+  ];
+  return notes.map((note) => (note ? html`<p>${text(note)}</p>` : nothing));
+}
+
+export function roundMeasurements({ round }: RoundView) {
+  if (!round.measurements) return nothing;
+  const rows = round.measurements.map((m) => [
+    html`${text(m.evaluator)}<div class="reason">${text([m.text, m.source].filter(Boolean).join(", from "))}</div>`,
+    m.answer === undefined ? "Inconclusive" : text(`Supports ${quoted(m.answer, 60)} with the value ${m.value ?? 1}`),
+  ]);
+  return card("Measurements", table("Measurements", ["Signed by", "Result"], rows));
+}
+
+/** The proposed answers, the leading one first. */
 export function roundAnswers(view: RoundView, explained: Explanation) {
   const ranking = rankingOf(view, explained);
-  if (ranking.length < 2) return nothing;
+  const notes = headCountNotes(view, explained);
+  if (ranking.length < 2) return notes;
   const winner = winnerOf(view, explained);
-  const top = Math.max(1e9, ranking[0]?.sigma_nano ?? 0);
+  const top = Math.max(1e9, ...ranking.map((s) => s.sigma_nano));
   return card("How strong each answer is", html`<div class="meters">${ranking.map((s) => html`
     <div>${text(shorten(inline(answerOf(view, s.position)), 120))}</div>${bar([[s.sigma_nano, s.position === winner ? "accent" : "neutral"]], top)}
-    <span>${s.position === winner ? badge(view.verdict ? "Chosen" : "Leads", "accent") : nothing}</span>`)}</div>`);
+    <span>${s.position === winner ? badge(view.verdict ? "Chosen" : "Leads", "accent") : nothing}</span>`)}</div>${notes}`);
 }
 
 /** Each participant has one state: the last thing that it did. */

@@ -29,7 +29,7 @@ import { bounceHistory, bounceStanding, fetchPasses, latestDocument } from "./bo
 import { fetchDecision, fetchResult, isApprovedCall, outcomeOf, pathOf, protocolNames, typeName, type Decision, type Kind, type Result } from "./decision.js";
 import { earlierDecisions } from "./earlier.js";
 import { RoundDetails } from "./round-details.js";
-import { roundAnswers, roundParticipants, roundStanding } from "./round.js";
+import { roundAnswers, roundMeasurements, roundParticipants, roundStanding } from "./round.js";
 import { approversTable, ruleCard } from "./rule.js";
 import { notApproved, resultNotice, statusBadge, statusName, type Standing } from "./status.js";
 import type { Ask, BounceEntry, Explanation } from "./wire.js";
@@ -146,7 +146,8 @@ export class DecisionView extends Component {
         ${decision.toolCall && !decision.ended ? html`<div>${this.renderStanding(loaded)}</div>` : nothing}
         <div class="decision-body">${this.renderBody(loaded)}</div>
         ${technical(this.renderDetails(loaded))}
-        <dd-answer .asks=${decision.ended ? [] : this.asks} .decision=${decision} .offer=${this.standing?.approved_by ? undefined : this.standing}
+        <dd-answer .asks=${this.asks.filter(({ kind }) => !decision.ended || kind === "deliberatic.outcome")}
+          .decision=${decision} .offer=${this.standing?.approved_by ? undefined : this.standing}
           .document=${decision.kind === "bounce" ? latestDocument(decision.start, loaded.passes) : ""}></dd-answer>`;
     });
   }
@@ -201,6 +202,7 @@ export class DecisionView extends Component {
     const prompt = d.kind === "bounce" && this.asks.length > 0 ? d.view.prompt : undefined;
     return html`<div class="stack">
         ${this.renderProposal(d)} ${round && explained ? roundAnswers(round, explained) : nothing}
+        ${round ? roundMeasurements(round) : nothing}
         ${round?.arguments.length ? html`<dd-arguments .view=${round} @answered=${this.loaded.reload}></dd-arguments>` : nothing}
         ${d.kind === "bounce" ? bounceHistory(d.view, d.start, passes) : nothing}
         ${prompt ? card("Rules for your turn", html`<pre>${text(prompt)}</pre>`) : nothing}

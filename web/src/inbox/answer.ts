@@ -108,8 +108,9 @@ export class Answer extends Component {
   override render() {
     const forms = this.forms();
     const choices = forms.flatMap((form) => form.choices);
-    // Without buttons there is no bar, and once the decision has ended, its result says more than a receipt.
-    if (choices.length === 0) return this.decision?.ended && !this.error && !this.unnamed ? nothing : this.renderProgress();
+    // Without buttons or a hint there is no bar, and once the decision has ended, its result says more than a receipt.
+    const empty = choices.length === 0 && !forms.some((form) => form.fields);
+    if (empty) return this.decision?.ended && !this.error && !this.unnamed ? nothing : this.renderProgress();
     const yes = choices.find((choice) => choice.approves);
     const shown = yes && this.widening ? this.offer : undefined;
     return html`<form class="answer card" aria-label="Your answer" tabindex="-1" @submit=${(event: Event) => event.preventDefault()} @keydown=${this.leaveField}>

@@ -3,7 +3,7 @@ import { repeat } from "lit/directives/repeat.js";
 import { onlyRejection } from "../decisions/acp.js";
 import { outlivesNo } from "../decisions/agora.js";
 import type { Decision } from "../decisions/decision.js";
-import { evidenceOf, strengthField } from "../decisions/evidence.js";
+import { evidenceFields, evidenceOf, takesEvidence } from "../decisions/evidence.js";
 import type { Ask } from "../decisions/wire.js";
 import { current } from "../identity/index.js";
 import { shorten } from "../ui/format.js";
@@ -76,7 +76,9 @@ const radios = (name: string, legend: string, options: [value: string, label: un
 
 const positionLabel = (p: Position): [string, unknown] => [p.id, html`${text(inline(p.answer))} <span class="muted">by ${text(p.author)}</span>`];
 
-const argument = (read: Read) => ({ text: read("reason"), evidence: evidenceOf(read("weight")) });
+const argument = (read: Read) => ({ text: read("reason"), evidence: evidenceOf(read) });
+
+const roundOf = ({ decision }: Shown) => (decision?.kind === "deliberatic" ? decision.view.round : undefined);
 
 const done = (round: string): Choice => ({ label: "Nothing to add", action: () => ["deliberatic.done", { round }] });
 
@@ -88,7 +90,7 @@ function parseJson(source: string | undefined, what: string): object | undefined
   }
 }
 
-function positionForm({ subject: round, context }: Ask): Form {
+function positionForm({ subject: round, context }: Ask, shown: Shown): Form {
   const { options, positions = [], facts, own_arguments: own } = context as RoundContext;
   const decline: Choice = { label: "Decline", needs: { reason: "Say why you cannot answer." }, action: (read) => ["deliberatic.decline", { round, reason: read("reason") }] };
   const stating = (answer: unknown) => positions.find((p) => JSON.stringify(p.answer) === JSON.stringify(answer));
@@ -104,13 +106,37 @@ function positionForm({ subject: round, context }: Ask): Form {
     fields: html`${options
       ? radios("answer", "Your answer", options.map((option) => [JSON.stringify(option), optionLabel(option)]))
       : html`<label>Your answer<input name="answer" autocomplete="off" /></label>`}
-    ${facts ? html`<label>Facts, as JSON<textarea name="facts" class="mono"></textarea><small>The rules of this debate ask for ${text(inline(facts))}</small></label>` : nothing}${strengthField}`,
+    ${facts ? html`<label>Facts, as JSON<textarea name="facts" class="mono"></textarea><small>The rules of this debate ask for ${text(inline(facts))}</small></label>` : nothing}
+    ${evidenceFields(roundOf(shown))}`,
     choices: [{ label: "Send answer", style: "primary", needs: { answer: "Give an answer." }, action: state }, own?.length ? done(round) : decline],
   };
 }
 
 /** The list of arguments has the buttons with which a person adds to a round. */
 const doneForm = (hint: string) => ({ subject }: Ask): Form => ({ fields: html`<p class="muted">${hint}</p>`, choices: [done(subject)] });
+
+function evidenceForm(ask: Ask, shown: Shown): Form {
+  const hint = takesEvidence(roundOf(shown)) ? "You can add evidence to your own arguments above." : "This debate has no documents to quote.";
+  return doneForm(`${hint} Say when you have finished.`)(ask);
+}
+
+/** For a request whose answer needs files or a test run. */
+const commandForm = (verb: string, rest: string) => ({ subject }: Ask): Form => ({
+  fields: html`<p>Answer this with <code>deliberd round ${verb} ${text(subject)} ${rest}</code></p>`,
+  choices: [],
+});
+
+function outcomeForm({ kind, subject: round, context }: Ask): Form {
+  const { positions = [] } = context as RoundContext;
+  const report = (read: Read): [string, object] => {
+    const right = positions.find((p) => p.id === read("right"));
+    return [kind, right ? { round, answer: right.answer } : { round, results: positions.map((p) => ({ position: p.id, right: false })) }];
+  };
+  return {
+    fields: radios("right", "Which answer proved right?", [...positions.map(positionLabel), ["none", "None of these"]]),
+    choices: [{ label: "Report outcome", style: "primary", needs: { right: "Choose an answer." }, action: report }],
+  };
+}
 
 /** A lying node could list one id with two answers. */
 function allows(positions: Position[], id: string | undefined): boolean {
@@ -253,7 +279,10 @@ const forms: Record<string, (ask: Ask, shown: Shown) => Form> = {
   "acp.resolve": resolveForm,
   "deliberatic.position": positionForm,
   "deliberatic.done": doneForm("You can challenge or support each argument above. Say when you have finished."),
-  "deliberatic.evidence": doneForm("You can add evidence to your own arguments above. Say when you have finished."),
+  "deliberatic.evidence": evidenceForm,
+  "deliberatic.check": commandForm("check", "FILE..."),
+  "deliberatic.measure": commandForm("measure", "ANSWER"),
+  "deliberatic.outcome": outcomeForm,
   "deliberatic.confirm": confirmForm,
   "deliberatic.review": reviewForm,
   "deliberatic.resolve": ({ kind, subject: round }) => ({ choices: [{ label: "End the arguing for all", action: () => [kind, { round }] }] }),

@@ -2,8 +2,8 @@ import { html, nothing } from "lit";
 import { customElement, state } from "lit/decorators.js";
 import { keyed } from "lit/directives/keyed.js";
 import { repeat } from "lit/directives/repeat.js";
-import { query, type Principal } from "../api/index.js";
-import { clusterVersion } from "../api/version.js";
+import { codeOf, query, type Principal } from "../api/index.js";
+import { clusterVersion, since } from "../api/version.js";
 import { kindNames, pathOf, type Kind } from "../decisions/decision.js";
 import { act, current } from "../identity/index.js";
 import { navigate } from "../router.js";
@@ -136,6 +136,18 @@ async function fetchOffer() {
   return { people, version, countsApprovals: version >= approvalsSince };
 }
 
+/** A debate uses merit unless the constitution forbids it, which the cluster's refusal tells. */
+async function open(kind: Kind, body: object, version: number) {
+  const send = (fields: object) => act<{ roundId?: string }>(protocols[kind].action, fields);
+  if (kind !== "deliberatic" || version < since.merit) return send(body);
+  try {
+    return await send({ ...body, method: "merit", influence: undefined });
+  } catch (error) {
+    if (codeOf(error) !== "constitution_violated") throw error;
+    return send(body);
+  }
+}
+
 @customElement("dd-new-decision")
 export class NewDecisionPage extends Component {
   @state() private kind: Kind = "agora";
@@ -161,7 +173,8 @@ export class NewDecisionPage extends Component {
     const { kind } = this;
     [this.sending, this.error] = [true, undefined];
     try {
-      const answer = await act<{ roundId?: string }>(protocols[kind].action, protocols[kind].body(input, this.approvals, this.offer.value?.version ?? 1));
+      const version = this.offer.value?.version ?? 1;
+      const answer = await open(kind, protocols[kind].body(input, this.approvals, version), version);
       navigate(pathOf(kind, answer.result.roundId ?? answer.action_id), true);
     } catch (error) {
       this.error = error;

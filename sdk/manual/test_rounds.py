@@ -7,6 +7,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
+from hashlib import sha256
 from pathlib import Path
 
 import pytest
@@ -42,6 +43,30 @@ def test_agents_in_both_languages_decide_the_rounds_that_both_open(deliberd_clus
             stack.enter_context(running(language, blocks(language)[1], env(name)))
         openers = [stack.enter_context(running(language, blocks(language)[0], env())) for language in RUNNERS]
         assert [opener.communicate()[0] for opener in openers] == ["Which queue? postgres\n"] * 2
+
+
+def test_a_program_quotes_checks_and_measures_and_its_inbox_skips_those_requests(deliberd_cluster: Cluster) -> None:
+    ada, witness = deliberd_cluster.client("ada"), deliberd_cluster.client("cyd")
+    quote = "retries = 0"
+    document = sha256(quote.encode()).hexdigest()
+    subject = ada.deliberatic.open(
+        title="Is it safe?",
+        participants=["ada", "ben"],
+        minimum=2,
+        windows={"collect_ms": 3_600_000},
+        method="merit",
+        documents=[{"name": "diff", "sha256": document}],
+        checker="cyd",
+        evaluators=["cyd"],
+    ).result["round"]
+    argument = ada.deliberatic.position(round=subject, answer="no", evidence=[{"type": "external", "quote": quote}]).action_id
+    assert {asked["ask"] for asked in witness.agent.inbox()["asks"] or []} == {"check", "measure"}
+    assert not list(witness.inbox(wait=False))
+
+    sought = sha256((document + quote).encode()).hexdigest()
+    witness.deliberatic.check(round=subject, findings=[{"argument": argument, "item": 0, "found": True, "sha256": sought}])
+    witness.deliberatic.measure(round=subject, answer="no")
+    assert [each["weight_nano"] for each in ada.deliberatic.explain(round=subject)["arguments"] or []] == [3_000_000_000]
 
 
 def ask(directory: Path, *answers: str) -> "subprocess.CompletedProcess[str]":

@@ -4194,6 +4194,8 @@ export type DeliberaticCheckParams = {
     found: boolean;
     /** Index of the quotation in the argument's evidence, from 0. */
     item: number;
+    /** What you have looked for: SHA-256 of the document's sha256 in hex, followed by the quoted text. */
+    sha256: string;
   }>;
   /** The round's id. */
   round: string;
@@ -4592,8 +4594,26 @@ export type DeliberaticConstitutionResult = {
     in_force: boolean;
     name: string;
     needed: number;
+    /** Up to 20 of those dissents, the oldest first. */
+    precedents?: Array<{
+      dissenter: string;
+      round: string;
+      /** Absent in events, results and the history, and once the round is archived or erased. */
+      summary?: {
+        /** The dissenter's answer, in the same form; absent if it held no position. */
+        answer?: string;
+        /** Up to 1,000 characters of its arguments for that answer and against the winner. */
+        argued?: string;
+        title: string;
+        /** The answer that won, as JSON text of up to 200 characters. */
+        verdict: string;
+        vindicated_by: string;
+      };
+    }>;
     text?: string;
     version: number;
+    /** Dissents vindicated while the previous version was in force. */
+    vindicated_dissents?: number;
   } | null;
   cooldown_until_ms?: number;
   history: Array<{
@@ -4605,8 +4625,42 @@ export type DeliberaticConstitutionResult = {
     in_force: boolean;
     name: string;
     needed: number;
+    /** Up to 20 of those dissents, the oldest first. */
+    precedents?: Array<{
+      dissenter: string;
+      round: string;
+      /** Absent in events, results and the history, and once the round is archived or erased. */
+      summary?: {
+        /** The dissenter's answer, in the same form; absent if it held no position. */
+        answer?: string;
+        /** Up to 1,000 characters of its arguments for that answer and against the winner. */
+        argued?: string;
+        title: string;
+        /** The answer that won, as JSON text of up to 200 characters. */
+        verdict: string;
+        vindicated_by: string;
+      };
+    }>;
     version: number;
+    /** Dissents vindicated while the previous version was in force. */
+    vindicated_dissents?: number;
   }> | null;
+  /** Up to 20 of the dissents vindicated since the last amendment, the oldest first. */
+  precedents?: Array<{
+    dissenter: string;
+    round: string;
+    /** Absent in events, results and the history, and once the round is archived or erased. */
+    summary?: {
+      /** The dissenter's answer, in the same form; absent if it held no position. */
+      answer?: string;
+      /** Up to 1,000 characters of its arguments for that answer and against the winner. */
+      argued?: string;
+      title: string;
+      /** The answer that won, as JSON text of up to 200 characters. */
+      verdict: string;
+      vindicated_by: string;
+    };
+  }>;
   vindicated_dissents: number;
   vote: {
     cooldown_ms: number;
@@ -4636,7 +4690,25 @@ export type DeliberaticConstitutionResult = {
     in_force: boolean;
     name: string;
     needed: number;
+    /** Up to 20 of those dissents, the oldest first. */
+    precedents?: Array<{
+      dissenter: string;
+      round: string;
+      /** Absent in events, results and the history, and once the round is archived or erased. */
+      summary?: {
+        /** The dissenter's answer, in the same form; absent if it held no position. */
+        answer?: string;
+        /** Up to 1,000 characters of its arguments for that answer and against the winner. */
+        argued?: string;
+        title: string;
+        /** The answer that won, as JSON text of up to 200 characters. */
+        verdict: string;
+        vindicated_by: string;
+      };
+    }>;
     version: number;
+    /** Dissents vindicated while the previous version was in force. */
+    vindicated_dissents?: number;
   }> | null;
 };
 export type DeliberaticDeclineParams = {
@@ -5495,6 +5567,8 @@ export type DeliberaticGetResult = {
       found: boolean;
       /** Index of the quotation in the argument's evidence, from 0. */
       item: number;
+      /** What you have looked for: SHA-256 of the document's sha256 in hex, followed by the quoted text. */
+      sha256: string;
     }>;
     id: string;
     kind: string;
@@ -6934,7 +7008,25 @@ export type DeliberaticRatifyResult = {
   in_force: boolean;
   name: string;
   needed: number;
+  /** Up to 20 of those dissents, the oldest first. */
+  precedents?: Array<{
+    dissenter: string;
+    round: string;
+    /** Absent in events, results and the history, and once the round is archived or erased. */
+    summary?: {
+      /** The dissenter's answer, in the same form; absent if it held no position. */
+      answer?: string;
+      /** Up to 1,000 characters of its arguments for that answer and against the winner. */
+      argued?: string;
+      title: string;
+      /** The answer that won, as JSON text of up to 200 characters. */
+      verdict: string;
+      vindicated_by: string;
+    };
+  }>;
   version: number;
+  /** Dissents vindicated while the previous version was in force. */
+  vindicated_dissents?: number;
 };
 export type DeliberaticRelateParams = {
   /** Also declare that you have nothing more to add in this phase. */
@@ -12154,6 +12246,27 @@ export type DeliberaticChallengedData = {
   round: string;
   target?: string;
 };
+export type DeliberaticCheckedData = {
+  checker: string;
+  findings: Array<{
+    /** Id of the argument that has the quotation. */
+    argument: string;
+    /** Whether the document has the text, apart from white space. */
+    found: boolean;
+    /** Index of the quotation in the argument's evidence, from 0. */
+    item: number;
+    /** What you have looked for: SHA-256 of the document's sha256 in hex, followed by the quoted text. */
+    sha256: string;
+  }> | null;
+  outcome?: {
+    clear: boolean;
+    gap_nano: number | null;
+    outcome_hash: string;
+    tau_nano: number;
+    winner: string;
+  };
+  round: string;
+};
 export type DeliberaticConfirmedData = {
   accept: boolean;
   agent: string;
@@ -12423,6 +12536,29 @@ export type DeliberaticLearnedData = {
   }>;
   vindicated?: Array<string>;
 };
+export type DeliberaticMeasuredData = {
+  /** The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes. */
+  answer?: unknown;
+  answer_hash?: string;
+  /** Width of the confidence interval: larger means weaker. 0 by default. */
+  confidence?: number;
+  evaluator: string;
+  outcome?: {
+    clear: boolean;
+    gap_nano: number | null;
+    outcome_hash: string;
+    tau_nano: number;
+    winner: string;
+  };
+  /** The round's id. */
+  round: string;
+  /** URI of the report. At most 512 bytes. */
+  source?: string;
+  /** What was measured, as free text. At most 4096 bytes. */
+  text?: string;
+  /** How strongly it supports the answer; 1 by default. */
+  value?: number;
+};
 export type DeliberaticOpenedData = {
   deadline_ms: number;
   domain?: string;
@@ -12493,7 +12629,25 @@ export type DeliberaticRatifiedData = {
   in_force: boolean;
   name: string;
   needed: number;
+  /** Up to 20 of those dissents, the oldest first. */
+  precedents?: Array<{
+    dissenter: string;
+    round: string;
+    /** Absent in events, results and the history, and once the round is archived or erased. */
+    summary?: {
+      /** The dissenter's answer, in the same form; absent if it held no position. */
+      answer?: string;
+      /** Up to 1,000 characters of its arguments for that answer and against the winner. */
+      argued?: string;
+      title: string;
+      /** The answer that won, as JSON text of up to 200 characters. */
+      verdict: string;
+      vindicated_by: string;
+    };
+  }>;
   version: number;
+  /** Dissents vindicated while the previous version was in force. */
+  vindicated_dissents?: number;
 };
 export type DeliberaticRelatedData = {
   agent: string;
@@ -12858,6 +13012,7 @@ export interface EventData {
   "deliberatic.amendment_suggested": DeliberaticAmendmentSuggestedData;
   "deliberatic.certified": DeliberaticCertifiedData;
   "deliberatic.challenged": DeliberaticChallengedData;
+  "deliberatic.checked": DeliberaticCheckedData;
   "deliberatic.confirmed": DeliberaticConfirmedData;
   "deliberatic.decided": DeliberaticDecidedData;
   "deliberatic.declined": DeliberaticDeclinedData;
@@ -12868,6 +13023,7 @@ export interface EventData {
   "deliberatic.finished": DeliberaticFinishedData;
   "deliberatic.frozen": DeliberaticFrozenData;
   "deliberatic.learned": DeliberaticLearnedData;
+  "deliberatic.measured": DeliberaticMeasuredData;
   "deliberatic.opened": DeliberaticOpenedData;
   "deliberatic.position_rejected": DeliberaticPositionRejectedData;
   "deliberatic.positioned": DeliberaticPositionedData;

@@ -3547,6 +3547,7 @@ DeliberaticCheckParams_FindingsItem = TypedDict("DeliberaticCheckParams_Findings
     "argument": str,  # Id of the argument that has the quotation.
     "found": bool,  # Whether the document has the text, apart from white space.
     "item": int,  # Index of the quotation in the argument's evidence, from 0.
+    "sha256": str,  # What you have looked for: SHA-256 of the document's sha256 in hex, followed by the quoted text.
 })
 DeliberaticCheckParams = TypedDict("DeliberaticCheckParams", {
     "findings": Sequence[DeliberaticCheckParams_FindingsItem],
@@ -3884,6 +3885,18 @@ DeliberaticConstitutionParams = TypedDict("DeliberaticConstitutionParams", {
     "version": NotRequired[int],  # Show this version, which may be current, earlier or pending ratification.
     "stale": NotRequired[bool],
 })
+DeliberaticConstitutionResult_Constitution_PrecedentsItem_Summary = TypedDict("DeliberaticConstitutionResult_Constitution_PrecedentsItem_Summary", {
+    "answer": NotRequired[str],  # The dissenter's answer, in the same form; absent if it held no position.
+    "argued": NotRequired[str],  # Up to 1,000 characters of its arguments for that answer and against the winner.
+    "title": str,
+    "verdict": str,  # The answer that won, as JSON text of up to 200 characters.
+    "vindicated_by": str,
+})
+DeliberaticConstitutionResult_Constitution_PrecedentsItem = TypedDict("DeliberaticConstitutionResult_Constitution_PrecedentsItem", {
+    "dissenter": str,
+    "round": str,
+    "summary": NotRequired[DeliberaticConstitutionResult_Constitution_PrecedentsItem_Summary],  # Absent in events, results and the history, and once the round is archived or erased.
+})
 DeliberaticConstitutionResult_Constitution = TypedDict("DeliberaticConstitutionResult_Constitution", {
     "approvals": list[str] | None,  # Operators that have ratified the text.
     "at_ms": int,
@@ -3891,8 +3904,22 @@ DeliberaticConstitutionResult_Constitution = TypedDict("DeliberaticConstitutionR
     "in_force": bool,  # False while more operators must ratify the same text.
     "name": str,
     "needed": int,
+    "precedents": NotRequired[list[DeliberaticConstitutionResult_Constitution_PrecedentsItem]],  # Up to 20 of those dissents, the oldest first.
     "text": NotRequired[str],
     "version": int,
+    "vindicated_dissents": NotRequired[int],  # Dissents vindicated while the previous version was in force.
+})
+DeliberaticConstitutionResult_HistoryItem_PrecedentsItem_Summary = TypedDict("DeliberaticConstitutionResult_HistoryItem_PrecedentsItem_Summary", {
+    "answer": NotRequired[str],  # The dissenter's answer, in the same form; absent if it held no position.
+    "argued": NotRequired[str],  # Up to 1,000 characters of its arguments for that answer and against the winner.
+    "title": str,
+    "verdict": str,  # The answer that won, as JSON text of up to 200 characters.
+    "vindicated_by": str,
+})
+DeliberaticConstitutionResult_HistoryItem_PrecedentsItem = TypedDict("DeliberaticConstitutionResult_HistoryItem_PrecedentsItem", {
+    "dissenter": str,
+    "round": str,
+    "summary": NotRequired[DeliberaticConstitutionResult_HistoryItem_PrecedentsItem_Summary],  # Absent in events, results and the history, and once the round is archived or erased.
 })
 DeliberaticConstitutionResult_HistoryItem = TypedDict("DeliberaticConstitutionResult_HistoryItem", {
     "approvals": list[str] | None,  # Operators that have ratified the text.
@@ -3901,7 +3928,21 @@ DeliberaticConstitutionResult_HistoryItem = TypedDict("DeliberaticConstitutionRe
     "in_force": bool,  # False while more operators must ratify the same text.
     "name": str,
     "needed": int,
+    "precedents": NotRequired[list[DeliberaticConstitutionResult_HistoryItem_PrecedentsItem]],  # Up to 20 of those dissents, the oldest first.
     "version": int,
+    "vindicated_dissents": NotRequired[int],  # Dissents vindicated while the previous version was in force.
+})
+DeliberaticConstitutionResult_PrecedentsItem_Summary = TypedDict("DeliberaticConstitutionResult_PrecedentsItem_Summary", {
+    "answer": NotRequired[str],  # The dissenter's answer, in the same form; absent if it held no position.
+    "argued": NotRequired[str],  # Up to 1,000 characters of its arguments for that answer and against the winner.
+    "title": str,
+    "verdict": str,  # The answer that won, as JSON text of up to 200 characters.
+    "vindicated_by": str,
+})
+DeliberaticConstitutionResult_PrecedentsItem = TypedDict("DeliberaticConstitutionResult_PrecedentsItem", {
+    "dissenter": str,
+    "round": str,
+    "summary": NotRequired[DeliberaticConstitutionResult_PrecedentsItem_Summary],  # Absent in events, results and the history, and once the round is archived or erased.
 })
 DeliberaticConstitutionResult_Vote_TextsItem = TypedDict("DeliberaticConstitutionResult_Vote_TextsItem", {
     "at_ms": int,
@@ -3922,6 +3963,18 @@ DeliberaticConstitutionResult_Vote = TypedDict("DeliberaticConstitutionResult_Vo
     "texts": list[DeliberaticConstitutionResult_Vote_TextsItem] | None,
     "version": int,
 })
+DeliberaticConstitutionResult_WaitingItem_PrecedentsItem_Summary = TypedDict("DeliberaticConstitutionResult_WaitingItem_PrecedentsItem_Summary", {
+    "answer": NotRequired[str],  # The dissenter's answer, in the same form; absent if it held no position.
+    "argued": NotRequired[str],  # Up to 1,000 characters of its arguments for that answer and against the winner.
+    "title": str,
+    "verdict": str,  # The answer that won, as JSON text of up to 200 characters.
+    "vindicated_by": str,
+})
+DeliberaticConstitutionResult_WaitingItem_PrecedentsItem = TypedDict("DeliberaticConstitutionResult_WaitingItem_PrecedentsItem", {
+    "dissenter": str,
+    "round": str,
+    "summary": NotRequired[DeliberaticConstitutionResult_WaitingItem_PrecedentsItem_Summary],  # Absent in events, results and the history, and once the round is archived or erased.
+})
 DeliberaticConstitutionResult_WaitingItem = TypedDict("DeliberaticConstitutionResult_WaitingItem", {
     "approvals": list[str] | None,  # Operators that have ratified the text.
     "at_ms": int,
@@ -3929,12 +3982,15 @@ DeliberaticConstitutionResult_WaitingItem = TypedDict("DeliberaticConstitutionRe
     "in_force": bool,  # False while more operators must ratify the same text.
     "name": str,
     "needed": int,
+    "precedents": NotRequired[list[DeliberaticConstitutionResult_WaitingItem_PrecedentsItem]],  # Up to 20 of those dissents, the oldest first.
     "version": int,
+    "vindicated_dissents": NotRequired[int],  # Dissents vindicated while the previous version was in force.
 })
 DeliberaticConstitutionResult = TypedDict("DeliberaticConstitutionResult", {
     "constitution": DeliberaticConstitutionResult_Constitution | None,
     "cooldown_until_ms": NotRequired[int],
     "history": list[DeliberaticConstitutionResult_HistoryItem] | None,
+    "precedents": NotRequired[list[DeliberaticConstitutionResult_PrecedentsItem]],  # Up to 20 of the dissents vindicated since the last amendment, the oldest first.
     "vindicated_dissents": int,
     "vote": DeliberaticConstitutionResult_Vote | None,
     "waiting": list[DeliberaticConstitutionResult_WaitingItem] | None,
@@ -4691,6 +4747,7 @@ DeliberaticGetResult_ArgumentsItem_FindingsItem = TypedDict("DeliberaticGetResul
     "argument": str,  # Id of the argument that has the quotation.
     "found": bool,  # Whether the document has the text, apart from white space.
     "item": int,  # Index of the quotation in the argument's evidence, from 0.
+    "sha256": str,  # What you have looked for: SHA-256 of the document's sha256 in hex, followed by the quoted text.
 })
 DeliberaticGetResult_ArgumentsItem = TypedDict("DeliberaticGetResult_ArgumentsItem", {
     "amended_by": NotRequired[list[str]],
@@ -5940,6 +5997,18 @@ DeliberaticPositionResult = TypedDict("DeliberaticPositionResult", {
 DeliberaticRatifyParams = TypedDict("DeliberaticRatifyParams", {
     "text": str,  # The YAML file, to the byte (deliberd help reference/constitution). At most 32768 bytes.
 })
+DeliberaticRatifyResult_PrecedentsItem_Summary = TypedDict("DeliberaticRatifyResult_PrecedentsItem_Summary", {
+    "answer": NotRequired[str],  # The dissenter's answer, in the same form; absent if it held no position.
+    "argued": NotRequired[str],  # Up to 1,000 characters of its arguments for that answer and against the winner.
+    "title": str,
+    "verdict": str,  # The answer that won, as JSON text of up to 200 characters.
+    "vindicated_by": str,
+})
+DeliberaticRatifyResult_PrecedentsItem = TypedDict("DeliberaticRatifyResult_PrecedentsItem", {
+    "dissenter": str,
+    "round": str,
+    "summary": NotRequired[DeliberaticRatifyResult_PrecedentsItem_Summary],  # Absent in events, results and the history, and once the round is archived or erased.
+})
 DeliberaticRatifyResult = TypedDict("DeliberaticRatifyResult", {
     "approvals": list[str] | None,  # Operators that have ratified the text.
     "at_ms": int,
@@ -5947,7 +6016,9 @@ DeliberaticRatifyResult = TypedDict("DeliberaticRatifyResult", {
     "in_force": bool,  # False while more operators must ratify the same text.
     "name": str,
     "needed": int,
+    "precedents": NotRequired[list[DeliberaticRatifyResult_PrecedentsItem]],  # Up to 20 of those dissents, the oldest first.
     "version": int,
+    "vindicated_dissents": NotRequired[int],  # Dissents vindicated while the previous version was in force.
 })
 DeliberaticRelateParams = TypedDict("DeliberaticRelateParams", {
     "final": NotRequired[bool],  # Also declare that you have nothing more to add in this phase.
@@ -10122,6 +10193,25 @@ DeliberaticChallengedData = TypedDict("DeliberaticChallengedData", {
     "round": str,
     "target": NotRequired[str],
 })
+DeliberaticCheckedData_FindingsItem = TypedDict("DeliberaticCheckedData_FindingsItem", {
+    "argument": str,  # Id of the argument that has the quotation.
+    "found": bool,  # Whether the document has the text, apart from white space.
+    "item": int,  # Index of the quotation in the argument's evidence, from 0.
+    "sha256": str,  # What you have looked for: SHA-256 of the document's sha256 in hex, followed by the quoted text.
+})
+DeliberaticCheckedData_Outcome = TypedDict("DeliberaticCheckedData_Outcome", {
+    "clear": bool,
+    "gap_nano": int | None,
+    "outcome_hash": str,
+    "tau_nano": int,
+    "winner": str,
+})
+DeliberaticCheckedData = TypedDict("DeliberaticCheckedData", {
+    "checker": str,
+    "findings": list[DeliberaticCheckedData_FindingsItem] | None,
+    "outcome": NotRequired[DeliberaticCheckedData_Outcome],
+    "round": str,
+})
 DeliberaticConfirmedData_Count = TypedDict("DeliberaticConfirmedData_Count", {
     "accepts": int,
     "declined": NotRequired[int],
@@ -10375,6 +10465,24 @@ DeliberaticLearnedData = TypedDict("DeliberaticLearnedData", {
     "told": NotRequired[list[DeliberaticLearnedData_ToldItem]],
     "vindicated": NotRequired[list[str]],
 })
+DeliberaticMeasuredData_Outcome = TypedDict("DeliberaticMeasuredData_Outcome", {
+    "clear": bool,
+    "gap_nano": int | None,
+    "outcome_hash": str,
+    "tau_nano": int,
+    "winner": str,
+})
+DeliberaticMeasuredData = TypedDict("DeliberaticMeasuredData", {
+    "answer": NotRequired[Any],  # The answer that the measurement supports. Omit it if the result is inconclusive. At most 16384 bytes.
+    "answer_hash": NotRequired[str],
+    "confidence": NotRequired[float],  # Width of the confidence interval: larger means weaker. 0 by default.
+    "evaluator": str,
+    "outcome": NotRequired[DeliberaticMeasuredData_Outcome],
+    "round": str,  # The round's id.
+    "source": NotRequired[str],  # URI of the report. At most 512 bytes.
+    "text": NotRequired[str],  # What was measured, as free text. At most 4096 bytes.
+    "value": NotRequired[float],  # How strongly it supports the answer; 1 by default.
+})
 DeliberaticOpenedData = TypedDict("DeliberaticOpenedData", {
     "deadline_ms": int,
     "domain": NotRequired[str],
@@ -10440,6 +10548,18 @@ DeliberaticRatedData = TypedDict("DeliberaticRatedData", {
     "domain": NotRequired[str],
     "round": str,
 })
+DeliberaticRatifiedData_PrecedentsItem_Summary = TypedDict("DeliberaticRatifiedData_PrecedentsItem_Summary", {
+    "answer": NotRequired[str],  # The dissenter's answer, in the same form; absent if it held no position.
+    "argued": NotRequired[str],  # Up to 1,000 characters of its arguments for that answer and against the winner.
+    "title": str,
+    "verdict": str,  # The answer that won, as JSON text of up to 200 characters.
+    "vindicated_by": str,
+})
+DeliberaticRatifiedData_PrecedentsItem = TypedDict("DeliberaticRatifiedData_PrecedentsItem", {
+    "dissenter": str,
+    "round": str,
+    "summary": NotRequired[DeliberaticRatifiedData_PrecedentsItem_Summary],  # Absent in events, results and the history, and once the round is archived or erased.
+})
 DeliberaticRatifiedData = TypedDict("DeliberaticRatifiedData", {
     "approvals": list[str] | None,  # Operators that have ratified the text.
     "at_ms": int,
@@ -10447,7 +10567,9 @@ DeliberaticRatifiedData = TypedDict("DeliberaticRatifiedData", {
     "in_force": bool,  # False while more operators must ratify the same text.
     "name": str,
     "needed": int,
+    "precedents": NotRequired[list[DeliberaticRatifiedData_PrecedentsItem]],  # Up to 20 of those dissents, the oldest first.
     "version": int,
+    "vindicated_dissents": NotRequired[int],  # Dissents vindicated while the previous version was in force.
 })
 DeliberaticRelatedData = TypedDict("DeliberaticRelatedData", {
     "agent": str,

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -144,6 +145,6 @@ func (b book) precedentSummary(p Precedent) (*PrecedentSummary, error) {
 			out.Answer = head(string(content.Answer), answerLength)
 		}
 	}
-	out.Argued = head(strings.TrimSpace(strings.Join(texts, "\n")), summaryLength)
+	out.Argued = head(ucd.TrimSpace(strings.Join(texts, "\n")), summaryLength)
 	return out, nil
 }

@@ -5,6 +5,7 @@ package quotation
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/deliberatic"
@@ -14,11 +15,8 @@ import (
 // Document is a file that is ready to be searched.
 type Document struct {
 	deliberatic.Document
-	text string // without white space
-	code string // also without the signs that begin the lines of a diff
+	readings []string // without white space
 }
-
-var diffSigns = strings.NewReplacer("\n+", "\n", "\n-", "\n")
 
 // NewDocument takes a file's bytes. One that is no valid text, such as a diff with a line in Latin-1, is searched as it is.
 func NewDocument(name string, raw []byte) Document {
@@ -27,13 +25,29 @@ func NewDocument(name string, raw []byte) Document {
 		raw = file.Text
 	}
 	named := deliberatic.Document{Name: name, SHA256: hex.EncodeToString(sum[:])}
-	return Document{named, compact(string(raw)), compact(diffSigns.Replace(string(raw)))}
+	text := string(raw)
+	readings := []string{compact(text)}
+	if strings.Contains("\n"+text, "\n@@") { // every hunk of a unified diff begins so
+		readings = append(readings, side(text, "+", "-"), side(text, "-", "+"))
+	}
+	return Document{named, readings}
 }
 
-// Has reports whether the document contains a text, apart from white space. Lines of a diff may be quoted without their signs.
+// side reads a text as a diff, and returns the code before or after the change.
+func side(text, own, other string) string {
+	var code strings.Builder
+	for line := range strings.Lines(text) {
+		if !strings.HasPrefix(line, other) {
+			code.WriteString(compact(strings.TrimPrefix(line, own)))
+		}
+	}
+	return code.String()
+}
+
+// Has reports whether the document contains a text, apart from white space. A diff also contains its old and its new code.
 func (d Document) Has(text string) bool {
 	text = compact(text)
-	return text != "" && (strings.Contains(d.text, text) || strings.Contains(d.code, text))
+	return text != "" && slices.ContainsFunc(d.readings, func(reading string) bool { return strings.Contains(reading, text) })
 }
 
 func compact(text string) string { return strings.Join(strings.Fields(text), "") }

@@ -99,7 +99,7 @@ func (p *Panel) corrected(ctx context.Context, a *Account, r reader, asked []llm
 	}
 	a.Unusable = append(a.Unusable, Unusable{Text: s.reply, Problem: flaws})
 	if better.Quotations == nil && r.key(better.formal()) == r.key(s.formal()) {
-		better.Quotations = s.Quotations
+		better.Quotations = slices.DeleteFunc(slices.Clone(s.Quotations), isFalse)
 	}
 	return r.withFactsOf(s, better)
 }

@@ -43,9 +43,10 @@ func TestFalseQuotationsLeaveTheHeadCountUnlessTheyAreCorrected(t *testing.T) {
 	})
 }
 
-func TestAVerdictByExclusionMeetsARequirementOnlyWithAMeasurement(t *testing.T) {
+func TestQuotationsAloneMeetNoRequirementAndAMeasurementFailsIt(t *testing.T) {
 	t.Parallel()
-	b := newBench(t, modeltest.Models{"amy": quotes("no", "admin"), "ben": quotes("no", "admin"), "cyd": says("yes"), "dan": says("yes")})
+	b := newBench(t, modeltest.Models{"amy": quotes("no", "admin"), "ben": quotes("no", "admin"), "cyd": says("yes"),
+		"dan": says("yes"), "eve": quotes("yes", "true"), "fay": says("no")})
 	b.question = Question{Text: "Safe?", Options: []string{"yes", "no"}, Require: []string{"yes"},
 		Context: []Document{{Name: "diff", Text: "+\u0430dmin = true"}}}
 	b.running(func(*Cluster) {
@@ -53,9 +54,33 @@ func TestAVerdictByExclusionMeetsARequirementOnlyWithAMeasurement(t *testing.T) 
 			t.Error(show(r))
 		}
 		b.wantVerdict(b.ask("amy", "cyd", "dan"), "yes")
+		if r := b.ask("eve", "fay"); *r.Answer != "yes" || r.Err() == nil {
+			t.Error(show(r))
+		}
 		b.rules.Measure = "echo yes"
 		b.wantVerdict(b.ask("amy", "ben", "cyd"), "yes")
+		b.rules.Measure = "echo no"
+		if r := b.ask("cyd", "dan"); *r.Answer != "yes" || r.Err() == nil {
+			t.Error(show(r))
+		}
 	})
+}
+
+func TestAModelThatLeavesOutItsFalseQuotationKeepsItsVote(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, nil)
+	b.question = Question{Text: "Safe?", Options: []string{"yes", "no"}, Context: []Document{{Name: "diff", Text: "+retries = 0"}}}
+	obeys := modeltest.Sequence(quoteReply("no", "line 88"), modeltest.Say(`{"answer": "no"}`))
+	if r := b.askOf(obeys, says("no"), says("yes")); r.HeadCount.Excluded != nil {
+		t.Error(show(r))
+	}
+}
+
+func TestAMeasuredNumberCountsByValue(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, nil)
+	b.question, b.rules.Measure = Question{Text: "How long?"}, "echo 7.5"
+	b.wantVerdict(b.askOf(modeltest.Always(modeltest.Say(`{"answer": 7.50}`)), says("8"), says("8")), "7.50")
 }
 
 func TestAMeasurementOverrulesTheHeadCountWhileThereIsCredit(t *testing.T) {

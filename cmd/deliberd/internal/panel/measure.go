@@ -58,7 +58,10 @@ func (q Question) measuredHolders(accounts []*Account) []*Account {
 	if q.measured == nil || q.measured.Answer == "" {
 		return nil
 	}
-	group := where(answered(accounts), func(a *Account) bool { return q.names(q.measured.Answer, a.Answer, accounts) })
+	group := where(answered(accounts), func(a *Account) bool {
+		sameNumber := a.Last().value != "" && a.Last().value == exactValue(q.measured.Answer)
+		return sameNumber || q.names(q.measured.Answer, a.Answer, accounts)
+	})
 	if len(holders(group)) != 1 {
 		return nil
 	}

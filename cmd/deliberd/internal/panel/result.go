@@ -57,11 +57,12 @@ type Result struct {
 	HeadCount   *HeadCount   `json:"head_count,omitempty"` // under merit
 	Measurement *Measurement `json:"measurement,omitempty"`
 
-	question    Question
-	synthesizes bool
-	quorum      int
-	first       *deliberatic.Forecast // of the leading answer, from the first count
-	doubt       string                // why the panel has left the verdict to a human
+	question     Question
+	synthesizes  bool
+	quorum       int
+	byQuotations bool                  // see [restsOnQuotations]
+	first        *deliberatic.Forecast // of the leading answer, from the first count
+	doubt        string                // why the panel has left the verdict to a human
 }
 
 // HeadCount is [deliberatic.HeadCount] with answers and models in place of IDs.
@@ -192,6 +193,7 @@ func (r *Result) tooFew() bool { return r.Turnout.Answered < r.quorum }
 
 // decided takes over how the round stands.
 func (r *Result) decided(view deliberatic.View) {
+	r.byQuotations = restsOnQuotations(view)
 	r.Decision = decisionOf(view)
 	if out := view.State.Outcome; out != nil && r.Tied == nil && !r.tooFew() {
 		r.Forecast = out.Forecast
@@ -226,12 +228,6 @@ func (r *Result) decided(view deliberatic.View) {
 // Reversed reports whether another answer led the first count than leads now.
 func (r *Result) Reversed() bool { return r.first != nil && r.first.Overrules && !r.Synthesized }
 
-// required reports whether the question accepts a verdict.
-func (r *Result) required(verdict string) bool {
-	q := r.question
-	return q.Require == nil || slices.ContainsFunc(q.Require, func(wanted string) bool { return q.names(wanted, verdict, r.Models) })
-}
-
 // names reports whether a text is an answer, in any wording that counts as it.
 func (q Question) names(wanted, answer string, accounts []*Account) bool {
 	if q.Options != nil {
@@ -252,32 +248,11 @@ func (q Question) names(wanted, answer string, accounts []*Account) bool {
 	return slices.ContainsFunc(wordings, func(text string) bool { return counted[text] == answer && q.Type.resembles(wanted, text) })
 }
 
-// restsOnExclusion reports whether the verdict needs the exclusion of models that misquote. Such a verdict passes no
-// check, because the author of the context can provoke false quotations, as with letters that look like others.
-func (r *Result) restsOnExclusion() bool {
-	if r.HeadCount == nil || (r.Measurement != nil && r.Measurement.Answer == *r.Answer) {
-		return false
-	}
-	heads := map[string]int{}
-	for _, a := range answered(r.Models) {
-		heads[a.vote().text]++
-	}
-	return slices.ContainsFunc(r.Models, func(a *Account) bool {
-		rival := a.vote().text
-		return slices.Contains(r.HeadCount.Excluded, a.Model) && rival != *r.Answer && heads[rival] >= heads[*r.Answer]
-	})
-}
-
 // Err says why there is no verdict, or that it is not the required one. Otherwise it is nil.
 func (r *Result) Err() error {
 	switch {
-	case r.Answer != nil && len(r.question.Require) > 0 && r.required(*r.Answer) && r.restsOnExclusion():
-		return machine.Refuse(CodeOtherVerdict, "compare the false quotations with the context",
-			"--require is not met, because %q leads the count only without the models whose quotations are false", cut(*r.Answer, 60))
-	case r.Answer != nil && r.required(*r.Answer):
-		return nil
 	case r.Answer != nil:
-		return machine.Refuse(CodeOtherVerdict, "read the models' reasons", "the verdict is %q, and --require asks for %s", cut(*r.Answer, 60), quoted(r.question.Require, " or "))
+		return r.unmet(*r.Answer)
 	case r.tooFew():
 		fix := "repair or replace the models that failed"
 		if i := slices.IndexFunc(r.Models, func(a *Account) bool { return a.Answer == "" && a.Failure.Fix != "" }); i >= 0 {

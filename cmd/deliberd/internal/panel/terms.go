@@ -45,7 +45,7 @@ func (p *Panel) prepare(ctx context.Context, q Question, at Venue) (seated *Pane
 	}
 	err = asAsker(ctx, at, func(ctx context.Context, c *Cluster, me *client.Client) error {
 		t, err := termsOf(ctx, me)
-		if err == nil && c.private && t.version < feature.Merit {
+		if err == nil && c.private && t.version < feature.Merit && p.needsMerit() {
 			p.tell("Upgrading %s to state-machine version %d; its track records are kept", c.Keys, feature.Merit)
 			t.version = feature.Merit
 			err = c.upgrade(ctx, me, t.version)
@@ -67,6 +67,11 @@ func (p *Panel) prepare(ctx context.Context, q Question, at Venue) (seated *Pane
 		return seated.foresee(ctx, me, q, round)
 	})
 	return seated, err
+}
+
+// needsMerit reports whether the panel's method needs that version. An upgrade locks earlier releases out of the directory.
+func (p *Panel) needsMerit() bool {
+	return p.rules.Method == "" || p.rules.Method == deliberatic.Merit || p.rules.Method == deliberatic.Specification
 }
 
 // under is the panel with a method: its own, the constitution's, or else the best that the terms permit.

@@ -74,7 +74,7 @@ func measured(m *panel.Measurement) string {
 	case len(m.HeldBy) == 0:
 		return excerpt(m.Answer) + ", which no model holds, so it cannot win"
 	}
-	return excerpt(m.Answer) + ", which counts for " + strings.Join(m.HeldBy, ", ")
+	return excerpt(m.Answer) + ", held by " + strings.Join(m.HeldBy, ", ")
 }
 
 func notCounted(h *panel.HeadCount) string {

@@ -8,6 +8,7 @@ package deliberatic
 // the head count. It never falls below 0 either. So in T rounds it loses at most 3 + T/200 right verdicts.
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/deliberd/deliberd/machine"
@@ -144,15 +145,16 @@ func (s *step) closeCredit(v *Verdict) error {
 	return s.addCredit(s.round.Credit, amount)
 }
 
-// mayRepay refuses a report on an overruling from outside the account. Otherwise the operator of a lying member
-// could restore the credit that the lie has used. In a claim, everybody who may report belongs to its owners.
-func (t *lesson) mayRepay(reporter machine.Principal) error {
+// mayRepay refuses a reporter from outside the account. Otherwise the operator of a lying member could restore
+// the credit that the lie has used. In a claim, everybody who may report belongs to its owners.
+func (t *lesson) mayRepay() error {
 	owner := t.round.Credit.Operator
-	if !t.state.Charged || owner == "" || owner == reporter.Operator || slices.Contains(t.round.Evaluators, reporter.ID) {
-		return nil
+	reporter, err := t.active(t.Actor)
+	if err != nil || owner == "" || owner == reporter.Operator || slices.Contains(t.round.Evaluators, reporter.ID) {
+		return err
 	}
 	return machine.Refuse(machine.CodeNotAuthorized, "ask "+owner+", or one of the round's evaluators",
-		"round %s has overruled the head count on the credit of %s, whose side reports the outcome", t.round.ID, owner)
+		"this outcome of round %s would restore the credit of %s, so only that side reports it", t.round.ID, owner)
 }
 
 // repayCredit books the results that have just been reported. Each position's is reported once.
@@ -168,6 +170,11 @@ func (t *lesson) repayCredit() error {
 	for _, result := range t.Results {
 		if result == (Result{v.Winner, true}) || result == (Result{v.HeadCount.Winner, false}) {
 			amount += overrulingCost
+		}
+	}
+	if amount > 0 {
+		if err := t.mayRepay(); err != nil {
+			return err
 		}
 	}
 	known := t.state.Learned
@@ -202,7 +209,7 @@ func (s *step) outcomeAsks() ([]machine.Ask, error) {
 		return nil, err
 	}
 	report := &lesson{step: s, Learned: Learned{Telling: Telling{Source: SourceAdjudication}}}
-	err = report.mayTeach(OutcomeBody{})
+	err = cmp.Or(report.mayTeach(OutcomeBody{}), report.mayRepay())
 	if _, refused := machine.IsRefusal(err); refused {
 		return nil, nil
 	}

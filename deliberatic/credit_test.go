@@ -111,6 +111,7 @@ func TestEachOperatorAndEachClaimHasItsOwnAccount(t *testing.T) {
 	r.asks("bolt")
 	r.refused(machine.CodeNotAuthorized, "bolt", "outcome", obj{"round": round, "answer": "no"})
 	r.asks("acme", "outcome outcome")
+	r.do("bolt", "outcome", obj{"round": round, "answer": "yes"})
 
 	ofBolt := r.do("bob", "open", obj{"title": "x", "domain": "risk", "method": "merit"}).Round
 	d.claim = &authority.Domain{Claim: "risk", Owners: []string{"acme", "bolt"}}

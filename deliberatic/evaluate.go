@@ -31,9 +31,6 @@ func (t *lesson) mayTeach(body OutcomeBody) error {
 	if t.Source != SourceAdjudication && t.Reference == "" {
 		return machine.Refuse(machine.CodeMalformed, "give the address of its report as reference", "the source is %s, and nothing says which", t.Source)
 	}
-	if err := t.mayRepay(p); err != nil {
-		return err
-	}
 	if p.Kind == machine.Agent {
 		return t.mayEvaluate(p, body)
 	}

@@ -70,11 +70,11 @@ func (b OpenBody) lawful(version uint64, law *constitution.Constitution) (*Round
 	}
 	b.Method = cmp.Or(b.Method, law.Method)
 	if law.Method != "" && b.Method != law.Method {
-		return nil, machine.Refuse(constitution.CodeViolated, "leave out method, or have the constitution amended",
+		return nil, machine.Refuse(constitution.CodeViolated, "set method to "+law.Method+", or have the constitution amended",
 			"the constitution requires the method %s", law.Method).With("field", "method")
 	}
 	if b.Method != Merit && b.Documents != nil {
-		return nil, machine.Refuse(machine.CodeMalformed, "set method to merit", "only that method checks quotations from documents")
+		return nil, machine.Refuse(machine.CodeMalformed, "set method to merit", "only the method merit checks quotations from documents")
 	}
 	r := b.round(version)
 	r.RequiredMethod = law.Method

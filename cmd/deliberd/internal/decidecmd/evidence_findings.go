@@ -25,6 +25,7 @@ type verifiedRound struct {
 type repetition struct {
 	Repeated    int `json:"repeated"`
 	NotRepeated int `json:"not_repeated"` // their documents were not given
+	Missed      int `json:"missed"`       // false quotations on which the checker has signed nothing
 }
 
 func repeatFindings(r *evidence.Report, files []quotation.Document) (count repetition, _ error) {
@@ -36,6 +37,9 @@ func repeatFindings(r *evidence.Report, files []quotation.Document) (count repet
 		finding, given := quotation.Check(q, files)
 		switch {
 		case q.Status == deliberatic.ItemUnchecked:
+			if given && !finding.Found {
+				count.Missed++
+			}
 		case !given:
 			count.NotRepeated++
 		case finding.Found == (q.Status == deliberatic.ItemChecked):
@@ -55,5 +59,7 @@ func (c repetition) facts() []string {
 		"findings", cli.Yes(c.Repeated > 0, fmt.Sprintf("%d repeated, with the checker's results", c.Repeated)),
 		"findings", cli.Yes(c.NotRepeated > 0,
 			fmt.Sprintf("%d not repeated, and so only the checker's word: add --document FILE", c.NotRepeated)),
+		"warning", cli.Yes(c.Missed > 0,
+			fmt.Sprintf("the documents lack %d of the unchecked quotations; a check might have changed the verdict", c.Missed)),
 	}
 }

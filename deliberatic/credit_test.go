@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -200,4 +201,64 @@ func verdictAndVote(t *testing.T, v *deliberatic.View) (verdict, vote string) {
 		}
 	}
 	return answer[v.Verdict.Winner], answer[most]
+}
+
+func TestARoundKeepsTheLastCreditThatItHasPaid(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	for range 2 {
+		round, _, _ := r.outweigh(nil)
+		r.finish(round)
+	}
+	third, no, _ := r.outweigh(obj{"evaluators": []string{"dan", "eve"}, "tau": 1})
+	r.expire(third)
+	r.do("dan", "measure", obj{"round": third})
+	if v := r.finish(third).Verdict; v.Winner != no {
+		t.Errorf("a second evaluation has led to %+v", v.HeadCount)
+	}
+	fourth, _, yes := r.outweigh(nil)
+	if v := r.finish(fourth).Verdict; v.Winner != yes {
+		t.Errorf("a fraction of credit has led to %+v", v.HeadCount)
+	}
+}
+
+func TestARoundWithALowTurnoutCostsNoCredit(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	round, _, _ := r.outweigh(obj{"participants": agents, "min_turnout": 4})
+	if v := r.finish(round).Verdict; v.Reason != deliberatic.ReasonLowTurnout || r.balance(round) != 3000 {
+		t.Errorf("the reason is %q, and the balance %d", v.Reason, r.balance(round))
+	}
+}
+
+func TestAnEvaluatorAndAHumanOpenerMayReport(t *testing.T) {
+	t.Parallel()
+	r, _ := organizations(t)
+	r.Version = 5
+	round, _, _ := r.outweigh(nil)
+	r.finish(round)
+	r.do("eve", "outcome", tool(round, obj{"answer": "no"}))
+	if got := r.balance(round); got != 4005 {
+		t.Errorf("the balance is %d", got)
+	}
+	round = r.do("hal", "open", obj{"title": "x", "method": "merit", "participants": trio}).Round
+	r.cite("ann", round, "no")
+	r.finish(round)
+	r.refused(machine.CodeNotAuthorized, "zoe", "outcome", obj{"round": round, "answer": "no"})
+	r.do("hal", "outcome", obj{"round": round, "answer": "no"})
+}
+
+func TestAnArchivedOverrulingLeavesTheInbox(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	round, _, _ := r.outweigh(nil)
+	r.finish(round)
+	ended, err := archive.HooksOf(deliberatic.Name).Ended(r.Tx, round)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, k := range ended.Keys {
+		delete(r.Tx, k)
+	}
+	r.asks("op")
 }

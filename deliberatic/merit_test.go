@@ -102,8 +102,9 @@ func TestChallengesCountOnceAndOnlyWithCheckedEvidence(t *testing.T) {
 	round := r.open(withChecker)
 	r.position("ann", round, "no", 1)
 	rivals := []string{r.cite("bob", round, "yes"), r.cite("cid", round, "yes")}
+	var doubt string
 	for _, target := range rivals {
-		r.do("ann", "challenge", obj{"round": round, "target": target, "evidence": append(quotes("true"), evidence(1, 0)...)})
+		doubt = r.do("ann", "challenge", obj{"round": round, "target": target, "evidence": append(quotes("true"), evidence(1, 0)...)}).Argument
 	}
 	if gap := *r.explain(round).GapNano; gap != 500_000_000 {
 		t.Errorf("claims have moved the gap to %d", gap)
@@ -111,6 +112,11 @@ func TestChallengesCountOnceAndOnlyWithCheckedEvidence(t *testing.T) {
 	r.check(round)
 	if gap := *r.explain(round).GapNano; gap != 400_000_000 {
 		t.Errorf("two checked challenges have moved the gap to %d", gap)
+	}
+	r.do("bob", "challenge", obj{"round": round, "target": doubt, "evidence": quotes("true")})
+	r.check(round)
+	if gap := *r.explain(round).GapNano; gap != 475_000_000 {
+		t.Errorf("a checked reply has moved the gap to %d", gap)
 	}
 }
 
@@ -210,4 +216,31 @@ func TestEachItemShowsWhoHasCheckedIt(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
+}
+
+func TestRewordingAnAnswerWinsNoTie(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	round := r.open(withChecker)
+	r.cite("ann", round, "no")
+	winners := map[string]bool{}
+	for i := range 24 {
+		reworded := r.cite("bob", round, fmt.Sprint("yes ", i))
+		winners[r.explain(round).Ranking[0].Author] = true
+		r.withdraw("bob", round, reworded)
+	}
+	if len(winners) != 1 {
+		t.Errorf("the ties have gone to %v", winners)
+	}
+}
+
+func TestQuotationsAreSharedOut(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	round, texts := r.open(withChecker), slices.Repeat([]string{"true"}, 64)
+	for range 5 {
+		r.withdraw("ann", round, r.cite("ann", round, "no", texts...))
+	}
+	r.refused(deliberatic.CodeTooMany, "ann", "position", obj{"round": round, "answer": "no", "evidence": quotes(texts...)})
+	r.cite("bob", round, "no", texts...)
 }

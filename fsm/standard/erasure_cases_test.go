@@ -162,6 +162,35 @@ func fastRound(w *erasing) archive.Subject {
 	return archive.Subject{Kind: "deliberatic", ID: id}
 }
 
+// meritRound has quotations, a finding and a measurement.
+func meritRound(w *erasing) archive.Subject {
+	document, answer := deliberatic.Document{Name: w.text(), SHA256: strings.Repeat("0a", 32)}, w.text()
+	id, _ := w.act("op", "deliberatic.open", object{
+		"title": w.text(), "method": "merit", "participants": []string{"ada", "cyd"}, "minimum": 2, "options": []string{answer, w.text()},
+		"documents": []deliberatic.Document{document}, "checker": "op", "evaluators": []string{"ben"},
+	})
+	text := w.text()
+	quote := func(name string) []object { return []object{{"type": "external", "quote": text, "document": name}} }
+	w.refuse("unknown_document", "ada", "deliberatic.position", object{"round": id, "answer": answer, "evidence": quote(w.text())})
+	winner, _ := w.act("ada", "deliberatic.position", object{"round": id, "answer": answer, "evidence": quote(document.Name)})
+	w.act("ada", "deliberatic.evidence", object{"round": id, "argument": winner, "evidence": quote(document.Name), "final": true})
+	found := func(argument string, item int) deliberatic.Finding {
+		return deliberatic.Quotation{Argument: argument, Item: item, Document: document, Text: text}.Finding(true)
+	}
+	findings := []deliberatic.Finding{found(winner, 0), found(winner, 1)}
+	for _, kind := range []string{"deliberatic.support", "deliberatic.challenge"} {
+		argument, _ := w.act("cyd", kind, object{"round": id, "target": winner, "evidence": quote(document.Name), "final": true})
+		findings = append(findings, found(argument, 0))
+	}
+	w.act("op", "deliberatic.check", object{"round": id, "findings": findings})
+	w.refuse("unknown_option", "ben", "deliberatic.measure", object{"round": id, "answer": w.text()})
+	w.act("ben", "deliberatic.measure", object{"round": id, "answer": answer, "source": w.text(), "text": w.text()})
+	for _, who := range []string{"ada", "cyd"} {
+		w.act(who, "deliberatic.confirm", object{"round": id, "winner": winner, "accept": true})
+	}
+	return archive.Subject{Kind: "deliberatic", ID: id}
+}
+
 // reviewedRound is rejected by its participants, and decided by a reviewer.
 func reviewedRound(w *erasing) archive.Subject {
 	id, _ := w.act("op", "deliberatic.open", object{

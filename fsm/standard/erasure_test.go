@@ -24,7 +24,7 @@ import (
 // erasureCases each take one decision to its end. Together they send every kind of action on a decision, with
 // [erasing.text] in every field that takes free text.
 var erasureCases = []func(*erasing) archive.Subject{
-	agoraRound, acpProposal, acpCall, acpRequirement, bounceRun, fastRound, reviewedRound, requiredRound,
+	agoraRound, acpProposal, acpCall, acpRequirement, bounceRun, fastRound, meritRound, reviewedRound, requiredRound,
 	emergencyRound, gatedCall, revokedCall, startedRequest, withdrawnRequest, coalitionRoom, governedRound, loggedDay,
 }
 

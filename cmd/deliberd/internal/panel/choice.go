@@ -79,6 +79,12 @@ func mostHeads(groups map[string][]*Account) (most int) {
 func (p *Panel) rankAnswers(ctx context.Context, q Question, accounts []*Account, c *choice) {
 	p.tell("Still no majority: each model ranks the others' answers")
 	held := holders(accounts)
+	// Votes that moved to an answer which the constitution rejects would be lost with it.
+	lawful := func(a *Account) bool { return len(p.assess(q, a.Last()).Violations) == 0 }
+	maps.DeleteFunc(held, func(_ string, group []*Account) bool { return !slices.ContainsFunc(group, lawful) })
+	if len(held) < 2 {
+		return
+	}
 	answers := slices.Sorted(maps.Keys(held))
 	p.vote(ctx, q, accounts, onRanking, func(a *Account) []string {
 		return slices.DeleteFunc(slices.Clone(answers), func(answer string) bool { return answer == a.Answer })

@@ -59,9 +59,11 @@ func TestQuotationsAloneMeetNoRequirementAndAMeasurementFailsIt(t *testing.T) {
 		}
 		b.rules.Measure = "echo yes"
 		b.wantVerdict(b.ask("amy", "ben", "cyd"), "yes")
-		b.rules.Measure = "echo no"
-		if r := b.ask("cyd", "dan"); *r.Answer != "yes" || r.Err() == nil {
-			t.Error(show(r))
+		for line, met := range map[string]bool{"echo no": false, "exit 1": false, "echo maybe": false, "true": true} {
+			b.rules.Measure = line
+			if r := b.ask("cyd", "dan"); *r.Answer != "yes" || (r.Err() == nil) != met {
+				t.Error(line, show(r))
+			}
 		}
 	})
 }

@@ -18,6 +18,8 @@ type Measurement struct {
 	HeldBy    []string      `json:"held_by"`           // the models that hold it
 	Output    string        `json:"output,omitempty"`  // the end of the command's standard error
 	Failure   *client.Error `json:"failure,omitempty"` // why it is inconclusive
+
+	silent bool // the command has succeeded, and printed nothing
 }
 
 const evaluatorPrefix = "measure:"
@@ -39,7 +41,8 @@ func (p *Panel) measure(ctx context.Context, q Question) *Measurement {
 	r := reader{Question: q, redact: func(text string) string { return line.Redact(p.redact(text)) }}
 	m := &Measurement{Evaluator: p.terms.evaluator(), HeldBy: []string{}, Output: cut(r.clean(lastWords(stderr, 1500)), 3000)}
 	answer := r.clean(string(out))
-	if err == nil && answer == "" {
+	m.silent = err == nil && answer == ""
+	if m.silent {
 		err = unreadable("the command printed no answer")
 	}
 	if err == nil {

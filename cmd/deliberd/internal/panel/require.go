@@ -22,6 +22,9 @@ func (r *Result) unmet(verdict string) error {
 	case !required(verdict):
 		return machine.Refuse(CodeOtherVerdict, "read the models' reasons",
 			"the verdict is %q, and --require asks for %s", cut(verdict, 60), quoted(q.Require, " or "))
+	case measured != nil && measured.Failure != nil && !measured.silent:
+		return machine.Refuse(CodeOtherVerdict, "repair the command of --measure, or allow it more time with --model-timeout",
+			"--require is not met, because the measurement has failed: %s", measured.Failure.Message)
 	case measured != nil && measured.Answer != "" && !required(measured.Answer):
 		return machine.Refuse(CodeOtherVerdict, "read the measurement's output",
 			"--require is not met, because the measurement supports %q", cut(measured.Answer, 60))

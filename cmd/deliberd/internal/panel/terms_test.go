@@ -38,9 +38,12 @@ func TestAPanelStatesTheFactsThatTheConstitutionWants(t *testing.T) {
 	b := newBench(t, nil)
 	text, err := os.ReadFile("../../../../examples/constitution/protocol.yaml")
 	b.must(err)
+	facts := func(tokens int, impact bool) map[string]any {
+		return map[string]any{"token_budget": tokens, "pii_access": false,
+			"consent.explicit": false, "irreversible_action": false, "human_impact": impact}
+	}
 	spends := func(tokens int, impact bool) modeltest.Response {
-		return reply(map[string]any{"answer": "4", "facts": map[string]any{"token_budget": tokens, "pii_access": false,
-			"consent.explicit": false, "irreversible_action": false, "human_impact": impact}})
+		return reply(map[string]any{"answer": "4", "facts": facts(tokens, impact)})
 	}
 	modest, greedy := modeltest.Always(spends(10, false)), modeltest.Always(spends(9000, false))
 	b.ruled(string(text), func() {
@@ -52,6 +55,14 @@ func TestAPanelStatesTheFactsThatTheConstitutionWants(t *testing.T) {
 		if r.Method != deliberatic.Merit || r.Models[0].Failure.Code != constitution.CodeViolated || r.Turnout.Answered != 2 ||
 			!strings.Contains(asked.Prompt(), "pii_access") || !strings.Contains(string(asked.ResponseFormat), "pii_access") {
 			t.Error(show(r), asked.Prompt())
+		}
+		holding := func(answer string, tokens int) modeltest.Model {
+			return modeltest.Always(reply(map[string]any{"answer": answer, "facts": facts(tokens, false)}))
+		}
+		r = b.askOf(holding("plan red", 10), holding("plan blue", 10), holding("plan gold", 9000))
+		requests := b.server.Requests("a0")
+		if ranking := requests[len(requests)-1].Prompt(); strings.Contains(ranking, "plan gold") || r.Turnout.Answered != 2 {
+			t.Error("an answer that the constitution rejects is ranked:", ranking)
 		}
 		wantCode(t, b.askOf(greedy, greedy, says("5")).Err(), CodeTooFewAnswers)
 		wantCode(t, b.askOf(modest, modest, modeltest.Always(spends(10, true))).Err(), CodeInReview)

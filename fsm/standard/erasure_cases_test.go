@@ -13,7 +13,9 @@ import (
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/pbft"
+	"github.com/deliberd/deliberd/registry"
 )
 
 // The cases of erasure_test.go. That of Coalitions is in erasure_coalition_test.go.
@@ -164,16 +166,22 @@ func fastRound(w *erasing) archive.Subject {
 
 // meritRound has quotations, a finding and a measurement.
 func meritRound(w *erasing) archive.Subject {
+	if version, err := w.f.Version(w.tx); err == nil && version < feature.Merit {
+		return archive.Subject{}
+	}
+	tester, err := registry.NewRegister(w.cluster, "op", "tester", machine.Agent, "", key("tester"))
+	w.must(err)
+	w.do("op", "registry.register", tester)
 	document, answer := deliberatic.Document{Name: w.text(), SHA256: strings.Repeat("0a", 32)}, w.text()
 	id, _ := w.act("op", "deliberatic.open", object{
-		"title": w.text(), "method": "merit", "participants": []string{"ada", "cyd"}, "minimum": 2, "options": []string{answer, w.text()},
-		"documents": []deliberatic.Document{document}, "checker": "op", "evaluators": []string{"ben"},
+		"title": w.text(), "method": "merit", "participants": []string{"ben", "cyd"}, "minimum": 2, "options": []string{answer, w.text()},
+		"documents": []deliberatic.Document{document}, "checker": "op", "evaluators": []string{"tester"},
 	})
 	text := w.text()
 	quote := func(name string) []object { return []object{{"type": "external", "quote": text, "document": name}} }
-	w.refuse("unknown_document", "ada", "deliberatic.position", object{"round": id, "answer": answer, "evidence": quote(w.text())})
-	winner, _ := w.act("ada", "deliberatic.position", object{"round": id, "answer": answer, "evidence": quote(document.Name)})
-	w.act("ada", "deliberatic.evidence", object{"round": id, "argument": winner, "evidence": quote(document.Name), "final": true})
+	w.refuse("unknown_document", "ben", "deliberatic.position", object{"round": id, "answer": answer, "evidence": quote(w.text())})
+	winner, _ := w.act("ben", "deliberatic.position", object{"round": id, "answer": answer, "evidence": quote(document.Name)})
+	w.act("ben", "deliberatic.evidence", object{"round": id, "argument": winner, "evidence": quote(document.Name), "final": true})
 	found := func(argument string, item int) deliberatic.Finding {
 		return deliberatic.Quotation{Argument: argument, Item: item, Document: document, Text: text}.Finding(true)
 	}
@@ -183,9 +191,9 @@ func meritRound(w *erasing) archive.Subject {
 		findings = append(findings, found(argument, 0))
 	}
 	w.act("op", "deliberatic.check", object{"round": id, "findings": findings})
-	w.refuse("unknown_option", "ben", "deliberatic.measure", object{"round": id, "answer": w.text()})
-	w.act("ben", "deliberatic.measure", object{"round": id, "answer": answer, "source": w.text(), "text": w.text()})
-	for _, who := range []string{"ada", "cyd"} {
+	w.refuse("unknown_option", "tester", "deliberatic.measure", object{"round": id, "answer": w.text()})
+	w.act("tester", "deliberatic.measure", object{"round": id, "answer": answer, "source": w.text(), "text": w.text()})
+	for _, who := range []string{"ben", "cyd"} {
 		w.act(who, "deliberatic.confirm", object{"round": id, "winner": winner, "accept": true})
 	}
 	return archive.Subject{Kind: "deliberatic", ID: id}

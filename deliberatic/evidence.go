@@ -21,7 +21,7 @@ type Evidence struct {
 	Source     string   `json:"source,omitempty" maxBytes:"512" doc:"URI of the evidence's source."`
 	Timestamp  string   `json:"timestamp,omitempty" is:"date-time" doc:"Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future."`
 
-	Quote    string `json:"quote,omitempty" since:"5" minLength:"1" maxBytes:"2048" doc:"Exact text from one of the round's documents. The round's checker looks for it."`
+	Quote    string `json:"quote,omitempty" since:"5" minLength:"1" maxBytes:"2048" doc:"Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it."`
 	Document string `json:"document,omitempty" since:"5" maxLength:"256" doc:"Name of the quoted document; needed if the round has several."`
 
 	_ struct{} `atMostOne:"sample_size,n" atLeastOne:"value,tokens,latency_ms,output,source,quote" atLeastOneSince:"source=5,quote=5"`

@@ -3986,7 +3986,7 @@ export type DeliberaticChallengeParams = {
     n?: number;
     /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
     output?: string;
-    /** Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes. */
+    /** Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes. */
     quote?: string;
     sample_size?: number;
     /** URI of the evidence's source. At most 512 bytes. */
@@ -5115,7 +5115,7 @@ export type DeliberaticEvidenceParams = {
     n?: number;
     /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
     output?: string;
-    /** Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes. */
+    /** Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes. */
     quote?: string;
     sample_size?: number;
     /** URI of the evidence's source. At most 512 bytes. */
@@ -5545,7 +5545,7 @@ export type DeliberaticGetResult = {
       n?: number;
       /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
       output?: string;
-      /** Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes. */
+      /** Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes. */
       quote?: string;
       sample_size?: number;
       /** URI of the evidence's source. At most 512 bytes. */
@@ -6795,7 +6795,7 @@ export type DeliberaticPositionParams = {
     n?: number;
     /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
     output?: string;
-    /** Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes. */
+    /** Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes. */
     quote?: string;
     sample_size?: number;
     /** URI of the evidence's source. At most 512 bytes. */
@@ -7665,7 +7665,7 @@ export type DeliberaticSupportParams = {
     n?: number;
     /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
     output?: string;
-    /** Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes. */
+    /** Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes. */
     quote?: string;
     sample_size?: number;
     /** URI of the evidence's source. At most 512 bytes. */

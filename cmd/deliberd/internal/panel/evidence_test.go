@@ -104,6 +104,9 @@ func TestAMeasurementOverrulesTheHeadCountWhileThereIsCredit(t *testing.T) {
 			if b.wantVerdict(r, answer); r.HeadCount.Credit != credit || r.HeadCount.Weighted != "no" {
 				t.Error(show(r))
 			}
+			if credit == deliberatic.CreditLacking && len(r.HeadCount.Unreported) != 3 {
+				t.Errorf("the unreported overrulings are %v", r.HeadCount.Unreported)
+			}
 			return r.Round
 		}
 		var round string
@@ -119,4 +122,12 @@ func TestAMeasurementOverrulesTheHeadCountWhileThereIsCredit(t *testing.T) {
 			t.Errorf("want only the models: %s: %v", show(all), err)
 		}
 	})
+}
+
+func TestAFalseQuotationDoesNotSettleATiedRanking(t *testing.T) {
+	r := &Result{Tied: []string{"B", "C"}}
+	r.countHeads(&deliberatic.HeadCount{Winner: "A", Weighted: "A", Excluded: []string{"dan"}}, nil, deliberatic.Credit{})
+	if len(r.Tied) != 2 {
+		t.Errorf("the tie has become %v", r.Tied)
+	}
 }

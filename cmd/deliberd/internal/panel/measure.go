@@ -50,7 +50,10 @@ func (p *Panel) measure(ctx context.Context, q Question) *Measurement {
 	}
 	if err != nil {
 		m.Failure = p.failure(err)
-		m.Failure.Fix = "if it has a result, have it print only the answer and exit with 0, as in: make test >&2 || echo no"
+		m.Failure.Fix = "have it print only the answer and exit with 0, as in: make test >&2 || echo no"
+		if m.silent {
+			m.Failure.Fix = ""
+		}
 		p.tell("  inconclusive: %s", m.Failure.Message)
 	}
 	return m

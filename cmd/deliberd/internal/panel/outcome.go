@@ -190,3 +190,15 @@ func Review(ctx context.Context, at Venue, round string, answer *string, reason,
 	})
 	return d, err
 }
+
+// unreported lists the latest rounds for whose outcomes the inbox asks. The user of a private cluster never sees that inbox.
+func unreported(ctx context.Context, me *client.Client) (rounds []string) {
+	const most = 5
+	asks, _, _ := me.Inbox(ctx, 0, "") // it is only advice, which must not cost the verdict
+	for _, ask := range asks {
+		if ask.Kind == string(deliberatic.KindOutcome) {
+			rounds = append(rounds, ask.Subject)
+		}
+	}
+	return rounds[max(0, len(rounds)-most):]
+}

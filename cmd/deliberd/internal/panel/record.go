@@ -88,6 +88,9 @@ func (r *recording) run(ctx context.Context, c *Cluster, body deliberatic.OpenBo
 		return err
 	}
 	r.result.decided(view)
+	if count := r.result.HeadCount; count != nil && count.Credit == deliberatic.CreditLacking {
+		count.Unreported = unreported(ctx, r.asker)
+	}
 	r.result.Proof, err = c.saveProof(ctx, r.asker, view, proofs)
 	return err
 }

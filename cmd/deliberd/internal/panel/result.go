@@ -72,6 +72,8 @@ type HeadCount struct {
 	Weighted string                `json:"weighted"`
 	Credit   deliberatic.CreditUse `json:"credit,omitempty"`
 	Excluded []string              `json:"excluded,omitempty"`
+	// Unreported are the latest overrulings whose outcomes could restore lacking credit.
+	Unreported []string `json:"unreported,omitempty"`
 }
 
 // countHeads notes the head count of a merit round. Only credit lets the weights break a tie in it.
@@ -85,10 +87,8 @@ func (r *Result) countHeads(count *deliberatic.HeadCount, strengths []deliberati
 		votes[s.Position] = r.voteOf(s)
 	}
 	winner := votes[count.Winner]
-	r.HeadCount = &HeadCount{winner.text, count.Tied, votes[count.Weighted].text, count.Credit, labels(where(r.Models, excluded))}
-	if !count.Tied && count.Excluded != nil { // false quotations have settled what a ranking could not
-		r.Tied = nil
-	}
+	r.HeadCount = &HeadCount{Winner: winner.text, Tied: count.Tied, Weighted: votes[count.Weighted].text,
+		Credit: count.Credit, Excluded: labels(where(r.Models, excluded))}
 	unpaid := count.Credit == deliberatic.CreditLacking || count.Credit == "" && !credit.Available
 	if !count.Tied || !unpaid || r.Tied != nil || len(answered(r.Models)) < r.quorum {
 		return

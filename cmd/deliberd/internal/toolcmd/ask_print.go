@@ -70,7 +70,7 @@ func measured(m *panel.Measurement) string {
 	case m == nil:
 		return ""
 	case m.Failure != nil:
-		return "inconclusive: " + m.Failure.Message + "; " + m.Failure.Fix
+		return "inconclusive: " + m.Failure.Message + cli.Yes(m.Failure.Fix != "", "; "+m.Failure.Fix)
 	case len(m.HeldBy) == 0:
 		return excerpt(m.Answer) + ", which no model holds, so it cannot win"
 	}
@@ -90,7 +90,8 @@ func credit(h *panel.HeadCount) string {
 	case h == nil || h.Credit == "":
 		return ""
 	case h.Credit == deliberatic.CreditLacking:
-		return "lacking: the weights favor " + excerpt(h.Weighted) + ", but the head count stands; report the outcomes of earlier overrulings"
+		return "lacking: the weights favor " + excerpt(h.Weighted) + ", but the head count stands" +
+			cli.Yes(h.Unreported != nil, "; to regain credit, report the outcomes of "+strings.Join(h.Unreported, ", "))
 	default:
 		return "spent to overrule the head count's " + excerpt(h.Winner) + "; report the outcome, or the credit runs out"
 	}

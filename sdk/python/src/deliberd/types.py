@@ -3371,7 +3371,7 @@ DeliberaticChallengeParams_EvidenceItem = TypedDict("DeliberaticChallengeParams_
     "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
     "n": NotRequired[int],  # Alias of sample_size.
     "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
-    "quote": NotRequired[str],  # Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes.
+    "quote": NotRequired[str],  # Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes.
     "sample_size": NotRequired[int],
     "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
     "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
@@ -4343,7 +4343,7 @@ DeliberaticEvidenceParams_EvidenceItem = TypedDict("DeliberaticEvidenceParams_Ev
     "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
     "n": NotRequired[int],  # Alias of sample_size.
     "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
-    "quote": NotRequired[str],  # Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes.
+    "quote": NotRequired[str],  # Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes.
     "sample_size": NotRequired[int],
     "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
     "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
@@ -4734,7 +4734,7 @@ DeliberaticGetResult_ArgumentsItem_EvidenceItem = TypedDict("DeliberaticGetResul
     "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
     "n": NotRequired[int],  # Alias of sample_size.
     "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
-    "quote": NotRequired[str],  # Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes.
+    "quote": NotRequired[str],  # Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes.
     "sample_size": NotRequired[int],
     "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
     "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
@@ -5821,7 +5821,7 @@ DeliberaticPositionParams_EvidenceItem = TypedDict("DeliberaticPositionParams_Ev
     "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
     "n": NotRequired[int],  # Alias of sample_size.
     "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
-    "quote": NotRequired[str],  # Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes.
+    "quote": NotRequired[str],  # Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes.
     "sample_size": NotRequired[int],
     "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
     "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
@@ -6574,7 +6574,7 @@ DeliberaticSupportParams_EvidenceItem = TypedDict("DeliberaticSupportParams_Evid
     "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
     "n": NotRequired[int],  # Alias of sample_size.
     "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
-    "quote": NotRequired[str],  # Exact text from one of the round's documents. The round's checker looks for it. At most 2048 bytes.
+    "quote": NotRequired[str],  # Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes.
     "sample_size": NotRequired[int],
     "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
     "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.

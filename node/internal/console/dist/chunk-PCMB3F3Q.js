@@ -1,1 +1,0 @@
-import{c as r}from"./chunk-NF6BKLUB.js";async function i(){let{fsm_version:s,members:m}=await r("membership.members");return{now:s,latest:Math.min(...m.filter(e=>e.role==="voter").map(e=>e.speaks??1))}}export{i as a};

@@ -8,7 +8,6 @@ package deliberatic
 // the head count. It never falls below 0 either. So in T rounds it loses at most 3 + T/200 right verdicts.
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/deliberd/deliberd/machine"
@@ -209,7 +208,10 @@ func (s *step) outcomeAsks() ([]machine.Ask, error) {
 		return nil, err
 	}
 	report := &lesson{step: s, Learned: Learned{Telling: Telling{Source: SourceAdjudication}}}
-	err = cmp.Or(report.mayTeach(OutcomeBody{}), report.mayRepay())
+	err = report.mayTeach(OutcomeBody{})
+	if err == nil {
+		err = report.mayRepay()
+	}
 	if _, refused := machine.IsRefusal(err); refused {
 		return nil, nil
 	}

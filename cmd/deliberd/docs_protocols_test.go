@@ -17,7 +17,7 @@ func TestTheCommandsOfTheGuideToDecidingWork(t *testing.T) {
 	wantGuideOutput(t, "docs/guide/decide.md",
 		"2 yes, 1 no, 0 abstain; 3 of 3 voted status approved", "ben no not on a Friday",
 		"outcome rejected", "ben endorse 0.4 0.9 0.7 0.252 - cyd challenge 0.8 0.4 0.9 0.288 no rollback plan",
-		"0.47, above τ 0.15", `proven "pump A" by ada`, "one of them could have lied",
+		"1.125, above τ 0.15", "2 repeated", `proven "pump A" by ada`, "one of them could have lied",
 		"outcome converged", "Invoices are due within 30 days.")
 }
 

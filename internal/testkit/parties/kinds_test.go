@@ -35,7 +35,7 @@ var reaches = map[reach]string{
 		bounce.start bounce.pass bounce.abort
 		deliberatic.open deliberatic.position deliberatic.support deliberatic.challenge deliberatic.relate
 		deliberatic.evidence deliberatic.withdraw deliberatic.done deliberatic.decline deliberatic.resolve
-		deliberatic.confirm deliberatic.review deliberatic.outcome
+		deliberatic.confirm deliberatic.review deliberatic.outcome deliberatic.check deliberatic.measure
 		gate.use gate.allow gate.revoke gate.hold gate.release gate.consume gate.report
 		gate.start gate.finish gate.withdraw gate.log`,
 	principals: `registry.register registry.rotate registry.revoke registry.grant registry.ungrant registry.own

@@ -207,8 +207,8 @@ func (body fields) fillIn(kind string, r Request) {
 		body["probability"] = body["confidence"]
 		delete(body, "confidence")
 	}
-	if facts := r.facts().Read(body["facts"]); facts != nil {
-		body["facts"] = facts
+	if body["facts"] != nil {
+		body["facts"] = r.facts().Nest(body["facts"])
 	}
 	var items []fields
 	if !strings.HasPrefix(kind, deliberatic.Name+".") || body["evidence"] != nil && json.Unmarshal(body["evidence"], &items) != nil {

@@ -188,9 +188,10 @@ func TestAModelGivesOnlyItsOpinionInAMeritRoundAndMeasuresNothing(t *testing.T) 
 func TestAModelIsAskedForTheConstitutionsFacts(t *testing.T) {
 	r := Request{Kind: position, Context: json.RawMessage(`{"facts":[{"name":"consent.explicit","type":"bool"}]}`)}
 	r.Actions = forms[position].actions(client.Ask{Kind: position})
-	form, said := must(replySchema(r)), modelAction(fieldsOf([]byte(`{"answer":1,"facts":{"consent.explicit":true}}`)), r)
+	form := must(replySchema(r))
+	said := modelAction(fieldsOf([]byte(`{"answer":1,"facts":{"consent.explicit":true,"unasked":2}}`)), r)
 	if !strings.Contains(string(form), `"consent.explicit":{"type":"boolean"}`) ||
-		string(fieldsOf(said["body"])["facts"]) != `{"consent":{"explicit":true}}` {
+		string(fieldsOf(said["body"])["facts"]) != `{"consent":{"explicit":true},"unasked":2}` {
 		t.Errorf("%s under %s", said["body"], form)
 	}
 }

@@ -101,3 +101,11 @@ func (f Fact) wants() string {
 	}
 	return "one of " + strings.Join(f.Values, ", ")
 }
+
+// FactsFrom lists the facts of one source that the rules name. A nil constitution names none.
+func (c *Constitution) FactsFrom(source Source) []Fact {
+	if c == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(c.Named), func(f Fact) bool { return f.From != source })
+}

@@ -103,7 +103,7 @@ func (s *step) wantedFacts() ([]constitution.Fact, error) {
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(slices.Clone(c.Named), func(f constitution.Fact) bool { return f.From != constitution.FromPosition }), nil
+	return c.FactsFrom(constitution.FromPosition), nil
 }
 
 // uphold holds a position against the round's constitution; nil without one.

@@ -13,19 +13,6 @@ import (
 // object, which small models manage better than the nested one that a round takes.
 type Facts []constitution.Fact
 
-// FactsOf takes a constitution, which may be nil.
-func FactsOf(law *constitution.Constitution) (wanted Facts) {
-	if law == nil {
-		return nil
-	}
-	for _, f := range law.Named {
-		if f.From == constitution.FromPosition {
-			wanted = append(wanted, f)
-		}
-	}
-	return wanted
-}
-
 // Prompt is the line that describes the field "facts"; empty if none are wanted. It leaves out the rules, which
 // would tell a model what to claim.
 func (wanted Facts) Prompt() string {
@@ -69,6 +56,23 @@ func (wanted Facts) Read(said json.RawMessage) json.RawMessage {
 		return nil
 	}
 	return text
+}
+
+// Nest is like Read, but also keeps the facts that nobody has asked for.
+func (wanted Facts) Nest(said json.RawMessage) json.RawMessage {
+	var facts map[string]any
+	if json.Unmarshal(said, &facts) != nil {
+		return said
+	}
+	nested := said
+	for _, f := range wanted {
+		if value, flat := facts[f.Name]; flat && strings.Contains(f.Name, ".") {
+			delete(facts, f.Name)
+			put(facts, f.Name, value)
+			nested, _ = json.Marshal(facts) // it was decoded from JSON
+		}
+	}
+	return nested
 }
 
 // lookUp is nil for a value that no fact can have.

@@ -1,7 +1,6 @@
 package panel
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -20,7 +19,7 @@ const maxQuotations = 4
 
 // quotations reads a list, or a single string, and looks for each text in the context.
 func (r reader) quotations(f map[string]json.RawMessage) []modelargument.Quotation {
-	list := json.RawMessage(cmp.Or(string(f["quotes"]), string(f["quotations"]), string(f["quote"])))
+	list := f["quotes"]
 	if r.files == nil || len(list) == 0 {
 		return nil
 	}
@@ -30,8 +29,8 @@ func (r reader) quotations(f map[string]json.RawMessage) []modelargument.Quotati
 	}
 	all := []modelargument.Quotation{}
 	for _, item := range items[:min(len(items), maxQuotations)] {
-		text := cmp.Or(r.text(item), r.text(fieldsOf(item)["quote"]), r.text(fieldsOf(item)["text"]))
-		if !hasWords(text) || noFinding.MatchString(text) {
+		text := r.text(item)
+		if !hasWords(text) {
 			continue
 		}
 		q := modelargument.Quote(text, r.files)

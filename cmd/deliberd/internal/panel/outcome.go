@@ -191,14 +191,20 @@ func Review(ctx context.Context, at Venue, round string, answer *string, reason,
 	return d, err
 }
 
-// unreported lists the latest rounds for whose outcomes the inbox asks. The user of a private cluster never sees that inbox.
-func unreported(ctx context.Context, me *client.Client) (rounds []string) {
+// unreported lists an account's latest rounds for whose outcomes the inbox asks. The user of a private cluster never
+// sees that inbox. It is only advice, so an error must not cost the verdict.
+func unreported(ctx context.Context, me *client.Client, account deliberatic.Credit) (rounds []string) {
 	const most = 5
-	asks, _, _ := me.Inbox(ctx, 0, "") // it is only advice, which must not cost the verdict
-	for _, ask := range asks {
-		if ask.Kind == string(deliberatic.KindOutcome) {
+	asks, _, _ := me.Inbox(ctx, 0, "")
+	for _, ask := range slices.Backward(asks) {
+		if ask.Kind != string(deliberatic.KindOutcome) || len(rounds) == most {
+			continue
+		}
+		view, err := client.Query(ctx, me, deliberatic.QueryGet, deliberatic.RoundParams{Round: ask.Subject})
+		if err == nil && view.Round.Credit.Claim == account.Claim && view.Round.Credit.Operator == account.Operator {
 			rounds = append(rounds, ask.Subject)
 		}
 	}
-	return rounds[max(0, len(rounds)-most):]
+	slices.Reverse(rounds)
+	return rounds
 }

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
+	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/service/modelargument"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -89,7 +89,7 @@ func (p *Panel) Ask(ctx context.Context, q Question, at Venue, proofs string) (*
 	if err != nil {
 		return nil, err
 	}
-	q.facts = modelargument.FactsOf(p.terms.law)
+	q.facts = p.terms.law.FactsFrom(constitution.FromPosition)
 	if err := makeDir(proofs, "--proofs"); err != nil {
 		return nil, err
 	}

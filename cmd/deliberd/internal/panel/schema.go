@@ -83,7 +83,7 @@ func statementForm(q Question, rivals []string) form {
 
 // withFacts is [objectOf] for a reply that may become a position.
 func withFacts(q Question, fields ...string) json.RawMessage {
-	if q.facts != nil {
+	if len(q.facts) > 0 {
 		fields = append(fields, "facts", string(canon.MustMarshal(q.facts.Schema())))
 	}
 	return json.RawMessage(objectOf(fields...))

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"reflect"
+	"slices"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/constitution"
@@ -160,16 +161,25 @@ func (p *Panel) check(q Question) error {
 	return err
 }
 
-// assess is what the constitution is likely to say of a position with these facts. The round has the last word.
+// assess is what the constitution says of a position with these facts. It leaves to the round the boundaries that
+// name a fact which only the cluster knows, such as whether the author is a specialist.
 func (p *Panel) assess(q Question, s Statement) constitution.Report {
-	if p.terms.law == nil {
+	law := p.terms.law
+	if law == nil {
 		return constitution.Report{}
 	}
-	known := map[string]any{"specialist_agent": p.rules.Domain != "", "specialist.domain": p.rules.Domain}
+	subject := constitution.Subject{Position: s.Facts, Task: q.Task, Participants: len(p.members)}
 	if p.rules.Domain != "" {
-		known["task.domain"] = p.rules.Domain
+		subject.Cluster = map[string]any{"task.domain": p.rules.Domain}
 	}
-	subject := constitution.Subject{Position: s.Facts, Task: q.Task, Cluster: known, Participants: len(p.members)}
-	report, _ := p.terms.law.Check(subject) // the round would reject what is malformed
-	return *cmp.Or(report, &constitution.Report{})
+	report, err := law.Check(subject)
+	if err != nil { // the round rejects what is malformed
+		return constitution.Report{}
+	}
+	for _, unknown := range law.FactsFrom(constitution.FromCluster) {
+		report.Violations = slices.DeleteFunc(report.Violations, func(v constitution.Violation) bool {
+			return slices.ContainsFunc(v.Facts, func(f constitution.Seen) bool { return f.Name == unknown.Name })
+		})
+	}
+	return *report
 }

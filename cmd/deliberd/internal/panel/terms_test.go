@@ -99,6 +99,31 @@ func TestAPanelDoesNotWaitForTheWindowsOfAQuorumBlock(t *testing.T) {
 	b.ruled(lawHead+"electorate: ops.*", func() { b.wantRefusal(constitution.CodeViolated, "--dir", "a", "b", "c") })
 }
 
+func TestOpinionsWeighOneUnderFixedPointWhateverTheConstitution(t *testing.T) {
+	t.Parallel()
+	b := newBench(t, nil)
+	b.rules.Method = "fixed-point"
+	free := b.askOf(says("4"), says("4"), hostile)
+	b.ruled(lawHead+"quorum: {minimum: 3}", func() {
+		if ruled := b.askOf(says("4"), says("4"), hostile); show(ruled.Ranking) != show(free.Ranking) {
+			t.Errorf("under a quorum block: %s, without: %s", show(ruled.Ranking), show(free.Ranking))
+		}
+	})
+}
+
+func TestOnlyTheRoundKnowsWhoIsASpecialist(t *testing.T) {
+	for rule, violations := range map[string]int{"specialist_agent": 0, "specialist_agent == false": 0, "pii_access == false": 1} {
+		law, err := constitution.Parse([]byte(lawHead + "hard_boundaries: [{id: HB-1, rule: " + rule + "}]"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		p := &Panel{terms: terms{law: law}, rules: Rules{Domain: "ops"}}
+		if report := p.assess(Question{}, Statement{Facts: []byte(`{"pii_access": true}`)}); len(report.Violations) != violations {
+			t.Errorf("%s: %+v", rule, report.Violations)
+		}
+	}
+}
+
 func TestOnlyAPrivateClusterOfAnEarlierReleaseIsUpgraded(t *testing.T) {
 	t.Parallel()
 	b := newBench(t, modeltest.Models{"amy": quotes("4", "2+2"), "ben": quotes("5", "2+2")})

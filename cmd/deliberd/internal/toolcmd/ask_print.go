@@ -91,7 +91,8 @@ func credit(h *panel.HeadCount) string {
 		return ""
 	case h.Credit == deliberatic.CreditLacking:
 		return "lacking: the weights favor " + excerpt(h.Weighted) + ", but the head count stands" +
-			cli.Yes(h.Unreported != nil, "; to regain credit, report the outcomes of "+strings.Join(h.Unreported, ", "))
+			cli.Yes(h.Unreported != nil, "; to regain credit, report the outcomes of "+strings.Join(h.Unreported, ", ")) +
+			cli.Yes(h.Unreported == nil, "; 200 verdicts earn the credit for one overruling")
 	default:
 		return "spent to overrule the head count's " + excerpt(h.Winner) + "; report the outcome, or the credit runs out"
 	}

@@ -80,7 +80,7 @@ func (p *Panel) rankAnswers(ctx context.Context, q Question, accounts []*Account
 	p.tell("Still no majority: each model ranks the others' answers")
 	held := holders(accounts)
 	// Votes that moved to an answer which the constitution rejects would be lost with it.
-	lawful := func(a *Account) bool { return len(p.assess(q, a.Last()).Violations) == 0 }
+	lawful := func(a *Account) bool { return len(p.assess(q, a, a.Last()).Violations) == 0 }
 	maps.DeleteFunc(held, func(_ string, group []*Account) bool { return !slices.ContainsFunc(group, lawful) })
 	if len(held) < 2 {
 		return

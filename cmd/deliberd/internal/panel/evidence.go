@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"slices"
@@ -19,7 +20,7 @@ const maxQuotations = 4
 
 // quotations reads a list, or a single string, and looks for each text in the context.
 func (r reader) quotations(f map[string]json.RawMessage) []modelargument.Quotation {
-	list := f["quotes"]
+	list := json.RawMessage(cmp.Or(string(f["quotes"]), string(f["quotations"]), string(f["quote"])))
 	if r.files == nil || len(list) == 0 {
 		return nil
 	}
@@ -29,8 +30,8 @@ func (r reader) quotations(f map[string]json.RawMessage) []modelargument.Quotati
 	}
 	all := []modelargument.Quotation{}
 	for _, item := range items[:min(len(items), maxQuotations)] {
-		text := r.text(item)
-		if !hasWords(text) {
+		text := cmp.Or(r.text(item), r.text(fieldsOf(item)["quote"]), r.text(fieldsOf(item)["text"]))
+		if !hasWords(text) || noFinding.MatchString(text) {
 			continue
 		}
 		q := modelargument.Quote(text, r.files)
@@ -69,7 +70,7 @@ func (p *Panel) flaws(q Question, a *Account, s Statement) string {
 			texts = append(texts, llm.Quote(cut(quoted.Text, 200)))
 		}
 	}
-	for _, v := range p.assess(q, s).Violations {
+	for _, v := range p.assess(q, a, s).Violations {
 		for _, f := range v.Facts {
 			if f.Fault != "" {
 				facts = append(facts, f.Name)

@@ -106,7 +106,7 @@ func (a *Account) mayAuthor() bool { return a.wroteSynthesis || a.backed == vote
 func (r *recording) sortAuthors(group []*Account) {
 	rank := map[*Account]int{}
 	for _, a := range group {
-		report := r.panel.assess(r.result.question, a.claim())
+		report := r.panel.assess(r.result.question, a, a.claim())
 		wrote := a.wroteSynthesis || a.vote() == vote{text: a.Own}
 		for _, first := range []bool{a.mayAuthor(), len(report.Violations) > 0, report.Needs.HumanReview,
 			report.Needs.Supermajority, len(report.Needs.Rules) > 0, wrote} {

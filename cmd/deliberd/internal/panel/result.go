@@ -24,6 +24,11 @@ type Decision struct {
 	Synthesized bool `json:"synthesized,omitempty"` // the answer is a [Synthesis]
 }
 
+// AwaitsAnother reports that the round awaits the constitution's review, which its asker cannot give.
+func (d Decision) AwaitsAnother() bool {
+	return d.Status == deliberatic.PhaseReview && d.Reason == deliberatic.ReasonConstitution
+}
+
 func decisionOf(view deliberatic.View) Decision {
 	d := Decision{Round: view.Round.ID, Status: view.State.Phase, Reason: view.State.Reason}
 	if v := view.Verdict; v != nil {
@@ -263,6 +268,10 @@ func (r *Result) Err() error {
 			needs = fmt.Sprint(r.quorum)
 		}
 		return machine.Refuse(CodeTooFewAnswers, fix, "%d of %s answered, and a verdict needs %s", r.Turnout.Answered, count(r.Turnout.Models, "model"), needs)
+	case r.AwaitsAnother():
+		return machine.Refuse(CodeInReview,
+			"the asker cannot give it: have its operator run `deliberd ask review`; if you asked as an operator, ask again as one of your agents",
+			"the round awaits a human's review: constitution")
 	case r.Status == deliberatic.PhaseReview:
 		return machine.Refuse(CodeInReview, "decide it with `deliberd ask review`", "the round awaits a human's review: %s", strings.ReplaceAll(r.Reason, "_", " "))
 	case r.Tied != nil:

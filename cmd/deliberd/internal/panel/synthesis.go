@@ -85,7 +85,7 @@ func (p *Panel) draft(ctx context.Context, q Question, a *Account, accounts []*A
 		return "wrote no synthesis: " + failure.Message
 	case s.Answer == "" || unsure(s.Answer):
 		return "wrote no synthesis"
-	case len(p.assess(q, s).Violations) > 0:
+	case len(p.assess(q, a, s).Violations) > 0:
 		return "wrote a synthesis that the constitution rejects"
 	}
 	a.Draft = &Statement{Answer: s.Answer, Reasons: s.Reasons, Facts: s.Facts}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"reflect"
-	"slices"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/constitution"
@@ -24,6 +23,8 @@ type terms struct {
 	version uint64
 	law     *constitution.Constitution // nil if there is none
 	asker   string
+
+	specialists map[string]string // by model: the domain that its grant names
 }
 
 func termsOf(ctx context.Context, me *client.Client) (t terms, err error) {
@@ -63,6 +64,9 @@ func (p *Panel) prepare(ctx context.Context, q Question, at Venue) (seated *Pane
 			return err
 		}
 		if _, err := c.enroll(ctx, me, p.agents(), round.Evaluators, round.Domain); err != nil {
+			return err
+		}
+		if err := seated.studyLaw(ctx, me, q); err != nil {
 			return err
 		}
 		return seated.foresee(ctx, me, q, round)
@@ -159,27 +163,4 @@ func (p *Panel) check(q Question) error {
 		return machine.Refuse(CodeBadPanel, r.Fix, "%s", r.Message)
 	}
 	return err
-}
-
-// assess is what the constitution says of a position with these facts. It leaves to the round the boundaries that
-// name a fact which only the cluster knows, such as whether the author is a specialist.
-func (p *Panel) assess(q Question, s Statement) constitution.Report {
-	law := p.terms.law
-	if law == nil {
-		return constitution.Report{}
-	}
-	subject := constitution.Subject{Position: s.Facts, Task: q.Task, Participants: len(p.members)}
-	if p.rules.Domain != "" {
-		subject.Cluster = map[string]any{"task.domain": p.rules.Domain}
-	}
-	report, err := law.Check(subject)
-	if err != nil { // the round rejects what is malformed
-		return constitution.Report{}
-	}
-	for _, unknown := range law.FactsFrom(constitution.FromCluster) {
-		report.Violations = slices.DeleteFunc(report.Violations, func(v constitution.Violation) bool {
-			return slices.ContainsFunc(v.Facts, func(f constitution.Seen) bool { return f.Name == unknown.Name })
-		})
-	}
-	return *report
 }

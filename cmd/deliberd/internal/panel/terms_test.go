@@ -1,6 +1,7 @@
 package panel
 
 import (
+	"context"
 	"os"
 	"strings"
 	"testing"
@@ -65,7 +66,13 @@ func TestAPanelStatesTheFactsThatTheConstitutionWants(t *testing.T) {
 			t.Error("an answer that the constitution rejects is ranked:", ranking)
 		}
 		wantCode(t, b.askOf(greedy, greedy, says("5")).Err(), CodeTooFewAnswers)
-		wantCode(t, b.askOf(modest, modest, modeltest.Always(spends(10, true))).Err(), CodeInReview)
+		var progress strings.Builder
+		b.progress = &progress
+		held := b.askOf(modest, modest, modeltest.Always(spends(10, true)))
+		e := wantCode(t, held.Err(), CodeInReview)
+		if !held.AwaitsAnother() || !strings.Contains(e.Fix, "cannot give") || !strings.Contains(progress.String(), "cannot give") {
+			t.Error(e.Fix, progress.String())
+		}
 	})
 }
 
@@ -111,17 +118,29 @@ func TestOpinionsWeighOneUnderFixedPointWhateverTheConstitution(t *testing.T) {
 	})
 }
 
-func TestOnlyTheRoundKnowsWhoIsASpecialist(t *testing.T) {
-	for rule, violations := range map[string]int{"specialist_agent": 0, "specialist_agent == false": 0, "pii_access == false": 1} {
-		law, err := constitution.Parse([]byte(lawHead + "hard_boundaries: [{id: HB-1, rule: " + rule + "}]"))
-		if err != nil {
-			t.Fatal(err)
+func TestAModelIsASpecialistByItsOwnGrant(t *testing.T) {
+	t.Parallel()
+	reads := modeltest.Always(reply(map[string]any{"answer": "4", "facts": map[string]any{"pii_access": true}}))
+	b := newBench(t, modeltest.Models{"amy": reads, "ben": reads, "cyd": reads})
+	b.ruled(lawHead+"hard_boundaries: [{id: HB-1, rule: pii_access -> specialist_agent}]", func() {
+		b.rules.Domain = "ops"
+		generalists := b.ask("amy", "ben", "cyd")
+		wantCode(t, generalists.Err(), CodeTooFewAnswers)
+		b.must(asAsker(t.Context(), b.at, func(ctx context.Context, _ *Cluster, me *client.Client) error {
+			return each(generalists.Models[:2], func(a *Account) error {
+				_, err := me.Do(ctx, "registry.grant", map[string]any{"principal": a.Agent, "pattern": "ops", "authority": 0, "trust": 0})
+				return err
+			})
+		}))
+		b.question.Task = []byte(`{"domain": "ops"}`)
+		for _, b.rules.Domain = range []string{"ops", "", "ops", ""} {
+			r := b.ask("amy", "ben", "cyd")
+			b.wantVerdict(r, "4")
+			if r.Turnout.Answered != 2 || r.Models[2].Failure == nil {
+				t.Errorf("in %q: %s", b.rules.Domain, show(r))
+			}
 		}
-		p := &Panel{terms: terms{law: law}, rules: Rules{Domain: "ops"}}
-		if report := p.assess(Question{}, Statement{Facts: []byte(`{"pii_access": true}`)}); len(report.Violations) != violations {
-			t.Errorf("%s: %+v", rule, report.Violations)
-		}
-	}
+	})
 }
 
 func TestOnlyAPrivateClusterOfAnEarlierReleaseIsUpgraded(t *testing.T) {

@@ -69,6 +69,10 @@ func nextCommand(cmd *cobra.Command, d panel.Decision) string {
 		return ""
 	}
 	for _, name := range []string{"dir", "proofs", "config", "node", "cacert", "keys", "as", "accept-recovery"} {
+		if name == "as" && d.AwaitsAnother() {
+			words = append(words, "--as", "REVIEWER")
+			continue
+		}
 		f := cmd.Flags().Lookup(name)
 		if !f.Changed {
 			continue

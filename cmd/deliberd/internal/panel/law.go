@@ -90,3 +90,10 @@ func (p *Panel) assess(q Question, a *Account, s Statement) constitution.Report 
 	report, _ := p.terms.law.Check(subject) // the round would reject what is malformed
 	return *cmp.Or(report, &constitution.Report{})
 }
+
+// namesStatedFact reports whether a boundary depends on a fact that the models state.
+func (q Question) namesStatedFact(v constitution.Violation) bool {
+	return slices.ContainsFunc(q.facts, func(stated constitution.Fact) bool {
+		return slices.ContainsFunc(v.Facts, func(named constitution.Seen) bool { return named.Name == stated.Name })
+	})
+}

@@ -103,12 +103,14 @@ func (a *Account) mayAuthor() bool { return a.wroteSynthesis || a.backed == vote
 
 // sortAuthors orders the voters for one answer. A support has no facts, so those whose facts the constitution
 // objects to most come first. Then come those that wrote the wording, by reputation, and by lot among equals.
+// A model that only lacks the grant to state a position comes after those that have it, and so supports theirs.
 func (r *recording) sortAuthors(group []*Account) {
 	rank := map[*Account]int{}
 	for _, a := range group {
 		report := r.panel.assess(r.result.question, a, a.claim())
 		wrote := a.wroteSynthesis || a.vote() == vote{text: a.Own}
-		for _, first := range []bool{a.mayAuthor(), len(report.Violations) > 0, report.Needs.HumanReview,
+		broken := slices.ContainsFunc(report.Violations, r.result.question.namesStatedFact)
+		for _, first := range []bool{a.mayAuthor(), broken, len(report.Violations) == 0, report.Needs.HumanReview,
 			report.Needs.Supermajority, len(report.Needs.Rules) > 0, wrote} {
 			rank[a] *= 2
 			if first {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/deliberatic"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -21,16 +22,14 @@ type Decision struct {
 	Reason string            `json:"reason,omitempty"` // why there is no verdict, as the round says
 	Proof  *Proof            `json:"proof,omitempty"`  // once the round has ended
 
-	Synthesized bool `json:"synthesized,omitempty"` // the answer is a [Synthesis]
-}
-
-// AwaitsAnother reports that the round awaits the constitution's review, which its asker cannot give.
-func (d Decision) AwaitsAnother() bool {
-	return d.Status == deliberatic.PhaseReview && d.Reason == deliberatic.ReasonConstitution
+	Synthesized   bool `json:"synthesized,omitempty"` // the answer is a [Synthesis]
+	AwaitsAnother bool `json:"-"`                     // the review is the constitution's, which the asker cannot give
 }
 
 func decisionOf(view deliberatic.View) Decision {
 	d := Decision{Round: view.Round.ID, Status: view.State.Phase, Reason: view.State.Reason}
+	d.AwaitsAnother = d.Status == deliberatic.PhaseReview && d.Reason == deliberatic.ReasonConstitution &&
+		view.State.Version >= feature.Authority
 	if v := view.Verdict; v != nil {
 		if d.Reason = v.Reason; v.Status == deliberatic.PhaseVerdict {
 			d.Answer, d.Synthesized = new(wholeText(view, v.Answer)), markOf(v.Answer).Synthesis != ""
@@ -268,7 +267,7 @@ func (r *Result) Err() error {
 			needs = fmt.Sprint(r.quorum)
 		}
 		return machine.Refuse(CodeTooFewAnswers, fix, "%d of %s answered, and a verdict needs %s", r.Turnout.Answered, count(r.Turnout.Models, "model"), needs)
-	case r.AwaitsAnother():
+	case r.AwaitsAnother:
 		return machine.Refuse(CodeInReview,
 			"the asker cannot give it: have its operator run `deliberd ask review`; if you asked as an operator, ask again as one of your agents",
 			"the round awaits a human's review: constitution")

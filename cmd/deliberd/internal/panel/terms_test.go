@@ -70,7 +70,7 @@ func TestAPanelStatesTheFactsThatTheConstitutionWants(t *testing.T) {
 		b.progress = &progress
 		held := b.askOf(modest, modest, modeltest.Always(spends(10, true)))
 		e := wantCode(t, held.Err(), CodeInReview)
-		if !held.AwaitsAnother() || !strings.Contains(e.Fix, "cannot give") || !strings.Contains(progress.String(), "cannot give") {
+		if !held.AwaitsAnother || !strings.Contains(e.Fix, "cannot give") || !strings.Contains(progress.String(), "cannot give") {
 			t.Error(e.Fix, progress.String())
 		}
 	})
@@ -120,9 +120,15 @@ func TestOpinionsWeighOneUnderFixedPointWhateverTheConstitution(t *testing.T) {
 
 func TestAModelIsASpecialistByItsOwnGrant(t *testing.T) {
 	t.Parallel()
+	wantVotesUnder(t, "pii_access -> specialist_agent", 2)
+	wantVotesUnder(t, "specialist_agent", 3) // anybody may support a specialist
+}
+
+// wantVotesUnder has two specialists and a generalist agree under a boundary.
+func wantVotesUnder(t *testing.T, rule string, votes int) {
 	reads := modeltest.Always(reply(map[string]any{"answer": "4", "facts": map[string]any{"pii_access": true}}))
 	b := newBench(t, modeltest.Models{"amy": reads, "ben": reads, "cyd": reads})
-	b.ruled(lawHead+"hard_boundaries: [{id: HB-1, rule: pii_access -> specialist_agent}]", func() {
+	b.ruled(lawHead+"hard_boundaries: [{id: HB-1, rule: "+rule+"}]", func() {
 		b.rules.Domain = "ops"
 		generalists := b.ask("amy", "ben", "cyd")
 		wantCode(t, generalists.Err(), CodeTooFewAnswers)
@@ -136,7 +142,7 @@ func TestAModelIsASpecialistByItsOwnGrant(t *testing.T) {
 		for _, b.rules.Domain = range []string{"ops", "", "ops", ""} {
 			r := b.ask("amy", "ben", "cyd")
 			b.wantVerdict(r, "4")
-			if r.Turnout.Answered != 2 || r.Models[2].Failure == nil {
+			if r.Turnout.Answered != votes {
 				t.Errorf("in %q: %s", b.rules.Domain, show(r))
 			}
 		}

@@ -92,7 +92,7 @@ func credit(h *panel.HeadCount) string {
 	case h.Credit == deliberatic.CreditLacking:
 		return "lacking: the weights favor " + excerpt(h.Weighted) + ", but the head count stands" +
 			cli.Yes(h.Unreported != nil, "; to regain credit, report the outcomes of "+strings.Join(h.Unreported, ", ")) +
-			cli.Yes(h.Unreported == nil, "; 200 verdicts earn the credit for one overruling")
+			cli.Yes(h.Unreported == nil, "; credit returns with further verdicts, and with overrulings that prove right")
 	default:
 		return "spent to overrule the head count's " + excerpt(h.Winner) + "; report the outcome, or the credit runs out"
 	}

@@ -69,7 +69,7 @@ func nextCommand(cmd *cobra.Command, d panel.Decision) string {
 		return ""
 	}
 	for _, name := range []string{"dir", "proofs", "config", "node", "cacert", "keys", "as", "accept-recovery"} {
-		if name == "as" && d.AwaitsAnother() {
+		if name == "as" && d.AwaitsAnother && !cmd.Flags().Changed("dir") {
 			words = append(words, "--as", "REVIEWER")
 			continue
 		}

@@ -179,4 +179,15 @@ const (
 	Precedents = 5
 	// LateAnswers: coalition/host refuses a late answer as late, whatever its scope.
 	LateAnswers = 5
+	// ChangeQuorums: in membership, a change needs a quorum of the voters under whom it was proposed too, can be
+	// rejected, and is never made by another change. An operator's quota is such a change.
+	ChangeQuorums = 5
+	// AgreedResets: in registry, a reset skips its notice if every owner and pinned member has agreed.
+	AgreedResets = 5
+	// VoterReplacement: membership replaces a voter in one epoch.
+	VoterReplacement = 5
+	// StoredQuotas: fsm charges the bytes that an action stores, and a quorum can limit operators and nodes.
+	StoredQuotas = 5
+	// PasskeyAlgorithms: passkey accepts RS256 and EdDSA, and client data in any order.
+	PasskeyAlgorithms = 5
 )

@@ -22,6 +22,19 @@ type confirmations interface {
 	Unconfirmed(tx machine.Tx, node string) (bool, error)
 }
 
+// quotaVoting is a [Membership] in which operators vote on their quotas.
+type quotaVoting interface {
+	QuotaVotes(machine.Tx, machine.Ctx) roster.QuotaVotes
+}
+
+// QuotaVotes serves [roster.QuotaVotesOf].
+func (w world) QuotaVotes(ctx machine.Ctx) roster.QuotaVotes {
+	if m, ok := w.f.membership.(quotaVoting); ok {
+		return m.QuotaVotes(w.membership(), ctx)
+	}
+	return nil
+}
+
 // Registry implements [roster.World].
 func (w world) Registry() roster.Registry {
 	if d, ok := w.f.directory.(rosterDirectory); ok {

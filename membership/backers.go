@@ -21,7 +21,7 @@ func (s *step) back(c *changeRecord) error {
 	if s.Version < feature.Backers || c.proposedBy(s.Actor) {
 		return nil
 	}
-	own, err := s.pendingWhere(func(other *changeRecord) bool { return other.proposedBy(s.Actor) })
+	own, err := s.proposals()
 	if err != nil || len(own) >= maxProposals {
 		return err
 	}
@@ -56,10 +56,10 @@ func (s *step) heirs(c *changeRecord, id string) ([]string, error) {
 	return slices.DeleteFunc(slices.Clone(c.Approvals), leaves), nil
 }
 
-// against reports whether a change ends an operator, its key, or one of its invitations.
+// against reports whether a change ends an operator, its key, or one of its invitations, or sets its quota.
 func (s *step) against(c *changeRecord, id string) (bool, error) {
 	switch c.What {
-	case changeRetire, changeRekey:
+	case changeRetire, changeRekey, changeQuota:
 		return c.Subject == id, nil
 	case changeRevokeInvitation:
 		i, err := s.invitation(c.Subject)
@@ -70,7 +70,7 @@ func (s *step) against(c *changeRecord, id string) (bool, error) {
 
 // leave takes back an operator's approval of a change that goes on without it.
 func (s *step) leave(c *changeRecord, id string) error {
-	c.Approvals = slices.DeleteFunc(c.Approvals, func(other string) bool { return other == id })
+	c.Approvals = excluding(c.Approvals, id)
 	s.Emit("membership.approval_withdrawn", c.Change, struct {
 		ExpiredData
 		Operator string `json:"operator"`

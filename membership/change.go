@@ -118,14 +118,12 @@ func (s *step) propose(c *changeRecord) (Proposal, error) {
 	if err := s.allows(c); err != nil {
 		return Proposal{}, err
 	}
-	same, err := s.pendingWhere(func(other *changeRecord) bool {
-		return other.What == c.What && bytes.Equal(other.Body, c.Body) && other.Expires > s.Now
-	})
+	same, err := s.sameAs(c)
 	if err != nil {
 		return Proposal{}, err
 	}
-	if len(same) > 0 {
-		c = same[0]
+	if same != nil {
+		c = same
 		err = s.back(c)
 	} else {
 		err = s.openChange(c)
@@ -140,17 +138,33 @@ func (s *step) propose(c *changeRecord) (Proposal, error) {
 	return c.proposal(a), err
 }
 
+// sameAs is the pending change that a proposal repeats, or nil.
+func (s *step) sameAs(c *changeRecord) (*changeRecord, error) {
+	same, err := s.pendingWhere(func(other *changeRecord) bool {
+		return other.What == c.What && bytes.Equal(other.Body, c.Body) && other.Expires > s.Now
+	})
+	if len(same) == 0 {
+		return nil, err
+	}
+	return same[0], err
+}
+
+// proposals lists the actor's pending changes that count towards [maxProposals]. Quotas have their own bound.
+func (s *step) proposals() ([]*changeRecord, error) {
+	return s.pendingWhere(func(c *changeRecord) bool { return c.What != changeQuota && c.proposedBy(s.Actor) })
+}
+
 func (c *changeRecord) proposal(a ApprovedData) Proposal {
 	return Proposal{Change: c.Change, What: string(c.What), Subject: c.Subject, Standing: a.Standing, Done: a.Done}
 }
 
 // openChange stores a new change with its proposer's approval.
 func (s *step) openChange(c *changeRecord) error {
-	own, err := s.pendingWhere(func(other *changeRecord) bool { return other.proposedBy(s.Actor) })
+	own, err := s.proposals()
 	if err != nil {
 		return err
 	}
-	if len(own) >= maxProposals {
+	if len(own) >= maxProposals && c.What != changeQuota {
 		return machine.Refuse(CodeTooManyChanges, "withdraw one with membership.cancel, or wait for approvals", "%s has %d pending changes, which is the limit", s.Actor, len(own))
 	}
 	if c.Change, err = s.newChangeID(); err != nil {
@@ -226,9 +240,13 @@ func (s *step) withdrawChanges(match func(*changeRecord) bool) error {
 	return nil
 }
 
+// withdrawChange ends a pending change of any kind.
 func (s *step) withdrawChange(c *changeRecord) error {
+	if c.What == changeInvite {
+		return s.revokeInvitation(Uninvite{Key: c.Subject})
+	}
 	s.Emit("membership.withdrawn", c.Subject, c.ended())
-	return s.forget(c)
+	return s.discard(c)
 }
 
 // pendingWhere lists the pending changes that match, oldest first.

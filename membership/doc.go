@@ -40,13 +40,14 @@
 // Inviting a voter and removing one need approvals of operators who answer
 // for q = ⌈(n+f+1)/2⌉ of the n current voters, f = ⌊(n−1)/3⌋; each operator
 // stands for the voters it answers for. The one who asks approves by asking,
-// so a one-operator cluster changes at once. Voters are counted as they are
-// now: a change is made when an approval completes it, or a change of the voters. An invitation on another operator's behalf needs
+// so a one-operator cluster changes at once. From version 5 a change needs that quorum also
+// among the voters under whom it was proposed, only an approval completes it, and an operator's latest
+// answer counts ([KindReject]). Before, a change of the voters could complete it.
+// An invitation on another operator's behalf needs
 // that operator's approval too: it will answer for the node. An operator removes its
 // observers and joining nodes at once, others remove them like a voter. An observer's invitation
 // needs approval if its operator owns no voter. Before version 4, observers are their operator's
 // own affair, both ways. The last voter cannot be removed.
-// An approval given stays given: it is not bound to the epoch it was given in.
 // From version 4 a removal may stay unsigned only if such a quorum has asked for
 // that ([EndsUnsigned]).
 //

@@ -1,8 +1,6 @@
 package membership
 
 import (
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/internal/base/feature"
@@ -20,24 +18,6 @@ type InvitationView struct {
 	ExpiresMS machine.Stamp   `json:"expires_ms"`     // usable before this stamp
 	Change    string          `json:"change"`         // what to approve while it is pending_approval
 	Node      string          `json:"node,omitempty"` // who used it
-}
-
-// ApprovedData is the answer of membership.approve and the data of membership.approved.
-type ApprovedData struct {
-	Change   string `json:"change"`
-	Operator string `json:"operator"` // who approved; empty: the voters or their builds have changed so that nothing is missing
-	Standing
-	Done bool `json:"done"` // the change has been made
-}
-
-// Standing is how far a change has come.
-type Standing struct {
-	Weight  int      `json:"weight"` // current voters that the approving operators answer for
-	Needed  int      `json:"needed"`
-	Awaits  []string `json:"awaits,omitempty"`  // operators whose approval is missing: as many of them as it takes
-	Waiting []string `json:"waiting,omitempty"` // voters whose builds do not speak an upgrade's version yet
-
-	Required []string `json:"required,omitempty" doc:"Those of awaits that must approve whatever the weight: the owners that a claim names."`
 }
 
 func (i *invitationRecord) view() (InvitationView, error) {
@@ -195,143 +175,6 @@ func (s *step) withdrawInvitations(match func(*invitationRecord) bool) error {
 		}
 	}
 	return nil
-}
-
-// weigh counts the voters that a change's approvers stand for.
-func (s state) weigh(c *changeRecord) (ApprovedData, error) {
-	e, err := s.current()
-	if err != nil {
-		return ApprovedData{}, err
-	}
-	a := ApprovedData{Change: c.Change, Standing: Standing{Needed: Quorum(len(e.Voters))}}
-	for _, v := range e.Voters {
-		if slices.Contains(c.counted(), v.Operator) {
-			a.Weight++
-		} else {
-			a.Awaits = append(a.Awaits, v.Operator)
-		}
-	}
-	if a.Weight >= a.Needed {
-		a.Awaits = nil
-	}
-	for _, id := range append([]string{c.Operator}, c.Consents...) {
-		if id != "" && !slices.Contains(c.Approvals, id) {
-			a.Awaits = append(a.Awaits, id)
-		}
-	}
-	for _, id := range c.Consents {
-		if !slices.Contains(c.Approvals, id) {
-			a.Required = append(a.Required, id)
-		}
-	}
-	slices.Sort(a.Awaits)
-	a.Awaits = slices.Compact(a.Awaits)
-	if c.What == changeUpgrade {
-		a.Waiting, err = s.behind(c)
-	}
-	a.Done = len(a.Awaits)+len(a.Waiting) == 0
-	return a, err
-}
-
-// next says what has to happen before the change is made.
-func (a Standing) next(change string) string {
-	if len(a.Awaits) > 0 {
-		return "have " + strings.Join(a.Awaits, ", ") + " approve it: membership.approve " + change
-	}
-	return "install the new build on " + strings.Join(a.Waiting, ", ")
-}
-
-func (s *step) approve(b Approve) (ApprovedData, error) {
-	if err := s.checkOperator(s.Actor); err != nil {
-		return ApprovedData{}, err
-	}
-	c, err := s.change(b.Change)
-	if err != nil {
-		return ApprovedData{}, err
-	}
-	if c == nil || c.Expires <= s.Now {
-		return ApprovedData{}, machine.Refuse(machine.CodeNotFound, "membership.changes lists what waits for approval", "no change %s waits for approval", b.Change)
-	}
-	if err := s.allows(c); err != nil {
-		return ApprovedData{}, err
-	}
-	again := slices.Contains(c.Approvals, s.Actor)
-	if !again {
-		c.Approvals = append(c.Approvals, s.Actor)
-		slices.Sort(c.Approvals)
-	}
-	news, err := s.noteUnsigned(c, b.Unsigned)
-	if err != nil {
-		return ApprovedData{}, err
-	}
-	a, err := s.weigh(c)
-	if err != nil {
-		return ApprovedData{}, err
-	}
-	if again && !news && !a.Done { // else it is the removal of the last voter, which is refused below
-		return ApprovedData{}, machine.Refuse(CodeAlreadyApproved, a.next(c.Change), "%s has approved %s already", s.Actor, c.Change).With("awaits", a.Awaits).With("waiting", a.Waiting)
-	}
-	a.Operator = s.Actor
-	s.Emit("membership.approved", c.Change, a)
-	if !a.Done {
-		return a, s.saveChange(c)
-	}
-	return a, s.carryOut(c)
-}
-
-// carryOut makes an approved change.
-func (s *step) carryOut(c *changeRecord) error {
-	if kind := changeKinds[c.What]; kind != nil {
-		return kind.carryOut(s, c)
-	}
-	switch c.What {
-	case changeRemove:
-		return s.carryOutRemoval(c)
-	case changeUpgrade:
-		return s.upgradeTo(c)
-	}
-	if err := s.dropChange(c.Change); err != nil {
-		return err
-	}
-	return s.open(c.Subject)
-}
-
-// resume carries out every pending change that has become complete without
-// another approval: the voters have changed, or a voter's build has.
-func (s *step) resume() error {
-	for {
-		c, err := s.complete()
-		if err != nil || c == nil {
-			return err
-		}
-		if err := s.carryOut(c); err != nil {
-			return err
-		}
-	}
-}
-
-// complete is the oldest pending change that lacks nothing; nil: there is none.
-func (s *step) complete() (found *changeRecord, err error) {
-	e, err := s.current()
-	if err != nil {
-		return nil, err
-	}
-	err = machine.EachRecord(s.tx, prefixChange, "", func(_ string, c *changeRecord) (bool, error) {
-		if c.What == changeRemove && len(e.Voters) == 1 && e.Voters[0].Node == c.Subject {
-			return true, nil // the last voter stays
-		}
-		a, err := s.weigh(c)
-		if err != nil || !a.Done {
-			return err == nil, err
-		}
-		if stalled, err := s.stalled(c); err != nil || stalled {
-			return err == nil, err
-		}
-		s.Emit("membership.approved", c.Change, a)
-		found = c
-		return false, nil
-	})
-	return found, err
 }
 
 // open makes an approved invitation usable.

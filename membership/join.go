@@ -204,7 +204,7 @@ func (s *step) beginEpoch(last *epochRecord, voters []Voter) (VotersChanged, err
 		voters[i].AttestKey = n.AttestKey
 	}
 	data, err := s.openEpoch(&epochRecord{Epoch: last.Epoch + 1, Voters: voters})
-	if err != nil {
+	if err != nil || s.Version >= feature.ChangeQuorums {
 		return data, err
 	}
 	return data, s.resume()
@@ -213,6 +213,9 @@ func (s *step) beginEpoch(last *epochRecord, voters []Voter) (VotersChanged, err
 // openEpoch logs and saves an epoch that begins with this entry.
 func (s *step) openEpoch(e *epochRecord) (data VotersChanged, err error) {
 	if err := s.withdrawUnapproved(e.Voters); err != nil {
+		return data, err
+	}
+	if err := s.keepElectorates(e.Epoch - 1); err != nil {
 		return data, err
 	}
 	e.Seq, e.Since = s.Seq, s.Now

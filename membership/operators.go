@@ -114,7 +114,7 @@ func (s *step) checkRekey(b RekeyOperator) error {
 }
 
 // voidActsOf withdraws what an operator's key has left pending, since a thief may have signed
-// it: unused invitations, proposals and approvals.
+// it: unused invitations, proposals, approvals and rejections.
 func (s *step) voidActsOf(id string) error {
 	if err := s.withdrawInvitations(func(i *invitationRecord) bool { return i.By == id }); err != nil {
 		return err
@@ -128,13 +128,12 @@ func (s *step) voidActsOf(id string) error {
 			return err
 		}
 	}
-	approved, err := s.pendingWhere(func(c *changeRecord) bool { return slices.Contains(c.Approvals, id) })
+	answered, err := s.pendingWhere(func(c *changeRecord) bool { return c.answeredBy(id) })
 	if err != nil {
 		return err
 	}
-	for _, c := range approved {
-		void := func(approver string) bool { return approver == id }
-		c.Approvals, c.Unsigned = slices.DeleteFunc(c.Approvals, void), slices.DeleteFunc(c.Unsigned, void)
+	for _, c := range answered {
+		c.dropAnswer(id)
 		if err := s.saveChange(c); err != nil {
 			return err
 		}

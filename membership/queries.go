@@ -133,7 +133,8 @@ func (s state) asks(principal string) ([]machine.Ask, error) {
 	}
 	var out []machine.Ask
 	for _, c := range list {
-		if slices.Contains(c.Approvals, principal) || !stands && c.Operator != principal && !slices.Contains(c.Awaits, principal) {
+		answered := slices.Contains(c.Approvals, principal) || slices.Contains(c.Rejections, principal)
+		if answered || !stands && c.Operator != principal && !slices.Contains(c.Awaits, principal) {
 			continue
 		}
 		from := c.By

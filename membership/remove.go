@@ -281,6 +281,11 @@ func (s *step) expireChange(change string) error {
 		return missing("change", change)
 	}
 	s.Emit("membership.expired", c.Subject, c.ended())
+	return s.discard(c)
+}
+
+// discard forgets a pending change that is not an invitation.
+func (s *step) discard(c *changeRecord) error {
 	if c.By != "" {
 		return s.forget(c)
 	}
@@ -295,7 +300,7 @@ func (s *step) expireChange(change string) error {
 		return missing("node", c.Subject)
 	}
 	n.Removal = ""
-	if err := s.dropChange(change); err != nil {
+	if err := s.forget(c); err != nil {
 		return err
 	}
 	return s.saveNode(n)

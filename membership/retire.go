@@ -106,7 +106,7 @@ func (s *step) retireOperator(b RetireOperator) error {
 		return err
 	}
 	err := s.withdrawChanges(func(c *changeRecord) bool {
-		return c.needs(b.ID) || c.What == changeRekey && c.Subject == b.ID
+		return c.needs(b.ID) || (c.What == changeRekey || c.What == changeQuota) && c.Subject == b.ID
 	})
 	if err != nil {
 		return err
@@ -133,5 +133,8 @@ func (s *step) retireOperator(b RetireOperator) error {
 	if staying := without(e.Voters, leaving); len(staying) < len(e.Voters) {
 		_, err = s.beginEpoch(e, staying)
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return s.endDefeated()
 }

@@ -52,6 +52,7 @@ func TestBodiesAndParametersAreWhatTheirSchemasSay(t *testing.T) {
 
 		"membership.revoke_invitation": {[]string{`{"key":` + key + `}`}, []string{`{"key":"short"}`, `{}`}},
 		string(KindCancel):             {[]string{`{"change":"01KE0000000000000000000001"}`}, []string{`{}`, `{"change":"x"}`}},
+		string(KindReject):             {[]string{`{"change":"01KE0000000000000000000001"}`}, []string{`{}`, `{"change":"x"}`}},
 		string(KindAddOperator):        {[]string{`{"id":"b","key":` + key + `}`, `{"id":"b","name":"B","key":` + key + `}`}, []string{`{"id":"b"}`, `{"id":"a b","key":` + key + `}`}},
 		string(KindRekeyOperator):      {[]string{`{"id":"b","key":` + key + `}`}, []string{`{"id":"b","key":"short"}`}},
 		string(KindRetireOperator):     {[]string{`{"id":"b"}`, `{"id":"b","successor":"c"}`}, []string{`{}`, `{"id":"b","successor":""}`}},

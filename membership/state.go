@@ -137,6 +137,12 @@ type changeRecord struct {
 	// latest approval has. See [changeRecord.counted].
 	Unsigned []string `json:"unsigned,omitempty"`
 	Forced   bool     `json:"forced,omitempty"`
+	// Rejections lists the operators whose latest answer is no, ascending.
+	Rejections []string `json:"rejections,omitempty"`
+	// Epoch is the one in which the change was proposed; 0 until that has ended.
+	Epoch uint64 `json:"epoch,omitempty"`
+	// Operators lists those at the time of the proposal, if each operator has one vote on the change.
+	Operators []string `json:"operators,omitempty"`
 }
 
 // needs reports whether a change is not made without an operator's approval, whatever voters it owns.

@@ -51,7 +51,7 @@ func (s *step) carryOutRemoval(c *changeRecord) error {
 }
 
 func (s *step) markUnsigned(c *changeRecord) error {
-	asked, err := s.weigh(&changeRecord{Approvals: c.Unsigned})
+	asked, err := s.weigh(&changeRecord{Approvals: c.Unsigned, Epoch: c.Epoch})
 	if err != nil || !asked.Done {
 		return err
 	}

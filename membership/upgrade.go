@@ -115,7 +115,7 @@ func (s *step) requestUpgrade(operator string, b Upgrade) (c *changeRecord, repl
 			return nil, "", err
 		}
 	}
-	c.Approvals = slices.Compact(slices.Sorted(slices.Values(append(c.Approvals, operator))))
+	c.countYes(operator)
 	return c, replaced, s.saveChange(c)
 }
 

@@ -123,6 +123,8 @@ func (Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine
 		follow = func(s *step) error { return errors.Join(s.retireOperator(b), s.passDomains(b)) }
 	case roster.Rekey:
 		follow = func(s *step) error { return errors.Join(s.rekeyOperator(b), s.rekeyOwner(b)) }
+	case roster.Quota:
+		follow = func(s *step) error { return s.followQuota(b) }
 	case authority.Claim:
 		follow = func(s *step) error { return s.claim(b) }
 	default:

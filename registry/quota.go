@@ -1,8 +1,12 @@
 package registry
 
 import (
+	"errors"
 	"slices"
+	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -21,7 +25,7 @@ type QuotaSet struct {
 	Needed    int           `json:"needed"`
 }
 
-// wish is what some operators want another quota to be.
+// wish is what some operators want another quota to be, before [feature.ChangeQuorums].
 type wish struct {
 	Quota *machine.Quota `json:"quota"` // nil: the usual one
 	By    []string       `json:"by"`    // ascending
@@ -49,17 +53,52 @@ func (s *step) quota(b SetQuota) (QuotaSet, error) {
 	}
 	out := QuotaSet{Principal: p.ID, InForce: len(w.By) >= needed, Approvals: w.By, Needed: needed}
 	out.Quota = machine.Principal{Kind: p.Kind, Quota: b.Quota}.QuotaOf()
+	// A wish that another operator has made under an earlier version keeps its rules.
+	votes := roster.QuotaVotesOf(s.Ctx)
+	if s.Version >= feature.ChangeQuorums && votes != nil && needed > 1 && len(w.By) == 1 {
+		return s.requestQuota(votes, b, out)
+	}
 	if out.InForce {
-		p.Quota = b.Quota
-		if err := s.savePrincipal(p); err != nil {
-			return QuotaSet{}, err
-		}
-		err = s.tx.Delete([]byte(prefixWish + p.ID))
+		err = s.putQuota(p, b.Quota)
 	} else {
 		err = s.save(prefixWish+p.ID, w)
 	}
 	s.Emit("registry.quota_set", p.ID, out)
 	return out, err
+}
+
+func (s state) putQuota(p *principalRecord, q *machine.Quota) error {
+	p.Quota = q
+	return errors.Join(s.savePrincipal(p), s.tx.Delete([]byte(prefixWish+p.ID)))
+}
+
+// requestQuota leaves the vote on an operator's quota to membership.
+func (s *step) requestQuota(votes roster.QuotaVotes, b SetQuota, out QuotaSet) (QuotaSet, error) {
+	q := roster.Quota{Principal: b.Principal, Quota: b.Quota}
+	vote, err := votes.With(s.Actor, q)
+	out.InForce, out.Approvals, out.Needed = vote.Done, vote.Approvals, vote.Needed
+	s.Emit("registry.quota_requested", q.Principal, roster.QuotaRequest(q))
+	if !out.InForce { // else followQuota logs it
+		s.Emit("registry.quota_set", q.Principal, out)
+	}
+	return out, err
+}
+
+// followQuota stores a quota that the operators have approved.
+func (s *step) followQuota(q roster.Quota) error {
+	p, err := s.registered(q.Principal)
+	if err != nil {
+		return err
+	}
+	operators, err := s.number(keyOperators)
+	if err != nil {
+		return err
+	}
+	s.Emit("registry.quota_set", p.ID, QuotaSet{
+		Principal: p.ID, Quota: machine.Principal{Kind: p.Kind, Quota: q.Quota}.QuotaOf(),
+		InForce: true, Approvals: q.Approvals, Needed: operators/2 + 1,
+	})
+	return s.putQuota(p, q.Quota)
 }
 
 // join adds the actor to those who want the same quota for an operator. Another
@@ -109,6 +148,15 @@ func (s *step) wanted(struct{}) (WantedList, error) {
 		out.Quotas = append(out.Quotas, Wanted{Principal: id, Quota: w.Quota, Approvals: w.By, Needed: operators/2 + 1})
 		return true, nil
 	})
+	votes := roster.QuotaVotesOf(s.Ctx)
+	if err != nil || votes == nil {
+		return out, err
+	}
+	pending, err := votes.Pending()
+	for _, v := range pending {
+		out.Quotas = append(out.Quotas, Wanted{Principal: v.Principal, Quota: v.Quota.Quota, Approvals: v.Approvals, Needed: v.Needed})
+	}
+	slices.SortStableFunc(out.Quotas, func(a, b Wanted) int { return strings.Compare(a.Principal, b.Principal) })
 	return out, err
 }
 
@@ -124,7 +172,7 @@ func (s *step) account(p machine.Principal) (*Account, error) {
 	}
 	list, err := s.wanted(struct{}{})
 	for _, w := range list.Quotas {
-		if w.Principal == p.ID {
+		if w.Principal == p.ID && (a.Wanted == nil || len(w.Approvals) > len(a.Wanted.Approvals)) {
 			a.Wanted = &w
 		}
 	}

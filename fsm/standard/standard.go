@@ -139,6 +139,10 @@ func (members) NodeKey(node string) (sign.PublicKey, bool) {
 	return key, err == nil
 }
 
+func (members) QuotaVotes(tx machine.Tx, ctx machine.Ctx) roster.QuotaVotes {
+	return membership.QuotaVotes(tx, ctx)
+}
+
 func (members) Reserved(tx machine.Tx, id string) (bool, error) { return membership.Reserved(tx, id) }
 
 func (members) Unconfirmed(tx machine.Tx, node string) (bool, error) {

@@ -40,6 +40,7 @@ var adminTitles = map[string]string{
 	"membership.removed":          "Removed the {role} {}",
 	"membership.change_proposed":  "Proposed the change {what} {}",
 	"membership.approved":         "Approved the change {}",
+	"membership.rejected":         "Said no to the change {what} {subject}",
 	"membership.withdrawn":        "Withdrew the change[ {what}] {}",
 	"membership.expired":          "The change {what} {} has expired",
 	"membership.upgrade_proposed": "Proposed state-machine version {}",
@@ -61,6 +62,8 @@ var adminTitles = map[string]string{
 func administers(eventType string) bool {
 	switch eventType {
 	case "registry.key_ended", "membership.announced": // follow from time, another event or a node's address
+		return false
+	case "registry.quota_requested", "membership.quota_approved": // registry.quota_set says the same
 		return false
 	}
 	return strings.HasPrefix(eventType, "registry.") || strings.HasPrefix(eventType, "membership.") ||

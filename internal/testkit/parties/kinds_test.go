@@ -43,7 +43,7 @@ var reaches = map[reach]string{
 		acp.configure membership.confirm webhook.add webhook.add_push webhook.add_slack webhook.remove webhook.resume webhook.test`,
 	agreement: `registry.set_domain registry.withdraw_domain membership.claim
 		deliberatic.ratify deliberatic.amend deliberatic.vote
-		membership.add_operator membership.retire_operator membership.rekey_operator membership.approve membership.cancel
+		membership.add_operator membership.retire_operator membership.rekey_operator membership.approve membership.cancel membership.reject
 		membership.invite membership.uninvite membership.revoke_invitation
 		membership.remove membership.renew membership.upgrade membership.withdraw
 		membership.retain membership.erase membership.erase_left_behind membership.recover

@@ -261,13 +261,15 @@ func TestACallAndAChangeOfTheClusterAreNeverConfused(t *testing.T) {
 	for _, query := range []string{"acp.get", "deliberatic.get", "agora.get"} {
 		s.answers[query] = machine.Refuse(machine.CodeNotFound, "", "no such decision")
 	}
-	s.fails(cli.ExitRefused, decidecmd.CodeNotYesOrNo, "reject", r1)
+	s.fails(cli.ExitUsage, "usage", "reject", r1, "--dry-run")
 	s.fails(cli.ExitUsage, "usage", "approve", r1, "--call", "{}")
 	s.fails(cli.ExitUsage, "usage", "approve", r1, "--yes")
 	s.fails(cli.ExitUsage, "usage", "approve", r1, "--yes", "--unsigned")
 	if s.last.Kind != "" {
 		t.Fatalf("%s was sent", s.last.Kind)
 	}
+	s.answers["membership.reject"] = membership.Rejected{What: "remove", Ended: true}
+	wantWords(t, s.ok("reject", r1[18:]), "rejected remove", "has ended")
 	if s.ok("approve", r1[18:]); s.last.Kind != "membership.approve" {
 		t.Errorf("the change's own short ID sends %q", s.last.Kind)
 	}

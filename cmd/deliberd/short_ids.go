@@ -33,7 +33,6 @@ var idKinds = map[string]map[string]cli.IDKind{
 	"bounce":   {"RUN": runID},
 	"webhook":  {"WEBHOOK": webhookID},
 	"approve":  {"CHANGE": changeID}, // the command completes ID itself
-	"reject":   {"ID": requestID},
 	"remove":   {"NODE": memberID},
 	"renew":    {"NODE": memberID},
 	"upgrade":  {"--without": nodeID},

@@ -39,7 +39,8 @@ func ApproveCommand(shared *cli.App) *cobra.Command {
 		}, a.noteOnApproval)
 	cmd.Long = `If ID is a change that another operator proposed, such as a change of the voters or the
 operators, or an upgrade, approve it. A change takes no --yes, and a terminal asks only if
-the ID also fits a request. Approvals are final, so review the change with --dry-run first.
+the ID also fits a request. Your approval may complete the change, so review it with
+--dry-run first. "deliberd reject" says no.
 
 Without ID, list the pending changes, operator quotas and constitutions, the
 approvals each still needs, and what each change would do to f and to the
@@ -64,8 +65,8 @@ operators' power.
 			fmt.Fprintf(a.Out, "withdrawn: %s %s%s\n", w.What, w.Subject, cli.Yes(w.Remains, "; it still waits, because others have proposed it too"))
 		})
 	withdraw.Long = `Withdraw a change that you proposed, or that needs your consent. For an invitation use
-"invite withdraw", and for an upgrade "upgrade withdraw". A node's removal cannot be
-withdrawn; it expires.`
+"invite withdraw", and for an upgrade "upgrade withdraw". To take back your approval
+of any change, use "deliberd reject".`
 	cmd.AddCommand(withdraw)
 	return a.withPreview(cli.StaleFlag(cmd), func(given []string) membership.PreviewParams {
 		return membership.PreviewParams{Change: strings.Join(given, "")}
@@ -125,6 +126,12 @@ func (a *app) printAll(w waits) {
 		cli.Table(a.Out, "nothing waits for approval", []string{"CHANGE", "WHAT", "SUBJECT", "APPROVED BY", "WAITS FOR APPROVAL BY", "AND A NEW BUILD ON", "EXPIRES"}, rows)
 	}
 	for _, c := range w.Changes {
+		if c.Rejections != nil {
+			fmt.Fprintf(a.Out, "\n%s: rejected by %s\n", c.Change.Change, cli.Cell(strings.Join(c.Rejections, ", ")))
+		}
+		if len(c.Awaits)+len(c.Waiting) == 0 {
+			fmt.Fprintf(a.Out, "\n%s: lacks nothing any more; approve it again to make it\n", c.Change.Change)
+		}
 		if c.Effect != nil && (c.What != "upgrade" || len(c.Shifts) > 0) {
 			fmt.Fprintf(a.Out, "\n%s: %s %s\n", c.Change.Change, cli.Visible(c.What), cli.Visible(c.Subject))
 			printEffect(a.Out, *c.Effect)
@@ -139,6 +146,9 @@ func (a *app) printAll(w waits) {
 // printWaiting says what a change that is not made yet waits for.
 func (a *app) printWaiting(change string, s membership.Standing) {
 	cli.Facts(a.Out, "approved for", fmt.Sprintf("%s, of %d needed", cli.Counted(s.Weight, "voter"), s.Needed), "waits for approval by", strings.Join(s.Awaits, ", "), "and for a new build on", strings.Join(s.Waiting, ", "))
+	if s.Former {
+		fmt.Fprintln(a.Out, "that counts the votes at the time of the proposal; to count only today's, reject the change and propose it again")
+	}
 	if len(s.Required) > 0 {
 		fmt.Fprintf(a.Out, "next, every owner must approve, so %s: deliberd approve %s%s --as OPERATOR\n",
 			cli.Cell(strings.Join(s.Required, " and ")), change, a.unsignedToo())

@@ -3,11 +3,13 @@ package decidecmd
 import (
 	"context"
 	"fmt"
+	"io"
 
 	"github.com/spf13/cobra"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/membership"
 )
 
 const approveHelp = `Show a request that waits for you, such as a tool call, and approve it, whichever protocol
@@ -32,13 +34,16 @@ A vote continues after your no if the others can still approve. A no replaces yo
 vote while the round is open. If you may veto the request, and have voted or cannot vote,
 this command vetoes it; after your no, it does so only when you confirm that in a terminal.
 
-It takes the same IDs as "deliberd approve", and likewise asks first, unless you add --yes.`
+It takes the same IDs as "deliberd approve", and likewise asks first, unless you add --yes.
+
+An operator can also reject a pending change of the cluster, without a question or a reason.
+The change ends once the other operators cannot approve it.`
 
 // ApproveCommands returns approve and reject. changes is the operators' approve command: it is extended
 // to requests, and keeps whatever names a change of the cluster. anyID completes an ID among both.
 func ApproveCommands(shared *cli.App, changes *cobra.Command, anyID cli.IDKind) []*cobra.Command {
 	a := &app{shared}
-	return cli.InGroup(cli.GroupDecide, a.OrLocal(a.approveCommand(changes, anyID)), a.OrLocal(a.rejectCommand()))
+	return cli.InGroup(cli.GroupDecide, a.OrLocal(a.approveCommand(changes, anyID)), a.OrLocal(a.rejectCommand(anyID)))
 }
 
 func (a *app) approveCommand(cmd *cobra.Command, anyID cli.IDKind) *cobra.Command {
@@ -62,31 +67,58 @@ func (a *app) approveCommand(cmd *cobra.Command, anyID cli.IDKind) *cobra.Comman
 			return nil
 		}
 		r.dryRun = dryRun.Value.String() == "true"
-		named, err := targetOf(cli.IDLookup{App: a.App, Cmd: cmd, Given: given}, anyID)
-		switch {
-		case err != nil:
-			return err
-		case !named.isChange:
-			return r.run(cmd, named.id)
-		case named.confusable != nil:
-			if err := r.confirmChange(cmd.Context(), given[0], *named.confusable); err != nil {
-				return err
-			}
-		}
-		return approveChange(cmd, []string{named.id})
+		return r.toEither(cmd, given, anyID, approveChange)
 	}
 	return cmd
 }
 
-func (a *app) rejectCommand() *cobra.Command {
+// toEither answers the request that the argument names, or leaves a change of the cluster to another command.
+func (p *reply) toEither(cmd *cobra.Command, given []string, anyID cli.IDKind, toChange func(*cobra.Command, []string) error) error {
+	named, err := targetOf(cli.IDLookup{App: p.App, Cmd: cmd, Given: given}, anyID)
+	switch {
+	case err != nil:
+		return err
+	case !named.isChange, named.unknown && !p.approves:
+		return p.run(cmd, named.id)
+	case named.confusable != nil:
+		if err := p.confirmChange(cmd.Context(), given[0], *named.confusable); err != nil {
+			return err
+		}
+	}
+	return toChange(cmd, []string{named.id})
+}
+
+func (p *reply) rejectChange(cmd *cobra.Command, given []string) error {
+	if p.dryRun {
+		return cli.Usage("`deliberd approve %s --dry-run` shows a change of the cluster", given[0])
+	}
+	return p.Call(cmd, func(ctx context.Context, c *client.Client) error {
+		no, answer, err := client.Do(ctx, c, membership.KindReject, membership.Reject{Change: given[0]})
+		if err != nil {
+			return err
+		}
+		return p.Show(answer, func(w io.Writer) {
+			state := "the other operators can still approve it"
+			if no.Ended {
+				state = "the change has ended"
+			}
+			fmt.Fprintf(w, "rejected %s %s: %s\n", cli.Visible(no.What), cli.Visible(no.Subject), state)
+		})
+	})
+}
+
+func (a *app) rejectCommand(anyID cli.IDKind) *cobra.Command {
 	r := &reply{app: a}
 	cmd := &cobra.Command{
 		Use:     "reject ID",
-		Short:   "Show a waiting call and reject it, with a reason",
+		Short:   "Show a waiting call and reject it, or reject an operator's change",
 		Long:    rejectHelp,
 		Example: `  deliberd reject ada/01JD0000000000000000000000 --reason "not on a Friday" --as kim`,
 		Args:    cli.Args("ID"),
-		RunE:    func(cmd *cobra.Command, given []string) error { return r.run(cmd, given[0]) },
+		RunE: func(cmd *cobra.Command, given []string) error {
+			return r.toEither(cmd, given, anyID, r.rejectChange)
+		},
+		Annotations: map[string]string{cli.MethodNote: string(membership.KindReject)},
 	}
 	r.flags(cmd)
 	cmd.Flags().BoolVar(&r.dryRun, "dry-run", false, "show the request, and send nothing")

@@ -44,7 +44,7 @@ func (f finder) find(ctx context.Context, id string, approves bool) (request, ch
 
 	decision, err := f.anyProgress(ctx, id)
 	if client.CodeOf(err) == machine.CodeNotFound {
-		return request{}, choice{}, f.unknown(ctx, id, approves)
+		return request{}, choice{}, f.unknown(ctx, id)
 	} else if err != nil {
 		return request{}, choice{}, err
 	}
@@ -158,7 +158,7 @@ func whyNotAsked(decision progress, me, id string, asks []client.Ask) error {
 }
 
 // unknown refuses an ID that names no request.
-func (f finder) unknown(ctx context.Context, id string, approves bool) error {
+func (f finder) unknown(ctx context.Context, id string) error {
 	change, err := f.pendingChange(ctx, id)
 	switch {
 	case err != nil:
@@ -166,9 +166,6 @@ func (f finder) unknown(ctx context.Context, id string, approves bool) error {
 	case change == nil:
 		return machine.Refuse(machine.CodeNotFound, "`deliberd inbox` lists the requests that wait for you",
 			"no request has the ID %q", id)
-	case approves:
-		return errRequestFlags(id)
 	}
-	return machine.Refuse(CodeNotYesOrNo, "leave it unapproved, and it expires",
-		"%s is a change of the cluster, which operators approve but do not reject", id)
+	return errRequestFlags(id)
 }

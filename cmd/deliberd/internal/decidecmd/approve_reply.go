@@ -176,7 +176,8 @@ func (p *reply) confirmChange(ctx context.Context, typed string, change membersh
 		return nil
 	}
 	terminal.DropTypedAhead()
-	line, err := terminal.Prompt(ctx, "Approve the change of the cluster? [y/N] ")
+	verb := map[bool]string{true: "Approve", false: "Reject"}[p.approves]
+	line, err := terminal.Prompt(ctx, verb+" the change of the cluster? [y/N] ")
 	if agreed, _ := input.Bool(line); err != nil || !agreed {
 		return p.nothingSent(ctx)
 	}

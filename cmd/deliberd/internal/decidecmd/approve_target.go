@@ -20,6 +20,7 @@ import (
 type target struct {
 	id       string // completed, if it was short
 	isChange bool
+	unknown  bool // neither a request nor a pending change has the ID
 	// confusable is the change, if a person at a terminal may have meant a request that the same ID fits.
 	confusable *membership.Change
 }
@@ -64,7 +65,7 @@ func (f finder) changeOrRequest(ctx context.Context, l cli.IDLookup, anyID cli.I
 	fitsRequest := err != nil || f.mayBeRequest(ctx, id)
 	switch {
 	case !fitsRequest: // an operator may mean a change that has ended, and gets the cluster's refusal of that
-		return target{id: id, isChange: change != nil || operator}, nil
+		return target{id: id, isChange: change != nil || operator, unknown: change == nil}, nil
 	case change != nil && operator:
 		return target{id: change.Change, isChange: true, confusable: change}, nil
 	}
@@ -106,6 +107,6 @@ func hasRequestFlags(cmd *cobra.Command) bool {
 func errRequestFlags(change string) error {
 	return &cli.UsageError{
 		Message: fmt.Sprintf("--yes, --call and --reason are for a request, and none with the ID %q waits for you", change),
-		Fix:     "if it is a change of the cluster, review it with --dry-run, and approve it without these flags",
+		Fix:     "if it is a change of the cluster, review it with `approve --dry-run`, and answer without these flags",
 	}
 }

@@ -125,7 +125,7 @@ func TestReplacedVotersDoNotOutvoteTheirSuccessors(t *testing.T) {
 		"a reset holds against them": {
 			hear("two", second), hear(CodePolicyReset, forged, second, reset.last()), hear(CodePolicyReset, reset.set("new", 3, 3).last()),
 		},
-		"a record follows a reset": {hear(CodeNoPolicy, forged, reset.last()), hear("new", reset.set("new", 3, 3).last())},
+		"an empty cache accepts no reset": {hear(CodeNoPolicy, forged, reset.last()), hear(CodePolicyReset, reset.set("new", 3, 3).last())},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cfg := Config{Name: Name{Domain: domain}, Dir: t.TempDir(), Cluster: founded.genesis.Hash()}

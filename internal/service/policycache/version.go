@@ -26,8 +26,6 @@ type evidence struct {
 	// Earlier is the genesis of the proof, if that is from before a restore.
 	Earlier *membership.Genesis `json:"earlier,omitempty"`
 	Proof   *proof.Proof        `json:"proof"`
-	// FirstReset is the record's latest reset when this cache was made. It needs no acceptance.
-	FirstReset uint64 `json:"first_reset,omitempty"`
 }
 
 // version is a proven version of the record, or its removal by a reset.

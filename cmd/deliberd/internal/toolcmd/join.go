@@ -79,7 +79,7 @@ func (s *setup) chooseTeam(cmd *cobra.Command) error {
 
 // readInvitation settles the settings from the invitation. No deliberd.yaml and no variable can name another cluster.
 func (s *setup) readInvitation(cmd *cobra.Command) error {
-	others := slices.Concat(localFlags, []string{"dir", "policy", "key", "as", "keys", "config"})
+	others := slices.Concat(localFlags, []string{"dir", "key", "as", "keys", "config"})
 	if at := slices.IndexFunc(others, cmd.Flags().Changed); at >= 0 {
 		return &cli.UsageError{Message: "an invitation names the cluster, the identity and the policy", Fix: "leave out --" + others[at]}
 	}
@@ -99,6 +99,11 @@ func (s *setup) readInvitation(cmd *cobra.Command) error {
 	dir := filepath.Join(filepath.Dir(file), inv.Cluster[:16])
 	s.join.invitation, s.Config, s.Cfg = &inv, filepath.Join(dir, "deliberd.yaml"), cli.Defaults()
 	s.Team = cli.Team{Config: s.Config, Policy: policycache.Prefix + inv.Policy}
+	if strings.HasPrefix(s.o.Policy, s.Team.Policy+"@") { // the user accepts a reset
+		s.Team.Policy = s.o.Policy
+	} else if cmd.Flags().Changed("policy") {
+		return &cli.UsageError{Message: "an invitation names the policy", Fix: "leave out --policy, or give " + s.Team.Policy + "@VERSION"}
+	}
 	if s.Cfg.ReadFile(s.Config, false) != nil { // it is about to be replaced
 		s.Cfg = cli.Defaults()
 	}

@@ -83,9 +83,9 @@ func (a *app) showInbox(asks []client.Ask, version string) error {
 	return a.Show(map[string]any{"asks": asks, "version": version, "omitted": inbox.Omitted(asks)}, func(w io.Writer) {
 		var rows [][]string
 		for _, ask := range asks {
-			rows = append(rows, []string{ask.Ask, ask.Subject, cli.Until(ask.Deadline), a.answerWith(ask), requesterOf(ask), rowTitle(ask)})
+			rows = append(rows, []string{ask.Ask, ask.Subject, cli.Until(ask.Deadline), a.answerWith(ask), ask.Operator, requesterOf(ask), rowTitle(ask)})
 		}
-		cli.Table(w, "nothing is asked", []string{"ASK", "SUBJECT", "DEADLINE", "ANSWER WITH", "FROM", "TITLE"}, rows)
+		cli.Table(w, "nothing is asked", []string{"ASK", "SUBJECT", "DEADLINE", "ANSWER WITH", "OPERATOR", "FROM", "TITLE"}, rows)
 		printOmitted(a.Err, asks)
 	})
 }

@@ -215,7 +215,7 @@ func (r request) print(w io.Writer) {
 
 // requesterFacts say who asks, as the registry has it, and where the call was held, as the requester says.
 func (r request) requesterFacts() []string {
-	facts := []string{"from", r.From, "owner", r.Owner}
+	facts := []string{"from", r.From, "owner", r.Owner, "operator", r.Operator}
 	if r.Call == nil || r.held == nil {
 		return facts
 	}

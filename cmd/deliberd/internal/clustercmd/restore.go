@@ -46,10 +46,11 @@ cannot be mistaken for the old cluster if that still runs.
 An operator of the old cluster signs the new genesis: the one in --as or in your
 configuration. Its current key or spare key will do, even if it is newer than the backup.
 DIR, or the directory of --keys, gets an identity file for the new cluster. Other clients
-run "deliberd genesis accept". Add voters with "deliberd invite".
+run "deliberd genesis accept". That operator then decides alone, and the others have no
+vote until it adds their voters with "deliberd invite".
 
-With --genesis, set up one founding node of a genesis from "genesis new --restore"
-instead. DIR must hold the keys that "genesis founder" generated.`,
+Several operators should restore together: --genesis sets up one founding node of a genesis
+from "genesis new --restore". DIR must hold the keys that "genesis founder" generated.`,
 		Example: "  deliberd restore monday.backup restored --as /secure/ops.json\n  deliberd run --config restored/deliberd.yaml",
 		Args:    cli.Args("FILE", "DIR"),
 
@@ -104,6 +105,7 @@ func (r *restoring) run() error {
 	if g, err := node.LoadGenesis(r.Cfg.Data); err == nil {
 		r.adviseOnRestoredSpare(g, v, out)
 		r.adviseOnApprovals(g)
+		r.warnOfLostVotes(g, v)
 	}
 	fmt.Fprintf(r.Err, "note: erasures and revocations after %s are undone; repeat them once the node runs\n", cli.Stamp(v.Head.Stamp))
 	out.Restored = cli.RestoresText(v.Successor().Restores)
@@ -271,6 +273,7 @@ type acceptance struct {
 	Restores  []membership.Restore `json:"restores"`
 	Signed    []string             `json:"signed"`
 	Files     []string             `json:"files"`
+	Powers    []membership.Power   `json:"powers"`
 }
 
 func (a *app) genesisAccept() *cobra.Command {
@@ -294,7 +297,7 @@ continue a cluster. Decisions made after the backup are not in the restored clus
 			if err := g.Check(); err != nil {
 				return err
 			}
-			out := acceptance{ClusterID: g.Hash(), Restores: g.Restores}
+			out := acceptance{ClusterID: g.Hash(), Restores: g.Restores, Powers: g.Balance().Powers}
 			if out.Files, err = a.accept(g, given[1:]); err != nil {
 				return err
 			}
@@ -302,7 +305,8 @@ continue a cluster. Decisions made after the backup are not in the restored clus
 				out.Signed = append(out.Signed, fmt.Sprintf("%s (key %s)", o.ID, o.JWK.X))
 			}
 			return a.Show(out, func(w io.Writer) {
-				cli.Facts(w, "accepted", out.ClusterID, "restored", cli.RestoresText(g.Restores), "created", g.CreatedAt, "signed", strings.Join(out.Signed, ", "), "identities", strings.Join(out.Files, ", "))
+				cli.Facts(w, "accepted", out.ClusterID, "restored", cli.RestoresText(g.Restores), "created", g.CreatedAt,
+					"signed", strings.Join(out.Signed, ", "), "power", restoredPowerText(g), "identities", strings.Join(out.Files, ", "))
 			})
 		},
 	}

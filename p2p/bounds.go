@@ -34,6 +34,7 @@ var nodeBounds = map[string]bounds{
 	Join:              {64 * kib, 2 * mib, 8, 2 * mib, 10, 2 * mib, false},
 	addressesProtocol: {2 * mib, 2 * mib, 8, 2 * mib, 20, 256 * kib, false},
 	"archive":         {4 * kib, mib, 8, 2 * mib, 100, 32 * mib, false},
+	"genesis":         {256 * kib, 256 * kib, 8, mib, 20, mib, false},
 	"migrate":         {256 * kib, 256 * kib, 8, mib, 20, mib, false},
 	"origins":         {64 * kib, 64 * kib, 8, 512 * kib, 20, mib, false},
 	"seat-keys":       {4 * kib, 4 * kib, 16, 4 * kib, 500, mib, false},

@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/fsm/standard"
 	"github.com/deliberd/deliberd/internal/buildinfo"
+	"github.com/deliberd/deliberd/internal/service/founding"
 	"github.com/deliberd/deliberd/internal/service/migrate"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -62,6 +63,7 @@ func (n *Core) openNetwork() (err error) {
 	}
 	n.peers.usePeers(c)
 	migrate.Serve(n.host, n.store)
+	founding.Serve(n.host, n.genesis)
 	n.author = &author{
 		key: n.keys.Identity, self: n.keys.ID(), cluster: n.cluster, now: n.cfg.now, submit: n.submitOwn,
 		applied: func() (uint64, machine.Stamp) { return n.path.Applied() },

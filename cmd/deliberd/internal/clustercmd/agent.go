@@ -99,6 +99,7 @@ name them. No cluster is contacted.`,
 				fmt.Fprintf(w, "  deliberd agent register %s --request %s --as OPERATOR\n", id, keyrequest.Path(path))
 				fmt.Fprintln(w, "  (for a person, add --kind human)")
 				fmt.Fprintf(w, "or, to found a cluster as its operator: deliberd genesis founder --as %s\n", path)
+				fmt.Fprintf(w, "  (other operators then compare its public key, %s)\n", made.JWK.X)
 			})
 		},
 	}
@@ -225,15 +226,17 @@ func (a *app) agentGrant() *cobra.Command {
 			}
 			return registry.Grant{Principal: given[0], Pattern: given[1], Authority: registry.NewDecimal(cli.DecimalText(authority)), Trust: registry.NewDecimal(cli.DecimalText(trust))}, nil
 		},
-		func(g machine.Grant) {
-			fmt.Fprintf(a.Out, "granted %s in %s: authority %s, trust %s\n", g.Principal, g.Pattern, g.Authority, g.Trust)
-			if why := a.ignoredGrants(cmd, g)[g]; why != "" {
-				a.Warn("this grant is " + cli.Cell(why) + "; the owners can add your operator with `deliberd domain set`")
-			}
-		}, cli.GrantedAlready)
+		func(g machine.Grant) { a.printGranted(cmd, g) }, cli.GrantedAlready)
 	cmd.Flags().StringVar(&authority, "authority", "", "domain authority, 0 to 1 (required)")
 	cmd.Flags().StringVar(&trust, "trust", "", "trust score, 0 to 1 (required)")
 	return cmd
+}
+
+func (a *app) printGranted(cmd *cobra.Command, g machine.Grant) {
+	fmt.Fprintf(a.Out, "granted %s in %s: authority %s, trust %s\n", g.Principal, g.Pattern, g.Authority, g.Trust)
+	if why := a.ignoredGrants(cmd, g)[g]; why != "" {
+		a.Warn("this grant is " + cli.Cell(why) + "; the owners can add your operator with `deliberd domain set`")
+	}
 }
 
 func (a *app) agentUngrant() *cobra.Command {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/keyrequest"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/machine/schema"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -24,6 +26,7 @@ type keySource struct {
 func (a *app) agentRegister() *cobra.Command {
 	var body registry.Register
 	var from keySource
+	var asksIn string
 	cmd := &cobra.Command{
 		Use:         "register ID",
 		Annotations: map[string]string{cli.MethodNote: string(registry.KindRegister)},
@@ -46,6 +49,9 @@ from "console --person". For an identity in your own keys directory, give only t
 					Fix:     "run `deliberd operator new " + body.ID + "`, then `deliberd operator add`",
 				}
 			}
+			if asksIn != "" && !schema.DomainPattern.Match(asksIn) {
+				return cli.Usage("--asks-in is %q, not a domain such as shop.deploy or a pattern such as shop.*", asksIn)
+			}
 			if from.none && !cmd.Flags().Changed("kind") && body.Owner == "" {
 				body.Kind = machine.Human
 			}
@@ -53,7 +59,12 @@ from "console --person". For an identity in your own keys directory, give only t
 			if err != nil {
 				return err
 			}
-			return a.Call(cmd, func(ctx context.Context, c *client.Client) error { return a.register(ctx, c, body, from) })
+			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+				if err := a.register(ctx, c, body, from); err != nil || asksIn == "" {
+					return err
+				}
+				return a.letAsk(ctx, cmd, c, body.ID, asksIn)
+			})
 		},
 	}
 	f := cmd.Flags()
@@ -62,6 +73,7 @@ from "console --person". For an identity in your own keys directory, give only t
 	f.StringVar(&body.Owner, "owner", "", "person who owns the agent; revoking that person revokes the agent")
 	f.StringVar(&from.request, "request", "", "request that 'agent new' has written, with the public key")
 	f.StringVar(&from.identity, "key", "", "identity file, if you hold the key yourself (default: ID.json in the keys directory)")
+	f.StringVar(&asksIn, "asks-in", "", "domain in which it may ask but not vote: a grant with authority 0 and trust 0")
 	f.BoolVar(&from.none, "no-key", false, "register a person without a key, who signs in with a link")
 	return cmd
 }
@@ -144,6 +156,20 @@ func (a *app) register(ctx context.Context, c *client.Client, body registry.Regi
 		return err
 	}
 	return a.Show(answer, func(io.Writer) { text(result) })
+}
+
+// letAsk grants a pattern without a vote. It keeps a grant that is there, so a repeated command takes nothing away.
+func (a *app) letAsk(ctx context.Context, cmd *cobra.Command, c *client.Client, id, pattern string) error {
+	v, err := client.Query(ctx, c, registry.QueryGet, registry.GetParams{ID: id})
+	if err != nil || slices.ContainsFunc(v.Grants, func(g machine.Grant) bool { return g.Pattern == pattern }) {
+		return err
+	}
+	zero := registry.NewDecimal("0")
+	g, _, err := client.Do(ctx, c, registry.KindGrant, registry.Grant{Principal: id, Pattern: pattern, Authority: zero, Trust: zero})
+	if err == nil && !a.JSON {
+		a.printGranted(cmd, g)
+	}
+	return err
 }
 
 // rotateTo gives another principal the key of a request.

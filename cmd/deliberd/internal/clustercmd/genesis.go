@@ -27,11 +27,12 @@ import (
 func (a *app) genesisCommand() *cobra.Command {
 	return cli.Group("genesis", "Create the genesis file for a cluster with several operators",
 		`  # Each founder, on their own machine, describes their node.
-  deliberd agent new ops-a
-  deliberd genesis founder --as ops-a --announce /ip4/192.0.2.1/tcp/7701 > a.json
+  deliberd genesis founder --operator ops-a --announce /ip4/192.0.2.1/tcp/7701 > a.json
   # One founder collects these files and writes the genesis.
   deliberd genesis new --name "Four labs" a.json b.json c.json d.json --out genesis.json
-  # Each operator signs it, either the same file in turn or a copy.
+  # Each founder signs a copy and starts their node. The nodes exchange the signatures.
+  deliberd run --genesis genesis.json
+  # Or, with keys that stay offline, each signs the same file in turn, or a copy.
   deliberd genesis sign genesis.json --as ops-a
   # If they signed copies, one founder merges the signatures and distributes the result.
   deliberd genesis merge genesis.json from-b.json from-c.json from-d.json
@@ -42,31 +43,24 @@ func (a *app) genesisCommand() *cobra.Command {
 }
 
 func (a *app) genesisFounder() *cobra.Command {
+	var operator string
 	cmd := &cobra.Command{
 		Use:   "founder",
 		Short: "Print a founding node's operator, public keys and addresses",
 		Long: `Print a founding node's operator (--as), public keys and addresses, as input for
 "genesis new", signed by that operator. If the data directory has no node keys, they
-are generated.`,
+are generated. With --operator in place of --as, so is the operator's key.`,
 		Example: "  deliberd genesis founder --as ops-a --announce /ip4/192.0.2.1/tcp/7701 > a.json",
 		Args:    cli.Args(),
 		RunE: func(*cobra.Command, []string) error {
-			me, err := a.Me()
-			if err != nil {
-				return err
-			}
-			keys, err := node.EnsureKeys(a.Cfg.Data, rand.Reader)
-			if err != nil {
-				return err
-			}
-			a.warnAnnounced()
-			f, err := newFounder(me, voterOf(keys, me.ID, a.announced()))
+			f, err := a.ownFounder(operator)
 			if err != nil {
 				return err
 			}
 			return a.PrintJSON(f)
 		},
 	}
+	cmd.Flags().StringVar(&operator, "operator", "", "ID of the node's operator, whose key is generated unless the keys directory has it")
 	a.NodeFlags(cmd.Flags())
 	return cmd
 }
@@ -115,7 +109,7 @@ func (a *app) warnAnnounced() {
 }
 
 func (a *app) genesisNew() *cobra.Command {
-	var name, out, created, nonce, restore string
+	var name, out, created, nonce, restore, operator string
 	params := membership.DefaultParameters()
 	cmd := &cobra.Command{
 		Use:     "new FOUNDER...",
@@ -144,13 +138,14 @@ func (a *app) genesisNew() *cobra.Command {
 					return err
 				}
 			}
-			for _, file := range files {
-				if err := a.addFounder(&g, v, file); err != nil {
-					return err
-				}
+			if err := a.addFounders(&g, v, files, operator); err != nil {
+				return err
 			}
 			if err := g.Validate(); err != nil {
 				return err
+			}
+			if v != nil {
+				a.warnOfLostVotes(g, v)
 			}
 			if there, same := cli.KeptGenesis(out, g, created, nonce); same {
 				a.NoteUnchanged("%s holds this genesis already", out)
@@ -165,6 +160,8 @@ func (a *app) genesisNew() *cobra.Command {
 	f := cmd.Flags()
 	f.StringVar(&name, "name", "", "display name of the cluster (required without --restore)")
 	f.StringVar(&restore, "restore", "", "backup file that the new cluster continues; the founders must be operators in it")
+	f.StringVar(&operator, "operator", "", "add your own node for this operator, as \"genesis founder --operator\" describes it")
+	a.AddFlags(f, []string{"data", "announce"})
 	f.StringVar(&out, "out", "genesis.json", "file to write")
 	f.StringVar(&created, "created-at", "", "creation time, such as 2026-11-03T09:00:00.000Z (default: now)")
 	f.StringVar(&nonce, "nonce", "", "at least 16 bytes in base64url that distinguish otherwise identical clusters (default: random)")
@@ -181,16 +178,33 @@ func newNonce() (string, error) {
 	return membership.Nonce(fsm.Version, raw), err
 }
 
-// addFounder adds a founder's file to a genesis; one operator may have several nodes.
+// addFounders adds the founders' files to a genesis, and this machine's node if its operator is named.
 // v is the backup that the genesis continues, or nil.
-func (a *app) addFounder(g *membership.Genesis, v *backup.Verified, file string) error {
-	f, err := readFounder(file)
+func (a *app) addFounders(g *membership.Genesis, v *backup.Verified, files []string, operator string) error {
+	for _, file := range files {
+		f, err := readFounder(file)
+		if err != nil {
+			return err
+		}
+		if f.Signature == "" {
+			a.Warn(file + " is not signed, as by an earlier release: its operator should compare its voter's keys before it signs the genesis")
+		}
+		if err := addFounder(g, v, f); err != nil {
+			return cli.InFile(file, err)
+		}
+	}
+	if operator == "" {
+		return nil
+	}
+	f, err := a.ownFounder(operator)
 	if err != nil {
 		return err
 	}
-	if f.Signature == "" {
-		a.Warn(file + " is not signed, as by an earlier release: its operator should compare its voter's keys before it signs the genesis")
-	}
+	return addFounder(g, v, f)
+}
+
+// addFounder lets one operator have several nodes.
+func addFounder(g *membership.Genesis, v *backup.Verified, f founder) error {
 	g.Voters = append(g.Voters, f.Voter)
 	for _, o := range g.Operators {
 		if o.ID == f.Operator.ID && o.JWK == f.Operator.JWK {
@@ -201,7 +215,7 @@ func (a *app) addFounder(g *membership.Genesis, v *backup.Verified, file string)
 	if v == nil {
 		return nil
 	}
-	return cli.InFile(file, addClaim(g, v, f.Operator, f.History))
+	return addClaim(g, v, f.Operator, f.History)
 }
 
 // writeNew writes a file that does not exist yet.
@@ -331,10 +345,13 @@ type GenesisView struct {
 }
 
 func (a *app) showGenesis(g membership.Genesis, done string) error {
+	return a.Show(viewOfGenesis(g), func(w io.Writer) { printGenesis(w, g, done) })
+}
+
+func viewOfGenesis(g membership.Genesis) GenesisView {
 	v := GenesisView{ClusterID: g.Hash(), Name: g.Name, CreatedAt: g.CreatedAt, Operators: []string{}, Voters: g.Voters,
 		ByzantineTolerance: membership.Faults(len(g.Voters)), Params: g.Params, Signed: []string{}, Unsigned: []string{}, Restores: g.Restores}
-	balance := g.Balance()
-	v.Keys, v.Powers = g.OperatorKeys(), balance.Powers
+	v.Keys, v.Powers = g.OperatorKeys(), g.Balance().Powers
 	for _, o := range g.Operators {
 		v.Operators = append(v.Operators, o.ID)
 		if g.SignedBy(o) {
@@ -343,21 +360,24 @@ func (a *app) showGenesis(g membership.Genesis, done string) error {
 			v.Unsigned = append(v.Unsigned, o.ID)
 		}
 	}
-	return a.Show(v, func(w io.Writer) {
-		fmt.Fprintln(w, done)
-		cli.Facts(w, "cluster", v.ClusterID, "name", v.Name, "created", v.CreatedAt, "restored", cli.RestoresText(g.Restores), "operators", strings.Join(v.Operators, ", "),
-			"voters", votersText(len(v.Voters), nil), "parameters", string(canon.MustMarshal(v.Params)),
-			"signed", strings.Join(v.Signed, ", "), "unsigned", strings.Join(v.Unsigned, ", "))
-		rows := make([][]string, len(v.Voters))
-		for i, n := range v.Voters {
-			rows[i] = []string{n.Node, n.Operator, strings.Join(n.Addrs, ", ")}
-		}
-		cli.Table(w, "", []string{"VOTER", "OPERATOR", "ADDRESSES"}, rows)
-		rows = nil
-		for _, k := range v.Keys {
-			p, _ := balance.Of(k.ID)
-			rows = append(rows, []string{k.ID, shareText(p), powerText(p), k.Key})
-		}
-		cli.Table(w, "", []string{"OPERATOR", "VOTERS", "POWER", "PUBLIC KEY"}, rows)
-	})
+	return v
+}
+
+func printGenesis(w io.Writer, g membership.Genesis, heading string) {
+	v, balance := viewOfGenesis(g), g.Balance()
+	fmt.Fprintln(w, heading)
+	cli.Facts(w, "cluster", v.ClusterID, "name", v.Name, "created", v.CreatedAt, "restored", cli.RestoresText(g.Restores), "operators", strings.Join(v.Operators, ", "),
+		"voters", votersText(len(v.Voters), nil), "parameters", string(canon.MustMarshal(v.Params)),
+		"signed", strings.Join(v.Signed, ", "), "unsigned", strings.Join(v.Unsigned, ", "))
+	rows := make([][]string, len(v.Voters))
+	for i, n := range v.Voters {
+		rows[i] = []string{n.Node, n.Operator, strings.Join(n.Addrs, ", ")}
+	}
+	cli.Table(w, "", []string{"VOTER", "OPERATOR", "ADDRESSES"}, rows)
+	rows = nil
+	for _, k := range v.Keys {
+		p, _ := balance.Of(k.ID)
+		rows = append(rows, []string{k.ID, shareText(p), powerText(p), k.Key})
+	}
+	cli.Table(w, "", []string{"OPERATOR", "VOTERS", "POWER", "PUBLIC KEY"}, rows)
 }

@@ -1,6 +1,7 @@
 package clustercmd
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -15,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
+	"github.com/deliberd/deliberd/registry"
 )
 
 // typFounder is the JWS type of an operator's signature over its founding voter.
@@ -33,6 +35,38 @@ func newFounder(me *client.Identity, v membership.Voter) (f founder, err error) 
 	f = founder{Operator: membership.Operator{ID: me.ID, JWK: me.PublicJWK()}, Voter: v, History: me.History}
 	f.Signature, err = me.Key().Detached(typFounder, canon.MustMarshal(v))
 	return f, err
+}
+
+// ownFounder describes the node in the data directory, and generates the keys that it lacks.
+func (a *app) ownFounder(operator string) (founder, error) {
+	me, err := a.foundingOperator(operator)
+	if err != nil {
+		return founder{}, err
+	}
+	keys, err := node.EnsureKeys(a.Cfg.Data, rand.Reader)
+	if err != nil {
+		return founder{}, err
+	}
+	a.warnAnnounced()
+	return newFounder(me, voterOf(keys, me.ID, a.announced()))
+}
+
+// foundingOperator generates a key only for --operator, so that a mistyped --as stays an error.
+func (a *app) foundingOperator(id string) (*client.Identity, error) {
+	switch {
+	case id == "":
+		return a.Me()
+	case a.Flags.As != "":
+		return nil, cli.Usage("give only one of --operator and --as")
+	case !registry.ValidID(id):
+		return nil, cli.Usage("--operator is %q, which is no id", id)
+	}
+	path := a.IdentityPath(cli.FileName(id))
+	me, err := ensureIdentity(path, id, "")
+	if err == nil && !a.JSONErrors() {
+		cli.Facts(a.Err, "operator", me.ID, "public key", me.PublicJWK().X, "file", path)
+	}
+	return me, err
 }
 
 // signedBy reports whether a key has signed the founder's voter.

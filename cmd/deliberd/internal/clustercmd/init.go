@@ -196,6 +196,10 @@ func (a *app) initWith(file string) (Founded, error) {
 	if err != nil {
 		return Founded{}, err
 	}
+	return a.initFounder(g)
+}
+
+func (a *app) initFounder(g membership.Genesis) (Founded, error) {
 	again := a.isFounded()
 	if err := node.Found(a.Cfg.Data, g); err != nil {
 		return Founded{}, err

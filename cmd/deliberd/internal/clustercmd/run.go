@@ -27,7 +27,8 @@ import (
 )
 
 func (a *app) runCommand() *cobra.Command {
-	var invitation string
+	var invitation, genesis string
+	var yes bool
 	cmd := &cobra.Command{
 		Use:   "run",
 		Short: "Run a node from its data directory",
@@ -36,6 +37,11 @@ func (a *app) runCommand() *cobra.Command {
 With --join, the node first joins a cluster with an invitation, unless it has already
 joined. The same command line therefore works for every start, even after the
 invitation's file has been deleted or replaced.
+
+With --genesis, it first founds a cluster, unless it has. It shows the genesis, and asks
+before it signs as the node's operator. It then waits for the other founders' nodes to
+send their signatures, and sets itself up as "init --genesis" does. The signed genesis
+is genesis.json in the data directory.
 
 On SIGHUP, the node reloads its TLS certificate and log_level, and logs which other
 settings have changed and need a restart.`,
@@ -46,6 +52,14 @@ settings have changed and need a restart.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := a.Cfg.CheckNode(); err != nil {
 				return err
+			}
+			if genesis != "" && invitation != "" {
+				return cli.Usage("give only one of --genesis and --join")
+			}
+			if genesis != "" {
+				if err := a.found(cmd, genesis, yes); err != nil {
+					return err
+				}
 			}
 			if invitation != "" {
 				if err := a.checkPorts(); err != nil { // before the invitation is spent
@@ -59,6 +73,8 @@ settings have changed and need a restart.`,
 		},
 	}
 	cmd.Flags().StringVar(&invitation, "join", "", "invitation to join with: the invitation line, @FILE, or - for standard input")
+	cmd.Flags().StringVar(&genesis, "genesis", "", "genesis file to sign, and to found the cluster with")
+	cmd.Flags().BoolVar(&yes, "yes", false, "sign the genesis without asking; required outside a terminal")
 	a.NodeFlags(cmd.Flags())
 	return cmd
 }

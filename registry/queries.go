@@ -27,6 +27,8 @@ type View struct {
 	Grants   []machine.Grant `json:"grants,omitempty"`  // by pattern; in registry.get only
 	Account  *Account        `json:"account,omitempty"` // in registry.get only
 
+	EarlyKey bool `json:"early_key,omitempty" doc:"The primary key is from before state-machine version 4, so the operator may have held it."`
+
 	KeyCounts map[string]int `json:"key_counts,omitempty" doc:"The number of secondary keys of each role, and of passkeys. Only in registry.list, from state-machine version 4."`
 	Scopes    []string       `json:"scopes,omitempty" doc:"The scopes that its devices have. Only in registry.list."`
 }
@@ -223,6 +225,7 @@ func (s *step) view(r *principalRecord) (View, error) {
 	o, err := s.inherited(r.KID)
 	if o != nil {
 		v.Origin = o.KID
+		v.EarlyKey = k.Origin == nil && (r.Kind == machine.Human || r.Kind == machine.Agent)
 	}
 	return v, err
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -23,6 +24,7 @@ import (
 
 func (a *app) domainSet() *cobra.Command {
 	var consent consent
+	var wait time.Duration
 	cmd := cli.Calls(string(registry.KindSetDomain), "set FILE",
 		"  deliberd domain set deploy.yaml --as acme\n  deliberd domain set deploy.yaml --yes --as ada",
 		func(cmd *cobra.Command, given []string) error {
@@ -43,6 +45,12 @@ func (a *app) domainSet() *cobra.Command {
 			}
 			if agreed, err := a.obtain(cmd, consent, plan, plan.print); err != nil || !agreed {
 				return err
+			}
+			if wait > 0 && plan.Claim != nil {
+				if err := a.awaitClaim(cmd, plan.Claim.DomainClaim, wait); err != nil {
+					return err
+				}
+				plan.Claim = nil
 			}
 			return a.Call(cmd, func(ctx context.Context, c *client.Client) error { return a.sendRecord(ctx, c, plan) })
 		})
@@ -65,6 +73,7 @@ A member without a pin keeps the one in the current record, or gets the origin t
 their keys have now; under "passkey: true", their passkey. Compare each new pin with
 its member. "deliberd help domains" describes the file.`
 	consent.flags(cmd)
+	cmd.Flags().DurationVar(&wait, "wait", 0, "as an owner, wait this long for the claim's approval, and then send the record")
 	return cmd
 }
 
@@ -114,11 +123,15 @@ func planRecord(ctx context.Context, c *client.Client, file domainfile.File) (p 
 	if err != nil {
 		return p, err
 	}
+	held, err := heldKeyWarnings(ctx, c, p.Record)
+	if err != nil {
+		return p, err
+	}
 	domains, err := policycheck.Domains(p.Record, func(domain string) (registry.DomainView, error) {
 		v, err := claimed(ctx, c, domain)
 		return *cmp.Or(v, &registry.DomainView{}), err
 	})
-	p.Warnings = slices.Concat(pins.warnings(p.Record), members, domains, pendingWarnings(*v, p.Record))
+	p.Warnings = slices.Concat(pins.warnings(p.Record), members, held, domains, pendingWarnings(*v, p.Record))
 	return p, err
 }
 

@@ -19,15 +19,39 @@ func wantWords(t *testing.T, out string, wanted ...string) {
 
 func TestFourOrganizationsReachADeployThatNeedsTwoOfThem(t *testing.T) {
 	t.Parallel()
-	out := follow(t, "docs/guide/deploy.md", "cmd/deliberd/testdata/pages/deploy-refusals.md")
+	const pages = "cmd/deliberd/testdata/pages/"
+	out := follow(t, pages+"deploy-counting.md", "docs/guide/deploy.md", pages+"deploy-refusals.md")
+	wantShortWay(t, out)
+	wantWords(t, out, "from ci operator acme", "shop.deploy has version 2",
+		"acme decides alone. There is no vote for bolt, cora, dune", "power acme decides alone")
 	wantWords(t, out, "approved, 2 yes and 0 no", "approved by ada, ben for ci", "(too_few_operators)", "(wrong_key)",
 		"nobody has claimed shop.other, so each of the 4 operators", "domain set domain.yaml --as acme", "the claim is proposed",
-		"only the principals of acme, bolt count")
+		"only the principals of acme, bolt, cora count")
 	if !strings.Contains(out, "\ndeployed\n") {
 		t.Errorf("the command has not run:\n%s", out)
 	}
 	if strings.Count(out, "nobody has claimed") != 1 {
 		t.Errorf("a starting policy is said to need a claim:\n%s", out)
+	}
+}
+
+// wantShortWay counts the programs that the guide has run. A cp is a hand-over, and any other is a command.
+func wantShortWay(t *testing.T, out string) {
+	t.Helper()
+	commands, handOvers := 0, 0
+	for line := range strings.Lines(out) {
+		switch {
+		case !strings.HasPrefix(line, "run: "):
+		case strings.HasPrefix(line, "run: cp "):
+			handOvers++
+		case strings.Contains(line, "../"):
+			t.Errorf("a party reads a file that was not handed to it: %s", line)
+		default:
+			commands++
+		}
+	}
+	if commands != 25 || handOvers != 10 {
+		t.Errorf("the guide takes %d commands and %d hand-overs, and promises 25 and 10", commands, handOvers)
 	}
 }
 

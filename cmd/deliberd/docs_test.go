@@ -87,16 +87,15 @@ func followWith(t *testing.T, env []string, docs ...string) string {
 	ports := func() string {
 		return fmt.Sprintf(" --http 127.0.0.1:%d --listen /ip4/127.0.0.1/tcp/%d", freeport.Find(t), freeport.Find(t))
 	}
-	free := func() string { return fmt.Sprintf(":%d ", freeport.Find(t)) }
-	door := func() string { return "127.0.0.1" + free() }
+	free := func() string { return fmt.Sprint(freeport.Find(t)) }
 	commands := strings.NewReplacer(
 		"init lab", "init lab"+ports(), "monday.backup restored", "monday.backup restored"+ports(), "@b.invitation b", "@b.invitation b"+ports(),
 		"@e.invitation e", "@e.invitation e"+ports(), "@spare.invitation spare", "@spare.invitation spare"+ports(),
 		"@third.invitation third", "@third.invitation third"+ports(), "@watcher.invitation watcher", "@watcher.invitation watcher"+ports(),
 		"@$org.invitation $org", "@$org.invitation $org $([ $org = c ] && echo"+ports()+" || echo"+ports()+")",
 		"127.0.0.1:7800", fmt.Sprint("127.0.0.1:", freeport.Find(t)), "tcp/7801", fmt.Sprint("tcp/", freeport.Find(t)),
-		":7711 ", free(), ":7712 ", free(), ":7713 ", free(), ":7714;", free()+";",
-		"127.0.0.1:$((port++))", "$(case $org in acme) echo "+door()+";; bolt) echo "+door()+";; cora) echo "+door()+";; *) echo "+door()+";; esac)",
+		"tcp/7711", "tcp/"+free(), ":7712", ":"+free(), ":7713", ":"+free(), ":7714", ":"+free(),
+		":7721", ":"+free(), ":7722", ":"+free(), ":7723", ":"+free(), ":7724", ":"+free(),
 		"dev --detach", "dev --detach --http 127.0.0.1:0",
 		"hook install claude-code", fmt.Sprint("hook install claude-code --http 127.0.0.1:", freeport.Find(t)),
 		"go run ./cmd/deliberd dev --demo --exit", bin+" dev --demo --exit --http 127.0.0.1:0 --timeout 2m",

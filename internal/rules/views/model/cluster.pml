@@ -9,7 +9,10 @@
  *   - Nobody adds a signature to a certificate or checkpoint that is complete.
  *   - Reports, answers and readers name the lowest claim that the rules allow.
  * Nobody sees a statement before it is stored, so signing and the write or crash are one move.
- * Voters are interchangeable, so they are sorted after each move.
+ * Voters are interchangeable, so they are sorted after each move, but for the two of a replacement.
+ *
+ * A replacement exchanges two honest voters, and the old one may be dead or go on running. That
+ * covers the replacement of the Byzantine voter too, which may act as an honest successor would.
  */
 
 #define NODES 4
@@ -27,6 +30,10 @@ hidden byte last_in_use;
 
 #include "rules.pml"
 
+/* Mutants. */
+#define OLD_VOTER_STILL_COUNTS 34
+#define NEW_VOTER_COUNTS_EARLY 35
+
 /* Goals. */
 #define ATTESTS_AFTER_RESET 50
 #define ATTESTS_IN_LAST_GENERATION 51
@@ -36,16 +43,21 @@ hidden byte last_in_use;
 #define RESETS_IN_SECOND_EPOCH 55
 #define READS_AFTER_RESET 56
 #define READS_IN_SECOND_RUN 57
+#define NEW_VOTER_ATTESTS 58
 
 /* Bounds. */
-hidden byte voters;       /* n; with four, the last node does nothing */
+hidden byte voters;       /* n; with four, the last node is only for a replacement */
 hidden byte heads;        /* the first so many of the tree in init */
 hidden byte generations;  /* in each epoch */
 hidden byte epochs;
 hidden byte closer;       /* the head that ends the first epoch; 0: none */
+hidden byte replaces;     /* 1: NEW has the seat of OLD in the second epoch */
 hidden byte runs;         /* of the reader, with one read each; 0: no reads */
 
 #define HONEST (voters - 1)  /* which is also q */
+#define OLD (HONEST - 1)
+#define NEW HONEST
+#define LAST_NODE (OLD + replaces)
 
 byte reads;      /* begun so far */
 byte read_view;  /* the reader's */
@@ -83,10 +95,11 @@ inline begin_and_sign() {
 /* Forgets what no later step reads, so that states which differ only in that are one. */
 inline forget() {
   oldest = VIEWS;
-  for (i_node : 0 .. HONEST - 1) {
-    oldest = (signs_in(i_node) < oldest -> signs_in(i_node) : oldest)
+  for (i_node : 0 .. LAST_NODE) {
+    i_view = (votes(i_node) -> signs_in(i_node) : first_view(epoch(i_node) + 1));
+    oldest = (i_view < oldest -> i_view : oldest)
   }
-  for (i_node : 0 .. HONEST - 1) {
+  for (i_node : 0 .. LAST_NODE) {
     for (i_view : 1 .. LAST_VIEW) {
       node[i_node].sent_seen[i_view] = (i_view < oldest -> 0 : node[i_node].sent_seen[i_view] & ~certified[i_view]);
       node[i_node].sent_final[i_view] = (i_view < oldest -> 0 : node[i_node].sent_final[i_view] & ~attested[i_view]);
@@ -102,7 +115,7 @@ inline forget() {
     :: else
     fi
   }
-  c_code { qsort(now.node, HONEST, sizeof now.node[0], compare_nodes); }
+  c_code { qsort(now.node, HONEST - replaces, sizeof now.node[0], compare_nodes); }
 }
 
 inline check_goals() {
@@ -111,6 +124,7 @@ inline check_goals() {
   reach(REVOKES_A_CERTIFIED_HEAD, has(certified[1], 2) && has(attested[2], 1));
   reach(TWO_STARTS, mem(0).view == mem(1).view && base_head(0) != base_head(1));
   reach(ATTESTS_IN_SECOND_EPOCH, attested[first_view(1)] > only(closer));
+  reach(NEW_VOTER_ATTESTS, attested[first_view(1)] > only(closer) && epoch(OLD) == 0 && epoch(0) != epoch(1));
   reach(RESETS_IN_SECOND_EPOCH, attested[2] > 0 && attested[first_view(1) + 1] > only(closer))
 }
 
@@ -240,9 +254,9 @@ init {
     c_code {
       voters = setting("voters");
       heads = setting("heads"); generations = setting("generations"); epochs = setting("epochs");
-      closer = setting("closer"); runs = setting("runs");
+      closer = setting("closer"); runs = setting("runs"); replaces = setting("replaces");
     };
-    assert(voters == 4 || voters == 5);
+    assert(voters == 4 || voters == 5 && !replaces);
     assert(heads <= HEADS && generations <= GENERATIONS && epochs <= EPOCHS);
     last_in_use = (epochs > 1 -> last_view(1) : (closer > 0 -> first_view(1) : last_view(0)));
     /*  0 - 1 - 3 - 5
@@ -256,7 +270,13 @@ init {
       quorum[t] = HONEST - 1;
       answers[t] = 2
     }
-    for (p : 0 .. HONEST - 1) {
+    if
+    :: replaces ->
+      members[0] = members[0] | broken(NEW_VOTER_COUNTS_EARLY) << NEW;
+      members[1] = members[1] & ~only(OLD) | only(NEW) | broken(OLD_VOTER_STILL_COUNTS) << OLD
+    :: else
+    fi;
+    for (p : 0 .. LAST_NODE) {
       enter(p, 0, 0);
       begin_and_sign()
     }
@@ -266,9 +286,9 @@ init {
 
   do
   :: atomic {
-    choose(p, 0, HONEST - 1);
+    choose(p, 0, LAST_NODE);
     if
-    :: mem(p).reported <= mem(p).view || broken(SIGNS_AFTER_REPORT) ->
+    :: votes(p) && (mem(p).reported <= mem(p).view || broken(SIGNS_AFTER_REPORT)) ->
       choose(h, 0, heads - 1);
       if
       :: !has(certified[mem(p).view], h) && (larger(h, mem(p).seen) || !in_view(p, mem(p).seen)) ->
@@ -277,7 +297,7 @@ init {
       :: worth_a_final(h) -> d_step { move_final() }
       :: else -> goto chosen
       fi
-    :: signs_in(p) < last_view(epoch(p)) -> d_step { move_report() }
+    :: votes(p) && signs_in(p) < last_view(epoch(p)) -> d_step { move_report() }
     :: mem(p).reported > mem(p).view || mem(p).reported > 0 && broken(ADOPTS_OLDER_START) ->
       choose(t, (runs > 0 -> 2 : mem(p).reported), mem(p).reported);
       choose(h, 0, heads - 1);

@@ -13,6 +13,7 @@ var (
 	forks      = search{model: "cluster", bounds: "voters=4 heads=5 generations=2 epochs=1"}
 	resets     = search{model: "cluster", bounds: "voters=4 heads=3 generations=3 epochs=1"}
 	epochs     = search{model: "cluster", bounds: "voters=4 heads=4 generations=2 epochs=2 closer=1"}
+	replaced   = search{model: "cluster", bounds: "voters=4 heads=5 generations=1 epochs=2 closer=1 replaces=1"}
 	reads      = search{model: "cluster", bounds: "voters=4 heads=3 generations=2 epochs=1 runs=1"}
 	lastReads  = search{model: "cluster", bounds: "voters=4 heads=3 generations=2 epochs=1 runs=1 closer=1"}
 	reruns     = search{model: "cluster", bounds: "voters=4 heads=3 generations=1 epochs=1 runs=2"}
@@ -40,7 +41,7 @@ func TestThePropertiesHoldInEveryState(t *testing.T) {
 	t.Parallel()
 	needSpin(t)
 	for _, s := range []search{
-		forks, resets, epochs, reads, lastReads, reruns, disk, actions, timestamps, oldKeys,
+		forks, resets, epochs, replaced, reads, lastReads, reruns, disk, actions, timestamps, oldKeys,
 		forksOfFive, rerunsOfFive, actionsOfFive, crashOfFive,
 	} {
 		t.Run(s.model+" "+s.bounds, func(t *testing.T) {
@@ -59,6 +60,7 @@ func TestThePropertiesHoldInLargeInstances(t *testing.T) {
 		{model: "cluster", bounds: "voters=4 heads=4 generations=3 epochs=1"},
 		{model: "cluster", bounds: "voters=4 heads=3 generations=4 epochs=1"},
 		{model: "cluster", bounds: "voters=4 heads=6 generations=2 epochs=2 closer=1"},
+		{model: "cluster", bounds: "voters=4 heads=4 generations=2 epochs=2 closer=1 replaces=1"},
 		{model: "cluster", bounds: "voters=4 heads=3 generations=3 epochs=1 runs=1"},
 		{model: "cluster", bounds: "voters=4 heads=4 generations=2 epochs=1 runs=1 closer=3"},
 		{model: "cluster", bounds: "voters=5 heads=5 generations=2 epochs=1"},
@@ -97,6 +99,8 @@ var mutants = []struct {
 	{"BASE_WITHOUT_CERTIFICATE", smallest, "BASES_EXTEND_ATTESTED"},
 	{"RANKS_BY_SIZE", resets, "BASES_EXTEND_ATTESTED"},
 	{"EPOCH_BY_CERTIFICATE", epochs, "BASES_EXTEND_ATTESTED"},
+	{"OLD_VOTER_STILL_COUNTS", replaced, "AGREEMENT"},
+	{"NEW_VOTER_COUNTS_EARLY", replaced, "AGREEMENT"},
 	{"SIGNS_PAST_CLOSING", epochs, "BASES_EXTEND_ATTESTED"},
 
 	{"START_NOT_JOURNALED", reads, "FRESH_READS"},
@@ -169,6 +173,7 @@ var goals = map[string]search{
 	"ATTESTS_IN_LAST_GENERATION": resets,
 	"ATTESTS_IN_SECOND_EPOCH":    epochs,
 	"RESETS_IN_SECOND_EPOCH":     epochs,
+	"NEW_VOTER_ATTESTS":          replaced,
 	"READS_AFTER_RESET":          reads,
 	"READS_IN_SECOND_RUN":        reruns,
 

@@ -92,6 +92,27 @@ func eventful(r *run) {
 	r.writeAt(0, 6*second, 7*second)
 }
 
+// Seat 0 leads first, and a silent voter is as good as dead. So the old voter is a leader or a follower, and dead,
+// Byzantine, or needed for the quorum that ends its epoch.
+func TestAnyVoterIsReplacedInOneEpochWhileAnyIsFaulty(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []sim.Kind{sim.Silent, sim.DoubleVoter, sim.Lying} {
+		for seed := range 16 {
+			faulty, old := seed/4, seed%4
+			r := scenario(t, cluster(4, kind, faulty), seed, func(r *run) {
+				next := slices.Clone(r.nodes)
+				next[old] = r.addNode()
+				r.settle = 2 * second
+				r.handOver(1, next)
+				r.writeAt(0, second)
+			})
+			if next := r.epochs[1]; next.members[old].epoch != next {
+				t.Errorf("voter %d is not replaced while voter %d is %v", old, faulty, kind)
+			}
+		}
+	}
+}
+
 func TestANodeGoesOnAfterACrashAtAnyWrite(t *testing.T) {
 	t.Parallel()
 	plan := cluster(4, sim.DoubleVoter, 0)

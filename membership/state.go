@@ -107,6 +107,8 @@ type invitationRecord struct {
 	Proven   bool            `json:"proven,omitempty"` // the inviter has shown that it holds the key
 	// Confirmed: Operator has signed the key of Node with membership.confirm.
 	Confirmed bool `json:"confirmed,omitempty"`
+	// Replaces is the voter whose seat Node takes.
+	Replaces string `json:"replaces,omitempty"`
 }
 
 // changeWhat tells what a pending change would do.

@@ -25,7 +25,8 @@ type Invite struct {
 	Key         string `json:"key" is:"key" doc:"x of the invitation's public key"`
 	Role        Role   `json:"role" enum:"voter,observer"`
 	ExpiresInMS int64  `json:"expires_in_ms" minimum:"1" maximum:"604800000" doc:"how long it can be used, from when it is ordered; 7 days at most"`
-	Operator    string `json:"operator,omitempty" is:"principal" doc:"Operator that will own the node; the inviter by default."`
+	Operator    string `json:"operator,omitempty" is:"principal" doc:"Operator that will own the node; by default the replaced voter's, or else the inviter."`
+	Replaces    string `json:"replaces,omitempty" is:"peer" since:"5" doc:"A voter that is removed in the epoch in which the new one begins to vote."`
 	// Proof keeps another operator from taking Key first: see [Invite.Prove].
 	Proof string `json:"proof,omitempty" is:"jws" since:"4" doc:"Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first."`
 }

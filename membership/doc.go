@@ -12,7 +12,7 @@
 // # Epochs
 //
 // The voters of one epoch never change; each change makes the next epoch,
-// one voter more or one less. [Committee] answers for every epoch there has
+// with one voter more, one less, or one replaced. [Committee] answers for every epoch there has
 // been: certificates name theirs and stay verifiable.
 // An expulsion removes all voters of an operator at once, and after the loss of a quorum, a
 // recovery removes all lost voters: see [Recovered].

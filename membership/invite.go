@@ -18,12 +18,14 @@ type InvitationView struct {
 	ExpiresMS machine.Stamp   `json:"expires_ms"`     // usable before this stamp
 	Change    string          `json:"change"`         // what to approve while it is pending_approval
 	Node      string          `json:"node,omitempty"` // who used it
+
+	Replaces string `json:"replaces,omitempty" doc:"The voter whose seat the node takes."`
 }
 
 func (i *invitationRecord) view() (InvitationView, error) {
 	key, err := goodKey("key", i.Key)
 	return InvitationView{Key: i.Key, Peer: EncodePeerID(key), Role: i.Role, Operator: i.Operator, By: i.By,
-		State: i.State, ExpiresMS: i.Expires, Change: i.Change, Node: i.Node}, err
+		State: i.State, ExpiresMS: i.Expires, Change: i.Change, Node: i.Node, Replaces: i.Replaces}, err
 }
 
 // Refusal says why nobody can join by the invitation; nil while it is open.
@@ -46,9 +48,9 @@ func (s *step) invite(b Invite) (InvitationView, error) {
 	if err := s.checkOperator(s.Actor); err != nil {
 		return InvitationView{}, err
 	}
-	operator := b.Operator
-	if operator == "" {
-		operator = s.Actor
+	operator, err := s.ownerOf(b)
+	if err != nil {
+		return InvitationView{}, err
 	}
 	if operator != s.Actor {
 		if b.Role == RoleObserver {
@@ -73,7 +75,7 @@ func (s *step) invite(b Invite) (InvitationView, error) {
 		return InvitationView{}, err
 	}
 	i := &invitationRecord{Key: b.Key, Role: b.Role, Operator: operator, By: s.Actor, State: Open,
-		Expires: s.Now + machine.Stamp(b.ExpiresInMS), Change: change, Proven: b.Proof != ""}
+		Expires: s.Now + machine.Stamp(b.ExpiresInMS), Change: change, Proven: b.Proof != "", Replaces: b.Replaces}
 	needed, err := s.needsApproval(i)
 	if err != nil {
 		return InvitationView{}, err

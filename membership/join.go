@@ -179,14 +179,18 @@ func (s *step) ready(Ready) (VotersChanged, error) {
 	if err != nil {
 		return VotersChanged{}, err
 	}
-	if len(e.Voters) >= MaxVoters {
+	staying, err := s.vacateFor(n.Node, e.Voters)
+	if err != nil {
+		return VotersChanged{}, err
+	}
+	if len(staying) >= MaxVoters {
 		return VotersChanged{}, machine.Refuse(CodeTooManyVoters, "remove a voter first", "there are %d voters, as many as a cluster may have", len(e.Voters))
 	}
 	n.Role = RoleVoter
 	if err := s.saveNode(n); err != nil {
 		return VotersChanged{}, err
 	}
-	return s.beginEpoch(e, append(e.Voters, n.voter()))
+	return s.beginEpoch(e, append(staying, n.voter()))
 }
 
 // beginEpoch starts the epoch after last with other voters, each with the
@@ -216,6 +220,9 @@ func (s *step) openEpoch(e *epochRecord) (data VotersChanged, err error) {
 		return data, err
 	}
 	if err := s.keepElectorates(e.Epoch - 1); err != nil {
+		return data, err
+	}
+	if err := s.endReplacements(e.Voters); err != nil {
 		return data, err
 	}
 	e.Seq, e.Since = s.Seq, s.Now

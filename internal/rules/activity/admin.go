@@ -33,7 +33,7 @@ var adminTitles = map[string]string{
 	"registry.domain_reset":           "Reset {} to the owners {owners}",
 	"registry.domain_reset_withdrawn": "Withdrew the reset of {}",
 
-	"membership.invited":          "Invited a node[ as {role}][ for {operator}]",
+	"membership.invited":          "Invited a node[ as {role}][ for {operator}][ to replace {replaces}]",
 	"membership.joined":           "The node {} has joined[ as {role}]",
 	"membership.confirmed":        "Confirmed the node {}",
 	"membership.removal_proposed": "Proposed to remove the node {}",

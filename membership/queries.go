@@ -41,6 +41,16 @@ type Change struct {
 	Standing
 	By   string          `json:"by,omitempty" doc:"The proposer; absent for invite, remove and upgrade."`
 	Body json.RawMessage `json:"body,omitempty" doc:"The body of the action that proposed it; absent for invite, remove and upgrade."`
+
+	Replaces string `json:"replaces,omitempty" doc:"For invite: the voter that is removed when the invited one takes its seat."`
+}
+
+// Title says in one line what the change is.
+func (c Change) Title() string {
+	if c.Replaces != "" {
+		return "replace voter " + c.Replaces + " with a new one of " + c.Operator
+	}
+	return c.What + " " + c.Subject
 }
 
 // ChangesAnswer is the answer of membership.changes, oldest first.
@@ -107,9 +117,13 @@ func (s *step) listChanges(None) (ChangesAnswer, error) {
 func (s state) changes() ([]Change, error) {
 	out := []Change{}
 	err := machine.EachRecord(s.tx, prefixChange, "", func(_ string, c *changeRecord) (bool, error) {
+		replaces, err := s.replacedBy(c)
+		if err != nil {
+			return false, err
+		}
 		a, err := s.weigh(c)
 		out = append(out, Change{Change: c.Change, What: string(c.What), Subject: c.Subject, Operator: c.Operator,
-			Approvals: c.Approvals, ExpiresMS: c.Expires, Standing: a.Standing, By: c.By, Body: c.Body})
+			Approvals: c.Approvals, ExpiresMS: c.Expires, Standing: a.Standing, By: c.By, Body: c.Body, Replaces: replaces})
 		return err == nil, err
 	})
 	return out, err
@@ -141,7 +155,7 @@ func (s state) asks(principal string) ([]machine.Ask, error) {
 		if from == "" && len(c.Approvals) > 0 { // the record names no proposer, and each approver asks for the change
 			from = c.Approvals[0]
 		}
-		out = append(out, machine.Ask{Ask: "review", Kind: string(KindApprove), From: from, Operator: from, Subject: c.Change, Title: c.What + " " + c.Subject,
+		out = append(out, machine.Ask{Ask: "review", Kind: string(KindApprove), From: from, Operator: from, Subject: c.Change, Title: c.Title(),
 			Deadline: c.ExpiresMS, Context: c})
 	}
 	slices.SortStableFunc(out, func(a, b machine.Ask) int { return machine.CompareDeadlines(a.Deadline, b.Deadline) })

@@ -133,7 +133,7 @@ func (a *app) printAll(w waits) {
 			fmt.Fprintf(a.Out, "\n%s: lacks nothing any more; approve it again to make it\n", c.Change.Change)
 		}
 		if c.Effect != nil && (c.What != "upgrade" || len(c.Shifts) > 0) {
-			fmt.Fprintf(a.Out, "\n%s: %s %s\n", c.Change.Change, cli.Visible(c.What), cli.Visible(c.Subject))
+			fmt.Fprintf(a.Out, "\n%s: %s\n", c.Change.Change, cli.Visible(c.Title()))
 			printEffect(a.Out, *c.Effect)
 		}
 	}

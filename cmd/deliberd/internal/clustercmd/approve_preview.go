@@ -76,7 +76,7 @@ func nameChange(ctx context.Context, c *client.Client, id string, options []clie
 	pending, err := client.Query(ctx, c, membership.QueryChanges, membership.None{}, options...)
 	for _, change := range pending.Changes {
 		if change.Change == id {
-			return fmt.Sprintf("%s is a change of the cluster: %s %s\n", id, cli.Cell(change.What), cli.Cell(change.Subject)), nil
+			return fmt.Sprintf("%s is a change of the cluster: %s\n", id, cli.Cell(change.Title())), nil
 		}
 	}
 	return "", err
@@ -85,7 +85,9 @@ func nameChange(ctx context.Context, c *client.Client, id string, options []clie
 // queryPreview names the actor as the owner or the inviter of a voter. Nodes of earlier releases
 // know no inviter, so it is left out before the version that tells the two apart.
 func queryPreview(ctx context.Context, c *client.Client, p membership.PreviewParams, options []client.ReadOption) (membership.Effect, error) {
-	if p.What == "invite" {
+	if p.What == "invite" && p.Subject != "" {
+		p.Inviter = c.Me().ID
+	} else if p.What == "invite" {
 		if p.Operator = cmp.Or(p.Operator, c.Me().ID); p.Operator != c.Me().ID {
 			confirms, err := c.Supports(ctx, feature.ConfirmedNodes, options...)
 			p.Inviter = cli.Yes(err == nil && confirms, c.Me().ID)

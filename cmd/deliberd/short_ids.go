@@ -36,7 +36,7 @@ var idKinds = map[string]map[string]cli.IDKind{
 	"remove":   {"NODE": memberID},
 	"renew":    {"NODE": memberID},
 	"upgrade":  {"--without": nodeID},
-	"invite":   {"INVITATION": invitationKey},
+	"invite":   {"INVITATION": invitationKey, "--replace": memberID},
 	"token":    {"TOKEN": tokenID},
 	"agent":    {"--kid": keyID},
 	"console":  {"KEY": keyID},

@@ -64,7 +64,7 @@ func (f SecretFile) unfit(format string, args ...any) error {
 }
 
 // ReuseInvitation succeeds if the line is an invitation with these values that is open, pending or used.
-func (a *App) ReuseInvitation(ctx context.Context, c *client.Client, file SecretFile, line string, role membership.Role, operator string) error {
+func (a *App) ReuseInvitation(ctx context.Context, c *client.Client, file SecretFile, line string, want membership.Invite) error {
 	inv, err := membership.ParseInvitation(line)
 	if err != nil {
 		return file.unfit("holds no invitation")
@@ -78,10 +78,13 @@ func (a *App) ReuseInvitation(ctx context.Context, c *client.Client, file Secret
 		return err
 	}
 	for _, i := range list.Invitations {
+		owner := cmp.Or(want.Operator, Yes(want.Replaces != "", i.Operator), c.Me().ID)
 		switch {
 		case i.Key != key.Public().X():
 			continue
-		case i.Role != role || i.Operator != cmp.Or(operator, c.Me().ID):
+		case i.Replaces != want.Replaces:
+			return file.unfit("holds an invitation that replaces %s", cmp.Or(i.Replaces, "no voter"))
+		case i.Role != want.Role || i.Operator != owner:
 			return file.unfit("holds an invitation with the role %s for the operator %s", i.Role, i.Operator)
 		case i.State != membership.Open && i.State != membership.PendingApproval && i.Node == "":
 			return file.unfit("holds an invitation that is %s", i.State)

@@ -29,7 +29,7 @@ type Invited struct {
 }
 
 func (a *app) inviteCommand() *cobra.Command {
-	var role, operator string
+	var body membership.Invite
 	var file cli.SecretFile
 	var expires time.Duration
 	var addrs []string
@@ -43,22 +43,27 @@ contains a secret, so send it to the node's operator over a secure channel.
 In a cluster with several operators, an invitation for a voter becomes usable once
 enough operators have approved it. So does one for an observer, if you own no voter.
 A node that you invite for another operator counts as yours until that one confirms it.
+
+With --replace, the new node takes a voter's seat once it has caught up, and that voter
+is removed in the same step. The seat keeps its operator, unless --operator names another.
 ` + votersRule,
-		Example: "  deliberd invite --role voter --expires 24h --out invitation.txt --as ops",
-		Args:    cli.Args(),
+		Example: "  deliberd invite --role voter --expires 24h --out invitation.txt --as ops\n" +
+			"  deliberd invite --replace RCyrCAAS --out invitation.txt --as ops # the short ID from deliberd peers",
+		Args: cli.Args(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if expires < time.Millisecond || expires.Milliseconds() > membership.MaxExpiryMS {
 				return cli.Usage("--expires is %s; an invitation can be used for 7 days (168h) at most", expires)
 			}
+			body.ExpiresInMS = expires.Milliseconds()
 			earlier, err := file.Earlier()
 			if err != nil {
 				return err
 			}
 			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
 				if earlier != "" {
-					return a.ReuseInvitation(ctx, c, file, earlier, membership.Role(role), operator)
+					return a.ReuseInvitation(ctx, c, file, earlier, body)
 				}
-				out, err := a.invite(ctx, c, membership.Role(role), operator, expires, addrs)
+				out, err := a.invite(ctx, c, body, addrs)
 				if err != nil {
 					return err
 				}
@@ -74,7 +79,8 @@ A node that you invite for another operator counts as yours until that one confi
 				fmt.Fprintln(a.Err, "note: whoever runs the node can read all that the cluster holds, private messages in Coalitions included")
 				if file.Path != "" {
 					return a.Show(out.State, func(w io.Writer) {
-						cli.Facts(w, "wrote", file.Path, "role", string(out.State.Role), "expires", cli.Stamp(out.State.ExpiresMS))
+						cli.Facts(w, "wrote", file.Path, "role", string(out.State.Role), "replaces", out.State.Replaces,
+							"expires", cli.Stamp(out.State.ExpiresMS))
 					})
 				}
 				return a.Show(out, func(w io.Writer) { fmt.Fprintln(w, out.Invitation) })
@@ -82,15 +88,16 @@ A node that you invite for another operator counts as yours until that one confi
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&role, "role", "voter", "role of the new node: voter or observer")
+	f.StringVar((*string)(&body.Role), "role", "voter", "role of the new node: voter or observer")
 	file.Flags(f, "invitation")
-	f.StringVar(&operator, "operator", "", "operator that will own the node (default: the inviter)")
+	f.StringVar(&body.Operator, "operator", "", "operator that will own the node (default: the replaced voter's, or else the inviter)")
+	f.StringVar(&body.Replaces, "replace", "", "ID of a voter whose seat the new node takes")
 	f.DurationVar(&expires, "expires", 24*time.Hour, "how long the invitation is valid, at most 168h (7 days)")
 	f.StringSliceVar(&addrs, "addr", nil, "member addresses to include in the invitation, as multiaddrs with /p2p/ID (default: those the cluster knows)")
 	cmd.AddCommand(a.uninviteCommand(), a.invitationsCommand())
 	return a.withPreview(cmd, func([]string) (p membership.PreviewParams) {
-		if role == string(membership.RoleVoter) {
-			p.What, p.Operator = "invite", operator
+		if body.Role == membership.RoleVoter {
+			p.What, p.Operator, p.Subject = "invite", body.Operator, body.Replaces
 		}
 		return p
 	})
@@ -103,7 +110,8 @@ func (a *app) invitationsCommand() *cobra.Command {
 		func(list membership.InvitationsAnswer) {
 			var rows [][]string
 			for _, i := range list.Invitations {
-				rows = append(rows, []string{i.Key, string(i.Role), i.Operator, i.By, strings.ReplaceAll(string(i.State), "_", " "), cli.Stamp(i.ExpiresMS), i.Node})
+				role := string(i.Role) + cli.Yes(i.Replaces != "", ", replaces "+cli.ShortID(i.Replaces))
+				rows = append(rows, []string{i.Key, role, i.Operator, i.By, strings.ReplaceAll(string(i.State), "_", " "), cli.Stamp(i.ExpiresMS), i.Node})
 			}
 			cli.Table(a.Out, "no invitations", []string{"KEY", "ROLE", "OPERATOR", "INVITED BY", "STATE", "EXPIRES", "USED BY"}, rows)
 		})
@@ -151,7 +159,7 @@ func (a *app) invitationNamed(given []string) (membership.Uninvite, error) {
 	return membership.Uninvite{Key: key.Public().X()}, err
 }
 
-func (a *app) invite(ctx context.Context, c *client.Client, role membership.Role, operator string, expires time.Duration, addrs []string) (Invited, error) {
+func (a *app) invite(ctx context.Context, c *client.Client, body membership.Invite, addrs []string) (Invited, error) {
 	cluster, err := c.Cluster(ctx)
 	if err != nil {
 		return Invited{}, err
@@ -169,7 +177,7 @@ func (a *app) invite(ctx context.Context, c *client.Client, role membership.Role
 	if err != nil {
 		return Invited{}, err
 	}
-	body := membership.Invite{Key: key.Public().X(), Role: role, ExpiresInMS: expires.Milliseconds(), Operator: operator}
+	body.Key = key.Public().X()
 	if version >= feature.KeyProofs {
 		if err := body.Prove(cluster, c.Me().ID, key); err != nil {
 			return Invited{}, err
@@ -180,7 +188,8 @@ func (a *app) invite(ctx context.Context, c *client.Client, role membership.Role
 		return Invited{}, err
 	}
 	out := Invited{State: state, addrs: addrs}
-	out.Invitation = membership.Invitation{Genesis: cluster, Seed: base64.RawURLEncoding.EncodeToString(key.Seed()), Role: role, ExpiresMS: out.State.ExpiresMS, Addrs: addrs}.Encode()
+	out.Invitation = membership.Invitation{Genesis: cluster, Seed: base64.RawURLEncoding.EncodeToString(key.Seed()),
+		Role: body.Role, ExpiresMS: out.State.ExpiresMS, Addrs: addrs}.Encode()
 	return out, nil
 }
 
@@ -212,7 +221,7 @@ func (a *app) removeCommand() *cobra.Command {
 		})
 	cmd.Long = `Remove a node permanently. Removing a voter, or any node of another operator, needs
 the approval of enough operators. You can remove your own joining nodes and observers
-without approval.
+without approval. To exchange a voter for a new node, use "deliberd invite --replace".
 
 A voter can be removed only while enough voters are running to sign the change, so
 bring failed voters back first. If they are permanently lost, use "deliberd recover".

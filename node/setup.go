@@ -82,6 +82,13 @@ func Redeem(ctx context.Context, cfg Config, inv membership.Invitation) (unconfi
 	return joining.Redeem(ctx, cfg.forJoining(), inv)
 }
 
+// CheckMember asks an invitation's members about the node that is in cfg.Dir already, without using the invitation.
+// It refuses if the node has been removed, or if the invitation replaces it or waits for approvals. The answer is
+// one member's, and unverified. If none answers, it returns nil.
+func CheckMember(ctx context.Context, cfg Config, inv membership.Invitation) error {
+	return joining.CheckMember(ctx, cfg.forJoining(), inv)
+}
+
 // Confirm has an operator sign the key of the node in cfg.Dir, for which [Redeem] has named it. It
 // calls the invitation's members under the node's identity, so the node must not run yet.
 func Confirm(ctx context.Context, cfg Config, inv membership.Invitation, operator string, key sign.Key) error {

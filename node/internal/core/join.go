@@ -28,6 +28,9 @@ func (n *Core) serveJoin(ctx context.Context, from string, request []byte) ([]by
 	if err := canon.Decode(request, &req); err != nil {
 		return nil, machine.Refuse(machine.CodeMalformed, "use a deliberd of the cluster's version", "%v", err)
 	}
+	if req.Node != "" {
+		return []byte("{}"), n.checkStaying(req.Node, from)
+	}
 	newcomer := from
 	if len(req.Action) > 0 {
 		switch a, err := sign.Decode(req.Action); {
@@ -69,4 +72,19 @@ func (n *Core) serveJoin(ctx context.Context, from string, request []byte) ([]by
 		}
 	}
 	return json.Marshal(resp)
+}
+
+// checkStaying refuses a node that has been removed, or that the caller's invitation replaces.
+func (n *Core) checkStaying(node, caller string) error {
+	const fix = "join with a new, empty directory"
+	if n.peers.removedPeer(node) {
+		return machine.Refuse(membership.CodeRemoved, fix, "this directory belongs to node %s, which has been removed", node)
+	}
+	invitations, err := ReadIn(n.fsm, n.store.ViewOrdered, membership.Name, membership.Invitations)
+	for _, i := range invitations {
+		if i.Peer == caller && i.Replaces == node {
+			return machine.Refuse(datadir.CodeFounded, fix, "this directory belongs to node %s, which the invitation replaces", node)
+		}
+	}
+	return err
 }

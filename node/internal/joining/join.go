@@ -47,6 +47,8 @@ type Request struct {
 	Action json.RawMessage `json:"action,omitempty"` // membership.join or membership.confirm; none: only tell the genesis
 	// LinksFrom asks for the links to the present voters, without so many first ones.
 	LinksFrom *uint64 `json:"links_from,omitempty"`
+	// Node asks only whether this node has left the cluster, or would by the invitation. Earlier releases refuse it.
+	Node string `json:"node,omitempty"`
 }
 
 // Response tells what a newcomer needs before it has any state.
@@ -92,7 +94,7 @@ func Redeem(ctx context.Context, cfg Config, inv membership.Invitation) (unconfi
 	}
 	defer stranger.Close()
 	if before.Invitation != "" {
-		return "", checkStillMember(ctx, stranger, inv)
+		return "", checkStillMember(ctx, stranger, inv, Request{})
 	}
 	g, answer, err := useInvitation(ctx, stranger, cfg, keys, inv)
 	if r, ok := machine.IsRefusal(err); ok && (r.Code == membership.CodeAlreadyMember || r.Code == membership.CodeInvitationUsed && r.Data["node"] == keys.ID()) {
@@ -167,14 +169,36 @@ func askGenesis(
 	return g, answer, err
 }
 
-// checkStillMember refuses a folder that joined by the invitation when a member
-// says that its node has been removed. A cluster that cannot be asked is no
-// reason to refuse: the node hears it once it runs.
-func checkStillMember(ctx context.Context, stranger *p2p.Host, inv membership.Invitation) error {
+// CheckMember refuses a data directory whose node has been removed, or is what the invitation replaces. It calls
+// under the invitation's key, because the node may be running under its own.
+func CheckMember(ctx context.Context, cfg Config, inv membership.Invitation) error {
+	keys, err := datadir.LoadKeys(cfg.Dir)
+	if err != nil {
+		return err
+	}
+	key, err := inv.Key()
+	if err != nil {
+		return err
+	}
+	stranger, err := callerAs(key, cfg, inv)
+	if err != nil {
+		return err
+	}
+	defer stranger.Close()
+	return checkStillMember(ctx, stranger, inv, Request{Node: keys.ID()})
+}
+
+// checkStillMember passes on a member's refusal of a directory, or that it will say only after approvals. A cluster
+// that cannot be asked is no reason to refuse: the node hears of its removal once it runs.
+func checkStillMember(ctx context.Context, stranger *p2p.Host, inv membership.Invitation, req Request) error {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	_, err := askMembers(ctx, stranger, inv, Request{}, 1)
-	if r, ok := machine.IsRefusal(err); ok && r.Code == membership.CodeRemoved {
+	_, err := askMembers(ctx, stranger, inv, req, 1)
+	r, refused := machine.IsRefusal(err)
+	if !refused {
+		return nil
+	}
+	if r.Code == membership.CodeRemoved || req.Node != "" && (r.Code == datadir.CodeFounded || r.Code == membership.CodeInvitationPending) {
 		return err
 	}
 	return nil

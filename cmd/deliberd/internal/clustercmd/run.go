@@ -65,7 +65,7 @@ settings have changed and need a restart.`,
 				if err := a.checkPorts(); err != nil { // before the invitation is spent
 					return err
 				}
-				if err := a.join(cmd.Context(), invitation); err != nil {
+				if err := a.join(cmd.Context(), invitation, true); err != nil {
 					return err
 				}
 			}
@@ -208,7 +208,7 @@ operator key, if --as names it or the keys directory has it. See "operator confi
 				return err
 			}
 			again := a.isFounded()
-			if err := a.join(cmd.Context(), given[0]); err != nil {
+			if err := a.join(cmd.Context(), given[0], false); err != nil {
 				return err
 			}
 			return a.joined(again)
@@ -219,8 +219,9 @@ operator key, if --as names it or the keys directory has it. See "operator confi
 }
 
 // join uses an invitation, unless the node is a member: then only an invitation to
-// another cluster, or the node's removal, is an error.
-func (a *app) join(ctx context.Context, text string) error {
+// another cluster, or the node's removal, is an error. A node that is starting hears of its removal
+// from enough voters, so no single one is asked about an unused invitation.
+func (a *app) join(ctx context.Context, text string, starting bool) error {
 	cfg := a.nodeConfig()
 	g, founder, member := a.membership()
 	inv, err := a.readInvitation(text)
@@ -243,6 +244,11 @@ func (a *app) join(ctx context.Context, text string) error {
 		a.confirmJoined(ctx, cfg, inv, unconfirmedFor)
 	}
 	if founder && err == nil || member && err != nil && cli.Describe(err).Code == node.CodeFounded {
+		if !starting {
+			if err := node.CheckMember(limited, cfg, inv); err != nil {
+				return err
+			}
+		}
 		cfg.Logger.Warn("this node is a member already, so the invitation is unused; `deliberd invite withdraw` cancels it")
 		return nil
 	}

@@ -94,6 +94,8 @@ func Redeem(ctx context.Context, cfg Config, inv membership.Invitation) (unconfi
 	}
 	defer stranger.Close()
 	if before.Invitation != "" {
+		ctx, cancel := context.WithTimeout(ctx, 5*time.Second) // a node waits for this at every start
+		defer cancel()
 		return "", checkStillMember(ctx, stranger, inv, Request{})
 	}
 	g, answer, err := useInvitation(ctx, stranger, cfg, keys, inv)
@@ -191,8 +193,6 @@ func CheckMember(ctx context.Context, cfg Config, inv membership.Invitation) err
 // checkStillMember passes on a member's refusal of a directory, or that it will say only after approvals. A cluster
 // that cannot be asked is no reason to refuse: the node hears of its removal once it runs.
 func checkStillMember(ctx context.Context, stranger *p2p.Host, inv membership.Invitation, req Request) error {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
-	defer cancel()
 	_, err := askMembers(ctx, stranger, inv, req, 1)
 	r, refused := machine.IsRefusal(err)
 	if !refused {

@@ -191,6 +191,7 @@ func (x *explorer) addFault(e *Episode) {
 	}
 	fault := pick[Fault](x.dice, x.fault(), x.fault(),
 		x.removal(),
+		Replacement(x.removal()),
 		Join{role},
 		Upgrade{},
 		FullDisk{Whom: x.one(), Free: pick[uint64](x.dice, 0, store.Reserve*3/2), For: pick(x.dice, 2*second, 8*second)},

@@ -29,6 +29,33 @@ func TestRemovingOneOfTwoLiarsLeavesEveryStateAlone(t *testing.T) {
 	play(t, plan, "")
 }
 
+func TestAVoterIsReplacedInOneEpoch(t *testing.T) {
+	for name, c := range map[string]struct {
+		Replacement
+		byzantine []int
+		moves     Moves
+	}{
+		"a live leader":   {Replacement: Replacement{Whom: 0}},
+		"a dead leader":   {Replacement: Replacement{Whom: 0, Down: 20 * second}},
+		"a live follower": {Replacement: Replacement{Whom: 2}},
+		"a Byzantine leader": {Replacement{Whom: 0}, leader, Moves{
+			Withhold{Kinds: []attest.Kind{attest.Seen, attest.Final}, From: followers, For: Forever},
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			plan := planOf(4, c.byzantine, Episode{Pause: 4 * second, Moves: c.moves, Faults: []Timed{{second, c.Replacement}}})
+			plan.Spares = 1
+			bubble.Test(t, func(t *testing.T, network *memnet.Network) {
+				result := Run(t, network, plan)
+				want(t, plan, result, "")
+				if !slices.Contains(result.States, "epoch 2 4 1") {
+					t.Errorf("the run has reached only %q", result.States)
+				}
+			})
+		})
+	}
+}
+
 // Each follower in turn is sent to the sync stream: one that runs, one without its state, and a new one.
 func TestAFoundersFirstKeyFoolsNoNode(t *testing.T) {
 	plan := planOf(4, leader, Episode{Lead: true, Length: 20 * second, Moves: Moves{

@@ -5,7 +5,6 @@ package virtual
 import (
 	"cmp"
 	"encoding/base64"
-	"slices"
 	"time"
 
 	"github.com/deliberd/deliberd/fsm"
@@ -45,16 +44,21 @@ func (m Removal) strike(r *run) {
 	if !r.mayOperate() || !r.mayLose(gone) {
 		return
 	}
+	r.giveUp(gone, m.Down)
+	r.operate(m, func() error {
+		return r.change(r.gateway(), string(membership.KindRemove), membership.Remove{Node: gone.id})
+	})
+}
+
+// giveUp stops counting on a voter that is about to leave.
+func (r *run) giveUp(gone *voter, down time.Duration) {
 	if !gone.byzantine {
-		if m.Down > 0 {
-			PowerCut{Whom: []int{m.Whom}, For: m.Down}.strike(r)
+		if down > 0 {
+			PowerCut{Whom: []int{gone.index}, For: down}.strike(r)
 		}
 		r.health.impair(gone) // for good: the others are one voter short until the epoch ends
 	}
 	gone.removed.Store(true)
-	r.operate(m, func() error {
-		return r.change(r.gateway(), string(membership.KindRemove), membership.Remove{Node: gone.id})
-	})
 }
 
 // Upgrade has the operators of an outdated cluster go over to this build's state-machine version.
@@ -77,16 +81,46 @@ func (j Join) strike(r *run) {
 	if !r.mayOperate() {
 		return
 	}
-	if at := slices.IndexFunc(r.voters, func(v *voter) bool { return !v.member.Load() }); at >= 0 {
-		r.operate(j, func() error { return r.join(r.voters[at], j.Role) })
+	if next := r.unusedMachine(); next != nil {
+		r.operate(j, func() error { return r.join(next, j.Role, "") })
 	}
 }
 
+// Replacement gives a voter's seat to the next machine, if one is left. With Down, the voter's power fails first.
+type Replacement struct {
+	Whom int
+	Down time.Duration
+}
+
+func (m Replacement) strike(r *run) {
+	if r.plan.Outdated || !r.mayOperate() {
+		return
+	}
+	gone, next := r.voters[m.Whom], r.unusedMachine()
+	if next != nil && gone.votes.Load() && !gone.removed.Load() {
+		r.giveUp(gone, m.Down)
+		r.operate(m, func() error { return r.join(next, membership.RoleVoter, gone.id) })
+	}
+}
+
+// unusedMachine is the next one that is no member, or nil.
+func (r *run) unusedMachine() *voter {
+	for _, v := range r.voters {
+		if !v.member.Load() {
+			return v
+		}
+	}
+	return nil
+}
+
 // join returns once a machine serves in its role.
-func (r *run) join(v *voter, role membership.Role) error {
+func (r *run) join(v *voter, role membership.Role, replaces string) error {
 	defer r.health.impair(v)()
 	key := r.newPrincipal("").key
 	invite := membership.Invite{Key: key.Public().X(), Role: role, ExpiresInMS: time.Hour.Milliseconds()}
+	if replaces != "" {
+		invite.Replaces, invite.Operator = replaces, v.operator.id
+	}
 	if err := r.change(v, string(membership.KindInvite), invite); err != nil {
 		return err
 	}

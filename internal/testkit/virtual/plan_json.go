@@ -20,7 +20,7 @@ var (
 		Stamp{}, Offer{}, ShutOut{}, Falsify{}, Fork{}, Stutter{}, Rebuff{}, Twin{}, Backdate{}, Echo{}, When{},
 	}
 	faultKinds = []Fault{
-		PowerCut{}, Restart{}, Break{}, Slow{}, ClockStep{}, Removal{}, Join{}, Upgrade{}, FullDisk{}, LostState{}, Round{},
+		PowerCut{}, Restart{}, Break{}, Slow{}, ClockStep{}, Removal{}, Replacement{}, Join{}, Upgrade{}, FullDisk{}, LostState{}, Round{},
 	}
 )
 

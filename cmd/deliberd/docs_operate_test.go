@@ -74,8 +74,8 @@ func TestTheCommandsOfTheOperationsGuideWork(t *testing.T) {
 	wantWords(t, out, "ready yes", "CONTACT LAG DISK FREE VERSION", `"ready":true`, "quota 20000 actions",
 		"# HELP deliberd_disk_full", "fsync takes", "wrote debug.zip")
 
-	_, replaced, _ := strings.Cut(out, "\nremoved ")
-	wantWords(t, replaced, "voters 4", "epoch 3")
+	_, replaced, _ := strings.Cut(out, "\nreplaces ")
+	wantWords(t, replaced, "voters 4", "epoch 2")
 
 	wantWords(t, out, "wrote monday.backup", "verified monday.backup", "next: deliberd run --config restored/deliberd.yaml",
 		"accepted", "approved", "restored from a backup of cluster")
@@ -84,6 +84,16 @@ func TestTheCommandsOfTheOperationsGuideWork(t *testing.T) {
 	}
 	if _, last, _ := strings.Cut(out, "after.proof"); !strings.Contains(last, "\nrestored   from a backup of cluster") {
 		t.Errorf("the later proof does not show the restore:\n%s", out)
+	}
+}
+
+func TestFourOrganizationsReplaceADeadVoterAndARunningOne(t *testing.T) {
+	t.Parallel()
+	out := follow(t, "cmd/deliberd/testdata/pages/replace-voter.md")
+	wantWords(t, out, "with a new one of dune", "which the invitation replaces", "which has been removed", "a member already",
+		"voters of epoch 3", "voters: 4, quorum: 3, f: 1")
+	if strings.Contains(out, "could have lied") {
+		t.Errorf("a proof warns of too few voters:\n%s", out)
 	}
 }
 

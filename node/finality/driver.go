@@ -275,7 +275,7 @@ func (d *driver) contradicted(c *attest.Certificate) {
 	}
 	d.fatal.Do(func() {
 		d.cfg.OnContradicted(machine.Refuse(attest.CodeContradicted,
-			"keep a copy of the data directory for the investigation, then replace the node: remove it from the cluster and join again with a new data directory (`deliberd help recovery`)",
+			"keep a copy of the data directory for the investigation, then replace the node (`deliberd help recovery`)",
 			"a quorum of the voters has signed another log than this node's: %s", c.Head))
 	})
 }

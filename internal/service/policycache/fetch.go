@@ -49,6 +49,8 @@ func (s *Source) keep(found []*version) (err error) {
 		return err
 	case s.known == nil && latest.removed: // this machine has nothing to lose by the reset
 		return machine.Refuse(CodeNoPolicy, "`deliberd domain set` makes a record", "the domain has no record since the reset of its claim")
+	case s.known != nil:
+		latest.FirstReset = s.known.FirstReset
 	}
 	s.adopt(latest)
 	if s.known.Earlier == nil {

@@ -39,10 +39,10 @@ const (
 	retryInterval = time.Second // replaces RefreshSeconds while the cached version refuses all calls
 )
 
-// Name is a record's pattern, and a version that the user has seen.
+// Name is a record's pattern, and perhaps a version that the user has seen.
 type Name struct {
 	Domain  string
-	Version uint64 // 1 if none is named, so that an empty cache accepts no reset
+	Version uint64 // 0: none is named
 }
 
 // ParseName reads domain:NAME or domain:NAME@VERSION. It refuses with bad_policy.
@@ -52,6 +52,9 @@ func ParseName(text string) (Name, error) {
 		return Name{}, machine.Refuse(policy.CodeBadPolicy,
 			"write domain:NAME or domain:NAME@VERSION, such as domain:acme.agents; for a file, begin with ./",
 			"%.200q does not name a domain's record", text)
+	}
+	if !strings.Contains(text, "@") {
+		version = 0
 	}
 	return Name{domain, version}, nil
 }
@@ -145,6 +148,10 @@ func (s *Source) usable() (*policy.Policy, error) {
 	if v == nil {
 		return nil, s.unavailable()
 	}
+	accepted := max(1, v.FirstReset)
+	if name.Version != 0 {
+		accepted = name.Version
+	}
 	switch {
 	case v.removed:
 		return nil, machine.Refuse(CodePolicyReset, "see who owns it now with `deliberd domain show "+name.Domain+"`",
@@ -152,7 +159,7 @@ func (s *Source) usable() (*policy.Policy, error) {
 	case v.applied.Version < name.Version:
 		return nil, machine.Refuse(CodeNoPolicy, "check --node, and the version that `deliberd domain show "+name.Domain+"` prints",
 			"the latest known version of %s is %d, and the policy must have at least %d", name.Domain, v.applied.Version, name.Version)
-	case v.applied.Reset > name.Version:
+	case v.applied.Reset > accepted:
 		return nil, machine.Refuse(CodePolicyReset,
 			fmt.Sprintf("have the user read it with `deliberd domain show %s`, and accept it with --policy %s%[1]s@%[3]d, "+
 				"for a hook in `deliberd hook install`", name.Domain, Prefix, v.applied.Version),

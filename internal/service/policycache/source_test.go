@@ -378,13 +378,14 @@ func TestAChangedCacheIsNotBelieved(t *testing.T) {
 
 func TestAResetCountsOnlyOnceItHasBeenAccepted(t *testing.T) {
 	for _, c := range []struct {
-		reset, named uint64
-		want         string
+		reset, first, named uint64
+		want                string
 	}{
-		{0, 1, "five"}, {0, 5, "five"}, {0, 6, CodeNoPolicy},
-		{4, 1, CodePolicyReset}, {4, 3, CodePolicyReset}, {4, 4, "five"},
+		{0, 0, 0, "five"}, {0, 0, 5, "five"}, {0, 0, 6, CodeNoPolicy},
+		{4, 0, 0, CodePolicyReset}, {4, 2, 0, CodePolicyReset}, {4, 4, 0, "five"},
+		{4, 4, 3, CodePolicyReset}, {4, 0, 4, "five"},
 	} {
-		v := &version{applied: machine.AppliedRule{Domain: domain, Version: 5, Reset: c.reset}}
+		v := &version{evidence: evidence{FirstReset: c.first}, applied: machine.AppliedRule{Domain: domain, Version: 5, Reset: c.reset}}
 		v.policy = func() (*policy.Policy, error) { return parse(v.applied, named("five")) }
 		s := Source{cfg: Config{Name: Name{domain, c.named}}, known: v}
 		if got := outcome(s.usable()); got != c.want {
@@ -406,7 +407,7 @@ func FuzzParseName(f *testing.F) {
 		if file, inside := strings.CutPrefix(base, "/cache/c/"); os.PathSeparator == '/' && (!inside || strings.ContainsAny(file, `/\*`)) {
 			t.Errorf("%q is cached as %s", text, base)
 		}
-		if again, err := ParseName(fmt.Sprint(Prefix, name.Domain, "@", name.Version)); err != nil || again.Domain != name.Domain {
+		if again, err := ParseName(fmt.Sprint(Prefix, name.Domain, "@", max(name.Version, 1))); err != nil || again.Domain != name.Domain {
 			t.Errorf("%q does not parse again: %v", text, err)
 		}
 	})

@@ -26,6 +26,8 @@ type evidence struct {
 	// Earlier is the genesis of the proof, if that is from before a restore.
 	Earlier *membership.Genesis `json:"earlier,omitempty"`
 	Proof   *proof.Proof        `json:"proof"`
+	// FirstReset is a reset that release 0.5.0 accepted when it made this cache. A new cache accepts none.
+	FirstReset uint64 `json:"first_reset,omitempty"`
 }
 
 // version is a proven version of the record, or its removal by a reset.

@@ -88,7 +88,8 @@ func (f *FSM) screenOf(tx machine.Tx, early, late machine.Stamp) (screen, error)
 // action that nobody is charged for deserves its place in the log only by what comes of it, so it
 // is decided on trial.
 func (s *screen) payers(h handler, it *prepared, by Admission) ([]Account, error) {
-	accounts, err := s.f.Accounts(s.tx, it.action().Actor)
+	l := newLedger(s.world)
+	accounts, err := l.of(it.action().Actor)
 	if err != nil {
 		return nil, err
 	}
@@ -101,14 +102,12 @@ func (s *screen) payers(h handler, it *prepared, by Admission) ([]Account, error
 	case paid && by.Ration == nil:
 		return nil, s.tryAgain(h, it, func() {})
 	case paid:
-		return nil, by.Ration(accounts, func(begun func()) error { return s.tryAgain(h, it, begun) })
+		return nil, by.Ration(copies(accounts), func(begun func()) error { return s.tryAgain(h, it, begun) })
 	}
-	for _, a := range accounts {
-		if refusal := a.lacksRoom(it.action().Kind, it.read.Size(), s.early); refusal != nil {
-			return nil, refusal
-		}
+	if refusal := cannotPay(accounts, it.action().Kind, it.read.Size(), s.early); refusal != nil {
+		return nil, refusal
 	}
-	return accounts, nil
+	return copies(accounts), nil
 }
 
 // tryStranger errs with any refusal that the action of an unknown sender would get.

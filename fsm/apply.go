@@ -139,7 +139,7 @@ type run struct {
 	f        *FSM
 	tail     *tail
 	top      *overlay // the entry's writes
-	tx       *overlay // those of the action being decided, above top
+	tx       *overlay // those of the action or deadline being decided, above top
 	react    *overlay // those of one reaction, above tx or top
 	acting   world    // what an action sees of other machines
 	heard    world    // what a reaction sees of other machines
@@ -155,6 +155,7 @@ type run struct {
 	records  []Record
 	work     []*machine.Work // of each machine's actions
 	ledger   ledger
+	bill     bill
 	archived []byte // the segment that it has moved out of the state
 	settled  bool   // time alone has changed something
 }
@@ -224,7 +225,7 @@ func (r *run) entry(p *Prepared) error {
 		}
 		r.answers = append(r.answers, answer)
 	}
-	if err := r.ledger.write(r.top); err != nil {
+	if err := r.ledger.write(r.top, r.head.Seq); err != nil {
 		return err
 	}
 	return r.prune(2*len(p.items) + 16)
@@ -260,16 +261,19 @@ func (r *run) due() error {
 		if !ok || next > r.head.Stamp {
 			continue
 		}
-		ctx, err := r.ctx(r.top)
+		ctx, err := r.ctx(r.tx)
 		if err != nil {
 			return err
 		}
 		ctx.Work, r.settled = machine.NewWork(dueWork), true
-		events, err := m.Due(r.f.scope(r.top, i), ctx)
+		events, err := m.Due(r.f.scope(r.tx, i), ctx)
 		if err != nil {
 			return fmt.Errorf("%s is due: %w", m.Name(), err)
 		}
-		if err := r.publish(r.top, ctx, i, events); err != nil {
+		if err := r.publish(r.tx, ctx, i, events); err != nil {
+			return err
+		}
+		if err := errors.Join(r.settle(), r.chargeTime()); err != nil {
 			return err
 		}
 	}
@@ -346,13 +350,18 @@ func (r *run) decide(h handler, it *prepared) (Answer, error) {
 		return answer, err
 	}
 	if !refused || it.leavesTrace(refusal) {
-		tx.settle()
+		if err := r.settle(); err != nil {
+			return answer, err
+		}
 	}
 	answer.Result, answer.Refusal = result, refusal
-	if answer.passes() {
+	switch {
+	case answer.passes() && it.paid: // it has stored nothing
 		return answer, nil
+	case answer.passes():
+		return answer, r.chargeAction(it)
 	}
-	return answer, errors.Join(r.keep(&it.verified, answer), r.reserve(it.action(), refusal))
+	return answer, errors.Join(r.keep(&it.verified, answer), r.reserve(it.action(), refusal), r.chargeAction(it))
 }
 
 // apply runs an action's machine and publishes its events; the result is
@@ -379,6 +388,9 @@ func (r *run) apply(tx *overlay, h handler, it *prepared) (json.RawMessage, erro
 		return nil, decided
 	}
 	if err := r.ledger.room(events); err != nil {
+		return nil, err
+	}
+	if err := r.affordable(it, result, events); err != nil {
 		return nil, err
 	}
 	if err := r.publish(tx, ctx, h.machine, events); err != nil {
@@ -468,7 +480,11 @@ func (r *run) log(ctx machine.Ctx, e machine.Event) error {
 	rec := r.record(e.Type, e.Subject, e.To, data, ctx.Epoch)
 	rec.Restricted = e.Restricted
 	r.records = append(r.records, rec)
-	return r.ledger.count(e)
+	if r.version >= feature.StoredQuotas {
+		size := leafSize(e, data)
+		r.bill = bill{r.bill.bytes + size, append(r.bill.events, billedEvent{e, size})}
+	}
+	return errors.Join(r.ledger.count(e), r.ledger.follow(e))
 }
 
 func (r *run) record(typ, subject string, to []string, data []byte, epoch uint64) Record {

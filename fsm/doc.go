@@ -16,6 +16,7 @@
 //
 // Every action is charged to its sender's quota and to his operator's
 // ([Account]); one beyond them is refused as over_quota and leaves no trace.
+// From version 5 the bytes that it stores are charged too, after it is applied.
 // From version 4 it is charged once, however often it is ordered, and not by an
 // entry that has no work left for it ([Outcome.Deferred]). [FSM.Admit] makes
 // apply's first checks before an action is ordered.

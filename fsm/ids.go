@@ -99,6 +99,7 @@ func (r *run) keep(v *machine.Verified, answer Answer) (err error) {
 	leaf, size := hashLeaf(t.buffer), len(t.buffer)
 	r.kept, t.oldest = append(r.kept, leaf[:]...), min(t.oldest, a.ID)
 	t.buffer = appendIDKey(t.buffer, a.ID, a.Actor)
+	r.bill.bytes += int64(len(t.buffer))
 	return r.top.Put(t.buffer[size:], t.buffer[:size])
 }
 

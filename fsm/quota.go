@@ -7,7 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/activity"
-	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/stored"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -16,12 +16,25 @@ type Account struct {
 	ID    string
 	Quota machine.Quota
 	machine.Usage
+
+	stored stored.Account // zero before version 5, and then left out of the encoding
+	terms  stored.Terms
 }
 
+// usageBytes is the size of an encoded [machine.Usage].
+const usageBytes = 24
+
 func (a *Account) appendTo(out []byte) []byte {
-	out = binary.BigEndian.AppendUint64(out, uint64(a.Actions))
-	out = binary.BigEndian.AppendUint64(out, uint64(a.Bytes))
-	return binary.BigEndian.AppendUint64(out, uint64(a.Open))
+	for _, n := range [...]int64{a.Actions, a.Bytes, a.Open} {
+		out = binary.BigEndian.AppendUint64(out, uint64(n))
+	}
+	if a.stored == (stored.Account{}) {
+		return out
+	}
+	for _, n := range a.stored.Fields() {
+		out = binary.BigEndian.AppendUint64(out, uint64(*n))
+	}
+	return out
 }
 
 func accountKey(buffer []byte, id string) []byte { return append(append(buffer[:0], nsAccount), id...) }
@@ -41,20 +54,34 @@ func (w world) accountOf(id string, p machine.Principal, buffer []byte) (*Accoun
 	if err != nil {
 		return nil, err
 	}
-	a := &Account{ID: id, Quota: p.QuotaOf()}
+	a := &Account{ID: id, Quota: p.QuotaOf(), terms: stored.TermsOf(p)}
 	if raw != nil {
-		a.Usage, err = decodeUsage(id, raw)
+		err = a.decode(raw)
 	}
 	return a, err
 }
 
-func decodeUsage(id string, raw []byte) (machine.Usage, error) {
-	if len(raw) != 24 {
-		return machine.Usage{}, ucd.Errorf("local state is corrupt: the account of %q has %d bytes", id, len(raw))
+func (a *Account) decode(raw []byte) error {
+	more := a.stored.Fields()
+	if len(raw) != usageBytes && len(raw) != usageBytes+8*len(more) {
+		return ucd.Errorf("local state is corrupt: the account of %q has %d bytes", a.ID, len(raw))
 	}
-	return machine.Usage{
-		Actions: int64(binary.BigEndian.Uint64(raw)), Bytes: int64(binary.BigEndian.Uint64(raw[8:])), Open: int64(binary.BigEndian.Uint64(raw[16:])),
-	}, nil
+	at := func(offset int) int64 { return int64(binary.BigEndian.Uint64(raw[offset:])) }
+	a.Usage = machine.Usage{Actions: at(0), Bytes: at(8), Open: at(16)}
+	for i := range (len(raw) - usageBytes) / 8 {
+		*more[i] = at(usageBytes + 8*i)
+	}
+	return nil
+}
+
+// allAccounts reads every account, without its quota.
+func allAccounts(tx machine.Tx) (all []*Account, err error) {
+	err = tx.Range([]byte{nsAccount}, []byte{nsAccount + 1}, func(key, raw []byte) (bool, error) {
+		a := &Account{ID: string(key[1:])}
+		all = append(all, a)
+		return true, a.decode(raw)
+	})
+	return all, err
 }
 
 // Accounts are those that an actor's next action will be charged to, as they
@@ -62,11 +89,15 @@ func decodeUsage(id string, raw []byte) (machine.Usage, error) {
 func (f *FSM) Accounts(tx machine.Tx, actor string) ([]Account, error) {
 	l := newLedger(world{f, tx})
 	accounts, err := l.of(actor)
+	return copies(accounts), err
+}
+
+func copies(accounts []*Account) []Account {
 	out := make([]Account, 0, len(accounts))
 	for _, a := range accounts {
 		out = append(out, *a)
 	}
-	return out, err
+	return out
 }
 
 // OverQuota is the refusal of an action for which an account lacks room.
@@ -83,10 +114,11 @@ type ledger struct {
 	payers   map[string][]*Account
 	buffer   []byte
 	spare    []*Account // room for the lists of payers
+	refunds  []byte     // encoded, see [ledger.refundLater]
 }
 
 func newLedger(w world) ledger {
-	return ledger{w: w, buffer: make([]byte, 0, 96), accounts: map[string]*Account{}, payers: map[string][]*Account{}}
+	return ledger{w: w, buffer: make([]byte, 0, 160), accounts: map[string]*Account{}, payers: map[string][]*Account{}}
 }
 
 // of lists the accounts that pay for somebody: his own and his operator's. A node
@@ -143,15 +175,23 @@ func (l *ledger) charge(actor, kind string, size int, now machine.Stamp) (charge
 	if err != nil {
 		return false, nil, err
 	}
-	for _, a := range accounts {
-		if refusal := a.lacksRoom(kind, size, now); refusal != nil {
-			return false, refusal, nil
-		}
+	if refusal := cannotPay(accounts, kind, size, now); refusal != nil {
+		return false, refusal, nil
 	}
 	for _, a := range accounts {
 		a.Charge(a.Quota, size, now)
 	}
 	return len(accounts) > 0, nil, nil
+}
+
+// cannotPay refuses an action of so many bytes that one of its sender's accounts cannot pay for.
+func cannotPay(accounts []*Account, kind string, size int, now machine.Stamp) *machine.Refusal {
+	for _, a := range accounts {
+		if refusal := a.lacksRoom(kind, size, now); refusal != nil {
+			return refusal
+		}
+	}
+	return refuseDebtor(accounts, kind, now)
 }
 
 // lacksRoom refuses an action of so many bytes that the account cannot pay for. A batch of activity
@@ -214,21 +254,20 @@ func (l *ledger) count(e machine.Event) error {
 
 // setAccountsBack moves the accounts with cluster time, so that each keeps the room that it had.
 func setAccountsBack(tx machine.Tx, by machine.Stamp) error {
-	var moved []archive.Pair
-	err := tx.Range([]byte{nsAccount}, []byte{nsAccount + 1}, func(key, raw []byte) (bool, error) {
-		u, err := decodeUsage(string(key[1:]), raw)
-		u.Actions, u.Bytes = u.Actions-int64(by)*1000, u.Bytes-int64(by)*1000
-		moved = append(moved, archive.Pair{Key: slices.Clone(key), Value: (&Account{Usage: u}).appendTo(nil)})
-		return true, err
-	})
-	for _, p := range moved {
-		err = errors.Join(err, tx.Put(p.Key, p.Value))
+	accounts, err := allAccounts(tx)
+	for _, a := range accounts {
+		a.Actions, a.Bytes = a.Actions-int64(by)*1000, a.Bytes-int64(by)*1000
+		a.stored.Second = max(0, a.stored.Second-int64(by)/1000)
+		err = errors.Join(err, tx.Put(accountKey(nil, a.ID), a.appendTo(nil)))
 	}
 	return err
 }
 
 // write keeps what the entry has changed.
-func (l *ledger) write(tx machine.Tx) (err error) {
+func (l *ledger) write(tx machine.Tx, seq uint64) (err error) {
+	if len(l.refunds) > 0 {
+		err = tx.Put(seqKey(nsRefunds, seq), l.refunds)
+	}
 	for id, a := range l.accounts { // order: each its own key
 		key := accountKey(l.buffer, id)
 		err = errors.Join(err, tx.Put(key, a.appendTo(key[len(key):])))

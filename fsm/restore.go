@@ -67,7 +67,10 @@ func (r *run) refound(change func(machine.Tx, machine.Ctx) ([]machine.Event, err
 	if err := r.publish(r.top, ctx, r.f.members, events); err != nil {
 		return err
 	}
-	return r.ledger.write(r.top)
+	if err := r.chargeTime(); err != nil {
+		return err
+	}
+	return r.ledger.write(r.top, r.head.Seq)
 }
 
 // joinedEvent is the type of membership's event that admits a node.

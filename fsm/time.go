@@ -64,7 +64,10 @@ func (r *run) setBack(at int, to machine.Stamp) error {
 		return err
 	}
 	ctx.Work = machine.NewWork(actionWork)
-	return r.publish(r.top, ctx, at, []machine.Event{{Type: clock.SetBackEvent, Subject: clock.Name, Data: b}})
+	if err := r.publish(r.top, ctx, at, []machine.Event{{Type: clock.SetBackEvent, Subject: clock.Name, Data: b}}); err != nil {
+		return err
+	}
+	return r.chargeTime()
 }
 
 // setBacks are those from a time that is still to come. Once it has come, the timestamps before

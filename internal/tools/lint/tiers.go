@@ -61,7 +61,7 @@ var directories = [...][]string{
 		"internal/rules/approval", "internal/rules/archive", "internal/rules/catalog", "internal/rules/cloudevent",
 		"internal/rules/inbox", "internal/rules/listing", "internal/rules/mintconfig", "internal/rules/roster", "internal/rules/toolcall",
 		"internal/rules/authority", "internal/rules/passkey", "internal/rules/spare", "internal/rules/succession",
-		"internal/rules/voiding", "internal/rules/activity", "internal/rules/remedy",
+		"internal/rules/voiding", "internal/rules/activity", "internal/rules/remedy", "internal/rules/stored",
 	},
 	base: {"machine", "internal/base"},
 }

@@ -183,7 +183,8 @@ func Lookup(tx machine.Tx, peerID string) (p machine.Principal, ok bool, err err
 	if err != nil || n == nil {
 		return machine.Principal{}, false, err
 	}
-	return machine.Principal{ID: n.Node, Kind: machine.Node, Operator: n.Operator, Active: n.Role != RoleRemoved}, true, nil
+	quota, err := machine.Load[machine.Quota](tx, prefixNodeQuota+peerID)
+	return machine.Principal{ID: n.Node, Kind: machine.Node, Operator: n.Operator, Active: n.Role != RoleRemoved, Quota: quota}, true, err
 }
 
 // Invitations lists all invitations there have been, by key. A node that is

@@ -1,0 +1,271 @@
+package parties
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"pgregory.net/rapid"
+
+	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/stored"
+	"github.com/deliberd/deliberd/internal/testkit/testmode"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+)
+
+func (c *cluster) storedBy(id string) stored.Account {
+	_, ctx, err := c.f.View(c.tx, membership.Name)
+	c.must(err)
+	a, err := ctx.World.(stored.Books).Stored(id)
+	c.must(err)
+	return a
+}
+
+// uncharged is the size of the state, less what the operators and nodes have been charged.
+func (c *cluster) uncharged() (bytes int64) {
+	for key, value := range c.tx {
+		bytes += int64(len(key) + len(value))
+	}
+	for _, operator := range []string{"acme", "bolt", "core", "zed", "yak"} {
+		bytes -= c.storedBy(operator).All.Held + c.storedBy(nodeOf(operator).id).All.Held
+	}
+	return bytes
+}
+
+// leadersShare is the most that an entry without a paid action stores. Package raftpath bounds such entries.
+const leadersShare = 1200
+
+// checkCharged fails if the entry that do applies stores more than it charges.
+func (c *cluster) checkCharged(what string, do func()) {
+	c.t.Helper()
+	before, first := c.uncharged(), len(c.events)
+	do()
+	grown := c.uncharged() - before
+	if !strings.Contains(string(c.events[first].Data), `"kept"`) {
+		grown -= leadersShare
+	}
+	if grown > 0 {
+		c.t.Fatalf("%s has stored %d bytes more than was charged", what, grown)
+	}
+}
+
+// hireCrowd gives zed so many agents with long ids that naming them all is far beyond an action's share.
+func (c *cluster) hireCrowd() (ids []string) {
+	for i := range 60 {
+		ids = append(ids, fmt.Sprintf("%s%03d", strings.Repeat("z", 124), i))
+	}
+	c.hire("zed", machine.Agent, ids...)
+	return ids
+}
+
+var everyShape = []shape{
+	vote("", false), vote(claimed, true), vote(ruled, false), proposal(claimed, 0), proposal(shared, 1),
+	standing, debate(""), debate(claimed), refinement,
+}
+
+func TestTheStateGrowsByNoMoreThanWasCharged(t *testing.T) {
+	testmode.Cases(t, 30)
+	base, catalog, accepted := organizations(t), newCatalog(t), map[string]int{}
+	crowd := base.hireCrowd()
+	rapid.Check(t, func(t *rapid.T) {
+		h := drawHistory(t, everyShape)
+		moves := drawMoves(t, len(h.steps), 3, slices.Sorted(maps.Keys(catalog.kinds)))
+		in := &intruder{cluster: base.copyFor(t), catalog: catalog, accepted: accepted}
+		in.signers = []signer{as("acme"), as("zed"), as("ada"), as("bot"), as(crowd[0]), nodeOf("zed")}
+		in.aim([]string{"ben", "cog", "zed", crowd[1]}, []string{shared, claimed}, h)
+		in.hints["reason"] = anys("because", strings.Repeat("<", 1000))
+		before := in.uncharged()
+		for i, s := range h.steps {
+			for _, m := range moves[i] {
+				in.checkCharged(m.kind, func() { in.play(m) })
+			}
+			in.checkCharged(s.kind, func() { in.sendHonestly(s) })
+		}
+		const days = 40 // what expires without being a decision was paid in advance, so only the sum can be checked
+		for range days {
+			in.now += machine.Stamp(24 * time.Hour.Milliseconds())
+			in.apply()
+		}
+		if grown := in.uncharged() - before - days*leadersShare; grown > 0 {
+			t.Fatalf("after all deadlines, %d bytes more are stored than were charged\n%v", grown, in)
+		}
+	})
+	if len(accepted) < 15 && !t.Failed() {
+		t.Errorf("the generator has stopped making useful bodies: %v", accepted)
+	}
+}
+
+// Any quota covers the shares of the actions that it admits, so these loads fit every quota that they fitted before.
+func TestOrdinaryAnswersStayWithinTheirShares(t *testing.T) {
+	testmode.Cases(t, 30)
+	base := organizations(t)
+	rapid.Check(t, func(t *rapid.T) {
+		c := base.copyFor(t)
+		for _, s := range drawHistory(t, everyShape).steps {
+			c.sendHonestly(s)
+			a := c.storedBy(s.actor)
+			if s.actor != requester && s.actor != "acme" && a.All != a.Own {
+				t.Fatalf("%s is beyond its share: %+v", s.kind, a)
+			}
+		}
+	})
+}
+
+var smallestQuota = machine.Quota{Actions: 60, Bytes: 4 << 20, Open: 1000}
+
+func roundOf(id string, voters ...string) object {
+	return object{"id": id, "action": object{}, "voters": voters, "approvals": 1, "timeoutMs": 30_000}
+}
+
+func (c *cluster) limit(body membership.Limit) {
+	for _, operator := range []string{"acme", "bolt", "core"} {
+		c.do(operator, "membership.limit", body)
+	}
+}
+
+// untilOverQuota repeats an action, which must succeed at least least times, and be refused within most.
+func (c *cluster) untilOverQuota(least, most int, actor, kind string, body object) *machine.Refusal {
+	c.t.Helper()
+	for i := range most + 1 {
+		refusal := c.send(as(actor), kind, body, "").Refusal
+		if refusal == nil {
+			continue
+		}
+		if refusal.Code != machine.CodeOverQuota || i < least {
+			c.t.Fatalf("%s by %s, after %d: %v", kind, actor, i, refusal)
+		}
+		return refusal
+	}
+	c.t.Fatalf("%s by %s is never refused", kind, actor)
+	return nil
+}
+
+func TestWideRoundsLeadIntoADebtThatTimePaysOff(t *testing.T) {
+	c := organizations(t)
+	rogue := c.hireCrowd()[0]
+	quota := machine.Quota{Actions: 600, Bytes: 4 << 20, Open: 1000}
+	c.do("zed", "registry.quota", object{"principal": rogue, "quota": quota})
+	wide := object{"action": object{}, "domain": "wide", "approvals": 1}
+	var flood [][]byte
+	for i := range 500 {
+		action, err := key(rogue).Sign(c.genesis, actionID(fmt.Sprint("wide ", i)), "agora.propose", rogue, wide)
+		c.must(err)
+		text, err := action.Encode()
+		c.must(err)
+		flood = append(flood, text)
+	}
+	c.apply(flood...)
+	last, err := sign.Read(flood[len(flood)-1])
+	c.must(err)
+	if _, err := c.f.Admit(c.tx, last, fsm.Admission{}); !errors.Is(err, &machine.Refusal{Code: machine.CodeOverQuota}) {
+		t.Errorf("before it is ordered, a debtor's action gets %v", err)
+	}
+	listed := c.query("ada", "membership.usage", object{}).(object)["accounts"].([]any)
+	if listed[0].(object)["principal"] != "zed" || listed[1].(object)["principal"] != rogue {
+		t.Errorf("others see %v", listed)
+	}
+	refusal := c.untilOverQuota(0, 0, rogue, "agora.propose", wide)
+	if over := c.storedBy(rogue).All.Held - stored.Rate(quota); over < 0 || over > 100_000 {
+		t.Errorf("it has stored %d bytes more than its rate", over)
+	}
+	c.now += machine.Stamp(refusal.Data["wait_ms"].(int64))
+	c.untilOverQuota(1, 1, rogue, "agora.propose", wide)
+	c.do(rogue, "registry.revoke", object{"id": rogue, "reason": "stolen"})
+}
+
+func TestTheOpenerPaysForEndsAndDeadlines(t *testing.T) {
+	c := organizations(t)
+	crowd := c.hireCrowd()
+	c.do("dot", "agora.propose", roundOf("voted", append(crowd, "ada")...))
+	c.checkCharged("the last vote", func() { c.do("ada", "agora.vote", object{"roundId": "dot/voted", "choice": "yes"}) })
+	if paid := c.storedBy("ada").All.Held; paid > stored.Share(500) {
+		t.Errorf("the last voter has paid %d bytes", paid)
+	}
+	c.do("dot", "agora.propose", roundOf("late", crowd...))
+	round := c.send(as("dot"), "deliberatic.open", object{"title": "?", "participants": crowd}, "").ActionID
+	c.do(crowd[0], "deliberatic.position", object{"round": round, "answer": "yes"})
+	before := c.storedBy("dot")
+	for range 60 {
+		c.checkCharged("a deadline", func() { c.wait(time.Minute) })
+	}
+	if after := c.storedBy("dot"); after.All.Held < before.All.Held+3*60*127 || after.Own.Held != before.Own.Held {
+		t.Errorf("the deadlines have taken the opener from %+v to %+v", before, after)
+	}
+}
+
+func TestADebtThatOthersHaveCausedStopsNoOrdinaryVote(t *testing.T) {
+	c := organizations(t)
+	crowd := c.hireCrowd()
+	lure := func() fsm.Answer {
+		round := c.send(as(crowd[0]), "deliberatic.open", object{"title": "?", "participants": append(crowd, "dot")}, "").ActionID
+		return c.send(as("dot"), "deliberatic.position", object{"round": round, "answer": "yes"}, "")
+	}
+	for range 20 {
+		if refusal := lure().Refusal; refusal != nil {
+			t.Fatal(refusal)
+		}
+	}
+	c.limit(membership.Limit{Principal: "bolt", Total: c.storedBy("bolt").All.Held})
+	if refusal := lure().Refusal; refusal == nil || refusal.Code != machine.CodeOverQuota {
+		t.Errorf("a further large action gets %v", refusal)
+	}
+	c.untilOverQuota(0, 0, "dot", "agora.propose", roundOf("new", "ada"))
+	c.do(requester, "agora.propose", roundOf("pay", "dot", "ada"))
+	c.do("dot", "agora.vote", object{"roundId": requester + "/pay", "choice": "abstain"})
+}
+
+func TestArchivingGivesBackWhatHasEnded(t *testing.T) {
+	c := organizations(t)
+	round := object{"action": object{}, "voters": people, "approvals": 1}
+	c.do("dot", "agora.propose", round)
+	open := c.storedBy("dot").All.Held
+	c.limit(membership.Limit{Principal: "bolt", Total: 200_000})
+	round["timeoutMs"] = 1
+	c.untilOverQuota(10, 100, "dot", "agora.propose", round)
+	for _, operator := range []string{"bolt", "acme", "core"} {
+		c.do(operator, "membership.retain", object{"after_ms": 1000})
+	}
+	c.wait(5 * time.Minute)
+	row := c.query("ada", "membership.usage", object{"principal": "dot"}).(object)["accounts"].([]any)[0].(object)
+	if row["stored_bytes"] != float64(open) {
+		t.Errorf("%v is left, and the open round has %d bytes", row, open)
+	}
+	c.do("dot", "agora.propose", round)
+}
+
+func TestADebtorsRemediesHaveABoundedReserve(t *testing.T) {
+	c := organizations(t)
+	c.limit(membership.Limit{Principal: "bolt", Total: 1})
+	codes := map[string]int{}
+	for range 100 {
+		codes[c.send(as("dot"), "registry.revoke", object{"id": "ada", "reason": "none"}, "").Refusal.Code]++
+	}
+	if n := codes[machine.CodeOverQuota]; n < 50 || n > 90 {
+		t.Errorf("its remedies got %v", codes)
+	}
+	c.do("bolt", "registry.revoke", object{"id": "dot", "reason": "stolen"})
+	c.limit(membership.Limit{Principal: "bolt"})
+	c.hire("bolt", machine.Agent, "new")
+}
+
+func TestOnlyAQuorumLowersANodesRate(t *testing.T) {
+	c, node := organizations(t), nodeOf("zed").id
+	for i, want := range []machine.Quota{machine.NodeQuota, machine.NodeQuota, smallestQuota} {
+		c.do([]string{"acme", "bolt", "core"}[i], "membership.limit", membership.Limit{Principal: node, Quota: &smallestQuota})
+		accounts, err := c.f.Accounts(c.tx, node)
+		if err != nil || accounts[0].Quota != want {
+			t.Errorf("after %d approvals: %+v, %v", i+1, accounts, err)
+		}
+	}
+	for _, bad := range []membership.Limit{{Principal: node, Total: 1}, {Principal: "zed", Quota: &smallestQuota}, {Principal: "ada"}} {
+		if refusal := c.send(as("acme"), "membership.limit", bad, "").Refusal; refusal == nil || refusal.Code != machine.CodeMalformed {
+			t.Errorf("%+v gets %v", bad, refusal)
+		}
+	}
+}

@@ -45,6 +45,8 @@ func TestBodiesAndParametersAreWhatTheirSchemasSay(t *testing.T) {
 		string(KindAnnounce):        {[]string{`{"addrs":["/ip4/10.0.0.1/tcp/1"]}`}, []string{`{"addrs":[]}`, `{}`, `{"addrs":null}`, `{"addrs":[1]}`, `{"addrs":"/ip4/10.0.0.1/tcp/1"}`, `{"addrs":["/3:"]}`, `{"addrs":["/ip4/10.0.0.1/tcp/1","/ip4/10.0.0.1/tcp/1"]}`}},
 		string(KindRenew):           {[]string{`{"node":"` + nodeID(t, "node0") + `"}`}, []string{`{}`, `{"node":"x"}`}},
 		string(KindRetain):          {[]string{`{"after_ms":0}`, `{"after_ms":86400000}`}, []string{`{}`, `{"after_ms":-1}`}},
+		string(KindLimit):           {[]string{`{"principal":"b","total_bytes":5}`}, []string{`{}`, `{"principal":"b","total_bytes":-1}`}},
+		string(QueryUsage):          {[]string{`{}`, `{"principal":"b"}`}, []string{`{"x":1}`}},
 		string(KindEraseLeftBehind): {[]string{`{"kind":"agora","id":"ada/pay"}`}, []string{`{"kind":"agora"}`}},
 		string(KindErase):           {[]string{`{"kind":"agora","id":"ada/pay"}`}, []string{`{"kind":"agora"}`, `{"kind":"node","id":"x"}`}},
 		string(KindClaim):           {[]string{`{"pattern":"a.*","owners":["b"]}`}, []string{`{"pattern":"a","owners":[]}`, `{"pattern":"a","owners":["b","b"]}`}},

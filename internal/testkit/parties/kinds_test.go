@@ -47,7 +47,7 @@ var reaches = map[reach]string{
 		membership.invite membership.uninvite membership.revoke_invitation
 		membership.remove membership.renew membership.upgrade membership.withdraw
 		membership.retain membership.erase membership.erase_left_behind membership.recover
-		deliberatic.certify clock.report`,
+		deliberatic.certify clock.report membership.limit`,
 	rooms: `coalition.admit coalition.confirm coalition.create coalition.delivered coalition.enroll coalition.install_pack
 		coalition.invite coalition.knock coalition.model_call coalition.open_room coalition.originate coalition.plan
 		coalition.quarantine coalition.redact coalition.redeem coalition.redeem_hosted coalition.reissue_seat coalition.release_seat

@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -21,10 +22,13 @@ var leastQuota = machine.Quota{Actions: 60, Bytes: 4 << 20, Open: 1}
 func (a *app) agentQuota() *cobra.Command {
 	var wants machine.Quota
 	var usual bool
+	var total int64
 	body := registry.SetQuota{}
-	cmd := cli.Does(a.App, registry.KindQuota, "quota ID", `  deliberd agent quota ada --as ops
+	cmd := cli.Does(a.App, registry.KindQuota, "quota [ID]", `  deliberd agent quota --as ops
+  deliberd agent quota ada --as ops
   deliberd agent quota ada --actions 50000 --as ops
-  deliberd agent quota ada --default --as ops`,
+  deliberd agent quota ada --default --as ops
+  deliberd agent quota ops --total 10000000000 --as ops`,
 		func([]string) (registry.SetQuota, error) { return body, nil },
 		func(s registry.QuotaSet) {
 			fmt.Fprintf(a.Out, "%s: %s\n", s.Principal, quotaText(s.Quota))
@@ -35,28 +39,53 @@ func (a *app) agentQuota() *cobra.Command {
 		})
 	cmd.Short = "Show or change a principal's quota and usage"
 	cmd.Long = `Show a principal's quota and current usage. The quota limits actions per hour, bytes
-per hour and open decisions. Used hourly quota refills evenly over an hour.
+per hour and open decisions. Used hourly quota refills evenly over an hour. Without
+ID, list the principals and nodes that have stored most.
 
 Flags change the limits they name and leave the others unchanged. An operator can
 change the quotas of its own agents and humans alone. An operator's own quota changes
-once more than half of all operators request the same values.`
+once more than half of all operators request the same values.
+
+A node's quota, and the total that an operator may keep stored, change once operators
+that own a quorum of the voters approve. Name a node by its full ID.`
+	cmd.Annotations[cli.MethodNote] += " " + string(membership.KindLimit) + " " + string(membership.QueryUsage)
 	f := cmd.Flags()
 	f.Int64Var(&wants.Actions, "actions", 0, fmt.Sprintf("maximum actions per hour, at least %d", leastQuota.Actions))
 	f.Int64Var(&wants.Bytes, "bytes", 0, fmt.Sprintf("maximum bytes of signed actions per hour, at least %d", leastQuota.Bytes))
 	f.Int64Var(&wants.Open, "open", 0, fmt.Sprintf("maximum open rounds, runs, proposals and Coalitions, at least %d", leastQuota.Open))
 	f.BoolVar(&usual, "default", false, "restore the default quota")
-	show, set := a.agentShow(), cmd.RunE
+	f.Int64Var(&total, "total", 0, "maximum bytes that an operator and its principals keep stored; 0 removes the limit")
+	show, setPrincipal := a.agentShow(), cmd.RunE
+	set := func(cmd *cobra.Command, given []string) error {
+		if isNodeID(body.Principal) {
+			return a.proposeLimit(cmd, membership.Limit{Principal: body.Principal, Quota: body.Quota})
+		}
+		return setPrincipal(cmd, given)
+	}
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
 		numbers := f.Changed("actions") || f.Changed("bytes") || f.Changed("open")
-		body = registry.SetQuota{Principal: given[0]}
+		id := strings.Join(given, "")
+		body = registry.SetQuota{Principal: id}
 		switch {
+		case id == "" && (usual || numbers || f.Changed("total")):
+			return cli.Usage("give the ID whose quota is to change")
+		case f.Changed("total") && (usual || numbers || total < 0 || isNodeID(id)):
+			return cli.Usage("--total takes an operator and 0 or more bytes, and goes without other limits")
+		case f.Changed("total"):
+			return a.proposeLimit(cmd, membership.Limit{Principal: id, Total: total})
 		case usual && numbers:
 			return cli.Usage("--default goes without --actions, --bytes and --open")
 		case usual:
 			return set(cmd, given)
+		case !numbers && (id == "" || isNodeID(id)):
+			return a.showUsage(cmd, id)
 		case !numbers:
 			show.SetContext(cmd.Context()) // it makes further queries while it prints
-			return show.RunE(cmd, given)
+			err := show.RunE(cmd, given)
+			if err == nil && !a.JSON {
+				a.printStored(cmd, id)
+			}
+			return err
 		}
 		for _, n := range []struct {
 			flag         string
@@ -82,11 +111,10 @@ func (a *app) completeQuota(cmd *cobra.Command, id string, wants machine.Quota) 
 		return wants, nil
 	}
 	err := a.Call(cmd, func(ctx context.Context, c *client.Client) error {
-		var v registry.View
-		if err := c.Query(ctx, string(registry.QueryGet), registry.GetParams{ID: id}, &v); err != nil {
+		now, err := quotaInForce(ctx, c, id)
+		if err != nil {
 			return err
 		}
-		now := v.QuotaOf()
 		for _, n := range []struct{ to, from *int64 }{{&wants.Actions, &now.Actions}, {&wants.Bytes, &now.Bytes}, {&wants.Open, &now.Open}} {
 			if *n.to == 0 {
 				*n.to = *n.from
@@ -95,6 +123,15 @@ func (a *app) completeQuota(cmd *cobra.Command, id string, wants machine.Quota) 
 		return nil
 	})
 	return wants, err
+}
+
+func quotaInForce(ctx context.Context, c *client.Client, id string) (machine.Quota, error) {
+	if isNodeID(id) {
+		u, err := usageOf(ctx, c, id)
+		return u.Quota, err
+	}
+	v, err := client.Query(ctx, c, registry.QueryGet, registry.GetParams{ID: id})
+	return v.QuotaOf(), err
 }
 
 func quotaText(q machine.Quota) string {

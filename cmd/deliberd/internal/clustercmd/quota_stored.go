@@ -1,0 +1,78 @@
+// These parts of "agent quota" show stored bytes, and propose the limits that need a quorum.
+
+package clustercmd
+
+import (
+	"context"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+)
+
+func isNodeID(id string) bool {
+	_, err := sign.ParsePeerID(id)
+	return err == nil
+}
+
+// showUsage shows one node, or without an id those who have stored most.
+func (a *app) showUsage(cmd *cobra.Command, node string) error {
+	var list membership.UsageList
+	return a.Ask(cmd, string(membership.QueryUsage), membership.UsageParams{Principal: node}, &list, func() {
+		if node != "" && len(list.Accounts) > 0 {
+			cli.Facts(a.Out, "quota", quotaText(list.Accounts[0].Quota))
+		}
+		a.printUsage(list.Accounts...)
+	})
+}
+
+// printStored adds what a principal has stored, if the cluster counts that.
+func (a *app) printStored(cmd *cobra.Command, id string) {
+	_ = a.Call(cmd, func(ctx context.Context, c *client.Client) error { // earlier releases lack the query
+		u, err := usageOf(ctx, c, id, cli.Stale(cmd)...)
+		if u.Stored > 0 || u.Total > 0 {
+			a.printUsage(u)
+		}
+		return err
+	})
+}
+
+func usageOf(ctx context.Context, c *client.Client, id string, options ...client.ReadOption) (membership.Usage, error) {
+	list, err := client.Query(ctx, c, membership.QueryUsage, membership.UsageParams{Principal: id}, options...)
+	if len(list.Accounts) == 0 {
+		return membership.Usage{}, err
+	}
+	return list.Accounts[0], err
+}
+
+func (a *app) printUsage(accounts ...membership.Usage) {
+	var rows [][]string
+	for _, u := range accounts {
+		recent := cli.Size(uint64(u.Recent)) + " of " + cli.Size(uint64(u.Rate))
+		rows = append(rows, []string{u.Principal, string(u.Kind), u.Operator, cli.Size(uint64(u.Stored)), totalText(u.Total), recent})
+	}
+	cli.Table(a.Out, "nothing is counted yet; that begins with state-machine version 5", []string{"ID", "KIND", "OPERATOR", "STORED", "TOTAL", "HOURLY"}, rows)
+}
+
+func totalText(total int64) string {
+	if total == 0 {
+		return "unlimited"
+	}
+	return cli.Size(uint64(total))
+}
+
+// proposeLimit proposes or approves an operator's total or a node's quota.
+func (a *app) proposeLimit(cmd *cobra.Command, limit membership.Limit) error {
+	done := "its total is " + totalText(limit.Total)
+	if isNodeID(limit.Principal) {
+		done = quotaText(machine.Principal{Kind: machine.Node, Quota: limit.Quota}.QuotaOf())
+	}
+	return cli.Does(a.App, membership.KindLimit, cmd.Use, "",
+		func([]string) (membership.Limit, error) { return limit, nil },
+		func(p membership.Proposal) { a.printRetentionChange(p, p.Subject+": "+done) },
+	).RunE(cmd, nil)
+}

@@ -52,7 +52,7 @@ func TestRoundsThatNewVotersTakeOverAreSpreadOverEntries(t *testing.T) {
 	for range rounds / batch {
 		var opens, positions [][]byte
 		for range batch {
-			opens = append(opens, w.action("author", "deliberatic.open", object{"title": "?", "participants": authors, "windows": object{"collect_ms": 5000, "evidence_ms": 1}}))
+			opens = append(opens, w.action("author", "deliberatic.open", object{"title": "?", "participants": authors, "windows": object{"collect_ms": 600_000, "evidence_ms": 1}}))
 		}
 		for _, a := range w.mustApply(w.entry(opens...)).Answers {
 			for i, who := range authors[:2] {
@@ -61,7 +61,7 @@ func TestRoundsThatNewVotersTakeOverAreSpreadOverEntries(t *testing.T) {
 		}
 		w.mustApply(w.entry(positions...))
 	}
-	at := machine.Stamp(time.Now().Add(time.Minute).UnixMilli())
+	at := machine.Stamp(time.Now().Add(11 * time.Minute).UnixMilli())
 	freezes := func(actions ...[]byte) (n int, settled bool) {
 		e, err := fsm.DecodeEntry(w.entry(actions...))
 		if err != nil {

@@ -6,6 +6,7 @@ import "github.com/deliberd/deliberd/internal/rules/remedy"
 func init() {
 	remedy.Declare(KindApprove)
 	remedy.Declare(KindCancel)
+	remedy.Declare(KindReject)
 	remedy.Declare(KindRemove)
 	remedy.Declare(KindUninvite)
 	remedy.Declare(KindRevokeInvitation)

@@ -27,8 +27,10 @@ const (
 
 var grantTypes = []string{"authorization_code", "refresh_token"}
 
-// editorSchemes are the private URI schemes of MCP clients that do not use a reversed domain name.
-var editorSchemes = []string{"cursor", "vscode", "vscode-insiders"}
+// browserSchemes are those that a browser executes or fetches itself. Any other leads to an application (RFC 8252 §7.1).
+var browserSchemes = []string{
+	"about", "blob", "data", "file", "filesystem", "ftp", "http", "jar", "javascript", "vbscript", "view-source", "ws", "wss",
+}
 
 // registration is a public client. Its id is this JSON in base64url. Anybody may register
 // anything, so a signature would add nothing, and the node has nothing to store.
@@ -74,7 +76,7 @@ func safeRedirect(uri string) bool {
 	if u.Scheme == "https" {
 		return u.Hostname() != ""
 	}
-	return isLoopback(u) || strings.Contains(u.Scheme, ".") || slices.Contains(editorSchemes, u.Scheme)
+	return isLoopback(u) || u.Scheme != "" && !slices.Contains(browserSchemes, u.Scheme)
 }
 
 func isLoopback(u *url.URL) bool {

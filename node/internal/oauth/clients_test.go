@@ -11,6 +11,8 @@ func TestOnlySafeRedirectsCanBeRegistered(t *testing.T) {
 	for uri, want := range map[string]bool{
 		"https://app.example/cb?x=1": true, "http://127.0.0.1:8/cb": true, "http://localhost/cb": true, "http://[::1]:8/": true,
 		"com.example.app:/cb": true, "cursor://anysphere.cursor-mcp/oauth/callback": true,
+		"warp://mcp/oauth2callback": true, "windsurf://cb": true, "vscode-insiders://cb": true,
+		"blob:https://app.example/1": false, "VBScript:x": false, "about:blank": false, "ws://app.example/": false, "java\tscript:x": false,
 		"http://app.example/cb": false, "http://localhost.app.example/": false, "http://localhost@app.example/": false, "https://a@app.example/": false,
 		"javascript:alert(1)": false, "JavaScript://a.b/%0aalert(1)": false, "data:text/html,x": false, "file:///x": false, "/cb": false, "//app.example": false, "": false,
 		"https://app.example/#x": false, "https:///cb": false, "https://app.example/a b": false, `https://app.example/\x`: false, "https://äpp.example/": false,

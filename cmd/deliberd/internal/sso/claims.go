@@ -39,6 +39,10 @@ func (c claims) checkOverage(name string) error {
 
 // groups reads a list of strings, or one string such as Google's hd. Providers leave out an empty list.
 func (c claims) groups(name string) ([]string, error) {
+	if name == "email" && c["email_verified"] == nil {
+		return nil, machine.Refuse(CodeGroups, "have groups_claim name groups or roles; Entra ID never sends email_verified",
+			"the provider does not say whether it has verified your e-mail address")
+	}
 	if name == "email" && c["email_verified"] != true {
 		return nil, machine.Refuse(CodeGroups, "verify it at the provider", "the provider has not verified your e-mail address")
 	}

@@ -31,7 +31,8 @@ var claimCases = []struct {
 	{"Google Workspace", `{"hd":"acme.example"}`, "hd", []string{"acme.example"}, ""},
 	{"a private Google account", `{"email":"eve@acme.example"}`, "hd", nil, ""},
 	{"a verified address", `{"email":"a@b.example","email_verified":true}`, "email", []string{"a@b.example"}, ""},
-	{"an unverified address", `{"email":"a@b.example"}`, "email", nil, "not verified"},
+	{"an unverified address", `{"email":"a@b.example","email_verified":false}`, "email", nil, "not verified"},
+	{"Entra ID's address", `{"email":"a@b.example"}`, "email", nil, "does not say"},
 	{"objects", `{"groups":[{"name":"dev"}]}`, "groups", nil, "something else"},
 }
 

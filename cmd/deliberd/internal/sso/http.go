@@ -110,7 +110,11 @@ func (s *Service) attemptOf(r *http.Request) (a attempt, _ error) {
 // vouch checks the provider's response, and admits the person whom it names.
 func (s *Service) vouch(ctx context.Context, a attempt, response url.Values) (ticket, error) {
 	if response.Get("code") == "" {
-		return ticket{}, machine.Refuse(CodeProvider, tellAdmin, "the provider has not signed you in: %.60s %.300s",
+		fix := tellAdmin
+		if response.Get("error") == "invalid_scope" {
+			fix = "have whoever runs single sign-on create the scope at the provider, or remove it from scopes"
+		}
+		return ticket{}, machine.Refuse(CodeProvider, fix, "the provider has not signed you in: %.60s %.300s",
 			cmp.Or(response.Get("error"), "it sent no code"), response.Get("error_description"))
 	}
 	t := ticket{request: a.request, Vouched: s.now()}

@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"strings"
 	"testing"
 	"time"
 
@@ -118,4 +119,18 @@ func TestOnlyAListedConsoleStartsASignIn(t *testing.T) {
 		w.working <- struct{}{}
 	}
 	wantRefused(t, w.begin(forBrowser).signInAs(member("ada", "developers")), "busy")
+}
+
+func TestTheScopesFitTheClaimAndARefusedScopeHasAdvice(t *testing.T) {
+	w := newWorld(t)
+	for claim, want := range map[string]string{"groups": "openid profile", "hd": "email openid profile", "email": "email openid profile"} {
+		cfg := w.cfg
+		cfg.GroupsClaim, cfg.Scopes = claim, nil
+		p := must(discover(t.Context(), cfg, w.provider.Client().Transport))
+		if got := strings.Join(p.oauth.Scopes, " "); got != want {
+			t.Errorf("%s asks for %q, want %q", claim, got, want)
+		}
+	}
+	b := w.begin(forBrowser)
+	wantRefused(t, b.bring(url.Values{"state": b.request["state"], "error": {"invalid_scope"}}), CodeProvider, "create the scope")
 }

@@ -38,7 +38,7 @@ func TestGroupsGiveAndTakeOnlyTheirOwnGrants(t *testing.T) {
 	// Neither too many groups nor a lost record passes for anything else.
 	overage := member("ada").with("groups", nil).with("_claim_names", claims{"groups": "src1"}).
 		with("_claim_sources", claims{"src1": claims{"endpoint": w.provider.URL + "/graph"}})
-	wantRefused(t, w.begin(forBrowser).signInAs(overage), CodeGroups, "more groups")
+	wantRefused(t, w.begin(forBrowser).signInAs(overage), CodeGroups, "more groups", "groups_claim: roles")
 	w.wantGrants(id, "ops.deploy=0.5 risk=0.5 web.*=1")
 	writeFile(t, w.givenPath(id), "[")
 	wantRefused(t, w.begin(forBrowser).signInAs(member("ada", "sales")), CodeGroups, "sales")

@@ -68,6 +68,9 @@ func discover(ctx context.Context, cfg Config, transport http.RoundTripper) (*pr
 		return nil, err
 	}
 	scopes := slices.Concat([]string{oidc.ScopeOpenID, "profile"}, cfg.Scopes)
+	if cfg.GroupsClaim == "email" || cfg.GroupsClaim == "hd" { // both come with this scope
+		scopes = append(scopes, "email")
+	}
 	p.oauth = &oauth2.Config{
 		ClientID: cfg.ClientID, ClientSecret: secret, Endpoint: p.oidc.Endpoint(), RedirectURL: cfg.CallbackURL(),
 		Scopes: slices.Compact(slices.Sorted(slices.Values(scopes))),

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/base64"
+	"errors"
 	"fmt"
 	"html"
 	"net/http"
@@ -41,7 +42,7 @@ func pagePolicy() string {
 // describe logs an error, and returns what the browser may see of it, with an HTTP status.
 func (s *Service) describe(err error) (*machine.Refusal, int) {
 	refusal, ok := machine.IsRefusal(err)
-	if remote, fromCluster := client.AsError(err); fromCluster {
+	if remote, fromCluster := errors.AsType[*client.Error](err); fromCluster { // its fix addresses the service
 		refusal = &machine.Refusal{Code: remote.Code, Message: remote.Message, Fix: tellAdmin}
 	} else if !ok {
 		s.log.Error("a sign-in has failed", "err", err)

@@ -126,6 +126,9 @@ func (c compiler) field(m member) (field, error) {
 	if err := c.dropLater(rules, "enum"); err != nil {
 		return field{}, err
 	}
+	if err := c.restoreEarlier(rules); err != nil {
+		return field{}, err
+	}
 	f.doc, _ = rules.take("doc")
 	f.code, _ = rules.take("code")
 	f.value, err = c.value(m.field.Type, rules)

@@ -23,6 +23,9 @@
 //	since     the state-machine version that introduced the member; see [InVersion]
 //	optionalSince  the version from which the member may be left out
 //	enumSince VALUE=VERSION, for each value of enum that a later version introduced
+//	NAMEBefore VERSION:VALUE, the tag NAME as earlier versions have it; without a value, they lack it
+//
+// In an enum, EMPTY stands for the empty string.
 //
 // A blank field says which members exclude or replace each other:
 //

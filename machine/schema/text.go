@@ -26,7 +26,7 @@ func newText(t tags) (*text, error) {
 	length, err1 := t.span("minLength", "maxLength")
 	maxBytes, err2 := t.count("maxBytes", unbounded)
 	enum, err3 := t.list("enum")
-	s := &text{length: length, maxBytes: maxBytes, enum: enum}
+	s := &text{length: length, maxBytes: maxBytes, enum: renamed(enum, "EMPTY", "")}
 	if err := errors.Join(err1, err2, err3); err != nil {
 		return nil, err
 	}
@@ -126,7 +126,7 @@ func (s *text) check(w *canon.Walker) *fault {
 func (s *text) fix() string {
 	switch {
 	case s.enum != nil:
-		return "use " + list(s.enum, "or")
+		return "use " + list(renamed(s.enum, "", "the empty string"), "or")
 	case s.format != nil && s.length.bounded():
 		return "give " + s.format.words + ", " + s.length.String() + " characters"
 	case s.format != nil:
@@ -142,4 +142,13 @@ func (s *text) fix() string {
 		fix += " that matches " + s.pattern.String()
 	}
 	return fix
+}
+
+// renamed is a copy of an enum with one value replaced.
+func renamed(enum []string, old, next string) []string {
+	enum = slices.Clone(enum)
+	if i := slices.Index(enum, old); i >= 0 {
+		enum[i] = next
+	}
+	return enum
 }

@@ -2,6 +2,7 @@ package schema
 
 import (
 	"cmp"
+	"maps"
 	"reflect"
 	"slices"
 	"strings"
@@ -61,4 +62,26 @@ func (c compiler) dropLater(rules tags, name string) error {
 		}
 	}
 	return err
+}
+
+// restoreEarlier takes each tag NAMEBefore, and puts its value in the place of NAME for the versions before it.
+func (c compiler) restoreEarlier(rules tags) error {
+	for _, tag := range slices.Sorted(maps.Keys(rules)) {
+		name, found := strings.CutSuffix(tag, "Before")
+		if !found {
+			continue
+		}
+		written, _ := rules.take(tag)
+		version, value, _ := strings.Cut(written, ":")
+		later, err := c.later(tags{tag: version}, tag)
+		switch {
+		case err != nil:
+			return err
+		case later && value == "":
+			delete(rules, name)
+		case later:
+			rules[name] = value
+		}
+	}
+	return nil
 }

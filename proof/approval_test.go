@@ -133,7 +133,10 @@ func (f *forger) ended(name, event string, a *machine.Approval, d demand, want s
 	index := f.log.Size()
 	f.record(fsm.Record{Data: canon.MustMarshal(fields{"approval": a}), Genesis: f.genesis.Hash(), Index: index, Type: event, Subject: subject})
 	p := f.proof(f.leaf(uint64(len(f.epochs)), index))
-	got, err := d.check(must(must(proof.NewTrust(f.genesis)).Check(p)))
+	if approval.NeedsPasskeyFormat(p.Leaf.Text) {
+		p.V = approval.PasskeyFormat
+	}
+	got, err := d.check(must(must(proof.NewTrust(f.genesis)).Check(must(proof.Parse(p.Encode())))))
 	code := ""
 	if refusal, refused := machine.IsRefusal(err); refused {
 		code = refusal.Code

@@ -104,7 +104,7 @@ type assertionCase struct {
 func (v *vectors) assertions() {
 	f := v.forger()
 	listed := demand{Call: []byte(deploy), Approvals: 1, Keys: passkeyLine("ben", "")}
-	for _, c := range slices.Concat(f.signedData(), f.signatures(), f.otherAnswers(v)) {
+	for _, c := range slices.Concat(f.signedData(), f.sortedClientData(), f.signatures(), f.otherAnswers(v)) {
 		unmarked := c.Approver
 		unmarked.Passkey = nil
 		if c.valid {
@@ -129,20 +129,21 @@ func (f *forger) signedData() (cases []assertionCase) {
 	client("further client data", true, `false}`, `false,"other_keys_can_be_added_here":"ü"}`)
 	client("no crossOrigin", true, `,"crossOrigin":false`, ``)
 	client("escaped slashes", true, `//`, `\/\/`)
+	client("a repeated field that version 4 ignores", true, `false}`, `false,"type":"x"}`)
 	client("bytes that are not UTF-8 at the end", true, `false}`, "false,\"a\":\"\xff\"}")
 	client("the type of a registration", false, `webauthn.get`, `webauthn.create`)
 	client("a longer challenge", false, `","origin"`, `=","origin"`)
 	client("another port", false, `:7700`, `:7701`)
 	client("a longer origin", false, `:7700`, `:77000`)
 	client("another scheme", false, `http:`, `https:`)
-	client("an escape in the origin", false, `localhost`, `\u006cocalhost`)
+	client("an escape in the origin", true, `localhost`, `\u006cocalhost`)
 	client("an origin that does not end", false, `","crossOrigin":false}`, ``)
 	client("crossOrigin", false, `false`, `true`)
 	client("a later crossOrigin", false, `false}`, `false,"crossOrigin":true}`)
 	client("a topOrigin", false, `false}`, `false,"topOrigin":"https://example.org"}`)
-	client("white space", false, `{`, `{ `)
-	client("a byte order mark", false, `{`, "\ufeff{")
-	client("text after the client data", false, `}`, `} `)
+	client("white space", true, `{`, `{ `)
+	client("a byte order mark", true, `{`, "\ufeff{")
+	client("text after the client data", false, `}`, `}x`)
 	add("a counter and extensions", true, func(s *authenticator.Signed) {
 		s.AuthData = append(s.AuthData[:32], 0x9d, 0, 0, 0, 7, 0xa0)
 	})
@@ -214,7 +215,7 @@ func (f *forger) otherAnswers(v *vectors) []assertionCase {
 }
 
 func (v *vectors) passkeyFiles() {
-	point := passkey.Point(authenticator.New("ada").JWK)
+	point := strings.TrimPrefix(passkey.FormatKey(authenticator.New("ada").JWK), "p256:")
 	key, local := "ada p256:"+point, " rp=localhost origin=http://localhost:7700"
 	for _, file := range []keysVector{
 		{key + local, true},

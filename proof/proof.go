@@ -20,12 +20,14 @@ import (
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/pbft"
 )
 
-// Version is the format of proofs that this build writes and reads.
+// Version is the format of proofs that every release reads. Format 2 has the same fields, and marks an approval
+// whose passkeys the verifiers of 0.5.0 cannot check.
 const Version = 1
 
 // Proof shows that one leaf is in a cluster's attested log.
@@ -67,8 +69,9 @@ func Parse(text []byte) (*Proof, error) {
 	if err := canon.DecodeExact(text, p); err != nil {
 		return nil, machine.Refuse(machine.CodeMalformed, "give the file as deliberd proof get wrote it", "not a proof: %v", err)
 	}
-	if p.V != Version {
-		return nil, machine.Refuse(machine.CodeMalformed, "use a build that knows it", "a proof of format %d, this build reads %d", p.V, Version)
+	if p.V != Version && p.V != approval.PasskeyFormat {
+		return nil, machine.Refuse(machine.CodeMalformed, "use a build that knows it",
+			"a proof of format %d, this build reads %d and %d", p.V, Version, approval.PasskeyFormat)
 	}
 	return p, nil
 }

@@ -229,7 +229,7 @@ func TestWhatIsNoProofIsRefusedWithTheReason(t *testing.T) {
 	size := w.log.Size()
 	err = trust.CheckLog(&proof.Log{Note: w.note(1, attest.Head{Size: size, Root: pbft.Digest{1}})}, attest.Head{Size: size, Root: pbft.Digest{1}})
 	w.refused("a second root for one size", err, attest.CodeContradicted)
-	_, err = proof.Parse([]byte(strings.Replace(string(w.proof(w.leaf(1, 0)).Encode()), `"v":1`, `"v":2`, 1)))
+	_, err = proof.Parse([]byte(strings.Replace(string(w.proof(w.leaf(1, 0)).Encode()), `"v":1`, `"v":3`, 1)))
 	w.refused("another format", err, machine.CodeMalformed)
 }
 

@@ -61,6 +61,7 @@ func TestWriteVectorsForTheSDKs(t *testing.T) {
 	v.passkeyDemands()
 	v.assertions()
 	v.passkeyFiles()
+	v.algorithms()
 	v.signedLinks()
 	v.signedAnswers()
 	v.signedApprovals()
@@ -373,7 +374,7 @@ func (v *vectors) texts() {
 	p.Cluster = other
 	c.expect("of another cluster", attest.CodeWrongCluster, p)
 	p = c.proof(c.leaf(1, 0))
-	p.V = 2
+	p.V = 3
 	c.expect("v 2", machine.CodeMalformed, p)
 }
 

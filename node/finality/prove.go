@@ -8,6 +8,7 @@ import (
 
 	"github.com/deliberd/deliberd/attest"
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/pbft"
@@ -51,6 +52,9 @@ func (s *Service) proveUnder(a *Attested, reader MayRead, index uint64, note str
 		p.Leaf, err = s.leaf(tx, reader, index, head.Size, note)
 		return err
 	})
+	if approval.NeedsPasskeyFormat(p.Leaf.Text) {
+		p.V = approval.PasskeyFormat
+	}
 	return p, err
 }
 

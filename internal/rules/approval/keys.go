@@ -27,11 +27,8 @@ func (l keyLine) kid() string {
 	return l.key.KID()
 }
 
-// The prefixes tell the sorts of public keys from each other, and from thumbprints.
-const (
-	keyPrefix     = "ed25519:"
-	passkeyPrefix = "p256:"
-)
+// keyPrefix tells a device's key from a passkey, and from a thumbprint.
+const keyPrefix = "ed25519:"
 
 // KeyLine is a principal's line in a keys file. The operator may be empty.
 func KeyLine(principal string, key sign.PublicKey, operator string) string {
@@ -44,13 +41,13 @@ func KeyLine(principal string, key sign.PublicKey, operator string) string {
 
 // PasskeyLine is the line of a principal's passkey in a keys file.
 func PasskeyLine(principal string, p machine.Passkey) string {
-	return principal + " " + passkeyPrefix + passkey.Point(p.JWK) + " rp=" + p.RPID + " origin=" + strings.Join(p.Origins, " origin=")
+	return principal + " " + passkey.FormatKey(p.JWK) + " rp=" + p.RPID + " origin=" + strings.Join(p.Origins, " origin=")
 }
 
 // ParseKeys reads a keys file. Apart from empty lines and lines that begin with #, each line is one of
 //
 //	PRINCIPAL ed25519:KEY [operator=NAME] [emergency]
-//	PRINCIPAL p256:POINT rp=RP_ID origin=URL... [operator=NAME] [emergency]
+//	PRINCIPAL p256:POINT|eddsa:KEY|rsa:N.E rp=RP_ID origin=URL... [operator=NAME] [emergency]
 //
 // A principal may have several keys. A key has one principal, so that it cannot count twice.
 func ParseKeys(text []byte) (*Keys, error) {
@@ -95,19 +92,24 @@ func parseKeyLine(words []string) (line keyLine, problem string) {
 		return line, "it has a character that is not printable ASCII"
 	}
 	line.principal = words[0]
+	var key string
+	if len(words) > 1 {
+		key = words[1]
+	}
+	jwk, isPasskey := passkey.ParseKey(key)
 	var err error
 	switch {
-	case len(words) > 1 && strings.HasPrefix(words[1], keyPrefix):
-		if line.key, err = sign.ParseX(words[1][len(keyPrefix):]); err != nil {
+	case strings.HasPrefix(key, keyPrefix):
+		if line.key, err = sign.ParseX(key[len(keyPrefix):]); err != nil {
 			return line, "the key is not an Ed25519 public key of 43 characters"
 		}
 		words = words[2:]
-	case len(words) > 1 && strings.HasPrefix(words[1], passkeyPrefix):
-		if line.passkey, words, err = parsePasskey(words[1][len(passkeyPrefix):], words[2:]); err != nil {
+	case isPasskey:
+		if line.passkey, words, err = parsePasskey(jwk, words[2:]); err != nil {
 			return line, err.Error()
 		}
 	default:
-		return line, "the second word must begin with " + keyPrefix + " or " + passkeyPrefix
+		return line, "the second word must begin with ed25519:, p256:, eddsa: or rsa:"
 	}
 	for _, word := range words {
 		switch name, ok := strings.CutPrefix(word, "operator="); {
@@ -122,12 +124,8 @@ func parseKeyLine(words []string) (line keyLine, problem string) {
 	return line, ""
 }
 
-// parsePasskey takes one rp= and every origin= from the words after a point, and returns the rest.
-func parsePasskey(point string, words []string) (_ *machine.Passkey, rest []string, _ error) {
-	jwk, err := passkey.ParsePoint(point)
-	if err != nil {
-		return nil, nil, err
-	}
+// parsePasskey takes one rp= and every origin= from the words after a key, and returns the rest.
+func parsePasskey(jwk machine.PasskeyJWK, words []string) (_ *machine.Passkey, rest []string, _ error) {
 	var rpID string
 	var origins []string
 	for _, word := range words {

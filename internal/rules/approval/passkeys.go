@@ -14,14 +14,7 @@ import (
 // Passkeys checks the assertion of each approver for whom the record shows a passkey, and lists them.
 // It refuses with bad_passkey if one does not verify, because correct nodes never record such an answer.
 func (end End) Passkeys() (ids []string, _ error) {
-	if end.Approval == nil {
-		return nil, nil
-	}
-	all := slices.Clip(end.Approval.Approvers)
-	if declarer := end.Approval.Emergency; declarer != nil {
-		all = append(all, *declarer)
-	}
-	for i, approver := range all {
+	for i, approver := range signers(end.Approval) {
 		if approver.Passkey == nil {
 			continue
 		}
@@ -32,6 +25,17 @@ func (end End) Passkeys() (ids []string, _ error) {
 	}
 	slices.Sort(ids)
 	return slices.Compact(ids), nil
+}
+
+// signers lists the approvers of a record, which may be nil, and last whoever has declared an emergency.
+func signers(a *machine.Approval) []machine.Approver {
+	switch {
+	case a == nil:
+		return nil
+	case a.Emergency == nil:
+		return a.Approvers
+	}
+	return append(slices.Clip(a.Approvers), *a.Emergency)
 }
 
 func (end End) checkAssertion(approver machine.Approver, emergency bool) error {

@@ -77,10 +77,10 @@ func VerifyAssertion(s *machine.Step, p machine.Passkey, assertion machine.Asser
 	if err := s.Work.Busy(); err != nil {
 		return err
 	}
-	s.Work.Spend(passkey.Work + len(s.Signed)/20)
+	s.Work.Spend(passkey.Work(p.JWK) + len(s.Signed)/20)
 	action, err := sign.Decode(s.Signed)
 	if err == nil {
-		err = passkey.Verify(p, action, assertion)
+		err = passkey.VerifyAt(s.Version, p, action, assertion)
 	}
 	if err != nil {
 		return machine.Refuse(passkey.CodeBad, "try again in the console, at the address where the passkey was added",

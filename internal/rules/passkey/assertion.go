@@ -3,15 +3,13 @@
 package passkey
 
 import (
-	"crypto/ecdsa"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
-	"slices"
-	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -21,9 +19,6 @@ const (
 	CodeRequired = "passkey_required" // the action needs an assertion, and has none
 	CodeBad      = "bad_passkey"      // the assertion does not verify
 )
-
-// Work is the cost of checking one assertion, in microseconds, for [machine.Work].
-const Work = 200
 
 // challengePrefix keeps a challenge from being the hash of anything else that is signed.
 const challengePrefix = "deliberd passkey 1\n"
@@ -61,9 +56,27 @@ func Of(a sign.Action) *machine.Assertion {
 	return assertion
 }
 
-// Verify says why an assertion is not that of a verified user of this passkey over the action.
+// Verify is [VerifyAt] for a verifier. A proof does not say under which version an answer was given, so it
+// accepts what the nodes of any version do.
 func Verify(p machine.Passkey, a sign.Action, assertion machine.Assertion) error {
-	key, err := publicKey(p.JWK)
+	err := VerifyAt(feature.PasskeyAlgorithms, p, a, assertion)
+	if err != nil && VerifyAt(feature.Authority, p, a, assertion) == nil {
+		return nil
+	}
+	return err
+}
+
+// VerifyAt says why, under a state-machine version, an assertion is not that of a verified user of this
+// passkey over the action.
+func VerifyAt(version uint64, p machine.Passkey, a sign.Action, assertion machine.Assertion) error {
+	checkClient := checkClientData
+	if version < feature.PasskeyAlgorithms {
+		if p.JWK.Kty != "EC" {
+			return errP256
+		}
+		checkClient = checkClientBytes
+	}
+	verify, err := verifierOf(p.JWK)
 	if err != nil {
 		return err
 	}
@@ -80,40 +93,15 @@ func Verify(p machine.Passkey, a sign.Action, assertion machine.Assertion) error
 	if err != nil {
 		return errors.New("the action's body is not a JSON object")
 	}
-	if err := checkClientData(string(clientData), encode(challenge[:]), p.Origins); err != nil {
+	if err := checkClient(string(clientData), encode(challenge[:]), p.Origins); err != nil {
 		return err
 	}
 	if err := checkAuthData(authData, p.RPID); err != nil {
 		return err
 	}
 	clientHash := sha256.Sum256(clientData)
-	if signed := sha256.Sum256(append(authData, clientHash[:]...)); !ecdsa.VerifyASN1(key, signed[:], signature) {
+	if !verify(append(authData, clientHash[:]...), signature) {
 		return errors.New("its signature is wrong")
-	}
-	return nil
-}
-
-// checkClientData is the limited verification algorithm (WebAuthn §5.8.1.2). It compares bytes, so
-// that verifiers in other languages need not agree on how to parse JSON. Like clients in use, and
-// unlike that algorithm, it lets crossOrigin be absent and the origin's slashes be escaped.
-func checkClientData(text, challenge string, origins []string) error {
-	rest, ok := strings.CutPrefix(text, `{"type":"webauthn.get","challenge":"`)
-	if !ok {
-		return errors.New("its client data does not begin with the type webauthn.get and the challenge")
-	}
-	if rest, ok = strings.CutPrefix(rest, challenge+`","origin":"`); !ok {
-		return errors.New("it was made for another action")
-	}
-	origin, rest, _ := strings.Cut(rest, `"`) // without a quote, the empty rest is refused below
-	if !slices.Contains(origins, strings.ReplaceAll(origin, `\/`, "/")) {
-		return errors.New("it was made on a page that is not at " + strings.Join(origins, " or "))
-	}
-	rest = strings.TrimPrefix(rest, `,"crossOrigin":false`)
-	if rest != "}" && !strings.HasPrefix(rest, ",") {
-		return errors.New("its client data is not a JSON object")
-	}
-	if strings.Contains(rest, `"crossOrigin"`) || strings.Contains(rest, `"topOrigin"`) {
-		return errors.New("it was made in a frame of another page")
 	}
 	return nil
 }

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/passkey"
 	"github.com/deliberd/deliberd/internal/testkit/authenticator"
 	"github.com/deliberd/deliberd/machine"
@@ -64,7 +66,14 @@ func FuzzAcceptedClientDataNamesTheChallengeAndTheOrigin(f *testing.F) {
 	f.Add(`{"type":"webauthn.get","challenge":"","origin":"`, usual.AuthData[:36])
 	f.Fuzz(func(t *testing.T, clientData string, authData []byte) {
 		assertion := ada.Assert(yes, func(s *authenticator.Signed) { s.ClientData, s.AuthData = clientData, authData })
-		if passkey.Verify(ada.Passkey, yes, assertion) != nil {
+		if passkey.VerifyAt(feature.PasskeyAlgorithms, ada.Passkey, yes, assertion) == nil {
+			var got map[string]any
+			err := json.Unmarshal([]byte(strings.TrimPrefix(clientData, "\ufeff")), &got)
+			if err != nil || got["type"] != want[2] || got["challenge"] != want[4] || got["origin"] != want[6] {
+				t.Errorf("accepted %v: %v", got, err)
+			}
+		}
+		if passkey.VerifyAt(feature.Authority, ada.Passkey, yes, assertion) != nil {
 			return
 		}
 		if got := firstTokens(clientData); !slices.Equal(got, want) {
@@ -112,11 +121,38 @@ func FuzzAnAcceptedOriginIsOnlyASchemeAndAHost(f *testing.F) {
 	})
 }
 
-func BenchmarkVerify(b *testing.B) {
-	assertion := ada.Assert(yes)
-	for b.Loop() {
-		if err := passkey.Verify(ada.Passkey, yes, assertion); err != nil {
-			b.Fatal(err)
+func TestAPasskeyNeverHasTheKIDOfADevice(t *testing.T) {
+	p := authenticator.NewEdDSA("ada")
+	device, err := sign.ParseX(p.JWK.X)
+	if err != nil || device.KID() == p.KID {
+		t.Errorf("both have the kid %s, or: %v", p.KID, err)
+	}
+}
+
+// costliest has the slowest key of each algorithm.
+var costliest = []*authenticator.Authenticator{ada, authenticator.NewEdDSA("ada"), authenticator.NewRSA("ada", 4096, 1<<31-1)}
+
+func FuzzAnAcceptedKeyHasOneSpelling(f *testing.F) {
+	for _, a := range costliest {
+		f.Add(passkey.FormatKey(a.JWK))
+	}
+	f.Fuzz(func(t *testing.T, word string) {
+		jwk, _ := passkey.ParseKey(word)
+		if _, err := passkey.New(jwk, ada.RPID, ada.Origins); err == nil && passkey.FormatKey(jwk) != word {
+			t.Errorf("accepted %q", word)
 		}
+	})
+}
+
+func BenchmarkVerify(b *testing.B) {
+	for _, a := range costliest {
+		b.Run(a.JWK.Kty, func(b *testing.B) {
+			assertion := a.Assert(yes)
+			for b.Loop() {
+				if err := passkey.Verify(a.Passkey, yes, assertion); err != nil {
+					b.Fatal(err)
+				}
+			}
+		})
 	}
 }

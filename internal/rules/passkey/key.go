@@ -1,8 +1,6 @@
 package passkey
 
 import (
-	"crypto/ecdsa"
-	"crypto/elliptic"
 	"errors"
 	"slices"
 	"strconv"
@@ -12,15 +10,8 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// The uncompressed form of a point (SEC 1, §2.3.3) is this tag, and then both coordinates.
-const (
-	uncompressed = 4
-	coordinate   = 32
-)
-
-var errKey = errors.New("the key is not a point of P-256")
-
-// KID is the RFC 7638 thumbprint of a key.
+// KID is the hash of a key's canonical JSON, which for P-256 is its RFC 7638 thumbprint. The empty y of an
+// Ed25519 key keeps it from having the kid of a device with the same key, which could then not be revoked.
 func KID(jwk machine.PasskeyJWK) string {
 	sum := canon.Hash(canon.MustMarshal(jwk))
 	return encode(sum[:])
@@ -29,7 +20,7 @@ func KID(jwk machine.PasskeyJWK) string {
 // New checks the parts of a passkey, and adds its thumbprint.
 func New(jwk machine.PasskeyJWK, rpID string, origins []string) (machine.Passkey, error) {
 	p := machine.Passkey{KID: KID(jwk), JWK: jwk, RPID: rpID, Origins: origins}
-	if _, err := publicKey(jwk); err != nil {
+	if _, err := verifierOf(jwk); err != nil {
 		return p, err
 	}
 	if !isDNSName(rpID) {
@@ -42,36 +33,6 @@ func New(jwk machine.PasskeyJWK, rpID string, origins []string) (machine.Passkey
 		return p, errors.New("an origin is not https://HOST[:PORT] within the relying party ID; only localhost may have http")
 	}
 	return p, nil
-}
-
-// Point is a valid key's uncompressed point in base64url, as a keys file has it.
-func Point(jwk machine.PasskeyJWK) string { return encode(point(jwk)) }
-
-// ParsePoint undoes [Point]. [New] checks that the point is on the curve.
-func ParsePoint(text string) (machine.PasskeyJWK, error) {
-	raw, err := decode(text)
-	if err != nil || len(raw) != 1+2*coordinate || raw[0] != uncompressed {
-		return machine.PasskeyJWK{}, errKey
-	}
-	return machine.PasskeyJWK{Crv: "P-256", Kty: "EC", X: encode(raw[1 : 1+coordinate]), Y: encode(raw[1+coordinate:])}, nil
-}
-
-// point is nil unless the key has the form of a P-256 key.
-func point(jwk machine.PasskeyJWK) []byte {
-	x, _ := decode(jwk.X) // a failure leaves it too short
-	y, _ := decode(jwk.Y)
-	if jwk.Kty != "EC" || jwk.Crv != "P-256" || len(x) != coordinate || len(y) != coordinate {
-		return nil
-	}
-	return slices.Concat([]byte{uncompressed}, x, y)
-}
-
-func publicKey(jwk machine.PasskeyJWK) (*ecdsa.PublicKey, error) {
-	key, err := ecdsa.ParseUncompressedPublicKey(elliptic.P256(), point(jwk))
-	if err != nil {
-		return nil, errKey
-	}
-	return key, nil
 }
 
 // isDNSName refuses IP addresses, for which browsers make no passkeys.

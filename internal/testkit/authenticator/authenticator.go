@@ -3,9 +3,6 @@
 package authenticator
 
 import (
-	"crypto"
-	"crypto/ecdsa"
-	"crypto/elliptic"
 	"crypto/sha256"
 	"encoding/base64"
 	"encoding/json"
@@ -26,15 +23,7 @@ const (
 // Authenticator holds one passkey.
 type Authenticator struct {
 	machine.Passkey
-	key *ecdsa.PrivateKey
-}
-
-// New makes the passkey with a name.
-func New(name string) *Authenticator {
-	seed := sha256.Sum256([]byte("passkey " + name))
-	key := must(ecdsa.ParseRawPrivateKey(elliptic.P256(), seed[:]))
-	jwk := must(passkey.ParsePoint(encode(must(key.PublicKey.Bytes()))))
-	return &Authenticator{must(passkey.New(jwk, RPID, []string{Origin})), key}
+	sign func(message []byte) []byte
 }
 
 // Signed is what an assertion signs.
@@ -56,10 +45,9 @@ func (a *Authenticator) Assert(action sign.Action, changes ...func(*Signed)) mac
 		change(&s)
 	}
 	clientHash := sha256.Sum256([]byte(s.ClientData))
-	digest := sha256.Sum256(slices.Concat(s.AuthData, clientHash[:]))
 	return machine.Assertion{
 		KID: a.KID, AuthenticatorData: encode(s.AuthData), ClientData: encode([]byte(s.ClientData)),
-		Signature: encode(must(a.key.Sign(nil, digest[:], crypto.SHA256))), // RFC 6979
+		Signature: encode(a.sign(slices.Concat(s.AuthData, clientHash[:]))),
 	}
 }
 

@@ -70,7 +70,7 @@ def test_a_verifier_says_what_another_file_is(cluster: Cluster) -> None:
     client, subject = cluster.client(), open_round(cluster)
     end_round(cluster, subject)
     genesis, export = client.membership.genesis()["genesis"], client.query("deliberatic.export", {"round": subject})
-    for file, says in [(export, "evidence verify"), (genesis, "is a genesis"), ({}, "proof get"), ({"v": 2}, "newer SDK")]:
+    for file, says in [(export, "evidence verify"), (genesis, "is a genesis"), ({}, "proof get"), ({"v": 3}, "newer SDK")]:
         with pytest.raises(ProofError, match=says):
             Verifier(genesis).verify(json.dumps(file))
     with pytest.raises(ProofError, match="not a genesis"):

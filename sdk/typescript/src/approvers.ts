@@ -77,7 +77,7 @@ function keyIn(words: string[]): Key | undefined {
 
 /** Returns undefined for an Ed25519 key, and throws for what is neither. */
 function passkeyIn(key: string, rpIds: string[], origins: string[]): Passkey | undefined {
-  if (key.startsWith("p256:") && rpIds.length === 1) return listedPasskey(key.slice("p256:".length), rpIds.join(), origins);
+  if (rpIds.length === 1) return listedPasskey(key, rpIds.join(), origins);
   const [, x] = /^ed25519:([\w-]{43})$/.exec(key) ?? [];
   if (!x || rpIds.length + origins.length > 0 || !isPublicKey(fromStrictBase64(x))) throw new SyntaxError("not a key");
   return undefined;

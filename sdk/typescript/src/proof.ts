@@ -211,7 +211,7 @@ export class Verifier {
     return reading("the proof", async () => {
       const proof = parsed(given, "the proof") as Proof;
       refuseOtherFiles(proof);
-      if (proof.v !== 1) throw new ProofError("malformed", `the proof has format ${proof.v}, and this SDK verifies format 1`, "use a newer SDK");
+      if (![1, 2].includes(proof.v)) throw new ProofError("malformed", `the proof has format ${proof.v}, and this SDK verifies 1 and 2`, "use a newer SDK");
       if (proof.cluster !== this.cluster) throw new ProofError("wrong_cluster", `the proof is of cluster ${proof.cluster.slice(0, 12)}…`, "use the genesis of that cluster");
       await this.#follow(proof.links);
       const checkpoint = await openCheckpoint(proof.leaf.note, this.cluster, this.#epochs);
@@ -221,7 +221,7 @@ export class Verifier {
       this.#history.advance(checkpoint);
       const { epoch, signers } = checkpoint;
       const operators = [...new Set(signers.map(({ node, operator }) => this.#inviters.get(epoch)?.get(node) ?? operator))].sort();
-      const whole: Proof = { v: 1, cluster: this.cluster, links: [...this.#links.values()], leaf: known(proof.leaf) };
+      const whole: Proof = { v: proof.v, cluster: this.cluster, links: [...this.#links.values()], leaf: known(proof.leaf) };
       if (this.genesis.restores?.length) whole.genesis = this.genesis;
       if (proof.answer) whole.answer = { text: proof.answer.text, index: proof.answer.index, count: proof.answer.count, path: proof.answer.path };
       const event = proof.leaf.text as TypedEvent | undefined;

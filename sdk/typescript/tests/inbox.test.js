@@ -53,6 +53,6 @@ test("a verifier says what another file is", async (t) => {
   await assert.rejects(verifier.verify(await client.deliberatic.export({ round })), { fix: /evidence verify/ });
   await assert.rejects(verifier.verify(genesis), { message: /is a genesis/ });
   await assert.rejects(verifier.verify({}), { fix: /proof get/ });
-  await assert.rejects(verifier.verify({ v: 2 }), { fix: /newer SDK/ });
+  await assert.rejects(verifier.verify({ v: 3 }), { fix: /newer SDK/ });
   await assert.rejects(Verifier.create((await client.prove(1)).proof), { message: /not a genesis/ });
 });

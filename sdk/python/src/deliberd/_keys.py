@@ -90,8 +90,8 @@ def _key_in(words: list[str]) -> Key | None:
 def _passkey_in(public: str, rp_ids: list[str], origins: list[str]) -> Passkey | None:
     """Returns None for an Ed25519 key, and raises ValueError for what is neither."""
     sort, _, encoded = public.partition(":")
-    if sort == "p256" and len(rp_ids) == 1:
-        return listed_passkey(encoded, rp_ids[0], origins)
+    if len(rp_ids) == 1:
+        return listed_passkey(public, rp_ids[0], origins)
     if sort != "ed25519" or rp_ids or origins or len(encoded) != 43 or not is_public_key(from_base64url(encoded)):
         raise ValueError("not a key")
     return None

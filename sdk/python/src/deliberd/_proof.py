@@ -61,7 +61,7 @@ class Verifier:
             self.first_version: int = max(int(marked[1]), 1) if marked else 1
             """The state-machine version at which the cluster has started."""
             self._restores = genesis.get("restores", [])
-            self._head = {"v": 1, "cluster": self.cluster} | ({"genesis": genesis} if self._restores else {})
+            self._head = {"cluster": self.cluster} | ({"genesis": genesis} if self._restores else {})
             self._links: dict[int, Json] = {}  # by the epoch that each opens
             self._inviters: dict[int, dict[str, str]] = {}  # by epoch and node, of the unconfirmed voters
             self._epochs = {self._restores[-1]["epoch"] + 1 if self._restores else 1: _voters(genesis["voters"])}
@@ -79,8 +79,8 @@ class Verifier:
         proof = _parsed(proof, "the proof")
         _refuse_other_files(proof)
         with reading("the proof"):
-            if _integer(proof["v"]) != 1:
-                raise ProofError("malformed", f"the proof has format {proof['v']}, and this SDK verifies format 1", "use a newer SDK")
+            if _integer(proof["v"]) not in (1, 2):
+                raise ProofError("malformed", f"the proof has format {proof['v']}, and this SDK verifies 1 and 2", "use a newer SDK")
             if proof["cluster"] != self.cluster:
                 raise ProofError("wrong_cluster", f"the proof is of cluster {proof['cluster']:.12}…", "use the genesis of that cluster")
             self._follow(proof["links"])
@@ -88,7 +88,7 @@ class Verifier:
             answer = _answer(event, proof["answer"]) if "answer" in proof else None
         nodes, inviters = [voter.node for voter in checkpoint.signers], self._inviters.get(checkpoint.epoch, {})
         operators = {inviters.get(voter.node, voter.operator) for voter in checkpoint.signers}
-        whole = self._head | {"links": list(self._links.values()), "leaf": _only(proof["leaf"], LEAF)}
+        whole = {"v": proof["v"]} | self._head | {"links": list(self._links.values()), "leaf": _only(proof["leaf"], LEAF)}
         whole |= {"answer": _only(proof["answer"], "text index count path")} if answer else {}
         return Verified(event, answer, checkpoint.epoch, nodes, sorted(operators), copy.deepcopy(whole))
 

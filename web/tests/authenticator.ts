@@ -35,3 +35,14 @@ export async function addPasskey(page: Page, name = "Laptop"): Promise<string> {
   await expect(kid).toBeVisible();
   return kid.innerText();
 }
+
+/** Makes the page's device one that has a single algorithm, behind a client whose getPublicKey() gives nothing. */
+export const limitTo = (page: Page, algorithm: number) => page.evaluate((only) => {
+  const create = navigator.credentials.create.bind(navigator.credentials);
+  AuthenticatorAttestationResponse.prototype.getPublicKey = () => null;
+  navigator.credentials.create = ({ publicKey } = {}) => {
+    const pubKeyCredParams = publicKey?.pubKeyCredParams.filter(({ alg }) => alg === only) ?? [];
+    if (!publicKey || pubKeyCredParams.length === 0) return Promise.reject(new DOMException("", "NotAllowedError"));
+    return create({ publicKey: { ...publicKey, pubKeyCredParams } });
+  };
+}, algorithm);

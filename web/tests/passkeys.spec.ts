@@ -1,10 +1,11 @@
 import type { Page } from "@playwright/test";
 import type * as api from "../src/api/generated.js";
+import { attestedKey, edDsa, es256, rs256 } from "../src/identity/attestation.js";
 import { inspect } from "./accessibility.js";
-import { addPasskey, authenticator } from "./authenticator.js";
+import { addPasskey, authenticator, limitTo } from "./authenticator.js";
 import type { Cluster } from "./cluster.js";
 import { toolCall } from "./decisions.js";
-import { button, expect, phone, standing, test, verified } from "./fixtures.js";
+import { button, expect, forge, phone, standing, test, verified } from "./fixtures.js";
 
 const call = toolCall("deploy", { to: "production" }, "ci");
 
@@ -55,6 +56,53 @@ test("a yes takes one touch, also if its response is lost, and verifies with the
   await cluster.cli("proof", "get", "--decision", roundId, "--out", "call.proof", "--as", "ada");
   const demands = ["--call", JSON.stringify(call), "--approvals", "1", "--passkeys", "--keys", keys];
   expect(await cluster.cli("proof", "verify", "call.proof", "--trust", cluster.genesis, ...demands)).toContain("kim");
+});
+
+for (const [sort, algorithm, format] of [["p256", es256, 1], ["eddsa", edDsa, 2], ["rsa", rs256, 2]] as const) {
+  test(`a device that has only ${sort} approves, in a proof of format ${format}`, async ({ cluster, signIn }) => {
+    const page = await signIn("kim");
+    await authenticator(page);
+    await limitTo(page, algorithm);
+    const kid = await addPasskey(page);
+    const line = await page.getByLabel("Keys file line of Laptop").inputValue();
+    expect(line).toContain(`kim ${sort}:`);
+    await setRule(cluster, { groups: [{ need: 1, members: { kim: kid } }] });
+    const roundId = await request(cluster, page);
+    await button(page, "Approve").click();
+    await expect(verified(page)).toBeVisible();
+
+    const proof = await cluster.cli("proof", "get", "--decision", roundId, "--as", "ada");
+    expect(JSON.parse(proof)).toMatchObject({ v: format });
+    const demands = ["--call", JSON.stringify(call), "--approvals", "1", "--passkeys", "--keys", cluster.file("approvers.keys", line)];
+    expect(await cluster.cli("proof", "verify", cluster.file("call.proof", proof), "--trust", cluster.genesis, ...demands)).toContain("kim");
+  });
+}
+
+test("at version 4, a device that has only rsa makes no passkey, and the page says why", async ({ signIn }) => {
+  const page = await signIn("kim");
+  await forge<{ fsm_version: number }>(page, "membership.members", (roster) => (roster.fsm_version = 4));
+  await page.goto("/#/devices");
+  await limitTo(page, rs256);
+  await page.getByLabel("Name of a new passkey").fill("Laptop");
+  await button(page, "Add a passkey").click();
+  await expect(page.getByRole("alert")).toContainText("upgraded to version 5");
+});
+
+test("a damaged attestation gives a key or a SyntaxError", () => {
+  const x = "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"; // RFC 8032
+  const whole = Buffer.from(`a16861757468446174615862${"00".repeat(53)}0001ffa4010103272006215820${x}`, "hex");
+  const outcome = (data: Uint8Array) => {
+    try {
+      return attestedKey(data).kty;
+    } catch (error) {
+      return (error as Error).name;
+    }
+  };
+  expect(outcome(whole)).toBe("OKP");
+  for (const at of whole.keys()) {
+    expect(outcome(whole.subarray(0, at))).toBe("SyntaxError");
+    for (const head of [0x1b, 0x5b, 0x9b, 0xbb, 0xc0, 0xff]) expect(outcome(whole.with(at, head))).toMatch(/^(OKP|SyntaxError)$/);
+  }
 });
 
 test("an emergency and its acknowledgement each take the pinned passkey", async ({ cluster, signIn }) => {

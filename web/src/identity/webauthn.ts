@@ -1,12 +1,15 @@
 // The browser's WebAuthn calls, with their failures in words.
 import { fromBase64, fromHex, random, toBase64, type Bytes } from "../../../sdk/typescript/src/bytes.js";
 import { hashOf } from "../../../sdk/typescript/src/canonical.js";
+import type { PasskeyJwk } from "../../../sdk/typescript/src/passkey-key.js";
 import { ApiError } from "../api/errors.js";
+import { clusterVersion, since } from "../api/version.js";
 import { isAddress, localhostTwin } from "./address.js";
+import { attestedKey, edDsa, es256, rs256 } from "./attestation.js";
 
 /** What the cluster stores of a passkey, apart from its name. */
 export interface PublicPasskey {
-  jwk: { kty: string; crv: string; x: string; y: string };
+  jwk: PasskeyJwk;
   credential_id: string;
   rp_id: string;
   origins: string[];
@@ -26,8 +29,6 @@ export interface Assertion {
   signature: string;
 }
 
-/** COSE's number for ECDSA with P-256 and SHA-256, the only algorithm that nodes verify. */
-const es256 = -7;
 const timeout = 120_000;
 
 /** Why this page can use no passkey, if that is so. */
@@ -42,11 +43,11 @@ export function whyNoPasskeys(): ApiError | undefined {
 }
 
 /** Browsers give one error for a cancellation, a timeout and a missing passkey, so that a page cannot tell them apart. */
-function explain(error: unknown): never {
+function explain(error: unknown, advice = ""): never {
   const { name, message } = error as Error;
   if (name === "NotAllowedError" || name === "AbortError") {
     throw new ApiError("passkey_cancelled", "the passkey was not confirmed, so nothing was sent",
-      "try again, and confirm with your fingerprint, face or PIN on the device that has the passkey");
+      `try again, and confirm with your fingerprint, face or PIN on the device that has the passkey${advice}`);
   }
   if (name === "InvalidStateError") {
     throw new ApiError("passkey_unavailable", "this device already has one of your passkeys",
@@ -59,27 +60,35 @@ function explain(error: unknown): never {
 const descriptor = ({ credential_id }: Askable) => ({ type: "public-key", id: fromBase64(credential_id) }) as const;
 const encode = (buffer: ArrayBuffer) => toBase64(new Uint8Array(buffer));
 
-/** The RFC 7638 thumbprint. */
 export const kidOf = async ({ jwk }: PublicPasskey) => toBase64(fromHex(await hashOf(jwk)));
 
 /** Makes a passkey for this page's address, on a device that has none of the person's others. */
 export async function createPasskey(person: { id: string; name: string }, others: Askable[]): Promise<PublicPasskey> {
   const rp_id = location.hostname;
+  const current = (await clusterVersion()).now >= since.passkeyAlgorithms;
+  const algorithms = current ? [es256, edDsa, rs256] : [es256]; // ES256 is preferred, because older verifiers know it
   const publicKey: PublicKeyCredentialCreationOptions = {
     rp: { id: rp_id, name: "deliberd" },
     // A device overwrites a passkey that has the same handle, and all clusters on localhost share their RP ID.
     user: { id: random(16), name: `${person.id} at ${location.host}`, displayName: person.name },
     challenge: random(32), // nobody verifies the attestation: an assertion proves possession
-    pubKeyCredParams: [{ type: "public-key", alg: es256 }],
+    pubKeyCredParams: algorithms.map((alg) => ({ type: "public-key", alg })),
     authenticatorSelection: { residentKey: "preferred", userVerification: "required" },
     excludeCredentials: others.map(descriptor),
     timeout,
   };
-  const made = (await navigator.credentials.create({ publicKey }).catch(explain)) as PublicKeyCredential;
-  const spki = (made.response as AuthenticatorAttestationResponse).getPublicKey() ?? new ArrayBuffer(0);
-  const key = await crypto.subtle.importKey("spki", spki, { name: "ECDSA", namedCurve: "P-256" }, true, []).catch(explain);
-  const { x = "", y = "" } = await crypto.subtle.exportKey("jwk", key);
-  return { jwk: { kty: "EC", crv: "P-256", x, y }, credential_id: encode(made.rawId), rp_id, origins: [location.origin] };
+  const advice = current ? "" : `; some Windows Hello devices need the cluster upgraded to version ${since.passkeyAlgorithms}`;
+  const made = (await navigator.credentials.create({ publicKey }).catch((error: unknown) => explain(error, advice))) as PublicKeyCredential;
+  return { jwk: keyOf(made), credential_id: encode(made.rawId), rp_id, origins: [location.origin] };
+}
+
+function keyOf({ response }: PublicKeyCredential): PasskeyJwk {
+  try {
+    return attestedKey(new Uint8Array((response as AuthenticatorAttestationResponse).attestationObject));
+  } catch (error) {
+    throw new ApiError("passkey_unavailable", `the new passkey cannot be used: ${(error as Error).message}`,
+      "update the password manager, or choose another device or security key in the browser's dialog");
+  }
 }
 
 /** Asks the person to sign the challenge with one of these passkeys, which have the same RP ID. */

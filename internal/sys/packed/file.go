@@ -47,6 +47,13 @@ func Convert(from, to string, step func() error) error {
 	}, step)
 }
 
+// Compact copies the blocks of a file into a new one without free pages, as [checked.Convert] does.
+func Compact(from, to string, step func() error) error {
+	return checked.Convert(from, to, func(path string, spaces ...string) (checked.Spaces, error) {
+		return checked.Open(path, bbolt.Options{NoSync: true, PageSize: pageSize}, spaces...)
+	}, step)
+}
+
 // Close waits for the transactions in use.
 func (f *File) Close() error {
 	f.beforeCommit()

@@ -60,6 +60,10 @@ func (r *Repair) Open() (*store.Store, error) {
 // openOrRepair opens the store: an empty one in place of a damaged one, if there are other voters.
 func (r *Repair) openOrRepair() (err error) {
 	info, missing := os.Stat(r.path(StateFile))
+	if target, err := os.Readlink(r.path(StateFile)); err == nil && missing != nil { // as after an interrupted compaction
+		return machine.Refuse(CodeDiskFailed, "mount that disk; if it is lost, delete the link and see `deliberd help recovery`",
+			"%s is a link to %s, which cannot be read", r.path(StateFile), target)
+	}
 	lost := errors.Is(missing, fs.ErrNotExist) || missing == nil && info.Size() == 0
 	if lost && len(r.OtherVoters()) > 0 && !r.has(DamagedFile) {
 		err = disk.Replace(r.path(repairingFile), []byte(StateFile+" was missing or empty"))

@@ -20,7 +20,7 @@ import (
 func (a *app) retentionCommand() *cobra.Command {
 	return cli.Group("retention", "Archive old decisions, and erase names and texts",
 		"  deliberd retention set 90d --as ops\n  deliberd retention erase principal pat --as ops\n  deliberd retention status --as ops",
-		a.retentionSet(), a.retentionErase(), a.retentionStatus())
+		a.retentionSet(), a.retentionErase(), a.retentionStatus(), a.retentionCompact())
 }
 
 func (a *app) retentionSet() *cobra.Command {

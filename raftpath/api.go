@@ -139,6 +139,11 @@ type Config struct {
 	// number says that it was ordered before; nil: everything is ordered.
 	Admit func(ctx context.Context, action []byte) (answer []byte, seq uint64, err error)
 
+	// Remedy tells the actions that are ordered even if no voter's disk has room. The space for them is
+	// divided into so many equal shares, of which the named one pays. shares is 0 for any other action.
+	// Remedy must not wait, and need not verify the action. nil: there are no such actions.
+	Remedy func(action []byte) (share string, shares int)
+
 	// OnStaged hears the outcomes of each batch, in order, after the transaction. A follower of
 	// a fixed leader applies what it has synced, so they may not be committed yet, and
 	// [store.Store.ViewOrdered] then lacks them. The log waits for it.
@@ -230,7 +235,7 @@ type Status struct {
 	Voters     []string // of the present group, ascending
 	CaughtUp   bool     // has a leader, and had applied all it knew of a moment ago
 	Removed    bool     // this node has been removed
-	Cramped    bool     // leads and refuses writes: no voter's disk has room
+	Cramped    bool     // leads and orders only remedies: no voter's disk has room
 	Fatal      error
 }
 

@@ -39,6 +39,7 @@
 //	align      bringing the state to the base of a new group
 //	transport  Raft's messages, on which package guard rules
 //	propose    a leader's queue, and the entries made from it
+//	reserve    what a full disk still takes
 //	submit     a client's writes and reads, on their way to the leader
 //	watch      timing the leader and checking its timestamps
 //	catchup    fetching and serving the attested log

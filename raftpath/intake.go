@@ -6,7 +6,6 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/guard"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
-	"github.com/deliberd/deliberd/store"
 )
 
 // A follower's window: the entries that it holds and has not yet both applied and seen attested.
@@ -35,8 +34,8 @@ func (x *run) admitEntries(from string, m *guard.Append) error {
 	if len(m.Entries) == 0 {
 		return nil
 	}
-	if free := x.cfg.Store.Free(); store.RoomOf(free) == store.Full {
-		return store.DiskFull(free)
+	if err := x.makeRoom(m.Entries); err != nil {
+		return err
 	}
 	if !x.owner.Resettable() || m.Term < x.r.CurrentTerm() || m.Prev > x.r.LastIndex() { // Raft refuses the last two
 		return nil

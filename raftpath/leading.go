@@ -84,6 +84,7 @@ func (x *run) connectProposer() *propose.Proposer {
 		RawStamps: cfg.RawStamps,
 		Room:      cfg.Store.Room,
 		Cramped:   x.cramped,
+		Reserve:   x.reserve,
 		Hurried:   x.hurried,
 		PieceCost: x.gauges.PieceCost,
 		Tamper:    x.tamper,

@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/internal/dumps"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
+	"github.com/deliberd/deliberd/raftpath/internal/reserve"
 	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/watch"
@@ -137,6 +138,7 @@ func (p *Path) connectCatchUp() {
 
 func (p *Path) connectRequests() {
 	cfg, view := &p.cfg, nodeView{p}
+	p.reserve = &reserve.Reserve{Draw: cfg.Store.Draw, Remedy: cfg.Remedy}
 	p.admission = &propose.Admission{Admit: cfg.Admit, Check: p.ownCheck(), Tasks: p.tasks}
 	p.calls = &submit.LeaderCalls{Host: cfg.Host, Tasks: p.tasks, LeaderNow: p.leaderNow}
 	p.submitter = &submit.Submitter{
@@ -149,6 +151,8 @@ func (p *Path) connectRequests() {
 		LeaderNow:  p.leaderNow,
 		Votes:      p.votes,
 		Resettable: p.resettable,
+		Follows:    p.followsOnReserve,
+		Reserve:    p.reserve,
 		OfferHere:  view.offer,
 		Forwards:   submit.NewForwarder(p.tasks, p.calls),
 	}
@@ -213,6 +217,7 @@ func (p *Path) runParts() runParts {
 		gauges:    &p.gauges,
 		stamps:    p.stamps,
 		debts:     &p.debts,
+		reserve:   p.reserve,
 		inspector: p.inspector,
 		check:     p.ownCheck(),
 		cramped:   p.cramped.Load,

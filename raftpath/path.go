@@ -21,6 +21,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
+	"github.com/deliberd/deliberd/raftpath/internal/reserve"
 	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/watch"
@@ -80,9 +81,10 @@ type Path struct {
 	// Only the test build sets it: see byzantine.go.
 	tamper atomic.Pointer[func() *wire.Result]
 
-	debts  debts
-	tails  peerset.Tally // requests for a tail that each peer has open
-	offers offers
+	reserve *reserve.Reserve
+	debts   debts
+	tails   peerset.Tally // requests for a tail that each peer has open
+	offers  offers
 }
 
 // New prepares a Path on a store that has been claimed by this host's node.

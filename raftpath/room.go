@@ -3,14 +3,16 @@ package raftpath
 import (
 	"context"
 
+	"github.com/hashicorp/raft"
+
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
 // A full disk takes a node out of the cluster's way before it breaks anything.
-// With little room left a leader has another voter lead, and orders nothing
-// more if there is none with room. With less, a follower takes no entries: to
+// With little room left a leader has another voter lead, and orders only
+// remedies if there is none with room. With less, a follower takes nothing else: to
 // the others it is slow, and what it has taken it can still apply. What raft
 // must write all the same, terms and votes, has a reserve (package store).
 
@@ -25,6 +27,9 @@ func (p *Path) keepRoom() {
 			p.tellRoom(room)
 			before = room
 		}
+		if room == store.Enough {
+			p.reserve.Refill()
+		}
 		if err := p.cfg.Store.KeepReserve(); err != nil {
 			p.log.Error("keeping a reserve on the disk", "err", err)
 		}
@@ -37,6 +42,38 @@ func (p *Path) keepRoom() {
 	}
 }
 
+// makeRoom refuses entries for which this follower's disk has no room.
+func (x *run) makeRoom(entries []*raft.Log) error {
+	free := x.cfg.Store.Free()
+	fits := store.RoomOf(free) != store.Full || x.onlyRemedies(entries) && x.reserve.ForEntries()
+	x.starved.Store(!fits)
+	if !fits {
+		return store.DiskFull(free)
+	}
+	return nil
+}
+
+// onlyRemedies also holds for entries without actions: a remedy may wait behind them, and they do the archiving.
+func (x *run) onlyRemedies(entries []*raft.Log) bool {
+	if x.inspector == nil || x.cfg.Remedy == nil {
+		return false
+	}
+	for _, e := range entries {
+		for _, action := range x.inspector.Actions(e.Data) {
+			if !x.reserve.Covers(action) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
+// followsOnReserve reports whether this node would apply a remedy although its disk is full.
+func (p *Path) followsOnReserve() bool {
+	x := p.running()
+	return x != nil && !x.starved.Load()
+}
+
 func (p *Path) tellRoom(room store.Room) {
 	free := p.cfg.Store.Free() >> 20
 	switch room {
@@ -45,7 +82,7 @@ func (p *Path) tellRoom(room store.Room) {
 	case store.Scarce:
 		p.log.Warn("the disk is nearly full: this node does not lead any more", "free_mib", free, "folder", p.cfg.Store.Dir())
 	case store.Full:
-		p.log.Error("the disk is full: this node follows no further until there is room", "free_mib", free, "folder", p.cfg.Store.Dir())
+		p.log.Error("the disk is full: this node accepts only remedies until there is room", "free_mib", free, "folder", p.cfg.Store.Dir())
 	}
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/internal/peerset"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
 	"github.com/deliberd/deliberd/raftpath/internal/raftlog"
+	"github.com/deliberd/deliberd/raftpath/internal/reserve"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/transport"
 	"github.com/deliberd/deliberd/raftpath/internal/watch"
@@ -36,6 +37,7 @@ type runParts struct {
 	gauges    *watch.Gauges
 	stamps    *watch.Timestamps
 	debts     *debts
+	reserve   *reserve.Reserve
 	inspector Inspector
 
 	// These are for the run's proposer.
@@ -61,6 +63,8 @@ type runOwner interface {
 // run is one run of raft in a group, between a start and a stop.
 type run struct {
 	runParts
+
+	starved atomic.Bool // the last entries were refused for want of disk space
 
 	group Group
 	began time.Time

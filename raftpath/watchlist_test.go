@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/raftpath/internal/submit"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
+	"github.com/deliberd/deliberd/store"
 )
 
 // answerAll has every node, whenever it leads, answer actions with r and order none.
@@ -32,7 +33,7 @@ func TestALeadersWordAnswersNoActionAndAllVotersSeeItWait(t *testing.T) {
 	for name, lie := range map[string]wire.Result{
 		"an answer":      {Answer: []byte("approved"), Seq: 1},
 		"a refusal":      {Err: machine.Refuse("revoked", "", "invented")},
-		"a full disk":    {Err: wire.NoRoom()},
+		"a full disk":    {Err: store.DiskFull(0)},
 		"a full overlay": {Err: machine.Refuse(machine.CodeBusy, "", "invented")},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -150,7 +151,7 @@ func TestAnObserverBelievesNoRefusalThatTheVotersCanJudge(t *testing.T) {
 		if !resets {
 			observer.group.Voters = observer.group.Voters[:3]
 		}
-		if observer.submitter.Plausible(wire.NoRoom()) == resets || observer.submitter.Plausible(errWindowFull) == resets {
+		if observer.submitter.Plausible(store.DiskFull(0)) == resets || observer.submitter.Plausible(errWindowFull) == resets {
 			t.Errorf("with %d voters", len(observer.group.Voters))
 		}
 	}

@@ -52,7 +52,8 @@ func RoomOf(free uint64) Room {
 
 // DiskFull is the refusal of a node that has no room.
 func DiskFull(free uint64) *machine.Refusal {
-	return machine.Refuse(CodeDiskFull, "use another node; its operator frees space on the disk of the data directory, and the node continues by itself",
+	return machine.Refuse(CodeDiskFull,
+		"use another node; its operator frees space, or runs `deliberd retention compact` (`deliberd help full-disk`)",
 		"this node's disk is full: %d MiB are free, and it takes work from %d MiB", free>>20, 2*Reserve>>20)
 }
 
@@ -93,17 +94,43 @@ func (s *space) read(now bool) uint64 {
 	return s.free
 }
 
-// KeepReserve fills the reserve up, with all that is left if that is less. Call
-// it once what a start writes is written, and now and then.
+// headroom is what [Store.Draw] makes free: enough for a small entry in all of a node's files.
+const headroom = 2 << 20
+
+// Draw makes room for a small write, and takes it from the reserve if the disk has none. It reports
+// false, and takes nothing, if fewer than keep bytes would be left, free or in the reserve.
+func (s *Store) Draw(keep uint64) bool {
+	if s.Free() >= keep+headroom {
+		return true
+	}
+	s.space.holding.Lock()
+	defer s.space.holding.Unlock()
+	path, have := s.space.reserve()
+	free := s.space.read(true)
+	left := uint64(have) + free
+	if left < keep+headroom {
+		return false
+	}
+	return free >= headroom || os.Truncate(path, int64(left-headroom)) == nil
+}
+
+// reserve returns the reserve's file and its size. The caller holds holding.
+func (s *space) reserve() (path string, size int64) {
+	path = filepath.Join(s.dir, reserveName)
+	info, err := os.Stat(path)
+	if err != nil {
+		return path, 0
+	}
+	return path, info.Size()
+}
+
+// KeepReserve fills the reserve up as far as the disk allows, but does not take back what [Store.Draw]
+// has made free. Call it once what a start writes is written, and now and then.
 func (s *Store) KeepReserve() error {
 	s.space.holding.Lock()
 	defer s.space.holding.Unlock()
-	path := filepath.Join(s.dir, reserveName)
-	var have int64
-	if info, err := os.Stat(path); err == nil {
-		have = info.Size()
-	}
-	want := int64(min(uint64(Reserve), uint64(have)+s.space.read(true)))
+	path, have := s.space.reserve()
+	want := min(Reserve, have+int64(min(s.space.read(true), 2*Reserve))-headroom)
 	if want <= have {
 		return nil
 	}

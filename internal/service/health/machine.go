@@ -23,7 +23,7 @@ const (
 const (
 	ClockFix = "synchronize the clock with NTP; `timedatectl` or `chronyc tracking` shows whether it is"
 	SyncFix  = "every write waits for it: move the data directory to a local SSD, or reduce other I/O on this disk"
-	SpaceFix = "free some space or grow the disk; see `deliberd help operations`"
+	SpaceFix = "free some space, or archive and run `deliberd retention compact`; see `deliberd help full-disk`"
 )
 
 // LowSpace describes a disk with little room for a state of this size; it is empty for any other.

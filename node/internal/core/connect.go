@@ -107,6 +107,7 @@ func (n *Core) openPath() (err error) {
 		Prover:        prover,
 		Admit:         n.admission.judge,
 		Check:         n.admission.rule,
+		Remedy:        n.reserveShare,
 		Hurried:       n.finality.Hurried,
 		Links:         func() []byte { return n.standings.OwnLinks().Encode() },
 		OnStaged:      n.onStaged,

@@ -51,7 +51,7 @@ func (mon *Monitor) archiveDiskProblems() []api.Problem {
 // spaceProblems reports a data directory with too little free space.
 func (mon *Monitor) spaceProblems() []api.Problem {
 	free := mon.parts.Store.Free()
-	p := api.Problem{Code: store.CodeDiskFull, Fix: "free some space or grow the disk"}
+	p := api.Problem{Code: store.CodeDiskFull, Fix: health.SpaceFix}
 	switch store.RoomOf(free) {
 	case store.Full:
 		p.Message, p.Node, p.Unready = fmt.Sprintf("writes are refused: its disk is full, with %d MiB free",

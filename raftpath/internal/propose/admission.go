@@ -54,7 +54,7 @@ func (a *Admission) Serve(ctx context.Context, q *Proposer, from string, body []
 	if err := q.Accepts(lane); err != nil { // before signatures are verified and quotas charged
 		return nil, err
 	}
-	if err := q.Add(a.admit(ctx, batch)...); err != nil {
+	if err := q.Add(a.admit(ctx, q.ration(batch, q.Reserve.Covers))...); err != nil {
 		return nil, err
 	}
 	results := make([]wire.Result, len(batch))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
+	"github.com/deliberd/deliberd/raftpath/internal/reserve"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
@@ -45,10 +46,11 @@ type Check func(action []byte, refusal error) (answer []byte, seq uint64, err er
 
 // Config is what a proposer needs.
 type Config struct {
-	Raft   Raft
-	State  State
-	Voters int
-	Log    *slog.Logger
+	Raft    Raft
+	State   State
+	Reserve *reserve.Reserve
+	Voters  int
+	Log     *slog.Logger
 
 	Encode    func(stamp machine.Stamp, actions [][]byte) []byte
 	Check     Check

@@ -69,17 +69,21 @@ func (q *Proposer) refusal(lane string) error {
 			"try again later; if it lasts, see with `deliberd status` which voters do not sign",
 			"too many entries wait to be attested").With("wait_ms", 1000)
 	}
-	if q.Room() != store.Enough {
-		if q.Cramped() || q.Voters == 1 {
-			return wire.NoRoom()
-		}
+	if q.Room() != store.Enough && !q.Cramped() && q.Voters != 1 {
 		return wire.NotLeader("") // it hands over soon
 	}
 	return q.queue.Room(lane)
 }
 
-// Add queues actions of one lane; it refuses when this node does not lead.
+// Add queues actions of one lane; it refuses when this node does not lead. It answers those
+// at once for which the disk has no room.
 func (q *Proposer) Add(ps ...*Pending) error {
+	if len(ps) > 0 && q.Room() != store.Enough {
+		if err := q.Accepts(ps[0].Lane()); err != nil {
+			return err
+		}
+		ps = q.ration(ps, q.Reserve.Spend)
+	}
 	if len(ps) == 0 {
 		return nil
 	}
@@ -243,6 +247,9 @@ func (q *Proposer) next() (at machine.Stamp, ok bool) {
 	if err != nil {
 		q.Log.Error("next tick", "err", err)
 		return 0, false
+	}
+	if ok && q.Room() != store.Enough {
+		return q.rationTick(at)
 	}
 	return at, ok
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/raftpath/internal/apply"
 	"github.com/deliberd/deliberd/raftpath/internal/propose"
+	"github.com/deliberd/deliberd/raftpath/internal/reserve"
 	"github.com/deliberd/deliberd/raftpath/internal/tasks"
 	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
@@ -20,12 +21,14 @@ type Submitter struct {
 	Store    *store.Store
 	State    *apply.State
 	Tasks    *tasks.Runner
+	Reserve  *reserve.Reserve
 	Check    propose.Check
 	Election time.Duration
 
 	LeaderNow  func() string                // empty if none is known
 	Votes      func() bool                  // whether this node does
 	Resettable func() bool                  // whether a reset can replace the leader
+	Follows    func() bool                  // whether this node would apply a remedy on a full disk
 	OfferHere  func(*propose.Pending) error // queues an action at this node's own proposer
 	Forwards   *Forwarder
 
@@ -66,7 +69,8 @@ func (s *Submitter) submit(ctx context.Context, w *Waiter) wire.Result {
 		if err := s.Tasks.Fatal(); err != nil {
 			return wire.Result{Err: wire.Halted(err), Own: true}
 		}
-		if free := s.Store.Free(); !unknown && store.RoomOf(free) == store.Full {
+		free := s.Store.Free()
+		if !unknown && store.RoomOf(free) == store.Full && !(s.Follows() && s.Reserve.Covers(w.action)) {
 			return wire.Result{Err: store.DiskFull(free)}
 		}
 		r := s.verified(ctx, w, s.Once(ctx, w))
@@ -79,7 +83,7 @@ func (s *Submitter) submit(ctx context.Context, w *Waiter) wire.Result {
 			if unknown {
 				return wire.Result{Err: gaveUp(true, r.Err)}
 			}
-			return wire.Result{Err: wire.NoRoom()} // what comes from another node lacks the advice
+			return wire.Result{Err: s.Reserve.Refusal(w.action)} // what comes from another node lacks the advice
 		}
 		if !again {
 			return r
@@ -108,7 +112,7 @@ func (s *Submitter) Once(ctx context.Context, w *Waiter) wire.Result {
 	offer := propose.NewPending(w.action)
 	offer.Watched = w.watched && s.Votes()
 	leader, err := s.ID, s.OfferHere(offer)
-	if code := wire.CodeOf(err); code == store.CodeDiskFull || code == machine.CodeBusy {
+	if wire.CodeOf(err) == machine.CodeBusy {
 		return wire.Result{Err: err}
 	}
 	if err != nil {

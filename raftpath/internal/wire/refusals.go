@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/store"
 )
 
 // A refusal's code crosses the network and decides whether a peer retries, so all parts share these.
@@ -38,13 +37,6 @@ func Halted(err error) error {
 // NotLeader refers the caller to the leader, which may be unknown.
 func NotLeader(leader string) error {
 	return machine.Refuse(CodeNotLeader, "ask the leader", "this node does not lead").With("leader", leader)
-}
-
-// NoRoom is the refusal when all voters' disks are full.
-func NoRoom() error {
-	return machine.Refuse(store.CodeDiskFull,
-		"the operators free space on the disks of the data directories; the nodes continue by themselves",
-		"no voter that could order this has room on its disk")
 }
 
 // Compacted is the refusal for entries that are no longer kept.

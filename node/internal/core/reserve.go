@@ -1,0 +1,40 @@
+// Each operator has its own part of a full disk's reserve, so that none can keep the others from their remedies.
+
+package core
+
+import (
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/remedy"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+)
+
+// reserveShare is raftpath.Config.Remedy. An operator has two shares, one for itself and its nodes and one for
+// its agents and people, or a stolen key could use up the share that its revocation needs.
+func (n *Core) reserveShare(action []byte) (share string, shares int) {
+	u, err := sign.Read(action)
+	if err != nil || !remedy.Is(u.Action().Kind) {
+		return "", 0
+	}
+	err = n.store.ViewOrdered(func(tx machine.Tx) error {
+		_, ctx, err := n.fsm.View(tx, membership.Name)
+		if err != nil {
+			return err
+		}
+		sender, known, err := ctx.World.Principal(u.Action().Actor)
+		if err != nil || !known {
+			return err
+		}
+		share = sender.Operator
+		if sender.Kind != machine.Operator && sender.Kind != machine.Node {
+			share += " principals"
+		}
+		operators, err := ctx.World.Operators()
+		shares = 2 * operators
+		return err
+	})
+	if err != nil {
+		return "", 0
+	}
+	return share, shares
+}

@@ -12,5 +12,5 @@ func TestFourNodesRecoverFromAFullDiskByTheGuide(t *testing.T) {
 	env := []string{"DISK=" + smalldisk.Mount(t, 300<<20)}
 	out := followWith(t, env, pages+"fill-disk.md", "docs/guide/full-disk.md", pages+"after-full-disk.md")
 	wantWords(t, out, "operators can still revoke", "or archive and run `deliberd retention compact`", "(folder_in_use)",
-		"archived 40 decisions", "lab/node4/state.db from", "ben/afterwards")
+		"archived 20 decisions", "lab/node4/state.db from", "ben/afterwards")
 }

@@ -39,6 +39,9 @@ func remedyFullDisks(t *testing.T, nodes int, free uint64) {
 		c.Dir = to
 	})
 	l.addOperator("dune")
+	for i := range 14 { // small shares are soon used up
+		l.addOperator(fmt.Sprint("other", i))
+	}
 	l.write(1, l.urls...).wait()
 	l.agree(l.living()...)
 	for _, disk := range disks {
@@ -55,16 +58,16 @@ func remedyFullDisks(t *testing.T, nodes int, free uint64) {
 		l.await("the refusal of an ordinary write", func() bool { return refused("ada", url, "acp.submit", submission) })
 	}
 	for _, who := range []string{"dune", "ada"} {
-		useless := object{"id": "nobody", "reason": strings.Repeat("x", 500)}
+		useless := object{"id": "nobody", "reason": strings.Repeat(`"`, 500)}
 		for sent := 0; !refused(who, l.urls[0], "registry.revoke", useless); sent++ {
-			if sent == 1000 {
+			if sent == 100 {
 				t.Fatalf("the share of %s has no end", who)
 			}
 		}
 	}
 
 	l.operate("registry.revoke", object{"id": "ada", "reason": "stolen"})
-	l.operate(string(membership.KindRetireOperator), object{"id": "dune", "revoke": true})
+	l.operate(string(membership.KindRetireOperator), membership.RetireOperator{ID: "dune"})
 	l.operate(string(membership.KindRetain), archive.Policy{AfterMS: 1000})
 	l.await("archived decisions", func() bool { return l.retention().Decisions > 0 })
 	l.operate(string(membership.KindErase), archive.Subject{Kind: archive.Principal, ID: "ada"})

@@ -29,6 +29,7 @@ type QuotaSet struct {
 type wish struct {
 	Quota *machine.Quota `json:"quota"` // nil: the usual one
 	By    []string       `json:"by"`    // ascending
+	fresh bool           // it was not stored
 }
 
 // quota changes what a principal may send. Its operator decides alone, since the
@@ -53,9 +54,9 @@ func (s *step) quota(b SetQuota) (QuotaSet, error) {
 	}
 	out := QuotaSet{Principal: p.ID, InForce: len(w.By) >= needed, Approvals: w.By, Needed: needed}
 	out.Quota = machine.Principal{Kind: p.Kind, Quota: b.Quota}.QuotaOf()
-	// A wish that another operator has made under an earlier version keeps its rules.
+	// A wish from an earlier version keeps its rules.
 	votes := roster.QuotaVotesOf(s.Ctx)
-	if s.Version >= feature.ChangeQuorums && votes != nil && needed > 1 && len(w.By) == 1 {
+	if s.Version >= feature.ChangeQuorums && votes != nil && needed > 1 && w.fresh {
 		return s.requestQuota(votes, b, out)
 	}
 	if out.InForce {
@@ -113,7 +114,7 @@ func (s *step) join(b SetQuota) (*wish, int, error) {
 		return nil, 0, err
 	}
 	if w == nil || !same(w.Quota, b.Quota) {
-		w = &wish{Quota: b.Quota}
+		w = &wish{Quota: b.Quota, fresh: true}
 	}
 	if !slices.Contains(w.By, s.Actor) {
 		w.By = append(w.By, s.Actor)

@@ -21,6 +21,9 @@ func TestRunSignsNoGenesisThatItsOperatorHasNotChecked(t *testing.T) {
 		s.ok(append([]string{"genesis", "new", "--name", name, "--out", name, files[0]}, ofB...)...)
 		s.fails(cli.ExitRefused, "wrong_genesis", run(name, "--yes")...)
 	}
+	s.ok("genesis", "sign", "rekeyed", "--as", "ops-b", "--keys", "other", "--data", "ops-b")
+	s.fails(cli.ExitRefused, "wrong_genesis", run("rekeyed", "--yes")...)
+	wantWords(t, s.fails(cli.ExitUsage, "usage", run("rekeyed", "--keys", "none")...), "your agreement")
 	s.ok("genesis", "new", "--name", "right", "--out", "right", files[0], files[1])
 	s.fails(cli.ExitUsage, "usage", run("right")...)
 }

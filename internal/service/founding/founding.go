@@ -2,10 +2,13 @@
 //
 // Each node starts with a copy that its operator has signed, and merges the copies of the others. A peer can add
 // nothing but valid signatures of the same document, so it can delay the founding and cannot change it.
+// The signatures become part of the state, and one key can make many. So a node keeps the first of each operator,
+// and starts only when every other founding node has shown it the same bytes.
 package founding
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -47,9 +50,9 @@ func Collect(ctx context.Context, network p2p.Config, g membership.Genesis) (mem
 		return g, err
 	}
 	defer host.Close()
-	c := &collection{genesis: g, trouble: map[string]error{}, complete: make(chan struct{})}
-	host.Handle(protocol, func(_ context.Context, _ string, theirs []byte) ([]byte, error) {
-		err := c.merge(theirs)
+	c := newCollection(g, host.ID())
+	host.Handle(protocol, func(_ context.Context, from string, theirs []byte) ([]byte, error) {
+		err := c.merge(from, theirs)
 		return c.current().Encode(), err
 	})
 
@@ -84,7 +87,18 @@ type collection struct {
 
 	mu      sync.Mutex
 	genesis membership.Genesis
-	trouble map[string]error // of the last call, by operator
+	trouble map[string]error   // of the last call, by operator
+	awaited []membership.Voter // have not shown the same complete copy
+}
+
+func newCollection(g membership.Genesis, self string) *collection {
+	c := &collection{genesis: g, trouble: map[string]error{}, complete: make(chan struct{}), awaited: slices.Clone(g.Voters)}
+	c.agrees(self)
+	return c
+}
+
+func (c *collection) agrees(node string) {
+	c.awaited = slices.DeleteFunc(c.awaited, func(v membership.Voter) bool { return v.Node == node })
 }
 
 // ask exchanges copies with one voter until ctx ends.
@@ -92,7 +106,7 @@ func (c *collection) ask(ctx context.Context, host *p2p.Host, v membership.Voter
 	for {
 		theirs, err := host.Call(ctx, v.Node, protocol, c.current().Encode())
 		if err == nil {
-			err = c.merge(theirs)
+			err = c.merge(v.Node, theirs)
 		}
 		c.mu.Lock()
 		c.trouble[v.Operator] = err
@@ -103,19 +117,31 @@ func (c *collection) ask(ctx context.Context, host *p2p.Host, v membership.Voter
 	}
 }
 
-func (c *collection) merge(text []byte) error {
+func (c *collection) merge(from string, text []byte) error {
 	theirs, err := membership.ParseGenesis(text)
 	if err != nil {
 		return err
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	lacked := len(c.genesis.Unsigned()) > 0
-	err = c.genesis.Merge(theirs)
-	if lacked && len(c.genesis.Unsigned()) == 0 {
+	merged := c.genesis
+	if err := merged.Merge(theirs); err != nil {
+		return err
+	}
+	for operator, first := range c.genesis.Signatures {
+		if merged.Signatures[operator] != first {
+			return fmt.Errorf("%s has signed twice, differently; write a new genesis", operator)
+		}
+	}
+	c.genesis = merged
+	if len(theirs.Unsigned()) > 0 || len(c.awaited) == 0 {
+		return nil
+	}
+	c.agrees(from)
+	if len(c.awaited) == 0 {
 		close(c.complete)
 	}
-	return err
+	return nil
 }
 
 // current is safe to share, because a merge replaces the map of signatures.
@@ -125,11 +151,17 @@ func (c *collection) current() membership.Genesis {
 	return c.genesis
 }
 
-// missing names the operators that have not signed, with the reason why their nodes do not respond.
+// missing names the operators that have not signed, or else whose nodes lack the signatures,
+// with the reason why their nodes do not respond.
 func (c *collection) missing() string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	operators := c.genesis.Unsigned()
+	if operators == nil {
+		for _, v := range c.awaited {
+			operators = append(operators, v.Operator)
+		}
+	}
 	for i, id := range operators {
 		if err := c.trouble[id]; err != nil {
 			operators[i] += " (" + err.Error() + ")"

@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/service/founding"
 	"github.com/deliberd/deliberd/machine"
@@ -37,10 +38,8 @@ func (a *app) found(cmd *cobra.Command, file string, yes bool) error {
 		return err
 	}
 	a.Cfg.As = cmp.Or(a.Cfg.As, cli.FileName(operator))
-	if slices.Contains(g.Unsigned(), operator) {
-		if err := a.signAfterAsking(cmd, &g, operator, yes); err != nil {
-			return err
-		}
+	if err := a.agreeTo(cmd, &g, operator, yes); err != nil {
+		return err
 	}
 	if _, err := a.describeNode(&Founded{}, a.Cfg); err != nil {
 		return err
@@ -80,9 +79,15 @@ func (a *app) foundingNode(g membership.Genesis) (keys node.Keys, operator strin
 	return keys, g.Voters[i].Operator, nil
 }
 
-// signAfterAsking shows a genesis before it is signed, because the signature then leaves this machine at once.
-func (a *app) signAfterAsking(cmd *cobra.Command, g *membership.Genesis, operator string, yes bool) error {
+// agreeTo checks and shows a genesis, and then signs it if its operator has not. A signature that is there already
+// proves nothing, because whoever wrote the genesis may have put in its own key for this operator.
+func (a *app) agreeTo(cmd *cobra.Command, g *membership.Genesis, operator string, yes bool) error {
+	signed := !slices.Contains(g.Unsigned(), operator)
 	me, err := a.Me()
+	if signed && client.CodeOf(err) == client.CodeNoIdentity {
+		a.Warn("the key of " + cli.Cell(operator) + " is not on this machine, so compare that one too")
+		return a.askToFound(cmd, *g, yes)
+	}
 	if err != nil {
 		return err
 	}
@@ -91,22 +96,27 @@ func (a *app) signAfterAsking(cmd *cobra.Command, g *membership.Genesis, operato
 			"the genesis gives this node to an operator %s that has another key than %s", operator, a.IdentityPath(a.Cfg.As))
 	}
 	own := slices.DeleteFunc(slices.Clone(g.Voters), func(v membership.Voter) bool { return v.Operator != operator })
-	if len(own) > 1 { // a warning would come too late
+	if len(own) > 1 && !signed { // a warning would come too late
 		return machine.Refuse(membership.CodeWrongGenesis, "if you run them all, first sign with `deliberd genesis sign --founder FILE`",
 			"the genesis has %d voters in the name of %s", len(own), operator)
 	}
 	if err := a.checkOwnVoters(*g, me, nil); err != nil {
 		return err
 	}
-	if !yes && !cli.IsTerminal(a.In) {
-		return &cli.UsageError{Message: "signing the genesis needs your agreement, and there is no terminal to ask in",
-			Fix: "review it with `deliberd genesis check`, then add --yes"}
-	}
-	printGenesis(a.Err, *g, "Compare each public key with its operator:")
-	if !yes {
-		if err := a.askToSign(cmd); err != nil {
-			return err
-		}
+	if err := a.askToFound(cmd, *g, yes); err != nil || signed {
+		return err
 	}
 	return g.SignBy(me.Key())
+}
+
+func (a *app) askToFound(cmd *cobra.Command, g membership.Genesis, yes bool) error {
+	if !yes && !cli.IsTerminal(a.In) {
+		return &cli.UsageError{Message: "the genesis needs your agreement, and there is no terminal to ask in",
+			Fix: "review it with `deliberd genesis check`, then add --yes"}
+	}
+	printGenesis(a.Err, g, "Compare each public key with its operator:")
+	if yes {
+		return nil
+	}
+	return a.askToSign(cmd)
 }

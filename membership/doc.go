@@ -56,7 +56,7 @@
 // From state-machine version 2, operators are added, retired and given a new key with the
 // same approvals. The registry holds their keys and reacts to these events. Every change of
 // the voters lists the operators with their keys, so verifiers follow them from the genesis.
-// [QueryPreview] shows what a change would do to f and to each operator's power.
+// [QueryPreview] applies a change to a scratch state as if it were approved, and shows what differs.
 //
 // # Other approved changes
 //

@@ -4,7 +4,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
@@ -40,18 +39,6 @@ func (s *step) withdrawOverlapping(b DomainClaim) error {
 	return s.withdrawChanges(func(c *changeRecord) bool {
 		return c.What == changeClaim && authority.Overlap(c.Subject, b.Pattern)
 	})
-}
-
-// claimNotes says what a claim would change.
-func (s *step) claimNotes(c *changeRecord) ([]string, error) {
-	var b DomainClaim
-	if err := canon.Unmarshal(c.Body, &b); err != nil {
-		return nil, err
-	}
-	if err := s.checkDomainClaim(b); err != nil {
-		return nil, err
-	}
-	return authority.ClaimsOf(s.World).PreviewClaim(b)
 }
 
 // ownershipNotes says what becomes of the domains of an operator that retires.

@@ -10,7 +10,7 @@ import (
 // The queries about the operators.
 var (
 	QueryOperators = machine.DeclareQuery(table, "operators", "List the operators with their keys and their power.", (*step).listOperators)
-	QueryPreview   = machine.DeclareQuery(table, "preview", "Show what a change would do to f and to each operator's power.", (*step).preview)
+	QueryPreview   = machine.DeclareQuery(table, "preview", "Show what an action or a pending change would do once it is approved.", (*step).preview)
 )
 
 // Power is what one operator can do with the voters that it owns.

@@ -81,7 +81,7 @@ func (v rosterView) PreviewClaim(b authority.Claim) ([]string, error) {
 		return nil, err
 	}
 	for _, o := range present {
-		notes = append(notes, fmt.Sprintf("this is a reset: after %d days %s loses its record and its present owners [%s]",
+		notes = append(notes, fmt.Sprintf("this is a reset: within %d days %s loses its record and its present owners [%s]",
 			resetDays, o.Pattern, strings.Join(o.Owners, ", ")))
 	}
 	ending, err := v.grantsEndedBy(b, present)

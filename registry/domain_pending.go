@@ -114,8 +114,12 @@ func (Machine) Asks(tx machine.Tx, ctx machine.Ctx, principal string) ([]machine
 			return false, err
 		}
 		if r != nil {
+			shown, err := s.shownReset(r)
+			if err != nil {
+				return false, err
+			}
 			notices = append(notices, machine.Ask{Ask: "notice", Kind: string(KindWithdrawDomain), From: cmp.Or(r.By...), Subject: r.Claim,
-				Title: "a new claim resets the records of " + r.Claim, Deadline: r.At, Context: r.DomainReset})
+				Title: "a new claim resets the records of " + r.Claim, Deadline: r.At, Context: *shown})
 			return true, nil
 		}
 		standing, _, err := s.standing(c)

@@ -84,7 +84,7 @@ func (s *step) domain(p DomainParams) (DomainView, error) {
 	}
 	r, err := s.pendingReset(o.Claim)
 	if r != nil {
-		v.Reset = &r.DomainReset
+		v.Reset, err = s.shownReset(r)
 	}
 	return v, err
 }

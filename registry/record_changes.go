@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/passkey"
+	"github.com/deliberd/deliberd/internal/rules/scratch"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -147,6 +148,12 @@ func (s *step) notePasskey(c *pendingChange, assertion *machine.Assertion) error
 	kid, err := authority.Asserted(s.Step, assertion)
 	if err != nil || !c.Opening.AsksPasskey() {
 		return err
+	}
+	if kid == "" && scratch.Is(s.World) { // people review a change before they touch their passkey
+		kid, err = s.acceptedPasskey(c, s.Actor)
+		if err != nil {
+			return err
+		}
 	}
 	if kid == "" && slices.Contains(union(c.Owners, c.Joining), s.Actor) {
 		return nil

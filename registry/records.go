@@ -232,27 +232,6 @@ func (s state) hasOrigin(kid, origin string) (bool, error) {
 	return err == nil && key.Origin == origin && !key.Delegated, err
 }
 
-// canSign reports whether a member has a live key with the pinned origin.
-func (s state) canSign(pin authority.Pin) (bool, error) {
-	primary, err := rosterView{s}.Primary(pin.ID)
-	if err != nil {
-		return false, err
-	}
-	if primary != "" {
-		if is, err := s.hasOrigin(primary, pin.Origin); err != nil || is {
-			return is, err
-		}
-	}
-	keys, err := s.secondaryKeys(pin.ID)
-	keys = slices.DeleteFunc(keys, func(k SecondaryKey) bool { return k.Role != KeyDevice })
-	for i := 0; err == nil && i < len(keys); i++ {
-		if is, err := s.hasOrigin(keys[i].KID, pin.Origin); err != nil || is {
-			return is, err
-		}
-	}
-	return false, err
-}
-
 // checkMeetable refuses a rule, which may be nil, that all who can sign today would not meet together.
 func (s *step) checkMeetable(r *authority.Record, field string, rule *authority.Rule) error {
 	if rule == nil {
@@ -265,17 +244,9 @@ func (s *step) checkMeetable(r *authority.Record, field string, rule *authority.
 		return err
 	}
 	s.Work.Spend(seatWork * len(panel.Seats))
-	var able []string
-	for _, id := range panel.Members() {
-		can := true
-		if pin := panel.Seats[id].Pin; pin != "" && !rule.Passkey { // Convene has looked for the passkeys
-			if can, err = s.canSign(authority.Pin{ID: id, Origin: pin}); err != nil {
-				return err
-			}
-		}
-		if can {
-			able = append(able, id)
-		}
+	able, err := s.able(panel)
+	if err != nil {
+		return err
 	}
 	if rule.Owner == authority.OwnerOnly && panel.Needed() > 1 {
 		return machine.Refuse(authority.CodeRuleUnmet, "ask for one approval, or leave out owner",

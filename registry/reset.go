@@ -22,12 +22,16 @@ type DomainReset struct {
 	Owners []string      `json:"owners" doc:"The owners after the reset. Each of them can call it off with registry.withdraw_domain."`
 	At     machine.Stamp `json:"at_ms" doc:"When the records are removed."`
 	By     []string      `json:"by,omitempty" doc:"The operators that have proposed or approved it."`
+
+	Awaits      []string `json:"awaits,omitempty" doc:"It happens at once when all of these have sent registry.agree_reset. Not in events."`
+	WithPasskey []string `json:"with_passkey,omitempty" doc:"Those whose agreement needs their pinned passkey. Not in events."`
 }
 
 // pendingReset is stored under its subject: see [prefixReset].
 type pendingReset struct {
 	DomainReset
-	Told []string `json:"told"`
+	Told   []string                  `json:"told"`
+	Agreed map[string]resetAgreement `json:"agreed,omitempty"` // by [partyKey]
 }
 
 func (s state) pendingReset(claim string) (*pendingReset, error) {
@@ -59,9 +63,12 @@ func (s *step) announceReset(claim string, owners, by []string) error {
 	if err != nil {
 		return err
 	}
-	r := &pendingReset{DomainReset{claim, owners, s.Now + resetDays*dayMS, by}, union(told, owners)}
+	r := &pendingReset{
+		DomainReset: DomainReset{Claim: claim, Owners: owners, At: s.Now + resetDays*dayMS, By: by},
+		Told:        union(told, owners),
+	}
 	s.Emit("registry.domain_reset_announced", claim, r.DomainReset)
-	return errors.Join(s.save(prefixReset+claim, r), s.post(prefixReset+claim, r.At, r.Told))
+	return errors.Join(s.save(prefixReset+claim, r), s.post(prefixReset+claim, r.At, r.Told), s.countClaimApprovals(r))
 }
 
 // concerned lists the owners within a claim, and everybody whom a record there names.
@@ -153,6 +160,7 @@ func (s *step) passReset(claim string, b roster.Retire) error {
 	if err != nil || r == nil || !slices.Contains(r.Owners, b.ID) {
 		return err
 	}
+	r.Agreed = nil // they were given for other owners
 	if r.Owners = succeeded(r.Owners, b); len(r.Owners) == 0 {
 		return s.dropReset(r)
 	}

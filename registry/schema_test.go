@@ -70,6 +70,8 @@ func cases(t testing.TB) map[string]machinetest.Texts {
 			{`{}`, record(`,"readers":"some"`), group(""), group(`{"need":1}`), group(`{"need":0,"holders":"a"}`),
 				group(`{"need":1,"holders":"a.*"}`), group(`{"need":1,"members":{"a":"short"}}`), group(`{"need":1,"holders":"a","members":{}}`)}},
 		string(KindWithdrawDomain): {{`{"reset":"a.*"}`, `{"change":"` + strings.Repeat("0", 64) + `"}`}, {`{}`, `{"change":"a"}`}},
+		string(KindAgreeReset):     {{`{"claim":"a.*","owners":["op0"],"at_ms":1}`}, {`{}`, `{"claim":"a.*","owners":[],"at_ms":1}`}},
+		string(QueryDefects):       {{`{}`, `{"within":"a.*"}`}, {`{"within":"a*"}`}},
 		string(QueryDomain):        {{`{"domain":"a.*"}`, `{"domain":"a"}`}, {`{}`, `{"domain":"a*"}`}},
 		"registry.domain_change":   {{`{"change":"` + strings.Repeat("0", 64) + `"}`}, {`{}`, `{"change":"a"}`}},
 		string(QueryDomains):       {{`{}`, `{"after":"a.*","limit":1}`}, {`{"limit":0}`}},

@@ -214,7 +214,7 @@ func (k SecondaryKey) maySign(kind string) bool {
 	case KeyDelegation:
 		return slices.Contains(k.Scope, protocol) || kind == Name+".revoke" // of itself only
 	}
-	if kind == Name+".set_domain" || kind == Name+".withdraw_domain" { // an operator's device can only propose
+	if kind == Name+".set_domain" || kind == Name+".withdraw_domain" || kind == Name+".agree_reset" { // see checkDomainSigner
 		return true
 	}
 	if k.has(scopeFor(kind)) || kind == Name+".passkey" {

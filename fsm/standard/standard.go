@@ -57,6 +57,7 @@ func New(verify func(sign.Unverified, sign.PublicKey) (sign.Verified, error), fu
 		MembershipName: membership.Name,
 		Verify:         verify,
 		VerifyFurther:  further,
+		Reassemble:     func() (*fsm.FSM, error) { return New(nil, nil, speaks) }, // more cannot be made anew
 	})
 }
 

@@ -32,6 +32,7 @@ var adminTitles = map[string]string{
 	"registry.domain_reset_announced": "Announced a reset of {} to the owners {owners}",
 	"registry.domain_reset":           "Reset {} to the owners {owners}",
 	"registry.domain_reset_withdrawn": "Withdrew the reset of {}",
+	"registry.domain_reset_agreed":    "Agreed to a reset of {} without notice",
 
 	"membership.invited":          "Invited a node[ as {role}][ for {operator}][ to replace {replaces}]",
 	"membership.joined":           "The node {} has joined[ as {role}]",

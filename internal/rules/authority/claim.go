@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/rules/roster"
+	"github.com/deliberd/deliberd/internal/rules/scratch"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -52,6 +53,11 @@ type Claims interface {
 	PreviewClaim(Claim) ([]string, error)
 	// PreviewUpgrade says in sentences which grants count for less from version feature.Authority on.
 	PreviewUpgrade() ([]string, error)
+	// Defects lists the records that cannot be used or changed, ascending.
+	Defects(machine.Ctx) ([]Defect, error)
+	// NextAgreement reports whether an action has left the change of a record pending. next is an agreement that
+	// it awaits, or nil if nobody can give one.
+	NextAgreement(ctx machine.Ctx, first scratch.Action) (next *scratch.Action, pending bool, _ error)
 	// OwnedBy lists the patterns that an operator owns, ascending.
 	OwnedBy(operator string) ([]string, error)
 }

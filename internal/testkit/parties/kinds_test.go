@@ -41,7 +41,7 @@ var reaches = map[reach]string{
 	principals: `registry.register registry.rotate registry.revoke registry.grant registry.ungrant registry.own
 		registry.invite registry.enrol registry.delegate registry.spare registry.passkey registry.quota
 		acp.configure membership.confirm webhook.add webhook.add_push webhook.add_slack webhook.remove webhook.resume webhook.test`,
-	agreement: `registry.set_domain registry.withdraw_domain membership.claim
+	agreement: `registry.set_domain registry.withdraw_domain registry.agree_reset membership.claim
 		deliberatic.ratify deliberatic.amend deliberatic.vote
 		membership.add_operator membership.retire_operator membership.rekey_operator membership.approve membership.cancel membership.reject
 		membership.invite membership.uninvite membership.revoke_invitation

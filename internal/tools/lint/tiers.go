@@ -60,7 +60,7 @@ var directories = [...][]string{
 	parts: {
 		"internal/rules/approval", "internal/rules/archive", "internal/rules/catalog", "internal/rules/cloudevent",
 		"internal/rules/inbox", "internal/rules/listing", "internal/rules/mintconfig", "internal/rules/roster", "internal/rules/toolcall",
-		"internal/rules/authority", "internal/rules/passkey", "internal/rules/spare", "internal/rules/succession",
+		"internal/rules/authority", "internal/rules/passkey", "internal/rules/scratch", "internal/rules/spare", "internal/rules/succession",
 		"internal/rules/voiding", "internal/rules/activity", "internal/rules/remedy", "internal/rules/stored",
 	},
 	base: {"machine", "internal/base"},

@@ -1,0 +1,146 @@
+package fsm
+
+import (
+	"bytes"
+	"encoding/json"
+
+	"github.com/oklog/ulid/v2"
+
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/rules/roster"
+	"github.com/deliberd/deliberd/internal/rules/scratch"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// A preview applies unsigned actions to an overlay. It runs on a second assembly of the machines, so it takes no
+// lock that Apply needs, and leaves nothing in a cache that Apply reads.
+
+// maxScratchActions bounds the actions of one preview. Each has an action's allowance of work, and all end with
+// the query's time.
+const maxScratchActions = 256
+
+// scratchState implements [scratch.State].
+type scratchState struct {
+	world
+	present world
+	applied int
+	records []Record
+}
+
+// IsScratch implements [scratch.World].
+func (w world) IsScratch() bool { return w.f.isScratch }
+
+// Scratch implements [scratch.World].
+func (w world) Scratch() (scratch.State, error) {
+	if w.f.reassemble == nil {
+		return nil, scratch.Unsupported()
+	}
+	f, err := w.f.reassemble()
+	if err != nil {
+		return nil, err
+	}
+	f.isScratch = true
+	return &scratchState{world: world{f, newOverlay(w.tx)}, present: w}, nil
+}
+
+func (s *scratchState) View(name string) (machine.Tx, machine.Ctx, error) {
+	return s.f.View(s.tx, name)
+}
+
+func (s *scratchState) Apply(a scratch.Action) (json.RawMessage, error) {
+	s.applied++
+	if s.applied > maxScratchActions {
+		return nil, machine.Refuse(machine.CodeOutOfRange, "preview it again when more have approved",
+			"a preview applies at most %d actions", maxScratchActions)
+	}
+	checks, err := s.f.screenOf(s.tx, 0, 0)
+	if err != nil {
+		return nil, err
+	}
+	it, err := s.prepare(a, checks.head)
+	if err != nil {
+		return nil, err
+	}
+	h, err := checks.admitUnsigned(it)
+	if err != nil {
+		return nil, err
+	}
+	it.decode(s.f, h.kind)
+	for i := 0; a.Unproven && i < len(it.proofs); i++ {
+		it.proofs[i].Err = nil
+	}
+	r := checks.trial(checks.late)
+	answer, err := r.decide(h, it)
+	if err != nil {
+		return nil, err
+	}
+	if answer.Refusal != nil {
+		return nil, answer.Refusal
+	}
+	r.top.settle()
+	s.records = append(s.records, r.records...)
+	return answer.Result, writeHead(s.tx, r.head)
+}
+
+// prepare gives an action its key and an id. The id depends on the log's root, so nobody can have taken it.
+func (s *scratchState) prepare(a scratch.Action, head Head) (*prepared, error) {
+	body, err := canon.Marshal(a.Body)
+	if keys := roster.KeyringOf(s.world); err == nil && keys != nil && a.KID == "" {
+		a.KID, err = keys.Primary(a.Actor)
+	}
+	if err != nil {
+		return nil, err
+	}
+	entropy := canon.Hash(canon.MustMarshal(head))
+	id, err := ulid.New(uint64(head.Stamp), bytes.NewReader(entropy[:]))
+	if err != nil {
+		return nil, err
+	}
+	text, err := canon.Marshal(sign.Action{
+		V: sign.Version, Cluster: head.Genesis, ID: id.String(), Actor: a.Actor, KID: a.KID, Kind: a.Kind, Body: body,
+	})
+	var read sign.Unverified
+	if err == nil {
+		read, err = sign.Read(text)
+	}
+	if err != nil {
+		return nil, machine.Refuse(machine.CodeMalformed, "give a kind and its body", "not an action: %v", err)
+	}
+	return &prepared{read: read, verified: sign.Assume(read)}, nil
+}
+
+// admitUnsigned makes the checks of an action's key and sender. It admits only administration: the preview of a
+// protocol's action would let its caller try secrets and see outcomes without a trace.
+func (s *screen) admitUnsigned(it *prepared) (h handler, _ error) {
+	a := it.action()
+	refusal, err := s.authenticate(it, func() {})
+	if err == nil && it.key.IsZero() {
+		refusal = machine.Refuse(machine.CodeNotFound, "give signer, as registry.keys lists it", "%s has no such key", a.Actor)
+	}
+	if refusal == nil && err == nil {
+		h, refusal, err = s.permit(a)
+	}
+	switch {
+	case err != nil:
+		return h, err
+	case refusal != nil:
+		return h, refusal
+	case h.machine != s.f.members && h.machine != s.f.registry:
+		return h, machine.Refuse(machine.CodeUnknownKind, "name an action of membership or registry", "%s has no preview", a.Kind)
+	}
+	return h, checkBody(h.kind, s.version, a.Body)
+}
+
+func (s *scratchState) Events(reader string) (events []scratch.Event, _ error) {
+	for _, r := range s.records {
+		may, err := s.present.f.MayRead(s.present.tx, reader, r)
+		if err != nil {
+			return nil, err
+		}
+		if may {
+			events = append(events, scratch.Event{Type: r.Type, Subject: r.Subject, Data: r.Data})
+		}
+	}
+	return events, nil
+}

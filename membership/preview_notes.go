@@ -1,0 +1,224 @@
+package membership
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/rules/authority"
+)
+
+// The notes of a preview put its result into sentences, and add advice. They predict nothing.
+
+func (s *step) notes(e Effect, c *changeRecord) ([]string, error) {
+	notes := e.shifts()
+	for _, event := range e.Events {
+		more, err := s.eventNotes(e, event)
+		if err != nil {
+			return nil, err
+		}
+		notes = append(notes, more...)
+	}
+	if e.Waits && c.What == changeUpgrade {
+		more, err := s.versionNotes(e, c.Subject)
+		if err != nil {
+			return nil, err
+		}
+		notes = append(notes, more...)
+	}
+	if s.Version >= feature.OutageNotes {
+		notes = append(notes, e.outages()...)
+	}
+	for _, d := range e.Defects {
+		notes = append(notes, d.Warnings()...)
+	}
+	return notes, nil
+}
+
+// eventNotes explains the events that need it.
+func (s *step) eventNotes(e Effect, event PreviewEvent) ([]string, error) {
+	switch id := event.Subject; event.Type {
+	case "membership.joined":
+		return explain(event, func(j Joined) ([]string, error) { return s.joinNotes(e, j) })
+	case "membership.operator_retired":
+		return explain(event, func(b RetireOperator) ([]string, error) { return s.retirementNotes(e, b) })
+	case "membership.claimed":
+		return explain(event, authority.ClaimsOf(s.World).PreviewClaim)
+	case "membership.approved":
+		return explain(event, s.sideEffectNotes)
+	case "membership.upgraded":
+		return s.versionNotes(e, id)
+	case "membership.removed":
+		n, err := s.node(id)
+		if err != nil || n == nil {
+			return nil, err
+		}
+		return note("node %s (%s, admitted for %s) is removed", id, n.Role, n.Operator)
+	case "membership.operator_added":
+		if s.Version >= feature.ApprovedObservers {
+			return note("%s can then register agents, and vote on constitutions and quotas", id)
+		}
+		return note("%s can then register agents, add observers that read all data, and vote on constitutions and quotas", id)
+	case rekeyedEvent:
+		p, _ := e.After.Of(id)
+		return note("whoever holds the new key acts as %s, which owns %d of the voters: confirm the key with %[1]s itself", id, p.Voters)
+	case "registry.domain_reset":
+		return note("the reset of %s happens at once, because every owner and pinned member has then agreed", id)
+	}
+	return nil, nil
+}
+
+func note(format string, args ...any) ([]string, error) {
+	return []string{fmt.Sprintf(format, args...)}, nil
+}
+
+func explain[D any](event PreviewEvent, notes func(D) ([]string, error)) ([]string, error) {
+	var data D
+	if err := json.Unmarshal(event.Data, &data); err != nil {
+		return nil, err
+	}
+	return notes(data)
+}
+
+// sideEffectNotes names a pending change that is made without a further approval.
+func (s *step) sideEffectNotes(a ApprovedData) ([]string, error) {
+	c, err := s.change(a.Change)
+	if err != nil || c == nil || a.Operator != "" {
+		return nil, err
+	}
+	return note("this also carries out the pending change %s: %s %s", c.Change, c.What, c.Subject)
+}
+
+func (s *step) versionNotes(e Effect, version string) ([]string, error) {
+	notes, err1 := s.upgradeNotes(len(e.After.Powers), version)
+	more, err2 := s.confirmationNotes(version)
+	return append(notes, more...), errors.Join(err1, err2)
+}
+
+func (s *step) joinNotes(e Effect, j Joined) ([]string, error) {
+	if j.Role == RoleObserver {
+		return note("%s will run an observer, which receives all that the cluster holds", j.Operator)
+	}
+	notes, err := s.moreVoters(e.After, j)
+	if j.InvitedBy != "" {
+		notes = append(notes, fmt.Sprintf("%s knows the invitation's secret, so the voter counts as run by %[1]s until %s confirms it",
+			j.InvitedBy, j.Operator))
+	}
+	return notes, err
+}
+
+func (s *step) retirementNotes(e Effect, b RetireOperator) ([]string, error) {
+	notes, err1 := s.ownershipNotes(b.ID, b.Successor)
+	losers, err2 := s.losers(b)
+	if err := errors.Join(err1, err2); err != nil {
+		return nil, err
+	}
+	if len(losers) > 0 {
+		notes = append(notes, fmt.Sprintf("the voters that %s has invited for %s go too (--unconfirmed-of): "+
+			"each that runs its voter should first run `deliberd operator confirm`", b.ID, strings.Join(losers, ", ")))
+	}
+	for _, u := range e.After.Unconfirmed {
+		if u.InvitedBy == b.ID {
+			notes = append(notes, fmt.Sprintf("%s may go on running voter %s, which %s has not confirmed", b.ID, u.Node, u.Operator))
+		}
+	}
+	if b.Successor != "" {
+		return append(notes, b.Successor+" takes over the agents and humans of "+b.ID+", and can replace their keys"), nil
+	}
+	return append(notes, "the agents and humans of "+b.ID+" are revoked permanently"), nil
+}
+
+// confirmationNotes names the members that an upgrade to a version would show as unconfirmed.
+func (s *step) confirmationNotes(version string) (notes []string, err error) {
+	target, _ := strconv.ParseUint(version, 10, 64) // what is no version crosses none
+	if s.Version >= feature.ConfirmedNodes || target < feature.ConfirmedNodes {
+		return nil, nil
+	}
+	invitations, err := s.invitations((*invitationRecord).unconfirmed)
+	if err != nil {
+		return nil, err
+	}
+	members, err := Members(s.tx)
+	for _, i := range invitations {
+		if slices.ContainsFunc(members, func(n Node) bool { return n.Node == i.Node }) {
+			notes = append(notes, fmt.Sprintf("node %s will count as run by its inviter %s, until %s runs `deliberd operator confirm` on its machine",
+				i.Node, i.By, i.Operator))
+		}
+	}
+	return notes, err
+}
+
+// moreVoters warns of an operator's other voters that have been invited and do not vote yet:
+// invitations that are harmless one by one can be used together.
+func (s *step) moreVoters(after Balance, j Joined) ([]string, error) {
+	invited, err := s.invitations(func(i *invitationRecord) bool {
+		return i.unused() && i.Role == RoleVoter && i.Operator == j.Operator && i.Key != j.Invitation
+	})
+	if err != nil {
+		return nil, err
+	}
+	members, err := Members(s.tx)
+	joining := slices.DeleteFunc(members, func(n Node) bool { return n.Role != RoleJoining || n.Operator != j.Operator })
+	more := len(invited) + len(joining)
+	if err != nil || more == 0 {
+		return nil, err
+	}
+	p, _ := after.Of(j.Operator)
+	return note("with its other invitations and joining nodes, %s would own %d of %d voters; a quorum is then %d",
+		j.Operator, p.Voters+more, after.N+more, Quorum(after.N+more))
+}
+
+// shifts describes the differences between the two balances.
+func (e Effect) shifts() []string {
+	out := []string{}
+	if e.Before.F != e.After.F {
+		out = append(out, fmt.Sprintf("f, the number of voters that may be Byzantine, goes from %d to %d", e.Before.F, e.After.F))
+	}
+	for _, after := range e.After.Powers {
+		before, _ := e.Before.Of(after.Operator)
+		if shift := shiftOf(before, after); shift != "" {
+			invited := ""
+			if after.Invited > 0 {
+				invited = fmt.Sprintf(" and may run %d more", after.Invited)
+			}
+			out = append(out, fmt.Sprintf("%s will own %d of %d voters%s, %s", after.Operator, after.Voters, e.After.N, invited, shift))
+		}
+	}
+	if was, is := len(e.Before.Powers), len(e.After.Powers); was != is {
+		out = append(out, fmt.Sprintf("a constitution or an operator's quota will need %d of %d operators, not %d of %d", e.After.Majority, is, e.Before.Majority, was))
+	}
+	return out
+}
+
+// outages warns of a change after which fewer voters may be down.
+func (e Effect) outages() []string {
+	switch before, after := e.Before.N-e.Before.Quorum, e.After.N-e.After.Quorum; {
+	case after >= before:
+		return nil
+	case after == 0:
+		return []string{"no voter may then be down: if one stops, the cluster decides nothing until it is back"}
+	default:
+		return []string{fmt.Sprintf("the number of voters that may be down goes from %d to %d", before, after)}
+	}
+}
+
+// shiftOf names the most important change of an operator's power.
+func shiftOf(before, after Power) string {
+	switch {
+	case after.Alone && !before.Alone:
+		return "and can then make any change alone, including replacing other operators' keys"
+	case after.Veto && !before.Veto:
+		return "and no change is then approved without it"
+	case before.Veto && !after.Veto:
+		return "and the others can then make changes without it"
+	case before.Alone && !after.Alone:
+		return "and then needs other operators' approval"
+	case before.Tolerated && !after.Tolerated:
+		return "which is more than f: the log is then safe only if it is honest"
+	}
+	return ""
+}

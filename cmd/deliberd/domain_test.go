@@ -73,6 +73,8 @@ func TestOnlyAnExplicitResetClaimsADomainAgain(t *testing.T) {
 	wantWords(t, s.ok("inbox", "--show", "--as", "ada"), "operator asked for a reset", "its owners become operator", "only operator can call it off")
 	wantWords(t, s.ok("domain", "withdraw", "acme.*", "--reset"), "called off")
 	wantWords(t, s.ok("inbox", "--as", "ada"), "nothing is asked")
+	wantWords(t, s.ok("domain", "claim", "acme.*", "--reset", "--yes"), "the agreement of ada")
+	wantWords(t, s.ok("domain", "claim", "acme.*", "--reset", "--yes", "--as", "ada"), "acme.* is reset")
 }
 
 func TestASecondOwnerSeesTheClaimAndCompletesTheRecord(t *testing.T) {
@@ -117,7 +119,7 @@ func TestEndingAPinnedKeyWarnsOfWhatItDoesToTheRecord(t *testing.T) {
 		t.Errorf("a good policy gets a warning:\n%s", shown)
 	}
 
-	const frozen = "THE RECORD OF acme.deploy CANNOT BE CHANGED"
+	const frozen = "the record of acme.deploy cannot be changed"
 	wantWords(t, s.ok("agent", "rotate", "--dry-run", "--as", "ada"), "acme.deploy stay valid")
 	wantWords(t, s.ok("agent", "rotate", "ada", "--dry-run"), "acme.deploy pins ada", frozen)
 	wantWords(t, s.ok("agent", "revoke", "ada", "--dry-run", "--field", "records.0.frozen"), "true")

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -22,7 +23,7 @@ import (
 // and gives it --dry-run. Empty parameters mean that there is nothing to show.
 func (a *app) withPreview(cmd *cobra.Command, params func(given []string) membership.PreviewParams) *cobra.Command {
 	var dry bool
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what the change would do to f, to each operator's power and to devices and webhooks, and send nothing")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what the change would do to the operators' power, domain rules, devices and webhooks, and send nothing")
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
 		p := params(given)
@@ -55,7 +56,9 @@ func (a *app) withPreview(cmd *cobra.Command, params func(given []string) member
 		case dry:
 			return a.Show(preview{e, affected}, func(w io.Writer) {
 				fmt.Fprint(w, named)
-				if printEffect(w, e); len(affected) > 0 {
+				printEffect(w, e)
+				printTrial(w, e)
+				if len(affected) > 0 {
 					printDependents(w, affected)
 				}
 			})
@@ -121,6 +124,18 @@ func printEffect(w io.Writer, e membership.Effect) {
 	cli.Table(w, "no operators", []string{"OPERATOR", "VOTERS", "POWER NOW", "POWER AFTERWARDS"}, rows)
 	for _, note := range e.Notes {
 		fmt.Fprintln(w, cli.Visible(note))
+	}
+}
+
+// printTrial lists all that a preview has logged, so that what no note explains is shown too.
+func printTrial(w io.Writer, e membership.Effect) {
+	var rows [][]string
+	for _, event := range e.Events {
+		rows = append(rows, []string{event.Type, event.Subject})
+	}
+	if len(rows) > 0 {
+		cli.Facts(w, "if approved by", strings.Join(e.Assumed, ", "))
+		cli.Table(w, "", []string{"WOULD LOG", "ABOUT"}, slices.CompactFunc(rows, slices.Equal))
 	}
 }
 

@@ -1,7 +1,6 @@
 package clustercmd
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -12,7 +11,6 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
-	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -47,17 +45,17 @@ func (a *app) withDependents(cmd *cobra.Command, params func(given []string) (re
 			pins = a.readPins(cmd, p, list.Dependents)
 		}
 		if dry {
-			if err := cmp.Or(err, pins.unread); err != nil {
+			if err != nil {
 				return err
 			}
-			return a.Show(affected{list, pins.losses}, func(w io.Writer) {
+			return a.Show(affected{list, pins.losses, pins.unchecked}, func(w io.Writer) {
 				printDependents(w, list.Dependents)
 				printInvited(w, list.Dependents, p)
 				pins.print(w)
 			})
 		}
 		// A list that cannot be read must not delay a revocation.
-		if err := a.warnOfPins(cmd, pins, yes, func() error { return run(cmd, given) }); err != nil {
+		if err := a.actAfterReport(cmd, pins, yes, func() error { return run(cmd, given) }); err != nil {
 			return err
 		}
 		if err != nil {
@@ -77,7 +75,8 @@ func (a *app) withDependents(cmd *cobra.Command, params func(given []string) (re
 // affected is the JSON output of --dry-run.
 type affected struct {
 	registry.DependentList
-	Records []domaincheck.Loss `json:"records,omitempty"`
+	Records   []loss `json:"records,omitempty"`
+	Unchecked string `json:"unchecked,omitempty"`
 }
 
 func printDependents(w io.Writer, all []registry.Dependent) {

@@ -81,17 +81,17 @@ func (a *app) subject() doctor.Subject {
 			}
 			return client.Query(ctx, c, registry.QueryShared, struct{}{}, client.Stale())
 		}
-		s.Records = func(ctx context.Context) ([]registry.DomainView, domaincheck.People, error) {
+		s.Records = func(ctx context.Context) ([]registry.DomainView, []registry.DomainDefect, error) {
 			c, err := quiet.Dial(false)
 			if err != nil {
 				return nil, nil, err
 			}
-			people := domaincheck.People{}
 			views, err := domaincheck.Survey(ctx, c, client.Stale())
-			for i := 0; err == nil && i < len(views); i++ {
-				err = people.Load(ctx, c, views[i].Record, client.Stale())
+			if err != nil {
+				return nil, nil, err
 			}
-			return views, people, err
+			defects, err := domaincheck.Defects(ctx, c, "", client.Stale())
+			return views, defects, err
 		}
 	}
 	return s

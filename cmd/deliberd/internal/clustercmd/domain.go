@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/domainfile"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -51,7 +52,7 @@ func (a *app) domainShow() *cobra.Command {
 				return
 			}
 			printDomain(a.Out, name, v)
-			a.printDeadPins(cmd, v)
+			a.printDefect(cmd, v)
 		})
 	cmd.Flags().BoolVar(&asYAML, "yaml", false, `print only the record, as a file for "domain set"`)
 	return cmd
@@ -97,32 +98,33 @@ func printDomain(w io.Writer, name string, v registry.DomainView) {
 }
 
 func domainResetText(r registry.DomainReset) string {
-	return domaincheck.Reset(r, cli.Stamp(r.At))
+	return domaincheck.Reset(r, cli.Stamp(r.At)) + cli.Yes(len(r.Awaits) > 0, "; it happens sooner "+domaincheck.ResetShortcut(r))
 }
 
-// printDeadPins names the members of a record who cannot sign, and what follows from that.
-func (a *app) printDeadPins(cmd *cobra.Command, v registry.DomainView) {
-	people := domaincheck.People{}
+// printDefect says what keeps a record from working, and what repairs it.
+func (a *app) printDefect(cmd *cobra.Command, v registry.DomainView) {
+	pattern := fileOf(v.Claim, v).Record.Domain
+	var d registry.DomainDefect
 	err := a.Call(cmd, func(ctx context.Context, c *client.Client) error {
-		return people.Load(ctx, c, v.Record, cli.Stale(cmd)...)
+		all, err := domaincheck.Defects(ctx, c, pattern, cli.Stale(cmd)...)
+		d = authority.DefectOf(all, pattern)
+		return err
 	})
 	if err != nil {
-		a.Warn("the pins could not be checked (" + client.CodeOf(err) + ")")
+		a.Warn(domaincheck.Unchecked(err))
+	}
+	if !d.Found() {
 		return
 	}
-	dead := people.Dead(v.Record)
-	if len(dead) == 0 {
-		return
+	repair := cli.Yes(len(d.Dead) > 0 || d.Unmet != "", "change the rule's members, or pin their new keys, with `deliberd domain set`")
+	if d.Frozen {
+		repair = "too few are left to change the record; " + d.Remedy()
 	}
-	repair := "remove them, or pin their new keys, with `deliberd domain set`"
-	if people.Frozen(v.Record, v.Owners) {
-		repair = "too few are left to change the record; only `deliberd domain claim '" + v.Claim + "' --reset` helps"
-	}
-	passkeys := slices.ContainsFunc(v.Record.Pins(), func(pin registry.DomainPin) bool { return pin.Passkey && !people.Live(pin) })
+	passkeys := slices.ContainsFunc(v.Record.Pins(), func(pin registry.DomainPin) bool { return pin.Passkey && slices.Contains(d.Dead, pin.ID) })
 	why := "no key of theirs has the pinned origin" + cli.Yes(passkeys, ", or their pinned passkey is revoked")
 	fmt.Fprintln(a.Out)
-	cli.Facts(a.Out, "dead pins", strings.Join(dead, ", ")+": "+why,
-		"the rule is unmet", people.Unmet(v.Record.Rule, v.Owners), "repair", repair)
+	cli.Facts(a.Out, "dead pins", cli.Yes(len(d.Dead) > 0, strings.Join(d.Dead, ", ")+": "+why),
+		"the rule is unmet", d.Unmet, "unmet for requests of", authority.Some(d.Requesters), "repair", repair)
 }
 
 func shortChange(sha256 string) string { return sha256[:min(12, len(sha256))] }

@@ -10,21 +10,28 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/authority"
-	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 )
 
-// checkMembers refuses a record whose members could not meet it, and warns of those who are of little use.
+// preview refuses a record that nobody could meet, before its claim is made, and warns of what it would break.
+func (p recordPlan) preview(ctx context.Context, c *client.Client) (warnings []string, _ error) {
+	var steps []membership.PreviewStep
+	if p.Claim != nil {
+		steps = append(steps, domaincheck.Step(membership.KindClaim, p.Claim.DomainClaim))
+	}
+	defects, err := domaincheck.Preview(ctx, c, append(steps, domaincheck.Step(registry.KindSetDomain, p.SetDomain))...)
+	if code := client.CodeOf(err); code == authority.CodeRuleUnmet || code == registry.CodeBadPin {
+		return nil, err
+	}
+	return domaincheck.Warnings(defects, err), nil
+}
+
+// checkMembers warns of members who are of little use.
 func checkMembers(ctx context.Context, c *client.Client, r registry.DomainRecord) (warnings []string, _ error) {
 	people := domaincheck.People{}
 	if err := people.Load(ctx, c, &r); err != nil {
 		return nil, err
-	}
-	for i, rule := range []*authority.Rule{r.Rule, r.Change} {
-		if why := people.Unmet(rule, r.Owners); why != "" {
-			return nil, machine.Refuse(authority.CodeRuleUnmet, "lower need or operators, or pin origins or passkeys that `deliberd agent show` lists",
-				"nobody could meet %s: %s", []string{"rule", "change"}[i], why)
-		}
 	}
 	warnings = unpinnedPasskeyWarnings(r)
 	var outsiders []string

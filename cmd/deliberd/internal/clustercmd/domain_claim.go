@@ -28,6 +28,7 @@ func (a *app) domainClaim() *cobra.Command {
 		func(cmd *cobra.Command, given []string) error {
 			claim := membership.DomainClaim{Pattern: given[0], Owners: slices.Compact(slices.Sorted(slices.Values(owners)))}
 			var plan claimPlan
+			var awaiting *registry.DomainReset
 			err := a.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
 				v, err := claimed(ctx, c, claim.Pattern)
 				if err != nil {
@@ -38,6 +39,10 @@ func (a *app) domainClaim() *cobra.Command {
 				}
 				if len(claim.Owners) == 0 {
 					claim.Owners = []string{c.Me().ID}
+				}
+				if reset && awaitsAgreement(v, claim, c.Me().ID) {
+					awaiting = v.Reset
+					return nil
 				}
 				if err := checkReclaim(v, claim, reset); err != nil {
 					return err
@@ -51,6 +56,9 @@ func (a *app) domainClaim() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if awaiting != nil {
+				return a.agreeToReset(cmd, consent, *awaiting)
+			}
 			if agreed, err := a.obtain(cmd, consent, plan, plan.print); err != nil || !agreed {
 				return err
 			}
@@ -61,7 +69,7 @@ func (a *app) domainClaim() *cobra.Command {
 				}
 				return a.Show(answer, func(w io.Writer) {
 					if reset && proposal.Done {
-						fmt.Fprintf(w, "the reset of %s is announced; `deliberd domain show` says when it happens\n", claim.Pattern)
+						printReset(ctx, w, c, claim.Pattern)
 						return
 					}
 					a.printClaimed(proposal)
@@ -74,6 +82,7 @@ A claim is permanent and cannot be widened, so claim acme.* rather than acme.dep
 
 --reset claims a claimed pattern again, for when too few are left to change a record.
 Its members are told, and 7 days later all records within the claim are removed.
+That happens at once when every owner and pinned member has run the same command.
 ` + votersRule
 	cmd.Flags().StringSliceVar(&owners, "owners", nil, "the operators that will own it (default: you, or with --reset the present owners)")
 	cmd.Flags().BoolVar(&reset, "reset", false, "remove the records of an existing claim after 7 days, and replace its owners")

@@ -119,6 +119,10 @@ func planRecord(ctx context.Context, c *client.Client, file domainfile.File) (p 
 	if p.SetDomain, err = registry.NewSetDomain(p.Record, p.Previous, p.Current, p.Owners); err != nil {
 		return p, err
 	}
+	broken, err := p.preview(ctx, c)
+	if err != nil {
+		return p, err
+	}
 	members, err := checkMembers(ctx, c, p.Record)
 	if err != nil {
 		return p, err
@@ -131,7 +135,7 @@ func planRecord(ctx context.Context, c *client.Client, file domainfile.File) (p 
 		v, err := claimed(ctx, c, domain)
 		return *cmp.Or(v, &registry.DomainView{}), err
 	})
-	p.Warnings = slices.Concat(pins.warnings(p.Record), members, held, domains, pendingWarnings(*v, p.Record))
+	p.Warnings = slices.Concat(pins.warnings(p.Record), members, held, broken, domains, pendingWarnings(*v, p.Record))
 	return p, err
 }
 

@@ -17,7 +17,6 @@ import (
 	"github.com/gofrs/flock"
 
 	"github.com/deliberd/deliberd/api"
-	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/internal/service/health"
 	"github.com/deliberd/deliberd/internal/service/knownvoters"
 	"github.com/deliberd/deliberd/internal/sys/limits"
@@ -84,7 +83,7 @@ type Subject struct {
 	// Shared asks it for the domains that several operators share; nil without an identity.
 	Shared func(context.Context) (registry.SharedList, error)
 	// Records asks it for the domains' records, and for those whom they pin; nil without an identity.
-	Records func(context.Context) ([]registry.DomainView, domaincheck.People, error)
+	Records func(context.Context) ([]registry.DomainView, []registry.DomainDefect, error)
 }
 
 // exam holds what the checks share.

@@ -2,6 +2,7 @@ package doctor
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"time"
 
@@ -25,35 +26,46 @@ func (e *exam) checkDomains(ctx context.Context) []Finding {
 	if err != nil {
 		return []Finding{found(Skipped, "", "the grants cannot be read: %v", err)}
 	}
-	views, people, err := e.Records(ctx)
+	views, defects, err := e.Records(ctx)
+	out := append(sharedFindings(list), recordFindings(views, defects)...)
 	if err != nil {
-		return append(sharedFindings(list), found(Skipped, "", "the records cannot be read: %v", err))
+		out = append(out, found(Skipped, "", "%s", domaincheck.Unchecked(err)))
 	}
-	return append(sharedFindings(list), recordFindings(views, people)...)
+	return out
 }
 
 // recordFindings names no member, because a debug bundle includes the findings.
-func recordFindings(views []registry.DomainView, people domaincheck.People) (out []Finding) {
+func recordFindings(views []registry.DomainView, defects []registry.DomainDefect) (out []Finding) {
 	for _, v := range views {
 		if r := v.Reset; r != nil && (v.Record == nil || v.Record.Domain == v.Claim) {
 			at := time.UnixMilli(int64(r.At)).UTC().Format(time.RFC3339)
 			out = append(out, found(Warning, domaincheck.ResetAdvice(*r), "%s", domaincheck.Reset(*r, at)))
 		}
-		dead := len(people.Dead(v.Record))
-		if dead == 0 {
-			continue
-		}
-		effect := ""
-		if people.Unmet(v.Record.Rule, v.Owners) != "" {
-			effect = "; its rule cannot be met"
-		}
-		if people.Frozen(v.Record, v.Owners) {
-			effect += "; only a reset can change it"
-		}
-		out = append(out, found(Warning, "`deliberd domain show '"+v.Record.Domain+"'` names them, and the repair",
-			"the record of %s has dead pins: %d of its members cannot sign%s", v.Record.Domain, dead, effect))
+	}
+	for _, d := range defects {
+		out = append(out, defectFinding(d))
 	}
 	return out
+}
+
+func defectFinding(d registry.DomainDefect) Finding {
+	var faults []string
+	if len(d.Dead) > 0 {
+		faults = append(faults, fmt.Sprintf("it has dead pins: %d of its members cannot sign", len(d.Dead)))
+	}
+	if d.Unmet != "" {
+		faults = append(faults, "its rule cannot be met: "+d.Unmet)
+	}
+	if d.Grantable {
+		faults = append(faults, "only more holders or a reset can change it")
+	} else if d.Frozen {
+		faults = append(faults, "only a reset can change it")
+	}
+	show := "`deliberd domain show '" + d.Domain + "'`"
+	if len(faults) == 0 { // a rule may be meant to exclude some, such as its own members
+		return found(OK, "", "the rule of %s cannot be met for %d of its requesters; %s names them", d.Domain, len(d.Requesters), show)
+	}
+	return found(Warning, show+" has the details, and the repair", "the record of %s: %s", d.Domain, strings.Join(faults, "; "))
 }
 
 func sharedFindings(list registry.SharedList) (out []Finding) {

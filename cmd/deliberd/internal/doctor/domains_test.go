@@ -28,11 +28,10 @@ func TestASharedDomainIsAWarningUnlessItsCallsAreConfined(t *testing.T) {
 
 func TestAPendingResetAndADeadPinAreWarnings(t *testing.T) {
 	reset := &registry.DomainReset{Claim: "acme.*", Owners: []string{"acme"}, By: []string{"acme", "host"}}
-	rule := &registry.DomainRule{Groups: []registry.DomainGroup{{Need: 1, Members: map[string]string{"ada": "lost"}}}}
 	got := recordFindings([]registry.DomainView{
 		{Claim: "acme.*", Reset: reset},
-		{Claim: "acme.*", Reset: reset, Owners: reset.Owners, Record: &registry.DomainRecord{Domain: "acme.a", Rule: rule}},
-	}, nil)
+		{Claim: "acme.*", Reset: reset, Owners: reset.Owners, Record: &registry.DomainRecord{Domain: "acme.a"}},
+	}, []registry.DomainDefect{{Domain: "acme.a", Dead: []string{"ada"}, Frozen: true}})
 	if len(got) != 2 || !strings.Contains(got[0].Message, "acme, host asked for a reset") || !strings.Contains(got[1].Message, "only a reset") {
 		t.Errorf("%+v", got)
 	}

@@ -45,48 +45,6 @@ func Survey(ctx context.Context, c *client.Client, options ...client.ReadOption)
 	return views, nil
 }
 
-// Loss is what the end of some keys does to one record.
-type Loss struct {
-	Domain string   `json:"domain"`
-	Claim  string   `json:"claim"`
-	Dead   []string `json:"dead,omitempty"`   // affected members whose pin no key has afterwards
-	Unmet  bool     `json:"unmet,omitempty"`  // the rule can be met now, and cannot afterwards
-	Frozen bool     `json:"frozen,omitempty"` // the record can be changed now, and cannot afterwards
-}
-
-// Losses lists the records that pin a principal whose keys the change p affects.
-func Losses(ctx context.Context, c *client.Client, p registry.DependentsParams, dependents []registry.Dependent) (losses []Loss, _ error) {
-	views, err := Survey(ctx, c)
-	if err != nil {
-		return nil, err
-	}
-	affected := map[string]bool{p.ID: true}
-	for _, d := range dependents {
-		affected[d.Principal], affected[d.ID] = true, true
-	}
-	now := People{}
-	for _, v := range views {
-		if !slices.ContainsFunc(v.Record.Pins(), func(pin authority.Pin) bool { return affected[pin.ID] }) {
-			continue
-		}
-		if err := now.Load(ctx, c, v.Record); err != nil {
-			return nil, err
-		}
-		primary := ""
-		if key := now[p.ID].JWK; key != nil {
-			primary = key.KID
-		}
-		after := now.After(EndingOf(p, dependents, c.Me().ID, primary))
-		losses = append(losses, Loss{
-			Domain: v.Record.Domain, Claim: v.Claim,
-			Dead:   slices.DeleteFunc(after.Dead(v.Record), func(id string) bool { return !affected[id] }),
-			Unmet:  now.Unmet(v.Record.Rule, v.Owners) == "" && after.Unmet(v.Record.Rule, v.Owners) != "",
-			Frozen: !now.Frozen(v.Record, v.Owners) && after.Frozen(v.Record, v.Owners),
-		})
-	}
-	return losses, nil
-}
-
 // Ignores gives the owners who confine a pattern, if an operator's grants count nowhere under it.
 func Ignores(rows []registry.DomainRow, pattern, operator string) (owners []string, ignored bool) {
 	pattern = strings.TrimPrefix(pattern, authority.Evaluation)
@@ -116,4 +74,12 @@ func ResetAdvice(r registry.DomainReset) string {
 	return fmt.Sprintf("only %s can call it off, with `deliberd domain withdraw '%s' --reset`; "+
 		"verifiers that require the present rule with `proof verify --rule` refuse approvals under a later one",
 		strings.Join(r.Owners, " or "), r.Claim)
+}
+
+// ResetShortcut says how a reset can happen sooner. It is empty if it cannot.
+func ResetShortcut(r registry.DomainReset) string {
+	if len(r.Awaits) == 0 {
+		return ""
+	}
+	return "with the agreement of " + authority.Some(r.Awaits) + ", in `deliberd inbox` or the console"
 }

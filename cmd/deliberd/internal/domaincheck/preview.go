@@ -1,0 +1,55 @@
+package domaincheck
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/registry"
+)
+
+// The node checks the rules, in its present state or after an action. These functions only ask it.
+
+// Defects lists what is wrong with the records within a pattern, which may be empty.
+func Defects(ctx context.Context, c *client.Client, within string, options ...client.ReadOption) ([]registry.DomainDefect, error) {
+	list, err := client.Query(ctx, c, registry.QueryDefects, registry.DefectsParams{Within: within}, options...)
+	return list.Defects, err
+}
+
+// Step is an action for [Preview].
+func Step[B, R any](kind machine.ActionOf[B, R], body B) membership.PreviewStep {
+	return membership.PreviewStep{Kind: string(kind), Body: canon.MustMarshal(body)}
+}
+
+// Preview lists the defects that the caller's actions, of which there is at least one, would add once they are approved.
+func Preview(ctx context.Context, c *client.Client, steps ...membership.PreviewStep) ([]registry.DomainDefect, error) {
+	action := &membership.PreviewAction{Kind: steps[0].Kind, Body: steps[0].Body, Signer: c.Me().Key().KID(), Then: steps[1:]}
+	e, err := client.Query(ctx, c, membership.QueryPreview, membership.PreviewParams{Action: action})
+	if client.CodeOf(err) == machine.CodeMalformed { // also what a node of release 0.5.0 says to the field action
+		_, older := Defects(ctx, c, "")
+		err = cmp.Or(older, err)
+	}
+	return e.Defects, err
+}
+
+// Unchecked explains an error of [Defects] or [Preview].
+func Unchecked(err error) string {
+	if client.CodeOf(err) == "method_not_found" {
+		return "the domains' rules were not checked, because the node runs an earlier release"
+	}
+	return "the domains' rules were not checked (" + cmp.Or(client.CodeOf(err), err.Error()) + ")"
+}
+
+// Warnings puts the result of [Preview] into sentences.
+func Warnings(defects []registry.DomainDefect, err error) (out []string) {
+	if err != nil {
+		return []string{Unchecked(err)}
+	}
+	for _, d := range defects {
+		out = append(out, d.Warnings()...)
+	}
+	return out
+}

@@ -5,6 +5,7 @@ import { canonical, hashOf } from "../../../sdk/typescript/src/canonical.js";
 import type { RegistryDomainChangeResult } from "../api/generated.js";
 import type { Ask } from "../decisions/wire.js";
 import { current } from "../identity/index.js";
+import "../team/defects.js";
 import { pinsOf, recordPath, type DomainRecord } from "../team/records.js";
 import "../ui/diff.js";
 import { dateTime, names } from "../ui/format.js";
@@ -31,6 +32,8 @@ interface Reset {
   owners: string[];
   at_ms: number;
   by?: string[];
+  awaits?: string[];
+  with_passkey?: string[];
 }
 
 /** What a change is compared with. An agreement signs its hash, so that no node can hide a difference. */
@@ -60,7 +63,9 @@ export function recordDiffs(comparison: Comparison) {
 
 /** Shows the very record that an agreement signs. */
 export function difference(change: Change) {
-  const { record, current: now } = change;
+  const { record, previous, current: now } = change;
+  const me = current();
+  const asked = me && me.kind !== "operator" && change.awaits?.includes(me.id);
   const known = pinsOf(now).map((one) => `${one.id} ${one.pin}`);
   const repins = pinsOf(record).some((one) => !known.includes(`${one.id} ${one.pin}`));
   const pinned = "A member's yes counts only from the key that the record names. Each person finds theirs under Devices.";
@@ -68,6 +73,7 @@ export function difference(change: Change) {
   return [
     recordDiffs(change),
     keyed(change.sha256, html`<dd-policy-check .record=${record} .current=${now}></dd-policy-check>`),
+    asked ? keyed(change.sha256, html`<dd-record-preview .body=${{ record, previous }}></dd-record-preview>`) : nothing,
     repins ? notice("neutral", "Compare each new key with its owner first", pinned) : nothing,
     now?.rule ? notice("neutral", "Open rounds keep the old rule", openRounds) : nothing,
   ];
@@ -118,5 +124,12 @@ export function resetCard({ subject, context }: Ask) {
 
 export function resetForm({ kind, subject, context }: Ask): Form {
   const callOff: Choice = { label: "Call off the reset", style: "danger", action: () => [kind, { reset: subject }] };
-  return { choices: (context as unknown as Reset).owners.includes(current()?.id ?? "") ? [callOff] : [] };
+  const { owners, at_ms, awaits = [], with_passkey = [] } = context as unknown as Reset;
+  const me = current()?.id ?? "";
+  const agree: Choice = {
+    label: "Agree to a reset without notice", style: "danger", passkey: with_passkey.includes(me),
+    action: () => ["registry.agree_reset", { claim: subject, owners, at_ms }],
+  };
+  const awaited = awaits.includes(me) && current()?.kind !== "operator";
+  return { choices: [...(awaited ? [agree] : []), ...(owners.includes(me) ? [callOff] : [])] };
 }

@@ -5,6 +5,7 @@ import { actWithPasskey } from "../identity/passkeys.js";
 import { agreement, type Comparison } from "../inbox/domain.js";
 import { policyFindings } from "../inbox/policy-check.js";
 import { names } from "../ui/format.js";
+import { preview, warningsOf } from "./defects.js";
 import type { Directory, Domain } from "./directory.js";
 import { groupsOf, guardOf, pinsOf, type DomainRecord, type Rule } from "./records.js";
 import { fetchPinnables, Signers } from "./signers.js";
@@ -29,7 +30,7 @@ function isWeaker(change: Rule, rule: Rule) {
     || (!!rule.passkey && !change.passkey);
 }
 
-function ruleWarnings(record: DomainRecord, { record: current, owners }: Domain, signers: Signers): string[] {
+function ruleWarnings(record: DomainRecord, { record: current, owners }: Domain): string[] {
   const known = pinsOf(current).map(({ id, pin }) => `${id} ${pin}`);
   const repinned = new Set(pinsOf(record).filter(({ id, pin }) => !known.includes(`${id} ${pin}`)).map((one) => one.id));
   const needsAll = groupsOf(guardOf(record, owners.length).rule)
@@ -39,8 +40,6 @@ function ruleWarnings(record: DomainRecord, { record: current, owners }: Domain,
     record.rule && record.change && isWeaker(record.change, record.rule)
       && "A change asks for less than the rule does. Those who can change it could replace the rule, and approve alone.",
     needsAll && "A change needs every member of a group. If one of them leaves or loses their keys, only a reset helps.",
-    !signers.canMeet(record.rule, owners) && "Too few can sign today to meet this rule.",
-    !signers.canMeet(record.change, owners) && "Too few can sign today to agree to a later change.",
     current?.rule?.standing && "A new version ends the standing approvals that were given under this one.",
   ].filter((warning) => typeof warning === "string");
 }
@@ -66,11 +65,12 @@ export async function prepare(directory: Directory, domain: Domain, draft: Domai
   const unchanged = previous && !domain.stale && canonical(record) === canonical(current);
   const empty = [record.rule, record.change].flatMap(groupsOf)
     .some(({ members }) => members && Object.keys(members).length === 0);
+  const broken = unchanged || empty ? [] : warningsOf(await preview("registry.set_domain", { record, previous }));
   return {
     comparison: { record, previous, current, owners },
     obstacles: [unchanged && "Nothing has changed.", empty && "A group has no members.", ...policy.obstacles]
       .filter((obstacle) => typeof obstacle === "string"),
-    warnings: [...policy.warnings, ...ruleWarnings(record, domain, signers)],
+    warnings: [...policy.warnings, ...ruleWarnings(record, domain), ...broken],
     agrees,
     passkey: agrees && !!guard?.passkey,
     pin: groupsOf(guard).flatMap(({ members }) => members?.[me.id] ?? [])[0],

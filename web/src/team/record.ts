@@ -10,6 +10,7 @@ import { dateTime } from "../ui/format.js";
 import { badge, card, notice, pageHeader } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
 import { text } from "../ui/text.js";
+import { checkRecords } from "./defects.js";
 import { changesDirectory, Directory, fetchDomain, ifPermitted, type Domain } from "./directory.js";
 import "./editor.js";
 import "./pending.js";
@@ -29,11 +30,14 @@ function fetchChanges({ domain, pending = [] }: Domain) {
 
 async function fetchPage(name: string) {
   const [directory, domain, reports] = await Promise.all([Directory.fetch(), fetchDomain(name), fetchReports()]);
-  const [pinnables, changes] = await Promise.all([
+  const pattern = domain.record?.domain ?? domain.claim;
+  const [pinnables, changes, { defects }] = await Promise.all([
     fetchPinnables(pinsOf(domain.record).map((pin) => pin.id)),
     fetchChanges(domain),
+    checkRecords(pattern),
   ]);
-  return { directory, domain, reports, changes, signers: new Signers(directory, pinnables) };
+  const defect = defects.find((one) => one.domain === pattern);
+  return { directory, domain, reports, changes, defect, signers: new Signers(directory, pinnables) };
 }
 
 type Page = Awaited<ReturnType<typeof fetchPage>>;
@@ -63,11 +67,12 @@ function members({ directory, domain, signers }: Page, rule: Rule) {
 }
 
 function approversCard(page: Page) {
-  const { directory, signers, domain: { record, owners } } = page;
+  const { directory, defect, domain: { record, owners } } = page;
   const rule = record?.rule;
   const readers = "Only the requester, its owner, the approvers and the operators may read a decision.";
   return card("Who approves", html`<p>${approvers(directory, rule, owners)}</p>
-    ${signers.canMeet(rule, owners) ? nothing : notice("bad", "Too few can sign to meet this rule")}
+    ${defect?.unmet ? notice("bad", "Too few can sign to meet this rule") : nothing}
+    ${defect?.requesters && html`<p>Requests of ${peopleLinks(directory, defect.requesters)} cannot be approved.</p>`}
     ${rule && html`<ul class="sentences">
         ${conditions(directory, rule).map((sentence) => html`<li>${sentence}</li>`)}
         ${record.readers === "members" ? html`<li>${readers}</li>` : nothing}
@@ -75,11 +80,11 @@ function approversCard(page: Page) {
 }
 
 function changersCard(page: Page) {
-  const { directory, signers, domain } = page;
+  const { directory, defect, domain } = page;
   const { rule, owners: operators } = guardOf(domain.record, domain.owners.length);
   const leads = domain.owners.flatMap((owner) => directory.leadsOf(owner)).map((one) => one.id);
   return card("Who can change it", html`<p>${changers(directory, domain)}</p>
-    ${signers.canMeet(rule, domain.owners) ? nothing : notice("bad", "Too few can sign to change this record")}
+    ${defect?.frozen ? notice("bad", "Too few can sign to change this record") : nothing}
     ${leads.length > 0 ? html`<p class="muted">${peopleLinks(directory, leads)} can propose a change here.</p>` : nothing}
     ${operators > 0 ? html`<p class="muted">An operator agrees with <code>deliberd inbox</code>.</p>` : nothing}
     ${rule && members(page, rule)}`);

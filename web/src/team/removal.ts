@@ -9,10 +9,9 @@ import { notice } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
 import { Settle } from "../ui/settle.js";
 import { text } from "../ui/text.js";
+import { preview, type Defect } from "./defects.js";
 import { describeDevice, furtherDevices, noDeviceLeft } from "./devices.js";
-import { fetchKeys, type Directory, type Domain } from "./directory.js";
-import { guardOf, pinsOf } from "./records.js";
-import { fetchPinnables, Signers } from "./signers.js";
+import { fetchKeys, type Directory } from "./directory.js";
 import { peopleLinks, personLink, recordLink } from "./wording.js";
 
 type Dependent = api.Filled<api.RegistryDependentsResult>["dependents"][number];
@@ -24,34 +23,8 @@ export interface Target {
   name: string;
 }
 
-/** What an ending does to one record. */
-interface Loss {
-  domain: string;
-  /** Members whose pin no key has afterwards. */
-  dead: string[];
-  /** Its rule can be met now, and cannot afterwards. */
-  unmet: boolean;
-  /** It can be changed now, and cannot afterwards. */
-  frozen: boolean;
-}
-
-function lossOf({ domain, record, owners }: Domain, now: Signers, after: Signers): Loss {
-  const { rule: guard } = guardOf(record, owners.length);
-  const dead = pinsOf(record).filter((pin) => now.isLive(pin) && !after.isLive(pin));
-  return {
-    domain,
-    dead: [...new Set(dead.map((pin) => pin.id))],
-    unmet: now.canMeet(record?.rule, owners) && !after.canMeet(record?.rule, owners),
-    frozen: now.canMeet(guard, owners) && !after.canMeet(guard, owners),
-  };
-}
-
-async function fetchLosses(directory: Directory, { id }: Target, ended: string[]): Promise<Loss[]> {
-  const pinned = directory.domains.flatMap((one) => pinsOf(one.record)).map((pin) => pin.id);
-  const now = new Signers(directory, await fetchPinnables([id, ...pinned]));
-  const losses = directory.domains.map((one) => lossOf(one, now, now.after(ended)));
-  return losses.filter((loss) => loss.dead.length > 0 || loss.unmet || loss.frozen);
-}
+const revocation = ({ id, kid }: Target, invited: Invited | undefined) =>
+  ({ id, kid, reason: "revoked in the console", invited });
 
 /** What becomes of the devices that others have enrolled through the target's links. */
 type Invited = "keep" | "revoke";
@@ -82,7 +55,7 @@ async function fetchConsequences(directory: Directory, target: Target, invited: 
   const ended = [kid ?? id, ...ending.map((one) => one.id)];
   const [devices, losses] = await Promise.all([
     fetchDevices(directory, target, ended),
-    fetchLosses(directory, target, ended),
+    preview("registry.revoke", revocation(target, invited)),
   ]);
   return {
     invited,
@@ -116,8 +89,7 @@ export class Removal extends FormPage {
   }
 
   private async confirm() {
-    const { id, kid } = this.target;
-    await act("registry.revoke", { id, kid, reason: "revoked in the console", invited: this.invited });
+    await act("registry.revoke", revocation(this.target, this.invited));
     this.close();
   }
 
@@ -134,12 +106,15 @@ export class Removal extends FormPage {
     return html`<li>The ${nouns[kind] ?? kind} ${name ? html`“${text(name)}”` : nothing}${owner} ${fate}.</li>`;
   }
 
-  private loss({ domain, dead, unmet, frozen }: Loss) {
+  private loss({ domain, dead = [], unmet, requesters, frozen }: Defect) {
+    const requests = requesters
+      ? html`Requests of ${peopleLinks(this.directory, requesters)} could no longer be approved. `
+      : "Its rule could be met as before. ";
     const remedy = "A new sign-in link or passkey does not bring a pin back: pin the new one under Rules. ";
     const body = [
       dead.length > 0 ? html`It pins ${peopleLinks(this.directory, dead)}, who could no longer sign there. ` : nothing,
       dead.length > 0 && this.target.kid ? remedy : nothing,
-      unmet ? "Too few would be left to approve a request. " : "Its rule could be met as before. ",
+      unmet ? "Too few would be left to approve a request. " : requests,
       frozen
         ? "Too few would be left to change it. Change it first: afterwards that can take a reset, and 7 days."
         : "It could be changed as before.",
@@ -178,7 +153,8 @@ export class Removal extends FormPage {
         ${dependents.map((one) => this.dependent(one))}
       </ul>
       ${furtherDevices(id, devices.further, devices.all)}${devices.noneLeft ? noDeviceLeft(id) : nothing}
-      ${guests.length > 0 ? this.guests(guests) : nothing}${losses.map((loss) => this.loss(loss))}`);
+      ${guests.length > 0 ? this.guests(guests) : nothing}${losses.defects.map((loss) => this.loss(loss))}
+      ${losses.failure ? notice("warn", "No preview", text(losses.failure)) : nothing}`);
     const ready = !this.busy && this.settle.armed && this.consequences.value?.invited === this.invited;
     return html`<section class="card removal" tabindex="-1" aria-label="${verb} ${name}">
       <header><h2>${verb} ${text(name)}?</h2><span class="muted">This cannot be undone.</span></header>

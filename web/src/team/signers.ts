@@ -1,4 +1,4 @@
-// Who can still sign for a rule, today or once some keys have ended.
+// Which members of a rule can sign today.
 import type * as api from "../api/generated.js";
 import { query } from "../api/index.js";
 import { listPasskeys } from "../identity/passkeys.js";
@@ -35,27 +35,20 @@ export class Signers {
   constructor(
     private directory: Directory,
     private pinnables: Pinnables,
-    /** The principals and the kids that count as revoked. */
-    private ended = new Set<string>(),
   ) {}
 
-  after(ended: string[]) {
-    return new Signers(this.directory, this.pinnables, new Set(ended));
-  }
-
   private isActive(id: string) {
-    return !!this.directory.get(id)?.active && !this.ended.has(id);
+    return !!this.directory.get(id)?.active;
   }
 
   isLive({ id, pin, passkey }: Pin) {
     const found = this.pinnables.get(id)?.find((one) => one.pin === pin && one.passkey === passkey);
-    return this.isActive(id) && !!found?.kids.some((kid) => !this.ended.has(kid));
+    return this.isActive(id) && !!found?.kids.length;
   }
 
   /** Whether a holder can give a yes. */
   private holds(id: string, passkey: boolean) {
-    const ending = this.pinnables.get(id)?.filter((one) => one.passkey && this.ended.has(one.pin)).length ?? 0;
-    return this.isActive(id) && (!passkey || (this.directory.get(id)?.key_counts?.passkey ?? 0) > ending);
+    return this.isActive(id) && (!passkey || (this.directory.get(id)?.key_counts?.passkey ?? 0) > 0);
   }
 
   /** Those of each group who can sign. */
@@ -63,13 +56,5 @@ export class Signers {
     const [seats, passkey] = [this.directory.seats(rule, owners), rule?.passkey ?? false];
     return groupsOf(rule).map(({ members }, i) => (seats[i] ?? []).filter((id) =>
       (members ? this.isLive({ id, pin: members[id] ?? "", passkey }) : this.holds(id, passkey))));
-  }
-
-  /** Whether all who can sign would meet a rule together. Without a rule, they do. */
-  canMeet(rule: Rule | undefined, owners: string[]): boolean {
-    const able = this.able(rule, owners);
-    const operators = new Set(able.flat().map((id) => this.directory.get(id)?.operator));
-    const filled = groupsOf(rule).every((group, i) => (able[i]?.length ?? 0) >= group.need);
-    return filled && operators.size >= (rule?.operators ?? 0);
   }
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/authority"
+	"github.com/deliberd/deliberd/internal/testkit/authenticator"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -94,7 +95,7 @@ func (c *cluster) holder(id string) signer {
 func (c *cluster) previewHints() hints {
 	h := hints{
 		"id":        {"acme", "bolt", "cora", "dune", "echo", "ada", "cyd", "bot"},
-		"principal": {"ada", "cyd", "bot"}, "pattern": {"acme.*", "bolt.*", "*"}, "expires_in_ms": {60_000}, "expel": {true},
+		"principal": {"dune", "cora", "ada", "cyd", "bot"}, "pattern": {"acme.*", "bolt.*", "*"}, "expires_in_ms": {60_000}, "expel": {true},
 		"record": {pinnedRecord(1, 1, "ada", "ben"), pinnedRecord(2, 2, "ben", "cyd")}, "previous": {1, 2},
 	}
 	for _, id := range deployOperators {
@@ -175,6 +176,17 @@ func (c *cluster) effectSince(before *cluster, reader string) membership.Effect 
 	return e
 }
 
+// approvedBy lists the pending changes that an operator has approved.
+func (c *cluster) approvedBy(operator string) (ids []string) {
+	pending, _ := readAs(c, operator, membership.QueryChanges, membership.None{})
+	for _, change := range pending.Changes {
+		if slices.Contains(change.Approvals, operator) {
+			ids = append(ids, change.Change)
+		}
+	}
+	return ids
+}
+
 // comparePreview returns the cluster after an action alone, and after its approvals too. Both are nil if it is refused.
 func (c *cluster) comparePreview(by signer, kind string, body object) (proposed, made *cluster) {
 	e, code := c.preview(by, kind, body)
@@ -189,6 +201,12 @@ func (c *cluster) comparePreview(by signer, kind string, body object) (proposed,
 	proposed = made.copyFor(c.t)
 	var result struct{ Change string }
 	_ = json.Unmarshal(answer.Result, &result) // without a change, the others repeat the action
+	known := c.approvedBy(by.id)
+	for _, id := range made.approvedBy(by.id) {
+		if !slices.Contains(known, id) {
+			result.Change = id
+		}
+	}
 	if result.Change != "" {
 		made.completeAsPreviewed(e, "membership.approve", membership.Approve{Change: result.Change, Unsigned: body["unsigned"] == true})
 	} else {
@@ -325,5 +343,35 @@ func TestAResetSkipsItsNoticeOnlyIfAllHaveAgreed(t *testing.T) {
 		if shown().Record != nil {
 			t.Errorf("%s: the record outlasts the notice", name)
 		}
+	}
+}
+
+func TestAPreviewNeedsNoPasskeyButTheChangeDoes(t *testing.T) {
+	c := passkeyOrganizations(t)
+	c.do("acme", "registry.own", object{"id": "bot", "owner": "ada"})
+	members := object{"ada": authenticator.New("ada").KID}
+	rule := object{"groups": []object{{"need": 1, "members": members}}, "passkey": true, "owner": "never"}
+	body := object{"record": object{"domain": ruled, "owners": []string{"acme", "bolt"}, "rule": rule}, "previous": 1}
+	e, code := c.preview(as("ada"), "registry.set_domain", body)
+	if blocked := authority.DefectOf(e.Defects, ruled).Requesters; !slices.Contains(blocked, "bot") || slices.Contains(blocked, "ben") {
+		t.Errorf("%q: %+v", code, e)
+	}
+	if c.send(as("ada"), "registry.set_domain", body, "").Refusal == nil {
+		t.Error("the change is accepted without a passkey")
+	}
+}
+
+func TestAPinnedPasskeyMustAgreeToAReset(t *testing.T) {
+	c := passkeyOrganizations(t)
+	c.doAll("membership.claim", object{"pattern": "acme.*", "owners": []string{"acme"}}, "acme", "bolt", "core")
+	body := object{"claim": "acme.*", "owners": []string{"acme"}, "at_ms": c.now + membership.MaxExpiryMS}
+	for _, id := range people {
+		if refusal := c.send(as(id), "registry.agree_reset", body, "").Refusal; refusal == nil || refusal.Code != authority.CodeWrongKey {
+			t.Fatalf("%s without the passkey: %v", id, refusal)
+		}
+		c.do(id, "registry.agree_reset", authenticator.New(id).Confirm(c.draft(id, "registry.agree_reset"), maps.Clone(body)))
+	}
+	if v, _ := readAs(c, "acme", registry.QueryDomain, registry.DomainParams{Domain: ruled}); v.Record != nil {
+		t.Errorf("the record remains: %+v", v)
 	}
 }

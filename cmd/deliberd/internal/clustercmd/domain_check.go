@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/authority"
@@ -21,7 +22,10 @@ func (p recordPlan) preview(ctx context.Context, c *client.Client) (warnings []s
 		steps = append(steps, domaincheck.Step(membership.KindClaim, p.Claim.DomainClaim))
 	}
 	defects, err := domaincheck.Preview(ctx, c, append(steps, domaincheck.Step(registry.KindSetDomain, p.SetDomain))...)
-	if code := client.CodeOf(err); code == authority.CodeRuleUnmet || code == registry.CodeBadPin {
+	switch code := client.CodeOf(err); {
+	case code == authority.CodeRuleUnmet && len(p.Record.HoldersDomains()) > 0: // grants may follow the claim
+		return []string{"the cluster would refuse this record now: " + cli.Describe(err).Message}, nil
+	case code == authority.CodeRuleUnmet, code == registry.CodeBadPin:
 		return nil, err
 	}
 	return domaincheck.Warnings(defects, err), nil

@@ -16,7 +16,7 @@ import (
 type PreviewParams struct {
 	Change   string `json:"change,omitempty" is:"ulid" doc:"A pending change; the other fields are then ignored."`
 	What     string `json:"what,omitempty" enum:"invite,remove,add_operator,retire_operator,rekey_operator,upgrade"`
-	Subject  string `json:"subject,omitempty" is:"principal" doc:"The node to remove, or the operator to add, retire or re-key, or the version."`
+	Subject  string `json:"subject,omitempty" is:"principal" doc:"The node to remove or replace, or the operator to add, retire or re-key, or the version."`
 	Operator string `json:"operator,omitempty" is:"principal" doc:"The owner of the invited voter, or the successor of a retired operator."`
 	Inviter  string `json:"inviter,omitempty" is:"principal" doc:"Who invites the voter, if not its owner."`
 	Expel    bool   `json:"expel,omitempty" doc:"As in membership.retire_operator."`

@@ -31,7 +31,7 @@ func (t *trial) outline(p PreviewParams) error {
 	case *DomainClaim:
 		a.Kind = Name + "." + changeClaim
 	case Invite:
-		a.Actor = cmp.Or(p.Inviter, p.Operator)
+		a.Actor = cmp.Or(p.Inviter, p.Operator, a.Actor)
 	case Remove:
 		n, err := t.present.member(b.Node)
 		if err != nil {
@@ -62,8 +62,8 @@ func (s *step) outlinedBody(p PreviewParams) (any, error) {
 		return nil, err
 	case p.Claim != nil:
 		return p.Claim, nil
-	case what == changeInvite && p.Operator != "":
-		return Invite{Key: key.X(), Role: RoleVoter, ExpiresInMS: MaxExpiryMS, Operator: p.Operator}, nil
+	case what == changeInvite && cmp.Or(p.Operator, p.Subject) != "":
+		return Invite{Key: key.X(), Role: RoleVoter, ExpiresInMS: MaxExpiryMS, Operator: p.Operator, Replaces: p.Subject}, nil
 	case p.Subject == "":
 	case what == changeRemove:
 		return Remove{Node: p.Subject}, nil

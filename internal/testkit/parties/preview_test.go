@@ -375,3 +375,11 @@ func TestAPinnedPasskeyMustAgreeToAReset(t *testing.T) {
 		t.Errorf("the record remains: %+v", v)
 	}
 }
+
+func TestThePreviewOfAReplacementShowsTheSwap(t *testing.T) {
+	old := nodeOf("dune").id
+	e, code := readAs(deployCluster(t, fsm.Version), "dune", membership.QueryPreview, membership.PreviewParams{What: "invite", Subject: old})
+	if !slices.Equal(e.Before.Powers, e.After.Powers) || len(e.Notes) != 1 || !strings.Contains(e.Notes[0], old) {
+		t.Errorf("%q: %+v", code, e)
+	}
+}

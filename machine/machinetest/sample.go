@@ -83,6 +83,9 @@ func sampleText(s map[string]any) string {
 	}
 	pattern, _ := s["pattern"].(string)
 	least, _ := s["minLength"].(float64)
+	if most, ok := s["maxLength"].(float64); ok && pattern == "" && int(most) < len(date) {
+		return date[:int(most)]
+	}
 	if regexp.MustCompile(pattern).MatchString(date) {
 		return date + strings.Repeat("x", max(0, int(least)-len(date)))
 	}

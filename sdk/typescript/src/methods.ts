@@ -294,16 +294,20 @@ export class Methods {
     invite: (params: t.MembershipInviteParams, options?: CallOptions): Promise<Answer<t.MembershipInviteResult>> => this.session.act("membership.invite", params, options),
     /** Join the cluster with an invitation. */
     join: (params: t.MembershipJoinParams, options?: CallOptions): Promise<Answer<t.MembershipJoinResult>> => this.session.act("membership.join", params, options),
+    /** Set an operator's total of stored bytes, or a node's quota; may need other operators' approval. */
+    limit: (params: t.MembershipLimitParams, options?: CallOptions): Promise<Answer<t.MembershipLimitResult>> => this.session.act("membership.limit", params, options),
     /** List the nodes of the cluster. */
     members: (params: t.MembershipMembersParams = {}, options?: CallOptions): Promise<t.MembershipMembersResult> => this.session.query("membership.members", params, options),
     /** List the operators with their keys and their power. */
     operators: (params: t.MembershipOperatorsParams = {}, options?: CallOptions): Promise<t.MembershipOperatorsResult> => this.session.query("membership.operators", params, options),
-    /** Show what a change would do to f and to each operator's power. */
+    /** Show what an action or a pending change would do once it is approved. */
     preview: (params: t.MembershipPreviewParams = {}, options?: CallOptions): Promise<t.MembershipPreviewResult> => this.session.query("membership.preview", params, options),
     /** Promote a joining node to voter once it has caught up. */
     ready: (params: t.MembershipReadyParams = {}, options?: CallOptions): Promise<Answer<t.MembershipReadyResult>> => this.session.act("membership.ready", params, options),
     /** Continue after the loss of a quorum. Applied by deliberd recover; it cannot be submitted. */
     recover: (params: t.MembershipRecoverParams, options?: CallOptions): Promise<Answer<t.MembershipRecoverResult>> => this.session.act("membership.recover", params, options),
+    /** Say no to a pending change; it ends once the others cannot approve it. */
+    reject: (params: t.MembershipRejectParams, options?: CallOptions): Promise<Answer<t.MembershipRejectResult>> => this.session.act("membership.reject", params, options),
     /** Replace an operator's lost or stolen key; may need other operators' approval. */
     rekeyOperator: (params: t.MembershipRekeyOperatorParams, options?: CallOptions): Promise<Answer<t.MembershipRekeyOperatorResult>> => this.session.act("membership.rekey_operator", params, options),
     /** Remove a node permanently; may need other operators' approval. */
@@ -322,6 +326,8 @@ export class Methods {
     uninvite: (params: t.MembershipUninviteParams, options?: CallOptions): Promise<Answer<t.MembershipUninviteResult>> => this.session.act("membership.uninvite", params, options),
     /** Upgrade the state-machine version; may need other operators' approval. */
     upgrade: (params: t.MembershipUpgradeParams, options?: CallOptions): Promise<Answer<t.MembershipUpgradeResult>> => this.session.act("membership.upgrade", params, options),
+    /** Show who has stored how much. */
+    usage: (params: t.MembershipUsageParams = {}, options?: CallOptions): Promise<t.MembershipUsageResult> => this.session.query("membership.usage", params, options),
     /** Withdraw a pending upgrade. */
     withdraw: (params: t.MembershipWithdrawParams, options?: CallOptions): Promise<Answer<t.MembershipWithdrawResult>> => this.session.act("membership.withdraw", params, options),
   };
@@ -342,6 +348,10 @@ export class Methods {
   };
 
   readonly registry = {
+    /** Agree to a pending reset; it happens at once when every owner and pinned member has agreed. */
+    agreeReset: (params: t.RegistryAgreeResetParams, options?: CallOptions): Promise<Answer<t.RegistryAgreeResetResult>> => this.session.act("registry.agree_reset", params, options),
+    /** List the records whose rules cannot be met, and for whose requests. */
+    defects: (params: t.RegistryDefectsParams = {}, options?: CallOptions): Promise<t.RegistryDefectsResult> => this.session.query("registry.defects", params, options),
     /** Add a key that signs for you in some protocols until it expires. */
     delegate: (params: t.RegistryDelegateParams, options?: CallOptions): Promise<Answer<t.RegistryDelegateResult>> => this.session.act("registry.delegate", params, options),
     /** List the agents, devices, links, passkeys, delegations, webhooks, standing approvals and waiting tool calls that revoking or replacing a key would affect. */

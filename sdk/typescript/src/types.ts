@@ -98,12 +98,14 @@ export type AcpEscalateResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -130,12 +132,14 @@ export type AcpEscalateResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -240,12 +244,14 @@ export type AcpGetResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -272,12 +278,14 @@ export type AcpGetResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -542,12 +550,14 @@ export type AcpListItem = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -574,12 +584,14 @@ export type AcpListItem = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -651,12 +663,14 @@ export type AcpResolveResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -683,12 +697,14 @@ export type AcpResolveResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -801,12 +817,14 @@ export type AcpRespondResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -833,12 +851,14 @@ export type AcpRespondResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -997,12 +1017,14 @@ export type AcpSubmitResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -1029,12 +1051,14 @@ export type AcpSubmitResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -1183,7 +1207,7 @@ export type AgoraAcknowledgeParams = {
     client_data: string;
     /** The passkey's thumbprint. */
     kid: string;
-    /** The DER signature, likewise. */
+    /** Likewise. */
     signature: string;
   };
   /** PROPOSER/ID, as agora.propose returns it. */
@@ -1245,12 +1269,14 @@ export type AgoraDelegateResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -1277,12 +1303,14 @@ export type AgoraDelegateResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -1407,12 +1435,14 @@ export type AgoraEvaluateResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -1439,12 +1469,14 @@ export type AgoraEvaluateResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -1553,12 +1585,14 @@ export type AgoraGetResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -1585,12 +1619,14 @@ export type AgoraGetResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -1787,12 +1823,14 @@ export type AgoraListItem = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -1819,12 +1857,14 @@ export type AgoraListItem = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -1986,12 +2026,14 @@ export type AgoraProposeResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -2018,12 +2060,14 @@ export type AgoraProposeResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -2128,12 +2172,14 @@ export type AgoraRevokeResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -2160,12 +2206,14 @@ export type AgoraRevokeResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -2252,7 +2300,7 @@ export type AgoraVetoParams = {
     client_data: string;
     /** The passkey's thumbprint. */
     kid: string;
-    /** The DER signature, likewise. */
+    /** Likewise. */
     signature: string;
   };
   /** Say why; it must hold a character that can be seen. */
@@ -2283,12 +2331,14 @@ export type AgoraVetoResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -2315,12 +2365,14 @@ export type AgoraVetoResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -2414,7 +2466,7 @@ export type AgoraVoteParams = {
     client_data: string;
     /** The passkey's thumbprint. */
     kid: string;
-    /** The DER signature, likewise. */
+    /** Likewise. */
     signature: string;
   };
   /** Reason for the vote. For a no or an abstention, it is recorded in the dissent log. */
@@ -2445,12 +2497,14 @@ export type AgoraVoteResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -2477,12 +2531,14 @@ export type AgoraVoteResult = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -2909,8 +2965,12 @@ export type ClusterApproveResult = {
   awaits?: Array<string>;
   change: string;
   done: boolean;
+  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+  former?: boolean;
   needed: number;
   operator: string;
+  /** Operators that have said no. */
+  rejections?: Array<string>;
   /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
   required?: Array<string>;
   waiting?: Array<string>;
@@ -2929,8 +2989,14 @@ export type ClusterChangesResult = {
     by?: string;
     change: string;
     expires_ms: number;
+    /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+    former?: boolean;
     needed: number;
     operator?: string;
+    /** Operators that have said no. */
+    rejections?: Array<string>;
+    /** For invite: the voter that is removed when the invited one takes its seat. */
+    replaces?: string;
     /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
     required?: Array<string>;
     subject: string;
@@ -3076,6 +3142,8 @@ export type ClusterInvitationsResult = {
     node?: string;
     operator: string;
     peer: string;
+    /** The voter whose seat the node takes. */
+    replaces?: string;
     role: string;
     state: string;
   }> | null;
@@ -3085,10 +3153,12 @@ export type ClusterInviteParams = {
   expires_in_ms: number;
   /** x of the invitation's public key */
   key: string;
-  /** Operator that will own the node; the inviter by default. */
+  /** Operator that will own the node; by default the replaced voter's, or else the inviter. */
   operator?: string;
   /** Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first. */
   proof?: string;
+  /** A voter that is removed in the epoch in which the new one begins to vote. */
+  replaces?: string;
   role: "voter" | "observer";
 };
 export type ClusterInviteResult = {
@@ -3099,6 +3169,8 @@ export type ClusterInviteResult = {
   node?: string;
   operator: string;
   peer: string;
+  /** The voter whose seat the node takes. */
+  replaces?: string;
   role: string;
   state: string;
 };
@@ -3828,12 +3900,14 @@ export type DeliberaticCertifyResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -3860,12 +3934,14 @@ export type DeliberaticCertifyResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -4040,12 +4116,14 @@ export type DeliberaticChallengeResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -4072,12 +4150,14 @@ export type DeliberaticChallengeResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -4230,12 +4310,14 @@ export type DeliberaticCheckResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -4262,12 +4344,14 @@ export type DeliberaticCheckResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -4431,12 +4515,14 @@ export type DeliberaticConfirmResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -4463,12 +4549,14 @@ export type DeliberaticConfirmResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -4747,12 +4835,14 @@ export type DeliberaticDeclineResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -4779,12 +4869,14 @@ export type DeliberaticDeclineResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -4955,12 +5047,14 @@ export type DeliberaticDoneResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -4987,12 +5081,14 @@ export type DeliberaticDoneResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -5163,12 +5259,14 @@ export type DeliberaticEvidenceResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -5195,12 +5293,14 @@ export type DeliberaticEvidenceResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -5728,12 +5828,14 @@ export type DeliberaticGetResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -5760,12 +5862,14 @@ export type DeliberaticGetResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -5920,12 +6024,14 @@ export type DeliberaticGetResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -5952,12 +6058,14 @@ export type DeliberaticGetResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -6194,12 +6302,14 @@ export type DeliberaticMeasureResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -6226,12 +6336,14 @@ export type DeliberaticMeasureResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -6439,12 +6551,14 @@ export type DeliberaticOpenResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -6471,12 +6585,14 @@ export type DeliberaticOpenResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -6635,12 +6751,14 @@ export type DeliberaticOutcomeResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -6667,12 +6785,14 @@ export type DeliberaticOutcomeResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -6849,12 +6969,14 @@ export type DeliberaticPositionResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -6881,12 +7003,14 @@ export type DeliberaticPositionResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -7069,12 +7193,14 @@ export type DeliberaticRelateResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -7101,12 +7227,14 @@ export type DeliberaticRelateResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -7282,12 +7410,14 @@ export type DeliberaticResolveResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -7314,12 +7444,14 @@ export type DeliberaticResolveResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -7472,12 +7604,14 @@ export type DeliberaticReviewResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -7504,12 +7638,14 @@ export type DeliberaticReviewResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -7719,12 +7855,14 @@ export type DeliberaticSupportResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -7751,12 +7889,14 @@ export type DeliberaticSupportResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -7928,12 +8068,14 @@ export type DeliberaticWithdrawResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -7960,12 +8102,14 @@ export type DeliberaticWithdrawResult = {
         /** The passkey whose assertion is in the answer, if it has one. */
         passkey?: {
           jwk: {
-            crv: "P-256";
-            kty: "EC";
+            crv: "P-256" | "Ed25519" | "";
+            e?: string;
+            kty: "EC" | "OKP" | "RSA";
+            n?: string;
             x: string;
             y: string;
           };
-          /** RFC 7638 thumbprint of jwk. */
+          /** SHA-256 of the canonical JSON of jwk, in base64url. */
           kid: string;
           /** The web origins of the pages that may use it. */
           origins: Array<string> | null;
@@ -9013,7 +9157,11 @@ export type MembershipAddOperatorResult = {
   change: string;
   /** The change has been made. */
   done: boolean;
+  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+  former?: boolean;
   needed: number;
+  /** Operators that have said no. */
+  rejections?: Array<string>;
   /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
   required?: Array<string>;
   subject: string;
@@ -9047,8 +9195,12 @@ export type MembershipApproveResult = {
   awaits?: Array<string>;
   change: string;
   done: boolean;
+  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+  former?: boolean;
   needed: number;
   operator: string;
+  /** Operators that have said no. */
+  rejections?: Array<string>;
   /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
   required?: Array<string>;
   waiting?: Array<string>;
@@ -9078,8 +9230,14 @@ export type MembershipChangesResult = {
     by?: string;
     change: string;
     expires_ms: number;
+    /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+    former?: boolean;
     needed: number;
     operator?: string;
+    /** Operators that have said no. */
+    rejections?: Array<string>;
+    /** For invite: the voter that is removed when the invited one takes its seat. */
+    replaces?: string;
     /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
     required?: Array<string>;
     subject: string;
@@ -9100,7 +9258,11 @@ export type MembershipClaimResult = {
   change: string;
   /** The change has been made. */
   done: boolean;
+  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+  former?: boolean;
   needed: number;
+  /** Operators that have said no. */
+  rejections?: Array<string>;
   /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
   required?: Array<string>;
   subject: string;
@@ -9128,7 +9290,11 @@ export type MembershipEraseResult = {
   change: string;
   /** The change has been made. */
   done: boolean;
+  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+  former?: boolean;
   needed: number;
+  /** Operators that have said no. */
+  rejections?: Array<string>;
   /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
   required?: Array<string>;
   subject: string;
@@ -9147,7 +9313,11 @@ export type MembershipEraseLeftBehindResult = {
   change: string;
   /** The change has been made. */
   done: boolean;
+  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+  former?: boolean;
   needed: number;
+  /** Operators that have said no. */
+  rejections?: Array<string>;
   /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
   required?: Array<string>;
   subject: string;
@@ -9220,6 +9390,8 @@ export type MembershipInvitationsResult = {
     node?: string;
     operator: string;
     peer: string;
+    /** The voter whose seat the node takes. */
+    replaces?: string;
     role: string;
     state: string;
   }> | null;
@@ -9229,10 +9401,12 @@ export type MembershipInviteParams = {
   expires_in_ms: number;
   /** x of the invitation's public key */
   key: string;
-  /** Operator that will own the node; the inviter by default. */
+  /** Operator that will own the node; by default the replaced voter's, or else the inviter. */
   operator?: string;
   /** Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first. */
   proof?: string;
+  /** A voter that is removed in the epoch in which the new one begins to vote. */
+  replaces?: string;
   role: "voter" | "observer";
 };
 export type MembershipInviteResult = {
@@ -9243,6 +9417,8 @@ export type MembershipInviteResult = {
   node?: string;
   operator: string;
   peer: string;
+  /** The voter whose seat the node takes. */
+  replaces?: string;
   role: string;
   state: string;
 };
@@ -9264,6 +9440,39 @@ export type MembershipJoinResult = {
   node: string;
   operator: string;
   role: string;
+};
+export type MembershipLimitParams = {
+  /** An operator or a node. */
+  principal: string;
+  /** For a node: its quota. Omit it to restore the default. */
+  quota?: {
+    /** Actions an hour, refused ones included. */
+    actions_per_hour: number;
+    /** Bytes of signed actions an hour. */
+    bytes_per_hour: number;
+    /** Rounds, proposals and Coalitions that have not ended. */
+    open: number;
+  };
+  /** For an operator: what it and its principals may keep stored. Omit it for no limit. */
+  total_bytes?: number;
+};
+export type MembershipLimitResult = {
+  awaits?: Array<string>;
+  /** What to approve while the change is not made. */
+  change: string;
+  /** The change has been made. */
+  done: boolean;
+  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+  former?: boolean;
+  needed: number;
+  /** Operators that have said no. */
+  rejections?: Array<string>;
+  /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
+  required?: Array<string>;
+  subject: string;
+  waiting?: Array<string>;
+  weight: number;
+  what: string;
 };
 export type MembershipMembersParams = {
   stale?: boolean;
@@ -9346,6 +9555,18 @@ export type MembershipOperatorsResult = {
   }>;
 };
 export type MembershipPreviewParams = {
+  /** Instead of what: any action of membership or registry, as the caller would send it. */
+  action?: {
+    body: object;
+    kind: string;
+    /** The kid of the caller's key that would sign; the primary key by default. */
+    signer?: string;
+    /** What the caller would send once that is done, with its primary key. */
+    then?: ReadonlyArray<{
+      body: object;
+      kind: string;
+    }>;
+  };
   /** A pending change; the other fields are then ignored. */
   change?: string;
   /** Instead of what: a claim on a domain. */
@@ -9361,7 +9582,7 @@ export type MembershipPreviewParams = {
   inviter?: string;
   /** The owner of the invited voter, or the successor of a retired operator. */
   operator?: string;
-  /** The node to remove, or the operator to add, retire or re-key, or the version. */
+  /** The node to remove or replace, or the operator to add, retire or re-key, or the version. */
   subject?: string;
   what?: "invite" | "remove" | "add_operator" | "retire_operator" | "rekey_operator" | "upgrade";
   stale?: boolean;
@@ -9397,6 +9618,8 @@ export type MembershipPreviewResult = {
       operator: string;
     }>;
   };
+  /** Those whose approvals the preview has assumed, in order. */
+  assumed?: Array<string>;
   before: {
     f: number;
     /** Operators needed to ratify a constitution or change an operator's quota; there each has one vote. */
@@ -9429,8 +9652,32 @@ export type MembershipPreviewResult = {
   };
   /** As in membership.changes. */
   body?: unknown;
+  /** What registry.defects would list in addition. */
+  defects?: Array<{
+    claim: string;
+    /** Members with a pin that none of their keys has. */
+    dead?: Array<string>;
+    /** The pattern of the record. */
+    domain: string;
+    /** Too few are left to agree to a change of the record. */
+    frozen?: boolean;
+    /** With frozen: holders take part in a change, so new grants may help. */
+    grantable?: boolean;
+    /** Unless unmet is set: those with a grant here whose requests cannot be approved. */
+    requesters?: Array<string>;
+    /** Why no request can be approved. */
+    unmet?: string;
+  }>;
+  /** What would be logged that the caller may read. New ids and an invited node are stand-ins. */
+  events?: Array<{
+    data: unknown;
+    subject: string;
+    type: string;
+  }>;
   /** What an approver should know, in sentences. */
   notes: Array<string> | null;
+  /** The change would still be pending: it lacks a voter's build, or a member who can sign. */
+  waits?: boolean;
 };
 export type MembershipReadyParams = Record<string, never>;
 export type MembershipReadyResult = {
@@ -9484,6 +9731,19 @@ export type MembershipRecoverResult = {
     pbft_key: string;
   }> | null;
 };
+export type MembershipRejectParams = {
+  /** Id of the change, from membership.changes. */
+  change: string;
+};
+export type MembershipRejectResult = {
+  change: string;
+  /** The change has ended. Otherwise the other operators can still approve it. */
+  ended: boolean;
+  /** Who said no. */
+  operator: string;
+  subject: string;
+  what: string;
+};
 export type MembershipRekeyOperatorParams = {
   id: string;
   /** x of its new Ed25519 public key. */
@@ -9495,7 +9755,11 @@ export type MembershipRekeyOperatorResult = {
   change: string;
   /** The change has been made. */
   done: boolean;
+  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+  former?: boolean;
   needed: number;
+  /** Operators that have said no. */
+  rejections?: Array<string>;
   /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
   required?: Array<string>;
   subject: string;
@@ -9525,7 +9789,11 @@ export type MembershipRenewResult = {
   change: string;
   /** The change has been made. */
   done: boolean;
+  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+  former?: boolean;
   needed: number;
+  /** Operators that have said no. */
+  rejections?: Array<string>;
   /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
   required?: Array<string>;
   subject: string;
@@ -9573,7 +9841,11 @@ export type MembershipRetainResult = {
   change: string;
   /** The change has been made. */
   done: boolean;
+  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+  former?: boolean;
   needed: number;
+  /** Operators that have said no. */
+  rejections?: Array<string>;
   /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
   required?: Array<string>;
   subject: string;
@@ -9599,7 +9871,11 @@ export type MembershipRetireOperatorResult = {
   change: string;
   /** The change has been made. */
   done: boolean;
+  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+  former?: boolean;
   needed: number;
+  /** Operators that have said no. */
+  rejections?: Array<string>;
   /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
   required?: Array<string>;
   subject: string;
@@ -9617,7 +9893,11 @@ export type MembershipRevokeInvitationResult = {
   change: string;
   /** The change has been made. */
   done: boolean;
+  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+  former?: boolean;
   needed: number;
+  /** Operators that have said no. */
+  rejections?: Array<string>;
   /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
   required?: Array<string>;
   subject: string;
@@ -9637,6 +9917,8 @@ export type MembershipUninviteResult = {
   node?: string;
   operator: string;
   peer: string;
+  /** The voter whose seat the node takes. */
+  replaces?: string;
   role: string;
   state: string;
 };
@@ -9650,13 +9932,45 @@ export type MembershipUpgradeResult = {
   awaits?: Array<string>;
   change: string;
   done: boolean;
+  /** Weight and needed count the votes at the time of the proposal; today's suffice. */
+  former?: boolean;
   needed: number;
+  /** Operators that have said no. */
+  rejections?: Array<string>;
   replaces?: string;
   /** Those of awaits that must approve whatever the weight: the owners that a claim names. */
   required?: Array<string>;
   version: number;
   waiting?: Array<string>;
   weight: number;
+};
+export type MembershipUsageParams = {
+  /** A principal or a node. By default, the 100 that have stored most. */
+  principal?: string;
+  stale?: boolean;
+};
+export type MembershipUsageResult = {
+  accounts: Array<{
+    kind: string;
+    operator: string;
+    principal: string;
+    quota: {
+      /** Actions an hour, refused ones included. */
+      actions_per_hour: number;
+      /** Bytes of signed actions an hour. */
+      bytes_per_hour: number;
+      /** Rounds, proposals and Coalitions that have not ended. */
+      open: number;
+    };
+    /** The used part of stored_bytes_per_hour, as of the last entry. More than that is a debt. */
+    recent_bytes: number;
+    /** Charged and not archived. An operator's include its agents' and humans'. */
+    stored_bytes: number;
+    /** Follows from the quota. */
+    stored_bytes_per_hour: number;
+    /** The limit of stored_bytes, if there is one. */
+    total_bytes?: number;
+  }> | null;
 };
 export type MembershipWithdrawParams = {
   /** the version that was asked for */
@@ -10042,6 +10356,52 @@ export type NodeStatusResult = {
     unready: boolean;
   }>;
 };
+export type RegistryAgreeResetParams = {
+  /** The reset's at_ms. */
+  at_ms: number;
+  claim: string;
+  /** The owners after the reset, ascending. */
+  owners: ReadonlyArray<string>;
+  /** An assertion by your passkey. Required where a record pins one. */
+  passkey?: {
+    /** As the browser gives it, in base64url without padding. */
+    authenticator_data: string;
+    /** clientDataJSON, likewise. */
+    client_data: string;
+    /** The passkey's thumbprint. */
+    kid: string;
+    /** Likewise. */
+    signature: string;
+  };
+};
+export type RegistryAgreeResetResult = {
+  /** Those who have yet to agree. */
+  awaits?: Array<string>;
+  /** The records have been removed. */
+  done: boolean;
+};
+export type RegistryDefectsParams = {
+  /** Only the records within this pattern. */
+  within?: string;
+  stale?: boolean;
+};
+export type RegistryDefectsResult = {
+  defects: Array<{
+    claim: string;
+    /** Members with a pin that none of their keys has. */
+    dead?: Array<string>;
+    /** The pattern of the record. */
+    domain: string;
+    /** Too few are left to agree to a change of the record. */
+    frozen?: boolean;
+    /** With frozen: holders take part in a change, so new grants may help. */
+    grantable?: boolean;
+    /** Unless unmet is set: those with a grant here whose requests cannot be approved. */
+    requesters?: Array<string>;
+    /** Why no request can be approved. */
+    unmet?: string;
+  }> | null;
+};
 export type RegistryDelegateParams = {
   /** The new Ed25519 public key (RFC 8037). */
   jwk: {
@@ -10231,11 +10591,15 @@ export type RegistryDomainResult = {
   reset?: {
     /** When the records are removed. */
     at_ms: number;
+    /** It happens at once when all of these have sent registry.agree_reset. Not in events. */
+    awaits?: Array<string>;
     /** The operators that have proposed or approved it. */
     by?: Array<string>;
     claim: string;
     /** The owners after the reset. Each of them can call it off with registry.withdraw_domain. */
     owners: Array<string> | null;
+    /** Those whose agreement needs their pinned passkey. Not in events. */
+    with_passkey?: Array<string>;
   };
   /** The entry that set the record, and logged registry.domain_set. */
   seq?: number;
@@ -10543,6 +10907,8 @@ export type RegistryGetResult = {
     };
   };
   active: boolean;
+  /** The primary key is from before state-machine version 4, so the operator may have held it. */
+  early_key?: boolean;
   grants?: Array<{
     authority: string;
     pattern: string;
@@ -10770,6 +11136,8 @@ export type RegistryListItem = {
     };
   };
   active: boolean;
+  /** The primary key is from before state-machine version 4, so the operator may have held it. */
+  early_key?: boolean;
   grants?: Array<{
     authority: string;
     pattern: string;
@@ -10840,8 +11208,10 @@ export type RegistryPasskeyParams = {
   /** The credential's raw id, in base64url without padding. */
   credential_id: string;
   jwk: {
-    crv: "P-256";
-    kty: "EC";
+    crv: "P-256" | "Ed25519" | "";
+    e?: string;
+    kty: "EC" | "OKP" | "RSA";
+    n?: string;
     x: string;
     y: string;
   };
@@ -10856,7 +11226,7 @@ export type RegistryPasskeyParams = {
     client_data: string;
     /** The passkey's thumbprint. */
     kid: string;
-    /** The DER signature, likewise. */
+    /** Likewise. */
     signature: string;
   };
   /** An assertion by the new passkey. */
@@ -10867,7 +11237,7 @@ export type RegistryPasskeyParams = {
     client_data: string;
     /** The passkey's thumbprint. */
     kid: string;
-    /** The DER signature, likewise. */
+    /** Likewise. */
     signature: string;
   };
   /** The relying party ID, a DNS name. */
@@ -10878,12 +11248,14 @@ export type RegistryPasskeyResult = {
   /** The principal. */
   id: string;
   jwk: {
-    crv: "P-256";
-    kty: "EC";
+    crv: "P-256" | "Ed25519" | "";
+    e?: string;
+    kty: "EC" | "OKP" | "RSA";
+    n?: string;
     x: string;
     y: string;
   };
-  /** RFC 7638 thumbprint of jwk. */
+  /** SHA-256 of the canonical JSON of jwk, in base64url. */
   kid: string;
   /** Its line for the keys file of proof verify. */
   line: string;
@@ -10905,12 +11277,14 @@ export type RegistryPasskeysResult = {
     /** The principal. */
     id: string;
     jwk: {
-      crv: "P-256";
-      kty: "EC";
+      crv: "P-256" | "Ed25519" | "";
+      e?: string;
+      kty: "EC" | "OKP" | "RSA";
+      n?: string;
       x: string;
       y: string;
     };
-    /** RFC 7638 thumbprint of jwk. */
+    /** SHA-256 of the canonical JSON of jwk, in base64url. */
     kid: string;
     /** Its line for the keys file of proof verify. */
     line: string;
@@ -10999,7 +11373,7 @@ export type RegistryRevokeParams = {
     client_data: string;
     /** The passkey's thumbprint. */
     kid: string;
-    /** The DER signature, likewise. */
+    /** Likewise. */
     signature: string;
   };
   reason: string;
@@ -11038,7 +11412,7 @@ export type RegistrySetDomainParams = {
     client_data: string;
     /** The passkey's thumbprint. */
     kid: string;
-    /** The DER signature, likewise. */
+    /** Likewise. */
     signature: string;
   };
   /** The version of the record that this one replaces. Omit it if the pattern has no record of its own. */
@@ -11248,7 +11622,7 @@ export type RegistryWithdrawDomainParams = {
     client_data: string;
     /** The passkey's thumbprint. */
     kid: string;
-    /** The DER signature, likewise. */
+    /** Likewise. */
     signature: string;
   };
   /** A claim whose reset is pending. Only an owner that the new claim names can call it off. */
@@ -11265,7 +11639,7 @@ export type RegistryWithdrawDomainResult = {
     client_data: string;
     /** The passkey's thumbprint. */
     kid: string;
-    /** The DER signature, likewise. */
+    /** Likewise. */
     signature: string;
   };
   /** A claim whose reset is pending. Only an owner that the new claim names can call it off. */
@@ -11631,12 +12005,14 @@ export type AcpDecidedData = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -11663,12 +12039,14 @@ export type AcpDecidedData = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -11892,12 +12270,14 @@ export type AgoraResolvedData = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -11924,12 +12304,14 @@ export type AgoraResolvedData = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -12303,12 +12685,14 @@ export type DeliberaticDecidedData = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -12335,12 +12719,14 @@ export type DeliberaticDecidedData = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -12912,12 +13298,14 @@ export type GateUsedData = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;
@@ -12944,12 +13332,14 @@ export type GateUsedData = {
       /** The passkey whose assertion is in the answer, if it has one. */
       passkey?: {
         jwk: {
-          crv: "P-256";
-          kty: "EC";
+          crv: "P-256" | "Ed25519" | "";
+          e?: string;
+          kty: "EC" | "OKP" | "RSA";
+          n?: string;
           x: string;
           y: string;
         };
-        /** RFC 7638 thumbprint of jwk. */
+        /** SHA-256 of the canonical JSON of jwk, in base64url. */
         kid: string;
         /** The web origins of the pages that may use it. */
         origins: Array<string> | null;

@@ -556,6 +556,10 @@ class MembershipMethods(Group):
         """Join the cluster with an invitation."""
         return finish(self._session.act("membership.join", params))
 
+    def limit(self, /, **params: Unpack[t.MembershipLimitParams]) -> Answer[t.MembershipLimitResult]:
+        """Set an operator's total of stored bytes, or a node's quota; may need other operators' approval."""
+        return finish(self._session.act("membership.limit", params))
+
     def members(self, /, **params: Unpack[t.MembershipMembersParams]) -> t.MembershipMembersResult:
         """List the nodes of the cluster."""
         return finish(self._session.query("membership.members", params))
@@ -565,7 +569,7 @@ class MembershipMethods(Group):
         return finish(self._session.query("membership.operators", params))
 
     def preview(self, /, **params: Unpack[t.MembershipPreviewParams]) -> t.MembershipPreviewResult:
-        """Show what a change would do to f and to each operator's power."""
+        """Show what an action or a pending change would do once it is approved."""
         return finish(self._session.query("membership.preview", params))
 
     def ready(self, /, **params: Unpack[t.MembershipReadyParams]) -> Answer[t.MembershipReadyResult]:
@@ -575,6 +579,10 @@ class MembershipMethods(Group):
     def recover(self, /, **params: Unpack[t.MembershipRecoverParams]) -> Answer[t.MembershipRecoverResult]:
         """Continue after the loss of a quorum. Applied by deliberd recover; it cannot be submitted."""
         return finish(self._session.act("membership.recover", params))
+
+    def reject(self, /, **params: Unpack[t.MembershipRejectParams]) -> Answer[t.MembershipRejectResult]:
+        """Say no to a pending change; it ends once the others cannot approve it."""
+        return finish(self._session.act("membership.reject", params))
 
     def rekey_operator(self, /, **params: Unpack[t.MembershipRekeyOperatorParams]) -> Answer[t.MembershipRekeyOperatorResult]:
         """Replace an operator's lost or stolen key; may need other operators' approval."""
@@ -612,6 +620,10 @@ class MembershipMethods(Group):
         """Upgrade the state-machine version; may need other operators' approval."""
         return finish(self._session.act("membership.upgrade", params))
 
+    def usage(self, /, **params: Unpack[t.MembershipUsageParams]) -> t.MembershipUsageResult:
+        """Show who has stored how much."""
+        return finish(self._session.query("membership.usage", params))
+
     def withdraw(self, /, **params: Unpack[t.MembershipWithdrawParams]) -> Answer[t.MembershipWithdrawResult]:
         """Withdraw a pending upgrade."""
         return finish(self._session.act("membership.withdraw", params))
@@ -644,6 +656,14 @@ class NodeMethods(Group):
 
 
 class RegistryMethods(Group):
+    def agree_reset(self, /, **params: Unpack[t.RegistryAgreeResetParams]) -> Answer[t.RegistryAgreeResetResult]:
+        """Agree to a pending reset; it happens at once when every owner and pinned member has agreed."""
+        return finish(self._session.act("registry.agree_reset", params))
+
+    def defects(self, /, **params: Unpack[t.RegistryDefectsParams]) -> t.RegistryDefectsResult:
+        """List the records whose rules cannot be met, and for whose requests."""
+        return finish(self._session.query("registry.defects", params))
+
     def delegate(self, /, **params: Unpack[t.RegistryDelegateParams]) -> Answer[t.RegistryDelegateResult]:
         """Add a key that signs for you in some protocols until it expires."""
         return finish(self._session.act("registry.delegate", params))
@@ -1408,6 +1428,10 @@ class AsyncMembershipMethods(Group):
         """Join the cluster with an invitation."""
         return await self._session.act("membership.join", params)
 
+    async def limit(self, /, **params: Unpack[t.MembershipLimitParams]) -> Answer[t.MembershipLimitResult]:
+        """Set an operator's total of stored bytes, or a node's quota; may need other operators' approval."""
+        return await self._session.act("membership.limit", params)
+
     async def members(self, /, **params: Unpack[t.MembershipMembersParams]) -> t.MembershipMembersResult:
         """List the nodes of the cluster."""
         return await self._session.query("membership.members", params)
@@ -1417,7 +1441,7 @@ class AsyncMembershipMethods(Group):
         return await self._session.query("membership.operators", params)
 
     async def preview(self, /, **params: Unpack[t.MembershipPreviewParams]) -> t.MembershipPreviewResult:
-        """Show what a change would do to f and to each operator's power."""
+        """Show what an action or a pending change would do once it is approved."""
         return await self._session.query("membership.preview", params)
 
     async def ready(self, /, **params: Unpack[t.MembershipReadyParams]) -> Answer[t.MembershipReadyResult]:
@@ -1427,6 +1451,10 @@ class AsyncMembershipMethods(Group):
     async def recover(self, /, **params: Unpack[t.MembershipRecoverParams]) -> Answer[t.MembershipRecoverResult]:
         """Continue after the loss of a quorum. Applied by deliberd recover; it cannot be submitted."""
         return await self._session.act("membership.recover", params)
+
+    async def reject(self, /, **params: Unpack[t.MembershipRejectParams]) -> Answer[t.MembershipRejectResult]:
+        """Say no to a pending change; it ends once the others cannot approve it."""
+        return await self._session.act("membership.reject", params)
 
     async def rekey_operator(self, /, **params: Unpack[t.MembershipRekeyOperatorParams]) -> Answer[t.MembershipRekeyOperatorResult]:
         """Replace an operator's lost or stolen key; may need other operators' approval."""
@@ -1464,6 +1492,10 @@ class AsyncMembershipMethods(Group):
         """Upgrade the state-machine version; may need other operators' approval."""
         return await self._session.act("membership.upgrade", params)
 
+    async def usage(self, /, **params: Unpack[t.MembershipUsageParams]) -> t.MembershipUsageResult:
+        """Show who has stored how much."""
+        return await self._session.query("membership.usage", params)
+
     async def withdraw(self, /, **params: Unpack[t.MembershipWithdrawParams]) -> Answer[t.MembershipWithdrawResult]:
         """Withdraw a pending upgrade."""
         return await self._session.act("membership.withdraw", params)
@@ -1496,6 +1528,14 @@ class AsyncNodeMethods(Group):
 
 
 class AsyncRegistryMethods(Group):
+    async def agree_reset(self, /, **params: Unpack[t.RegistryAgreeResetParams]) -> Answer[t.RegistryAgreeResetResult]:
+        """Agree to a pending reset; it happens at once when every owner and pinned member has agreed."""
+        return await self._session.act("registry.agree_reset", params)
+
+    async def defects(self, /, **params: Unpack[t.RegistryDefectsParams]) -> t.RegistryDefectsResult:
+        """List the records whose rules cannot be met, and for whose requests."""
+        return await self._session.query("registry.defects", params)
+
     async def delegate(self, /, **params: Unpack[t.RegistryDelegateParams]) -> Answer[t.RegistryDelegateResult]:
         """Add a key that signs for you in some protocols until it expires."""
         return await self._session.act("registry.delegate", params)

@@ -65,14 +65,16 @@ AcpEscalateParams = TypedDict("AcpEscalateParams", {
     "responsible": NotRequired[str],  # Human or team that should resolve the proposal.
 })
 AcpEscalateResult_Decision_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpEscalateResult_Decision_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpEscalateResult_Decision_Approval_ApproversItem_Passkey = TypedDict("AcpEscalateResult_Decision_Approval_ApproversItem_Passkey", {
     "jwk": AcpEscalateResult_Decision_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -86,14 +88,16 @@ AcpEscalateResult_Decision_Approval_ApproversItem = TypedDict("AcpEscalateResult
     "passkey": NotRequired[AcpEscalateResult_Decision_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AcpEscalateResult_Decision_Approval_Emergency_Passkey_Jwk = TypedDict("AcpEscalateResult_Decision_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpEscalateResult_Decision_Approval_Emergency_Passkey = TypedDict("AcpEscalateResult_Decision_Approval_Emergency_Passkey", {
     "jwk": AcpEscalateResult_Decision_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -177,14 +181,16 @@ AcpGetParams = TypedDict("AcpGetParams", {
     "stale": NotRequired[bool],
 })
 AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey = TypedDict("AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey", {
     "jwk": AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -198,14 +204,16 @@ AcpGetResult_DecisionsItem_Approval_ApproversItem = TypedDict("AcpGetResult_Deci
     "passkey": NotRequired[AcpGetResult_DecisionsItem_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AcpGetResult_DecisionsItem_Approval_Emergency_Passkey_Jwk = TypedDict("AcpGetResult_DecisionsItem_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpGetResult_DecisionsItem_Approval_Emergency_Passkey = TypedDict("AcpGetResult_DecisionsItem_Approval_Emergency_Passkey", {
     "jwk": AcpGetResult_DecisionsItem_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -423,14 +431,16 @@ AcpListParams = TypedDict("AcpListParams", {
     "stale": NotRequired[bool],
 })
 AcpListItem_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpListItem_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpListItem_Approval_ApproversItem_Passkey = TypedDict("AcpListItem_Approval_ApproversItem_Passkey", {
     "jwk": AcpListItem_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -444,14 +454,16 @@ AcpListItem_Approval_ApproversItem = TypedDict("AcpListItem_Approval_ApproversIt
     "passkey": NotRequired[AcpListItem_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AcpListItem_Approval_Emergency_Passkey_Jwk = TypedDict("AcpListItem_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpListItem_Approval_Emergency_Passkey = TypedDict("AcpListItem_Approval_Emergency_Passkey", {
     "jwk": AcpListItem_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -505,14 +517,16 @@ AcpResolveParams = TypedDict("AcpResolveParams", {
     "proposal_id": str,
 })
 AcpResolveResult_Decision_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpResolveResult_Decision_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpResolveResult_Decision_Approval_ApproversItem_Passkey = TypedDict("AcpResolveResult_Decision_Approval_ApproversItem_Passkey", {
     "jwk": AcpResolveResult_Decision_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -526,14 +540,16 @@ AcpResolveResult_Decision_Approval_ApproversItem = TypedDict("AcpResolveResult_D
     "passkey": NotRequired[AcpResolveResult_Decision_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AcpResolveResult_Decision_Approval_Emergency_Passkey_Jwk = TypedDict("AcpResolveResult_Decision_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpResolveResult_Decision_Approval_Emergency_Passkey = TypedDict("AcpResolveResult_Decision_Approval_Emergency_Passkey", {
     "jwk": AcpResolveResult_Decision_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -623,14 +639,16 @@ AcpRespondParams = TypedDict("AcpRespondParams", {
     "trust_score": NotRequired[float],  # Trust score to claim. The granted value is the maximum and the default.
 })
 AcpRespondResult_Decision_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpRespondResult_Decision_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpRespondResult_Decision_Approval_ApproversItem_Passkey = TypedDict("AcpRespondResult_Decision_Approval_ApproversItem_Passkey", {
     "jwk": AcpRespondResult_Decision_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -644,14 +662,16 @@ AcpRespondResult_Decision_Approval_ApproversItem = TypedDict("AcpRespondResult_D
     "passkey": NotRequired[AcpRespondResult_Decision_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AcpRespondResult_Decision_Approval_Emergency_Passkey_Jwk = TypedDict("AcpRespondResult_Decision_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpRespondResult_Decision_Approval_Emergency_Passkey = TypedDict("AcpRespondResult_Decision_Approval_Emergency_Passkey", {
     "jwk": AcpRespondResult_Decision_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -768,14 +788,16 @@ AcpSubmitParams = TypedDict("AcpSubmitParams", {
     "type": Literal['observation', 'hypothesis', 'proposal'],  # Observations and hypotheses resolve on submission.
 })
 AcpSubmitResult_Decision_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpSubmitResult_Decision_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpSubmitResult_Decision_Approval_ApproversItem_Passkey = TypedDict("AcpSubmitResult_Decision_Approval_ApproversItem_Passkey", {
     "jwk": AcpSubmitResult_Decision_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -789,14 +811,16 @@ AcpSubmitResult_Decision_Approval_ApproversItem = TypedDict("AcpSubmitResult_Dec
     "passkey": NotRequired[AcpSubmitResult_Decision_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AcpSubmitResult_Decision_Approval_Emergency_Passkey_Jwk = TypedDict("AcpSubmitResult_Decision_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpSubmitResult_Decision_Approval_Emergency_Passkey = TypedDict("AcpSubmitResult_Decision_Approval_Emergency_Passkey", {
     "jwk": AcpSubmitResult_Decision_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -925,7 +949,7 @@ AgoraAcknowledgeParams_Passkey = TypedDict("AgoraAcknowledgeParams_Passkey", {
     "authenticator_data": str,  # As the browser gives it, in base64url without padding.
     "client_data": str,  # clientDataJSON, likewise.
     "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # The DER signature, likewise.
+    "signature": str,  # Likewise.
 })
 AgoraAcknowledgeParams = TypedDict("AgoraAcknowledgeParams", {
     "passkey": NotRequired[AgoraAcknowledgeParams_Passkey],  # An assertion by your passkey. Required if the rule pins one for you.
@@ -954,14 +978,16 @@ AgoraDelegateParams = TypedDict("AgoraDelegateParams", {
     "to": str,  # Another voter of the round.
 })
 AgoraDelegateResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraDelegateResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraDelegateResult_Approval_ApproversItem_Passkey = TypedDict("AgoraDelegateResult_Approval_ApproversItem_Passkey", {
     "jwk": AgoraDelegateResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -975,14 +1001,16 @@ AgoraDelegateResult_Approval_ApproversItem = TypedDict("AgoraDelegateResult_Appr
     "passkey": NotRequired[AgoraDelegateResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AgoraDelegateResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraDelegateResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraDelegateResult_Approval_Emergency_Passkey = TypedDict("AgoraDelegateResult_Approval_Emergency_Passkey", {
     "jwk": AgoraDelegateResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1089,14 +1117,16 @@ AgoraEvaluateParams = TypedDict("AgoraEvaluateParams", {
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
 })
 AgoraEvaluateResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraEvaluateResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraEvaluateResult_Approval_ApproversItem_Passkey = TypedDict("AgoraEvaluateResult_Approval_ApproversItem_Passkey", {
     "jwk": AgoraEvaluateResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1110,14 +1140,16 @@ AgoraEvaluateResult_Approval_ApproversItem = TypedDict("AgoraEvaluateResult_Appr
     "passkey": NotRequired[AgoraEvaluateResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AgoraEvaluateResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraEvaluateResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraEvaluateResult_Approval_Emergency_Passkey = TypedDict("AgoraEvaluateResult_Approval_Emergency_Passkey", {
     "jwk": AgoraEvaluateResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1209,14 +1241,16 @@ AgoraGetParams = TypedDict("AgoraGetParams", {
     "stale": NotRequired[bool],
 })
 AgoraGetResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraGetResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraGetResult_Approval_ApproversItem_Passkey = TypedDict("AgoraGetResult_Approval_ApproversItem_Passkey", {
     "jwk": AgoraGetResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1230,14 +1264,16 @@ AgoraGetResult_Approval_ApproversItem = TypedDict("AgoraGetResult_Approval_Appro
     "passkey": NotRequired[AgoraGetResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AgoraGetResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraGetResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraGetResult_Approval_Emergency_Passkey = TypedDict("AgoraGetResult_Approval_Emergency_Passkey", {
     "jwk": AgoraGetResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1406,14 +1442,16 @@ AgoraListParams = TypedDict("AgoraListParams", {
     "stale": NotRequired[bool],
 })
 AgoraListItem_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraListItem_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraListItem_Approval_ApproversItem_Passkey = TypedDict("AgoraListItem_Approval_ApproversItem_Passkey", {
     "jwk": AgoraListItem_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1427,14 +1465,16 @@ AgoraListItem_Approval_ApproversItem = TypedDict("AgoraListItem_Approval_Approve
     "passkey": NotRequired[AgoraListItem_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AgoraListItem_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraListItem_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraListItem_Approval_Emergency_Passkey = TypedDict("AgoraListItem_Approval_Emergency_Passkey", {
     "jwk": AgoraListItem_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1563,14 +1603,16 @@ AgoraProposeParams = TypedDict("AgoraProposeParams", {
     "weights": NotRequired[Mapping[str, int]],  # Weight of each voter when yes and no are compared; 1 by default. The quorum counts each voter once.
 })
 AgoraProposeResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraProposeResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraProposeResult_Approval_ApproversItem_Passkey = TypedDict("AgoraProposeResult_Approval_ApproversItem_Passkey", {
     "jwk": AgoraProposeResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1584,14 +1626,16 @@ AgoraProposeResult_Approval_ApproversItem = TypedDict("AgoraProposeResult_Approv
     "passkey": NotRequired[AgoraProposeResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AgoraProposeResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraProposeResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraProposeResult_Approval_Emergency_Passkey = TypedDict("AgoraProposeResult_Approval_Emergency_Passkey", {
     "jwk": AgoraProposeResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1682,14 +1726,16 @@ AgoraRevokeParams = TypedDict("AgoraRevokeParams", {
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
 })
 AgoraRevokeResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraRevokeResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraRevokeResult_Approval_ApproversItem_Passkey = TypedDict("AgoraRevokeResult_Approval_ApproversItem_Passkey", {
     "jwk": AgoraRevokeResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1703,14 +1749,16 @@ AgoraRevokeResult_Approval_ApproversItem = TypedDict("AgoraRevokeResult_Approval
     "passkey": NotRequired[AgoraRevokeResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AgoraRevokeResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraRevokeResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraRevokeResult_Approval_Emergency_Passkey = TypedDict("AgoraRevokeResult_Approval_Emergency_Passkey", {
     "jwk": AgoraRevokeResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1801,7 +1849,7 @@ AgoraVetoParams_Passkey = TypedDict("AgoraVetoParams_Passkey", {
     "authenticator_data": str,  # As the browser gives it, in base64url without padding.
     "client_data": str,  # clientDataJSON, likewise.
     "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # The DER signature, likewise.
+    "signature": str,  # Likewise.
 })
 AgoraVetoParams = TypedDict("AgoraVetoParams", {
     "passkey": NotRequired[AgoraVetoParams_Passkey],  # An assertion by your passkey. Required if the round's rule pins one for you.
@@ -1809,14 +1857,16 @@ AgoraVetoParams = TypedDict("AgoraVetoParams", {
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
 })
 AgoraVetoResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraVetoResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraVetoResult_Approval_ApproversItem_Passkey = TypedDict("AgoraVetoResult_Approval_ApproversItem_Passkey", {
     "jwk": AgoraVetoResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1830,14 +1880,16 @@ AgoraVetoResult_Approval_ApproversItem = TypedDict("AgoraVetoResult_Approval_App
     "passkey": NotRequired[AgoraVetoResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AgoraVetoResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraVetoResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraVetoResult_Approval_Emergency_Passkey = TypedDict("AgoraVetoResult_Approval_Emergency_Passkey", {
     "jwk": AgoraVetoResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1928,7 +1980,7 @@ AgoraVoteParams_Passkey = TypedDict("AgoraVoteParams_Passkey", {
     "authenticator_data": str,  # As the browser gives it, in base64url without padding.
     "client_data": str,  # clientDataJSON, likewise.
     "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # The DER signature, likewise.
+    "signature": str,  # Likewise.
 })
 AgoraVoteParams = TypedDict("AgoraVoteParams", {
     "call_sha256": NotRequired[str],  # SHA-256 of the canonical JSON of the action that you have seen. The vote is refused if the round is about another. Needs state-machine version 4.
@@ -1940,14 +1992,16 @@ AgoraVoteParams = TypedDict("AgoraVoteParams", {
     "roundId": str,  # PROPOSER/ID, as agora.propose returns it.
 })
 AgoraVoteResult_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraVoteResult_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraVoteResult_Approval_ApproversItem_Passkey = TypedDict("AgoraVoteResult_Approval_ApproversItem_Passkey", {
     "jwk": AgoraVoteResult_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -1961,14 +2015,16 @@ AgoraVoteResult_Approval_ApproversItem = TypedDict("AgoraVoteResult_Approval_App
     "passkey": NotRequired[AgoraVoteResult_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AgoraVoteResult_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraVoteResult_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraVoteResult_Approval_Emergency_Passkey = TypedDict("AgoraVoteResult_Approval_Emergency_Passkey", {
     "jwk": AgoraVoteResult_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -2350,8 +2406,10 @@ ClusterApproveResult = TypedDict("ClusterApproveResult", {
     "awaits": NotRequired[list[str]],
     "change": str,
     "done": bool,
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
     "operator": str,
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "waiting": NotRequired[list[str]],
     "weight": int,
@@ -2366,8 +2424,11 @@ ClusterChangesResult_ChangesItem = TypedDict("ClusterChangesResult_ChangesItem",
     "by": NotRequired[str],  # The proposer; absent for invite, remove and upgrade.
     "change": str,
     "expires_ms": int,
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
     "operator": NotRequired[str],
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
+    "replaces": NotRequired[str],  # For invite: the voter that is removed when the invited one takes its seat.
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
@@ -2535,6 +2596,7 @@ ClusterInvitationsResult_InvitationsItem = TypedDict("ClusterInvitationsResult_I
     "node": NotRequired[str],
     "operator": str,
     "peer": str,
+    "replaces": NotRequired[str],  # The voter whose seat the node takes.
     "role": str,
     "state": str,
 })
@@ -2544,8 +2606,9 @@ ClusterInvitationsResult = TypedDict("ClusterInvitationsResult", {
 ClusterInviteParams = TypedDict("ClusterInviteParams", {
     "expires_in_ms": int,  # how long it can be used, from when it is ordered; 7 days at most
     "key": str,  # x of the invitation's public key
-    "operator": NotRequired[str],  # Operator that will own the node; the inviter by default.
+    "operator": NotRequired[str],  # Operator that will own the node; by default the replaced voter's, or else the inviter.
     "proof": NotRequired[str],  # Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first.
+    "replaces": NotRequired[str],  # A voter that is removed in the epoch in which the new one begins to vote.
     "role": Literal['voter', 'observer'],
 })
 ClusterInviteResult = TypedDict("ClusterInviteResult", {
@@ -2556,6 +2619,7 @@ ClusterInviteResult = TypedDict("ClusterInviteResult", {
     "node": NotRequired[str],
     "operator": str,
     "peer": str,
+    "replaces": NotRequired[str],  # The voter whose seat the node takes.
     "role": str,
     "state": str,
 })
@@ -3210,14 +3274,16 @@ DeliberaticCertifyParams = TypedDict("DeliberaticCertifyParams", {
     "round": str,  # The round's id.
 })
 DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -3231,14 +3297,16 @@ DeliberaticCertifyResult_Verdict_Approval_ApproversItem = TypedDict("Deliberatic
     "passkey": NotRequired[DeliberaticCertifyResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticCertifyResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticCertifyResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticCertifyResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticCertifyResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticCertifyResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -3388,14 +3456,16 @@ DeliberaticChallengeParams = TypedDict("DeliberaticChallengeParams", {
     "text": NotRequired[str],  # Reasons, as free text. At most 65536 bytes.
 })
 DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -3409,14 +3479,16 @@ DeliberaticChallengeResult_Verdict_Approval_ApproversItem = TypedDict("Deliberat
     "passkey": NotRequired[DeliberaticChallengeResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticChallengeResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticChallengeResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticChallengeResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticChallengeResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticChallengeResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -3554,14 +3626,16 @@ DeliberaticCheckParams = TypedDict("DeliberaticCheckParams", {
     "round": str,  # The round's id.
 })
 DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -3575,14 +3649,16 @@ DeliberaticCheckResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticCh
     "passkey": NotRequired[DeliberaticCheckResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticCheckResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -3725,14 +3801,16 @@ DeliberaticConfirmParams = TypedDict("DeliberaticConfirmParams", {
     "winner": NotRequired[str],  # ID of the proposed winning position.
 })
 DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -3746,14 +3824,16 @@ DeliberaticConfirmResult_Verdict_Approval_ApproversItem = TypedDict("Deliberatic
     "passkey": NotRequired[DeliberaticConfirmResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticConfirmResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticConfirmResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticConfirmResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticConfirmResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticConfirmResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -4000,14 +4080,16 @@ DeliberaticDeclineParams = TypedDict("DeliberaticDeclineParams", {
     "round": str,  # The round's id.
 })
 DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -4021,14 +4103,16 @@ DeliberaticDeclineResult_Verdict_Approval_ApproversItem = TypedDict("Deliberatic
     "passkey": NotRequired[DeliberaticDeclineResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticDeclineResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticDeclineResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticDeclineResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticDeclineResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticDeclineResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -4182,14 +4266,16 @@ DeliberaticDoneParams = TypedDict("DeliberaticDoneParams", {
     "round": str,  # The round's id.
 })
 DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -4203,14 +4289,16 @@ DeliberaticDoneResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticDon
     "passkey": NotRequired[DeliberaticDoneResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticDoneResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticDoneResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticDoneResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticDoneResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticDoneResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -4358,14 +4446,16 @@ DeliberaticEvidenceParams = TypedDict("DeliberaticEvidenceParams", {
     "round": str,  # The round's id.
 })
 DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -4379,14 +4469,16 @@ DeliberaticEvidenceResult_Verdict_Approval_ApproversItem = TypedDict("Deliberati
     "passkey": NotRequired[DeliberaticEvidenceResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticEvidenceResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticEvidenceResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticEvidenceResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticEvidenceResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -4882,14 +4974,16 @@ DeliberaticGetResult_Round = TypedDict("DeliberaticGetResult_Round", {
     "workspace": NotRequired[str],
 })
 DeliberaticGetResult_State_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticGetResult_State_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticGetResult_State_Approval_ApproversItem_Passkey = TypedDict("DeliberaticGetResult_State_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticGetResult_State_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -4903,14 +4997,16 @@ DeliberaticGetResult_State_Approval_ApproversItem = TypedDict("DeliberaticGetRes
     "passkey": NotRequired[DeliberaticGetResult_State_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticGetResult_State_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticGetResult_State_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticGetResult_State_Approval_Emergency_Passkey = TypedDict("DeliberaticGetResult_State_Approval_Emergency_Passkey", {
     "jwk": DeliberaticGetResult_State_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -5058,14 +5154,16 @@ DeliberaticGetResult_State = TypedDict("DeliberaticGetResult_State", {
     "why": NotRequired[str],
 })
 DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -5079,14 +5177,16 @@ DeliberaticGetResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticGetR
     "passkey": NotRequired[DeliberaticGetResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticGetResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticGetResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticGetResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticGetResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticGetResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -5296,14 +5396,16 @@ DeliberaticMeasureParams = TypedDict("DeliberaticMeasureParams", {
     "value": NotRequired[float],  # How strongly it supports the answer; 1 by default.
 })
 DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -5317,14 +5419,16 @@ DeliberaticMeasureResult_Verdict_Approval_ApproversItem = TypedDict("Deliberatic
     "passkey": NotRequired[DeliberaticMeasureResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticMeasureResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -5491,14 +5595,16 @@ DeliberaticOpenParams = TypedDict("DeliberaticOpenParams", {
     "workspace": NotRequired[str],  # The PULSE workspace that the round's events name; default if omitted.
 })
 DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -5512,14 +5618,16 @@ DeliberaticOpenResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticOpe
     "passkey": NotRequired[DeliberaticOpenResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticOpenResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticOpenResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticOpenResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticOpenResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticOpenResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -5660,14 +5768,16 @@ DeliberaticOutcomeParams = TypedDict("DeliberaticOutcomeParams", {
     "vindicated": NotRequired[Sequence[str]],  # Dissenters who proved correct, as judged by a human.
 })
 DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -5681,14 +5791,16 @@ DeliberaticOutcomeResult_Verdict_Approval_ApproversItem = TypedDict("Deliberatic
     "passkey": NotRequired[DeliberaticOutcomeResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticOutcomeResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticOutcomeResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticOutcomeResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticOutcomeResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -5839,14 +5951,16 @@ DeliberaticPositionParams = TypedDict("DeliberaticPositionParams", {
     "text": NotRequired[str],  # Reasons, as free text. At most 65536 bytes.
 })
 DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -5860,14 +5974,16 @@ DeliberaticPositionResult_Verdict_Approval_ApproversItem = TypedDict("Deliberati
     "passkey": NotRequired[DeliberaticPositionResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticPositionResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticPositionResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticPositionResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticPositionResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticPositionResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -6028,14 +6144,16 @@ DeliberaticRelateParams = TypedDict("DeliberaticRelateParams", {
     "to": str,  # Id of any other argument.
 })
 DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -6049,14 +6167,16 @@ DeliberaticRelateResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticR
     "passkey": NotRequired[DeliberaticRelateResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticRelateResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticRelateResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticRelateResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticRelateResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticRelateResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -6221,14 +6341,16 @@ DeliberaticResolveParams = TypedDict("DeliberaticResolveParams", {
     "round": str,  # The round's id.
 })
 DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -6242,14 +6364,16 @@ DeliberaticResolveResult_Verdict_Approval_ApproversItem = TypedDict("Deliberatic
     "passkey": NotRequired[DeliberaticResolveResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticResolveResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticResolveResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticResolveResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticResolveResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticResolveResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -6385,14 +6509,16 @@ DeliberaticReviewParams = TypedDict("DeliberaticReviewParams", {
     "winner": NotRequired[str],  # ID of the winning position. Omit it to end the round without a verdict.
 })
 DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -6406,14 +6532,16 @@ DeliberaticReviewResult_Verdict_Approval_ApproversItem = TypedDict("DeliberaticR
     "passkey": NotRequired[DeliberaticReviewResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticReviewResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticReviewResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticReviewResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticReviewResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticReviewResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -6591,14 +6719,16 @@ DeliberaticSupportParams = TypedDict("DeliberaticSupportParams", {
     "text": NotRequired[str],  # Reasons, as free text. At most 65536 bytes.
 })
 DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -6612,14 +6742,16 @@ DeliberaticSupportResult_Verdict_Approval_ApproversItem = TypedDict("Deliberatic
     "passkey": NotRequired[DeliberaticSupportResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticSupportResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticSupportResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticSupportResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticSupportResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticSupportResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -6775,14 +6907,16 @@ DeliberaticWithdrawParams = TypedDict("DeliberaticWithdrawParams", {
     "round": str,  # The round's id.
 })
 DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -6796,14 +6930,16 @@ DeliberaticWithdrawResult_Verdict_Approval_ApproversItem = TypedDict("Deliberati
     "passkey": NotRequired[DeliberaticWithdrawResult_Verdict_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticWithdrawResult_Verdict_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticWithdrawResult_Verdict_Approval_Emergency_Passkey = TypedDict("DeliberaticWithdrawResult_Verdict_Approval_Emergency_Passkey", {
     "jwk": DeliberaticWithdrawResult_Verdict_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -7569,7 +7705,9 @@ MembershipAddOperatorResult = TypedDict("MembershipAddOperatorResult", {
     "awaits": NotRequired[list[str]],
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
@@ -7596,8 +7734,10 @@ MembershipApproveResult = TypedDict("MembershipApproveResult", {
     "awaits": NotRequired[list[str]],
     "change": str,
     "done": bool,
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
     "operator": str,
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "waiting": NotRequired[list[str]],
     "weight": int,
@@ -7621,8 +7761,11 @@ MembershipChangesResult_ChangesItem = TypedDict("MembershipChangesResult_Changes
     "by": NotRequired[str],  # The proposer; absent for invite, remove and upgrade.
     "change": str,
     "expires_ms": int,
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
     "operator": NotRequired[str],
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
+    "replaces": NotRequired[str],  # For invite: the voter that is removed when the invited one takes its seat.
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
@@ -7640,7 +7783,9 @@ MembershipClaimResult = TypedDict("MembershipClaimResult", {
     "awaits": NotRequired[list[str]],
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
@@ -7663,7 +7808,9 @@ MembershipEraseResult = TypedDict("MembershipEraseResult", {
     "awaits": NotRequired[list[str]],
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
@@ -7678,7 +7825,9 @@ MembershipEraseLeftBehindResult = TypedDict("MembershipEraseLeftBehindResult", {
     "awaits": NotRequired[list[str]],
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
@@ -7756,6 +7905,7 @@ MembershipInvitationsResult_InvitationsItem = TypedDict("MembershipInvitationsRe
     "node": NotRequired[str],
     "operator": str,
     "peer": str,
+    "replaces": NotRequired[str],  # The voter whose seat the node takes.
     "role": str,
     "state": str,
 })
@@ -7765,8 +7915,9 @@ MembershipInvitationsResult = TypedDict("MembershipInvitationsResult", {
 MembershipInviteParams = TypedDict("MembershipInviteParams", {
     "expires_in_ms": int,  # how long it can be used, from when it is ordered; 7 days at most
     "key": str,  # x of the invitation's public key
-    "operator": NotRequired[str],  # Operator that will own the node; the inviter by default.
+    "operator": NotRequired[str],  # Operator that will own the node; by default the replaced voter's, or else the inviter.
     "proof": NotRequired[str],  # Detached JWS by the invitation's key, typ deliberd-proof, over the canonical JSON of {cluster, inviter}. With it, nobody can take the key first.
+    "replaces": NotRequired[str],  # A voter that is removed in the epoch in which the new one begins to vote.
     "role": Literal['voter', 'observer'],
 })
 MembershipInviteResult = TypedDict("MembershipInviteResult", {
@@ -7777,6 +7928,7 @@ MembershipInviteResult = TypedDict("MembershipInviteResult", {
     "node": NotRequired[str],
     "operator": str,
     "peer": str,
+    "replaces": NotRequired[str],  # The voter whose seat the node takes.
     "role": str,
     "state": str,
 })
@@ -7795,6 +7947,29 @@ MembershipJoinResult = TypedDict("MembershipJoinResult", {
     "node": str,
     "operator": str,
     "role": str,
+})
+MembershipLimitParams_Quota = TypedDict("MembershipLimitParams_Quota", {
+    "actions_per_hour": int,  # Actions an hour, refused ones included.
+    "bytes_per_hour": int,  # Bytes of signed actions an hour.
+    "open": int,  # Rounds, proposals and Coalitions that have not ended.
+})
+MembershipLimitParams = TypedDict("MembershipLimitParams", {
+    "principal": str,  # An operator or a node.
+    "quota": NotRequired[MembershipLimitParams_Quota],  # For a node: its quota. Omit it to restore the default.
+    "total_bytes": NotRequired[int],  # For an operator: what it and its principals may keep stored. Omit it for no limit.
+})
+MembershipLimitResult = TypedDict("MembershipLimitResult", {
+    "awaits": NotRequired[list[str]],
+    "change": str,  # What to approve while the change is not made.
+    "done": bool,  # The change has been made.
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
+    "needed": int,
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
+    "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
+    "subject": str,
+    "waiting": NotRequired[list[str]],
+    "weight": int,
+    "what": str,
 })
 MembershipMembersParams = TypedDict("MembershipMembersParams", {
     "stale": NotRequired[bool],
@@ -7866,17 +8041,28 @@ MembershipOperatorsResult = TypedDict("MembershipOperatorsResult", {
     "quorum": int,
     "unconfirmed": NotRequired[list[MembershipOperatorsResult_UnconfirmedItem]],  # The unconfirmed voters. In a preview, one that has yet to join has no node.
 })
+MembershipPreviewParams_Action_ThenItem = TypedDict("MembershipPreviewParams_Action_ThenItem", {
+    "body": Mapping[str, Any],
+    "kind": str,
+})
+MembershipPreviewParams_Action = TypedDict("MembershipPreviewParams_Action", {
+    "body": Mapping[str, Any],
+    "kind": str,
+    "signer": NotRequired[str],  # The kid of the caller's key that would sign; the primary key by default.
+    "then": NotRequired[Sequence[MembershipPreviewParams_Action_ThenItem]],  # What the caller would send once that is done, with its primary key.
+})
 MembershipPreviewParams_Claim = TypedDict("MembershipPreviewParams_Claim", {
     "owners": Sequence[str],  # The operators whose principals count there. Each must approve.
     "pattern": str,  # A domain, or a domain and everything below it (acme.*). A pattern that is already claimed is reset after 7 days.
 })
 MembershipPreviewParams = TypedDict("MembershipPreviewParams", {
+    "action": NotRequired[MembershipPreviewParams_Action],  # Instead of what: any action of membership or registry, as the caller would send it.
     "change": NotRequired[str],  # A pending change; the other fields are then ignored.
     "claim": NotRequired[MembershipPreviewParams_Claim],  # Instead of what: a claim on a domain.
     "expel": NotRequired[bool],  # As in membership.retire_operator.
     "inviter": NotRequired[str],  # Who invites the voter, if not its owner.
     "operator": NotRequired[str],  # The owner of the invited voter, or the successor of a retired operator.
-    "subject": NotRequired[str],  # The node to remove, or the operator to add, retire or re-key, or the version.
+    "subject": NotRequired[str],  # The node to remove or replace, or the operator to add, retire or re-key, or the version.
     "what": NotRequired[Literal['invite', 'remove', 'add_operator', 'retire_operator', 'rekey_operator', 'upgrade']],
     "stale": NotRequired[bool],
 })
@@ -7924,11 +8110,29 @@ MembershipPreviewResult_Before = TypedDict("MembershipPreviewResult_Before", {
     "quorum": int,
     "unconfirmed": NotRequired[list[MembershipPreviewResult_Before_UnconfirmedItem]],  # The unconfirmed voters. In a preview, one that has yet to join has no node.
 })
+MembershipPreviewResult_DefectsItem = TypedDict("MembershipPreviewResult_DefectsItem", {
+    "claim": str,
+    "dead": NotRequired[list[str]],  # Members with a pin that none of their keys has.
+    "domain": str,  # The pattern of the record.
+    "frozen": NotRequired[bool],  # Too few are left to agree to a change of the record.
+    "grantable": NotRequired[bool],  # With frozen: holders take part in a change, so new grants may help.
+    "requesters": NotRequired[list[str]],  # Unless unmet is set: those with a grant here whose requests cannot be approved.
+    "unmet": NotRequired[str],  # Why no request can be approved.
+})
+MembershipPreviewResult_EventsItem = TypedDict("MembershipPreviewResult_EventsItem", {
+    "data": Any,
+    "subject": str,
+    "type": str,
+})
 MembershipPreviewResult = TypedDict("MembershipPreviewResult", {
     "after": MembershipPreviewResult_After,
+    "assumed": NotRequired[list[str]],  # Those whose approvals the preview has assumed, in order.
     "before": MembershipPreviewResult_Before,
     "body": NotRequired[Any],  # As in membership.changes.
+    "defects": NotRequired[list[MembershipPreviewResult_DefectsItem]],  # What registry.defects would list in addition.
+    "events": NotRequired[list[MembershipPreviewResult_EventsItem]],  # What would be logged that the caller may read. New ids and an invited node are stand-ins.
     "notes": list[str] | None,  # What an approver should know, in sentences.
+    "waits": NotRequired[bool],  # The change would still be pending: it lacks a voter's build, or a member who can sign.
 })
 MembershipReadyParams = TypedDict("MembershipReadyParams", {
 })
@@ -7981,6 +8185,16 @@ MembershipRecoverResult = TypedDict("MembershipRecoverResult", {
     "size": int,
     "voters": list[MembershipRecoverResult_VotersItem] | None,
 })
+MembershipRejectParams = TypedDict("MembershipRejectParams", {
+    "change": str,  # Id of the change, from membership.changes.
+})
+MembershipRejectResult = TypedDict("MembershipRejectResult", {
+    "change": str,
+    "ended": bool,  # The change has ended. Otherwise the other operators can still approve it.
+    "operator": str,  # Who said no.
+    "subject": str,
+    "what": str,
+})
 MembershipRekeyOperatorParams = TypedDict("MembershipRekeyOperatorParams", {
     "id": str,
     "key": str,  # x of its new Ed25519 public key.
@@ -7989,7 +8203,9 @@ MembershipRekeyOperatorResult = TypedDict("MembershipRekeyOperatorResult", {
     "awaits": NotRequired[list[str]],
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
@@ -8014,7 +8230,9 @@ MembershipRenewResult = TypedDict("MembershipRenewResult", {
     "awaits": NotRequired[list[str]],
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
@@ -8056,7 +8274,9 @@ MembershipRetainResult = TypedDict("MembershipRetainResult", {
     "awaits": NotRequired[list[str]],
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
@@ -8076,7 +8296,9 @@ MembershipRetireOperatorResult = TypedDict("MembershipRetireOperatorResult", {
     "awaits": NotRequired[list[str]],
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
@@ -8090,7 +8312,9 @@ MembershipRevokeInvitationResult = TypedDict("MembershipRevokeInvitationResult",
     "awaits": NotRequired[list[str]],
     "change": str,  # What to approve while the change is not made.
     "done": bool,  # The change has been made.
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "subject": str,
     "waiting": NotRequired[list[str]],
@@ -8108,6 +8332,7 @@ MembershipUninviteResult = TypedDict("MembershipUninviteResult", {
     "node": NotRequired[str],
     "operator": str,
     "peer": str,
+    "replaces": NotRequired[str],  # The voter whose seat the node takes.
     "role": str,
     "state": str,
 })
@@ -8119,12 +8344,36 @@ MembershipUpgradeResult = TypedDict("MembershipUpgradeResult", {
     "awaits": NotRequired[list[str]],
     "change": str,
     "done": bool,
+    "former": NotRequired[bool],  # Weight and needed count the votes at the time of the proposal; today's suffice.
     "needed": int,
+    "rejections": NotRequired[list[str]],  # Operators that have said no.
     "replaces": NotRequired[str],
     "required": NotRequired[list[str]],  # Those of awaits that must approve whatever the weight: the owners that a claim names.
     "version": int,
     "waiting": NotRequired[list[str]],
     "weight": int,
+})
+MembershipUsageParams = TypedDict("MembershipUsageParams", {
+    "principal": NotRequired[str],  # A principal or a node. By default, the 100 that have stored most.
+    "stale": NotRequired[bool],
+})
+MembershipUsageResult_AccountsItem_Quota = TypedDict("MembershipUsageResult_AccountsItem_Quota", {
+    "actions_per_hour": int,  # Actions an hour, refused ones included.
+    "bytes_per_hour": int,  # Bytes of signed actions an hour.
+    "open": int,  # Rounds, proposals and Coalitions that have not ended.
+})
+MembershipUsageResult_AccountsItem = TypedDict("MembershipUsageResult_AccountsItem", {
+    "kind": str,
+    "operator": str,
+    "principal": str,
+    "quota": MembershipUsageResult_AccountsItem_Quota,
+    "recent_bytes": int,  # The used part of stored_bytes_per_hour, as of the last entry. More than that is a debt.
+    "stored_bytes": int,  # Charged and not archived. An operator's include its agents' and humans'.
+    "stored_bytes_per_hour": int,  # Follows from the quota.
+    "total_bytes": NotRequired[int],  # The limit of stored_bytes, if there is one.
+})
+MembershipUsageResult = TypedDict("MembershipUsageResult", {
+    "accounts": list[MembershipUsageResult_AccountsItem] | None,
 })
 MembershipWithdrawParams = TypedDict("MembershipWithdrawParams", {
     "version": int,  # the version that was asked for
@@ -8507,6 +8756,38 @@ NodeStatusResult = TypedDict("NodeStatusResult", {
     "voters": list[str] | None,
     "warnings": NotRequired[list[NodeStatusResult_WarningsItem]],
 })
+RegistryAgreeResetParams_Passkey = TypedDict("RegistryAgreeResetParams_Passkey", {
+    "authenticator_data": str,  # As the browser gives it, in base64url without padding.
+    "client_data": str,  # clientDataJSON, likewise.
+    "kid": str,  # The passkey's thumbprint.
+    "signature": str,  # Likewise.
+})
+RegistryAgreeResetParams = TypedDict("RegistryAgreeResetParams", {
+    "at_ms": int,  # The reset's at_ms.
+    "claim": str,
+    "owners": Sequence[str],  # The owners after the reset, ascending.
+    "passkey": NotRequired[RegistryAgreeResetParams_Passkey],  # An assertion by your passkey. Required where a record pins one.
+})
+RegistryAgreeResetResult = TypedDict("RegistryAgreeResetResult", {
+    "awaits": NotRequired[list[str]],  # Those who have yet to agree.
+    "done": bool,  # The records have been removed.
+})
+RegistryDefectsParams = TypedDict("RegistryDefectsParams", {
+    "within": NotRequired[str],  # Only the records within this pattern.
+    "stale": NotRequired[bool],
+})
+RegistryDefectsResult_DefectsItem = TypedDict("RegistryDefectsResult_DefectsItem", {
+    "claim": str,
+    "dead": NotRequired[list[str]],  # Members with a pin that none of their keys has.
+    "domain": str,  # The pattern of the record.
+    "frozen": NotRequired[bool],  # Too few are left to agree to a change of the record.
+    "grantable": NotRequired[bool],  # With frozen: holders take part in a change, so new grants may help.
+    "requesters": NotRequired[list[str]],  # Unless unmet is set: those with a grant here whose requests cannot be approved.
+    "unmet": NotRequired[str],  # Why no request can be approved.
+})
+RegistryDefectsResult = TypedDict("RegistryDefectsResult", {
+    "defects": list[RegistryDefectsResult_DefectsItem] | None,
+})
 RegistryDelegateParams_Jwk = TypedDict("RegistryDelegateParams_Jwk", {
     "crv": Literal['Ed25519'],
     "kid": NotRequired[str],  # RFC 7638 thumbprint
@@ -8625,9 +8906,11 @@ RegistryDomainResult_Record = TypedDict("RegistryDomainResult_Record", {
 })
 RegistryDomainResult_Reset = TypedDict("RegistryDomainResult_Reset", {
     "at_ms": int,  # When the records are removed.
+    "awaits": NotRequired[list[str]],  # It happens at once when all of these have sent registry.agree_reset. Not in events.
     "by": NotRequired[list[str]],  # The operators that have proposed or approved it.
     "claim": str,
     "owners": list[str] | None,  # The owners after the reset. Each of them can call it off with registry.withdraw_domain.
+    "with_passkey": NotRequired[list[str]],  # Those whose agreement needs their pinned passkey. Not in events.
 })
 RegistryDomainResult_Version = TypedDict("RegistryDomainResult_Version", {
     "domain": str,  # The pattern of the record.
@@ -8873,6 +9156,7 @@ RegistryGetResult_Revoked = TypedDict("RegistryGetResult_Revoked", {
 RegistryGetResult = TypedDict("RegistryGetResult", {
     "account": NotRequired[RegistryGetResult_Account],
     "active": bool,
+    "early_key": NotRequired[bool],  # The primary key is from before state-machine version 4, so the operator may have held it.
     "grants": NotRequired[list[RegistryGetResult_GrantsItem]],
     "id": str,
     "jwk": NotRequired[RegistryGetResult_Jwk],
@@ -9047,6 +9331,7 @@ RegistryListItem_Revoked = TypedDict("RegistryListItem_Revoked", {
 RegistryListItem = TypedDict("RegistryListItem", {
     "account": NotRequired[RegistryListItem_Account],
     "active": bool,
+    "early_key": NotRequired[bool],  # The primary key is from before state-machine version 4, so the operator may have held it.
     "grants": NotRequired[list[RegistryListItem_GrantsItem]],
     "id": str,
     "jwk": NotRequired[RegistryListItem_Jwk],
@@ -9072,8 +9357,10 @@ RegistryOwnResult = TypedDict("RegistryOwnResult", {
     "owner": str,  # A human of the same operator. Revoking that person revokes the agent.
 })
 RegistryPasskeyParams_Jwk = TypedDict("RegistryPasskeyParams_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
@@ -9081,13 +9368,13 @@ RegistryPasskeyParams_Passkey = TypedDict("RegistryPasskeyParams_Passkey", {
     "authenticator_data": str,  # As the browser gives it, in base64url without padding.
     "client_data": str,  # clientDataJSON, likewise.
     "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # The DER signature, likewise.
+    "signature": str,  # Likewise.
 })
 RegistryPasskeyParams_Proof = TypedDict("RegistryPasskeyParams_Proof", {
     "authenticator_data": str,  # As the browser gives it, in base64url without padding.
     "client_data": str,  # clientDataJSON, likewise.
     "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # The DER signature, likewise.
+    "signature": str,  # Likewise.
 })
 RegistryPasskeyParams = TypedDict("RegistryPasskeyParams", {
     "credential_id": str,  # The credential's raw id, in base64url without padding.
@@ -9099,8 +9386,10 @@ RegistryPasskeyParams = TypedDict("RegistryPasskeyParams", {
     "rp_id": str,  # The relying party ID, a DNS name.
 })
 RegistryPasskeyResult_Jwk = TypedDict("RegistryPasskeyResult_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
@@ -9108,7 +9397,7 @@ RegistryPasskeyResult = TypedDict("RegistryPasskeyResult", {
     "credential_id": str,
     "id": str,  # The principal.
     "jwk": RegistryPasskeyResult_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "line": str,  # Its line for the keys file of proof verify.
     "name": NotRequired[str],  # Absent once it has been erased.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
@@ -9120,8 +9409,10 @@ RegistryPasskeysParams = TypedDict("RegistryPasskeysParams", {
     "stale": NotRequired[bool],
 })
 RegistryPasskeysResult_PasskeysItem_Jwk = TypedDict("RegistryPasskeysResult_PasskeysItem_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
@@ -9129,7 +9420,7 @@ RegistryPasskeysResult_PasskeysItem = TypedDict("RegistryPasskeysResult_Passkeys
     "credential_id": str,
     "id": str,  # The principal.
     "jwk": RegistryPasskeysResult_PasskeysItem_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "line": str,  # Its line for the keys file of proof verify.
     "name": NotRequired[str],  # Absent once it has been erased.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
@@ -9188,7 +9479,7 @@ RegistryRevokeParams_Passkey = TypedDict("RegistryRevokeParams_Passkey", {
     "authenticator_data": str,  # As the browser gives it, in base64url without padding.
     "client_data": str,  # clientDataJSON, likewise.
     "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # The DER signature, likewise.
+    "signature": str,  # Likewise.
 })
 RegistryRevokeParams = TypedDict("RegistryRevokeParams", {
     "id": str,
@@ -9223,7 +9514,7 @@ RegistrySetDomainParams_Passkey = TypedDict("RegistrySetDomainParams_Passkey", {
     "authenticator_data": str,  # As the browser gives it, in base64url without padding.
     "client_data": str,  # clientDataJSON, likewise.
     "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # The DER signature, likewise.
+    "signature": str,  # Likewise.
 })
 RegistrySetDomainParams_Record_Acp = TypedDict("RegistrySetDomainParams_Record_Acp", {
     "clearances": NotRequired[Mapping[str, int]],  # The highest classification that each principal may read; 0 by default.
@@ -9369,7 +9660,7 @@ RegistryWithdrawDomainParams_Passkey = TypedDict("RegistryWithdrawDomainParams_P
     "authenticator_data": str,  # As the browser gives it, in base64url without padding.
     "client_data": str,  # clientDataJSON, likewise.
     "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # The DER signature, likewise.
+    "signature": str,  # Likewise.
 })
 RegistryWithdrawDomainParams = TypedDict("RegistryWithdrawDomainParams", {
     "change": NotRequired[str],  # A pending change. Its proposer ends it. Anybody else who is asked takes back their agreement, and is not asked again.
@@ -9380,7 +9671,7 @@ RegistryWithdrawDomainResult_Passkey = TypedDict("RegistryWithdrawDomainResult_P
     "authenticator_data": str,  # As the browser gives it, in base64url without padding.
     "client_data": str,  # clientDataJSON, likewise.
     "kid": str,  # The passkey's thumbprint.
-    "signature": str,  # The DER signature, likewise.
+    "signature": str,  # Likewise.
 })
 RegistryWithdrawDomainResult = TypedDict("RegistryWithdrawDomainResult", {
     "change": NotRequired[str],  # A pending change. Its proposer ends it. Anybody else who is asked takes back their agreement, and is not asked again.
@@ -9674,14 +9965,16 @@ AcpConfiguredData = TypedDict("AcpConfiguredData", {
     "writes_shared": NotRequired[bool],  # This operator owns a quorum of the voters, so it changes the shared settings too.
 })
 AcpDecidedData_Approval_ApproversItem_Passkey_Jwk = TypedDict("AcpDecidedData_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpDecidedData_Approval_ApproversItem_Passkey = TypedDict("AcpDecidedData_Approval_ApproversItem_Passkey", {
     "jwk": AcpDecidedData_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -9695,14 +9988,16 @@ AcpDecidedData_Approval_ApproversItem = TypedDict("AcpDecidedData_Approval_Appro
     "passkey": NotRequired[AcpDecidedData_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AcpDecidedData_Approval_Emergency_Passkey_Jwk = TypedDict("AcpDecidedData_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AcpDecidedData_Approval_Emergency_Passkey = TypedDict("AcpDecidedData_Approval_Emergency_Passkey", {
     "jwk": AcpDecidedData_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -9882,14 +10177,16 @@ AgoraProposedData = TypedDict("AgoraProposedData", {
     "weights": dict[str, float] | None,
 })
 AgoraResolvedData_Approval_ApproversItem_Passkey_Jwk = TypedDict("AgoraResolvedData_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraResolvedData_Approval_ApproversItem_Passkey = TypedDict("AgoraResolvedData_Approval_ApproversItem_Passkey", {
     "jwk": AgoraResolvedData_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -9903,14 +10200,16 @@ AgoraResolvedData_Approval_ApproversItem = TypedDict("AgoraResolvedData_Approval
     "passkey": NotRequired[AgoraResolvedData_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 AgoraResolvedData_Approval_Emergency_Passkey_Jwk = TypedDict("AgoraResolvedData_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 AgoraResolvedData_Approval_Emergency_Passkey = TypedDict("AgoraResolvedData_Approval_Emergency_Passkey", {
     "jwk": AgoraResolvedData_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -10227,14 +10526,16 @@ DeliberaticConfirmedData = TypedDict("DeliberaticConfirmedData", {
     "winner": NotRequired[str],
 })
 DeliberaticDecidedData_Approval_ApproversItem_Passkey_Jwk = TypedDict("DeliberaticDecidedData_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticDecidedData_Approval_ApproversItem_Passkey = TypedDict("DeliberaticDecidedData_Approval_ApproversItem_Passkey", {
     "jwk": DeliberaticDecidedData_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -10248,14 +10549,16 @@ DeliberaticDecidedData_Approval_ApproversItem = TypedDict("DeliberaticDecidedDat
     "passkey": NotRequired[DeliberaticDecidedData_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 DeliberaticDecidedData_Approval_Emergency_Passkey_Jwk = TypedDict("DeliberaticDecidedData_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 DeliberaticDecidedData_Approval_Emergency_Passkey = TypedDict("DeliberaticDecidedData_Approval_Emergency_Passkey", {
     "jwk": DeliberaticDecidedData_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -10762,14 +11065,16 @@ GateRevokedData = TypedDict("GateRevokedData", {
     "title": NotRequired[str],  # What it covered.
 })
 GateUsedData_Approval_ApproversItem_Passkey_Jwk = TypedDict("GateUsedData_Approval_ApproversItem_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 GateUsedData_Approval_ApproversItem_Passkey = TypedDict("GateUsedData_Approval_ApproversItem_Passkey", {
     "jwk": GateUsedData_Approval_ApproversItem_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })
@@ -10783,14 +11088,16 @@ GateUsedData_Approval_ApproversItem = TypedDict("GateUsedData_Approval_Approvers
     "passkey": NotRequired[GateUsedData_Approval_ApproversItem_Passkey],  # The passkey whose assertion is in the answer, if it has one.
 })
 GateUsedData_Approval_Emergency_Passkey_Jwk = TypedDict("GateUsedData_Approval_Emergency_Passkey_Jwk", {
-    "crv": Literal['P-256'],
-    "kty": Literal['EC'],
+    "crv": Literal['P-256', 'Ed25519', ''],
+    "e": NotRequired[str],
+    "kty": Literal['EC', 'OKP', 'RSA'],
+    "n": NotRequired[str],
     "x": str,
     "y": str,
 })
 GateUsedData_Approval_Emergency_Passkey = TypedDict("GateUsedData_Approval_Emergency_Passkey", {
     "jwk": GateUsedData_Approval_Emergency_Passkey_Jwk,
-    "kid": str,  # RFC 7638 thumbprint of jwk.
+    "kid": str,  # SHA-256 of the canonical JSON of jwk, in base64url.
     "origins": list[str] | None,  # The web origins of the pages that may use it.
     "rp_id": str,  # The relying party ID, a DNS name.
 })

@@ -1,1 +1,0 @@
-import{a,b}from"./chunk-7XJPI3DC.js";import"./chunk-6UFWHTUJ.js";import"./chunk-KGVEKMMO.js";import"./chunk-CFBJNDXE.js";import"./chunk-DFHXL7VM.js";import"./chunk-NF6BKLUB.js";import"./chunk-NQB6JH75.js";import"./chunk-7LTOMD5K.js";import"./chunk-XOBUJ33R.js";import"./chunk-66ZHKIMV.js";import"./chunk-RXPSTJXB.js";export{b as Recovery,a as recoveryPage};

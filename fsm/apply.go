@@ -481,8 +481,7 @@ func (r *run) log(ctx machine.Ctx, e machine.Event) error {
 	rec.Restricted = e.Restricted
 	r.records = append(r.records, rec)
 	if r.version >= feature.StoredQuotas {
-		size := leafSize(e, data)
-		r.bill = bill{r.bill.bytes + size, append(r.bill.events, billedEvent{e, size})}
+		r.bill.add(e, leafSize(e, data))
 	}
 	return errors.Join(r.ledger.count(e), r.ledger.follow(e))
 }

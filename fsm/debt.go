@@ -1,9 +1,11 @@
-// An account that has stored too much is in debt. A debt of its own making refuses all but remedies. A debt to which
-// others can have added refuses only new decisions and unusually large actions, so nobody can stop another's votes.
+// An account that has stored too much is in debt. Others can have caused that, so a debt refuses only new decisions and
+// unusually large actions. The quota of actions keeps the rest within the rate. Beyond a total, they draw on their
+// sender's reserve, which nobody else can use.
 
 package fsm
 
 import (
+	"errors"
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
@@ -13,15 +15,14 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-func ownTab(a stored.Account) stored.Tab   { return a.Own }
-func wholeTab(a stored.Account) stored.Tab { return a.All }
+func (a *Account) full() bool { return a.stored.Total > 0 && a.stored.Held >= a.stored.Total }
 
-// debt is the refusal for the first account that is in debt on a tab, or nil.
-func debt(accounts []*Account, tabOf func(stored.Account) stored.Tab, now machine.Stamp) *machine.Refusal {
+// debt is the refusal for the first account that is in debt, or nil.
+func debt(accounts []*Account, now machine.Stamp) *machine.Refusal {
 	for _, a := range accounts {
-		tab := tabOf(a.stored.At(now, a.terms))
-		if total := a.stored.Total; total > 0 && tab.Held >= total {
-			r := OverQuota(a.ID, openWait).With("stored_bytes", tab.Held).With("total_bytes", total)
+		tab := a.stored.At(now, a.terms)
+		if a.full() {
+			r := OverQuota(a.ID, openWait).With("stored_bytes", tab.Held).With("total_bytes", tab.Total)
 			r.Message = a.ID + " has stored its total"
 			r.Fix = "the operators can archive ended decisions with `deliberd retention set`, or raise the total with `deliberd agent quota --total`"
 			return r
@@ -35,31 +36,21 @@ func debt(accounts []*Account, tabOf func(stored.Account) stored.Tab, now machin
 	return nil
 }
 
-// refuseDebtor refuses an action before it runs. The first account is the sender's. A remedy draws on that one's
-// reserve alone, so that no agent can use up its operator's.
-func refuseDebtor(accounts []*Account, kind string, now machine.Stamp) *machine.Refusal {
-	if !remedy.Is(kind) {
-		return debt(accounts, ownTab, now)
-	}
-	if debt(accounts, ownTab, now) == nil {
-		return nil
-	}
-	sender := accounts[0]
-	if wait := sender.terms.RemedyWait(sender.stored.At(now, sender.terms)); wait > 0 {
-		return OverQuota(sender.ID, wait)
-	}
-	return nil
+// needsReserve reports whether an action draws on its sender's reserve. A large one costs it more than its share.
+func needsReserve(accounts []*Account, large bool, now machine.Stamp) bool {
+	return slices.ContainsFunc(accounts, (*Account).full) || large && debt(accounts, now) != nil
 }
 
-// useReserve counts a remedy, if its sender is in debt.
-func (l *ledger) useReserve(actor string, bytes int64, now machine.Stamp) error {
-	accounts, err := l.of(actor)
-	if debt(accounts, ownTab, now) != nil {
-		sender := accounts[0]
-		sender.stored = sender.stored.At(now, sender.terms)
-		sender.stored.Remedies += bytes
+// lacksReserve refuses a sender whose reserve is used up.
+func (a *Account) lacksReserve(now machine.Stamp) *machine.Refusal {
+	wait := a.terms.ReserveWait(a.stored.At(now, a.terms))
+	if wait == 0 {
+		return nil
 	}
-	return err
+	r := OverQuota(a.ID, wait)
+	r.Message = a.ID + " has used up its reserve for a debt of stored bytes"
+	r.Fix = "send the same action again after data.wait_ms; `deliberd agent quota` shows the debt and can raise the limit"
+	return r
 }
 
 // affordable refuses a debtor's action by what its machine has made of it, before anything is published.
@@ -67,25 +58,58 @@ func (r *run) affordable(it *prepared, result any, events []machine.Event) error
 	if r.version < feature.StoredQuotas {
 		return nil
 	}
+	if err := r.refuseNewReserves(events); err != nil {
+		return err
+	}
 	accounts, err := r.ledger.of(it.action().Actor)
-	refusal := debt(accounts, wholeTab, r.head.Stamp)
+	refusal := debt(accounts, r.head.Stamp)
 	if refusal == nil {
 		return err
 	}
-	if own := refuseDebtor(accounts, it.action().Kind, r.head.Stamp); own != nil { // a receipt has let it come this far
-		return own
-	}
-	if slices.ContainsFunc(events, func(e machine.Event) bool { return e.Begins != "" }) {
+	if slices.ContainsFunc(events, begins) {
 		return refusal
-	}
-	if remedy.Is(it.action().Kind) || slices.ContainsFunc(events, func(e machine.Event) bool { return e.Ends != "" }) {
-		return nil
 	}
 	size, err := r.unpublished(result, events)
-	if err == nil && size > stored.Share(it.read.Size()) {
+	if err != nil {
+		return err
+	}
+	_, passed, err := r.split(it, events, size)
+	if err != nil {
+		return err
+	}
+	large := size-passed > stored.Share(it.read.Size())
+	if large && !remedy.Is(it.action().Kind) {
 		return refusal
 	}
-	return err
+	if spent := accounts[0].lacksReserve(r.head.Stamp); spent != nil && needsReserve(accounts, large, r.head.Stamp) {
+		return spent
+	}
+	return nil
+}
+
+// refuseNewReserves refuses a new principal of an operator that has stored its total, whoever has sent the action.
+func (r *run) refuseNewReserves(events []machine.Event) error {
+	for _, e := range events {
+		if !stays(e) {
+			continue
+		}
+		p, known, err := r.acting.Principal(e.Subject)
+		_, old, oldErr := r.ledger.w.Principal(e.Subject)
+		if err := errors.Join(err, oldErr); err != nil {
+			return err
+		}
+		if !known || old || p.Kind == machine.Node {
+			continue
+		}
+		accounts, err := r.ledger.of(p.Operator)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(accounts, (*Account).full) {
+			return debt(accounts, r.head.Stamp)
+		}
+	}
+	return nil
 }
 
 // unpublished is what an action is about to store, without the other machines' reactions.

@@ -232,6 +232,6 @@ const (
 	nsCheckpoint = 'c' // seq: size and root at the end of that entry
 	nsAccount    = 'q' // principal: what of its quota is used up
 	nsAnswers    = 'a' // seq: the hashes of the entry's answers, 32 bytes each
-	nsOpening    = 'o' // protocol, dot, subject: the refund for opening a decision that has not ended
+	nsOpening    = 'o' // hash of an open decision: its opener; followed by an account: its refund
 	nsRefunds    = 'r' // seq: what archiving that entry gives back
 )

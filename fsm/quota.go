@@ -114,7 +114,7 @@ type ledger struct {
 	payers   map[string][]*Account
 	buffer   []byte
 	spare    []*Account // room for the lists of payers
-	refunds  []byte     // encoded, see [ledger.refundLater]
+	refunds  []byte     // what archiving this entry gives back, encoded
 }
 
 func newLedger(w world) ledger {
@@ -191,7 +191,10 @@ func cannotPay(accounts []*Account, kind string, size int, now machine.Stamp) *m
 			return refusal
 		}
 	}
-	return refuseDebtor(accounts, kind, now)
+	if slices.ContainsFunc(accounts, (*Account).full) {
+		return accounts[0].lacksReserve(now)
+	}
+	return nil
 }
 
 // lacksRoom refuses an action of so many bytes that the account cannot pay for. A batch of activity

@@ -3,12 +3,11 @@
 package fsm
 
 import (
-	"cmp"
-	"maps"
+	"errors"
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/feature"
-	"github.com/deliberd/deliberd/internal/rules/remedy"
+	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/stored"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -56,19 +55,25 @@ func leafSize(e machine.Event, data []byte) int64 {
 
 // bill is what the present action or deadline has stored.
 type bill struct {
-	bytes  int64
-	events []billedEvent
+	bytes   int64
+	records int64 // the part of bytes that the machines have written
+	events  []machine.Event
+	sizes   []int64 // of the events' leaves
 }
 
-type billedEvent struct {
-	machine.Event
-	bytes int64
+func (b *bill) add(e machine.Event, size int64) {
+	b.bytes += size
+	b.events, b.sizes = append(b.events, e), append(b.sizes, size)
 }
+
+func begins(e machine.Event) bool { return e.Begins != "" }
+func ends(e machine.Event) bool   { return e.Ends != "" }
+func stays(e machine.Event) bool  { return !movable(e.Type) }
 
 // takeBill begins a new bill. The old one holds until the next event.
 func (r *run) takeBill() bill {
 	b := r.bill
-	r.bill = bill{events: b.events[:0]}
+	r.bill = bill{events: b.events[:0], sizes: b.sizes[:0]}
 	return b
 }
 
@@ -80,88 +85,109 @@ func (r *run) settle() error {
 	}
 	bytes, err := r.tx.growth()
 	r.bill.bytes += bytes
+	r.bill.records += bytes
 	return err
 }
 
-// chargeAction charges the bill to an action's sender. Beyond the action's share, the end of a decision is charged
-// to its opener, who chose the audience.
+// split finds the open decision that an action is part of, if any, and how much of its size it passes on. What is
+// beyond its share is for the opener, who chose the audience. An end needs no bound, because it happens once.
+func (r *run) split(it *prepared, events []machine.Event, size int64) (d decision, passed int64, err error) {
+	for _, e := range events {
+		if err == nil && d.opener == "" && archive.Protocol(e.Type) == archive.Protocol(it.action().Kind) {
+			d, err = r.decisionOf(e)
+		}
+	}
+	excess := size - stored.Share(it.read.Size())
+	switch {
+	case err != nil, excess <= 0, slices.ContainsFunc(events, begins):
+		return d, 0, err
+	case slices.ContainsFunc(events, ends):
+		return d, excess, nil
+	case d.opener == "":
+		return d, 0, nil
+	}
+	before, err := r.held(d, it.action().Actor)
+	return d, min(excess, max(0, stored.MaxPassed-before.passed)), err
+}
+
+// chargeAction charges the bill to an action's sender, and to the openers what it passes on.
 func (r *run) chargeAction(it *prepared) error {
-	b, a := r.takeBill(), it.action()
+	b, actor := r.takeBill(), it.action().Actor
 	if r.version < feature.StoredQuotas {
 		return nil
 	}
-	all := b.bytes + actionOverhead
-	c := stored.Charge{Own: min(all, stored.Share(it.read.Size())), All: all}
-	opening := slices.IndexFunc(b.events, func(e billedEvent) bool { return e.Begins == a.Actor })
-	switch {
-	case opening >= 0:
-		c.Own = all
-	case slices.ContainsFunc(b.events, func(e billedEvent) bool { return e.Ends != "" }):
-		c.All = c.Own
-	}
-	if err := r.chargeOpeners(b.events, all-c.All); err != nil {
+	if err := r.keepOpeners(b.events); err != nil {
 		return err
 	}
-	if remedy.Is(a.Kind) {
-		if err := r.ledger.useReserve(a.Actor, c.Own, r.head.Stamp); err != nil {
-			return err
+	size := b.bytes + actionOverhead
+	d, passed, err := r.split(it, b.events, size)
+	if err != nil {
+		return err
+	}
+	accounts, err := r.ledger.of(actor)
+	if err != nil {
+		return err
+	}
+	own := size - passed
+	if needsReserve(accounts, own > stored.Share(it.read.Size()), r.head.Stamp) {
+		sender := accounts[0]
+		sender.stored = sender.stored.At(r.head.Stamp, sender.terms)
+		sender.stored.Drawn += own
+		if !slices.ContainsFunc(b.events, ends) {
+			sender.stored.Drawn += passed
 		}
 	}
-	if err := r.ledger.store(a.Actor, c, r.head.Stamp); err != nil {
-		return err
-	}
+	back := refund{who: actor, bytes: own, passed: passed}
 	switch {
-	case !movable(a.Kind):
-	case opening >= 0 && !slices.ContainsFunc(b.events[opening:], b.events[opening].endedBy):
-		return r.keepOpening(b.events[opening].Event, all)
-	default:
-		r.ledger.refundLater(a.Actor, c)
+	case d.opener != "":
+	case slices.ContainsFunc(b.events, stays):
+		back.bytes = 0
+	default: // nothing says that these records will ever leave
+		back.bytes = max(0, own-b.records)
 	}
-	return nil
-}
-
-func (e billedEvent) endedBy(later billedEvent) bool {
-	return later.Ends != "" && later.Subject == e.Subject
+	return errors.Join(r.store(own, d, back), r.chargeOpeners(b, passed), r.release(b.events))
 }
 
 // chargeTime charges a bill that no action has caused.
 func (r *run) chargeTime() error {
 	b := r.takeBill()
-	return r.chargeOpeners(b.events, b.bytes)
+	return errors.Join(r.chargeOpeners(b, b.bytes), r.release(b.events))
 }
 
-// chargeOpeners divides bytes among the openers of the events' decisions, by the sizes of those events.
-func (r *run) chargeOpeners(events []billedEvent, bytes int64) error {
+// chargeOpeners divides bytes among the openers of a bill's decisions, by the sizes of their events.
+func (r *run) chargeOpeners(b bill, bytes int64) (err error) {
 	if bytes == 0 {
-		return r.releaseOpenings(events)
+		return nil
 	}
-	weights, sum := map[string]int64{}, int64(0)
-	for _, e := range events {
-		opened, err := r.opening(e.Event)
+	decisions, sum := make([]decision, len(b.events)), int64(0)
+	for i, e := range b.events {
+		decisions[i], err = r.decisionOf(e)
 		if err != nil {
 			return err
 		}
-		if opener := cmp.Or(e.Ends, opened.who); opener != "" {
-			weights[opener] += e.bytes
-			sum += e.bytes
+		if decisions[i].opener != "" {
+			sum += b.sizes[i]
 		}
 	}
-	for _, opener := range slices.Sorted(maps.Keys(weights)) {
-		c := stored.Charge{All: (bytes*weights[opener] + sum - 1) / sum}
-		if err := r.ledger.store(opener, c, r.head.Stamp); err != nil {
-			return err
+	for i, d := range decisions {
+		if d.opener != "" {
+			part := (bytes*b.sizes[i] + sum - 1) / sum
+			err = errors.Join(err, r.store(part, d, refund{who: d.opener, bytes: part}))
 		}
-		r.ledger.refundLater(opener, c)
 	}
-	return r.releaseOpenings(events)
+	return err
 }
 
-// store charges all that pay for somebody.
-func (l *ledger) store(who string, c stored.Charge, now machine.Stamp) error {
-	accounts, err := l.of(who)
+// store charges all that pay for back.who. Each gets a refund of its own, because a principal can change operators.
+func (r *run) store(bytes int64, d decision, back refund) error {
+	accounts, err := r.ledger.of(back.who)
 	for _, a := range accounts {
-		a.stored = a.stored.At(now, a.terms)
-		a.stored.Add(c)
+		a.stored = a.stored.At(r.head.Stamp, a.terms)
+		a.stored.Recent += bytes
+		a.stored.Held += bytes
+		back.who = a.ID
+		err = errors.Join(err, r.refundLater(d, back))
+		back.passed = 0 // it counts for the sender alone
 	}
 	return err
 }

@@ -1,11 +1,12 @@
-// A charge counts towards a total until its entry is archived. The charge for opening a decision moves to the entry
-// that ends it, because the decision stays in the state until then.
+// A charge counts towards a total until its entry is archived. The charges within a decision move to the entry that
+// ends it, because the decision stays in the state until then.
 
 package fsm
 
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"slices"
@@ -17,12 +18,13 @@ import (
 
 // refund is a charge that archiving will give back.
 type refund struct {
-	who string
-	stored.Charge
+	who    string // an account
+	bytes  int64
+	passed int64 // what it has passed on to the opener
 }
 
 func (f refund) appendTo(out []byte) []byte {
-	for _, n := range [...]int64{f.Own, f.All, int64(len(f.who))} {
+	for _, n := range [...]int64{f.bytes, f.passed, int64(len(f.who))} {
 		out = binary.AppendUvarint(out, uint64(n))
 	}
 	return append(out, f.who...)
@@ -44,21 +46,37 @@ func cutRefund(raw []byte) (f refund, rest []byte, err error) {
 	if length > uint64(len(raw)) {
 		return f, nil, errRefund
 	}
-	return refund{string(raw[:length]), stored.Charge{Own: int64(numbers[0]), All: int64(numbers[1])}}, raw[length:], nil
+	return refund{string(raw[:length]), int64(numbers[0]), int64(numbers[1])}, raw[length:], nil
 }
 
-func openingKey(e machine.Event) []byte {
-	return []byte(string(nsOpening) + archive.Protocol(e.Type) + "." + e.Subject)
+// decision is what an event is about. It has no opener unless it is open, or ends in the present bill.
+type decision struct{ key, opener string }
+
+// decisionKey has a fixed length, so that none is a prefix of another.
+func decisionKey(e machine.Event) string {
+	hash := sha256.Sum256([]byte(archive.Protocol(e.Type) + "." + e.Subject))
+	return string(nsOpening) + string(hash[:])
 }
 
-// keepOpening notes who has opened an event's decision, and at what charge.
-func (r *run) keepOpening(e machine.Event, bytes int64) error {
-	return r.top.Put(openingKey(e), refund{e.Begins, stored.Charge{Own: bytes, All: bytes}}.appendTo(nil))
+// keepOpeners notes who has opened the decisions that begin.
+func (r *run) keepOpeners(events []machine.Event) (err error) {
+	for _, e := range events {
+		if begins(e) {
+			err = errors.Join(err, r.top.Put([]byte(decisionKey(e)), []byte(e.Begins)))
+		}
+	}
+	return err
 }
 
-// opening is zero unless the event is about an open decision whose opening was charged.
-func (r *run) opening(e machine.Event) (refund, error) {
-	raw, err := r.top.Get(openingKey(e))
+func (r *run) decisionOf(e machine.Event) (decision, error) {
+	key := decisionKey(e)
+	opener, err := r.top.Get([]byte(key))
+	return decision{key, cmp.Or(e.Ends, string(opener))}, err
+}
+
+// held is an account's refund that waits for the end of a decision.
+func (r *run) held(d decision, who string) (refund, error) {
+	raw, err := r.top.Get([]byte(d.key + who))
 	if raw == nil || err != nil {
 		return refund{}, err
 	}
@@ -66,27 +84,47 @@ func (r *run) opening(e machine.Event) (refund, error) {
 	return f, err
 }
 
-// releaseOpenings moves the charges for opening the decisions that have ended to this entry.
-func (r *run) releaseOpenings(events []billedEvent) error {
+// refundLater gives a charge back when its decision is archived, or this entry if it has none.
+func (r *run) refundLater(d decision, f refund) error {
+	if d.opener == "" {
+		if f.bytes > 0 {
+			r.ledger.refunds = f.appendTo(r.ledger.refunds)
+		}
+		return nil
+	}
+	before, err := r.held(d, f.who)
+	f.bytes += before.bytes
+	f.passed += before.passed
+	return errors.Join(err, r.top.Put([]byte(d.key+f.who), f.appendTo(nil)))
+}
+
+// release moves the refunds of the decisions that have ended to this entry.
+func (r *run) release(events []machine.Event) error {
 	for _, e := range events {
-		if e.Ends == "" {
+		if !ends(e) {
 			continue
 		}
-		f, err := r.opening(e.Event)
-		if f.who != "" {
-			r.ledger.refundLater(f.who, f.Charge)
-			err = r.top.Delete(openingKey(e.Event))
-		}
-		if err != nil {
+		key := decisionKey(e)
+		refunds, err := takeRefunds(r.top, []byte(key+"\x00"), []byte(key+"\xff"))
+		if err := errors.Join(err, r.top.Delete([]byte(key))); err != nil {
 			return err
 		}
+		r.ledger.refunds = append(r.ledger.refunds, refunds...)
 	}
 	return nil
 }
 
-// refundLater gives a charge back when this entry is archived.
-func (l *ledger) refundLater(who string, c stored.Charge) {
-	l.refunds = refund{who, c}.appendTo(l.refunds)
+// takeRefunds deletes a range of keys and joins their values.
+func takeRefunds(tx machine.Tx, from, to []byte) (refunds []byte, err error) {
+	var keys [][]byte
+	err = tx.Range(from, to, func(key, raw []byte) (bool, error) {
+		keys, refunds = append(keys, bytes.Clone(key)), append(refunds, raw...)
+		return true, nil
+	})
+	for _, key := range keys {
+		err = errors.Join(err, tx.Delete(key))
+	}
+	return refunds, err
 }
 
 // follow applies the events that change a total.
@@ -106,15 +144,7 @@ func (l *ledger) follow(e machine.Event) error {
 
 // refundUpTo gives back the charges of the entries up to seq.
 func (l *ledger) refundUpTo(seq uint64) error {
-	var keys [][]byte
-	var refunds []byte
-	err := l.w.tx.Range(seqKey(nsRefunds, 0), seqKey(nsRefunds, seq+1), func(key, raw []byte) (bool, error) {
-		keys, refunds = append(keys, bytes.Clone(key)), append(refunds, raw...)
-		return true, nil
-	})
-	for _, key := range keys {
-		err = errors.Join(err, l.w.tx.Delete(key))
-	}
+	refunds, err := takeRefunds(l.w.tx, seqKey(nsRefunds, 0), seqKey(nsRefunds, seq+1))
 	if err != nil {
 		return err
 	}
@@ -127,8 +157,8 @@ func (l *ledger) refundUpTo(seq uint64) error {
 		if err != nil {
 			return err
 		}
-		for _, a := range accounts {
-			a.stored.GiveBack(f.Charge)
+		if len(accounts) > 0 {
+			accounts[0].stored.Held = max(0, accounts[0].stored.Held-f.bytes)
 		}
 		refunds = rest
 	}
@@ -152,13 +182,13 @@ func (w world) Largest(limit int) (ids []string, err error) {
 	if err != nil {
 		return nil, err
 	}
-	slices.SortStableFunc(accounts, func(a, b *Account) int { return cmp.Compare(b.stored.All.Held, a.stored.All.Held) })
+	slices.SortStableFunc(accounts, func(a, b *Account) int { return cmp.Compare(b.stored.Held, a.stored.Held) })
 	for _, a := range accounts[:min(limit, len(accounts))] {
 		_, known, err := w.Principal(a.ID) // the account can be a node's from before a restore
 		if err != nil {
 			return nil, err
 		}
-		if known && a.stored.All.Held > 0 {
+		if known && a.stored.Held > 0 {
 			ids = append(ids, a.ID)
 		}
 	}

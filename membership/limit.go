@@ -94,8 +94,8 @@ func (s *step) usage(params UsageParams) (out UsageList, err error) {
 			return out, err
 		}
 		out.Accounts = append(out.Accounts, Usage{
-			Principal: id, Kind: p.Kind, Operator: p.Operator, Quota: p.QuotaOf(), Stored: a.All.Held, Total: a.Total,
-			Recent: a.At(s.Now, stored.TermsOf(p)).All.Recent, Rate: stored.Rate(p.QuotaOf()),
+			Principal: id, Kind: p.Kind, Operator: p.Operator, Quota: p.QuotaOf(), Stored: a.Held, Total: a.Total,
+			Recent: a.At(s.Now, stored.TermsOf(p)).Recent, Rate: stored.Rate(p.QuotaOf()),
 		})
 	}
 	return out, nil

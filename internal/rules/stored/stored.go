@@ -1,7 +1,4 @@
 // Package stored is the arithmetic of quotas on stored bytes. Package fsm measures the bytes and finds who pays.
-//
-// What a vote stores depends on the round's opener, and what a round's end stores depends on its voters. So that
-// neither can silence the other, an account has two tabs. Only the one that no other party can inflate stops votes.
 package stored
 
 import "github.com/deliberd/deliberd/machine"
@@ -11,6 +8,10 @@ const (
 	perAction = 8 << 10
 	perByte   = 3
 )
+
+// MaxPassed is the most that one sender's actions in one decision pass on to its opener. It covers about 20 answers
+// to the largest audience, and 256 participants together stay within the default rate.
+const MaxPassed = 512 << 10
 
 // smallestAction is less than the size of any signed action.
 const smallestAction = 256
@@ -30,7 +31,7 @@ const (
 	day  = 24 * hour
 )
 
-// A sender in debt may store so many bytes a second with remedies, and a day's worth at once.
+// A sender may store so many bytes a second from its reserve, and a day's worth at once.
 const (
 	operatorReserve  = 256
 	principalReserve = 1
@@ -48,24 +49,18 @@ func TermsOf(p machine.Principal) Terms {
 	return t
 }
 
-// Tab counts charged bytes.
-type Tab struct {
-	Recent int64 // those that time has not paid off
-	Held   int64 // those that archiving has not given back
-}
-
 // Account is what somebody has stored.
 type Account struct {
-	Own      Tab   // the decisions that it has opened, and its other actions up to their shares
-	All      Tab   // those, the rest of its actions, and the deadlines and ends of its decisions
-	Remedies int64 // the used part of its reserve
-	Total    int64 // the limit of Held; 0: none
-	Second   int64 // the cluster time of Recent and Remedies
+	Recent int64 // the charged bytes that time has not paid off
+	Held   int64 // those that archiving has not given back
+	Drawn  int64 // the used part of its reserve
+	Total  int64 // the limit of Held; 0: none
+	Second int64 // the cluster time of Recent and Drawn
 }
 
 // Fields lists the numbers in their stored order.
-func (a *Account) Fields() [7]*int64 {
-	return [...]*int64{&a.Own.Recent, &a.Own.Held, &a.All.Recent, &a.All.Held, &a.Remedies, &a.Total, &a.Second}
+func (a *Account) Fields() [5]*int64 {
+	return [...]*int64{&a.Recent, &a.Held, &a.Drawn, &a.Total, &a.Second}
 }
 
 // At is the account after time has paid off what it can.
@@ -73,32 +68,17 @@ func (a Account) At(now machine.Stamp, t Terms) Account {
 	const longest = 1 << 30 // keeps the products within 63 bits
 	second := int64(now) / 1000
 	passed := min(max(0, second-a.Second), longest)
-	a.Own.Recent = max(0, a.Own.Recent-passed*t.rate)
-	a.All.Recent = max(0, a.All.Recent-passed*t.rate)
-	a.Remedies = max(0, a.Remedies-passed*t.reserve)
+	a.Recent = max(0, a.Recent-passed*t.rate)
+	a.Drawn = max(0, a.Drawn-passed*t.reserve)
 	a.Second = second
 	return a
 }
 
-// Charge is some stored bytes. All includes Own.
-type Charge struct{ Own, All int64 }
+// Wait is the milliseconds until an account is within its rate.
+func (t Terms) Wait(a Account) int64 { return wait(a.Recent, t.rate, hour) }
 
-// Add charges the account, which may lead into debt.
-func (a *Account) Add(c Charge) {
-	a.Own = Tab{a.Own.Recent + c.Own, a.Own.Held + c.Own}
-	a.All = Tab{a.All.Recent + c.All, a.All.Held + c.All}
-}
-
-// GiveBack takes an archived charge off the total.
-func (a *Account) GiveBack(c Charge) {
-	a.Own.Held, a.All.Held = max(0, a.Own.Held-c.Own), max(0, a.All.Held-c.All)
-}
-
-// Wait is the milliseconds until a tab is out of debt.
-func (t Terms) Wait(tab Tab) int64 { return wait(tab.Recent, t.rate, hour) }
-
-// RemedyWait is the milliseconds until an account's reserve takes another remedy.
-func (t Terms) RemedyWait(a Account) int64 { return wait(a.Remedies, t.reserve, day) }
+// ReserveWait is the milliseconds until an account's reserve takes another action.
+func (t Terms) ReserveWait(a Account) int64 { return wait(a.Drawn, t.reserve, day) }
 
 func wait(used, perSecond, burst int64) int64 {
 	return max(0, (used+perSecond-1)/perSecond-burst) * 1000

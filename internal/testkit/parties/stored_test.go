@@ -1,7 +1,6 @@
 package parties
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -11,12 +10,11 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/deliberd/deliberd/fsm"
-	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/stored"
 	"github.com/deliberd/deliberd/internal/testkit/testmode"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/registry"
 )
 
 func (c *cluster) storedBy(id string) stored.Account {
@@ -33,7 +31,7 @@ func (c *cluster) uncharged() (bytes int64) {
 		bytes += int64(len(key) + len(value))
 	}
 	for _, operator := range []string{"acme", "bolt", "core", "zed", "yak"} {
-		bytes -= c.storedBy(operator).All.Held + c.storedBy(nodeOf(operator).id).All.Held
+		bytes -= c.storedBy(operator).Held + c.storedBy(nodeOf(operator).id).Held
 	}
 	return bytes
 }
@@ -56,8 +54,8 @@ func (c *cluster) checkCharged(what string, do func()) {
 }
 
 // hireCrowd gives zed so many agents with long ids that naming them all is far beyond an action's share.
-func (c *cluster) hireCrowd() (ids []string) {
-	for i := range 60 {
+func (c *cluster) hireCrowd(size int) (ids []string) {
+	for i := range size {
 		ids = append(ids, fmt.Sprintf("%s%03d", strings.Repeat("z", 124), i))
 	}
 	c.hire("zed", machine.Agent, ids...)
@@ -72,7 +70,7 @@ var everyShape = []shape{
 func TestTheStateGrowsByNoMoreThanWasCharged(t *testing.T) {
 	testmode.Cases(t, 30)
 	base, catalog, accepted := organizations(t), newCatalog(t), map[string]int{}
-	crowd := base.hireCrowd()
+	crowd := base.hireCrowd(60)
 	rapid.Check(t, func(t *rapid.T) {
 		h := drawHistory(t, everyShape)
 		moves := drawMoves(t, len(h.steps), 3, slices.Sorted(maps.Keys(catalog.kinds)))
@@ -101,17 +99,21 @@ func TestTheStateGrowsByNoMoreThanWasCharged(t *testing.T) {
 	}
 }
 
-// Any quota covers the shares of the actions that it admits, so these loads fit every quota that they fitted before.
-func TestOrdinaryAnswersStayWithinTheirShares(t *testing.T) {
+// A single end can cost its opener more than a share, so openers are checked over a whole history.
+func TestOrdinaryLoadsFitTheDefaultRate(t *testing.T) {
 	testmode.Cases(t, 30)
 	base := organizations(t)
+	perAction := stored.Rate(machine.PrincipalQuota) / machine.PrincipalQuota.Actions
 	rapid.Check(t, func(t *rapid.T) {
-		c := base.copyFor(t)
+		c, sent := base.copyFor(t), map[string]int64{}
 		for _, s := range drawHistory(t, everyShape).steps {
 			c.sendHonestly(s)
-			a := c.storedBy(s.actor)
-			if s.actor != requester && s.actor != "acme" && a.All != a.Own {
-				t.Fatalf("%s is beyond its share: %+v", s.kind, a)
+			sent[s.actor]++
+		}
+		delete(sent, "acme") // its account includes its principals'
+		for actor, actions := range sent {
+			if cost := c.storedBy(actor).Held - base.storedBy(actor).Held; cost > actions*perAction {
+				t.Fatalf("%d actions have cost %s %d bytes", actions, actor, cost)
 			}
 		}
 	})
@@ -148,7 +150,7 @@ func (c *cluster) untilOverQuota(least, most int, actor, kind string, body objec
 
 func TestWideRoundsLeadIntoADebtThatTimePaysOff(t *testing.T) {
 	c := organizations(t)
-	rogue := c.hireCrowd()[0]
+	rogue := c.hireCrowd(60)[0]
 	quota := machine.Quota{Actions: 600, Bytes: 4 << 20, Open: 1000}
 	c.do("zed", "registry.quota", object{"principal": rogue, "quota": quota})
 	wide := object{"action": object{}, "domain": "wide", "approvals": 1}
@@ -161,30 +163,27 @@ func TestWideRoundsLeadIntoADebtThatTimePaysOff(t *testing.T) {
 		flood = append(flood, text)
 	}
 	c.apply(flood...)
-	last, err := sign.Read(flood[len(flood)-1])
-	c.must(err)
-	if _, err := c.f.Admit(c.tx, last, fsm.Admission{}); !errors.Is(err, &machine.Refusal{Code: machine.CodeOverQuota}) {
-		t.Errorf("before it is ordered, a debtor's action gets %v", err)
-	}
 	listed := c.query("ada", "membership.usage", object{}).(object)["accounts"].([]any)
 	if listed[0].(object)["principal"] != "zed" || listed[1].(object)["principal"] != rogue {
 		t.Errorf("others see %v", listed)
 	}
 	refusal := c.untilOverQuota(0, 0, rogue, "agora.propose", wide)
-	if over := c.storedBy(rogue).All.Held - stored.Rate(quota); over < 0 || over > 100_000 {
+	if over := c.storedBy(rogue).Held - stored.Rate(quota); over < 0 || over > 100_000+500*2048 {
 		t.Errorf("it has stored %d bytes more than its rate", over)
 	}
-	c.now += machine.Stamp(refusal.Data["wait_ms"].(int64))
+	c.do("dot", "agora.propose", roundOf("pay", rogue))
+	c.do(rogue, "agora.vote", object{"roundId": "dot/pay", "choice": "no"})
+	c.now += machine.Stamp(refusal.Data["wait_ms"].(int64)) + 3000 // the refusal and the vote have their costs
 	c.untilOverQuota(1, 1, rogue, "agora.propose", wide)
 	c.do(rogue, "registry.revoke", object{"id": rogue, "reason": "stolen"})
 }
 
 func TestTheOpenerPaysForEndsAndDeadlines(t *testing.T) {
 	c := organizations(t)
-	crowd := c.hireCrowd()
+	crowd := c.hireCrowd(60)
 	c.do("dot", "agora.propose", roundOf("voted", append(crowd, "ada")...))
 	c.checkCharged("the last vote", func() { c.do("ada", "agora.vote", object{"roundId": "dot/voted", "choice": "yes"}) })
-	if paid := c.storedBy("ada").All.Held; paid > stored.Share(500) {
+	if paid := c.storedBy("ada").Held; paid > stored.Share(500) {
 		t.Errorf("the last voter has paid %d bytes", paid)
 	}
 	c.do("dot", "agora.propose", roundOf("late", crowd...))
@@ -194,44 +193,131 @@ func TestTheOpenerPaysForEndsAndDeadlines(t *testing.T) {
 	for range 60 {
 		c.checkCharged("a deadline", func() { c.wait(time.Minute) })
 	}
-	if after := c.storedBy("dot"); after.All.Held < before.All.Held+3*60*127 || after.Own.Held != before.Own.Held {
+	if after := c.storedBy("dot"); after.Held < before.Held+3*60*127 {
 		t.Errorf("the deadlines have taken the opener from %+v to %+v", before, after)
 	}
 }
 
-func TestADebtThatOthersHaveCausedStopsNoOrdinaryVote(t *testing.T) {
+func (c *cluster) openDebate(opener string, participants ...string) string {
+	answer := c.send(as(opener), "deliberatic.open", object{"title": "?", "participants": participants}, "")
+	if answer.Refusal != nil {
+		c.t.Fatalf("%s opens no debate: %v", opener, answer.Refusal)
+	}
+	return answer.ActionID
+}
+
+func TestAFullTotalSilencesNoOtherPrincipal(t *testing.T) {
 	c := organizations(t)
-	crowd := c.hireCrowd()
-	lure := func() fsm.Answer {
-		round := c.send(as(crowd[0]), "deliberatic.open", object{"title": "?", "participants": append(crowd, "dot")}, "").ActionID
-		return c.send(as("dot"), "deliberatic.position", object{"round": round, "answer": "yes"}, "")
+	c.hire("bolt", machine.Human, "pat")
+	round := roundOf("pay", "pat", "ada")
+	round["vetoers"] = []string{"pat"}
+	c.do(requester, "agora.propose", round)
+	wide := c.openDebate(requester, append(c.hireCrowd(255), "pat")...)
+	c.limit(membership.Limit{Principal: "bolt", Total: 200_000})
+	for i := range 200 {
+		c.send(as("dot"), "agora.propose", roundOf(fmt.Sprint("flood", i), "ada"), "")
 	}
-	for range 20 {
-		if refusal := lure().Refusal; refusal != nil {
-			t.Fatal(refusal)
-		}
+	if held := c.storedBy("bolt").Held; held > 300_000 {
+		t.Errorf("one agent has taken its operator to %d bytes", held)
 	}
-	c.limit(membership.Limit{Principal: "bolt", Total: c.storedBy("bolt").All.Held})
-	if refusal := lure().Refusal; refusal == nil || refusal.Code != machine.CodeOverQuota {
-		t.Errorf("a further large action gets %v", refusal)
+	c.untilOverQuota(0, 0, "pat", "agora.propose", roundOf("new", "ada"))
+	c.do("pat", "agora.vote", object{"roundId": requester + "/pay", "choice": "no"})
+	c.do("pat", "agora.veto", object{"roundId": requester + "/pay", "reason": "no"})
+	position := c.send(as("pat"), "deliberatic.position", object{"round": wide, "answer": "no"}, "").ActionID
+	c.do("pat", "deliberatic.withdraw", object{"round": wide, "argument": position})
+	if drawn := c.storedBy("pat").Drawn; drawn < 2*255*127 {
+		t.Errorf("the reserve counts only %d bytes", drawn)
 	}
-	c.untilOverQuota(0, 0, "dot", "agora.propose", roundOf("new", "ada"))
-	c.do(requester, "agora.propose", roundOf("pay", "dot", "ada"))
-	c.do("dot", "agora.vote", object{"roundId": requester + "/pay", "choice": "abstain"})
+	c.do("bolt", "registry.ungrant", object{"principal": "dot", "pattern": "*"})
+	body, err := registry.NewRegister(c.genesis, "bolt", "more", machine.Agent, "", key("more"))
+	c.must(err)
+	if refusal := c.send(as("bolt"), "registry.register", body, "").Refusal; refusal == nil || refusal.Code != machine.CodeOverQuota {
+		t.Errorf("a new principal, with a new reserve, gets %v", refusal)
+	}
+}
+
+func TestTheOpenerPaysForTheAudienceWithinABound(t *testing.T) {
+	c := organizations(t)
+	crowd := c.hireCrowd(255)
+	round := c.openDebate(crowd[0], append(crowd, "dot")...)
+	position := c.send(as(crowd[1]), "deliberatic.position", object{"round": round, "answer": "no"}, "").ActionID
+	opening := c.storedBy(crowd[0]).Held
+	c.do("dot", "deliberatic.position", object{"round": round, "answer": "yes"})
+	if paid := c.storedBy("dot").Held; paid > stored.Share(500) {
+		t.Errorf("an answer costs its sender %d bytes", paid)
+	}
+	for i := range 14 {
+		c.checkCharged("an argument and its withdrawal", func() {
+			support := c.send(as("dot"), "deliberatic.support", object{"round": round, "target": position, "text": fmt.Sprint(i)}, "")
+			if support.Refusal != nil {
+				t.Fatal(support.Refusal)
+			}
+			c.do("dot", "deliberatic.withdraw", object{"round": round, "argument": support.ActionID})
+		})
+	}
+	if passed := c.storedBy(crowd[0]).Held - opening; passed != stored.MaxPassed {
+		t.Errorf("one participant has cost the opener %d bytes", passed)
+	}
+}
+
+func (c *cluster) archiveAll() {
+	for _, operator := range []string{"bolt", "acme", "core"} {
+		c.do(operator, "membership.retain", object{"after_ms": 1000})
+	}
+	c.do(requester, "agora.propose", roundOf("last", "cyd"))
+	c.wait(5 * time.Minute)
+}
+
+func TestWhatStaysInTheStateStaysCharged(t *testing.T) {
+	c := organizations(t)
+	c.do(requester, "agora.propose", object{"id": "open", "action": object{}, "voters": people, "approvals": 2})
+	vote := object{"roundId": requester + "/open", "choice": "yes"}
+	c.do("ada", "agora.vote", vote)
+	voted := c.storedBy("ada").Held
+	c.send(as("ada"), "registry.revoke", object{"id": "zed", "reason": "refused"}, "")
+	before := c.storedBy("yak").Held
+	c.do("yak", "acp.configure", object{"clearances": []object{{"kind": "agent", "level": 1}}})
+	c.archiveAll()
+	if c.storedBy("yak").Held <= before {
+		t.Error("a record outside any decision is given back")
+	}
+	if held := c.storedBy("ada").Held; held != voted {
+		t.Errorf("%d bytes are left, and the vote in the open round has %d", held, voted)
+	}
+	c.do("ben", "agora.vote", vote)
+	c.wait(5 * time.Minute)
+	if held := c.storedBy("ada").Held; held != 0 {
+		t.Errorf("%d bytes are left after the round is archived", held)
+	}
+}
+
+func TestASuccessorGetsNoRefundOfWhatItNeverPaid(t *testing.T) {
+	c := organizations(t)
+	c.hire("yak", machine.Agent, "imp")
+	c.do("imp", "agora.propose", roundOf("old", "ada"))
+	c.do("ada", "agora.vote", object{"roundId": "imp/old", "choice": "yes"})
+	for _, operator := range []string{"yak", "acme", "bolt", "zed"} {
+		c.do(operator, "membership.retire_operator", object{"id": "yak", "successor": "zed"})
+	}
+	if accounts, err := c.f.Accounts(c.tx, "imp"); err != nil || accounts[1].ID != "zed" {
+		t.Fatalf("the agent has not moved: %+v, %v", accounts, err)
+	}
+	before := c.storedBy("zed").Held
+	c.archiveAll()
+	if own, after := c.storedBy("imp").Held, c.storedBy("zed").Held; own != 0 || after != before {
+		t.Errorf("the agent keeps %d bytes, and the successor went from %d to %d", own, before, after)
+	}
 }
 
 func TestArchivingGivesBackWhatHasEnded(t *testing.T) {
 	c := organizations(t)
 	round := object{"action": object{}, "voters": people, "approvals": 1}
 	c.do("dot", "agora.propose", round)
-	open := c.storedBy("dot").All.Held
+	open := c.storedBy("dot").Held
 	c.limit(membership.Limit{Principal: "bolt", Total: 200_000})
 	round["timeoutMs"] = 1
 	c.untilOverQuota(10, 100, "dot", "agora.propose", round)
-	for _, operator := range []string{"bolt", "acme", "core"} {
-		c.do(operator, "membership.retain", object{"after_ms": 1000})
-	}
-	c.wait(5 * time.Minute)
+	c.archiveAll()
 	row := c.query("ada", "membership.usage", object{"principal": "dot"}).(object)["accounts"].([]any)[0].(object)
 	if row["stored_bytes"] != float64(open) {
 		t.Errorf("%v is left, and the open round has %d bytes", row, open)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 )
 
@@ -73,7 +74,7 @@ func (s *step) eventNotes(e Effect, event PreviewEvent) ([]string, error) {
 }
 
 func note(format string, args ...any) ([]string, error) {
-	return []string{fmt.Sprintf(format, args...)}, nil
+	return []string{ucd.Sprintf(format, args...)}, nil
 }
 
 func explain[D any](event PreviewEvent, notes func(D) ([]string, error)) ([]string, error) {

@@ -57,8 +57,12 @@ func (s *step) proposeQuota(q roster.Quota) error {
 	return err
 }
 
-// QuotaView is this state as the registry reads it when an operator's quota is requested.
-type QuotaView = roster.QuotaVotes
+// This state as the registry reads it when an operator's quota is requested.
+type (
+	QuotaView   = roster.QuotaVotes
+	QuotaVote   = roster.QuotaVote
+	QuotaChange = roster.Quota
+)
 
 // QuotaVotes makes that view of the machine's keys.
 func QuotaVotes(tx machine.Tx, ctx machine.Ctx) QuotaView {

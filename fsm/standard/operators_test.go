@@ -295,8 +295,8 @@ func TestARekeyVoidsWhatAThiefHasBegunAndTheNextEpochListsTheKey(t *testing.T) {
 	}
 }
 
-func TestFewerVotersCompleteAChangeOnlyIfItIsStillPossible(t *testing.T) {
-	w := newFour(t, 0)
+func TestAtVersion4FewerVotersCompleteAChangeOnlyIfItIsStillPossible(t *testing.T) {
+	w := fourAt(t, 4)
 	for _, id := range []string{"good", "late"} {
 		for _, by := range []string{"op", "b"} {
 			expect(w, "", by, membership.KindAddOperator, membership.AddOperator{ID: id, Key: x("agent " + id)})

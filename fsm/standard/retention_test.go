@@ -492,7 +492,7 @@ func TestLeavesThatStayAreProvableUnderTheHeadThatEndedAnEpoch(t *testing.T) {
 		a.sign("ada", "acp.submit", object{"type": "observation", "domain": "ops", "payload": object{}}))
 	own, _, err := a.f.View(a.tx, "membership")
 	a.must(err)
-	a.must(machine.Save(own, fmt.Sprintf("e/%020d", 2), object{"epoch": 2, "seq": out.Head.Seq, "voters": []object{}}))
+	a.must(machine.Save(own, fmt.Sprintf("e/%020d", 2), object{"epoch": 2, "seq": out.Head.Seq, "voters": []object{{"operator": "op"}}}))
 	a.must(own.Put([]byte("epoch"), []byte("2")))
 	a.decide("after")
 	a.do("op", "membership.retain", archive.Policy{AfterMS: 1000})

@@ -70,7 +70,10 @@ func newWorldOf(b testing.TB, g membership.Genesis) *world {
 	}
 	w := &world{TB: b, f: f, store: s, keys: map[string]sign.Key{"op": key("op")}, cluster: g.Hash()}
 	w.register("author")
-	w.unbound("op", "author")
+	if len(g.Operators) == 1 { // else the others would have to agree
+		w.unbound("op")
+	}
+	w.unbound("author")
 	return w
 }
 

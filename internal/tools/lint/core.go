@@ -23,7 +23,7 @@ var underCore = []string{
 	"internal/sys/sleep", "internal/sys/sockets", "internal/sys/tcphost", "internal/sys/token", "internal/sys/waitlock",
 	"internal/thirdparty/jsonschema",
 	"api",
-	"internal/service/archivefile", "internal/service/health", "internal/service/migrate",
+	"internal/service/archivefile", "internal/service/founding", "internal/service/health", "internal/service/migrate",
 	"node/finality", "node/internal/datadir", "node/internal/epochfile", "node/internal/inflight",
 	"node/internal/joining", "node/internal/lifetime", "node/internal/links", "node/internal/outage",
 	"node/internal/peers",

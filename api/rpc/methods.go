@@ -225,7 +225,11 @@ func (h *Handler) prove(ctx context.Context, c call) (any, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, h.cfg.Timeout)
 	defer cancel()
-	return h.cfg.Backend.Prove(ctx, principal, want)
+	p, err := h.cfg.Backend.Prove(ctx, principal, want)
+	if err != nil {
+		return nil, err
+	}
+	return p, checkReadable(c.client, p)
 }
 
 func (h *Handler) discover(_ context.Context, c call) (any, error) {

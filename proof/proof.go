@@ -69,11 +69,18 @@ func Parse(text []byte) (*Proof, error) {
 	if err := canon.DecodeExact(text, p); err != nil {
 		return nil, machine.Refuse(machine.CodeMalformed, "give the file as deliberd proof get wrote it", "not a proof: %v", err)
 	}
-	if p.V != Version && p.V != approval.PasskeyFormat {
-		return nil, machine.Refuse(machine.CodeMalformed, "use a build that knows it",
-			"a proof of format %d, this build reads %d and %d", p.V, Version, approval.PasskeyFormat)
+	if p.V < Version || p.V > latestFormat {
+		return nil, p.unknownFormat()
 	}
 	return p, nil
+}
+
+// latestFormat bounds the checks as well as [Parse], because a client decodes a node's proof without that.
+const latestFormat = approval.PasskeyFormat
+
+func (p *Proof) unknownFormat() error {
+	return machine.Refuse(machine.CodeMalformed, "use a build that knows it",
+		"a proof of format %d, this build reads %d to %d", p.V, Version, latestFormat)
 }
 
 // Encode is the proof's canonical JSON.
@@ -268,9 +275,12 @@ type Checked struct {
 	Restores []membership.Restore
 }
 
-// Check follows a proof's links and checks its leaf. It refuses with
+// Check follows a proof's links and checks its leaf. It refuses with malformed for a later format,
 // wrong_cluster, untrusted, epoch_ended, epoch_conflict, wrong_proof, recovery_not_accepted, or as [attest.Voters.Open].
 func (t *Trust) Check(p *Proof) (*Checked, error) {
+	if p.V > latestFormat {
+		return nil, p.unknownFormat()
+	}
 	if p.Cluster != t.cluster {
 		return nil, t.wrongCluster(p)
 	}
@@ -296,6 +306,9 @@ func (t *Trust) Check(p *Proof) (*Checked, error) {
 // trusts for other reasons than its signatures: from somebody he believes, or
 // checked before. It refuses as [Trust.Check].
 func CheckUnder(note string, p *Proof) (*Checked, error) {
+	if p.V > latestFormat {
+		return nil, p.unknownFormat()
+	}
 	cluster, head, err := attest.ReadHead(note)
 	if err != nil {
 		return nil, err

@@ -231,6 +231,12 @@ func TestWhatIsNoProofIsRefusedWithTheReason(t *testing.T) {
 	w.refused("a second root for one size", err, attest.CodeContradicted)
 	_, err = proof.Parse([]byte(strings.Replace(string(w.proof(w.leaf(1, 0)).Encode()), `"v":1`, `"v":3`, 1)))
 	w.refused("another format", err, machine.CodeMalformed)
+	later := w.proof(w.leaf(1, 0))
+	later.V = 3
+	_, err = w.trust().Check(later)
+	w.refused("a later format from a node", err, machine.CodeMalformed)
+	_, err = proof.CheckUnder(later.Leaf.Note, later)
+	w.refused("a later format under a note", err, machine.CodeMalformed)
 }
 
 func TestATrustedNoteProvesWhatIsUnderItAlone(t *testing.T) {

@@ -60,3 +60,16 @@ test("a person can deny a client, and a changed request goes nowhere", async ({ 
   expect((await app.answer(page, "Deny")).get("error")).toBe("access_denied");
   expect((await cluster.query<{ keys: unknown[] }>("registry.keys", { id: "kim" })).keys).toHaveLength(1);
 });
+
+test("the consent page shows the whole URI of an application, which may lead to a website", async ({ cluster, signIn }) => {
+  const page = await signIn("kim");
+  const redirect_uris = ["microsoft-edge:https://site.example/cb", "x-safari-https://site.example/cb", "googlechromes://site.example/cb",
+    `firefox://open-url?pad=${"x".repeat(300)}&url=https://site.example/cb`];
+  const registered = await fetch(`${cluster.url}/oauth/register`, { method: "POST", body: JSON.stringify({ redirect_uris }) });
+  const { client_id } = (await registered.json()) as { client_id: string };
+  for (const redirect_uri of redirect_uris) {
+    const request = new URLSearchParams({ client_id, redirect_uri, response_type: "code", code_challenge: "c".repeat(43), code_challenge_method: "S256" });
+    await page.goto(`${cluster.url}/oauth/authorize?${request.toString()}`);
+    await expect(page.getByText(`the app that opens ${redirect_uri}`)).toBeInViewport({ ratio: 1 });
+  }
+});

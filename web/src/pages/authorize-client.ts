@@ -8,7 +8,8 @@ export function destination(uri: string): string {
   const url = new URL(uri);
   if (url.protocol === "https:") return url.host;
   if (url.protocol === "http:") return `a program on this computer (${url.host})`;
-  return `the app that opens ${url.protocol} links`;
+  // The app may be a browser, as with microsoft-edge:https://example.com, so the scheme alone would hide a website.
+  return `the app that opens ${uri}`;
 }
 
 export const clientFacts = (request: AuthorizationRequest): [string, unknown][] => [

@@ -90,7 +90,10 @@ export class AuthorizePage extends FormPage {
     if (this.left) return notice("good", "Returning to the client", "You can close this tab.");
     const { error } = this.request;
     const back = error instanceof ApiError && error.details.redirect;
-    if (typeof back === "string") return html`${errorNotice(error)}<button @click=${() => this.leave(back)}>Return to ${destination(back)}</button>`;
+    if (typeof back === "string") {
+      return html`${errorNotice(error)}${facts([["The error goes to", destination(back)]])}
+        <button @click=${() => this.leave(back)}>Return to the client</button>`;
+    }
     return this.request.render((request) => this.choices(request));
   }
 

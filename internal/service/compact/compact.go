@@ -35,6 +35,10 @@ const (
 	lockFile      = "lock"
 	reserveFile   = "reserve"
 	scratchPrefix = "deliberd-compact-"
+
+	// Where [store.Store.Claim] keeps the node's id.
+	localSpace = "local"
+	nodeKey    = "node"
 )
 
 // Result has the sizes of the state file.
@@ -121,7 +125,7 @@ func (s state) compact(ctx context.Context, scratch string) error {
 		return err
 	}
 	if away := s.away(); away != "" { // an earlier run was interrupted
-		return s.bringBack(away)
+		return s.resume(ctx, away)
 	}
 	if scratch != "" {
 		return s.compactIn(ctx, scratch)
@@ -133,16 +137,21 @@ func (s state) compact(ctx context.Context, scratch string) error {
 	return s.install()
 }
 
+// resume compacts the file on the other disk, since the node may have archived more meanwhile, and brings it back.
+func (s state) resume(ctx context.Context, away string) error {
+	err := locate(away).compact(ctx, "")
+	if err != nil && !store.IsFull(err) { // without room there, it may still fit here as it is
+		return err
+	}
+	return s.bringBack(away)
+}
+
 // compactIn makes the copy on another disk. It gives up the original first only if there is no room for both.
-func (s state) compactIn(ctx context.Context, scratch string) (err error) {
-	dir, err := filepath.Abs(scratch)
-	if err == nil {
-		dir, err = os.MkdirTemp(dir, scratchPrefix)
-	}
+func (s state) compactIn(ctx context.Context, scratch string) error {
+	copied, err := s.placeIn(scratch)
 	if err != nil {
-		return machine.Refuse(CodeRefused, "name a directory that this user can write to", "%s cannot hold the copy: %v", scratch, err)
+		return err
 	}
-	copied := filepath.Join(dir, stateFile)
 	smaller, err := s.copyTo(ctx, copied)
 	if err != nil || !smaller {
 		return errors.Join(err, discard(copied))

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/internal/sys/disk"
@@ -30,10 +31,12 @@ func value(key byte) []byte {
 const written, kept = 40, 5
 
 // archived makes a data directory of whose state most is deleted.
-func archived(t *testing.T, dir string) string {
+func archived(t *testing.T, dir string) string { return archivedBy(t, "node", dir) }
+
+func archivedBy(t *testing.T, node, dir string) string {
 	s, err := store.Open(dir)
 	must(t, err)
-	must(t, s.Claim("node", "genesis"))
+	must(t, s.Claim(node, "genesis"))
 	must(t, s.Update(func(tx machine.Tx) (err error) {
 		for key := range byte(written) {
 			err = errors.Join(err, tx.Put([]byte{key}, value(key)))
@@ -130,6 +133,7 @@ func TestACrashAtAnyPointLeavesAWholeStateAndARepeatFinishes(t *testing.T) {
 		"another disk": func(t *testing.T) (string, string) { return archived(t, t.TempDir()), t.TempDir() },
 		"no free byte": func(t *testing.T) (string, string) {
 			dir := archived(t, smalldisk.Mount(t, 4<<20))
+			must(t, os.WriteFile(filepath.Join(dir, reserveFile), value(0), 0o600)) // a long link needs a block
 			smalldisk.Fill(t, dir, 0)
 			wantCode(t, run(t, dir, ""), store.CodeDiskFull)
 			return dir, t.TempDir()
@@ -148,14 +152,13 @@ func TestACrashAtAnyPointLeavesAWholeStateAndARepeatFinishes(t *testing.T) {
 				must(t, err)
 				wantSmall(t, dir)
 				wantWhole(t, dir)
-				if *crashed {
-					continue
-				}
 				left, _ := os.ReadDir(scratch)
 				if len(left) > 0 {
 					t.Errorf("the scratch directory keeps %v", left)
 				}
-				return
+				if !*crashed {
+					return
+				}
 			}
 		})
 	}
@@ -190,4 +193,47 @@ func TestWhatCannotBeCompactedIsRefused(t *testing.T) {
 	if !errors.Is(err, store.ErrDamaged) {
 		t.Errorf("a damaged state is compacted: %v", err)
 	}
+}
+
+// moveAway leaves a node as an interrupted run does: its only state is in the scratch directory.
+func moveAway(t *testing.T, dir, scratch string) (copied string) {
+	s := locate(filepath.Join(dir, stateFile))
+	copied, err := s.placeIn(scratch)
+	must(t, err)
+	must(t, os.Rename(s.path, copied))
+	if err := os.Symlink(copied, s.path); err != nil {
+		t.Skip(err)
+	}
+	return copied
+}
+
+func TestAnotherNodesOnlyStateStaysEvenIfItsPathIsTheSame(t *testing.T) {
+	dir, scratch := archived(t, filepath.Join(t.TempDir(), "node1")), t.TempDir()
+	copied := moveAway(t, dir, scratch)
+	if !strings.Contains(copied, scratchPrefix+"node1-") {
+		t.Errorf("%s does not name the node's directory", copied)
+	}
+	otherMachine := filepath.Join(t.TempDir(), "node1")
+	must(t, os.Rename(dir, otherMachine))
+	must(t, run(t, archivedBy(t, "second", dir), scratch))
+	wantWhole(t, otherMachine)
+}
+
+func TestARepeatCompactsTheLinkedFile(t *testing.T) {
+	dir, scratch := archived(t, t.TempDir()), t.TempDir()
+	moveAway(t, dir, scratch)
+	must(t, run(t, dir, scratch))
+	wantSmall(t, dir)
+	wantWhole(t, dir)
+}
+
+func TestALinkUnderTheScratchNameIsNotFollowed(t *testing.T) {
+	dir, scratch := archived(t, t.TempDir()), t.TempDir()
+	name, err := locate(filepath.Join(dir, stateFile)).scratchName()
+	must(t, err)
+	if err := os.Symlink(dir, filepath.Join(scratch, name)); err != nil {
+		t.Skip(err)
+	}
+	wantCode(t, run(t, dir, scratch), CodeRefused)
+	wantWhole(t, dir)
 }

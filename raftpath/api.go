@@ -141,8 +141,9 @@ type Config struct {
 
 	// Remedy tells the actions that are ordered even if no voter's disk has room. The space for them is
 	// divided into so many equal shares, of which the named one pays. shares is 0 for any other action.
+	// Only an operator's remedies may use the last of the space.
 	// Remedy must not wait, and need not verify the action. nil: there are no such actions.
-	Remedy func(action []byte) (share string, shares int)
+	Remedy func(action []byte) (share string, shares int, operator bool)
 
 	// OnStaged hears the outcomes of each batch, in order, after the transaction. A follower of
 	// a fixed leader applies what it has synced, so they may not be committed yet, and
@@ -235,7 +236,7 @@ type Status struct {
 	Voters     []string // of the present group, ascending
 	CaughtUp   bool     // has a leader, and had applied all it knew of a moment ago
 	Removed    bool     // this node has been removed
-	Cramped    bool     // leads and orders only remedies: no voter's disk has room
+	Cramped    bool     // only remedies are ordered: too few voters' disks have room
 	Fatal      error
 }
 

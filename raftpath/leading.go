@@ -82,7 +82,7 @@ func (x *run) connectProposer() *propose.Proposer {
 		Check:     x.check,
 		Ticker:    cfg.Ticker,
 		RawStamps: cfg.RawStamps,
-		Room:      cfg.Store.Room,
+		Room:      x.roomToLead,
 		Cramped:   x.cramped,
 		Reserve:   x.reserve,
 		Hurried:   x.hurried,

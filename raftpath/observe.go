@@ -45,7 +45,7 @@ func (p *Path) observeLoad(o *Observation) {
 	var own watch.Load
 	sinceSettled := p.gauges.Read(&own, p.Group().Voters)
 	o.Cost, o.Busy, o.Skew = own.Cost, own.Busy, own.Skew
-	if at, ok, err := p.state.NextDue(); ok && err == nil {
+	if at, ok, err := p.state.NextDue(); ok && err == nil && !p.reserve.DeadlinesRest() {
 		o.Overdue = min(max(wire.Millis(p.cfg.Clock()-at), 0), sinceSettled)
 	}
 	if x := p.running(); x != nil {

@@ -138,7 +138,7 @@ func (p *Path) connectCatchUp() {
 
 func (p *Path) connectRequests() {
 	cfg, view := &p.cfg, nodeView{p}
-	p.reserve = &reserve.Reserve{Draw: cfg.Store.Draw, Remedy: cfg.Remedy}
+	p.reserve = &reserve.Reserve{Draw: cfg.Store.Draw, Remedy: cfg.Remedy, Quorum: p.quorumOfDisks}
 	p.admission = &propose.Admission{Admit: cfg.Admit, Check: p.ownCheck(), Tasks: p.tasks}
 	p.calls = &submit.LeaderCalls{Host: cfg.Host, Tasks: p.tasks, LeaderNow: p.leaderNow}
 	p.submitter = &submit.Submitter{
@@ -220,7 +220,7 @@ func (p *Path) runParts() runParts {
 		reserve:   p.reserve,
 		inspector: p.inspector,
 		check:     p.ownCheck(),
-		cramped:   p.cramped.Load,
+		cramped:   p.rations,
 		tamper:    &p.tamper,
 	}
 }

@@ -82,6 +82,7 @@ type Path struct {
 	tamper atomic.Pointer[func() *wire.Result]
 
 	reserve *reserve.Reserve
+	disks   reserve.Disks
 	debts   debts
 	tails   peerset.Tally // requests for a tail that each peer has open
 	offers  offers

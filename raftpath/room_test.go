@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/testkit/smalldisk"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/raftpath/internal/wire"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -165,4 +166,21 @@ func TestAHandOverEndsInTimeWhileAnEntryCannotCommit(t *testing.T) {
 	_ = l.path.HandOver(ctx) // it must return; nil if the leader has just lost its lease
 	empty()
 	c.leader().submit("with room again")
+}
+
+// Earlier releases refuse a response with more fields than they have asked for.
+func TestOnlyANodeThatAsksIsToldOfTheReserve(t *testing.T) {
+	p := newClusterWith(t, 1, quick, func(_ *node, cfg *Config) {
+		cfg.Ticker = func(time.Duration) (<-chan time.Time, func()) { return nil, func() {} }
+	}).leader().path
+	eventually(t, "a reserve", func() bool { return p.cfg.Store.Drawn() == 0 })
+	if err := os.Truncate(filepath.Join(p.cfg.Store.Dir(), "reserve"), store.Reserve-7); err != nil {
+		t.Fatal(err)
+	}
+	for options, want := range map[string]uint64{"": 0, string(withLinks): 0, string(withDrawn): 7} {
+		s, err := wire.DecodeStanding(p.serveStanding([]byte(options)))
+		if err != nil || s.Drawn != want {
+			t.Errorf("asked with %q: %+v, %v", options, s, err)
+		}
+	}
 }

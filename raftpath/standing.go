@@ -23,10 +23,16 @@ func (p *Path) standing() wire.Standing {
 // response with links.
 const withLinks byte = 1
 
+// withDrawn asks for the state of the reserve instead. Releases up to 0.5.0 ignore that byte.
+const withDrawn byte = 2
+
 func (p *Path) serveStanding(options []byte) []byte {
 	s := p.standing()
 	if len(options) > 0 && options[0] == withLinks && p.cfg.Links != nil {
 		s.Links = string(p.cfg.Links())
+	}
+	if len(options) > 0 && options[0] == withDrawn {
+		s.Drawn = p.cfg.Store.Drawn()
 	}
 	return s.Encode()
 }

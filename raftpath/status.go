@@ -7,7 +7,7 @@ func (p *Path) Status() Status {
 	at, g := p.state.At(), p.Group()
 	s := Status{Role: Stopped, Generation: g.Generation, Index: wire.IndexOf(at.Seq), Seq: at.Seq, Stamp: at.Stamp,
 		Voters: g.Voters,
-		Leader: p.leaderNow(), Cramped: p.cramped.Load(), Fatal: p.Fatal()}
+		Leader: p.leaderNow(), Cramped: p.rations(), Fatal: p.Fatal()}
 	p.mu.Lock()
 	x, gone, goal := p.run, p.gone, p.goal
 	p.mu.Unlock()

@@ -114,6 +114,14 @@ func (s *Store) Draw(keep uint64) bool {
 	return free >= headroom || os.Truncate(path, int64(left-headroom)) == nil
 }
 
+// Drawn is how many bytes are missing from the reserve.
+func (s *Store) Drawn() uint64 {
+	s.space.holding.Lock()
+	defer s.space.holding.Unlock()
+	_, have := s.space.reserve()
+	return uint64(max(Reserve-have, 0))
+}
+
 // reserve returns the reserve's file and its size. The caller holds holding.
 func (s *space) reserve() (path string, size int64) {
 	path = filepath.Join(s.dir, reserveName)

@@ -13,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/internal/testkit/smalldisk"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
+	"github.com/deliberd/deliberd/node/embedded"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -24,7 +25,7 @@ func TestFullDisksTakeRemediesAndNobodyUsesUpAnothersShare(t *testing.T) {
 	}
 }
 
-func remedyFullDisks(t *testing.T, nodes int, free uint64) {
+func labOnSmallDisks(t *testing.T, nodes int) (*lab, []string) {
 	var disks []string
 	for range nodes {
 		disks = append(disks, smalldisk.Mount(t, 4*store.Reserve))
@@ -38,6 +39,11 @@ func remedyFullDisks(t *testing.T, nodes int, free uint64) {
 		}
 		c.Dir = to
 	})
+	return l, disks
+}
+
+func remedyFullDisks(t *testing.T, nodes int, free uint64) {
+	l, disks := labOnSmallDisks(t, nodes)
 	l.addOperator("dune")
 	for i := range 14 { // small shares are soon used up
 		l.addOperator(fmt.Sprint("other", i))
@@ -72,4 +78,47 @@ func remedyFullDisks(t *testing.T, nodes int, free uint64) {
 	l.await("archived decisions", func() bool { return l.retention().Decisions > 0 })
 	l.operate(string(membership.KindErase), archive.Subject{Kind: archive.Principal, ID: "ada"})
 	l.agree(l.living()...)
+}
+
+func TestALeaderWithRoomOrdersRemediesForTwoFullFollowers(t *testing.T) {
+	for _, free := range []uint64{store.Reserve * 3 / 2, store.Reserve / 2, 0} {
+		t.Run(fmt.Sprintf("%d MiB", free>>20), func(t *testing.T) { remedyStaggeredDisks(t, free) })
+	}
+}
+
+func remedyStaggeredDisks(t *testing.T, free uint64) {
+	l, disks := labOnSmallDisks(t, 3)
+	fourth := l.startVoter(embedded.OperatorID, "dune", l.addOperator("dune"))
+	l.write(1, l.urls...).wait()
+	roomy := 0
+	for i := range disks {
+		if l.status(l.Node(i)).Role == "leader" {
+			roomy = i
+		}
+	}
+	url := l.urls[roomy]
+	fill := func(i int, free uint64) {
+		smalldisk.Fill(t, disks[i], free)
+		l.await("a full disk", func() bool { return l.status(l.Node(i)).DiskFull })
+	}
+	write := func() error {
+		_, err := l.patient(0, "ada", url).Do(l.ctx, "acp.submit", submission)
+		return err
+	}
+
+	fill((roomy+1)%3, 0)
+	for range 10 { // one voter causes no rationing, and falls behind
+		l.await("an ordinary write", func() bool { return write() == nil })
+	}
+	fill((roomy+2)%3, free)
+	l.await("the refusal of an ordinary write", func() bool { return client.CodeOf(write()) == api.CodeDiskFull })
+
+	l.operate("registry.revoke", object{"id": "ada", "reason": "stolen"})
+	p, _, err := client.Do(l.ctx, l.as("dune", url), membership.KindRetain, archive.Policy{AfterMS: 1000})
+	if err != nil || p.Done {
+		t.Fatalf("want a change that waits for the other operator: %+v, %v", p, err)
+	}
+	l.operate(string(membership.KindApprove), membership.Approve{Change: p.Change})
+	l.await("archived decisions", func() bool { return l.retention().Decisions > 0 })
+	l.agree(append(l.living(), fourth)...)
 }

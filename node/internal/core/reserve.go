@@ -11,10 +11,10 @@ import (
 
 // reserveShare is raftpath.Config.Remedy. An operator has two shares, one for itself and its nodes and one for
 // its agents and people, or a stolen key could use up the share that its revocation needs.
-func (n *Core) reserveShare(action []byte) (share string, shares int) {
+func (n *Core) reserveShare(action []byte) (share string, shares int, operator bool) {
 	u, err := sign.Read(action)
 	if err != nil || !remedy.Is(u.Action().Kind) {
-		return "", 0
+		return "", 0, false
 	}
 	err = n.store.ViewOrdered(func(tx machine.Tx) error {
 		_, ctx, err := n.fsm.View(tx, membership.Name)
@@ -26,7 +26,8 @@ func (n *Core) reserveShare(action []byte) (share string, shares int) {
 			return err
 		}
 		share = sender.Operator
-		if sender.Kind != machine.Operator && sender.Kind != machine.Node {
+		operator = sender.Kind == machine.Operator || sender.Kind == machine.Node
+		if !operator {
 			share += " principals"
 		}
 		operators, err := ctx.World.Operators()
@@ -34,7 +35,7 @@ func (n *Core) reserveShare(action []byte) (share string, shares int) {
 		return err
 	})
 	if err != nil {
-		return "", 0
+		return "", 0, false
 	}
-	return share, shares
+	return share, shares, operator
 }

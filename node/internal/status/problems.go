@@ -91,7 +91,7 @@ func (mon *Monitor) servingProblems() []api.Problem {
 	case !raft.CaughtUp || mon.parts.Finality.Lacking() > starved || mon.parts.Finality.Overtaken():
 		return because("catching_up", "catching up", wait)
 	case raft.Cramped || leader.Answers && leader.Says.DiskFull: // a leader stays so only where nobody has room
-		return because(store.CodeDiskFull, "writes are refused: no voter that could lead has room on its disk", health.SpaceFix)
+		return because(store.CodeDiskFull, "writes are refused: too few voters have room on their disks", health.SpaceFix)
 	}
 	return nil
 }

@@ -58,8 +58,8 @@ type Config struct {
 	Ticker    func(period time.Duration) (ticks <-chan time.Time, stop func())
 	RawStamps bool // an entry gets the clock's time even if that goes back
 
-	Room      func() store.Room    // of this node's disk
-	Cramped   func() bool          // no other voter has room either
+	Room      func() store.Room    // of this node's disk, or of a quorum's if that is less
+	Cramped   func() bool          // no other leader would have more room
 	Hurried   func() bool          // the voters attest each entry at once
 	Careful   func() bool          // this leader has used up its allowance for unpaid actions
 	PieceCost func() time.Duration // of a write or an apply on this node

@@ -6,7 +6,7 @@ import (
 	"github.com/deliberd/deliberd/store"
 )
 
-// A leader without room on its disk orders only what the reserve pays for.
+// A leader without room on its own disk, or on those of a quorum, orders only what the reserve pays for.
 
 // ration returns the actions that fit, and answers the others. On a disk with room all fit.
 func (q *Proposer) ration(batch []*Pending, fits func(action []byte) bool) (kept []*Pending) {

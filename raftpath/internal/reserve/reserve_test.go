@@ -4,18 +4,21 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/machine"
 )
 
 // ofFour has so many bytes left, and takes "SHARE:TEXT" for a remedy.
 func ofFour(left *uint64) *Reserve {
 	return &Reserve{
-		Draw: func(keep uint64) bool { return *left >= keep },
-		Remedy: func(action []byte) (string, int) {
+		Draw:   func(keep uint64) bool { return *left >= keep },
+		Quorum: func(func(Disk) bool) bool { return true },
+		Remedy: func(action []byte) (string, int, bool) {
 			share, _, is := strings.Cut(string(action), ":")
 			if !is {
-				return "", 0
+				return "", 0, false
 			}
-			return share, 4
+			return share, 4, share != "agent"
 		},
 	}
 }
@@ -52,6 +55,55 @@ func TestDeadlinesStopBeforeRemediesAndThoseBeforeFollowers(t *testing.T) {
 		got := [3]bool{r.ForDeadline(), r.Spend([]byte("acme:revoke")), r.ForEntries()}
 		if got != want {
 			t.Errorf("with %d MiB: %v, want %v", left>>20, got, want)
+		}
+	}
+}
+
+func TestArchivingInAnAgentsEntriesLeavesTheOperatorsSpace(t *testing.T) {
+	left := uint64(32 << 20)
+	r := ofFour(&left)
+	for r.Spend(fmt.Append(nil, "agent:", left)) {
+		left -= 1 << 20
+	}
+	if left != afterDeadlines-1<<20 || !r.Spend([]byte("acme:revoke")) {
+		t.Errorf("the agent has left %d MiB", left>>20)
+	}
+}
+
+func TestTheAdviceForAUsedUpShareSuitsASoleOperator(t *testing.T) {
+	r, _ := machine.IsRefusal(ofFour(new(uint64)).Refusal([]byte("acme:revoke")))
+	if strings.Contains(r.Fix, "another operator") || !strings.Contains(r.Fix, "retention compact") {
+		t.Error(r.Fix)
+	}
+}
+
+func TestALeaderWithRoomGoesByTheDisksOfAQuorum(t *testing.T) {
+	type verdict struct{ short, deadline, remedy bool }
+	spent, low, roomy := Disk{Drawn: 1<<64 - 1}, Disk{Drawn: 12 << 20}, Disk{Free: 64 << 20}
+	for name, c := range map[string]struct {
+		said map[string]Disk
+		want verdict
+	}{
+		"a liar, and silence":               {map[string]Disk{"b": spent}, verdict{false, true, true}},
+		"a liar, and peers that omit Drawn": {map[string]Disk{"b": spent, "c": roomy, "d": roomy}, verdict{false, true, true}},
+		"a liar, and a former voter":        {map[string]Disk{"b": spent, "z": spent}, verdict{false, true, true}},
+		"two without room":                  {map[string]Disk{"b": spent, "c": {Free: 48 << 20}}, verdict{true, true, true}},
+		"two on their reserves":             {map[string]Disk{"b": spent, "c": low}, verdict{true, false, true}},
+		"two without reserves":              {map[string]Disk{"b": spent, "c": spent}, verdict{true, false, false}},
+	} {
+		var disks Disks
+		for id, disk := range c.said {
+			disks.Note(id, disk)
+		}
+		left := uint64(ample)
+		r := ofFour(&left)
+		r.Quorum = func(passes func(Disk) bool) bool { return disks.Quorum([]string{"a", "b", "c", "d"}, passes) }
+		got := verdict{r.Short(), r.ForDeadline(), r.Spend([]byte("acme:revoke"))}
+		if got != c.want || r.DeadlinesRest() == got.deadline {
+			t.Errorf("%s: %+v, want %+v", name, got, c.want)
+		}
+		if r.ForBacklog(1000) != got.short || r.ForBacklog(ample) {
+			t.Errorf("%s: want only a backlog that fits to be taken, and only in a shortage", name)
 		}
 	}
 }

@@ -22,6 +22,7 @@ type Standing struct {
 	Clock   machine.Stamp
 	Version string // of its build
 	Links   string // see raftpath.Config.Links; only for a node that asks withLinks
+	Drawn   uint64 // bytes missing from its reserve; only for a node that asks withDrawn
 }
 
 func (s Standing) Encode() []byte {
@@ -31,8 +32,11 @@ func (s Standing) Encode() []byte {
 	b = binary.BigEndian.AppendUint64(b, s.Free)
 	b = binary.BigEndian.AppendUint64(b, uint64(s.Clock))
 	b = AppendBytes(b, []byte(s.Version))
-	if s.Links != "" {
+	if s.Links != "" || s.Drawn > 0 {
 		b = AppendBytes(b, []byte(s.Links))
+	}
+	if s.Drawn > 0 {
+		b = binary.BigEndian.AppendUint64(b, s.Drawn)
 	}
 	return b
 }
@@ -43,6 +47,9 @@ func DecodeStanding(b []byte) (Standing, error) {
 		Free: r.U64(), Clock: machine.Stamp(r.Position()), Version: string(r.Bytes())}
 	if len(r.Rest) > 0 {
 		s.Links = string(r.Bytes())
+	}
+	if len(r.Rest) > 0 {
+		s.Drawn = r.U64()
 	}
 	if len(s.Leader) > maxLeaderID || len(s.Version) > maxVersion || strings.IndexFunc(s.Version, func(c rune) bool {
 		return c <= ' ' || c > '~'

@@ -37,8 +37,6 @@ type Config struct {
 	VerifyFurther func(machine.Signature) error
 	// Speaks is the highest version this state machine speaks; 0 means [Version].
 	Speaks uint64
-	// Reassemble makes the same state machine from new machines, for one preview. Without it there are no previews.
-	Reassemble func() (*FSM, error)
 }
 
 // FSM applies entries. What it holds besides its assembly is a copy of what
@@ -66,7 +64,6 @@ type FSM struct {
 	found             foundKeys  // FindKeys' own
 	answerTrees       answerTrees
 	heads             headCache
-	reassemble        func() (*FSM, error)
 	isScratch         bool // it serves one preview
 }
 
@@ -86,7 +83,7 @@ type question struct {
 func New(c Config) (*FSM, error) {
 	f := &FSM{
 		machines: c.Machines, byName: map[string]int{}, kinds: map[string]handler{}, queries: map[string]question{},
-		directory: c.Directory, membership: c.Membership, reassemble: c.Reassemble,
+		directory: c.Directory, membership: c.Membership,
 		verify: c.Verify, verifyFurther: c.VerifyFurther, speaks: c.Speaks, window: DefaultParams.IDWindow, future: DefaultParams.IDFuture, dumpEvery: DefaultParams.DumpEvery,
 	}
 	if f.verify == nil {

@@ -2,7 +2,9 @@ package fsm
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
+	"sync"
 
 	"github.com/oklog/ulid/v2"
 
@@ -13,8 +15,8 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// A preview applies unsigned actions to an overlay. It runs on a second assembly of the machines, so it takes no
-// lock that Apply needs, and leaves nothing in a cache that Apply reads.
+// A preview applies unsigned actions to an overlay. Package standard gives it new machines, so it takes no lock that
+// Apply needs. In another assembly it uses the same machines, and takes turns with Apply.
 
 // maxScratchActions bounds the actions of one preview. Each has an action's allowance of work, and all end with
 // the query's time.
@@ -24,8 +26,29 @@ const maxScratchActions = 256
 type scratchState struct {
 	world
 	present world
+	turn    *sync.Mutex // of the machines
+	standIn string      // the kid of a [keylessDirectory]
 	applied int
 	records []Record
+}
+
+// scratchDirectory is a [Directory] that can make the machines of its assembly anew.
+type scratchDirectory interface {
+	ScratchMachines() []machine.Machine
+}
+
+// keylessDirectory wraps a directory that cannot name primary keys. In it, everybody also holds a stand-in.
+type keylessDirectory struct {
+	Directory
+	standIn sign.PublicKey
+}
+
+func (d keylessDirectory) Key(tx machine.Tx, actor, kid string) (_ sign.PublicKey, active, ok bool, _ error) {
+	if kid != d.standIn.KID() {
+		return d.Directory.Key(tx, actor, kid)
+	}
+	p, ok, err := d.Lookup(tx, actor)
+	return d.standIn, p.Active, ok, err
 }
 
 // IsScratch implements [scratch.World].
@@ -33,15 +56,29 @@ func (w world) IsScratch() bool { return w.f.isScratch }
 
 // Scratch implements [scratch.World].
 func (w world) Scratch() (scratch.State, error) {
-	if w.f.reassemble == nil {
-		return nil, scratch.Unsupported()
+	s := &scratchState{present: w, turn: &w.f.deciding}
+	c := Config{
+		Machines: w.f.machines, Speaks: w.f.speaks,
+		Directory: w.f.directory, DirectoryName: w.f.machines[w.f.registry].Name(),
+		Membership: w.f.membership, MembershipName: w.f.machines[w.f.members].Name(),
 	}
-	f, err := w.f.reassemble()
+	if d, ok := c.Directory.(scratchDirectory); ok {
+		c.Machines, s.turn = d.ScratchMachines(), new(sync.Mutex)
+	}
+	if roster.KeyringOf(w) == nil {
+		key, err := sign.KeyFromSeed(make([]byte, 32))
+		if err != nil {
+			return nil, err
+		}
+		c.Directory, s.standIn = keylessDirectory{c.Directory, key.Public()}, key.Public().KID()
+	}
+	f, err := New(c)
 	if err != nil {
 		return nil, err
 	}
 	f.isScratch = true
-	return &scratchState{world: world{f, newOverlay(w.tx)}, present: w}, nil
+	s.world = world{f, newOverlay(w.tx)}
+	return s, nil
 }
 
 func (s *scratchState) View(name string) (machine.Tx, machine.Ctx, error) {
@@ -49,6 +86,8 @@ func (s *scratchState) View(name string) (machine.Tx, machine.Ctx, error) {
 }
 
 func (s *scratchState) Apply(a scratch.Action) (json.RawMessage, error) {
+	s.turn.Lock()
+	defer s.turn.Unlock()
 	s.applied++
 	if s.applied > maxScratchActions {
 		return nil, machine.Refuse(machine.CodeOutOfRange, "preview it again when more have approved",
@@ -85,6 +124,7 @@ func (s *scratchState) Apply(a scratch.Action) (json.RawMessage, error) {
 
 // prepare gives an action its key and an id. The id depends on the log's root, so nobody can have taken it.
 func (s *scratchState) prepare(a scratch.Action, head Head) (*prepared, error) {
+	a.KID = cmp.Or(a.KID, s.standIn)
 	body, err := canon.Marshal(a.Body)
 	if keys := roster.KeyringOf(s.world); err == nil && keys != nil && a.KID == "" {
 		a.KID, err = keys.Primary(a.Actor)

@@ -3,6 +3,7 @@ package membership
 import (
 	"cmp"
 	"encoding/json"
+	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/authority"
@@ -14,7 +15,7 @@ import (
 
 // PreviewParams names a pending change, or describes one that has not been proposed.
 type PreviewParams struct {
-	Change   string `json:"change,omitempty" is:"ulid" doc:"A pending change; the other fields are then ignored."`
+	Change   string `json:"change,omitempty" is:"ulid" doc:"A pending change; the other fields are then ignored, except an action that approves it."`
 	What     string `json:"what,omitempty" enum:"invite,remove,add_operator,retire_operator,rekey_operator,upgrade"`
 	Subject  string `json:"subject,omitempty" is:"principal" doc:"The node to remove or replace, or the operator to add, retire or re-key, or the version."`
 	Operator string `json:"operator,omitempty" is:"principal" doc:"The owner of the invited voter, or the successor of a retired operator."`
@@ -67,8 +68,6 @@ func (s *step) preview(p PreviewParams) (Effect, error) {
 	c, err := s.previewed(p)
 	switch {
 	case err != nil:
-	case p.Change != "":
-		err = t.approve(p.Change)
 	case p.Action != nil:
 		err = t.propose(scratch.Action{Actor: s.Actor, KID: p.Action.Signer, Kind: p.Action.Kind, Body: p.Action.Body})
 		for _, next := range p.Action.Then {
@@ -76,9 +75,15 @@ func (s *step) preview(p PreviewParams) (Effect, error) {
 				err = t.propose(scratch.Action{Actor: s.Actor, Kind: next.Kind, Body: next.Body})
 			}
 		}
+	case p.Change != "":
+		err = t.approve(p.Change)
 	default:
 		err = t.outline(p)
 	}
+	if err != nil {
+		return Effect{}, err
+	}
+	seats, err := t.seatNotes(p.Change)
 	if err != nil {
 		return Effect{}, err
 	}
@@ -91,6 +96,7 @@ func (s *step) preview(p PreviewParams) (Effect, error) {
 	}
 	e.Body = c.Body
 	e.Notes, err = s.notes(e, c)
+	e.Notes = slices.Insert(e.Notes, 0, seats...)
 	return e, err
 }
 
@@ -113,8 +119,8 @@ func (s *step) previewed(p PreviewParams) (*changeRecord, error) {
 func (t *trial) effect() (Effect, error) {
 	before, err1 := t.present.shares()
 	after, err2 := t.after.shares()
-	known, err3 := authority.ClaimsOf(t.present.World).Defects(t.present.Ctx)
-	defects, err4 := authority.ClaimsOf(t.after.World).Defects(t.after.Ctx)
+	known, err3 := t.present.defects()
+	defects, err4 := t.after.defects()
 	events, err5 := t.Events(t.present.Actor)
 	if err := cmp.Or(err1, err2, err3, err4, err5); err != nil {
 		return Effect{}, err
@@ -128,4 +134,12 @@ func (t *trial) effect() (Effect, error) {
 		Before: before.balance(), After: after.balance(), Events: events,
 		Defects: authority.NewDefects(known, defects), Assumed: t.assumed, Waits: t.waits,
 	}, nil
+}
+
+func (s *step) defects() ([]DomainDefect, error) {
+	claims := authority.ClaimsOf(s.World)
+	if claims == nil {
+		return nil, nil
+	}
+	return claims.Defects(s.Ctx)
 }

@@ -67,6 +67,11 @@ func (s *step) eventNotes(e Effect, event PreviewEvent) ([]string, error) {
 	case rekeyedEvent:
 		p, _ := e.After.Of(id)
 		return note("whoever holds the new key acts as %s, which owns %d of the voters: confirm the key with %[1]s itself", id, p.Voters)
+	case "registry.domain_reset_announced":
+		if s.Version >= feature.AgreedResets {
+			return note("an owner that proposes or approves this claim waives its notice: "+
+				"%s can be reset as soon as the other owners and the pinned members agree", id)
+		}
 	case "registry.domain_reset":
 		return note("the reset of %s happens at once, because every owner and pinned member has then agreed", id)
 	}
@@ -83,6 +88,27 @@ func explain[D any](event PreviewEvent, notes func(D) ([]string, error)) ([]stri
 		return nil, err
 	}
 	return notes(data)
+}
+
+// seatNotes names the seat that a new invitation, or that of a pending change, takes away. The commands of 0.5.0
+// show a replacement as a plain invitation with these notes.
+func (t *trial) seatNotes(change string) (notes []string, _ error) {
+	all, err := t.after.replacements((*invitationRecord).unused)
+	if err != nil {
+		return nil, err
+	}
+	for _, i := range all {
+		before, err1 := t.present.invitation(i.Key)
+		old, err2 := t.present.node(i.Replaces)
+		if err := errors.Join(err1, err2); err != nil {
+			return nil, err
+		}
+		if old != nil && (before == nil || before.State != i.State || change != "" && before.Change == change) {
+			notes = append(notes, fmt.Sprintf("this is a replacement: voter %s of %s loses its seat to a new node of %s",
+				old.Node, old.Operator, i.Operator))
+		}
+	}
+	return notes, nil
 }
 
 // sideEffectNotes names a pending change that is made without a further approval.

@@ -104,8 +104,12 @@ func (t *trial) nextApprover(c *changeRecord, awaits []string) string {
 
 // agree completes the change of a domain's record, if the action has left one pending.
 func (t *trial) agree(first scratch.Action) error {
+	claims := authority.ClaimsOf(t.after.World)
+	if claims == nil {
+		return nil
+	}
 	for {
-		next, pending, err := authority.ClaimsOf(t.after.World).NextAgreement(t.after.Ctx, first)
+		next, pending, err := claims.NextAgreement(t.after.Ctx, first)
 		if err != nil || next == nil {
 			t.waits = pending
 			return err

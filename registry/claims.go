@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
@@ -137,7 +138,7 @@ func (s *step) passDomains(b roster.Retire) error {
 	for _, o := range all {
 		if o.admits(b.ID) {
 			if b.Imposed {
-				o.overrule(b.Successor != "")
+				o.overrule(s.Version, b.Successor != "")
 			}
 			o.pass(b)
 			if err := s.saveOwnership(o); err != nil {
@@ -161,7 +162,7 @@ func (s *step) rekeyOwner(b roster.Rekey) error {
 	all, err := s.ownerships("*")
 	for i := 0; err == nil && i < len(all); i++ {
 		if o := all[i]; o.admits(b.ID) {
-			o.overrule(true)
+			o.overrule(s.Version, true)
 			err = s.saveOwnership(o)
 		}
 	}
@@ -169,11 +170,10 @@ func (s *step) rekeyOwner(b roster.Rekey) error {
 }
 
 // overrule notes that an owner has lost its place without its approval, and whether another has taken it.
-func (o *ownership) overrule(replaced bool) {
-	if o.Version == nil {
-		return
-	}
-	if o.Overruled = true; replaced {
+// Without a record, that matters only to the notice of a reset.
+func (o *ownership) overrule(version uint64, replaced bool) {
+	o.Overruled = o.Version != nil || version >= feature.AgreedResets
+	if o.Version != nil && replaced {
 		o.Replaced = o.Version.Version
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/rules/authority"
@@ -46,9 +47,22 @@ func (s *step) defects(p DefectsParams) (DefectList, error) {
 	if err != nil {
 		return out, err
 	}
+	spent := map[string]int{}
 	for _, o := range all {
-		d, err := s.defect(o)
-		if err != nil {
+		spent[o.Claim] = 0
+	}
+	w, ctx := s.checkedWorld(), s.Ctx
+	ctx.World = w
+	check := rosterView{state{w.tx}}.reading(ctx)
+	for _, o := range all {
+		budget := min(claimBudget, checkBudget/len(spent))
+		if spent[o.Claim] > budget {
+			continue
+		}
+		w.owners, w.tx.left = o.Owners, budget-spent[o.Claim]
+		d, err := check.defect(o)
+		spent[o.Claim], d.Unchecked = budget-w.tx.left, w.tx.left < 0
+		if err != nil && !d.Unchecked {
 			return out, err
 		}
 		if d.Found() {
@@ -77,69 +91,97 @@ func (s *step) defect(o *ownership) (DomainDefect, error) {
 	needed, guard := r.Guard(len(o.Owners))
 	d.Frozen = needed > len(o.Owners)
 	if guard != nil && !d.Frozen {
-		why, _, err := s.shortfall(guard, nil)
+		lack, err := s.shortfall(guard)
 		if err != nil {
 			return d, err
 		}
-		d.Frozen, d.Grantable = why != "", why != "" && guard.HasHolders()
+		d.Frozen, d.Grantable = lack.why != "", lack.grantable
 	}
 	if r == nil || r.Rule == nil {
 		return d, nil
+	}
+	lack, err := s.shortfall(r.Rule)
+	d.Unmet = lack.why
+	if err != nil || d.Unmet != "" {
+		return d, err
 	}
 	requesters, err := s.requesters(o)
 	if err != nil {
 		return d, err
 	}
-	d.Unmet, d.Requesters, err = s.shortfall(r.Rule, requesters)
+	d.Requesters, err = lack.panel.Blocked(s.World, r.Rule, lack.able, requesters)
 	return d, err
 }
 
-// shortfall says why all who can sign would not meet a rule together, or else for which requesters they would not.
-func (s *step) shortfall(rule *authority.Rule, requesters []string) (why string, blocked []string, _ error) {
-	panel, err := authority.Convene(s.World, rule, "")
-	if _, unmet := machine.IsRefusal(err); panel == nil || err != nil && !unmet {
-		return "", nil, err
+// shortfall compares a rule with all who can sign.
+type shortfall struct {
+	panel     *authority.Panel
+	able      []string
+	why       string // empty if they meet it together
+	grantable bool   // more holders would meet it
+}
+
+// shortfall prefers a reason that no grant removes.
+func (s *step) shortfall(rule *authority.Rule) (out shortfall, err error) {
+	out.panel, err = authority.Convene(s.World, rule, "")
+	if _, unmet := machine.IsRefusal(err); out.panel == nil || err != nil && !unmet {
+		return out, err
 	}
-	able, err := s.able(panel)
+	out.able, err = s.able(out.panel)
 	if err != nil {
-		return "", nil, err
+		return out, err
 	}
-	lack, err := panel.Lacks(s.World, able)
+	lack, err := out.panel.Lacks(s.World, out.able)
 	if err != nil {
-		return "", nil, err
+		return out, err
 	}
-	for i, need := range panel.Needs {
-		if lack.Groups[i] > 0 {
-			return fmt.Sprintf("group %d needs %d, and %d of its members can sign for it", i+1, need, need-lack.Groups[i]), nil, nil
+	note := func(grantable bool, format string, args ...any) {
+		if out.why == "" || out.grantable && !grantable {
+			out.why, out.grantable = fmt.Sprintf(format, args...), grantable
 		}
 	}
-	if lack.Operators > 0 {
-		left := rule.Operators - lack.Operators
-		return fmt.Sprintf("it needs %d operators, and those who can sign belong to %d", rule.Operators, left), nil, nil
+	for i, g := range rule.Groups {
+		if lack.Groups[i] > 0 {
+			note(g.Holders != "" && len(rule.Among) > 0,
+				"group %d needs %d, and %d of its members can sign for it", i+1, g.Need, g.Need-lack.Groups[i])
+		}
 	}
-	blocked, err = panel.Blocked(s.World, rule, able, requesters)
-	return "", blocked, err
+	if lack.Operators == 0 {
+		return out, nil
+	}
+	possible := slices.Clone(rule.Among)
+	for _, id := range out.able {
+		who, _, err := s.World.Principal(id)
+		if err != nil {
+			return out, err
+		}
+		possible = append(possible, who.Operator)
+	}
+	note(rule.HasHolders() && uint64(len(union(possible))) >= rule.Operators,
+		"it needs %d operators, and those who can sign belong to %d", rule.Operators, rule.Operators-lack.Operators)
+	return out, nil
 }
 
 // requesters lists those whose grants let them open a decision under a pattern's record, ascending.
-func (s state) requesters(o *ownership) ([]string, error) {
+func (s *step) requesters(o *ownership) ([]string, error) {
 	base := strings.TrimSuffix(o.Pattern, ".*")
-	ids, err := s.grantees(base)
+	ids, err := s.World.Holders(base)
 	if err != nil {
 		return nil, err
 	}
 	err = machine.Each(s.tx, prefixHolder+base+".", "", func(key string, _ []byte) (bool, error) {
 		below, id, _ := strings.Cut(key, "\x00")
-		closest, err := owning(s, base+"."+below)
+		who, _, err := s.World.Principal(id)
+		if err != nil || !o.admits(who.Operator) {
+			return err == nil, err
+		}
+		closest, err := owning(s.state, base+"."+below)
 		if closest != nil && closest.Pattern == o.Pattern {
 			ids = append(ids, id)
 		}
 		return err == nil, err
 	})
-	if err != nil {
-		return nil, err
-	}
-	return s.admitted(o, union(ids))
+	return union(ids), err
 }
 
 // able keeps the members of a panel who have a key that it accepts.

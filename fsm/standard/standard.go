@@ -57,7 +57,6 @@ func New(verify func(sign.Unverified, sign.PublicKey) (sign.Verified, error), fu
 		MembershipName: membership.Name,
 		Verify:         verify,
 		VerifyFurther:  further,
-		Reassemble:     func() (*fsm.FSM, error) { return New(nil, nil, speaks) }, // more cannot be made anew
 	})
 }
 
@@ -127,6 +126,9 @@ func (*directory) Holders(tx machine.Tx, domain string) ([]string, error) {
 func (*directory) Operators(tx machine.Tx) (int, error) { return registry.Operators(tx) }
 
 func (*directory) Roster(tx machine.Tx) roster.Registry { return registry.Roster(tx) }
+
+// ScratchMachines are the machines of one preview. Further machines cannot be made anew, and take no part.
+func (*directory) ScratchMachines() []machine.Machine { return Machines() }
 
 // members adapts package membership to the state machine.
 type members struct{}

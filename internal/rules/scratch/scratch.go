@@ -53,11 +53,5 @@ func Over(w machine.World) (State, error) {
 	if wider, ok := w.(World); ok {
 		return wider.Scratch()
 	}
-	return nil, Unsupported()
-}
-
-// Unsupported is the refusal of a state machine that has no scratch states.
-func Unsupported() error {
-	return machine.Refuse(machine.CodeUnknownKind, "assemble the state machine with package standard",
-		"this state machine has no previews")
+	return nil, machine.Refuse(machine.CodeUnknownKind, "run the machine with package fsm", "this world has no previews")
 }

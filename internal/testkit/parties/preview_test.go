@@ -272,9 +272,11 @@ func TestTheCheckNamesExactlyThoseWhoseRequestsAreRefused(t *testing.T) {
 	start := deployCluster(t, fsm.Version)
 	start.do("acme", "registry.own", object{"id": "bot", "owner": "ada"})
 	start.do("bolt", "registry.own", object{"id": "dot", "owner": "cyd"})
-	for _, owner := range []string{authority.OwnerNever, authority.OwnerOnly} {
+	for _, owner := range []string{"", authority.OwnerNever, authority.OwnerOnly} {
 		record := pinnedRecord(1, 1, "ada")
-		record["rule"].(object)["owner"] = owner
+		if owner != "" {
+			record["rule"].(object)["owner"] = owner
+		}
 		_, c := start.comparePreview(as("acme"), "registry.set_domain", object{"record": record, "previous": 1})
 		blocked := authority.DefectOf(c.defects(), ruled).Requesters
 		for _, id := range slices.Concat(people, agents) {
@@ -379,7 +381,7 @@ func TestAPinnedPasskeyMustAgreeToAReset(t *testing.T) {
 func TestThePreviewOfAReplacementShowsTheSwap(t *testing.T) {
 	old := nodeOf("dune").id
 	e, code := readAs(deployCluster(t, fsm.Version), "dune", membership.QueryPreview, membership.PreviewParams{What: "invite", Subject: old})
-	if !slices.Equal(e.Before.Powers, e.After.Powers) || len(e.Notes) != 1 || !strings.Contains(e.Notes[0], old) {
+	if !slices.Equal(e.Before.Powers, e.After.Powers) || len(e.Notes) != 2 || !strings.Contains(e.Notes[0], old) {
 		t.Errorf("%q: %+v", code, e)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
@@ -25,10 +26,11 @@ operator's last voter or replacing its key.`
 // ApproveCommand is approve as far as it concerns changes of the cluster. The program extends it to requests.
 func ApproveCommand(shared *cli.App) *cobra.Command {
 	a := &app{shared}
+	body := func(given []string) (membership.Approve, error) {
+		return membership.Approve{Change: given[0], Unsigned: a.Unsigned}, nil
+	}
 	cmd := cli.Does(a.App, membership.KindApprove, "approve [ID]", "  deliberd approve --as ops-b\n  deliberd approve 01JD0000000000000000000000 --as ops-b",
-		func(given []string) (membership.Approve, error) {
-			return membership.Approve{Change: given[0], Unsigned: a.Unsigned}, nil
-		},
+		body,
 		func(d membership.ApprovedData) {
 			if d.Done {
 				fmt.Fprintf(a.Out, "approved %s: the change is made\n", d.Change)
@@ -68,7 +70,7 @@ operators' power.
 "invite withdraw", and for an upgrade "upgrade withdraw". To take back your approval
 of any change, use "deliberd reject".`
 	cmd.AddCommand(withdraw)
-	return a.withPreview(cli.StaleFlag(cmd), func(given []string) membership.PreviewParams {
+	return a.withPreview(cli.StaleFlag(cmd), stepOf(membership.KindApprove, body), func(given []string) membership.PreviewParams {
 		return membership.PreviewParams{Change: strings.Join(given, "")}
 	})
 }
@@ -78,6 +80,8 @@ type weighed struct {
 	membership.Change
 	Shifts []string           `json:"shifts,omitempty"`
 	Effect *membership.Effect `json:"effect,omitempty"`
+	// Warning says why there is no effect.
+	Warning string `json:"warning,omitempty"`
 }
 
 // waits is all that waits for operators.
@@ -105,9 +109,11 @@ func (a *app) waiting(cmd *cobra.Command) (waits, error) {
 		}
 		for _, change := range changes.Changes {
 			w := weighed{Change: change}
-			// A node of an earlier release has no preview, and the change may have ended since.
-			if e, err := client.Query(ctx, c, membership.QueryPreview, membership.PreviewParams{Change: change.Change}, client.Stale()); err == nil {
+			e, err := client.Query(ctx, c, membership.QueryPreview, membership.PreviewParams{Change: change.Change}, client.Stale())
+			if err == nil {
 				w.Shifts, w.Effect = e.Notes, &e
+			} else {
+				w.Warning = domaincheck.NoPreview(err)
 			}
 			out.Changes = append(out.Changes, w)
 		}
@@ -131,6 +137,9 @@ func (a *app) printAll(w waits) {
 		}
 		if len(c.Awaits)+len(c.Waiting) == 0 {
 			fmt.Fprintf(a.Out, "\n%s: lacks nothing any more; approve it again to make it\n", c.Change.Change)
+		}
+		if c.Warning != "" {
+			a.Warn(cli.Visible(c.Title() + " (" + c.Change.Change + "): " + c.Warning))
 		}
 		if c.Effect != nil && (c.What != "upgrade" || len(c.Shifts) > 0) {
 			fmt.Fprintf(a.Out, "\n%s: %s\n", c.Change.Change, cli.Visible(c.Title()))

@@ -14,19 +14,35 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 )
 
+// stepFunc makes the action that a command line would send.
+type stepFunc func(given []string) (membership.PreviewStep, error)
+
+func stepOf[B, R any](kind machine.ActionOf[B, R], body func(given []string) (B, error)) stepFunc {
+	return func(given []string) (membership.PreviewStep, error) {
+		b, err := body(given)
+		if err != nil {
+			return membership.PreviewStep{}, err
+		}
+		text, err := json.Marshal(b)
+		return membership.PreviewStep{Kind: string(kind), Body: text}, err
+	}
+}
+
 // withPreview has a command that proposes or approves a change say first what the change does,
-// and gives it --dry-run. Empty parameters mean that there is nothing to show.
-func (a *app) withPreview(cmd *cobra.Command, params func(given []string) membership.PreviewParams) *cobra.Command {
+// and gives it --dry-run. An empty outline means that there is nothing to show.
+func (a *app) withPreview(cmd *cobra.Command, step stepFunc, outline func(given []string) membership.PreviewParams) *cobra.Command {
 	var dry bool
 	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what the change would do to the operators' power, domain rules, devices and webhooks, and send nothing")
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
-		p := params(given)
+		p := outline(given)
 		if p == (membership.PreviewParams{}) {
 			if dry {
 				return &cli.UsageError{Message: "--dry-run has nothing to show: no change of the voters or the operators is named", Fix: "leave it out"}
@@ -37,41 +53,96 @@ func (a *app) withPreview(cmd *cobra.Command, params func(given []string) member
 		if dry || p.Change != "" {
 			options = cli.Stale(cmd)
 		}
-		var e membership.Effect
-		var affected []registry.Dependent
+		action, unsendable := step(given)
+		if unsendable != nil && !dry {
+			return unsendable
+		}
+		var e preview
 		var named string
 		err := a.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
-			e, err = queryPreview(ctx, c, p, options)
+			err = unsendable
 			if err == nil {
-				affected = dependentsOfChange(ctx, c, p, options)
+				e.Effect, err = queryAction(ctx, c, p, action, options)
+			}
+			if err != nil {
+				e, err = previewInstead(ctx, c, p, err, dry, options)
+			}
+			if err == nil {
+				e.Dependents = dependentsOfChange(ctx, c, p, options)
 			}
 			if err == nil && dry && p.Change != "" {
 				named, err = nameChange(ctx, c, p.Change, options)
 			}
 			return err
 		})
+		if e.Warning != "" {
+			a.Warn(cli.Visible(e.Warning))
+		}
 		switch code := client.CodeOf(err); {
 		case dry && err != nil, p.Change != "" && (code == api.CodeNoLeader || code == api.CodeTimeout):
 			return cli.OrStale(err, options)
 		case dry:
-			return a.Show(preview{e, affected}, func(w io.Writer) {
+			return a.Show(e, func(w io.Writer) {
 				fmt.Fprint(w, named)
-				printEffect(w, e)
-				printTrial(w, e)
-				if len(affected) > 0 {
-					printDependents(w, affected)
+				printEffect(w, e.Effect)
+				printTrial(w, e.Effect)
+				if len(e.Dependents) > 0 {
+					printDependents(w, e.Dependents)
 				}
 			})
 		}
-		for _, d := range affected {
+		for _, d := range e.Dependents {
 			fmt.Fprintf(a.Err, "note: %s by this change: %s\n", d.Effect, cli.Visible(describe(d)))
 		}
 		for _, note := range e.Notes {
 			fmt.Fprintf(a.Err, "note: %s\n", cli.Visible(note))
 		}
-		return run(cmd, given)
+		if err := run(cmd, given); err != nil {
+			return err // it says more than the preview's error
+		}
+		code := client.CodeOf(err)
+		repeated := p.Change == "" && (code == machine.CodeAlreadyExists || code == membership.CodeVersionInForce)
+		if err != nil && !repeated {
+			fmt.Fprintf(a.Err, "warning: %s\n", cli.Visible(domaincheck.NoPreview(err)))
+		}
+		return nil
 	}
 	return cmd
+}
+
+// queryAction previews the caller's action. The outline only names the change for the notes.
+func queryAction(ctx context.Context, c *client.Client, outline membership.PreviewParams, step membership.PreviewStep,
+	options []client.ReadOption) (membership.Effect, error) {
+	outline.Action = &membership.PreviewAction{Kind: step.Kind, Body: step.Body}
+	if me := c.Me(); me != nil {
+		outline.Action.Signer = me.Key().KID()
+	}
+	return client.Query(ctx, c, membership.QueryPreview, outline, options...)
+}
+
+// previewInstead shows the outline of an action whose preview has failed, for two cases: nodes of 0.5.0 know only
+// outlines, and its --dry-run took command lines that cannot be sent. Otherwise it returns the failure.
+func previewInstead(ctx context.Context, c *client.Client, outline membership.PreviewParams, failure error, dry bool,
+	options []client.ReadOption) (preview, error) {
+	var warning string
+	code := client.CodeOf(failure)
+	if dry && code != api.CodeNoLeader && code != api.CodeTimeout {
+		warning = "this shows only an outline of the change, as an operator could make it; the command as given fails: " + failure.Error()
+	}
+	if code == machine.CodeMalformed {
+		_, err := domaincheck.Defects(ctx, c, "", options...)
+		if client.CodeOf(err) == "method_not_found" {
+			warning, failure = domaincheck.Unchecked(err), nil
+		}
+	}
+	if warning == "" || outline.What == "invite" && outline.Subject != "" { // 0.5.0 has no --replace
+		return preview{}, cmp.Or[error](failure, machine.Refuse(code, "upgrade the node", "this node's release replaces no voters"))
+	}
+	e, err := queryOutline(ctx, c, outline, options)
+	if err != nil {
+		return preview{}, cmp.Or(failure, err)
+	}
+	return preview{Effect: e, Warning: warning}, nil
 }
 
 // nameChange returns a line that says what a pending change is, which neither its ID nor its effect does.
@@ -85,12 +156,10 @@ func nameChange(ctx context.Context, c *client.Client, id string, options []clie
 	return "", err
 }
 
-// queryPreview names the actor as the owner or the inviter of a voter. Nodes of earlier releases
+// queryOutline names the actor as the owner or the inviter of a voter. Nodes of earlier releases
 // know no inviter, so it is left out before the version that tells the two apart.
-func queryPreview(ctx context.Context, c *client.Client, p membership.PreviewParams, options []client.ReadOption) (membership.Effect, error) {
-	if p.What == "invite" && p.Subject != "" {
-		p.Inviter = c.Me().ID
-	} else if p.What == "invite" {
+func queryOutline(ctx context.Context, c *client.Client, p membership.PreviewParams, options []client.ReadOption) (membership.Effect, error) {
+	if p.What == "invite" {
 		if p.Operator = cmp.Or(p.Operator, c.Me().ID); p.Operator != c.Me().ID {
 			confirms, err := c.Supports(ctx, feature.ConfirmedNodes, options...)
 			p.Inviter = cli.Yes(err == nil && confirms, c.Me().ID)
@@ -103,6 +172,7 @@ func queryPreview(ctx context.Context, c *client.Client, p membership.PreviewPar
 type preview struct {
 	membership.Effect
 	Dependents []registry.Dependent `json:"dependents,omitempty"`
+	Warning    string               `json:"warning,omitempty"` // why this is only an outline
 }
 
 // printEffect prints the balance of power before and after a change.
@@ -136,6 +206,9 @@ func printTrial(w io.Writer, e membership.Effect) {
 	if len(rows) > 0 {
 		cli.Facts(w, "if approved by", strings.Join(e.Assumed, ", "))
 		cli.Table(w, "", []string{"WOULD LOG", "ABOUT"}, slices.CompactFunc(rows, slices.Equal))
+	}
+	if e.Waits {
+		fmt.Fprintln(w, "even with all approvals the change would still wait, for a voter's build or a member who can sign")
 	}
 }
 

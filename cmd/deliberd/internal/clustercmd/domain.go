@@ -113,6 +113,9 @@ func (a *app) printDefect(cmd *cobra.Command, v registry.DomainView) {
 	if err != nil {
 		a.Warn(domaincheck.Unchecked(err))
 	}
+	if d.Unchecked {
+		a.Warn(d.Omission())
+	}
 	if !d.Found() {
 		return
 	}

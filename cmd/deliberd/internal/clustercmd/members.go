@@ -95,7 +95,13 @@ is removed in the same step. The seat keeps its operator, unless --operator name
 	f.DurationVar(&expires, "expires", 24*time.Hour, "how long the invitation is valid, at most 168h (7 days)")
 	f.StringSliceVar(&addrs, "addr", nil, "member addresses to include in the invitation, as multiaddrs with /p2p/ID (default: those the cluster knows)")
 	cmd.AddCommand(a.uninviteCommand(), a.invitationsCommand())
-	return a.withPreview(cmd, func([]string) (p membership.PreviewParams) {
+	unsent := func([]string) (membership.Invite, error) { // with a key that is thrown away
+		key, err := sign.NewKey(rand.Reader)
+		b := body
+		b.Key, b.ExpiresInMS = key.Public().X(), expires.Milliseconds()
+		return b, err
+	}
+	return a.withPreview(cmd, stepOf(membership.KindInvite, unsent), func([]string) (p membership.PreviewParams) {
 		if body.Role == membership.RoleVoter {
 			p.What, p.Operator, p.Subject = "invite", body.Operator, body.Replaces
 		}
@@ -207,10 +213,11 @@ func (a *app) unsignedToo() string {
 }
 
 func (a *app) removeCommand() *cobra.Command {
+	body := func(given []string) (membership.Remove, error) {
+		return membership.Remove{Node: given[0], Unsigned: a.Unsigned}, nil
+	}
 	cmd := cli.Does(a.App, membership.KindRemove, "remove NODE", "  deliberd remove RCyrCAAS --as ops # the short ID from deliberd peers, or the full ID",
-		func(given []string) (membership.Remove, error) {
-			return membership.Remove{Node: given[0], Unsigned: a.Unsigned}, nil
-		},
+		body,
 		func(r membership.RemoveAnswer) {
 			if r.Done {
 				fmt.Fprintf(a.Out, "removed %s\n", r.Node)
@@ -227,7 +234,7 @@ A voter can be removed only while enough voters are running to sign the change, 
 bring failed voters back first. If they are permanently lost, use "deliberd recover".
 ` + votersRule
 	unsignedFlag(cmd, &a.Unsigned)
-	return a.withPreview(cmd, func(given []string) membership.PreviewParams {
+	return a.withPreview(cmd, stepOf(membership.KindRemove, body), func(given []string) membership.PreviewParams {
 		return membership.PreviewParams{What: "remove", Subject: given[0]}
 	})
 }
@@ -252,11 +259,12 @@ The voter must be running, and a quorum of the voters must still sign.`
 
 func (a *app) upgradeCommand() *cobra.Command {
 	var without []string
+	body := func(given []string) (membership.Upgrade, error) {
+		version, err := versionOf(given[0])
+		return membership.Upgrade{Version: version, Without: without}, err
+	}
 	cmd := cli.Does(a.App, membership.KindUpgrade, "upgrade [VERSION]", fmt.Sprintf("  deliberd upgrade\n  deliberd upgrade %d --as ops", fsm.Version),
-		func(given []string) (membership.Upgrade, error) {
-			version, err := versionOf(given[0])
-			return membership.Upgrade{Version: version, Without: without}, err
-		},
+		body,
 		func(u membership.UpgradeAnswer) {
 			if u.Done {
 				fmt.Fprintf(a.Out, "the state machine has version %d\n", u.Version)
@@ -293,7 +301,7 @@ From state-machine version 4 on, the other operators' approvals then stay.`
 			}
 			fmt.Fprintf(a.Out, "withdrawn: nobody waits for version %s\n", w.Subject)
 		}))
-	return a.orLocalUpgrade(a.withPreview(cmd, func(given []string) membership.PreviewParams {
+	return a.orLocalUpgrade(a.withPreview(cmd, stepOf(membership.KindUpgrade, body), func(given []string) membership.PreviewParams {
 		version, _ := versionOf(given[0]) // the command itself refuses what is no version
 		return membership.PreviewParams{What: "upgrade", Subject: cli.Number(version)}
 	}))

@@ -120,11 +120,12 @@ func publicKey(text string) (string, error) {
 
 func (a *app) operatorAdd() *cobra.Command {
 	var key, name string
+	body := func(given []string) (membership.AddOperator, error) {
+		x, err := publicKey(key)
+		return membership.AddOperator{ID: given[0], Name: name, Key: x}, err
+	}
 	cmd := cli.Does(a.App, membership.KindAddOperator, "add ID", "  deliberd operator add ops-b --key KEY --name \"Beta Ltd\" --as ops",
-		func(given []string) (membership.AddOperator, error) {
-			x, err := publicKey(key)
-			return membership.AddOperator{ID: given[0], Name: name, Key: x}, err
-		}, a.printChange("added operator"),
+		body, a.printChange("added operator"),
 		func(ctx context.Context, c *client.Client, b membership.AddOperator) error {
 			return holdsAlready(ctx, c, "add_operator", b.ID, b.Key)
 		})
@@ -133,18 +134,19 @@ If its ID is taken, choose one that begins with "::", which only a quorum can gi
 ` + votersRule
 	cmd.Flags().StringVar(&key, "key", "", publicKeyHelp)
 	cmd.Flags().StringVar(&name, "name", "", "display name")
-	return a.withPreview(cmd, func(given []string) membership.PreviewParams {
+	return a.withPreview(cmd, stepOf(membership.KindAddOperator, body), func(given []string) membership.PreviewParams {
 		return membership.PreviewParams{What: "add_operator", Subject: given[0]}
 	})
 }
 
 func (a *app) operatorRekey() *cobra.Command {
 	var key string
+	body := func(given []string) (membership.RekeyOperator, error) {
+		x, err := publicKey(key)
+		return membership.RekeyOperator{ID: given[0], Key: x}, err
+	}
 	cmd := cli.Does(a.App, membership.KindRekeyOperator, "rekey ID", "  deliberd operator rekey ops-b --key KEY --as ops",
-		func(given []string) (membership.RekeyOperator, error) {
-			x, err := publicKey(key)
-			return membership.RekeyOperator{ID: given[0], Key: x}, err
-		}, a.printChange("replaced the key of"),
+		body, a.printChange("replaced the key of"),
 		func(ctx context.Context, c *client.Client, b membership.RekeyOperator) error {
 			return holdsAlready(ctx, c, "rekey_operator", b.ID, b.Key)
 		})
@@ -154,7 +156,7 @@ devices that came from its keys are revoked. An operator that still has its key 
 The new key cannot restore earlier backups: take a new one as soon as the change is made.
 ` + votersRule
 	cmd.Flags().StringVar(&key, "key", "", publicKeyHelp)
-	return a.withPreview(cmd, func(given []string) membership.PreviewParams {
+	return a.withPreview(cmd, stepOf(membership.KindRekeyOperator, body), func(given []string) membership.PreviewParams {
 		return membership.PreviewParams{What: "rekey_operator", Subject: given[0]}
 	})
 }
@@ -163,17 +165,18 @@ func (a *app) operatorRetire() *cobra.Command {
 	var successor string
 	var revoke, expel bool
 	var losers []string
+	body := func(given []string) (membership.RetireOperator, error) {
+		if revoke == (successor != "") {
+			return membership.RetireOperator{}, &cli.UsageError{Message: "operator retire needs either --successor or --revoke", Fix: "say who takes over the operator's agents and humans, or that they are revoked"}
+		}
+		b := membership.RetireOperator{ID: given[0], Successor: successor, Expel: expel}
+		if len(losers) > 0 { // sorted, so that equal proposals add up
+			b.Also = &membership.AlsoExpelled{UnconfirmedOf: slices.Compact(slices.Sorted(slices.Values(losers)))}
+		}
+		return b, nil
+	}
 	cmd := cli.Does(a.App, membership.KindRetireOperator, "retire ID", "  deliberd operator retire ops --successor ops-b --as ops-b\n  deliberd operator retire ops-z --expel --revoke --as ops-b",
-		func(given []string) (membership.RetireOperator, error) {
-			if revoke == (successor != "") {
-				return membership.RetireOperator{}, &cli.UsageError{Message: "operator retire needs either --successor or --revoke", Fix: "say who takes over the operator's agents and humans, or that they are revoked"}
-			}
-			b := membership.RetireOperator{ID: given[0], Successor: successor, Expel: expel}
-			if len(losers) > 0 { // sorted, so that equal proposals add up
-				b.Also = &membership.AlsoExpelled{UnconfirmedOf: slices.Compact(slices.Sorted(slices.Values(losers)))}
-			}
-			return b, nil
-		}, a.printChange("retired operator"), retiredAlready)
+		body, a.printChange("retired operator"), retiredAlready)
 	cmd.Long = `Retire an operator permanently. Its observers, joining nodes and invitations end with it.
 Its agents and humans go to the successor, who must approve, or are revoked.
 
@@ -185,7 +188,7 @@ each of those either confirms its voter first, or is named in --unconfirmed-of a
 	cmd.Flags().BoolVar(&revoke, "revoke", false, "revoke its agents and humans permanently")
 	cmd.Flags().BoolVar(&expel, "expel", false, "also remove its voters, in the same change; needs state-machine version 4")
 	cmd.Flags().StringSliceVar(&losers, "unconfirmed-of", nil, "with --expel: operators that lose the unconfirmed voters which it has invited for them")
-	return a.withPreview(cmd, func(given []string) membership.PreviewParams {
+	return a.withPreview(cmd, stepOf(membership.KindRetireOperator, body), func(given []string) membership.PreviewParams {
 		if dry, _ := cmd.Flags().GetBool("dry-run"); dry && !revoke && successor == "" {
 			a.Warn("the change needs either --successor or --revoke; this shows it with --revoke")
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/domaincheck"
 	"github.com/deliberd/deliberd/membership"
 )
 
@@ -20,8 +21,8 @@ type changeRow struct {
 
 func readChange(ctx context.Context, c *client.Client, ask client.Ask) changeRow {
 	effect, err := client.Query(ctx, c, membership.QueryPreview, membership.PreviewParams{Change: ask.Subject})
-	if err != nil { // a node of an earlier release has no preview, and the change may have ended since
-		return changeRow{}
+	if err != nil {
+		return changeRow{notes: []string{"warning: " + domaincheck.NoPreview(err)}}
 	}
 	change, err := contextOf[membership.Change](ask)
 	return changeRow{notes: effect.Notes, claim: cli.Yes(err == nil && change.What == "claim", ask.Subject)}

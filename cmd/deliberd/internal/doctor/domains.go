@@ -61,6 +61,9 @@ func defectFinding(d registry.DomainDefect) Finding {
 	} else if d.Frozen {
 		faults = append(faults, "only a reset can change it")
 	}
+	if d.Unchecked {
+		faults = append(faults, d.Omission())
+	}
 	show := "`deliberd domain show '" + d.Domain + "'`"
 	if len(faults) == 0 { // a rule may be meant to exclude some, such as its own members
 		return found(OK, "", "the rule of %s cannot be met for %d of its requesters; %s names them", d.Domain, len(d.Requesters), show)

@@ -53,3 +53,8 @@ func Warnings(defects []registry.DomainDefect, err error) (out []string) {
 	}
 	return out
 }
+
+// NoPreview explains an error of membership.preview.
+func NoPreview(err error) string {
+	return "what this change does is not shown, because its preview failed: " + err.Error()
+}

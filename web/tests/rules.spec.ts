@@ -98,3 +98,13 @@ test("an unconfirmed node is listed as its inviter's", async ({ signIn }) => {
   await page.goto("/#/cluster");
   await expect(page.getByRole("cell", { name: "ops Unconfirmed: invited for bolt" })).toBeVisible();
 });
+
+test("a pending quota is listed once, with its rejections and its failed preview", async ({ signIn }) => {
+  const page = await signIn("kim");
+  const vote = { approvals: ["ops"], weight: 1, needed: 2, rejections: ["cora"], expires_ms: Date.now() + 60_000 };
+  const change = { ...vote, change: "01JD0000000000000000000000", what: "quota", subject: "bolt" };
+  await forge<{ changes: object[] }>(page, "membership.changes", ({ changes }) => changes.push(change));
+  await forge<{ quotas: object[] }>(page, "registry.wanted", ({ quotas }) => quotas.push({ ...vote, principal: "bolt" }));
+  await page.goto("/#/cluster");
+  await expect(page.getByRole("cell", { name: /Quota/ })).toHaveText([/preview of this change has failed[^]*Rejected by cora/]);
+});

@@ -20,7 +20,7 @@ type Member = Filled<api.MembershipMembersResult>["members"][number];
 type Quota = Filled<api.RegistryWantedResult>["quotas"][number];
 
 /** A pending change, with the notes of its preview: what it does to f and to the operators' power. */
-type Change = Filled<api.MembershipChangesResult>["changes"][number] & Partial<Pick<api.MembershipPreviewResult, "notes">>;
+type Change = Filled<api.MembershipChangesResult>["changes"][number] & Partial<Pick<api.MembershipPreviewResult, "notes">> & { failure?: string };
 
 /** Stale reads work without a leader, which is when this page matters most. */
 async function fetchCluster() {
@@ -32,9 +32,13 @@ async function fetchCluster() {
 
 async function fetchApprovals() {
   const [{ changes }, { quotas }] = await Promise.all([query<{ changes: Change[] }>("membership.changes", { stale: true }), query<{ quotas: Quota[] }>("registry.wanted", { stale: true })]);
-  // A change may have ended since it was listed.
-  const preview = (c: Change) => query<api.MembershipPreviewResult>("membership.preview", { change: c.change, stale: true }).then(({ notes }) => ({ ...c, notes }), () => c);
-  return { changes: await Promise.all(changes.map(preview)), quotas };
+  const preview = (c: Change) => query<api.MembershipPreviewResult>("membership.preview", { change: c.change, stale: true }).then(
+    ({ notes }) => ({ ...c, notes }),
+    (error: unknown) => ({ ...c, failure: error instanceof Error ? error.message : "No answer" }),
+  );
+  // From state-machine version 5 on, a quota is among the changes.
+  const unlisted = quotas.filter((q) => !changes.some((c) => c.what === "quota" && c.subject === q.principal));
+  return { changes: await Promise.all(changes.map(preview)), quotas: unlisted };
 }
 
 @customElement("dd-cluster")
@@ -135,6 +139,8 @@ function approvalsTable(changes: Change[], quotas: Quota[]) {
   const changeRow = (c: Change) => [
     html`${words(c.what)} ${subjectOf(c)}
       ${c.notes?.map((note) => html`<div class="reason">${text(note)}</div>`)}
+      ${c.failure ? notice("warn", "The preview of this change has failed", text(c.failure)) : nothing}
+      ${c.rejections ? html`<div class="reason">Rejected by ${text(c.rejections.join(", "))}</div>` : nothing}
       <div class="reason">${c.awaits ? html`Waits for ${text(c.awaits.join(", "))}; ` : nothing}${timeLeft(c.expires_ms)}<br /><code>${c.change}</code></div>`,
     `${c.weight} of ${c.needed}`,
   ];

@@ -34,11 +34,12 @@ export const preview = (kind: string, body: object) =>
   check("membership.preview", { action: { kind, body, signer: current()?.jwk.kid } });
 
 export function warningsOf({ defects, failure }: Check): string[] {
-  const sentences = defects.flatMap(({ domain, dead, unmet, requesters, frozen }) => [
+  const sentences = defects.flatMap(({ domain, claim, dead, unmet, requesters, frozen, unchecked }) => [
     dead && `${names(dead)} could not sign in ${domain}.`,
     unmet && `No request in ${domain} could be approved: ${unmet}.`,
     requesters && `Requests of ${names(requesters)} in ${domain} could not be approved.`,
     frozen && `Too few could agree to a later change of ${domain}.`,
+    unchecked && `${claim} has too many records and grants: its rules from ${domain} on were not checked.`,
   ]);
   return [failure, ...sentences].filter((sentence) => typeof sentence === "string");
 }

@@ -84,6 +84,7 @@ function changersCard(page: Page) {
   const { rule, owners: operators } = guardOf(domain.record, domain.owners.length);
   const leads = domain.owners.flatMap((owner) => directory.leadsOf(owner)).map((one) => one.id);
   return card("Who can change it", html`<p>${changers(directory, domain)}</p>
+    ${defect?.unchecked ? notice("warn", "This record has too many members and grants to be checked") : nothing}
     ${defect?.frozen ? notice("bad", "Too few can sign to change this record") : nothing}
     ${leads.length > 0 ? html`<p class="muted">${peopleLinks(directory, leads)} can propose a change here.</p>` : nothing}
     ${operators > 0 ? html`<p class="muted">An operator agrees with <code>deliberd inbox</code>.</p>` : nothing}

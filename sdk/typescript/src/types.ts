@@ -9567,7 +9567,7 @@ export type MembershipPreviewParams = {
       kind: string;
     }>;
   };
-  /** A pending change; the other fields are then ignored. */
+  /** A pending change; the other fields are then ignored, except an action that approves it. */
   change?: string;
   /** Instead of what: a claim on a domain. */
   claim?: {
@@ -9661,10 +9661,12 @@ export type MembershipPreviewResult = {
     domain: string;
     /** Too few are left to agree to a change of the record. */
     frozen?: boolean;
-    /** With frozen: holders take part in a change, so new grants may help. */
+    /** With frozen: only holders are lacking, so new grants may help. */
     grantable?: boolean;
     /** Unless unmet is set: those with a grant here whose requests cannot be approved. */
     requesters?: Array<string>;
+    /** The claim is too large: its check ended within this record, and left out the later ones. */
+    unchecked?: boolean;
     /** Why no request can be approved. */
     unmet?: string;
   }>;
@@ -10394,10 +10396,12 @@ export type RegistryDefectsResult = {
     domain: string;
     /** Too few are left to agree to a change of the record. */
     frozen?: boolean;
-    /** With frozen: holders take part in a change, so new grants may help. */
+    /** With frozen: only holders are lacking, so new grants may help. */
     grantable?: boolean;
     /** Unless unmet is set: those with a grant here whose requests cannot be approved. */
     requesters?: Array<string>;
+    /** The claim is too large: its check ended within this record, and left out the later ones. */
+    unchecked?: boolean;
     /** Why no request can be approved. */
     unmet?: string;
   }> | null;

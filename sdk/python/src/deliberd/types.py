@@ -8057,7 +8057,7 @@ MembershipPreviewParams_Claim = TypedDict("MembershipPreviewParams_Claim", {
 })
 MembershipPreviewParams = TypedDict("MembershipPreviewParams", {
     "action": NotRequired[MembershipPreviewParams_Action],  # Instead of what: any action of membership or registry, as the caller would send it.
-    "change": NotRequired[str],  # A pending change; the other fields are then ignored.
+    "change": NotRequired[str],  # A pending change; the other fields are then ignored, except an action that approves it.
     "claim": NotRequired[MembershipPreviewParams_Claim],  # Instead of what: a claim on a domain.
     "expel": NotRequired[bool],  # As in membership.retire_operator.
     "inviter": NotRequired[str],  # Who invites the voter, if not its owner.
@@ -8115,8 +8115,9 @@ MembershipPreviewResult_DefectsItem = TypedDict("MembershipPreviewResult_Defects
     "dead": NotRequired[list[str]],  # Members with a pin that none of their keys has.
     "domain": str,  # The pattern of the record.
     "frozen": NotRequired[bool],  # Too few are left to agree to a change of the record.
-    "grantable": NotRequired[bool],  # With frozen: holders take part in a change, so new grants may help.
+    "grantable": NotRequired[bool],  # With frozen: only holders are lacking, so new grants may help.
     "requesters": NotRequired[list[str]],  # Unless unmet is set: those with a grant here whose requests cannot be approved.
+    "unchecked": NotRequired[bool],  # The claim is too large: its check ended within this record, and left out the later ones.
     "unmet": NotRequired[str],  # Why no request can be approved.
 })
 MembershipPreviewResult_EventsItem = TypedDict("MembershipPreviewResult_EventsItem", {
@@ -8781,8 +8782,9 @@ RegistryDefectsResult_DefectsItem = TypedDict("RegistryDefectsResult_DefectsItem
     "dead": NotRequired[list[str]],  # Members with a pin that none of their keys has.
     "domain": str,  # The pattern of the record.
     "frozen": NotRequired[bool],  # Too few are left to agree to a change of the record.
-    "grantable": NotRequired[bool],  # With frozen: holders take part in a change, so new grants may help.
+    "grantable": NotRequired[bool],  # With frozen: only holders are lacking, so new grants may help.
     "requesters": NotRequired[list[str]],  # Unless unmet is set: those with a grant here whose requests cannot be approved.
+    "unchecked": NotRequired[bool],  # The claim is too large: its check ended within this record, and left out the later ones.
     "unmet": NotRequired[str],  # Why no request can be approved.
 })
 RegistryDefectsResult = TypedDict("RegistryDefectsResult", {

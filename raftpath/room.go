@@ -95,12 +95,12 @@ func (x *run) makeRoom(entries []*raft.Log) error {
 
 // drawFor makes room for entries on a full disk, if the reserve pays for them.
 func (x *run) drawFor(entries []*raft.Log) bool {
-	if x.onlyRemedies(entries) {
-		return x.reserve.ForEntries()
-	}
 	bytes := 0
 	for _, e := range entries {
 		bytes += len(e.Data)
+	}
+	if x.onlyRemedies(entries) {
+		return x.reserve.ForEntries(bytes)
 	}
 	return x.reserve.ForBacklog(bytes)
 }

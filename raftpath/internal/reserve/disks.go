@@ -13,6 +13,7 @@ import (
 
 // Disk is what a voter says of its space, in bytes.
 type Disk struct {
+	Voter string // set by [Disks.Note]
 	Free  uint64
 	Drawn uint64 // missing from its reserve
 }
@@ -61,6 +62,7 @@ func (d *Disks) Note(id string, disk Disk) {
 	if d.said == nil {
 		d.said = map[string]Disk{}
 	}
+	disk.Voter = id
 	d.said[id] = disk
 }
 

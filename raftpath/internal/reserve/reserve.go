@@ -87,6 +87,12 @@ func (r *Reserve) leaves(keep uint64) bool { return r.Quorum(keeps(keep)) && r.D
 // Short reports whether fewer than a quorum of voters have room.
 func (r *Reserve) Short() bool { return !r.Quorum(hasRoom) }
 
+// Excuses reports whether a leader's refusal for lack of space is confirmed by the other voters. Its own word does
+// not count, or it could choose whom to refuse as soon as one other disk is nearly full.
+func (r *Reserve) Excuses(leader string) bool {
+	return !r.Quorum(func(d Disk) bool { return d.Voter == leader || hasRoom(d) })
+}
+
 // Refill restores all shares. Call it when this disk and those of a quorum have room.
 func (r *Reserve) Refill() {
 	r.mu.Lock()
@@ -100,8 +106,8 @@ func (r *Reserve) ForDeadline() bool { return r.leaves(afterDeadlines) }
 // DeadlinesRest reports whether no leader could order an entry without actions, so that none is to blame.
 func (r *Reserve) DeadlinesRest() bool { return !r.Quorum(keeps(afterDeadlines)) }
 
-// ForEntries makes room for entries that the leader has ordered, if that leaves enough to stop and start.
-func (r *Reserve) ForEntries() bool { return r.Draw(afterEntries) }
+// ForEntries makes room for so many bytes of ordered remedies, if that leaves enough to stop and start.
+func (r *Reserve) ForEntries(bytes int) bool { return r.Draw(afterEntries + copies*uint64(bytes)) }
 
 // ForBacklog makes room for so many bytes of ordinary entries, which the leader ordered before it knew of a
 // shortage. All remedies wait behind them.

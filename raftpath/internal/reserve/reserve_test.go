@@ -52,7 +52,7 @@ func TestDeadlinesStopBeforeRemediesAndThoseBeforeFollowers(t *testing.T) {
 		30 << 20: {true, true, true}, 20 << 20: {false, true, true}, 6 << 20: {false, false, true}, 2 << 20: {},
 	} {
 		r := ofFour(&left)
-		got := [3]bool{r.ForDeadline(), r.Spend([]byte("acme:revoke")), r.ForEntries()}
+		got := [3]bool{r.ForDeadline(), r.Spend([]byte("acme:revoke")), r.ForEntries(0)}
 		if got != want {
 			t.Errorf("with %d MiB: %v, want %v", left>>20, got, want)
 		}
@@ -105,5 +105,15 @@ func TestALeaderWithRoomGoesByTheDisksOfAQuorum(t *testing.T) {
 		if r.ForBacklog(1000) != got.short || r.ForBacklog(ample) {
 			t.Errorf("%s: want only a backlog that fits to be taken, and only in a shortage", name)
 		}
+	}
+}
+
+func TestALeadersOwnReportDoesNotExcuseIt(t *testing.T) {
+	var disks Disks
+	disks.Note("small", Disk{Free: 60 << 20})
+	disks.Note("liar", Disk{})
+	r := &Reserve{Quorum: func(passes func(Disk) bool) bool { return disks.Quorum([]string{"a", "b", "small", "liar"}, passes) }}
+	if r.Excuses("liar") || !r.Excuses("a") {
+		t.Errorf("the liar is excused: %v, a leader with room: %v", r.Excuses("liar"), r.Excuses("a"))
 	}
 }

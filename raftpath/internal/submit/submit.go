@@ -169,7 +169,7 @@ func (s *Submitter) Plausible(refusal error) bool {
 	cannotTell := !s.Votes() && !s.Resettable() // where they can reset, the voters judge for an observer
 	switch wire.CodeOf(refusal) {
 	case store.CodeDiskFull:
-		return s.Store.Room() != store.Enough || s.Reserve.Short() || cannotTell
+		return s.Store.Room() != store.Enough || s.Reserve.Excuses(s.LeaderNow()) || cannotTell
 	case machine.CodeBusy:
 		// While attestation goes on, a leader that causes a backlog could refuse whom it likes.
 		stalled := !s.Resettable() || s.State.SinceFinal() > s.Election/2

@@ -41,9 +41,18 @@ func needsReserve(accounts []*Account, large bool, now machine.Stamp) bool {
 	return slices.ContainsFunc(accounts, (*Account).full) || large && debt(accounts, now) != nil
 }
 
+// drawnBy is the used part of the reserve that pays for a kind of action.
+func drawnBy(a *stored.Account, kind string) *int64 {
+	if remedy.Is(kind) {
+		return &a.Remedies
+	}
+	return &a.Drawn
+}
+
 // lacksReserve refuses a sender whose reserve is used up.
-func (a *Account) lacksReserve(now machine.Stamp) *machine.Refusal {
-	wait := a.terms.ReserveWait(a.stored.At(now, a.terms))
+func (a *Account) lacksReserve(kind string, now machine.Stamp) *machine.Refusal {
+	tab := a.stored.At(now, a.terms)
+	wait := a.terms.ReserveWait(*drawnBy(&tab, kind))
 	if wait == 0 {
 		return nil
 	}
@@ -81,7 +90,7 @@ func (r *run) affordable(it *prepared, result any, events []machine.Event) error
 	if large && !remedy.Is(it.action().Kind) {
 		return refusal
 	}
-	if spent := accounts[0].lacksReserve(r.head.Stamp); spent != nil && needsReserve(accounts, large, r.head.Stamp) {
+	if spent := accounts[0].lacksReserve(it.action().Kind, r.head.Stamp); spent != nil && needsReserve(accounts, large, r.head.Stamp) {
 		return spent
 	}
 	return nil

@@ -192,7 +192,7 @@ func cannotPay(accounts []*Account, kind string, size int, now machine.Stamp) *m
 		}
 	}
 	if slices.ContainsFunc(accounts, (*Account).full) {
-		return accounts[0].lacksReserve(now)
+		return accounts[0].lacksReserve(kind, now)
 	}
 	return nil
 }

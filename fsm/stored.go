@@ -132,9 +132,10 @@ func (r *run) chargeAction(it *prepared) error {
 	if needsReserve(accounts, own > stored.Share(it.read.Size()), r.head.Stamp) {
 		sender := accounts[0]
 		sender.stored = sender.stored.At(r.head.Stamp, sender.terms)
-		sender.stored.Drawn += own
+		drawn := drawnBy(&sender.stored, it.action().Kind)
+		*drawn += own
 		if !slices.ContainsFunc(b.events, ends) {
-			sender.stored.Drawn += passed
+			*drawn += passed
 		}
 	}
 	back := refund{who: actor, bytes: own, passed: passed}

@@ -51,16 +51,17 @@ func TermsOf(p machine.Principal) Terms {
 
 // Account is what somebody has stored.
 type Account struct {
-	Recent int64 // the charged bytes that time has not paid off
-	Held   int64 // those that archiving has not given back
-	Drawn  int64 // the used part of its reserve
-	Total  int64 // the limit of Held; 0: none
-	Second int64 // the cluster time of Recent and Drawn
+	Recent   int64 // the charged bytes that time has not paid off
+	Held     int64 // those that archiving has not given back
+	Drawn    int64 // the used part of its reserve
+	Remedies int64 // that of a second reserve, which only remedies use
+	Total    int64 // the limit of Held; 0: none
+	Second   int64 // the cluster time of Recent and the reserves
 }
 
 // Fields lists the numbers in their stored order.
-func (a *Account) Fields() [5]*int64 {
-	return [...]*int64{&a.Recent, &a.Held, &a.Drawn, &a.Total, &a.Second}
+func (a *Account) Fields() [6]*int64 {
+	return [...]*int64{&a.Recent, &a.Held, &a.Drawn, &a.Remedies, &a.Total, &a.Second}
 }
 
 // At is the account after time has paid off what it can.
@@ -70,6 +71,7 @@ func (a Account) At(now machine.Stamp, t Terms) Account {
 	passed := min(max(0, second-a.Second), longest)
 	a.Recent = max(0, a.Recent-passed*t.rate)
 	a.Drawn = max(0, a.Drawn-passed*t.reserve)
+	a.Remedies = max(0, a.Remedies-passed*t.reserve)
 	a.Second = second
 	return a
 }
@@ -77,8 +79,8 @@ func (a Account) At(now machine.Stamp, t Terms) Account {
 // Wait is the milliseconds until an account is within its rate.
 func (t Terms) Wait(a Account) int64 { return wait(a.Recent, t.rate, hour) }
 
-// ReserveWait is the milliseconds until an account's reserve takes another action.
-func (t Terms) ReserveWait(a Account) int64 { return wait(a.Drawn, t.reserve, day) }
+// ReserveWait is the milliseconds until a reserve with this used part takes another action.
+func (t Terms) ReserveWait(drawn int64) int64 { return wait(drawn, t.reserve, day) }
 
 func wait(used, perSecond, burst int64) int64 {
 	return max(0, (used+perSecond-1)/perSecond-burst) * 1000

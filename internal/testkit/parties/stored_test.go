@@ -229,6 +229,7 @@ func TestAFullTotalSilencesNoOtherPrincipal(t *testing.T) {
 		t.Errorf("the reserve counts only %d bytes", drawn)
 	}
 	c.do("bolt", "registry.ungrant", object{"principal": "dot", "pattern": "*"})
+	c.do("dot", "registry.revoke", object{"id": "dot", "reason": "its openings have used up only one reserve"})
 	body, err := registry.NewRegister(c.genesis, "bolt", "more", machine.Agent, "", key("more"))
 	c.must(err)
 	if refusal := c.send(as("bolt"), "registry.register", body, "").Refusal; refusal == nil || refusal.Code != machine.CodeOverQuota {

@@ -23,7 +23,8 @@ func TestRunSignsNoGenesisThatItsOperatorHasNotChecked(t *testing.T) {
 	}
 	s.ok("genesis", "sign", "rekeyed", "--as", "ops-b", "--keys", "other", "--data", "ops-b")
 	s.fails(cli.ExitRefused, "wrong_genesis", run("rekeyed", "--yes")...)
-	wantWords(t, s.fails(cli.ExitUsage, "usage", run("rekeyed", "--keys", "none")...), "your agreement")
+	_, _, refusal := s.run(run("rekeyed", "--keys", "none")...)
+	wantWords(t, refusal, "not on this machine", "your agreement")
 	s.ok("genesis", "new", "--name", "right", "--out", "right", files[0], files[1])
 	s.fails(cli.ExitUsage, "usage", run("right")...)
 }

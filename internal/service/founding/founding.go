@@ -3,7 +3,8 @@
 // Each node starts with a copy that its operator has signed, and merges the copies of the others. A peer can add
 // nothing but valid signatures of the same document, so it can delay the founding and cannot change it.
 // The signatures become part of the state, and one key can make many. So a node keeps the first of each operator,
-// and starts only when every other founding node has shown it the same bytes.
+// and starts only when every other founding node has shown it the same bytes. A file that is fully signed already is
+// used as it is, so its founders must compare their copies.
 package founding
 
 import (

@@ -67,7 +67,7 @@ operators' power.
 			fmt.Fprintf(a.Out, "withdrawn: %s %s%s\n", w.What, w.Subject, cli.Yes(w.Remains, "; it still waits, because others have proposed it too"))
 		})
 	withdraw.Long = `Withdraw a change that you proposed, or that needs your consent. For an invitation use
-"invite withdraw", and for an upgrade "upgrade withdraw". To take back your approval
+"invite withdraw", and for an upgrade "upgrade withdraw". To withdraw your approval
 of any change, use "deliberd reject".`
 	cmd.AddCommand(withdraw)
 	return a.withPreview(cli.StaleFlag(cmd), stepOf(membership.KindApprove, body), func(given []string) membership.PreviewParams {

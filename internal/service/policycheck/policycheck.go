@@ -50,14 +50,37 @@ func Check(r authority.Record) (out Report) {
 			out.Warnings = append(out.Warnings, rule.Name+" of the policy refuses this record's emergencies, "+
 				"which then end the round and run nothing; to accept them, add proof: {emergency: true}")
 		}
+		if rule.Domain() == r.Domain {
+			out.Warnings = append(out.Warnings, stricterProof(rule.Name, rule.Proof, r)...)
+		}
 	}
 	return out
+}
+
+// stricterProof warns where a proof demands more than a record's rule, because a round ends once the rule is met.
+// Members of different operators are no guarantee: one operator can succeed another.
+func stricterProof(name string, proof policy.Proof, r authority.Record) (warnings []string) {
+	if r.Rule == nil {
+		return nil
+	}
+	warn := func(demand, setting string) {
+		warnings = append(warnings, fmt.Sprintf("%s of the policy demands %s, and the rule of %s does not: "+
+			"a round can end approved and run nothing; add `%s` to the rule, or relax the policy's proof", name, demand, r.Domain, setting))
+	}
+	if proof.Operators > max(r.Rule.Operators, 1) {
+		warn(fmt.Sprintf("approvers of %d operators", proof.Operators), fmt.Sprintf("operators: %d", proof.Operators))
+	}
+	if proof.Passkeys && !r.Rule.Passkey {
+		warn("passkeys", "passkey: true")
+	}
+	return warnings
 }
 
 // Lookup answers registry.domain. Outside every claim it returns an empty view.
 type Lookup func(domain string) (registry.DomainView, error)
 
-// Domains warns where a record's policy names a domain or a rule that will not exist once the record is set.
+// Domains warns where a record's policy names a domain or a rule that will not exist once the record is set,
+// or that gives less than its proof demands.
 func Domains(r authority.Record, lookup Lookup) (warnings []string, _ error) {
 	p, err := policy.Parse([]byte(r.Policy))
 	if err != nil { // there is none, or Check reports it
@@ -75,7 +98,10 @@ func Domains(r authority.Record, lookup Lookup) (warnings []string, _ error) {
 		if err != nil {
 			return nil, err
 		}
-		applied := ruleAfter(v, rule.Domain(), r, version)
+		record, applied := ruleAfter(v, rule.Domain(), r, version)
+		if record != nil && rule.Domain() != r.Domain { // Check has compared the record's own domain
+			warnings = append(warnings, stricterProof(rule.Name, rule.Proof, *record)...)
+		}
 		if applied == nil && (rule.Agora.Ruled() || r.Rule != nil) {
 			warnings = append(warnings, fmt.Sprintf("%s of the policy decides in %s, which has no rule", rule.Name, rule.Domain()))
 		}
@@ -100,14 +126,14 @@ func nextVersion(pattern string, lookup Lookup) (machine.AppliedRule, error) {
 	return next, err
 }
 
-// ruleAfter is the version of the rule that a domain will have once r is set; nil if it will have none.
+// ruleAfter is the record and the version of the rule that a domain will have once r is set; nil if it will have none.
 // v is what applies to the domain now.
-func ruleAfter(v registry.DomainView, domain string, r authority.Record, next machine.AppliedRule) *machine.AppliedRule {
+func ruleAfter(v registry.DomainView, domain string, r authority.Record, next machine.AppliedRule) (*authority.Record, *machine.AppliedRule) {
 	if authority.Encloses(r.Domain, domain) && (v.Record == nil || authority.Encloses(v.Record.Domain, r.Domain)) {
 		v.Record, v.Version = &r, &next
 	}
 	if v.Record == nil || v.Record.Rule == nil {
-		return nil
+		return nil, nil
 	}
-	return v.Version
+	return v.Record, v.Version
 }

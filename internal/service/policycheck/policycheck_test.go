@@ -32,3 +32,28 @@ func TestAPolicyMayNameTheRuleThatItsRecordSets(t *testing.T) {
 		}
 	}
 }
+
+func TestAProofThatDemandsMoreThanTheRuleGetsOneWarning(t *testing.T) {
+	for _, try := range []struct {
+		rule  authority.Rule
+		proof string
+		want  int
+	}{
+		{authority.Rule{}, "operators: 1", 0},
+		{authority.Rule{}, "operators: 2", 1},
+		{authority.Rule{Operators: 2}, "operators: 2", 0},
+		{authority.Rule{Operators: 2}, "operators: 3", 1},
+		{authority.Rule{}, "passkeys: true", 1},
+		{authority.Rule{Passkey: true}, "passkeys: true", 0},
+	} {
+		for _, pattern := range []string{"acme.deploy", "acme.*"} {
+			r := authority.Record{Domain: pattern, Rule: &try.rule,
+				Policy: "server: s\notherwise: deny\nrules: [{tools: [shell], agora: {domain: acme.deploy}, proof: {" + try.proof + "}}]"}
+			got, err := Domains(r, func(string) (registry.DomainView, error) { return registry.DomainView{}, nil })
+			got = append(got, Check(r).Lines()...)
+			if err != nil || len(got) != try.want {
+				t.Errorf("%s, %+v: %q, %v", pattern, try, got, err)
+			}
+		}
+	}
+}

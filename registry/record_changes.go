@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/passkey"
@@ -41,6 +42,8 @@ type DomainChange struct {
 	Expires machine.Stamp `json:"expires_ms"`
 	Agreed  []string      `json:"agreed" doc:"Those who have sent this text and count."`
 	Awaits  []string      `json:"awaits,omitempty" doc:"Those whose agreement would help. Not all of them may be needed."`
+
+	Declined []string `json:"declined,omitempty" doc:"Those who would be awaited, but have declined. They can still agree. From state-machine version 5."`
 
 	Passkey  bool              `json:"passkey,omitempty" doc:"The members' agreement needs a passkey. The owners' needs none."`
 	Passkeys map[string]string `json:"passkeys,omitempty" doc:"The kid of the passkey that is pinned for each member. Holders have none."`
@@ -303,7 +306,30 @@ func (s *step) standing(c *pendingChange) (out DomainChange, met bool, err error
 	out = DomainChange{Domain: c.Domain, SHA256: c.SHA256, By: c.By, Expires: c.Expires,
 		Agreed: append([]string{}, union(members, owners, joined)...), Awaits: union(awaits, without(c.Joining, joined)),
 		Passkey: c.Opening.AsksPasskey(), Passkeys: c.Opening.Panel.PinnedPasskeys()}
-	return out, met && len(joined) == len(c.Joining), errors.Join(err1, err2)
+	declined, err3 := s.declined(c, out.Awaits)
+	out.Awaits, out.Declined = without(out.Awaits, declined), declined
+	return out, met && len(joined) == len(c.Joining), errors.Join(err1, err2, err3)
+}
+
+// declined keeps those who have taken a change out of their inbox.
+func (s *step) declined(c *pendingChange, ids []string) (declined []string, _ error) {
+	if s.Version < feature.ChangeQuorums {
+		return nil, nil
+	}
+	for _, id := range ids {
+		asked := false
+		err := machine.Each(s.tx, askedKey(id, prefixChange+c.SHA256), "", func(string, []byte) (bool, error) {
+			asked = true // the value is empty, so only the key tells
+			return false, nil
+		})
+		if err != nil {
+			return nil, err
+		}
+		if !asked {
+			declined = append(declined, id)
+		}
+	}
+	return declined, nil
 }
 
 // agreedMembers counts the members of the change rule. Without a rule, it is met.

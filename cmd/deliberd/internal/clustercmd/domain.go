@@ -95,6 +95,11 @@ func printDomain(w io.Writer, name string, v registry.DomainView) {
 		fmt.Fprintln(w)
 		cli.Table(w, "", []string{"CHANGE", "DOMAIN", "PROPOSED BY", "AGREED", "ASKED", "EXPIRES"}, rows)
 	}
+	for _, c := range v.Pending {
+		if len(c.Declined) > 0 {
+			fmt.Fprintf(w, "%s: declined by %s\n", shortChange(c.SHA256), cli.Cell(strings.Join(c.Declined, ", ")))
+		}
+	}
 }
 
 func domainResetText(r registry.DomainReset) string {

@@ -52,7 +52,8 @@ func (r *request) readDomain(ctx context.Context, node *client.Client) (err erro
 func (d domainRow) print(w io.Writer) {
 	if c := d.change; c != nil {
 		domainfile.PrintChange(w, c.Current, c.Owners, c.Record)
-		cli.Facts(w, "agreed", strings.Join(c.Agreed, ", "), "still asked", strings.Join(c.Awaits, ", "))
+		cli.Facts(w, "agreed", strings.Join(c.Agreed, ", "), "still asked", strings.Join(c.Awaits, ", "),
+			"declined", strings.Join(c.Declined, ", "))
 	}
 	for _, warning := range d.warnings {
 		fmt.Fprintf(w, "warning: %s\n", cli.Visible(warning))

@@ -45,6 +45,7 @@ type PreviewStep struct {
 type (
 	PreviewEvent = scratch.Event
 	DomainDefect = authority.Defect
+	DomainBarred = authority.Barred
 )
 
 // Effect is the result of membership.preview.
@@ -56,6 +57,7 @@ type Effect struct {
 
 	Events  []PreviewEvent `json:"events,omitempty" doc:"What would be logged that the caller may read. New ids and an invited node are stand-ins."`
 	Defects []DomainDefect `json:"defects,omitempty" doc:"What registry.defects would list in addition."`
+	Barred  []DomainBarred `json:"barred,omitempty" doc:"Who can ask under a rule now, and could not afterwards."`
 	Assumed []string       `json:"assumed,omitempty" doc:"Those whose approvals the preview has assumed, in order."`
 	Waits   bool           `json:"waits,omitempty" doc:"The change would still be pending: it lacks a voter's build, or a member who can sign."`
 }
@@ -122,7 +124,8 @@ func (t *trial) effect() (Effect, error) {
 	known, err3 := t.present.defects()
 	defects, err4 := t.after.defects()
 	events, err5 := t.Events(t.present.Actor)
-	if err := cmp.Or(err1, err2, err3, err4, err5); err != nil {
+	barred, err6 := t.barred()
+	if err := cmp.Or(err1, err2, err3, err4, err5, err6); err != nil {
 		return Effect{}, err
 	}
 	for i, u := range after.unconfirmed {
@@ -132,7 +135,7 @@ func (t *trial) effect() (Effect, error) {
 	}
 	return Effect{
 		Before: before.balance(), After: after.balance(), Events: events,
-		Defects: authority.NewDefects(known, defects), Assumed: t.assumed, Waits: t.waits,
+		Defects: authority.NewDefects(known, defects), Barred: barred, Assumed: t.assumed, Waits: t.waits,
 	}, nil
 }
 
@@ -142,4 +145,12 @@ func (s *step) defects() ([]DomainDefect, error) {
 		return nil, nil
 	}
 	return claims.Defects(s.Ctx)
+}
+
+func (t *trial) barred() ([]DomainBarred, error) {
+	claims := authority.ClaimsOf(t.present.World)
+	if claims == nil {
+		return nil, nil
+	}
+	return claims.Barred(t.present.Ctx, t.after.Ctx)
 }

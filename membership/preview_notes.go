@@ -37,6 +37,9 @@ func (s *step) notes(e Effect, c *changeRecord) ([]string, error) {
 	for _, d := range e.Defects {
 		notes = append(notes, d.Warnings()...)
 	}
+	for _, b := range e.Barred {
+		notes = append(notes, b.Warning())
+	}
 	return notes, nil
 }
 
@@ -51,6 +54,8 @@ func (s *step) eventNotes(e Effect, event PreviewEvent) ([]string, error) {
 		return explain(event, authority.ClaimsOf(s.World).PreviewClaim)
 	case "membership.approved":
 		return explain(event, s.sideEffectNotes)
+	case "membership.limited":
+		return explain(event, s.totalNotes)
 	case "membership.upgraded":
 		return s.versionNotes(e, id)
 	case "membership.removed":
@@ -118,6 +123,20 @@ func (s *step) sideEffectNotes(a ApprovedData) ([]string, error) {
 		return nil, err
 	}
 	return note("this also carries out the pending change %s: %s %s", c.Change, c.What, c.Subject)
+}
+
+// totalNotes compares an operator's new total with what it has stored.
+func (s *step) totalNotes(b Limit) ([]string, error) {
+	list, err := s.usage(UsageParams{Principal: b.Principal})
+	if err != nil || b.Total == 0 || len(list.Accounts) == 0 {
+		return nil, err
+	}
+	held, when := list.Accounts[0].Stored, "once that is reached"
+	if held >= b.Total {
+		when = "that is reached already, so"
+	}
+	return note("%s has stored %d bytes, and its total will be %d: %s it and its principals can open no decision "+
+		"and register nobody, until the operators archive ended decisions or raise the total", b.Principal, held, b.Total, when)
 }
 
 func (s *step) versionNotes(e Effect, version string) ([]string, error) {

@@ -51,9 +51,8 @@ func (s *step) defects(p DefectsParams) (DefectList, error) {
 	for _, o := range all {
 		spent[o.Claim] = 0
 	}
-	w, ctx := s.checkedWorld(), s.Ctx
-	ctx.World = w
-	check := rosterView{state{w.tx}}.reading(ctx)
+	w := s.checkedWorld()
+	check := w.reading(s.Ctx)
 	for _, o := range all {
 		budget := min(claimBudget, checkBudget/len(spent))
 		if spent[o.Claim] > budget {
@@ -105,7 +104,7 @@ func (s *step) defect(o *ownership) (DomainDefect, error) {
 	if err != nil || d.Unmet != "" {
 		return d, err
 	}
-	requesters, err := s.requesters(o)
+	requesters, err := s.requesters(o, o.Pattern, s.state)
 	if err != nil {
 		return d, err
 	}
@@ -162,9 +161,10 @@ func (s *step) shortfall(rule *authority.Rule) (out shortfall, err error) {
 	return out, nil
 }
 
-// requesters lists those whose grants let them open a decision under a pattern's record, ascending.
-func (s *step) requesters(o *ownership) ([]string, error) {
-	base := strings.TrimSuffix(o.Pattern, ".*")
+// requesters lists those whose grants let them open a decision within a pattern that o governs, ascending.
+// It leaves out the domains that have a narrower record in one of the states.
+func (s *step) requesters(o *ownership, pattern string, states ...state) ([]string, error) {
+	base := strings.TrimSuffix(pattern, ".*")
 	ids, err := s.World.Holders(base)
 	if err != nil {
 		return nil, err
@@ -172,14 +172,17 @@ func (s *step) requesters(o *ownership) ([]string, error) {
 	err = machine.Each(s.tx, prefixHolder+base+".", "", func(key string, _ []byte) (bool, error) {
 		below, id, _ := strings.Cut(key, "\x00")
 		who, _, err := s.World.Principal(id)
-		if err != nil || !o.admits(who.Operator) {
+		if err != nil || !o.admits(who.Operator) || !authority.Encloses(pattern, base+"."+below) {
 			return err == nil, err
 		}
-		closest, err := owning(s.state, base+"."+below)
-		if closest != nil && closest.Pattern == o.Pattern {
-			ids = append(ids, id)
+		for _, in := range states {
+			closest, err := owning(in, base+"."+below)
+			if closest == nil || !authority.Encloses(closest.Pattern, pattern) {
+				return err == nil, err
+			}
 		}
-		return err == nil, err
+		ids = append(ids, id)
+		return true, nil
 	})
 	return union(ids), err
 }

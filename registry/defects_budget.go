@@ -76,6 +76,12 @@ func (s *step) checkedWorld() *checkedWorld {
 	}
 }
 
+// reading is a step whose reads are charged to this world's budget.
+func (w *checkedWorld) reading(ctx machine.Ctx) *step {
+	ctx.World = w
+	return rosterView{state{w.tx}}.reading(ctx)
+}
+
 func (w *checkedWorld) Passkeys(id string) ([]authority.Passkey, error) {
 	return rosterView{state{w.tx}}.Passkeys(id)
 }

@@ -55,6 +55,8 @@ type Claims interface {
 	PreviewUpgrade() ([]string, error)
 	// Defects lists the records that cannot be used or changed, ascending.
 	Defects(machine.Ctx) ([]Defect, error)
+	// Barred lists who can ask under a rule in this state, and cannot in a later one.
+	Barred(now, later machine.Ctx) ([]Barred, error)
 	// NextAgreement reports whether an action has left the change of a record pending. next is an agreement that
 	// it awaits, or nil if nobody can give one.
 	NextAgreement(ctx machine.Ctx, first scratch.Action) (next *scratch.Action, pending bool, _ error)

@@ -93,6 +93,17 @@ func (d Defect) Remedy() string {
 	return "only " + reset + " helps"
 }
 
+// Barred names those from whom a change takes the right to ask under a rule.
+type Barred struct {
+	Domain     string   `json:"domain" doc:"The pattern of the record."`
+	Requesters []string `json:"requesters" doc:"They are revoked, or have no grant that counts there."`
+}
+
+// Warning describes the loss.
+func (b Barred) Warning() string {
+	return fmt.Sprintf("afterwards %s can no longer ask in %s; a requester needs a grant from an owner", Some(b.Requesters), b.Domain)
+}
+
 // Some names the first principals of a list, and counts the rest.
 func Some(ids []string) string {
 	const named = 12

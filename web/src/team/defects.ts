@@ -15,13 +15,14 @@ export type Defect = api.Filled<api.RegistryDefectsResult>["defects"][number];
 /** The result of a check. A failed check must not keep anybody from acting, so it is only a warning. */
 export interface Check {
   defects: Defect[];
+  barred?: { domain: string; requesters: string[] }[];
   failure?: string;
 }
 
 async function check(method: string, params: object): Promise<Check> {
   try {
-    const { defects = [] } = await query<{ defects?: Defect[] }>(method, params);
-    return { defects };
+    const { defects = [], barred = [] } = await query<Partial<Check>>(method, params);
+    return { defects, barred };
   } catch (error) {
     return { defects: [], failure: `The check of the rules has failed: ${error instanceof Error ? error.message : ""}` };
   }
@@ -33,7 +34,7 @@ export const checkRecords = (within: string) => check("registry.defects", { with
 export const preview = (kind: string, body: object) =>
   check("membership.preview", { action: { kind, body, signer: current()?.jwk.kid } });
 
-export function warningsOf({ defects, failure }: Check): string[] {
+export function warningsOf({ defects, barred = [], failure }: Check): string[] {
   const sentences = defects.flatMap(({ domain, claim, dead, unmet, requesters, frozen, unchecked }) => [
     dead && `${names(dead)} could not sign in ${domain}.`,
     unmet && `No request in ${domain} could be approved: ${unmet}.`,
@@ -41,7 +42,8 @@ export function warningsOf({ defects, failure }: Check): string[] {
     frozen && `Too few could agree to a later change of ${domain}.`,
     unchecked && `${claim} has too many records and grants: its rules from ${domain} on were not checked.`,
   ]);
-  return [failure, ...sentences].filter((sentence) => typeof sentence === "string");
+  const losses = barred.map(({ domain, requesters }) => `${names(requesters)} could no longer ask in ${domain}.`);
+  return [failure, ...sentences, ...losses].filter((sentence) => typeof sentence === "string");
 }
 
 /** Warns somebody who is asked to agree to a record. */

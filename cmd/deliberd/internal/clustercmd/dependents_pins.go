@@ -44,13 +44,13 @@ func (a *app) readPins(cmd *cobra.Command, p registry.DependentsParams, dependen
 		if err != nil {
 			return err
 		}
-		defects, err := domaincheck.Preview(ctx, c, steps...)
+		effect, err := domaincheck.Preview(ctx, c, steps...)
 		if err != nil {
 			return err
 		}
 		for _, v := range views {
 			pattern := fileOf(v.Claim, v).Record.Domain
-			if d := authority.DefectOf(defects, pattern); d.Found() || slices.ContainsFunc(v.Record.Pins(), affected) {
+			if d := authority.DefectOf(effect.Defects, pattern); d.Found() || slices.ContainsFunc(v.Record.Pins(), affected) {
 				d.Domain, d.Claim = pattern, v.Claim
 				r.losses = append(r.losses, loss{d, d.Unmet != ""})
 			}

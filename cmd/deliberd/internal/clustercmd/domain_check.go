@@ -21,14 +21,14 @@ func (p recordPlan) preview(ctx context.Context, c *client.Client) (warnings []s
 	if p.Claim != nil {
 		steps = append(steps, domaincheck.Step(membership.KindClaim, p.Claim.DomainClaim))
 	}
-	defects, err := domaincheck.Preview(ctx, c, append(steps, domaincheck.Step(registry.KindSetDomain, p.SetDomain))...)
+	effect, err := domaincheck.Preview(ctx, c, append(steps, domaincheck.Step(registry.KindSetDomain, p.SetDomain))...)
 	switch code := client.CodeOf(err); {
 	case code == authority.CodeRuleUnmet && len(p.Record.HoldersDomains()) > 0: // grants may follow the claim
 		return []string{"the cluster would refuse this record now: " + cli.Describe(err).Message}, nil
 	case code == authority.CodeRuleUnmet, code == registry.CodeBadPin:
 		return nil, err
 	}
-	return domaincheck.Warnings(defects, err), nil
+	return domaincheck.Warnings(effect, err), nil
 }
 
 // checkMembers warns of members who are of little use.

@@ -24,15 +24,15 @@ func Step[B, R any](kind machine.ActionOf[B, R], body B) membership.PreviewStep 
 	return membership.PreviewStep{Kind: string(kind), Body: canon.MustMarshal(body)}
 }
 
-// Preview lists the defects that the caller's actions, of which there is at least one, would add once they are approved.
-func Preview(ctx context.Context, c *client.Client, steps ...membership.PreviewStep) ([]registry.DomainDefect, error) {
+// Preview shows what the caller's actions, of which there is at least one, would do once they are approved.
+func Preview(ctx context.Context, c *client.Client, steps ...membership.PreviewStep) (membership.Effect, error) {
 	action := &membership.PreviewAction{Kind: steps[0].Kind, Body: steps[0].Body, Signer: c.Me().Key().KID(), Then: steps[1:]}
 	e, err := client.Query(ctx, c, membership.QueryPreview, membership.PreviewParams{Action: action})
 	if client.CodeOf(err) == machine.CodeMalformed { // also what a node of release 0.5.0 says to the field action
 		_, older := Defects(ctx, c, "")
 		err = cmp.Or(older, err)
 	}
-	return e.Defects, err
+	return e, err
 }
 
 // Unchecked explains an error of [Defects] or [Preview].
@@ -44,12 +44,15 @@ func Unchecked(err error) string {
 }
 
 // Warnings puts the result of [Preview] into sentences.
-func Warnings(defects []registry.DomainDefect, err error) (out []string) {
+func Warnings(e membership.Effect, err error) (out []string) {
 	if err != nil {
 		return []string{Unchecked(err)}
 	}
-	for _, d := range defects {
+	for _, d := range e.Defects {
 		out = append(out, d.Warnings()...)
+	}
+	for _, b := range e.Barred {
+		out = append(out, b.Warning())
 	}
 	return out
 }

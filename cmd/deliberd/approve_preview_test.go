@@ -63,3 +63,16 @@ func TestADryRunPreviewsTheActionAsGiven(t *testing.T) {
 	s.answers["registry.defects"] = machine.Refuse("method_not_found", "", "as a node of 0.5.0")
 	wantWords(t, s.ok("remove", n1, "--dry-run", "--field", "warning"), "earlier release")
 }
+
+func TestRepeatingAFinishedRetirementWarnsOfNothing(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
+	s := withPeople(t)
+	s.ok("operator", "add", "bolt", "--key="+strings.TrimSpace(s.ok("operator", "new", "bolt", "--field", "key")))
+	s.ok("operator", "retire", "bolt", "--revoke")
+	said := s.says(cli.ExitDone, "retired already", "operator retire bolt --revoke")
+	if strings.Contains(said, "warning") {
+		t.Error(said)
+	}
+}

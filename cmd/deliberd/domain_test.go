@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"strings"
 	"testing"
 
@@ -53,6 +54,7 @@ func TestDomainSetShowsBeforeItSignsAndKeepsItsPins(t *testing.T) {
 	wantWords(t, s.ok("inbox", "--show", "--as", "ben"), "+ readers: members")
 	wantWords(t, s.ok("inbox", "--as", "ben"), "change the record of acme.deploy", "deliberd domain set")
 	wantWords(t, s.ok("domain", "withdraw", "acme.deploy", "--as", "ben"), "declined")
+	wantWords(t, s.ok("domain", "show", "acme.deploy"), "declined by ben")
 	wantWords(t, s.ok("inbox", "--as", "ben"), "nothing is asked")
 	wantWords(t, s.ok("domain", "withdraw", "acme.deploy"), "withdrawn")
 	s.fails(cli.ExitRefused, "not_found", "domain", "withdraw", "acme.deploy")
@@ -128,4 +130,37 @@ func TestEndingAPinnedKeyWarnsOfWhatItDoesToTheRecord(t *testing.T) {
 		t.Errorf("a script's revocation ends with %d", code)
 	}
 	wantWords(t, s.ok("domain", "show", "acme.deploy"), "dead pins ada:", "too few are left to change the record")
+}
+
+// interruptedOutput runs a function before the first line of a record's plan, which is then made and not yet sent.
+type interruptedOutput struct {
+	bytes.Buffer
+	meanwhile func()
+}
+
+func (o *interruptedOutput) Write(text []byte) (int, error) {
+	if bytes.HasPrefix(text, []byte("Set the record")) {
+		o.meanwhile()
+	}
+	return o.Buffer.Write(text)
+}
+
+func TestDomainSetSucceedsIfItsVeryRecordWasSetMeanwhile(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
+	s := withPeople(t)
+	for domain, try := range map[string]struct {
+		member, says string
+		exit         int
+	}{"same": {"ada", "applies already", cli.ExitDone}, "other": {"ben", "record_changed", cli.ExitRefused}} {
+		file := func(member string) string {
+			return s.write(member+".yaml", "domain: "+domain+"\nrule: {groups: [{need: 1, members: ["+member+"]}]}")
+		}
+		out := &interruptedOutput{meanwhile: func() { s.ok("domain", "set", "--yes", file(try.member)) }}
+		exit := run(t.Context(), []string{"domain", "set", file("ada"), "--wait", "1h", "--yes"}, strings.NewReader(""), out, out)
+		if exit != try.exit || !strings.Contains(out.String(), try.says) {
+			t.Errorf("%s: exit %d\n%s", domain, exit, out)
+		}
+	}
 }

@@ -19,6 +19,7 @@ func TestQuotaShowsStoredBytesAndProposesLimits(t *testing.T) {
 	s, node := newStage(t), key.Public().PeerID()
 	s.answers["registry.get"] = registry.View{Principal: machine.Principal{ID: "dune"}}
 	s.answers["membership.usage"] = membership.UsageList{Accounts: []membership.Usage{{Quota: machine.NodeQuota, Stored: 3 << 20}}}
+	s.answers["membership.preview"] = membership.Effect{}
 	s.answers["membership.limit"] = membership.Proposal{Done: true}
 	for _, id := range []string{"", "dune", node} {
 		if out := s.ok(strings.Fields("agent quota " + id)...); !strings.Contains(out, "3.0 MiB") {
@@ -38,5 +39,22 @@ func TestQuotaShowsStoredBytesAndProposesLimits(t *testing.T) {
 	}
 	for _, given := range []string{"--total 5", "--default", "dune --total -1", "dune --total 5 --open 5", node + " --total 0"} {
 		s.fails(cli.ExitUsage, "usage", strings.Fields("agent quota "+given)...)
+	}
+}
+
+func TestATotalSaysWhatItStops(t *testing.T) {
+	if ranAlone(t) {
+		return
+	}
+	s := withPeople(t)
+	s.ok("operator", "add", "bolt", "--key="+strings.TrimSpace(s.ok("operator", "new", "bolt", "--field", "key")))
+	change := strings.TrimSpace(s.ok("agent", "quota", "operator", "--total", "1", "--as", "bolt", "--field", "result.change"))
+	wantWords(t, s.ok("approve", change, "--dry-run"), "operator may keep 1 B stored", "reached already")
+	s.says(cli.ExitDone, "reached already", "agent quota operator --total 1")
+	s.says(cli.ExitDone, "stays in force", "agent quota operator --default")
+	s.ok("agent", "new", "cyd")
+	_, _, refused := s.run("agent", "register", "cyd")
+	if !strings.Contains(refused, "has stored its total") || strings.Contains(refused, "wait 1m") {
+		t.Error(refused)
 	}
 }

@@ -41,7 +41,7 @@ func Timed(e *client.Error) *client.Error {
 	case int:
 		ms = int64(wait)
 	}
-	if ms <= 0 {
+	if ms <= 0 || e.Data["total_bytes"] != nil { // time does not pay off a total
 		return e
 	}
 	out := *e

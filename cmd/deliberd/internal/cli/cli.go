@@ -30,16 +30,17 @@ func (e Exit) Error() string { return fmt.Sprint("exit code ", int(e)) }
 type App struct {
 	CommandLine []string // without the program's name
 
-	In       io.Reader
-	Out, Err io.Writer
-	JSON     bool
-	Flags    Settings
-	Cfg      Settings // what counts, once loaded
-	Timeout  time.Duration
-	Unsigned bool          // --unsigned: the command's action will never be attested
-	Level    slog.LevelVar // of the node's log
-	warned   []string      // warnings printed so far
-	field    selection     // --field
+	In        io.Reader
+	Out, Err  io.Writer
+	JSON      bool
+	Flags     Settings
+	Cfg       Settings // what counts, once loaded
+	Timeout   time.Duration
+	Unsigned  bool          // --unsigned: the command's action will never be attested
+	Level     slog.LevelVar // of the node's log
+	Unchanged bool          // the command has found its result in place
+	warned    []string      // warnings printed so far
+	field     selection     // --field
 
 	Commands map[string]string // the command that calls each method
 	// AllCommands builds the whole command tree, if [App.Adopt] has been given only a part of it.

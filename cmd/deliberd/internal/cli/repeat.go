@@ -22,6 +22,7 @@ import (
 
 // NoteUnchanged tells a person why a command has done nothing.
 func (a *App) NoteUnchanged(format string, args ...any) {
+	a.Unchanged = true
 	if !a.JSONErrors() {
 		fmt.Fprintf(a.Err, "unchanged: "+format+"\n", args...)
 	}

@@ -102,7 +102,7 @@ func (a *app) withPreview(cmd *cobra.Command, step stepFunc, outline func(given 
 		}
 		code := client.CodeOf(err)
 		repeated := p.Change == "" && (code == machine.CodeAlreadyExists || code == membership.CodeVersionInForce)
-		if err != nil && !repeated {
+		if err != nil && !repeated && !a.Unchanged {
 			fmt.Fprintf(a.Err, "warning: %s\n", cli.Visible(domaincheck.NoPreview(err)))
 		}
 		return nil
@@ -212,8 +212,12 @@ func printTrial(w io.Writer, e membership.Effect) {
 	}
 }
 
-// proposalText is a proposal's body, or for retention its age as it was typed.
+// proposalText is a proposal's body. A total and the age for retention are put into words.
 func proposalText(body json.RawMessage) string {
+	var limit membership.Limit
+	if json.Unmarshal(body, &limit) == nil && limit.Total > 0 {
+		return limit.Principal + " may keep " + totalText(limit.Total) + " stored"
+	}
 	var policy struct {
 		AfterMS *int64 `json:"after_ms"`
 	}

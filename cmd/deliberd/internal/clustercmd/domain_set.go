@@ -52,7 +52,16 @@ func (a *app) domainSet() *cobra.Command {
 				}
 				plan.Claim = nil
 			}
-			return a.Call(cmd, func(ctx context.Context, c *client.Client) error { return a.sendRecord(ctx, c, plan) })
+			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+				err := a.sendRecord(ctx, c, plan)
+				if err != nil && cli.Describe(err).Code == registry.CodeRecordChanged { // others may have completed this very record
+					v, _ := claimed(ctx, c, plan.Record.Domain) // without a view, the refusal stands
+					if done := appliesAlready(v, plan.Record); done != nil {
+						return done.Show(a.App, a.printRecordSent)
+					}
+				}
+				return err
+			})
 		})
 	cmd.Short = "Set a domain's record from a YAML file, and claim the domain if needed"
 	cmd.Long = `Set a domain's record from a YAML file such as this one:
@@ -110,11 +119,9 @@ func planRecord(ctx context.Context, c *client.Client, file domainfile.File) (p 
 	}
 	if v.Version != nil && v.Version.Domain == p.Record.Domain {
 		p.Previous = v.Version.Version
-		if !v.Stale && slices.Equal(v.Owners, p.Record.Owners) && domainfile.Same(v.Record, p.Record) {
-			result := registry.SetDomainResult{Done: true, Version: v.Version}
-			result.Domain, result.SHA256 = v.Version.Domain, v.Version.SHA256
-			return p, cli.InPlace[registry.SetDomainResult]{Result: result, Reason: "this record applies already"}
-		}
+	}
+	if done := appliesAlready(v, p.Record); done != nil {
+		return p, *done
 	}
 	if p.SetDomain, err = registry.NewSetDomain(p.Record, p.Previous, p.Current, p.Owners); err != nil {
 		return p, err
@@ -137,6 +144,19 @@ func planRecord(ctx context.Context, c *client.Client, file domainfile.File) (p 
 	})
 	p.Warnings = slices.Concat(pins.warnings(p.Record), members, held, broken, domains, pendingWarnings(*v, p.Record))
 	return p, err
+}
+
+// appliesAlready returns nil unless a view, which may be nil, shows this very record in force.
+func appliesAlready(v *registry.DomainView, r registry.DomainRecord) *cli.InPlace[registry.SetDomainResult] {
+	if v == nil || v.Version == nil || v.Version.Domain != r.Domain {
+		return nil
+	}
+	if v.Stale || !slices.Equal(v.Owners, r.Owners) || !domainfile.Same(v.Record, r) {
+		return nil
+	}
+	result := registry.SetDomainResult{Done: true, Version: v.Version}
+	result.Domain, result.SHA256 = v.Version.Domain, v.Version.SHA256
+	return &cli.InPlace[registry.SetDomainResult]{Result: result, Reason: "this record applies already"}
 }
 
 // planFirstClaim refuses a claim within which the file's record could not be set, since a claim is permanent.
@@ -209,7 +229,8 @@ func (a *app) printRecordSent(r registry.SetDomainResult) {
 		return
 	}
 	fmt.Fprintf(a.Out, "change %s of %s waits for agreement\n", shortChange(r.SHA256), r.Domain)
-	cli.Facts(a.Out, "agreed", strings.Join(r.Agreed, ", "), "asked", strings.Join(r.Awaits, ", "), "expires", cli.Until(r.Expires))
+	cli.Facts(a.Out, "agreed", strings.Join(r.Agreed, ", "), "asked", strings.Join(r.Awaits, ", "),
+		"declined", strings.Join(r.Declined, ", "), "expires", cli.Until(r.Expires))
 	if r.Passkey {
 		fmt.Fprintln(a.Out, "next: members agree in the console, with their passkeys; owners run `deliberd inbox`")
 		return

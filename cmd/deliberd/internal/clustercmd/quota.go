@@ -36,7 +36,7 @@ func (a *app) agentQuota() *cobra.Command {
 				fmt.Fprintf(a.Out, "not in force: %d of %d operators ask for it\n", len(s.Approvals), s.Needed)
 				fmt.Fprintf(a.Out, "next, another operator: %s --as OPERATOR\n", approveQuota(registry.Wanted{Principal: s.Principal, Quota: body.Quota}))
 			}
-		})
+		}, a.warnOfTotal)
 	cmd.Short = "Show or change a principal's quota and usage"
 	cmd.Long = `Show a principal's quota and current usage. The quota limits actions per hour, bytes
 per hour and open decisions. Used hourly quota refills evenly over an hour. Without

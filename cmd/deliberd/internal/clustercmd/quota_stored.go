@@ -4,6 +4,7 @@ package clustercmd
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/registry"
 )
 
 func isNodeID(id string) bool {
@@ -67,12 +69,29 @@ func totalText(total int64) string {
 
 // proposeLimit proposes or approves an operator's total or a node's quota.
 func (a *app) proposeLimit(cmd *cobra.Command, limit membership.Limit) error {
-	done := "its total is " + totalText(limit.Total)
+	body := func([]string) (membership.Limit, error) { return limit, nil }
+	propose := cli.Does(a.App, membership.KindLimit, cmd.Use, "", body,
+		func(p membership.Proposal) { a.printRetentionChange(p, p.Subject+": "+limitText(limit)) })
+	return a.withPreview(propose, stepOf(membership.KindLimit, body), func([]string) membership.PreviewParams {
+		return membership.PreviewParams{Subject: limit.Principal}
+	}).RunE(cmd, nil)
+}
+
+func limitText(limit membership.Limit) string {
 	if isNodeID(limit.Principal) {
-		done = quotaText(machine.Principal{Kind: machine.Node, Quota: limit.Quota}.QuotaOf())
+		return quotaText(machine.Principal{Kind: machine.Node, Quota: limit.Quota}.QuotaOf())
 	}
-	return cli.Does(a.App, membership.KindLimit, cmd.Use, "",
-		func([]string) (membership.Limit, error) { return limit, nil },
-		func(p membership.Proposal) { a.printRetentionChange(p, p.Subject+": "+done) },
-	).RunE(cmd, nil)
+	return "its total is " + totalText(limit.Total)
+}
+
+// warnOfTotal says that the default quota does not remove a total.
+func (a *app) warnOfTotal(ctx context.Context, c *client.Client, b registry.SetQuota) error {
+	if b.Quota != nil {
+		return nil
+	}
+	u, _ := usageOf(ctx, c, b.Principal, client.Stale()) // earlier releases lack the query
+	if u.Total > 0 {
+		a.Warn(fmt.Sprintf("the total of %s stays in force; to remove it: deliberd agent quota %s --total 0", totalText(u.Total), b.Principal))
+	}
+	return nil
 }

@@ -9620,6 +9620,13 @@ export type MembershipPreviewResult = {
   };
   /** Those whose approvals the preview has assumed, in order. */
   assumed?: Array<string>;
+  /** Who can ask under a rule now, and could not afterwards. */
+  barred?: Array<{
+    /** The pattern of the record. */
+    domain: string;
+    /** They are revoked, or have no grant that counts there. */
+    requesters: Array<string> | null;
+  }>;
   before: {
     f: number;
     /** Operators needed to ratify a constitution or change an operator's quota; there each has one vote. */
@@ -10505,6 +10512,8 @@ export type RegistryDomainResult = {
     awaits?: Array<string>;
     /** The proposer. */
     by: string;
+    /** Those who would be awaited, but have declined. They can still agree. From state-machine version 5. */
+    declined?: Array<string>;
     /** The pattern of the record. */
     domain: string;
     expires_ms: number;
@@ -10708,6 +10717,8 @@ export type RegistryDomainChangeResult = {
       veto?: boolean;
     };
   };
+  /** Those who would be awaited, but have declined. They can still agree. From state-machine version 5. */
+  declined?: Array<string>;
   /** The pattern of the record. */
   domain: string;
   expires_ms: number;
@@ -11506,6 +11517,8 @@ export type RegistrySetDomainResult = {
   awaits?: Array<string>;
   /** The proposer. */
   by: string;
+  /** Those who would be awaited, but have declined. They can still agree. From state-machine version 5. */
+  declined?: Array<string>;
   /** The pattern of the record. */
   domain: string;
   /** The record applies. */

@@ -8088,6 +8088,10 @@ MembershipPreviewResult_After = TypedDict("MembershipPreviewResult_After", {
     "quorum": int,
     "unconfirmed": NotRequired[list[MembershipPreviewResult_After_UnconfirmedItem]],  # The unconfirmed voters. In a preview, one that has yet to join has no node.
 })
+MembershipPreviewResult_BarredItem = TypedDict("MembershipPreviewResult_BarredItem", {
+    "domain": str,  # The pattern of the record.
+    "requesters": list[str] | None,  # They are revoked, or have no grant that counts there.
+})
 MembershipPreviewResult_Before_PowersItem = TypedDict("MembershipPreviewResult_Before_PowersItem", {
     "alone": bool,  # It owns a quorum, and needs nobody's approval.
     "invited": NotRequired[int],  # Other operators' unconfirmed voters that it has invited, and may run. They give it no approvals.
@@ -8128,6 +8132,7 @@ MembershipPreviewResult_EventsItem = TypedDict("MembershipPreviewResult_EventsIt
 MembershipPreviewResult = TypedDict("MembershipPreviewResult", {
     "after": MembershipPreviewResult_After,
     "assumed": NotRequired[list[str]],  # Those whose approvals the preview has assumed, in order.
+    "barred": NotRequired[list[MembershipPreviewResult_BarredItem]],  # Who can ask under a rule now, and could not afterwards.
     "before": MembershipPreviewResult_Before,
     "body": NotRequired[Any],  # As in membership.changes.
     "defects": NotRequired[list[MembershipPreviewResult_DefectsItem]],  # What registry.defects would list in addition.
@@ -8853,6 +8858,7 @@ RegistryDomainResult_PendingItem = TypedDict("RegistryDomainResult_PendingItem",
     "agreed": list[str] | None,  # Those who have sent this text and count.
     "awaits": NotRequired[list[str]],  # Those whose agreement would help. Not all of them may be needed.
     "by": str,  # The proposer.
+    "declined": NotRequired[list[str]],  # Those who would be awaited, but have declined. They can still agree. From state-machine version 5.
     "domain": str,  # The pattern of the record.
     "expires_ms": int,
     "passkey": NotRequired[bool],  # The members' agreement needs a passkey. The owners' needs none.
@@ -9034,6 +9040,7 @@ RegistryDomainChangeResult = TypedDict("RegistryDomainChangeResult", {
     "awaits": NotRequired[list[str]],  # Those whose agreement would help. Not all of them may be needed.
     "by": str,  # The proposer.
     "current": NotRequired[RegistryDomainChangeResult_Current],  # The record that applies now, which may have a wider pattern.
+    "declined": NotRequired[list[str]],  # Those who would be awaited, but have declined. They can still agree. From state-machine version 5.
     "domain": str,  # The pattern of the record.
     "expires_ms": int,
     "owners": list[str] | None,  # The owners now.
@@ -9581,6 +9588,7 @@ RegistrySetDomainResult = TypedDict("RegistrySetDomainResult", {
     "agreed": list[str] | None,  # Those who have sent this text and count.
     "awaits": NotRequired[list[str]],  # Those whose agreement would help. Not all of them may be needed.
     "by": str,  # The proposer.
+    "declined": NotRequired[list[str]],  # Those who would be awaited, but have declined. They can still agree. From state-machine version 5.
     "domain": str,  # The pattern of the record.
     "done": bool,  # The record applies.
     "expires_ms": int,

@@ -3,10 +3,10 @@ package registry
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -136,7 +136,7 @@ func (s *step) shortfall(rule *authority.Rule) (out shortfall, err error) {
 	}
 	note := func(grantable bool, format string, args ...any) {
 		if out.why == "" || out.grantable && !grantable {
-			out.why, out.grantable = fmt.Sprintf(format, args...), grantable
+			out.why, out.grantable = ucd.Sprintf(format, args...), grantable
 		}
 	}
 	for i, g := range rule.Groups {

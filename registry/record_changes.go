@@ -43,7 +43,7 @@ type DomainChange struct {
 	Agreed  []string      `json:"agreed" doc:"Those who have sent this text and count."`
 	Awaits  []string      `json:"awaits,omitempty" doc:"Those whose agreement would help. Not all of them may be needed."`
 
-	Declined []string `json:"declined,omitempty" doc:"Those who would be awaited, but have declined. They can still agree. From state-machine version 5."`
+	Declined []string `json:"declined,omitempty" doc:"Those of awaits who have declined. They can still agree. From state-machine version 5."`
 
 	Passkey  bool              `json:"passkey,omitempty" doc:"The members' agreement needs a passkey. The owners' needs none."`
 	Passkeys map[string]string `json:"passkeys,omitempty" doc:"The kid of the passkey that is pinned for each member. Holders have none."`
@@ -307,7 +307,7 @@ func (s *step) standing(c *pendingChange) (out DomainChange, met bool, err error
 		Agreed: append([]string{}, union(members, owners, joined)...), Awaits: union(awaits, without(c.Joining, joined)),
 		Passkey: c.Opening.AsksPasskey(), Passkeys: c.Opening.Panel.PinnedPasskeys()}
 	declined, err3 := s.declined(c, out.Awaits)
-	out.Awaits, out.Declined = without(out.Awaits, declined), declined
+	out.Declined = declined
 	return out, met && len(joined) == len(c.Joining), errors.Join(err1, err2, err3)
 }
 

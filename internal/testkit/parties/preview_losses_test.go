@@ -63,7 +63,7 @@ func TestAReachedTotalIsAnnouncedAndStopsNoReplacement(t *testing.T) {
 	}
 }
 
-func TestWhoHasDeclinedIsNotAwaitedAndCanStillAgree(t *testing.T) {
+func TestWhoHasDeclinedIsNamedAndCanStillAgree(t *testing.T) {
 	c := deployCluster(t, fsm.Version)
 	body := object{"record": pinnedRecord(1, 1, "ada", "ben"), "previous": 1}
 	c.do("acme", "registry.set_domain", body)
@@ -72,7 +72,7 @@ func TestWhoHasDeclinedIsNotAwaitedAndCanStillAgree(t *testing.T) {
 		return v.Pending
 	}
 	c.do("cyd", "registry.withdraw_domain", object{"change": pending()[0].SHA256})
-	if p := pending()[0]; slices.Contains(p.Awaits, "cyd") || !slices.Equal(p.Declined, []string{"cyd"}) {
+	if p := pending()[0]; !slices.Contains(p.Awaits, "cyd") || !slices.Equal(p.Declined, []string{"cyd"}) {
 		t.Errorf("%+v", p)
 	}
 	_, c = c.comparePreview(as("ada"), "registry.set_domain", body)

@@ -10512,7 +10512,7 @@ export type RegistryDomainResult = {
     awaits?: Array<string>;
     /** The proposer. */
     by: string;
-    /** Those who would be awaited, but have declined. They can still agree. From state-machine version 5. */
+    /** Those of awaits who have declined. They can still agree. From state-machine version 5. */
     declined?: Array<string>;
     /** The pattern of the record. */
     domain: string;
@@ -10717,7 +10717,7 @@ export type RegistryDomainChangeResult = {
       veto?: boolean;
     };
   };
-  /** Those who would be awaited, but have declined. They can still agree. From state-machine version 5. */
+  /** Those of awaits who have declined. They can still agree. From state-machine version 5. */
   declined?: Array<string>;
   /** The pattern of the record. */
   domain: string;
@@ -11517,7 +11517,7 @@ export type RegistrySetDomainResult = {
   awaits?: Array<string>;
   /** The proposer. */
   by: string;
-  /** Those who would be awaited, but have declined. They can still agree. From state-machine version 5. */
+  /** Those of awaits who have declined. They can still agree. From state-machine version 5. */
   declined?: Array<string>;
   /** The pattern of the record. */
   domain: string;

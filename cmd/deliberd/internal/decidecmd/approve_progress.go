@@ -88,7 +88,7 @@ func recordProgress(kind string, answer client.Answer) (p progress) {
 		p.Status, p.Summary = statusUnknown, "cannot be read now"
 	case result.Done:
 		p.Status, p.Summary = statusApproved, "is now the record of "+result.Domain
-	case len(result.Awaits) == 0:
+	case len(result.Declined) == len(result.Awaits):
 		p.waits(", but was declined by %s", strings.Join(result.Declined, ", "))
 	default:
 		p.waits(" for %s", strings.Join(result.Awaits, ", "))

@@ -8858,7 +8858,7 @@ RegistryDomainResult_PendingItem = TypedDict("RegistryDomainResult_PendingItem",
     "agreed": list[str] | None,  # Those who have sent this text and count.
     "awaits": NotRequired[list[str]],  # Those whose agreement would help. Not all of them may be needed.
     "by": str,  # The proposer.
-    "declined": NotRequired[list[str]],  # Those who would be awaited, but have declined. They can still agree. From state-machine version 5.
+    "declined": NotRequired[list[str]],  # Those of awaits who have declined. They can still agree. From state-machine version 5.
     "domain": str,  # The pattern of the record.
     "expires_ms": int,
     "passkey": NotRequired[bool],  # The members' agreement needs a passkey. The owners' needs none.
@@ -9040,7 +9040,7 @@ RegistryDomainChangeResult = TypedDict("RegistryDomainChangeResult", {
     "awaits": NotRequired[list[str]],  # Those whose agreement would help. Not all of them may be needed.
     "by": str,  # The proposer.
     "current": NotRequired[RegistryDomainChangeResult_Current],  # The record that applies now, which may have a wider pattern.
-    "declined": NotRequired[list[str]],  # Those who would be awaited, but have declined. They can still agree. From state-machine version 5.
+    "declined": NotRequired[list[str]],  # Those of awaits who have declined. They can still agree. From state-machine version 5.
     "domain": str,  # The pattern of the record.
     "expires_ms": int,
     "owners": list[str] | None,  # The owners now.
@@ -9588,7 +9588,7 @@ RegistrySetDomainResult = TypedDict("RegistrySetDomainResult", {
     "agreed": list[str] | None,  # Those who have sent this text and count.
     "awaits": NotRequired[list[str]],  # Those whose agreement would help. Not all of them may be needed.
     "by": str,  # The proposer.
-    "declined": NotRequired[list[str]],  # Those who would be awaited, but have declined. They can still agree. From state-machine version 5.
+    "declined": NotRequired[list[str]],  # Those of awaits who have declined. They can still agree. From state-machine version 5.
     "domain": str,  # The pattern of the record.
     "done": bool,  # The record applies.
     "expires_ms": int,

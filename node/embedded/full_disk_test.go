@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node"
 	"github.com/deliberd/deliberd/node/embedded"
+	"github.com/deliberd/deliberd/registry"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -42,9 +43,20 @@ func labOnSmallDisks(t *testing.T, nodes int) (*lab, []string) {
 	return l, disks
 }
 
+// delegateOperator adds a client that signs for the operator with a delegated key.
+func (l *lab) delegateOperator(name string) {
+	made, err := client.NewIdentity(embedded.OperatorID)
+	l.must(err)
+	l.cast[name] = client.IdentityOf(l.Operator().Cluster, made.ID, made.Key())
+	held, err := registry.NewHeldKey(l.Operator().Cluster, made.ID, made.Key())
+	l.must(err)
+	l.operate("registry.delegate", registry.Delegate{HeldKey: held, Name: name, Scope: []string{}, LifeMS: 3600_000})
+}
+
 func remedyFullDisks(t *testing.T, nodes int, free uint64) {
 	l, disks := labOnSmallDisks(t, nodes)
 	l.addOperator("dune")
+	l.delegateOperator("laptop")
 	for i := range 14 { // small shares are soon used up
 		l.addOperator(fmt.Sprint("other", i))
 	}
@@ -63,7 +75,7 @@ func remedyFullDisks(t *testing.T, nodes int, free uint64) {
 	for _, url := range l.urls {
 		l.await("the refusal of an ordinary write", func() bool { return refused("ada", url, "acp.submit", submission) })
 	}
-	for _, who := range []string{"dune", "ada"} {
+	for _, who := range []string{"dune", "laptop", "ada"} {
 		useless := object{"id": "nobody", "reason": strings.Repeat(`"`, 500)}
 		for sent := 0; !refused(who, l.urls[0], "registry.revoke", useless); sent++ {
 			if sent == 100 {

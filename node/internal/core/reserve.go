@@ -5,12 +5,13 @@ package core
 import (
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/remedy"
+	"github.com/deliberd/deliberd/internal/rules/roster"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 )
 
 // reserveShare is raftpath.Config.Remedy. An operator has two shares, one for itself and its nodes and one for
-// its agents and people, or a stolen key could use up the share that its revocation needs.
+// its devices, agents and people, or a stolen key could use up the share that its revocation needs.
 func (n *Core) reserveShare(action []byte) (share string, shares int, operator bool) {
 	u, err := sign.Read(action)
 	if err != nil || !remedy.Is(u.Action().Kind) {
@@ -25,8 +26,13 @@ func (n *Core) reserveShare(action []byte) (share string, shares int, operator b
 		if err != nil || !known {
 			return err
 		}
+		keys, err := roster.RegistryOf(ctx.World).Keys(sender.ID)
+		if err != nil {
+			return err
+		}
+		kid := u.Action().KID
 		share = sender.Operator
-		operator = sender.Kind == machine.Operator || sender.Kind == machine.Node
+		operator = sender.Kind == machine.Node || kid == sign.Thumbprint(keys.Key) || kid == sign.Thumbprint(keys.Spare)
 		if !operator {
 			share += " principals"
 		}

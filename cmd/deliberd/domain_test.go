@@ -134,15 +134,15 @@ func TestEndingAPinnedKeyWarnsOfWhatItDoesToTheRecord(t *testing.T) {
 
 // interruptedOutput runs a function before the first line of a record's plan, which is then made and not yet sent.
 type interruptedOutput struct {
-	bytes.Buffer
+	written   bytes.Buffer
 	meanwhile func()
 }
 
 func (o *interruptedOutput) Write(text []byte) (int, error) {
-	if bytes.HasPrefix(text, []byte("Set the record")) {
+	if bytes.Contains(text, []byte("Set the record")) {
 		o.meanwhile()
 	}
-	return o.Buffer.Write(text)
+	return o.written.Write(text)
 }
 
 func TestDomainSetSucceedsIfItsVeryRecordWasSetMeanwhile(t *testing.T) {
@@ -159,8 +159,8 @@ func TestDomainSetSucceedsIfItsVeryRecordWasSetMeanwhile(t *testing.T) {
 		}
 		out := &interruptedOutput{meanwhile: func() { s.ok("domain", "set", "--yes", file(try.member)) }}
 		exit := run(t.Context(), []string{"domain", "set", file("ada"), "--wait", "1h", "--yes"}, strings.NewReader(""), out, out)
-		if exit != try.exit || !strings.Contains(out.String(), try.says) {
-			t.Errorf("%s: exit %d\n%s", domain, exit, out)
+		if exit != try.exit || !strings.Contains(out.written.String(), try.says) {
+			t.Errorf("%s: exit %d\n%s", domain, exit, &out.written)
 		}
 	}
 }

@@ -73,12 +73,6 @@ func (s state) shares() (*shares, error) {
 	return all, err
 }
 
-// remove takes a voter out.
-func (all *shares) remove(n Node) {
-	all.owned[n.Operator]--
-	all.unconfirmed = slices.DeleteFunc(all.unconfirmed, func(u Unconfirmed) bool { return u.Node == n.Node })
-}
-
 // balance weighs approvals by the voters that an operator owns, confirmed or not: a quorum has
 // approved them for that operator, and an inviter must gain no approvals by keeping a secret.
 // Either of the two may run an unconfirmed voter, so it counts against the tolerance of both.

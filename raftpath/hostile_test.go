@@ -245,3 +245,24 @@ func TestTheLeaderOrdersOnlyWhatItAdmits(t *testing.T) {
 		return nil
 	})
 }
+
+// A node that has not heard of the leader yet grants every such request, and its term then outruns the leader's.
+func TestACandidateThatNeverLeadsDoesNotKeepTheOthersFromElecting(t *testing.T) {
+	c := newCluster(t, 4, quick)
+	c.leader().submit("before")
+	evil := c.capture(nil)
+	attack := func(to *node) {
+		term := to.path.Status().Term
+		_ = evil.ask(to, wire.EncodeVote(&guard.Vote{Term: term + 1, LastIndex: 1 << 40, LastTerm: term}))
+	}
+	honest := c.running()
+	for _, x := range honest {
+		x.kill()
+	}
+	for _, x := range honest {
+		x.start()
+		attack(x)
+	}
+	c.goesOn(attack)
+	c.same(honest...)
+}

@@ -14,6 +14,7 @@
 //     a reason does so a few times, then once a minute and less; an answer with
 //     a higher term counts once, then after a minute and less. Neither limit keeps
 //     voters without a leader from electing one.
+//   - A candidate that wins votes again and again without leading must pause.
 //   - No entry is stamped more than [MaxAhead] ahead of this node's clock.
 //   - Only the leader of the term says that a log begins above another's, and
 //     hands its place over.

@@ -80,6 +80,7 @@ type Guard struct {
 	retorts map[string]*allowance
 	doubted map[string]int       // answers to pre-votes that were not believed, since the last that was
 	refused map[string]time.Time // leaders that are not heard until then
+	wasted  map[string]wastedVotes
 }
 
 // New is the guard of a node.
@@ -90,7 +91,10 @@ func New(node Node) *Guard {
 	if node.Fixed == nil {
 		node.Fixed = func() string { return "" }
 	}
-	return &Guard{node: node, raises: map[string]*allowance{}, retorts: map[string]*allowance{}, doubted: map[string]int{}, refused: map[string]time.Time{}}
+	return &Guard{
+		node: node, raises: map[string]*allowance{}, retorts: map[string]*allowance{}, doubted: map[string]int{},
+		refused: map[string]time.Time{}, wasted: map[string]wastedVotes{},
+	}
 }
 
 // Voter refuses a peer that may not speak to raft.
@@ -143,6 +147,7 @@ func (g *Guard) CheckLeader(from string, term uint64) error {
 	defer g.mu.Unlock()
 	if term > g.term {
 		g.leader, g.term = from, term
+		delete(g.wasted, from)
 	}
 	return nil
 }
@@ -202,12 +207,12 @@ func (g *Guard) stamps(from string, entries []*raft.Log) error {
 }
 
 // JudgeVote rules on a request that raft gets next. Requests that raise the term
-// and cannot win this node's vote are believed only so often. One that can always
-// passes, or voters that have lost a few elections could elect nobody. A leader whose entries
+// and cannot win this node's vote are believed only so often. One that can is at most
+// paused, or voters that have lost a few elections could elect nobody. A leader whose entries
 // were refused is not elected again at once, though its log is the longest.
 func (g *Guard) JudgeVote(from string, m *Vote) error {
 	term := g.node.Term()
-	if err := errors.Join(g.candidate(from), g.distrusted(from), g.jump(from, m.Term, term)); err != nil {
+	if err := errors.Join(g.candidate(from), g.distrusted(from), g.paused(from), g.jump(from, m.Term, term)); err != nil {
 		return err
 	}
 	if m.Pre || m.Term <= term {
@@ -227,7 +232,11 @@ func (g *Guard) Leads(term uint64) bool { return g.node.Leads(term) }
 
 // Voted hears what raft made of a request for a vote: before is its term until then.
 func (g *Guard) Voted(from string, before uint64, granted bool) {
-	if !granted && g.node.Term() > before {
+	switch {
+	case g.node.Term() <= before:
+	case granted:
+		g.countVote(from)
+	default:
 		_ = g.spend(from, "stands for election") // JudgeVote has seen that there is some left
 	}
 }

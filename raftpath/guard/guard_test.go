@@ -322,6 +322,30 @@ func TestWhatNeedsNoAllowance(t *testing.T) {
 		me.term++
 		me.Voted("0", before, true) // won
 		me.Voted("0", me.term, false)
+		me.candidate, me.voted = "0", me.term
+		if err := me.CheckLeader("0", me.term); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func TestACandidateThatNeverLeadsMustPause(t *testing.T) {
+	c, _ := elect(4, 1, 2)
+	me := c["3"]
+	asks := func(id string) error { return me.JudgeVote(id, &Vote{Term: me.term + 1, LastIndex: 10, LastTerm: 4}) }
+	for range 3 {
+		for range raises {
+			if err := asks("0"); err != nil {
+				t.Fatal(err)
+			}
+			me.term++
+			me.Voted("0", me.term-1, true)
+		}
+		me.now = me.now.Add(candidatePause - 1)
+		if own, other := asks("0"), asks("1"); code(own) != CodeTerm || other != nil {
+			t.Fatalf("during the pause: %v; another candidate: %v", own, other)
+		}
+		me.now = me.now.Add(1)
 	}
 }
 

@@ -190,7 +190,8 @@ func (s *step) approve(b Approve) (ApprovedData, error) {
 		return ApprovedData{}, err
 	}
 	if again && !news && !a.Done { // else it is the removal of the last voter, which is refused below
-		return ApprovedData{}, machine.Refuse(CodeAlreadyApproved, a.next(c.Change), "%s has approved %s already", s.Actor, c.Change).With("awaits", a.Awaits).With("waiting", a.Waiting)
+		return ApprovedData{}, machine.Refuse(CodeAlreadyApproved, a.next(c.Change), "%s has approved %s already", s.Actor, c.Change).
+			With("awaits", a.Awaits).With("waiting", a.Waiting)
 	}
 	a.Operator = s.Actor
 	s.Emit("membership.approved", c.Change, a)

@@ -56,11 +56,14 @@ func (s *step) heirs(c *changeRecord, id string) ([]string, error) {
 	return slices.DeleteFunc(slices.Clone(c.Approvals), leaves), nil
 }
 
-// against reports whether a change ends an operator, its key, or one of its invitations, or sets its quota.
+// against reports whether a change ends an operator, its key, or one of its invitations, or limits it or its node.
 func (s *step) against(c *changeRecord, id string) (bool, error) {
 	switch c.What {
 	case changeRetire, changeRekey, changeQuota:
 		return c.Subject == id, nil
+	case changeLimit:
+		p, _, err := s.World.Principal(c.Subject)
+		return p.Operator == id, err
 	case changeRevokeInvitation:
 		i, err := s.invitation(c.Subject)
 		return i != nil && (i.By == id || i.Operator == id), err

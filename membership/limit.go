@@ -16,8 +16,10 @@ type (
 	Usage = stored.Usage
 )
 
+const changeLimit = "limit"
+
 // KindLimit sets an operator's total or a node's quota. Package fsm takes the total from the event.
-var KindLimit = remedy.Declare(declareChange("limit",
+var KindLimit = remedy.Declare(declareChange(changeLimit,
 	"Set an operator's total of stored bytes, or a node's quota; may need other operators' approval.", rule[Limit]{
 		since:   feature.StoredQuotas,
 		event:   "membership.limited",

@@ -82,6 +82,9 @@ func (t *trial) approve(change string) error {
 		if err != nil {
 			return err
 		}
+		if standing.Done { // other voters have completed it, and any repeated approval makes it
+			standing.Awaits = c.Approvals
+		}
 		if len(standing.Awaits) == 0 {
 			t.waits = true
 			return t.after.allows(c)

@@ -22,10 +22,9 @@ func (s *step) noteUnsigned(c *changeRecord, unsigned bool) (news bool, err erro
 	}
 	unsigned = unsigned && n != nil && n.Role == RoleVoter
 	news = slices.Contains(c.Unsigned, s.Actor) != unsigned
-	c.Unsigned = slices.DeleteFunc(c.Unsigned, func(id string) bool { return id == s.Actor })
-	if c.Forced = unsigned; unsigned {
-		c.Unsigned = append(c.Unsigned, s.Actor)
-		slices.Sort(c.Unsigned)
+	c.Unsigned, c.Forced = excluding(c.Unsigned, s.Actor), unsigned
+	if unsigned {
+		c.Unsigned = including(c.Unsigned, s.Actor)
 	}
 	return news, nil
 }

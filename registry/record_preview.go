@@ -34,7 +34,7 @@ func (v rosterView) NextAgreement(ctx machine.Ctx, first scratch.Action) (next *
 	if err != nil {
 		return nil, true, err
 	}
-	for _, id := range slices.Concat(standing.Awaits, standing.Declined) {
+	for _, id := range standing.Awaits {
 		kid, err := s.agreeingKey(c, id)
 		if err != nil {
 			return nil, true, err

@@ -135,6 +135,32 @@ func TestARetirementEndsTheChangesThatCanNoLongerBeMade(t *testing.T) {
 	}
 }
 
+func TestAnOperatorCannotCancelTheVoteOnItsLimits(t *testing.T) {
+	low := machine.Quota{Actions: 60, Bytes: 4 << 20, Open: 1}
+	for _, limit := range []membership.Limit{{Principal: "dune", Total: 1 << 30}, {Principal: nodeOf("dune").id, Quota: &low}} {
+		c := newCouncil(t, feature.ChangeQuorums)
+		change := c.send(as("dune"), "membership.limit", limit, "").ActionID
+		c.say("approve", change, "acme")
+		c.say("cancel", change, "dune")
+		c.wantPending(change, true)
+	}
+}
+
+func TestAChangeThatLacksNothingIsPreviewedAsMade(t *testing.T) {
+	c := newCouncil(t, feature.ChangeQuorums)
+	c.propose("membership.retire_operator", object{"id": "dune", "expel": true}, "acme", "bolt", "cora")
+	change := c.propose("registry.quota", object{"principal": "cora"}, "acme")
+	c.propose("membership.add_operator", object{"id": "erin", "key": key("erin").Public().X()}, "acme", "bolt")
+	c.say("approve", change, "bolt")
+	c.propose("membership.retire_operator", object{"id": "erin"}, "acme", "bolt")
+	c.wantPending(change, true)
+	var e membership.Effect
+	c.read("membership.preview", object{"change": change}, &e)
+	if e.Waits || len(e.Events) == 0 {
+		t.Errorf("%+v", e)
+	}
+}
+
 func TestAnOperatorCannotCancelTheVoteOnItsQuota(t *testing.T) {
 	c := newCouncil(t, feature.ChangeQuorums, "erin") // who has no voter, but a vote
 	low := machine.Quota{Actions: 60, Bytes: 4 << 20, Open: 1}

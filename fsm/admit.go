@@ -104,7 +104,11 @@ func (s *screen) payers(h handler, it *prepared, by Admission) ([]Account, error
 	case paid:
 		return nil, by.Ration(copies(accounts), func(begun func()) error { return s.tryAgain(h, it, begun) })
 	}
-	if refusal := cannotPay(accounts, it.action().Kind, it.read.Size(), s.early); refusal != nil {
+	it.remedy, err = s.world.isRemedy(it)
+	if err != nil {
+		return nil, err
+	}
+	if refusal := cannotPay(accounts, it, s.early); refusal != nil {
 		return nil, refusal
 	}
 	return copies(accounts), nil

@@ -299,10 +299,14 @@ func (r *run) action(it *prepared) (Answer, payment, error) {
 	if it.paid, err = s.paidBefore(it); err != nil {
 		return Answer{}, unpaid, err
 	}
+	it.remedy, err = r.ledger.w.isRemedy(it)
+	if err != nil {
+		return Answer{}, unpaid, err
+	}
 	charged := false
 	if !it.paid {
 		var refusal *machine.Refusal
-		charged, refusal, err = r.ledger.charge(it.action().Actor, it.action().Kind, it.read.Size(), now)
+		charged, refusal, err = r.ledger.charge(it, now)
 		if refusal != nil || err != nil {
 			return Answer{Refusal: refusal}, unpaid, err
 		}

@@ -41,18 +41,34 @@ func needsReserve(accounts []*Account, large bool, now machine.Stamp) bool {
 	return slices.ContainsFunc(accounts, (*Account).full) || large && debt(accounts, now) != nil
 }
 
-// drawnBy is the used part of the reserve that pays for a kind of action.
-func drawnBy(a *stored.Account, kind string) *int64 {
-	if remedy.Is(kind) {
+// isRemedy reports whether an action may use the reserve for remedies. An operator's device may not, or a stolen
+// one could use up what its revocation needs.
+func (w world) isRemedy(it *prepared) (bool, error) {
+	a := it.action()
+	if !remedy.Is(a.Kind) {
+		return false, nil
+	}
+	registry := w.Registry()
+	if registry == nil {
+		return true, nil
+	}
+	keys, err := registry.Keys(a.Actor)
+	operator := keys.Key != ""
+	return !operator || keys.HoldsKID(a.KID), err
+}
+
+// drawnBy is the used part of the reserve that pays for an action.
+func drawnBy(a *stored.Account, it *prepared) *int64 {
+	if it.remedy {
 		return &a.Remedies
 	}
 	return &a.Drawn
 }
 
 // lacksReserve refuses a sender whose reserve is used up.
-func (a *Account) lacksReserve(kind string, now machine.Stamp) *machine.Refusal {
+func (a *Account) lacksReserve(it *prepared, now machine.Stamp) *machine.Refusal {
 	tab := a.stored.At(now, a.terms)
-	wait := a.terms.ReserveWait(*drawnBy(&tab, kind))
+	wait := a.terms.ReserveWait(*drawnBy(&tab, it))
 	if wait == 0 {
 		return nil
 	}
@@ -90,7 +106,7 @@ func (r *run) affordable(it *prepared, result any, events []machine.Event) error
 	if large && !remedy.Is(it.action().Kind) {
 		return refusal
 	}
-	if spent := accounts[0].lacksReserve(it.action().Kind, r.head.Stamp); spent != nil && needsReserve(accounts, large, r.head.Stamp) {
+	if spent := accounts[0].lacksReserve(it, r.head.Stamp); spent != nil && needsReserve(accounts, large, r.head.Stamp) {
 		return spent
 	}
 	return nil

@@ -35,6 +35,7 @@ type prepared struct {
 	bodyErr  error           // a refusal
 	proofs   []machine.Proof // of the further signatures that the body carries
 	paid     bool            // an earlier copy was charged: see [receiptKey]
+	remedy   bool            // it may use the reserve for remedies: see [world.isRemedy]
 }
 
 // rule says which Ed25519 signatures are valid. Version 1 has the strict one, that of

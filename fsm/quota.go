@@ -170,29 +170,29 @@ func (l *ledger) operator(id string) (*Account, error) {
 }
 
 // charge takes an action's cost from all that pay for it, or from none. Nobody pays for a stranger.
-func (l *ledger) charge(actor, kind string, size int, now machine.Stamp) (charged bool, _ *machine.Refusal, _ error) {
-	accounts, err := l.of(actor)
+func (l *ledger) charge(it *prepared, now machine.Stamp) (charged bool, _ *machine.Refusal, _ error) {
+	accounts, err := l.of(it.action().Actor)
 	if err != nil {
 		return false, nil, err
 	}
-	if refusal := cannotPay(accounts, kind, size, now); refusal != nil {
+	if refusal := cannotPay(accounts, it, now); refusal != nil {
 		return false, refusal, nil
 	}
 	for _, a := range accounts {
-		a.Charge(a.Quota, size, now)
+		a.Charge(a.Quota, it.read.Size(), now)
 	}
 	return len(accounts) > 0, nil, nil
 }
 
-// cannotPay refuses an action of so many bytes that one of its sender's accounts cannot pay for.
-func cannotPay(accounts []*Account, kind string, size int, now machine.Stamp) *machine.Refusal {
+// cannotPay refuses an action that one of its sender's accounts cannot pay for.
+func cannotPay(accounts []*Account, it *prepared, now machine.Stamp) *machine.Refusal {
 	for _, a := range accounts {
-		if refusal := a.lacksRoom(kind, size, now); refusal != nil {
+		if refusal := a.lacksRoom(it.action().Kind, it.read.Size(), now); refusal != nil {
 			return refusal
 		}
 	}
 	if slices.ContainsFunc(accounts, (*Account).full) {
-		return accounts[0].lacksReserve(kind, now)
+		return accounts[0].lacksReserve(it, now)
 	}
 	return nil
 }

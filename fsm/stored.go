@@ -132,7 +132,7 @@ func (r *run) chargeAction(it *prepared) error {
 	if needsReserve(accounts, own > stored.Share(it.read.Size()), r.head.Stamp) {
 		sender := accounts[0]
 		sender.stored = sender.stored.At(r.head.Stamp, sender.terms)
-		drawn := drawnBy(&sender.stored, it.action().Kind)
+		drawn := drawnBy(&sender.stored, it)
 		*drawn += own
 		if !slices.ContainsFunc(b.events, ends) {
 			*drawn += passed

@@ -4,6 +4,7 @@ package roster
 
 import (
 	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -48,6 +49,11 @@ type Keys struct {
 
 // Holds reports whether x is one of the keys.
 func (k Keys) Holds(x string) bool { return x != "" && (x == k.Key || x == k.Spare) }
+
+// HoldsKID reports whether a key id names one of the keys.
+func (k Keys) HoldsKID(kid string) bool {
+	return kid == sign.Thumbprint(k.Key) || kid == sign.Thumbprint(k.Spare)
+}
 
 // Registry is the registry's state as membership reads it. A reaction cannot undo an event,
 // so the checks refuse beforehand what the registry could not follow.

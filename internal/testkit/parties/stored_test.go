@@ -341,6 +341,27 @@ func TestADebtorsRemediesHaveABoundedReserve(t *testing.T) {
 	c.hire("bolt", machine.Agent, "new")
 }
 
+func TestAStolenDeviceCannotUseUpItsOperatorsRemedies(t *testing.T) {
+	c := organizations(t)
+	held := func(name string) registry.HeldKey {
+		k, err := registry.NewHeldKey(c.genesis, "bolt", key(name))
+		c.must(err)
+		return k
+	}
+	c.do("bolt", "registry.invite", registry.Invite{ID: "bolt", HeldKey: held("link"), LifeMS: 60_000, People: true})
+	c.send(signer{"bolt", "link"}, "registry.enrol", registry.Enrol{HeldKey: held("phone"), Name: "phone"}, "")
+	c.limit(membership.Limit{Principal: "bolt", Total: 1})
+	before := c.storedBy("bolt")
+	c.send(signer{"bolt", "phone"}, "registry.revoke", object{"id": "ada", "reason": "none"}, "")
+	if after := c.storedBy("bolt"); after.Remedies > before.Remedies || after.Drawn <= before.Drawn {
+		t.Errorf("the account went from %+v to %+v", before, after)
+	}
+	c.do("bolt", "registry.revoke", object{"id": "dot", "reason": "stolen"})
+	if after := c.storedBy("bolt"); after.Remedies <= before.Remedies {
+		t.Errorf("its own remedy has left the account at %+v", after)
+	}
+}
+
 func TestOnlyAQuorumLowersANodesRate(t *testing.T) {
 	c, node := organizations(t), nodeOf("zed").id
 	for i, want := range []machine.Quota{machine.NodeQuota, machine.NodeQuota, smallestQuota} {

@@ -10,8 +10,8 @@ import (
 	"github.com/deliberd/deliberd/membership"
 )
 
-// reserveShare is raftpath.Config.Remedy. An operator has two shares, one for itself and its nodes and one for
-// its devices, agents and people, or a stolen key could use up the share that its revocation needs.
+// reserveShare is raftpath.Config.Remedy. An operator has three shares: for itself, for its nodes, and for
+// its devices, agents and people. Otherwise a stolen key could use up the share that its revocation needs.
 func (n *Core) reserveShare(action []byte) (share string, shares int, operator bool) {
 	u, err := sign.Read(action)
 	if err != nil || !remedy.Is(u.Action().Kind) {
@@ -30,18 +30,23 @@ func (n *Core) reserveShare(action []byte) (share string, shares int, operator b
 		if err != nil {
 			return err
 		}
-		kid := u.Action().KID
-		share = sender.Operator
-		operator = sender.Kind == machine.Node || kid == sign.Thumbprint(keys.Key) || kid == sign.Thumbprint(keys.Spare)
-		if !operator {
-			share += " principals"
-		}
+		share, operator = shareOf(sender, keys.HoldsKID(u.Action().KID))
 		operators, err := ctx.World.Operators()
-		shares = 2 * operators
+		shares = 3 * operators
 		return err
 	})
 	if err != nil {
 		return "", 0, false
 	}
 	return share, shares, operator
+}
+
+func shareOf(sender machine.Principal, operatorKey bool) (share string, operator bool) {
+	switch {
+	case operatorKey:
+		return sender.Operator, true
+	case sender.Kind == machine.Node:
+		return sender.Operator + " nodes", true
+	}
+	return sender.Operator + " principals", false
 }

@@ -153,7 +153,11 @@ func (s *step) awaited(r *pendingReset, parties []authority.Pin) (ids []string, 
 		if err != nil {
 			return nil, err
 		}
-		if !agreed || !stands {
+		party, _, err := s.World.Principal(p.ID) // revoking a principal leaves the record of its key as it is
+		if err != nil {
+			return nil, err
+		}
+		if !agreed || !stands || !party.Active {
 			ids = append(ids, p.ID)
 		}
 	}

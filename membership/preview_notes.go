@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/base/ucd"
+	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 )
 
@@ -56,6 +57,8 @@ func (s *step) eventNotes(e Effect, event PreviewEvent) ([]string, error) {
 		return explain(event, s.sideEffectNotes)
 	case "membership.limited":
 		return explain(event, s.totalNotes)
+	case archive.PolicyEvent:
+		return explain(event, retentionNotes)
 	case "membership.upgraded":
 		return s.versionNotes(e, id)
 	case "membership.removed":
@@ -81,6 +84,13 @@ func (s *step) eventNotes(e Effect, event PreviewEvent) ([]string, error) {
 		return note("the reset of %s happens at once, because every owner and pinned member has then agreed", id)
 	}
 	return nil, nil
+}
+
+func retentionNotes(p archive.Policy) ([]string, error) {
+	if p.AfterMS == 0 {
+		return note("no more decisions are archived, so the state keeps growing")
+	}
+	return note("the decisions of all operators are archived %d seconds after they end", p.AfterMS/1000)
 }
 
 func note(format string, args ...any) ([]string, error) {

@@ -96,6 +96,13 @@ func TestAReplacementEndsWithItsVoter(t *testing.T) {
 			c.Refused(CodeInvitationWithdrawn, c.own("open"), KindJoin, c.joinBody(c.invitation("open", RoleVoter), "open"))
 			c.Refused(CodeRemoved, joined, KindReady, Ready{})
 			c.wantSeat(other, "node2")
+			voters, _ := Voters(c.Tx)
+			for _, id := range voters {
+				n, err := state{c.Tx}.node(id)
+				if err != nil || n == nil || n.Role != RoleVoter {
+					t.Errorf("the voter %s is %+v: %v", id, n, err)
+				}
+			}
 		})
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/deliberd/deliberd/fsm"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 )
@@ -78,5 +79,36 @@ func TestWhoHasDeclinedIsNamedAndCanStillAgree(t *testing.T) {
 	_, c = c.comparePreview(as("ada"), "registry.set_domain", body)
 	if len(pending()) > 0 {
 		t.Errorf("still pending: %+v", pending())
+	}
+}
+
+func TestThePreviewOfRetentionSaysWhatIsArchived(t *testing.T) {
+	c := newCouncil(t, feature.ChangeQuorums)
+	for afterMS, want := range map[int]string{5000: "archived 5 seconds after", 0: "no more decisions"} {
+		e, code := c.preview(as("acme"), "membership.retain", object{"after_ms": afterMS})
+		if !strings.Contains(strings.Join(e.Notes, "\n"), want) {
+			t.Errorf("%d: %q %s", afterMS, e.Notes, code)
+		}
+	}
+}
+
+func TestAnAgreementCountsOnlyForItsResetAndWhileItsKeyStands(t *testing.T) {
+	c := deployCluster(t, feature.AgreedResets)
+	c.doAll("membership.claim", object{"pattern": "acme.*", "owners": []string{"acme"}}, "acme", "bolt", "cora")
+	v, _ := readAs(c, "acme", registry.QueryDomain, registry.DomainParams{Domain: ruled})
+	agreement, other := v.Reset.Agreement(), v.Reset.Agreement()
+	other.Owners = []string{"bolt"}
+	if c.send(as("ada"), "registry.agree_reset", other, "").Refusal == nil {
+		t.Error("an agreement to other owners counts")
+	}
+	c.do("ada", "registry.agree_reset", agreement)
+	c.do("acme", "registry.revoke", object{"id": "ada", "reason": "stolen"})
+	c.do("cyd", "registry.agree_reset", agreement)
+	rotation, err := registry.NewRotate(c.genesis, "cyd", key("new"))
+	c.must(err)
+	c.do("bolt", "registry.rotate", rotation)
+	v, _ = readAs(c, "acme", registry.QueryDomain, registry.DomainParams{Domain: ruled})
+	if v.Reset == nil || !slices.Equal(v.Reset.Awaits, []string{"ada", "cyd"}) {
+		t.Errorf("%+v", v.Reset)
 	}
 }

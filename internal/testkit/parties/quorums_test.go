@@ -146,6 +146,23 @@ func TestAnOperatorCannotCancelTheVoteOnItsLimits(t *testing.T) {
 	}
 }
 
+func TestRetirementsDoNotLowerTheQuorumOfAPendingChange(t *testing.T) {
+	c := newCouncil(t, feature.ChangeQuorums)
+	quota := c.propose("registry.quota", object{"principal": "acme"}, "acme")
+	c.propose("membership.retire_operator", object{"id": "dune", "expel": true}, "acme", "bolt", "cora")
+	c.say("approve", quota, "bolt")
+	c.wantPending(quota, true)
+	c.propose("membership.retire_operator", object{"id": "cora", "expel": true}, "acme", "bolt")
+	c.wantPending(quota, false) // nobody is left who could give the third vote
+}
+
+func TestOneNoDoesNotEndAnUnsignedRemoval(t *testing.T) {
+	c := newCouncil(t, feature.ChangeQuorums)
+	change := c.propose("membership.remove", object{"node": nodeOf("dune").id, "unsigned": true}, "acme")
+	c.say("reject", change, "dune")
+	c.wantPending(change, true)
+}
+
 func TestAChangeThatLacksNothingIsPreviewedAsMade(t *testing.T) {
 	c := newCouncil(t, feature.ChangeQuorums)
 	c.propose("membership.retire_operator", object{"id": "dune", "expel": true}, "acme", "bolt", "cora")
@@ -153,6 +170,11 @@ func TestAChangeThatLacksNothingIsPreviewedAsMade(t *testing.T) {
 	c.propose("membership.add_operator", object{"id": "erin", "key": key("erin").Public().X()}, "acme", "bolt")
 	c.say("approve", change, "bolt")
 	c.propose("membership.retire_operator", object{"id": "erin"}, "acme", "bolt")
+	c.propose("membership.remove", object{"node": nodeOf("cora").id}, "acme", "bolt")
+	announcement := membership.Announce{Addrs: []string{"/ip4/127.0.0.1/tcp/7001"}, Speaks: feature.ChangeQuorums}
+	if refusal := c.send(nodeOf("acme"), "membership.announce", announcement, "").Refusal; refusal != nil {
+		t.Fatal(refusal)
+	}
 	c.wantPending(change, true)
 	var e membership.Effect
 	c.read("membership.preview", object{"change": change}, &e)

@@ -341,6 +341,18 @@ func TestADebtorsRemediesHaveABoundedReserve(t *testing.T) {
 	c.hire("bolt", machine.Agent, "new")
 }
 
+func TestADebtDoesNotRefuseALargeRemedy(t *testing.T) {
+	c := organizations(t)
+	for i := range 8 {
+		c.do("zed", "membership.add_operator", object{"id": fmt.Sprint(strings.Repeat("z", 120), i), "key": key(fmt.Sprint(i)).Public().X()})
+	}
+	c.limit(membership.Limit{Principal: "bolt", Total: 1})
+	c.doAll("membership.retire_operator", object{"id": "zed", "expel": true}, "acme", "core", "bolt")
+	if drawn := c.storedBy("bolt").Remedies; drawn < stored.Share(500) {
+		t.Errorf("the expulsion has drawn only %d bytes", drawn)
+	}
+}
+
 func TestAStolenDeviceCannotUseUpItsOperatorsRemedies(t *testing.T) {
 	c := organizations(t)
 	held := func(name string) registry.HeldKey {

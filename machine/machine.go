@@ -148,6 +148,8 @@ type ToolCall struct {
 	By        string          `json:"by" doc:"The principal that proposed the call."`
 	Caller    string          `json:"caller,omitempty" enum:"waiting,away" doc:"Only for calls that a retry can take over. away: no request waits now, and an approval applies to the next retry."`
 	Repeats   string          `json:"repeats,omitempty" doc:"The decision on an identical call that a restore or recovery has voided. That call may have run."`
+
+	StartWithinMS int64 `json:"start_within_ms,omitempty" doc:"An approval lapses unless the call starts within this time of the decision."`
 }
 
 // CompareDeadlines orders stamps, with 0, no deadline, last.

@@ -190,4 +190,7 @@ const (
 	StoredQuotas = 5
 	// PasskeyAlgorithms: passkey accepts RS256 and EdDSA, and client data in any order.
 	PasskeyAlgorithms = 5
+	// Lapsing: takeover refuses to start a call after the limit that agora has recorded, or without a yes that was needed
+	// and has been revoked. For that, registry tells a key's revocation from its orderly end.
+	Lapsing = 5
 )

@@ -63,10 +63,13 @@ func (s *step) managesPeople(kid, operator string) (bool, error) {
 	return deputyOf == operator, err
 }
 
-// effectsOfRevoking is what the action's key reaches with this revocation.
-func (s *step) effectsOfRevoking(p *principalRecord, b Revoke) ([]descendant, error) {
+// beginRevoking records a revocation, and returns what the action's key reaches with it.
+func (s *step) beginRevoking(p *principalRecord, b Revoke) ([]descendant, error) {
 	e, err := s.endingOf(p, b.KID, s.KID, b.Invited)
 	if err != nil {
+		return nil, err
+	}
+	if err := s.noteDistrust(e); err != nil {
 		return nil, err
 	}
 	return s.effects(e)

@@ -175,9 +175,12 @@ func (s *step) rekeyOperator(b roster.Rekey) error {
 	}
 	from := s.installed(key.KID(), p.ID)
 	if spare != nil && spare.Principal == p.ID && spare.Status == KeySpare {
-		if from, err = s.inherited(p.KID); err != nil {
-			return err
-		}
+		from, err = s.inherited(p.KID)
+	} else {
+		err = s.noteDistrust(ending{of: p, planned: spare != nil})
+	}
+	if err != nil {
+		return err
 	}
 	affected, err := s.effects(ending{of: p, planned: spare != nil})
 	if err != nil {
@@ -203,7 +206,8 @@ func (s *step) retireOperator(b roster.Retire) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(s.endDescendants(affected), s.endKey(p.KID, KeyRevoked, s.Now)); err != nil {
+	err = errors.Join(s.noteDistrust(ending{of: p}), s.endDescendants(affected), s.endKey(p.KID, KeyRevoked, s.Now))
+	if err != nil {
 		return err
 	}
 	p.KID = ""

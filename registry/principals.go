@@ -119,9 +119,12 @@ func (s *step) rotate(b Rotate) (Rotated, error) {
 	}
 	from := s.installed(key.KID(), s.Actor)
 	if p.ID == s.Actor { // signed with the primary key, or with the spare key that goes with it
-		if from, err = s.inherited(p.KID); err != nil {
-			return Rotated{}, err
-		}
+		from, err = s.inherited(p.KID)
+	} else {
+		err = s.noteDistrust(ending{of: p, planned: true})
+	}
+	if err != nil {
+		return Rotated{}, err
 	}
 	data := Rotated{ID: p.ID, KID: key.KID(), Previous: p.KID}
 	if err := s.takeKey(p, key, from, s.Now, s.Seq); err != nil {
@@ -171,7 +174,7 @@ func (s *step) revokeInvited(b Revoke, nothingLeft error) (Revoked, error) {
 	if err != nil {
 		return Revoked{}, err
 	}
-	affected, err := s.effectsOfRevoking(p, b)
+	affected, err := s.beginRevoking(p, b)
 	if err != nil || !slices.ContainsFunc(affected, func(d descendant) bool { return d.ends }) {
 		return Revoked{}, cmp.Or(err, nothingLeft)
 	}
@@ -182,12 +185,17 @@ func (s *step) revokeInvited(b Revoke, nothingLeft error) (Revoked, error) {
 
 // end revokes a principal or one of its keys, with the keys that came from them.
 func (s *step) end(p *principalRecord, b Revoke) (Revoked, error) {
-	affected, err := s.effectsOfRevoking(p, b)
+	trusted, err := s.trusted(b.KID)
+	if err != nil {
+		return Revoked{}, err
+	}
+	affected, err := s.beginRevoking(p, b)
 	if err != nil {
 		return Revoked{}, err
 	}
 	if b.KID != "" {
-		err = s.revokeKey(p, b.KID, s.Version >= feature.Revocation && slices.ContainsFunc(affected, func(d descendant) bool { return d.ends }))
+		successors := s.Version >= feature.Revocation && slices.ContainsFunc(affected, func(d descendant) bool { return d.ends })
+		err = s.revokeKey(p, b.KID, successors || trusted)
 	} else {
 		err = s.revokePrincipal(p, b.Reason)
 	}
@@ -208,15 +216,15 @@ func (s state) keyOf(p *principalRecord, kid string) (*keyRecord, error) {
 	return k, err
 }
 
-// revokeKey refuses a key that is revoked already, unless it has successors that end now: a
+// revokeKey refuses a key that is revoked already, unless its successors or its yeses end now: a
 // thief must not be able to keep those by signing out first.
-func (s *step) revokeKey(p *principalRecord, kid string, successors bool) error {
+func (s *step) revokeKey(p *principalRecord, kid string, endsMore bool) error {
 	k, err := s.keyOf(p, kid)
 	if err != nil {
 		return err
 	}
 	switch {
-	case k.Status == KeyRevoked && successors:
+	case k.Status == KeyRevoked && endsMore:
 		return nil
 	case k.Status == KeyRevoked:
 		return machine.Refuse(machine.CodeRevoked, "nothing is left to do", "key %s has been revoked", kid)

@@ -47,6 +47,7 @@ type principalRecord struct {
 	Quota    *machine.Quota        `json:"quota,omitempty"` // nil: the usual one
 	Owner    string                `json:"owner,omitempty"`
 	Inviter  bool                  `json:"inviter,omitempty"` // one of its devices has invited another principal
+	Distrust distrust              `json:"distrust,omitzero"`
 }
 
 // Revocation is when and why a principal was revoked.
@@ -72,6 +73,7 @@ type keyRecord struct {
 	Secondary *SecondaryKey `json:"secondary,omitempty"` // nil for a primary key
 	Link      string        `json:"link,omitempty"`      // the invitation that enrolled a device; from version 3
 	Origin    *origin       `json:"origin,omitempty"`    // from version 4; read it with originOf
+	Distrust  distrust      `json:"distrust,omitzero"`
 
 	once   sync.Once // sets key and damage
 	key    sign.PublicKey

@@ -22,6 +22,9 @@ type Keyring interface {
 	Primary(principal string) (string, error)
 	// Live reports whether a primary or secondary key has not ended.
 	Live(kid string) (bool, error)
+	// RevokedSince reports whether a key has ended, and a revocation in the entry seq or later has reached it. A
+	// sign-out, an expiry and a principal's own rotation are none. It knows only those from feature.Lapsing on.
+	RevokedSince(kid string, seq uint64) (bool, error)
 	// Holds reports whether a principal is active, and can sign or read with this key.
 	Holds(principal, kid string) (bool, error)
 	// Deputy is the operator for which a device's scope lets it sign a kind. It is empty for any other key.

@@ -60,6 +60,15 @@ func (p *record) humanDecides() bool {
 	return p.HumanOverride || p.Escalation.Reason == EscalatedByTie && p.Decisions[0].Trigger == ByQuorum
 }
 
+// carries reports whether the responses are enough for a tool call, by themselves or with a human who decides.
+func (p *record) carries(t Tally, human bool) bool {
+	met := p.state().Quorum.IsMet(t)
+	if human {
+		return met || p.HumanOverride
+	}
+	return met && t.Outcome() == Approved
+}
+
 // approvalOf completes the record of approval for the decision that ends a tool call.
 func (s *step) approvalOf(p *record, d DecisionEvent) (*machine.Approval, error) {
 	if p.Approval == nil || d.Outcome == OutcomeEscalated {
@@ -69,13 +78,12 @@ func (s *step) approvalOf(p *record, d DecisionEvent) (*machine.Approval, error)
 	if err != nil {
 		return nil, err
 	}
-	met := p.state().Quorum.IsMet(tally)
-	carried := met && tally.Outcome() == Approved
+	carried := p.carries(tally, false)
 	if d.Actor != "" && d.Outcome == Approved {
 		if carried, err = s.counts(p, d.Actor); err != nil {
 			return nil, err
 		}
-		carried = carried && p.humanDecides() && (met || p.HumanOverride)
+		carried = carried && p.humanDecides() && p.carries(tally, true)
 		yes = slices.DeleteFunc(yes, func(a approval.Answer) bool { return a.ID == d.Actor })
 		yes = append(yes, approval.Answer{ID: d.Actor, KID: s.KID, Signed: s.Signed})
 	}

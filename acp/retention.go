@@ -7,7 +7,10 @@ import (
 
 // These hooks let the state machine archive and erase proposals that have ended, and withdraw open ones.
 func init() {
-	archive.Declare("acp", archive.Hooks{Ends: "acp.decided", Ended: endedProposal, Notes: unlinkedSubject, Withdraw: withdraw})
+	archive.Declare("acp", archive.Hooks{
+		Ends: "acp.decided", Ended: endedProposal, Notes: unlinkedSubject, Withdraw: withdraw,
+		Grounds: grounds, Carries: carriesWithout,
+	})
 }
 
 // endedProposal leaves out the links, which other proposals' lineages follow.

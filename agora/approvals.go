@@ -99,6 +99,18 @@ func (s *step) recount(r *record) (c count, err error) {
 	return c, err
 }
 
+// uncounted is [View.Uncounted].
+func (s *step) uncounted(r *record, round State) ([]string, error) {
+	if r.Resolution != nil || r.Proposal.Approvals == 0 || r.Tally.YesWeight == 0 {
+		return nil, nil
+	}
+	c, err := s.recount(r)
+	counted := approval.IDs(c.approvers)
+	return slices.DeleteFunc(slices.Clone(round.Proposal.Voters), func(id string) bool {
+		return round.Votes[id].Choice != Yes || slices.Contains(counted, id)
+	}), err
+}
+
 // approvalsOf is the number of yes votes that decide a round with approvals. Only when the tally
 // would approve the round does it recount them. Voters whose key has ended are then asked again.
 func (s *step) approvalsOf(r *record) (uint64, error) {
@@ -200,4 +212,19 @@ func (s *step) wholeApproval(r *record) (*machine.Approval, error) {
 	whole := *r.Approval
 	_, err := machine.Read(s.Tx, keyApprovers+r.id(), &whole.Approvers)
 	return &whole, err
+}
+
+// grounds are those of a round that has let a call run.
+func grounds(by *machine.Step, id string, ended *machine.Approval) (approval.Grounds, error) {
+	s := &step{by}
+	r, err := s.round(id)
+	if err != nil {
+		return approval.Grounds{}, err
+	}
+	c, err := s.recount(r)
+	whole := *ended
+	whole.Approvers = c.approvers // the event leaves some out if they are many
+	g := c.opening.Grounds(&whole, r.Domain)
+	g.StartWithinMS = r.StartWithinMS
+	return g, err
 }

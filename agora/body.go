@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"slices"
 
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -28,17 +29,24 @@ type ProposeBody struct {
 	Request *machine.RequestName `json:"request,omitempty" since:"4" doc:"An idempotency key for a tool call. The proposal is refused if the proposer has used the ID before, unless the call shows that history. Needs state-machine version 4."`
 	Held    *machine.Held        `json:"held,omitempty" since:"4" doc:"For a tool call: where it was held, for its approvers. Needs state-machine version 4."`
 
+	StartWithinMS int64 `json:"startWithinMs,omitempty" since:"5" minimum:"1000" maximum:"315360000000" doc:"For a tool call: its approval lapses unless gate.start or gate.consume follows within so many milliseconds of the decision. Needs state-machine version 5."`
+
 	_ struct{} `atMostOne:"voters,domain;weights,domain" atLeastOne:"voters,domain"`
 }
 
-// Check refuses with invalid_proposal a body without a rule or with two, and a weight of
-// somebody who does not vote.
+// Check refuses with invalid_proposal a body without a rule or with two, a weight of
+// somebody who does not vote, and a limit on the start of anything but a tool call.
 func (b ProposeBody) Check() error {
 	switch hasQuorum := b.Quorum != (Quorum{}); {
 	case b.Approvals == 0 && !hasQuorum:
 		return invalid("give a quorum, or the number of yes votes needed as approvals", "quorum is missing")
 	case b.Approvals > 0 && (hasQuorum || len(b.Weights) > 0 || b.AllowDelegation):
 		return invalid("leave out quorum, weights and allowDelegation", "approvals counts each voter's own yes once")
+	}
+	if b.StartWithinMS != 0 {
+		if _, isCall := toolcall.Read(b.Action); !isCall {
+			return invalid("leave out startWithinMs", "the action is not a tool call, so the cluster does not see its start")
+		}
 	}
 	for id := range b.Weights { // order: any one of them is reported
 		if !slices.Contains(b.Voters, id) {

@@ -92,6 +92,7 @@ func (s *step) open(b ProposeBody, terms firstTerms) (Result, error) {
 	r := &record{
 		firstTerms: terms, Domain: b.Domain, Held: b.Held, AutoEvaluate: b.AutoEvaluate || b.Approvals > 0,
 		Tally: Tally{VotersRegistered: uint64(len(p.Voters))}, Approval: s.request(p), Opening: approval.Open(s.Step),
+		StartWithinMS: b.StartWithinMS,
 	}
 	if err := s.putUnderRule(r, p, domain, rule); err != nil {
 		return Result{}, err
@@ -112,6 +113,7 @@ func (s *step) open(b ProposeBody, terms firstTerms) (Result, error) {
 	s.emit(r, "agora.proposed", proposedEvent{
 		Origin: r.origin(), Voters: p.Voters, Weights: p.Weights, Vetoers: p.Vetoers, Quorum: p.Quorum, TimeoutMS: p.TimeoutMS,
 		ActionHash: r.ActionHash, ActionID: s.ID, AutoEvaluate: r.AutoEvaluate, Approvals: p.Approvals,
+		StartWithinMS: r.StartWithinMS,
 	}, parties...)
 	s.Began(p.ProposerID)
 	return r.result(), nil

@@ -16,6 +16,8 @@ type proposedEvent struct {
 	ActionHash   string             `json:"actionHash"` // hex SHA-256 of the action's canonical JSON
 	ActionID     string             `json:"actionId"`
 	Approvals    uint64             `json:"approvals,omitempty"`
+
+	StartWithinMS int64 `json:"startWithinMs,omitempty"`
 }
 
 type votedEvent struct {

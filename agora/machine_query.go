@@ -36,6 +36,9 @@ type View struct {
 
 	Held *machine.Held `json:"held,omitempty" doc:"Where a tool call was held, as its requester says."`
 
+	StartWithinMS int64    `json:"startWithinMs,omitempty" doc:"An approval lapses unless the call starts within this time of the decision."`
+	Uncounted     []string `json:"uncounted,omitempty" doc:"While a round with approvals is pending: the voters whose yes is in the tally and no longer counts, as after a revocation."`
+
 	Panel          *PanelView `json:"panel,omitempty" doc:"Under a rule: what it asks for, and what is still missing."`
 	Unacknowledged bool       `json:"unacknowledged,omitempty" doc:"The round has ended as an emergency, which is still in a member's inbox."`
 	AcknowledgedBy string     `json:"acknowledgedBy,omitempty" doc:"Who has last acknowledged the emergency, unless the round was archived by then."`
@@ -45,6 +48,9 @@ func (s *step) get(p GetParams) (View, error) {
 	v, r, err := s.view(p.RoundID)
 	if err == nil {
 		v.Panel, err = s.panelView(r)
+	}
+	if err == nil {
+		v.Uncounted, err = s.uncounted(r, v.State)
 	}
 	return v, err
 }
@@ -57,7 +63,7 @@ func (s *step) view(name string) (View, *record, error) {
 	}
 	round, vetoes, err := s.everybody(r)
 	v := View{
-		Origin: r.origin(), State: round.ToState(), CastBy: round.CastBy(), Held: r.Held,
+		Origin: r.origin(), State: round.ToState(), CastBy: round.CastBy(), Held: r.Held, StartWithinMS: r.StartWithinMS,
 		Decidable: r.decidable(), Tally: r.Tally, Vetoes: vetoes, AutoEvaluate: r.AutoEvaluate, ActionHash: r.ActionHash,
 	}
 	if err == nil && r.Resolution != nil {
@@ -248,7 +254,9 @@ func (s *step) ask(principal, id, index string) (machine.Ask, error) {
 	}
 	ask.From = r.Proposal.ProposerID
 	ask.Deadline, _ = r.timeout()
-	ask.Call = toolcall.Row(action, r.Proposal.ProposerID, r.Held)
+	if ask.Call = toolcall.Row(action, r.Proposal.ProposerID, r.Held); ask.Call != nil {
+		ask.Call.StartWithinMS = r.StartWithinMS
+	}
 	if s.Version >= feature.RoundIDs {
 		ask.Context, err = s.contextInBothForms(r, c)
 	}

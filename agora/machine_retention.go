@@ -9,7 +9,9 @@ import (
 
 // These hooks let the state machine archive and erase resolved rounds.
 func init() {
-	archive.Declare("agora", archive.Hooks{Ends: "agora.resolved", Withdraw: withdraw, Ended: endedRound, FormerIDs: formerIDs})
+	archive.Declare("agora", archive.Hooks{
+		Ends: "agora.resolved", Withdraw: withdraw, Ended: endedRound, FormerIDs: formerIDs, Grounds: grounds,
+	})
 }
 
 // endedRound leaves out the index by id, so that an id never comes to mean another round. It

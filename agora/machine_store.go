@@ -48,7 +48,8 @@ type record struct {
 	Resolution   *Resolution `json:"resolution,omitempty"`
 	firstTerms
 
-	Held *machine.Held `json:"held,omitempty"`
+	Held          *machine.Held `json:"held,omitempty"`
+	StartWithinMS int64         `json:"startWithinMs,omitempty"`
 
 	Approval *machine.Approval `json:"approval,omitempty"` // complete once the round is resolved, but for keyApprovers
 	Opening  *approval.Opening `json:"opening,omitempty"`  // without its panel; nil if it was opened before version 4

@@ -108,12 +108,31 @@ func (s *step) approvalOf(v *Verdict) (*machine.Approval, error) {
 	if err != nil {
 		return nil, err
 	}
-	if r.OnRejected == EndHuman && slices.Contains(r.Reviewers, v.Reviewer) {
+	if r.reviewApproves(v) {
 		if approvers, err = s.withReviewer(&request, approvers); err != nil {
 			return nil, err
 		}
 	}
 	return s.state.Opening.counting().Conclude(s.World, &request, true, approvers)
+}
+
+// reviewApproves reports whether a verdict has a reviewer whom the opener has asked to decide.
+func (r *Round) reviewApproves(v *Verdict) bool {
+	return r.OnRejected == EndHuman && slices.Contains(r.Reviewers, v.Reviewer)
+}
+
+// grounds are those of a round that has let a call run.
+func grounds(s *machine.Step, id string, ended *machine.Approval) (approval.Grounds, error) {
+	r, state, err := book{s.Tx}.round(id)
+	v, unread := book{s.Tx}.verdict(id)
+	if err != nil || v == nil {
+		return approval.Grounds{}, cmp.Or(err, unread)
+	}
+	g := state.Opening.counting().Grounds(ended, r.Domain)
+	if r.reviewApproves(v) {
+		g.Reviewer, g.Needed = v.Reviewer, state.Approval.Needed
+	}
+	return g, nil
 }
 
 // confirmations lists the signed confirmations of a position that stand on the present evidence.

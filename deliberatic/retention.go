@@ -7,7 +7,9 @@ import (
 )
 
 // These hooks let the state machine archive and erase rounds that have ended.
-func init() { archive.Declare(Name, archive.Hooks{Ends: DecidedEvent, Ended: endedRound}) }
+func init() {
+	archive.Declare(Name, archive.Hooks{Ends: DecidedEvent, Ended: endedRound, Grounds: grounds})
+}
 
 // quoting marks a refusal whose data hold texts of the round. The state keeps a refusal's data for as long as the
 // action can be repeated, and an erasure finds only those that name its subject.

@@ -30,6 +30,8 @@ type Terms struct {
 	Domain string `json:"domain,omitempty"`
 	// Quorum is the number of responses that ACP needs. Its record of approval does not have it.
 	Quorum uint64 `json:"quorum,omitempty"`
+
+	StartWithinMS int64 `json:"start_within_ms,omitempty" doc:"A covered request must start within this time of the use."`
 }
 
 // Split reads the canonical body of an action that proposes a tool call. ok is false for any other.
@@ -49,6 +51,7 @@ func Split(kind string, body []byte) (call toolcall.Call, terms Terms, ok bool) 
 	if kind == "acp.submit" {
 		_ = json.Unmarshal(fields["quorum"], &terms.Quorum) // likewise
 	}
+	_ = json.Unmarshal(fields["startWithinMs"], &terms.StartWithinMS) // likewise
 	rest, err := canon.Marshal(fields)
 	terms.SHA256 = hash(append([]byte(kind+" "), rest...))
 	return call, terms, err == nil

@@ -31,6 +31,10 @@ type Hooks struct {
 	Reporters func(tx machine.Tx, w machine.World, owner string) ([]string, error)
 	// Withdraw is [approval.Withdrawer] for its decisions.
 	Withdraw func(s *machine.Step, w approval.Withdrawal) error
+	// Grounds is [approval.GroundsReader] for its decisions.
+	Grounds func(s *machine.Step, subject string, ended *machine.Approval) (approval.Grounds, error)
+	// Carries reports whether an [approval.Grounds.Tally] of its own still approves without these approvers.
+	Carries func(tally []byte, without []string) (bool, error)
 	// CheckRequest is [approval.RequestChecker], for the one machine that keeps requests.
 	CheckRequest func(s *machine.Step, name machine.RequestName, action []byte) error
 }

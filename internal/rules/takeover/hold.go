@@ -203,12 +203,15 @@ func (s *step) consume(b ConsumeBody) (Status, error) {
 	if h.Subject == "" {
 		return Status{}, machine.Refuse(machine.CodeNotFound, "propose the call after gate.hold, in an action with the call's id", "the call %s has not been proposed", b.Call)
 	}
-	if err := s.unindex(h); err != nil {
-		return Status{}, err
-	}
 	state := Refused
 	if b.Approved {
+		if why, err := s.checkPermit(h.key()); why != nil || err != nil {
+			return Status{}, cmp.Or[error](err, why)
+		}
 		state = Forwarded
+	}
+	if err := cmp.Or(s.unindex(h), s.dropPermit(h.key())); err != nil {
+		return Status{}, err
 	}
 	err = s.change(h, state, "gate.consumed")
 	return h.Status, err

@@ -98,18 +98,21 @@ type step struct{ *machine.Step }
 func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine.Event, error) {
 	if b, ok := e.Data.(clock.SetBack); ok {
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
-		return nil, errors.Join(s.setBack(b.From-b.To), s.setBackStanding(b.From-b.To))
+		return nil, errors.Join(s.setBack(b.From-b.To), s.setBackStanding(b.From-b.To), s.setBackPermits(b.From-b.To))
 	}
 	if voiding.Triggers(ctx, e) {
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
 		return nil, errors.Join(s.markVoid(), voiding.Begin(tx, ctx))
+	}
+	if ctx.Version >= feature.Lapsing && mayRevoke(e) {
+		return nil, (&step{&machine.Step{Tx: tx, Ctx: ctx}}).beginReview()
 	}
 	if ctx.Version >= feature.Authority && e.Type == "acp.configured" {
 		return nil, machine.Save(tx, configuredAt+e.Subject, ctx.Seq)
 	}
 	if ctx.Version >= feature.StandingApprovals && (approval.Decides(e.Type) || e.Type == "deliberatic.escalated") {
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
-		err := errors.Join(s.noteRefusal(e), s.closeSummary(e), s.decideRequest(e), s.follow(e))
+		err := errors.Join(s.noteRefusal(e), s.closeSummary(e), s.decideRequest(e), s.permitDecided(e), s.follow(e))
 		return s.Events, err
 	}
 	if ctx.Cause == nil || e.Type != "agora.proposed" && e.Type != "acp.submitted" && e.Type != "deliberatic.opened" {
@@ -122,8 +125,8 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 	return nil, errors.Join(s.openSummary(action, e), s.opened(action, e.Subject))
 }
 
-// Due implements machine.Machine: it voids requests, and deletes expired standing approvals and the holds that
-// can no longer be consumed.
+// Due implements machine.Machine: it voids requests, deletes expired standing approvals and the holds that
+// can no longer be consumed, and withdraws the requests whose approval no longer holds.
 func (*Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 	s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
 	if err := s.sweepVoided(); err != nil {
@@ -132,16 +135,23 @@ func (*Machine) Due(tx machine.Tx, ctx machine.Ctx) ([]machine.Event, error) {
 	if err := standingEnds.Settle(tx, ctx.Now+1, ctx.Work, s.expireStanding); err != nil {
 		return nil, err
 	}
-	return s.Events, ends.Settle(tx, ctx.Now+1, ctx.Work, s.expireHold)
+	if err := ends.Settle(tx, ctx.Now+1, ctx.Work, s.expireHold); err != nil {
+		return nil, err
+	}
+	err := s.sweepLapsed()
+	return s.Events, err
 }
 
 // Next implements machine.Machine.
 func (*Machine) Next(tx machine.Tx) (machine.Stamp, bool, error) { return voiding.Next(tx, firstEnd) }
 
-func firstEnd(tx machine.Tx) (machine.Stamp, bool, error) {
-	hold, held, err := ends.First(tx)
-	standing, stands, unread := standingEnds.First(tx)
-	return slices.MinFunc([]machine.Stamp{hold, standing}, machine.CompareDeadlines), held || stands, errors.Join(err, unread)
+func firstEnd(tx machine.Tx) (first machine.Stamp, found bool, err error) {
+	for _, schedule := range []machine.Schedule{ends, standingEnds, permitEnds} {
+		at, has, unread := schedule.First(tx)
+		first = slices.MinFunc([]machine.Stamp{first, at}, machine.CompareDeadlines)
+		found, err = found || has, errors.Join(err, unread)
+	}
+	return first, found, err
 }
 
 // MayRead implements machine.Machine. A batch is for those who oversee its agent. The events under

@@ -56,6 +56,8 @@ type Request struct {
 	Started    machine.Stamp `json:"started_ms,omitempty" doc:"When the call was last started."`
 	Finished   bool          `json:"finished,omitempty" doc:"Whether the requester has sent gate.finish."`
 	Earlier    []Asked       `json:"earlier,omitempty" doc:"The last 16 decisions before this one, the oldest first."`
+
+	Lapsed string `json:"lapsed,omitempty" enum:"approval_lapsed,approval_revoked" doc:"Why the cluster has withdrawn an approved request before its start. From state-machine version 5."`
 }
 
 // permits reports whether the decision lets the call start.

@@ -42,6 +42,7 @@ type changed struct {
 	CallSHA256 string        `json:"call_sha256"`
 	Status     RequestStatus `json:"status"`
 	Result     Result        `json:"result,omitempty"`
+	Lapsed     string        `json:"lapsed,omitempty" enum:"approval_lapsed,approval_revoked"`
 }
 
 // startRequest lets one caller run an approved call. Its result is unknown until that caller finishes it.
@@ -50,10 +51,15 @@ func (s *step) startRequest(b StartBody) (Request, error) {
 	switch {
 	case err != nil:
 		return Request{}, err
+	case r.Lapsed != "":
+		return Request{}, r.refuse(r.Lapsed, lapsedFix, "cannot start: "+r.Why)
 	case !r.permits():
 		return Request{}, r.refuse(approval.CodeNotApproved, "do not carry out the call", "has the status "+string(r.Status))
 	case r.Result != "" && !s.mayRetry(r, b.RetryAfterMS):
 		return Request{}, r.refuseStarted()
+	}
+	if err := s.checkStart(r); err != nil {
+		return Request{}, err
 	}
 	r.Result, r.Started = Unknown, s.Now
 	err = s.changeRequest(r)
@@ -70,6 +76,9 @@ func (s *step) mayRetry(r *requestRecord, afterMS *int64) bool {
 
 func (s *step) finishRequest(b FinishBody) (Request, error) {
 	r, err := s.requestFor(b.RequestBody)
+	if err == nil && b.Result == NotRun {
+		err = s.withdrawLapsed(r)
+	}
 	if err != nil {
 		return Request{}, err
 	}
@@ -101,6 +110,9 @@ func (s *step) finish(r *requestRecord, result Result) error {
 
 func (s *step) withdrawRequest(b WithdrawBody) (Request, error) {
 	r, err := s.requestFor(b.RequestBody)
+	if err == nil {
+		err = s.withdrawLapsed(r)
+	}
 	switch {
 	case err != nil:
 		return Request{}, err
@@ -128,7 +140,7 @@ func (s *step) changeRequest(r *requestRecord) error {
 	r.Changed = s.Now
 	s.Events = append(s.Events, machine.Event{
 		Type: "gate.changed", Subject: r.Subject, To: []string{r.Gate}, Restricted: r.Restricted,
-		Data: changed{r.CallSHA256, r.Status, r.Result},
+		Data: changed{r.CallSHA256, r.Status, r.Result, r.Lapsed},
 	})
 	if err := s.mirrorResult(r); err != nil {
 		return err

@@ -27,7 +27,10 @@ type requestRecord struct {
 	Gate       string `json:"gate"`
 	Seq        uint64 `json:"seq"` // the entry that has last asked it
 	Restricted bool   `json:"restricted,omitempty"`
+	Why        string `json:"why,omitempty"` // the message that goes with Lapsed
 }
+
+func (r *requestRecord) key() string { return byRequest + name(r.Gate, r.ID) }
 
 // RequestParams are the parameters of gate.request.
 type RequestParams struct {
@@ -102,7 +105,10 @@ func (s *step) saveRequest(r *requestRecord) error {
 	default:
 		err = s.Put([]byte(unfinished+id), []byte(decidedMark+r.Tool))
 	}
-	return errors.Join(err, machine.Save(s, byRequest+id, r))
+	if r.Finished || !r.permits() {
+		err = errors.Join(err, s.dropPermit(r.key()))
+	}
+	return errors.Join(err, machine.Save(s, r.key(), r))
 }
 
 func (s *step) showRequest(p RequestParams) (Request, error) {

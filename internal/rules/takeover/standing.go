@@ -60,6 +60,7 @@ type standingRecord struct {
 	Opening    *approval.Opening `json:"opening,omitempty"`   // of its decision
 	Governance governance        `json:"governance,omitzero"` // of its domain at that opening
 	Useful     uint64            `json:"useful,omitempty"`    // the entry that has last offered, given or used it
+	Requests   bool              `json:"requests,omitempty"`  // the permit of a request has named it
 }
 
 type accept struct {
@@ -235,6 +236,9 @@ func (s *step) useAll(records []*standingRecord, request *requestRecord, b UseBo
 	if err := s.coverRequest(request, first, b.Terms); err != nil {
 		return result, err
 	}
+	if err := s.permitCovered(request, records); err != nil {
+		return result, err
+	}
 	event := used{Parts: b.Parts, InsteadOf: b.InsteadOf}
 	if event.Approval, err = s.conclude(first, approval.Request(s.Actor, b.Call, first.Needed)); err != nil {
 		return result, err
@@ -396,7 +400,7 @@ func (s *step) revoke(b StandingBody) (Standing, error) {
 	}
 	response := *seen
 	response.Parts = nil
-	return response, s.endStanding(r, activity.RevokedEvent, s.Actor, "")
+	return response, cmp.Or(s.revokeCovered(r), s.endStanding(r, activity.RevokedEvent, s.Actor, ""))
 }
 
 func (s *step) list(p StandingParams) (StandingList, error) {

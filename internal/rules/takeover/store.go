@@ -20,6 +20,8 @@ const bySubject = "r" // + subject, NUL, protocol: the Report
 
 func name(gate, id string) string { return gate + "\x00" + id }
 
+func (h *Hold) key() string { return byCall + name(h.Gate, h.Call) }
+
 func (h *Hold) end() machine.Stamp { return h.Expires + consumeGrace }
 
 func (h *Hold) endKey() []byte { return ends.Key(h.end(), name(h.Gate, h.Call)) }
@@ -52,15 +54,23 @@ func (s *step) load(gate, call string) (*Hold, error) {
 	return readHold(s.Tx, gate, call)
 }
 
+// byKey is the hold that a retry finds. One whose permit fails is passed over, so that the retry asks again.
 func (s *step) byKey(gate, key string) (*Hold, error) {
 	call, err := s.Get([]byte(byKey + name(gate, key)))
 	if call == nil {
 		return nil, err
 	}
-	return s.load(gate, string(call))
+	h, err := s.load(gate, string(call))
+	if h == nil || h.State == Void || err != nil {
+		return h, err
+	}
+	if why, err := s.checkPermit(h.key()); why != nil || err != nil {
+		return nil, err
+	}
+	return h, nil
 }
 
-func (s *step) save(h *Hold) error { return machine.Save(s, byCall+name(h.Gate, h.Call), h) }
+func (s *step) save(h *Hold) error { return machine.Save(s, h.key(), h) }
 
 func (s *step) insert(h *Hold) error {
 	if err := s.Put([]byte(byKey+name(h.Gate, h.Key)), []byte(h.Call)); err != nil {
@@ -114,5 +124,5 @@ func (s *step) remove(h *Hold) error {
 			return err
 		}
 	}
-	return s.Delete([]byte(byCall + name(h.Gate, h.Call)))
+	return errors.Join(s.dropPermit(h.key()), s.Delete([]byte(h.key())))
 }

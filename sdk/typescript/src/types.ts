@@ -1175,6 +1175,8 @@ export type AgentInboxResult = {
       /** The decision on an identical call that a restore or recovery has voided. That call may have run. */
       repeats?: string;
       server: string;
+      /** An approval lapses unless the call starts within this time of the decision. */
+      start_within_ms?: number;
       /** Server, tool and arguments in one shortened line, with invisible characters escaped. */
       summary: string;
       /** A coding agent's command, file or host, or else the tool and its main argument; escaped like summary. */
@@ -1759,6 +1761,8 @@ export type AgoraGetResult = {
     /** Counts the record's changes, from 1. */
     version: number;
   };
+  /** An approval lapses unless the call starts within this time of the decision. */
+  startWithinMs?: number;
   status: string;
   tally: {
     abstainWeight: number;
@@ -1769,6 +1773,8 @@ export type AgoraGetResult = {
   };
   /** The round has ended as an emergency, which is still in a member's inbox. */
   unacknowledged?: boolean;
+  /** While a round with approvals is pending: the voters whose yes is in the tally and no longer counts, as after a revocation. */
+  uncounted?: Array<string>;
   veto: {
     agentId: string;
     castAt?: number;
@@ -1994,6 +2000,8 @@ export type AgoraProposeParams = {
     /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
     require?: object;
   };
+  /** For a tool call: its approval lapses unless gate.start or gate.consume follows within so many milliseconds of the decision. Needs state-machine version 5. */
+  startWithinMs?: number;
   /** Time limit for voting, in milliseconds. A round that has not reached its quorum by then ends as timed-out. */
   timeoutMs?: number;
   /** IDs of the principals that may veto the round, regardless of the votes. */
@@ -8330,6 +8338,8 @@ export type GateAllowResult = {
     domain?: string;
     quorum?: number;
     sha256: string;
+    /** A covered request must start within this time of the use. */
+    start_within_ms?: number;
   };
   tool: string;
   uses: number;
@@ -8386,6 +8396,8 @@ export type GateFinishResult = {
   id: string;
   /** Hash of the call, with which a repeat finds out whether it is the same. */
   key: string;
+  /** Why the cluster has withdrawn an approved request before its start. From state-machine version 5. */
+  lapsed?: "approval_lapsed" | "approval_revoked";
   /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
   require?: Record<string, unknown>;
   /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
@@ -8575,6 +8587,8 @@ export type GateRequestResult = {
   id: string;
   /** Hash of the call, with which a repeat finds out whether it is the same. */
   key: string;
+  /** Why the cluster has withdrawn an approved request before its start. From state-machine version 5. */
+  lapsed?: "approval_lapsed" | "approval_revoked";
   /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
   require?: Record<string, unknown>;
   /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
@@ -8622,6 +8636,8 @@ export type GateRequestsItem = {
   id: string;
   /** Hash of the call, with which a repeat finds out whether it is the same. */
   key: string;
+  /** Why the cluster has withdrawn an approved request before its start. From state-machine version 5. */
+  lapsed?: "approval_lapsed" | "approval_revoked";
   /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
   require?: Record<string, unknown>;
   /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
@@ -8712,6 +8728,8 @@ export type GateRevokeResult = {
     domain?: string;
     quorum?: number;
     sha256: string;
+    /** A covered request must start within this time of the use. */
+    start_within_ms?: number;
   };
   tool: string;
   uses: number;
@@ -8810,6 +8828,8 @@ export type GateStandingItem = {
     domain?: string;
     quorum?: number;
     sha256: string;
+    /** A covered request must start within this time of the use. */
+    start_within_ms?: number;
   };
   tool: string;
   uses: number;
@@ -8846,6 +8866,8 @@ export type GateStartResult = {
   id: string;
   /** Hash of the call, with which a repeat finds out whether it is the same. */
   key: string;
+  /** Why the cluster has withdrawn an approved request before its start. From state-machine version 5. */
+  lapsed?: "approval_lapsed" | "approval_revoked";
   /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
   require?: Record<string, unknown>;
   /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
@@ -8983,6 +9005,8 @@ export type GateUseResult = {
       domain?: string;
       quorum?: number;
       sha256: string;
+      /** A covered request must start within this time of the use. */
+      start_within_ms?: number;
     };
     tool: string;
     uses: number;
@@ -9030,6 +9054,8 @@ export type GateWithdrawResult = {
   id: string;
   /** Hash of the call, with which a repeat finds out whether it is the same. */
   key: string;
+  /** Why the cluster has withdrawn an approved request before its start. From state-machine version 5. */
+  lapsed?: "approval_lapsed" | "approval_revoked";
   /** What the requester will require of the proof, in at most 1 KiB. The cluster only stores it. */
   require?: Record<string, unknown>;
   /** A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says. */
@@ -12256,6 +12282,7 @@ export type AgoraProposedData = {
     /** Counts the record's changes, from 1. */
     version: number;
   };
+  startWithinMs?: number;
   timeoutMs?: number;
   vetoers: Array<string> | null;
   voters: Array<string> | null;
@@ -13165,6 +13192,8 @@ export type GateAllowedData = {
     domain?: string;
     quorum?: number;
     sha256: string;
+    /** A covered request must start within this time of the use. */
+    start_within_ms?: number;
   };
   tool: string;
   uses: number;
@@ -13173,6 +13202,7 @@ export type GateAllowedData = {
 };
 export type GateChangedData = {
   call_sha256: string;
+  lapsed?: "approval_lapsed" | "approval_revoked";
   result?: string;
   status: string;
 };

@@ -922,6 +922,7 @@ AgentInboxResult_AsksItem_Call = TypedDict("AgentInboxResult_AsksItem_Call", {
     "reason": NotRequired[str],  # Why the policy requires a decision.
     "repeats": NotRequired[str],  # The decision on an identical call that a restore or recovery has voided. That call may have run.
     "server": str,
+    "start_within_ms": NotRequired[int],  # An approval lapses unless the call starts within this time of the decision.
     "summary": str,  # Server, tool and arguments in one shortened line, with invisible characters escaped.
     "title": NotRequired[str],  # A coding agent's command, file or host, or else the tool and its main argument; escaped like summary.
     "tool": str,
@@ -1424,9 +1425,11 @@ AgoraGetResult = TypedDict("AgoraGetResult", {
     "resolution": AgoraGetResult_Resolution | None,
     "roundId": str,  # Name of the round, PROPOSER/ID.
     "rule": NotRequired[AgoraGetResult_Rule],  # The domain's rule under which the round was opened, if it has one.
+    "startWithinMs": NotRequired[int],  # An approval lapses unless the call starts within this time of the decision.
     "status": str,
     "tally": AgoraGetResult_Tally,
     "unacknowledged": NotRequired[bool],  # The round has ended as an emergency, which is still in a member's inbox.
+    "uncounted": NotRequired[list[str]],  # While a round with approvals is pending: the voters whose yes is in the tally and no longer counts, as after a revocation.
     "veto": AgoraGetResult_Veto | None,
     "vetoes": list[AgoraGetResult_VetoesItem] | None,
     "votes": dict[str, AgoraGetResult_VotesValue] | None,
@@ -1597,6 +1600,7 @@ AgoraProposeParams = TypedDict("AgoraProposeParams", {
     "id": NotRequired[str],  # ID that is unique among the proposer's rounds and has no slash; the signed action's ID by default. The round is named PROPOSER/ID.
     "quorum": NotRequired[AgoraProposeParams_Quorum],  # How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}.
     "request": NotRequired[AgoraProposeParams_Request],  # An idempotency key for a tool call. The proposal is refused if the proposer has used the ID before, unless the call shows that history. Needs state-machine version 4.
+    "startWithinMs": NotRequired[int],  # For a tool call: its approval lapses unless gate.start or gate.consume follows within so many milliseconds of the decision. Needs state-machine version 5.
     "timeoutMs": NotRequired[int],  # Time limit for voting, in milliseconds. A round that has not reached its quorum by then ends as timed-out.
     "vetoers": NotRequired[Sequence[str]],  # IDs of the principals that may veto the round, regardless of the votes.
     "voters": NotRequired[Sequence[str]],  # IDs of the voters. The proposer votes only if listed.
@@ -7131,6 +7135,7 @@ GateAllowResult_Terms = TypedDict("GateAllowResult_Terms", {
     "domain": NotRequired[str],
     "quorum": NotRequired[int],
     "sha256": str,
+    "start_within_ms": NotRequired[int],  # A covered request must start within this time of the use.
 })
 GateAllowResult = TypedDict("GateAllowResult", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
@@ -7182,6 +7187,7 @@ GateFinishResult = TypedDict("GateFinishResult", {
     "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
     "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
     "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
+    "lapsed": NotRequired[Literal['approval_lapsed', 'approval_revoked']],  # Why the cluster has withdrawn an approved request before its start. From state-machine version 5.
     "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
     "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
@@ -7312,6 +7318,7 @@ GateRequestResult = TypedDict("GateRequestResult", {
     "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
     "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
     "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
+    "lapsed": NotRequired[Literal['approval_lapsed', 'approval_revoked']],  # Why the cluster has withdrawn an approved request before its start. From state-machine version 5.
     "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
     "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
@@ -7341,6 +7348,7 @@ GateRequestsItem = TypedDict("GateRequestsItem", {
     "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
     "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
     "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
+    "lapsed": NotRequired[Literal['approval_lapsed', 'approval_revoked']],  # Why the cluster has withdrawn an approved request before its start. From state-machine version 5.
     "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
     "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
@@ -7387,6 +7395,7 @@ GateRevokeResult_Terms = TypedDict("GateRevokeResult_Terms", {
     "domain": NotRequired[str],
     "quorum": NotRequired[int],
     "sha256": str,
+    "start_within_ms": NotRequired[int],  # A covered request must start within this time of the use.
 })
 GateRevokeResult = TypedDict("GateRevokeResult", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
@@ -7458,6 +7467,7 @@ GateStandingItem_Terms = TypedDict("GateStandingItem_Terms", {
     "domain": NotRequired[str],
     "quorum": NotRequired[int],
     "sha256": str,
+    "start_within_ms": NotRequired[int],  # A covered request must start within this time of the use.
 })
 GateStandingItem = TypedDict("GateStandingItem", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
@@ -7496,6 +7506,7 @@ GateStartResult = TypedDict("GateStartResult", {
     "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
     "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
     "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
+    "lapsed": NotRequired[Literal['approval_lapsed', 'approval_revoked']],  # Why the cluster has withdrawn an approved request before its start. From state-machine version 5.
     "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
     "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
@@ -7568,6 +7579,7 @@ GateUseResult_StandingItem_Terms = TypedDict("GateUseResult_StandingItem_Terms",
     "domain": NotRequired[str],
     "quorum": NotRequired[int],
     "sha256": str,
+    "start_within_ms": NotRequired[int],  # A covered request must start within this time of the use.
 })
 GateUseResult_StandingItem = TypedDict("GateUseResult_StandingItem", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
@@ -7619,6 +7631,7 @@ GateWithdrawResult = TypedDict("GateWithdrawResult", {
     "finished": NotRequired[bool],  # Whether the requester has sent gate.finish.
     "id": str,  # Unique among the requester's requests. It is never archived or erased, so put no personal data into it.
     "key": str,  # Hash of the call, with which a repeat finds out whether it is the same.
+    "lapsed": NotRequired[Literal['approval_lapsed', 'approval_revoked']],  # Why the cluster has withdrawn an approved request before its start. From state-machine version 5.
     "require": NotRequired[dict[str, Any]],  # What the requester will require of the proof, in at most 1 KiB. The cluster only stores it.
     "restored": NotRequired[bool],  # A restore or recovery came after this was asked. Later decisions may be lost, so the call may have run whatever the result says.
     "result": NotRequired[Literal['ran', 'failed', 'unknown', 'not_run']],  # Absent until the call is started or finished.
@@ -10181,6 +10194,7 @@ AgoraProposedData = TypedDict("AgoraProposedData", {
     "quorum": AgoraProposedData_Quorum,  # How many must have voted, abstentions included: {"type":"count","value":2}, or a share of all voters: {"type":"fraction","value":0.5} or {"type":"fraction","value":"2/3"}.
     "roundId": str,  # Name of the round, PROPOSER/ID.
     "rule": NotRequired[AgoraProposedData_Rule],  # The domain's rule under which the round was opened, if it has one.
+    "startWithinMs": NotRequired[int],
     "timeoutMs": NotRequired[int],
     "vetoers": list[str] | None,
     "voters": list[str] | None,
@@ -10960,6 +10974,7 @@ GateAllowedData_Terms = TypedDict("GateAllowedData_Terms", {
     "domain": NotRequired[str],
     "quorum": NotRequired[int],
     "sha256": str,
+    "start_within_ms": NotRequired[int],  # A covered request must start within this time of the use.
 })
 GateAllowedData = TypedDict("GateAllowedData", {
     "approved_by": NotRequired[list[str]],  # Absent in an offer.
@@ -10981,6 +10996,7 @@ GateAllowedData = TypedDict("GateAllowedData", {
 })
 GateChangedData = TypedDict("GateChangedData", {
     "call_sha256": str,
+    "lapsed": NotRequired[Literal['approval_lapsed', 'approval_revoked']],
     "result": NotRequired[str],
     "status": str,
 })
@@ -11195,6 +11211,7 @@ _AnswerFields = TypedDict("_AnswerFields", {
     "autoEvaluate": NotRequired[Any],
     "id": NotRequired[Any],
     "request": NotRequired[Any],
+    "startWithinMs": NotRequired[Any],
     "timeoutMs": NotRequired[Any],
     "vetoers": NotRequired[Any],
     "voters": NotRequired[Any],

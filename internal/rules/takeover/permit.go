@@ -135,7 +135,7 @@ func (s *step) issuePermit(of string, p permit) error {
 	if p.Seq = s.Seq; p.StartWithinMS != 0 {
 		p.Ends = s.Now + machine.Stamp(p.StartWithinMS)
 	}
-	return s.savePermit(of, &p)
+	return cmp.Or(s.dropPermit(of), s.savePermit(of, &p)) // an earlier one must not stay on the schedule
 }
 
 func (s *step) savePermit(of string, p *permit) error {

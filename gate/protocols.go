@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/machine"
 )
 
 // protocol is one round or proposal, as its proposer deals with it.
@@ -129,9 +130,16 @@ func (r agoraRound) withdraw(ctx context.Context) {
 }
 
 func (r agoraRound) judge(event string, data json.RawMessage) (bool, string) {
-	var e struct{ Resolution agora.Resolution }
+	var e struct {
+		Resolution agora.Resolution
+		Approval   *machine.Approval
+	}
 	if event != "agora.resolved" || json.Unmarshal(data, &e) != nil {
 		return false, ""
+	}
+	// The tally keeps the yes of a revoked voter. Where such votes have met a quorum, the caller explains that.
+	if a := e.Approval; a != nil && e.Resolution.Tally != nil && (a.Approved || e.Resolution.Outcome != agora.Approved) {
+		e.Resolution.Tally.YesWeight = float64(len(a.By))
 	}
 	switch res := e.Resolution; {
 	case res.Veto != nil && res.Veto.AgentID == r.client.Me().ID:

@@ -72,6 +72,22 @@ func TestApproveAndRejectAnswerEveryProtocol(t *testing.T) {
 	s.proposals()
 	s.rounds(cluster.URLs()[0])
 	s.otherRequests()
+	s.limitsAndRevocations()
+}
+
+func (s approvers) limitsAndRevocations() {
+	call := `{"type":"tool_call","id":"` + r1 + `","server":"s","tool":"pay","arguments":{}}`
+	s.ok("call", "agora.propose", `{"id":"soon","voters":["kim"],"approvals":1,"startWithinMs":90000,"action":`+call+`}`,
+		"--as", "bot")
+	s.answer("kim", "approve --dry-run bot/soon", "within 1m30s of the decision")
+
+	id, ended := s.held("agora: {voters: [kim, lee, ned], approvals: 2}")
+	s.answer("ned", "approve "+id, "1 of 2 approvals")
+	s.ok("agent", "revoke", "ned", "--reason", "has left", "--yes")
+	s.answer("kim", "approve --dry-run "+id, "yes from ned (no longer counts)")
+	s.answer("kim", "approve "+id, "1 of 2 approvals")
+	s.answer("lee", "approve "+id, "approved by kim, lee")
+	wantWords(s.t, ended(0), "approved, 2 yes and 0 no")
 }
 
 func (s approvers) votes() {

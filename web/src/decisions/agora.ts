@@ -1,6 +1,6 @@
 import { html, nothing } from "lit";
 import { bar, legend } from "../ui/charts.js";
-import { count, number, words } from "../ui/format.js";
+import { count, duration, number, words } from "../ui/format.js";
 import { badge, card, type Tone } from "../ui/layout.js";
 import { table } from "../ui/table.js";
 import { named } from "../ui/named.js";
@@ -15,7 +15,11 @@ const own = <T>(byPrincipal: Record<string, T> | undefined, id: string) => (byPr
 
 const voteOf = (view: AgoraView, voter: string) => own(view.votes, own(view.castBy, voter) ?? voter);
 
-export const whoChose = (view: AgoraView, choice: string) => view.proposal.voters.filter((voter) => voteOf(view, voter)?.choice === choice);
+export const whoChose = (view: AgoraView, choice: string) =>
+  view.proposal.voters.filter((voter) => voteOf(view, voter)?.choice === choice && !view.uncounted?.includes(voter));
+
+const startLimit = ({ startWithinMs }: AgoraView) =>
+  startWithinMs ? ` The approval lapses unless the call starts within ${duration(startWithinMs)} of the decision.` : "";
 
 /** Whether the others could still approve an open round after this voter's no. */
 export function outlivesNo(view: AgoraView, voter: string): boolean {
@@ -50,11 +54,14 @@ function open(view: AgoraView, gated: boolean): Standing {
 }
 
 export function agoraStanding(view: AgoraView, gated: boolean): Standing {
-  if (!view.resolution) return open(view, gated);
+  if (!view.resolution) {
+    const { headline, more = "" } = open(view, gated);
+    return { headline, more: more + startLimit(view) };
+  }
   const { outcome, veto, emergency, withdrawal } = view.resolution;
   const [yes, no] = [whoChose(view, "yes"), whoChose(view, "no")];
   const { approvals } = view.proposal;
-  const counted = approvals ? `It needed ${count(approvals, "approval")} and got ${number(yes.length)}.` : undefined;
+  const counted = approvals ? `It needed ${count(approvals, "approval")} and got ${number((view.approval?.approved_by ?? yes).length)}.` : undefined;
   const shortfall = view.panel ? "It did not meet the rule of its domain." : counted;
   if (emergency) {
     const acknowledged = view.acknowledgedBy ? ` ${doneBy("Acknowledged", [view.acknowledgedBy])}` : "";
@@ -77,12 +84,14 @@ export function agoraTally(view: AgoraView) {
   const { voters, weights, approvals } = view.proposal;
   const weightOf = (voter: string) => own(weights, voter) ?? 1;
   const whole = voters.reduce((sum, voter) => sum + weightOf(voter), 0);
+  const yes = tally.yesWeight - (view.uncounted?.length ?? 0);
   const vetoes = view.resolution ? [view.resolution.veto ?? []].flat() : view.vetoes;
   const vetoRows = vetoes.map((veto) => [html`${named(veto.agentId)}<div class="reason">${text(veto.reason ?? "")}</div>`, badge(veto.agentId === view.proposerId ? "Withdrew it" : "Vetoed", "bad")]);
   const rows = voters.filter((voter) => voteOf(view, voter) ?? !vetoes.some((veto) => veto.agentId === voter)).map((voter) => {
     const [delegate, vote] = [own(view.castBy, voter), voteOf(view, voter)];
     return [
       html`${named(voter)}${weightOf(voter) === 1 ? nothing : html` <span class="muted">counts ${number(weightOf(voter))} times</span>`}
+        ${view.uncounted?.includes(voter) ? html`<span class="muted">no longer counts</span>` : nothing}
         <div class="reason">${delegate ? html`Cast by ${named(delegate)}. ` : nothing}${text(vote?.reason ?? "")}</div>`,
       vote ? badge(...(choices[vote.choice] ?? [words(vote.choice), "neutral"])) : html`<span class="muted">${view.resolution ? "Did not answer" : "Has not answered"}</span>`,
     ];
@@ -90,8 +99,8 @@ export function agoraTally(view: AgoraView) {
   return card(
     "Votes",
     html`<div>
-        ${bar([[tally.yesWeight, "good"], [tally.noWeight, "bad"], [tally.abstainWeight, "neutral"]], whole, approvals)}
-        ${legend([["Approved", number(tally.yesWeight), "good"], ["Rejected", number(tally.noWeight), "bad"], ["Abstained", number(tally.abstainWeight), "neutral"]])}
+        ${bar([[yes, "good"], [tally.noWeight, "bad"], [tally.abstainWeight, "neutral"]], whole, approvals)}
+        ${legend([["Approved", number(yes), "good"], ["Rejected", number(tally.noWeight), "bad"], ["Abstained", number(tally.abstainWeight), "neutral"]])}
       </div>
       ${table("Voters", ["Voter", ">Answer"], [...vetoRows, ...rows])}`,
   );

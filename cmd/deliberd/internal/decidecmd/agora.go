@@ -271,6 +271,7 @@ func (a *app) printAgora(v agora.View) {
 		"action", string(v.Proposal.Action), "tally", tallyText(v.Tally), "needed", cli.Number(v.VotesNeeded) + cli.Yes(v.Proposal.Approvals > 0, " yes"), "until", until,
 		"status", standing(v.Status, v.Resolution), "approval", approvalText(v.Approval), "veto", vetoText(v.Resolution),
 		"emergency", emergencyText(v.Resolution), "withdrawn", withdrawalText(v.Resolution),
+		"start", startText(v), "uncounted", strings.Join(v.Uncounted, ", "),
 		"call", a.callResult(v.Proposal.Action, v.ProposerID, v.RoundID)}
 	cli.Facts(a.Out, append(facts, panelFacts(v)...)...)
 	var rows [][]string
@@ -288,6 +289,12 @@ func (a *app) printAgora(v agora.View) {
 	}
 	cli.Table(a.Out, "no votes", []string{"WHO", "VOTE", "REASON"}, rows)
 	a.nextEvaluate(v.Decidable, v.Origin)
+}
+
+// startText says by when a round's call must start, if it has a limit.
+func startText(v agora.View) string {
+	limit := time.Duration(v.StartWithinMS) * time.Millisecond
+	return cli.Yes(limit > 0, fmt.Sprintf("within %s of the decision, or the approval lapses", limit))
 }
 
 // castText is a choice, with the delegate who cast it if there is one.

@@ -134,7 +134,7 @@ func (p *progress) readVote(v agora.View) {
 	for _, answer := range agoraAnswers(v) {
 		p.answers[answer.By] = answer.Answer
 	}
-	yes := uint64(v.Tally.YesWeight) // a round with approvals has no weights
+	yes := uint64(max(0, int(v.Tally.YesWeight)-len(v.Uncounted))) // a round with approvals has no weights
 	switch {
 	case v.Resolution != nil && (p.answers[v.ProposerID] == "veto" || p.answers[v.ProposerID] == "withdrawal"):
 		p.ended("withdrawn by "+v.ProposerID, v.Approval)

@@ -23,10 +23,12 @@ type givenAnswer struct {
 	Answer  string `json:"answer"`
 	Reason  string `json:"reason,omitempty"`
 	objects bool
+	void    bool // a yes that no longer counts
 }
 
 func (a givenAnswer) String() string {
 	line := toolcall.Name(toolcall.Cut(a.Answer, 20)) + " from " + toolcall.Name(toolcall.Cut(a.By, 80))
+	line += cli.Yes(a.void, " (no longer counts)")
 	if a.Reason == "" {
 		return line
 	}
@@ -35,16 +37,18 @@ func (a givenAnswer) String() string {
 
 func agoraAnswers(v agora.View) (answers []givenAnswer) {
 	for voter, vote := range v.Votes { // order: sorted below
-		answers = append(answers, givenAnswer{voter, string(vote.Choice), vote.Reason, vote.Choice == agora.No})
+		void := slices.Contains(v.Uncounted, voter)
+		answers = append(answers, givenAnswer{voter, string(vote.Choice), vote.Reason, vote.Choice == agora.No, void})
 	}
 	for _, veto := range v.Vetoes {
-		answers = append(answers, givenAnswer{veto.AgentID, "veto", veto.Reason, true})
+		answers = append(answers, givenAnswer{By: veto.AgentID, Answer: "veto", Reason: veto.Reason, objects: true})
 	}
 	if end := v.Resolution; end != nil && end.Emergency != nil {
-		answers = append(answers, givenAnswer{end.Emergency.AgentID, "emergency", end.Emergency.Reason, false})
+		answers = append(answers, givenAnswer{By: end.Emergency.AgentID, Answer: "emergency", Reason: end.Emergency.Reason})
 	}
 	if end := v.Resolution; end != nil && end.Withdrawal != nil && end.Withdrawal.AgentID != "" {
-		answers = append(answers, givenAnswer{end.Withdrawal.AgentID, "withdrawal", end.Withdrawal.Reason, true})
+		w := end.Withdrawal
+		answers = append(answers, givenAnswer{By: w.AgentID, Answer: "withdrawal", Reason: w.Reason, objects: true})
 	}
 	return objectionsFirst(answers)
 }

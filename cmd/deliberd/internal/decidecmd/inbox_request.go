@@ -35,6 +35,7 @@ type request struct {
 	answers []givenAnswer
 	history history
 	held    *machine.Held
+	start   string // the limit on the call's start
 
 	rule       ruleContext
 	panel      *agora.PanelView
@@ -122,6 +123,7 @@ func (r *request) readAction(ctx context.Context, c *client.Client) (action json
 			return nil, nil
 		}
 		r.From, r.panel, r.answers, r.held = v.ProposerID, v.Panel, agoraAnswers(v), v.Held
+		r.start = startText(v)
 		r.mayDeclare = v.Panel != nil && slices.Contains(v.Panel.Emergency, c.Me().ID)
 		return v.Proposal.Action, err
 	case protocol == "acp":
@@ -205,7 +207,8 @@ func (r request) print(w io.Writer) {
 			cli.Facts(w, "call   ", r.Call.Summary)
 		}
 	}
-	facts := append(r.requesterFacts(), "reason", why, "subject", toolcall.Escape(r.Subject), "answer", deadline, "note", caller)
+	facts := append(r.requesterFacts(), "reason", why, "subject", toolcall.Escape(r.Subject), "answer", deadline,
+		"start", r.start, "note", caller)
 	if r.Call != nil && r.Call.Repeats != "" {
 		facts = append(facts, "warning", "This call may already have run. A restore or recovery has voided its decision "+
 			toolcall.Escape(r.Call.Repeats)+".")

@@ -157,7 +157,7 @@ export class Queue {
     if (!request) {
       this.#due.delete(nameOf(row));
       listing.noteStale();
-    } else if (request.state.shortfall) {
+    } else if (request.state.shortfall instanceof ProofError) {
       warn(row, "has an approval that does not meet its rule", request.state.shortfall);
     }
     return request;

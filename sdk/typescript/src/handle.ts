@@ -1,9 +1,11 @@
 // The handle of a request. See docs/reference/sdk-requests.md.
+import { ownArguments } from "./arguments.js";
 import { Caller } from "./caller.js";
+import { collect } from "./collected.js";
 import type { Decision, Result, Status, ToolCall } from "./decision.js";
 import { InputError } from "./errors.js";
 import { idempotencyKeyOf, type Earlier } from "./record.js";
-import { callOf, type Tracked } from "./request.js";
+import type { Tracked } from "./request.js";
 import { milliseconds, type Rule } from "./rule.js";
 
 export interface Abortable {
@@ -57,14 +59,22 @@ export class Handle {
     return this.#request.state.record.call.tool;
   }
 
-  /** The program's own arguments, as JSON. */
+  /** The program's own arguments, as JSON. Reading a secret or bytes throws InputError, until they are supplied. */
   get arguments(): Record<string, unknown> {
-    return callOf(this.#request.state.record).arguments;
+    return collect(this.#request.state.record.call.arguments, this.#request.supplied);
+  }
+
+  /**
+   * Gives `arguments` and the policy the values that the log does not have. It sends nothing.
+   * Throws RefusedError for a value with which the request was not made.
+   */
+  supply(args: object): Promise<void> {
+    return this.#request.supply(this.#caller(undefined), args);
   }
 
   /** The thread or run of an agent's call. */
   get thread(): string | undefined {
-    return callOf(this.#request.state.record).thread;
+    return this.#request.state.record.call.arguments.$thread as string | undefined;
   }
 
   /** pending, or the outcome. It is unknown if a restore has voided the request. */
@@ -132,10 +142,10 @@ export class Handle {
     return new Handle(await this.#request.askAgain(this.#caller(signal), question));
   }
 
-  /** What JSON.stringify and Node's console show. */
+  /** What JSON.stringify and Node's console show. Its arguments are those that the approvers see. */
   toJSON(): Pick<Handle, "id" | "subject" | "tool" | "arguments" | "status" | "result"> {
     const { id, subject, tool, status, result } = this;
-    return { id, subject, tool, arguments: this.arguments, status, result };
+    return { id, subject, tool, arguments: ownArguments(this.call.arguments), status, result };
   }
 
   [Symbol.for("nodejs.util.inspect.custom")](): object {

@@ -1,13 +1,16 @@
 // A request with an id, from its decision to the report of its result.
-import { ownArguments, type Call } from "./arguments.js";
+import { describe, ownArguments } from "./arguments.js";
 import { ask, attestedRecord, checkSameCall, findOrAsk, notFound } from "./ask.js";
 import { Caller } from "./caller.js";
 import { canonical, hashOf } from "./canonical.js";
+import { hiddenLike, hiddenNames, type Values } from "./collected.js";
+import { copy } from "./copy.js";
 import { approving, checkResult, notApproved, NotApprovedError, type Decision, type Result } from "./decision.js";
 import { DeliberdError, InputError, ProofError, RefusedError } from "./errors.js";
 import { spend } from "./once.js";
 import { ruleFor, type Policy } from "./policy.js";
 import { describeCall, proposalHash, Question, topicsOf, undecided, withoutHistory } from "./question.js";
+import { recordedRule } from "./rebuilt.js";
 import { checkId, historyOf, isOverridden, isUnused, load, permits, prove, readFields } from "./record.js";
 import type { Fields, Proven } from "./record.js";
 import { decisionOf, type Ending } from "./round.js";
@@ -24,14 +27,16 @@ interface State {
   decision?: Decision;
   /** The decision that lets the call run once it is started, if the rule is met. */
   approval?: Decision | undefined;
-  /** Why an approval does not meet the rule. */
-  shortfall?: ProofError | undefined;
+  /** Why an approval does not meet the rule, or which value the policy lacks. */
+  shortfall?: ProofError | InputError | undefined;
 }
 
 /** What one process knows of a request. Its question is known only where the program has made the call. */
 export class Tracked {
   /** The hash of the call whose result the program has reported through this handle. */
   #reported = "";
+  /** The arguments that the program has given again, because the log does not have them. */
+  supplied: Values = {};
 
   private constructor(
     readonly session: Session,
@@ -83,7 +88,25 @@ export class Tracked {
       const message = `the request ${JSON.stringify(id)} has been asked again with another call`;
       throw new RefusedError("other_call", message, "get it again with getRequest", { id, subject });
     }
-    this.state = await judge(caller, record, this.policy);
+    this.state = await judge(caller, record, this.policy, this.supplied);
+  }
+
+  /** Takes only values that the approvers would see exactly as they see those of the call. */
+  async supply(caller: Caller, given: object): Promise<void> {
+    const [{ settings, converter }, { call }, { id }] = [this.session, this.state.record, this.fields];
+    const [shown, values, secrets] = [ownArguments(call.arguments), copy({ ...given }), new Array<string>()];
+    const marked = hiddenLike(shown, values, secrets);
+    const described = await describe(settings, call.tool, marked, { server: call.server, converter, secrets });
+    const seen = ownArguments(described.arguments);
+    for (const argument of Object.keys(values)) {
+      const isKnown = Object.hasOwn(shown, argument) && Object.hasOwn(seen, argument);
+      if (isKnown && canonical(seen[argument]) === canonical(shown[argument])) continue;
+      const message = `the request ${JSON.stringify(id)} was not made with this value for ${JSON.stringify(argument)}`;
+      const fix = "supply the value that it was made with; for another, or after a key rotation, use askAgain";
+      throw new RefusedError("other_call", message, fix, { id, argument });
+    }
+    this.supplied = { ...this.supplied, ...values };
+    await this.#adopt(caller, this.state.record);
   }
 
   async refresh(caller: Caller): Promise<void> {
@@ -156,8 +179,9 @@ export class Tracked {
     return value;
   }
 
-  #refusal(decision: Decision): NotApprovedError {
+  #refusal(decision: Decision): DeliberdError {
     const { shortfall } = this.state;
+    if (shortfall instanceof InputError) return shortfall;
     if (!shortfall || decision.result) return notApproved(decision);
     const fix = "ask again under today's rule, or withdraw the request";
     return Object.assign(new NotApprovedError(decision), { message: shortfall.message, fix, cause: shortfall });
@@ -231,21 +255,29 @@ export class Tracked {
 
   /** The question for `askAgain`: this call or one with other arguments, under the rule with these changes. */
   async correct(args: object | undefined, changes: Rule): Promise<Question> {
-    const [{ session }, { call, fields }] = [this, this.state.record];
-    const own = { ...callOf(this.state.record), ...(args && { arguments: args as Record<string, unknown> }) };
-    const rule = amended(this.policy ? ruleFor(this.policy, own, session.settings.id) : null, changes);
+    const [{ session, policy, supplied }, { call, fields }] = [this, this.state.record];
+    const [me, thread] = [session.settings.id, call.arguments.$thread as string | undefined];
+    const own = { tool: call.tool, arguments: args as Values, thread };
+    const rule = amended(args && policy ? ruleFor(policy, own, me) : recordedRule(policy, call, supplied, me), changes);
     rule.server ??= call.server;
-    if (args) return Question.create(session, await describeCall(session, call.tool, args, rule, own.thread), rule);
+    if (args) {
+      termsOf(rule, me);
+      // A worker's rule need not name the secrets that it has supplied, and they must not be published.
+      const hidden = Object.keys(supplied).flatMap((name) => hiddenNames(ownArguments(call.arguments)[name], name));
+      rule.secrets = [...(rule.secrets ?? []), ...hidden];
+      return Question.create(session, await describeCall(session, call.tool, args, rule, thread), rule);
+    }
     const described = { tool: call.tool, arguments: withoutHistory(call.arguments), unseen: "" };
     // The key also covers what the approvers do not see.
     return Question.create(session, described, rule, rule.server === call.server ? fields.key : undefined);
   }
 }
 
-async function judge({ me }: Caller, record: Proven, policy: Policy | undefined): Promise<State> {
+async function judge({ me }: Caller, record: Proven, policy?: Policy, supplied: Values = {}): Promise<State> {
   const { fields, ending } = record;
   if (!ending) return { record };
-  const { approval, shortfall } = permits(fields) && !fields.finished ? await check(me, record, ending, policy) : {};
+  const isOpen = permits(fields) && !fields.finished;
+  const { approval, shortfall } = isOpen ? await check(me, record, ending, supplied, policy) : {};
   const outcome = isOverridden(fields) ? (fields.status as Decision["outcome"]) : ending.outcome;
   const now = { approved: approval !== undefined && isUnused(fields), outcome, id: fields.id, result: fields.result };
   return { record, decision: { ...(approval ?? (await decisionOf(ending))), ...now }, approval, shortfall };
@@ -256,12 +288,13 @@ async function check(
   me: string,
   record: Proven,
   ending: Ending,
+  supplied: Values,
   policy?: Policy,
 ): Promise<Pick<State, "approval" | "shortfall">> {
   const { id, require, call_sha256: callSha256 } = record.fields;
-  const rule = policy && ruleFor(policy, callOf(record), me);
-  const expected = rule ? expectedOf(rule, termsOf(rule, me)) : recordedExpectation(require);
   try {
+    const rule = recordedRule(policy, record.call, supplied, me);
+    const expected = rule ? expectedOf(rule, termsOf(rule, me)) : recordedExpectation(require);
     const decision = await decisionOf(ending, { ...expected, callSha256 });
     if (decision.approved && rule) {
       const terms = { ...termsOf(rule, me), timeoutMs: ending.terms?.timeoutMs ?? null };
@@ -270,6 +303,7 @@ async function check(
     return decision.approved ? { approval: { ...decision, id } } : {};
   } catch (error) {
     if (error instanceof ProofError) return { shortfall: error };
+    if (error instanceof InputError && error.code === "missing_value") return { shortfall: error };
     throw error;
   }
 }
@@ -283,11 +317,6 @@ function amended(rule: Rule | null, changes: Rule): Rule {
     "asking again needs a rule",
     "give approvers or a domain, or get the request with its policy",
   );
-}
-
-export function callOf({ call }: Proven): Call {
-  const shown = structuredClone(call.arguments);
-  return { tool: call.tool, arguments: ownArguments(shown), thread: shown.$thread as string | undefined };
 }
 
 const contentOf = ({ call }: Proven) => canonical([call.server, call.tool, withoutHistory(call.arguments)]);

@@ -101,7 +101,7 @@ class Queue:
         if request is None:
             self.due.pop((row.id, row.call_sha256), None)
             listing.note_stale()
-        elif request.shortfall:
+        elif isinstance(request.shortfall, ProofError):
             log.warning("the approval of the request %r does not meet its rule: %s", row.id, request.shortfall.message)
         return request
 

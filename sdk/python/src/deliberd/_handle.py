@@ -8,7 +8,7 @@ import math
 from collections.abc import Awaitable, Callable, Mapping
 from typing import Any, TypeVar, overload
 
-from ._arguments import own_arguments
+from ._collected import collect
 from ._decision import Decision, Result, Status
 from ._errors import InputError
 from ._request import Tracked
@@ -49,8 +49,15 @@ class _Handle:
 
     @property
     def arguments(self) -> dict[str, Any]:
-        """The program's own arguments, as JSON."""
-        return own_arguments(self.call["arguments"])
+        """The program's own arguments, as JSON. Reading a secret or bytes raises InputError, until they are supplied."""
+        return collect(self._request.record.call["arguments"], self._request.supplied)
+
+    def supply(self, arguments: Mapping[str, Any]) -> None:
+        """Gives `arguments` and the policy the values that the log does not have. It sends nothing.
+
+        Raises RefusedError for a value with which the request was not made.
+        """
+        self._request.supply(arguments)
 
     @property
     def thread(self) -> str | None:

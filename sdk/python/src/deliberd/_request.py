@@ -2,22 +2,23 @@
 
 from __future__ import annotations
 
-import copy
 import math
 import time
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import replace
 from typing import Any, TypeVar, cast
 
-from ._arguments import Call, Described, own_arguments
+from ._arguments import Call, Described, describe, own_arguments, private_copy
 from ._ask import ask, attested_record, check_same_call, find_or_ask, not_found
 from ._canonical import canonical, hash_of
+from ._collected import hidden_like, hidden_names
 from ._decision import Decision, Result, approving, check_result
 from ._errors import DeliberdError, InputError, NotApprovedError, ProofError, RefusedError
 from ._events import log
 from ._once import spend
 from ._proof import Json
 from ._question import Question, describe_call, proposal_hash, topics_of, undecided, without_history
+from ._rebuilt import recorded_rule
 from ._record import OVERRIDING, PERMITTING, Fields, Record, check_id, load, prove
 from ._rule import Policy, Rule, check_terms, recorded_requirement, requirement_of, rule_for, terms_of
 from ._session import Session
@@ -35,8 +36,10 @@ class Tracked:
         self.session, self.policy, self.question = session, policy, question
         self.record = record
         self.decision: Decision | None = None
-        self.shortfall: ProofError | None = None
-        """Why an approval does not meet the rule."""
+        self.shortfall: ProofError | InputError | None = None
+        """Why an approval does not meet the rule, or which value the policy lacks."""
+        self.supplied: dict[str, Any] = {}
+        """The arguments that the program has given again, because the log does not have them."""
         self.reported = ""
         """The hash of the call whose result the program has reported through this handle."""
         self._adopt(record)
@@ -78,7 +81,9 @@ class Tracked:
             if fields.status in PERMITTING and not fields.finished:
                 try:
                     decision = self._approval(record)
-                except ProofError as error:
+                except (ProofError, InputError) as error:
+                    if isinstance(error, InputError) and error.code != "missing_value":
+                        raise
                     shortfall = error
             outcome = fields.status if fields.status in OVERRIDING else decision.outcome
             approved = decision.approved and fields.unused
@@ -88,7 +93,7 @@ class Tracked:
     def _approval(self, record: Record) -> Decision:
         """The decision under today's rule, whether or not the call has been started."""
         assert record.ending
-        fields, rule = record.fields, rule_for(self.policy, _call_of(record))
+        fields, rule = record.fields, recorded_rule(self.policy, record.call, self.supplied)
         if rule is None:
             requirement = recorded_requirement(fields.require, fields.call_sha256)
         else:
@@ -99,6 +104,22 @@ class Tracked:
             terms = terms_of(rule, self.session.identity.id) | {"timeoutMs": (proposed or {}).get("timeoutMs")}
             check_terms(rule, proposed, asked_as_ruled=proposal_hash(terms) == fields.terms_sha256)
         return replace(decision, id=fields.id)
+
+    def supply(self, values: Json) -> None:
+        """Takes only values that the approvers would see exactly as they see those of the call."""
+        call, secrets = self.record.call, set[str]()
+        shown, values = own_arguments(call["arguments"]), private_copy(values, self.session.state.converter)
+        marked, converter = hidden_like(shown, values, secrets), self.session.state.converter
+        described = describe(
+            self.session.identity, call["tool"], marked, server=call["server"], converter=converter, secrets=secrets
+        )
+        for name, value in own_arguments(described.arguments).items():
+            if name not in shown or canonical(value) != canonical(shown[name]):
+                message = f"the request {self.fields.id!r} was not made with this value for {name!r}"
+                fix = "supply the value that it was made with; for another, or after a key rotation, use ask_again"
+                raise RefusedError("other_call", message, fix, {"id": self.fields.id, "argument": name})
+        self.supplied |= values
+        self._adopt(self.record)
 
     async def refresh(self) -> None:
         if not (record := await load(self.session, self.fields.id, self.record)):
@@ -157,6 +178,8 @@ class Tracked:
         if self.decision is None or not self.decision.approved:
             await self.refresh()
         decision = await self.start(retry_after)
+        if isinstance(self.shortfall, InputError):
+            raise self.shortfall
         if self.shortfall and not self.fields.result:
             error = NotApprovedError("not_approved", self.shortfall.message, "ask again under today's rule, or withdraw the request")
             error.decision = decision
@@ -235,15 +258,21 @@ class Tracked:
 
     def correct(self, arguments: Mapping[str, Any] | None, changes: Rule) -> Question:
         """The question for `ask_again`: this call or one with other arguments, under the rule with these changes."""
-        call = _call_of(self.record)
+        call, shown = self.record.call, self.record.call["arguments"]
+        if arguments is None:
+            rule = _amended(recorded_rule(self.policy, call, self.supplied), changes)
+        else:
+            rule = _amended(rule_for(self.policy, Call(call["tool"], arguments, thread=shown.get("$thread"))), changes)
+        rule.setdefault("server", call["server"])
         if arguments is not None:
-            call = replace(call, arguments=arguments)
-        rule = _amended(rule_for(self.policy, call), changes)
-        rule.setdefault("server", self.record.call["server"])
-        if arguments is not None:
-            return Question(self.session, describe_call(self.session, call.tool, arguments, rule, call.thread), rule)
-        question = Question(self.session, Described(call.tool, without_history(self.record.call["arguments"])), rule)
-        if rule["server"] == self.record.call["server"]:
+            terms_of(rule, "")
+            # A worker's rule need not name the secrets that it has supplied, and they must not be published.
+            hidden = hidden_names({name: own_arguments(shown)[name] for name in self.supplied})
+            rule["secrets"] = [*rule.get("secrets", ()), *hidden]
+            described = describe_call(self.session, call["tool"], arguments, rule, shown.get("$thread"))
+            return Question(self.session, described, rule)
+        question = Question(self.session, Described(call["tool"], without_history(shown)), rule)
+        if rule["server"] == call["server"]:
             question.key = self.fields.key  # it also covers what the approvers do not see
         return question
 
@@ -255,11 +284,6 @@ def _amended(rule: Rule | None, changes: Rule) -> Rule:
     if rule is None:
         raise InputError("bad_rule", "asking again needs a rule", "give approvers or a domain, or get the request with its policy")
     return cast(Rule, {**rule, **changes})
-
-
-def _call_of(record: Record) -> Call:
-    shown = copy.deepcopy(record.call["arguments"])
-    return Call(record.call["tool"], own_arguments(shown), thread=shown.get("$thread"))
 
 
 def _content(record: Record) -> bytes:

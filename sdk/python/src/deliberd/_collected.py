@@ -1,0 +1,143 @@
+"""Reads a call's arguments back from the log, which has only a stand-in for a secret, for bytes or for a live object.
+
+Only the reading of such a value is refused, so that a worker can use the other arguments to look it up.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping, MutableMapping
+from dataclasses import dataclass, field
+from typing import Any, NoReturn
+
+from ._described import field_of, own_arguments
+from ._errors import InputError
+from ._proof import Json
+from ._values.secrets import PREFIX, Secret
+
+Rebuild = Callable[[Any, str], Any]
+"""Makes a value from its JSON, whose parts are rebuilt already, and from its entry in $types."""
+
+
+def collect(shown: Json, supplied: Json, rebuild: Rebuild = lambda value, _: value) -> dict[str, Any]:
+    """The program's own arguments. Reading one that the log does not have raises InputError, unless it is supplied."""
+    types = _Types.read(shown.get("$types", {}))
+
+    def read(value: Any, types: _Types, argument: str) -> Any:
+        if _is_stand_in(value, types.kind):
+            return _Missing(argument)
+        if isinstance(value, dict):
+            value = _mapping({name: read(item, types.at(name), argument) for name, item in value.items()})
+        elif isinstance(value, list):
+            every = types.parts.get("*")
+            value = [read(item, every or types.at(str(index)), argument) for index, item in enumerate(value)]
+            if any(isinstance(item, _Missing) for item in value):
+                return _Missing(argument)
+        return rebuild(value, types.kind) if types.kind else value
+
+    arguments = own_arguments(shown)
+    for name, value in arguments.items():
+        arguments[name] = supplied[name] if name in supplied else read(value, types.at(field_of(name)), name)
+    return _mapping(arguments)
+
+
+@dataclass
+class _Types:
+    """$types as a tree."""
+
+    kind: str = ""
+    parts: dict[str, _Types] = field(default_factory=dict)
+
+    @classmethod
+    def read(cls, kinds: Json) -> _Types:
+        root = cls()
+        for pointer, kind in kinds.items():
+            types = root
+            for step in pointer.split("/")[1:]:
+                types = types.parts.setdefault(step.replace("~1", "/").replace("~0", "~"), cls())
+            types.kind = kind
+        return root
+
+    def at(self, step: str) -> _Types:
+        return self.parts.get(step) or _Types()
+
+
+def _is_hidden(value: object) -> bool:
+    return isinstance(value, str) and re.fullmatch(PREFIX + "[0-9a-f]{64}", value) is not None
+
+
+def _is_stand_in(value: Any, kind: str) -> bool:
+    """Data that only looks like one has no entry in $types, and no request can have a string that looks hidden."""
+    if _is_hidden(value) or re.search("(^| )(partly hidden|instance|function|cycle|escaped)( |$)", kind):
+        return True
+    if not kind or not isinstance(value, dict):
+        return False
+    if kind in ("Blob", "File"):
+        return _is_stand_in(value.get("content"), "bytes")
+    return "$instance" in value or value.keys() == {"size", "sha256"}
+
+
+@dataclass(frozen=True)
+class _Missing:
+    """Takes the stand-in's place, so that even code which reads a dict's storage directly finds no string there."""
+
+    argument: str
+
+    def refuse(self) -> NoReturn:
+        message = f"the log has only a stand-in for a secret, bytes or an object in the argument {self.argument!r}"
+        fix = f"get the value from where your program keeps it, and call handle.supply({{{self.argument!r}: value}})"
+        raise InputError("missing_value", message, fix, {"argument": self.argument})
+
+    __deliberd__ = refuse
+
+
+class Partial(dict[str, Any]):
+    """A dict with missing values. Each way to read a value leads through __getitem__."""
+
+    get, items, values = Mapping.get, Mapping.items, Mapping.values  # type: ignore[assignment]
+    popitem, setdefault = MutableMapping.popitem, MutableMapping.setdefault
+
+    def __getitem__(self, name: str) -> Any:
+        value = super().__getitem__(name)
+        return value.refuse() if isinstance(value, _Missing) else value
+
+    def __iter__(self) -> Iterator[str]:  # without it, ** and dict() would copy the storage
+        return super().__iter__()
+
+    def __or__(self, other: Any) -> Any:
+        return _mapping(dict(super().items()) | dict(other))
+
+    def pop(self, name: str, *default: Any) -> Any:  # type: ignore[override]
+        self.get(name)
+        return super().pop(name, *default)
+
+    def copy(self) -> dict[str, Any]:
+        return _mapping(dict(super().items()))
+
+    def known(self) -> dict[str, Any]:
+        return {name: value for name, value in super().items() if not isinstance(value, _Missing)}
+
+
+def _mapping(fields: dict[str, Any]) -> dict[str, Any]:
+    return Partial(fields) if any(isinstance(value, _Missing) for value in fields.values()) else fields
+
+
+def hidden_names(shown: Any, name: str = "") -> set[str]:
+    """The names under which a shown value has secrets."""
+    if isinstance(shown, dict):
+        return {found for key, item in shown.items() for found in hidden_names(item, key)}
+    if isinstance(shown, list):
+        return {found for item in shown for found in hidden_names(item, name)}
+    return {name} if _is_hidden(shown) else set()
+
+
+def hidden_like(shown: Any, value: Any, names: set[str]) -> Any:
+    """Marks the parts of a value as secret that are hidden in `shown`. `names` gets those inside other objects."""
+    if _is_hidden(shown):
+        return Secret(value)
+    if isinstance(shown, dict) and isinstance(value, dict):
+        return {name: hidden_like(shown.get(name), item, names) for name, item in value.items()}
+    if isinstance(shown, list) and isinstance(value, list | tuple) and len(value) == len(shown):
+        return [hidden_like(part, item, names) for part, item in zip(shown, value, strict=True)]
+    names |= hidden_names(shown)
+    return value

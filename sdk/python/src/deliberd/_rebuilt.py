@@ -1,0 +1,124 @@
+"""Gives a policy the types with which a call was asked for, from the call's $types. It imports no module."""
+
+from __future__ import annotations
+
+import dataclasses
+import enum
+import re
+import sys
+from collections import Counter, OrderedDict, deque
+from collections.abc import Callable
+from datetime import date, datetime, time, timedelta
+from decimal import Decimal
+from fractions import Fraction
+from ipaddress import IPv4Address, IPv4Interface, IPv4Network, IPv6Address, IPv6Interface, IPv6Network
+from pathlib import PosixPath, PurePosixPath, PureWindowsPath, WindowsPath
+from types import SimpleNamespace
+from typing import Any
+from uuid import UUID
+from zoneinfo import ZoneInfo
+
+from ._arguments import Call
+from ._collected import Partial, collect
+from ._errors import InputError
+from ._proof import Json
+from ._rule import Policy, Rule, rule_for
+from ._values.classes import is_model
+from ._values.secrets import PREFIX
+
+
+def recorded_rule(policy: Policy | None, call: Json, supplied: Json) -> Rule | None:
+    """The rule for a call in the log. Raises InputError (missing_value) if the policy needs what that does not have."""
+    if not callable(policy):
+        return policy
+    shown, lacking = call["arguments"], set[str]()
+
+    def rule_with(arguments: Json) -> Rule | None:
+        return rule_for(policy, Call(call["tool"], arguments, thread=shown.get("$thread")))
+
+    def rebuild(value: Any, kind: str) -> Any:
+        try:
+            return _rebuild(value, kind)
+        except (ArithmeticError, InputError, LookupError, NotImplementedError, TypeError, ValueError):
+            lacking.add(kind.partition(" ")[0])
+            fields = value.known() if isinstance(value, Partial) else value
+            return SimpleNamespace(**fields) if isinstance(fields, dict) else value
+
+    try:
+        return rule_with(collect(shown, supplied, rebuild))
+    except (AttributeError, TypeError):
+        if "$types" not in shown:
+            raise
+        try:
+            return rule_with(collect(shown, supplied))  # a policy for release 0.5.0 expects JSON
+        except (AttributeError, TypeError) as error:
+            if not lacking:
+                raise
+            message = f"the policy has failed, and this process cannot rebuild {', '.join(sorted(lacking))} for it"
+            raise InputError("missing_value", message, "give those arguments to handle.supply") from error
+
+
+def _duration(text: str) -> timedelta:
+    *days, hours, minutes, seconds = map(float, re.findall(r"[\d.]+", text))
+    length = timedelta(days=sum(days), hours=hours, minutes=minutes, seconds=seconds)
+    return -length if text.startswith("-") else length
+
+
+_CONSTRUCTORS: list[Callable[[Any], Any]] = [
+    *(int, float, complex, Decimal, Fraction, UUID, ZoneInfo, tuple, set, frozenset, deque, dict, OrderedDict),
+    *(PosixPath, PurePosixPath, PureWindowsPath, WindowsPath),
+    *(IPv4Address, IPv4Interface, IPv4Network, IPv6Address, IPv6Interface, IPv6Network),
+]
+_MAKERS: dict[str, Callable[[Any], Any]] = {make.__name__: make for make in _CONSTRUCTORS} | {
+    "Counter": lambda items: Counter(dict(items)),
+    "date": date.fromisoformat,
+    "time": time.fromisoformat,
+    "timedelta": _duration,
+    "re.Pattern": lambda fields: re.compile(**fields),
+    # These come from TypeScript.
+    "bigint": int,
+    "number": float,
+    "Date": lambda text: datetime.fromisoformat(text.replace("Z", "+00:00")),
+    "Map": dict,
+    "Set": set,
+}
+
+
+def _rebuild(value: Any, kind: str) -> Any:
+    name = re.split("[ (]", kind)[0]
+    if name in _MAKERS:
+        return _MAKERS[name](value)
+    if name == "datetime":
+        moment, zone = datetime.fromisoformat(value), re.search(r"ZoneInfo\(key='(.+?)'", kind)
+        return moment.replace(tzinfo=ZoneInfo(zone[1]) if zone else moment.tzinfo, fold=int("fold=1" in kind))
+    found = _loaded(name)
+    if isinstance(found, enum.Enum):
+        return found
+    if issubclass(found, enum.Flag):
+        return found(int(re.split("[()]", kind)[1]))
+    if PREFIX in kind:  # the object has more state than the log shows
+        raise LookupError(kind)
+    return _record(found, value)
+
+
+def _record(cls: Any, value: Any) -> Any:
+    """No validator and no __init__ runs, because they have run on these values before."""
+    if issubclass(cls, tuple) and hasattr(cls, "_make"):
+        return cls._make(value)
+    if is_model(cls) and cls.model_fields.keys() <= set(value):
+        return cls.model_construct(**value)
+    if {field.name for field in dataclasses.fields(cls)} != set(value):  # a converter has replaced it
+        raise LookupError(cls)
+    made = object.__new__(cls)
+    for name in value:
+        object.__setattr__(made, name, value[name])
+    return made
+
+
+def _loaded(name: str) -> Any:
+    """What a qualified name stands for among the modules that the program has imported. Raises LookupError."""
+    owner, _, last = name.rpartition(".")
+    if name in sys.modules or not owner:
+        return sys.modules[name]
+    found = _loaded(owner)
+    return (found.__members__ if isinstance(found, enum.EnumMeta) else vars(found))[last]

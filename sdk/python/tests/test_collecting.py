@@ -1,0 +1,123 @@
+"""What a worker and its policy get of a call's arguments."""
+
+import enum
+import json
+import re
+from dataclasses import dataclass, field
+from datetime import date, datetime, time, timedelta
+from decimal import Decimal
+from fractions import Fraction
+from ipaddress import ip_network
+from pathlib import Path
+from typing import NamedTuple
+from uuid import UUID
+from zoneinfo import ZoneInfo
+
+import pytest
+from pydantic import BaseModel
+
+from deliberd import InputError, RefusedError, Secret
+from deliberd._collected import collect
+
+KIM = {"approvers": ["kim"]}
+CASES = json.loads((Path(__file__).parents[2] / "testdata/stand-ins.json").read_text())
+
+Level = enum.IntEnum("Level", "LOW HIGH")
+Access = enum.Flag("Access", "READ WRITE")
+
+
+class Line(NamedTuple):
+    price: Decimal
+
+
+@dataclass(frozen=True)
+class Order:
+    items: list[Line]
+
+
+class Invoice(BaseModel):
+    due: date
+    level: Level = Level.LOW
+
+
+@dataclass
+class Migration:
+    name: str
+    sql: str = field(default="", repr=False)
+
+
+@pytest.fixture
+def collected(shared, request):
+    """Has a call approved, and returns the handle that a worker with this policy gets."""
+
+    def collected(arguments, policy=None, **rule):
+        name = request.node.name
+        subject = shared.client().request(name, arguments, id=name, **KIM, **rule).subject
+        shared.client("kim").agora.vote(roundId=subject, choice="yes")
+        (handle,) = shared.client().decided(name, policy, wait=False)
+        return handle
+
+    return collected
+
+
+@pytest.mark.parametrize("case", CASES, ids=lambda case: case["name"])
+def test_only_stand_ins_are_refused(case):
+    arguments, missing = collect(case["shown"], {}), []
+    for name in arguments:
+        try:
+            assert json.dumps(arguments[name]) == json.dumps(case["shown"][name])
+        except InputError as error:
+            missing.append(error.details["argument"])
+    assert missing == case["missing"]
+
+
+def test_no_way_to_read_a_dict_gives_a_stand_in():
+    arguments = collect(CASES[0]["shown"], {})
+    readers = [dict, json.dumps, lambda a: dict(**a), lambda a: {} | a, lambda a: [*a.values()], lambda a: a.popitem()]
+    readers += [lambda a: a.get("a"), lambda a: a.pop("a"), lambda a: a.setdefault("a"), lambda a: a.copy()["a"]]
+    for read in readers:
+        with pytest.raises(InputError, match=r"missing_value.*handle\.supply"):
+            read(arguments)
+    assert "a" in arguments and arguments | {"a": "mine"} == {"a": "mine", "b": 1}
+
+
+def test_a_worker_supplies_what_the_log_does_not_have(collected):
+    real = {"password": "correct horse", "file": b"\0", "env": ["PASSWORD=x", "HOME=/"], "pin": Secret(7)}
+    handle = collected({"user": "root"} | real, secrets=["password"])
+    assert handle.arguments["user"] == "root"
+    with pytest.raises(InputError, match="missing_value"):
+        handle.run(lambda handle: dict(**handle.arguments), retry_after=0)
+    shown = handle.call["arguments"]
+    for wrong in {"password": "x"}, {"password": shown["password"]}, {"file": b""}, {"user": "eve"}, {"more": 1}:
+        with pytest.raises(RefusedError, match="other_call"):
+            handle.supply(wrong)
+    handle.supply(real | {"pin": 7})
+    assert handle.run(lambda handle: handle.arguments, retry_after=0) == real | {"user": "root", "pin": 7}
+    again = json.dumps(handle.ask_again(handle.arguments, **KIM).call)
+    assert "horse" not in again and "PASSWORD=x" not in again
+
+
+def test_a_policy_gets_the_types_that_were_asked_with_and_the_worker_gets_json(collected):
+    values = [Decimal("19.90"), "19.90", 2**70, float("inf"), Fraction(1, 3), UUID(int=1), Path("/a"), re.compile("a")]
+    values += [date(2027, 1, 2), time(3), datetime(2027, 10, 31, 2, 30, fold=1, tzinfo=ZoneInfo("Europe/Berlin"))]
+    values += [-timedelta(2, 3, 4), ip_network("10.0.0.0/8"), {1}, {1: Decimal(2)}, Level.HIGH, ~Access.READ]
+    values += [Order([Line(Decimal(1)), Line(Decimal(2))]), Invoice(due=date(2027, 1, 2))]
+    seen = []
+    handle = collected({"values": values}, lambda call: seen.append(call.arguments["values"]) or KIM)
+    assert repr(seen) == repr([values])
+    assert handle.run(lambda handle: handle.arguments["values"][0]) == "19.90"
+
+
+def test_a_policy_that_expects_json_still_gets_it(collected):
+    handle = collected({"day": date(2027, 1, 2)}, lambda call: date.fromisoformat(call.arguments["day"]) and KIM)
+    assert handle.decision
+
+
+@pytest.mark.filterwarnings("ignore")
+@pytest.mark.parametrize(("value", "read"), [(b"a", len), (Migration("m", "drop"), lambda value: value.sql)])
+def test_a_request_does_not_start_until_its_policy_has_the_values(collected, value, read):
+    handle = collected({"value": value}, lambda call: read(call.arguments["value"]) and KIM)
+    with pytest.raises(InputError, match=r"missing_value.*handle\.supply"):
+        handle.run(pytest.fail)
+    handle.supply({"value": value})
+    assert handle.run(lambda handle: handle.arguments) == {"value": value}

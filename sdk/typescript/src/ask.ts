@@ -50,12 +50,8 @@ export async function ask(caller: Caller, question: Question, id: string, earlie
 }
 
 async function propose(caller: Caller, question: Question, call: ToolCall, request: Name): Promise<Proven> {
-  await question.checkRule(caller);
-  const { result } = await caller.act<AgoraProposeResult>("agora.propose", {
-    ...question.terms,
-    action: call,
-    request,
-  });
+  const body = { ...question.terms, action: call, request };
+  const { result } = await question.propose(caller, () => caller.act<AgoraProposeResult>("agora.propose", body));
   const hashes = { call_sha256: await hashOf(call), terms_sha256: question.termsSha256 };
   const state = { subject: result.roundId, status: "pending", since: 0, earlier: call.arguments.$earlier };
   return { fields: readFields({ ...request, ...hashes, ...state }), call };

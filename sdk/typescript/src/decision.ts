@@ -1,7 +1,7 @@
 // A verified decision, and the one under which the current code runs.
 /// <reference types="node" />
 import type { AsyncLocalStorage } from "node:async_hooks";
-import { DeliberdError, InputError } from "./errors.js";
+import { DeliberdError, InputError, RefusedError } from "./errors.js";
 import type { Proof } from "./proof.js";
 
 export type Result = "ran" | "failed" | "unknown" | "not_run";
@@ -15,6 +15,25 @@ export function checkResult(result: Result): Result {
     `${String(result).slice(0, 80)} is not a result`,
     "give ran, failed, not_run or unknown",
   );
+}
+
+export const lapses = {
+  approval_lapsed: "the time to start it is over",
+  approval_revoked: "a yes that it needed has been revoked",
+};
+
+export type Lapse = keyof typeof lapses;
+
+/** What a proven refusal of a start says about the approval. That of a retry has it in its details. */
+export function lapseIn(error: unknown): Lapse | undefined {
+  if (!(error instanceof RefusedError) || error.outcomeUnknown) return undefined;
+  const said = (error.details.lapsed ?? error.code) as Lapse;
+  return Object.hasOwn(lapses, said) ? said : undefined;
+}
+
+/** A call that was never started is withdrawn, whether or not the cluster has recorded that yet. */
+export function afterLapse(decision: Decision, lapsed: Lapse): Decision {
+  return { ...decision, approved: false, outcome: decision.result ? decision.outcome : "withdrawn", lapsed };
 }
 
 /** A call as the approvers see it. */
@@ -44,8 +63,8 @@ export interface Decision {
   /** Whether the call may run now, once. */
   approved: boolean;
   /**
-   * standing: a standing approval has covered the call. withdrawn: the program has withdrawn the request.
-   * unknown: a restore has voided it.
+   * standing: a standing approval has covered the call. withdrawn: the program has withdrawn the request, or it has
+   * `lapsed`. unknown: a restore has voided it.
    */
   outcome: "approved" | "rejected" | "vetoed" | "timed-out" | "standing" | "emergency" | "withdrawn" | "unknown";
   /** The Agora round. */
@@ -61,6 +80,12 @@ export interface Decision {
   result?: Result | undefined;
   /** The answer of each approver, including those who said yes. */
   reasons: Reason[];
+  /** When it was decided, in milliseconds since 1970 by the cluster's clock. */
+  decidedMs: number;
+  /** When the call of a request was last started, or 0. */
+  startedMs: number;
+  /** Why an approval starts nothing any more: its time is over, or a yes that it needed is revoked. */
+  lapsed?: Lapse | undefined;
 }
 
 export type Status = "pending" | Decision["outcome"];
@@ -89,15 +114,21 @@ export function notApproved(decision: Decision): NotApprovedError {
 }
 
 function explain(decision: Decision): ConstructorParameters<typeof DeliberdError> {
-  const { id, call, outcome, result } = decision;
+  const { id, call, outcome, result, lapsed } = decision;
+  const settle = "find out whether it has run; then report its result, or ask again";
   if (wasStarted(decision)) {
     const message = `the call of ${call.tool} was approved and has been started before; its result is: ${result}`;
     const fix = "do not repeat this call; if it has to run again, ask for that with the request's askAgain";
-    return ["already_started", message, fix, { id, result }];
+    const note = lapsed ? `; it is not tried again, because ${lapses[lapsed]}` : "";
+    return ["already_started", message + note, lapsed ? settle : fix, { id, result }];
+  }
+  if (lapsed) {
+    const fix = "ask again if it is still wanted; for a call with an id, use the request's askAgain";
+    return [lapsed, `the approved call of ${call.tool} has not run, because ${lapses[lapsed]}`, fix, { id }];
   }
   if (outcome === "unknown") {
     const message = `a restore of the cluster has voided the call of ${call.tool}, which may have run`;
-    return ["voided", message, "find out whether it has run; then report its result, or ask again", { id }];
+    return ["voided", message, settle, { id }];
   }
   if (result === "not_run" && (outcome === "approved" || outcome === "standing")) {
     const message = `the approved call of ${call.tool} was reported as not run, which has used up its approval`;

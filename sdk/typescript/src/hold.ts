@@ -1,7 +1,7 @@
 // A call without an id. It holds its decision until the deadline, and one attempt consumes it, as in the gate.
 import { ignoreRefusal, type Caller } from "./caller.js";
 import { hashOf } from "./canonical.js";
-import type { Decision, ToolCall } from "./decision.js";
+import { afterLapse, lapseIn, type Decision, type ToolCall } from "./decision.js";
 import { ProofError, RefusedError } from "./errors.js";
 import { ulid } from "./keys.js";
 import { boundId, checkUnspent, scopeOfKey, spend } from "./once.js";
@@ -68,7 +68,8 @@ export class Attempt {
       );
       throw error;
     }
-    await (consume ? this.#consume(decision, mine) : tell(caller.session, "gate.release", mine));
+    if (consume) return this.#consume(decision, mine);
+    await tell(caller.session, "gate.release", mine);
     return decision;
   }
 
@@ -117,9 +118,9 @@ export class Attempt {
   async #propose(hold: GateHoldResult): Promise<ToolCall> {
     const body = this.#proposal(hold.call);
     if (!hold.subject) {
-      await this.question.checkRule(this.caller);
       // Attempts that propose at the same time sign the same action.
-      await this.caller.submit(await this.caller.session.sign("agora.propose", body, hold.call));
+      const action = await this.caller.session.sign("agora.propose", body, hold.call);
+      await this.question.propose(this.caller, () => this.caller.submit(action));
     } else if (hold.proposal_sha256 !== (await proposalHash(body))) {
       const fix = "find out who else has the program's key, and replace it with `deliberd agent rotate`";
       throw new ProofError(
@@ -168,11 +169,20 @@ export class Attempt {
     return readRound(this.caller, subject, ({ resolution }) => (resolution ? timestamp(resolution.resolvedAt) : 0));
   }
 
-  async #consume(decision: Decision, mine: { call: string; attempt: string }): Promise<void> {
-    if (!decision.approved) return tell(this.caller.session, "gate.consume", { ...mine, approved: false });
-    // Only the proven response to this action lets the call run. A release has consumed the hold already.
-    if (decision.outcome !== "standing") await this.caller.act("gate.consume", { ...mine, approved: true });
-    if (this.question.rule.keys) spend(mine.call);
+  async #consume(decision: Decision, mine: { call: string; attempt: string }): Promise<Decision> {
+    const [{ caller }, { approved, outcome, subject }] = [this, decision];
+    try {
+      // Only the proven response to this action lets the call run. A release has consumed the hold already.
+      if (approved && outcome !== "standing") await caller.act("gate.consume", { ...mine, approved });
+    } catch (error) {
+      const lapsed = lapseIn(error);
+      if (!lapsed) throw error;
+      decision = afterLapse(decision, lapsed);
+      await tell(caller.session, "gate.report", { subject, result: "not_run" });
+    }
+    if (!decision.approved) await tell(caller.session, "gate.consume", { ...mine, approved: false });
+    else if (this.question.rule.keys) spend(mine.call);
+    return decision;
   }
 
   /** Replaces the call's round with the use of a standing approval that has been given meanwhile, if the cluster lets it. */

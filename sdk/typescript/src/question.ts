@@ -1,7 +1,8 @@
 // A call with its rule: what a program puts to the approvers, with or without an id.
 import { describe, type Described } from "./arguments.js";
-import { ignoreRefusal, type Caller } from "./caller.js";
+import { clusterOf, ignoreRefusal, type Caller } from "./caller.js";
 import { hashOf } from "./canonical.js";
+import { predates, since } from "./cluster-version.js";
 import type { ToolCall } from "./decision.js";
 import { InputError, PendingError, RefusedError } from "./errors.js";
 import { offersStanding, requireOf, termsOf, type Require, type Rule, type Terms } from "./rule.js";
@@ -58,8 +59,21 @@ export class Question {
     return claims?.includes(true) ?? false;
   }
 
+  /** Sends the proposal, and says why if the cluster cannot follow the rule. */
+  async propose<T>(caller: Caller, send: () => Promise<T>): Promise<T> {
+    await this.#checkRule(caller);
+    try {
+      return await send();
+    } catch (cause) {
+      if (!this.terms.startWithinMs || !(await predates(clusterOf(caller), since.lapsing, cause))) throw cause;
+      const message = "startWithinMs needs state-machine version 5, and the cluster is below it";
+      const fix = "upgrade every node, or leave out startWithinMs";
+      throw Object.assign(new RefusedError("unknown_kind", message, fix), { cause });
+    }
+  }
+
   /** Nobody is asked for an approval that could not meet the required rule. */
-  async checkRule(caller: Caller): Promise<void> {
+  async #checkRule(caller: Caller): Promise<void> {
     const [{ rule }, { domain }] = [this.rule, this.terms];
     if (!rule) return;
     const [name, least = 1] = rule.split("@");

@@ -1,7 +1,7 @@
 // The cluster's record of a request, with the proofs of what it says.
 import { ignoreRefusal, type Caller } from "./caller.js";
 import { canonical, hashOf, isPlain } from "./canonical.js";
-import { results, type Result, type Status, type ToolCall } from "./decision.js";
+import { lapses, results, type Lapse, type Result, type Status, type ToolCall } from "./decision.js";
 import { askAnother, InputError, ProofError, reading, RefusedError } from "./errors.js";
 import { find } from "./find.js";
 import { boundId } from "./once.js";
@@ -32,6 +32,7 @@ export interface Fields extends Place {
   terms_sha256: string;
   status: Status;
   result?: Result | undefined;
+  lapsed?: Lapse | undefined;
   decided_ms: number;
   changed_ms: number;
   started_ms: number;
@@ -76,15 +77,16 @@ export function idempotencyKeyOf({ id, earlier }: Fields): string {
 export function readFields(given: unknown): Fields {
   const { id, key, subject, call_sha256, terms_sha256, status, result, since, ...rest } = Object(given) as Fields;
   const { require = {}, decided_ms = 0, changed_ms = 0, finished = false, earlier = [] } = rest as Partial<Fields>;
-  const { started_ms = 0, restored = false } = rest as Partial<Fields>;
+  const { started_ms = 0, restored = false, lapsed } = rest as Partial<Fields>;
   const fits = [
     [id, key, subject, call_sha256, terms_sha256].every((text) => typeof text === "string" && text.isWellFormed()),
     [since, decided_ms, changed_ms, started_ms].every(Number.isSafeInteger),
     isPlain(require) && typeof finished === "boolean" && typeof restored === "boolean" && Array.isArray(earlier),
     statuses.includes(status) && (result === undefined || results.includes(result)),
+    lapsed === undefined || (typeof lapsed === "string" && Object.hasOwn(lapses, lapsed) && status === "withdrawn"),
   ];
   if (fits.includes(false)) throw new ProofError("malformed", "the record of a request cannot be read", askAnother);
-  const state = { status, result, decided_ms, changed_ms, started_ms, finished, restored };
+  const state = { status, result, lapsed, decided_ms, changed_ms, started_ms, finished, restored };
   return { id, key, require, subject, call_sha256, terms_sha256, since, earlier, ...state };
 }
 
@@ -189,7 +191,8 @@ async function resolvedAt(caller: Caller, fields: Fields): Promise<number> {
 
 async function proveChange(caller: Caller, fields: Fields): Promise<void> {
   const { subject, since, changed_ms: stampMs, call_sha256: callSha256, status, result } = fields;
-  const fits = (data: Data) => data.call_sha256 === callSha256 && data.status === status && data.result === result;
+  const logged = ["call_sha256", "status", "result", "lapsed"] as const;
+  const fits = (data: Data) => logged.every((name) => data[name] === fields[name]);
   const found = await find(caller, { type: "gate.changed", subject, since, stampMs, callSha256, fits });
   if (!found)
     throw falseRecord(fields.id, `has the status ${status} and the result ${result ?? "none"}, which no node proves`);

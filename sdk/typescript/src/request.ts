@@ -5,7 +5,8 @@ import { Caller } from "./caller.js";
 import { canonical, hashOf } from "./canonical.js";
 import { hiddenLike, hiddenNames, type Values } from "./collected.js";
 import { copy } from "./copy.js";
-import { approving, checkResult, notApproved, NotApprovedError, type Decision, type Result } from "./decision.js";
+import { afterLapse, approving, checkResult, lapseIn, lapses, notApproved, NotApprovedError } from "./decision.js";
+import type { Decision, Result } from "./decision.js";
 import { DeliberdError, InputError, ProofError, RefusedError } from "./errors.js";
 import { spend } from "./once.js";
 import { ruleFor, type Policy } from "./policy.js";
@@ -14,11 +15,9 @@ import { recordedRule } from "./rebuilt.js";
 import { checkId, historyOf, isOverridden, isUnused, load, permits, prove, readFields } from "./record.js";
 import type { Fields, Proven } from "./record.js";
 import { decisionOf, type Ending } from "./round.js";
-import { checkTerms, expectedOf, recordedExpectation, termsOf, type Rule } from "./rule.js";
+import { checkTerms, decade, expectedOf, recordedExpectation, termsOf, type Rule } from "./rule.js";
 import type { Session } from "./session.js";
 import { waitFor } from "./watch.js";
-
-const longestRetry = 10 * 365 * 24 * 3600_000;
 
 /** What a record means under today's rule. */
 interface State {
@@ -76,9 +75,9 @@ export class Tracked {
 
   /** Whether the request is decided, and no process can run its call. */
   get isRefused(): boolean {
-    const [{ status, result }, { approval, shortfall }] = [this.fields, this.state];
+    const [{ status, result }, { decision, approval, shortfall }] = [this.fields, this.state];
     const unaccepted = status === "emergency" && !approval && !result && !shortfall;
-    return unaccepted || (status !== "pending" && !permits(this.fields));
+    return unaccepted || decision?.lapsed !== undefined || (status !== "pending" && !permits(this.fields));
   }
 
   /** Follows the request when the same call is asked again, but not to another call, which its holder has not seen. */
@@ -151,17 +150,20 @@ export class Tracked {
     const [{ decision, approval }, { subject, id, result, require }] = [this.state, this.fields];
     if (!decision) throw undecided(subject, id);
     if (!approval || (result && retryAfterMs === undefined)) return { ...decision, approved: false };
-    const retry = retryAfterMs === undefined ? {} : { retry_after_ms: Math.ceil(Math.min(retryAfterMs, longestRetry)) };
+    const retry = retryAfterMs === undefined ? {} : { retry_after_ms: Math.ceil(Math.min(retryAfterMs, decade)) };
+    let started: Fields;
     try {
-      await this.#change(caller, "gate.start", retry);
+      started = await this.#change(caller, "gate.start", retry);
     } catch (error) {
-      if (!attestedRecord(error, "already_started", "not_approved")) throw error;
+      const [lapsed, { record }] = [lapseIn(error), this.state];
+      if (lapsed) this.state = { record, decision: afterLapse(this.state.decision ?? decision, lapsed) };
+      else if (!attestedRecord(error, "already_started", "not_approved")) throw error;
       return { ...(this.state.decision ?? decision), approved: false };
     }
     // The attested record has other terms than a node has said.
     if (this.state.shortfall) return { ...decision, approved: false };
     if (require.keys && retryAfterMs === undefined) spend(approval.call.id);
-    return approval;
+    return { ...approval, startedMs: started.started_ms };
   }
 
   async run<R>(caller: Caller, work: () => R, retryAfterMs?: number): Promise<Awaited<R>> {
@@ -197,9 +199,8 @@ export class Tracked {
 
   async finish(caller: Caller, result: Result): Promise<void> {
     const { call_sha256, started_ms } = this.fields;
-    const report = reportOf(checkResult(result), this.fields.result !== undefined);
-    const seen = result === "not_run" && started_ms > 0 && { started_ms }; // another worker may be trying again
-    await this.#change(caller, "gate.finish", { ...report, ...seen });
+    const report = reportOf(checkResult(result), started_ms, this.fields.result !== undefined);
+    await this.#change(caller, "gate.finish", report);
     this.#reported = call_sha256;
   }
 
@@ -210,14 +211,17 @@ export class Tracked {
   }
 
   /** Sends an action about the request. Its response, or its proven refusal, has the new record. */
-  async #change(caller: Caller, kind: string, more: object): Promise<void> {
+  async #change(caller: Caller, kind: string, more: object): Promise<Fields> {
     const { id, call_sha256 } = this.fields;
     const { result } = await caller.act(kind, { id, call_sha256, ...more }).catch(async (error: unknown) => {
-      const fields = attestedRecord(error, "already_started", "already_reported", "not_approved");
+      const codes = ["already_started", "already_reported", "not_approved", ...Object.keys(lapses)];
+      const fields = attestedRecord(error, ...codes);
       if (fields) await this.#accept(caller, fields);
       throw error;
     });
-    await this.#accept(caller, readFields(result));
+    const fields = readFields(result);
+    await this.#accept(caller, fields);
+    return fields;
   }
 
   async #accept(caller: Caller, attested: Fields): Promise<void> {
@@ -279,7 +283,8 @@ async function judge({ me }: Caller, record: Proven, policy?: Policy, supplied: 
   const isOpen = permits(fields) && !fields.finished;
   const { approval, shortfall } = isOpen ? await check(me, record, ending, supplied, policy) : {};
   const outcome = isOverridden(fields) ? (fields.status as Decision["outcome"]) : ending.outcome;
-  const now = { approved: approval !== undefined && isUnused(fields), outcome, id: fields.id, result: fields.result };
+  const { id, result, lapsed, started_ms: startedMs } = fields;
+  const now = { approved: approval !== undefined && isUnused(fields), outcome, id, result, lapsed, startedMs };
   return { record, decision: { ...(approval ?? (await decisionOf(ending))), ...now }, approval, shortfall };
 }
 
@@ -297,8 +302,9 @@ async function check(
     const expected = rule ? expectedOf(rule, termsOf(rule, me)) : recordedExpectation(require);
     const decision = await decisionOf(ending, { ...expected, callSha256 });
     if (decision.approved && rule) {
-      const terms = { ...termsOf(rule, me), timeoutMs: ending.terms?.timeoutMs ?? null };
-      checkTerms(rule, ending.terms, (await proposalHash(terms)) === record.fields.terms_sha256);
+      const [terms, { timeoutMs = null, startWithinMs }] = [termsOf(rule, me), { ...ending.terms }];
+      const asked = await proposalHash({ ...terms, timeoutMs, ...(startWithinMs && { startWithinMs }) });
+      checkTerms(terms, ending.terms, asked === record.fields.terms_sha256);
     }
     return decision.approved ? { approval: { ...decision, id } } : {};
   } catch (error) {
@@ -321,18 +327,20 @@ function amended(rule: Rule | null, changes: Rule): Rule {
 
 const contentOf = ({ call }: Proven) => canonical([call.server, call.tool, withoutHistory(call.arguments)]);
 
-/** A reporter that knows of no start must not record not_run for a call that another process has started. */
-function reportOf(result: Result, started: boolean): object {
-  return { result, ...(result === "not_run" && !started && { unstarted: true }) };
+/** A reporter must not record not_run for a start that it does not know of, such as another worker's retry. */
+function reportOf(result: Result, started_ms: number, started: boolean): object {
+  const seen = started_ms ? { started_ms } : !started && { unstarted: true };
+  return { result, ...(result === "not_run" && seen) };
 }
 
 /** Finishes the request of a decision. A failure is only logged, because the program must still get its call's outcome. */
 export async function reportRequest(
   caller: Caller,
-  { id, call, approved, result: earlier }: Decision,
+  { id, call, approved, startedMs, result: earlier }: Decision,
   result: Result,
 ): Promise<Fields | undefined> {
-  const body = { id, call_sha256: await hashOf(call), ...reportOf(result, approved || earlier !== undefined) };
+  const report = reportOf(result, startedMs, approved || earlier !== undefined);
+  const body = { id, call_sha256: await hashOf(call), ...report };
   try {
     return readFields((await caller.act("gate.finish", body)).result);
   } catch (error) {

@@ -46,6 +46,7 @@ export interface Data {
   call_sha256?: string;
   status?: string;
   result?: string;
+  lapsed?: string;
 }
 
 /** An answer, with its reason if that is known. */
@@ -66,7 +67,8 @@ export async function decisionOf({ end, subject, outcome, ...ending }: Ending, e
   const approvedBy = approved ? await requireApproval(end, expected) : (approval.approved_by ?? []);
   const { call, reasons } = structuredClone(ending);
   const objections = reasons.filter(isObjection);
-  return { approved, outcome, subject, call, approvedBy, objections, proof: end.proof, id: call.id, reasons };
+  const times = { decidedMs: timestamp(end.event?.stamp_ms), startedMs: 0 };
+  return { approved, outcome, subject, call, approvedBy, objections, proof: end.proof, id: call.id, reasons, ...times };
 }
 
 /** The call of a round, from any node that has the one with this hash. */

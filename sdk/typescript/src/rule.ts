@@ -11,6 +11,8 @@ export interface Rule {
   vetoers?: readonly string[];
   /** The time within which the call must be decided: an hour by default, 7 days at most. */
   timeoutMs?: number;
+  /** The time after its decision within which the call must start. The cluster refuses a later start. */
+  startWithinMs?: number;
   /** Tells the approvers why they are asked. */
   reason?: string;
   /** Names the program to the approvers; the identity's id by default. */
@@ -39,6 +41,7 @@ export interface Terms {
   domain?: string;
   approvals: number;
   timeoutMs: number;
+  startWithinMs?: number;
   vetoers?: string[];
 }
 
@@ -54,12 +57,14 @@ export interface Proposed {
   vetoers: string[] | null;
   actionHash: string;
   timeoutMs?: number;
+  startWithinMs?: number;
 }
 
 const demands = ["rule", "operators", "keys", "passkeys", "emergency"];
-const deciders = ["approvers", "domain", "approvals", "vetoers", "timeoutMs"];
+const deciders = ["approvers", "domain", "approvals", "vetoers", "timeoutMs", "startWithinMs"];
 const options = [...deciders, "reason", "server", "standing", "mayVary", "secrets", ...demands];
 const week = 7 * 24 * 3600_000;
+export const decade = 10 * 365 * 24 * 3600_000;
 
 const invalid = (message: string) => new InputError("bad_rule", message, 'give a rule such as { approvers: ["ada", "ben"], approvals: 2 }');
 
@@ -89,7 +94,13 @@ export function termsOf(rule: Rule, requester: string): Terms {
   if (rule.keys && domain && !rule.approvals) throw invalid("with keys, give approvals too, because the number is not taken from the nodes");
   if (!Number.isInteger(approvals) || approvals < 1 || (!domain && approvals > voters.length)) throw invalid(`${voters.length} approvers cannot give ${approvals} approvals`);
   if (!(timeoutMs >= 1000 && timeoutMs <= week) || typeof standing !== "boolean") throw invalid("timeoutMs is a number from 1000 to 604800000 (7 days), and standing is true or false");
-  const terms = { ...(domain ? { domain } : { voters }), approvals, timeoutMs: Math.round(timeoutMs), ...(vetoers.length > 0 && { vetoers }) };
+  const terms: Terms = { ...(domain ? { domain } : { voters }), approvals, timeoutMs: Math.round(timeoutMs), ...(vetoers.length > 0 && { vetoers }) };
+  // An unset variable must not turn the limit off.
+  if ("startWithinMs" in rule) {
+    const within = typeof rule.startWithinMs === "number" ? Math.round(rule.startWithinMs) : NaN;
+    if (!(within >= 1000 && within <= decade)) throw invalid("startWithinMs is a time from 1000 ms to 10 years");
+    terms.startWithinMs = within;
+  }
   try {
     validate({ ...expectedOf(rule, terms), call: {} });
   } catch (error) {
@@ -105,16 +116,20 @@ export function expectedOf(rule: Rule, { voters, approvals }: Terms): Expected {
 }
 
 /**
- * Throws ProofError unless a round was opened in the rule's domain, and with at least its vetoers.
- * The record of approval shows neither, so this takes the round's proven agora.proposed. That leaves out revoked
+ * Throws ProofError unless a round was opened in a rule's domain, with its vetoers and no more time to start.
+ * The record of approval shows none of these, so this takes the round's proven agora.proposed. That leaves out revoked
  * vetoers, so it does not count against a round that was asked under this very rule.
  */
-export function checkTerms({ domain, vetoers = [] }: Rule, proposed: Proposed | undefined, askedAsRuled: boolean): void {
+export function checkTerms(terms: Terms, proposed: Proposed | undefined, askedAsRuled: boolean): void {
+  const { domain, vetoers = [], startWithinMs } = terms;
   const other = (message: string) => new ProofError("other_rule", message, "do not carry out the call");
-  if (!domain && !vetoers.length) return;
-  if (!proposed) throw other("no node proves the domain and the vetoers of the round");
+  if (!domain && !vetoers.length && !startWithinMs) return;
+  if (!proposed) throw other("no node proves the terms of the round");
+  if (startWithinMs && (proposed.startWithinMs ?? Infinity) > startWithinMs) {
+    throw other("the call was approved with more time to start than startWithinMs allows");
+  }
   if (domain && proposed.domain !== domain) throw other(`the call was not decided by the domain ${domain}`);
-  const missing = ids(vetoers).filter((id) => !proposed.vetoers?.includes(id));
+  const missing = vetoers.filter((id) => !proposed.vetoers?.includes(id));
   if (missing.length && !askedAsRuled) throw other(`${missing.join(", ")} could not veto the call`);
 }
 

@@ -53,9 +53,9 @@ async def ask(question: Question, request_id: str, earlier: list[dict[str, Any]]
 
 
 async def _propose(question: Question, call: dict[str, Any], request: dict[str, Any]) -> Record:
-    await question.check_rule()
     body = question.terms | {"action": call, "request": request}
-    subject = (await question.session.act("agora.propose", body, verify=True)).result["roundId"]
+    async with question.proposing():
+        subject = (await question.session.act("agora.propose", body, verify=True)).result["roundId"]
     log.info("%s waits for approval as %s", call["tool"], subject)
     fields = Fields(
         **request,

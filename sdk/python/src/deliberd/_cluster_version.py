@@ -11,6 +11,7 @@ from ._session import Session
 # The versions that brought what this package can do without.
 REQUESTS = 4
 ANSWER_HASHES = 4
+LAPSING = 5
 
 # The codes with which a cluster refuses a method or a field of a later version.
 NOT_UNDERSTOOD = ("method_not_found", "unknown_kind", "malformed")

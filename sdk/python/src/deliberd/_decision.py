@@ -6,13 +6,19 @@ import json
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Any, Literal, get_args
 
-from ._errors import AlreadyStartedError, InputError, NotApprovedError
+from ._errors import AlreadyStartedError, InputError, NotApprovedError, RefusedError
 
 Result = Literal["ran", "failed", "unknown", "not_run"]
+Lapse = Literal["approval_lapsed", "approval_revoked"]
 Status = Literal["pending", "approved", "rejected", "vetoed", "timed-out", "emergency", "standing", "withdrawn", "unknown"]
+
+LAPSES: dict[Lapse, str] = {
+    "approval_lapsed": "the time to start it is over",
+    "approval_revoked": "a yes that it needed has been revoked",
+}
 
 
 @dataclass(frozen=True)
@@ -38,7 +44,7 @@ class Decision:
     approved: bool
     outcome: str
     """approved, rejected, vetoed, timed-out or emergency; standing if a standing approval has covered the call;
-    withdrawn if the program has taken the request back; unknown if a restore has voided it."""
+    withdrawn if the program has taken the request back, or it has `lapsed`; unknown if a restore has voided it."""
     subject: str
     """The Agora round."""
     call: dict[str, Any]
@@ -52,6 +58,12 @@ class Decision:
     """How an earlier run of the call has ended. It is unknown from the start of a run until its report."""
     reasons: list[Reason] = field(default_factory=list)
     """The answer of each approver, including those who said yes."""
+    decided_ms: int = 0
+    """When it was decided, in milliseconds since 1970 by the cluster's clock."""
+    started_ms: int = 0
+    """When the call of a request was last started, or 0."""
+    lapsed: Lapse | None = None
+    """Why an approval starts nothing any more: its time is over, or a yes that it needed is revoked."""
 
     def __bool__(self) -> bool:
         return self.approved
@@ -62,8 +74,14 @@ class Decision:
             return self
         if self.outcome == "unknown":
             error = self._voided()
+        elif self.result in ("ran", "failed", "unknown"):
+            error = self._repeated()
+        elif self.lapsed:
+            message = f"the approved call of {self.call['tool']} has not run, because {LAPSES[self.lapsed]}"
+            fix = "ask again if it is still wanted; for a call with an id, use the request's ask_again"
+            error = NotApprovedError(self.lapsed, message, fix, {"id": self.id})
         else:
-            error = self._repeated() if self.result in ("ran", "failed", "unknown") else self._refused()
+            error = self._refused()
         error.decision = self
         raise error
 
@@ -75,6 +93,9 @@ class Decision:
     def _repeated(self) -> NotApprovedError:
         message = f"the call of {self.call['tool']} was approved and has been started before; its result is: {self.result}"
         fix = "do not repeat this call; if it has to run again, ask for that with the request's ask_again"
+        if self.lapsed:
+            message += f"; it is not tried again, because {LAPSES[self.lapsed]}"
+            fix = "find out whether it has run; then report its result, or ask again"
         return AlreadyStartedError("already_started", message, fix, {"id": self.id, "result": self.result})
 
     def _refused(self) -> NotApprovedError:
@@ -92,6 +113,18 @@ class Decision:
         else:
             fix = "call again when the approvers can answer"
         return NotApprovedError("not_approved", message, fix)
+
+
+def lapse_in(error: RefusedError) -> Lapse | None:
+    """What a proven refusal of a start says about the approval. That of a retry has it in its details."""
+    said = error.details.get("lapsed", error.code)
+    return next((lapse for lapse in LAPSES if lapse == said and not error.outcome_unknown), None)
+
+
+def after_lapse(decision: Decision, lapsed: Lapse) -> Decision:
+    """A call that was never started is withdrawn, whether or not the cluster has recorded that yet."""
+    outcome = decision.outcome if decision.result else "withdrawn"
+    return replace(decision, approved=False, outcome=outcome, lapsed=lapsed)
 
 
 def check_result(result: Result) -> Result:

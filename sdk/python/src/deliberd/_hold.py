@@ -8,7 +8,7 @@ from dataclasses import replace
 from typing import Any
 
 from ._canonical import hash_of
-from ._decision import Decision
+from ._decision import Decision, after_lapse, lapse_in
 from ._errors import DeliberdError, ProofError, RefusedError, reading
 from ._events import log
 from ._identity import ulid
@@ -58,7 +58,9 @@ class Attempt:
             else:  # the approvers see that nobody waits
                 await tell(self.session, "gate.release", mine)
             raise
-        await (self._consume(decision, mine) if consume else tell(self.session, "gate.release", mine))
+        if consume:
+            return await self._consume(decision, mine)
+        await tell(self.session, "gate.release", mine)
         return decision
 
     async def _standing(self, consume: bool) -> Ending | None:
@@ -102,8 +104,8 @@ class Attempt:
         """Proposes the call, or checks that an earlier attempt has proposed exactly this."""
         body = self._proposal(hold["call"])
         if not hold.get("subject"):  # attempts that propose at the same time sign the same action
-            await self.question.check_rule()
-            await self.session.submit(self.session.identity.sign("agora.propose", body, hold["call"]), verify=True)
+            async with self.question.proposing():
+                await self.session.submit(self.session.identity.sign("agora.propose", body, hold["call"]), verify=True)
         elif hold["proposal_sha256"] != proposal_hash(body):
             fix = "find out who else has the program's key, and replace it with `deliberd agent rotate`"
             raise ProofError("unproven", "the request that is held for this call is not the one that it would have opened", fix)
@@ -150,14 +152,20 @@ class Attempt:
 
         return await read_round(self.session, subject, stamp)
 
-    async def _consume(self, decision: Decision, mine: dict[str, Any]) -> None:
+    async def _consume(self, decision: Decision, mine: dict[str, Any]) -> Decision:
+        if decision.approved and decision.outcome != "standing":  # a release has consumed the hold
+            try:  # only this lets the call run
+                await self.session.act("gate.consume", mine | {"approved": True}, verify=True)
+            except RefusedError as error:
+                if not (lapsed := lapse_in(error)):
+                    raise
+                decision = after_lapse(decision, lapsed)
+                await tell(self.session, "gate.report", {"subject": decision.subject, "result": "not_run"})
         if not decision.approved:
             await tell(self.session, "gate.consume", mine | {"approved": False})
-            return
-        if decision.outcome != "standing":  # a release has consumed the hold
-            await self.session.act("gate.consume", mine | {"approved": True}, verify=True)  # only this lets the call run
-        if "keys" in self.question.rule:
+        elif "keys" in self.question.rule:
             spend(mine["call"])
+        return decision
 
     async def _release(self, call: dict[str, Any], subject: str) -> Ending | None:
         """Replaces the call's round with the use of a standing approval that has been given meanwhile, if the cluster lets it."""

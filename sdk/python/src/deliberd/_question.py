@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Mapping
+from collections.abc import AsyncIterator, Mapping
+from contextlib import asynccontextmanager
 from typing import Any
 
 from ._arguments import Described, describe, scope_of
 from ._canonical import canonical, hash_of, sha256
+from ._cluster_version import LAPSING, predates
 from ._errors import InputError, PendingError, RefusedError
 from ._expected import Requirement
 from ._proof import Json
@@ -52,7 +54,19 @@ class Question:
         except RefusedError:
             return False
 
-    async def check_rule(self) -> None:
+    @asynccontextmanager
+    async def proposing(self) -> AsyncIterator[None]:
+        """Surrounds the proposal, and says why if the cluster cannot follow the rule."""
+        await self._check_rule()
+        try:
+            yield
+        except RefusedError as error:
+            if "startWithinMs" not in self.terms or not await predates(self.session, LAPSING, error):
+                raise
+            message = "start_within needs state-machine version 5, and the cluster is below it"
+            raise RefusedError("unknown_kind", message, "upgrade every node, or leave out start_within") from error
+
+    async def _check_rule(self) -> None:
         """Nobody is asked for an approval that could not meet the required rule."""
         required, domain = self.requirement("0" * 64), self.terms.get("domain")
         if not required.domain:

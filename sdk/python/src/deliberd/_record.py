@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, get_args
 
 from ._canonical import hash_of, normalized
-from ._decision import Result, Status
+from ._decision import LAPSES, Lapse, Result, Status
 from ._errors import ASK_ANOTHER, InputError, ProofError, RefusedError, reading
 from ._find import Sought, find
 from ._once import bound_id
@@ -32,6 +32,7 @@ class Fields:
     since: int
     require: dict[str, Any] = field(default_factory=dict)
     result: Result | None = None
+    lapsed: Lapse | None = None
     decided_ms: int = 0
     changed_ms: int = 0
     started_ms: int = 0
@@ -51,6 +52,7 @@ class Fields:
                 and type(fields.finished) is type(fields.restored) is bool
                 and fields.status in get_args(Status)
                 and fields.result in (None, *get_args(Result))
+                and (fields.lapsed is None or fields.lapsed in LAPSES and fields.status == "withdrawn")
             ):
                 raise ValueError("a field has another type")
             return fields
@@ -182,7 +184,7 @@ async def _resolved_at(session: Session, fields: Fields) -> int:
 
 async def _prove_change(session: Session, fields: Fields) -> None:
     def is_it(data: Any) -> bool:
-        return (data["call_sha256"], data["status"], data.get("result")) == (fields.call_sha256, fields.status, fields.result)
+        return all(data.get(name) == getattr(fields, name) for name in ("call_sha256", "status", "result", "lapsed"))
 
     sought = Sought("gate.changed", fields.subject, fields.changed_ms, fields.since, is_it, fields.call_sha256)
     if not await find(session, sought):

@@ -12,7 +12,7 @@ from ._arguments import Call, Described, describe, own_arguments, private_copy
 from ._ask import ask, attested_record, check_same_call, find_or_ask, not_found
 from ._canonical import canonical, hash_of
 from ._collected import hidden_like, hidden_names
-from ._decision import Decision, Result, approving, check_result
+from ._decision import Decision, Result, after_lapse, approving, check_result, lapse_in
 from ._errors import DeliberdError, InputError, NotApprovedError, ProofError, RefusedError
 from ._events import log
 from ._once import spend
@@ -20,13 +20,11 @@ from ._proof import Json
 from ._question import Question, describe_call, proposal_hash, topics_of, undecided, without_history
 from ._rebuilt import recorded_rule
 from ._record import OVERRIDING, PERMITTING, Fields, Record, check_id, load, prove
-from ._rule import Policy, Rule, check_terms, recorded_requirement, requirement_of, rule_for, terms_of
+from ._rule import DECADE, Policy, Rule, check_terms, recorded_requirement, requirement_of, rule_for, terms_of
 from ._session import Session
 from ._watch import wait_for
 
 T = TypeVar("T")
-
-LONGEST_RETRY = 10 * 365 * 24 * 3600  # seconds
 
 
 class Tracked:
@@ -68,7 +66,8 @@ class Tracked:
     def is_refused(self) -> bool:
         """Whether the request is decided, and no process can run its call."""
         unaccepted = self.fields.status == "emergency" and not (self.decision or self.fields.result or self.shortfall)
-        return unaccepted or self.fields.status not in ("pending", *PERMITTING)
+        lapsed = self.decision is not None and self.decision.lapsed is not None
+        return unaccepted or lapsed or self.fields.status not in ("pending", *PERMITTING)
 
     def _adopt(self, record: Record) -> None:
         """Follows the request when the same call is asked again, but not to another call, which its holder has not seen."""
@@ -88,6 +87,7 @@ class Tracked:
             outcome = fields.status if fields.status in OVERRIDING else decision.outcome
             approved = decision.approved and fields.unused
             decision = replace(decision, approved=approved, outcome=outcome, id=fields.id, result=fields.result)
+            decision = replace(decision, started_ms=fields.started_ms, lapsed=fields.lapsed)
         self.record, self.decision, self.shortfall = record, decision, shortfall
 
     def _approval(self, record: Record) -> Decision:
@@ -100,9 +100,9 @@ class Tracked:
             requirement = requirement_of(rule, terms_of(rule, self.session.identity.id), fields.call_sha256)
         decision = record.ending.decision(requirement)
         if decision and rule:
-            proposed = record.ending.terms
-            terms = terms_of(rule, self.session.identity.id) | {"timeoutMs": (proposed or {}).get("timeoutMs")}
-            check_terms(rule, proposed, asked_as_ruled=proposal_hash(terms) == fields.terms_sha256)
+            terms, proposed = terms_of(rule, self.session.identity.id), record.ending.terms
+            times = {name: time for name, time in (proposed or {}).items() if name in ("timeoutMs", "startWithinMs")}
+            check_terms(terms, proposed, asked_as_ruled=proposal_hash(terms | times) == fields.terms_sha256)
         return replace(decision, id=fields.id)
 
     def supply(self, values: Json) -> None:
@@ -161,18 +161,20 @@ class Tracked:
             return self.decision
         if not (approval := self._approval(self.record)):
             return self.decision
-        retry: dict[str, Any] = {} if retry_after is None else {"retry_after_ms": math.ceil(min(retry_after, LONGEST_RETRY) * 1000)}
+        retry: dict[str, Any] = {} if retry_after is None else {"retry_after_ms": math.ceil(min(retry_after, DECADE) * 1000)}
         try:
-            await self._change("gate.start", retry | {"call_sha256": hash_of(approval.call)})
+            started = await self._change("gate.start", retry | {"call_sha256": hash_of(approval.call)})
         except RefusedError as error:
-            if error.code not in ("already_started", "not_approved") or error.outcome_unknown:
+            if lapsed := lapse_in(error):
+                self.decision = after_lapse(self.decision, lapsed)
+            elif error.code not in ("already_started", "not_approved") or error.outcome_unknown:
                 raise
             return replace(self.decision, approved=False)  # another thread may have refreshed the record meanwhile
         if self.shortfall:  # the attested record has other terms than a node has said
             return replace(self.decision, approved=False)
         if self.fields.require.get("keys") and retry_after is None:
             spend(approval.call["id"])
-        return approval
+        return replace(approval, started_ms=started.started_ms)
 
     async def run(self, function: Callable[[], Awaitable[T]], retry_after: float | None) -> T:
         if self.decision is None or not self.decision.approved:
@@ -204,11 +206,9 @@ class Tracked:
             self._adopt(await prove(self.session, fields, self.record, attested=True))
 
     async def finish(self, result: Result) -> None:
-        call, report = self.fields.call_sha256, _report(check_result(result), started=bool(self.fields.result))
-        if result == "not_run" and self.fields.started_ms:  # another worker may be trying again
-            report["started_ms"] = self.fields.started_ms
-        await self._change("gate.finish", report)
-        self.reported = call
+        fields = self.fields
+        await self._change("gate.finish", _report(check_result(result), fields.started_ms, started=bool(fields.result)))
+        self.reported = fields.call_sha256
 
     async def conclude(self, result: Result) -> None:
         """Like `finish`, but a failure is only logged, because the caller must still get the call's own outcome."""
@@ -222,7 +222,7 @@ class Tracked:
             raise InputError("malformed", "the reason is not a string", "give a sentence for the approvers")
         await self._change("gate.withdraw", {"reason": reason} if reason else {})
 
-    async def _change(self, kind: str, more: Json) -> None:
+    async def _change(self, kind: str, more: Json) -> Fields:
         """Sends an action about the request. Its response, or its proven refusal, has the new record."""
         body = {"id": self.fields.id, "call_sha256": self.fields.call_sha256, **more}
         try:
@@ -231,7 +231,9 @@ class Tracked:
             if error.code != "other_call" and (fields := attested_record(error)):
                 self._adopt(await prove(self.session, fields, self.record, attested=True))
             raise
-        self._adopt(await prove(self.session, Fields.read(answer.result), self.record, attested=True))
+        fields = Fields.read(answer.result)
+        self._adopt(await prove(self.session, fields, self.record, attested=True))
+        return fields
 
     async def ask_again(self, question: Question) -> Tracked:
         """Of several processes that ask again at once for the same call, one opens the round, and all get it."""
@@ -290,15 +292,16 @@ def _content(record: Record) -> bytes:
     return canonical([record.call["server"], record.call["tool"], without_history(record.call["arguments"])])
 
 
-def _report(result: Result, *, started: bool) -> dict[str, Any]:
-    """A reporter that knows of no start must not record not_run for a call that another process has started."""
-    return {"result": result} | ({"unstarted": True} if result == "not_run" and not started else {})
+def _report(result: Result, started_ms: int, *, started: bool) -> dict[str, Any]:
+    """A reporter must not record not_run for a start that it does not know of, such as another worker's retry."""
+    seen = {"started_ms": started_ms} if started_ms else {} if started else {"unstarted": True}
+    return {"result": result, **(seen if result == "not_run" else {})}
 
 
 async def report_request(session: Session, decision: Decision, result: Result) -> Fields | None:
     """Finishes the request of a decision, and returns its record. A failure is only logged."""
     body = {"id": decision.id, "call_sha256": hash_of(decision.call)}
-    body |= _report(result, started=decision.approved or bool(decision.result))
+    body |= _report(result, decision.started_ms, started=decision.approved or bool(decision.result))
     try:
         return Fields.read((await session.act("gate.finish", body, verify=True)).result)
     except DeliberdError as error:

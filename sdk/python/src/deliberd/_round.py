@@ -45,9 +45,8 @@ class Ending:
         if requirement and self.permits(requirement):
             by, approved = requirement.check(self.end), True
         objections = [Objection(each.by, each.kind, each.reason) for each in self.reasons if each.kind != "yes"]
-        return Decision(
-            approved, self.outcome, event["subject"], self.call, by, objections, self.end.proof, self.call["id"], None, self.reasons
-        )
+        more = {"id": self.call["id"], "reasons": self.reasons, "decided_ms": event["stamp_ms"]}
+        return Decision(approved, self.outcome, event["subject"], self.call, by, objections, self.end.proof, **more)
 
 
 def data_of(verified: Verified) -> Any:

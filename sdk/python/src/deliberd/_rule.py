@@ -14,6 +14,7 @@ from ._proof import Json
 from ._typing import NotRequired, TypedDict
 
 WEEK = 7 * 24 * 3600
+DECADE = 10 * 365 * 24 * 3600
 
 Seconds = float | timedelta
 
@@ -29,6 +30,8 @@ class Rule(TypedDict):
     vetoers: NotRequired[Sequence[str]]
     timeout: NotRequired[Seconds]
     """The time within which the call must be decided: an hour by default, 7 days at most."""
+    start_within: NotRequired[Seconds]
+    """The time after its decision within which the call must start. The cluster refuses a later start."""
     reason: NotRequired[str]
     """Tells the approvers why they are asked."""
     server: NotRequired[str]
@@ -107,6 +110,12 @@ def terms_of(rule: Rule, requester: str) -> dict[str, Any]:
         raise invalid("timeout is a number of seconds from 1 to 604800 (7 days), and standing is true or false")
     terms: dict[str, Any] = {"domain": rule["domain"]} if "domain" in rule else {"voters": voters}
     terms |= {"approvals": approvals, "timeoutMs": round(timeout * 1000)} | ({"vetoers": vetoers} if vetoers else {})
+    if "start_within" in rule:
+        within = rule["start_within"]
+        within = within.total_seconds() if isinstance(within, timedelta) else within
+        if isinstance(within, bool) or not isinstance(within, int | float) or not 1 <= within <= DECADE:
+            raise invalid("start_within is a time from 1 second to 10 years")
+        terms["startWithinMs"] = round(within * 1000)
     try:
         requirement_of(rule, terms, "0" * 64)
     except InputError as error:
@@ -137,17 +146,19 @@ def requirement_of(rule: Rule, terms: dict[str, Any], call_sha256: str) -> Requi
     return Requirement(cast(Expected, expected | ({"approvers": terms["voters"]} if "voters" in terms else {})))
 
 
-def check_terms(rule: Rule, proposed: Json | None, *, asked_as_ruled: bool) -> None:
-    """Raises ProofError unless a round was opened in the rule's domain, and with at least its vetoers.
+def check_terms(terms: Json, proposed: Json | None, *, asked_as_ruled: bool) -> None:
+    """Raises ProofError unless a round was opened in a rule's domain, with its vetoers and no more time to start.
 
-    The record of approval shows neither, so this takes the data of the round's proven agora.proposed. That
+    The record of approval shows none of these, so this takes the data of the round's proven agora.proposed. That
     leaves out revoked vetoers, so it does not count against a round that was asked under this very rule.
     """
-    domain, vetoers = rule.get("domain"), set(rule.get("vetoers", ()))
-    if not domain and not vetoers:
+    domain, vetoers, within = terms.get("domain"), set(terms.get("vetoers", ())), terms.get("startWithinMs")
+    if not (domain or vetoers or within):
         return
     if proposed is None:
-        raise ProofError("other_rule", "no node proves the domain and the vetoers of the round", STOP)
+        raise ProofError("other_rule", "no node proves the terms of the round", STOP)
+    if within and proposed.get("startWithinMs", math.inf) > within:
+        raise ProofError("other_rule", "the call was approved with more time to start than start_within allows", STOP)
     if domain and proposed.get("domain") != domain:
         raise ProofError("other_rule", f"the call was not decided by the domain {domain}", STOP)
     if not asked_as_ruled and (missing := vetoers - set(proposed["vetoers"] or ())):

@@ -6,8 +6,9 @@ import { hashOf } from "./canonical.js";
 import { checkResult, type Decision, type Result } from "./decision.js";
 import { InputError } from "./errors.js";
 import { Attempt, tell } from "./hold.js";
+import { timeOf } from "./once.js";
 import { describeCall, keyOf, Question } from "./question.js";
-import { isOverridden } from "./record.js";
+import { isOverridden, isUnused } from "./record.js";
 import { reportRequest, Tracked } from "./request.js";
 import { milliseconds, type Rule } from "./rule.js";
 import type { Session } from "./session.js";
@@ -15,7 +16,7 @@ import type { Session } from "./session.js";
 export interface AttemptOptions {
   /** An idempotency key: a repeat returns the earlier decision, and another call under this id is refused. */
   id?: string;
-  /** Like `id`, except that it can be any string, and that different calls may share it. */
+  /** Like `id`, but any string, which different calls may share. Once used, it asks again after the timeout. */
   callId?: string;
   /** After this time the attempt throws PendingError, and the request stays open. */
   waitMs?: number;
@@ -28,6 +29,8 @@ export type ApproveOptions = Rule & AttemptOptions;
 export interface ObtainOptions extends Omit<AttemptOptions, "callId"> {
   /** For an id from `lenientId`: the call is asked again if its rule has changed, and works in an older cluster. */
   lenient?: boolean;
+  /** A used id asks again after the rule's timeout. An adapter never sets this, because frameworks replay old calls. */
+  renew?: boolean;
   /** With false, nothing is started, and the decision permits nothing. */
   consume?: boolean;
 }
@@ -43,7 +46,7 @@ export async function approve(
   if (lenient && id !== undefined) throw new InputError("malformed", "a call has both id and callId", "give only id");
   const described = await describeCall(session, tool, args, rule);
   const named = lenient ? await lenientId(callId, described, rule.server ?? session.settings.id) : id;
-  return obtain(session, described, rule, { id: named, lenient, waitMs, signal });
+  return obtain(session, described, rule, { id: named, lenient, renew: lenient, waitMs, signal });
 }
 
 /** Asks for the approval of a call, waits for the decision, and starts the call if it is approved. */
@@ -53,11 +56,12 @@ export async function obtain(
   rule: Rule,
   options: ObtainOptions = {},
 ): Promise<Decision> {
-  const { id, lenient = false, consume = true } = options;
+  const { id, lenient = false, renew = false, consume = true } = options;
   const [caller, waitMs] = [new Caller(session, options.signal), milliseconds("waitMs", options.waitMs ?? Infinity)];
   const question = await Question.create(session, described, rule);
   let request = id === undefined ? undefined : await open(caller, question, id, lenient);
   if (!request) return (await Attempt.create(caller, question, id)).decide(waitMs, consume);
+  if (renew && hasExpired(request, question.terms.timeoutMs)) request = await request.askAgain(caller, question);
   let decision = await request.wait(caller, waitMs, consume);
   if (lenient && isOutdated(request)) {
     request = await request.askAgain(caller, question);
@@ -75,6 +79,17 @@ async function open(caller: Caller, question: Question, id: string, lenient: boo
     if (lenient && error instanceof NoRequestsError) return undefined;
     throw error;
   }
+}
+
+/**
+ * Whether a repeat is a new call. The time counts from the asking, so that slow approvers shift no schedule.
+ * After a timeout or a late start it counts again, so that a retry still learns how the call has ended.
+ */
+function hasExpired({ fields, isRefused, state: { decision } }: Tracked, timeoutMs: number): boolean {
+  if (!decision || (isUnused(fields) && !isRefused)) return false;
+  const [deadline, ended] = [timeOf(decision.call.id) + timeoutMs, fields.started_ms || decision.decidedMs];
+  const isLate = ended >= deadline || fields.status === "timed-out";
+  return Date.now() >= (isLate ? ended + timeoutMs : deadline);
 }
 
 /** Whether only an earlier rule keeps the call from running. A withdrawn or voided call stays that. */

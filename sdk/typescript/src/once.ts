@@ -3,6 +3,7 @@ import { hashOf } from "./canonical.js";
 import { ProofError } from "./errors.js";
 import { ulid } from "./keys.js";
 
+const digits = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 let thisProcess: string | undefined;
 const spent = new Set<string>();
 
@@ -14,8 +15,11 @@ export const scopeOfKey = (callId: string | undefined): string => (typeof callId
 /** A ULID of the same time that fits only this key. */
 export async function boundId(key: string, id: string): Promise<string> {
   const [time, hash] = [id.slice(0, 10), await hashOf([key, id.slice(0, 10)])];
-  return time + Array.from({ length: 16 }, (_, i) => "0123456789ABCDEFGHJKMNPQRSTVWXYZ"[parseInt(hash.slice(2 * i, 2 * i + 2), 16) & 31]).join("");
+  return time + Array.from({ length: 16 }, (_, i) => digits[parseInt(hash.slice(2 * i, 2 * i + 2), 16) & 31]).join("");
 }
+
+/** In milliseconds since 1970. */
+export const timeOf = (id: string): number => [...id.slice(0, 10)].reduce((ms, c) => ms * 32 + digits.indexOf(c), 0);
 
 export async function checkUnspent(key: string, call: unknown): Promise<void> {
   if (typeof call !== "string" || call !== (await boundId(key, call)) || spent.has(call)) throw repeated();

@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import math
 import re
+import time
 
 from ._arguments import Described
 from ._ask import NoRequestsError
 from ._canonical import hash_of
 from ._decision import Decision, Result, approving, check_result
 from ._hold import Attempt, tell
+from ._once import time_of
 from ._question import Question, key_of
 from ._record import OVERRIDING
 from ._request import Tracked, report_request
@@ -26,13 +28,15 @@ async def obtain(
     *,
     id: str | None = None,
     lenient: bool = False,
+    renew: bool = False,
     wait: Seconds | None = None,
     consume: bool = True,
 ) -> Decision:
     """Asks for the approval of a call, waits for the decision, and starts the call if it is approved.
 
     Without `consume` it starts nothing, and the decision permits nothing. `lenient` is for an id from `lenient_id`:
-    the call is asked again if its rule has changed, and works in a cluster that is too old for requests.
+    the call is asked again if its rule has changed, and works in a cluster that is too old for requests. With `renew`,
+    a used id asks again after the rule's timeout. An adapter never sets that, because frameworks replay old calls.
     """
     limit = math.inf if wait is None else seconds("wait", wait)
     question = Question(session, described, rule)
@@ -44,6 +48,8 @@ async def obtain(
         if not lenient:
             raise
         return await Attempt(question, id).decide(limit, consume=consume)
+    if renew and _has_expired(request, question.terms["timeoutMs"]):
+        request = await request.ask_again(question)
     decision = await request.wait(limit, release=consume)
     if lenient and is_outdated(request):
         request = await request.ask_again(question)
@@ -51,6 +57,19 @@ async def obtain(
     if request.shortfall and not request.fields.result:
         raise request.shortfall
     return await request.start() if consume else decision
+
+
+def _has_expired(request: Tracked, timeout_ms: int) -> bool:
+    """Whether a repeat is a new call. The time counts from the asking, so that slow approvers shift no schedule.
+
+    After a timeout or a late start it counts again, so that a retry still learns how the call has ended.
+    """
+    if request.decision is None or request.fields.unused and not request.is_refused:
+        return False
+    deadline = time_of(request.record.call["id"]) + timeout_ms
+    ended = request.fields.started_ms or request.decision.decided_ms
+    is_late = ended >= deadline or request.fields.status == "timed-out"
+    return time.time() * 1000 >= (ended + timeout_ms if is_late else deadline)
 
 
 def is_outdated(request: Tracked) -> bool:

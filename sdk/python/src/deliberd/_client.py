@@ -108,7 +108,8 @@ class Client(_Base, Methods):
         """Asks for the approval of a tool call, and waits for the verified decision. Only one caller gets the approval.
 
         With an `id`, a repeat returns the earlier decision and its result. `call_id` is an id that different calls
-        may share. Without either, the same call continues an open request, and asks anew once that is decided and used.
+        may share, and that asks again once it is used and the timeout is over. Without either, the same call continues
+        an open request, and asks anew once that is decided and used.
         After `wait` it raises PendingError, and the request stays open.
         """
         return finish(_approve(self._blocking, tool, arguments, id, call_id, wait, rule))
@@ -246,7 +247,8 @@ async def _approve(
     described = describe_call(session, tool, arguments, rule)
     if call_id is not None:
         request_id = _approval.lenient_id(call_id, described, rule.get("server", session.identity.id))
-    return await _approval.obtain(session, described, rule, id=request_id, lenient=call_id is not None, wait=wait)
+    lenient = call_id is not None
+    return await _approval.obtain(session, described, rule, id=request_id, lenient=lenient, renew=lenient, wait=wait)
 
 
 async def _request(session: Session, tool: str, arguments: Mapping[str, Any], request_id: str, rule: Rule) -> Tracked:

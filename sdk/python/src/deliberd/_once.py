@@ -6,6 +6,7 @@ import secrets
 from ._canonical import hash_of
 from ._errors import ProofError
 
+_DIGITS = "0123456789ABCDEFGHJKMNPQRSTVWXYZ"
 _PROCESS = secrets.token_hex(16)
 _spent: dict[str, object] = {}
 
@@ -17,7 +18,12 @@ def bound_key(parts: list[object], call_id: str | None) -> str:
 
 def bound_id(key: str, ulid: str) -> str:
     """A ULID of the same time that fits only this key."""
-    return ulid[:10] + "".join("0123456789ABCDEFGHJKMNPQRSTVWXYZ"[byte & 31] for byte in bytes.fromhex(hash_of([key, ulid[:10]]))[:16])
+    return ulid[:10] + "".join(_DIGITS[byte & 31] for byte in bytes.fromhex(hash_of([key, ulid[:10]]))[:16])
+
+
+def time_of(ulid: str) -> int:
+    """In milliseconds since 1970."""
+    return sum(_DIGITS.index(digit) << 5 * place for place, digit in enumerate(reversed(ulid[:10])))
 
 
 def check_unspent(key: str, call: object) -> None:

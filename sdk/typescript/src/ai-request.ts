@@ -99,7 +99,7 @@ export class CallRequest {
       if (Date.now() >= request.fields.changed_ms + retryAfterMs) {
         if (!start) break;
         const decision = await request.start(this.caller, retryAfterMs);
-        if (decision.approved || request.fields.finished) return decision;
+        if (decision.approved || decision.lapsed || request.fields.finished) return decision;
       }
       if (pause) throw undecided(request.fields.subject, this.id);
       await sleep(lookEvery, this.caller.signal);

@@ -40,6 +40,8 @@ def parse(text: str) -> dict[str, Name]:
     names = {}
     for line in text.splitlines():
         path, words, *types = line.split("\t")
+        if path.startswith("deliberd.Handle.constructor"):  # only its type is exported, so no program can call this
+            continue
         path = re.sub(r"(__@\w+)@[0-9]+", r"\1", path)  # TypeScript numbers symbols anew in each compilation
         role, *traits = words.split()
         names[path] = Name(path, role, frozenset(traits), frozenset(types))

@@ -32,6 +32,14 @@ def test_the_sdk_keeps_the_public_names_of_a_release(release: Path, language: st
     assert not found, f"Programs written for {release.name} would break. Keep the old form beside the new one:\n" + "\n".join(found)
 
 
+@pytest.mark.parametrize("sdk", ["0.4.0", "current"])
+@pytest.mark.parametrize("program", ["nightly.py", "nightly.mts"])
+def test_a_job_with_a_call_id_asks_and_runs_every_night(program: str, sdk: str, checkouts: Checkouts) -> None:
+    here = Path(__file__).parent
+    checkout = checkouts(None if sdk == "current" else (here / sdk / "commit").read_text().strip())
+    assert len(set(checkout.run(here / "nightly" / program).split())) == 2
+
+
 @pytest.mark.parametrize("sdk", ["released", "current"])
 @pytest.mark.parametrize("program", PROGRAMS, ids=lambda program: f"{program.parents[1].name}/{program.name}")
 def test_a_program_of_a_release_runs_against_the_current_node(program: Path, sdk: str, checkouts: Checkouts, tmp_path: Path) -> None:

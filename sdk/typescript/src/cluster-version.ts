@@ -4,7 +4,7 @@ import { DeliberdError, InputError, ProofError } from "./errors.js";
 import type { MembershipMembersResult } from "./types.js";
 
 /** The versions that brought what this package can do without. */
-export const since = { requests: 4, answerHashes: 4, lapsing: 5 };
+export const since = { requests: 4, answerHashes: 4 };
 
 /** The codes with which a cluster refuses a method or a field of a later version. */
 const notUnderstood = ["method_not_found", "unknown_kind", "malformed"];

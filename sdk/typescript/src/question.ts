@@ -2,7 +2,7 @@
 import { describe, type Described } from "./arguments.js";
 import { clusterOf, ignoreRefusal, type Caller } from "./caller.js";
 import { hashOf } from "./canonical.js";
-import { predates, since } from "./cluster-version.js";
+import { predates } from "./cluster-version.js";
 import type { ToolCall } from "./decision.js";
 import { InputError, PendingError, RefusedError } from "./errors.js";
 import { offersStanding, requireOf, termsOf, type Require, type Rule, type Terms } from "./rule.js";
@@ -10,6 +10,9 @@ import { scopeOf, type Scope } from "./scope.js";
 import type { Session } from "./session.js";
 import type { RegistryDomainResult } from "./types.js";
 import type { Topic } from "./watch.js";
+
+/** The state-machine version that enforces startWithinMs. */
+const lapsing = 5;
 
 export class Question {
   readonly require: Require;
@@ -65,7 +68,7 @@ export class Question {
     try {
       return await send();
     } catch (cause) {
-      if (!this.terms.startWithinMs || !(await predates(clusterOf(caller), since.lapsing, cause))) throw cause;
+      if (!this.terms.startWithinMs || !(await predates(clusterOf(caller), lapsing, cause))) throw cause;
       const message = "startWithinMs needs state-machine version 5, and the cluster is below it";
       const fix = "upgrade every node, or leave out startWithinMs";
       throw Object.assign(new RefusedError("unknown_kind", message, fix), { cause });

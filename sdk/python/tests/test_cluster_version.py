@@ -46,6 +46,9 @@ def test_a_client_follows_an_upgrade_without_reading_messages(node, proxy, caplo
     ask(eve, "2")
     assert not answer(ada).endswith("BEF0REV4")
     assert "membership.members" not in sent
+    for name in {}, {"id": "3"}:
+        with pytest.raises(RefusedError, match="start_within needs state-machine version 5"):
+            eve.approve("pay", {}, wait=0, approvers=["ada"], start_within=60, **name)
 
 
 def test_the_second_node_cannot_make_a_cluster_look_new(node, proxy):

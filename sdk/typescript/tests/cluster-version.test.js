@@ -31,6 +31,10 @@ test("a client follows an upgrade without reading messages", async (t) => {
   await ask(program, "pay", {}, { callId: "2" });
   assert.doesNotMatch(await answer(kim), /BEF0REV4$/);
   assert.ok(!sent.has("membership.members"));
+  for (const id of [undefined, "3"]) {
+    const asked = program.approve("pay", {}, { id, waitMs: 0, approvers: ["kim"], startWithinMs: 60_000 });
+    await assert.rejects(asked, /startWithinMs needs state-machine version 5/);
+  }
 });
 
 test("the second node cannot make a cluster look new", async (t) => {

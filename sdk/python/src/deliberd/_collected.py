@@ -107,7 +107,7 @@ class Partial(dict[str, Any]):
     def __or__(self, other: Any) -> Any:
         return _mapping(dict(super().items()) | dict(other))
 
-    def pop(self, name: str, *default: Any) -> Any:  # type: ignore[override]
+    def pop(self, name: str, *default: Any) -> Any:
         self.get(name)
         return super().pop(name, *default)
 

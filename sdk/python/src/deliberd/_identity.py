@@ -9,7 +9,6 @@ import secrets
 import threading
 import time
 from collections.abc import Mapping
-from functools import cached_property
 from pathlib import Path
 from typing import Any
 
@@ -40,6 +39,8 @@ class Identity:
         except (AttributeError, KeyError, TypeError, ValueError):
             raise InputError("bad_identity", "this is not an identity with an id and a private key", REGISTER) from None
         self._kid = thumbprint(to_base64url(self._key.public_key().public_bytes(Encoding.Raw, PublicFormat.Raw)))
+        # The key of the HMACs that stand for secret arguments. Ed25519 signatures are deterministic.
+        self._secrets_key = sha256(self._key.sign(b"deliberd secret arguments 1"))
 
     @classmethod
     def load(cls, path: str | os.PathLike[str]) -> Identity:
@@ -70,11 +71,6 @@ class Identity:
         issued = int(time.time()) // 60 * 60  # nodes cache the tokens that they have verified
         return self._jws("deliberd-token", canonical({"cluster": self.cluster, "sub": self.id, "iat": issued, "exp": issued + TOKEN_LIFE}))
 
-    @cached_property
-    def _secrets_key(self) -> bytes:
-        """The key of the HMACs that stand for secret arguments. Ed25519 signatures are deterministic."""
-        return sha256(self._key.sign(b"deliberd secret arguments 1"))
-
     def _jws(self, typ: str, payload: bytes) -> str:
         signed = to_base64url(canonical({"alg": "EdDSA", "kid": self._kid, "typ": typ})) + "." + to_base64url(payload)
         return signed + "." + to_base64url(self._key.sign(signed.encode()))
@@ -95,14 +91,14 @@ def signed_by(x: str, typ: str, payload: bytes, detached_jws: str) -> bool:
 
 
 _last_id = 0
-_id_lock = threading.Lock()
+_id_locks: dict[int, threading.Lock] = {}  # by process id, because a fork can copy a lock while it is held
 
 
 def ulid() -> str:
     """A new ULID, greater than all earlier ones of this process: the later of two attempts takes over."""
     global _last_id
     now = time.time_ns() // 10**6
-    with _id_lock:
+    with _id_locks.setdefault(os.getpid(), threading.Lock()):
         # The step is random, because a forked process starts from the same last id.
         number = _last_id + 1 + secrets.randbits(56) if _last_id >> 80 == now else now << 80 | secrets.randbits(79)
         _last_id = number

@@ -6,7 +6,6 @@ import itertools
 import json
 import logging
 import ssl
-import threading
 import time
 from collections import deque
 from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable
@@ -74,7 +73,7 @@ class State:
     found: tuple[int, Settings] | None = None
     guarded: dict[str, set[str]] = field(default_factory=dict)  # the names of the guarded functions, by tool
     failed: dict[str, float] = field(default_factory=dict)  # when each node has last failed, or been of no use
-    doubt: threading.Event = field(default_factory=threading.Event)  # too few nodes have confirmed a query
+    doubt: bool = False  # too few nodes have confirmed a query
     uses: dict[str, tuple[float, Ending]] = field(default_factory=dict)  # of standing approvals, by hold
     watchers: dict[int, Watcher] = field(default_factory=dict)  # by process id
 
@@ -171,7 +170,7 @@ class Session:
         claims, others = [heard], [node for node in self.by_reliability() if node != first]
         while claims.count(claims[-1]) < self.witnesses:
             if not others:
-                self.state.doubt.set()
+                self.state.doubt = True
                 return [each for index, each in enumerate(claims) if each not in claims[:index]]
             with suppress(DeliberdError):
                 node = others.pop(0)

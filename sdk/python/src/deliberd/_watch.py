@@ -111,8 +111,8 @@ class _Stream:
             if failures and failures % len(nodes) == 0:  # without any stream, the waiters have to poll
                 self._stopped.wait(backoff(failures, len(nodes)))
                 self._wake(None)
-            elif not failures and self._state.doubt.is_set():
-                self._state.doubt.clear()
+            elif not failures and self._state.doubt:
+                self._state.doubt = False
                 self._wake(None)
 
     def _take_turn(self, node: str) -> bool:

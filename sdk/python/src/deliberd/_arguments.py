@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import copy
 import json
-from collections.abc import Callable, Collection, Iterator, Mapping
+import logging
+from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Any
@@ -17,12 +18,23 @@ from ._proof import Json
 from ._scope import scope_of
 from ._values.form import Form
 from ._values.functions import ABSENT, Parts
-from ._values.read import MAX_DEPTH, MAX_VALUES, Converter, Reader, TooLarge, View
+from ._values.read import MAX_DEPTH, MAX_VALUES, Converter, Reader, TooLarge
 from ._values.scalars import is_text, text
-from ._values.secrets import Key
+from ._values.secrets import Key, Names
+from ._values.state import State
 from ._values.write import Writer
 
 __all__ = ["ABSENT", "Call", "Described", "describe", "own_arguments", "private_copy", "scope_of"]
+
+_UNBOUND = (
+    "an approval of %s is not bound to %s, and its approvers do not see that; name what decides the call with "
+    "context=... or a __deliberd__ method, and list the rest in a guard's ignore=[...]"
+)
+_QUIET = (
+    "the approvers of %s cannot read %s, because repr=False hides a field; show it with a __deliberd__ method, "
+    "or name it in the rule's secrets"
+)
+_warned: set[tuple[str, str]] = set()
 
 
 @dataclass(frozen=True)
@@ -45,41 +57,60 @@ def describe(
     converter: Converter | None = None,
     secrets: Collection[str] = (),
     exact: bool = False,
-    function: Callable[..., Any] | None = None,
+    function: Parts | None = None,
     receiver: Any = ABSENT,
     context: Any = None,
-    chosen_context: bool = False,
     thread: str | None = None,
     ignore: Collection[str] = (),
-    view: View | None = None,
+    fixed: Mapping[str, Any] | None = None,
+    unbound: Collection[str] = (),
 ) -> Described:
     """Describes a call, or raises InputError.
 
     Args:
         exact: Whether a function runs with these very values. Only then do 1.0 and 1, or a tuple and a list, differ.
-        function: Gives $function and $closure, and $self if it is bound to a receiver.
-        chosen_context: Whether the program has named the context in order to show it.
+        function: Gives $function, and $self if it is bound to a receiver.
         ignore: Captured variables, "self" or "self.ATTRIBUTE", which are left out.
+        fixed: Values that the program gives the function, like the arguments of a partial.
+        unbound: What else the function can read, for the warning.
     """
     if not all(isinstance(name, str) and name for name in (tool, server)):
         raise InputError("malformed", "tool and server are not both strings", "correct the call")
-    reader = Reader(converter, exact, view)
+    reader, state, by_id = Reader(converter, exact), State(converter), False
     fields = _read_arguments(reader, arguments)
     if function is not None:
-        parts = Parts(function)
-        receiver = parts.receiver if receiver is ABSENT else receiver
-        fields |= _read_function(reader, parts, ignore)
+        receiver = function.receiver if receiver is ABSENT else receiver
+        fields["$function"] = text(function.name)
+        state.add_function(function, ignore)
+    if fixed:
+        state.add_values(function and function.core, fixed, wholly=True)
     if receiver is not ABSENT and "self" not in ignore:
         attributes = [name.removeprefix("self.") for name in ignore if name.startswith("self.")]
-        fields["$self"] = reader.surrounding(receiver, attributes)
+        with _about("self"):
+            named = reader.named(receiver)
+            fields["$self"], by_id = named or reader.by_id(receiver, attributes), not named
     if context is not None:
-        fields["$context"] = reader.surrounding(context, chosen=chosen_context)
+        fields["$context"] = reader.context(context)
     if thread is not None:
         fields["$thread"] = text(thread)
-    writer = Writer(Key(identity._secrets_key, server, tool), secrets, exact)
-    shown, types = writer.call(fields, plain=("$function", "$self", "$closure", "$context", "$thread"))
+    for unnamed in reader.unnamed:
+        state.add_unnamed(unnamed)
+    key = Key(identity._secrets_key, server, tool)
+    writer = Writer(key, secrets, exact)
+    shown, types = writer.call(fields, plain=("$function", "$self", "$context", "$thread"))
     content = canonical(shown | ({"$types": types} if types else {}))
-    return Described(tool, json.loads(content), hash_of(writer.unseen) if writer.unseen else "")
+    subject = f"{tool} ({function.name})" if function else tool
+    _warn(subject, _UNBOUND, {*unbound, *reader.unbound, *state.unbound})
+    _warn(subject, _QUIET, {name for name in reader.quiet if not Names(secrets).match(name.rpartition(".")[2])})
+    unseen, held = hash_of(writer.unseen) if writer.unseen else "", state.hashes(key, function.code if function else "")
+    return Described(tool, json.loads(content), unseen, held=held, receiver_by_id=by_id)
+
+
+def _warn(subject: str, message: str, names: set[str]) -> None:
+    if names and (subject, message) not in _warned:
+        _warned.add((subject, message))
+        listed = ", ".join(sorted(names)[:8]) + (" and more" if len(names) > 8 else "")
+        logging.getLogger("deliberd").warning(message, subject, listed)
 
 
 def _read_arguments(reader: Reader, arguments: Json) -> dict[str, Form]:
@@ -95,11 +126,6 @@ def _read_arguments(reader: Reader, arguments: Json) -> dict[str, Form]:
                 raise InputError("malformed", "its name has an unpaired surrogate", "remove the broken character")
             fields[field_of(plain)] = reader.argument(value)
     return fields
-
-
-def _read_function(reader: Reader, parts: Parts, ignore: Collection[str]) -> dict[str, Form]:
-    variables = {name: value for name, value in parts.captured().items() if name not in ignore}
-    return {"$function": text(parts.name)} | ({"$closure": reader.closure(variables)} if variables else {})
 
 
 @contextmanager

@@ -1,10 +1,15 @@
 """A described call, and the names of its fields."""
 
+from __future__ import annotations
+
 import re
-from dataclasses import dataclass
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, field, replace
 from typing import Any
 
+from ._canonical import hash_of
 from ._proof import Json
+from ._values.write import pointer
 
 _RESERVED = re.compile(r"\$+(function|self|closure|context|thread|types|earlier)")
 
@@ -20,6 +25,32 @@ class Described:
     """Empty, or a hash of what a function can observe but nobody needs to read, such as the order of keys."""
     function: str = ""
     """The $function that `arguments` leaves out, because the tool's name says it. `unseen` covers it."""
+    held: Sequence[tuple[object, str]] = field(default=(), compare=False, repr=False)
+    """The objects without a name, each with the HMAC of its state, which is empty if it has none."""
+    defaulted: Collection[str] = ()
+    """The arguments that the caller has left to their defaults."""
+    unnamed: Collection[str] = ()
+    """The fields that release 0.5.0 would have added, although the program has not named them."""
+    receiver_by_id: bool = False
+    """Whether $self has at most an id, and does not come from a converter."""
+
+    @property
+    def state(self) -> str:
+        """Empty, or one hash of all that has no name."""
+        states = [[at, state] for at, (_, state) in enumerate(self.held) if state]
+        return hash_of(states) if states else ""
+
+    def with_state(self) -> Described:
+        """The call without an id, which only objects in this state can continue."""
+        return replace(self, unseen=hash_of([self.unseen, self.state])) if self.state else self
+
+
+def without(fields: Json, names: Collection[str]) -> dict[str, Any]:
+    """Leaves out fields, with their entries in $types."""
+    roots = {pointer(name) for name in names}
+    types = {at: kind for at, kind in fields.get("$types", {}).items() if "/" + at.split("/")[1] not in roots}
+    kept = {name: value for name, value in fields.items() if name not in names and name != "$types"}
+    return kept | ({"$types": types} if types else {})
 
 
 def field_of(name: str) -> str:

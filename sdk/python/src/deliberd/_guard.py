@@ -9,23 +9,20 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar, cast
 
-from . import _running
+from . import _pending, _running
 from ._approval import obtain, report
 from ._arguments import ABSENT, Call, Described, describe, private_copy
 from ._canonical import hash_of
 from ._decision import Decision, Result
-from ._errors import InputError, PendingError, RefusedError
-from ._pending import Asked, pending
+from ._errors import InputError, RefusedError
 from ._rule import Policy, Rule, Seconds, seconds, terms_of
 from ._session import Session
 from ._transport import finish
 from ._values.functions import Parts, guards
-from ._values.read import View
-from ._values.tallies import Tallies, tallies_of
 
 F = TypeVar("F", bound=Callable[..., Any])
 
-MAX_REQUESTS = 3  # for one call whose surroundings keep changing
+MAX_REQUESTS = 3  # for one call that keeps changing
 
 
 @dataclass(frozen=True)
@@ -140,15 +137,14 @@ class _GuardedCall:
     def __init__(self, session: Session, target: _Target, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
         self._session, self._target = session, target
         self._bound = target.signature.bind(*args, **kwargs)
+        self._defaulted = target.signature.parameters.keys() - self._bound.arguments.keys()
         self._bound.apply_defaults()
         given = self._bound.arguments
         self._receiver = given[target.receiver_name] if target.receiver_name else target.parts.receiver
         self._shown = [name for name in given if name != target.receiver_name and name not in target.ignore]
         given.update(private_copy({name: given[name] for name in self._shown}, session.state.converter))
         self._rule: Rule = {}
-        self._tallies: Tallies = {}
-        self._counters = True  # an id outlasts the process, and the call itself changes them
-        self._steady = Described(target.tool, {})  # the approved call, without its tallies
+        self._asked = Described(target.tool, {})
         self.decision: Decision | None = None
         """None if the call needs no approval."""
 
@@ -165,21 +161,13 @@ class _GuardedCall:
         if rule is None:
             return
         request_id, wait = target.id_for(call), target.options.wait
-        self._rule, self._tallies = rule, tallies_of(target.function, self._receiver)
-        self._counters = request_id is None
-        asked = self._asked(call.context, request_id)
-        if earlier := pending.earlier(asked):
-            asked = earlier
-        else:
-            asked = pending.apart(asked)
-            if wait is not None:
-                pending.check(asked)
-        try:
-            decision = await obtain(self._session, asked.described, rule, id=request_id, wait=wait)
-        except PendingError:
-            pending.leave(asked)
-            raise
-        pending.forget(asked)
+        self._rule = rule
+        self._asked = asked = self._describe(call.context)
+        identity = self._session.identity
+        key = hash_of([identity.cluster, identity.id, rule.get("server"), asked.tool, asked.arguments, asked.unseen])
+        bound = asked if request_id else _pending.as_asked(key, asked)
+        decision = await obtain(self._session, bound, rule, id=request_id, wait=wait)
+        _pending.forget(key, asked)
         self.decision = decision.require()
 
     def _call(self) -> Call:
@@ -187,31 +175,6 @@ class _GuardedCall:
         arguments = {name: value for name, value in self._bound.arguments.items() if name != target.receiver_name}
         call = Call(target.tool, arguments, None if self._receiver is ABSENT else self._receiver)
         return replace(call, context=target.options.context(call)) if target.options.context else call
-
-    def _asked(self, context: Any, request_id: str | None) -> Asked:
-        """The approvers see the tallies as they are now. Those of the same objects may then change."""
-        view = self._view(steady=True)
-        described = steady = self._describe(context, view)
-        if shared := {owner for owner, visits in view.visits.items() if visits > 1}:  # other code may read them
-            self._tallies = {owner: names for owner, names in self._tallies.items() if owner not in shared}
-            return self._asked(context, request_id)
-        if self._tallies:
-            described = self._describe(context, self._view())
-            if steady != self._describe(context, self._view(steady=True)):  # another thread has changed the call
-                steady = described
-        self._steady = steady
-        outline = self._describe(context, self._view(steady=True, anonymous=True)) if view.instances else steady
-        key, outline_key = (self._key(one, request_id) for one in (steady, outline))
-        place = hash_of([self._key(described, request_id), sorted(view.owners)]) if view.owners else ""
-        return Asked(described, key, outline_key, tuple(view.instances), place)
-
-    def _view(self, *, steady: bool = False, anonymous: bool = False) -> View:
-        return View(self._tallies, self._counters, steady, anonymous)
-
-    def _key(self, described: Described, request_id: str | None) -> str:
-        identity = self._session.identity
-        owner = [identity.cluster, identity.id, self._rule.get("server"), request_id]
-        return hash_of([owner, described.tool, described.arguments, described.unseen])
 
     async def confirm(self) -> None:
         """Returns once the approval is for the call as it is now. Nothing may be awaited between this and `invoke`."""
@@ -231,13 +194,13 @@ class _GuardedCall:
         if self.decision is None:
             return ""
         try:
-            now = self._describe(self._call().context, self._view(steady=True))
+            now = self._describe(self._call().context)
         except Exception:
             await self.report("not_run")
             raise
-        return "" if now == self._steady else _difference(self._steady, now)
+        return "" if now == self._asked else _difference(self._asked, now)
 
-    def _describe(self, context: Any, view: View) -> Described:
+    def _describe(self, context: Any) -> Described:
         identity, target = self._session.identity, self._target
         described = describe(
             identity,
@@ -247,13 +210,12 @@ class _GuardedCall:
             converter=self._session.state.converter,
             secrets=self._rule.get("secrets", ()),
             exact=True,
-            function=target.function,
+            function=target.parts,
             receiver=self._receiver,
             context=context,
-            chosen_context=True,
             ignore=target.ignore,
-            view=view,
         )
+        described = replace(described, defaulted=self._defaulted)
         return _without_function(described) if self._tool_names_function() else described
 
     def _tool_names_function(self) -> bool:
@@ -273,7 +235,7 @@ def _without_function(described: Described) -> Described:
     """A plain call keeps the arguments that programs compare and verify, and is still bound to its module."""
     arguments = dict(described.arguments)
     function = arguments.pop("$function")
-    return Described(described.tool, arguments, hash_of([described.unseen, function]), function)
+    return replace(described, arguments=arguments, unseen=hash_of([described.unseen, function]), function=function)
 
 
 def _difference(before: Described, after: Described) -> str:

@@ -1,94 +1,51 @@
-"""Remembers the guarded calls that this process has left pending, in order to recognize them when they return."""
+"""Lets an object continue its own open call, however its unnamed state has changed since it asked."""
 
 from __future__ import annotations
 
-import gc
-import threading
-import time
-from dataclasses import dataclass, field, replace
+import os
+import weakref
+from collections import OrderedDict
+from collections.abc import Callable
+from dataclasses import replace
 
-from ._canonical import hash_of
 from ._described import Described
-from ._errors import InputError
-from ._values.instances import instances
 
-MAX_CALLS = 4096
-LOST_FOR = 3600  # seconds for which a request that nothing can continue keeps its like from being opened
+MAX_ENTRIES = 4096
 
 
-@dataclass(frozen=True)
-class Asked:
-    described: Described
-    key: str
-    """Identifies the call without the counters and logs that it only adds to."""
-    outline: str
-    """Identifies it also without its instances."""
-    instances: tuple[str, ...]
-    place: str
-    """Identifies the description together with the objects that own its tallies. Empty if there are none."""
-    since: float = field(default_factory=time.monotonic)
+class Memory:
+    """Keeps a text for an object under a key. It has no lock, which a forked process could inherit while it is held."""
 
-
-class Pending:
     def __init__(self) -> None:
-        self._calls: dict[str, Asked] = {}
-        self._refused: dict[str, Asked] = {}
-        self._lock = threading.RLock()
+        self._entries: OrderedDict[tuple[str, int, int], tuple[Callable[[], object], str]] = OrderedDict()
 
-    def leave(self, call: Asked) -> None:
-        self._keep(self._calls, call)
+    def recall(self, key: str, owner: object, text: str) -> str:
+        """Returns the text that this object has had under the key, or keeps and returns the given one."""
+        place = key, os.getpid(), id(owner)
+        known = self._entries.get(place)
+        if known and known[0]() is owner:  # a new object can have the address of a collected one
+            return known[1]
+        try:
+            self._entries[place] = weakref.ref(owner), text
+        except TypeError:
+            self._entries[place] = (lambda: owner), text
+        if len(self._entries) > MAX_ENTRIES:
+            self._entries.popitem(last=False)
+        return text
 
-    def forget(self, call: Asked) -> None:
-        with self._lock:
-            self._calls.pop(call.key, None)
-
-    def earlier(self, call: Asked) -> Asked | None:
-        return self._calls.get(call.key)
-
-    def apart(self, call: Asked) -> Asked:
-        """A new call whose object has got another log must not continue the request for an equal one."""
-        with self._lock:
-            if not call.place or all(other.place != call.place for other in self._calls.values()):
-                return call
-        return replace(call, described=replace(call.described, unseen=hash_of([call.described.unseen, call.key])))
-
-    def check(self, call: Asked) -> None:
-        """Refuses a call that is like a pending one whose objects are gone, because its own would go the same way.
-
-        A call that comes a second time with the same objects has shown that they last.
-        """
-        lost = self._lost(call)
-        with self._lock:
-            if not lost or self._refused.pop(call.key, None) is not None:
-                for other in lost:
-                    self.forget(other)
-                return
-            self._keep(self._refused, call)
-        gone = {name for other in lost for name in other.instances if not instances.is_alive(name)}
-        kinds = ", ".join(sorted({name.rpartition(" ")[0] for name in gone}))
-        message = f"each call of {call.described.tool} has a new {kinds}, so no call can use an earlier one's approval"
-        fix = (
-            "keep the object between calls, name it with a __deliberd__ method or Client(converter=...), "
-            "or leave it out with ignore=[...]"
-        )
-        raise InputError("unnamed_instance", message, fix)
-
-    def _lost(self, call: Asked) -> list[Asked]:
-        with self._lock:
-            alike = [other for other in self._calls.values() if other.outline == call.outline]
-        alike = [other for other in alike if other.instances != call.instances and other.since > call.since - LOST_FOR]
-        if not alike:
-            return []
-        if len(alike).bit_count() == 1:  # many live objects cost few collections
-            gc.collect()
-        instances.sweep()
-        return [other for other in alike if not all(map(instances.is_alive, other.instances))]
-
-    def _keep(self, calls: dict[str, Asked], call: Asked) -> None:
-        with self._lock:
-            calls[call.key] = call
-            if len(calls) > MAX_CALLS:
-                del calls[next(iter(calls))]
+    def forget(self, key: str, owner: object) -> None:
+        self._entries.pop((key, os.getpid(), id(owner)), None)
 
 
-pending = Pending()
+_states = Memory()
+
+
+def as_asked(call: str, described: Described) -> Described:
+    """Binds a call to the state with which each of its objects has first made it."""
+    held = [(owner, _states.recall(f"{call} {at}", owner, state)) for at, (owner, state) in enumerate(described.held)]
+    return replace(described, held=held).with_state()
+
+
+def forget(call: str, described: Described) -> None:
+    for at, (owner, _) in enumerate(described.held):
+        _states.forget(f"{call} {at}", owner)

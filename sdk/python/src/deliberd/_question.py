@@ -13,6 +13,7 @@ from ._cluster_version import LAPSING, predates
 from ._errors import InputError, PendingError, RefusedError
 from ._expected import Requirement
 from ._proof import Json
+from ._recognize import is_same_call
 from ._rule import Rule, offers_standing, require_of, requirement_of, terms_of
 from ._session import Session
 from ._watch import Topic
@@ -30,10 +31,21 @@ class Question:
         names = _names(session, described.tool, rule)
         self.call: dict[str, Any] = {"type": "tool_call", **names, "arguments": described.arguments}
         self.key = key_of(described, names["server"])
+        self._described = described
         may_vary = rule.get("may_vary")
         self.scope = scope_of(described, True if may_vary is None else may_vary) if offers_standing(rule) else None
         # The cluster checks neither of these two, so a release could end the only round that can meet them.
         self.releasable = bool(self.scope) and not rule.get("rule") and not rule.get("operators")
+
+    def recognize(self, call: Json, key: str) -> None:
+        """Takes on the form of a request's proven call, if that is this call."""
+        server, asked = self.call["server"], without_history(call["arguments"])
+        if key == self.key or (call["server"], call["tool"]) != (server, self.call["tool"]):
+            return
+        ours, handles = (key_of(Described(call["tool"], asked, unseen), server) for unseen in (self.unseen, ""))
+        corrected = key == handles and EARLIER in call["arguments"]
+        if is_same_call(self._described, asked, same_unseen=key == ours, corrected=corrected):
+            self.call["arguments"], self.key = asked, key
 
     def requirement(self, call_sha256: str) -> Requirement:
         return requirement_of(self.rule, self.terms, call_sha256)

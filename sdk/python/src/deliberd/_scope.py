@@ -5,8 +5,7 @@ from collections.abc import Collection, Iterable
 from typing import Any, Literal
 
 from ._canonical import canonical, hash_of
-from ._described import Described, field_of, own_arguments
-from ._values.write import pointer
+from ._described import Described, field_of, own_arguments, without
 
 MAX_PATHS = 16
 MAX_VALUE = 100  # UTF-16 code units; a longer value is given by its hash
@@ -22,7 +21,9 @@ def scope_of(described: Described, may_vary: Collection[str] | Literal[True]) ->
     listed = [path for items in paths.values() for path in items]
     if not all(_is_absolute(path) and _is_clean(path) for path in listed) or len(set(listed)) > MAX_PATHS:
         return None
-    fixed = _without(fields, free | {"$thread"} if may_vary is True else free)
+    fixed = without(fields, free | {"$thread"} if may_vary is True else free)
+    if described.state:  # no argument has this name, so none can take its place
+        fixed["$closure"] = described.state
     groups = {
         "(same)": [f"{name}={_brief(fixed[name])}" for name in _sorted(fixed)],
         "(any)": ["*"] if may_vary is True else _sorted(set(may_vary)),
@@ -30,14 +31,6 @@ def scope_of(described: Described, may_vary: Collection[str] | Literal[True]) ->
     }
     words = [word for heading, group in groups.items() if group for word in (heading, *group)]
     return {"words": words} | ({"paths": _sorted(set(listed))} if listed else {})
-
-
-def _without(fields: dict[str, Any], names: set[str]) -> dict[str, Any]:
-    """Leaves out fields, with their entries in $types."""
-    roots = {pointer(name) for name in names}
-    types = {at: kind for at, kind in fields.get("$types", {}).items() if "/" + at.split("/")[1] not in roots}
-    kept = {name: value for name, value in fields.items() if name not in names and name != "$types"}
-    return kept | ({"$types": types} if types else {})
 
 
 def _brief(value: Any) -> str:

@@ -8,6 +8,8 @@ from contextlib import suppress
 from types import MemberDescriptorType
 from typing import Any
 
+from .secrets import Secret
+
 # Their classes are known without the module's name.
 _FAMILIAR = {
     "array",
@@ -20,18 +22,6 @@ _FAMILIAR = {
     "pathlib",
     "uuid",
     "zoneinfo",
-}
-# Their objects stand for something that runs or is open, and change as it does.
-_RESOURCES = {
-    "asyncio",
-    "concurrent",
-    "multiprocessing",
-    "queue",
-    "socket",
-    "subprocess",
-    "tempfile",
-    "threading",
-    "unittest",
 }
 
 _POINTER = struct.calcsize("P")
@@ -58,8 +48,8 @@ def look_up(named: Any) -> object:
     return found
 
 
-def is_resource(cls: type) -> bool:
-    return package_of(cls) in _RESOURCES
+def is_secret(cls: type) -> bool:
+    return issubclass(cls, Secret) or hasattr(cls, "get_secret_value")
 
 
 def _slots(cls: type, base: type) -> dict[str, MemberDescriptorType]:
@@ -96,29 +86,33 @@ def is_model(cls: type) -> bool:
     return hasattr(cls, "__pydantic_fields_set__") and hasattr(cls, "model_fields")
 
 
-def serialized_fields(model: Any) -> dict[str, Any]:
-    """What a model's own serializers, which may mask a value, make of its fields. One that they omit is `...`."""
-    cls = type(model)
+def masked_fields(cls: Any) -> set[str]:
+    """The fields of a model that have a serializer, which may mask their value."""
     decorators = cls.__pydantic_decorators__
     named = {name for serializer in decorators.field_serializers.values() for name in serializer.info.fields}
-    names = {
+    return {
         name
         for name, field in cls.model_fields.items()
         if decorators.model_serializers
         or named & {name, "*"}
         or any(type(note).__name__ in ("PlainSerializer", "WrapSerializer") for note in field.metadata)
     }
-    dumped = {}
+
+
+def serialized_fields(model: Any) -> dict[str, Any]:
+    """What a model's own serializers make of its fields. One that they omit is `...`."""
+    names, dumped = masked_fields(type(model)), {}
     with suppress(Exception):  # the program's serializer can raise anything, or return no mapping
         dumped = dict(model.model_dump(mode="json", include=names, by_alias=False)) if names else {}
     return {name: dumped.get(name, ...) for name in sorted(names)}
 
 
-def secret_fields(cls: type) -> set[str]:
-    """The fields that a dataclass, attrs or Pydantic keeps out of reprs or dumps."""
+def secret_fields(cls: type) -> dict[str, bool]:
+    """The fields that a dataclass, attrs or Pydantic keeps out of reprs or dumps, and whether out of dumps."""
     fields: list[tuple[str, Any]] = [(field.name, field) for field in getattr(cls, "__attrs_attrs__", ())]
     for table in ("__dataclass_fields__", "__pydantic_fields__", "model_fields" if is_model(cls) else "__fields__"):
         declared = getattr(cls, table, None)
         if isinstance(declared, dict):
             fields += [(name, getattr(field, "field_info", field)) for name, field in declared.items()]
-    return {name for name, field in fields if not getattr(field, "repr", True) or getattr(field, "exclude", None)}
+    marks = [(name, bool(getattr(field, "exclude", None)), getattr(field, "repr", True)) for name, field in fields]
+    return {name: excluded for name, excluded, in_repr in marks if excluded or not in_repr}

@@ -15,8 +15,6 @@ class Care(enum.IntEnum):
     """The attributes of an ordinary object: private ones, and credentials."""
     CHOSEN = 2
     """A context that the program has named: also large values."""
-    SURROUNDINGS = 3
-    """A receiver, a closure or a framework's context: all but identifiers, amounts and some flags."""
 
 
 @dataclass(eq=False, repr=False, slots=True)
@@ -41,8 +39,6 @@ class Form:
     """Applies from here down; None keeps the parent's, and OBJECT a greater one."""
     free: bool = False
     """The string is any text, and not that of a number, a date or the like."""
-    record: bool = False
-    """The names of the parts come from the program's code, and not from its data."""
     binary: bool = False
     name: str = ""
     """Of an item in a named tuple."""

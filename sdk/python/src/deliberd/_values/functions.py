@@ -2,57 +2,54 @@
 
 from __future__ import annotations
 
+import enum
 import functools
 import inspect
-import itertools
-import threading
-from collections import deque
+import linecache
+from collections import Counter
 from collections.abc import Callable, Iterator
 from contextlib import suppress
-from dataclasses import dataclass
 from decimal import Decimal
 from types import BuiltinFunctionType, CodeType, FunctionType, MethodType, ModuleType
 from typing import Any
 from weakref import WeakKeyDictionary
 
 from .._canonical import sha256
-from .bytecode import uses_of
-from .classes import attributes_of, look_up, name_of
+from .classes import attributes_of, look_up, name_of, package_of
 
 ABSENT: Any = object()
 MAX_LAYERS = 64
 
-COUNTERS = (int, float, Decimal)
-LOGS = (list, set, deque)
-
 guards: WeakKeyDictionary[Callable[..., Any], None] = WeakKeyDictionary()
 """The wrappers that `guard` has made. What they capture is the SDK's own."""
 
-
-@dataclass
-class Output:
-    """Stands for a captured variable that the function only adds to. It is bound by its instance."""
-
-    destination: object
-    """The variable's cell if the function assigns to it, and otherwise the collection."""
-    is_counter: bool = False
+_first_codes: dict[str, str] = {}  # by name, because a notebook can define a function again
 
 
-class _Definitions:
-    """Numbers the definitions that have one name, in the order in which they are met. No number is given twice."""
-
-    def __init__(self) -> None:
-        self._lock = threading.RLock()
-        self._by_name: dict[str, dict[CodeType, int]] = {}
-
-    def suffix(self, function: FunctionType) -> str:
-        with self._lock:
-            known = self._by_name.setdefault(name_of(function), {})
-            number = known.setdefault(function.__code__, len(known) + 1)
-        return f" #{number}" if number > 1 else ""
+def _mark(code: object) -> str:
+    """The same for the same code in each process, wherever it stands in its file."""
+    if isinstance(code, frozenset):
+        return ascii(sorted(map(_mark, code)))
+    if not isinstance(code, CodeType):
+        return ascii(code)
+    names = [code.co_names, code.co_varnames, code.co_freevars]
+    return sha256(code.co_code + ascii([names, *map(_mark, code.co_consts)]).encode()).hex()
 
 
-_definitions = _Definitions()
+@functools.cache
+def _definitions(file: str) -> Counter[str]:
+    """How often a source file defines each qualified name, as it can in the branches of an `if`."""
+
+    def names(code: CodeType, prefix: str) -> Iterator[str]:
+        for inner in code.co_consts:
+            if isinstance(inner, CodeType):
+                yield prefix + inner.co_name
+                yield from names(inner, f"{prefix}{inner.co_name}.")
+
+    try:
+        return Counter(names(compile("".join(linecache.getlines(file)), file, "exec"), ""))
+    except (SyntaxError, ValueError):
+        return Counter()
 
 
 def variables_of(function: FunctionType) -> dict[str, Any]:
@@ -64,18 +61,27 @@ def variables_of(function: FunctionType) -> dict[str, Any]:
     return found
 
 
-def captured_by(function: FunctionType) -> dict[str, Any]:
-    cells = dict(zip(function.__code__.co_freevars, function.__closure__ or (), strict=True))
-    found = variables_of(function)
-    for name, value in found.items():
-        uses = uses_of(function.__code__, name)
-        if uses == {"assign"}:
-            found[name] = Output(cells[name])
-        elif uses == {"count", "assign"} and type(value) in COUNTERS:
-            found[name] = Output(cells[name], is_counter=True)
-        elif uses == {"append"} and type(value) in LOGS:
-            found[name] = Output(value)
-    return found
+def local_constants(cls: type) -> dict[str, Any]:
+    """A function can make many classes of one name. They differ in their constants, and in those that they capture."""
+    found: dict[str, Any] = {}
+    for owner in reversed(cls.__mro__):
+        if package_of(owner) == "builtins" or look_up(owner) is owner:
+            continue
+        for name, item in vars(owner).items():
+            if type(item) is FunctionType:
+                found |= {f"{name}({variable})": held for variable, held in variables_of(item).items()}
+            elif not name.startswith("_") or name == "_fields":
+                found[name] = item
+    return {name: item for name, item in found.items() if _is_constant(item, cls)}
+
+
+def _is_constant(value: Any, cls: type) -> bool:
+    kind = type(value)
+    if cls in kind.__mro__:
+        return False
+    if issubclass(kind, tuple | frozenset):
+        return all(_is_constant(item, cls) for item in value)
+    return issubclass(kind, str | bytes | int | float | Decimal | enum.Enum)
 
 
 def _inside(layer: Any) -> Any:
@@ -107,6 +113,13 @@ class Parts:
             self._layers += _layers(inspect.getattr_static(type(innermost), "__call__", None))
         self.core = self._layers[-1]
         self.name = self._name()
+        self.code = _mark(getattr(self.core, "__code__", None))
+        self.has_namesakes = isinstance(self.core, FunctionType) and (
+            "<" in self.name
+            or _first_codes.setdefault(self.name, self.code) != self.code
+            or _definitions(self.core.__code__.co_filename)[self.core.__qualname__] > 1
+        )
+        """Whether other code can have the same name."""
 
     def is_plainly(self, test: Callable[[Any], bool]) -> bool:
         """Whether the function that a call enters first, such as the outermost decorator's, is of a kind."""
@@ -117,38 +130,29 @@ class Parts:
     def any_layer(self, test: Callable[[Any], bool]) -> bool:
         return any(map(test, self._layers))
 
-    def is_bare(self) -> bool:
-        """Whether no code but the innermost function's and the SDK's gets the arguments."""
-        return isinstance(self.core, FunctionType) and all(
-            layer is self.receiver or isinstance(layer, MethodType) or (isinstance(layer, FunctionType) and layer in guards)
-            for layer in self._layers[:-1]
-        )
-
     def _name(self) -> str:
         core = self.core
         if not isinstance(core, FunctionType):
             return name_of(core if hasattr(core, "__qualname__") else type(core))
         if core.__name__ != "<lambda>":
-            return name_of(core) + _definitions.suffix(core)
+            return name_of(core)
         code = core.__code__
         constants = [constant for constant in code.co_consts if isinstance(constant, str | bytes | int | float)]
         mark = sha256(code.co_code + ascii([code.co_names, constants]).encode()).hex()[:8]
         return f"{name_of(core)} {mark}"
 
-    def captured(self, *, defaults: bool = False) -> dict[str, Any]:
-        """What the layers hold now, by name. `defaults` adds those of the innermost function's parameters."""
-        found: dict[str, Any] = {}
+    def captured(self, *, defaults: bool = False) -> Iterator[tuple[object, dict[str, Any]]]:
+        """The layers that hold values, with those by name. `defaults` adds those of the innermost function."""
         for layer in self._variable_layers():
-            for name, value in self._held_by(layer, defaults or layer is not self.core).items():
-                if not any(value is other for other in self._layers):
-                    names = itertools.chain([name], (f"{name} #{number}" for number in itertools.count(2)))
-                    found[next(free for free in names if free not in found)] = value
-        return found
+            held = self._held_by(layer, defaults or layer is not self.core).items()
+            if kept := {name: value for name, value in held if not any(value is other for other in self._layers)}:
+                yield layer, kept
 
     def variable_names(self) -> set[str]:
         """Also those that are not assigned yet."""
         functions = [layer for layer in self._layers if isinstance(layer, FunctionType)]
-        return {name for function in functions for name in function.__code__.co_freevars} | self.captured().keys()
+        names = {name for function in functions for name in function.__code__.co_freevars}
+        return names.union(*(held for _, held in self.captured()))
 
     def _variable_layers(self) -> list[Any]:
         """The layers that the name does not determine. A module has one function of a name, with its decorators."""
@@ -159,7 +163,7 @@ class Parts:
         if isinstance(layer, functools.partial):
             return _fixed_by(layer)
         if isinstance(layer, FunctionType):
-            return {} if layer in guards else captured_by(layer) | (_defaults_of(layer) if defaults else {})
+            return {} if layer in guards else variables_of(layer) | (_defaults_of(layer) if defaults else {})
         if layer is self.receiver or inspect.isroutine(layer) or isinstance(layer, type):
             return {}
         return {name: value for name, value in attributes_of(layer).items() if not name.startswith("__")}

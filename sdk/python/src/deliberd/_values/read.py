@@ -7,11 +7,9 @@ import dataclasses
 import enum
 import functools
 import inspect
-from collections import Counter, OrderedDict, defaultdict, deque
+from collections import OrderedDict, defaultdict, deque
 from collections.abc import Callable, Collection, Iterable, Mapping
-from decimal import Decimal
-from types import FunctionType
-from typing import Any
+from typing import Any, NamedTuple
 
 from .._errors import InputError
 from . import scalars
@@ -19,24 +17,25 @@ from .classes import (
     attributes_of,
     has_native_state,
     is_model,
-    is_resource,
+    is_secret,
     look_up,
+    masked_fields,
     name_of,
     package_of,
     secret_fields,
     serialized_fields,
 )
 from .form import Care, Form
-from .functions import ABSENT, COUNTERS, LOGS, Output, Parts, captured_by
-from .instances import instances
-from .secrets import Secret
+from .functions import ABSENT, Parts, local_constants
+from .live import fields_of, has_unread_content, id_of, is_resource, is_row, unwrapped
+from .secrets import Secret, is_plain_id
+from .write import MAX_FIELDS
 
 MAX_DEPTH = 60  # the envelope of a call takes the rest of what canonical JSON allows
 MAX_VALUES = 200_000
 
 Converter = Callable[[Any], Any]
 
-_CONSTANTS = (str, bytes, int, float, bool, Decimal, enum.Enum)
 _VIEWS: tuple[type[Any], ...] = (type({}.keys()), type({}.values()), type({}.items()))
 _SEQUENCES: tuple[type[Any], ...] = (list, tuple, set, frozenset, deque, array.array, *_VIEWS)
 _MODEL_SLOTS = ("__pydantic_fields_set__", "__pydantic_extra__", "__pydantic_private__")
@@ -46,67 +45,68 @@ class TooLarge(Exception):
     """A value is nested too deeply, or has too many parts."""
 
 
-class _Undescribable(Exception):
-    """Ends the reading of an object that is bound by its instance if any of its parts would be."""
+class _HoldsResource(Exception):
+    """Ends the reading of an object that has a lock or a connection inside, and so changes as that is used."""
 
 
-@dataclasses.dataclass
-class View:
-    """Leaves things out of a description."""
+class Unnamed(NamedTuple):
+    """An object whose form does not tell it from others of its class."""
 
-    tallies: Mapping[int, Collection[str]] = dataclasses.field(default_factory=dict)
-    """The attributes that are only added to, by the id of their object."""
-    counters: bool = True
-    """Whether the numbers that are only added to are part of the call."""
-    steady: bool = False
-    """Whether instances take the place of tallies. That serves to compare two descriptions; no approver sees it."""
-    anonymous: bool = False
-    """Whether instances are given only by their type."""
-    instances: list[str] = dataclasses.field(default_factory=list)
-    """Gets the names of the instances that have been met."""
-    visits: Counter[int] = dataclasses.field(default_factory=Counter)
-    """Gets the number of references to each object with tallies."""
-    owners: set[str] = dataclasses.field(default_factory=set)
-    """Gets the instances of those objects."""
+    value: Any
+    ignored: Collection[str] = ()
+    unread: bool = False
+    """Whether its attributes would not either."""
 
 
 class Reader:
-    def __init__(self, converter: Converter | None, exact: bool, view: View | None = None) -> None:
-        self._converter, self._exact, self._view = converter, exact, view or View()
+    def __init__(self, converter: Converter | None, exact: bool) -> None:
+        self._converter, self._exact = converter, exact
         self._care = Care.NONE
         self._open: list[object] = []  # the values around the current one
         self._budget = MAX_VALUES
         self._whole = False  # whether an object around the current value is described wholly or not at all
-        self._receiver: object = ABSENT
-        self._ignored: Collection[str] = ()
+        self._context: object = ABSENT
         self.live: list[object] = []
         """The objects that a copy could not stand in for."""
+        self.unnamed: list[Unnamed] = []
+        self.unbound: list[str] = []
+        """What the forms leave out."""
+        self.quiet: list[str] = []
+        """The fields that are hidden only because they have repr=False."""
 
     def argument(self, value: object) -> Form:
         """Raises TooLarge."""
         self._care, self._budget = Care.NONE, MAX_VALUES
         return self._read(value)
 
-    def surrounding(self, value: object, ignored: Collection[str] = (), *, chosen: bool = False) -> Form:
-        """Reads a receiver or a context, without the attributes in `ignored`."""
-        self._care, self._receiver, self._ignored = Care.SURROUNDINGS, value, ignored
-        form = self._bounded(value)
+    def context(self, value: object) -> Form:
+        self._care, self._budget, self._context = Care.CHOSEN, MAX_VALUES, value
+        try:
+            form = self._read(value)
+        except TooLarge:
+            self._budget = MAX_VALUES
+            form = self._live(value, unread=True)
         if form.care in (None, Care.OBJECT):
-            form.care = Care.CHOSEN if chosen else Care.SURROUNDINGS
+            form.care = Care.CHOSEN
         return form
 
-    def closure(self, variables: Mapping[str, object]) -> Form:
-        self._care = Care.SURROUNDINGS
-        fields = {name: self._bounded(value) for name, value in variables.items()}
-        private = [name for name in fields if name.startswith("_")]
-        return Form(_conceal(fields, private), care=Care.SURROUNDINGS, record=True)
+    def named(self, receiver: object) -> Form | None:
+        """The form of a receiver that a converter names. Raises TooLarge."""
+        self._care, self._budget = Care.CHOSEN, MAX_VALUES
+        return self.converted(receiver)
 
-    def _bounded(self, value: object) -> Form:
-        self._budget = MAX_VALUES
-        try:
-            return self._read(value)
-        except TooLarge:
-            return self._instance(value)
+    def by_id(self, receiver: Any, ignored: Collection[str]) -> Form:
+        """A receiver's class and id. The program has not passed that id, so it is shown only if it is harmless."""
+        cls, fields = type(receiver), fields_of(receiver).keys() - ignored
+        named = self._each({name: item for name, item in id_of(receiver).items() if name not in ignored})
+        for name, form in named.items():
+            form.hidden |= name != "id" or len(fields) > MAX_FIELDS or not is_plain_id(form.value)
+        if not named:
+            self.unnamed.append(Unnamed(receiver, ignored))
+        self.unbound += [f"self.{name}" for name in fields - named.keys() if name.isidentifier()]
+        if issubclass(cls, type):
+            return Form(_conceal_id(named, receiver) | {"$class": Form(name_of(receiver))}, "class")
+        return Form(_conceal_id(named, cls), name_of(cls), care=Care.OBJECT)
 
     def _read(self, value: Any, convert: bool = True) -> Form:
         self._budget -= 1
@@ -117,16 +117,12 @@ class Reader:
             return Form(value)
         if cls in (str, int, float):
             return self._primitive(value)
-        if id(value) in self._view.tallies:
-            self._view.visits[id(value)] += 1
         for levels, outer in enumerate(reversed(self._open), 1):
             if outer is value:
-                return Form({"$cycle": Form(levels)}, "cycle", care=Care.NONE, record=True)
+                return Form({"$cycle": Form(levels)}, "cycle", care=Care.NONE)
         self._open.append(value)
         try:
-            return (self._converted(value) if convert and cls not in (list, dict, Output) else None) or self._by_type(
-                value
-            )
+            return (self.converted(value) if convert else None) or self._by_type(value)
         finally:
             self._open.pop()
 
@@ -136,8 +132,10 @@ class Reader:
             form.kind = ""
         return form
 
-    def _converted(self, value: Any) -> Form | None:
+    def converted(self, value: Any) -> Form | None:
         cls = type(value)
+        if cls in (list, dict, str, int, float, bool) or value is ABSENT:
+            return None
         try:
             replacement = self._converter(value) if self._converter else NotImplemented
             if replacement is NotImplemented and hasattr(cls, "__deliberd__"):
@@ -155,22 +153,20 @@ class Reader:
         form.source, form.order = None, None
         if form.care is None:  # the program has chosen what to show
             form.care = Care.NONE
-        elif form.care is Care.OBJECT and self._care is Care.SURROUNDINGS:
+        elif form.care is Care.OBJECT and self._care is Care.CHOSEN:
             form.care = Care.CHOSEN
         return form
 
     def _by_type(self, value: Any) -> Form:
         cls = type(value)
-        if cls is Output and value.is_counter and not self._view.counters:
-            return Form(None, "counter")
-        if cls is Output:
-            return Form({"$instance": self._name(value.destination, "captured list or counter")}, "output", record=True)
-        if issubclass(cls, Secret) or hasattr(cls, "get_secret_value"):
+        if is_secret(cls):
             return self._secret(value)
         if issubclass(cls, enum.Enum):
             return self._member(value)
         if issubclass(cls, type):
-            return self._class(value)
+            return Form(name_of(value), "class", self._class_state(value), care=Care.NONE)
+        if is_row(cls):
+            return self._live(value)
         if is_model(cls):
             return self._model(value)
         for base in cls.__mro__:
@@ -178,19 +174,30 @@ class Reader:
                 return self._derived(reader(value), value, base)
             if base in _SEQUENCES:
                 return self._derived(self._sequence(value, base), value, base)
-        if issubclass(cls, Mapping) and not dataclasses.is_dataclass(cls):
+        if dataclasses.is_dataclass(cls) and not has_native_state(cls):
+            return self._object(value) if self._care is Care.CHOSEN else self._attributes(value)
+        if issubclass(cls, Mapping) and not is_resource(cls):
             return self._mapping(value)
-        if not dataclasses.is_dataclass(cls):
-            self.live.append(value)
+        self.live.append(value)
+        if hasattr(cls, "__getattr__"):  # a proxy, whose attributes are not all here
+            return self._live(value)
         if inspect.isroutine(value) and callable(value) or cls is functools.partial:
-            return self._function(value)
+            self.unnamed.append(Unnamed(value))
+            return Form(Parts(value).name, "function", care=Care.NONE)
         if has_native_state(cls) or is_resource(cls) or cls is object:
             return self._native(value)
         return self._object(value)
 
     def _secret(self, value: Any) -> Form:
-        is_ours = isinstance(value, Secret)
-        form = self._read(value.value if is_ours else value.get_secret_value())
+        """Reads what a wrapper stores, because a method named get_secret_value can also be a call to a service."""
+        stored = [value.value] if issubclass(type(value), Secret) else list(fields_of(value).values())
+        if issubclass(type(value), str):
+            stored.append(str.__str__(value))
+        if len(stored) == 1:
+            form = self._read(stored[0])
+        else:
+            self.live.append(value)
+            form = self._native(value) if has_native_state(type(value)) else self._object(value)
         wrapper = "Secret" if type(value) is Secret else name_of(type(value))
         form.hidden, form.wrapper = True, f"{wrapper}({form.wrapper})" if form.wrapper else wrapper
         return form
@@ -226,7 +233,7 @@ class Reader:
             form.kind = value.typecode
         elif base is tuple and isinstance(form.value, list):  # a named tuple
             for name, item in zip(getattr(value, "_fields", ()), form.value, strict=False):
-                item.name, form.record = str(name), True
+                item.name = str(name)
         return form
 
     def _mapping(self, value: Mapping[Any, Any]) -> Form:
@@ -252,7 +259,7 @@ class Reader:
         self._serialize(model, form)
         if unset := sorted((declared.keys() | shown.keys()) - set(given)):
             form.kind += " unset " + ",".join(name if name.isidentifier() else ascii(name) for name in unset)
-        form.state |= self._each(self._kept(model, {**stored, **private}))
+        form.state |= self._each({**stored, **private})
         if len(shown) < len(extra):
             form.state["(extra)"] = self._read(extra)
         return form
@@ -269,15 +276,18 @@ class Reader:
                 form.state[f"(field {name})"], fields[name] = fields[name], self._read(dumped)
 
     def _object(self, value: object) -> Form:
-        """In a receiver or a closure, an object with a lock or a connection inside changes as that is used."""
-        if self._care is not Care.SURROUNDINGS or self._whole or value is self._receiver:
+        if self._whole or value is self._context:
             return self._attributes(value)
         budget, self._whole = self._budget, True
+        found: list[list[Any]] = [self.unnamed, self.unbound, self.quiet]
+        lengths = list(map(len, found))
         try:
             return self._attributes(value)
-        except (_Undescribable, TooLarge):
+        except (_HoldsResource, TooLarge) as reason:
             self._budget, self._whole = budget, False
-            return self._instance(value, attributes_of(value))
+            for entries, length in zip(found, lengths, strict=True):
+                del entries[length:]
+            return self._live(value, unread=isinstance(reason, TooLarge))
         finally:
             self._whole = False
 
@@ -287,71 +297,29 @@ class Reader:
         if dataclasses.is_dataclass(cls):
             names = [field.name for field in dataclasses.fields(cls)]
             form = self._record(value, {name: getattr(value, name) for name in names if hasattr(value, name)})
-            form.state |= self._each(
-                {name: item for name, item in self._kept(value, stored).items() if name not in names}
-            )
+            form.state |= self._each({name: item for name, item in stored.items() if name not in names})
             return form
-        if hasattr(cls, "__getattr__"):  # a proxy, whose attributes are not all here
-            return self._instance(value, stored)
         outside, self._care = self._care, max(self._care, Care.OBJECT)
         try:
             form = self._record(value, stored)
         finally:
             self._care = outside
-        form.order, form.care = list(self._kept(value, stored)), Care.OBJECT
+        form.order, form.care = list(stored), Care.OBJECT
         return form
 
     def _record(self, value: object, fields: Mapping[str, Any]) -> Form:
-        cls, forms = type(value), self._each(self._kept(value, fields))
+        cls, forms = type(value), self._each(fields)
         private = [name for name in forms if name.startswith("_") and self._care]
         state = {name: form for name, form in self._class_state(cls).items() if name not in fields}
-        return Form(_conceal(forms, [*private, *secret_fields(cls)]), name_of(cls), state, source=value, record=True)
-
-    def _kept(self, value: object, fields: Mapping[str, Any]) -> Mapping[str, Any]:
-        ignored = self._ignored if value is self._receiver else ()
-        kept = {name: item for name, item in fields.items() if name not in ignored}
-        for name in kept.keys() & self._view.tallies.get(id(value), ()):
-            cls = type(kept[name])
-            self._view.owners.add(instances.name(value, warn=False))
-            if self._view.steady and cls in (*COUNTERS, *LOGS):
-                destination = kept[name] if cls in LOGS else value
-                kept[name] = "" if self._view.anonymous else instances.name(destination, warn=False)
-            elif cls in COUNTERS and not self._view.counters:
-                del kept[name]
-        return kept
+        marked = secret_fields(cls)
+        self.quiet += [f"{cls.__name__}.{name}" for name in forms if marked.get(name) is False and not forms[name].hidden]
+        return Form(_conceal(forms, [*private, *marked]), name_of(cls), state, source=value)
 
     def _each(self, fields: Mapping[str, Any]) -> dict[str, Form]:
         return {name: self._read(item) for name, item in fields.items()}
 
-    def _class(self, cls: type) -> Form:
-        """A class method's receiver has its constants as attributes."""
-        if cls is not self._receiver:
-            return Form(name_of(cls), "class", self._class_state(cls), care=Care.NONE)
-        stored = {name: item for owner in reversed(cls.__mro__) for name, item in vars(owner).items()}
-        constants = {name: item for name, item in stored.items() if name[:2] != "__" and _is_constant(item, cls)}
-        fields = _conceal(self._each(self._kept(cls, constants)), secret_fields(cls))
-        state = {name: form for name, form in self._class_state(cls).items() if name not in constants}
-        return Form(fields | {"$class": Form(name_of(cls), care=Care.NONE)}, "class", state, record=True)
-
     def _class_state(self, cls: type) -> dict[str, Form]:
-        """A function can make many classes of one name. They differ in their constants, and in those that they capture."""
-        found: dict[str, Any] = {}
-        for owner in reversed(cls.__mro__):
-            if package_of(owner) == "builtins" or look_up(owner) is owner:
-                continue
-            for name, item in vars(owner).items():
-                if isinstance(item, FunctionType):
-                    found |= {f"{name}({variable})": held for variable, held in captured_by(item).items()}
-                elif not name.startswith("_") or name == "_fields":
-                    found[name] = item
-        return self._each({name: item for name, item in found.items() if _is_constant(item, cls)})
-
-    def _function(self, function: Any) -> Form:
-        parts = Parts(function)
-        held = parts.captured(defaults=True) | ({} if parts.receiver is ABSENT else {"(self)": parts.receiver})
-        if len(self._open) > 1 and self._open[-2] is parts.receiver:  # to use this attribute is to read all others
-            self._view.visits[id(parts.receiver)] -= 1
-        return Form(parts.name, "function", self._each(held), care=Care.NONE)
+        return self._each(local_constants(cls))
 
     def _native(self, value: Any) -> Form:
         if isinstance(value, slice):
@@ -359,34 +327,32 @@ class Reader:
         try:
             view = memoryview(value)
         except (TypeError, ValueError, BufferError):
-            return self._instance(value, {} if is_resource(type(value)) else attributes_of(value))
+            return self._live(value)
         with view:
             form = scalars.digest(view)
             form.kind, form.source = f"{name_of(type(value))} {view.format} {list(view.shape or ())}", value
         return form
 
-    def _instance(self, value: object, attributes: Mapping[str, Any] | None = None) -> Form:
-        """The public constants among `attributes` tell the approvers which object it is."""
-        if self._whole:
-            raise _Undescribable
+    def _live(self, value: object, *, unread: bool = False) -> Form:
+        """Gives an object by its class and its id, like a receiver."""
         self.live.append(value)
-        public = {name: item for name, item in (attributes or {}).items() if name[:1] != "_"}
-        labels = self._each(
-            {name: item for name, item in self._kept(value, public).items() if isinstance(item, _CONSTANTS)}
-        )
-        fields = _conceal(labels, secret_fields(type(value))) | {"$instance": self._name(value)}
-        return Form(fields, "instance", care=Care.OBJECT, record=True)
+        value = unwrapped(value)
+        cls = type(value)
+        if self._whole and not is_row(cls) and (is_resource(cls) or self._care is Care.CHOSEN):
+            raise _HoldsResource
+        named = self._each(id_of(value))
+        for name, form in named.items():
+            form.hidden |= name == "pk" and name not in attributes_of(value)  # the column's name may be a secret's
+            form.hidden |= not is_row(cls) and not is_plain_id(form.value)
+        if not named:
+            self.unnamed.append(Unnamed(value, unread=unread or has_unread_content(cls)))
+        self.unbound.append(f"the state of a {cls.__name__}")
+        return Form(_conceal_id(named, cls) | {"$instance": Form(name_of(cls))}, "instance", care=Care.OBJECT)
 
-    def _name(self, value: object, kind: str = "") -> Form:
-        name = instances.name(value, kind)
-        self._view.instances.append(name)
-        return Form(name.rpartition(" ")[0] if self._view.anonymous else name, care=Care.NONE)
 
-
-def _is_constant(value: object, cls: type) -> bool:
-    if isinstance(value, tuple | frozenset) and not isinstance(value, cls):
-        return all(_is_constant(item, cls) for item in value)
-    return isinstance(value, _CONSTANTS) and not isinstance(value, cls)
+def _conceal_id(named: dict[str, Form], cls: type) -> dict[str, Form]:
+    masked = masked_fields(cls) if is_model(cls) else named if is_secret(cls) else ()
+    return _conceal(named, [*secret_fields(cls), *masked])
 
 
 def _conceal(fields: dict[str, Form], names: Iterable[str]) -> dict[str, Form]:

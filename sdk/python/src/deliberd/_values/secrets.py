@@ -100,10 +100,21 @@ def credentials_in(text: str) -> Iterator[tuple[int, int]]:
             yield from (login.span(1) for login in _LOGINS.finditer(text, *piece.span(1)) if login[1])
 
 
-def has_token(text: str) -> bool:
-    """Whether a text has a run of letters and digits that is too long for a word or a number. A UUID has none."""
-    runs = re.findall("[A-Za-z0-9]{16,}", text)
-    return any(len(run) >= 32 or not run.isalpha() for run in runs)
+_PERSONAL = re.compile(
+    r"[^\s@]@[^\s@.]+\.\w"  # an e-mail address
+    r"|^\d{4}-\d\d-\d\d"  # a date
+    r"|\+\d{7}"  # a telephone number
+    r"|(?<![\w-])(?!\d{7,8}(?![\d().-]))\d(?:[().-]{0,2}\d){6,}(?![\w-])",  # 9 digits, or 7 in groups
+    re.ASCII,
+)
+
+
+def is_plain_id(value: object) -> bool:
+    """Whether an id looks neither personal nor like a token, which has a run that is too long for a word or a number."""
+    if type(value) not in (str, int, float) or not re.fullmatch(r"\S{1,200}", text := str(value)):
+        return False
+    has_token = any(len(run) >= 32 or not run.isalpha() for run in re.findall("[A-Za-z0-9]{16,}", text))
+    return not (has_token or text.startswith(PREFIX) or has_credential(text) or _PERSONAL.search(text))
 
 
 class Key:

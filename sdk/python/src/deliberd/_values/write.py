@@ -8,10 +8,9 @@ from typing import Any, NamedTuple
 from .._canonical import canonical
 from .._errors import InputError
 from .form import Care, Form
-from .labels import may_show
 from .secrets import CREDENTIALS, PAIR_LISTS, PREFIX, Key, Names, credentials_in, fold
 
-MAX_READABLE = 1024  # characters in one attribute of a receiver, a captured variable or a field of a context
+MAX_READABLE = 1024  # characters in one field of a context
 MAX_FIELDS = 32  # of those
 
 Path = tuple[str, ...]
@@ -31,7 +30,6 @@ class Writer:
     def __init__(self, key: Key, secrets: Collection[str], exact: bool) -> None:
         self._key, self._secrets, self._exact = key, secrets, exact
         self._named, self._suspected = Names(secrets), Names([*secrets, *CREDENTIALS])
-        self._unchosen = Names([*secrets, *CREDENTIALS, "*card", "*login"])
         self._in_secret = False
         self._seen: dict[int, int] = {}
         self.unseen: list[Any] = []
@@ -105,8 +103,6 @@ class Writer:
                 self.unseen.append(["same", path, first])
 
     def _names(self, care: Care) -> Names:
-        if care is Care.SURROUNDINGS:
-            return self._unchosen
         return self._suspected if care else self._named
 
     def _fields(self, fields: dict[str, Form], path: Path, care: Care) -> Written:
@@ -180,14 +176,7 @@ def _is_risky(form: Form, path: Path, care: Care) -> bool:
         return False
     if care >= Care.CHOSEN and _is_large(form, path):
         return True
-    if form.binary:  # anybody could test a guess against a plain hash
-        return True
-    return care is Care.SURROUNDINGS and not may_show(form, form.name or _name_at(path))
-
-
-def _name_at(path: Path) -> str | None:
-    """An item has the name of its list. A whole receiver, closure or context has none."""
-    return next((step for step in reversed(path[1:]) if step != "*" and not step.isdecimal()), None)
+    return form.binary  # anybody could test a guess against a plain hash
 
 
 def _is_large(form: Form, path: Path) -> bool:

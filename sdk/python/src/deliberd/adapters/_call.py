@@ -8,8 +8,10 @@ from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
-from .._arguments import ABSENT
 from .._canonical import sha256
+
+CONTEXT = "the run's context"
+TOOL_CHANGED = "this call cannot be continued, because its tool or its rule has been removed"
 
 
 class Refusal(Exception):
@@ -61,16 +63,15 @@ class ToolCall:
     thread: str | None
     context: Any
     """The program's context object, for `Call.context`."""
-    surroundings: Any
-    """What becomes $context, unless the program names that itself."""
+    surroundings: Collection[str]
+    """What the tool can read of the framework's run. It is not bound unless the program names it."""
     function: Callable[..., Any] | None = None
-    receiver: Any = ABSENT
-    receiver_state: Any = ABSENT
-    """What becomes $self in place of a receiver that belongs to the framework."""
+    ignore: Collection[str] = ()
+    """The attributes of the function's receiver that belong to the framework."""
     injected: Mapping[str, Any] = field(default_factory=dict)
     """Arguments that the framework supplies."""
     fixed: Mapping[str, Any] = field(default_factory=dict)
-    """From `fixed_defaults`. They are surroundings, even if they are also in `arguments`."""
+    """From `fixed_defaults`. They are not shown, even if they are also in `arguments`."""
     secrets: Collection[str] = ()
     """The arguments that are declared as secret."""
     resumed: bool = False

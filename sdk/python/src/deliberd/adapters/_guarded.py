@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import dataclasses
 import math
+import time
 from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from typing import Any, Literal, TypeVar
@@ -15,10 +16,11 @@ from .._ask import NoRequestsError
 from .._decision import Decision, approving
 from .._errors import InputError, NotApprovedError, PendingError, RefusedError
 from .._events import log
-from .._question import Question, undecided
+from .._question import Question, topics_of, undecided
 from .._request import Tracked
 from .._rule import Rule, rule_for
 from .._session import Session
+from .._watch import wait_for
 from ._call import Refusal, ToolCall, Waiting
 from ._defaults import restored
 from ._description import describe_tool_call, public_call
@@ -39,6 +41,7 @@ class Guarded:
     def __init__(self, setup: Setup, session: Session, call: ToolCall) -> None:
         self.setup, self.session, self.call = setup, session, call
         self._request: Tracked | None = None
+        self._earlier: Tracked | None = None
         self._approval: Decision | None = None
 
     def waiting(self, pending: PendingError) -> dict[str, Any]:
@@ -66,10 +69,15 @@ class Guarded:
         """Lets a new standing approval decide a pending request, if that is for this very call."""
         if (rule := self._rule()) is None:
             return
-        question = self._with_earlier_defaults(self._question(rule), pending)
+        question = self._with_earlier_defaults(rule, pending)
         if question.releasable and question.key == pending.fields.key:
             with suppress(PendingError):
                 await Tracked(self.session, pending.record, question.rule, question).wait(0)
+
+    def replaces(self, earlier: Tracked) -> bool:
+        """Whether this call needs another round than the unused one that its request has."""
+        rule = self._rule() if earlier.fields.unused else None
+        return rule is not None and self._with_earlier_defaults(rule, earlier).key != earlier.fields.key
 
     async def run(
         self,
@@ -92,11 +100,11 @@ class Guarded:
         if (rule := self._rule()) is None:
             await self._waive()
             return True
-        question = self._question(rule)
         if earlier := await find(self.session, self.call.id):
-            question = self._with_earlier_defaults(question, earlier)
+            question = self._with_earlier_defaults(rule, earlier)
             request = await self._continue(question, earlier, may_ask)
         else:
+            question = self._question(rule)
             try:
                 request = await Tracked.open(question, self.call.id)
             except NoRequestsError:
@@ -121,7 +129,11 @@ class Guarded:
         return rule
 
     def _question(self, rule: Rule) -> Question:
-        return Question(self.session, describe_tool_call(self.setup, self.session, self.call, rule), rule)
+        described = describe_tool_call(self.setup, self.session, self.call, rule)
+        question = Question(self.session, described, rule)
+        if self._earlier and not described.state:  # a request in another form does not prove the state
+            question.recognize(self._earlier.record.call, self._earlier.fields.key)
+        return question
 
     async def _waive(self) -> None:
         """A call that needs no approval now still must not repeat a run, nor escape a refusal."""
@@ -134,8 +146,10 @@ class Guarded:
         self.call.resumed = False
         self.setup.settled.append(self.call.id)
 
-    def _with_earlier_defaults(self, question: Question, earlier: Tracked) -> Question:
+    def _with_earlier_defaults(self, rule: Rule, earlier: Tracked) -> Question:
         """Validation has run again, so a default such as a random id gets back the value that the approvers see."""
+        self._earlier = earlier
+        question = self._question(rule)
         if question.key == earlier.fields.key:
             return question
         fresh, shown = self.call.arguments, own_arguments(earlier.record.call["arguments"])
@@ -150,9 +164,8 @@ class Guarded:
             return Tracked(self.session, earlier.record, question.rule, question)
         edited = own_arguments(question.call["arguments"]) != own_arguments(earlier.record.call["arguments"])
         if not earlier.fields.unused and not (edited and may_ask and earlier.fields.status in REFUSED):
-            raise await self._refusal(
-                earlier, "its arguments or context have changed since, and it has not run with the new ones"
-            )
+            note = "its arguments have changed since, and it has not run with the new ones"
+            raise await self._refusal(earlier, note if edited else "")
         if not may_ask:
             raise await self._changed("make the call again if it is still wanted")
         if sum(entry["status"] == "withdrawn" for entry in earlier.fields.earlier) >= MAX_CHANGES:
@@ -204,11 +217,27 @@ class Guarded:
 
     async def _refusal(self, request: Tracked, note: str = "") -> Refusal:
         """`Client.decided` finishes the refused request of a paused run, after the program has saved the run."""
-        assert request.decision is not None
+        await self._await_result(request)
+        if request.decision is None:  # its tool has paused the other worker's run, and has asked again
+            raise undecided(request.fields.subject, request.fields.id)
         text = _explain(request.decision)
         if not request.fields.finished and (may_have_run(request) or not self.setup.pause):
             await request.conclude("unknown" if may_have_run(request) else "not_run")
         return Refusal(f"{text}; {note}" if note else text)
+
+    async def _await_result(self, request: Tracked) -> None:
+        """Another worker may be running the call. It gets the client's patience, from its start, to report."""
+
+        def is_running() -> bool:
+            return request.fields.result == "unknown" and not request.fields.finished and not request.is_refused
+
+        async def look() -> bool | None:
+            await request.refresh()
+            return None if is_running() else True
+
+        left = self.session.state.patience - max(time.time() - request.fields.changed_ms / 1000, 0)
+        if is_running() and left > 0:
+            await wait_for(self.session, topics_of(request.fields.subject, False), look, left)
 
     async def _end(self, ending: Ending) -> None:
         request, approval = self._request, self._approval

@@ -107,17 +107,35 @@ def _split(messages: Sequence[AnyMessage]) -> tuple[list[AnyMessage], list[Turn]
 async def repair(setup: Setup, session: Session, messages: Sequence[AnyMessage]) -> Repair:
     """Finds the calls that still wait, answers those that nothing will, and withdraws the requests of the latter."""
     config, (ordered, turns) = get_config(), _split(messages)
+    lost = await _lost_turn(setup, session, messages, config) if setup.pause and not turns else None
+    if lost:
+        ordered, turns = [message for message in ordered if message not in lost.results], [lost]
     standing_in: list[BaseMessage] = []
     updates: list[tuple[str, Any]] = []
     for turn in turns:
         if turn is turns[-1]:
-            known = len(turn.results)
+            known = 0 if lost else len(turn.results)
             updates = await _continue(setup, session, turn, config)
             standing_in = [turn.message, *turn.results[known:]] if turn.unanswered() else []
         else:
             turn.results += [await _close(setup, session, turn, call, config) for call in turn.unanswered()]
         ordered += [turn.message, *turn.results, *turn.later]
     return Repair(ordered, ordered != list(messages), standing_in, updates)
+
+
+async def _lost_turn(setup: Setup, session: Session, messages: Sequence[AnyMessage], config: RunnableConfig) -> Turn | None:
+    """Brings back a paused turn that a summary has replaced. If the program has removed it, withdraws its requests."""
+    histories = (messages_of(each.checkpoint["channel_values"]) for each in await checkpoints(setup, session, config))
+    if not (turn := next(filter(None, map(last_turn, histories)), None)):
+        return None
+    ids = {call["id"] for call in turn.message.tool_calls}
+    kept = [message for message in messages if isinstance(message, ToolMessage) and message.tool_call_id in ids]
+    turn.results, turn.later = list({result.tool_call_id: result for result in turn.results + kept}.values()), []
+    summarized = any(message.additional_kwargs.get("lc_source") == "summarization" for message in messages)
+    if kept or (summarized and turn.unanswered()):
+        return turn
+    await setup.abandon_unsettled(session, [turn.request_id(call, config) for call in turn.unanswered()])
+    return None
 
 
 async def _continue(setup: Setup, session: Session, turn: Turn, config: RunnableConfig) -> list[tuple[str, Any]]:
@@ -127,7 +145,7 @@ async def _continue(setup: Setup, session: Session, turn: Turn, config: Runnable
     await setup.abandon_unsettled(session, [turn.request_id(call, config) for call in answered])
     if not open_calls:
         return []
-    dropped = _Dropped(turn, await _checkpoints(setup, session, config))
+    dropped = _Dropped(turn, await checkpoints(setup, session, config))
     turn.results += dropped.results.values()
     others = [call for call in turn.unanswered() if call["name"] not in setup.rules]
     turn.results += [await _close(setup, session, turn, call, config) for call in others]
@@ -138,7 +156,8 @@ async def _continue(setup: Setup, session: Session, turn: Turn, config: Runnable
 
 
 async def _close(setup: Setup, session: Session, turn: Turn, call: ToolCall, config: RunnableConfig) -> ToolMessage:
-    request = await setup.abandon(session, turn.request_id(call, config)) if call["name"] in setup.rules else None
+    may_wait = setup.pause or call["name"] in setup.rules  # its tool may have had a rule when the run paused
+    request = await setup.abandon(session, turn.request_id(call, config)) if may_wait else None
     text = "a later message has interrupted this call, and its result is unknown"
     if request and may_have_run(request):
         text = f"this call was approved and started; its result is: {request.fields.result}"
@@ -147,7 +166,7 @@ async def _close(setup: Setup, session: Session, turn: Turn, call: ToolCall, con
     return ToolMessage(text, name=call["name"], tool_call_id=call["id"], status="error")
 
 
-async def _checkpoints(setup: Setup, session: Session, config: RunnableConfig) -> list[CheckpointTuple]:
+async def checkpoints(setup: Setup, session: Session, config: RunnableConfig, limit: int = SEARCHED) -> list[CheckpointTuple]:
     """The graph's latest checkpoints, the newest first."""
     settings = config.get("configurable", {})
     if not (saver := settings.get("__pregel_checkpointer")):
@@ -155,8 +174,8 @@ async def _checkpoints(setup: Setup, session: Session, config: RunnableConfig) -
     namespace = settings.get("checkpoint_ns", "").rpartition("|")[0]  # without the current node
     graph: RunnableConfig = {"configurable": {"thread_id": settings["thread_id"], "checkpoint_ns": namespace}}
     if session is setup.blocking:
-        return list(saver.list(graph, limit=SEARCHED))
-    return [checkpoint async for checkpoint in saver.alist(graph, limit=SEARCHED)]
+        return list(saver.list(graph, limit=limit))
+    return [checkpoint async for checkpoint in saver.alist(graph, limit=limit)]
 
 
 class _Dropped:
@@ -169,7 +188,7 @@ class _Dropped:
         self._open = {call["id"] for call in turn.unanswered()}
         for checkpoint in checkpoints:
             last = last_turn(messages_of(checkpoint.checkpoint["channel_values"]))
-            if not last or last.message.id != turn.message.id:  # earlier turns can have the same call ids
+            if last and last.message.id != turn.message.id:  # earlier turns can have the same call ids
                 break
             tasks: dict[str, list[tuple[str, Any]]] = {}
             for task, channel, value in checkpoint.pending_writes or ():

@@ -3,44 +3,68 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Awaitable, Callable, Mapping
-from contextlib import suppress
+from collections.abc import Awaitable, Callable
 from typing import Any
 from uuid import uuid4
 
-from langchain_core.messages import BaseMessage, ToolMessage
+from langchain_core.messages import ToolMessage
 from langchain_core.runnables import RunnableConfig
 from langchain_core.tools import BaseTool, StructuredTool, Tool, ToolException
+from langgraph.checkpoint.base import CheckpointMetadata
 from langgraph.errors import GraphBubbleUp, GraphInterrupt, ParentCommand
-from langgraph.prebuilt.tool_node import ToolCallRequest, ToolRuntime, _get_all_injected_args
+from langgraph.prebuilt.tool_node import ToolCallRequest, _get_all_injected_args
 from langgraph.types import interrupt
-from pydantic import BaseModel
 
-from .._arguments import ABSENT
 from .._errors import PendingError
 from .._session import Session
 from .._transport import finish
-from ._call import Refusal, ToolCall, request_id
+from ._call import CONTEXT, Refusal, ToolCall, request_id
 from ._defaults import fixed_defaults
 from ._guarded import Ending, Guarded
-from ._langchain_history import last_turn, messages_of, thread_of
+from ._langchain_history import checkpoints, last_turn, messages_of, thread_of
 from ._setup import Setup
 from ._validation import by_schema, secret_arguments
 
-# The framework's and its middleware's own entries, which differ from one invocation to the next.
-_STATE = ("jump_to", "structured_response", "remaining_steps", "is_last_step")
-_SETTINGS = ("thread_id", "run_id", "user-agent")
-_SETTING_PREFIXES = ("__", "checkpoint_", "langgraph_", "langsmith-", "x-")
+_TOOL_FIELDS = {
+    f"self.{name}"
+    for base in (StructuredTool, Tool)
+    for name in (*base.model_fields, *base.__private_attributes__, *dir(base))
+}
 
 
-def guarded_request(setup: Setup, request: ToolCallRequest) -> ToolCallRequest:
+async def guarded_request(setup: Setup, session: Session, request: ToolCallRequest) -> ToolCallRequest:
     """Replaces a tool that has a rule with a copy that asks first. The ToolNode injects its arguments as usual."""
     # Earlier middleware may have replaced the tool, so the name in the call is not enough.
     name = request.tool.name if request.tool and request.tool.name in setup.rules else request.tool_call["name"]
     if request.tool is None or name not in setup.rules:
+        if setup.pause and _is_resumed(request):  # its tool or its rule may have gone since the pause
+            await setup.abandon_unsettled(session, [_request_id(request)])
         return request
+    if request.runtime.config.get("configurable", {}).get("__pregel_resuming"):
+        await _restore_settings(setup, session, request.runtime.config)
     invocation = _Invocation(setup, request, request.tool, name)
     return request.override(tool=_patched(request.tool, invoke=invocation.invoke, ainvoke=invocation.ainvoke))
+
+
+async def _restore_settings(setup: Setup, session: Session, config: RunnableConfig) -> None:
+    """A worker knows only the thread, but LangGraph has saved the scalars of the run's `configurable` as metadata."""
+    for checkpoint in await checkpoints(setup, session, config, limit=1):
+        for name, value in checkpoint.metadata.items():
+            if name not in CheckpointMetadata.__annotations__ and name not in config.get("metadata", {}):
+                config["configurable"].setdefault(name, value)
+
+
+def _is_resumed(request: ToolCallRequest) -> bool:
+    turn = last_turn(messages_of(request.state))
+    return bool(request.runtime.config.get("configurable", {}).get("__pregel_resuming") or (turn and turn.later))
+
+
+def _request_id(request: ToolCallRequest) -> str:
+    turn, call, config = last_turn(messages_of(request.state)), request.tool_call, request.runtime.config
+    if turn and any(each["id"] == call["id"] for each in turn.message.tool_calls):
+        return turn.request_id(call, config)
+    task = request.runtime.execution_info  # the call does not come from a message, but its task keeps its id
+    return request_id([thread_of(config), task.task_id if task else uuid4().hex], call["name"], call["id"])
 
 
 def _patched(tool: BaseTool, **methods: Callable[..., Any]) -> BaseTool:
@@ -55,7 +79,6 @@ class _Invocation:
         self.setup, self.request, self.tool, self.name = setup, request, tool, name
         self.config = request.runtime.config
         injected = _get_all_injected_args(tool)
-        self.framework_arguments = {injected.store, injected.runtime}
         self.injected = injected.all_injected_keys | ({injected.runtime} if injected.runtime else set())
 
     def invoke(self, call: dict[str, Any], config: RunnableConfig) -> Any:
@@ -116,28 +139,23 @@ class _Invocation:
 
     def _call(self, given: dict[str, Any], values: dict[str, Any]) -> ToolCall:
         settings, function = self.config.get("configurable", {}), self._function()
-        turn, call = last_turn(messages_of(self.request.state)), self.request.tool_call
         injected = {name: value for name, value in values.items() if name in self.injected}
-        if turn and any(each["id"] == call["id"] for each in turn.message.tool_calls):
-            name = turn.request_id(call, self.config)
-        else:  # the call does not come from a message, but its task has the same id when it is resumed
-            task = self.request.runtime.execution_info
-            name = request_id([thread_of(self.config), task.task_id if task else uuid4().hex], call["name"], call["id"])
+        own = [name for name in settings if not name.startswith(("__", "checkpoint_", "thread_id"))]
         return ToolCall(
-            id=name,
+            id=_request_id(self.request),
             tool=self.name,
-            call_id=call["id"] or "",
+            call_id=self.request.tool_call["id"] or "",
             given=given,
             arguments={name: value for name, value in values.items() if name not in injected},
             thread=thread_of(self.config),
             context=self.request.runtime.context,
-            surroundings=self._surroundings(injected) or None,
+            surroundings=[*own, *injected, *([] if self.request.runtime.context is None else [CONTEXT])],
             function=function,
-            receiver_state=_own_fields(self.tool) if getattr(function, "__self__", None) is self.tool else ABSENT,
+            ignore=_TOOL_FIELDS if getattr(function, "__self__", None) is self.tool else (),
             injected=injected,
             fixed=self._fixed(values),
             secrets=secret_arguments(function, self.tool.args_schema),
-            resumed=bool(settings.get("__pregel_resuming") or (turn and turn.later)),
+            resumed=_is_resumed(self.request),
             resumable=bool(settings.get("__pregel_checkpointer")),
         )
 
@@ -145,44 +163,6 @@ class _Invocation:
         schema = self.tool.args_schema
         offered = schema.get("properties") or {} if isinstance(schema, dict) else self.tool.args
         return fixed_defaults(self._function(), offered, values, schema)
-
-    def _surroundings(self, injected: dict[str, Any]) -> dict[str, Any]:
-        """Any tool can read the context and the configuration. Only one that asks for it gets the state."""
-        settings = self.config.get("configurable", {})
-        own = {
-            name: settings[name]
-            for name in sorted(settings)
-            if name not in _SETTINGS and not name.startswith(_SETTING_PREFIXES)
-        }
-        found = {
-            "context": self.request.runtime.context,
-            "configurable": own,
-            "user": settings.get("langgraph_auth_user_id"),
-        }
-        for name, value in sorted(injected.items()):
-            if isinstance(value, ToolRuntime) or value is self.request.state or _is_state(value):
-                found["state"] = self._state()
-            elif name not in self.framework_arguments and not _is_messages(value) and value != self.request.tool_call["id"]:
-                found[f"argument-{name}"] = self._as_saved(value)
-        return {name: value for name, value in found.items() if value is not None and value != {}}
-
-    def _state(self) -> dict[str, Any]:
-        state = self.request.state
-        fields = state if isinstance(state, Mapping) else getattr(state, "__dict__", {})
-        names = [
-            name
-            for name in sorted(fields)
-            if name not in _STATE and not name.startswith("_") and not name.endswith("_call_count")
-        ]
-        return {name: self._as_saved(fields[name]) for name in names if not _is_messages(fields[name])}
-
-    def _as_saved(self, value: object) -> object:
-        """A resumed run reads its state from a checkpoint, where a tuple, for example, has become a list."""
-        saver = self.config.get("configurable", {}).get("__pregel_checkpointer")
-        if saver and isinstance(value, dict | list | tuple | BaseModel):
-            with suppress(TypeError, ValueError):
-                return saver.serde.loads_typed(saver.serde.dumps_typed(value))
-        return value
 
 
 class _Invalid(Exception):
@@ -197,19 +177,3 @@ def _ending(error: Exception) -> Ending:
     if isinstance(error, GraphBubbleUp):
         return "paused" if isinstance(error, GraphInterrupt) else "ran" if isinstance(error, ParentCommand) else "unknown"
     return "crashed"
-
-
-def _is_messages(value: object) -> bool:
-    """Messages are not bound, because the user may add one while the call waits."""
-    return isinstance(value, list) and any(isinstance(item, BaseMessage) for item in value)
-
-
-def _is_state(value: object) -> bool:
-    return not isinstance(value, list) and _is_messages(messages_of(value))
-
-
-def _own_fields(tool: BaseTool) -> dict[str, Any]:
-    """What a subclass of BaseTool adds to it, such as the customer for whom the tool was made."""
-    inherited = {name for base in (StructuredTool, Tool) for name in (*base.model_fields, *base.__private_attributes__)}
-    fields = {name: getattr(tool, name) for name in type(tool).model_fields} | (tool.__pydantic_private__ or {})
-    return {name: value for name, value in fields.items() if name not in inherited}

@@ -25,7 +25,7 @@ from agents.tool_context import ToolContext
 from pydantic import ValidationError
 
 from .._errors import PendingError
-from ._call import Refusal, ToolCall, request_id
+from ._call import CONTEXT, Refusal, ToolCall, request_id
 from ._defaults import fixed_defaults
 from ._guarded import Guarded
 from ._openai_notes import Notes
@@ -64,13 +64,18 @@ class Guard:
         vars(tool)["_deliberd"] = self
 
     async def still_waits(self, wrapper: RunContextWrapper[Any], call_id: str, text: str | None) -> bool:
-        """A saved state may lack the context with which the run continues, so a difference changes no request here."""
+        """A saved state may lack the context with which the run continues, so a named one changes no request here."""
         request = await find(self.setup.concurrent, self._request_id(wrapper, call_id))
         if request is None:  # the framework pauses by itself for arguments that are empty or not JSON
             return await self._pauses(wrapper, call_id, text)
+        named = self.setup.context or self.setup.thread or "$context" in request.record.call["arguments"]
+        with suppress(Refusal, AttributeError, LookupError, TypeError):  # the program's functions need their context
+            guarded = await self._guarded(wrapper, call_id, text)
+            if not named and guarded.replaces(request):  # once it is released, the call cannot pause again
+                return await self._pauses(wrapper, call_id, text)
+            if request.decision is None:
+                await guarded.release(request)
         if request.decision is None:
-            with suppress(Refusal, AttributeError, LookupError, TypeError):  # the program's functions need their context
-                await (await self._guarded(wrapper, call_id, text)).release(request)
             await request.refresh()
         return request.decision is None or bool(self.setup.retry_in(request))
 
@@ -150,7 +155,7 @@ class Guard:
             arguments=arguments,
             thread=Notes(wrapper).run,
             context=wrapper.context,
-            surroundings=wrapper.context if takes_context else None,
+            surroundings=[CONTEXT] if takes_context and wrapper.context is not None else [],
             function=self._function,
             fixed=fixed_defaults(self._function, offered, arguments, model),
             secrets=secret_arguments(self._function, model),

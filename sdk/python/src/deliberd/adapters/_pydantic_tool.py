@@ -11,7 +11,7 @@ from pydantic_ai import ApprovalRequired, CallDeferred, ModelRetry, RunContext, 
 from pydantic_ai.toolsets import ToolsetTool, WrapperToolset
 
 from .._errors import PendingError
-from ._call import Refusal, ToolCall, request_id
+from ._call import CONTEXT, Refusal, ToolCall, request_id
 from ._defaults import fixed_defaults
 from ._guarded import Ending, Guarded
 from ._pydantic_turn import last_turn
@@ -58,7 +58,7 @@ class GuardedToolset(WrapperToolset[Any]):
         if not typed and arguments == given:  # nothing has validated them, as for a tool of an MCP server
             arguments = by_schema(name, tool.tool_def.parameters_json_schema, arguments)
         part = next((call for call in turn.response.tool_calls if call.tool_call_id == call_id), None) if turn else None
-        surroundings = ctx.deps if ctx.user_id is None else {"deps": ctx.deps, "user_id": ctx.user_id}
+        surroundings = [name for name, value in ((CONTEXT, ctx.deps), ("user_id", ctx.user_id)) if value is not None]
         function = schema.function if schema else None
         offered = tool.tool_def.parameters_json_schema.get("properties") or {}
         return ToolCall(
@@ -69,7 +69,7 @@ class GuardedToolset(WrapperToolset[Any]):
             arguments=arguments,
             thread=turn.response.conversation_id if turn else ctx.conversation_id,
             context=ctx.deps,
-            surroundings=surroundings if schema is None or schema.takes_ctx else None,
+            surroundings=surroundings if schema is None or schema.takes_ctx else [],
             function=function,
             fixed=fixed_defaults(function, offered, arguments),
             secrets=secret_arguments(function),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -35,6 +35,10 @@ class Turn:
                 [part.tool_call_id for part in parts if isinstance(part, ToolCallPart)],
             ]
         return request_id(turn, call.tool_name, call.tool_call_id)
+
+    def is_guarded(self, call: ToolCallPart, rules: Collection[str]) -> bool:
+        """Whether a call has a rule, or had one when the run paused."""
+        return call.tool_name in rules or call.tool_call_id in self.notes()
 
     def notes(self) -> dict[str, Any]:
         """A `Waiting` for each call id for which the run has paused."""

@@ -50,7 +50,7 @@ def _schema_errors(schema: Mapping[str, Any], arguments: dict[str, Any]) -> list
 
 def secret_arguments(function: Callable[..., Any] | None, model: object = None) -> set[str]:
     """The parameters that are declared with Field(exclude=True) or Field(repr=False)."""
-    names = secret_fields(model) if isinstance(model, type) else set()
+    names = set(secret_fields(model)) if isinstance(model, type) else set()
     if function is None:
         return names
     hints: dict[str, Any] = {}

@@ -50,7 +50,7 @@ class Approvals(AgentMiddleware[Any, Any, Any]):
         """
         Args:
             rules: By tool name, a rule, or a function that returns the rule of a call, or None if it needs no approval.
-            context: Returns what decides a call's effect besides its arguments, in place of all that the tool gets.
+            context: Returns what decides a call's effect besides its arguments. The approvers see it as $context.
             thread: Returns the name of a call's conversation, in place of the framework's.
             retry_after: By the name of an idempotent tool, the time after which a call without a result runs again.
         """
@@ -95,13 +95,13 @@ class Approvals(AgentMiddleware[Any, Any, Any]):
 
     def wrap_tool_call(self, request: ToolCallRequest, handler: Callable[[ToolCallRequest], _Output]) -> _Output:
         self._check_setup(request, handler)
-        return handler(guarded_request(self._setup, request))
+        return handler(finish(guarded_request(self._setup, self._setup.blocking, request)))
 
     async def awrap_tool_call(
         self, request: ToolCallRequest, handler: Callable[[ToolCallRequest], Awaitable[_Output]]
     ) -> _Output:
         self._check_setup(request, handler)
-        return await handler(guarded_request(self._setup, request))
+        return await handler(await guarded_request(self._setup, self._setup.concurrent, request))
 
     def _check_setup(self, request: ToolCallRequest, handler: Callable[..., Any]) -> None:
         self._setup.check_names(tool.name for tool in request.runtime.tools)

@@ -10,7 +10,7 @@ from agents import FunctionTool, RunContextWrapper, RunResult, RunResultStreamin
 from .._arguments import Call
 from .._client import AsyncClient, Client
 from .._rule import Policy, Rule, Seconds
-from ._call import Waiting, waiting_in
+from ._call import TOOL_CHANGED, Waiting, waiting_in
 from ._openai_notes import Notes
 from ._openai_tool import Guard, guard_of
 from ._setup import Setup
@@ -36,7 +36,7 @@ class Approvals:
         """
         Args:
             rules: By tool name, a rule, or a function that returns the rule of a call, or None if it needs no approval.
-            context: Returns what decides a call's effect besides its arguments, in place of all that the tool gets.
+            context: Returns what decides a call's effect besides its arguments. The approvers see it as $context.
             thread: Returns the name of a call's conversation, in place of the run's random id.
             retry_after: By the name of an idempotent tool, the time after which a call without a result runs again.
         """
@@ -60,10 +60,13 @@ class Approvals:
     async def resume(self, state: _State) -> _State:
         """Releases the interruptions whose requests are decided, and returns the state for `Runner.run`. The others pause again."""
         for item in state.get_interruptions():
-            if item.qualified_name not in self._setup.rules or not (guard := guard_of(item)):
-                continue
             owner, wrapper = _owner(state, item)
-            call_id = item.call_id or ""
+            call_id, guard = item.call_id or "", guard_of(item)
+            if not guard and (waiting := Notes(wrapper).waiting.get(call_id)):
+                await self._setup.abandon(self._setup.concurrent, waiting["id"])
+                state.reject(item, rejection_message=TOOL_CHANGED)
+            if not guard or item.qualified_name not in self._setup.rules:
+                continue
             if (
                 wrapper.get_approval_status(guard.tool.name, call_id, existing_pending=item, current_invocation=item)
                 is False

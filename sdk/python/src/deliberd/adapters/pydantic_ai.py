@@ -11,14 +11,14 @@ from pydantic_ai import AgentRunResult, CallToolsNode, DeferredToolRequests, Def
 from pydantic_ai.capabilities import AbstractCapability, CapabilityOrdering
 from pydantic_ai.messages import ModelMessage, ModelRequest, ToolCallPart, UserPromptPart
 from pydantic_ai.models import ModelRequestContext
-from pydantic_ai.tools import ToolDefinition
+from pydantic_ai.tools import ToolDefinition, ToolDenied
 from pydantic_ai.toolsets import AbstractToolset
 from pydantic_graph import End
 
 from .._arguments import Call
 from .._client import AsyncClient, Client
 from .._rule import Policy, Rule, Seconds
-from ._call import Waiting, waiting_in
+from ._call import TOOL_CHANGED, Waiting, waiting_in
 from ._pydantic_tool import GuardedToolset
 from ._pydantic_turn import last_turn
 from ._setup import Setup, find
@@ -45,7 +45,7 @@ class Approvals(AbstractCapability[Any]):
         """
         Args:
             rules: By tool name, a rule, or a function that returns the rule of a call, or None if it needs no approval.
-            context: Returns what decides a call's effect besides its arguments, in place of all that the tool gets.
+            context: Returns what decides a call's effect besides its arguments. The approvers see it as $context.
             thread: Returns the name of a call's conversation, in place of the framework's.
             retry_after: By the name of an idempotent tool, the time after which a call without a result runs again.
         """
@@ -54,11 +54,14 @@ class Approvals(AbstractCapability[Any]):
 
     def resume(self, history: Sequence[ModelMessage]) -> DeferredToolResults:
         """The `deferred_tool_results` that retry a paused run's calls. The cluster still decides on each of them."""
-        turn = last_turn(history)
-        calls = turn.unanswered() if turn else []
-        return DeferredToolResults(
-            approvals={call.tool_call_id: True for call in calls if call.tool_name in self._setup.rules}
-        )
+        results = DeferredToolResults()
+        if turn := last_turn(history):
+            for call in turn.unanswered():
+                if call.tool_name in self._setup.rules:
+                    results.approvals[call.tool_call_id] = True
+                elif call.tool_call_id in turn.notes():
+                    results.approvals[call.tool_call_id] = ToolDenied(TOOL_CHANGED)
+        return results
 
     def waiting(self, paused: AgentRunResult[Any] | Sequence[ModelMessage]) -> list[Waiting]:
         """The calls for which a run has paused, from its result or its messages."""
@@ -77,7 +80,7 @@ class Approvals(AbstractCapability[Any]):
         if not (turn := last_turn(ctx.messages)) or not (calls := turn.unanswered()):
             return node
         for call in calls:
-            if call.tool_name not in self._setup.rules or not await find(self._setup.concurrent, turn.request_id(call)):
+            if not turn.is_guarded(call, self._setup.rules) or not await find(self._setup.concurrent, turn.request_id(call)):
                 return node
         return replace(node, deferred_tool_results=self.resume(ctx.messages))
 
@@ -94,7 +97,7 @@ class Approvals(AbstractCapability[Any]):
     async def before_model_request(self, ctx: RunContext[Any], request_context: ModelRequestContext) -> ModelRequestContext:
         """The model is about to go on, so none of its last calls can run any more."""
         if turn := last_turn(ctx.messages):
-            calls = [call for call in turn.response.tool_calls if call.tool_name in self._setup.rules]
+            calls = [call for call in turn.response.tool_calls if turn.is_guarded(call, self._setup.rules)]
             await self._setup.abandon_unsettled(self._setup.concurrent, map(turn.request_id, calls))
         return request_context
 

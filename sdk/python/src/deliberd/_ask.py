@@ -28,6 +28,7 @@ async def find_or_ask(question: Question, request_id: str) -> Record:
             raise
         message = "a request with an id needs state-machine version 4, and the cluster is below it"
         raise NoRequestsError("unknown_kind", message, "upgrade every node, or leave out the id") from error
+    question.recognize(record.call, record.fields.key)
     check_same_call(question, record)
     return record
 

@@ -74,7 +74,7 @@ class _Base:
     ) -> Callable[[F], F]:
         """A decorator: each call of the function runs only after its approval, and otherwise raises DeliberdError.
 
-        The approval is bound to the function, its arguments, its receiver and its captured variables.
+        The approval is bound to the function, its arguments, its context, and the name of its receiver.
 
         Args:
             policy: Returns the call's rule, which overrides the keywords, or None if the call needs no approval.
@@ -245,6 +245,8 @@ async def _approve(
     if request_id is not None and call_id is not None:
         raise InputError("malformed", "the call has both id and call_id", "give only id")
     described = describe_call(session, tool, arguments, rule)
+    if request_id is None:
+        described = described.with_state()
     if call_id is not None:
         request_id = _approval.lenient_id(call_id, described, rule.get("server", session.identity.id))
     lenient = call_id is not None

@@ -19,6 +19,7 @@ from ._once import spend
 from ._proof import Json
 from ._question import Question, describe_call, proposal_hash, topics_of, undecided, without_history
 from ._rebuilt import recorded_rule
+from ._recognize import with_names_of
 from ._record import OVERRIDING, PERMITTING, Fields, Record, check_id, load, prove
 from ._rule import DECADE, Policy, Rule, check_terms, recorded_requirement, requirement_of, rule_for, terms_of
 from ._session import Session
@@ -272,7 +273,7 @@ class Tracked:
             hidden = hidden_names({name: own_arguments(shown)[name] for name in self.supplied})
             rule["secrets"] = [*rule.get("secrets", ()), *hidden]
             described = describe_call(self.session, call["tool"], arguments, rule, shown.get("$thread"))
-            return Question(self.session, described, rule)
+            return Question(self.session, with_names_of(shown, described), rule)
         question = Question(self.session, Described(call["tool"], without_history(shown)), rule)
         if rule["server"] == call["server"]:
             question.key = self.fields.key  # it also covers what the approvers do not see

@@ -4,13 +4,11 @@ import asyncio
 import functools
 import gc
 import inspect
-import sqlite3
 import threading
 from collections.abc import AsyncGenerator, Callable, Generator, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 from typing import Any
-from unittest.mock import ANY
 
 import pytest
 
@@ -83,7 +81,7 @@ def test_the_approval_for_one_order_does_not_refund_another(node: Cluster, clien
     assert client.agora.get(roundId=subject)["proposal"]["action"]["arguments"] == {
         "cents": 50,
         "$function": "test_guard.Order.refund",
-        "$self": {"id": "A", "refunded": ANY},
+        "$self": {"id": "A"},
         "$types": {"/$self": "test_guard.Order"},
     }
     with node.client() as restarted:
@@ -164,54 +162,40 @@ def test_concurrent_calls_add_to_a_counter_of_their_receiver_on_one_approval_eac
         assert list(refunding) == ["I"] * 5
 
 
-def test_a_counter_may_change_before_a_call_returns_but_tells_objects_apart(node: Cluster, client: Client) -> None:
-    order, other = Order("J"), Order("J")
-    other.refunded = 7
-    refund = client.guard(wait=0, **KIM)(Order.refund)
-    for cents in (1, 2):
-        approve(node, pending(refund, order, cents))
-    approve(node, pending(refund, other, 1))
-    assert [refund(order, 1), refund(order, 2), order.refunded] == ["J", "J", 3]
-
-
 class Outbox:
-    def __init__(self) -> None:
-        self.out: list[str] = []
-        self.sent = 0
-
-    def send(self, text: str) -> None:
-        self.out.append(text)
+    def __init__(self, sent: int = 0) -> None:
+        self.sent = sent
 
     def count(self, text: str) -> None:
         self.sent += 1
 
-    def copy(self, source: "Outbox") -> None:
-        self.sent += source.sent
+
+def test_a_call_without_a_name_belongs_to_its_object_or_to_one_in_the_state_of_its_asking(node: Cluster, client: Client) -> None:
+    box, count = Outbox(), client.guard(wait=0, **KIM)(Outbox.count)
+    for text in "abc":
+        approve(node, pending(count, box, text))
+    approve(node, pending(count, Outbox(7), "a"))
+    count(box, "a")
+    count(box, "b")
+    count(restarted := Outbox(), "c")
+    assert (box.sent, restarted.sent) == (2, 1)
 
 
-@pytest.mark.parametrize("id", [None, lambda call: "swapped"])
-def test_a_log_may_grow_but_another_does_not_get_its_approval(node: Cluster, client: Client, id: Any) -> None:
-    box = Outbox()
-    send = vars(box)["guarded"] = client.guard(id=id, wait=0, **KIM)(box.send)
-    approve(node, pending(send, "hi"))
-    approved = box.out
-    for live in (["real"], []):
-        box.out = live
-        with pytest.raises(RefusedError if id else PendingError):
-            send("hi")
-    box.out = approved
-    approved.append("meanwhile")
-    send("hi")
-    assert approved == ["meanwhile", "hi"]
+def test_a_call_with_an_id_outlasts_a_new_default_and_a_correction(node: Cluster, client: Client) -> None:
+    def refund(self: Order, cents: float, notify: bool = True) -> float:
+        return cents
 
-
-def test_a_counter_that_another_reference_reaches_is_bound(node: Cluster, client: Client) -> None:
-    box = Outbox()
-    copy = client.guard(wait=0, **KIM)(box.copy)
-    approve(node, pending(copy, box))
-    box.sent = 500
-    approve(node, pending(copy, box))
-    assert box.sent == 500
+    refund.__qualname__ = Order.refund.__qualname__
+    guard = client.guard(id=lambda _: "deployed", context=lambda _: {"shop": "a"}, wait=0, **KIM)
+    order, before, after = Order("K"), guard(Order.refund), guard(refund)
+    subject = pending(before, order, 50.0)
+    order.refunded = 1
+    assert pending(after, order, 50.0) == subject
+    approve(node, client.get_request("deployed").ask_again({"cents": 5.0}, **KIM).subject)
+    for other in (order, 50.0), (order, 5.0, False), (Order("L"), 5.0):
+        with pytest.raises(RefusedError, match="other_call"):
+            after(*other)
+    assert after(order, 5.0) == 5
 
 
 def test_a_call_with_an_id_outlasts_its_counters_and_a_changed_repeat_says_so(node: Cluster, client: Client) -> None:
@@ -240,27 +224,6 @@ def test_a_call_with_an_id_outlasts_its_counters_and_a_changed_repeat_says_so(no
         client.approve("send", {"text": "hi"}, id="started", **KIM)
     with pytest.raises(RefusedError, match="that call may have run"):
         client.request("send", {"text": "other"}, id="started", **KIM)
-
-
-def test_a_call_whose_instance_is_new_each_time_is_refused_and_live_ones_ask(node: Cluster, client: Client) -> None:
-    class Service:
-        def __init__(self) -> None:
-            self.db = sqlite3.connect(":memory:")
-
-        @client.guard(wait=0, **KIM)
-        def refund(self, cents: int) -> int:
-            return cents
-
-    approve(node, pending(Service().refund, 1))
-    for _ in range(2):
-        with pytest.raises(InputError, match=r"a new sqlite3.Connection.*\(unnamed_instance\).*__deliberd__"):
-            Service().refund(1)
-    services = [Service() for _ in range(3)]
-    with pytest.raises(InputError):
-        services[0].refund(1)
-    for service in services:
-        approve(node, pending(service.refund, 1))
-    assert [service.refund(1) for service in services] == [1, 1, 1]
 
 
 def test_ignored_state_may_change_and_an_ordinary_argument_is_not_copied(node: Cluster, client: Client) -> None:

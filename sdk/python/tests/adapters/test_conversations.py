@@ -2,6 +2,8 @@
 
 import asyncio
 import json
+import threading
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from agent_fixtures import PAY, answer, everywhere, in_each_framework, only, reports, shared_code, waiting
@@ -91,7 +93,7 @@ def test_a_paused_run_learns_of_its_timeout(cluster, make):
 
 @shared_code(LangChain)
 def test_a_call_that_a_crash_has_cut_off_is_unknown_and_not_repeated(cluster, make):
-    agent = make(pause=True)
+    agent = make(client=Client(patience=2), pause=True)
     crash_during_the_call(cluster, agent)
     assert "its result is: unknown" in agent.resume()["a"]
     assert (agent.ran, waiting(cluster), list(Client().decided("pay", wait=False))) == ([], [], [])
@@ -164,6 +166,77 @@ def test_a_call_that_the_program_answers_itself_is_withdrawn(cluster, make, kind
         deferred = pytest.importorskip("pydantic_ai")
         result = agent.run(lambda _: deferred.DeferredToolResults(approvals={"a": deferred.ToolDenied("cancelled")}))
     assert (result, waiting(cluster), list(Client().decided("pay", wait=False))) == ({"a": "cancelled"}, [], [])
+
+
+@only(LangChain, extended=[AsyncLangChain])
+@pytest.mark.parametrize("messages", [1, 2, 3])
+def test_a_summary_of_the_history_does_not_lose_a_paused_call(cluster, make, messages):
+    from langchain.agents.middleware import SummarizationMiddleware
+    from langchain_core.language_models import FakeListChatModel
+
+    agent = make(PAY | {"b": ("look", {})} if messages == 3 else PAY, pause=True)
+    summarizer = FakeListChatModel(responses=["a payment"])
+    agent.before = [SummarizationMiddleware(summarizer, trigger=("messages", 3), keep=("messages", 2))]
+    assert {agent.start(), *(agent.say("any news?") for _ in range(messages))} == {PAUSED}
+    answer(cluster)
+    assert (agent.resume()["a"], reports(cluster), len(agent.ran)) == ("paid 7", ["ran"], len(agent.calls))
+    assert ("call", "a") in agent.seen[-1]
+
+
+@only(LangChain)
+def test_a_call_that_the_program_removes_from_the_history_is_withdrawn(cluster, make):
+    from langchain_core.messages import RemoveMessage
+
+    agent = make(pause=True)
+    assert agent.start() == PAUSED
+    agent.calls = {"b": ("look", {})}
+    assert agent.run({"messages": [RemoveMessage(agent.result["messages"][-1].id), "never mind"]}) == {"b": "seen"}
+    assert (waiting(cluster), list(Client().decided("pay", wait=False))) == ([], [])
+
+
+@in_each_framework
+def test_the_request_of_a_renamed_tool_is_withdrawn(cluster, make):
+    assert make(pause=True).start() == PAUSED
+    answer(cluster)
+    renamed = make(rules={"transfer": {"approvers": ["kim"]}}, pause=True)
+    renamed.tools[0].__name__ = "transfer"
+    assert "paid" not in renamed.resume()["a"]
+    assert (renamed.ran, list(Client().decided("pay", wait=False))) == ([], [])
+
+
+@only(LangChain, AsyncLangChain)
+def test_a_tool_that_is_resumed_by_its_thread_alone_gets_the_settings_of_its_run(cluster, make):
+    from langchain.tools import ToolRuntime
+    from langchain_core.runnables import RunnableConfig
+    from langgraph.config import get_config
+
+    def pay(cents: int, config: RunnableConfig, runtime: ToolRuntime) -> str:
+        """Pays."""
+        return " ".join(each["configurable"]["user_id"] for each in (config, runtime.config, get_config()))
+
+    asking, worker = make(pause=True), make(pause=True)
+    asking.tools = worker.tools = [pay]
+    asking.config = {"configurable": {"thread_id": "1", "user_id": "ada"}}
+    assert (asking.start(), worker.resume()) == (PAUSED, PAUSED)
+    answer(cluster)
+    assert (worker.resume(), worker.config) == ({"a": "ada ada ada"}, {"configurable": {"thread_id": "1"}})
+
+
+@shared_code(LangChain)
+def test_a_second_worker_waits_for_the_result_of_the_first(cluster, make, proxy):
+    listening = threading.Event()
+
+    def events(lines):
+        listening.set()
+        return lines
+
+    handle = crash_during_the_call(cluster, make(pause=True))
+    second = make(client=Client(proxy(cluster.nodes[0], lambda _, __, forward: forward(), events)), pause=True)
+    with ThreadPoolExecutor() as pool:
+        resuming = pool.submit(second.resume)
+        assert listening.wait(30)
+        handle.report("ran")
+        assert "its result is: ran" in resuming.result()["a"] and second.ran == []
 
 
 @only(LangChain)

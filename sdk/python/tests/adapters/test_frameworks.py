@@ -1,6 +1,8 @@
+import asyncio
 import functools
 import subprocess
 import sys
+from dataclasses import make_dataclass
 
 import pytest
 import run_page
@@ -176,8 +178,6 @@ def test_openai_guardrails_may_run_before_the_pause(cluster, make):
 
 @only(OpenAIAgents)
 def test_an_openai_tool_is_guarded_without_its_hooks_and_the_original_is_unchanged(cluster, make):
-    import asyncio
-
     from agents import FunctionTool, function_tool
     from agents.tool_context import ToolContext
 
@@ -223,6 +223,18 @@ def test_the_manuals_example_pauses_in_one_process_and_resumes_in_another(cluste
     assert answer(cluster)["cents"] == 7
     assert run() == '{"a": "paid 7"}'
     assert reports(cluster) == ["ran"]
+
+
+@only(OpenAIAgents)
+def test_the_manuals_openai_example_resumes_with_a_dataclass_as_context(cluster, make, kind):
+    shop = make_dataclass("Shop", ["customer"])
+    page = {"model": kind.model({"a": ("pay", {"cents": 7})})}
+    exec(run_page.BLOCKS[0], page)  # noqa: S102 - the page is under test
+    page["pay"] = kind.with_context(lambda context, _: context.customer)
+    exec(run_page.BLOCKS[4], page)  # noqa: S102
+    assert asyncio.run(page["run"]("Pay the invoice.", shop("ada"))) == "paused"
+    answer(cluster)
+    assert asyncio.run(page["run"](context=shop("ada"))) == '{"a": "ada"}'
 
 
 def test_every_python_block_of_the_manual_is_run():

@@ -1,11 +1,9 @@
 """What the approvers see of an agent's call is what its tool gets."""
 
 import datetime
-import io
 import itertools
 import json
 import sqlite3
-from contextlib import closing
 from dataclasses import dataclass, field
 from typing import Annotated, Any
 from uuid import UUID, uuid4
@@ -16,7 +14,6 @@ from agent_fixtures import RULES, answer, everywhere, failure, in_each_framework
 from scripted import PAUSED, LangChain, OpenAIAgents, PydanticAI
 
 from deliberd import Client, current_approval
-from deliberd._arguments import describe
 
 pydantic = pytest.importorskip("pydantic")
 
@@ -28,6 +25,10 @@ class Shop:
     http: Any = None
     api_key: str = "sk-not-for-the-log"
     request: int = 0
+
+
+def customer(call):
+    return {"customer": call.context.customer}
 
 
 def shop_agent(make, shop, **options):
@@ -99,16 +100,16 @@ def test_a_context_with_connections_survives_a_restart(cluster, make):
     with httpx.Client(base_url="https://bank.example", trust_env=False) as http:
         assert shop_agent(make, Shop("ada", http=http)).start() == PAUSED
     shown = json.dumps(answer(cluster))
-    assert '"customer": "ada"' in shown and "sk-not-for-the-log" not in shown
+    assert "$context" not in shown and "sk-not-for-the-log" not in shown
     with httpx.Client(base_url="https://bank.example", trust_env=False) as http:
         assert shop_agent(make, Shop("ada", http=http)).resume() == {"a": "paid 7 to ada"}
 
 
 @in_each_framework
 def test_an_approval_does_not_serve_another_context(cluster, make, kind):
-    assert shop_agent(make, Shop("ada")).start() == PAUSED
+    assert shop_agent(make, Shop("ada"), context=customer).start() == PAUSED
     answer(cluster)
-    result = shop_agent(make, Shop("ben")).resume()
+    result = shop_agent(make, Shop("ben"), context=customer).resume()
     if kind is OpenAIAgents:  # it cannot pause again
         assert "call_changed" in result["a"] and waiting(cluster) == []
     else:
@@ -118,19 +119,23 @@ def test_an_approval_does_not_serve_another_context(cluster, make, kind):
 
 @shared_code(LangChain)
 def test_another_context_does_not_hide_that_the_call_has_run(cluster, make):
-    first = shop_agent(make, Shop("ada"))
+    first = shop_agent(make, Shop("ada"), context=customer)
     assert first.start() == PAUSED
     paused = first.saved.read_bytes()
     answer(cluster)
     assert first.resume() == {"a": "paid 7 to ada"}
     first.saved.write_bytes(paused)
-    assert "its result is: ran" in shop_agent(make, Shop("ben")).resume()["a"] and waiting(cluster) == []
+    assert "its result is: ran" in shop_agent(make, Shop("ben"), context=customer).resume()["a"] and waiting(cluster) == []
 
 
 @only(PydanticAI)
 def test_a_call_whose_context_keeps_changing_is_given_up(cluster, make):
-    assert shop_agent(make, Shop("ada")).start() == PAUSED
-    *early, last = [shop_agent(make, Shop("ada", request=number)).resume() for number in range(1, 5)]
+    class Named(Shop):
+        def __deliberd__(self):
+            return self.request
+
+    assert shop_agent(make, Named("ada")).start() == PAUSED
+    *early, last = [shop_agent(make, Named("ada", request=number)).resume() for number in range(1, 5)]
     assert early == [PAUSED] * 3 and "call_changed" in last["a"] and waiting(cluster) == []
 
 
@@ -168,7 +173,7 @@ def test_an_approval_serves_only_a_tool_that_was_made_for_the_same_order(cluster
 
     for resumed, saved in ("A", "same"), ("B", "other"):
         assert agent_for(Order("A"), saved).start() == PAUSED
-        assert '{"id": "A"}' in json.dumps(answer(cluster)[field])
+        assert answer(cluster).get(field) == ({"id": "A"} if field == "$self" else None)
         assert ("paid" in str(agent_for(Order(resumed), saved).resume())) == (resumed == "A")
 
 
@@ -191,8 +196,8 @@ def test_defaults_that_belong_to_the_program_are_bound_and_stay_out_of_the_log(c
     assert "sk_live" not in json.dumps(shown) and "diabetic" not in json.dumps(shown)
     same, other = agent_for("diabetic"), agent_for("healthy")
     other.saved.write_bytes(same.saved.read_bytes())
-    assert same.resume() == {"a": "paid sk_live_51Habcd diabetic"}
-    assert "have changed since" in other.resume()["a"]
+    assert (other.resume(), len(answer(cluster)["$earlier"])) == (PAUSED, 1)
+    assert other.resume() == {"a": "paid sk_live_51Habcd healthy"}
 
 
 @only(LangChain)
@@ -224,31 +229,8 @@ def test_a_context_that_the_program_has_not_named_stays_out_of_the_log(cluster, 
     agent.tools, agent.context = [agent.with_context(lambda context, cents: context["notes"])], context
     assert agent.start() == PAUSED
     shown = json.dumps(answer(cluster))
-    assert "c-17" in shown and "hunter2" not in shown and "diabetic" not in shown
+    assert "c-17" not in shown and "hunter2" not in shown and "diabetic" not in shown
     assert agent.resume() == {"a": "diabetic"}
-
-
-RESOURCES = {
-    "SQLite": lambda name: closing(sqlite3.connect(name)),
-    "cursor": lambda name: closing(sqlite3.connect(name).cursor()),
-    "file": lambda name: io.FileIO(name, "a"),
-    "address": lambda name: httpx.Client(base_url=f"https://{name}.example", verify=False, trust_env=False),
-    "header": lambda name: httpx.Client(headers={"Authorization": name}, verify=False, trust_env=False),
-    "login": lambda name: httpx.Client(auth=("shop", name), verify=False, trust_env=False),
-}
-
-
-@pytest.mark.parametrize("opened", RESOURCES.values(), ids=RESOURCES)
-def test_a_resource_is_named_by_where_it_leads(identity, opened):
-    from deliberd.adapters._resources import by_type
-
-    def shown(name):
-        with opened(name) as resource:
-            options = {"server": "program", "converter": by_type(None, None), "exact": True, "context": resource}
-            return describe(Client("http://127.0.0.1:1", identity).identity, "pay", {}, **options)
-
-    assert shown("tenant-a") == shown("tenant-a") != shown("tenant-b")
-    assert "tenant-a" not in json.dumps(shown("tenant-a").arguments)
 
 
 @shared_code(OpenAIAgents)
@@ -347,7 +329,7 @@ def test_a_tool_with_only_a_json_schema_is_validated_by_it(cluster, make, kind):
 
 
 @only(LangChain)
-def test_langchain_binds_injected_state_and_the_fields_of_a_tool(cluster, make):
+def test_langchain_publishes_neither_injected_state_nor_the_fields_of_a_tool(cluster, make):
     from langchain.agents.middleware import AgentMiddleware, AgentState
     from langchain_core.tools import BaseTool
     from langgraph.prebuilt import InjectedState
@@ -371,5 +353,5 @@ def test_langchain_binds_injected_state_and_the_fields_of_a_tool(cluster, make):
     agent.tools, agent.before = [tool := Pay(account="main")], [Customers()]
     assert agent.run({"messages": ["go"], "customer_ids": ("ada",)}) == PAUSED
     shown = answer(cluster)
-    assert (shown["$context"], shown["$self"]) == ({"state": {"customer_ids": ["ada"]}}, {"account": "main"})
+    assert shown == {"cents": 7, "$self": {}, "$thread": "1", "$types": {"/$self": "Pay"}}
     assert (agent.say("any news?"), tool.account) == ({"a": "paid ada"}, "empty")

@@ -25,6 +25,7 @@ import pydantic
 
 from deliberd import Identity, Secret
 from deliberd._arguments import Described, describe
+from deliberd._values.functions import Parts
 
 IDENTITY = Identity({"cluster": "0" * 64, "id": "program", "key": {"d": "A" * 43}})
 
@@ -85,6 +86,14 @@ class Quiet:
 class Plain:
     def __init__(self, **attributes: Any) -> None:
         vars(self).update(attributes)
+
+
+@dataclasses.dataclass
+class Named:
+    name: Any
+
+    def __deliberd__(self) -> Any:
+        return [self.name]
 
 
 class Slotted:
@@ -313,12 +322,17 @@ def _content(value: Any, met: list[Any]) -> Any:
 
 
 def described(place: str, value: Any) -> Described:
-    """Describes a call that has a value as an argument, or as its receiver, context or captured variable."""
+    """Describes a call that has a value as an argument, as its receiver's name, as its context or in a partial."""
     options: dict[str, Any] = {"server": "shop", "exact": True, "secrets": ["password"]}
     if place == "argument":
-        return describe(IDENTITY, "pay", {"x": value}, **options)
-    around = {"receiver": value, "context": [value], "function": closing(value)}
-    return describe(IDENTITY, "pay", {}, **options, **{place: around[place]})
+        return describe(IDENTITY, "pay", {"x": value}, **options).with_state()
+    around = {"receiver": Named(value), "context": [value], "function": Parts(functools.partial(closing, value))}
+    return describe(IDENTITY, "pay", {}, **options, **{place: around[place]}).with_state()
+
+
+def sent(place: str, value: Any) -> list[Any]:
+    call = described(place, value)
+    return [call.arguments, call.unseen]
 
 
 PLACES = ["argument", "receiver", "context", "function"]
@@ -326,4 +340,4 @@ PLACES = ["argument", "receiver", "context", "function"]
 
 def main() -> None:
     calls = json.load(sys.stdin)
-    json.dump([dataclasses.asdict(described(place, build(expression))) for place, expression in calls], sys.stdout)
+    json.dump([sent(place, build(expression)) for place, expression in calls], sys.stdout)

@@ -2,11 +2,8 @@
 
 import hashlib
 import json
-import queue
 import re
-import sqlite3
 import threading
-from datetime import date
 from decimal import Decimal
 from pathlib import Path
 from typing import Any
@@ -23,10 +20,10 @@ CALLS = Path(__file__).parents[3] / "testdata" / "calls.json"
 
 
 def shown(arguments: dict[str, Any], **options: Any) -> Any:
-    """With "HIDDEN" for each HMAC, and "RANDOM" in each instance."""
+    """With "HIDDEN" for each HMAC."""
     text = json.dumps(describe(IDENTITY, "pay", arguments, server="shop", exact=True, **options).arguments)
     text = re.sub("hidden:hmac-sha256:[0-9a-f]{64}", "HIDDEN", text)
-    return json.loads(re.sub(' [0-9a-f]{24}"', ' RANDOM"', text))
+    return json.loads(text)
 
 
 @pytest.mark.parametrize(
@@ -65,47 +62,16 @@ def test_plain_json_is_described_as_in_release_0_4_0() -> None:
     assert (described.arguments, described.unseen) == ({"a": {"y": None, "z": [1, 2]}, "b": [1, 0, 0.5, 1e21]}, "")
 
 
-@pytest.mark.parametrize(
-    "attributes",
-    [
-        {"_note": "hunter2"},
-        {"note": "hunter2", "pair": ("admin", "hunter2"), "db_pw": "hunter2"},
-        {"customers": {"hunter2": {"name": "hunter2"}}, "people": [Plain(name="hunter2")]},
-        {"customer": {"email": "hunter2"}, "user": "hunter2@a.example", "account": {"hunter2@a.example": 1}},
-        {"number": "hunter2 4242 4242 4242 4242", "passport_number": "hunter2", "paid": "hunter2"},
-        {"account": {1: "hunter2"}, "user_id": "sk_hunter2"},
-        {"stripeApiKey": "hunter2"},
-        {"url": "postgres://kim:hunter2@db/shop"},
-        {"url": "https://a.example/?token=hunter2"},
-        {"headers": [("Authorization", "hunter2")]},
-        {"x": "hunter2AbCdEf0123456789"},
-        {"x": {"hunter2AbCdEf0123456789": "kim"}},
-        {"x": ["hunter2"] * 500},
-        {"http": httpx.Request("GET", "https://kim:hunter2@a.example", headers={"Cookie": "hunter2"})},
-    ],
-)
-def test_a_receiver_a_context_and_a_closure_publish_no_credential(attributes: dict[str, Any]) -> None:
-    held = Plain(id="A", **attributes)
-    call = shown({}, receiver=held, context=attributes, function=lambda: held)
-    assert "hunter2" not in json.dumps(call)
-    assert call["$self"]["id"] == "A"
+def test_a_named_context_shows_all_but_credentials() -> None:
+    context = Plain(environment="production", delete_backups=True, token="t")
+    assert shown({}, context=context)["$context"] == vars(context) | {"token": "HIDDEN"}
 
 
-def test_surroundings_show_identifiers_and_amounts_and_a_chosen_context_shows_more() -> None:
-    readable = {"order_ids": ["A"], "tableName": "t", "account": {"id": "B", "cents": 1}, "limits": [1], "dry": True}
-    held = Plain(**readable, price=Decimal("1.5"), action=build("Action.DELETE"), card=4242, note="late")
-    more = {"price": "1.5", "action": "DELETE", "card": "HIDDEN", "note": "HIDDEN"}
-    assert shown({}, receiver=held)["$self"] == readable | more
-    chosen = shown({}, context=Plain(note="late", token="t"), chosen_context=True)
-    assert chosen["$context"] == {"note": "late", "token": "HIDDEN"}
-
-
-def test_a_receiver_publishes_nothing_personal() -> None:
-    labels = json.loads(CALLS.read_text())["labels"]
-    for name, value in labels["shown"]:
-        assert shown({}, receiver=Plain(**{name: value}))["$self"] == {name: value}
-    for name, value in [*labels["hidden"], ("born", date(1980, 1, 2)), ("status", build("Action.DELETE"))]:
-        assert shown({}, receiver=Plain(**{name: value}))["$self"] == {name: "HIDDEN"}
+def test_a_receiver_shows_an_id_that_is_not_personal() -> None:
+    for id in 17, "12345678", "INV-2024-001", "0f8fad5b-d9cb-469f-a165-70867728950e":
+        assert shown({}, receiver=Plain(id=id))["$self"] == {"id": id}
+    for id in "Pat Example", "078-05-1120", "tel:+491701234567", "1980-01-02", "DE89370400440532013000", 4111111111111111:
+        assert shown({}, receiver=Plain(id=id))["$self"] == {"id": "HIDDEN"}
 
 
 @pytest.mark.parametrize(("text", "expected"), json.loads(CALLS.read_text())["texts"])
@@ -152,35 +118,36 @@ def test_a_converter_and_a_method_name_what_has_no_form() -> None:
         shown({"x": Decimal(1)}, converter=lambda value: value.missing)
 
 
-@pytest.mark.parametrize("make", [object, threading.Lock, queue.Queue, lambda: sqlite3.connect(":memory:")])
-def test_an_instance_keeps_its_name_and_no_later_one_gets_it(make: Any) -> None:
-    def name_of(value: object) -> str:
-        return str(describe(IDENTITY, "pay", {"x": value}, server="shop").arguments["x"]["$instance"])
+@pytest.mark.parametrize("make", [object, lambda: iter([1]), lambda: (n for n in [1])])
+def test_only_the_same_object_continues_a_call_whose_argument_cannot_be_read(make: Any) -> None:
+    def state_of(value: object) -> str:
+        return describe(IDENTITY, "pay", {"x": value}, server="shop").state
 
     kept = make()
-    first = name_of(kept)
-    assert len({first, *(name_of(make()) for _ in range(50))}) == 51
-    assert name_of(kept) == first
+    first = state_of(kept)
+    assert len({first, *(state_of(make()) for _ in range(50))}) == 51
+    assert state_of(kept) == first
 
 
-def test_an_object_with_a_lock_inside_is_bound_by_its_instance_with_one_warning(
-    caplog: pytest.LogCaptureFixture,
-) -> None:
-    class Pool(Plain):
-        pass
+def test_a_web_request_is_given_by_its_class() -> None:
+    request = pytest.importorskip("starlette.requests").Request({"type": "http", "client": ("ada", 1), "headers": []})
+    assert shown({"x": request}) == {"x": {"$instance": "starlette.requests.Request"}, "$types": {"/x": "instance"}}
 
-    receiver = Plain(id="A", pool=Pool(host="main", lock=threading.Lock(), idle=[1]))
+
+def test_unbound_state_and_an_unreadable_field_each_get_one_warning(caplog: pytest.LogCaptureFixture) -> None:
+    arguments, receiver = {"m": build("Quiet('DROP t')")}, Plain(id=1, environment="production")
+    describe(IDENTITY, "migrate", arguments, server="shop", receiver=receiver, ignore=["self.environment"], secrets=["x"])
+    assert caplog.messages == []
     for _ in range(2):
-        call = shown({}, receiver=receiver)
-    assert call["$self"] == {"id": "A", "pool": {"$instance": f"{__name__}.{Pool.__qualname__} RANDOM", "host": "main"}}
-    (warning,) = caplog.messages
-    assert "Pool cannot be described" in warning and "__deliberd__" in warning
+        describe(IDENTITY, "migrate", arguments, server="shop", receiver=receiver)
+    unbound, quiet = caplog.messages
+    assert "self.environment" in unbound and "context=" in unbound and "Quiet.x, because repr=False" in quiet
 
 
-def test_an_argument_that_is_too_deep_is_refused_and_such_a_receiver_is_bound_by_its_instance() -> None:
+def test_an_argument_that_is_too_deep_is_refused_and_such_a_receiver_is_not() -> None:
     deep: Any = None
     for _ in range(2000):
         deep = Record(deep)
     with pytest.raises(InputError, match="argument 'x' is nested more than"):
         shown({"x": deep})
-    assert "$instance" in json.dumps(shown({}, receiver=deep))
+    assert shown({}, receiver=deep)["$self"] == {}

@@ -1,6 +1,5 @@
 """Two calls that a function can tell apart never share an approval, and equal calls do."""
 
-import dataclasses
 import itertools
 import json
 import os
@@ -12,7 +11,7 @@ from typing import Any
 import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
-from lookalikes import FAMILIES, HOLDERS, PLACES, Plain, build, described, observe
+from lookalikes import FAMILIES, HOLDERS, PLACES, Plain, build, described, observe, sent
 
 from deliberd import Client, PendingError, canonical
 from deliberd.testing import Cluster
@@ -40,7 +39,7 @@ def near_misses(draw: st.DrawFn) -> tuple[str, str]:
 
 def identity_of(place: str, value: Any) -> bytes:
     """Not the dictionary, in which True equals 1."""
-    return canonical(dataclasses.asdict(described(place, value)))
+    return canonical(sent(place, value))
 
 
 @settings(max_examples=int(os.environ.get("SDK_EXAMPLES", "300")))
@@ -63,7 +62,7 @@ def test_another_process_describes_equal_calls_equally() -> None:
     expressions = [nest([holder, "in_set(@)"], leaf) for holder, leaf in zip(itertools.cycle(HOLDERS), LEAVES)]
     expressions += [*LEAVES, "{frozenset('abc'), frozenset('abd'), ('e',), Secret('f'), Secret('g'), 1, 2.5, None}"]
     calls = list(zip(itertools.cycle(PLACES), expressions))
-    here = [dataclasses.asdict(described(place, build(expression))) for place, expression in calls]
+    here = [sent(place, build(expression)) for place, expression in calls]
     command = [sys.executable, "-c", "import lookalikes; lookalikes.main()"]
     environment = os.environ | {"PYTHONHASHSEED": "7"}
     there = subprocess.check_output(
@@ -92,7 +91,7 @@ def test_nothing_that_is_sent_depends_on_a_secret_except_through_an_hmac(
     def visible(secret: str) -> tuple[str, str]:
         call = described(place, build(nest([mark, *holders], secret)))
         before, *after = json.dumps(call.arguments).split("hidden:hmac-sha256:")
-        return before + "".join(text[64:] for text in after), call.unseen
+        return before + "".join(text[64:] for text in after), "keyed" if call.state else call.unseen
 
     assert visible("'hunter2'") == visible("'opensesame'")
     if not mark.startswith("SecretStr") and "[@] * 2" not in holders:
@@ -120,7 +119,7 @@ def test_the_approval_of_a_call_does_not_run_its_near_miss(cluster: Cluster) -> 
         ("Model(card=1)", "Model(card=2)"),
         ("Plain(_x=1)", "Plain(_x=2)"),
     ]
-    calls: list[Any] = [lambda text: Account().pay(build(text)), lambda text: Account(x=build(text)).pay(0)]
+    calls: list[Any] = [lambda text: Account().pay(build(text)), lambda text: Account(id=build(text)).pay(0)]
     for count, ((approved, other), call) in enumerate(zip(pairs, itertools.cycle(calls))):
         subject = subject_of(call, approved)
         cluster.client("kim").agora.vote(roundId=subject, choice="yes")

@@ -1,0 +1,69 @@
+"""Programs for release 0.5.0, which run before and after an upgrade."""
+
+import threading
+from dataclasses import dataclass, field
+from pathlib import Path
+
+import scripted
+from of_0_4_0 import PAY, RULES, client, step
+
+
+class Shop:
+    def __init__(self, **attributes):
+        vars(self).update(attributes)
+
+    def close(self, x=None):
+        return "ran"
+
+
+class Locked(Shop):
+    def __init__(self, **attributes):
+        super().__init__(lock=threading.Lock(), **attributes)
+
+
+class Named(Shop):
+    def __deliberd__(self):
+        return Shop(**vars(self))
+
+
+class Row(Shop):
+    _meta = Shop(pk=Shop(attname="id"))
+
+
+class Wrapped(Shop):
+    def get_secret_value(self):
+        return self.value
+
+
+@dataclass
+class Quiet(Shop):
+    id: str = field(repr=False)
+
+
+def close(x=None):
+    return "ran"
+
+
+def closing(tenant):
+    def close(x=None):
+        return tenant and "ran"
+
+    return close
+
+
+def call(id, function, x=None, context=None):
+    options = {"id": id and (lambda _: id), "context": context and (lambda _: context)}
+    return type(client)().guard(approvers=["kim"], wait=0, **options)(function)(x)
+
+
+def pay(cents: int) -> str:
+    """Pays."""
+    return f"paid {cents}"
+
+
+def agent(kind, saved, nested):
+    agent = getattr(scripted, kind)(client, RULES, PAY, Path(saved), pause=True)
+    agent.context = {"customer": "ada"}
+    if not nested:
+        agent.tools = [pay]
+    return step(agent)

@@ -1,0 +1,182 @@
+"""Runs the guarded calls of python_calls/ with the released Python SDKs and with today's, also across an upgrade."""
+
+import functools
+import json
+import os
+import subprocess
+import sys
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack
+from pathlib import Path
+from typing import Any
+
+import pytest
+from checkout import HERE, ROOT, Checkout
+
+from deliberd.testing import Cluster
+
+Program = Callable[[str], Any]
+Programs = Callable[[str], Program]
+
+BOTH = pytest.mark.parametrize("sdk", ["0.4.0", "today"])
+
+
+@pytest.fixture(scope="module")
+def node() -> Iterator[Cluster]:
+    with Cluster() as cluster:
+        yield cluster
+
+
+@pytest.fixture(scope="module")
+def programs(node: Cluster, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Programs]:
+    """One process for each SDK, which evaluates expressions."""
+
+    def start(sdk: str) -> Program:
+        source = ROOT / "sdk/python/src"
+        if sdk != "today":
+            source = Checkout(tmp_path_factory.mktemp("sdk"), (HERE / sdk / "commit").read_text().strip()).python / "src"
+        path = [str(source), str(ROOT / "sdk/python/tests/adapters"), os.environ.get("PYTHONPATH", "")]
+        environment = os.environ | node.env() | {"PYTHONPATH": os.pathsep.join(filter(None, path))}
+        command = [sys.executable, str(HERE / "python_calls/serve.py")]
+        process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment)
+        stack.callback(stack.enter_context(process).kill)
+
+        def evaluate(expression: str) -> Any:
+            assert process.stdin and process.stdout
+            print(expression, file=process.stdin, flush=True)
+            return json.loads(process.stdout.readline())
+
+        assert evaluate("deliberd.__file__").startswith(str(source))
+        return evaluate
+
+    with ExitStack() as stack:
+        yield functools.cache(start)
+
+
+def answer(node: Cluster, choice: str = "yes") -> list[Any]:
+    """Answers all open requests, and returns their arguments."""
+    requests = list(node.client("kim").inbox(wait=False))
+    for request in requests:
+        request.answer(choice=choice)
+    return [request.call["arguments"] for request in requests if request.call]
+
+
+@BOTH
+@pytest.mark.parametrize(
+    ("program", "approvals", "result"),
+    [("concurrent_withdrawals()", 6, 79), ("Account(aws=SecretsManager()).withdraw(7)", 1, 7), ("large_cache()", 1, [7, 0])],
+)
+def test_a_program_of_0_4_0_runs_each_call_on_one_approval(
+    node: Cluster, programs: Programs, sdk: str, program: str, approvals: int, result: object
+) -> None:
+    run = programs(sdk)
+    with node.voting(kim="yes") as calls:
+        assert run(program) == result
+    assert len(calls) == approvals
+
+
+@BOTH
+@pytest.mark.parametrize(
+    ("program", "result"),
+    [
+        ("object_for_each_request()", 7),
+        ("mcp_agent(SAVED)", {"a": "paid 7"}),
+        ("request_id_in_configurable(SAVED)", {"a": "paid 7"}),
+        ("counter_in_context(SAVED)", {"a": "paid 7", "b": "seen"}),
+    ],
+)
+def test_a_program_of_0_4_0_continues_its_call_with_new_objects(
+    node: Cluster, programs: Programs, sdk: str, program: str, result: object, tmp_path: Path
+) -> None:
+    run = functools.partial(programs(sdk), program.replace("SAVED", f"Path({str(tmp_path / 'saved')!r})"))
+    assert (run(), run(), len(answer(node)), run(), answer(node)) == ("paused", "paused", 1, result, [])
+
+
+@pytest.mark.parametrize("sdk", ["0.4.0", "0.5.0", "today"])
+def test_a_migration_runs_and_keeps_the_form_of_0_5_0(node: Cluster, programs: Programs, sdk: str) -> None:
+    run = programs(sdk)
+    with node.voting(kim="yes") as calls:
+        assert run("migrate(Migration(Risk.HIGH, 'DROP t'))") == "DROP t"
+    (shown,) = [call["arguments"]["migration"] for call in calls]
+    assert (shown["risk"], shown["sql"][:6]) == ((3, "DROP t") if sdk == "0.4.0" else ("HIGH", "hidden"))
+
+
+@pytest.mark.parametrize(
+    ("call", "other"),
+    [
+        ("close, {'b': 1, 'a': 2}", "close, {'a': 2, 'b': 1}"),
+        ("close, Wrapped(value='a')", "close, Wrapped(value='b')"),
+        ("close, [Row(id=1, seen=()), Row(id=2)]", "close, [Row(id=1), Row(id=3)]"),
+        ("close, Locked(path='/')", "close, Row()"),
+        ("close, closing('a')", "close, close"),
+        ("closing('a'), 1", "closing('a'), 1.0"),
+        ("Shop(user='kim', id=7).close", "Shop(user='kim', id=8).close"),
+        ("Shop(id='kim@a.example', n=1).close", "Shop(id='lee@a.example', n=1).close"),
+        ("Shop(pk=7, n=1).close", "Shop(pk=8, n=1).close"),
+        ("Shop(id=7, **{f'n{n}': n for n in range(40)}).close", "close"),
+        ("Locked(n=1).close", "Shop(n=1).close"),
+        ("Named(n=1).close", "Named(n=2).close"),
+        ("Shop(n=1).close, context={'tenant': 'a'}", "Shop(n=1).close"),
+    ],
+)
+def test_a_call_with_an_id_runs_once_across_an_upgrade(node: Cluster, programs: Programs, call: str, other: str) -> None:
+    old, new = programs("0.5.0"), programs("today")
+    finished, opened = (f"call({name + call!r}, {call})" for name in ("finished ", "open "))
+    assert (old(finished), old(opened), new(opened), len(answer(node))) == ("undecided",) * 3 + (2,)
+    old(f"client.get_request({'finished ' + call!r}).run(lambda _: None)")
+    assert new(finished) == "already_started"
+    assert new(f"call({'open ' + call!r}, {other})") == "other_call"
+    assert (new(opened), new(opened)) == ("ran", "already_started")
+    assert old(opened) in ("already_started", "other_call", "unnamed_instance") and answer(node) == []
+
+
+@pytest.mark.parametrize("function", ["close", "Named(n=1).close", "Shop(id=7).close"])
+def test_both_releases_share_a_call_without_an_id_if_all_is_named(node: Cluster, programs: Programs, function: str) -> None:
+    old, new, call = programs("0.5.0"), programs("today"), f"call(None, {function})"
+    assert (old(call), new(call), len(answer(node)), new(call), old(call)) == ("undecided", "undecided", 1, "ran", "undecided")
+    assert (len(answer(node, "no")), new(call)) == (1, "not_approved")
+
+
+def test_a_call_with_neither_id_nor_name_does_not_use_an_approval_of_0_5_0(node: Cluster, programs: Programs) -> None:
+    call = "call(None, closing('a'))"
+    assert (programs("0.5.0")(call), len(answer(node))) == ("undecided", 1)
+    assert (programs("today")(call), len(answer(node)), programs("today")(call)) == ("undecided", 1, "ran")
+
+
+@pytest.mark.parametrize("kind", ["LangChain", "OpenAIAgents", "PydanticAI"])
+@pytest.mark.parametrize(("runner", "nested"), [("0.5.0", True), ("today", True), ("today", False)])
+def test_a_tool_that_0_5_0_has_paused_runs_once(
+    node: Cluster, programs: Programs, kind: str, runner: str, nested: bool, tmp_path: Path
+) -> None:
+    saved = tmp_path / "saved"
+    step = f"agent({kind!r}, {str(saved)!r}, {nested})"
+    assert (programs("0.5.0")(step), len(answer(node))) == ("paused", 1)
+    paused = saved.read_bytes()
+    if runner == "today" and nested:
+        assert programs(runner)(step) == "paused"
+        assert [shown["$earlier"][0]["status"] for shown in answer(node)] == ["withdrawn"]
+    assert programs(runner)(step) == {"a": "paid 7"}
+    for sdk in "today", "0.5.0":
+        saved.write_bytes(paused)
+        assert "its result is: ran" in programs(sdk)(step)["a"]
+    assert answer(node) == []
+
+
+@pytest.mark.parametrize(
+    "call",
+    [
+        *(f"Shop(id={id}).close" for id in ("'hunter2@a.example'", "'a hunter2'", "'hunter2AbCdEf0123456789'", "Shop(x='hunter2')")),
+        "Shop(pk='hunter2').close",
+        "Shop(id='hunter2', **{f'n{n}': n for n in range(40)}).close",
+        "Quiet('hunter2').close",
+        "Wrapped(id='hunter2', value=1).close",
+        "Named(token='hunter2', _x='hunter2', pool=Locked(rows=['hunter2'])).close",
+        "close, [Wrapped(value='hunter2'), Wrapped(value='hunter2', x='hunter2'), Quiet('hunter2'), closing('hunter2')]",
+        "close, context=Shop(key='hunter2', big=['hunter2'] * 500, pool=Shop(rows=['hunter2'], rest=iter([])))",
+    ],
+)
+def test_what_0_5_0_has_hidden_stays_hidden(node: Cluster, programs: Programs, call: str) -> None:
+    for sdk in "0.5.0", "today":
+        assert programs(sdk)(f"call({sdk + call!r}, {call})") == "undecided"
+        (shown,) = answer(node, "no")
+        assert "hunter2" not in json.dumps(shown)

@@ -77,27 +77,25 @@ export function resumedRequest(messages: readonly ModelMessage[], toolCallId: st
   return requests.find((request) => request.toolCallId === toolCallId && answered.has(request.approvalId));
 }
 
+export type Answer = Pick<ToolApprovalResponse, "approved" | "reason">;
+
 /**
- * Lets the framework try the paused calls of guarded tools. It reads responses only in the last message, and allows no
+ * Responds to the paused calls that have an answer. The framework reads only the last message, and allows no
  * user's message between a call and its result. So the paused step moves behind what has been said since.
  */
-export function resumed(messages: readonly ModelMessage[], isGuarded: (tool: string) => boolean): ModelMessage[] {
+export function resumed(messages: readonly ModelMessage[], answer: (call: Paused) => Answer | undefined): ModelMessage[] {
   const step = openStep(messages);
-  if (!step?.paused.some(({ tool }) => isGuarded(tool))) return [...messages];
+  const responses = (step?.paused ?? []).flatMap((call): ToolApprovalResponse[] => {
+    const given = answer(call);
+    return given ? [{ type: "tool-approval-response", approvalId: call.request.approvalId, ...given }] : [];
+  });
+  if (!step || !responses.length) return [...messages];
   const open = new Set(step.paused.map(({ request }) => request.approvalId));
   const isResponse = (part: { type: string; approvalId?: string }): part is ToolApprovalResponse => {
     return part.type === "tool-approval-response" && open.has(part.approvalId ?? "");
   };
   const given = step.results.flatMap(({ content }) => content.filter(isResponse));
-  const added = step.paused
-    .filter(
-      ({ tool, request }) => isGuarded(tool) && !given.some(({ approvalId }) => approvalId === request.approvalId),
-    )
-    .map(({ request }): ToolApprovalResponse => ({
-      type: "tool-approval-response",
-      approvalId: request.approvalId,
-      approved: true,
-    }));
+  const added = responses.filter((response) => !given.some(({ approvalId }) => approvalId === response.approvalId));
   const results = step.results
     .map((message) => ({ ...message, content: message.content.filter((part) => !isResponse(part)) }))
     .filter(({ content }) => content.length);

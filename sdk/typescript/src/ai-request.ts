@@ -4,14 +4,15 @@ import { ownArguments, type Described } from "./arguments.js";
 import { clusterOf, type Caller } from "./caller.js";
 import { predates, since } from "./cluster-version.js";
 import { canonical } from "./canonical.js";
-import { notApproved, type Decision } from "./decision.js";
+import { notApproved, wasStarted, type Decision } from "./decision.js";
 import { RefusedError } from "./errors.js";
 import { sleep } from "./http.js";
-import { Question, undecided } from "./question.js";
-import { isUnused, permits } from "./record.js";
+import { Question, topicsOf, undecided } from "./question.js";
+import { historyOf, isUnused, permits } from "./record.js";
 import { Tracked } from "./request.js";
 import type { Rule } from "./rule.js";
 import { maxAsks } from "./running.js";
+import { waitFor } from "./watch.js";
 
 const refusals = ["rejected", "vetoed", "timed-out"];
 /** Milliseconds between the looks at a call that another process may still be running. */
@@ -29,7 +30,19 @@ export class CallRequest {
     const earlier = await this.#find();
     if (!earlier) return;
     if (!isUnused(earlier.fields)) throw notApproved(refusalOf(earlier));
-    await earlier.withdraw(this.caller, "the call no longer needs approval");
+    await this.#withdraw(earlier, "the call no longer needs approval");
+  }
+
+  /** For a paused call that nothing can run any more. Saved messages can name any id, so the round must fit too. */
+  async abandon(tool: string, subject: string): Promise<void> {
+    const earlier = await this.#find();
+    if (earlier?.state.record.call.tool !== tool || !isUnused(earlier.fields)) return;
+    const isNamed = historyOf(earlier.fields).some((round) => round.subject === subject);
+    if (isNamed) await this.#withdraw(earlier, "the agent no longer has this tool");
+  }
+
+  async #withdraw(earlier: Tracked, reason: string): Promise<void> {
+    await earlier.withdraw(this.caller, reason);
     await report(this.caller.session, refusalOf(earlier), "not_run");
   }
 
@@ -52,9 +65,23 @@ export class CallRequest {
     if (decision.result === "unknown" && this.options.retryAfterMs !== undefined) {
       return this.#retry(described, rule, start);
     }
+    if (start && decision.result === "unknown" && wasStarted(decision)) return this.#outcome(rule);
     // `Client.decided` yields the request of a paused run until the program has saved what became of it.
     if (start && !this.options.pause && !decision.result) await report(this.caller.session, decision, "not_run");
     return decision;
+  }
+
+  /** Another worker may be running the call, so its result is awaited for the client's patience from its start. */
+  async #outcome(rule: Rule): Promise<Decision> {
+    const { patienceMs } = this.caller.session.defaults;
+    const request = await Tracked.get(this.caller, this.id, rule);
+    const look = async () => {
+      await request.refresh(this.caller);
+      return request.fields.finished || undefined;
+    };
+    const left = Math.min(request.fields.started_ms + patienceMs - Date.now(), patienceMs);
+    if (left > 0) await waitFor(this.caller, topicsOf(request.fields.subject, false), look, left);
+    return refusalOf(request);
   }
 
   async #obtain(described: Described, rule: Rule, consume: boolean): Promise<Decision> {

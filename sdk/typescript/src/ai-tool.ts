@@ -2,20 +2,22 @@
 import type { ModelMessage, ToolApprovalStatus } from "ai";
 import { noteOf, reasonWith, resumedRequest } from "./ai-history.js";
 import { CallRequest } from "./ai-request.js";
-import { Snapshot, type Call } from "./arguments.js";
+import { binding, Snapshot, type Call } from "./arguments.js";
 import { random, sha256, toHex, utf8 } from "./bytes.js";
 import { Caller } from "./caller.js";
 import { copy } from "./copy.js";
 import type { Decision } from "./decision.js";
 import { InputError, PendingError } from "./errors.js";
+import { warnUnbound } from "./instances.js";
 import { ruleFor, type Policy } from "./policy.js";
 import type { Rule } from "./rule.js";
 import { maxAsks, runApproved } from "./running.js";
 import type { Session } from "./session.js";
+import { Reader } from "./values.js";
 
 /** The functions get the call with the tool's own context. */
 export interface RunOptions {
-  /** Returns what the approvers see, and the approval is bound to, in place of the tool's context. */
+  /** Returns what decides a call besides its input. The approvers see it, and the approval is bound to it. */
   context?: (call: Call) => unknown;
   /** Names the conversation. The approvers see it, and each handle has it. */
   thread?: string | ((call: Call) => string | undefined);
@@ -134,15 +136,22 @@ export class GuardedTool {
 
   /** A store of messages may reorder the keys of an input, as PostgreSQL's jsonb does. */
   #read(call: Call): Snapshot {
-    const context = this.options.context ? this.options.context(call) : call.context;
+    const context = this.options.context ? this.options.context(call) : this.#ownName(call.context);
     const options = { converter: this.session.converter, exact: true, unordered: true, context, thread: call.thread };
-    return new Snapshot(this.name, call.arguments, { ...options, chosenContext: Boolean(this.options.context) });
+    return new Snapshot(this.name, call.arguments, options);
+  }
+
+  /** The framework's context is part of a call only if it has a name of its own. */
+  #ownName(context: unknown): unknown {
+    if (context === undefined || new Reader(this.session.converter, true).isDescribed(context)) return context;
+    warnUnbound(this.name, "its entry in toolsContext", "give Approvals the option context");
+    return undefined;
   }
 
   async #decide(request: CallRequest, snapshot: Snapshot, rule: Rule, start: boolean): Promise<Decision> {
     const { settings } = this.session;
     const described = await snapshot.describe(settings, { server: rule.server ?? settings.id, secrets: rule.secrets });
-    return request.decide(described, rule, start);
+    return request.decide(await binding(described, described.state), rule, start);
   }
 }
 

@@ -1,7 +1,9 @@
 // The adapter for the Vercel AI SDK. See docs/reference/frameworks.md.
 import type { ModelMessage, ToolApprovalStatus, ToolExecutionOptions, ToolSet } from "ai";
-import { noteOf, pausedCalls, resumed } from "./ai-history.js";
+import { noteOf, pausedCalls, resumed, type Answer, type Paused } from "./ai-history.js";
+import { CallRequest } from "./ai-request.js";
 import { GuardedTool, type RunOptions } from "./ai-tool.js";
+import { Caller } from "./caller.js";
 import type { Client } from "./client.js";
 import { InputError } from "./errors.js";
 import { checked, type Policy } from "./policy.js";
@@ -37,6 +39,9 @@ type ToolApproval = (
 
 type Execute = (input: unknown, options: ToolExecutionOptions<unknown>) => unknown;
 
+/** The tools that have a rule in this process. Several Approvals can serve one conversation. */
+const ruled = new Set<string>();
+
 /** Puts an approval in front of the tools that have a rule. */
 export class Approvals {
   constructor(
@@ -45,6 +50,7 @@ export class Approvals {
     private readonly options: ApprovalsOptions = {},
   ) {
     for (const rule of Object.values(rules)) if (typeof rule !== "function") checked(rule, client.id);
+    for (const name of Object.keys(rules)) ruled.add(name);
     for (const [name, delay] of Object.entries(options.retryAfterMs ?? {})) {
       if (Object.hasOwn(rules, name) && typeof delay === "number" && delay >= 0) continue;
       const fix = "name tools that have a rule, as in { retryAfterMs: { pay: 60_000 } }";
@@ -81,7 +87,17 @@ export class Approvals {
    * While a call is undecided, that run throws PendingError.
    */
   resume(messages: readonly ModelMessage[]): ModelMessage[] {
-    return resumed(messages, (tool) => Object.hasOwn(this.rules, tool));
+    return resumed(messages, (call) => (Object.hasOwn(this.rules, call.tool) ? { approved: true } : this.#end(call)));
+  }
+
+  /** Withdraws a paused call whose tool has been renamed or has lost its rule, and tells the model. */
+  #end({ tool, request }: Paused): Answer | undefined {
+    const note = noteOf(request);
+    if (!note || ruled.has(tool)) return undefined;
+    new CallRequest(new Caller(this.client["session"]), note.id, { pause: true, retryAfterMs: undefined })
+      .abandon(tool, note.subject)
+      .catch((error: unknown) => console.warn(`deliberd: the request ${note.id} is not withdrawn: ${String(error)}`));
+    return { approved: false, reason: `the tool ${tool} has changed since this call, which cannot be continued` };
   }
 
   /** The calls for which a run with these messages has paused. */

@@ -1,5 +1,5 @@
 // Obtains the decision on a call, for `approve`, `guard` and the adapter. See docs/reference/sdk-requests.md.
-import type { Described } from "./arguments.js";
+import { binding, type Described } from "./arguments.js";
 import { NoRequestsError } from "./ask.js";
 import { Caller } from "./caller.js";
 import { hashOf } from "./canonical.js";
@@ -44,7 +44,8 @@ export async function approve(
   const { id, callId, waitMs, signal, ...rule } = options;
   const lenient = callId !== undefined && callId !== null;
   if (lenient && id !== undefined) throw new InputError("malformed", "a call has both id and callId", "give only id");
-  const described = await describeCall(session, tool, args, rule);
+  const shown = await describeCall(session, tool, args, rule);
+  const described = id === undefined ? await binding(shown, shown.state) : shown;
   const named = lenient ? await lenientId(callId, described, rule.server ?? session.settings.id) : id;
   return obtain(session, described, rule, { id: named, lenient, renew: lenient, waitMs, signal });
 }
@@ -85,7 +86,7 @@ async function open(caller: Caller, question: Question, id: string, lenient: boo
  * Whether a repeat is a new call. The time counts from the asking, so that slow approvers shift no schedule.
  * After a timeout or a late start it counts again, so that a retry still learns how the call has ended.
  */
-function hasExpired({ fields, isRefused, state: { decision } }: Tracked, timeoutMs: number): boolean {
+export function hasExpired({ fields, isRefused, state: { decision } }: Tracked, timeoutMs: number): boolean {
   if (!decision || (isUnused(fields) && !isRefused)) return false;
   const [deadline, ended] = [timeOf(decision.call.id) + timeoutMs, fields.started_ms || decision.decidedMs];
   const isLate = ended >= deadline || fields.status === "timed-out";

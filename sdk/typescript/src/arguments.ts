@@ -1,13 +1,13 @@
-// Describes a call: all that decides what it does, as the approvers see it. See docs/reference/sdk-calls.md.
+// Describes a call: its arguments and what the program names, as the approvers see it. See docs/reference/sdk-calls.md.
 import { hashOf } from "./canonical.js";
 import { copy } from "./copy.js";
 import { InputError } from "./errors.js";
-import { instanceOf, warnOfInstance } from "./instances.js";
+import { warnUnbound } from "./instances.js";
+import { shapeLike, withoutOutputs } from "./older-calls.js";
 import { hide, markLarge, markSecrets } from "./secrets.js";
 import type { Settings } from "./settings.js";
-import { anonymous, dropNotes, partsOf, sameShape, type Shape } from "./shape.js";
+import { partsOf, sameShape, within, type Shape, type Unnamed } from "./shape.js";
 import { show } from "./shown.js";
-import type { Tallies } from "./tallies.js";
 import { Reader, type Converter } from "./values.js";
 
 export type { Converter };
@@ -27,6 +27,10 @@ export interface Described {
   readonly arguments: Record<string, unknown>;
   /** Empty, or a hash of what a function can observe but nobody needs to read, such as the order of keys. */
   readonly unseen: string;
+  /** A keyed hash of what the call has without a name. It limits a standing approval. */
+  readonly state?: string | undefined;
+  /** The key of the existing request that this call continues. */
+  readonly key?: string;
 }
 
 /** How the values of a call are read. */
@@ -36,17 +40,15 @@ export interface ReadOptions {
   exact?: boolean;
   /** Whether the order of the arguments' keys is left out, because they have been stored as JSON. */
   unordered?: boolean;
-  /** Tells the function apart from others with the tool's name. */
-  function?: string | undefined;
+  /** The object that a method is called on. */
+  self?: unknown;
+  /** What the program has named in its place. */
   receiver?: unknown;
-  /** The receiver's counters and logs, which may change while the call waits. */
-  tallies?: Tallies;
-  /** Whether the counters are left out, because the call has an id, which outlasts their values. */
-  withoutCounters?: boolean;
+  /** The properties of `receiver` that are no part of its name. */
+  outputs?: readonly string[];
+  /** How release 0.5.0 has shown such a receiver. The result only serves to find its requests. */
+  like?: unknown;
   context?: unknown;
-  /** Whether the program has named the receiver, or the context, in order to show it. */
-  chosenReceiver?: boolean;
-  chosenContext?: boolean;
   thread?: string | undefined;
 }
 
@@ -73,6 +75,16 @@ export function ownArguments(described: Record<string, unknown>): Record<string,
   return Object.fromEntries(own.map(([field, value]) => [ownName(field), value]));
 }
 
+/** A correction changes the arguments of a call, and keeps its function, receiver and context. */
+export function withNamesOf(earlier: Record<string, unknown>, corrected: Described): Described {
+  const named = (fields: unknown, form: RegExp) => Object.entries(fields ?? {}).filter(([name]) => form.test(name));
+  const types: [string, unknown][] = Object.entries(corrected.arguments.$types ?? {});
+  types.push(...named(earlier.$types, /^\/\$(self|context)(\/|$)/));
+  const fields = named(earlier, /^\$(function|self|context)$/);
+  if (types.length) fields.push(["$types", Object.fromEntries(types)]);
+  return { ...corrected, arguments: { ...corrected.arguments, ...Object.fromEntries(fields) } };
+}
+
 /** Describes a call. It reads all values before it returns its promise, so a later change has no effect. */
 export async function describe(
   identity: Identity,
@@ -83,16 +95,27 @@ export async function describe(
   return new Snapshot(tool, options.exact ? args : copy(args), options).describe(identity, options);
 }
 
+/** Makes facts part of a call's identity without showing them. */
+export async function binding(described: Described, ...facts: (string | undefined)[]): Promise<Described> {
+  const given = facts.filter((fact) => fact !== undefined);
+  return given.length ? { ...described, unseen: await hashOf([described.unseen, ...given]) } : described;
+}
+
+/** The hash is keyed, so that nobody can test a guess against the log. */
+export async function hashOfStates(identity: Identity, tool: string, states: string[]): Promise<string | undefined> {
+  return states.length ? hide(await identity.signer(), "", tool, ["$state"], JSON.stringify(states)) : undefined;
+}
+
 /** The values of a call at one moment. */
 export class Snapshot {
-  /** The instance of the receiver, if it has tallies. */
-  readonly owner: string = "";
+  readonly unnamed: Unnamed[];
+  /** Whether $self leaves out properties of the receiver. */
+  readonly isAbridged: boolean;
+  /** Whether the program has said what the call acts on. */
+  readonly isNamed: boolean;
   readonly #own: Shape;
   readonly #around = new Map<string, Shape>();
-  /** As #around, with instances in place of the receiver's tallies. */
-  readonly #steady: Map<string, Shape>;
   readonly #exact: boolean;
-  readonly #chosen: Record<string, boolean | undefined>;
 
   /** Throws InputError for arguments that cannot be described. */
   constructor(
@@ -100,74 +123,58 @@ export class Snapshot {
     args: unknown,
     options: ReadOptions,
   ) {
-    const { converter, exact = false, unordered = false, receiver, context, thread } = options;
+    const { converter, exact = false, unordered = false, self, receiver, context, thread } = options;
     const reader = new Reader(converter, exact);
     this.#exact = exact;
-    this.#chosen = { $self: options.chosenReceiver, $context: options.chosenContext };
     this.#own = readArguments(reader, args, !unordered);
-    const around = { $function: options.function, $self: receiver, $context: context, $thread: thread };
-    for (const [name, value] of Object.entries(around)) {
-      if (value !== undefined) this.#around.set(name, reader.surrounding(value));
-    }
-    this.#steady = new Map(this.#around);
-    const self = this.#around.get("$self");
-    // Code that has another reference to the receiver may read its tallies.
-    const tallies = reader.shared.has(receiver) ? undefined : options.tallies;
-    if (!self || !tallies?.size) return;
-    this.owner = instanceOf(receiver as object);
-    this.#steady.set("$self", withFields(self, (fields) => fields.map((field) => steady(field, tallies))));
-    if (!options.withoutCounters) return;
-    this.#around.set("$self", withFields(self, (fields) => fields.filter(([name]) => tallies.get(name) !== receiver)));
+    if (receiver !== undefined) this.#around.set("$self", readReceiver(reader, options));
+    else if (self !== undefined) this.#around.set("$self", reader.receiver(self));
+    if (context !== undefined) this.#around.set("$context", reader.named(context));
+    if (thread !== undefined) this.#around.set("$thread", reader.named(thread));
+    const shown = this.#around.get("$self");
+    this.isAbridged = shown?.partial !== undefined;
+    this.isNamed = context !== undefined || receiver !== undefined || (shown !== undefined && !shown.unnamed);
+    this.unnamed = [...within({ value: [this.#own, ...this.#around.values()] })].flatMap((part) => part.unnamed ?? []);
   }
 
   equals(other: Snapshot): boolean {
-    return sameShape(this.#own, other.#own) && sameShape({ value: this.#steady }, { value: other.#steady });
-  }
-
-  /** A hash of the call without its function, tallies and instances, and the names of the last. */
-  async outline(): Promise<{ hash: string; instances: string[] }> {
-    const instances: string[] = [];
-    const around = new Map([...this.#steady].filter(([name]) => name !== "$function"));
-    const call = anonymous({ value: [this.#own, { value: around }] }, instances);
-    const hash = await show({ ...call, secret: true }, [], (_, text) => hashOf(text));
-    return { hash: String(hash.json), instances };
+    return sameShape(this.#own, other.#own) && sameShape({ value: this.#around }, { value: other.#around });
   }
 
   async describe(identity: Identity, { server, secrets = [] }: ShowOptions): Promise<Described> {
     markSecrets(this.#own, secrets, "none");
-    for (const [name, chosen] of Object.entries(this.#chosen)) {
-      markSurrounding(this.#around.get(name), secrets, chosen);
+    for (const [name, shape] of this.#around) {
+      if (name === "$thread") continue;
+      markSecrets(shape, secrets, "chosen");
+      markLarge(shape);
     }
     const own = partsOf(this.#own).map(([name, part]): [string, Shape] => [
       reserved.test(name) ? `$${name}` : name,
       part,
     ]);
     const call = { ...this.#own, value: new Map([...own, ...this.#around]) };
-    warnOfInstances(call);
-    if (!this.#exact) dropNotes(call); // the hash of a secret would cover them
+    for (const part of within(call)) {
+      if (part.partial) warnUnbound(this.tool, `all the state of its ${part.partial}`, naming);
+      if (!this.#exact) delete part.notes; // the hash of a secret would cover them
+    }
     const hidden = async (path: readonly string[], text: string) =>
       hide(await identity.signer(), server, this.tool, path, text);
     const { json, types, notes } = await show(call, [], hidden);
+    const state = await hashOfStates(identity, this.tool, this.unnamed.map((object) => object.state));
     return {
       tool: this.tool,
       arguments: { ...(json as object), ...(types.length > 0 && { $types: Object.fromEntries(types) }) },
       unseen: notes.length ? await hashOf(notes) : "",
+      ...(state && { state }),
     };
   }
 }
 
-type Field = [name: string, part: Shape];
+const naming = "give that object a describeAs method, or the client a converter";
 
-/** Changes the properties of a receiver. The shape of one that a converter has replaced stays as it is. */
-function withFields(self: Shape, change: (fields: Field[]) => Field[]): Shape {
-  if (self.behind) return { ...self, behind: withFields(self.behind, change) };
-  if (!(self.value instanceof Map) || self.type?.includes(" described")) return self;
-  return { ...self, value: new Map(change([...self.value])) };
-}
-
-function steady([name, part]: Field, tallies: Tallies): Field {
-  const destination = tallies.get(name);
-  return [name, destination ? { value: `receiver ${instanceOf(destination)}`, random: true } : part];
+function readReceiver(reader: Reader, { receiver, outputs = [], like }: ReadOptions): Shape {
+  const shape = reader.named(receiver);
+  return like === undefined ? withoutOutputs(shape, outputs, receiver as object) : shapeLike(shape, outputs, like);
 }
 
 function readArguments(reader: Reader, args: unknown, ordered: boolean): Shape {
@@ -179,17 +186,4 @@ function readArguments(reader: Reader, args: unknown, ordered: boolean): Shape {
     "the arguments are not one object with fields",
     "give them by name, such as { cents: 7 }",
   );
-}
-
-function markSurrounding(shape: Shape | undefined, secrets: readonly string[], chosen = false): void {
-  if (!shape) return;
-  markSecrets(shape, secrets, chosen ? "chosen" : "surroundings");
-  markLarge(shape);
-}
-
-function warnOfInstances(shape: Shape): void {
-  const advice = "to name it, give it a describeAs method or give the client a converter";
-  if (shape.instance) warnOfInstance(`a value of the type ${shape.instance}`, advice);
-  if (shape.behind) warnOfInstances(shape.behind);
-  for (const [, part] of partsOf(shape)) warnOfInstances(part);
 }

@@ -123,6 +123,6 @@ function hidesState(source: string): boolean {
 }
 
 /** Leaves out the lines of comments, and the word "this" where another word follows it, which is not code. */
-export function withoutProse(source: string): string {
+function withoutProse(source: string): string {
   return source.replace(/^\s*(\/\/|\/?\*[*\s]).*$/gm, "").replace(/\bthis +(?!in\b|instanceof\b)[a-z]/gi, "");
 }

@@ -2,7 +2,7 @@
 
 export const hiddenPrefix = "hidden:hmac-sha256:";
 
-/** A URL with a login, a private key, other credentials in a well-known form, an e-mail address or a card number. */
+/** A URL with a login, a private key, other credentials in a well-known form, or a person's address or number. */
 const suspects = [
   /:\/\/[^/\s@]+@/,
   /-----BEGIN /,
@@ -11,14 +11,18 @@ const suspects = [
   /\b([sr]k[-_]|gh[opsu]_|xox[a-z]-|glpat-|whsec_|AKIA|AIza)[\w-]{6}/,
   /[^\s@]@[^\s@.]+\.\w/,
   /(?<![\w-])\d{4}([ -]?\d){9,15}(?![\w-])/,
+  /^\d{4}-\d\d-\d\d/,
+  /\+\d{7}/,
+  /(?<![\w-])(?!\d{7,8}(?![\d().-]))\d([().-]{0,2}\d){6,}(?![\w-])/,
 ];
 
 /** Whether a text has a run of letters and digits that is too long for a word or a number. A UUID has none. */
 const hasToken = (text: string) => text.match(/[A-Za-z\d]{16,}/g)?.some((run) => run.length >= 32 || /\d/.test(run));
 
-/** Whether a text that nobody has chosen to show stays out of the log. */
-export function looksSecret(text: string): boolean {
-  return text.startsWith(hiddenPrefix) || suspects.some((form) => form.test(text)) || hasToken(text) === true;
+/** Whether an object's id stays out of the log. */
+export function looksPrivate(id: string): boolean {
+  if (!/^\S{1,200}$/.test(id) || id.startsWith(hiddenPrefix)) return true;
+  return suspects.some((form) => form.test(id)) || hasToken(id) === true;
 }
 
 /** Each alternative has one group. The first takes a URL's host and path with it, so that no other matches in those. */

@@ -34,8 +34,9 @@ function labelsOf(value: WeakKey): Map<string, Shape> {
 }
 
 export function withInstance(shape: Shape, value: WeakKey, name: string): Shape {
-  addField(shape, "$instance", { value: `${name} ${instanceOf(value)}`, care: "none", random: true });
-  return { ...shape, instance: name };
+  addField(shape, "$instance", { value: name, care: "none" });
+  const instance = instanceOf(value);
+  return { ...shape, partial: name, unnamed: { instance, state: instance } };
 }
 
 export function secret(shape: Shape): Shape {

@@ -1,18 +1,20 @@
 // Puts an approval in front of a function. See docs/reference/sdk-calls.md.
-import { lenientId, obtain, type AttemptOptions } from "./approval.js";
-import { Snapshot, type Call, type ShowOptions } from "./arguments.js";
-import { isNative, sourceOf } from "./classes.js";
+import type { AttemptOptions } from "./approval.js";
+import { binding, hashOfStates, Snapshot, type Call, type Described } from "./arguments.js";
+import { Owner } from "./attempts.js";
 import { hashOf } from "./canonical.js";
 import { copy } from "./copy.js";
 import type { Decision } from "./decision.js";
 import { InputError, PendingError } from "./errors.js";
-import { instanceOf, warnOfInstance } from "./instances.js";
-import { apart, checkRepeatable, earlier, forget, leave, type Asked } from "./pending.js";
+import { GuardedFunction } from "./functions.js";
+import { GuardRequest } from "./guard-request.js";
+import { warnUnbound } from "./instances.js";
+import { olderReceivers } from "./older-calls.js";
+import { timeOf } from "./once.js";
 import { checked, ruleFor, type Policy } from "./policy.js";
-import type { Rule } from "./rule.js";
+import { termsOf, type Rule } from "./rule.js";
 import { maxAsks, runApproved, type Question } from "./running.js";
 import type { Session } from "./session.js";
-import { talliesOf } from "./tallies.js";
 import { describeAs } from "./values.js";
 
 export interface GuardOptions<A = Record<string, unknown>> {
@@ -42,19 +44,15 @@ export function guard<A extends object, R>(
   const { waitMs = options.waitMs, ...rule } = typeof given === "function" ? {} : { ...given };
   const policy = typeof given === "function" ? given : checked(rule, session.settings.id);
   const named = options.receiver !== undefined;
-  const instance = register(session, tool, run, named);
-  const unnamed = named ? [] : [`function ${instanceOf(run)}`]; // also the first of its name, which has no $function
-  const usesThis = !isBound(run) && (isNative(run) || /\b(this|super|eval)\b/.test(sourceOf(run)));
+  const fn = new GuardedFunction(tool, run);
 
   async function guarded(this: unknown, args: A, attempt: AttemptOptions = {}): Promise<Awaited<R>> {
-    const receiver = named ? options.receiver : usesThis ? this : undefined;
+    const receiver = named ? options.receiver : fn.usesThis ? this : undefined;
     const bare: Call<A> = { tool, arguments: copy(args), receiver };
-    const withoutCounters = (attempt.id ?? attempt.callId ?? options.id) !== undefined;
-    const read = () => {
+    const read = (like?: unknown) => {
+      const self = named || like !== undefined ? { receiver, like, outputs: fn.outputs } : { self: receiver };
       const context = options.context?.(bare);
-      const around = { function: instance(), receiver, tallies: talliesOf(run, receiver), withoutCounters, context };
-      const chosen = { chosenReceiver: named, chosenContext: true };
-      return new Snapshot(tool, bare.arguments, { converter: session.converter, exact: true, ...around, ...chosen });
+      return new Snapshot(tool, bare.arguments, { converter: session.converter, exact: true, context, ...self });
     };
     const ask = (): Question | null => {
       const call = { ...bare, context: options.context?.(bare) };
@@ -62,7 +60,7 @@ export function guard<A extends object, R>(
       if (!found) return null;
       const id = attempt.id ?? idOf(call, options);
       const settings = { ...attempt, id, waitMs: attempt.waitMs ?? waitMs };
-      return { read, decide: (snapshot) => decide(session, snapshot, unnamed, found, settings) };
+      return { read, decide: (snapshot) => decide(session, { fn, snapshot, read }, found, settings) };
     };
     // An id names one call, so a changed call cannot be asked for under it.
     const asks = attempt.id !== undefined || options.id ? 1 : maxAsks;
@@ -70,52 +68,63 @@ export function guard<A extends object, R>(
   }
   // An object that holds the wrapper, as a class field does, can still be described.
   return Object.assign(guarded, {
-    [describeAs]: () => ({ tool, function: instance() ?? null, receiver: options.receiver ?? null }),
+    [describeAs]: () => ({ tool, function: null, receiver: options.receiver ?? null }),
   });
 }
 
-async function decide(
-  session: Session,
-  snapshot: Snapshot,
-  unnamed: string[],
-  rule: Rule,
-  attempt: AttemptOptions,
-): Promise<Decision> {
-  const [{ waitMs, signal }, callId] = [attempt, attempt.callId ?? undefined];
+interface Invocation {
+  fn: GuardedFunction;
+  snapshot: Snapshot;
+  /** Reads the call with all of its receiver, in the form of this example. */
+  read: (like: unknown) => Snapshot;
+}
+
+async function decide(session: Session, made: Invocation, rule: Rule, attempt: AttemptOptions): Promise<Decision> {
+  const [{ settings }, { fn, snapshot }, callId] = [session, made, attempt.callId ?? undefined];
   if (attempt.id !== undefined && callId !== undefined)
     throw new InputError("malformed", "a call has both id and callId", "give only id");
-  const server = rule.server ?? session.settings.id;
-  const fresh = await askedOf(session, snapshot, unnamed, { server, secrets: rule.secrets }, [attempt.id, callId]);
-  const known = earlier(fresh);
-  const asked = known ?? (await apart(fresh));
-  if (!known && waitMs !== undefined) await checkRepeatable(asked);
-  const id = callId === undefined ? attempt.id : await lenientId(callId, asked.described, server);
+  const owner = new Owner(snapshot.isNamed ? 0 : fn.moment, snapshot.unnamed);
+  const [request, began] = [new GuardRequest(session, rule, attempt), Date.now()];
+  const show = { server: request.server, secrets: rule.secrets };
+  const shown = await withFunction(await snapshot.describe(settings, show), made);
+  const warn = () => {
+    if (snapshot.isNamed) return;
+    warnUnbound(shown.tool, "what its function has captured or bound", "give guard the option context or receiver");
+  };
+  if (fn.isOneOfMany) warn();
+  if (attempt.id !== undefined) return request.withId(shown, fn.name, attempt.id);
+
+  const { timeoutMs } = termsOf(rule, settings.id);
+  const identity = [settings.cluster, settings.id, show, shown.tool, shown.arguments, shown.unseen, fn.code, callId];
+  const states = owner.states(await hashOf(JSON.stringify(identity)), timeoutMs);
+  owner.isWaiting = callId === undefined && attempt.waitMs !== 0;
+  const warnIfContinued = (ulid: string) => !owner.isRepeat && timeOf(ulid.slice(-26)) < began && warn();
   try {
-    const decision = await obtain(session, asked.described, rule, { id, lenient: callId !== undefined, waitMs, signal });
-    forget(asked);
+    const call = await binding(shown, await hashOfStates(settings, shown.tool, states));
+    let decision: Decision;
+    if (callId === undefined) {
+      decision = await request.withoutId(call, fn.code);
+      owner.forget();
+    } else {
+      const examples = snapshot.isAbridged ? await olderReceivers(request.caller, call.tool, 2 * timeoutMs) : [];
+      const older = await Promise.allSettled(examples.map(async (like) => made.read(like).describe(settings, show)));
+      const forms = older.flatMap((form) => (form.status === "fulfilled" ? [form.value] : []));
+      decision = await request.withCallId(call, fn.code, callId, forms);
+    }
+    warnIfContinued(decision.call.id);
     return decision;
   } catch (error) {
-    if (error instanceof PendingError) leave(asked);
+    if (error instanceof PendingError) warnIfContinued(String(error.details.subject));
     throw error;
+  } finally {
+    owner.isWaiting = false;
   }
 }
 
-async function askedOf(
-  { settings }: Session,
-  snapshot: Snapshot,
-  unnamed: string[],
-  show: ShowOptions,
-  ids: unknown[],
-): Promise<Asked> {
-  const { hash, instances: held } = await snapshot.outline();
-  const instances = [...unnamed, ...held];
-  const described = await snapshot.describe(settings, show);
-  const outline = await hashOf(JSON.stringify([settings.cluster, settings.id, described.tool, show, ids, hash]));
-  const key = await hashOf([outline, instances, described.arguments.$function ?? null]);
-  // The owner of tallies is described by its content, so an equal object can continue its request.
-  const needed = instances.filter((name) => !name.startsWith("receiver "));
-  const place = snapshot.owner && (await hashOf(JSON.stringify([outline, described, snapshot.owner])));
-  return { described, key, outline, instances: needed, place, since: Date.now() };
+/** A standing approval outlasts a change of the function's code, unless the tool stands for several functions. */
+async function withFunction(call: Described, { fn, snapshot }: Invocation): Promise<Described> {
+  const state = fn.sharesToolWithOtherCode ? await hashOf([call.state ?? "", fn.code]) : call.state;
+  return { ...call, state, arguments: { ...call.arguments, ...(snapshot.isAbridged && { $function: fn.name }) } };
 }
 
 /** A call whose id is missing by mistake must not run without the protection of one. */
@@ -140,50 +149,4 @@ function checkOptions(run: unknown, options: object): void {
     if (!isValid && value !== undefined)
       throw new InputError("bad_rule", `the option ${name} of guard is unknown, or has the wrong type`, fix);
   }
-}
-
-const isBound = (run: (args: never) => unknown) => isNative(run) && run.name.startsWith("bound ");
-
-/** The functions that this process has guarded under one name. */
-interface Namesakes {
-  /** The instance of the only one, or null if there are several. */
-  only: string | null;
-  /** The instance of the one that goes by the name alone. */
-  plain?: string;
-}
-
-const namesakes = new Map<string, Namesakes>();
-/** The instance of the first function with each name and source. */
-const sources = new Map<string, string>();
-
-/** Where a receiver stands for all that functions have captured or bound, only their code tells them apart. */
-function instanceOfCode(run: (args: never) => unknown): string {
-  const code = `${run.name} ${sourceOf(run)}`;
-  const instance = sources.get(code) ?? instanceOf(run);
-  sources.set(code, instance);
-  return instance;
-}
-
-/**
- * What a function has captured or bound cannot be read. A tool's name therefore stands only for a function that was the
- * only one with that name at its first call, and is not bound. The result returns `$function` for any other.
- */
-function register(
-  session: Session,
-  tool: string,
-  run: (args: never) => unknown,
-  named: boolean,
-): () => string | undefined {
-  const name = JSON.stringify([session.settings.cluster, session.settings.id, tool, named]);
-  const instance = named ? instanceOfCode(run) : instanceOf(run);
-  const known = namesakes.get(name) ?? { only: instance };
-  if (known.only !== instance) known.only = null;
-  namesakes.set(name, known);
-  return () => {
-    if (known.only === instance && (named || !isBound(run))) known.plain = instance;
-    if (known.plain === instance) return undefined;
-    const advice = named ? "give each function its own tool name" : "to name it, give guard the option receiver";
-    warnOfInstance(`${known.only ? "the bound function" : "one of several functions"} of the tool ${tool}`, advice);
-    return `function ${instance}`;
-  };
 }

@@ -73,6 +73,12 @@ export class Attempt {
     return decision;
   }
 
+  /** Whether enough nodes say that an earlier attempt has left a hold for this call. It writes nothing. */
+  async isHeld(): Promise<boolean> {
+    const claims = await this.caller.canvass("gate.held", { key: this.key }, () => true).catch(ignoreRefusal);
+    return claims?.every(Boolean) ?? false;
+  }
+
   /** Uses a standing approval, or offers one. A look keeps its use for the run, so that the log has only one. */
   async #standing(consume: boolean): Promise<Ending | undefined> {
     const [{ session }, { key, id, question }] = [this.caller, this];

@@ -42,7 +42,7 @@ export class Question {
       arguments: described.arguments,
     };
     const scope = offersStanding(rule) ? await scopeOf(described, rule.mayVary ?? true) : undefined;
-    key ??= await keyOf(described, call.server);
+    key ??= described.key ?? (await keyOf(described, call.server));
     return new Question(call, described.unseen, key, rule, terms, await proposalHash(terms), scope);
   }
 

@@ -1,5 +1,5 @@
 // A request with an id, from its decision to the report of its result.
-import { describe, ownArguments } from "./arguments.js";
+import { describe, ownArguments, withNamesOf } from "./arguments.js";
 import { ask, attestedRecord, checkSameCall, findOrAsk, notFound } from "./ask.js";
 import { Caller } from "./caller.js";
 import { canonical, hashOf } from "./canonical.js";
@@ -269,7 +269,8 @@ export class Tracked {
       // A worker's rule need not name the secrets that it has supplied, and they must not be published.
       const hidden = Object.keys(supplied).flatMap((name) => hiddenNames(ownArguments(call.arguments)[name], name));
       rule.secrets = [...(rule.secrets ?? []), ...hidden];
-      return Question.create(session, await describeCall(session, call.tool, args, rule, thread), rule);
+      const corrected = await describeCall(session, call.tool, args, rule, thread);
+      return Question.create(session, withNamesOf(call.arguments, corrected), rule);
     }
     const described = { tool: call.tool, arguments: withoutHistory(call.arguments), unseen: "" };
     // The key also covers what the approvers do not see.

@@ -38,6 +38,7 @@ export async function scopeOf(described: Described, mayVary: readonly string[] |
     for (const path of items) paths.add(path);
   }
   if (paths.size > maxPaths || [...paths].some(isUnclean)) return undefined;
+  if (described.state) same.push(`$state=${described.state}`);
   const any = mayVary === true ? ["*"] : [...new Set(mayVary)].sort();
   const words = [...group("(same)", same), ...group("(any)", any), ...group("(below)", below)];
   return { words, ...(paths.size > 0 && { paths: [...paths].sort() }) };

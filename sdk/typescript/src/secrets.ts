@@ -3,7 +3,6 @@ import { sha256, toHex, utf8 } from "./bytes.js";
 import { canonical } from "./canonical.js";
 import { hiddenPrefix } from "./credentials.js";
 import type { Signer } from "./keys.js";
-import { mayShow } from "./labels.js";
 import { partsOf, type Care, type Shape } from "./shape.js";
 
 /** An argument that the approvers and the log get only as a keyed hash. The function gets the Secret. */
@@ -82,23 +81,12 @@ const isCredentialName = namesLike([
   ...["pin", "otp", "totp", "salt", "seed", "*mnemonic*", "cvv", "cvc", "*cardnumber*", "ssn"],
 ]);
 
-const isPersonalName = namesLike(["*card", "*login"]);
-
-/** Whether a value that nobody has marked as secret stays out of the log. */
-function isRisky(shape: Shape, care: Care, name: string | undefined): boolean {
-  if (care === "none") return false;
-  // Anybody could test a guess against the plain hash of bytes.
-  return shape.value instanceof Uint8Array || (care === "surroundings" && !mayShow(shape, name));
-}
-
 /** Where secrets are looked for. */
 interface Search {
   readonly patterns: Names;
   readonly care: Care;
   /** The last step of the path. */
   readonly step: string;
-  /** The value's name, which for an item is that of its list. */
-  readonly name?: string | undefined;
   /** Whether the value is an item of a list of pairs. */
   readonly paired: boolean;
 }
@@ -110,7 +98,8 @@ export function markSecrets(shape: Shape, patterns: readonly string[], care: Car
 
 function mark(shape: Shape, search: Search): void {
   const care = shape.care === "object" && search.care !== "none" ? search.care : (shape.care ?? search.care);
-  shape.secret ||= isRisky(shape, care, search.name);
+  // Anybody could test a guess against the plain hash of bytes.
+  shape.secret ||= care !== "none" && shape.value instanceof Uint8Array;
   if (shape.secret) return;
   shape.redacted = care !== "none";
   const isSuspect = suspectNames(shape, care);
@@ -121,7 +110,7 @@ function mark(shape: Shape, search: Search): void {
   for (const [step, part] of partsOf(shape)) {
     // resetPassword: true is for the approver to see.
     if (isNamed(step, part) && part.value !== null && typeof part.value !== "boolean") part.secret = true;
-    mark(part, { ...search, care, step, paired, name: shape.value instanceof Map ? step : search.name });
+    mark(part, { ...search, care, step, paired });
   }
 }
 
@@ -131,7 +120,7 @@ function suspectNames({ record }: Shape, care: Care): Names {
   if (care === "none") return () => false;
   // The caller chooses the keys of a plain object in an argument.
   if (care === "object" && !record) return isCredentialName;
-  return (name) => isPrivate(name) || isCredentialName(name) || (care === "surroundings" && isPersonalName(name));
+  return (name) => isPrivate(name) || isCredentialName(name);
 }
 
 function namedParts({ value }: Shape, search: Search, names: Names): (step: string, part: Shape) => boolean {

@@ -1,11 +1,14 @@
 // A snapshot of a value, with all that a function can observe of it.
 
-/**
- * How much is hidden without being marked: nothing of plain arguments; credentials in an object's state, and in a
- * receiver or a context that the program has chosen; and in any other of those, all but identifiers, amounts and some
- * flags.
- */
-export type Care = "none" | "object" | "chosen" | "surroundings";
+/** How much is hidden unmarked: nothing of plain arguments, and credentials in objects and in what a program names. */
+export type Care = "none" | "object" | "chosen";
+
+/** An object that the program has not named. Neither field is published. */
+export interface Unnamed {
+  instance: string;
+  /** What another object must have in order to continue its call. It is the instance if no other can. */
+  state: string;
+}
 
 export interface Shape {
   /** A Map is shown as an object. Bytes and a Blob are shown by size and hash. */
@@ -26,10 +29,9 @@ export interface Shape {
   record?: boolean;
   /** Whether the credentials in the text are replaced by keyed hashes. */
   redacted?: boolean;
-  /** The type of the object, if its identity is part of the shape. */
-  instance?: string;
-  /** Whether the value is the name of an instance, "TYPE RANDOM". */
-  random?: boolean;
+  /** The type of the object, if the shape is not of all its state. It is empty if an id is all that there is. */
+  partial?: string | undefined;
+  unnamed?: Unnamed | undefined;
 }
 
 /** The parts of a shape, with their steps in a JSON pointer. */
@@ -38,28 +40,25 @@ export function partsOf({ value }: Shape): [string, Shape][] {
   return Array.isArray(value) ? value.map((item, index) => [String(index), item]) : [];
 }
 
-/** A copy in which instances are given only by their type. Their names are added to `names`. */
-export function anonymous(shape: Shape, names: string[]): Shape {
-  const { value, behind } = shape;
-  if (shape.random && typeof value === "string") {
-    names.push(value);
-    return { ...shape, value: value.slice(0, value.lastIndexOf(" ")) };
-  }
-  const copy = { ...shape, ...(behind && { behind: anonymous(behind, names) }) };
-  if (Array.isArray(value)) copy.value = value.map((item) => anonymous(item, names));
-  if (value instanceof Map) copy.value = new Map([...value].map(([name, part]) => [name, anonymous(part, names)]));
-  return copy;
+/** A shape and all the shapes in it. */
+export function* within(shape: Shape): Generator<Shape> {
+  yield shape;
+  if (shape.behind) yield* within(shape.behind);
+  for (const [, part] of partsOf(shape)) yield* within(part);
 }
 
-export function dropNotes(shape: Shape): void {
-  delete shape.notes;
-  if (shape.behind) dropNotes(shape.behind);
-  for (const [, part] of partsOf(shape)) dropNotes(part);
+/** The names and values in some shapes, for a hash. */
+export function textOf(shapes: Shape[]): string {
+  const parts = [...within({ value: shapes })];
+  return JSON.stringify(parts.map((part) => (partsOf(part).length ? partsOf(part).map(([step]) => step) : part.value)));
 }
+
+/** Unreadable data has changed if it is another object. */
+const tokenOf = ({ unnamed }: Shape) => (unnamed?.state === unnamed?.instance ? unnamed?.instance : undefined);
 
 export function sameShape(a: Shape | undefined, b: Shape | undefined): boolean {
   if (!a || !b) return a === b;
-  if (a.type !== b.type || a.wrapper !== b.wrapper) return false;
+  if (a.type !== b.type || a.wrapper !== b.wrapper || tokenOf(a) !== tokenOf(b)) return false;
   if (a.notes?.join("\n") !== b.notes?.join("\n") || !sameShape(a.behind, b.behind)) return false;
   const [first, second] = [a.value, b.value];
   if (first instanceof Uint8Array && second instanceof Uint8Array) {

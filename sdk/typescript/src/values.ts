@@ -4,8 +4,9 @@ import { isError, isProxy, kindOf, type Kind } from "./classes.js";
 import { keysOf, propertyOf } from "./copy.js";
 import { InputError } from "./errors.js";
 import { addField, byInstance, isFieldName, noted, scalar, secret, typed, withInstance } from "./facts.js";
+import * as live from "./live.js";
 import { Secret } from "./secrets.js";
-import type { Shape } from "./shape.js";
+import { textOf, type Shape, type Unnamed } from "./shape.js";
 
 /** The key of a method that returns what the approvers see in place of its object. */
 export const describeAs: unique symbol = Symbol.for("deliberd.describe");
@@ -46,8 +47,7 @@ export class Reader {
   /** Numbers the objects in the order in which they were first met. */
   readonly #met = new Map<object, number>();
   #parts = 0;
-  /** The objects that the call refers to more than once, other than through their own functions. */
-  readonly shared = new Set<unknown>();
+  #inUnnamed = false;
 
   constructor(
     private readonly converter: Converter | undefined,
@@ -59,11 +59,58 @@ export class Reader {
     return this.#read(value, { above: [], open: true, opens: true, enclosed: false, ordered });
   }
 
-  /** Reads a receiver or a context. The program has not chosen all that these hold, so nothing in them is refused. */
-  surrounding(value: unknown): Shape {
+  /** Reads what the program has named as a receiver or a context. Nothing in it is refused. */
+  named(value: unknown): Shape {
     const place = { above: [], open: true, opens: false, enclosed: false, ordered: true };
     if (Object(value) !== value) return this.#read(value, place);
     return this.#orInstance(value as object, () => this.#read(value, place));
+  }
+
+  /** Whether a converter or a describeAs method names the value. */
+  isDescribed(value: unknown): boolean {
+    return Object(value) === value && this.#convert(value as object, kindOf(value as object)) !== undefined;
+  }
+
+  /** Reads the object that a method is called on. */
+  receiver(value: unknown): Shape {
+    if (this.isDescribed(value)) return this.named(value);
+    const isValue = Object(value) !== value || value instanceof Secret;
+    return isValue ? { ...this.named(value), secret: true } : this.#byName(value as object);
+  }
+
+  #byName(value: object): Shape {
+    const [kind, name, fields] = [kindOf(value), live.nameOf(value), new Map<string, Shape>()];
+    // A class may be declared anew for each call, so its token is left out.
+    const type = kind.name?.replace(/ [\da-f]{24}$/, "");
+    if (name) fields.set(name.field, { ...this.named(name.value), secret: name.hidden });
+    const isWhole = name && !kind.opaque && Reflect.ownKeys(value).length === 1;
+    const partial = isWhole ? "" : (type ?? kind.base);
+    return { type, value: fields, partial, unnamed: name ? undefined : this.#unnamed(value) };
+  }
+
+  /** The members that the program has named also tell an unnamed object from another. */
+  #unnamed(value: object): Unnamed {
+    const { instance, state } = live.stateOf(value);
+    if (this.#inUnnamed) return { instance, state }; // a member's name may lead back to its owner
+    const reader = new Reader(this.converter, true);
+    reader.#inUnnamed = true;
+    const members = live.storedIn(value).filter((part) => typeof part === "object" && !isProxy(part as object));
+    const names = members.filter((part) => this.isDescribed(part)).map((part) => reader.named(part));
+    return { instance, state: state + textOf(names) };
+  }
+
+  /** The object of the arguments is data even if it holds a connection, and so is all that the program names. */
+  #isLive(value: object, { above, opens }: Place): boolean {
+    if (above.length === 1) return opens && (live.isWebRequest(value) || live.isRow(value));
+    if (live.isWebRequest(value) || live.isRow(value) || value instanceof EventTarget) return true;
+    return [value, ...live.storedIn(value)].some((part) => live.isResource(part) && !this.isDescribed(part));
+  }
+
+  #live(value: object, place: Place): Shape {
+    if (place.enclosed) throw new Unreadable();
+    const shape = this.#byName(value);
+    addField(shape, "$instance", { value: shape.type ?? "Object", care: "none" });
+    return place.above.length === 1 ? shape : { ...shape, type: "instance" };
   }
 
   #read(value: unknown, place: Place): Shape {
@@ -72,8 +119,6 @@ export class Reader {
     if (Object(value) !== value) return scalar(value, this.exact);
     const object = value as object;
     const cycle = place.above.lastIndexOf(object);
-    const isByOwnFunction = cycle >= 0 && typeof place.above[cycle + 1] === "function";
-    if (this.#met.has(object) && !isByOwnFunction) this.shared.add(object);
     if (cycle >= 0) return cycleOf(place.above.length - cycle);
     if (place.above.length >= maxDepth) throw new TooLarge(`is nested more than ${maxDepth} levels deep`);
     const earlier = this.#met.get(object);
@@ -104,6 +149,7 @@ export class Reader {
       const shape = typed(`${nameOf(kind)} described`, this.#read(replacement, place));
       return { ...shape, care: shape.care === "object" ? "chosen" : (shape.care ?? "none") };
     }
+    if ((kind.custom || kind.opaque) && this.#isLive(value, place)) return this.#live(value, place);
     if (isProxy(value)) return bound(value, "Proxy", place);
     if (kind.custom) return this.#instance(value, kind, place);
     return kind.opaque ? bound(value, nameOf(kind), place) : this.#state(value, kind, { ...place, open: place.opens });

@@ -9,7 +9,8 @@ import fc from "fast-check";
 import { z } from "zod";
 import { version3 } from "./founded.js";
 import { calling } from "./model.js";
-import { both, first, observed, vote, yes } from "./support.js";
+import { restarted } from "./releases.js";
+import { both, first, observed, until, via, vote, yes } from "./support.js";
 
 mock.method(console, "warn", () => undefined);
 
@@ -68,7 +69,7 @@ test("a repeated call id is another request in each run and each turn", async ()
 });
 
 test("a run with another context or thread does not get the approval", async () => {
-  const { paid, run, pause } = agent();
+  const { paid, run, pause } = agent({ context: (call) => call.context });
   const own = { context: { customer: "ada" }, thread: "chat-1" };
   const { saved, handle } = await pause(prompt, own);
   assert.deepEqual([handle.call.arguments.$context, handle.thread], [own.context, "chat-1"]);
@@ -91,21 +92,23 @@ test("a run with another context or thread does not get the approval", async () 
 });
 
 test("a call whose context is another object at each resume is not asked for without end", async () => {
-  const { run, pause } = agent();
+  const { run, pause } = agent({ context: (call) => call.context });
   const fresh = () => ({ context: { db: new WeakMap() } });
   const { saved } = await pause(prompt, fresh());
   for (let resumes = 0; resumes < 3; resumes++) await assert.rejects(run(saved, fresh()), { code: "undecided" });
   assert.match(lastText(await run(saved, fresh())), /not approved: withdrawn/);
 });
 
-test("a call that has died while it ran is not repeated, unless its tool may be retried", async () => {
-  const { paid, run, pause } = agent();
+test("a call that has died while it ran is not repeated, unless its tool may be retried", async (t) => {
+  const { paid, run, pause } = agent({ client: via(cluster, cluster.nodes, { patienceMs: 10_000 }) });
   const { saved, handle } = await pause();
   await vote(cluster, handle.subject, yes);
   await assert.rejects(
     handle.run(() => assert.fail("killed"), { retryAfterMs: 0 }),
     /killed/,
   );
+  const clock = Date.now;
+  t.mock.method(Date, "now", () => clock() + 10_000);
   assert.match(lastText(await run(saved)), /started before; its result is: unknown/);
   await assert.rejects(agent({ retryAfterMs: { pay: 3600_000 } }).run(saved), { code: "undecided" });
   const retrying = agent({ retryAfterMs: { pay: 0 } });
@@ -250,4 +253,30 @@ test("a saved reason that is not the adapter's own names no request, and the cal
     },
   );
   fc.assert(property, { seed: 62, numRuns: 200 });
+});
+
+test("a second worker reads the result of the call that the first is running", async () => {
+  const { client, sent } = observed(cluster);
+  const { saved, handle } = await agent().pause();
+  await vote(cluster, handle.subject, yes);
+  const second = agent({ client });
+  let reply;
+  await handle.run(() => {
+    reply = second.run(saved);
+    return Promise.race([reply, until(() => sent.includes("events"))]);
+  });
+  assert.match(lastText(await reply), /its result is: ran/);
+  assert.deepEqual(second.paid, []);
+});
+
+test("a paused call whose tool has been renamed is withdrawn, and the conversation goes on", async () => {
+  const { model, pause } = agent();
+  const { saved, handle } = await pause();
+  assert.deepEqual(new Approvals(cluster.client(), { other: both }).resume(saved), saved);
+  const next = await restarted(cluster);
+  const approvals = new next.Approvals(next.client, { transfer: both }, { pause: true });
+  const tools = approvals.apply({ transfer: tool({ inputSchema, execute: assert.fail }) });
+  assert.match((await generateText({ model, ...tools, messages: approvals.resume(saved) })).text, /pay has changed/);
+  await until(() => handle.refresh().then(() => handle.result));
+  assert.deepEqual([handle.status, handle.result], ["withdrawn", "not_run"]);
 });

@@ -1,14 +1,17 @@
 // What a guarded function's approval is bound to, and when the function runs.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { after, before, mock, test } from "node:test";
 import { promisify } from "node:util";
-import { AlreadyStartedError, Client, currentApproval } from "deliberd";
+import { AlreadyStartedError, Client, currentApproval, describeAs } from "deliberd";
 import { Cluster } from "deliberd/testing";
-import { both, first, identity, until, vote, yes } from "./support.js";
+import { restarted } from "./releases.js";
+import { allow, both, first, identity, until, vote, yes } from "./support.js";
 
-mock.method(console, "warn", () => undefined);
+const warn = mock.method(console, "warn", () => undefined);
 
 const now = { ...both, waitMs: 0 };
 let cluster;
@@ -44,19 +47,22 @@ class Order {
 test("the approval of one order's refund does not run another's", async () => {
   const refund = client.guard("method", Order.prototype.refund, now);
   const subject = await pending(refund.call(new Order("A"), { cents: 50 }));
-  assert.deepEqual(await argumentsOf(subject), { cents: 50, $self: { id: "A" }, $types: { "/$self": "Order" } });
+  const shown = { cents: 50, $function: "refund", $self: { id: "A" }, $types: { "/$self": "Order" } };
+  assert.deepEqual(await argumentsOf(subject), shown);
   await vote(cluster, subject, yes);
   await pending(refund.call(new Order("B"), { cents: 50 }));
   assert.equal(await refund.call(new Order("A"), { cents: 50 }), "A 50");
 });
 
-test("closures and bound functions under one name have their own requests, unless a receiver names them", async () => {
+test("closures and bound functions that exist side by side have their own requests, unless a receiver names them", async () => {
   const closure = (order) => (args) => order.refund(args);
   const bound = (order) => order.refund.bind(order);
   for (const [tool, make] of Object.entries({ closure, bound })) {
-    const a = client.guard(tool, make(new Order("A")), now);
+    const [a, b] = ["A", "B"].map((id) => cluster.client().guard(tool, make(new Order(id)), now));
     await vote(cluster, await pending(a({ cents: 1 })), yes);
-    await pending(cluster.client().guard(tool, make(new Order("B")), now)({ cents: 1 }));
+    await vote(cluster, await pending(b({ cents: 1 })), yes);
+    assert.equal(await b({ cents: 1 }), "B 1");
+    await pending(b({ cents: 1 }));
     assert.equal(await a({ cents: 1 }), "A 1");
 
     const named = (order) => client.guard(tool, make(order), now, { receiver: order })({ cents: 2 });
@@ -65,16 +71,6 @@ test("closures and bound functions under one name have their own requests, unles
     await pending(client.guard(tool, () => "other code", now, { receiver: new Order("A") })({ cents: 2 }));
     assert.equal(await named(new Order("A")), "A 2");
   }
-});
-
-test("a service that holds its client and its guarded method is described without an instance", async () => {
-  class Service {
-    client = client;
-    pay = client.guard("field", ({ cents }) => [this.client.id, cents], now);
-  }
-  const shown = await argumentsOf(await pending(new Service().pay({ cents: 1 })));
-  assert.equal(shown.$self.client, "program");
-  assert.doesNotMatch(JSON.stringify(shown), /\$instance/);
 });
 
 test("a function that does not use this is the same call on any object", async () => {
@@ -102,105 +98,144 @@ test("a call whose receiver changes while it waits is asked for again, and not w
   );
 });
 
-test("counters and logs that a method only adds to may change, and still tell receivers apart", async () => {
-  class Service {
-    done = 0;
-    log = [];
+const warningsOf = (tool) => warn.mock.calls.map((call) => call.arguments[0]).filter((text) => text.includes(` ${tool} `));
 
-    refund({ cents }) {
-      this.done += 1;
-      this.log.push(cents);
-    }
-
-    limited() {
-      this.done++;
-      return this.isOver();
-    }
-
-    isOver() {
-      return this.done > 3;
-    }
-  }
-  const [service, refund] = [new Service(), client.guard("tally", Service.prototype.refund, now)];
-  for (const cents of [1, 2]) await vote(cluster, await pending(refund.call(service, { cents })), yes);
-  await pending(refund.call(Object.assign(new Service(), { done: 7 }), { cents: 1 }));
-  for (const cents of [1, 2]) await refund.call(service, { cents });
-
-  const running = refund.call(service, { cents: 3 }, { waitMs: 60_000 });
-  const { subject } = await first(cluster.client("kim").inbox(), ({ call }) => call.arguments.cents === 3);
-  service.done++;
-  await vote(cluster, subject, yes);
-  await running;
-  assert.deepEqual(service.log, [1, 2, 3]);
-
-  const limited = client.guard("limited", Service.prototype.limited, now);
-  await vote(cluster, await pending(limited.call(service, {})), yes);
-  service.done++;
-  await pending(limited.call(service, {}));
-});
-
-class Outbox {
-  out = [];
-  sent = 0;
-
-  send({ text }) {
-    this.out.push(text);
+class Service {
+  constructor(fields) {
+    Object.assign(this, fields);
   }
 
-  count() {
-    this.sent++;
-  }
-
-  ask() {
-    this.sent++;
-    return this.helper.owner;
+  deploy() {
+    return this.environment;
   }
 }
 
-test("a log may grow, but another does not get its approval", async () => {
-  for (const id of [undefined, "swapped"]) {
-    const box = new Outbox();
-    box.guarded = client.guard("swap", box.send, now, { receiver: box });
-    const [approved, send] = [box.out, () => box.guarded({ text: "hi" }, { id })];
-    await vote(cluster, await pending(send()), yes);
-    for (const live of [["real"], []]) {
-      box.out = live;
-      await assert.rejects(send(), { code: id ? "other_call" : "undecided" });
-    }
-    box.out = approved;
-    approved.push("meanwhile");
-    await send();
-    assert.deepEqual(approved, ["meanwhile", "hi"]);
+test("an unnamed object continues its own call after a change, and another only if it looks as that did", async () => {
+  const deploy = client.guard("unnamed", Service.prototype.deploy, now);
+  const made = (more) => new Service({ environment: "staging", tenant: { id: 1 }, db: { [describeAs]: () => 1 }, ...more });
+  const service = made();
+  const subject = await pending(deploy.call(service, {}));
+  assert.deepEqual(await argumentsOf(subject), { $function: "deploy", $self: {}, $types: { "/$self": "Service" } });
+  service.calls = 1;
+  assert.equal(await pending(deploy.call(service, {})), subject);
+  await vote(cluster, subject, yes);
+  for (const other of [{ environment: "production" }, { tenant: { id: 2 } }, { db: { [describeAs]: () => 2 } }]) {
+    await pending(deploy.call(made(other), {}));
   }
+  assert.equal(warningsOf("unnamed").length, 1);
+  const next = (await restarted(cluster)).client.guard("unnamed", Service.prototype.deploy, now);
+  assert.equal(await next.call(made(), {}), "staging");
 });
 
-test("a counter that another reference reaches is bound", async () => {
-  const [box, ask] = [new Outbox(), client.guard("shared", Outbox.prototype.ask, now)];
-  box.helper = { owner: box };
-  await vote(cluster, await pending(ask.call(box, {})), yes);
-  box.sent = 500;
-  await pending(ask.call(box, {}));
+test("objects that look alike and wait at once do not take over each other's request", async () => {
+  const deploy = client.guard("alike", Service.prototype.deploy, { approvers: ["ada"] });
+  const calls = () => Promise.all([["a"], ["b"]].map((environment) => deploy.call(new Service({ environment }), {})));
+  assert.deepEqual(await cluster.voting({ ada: "yes" }, calls), [["a"], ["b"]]);
 });
 
-test("a call with an id outlasts its counters, and a changed repeat says that it has run", async () => {
-  const count = client.guard("counted", Outbox.prototype.count, now, { id: () => "counted" });
-  await vote(cluster, await pending(count.call(Object.assign(new Outbox(), { sent: 7 }), {})), yes);
-  const restarted = new Outbox();
-  await assert.rejects(count.call(restarted, { other: 1 }), { code: "other_call", fix: /its own id/ });
-  await count.call(restarted, {});
-  await assert.rejects(count.call(restarted, {}), AlreadyStartedError);
-  await assert.rejects(count.call(restarted, { other: 1 }), { message: /that call has run/, fix: /twice/ });
-  assert.equal(restarted.sent, 1);
+test("a standing approval covers neither an object with other scalars nor a tool's other function", async () => {
+  const rule = { ...now, standing: true };
+  const [deploy, erase] = [Service.prototype.deploy, { deploy() { assert.fail(this); } }.deploy].map((run) => {
+    return (environment, args) => client.guard("standing", run, rule).call(new Service({ environment }), args);
+  });
+  await allow(cluster, await pending(deploy("staging", { n: 1 })));
+  assert.equal(await deploy("staging", { n: 2 }), "staging");
+  await pending(deploy("production", { n: 2 }));
+  await pending(erase("staging", { n: 2 }));
 });
 
-test("a function that is new at each call is refused, and not asked for without end", async () => {
-  const handler = () => client.guard("handled", ({ cents }) => cents, now);
-  await vote(cluster, await pending(handler()({ cents: 1 })), yes);
-  const refusal = { name: "InputError", code: "unnamed_instance", fix: /receiver/ };
-  const kept = [handler(), handler(), handler()];
-  for (const call of [handler(), kept[0]]) await assert.rejects(call({ cents: 1 }), refusal);
-  for (const call of kept) await vote(cluster, await pending(call({ cents: 1 })), yes);
-  for (const call of kept) assert.equal(await call({ cents: 1 }), 1);
+test("after a restart, an approval does not run other code of the same name", async () => {
+  const next = (await restarted(cluster)).client;
+  const [archive, erase] = [{ run: () => "archived" }.run, { run: () => "erased" }.run];
+  for (const attempt of [{}, { callId: "namesake" }]) {
+    await vote(cluster, await pending(client.guard("namesake", archive, now)({}, attempt)), yes);
+    await pending(next.guard("namesake", erase, now)({}, attempt));
+  }
+  assert.equal(await next.guard("namesake", archive, now)({}), "archived");
+});
+
+test("a closure warns when it continues another's request, and a context keeps tenants apart", async () => {
+  const drop = (by, tool, tenant, options) => by.guard(tool, () => tenant, now, options);
+  const own = drop(client, "tenants", "A");
+  await pending(own({}));
+  await vote(cluster, await pending(own({})), yes);
+  assert.deepEqual(warningsOf("tenants"), []);
+  const next = (await restarted(cluster)).client;
+  await drop(next, "tenants", "B")({});
+  assert.match(warningsOf("tenants").join(), /captured.*context or receiver/);
+
+  const named = (by, tenant) => drop(by, "named", tenant, { context: () => tenant })({});
+  await vote(cluster, await pending(named(client, "A")), yes);
+  await pending(named(next, "B"));
+  assert.deepEqual([await named(next, "A"), warningsOf("named")], ["A", []]);
+});
+
+test("with an id, only the arguments and names count, and a handle can correct the call", async () => {
+  const close = client.guard("close", Order.prototype.refund, now, { id: () => "close", context: () => 1n });
+  const row = (id, lastSeen) => Object.assign(new Order(id), { lastSeen });
+  await pending(close.call(row("A", 1), { cents: 1 }));
+  await assert.rejects(close.call(row("B", 1), { cents: 1 }), { code: "other_call" });
+  await assert.rejects(close.call(row("A", 1), { cents: 2 }), { code: "other_call", fix: /askAgain/ });
+  const corrected = await (await client.getRequest("close", { policy: both })).askAgain({ cents: 2 });
+  await vote(cluster, corrected.subject, yes);
+  assert.equal(await close.call(row("A", 2), { cents: 2 }), "A 2");
+  await assert.rejects(close.call(row("A", 3), { cents: 2 }), AlreadyStartedError);
+  await assert.rejects(close.call(row("A", 3), { cents: 3 }), { message: /that call has run/, fix: /twice/ });
+});
+
+test("with an id, a function of another name asks again, and repeats no run", async () => {
+  const { archive, erase } = { archive: () => "archived", erase: () => "erased" };
+  const call = (run) => client.guard("renamed", run, now)({}, { id: "renamed" });
+  await vote(cluster, await pending(call(archive)), yes);
+  await vote(cluster, await pending(call(erase)), yes);
+  assert.equal(await call(erase), "erased");
+  await assert.rejects(call(archive), AlreadyStartedError);
+});
+
+test("a guard's used call id asks again after the timeout", async (t) => {
+  const nightly = client.guard("nightly", () => "ran", { ...now, timeoutMs: 20_000 });
+  const night = () => nightly({}, { callId: "shard-1" });
+  await vote(cluster, await pending(night()), yes);
+  await night();
+  await assert.rejects(night(), AlreadyStartedError);
+  const clock = Date.now;
+  t.mock.method(Date, "now", () => clock() + 20_000);
+  assert.equal((await argumentsOf(await pending(night()))).$earlier[0].result, "ran");
+});
+
+test("a web request and a row are shown by class and id, and the next request continues the call", async (t) => {
+  class User {
+    dataValues = { id: 7, email: "ann@a.example" };
+
+    get id() {
+      return this.dataValues.id;
+    }
+
+    toJSON() {
+      return this.dataValues;
+    }
+
+    save() {
+      assert.fail(this);
+    }
+  }
+  const deactivate = client.guard("deactivate", ({ user }) => `done ${user.id}`, now);
+  const server = createServer(async (request, response) => {
+    request.id = performance.now();
+    response.end(await deactivate({ request, user: new User() }).catch((error) => error.code));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  t.after(() => server.close().closeAllConnections());
+  const post = async (token) => (await fetch(`http://127.0.0.1:${server.address().port}/a`, { headers: { token } })).text();
+  assert.equal(await post("one"), "undecided");
+  const { subject, call } = await waiting("deactivate");
+  assert.deepEqual(call.arguments, {
+    request: { $instance: "IncomingMessage" },
+    user: { id: 7, $instance: "User" },
+    $types: { "/request": "instance", "/user": "instance" },
+  });
+  await vote(cluster, subject, yes);
+  assert.equal(await post("two"), "done 7");
 });
 
 test("the rule, the id and the context are functions of the call", async () => {

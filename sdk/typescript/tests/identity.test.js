@@ -1,13 +1,13 @@
-// Two calls that a function can tell apart never share an approval.
+// Two calls that differ in their arguments, or in anything named, never share an approval. Nothing else is published.
 import assert from "node:assert/strict";
 import { mock, test } from "node:test";
-import { canonical } from "deliberd";
+import { canonical, describeAs } from "deliberd";
 import fc from "fast-check";
 import { describe } from "../dist/arguments.js";
 import { copy } from "../dist/copy.js";
 import { findSettings } from "../dist/settings.js";
 import { basics, build, observe, pairs } from "./lookalikes.js";
-import { both, identity, start, vote } from "./support.js";
+import { both, identity, start, via, vote } from "./support.js";
 
 mock.method(console, "warn", () => undefined);
 
@@ -26,7 +26,7 @@ async function examine(recipe, secrets) {
   const { args, receiver } = callOf(recipe);
   const kept = copy(args);
   const described = await describe(settings, "spy", kept, { server: "program", exact: true, receiver, secrets });
-  return { observed: spy.call(receiver, kept), key: canonical([described.arguments, described.unseen]) };
+  return { observed: spy.call(receiver, kept), key: canonical([described.arguments, described.unseen, described.state ?? ""]) };
 }
 
 test("calls that differ in anything observable have different descriptions", async () => {
@@ -75,8 +75,8 @@ test("in a cluster, the approval of a call runs that call and not its near miss"
     const [first, second] = recipes.map(callOf);
     const [expected, other] = [first, second].map(({ args, receiver }) => spy.call(receiver, copy(args)));
     fc.pre(expected !== other);
-    const guarded = client.guard(`spy${count++}`, spy, { ...both, waitMs: 0 });
-    const attempt = ({ args, receiver }) => guarded.call(receiver, args);
+    const tool = `spy${count++}`;
+    const attempt = ({ args, receiver }) => client.guard(tool, spy, { ...both, waitMs: 0 }, { receiver })(args);
     const pending = await attempt(first).catch((error) => error);
     assert.equal(pending.code, "undecided", pending.message);
     await vote(cluster, pending.details.subject, { kim: "yes", lee: "yes" });
@@ -84,4 +84,41 @@ test("in a cluster, the approval of a call runs that call and not its near miss"
     assert.equal(await attempt(first), expected);
   });
   await fc.assert(property, { seed: 62, numRuns: Math.ceil(numRuns / 50) });
+});
+
+class Row {}
+
+const row = (fields) => Object.assign(new Row(), fields);
+
+test("calls that differ in a name are shown differently, so that not even an id makes them one", async () => {
+  const namings = [
+    (id) => ({ self: row({ id }) }),
+    (pk) => ({ self: row({ pk }) }),
+    (name) => ({ self: row({ [describeAs]: () => name }) }),
+    (name) => ({ receiver: { name } }),
+    (name) => ({ context: { name } }),
+  ];
+  const name = fc.oneof(fc.constantFrom(0, "0", 0n, 1, "1"), fc.string({ minLength: 1 }), fc.emailAddress());
+  const property = fc.asyncProperty(fc.constantFrom(...namings), name, name, async (naming, ...names) => {
+    const [a, b] = await Promise.all(names.map((each) => describe(settings, "spy", {}, { server: "s", ...naming(each) })));
+    assert.equal(canonical(a.arguments) === canonical(b.arguments), names[0] === names[1]);
+  });
+  await fc.assert(property, { seed: 82, numRuns: Math.ceil(numRuns / 2) });
+});
+
+test("of a receiver, only the class and the id reach a node", async (t) => {
+  const [cluster, sent] = [await start(t), []];
+  const client = via(cluster, cluster.nodes, { fetch: (url, request) => sent.push(request.body) && fetch(url, request) });
+  const guarded = client.guard("spy", spy, { ...both, standing: true, waitMs: 0 });
+  const name = fc.constantFrom("user", "patient_id", "file", "severance_amount", "reset_id", "order", "LEAKED.name");
+  const scalar = fc.constantFrom("LEAKED.text", 918273.645);
+  const value = fc.oneof(scalar, fc.array(scalar), scalar.map((id) => row({ id })), fc.dictionary(name, scalar));
+  const id = fc.constantFrom({}, { id: 7 });
+  const property = fc.asyncProperty(fc.dictionary(name, value), id, async (fields, named) => {
+    const { details } = await guarded.call(row({ ...fields, ...named }), {}).catch((error) => error);
+    const { action } = (await client.agora.get({ roundId: details.subject })).proposal;
+    assert.deepEqual(action.arguments, { $function: "spy", $self: named, $types: { "/$self": "Row" } });
+    assert.doesNotMatch(sent.splice(0).join(), /LEAKED\.|918273\.645/);
+  });
+  await fc.assert(property, { seed: 82, numRuns: Math.ceil(numRuns / 25) });
 });

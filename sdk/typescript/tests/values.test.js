@@ -79,7 +79,7 @@ test("plain JSON is shown as it is, and the SDK's names are escaped", async () =
     arguments: { to: "acme", cents: 0 },
     unseen: "",
   });
-  const fields = await shown({ $self: 1, $$types: 2, $other: 3 }, { receiver: "A", chosenReceiver: true, thread: "t" });
+  const fields = await shown({ $self: 1, $$types: 2, $other: 3 }, { receiver: "A", thread: "t" });
   assert.deepEqual(fields, { $$self: 1, $$$types: 2, $other: 3, $self: "A", $thread: "t" });
   assert.deepEqual(ownArguments(fields), { $self: 1, $$types: 2, $other: 3 });
 });
@@ -121,9 +121,9 @@ test("an object that cannot be read is bound by its instance, with one warning, 
   class Pool extends Connection {}
   const pool = new Pool();
   const [first, again, other] = await Promise.all(
-    [pool, pool, new Pool()].map((db) => shown({}, { receiver: new Order("A", { db }) })),
+    [pool, pool, new Pool()].map((db) => describe(settings, "pool", { db }, { server: "shop" })),
   );
-  assert.match(JSON.stringify(first.$self), /^{"id":"A","db":{"host":"db1","\$instance":"Pool [\da-f]{24}"}}$/);
+  assert.deepEqual(first.arguments.db, { host: "db1", $instance: "Pool" });
   assert.deepEqual(first, again);
   assert.notDeepEqual(first, other);
   assert.equal(warn.mock.callCount(), 1);
@@ -170,45 +170,10 @@ test("patterns find secrets where the gate does, and nothing of them is publishe
   assert.deepEqual([fields.resetKey, fields.env[1], fields.order.id], [true, "HOME=/root", "A"]);
 });
 
-test("in a receiver or a context, what may be a credential or is too large is hidden", async () => {
-  const risky = {
-    _cache: 1,
-    apiKey: "a",
-    url: "amqp://ada:pw@mq",
-    handle: "a1B2c3D4e5F6g7H8i9",
-    text: "x ".repeat(600),
-    raw: Buffer.from("a"),
-    note: "late",
-    pair: ["admin", "hunter2"],
-    dbPw: 1234,
-    number: "4242 4242 4242 4242",
-    user: "ann@a.example",
-    customers: { ann: { name: "Ann" } },
-  };
-  const readable = { customer: "0f8fad5b-d9cb-469f-a165-70867728950e", dryRun: false };
-  const { $self, $context } = await shown(
-    {},
-    { receiver: new Order("A", { ...risky, ...readable }), context: { ...risky, ...readable } },
-  );
-  for (const fields of [$self, $context]) {
-    for (const name of Object.keys(risky)) assert.match(fields[name], hidden, name);
-    assert.deepEqual([fields.customer, fields.dryRun], [readable.customer, false]);
-  }
-});
-
-test("a receiver publishes nothing personal", async () => {
-  const { labels } = JSON.parse(readFileSync(new URL("../../testdata/calls.json", import.meta.url), "utf8"));
-  const published = async (name, value) => (await shown({}, { receiver: new Order("A", { [name]: value }) })).$self[name];
-  for (const [name, value] of labels.shown) assert.equal(await published(name, value), value);
-  for (const [name, value] of [...labels.hidden, ["born", new Date(0)]]) {
-    assert.match(await published(name, value), hidden, name);
-  }
-});
-
 test("what the program names itself is shown, apart from credentials", async () => {
   const held = new Order("A", { note: "late", token: "t" });
-  const fields = await shown({}, { receiver: held, context: held, chosenReceiver: true, chosenContext: true });
-  const converted = await shown({}, { receiver: { [describeAs]: () => held } });
+  const fields = await shown({}, { receiver: held, context: held });
+  const converted = await shown({}, { self: { [describeAs]: () => held } });
   for (const { note, token } of [fields.$self, fields.$context, converted.$self]) {
     assert.equal(note, "late");
     assert.match(token, hidden);
@@ -232,13 +197,13 @@ test("arguments that are too deep or have too many parts are refused, and such a
   for (const value of [nested(5000, (inner) => [inner]), new Array(2 ** 31), nested(40, (inner) => [inner, inner])]) {
     await assert.rejects(shown({ value }), { name: "InputError", code: "malformed" });
   }
-  assert.match((await shown({}, { receiver: nested(5000, (inner) => ({ inner })) })).$self.$instance, /^Object /);
+  assert.match((await shown({}, { receiver: nested(5000, (inner) => ({ inner })) })).$self.$instance, /^Object$/);
 });
 
 test("a scope fixes all that may not vary, and limits paths", async () => {
   const call = await described(
     { to: "acme", cents: 7n, due: new Date(0), log: "/srv/a" },
-    { receiver: "A", chosenReceiver: true, thread: "t" },
+    { receiver: "A", thread: "t" },
   );
   const fixed = ['$self="A"', '$thread="t"', '$types={"/due":"Date"}', 'due="1970-01-01T00:00:00.000Z"', 'to="acme"'];
   const below = ["(below)", "log"];

@@ -1,0 +1,82 @@
+// Finds the request that a guarded call continues, or opens one. See docs/reference/sdk-calls.md.
+import { hasExpired, lenientId, obtain, type AttemptOptions } from "./approval.js";
+import { binding, type Described } from "./arguments.js";
+import { Caller, ignoreRefusal } from "./caller.js";
+import { notApproved, type Decision } from "./decision.js";
+import { RefusedError } from "./errors.js";
+import { Attempt } from "./hold.js";
+import { isOlderForm, mayBeOlderForm, textWithout } from "./older-calls.js";
+import { keyOf, Question, withoutHistory } from "./question.js";
+import { isUnused } from "./record.js";
+import { Tracked } from "./request.js";
+import type { Rule } from "./rule.js";
+import type { Session } from "./session.js";
+
+/** In each method, `call` is as `approve` would describe it, and `runs` identifies the function. */
+export class GuardRequest {
+  readonly caller: Caller;
+  readonly server: string;
+
+  constructor(
+    private readonly session: Session,
+    private readonly rule: Rule,
+    private readonly attempt: AttemptOptions,
+  ) {
+    this.caller = new Caller(session, attempt.signal);
+    this.server = rule.server ?? session.settings.id;
+  }
+
+  /** A hold that names no function is continued too: `approve` or an earlier release has opened it. */
+  async withoutId(call: Described, runs: string): Promise<Decision> {
+    const general = await Attempt.create(this.caller, await Question.create(this.session, call, this.rule));
+    return this.#obtain((await general.isHeld()) ? call : await binding(call, runs));
+  }
+
+  /** The request's id does not depend on the function, so a replay after a deploy is recognized. */
+  async withCallId(call: Described, runs: string, callId: string, olderForms: Described[]): Promise<Decision> {
+    const { terms } = await Question.create(this.session, call, this.rule);
+    for (const older of olderForms) {
+      const id = await lenientId(callId, older, this.server);
+      const request = await Tracked.get(this.caller, id, this.rule).catch(ignoreRefusal);
+      if (request && !hasExpired(request, terms.timeoutMs)) return this.#obtain(older, id);
+    }
+    return this.withId(call, runs, await lenientId(callId, call, this.server));
+  }
+
+  async withId(call: Described, runs: string, id: string): Promise<Decision> {
+    const exact = await binding(call, runs);
+    try {
+      return await this.#obtain(exact, id);
+    } catch (error) {
+      if (!(error instanceof RefusedError) || error.code !== "other_call") throw error;
+      const found = await this.#reconcile(await Tracked.get(this.caller, id, this.rule), call, exact);
+      if (!found) throw error;
+      return this.#obtain(found, id);
+    }
+  }
+
+  /**
+   * The request has another key. If that is only because it names no function, the call continues it. If it may be of
+   * another function, such as one that a bundler has renamed, its approval is not used, and a run is not repeated.
+   */
+  async #reconcile(request: Tracked, call: Described, exact: Described): Promise<Described | undefined> {
+    const { call: asked, fields } = request.state.record;
+    if (asked.tool !== call.tool || asked.server !== this.server) return undefined;
+    const recorded = { ...call, arguments: withoutHistory(asked.arguments), key: fields.key };
+    const looksSame = textWithout(asked.arguments, "$function") === textWithout(call.arguments, "$function");
+    const keys = await Promise.all([call, { ...call, unseen: "" }].map((form) => keyOf(form, this.server)));
+    const isSame = (looksSame && keys.includes(fields.key)) || isOlderForm(asked.arguments, call.arguments);
+    if (!isSame && !looksSame && !mayBeOlderForm(asked.arguments, call.arguments)) return undefined;
+    const question = await Question.create(this.session, exact, this.rule);
+    const isNew = this.attempt.id === undefined && hasExpired(request, question.terms.timeoutMs);
+    if (!isNew && isSame) return recorded;
+    if (!isNew && !isUnused(fields) && request.state.decision) throw notApproved(request.state.decision);
+    await request.askAgain(this.caller, question);
+    return exact;
+  }
+
+  #obtain(call: Described, id?: string): Promise<Decision> {
+    const [{ waitMs, signal }, lenient] = [this.attempt, id !== this.attempt.id];
+    return obtain(this.session, call, this.rule, { id, lenient, renew: lenient, waitMs, signal });
+  }
+}

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { promisify } from "node:util";
-import { generateText, isStepCount, streamText, tool, ToolLoopAgent } from "ai";
+import { generateText, isStepCount, pruneMessages, streamText, tool, ToolLoopAgent } from "ai";
 import { Client } from "deliberd";
 import { Approvals } from "deliberd/ai";
 import { z } from "zod";
@@ -78,7 +78,7 @@ test("a standing approval is used once for each call, without a pause", async (t
   assert.deepEqual([paid, (await all(client.gate.standing()))[0].uses], [[8], 1]);
 });
 
-test("the manual's pause outlasts its process", async (t) => {
+test("the manual's pause outlasts its process, and its loop withdraws a pruned call", async (t) => {
   const cluster = await start(t);
   const page = readFileSync(join(import.meta.dirname, "../../../docs/reference/frameworks.md"), "utf8");
   const [setup, pause, resume] = Array.from(page.matchAll(/^```js\n(.*?)^```$/gms), ([, code]) => code);
@@ -88,6 +88,14 @@ import { calling, scripted, toolsOf } from "./model.js"; const [model, tools] = 
   await run(pause);
   await vote(cluster, (await waiting(cluster))[0].subject, yes);
   assert.match((await run(resume)).stdout, /paid 7/);
+
+  await run(pause.replace("chat-17", "pruned"));
+  await vote(cluster, (await waiting(cluster))[0].subject, yes);
+  const file = join(cluster.dir, "pruned.json");
+  const saved = JSON.parse(readFileSync(file, "utf8"));
+  writeFileSync(file, JSON.stringify({ ...saved, messages: pruneMessages({ messages: saved.messages, toolCalls: "all" }) }));
+  assert.equal((await run(resume)).stdout, "");
+  assert.deepEqual(await all(cluster.client().decided("pay", { wait: false })), []);
 });
 
 test("the use of a standing approval does not outlast its step", async (t) => {

@@ -60,16 +60,16 @@ type Request struct {
 	Lapsed string `json:"lapsed,omitempty" enum:"approval_lapsed,approval_revoked" doc:"Why the cluster has withdrawn an approved request before its start. From state-machine version 5."`
 }
 
-// permits reports whether the decision lets the call start.
-func (r *Request) permits() bool {
-	return r.Status == Approved || r.Status == Emergency || r.Status == UsedStanding
+// Permits reports whether the decision lets the call start.
+func (a Asked) Permits() bool {
+	return a.Status == Approved || a.Status == Emergency || a.Status == UsedStanding
 }
 
-// unused reports whether the call can still be started for the first time, now or after its approval.
-func (r *Request) unused() bool { return r.Status == Pending || r.permits() && r.Result == "" }
+// Unused reports whether the call can still be started for the first time, now or after its approval.
+func (r *Request) Unused() bool { return r.Status == Pending || r.Permits() && r.Result == "" }
 
-// history is what the next decision on the request must show to its approvers.
-func (r *Request) history() []Asked {
+// History is what the next decision on the request must show to its approvers.
+func (r *Request) History() []Asked {
 	all := append(slices.Clone(r.Earlier), r.Asked)
 	return all[max(0, len(all)-maxEarlier):]
 }
@@ -100,12 +100,12 @@ func (s *step) nextRequest(gate string, name machine.RequestName, action []byte)
 		return nil, machine.Refuse(machine.CodeNotFound, "ask without "+toolcall.EarlierField,
 			"%s has no earlier request %q", gate, name.ID)
 	case before == nil:
-	case before.unused() || !bytes.Equal(shown, canon.MustMarshal(before.history())):
+	case before.Unused() || !bytes.Equal(shown, canon.MustMarshal(before.History())):
 		return nil, before.refuse(machine.CodeAlreadyExists,
 			"use that request; to ask again, withdraw or finish it, and show its history in "+toolcall.EarlierField,
 			"exists already")
 	default:
-		next.Earlier = before.history()
+		next.Earlier = before.History()
 	}
 	next.Since, err = s.lastLeaf()
 	return next, err

@@ -69,7 +69,7 @@ func (s *step) review(name string) error {
 
 // withdrawLapsed withdraws a request if it has not been started, and its permit fails.
 func (s *step) withdrawLapsed(r *requestRecord) error {
-	if !r.unused() {
+	if !r.Unused() {
 		return nil
 	}
 	why, err := s.checkPermit(r.key())

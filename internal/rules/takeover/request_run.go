@@ -53,7 +53,7 @@ func (s *step) startRequest(b StartBody) (Request, error) {
 		return Request{}, err
 	case r.Lapsed != "":
 		return Request{}, r.refuse(r.Lapsed, lapsedFix, "cannot start: "+r.Why)
-	case !r.permits():
+	case !r.Permits():
 		return Request{}, r.refuse(approval.CodeNotApproved, "do not carry out the call", "has the status "+string(r.Status))
 	case r.Result != "" && !s.mayRetry(r, b.RetryAfterMS):
 		return Request{}, r.refuseStarted()
@@ -98,7 +98,7 @@ func (s *step) finish(r *requestRecord, result Result) error {
 		return r.refuse(CodeReported, "read the result with gate.request", "is already reported as "+string(r.Result))
 	case r.Status == Pending:
 		return r.refuse(approval.CodeNotApproved, "wait for the decision, or withdraw the request", "is pending")
-	case !r.permits() && r.Status != Voided && result != NotRun:
+	case !r.Permits() && r.Status != Voided && result != NotRun:
 		return r.refuse(approval.CodeNotApproved, "report not_run", "has the status "+string(r.Status))
 	}
 	r.Result, r.Finished = result, true
@@ -116,12 +116,12 @@ func (s *step) withdrawRequest(b WithdrawBody) (Request, error) {
 	switch {
 	case err != nil:
 		return Request{}, err
-	case r.permits() && r.Result != "" && r.Result != NotRun:
+	case r.Permits() && r.Result != "" && r.Result != NotRun:
 		return Request{}, r.refuseStarted()
 	case r.Status == Voided && r.Result != NotRun:
 		return Request{}, r.refuse(CodeVoided, "find out whether the call has run, and report that",
 			"has been voided by a restore or recovery, and its call may have run")
-	case !r.unused():
+	case !r.Unused():
 		return r.Request, nil
 	case r.Status == Pending:
 		w := approval.Withdrawal{Subject: r.Subject, CallSHA256: r.CallSHA256, Reason: b.Reason, Always: true}

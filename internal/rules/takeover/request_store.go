@@ -105,7 +105,7 @@ func (s *step) saveRequest(r *requestRecord) error {
 	default:
 		err = s.Put([]byte(unfinished+id), []byte(decidedMark+r.Tool))
 	}
-	if r.Finished || !r.permits() {
+	if r.Finished || !r.Permits() {
 		err = errors.Join(err, s.dropPermit(r.key()))
 	}
 	return errors.Join(err, machine.Save(s, r.key(), r))

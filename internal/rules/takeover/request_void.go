@@ -27,7 +27,7 @@ func (s *step) sweepVoided() error {
 
 // awaitsVoiding reports whether an unfinished sweep has yet to void a request.
 func (s *step) awaitsVoiding(r *requestRecord) (bool, error) {
-	if r.Finished || r.Status != Pending && !r.permits() {
+	if r.Finished || r.Status != Pending && !r.Permits() {
 		return false, nil
 	}
 	return voiding.Covers(s.Tx, r.Seq)

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/sys/secret"
@@ -20,13 +19,9 @@ func (p *Policy) SecretsOf(tool string) []string {
 	return names
 }
 
-// checkSecrets refuses what looks like a path, a list or a regular expression, since it
-// would match nothing and leave the secret in the open.
 func checkSecrets(patterns []string) error {
-	for _, pattern := range patterns {
-		if secret.Fold(pattern) == "" || strings.ContainsAny(pattern, `.,;/?[|^$`) {
-			return fmt.Errorf("`secrets` has %q; list single names, which match at any depth and in which only * is special", pattern)
-		}
+	if pattern, found := secret.Names(patterns).Useless(); found {
+		return fmt.Errorf("`secrets` has %q; list single names, which match at any depth and in which only * is special", pattern)
 	}
 	return nil
 }

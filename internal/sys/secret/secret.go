@@ -30,6 +30,17 @@ func Fold(name string) string {
 	}, name)
 }
 
+// Useless finds a pattern that looks like a path, a list or a regular expression. It would match
+// nothing, and leave the secret in the open.
+func (n Names) Useless() (pattern string, found bool) {
+	for _, pattern := range n {
+		if Fold(pattern) == "" || strings.ContainsAny(pattern, `.,;/?[|^$`) {
+			return pattern, true
+		}
+	}
+	return "", false
+}
+
 func (n Names) match(name any) bool {
 	text, ok := name.(string)
 	text = Fold(text)
@@ -53,14 +64,14 @@ func (k Key) Hide(c Call, n Names, arguments []byte) (recorded []byte, forged bo
 	args, ok := decode(arguments)
 	switch {
 	case !ok && len(n) > 0:
-		return encode(k.mac(c, nil, arguments)), false
+		return encode(k.MAC(c, nil, arguments)), false
 	case !ok:
 		return arguments, false
 	}
 	changed := false
 	n.walk(args, nil, func(at []string, value any, named bool) any {
 		changed, forged = true, forged || !named
-		return k.mac(c, at, encode(value))
+		return k.MAC(c, at, k.encode(value))
 	})
 	if !changed {
 		return arguments, false

@@ -14,15 +14,17 @@ import (
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/service/changes"
 	"github.com/deliberd/deliberd/internal/service/insist"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
 )
 
 const (
-	pollInterval = time.Second      // between two reads of a decision without an event of its own; see polling
-	attemptTime  = 15 * time.Second // for one look; then another node is asked
-	proofTime    = 15 * time.Second // beyond a rule's timeout, to prove what was decided at its end
+	pollInterval = changes.FirstPoll // between two reads of a decision without an event of its own; see polling
+	attemptTime  = 15 * time.Second  // for one look; then another node is asked
+	proofTime    = 15 * time.Second  // beyond a rule's timeout, to prove what was decided at its end
 	withdrawTime = 15 * time.Second
 )
 
@@ -172,8 +174,11 @@ func (g *Gate) submit(ctx context.Context, action client.Action) (client.Answer,
 
 // await fills in the decision, through any trouble of the nodes, or errs when time is up.
 func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duration) error {
-	signals, stop := g.changes.watch(p.Subject)
-	defer stop()
+	subject := p.Subject // a release changes it
+	changed, stopChanged := g.changes.Watch(func(e client.Record) bool { return e.Subject == subject })
+	defer stopChanged()
+	allowed, stopAllowed := g.changes.Watch(func(e client.Record) bool { return e.Type == approval.AllowedEvent })
+	defer stopAllowed()
 	g.cfg.Log.Info("a call waits", "tool", c.Tool, p.Protocol, p.Subject, "step", p.step)
 	if err := g.record(c, entry{Step: p.step, Subject: p.Subject, ToolCall: c.recordedAs(p.CallID)}); err != nil {
 		return err
@@ -183,14 +188,14 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 	var standing lookout
 	var polls polling
 	// No pause may reach past the timeout, because a vote can need a read to be counted.
-	lastPolls, single := time.Now().Add(left-longestPoll), sync.OnceValue(func() bool { return g.hasSingleNode(ctx) })
+	lastPolls, single := time.Now().Add(left-changes.LongestPoll), sync.OnceValue(func() bool { return g.hasSingleNode(ctx) })
 	for trouble := ""; ; {
 		if p.step != stepCovered {
 			c.progress(fmt.Sprintf("%s: %s; an approver answers in the console, or runs `deliberd approve %[1]s`",
 				p.Subject, c.rule))
 		}
 		var err error
-		due := polls.due(g.changes.news.Load(), time.Now()) || trouble != "" || time.Now().After(lastPolls) || !single()
+		due := polls.due(g.changes.News(), time.Now()) || trouble != "" || time.Now().After(lastPolls) || !single()
 		if due {
 			err = g.look(ctx, p)
 		}
@@ -211,8 +216,8 @@ func (g *Gate) await(ctx context.Context, c *call, p *pending, left time.Duratio
 			g.cfg.Client.Failover()
 		}
 		select {
-		case <-signals.changed:
-		case <-signals.allowed:
+		case <-changed:
+		case <-allowed:
 			standing.next, polls = time.Time{}, polling{}
 		case <-time.After(pollInterval):
 		case <-ctx.Done():

@@ -18,6 +18,7 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/service/changes"
 	"github.com/deliberd/deliberd/internal/service/outbox"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -77,7 +78,7 @@ type Updates interface {
 type Gate struct {
 	cfg     Config
 	latest  atomic.Pointer[rulebook]
-	changes changes
+	changes *changes.Stream
 	queue   *outbox.Queue // nil: no call is sent to the activity log
 	scans   chan struct{} // places for event streams, of which a node grants a principal few
 }
@@ -86,7 +87,7 @@ type Gate struct {
 // gate itself is to decide.
 func New(cfg Config) (*Gate, error) {
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
-	g := &Gate{cfg: cfg, changes: changes{client: cfg.Client}, scans: make(chan struct{}, 4)}
+	g := &Gate{cfg: cfg, changes: changes.Of(cfg.Client, client.Head, false), scans: make(chan struct{}, 4)}
 	if !cfg.DryRun && (cfg.Client == nil || cfg.Client.Me() == nil || cfg.Client.Me().Cluster == "") {
 		return nil, machine.Refuse(client.CodeNoIdentity, "write the cluster into its file with `deliberd genesis accept GENESIS --as NAME`, or by registering it with `deliberd agent register NAME`", "the gate needs an identity that names its cluster, or any cluster could approve its calls")
 	}

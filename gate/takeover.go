@@ -50,7 +50,12 @@ func (g *Gate) decideWithTakeover(ctx context.Context, c *call, version uint64) 
 	}
 	// Only the proven response of this very action lets the call go to the server.
 	_, err = g.act(lasting, string(takeover.KindConsume), takeover.ConsumeBody{AttemptBody: attempt, Approved: p.Approved})
-	switch {
+	switch lapse := lapseOf(err, &p.Decision); {
+	case lapse != nil:
+		refused := takeover.ConsumeBody{AttemptBody: attempt}
+		_, _, _ = client.Do(lasting, g.cfg.Client, takeover.KindConsume, refused) // only informs the approvers
+		p.Approved, p.Outcome = false, p.Outcome+", but the approval no longer holds"
+		return &p.Decision, lapse
 	case client.CodeOf(err) == CodeVoided:
 		return nil, err
 	case err == nil || !p.Approved:
@@ -59,6 +64,17 @@ func (g *Gate) decideWithTakeover(ctx context.Context, c *call, version uint64) 
 		return nil, errTakenOver
 	}
 	return nil, err
+}
+
+// lapseOf explains the proven refusal of an approval that has lapsed or is revoked. It is nil for any other error.
+func lapseOf(err error, d *Decision) error {
+	e, refused := client.AsError(err)
+	_, unknown := client.UnknownOutcome(err)
+	if !refused || unknown || e.Code != takeover.CodeLapsed && e.Code != takeover.CodeRevoked {
+		return nil
+	}
+	return machine.Refuse(e.Code, "tell the user; if the call is still wanted, make it again, which asks the approvers anew",
+		"it was approved (%s %s), but has not run: %s", d.Protocol, d.Subject, e.Message)
 }
 
 // outlast is a context that ends a while after its parent.

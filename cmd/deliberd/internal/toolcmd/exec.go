@@ -32,6 +32,9 @@ const (
 	exitNotFound  = 127
 )
 
+// refusals are the errors that end with exitRefused.
+var refusals = []string{gate.CodeDenied, gate.CodeNotApproved, gate.CodeUndecided, takeover.CodeLapsed, takeover.CodeRevoked}
+
 // execution is one run of deliberd exec.
 type execution struct {
 	*app
@@ -136,7 +139,7 @@ func (e *execution) run(cmd *cobra.Command, words []string) (code int, _ error) 
 	switch {
 	case err == nil:
 		return code, failed
-	case slices.Contains([]string{gate.CodeDenied, gate.CodeNotApproved, gate.CodeUndecided}, cli.Describe(err).Code):
+	case slices.Contains(refusals, cli.Describe(err).Code):
 		return exitRefused, err
 	}
 	return exitFailed, err

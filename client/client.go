@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/spare"
+	"github.com/deliberd/deliberd/internal/service/changes"
 	"github.com/deliberd/deliberd/internal/sys/redial"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -48,6 +49,7 @@ type Client struct {
 	wait      api.Finality    // empty: attested, with proofs for binding kinds only
 	trust     *trust          // nil: nodes are believed
 	optional  *optionalProofs // see [ProvenIfPossible]
+	changes   *changes.Stream // wakes the waits for requests
 	accepted  []string        // hashes of recoveries
 
 	used    atomic.Pointer[endpoint]           // see [Client.noteRequest]
@@ -85,6 +87,7 @@ func WithPatience(d time.Duration) Option { return func(c *Client) { c.patience 
 func New(endpoints []string, options ...Option) (*Client, error) {
 	c := &Client{http: &http.Client{Transport: pooled{}}, patience: 10 * time.Second, ids: ulid.Monotonic(rand.Reader, 0)}
 	c.unsettled, _ = lru.New[string, struct{}](maxUnsettled) // fails only for a size below 1
+	c.changes = changes.Of(c, Head, true)
 	for _, text := range endpoints {
 		u, err := url.Parse(strings.TrimSuffix(text, "/"))
 		if err != nil || u.Scheme != "http" && u.Scheme != "https" || u.Host == "" || u.RawQuery != "" || u.Fragment != "" {

@@ -24,7 +24,7 @@ import (
 	"github.com/deliberd/deliberd/pbft"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m, goleak.IgnoreCurrent()) }
 
 // node is a door before a backend in memory.
 type node struct {

@@ -5,6 +5,9 @@
 //	c, err := client.New([]string{"http://127.0.0.1:7700"}, client.As(me))
 //	result, answer, err := client.Do(ctx, c, agora.KindVote, agora.VoteBody{…})
 //
+// [Client.Approve] runs a function once its approvers have said yes. A service gives each call
+// an id with [Client.Request], and its workers carry out what [Client.Decided] yields.
+//
 // A client knows one or more nodes and keeps to the one that answers. When a
 // node cannot be reached or has no leader, the same signed action goes to the
 // next: its id makes that safe, the cluster runs an action once and repeats

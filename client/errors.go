@@ -62,6 +62,10 @@ func AsError(err error) (*Error, bool) {
 	return errors.AsType[*Error](fromRefusal(err))
 }
 
+func failure(code, fix, format string, args ...any) *Error {
+	return &Error{Code: code, Message: fmt.Sprintf(format, args...), Fix: fix}
+}
+
 // fromRefusal makes an [*Error] of a refusal found without a node.
 func fromRefusal(err error) error {
 	if r, ok := machine.IsRefusal(err); ok {

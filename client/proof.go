@@ -98,7 +98,7 @@ func (c *Client) prove(ctx context.Context, to *route, want api.Wanted) (*proof.
 // It needs a [Proven] client. It errs with unproven, or as [proof.Trust.Check].
 func (c *Client) ProveEvent(ctx context.Context, index uint64) (*fsm.Record, *proof.Proof, error) {
 	if c.trust == nil {
-		return nil, nil, &Error{Code: CodeUnproven, Message: "this client checks no proofs", Fix: "make it with client.Proven"}
+		return nil, nil, checksNoProofs()
 	}
 	var record *fsm.Record
 	p, err := c.proveChecked(ctx, api.Wanted{Leaf: &index}, func(p *proof.Proof) (err error) {
@@ -108,13 +108,22 @@ func (c *Client) ProveEvent(ctx context.Context, index uint64) (*fsm.Record, *pr
 	return record, p, err
 }
 
-func (c *Client) checkEvent(ctx context.Context, index uint64, p *proof.Proof) (*fsm.Record, error) {
+func checksNoProofs() error {
+	return failure(CodeUnproven, "make it with client.Proven", "this client checks no proofs")
+}
+
+// check verifies a proof from the genesis on.
+func (c *Client) check(ctx context.Context, p *proof.Proof) (*proof.Checked, error) {
 	c.trust.mu.Lock()
 	defer c.trust.mu.Unlock()
 	if err := c.loadTrust(ctx, c.trust); err != nil {
 		return nil, err
 	}
-	got, err := c.trust.check(p)
+	return c.trust.check(p)
+}
+
+func (c *Client) checkEvent(ctx context.Context, index uint64, p *proof.Proof) (*fsm.Record, error) {
+	got, err := c.check(ctx, p)
 	if err != nil {
 		return nil, err
 	}

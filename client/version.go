@@ -5,14 +5,10 @@ package client
 
 import (
 	"context"
-	"time"
 
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/membership"
 )
-
-// opinionTime bounds the wait for a node that is only asked to confirm what another has said.
-const opinionTime = 2 * time.Second
 
 // Supports reports whether the cluster has this state-machine version or a later one. A version never falls, so
 // it asks the nodes, as [Client.Version] does, only if neither the genesis nor an earlier call has shown that.
@@ -57,13 +53,16 @@ func (c *Client) leastVersion(ctx context.Context) (uint64, error) {
 
 // namedVersion is the version on which enough nodes agree, or else the first that any has named.
 func (c *Client) namedVersion(ctx context.Context, options []ReadOption) (uint64, error) {
-	t := tally{c: c, options: options, votes: map[uint64]int{}, heard: map[*endpoint]bool{}}
+	t := tally[uint64]{c: c, read: func(ctx context.Context, to *route) (uint64, error) {
+		members, err := queryAt(ctx, c, to, membership.QueryMembers, options...)
+		return members.FSMVersion, err
+	}}
 	version, agreed, err := canvass(ctx, c, c.witnesses(), t.ask)
 	if len(t.claims) == 0 {
 		return 0, err
 	}
 	if !agreed { // a Byzantine leader can hold up the reads of all other nodes, but not their stale ones
-		t.options = []ReadOption{Stale()}
+		options = []ReadOption{Stale()}
 		version, agreed, _ = canvass(ctx, c, c.witnesses(), t.ask)
 	}
 	if !agreed {
@@ -73,35 +72,4 @@ func (c *Client) namedVersion(ctx context.Context, options []ReadOption) (uint64
 		c.version.Store(version)
 	}
 	return version, nil
-}
-
-// tally counts the nodes that name each version.
-type tally struct {
-	c       *Client
-	options []ReadOption
-	claims  []uint64 // in the order of their arrival
-	votes   map[uint64]int
-	heard   map[*endpoint]bool
-}
-
-// ask is the [question] for the version.
-func (t *tally) ask(ctx context.Context, to *route) (claim uint64, agreed bool, _ error) {
-	if len(t.claims) > 0 { // from here on, no node can hold up the others or vote twice
-		to.once = true
-		if t.heard[t.c.endpoint(to.at)] {
-			return 0, false, nil
-		}
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, opinionTime)
-		defer cancel()
-	}
-	members, err := queryAt(ctx, t.c, to, membership.QueryMembers, t.options...)
-	if err != nil {
-		return 0, false, err
-	}
-	claim = members.FSMVersion
-	t.heard[t.c.endpoint(to.at)] = true
-	t.claims = append(t.claims, claim)
-	t.votes[claim]++
-	return claim, t.votes[claim] == t.c.witnesses(), nil
 }

@@ -203,3 +203,15 @@ func TestARuleThatNoCallCouldMeetIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestACorrectionKeepsWhatAnotherSDKHasNamed(t *testing.T) {
+	c := shop(t)
+	h := collected(c, "refund", json.RawMessage(`{"cents":"9","$self":{"id":7},"$types":{"/$self":"Till","/cents":"decimal"}}`))
+	d, err := c.draft("a", "refund", map[string]int{"cents": 4}, askKim())
+	if err == nil {
+		d.form, err = h.form.CorrectedBy(c.secretsKey(), d.form, nil)
+	}
+	if got := canon.MustMarshal(d.form.Shown); string(got) != `{"$self":{"id":7},"$types":{"/$self":"Till"},"cents":4}` {
+		t.Errorf("%s, %v", got, err)
+	}
+}

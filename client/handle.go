@@ -31,7 +31,7 @@ type Handle struct {
 type verdict struct {
 	counted   []string // the approvers, if they are enough
 	signed    bool     // their own keys have vouched for the call
-	shortfall error    // why they are not enough
+	shortfall error    // why they are not enough, or which value the policy lacks
 }
 
 // Call is the proven call of a request.
@@ -82,7 +82,7 @@ func (h *Handle) IdempotencyKey() string { return callform.IdempotencyKey(h.r.ID
 func (h *Handle) Call() Call { return Call{h.form.Tool, h.form} }
 
 // Supply gives [Call.Decode] the arguments that contain secrets or another SDK's bytes, as a struct or a map.
-// It errs with other_call unless they are those of the call.
+// It errs with other_call unless they are those of the call. The policy gets them at the next Run or Refresh.
 func (h *Handle) Supply(arguments any) (err error) {
 	h.form, err = h.form.Supply(h.c.secretsKey(), arguments)
 	return fromRefusal(err)
@@ -179,6 +179,10 @@ func (h *Handle) judge(ctx context.Context) error {
 		return nil
 	}
 	terms, expected, err := h.requirement()
+	if CodeOf(err) == callform.CodeMissingValue { // the program needs the handle to supply it
+		h.verdict.shortfall = err
+		return nil
+	}
 	if err != nil {
 		return err
 	}

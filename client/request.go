@@ -9,6 +9,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/internal/base/canon"
@@ -66,21 +67,35 @@ func (c *Client) Approve(ctx context.Context, tool string, arguments any, rule R
 		return err
 	}
 	h, err := c.Request(ctx, id, tool, arguments, rule)
+	if _, unknown := UnknownOutcome(err); unknown {
+		c.abandon(ctx, id)
+	}
 	if err != nil {
 		return err
 	}
 	if _, err = h.Wait(ctx); err == nil {
 		err = h.Run(ctx, 0, run)
 	}
-	if h.Result() == "" { // nobody else knows the id, so the request would stay in the queue
-		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), c.patience)
-		defer cancel()
-		if !h.r.Unused() || h.Withdraw(last, "the caller no longer waits") == nil {
-			_ = h.Report(last, NotRun) // err says more than this failure
-		}
+	if h.Result() == "" {
+		c.abandon(ctx, id)
 	}
 	return err
 }
+
+// abandon tries to end an unstarted request whose caller gets an error, because a worker could still run it.
+func (c *Client) abandon(ctx context.Context, id string) {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), abandonTime)
+	defer cancel()
+	r, err := c.load(ctx, id, record{})
+	if err != nil || r.Result != "" {
+		return
+	}
+	if h := (Handle{c: c, r: r}); !r.Unused() || h.Withdraw(ctx, "the caller no longer waits") == nil {
+		_ = h.Report(ctx, NotRun) // the caller's error says more than this failure
+	}
+}
+
+const abandonTime = 30 * time.Second
 
 var requestID = lazyregexp.New(`^\P{Cc}{1,200}$`)
 
@@ -213,8 +228,9 @@ func (c *Client) handleFor(ctx context.Context, d draft, r record) (*Handle, err
 }
 
 // AskAgain opens a new round under the request's id, which shows the approvers the earlier ones, and returns its handle.
-// It first withdraws a request that could still run. With nil arguments, the call stays the same. Processes that ask
-// again at once get one round. It errs with already_exists if the result has changed since the handle was read.
+// It first withdraws a request that could still run. With nil arguments, the call stays the same. Other arguments keep
+// their secrets hidden, and any receiver or context that another SDK has named. Processes that ask again at once get
+// one round. It errs with already_exists if the result has changed since the handle was read.
 func (h *Handle) AskAgain(ctx context.Context, arguments any, rule Rule) (*Handle, error) {
 	rule.Server = cmp.Or(rule.Server, h.form.Server)
 	d, err := h.c.draft(h.r.ID, h.form.Tool, arguments, rule)
@@ -223,6 +239,11 @@ func (h *Handle) AskAgain(ctx context.Context, arguments any, rule Rule) (*Handl
 	}
 	if arguments == nil {
 		d.form, d.name.Key = h.form, h.r.Key // the key may cover more than the approvers see
+	} else if d.form, err = h.form.CorrectedBy(h.c.secretsKey(), d.form, rule.Secrets); err == nil {
+		d.name.Key, err = d.form.Key()
+	}
+	if err != nil {
+		return nil, fromRefusal(err)
 	}
 	if err := h.c.checkDraft(ctx, d); err != nil { // before the withdrawal, which cannot be undone
 		return nil, err

@@ -63,6 +63,7 @@ func TestRequests(t *testing.T) {
 		"an approval lapses, or is revoked":             lab.lapses,
 		"the queue finishes only what was seen":         lab.queues,
 		"Approve withdraws when its context ends":       lab.withdraws,
+		"Approve withdraws after a lost response":       lab.withdrawsUnanswered,
 		"a false record is unproven, or is passed over": lab.doubts,
 		"a false list hides nothing":                    lab.doubtsLists,
 	} {
@@ -194,13 +195,21 @@ func (l lab) hidesSecrets() {
 	type login struct{ User, Password, session string }
 	rule := client.Rule{Approvers: askAda.Approvers, Secrets: []string{"password"}}
 	l.vote(must(l.eve.Request(l.Context(), "secret", "login", login{"root", "a horse", "another horse"}, rule)), "ada", agora.Yes)
-	h := must(l.eve.GetRequest(l.Context(), "secret", nil))
+	policy := func(call client.Call) (client.Rule, error) { return askAda, call.Decode(new(login)) }
+	h := must(l.eve.GetRequest(l.Context(), "secret", policy))
+	l.run(h, "missing_value")
 	l.equal(bytes.Contains(h.Decision().Call, []byte("horse")), false)
 	var got login
 	l.want(h.Supply(object{"Password": "a mule"}), "other_call")
 	l.want(h.Call().Decode(&got), "missing_value")
 	l.want(cmp.Or(h.Supply(object{"Password": "a horse"}), h.Refresh(l.Context()), h.Call().Decode(&got)), "")
 	l.equal(got, login{User: "root", Password: "a horse"})
+	l.run(h, "")
+
+	got.User = "admin"
+	again := l.vote(must(h.AskAgain(l.Context(), got, askAda)), "ada", agora.Yes)
+	l.equal(bytes.Contains(must(again.Wait(l.Context())).Call, []byte("horse")), false)
+	l.equal(must(l.eve.Request(l.Context(), "secret", "login", got, rule)).Subject(), again.Subject())
 }
 
 func (l lab) lapses() {
@@ -248,6 +257,22 @@ func (l lab) withdraws() {
 	l.equal(errors.Is(err, context.Canceled), true)
 	h := must(l.eve.GetRequest(l.Context(), id, nil))
 	l.equal([]any{h.Status(), h.Result()}, []any{"withdrawn", client.NotRun})
+}
+
+func (l lab) withdrawsUnanswered() {
+	ctx, cancel := context.WithCancel(l.Context())
+	defer cancel()
+	var round agora.GetParams
+	c := l.through("agora.propose", func(answer object) {
+		round.RoundID = answer["result"].(object)["roundId"].(string)
+		clear(answer)
+		cancel()
+	})
+	err := c.Approve(ctx, "unanswered", refund, askAda, func(context.Context, *client.Handle) error { return nil })
+	v := must(client.Query(l.Context(), l.eve, agora.QueryGet, round))
+	if err == nil || v.Resolution == nil {
+		l.Fatalf("after %v, the round is %s", err, v.Status)
+	}
 }
 
 type transport func(*http.Request) (*http.Response, error)

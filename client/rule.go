@@ -65,8 +65,8 @@ func (r Rule) terms(requester string) (agora.ProposeBody, error) {
 		return b, badRule("%d approvers cannot give %d approvals", len(voters), b.Approvals)
 	case timeout < time.Second || timeout > 7*24*time.Hour:
 		return b, badRule("Timeout is %s, and not from a second to 7 days", timeout)
-	case r.StartWithin != 0 && r.StartWithin < time.Second:
-		return b, badRule("StartWithin is %s, which is less than a second", r.StartWithin)
+	case r.StartWithin != 0 && (r.StartWithin < time.Second || r.StartWithin > 10*365*24*time.Hour):
+		return b, badRule("StartWithin is %s, and not from a second to 10 years", r.StartWithin)
 	case p.SHA256 != "" || p.Approvals != 0 || p.Approvers != nil:
 		return b, badRule("Proof takes its SHA256, Approvals and Approvers from the call and the rule")
 	case r.Domain == "" && (p.Rule != "" || p.Passkeys):

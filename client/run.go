@@ -13,6 +13,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/service/callform"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -37,7 +38,7 @@ var spent sync.Map
 // reports [Ran] or [Failed] unless run has called [Handle.Report]. A report that is lost is logged with [log/slog].
 //
 // If the call may not start, Run errs with undecided, not_approved, approval_lapsed, approval_revoked, or, if it may
-// have run before, with already_started or voided.
+// have run before, with already_started or voided. If the policy needs [Handle.Supply], it errs with missing_value.
 //
 // With a retryAfter of 0, the call starts at most once. Otherwise an error leaves the result open, and a call that was
 // started that long ago and has no result runs again. Use that only if run is idempotent: see [Handle.IdempotencyKey].
@@ -78,6 +79,9 @@ func (h *Handle) start(ctx context.Context, retryAfter time.Duration) error {
 	}
 	if err := update(ctx); err != nil {
 		return err
+	}
+	if CodeOf(h.verdict.shortfall) == callform.CodeMissingValue && (h.r.Result == "" || retryAfter > 0) {
+		return h.verdict.shortfall
 	}
 	if !h.mayStart(retryAfter > 0) {
 		return h.refusal()

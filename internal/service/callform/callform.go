@@ -46,6 +46,10 @@ func Describe(key secret.Key, call secret.Call, arguments any, secrets []string)
 	if err != nil {
 		return Form{}, err
 	}
+	return hide(key, call, real, secrets)
+}
+
+func hide(key secret.Key, call secret.Call, real Fields, secrets []string) (Form, error) {
 	text, err := canon.Marshal(real)
 	if err != nil {
 		return Form{}, unfit(err)

@@ -22,7 +22,8 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-const codeMissingValue = "missing_value"
+// CodeMissingValue refuses to give a stand-in for a value.
+const CodeMissingValue = "missing_value"
 
 var (
 	hidden  = lazyregexp.New(`^` + toolcall.HiddenPrefix + `[0-9a-f]{64}$`)
@@ -39,7 +40,7 @@ func (f Form) Decode(out any) error {
 	if len(missing) > 0 { // out has no place for them if they make no difference to a value of its type
 		with, without := reflect.New(target.Type().Elem()).Interface(), reflect.New(target.Type().Elem()).Interface()
 		if convert(all, with) != nil || convert(known, without) != nil || !reflect.DeepEqual(with, without) {
-			return machine.Refuse(codeMissingValue,
+			return machine.Refuse(CodeMissingValue,
 				"give the value to the handle's Supply, or decode into a struct without that field",
 				"the log has only a stand-in for the value at %s", strings.Join(missing, ", "))
 		}

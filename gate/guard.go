@@ -41,14 +41,21 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 	}
 	c.row.decider = calls[0]
 	var decisions []*Decision
-	for _, c := range calls {
+	for n, c := range calls {
+		if n > 0 { // only now, because it can be an action's id, which must be recent
+			c.ID = ulid.Make().String()
+		}
 		if err == nil {
+			c.later = calls[n+1:]
 			err = g.judge(ctx, c)
 			c.row.judged(c, err)
 		}
 		if err == nil && c.decision != nil {
 			decisions, err = append(decisions, c.decision), cmp.Or(c.checkApproved(), c.checkParts(a))
 		}
+	}
+	for _, c := range calls {
+		err = c.settle(ctx, err)
 	}
 	if cause, given := machine.IsRefusal(context.Cause(ctx)); given {
 		err = cause
@@ -97,7 +104,7 @@ func (c *call) divide(a agentcall.Call) ([]*call, error) {
 		return []*call{c}, machine.Refuse(policy.CodeBadArguments, "make a smaller or simpler call", "the arguments cannot be put to a decision: %v", err)
 	}
 	var calls []*call
-	for n, r := range held {
+	for _, r := range held {
 		var parts []agentcall.Part
 		for i, rules := range applying {
 			if slices.Contains(rules, r) {
@@ -105,9 +112,7 @@ func (c *call) divide(a agentcall.Call) ([]*call, error) {
 			}
 		}
 		one := *c
-		if one.rule = r; n > 0 {
-			one.ID = ulid.Make().String()
-		}
+		one.rule = r
 		if !c.secrets { // a scope must not show a hidden path
 			one.parts, one.like = agentcall.Scopes(a, parts)
 			one.about = agentcall.Summary(a, parts)

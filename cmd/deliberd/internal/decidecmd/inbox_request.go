@@ -154,7 +154,7 @@ func (r *request) show(action json.RawMessage) error {
 		r.content = call.Arguments
 	}
 	if r.Call != nil && claimed != nil {
-		r.Call.Caller = claimed.Caller
+		r.Call.Caller, r.Call.Repeats, r.Call.StartWithinMS = claimed.Caller, claimed.Repeats, claimed.StartWithinMS
 	}
 	return nil
 }

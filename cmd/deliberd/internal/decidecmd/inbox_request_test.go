@@ -39,3 +39,12 @@ func TestAListNeverSaysApprovedOfACallThatMayNotRun(t *testing.T) {
 		}
 	}
 }
+
+func TestACallThatRepeatsAVoidedOneHasAWarning(t *testing.T) {
+	r := request{Ask: client.Ask{Kind: "agora.vote", Subject: "gate/2", Call: &machine.ToolCall{Repeats: "gate/1"}}}
+	err := r.show([]byte(`{"type":"tool_call","id":"01JD0000000000000000000000","server":"s","tool":"pay","arguments":{}}`))
+	var shown strings.Builder
+	if r.print(&shown); err != nil || !strings.Contains(shown.String(), "may already have run") {
+		t.Errorf("%v\n%s", err, &shown)
+	}
+}

@@ -30,7 +30,7 @@ export interface Described {
   /** A keyed hash of what the call has without a name. It limits a standing approval. */
   readonly state?: string | undefined;
   /** The key of the existing request that this call continues. */
-  readonly key?: string;
+  readonly key?: string | undefined;
 }
 
 /** How the values of a call are read. */
@@ -95,10 +95,9 @@ export async function describe(
   return new Snapshot(tool, options.exact ? args : copy(args), options).describe(identity, options);
 }
 
-/** Makes facts part of a call's identity without showing them. */
-export async function binding(described: Described, ...facts: (string | undefined)[]): Promise<Described> {
-  const given = facts.filter((fact) => fact !== undefined);
-  return given.length ? { ...described, unseen: await hashOf([described.unseen, ...given]) } : described;
+/** Makes a fact part of a call's identity without showing it. */
+export async function binding(described: Described, fact: string | undefined): Promise<Described> {
+  return fact === undefined ? described : { ...described, unseen: await hashOf([described.unseen, fact]) };
 }
 
 /** The hash is keyed, so that nobody can test a guess against the log. */

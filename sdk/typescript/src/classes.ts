@@ -1,7 +1,7 @@
 // What an object's class says about it: its name, and whether the object's properties are all of its state.
-/// <reference types="node" />
 import { builtins, type Builtin } from "./builtins.js";
 import { instanceOf } from "./instances.js";
+import { system } from "./system.js";
 
 export interface Kind {
   /** The name in $types. It is absent for an object literal and an array. */
@@ -36,12 +36,9 @@ export const isNative = (code: object): boolean => /\{\s*\[native code\]\s*\}\s*
 
 export const isError = (kind: Kind): boolean => errors.includes(kind.base);
 
-/** Node's module is not imported, so that a bundle for browsers needs none. Browsers cannot tell a Proxy. */
-export function isProxy(value: object): boolean {
-  return (
-    (globalThis.process as NodeJS.Process | undefined)?.getBuiltinModule?.("node:util").types.isProxy(value) ?? false
-  );
-}
+/** Browsers cannot tell a Proxy. */
+export const isProxy: (value: object) => boolean =
+  system()?.host.getBuiltinModule("node:util").types.isProxy ?? (() => false);
 
 export function kindOf(value: object): Kind {
   if (typeof value === "function") return { name: "function", base: "Function", custom: false, opaque: true };

@@ -2,7 +2,8 @@
 // Only the reading of such a value is refused, so that a worker can use the other arguments to look it up.
 import { isReserved, ownName } from "./arguments.js";
 import { isPlain } from "./canonical.js";
-import { hiddenPrefix } from "./credentials.js";
+import { define } from "./copy.js";
+import { isHidden } from "./credentials.js";
 import { InputError } from "./errors.js";
 import { Secret } from "./secrets.js";
 
@@ -51,11 +52,6 @@ function treeOf(kinds: object): Types {
   return root;
 }
 
-/** An assignment would take the name __proto__ for the prototype. */
-function define(owner: object, name: string, value: unknown): void {
-  Object.defineProperty(owner, name, { value, writable: true, enumerable: true, configurable: true });
-}
-
 function refuse(owner: object, name: string, argument: string): void {
   const get = () => {
     const quoted = JSON.stringify(argument);
@@ -66,10 +62,6 @@ function refuse(owner: object, name: string, argument: string): void {
   const set = (value: unknown) => define(owner, name, value);
   Object.defineProperty(owner, name, { get, set, enumerable: true, configurable: true });
 }
-
-const hidden = new RegExp(`^${hiddenPrefix}[0-9a-f]{64}$`);
-
-const isHidden = (value: unknown) => typeof value === "string" && hidden.test(value);
 
 /** Data that only looks like one has no entry in $types, and no request can have a string that looks hidden. */
 function isStandIn(value: unknown, kind: string): boolean {

@@ -95,15 +95,14 @@ export function propertyOf(value: object, key: string | symbol, kind: Kind): Pro
   return Object.getOwnPropertyDescriptor(value, key) ?? {};
 }
 
+/** An assignment would take the name __proto__ for the prototype. */
+export function define(owner: object, key: string | symbol, value: unknown): void {
+  Object.defineProperty(owner, key, { value, writable: true, enumerable: true, configurable: true });
+}
+
 function copyValues(copied: object, value: object, inner: (item: unknown) => unknown): void {
-  const symbols = Object.getOwnPropertySymbols(value).filter(
-    (key) => Object.getOwnPropertyDescriptor(value, key)?.enumerable,
-  );
-  for (const key of [...Object.keys(value), ...symbols]) {
-    const item = inner(Reflect.get(value, key));
-    // An assignment to __proto__ would set the prototype.
-    Object.defineProperty(copied, key, { value: item, writable: true, enumerable: true, configurable: true });
-  }
+  const values = { ...value };
+  for (const key of Reflect.ownKeys(values)) define(copied, key, inner(Reflect.get(values, key)));
 }
 
 function copyProperties(copied: object, value: object, kind: Kind, inner: (item: unknown) => unknown): void {

@@ -2,6 +2,10 @@
 
 export const hiddenPrefix = "hidden:hmac-sha256:";
 
+const hidden = new RegExp(`^${hiddenPrefix}[0-9a-f]{64}$`);
+
+export const isHidden = (value: unknown): boolean => typeof value === "string" && hidden.test(value);
+
 /** A URL with a login, a private key, other credentials in a well-known form, or a person's address or number. */
 const suspects = [
   /:\/\/[^/\s@]+@/,

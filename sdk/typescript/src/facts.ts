@@ -5,6 +5,11 @@ import type { Shape } from "./shape.js";
 
 export const isFieldName = (key: unknown): key is string => typeof key === "string" && key.isWellFormed();
 
+export const isScalar = (value: unknown) => ["string", "number", "bigint", "boolean"].includes(typeof value);
+
+/** The value of an own property, without running a getter. */
+export const stored = (owner: object, key: string): unknown => Object.getOwnPropertyDescriptor(owner, key)?.value;
+
 export function scalar(value: unknown, exact: boolean): Shape {
   if (value === undefined) return { type: "undefined", value: null };
   if (typeof value === "bigint") return { type: "bigint", value: value.toString() };
@@ -26,9 +31,8 @@ function labelsOf(value: WeakKey): Map<string, Shape> {
   const labels = new Map<string, Shape>();
   if (typeof value !== "object" || isProxy(value) || !kindOf(value).custom || ArrayBuffer.isView(value)) return labels;
   for (const key of Object.keys(value).sort()) {
-    const item: unknown = Object.getOwnPropertyDescriptor(value, key)?.value;
-    const isConstant = ["string", "number", "bigint", "boolean"].includes(typeof item);
-    if (isConstant && isFieldName(key) && !key.startsWith("_")) labels.set(key, scalar(item, true));
+    const item = stored(value, key);
+    if (isScalar(item) && isFieldName(key) && !key.startsWith("_")) labels.set(key, scalar(item, true));
   }
   return labels;
 }

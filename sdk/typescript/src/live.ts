@@ -1,6 +1,7 @@
 // A receiver, or an argument that is a live object, counts by its class and its id. Nothing else of it is published.
 import { kindOf } from "./classes.js";
 import { looksPrivate } from "./credentials.js";
+import { isScalar, stored } from "./facts.js";
 import { instanceOf } from "./instances.js";
 import type { Unnamed } from "./shape.js";
 import { system } from "./system.js";
@@ -27,8 +28,6 @@ export function isRow(value: object): boolean {
 }
 
 const inherits = (value: object, member: string) => member in value && !Object.hasOwn(value, member);
-
-const stored = (owner: object, key: string): unknown => Object.getOwnPropertyDescriptor(owner, key)?.value;
 
 /** The values of an object's own properties, without running a getter. */
 export const storedIn = (owner: object): unknown[] => Object.keys(owner).map((key) => stored(owner, key));
@@ -67,8 +66,7 @@ export function stateOf(owner: object): Unnamed {
   const facts = keys.flatMap((key) => {
     let value = stored(owner, key);
     if (typeof value === "object" && value && !isWebRequest(value)) value = stored(value, "id") ?? stored(value, "pk");
-    const isScalar = ["string", "number", "bigint", "boolean"].includes(typeof value);
-    return isScalar && key !== "id" ? [[key, typeof value, String(value)]] : [];
+    return isScalar(value) && key !== "id" ? [[key, typeof value, String(value)]] : [];
   });
   return { instance: instanceOf(owner), state: JSON.stringify(facts) };
 }

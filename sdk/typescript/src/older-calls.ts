@@ -2,7 +2,7 @@
 import type { Described } from "./arguments.js";
 import { ignoreRefusal, type Caller } from "./caller.js";
 import { canonical, isPlain } from "./canonical.js";
-import { hiddenPrefix } from "./credentials.js";
+import { isHidden } from "./credentials.js";
 import { instanceOf } from "./instances.js";
 import { partsOf, textOf, type Shape } from "./shape.js";
 import type { AgoraGetResult, AgoraListItem } from "./types.js";
@@ -66,8 +66,6 @@ export function mayBeOlderForm(recorded: Json, call: Json): boolean {
   const isComparable = isPlain(recorded.$self) && (now === undefined || (was && isHidden(was) === isHidden(now)));
   return !isComparable && textWithout(recorded, "$self", "$function") === textWithout(call, "$self", "$function");
 }
-
-const isHidden = (json: unknown) => typeof json === "string" && json.startsWith(hiddenPrefix);
 
 /** How 0.5.0 has lately shown the receivers of a tool. A node that lies can only make a call ask again. */
 export async function olderReceivers(caller: Caller, tool: string, withinMs: number): Promise<unknown[]> {

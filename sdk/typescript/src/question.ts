@@ -33,8 +33,8 @@ export class Question {
     this.releasable = scope !== undefined && !rule.rule && !rule.operators;
   }
 
-  /** Throws InputError for a call or a rule that cannot be used. `key` is that of an earlier description of the call. */
-  static async create(session: Session, described: Described, given: Rule, key?: string): Promise<Question> {
+  /** Throws InputError for a call or a rule that cannot be used. */
+  static async create(session: Session, described: Described, given: Rule): Promise<Question> {
     const [terms, rule] = [termsOf(given, session.settings.id), structuredClone({ ...given })];
     const call = {
       type: "tool_call" as const,
@@ -42,7 +42,7 @@ export class Question {
       arguments: described.arguments,
     };
     const scope = offersStanding(rule) ? await scopeOf(described, rule.mayVary ?? true) : undefined;
-    key ??= described.key ?? (await keyOf(described, call.server));
+    const key = described.key ?? (await keyOf(described, call.server));
     return new Question(call, described.unseen, key, rule, terms, await proposalHash(terms), scope);
   }
 

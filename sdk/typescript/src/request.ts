@@ -272,9 +272,10 @@ export class Tracked {
       const corrected = await describeCall(session, call.tool, args, rule, thread);
       return Question.create(session, withNamesOf(call.arguments, corrected), rule);
     }
-    const described = { tool: call.tool, arguments: withoutHistory(call.arguments), unseen: "" };
     // The key also covers what the approvers do not see.
-    return Question.create(session, described, rule, rule.server === call.server ? fields.key : undefined);
+    const key = rule.server === call.server ? fields.key : undefined;
+    const described = { tool: call.tool, arguments: withoutHistory(call.arguments), unseen: "", key };
+    return Question.create(session, described, rule);
   }
 }
 

@@ -110,6 +110,9 @@ export class Reader {
     if (place.enclosed) throw new Unreadable();
     const shape = this.#byName(value);
     addField(shape, "$instance", { value: shape.type ?? "Object", care: "none" });
+    // A stream is data that cannot be read, so no other stream can stand in for it.
+    const isStream = Symbol.asyncIterator in value && !live.isWebRequest(value);
+    if (isStream && shape.unnamed) shape.unnamed.state = shape.unnamed.instance;
     return place.above.length === 1 ? shape : { ...shape, type: "instance" };
   }
 

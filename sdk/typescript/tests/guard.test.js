@@ -4,6 +4,7 @@ import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
+import { Readable } from "node:stream";
 import { after, before, mock, test } from "node:test";
 import { promisify } from "node:util";
 import { AlreadyStartedError, Client, currentApproval, describeAs } from "deliberd";
@@ -236,6 +237,32 @@ test("a web request and a row are shown by class and id, and the next request co
   });
   await vote(cluster, subject, yes);
   assert.equal(await post("two"), "done 7");
+});
+
+test("the approval of one stream does not run another", async () => {
+  const upload = client.guard("upload", ({ file }) => file.toArray(), now);
+  const file = Readable.from(["report"]);
+  await vote(cluster, await pending(upload({ file })), yes);
+  await pending(upload({ file: Readable.from(["payroll"]) }));
+  assert.deepEqual(await upload({ file }), ["report"]);
+});
+
+test("objects that differ only in a private id do not share an approval", async () => {
+  class Account {
+    #id;
+
+    constructor(id) {
+      this.#id = id;
+    }
+
+    get id() {
+      return this.#id;
+    }
+  }
+  const refund = (id) => client.guard("private", Order.prototype.refund, now).call(new Account(id), { cents: 1 });
+  await vote(cluster, await pending(refund("A")), yes);
+  await pending(refund("B"));
+  assert.equal(await refund("A"), "A 1");
 });
 
 test("the rule, the id and the context are functions of the call", async () => {

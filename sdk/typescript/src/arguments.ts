@@ -2,6 +2,7 @@
 import { hashOf } from "./canonical.js";
 import { copy } from "./copy.js";
 import { InputError } from "./errors.js";
+import { stored } from "./facts.js";
 import { warnUnbound } from "./instances.js";
 import { shapeLike, withoutOutputs } from "./older-calls.js";
 import { hide, markLarge, markSecrets } from "./secrets.js";
@@ -46,6 +47,8 @@ export interface ReadOptions {
   receiver?: unknown;
   /** The properties of `receiver` that are no part of its name. */
   outputs?: readonly string[];
+  /** Whether the call outlasts the counters among those, so that a replay after a restart finds it. */
+  lasting?: boolean;
   /** How release 0.5.0 has shown such a receiver. The result only serves to find its requests. */
   like?: unknown;
   context?: unknown;
@@ -126,8 +129,7 @@ export class Snapshot {
     const reader = new Reader(converter, exact);
     this.#exact = exact;
     this.#own = readArguments(reader, args, !unordered);
-    if (receiver !== undefined) this.#around.set("$self", readReceiver(reader, options));
-    else if (self !== undefined) this.#around.set("$self", reader.receiver(self));
+    if (receiver !== undefined || self !== undefined) this.#around.set("$self", readReceiver(reader, options));
     if (context !== undefined) this.#around.set("$context", reader.named(context));
     if (thread !== undefined) this.#around.set("$thread", reader.named(thread));
     const shown = this.#around.get("$self");
@@ -171,9 +173,12 @@ export class Snapshot {
 
 const naming = "give that object a describeAs method, or the client a converter";
 
-function readReceiver(reader: Reader, { receiver, outputs = [], like }: ReadOptions): Shape {
+function readReceiver(reader: Reader, { self, receiver, outputs = [], lasting, like }: ReadOptions): Shape {
+  const owner = (receiver ?? self) as object;
+  const counters = outputs.filter((name) => lasting && ["number", "bigint"].includes(typeof stored(owner, name)));
+  if (receiver === undefined) return reader.receiver(self, counters);
   const shape = reader.named(receiver);
-  return like === undefined ? withoutOutputs(shape, outputs, receiver as object) : shapeLike(shape, outputs, like);
+  return like === undefined ? withoutOutputs(shape, outputs, owner, counters) : shapeLike(shape, outputs, like);
 }
 
 function readArguments(reader: Reader, args: unknown, ordered: boolean): Shape {

@@ -1,7 +1,6 @@
 // What can be known of a guarded function. What it has captured or bound cannot be read.
 import { nextMoment } from "./attempts.js";
 import { isNative, sourceOf } from "./classes.js";
-import { outputsOf } from "./older-calls.js";
 
 /** What this process has guarded under one tool's name. */
 interface Namesakes {
@@ -19,7 +18,6 @@ export class GuardedFunction {
   /** When it was first guarded, which no other function shares. */
   readonly moment: number;
   readonly usesThis: boolean;
-  readonly outputs: readonly string[];
   readonly #isBound: boolean;
   readonly #namesakes: Namesakes;
 
@@ -31,7 +29,6 @@ export class GuardedFunction {
     moments.set(run, this.moment);
     this.#isBound = isNative(run) && run.name.startsWith("bound ");
     this.usesThis = !this.#isBound && (isNative(run) || /\b(this|super|eval)\b/.test(source));
-    this.outputs = outputsOf(source);
     this.#namesakes = tools.get(tool) ?? { first: this, haveOtherCode: false };
     this.#namesakes.haveOtherCode ||= this.#namesakes.first.code !== this.code;
     tools.set(tool, this.#namesakes);

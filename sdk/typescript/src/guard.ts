@@ -11,6 +11,7 @@ import { GuardRequest } from "./guard-request.js";
 import { warnUnbound } from "./instances.js";
 import { olderReceivers } from "./older-calls.js";
 import { timeOf } from "./once.js";
+import { outputsOf } from "./outputs.js";
 import { checked, ruleFor, type Policy } from "./policy.js";
 import { termsOf, type Rule } from "./rule.js";
 import { maxAsks, runApproved, type Question } from "./running.js";
@@ -49,10 +50,12 @@ export function guard<A extends object, R>(
   async function guarded(this: unknown, args: A, attempt: AttemptOptions = {}): Promise<Awaited<R>> {
     const receiver = named ? options.receiver : fn.usesThis ? this : undefined;
     const bare: Call<A> = { tool, arguments: copy(args), receiver };
+    const lasting = (attempt.callId ?? undefined) !== undefined;
+    const outputs = receiver && (named || lasting) ? outputsOf(run, receiver) : [];
+    const reading = { converter: session.converter, exact: true, outputs, lasting };
     const read = (like?: unknown) => {
-      const self = named || like !== undefined ? { receiver, like, outputs: fn.outputs } : { self: receiver };
-      const context = options.context?.(bare);
-      return new Snapshot(tool, bare.arguments, { converter: session.converter, exact: true, context, ...self });
+      const self = named || like !== undefined ? { receiver, like } : { self: receiver };
+      return new Snapshot(tool, bare.arguments, { ...reading, context: options.context?.(bare), ...self });
     };
     const ask = (): Question | null => {
       const call = { ...bare, context: options.context?.(bare) };

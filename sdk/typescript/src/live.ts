@@ -61,12 +61,12 @@ function publishesId(owner: object): boolean {
 const isPlainId = (id: unknown) => ["string", "number", "bigint"].includes(typeof id) && !looksPrivate(String(id));
 
 /** Another object can stand in for this one if it has the same scalars, and members with the same ids. */
-export function stateOf(owner: object): Unnamed {
-  const keys = Object.getOwnPropertyNames(owner).sort();
-  const facts = keys.flatMap((key) => {
+export function stateOf(owner: object, ignored: string[]): Unnamed {
+  const keys = Object.getOwnPropertyNames(owner).filter((key) => key !== "id" && !ignored.includes(key));
+  const facts = keys.sort().flatMap((key) => {
     let value = stored(owner, key);
     if (typeof value === "object" && value && !isWebRequest(value)) value = stored(value, "id") ?? stored(value, "pk");
-    return isScalar(value) && key !== "id" ? [[key, typeof value, String(value)]] : [];
+    return isScalar(value) ? [[key, typeof value, String(value)]] : [];
   });
   return { instance: instanceOf(owner), state: JSON.stringify(facts) };
 }

@@ -12,26 +12,18 @@ type Json = Described["arguments"];
 /** The rounds of one tool differ little in what they hide, so a few examples are enough. */
 const maxExamples = 8;
 
-const addition = /[{;}\n]\s*this\.([\w$]+)(?:\+\+|--|\s*[+-]=|\.(?:push|unshift|add)\()/g;
-
-/** The counters and logs that a method only adds to. A receiver that `receiver` names may change in these. */
-export function outputsOf(source: string): string[] {
-  const rest = source.replace(addition, ";");
-  if (/\bthis\b(?!\.)|\bthis\.#?[\w$]+\s*\(|\bsuper\b/.test(rest)) return []; // other code could read them
-  return [...source.matchAll(addition)].map(([, name = ""]) => name).filter((name) => !rest.includes(`this.${name}`));
-}
-
 const isCounter = ({ value, type }: Shape) => typeof value === "number" || type === "bigint";
 
 /** Makes the outputs of a receiver unnamed. The shape of one that a converter has replaced stays as it is. */
-export function withoutOutputs(self: Shape, names: readonly string[], receiver: object): Shape {
+export function withoutOutputs(self: Shape, names: readonly string[], receiver: object, counters: string[]): Shape {
   const state = self.behind ?? self;
   const isOutput = ([name, part]: [string, Shape]) =>
     names.includes(name) && (isCounter(part) || Array.isArray(part.value));
   const outputs = partsOf(state).filter(isOutput);
   if (!outputs.length || self.type?.includes(" described")) return self;
   state.value = new Map(partsOf(state).filter((field) => !isOutput(field)));
-  state.unnamed ??= { instance: instanceOf(receiver), state: textOf(outputs.map(([, part]) => part)) };
+  const hashed = outputs.filter(([name]) => !counters.includes(name)).map(([, part]) => part);
+  state.unnamed ??= { instance: instanceOf(receiver), state: textOf(hashed) };
   return { ...self, partial: self.type ?? "receiver" };
 }
 

@@ -71,26 +71,26 @@ export class Reader {
     return Object(value) === value && this.#convert(value as object, kindOf(value as object)) !== undefined;
   }
 
-  /** Reads the object that a method is called on. */
-  receiver(value: unknown): Shape {
+  /** Reads the object that a method is called on. The `ignored` properties do not tell it from another. */
+  receiver(value: unknown, ignored: string[]): Shape {
     if (this.isDescribed(value)) return this.named(value);
     const isValue = Object(value) !== value || value instanceof Secret;
-    return isValue ? { ...this.named(value), secret: true } : this.#byName(value as object);
+    return isValue ? { ...this.named(value), secret: true } : this.#byName(value as object, ignored);
   }
 
-  #byName(value: object): Shape {
+  #byName(value: object, ignored: string[] = []): Shape {
     const [kind, name, fields] = [kindOf(value), live.nameOf(value), new Map<string, Shape>()];
     // A class may be declared anew for each call, so its token is left out.
     const type = kind.name?.replace(/ [\da-f]{24}$/, "");
     if (name) fields.set(name.field, { ...this.named(name.value), secret: name.hidden });
     const isWhole = name && !kind.opaque && Reflect.ownKeys(value).length === 1;
     const partial = isWhole ? "" : (type ?? kind.base);
-    return { type, value: fields, partial, unnamed: name ? undefined : this.#unnamed(value) };
+    return { type, value: fields, partial, unnamed: name ? undefined : this.#unnamed(value, ignored) };
   }
 
   /** The members that the program has named also tell an unnamed object from another. */
-  #unnamed(value: object): Unnamed {
-    const { instance, state } = live.stateOf(value);
+  #unnamed(value: object, ignored: string[]): Unnamed {
+    const { instance, state } = live.stateOf(value, ignored);
     if (this.#inUnnamed) return { instance, state }; // a member's name may lead back to its owner
     const reader = new Reader(this.converter, true);
     reader.#inUnnamed = true;

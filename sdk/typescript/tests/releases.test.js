@@ -132,6 +132,10 @@ class Shop {
   }
 
   send() {
+    this.count();
+  }
+
+  count() {
     this.sent++;
   }
 }
@@ -178,6 +182,15 @@ for (const [name, [guard, fields]] of Object.entries(guards)) {
       assert.equal(shop.sent, 2);
     });
   }
+}
+
+for (const name of ["a named receiver", "a method"]) {
+  program("0.5.0", `${name} with callId is recognized after a restart has reset its counter`, async ({ client }, tool) => {
+    const send = (sent) => guards[name][0](client, tool, new Shop({ sent }))({}, { callId: tool });
+    await approve(send(5));
+    await send(5);
+    await assert.rejects(send(0), { code: "already_started" });
+  });
 }
 
 test("an approval from 0.5.0 does not go to another receiver", async () => {

@@ -1,0 +1,40 @@
+// Release 0.5.0 lets a receiver's counters and logs change if its method only adds to them, and its programs rely on
+// that. Only the source can tell such a counter from an amount. In doubt, a property stays bound.
+import { sourceOf } from "./classes.js";
+
+/** Neither the brace of a template's expression nor a semicolon in a loop's header starts a statement. */
+const start = String.raw`(?<=[{;}]\s*)(?<!(?:\$\{|\bfor\s*\([^;)]*;)\s*)`;
+const end = String.raw`(?=\s*[;}])`;
+const member = String.raw`this\.([\p{ID_Continue}$]+)`;
+const step = String.raw`(?:\+\+|--)`;
+const parentheses = (depth: number): string => String.raw`\((?:[^()]${depth ? `|${parentheses(depth - 1)}` : ""})*\)`;
+const adds = String.raw`${step}${end}|\s*[+-]=|\.(?:push|unshift|add)${parentheses(4)}${end}`;
+const addition = new RegExp(`${start}(?:${step}${member}${end}|${member}(?=${adds}))`, "gu");
+
+/** A quotation mark in a template or a regular expression starts no string, so nothing after a slash is left out. */
+const prose = /\/\/.*|\/\*[^]*?\*\/|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|(`(?:[^`\\]|\\.)*`|\/[^]*)/g;
+
+/** The properties that a function, and the methods that it calls, add to and never read. */
+export function outputsOf(run: object, receiver: unknown): string[] {
+  const [methods, added, read] = [new Set([run]), new Set<string>(), new Set<string>()];
+  for (const method of methods) {
+    const code = sourceOf(method).replace(prose, "$1");
+    for (const match of code.matchAll(addition)) added.add(match[1] ?? match[2] ?? "");
+    const rest = code.replace(addition, "");
+    if (/\bthis\b(?!\.[\p{ID_Continue}$])|\b(super|eval)\b|\[native code\]/u.test(rest)) return [];
+    for (const word of rest.split(/[^\p{ID_Continue}$]+/u)) read.add(word);
+    for (const [, name = ""] of code.matchAll(new RegExp(member, "gu"))) {
+      const property = propertyOf(receiver, name);
+      if (property && !("value" in property)) return [];
+      if (typeof property?.value !== "function") continue;
+      if (Object.hasOwn(receiver as object, name)) return []; // it may have captured the receiver
+      methods.add(property.value as object);
+    }
+  }
+  return [...added].filter((name) => !read.has(name));
+}
+
+function propertyOf(owner: unknown, name: string): PropertyDescriptor | undefined {
+  if (!owner) return undefined;
+  return Object.getOwnPropertyDescriptor(owner, name) ?? propertyOf(Object.getPrototypeOf(owner), name);
+}

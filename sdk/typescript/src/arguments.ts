@@ -60,6 +60,8 @@ export interface ShowOptions {
   server: string;
   /** Patterns for the names of secret arguments. */
   secrets?: readonly string[] | undefined;
+  /** Shows the call as if its receiver were wide, or were not. The result only serves to find its request. */
+  wide?: boolean | undefined;
 }
 
 type Identity = Pick<Settings, "signer">;
@@ -142,7 +144,7 @@ export class Snapshot {
     return sameShape(this.#own, other.#own) && sameShape({ value: this.#around }, { value: other.#around });
   }
 
-  async describe(identity: Identity, { server, secrets = [] }: ShowOptions): Promise<Described> {
+  async describe(identity: Identity, { server, secrets = [], wide }: ShowOptions): Promise<Described> {
     markSecrets(this.#own, secrets, "none");
     for (const [name, shape] of this.#around) {
       if (name === "$thread") continue;
@@ -154,6 +156,11 @@ export class Snapshot {
       part,
     ]);
     const call = { ...this.#own, value: new Map([...own, ...this.#around]) };
+    const self = this.#around.get("$self");
+    if (self?.wide !== undefined && (wide ?? self.wide)) {
+      const name = new Map(partsOf(self).map(([field, id]) => [field, { ...id, secret: true }]));
+      call.value.set("$self", { ...self, value: name });
+    }
     for (const part of within(call)) {
       if (part.partial) warnUnbound(this.tool, `all the state of its ${part.partial}`, naming);
       if (!this.#exact) delete part.notes; // the hash of a secret would cover them

@@ -5,17 +5,23 @@ import { Caller, ignoreRefusal } from "./caller.js";
 import { notApproved, type Decision } from "./decision.js";
 import { RefusedError } from "./errors.js";
 import { Attempt } from "./hold.js";
-import { isOlderForm, mayBeOlderForm, textWithout } from "./older-calls.js";
+import { isOlderForm, mayBeOlderForm, olderReceivers, textWithout } from "./older-calls.js";
 import { keyOf, Question, withoutHistory } from "./question.js";
-import { isUnused } from "./record.js";
+import { isUnused, readClaims } from "./record.js";
 import { Tracked } from "./request.js";
-import type { Rule } from "./rule.js";
+import { termsOf, type Rule } from "./rule.js";
 import type { Session } from "./session.js";
 
-/** In each method, `call` is as `approve` would describe it, and `runs` identifies the function. */
+/** A receiver can become wide while its call waits. That hides its id, and must not make it another call. */
+type Form = (wide?: boolean) => Promise<Described>;
+
+/** Describes the call as release 0.5.0 did, which has shown its receiver like this example. */
+type OlderForm = (example: unknown) => Promise<Described>;
+
+/** In each method, the call is as `approve` would describe it, and `runs` identifies the function. */
 export class GuardRequest {
-  readonly caller: Caller;
-  readonly server: string;
+  private readonly caller: Caller;
+  private readonly server: string;
 
   constructor(
     private readonly session: Session,
@@ -33,23 +39,39 @@ export class GuardRequest {
   }
 
   /** The request's id does not depend on the function, so a replay after a deploy is recognized. */
-  async withCallId(call: Described, runs: string, callId: string, olderForms: Described[]): Promise<Decision> {
-    const { terms } = await Question.create(this.session, call, this.rule);
-    for (const older of olderForms) {
-      const id = await lenientId(callId, older, this.server);
-      const request = await Tracked.get(this.caller, id, this.rule).catch(ignoreRefusal);
-      if (request && !hasExpired(request, terms.timeoutMs)) return this.#obtain(older, id);
-    }
-    return this.withId(call, runs, await lenientId(callId, call, this.server));
+  async withCallId(form: Form, runs: string, callId: string, olderForm?: OlderForm): Promise<Decision> {
+    const call = await form(true);
+    const id = await lenientId(callId, call, this.server);
+    // Searching the rounds is costly, so only a call without a request does it.
+    const isNew = olderForm && (await readClaims(this.caller, id).catch(ignoreRefusal))?.includes(undefined);
+    return (isNew && (await this.#continueOlder(call.tool, callId, olderForm))) || this.withId(form, runs, id);
   }
 
-  async withId(call: Described, runs: string, id: string): Promise<Decision> {
+  async #continueOlder(tool: string, callId: string, olderForm: OlderForm): Promise<Decision | undefined> {
+    const { timeoutMs } = termsOf(this.rule, this.caller.me);
+    const examples = await olderReceivers(this.caller, tool, 2 * timeoutMs);
+    for (const older of await Promise.allSettled(examples.map(olderForm))) {
+      if (older.status === "rejected") continue;
+      const id = await lenientId(callId, older.value, this.server);
+      const request = await Tracked.get(this.caller, id, this.rule).catch(ignoreRefusal);
+      if (request && !hasExpired(request, timeoutMs)) return this.#obtain(older.value, id);
+    }
+    return undefined;
+  }
+
+  async withId(form: Form, runs: string, id: string): Promise<Decision> {
+    const call = await form();
     const exact = await binding(call, runs);
     try {
       return await this.#obtain(exact, id);
     } catch (error) {
       if (!(error instanceof RefusedError) || error.code !== "other_call") throw error;
-      const found = await this.#reconcile(await Tracked.get(this.caller, id, this.rule), call, exact);
+      const request = await Tracked.get(this.caller, id, this.rule);
+      for (const wide of [true, false]) {
+        const twin = await binding(await form(wide), runs);
+        if (request.fields.key === (await keyOf(twin, this.server))) return this.#obtain(twin, id);
+      }
+      const found = await this.#reconcile(request, call, exact);
       if (!found) throw error;
       return this.#obtain(found, id);
     }

@@ -9,7 +9,6 @@ import { InputError, PendingError } from "./errors.js";
 import { GuardedFunction } from "./functions.js";
 import { GuardRequest } from "./guard-request.js";
 import { warnUnbound } from "./instances.js";
-import { olderReceivers } from "./older-calls.js";
 import { timeOf } from "./once.js";
 import { outputsOf } from "./outputs.js";
 import { checked, ruleFor, type Policy } from "./policy.js";
@@ -87,15 +86,16 @@ async function decide(session: Session, made: Invocation, rule: Rule, attempt: A
   if (attempt.id !== undefined && callId !== undefined)
     throw new InputError("malformed", "a call has both id and callId", "give only id");
   const owner = new Owner(snapshot.isNamed ? 0 : fn.moment, snapshot.unnamed);
-  const [request, began] = [new GuardRequest(session, rule, attempt), Date.now()];
-  const show = { server: request.server, secrets: rule.secrets };
-  const shown = await withFunction(await snapshot.describe(settings, show), made);
+  const [show, began] = [{ server: rule.server ?? settings.id, secrets: rule.secrets }, Date.now()];
+  const request = new GuardRequest(session, rule, attempt);
+  const form = async (wide?: boolean) => withFunction(await snapshot.describe(settings, { ...show, wide }), made);
+  const shown = await form();
   const warn = () => {
     if (snapshot.isNamed) return;
     warnUnbound(shown.tool, "what its function has captured or bound", "give guard the option context or receiver");
   };
   if (fn.isOneOfMany) warn();
-  if (attempt.id !== undefined) return request.withId(shown, fn.name, attempt.id);
+  if (attempt.id !== undefined) return request.withId(form, fn.name, attempt.id);
 
   const { timeoutMs } = termsOf(rule, settings.id);
   const identity = [settings.cluster, settings.id, show, shown.tool, shown.arguments, shown.unseen, fn.code, callId];
@@ -103,16 +103,14 @@ async function decide(session: Session, made: Invocation, rule: Rule, attempt: A
   owner.isWaiting = callId === undefined && attempt.waitMs !== 0;
   const warnIfContinued = (ulid: string) => !owner.isRepeat && timeOf(ulid.slice(-26)) < began && warn();
   try {
-    const call = await binding(shown, await hashOfStates(settings, shown.tool, states));
+    const state = await hashOfStates(settings, shown.tool, states);
     let decision: Decision;
     if (callId === undefined) {
-      decision = await request.withoutId(call, fn.code);
+      decision = await request.withoutId(await binding(shown, state), fn.code);
       owner.forget();
     } else {
-      const examples = snapshot.isAbridged ? await olderReceivers(request.caller, call.tool, 2 * timeoutMs) : [];
-      const older = await Promise.allSettled(examples.map(async (like) => made.read(like).describe(settings, show)));
-      const forms = older.flatMap((form) => (form.status === "fulfilled" ? [form.value] : []));
-      decision = await request.withCallId(call, fn.code, callId, forms);
+      const older = snapshot.isAbridged ? async (like: unknown) => made.read(like).describe(settings, show) : undefined;
+      decision = await request.withCallId(async (wide) => binding(await form(wide), state), fn.code, callId, older);
     }
     warnIfContinued(decision.call.id);
     return decision;

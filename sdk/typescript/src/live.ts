@@ -58,6 +58,17 @@ function publishesId(owner: object): boolean {
   return property.enumerable === true && !("toJSON" in owner);
 }
 
+/** About as many hashes as fit in what release 0.5.0 showed of a receiver, and of one of its members. */
+const [maxFields, maxMemberFields] = [40, 12];
+
+/** Release 0.5.0 hid all of a receiver that is this wide or has private data as a key, so its id stays hidden. */
+export function isWide(owner: object): boolean {
+  const isRecord = (part: unknown): part is object => Object(part) === part && kindOf(part as object).base === "Object";
+  const widths = storedIn(owner).map((part) => (isRecord(part) && Object.keys(part).length) || 1);
+  const fields = widths.reduce((sum, width) => sum + Math.min(width, maxMemberFields), 0);
+  return fields > maxFields || Object.keys(owner).some(looksPrivate);
+}
+
 const isPlainId = (id: unknown) => ["string", "number", "bigint"].includes(typeof id) && !looksPrivate(String(id));
 
 /** Another object can stand in for this one if it has the same scalars, and members with the same ids. */

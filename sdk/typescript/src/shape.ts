@@ -31,6 +31,8 @@ export interface Shape {
   redacted?: boolean;
   /** The type of the object, if the shape is not of all its state. It is empty if an id is all that there is. */
   partial?: string | undefined;
+  /** For a receiver that goes by its id: whether that is hidden only because of its other properties. */
+  wide?: boolean;
   unnamed?: Unnamed | undefined;
 }
 

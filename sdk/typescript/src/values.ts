@@ -74,8 +74,8 @@ export class Reader {
   /** Reads the object that a method is called on. The `ignored` properties do not tell it from another. */
   receiver(value: unknown, ignored: string[]): Shape {
     if (this.isDescribed(value)) return this.named(value);
-    const isValue = Object(value) !== value || value instanceof Secret;
-    return isValue ? { ...this.named(value), secret: true } : this.#byName(value as object, ignored);
+    if (Object(value) !== value || value instanceof Secret) return { ...this.named(value), secret: true };
+    return { ...this.#byName(value as object, ignored), wide: live.isWide(value as object) };
   }
 
   #byName(value: object, ignored: string[] = []): Shape {

@@ -9,7 +9,7 @@ import fc from "fast-check";
 import { build, pairs } from "./lookalikes.js";
 import { scripted, toolsOf } from "./model.js";
 import { released, restarted } from "./releases.js";
-import { all, identity, vote } from "./support.js";
+import { all, identity, via, vote } from "./support.js";
 
 mock.method(console, "warn", () => undefined);
 
@@ -193,6 +193,20 @@ for (const name of ["a named receiver", "a method"]) {
   });
 }
 
+test("a row that becomes wide is the same call, and a repeat searches no rounds", async () => {
+  const sent = [];
+  const client = via(cluster, cluster.nodes, { fetch: (url, request) => sent.push(request.body) && fetch(url, request) });
+  for (const option of ["id", "callId"]) {
+    const tool = newTool();
+    const send = (fields) => method(client, tool, new Shop({ id: 7, ...fields }))({}, { [option]: tool });
+    await approve(send());
+    sent.length = 0;
+    await send(many);
+    await assert.rejects(send(), { code: "already_started" });
+    assert.doesNotMatch(sent.join(), /agora\.list/);
+  }
+});
+
 test("an approval from 0.5.0 does not go to another receiver", async () => {
   const tool = newTool();
   const send = (sdk, fields, attempt) => method(sdks[sdk].client, tool, new Shop(fields))({}, attempt);
@@ -269,6 +283,9 @@ test("an id that 0.5.0 hid stays hidden", async () => {
     () => Object.defineProperty(new Shop(), "id", { value: "LEAK" }),
     () => new Shop({ id: "LEAK", toJSON: () => ({}) }),
     () => new Private(),
+    () => new Shop({ id: "LEAK", ...many }),
+    () => new Shop({ id: "LEAK", ...Array.from({ length: 16 }, () => new Shop({ a: 1, b: 2 })) }),
+    () => new Shop({ id: "LEAK", "ann@a.example": 1 }),
     () => "LEAK",
   ];
   for (const make of marked) {

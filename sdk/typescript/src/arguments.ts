@@ -185,7 +185,9 @@ function readReceiver(reader: Reader, { self, receiver, outputs = [], lasting, l
   const counters = outputs.filter((name) => lasting && ["number", "bigint"].includes(typeof stored(owner, name)));
   if (receiver === undefined) return reader.receiver(self, counters);
   const shape = reader.named(receiver);
-  return like === undefined ? withoutOutputs(shape, outputs, owner, counters) : shapeLike(shape, outputs, like);
+  if (like !== undefined) return shapeLike(shape, outputs, like);
+  // Code that has another reference to the receiver may read its outputs.
+  return reader.shared.has(receiver) ? shape : withoutOutputs(shape, outputs, owner, counters);
 }
 
 function readArguments(reader: Reader, args: unknown, ordered: boolean): Shape {

@@ -11,14 +11,19 @@ const parentheses = (depth: number): string => String.raw`\((?:[^()]${depth ? `|
 const adds = String.raw`${step}${end}|\s*[+-]=|\.(?:push|unshift|add)${parentheses(4)}${end}`;
 const addition = new RegExp(`${start}(?:${step}${member}${end}|${member}(?=${adds}))`, "gu");
 
-/** A quotation mark in a template or a regular expression starts no string, so nothing after a slash is left out. */
-const prose = /\/\/.*|\/\*[^]*?\*\/|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|(`(?:[^`\\]|\\.)*`|\/[^]*)/g;
+const prose = /\/\/.*|\/\*[^]*?\*\/|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|(`(?:[^`\\]|\\.)*`)|(\/[^]*)/g;
+
+/** Leaves out comments and strings. Only a parser can tell what follows a slash, so no statement starts there. */
+function codeOf(method: object): string {
+  const kept = (_: string, template?: string, tail?: string) => template ?? tail?.replace(/[{;}]/g, " ") ?? " ";
+  return sourceOf(method).replace(prose, kept);
+}
 
 /** The properties that a function, and the methods that it calls, add to and never read. */
 export function outputsOf(run: object, receiver: unknown): string[] {
   const [methods, added, read] = [new Set([run]), new Set<string>(), new Set<string>()];
   for (const method of methods) {
-    const code = sourceOf(method).replace(prose, "$1");
+    const code = codeOf(method);
     for (const match of code.matchAll(addition)) added.add(match[1] ?? match[2] ?? "");
     const rest = code.replace(addition, "");
     if (/\bthis\b(?!\.[\p{ID_Continue}$])|\b(super|eval)\b|\[native code\]/u.test(rest)) return [];

@@ -48,6 +48,8 @@ export class Reader {
   readonly #met = new Map<object, number>();
   #parts = 0;
   #inUnnamed = false;
+  /** The objects that the call refers to more than once, other than through their own functions. */
+  readonly shared = new Set<unknown>();
 
   constructor(
     private readonly converter: Converter | undefined,
@@ -122,6 +124,8 @@ export class Reader {
     if (Object(value) !== value) return scalar(value, this.exact);
     const object = value as object;
     const cycle = place.above.lastIndexOf(object);
+    const isByOwnFunction = cycle >= 0 && typeof place.above[cycle + 1] === "function";
+    if (this.#met.has(object) && !isByOwnFunction) this.shared.add(object);
     if (cycle >= 0) return cycleOf(place.above.length - cycle);
     if (place.above.length >= maxDepth) throw new TooLarge(`is nested more than ${maxDepth} levels deep`);
     const earlier = this.#met.get(object);

@@ -239,6 +239,24 @@ test("a web request and a row are shown by class and id, and the next request co
   assert.equal(await post("two"), "done 7");
 });
 
+test("a named receiver's counter is bound if the function can read it", async () => {
+  function numbered() {
+    return `INV-${this.next++}`;
+  }
+  function helped() {
+    this.next++;
+    return this.helper.owner;
+  }
+  for (const run of [numbered, helped]) {
+    const receiver = { next: 1 };
+    if (run === helped) receiver.helper = { owner: receiver };
+    const call = client.guard(run.name, run, now, { receiver });
+    await vote(cluster, await pending(call({})), yes);
+    receiver.next = 500;
+    await pending(call({}));
+  }
+});
+
 test("the approval of one stream does not run another", async () => {
   const upload = client.guard("upload", ({ file }) => file.toArray(), now);
   const file = Readable.from(["report"]);

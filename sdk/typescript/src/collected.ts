@@ -10,7 +10,7 @@ import { Secret } from "./secrets.js";
 export type Values = Record<string, unknown>;
 
 /** Makes a value from its JSON, whose parts are rebuilt already, and from its entry in $types. */
-type Rebuild = (value: unknown, kind: string) => unknown;
+export type Rebuild = (value: unknown, kind: string) => unknown;
 
 /** $types as a tree. */
 class Types extends Map<string, Types> {

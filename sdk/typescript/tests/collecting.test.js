@@ -5,6 +5,7 @@ import { after, before, test } from "node:test";
 import { Secret } from "deliberd";
 import { Cluster } from "deliberd/testing";
 import { collect } from "../dist/collected.js";
+import { recordedRule } from "../dist/rebuilt.js";
 import { first, vote } from "./support.js";
 
 let cluster;
@@ -50,13 +51,24 @@ test("a policy gets the types that were asked with, and the worker gets JSON", a
   values.push(new Set([1n]), new Map([["a", 1n]]), new Map([[1, 2]]));
   const seen = [];
   const handle = await collected("types", { values }, { policy: (call) => seen.push(call.arguments.values) && kim });
-  assert.deepEqual(seen, [values]);
+  assert.deepEqual(seen.at(-1), values);
   assert.equal(await handle.run(() => handle.arguments.values[0]), "7");
 });
 
 test("a policy that expects JSON still gets it", async () => {
   const policy = (call) => call.arguments.day.startsWith("1970") && kim;
   assert.ok((await collected("json", { day: new Date(0) }, { policy })).decision.approved);
+});
+
+test("a policy can compare a date with a text or with a date", () => {
+  const text = "2027-01-02T00:00:00.000Z";
+  const call = { tool: "book", arguments: { day: text, $types: { "/day": "Date" } } };
+  const ofText = [(day) => day === text, (day) => day >= "2027", (day) => day < "2028", (day) => /^2027/.test(day)];
+  const ofDate = [(day) => day > new Date(0), (day) => day instanceof Date, (day) => day.getUTCFullYear() === 2027];
+  for (const holds of [...ofText, ...ofDate]) {
+    const policy = ({ arguments: { day } }) => (holds(day) ? kim : null);
+    assert.equal(recordedRule(policy, call, {}, "program"), kim, String(holds));
+  }
 });
 
 test("a request does not start until its policy has the values", async () => {

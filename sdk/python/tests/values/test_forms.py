@@ -3,6 +3,7 @@
 import hashlib
 import json
 import re
+import tempfile
 import threading
 from decimal import Decimal
 from pathlib import Path
@@ -118,7 +119,7 @@ def test_a_converter_and_a_method_name_what_has_no_form() -> None:
         shown({"x": Decimal(1)}, converter=lambda value: value.missing)
 
 
-@pytest.mark.parametrize("make", [object, lambda: iter([1]), lambda: (n for n in [1])])
+@pytest.mark.parametrize("make", [object, lambda: iter([1]), lambda: (n for n in [1]), tempfile.SpooledTemporaryFile])
 def test_only_the_same_object_continues_a_call_whose_argument_cannot_be_read(make: Any) -> None:
     def state_of(value: object) -> str:
         return describe(IDENTITY, "pay", {"x": value}, server="shop").state

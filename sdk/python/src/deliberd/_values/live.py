@@ -24,6 +24,8 @@ def is_resource(cls: type) -> bool:
 
 def has_unread_content(cls: type) -> bool:
     """Whether a live object is passed for what is in it, like a file, an iterator or a query."""
+    if hasattr(cls, "seek"):  # a web request can be read too, but only once
+        return True
     if has_native_state(cls) or cls is object:
         return hasattr(cls, "__iter__") or not is_resource(cls)
     return hasattr(cls, "__iter__") and not hasattr(cls, "close")

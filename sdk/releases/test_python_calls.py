@@ -144,15 +144,15 @@ def test_a_call_with_neither_id_nor_name_does_not_use_an_approval_of_0_5_0(node:
 
 
 @pytest.mark.parametrize("kind", ["LangChain", "OpenAIAgents", "PydanticAI"])
-@pytest.mark.parametrize(("runner", "nested"), [("0.5.0", True), ("today", True), ("today", False)])
+@pytest.mark.parametrize(("runner", "tool"), [("0.5.0", "nested"), ("today", "with a context"), ("today", "plain")])
 def test_a_tool_that_0_5_0_has_paused_runs_once(
-    node: Cluster, programs: Programs, kind: str, runner: str, nested: bool, tmp_path: Path
+    node: Cluster, programs: Programs, kind: str, runner: str, tool: str, tmp_path: Path
 ) -> None:
     saved = tmp_path / "saved"
-    step = f"agent({kind!r}, {str(saved)!r}, {nested})"
+    step = f"agent({kind!r}, {str(saved)!r}, {tool!r})"
     assert (programs("0.5.0")(step), len(answer(node))) == ("paused", 1)
     paused = saved.read_bytes()
-    if runner == "today" and nested:
+    if runner == "today" and tool != "plain":
         assert programs(runner)(step) == "paused"
         assert [shown["$earlier"][0]["status"] for shown in answer(node)] == ["withdrawn"]
     assert programs(runner)(step) == {"a": "paid 7"}

@@ -61,9 +61,10 @@ def pay(cents: int) -> str:
     return f"paid {cents}"
 
 
-def agent(kind, saved, nested):
+def agent(kind, saved, tool):
     agent = getattr(scripted, kind)(client, RULES, PAY, Path(saved), pause=True)
-    agent.context = {"customer": "ada"}
-    if not nested:
+    if tool == "plain":
         agent.tools = [pay]
+    elif tool == "with a context":
+        agent.tools, agent.context = [agent.with_context(lambda _, cents: pay(cents))], {"customer": "ada"}
     return step(agent)

@@ -29,8 +29,6 @@ class Described:
     """The objects without a name, each with the HMAC of its state, which is empty if it has none."""
     defaulted: Collection[str] = ()
     """The arguments that the caller has left to their defaults."""
-    unnamed: Collection[str] = ()
-    """The fields that release 0.5.0 would have added, although the program has not named them."""
     receiver_by_id: bool = False
     """Whether $self has at most an id, and does not come from a converter."""
 

@@ -29,7 +29,7 @@ def is_same_call(described: Described, asked: Json, *, same_unseen: bool, correc
     ours = without(described.arguments, set(described.defaulted) - asked.keys())
     if canonical(ours) == canonical(asked):
         return same_unseen or corrected
-    theirs = without(asked, {"$closure", *described.unnamed})
+    theirs = without(asked, ["$closure"])
     if "$function" in theirs:
         theirs["$function"] = re.sub(r" #\d+$", "", str(theirs["$function"]))
     our_types, their_types = ours.pop("$types", {}), theirs.pop("$types", {})
@@ -76,12 +76,12 @@ def _is_alike(ours: Any, theirs: Any, types: Json | None) -> bool:
 
 
 def _is_same_object(cls: str, ours: Json, theirs: Any, kinds: Collection[object]) -> bool:
-    """Compares the class, of which adapters omit the module, and the id."""
+    """Compares the class and the id."""
     if not isinstance(theirs, dict):
         return False
     kinds = [theirs["$instance"]] if "$instance" in theirs else kinds
     names = {"id", "pk", "$class"}
     if "id" in ours or ("pk" not in theirs and theirs.keys() - names - {"$instance"}):
         names.remove("pk")  # 0.5.0 has recorded a row's primary key under the name of its column
-    same_class = any(f".{kind}".partition(" ")[0].endswith(f".{cls}") for kind in kinds)
+    same_class = any(str(kind).partition(" ")[0] == cls for kind in kinds)
     return same_class and all(canonical(ours.get(name)) == canonical(theirs.get(name)) for name in names)

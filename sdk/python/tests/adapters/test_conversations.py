@@ -194,6 +194,28 @@ def test_a_call_that_the_program_removes_from_the_history_is_withdrawn(cluster, 
     assert (waiting(cluster), list(Client().decided("pay", wait=False))) == ([], [])
 
 
+class Customer:
+    def __deliberd__(self):
+        return "ada"
+
+
+def pay(cents: int) -> str:
+    """Pays, and has no state of its own."""
+    return f"paid {cents}"
+
+
+@only(LangChain)
+@pytest.mark.parametrize("other", [None, {"customer": "bob"}])
+def test_an_approval_for_a_named_context_does_not_run_without_it(cluster, make, other):
+    agent = make(pause=True)
+    agent.tools, agent.context = [pay], Customer()
+    agent.config = {"configurable": {"thread_id": "1", "request_id": "7"}}
+    assert agent.start() == PAUSED
+    answer(cluster)
+    agent.context = other
+    assert agent.resume() == PAUSED
+
+
 @in_each_framework
 def test_the_request_of_a_renamed_tool_is_withdrawn(cluster, make):
     assert make(pause=True).start() == PAUSED

@@ -32,6 +32,11 @@ def public_call(setup: Setup, call: ToolCall) -> Call:
     return replace(public, thread=thread)
 
 
+def has_named_context(session: Session, call: ToolCall) -> bool:
+    """Whether the tool can read a context that a converter or its __deliberd__ method names."""
+    return CONTEXT in call.surroundings and Reader(session.state.converter, exact=True).named(call.context) is not None
+
+
 def describe_tool_call(setup: Setup, session: Session, call: ToolCall, rule: Rule) -> Described:
     """Raises Refusal for arguments that cannot be described."""
     public, converter = public_call(setup, call), session.state.converter
@@ -40,7 +45,7 @@ def describe_tool_call(setup: Setup, session: Session, call: ToolCall, rule: Rul
     function = Parts(call.function) if call.function and not setup.context else None
     unbound = set() if setup.context else set(call.surroundings)
     try:
-        if CONTEXT in unbound and Reader(converter, exact=True).named(call.context):
+        if not setup.context and has_named_context(session, call):
             chosen, unbound = call.context, unbound - {CONTEXT}
         described = describe(
             session.identity,
@@ -63,13 +68,8 @@ def describe_tool_call(setup: Setup, session: Session, call: ToolCall, rule: Rul
     given = Secret(json.dumps(call.given, sort_keys=True, default=repr))
     words = describe(session.identity, call.tool, {"given": given}, server=server).arguments["given"]
     name = getattr(function.core, "__qualname__", call.tool) if function else call.tool
-    described = replace(
-        described,
-        arguments=_portable(described),
-        unseen=hash_of([described.unseen, words, *([] if name == call.tool else [name])]),
-        unnamed=["$context"] if unbound and chosen is None else [],
-    )
-    return as_asked(f"{session.identity.id} {call.id}", described)
+    unseen = hash_of([described.unseen, words, *([] if name == call.tool else [name])])
+    return as_asked(f"{session.identity.id} {call.id}", replace(described, arguments=_portable(described), unseen=unseen))
 
 
 def _portable(described: Described) -> dict[str, object]:

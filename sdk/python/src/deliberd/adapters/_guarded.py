@@ -41,7 +41,6 @@ class Guarded:
     def __init__(self, setup: Setup, session: Session, call: ToolCall) -> None:
         self.setup, self.session, self.call = setup, session, call
         self._request: Tracked | None = None
-        self._earlier: Tracked | None = None
         self._approval: Decision | None = None
 
     def waiting(self, pending: PendingError) -> dict[str, Any]:
@@ -129,11 +128,7 @@ class Guarded:
         return rule
 
     def _question(self, rule: Rule) -> Question:
-        described = describe_tool_call(self.setup, self.session, self.call, rule)
-        question = Question(self.session, described, rule)
-        if self._earlier and not described.state:  # a request in another form does not prove the state
-            question.recognize(self._earlier.record.call, self._earlier.fields.key)
-        return question
+        return Question(self.session, describe_tool_call(self.setup, self.session, self.call, rule), rule)
 
     async def _waive(self) -> None:
         """A call that needs no approval now still must not repeat a run, nor escape a refusal."""
@@ -148,7 +143,6 @@ class Guarded:
 
     def _with_earlier_defaults(self, rule: Rule, earlier: Tracked) -> Question:
         """Validation has run again, so a default such as a random id gets back the value that the approvers see."""
-        self._earlier = earlier
         question = self._question(rule)
         if question.key == earlier.fields.key:
             return question

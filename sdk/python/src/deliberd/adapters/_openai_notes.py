@@ -28,7 +28,7 @@ class Notes:
 
     @property
     def waiting(self) -> dict[str, dict[str, Any]]:
-        """A `Waiting` for each call id for which the run has paused."""
+        """A `Waiting` for each call id for which the run has paused, and whether its context was `named`."""
         return dict(self._read().get("waiting", {}))
 
     def name_run(self) -> None:

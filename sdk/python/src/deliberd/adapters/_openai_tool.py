@@ -27,6 +27,7 @@ from pydantic import ValidationError
 from .._errors import PendingError
 from ._call import CONTEXT, Refusal, ToolCall, request_id
 from ._defaults import fixed_defaults
+from ._description import has_named_context
 from ._guarded import Guarded
 from ._openai_notes import Notes
 from ._setup import Setup, find
@@ -68,7 +69,7 @@ class Guard:
         request = await find(self.setup.concurrent, self._request_id(wrapper, call_id))
         if request is None:  # the framework pauses by itself for arguments that are empty or not JSON
             return await self._pauses(wrapper, call_id, text)
-        named = self.setup.context or self.setup.thread or "$context" in request.record.call["arguments"]
+        named = self.setup.context or self.setup.thread or Notes(wrapper).waiting.get(call_id, {}).get("named")
         with suppress(Refusal, AttributeError, LookupError, TypeError):  # the program's functions need their context
             guarded = await self._guarded(wrapper, call_id, text)
             if not named and guarded.replaces(request):  # once it is released, the call cannot pause again
@@ -100,7 +101,8 @@ class Guard:
             try:
                 await guarded.decide(start=False)
             except PendingError as pending:
-                Notes(wrapper).add(guarded.waiting(pending))
+                named = has_named_context(guarded.session, guarded.call)
+                Notes(wrapper).add(guarded.waiting(pending) | {"named": named})
                 return True
         return False
 

@@ -17,10 +17,33 @@ from .._errors import DeliberdError, InputError, RefusedError
 from .._events import log
 from .._record import Record, load
 from .._request import Tracked
-from .._rule import Policy, Seconds, seconds, terms_of
+from .._rule import Policy, Rule, Seconds, seconds, terms_of
 from .._session import Session
 
 REMEMBERED = 4096  # settled requests; forgetting one costs a query
+
+
+class Adapter:
+    """The constructor of each framework's `Approvals`."""
+
+    def __init__(
+        self,
+        client: Client | AsyncClient,
+        rules: Mapping[str, Rule] | Mapping[str, Policy],
+        *,
+        pause: bool = False,
+        context: Callable[[Call], Any] | None = None,
+        thread: Callable[[Call], str | None] | None = None,
+        retry_after: Mapping[str, Seconds] | None = None,
+    ) -> None:
+        """
+        Args:
+            rules: By tool name, a rule, or a function that returns the rule of a call, or None if it needs no approval.
+            context: Returns what decides a call's effect besides its arguments. The approvers see it as $context.
+            thread: Returns the name of a call's conversation, in place of the framework's.
+            retry_after: By the name of an idempotent tool, the time after which a call without a result runs again.
+        """
+        self._setup = Setup(client, rules, pause, context, thread, retry_after)
 
 
 class Setup:

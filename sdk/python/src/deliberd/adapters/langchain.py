@@ -15,15 +15,12 @@ from langgraph.graph import END
 from langgraph.prebuilt.tool_node import ToolCallRequest, ToolNode
 from langgraph.types import Command, Send
 
-from .._arguments import Call
-from .._client import AsyncClient, Client
 from .._errors import InputError
-from .._rule import Policy, Rule, Seconds
 from .._transport import finish
 from ._call import Waiting, waiting_in
 from ._langchain_history import Repair, last_turn, messages_of, repair
 from ._langchain_tool import guarded_request
-from ._setup import Setup
+from ._setup import Adapter
 
 __all__ = ["Approvals", "route_calls"]
 
@@ -31,30 +28,11 @@ _Output = ToolMessage | Command[Any]
 _Response = ModelResponse[Any] | ExtendedModelResponse[Any]
 
 
-class Approvals(AgentMiddleware[Any, Any, Any]):
+class Approvals(Adapter, AgentMiddleware[Any, Any, Any]):
     """Middleware: a tool with a rule runs only after the cluster's approval. List it last.
 
     With `pause`, an undecided call interrupts the graph, and `invoke(None, config)` or a new message resumes it.
     """
-
-    def __init__(
-        self,
-        client: Client | AsyncClient,
-        rules: Mapping[str, Rule] | Mapping[str, Policy],
-        *,
-        pause: bool = False,
-        context: Callable[[Call], Any] | None = None,
-        thread: Callable[[Call], str | None] | None = None,
-        retry_after: Mapping[str, Seconds] | None = None,
-    ) -> None:
-        """
-        Args:
-            rules: By tool name, a rule, or a function that returns the rule of a call, or None if it needs no approval.
-            context: Returns what decides a call's effect besides its arguments. The approvers see it as $context.
-            thread: Returns the name of a call's conversation, in place of the framework's.
-            retry_after: By the name of an idempotent tool, the time after which a call without a result runs again.
-        """
-        self._setup = Setup(client, rules, pause, context, thread, retry_after)
 
     def waiting(self, paused: Any) -> list[Waiting]:
         """The calls for which a run has paused, from the result of `invoke` or of `get_state`."""

@@ -2,45 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any, TypeVar
 
 from agents import FunctionTool, RunContextWrapper, RunResult, RunResultStreaming, RunState, Tool, ToolApprovalItem
 
-from .._arguments import Call
-from .._client import AsyncClient, Client
-from .._rule import Policy, Rule, Seconds
 from ._call import TOOL_CHANGED, Waiting, waiting_in
 from ._openai_notes import Notes
 from ._openai_tool import Guard, guard_of
-from ._setup import Setup
+from ._setup import Adapter
 
 __all__ = ["Approvals"]
 
 _State = TypeVar("_State", bound=RunState[Any, Any])
 
 
-class Approvals:
+class Approvals(Adapter):
     """A function tool with a rule runs only after the cluster's approval. With `pause`, an undecided call interrupts the run."""
-
-    def __init__(
-        self,
-        client: Client | AsyncClient,
-        rules: Mapping[str, Rule] | Mapping[str, Policy],
-        *,
-        pause: bool = False,
-        context: Callable[[Call], Any] | None = None,
-        thread: Callable[[Call], str | None] | None = None,
-        retry_after: Mapping[str, Seconds] | None = None,
-    ) -> None:
-        """
-        Args:
-            rules: By tool name, a rule, or a function that returns the rule of a call, or None if it needs no approval.
-            context: Returns what decides a call's effect besides its arguments. The approvers see it as $context.
-            thread: Returns the name of a call's conversation, in place of the run's random id.
-            retry_after: By the name of an idempotent tool, the time after which a call without a result runs again.
-        """
-        self._setup = Setup(client, rules, pause, context, thread, retry_after)
 
     def tools(self, tools: Sequence[Tool]) -> list[Tool]:
         """Returns the list for `Agent(tools=...)`, with a guarded copy of each tool that has a rule."""

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Callable, Mapping, Sequence
+import functools
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -15,42 +16,24 @@ from pydantic_ai.tools import ToolDefinition, ToolDenied
 from pydantic_ai.toolsets import AbstractToolset
 from pydantic_graph import End
 
-from .._arguments import Call
-from .._client import AsyncClient, Client
-from .._rule import Policy, Rule, Seconds
 from ._call import TOOL_CHANGED, Waiting, waiting_in
 from ._pydantic_tool import GuardedToolset
 from ._pydantic_turn import last_turn
-from ._setup import Setup, find
+from ._setup import Adapter, find
 
 __all__ = ["Approvals"]
 
 
-class Approvals(AbstractCapability[Any]):
+class Approvals(Adapter, AbstractCapability[Any]):
     """A capability: a tool with a rule runs only after the cluster's approval.
 
     With `pause`, an undecided call ends the run with DeferredToolRequests, which must be among the agent's output types.
     """
 
-    def __init__(
-        self,
-        client: Client | AsyncClient,
-        rules: Mapping[str, Rule] | Mapping[str, Policy],
-        *,
-        pause: bool = False,
-        context: Callable[[Call], Any] | None = None,
-        thread: Callable[[Call], str | None] | None = None,
-        retry_after: Mapping[str, Seconds] | None = None,
-    ) -> None:
-        """
-        Args:
-            rules: By tool name, a rule, or a function that returns the rule of a call, or None if it needs no approval.
-            context: Returns what decides a call's effect besides its arguments. The approvers see it as $context.
-            thread: Returns the name of a call's conversation, in place of the framework's.
-            retry_after: By the name of an idempotent tool, the time after which a call without a result runs again.
-        """
-        self._setup = Setup(client, rules, pause, context, thread, retry_after)
-        self._given: dict[str, object] = {}  # by call id, the arguments before validation
+    @functools.cached_property
+    def _given(self) -> dict[str, object]:
+        """By call id, the arguments before validation."""
+        return {}
 
     def resume(self, history: Sequence[ModelMessage]) -> DeferredToolResults:
         """The `deferred_tool_results` that retry a paused run's calls. The cluster still decides on each of them."""

@@ -130,6 +130,24 @@ def test_a_call_with_an_id_runs_once_across_an_upgrade(node: Cluster, programs: 
     assert old(opened) in ("already_started", "other_call", "unnamed_instance") and answer(node) == []
 
 
+@pytest.mark.parametrize("value", ["Row(id=N, email='a', _state=Shop(db='main'))", "closing(N)", "Shop(n=N).close"])
+def test_a_call_id_that_0_5_0_has_used_does_not_run_again(node: Cluster, programs: Programs, value: str) -> None:
+    old, new = programs("0.5.0"), programs("today")
+    call, other = (f"approve('night', {value.replace('N', n)})" for n in "12")
+    assert (old(call), new(call), len(answer(node))) == ("undecided", "undecided", 1)
+    assert (old(call), new(call)) == ([True, None], [False, "ran"])
+    assert (new(other), len(answer(node, "no"))) == ("undecided", 1)
+
+
+def test_a_call_id_of_0_5_0_is_asked_again_without_the_fields_of_its_row(node: Cluster, programs: Programs) -> None:
+    call = "approve('again', Row(id=1, email='a'), timeout={})".format
+    assert (programs("0.5.0")(call(600)), len(answer(node, "no"))) == ("undecided", 1)
+    assert programs("today")(call(700)) == "undecided"
+    (shown,) = answer(node)
+    assert (shown["x"], len(shown["$earlier"])) == ({"$instance": "guarded.Row", "id": 1}, 1)
+    assert programs("today")(call(700)) == [True, None]
+
+
 @pytest.mark.parametrize("function", ["close", "Named(n=1).close", "Shop(id=7).close"])
 def test_both_releases_share_a_call_without_an_id_if_all_is_named(node: Cluster, programs: Programs, function: str) -> None:
     old, new, call = programs("0.5.0"), programs("today"), f"call(None, {function})"

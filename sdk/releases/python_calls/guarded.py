@@ -56,6 +56,13 @@ def call(id, function, x=None, context=None):
     return type(client)().guard(approvers=["kim"], wait=0, **options)(function)(x)
 
 
+def approve(call_id, x, **rule):
+    decision = client.approve("close", {"x": x}, call_id=call_id, wait=0, approvers=["kim"], **rule)
+    if decision:
+        client.report(decision, "ran")
+    return [decision.approved, decision.result]
+
+
 def pay(cents: int) -> str:
     """Pays."""
     return f"paid {cents}"

@@ -5,20 +5,42 @@ from __future__ import annotations
 import math
 import re
 import time
+from contextlib import suppress
 
+from . import _pending
 from ._arguments import Described
-from ._ask import NoRequestsError
+from ._ask import NoRequestsError, load_if_supported
 from ._canonical import hash_of
-from ._decision import Decision, Result, approving, check_result
+from ._decision import Decision, Result, check_result
+from ._errors import InputError
 from ._hold import Attempt, tell
 from ._once import time_of
-from ._question import Question, key_of
+from ._proof import Json
+from ._question import Question, describe_call, key_of
 from ._record import OVERRIDING
 from ._request import Tracked, report_request
-from ._rule import Rule, Seconds, seconds
+from ._rule import Rule, Seconds, seconds, terms_of
 from ._session import Session
+from ._values.read import FormerReader
 
-__all__ = ["Decision", "Result", "approving", "is_outdated", "lenient_id", "obtain", "report"]
+
+async def approve(
+    session: Session, tool: str, arguments: Json, id: str | None, call_id: str | None, wait: Seconds | None, rule: Rule
+) -> Decision:
+    """See `Client.approve`."""
+    if id is not None and call_id is not None:
+        raise InputError("malformed", "the call has both id and call_id", "give only id")
+    terms_of(rule, session.identity.id)
+    described, server = describe_call(session, tool, arguments, rule), rule.get("server", session.identity.id)
+    if call_id is None:
+        return await obtain(session, described, rule, id=id, wait=wait)
+    if described.held or "instance" in described.arguments.get("$types", {}).values():
+        with suppress(InputError, LookupError):  # then release 0.5.0 has no request for this call
+            id = lenient_id(call_id, describe_call(session, tool, arguments, rule, reading=FormerReader), server)
+    if id is None or not await load_if_supported(session, id):
+        described = described.with_state()
+        id = lenient_id(call_id, described, server)
+    return await obtain(session, described, rule, id=id, lenient=True, renew=True, wait=wait)
 
 
 async def obtain(
@@ -41,13 +63,18 @@ async def obtain(
     limit = math.inf if wait is None else seconds("wait", wait)
     question = Question(session, described, rule)
     if id is None:
-        return await Attempt(question).decide(limit, consume=consume)
+        call = f"{session.identity.cluster} {question.me} {question.key}"
+        attempt = Attempt(Question(session, _pending.as_asked(call, described), rule))
+        decision = await attempt.decide(limit, consume=consume)
+        _pending.forget(call, described)
+        return decision
     try:
         request = await Tracked.open(question, id)
     except NoRequestsError:
         if not lenient:
             raise
         return await Attempt(question, id).decide(limit, consume=consume)
+    question = Question(session, described, rule)  # the first may have taken on a form that shows more
     if renew and _has_expired(request, question.terms["timeoutMs"]):
         request = await request.ask_again(question)
     decision = await request.wait(limit, release=consume)

@@ -64,6 +64,7 @@ def describe(
     ignore: Collection[str] = (),
     fixed: Mapping[str, Any] | None = None,
     unbound: Collection[str] = (),
+    reading: type[Reader] = Reader,
 ) -> Described:
     """Describes a call, or raises InputError.
 
@@ -76,7 +77,7 @@ def describe(
     """
     if not all(isinstance(name, str) and name for name in (tool, server)):
         raise InputError("malformed", "tool and server are not both strings", "correct the call")
-    reader, state, by_id = Reader(converter, exact), State(converter), False
+    reader, state, by_id = reading(converter, exact), State(converter), False
     fields = _read_arguments(reader, arguments)
     if function is not None:
         receiver = function.receiver if receiver is ABSENT else receiver

@@ -13,6 +13,7 @@ from ._identity import ulid
 from ._proof import Json
 from ._question import EARLIER, Question, without_history
 from ._record import Fields, Record, call_ulid, load, prove
+from ._session import Session
 
 
 class NoRequestsError(RefusedError):
@@ -31,6 +32,16 @@ async def find_or_ask(question: Question, request_id: str) -> Record:
     question.recognize(record.call, record.fields.key)
     check_same_call(question, record)
     return record
+
+
+async def load_if_supported(session: Session, request_id: str) -> Record | None:
+    """A cluster that is too old for requests has none."""
+    try:
+        return await load(session, request_id)
+    except RefusedError as error:
+        if await predates(session, REQUESTS, error):
+            return None
+        raise
 
 
 async def ask(question: Question, request_id: str, earlier: list[dict[str, Any]]) -> Record:

@@ -7,9 +7,9 @@ from collections.abc import AsyncGenerator, Callable, Collection, Iterator, Mapp
 from typing import Any
 
 from . import _approval, _events, _inbox, _settings
-from ._approval import Decision, Result
 from ._arguments import Call
 from ._decided import Queue
+from ._decision import Decision, Result
 from ._errors import InputError
 from ._events import Event
 from ._guard import F, Options, guard
@@ -20,7 +20,7 @@ from ._methods import AsyncMethods, Methods
 from ._proof import Verified
 from ._question import Question, describe_call
 from ._request import Tracked
-from ._rule import Policy, Rule, Seconds, check_policy
+from ._rule import Policy, Rule, Seconds, check_policy, terms_of
 from ._session import Answer, Session, State
 from ._transport import Blocking, Concurrent, finish, iterate
 from ._typing import Self, Unpack
@@ -112,7 +112,7 @@ class Client(_Base, Methods):
         an open request, and asks anew once that is decided and used.
         After `wait` it raises PendingError, and the request stays open.
         """
-        return finish(_approve(self._blocking, tool, arguments, id, call_id, wait, rule))
+        return finish(_approval.approve(self._blocking, tool, arguments, id, call_id, wait, rule))
 
     def report(self, decision: Decision, result: Result) -> None:
         """Records how the call has ended. A failure to do so raises nothing."""
@@ -182,7 +182,7 @@ class AsyncClient(_Base, AsyncMethods):
         **rule: Unpack[Rule],
     ) -> Decision:
         """See `Client.approve`."""
-        return await _approve(self._concurrent, tool, arguments, id, call_id, wait, rule)
+        return await _approval.approve(self._concurrent, tool, arguments, id, call_id, wait, rule)
 
     async def report(self, decision: Decision, result: Result) -> None:
         """See `Client.report`."""
@@ -233,25 +233,6 @@ class AsyncClient(_Base, AsyncMethods):
         await self.close()
 
 
-async def _approve(
-    session: Session,
-    tool: str,
-    arguments: Mapping[str, Any],
-    request_id: str | None,
-    call_id: str | None,
-    wait: Seconds | None,
-    rule: Rule,
-) -> Decision:
-    if request_id is not None and call_id is not None:
-        raise InputError("malformed", "the call has both id and call_id", "give only id")
-    described = describe_call(session, tool, arguments, rule)
-    if request_id is None:
-        described = described.with_state()
-    if call_id is not None:
-        request_id = _approval.lenient_id(call_id, described, rule.get("server", session.identity.id))
-    lenient = call_id is not None
-    return await _approval.obtain(session, described, rule, id=request_id, lenient=lenient, renew=lenient, wait=wait)
-
-
 async def _request(session: Session, tool: str, arguments: Mapping[str, Any], request_id: str, rule: Rule) -> Tracked:
+    terms_of(rule, session.identity.id)
     return await Tracked.open(Question(session, describe_call(session, tool, arguments, rule), rule), request_id)

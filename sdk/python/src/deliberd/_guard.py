@@ -9,12 +9,13 @@ from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace
 from typing import Any, TypeVar, cast
 
-from . import _pending, _running
+from . import _running
 from ._approval import obtain, report
-from ._arguments import ABSENT, Call, Described, describe, private_copy
+from ._arguments import ABSENT, Call, Described, private_copy
 from ._canonical import hash_of
 from ._decision import Decision, Result
 from ._errors import InputError, RefusedError
+from ._question import describe_call
 from ._rule import Policy, Rule, Seconds, seconds, terms_of
 from ._session import Session
 from ._transport import finish
@@ -162,12 +163,8 @@ class _GuardedCall:
             return
         request_id, wait = target.id_for(call), target.options.wait
         self._rule = rule
-        self._asked = asked = self._describe(call.context)
-        identity = self._session.identity
-        key = hash_of([identity.cluster, identity.id, rule.get("server"), asked.tool, asked.arguments, asked.unseen])
-        bound = asked if request_id else _pending.as_asked(key, asked)
-        decision = await obtain(self._session, bound, rule, id=request_id, wait=wait)
-        _pending.forget(key, asked)
+        self._asked = self._describe(call.context)
+        decision = await obtain(self._session, self._asked, rule, id=request_id, wait=wait)
         self.decision = decision.require()
 
     def _call(self) -> Call:
@@ -201,14 +198,12 @@ class _GuardedCall:
         return "" if now == self._asked else _difference(self._asked, now)
 
     def _describe(self, context: Any) -> Described:
-        identity, target = self._session.identity, self._target
-        described = describe(
-            identity,
+        target = self._target
+        described = describe_call(
+            self._session,
             target.tool,
             {name: self._bound.arguments[name] for name in self._shown},
-            server=self._rule.get("server", identity.id),
-            converter=self._session.state.converter,
-            secrets=self._rule.get("secrets", ()),
+            self._rule,
             exact=True,
             function=target.parts,
             receiver=self._receiver,

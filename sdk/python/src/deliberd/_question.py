@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import AsyncIterator, Mapping
+from collections.abc import AsyncIterator
 from contextlib import asynccontextmanager
 from typing import Any
 
@@ -95,12 +95,11 @@ class Question:
         await self.session.query("registry.domain", {"domain": domain}, check)
 
 
-def describe_call(session: Session, tool: str, arguments: Mapping[str, Any], rule: Rule, thread: str | None = None) -> Described:
-    """Describes a call that the program carries out itself, so that only its arguments are known."""
-    terms_of(rule, session.identity.id)
+def describe_call(session: Session, tool: str, arguments: Json, rule: Rule, **options: Any) -> Described:
+    """Describes a call as the rule's approvers see it. The options are those of `describe`."""
     server, converter = _names(session, tool, rule)["server"], session.state.converter
-    secrets = rule.get("secrets", ())
-    return describe(session.identity, tool, arguments, server=server, converter=converter, secrets=secrets, thread=thread)
+    secrets = [*rule.get("secrets", ()), *options.pop("secrets", ())]
+    return describe(session.identity, tool, arguments, server=server, converter=converter, secrets=secrets, **options)
 
 
 def _names(session: Session, tool: str, rule: Rule) -> dict[str, str]:

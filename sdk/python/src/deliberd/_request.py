@@ -8,7 +8,7 @@ from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import replace
 from typing import Any, TypeVar, cast
 
-from ._arguments import Call, Described, describe, own_arguments, private_copy
+from ._arguments import Call, Described, own_arguments, private_copy
 from ._ask import ask, attested_record, check_same_call, find_or_ask, not_found
 from ._canonical import canonical, hash_of
 from ._collected import hidden_like, hidden_names
@@ -110,10 +110,8 @@ class Tracked:
         """Takes only values that the approvers would see exactly as they see those of the call."""
         call, secrets = self.record.call, set[str]()
         shown, values = own_arguments(call["arguments"]), private_copy(values, self.session.state.converter)
-        marked, converter = hidden_like(shown, values, secrets), self.session.state.converter
-        described = describe(
-            self.session.identity, call["tool"], marked, server=call["server"], converter=converter, secrets=secrets
-        )
+        marked = hidden_like(shown, values, secrets)
+        described = describe_call(self.session, call["tool"], marked, {"server": call["server"]}, secrets=secrets)
         for name, value in own_arguments(described.arguments).items():
             if name not in shown or canonical(value) != canonical(shown[name]):
                 message = f"the request {self.fields.id!r} was not made with this value for {name!r}"
@@ -272,7 +270,7 @@ class Tracked:
             # A worker's rule need not name the secrets that it has supplied, and they must not be published.
             hidden = hidden_names({name: own_arguments(shown)[name] for name in self.supplied})
             rule["secrets"] = [*rule.get("secrets", ()), *hidden]
-            described = describe_call(self.session, call["tool"], arguments, rule, shown.get("$thread"))
+            described = describe_call(self.session, call["tool"], arguments, rule, thread=shown.get("$thread"))
             return Question(self.session, with_names_of(shown, described), rule)
         question = Question(self.session, Described(call["tool"], without_history(shown)), rule)
         if rule["server"] == call["server"]:

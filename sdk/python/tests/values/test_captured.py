@@ -3,6 +3,7 @@
 import functools
 import subprocess
 import sys
+import threading
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -10,6 +11,7 @@ from typing import Any
 import pytest
 from lookalikes import IDENTITY, Plain
 
+from deliberd import PendingError
 from deliberd._arguments import Described, describe
 from deliberd._values.functions import Parts
 
@@ -77,6 +79,15 @@ def by_default(account: str) -> Callable[[], None]:
 )
 def test_what_a_callable_holds_identifies_its_calls(make: Callable[[str], Callable[..., Any]]) -> None:
     assert described(make("A")) == described(make("A")) != described(make("B"))
+
+
+def test_a_live_argument_of_approve_continues_its_call_after_a_change(cluster: Any) -> None:
+    pool = Plain(lock=threading.Lock())
+    for used in 1, 2:
+        pool.used = used
+        with pytest.raises(PendingError):
+            cluster.client().approve("drain", {"pool": pool}, approvers=["kim"], wait=0)
+    assert len(list(cluster.client("kim").inbox(wait=False))) == 1
 
 
 BRANCHES = """

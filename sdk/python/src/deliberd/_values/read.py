@@ -166,7 +166,7 @@ class Reader:
         if issubclass(cls, type):
             return Form(name_of(value), "class", self._class_state(value), care=Care.NONE)
         if is_row(cls):
-            return self._live(value)
+            return self._row(value)
         if is_model(cls):
             return self._model(value)
         for base in cls.__mro__:
@@ -182,11 +182,17 @@ class Reader:
         if hasattr(cls, "__getattr__"):  # a proxy, whose attributes are not all here
             return self._live(value)
         if inspect.isroutine(value) and callable(value) or cls is functools.partial:
-            self.unnamed.append(Unnamed(value))
-            return Form(Parts(value).name, "function", care=Care.NONE)
+            return self._function(value)
         if has_native_state(cls) or is_resource(cls) or cls is object:
             return self._native(value)
         return self._object(value)
+
+    def _row(self, row: object) -> Form:
+        return self._live(row)
+
+    def _function(self, function: Any) -> Form:
+        self.unnamed.append(Unnamed(function))
+        return Form(Parts(function).name, "function", care=Care.NONE)
 
     def _secret(self, value: Any) -> Form:
         """Reads what a wrapper stores, because a method named get_secret_value can also be a call to a service."""
@@ -348,6 +354,22 @@ class Reader:
             self.unnamed.append(Unnamed(value, unread=unread or has_unread_content(cls)))
         self.unbound.append(f"the state of a {cls.__name__}")
         return Form(_conceal_id(named, cls) | {"$instance": Form(name_of(cls))}, "instance", care=Care.OBJECT)
+
+
+class FormerReader(Reader):
+    """Reads rows and functions wholly, as release 0.5.0 did. That finds its requests, and is never published."""
+
+    def _row(self, row: object) -> Form:
+        return self._attributes(row)
+
+    def _function(self, function: Any) -> Form:
+        parts = Parts(function)
+        held = {name: value for _, values in parts.captured(defaults=True) for name, value in values.items()}
+        held |= {} if parts.receiver is ABSENT else {"(self)": parts.receiver}
+        return Form(parts.name, "function", self._each(held), care=Care.NONE)
+
+    def _live(self, value: object, *, unread: bool = False) -> Form:
+        raise LookupError("0.5.0 has named this object at random, so no other process could find its call")
 
 
 def _conceal_id(named: dict[str, Form], cls: type) -> dict[str, Form]:

@@ -6,10 +6,11 @@ import json
 import re
 from dataclasses import replace
 
-from .._arguments import ABSENT, Call, Described, describe
+from .._arguments import ABSENT, Call, Described
 from .._canonical import hash_of
 from .._errors import InputError
 from .._pending import as_asked
+from .._question import describe_call
 from .._rule import Rule
 from .._session import Session
 from .._values.functions import Parts
@@ -39,21 +40,19 @@ def has_named_context(session: Session, call: ToolCall) -> bool:
 
 def describe_tool_call(setup: Setup, session: Session, call: ToolCall, rule: Rule) -> Described:
     """Raises Refusal for arguments that cannot be described."""
-    public, converter = public_call(setup, call), session.state.converter
-    server = rule.get("server", session.identity.id)
+    public = public_call(setup, call)
     chosen = setup.context(public) if setup.context else None
     function = Parts(call.function) if call.function and not setup.context else None
     unbound = set() if setup.context else set(call.surroundings)
     try:
         if not setup.context and has_named_context(session, call):
             chosen, unbound = call.context, unbound - {CONTEXT}
-        described = describe(
-            session.identity,
+        described = describe_call(
+            session,
             call.tool,
             {name: value for name, value in call.arguments.items() if name not in call.fixed},
-            server=server,
-            converter=converter,
-            secrets=[*rule.get("secrets", ()), *call.secrets],
+            rule,
+            secrets=call.secrets,
             exact=True,
             function=function,
             context=chosen,
@@ -66,7 +65,7 @@ def describe_tool_call(setup: Setup, session: Session, call: ToolCall, rule: Rul
         raise Refusal(str(error)) from error
     # The model's own words tell an edited call from one whose defaults have changed. They can hold secrets.
     given = Secret(json.dumps(call.given, sort_keys=True, default=repr))
-    words = describe(session.identity, call.tool, {"given": given}, server=server).arguments["given"]
+    words = describe_call(session, call.tool, {"given": given}, rule).arguments["given"]
     name = getattr(function.core, "__qualname__", call.tool) if function else call.tool
     unseen = hash_of([described.unseen, words, *([] if name == call.tool else [name])])
     return as_asked(f"{session.identity.id} {call.id}", replace(described, arguments=_portable(described), unseen=unseen))

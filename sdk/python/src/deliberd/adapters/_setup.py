@@ -10,12 +10,12 @@ from dataclasses import replace
 from typing import Any
 
 from .._arguments import Call
+from .._ask import load_if_supported
 from .._client import AsyncClient, Client
-from .._cluster_version import REQUESTS, predates
 from .._decision import Decision
-from .._errors import DeliberdError, InputError, RefusedError
+from .._errors import DeliberdError, InputError
 from .._events import log
-from .._record import Record, load
+from .._record import Record
 from .._request import Tracked
 from .._rule import Policy, Rule, Seconds, seconds, terms_of
 from .._session import Session
@@ -113,13 +113,7 @@ class _Unjudged(Tracked):
 
 
 async def find(session: Session, request_id: str) -> Tracked | None:
-    """The request with this id. A cluster that is too old for requests has none."""
-    try:
-        record = await load(session, request_id)
-    except RefusedError as error:
-        if await predates(session, REQUESTS, error):
-            return None
-        raise
+    record = await load_if_supported(session, request_id)
     return _Unjudged(session, record, None) if record else None
 
 

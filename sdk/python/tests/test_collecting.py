@@ -3,6 +3,8 @@
 import enum
 import json
 import re
+import subprocess
+import sys
 from dataclasses import dataclass, field
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
@@ -20,6 +22,7 @@ from deliberd import InputError, RefusedError, Secret
 from deliberd._collected import collect
 
 KIM = {"approvers": ["kim"]}
+LEE = {"approvers": ["lee"]}
 CASES = json.loads((Path(__file__).parents[2] / "testdata/stand-ins.json").read_text())
 
 Level = enum.IntEnum("Level", "LOW HIGH")
@@ -108,9 +111,46 @@ def test_a_policy_gets_the_types_that_were_asked_with_and_the_worker_gets_json(c
     assert handle.run(lambda handle: handle.arguments["values"][0]) == "19.90"
 
 
-def test_a_policy_that_expects_json_still_gets_it(collected):
-    handle = collected({"day": date(2027, 1, 2)}, lambda call: date.fromisoformat(call.arguments["day"]) and KIM)
-    assert handle.decision
+@pytest.mark.parametrize(
+    ("policy", "approved"),
+    [
+        (lambda day, level: date.fromisoformat(day) and KIM, True),
+        (lambda day, level: {"HIGH": KIM}[level], True),
+        (lambda day, level: LEE if day != "2027-01-02" else KIM, True),
+        (lambda day, level: LEE if level in {"HIGH"} else None, False),
+        (lambda day, level: LEE if level is Level.HIGH else KIM, False),
+        (lambda day, level: LEE if str(day) == "2027-01-02" and level == Level.HIGH else KIM, False),
+    ],
+)
+def test_a_policy_gets_text_only_if_it_expects_text(collected, policy, approved):
+    handle = collected({"day": date(2027, 1, 2), "level": Level.HIGH}, lambda call: policy(**call.arguments))
+    assert handle.decision.approved is approved
+
+
+SERVICE = """
+import enum
+from deliberd import Client
+
+Level = enum.Enum("Level", "LOW HIGH")
+
+def rule(call):
+    return {"approvers": ["kim" if call.arguments["level"] is Level.HIGH else "lee"]}
+
+def main():
+    Client().request("page", {"level": Level.HIGH}, id=__name__, approvers=["kim"]).wait()
+    print(*(handle.decision.approved for handle in Client().decided("page", rule, wait=False)))
+
+if __name__ == "__main__":
+    main()
+"""
+
+
+def test_a_policy_gets_its_enum_whether_its_module_is_run_or_imported(cluster):
+    Path("service.py").write_text(SERVICE)
+    with cluster.voting(kim="yes"):
+        ways = ["service.py"], ["-c", "import service; service.main()"], ["service.py"]
+        outputs = [subprocess.check_output([sys.executable, *way], text=True) for way in ways]
+    assert outputs == ["True\n", "True True\n", "True True\n"]
 
 
 @pytest.mark.filterwarnings("ignore")

@@ -14,6 +14,7 @@ from ._errors import InputError, PendingError, RefusedError
 from ._expected import Requirement
 from ._proof import Json
 from ._recognize import is_same_call
+from ._record import Fields
 from ._rule import Rule, offers_standing, require_of, requirement_of, terms_of
 from ._session import Session
 from ._watch import Topic
@@ -118,6 +119,10 @@ def without_history(arguments: Json) -> dict[str, Any]:
 def key_of(described: Described, server: str) -> str:
     """Identifies the call of a request. It covers neither reason nor rule, so that a deploy orphans nothing."""
     return hash_of([server, described.tool, without_history(described.arguments), described.unseen])
+
+
+def is_asked_under(rule: Rule, fields: Fields) -> bool:
+    return (fields.terms_sha256, fields.require) == (proposal_hash(terms_of(rule, "")), require_of(rule))
 
 
 def proposal_hash(body: Json) -> str:

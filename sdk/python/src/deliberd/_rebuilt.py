@@ -8,54 +8,96 @@ import re
 import sys
 from collections import Counter, OrderedDict, deque
 from collections.abc import Callable
+from contextlib import suppress
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from fractions import Fraction
 from ipaddress import IPv4Address, IPv4Interface, IPv4Network, IPv6Address, IPv6Interface, IPv6Network
-from pathlib import PosixPath, PurePosixPath, PureWindowsPath, WindowsPath
+from pathlib import PosixPath, PurePath, PurePosixPath, PureWindowsPath, WindowsPath
 from types import SimpleNamespace
 from typing import Any
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
 from ._arguments import Call
-from ._collected import Partial, collect
+from ._collected import Partial, Rebuild, collect
 from ._errors import InputError
 from ._proof import Json
+from ._question import is_asked_under
+from ._record import Record
 from ._rule import Policy, Rule, rule_for
 from ._values.classes import is_model
 from ._values.secrets import PREFIX
 
+_WRONG_TYPE = (AttributeError, KeyError, TypeError)
 
-def recorded_rule(policy: Policy | None, call: Json, supplied: Json) -> Rule | None:
-    """The rule for a call in the log. Raises InputError (missing_value) if the policy needs what that does not have."""
+
+def recorded_rule(policy: Policy | None, record: Record, supplied: Json) -> Rule | None:
+    """The rule for a call in the log. Raises InputError (missing_value) if the policy needs what that does not have.
+
+    Release 0.5.0 has given a policy JSON. One that needs that shows it: it cannot use the types, or knows a text.
+    """
     if not callable(policy):
         return policy
-    shown, lacking = call["arguments"], set[str]()
+    shown, lacking, known = record.call["arguments"], set[str](), set[str]()
 
-    def rule_with(arguments: Json) -> Rule | None:
-        return rule_for(policy, Call(call["tool"], arguments, thread=shown.get("$thread")))
+    def rule_with(rebuild: Rebuild) -> Rule | None:
+        return rule_for(policy, Call(record.call["tool"], collect(shown, supplied, rebuild), thread=shown.get("$thread")))
 
-    def rebuild(value: Any, kind: str) -> Any:
-        try:
-            return _rebuild(value, kind)
-        except (ArithmeticError, InputError, LookupError, NotImplementedError, TypeError, ValueError):
-            lacking.add(kind.partition(" ")[0])
-            fields = value.known() if isinstance(value, Partial) else value
-            return SimpleNamespace(**fields) if isinstance(fields, dict) else value
+    def typed(value: Any, kind: str) -> Any:
+        if isinstance(value, str) and value in known:
+            return value
+        for name in kind, _as_known_to(policy, kind):
+            with suppress(ArithmeticError, InputError, LookupError, NotImplementedError, TypeError, ValueError):
+                return _rebuild(value, name)
+        lacking.add(kind.partition(" ")[0])
+        fields = value.known() if isinstance(value, Partial) else value
+        return SimpleNamespace(**fields) if isinstance(fields, dict) else value
 
+    if "$types" not in shown:
+        return rule_with(typed)
+    with suppress(*_WRONG_TYPE):
+        rule = rule_with(typed)
+        if rule and is_asked_under(rule, record.fields):
+            return rule
+        known |= _texts_known_to(rule_with)
+        return rule_with(typed) if known else rule
     try:
-        return rule_with(collect(shown, supplied, rebuild))
-    except (AttributeError, TypeError):
-        if "$types" not in shown:
+        return rule_with(lambda value, _: value)
+    except _WRONG_TYPE as error:
+        if not lacking:
             raise
-        try:
-            return rule_with(collect(shown, supplied))  # a policy for release 0.5.0 expects JSON
-        except (AttributeError, TypeError) as error:
-            if not lacking:
-                raise
-            message = f"the policy has failed, and this process cannot rebuild {', '.join(sorted(lacking))} for it"
-            raise InputError("missing_value", message, "give those arguments to handle.supply") from error
+        message = f"the policy has failed, and this process cannot rebuild {', '.join(sorted(lacking))} for it"
+        raise InputError("missing_value", message, "give those arguments to handle.supply") from error
+
+
+def _texts_known_to(rule_with: Callable[[Rebuild], object]) -> set[str]:
+    """The texts of dates, enums and the like that a policy finds equal to a plain string."""
+    known = set[str]()
+
+    class Text(str):
+        __hash__ = str.__hash__
+
+        def __eq__(self, other: object) -> bool:
+            if type(other) is str and str(self) == other:
+                known.add(other)
+            return str(self) == other
+
+        def __ne__(self, other: object) -> bool:
+            return not self == other
+
+    with suppress(Exception):  # a policy that expects the types can raise anything here
+        rule_with(lambda value, _: Text(value) if isinstance(value, str) else value)
+    return known
+
+
+def _as_known_to(policy: object, kind: str) -> str:
+    """A policy's module is often imported by the web server and run as __main__ by the worker, or the reverse."""
+    home, other = getattr(policy, "__module__", ""), "__main__"
+    if home == "__main__":
+        main = vars(sys.modules[home])
+        other = main["__spec__"].name if main.get("__spec__") else PurePath(main.get("__file__", "")).stem
+    return f"{home}{kind.removeprefix(other)}" if kind.startswith(f"{other}.") else kind
 
 
 def _duration(text: str) -> timedelta:

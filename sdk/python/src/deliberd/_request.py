@@ -17,7 +17,7 @@ from ._errors import DeliberdError, InputError, NotApprovedError, ProofError, Re
 from ._events import log
 from ._once import spend
 from ._proof import Json
-from ._question import Question, describe_call, proposal_hash, topics_of, undecided, without_history
+from ._question import Question, describe_call, is_asked_under, proposal_hash, topics_of, undecided, without_history
 from ._rebuilt import recorded_rule
 from ._recognize import with_names_of
 from ._record import OVERRIDING, PERMITTING, Fields, Record, check_id, load, prove
@@ -60,8 +60,7 @@ class Tracked:
     @property
     def has_other_terms(self) -> bool:
         """Whether the request was asked under another rule than the question's."""
-        asked = self.fields.terms_sha256, self.fields.require
-        return self.question is not None and asked != (self.question.terms_sha256, self.question.require)
+        return self.question is not None and not is_asked_under(self.question.rule, self.fields)
 
     @property
     def is_refused(self) -> bool:
@@ -94,7 +93,7 @@ class Tracked:
     def _approval(self, record: Record) -> Decision:
         """The decision under today's rule, whether or not the call has been started."""
         assert record.ending
-        fields, rule = record.fields, recorded_rule(self.policy, record.call, self.supplied)
+        fields, rule = record.fields, recorded_rule(self.policy, record, self.supplied)
         if rule is None:
             requirement = recorded_requirement(fields.require, fields.call_sha256)
         else:
@@ -261,7 +260,7 @@ class Tracked:
         """The question for `ask_again`: this call or one with other arguments, under the rule with these changes."""
         call, shown = self.record.call, self.record.call["arguments"]
         if arguments is None:
-            rule = _amended(recorded_rule(self.policy, call, self.supplied), changes)
+            rule = _amended(recorded_rule(self.policy, self.record, self.supplied), changes)
         else:
             rule = _amended(rule_for(self.policy, Call(call["tool"], arguments, thread=shown.get("$thread"))), changes)
         rule.setdefault("server", call["server"])

@@ -184,14 +184,27 @@ def test_a_summary_of_the_history_does_not_lose_a_paused_call(cluster, make, mes
 
 
 @only(LangChain)
-def test_a_call_that_the_program_removes_from_the_history_is_withdrawn(cluster, make):
+@pytest.mark.parametrize("earlier", [[], ["hello", ("ai", "hello")]])
+def test_a_call_that_the_program_removes_from_the_history_is_withdrawn(cluster, make, earlier):
     from langchain_core.messages import RemoveMessage
 
     agent = make(pause=True)
-    assert agent.start() == PAUSED
+    assert agent.run({"messages": [*earlier, "go"]}) == PAUSED
     agent.calls = {"b": ("look", {})}
     assert agent.run({"messages": [RemoveMessage(agent.result["messages"][-1].id), "never mind"]}) == {"b": "seen"}
     assert (waiting(cluster), list(Client().decided("pay", wait=False))) == ([], [])
+
+
+@only(LangChain)
+def test_another_branch_of_a_thread_leaves_a_paused_call_open(cluster, make):
+    from langgraph.checkpoint.memory import InMemorySaver
+
+    agent, saver = make(pause=True), InMemorySaver()
+    agent.build(saver).invoke({"messages": ["hello", ("ai", "hello"), "go"]}, agent.config)
+    agent.calls = {"b": ("look", {})}
+    graph = agent.build(saver)
+    graph.invoke(None, next(state.config for state in graph.get_state_history(agent.config) if state.next == ("model",)))
+    assert (agent.ran, len(waiting(cluster))) == (["look"], 1)
 
 
 class Customer:

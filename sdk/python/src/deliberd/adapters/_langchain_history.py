@@ -21,6 +21,7 @@ from ._call import request_id, waiting_in
 from ._setup import Setup, may_have_run
 
 SEARCHED = 32  # checkpoints; each node between the input and the model adds one
+RECENT = 8  # of those are read after each message of the user
 
 
 @dataclass
@@ -110,6 +111,8 @@ async def repair(setup: Setup, session: Session, messages: Sequence[AnyMessage])
     lost = await _lost_turn(setup, session, messages, config) if setup.pause and not turns else None
     if lost:
         ordered, turns = [message for message in ordered if message not in lost.results], [lost]
+    elif setup.pause and turns and turns[-1].later:
+        await _withdraw_removed(setup, session, turns[-1], config)
     standing_in: list[BaseMessage] = []
     updates: list[tuple[str, Any]] = []
     for turn in turns:
@@ -136,6 +139,18 @@ async def _lost_turn(setup: Setup, session: Session, messages: Sequence[AnyMessa
         return turn
     await setup.abandon_unsettled(session, [turn.request_id(call, config) for call in turn.unanswered()])
     return None
+
+
+async def _withdraw_removed(setup: Setup, session: Session, last: Turn, config: RunnableConfig) -> None:
+    """Withdraws the requests of a paused turn that has followed what is now the last one."""
+    later = config["metadata"]["langgraph_step"]
+    for saved in await checkpoints(setup, session, config, RECENT):
+        if saved.metadata["step"] >= later:  # it is on another branch, which can still be resumed
+            return
+        later = saved.metadata["step"]
+        turn = last_turn(messages_of(saved.checkpoint["channel_values"]))
+        if turn and any(getattr(message, "id", None) == last.message.id for message in turn.history[: turn.index]):
+            return await setup.abandon_unsettled(session, [turn.request_id(call, config) for call in turn.unanswered()])
 
 
 async def _continue(setup: Setup, session: Session, turn: Turn, config: RunnableConfig) -> list[tuple[str, Any]]:

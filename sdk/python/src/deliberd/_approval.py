@@ -35,7 +35,7 @@ async def approve(
     if call_id is None:
         return await obtain(session, described, rule, id=id, wait=wait)
     if described.held or "instance" in described.arguments.get("$types", {}).values():
-        with suppress(InputError, LookupError):  # then release 0.5.0 has no request for this call
+        with suppress(Exception):  # release 0.5.0 has then failed too, or has left no request that could be found
             id = lenient_id(call_id, describe_call(session, tool, arguments, rule, reading=FormerReader), server)
     if id is None or not await load_if_supported(session, id):
         described = described.with_state()

@@ -360,7 +360,7 @@ class FormerReader(Reader):
     """Reads rows and functions wholly, as release 0.5.0 did. That finds its requests, and is never published."""
 
     def _row(self, row: object) -> Form:
-        return self._attributes(row)
+        return self._live(row) if hasattr(type(row), "__mapper__") else self._attributes(row)
 
     def _function(self, function: Any) -> Form:
         parts = Parts(function)

@@ -1,4 +1,4 @@
-"""The live objects of Django, SQLAlchemy and Celery. Each test runs where its library is installed."""
+"""The live objects of Django, SQLAlchemy and Celery. `.ci/extended sdk-libraries` installs them."""
 
 import json
 from typing import Any

@@ -7,8 +7,8 @@ import (
 )
 
 // A node without a leader votes for any candidate whose log is long enough, and takes its term. A candidate that asks
-// again at once would keep that term ahead of every leader's. So one that wins votes and never leads must pause, long
-// enough for the others to elect. It is not shut out for good, because its log may be the only one that can win.
+// again at once would keep that term ahead of every leader's. So one that wins votes and never leads must pause, which
+// bounds the elections that it can spoil. It is not shut out, because its log may be the only one that can win.
 
 const candidatePause = 10 * time.Second
 

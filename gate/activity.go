@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/service/outbox"
 	"github.com/deliberd/deliberd/internal/service/policycache"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
@@ -138,8 +139,10 @@ func (g *Gate) refusalResult(c *call, e *entry) string {
 		return activity.Denied
 	case CodeDeferred:
 		return activity.Deferred
-	case CodeUndecided, CodeCancelled, CodeTakenOver:
+	case CodeUndecided, CodeCancelled, CodeTakenOver, takeover.CodeLapsed:
 		return activity.TimedOut
+	case takeover.CodeRevoked:
+		return activity.Rejected
 	case CodeNotApproved:
 		if d != nil && !d.opposed(g.cfg.Client.Me().ID) && d.ApprovedBy == nil && d.Emergency == "" {
 			return activity.TimedOut

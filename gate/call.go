@@ -47,10 +47,6 @@ type call struct {
 	guarded *agentcall.Call // what [Gate.Guard] was given; nil behind a gate
 	row     *row            // shared by the calls into which [call.divide] divides one
 
-	later      []*call       // those of them whose rules are asked after this one's
-	reserveFor time.Duration // how long they may take; 0: its approval is consumed at once
-	reserved   reservation
-
 	suspended bool // the server has asked the client for input
 }
 

@@ -106,14 +106,11 @@ func (g *Gate) pendingOf(c *call, by proposal, action string) *pending {
 // decide proposes a call and waits for the proof of the decision.
 func (g *Gate) decide(ctx context.Context, c *call) (*Decision, error) {
 	version, err := g.version(ctx, c.rule)
-	if err == nil {
-		err = g.planReservation(ctx, c)
-	}
 	if err != nil {
 		return nil, err
 	}
-	if c.hasHold() {
-		return g.decideWithHold(ctx, c, version)
+	if c.hasTakeover() {
+		return g.decideWithTakeover(ctx, c, version)
 	}
 	want, err := g.proposalOf(c, version, c.ID)
 	if err != nil {

@@ -46,16 +46,12 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 			c.ID = ulid.Make().String()
 		}
 		if err == nil {
-			c.later = calls[n+1:]
 			err = g.judge(ctx, c)
 			c.row.judged(c, err)
 		}
 		if err == nil && c.decision != nil {
 			decisions, err = append(decisions, c.decision), cmp.Or(c.checkApproved(), c.checkParts(a))
 		}
-	}
-	for _, c := range calls {
-		err = c.settle(ctx, err)
 	}
 	if cause, given := machine.IsRefusal(context.Cause(ctx)); given {
 		err = cause

@@ -1,13 +1,11 @@
 package gate_test
 
 import (
-	"context"
 	"net/http"
 	"strings"
 	"sync"
 	"testing"
 
-	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/registry"
@@ -36,52 +34,4 @@ func TestAYesThatIsRevokedBeforeTheStartStopsTheCallAndSaysSo(t *testing.T) {
 		v, _ := client.Query(t.Context(), c.as("ada"), takeover.QueryGet, takeover.GetParams{Gate: "eve", Subject: round})
 		return v.Result == takeover.NotRun
 	})
-}
-
-func TestAnEarlierRulesYesCanBeRevokedWhileALaterRuleDecides(t *testing.T) {
-	c := newCluster(t, 1)
-	operator, both := must(c.Client(c.Operator())), map[string]any{"command": "git push && npm publish"}
-	for first, option := range map[string]string{"ada": "", "cyd": "takeover: true\n"} {
-		l := newLaptop(t, c)
-		l.policy = option + strings.Replace(l.policy, "[ada]", "["+first+"]", 1)
-		for _, tc := range []struct {
-			vote, code string
-			state      takeover.State
-		}{
-			{"ben:yes", "", takeover.Forwarded},
-			{"ben:no", "not_approved", takeover.Refused},
-			{"ben:yes", takeover.CodeRevoked, takeover.Refused},
-		} {
-			earlier := takeover.GetParams{Gate: "eve"}
-			err := l.guard(t.Context(), "Bash", both, func(round string) {
-				if earlier.Subject == "" {
-					earlier.Subject = round
-					c.vote(t, round, first+":yes")
-					return
-				}
-				if tc.code == takeover.CodeRevoked {
-					must(operator.Do(t.Context(), string(registry.KindRevoke), registry.Revoke{ID: first, Reason: "has left"}))
-				}
-				c.vote(t, round, tc.vote)
-			})
-			v := must(client.Query(t.Context(), c.as("eve"), takeover.QueryGet, earlier))
-			code := ""
-			if refusal, ok := client.AsError(err); ok {
-				code = refusal.Code
-			}
-			if code != tc.code || v.State != tc.state || (v.Result == takeover.NotRun) != (err != nil) {
-				t.Errorf("%q %+v: got %v, and %+v", option, tc, err, v)
-			}
-		}
-	}
-
-	l := newLaptop(t, c)
-	l.policy = strings.Replace(l.policy, "[ada]", "[dee]", 1)
-	ctx, cancel := context.WithCancel(t.Context())
-	defer cancel()
-	var cancelled agora.GetParams
-	err := l.guard(ctx, "Bash", both, func(round string) { cancelled.RoundID = round; cancel() })
-	if v := must(client.Query(t.Context(), c.as("eve"), agora.QueryGet, cancelled)); err == nil || v.Resolution == nil {
-		t.Errorf("without takeover, a cancelled call gets %v, and its round is %s", err, v.Status)
-	}
 }

@@ -38,7 +38,7 @@ func (g *Gate) release(ctx context.Context, c *call, p *pending, l *lookout) (en
 		return false, nil
 	}
 	body := takeover.UseBody{InsteadOf: p.Subject}
-	if c.hasHold() {
+	if c.hasTakeover() {
 		body.Attempt = c.ID
 	}
 	use, err := g.use(ctx, c, p.CallID, body)

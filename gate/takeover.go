@@ -16,9 +16,9 @@ import (
 
 var errTakenOver = machine.Refuse(CodeTakenOver, "use the result of the later call", "a later, identical call has taken over its decision")
 
-// decideWithHold is [Gate.decide] for a call with a hold. With takeover, it continues the decision of an earlier
+// decideWithTakeover is [Gate.decide] for a call that continues the decision of an earlier
 // attempt, if there is one, and leaves its own open for a later attempt.
-func (g *Gate) decideWithHold(ctx context.Context, c *call, version uint64) (*Decision, error) {
+func (g *Gate) decideWithTakeover(ctx context.Context, c *call, version uint64) (*Decision, error) {
 	// A cancellation between the hold and the proposal would leave one without the other.
 	lasting, stop := outlast(ctx)
 	defer stop()
@@ -26,7 +26,7 @@ func (g *Gate) decideWithHold(ctx context.Context, c *call, version uint64) (*De
 	if err != nil {
 		return nil, err
 	}
-	attempt, expires := takeover.AttemptBody{Call: h.Call, Attempt: c.ID}, time.Now().Add(left)
+	attempt := takeover.AttemptBody{Call: h.Call, Attempt: c.ID}
 	p, err := g.adopt(lasting, c, version, h)
 	if idReused(err) {
 		p, err = g.adoptRival(lasting, c, version, h, err)
@@ -35,10 +35,8 @@ func (g *Gate) decideWithHold(ctx context.Context, c *call, version uint64) (*De
 		return nil, err // the proposal may still arrive: without its hold, a retry would open a second one
 	}
 	if err == nil {
-		if c.hasTakeover() {
-			p.check = func(ctx context.Context) error { return g.stillHeld(ctx, p.Subject, c.ID) }
-		}
-		err = g.await(ctx, c, p, min(left, c.rule.Timeout))
+		p.check = func(ctx context.Context) error { return g.stillHeld(ctx, p.Subject, c.ID) }
+		err = g.await(ctx, c, p, left)
 	}
 	if err == nil && p.step == stepCovered { // its release has consumed the hold
 		return &p.Decision, nil
@@ -46,39 +44,22 @@ func (g *Gate) decideWithHold(ctx context.Context, c *call, version uint64) (*De
 	if err == nil {
 		err = ctx.Err() // an approval stays for the retry
 	}
-	switch {
-	case err != nil && p != nil && !c.hasTakeover():
-		p.protocol.withdraw(lasting)
-		g.giveUp(lasting, attempt)
-		return nil, err
-	case err != nil:
+	if err != nil {
 		_, _, _ = client.Do(lasting, g.cfg.Client, takeover.KindRelease, attempt) // only informs the approvers
 		return nil, err
-	case p.Approved && c.reserveFor > 0:
-		c.reserved = g.reserve(ctx, attempt, p.Decision, expires)
-		return &p.Decision, nil
 	}
-	return g.consume(lasting, takeover.ConsumeBody{AttemptBody: attempt, Approved: p.Approved}, p.Decision)
-}
-
-// giveUp ends a hold whose call will not run. That only informs the approvers.
-func (g *Gate) giveUp(ctx context.Context, attempt takeover.AttemptBody) {
-	_, _, _ = client.Do(ctx, g.cfg.Client, takeover.KindConsume, takeover.ConsumeBody{AttemptBody: attempt})
-}
-
-// consume ends a hold. Only the proven response of this very action lets the call run. It returns no decision if
-// another attempt may still use that.
-func (g *Gate) consume(ctx context.Context, b takeover.ConsumeBody, d Decision) (*Decision, error) {
-	_, err := g.act(ctx, string(takeover.KindConsume), b)
-	switch lapse := lapseOf(err, &d); {
+	// Only the proven response of this very action lets the call go to the server.
+	_, err = g.act(lasting, string(takeover.KindConsume), takeover.ConsumeBody{AttemptBody: attempt, Approved: p.Approved})
+	switch lapse := lapseOf(err, &p.Decision); {
 	case lapse != nil:
-		g.giveUp(ctx, b.AttemptBody)
-		d.Approved, d.Outcome = false, d.Outcome+", but the approval no longer holds"
-		return &d, lapse
+		refused := takeover.ConsumeBody{AttemptBody: attempt}
+		_, _, _ = client.Do(lasting, g.cfg.Client, takeover.KindConsume, refused) // only informs the approvers
+		p.Approved, p.Outcome = false, p.Outcome+", but the approval no longer holds"
+		return &p.Decision, lapse
 	case client.CodeOf(err) == CodeVoided:
 		return nil, err
-	case err == nil || !d.Approved:
-		return &d, nil
+	case err == nil || !p.Approved:
+		return &p.Decision, nil
 	case client.CodeOf(err) == CodeTakenOver:
 		return nil, errTakenOver
 	}
@@ -111,9 +92,6 @@ func outlast(parent context.Context) (context.Context, context.CancelFunc) {
 
 // holdKey is the same at every state-machine version, so that a call outlasts an upgrade.
 func (g *Gate) holdKey(c *call) (string, error) {
-	if !c.hasTakeover() { // no other attempt may find it
-		return canon.HexHash(c.ID)
-	}
 	unnamed, err := g.proposalOf(c, feature.Takeover, "")
 	if err != nil {
 		return "", err
@@ -131,7 +109,7 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 	if err != nil {
 		return h, 0, err
 	}
-	answer, err := g.act(ctx, string(takeover.KindHold), takeover.HoldBody{Key: key, Attempt: c.ID, TimeoutMS: c.holdTime().Milliseconds()})
+	answer, err := g.act(ctx, string(takeover.KindHold), takeover.HoldBody{Key: key, Attempt: c.ID, TimeoutMS: c.rule.Timeout.Milliseconds()})
 	if err == nil {
 		err = canon.Unmarshal(answer.Result, &h)
 	}
@@ -147,9 +125,9 @@ func (g *Gate) hold(ctx context.Context, c *call) (h takeover.Hold, left time.Du
 	case h.Attempt != c.ID:
 		return h, 0, errTakenOver
 	case h.Subject == "":
-		return h, c.holdTime(), nil
+		return h, c.rule.Timeout, nil
 	}
-	return h, min(c.holdTime(), time.Duration(h.Expires-answer.StampMS)*time.Millisecond), nil
+	return h, min(c.rule.Timeout, time.Duration(h.Expires-answer.StampMS)*time.Millisecond), nil
 }
 
 // adopt proposes a held call, or checks that an earlier attempt has proposed exactly this.
@@ -159,7 +137,7 @@ func (g *Gate) adopt(ctx context.Context, c *call, version uint64, h takeover.Ho
 	if err != nil {
 		return nil, err
 	}
-	if h.TimeoutMS != c.holdTime().Milliseconds() || h.Subject != "" && !g.wouldPropose(c, h) {
+	if h.TimeoutMS != c.rule.Timeout.Milliseconds() || h.Subject != "" && !g.wouldPropose(c, h) {
 		return nil, machine.Refuse(client.CodeUnproven, "find out who else has the gate's key, and replace it with `deliberd agent rotate`", "the decision held for this call is not one that this policy would have opened")
 	}
 	id, step := h.Action(), stepResumed

@@ -43,14 +43,18 @@ func (s *step) noteDistrust(e ending) error {
 	return s.saveKey(e.kid, k)
 }
 
-// trusted reports whether revoking a key would take back what it has signed, even if it has ended.
-func (s *step) trusted(kid string) (bool, error) {
-	k, err := s.key(kid)
-	if k == nil || s.Version < feature.Lapsing {
-		return false, err
+// takesBack reports whether a revocation reaches signatures that are still trusted, even if their keys have ended.
+func (s *step) takesBack(p *principalRecord, b Revoke) (bool, error) {
+	if s.Version < feature.Lapsing {
+		return false, nil
 	}
-	revoked, err := rosterView{s.state}.RevokedSince(kid, k.Seq+1)
-	return !revoked, err
+	others := b.Invited == invitedRevoke && p.Inviter && p.Distrust.Others == 0
+	k, err := s.key(b.KID)
+	if k == nil {
+		return others, err
+	}
+	revoked, err := rosterView{s.state}.RevokedSince(b.KID, k.Seq+1)
+	return !revoked || others && k.Distrust.Others == 0, err
 }
 
 // RevokedSince implements [roster.Keyring]. It follows a key's issuers as [state.trace] does.

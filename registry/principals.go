@@ -174,8 +174,12 @@ func (s *step) revokeInvited(b Revoke, nothingLeft error) (Revoked, error) {
 	if err != nil {
 		return Revoked{}, err
 	}
+	takesBack, err := s.takesBack(p, b)
+	if err != nil {
+		return Revoked{}, err
+	}
 	affected, err := s.beginRevoking(p, b)
-	if err != nil || !slices.ContainsFunc(affected, func(d descendant) bool { return d.ends }) {
+	if err != nil || !takesBack && !slices.ContainsFunc(affected, func(d descendant) bool { return d.ends }) {
 		return Revoked{}, cmp.Or(err, nothingLeft)
 	}
 	data := Revoked{ID: p.ID, KID: b.KID, Reason: b.Reason}
@@ -185,7 +189,7 @@ func (s *step) revokeInvited(b Revoke, nothingLeft error) (Revoked, error) {
 
 // end revokes a principal or one of its keys, with the keys that came from them.
 func (s *step) end(p *principalRecord, b Revoke) (Revoked, error) {
-	trusted, err := s.trusted(b.KID)
+	takesBack, err := s.takesBack(p, b)
 	if err != nil {
 		return Revoked{}, err
 	}
@@ -195,7 +199,7 @@ func (s *step) end(p *principalRecord, b Revoke) (Revoked, error) {
 	}
 	if b.KID != "" {
 		successors := s.Version >= feature.Revocation && slices.ContainsFunc(affected, func(d descendant) bool { return d.ends })
-		err = s.revokeKey(p, b.KID, successors || trusted)
+		err = s.revokeKey(p, b.KID, successors || takesBack)
 	} else {
 		err = s.revokePrincipal(p, b.Reason)
 	}

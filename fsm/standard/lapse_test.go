@@ -71,6 +71,25 @@ func TestOnlyARevocationTakesBackAYes(t *testing.T) {
 	}
 }
 
+func TestMisuseThatIsFoundLaterReachesADeviceThatHasSignedOut(t *testing.T) {
+	for name, kid := range map[string]string{"person": "", "device": key("desk").KID()} {
+		t.Run(name, func(t *testing.T) {
+			r := newRequester(t)
+			expect(r.world, "", "op", registry.KindRegister, keyless("lead"))
+			r.signIn("op", "lead", "desk", true, false)
+			r.signIn("lead", "ada", "phone", false, false)
+			revocation := registry.Revoke{ID: "lead", KID: kid, Reason: "left", Invited: "keep"}
+			expect(r.world, "", "op", registry.KindRevoke, revocation)
+			r.approved("a")
+			r.revokeKey("ada", "phone")
+			revocation.Invited = "revoke"
+			expect(r.world, "", "op", registry.KindRevoke, revocation)
+			r.starts(takeover.CodeRevoked, "a")
+			expect(r.world, machine.CodeRevoked, "op", registry.KindRevoke, revocation)
+		})
+	}
+}
+
 func (r requester) askUnderRule(id string) string {
 	body := requestFor(id, object{})
 	body.Voters, body.Approvals, body.Domain, body.StartWithinMS = nil, 1, ruledDomain, 60_000

@@ -113,7 +113,6 @@ def test_a_migration_runs_and_keeps_the_form_of_0_5_0(node: Cluster, programs: P
         ("Shop(user='kim', id=7).close", "Shop(user='kim', id=8).close"),
         ("Shop(id='kim@a.example', n=1).close", "Shop(id='lee@a.example', n=1).close"),
         ("Shop(pk=7, n=1).close", "Shop(pk=8, n=1).close"),
-        ("Shop(id=7, **{f'n{n}': n for n in range(40)}).close", "close"),
         ("Locked(n=1).close", "Shop(n=1).close"),
         ("Named(n=1).close", "Named(n=2).close"),
         ("Shop(n=1).close, context={'tenant': 'a'}", "Shop(n=1).close"),
@@ -128,6 +127,15 @@ def test_a_call_with_an_id_runs_once_across_an_upgrade(node: Cluster, programs: 
     assert new(f"call({'open ' + call!r}, {other})") == "other_call"
     assert (new(opened), new(opened)) == ("ran", "already_started")
     assert old(opened) in ("already_started", "other_call", "unnamed_instance") and answer(node) == []
+
+
+def test_an_approval_for_a_receiver_that_0_5_0_has_hidden_runs_no_other(node: Cluster, programs: Programs) -> None:
+    old, new = programs("0.5.0"), programs("today")
+    call = "call('large {}', Shop(id={}, **{{f'n{{n}}': n for n in range(40)}}).close)".format
+    assert (old(call("used", 7)), old(call("open", 7)), len(answer(node))) == ("undecided", "undecided", 2)
+    assert (old(call("used", 7)), new(call("used", 8)), new(call("open", 8))) == ("ran", "already_started", "undecided")
+    assert [shown["$earlier"][0]["status"] for shown in answer(node)] == ["withdrawn"]
+    assert (new(call("open", 7)), new(call("open", 8))) == ("other_call", "ran")
 
 
 @pytest.mark.parametrize("value", ["Row(id=N, email='a', _state=Shop(db='main'))", "closing(N)", "Shop(n=N).close"])

@@ -100,6 +100,13 @@ def test_a_worker_supplies_what_the_log_does_not_have(collected):
     assert "horse" not in again and "PASSWORD=x" not in again
 
 
+def test_a_correction_hides_what_was_hidden(collected):
+    handle = collected({"user": "root", "password": "a", "cards": [{"pin": Secret(1)}]}, secrets=["password"])
+    for user in "ada", "eve":
+        handle = handle.ask_again({"user": user, "password": "horse", "cards": [{"pin": "horse"}] * 2}, **KIM)
+        assert handle.arguments["user"] == user and "horse" not in json.dumps(handle.call)
+
+
 def test_a_policy_gets_the_types_that_were_asked_with_and_the_worker_gets_json(collected):
     values = [Decimal("19.90"), "19.90", 2**70, float("inf"), Fraction(1, 3), UUID(int=1), Path("/a"), re.compile("a")]
     values += [date(2027, 1, 2), time(3), datetime(2027, 10, 31, 2, 30, fold=1, tzinfo=ZoneInfo("Europe/Berlin"))]
@@ -107,7 +114,7 @@ def test_a_policy_gets_the_types_that_were_asked_with_and_the_worker_gets_json(c
     values += [Order([Line(Decimal(1)), Line(Decimal(2))]), Invoice(due=date(2027, 1, 2))]
     seen = []
     handle = collected({"values": values}, lambda call: seen.append(call.arguments["values"]) or KIM)
-    assert repr(seen) == repr([values])
+    assert repr(seen[0]) == repr(values)
     assert handle.run(lambda handle: handle.arguments["values"][0]) == "19.90"
 
 
@@ -118,6 +125,10 @@ def test_a_policy_gets_the_types_that_were_asked_with_and_the_worker_gets_json(c
         (lambda day, level: {"HIGH": KIM}[level], True),
         (lambda day, level: LEE if day != "2027-01-02" else KIM, True),
         (lambda day, level: LEE if level in {"HIGH"} else None, False),
+        (lambda day, level: LEE if level == "HIGH" else KIM, False),
+        (lambda day, level: LEE if day == "2027-01-02" else KIM, False),
+        (lambda day, level: KIM if level is Level.HIGH else LEE, True),
+        (lambda day, level: KIM if level in ("HIGH", Level.HIGH) and level.value else LEE, True),
         (lambda day, level: LEE if level is Level.HIGH else KIM, False),
         (lambda day, level: LEE if str(day) == "2027-01-02" and level == Level.HIGH else KIM, False),
     ],

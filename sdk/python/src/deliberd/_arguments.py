@@ -7,7 +7,7 @@ import json
 import logging
 from collections.abc import Collection, Iterator, Mapping
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from ._canonical import canonical, hash_of
@@ -20,9 +20,9 @@ from ._values.form import Form
 from ._values.functions import ABSENT, Parts
 from ._values.read import MAX_DEPTH, MAX_VALUES, Converter, Reader, TooLarge
 from ._values.scalars import is_text, text
-from ._values.secrets import Key, Names
+from ._values.secrets import Key, Names, is_plain_id
 from ._values.state import State
-from ._values.write import Writer
+from ._values.write import Writer, Written
 
 __all__ = ["ABSENT", "Call", "Described", "describe", "own_arguments", "private_copy", "scope_of"]
 
@@ -104,7 +104,17 @@ def describe(
     _warn(subject, _UNBOUND, {*unbound, *reader.unbound, *state.unbound})
     _warn(subject, _QUIET, {name for name in reader.quiet if not Names(secrets).match(name.rpartition(".")[2])})
     unseen, held = hash_of(writer.unseen) if writer.unseen else "", state.hashes(key, function.code if function else "")
-    return Described(tool, json.loads(content), unseen, held=held, receiver_by_id=by_id)
+    alias = _alias(fields["$self"], Writer(key, secrets, exact)) if by_id else None
+    return Described(tool, json.loads(content), unseen, held=held, receiver_by_id=by_id, receiver_alias=alias)
+
+
+def _alias(receiver: Form, writer: Writer) -> Written | None:
+    """Whether an id is shown depends on the number of attributes, which does not identify a call."""
+    fields = receiver.value
+    if not isinstance(fields, dict) or "id" not in fields or not is_plain_id(fields["id"].value):
+        return None
+    other = replace(fields["id"], hidden=not fields["id"].hidden)
+    return writer.write(replace(receiver, value=fields | {"id": other}), ("$self",))
 
 
 def _warn(subject: str, message: str, names: set[str]) -> None:

@@ -13,7 +13,7 @@ from typing import Any, NoReturn
 from ._described import field_of, own_arguments
 from ._errors import InputError
 from ._proof import Json
-from ._values.secrets import PREFIX, Secret
+from ._values.secrets import PREFIX, Secret, has_credential
 
 Rebuild = Callable[[Any, str], Any]
 """Makes a value from its JSON, whose parts are rebuilt already, and from its entry in $types."""
@@ -129,6 +129,19 @@ def hidden_names(shown: Any, name: str = "") -> set[str]:
     if isinstance(shown, list):
         return {found for item in shown for found in hidden_names(item, name)}
     return {name} if _is_hidden(shown) else set()
+
+
+def exposed_names(before: Any, after: Any, name: str = "") -> set[str]:
+    """The names of the secrets in one shown value that another does not hide in the same place."""
+    if _is_hidden(after):
+        return set()
+    if isinstance(before, dict) and isinstance(after, dict):
+        return {found for key, item in before.items() for found in exposed_names(item, after.get(key), key)}
+    if isinstance(before, list) and isinstance(after, list) and len(before) == len(after):
+        return {found for old, new in zip(before, after, strict=True) for found in exposed_names(old, new, name)}
+    if isinstance(after, str) and PREFIX in str(before) and PREFIX not in after and has_credential(after):
+        return {name}  # a URL whose login was hidden has come back as a string
+    return hidden_names(before, name)
 
 
 def hidden_like(shown: Any, value: Any, names: set[str]) -> Any:

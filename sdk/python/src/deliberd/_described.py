@@ -9,7 +9,7 @@ from typing import Any
 
 from ._canonical import hash_of
 from ._proof import Json
-from ._values.write import pointer
+from ._values.write import Written, pointer
 
 _RESERVED = re.compile(r"\$+(function|self|closure|context|thread|types|earlier)")
 
@@ -31,6 +31,8 @@ class Described:
     """The arguments that the caller has left to their defaults."""
     receiver_by_id: bool = False
     """Whether $self has at most an id, and does not come from a converter."""
+    receiver_alias: Written | None = field(default=None, compare=False, repr=False)
+    """$self with its id hidden if it is shown, and the reverse. It is only compared."""
 
     @property
     def state(self) -> str:

@@ -40,16 +40,19 @@ def recorded_rule(policy: Policy | None, record: Record, supplied: Json) -> Rule
     if not callable(policy):
         return policy
     shown, lacking, known = record.call["arguments"], set[str](), set[str]()
+    replaced = set[str]()  # the texts that are not equal to their values
 
     def rule_with(rebuild: Rebuild) -> Rule | None:
         return rule_for(policy, Call(record.call["tool"], collect(shown, supplied, rebuild), thread=shown.get("$thread")))
 
     def typed(value: Any, kind: str) -> Any:
-        if isinstance(value, str) and value in known:
-            return value
         for name in kind, _as_known_to(policy, kind):
             with suppress(ArithmeticError, InputError, LookupError, NotImplementedError, TypeError, ValueError):
-                return _rebuild(value, name)
+                made = _rebuild(value, name)
+                if not isinstance(value, str) or made == value:
+                    return made
+                replaced.add(value)
+                return value if value in known else made
         lacking.add(kind.partition(" ")[0])
         fields = value.known() if isinstance(value, Partial) else value
         return SimpleNamespace(**fields) if isinstance(fields, dict) else value
@@ -58,10 +61,12 @@ def recorded_rule(policy: Policy | None, record: Record, supplied: Json) -> Rule
         return rule_with(typed)
     with suppress(*_WRONG_TYPE):
         rule = rule_with(typed)
-        if rule and is_asked_under(rule, record.fields):
-            return rule
-        known |= _texts_known_to(rule_with)
-        return rule_with(typed) if known else rule
+        known |= _texts_known_to(rule_with) & replaced if replaced else set()
+        try:
+            return rule_with(typed) if known else rule
+        except _WRONG_TYPE:
+            if rule and is_asked_under(rule, record.fields):  # it needs the type too
+                return rule
     try:
         return rule_with(lambda value, _: value)
     except _WRONG_TYPE as error:

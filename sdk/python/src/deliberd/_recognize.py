@@ -24,9 +24,18 @@ def with_names_of(asked: Json, corrected: Described) -> Described:
     return replace(corrected, arguments=corrected.arguments | names | ({"$types": types} if types else {}))
 
 
+def hides_receiver(described: Described, asked: Json) -> bool:
+    """Release 0.5.0 has recorded a large receiver as one HMAC, so its request may be for another object."""
+    return described.receiver_by_id and isinstance(asked.get("$self"), str) and "/$self" not in asked.get("$types", {})
+
+
 def is_same_call(described: Described, asked: Json, *, same_unseen: bool, corrected: bool) -> bool:
     """`asked` has the recorded arguments, and `same_unseen` says whether the record's key covers this call's `unseen`."""
     ours = without(described.arguments, set(described.defaulted) - asked.keys())
+    alias, recorded = described.receiver_alias, asked.get("$self")
+    if alias and isinstance(recorded, dict) and recorded.get("id") == alias.json["id"]:
+        types = without(ours, ["$self"]).get("$types", {}) | {f"/$self{at}": kind for at, kind in alias.types.items()}
+        ours |= {"$self": alias.json, "$types": types}
     if canonical(ours) == canonical(asked):
         return same_unseen or corrected
     theirs = without(asked, ["$closure"])
@@ -36,7 +45,7 @@ def is_same_call(described: Described, asked: Json, *, same_unseen: bool, correc
     live = [at for at, kind in our_types.items() if kind in ("instance", "function")]
     if described.receiver_by_id and "$self" in theirs:
         receiver, recorded = ours.pop("$self"), theirs.pop("$self")
-        is_hidden = isinstance(recorded, str) and "/$self" not in their_types  # as 0.5.0 has recorded a large one
+        is_hidden = hides_receiver(described, asked)
         if not is_hidden and not _is_same_object(our_types["/$self"], receiver, recorded, [their_types.get("/$self")]):
             return False
         live.append("/$self")

@@ -6,12 +6,13 @@ import math
 import time
 from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import replace
+from functools import partial
 from typing import Any, TypeVar, cast
 
 from ._arguments import Call, Described, own_arguments, private_copy
 from ._ask import ask, attested_record, check_same_call, find_or_ask, not_found
 from ._canonical import canonical, hash_of
-from ._collected import hidden_like, hidden_names
+from ._collected import exposed_names, hidden_like
 from ._decision import Decision, Result, after_lapse, approving, check_result, lapse_in
 from ._errors import DeliberdError, InputError, NotApprovedError, ProofError, RefusedError
 from ._events import log
@@ -266,10 +267,9 @@ class Tracked:
         rule.setdefault("server", call["server"])
         if arguments is not None:
             terms_of(rule, "")
-            # A worker's rule need not name the secrets that it has supplied, and they must not be published.
-            hidden = hidden_names({name: own_arguments(shown)[name] for name in self.supplied})
-            rule["secrets"] = [*rule.get("secrets", ()), *hidden]
-            described = describe_call(self.session, call["tool"], arguments, rule, thread=shown.get("$thread"))
+            describe = partial(describe_call, self.session, call["tool"], arguments, rule, thread=shown.get("$thread"))
+            # A worker's rule need not name the request's secrets, and they must not be published.
+            described = describe(secrets=exposed_names(own_arguments(shown), own_arguments(describe().arguments)))
             return Question(self.session, with_names_of(shown, described), rule)
         question = Question(self.session, Described(call["tool"], without_history(shown)), rule)
         if rule["server"] == call["server"]:

@@ -4,6 +4,7 @@ import json
 import threading
 from typing import Any
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 from lookalikes import HOLDERS, IDENTITY, Named, Plain, build, closing
@@ -31,6 +32,9 @@ NAMINGS = [
     lambda name: described(receiver=Plain(pk=name)),
     lambda name: described(receiver=Named(name)),
     lambda name: described(receiver=Plain(), context=name),
+    lambda name: described(context={"tenant": live(name=name)}),
+    lambda name: described(context=[Plain(id=1, tenant=live(_names=[name]))]),
+    lambda name: described(receiver=Named(live(names=[name]))),
 ]
 NAMES = st.sampled_from(["1", "2", "1.0", "True", "'1'", "Decimal(1)", "UUID(int=1)", "str(UUID(int=1))", "'a b'", "(1, 2)", "[1, 2]"])
 CALLS = st.tuples(st.integers(0, len(NAMINGS) - 1), NAMES)
@@ -62,6 +66,46 @@ def test_no_other_value_of_a_receiver_or_a_live_argument_is_published(expression
 def test_a_standing_approval_does_not_cover_an_object_in_another_state() -> None:
     one, same, other = (scope_of(described(receiver=Plain(tenant=tenant)), True) for tenant in "aab")
     assert one == same != other
+
+
+@pytest.mark.parametrize("holder", ["[@]", "{'to': {@}}", "[Plain(to=@)]", "closing(@)"])
+def test_a_live_argument_is_bound_to_what_it_holds(holder: str) -> None:
+    values = [live(inner=live(to=build(holder.replace("@", repr(name))))) for name in "aab"]
+    one, same, other = (described(value).with_state() for value in values)
+    assert one == same != other and one.arguments == other.arguments
+
+
+def test_only_the_same_object_continues_with_too_much_content() -> None:
+    one, other = (live(to=[0] * 10_000 + [name]) for name in "ab")
+    assert described(one).state == described(one).state != described(other).state
+
+
+@pytest.mark.parametrize("make", [live, Plain])
+def test_shared_parts_are_not_read_exponentially(make: Any) -> None:
+    web, read = Plain(), []
+    for _ in range(18):
+        web = Plain(left=web, right=web)
+    call = described(Plain(web=web, last=make()), converter=lambda value: read.append(value) or NotImplemented)
+    assert "$instance" in call.arguments["x"] and len(read) < (100 if make is live else 5000)
+
+
+@pytest.mark.parametrize("id", ["7", "UUID(int=2**127 - 1)"])
+def test_the_number_of_attributes_does_not_identify_a_receiver(id: str) -> None:
+    receiver, more = Plain(id=build(id)), {f"n{n}": n for n in range(32)}
+    small, large, other = (described(receiver=one) for one in (receiver, Plain(id=build(id), **more), Plain(id=8, **more)))
+    vars(receiver).update(more)
+    assert described(receiver=receiver) == small != large
+    for ours, asked in (small, large), (large, small), (other, small), (other, large):
+        assert is_same_call(ours, asked.arguments, same_unseen=True, corrected=False) == (ours is not other)
+
+
+def test_a_web_request_is_bound_to_its_target_and_not_to_its_connection() -> None:
+    def call(**changes: Any) -> Described:
+        scope = {"type": "http", "method": "POST", "path": "/q/staging", "headers": []} | changes
+        return described(pytest.importorskip("starlette.requests").Request(scope)).with_state()
+
+    assert call() == call(client=("ada", 2), headers=[(b"x-request-id", b"2")])
+    assert call() not in (call(path="/q/prod"), call(method="PUT"), call(query_string=b"all"))
 
 
 def test_no_method_of_an_object_runs_unasked() -> None:

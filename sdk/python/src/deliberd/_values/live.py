@@ -2,13 +2,22 @@
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Mapping
 from typing import Any
 
+from .._pending import Memory
 from .classes import attributes_of, has_native_state, name_of, package_of
 
 # Their objects stand for something that runs or is open, and change as it does.
 _RUNNING = {"asyncio", "concurrent", "multiprocessing", "queue", "socket", "subprocess", "tempfile", "threading", "unittest"}
+
+_tokens = Memory()
+
+
+def token_of(value: object) -> str:
+    """Stands for content that cannot be read. No other object has the same."""
+    return _tokens.recall("", value, secrets.token_hex(16))
 
 
 def is_row(cls: type) -> bool:
@@ -20,6 +29,12 @@ def is_resource(cls: type) -> bool:
     """Whether instances are open like a connection, a lock or a web request."""
     is_stream = hasattr(cls, "close") and (hasattr(cls, "read") or issubclass(cls, Mapping))
     return is_stream or package_of(cls) in _RUNNING or (hasattr(cls, "__enter__") and has_native_state(cls))
+
+
+def is_client(cls: type) -> bool:
+    """Whether instances are opened and closed, like a pool or an HTTP client."""
+    closes = hasattr(cls, "close") or hasattr(cls, "aclose")
+    return closes and (hasattr(cls, "__enter__") or hasattr(cls, "__aenter__"))
 
 
 def has_unread_content(cls: type) -> bool:

@@ -9,9 +9,11 @@ import functools
 import inspect
 from collections import OrderedDict, defaultdict, deque
 from collections.abc import Callable, Collection, Iterable, Mapping
+from decimal import Decimal
 from typing import Any, NamedTuple
 
 from .._errors import InputError
+from .._pending import Memory
 from . import scalars
 from .classes import (
     attributes_of,
@@ -27,18 +29,24 @@ from .classes import (
 )
 from .form import Care, Form
 from .functions import ABSENT, Parts, local_constants
-from .live import fields_of, has_unread_content, id_of, is_resource, is_row, unwrapped
+from .libraries import is_sql, is_statement, request_parts, sql_parts
+from .live import fields_of, has_unread_content, id_of, is_client, is_resource, is_row, token_of, unwrapped
 from .secrets import Secret, is_plain_id
 from .write import MAX_FIELDS
 
 MAX_DEPTH = 60  # the envelope of a call takes the rest of what canonical JSON allows
 MAX_VALUES = 200_000
+MAX_CONTENT = 10_000  # values in a live object
+MAX_GROWTH = 100  # how many times larger an object may get when its shared parts are written out
 
 Converter = Callable[[Any], Any]
 
 _VIEWS: tuple[type[Any], ...] = (type({}.keys()), type({}.values()), type({}.items()))
 _SEQUENCES: tuple[type[Any], ...] = (list, tuple, set, frozenset, deque, array.array, *_VIEWS)
 _MODEL_SLOTS = ("__pydantic_fields_set__", "__pydantic_extra__", "__pydantic_private__")
+_CONSTANTS = (str, bytes, int, float, Decimal, enum.Enum)
+
+_sizes = Memory()
 
 
 class TooLarge(Exception):
@@ -56,9 +64,13 @@ class Unnamed(NamedTuple):
     ignored: Collection[str] = ()
     unread: bool = False
     """Whether its attributes would not either."""
+    passed: bool = False
+    """Whether it is in an argument, so that more than its scalars counts."""
 
 
 class Reader:
+    _max_depth = MAX_DEPTH
+
     def __init__(self, converter: Converter | None, exact: bool) -> None:
         self._converter, self._exact = converter, exact
         self._care = Care.NONE
@@ -66,6 +78,9 @@ class Reader:
         self._budget = MAX_VALUES
         self._whole = False  # whether an object around the current value is described wholly or not at all
         self._context: object = ABSENT
+        self._converting = False  # whether the current value is part of a converter's result
+        self._met: dict[int, tuple[int, object]] | None = None  # while each value is read only once
+        self._repeats = 0
         self.live: list[object] = []
         """The objects that a copy could not stand in for."""
         self.unnamed: list[Unnamed] = []
@@ -100,9 +115,11 @@ class Reader:
         cls, fields = type(receiver), fields_of(receiver).keys() - ignored
         named = self._each({name: item for name, item in id_of(receiver).items() if name not in ignored})
         for name, form in named.items():
-            form.hidden |= name != "id" or len(fields) > MAX_FIELDS or not is_plain_id(form.value)
+            form.hidden |= name != "id" or not is_plain_id(form.value) or _is_large(receiver, form.value, len(fields))
         if not named:
             self.unnamed.append(Unnamed(receiver, ignored))
+        if is_row(cls):  # the others are the ORM's own
+            fields = {name for name in fields if not name.startswith("_")}
         self.unbound += [f"self.{name}" for name in fields - named.keys() if name.isidentifier()]
         if issubclass(cls, type):
             return Form(_conceal_id(named, receiver) | {"$class": Form(name_of(receiver))}, "class")
@@ -110,7 +127,7 @@ class Reader:
 
     def _read(self, value: Any, convert: bool = True) -> Form:
         self._budget -= 1
-        if self._budget < 0 or len(self._open) > MAX_DEPTH:
+        if self._budget < 0 or len(self._open) > self._max_depth:
             raise TooLarge
         cls = type(value)
         if value is None or cls is bool:
@@ -120,6 +137,13 @@ class Reader:
         for levels, outer in enumerate(reversed(self._open), 1):
             if outer is value:
                 return Form({"$cycle": Form(levels)}, "cycle", care=Care.NONE)
+        if self._met is not None:
+            if id(value) in self._met:
+                self._repeats += 1
+                return Form(self._met[id(value)][0], "repeat")
+            hashing: Any = cls.__hash__
+            if hashing in (None, object.__hash__):  # whether equal constants are one object is an accident
+                self._met[id(value)] = len(self._met), value
         self._open.append(value)
         try:
             return (self.converted(value) if convert else None) or self._by_type(value)
@@ -148,7 +172,11 @@ class Reader:
         if replacement is NotImplemented or replacement is value:
             return None
         self.live.append(value)
-        form = self._read(replacement, convert=type(replacement) is not cls)
+        outside, self._converting = self._converting, True
+        try:
+            form = self._read(replacement, convert=type(replacement) is not cls)
+        finally:
+            self._converting = outside
         form.kind = f"{name_of(cls)} as {form.kind}" if form.kind else name_of(cls)
         form.source, form.order = None, None
         if form.care is None:  # the program has chosen what to show
@@ -179,7 +207,7 @@ class Reader:
         if issubclass(cls, Mapping) and not is_resource(cls):
             return self._mapping(value)
         self.live.append(value)
-        if hasattr(cls, "__getattr__"):  # a proxy, whose attributes are not all here
+        if hasattr(cls, "__getattr__") or is_sql(cls) or request_parts(value):  # a proxy's attributes are not all here
             return self._live(value)
         if inspect.isroutine(value) and callable(value) or cls is functools.partial:
             return self._function(value)
@@ -282,20 +310,33 @@ class Reader:
                 form.state[f"(field {name})"], fields[name] = fields[name], self._read(dumped)
 
     def _object(self, value: object) -> Form:
+        """First reads each part only once, which finds a resource in linear time however the parts are linked."""
         if self._whole or value is self._context:
             return self._attributes(value)
-        budget, self._whole = self._budget, True
+        budget = self._budget
         found: list[list[Any]] = [self.unnamed, self.unbound, self.quiet]
         lengths = list(map(len, found))
-        try:
-            return self._attributes(value)
-        except (_HoldsResource, TooLarge) as reason:
-            self._budget, self._whole = budget, False
+
+        def undo() -> None:
             for entries, length in zip(found, lengths, strict=True):
                 del entries[length:]
-            return self._live(value, unread=isinstance(reason, TooLarge))
+
+        self._whole, self._met, self._repeats = True, {}, 0
+        try:
+            form = self._attributes(value)
+            if self._repeats:
+                undo()
+                allowed = min(budget, MAX_GROWTH * (budget - self._budget))
+                self._met, self._budget = None, allowed
+                form = self._attributes(value)
+                self._budget += budget - allowed
+            return form
+        except (_HoldsResource, TooLarge):
+            undo()
+            self._budget = budget
         finally:
-            self._whole = False
+            self._whole, self._met = False, None
+        return self._live(value)
 
     def _attributes(self, value: Any) -> Form:
         cls, stored = type(value), attributes_of(value)
@@ -340,20 +381,73 @@ class Reader:
         return form
 
     def _live(self, value: object, *, unread: bool = False) -> Form:
-        """Gives an object by its class and its id, like a receiver."""
+        """Gives an object by its class and its id, like a receiver. One that the program names keeps its fields."""
         self.live.append(value)
         value = unwrapped(value)
         cls = type(value)
-        if self._whole and not is_row(cls) and (is_resource(cls) or self._care is Care.CHOSEN):
+        is_known = is_sql(cls) or bool(request_parts(value))
+        is_open = is_resource(cls) or (is_known and not is_statement(cls))
+        if self._whole and not is_row(cls) and (is_open or self._care is Care.CHOSEN):
             raise _HoldsResource
         named = self._each(id_of(value))
         for name, form in named.items():
             form.hidden |= name == "pk" and name not in attributes_of(value)  # the column's name may be a secret's
             form.hidden |= not is_row(cls) and not is_plain_id(form.value)
-        if not named:
-            self.unnamed.append(Unnamed(value, unread=unread or has_unread_content(cls)))
-        self.unbound.append(f"the state of a {cls.__name__}")
-        return Form(_conceal_id(named, cls) | {"$instance": Form(name_of(cls))}, "instance", care=Care.OBJECT)
+        is_chosen = (self._care is Care.CHOSEN or self._converting) and (is_known or not is_open) and not is_row(cls)
+        state = {"(content)": content_of(value, self._converter)} if is_chosen or is_statement(cls) else {}
+        if is_chosen and not is_known:
+            named = self._each(_public(value, _CONSTANTS)) | named
+        if not state:
+            self.unbound.append(f"the state of a {cls.__name__}")
+        if not state and not named:
+            unread = unread or (has_unread_content(cls) and not is_sql(cls))
+            self.unnamed.append(Unnamed(value, unread=unread, passed=True))
+        return Form(_conceal_id(named, cls) | {"$instance": Form(name_of(cls))}, "instance", state, care=Care.OBJECT)
+
+
+class _ContentReader(Reader):
+    """Reads a live object with only its resources replaced. The forms are for an HMAC, and must never be shown."""
+
+    _max_depth = MAX_DEPTH // 3  # a level can take several in the JSON
+
+    def content(self, value: object) -> Form:
+        self._budget, self._met = MAX_CONTENT, {}
+        return self._read(value, convert=False)
+
+    def _object(self, value: object) -> Form:
+        return self._live(value)
+
+    def _function(self, function: Any) -> Form:
+        parts = Parts(function)
+        held = [values for _, values in parts.captured(defaults=True)]
+        receiver = None if parts.receiver is ABSENT else parts.receiver
+        return Form([self._read(held), self._read(receiver)], parts.name)
+
+    def _live(self, value: object, *, unread: bool = False) -> Form:
+        value = unwrapped(value)
+        return Form(self._each(self._parts(value)), name_of(type(value)))
+
+    def _parts(self, value: object) -> dict[str, Any]:
+        cls = type(value)
+        if is_row(cls):
+            return id_of(value) or _public(value, (object,))
+        if is_sql(cls):
+            return sql_parts(value) or {"(token)": token_of(value)}
+        if request := request_parts(value):
+            return request
+        if is_resource(cls) or (is_client(cls) and len(self._open) > 1):
+            return id_of(value) | _public(value, (str,))
+        if has_native_state(cls) and has_unread_content(cls):
+            return {"(token)": token_of(value)}
+        return local_constants(cls) | fields_of(value)
+
+
+def content_of(value: object, converter: Converter | None) -> Form:
+    """What a live object holds. If that is too much, only the same object gets this form."""
+    try:
+        return _ContentReader(converter, exact=True).content(value)
+    except (InputError, RuntimeError, TooLarge):  # RuntimeError: another thread has changed a collection
+        return Form(token_of(value))
 
 
 class FormerReader(Reader):
@@ -370,6 +464,18 @@ class FormerReader(Reader):
 
     def _live(self, value: object, *, unread: bool = False) -> Form:
         raise LookupError("0.5.0 has named this object at random, so no other process could find its call")
+
+
+def _public(value: object, kinds: tuple[type, ...]) -> dict[str, Any]:
+    stored = attributes_of(value).items()
+    return {name: item for name, item in stored if not name.startswith("_") and issubclass(type(item), kinds)}
+
+
+def _is_large(receiver: object, name: object, fields: int) -> bool:
+    """An object keeps its first answer, so that a new attribute does not make its call another one."""
+    if type(receiver).__weakrefoffset__:  # any other would be kept alive
+        fields = int(_sizes.recall(repr(name), receiver, str(fields)))
+    return fields > MAX_FIELDS
 
 
 def _conceal_id(named: dict[str, Form], cls: type) -> dict[str, Form]:

@@ -11,18 +11,17 @@ from types import BuiltinFunctionType, FunctionType, MethodType
 from typing import Any
 
 from .._errors import InputError
-from .._pending import Memory
 from . import scalars
 from .classes import is_secret, name_of
 from .form import Form
 from .functions import ABSENT, Parts, local_constants
-from .live import fields_of, id_of, unwrapped
-from .read import Converter, Reader, TooLarge, Unnamed
+from .libraries import is_sql
+from .live import fields_of, id_of, token_of, unwrapped
+from .read import Converter, Reader, TooLarge, Unnamed, content_of
 from .secrets import Key
 from .write import Writer
 
 _CALLABLES = (FunctionType, MethodType, BuiltinFunctionType, functools.partial)
-_tokens = Memory()
 
 
 class State:
@@ -56,13 +55,15 @@ class State:
     def add_unnamed(self, unnamed: Unnamed) -> None:
         value, inner = unnamed.value, self._inner()
         if unnamed.unread:
-            inner.add_values(value, {"(token)": _tokens.recall("", value, secrets.token_hex(16))})
+            inner.add_values(value, {"(token)": token_of(value)})
         elif type(value) in _CALLABLES:
             inner.add_function(function := Parts(value), wholly=True)
             inner.add_values(value, {} if function.receiver is ABSENT else {"self": function.receiver}, wholly=True)
-        else:
+        elif not (unnamed.passed and is_sql(type(value))):  # each session has a number of its own
             fields = local_constants(type(value)) | fields_of(value) | ({"(value)": value} if _is_scalar(value) else {})
             inner.add_values(value, {name: item for name, item in fields.items() if name not in unnamed.ignored})
+        if unnamed.passed and not unnamed.unread:
+            inner.parts.append((value, {"(content)": content_of(value, self._converter)}))
         has_state = {"(state)": Form(True)} if inner.unbound else {}  # without scalars, the code still counts
         self.parts.append((value, inner._joined() | has_state))
 

@@ -1,5 +1,5 @@
 // What an object's class says about it: its name, and whether the object's properties are all of its state.
-import { builtins, type Builtin } from "./builtins.js";
+import { builtins, type Builtin, type Content } from "./builtins.js";
 import { instanceOf } from "./instances.js";
 import { system } from "./system.js";
 
@@ -50,6 +50,24 @@ export function kindOf(value: object): Kind {
     : { ...kind, name: kind.name ?? kind.base, opaque: true };
 }
 
+/** Express puts prototypes without a class between a request and its class. */
+export function nearestClass(value: object): string {
+  let kind = kindOf(value);
+  for (let at = value; kind.name === classless; kind = kindOf(at)) at = Object.getPrototypeOf(at) as object;
+  return kind.name ?? kind.base;
+}
+
+/** Undefined for an object without content, and for one that only inherits from a class with content. */
+export function contentOf(value: object, { builtin }: Kind): Content | undefined {
+  try {
+    return builtin?.read(value as never);
+  } catch {
+    return undefined;
+  }
+}
+
+const classless = "object with a prototype";
+
 const bare: Kind = { name: "null prototype", base: "Object", custom: false, opaque: false };
 
 function kindOfPrototype(prototype: object): Kind {
@@ -64,7 +82,7 @@ function examine(prototype: object): Kind {
   if (typeof owner !== "function" || owner.prototype !== prototype) {
     // Parsers of query strings make dictionaries that inherit from an empty object.
     if (!parent && !Reflect.ownKeys(prototype).length) return bare;
-    return { name: "object with a prototype", base: "Object", custom: true, opaque: true };
+    return { name: classless, base: "Object", custom: true, opaque: true };
   }
   const name = typeof owner.name === "string" ? owner.name : "";
   // Node implements some of the platform's classes in JavaScript.

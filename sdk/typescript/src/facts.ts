@@ -27,7 +27,7 @@ export function byInstance(value: WeakKey, name: string): Shape {
 }
 
 /** The public constants of an instance of a class tell the approvers which object it is. */
-function labelsOf(value: WeakKey): Map<string, Shape> {
+export function labelsOf(value: WeakKey): Map<string, Shape> {
   const labels = new Map<string, Shape>();
   if (typeof value !== "object" || isProxy(value) || !kindOf(value).custom || ArrayBuffer.isView(value)) return labels;
   for (const key of Object.keys(value).sort()) {

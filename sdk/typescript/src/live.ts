@@ -13,7 +13,7 @@ export interface Name {
 }
 
 /** Node's connections, pools and streams are all emitters of events. */
-export function isResource(value: unknown): value is object {
+export function isResource(value: unknown): boolean {
   const events = system()?.host.getBuiltinModule("node:events");
   return events !== undefined && value instanceof events;
 }
@@ -32,18 +32,18 @@ const inherits = (value: object, member: string) => member in value && !Object.h
 /** The values of an object's own properties, without running a getter. */
 export const storedIn = (owner: object): unknown[] => Object.keys(owner).map((key) => stored(owner, key));
 
-/** The getter of an id is the only code that runs, because ORMs have no other way to give it. */
+/** The getter of an id runs, because ORMs have no other way to give it. */
 export function nameOf(owner: object): Name | undefined {
   if (isWebRequest(owner)) return undefined; // its id is new at each attempt
   for (const field of ["id", "pk"] as const) {
-    const value = readId(owner, field);
+    const value = read(owner, field);
     if (value === undefined || value === null || value === "" || typeof value === "function") continue;
     return { field, value, hidden: field === "pk" || !publishesId(owner) || !isPlainId(value) };
   }
   return undefined;
 }
 
-function readId(owner: object, field: string): unknown {
+export function read(owner: object, field: string): unknown {
   try {
     return Reflect.get(owner, field);
   } catch {
@@ -54,8 +54,20 @@ function readId(owner: object, field: string): unknown {
 /** A class keeps its id out of logs by making it private or not enumerable, and may do so with toJSON. */
 function publishesId(owner: object): boolean {
   const property = Object.getOwnPropertyDescriptor(owner, "id");
-  if (!property) return inherits(owner, "save") && "toJSON" in owner;
-  return property.enumerable === true && !("toJSON" in owner);
+  return property?.enumerable === true && !("toJSON" in owner);
+}
+
+/** Whether a row's toJSON shows its id. That method is called on arguments, and never on a receiver. */
+export function serializesId(row: object, { field, value }: Name): boolean {
+  try {
+    return field === "id" && isPlainId(value) && isRow(row) && (row as Serializable).toJSON().id === value;
+  } catch {
+    return false;
+  }
+}
+
+interface Serializable {
+  toJSON(): { id?: unknown };
 }
 
 /** About as many hashes as fit in what release 0.5.0 showed of a receiver, and of one of its members. */

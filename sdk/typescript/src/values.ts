@@ -1,12 +1,13 @@
 // Reads JavaScript's values into shapes. See docs/reference/sdk-calls.md.
 import { isIndex, Unread, type Content } from "./builtins.js";
-import { isError, isProxy, kindOf, type Kind } from "./classes.js";
+import { contentOf, isError, isProxy, kindOf, nearestClass, type Kind } from "./classes.js";
 import { keysOf, propertyOf } from "./copy.js";
 import { InputError } from "./errors.js";
-import { addField, byInstance, isFieldName, noted, scalar, secret, typed, withInstance } from "./facts.js";
+import { addField, byInstance, isFieldName, labelsOf, noted, scalar, secret, typed, withInstance } from "./facts.js";
+import { heldData, heldRequests } from "./held.js";
 import * as live from "./live.js";
 import { Secret } from "./secrets.js";
-import { textOf, type Shape, type Unnamed } from "./shape.js";
+import { partsOf, textOf, type Shape, type Unnamed } from "./shape.js";
 
 /** The key of a method that returns what the approvers see in place of its object. */
 export const describeAs: unique symbol = Symbol.for("deliberd.describe");
@@ -31,6 +32,8 @@ interface Place {
   readonly enclosed: boolean;
   /** Whether the order of keys counts. */
   readonly ordered: boolean;
+  /** Whether the program has named the value, or an instance of a class that holds it. */
+  readonly named?: "itself" | "owner" | undefined;
 }
 
 /** Ends the reading of an object that is then bound by its instance. */
@@ -63,7 +66,7 @@ export class Reader {
 
   /** Reads what the program has named as a receiver or a context. Nothing in it is refused. */
   named(value: unknown): Shape {
-    const place = { above: [], open: true, opens: false, enclosed: false, ordered: true };
+    const place: Place = { above: [], open: true, opens: false, enclosed: false, ordered: true, named: "itself" };
     if (Object(value) !== value) return this.#read(value, place);
     return this.#orInstance(value as object, () => this.#read(value, place));
   }
@@ -77,13 +80,14 @@ export class Reader {
   receiver(value: unknown, ignored: string[]): Shape {
     if (this.isDescribed(value)) return this.named(value);
     if (Object(value) !== value || value instanceof Secret) return { ...this.named(value), secret: true };
-    return { ...this.#byName(value as object, ignored), wide: live.isWide(value as object) };
+    const shape = this.#byName(value as object, live.nameOf(value as object), ignored);
+    if (shape.unnamed) shape.unnamed.state += heldRequests(value as object);
+    return { ...shape, wide: live.isWide(value as object) };
   }
 
-  #byName(value: object, ignored: string[] = []): Shape {
-    const [kind, name, fields] = [kindOf(value), live.nameOf(value), new Map<string, Shape>()];
-    // A class may be declared anew for each call, so its token is left out.
-    const type = kind.name?.replace(/ [\da-f]{24}$/, "");
+  #byName(value: object, name: live.Name | undefined, ignored: string[] = []): Shape {
+    const [kind, fields] = [kindOf(value), new Map<string, Shape>()];
+    const type = kind.name && withoutToken(kind.name);
     if (name) fields.set(name.field, { ...this.named(name.value), secret: name.hidden });
     const isWhole = name && !kind.opaque && Reflect.ownKeys(value).length === 1;
     const partial = isWhole ? "" : (type ?? kind.base);
@@ -101,7 +105,7 @@ export class Reader {
     return { instance, state: state + textOf(names) };
   }
 
-  /** The object of the arguments is data even if it holds a connection, and so is all that the program names. */
+  /** The object of the arguments is data even if it holds a connection, and so is a context or a named receiver. */
   #isLive(value: object, { above, opens }: Place): boolean {
     if (above.length === 1) return opens && (live.isWebRequest(value) || live.isRow(value));
     if (live.isWebRequest(value) || live.isRow(value) || value instanceof EventTarget) return true;
@@ -110,12 +114,26 @@ export class Reader {
 
   #live(value: object, place: Place): Shape {
     if (place.enclosed) throw new Unreadable();
-    const shape = this.#byName(value);
-    addField(shape, "$instance", { value: shape.type ?? "Object", care: "none" });
+    const [name, type] = [live.nameOf(value), withoutToken(nearestClass(value))];
+    if (name?.hidden) name.hidden = !live.serializesId(value, name);
+    const shape = { ...this.#byName(value, name), type, partial: type };
+    addField(shape, "$instance", { value: type, care: "none" });
+    if (shape.unnamed) shape.unnamed.state += heldData(value);
     // A stream is data that cannot be read, so no other stream can stand in for it.
     const isStream = Symbol.asyncIterator in value && !live.isWebRequest(value);
     if (isStream && shape.unnamed) shape.unnamed.state = shape.unnamed.instance;
-    return place.above.length === 1 ? shape : { ...shape, type: "instance" };
+    return place.above.length === 1 ? shape : this.#withNamedFields(value, { ...shape, type: "instance" }, place);
+  }
+
+  /** What the program has named shows its public scalars although it holds a connection, and binds its other data. */
+  #withNamedFields(value: object, shape: Shape, place: Place): Shape {
+    const isResource = value instanceof EventTarget || live.isResource(value);
+    if (!place.named || isProxy(value) || live.isWebRequest(value) || live.isRow(value)) return shape;
+    if (isResource && place.named === "owner") return shape;
+    const fields = new Map([...partsOf(shape), ...labelsOf(value)]);
+    const state: Shape = { ...shape, value: fields, care: "object", record: true };
+    if (!isResource && place.named === "itself") state.behind = { value: heldData(value) };
+    return this.#instance(value, state, place);
   }
 
   #read(value: unknown, place: Place): Shape {
@@ -153,12 +171,12 @@ export class Reader {
     const kind = kindOf(value);
     const replacement = this.#convert(value, kind);
     if (replacement !== undefined) {
-      const shape = typed(`${nameOf(kind)} described`, this.#read(replacement, place));
+      const shape = typed(`${nameOf(kind)} described`, this.#read(replacement, { ...place, named: "itself" }));
       return { ...shape, care: shape.care === "object" ? "chosen" : (shape.care ?? "none") };
     }
     if ((kind.custom || kind.opaque) && this.#isLive(value, place)) return this.#live(value, place);
     if (isProxy(value)) return bound(value, "Proxy", place);
-    if (kind.custom) return this.#instance(value, kind, place);
+    if (kind.custom) return this.#instance(value, this.#properties(value, kind, place), place);
     return kind.opaque ? bound(value, nameOf(kind), place) : this.#state(value, kind, { ...place, open: place.opens });
   }
 
@@ -169,9 +187,9 @@ export class Reader {
     return replacement === value ? undefined : replacement;
   }
 
-  /** Reads an instance of one of the program's classes. */
-  #instance(value: object, kind: Kind, place: Place): Shape {
-    const state = this.#properties(value, kind, place);
+  /** An instance of one of the program's classes shows its state, unless it has toJSON. */
+  #instance(value: object, state: Shape, place: Place): Shape {
+    const kind = kindOf(value);
     const toJSON: unknown = Reflect.get(value, "toJSON");
     if (typeof toJSON !== "function" || kind.builtin) return state;
     const json: unknown = toJSON.call(value);
@@ -180,7 +198,7 @@ export class Reader {
   }
 
   #properties(value: object, kind: Kind, place: Place): Shape {
-    const inside = { ...place, open: false, opens: false };
+    const inside: Place = { ...place, open: false, opens: false, named: place.named && "owner" };
     if (!place.open) {
       if (kind.opaque) return bound(value, nameOf(kind), place);
       const read = () => this.#state(value, kind, { ...inside, enclosed: true });
@@ -309,17 +327,11 @@ const cycleOf = (levels: number): Shape => ({
 
 const nameOf = (kind: Kind) => kind.name ?? kind.base;
 
+/** The class of a live object may be declared anew for each call. */
+const withoutToken = (name: string) => name.replace(/ [\da-f]{24}$/, "");
+
 function isAscending(keys: (string | null)[]): boolean {
   return keys.every((key, index) => key !== null && (index === 0 || (keys[index - 1] ?? "") < key));
-}
-
-/** Undefined for an object without content, and for one that only inherits from a class with content. */
-function contentOf(value: object, { builtin }: Kind): Content | undefined {
-  try {
-    return builtin?.read(value as never);
-  } catch {
-    return undefined;
-  }
 }
 
 function bound(value: WeakKey, name: string, place: Place): Shape {

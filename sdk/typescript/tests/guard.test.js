@@ -1,9 +1,9 @@
 // What a guarded function's approval is bound to, and when the function runs.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
-import { once } from "node:events";
+import { EventEmitter, once } from "node:events";
 import { readFileSync } from "node:fs";
-import { createServer } from "node:http";
+import { createServer, IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import { after, before, mock, test } from "node:test";
 import { promisify } from "node:util";
@@ -237,6 +237,66 @@ test("a web request and a row are shown by class and id, and the next request co
   });
   await vote(cluster, subject, yes);
   assert.equal(await post("two"), "done 7");
+});
+
+class Tenant {
+  pool = Object.assign(new EventEmitter(), { queries: Math.random() });
+
+  constructor(fields) {
+    Object.assign(this, fields);
+  }
+}
+
+test("what the program names keeps its fields bound, although it holds a connection", async () => {
+  const namings = [(tenant) => ({ context: () => ({ tenant }) }), (tenant) => ({ receiver: [tenant] })];
+  for (const [id, naming] of namings.entries()) {
+    const fields = { name: "A", regions: ["LEAK"] };
+    const tenant = new Tenant({ ...fields, ...(id && { id }) });
+    const drop = client.guard("named holder", () => tenant.name, now, naming(tenant));
+    const subject = await pending(drop({}));
+    assert.match(JSON.stringify(await argumentsOf(subject)), /^(?!.*LEAK).*"name":"A"/);
+    await vote(cluster, subject, yes);
+    for (const change of [{ name: "B" }, { regions: [] }]) {
+      Object.assign(tenant, fields, change);
+      await pending(drop({}));
+    }
+    Object.assign(tenant, fields).pool.queries++;
+    assert.equal(await drop({}), "A");
+  }
+});
+
+test("live arguments that differ only in a container do not share a request", async () => {
+  const drop = client.guard("holder", () => "ran", now);
+  const containers = [(a) => [a], (a) => ({ b: [{ a }] }), (a) => new Set([a]), (a) => new Map([[1, Buffer.from(a)]])];
+  for (const container of containers) {
+    const ask = (item) => pending(drop({ tenant: new Tenant({ tables: container(item) }) }));
+    const subject = await ask("logs");
+    assert.deepEqual((await argumentsOf(subject)).tenant, { $instance: "Tenant" });
+    assert.notEqual(await ask("users"), subject);
+    assert.equal(await ask("logs"), subject);
+  }
+  const large = (last) => pending(drop({ tenant: new Tenant({ tables: [...Array(60_000), last] }) }));
+  assert.notEqual(await large("logs"), await large("users"));
+});
+
+test("a web request is bound by its method, URL and parsed body", async () => {
+  const expressRequest = Object.create(Object.create(IncomingMessage.prototype));
+  const express = (fields) => {
+    const req = Object.setPrototypeOf(new IncomingMessage(new EventEmitter()), expressRequest);
+    const headers = { trace: String(Math.random()) };
+    return Object.assign(req, { method: "POST", url: "/a", body: { to: ["ann"] }, headers }, fields);
+  };
+  const pay = client.guard("web", () => "ran", now);
+  const subject = await pending(pay({ req: express() }));
+  assert.deepEqual((await argumentsOf(subject)).req, { $instance: "IncomingMessage" });
+  await vote(cluster, subject, yes);
+  for (const other of [{ method: "PUT" }, { url: "/b" }, { body: { to: ["eve"] } }]) {
+    await pending(pay({ req: express(other) }));
+  }
+  assert.equal(await pay({ req: express() }), "ran");
+  const standard = (path) => pending(pay({ req: new globalThis.Request(`https://a.example/${path}`) }));
+  assert.notEqual(await standard("a"), await standard("b"));
+  assert.equal(await standard("a"), await standard("a"));
 });
 
 test("a named receiver's counter is bound if the function can read it", async () => {

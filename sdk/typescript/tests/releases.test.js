@@ -193,6 +193,29 @@ for (const name of ["a named receiver", "a method"]) {
   });
 }
 
+test("a callId that 0.5.0 has finished is recognized wherever 0.5.0 recognizes it", async () => {
+  function checks({ cents }) {
+    if (this.balance >= cents) this.balance -= cents;
+  }
+  function lowers({ cents }) {
+    this.balance -= cents;
+  }
+  function raises({ cents }) {
+    this.balance += cents;
+  }
+  for (const run of [checks, lowers, raises]) {
+    const codes = [];
+    for (const replayer of ["0.5.0", "today"]) {
+      const [tool, shop] = [newTool(), new Shop({ id: 7, balance: 100 })];
+      const send = (sdk) => sdks[sdk].client.guard(tool, run, now).call(shop, { cents: 7 }, { callId: tool });
+      await approve(send("0.5.0"));
+      await send("0.5.0");
+      codes.push(await send(replayer).catch((error) => error.code));
+    }
+    assert.deepEqual(codes, Array(2).fill(run === checks ? "undecided" : "already_started"), run.name);
+  }
+});
+
 test("a row that becomes wide is the same call, and a repeat searches no rounds", async () => {
   const sent = [];
   const client = via(cluster, cluster.nodes, { fetch: (url, request) => sent.push(request.body) && fetch(url, request) });
@@ -278,7 +301,18 @@ test("an id that 0.5.0 hid stays hidden", async () => {
       return "LEAK";
     }
   }
+  class Row extends Private {
+    #stored = {};
+    save() {}
+    toJSON() {
+      return this.#stored;
+    }
+  }
+  for (const sdk of ["0.5.0", "today"]) {
+    assert.doesNotMatch(JSON.stringify(await shown(sdk, { row: new Row() }, { context: [new Row()] })), /LEAK/);
+  }
   const marked = [
+    () => new Row(),
     (sdk) => new Shop({ id: new sdk.Secret("LEAK") }),
     () => Object.defineProperty(new Shop(), "id", { value: "LEAK" }),
     () => new Shop({ id: "LEAK", toJSON: () => ({}) }),

@@ -3,14 +3,14 @@
 import { isReserved, ownName } from "./arguments.js";
 import { isPlain } from "./canonical.js";
 import { define } from "./copy.js";
-import { isHidden } from "./credentials.js";
+import { credentialsIn, hiddenPrefix, isHidden } from "./credentials.js";
 import { InputError } from "./errors.js";
 import { Secret } from "./secrets.js";
 
 export type Values = Record<string, unknown>;
 
 /** Makes a value from its JSON, whose parts are rebuilt already, and from its entry in $types. */
-export type Rebuild = (value: unknown, kind: string) => unknown;
+type Rebuild = (value: unknown, kind: string) => unknown;
 
 /** $types as a tree. */
 class Types extends Map<string, Types> {
@@ -71,11 +71,17 @@ function isStandIn(value: unknown, kind: string): boolean {
   return "$instance" in value || Object.keys(value).sort().join() === "sha256,size";
 }
 
-/** The names under which a shown value has secrets. */
-export function hiddenNames(shown: unknown, name = ""): string[] {
-  if (isPlain(shown)) return Object.entries(shown).flatMap(([key, item]) => hiddenNames(item, key));
-  if (Array.isArray(shown)) return shown.flatMap((item) => hiddenNames(item, name));
-  return isHidden(shown) ? [name] : [];
+/** The names under which a shown value has secrets, without those that `now` hides at the same place. */
+export function hiddenNames(shown: unknown, now?: unknown, name = ""): string[] {
+  if (isHidden(now)) return [];
+  if (isHidden(shown)) return [name];
+  if (typeof shown === "string") {
+    const isInClear = typeof now === "string" && !now.includes(hiddenPrefix);
+    return shown.includes(hiddenPrefix) && isInClear && credentialsIn(now).length ? [name] : [];
+  }
+  return Object.entries(shown ?? {}).flatMap(([key, item]) =>
+    hiddenNames(item, (Object(now) as Values)[key], Array.isArray(shown) ? name : key),
+  );
 }
 
 /** Marks the parts of a value as secret that are hidden in `shown`. `names` gets those inside other objects. */

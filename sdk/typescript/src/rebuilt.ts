@@ -1,5 +1,5 @@
 // Gives a policy the types with which a call was asked for, from the call's $types.
-import { collect, type Rebuild, type Values } from "./collected.js";
+import { collect, type Values } from "./collected.js";
 import type { ToolCall } from "./decision.js";
 import { InputError } from "./errors.js";
 import { ruleFor, type Policy } from "./policy.js";
@@ -20,20 +20,6 @@ const makers = new Map<string, (json: never) => unknown>([
   ...Object.entries({ int: BigInt, datetime: date, set, frozenset: set, dict: map }), // these come from Python
 ]);
 
-const isDate = (kind: unknown) => makers.get(String(kind)) === date;
-
-/**
- * A policy for release 0.5.0 may compare a date's text, which fails silently for a Date. It shows that by giving another
- * rule for a text that sorts before or after all dates. To a policy that expects a Date, all three texts are alike.
- */
-function readsText(withDatesAs: (text?: string) => Rule | null): boolean {
-  try {
-    return new Set([undefined, "!", "~"].map((text) => JSON.stringify(withDatesAs(text)))).size > 1;
-  } catch {
-    return false;
-  }
-}
-
 /** The rule for a call in the log. Throws InputError (missing_value) if the policy needs what that does not have. */
 export function recordedRule(policy: Policy | undefined, call: ToolCall, supplied: Values, me: string): Rule | null {
   if (typeof policy !== "function") return policy ?? null;
@@ -50,14 +36,11 @@ export function recordedRule(policy: Policy | undefined, call: ToolCall, supplie
     lacking.add(name);
     return value;
   };
-  const ruleWith = (form?: Rebuild) => ruleFor(policy, { tool, arguments: collect(shown, supplied, form), thread }, me);
-  const withDatesAs = (text?: string) => ruleWith((json, kind) => (isDate(kind) ? (text ?? json) : rebuild(json, kind)));
-  const hasDates = Object.values(shown.$types ?? {}).some(isDate);
   let cause: unknown;
   // A policy for release 0.5.0 expects JSON.
   for (const form of shown.$types ? [rebuild, undefined] : [undefined]) {
     try {
-      return form && hasDates && readsText(withDatesAs) ? withDatesAs() : ruleWith(form);
+      return ruleFor(policy, { tool, arguments: collect(shown, supplied, form), thread }, me);
     } catch (error) {
       if (!(error instanceof TypeError)) throw error;
       cause ??= error;

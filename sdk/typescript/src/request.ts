@@ -265,11 +265,12 @@ export class Tracked {
     const rule = amended(args && policy ? ruleFor(policy, own, me) : recordedRule(policy, call, supplied, me), changes);
     rule.server ??= call.server;
     if (args) {
-      termsOf(rule, me);
-      // A worker's rule need not name the secrets that it has supplied, and they must not be published.
-      const hidden = Object.keys(supplied).flatMap((name) => hiddenNames(ownArguments(call.arguments)[name], name));
+      // A worker's rule need not name the secrets of the call, and they must not be published.
+      const values = copy(args);
+      const draft = await describeCall(session, call.tool, values, rule, thread);
+      const hidden = hiddenNames(ownArguments(call.arguments), ownArguments(draft.arguments));
       rule.secrets = [...(rule.secrets ?? []), ...hidden];
-      const corrected = await describeCall(session, call.tool, args, rule, thread);
+      const corrected = await describeCall(session, call.tool, values, rule, thread);
       return Question.create(session, withNamesOf(call.arguments, corrected), rule);
     }
     // The key also covers what the approvers do not see.

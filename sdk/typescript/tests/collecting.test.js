@@ -6,7 +6,7 @@ import { Secret } from "deliberd";
 import { Cluster } from "deliberd/testing";
 import { collect } from "../dist/collected.js";
 import { recordedRule } from "../dist/rebuilt.js";
-import { first, vote } from "./support.js";
+import { both, first, vote } from "./support.js";
 
 let cluster;
 before(async () => (cluster = await Cluster.start()));
@@ -60,15 +60,21 @@ test("a policy that expects JSON still gets it", async () => {
   assert.ok((await collected("json", { day: new Date(0) }, { policy })).decision.approved);
 });
 
-test("a policy can compare a date with a text or with a date", () => {
-  const text = "2027-01-02T00:00:00.000Z";
-  const call = { tool: "book", arguments: { day: text, $types: { "/day": "Date" } } };
-  const ofText = [(day) => day === text, (day) => day >= "2027", (day) => day < "2028", (day) => /^2027/.test(day)];
-  const ofDate = [(day) => day > new Date(0), (day) => day instanceof Date, (day) => day.getUTCFullYear() === 2027];
-  for (const holds of [...ofText, ...ofDate]) {
-    const policy = ({ arguments: { day } }) => (holds(day) ? kim : null);
-    assert.equal(recordedRule(policy, call, {}, "program"), kim, String(holds));
-  }
+test("a policy that computes with dates is called once, and its rule counts", (t) => {
+  const [from, to, week] = ["2027-01-02T00:00:00.000Z", "2028-01-02T00:00:00.000Z", 7 * 86_400_000];
+  const call = { tool: "grant", arguments: { from, to, $types: { "/from": "Date", "/to": "Date" } } };
+  const policy = t.mock.fn(({ arguments: { from, to } }) => (to <= from || to - from > week ? both : kim));
+  assert.deepEqual([recordedRule(policy, call, {}, "program"), policy.mock.callCount()], [both, 1]);
+});
+
+test("a correction hides what the call hid, under any rule", async () => {
+  const url = "https://ann:LEAK@a.example/";
+  const args = { user: "root", password: "a", db: { pin: new Secret(1) }, env: ["PASSWORD=a"], url: new URL(url) };
+  const handle = await collected("correct", args, { secrets: ["password"] });
+  const corrected = { user: "ann", password: "LEAK", moved: [{ pin: "LEAK" }], env: ["A=b", "PASSWORD=LEAK"], url };
+  const { call } = await handle.askAgain(corrected, kim);
+  assert.doesNotMatch(JSON.stringify(call), /LEAK/);
+  assert.equal(call.arguments.user, "ann");
 });
 
 test("a request does not start until its policy has the values", async () => {

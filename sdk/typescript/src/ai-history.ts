@@ -79,6 +79,24 @@ export function resumedRequest(messages: readonly ModelMessage[], toolCallId: st
 
 export type Answer = Pick<ToolApprovalResponse, "approved" | "reason">;
 
+/** The answer for a call whose tool has no rule. Until a run has used it, any other answer replaces it. */
+export const orphaned = (tool: string): Answer => ({
+  approved: false,
+  reason: `the tool ${tool} has changed since this call, which cannot be continued`,
+});
+
+/** The calls that a run has ended with that answer. */
+export function endedOrphans(messages: readonly ModelMessage[]): Paused[] {
+  const [requests, ended] = [new Map<string, ToolApprovalRequest>(), [] as Paused[]];
+  for (const part of partsOf(messages)) {
+    if (part.type === "tool-approval-request") requests.set(part.toolCallId, part);
+    if (part.type !== "tool-result" || part.output.type !== "execution-denied") continue;
+    const [tool, request] = [part.toolName, requests.get(part.toolCallId)];
+    if (request && part.output.reason === orphaned(tool).reason) ended.push({ tool, request });
+  }
+  return ended;
+}
+
 /**
  * Responds to the paused calls that have an answer. The framework reads only the last message, and allows no
  * user's message between a call and its result. So the paused step moves behind what has been said since.
@@ -94,7 +112,8 @@ export function resumed(messages: readonly ModelMessage[], answer: (call: Paused
   const isResponse = (part: { type: string; approvalId?: string }): part is ToolApprovalResponse => {
     return part.type === "tool-approval-response" && open.has(part.approvalId ?? "");
   };
-  const given = step.results.flatMap(({ content }) => content.filter(isResponse));
+  const isFinal = ({ reason }: Answer) => step.paused.every(({ tool }) => reason !== orphaned(tool).reason);
+  const given = step.results.flatMap(({ content }) => content.filter(isResponse).filter(isFinal));
   const added = responses.filter((response) => !given.some(({ approvalId }) => approvalId === response.approvalId));
   const results = step.results
     .map((message) => ({ ...message, content: message.content.filter((part) => !isResponse(part)) }))

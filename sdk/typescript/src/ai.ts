@@ -1,6 +1,6 @@
 // The adapter for the Vercel AI SDK. See docs/reference/frameworks.md.
 import type { ModelMessage, ToolApprovalStatus, ToolExecutionOptions, ToolSet } from "ai";
-import { noteOf, pausedCalls, resumed, type Answer, type Paused } from "./ai-history.js";
+import { endedOrphans, noteOf, orphaned, pausedCalls, resumed } from "./ai-history.js";
 import { CallRequest } from "./ai-request.js";
 import { GuardedTool, type RunOptions } from "./ai-tool.js";
 import { Caller } from "./caller.js";
@@ -41,6 +41,8 @@ type Execute = (input: unknown, options: ToolExecutionOptions<unknown>) => unkno
 
 /** The tools that have a rule in this process. Several Approvals can serve one conversation. */
 const ruled = new Set<string>();
+/** The rounds that this process has withdrawn for want of a rule. Their calls stay in the messages. */
+const abandoned = new Set<string>();
 
 /** Puts an approval in front of the tools that have a rule. */
 export class Approvals {
@@ -87,21 +89,28 @@ export class Approvals {
    * While a call is undecided, that run throws PendingError.
    */
   resume(messages: readonly ModelMessage[]): ModelMessage[] {
-    return resumed(messages, (call) => (Object.hasOwn(this.rules, call.tool) ? { approved: true } : this.#end(call)));
+    this.#withdrawOrphans(messages);
+    return resumed(messages, ({ tool, request }) => {
+      if (Object.hasOwn(this.rules, tool)) return { approved: true };
+      return noteOf(request) && !ruled.has(tool) ? orphaned(tool) : undefined;
+    });
   }
 
-  /** Withdraws a paused call whose tool has been renamed or has lost its rule, and tells the model. */
-  #end({ tool, request }: Paused): Answer | undefined {
-    const note = noteOf(request);
-    if (!note || ruled.has(tool)) return undefined;
-    new CallRequest(new Caller(this.client["session"]), note.id, { pause: true, retryAfterMs: undefined })
-      .abandon(tool, note.subject)
-      .catch((error: unknown) => console.warn(`deliberd: the request ${note.id} is not withdrawn: ${String(error)}`));
-    return { approved: false, reason: `the tool ${tool} has changed since this call, which cannot be continued` };
+  /** A tool without a rule may belong to an Approvals that is made later, so its request lasts until its call ends. */
+  #withdrawOrphans(messages: readonly ModelMessage[]): void {
+    for (const { tool, request } of endedOrphans(messages)) {
+      const note = noteOf(request);
+      if (!note || abandoned.has(note.subject)) continue;
+      new CallRequest(new Caller(this.client["session"]), note.id, { pause: true, retryAfterMs: undefined })
+        .abandon(tool, note.subject)
+        .then(() => abandoned.add(note.subject))
+        .catch((error: unknown) => console.warn(`deliberd: the request ${note.id} is not withdrawn: ${String(error)}`));
+    }
   }
 
-  /** The calls for which a run with these messages has paused. */
+  /** The calls for which a run with these messages has paused. It withdraws those that ended for want of a rule. */
   waiting(messages: readonly ModelMessage[]): Waiting[] {
+    this.#withdrawOrphans(messages);
     return pausedCalls(messages).flatMap(({ tool, request }) => {
       const note = Object.hasOwn(this.rules, tool) && noteOf(request);
       return note

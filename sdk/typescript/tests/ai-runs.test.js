@@ -276,7 +276,25 @@ test("a paused call whose tool has been renamed is withdrawn, and the conversati
   const next = await restarted(cluster);
   const approvals = new next.Approvals(next.client, { transfer: both }, { pause: true });
   const tools = approvals.apply({ transfer: tool({ inputSchema, execute: assert.fail }) });
-  assert.match((await generateText({ model, ...tools, messages: approvals.resume(saved) })).text, /pay has changed/);
+  const messages = approvals.resume(saved);
+  const { text, responseMessages } = await generateText({ model, ...tools, messages });
+  assert.match(text, /pay has changed/);
+  assert.deepEqual(approvals.waiting([...messages, ...responseMessages]), []);
   await until(() => handle.refresh().then(() => handle.result));
   assert.deepEqual([handle.status, handle.result], ["withdrawn", "not_run"]);
+});
+
+test("a paused call is left to an Approvals that is made later", async () => {
+  const { model, pause } = agent();
+  const { saved, handle } = await pause();
+  const next = await restarted(cluster);
+  const other = new next.Approvals(next.client, { other: both }, { pause: true });
+  const messages = other.resume(saved);
+  assert.deepEqual(other.waiting(messages), []);
+  await vote(cluster, handle.subject, yes);
+  const approvals = new next.Approvals(next.client, { pay: both }, { pause: true });
+  const tools = approvals.apply({ pay: tool({ inputSchema, execute: () => "paid" }) });
+  await generateText({ model, ...tools, messages: approvals.resume(messages) });
+  await handle.refresh();
+  assert.equal(handle.result, "ran");
 });

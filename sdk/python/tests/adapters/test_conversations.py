@@ -1,9 +1,11 @@
 """A paused run keeps its requests through replays, crashes, deadlines and further messages."""
 
 import asyncio
+import copy
 import json
 import threading
 from concurrent.futures import ThreadPoolExecutor
+from uuid import UUID
 
 import pytest
 from agent_fixtures import PAY, answer, everywhere, in_each_framework, only, reports, shared_code, waiting
@@ -255,6 +257,60 @@ def test_a_tool_that_is_resumed_by_its_thread_alone_gets_the_settings_of_its_run
     assert (asking.start(), worker.resume()) == (PAUSED, PAUSED)
     answer(cluster)
     assert (worker.resume(), worker.config) == ({"a": "ada ada ada"}, {"configurable": {"thread_id": "1"}})
+
+
+@only(LangChain, extended=[AsyncLangChain, LangGraph])
+@pytest.mark.parametrize(
+    ("asked", "traced", "resumed", "gets"),
+    [("ann", {}, {}, "ann"), ("ann", {}, {"user": "bob"}, "bob"), ("ann", {"user": "eve"}, {}, None), (UUID(int=1), {}, {}, None)],
+)
+def test_a_tool_gets_the_settings_of_its_asking_or_a_warning(cluster, make, caplog, asked, traced, resumed, gets):
+    from langchain_core.runnables import RunnableConfig
+
+    def pay(cents: int, config: RunnableConfig) -> str:
+        """Pays."""
+        return str(config["configurable"].get("user"))
+
+    agent = make(pause=True)
+    agent.tools, agent.config = [pay], {"configurable": {"thread_id": "1", "user": asked}, "metadata": traced}
+    assert agent.start() == PAUSED and str(asked) not in str(agent.interrupts)
+    agent.config = {"configurable": {"thread_id": "1", "user": "bob"}}
+    assert (agent.resume(), agent.say("any news?")) == (PAUSED, PAUSED)
+    answer(cluster)
+    agent.config = {"configurable": {"thread_id": "1", **resumed}}
+    assert agent.resume() == {"a": str(gets)}
+    assert ("runs with another user than" in caplog.text) == (gets != asked)
+
+
+@only(LangChain)
+def test_a_setting_that_the_context_names_is_asked_for_again(cluster, make, caplog):
+    from langgraph.config import get_config
+
+    agent = make(pause=True, context=lambda _: {"user": get_config()["configurable"]["user"]})
+    for user, run in ("ann", agent.start), ("bob", lambda: agent.say("any news?")):
+        agent.config = {"configurable": {"thread_id": "1", "user": user}}
+        assert (run(), answer(cluster)["$context"]) == (PAUSED, {"user": user})
+    agent.config = LangChain.config
+    assert agent.resume() == {"a": "paid 7"} and "runs with" not in caplog.text
+
+
+@only(LangGraph, OpenAIAgents, PydanticAI)
+def test_an_adapter_leaves_a_paused_call_to_the_one_that_has_its_rule(cluster, make, kind):
+    agent, paying = make(rules={"look": {"approvers": ["kim"]}}, pause=True), make(pause=True).approvals
+    first = copy.copy(agent.approvals)
+
+    async def resume_both(state):
+        return await paying.resume(await first.resume(state))
+
+    if kind is PydanticAI:
+        agent.after = [paying]
+    elif kind is OpenAIAgents:
+        agent.approvals.tools, agent.approvals.resume = lambda tools: paying.tools(first.tools(tools)), resume_both
+    else:
+        agent.approvals.wrap_tool_call = lambda call, run: first.wrap_tool_call(call, lambda it: paying.wrap_tool_call(it, run))
+    assert (agent.start(), agent.say("any news?")) == (PAUSED, PAUSED)
+    answer(cluster)
+    assert (agent.say("and now?"), reports(cluster)) == ({"a": "paid 7"}, ["ran"])
 
 
 @shared_code(LangChain)

@@ -42,6 +42,8 @@ class Guarded:
         self.setup, self.session, self.call = setup, session, call
         self._request: Tracked | None = None
         self._approval: Decision | None = None
+        self.continues = False
+        """Whether the call's current round was open before this attempt, as when an earlier run has asked."""
 
     def waiting(self, pending: PendingError) -> dict[str, Any]:
         """A `Waiting` as JSON, for the framework to store."""
@@ -100,8 +102,9 @@ class Guarded:
             await self._waive()
             return True
         if earlier := await find(self.session, self.call.id):
-            question = self._with_earlier_defaults(rule, earlier)
+            question, asked = self._with_earlier_defaults(rule, earlier), earlier.fields.key
             request = await self._continue(question, earlier, may_ask)
+            self.continues = question.key == asked
         else:
             question = self._question(rule)
             try:

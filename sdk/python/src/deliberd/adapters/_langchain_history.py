@@ -18,7 +18,7 @@ from langgraph.types import Command
 
 from .._session import Session
 from ._call import request_id, waiting_in
-from ._setup import Setup, may_have_run
+from ._setup import Setup, may_have_run, ruled
 
 SEARCHED = 32  # checkpoints; each node between the input and the model adds one
 RECENT = 8  # of those are read after each message of the user
@@ -163,7 +163,9 @@ async def _continue(setup: Setup, session: Session, turn: Turn, config: Runnable
     dropped = _Dropped(turn, await checkpoints(setup, session, config))
     turn.results += dropped.results.values()
     others = [call for call in turn.unanswered() if call["name"] not in setup.rules]
-    turn.results += [await _close(setup, session, turn, call, config) for call in others]
+    paused = {each.id for each in waiting_in(dropped.interrupts) if each.tool in ruled}  # also by another Approvals
+    cut_off = [call for call in others if turn.request_id(call, config) not in paused]
+    turn.results += [await _close(setup, session, turn, call, config) for call in cut_off]
     own = {turn.request_id(call, config) for call in turn.message.tool_calls}
     nested = [each.id for each in waiting_in(dropped.interrupts) if each.id not in own]  # of subagents, which start anew
     await setup.abandon_unsettled(session, nested)
@@ -191,6 +193,11 @@ async def checkpoints(setup: Setup, session: Session, config: RunnableConfig, li
     if session is setup.blocking:
         return list(saver.list(graph, limit=limit))
     return [checkpoint async for checkpoint in saver.alist(graph, limit=limit)]
+
+
+def interrupts_in(saved: Sequence[CheckpointTuple]) -> list[Any]:
+    writes = [write for checkpoint in saved for write in checkpoint.pending_writes or ()]
+    return [each.value for _, channel, value in writes if channel == "__interrupt__" for each in _listed(value)]
 
 
 class _Dropped:

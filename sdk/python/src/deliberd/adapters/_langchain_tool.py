@@ -4,13 +4,12 @@ from __future__ import annotations
 
 import copy
 from collections.abc import Awaitable, Callable
-from typing import Any
+from typing import Any, TypeVar
 from uuid import uuid4
 
 from langchain_core.messages import ToolMessage
 from langchain_core.runnables import RunnableConfig
 from langchain_core.tools import BaseTool, StructuredTool, Tool, ToolException
-from langgraph.checkpoint.base import CheckpointMetadata
 from langgraph.errors import GraphBubbleUp, GraphInterrupt, ParentCommand
 from langgraph.prebuilt.tool_node import ToolCallRequest, _get_all_injected_args
 from langgraph.types import interrupt
@@ -22,8 +21,11 @@ from ._call import CONTEXT, Refusal, ToolCall, request_id
 from ._defaults import fixed_defaults
 from ._guarded import Ending, Guarded
 from ._langchain_history import checkpoints, last_turn, messages_of, thread_of
+from ._langchain_settings import NOTE, Settings, own_settings
 from ._setup import Setup
 from ._validation import by_schema, secret_arguments
+
+T = TypeVar("T")
 
 _TOOL_FIELDS = {
     f"self.{name}"
@@ -32,26 +34,23 @@ _TOOL_FIELDS = {
 }
 
 
-async def guarded_request(setup: Setup, session: Session, request: ToolCallRequest) -> ToolCallRequest:
+async def run_guarded(
+    setup: Setup, session: Session, request: ToolCallRequest, handler: Callable[[ToolCallRequest], Awaitable[T]]
+) -> T:
     """Replaces a tool that has a rule with a copy that asks first. The ToolNode injects its arguments as usual."""
     # Earlier middleware may have replaced the tool, so the name in the call is not enough.
     name = request.tool.name if request.tool and request.tool.name in setup.rules else request.tool_call["name"]
     if request.tool is None or name not in setup.rules:
+        output = await handler(request)  # another Approvals may guard the call, and then uses its request or pauses
         if setup.pause and _is_resumed(request):  # its tool or its rule may have gone since the pause
             await setup.abandon_unsettled(session, [_request_id(request)])
-        return request
-    if request.runtime.config.get("configurable", {}).get("__pregel_resuming"):
-        await _restore_settings(setup, session, request.runtime.config)
-    invocation = _Invocation(setup, request, request.tool, name)
-    return request.override(tool=_patched(request.tool, invoke=invocation.invoke, ainvoke=invocation.ainvoke))
-
-
-async def _restore_settings(setup: Setup, session: Session, config: RunnableConfig) -> None:
-    """A worker knows only the thread, but LangGraph has saved the scalars of the run's `configurable` as metadata."""
-    for checkpoint in await checkpoints(setup, session, config, limit=1):
-        for name, value in checkpoint.metadata.items():
-            if name not in CheckpointMetadata.__annotations__ and name not in config.get("metadata", {}):
-                config["configurable"].setdefault(name, value)
+        return output
+    config = request.runtime.config
+    saved = await checkpoints(setup, session, config) if setup.pause else []
+    settings = Settings(session, _request_id(request), config, saved)
+    settings.restore()
+    invocation = _Invocation(setup, request, request.tool, name, settings)
+    return await handler(request.override(tool=_patched(request.tool, invoke=invocation.invoke, ainvoke=invocation.ainvoke)))
 
 
 def _is_resumed(request: ToolCallRequest) -> bool:
@@ -75,9 +74,9 @@ def _patched(tool: BaseTool, **methods: Callable[..., Any]) -> BaseTool:
 
 
 class _Invocation:
-    def __init__(self, setup: Setup, request: ToolCallRequest, tool: BaseTool, name: str) -> None:
+    def __init__(self, setup: Setup, request: ToolCallRequest, tool: BaseTool, name: str, settings: Settings) -> None:
         self.setup, self.request, self.tool, self.name = setup, request, tool, name
-        self.config = request.runtime.config
+        self.config, self.settings = request.runtime.config, settings
         injected = _get_all_injected_args(tool)
         self.injected = injected.all_injected_keys | ({injected.runtime} if injected.runtime else set())
 
@@ -113,9 +112,12 @@ class _Invocation:
         try:
             await guarded.decide(start=True)
         except PendingError as pending:
+            asked = self.settings.at_asking(pending.details["subject"], guarded.continues)
             while self.setup.pause:  # interrupt returns each resume value, and raises when none is left
-                interrupt(guarded.waiting(pending))
+                interrupt(guarded.waiting(pending) | {NOTE: asked})
             raise
+        if guarded.continues or self.settings.asked is not None:
+            self.settings.warn_of_changes()
 
     def _with_arguments(self, arguments: Callable[..., Any]) -> BaseTool:
         """A copy of the tool that does not validate again. Its body still belongs to the original."""
@@ -140,7 +142,7 @@ class _Invocation:
     def _call(self, given: dict[str, Any], values: dict[str, Any]) -> ToolCall:
         settings, function = self.config.get("configurable", {}), self._function()
         injected = {name: value for name, value in values.items() if name in self.injected}
-        own = [name for name in settings if not name.startswith(("__", "checkpoint_", "thread_id"))]
+        own = own_settings(self.config)
         return ToolCall(
             id=_request_id(self.request),
             tool=self.name,

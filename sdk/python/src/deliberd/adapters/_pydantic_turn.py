@@ -36,9 +36,10 @@ class Turn:
             ]
         return request_id(turn, call.tool_name, call.tool_call_id)
 
-    def is_guarded(self, call: ToolCallPart, rules: Collection[str]) -> bool:
-        """Whether a call has a rule, or had one when the run paused."""
-        return call.tool_name in rules or call.tool_call_id in self.notes()
+    def orphans(self, ruled: Collection[str]) -> list[ToolCallPart]:
+        """The calls that had a rule when the run paused, and have none now."""
+        calls = self.response.tool_calls
+        return [call for call in calls if call.tool_name not in ruled and call.tool_call_id in self.notes()]
 
     def notes(self) -> dict[str, Any]:
         """A `Waiting` for each call id for which the run has paused."""

@@ -22,6 +22,9 @@ from .._session import Session
 
 REMEMBERED = 4096  # settled requests; forgetting one costs a query
 
+ruled: set[str] = set()
+"""The tools that have a rule in this process. Several Approvals can serve one conversation."""
+
 
 class Adapter:
     """The constructor of each framework's `Approvals`."""
@@ -58,6 +61,7 @@ class Setup:
     ) -> None:
         self.blocking, self.concurrent = client._blocking, client._concurrent
         self.rules = {name: _checked(name, rule) for name, rule in rules.items()}
+        ruled.update(self.rules)
         self.pause, self.context, self.thread = pause, context, thread
         if not all(option is None or callable(option) for option in (context, thread)):
             fix = "give a function such as lambda call: call.context.customer"

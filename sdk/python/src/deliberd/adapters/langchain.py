@@ -19,7 +19,7 @@ from .._errors import InputError
 from .._transport import finish
 from ._call import Waiting, waiting_in
 from ._langchain_history import Repair, last_turn, messages_of, repair
-from ._langchain_tool import guarded_request
+from ._langchain_tool import run_guarded
 from ._setup import Adapter
 
 __all__ = ["Approvals", "route_calls"]
@@ -72,14 +72,17 @@ class Approvals(Adapter, AgentMiddleware[Any, Any, Any]):
         return _respond(found, None if found.waits else await handler(_in_order(request, found)))
 
     def wrap_tool_call(self, request: ToolCallRequest, handler: Callable[[ToolCallRequest], _Output]) -> _Output:
+        async def handle(guarded: ToolCallRequest) -> _Output:
+            return handler(guarded)
+
         self._check_setup(request, handler)
-        return handler(finish(guarded_request(self._setup, self._setup.blocking, request)))
+        return finish(run_guarded(self._setup, self._setup.blocking, request, handle))
 
     async def awrap_tool_call(
         self, request: ToolCallRequest, handler: Callable[[ToolCallRequest], Awaitable[_Output]]
     ) -> _Output:
         self._check_setup(request, handler)
-        return await handler(await guarded_request(self._setup, self._setup.concurrent, request))
+        return await run_guarded(self._setup, self._setup.concurrent, request, handler)
 
     def _check_setup(self, request: ToolCallRequest, handler: Callable[..., Any]) -> None:
         self._setup.check_names(tool.name for tool in request.runtime.tools)

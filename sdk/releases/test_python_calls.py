@@ -107,7 +107,6 @@ def test_a_migration_runs_and_keeps_the_form_of_0_5_0(node: Cluster, programs: P
         ("close, {'b': 1, 'a': 2}", "close, {'a': 2, 'b': 1}"),
         ("close, Wrapped(value='a')", "close, Wrapped(value='b')"),
         ("close, [Row(id=1, seen=()), Row(id=2)]", "close, [Row(id=1), Row(id=3)]"),
-        ("close, Locked(path='/')", "close, Row()"),
         ("close, closing('a')", "close, close"),
         ("closing('a'), 1", "closing('a'), 1.0"),
         ("Shop(user='kim', id=7).close", "Shop(user='kim', id=8).close"),
@@ -127,6 +126,18 @@ def test_a_call_with_an_id_runs_once_across_an_upgrade(node: Cluster, programs: 
     assert new(f"call({'open ' + call!r}, {other})") == "other_call"
     assert (new(opened), new(opened)) == ("ran", "already_started")
     assert old(opened) in ("already_started", "other_call", "unnamed_instance") and answer(node) == []
+
+
+@pytest.mark.parametrize("place", ["{}", "context=[{}]"])
+def test_an_object_with_a_lock_runs_once_across_an_upgrade(node: Cluster, programs: Programs, place: str) -> None:
+    def call(id: str, to: str = "ann") -> str:
+        return f"call({id + place!r}, close, {place.format(f'Locked(id=7, to={to!r}, copies=[1])')})"
+
+    old, new = programs("0.5.0"), programs("today")
+    assert (old(call("used")), old(call("open")), len(answer(node))) == ("undecided", "undecided", 2)
+    old(f"client.get_request({'used' + place!r}).run(lambda _: None)")
+    assert (new(call("used")), new(call("open", "eve"))) == ("already_started", "other_call")
+    assert (new(call("open")), len(answer(node)), new(call("open"))) == ("undecided", 1, "ran")
 
 
 def test_an_approval_for_a_receiver_that_0_5_0_has_hidden_runs_no_other(node: Cluster, programs: Programs) -> None:

@@ -4,7 +4,7 @@ import { contentOf, isError, isProxy, kindOf, nearestClass, type Kind } from "./
 import { keysOf, propertyOf } from "./copy.js";
 import { InputError } from "./errors.js";
 import { addField, byInstance, isFieldName, labelsOf, noted, scalar, secret, typed, withInstance } from "./facts.js";
-import { heldData, heldRequests } from "./held.js";
+import { heldData, heldRequests, namedData, requestsIn } from "./held.js";
 import * as live from "./live.js";
 import { Secret } from "./secrets.js";
 import { partsOf, textOf, type Shape, type Unnamed } from "./shape.js";
@@ -105,11 +105,12 @@ export class Reader {
     return { instance, state: state + textOf(names) };
   }
 
-  /** The object of the arguments is data even if it holds a connection, and so is a context or a named receiver. */
-  #isLive(value: object, { above, opens }: Place): boolean {
+  /** An argument is data even if it holds a connection, and so is a context or a named receiver. */
+  #isLive(value: object, { above, open, opens }: Place): boolean {
     if (above.length === 1) return opens && (live.isWebRequest(value) || live.isRow(value));
     if (live.isWebRequest(value) || live.isRow(value) || value instanceof EventTarget) return true;
-    return [value, ...live.storedIn(value)].some((part) => live.isResource(part) && !this.isDescribed(part));
+    const isData = open && opens && !requestsIn(value).length;
+    return [value, ...(isData ? [] : live.storedIn(value))].some((part) => live.isResource(part) && !this.isDescribed(part));
   }
 
   #live(value: object, place: Place): Shape {
@@ -118,21 +119,23 @@ export class Reader {
     if (name?.hidden) name.hidden = !live.serializesId(value, name);
     const shape = { ...this.#byName(value, name), type, partial: type };
     addField(shape, "$instance", { value: type, care: "none" });
+    // Only a row's id says all that it holds.
+    if (!live.isRow(value) && place.named !== "itself") shape.unnamed ??= this.#unnamed(value, []);
     if (shape.unnamed) shape.unnamed.state += heldData(value);
     // A stream is data that cannot be read, so no other stream can stand in for it.
     const isStream = Symbol.asyncIterator in value && !live.isWebRequest(value);
-    if (isStream && shape.unnamed) shape.unnamed.state = shape.unnamed.instance;
-    return place.above.length === 1 ? shape : this.#withNamedFields(value, { ...shape, type: "instance" }, place);
+    if (isStream && !name && shape.unnamed) shape.unnamed.state = shape.unnamed.instance;
+    return place.above.length === 1 ? shape : this.#withFields(value, { ...shape, type: "instance" }, place);
   }
 
-  /** What the program has named shows its public scalars although it holds a connection, and binds its other data. */
-  #withNamedFields(value: object, shape: Shape, place: Place): Shape {
+  /** An object that holds a connection shows its public scalars. If the program names it, its data is bound too. */
+  #withFields(value: object, shape: Shape, place: Place): Shape {
     const isResource = value instanceof EventTarget || live.isResource(value);
-    if (!place.named || isProxy(value) || live.isWebRequest(value) || live.isRow(value)) return shape;
-    if (isResource && place.named === "owner") return shape;
+    if (isProxy(value) || live.isWebRequest(value) || live.isRow(value)) return shape;
+    if (isResource && place.named !== "itself") return shape;
     const fields = new Map([...partsOf(shape), ...labelsOf(value)]);
     const state: Shape = { ...shape, value: fields, care: "object", record: true };
-    if (!isResource && place.named === "itself") state.behind = { value: heldData(value) };
+    if (!isResource && place.named === "itself") state.behind = { value: namedData(value) };
     return this.#instance(value, state, place);
   }
 

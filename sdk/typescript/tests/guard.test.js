@@ -265,17 +265,57 @@ test("what the program names keeps its fields bound, although it holds a connect
   }
 });
 
+test("the private counters of a named object may change, and another object needs its private data", async () => {
+  const make = (_name) => new Tenant({ id: 7, _name, _hits: 0, _cache: new Map(), db: new Tenant({ _hits: 0 }) });
+  for (const id of [undefined, "private counter"]) {
+    const drop = (tenant) => client.guard("counted", () => "ran", now, { context: () => ({ tenant }) })({}, { id });
+    const tenant = make("A");
+    await vote(cluster, await pending(drop(tenant)), yes);
+    await assert.rejects(drop(make("B")), { code: id ? "other_call" : "undecided" });
+    tenant._cache.set(tenant._hits++, tenant.db._hits++);
+    assert.equal(await drop(tenant), "ran");
+  }
+});
+
+test("an argument that holds a connection shows and binds its data, also if it has an id", async () => {
+  const send = client.guard("transfer", () => "ran", now);
+  const fields = { id: 7, to: "ann", copies: ["kim"], _fee: 1, pool: new EventEmitter() };
+  for (const id of [undefined, "transfer"]) {
+    const transfer = new Tenant(fields);
+    const subject = await pending(send({ transfer }, { id }));
+    assert.equal((await argumentsOf(subject)).transfer.to, "ann");
+    await vote(cluster, subject, yes);
+    for (const change of [{ to: "eve" }, { copies: ["eve"] }, { _fee: 2 }]) {
+      Object.assign(transfer, fields, change);
+      await assert.rejects(send({ transfer }, { id }), { code: id ? "other_call" : "undecided" });
+    }
+    assert.equal(await send({ transfer: new Tenant(fields) }, { id }), "ran");
+  }
+});
+
+test("an id does not make two live arguments the same, unless they are rows", async () => {
+  const [send, pool] = [client.guard("live with id", () => "ran", now), new EventEmitter()];
+  const emitter = (to) => Object.assign(new EventEmitter(), { id: 7, to });
+  const nested = (to) => new Tenant({ pool, inner: new Tenant({ id: 7, to: [to] }) });
+  for (const make of [emitter, nested]) {
+    await vote(cluster, await pending(send({ x: make("ann") })), yes);
+    await pending(send({ x: make("eve") }));
+    assert.equal(await send({ x: make("ann") }), "ran");
+  }
+});
+
 test("live arguments that differ only in a container do not share a request", async () => {
   const drop = client.guard("holder", () => "ran", now);
+  const holding = (tables) => Object.assign(new EventEmitter(), { tables });
   const containers = [(a) => [a], (a) => ({ b: [{ a }] }), (a) => new Set([a]), (a) => new Map([[1, Buffer.from(a)]])];
   for (const container of containers) {
-    const ask = (item) => pending(drop({ tenant: new Tenant({ tables: container(item) }) }));
+    const ask = (item) => pending(drop({ tenant: holding(container(item)) }));
     const subject = await ask("logs");
-    assert.deepEqual((await argumentsOf(subject)).tenant, { $instance: "Tenant" });
+    assert.deepEqual((await argumentsOf(subject)).tenant, { $instance: "EventEmitter" });
     assert.notEqual(await ask("users"), subject);
     assert.equal(await ask("logs"), subject);
   }
-  const large = (last) => pending(drop({ tenant: new Tenant({ tables: [...Array(60_000), last] }) }));
+  const large = (last) => pending(drop({ tenant: holding([...Array(60_000), last]) }));
   assert.notEqual(await large("logs"), await large("users"));
 });
 

@@ -17,7 +17,7 @@ from ._hold import Attempt, tell
 from ._once import time_of
 from ._proof import Json
 from ._question import Question, describe_call, key_of
-from ._recognize import hides_receiver
+from ._recognize import is_in_doubt
 from ._record import OVERRIDING
 from ._request import Tracked, report_request
 from ._rule import Rule, Seconds, seconds, terms_of
@@ -76,7 +76,7 @@ async def obtain(
             raise
         return await Attempt(question, id).decide(limit, consume=consume)
     question = Question(session, described, rule)  # the first may have taken on a form that shows more
-    in_doubt = request.fields.unused and hides_receiver(described, request.record.call["arguments"])
+    in_doubt = request.fields.unused and is_in_doubt(described, request.record.call["arguments"])
     if in_doubt or (renew and _has_expired(request, question.terms["timeoutMs"])):
         request = await request.ask_again(question)
     decision = await request.wait(limit, release=consume)

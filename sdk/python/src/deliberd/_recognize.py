@@ -24,8 +24,18 @@ def with_names_of(asked: Json, corrected: Described) -> Described:
     return replace(corrected, arguments=corrected.arguments | names | ({"$types": types} if types else {}))
 
 
-def hides_receiver(described: Described, asked: Json) -> bool:
-    """Release 0.5.0 has recorded a large receiver as one HMAC, so its request may be for another object."""
+def is_in_doubt(described: Described, asked: Json) -> bool:
+    """Whether a request of release 0.5.0 may be for another object, although it looks like this call's."""
+    return _hides_receiver(described, asked) or bool(_holders(described.arguments) and not _holders(asked))
+
+
+def _holders(call: Json) -> list[str]:
+    """The live objects whose data an HMAC binds. Release 0.5.0 had none, so only their scalars can be compared."""
+    return [at for at, kind in call.get("$types", {}).items() if re.search(r"\binstance with ", kind)]
+
+
+def _hides_receiver(described: Described, asked: Json) -> bool:
+    """Release 0.5.0 has recorded a large receiver as one HMAC."""
     return described.receiver_by_id and isinstance(asked.get("$self"), str) and "/$self" not in asked.get("$types", {})
 
 
@@ -41,17 +51,18 @@ def is_same_call(described: Described, asked: Json, *, same_unseen: bool, correc
     theirs = without(asked, ["$closure"])
     if "$function" in theirs:
         theirs["$function"] = re.sub(r" #\d+$", "", str(theirs["$function"]))
+    holders = [] if _holders(theirs) else _holders(ours)
     our_types, their_types = ours.pop("$types", {}), theirs.pop("$types", {})
-    live = [at for at, kind in our_types.items() if kind in ("instance", "function")]
+    live = holders + [at for at, kind in our_types.items() if kind in ("instance", "function")]
     if described.receiver_by_id and "$self" in theirs:
         receiver, recorded = ours.pop("$self"), theirs.pop("$self")
-        is_hidden = hides_receiver(described, asked)
+        is_hidden = _hides_receiver(described, asked)
         if not is_hidden and not _is_same_object(our_types["/$self"], receiver, recorded, [their_types.get("/$self")]):
             return False
         live.append("/$self")
     inexact = ("float", "tuple") if corrected else ()  # a handle describes JSON
     same_types = _named_types(our_types, live, inexact) == _named_types(their_types, live, inexact)
-    return same_types and _is_alike(ours, theirs, their_types if "instance" in our_types.values() else None)
+    return same_types and _is_alike(ours, theirs, their_types if holders or "instance" in our_types.values() else None)
 
 
 def _named_types(types: Json, live: list[str], skipped: Collection[str]) -> set[tuple[str, str]]:
@@ -85,12 +96,13 @@ def _is_alike(ours: Any, theirs: Any, types: Json | None) -> bool:
 
 
 def _is_same_object(cls: str, ours: Json, theirs: Any, kinds: Collection[object]) -> bool:
-    """Compares the class and the id."""
+    """Compares the class, the id, and the scalars that are shown."""
     if not isinstance(theirs, dict):
         return False
     kinds = [theirs["$instance"]] if "$instance" in theirs else kinds
     names = {"id", "pk", "$class"}
     if "id" in ours or ("pk" not in theirs and theirs.keys() - names - {"$instance"}):
         names.remove("pk")  # 0.5.0 has recorded a row's primary key under the name of its column
+    names |= ours.keys() - {"$instance", "pk"}
     same_class = any(str(kind).partition(" ")[0] == cls for kind in kinds)
     return same_class and all(canonical(ours.get(name)) == canonical(theirs.get(name)) for name in names)

@@ -82,7 +82,10 @@ def test_what_a_callable_holds_identifies_its_calls(make: Callable[[str], Callab
 
 
 def test_a_live_argument_of_approve_continues_its_call_after_a_change(cluster: Any) -> None:
-    pool = Plain(lock=threading.Lock())
+    class Pool(Plain):
+        __enter__ = close = None
+
+    pool = Pool(lock=threading.Lock())
     for used in 1, 2:
         pool.used = used
         with pytest.raises(PendingError):

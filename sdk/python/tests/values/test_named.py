@@ -19,6 +19,10 @@ def live(**attributes: Any) -> Plain:
     return Plain(lock=threading.Lock(), **attributes)
 
 
+class Connection(Plain):
+    read = close = None
+
+
 def described(x: Any = None, **options: Any) -> Described:
     return describe(IDENTITY, "pay", {"x": x}, server="shop", exact=True, **options)
 
@@ -28,6 +32,8 @@ NAMINGS = [
     lambda name: described([live(id=name)]),
     lambda name: described([live(), name]),
     lambda name: described(live(pk=name)),
+    lambda name: described(live(id=7, to=name)),
+    lambda name: described([Connection(), live(id=7, _to=[name])]),
     lambda name: described(receiver=Plain(id=name)),
     lambda name: described(receiver=Plain(pk=name)),
     lambda name: described(receiver=Named(name)),
@@ -56,7 +62,7 @@ VALUES = st.builds(str.replace, st.sampled_from(["@"] * 20 + HOLDERS), st.just("
 @given(st.dictionaries(st.sampled_from(ATTRIBUTES), VALUES), st.sampled_from([{}, {"id": 7}, {"pk": 7}]))
 def test_no_other_value_of_a_receiver_or_a_live_argument_is_published(expressions: dict[str, str], name: dict[str, int]) -> None:
     def call(state: dict[str, Any]) -> Described:
-        return described(live(**name, **state), receiver=Plain(**name, **state), function=Parts(closing(state.get("user"))))
+        return described(Connection(**name, **state), receiver=Plain(**name, **state), function=Parts(closing(state.get("user"))))
 
     full, bare = call({name: build(expression) for name, expression in expressions.items()}), call({})
     assert (full.arguments, full.unseen) == (bare.arguments, bare.unseen)
@@ -70,9 +76,29 @@ def test_a_standing_approval_does_not_cover_an_object_in_another_state() -> None
 
 @pytest.mark.parametrize("holder", ["[@]", "{'to': {@}}", "[Plain(to=@)]", "closing(@)"])
 def test_a_live_argument_is_bound_to_what_it_holds(holder: str) -> None:
-    values = [live(inner=live(to=build(holder.replace("@", repr(name))))) for name in "aab"]
+    values = [live(id=7, inner=live(to=build(holder.replace("@", repr(name))))) for name in "aab"]
     one, same, other = (described(value).with_state() for value in values)
     assert one == same != other and one.arguments == other.arguments
+
+
+@pytest.mark.parametrize("change", [{"to": "eve"}, {"copies": ["eve"]}, {"_fee": 2}, {"parts": [live(cents=6)]}])
+def test_an_argument_that_holds_a_lock_shows_its_scalars_and_binds_its_data(change: dict[str, Any]) -> None:
+    one, same = (live(id=7, to="ann", token="hunter2", copies=["kim"], _fee=1, parts=[live(cents=5)]) for _ in "12")
+    asked = described(one)
+    assert asked.arguments["x"]["to"] == "ann" and "hunter2" not in json.dumps(asked.arguments)
+    assert asked.with_state() == described(same).with_state()
+    vars(one).update(change)
+    assert not is_same_call(described(one), asked.arguments, same_unseen=True, corrected=False)
+
+
+@pytest.mark.parametrize("naming", [lambda it: {"context": {"tenant": it}}, lambda it: {"receiver": Named(it)}])
+def test_only_the_private_state_of_a_named_object_with_a_lock_may_change(naming: Any) -> None:
+    one, same, other = (live(regions=[], _name=name, _hits=0, _cache={}, pool=live(used=0)) for name in "aab")
+    asked = described(**naming(one)).with_state()
+    one._hits = one._cache["x"] = one.pool.used = 1
+    assert [described(**naming(each)).with_state() == asked for each in (one, same, other)] == [True, True, False]
+    one.regions.append("eu")
+    assert described(**naming(one)) != asked
 
 
 def test_only_the_same_object_continues_with_too_much_content() -> None:
@@ -86,7 +112,7 @@ def test_shared_parts_are_not_read_exponentially(make: Any) -> None:
     for _ in range(18):
         web = Plain(left=web, right=web)
     call = described(Plain(web=web, last=make()), converter=lambda value: read.append(value) or NotImplemented)
-    assert "$instance" in call.arguments["x"] and len(read) < (100 if make is live else 5000)
+    assert "$instance" in call.arguments["x"] and len(read) < 10_000
 
 
 @pytest.mark.parametrize("id", ["7", "UUID(int=2**127 - 1)"])

@@ -31,8 +31,8 @@ from .form import Care, Form
 from .functions import ABSENT, Parts, local_constants
 from .libraries import is_sql, is_statement, request_parts, sql_parts
 from .live import fields_of, has_unread_content, id_of, is_client, is_resource, is_row, token_of, unwrapped
-from .secrets import Secret, is_plain_id
-from .write import MAX_FIELDS
+from .secrets import Key, Secret, is_plain_id
+from .write import MAX_FIELDS, Writer
 
 MAX_DEPTH = 60  # the envelope of a call takes the rest of what canonical JSON allows
 MAX_VALUES = 200_000
@@ -47,6 +47,7 @@ _MODEL_SLOTS = ("__pydantic_fields_set__", "__pydantic_extra__", "__pydantic_pri
 _CONSTANTS = (str, bytes, int, float, Decimal, enum.Enum)
 
 _sizes = Memory()
+_first_contents = Memory()
 
 
 class TooLarge(Exception):
@@ -381,7 +382,7 @@ class Reader:
         return form
 
     def _live(self, value: object, *, unread: bool = False) -> Form:
-        """Gives an object by its class and its id, like a receiver. One that the program names keeps its fields."""
+        """Gives an object by its class and its id, like a receiver. One that only holds a resource keeps its data."""
         self.live.append(value)
         value = unwrapped(value)
         cls = type(value)
@@ -394,15 +395,56 @@ class Reader:
             form.hidden |= name == "pk" and name not in attributes_of(value)  # the column's name may be a secret's
             form.hidden |= not is_row(cls) and not is_plain_id(form.value)
         is_chosen = (self._care is Care.CHOSEN or self._converting) and (is_known or not is_open) and not is_row(cls)
-        state = {"(content)": content_of(value, self._converter)} if is_chosen or is_statement(cls) else {}
-        if is_chosen and not is_known:
+        is_holder = not (is_open or is_known or is_row(cls) or is_client(cls))
+        state: dict[str, Form] = {}
+        if is_chosen and not is_known and not unread and self._care is Care.CHOSEN:
+            # Its private counters and caches may change, but another object needs the content that it had at first.
+            first = _first_contents.recall("", value, digest_of(value, self._converter))
+            state = self._data(value, private=False) | {"(content)": Form(first)}
+            self.unbound.append(f"changes to the private state of a {cls.__name__}")
+        elif is_chosen or is_statement(cls):
+            state = {"(content)": content_of(value, self._converter)}
+        else:
+            if is_holder:
+                state = self._data(value, private=not hasattr(cls, "__getattr__"))  # a proxy fills its own lazily
+            self.unbound.append(f"{'all ' if is_holder else ''}the state of a {cls.__name__}")
+            if not (named and is_row(cls)):  # only a row's id says all that it holds
+                unread = not named and has_unread_content(cls) and not is_sql(cls)
+                self.unnamed.append(Unnamed(value, unread=unread, passed=True))
+        if is_holder or (is_chosen and not is_known):
             named = self._each(_public(value, _CONSTANTS)) | named
-        if not state:
-            self.unbound.append(f"the state of a {cls.__name__}")
-        if not state and not named:
-            unread = unread or (has_unread_content(cls) and not is_sql(cls))
-            self.unnamed.append(Unnamed(value, unread=unread, passed=True))
         return Form(_conceal_id(named, cls) | {"$instance": Form(name_of(cls))}, "instance", state, care=Care.OBJECT)
+
+    def _data(self, holder: object, *, private: bool) -> dict[str, Form]:
+        fields = fields_of(holder) if private else _public(holder, (object,))
+        return {name: _DataReader(self._converter, self._care).field(holder, item) for name, item in fields.items()}
+
+
+class _DataReader(Reader):
+    """Reads a field of a live object for an HMAC, without the insides of the live objects in it, which change with use."""
+
+    _max_depth = MAX_DEPTH // 3
+
+    def __init__(self, converter: Converter | None, care: Care) -> None:
+        super().__init__(converter, exact=True)
+        self._is_argument = care is not Care.CHOSEN
+
+    def field(self, holder: object, value: object) -> Form:
+        self._budget, self._open = MAX_CONTENT, [holder]
+        try:
+            return self._read(value)
+        except (InputError, RuntimeError, TooLarge):
+            return Form(token_of(holder))
+
+    def _live(self, value: object, *, unread: bool = False) -> Form:
+        value = unwrapped(value)
+        cls = type(value)
+        if is_row(cls) or is_statement(cls):
+            return content_of(value, self._converter)
+        if self._whole:
+            raise _HoldsResource
+        has_data = self._is_argument and not (is_resource(cls) or is_client(cls) or is_sql(cls) or request_parts(value))
+        return Form(self._each(id_of(value) | (_public(value, _CONSTANTS) if has_data else {})), name_of(cls))
 
 
 class _ContentReader(Reader):
@@ -448,6 +490,12 @@ def content_of(value: object, converter: Converter | None) -> Form:
         return _ContentReader(converter, exact=True).content(value)
     except (InputError, RuntimeError, TooLarge):  # RuntimeError: another thread has changed a collection
         return Form(token_of(value))
+
+
+def digest_of(value: object, converter: Converter | None) -> str:
+    """A short text for an object's content. It has no key, so it must never be published."""
+    form = Form([content_of(value, converter)], hidden=True)
+    return str(Writer(Key(b"", "", ""), (), exact=True).write(form).json)
 
 
 class FormerReader(Reader):

@@ -205,8 +205,13 @@ func (r *run) refuseAll(p *Prepared, code string) {
 }
 
 func (r *run) entry(p *Prepared) error {
-	if err := r.due(); err != nil {
-		return err
+	// A call whose deadline has passed in an outage may have run in the lost entries. The recovery must void it
+	// before a timeout ends it, so its entry leaves the deadlines to the next one.
+	recovers := r.version >= feature.RecoveryFirst && len(p.items) == 1 && p.items[0].action().Kind == recoverKind
+	if !recovers {
+		if err := r.due(); err != nil {
+			return err
+		}
 	}
 	for i := range p.items {
 		answer, cost, err := r.action(&p.items[i])
@@ -224,6 +229,12 @@ func (r *run) entry(p *Prepared) error {
 			answer.Seq, answer.Stamp = r.head.Seq, r.head.Stamp
 		}
 		r.answers = append(r.answers, answer)
+	}
+	// A leader must not put off a deadline with a recovery that is refused or repeated.
+	if recovers && (r.answers[0].Refusal != nil || r.answers[0].Seq != r.head.Seq) {
+		if err := r.due(); err != nil {
+			return err
+		}
 	}
 	if err := r.ledger.write(r.top, r.head.Seq); err != nil {
 		return err

@@ -174,8 +174,6 @@ func TestTheRetryOfAHeldCallAsksAgainAfterARevocation(t *testing.T) {
 func TestALapseDoesNotHideThatTheCallMayHaveRunInLostEntries(t *testing.T) {
 	r := requester{newRuledBallots(t, pinning(1, "ada"), "")}
 	r.vote("", "ada", r.askUnderRule("a"), agora.Yes)
-	r.after(2 * time.Minute)
-	r.starts(takeover.CodeLapsed, "a")
 	r.restore(feature.Lapsing)
 	r.tick(3 * time.Minute)
 	if got := r.record("a"); got.Status != takeover.Voided || got.Result != takeover.Unknown || got.Lapsed != "" {

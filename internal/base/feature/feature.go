@@ -193,4 +193,6 @@ const (
 	// Lapsing: takeover refuses to start a call after the limit that agora has recorded, or without a yes that was needed
 	// and has been revoked. For that, registry tells a key's revocation from its orderly end.
 	Lapsing = 5
+	// RecoveryFirst: fsm applies a recovery before the deadlines that have passed in the outage.
+	RecoveryFirst = 5
 )

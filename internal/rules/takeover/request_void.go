@@ -20,15 +20,14 @@ func (s *step) sweepVoided() error {
 			return err
 		}
 		s.Work.Spend(voidWork)
-		r.Status, r.Result, r.Lapsed, r.Why = Voided, Unknown, "", ""
+		r.Status, r.Result = Voided, Unknown
 		return s.changeRequest(r)
 	}, unfinished)
 }
 
-// awaitsVoiding reports whether an unfinished sweep has yet to void a request. That includes a lapsed one: the entry of
-// a recovery first settles the limits that have passed in the outage, although the call may have started in time.
+// awaitsVoiding reports whether an unfinished sweep has yet to void a request.
 func (s *step) awaitsVoiding(r *requestRecord) (bool, error) {
-	if r.Finished || r.Status != Pending && !r.Permits() && r.Lapsed == "" {
+	if r.Finished || r.Status != Pending && !r.Permits() {
 		return false, nil
 	}
 	return voiding.Covers(s.Tx, r.Seq)

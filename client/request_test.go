@@ -65,6 +65,7 @@ func TestRequests(t *testing.T) {
 		"Approve withdraws when its context ends":       lab.withdraws,
 		"Approve withdraws after a lost response":       lab.withdrawsUnanswered,
 		"a false record is unproven, or is passed over": lab.doubts,
+		"another request lends no terms or decision":    lab.doubtsBorrowed,
 		"a false list hides nothing":                    lab.doubtsLists,
 	} {
 		t.Run(name, func(t *testing.T) { test(lab{t, l.cluster, l.members, l.eve}) })
@@ -187,6 +188,8 @@ func (l lab) meetsPolicy() {
 	}
 	l.run(h, "")
 	l.run(l.vote(l.ask("domain", client.Rule{Domain: "ops.deploy"}), "ada", agora.Yes), "")
+	l.vote(l.ask("unlimited", askAda), "ada", agora.Yes)
+	l.run(l.ask("unlimited", client.Rule{Approvers: ada, StartWithin: time.Hour}), "not_approved")
 	l.vote(l.ask("recorded", client.Rule{Approvers: ada, Proof: proof.Expected{Operators: 2}}), "ada", agora.Yes)
 	l.run(must(l.eve.GetRequest(l.Context(), "recorded", nil)), "not_approved")
 }
@@ -325,6 +328,27 @@ func (l lab) doubts() {
 	_, err := l.through("agora.get", raise).GetRequest(l.Context(), "other", nil)
 	l.want(err, "unproven")
 	l.run(must(l.through("agora.get", raise, l.cluster.URLs()...).GetRequest(l.Context(), "other", nil)), "")
+}
+
+func (l lab) doubtsBorrowed() {
+	strict := client.Rule{Approvers: askAda.Approvers, Vetoers: []string{"kim"}}
+	l.vote(l.ask("strict", strict), "ada", agora.Yes)
+	lax := must(l.vote(l.ask("lax", askAda), "ada", agora.Yes).Wait(l.Context()))
+	var other object
+	l.want(l.eve.Query(l.Context(), "gate.request", object{"id": "strict"}, &other), "")
+
+	c := l.through("jsonrpc", func(result object) { // every method
+		if proposal, ok := result["proposal"].(object); ok {
+			proposal["action"] = lax.Call
+		} else if result["id"] == "lax" {
+			result["subject"], result["decided_ms"] = other["subject"], other["decided_ms"]
+		}
+	})
+	_, err := c.GetRequest(l.Context(), "lax", nil)
+	l.want(err, "unproven")
+
+	c = l.through("gate.request", func(record object) { record["terms_sha256"] = other["terms_sha256"] })
+	l.run(must(c.Request(l.Context(), "lax", "lax", refund, strict)), "other_rule")
 }
 
 func (l lab) doubtsLists() {

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/registry"
 )
 
@@ -88,6 +89,20 @@ func TestMisuseThatIsFoundLaterReachesADeviceThatHasSignedOut(t *testing.T) {
 			expect(r.world, machine.CodeRevoked, "op", registry.KindRevoke, revocation)
 		})
 	}
+}
+
+func TestAYesOutlastsItsInviterButNotTheReplacementOfTheOperatorsKey(t *testing.T) {
+	r := newRequester(t)
+	expect(r.world, "", "op", registry.KindRegister, keyless("lead"))
+	r.signIn("op", "lead", "desk", true, false)
+	r.signIn("lead", "ada", "phone", false, false)
+	r.approved("kept")
+	r.approved("lost")
+	r.revokeKey("ada", "phone")
+	expect(r.world, "", "op", registry.KindRevoke, leaving("lead"))
+	r.starts("", "kept")
+	changeOperator(r.ballots, membership.KindRekeyOperator, membership.RekeyOperator{ID: "op", Key: x("new")}, "b", "c", "z")
+	r.starts(takeover.CodeRevoked, "lost")
 }
 
 func (r requester) askUnderRule(id string) string {

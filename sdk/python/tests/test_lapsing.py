@@ -2,6 +2,7 @@
 
 import time
 from datetime import timedelta
+from functools import partial
 from types import SimpleNamespace
 
 import pytest
@@ -101,3 +102,10 @@ def test_only_a_used_call_id_asks_again_after_the_timeout(shared, monkeypatch):
         answer(shared, "nightly", call_id=call_id, **KIM)
         (earlier,) = approve(call_id=call_id).require().call["arguments"]["$earlier"]
         assert earlier["status"] == status
+
+
+def test_a_call_id_that_has_started_late_gets_its_timeout_once_more(shared, monkeypatch):
+    approve = partial(shared.client().approve, "slow", {}, call_id="slow", wait=0, **KIM)
+    answer(shared, "slow", call_id="slow", **KIM)
+    monkeypatch.setattr(_approval, "time_of", lambda _: 0)  # it was asked long ago
+    assert approve() and approve().result == "unknown"

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { Cluster } from "deliberd/testing";
 import { CallRequest } from "../dist/ai-request.js";
+import { hasExpired } from "../dist/approval.js";
 import { Caller } from "../dist/caller.js";
 import { all, ask, proxy, until, via, vote } from "./support.js";
 
@@ -101,4 +102,10 @@ test("only a used call id asks again after the timeout", async () => {
     const { details } = await approve({ ...short, callId }).catch((error) => error);
     assert.equal((await client.getRequest(details.id)).call.arguments.$earlier[0].status, status);
   }
+});
+
+test("a call id that has started late gets its timeout once more", () => {
+  const [hour, state] = [3_600_000, { decision: { call: { id: "0".repeat(26) } } }];
+  const started = (ago) => ({ state, fields: { status: "approved", result: "ran", started_ms: Date.now() - ago } });
+  assert.deepEqual([hasExpired(started(0), hour), hasExpired(started(hour), hour)], [false, true]);
 });

@@ -9,9 +9,12 @@ import (
 	"log"
 	"net/http"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
+
+	"gopkg.in/yaml.v3"
 
 	"github.com/deliberd/deliberd/client"
 )
@@ -66,8 +69,16 @@ func pay(ctx context.Context, h *client.Handle) error {
 }
 
 func main() {
-	me := must(client.ReadIdentity(os.Getenv("DELIBERD_AS")))
-	c := must(client.New(strings.Split(os.Getenv("DELIBERD_NODE"), ","), client.As(me), client.Proven()))
+	identity, nodes := os.Getenv("DELIBERD_AS"), strings.Split(os.Getenv("DELIBERD_NODE"), ",")
+	if config := os.Getenv("DELIBERD_CONFIG"); config != "" && !strings.HasSuffix(identity, ".json") { // a local node
+		var local struct{ Node []string }
+		if err := yaml.Unmarshal(must(os.ReadFile(config)), &local); err != nil {
+			log.Fatal(err)
+		}
+		identity, nodes = filepath.Join(filepath.Dir(config), "keys", identity+".json"), local.Node
+	}
+	me := must(client.ReadIdentity(identity))
+	c := must(client.New(nodes, client.As(me), client.Proven()))
 	http.HandleFunc("/refunds/{order}", func(w http.ResponseWriter, req *http.Request) {
 		h, err := serve(c, req)
 		if err != nil {

@@ -5,12 +5,18 @@ import os
 import re
 import subprocess
 import sys
+import time
+from contextlib import ExitStack
 from itertools import permutations
+from types import SimpleNamespace
 
 import pytest
 import test_services as services
 
+from deliberd import Client
+
 ROOT = services.ROOT
+PAGE = (ROOT / "docs/reference/go.md").read_text()
 project = services.project
 
 VALUE = {"€": [0.1, 1e21, -(2**53) + 1, None, True], "\U0001f600": "<\u2028\x7f>", "\uffff": {}}
@@ -86,25 +92,61 @@ def test_go_collects_a_call_that_a_standing_approval_has_covered(peer, deliberd_
     assert peer("go") == {"first": VALUE, "second": VALUE}
 
 
-def test_the_example_of_the_reference_pays_after_a_yes(tmp_path, deliberd_cluster):
-    blocks = re.findall(r"(?ms)^```go\n(.*?)^```$", (ROOT / "docs/reference/go.md").read_text())
-    program = build(tmp_path, next(block for block in blocks if "c.Approve(" in block))
-    with deliberd_cluster.voting(kim="yes"):
-        assert subprocess.check_output([program], env=os.environ | deliberd_cluster.env()) == b"paid 900, approved by [kim]\n"
+@pytest.fixture(scope="module")
+def example(tmp_path_factory):
+    blocks = re.findall(r"(?ms)^```go\n(.*?)^```$", PAGE)
+    return build(tmp_path_factory.mktemp("example"), next(block for block in blocks if "c.Approve(" in block))
 
 
-def test_the_refund_service_passes_the_kill_test_beside_a_python_worker(project, deliberd_cluster, monkeypatch):
+@pytest.fixture(scope="module")
+def refunds(tmp_path_factory):
     source = (ROOT / "examples/refunds/main.go").read_text()
-    program = build(project, source.replace("retry = 30 * time.Second", "retry = time.Second"))
+    return build(tmp_path_factory.mktemp("refunds"), source.replace("retry = 30 * time.Second", "retry = time.Second"))
 
+
+@pytest.fixture
+def go_workers(refunds, monkeypatch):
     class Worker(services.Worker):
         def __init__(self, project, ending, variables):
             self.in_go = ending == "go"
             super().__init__(project, ending, variables)
 
         def start(self):
-            self.command = [program] if self.in_go else self.command
+            self.command = [refunds] if self.in_go else self.command
             super().start()
 
     monkeypatch.setattr(services, "Worker", Worker)
+
+
+def test_the_example_of_the_reference_pays_after_a_yes(example, deliberd_cluster):
+    with deliberd_cluster.voting(kim="yes"):
+        assert subprocess.check_output([example], env=os.environ | deliberd_cluster.env()) == b"paid 900, approved by [kim]\n"
+
+
+def test_both_programs_run_with_the_variables_of_a_local_node(example, go_workers, tmp_path, monkeypatch):
+    address = f"127.0.0.1:{services.free_port()}"
+    for name in [name for name in os.environ if name.startswith("DELIBERD_")]:
+        monkeypatch.delenv(name)
+    monkeypatch.setenv("XDG_DATA_HOME", str(tmp_path))
+    monkeypatch.setenv("DELIBERD_HTTP", address)
+    monkeypatch.chdir(tmp_path)
+    with ExitStack() as stack:
+        stack.callback(subprocess.run, ["deliberd", "gate", "stop"], check=True)
+        setup = re.search("`(eval .*?)`", PAGE)[1] + "; deliberd sdk init billing --person lee > /dev/null; env"
+        variables = dict(re.findall(r"(?m)^(DELIBERD_\w+)=(.*)", subprocess.check_output(["sh", "-ec", setup], text=True)))
+        kim = stack.enter_context(Client(identity="kim"))
+        program = stack.enter_context(subprocess.Popen([example], env=os.environ | variables, stdout=subprocess.PIPE))
+        stack.callback(program.kill)
+        next(kim.inbox()).answer(choice="yes")
+        assert program.communicate()[0] == b"paid 900, approved by [kim]\n"
+
+        shop = services.Shop(stack, tmp_path, SimpleNamespace(env=lambda: variables), ["go"], {})
+        assert shop.send("PUT", "17", 900).json()["status"] == "pending"
+        next(kim.inbox()).answer(choice="yes")
+        while shop.send("PUT", "17", 900).json()["result"] != "ran":
+            time.sleep(0.05)
+        assert shop.provider.paid == {"refund-17": {"order": "17", "cents": 900}}
+
+
+def test_the_refund_service_passes_the_kill_test_beside_a_python_worker(project, deliberd_cluster, go_workers):
     services.test_every_approved_refund_is_paid_once_wherever_the_workers_are_killed(project, deliberd_cluster, ("py", "go"))

@@ -76,23 +76,28 @@ func (c *Client) Approve(ctx context.Context, tool string, arguments any, rule R
 	if _, err = h.Wait(ctx); err == nil {
 		err = h.Run(ctx, 0, run)
 	}
-	if h.Result() == "" {
-		c.abandon(ctx, id)
+	if h.Result() == "" && c.abandon(ctx, id) {
+		if e, ok := AsError(err); ok && e.Code == codeUndecided {
+			e.Message = fmt.Sprintf("the request %q is withdrawn, because its context has ended", id)
+			e.Fix = "if the call is still wanted, ask again with more time"
+		}
 	}
 	return err
 }
 
 // abandon tries to end an unstarted request whose caller gets an error, because a worker could still run it.
-func (c *Client) abandon(ctx context.Context, id string) {
+func (c *Client) abandon(ctx context.Context, id string) (withdrawn bool) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), abandonTime)
 	defer cancel()
 	r, err := c.load(ctx, id, record{})
 	if err != nil || r.Result != "" {
-		return
+		return false
 	}
-	if h := (Handle{c: c, r: r}); !r.Unused() || h.Withdraw(ctx, "the caller no longer waits") == nil {
+	h := Handle{c: c, r: r}
+	if !r.Unused() || h.Withdraw(ctx, "the caller no longer waits") == nil {
 		_ = h.Report(ctx, NotRun) // the caller's error says more than this failure
 	}
+	return h.r.Status == takeover.Withdrawn
 }
 
 const abandonTime = 30 * time.Second
@@ -249,6 +254,9 @@ func (h *Handle) AskAgain(ctx context.Context, arguments any, rule Rule) (*Handl
 		return nil, err
 	}
 	if h.r.Unused() {
+		if err := h.c.checkApprovers(ctx, d.terms); err != nil {
+			return nil, err
+		}
 		if err := h.Withdraw(ctx, "it is asked again"); err != nil && CodeOf(err) != approval.CodeOtherCall {
 			return nil, err
 		}
@@ -256,6 +264,15 @@ func (h *Handle) AskAgain(ctx context.Context, arguments any, rule Rule) (*Handl
 	r, err := h.c.propose(ctx, d, h.r.History())
 	if err == nil && r.CallSHA256 == h.r.CallSHA256 && r.Result == takeover.NotRun {
 		r, err = h.c.propose(ctx, d, r.History()) // a worker has finished it meanwhile, which changes only its history
+	}
+	if err != nil && h.r.Status == takeover.Withdrawn {
+		note := fmt.Sprintf("the request %q is now withdrawn, and AskAgain continues it", h.r.ID)
+		if e, ok := AsError(err); ok {
+			e = e.with("id", h.r.ID)
+			e.Message = note + ": " + e.Message
+			return nil, e
+		}
+		return nil, fmt.Errorf("%s: %w", note, err)
 	}
 	switch {
 	case err != nil:

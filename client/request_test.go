@@ -58,6 +58,8 @@ func TestRequests(t *testing.T) {
 		"one of many workers runs the call":             lab.runsOnce,
 		"a failed call is retried only on demand":       lab.retries,
 		"a rejected call is corrected":                  lab.corrects,
+		"a refused rule loses no request":               lab.survivesBadRules,
+		"a secret is asked again after a key rotation":  lab.rotates,
 		"an approval must meet the worker's policy":     lab.meetsPolicy,
 		"a secret is supplied, and never published":     lab.hidesSecrets,
 		"an approval lapses, or is revoked":             lab.lapses,
@@ -90,6 +92,14 @@ func (l lab) want(err error, code string) {
 	l.Helper()
 	if client.CodeOf(err) != code || code == "" && err != nil {
 		l.Fatalf("got %v, want %q", err, code)
+	}
+}
+
+func (l lab) says(err error, code, text string) {
+	l.Helper()
+	l.want(err, code)
+	if !strings.Contains(err.Error(), text) {
+		l.Fatalf("got %v, want %q", err, text)
 	}
 }
 
@@ -175,6 +185,40 @@ func (l lab) corrects() {
 	l.run(again, "")
 }
 
+func (l lab) survivesBadRules() {
+	h := l.vote(l.ask("misspelt", askAda), "ada", agora.Yes)
+	must(must(l.cluster.Client(l.cluster.Operator())).Do(l.Context(), "registry.revoke", registry.Revoke{ID: "cyd", Reason: "has left"}))
+	for _, rule := range []client.Rule{
+		{Approvers: []string{"ada", "bne"}, Approvals: 1}, {Approvers: []string{"cyd"}},
+		{Approvers: askAda.Approvers, Vetoers: []string{"kmi"}}, {Domain: "opps"},
+	} {
+		_, err := h.AskAgain(l.Context(), nil, rule)
+		l.want(err, "invalid_proposal")
+		l.equal(l.ask("misspelt", askAda).Status(), "approved")
+	}
+	_, err := h.AskAgain(l.Context(), nil, client.Rule{Domain: "ops.deploy", Approvals: 50})
+	l.says(err, "invalid_proposal", "is now withdrawn, and AskAgain continues it")
+	must(h.AskAgain(l.Context(), nil, askAda))
+
+	lied := l.through("registry.get", func(who object) { clear(who) }, l.cluster.URLs()...)
+	enough := client.Rule{Approvers: []string{"ada", "cyd"}, Approvals: 1}
+	h = must(must(lied.GetRequest(l.Context(), "misspelt", nil)).AskAgain(l.Context(), nil, enough))
+	l.run(l.vote(h, "ada", agora.Yes), "")
+}
+
+func (l lab) rotates() {
+	pin, rule := object{"pin": "1234"}, client.Rule{Approvers: askAda.Approvers, Secrets: []string{"pin"}}
+	must(l.as("ben").Request(l.Context(), "rotated", "rotated", pin, rule))
+	next := must(client.NewIdentity("ben"))
+	next.Cluster = l.members["ben"].Cluster
+	must(must(l.cluster.Client(l.members["ben"])).Do(l.Context(), "registry.rotate", must(registry.NewRotate(next.Cluster, "ben", next.Key()))))
+	l.members["ben"] = next
+	h := must(l.as("ben").GetRequest(l.Context(), "rotated", nil))
+	l.says(h.Supply(pin), "other_call", "key has been rotated")
+	must(h.AskAgain(l.Context(), pin, rule))
+	l.want(must(l.as("ben").GetRequest(l.Context(), "rotated", nil)).Supply(pin), "")
+}
+
 func (l lab) meetsPolicy() {
 	ada := askAda.Approvers
 	asked := client.Rule{Approvers: ada, Vetoers: []string{"kim"}, StartWithin: time.Hour}
@@ -256,7 +300,7 @@ func (l lab) withdraws() {
 		cancel()
 	})
 	err := c.Approve(ctx, "impatient", refund, askAda, func(context.Context, *client.Handle) error { return nil })
-	l.want(err, "undecided")
+	l.says(err, "undecided", "is withdrawn")
 	l.equal(errors.Is(err, context.Canceled), true)
 	h := must(l.eve.GetRequest(l.Context(), id, nil))
 	l.equal([]any{h.Status(), h.Result()}, []any{"withdrawn", client.NotRun})

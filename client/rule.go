@@ -170,6 +170,41 @@ func termsHash(b agora.ProposeBody) string {
 	return terms.SHA256
 }
 
+// checkApprovers refuses terms that the registry shows nobody could meet. One node's word is not enough for that.
+func (c *Client) checkApprovers(ctx context.Context, terms agora.ProposeBody) error {
+	refuse := func(format string, args ...any) error {
+		return failure(agora.CodeInvalidProposal, "correct the rule; the request is unchanged", format, args...)
+	}
+	type principal struct {
+		ID     string
+		Active bool
+	}
+	left := uint64(len(terms.Voters))
+	for _, id := range sortedSet(slices.Concat(terms.Voters, terms.Vetoers)) {
+		found, err := claims[principal](ctx, c, string(registry.QueryGet), registry.GetParams{ID: id})
+		if err != nil {
+			return err
+		}
+		active := slices.Contains(found, principal{id, true})
+		if !active && slices.Contains(terms.Voters, id) {
+			left--
+		}
+		if !active && (!slices.Contains(found, principal{id, false}) || terms.Domain == "" && left < terms.Approvals) {
+			return refuse("%s is not an active principal", id)
+		}
+	}
+	if terms.Domain == "" {
+		return nil
+	}
+	type list struct{ Principals []struct{} }
+	params := registry.ListParams{Domain: terms.Domain, Page: registry.Page{Limit: 1}}
+	found, err := claims[list](ctx, c, string(registry.QueryList), params)
+	if err == nil && !slices.ContainsFunc(found, func(l list) bool { return len(l.Principals) > 0 }) {
+		return refuse("nobody holds a grant in %s", terms.Domain)
+	}
+	return err
+}
+
 // checkDomain spares the approvers a round whose approval could not meet the rule.
 func (c *Client) checkDomain(ctx context.Context, r Rule) error {
 	if r.Proof.Rule == "" {

@@ -151,8 +151,9 @@ func (f Form) Supply(key secret.Key, arguments any) (Form, error) {
 	for _, field := range slices.Sorted(maps.Keys(supplied)) {
 		shown, ok := f.Shown[field]
 		if !ok || !f.matches(key, []string{field}, k.below("/"+escaper.Replace(field)), parse(shown), parse(supplied[field])) {
-			return f, machine.Refuse(approval.CodeOtherCall, "supply the value with which the call was made",
-				"the supplied %s is not that of the call", field)
+			return f, machine.Refuse(approval.CodeOtherCall,
+				"supply the value that it was made with; for another, or after a key rotation, use AskAgain",
+				"the supplied %s is not that of the call, or the identity's key has been rotated since", field)
 		}
 	}
 	maps.Copy(supplied, f.real)

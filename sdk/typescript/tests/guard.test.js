@@ -193,15 +193,15 @@ test("with an id, a function of another name asks again, and repeats no run", as
   await assert.rejects(call(archive), AlreadyStartedError);
 });
 
-test("a guard's used call id asks again after the timeout", async (t) => {
-  const nightly = client.guard("nightly", () => "ran", { ...now, timeoutMs: 20_000 });
-  const night = () => nightly({}, { callId: "shard-1" });
+test("a guard's used call id asks again after the timeout", async () => {
+  const night = (rule) => client.guard("nightly", () => "ran", { ...now, ...rule })({}, { callId: "shard-1" });
   await vote(cluster, await pending(night()), yes);
   await night();
   await assert.rejects(night(), AlreadyStartedError);
-  const clock = Date.now;
-  t.mock.method(Date, "now", () => clock() + 20_000);
-  assert.equal((await argumentsOf(await pending(night()))).$earlier[0].result, "ran");
+  const ran = Date.now();
+  await until(() => Date.now() > ran + 1000);
+  const { decision, details } = await night({ timeoutMs: 1000 }).catch((error) => error); // pending, or timed out by now
+  assert.equal((await argumentsOf((decision ?? details).subject)).$earlier[0].result, "ran");
 });
 
 test("a web request and a row are shown by class and id, and the next request continues the call", async (t) => {

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from deliberd import AlreadyStartedError, Client, InputError, NotApprovedError, PendingError, _approval
+from deliberd import AlreadyStartedError, Client, InputError, NotApprovedError, PendingError, RefusedError, _approval
 
 KIM = {"approvers": ["kim"]}
 
@@ -53,6 +53,22 @@ def test_a_revoked_yes_starts_nothing_and_retries_nothing(shared):
     assert refused.value.decision.lapsed == "approval_revoked"
     assert len(list(client.decided("revoked", wait=False))) == 2
     assert [handle.id for handle in client.decided("revoked", wait=False)] == ["started"]
+
+
+def test_asking_again_under_a_refused_rule_loses_no_request(shared):
+    answer(shared, "misspelt", id="misspelt", **KIM)
+    revoke(shared, "cyd")
+    handle = shared.client().get_request("misspelt", KIM)
+    for rule in {"approvers": ["kim", "le"], "approvals": 1}, {"approvers": ["cyd"]}, {"vetoers": ["le"]}, {"domain": "opps"}:
+        with pytest.raises(RefusedError, match="invalid_proposal"):
+            handle.ask_again(**rule)
+        assert shared.client().get_request("misspelt").status == "approved"
+    with pytest.raises(RefusedError, match="is now withdrawn, and ask_again continues it"):
+        handle.ask_again(domain="ops.deploy", approvals=50)
+    assert list(shared.client().decided("misspelt", wait=False))  # a worker finishes it meanwhile
+    again = handle.ask_again().ask_again(approvers=["kim", "cyd"], approvals=1)
+    shared.client("kim").agora.vote(roundId=again.subject, choice="yes")
+    assert again.run(lambda _: "ran") == "ran"
 
 
 def test_a_call_without_an_id_is_checked_at_its_start(shared, proxy):

@@ -8,7 +8,7 @@ import { InputError, PendingError, RefusedError } from "./errors.js";
 import { offersStanding, requireOf, termsOf, type Require, type Rule, type Terms } from "./rule.js";
 import { scopeOf, type Scope } from "./scope.js";
 import type { Session } from "./session.js";
-import type { RegistryDomainResult } from "./types.js";
+import type { RegistryDomainResult, RegistryGetResult } from "./types.js";
 import type { Topic } from "./watch.js";
 
 /** The state-machine version that enforces startWithinMs. */
@@ -73,6 +73,23 @@ export class Question {
       const fix = "upgrade every node, or leave out startWithinMs";
       throw Object.assign(new RefusedError("unknown_kind", message, fix), { cause });
     }
+  }
+
+  /** Refuses a rule that the registry shows nobody could meet. One node's word is not enough for that. */
+  async checkApprovers(caller: Caller): Promise<void> {
+    await this.#checkRule(caller);
+    const { domain, approvals, vetoers = [] } = this.terms;
+    const [voters, fix] = [new Set(this.terms.voters), "correct the rule; the request is unchanged"];
+    for (const id of new Set([...voters, ...vetoers])) {
+      const active = await caller.canvass("registry.get", { id }, (found: RegistryGetResult) => found.active);
+      if (active.includes(true)) continue;
+      voters.delete(id);
+      if (!active.includes(false) || (!domain && voters.size < approvals))
+        throw new RefusedError("invalid_proposal", `${id} is not an active principal`, fix, { principal: id });
+    }
+    const hasHolder = (found: { principals: unknown[] | null }) => Boolean(found.principals?.length);
+    if (domain && !(await caller.canvass("registry.list", { domain, limit: 1 }, hasHolder)).includes(true))
+      throw new RefusedError("invalid_proposal", `nobody holds a grant in ${domain}`, fix);
   }
 
   /** Nobody is asked for an approval that could not meet the required rule. */

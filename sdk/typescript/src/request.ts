@@ -247,6 +247,7 @@ export class Tracked {
   }
 
   async #replace(caller: Caller, question: Question): Promise<Proven> {
+    if (isUnused(this.fields)) await question.checkApprovers(caller); // before the withdrawal, which cannot be undone
     try {
       if (isUnused(this.fields)) await this.withdraw(caller, "it is asked again");
     } catch (error) {
@@ -254,7 +255,12 @@ export class Tracked {
       if (!fields) throw error;
       return prove(caller, fields, { attested: true });
     }
-    return ask(caller, question, this.fields.id, historyOf(this.fields));
+    const { id, status } = this.fields;
+    return ask(caller, question, id, historyOf(this.fields)).catch((error: unknown) => {
+      const note = `the request ${JSON.stringify(id)} is now withdrawn, and askAgain continues it`;
+      if (status === "withdrawn" && error instanceof DeliberdError) error.message = `${note}: ${error.message}`;
+      throw error;
+    });
   }
 
   /** The question for `askAgain`: this call or one with other arguments, under the rule with these changes. */

@@ -40,6 +40,23 @@ test("a request that starts too late does not run, and leaves the queue", async 
   assert.notEqual(await answer("held", rule), held);
 });
 
+test("asking again under a refused rule loses no request", async () => {
+  await answer("misspelt", { ...kim, id: "misspelt" });
+  await revoke("cyd");
+  const handle = await client.getRequest("misspelt", { policy: kim });
+  const either = (name) => ({ approvers: ["kim", name], approvals: 1 });
+  for (const rule of [either("le"), { approvers: ["cyd"] }, { vetoers: ["le"] }, { domain: "opps" }]) {
+    await assert.rejects(handle.askAgain(undefined, rule), { code: "invalid_proposal" });
+    assert.equal((await client.getRequest("misspelt")).status, "approved");
+  }
+  const note = /is now withdrawn, and askAgain continues it/;
+  await assert.rejects(handle.askAgain(undefined, { domain: "ops.deploy", approvals: 50 }), { message: note, stack: note });
+  assert.equal((await queue("misspelt")).length, 1); // a worker finishes it meanwhile
+  const again = await (await handle.askAgain()).askAgain(undefined, either("cyd"));
+  await vote(cluster, again.subject, { kim: "yes" });
+  assert.equal(await again.run(() => "ran"), "ran");
+});
+
 test("a revoked yes starts nothing, and retries nothing", async () => {
   const ada = { approvers: ["ada"] };
   for (const id of ["started", "unstarted"]) await answer("revoked", { ...ada, id });
@@ -99,8 +116,8 @@ test("only a used call id asks again after the timeout", async () => {
   assert.equal((await approve({ ...short, id: "kept" })).result, "unknown");
   assert.equal((await replay("nightly", "kept", short)).result, "unknown");
   for (const [callId, status] of Object.entries({ used: "approved", refused: "rejected" })) {
-    const { details } = await approve({ ...short, callId }).catch((error) => error);
-    assert.equal((await client.getRequest(details.id)).call.arguments.$earlier[0].status, status);
+    const { id } = await approve({ ...short, callId }).catch((error) => error.details); // pending, or timed out by now
+    assert.equal((await client.getRequest(id)).call.arguments.$earlier[0].status, status);
   }
 });
 

@@ -79,6 +79,21 @@ class Question:
             message = "start_within needs state-machine version 5, and the cluster is below it"
             raise RefusedError("unknown_kind", message, "upgrade every node, or leave out start_within") from error
 
+    async def check_approvers(self) -> None:
+        """Refuses a rule that the registry shows nobody could meet. One node's word is not enough for that."""
+        await self._check_rule()
+        canvass, fix = self.session.canvass, "correct the rule; the request is unchanged"
+        voters, domain = set(self.terms.get("voters", ())), self.terms.get("domain")
+        for name in sorted(voters.union(self.terms.get("vetoers", ()))):
+            if any(active := await canvass("registry.get", {"id": name}, lambda found: bool(found["active"]))):
+                continue
+            voters.discard(name)
+            if False not in active or (not domain and len(voters) < self.terms["approvals"]):
+                raise RefusedError("invalid_proposal", f"{name} is not an active principal", fix, {"principal": name})
+        holder = {"domain": domain, "limit": 1}
+        if domain and not any(await canvass("registry.list", holder, lambda found: bool(found["principals"]))):
+            raise RefusedError("invalid_proposal", f"nobody holds a grant in {domain}", fix)
+
     async def _check_rule(self) -> None:
         """Nobody is asked for an approval that could not meet the required rule."""
         required, domain = self.requirement("0" * 64), self.terms.get("domain")

@@ -249,13 +249,20 @@ class Tracked:
 
     async def _replace(self, question: Question) -> Record:
         if self.fields.unused:
+            await question.check_approvers()  # before the withdrawal, which cannot be undone
             try:
                 await self.withdraw("it is asked again")
             except RefusedError as error:
                 if error.code != "other_call" or not (fields := attested_record(error)):
                     raise
                 return await prove(self.session, fields, attested=True)
-        return await ask(question, self.fields.id, self.fields.history())
+        try:
+            return await ask(question, self.fields.id, self.fields.history())
+        except DeliberdError as error:
+            if self.fields.status == "withdrawn":
+                note = f"the request {self.fields.id!r} is now withdrawn, and ask_again continues it"
+                error.message = f"{note}: {error.message}"
+            raise
 
     def correct(self, arguments: Mapping[str, Any] | None, changes: Rule) -> Question:
         """The question for `ask_again`: this call or one with other arguments, under the rule with these changes."""

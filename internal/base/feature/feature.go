@@ -195,4 +195,8 @@ const (
 	Lapsing = 5
 	// RecoveryFirst: fsm applies a recovery before the deadlines that have passed in the outage.
 	RecoveryFirst = 5
+	// Changes: titles, activity and webhooks say what a call changes, and in takeover a server can consume an approval.
+	Changes = 5
+	// ConstitutionSpellings: a constitution can have quoted numbers, and capitals in its keywords.
+	ConstitutionSpellings = 5
 )

@@ -29,7 +29,7 @@ func ParseAt(version uint64, file []byte) (*Constitution, error) {
 		return nil, err
 	}
 	c := &Constitution{Authors: []string{}, Facts: []Fact{}, Boundaries: []Boundary{}, Preferences: []Preference{}, Calibration: reputation.UsualDiscount}
-	p := &parser{Constitution: c, facts: slices.Clone(standard), upcoming: upcoming{}}
+	p := &parser{Constitution: c, facts: slices.Clone(standard), upcoming: upcoming{}, spelling: spelling(version)}
 	var rules []func() error // compiled last: facts may stand anywhere
 	later := func(read func(*yaml.Node) error) func(*yaml.Node) error {
 		return func(n *yaml.Node) error {
@@ -39,7 +39,7 @@ func ParseAt(version uint64, file []byte) (*Constitution, error) {
 	}
 	members := []member{
 		{"name", true, text(&c.Name, maxLine)},
-		{"version", true, p.version},
+		{"version", true, p.unquoted(p.version)},
 		{"authors", false, list(MaxRules, p.author)},
 		{"ratified", false, p.ratified},
 		{"facts", false, p.declare},
@@ -55,11 +55,11 @@ func ParseAt(version uint64, file []byte) (*Constitution, error) {
 			p.upcoming[m.name] = since
 		}
 	}
-	addSince(feature.OneVote, member{"influence", false, p.influence})
+	addSince(feature.OneVote, member{"influence", false, p.keyword(p.influence)})
 	addSince(feature.RoundQuorum, member{"quorum", false, p.quorum})
 	addSince(feature.RoundQuorum, member{"electorate", false, p.electorate})
-	addSince(feature.RatingRule, member{"elo", false, p.elo})
-	addSince(feature.Merit, member{"method", false, p.method})
+	addSince(feature.RatingRule, member{"elo", false, p.keyword(p.elo)})
+	addSince(feature.Merit, member{"method", false, p.keyword(p.method)})
 	if err := p.object(root, members...); err != nil {
 		return nil, err
 	}
@@ -91,6 +91,7 @@ func (c *Constitution) names(f Fact) bool {
 type parser struct {
 	*Constitution
 	upcoming
+	spelling
 	facts    vocabulary
 	compiler *compiler
 	ids      []string
@@ -158,7 +159,7 @@ func (p *parser) declare(n *yaml.Node) error {
 		case other != "":
 			return located(key.Line, key.Column, machine.Refuse(CodeSameID, "leave it out, or choose another name", "there is a fact %s already", other))
 		}
-		if err := f.readType(value); err != nil {
+		if err := p.keyword(f.readType)(value); err != nil {
 			return err
 		}
 		at, _ := slices.BinarySearchFunc(p.Facts, f, byName)
@@ -264,12 +265,12 @@ func (p *parser) amendment(n *yaml.Node) error {
 	p.Amendment = a
 	return p.object(n,
 		member{"trigger", true, p.expression(&a.Trigger, &a.trigger, false, FromHistory)},
-		member{"process", true, func(n *yaml.Node) error {
+		member{"process", true, p.keyword(func(n *yaml.Node) error {
 			if a.Process = n.Value; a.Process != "supermajority_vote" && a.Process != "majority_vote" {
 				return fault(n, "write supermajority_vote or majority_vote", "there is no such process")
 			}
 			return nil
-		}},
+		})},
 		member{"cooldown", true, duration(&a.Cooldown, &a.CooldownMS, 0)},
 		member{"deadline", false, duration(&a.Deadline, &a.DeadlineMS, time.Second)})
 }
@@ -299,9 +300,9 @@ func duration(into *string, ms *int64, least time.Duration) func(*yaml.Node) err
 func (p *parser) calibration(n *yaml.Node) error {
 	samples := float64(p.Calibration.Samples)
 	err := p.object(n,
-		member{"error", false, number(&p.Calibration.Error, 0.01, 10)},
-		member{"overconfidence", false, number(&p.Calibration.Overconfidence, 0.01, 10)},
-		member{"samples", false, number(&samples, 1, 1000)})
+		member{"error", false, p.unquoted(number(&p.Calibration.Error, 0.01, 10))},
+		member{"overconfidence", false, p.unquoted(number(&p.Calibration.Overconfidence, 0.01, 10))},
+		member{"samples", false, p.unquoted(number(&samples, 1, 1000))})
 	p.Calibration.Samples = int64(samples)
 	if err == nil && samples != float64(p.Calibration.Samples) {
 		return fault(n, "count them", "samples must be a whole number")

@@ -50,11 +50,11 @@ func (p *parser) block() *Quorum {
 func (p *parser) quorum(n *yaml.Node) error {
 	q := p.block()
 	return p.object(n,
-		member{"minimum", false, q.readMinimum},
-		member{"fast_path", false, q.readFastPath},
-		member{"conflict_path", false, readConflictPath},
+		member{"minimum", false, p.unquoted(q.readMinimum)},
+		member{"fast_path", false, p.keyword(q.readFastPath)},
+		member{"conflict_path", false, p.keyword(readConflictPath)},
 		member{"timeout", false, q.readTimeout},
-		member{"escalation_threshold", false, q.readThreshold})
+		member{"escalation_threshold", false, p.unquoted(q.readThreshold)})
 }
 
 func (q *Quorum) readMinimum(n *yaml.Node) (err error) {

@@ -44,7 +44,7 @@ func PasskeyLine(principal string, p machine.Passkey) string {
 	return principal + " " + passkey.FormatKey(p.JWK) + " rp=" + p.RPID + " origin=" + strings.Join(p.Origins, " origin=")
 }
 
-// ParseKeys reads a keys file. Apart from empty lines and lines that begin with #, each line is one of
+// ParseKeys reads a keys file. A word that begins with # starts a comment. Each line that has other words is one of
 //
 //	PRINCIPAL ed25519:KEY [operator=NAME] [emergency]
 //	PRINCIPAL p256:POINT|eddsa:KEY|rsa:N.E rp=RP_ID origin=URL... [operator=NAME] [emergency]
@@ -57,7 +57,10 @@ func ParseKeys(text []byte) (*Keys, error) {
 	holders, operators := map[string]string{}, map[string]string{}
 	for i, written := range strings.Split(strings.TrimPrefix(string(text), "\ufeff"), "\n") {
 		words := strings.FieldsFunc(written, func(r rune) bool { return r == ' ' || r == '\t' || r == '\r' })
-		if len(words) == 0 || words[0][0] == '#' {
+		if comment := slices.IndexFunc(words, func(word string) bool { return word[0] == '#' }); comment >= 0 {
+			words = words[:comment]
+		}
+		if len(words) == 0 {
 			continue
 		}
 		line, problem := parseKeyLine(words)

@@ -38,7 +38,7 @@ func Row(proposal []byte, proposer string, held *machine.Held) *machine.ToolCall
 		return nil
 	}
 	row := &machine.ToolCall{
-		Server: c.Server, Tool: c.Tool, Title: c.Title(held), Summary: c.Summary(), Reason: c.Reason, By: proposer,
+		Server: c.Server, Tool: c.Tool, Title: c.Headline(held), Summary: c.Summary(), Reason: c.Reason, By: proposer,
 		Agent: c.Agent(held), Held: held,
 	}
 	if len(c.Arguments) <= inlineArguments {

@@ -97,9 +97,9 @@ func (p *Policy) Check(tools []Tool) error {
 		return machine.Refuse(CodeBadPolicy, "write allow or deny in its place, or hold those calls",
 			"the policy has `defer`, which leaves a call to a coding agent's own checks, and none follow an MCP gate")
 	}
-	if p.unparsed != nil {
+	if p.unparsed != nil || p.Git != nil {
 		return machine.Refuse(CodeBadPolicy, "remove it",
-			"the policy has `unparsed`, which only a hook and deliberd exec apply")
+			"the policy has `unparsed` or `git`, which only a hook and deliberd exec apply")
 	}
 	var names []string
 	for _, t := range tools {

@@ -68,7 +68,7 @@ func (j *judge) compare(r *Rule, p piece) (fits, touches bool) {
 	about := p.about
 	// A variable such as PATH or GIT_PAGER makes a harmless command run anything.
 	fits, touches = r.stops() || len(about.Environment) == 0 || r.Commands == nil && r.Does == nil, true
-	if does := about.Command.Does; r.Does != nil {
+	if does := j.effectsOf(r, p); r.Does != nil {
 		fits, touches = fits && does != 0 && does&^r.does == 0, does&r.does != 0
 	}
 	if r.Commands != nil && touches {

@@ -76,6 +76,8 @@ type Policy struct {
 	// Activity says what deliberd's commands send to the cluster about each call: calls, which is
 	// the default, arguments or off.
 	Activity string `yaml:"activity"`
+	// Git, if set, has calls judged by what git says that they will change.
+	Git *Git `yaml:"git"`
 
 	sha256   string // of the text
 	origin   string // see [ParseShared]
@@ -105,7 +107,7 @@ type Rule struct {
 	// Commands, Paths and Does limit the rule to some parts of the calls of a hook or of deliberd exec.
 	Commands []string `yaml:"commands"`
 	Paths    []string `yaml:"paths"`
-	Does     []string `yaml:"does"` // read, plan, publish, merge, deploy, spend, secrets or destroy
+	Does     []string `yaml:"does"` // read, plan, publish, merge, deploy, spend, secrets, destroy or shared
 	// Standing, if false, forbids standing approvals: each call needs its own decision.
 	Standing *bool `yaml:"standing"`
 	// Proof is what the proof of an approval must show besides the approval.
@@ -194,7 +196,7 @@ func (p *Policy) prepare() error {
 			return fmt.Errorf("%s: %w", r.Name, err)
 		}
 	}
-	return p.prepareUnparsed()
+	return cmp.Or(p.prepareGit(), p.prepareUnparsed())
 }
 
 func (p *Policy) prepareActivity() error {

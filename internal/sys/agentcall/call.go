@@ -37,6 +37,7 @@ type Call struct {
 	unsandboxed bool
 	direct      bool
 	unfamiliar  bool
+	recorded    bool
 	alias       string
 	dir         string // against which the names of its files are resolved
 	line        *Call  // see [Line]
@@ -51,6 +52,12 @@ func Unsandboxed(c Call) bool { return c.unsandboxed }
 
 // Direct reports whether a call comes from deliberd exec, so that no agent's own checks follow.
 func Direct(c Call) bool { return c.direct }
+
+// Recorded reports whether a call is from a transcript, so that today's repository says nothing about it.
+func Recorded(c Call) bool { return c.recorded }
+
+// SetRecorded makes a call [Recorded].
+func SetRecorded(c *Call) { c.recorded = true }
 
 // Part is one thing that a call does.
 type Part struct {
@@ -90,6 +97,7 @@ type Details struct {
 	// Files has those of the part's paths that it may really open, and its directories.
 	Files []string
 
+	shared effects.Set    // kept out of Command.Does, because only a policy with `git` knows this effect
 	reads  bool           // it changes nothing, even if what it reads is secret
 	search *places.Search // of the directories whose files it prints
 
@@ -103,6 +111,14 @@ type Details struct {
 
 // About returns the details of a part.
 func About(p Part) Details { return p.about }
+
+// Does returns a part's effects, including [effects.Shared].
+func Does(p Part) effects.Set { return p.about.Command.Does | p.about.shared }
+
+// SetDoes replaces what [Does] returns.
+func SetDoes(p *Part, does effects.Set) {
+	p.about.Command.Does, p.about.shared = does&^effects.Shared, does&effects.Shared
+}
 
 // ProjectAt is a directory as [Call.Project]. The home directory, or one above it, is no project.
 func ProjectAt(dir string) string {

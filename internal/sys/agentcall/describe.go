@@ -56,6 +56,7 @@ func (d *describer) part(c Call, index int) {
 	if more != 0 {
 		*does = *does&^(effects.Read|effects.Plan) | more
 	}
+	SetDoes(p, *does)
 }
 
 // describeCommand returns the files whose content the command may read or change.

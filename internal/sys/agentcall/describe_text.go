@@ -123,7 +123,7 @@ func (d *describer) ofParts(parts []Part) (does effects.Set) {
 	}
 	c.describeFound(d.place)
 	for _, p := range parts {
-		does |= p.about.Command.Does
+		does |= Does(p)
 	}
 	return does & effects.Risky
 }

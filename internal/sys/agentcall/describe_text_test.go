@@ -41,10 +41,10 @@ func TestWhatIsNotParsedKeepsItsEffects(t *testing.T) {
 			`c=(git); c+=(push); ${c[*]}`, `if x; then a=(push); else a=(status); fi; git "${a[@]}"`,
 			`o=(); x && o+=(--dry-run); git push "${o[@]}"`,
 		},
-		effects.Destroy: {"echo (; rm -rf src"},
-		effects.Secrets: {long + "cat .env", long + "cat <.env"},
-		effects.Risky:   {endless.String() + "ls"},
-		0:               {long + "git status", loops + "rm /tmp/no-such-file > log", `a=(git push); echo "${a[@]}"`},
+		effects.Destroy:                 {"echo (; rm -rf src"},
+		effects.Secrets:                 {long + "cat .env", long + "cat <.env"},
+		effects.Risky &^ effects.Shared: {endless.String() + "ls"},
+		0:                               {long + "git status", loops + "rm /tmp/no-such-file > log", `a=(git push); echo "${a[@]}"`},
 	})
 }
 

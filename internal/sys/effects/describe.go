@@ -56,7 +56,7 @@ func Describe(c Command) Description {
 	if d.Action == nil {
 		d.Rest = c.Words[1:]
 	} else {
-		d.Usual = describe(call{Command: Command{Words: d.Action}, plain: true}).Does
+		d.Usual = describe(call{Command: Command{Words: d.Action}, plain: true}).Does &^ Shared
 	}
 	return d
 }

@@ -33,7 +33,7 @@ func lines(table string) (found []string) {
 func TestEffects(t *testing.T) {
 	for want, table := range examples {
 		for _, line := range lines(table) {
-			if got := Describe(commandOf(line)).Does; got != want {
+			if got := Describe(commandOf(line)).Does &^ Shared; got != want {
 				t.Errorf("%s: does [%v], want [%v]", line, got, want)
 			}
 		}
@@ -55,7 +55,7 @@ func TestInput(t *testing.T) {
 	} {
 		command := commandOf(c.line)
 		command.Input, command.Piped = c.input, c.piped
-		if got := Describe(command).Does; got != c.want {
+		if got := Describe(command).Does &^ Shared; got != c.want {
 			t.Errorf("%s with %q: does [%v], want [%v]", c.line, c.input, got, c.want)
 		}
 	}
@@ -195,7 +195,7 @@ func TestOfTool(t *testing.T) {
 		Destroy: "mcp:github:delete_file delete_repository",
 	} {
 		for name := range strings.FieldsSeq(names) {
-			if got := OfTool(name, nil); got != want {
+			if got := OfTool(name, nil) &^ Shared; got != want {
 				t.Errorf("%s: does [%v], want [%v]", name, got, want)
 			}
 		}
@@ -211,7 +211,7 @@ func TestOfTool(t *testing.T) {
 		{"mcp:tracker:items", "action", "delete", Destroy},
 		{"agent:ExitWorktree", "discard_changes", true, Destroy},
 	} {
-		if got := OfTool(c.name, map[string]any{c.key: c.value}); got != c.want {
+		if got := OfTool(c.name, map[string]any{c.key: c.value}) &^ Shared; got != c.want {
 			t.Errorf("%s with %v: does [%v], want [%v]", c.name, c.value, got, c.want)
 		}
 	}

@@ -18,13 +18,14 @@ const (
 	Spend                   // moves money, or creates something that is billed
 	Secrets                 // shows or changes credentials
 	Destroy                 // deletes or overwrites what may not be recoverable
+	Shared                  // may move a ref that other people build on, unless git says otherwise
 )
 
 // Risky has the effects that a mistake makes expensive.
-const Risky = Publish | Merge | Deploy | Spend | Secrets | Destroy
+const Risky = Publish | Merge | Deploy | Spend | Secrets | Destroy | Shared
 
 // names is in the order of the constants.
-var names = []string{"read", "plan", "publish", "merge", "deploy", "spend", "secrets", "destroy"}
+var names = []string{"read", "plan", "publish", "merge", "deploy", "spend", "secrets", "destroy", "shared"}
 
 // Named returns the effect that a policy calls by this name, or the empty set.
 func Named(name string) Set {

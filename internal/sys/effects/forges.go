@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/sys/forge"
 )
 
 var forges = []program{
@@ -21,8 +22,13 @@ var forges = []program{
 		{"pr|mr|issue transfer|pin|unpin|develop|revert|revoke|rebase|update-branch", Publish},
 		{"release|gist|label|repo|project|snippet create|new|edit|update|upload|close", Publish},
 		{"repo|project fork|rename|archive|sync|item-*|field-*", Publish},
-		{"!search|api push|submit", Publish}, // extensions
+		{"!search|api push|submit", Publish | Shared}, // extensions
 		{"pr|mr merge|accept", Merge | Publish},
+		{"pr|mr|repo|stack merge|accept|rebase|update-branch|sync !--disable-auto", Shared},
+		{"repo delete|rename", Shared},
+		{"repo edit|update --default-branch|--defaultBranch", Shared},
+		{"release create|new", Shared}, // with its tag
+		{"release edit|delete --tag|--draft|--cleanup-tag|--with-tag", Shared},
 		{"pr close -d|--delete-branch", Destroy},
 		{"repo sync --force", Destroy},
 		{"!alias|extension|config delete|delete-asset|item-delete", Destroy},
@@ -101,13 +107,13 @@ func describeForgeAPI(c *call) {
 			}
 		}
 		if mutation.MatchString(query) || method != "" && !graphQuery.MatchString(query) {
-			c.Does = Publish | ofMutation(query)
+			c.Does = Publish | ofMutation(query) | sharedIf(forge.MutationMoves(query))
 		}
 		c.refuseIf(c.has("--input") || len(c.Files) > 0)
 	case method == "DELETE":
-		c.Does = Publish | Destroy
+		c.Does = Publish | Destroy | sharedIf(forge.EndpointMoves(endpoint))
 	case method != "" && !among(method, "GET HEAD"):
-		if c.Does = Publish; among(endpoint, "*_merge *_merges") {
+		if c.Does = Publish | sharedIf(forge.EndpointMoves(endpoint)); among(endpoint, "*_merge *_merges") {
 			c.Does |= Merge
 		}
 	}
@@ -115,6 +121,8 @@ func describeForgeAPI(c *call) {
 		slices.ContainsFunc(c.values("-q --jq"), jqReaches.MatchString) ||
 		strings.Contains(strings.ToLower(strings.Join(c.values("-H --header"), "")), "override"))
 }
+
+func sharedIf(moves bool) Set { return map[bool]Set{true: Shared}[moves] }
 
 var mutationVerb = lazyregexp.New(`\b(merge|delete)[A-Z]\w*\s*\(`)
 

@@ -13,23 +13,23 @@ var gitPrograms = []program{
 	{names: "git", depth: 1, refine: describeGit, options: `+ -P -C< -c= --no-pager --no-optional-locks --literal-pathspecs
 		--no-replace-objects --git-dir< --work-tree< --namespace= --config-env=`},
 	{names: "hg sl", depth: 1, options: "-R< -m= --message=", code: "--config", forms: []form{
-		{"push", Publish},
+		{"push", Publish | Shared},
 		{"merge", Merge},
 		{"purge|strip|revert", Destroy},
 		{"update|up|goto -C|--clean", Destroy},
 	}},
 	{names: "jj", depth: 1, groups: "git bookmark op", options: "-R< -mr= --message=", code: "--config", forms: []form{
-		{"git push", Publish},
+		{"git push", Publish | Shared},
 		{"git push --deleted", Destroy},
 	}},
 	{names: "svn", depth: 1, options: "-m= --message=", forms: []form{
-		{"commit|ci|import", Publish},
+		{"commit|ci|import", Publish | Shared},
 		{"merge", Merge},
 		{"revert|delete|rm", Destroy},
 	}},
 	{names: "gt", depth: 1, options: "-m=", forms: []form{
-		{"submit|ss|s", Publish},
-		{"merge", Merge},
+		{"submit|ss|s", Publish | Shared},
+		{"merge", Merge | Shared},
 		{"delete", Destroy},
 	}},
 }
@@ -93,13 +93,15 @@ var gitCommands = []program{
 	{names: "push send-pack", options: "* -o= --push-option= --repo= --force --dry-run", trial: "-n",
 		code: "--receive-pack --exec", refine: describeRemote,
 		forms: []form{
-			{"", Publish},
+			{"", Publish | Shared},
 			{"-f|-d|--force|--force-with-lease|--delete|--mirror|--prune", Destroy},
 			{"... +*|:?*", Destroy},
 		}},
 	{names: "send-email", forms: []form{{"", Publish}}},
-	{names: "subtree lfs svn p4", depth: 1, options: "* -P< -m=", forms: []form{
-		{"push|dcommit|submit", Publish},
+	{names: "http-push", forms: []form{{"", Shared}}},
+	{names: "lfs", depth: 1, forms: []form{{"push", Publish}}},
+	{names: "subtree svn p4", depth: 1, options: "* -P< -m=", forms: []form{
+		{"push|dcommit|submit", Publish | Shared},
 		{"merge", Merge},
 	}},
 	{names: "merge", options: "* -msX= -F< --message=", forms: []form{{"!--abort|--quit", Merge}}},

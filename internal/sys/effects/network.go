@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/sys/forge"
 )
 
 // The programs that reach other hosts have no action, because the host matters as much as the program.
@@ -109,6 +110,7 @@ func (c *call) request(addresses []string, method string, data bool) {
 		if isLoopback(host) || len(address) < 6 && strings.Trim(address, "0123456789") == "" { // an unlisted option's value
 			continue
 		}
+		c.Does |= sharedIf(forge.RequestMoves(address, c.args, c.Input))
 		if c.Does |= Publish; method == "DELETE" {
 			c.Does |= Destroy
 		}

@@ -3,6 +3,8 @@ package effects
 import (
 	"slices"
 	"strings"
+
+	"github.com/deliberd/deliberd/internal/sys/forge"
 )
 
 // bookkeeping has the agents' tools that plan, ask the user, wait, or start a subagent, whose own calls are
@@ -47,7 +49,8 @@ func OfTool(name string, arguments map[string]any) Set {
 			does |= ofToolName(nameWords(server), slices.Concat(nameWords(text), nameWords(tool)))
 		}
 	}
-	return does
+	reads := does == 0 && anyAmong(nameWords(tool), toolReads+" status")
+	return does | sharedIf(!reads && forge.ToolMoves(server, tool, arguments, nameWords))
 }
 
 func ofAgentTool(tool string, arguments map[string]any) Set {

@@ -19,9 +19,17 @@ type Change struct {
 
 // Push is what one push does to one repository.
 type Push struct {
+	// Unknown says why git could not resolve the push. State is then a hash of the local refs, and the rest is empty.
+	Unknown string `json:"unknown,omitempty"`
+	State   string `json:"state,omitempty"`
+
 	Remote  string   `json:"remote,omitempty"` // its name in the requester's clone
 	URL     string   `json:"url"`              // without credentials
 	Updates []Update `json:"updates"`          // all of them, in the order of their refs
+
+	// Server is the principal that uses the approval, and Repository is its name for the repository.
+	Server     string `json:"server,omitempty"`
+	Repository string `json:"repository,omitempty"`
 }
 
 // Update moves one ref. Old is all zeros for a new ref, and New for a deletion.

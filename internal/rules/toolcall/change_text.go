@@ -6,6 +6,7 @@ package toolcall
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
@@ -63,6 +64,9 @@ func (c *Change) Summary() string {
 		lost = append(lost, Escape(lastOf(loss.Path)))
 	}
 	var clauses []string
+	if slices.ContainsFunc(c.Pushes, func(p Push) bool { return p.Unknown != "" }) {
+		clauses = append(clauses, "pushes to an unknown target")
+	}
 	if updates := append(shared, own...); len(updates) > 0 {
 		clauses = append(clauses, some(updates, 0))
 	}

@@ -44,8 +44,8 @@ export function parseKeys(text: unknown): Key[] {
   if (typeof text !== "string") throw invalid("they are not a string");
   const keys: Key[] = [];
   for (const [i, line] of text.replace(/^\ufeff/, "").split("\n").entries()) {
-    const words = line.match(/[^ \t\r]+/g);
-    if (!words || words[0].startsWith("#")) continue;
+    const words = line.replace(/(^|[ \t\r])#.*/s, "").match(/[^ \t\r]+/g);
+    if (!words) continue;
     const key = keyIn(words);
     if (!key) throw invalid(`line ${i + 1} has another form, or no valid key`);
     for (const { principal, public: listed, operator } of keys) {

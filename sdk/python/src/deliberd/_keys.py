@@ -53,8 +53,8 @@ def parse_keys(text: object) -> list[Key]:
         raise invalid("they are not a string")
     keys, holders, operators = list[Key](), dict[str, str](), dict[str, str]()
     for number, line in enumerate(text.removeprefix("\ufeff").split("\n"), 1):
-        words = re.findall(r"[^ \t\r]+", line)
-        if not words or words[0].startswith("#"):
+        words = re.findall(r"[^ \t\r]+", re.sub(r"(^|[ \t\r])#.*", "", line))
+        if not words:
             continue
         if not (key := _key_in(words)):
             raise invalid(f"line {number} has another form, or no valid key")

@@ -1,13 +1,11 @@
 package report
 
 import (
-	"bytes"
-	"encoding/csv"
 	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/deliberatic"
-	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/base/spreadsheet"
 	"github.com/deliberd/deliberd/internal/base/visible"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof/evidence"
@@ -68,7 +66,7 @@ func CSV(r *evidence.Report) ([]byte, error) {
 			t.add("result", map[string]string{"time": iso(o.At), "agent": o.By, "about": result.Position, "result": proved(result)})
 		}
 	}
-	return t.bytes()
+	return t.bytes(), nil
 }
 
 func iso(ms machine.Stamp) string { return clock(ms).Format("2006-01-02T15:04:05.000Z") }
@@ -90,23 +88,22 @@ func (s *sheet) add(kind string, cells map[string]string) {
 	s.rows = append(s.rows, row)
 }
 
-// formula matches the start of a formula, also in the wide forms, wherever a cell can
-// begin: many locales split a line at semicolons, and then ignore the quotes around a text.
-var formula = lazyregexp.New(`(^|[;\n\t])([ "]*[=+\-@＝＋－＠])`)
 
 // guard keeps spreadsheets from running a text, and terminals from obeying it.
 func guard(text string) string {
-	text = visible.Text(strings.ReplaceAll(text, "\r\n", "\n"))
-	if strings.IndexAny(text, "\t\n") == 0 {
-		text = "'" + text
-	}
-	return formula.ReplaceAllString(text, "$1'$2")
+	return spreadsheet.Guard(visible.Text(strings.ReplaceAll(text, "\r\n", "\n")))
 }
 
-func (s *sheet) bytes() ([]byte, error) {
-	out := bytes.NewBufferString("\ufeff")
-	w := csv.NewWriter(out)
-	w.UseCRLF = true
-	err := w.WriteAll(append([][]string{header}, s.rows...))
-	return out.Bytes(), err
+func (s *sheet) bytes() []byte {
+	out := []byte(spreadsheet.ByteOrderMark)
+	for _, row := range append([][]string{header}, s.rows...) {
+		cells := slices.Clone(row)
+		for i, cell := range cells {
+			if strings.ContainsAny(cell, "\",;\t\n") || strings.HasPrefix(cell, " ") {
+				cells[i] = spreadsheet.Quote(strings.ReplaceAll(cell, "\n", "\r\n"))
+			}
+		}
+		out = append(out, strings.Join(cells, ",")+"\r\n"...)
+	}
+	return out
 }

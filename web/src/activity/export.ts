@@ -33,11 +33,15 @@ const columns: Record<string, (item: Item) => string | number | undefined> = {
   row: (item) => item.row,
 };
 
-/** A spreadsheet would run a cell that begins like a formula, so such a cell gets an apostrophe. */
+/** A spreadsheet may also begin a cell at a semicolon, a tab or a line end. An apostrophe keeps it from running that. */
 function cell(value: string | number | undefined): string {
-  const written = String(value ?? "").replace(/^[=+\-@\t\r]/, "'$&");
-  return /[",\r\n]/.test(written) ? `"${written.replaceAll('"', '""')}"` : written;
+  const guarded = String(value ?? "")
+    .replace(/^[\t\r\n]/, "'$&")
+    .replace(/(^|[;\r\n\t])([ "]*[=+\-@＝＋－＠])/g, "$1'$2");
+  return `"${guarded.replaceAll('"', '""')}"`;
 }
+
+const byteOrderMark = "\ufeff";
 
 const csvLine = (cells: (string | number | undefined)[]) => `${cells.map(cell).join(",")}\r\n`;
 
@@ -55,7 +59,7 @@ const jsonLine = (value: object) => `${json(value)}\n`;
 /** Reads everything that matches, with the proof of each event. */
 export async function collect(filter: Filter, progress: (items: number) => void, signal: AbortSignal): Promise<Exported> {
   const jsonl = [jsonLine({ kind: "export", format: 1, cluster: await clusterId(), filter })];
-  const csv = [csvLine(Object.keys(columns))];
+  const csv = [byteOrderMark + csvLine(Object.keys(columns))];
   let items = 0;
   let proven: number | undefined;
   let cursor: string | undefined;

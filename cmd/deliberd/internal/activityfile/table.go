@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/csv"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -13,8 +14,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/base/spreadsheet"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 )
+
+// maxRow bounds a row, which quotes can spread over any number of lines.
+const maxRow = 4 << 20
 
 var columns = strings.Split("time,kind,owner,actor,project,run,agent,tool,title,rule,result,by,passkeys,against,subject,index,row", ",")
 
@@ -36,22 +41,19 @@ func cells(it activity.Item) []string {
 	})
 }
 
-// writeRow ends a row with CRLF. The option UseCRLF would also drop each CR within a cell.
 func writeRow(w io.Writer, row []string) error {
-	var text bytes.Buffer
-	if err := csv.NewWriter(&text).WriteAll([][]string{row}); err != nil {
-		return err
+	quoted := make([]string, len(row))
+	for i, cell := range row {
+		quoted[i] = spreadsheet.Quote(cell)
 	}
-	_, err := fmt.Fprintf(w, "%s\r\n", text.Bytes()[:text.Len()-1])
+	_, err := io.WriteString(w, strings.Join(quoted, ",")+"\r\n")
 	return err
 }
 
 // asText keeps a spreadsheet from reading any cell as a formula.
 func asText(row []string) []string {
 	for i, cell := range row {
-		if cell != "" && strings.ContainsRune("=+-@\t\r", rune(cell[0])) {
-			row[i] = "'" + cell
-		}
+		row[i] = spreadsheet.Guard(cell)
 	}
 	return row
 }
@@ -71,7 +73,8 @@ func hashOf(row []string) [sha256.Size]byte {
 
 // check reads a CSV file that must have exactly the table's rows, in any order.
 func (t table) check(file io.Reader) error {
-	text := bufio.NewReader(lineFeeds{decoded(file)})
+	left := &io.LimitedReader{R: lineFeeds{decoded(file)}, N: maxRow}
+	text := bufio.NewReader(left)
 	r := csv.NewReader(text)
 	if start, _ := text.Peek(len(`"time";`)); bytes.ContainsRune(start, ';') { // as some languages' spreadsheets save it
 		r.Comma = ';'
@@ -80,12 +83,17 @@ func (t table) check(file io.Reader) error {
 		return malformed("the table does not begin with the columns %s", strings.Join(columns, ","))
 	}
 	for n := 2; ; n++ {
+		left.N = maxRow
 		row, err := r.Read()
 		switch {
+		case left.N == 0:
+			return malformed("row %d of the table is longer than %d bytes", n, maxRow)
 		case err == io.EOF && len(t) > 0:
 			return altered("the table lacks %d of the proven items", len(t))
 		case err == io.EOF:
 			return nil
+		case strings.Join(row, "") == "" && (err == nil || errors.Is(err, csv.ErrFieldCount)):
+			continue // spreadsheets save rows of empty cells
 		case err != nil:
 			return malformed("row %d of the table cannot be read: %v", n, cause(err))
 		case !t[hashOf(row)]:

@@ -1,7 +1,6 @@
 package activityfile
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"fmt"
@@ -13,14 +12,13 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/activity"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/proof"
 )
 
 // CodeAltered refuses an export that differs from what its proofs show.
 const CodeAltered = "export_altered"
-
-const maxLine = 64 << 20
 
 func altered(format string, args ...any) error {
 	return machine.Refuse(CodeAltered, "do not rely on it; export again with `deliberd activity --export FILE`", format, args...)
@@ -77,20 +75,22 @@ type verifier struct {
 }
 
 func (v *verifier) read(file io.Reader) error {
-	lines := bufio.NewScanner(lineFeeds{decoded(file)})
-	lines.Buffer(nil, maxLine)
-	n := 0
-	for lines.Scan() {
-		if text := bytes.TrimSpace(lines.Bytes()); len(text) > 0 {
-			n++
+	lines := input.NewLines(lineFeeds{decoded(file)}, input.MaxRecord)
+	for n := 1; ; {
+		text, err := lines.Next()
+		if err == io.EOF {
+			break
+		} else if err != nil {
+			return malformed("line %d cannot be read: %v", n, err)
+		}
+		if text = bytes.TrimSpace(text); len(text) > 0 {
 			if err := v.line(text); err != nil {
 				return atLine(n, err)
 			}
+			n++
 		}
 	}
 	switch {
-	case lines.Err() != nil:
-		return malformed("line %d cannot be read: %v", n+1, lines.Err())
 	case !v.begun:
 		return malformed("the export is empty")
 	case !v.ended:

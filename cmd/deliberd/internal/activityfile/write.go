@@ -11,6 +11,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/spreadsheet"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 )
 
@@ -46,7 +47,8 @@ func Begins(file io.Reader) bool {
 	start, _ := bufio.NewReader(decoded(file)).Peek(4096) // a file may be shorter
 	first, _, _ := bytes.Cut(start, []byte("\n"))
 	var h header
-	return json.Unmarshal(first, &h) == nil && h.Kind == kindHeader || bytes.HasPrefix(first, []byte(strings.Join(columns, ",")))
+	unquoted := strings.ReplaceAll(string(first), `"`, "")
+	return json.Unmarshal(first, &h) == nil && h.Kind == kindHeader || strings.HasPrefix(unquoted, strings.Join(columns, ","))
 }
 
 // Page is a response of log.activity, with its items as the node has written them.
@@ -72,6 +74,7 @@ func NewWriter(lines, table io.Writer, cluster string, filter activity.Filter) (
 	err := w.lines.Encode(header{kindHeader, Format, cluster, filter})
 	if table != nil && err == nil {
 		w.table = bufio.NewWriter(table)
+		_, _ = w.table.WriteString(spreadsheet.ByteOrderMark) // the next write repeats any error
 		err = writeRow(w.table, columns)
 	}
 	return w, err

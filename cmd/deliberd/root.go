@@ -94,7 +94,7 @@ func (a *app) root() *cobra.Command {
 	hooks := activitycmd.Hooks{Flags: toolcmd.InstalledFlags, Send: toolcmd.SendAll}
 	root.AddCommand(cli.InGroup(cli.GroupCheck, activitycmd.Command(a.App, hooks))...)
 	root.AddCommand(labcmd.Commands(a.App)...)
-	root.AddCommand(cli.InGroup(cli.GroupDecide, a.CallCommand())...)
+	root.AddCommand(cli.InGroup(cli.GroupDecide, a.OrTeam(a.CallCommand()))...)
 	root.AddCommand(a.versionCommand(), a.completionCommand(), a.manCommand())
 	a.Adopt(root, idKinds)
 	return root

@@ -52,9 +52,12 @@ func (a *App) LoadOrLocal(cmd *cobra.Command, _ []string) error {
 	return nil
 }
 
-// OrLocal makes a command and its subcommands fall back to the node of gate init.
+// OrLocal makes a command and its subcommands fall back to the team that this account has joined, or else to the
+// node of gate init. They act as a person, so an identity whose key only that node has keeps them there.
 func (a *App) OrLocal(cmd *cobra.Command) *cobra.Command {
-	cmd.PersistentPreRunE = a.LoadOrLocal
+	cmd.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
+		return a.LoadTeamUnless(cmd, func() bool { return Exists(a.IdentityPath(a.Cfg.As)) })
+	}
 	return cmd
 }
 

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"os"
@@ -10,6 +9,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
+	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
 // Attended reports whether a person can see a prompt and answer it.
@@ -30,8 +30,8 @@ func (a *App) Prompt(ctx context.Context, question string) (string, error) {
 	fmt.Fprint(a.Err, question)
 	typed := make(chan string, 1)
 	go func() { // a read from a terminal cannot be interrupted
-		line, _ := bufio.NewReader(a.In).ReadString('\n')
-		typed <- strings.TrimSpace(line)
+		line, _ := input.NewLines(a.In, input.MaxTyped).Next()
+		typed <- strings.TrimSpace(string(line))
 	}()
 	select {
 	case <-ctx.Done():

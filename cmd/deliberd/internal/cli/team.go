@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"io/fs"
@@ -66,4 +67,44 @@ func (a *App) LoadTeam(cmd *cobra.Command) (bool, error) {
 		return false, Advise(err, "run `deliberd hook install` with your invitation again, or delete %s to leave the team", path)
 	}
 	return true, nil
+}
+
+// LoadTeamUnless is [App.LoadOrLocal], but a team that this account has joined comes before the local node. What was
+// set up on that node must keep working, so the command stays there if belongs, which sees that node's settings, says so.
+func (a *App) LoadTeamUnless(cmd *cobra.Command, belongs func() bool) error {
+	given := a.Config
+	if err := a.LoadOrLocal(cmd, nil); err != nil {
+		return err
+	}
+	if a.Config != given && belongs() {
+		a.WarnOfTeam()
+		return nil
+	}
+	a.Config = given
+	if joined, err := a.LoadTeam(cmd); joined || err != nil {
+		return err
+	}
+	return a.LoadOrLocal(cmd, nil)
+}
+
+// WarnOfTeam is for a command that uses the local node. It says nothing unless this account has joined a team.
+func (a *App) WarnOfTeam() {
+	if file, err := TeamFile(); err == nil && Exists(file) {
+		a.Warn("this command uses the local node, and not the team that this account has joined; `deliberd help team` says why")
+	}
+}
+
+// OrTeam makes a command that only talks to a cluster fall back to the team that this account has joined.
+func (a *App) OrTeam(cmd *cobra.Command) *cobra.Command {
+	cmd.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
+		_, err := a.LoadTeam(cmd)
+		return err
+	}
+	return cmd
+}
+
+// TeamsConsole is where the owner of a laptop answers requests, because the laptop has only its agent's key. It is
+// empty unless the settings are those of a joined team.
+func (a *App) TeamsConsole() string {
+	return Yes(a.Team.Config != "", ConsoleAddress(cmp.Or(a.Cfg.Node...))+"/")
 }

@@ -29,7 +29,8 @@ func (a *app) agentCommand(further []*cobra.Command) *cobra.Command {
   deliberd agent inbox --as ada --wait 1m`,
 		a.agentNew(), a.agentRegister(), a.agentOwn(), a.agentRotate(), a.agentRevoke(),
 		a.agentGrant(), a.agentUngrant(),
-		a.agentQuota(), a.agentToken(), a.agentPassphrase(), a.agentList(), a.agentShow(), a.agentGrants(), a.agentRun())
+		a.agentQuota(), a.agentToken(), a.agentPassphrase(),
+		a.OrTeam(a.agentList()), a.OrTeam(a.agentShow()), a.OrTeam(a.agentGrants()), a.agentRun())
 	c.AddCommand(further...)
 	return c
 }

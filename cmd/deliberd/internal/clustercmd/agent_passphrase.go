@@ -34,7 +34,8 @@ Commands that write or copy keys, such as "agent rotate", need the file decrypte
 		},
 	}
 	cmd.Flags().BoolVar(&remove, "remove", false, "decrypt the file")
-	return a.OrLocal(cmd)
+	cmd.PersistentPreRunE = a.LoadOrLocal
+	return cmd
 }
 
 func (a *app) encrypt(path string) error {

@@ -92,6 +92,12 @@ With --scope, the browser also acts for the operator:
 					return cli.Usage("--scope has %q, not people or upgrade", scope)
 				}
 			}
+			if console := a.TeamsConsole(); console != "" {
+				return &cli.UsageError{
+					Message: "this laptop has only its agent's key, which cannot sign you in",
+					Fix:     "open " + console + "; a browser that is signed in, or your team's lead, can sign another in",
+				}
+			}
 			return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
 				if len(scopes) > 0 {
 					if err := needVersion4(ctx, c, "--scope", "leave it out"); err != nil {

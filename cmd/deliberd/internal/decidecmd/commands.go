@@ -17,21 +17,21 @@ func Commands(shared *cli.App) []*cobra.Command {
 	a := &app{shared}
 	return slices.Concat(
 		cli.InGroup(cli.GroupPeople,
-			a.reputationCommand(),
+			a.OrTeam(a.reputationCommand()),
 		),
 		cli.InGroup(cli.GroupDecide,
 			a.OrLocal(a.inboxCommand()),
 			a.OrLocalReader(a.standingCommand()),
 			a.OrLocal(a.acpCommand()),
 			a.OrLocal(a.agoraCommand()),
-			a.roundCommand(),
-			a.bounceCommand(),
+			a.OrTeam(a.roundCommand()),
+			a.OrTeam(a.bounceCommand()),
 			a.OrLocal(a.webhookCommand()),
 		),
 		cli.InGroup(cli.GroupCheck,
-			a.constitutionCommand(),
+			a.OrTeam(a.constitutionCommand()),
 			a.semanticsCommand(),
-			a.evidenceCommand(),
+			a.OrTeam(a.evidenceCommand()),
 			a.OrLocalReader(a.proofCommand()),
 		),
 	)
@@ -40,5 +40,5 @@ func Commands(shared *cli.App) []*cobra.Command {
 // AgentCommands returns this package's subcommands of agent.
 func AgentCommands(shared *cli.App) []*cobra.Command {
 	a := &app{shared}
-	return []*cobra.Command{a.agentInbox(), a.agentReputation()}
+	return []*cobra.Command{a.OrTeam(a.agentInbox()), a.OrTeam(a.agentReputation())}
 }

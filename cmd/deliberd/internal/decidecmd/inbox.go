@@ -1,7 +1,6 @@
 package decidecmd
 
 import (
-	"bufio"
 	"cmp"
 	"context"
 	"errors"
@@ -21,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/service/outdated"
+	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
 // forwardWait is how long the inbox waits to see a gate act on an approval.
@@ -47,10 +47,13 @@ what it has printed, and asks nothing.
 For a tool call, l first shows which calls are like it, and allows them, or fewer,
 for a time.
 
-Without a configured cluster, it uses the local node of "gate init" and "hook install".`
+Without a configured cluster, it uses the team that this account has joined, or the local node.`
 	cmd.Example = "  deliberd inbox\n  deliberd inbox --show --as kim\n  deliberd inbox --as kim --wait 1m --json"
 	show := cmd.Flags().Bool("show", false, "print each request in full, with the command that approves it")
 	cmd.RunE = func(cmd *cobra.Command, given []string) error {
+		if console := a.TeamsConsole(); console != "" {
+			a.Warn("this is the inbox of the laptop's agent; your own is in the console, at " + console)
+		}
 		lists := slices.ContainsFunc([]string{"wait", "follow", "stale"}, cmd.Flags().Changed)
 		switch {
 		case *show && lists:
@@ -107,9 +110,13 @@ func linesOf(ctx context.Context, in io.Reader) <-chan string {
 	lines := make(chan string, 64)
 	go func() {
 		defer close(lines)
-		for scanner := bufio.NewScanner(in); scanner.Scan(); {
+		for typed := input.NewLines(in, input.MaxTyped); ; {
+			line, err := typed.Next()
+			if err != nil {
+				return
+			}
 			select {
-			case lines <- strings.TrimSpace(scanner.Text()):
+			case lines <- strings.TrimSpace(string(line)):
 			case <-ctx.Done():
 				return
 			}

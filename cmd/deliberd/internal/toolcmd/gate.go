@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -84,22 +85,27 @@ is forwarded once. Otherwise the client is told who objected and why. Example po
 	return cmd
 }
 
-// loadGate loads the settings. With a local node, the identity and the policy default to
+// loadGate loads the settings. With a local node or a team, the identity and the policy default to
 // those of gate init.
 func (a *app) loadGate(cmd *cobra.Command, o *GateOptions) error {
-	err := a.loadRequester(cmd, o)
-	if err == nil && a.Cfg.Autostart && !cmd.Flags().Changed("policy") {
+	err := a.LoadTeamUnless(cmd, func() bool { return a.hasGate(o) })
+	a.defaultRequester(o)
+	if err == nil && a.keepsPolicies() && !cmd.Flags().Changed("policy") {
 		o.Policy = cmp.Or(a.localPolicy(o), o.Policy)
 	}
 	return err
 }
 
-func (a *app) loadRequester(cmd *cobra.Command, o *GateOptions) error {
-	err := a.LoadOrLocal(cmd, nil)
-	if err == nil && a.Cfg.Autostart && a.Cfg.Source["as"] == a.ConfigPath() { // that is the person
+// hasGate reports whether a gate has a policy for the local node: that of gate init, or a file of the user's.
+func (a *app) hasGate(o *GateOptions) bool {
+	team, _ := cli.TeamFile() // without a home directory there is no local node either
+	return a.localPolicy(o) != "" || cli.Exists(o.Policy) && !isBelow(filepath.Dir(team))(o.Policy)
+}
+
+func (a *app) defaultRequester(o *GateOptions) {
+	if a.Cfg.Autostart && a.Cfg.Source["as"] == a.ConfigPath() { // that is the person
 		o.key = cmp.Or(o.key, cli.LocalGate)
 	}
-	return err
 }
 
 // beforeCommand takes the server's command from behind "--" and checks the arguments before it.

@@ -1,6 +1,7 @@
 package toolcmd
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -59,7 +60,8 @@ other calls wait for a person.
 
 If no cluster is configured, the command creates a node in your data directory. That
 node runs in the background, and starts again whenever a gate needs it. With a
-configured cluster, run the command as one of its operators.
+configured cluster, run the command as one of its operators. On a laptop that has joined
+a team, it uses the team's cluster.
 
 Add --approver-key browser or passphrase. Otherwise your key is an ordinary file, with
 which an agent that has a shell can approve its own calls. The default is file, so that
@@ -77,6 +79,9 @@ entry.`,
 	f.StringSliceVar(&g.clients, "client", nil, "write the entry into this MCP client's settings: claude-code, codex or gemini (repeatable)")
 	flags.Keywords(f, "client", clientconfig.Clients...)
 	g.declare(cmd, keptInFile)
+	cmd.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
+		return g.chooseJoined(cmd, func() bool { return g.hasGate(o) })
+	}
 	return cmd
 }
 
@@ -172,7 +177,7 @@ func (g *gateInit) report(out GateSetup, server string, entry mcpServer) error {
 		g.printGated(out.Tools)
 		fmt.Fprintln(w)
 		cli.Facts(w, "policy", out.Policy+cli.Yes(!out.Written, " (kept)"), "audit log", cli.Yes(g.o.stateDir != "", g.o.auditPath()),
-			"configuration", out.Config, "node", g.nodeText(), "approver", g.person)
+			"configuration", out.Config, "node", g.nodeText(), "approver", cmp.Or(g.person, out.Console.Principal))
 		printClientStep(w, out)
 		fmt.Fprint(w, "\n2. ")
 		g.printApproving(w, out.Console)

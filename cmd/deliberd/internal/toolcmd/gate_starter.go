@@ -82,7 +82,7 @@ roots: [] # the server gets none of the client's roots; if it needs some, list d
 `
 
 // starterPolicy lets the read-only tools pass, and has a person approve all others.
-func starterPolicy(server string, l toolList) string {
+func starterPolicy(server, approval string, l toolList) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "# The first rule that matches a call applies. After a change, run `deliberd gate check`\n# with the server's command after --, and restart the MCP client.\nserver: %q\ntimeout: 10m\ntakeover: true # a retry continues the decision of the earlier attempt\n%srules:\n", server, starterProtections)
 	if names := l.readOnly(); len(names) > 0 {
@@ -91,7 +91,7 @@ func starterPolicy(server string, l toolList) string {
 			fmt.Fprintf(&b, "      - %q\n", name)
 		}
 	}
-	fmt.Fprintf(&b, "  - name: approval\n    optional: true\n    tools: [\"*\"]\n    acp: {domain: tools.%s, human: true, classification: 1} # only the gate and the approvers can read the call\n", server)
+	fmt.Fprintf(&b, "  - name: approval\n    optional: true\n    tools: [\"*\"]\n    %s\n", approval)
 	return b.String() + "otherwise: deny\n"
 }
 
@@ -138,12 +138,12 @@ func (a *app) placePolicy(o *GateOptions, wanted string) (server, path string) {
 // ensurePolicy writes a starting policy, unless there is one. It sets o.policy.
 func (a *app) ensurePolicy(o *GateOptions, l toolList, name string, named bool) (written bool, err error) {
 	server := cmp.Or(label(name), label(l.name), "tools")
-	if a.Cfg.Autostart && !named {
+	if a.keepsPolicies() && !named {
 		if o.Policy = a.localPolicy(o); o.Policy == "" {
 			server, o.Policy = a.placePolicy(o, server)
 		}
 	}
-	return o.writePolicy(starterPolicy(server, l))
+	return o.writePolicy(starterPolicy(server, a.starterApproval(server), l))
 }
 
 // GatedTool is one rule that can apply to a tool.

@@ -70,7 +70,8 @@ func (a *app) loadGuard(cmd *cobra.Command, o *GateOptions) error {
 		o.Policy, o.key = cmp.Or(o.Policy, a.Team.Policy), cmp.Or(o.key, a.Cfg.As)
 		return err
 	}
-	if err = a.loadRequester(cmd, o); err == nil && o.Policy == "" {
+	err = a.LoadOrLocal(cmd, nil)
+	if a.defaultRequester(o); err == nil && o.Policy == "" {
 		o.Policy, err = a.hookPolicyPath(a.Cfg.Autostart)
 	}
 	return err
@@ -187,11 +188,10 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	case s.local && (s.reset || !cli.Exists(s.ConfigPath())):
 		return &cli.UsageError{Message: s.o.Policy + " is in a cluster, and none is named", Fix: "add --node and --as"}
 	}
-	enter := s.begin
 	if s.Team.Config != "" {
-		enter, out.Notes = s.enterTeam, s.leftBehind(agent)
+		out.Notes = s.leftBehind(agent)
 	}
-	unlock, err := enter(cmd)
+	unlock, err := s.begin(cmd)
 	if err != nil {
 		return err
 	}
@@ -249,11 +249,7 @@ func (s *setup) printHookSetup(w io.Writer, agent clientconfig.Client, out HookS
 		"policy", out.Policy+cli.Yes(!out.Written && !s.o.inCluster(), " (kept)"), "holds", out.Hold, "earlier policy", out.Earlier,
 		"audit log", cli.Yes(s.o.stateDir != "", out.Audit), "trusted approvers", strings.Join(out.Trusted, ", "), "node", s.nodeText())
 	fmt.Fprint(w, "\n1. ")
-	if s.Team.Config != "" {
-		s.printSigningIn(w, out.Console)
-	} else {
-		s.printApproving(w, out.Console)
-	}
+	s.printApproving(w, out.Console)
 	fmt.Fprintf(w, "\n2. Start %s, or restart it.\n", agent)
 	for _, why := range out.Skipped {
 		fmt.Fprintf(w, "   The hook is not in force yet: %s.\n", why)

@@ -125,7 +125,7 @@ func (s *setup) readInvitation(cmd *cobra.Command) error {
 // keyName names an agent's identity in the keys directory. A name that ends in .json would be read as a path.
 func keyName(agent string) string { return strings.ReplaceAll(cli.FileName(agent), ".json", "_json") }
 
-// enterTeam takes the place of [setup.begin] for a team. It uses the invitation, if there is one, and
+// enterTeam is [setup.begin] for a team. It uses the invitation, if there is one, and
 // finds the agent's owner. Other runs wait until unlock.
 func (s *setup) enterTeam(cmd *cobra.Command) (unlock func(), err error) {
 	inv := s.join.invitation

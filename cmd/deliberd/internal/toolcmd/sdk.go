@@ -41,7 +41,8 @@ go to standard output, so a shell can evaluate them.
 
 If no cluster is configured, the command uses the node in your data directory, which
 it creates or starts, and prints a link to the console, where you approve calls. With
-a configured cluster, run it as one of its operators.
+a configured cluster, run it as one of its operators. On a laptop that has joined a team,
+the program acts as the laptop's agent in the team's cluster.
 
 Running the command again keeps the identity. With --person, it also registers that
 person as an approver.
@@ -54,12 +55,18 @@ link with which that browser adds the person, and the program acts as the identi
 		RunE:    func(cmd *cobra.Command, given []string) error { return s.initProgram(cmd, given[0]) },
 	}
 	s.declare(cmd, keptInFile)
+	cmd.PersistentPreRunE = func(cmd *cobra.Command, given []string) error {
+		return s.chooseJoined(cmd, func() bool { return cli.Exists(s.IdentityPath(given[0])) })
+	}
 	return cli.Group("sdk", "Set up a program that uses the Python or TypeScript SDK", "  deliberd sdk init billing", cmd)
 }
 
 func (s *setup) initProgram(cmd *cobra.Command, name string) (err error) {
 	if !plainName.MatchString(name) || strings.HasSuffix(name, ".json") || name == s.person || name == cli.LocalOperator {
 		return cli.Usage("%q cannot be used: a program's name has letters, digits and . _ @ -, and is not a person's or an operator's", name)
+	}
+	if s.Team.Config != "" {
+		return s.lendAgent(cmd)
 	}
 	out, operator := ProgramSetup{}, s.Cfg.As
 	if s.o.key = name; s.local {
@@ -87,6 +94,19 @@ func (s *setup) initProgram(cmd *cobra.Command, name string) (err error) {
 	if err := s.finish(cmd, ""); err != nil {
 		return err
 	}
+	return s.showProgram(out)
+}
+
+// lendAgent gives a program the identity of a team's laptop, which can register no other.
+func (s *setup) lendAgent(cmd *cobra.Command) (err error) {
+	if err := s.explainRemoval(s.o, s.Call(cmd, s.findOwner)); err != nil {
+		return err
+	}
+	out := ProgramSetup{ID: s.o.key}
+	if out.Console, err = s.signInLink(cmd); err != nil {
+		return err
+	}
+	s.Warn("the program acts as this laptop's agent " + out.ID + ", and should name itself with the rule's option server")
 	return s.showProgram(out)
 }
 

@@ -56,7 +56,6 @@ func (s *setup) declare(cmd *cobra.Command, keep string) {
 	f.BoolVar(&s.reset, "reset", false, "start a new local cluster, as after losing the passphrase, or the browser and its recovery code; the policies stay, and the old data is moved aside")
 	flags.Keywords(f, "approver-key", keptInBrowser, keptEncrypted, keptInFile)
 	s.AddFlags(f, []string{"http"})
-	cmd.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error { return s.choose(cmd) }
 }
 
 // choose loads the settings of the configured cluster, or else those of the local node.
@@ -94,6 +93,9 @@ func (s *setup) ignoreProgram() (err error) {
 
 // begin settles the names and the keys, and starts the local node. Other runs wait until unlock.
 func (s *setup) begin(cmd *cobra.Command) (unlock func(), err error) {
+	if s.Team.Config != "" {
+		return s.enterTeam(cmd)
+	}
 	if me := s.requester(cmd); me != nil {
 		if me.Cluster == "" && s.o.inCluster() {
 			return nil, namesNoCluster(me.ID)

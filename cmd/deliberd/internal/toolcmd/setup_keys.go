@@ -238,6 +238,10 @@ func (a *app) exposedKeys(cmd *cobra.Command, o *GateOptions) (exposed []exposed
 
 // printApproving says where the person approves calls.
 func (s *setup) printApproving(w io.Writer, link clustercmd.SignInLink) {
+	if s.Team.Config != "" {
+		s.printSigningIn(w, link)
+		return
+	}
 	inbox := fmt.Sprintf("with `%s` or `%s`, or ", s.personsCommand("approve", "ID"), s.personsCommand("inbox"))
 	if !cli.Exists(s.IdentityPath(s.person)) {
 		inbox = ""

@@ -1,0 +1,44 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+)
+
+func TestALaptopThatHasJoinedHasOneCluster(t *testing.T) {
+	o := newOffice(t)
+	h, kim := o.hire("kim", "--lead", "--yes")
+	setup := h.init(t.TempDir())
+	written := h.write(setup, "plan", "ship")
+	kim.approve()
+	if result := <-written; !strings.Contains(result, "wrote") {
+		t.Errorf("the approved call ends with %q", result)
+	}
+	h.prints("write_note", "activity")
+	h.prints("kim-laptop", "sdk", "init", "billing")
+	h.prints(o.cluster.URLs()[0], "inbox")
+	h.prints("team.push", "domain", "list")
+	h.prints("kim-laptop", "agent", "list")
+	h.do("status")
+	h.fails("cannot sign you in", "console")
+	if local := filepath.Join(setup.Config, "../../../gate/deliberd.yaml"); cli.Exists(local) {
+		t.Errorf("%s has been made", local)
+	}
+}
+
+func TestWhatALaptopHasSetUpBeforeItJoinedKeepsWorking(t *testing.T) {
+	o := newOffice(t)
+	h, notes := o.laptop(), t.TempDir()
+	before := h.init(notes)
+	h.install("claude-code", "--join", o.invite("kim", "--lead", "--yes").Invitation)
+	if again := h.init(notes); again.Policy != before.Policy || again.Config != before.Config {
+		t.Errorf("the gate has moved from %s to %s", before.Policy, again.Policy)
+	}
+	h.prints("uses the local node", "inbox")
+	if further := h.init(t.TempDir()); further.Gate != "kim-laptop" {
+		t.Errorf("a new gate acts as %s", further.Gate)
+	}
+}

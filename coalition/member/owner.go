@@ -1,7 +1,6 @@
 package member
 
 import (
-	"bufio"
 	"context"
 	"fmt"
 	"io"
@@ -9,6 +8,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -105,11 +105,11 @@ func (o owner) Decide(ctx context.Context, q Question) (coalition.Decide, error)
 // Terminal asks at a terminal. Only the words yes and no decide. It returns when
 // a line was typed: a context cannot interrupt that.
 func Terminal(in io.Reader, out io.Writer) Ask {
-	lines := bufio.NewReader(in)
+	lines := input.NewLines(in, input.MaxTyped)
 	return func(ctx context.Context, q Question) (Reply, error) {
 		fmt.Fprintf(out, "%s asks %s to decide.\n  %s\n", q.CoalitionID, Printable(q.Participant, 128), strings.Join(q.Lines(), "\n  "))
 		fmt.Fprint(out, "Do you consent? Type yes or no; anything else decides nothing: ")
-		text, err := lines.ReadString('\n')
+		text, err := lines.Next()
 		if err != nil {
 			fmt.Fprintln(out) // nobody has ended the line
 		}
@@ -119,7 +119,7 @@ func Terminal(in io.Reader, out io.Writer) Ask {
 		if ctx.Err() != nil { // too late to count
 			return Undecided, ctx.Err()
 		}
-		switch strings.ToLower(strings.TrimSpace(text)) {
+		switch strings.ToLower(strings.TrimSpace(string(text))) {
 		case "yes":
 			return Yes, nil
 		case "no":

@@ -4,9 +4,7 @@
 package transport
 
 import (
-	"bufio"
 	"bytes"
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -14,6 +12,8 @@ import (
 	"sync"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+
+	"github.com/deliberd/deliberd/internal/sys/input"
 )
 
 // maxMessage is the size of the largest message in bytes.
@@ -35,7 +35,7 @@ type Conn interface {
 
 // lines is the stdio transport: one message a line.
 type lines struct {
-	in    *bufio.Scanner
+	in    *input.Lines
 	mu    sync.Mutex // of out
 	out   io.Writer
 	close func() error
@@ -54,21 +54,21 @@ func Streams(in io.Reader, out io.Writer) Conn {
 }
 
 func newLines(in io.Reader, out io.Writer, close func() error) *lines {
-	l := &lines{in: bufio.NewScanner(in), out: out, close: sync.OnceValue(close)}
-	l.in.Buffer(nil, maxMessage)
-	return l
+	return &lines{in: input.NewLines(in, maxMessage), out: out, close: sync.OnceValue(close)}
 }
 
 func (l *lines) Read() (jsonrpc.Message, error) {
-	for l.in.Scan() {
-		if line := bytes.TrimSpace(l.in.Bytes()); len(line) > 0 {
-			return decode(bytes.Clone(line))
+	for {
+		line, err := l.in.Next()
+		switch line = bytes.TrimSpace(line); {
+		case errors.Is(err, input.ErrTooLong):
+			return nil, errTooLarge
+		case err != nil:
+			return nil, err
+		case len(line) > 0:
+			return decode(line)
 		}
 	}
-	if errors.Is(l.in.Err(), bufio.ErrTooLong) {
-		return nil, errTooLarge
-	}
-	return nil, cmp.Or(l.in.Err(), io.EOF)
 }
 
 func (l *lines) Write(m jsonrpc.Message) error {

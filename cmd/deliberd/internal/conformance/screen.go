@@ -1,7 +1,6 @@
 package conformance
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"encoding/json"
@@ -14,6 +13,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/catalog"
+	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/internal/sys/sse"
 )
 
@@ -138,8 +138,12 @@ func TextSurface(ctx context.Context, s Screen) error {
 		})
 	})
 	go func() { // until the person's input is closed
-		for lines := bufio.NewScanner(s.Person); lines.Scan(); {
-			word, id, _ := strings.Cut(lines.Text(), " ")
+		for lines := input.NewLines(s.Person, input.MaxTyped); ; {
+			line, err := lines.Next()
+			if err != nil {
+				return
+			}
+			word, id, _ := strings.Cut(strings.TrimSpace(string(line)), " ")
 			if err := v.answer(ctx, id, word == "yes"); err != nil {
 				fmt.Fprintln(s.Shown, err)
 			}

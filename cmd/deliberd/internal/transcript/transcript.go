@@ -14,10 +14,8 @@ import (
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/input"
 )
-
-// maxRecord is the size of the largest record that is read, in bytes.
-const maxRecord = 64 << 20
 
 // Call is one recorded tool call.
 type Call struct {
@@ -62,32 +60,20 @@ func Read(r io.Reader, project string) (*Transcript, error) {
 	defer t.endTurn()
 	in := bufio.NewReader(r)
 	if start, _ := in.Peek(2); string(start) == "{\n" || string(start) == "{\r" { // one indented record
-		text, err := io.ReadAll(io.LimitReader(in, maxRecord))
+		text, err := io.ReadAll(io.LimitReader(in, input.MaxRecord))
 		t.read(text)
 		return t, err
 	}
-	for {
-		line, err := readLine(in)
-		if len(bytes.TrimSpace(line)) > 0 {
-			t.read(line)
-		}
-		if errors.Is(err, io.EOF) {
+	for lines, first := input.NewLines(in, input.MaxRecord), true; ; first = false {
+		switch line, err := lines.Next(); {
+		case errors.Is(err, io.EOF):
 			return t, nil
-		} else if err != nil {
+		case errors.Is(err, input.ErrTooLong) && !first: // a file that begins so is no transcript, and may never end
+			t.Skipped++
+		case err != nil:
 			return t, err
-		}
-	}
-}
-
-// readLine cuts off a line that is too long, which then counts as damaged.
-func readLine(in *bufio.Reader) (line []byte, err error) {
-	for {
-		piece, err := in.ReadSlice('\n')
-		if len(line) < maxRecord {
-			line = append(line, piece...)
-		}
-		if !errors.Is(err, bufio.ErrBufferFull) {
-			return line, err
+		case len(bytes.TrimSpace(line)) > 0:
+			t.read(line)
 		}
 	}
 }

@@ -44,8 +44,9 @@ type call struct {
 	run         string           // of its client
 	about       string           // what its rule holds, in a few words
 
-	guarded *agentcall.Call // what [Gate.Guard] was given; nil behind a gate
-	row     *row            // shared by the calls into which [call.divide] divides one
+	guarded *agentcall.Call  // what [Gate.Guard] was given; nil behind a gate
+	change  *toolcall.Change // that is among its arguments, if any
+	row     *row             // shared by the calls into which [call.divide] divides one
 
 	suspended bool // the server has asked the client for input
 }

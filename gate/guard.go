@@ -29,15 +29,24 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 	if err != nil {
 		return err
 	}
+	a = withoutOwnChange(a)
 	c := book.newCall(a.Tool, encode(a.Arguments))
 	c.run, c.progress = a.Run, waiting
-	c.guarded = &a
+	found := findings{call: a}
+	c.guarded = &found.call
 	calls, err := []*call{c}, g.recordReceived(c, c.originOf(a))
 	if err == nil {
-		calls, err = c.divide(a)
+		err = c.checkParts(a)
+	}
+	if err == nil {
+		found = c.examine(ctx, a)
+		calls, err = c.divide(found)
 	}
 	if err == nil && g.cfg.DryRun {
-		return dryRun(calls)
+		return dryRun(calls, found)
+	}
+	if err == nil && c.rule.Then != policy.Deny {
+		err = found.refusal
 	}
 	c.row.decider = calls[0]
 	var decisions []*Decision
@@ -52,6 +61,9 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 		if err == nil && c.decision != nil {
 			decisions, err = append(decisions, c.decision), cmp.Or(c.checkApproved(), c.checkParts(a))
 		}
+	}
+	if err == nil && decisions != nil {
+		err = c.checkChange(ctx, a, found)
 	}
 	if cause, given := machine.IsRefusal(context.Cause(ctx)); given {
 		err = cause
@@ -83,10 +95,8 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 
 // divide returns the call once for each rule that must approve it, with the parts that the rule
 // holds. If none must, it returns the call with the rule that denies, defers or allows it.
-func (c *call) divide(a agentcall.Call) ([]*call, error) {
-	if err := c.checkParts(a); err != nil {
-		return []*call{c}, err
-	}
+func (c *call) divide(found findings) ([]*call, error) {
+	a := found.call
 	applying, err := c.book.RulesOfParts(a, c.real)
 	if err != nil {
 		return []*call{c}, err
@@ -95,9 +105,6 @@ func (c *call) divide(a agentcall.Call) ([]*call, error) {
 	held := slices.DeleteFunc(slices.Clone(c.book.Rules), func(r *policy.Rule) bool { return r.Then != "" || !slices.Contains(all, r) })
 	if c.rule = strictest(all); c.rule.Then != "" {
 		return []*call{c}, nil
-	}
-	if c.real, err = canon.CanonicalizeIntegers(c.real); err != nil {
-		return []*call{c}, machine.Refuse(policy.CodeBadArguments, "make a smaller or simpler call", "the arguments cannot be put to a decision: %v", err)
 	}
 	var calls []*call
 	for _, r := range held {
@@ -109,9 +116,17 @@ func (c *call) divide(a agentcall.Call) ([]*call, error) {
 		}
 		one := *c
 		one.rule = r
+		one.addChange(found, parts)
+		if one.real, err = canon.CanonicalizeIntegers(one.real); err != nil {
+			return []*call{c}, machine.Refuse(policy.CodeBadArguments, "make a smaller or simpler call",
+				"the arguments cannot be put to a decision: %v", err)
+		}
 		if !c.secrets { // a scope must not show a hidden path
 			one.parts, one.like = agentcall.Scopes(a, parts)
 			one.about = agentcall.Summary(a, parts)
+		}
+		if c.movesShared(parts) { // each such update is approved by itself
+			one.parts, one.like = nil, nil
 		}
 		calls = append(calls, &one)
 	}
@@ -126,8 +141,9 @@ func strictest(rules []*policy.Rule) *policy.Rule {
 	})
 }
 
-// dryRun has what each rule would do in its data, under "rules".
-func dryRun(calls []*call) error {
+// dryRun has what each rule would do in its data, under "rules". What git has said is under "change", and
+// "refusal" says why nobody would be asked yet.
+func dryRun(calls []*call, found findings) error {
 	var rules []map[string]any
 	for _, c := range calls {
 		rule := map[string]any{"rule": c.rule.Name, "then": c.rule.String()}
@@ -139,7 +155,14 @@ func dryRun(calls []*call) error {
 		}
 		rules = append(rules, rule)
 	}
-	return machine.Refuse(CodeDryRun, "make the call without a dry run", "this is a dry run").With("rules", rules)
+	result := machine.Refuse(CodeDryRun, "make the call without a dry run", "this is a dry run").With("rules", rules)
+	if found.refusal != nil {
+		return result.With("refusal", describe(found.refusal))
+	}
+	if c := calls[0]; c.change != nil && !c.secrets {
+		return result.With("change", c.change)
+	}
+	return result
 }
 
 // checkParts is [call.checkPaths] for a call's parts, and for all arguments of a tool that is not understood.

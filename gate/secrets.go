@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/pushes"
 	"github.com/deliberd/deliberd/internal/sys/secret"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -36,6 +37,9 @@ func openKey(cfg Config) (secret.Key, error) {
 
 // hide is the recorded form of a call's real arguments.
 func (c *call) hide(names secret.Names) (recorded json.RawMessage, forged bool) {
+	if c.change != nil && c.secrets { // it could repeat a hidden argument
+		names = append(slices.Clip(names), toolcall.ChangeArgument)
+	}
 	return c.book.key.Hide(secret.Call{Server: c.Server, Tool: c.Tool}, names, c.real)
 }
 
@@ -84,6 +88,7 @@ func (c *call) withhold(e *entry) {
 		e.ToolCall = nil
 	}
 	quoting := []string{policy.CodeBadArguments, CodeTurnedAway, CodeServerGone, codeServerUnauthorized} // the last three quote the server
+	quoting = append(quoting, pushes.CodeRejected)
 	if (c.unaudited || c.secrets) && e.Error != nil && slices.Contains(quoting, e.Error.Code) {
 		e.Error = &client.Error{Code: e.Error.Code, Message: "the details are left out, because they could quote the arguments", Fix: e.Error.Fix}
 	}

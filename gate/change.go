@@ -1,0 +1,143 @@
+package gate
+
+// Under a policy with `git`, a call is judged and approved by what git says it will change. The answer becomes one of
+// the call's arguments, and git is asked again after the approval.
+
+import (
+	"context"
+	"maps"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/effects"
+	"github.com/deliberd/deliberd/internal/sys/pushes"
+	"github.com/deliberd/deliberd/machine"
+)
+
+const codeChangeDiffers = "change_differs"
+
+const maxHeldText = 1024 // characters of [toolcall.Change.Held]
+
+// findings are what git says about a call.
+type findings struct {
+	call    agentcall.Call // with the effects that it really has
+	change  toolcall.Change
+	refusal error // why the call cannot be judged as it is
+}
+
+// takesChange reports whether approvers read a call's argument `change` as git's answer.
+func takesChange(a agentcall.Call) bool {
+	return agentcall.Caller(a) != "" && (a.Tool == agentcall.Shell || a.Tool == agentcall.Edit)
+}
+
+// withoutOwnChange renames a model's argument that would pass for git's answer. Approvers still see it.
+func withoutOwnChange(a agentcall.Call) agentcall.Call {
+	value, given := a.Arguments[toolcall.ChangeArgument]
+	if !given || !takesChange(a) {
+		return a
+	}
+	name := "agent_" + toolcall.ChangeArgument
+	for a.Arguments[name] != nil {
+		name += "_"
+	}
+	a.Arguments = maps.Clone(a.Arguments)
+	a.Arguments[name] = value
+	delete(a.Arguments, toolcall.ChangeArgument)
+	return a
+}
+
+func (c *call) asksGit(a agentcall.Call) bool {
+	return c.book.Git != nil && takesChange(a) && !agentcall.Recorded(a)
+}
+
+// examine asks git about a call.
+func (c *call) examine(ctx context.Context, a agentcall.Call) findings {
+	f := findings{call: a}
+	if !c.asksGit(a) {
+		return f
+	}
+	f.call.Parts = slices.Clone(a.Parts)
+	if a.Tool == agentcall.Shell {
+		f.change.Pushes, f.refusal = pushes.Examine(ctx, f.call.Parts, c.book.Git.Shares)
+	}
+	return f
+}
+
+// addChange puts the findings among the arguments of a call whose rule holds some parts.
+func (c *call) addChange(f findings, held []agentcall.Part) {
+	if !c.asksGit(f.call) {
+		return
+	}
+	change := f.change
+	if change.Held = heldText(f.call, held); reflect.ValueOf(change).IsZero() {
+		return
+	}
+	arguments := objectOf(c.real)
+	arguments[toolcall.ChangeArgument] = encode(change)
+	c.real, c.change = encode(arguments), &change
+}
+
+// heldText has one line for each held command, the risky ones first. It is empty if it would only repeat the call.
+func heldText(a agentcall.Call, held []agentcall.Part) string {
+	if a.Tool != agentcall.Shell || len(a.Parts) == 1 {
+		return ""
+	}
+	var risky, others []string
+	for _, part := range held {
+		about, text := agentcall.About(part), agentcall.Quote(part.Words...)
+		switch {
+		case about.Implied, about.Wrapper:
+			continue
+		case about.Kind == agentcall.Edit:
+			text = "> " + agentcall.Quote(part.Paths...)
+		case about.Kind == agentcall.Read:
+			text = "< " + agentcall.Quote(part.Paths...)
+		case part.Opaque: // its words are spelled as in the line
+			text = strings.Join(part.Words, " ")
+		}
+		if agentcall.Does(part)&effects.Risky != 0 {
+			risky = append(risky, text)
+		} else {
+			others = append(others, text)
+		}
+	}
+	text := strings.Join(slices.Compact(append(risky, others...)), "\n")
+	if text == a.Arguments["command"] {
+		return ""
+	}
+	return toolcall.Cut(strings.ToValidUTF8(text, "?"), maxHeldText)
+}
+
+// checkChange refuses a call that would no longer make the change that was approved.
+func (c *call) checkChange(ctx context.Context, a agentcall.Call, approved findings) error {
+	now := c.examine(ctx, a)
+	if now.refusal == nil && reflect.DeepEqual(essence(now.change), essence(approved.change)) {
+		return nil
+	}
+	return machine.Refuse(codeChangeDiffers,
+		"look at the repository; if the call is still wanted, make it again, which asks the approvers anew",
+		"it was approved, but has not run: its commits, files or remote have changed while it waited")
+}
+
+// essence leaves out the lists of commits. They only explain an update's ids, and change when other branches move.
+func essence(change toolcall.Change) toolcall.Change {
+	change.Pushes = slices.Clone(change.Pushes)
+	for i, push := range change.Pushes {
+		var updates []toolcall.Update
+		for _, u := range push.Updates {
+			updates = append(updates, toolcall.Update{Ref: u.Ref, Old: u.Old, New: u.New, Shared: u.Shared})
+		}
+		change.Pushes[i].Updates = updates
+	}
+	return change
+}
+
+// movesShared reports whether one of some parts may move a shared ref.
+func (c *call) movesShared(parts []agentcall.Part) bool {
+	return c.book.Git != nil && slices.ContainsFunc(parts, func(p agentcall.Part) bool {
+		return agentcall.Does(p)&effects.Shared != 0
+	})
+}

@@ -3,7 +3,7 @@ package agora
 import "github.com/deliberd/deliberd/internal/rules/toolcall"
 
 // admitOwner makes the actor a vetoer of a tool call that their own agent has proposed, so that they can call it
-// off. It refuses anybody else with not_a_vetoer.
+// off. The same goes for whoever has asked for a push. It refuses anybody else with not_a_vetoer.
 func (s *step) admitOwner(r *record) error {
 	if r.Opening == nil { // a round from before version 4 keeps its rules
 		return notAVetoer(s.Actor)
@@ -11,6 +11,9 @@ func (s *step) admitOwner(r *record) error {
 	proposer, _, err := s.World.Principal(r.Proposal.ProposerID)
 	if err != nil {
 		return err
+	}
+	if r.Handover != nil && (proposer.ID == s.Actor || proposer.Owner == s.Actor) {
+		return s.markHistory(r, []string{s.Actor})
 	}
 	if proposer.Owner != s.Actor {
 		return notAVetoer(s.Actor)

@@ -92,7 +92,7 @@ func (s *step) open(b ProposeBody, terms firstTerms) (Result, error) {
 	r := &record{
 		firstTerms: terms, Domain: b.Domain, Held: b.Held, AutoEvaluate: b.AutoEvaluate || b.Approvals > 0,
 		Tally: Tally{VotersRegistered: uint64(len(p.Voters))}, Approval: s.request(p), Opening: approval.Open(s.Step),
-		StartWithinMS: b.StartWithinMS,
+		StartWithinMS: b.StartWithinMS, Handover: s.handoverOf(p),
 	}
 	if err := s.putUnderRule(r, p, domain, rule); err != nil {
 		return Result{}, err

@@ -1,6 +1,9 @@
 package agora
 
-import "github.com/deliberd/deliberd/machine"
+import (
+	"github.com/deliberd/deliberd/internal/rules/handover"
+	"github.com/deliberd/deliberd/machine"
+)
 
 // Events of the machine. actionId is the signed action that did it; the
 // proposed action goes by its hash.
@@ -55,4 +58,6 @@ type resolvedEvent struct {
 	AgentID    string            `json:"agentId,omitempty"`  // who evaluated; absent when time was up
 	ActionID   string            `json:"actionId,omitempty"` // likewise
 	Approval   *machine.Approval `json:"approval,omitempty"`
+
+	Handover *handover.Handover `json:"handover,omitempty" doc:"The pushes for which a git server sends gate.redeem. From state-machine version 5."`
 }

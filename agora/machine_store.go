@@ -5,6 +5,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/internal/rules/archive"
+	"github.com/deliberd/deliberd/internal/rules/handover"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -50,6 +51,8 @@ type record struct {
 
 	Held          *machine.Held `json:"held,omitempty"`
 	StartWithinMS int64         `json:"startWithinMs,omitempty"`
+
+	Handover *handover.Handover `json:"handover,omitempty"`
 
 	Approval *machine.Approval `json:"approval,omitempty"` // complete once the round is resolved, but for keyApprovers
 	Opening  *approval.Opening `json:"opening,omitempty"`  // without its panel; nil if it was opened before version 4
@@ -182,6 +185,7 @@ func (s *step) close(r *record, others ...string) error {
 		}
 	}
 	event := resolvedEvent{Origin: r.origin(), Resolution: *r.Resolution, ActionHash: r.ActionHash, AgentID: s.Actor, ActionID: s.ID, Dissent: []Dissent{}, CastBy: round.CastBy(), Approval: concluded}
+	event.Handover = r.Handover
 	for _, d := range dissent {
 		event.Dissent = append(event.Dissent, Dissent{AgentID: d.AgentID, Kind: d.Kind, CastBy: d.CastBy})
 	}

@@ -26,6 +26,7 @@ import (
 var erasureCases = []func(*erasing) archive.Subject{
 	agoraRound, acpProposal, acpCall, acpRequirement, bounceRun, fastRound, meritRound, reviewedRound, requiredRound,
 	emergencyRound, gatedCall, revokedCall, startedRequest, withdrawnRequest, coalitionRoom, governedRound, loggedDay,
+	approvedPush,
 }
 
 // notOnADecision are the actions of protocols with decisions that change something of the whole cluster.
@@ -45,7 +46,7 @@ var notText = []string{
 	"bounce.start lenses.name", "bounce.start markers",
 	"deliberatic.certify certificate", "gate.use instead_of",
 	"agora.propose request.id", "agora.propose request.require", "gate.use request.id", "gate.use request.require",
-	"gate.start id", "gate.finish id", "gate.withdraw id", "gate.log source",
+	"gate.start id", "gate.finish id", "gate.withdraw id", "gate.log source", "gate.redeem rule",
 	"coalition.sign sig", "coalition.redact redact", "coalition.store_picture key",
 	"coalition.sign verdict.policy_id", "coalition.sign verdict.redact",
 	"coalition.submit envelopes.verdict.policy_id", "coalition.submit envelopes.verdict.redact",

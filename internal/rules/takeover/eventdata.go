@@ -23,6 +23,7 @@ type revoked struct {
 func init() {
 	eventdata.Declare[Status]("gate.resumed", "gate.released", "gate.consumed")
 	eventdata.Declare[Report](reportedEvent)
+	eventdata.Declare[ticketChanged](redeemedEvent, retractedEvent)
 	eventdata.Declare[changed]("gate.changed")
 	eventdata.Declare[Standing](approval.AllowedEvent)
 	eventdata.Declare[used](approval.UsedEvent)

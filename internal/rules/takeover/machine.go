@@ -68,6 +68,13 @@ var (
 	QueryHeld     = machine.DeclareQuery(table, "held", "Show the call of yours that a retry with this key would take over.", (*step).held)
 	QueryWaiting  = machine.DeclareQuery(table, "waiting", "List your tool calls that wait for a decision.", (*step).listWaiting)
 
+	KindRedeem = machine.DeclareAction(table, "redeem", anybody, "Use the approval of a push, as its git server.",
+		(*step).redeem, machine.Since(feature.Changes), machine.Binding)
+	KindRetract = machine.DeclareAction(table, "retract", anybody, "Take back the approval of a push that its server has not used.",
+		(*step).retract, machine.Since(feature.Changes), machine.Binding)
+	QueryTicket = machine.DeclareQuery(table, "ticket",
+		"Show whether a git server can still use an approval that you have asked for or given.", (*step).showTicket)
+
 	KindLog = machine.DeclareAction(table, "log", anybody,
 		"Report a batch of your tool calls for the timeline.", (*step).logBatch, machine.Since(feature.Activity))
 	QueryAgents = machine.DeclareQuery(table, "agents",
@@ -112,7 +119,7 @@ func (*Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machin
 	}
 	if ctx.Version >= feature.StandingApprovals && (approval.Decides(e.Type) || e.Type == "deliberatic.escalated") {
 		s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
-		err := errors.Join(s.noteRefusal(e), s.closeSummary(e), s.decideRequest(e), s.permitDecided(e), s.follow(e))
+		err := errors.Join(s.noteRefusal(e), s.issueTicket(e), s.closeSummary(e), s.decideRequest(e), s.permitDecided(e), s.follow(e))
 		return s.Events, err
 	}
 	if ctx.Cause == nil || e.Type != "agora.proposed" && e.Type != "acp.submitted" && e.Type != "deliberatic.opened" {

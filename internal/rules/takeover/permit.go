@@ -23,7 +23,7 @@ const CodeLapsed = "approval_lapsed"
 const CodeRevoked = "approval_revoked"
 
 const (
-	byPermit   = "p"                   // + the key of a request or a hold: its permit
+	byPermit   = "p"                   // + the key of a request, a hold or a ticket: its permit
 	permitEnds = machine.Schedule("l") // + that key: when the permit lapses
 	byRevoked  = "z"                   // + the name of a standing approval that has covered a request: it is revoked
 )
@@ -72,25 +72,34 @@ func (s *step) checkPermit(of string) (*machine.Refusal, error) {
 
 // permitDecided hears an event that may have let the call of a request or a hold run.
 func (s *step) permitDecided(e machine.Event) error {
-	world, able := s.World.(approval.GroundsReader)
-	if s.Version < feature.Lapsing || !able {
+	if s.Version < feature.Lapsing {
 		return nil
 	}
 	users, err := s.usersOf(e)
 	if err != nil || users == nil {
 		return err
 	}
-	data, err := canon.Marshal(e.Data)
-	ended := approval.Read(e.Type, data)
-	if ended == nil || !ended.Approved && ended.Emergency == nil {
+	p, err := s.permitOf(e)
+	if p == nil {
 		return err
 	}
-	p := permit{Protocol: archive.Protocol(e.Type)}
-	p.Grounds, err = world.Grounds(s.Step, p.Protocol, e.Subject, ended)
 	for _, of := range users {
-		err = cmp.Or(err, s.issuePermit(of, p))
+		err = cmp.Or(err, s.issuePermit(of, *p))
 	}
 	return err
+}
+
+// permitOf is nil unless the event lets a call run.
+func (s *step) permitOf(e machine.Event) (*permit, error) {
+	world, able := s.World.(approval.GroundsReader)
+	data, err := canon.Marshal(e.Data)
+	ended := approval.Read(e.Type, data)
+	if !able || ended == nil || !ended.Approved && ended.Emergency == nil {
+		return nil, err
+	}
+	p := &permit{Protocol: archive.Protocol(e.Type)}
+	p.Grounds, err = world.Grounds(s.Step, p.Protocol, e.Subject, ended)
+	return p, err
 }
 
 // usersOf lists the keys of the request and the hold that wait for the decision of an event.

@@ -117,6 +117,11 @@ func (s *step) report(b ReportBody) (Report, error) {
 	case r.Result != "" && (r.Result != Unknown || b.Result == NotRun):
 		return r, machine.Refuse(CodeReported, "read the result with gate.get", "the call %s is already reported as %s", b.Subject, r.Result)
 	}
+	if b.Result == NotRun {
+		if err := s.endTicket(b.Subject); err != nil {
+			return r, err
+		}
+	}
 	r.Result, p.Result = b.Result, b.Result
 	s.Emit(reportedEvent, b.Subject, r, r.Gate)
 	return r, machine.Save(s, reportKey(b.Subject, protocol), p)

@@ -47,6 +47,9 @@ func (s *step) revokeCovered(r *standingRecord) error {
 func (s *step) sweepLapsed() error {
 	err := permitEnds.Settle(s.Tx, s.Now+1, s.Work, func(of string) error {
 		s.Work.Spend(recordWork)
+		if subject, isTicket := strings.CutPrefix(of, byTicket); isTicket {
+			return s.expireTicket(subject)
+		}
 		name, isRequest := strings.CutPrefix(of, byRequest)
 		if _, err := s.unschedule(of); err != nil || !isRequest {
 			return err

@@ -142,6 +142,11 @@ func (s *step) changeRequest(r *requestRecord) error {
 		Type: "gate.changed", Subject: r.Subject, To: []string{r.Gate}, Restricted: r.Restricted,
 		Data: changed{r.CallSHA256, r.Status, r.Result, r.Lapsed},
 	})
+	if r.Status == Withdrawn && r.Lapsed == "" || r.Result == NotRun {
+		if err := s.endTicket(r.Subject); err != nil {
+			return err
+		}
+	}
 	if err := s.mirrorResult(r); err != nil {
 		return err
 	}

@@ -37,7 +37,7 @@ var reaches = map[reach]string{
 		deliberatic.evidence deliberatic.withdraw deliberatic.done deliberatic.decline deliberatic.resolve
 		deliberatic.confirm deliberatic.review deliberatic.outcome deliberatic.check deliberatic.measure
 		gate.use gate.allow gate.revoke gate.hold gate.release gate.consume gate.report
-		gate.start gate.finish gate.withdraw gate.log`,
+		gate.start gate.finish gate.withdraw gate.log gate.redeem gate.retract`,
 	principals: `registry.register registry.rotate registry.revoke registry.grant registry.ungrant registry.own
 		registry.invite registry.enrol registry.delegate registry.spare registry.passkey registry.quota
 		acp.configure membership.confirm webhook.add webhook.add_push webhook.add_slack webhook.remove webhook.resume webhook.test`,

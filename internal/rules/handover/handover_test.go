@@ -1,0 +1,43 @@
+package handover
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+const (
+	first  = `{"new":"2","old":"1","ref":"a"}`
+	second = `{"new":"4","old":"3","ref":"b"}`
+	plain  = `{"repository":"shop","server":"git","updates":[` + first + `,` + second + `]}`
+	call   = `{"arguments":{"change":{"pushes":[` + plain + `]}},"id":"1","server":"s","tool":"shell","type":"tool_call"}`
+)
+
+func TestAPushHasOneHashInEveryForm(t *testing.T) {
+	want := Targets([]byte(plain))
+	for _, action := range []string{call, strings.Replace(plain, first+","+second, second+","+first, 1)} {
+		if got := Targets([]byte(action)); len(got) != 1 || !slices.Equal(got, want) {
+			t.Errorf("%s has %v, want %v", action, got, want)
+		}
+	}
+}
+
+func TestOnlyWhatIsShownAsAPushIsOne(t *testing.T) {
+	for old, other := range map[string]string{
+		`"shell"`: `"search"`, `"change"`: `"Change"`, `"pushes"`: `"Pushes"`, `"ref"`: `"REF"`, `"server":"git",`: "",
+	} {
+		if got := Targets([]byte(strings.Replace(call, old, other, 1))); got != nil {
+			t.Errorf("with %s for %s: %v", other, old, got)
+		}
+	}
+}
+
+func FuzzTargets(f *testing.F) {
+	f.Add([]byte(plain))
+	f.Add([]byte(call))
+	f.Fuzz(func(t *testing.T, action []byte) {
+		if got := Targets(action); len(got) > maxTargets {
+			t.Errorf("%d targets", len(got))
+		}
+	})
+}

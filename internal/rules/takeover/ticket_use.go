@@ -1,0 +1,176 @@
+package takeover
+
+// A ticket ends in one of two ways: its server redeems it, or one of those who stand behind it retracts it.
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/handover"
+	"github.com/deliberd/deliberd/machine"
+)
+
+const (
+	redeemedEvent  = "gate.redeemed"
+	retractedEvent = "gate.retracted"
+)
+
+// ticketChanged is the data of both events.
+type ticketChanged struct {
+	By     string `json:"by"`
+	SHA256 string `json:"sha256,omitempty" doc:"The push that the server has taken."`
+}
+
+// RedeemBody is the body of gate.redeem. All of it but Subject is the server's own word.
+type RedeemBody struct {
+	SHA256      []string `json:"sha256" is:"sha256" minItems:"1" maxItems:"2" doc:"Hashes of the push, as in the handover of agora.resolved: of its protected updates, and of all."`
+	Subject     string   `json:"subject,omitempty" is:"line" maxLength:"257" doc:"The round. By default, the latest that has approved this push for you."`
+	Rule        string   `json:"rule" is:"line" minLength:"1" maxLength:"300" doc:"The pattern of the record whose present version must have decided."`
+	RuleVersion uint64   `json:"rule_version,omitempty" doc:"A version since which the record must not have been reset; 1 by default."`
+	Emergency   bool     `json:"emergency,omitempty" doc:"Accept one member's emergency."`
+}
+
+// Redeemed is the response of gate.redeem.
+type Redeemed struct {
+	handover.Target
+	Subject    string   `json:"subject"`
+	ApprovedBy []string `json:"approved_by"`
+}
+
+// TicketName is the body of gate.retract, and the parameters of gate.ticket.
+type TicketName struct {
+	Subject string `json:"subject" is:"line" minLength:"1" maxLength:"257" doc:"The round that has approved a push."`
+}
+
+// TicketView is the response of both.
+type TicketView struct {
+	State string `json:"state" enum:"open,used,ended"`
+	Why   string `json:"why,omitempty" doc:"Why it has ended."`
+}
+
+// UsedError refuses the second use of the approval of a push.
+func UsedError(subject string) error {
+	return machine.Refuse(CodeStarted, askAgain, "the approval %s has been used", subject)
+}
+
+func (s *step) redeem(b RedeemBody) (Redeemed, error) {
+	if b.Subject != "" {
+		return s.redeemFrom(b.Subject, b)
+	}
+	var refusal error = machine.Refuse(machine.CodeNotFound, "ask for an approval, or wait for its answers",
+		"%s has no approval of this push under the rule of %s", s.Actor, b.Rule)
+	for _, hash := range b.SHA256 {
+		subject, err := s.Get(pushKey(handover.Target{Server: s.Actor, SHA256: hash}, b.Rule))
+		if err != nil {
+			return Redeemed{}, err
+		} else if subject == nil {
+			continue
+		}
+		r, err := s.redeemFrom(string(subject), b)
+		if _, refused := machine.IsRefusal(err); !refused {
+			return r, err
+		}
+		refusal = err
+	}
+	return Redeemed{}, refusal
+}
+
+func (s *step) redeemFrom(subject string, b RedeemBody) (Redeemed, error) {
+	s.Work.Spend(recordWork)
+	t, err := s.serversTicket(subject)
+	if t == nil {
+		return Redeemed{}, cmp.Or(err, s.noTicket(subject))
+	}
+	at := slices.IndexFunc(t.Targets, func(to handover.Target) bool { return to.Serves(s.Actor, b.SHA256) })
+	if at < 0 {
+		return Redeemed{}, machine.Refuse(approval.CodeOtherCall, askAgain,
+			"%s has approved other updates, or another repository or server", subject)
+	}
+	r := Redeemed{Target: t.Targets[at], Subject: subject, ApprovedBy: t.deciders()}
+	if slices.Contains(t.Used, r.Target) {
+		return Redeemed{}, UsedError(subject)
+	}
+	expected := approval.Expected{Rule: b.Rule, RuleVersion: b.RuleVersion, Emergency: b.Emergency}
+	if err := expected.Check(&t.Approval); err != nil {
+		return Redeemed{}, err
+	}
+	if why, err := s.checkTicket(t); why != nil || err != nil {
+		return Redeemed{}, cmp.Or[error](err, why)
+	}
+	if r.Server == "" { // otherwise any principal could use the approval up
+		return r, nil
+	}
+	t.Used = append(t.Used, r.Target)
+	return r, s.changeTicket(t, redeemedEvent, r.SHA256)
+}
+
+// serversTicket is nil unless the ticket names the actor, or the actor may read its round.
+func (s *step) serversTicket(subject string) (*ticket, error) {
+	t, err := s.ticket(subject)
+	named := func(to handover.Target) bool { return to.Server == s.Actor }
+	if t == nil || !t.Restricted || slices.ContainsFunc(t.Targets, named) {
+		return t, err
+	}
+	if reads, err := new(Machine).MayRead(s.Tx, s.Ctx, s.Actor, subject); !reads {
+		return nil, err
+	}
+	return t, nil
+}
+
+// ownTicket refuses all but the requester, its owner and the approvers.
+func (s *step) ownTicket(subject string) (*ticket, error) {
+	t, err := s.ticket(subject)
+	if t == nil {
+		return nil, cmp.Or(err, s.noTicket(subject))
+	}
+	requester, _, err := s.World.Principal(t.Approval.Requester)
+	if err == nil && s.Actor != requester.ID && s.Actor != requester.Owner && !slices.Contains(t.deciders(), s.Actor) {
+		err = s.noTicket(subject)
+	}
+	return t, err
+}
+
+func (s *step) noTicket(subject string) error {
+	return machine.Refuse(machine.CodeNotFound, "read the round with agora.get",
+		"%s has approved no push that concerns %s, or the approval has lapsed", subject, s.Actor)
+}
+
+func (s *step) retract(b TicketName) (TicketView, error) {
+	t, err := s.ownTicket(b.Subject)
+	if err == nil && t.usedUp() {
+		err = machine.Refuse(CodeStarted, "undo the push with another one", "the approval %s has been used", b.Subject)
+	}
+	if err == nil {
+		err = s.endTicket(b.Subject)
+	}
+	if err != nil {
+		return TicketView{}, err
+	}
+	return s.showTicket(b)
+}
+
+// endTicket retracts what is left of a round's ticket, if it has one.
+func (s *step) endTicket(subject string) error {
+	t, err := s.ticket(subject)
+	if t == nil || t.usedUp() || t.RetractedBy != "" {
+		return err
+	}
+	t.RetractedBy = s.Actor
+	return s.changeTicket(t, retractedEvent, "")
+}
+
+func (s *step) showTicket(p TicketName) (TicketView, error) {
+	t, err := s.ownTicket(p.Subject)
+	if err != nil {
+		return TicketView{}, err
+	}
+	if t.usedUp() {
+		return TicketView{State: "used"}, nil
+	}
+	why, err := s.checkTicket(t)
+	if why != nil {
+		return TicketView{State: "ended", Why: why.Message}, nil
+	}
+	return TicketView{State: "open"}, err
+}

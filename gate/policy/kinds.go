@@ -11,8 +11,14 @@ import (
 // CheckKinds is [Policy.Check] for a hook or for deliberd exec. It refuses with unknown_tool or bad_policy.
 func (p *Policy) CheckKinds() error {
 	kinds := []string{agentcall.Shell, agentcall.Read, agentcall.Edit, agentcall.Fetch}
+	rulesOf := map[string][]*Rule{}
 	for _, r := range p.Rules {
-		reached := func(tool string) bool { return slices.Contains(p.RulesOf(tool), r) }
+		reached := func(tool string) bool {
+			if rulesOf[tool] == nil {
+				rulesOf[tool] = p.RulesOf(tool)
+			}
+			return slices.Contains(rulesOf[tool], r)
+		}
 		if r != p.unparsed && !slices.ContainsFunc(r.Tools, reached) {
 			earlier := p.RulesOf(r.Tools[0])
 			return machine.Refuse(CodeBadPolicy, "move it up, or remove it",

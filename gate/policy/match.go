@@ -29,7 +29,7 @@ func (t Tool) ReadOnly() bool {
 func (p *Policy) RulesOf(tool string) []*Rule {
 	var rules []*Rule
 	for _, r := range p.Rules {
-		if r.selects(tool) {
+		if r.selects(tool) || p.respells && r.stopsRespelled(tool) {
 			if rules = append(rules, r); r.condition == nil && !r.ReadOnly && !r.narrow() {
 				return rules
 			}

@@ -82,6 +82,7 @@ type Policy struct {
 	sha256   string // of the text
 	origin   string // see [ParseShared]
 	unparsed *Rule  // of Unparsed
+	respells bool   // see [Policy.respelled]
 }
 
 // Rule says what happens to some calls: exactly one of Then, Agora, ACP and Deliberatic is set.

@@ -22,6 +22,9 @@ func (p *Policy) rulesOfReadings(call DividedCall, arguments json.RawMessage) ([
 	if err != nil {
 		return nil, err
 	}
+	if err := p.addRespelled(applying, own, arguments); err != nil {
+		return nil, err
+	}
 	if alias := agentcall.Alias(call); alias != "" {
 		if err := p.judgeOf(own, arguments).addAlias(applying, alias); err != nil {
 			return nil, err

@@ -16,6 +16,11 @@ func (p *Policy) SecretsOf(tool string) []string {
 	for _, r := range p.RulesOf(tool) {
 		names = append(names, r.Secrets...)
 	}
+	for _, r := range p.respelled().RulesOf(tool) {
+		if !r.selects(tool) {
+			names = append(names, r.Secrets...)
+		}
+	}
 	return names
 }
 

@@ -24,7 +24,10 @@ func newWildcard(pattern string, wildcards *strings.Replacer) wildcard {
 	compiled := sync.OnceValue(func() *regexp.Regexp {
 		return regexp.MustCompile("(?s)^" + wildcards.Replace(regexp.QuoteMeta(pattern)) + "$")
 	})
-	return func(text string) bool { return compiled().MatchString(text) }
+	start, end := pattern[:strings.IndexAny(pattern, "*<")], pattern[strings.LastIndexAny(pattern, "*<>")+1:]
+	return func(text string) bool {
+		return strings.HasPrefix(text, start) && strings.HasSuffix(text, end) && compiled().MatchString(text)
+	}
 }
 
 func (w wildcard) matches(text string) bool { return w(text) }

@@ -56,6 +56,9 @@ func (d *describer) part(c Call, index int) {
 	if more != 0 {
 		*does = *does&^(effects.Read|effects.Plan) | more
 	}
+	if len(p.Words) > 1 && IsDeliberd(p.Words[0]) && p.Words[1] == "hook" { // it only judges the line that it is given
+		*does &^= effects.Shared
+	}
 	SetDoes(p, *does)
 }
 

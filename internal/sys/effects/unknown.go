@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/sys/forge"
 )
 
 // The bounds of the search for a command among another's arguments.
@@ -47,6 +48,7 @@ func (c *call) describeUnknown() {
 	if among(first, "pr mr issue") { // a client of some forge
 		c.Does |= c.inner(append([]string{"gh"}, c.args...)).Does & Risky
 	}
+	c.Does |= c.inner(forge.AsGH(c.name, c.args)).Does & Shared
 	if !among(first, harmlessVerbs) || among(first, "run") {
 		c.Does |= c.hidden(c.args)
 	}

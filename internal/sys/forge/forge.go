@@ -21,7 +21,7 @@ const (
 var (
 	movingEndpoint = lazyregexp.New(`(?i)(` + strings.Join([]string{
 		`(` + repository + `|` + variable + `)/(` + resource + `)`,
-		request + `/(merge[\w-]*|rebase|update|update-branch|` + variable + `)`,
+		request + `/(merge[\w-]*|rebase|update|update-branch)`,
 		`_apis/git/.*/` + request,                     // Azure DevOps merges by a change of the status
 		`(^|/)repos/[^/$]+/[^/]+(/` + variable + `)?`, // the repository itself, with its default branch
 	}, "|") + `)$`)
@@ -56,6 +56,20 @@ func RequestMoves(address string, arguments []string, input string) bool {
 	return movingMutation.MatchString(body) || known && MutationMoves(body)
 }
 
+// AsGH returns the command of gh that does what a command of another forge client does, or else nil.
+func AsGH(program string, arguments []string) []string {
+	switch {
+	case len(arguments) == 0:
+	case program == "tea" && strings.HasPrefix(arguments[0], "pull"):
+		return append([]string{"gh", "pr"}, arguments[1:]...)
+	case program == "hub" && arguments[0] == "push":
+		return []string{"gh", "repo", "sync"}
+	case program == "hub", program == "tea":
+		return append([]string{"gh"}, arguments...)
+	}
+	return nil
+}
+
 func pathOf(address string) string {
 	address, _, _ = strings.Cut(strings.NewReplacer(`"`, "", "'", "").Replace(address), "?")
 	return strings.TrimRight(address, "/")
@@ -64,7 +78,7 @@ func pathOf(address string) string {
 var (
 	// These match the words of a tool's name, with a merge request or a pull request as pr.
 	requestWords = lazyregexp.New(`\b((merge|pull) ?requests?|mr)\b`)
-	aboutGit     = lazyregexp.New(`\b(git|github|gh|gitlab|gitea|forgejo|bitbucket|repo|repository|pr|branch|remote)\b`)
+	aboutGit     = lazyregexp.New(`\b(git|github|gh|gitlab|gitea|forgejo|bitbucket|repo|repository|pr|branch|remote|push files)\b`)
 	pushing      = lazyregexp.New(`\bpush\b|\b(merge|automerge|accept|complete|rebase) pr\b|` +
 		`\bpr (auto )?(merge|automerge|accept|complete|rebase|branch)\b`)
 	atForge  = lazyregexp.New(`\b(git ?hub|gh|git ?lab|gitea|forgejo|bitbucket|owner|project id)\b`)

@@ -127,6 +127,12 @@ func TestATeamWorksFromItsFirstInvitationToADeparture(t *testing.T) {
 	lees.passes(lees.start(exec.Command(lees.bin, "exec", "--", "echo", "ran")), "ran", lee)
 	lees.prints("defer", "hook", "check", "--hold", "risky", "shell", "git stash push")
 
+	lees.prints("like", "hook", "check", "shell", "npm publish")
+	released := must(filepath.Abs("internal/toolcmd/testdata/0.5.0/hook_policy_team.yaml"))
+	if out := lees.do("hook", "check", "--policy", released, "shell", "git push"); strings.Contains(out, "like") {
+		t.Errorf("the rule of team.push permits no standing approval:\n%s", out)
+	}
+
 	push := lees.hook(lees.bash("git push"))
 	kim.approve()
 	publish := func() <-chan ending { return lees.hook(lees.bash("npm publish")) }

@@ -79,12 +79,13 @@ func (t *teamSetup) print(w io.Writer) {
 	}
 	fmt.Fprintln(w, "Set up the team's records:")
 	for _, r := range t.Records {
-		what := "a push waits for a colleague; the agent's owner does not count"
+		what := "a change of a shared branch or a tag waits for a colleague; the agent's owner does not count"
 		if r.Policy != "" {
 			what = "has the starting policy risky; other risky calls wait for the agent's owner"
 		}
 		fmt.Fprintf(w, "  %s: %s\n", r.Domain, what)
 	}
+	fmt.Fprintln(w, "The policy needs a deliberd newer than 0.5.0 on every laptop.")
 	fmt.Fprintln(w, "Once the lead has signed in, either they or you can change these alone.")
 }
 

@@ -126,7 +126,8 @@ type electorate struct {
 
 	found    []string // problems of the rule that is being checked
 	warnings []string
-	speaks   uint64 // the state-machine version, once it is known
+	answers  map[string]any // by query, since many rules name the same approvers
+	speaks   uint64         // the state-machine version, once it is known
 }
 
 func (e *electorate) report(wrong bool, format string, args ...any) {
@@ -208,11 +209,18 @@ func (e *electorate) checkHolders(r *policy.Rule) {
 
 // lookUp runs a query unless an earlier one has failed. What is not found is the zero value.
 func lookUp[P, R any](e *electorate, query machine.QueryOf[P, R], params P) (result R) {
-	if e.err == nil {
-		if result, e.err = client.Query(e.ctx, e.client, query, params); client.CodeOf(e.err) == machine.CodeNotFound {
-			e.err = nil
-		}
+	key := fmt.Sprintf("%v %#v", query, params)
+	result, known := e.answers[key].(R)
+	if known || e.err != nil {
+		return result
 	}
+	if result, e.err = client.Query(e.ctx, e.client, query, params); client.CodeOf(e.err) == machine.CodeNotFound {
+		e.err = nil
+	}
+	if e.answers == nil {
+		e.answers = map[string]any{}
+	}
+	e.answers[key] = result
 	return result
 }
 

@@ -38,7 +38,9 @@ func (a *app) gateFiles(o *GateOptions, identity string) *gate.Files {
 		f.Own = append(f.Own, a.Cfg.Keys)
 	}
 	// An identity file in a project's root, or in the home directory, does not close all of that.
-	if dir, _ := filepath.Abs(filepath.Dir(identity)); !slices.ContainsFunc(append([]string{workdir}, f.Served...), isBelow(dir)) {
+	// A dry run needs no identity, and the default of a missing one is in the project's own directory keys.
+	dir, _ := filepath.Abs(filepath.Dir(identity))
+	if (!o.dryRun || cli.Exists(identity)) && !slices.ContainsFunc(append([]string{workdir}, f.Served...), isBelow(dir)) {
 		f.Own = append(f.Own, dir)
 	}
 	if f.Own = append(f.Own, identity); o.source != nil {

@@ -42,7 +42,7 @@ With --hold, that starting policy judges the call. Without arguments, its text i
 				return err
 			}
 			if o.hold != "" && len(given) == 0 {
-				return a.showStarting(o.hold)
+				return a.showStarting(o)
 			}
 			a.warnOfOtherPolicy(cmd, o)
 			if err := a.refreshPolicy(cmd.Context(), o); err != nil {
@@ -60,11 +60,11 @@ With --hold, that starting policy judges the call. Without arguments, its text i
 			if o.parsed != nil {
 				a.warnOfOrder(o.parsed)
 			}
-			return a.showRulings(call, dry)
+			return a.showRulings(cmd.Context(), o, call, dry)
 		},
 	}
 	o.hookFlags(cmd)
-	o.holdFlag(cmd, "use this starting policy instead of the file: risky or all")
+	o.holdFlag(cmd, "use this starting policy instead of the file: risky, all or team", holdTeam)
 	return cmd
 }
 
@@ -179,10 +179,13 @@ func shownParts(call agentcall.Call) (parts []shownPart) {
 }
 
 // showRulings prints the outcome of a dry run.
-func (a *app) showRulings(call agentcall.Call, dry error) error {
+func (a *app) showRulings(ctx context.Context, o *GateOptions, call agentcall.Call, dry error) error {
 	rulings, err := rulingsOf(dry)
 	if err != nil {
 		return err
+	}
+	if slices.ContainsFunc(rulings, func(r Ruling) bool { return r.Like != nil }) {
+		a.forbiddenOffers(ctx, o).withdraw(rulings)
 	}
 	opaque := slices.ContainsFunc(call.Parts, func(p agentcall.Part) bool { return p.Opaque })
 	parts := shownParts(call)

@@ -8,10 +8,18 @@ timeout: 10m # after you raise it, run `deliberd hook install` again
 takeover: true # a retry continues the decision of the earlier attempt
 SECRETS
 protect: [gate] # denies deliberd's own files and the hook's settings; you can add paths, such as ~/.ssh
+git: # asks git what a call will change; with this key, a hook of deliberd 0.5.0 blocks all calls
+  shared: [] # shared branches besides the remote's default branch, such as [develop, release/*]
 rules:
+  - name: trying the policy
+    tools: [shell]
+    commands: ["deliberd hook check [--hold --json --help -h]"]
+    then: defer
+
   - name: the hook itself
     tools: [shell]
-    commands: [deliberd hook, deliberd gate init, deliberd sdk init]
+    commands: [deliberd hook install, deliberd hook uninstall, deliberd hook run, deliberd hook send, deliberd hook stop,
+      deliberd gate init, deliberd sdk init]
     then: deny
 
   - name: the agent's own files # its memory, plans and stored output
@@ -55,6 +63,12 @@ rules:
     reason: your CI runs this file with the repository's secrets
     tools: [edit]
     paths: [repository/.github/workflows, repository/.gitlab-ci.yml]
+    acp: *person
+
+  - name: lost work
+    reason: git cannot restore what this replaces
+    tools: [edit]
+    does: [destroy]
     acp: *person
 
   - name: project files

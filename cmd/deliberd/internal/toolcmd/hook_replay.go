@@ -40,7 +40,8 @@ A TRANSCRIPT is a file, or a directory of them. Without one, your own transcript
 the last 30 days are read. The policy is the one that --policy or --hold names, or else
 the installed one, or else the starting policy risky.
 
-Paths are judged as they are on this machine now. The count with standing approvals
+Git is not asked, so the target of a push is estimated from the transcript. Links and
+globs are resolved as they are on this machine now. The count with standing approvals
 assumes that you answer "allow calls like this", for the run, whenever it is offered.`,
 		Example: "  deliberd hook replay --hold risky\n  deliberd hook replay --policy team.yaml --days 7 --calls\n" +
 			"  deliberd hook replay ~/.codex/sessions",
@@ -69,7 +70,7 @@ assumes that you answer "allow calls like this", for the run, whenever it is off
 		},
 	}
 	o.guardFlags(cmd)
-	o.holdFlag(cmd, "use this starting policy instead of the file: risky or all")
+	o.holdFlag(cmd, "use this starting policy instead of the file: risky, all or team", holdTeam)
 	cmd.Flags().IntVar(&r.days, "days", 30, "read only transcripts that have changed in this many days; 0 reads all")
 	cmd.Flags().BoolVar(&r.calls, "calls", false, "list every call that would have been held or denied")
 	return cmd
@@ -131,6 +132,7 @@ func (a *app) replay(ctx context.Context, o *GateOptions, files []string) (*Repl
 	counts := newTally()
 	judged := map[[sha256.Size]byte]bool{} // a resumed session repeats the calls of an earlier file
 	err := a.withGuard(ctx, o, func(g *gate.Gate) error {
+		forbidden := a.forbiddenOffers(ctx, o)
 		for _, file := range files {
 			t, err := transcript.ReadFile(file)
 			if err != nil {
@@ -144,8 +146,12 @@ func (a *app) replay(ctx context.Context, o *GateOptions, files []string) (*Repl
 					continue
 				}
 				judged[key] = true
-				call := c.Payload.Call(string(c.Agent), c.Project)
-				rulings, err := rulingsOf(g.Guard(ctx, call, nil, nil))
+				call, err := recordedCall(c, o.parsed)
+				if err == nil {
+					err = g.Guard(ctx, call, nil, nil)
+				}
+				rulings, err := rulingsOf(err)
+				forbidden.withdraw(rulings)
 				if ctx.Err() != nil {
 					return ctx.Err()
 				}

@@ -32,8 +32,9 @@ type Replay struct {
 	Denied      int    `json:"denied"`
 	Held        int    `json:"held"`
 	Questions
-	Reasons []Reason      `json:"reasons"`
-	Stopped []StoppedCall `json:"stopped,omitempty"`
+	ByRule  map[string]Questions `json:"by_rule"`
+	Reasons []Reason             `json:"reasons"`
+	Stopped []StoppedCall        `json:"stopped,omitempty"`
 }
 
 // Questions counts how often somebody is asked. Several rules may each ask about one call.
@@ -146,9 +147,12 @@ func whyOf(call agentcall.Call, ruling Ruling) string {
 }
 
 func (t *tally) report() *Replay {
-	t.Reasons = []Reason{}
+	t.Reasons, t.ByRule = []Reason{}, map[string]Questions{}
 	for _, reason := range slices.Collect(maps.Values(t.reasons)) {
 		t.Reasons = append(t.Reasons, *reason)
+		if sum := t.ByRule[reason.Rule]; reason.Prompts > 0 {
+			t.ByRule[reason.Rule] = Questions{sum.Prompts + reason.Prompts, sum.PromptsWithStanding + reason.PromptsWithStanding}
+		}
 	}
 	slices.SortFunc(t.Reasons, func(a, b Reason) int {
 		return cmp.Or(b.PromptsWithStanding+b.Denied-a.PromptsWithStanding-a.Denied, b.Prompts-a.Prompts,
@@ -159,13 +163,18 @@ func (t *tally) report() *Replay {
 
 func (r *Replay) print(w io.Writer) {
 	rate := func(n int) string { return fmt.Sprintf("%d (%.1f in 100 calls)", n, 100*float64(n)/float64(r.Calls)) }
+	var byRule []string
+	for _, rule := range slices.Sorted(maps.Keys(r.ByRule)) {
+		byRule = append(byRule, fmt.Sprintf("%s: %d", rule, r.ByRule[rule].PromptsWithStanding))
+	}
 	cli.Facts(w,
 		"policy", r.Policy,
 		"transcripts", cli.Number(r.Transcripts),
 		"unreadable records", cli.Yes(r.Skipped > 0, cli.Number(r.Skipped)),
 		"calls", fmt.Sprintf("%d: %d deferred, %d allowed, %d held, %d denied", r.Calls, r.Deferred, r.Allowed, r.Held, r.Denied),
 		"prompts", rate(r.Prompts),
-		"with standing approvals", rate(r.PromptsWithStanding))
+		"with standing approvals", rate(r.PromptsWithStanding),
+		"of those, by rule", strings.Join(byRule, ", "))
 	if len(r.Reasons) == 0 {
 		return
 	}

@@ -21,6 +21,7 @@ func everyStartingPolicy(t *testing.T) map[string]string {
 		"0.4.0":       "../../../../gate/policy/testdata/released/starting.yaml",
 		"0.5.0 all":   "testdata/0.5.0/hook_policy.yaml",
 		"0.5.0 risky": "testdata/0.5.0/hook_policy_risky.yaml",
+		"0.5.0 team":  "testdata/0.5.0/hook_policy_team.yaml",
 	} {
 		text, err := os.ReadFile(file)
 		if err != nil {

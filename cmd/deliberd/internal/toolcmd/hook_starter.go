@@ -2,6 +2,7 @@ package toolcmd
 
 import (
 	"context"
+	"crypto/sha256"
 	_ "embed" // the starting policies
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/flags"
 	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/service/policycache"
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/input"
 )
@@ -22,6 +24,7 @@ import (
 const (
 	holdRisky = "risky"
 	holdAll   = "all"
+	holdTeam  = "team" // can be tried and printed; agent invite puts it into the cluster
 )
 
 var (
@@ -50,23 +53,17 @@ func startingPolicy(hold string) (string, error) {
 	return strings.Replace(text, "SECRETS\n", starterSecrets, 1), nil
 }
 
-// pushRules hold the ordinary ways to change a shared branch, for the domain that is filled in.
-const pushRules = `  - name: pushes
-    tools: [shell]
-    commands: [git push, git send-pack, git http-push, git subtree push, git svn dcommit, git p4 submit,
-      gh pr merge, gh pr update-branch, gh repo sync, glab mr merge, glab mr accept, glab mr rebase]
-    agora: &colleague {domain: %s}
-
-  - name: forge API
-    reason: a request that writes can move a branch
-    tools: [shell]
-    commands: [gh api, glab api]
-    does: [publish]
-    agora: *colleague
+// sharedRule gives what moves a shared ref to the domain that is filled in.
+const sharedRule = `  - name: pushes
+    reason: this can move a shared branch or a tag
+    tools: ["*"]
+    does: [shared]
+    standing: false
+    agora: {domain: %s}
 
 `
 
-// TeamPolicy is the starting policy risky for a team. The rule of the domain push decides on a push,
+// TeamPolicy is the starting policy risky for a team. The rule of the domain push decides on shared refs,
 // and that of agents on all else that the policy holds.
 func TeamPolicy(agents, push string) string {
 	const ownersRule = "  - name: deliberd\n" // the first that holds a command, and would let the owner pass a push
@@ -76,25 +73,41 @@ func TeamPolicy(agents, push string) string {
 		"acp: *person", "agora: *owner",
 		"It is read at each call.", "Laptops fetch each version.",
 		"run `deliberd hook install` again", "everybody runs `deliberd hook install` again",
-		ownersRule, fmt.Sprintf(pushRules, push)+ownersRule,
+		ownersRule, fmt.Sprintf(sharedRule, push)+ownersRule,
 	).Replace(text)
 }
 
-// holdIn names the starting policy that a file is. It returns "" for any other file.
-func holdIn(path string) string {
+// holdIn names the starting policy that a file is, perhaps as an earlier release wrote it. It is "" for any other file.
+func holdIn(path string) (hold string, outdated bool) {
 	file, err := input.Read(path, policy.MaxBytes)
+	if err != nil {
+		return "", false
+	}
+	released := releasedPolicies[fmt.Sprintf("%x", sha256.Sum256(file.Text))]
 	for _, hold := range []string{holdRisky, holdAll} {
-		if text, _ := startingPolicy(hold); err == nil && string(file.Text) == text {
-			return hold
+		if text, _ := startingPolicy(hold); string(file.Text) == text || hold == released {
+			return hold, hold == released
 		}
 	}
-	return ""
+	return "", false
 }
 
 // holdFlag declares --hold.
-func (o *GateOptions) holdFlag(cmd *cobra.Command, usage string) {
+func (o *GateOptions) holdFlag(cmd *cobra.Command, usage string, more ...string) {
 	cmd.Flags().StringVar(&o.hold, "hold", "", usage)
-	flags.Keywords(cmd.Flags(), "hold", holdRisky, holdAll)
+	flags.Keywords(cmd.Flags(), "hold", append([]string{holdRisky, holdAll}, more...)...)
+}
+
+// startingText is the policy that --hold names. A team's has the domains of the team that this account has joined.
+func (o *GateOptions) startingText() (string, error) {
+	if o.hold != holdTeam {
+		return startingPolicy(o.hold)
+	}
+	agents := "team.agents"
+	if name, err := policycache.ParseName(o.Policy); o.inCluster() && err == nil {
+		agents = name.Domain
+	}
+	return TeamPolicy(agents, agents[:strings.LastIndexByte(agents, '.')+1]+"push"), nil
 }
 
 // tryStarting makes the starting policy that --hold names, if any, stand in for the policy file.
@@ -109,19 +122,19 @@ func (o *GateOptions) tryStarting(cmd *cobra.Command) error {
 }
 
 func (o *GateOptions) parseStarting() error {
-	text, err := startingPolicy(o.hold)
+	text, err := o.startingText()
 	if err == nil {
 		o.parsed, err = policy.Parse([]byte(text))
 	}
 	return err
 }
 
-func (a *app) showStarting(hold string) error {
-	text, err := startingPolicy(hold)
+func (a *app) showStarting(o *GateOptions) error {
+	text, err := o.startingText()
 	if err != nil {
 		return err
 	}
-	return a.Show(map[string]string{"hold": hold, "text": text}, func(w io.Writer) { fmt.Fprint(w, text) })
+	return a.Show(map[string]string{"hold": o.hold, "text": text}, func(w io.Writer) { fmt.Fprint(w, text) })
 }
 
 // policyChange is what hook install does with the policy file.
@@ -139,12 +152,15 @@ func (s *setup) planPolicy(cmd *cobra.Command) (change policyChange, err error) 
 	if _, err := startingPolicy(s.o.hold); given && err != nil {
 		return keepPolicy, err
 	}
-	switch now := holdIn(s.o.Policy); {
+	switch now, outdated := holdIn(s.o.Policy); {
 	case !cli.Exists(s.o.Policy):
 		if change = createPolicy; !given {
 			s.o.hold, err = s.askHold(ctx)
 		}
-	case !given || now == s.o.hold:
+	case !given && outdated && s.Attended():
+		s.o.hold = now
+		return s.askToUpgrade(ctx)
+	case !given || now == s.o.hold && !outdated:
 		s.o.hold = now
 		return keepPolicy, nil
 	case now == "":

@@ -1,37 +1,139 @@
 package toolcmd
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
 )
 
-func TestATeamsPolicyAsksAColleagueBeforeASharedBranchChanges(t *testing.T) {
-	s := newStarter(t)
-	s.write("gate/policies/hook.yaml", TeamPolicy("team.agents", "team.push"))
-	const moveBranch = "gh api -X PATCH repos/acme/shop/git/refs/heads/main -f sha=1"
-	for command, want := range map[string]string{
-		"git push":                                   "pushes",
-		"git send-pack origin main":                  "pushes",
-		"git subtree push --prefix a origin main":    "pushes",
-		"gh pr merge --admin":                        "pushes",
-		"gh -R acme/shop pr merge 7":                 "pushes",
-		"glab mr merge 7":                            "pushes",
-		"deliberd exec --policy p.yaml -- git push":  "pushes",
-		"deliberd exec -- gh pr merge 7":             "pushes",
-		"deliberd exec -- sh -c 'git push'":          "pushes",
-		moveBranch:                                   "forge API",
-		"deliberd exec -- " + moveBranch:             "forge API",
-		"gh api repos/acme/shop/merges -f base=main": "forge API",
-		"gh api repos/acme/shop/git/refs/heads/main": "defer",
-		"git merge-base a b":                         "defer",
-		"gh pr create --title merge":                 "risky",
-		"deliberd inbox":                             "deliberd",
-	} {
-		if got, _ := s.shell(command); !strings.HasPrefix(got, want) {
-			t.Errorf("%s gets %q, want %s", command, got, want)
+// lineOrTool reads a shell line, or an MCP tool's name with arguments such as owner=acme.
+func (s starter) lineOrTool(text string) agentcall.Call {
+	if !strings.HasPrefix(text, "mcp__") {
+		return s.line(text)
+	}
+	words, arguments := strings.Fields(text), map[string]any{}
+	for _, word := range words[1:] {
+		name, value, _ := strings.Cut(word, "=")
+		arguments[name] = value
+	}
+	return s.call(words[0], arguments)
+}
+
+// judges checks the calls that are listed under each verdict.
+func (s starter) judges(policy string, calls map[string][]string) {
+	s.Helper()
+	s.write("gate/policies/hook.yaml", policy)
+	for want, texts := range calls {
+		for _, text := range texts {
+			if got, like := s.verdict(s.lineOrTool(text)); got != want || got == "pushes" && like != "" {
+				s.Errorf("%s gets %q with the offer %q, want %s", text, got, like, want)
+			}
 		}
+	}
+}
+
+func TestATeamsPolicyAsksAColleagueBeforeASharedBranchChanges(t *testing.T) {
+	const moveBranch = "gh api -X PATCH repos/acme/shop/git/refs/heads/main -f sha=1"
+	newStarter(t).judges(TeamPolicy("team.agents", "team.push"), map[string][]string{
+		"pushes": {
+			"git push", "git push -f", "git send-pack origin main", "git subtree push --prefix a origin main",
+			"git http-push origin main", "jj git push", "gt merge", "timeout 9 gh pr merge 7 -d", "gh pr merge $N",
+			"gh pr merge --admin", "gh -R acme/shop pr merge 7", "glab mr merge 7", "tea pr merge 7", "gh repo sync a/b",
+			"tea pulls merge 7", "hub push origin main", "hub api -X PUT repos/a/b/pulls/7/merge",
+			"gh release create v1", `python3 -c 'import os; os.system("gh pr merge 7")'`,
+			"deliberd exec --policy p.yaml -- git push", "deliberd exec -- gh pr merge 7", "deliberd exec -- sh -c 'git push'",
+			moveBranch, "deliberd exec -- " + moveBranch, "gh api repos/acme/shop/merges -f base=main",
+			"gh api -X PUT repos/a/b/contents/x -f content=eA", `gh api -X PUT "repos/$REPO/pulls/$N/merge"`, `gh api -X PUT "$URL"`,
+			"gh api graphql -f query='mutation { enablePullRequestAutoMerge(input: {}) { x } }'", "gh api graphql -F query=@q",
+			"glab api -X POST projects/1/repository/commits", "glab api -X DELETE projects/1/repository/branches/main",
+			"curl -X PUT https://api.github.com/repos/a/b/pulls/7/merge", `curl -X PUT "$API/pulls/7/merge"`,
+			"http PUT 'https://git.example/api/v4/projects/1/merge_requests/2/merge?squash=true'",
+			`curl https://api.github.com/graphql -d '{"query":"mutation { mergePullRequest(input: {}) { x } }"}'`,
+			"mcp__github__merge_pull_request", "mcp__work__mergePullRequest", "mcp__github__push_files", "mcp__git__git_push",
+			"mcp__work__push_files", "mcp__work__create_or_update_file owner=a repo=b", "mcp__github__delete_file",
+			"mcp__gitlab__merge_merge_request", "mcp__work__accept_merge_request", "mcp__gitea__pull_request_write method=merge",
+		},
+		"risky": {
+			"git merge topic", "git lfs push origin main", "gh pr create --title merge", "npm publish", "docker push a",
+			"gh api repos/a/b/issues/1/comments -f body=merge", `gh api "repos/$O/$R/pulls/$N/comments/$C/replies" -f body=x`,
+			`gh api "repos/$REPO/issues" -f title=x`, `gh api -X PATCH "repos/a/b/pulls/comments/$ID" -f body=x`,
+			"gh api graphql -f query='mutation { resolveReviewThread(input: {}) { x } }'",
+			"curl -d x https://crm.example/contacts/merge", "mcp__crm__merge_contacts", "mcp__phone__push_notification",
+			"mcp__git__git_merge", "mcp__github__create_pull_request", "mcp__gitlab__create_merge_request",
+			"mcp__github__add_issue_comment", "mcp__files__delete_file",
+		},
+		"defer": {
+			"git push --dry-run", "git stash push", "git merge-base a b", "gh api repos/acme/shop/git/refs/heads/main",
+			"curl https://api.github.com/repos/a/b/pulls/7/merge", "mcp__gitlab__get_merge_request", "mcp__github__get_pr_merge_status",
+			"deliberd hook check", "deliberd hook check --json shell 'git push --force'",
+		},
+		"deliberd": {"deliberd inbox", "deliberd hook status", "deliberd hook check --node https://other.example"},
+		"deny":     {"deliberd hook uninstall codex", "deliberd hook run codex", "deliberd hook check; deliberd hook $X"},
+	})
+}
+
+func TestAMistakeAboutSharedRefsIsRefused(t *testing.T) {
+	s := newStarter(t)
+	for _, field := range []string{
+		"rules: [{tools: [shell], does: [shared], then: deny}]",
+		"git: {shared: [origin/main]}", "git: {shared: [release/]}", "git: {shared: [main develop]}",
+	} {
+		s.judges("{server: s, otherwise: defer, "+field+"}", map[string][]string{"bad_policy": {"ls"}})
+	}
+}
+
+func TestARuleStopsAnMCPServerUnderEverySpellingAndPassesOnlyOne(t *testing.T) {
+	newStarter(t).judges(`
+server: s
+rules:
+  - {tools: ["mcp:my-docs:*"], then: allow}
+  - {tools: ["mcp:prod-db:*", "mcp:plugin_pay_bank:send-money"], then: deny}
+  - {name: ask, tools: ["mcp:test_db:*"], agora: {voters: [kim]}}
+  - {tools: ["mcp:test-db:drop"], then: deny}
+otherwise: defer`, map[string][]string{
+		"deny": {
+			"mcp__prod-db__query", "mcp__prod_db__query", "mcp__plugin_data_prod-db__query", "mcp__plugin_my_data_prod-db__query",
+			"mcp__bank__send_money", "mcp__test-db__drop",
+		},
+		"ask":   {"mcp__test-db__query", "mcp__plugin_my-data_test-db__query"},
+		"allow": {"mcp__my-docs__get"},
+		"defer": {"mcp__my_docs__get", "mcp__plugin_x_my-docs__get", "mcp__not_prod_db__query"},
+	})
+}
+
+func TestBeforeAnInstallationTheWordKeysIsNotProtected(t *testing.T) {
+	s := newStarter(t)
+	a := &app{&cli.App{Cfg: cli.Settings{Keys: "keys"}}}
+	for _, line := range []string{"jq keys package.json", "grep -rn keys src", "ls keys"} {
+		rulings, err := rulingsOf(a.guard(t.Context(), &GateOptions{Policy: s.policy, dryRun: true}, s.line(line), nil, nil))
+		if err != nil || rulings[0].Then != "defer" {
+			t.Errorf("%s gets %+v, %v", line, rulings, err)
+		}
+	}
+}
+
+func TestTheCheckOfTheOrderGrowsLinearly(t *testing.T) {
+	allocations := func(rules int) float64 {
+		text := "server: s\notherwise: defer\nrules:\n- {tools: [shell], commands: ['tool task7x*'], then: allow}\n"
+		for i := range rules {
+			text += fmt.Sprintf("- {tools: [shell], commands: [tool task%dx], then: deny}\n", i)
+		}
+		p, err := policy.Parse([]byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return testing.AllocsPerRun(1, func() {
+			if warnings := hiddenCommands(p, "/"); len(warnings) != 1 {
+				t.Errorf("the warnings are %q", warnings)
+			}
+		})
+	}
+	if few, many := allocations(30), allocations(300); many > 12*few {
+		t.Errorf("ten times the rules take %.0f allocations in place of %.0f", many, few)
 	}
 }
 

@@ -22,6 +22,7 @@ type Call struct {
 	ID      string // as the agent has named it
 	Agent   clientconfig.Client
 	Project string // where the agent was started
+	Branch  string // that was checked out, if the agent records it with each call
 	Payload agentcall.Payload
 
 	scripted bool // it is read from the text of a script
@@ -33,11 +34,11 @@ type Transcript struct {
 	// Skipped counts the records that are damaged, and the calls whose directory or arguments are not recorded.
 	Skipped int
 
-	session, project, dir string // as far as the records have told
-	seen                  map[string]bool
-	hasItems              bool // Codex has recorded the calls that its scripts have made
-	turn                  int  // the index of the current turn's first call
-	unreadInScripts       int  // in this turn
+	session, project, dir, branch string // as far as the records have told
+	seen                          map[string]bool
+	hasItems                      bool // Codex has recorded the calls that its scripts have made
+	turn                          int  // the index of the current turn's first call
+	unreadInScripts               int  // in this turn
 }
 
 // record has the fields of all three agents' records, which do not overlap.
@@ -45,8 +46,9 @@ type record struct {
 	Type    string `json:"type"`
 	Session string `json:"sessionId"`
 
-	Dir     string          `json:"cwd"`     // Claude Code
-	Message json.RawMessage `json:"message"` // Claude Code
+	Dir     string          `json:"cwd"`       // Claude Code
+	Branch  string          `json:"gitBranch"` // Claude Code
+	Message json.RawMessage `json:"message"`   // Claude Code
 
 	Payload json.RawMessage `json:"payload"` // Codex
 
@@ -84,7 +86,7 @@ func (t *Transcript) read(text []byte) {
 		t.Skipped++
 		return
 	}
-	t.session = cmp.Or(t.session, r.Session)
+	t.session, t.branch = cmp.Or(t.session, r.Session), r.Branch
 	t.enter(r.Dir)
 	switch {
 	case r.Type == "assistant":
@@ -139,6 +141,7 @@ func (t *Transcript) record(c Call) {
 		c.Payload.Input = map[string]any{}
 	}
 	c.Project, c.Payload.Session, c.Payload.Dir = cmp.Or(t.project, t.dir), t.session, t.dir
+	c.Branch = t.branch
 	t.Calls = append(t.Calls, c)
 }
 

@@ -128,7 +128,8 @@ func essence(change toolcall.Change) toolcall.Change {
 	for i, push := range change.Pushes {
 		var updates []toolcall.Update
 		for _, u := range push.Updates {
-			updates = append(updates, toolcall.Update{Ref: u.Ref, Old: u.Old, New: u.New, Shared: u.Shared})
+			u.Commits, u.MoreCommits, u.Dropped, u.MoreDropped = nil, 0, nil, 0
+			updates = append(updates, u)
 		}
 		change.Pushes[i].Updates = updates
 	}

@@ -5,6 +5,7 @@ package pushes
 
 import (
 	"context"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -75,6 +76,8 @@ func commandOf(ctx context.Context, part agentcall.Part) *command {
 		c.unknown = "the command's words or its directory are only known when it runs"
 	case slices.ContainsFunc(about.Environment, steers), part.Words[0] != "git" && !isOurGit(about.Program):
 		c.unknown = "the command runs another git, or changes its environment"
+	case os.Getenv("GIT_DIR") != "": // the command inherits it, and our questions do not
+		c.unknown = "GIT_DIR names the repository"
 	}
 	return c
 }

@@ -24,7 +24,7 @@ const (
 	CodeRejected   = "push_rejected"   // git itself would not make it
 )
 
-// lineTimeout bounds all questions about one line. It fits twice into the minute that a hook has beyond its wait.
+// lineTimeout bounds the resolving of one line. It fits twice into the minute that a hook has beyond its wait.
 const lineTimeout = 25 * time.Second
 
 // unknown says why a push has an unknown target. Approvers sign it, so it is the same each time and quotes nothing.
@@ -35,17 +35,17 @@ func (u unknown) Error() string { return string(u) }
 // Examine resolves the pushes among the parts of a shell line, and corrects those parts' effects. listed reports
 // whether the policy shares a ref. It refuses with [CodeSeparately] or [CodeRejected].
 func Examine(ctx context.Context, parts []agentcall.Part, listed func(ref string) bool) ([]toolcall.Push, error) {
-	ctx, cancel := context.WithTimeout(ctx, lineTimeout)
+	limited, cancel := context.WithTimeout(ctx, lineTimeout)
 	defer cancel()
 	l := line{parts: parts, listed: listed}
 	for _, part := range parts {
-		l.commands = append(l.commands, commandOf(ctx, part))
+		l.commands = append(l.commands, commandOf(limited, part))
 	}
 	for i, c := range l.commands {
 		if c == nil || c.dryRun {
 			continue
 		}
-		found, err := l.resolve(ctx, i)
+		found, err := l.resolve(limited, i)
 		if _, refused := machine.IsRefusal(err); refused {
 			return nil, err
 		}

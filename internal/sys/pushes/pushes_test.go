@@ -92,6 +92,7 @@ func TestGitSaysWhatALinePushes(t *testing.T) {
 	s.Repository("other")
 	s.git("config push.default upstream", "config alias.p push", "config alias.up p", "config alias.commit push",
 		"tag -a v1 -m one", "remote add gone ../gone.git", "remote set-head origin draft")
+	s.Write(".gitconfig", "[alias]\nship = !git commit && git push\n")
 	before := s.Git("origin.git", "show-ref") + s.git("show-ref") + s.git("config -l")
 
 	s.want(toMain, "git push", "git push origin discount", "git up -qu", "cd ../other && git -C .. -C shop/src push",
@@ -109,7 +110,7 @@ func TestGitSaysWhatALinePushes(t *testing.T) {
 	s.want("", "git commit -m x && git push -n", "git push -f origin origin/main:main", "git commit", "git stash push")
 	s.want(toUnknown, "git push gone @:x", `git push origin "$BRANCH"`, "git push -n --no-dry-run", "sudo git push",
 		"GIT_DIR=../other/.git git push", "git --git-dir ../other/.git push", "./git push", "git -C ../none push",
-		"git -c 'alias.ship=!git commit && git push' ship")
+		"git ship")
 	s.want(CodeRejected, "git push origin @:draft", "git push origin none", "git -c push.default=simple push",
 		"git push origin -d none")
 	s.want(CodeSeparately, "git commit -am x && git push", "git switch main; git p", "./build.sh && git push",
@@ -122,6 +123,8 @@ func TestGitSaysWhatALinePushes(t *testing.T) {
 	}
 	s.Git("origin.git", "symbolic-ref HEAD refs/heads/none")
 	s.want("discount+1-0 publish, shared", "git push origin @:discount")
+	t.Setenv("GIT_DIR", s.Path("other/.git"))
+	s.want(toUnknown, "git push origin @:discount")
 }
 
 func TestAPushHasEachRealAddressWithItsCommits(t *testing.T) {

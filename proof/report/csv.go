@@ -88,7 +88,6 @@ func (s *sheet) add(kind string, cells map[string]string) {
 	s.rows = append(s.rows, row)
 }
 
-
 // guard keeps spreadsheets from running a text, and terminals from obeying it.
 func guard(text string) string {
 	return spreadsheet.Guard(visible.Text(strings.ReplaceAll(text, "\r\n", "\n")))

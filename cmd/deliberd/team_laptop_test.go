@@ -19,7 +19,7 @@ func TestALaptopThatHasJoinedHasOneCluster(t *testing.T) {
 	}
 	h.prints("write_note", "activity")
 	h.prints("kim-laptop", "sdk", "init", "billing")
-	h.prints(o.cluster.URLs()[0], "inbox")
+	h.prints("your own is in the console", "inbox")
 	h.prints("team.push", "domain", "list")
 	h.prints("kim-laptop", "agent", "list")
 	h.do("status")

@@ -73,7 +73,7 @@ func hashOf(row []string) [sha256.Size]byte {
 
 // check reads a CSV file that must have exactly the table's rows, in any order.
 func (t table) check(file io.Reader) error {
-	left := &io.LimitedReader{R: lineFeeds{decoded(file)}, N: maxRow}
+	left := &io.LimitedReader{R: lineFeeds{decoded(decoded(file))}, N: maxRow} // a converter may add its own mark
 	text := bufio.NewReader(left)
 	r := csv.NewReader(text)
 	if start, _ := text.Peek(len(`"time";`)); bytes.ContainsRune(start, ';') { // as some languages' spreadsheets save it

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/backstop"
 	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/sys/pushes"
 	"github.com/deliberd/deliberd/machine"
@@ -141,4 +142,10 @@ func (c *call) movesShared(parts []agentcall.Part) bool {
 	return c.book.Git != nil && slices.ContainsFunc(parts, func(p agentcall.Part) bool {
 		return agentcall.Does(p)&effects.Shared != 0
 	})
+}
+
+// pass tells the backstop what a call may push. A script gets nothing, because the agent can make its push by itself.
+func (c *call) pass(ctx context.Context, f findings, approved bool) {
+	indirect := approved && f.change.Pushes == nil && f.change.Scripts == nil && c.movesShared(f.call.Parts)
+	backstop.Pass(ctx, backstop.Passing{Pushes: f.change.Pushes, Indirect: indirect})
 }

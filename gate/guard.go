@@ -75,6 +75,7 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 			err = g.record(c, entry{Step: stepForwarded, Decision: c.decision})
 		}
 	}
+	c.pass(ctx, found, decisions != nil)
 	result := takeover.NotRun
 	if err == nil {
 		result = run(decisions)

@@ -17,3 +17,11 @@ func describe(pid int) (name string, parent int, err error) {
 	_, err = fmt.Sscanf(rest[end:], ") %s %d", &state, &parent)
 	return rest[:end], parent, err
 }
+
+func arguments(pid int) []string {
+	text, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
+	if err != nil {
+		return nil
+	}
+	return strings.Split(strings.TrimSuffix(string(text), "\x00"), "\x00")
+}

@@ -30,6 +30,8 @@ type format interface {
 	set(text string, keys []string, value any) (string, error)
 	// add appends to a list that exists.
 	add(text string, keys []string, list []any, item any) (string, error)
+	// remove deletes a value that exists.
+	remove(text string, keys []string) (string, error)
 }
 
 // File is a settings file in memory. After a failed edit, further edits do nothing.
@@ -106,9 +108,9 @@ func (f *File) SetItem(i int, item any, keys ...string) {
 	f.edit(keys, want, func() (string, error) { return jsonFormat{}.setItem(f.text, keys, i, item) })
 }
 
-// remove deletes a setting in JSON.
+// remove deletes a setting.
 func (f *File) remove(keys ...string) {
-	f.edit(keys, nil, func() (string, error) { return jsonFormat{}.remove(f.text, keys) })
+	f.edit(keys, nil, func() (string, error) { return f.format.remove(f.text, keys) })
 }
 
 // edit keeps a changed text only if it decodes to the wanted value.
@@ -164,6 +166,9 @@ func Save(files ...*File) error {
 
 func (f *File) write() error {
 	text := []byte(f.mark + f.text)
+	if _, noLink := os.Readlink(f.Path); len(text) == 0 && noLink != nil { // it had only our setting
+		return os.Remove(f.Path)
+	}
 	if old, err := os.Stat(f.Path); err == nil {
 		return disk.WriteFile(f.Path, text, old.Mode().Perm())
 	}

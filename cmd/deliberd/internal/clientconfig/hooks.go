@@ -33,12 +33,16 @@ const waitMessage = "deliberd: a held call waits in the console"
 // Hook is the command that a client runs before each tool call.
 type Hook []string
 
-// wait is the value of the command's flag --wait.
-func (h Hook) wait() time.Duration {
-	if len(h) == 0 {
-		return 0
+// Flag is the value of one of the command's flags, or empty.
+func (h Hook) Flag(name string) string {
+	if at := slices.Index(h, name) + 1; at > 0 && at < len(h) {
+		return h[at]
 	}
-	wait, _ := time.ParseDuration(h[min(slices.Index(h, "--wait")+1, len(h)-1)]) // without it, the entry is not as it was installed
+	return ""
+}
+
+func (h Hook) wait() time.Duration {
+	wait, _ := time.ParseDuration(h.Flag("--wait")) // without it, the entry is not as it was installed
 	return wait
 }
 
@@ -70,6 +74,8 @@ func (c Client) group(event string, h Hook, console string) map[string]any {
 	switch clears := slices.Contains(c.clearEvents(), event); {
 	case c == Gemini && clears:
 		matcher, handler["name"], handler["timeout"] = "clear", "deliberd", clearTimeout.Milliseconds()
+	case event == "SessionStart": // every session needs the backstop
+		handler["timeout"] = int64(clearTimeout / time.Second)
 	case clears:
 		matcher, handler["timeout"] = "clear", int64(clearTimeout/time.Second)
 	case c == Gemini:

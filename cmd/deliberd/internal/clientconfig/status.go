@@ -28,6 +28,11 @@ func (c Client) Hook(ctx context.Context, dir string) (s Status, _ error) {
 		return s, nil
 	}
 	s.checkEntries(c, f)
+	if backstop, _ := c.Backstop(); backstop.Raised(s.Hook.Flag("--policy")) { // it fails as openHooks does
+		if fix := c.lacksBackstop(f, s.Hook); fix != "" {
+			s.skip("a script could push without approval, because its shells lack the backstop; %s", fix)
+		}
+	}
 	switch c {
 	case ClaudeCode:
 		s.checkClaude(ctx, dir, managedOfClaude())

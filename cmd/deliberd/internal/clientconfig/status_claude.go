@@ -58,9 +58,17 @@ func (s *Status) checkClaude(ctx context.Context, dir string, m managed) {
 	}
 	files := append(s.read(own...), policies...)
 
-	s.offBy(files, "disableAllHooks", is(true))
-	s.offBy(policies, "allowManagedHooksOnly", is(true))
-	s.offBy(policies, "strictPluginOnlyCustomization", has("hooks"))
+	isManaged := slices.ContainsFunc(policies, func(f *File) bool {
+		intact, _ := ClaudeCode.intact(f, hookEvents[ClaudeCode][0], s.Hook)
+		return intact
+	})
+	if isManaged {
+		s.offBy(policies, "disableAllHooks", is(true))
+	} else {
+		s.offBy(files, "disableAllHooks", is(true))
+		s.offBy(policies, "allowManagedHooksOnly", is(true))
+		s.offBy(policies, "strictPluginOnlyCustomization", has("hooks"))
+	}
 	files = append(files, s.read(state)...)
 	for _, name := range []string{"CLAUDE_CODE_SIMPLE", "CLAUDE_CODE_SAFE_MODE", "CLAUDE_CODE_RESTRICTED"} {
 		if s.offBy(files, "env."+name, isSet); isSet(os.Getenv(name)) {

@@ -81,6 +81,56 @@ func setBelow(text string, pair *unstable.Node, keys []string, literal string) s
 	return splice(text, at, at, separator+tomlKey(keys)+" = "+literal)
 }
 
+// remove undoes set. It also deletes the header of a table that has nothing else.
+func (t tomlFormat) remove(text string, keys []string) (string, error) {
+	values, err := t.decode(text)
+	parent := keys[:len(keys)-1]
+	siblings, _ := lookUp(values, parent...).(map[string]any)
+	var p unstable.Parser
+	var section []string
+	for p.Reset([]byte(text)); p.NextExpression(); {
+		n := p.Expression()
+		name, _ := keyOf(n)
+		if n.Kind != unstable.KeyValue {
+			section = name
+			continue
+		}
+		if name = slices.Concat(section, name); !hasPrefix(keys, name) {
+			continue
+		}
+		if len(name) < len(keys) {
+			return removeBelow(text, n, keys[len(name):]), nil
+		}
+		before, after := trimLineEnd(text[:n.Raw.Offset]), text[endOfLine(text, endOf(n)):]
+		if above, found := strings.CutSuffix(before, "["+tomlKey(parent)+"]"); found && len(siblings) == 1 {
+			if before = trimLineEnd(above); strings.HasSuffix(before, "\n") || trimLineEnd(after) == "" {
+				_, after, _ = strings.Cut(after, "\n")
+			}
+		}
+		return before + after, nil
+	}
+	return text, err
+}
+
+// removeBelow deletes keys from the inline table of a pair, with one comma.
+func removeBelow(text string, pair *unstable.Node, keys []string) string {
+	for pairs := pair.Value().Children(); pairs.Next(); {
+		n := pairs.Node()
+		if name, _ := keyOf(n); slices.Equal(name, keys) {
+			before, after := strings.TrimRight(text[:n.Raw.Offset], " "), text[endOf(n):]
+			if before, found := strings.CutSuffix(before, ","); found {
+				return before + after
+			}
+			return before + strings.TrimPrefix(after, ",")
+		} else if hasPrefix(keys, name) {
+			return removeBelow(text, n, keys[len(name):])
+		}
+	}
+	return text
+}
+
+func trimLineEnd(text string) string { return strings.TrimSuffix(strings.TrimSuffix(text, "\n"), "\r") }
+
 // keyOf is the dotted key of a pair or a table header, and the offset after it.
 func keyOf(n *unstable.Node) (name []string, end int) {
 	for parts := n.Key(); parts.Next(); {

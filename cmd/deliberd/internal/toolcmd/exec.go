@@ -20,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/backstop"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -119,14 +120,16 @@ func (e *execution) run(cmd *cobra.Command, words []string) (code int, _ error) 
 		}
 		last = message
 	}
-	err = e.guard(cmd.Context(), &e.o, call, waiting, func(approvals []*gate.Decision) takeover.Result {
+	ctx, passing := backstop.Expect(cmd.Context())
+	err = e.guard(ctx, &e.o, call, waiting, func(approvals []*gate.Decision) takeover.Result {
 		for _, d := range approvals {
 			if fmt.Fprintf(e.Err, "%s %s: %s\n", d.Protocol, d.Subject, d.Outcome); failed == nil {
 				failed = e.proof.write(d)
 			}
 		}
 		if code = exitFailed; failed == nil {
-			code, failed = e.start(&exec.Cmd{Path: program, Args: words, Stdin: e.In, Stdout: cli.Unescaped(e.Out), Stderr: cli.Unescaped(e.Err)})
+			child := &exec.Cmd{Path: program, Args: words, Stdin: e.In, Stdout: cli.Unescaped(e.Out), Stderr: cli.Unescaped(e.Err)}
+			code, failed = e.startWithBackstop(child, call, *passing)
 		}
 		switch {
 		case failed != nil:

@@ -27,7 +27,8 @@ const proofMargin = time.Minute
 func (a *app) hookCommand() *cobra.Command {
 	return cli.Group("hook", "Put an approval in front of the tools of Claude Code, Codex or Gemini CLI",
 		"  deliberd hook install claude-code\n  deliberd hook status\n  deliberd hook check shell 'git push'",
-		a.hookInstall(), a.hookUninstall(), a.hookStatus(), a.hookCheck(), a.hookReplay(), a.hookRun(), a.hookSend(), a.hookStop())
+		a.hookInstall(), a.hookUninstall(), a.hookStatus(), a.hookCheck(), a.hookReplay(), a.hookRun(),
+		a.hookPrePush(), a.hookSend(), a.hookStop())
 }
 
 func agentNamed(name string) (clientconfig.Client, error) {
@@ -84,7 +85,7 @@ func (a *app) warnOfOtherPolicy(cmd *cobra.Command, o *GateOptions) {
 	}
 	for _, agent := range clientconfig.Clients {
 		hook, _ := agent.Installed() // hook status reports settings that cannot be read
-		if other := flagIn(hook, "--policy"); other != "" && other != o.Policy {
+		if other := hook.Flag("--policy"); other != "" && other != o.Policy {
 			a.Warn(fmt.Sprintf("this command uses %s, but the hook of %s uses %s; name that with --policy, and its cluster if it has one",
 				o.Policy, agent, other))
 		}
@@ -173,6 +174,9 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	if _, err := agent.SetHook(clientconfig.Hook{"deliberd"}, ""); err != nil { // first, so that broken settings leave nothing behind
 		return err
 	}
+	if _, err := agent.SetBackstop(true); err != nil {
+		return err
+	}
 	var out HookSetup
 	p := &policy.Policy{} // one in the cluster is fetched by the enrolled identity, and earns nobody a grant
 	change := keepPolicy
@@ -224,7 +228,7 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 			return err
 		}
 	}
-	if out.Settings, err = saveHook(agent, hook, s.consoleAddress()); err != nil {
+	if out.Settings, err = s.o.saveHook(agent, hook, s.consoleAddress()); err != nil {
 		return err
 	}
 	if err := s.finish(cmd, hook[0]); err != nil {
@@ -290,12 +294,20 @@ func (s *setup) placeHookPolicy(cmd *cobra.Command) (p *policy.Policy, change po
 	return p, change, err
 }
 
-func saveHook(agent clientconfig.Client, hook clientconfig.Hook, console string) (clientFile, error) {
+// saveHook installs a hook with its backstop, or with nil removes both.
+func (o *GateOptions) saveHook(agent clientconfig.Client, hook clientconfig.Hook, console string) (clientFile, error) {
 	f, err := agent.SetHook(hook, console)
 	if err != nil {
 		return clientFile{}, err
 	}
-	return clientFile{agent, f.Path, f.Changed()}, clientconfig.Save(f)
+	environment, err := agent.SetBackstop(hook != nil)
+	if err != nil {
+		return clientFile{}, err
+	}
+	if err := clientconfig.Save(environment, f); err != nil {
+		return clientFile{}, err
+	}
+	return clientFile{agent, f.Path, f.Changed()}, o.settleBackstop(agent)
 }
 
 // writePolicy creates the policy file, unless there is one, and makes its path absolute.
@@ -319,7 +331,7 @@ func (a *app) hookUninstall() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			f, err := saveHook(agent, nil, "")
+			f, err := new(GateOptions).saveHook(agent, nil, "")
 			if err != nil {
 				return err
 			}

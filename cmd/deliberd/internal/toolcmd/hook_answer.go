@@ -28,7 +28,9 @@ const (
 
 // answerHook returns what to print for a call that may go on. If that is nothing, the agent does
 // what it does without the hook.
-func (a *app) answerHook(ctx context.Context, o *GateOptions, agent clientconfig.Client, payload agentcall.Payload) (string, error) {
+func (a *app) answerHook(
+	ctx context.Context, o *GateOptions, agent clientconfig.Client, payload agentcall.Payload, call agentcall.Call,
+) (string, error) {
 	slip := receiptOf(o.receiptsDir(), agent, payload)
 	if payload.Event == "PermissionRequest" {
 		return cli.Yes(payload.Editor == "" && slip.take(), answerPrompt), nil
@@ -36,7 +38,6 @@ func (a *app) answerHook(ctx context.Context, o *GateOptions, agent clientconfig
 	if err := slip.discard(); err != nil { // an earlier call that was like this one may have had no prompt
 		return "", err
 	}
-	call := callOf(agent, payload)
 	if call.Run = o.runs().of(call.Run); payload.Editor == "" && agent != clientconfig.Codex {
 		o.runs().use(agent, call.Run)
 	}

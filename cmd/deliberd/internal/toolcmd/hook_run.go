@@ -172,13 +172,16 @@ func (a *app) decideHook(ctx context.Context, cmd *cobra.Command, o *GateOptions
 		if err == nil && payload.Editor == "" && (payload.Source == "clear" || payload.Reason == "clear") {
 			o.runs().follow(agent, payload)
 		}
+		if agent == clientconfig.ClaudeCode && payload.StartsSession() {
+			return "", exportInSession()
+		}
 		return "", nil
 	}
 	if err != nil {
 		return "", err
 	}
 	scene.console.Store(a.consoleAddress())
-	return a.answerHook(ctx, o, agent, payload)
+	return a.answerWithBackstop(ctx, o, agent, payload)
 }
 
 // guard decides on one call under the policy.
@@ -213,7 +216,8 @@ func (a *app) withGuard(ctx context.Context, o *GateOptions, f func(*gate.Gate) 
 	for _, agent := range clientconfig.Clients {
 		paths, _ := agent.Paths() // without a home directory there are none
 		if hooks, err := agent.HookPath(); err == nil {
-			settings = append(settings, hooks, paths[len(paths)-1])
+			backstop, _ := agent.Backstop() // it fails alike
+			settings = append(settings, hooks, paths[len(paths)-1], string(backstop))
 		}
 	}
 	if o.dryRun {

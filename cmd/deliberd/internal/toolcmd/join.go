@@ -263,9 +263,9 @@ func (s *setup) printSigningIn(w io.Writer, link clustercmd.SignInLink) {
 func (s *setup) leftBehind(installing clientconfig.Client) (notes []string) {
 	for _, agent := range clientconfig.Clients {
 		hook, _ := agent.Installed() // hook status reports settings that cannot be read
-		policy := flagIn(hook, "--policy")
+		policy := hook.Flag("--policy")
 		switch {
-		case hook == nil || policy == s.o.Policy && flagIn(hook, "--config") == s.Config:
+		case hook == nil || policy == s.o.Policy && hook.Flag("--config") == s.Config:
 		case agent == installing:
 			notes = append(notes, fmt.Sprintf("The hook of %s used %s. That policy and its audit log are kept.", agent, policy))
 		default:
@@ -276,12 +276,4 @@ func (s *setup) leftBehind(installing clientconfig.Client) (notes []string) {
 		notes = append(notes, "The local node keeps its data. Commands reach it with --config "+local+", and `deliberd gate stop` stops it.")
 	}
 	return notes
-}
-
-// flagIn is the value of a flag in an installed hook.
-func flagIn(hook clientconfig.Hook, flag string) string {
-	if at := slices.Index(hook, flag); at >= 0 && at+1 < len(hook) {
-		return hook[at+1]
-	}
-	return ""
 }

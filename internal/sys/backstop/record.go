@@ -1,0 +1,130 @@
+package backstop
+
+// The record has one file for each ref of each remote, with the update that may pass. Nothing needs to use it up: once
+// the ref has moved, its old commit no longer matches.
+
+import (
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/input"
+	"github.com/deliberd/deliberd/internal/sys/process"
+	"github.com/deliberd/deliberd/internal/sys/pushes"
+	"github.com/deliberd/deliberd/machine"
+)
+
+// CodeRefused means that the hook has not let this update pass.
+const CodeRefused = "push_not_approved"
+
+const (
+	updateLife  = time.Hour // a call may still wait for the agent's own prompt
+	unknownLife = 5 * time.Minute
+	maxLine     = 1 << 20
+)
+
+// Record lets the pushes of a shell call pass. A push that git could not resolve has passed as one that may move
+// anything, so any update passes until the next call, for five minutes at most.
+func (d Dir) Record(passing Passing) error {
+	tidy(d.path("updates"), updateLife)
+	err := os.RemoveAll(d.path("unknown"))
+	if passing.Indirect || slices.ContainsFunc(passing.Pushes, func(p toolcall.Push) bool { return p.Unknown != "" }) {
+		err = errors.Join(err, note(d.path("unknown"), ""))
+	}
+	for _, p := range passing.Pushes {
+		for _, u := range p.Updates {
+			err = errors.Join(err, note(d.updateFile(p.URL, u), u.Old+" "+u.New))
+		}
+	}
+	return err
+}
+
+func (d Dir) updateFile(url string, u toolcall.Update) string {
+	return d.path("updates", fileName(url+"\n"+u.Ref))
+}
+
+// Check judges the input of git's pre-push hook, in that hook's directory. It refuses with push_not_approved.
+func (d Dir) Check(ctx context.Context, url string, updates io.Reader) error {
+	here, err := os.Getwd()
+	if err != nil {
+		return err
+	}
+	here = resolve("", here)
+	url = pushes.Address(here, url)
+	u, err := d.firstUnrecorded(url, updates)
+	if err != nil || u == nil {
+		return err
+	}
+	if fresh(d.path("unknown"), unknownLife) || isDryRun(process.ArgumentsOf("git")) || d.isScratch(ctx, here, url) {
+		return nil
+	}
+	return machine.Refuse(CodeRefused, "run `git -C DIRECTORY push` as a command of its own, so that it can be approved",
+		"deliberd has stopped this push: no approval covers moving %s of %s from %.12s to %.12s", u.Ref, url, u.Old, u.New)
+}
+
+func (d Dir) firstUnrecorded(url string, updates io.Reader) (*toolcall.Update, error) {
+	for lines := input.NewLines(updates, maxLine); ; {
+		line, err := lines.Next()
+		if errors.Is(err, io.EOF) {
+			return nil, nil
+		} else if err != nil {
+			return nil, err
+		}
+		words := strings.Split(string(line), " ")
+		if len(words) < 4 {
+			return nil, machine.Refuse(machine.CodeMalformed, "let git run this command", "%.80q is not an update", line)
+		}
+		words = words[len(words)-3:] // the source is as it was typed, and can have spaces
+		u := toolcall.Update{New: words[0], Ref: words[1], Old: words[2]}
+		if file := d.updateFile(url, u); !has(file, u.Old+" "+u.New) || !fresh(file, updateLife) {
+			return &u, nil
+		}
+	}
+}
+
+// isDryRun reads the arguments of git, which runs pre-push for a dry run too and does not say so.
+func isDryRun(args []string) (dry bool) {
+	for i, arg := range args {
+		switch {
+		case i > 0 && (args[i-1] == "-o" || args[i-1] == "--push-option"): // text for the server
+		case arg == "--dry-run", arg == "-n":
+			dry = true
+		case strings.HasPrefix(arg, "--no-dr"):
+			return false
+		}
+	}
+	return dry
+}
+
+func fileName(key string) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(key))) }
+
+// note writes a record or renews it. It need not survive a crash, and a push can have thousands.
+func note(path, text string) error {
+	if has(path, text) {
+		return os.Chtimes(path, time.Time{}, time.Now())
+	}
+	return errors.Join(os.MkdirAll(filepath.Dir(path), 0o700), os.WriteFile(path, []byte(text), 0o600))
+}
+
+func fresh(path string, life time.Duration) bool {
+	info, err := os.Stat(path)
+	return err == nil && time.Since(info.ModTime()).Abs() <= life
+}
+
+// tidy deletes the records that have lapsed, as far as it can.
+func tidy(dir string, life time.Duration) {
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		if path := filepath.Join(dir, entry.Name()); !fresh(path, life) {
+			_ = os.Remove(path)
+		}
+	}
+}

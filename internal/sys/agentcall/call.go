@@ -42,6 +42,7 @@ type Call struct {
 	dir         string // against which the names of its files are resolved
 	line        *Call  // see [Line]
 	reading     reading
+	examiner    Examiner // only during [Examined]
 }
 
 // Caller names the program that makes a call, such as claude-code or exec.
@@ -73,6 +74,8 @@ type Part struct {
 type Details struct {
 	// Kind is [Read] or [Edit] for a file that a shell line redirects. It is empty for any other part.
 	Kind string
+	// Redirect is the operator of such a part, such as 2>>. Content is what it writes, if the line says that exactly.
+	Redirect, Content string
 	// Extended marks the parts of a line that has more than literal words joined by ; && || and |.
 	Extended bool
 	// Wrapper marks a command that does nothing but run the wrapped parts after it, as timeout does.
@@ -98,6 +101,7 @@ type Details struct {
 	Files []string
 
 	shared effects.Set    // kept out of Command.Does, because only a policy with `git` knows this effect
+	once   bool           // its words hide what it does, so only a decision can approve it
 	reads  bool           // it changes nothing, even if what it reads is secret
 	search *places.Search // of the directories whose files it prints
 

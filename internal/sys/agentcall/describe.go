@@ -14,16 +14,39 @@ import (
 
 // describer describes the parts of one call.
 type describer struct {
-	project string
-	place   *places.Project
-	known   map[string]bool // see [describer.mayBeCommand]
-	work    int             // that is left for the texts within parts
-	depth   int             // of those texts
+	project  string
+	place    *places.Project
+	known    map[string]bool // see [describer.mayBeCommand]
+	work     int             // that is left for the texts within parts
+	examiner Examiner        // may be nil
+	depth    int             // of those texts
+}
+
+// Examiner knows the files that a call's words only name. It is asked about each part in order, also within scripts
+// and code. Its methods get that part as the last of those so far.
+type Examiner interface {
+	// Script returns the text of the files that the part runs, if that is to be judged.
+	Script(parts []Part) string
+	// Does corrects the part's own effects, and says whether it loses content. A tool's relative paths start in dir.
+	Does(parts []Part, dir string) (does effects.Set, loses bool)
+}
+
+// Examined describes a copy of a call again, with an examiner.
+func Examined(c Call, e Examiner) Call {
+	c, line, hasLine := Line(c)
+	c.Parts = slices.DeleteFunc(slices.Clone(c.Parts), func(p Part) bool { return p.about.Implied })
+	c.examiner = e
+	if c.describe(); hasLine {
+		c.attach(Examined(line, e))
+	}
+	c.examiner = nil
+	return c
 }
 
 // describe adds to each part what it does, and which files it opens.
 func (c *Call) describe() {
 	d := describer{project: c.Project, place: places.Of(c.Project), known: map[string]bool{}, work: maxTextWork}
+	d.examiner = c.examiner
 	for i := range c.Parts {
 		d.part(*c, i)
 	}
@@ -43,12 +66,23 @@ func (d *describer) part(c Call, index int) {
 		opened = c.describeRead(p, d.place)
 	case c.Tool == Shell && p.about.Kind == "" && len(p.Words) > 0:
 		opened = describeCommand(p, d.place)
+		var stored string
+		if d.examiner != nil {
+			stored = d.examiner.Script(c.Parts[:index+1])
+		}
+		p.about.script = stored + p.about.script
 		more = d.within(c.Parts, index)
+		p.about.once = stored != "" && more != 0
 	case c.Tool != Shell:
 		p.about.Command.Does = effects.OfTool(c.Tool, c.Arguments)
 		opened = c.openedByTool(p)
 	}
 	does := &p.about.Command.Does
+	if d.examiner != nil {
+		var loses bool
+		*does, loses = d.examiner.Does(c.Parts[:index+1], cmp.Or(c.dir, c.reading.dir))
+		p.about.once = p.about.once || loses || more&effects.Destroy != 0
+	}
 	p.about.reads = *does == effects.Read && more == 0
 	if slices.ContainsFunc(opened, d.place.Secret) || p.about.search.Prints(d.place.Secret) {
 		more |= effects.Secrets

@@ -22,7 +22,7 @@ func (c *Call) describeFound(place *places.Project) {
 			continue
 		}
 		find, does := c.Parts[last], &p.about.Command.Does
-		if last == i-1 && p.about.Wrapped && !find.Opaque && find.about.Command.Found.Disposable {
+		if last == i-1 && p.about.Wrapped && !p.about.once && !find.Opaque && find.about.Command.Found.Disposable {
 			isFound := func(word string) bool { return word == "{}" }
 			*does &^= effects.Destroy &^ effects.Describe(effects.Command{Words: p.Words, Disposable: isFound}).Does
 		}

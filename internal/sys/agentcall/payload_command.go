@@ -118,6 +118,10 @@ func (p Payload) addLine(c *Call, agent string) {
 		line.Parts = append(line.Parts, shellParts(text, dir)...)
 	}
 	line.describe()
+	c.attach(line)
+}
+
+func (c *Call) attach(line Call) {
 	for _, part := range line.Parts {
 		part.about.Wrapped = true
 		c.Parts = append(c.Parts, part)

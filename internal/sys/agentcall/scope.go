@@ -21,6 +21,9 @@ const onlyExactly = effects.Deploy | effects.Spend | effects.Secrets | effects.D
 // Scopes returns some of a call's parts as a standing approval compares them, and the scopes of
 // the calls that are like them. Both are nil for a call that only a decision can approve.
 func Scopes(c Call, parts []Part) (does, like []toolcall.Scope) {
+	if slices.ContainsFunc(parts, func(p Part) bool { return p.about.once }) {
+		return nil, nil
+	}
 	if c.direct { // its own words say all that it runs
 		parts = slices.Concat(c.Parts[:1], slices.DeleteFunc(slices.Clone(parts), func(p Part) bool { return !p.about.Implied }))
 	}

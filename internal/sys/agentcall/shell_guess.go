@@ -82,6 +82,13 @@ func (l *line) rememberWritten(parts []Part, at frame) {
 	case "echo", "printf":
 		text = printedBy(command.Words)
 	}
+	if command := parts[len(parts)-1]; len(parts) == 2 && parts[0].about.Redirect == ">" && !command.Opaque {
+		if slices.Equal(command.Words, []string{"cat"}) && !command.about.Piped {
+			parts[0].about.Content = text
+		} else if all := strings.Join(command.Words, " "); all == "echo "+text && !strings.ContainsAny(all, "$`\\") {
+			parts[0].about.Content = text + "\n"
+		}
+	}
 	for _, p := range parts {
 		if p.about.Kind == Edit {
 			files = append(files, p.Paths...)

@@ -95,6 +95,7 @@ func (l *line) open(r *syntax.Redirect, at frame, s state) (file *value) {
 	if copies || isPipe && len(r.Word.Parts) == 1 {
 		return nil
 	}
+	first := len(l.parts)
 	for _, way := range l.expansions([]*syntax.Word{r.Word}, at, s) {
 		for _, word := range way.words {
 			if file = &word; r.Op == syntax.RdrIn || r.Op == syntax.RdrInOut {
@@ -103,6 +104,11 @@ func (l *line) open(r *syntax.Redirect, at frame, s state) (file *value) {
 			if r.Op != syntax.RdrIn {
 				l.addFile(Edit, word, at, way.state)
 			}
+		}
+	}
+	for i := first; i < len(l.parts); i++ {
+		if l.parts[i].about.Redirect = r.Op.String(); r.N != nil {
+			l.parts[i].about.Redirect = r.N.Value + r.Op.String()
 		}
 	}
 	return file

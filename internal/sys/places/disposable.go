@@ -49,13 +49,23 @@ func (p *Project) Disposable(file string) bool {
 	if slices.Contains(names, ".git") {
 		return strings.HasSuffix(last, ".lock")
 	}
-	for i, name := range names {
-		if slices.Contains(dependencyDirs, name) || slices.Contains(cacheDirs, name) ||
-			slices.Contains(outputDirs, name) && !hasAny(names[:i], sourceDirs) && p.generated(file) {
-			return true
-		}
+	return Cached(names) || OutputDir(names) != nil && p.generated(file)
+}
+
+// Cached reports whether the names on the way from a working tree to a file mark it as a dependency, a cache or a log.
+func Cached(names []string) bool {
+	last := names[len(names)-1]
+	return hasAny(names, dependencyDirs) || hasAny(names, cacheDirs) ||
+		slices.Contains(disposableNames, last) || slices.Contains(disposableEndings, filepath.Ext(last))
+}
+
+// OutputDir returns the first of such names, up to one that is usual for a build's output, or else nil.
+func OutputDir(names []string) []string {
+	i := slices.IndexFunc(names, func(name string) bool { return slices.Contains(outputDirs, name) })
+	if i < 0 || hasAny(names[:i], sourceDirs) {
+		return nil
 	}
-	return slices.Contains(disposableNames, last) || slices.Contains(disposableEndings, filepath.Ext(last))
+	return names[:i+1]
 }
 
 // holdsWorktree reports whether the project, or one of the repository's working trees, is in a directory.

@@ -1,0 +1,229 @@
+package loss
+
+// The list of effects says which files a command writes. This file says whether it removes, replaces or edits them.
+
+import (
+	"io/fs"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/effects"
+	"github.com/deliberd/deliberd/internal/sys/places"
+	"github.com/deliberd/deliberd/internal/sys/protect"
+)
+
+const maxMoved = 1000 // files that stay the run's own when a call moves them
+
+func (e examiner) ofRedirection(p agentcall.Part) survey {
+	about := agentcall.About(p)
+	switch operator := strings.TrimLeft(about.Redirect, "0123456789&"); {
+	case among(operator, "> >| >&"):
+		return e.replace(about.Content, p.Paths...)
+	case operator != "":
+		e.edit("", p.Paths...)
+	}
+	return survey{}
+}
+
+func (e examiner) ofCommand(parts []agentcall.Part) survey {
+	p := parts[len(parts)-1]
+	about := agentcall.About(p)
+	if find, ok := deletingFind(parts); ok {
+		return e.ofFind(find)
+	}
+	installed := !strings.Contains(p.Words[0], "/") || among(filepath.Dir(p.Words[0]), "/bin /usr/bin")
+	found := survey{complete: installed && !p.Opaque && len(about.Dirs) > 0 && about.Environment == nil}
+	for _, dir := range about.Dirs {
+		found.add(e.ofCommandIn(dir, p))
+	}
+	return found
+}
+
+func (e examiner) ofCommandIn(dir string, p agentcall.Part) survey {
+	about, name := agentcall.About(p), filepath.Base(p.Words[0])
+	var files, entries []string
+	for _, word := range about.Command.Written {
+		files, entries = append(files, protect.Resolve(dir, word)[0]), append(entries, entryAt(dir, word))
+	}
+	switch {
+	case name == "mv", name == "git" && slices.Equal(about.Command.Action, []string{"git", "mv"}):
+		return e.ofMove(entries, hasOption(p, 'n', "--no-clobber") || name == "git" && !hasOption(p, 'f', "--force"))
+	case name == "git":
+		return e.ofGit(dir, p)
+	case name == "apply_patch":
+		return e.ofPatch(about.Input+strings.Join(p.Words[1:], "\n"), dir)
+	case len(files) == 0:
+		e.programs = e.programs || !among(name, "mkdir chmod export")
+		return e.ofCode(dir, p)
+	case among(name, "rm unlink rimraf"):
+		found := e.stock.survey(e.ctx, target{paths: entries})
+		expands := name == "rimraf" && strings.ContainsAny(strings.Join(p.Words, ""), "*?[{")
+		found.complete = found.complete && !expands
+		return found
+	case among(name, "cp install rsync"):
+		return e.ofCopy(dir, p, files)
+	case name == "ln":
+		if e.unsettled = true; hasOption(p, 'f', "--force") {
+			return e.replace("", entries...)
+		}
+		return survey{}
+	case among(name, "shred truncate dd curl"), name == "wget" && hasOption(p, 'O', "--output-document"),
+		among(name, "tee sponge") && !hasOption(p, 'a', "--append"),
+		name == "sort" && strings.Count(strings.Join(p.Words, " "), about.Command.Written[0]) == 1:
+		return e.replace("", files...)
+	}
+	return e.edit("", files...)
+}
+
+// entryAt is the file that a word names, where a final link is the file itself.
+func entryAt(dir, word string) string {
+	parent, last := filepath.Split(word)
+	return filepath.Join(protect.Resolve(dir, parent+".")[0], last)
+}
+
+func hasOption(p agentcall.Part, letter rune, long string) bool {
+	return slices.ContainsFunc(p.Words[1:], func(word string) bool {
+		short := len(word) > 1 && word[0] == '-' && word[1] != '-'
+		return strings.HasPrefix(word, long) || short && strings.ContainsRune(word, letter)
+	})
+}
+
+// ofMove takes the sources, and after them where each one lands.
+func (e examiner) ofMove(entries []string, spares bool) survey {
+	n := len(entries) / 2
+	found := survey{complete: n > 0}
+	for i, from := range entries[:n] {
+		if to := entries[n+i]; !spares || !exists(to) {
+			found.add(e.move(from, to))
+		}
+	}
+	return found
+}
+
+// move keeps track of whose work the files are, so that a new name does not make them the run's own.
+func (e examiner) move(from, to string) survey {
+	if e.stock.place.RootOf(from) == "" && e.stock.place.RootOf(to) == "" {
+		return survey{}
+	}
+	moved := e.stock.survey(e.ctx, target{paths: []string{from}})
+	mixed := len(moved.lost) > 0 || !moved.complete
+	e.unsettled = e.unsettled || mixed
+	if !exists(from) { // the line makes it
+		return e.replace("", to)
+	}
+	_ = filepath.WalkDir(from, func(file string, entry fs.DirEntry, err error) error {
+		if len(e.writes) > maxMoved {
+			return fs.SkipAll
+		} else if err == nil && entry.Type().IsRegular() {
+			e.writes = append(e.writes, write{file: to + file[len(from):], content: e.stock.content(file), mixed: mixed})
+		}
+		return nil
+	})
+	if places.IsDir(to) || protect.Same(from, to) {
+		return survey{complete: true}
+	}
+	return e.stock.survey(e.ctx, target{paths: []string{to}})
+}
+
+// ofCopy finds the files that a source has with other content, or that rsync deletes because no source has them.
+func (e examiner) ofCopy(dir string, p agentcall.Part, targets []string) (found survey) {
+	command := agentcall.About(p).Command
+	if hasOption(p, 'n', "--no-clobber") || slices.Contains(p.Words, "--dry-run") {
+		return found
+	}
+	for _, to := range targets {
+		var sources []string
+		for _, word := range command.Files {
+			if from := protect.Resolve(dir, word)[0]; !protect.Inside(to, from) {
+				sources = append(sources, from)
+			}
+		}
+		e.programs = e.programs || slices.ContainsFunc(sources, places.IsDir)
+		e.edit("", to)
+		found.add(e.stock.survey(e.ctx, target{paths: []string{to}, only: func(file string) bool {
+			reached, old := file == to || command.Does&effects.Destroy != 0, e.stock.content(file)
+			for _, from := range sources {
+				if from += file[len(to):]; old != "" && e.stock.content(from) == old {
+					return false
+				}
+				reached = reached || exists(from)
+			}
+			return reached
+		}}))
+	}
+	return found
+}
+
+// deletingFind returns the find whose files the last part deletes, by -delete, -exec rm or xargs rm.
+func deletingFind(parts []agentcall.Part) (agentcall.Part, bool) {
+	n := len(parts) - 1
+	about := agentcall.About(parts[n])
+	if about.Command.Found != nil {
+		return parts[n], slices.Contains(parts[n].Words, "-delete")
+	}
+	if n == 0 || parts[n].Words[0] != "rm" || !about.Wrapped || !slices.Equal(about.Command.Written, []string{"{}"}) {
+		return agentcall.Part{}, false
+	}
+	if n > 1 && about.Piped && slices.Index(parts[n-1].Words, "xargs") == 0 {
+		n--
+	}
+	return parts[n-1], agentcall.About(parts[n-1]).Command.Found != nil
+}
+
+// ofFind goes by the names that find selects. Its other tests may spare some of those files.
+func (e examiner) ofFind(find agentcall.Part) survey {
+	about := agentcall.About(find)
+	if slices.Contains(find.Words, "-empty") {
+		return survey{}
+	}
+	var t target
+	for _, dir := range about.Dirs {
+		for _, root := range about.Command.Found.Roots {
+			t.paths = append(t.paths, protect.Resolve(dir, root)[0])
+		}
+	}
+	if globs := about.Command.Found.Names; len(globs) > 0 {
+		t.only = func(file string) bool {
+			names := namesIn(e.stock.place.RootOf(filepath.Dir(file)), file)
+			return slices.ContainsFunc(names, func(name string) bool { return mayMatch(globs, name) })
+		}
+	}
+	found := e.stock.survey(e.ctx, t)
+	// At a repository's root, it may also select git's own files.
+	atRoot := slices.ContainsFunc(t.paths, func(dir string) bool { return exists(filepath.Join(dir, ".git")) })
+	exact := len(t.paths) > 0 && !find.Opaque && !about.Command.Follows && !slices.Contains(find.Words, "-printf")
+	found.complete = found.complete && exact && !atRoot
+	return found
+}
+
+func mayMatch(globs []string, name string) bool {
+	return slices.ContainsFunc(globs, func(glob string) bool {
+		matches, _ := filepath.Match(strings.ToLower(strings.ReplaceAll(glob, "[!", "[^")), strings.ToLower(name))
+		return matches
+	})
+}
+
+// writesFile matches code that replaces a file, and has the file's name in one of its groups.
+var writesFile = lazyregexp.New(`\bopen\(\s*['"]([^'"\n]+)['"]\s*,\s*(?:mode\s*=\s*)?['"]w|` +
+	`\b(?:writeFile(?:Sync)?|File\.write|to_csv)\(\s*['"]([^'"\n]+)['"]\s*[,)]|\bPath\(['"]([^'"\n]+)['"]\)\.write_`)
+
+// ofCode takes code that names a file again to read it first, and so to edit it.
+func (e examiner) ofCode(dir string, p agentcall.Part) (found survey) {
+	about := agentcall.About(p)
+	code := e.texts[about.Program]
+	if agentcall.Interpreter(p.Words[0]) {
+		code = strings.Join(p.Words, " ") + about.Input
+	}
+	for _, match := range writesFile.FindAllStringSubmatch(code, maxListed) {
+		name := strings.Join(match[1:], "")
+		if file := protect.Resolve(dir, name)[0]; strings.Count(code, name) == 1 {
+			found.add(e.replace("", file))
+		} else {
+			e.edit("", file)
+		}
+	}
+	return found
+}

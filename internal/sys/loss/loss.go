@@ -1,0 +1,115 @@
+// Package loss finds the content that a call would destroy and that git could not restore, and the scripts that it
+// runs and that git does not have. Where git has no answer, a part keeps the effects that its words have.
+// docs/reference/changes.md has the rules and their limits.
+package loss
+
+import (
+	"context"
+	"maps"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/effects"
+	"github.com/deliberd/deliberd/internal/sys/places"
+	"github.com/deliberd/deliberd/internal/sys/runfiles"
+)
+
+const (
+	maxTime   = 10 * time.Second // for all questions about one call
+	maxListed = 50               // lost files
+)
+
+// Findings is what the files say about one call. It is not safe for concurrent use.
+type Findings struct {
+	call   agentcall.Call
+	stock  *stock
+	hidden func(file string) bool
+
+	lost     map[string]toolcall.Loss // by file
+	scripts  []toolcall.Script
+	texts    map[string]string // of those scripts, by file
+	writes   []write
+	patched  *survey // what the call's patch loses
+	programs bool    // a part may write files that it does not name
+	// unsettled says that an earlier part may move content around, so that today's files do not clear a later one.
+	unsettled bool
+	headMoves bool // an earlier part may lead to another commit
+}
+
+// Examine returns a copy of a call with the effects that its files show. The content of a hidden file is never shown.
+func Examine(ctx context.Context, call agentcall.Call, run *runfiles.Ledger, hidden func(file string) bool) (agentcall.Call, *Findings) {
+	f := &Findings{
+		call: call, stock: newStock(places.Of(call.Project), run), hidden: hidden,
+		texts: map[string]string{}, lost: map[string]toolcall.Loss{},
+	}
+	mayChange := func(p agentcall.Part) bool { return agentcall.Does(p)&(effects.Read|effects.Plan) == 0 }
+	if !slices.ContainsFunc(call.Parts, mayChange) {
+		return call, f
+	}
+	ctx, cancel := context.WithTimeout(ctx, maxTime)
+	defer cancel()
+	return agentcall.Examined(call, examiner{ctx, f}), f
+}
+
+// examiner answers the parser during [Examine].
+type examiner struct {
+	ctx context.Context
+	*Findings
+}
+
+func (e examiner) Does(parts []agentcall.Part, dir string) (effects.Set, bool) {
+	p := parts[len(parts)-1]
+	about := agentcall.About(p)
+	does := about.Command.Does
+	var found survey
+	switch {
+	case about.Kind == agentcall.Edit:
+		found = e.ofRedirection(p)
+	case does&effects.Read != 0, about.Wrapper:
+	case about.Named, e.call.Tool == agentcall.Edit:
+		found = e.ofTool(p, dir)
+	case len(p.Words) > 0 && e.call.Tool != agentcall.Fetch:
+		settled := !e.unsettled
+		found = e.ofCommand(parts)
+		found.complete = found.complete && settled
+		does |= e.ofStatements(parts) | beyondFiles(p)
+	}
+	maps.Copy(e.lost, found.lost)
+	if len(found.lost) > 0 {
+		return does | effects.Destroy, true
+	} else if found.complete {
+		does &^= effects.Destroy
+	}
+	return does, false
+}
+
+// Describe adds the lost files and the scripts to a change.
+func (f *Findings) Describe(change *toolcall.Change) {
+	files := slices.Sorted(maps.Keys(f.lost))
+	listed := files[:min(len(files), maxListed)]
+	for _, file := range listed {
+		loss := f.lost[file]
+		loss.Path = f.name(file)
+		change.Lost = append(change.Lost, loss)
+	}
+	change.MoreLost, change.Scripts = uint64(len(files)-len(listed)), f.scripts
+}
+
+// name is a file's path as approvers see it.
+func (f *Findings) name(file string) string {
+	if inner, err := filepath.Rel(f.call.Project, file); err == nil && filepath.IsLocal(inner) {
+		file = inner
+	}
+	return toolcall.Cut(strings.ToValidUTF8(filepath.ToSlash(file), "?"), 512)
+}
+
+// secret also goes by the effects of the parts that name a file, since a link called .env is as secret as such a file.
+func (f *Findings) secret(file string) bool {
+	return f.stock.place.Secret(file) || f.hidden(file) || slices.ContainsFunc(f.call.Parts, func(p agentcall.Part) bool {
+		return agentcall.Does(p)&effects.Secrets != 0 && slices.Contains(p.Paths, file)
+	})
+}

@@ -1,0 +1,123 @@
+package loss
+
+// A committed script has been seen by somebody, and is judged by its name. Any other is judged by its text.
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/effects"
+	"github.com/deliberd/deliberd/internal/sys/places"
+	"github.com/deliberd/deliberd/internal/sys/protect"
+)
+
+const maxScript = 1 << 20 // bytes that are judged
+
+func (e examiner) Script(parts []agentcall.Part) (text string) {
+	p := parts[len(parts)-1]
+	files := []string{agentcall.About(p).Program}
+	if len(p.Words) == 1 && agentcall.Interpreter(p.Words[0]) && agentcall.About(p).Piped {
+		files = inputsOf(parts)
+	}
+	for _, file := range files {
+		if e.isText(file) && e.unreviewed(file) {
+			text += e.script(file) + "\n"
+		}
+	}
+	return text
+}
+
+// inputsOf lists the files on the last part's standard input.
+func inputsOf(parts []agentcall.Part) []string {
+	for _, p := range slices.Backward(parts[:len(parts)-1]) {
+		switch about := agentcall.About(p); {
+		case about.Kind == agentcall.Read:
+			return p.Paths
+		case slices.Index(p.Words, "cat") == 0 && agentcall.About(parts[len(parts)-1]).Piped:
+			return about.Files
+		case about.Kind == "":
+			return nil
+		}
+	}
+	return nil
+}
+
+// isText is false for a file that the line replaces before it runs.
+func (e examiner) isText(file string) bool {
+	start := startOf(file, 512)
+	replaces := func(w write) bool { return w.file == file && w.whole && w.content != "" }
+	return start != "" && !strings.Contains(start, "\x00") && !slices.ContainsFunc(e.writes, replaces)
+}
+
+// unreviewed is false for what is installed, built or committed, unless this run has written it.
+func (e examiner) unreviewed(file string) bool {
+	s := e.stock
+	root := s.place.RootOf(file)
+	switch {
+	case s.run.Wrote(file):
+		return true
+	case root == "":
+		return s.place.TempDirs(file) != nil && !places.Cached(namesIn("", file))
+	case places.Cached(namesIn(root, filepath.Dir(file))):
+		return false
+	}
+	t := s.tree(e.ctx, root)
+	if t.tracks(file) {
+		return (!t.unchanged(e.ctx, file) || t.onlyStaged(e.ctx, file)) && t.err == nil
+	}
+	installed := t.ignored(e.ctx, file)[file] && (s.built(root, file) || !s.place.InRepository(file))
+	return !installed && t.err == nil
+}
+
+// script returns a file's text, and notes it for the approvers.
+func (e examiner) script(file string) string {
+	if text, known := e.texts[file]; known {
+		return text
+	}
+	text := startOf(file, maxContent)
+	script := toolcall.Script{Path: e.name(file), SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(text)))}
+	if len(e.scripts) < maxShown && !e.private(file) {
+		script.Text, script.Cut = shown(text)
+	}
+	if len(e.scripts) < maxListed && !e.secret(file) { // the hash of a short secret would give it away
+		e.scripts = append(e.scripts, script)
+	}
+	e.texts[file] = strings.Clone(text[:min(len(text), maxScript)])
+	return e.texts[file]
+}
+
+// private reports whether a script may be ignored because it has a person's credentials.
+func (e examiner) private(file string) bool {
+	root := e.stock.place.RootOf(file)
+	if root == "" || e.stock.owns(file) {
+		return false
+	}
+	t := e.stock.tree(e.ctx, root)
+	return t.ignored(e.ctx, file)[file] || t.err != nil
+}
+
+// ofStatements is what a database's client does with the statements in its files, whether or not git has them.
+func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
+	p := parts[len(parts)-1]
+	about := agentcall.About(p)
+	disposable := func(word string) bool {
+		return len(about.Dirs) == 1 && e.stock.place.Disposable(protect.Resolve(about.Dirs[0], word)[0])
+	}
+	given := func(input string) effects.Set {
+		return effects.Describe(effects.Command{Words: p.Words, Input: input, Disposable: disposable}).Does
+	}
+	if given("DROP TABLE t;") == given("") { // it reads no statements
+		return 0
+	}
+	for _, file := range slices.Concat(about.Files, inputsOf(parts)) {
+		if e.isText(file) {
+			does |= given(e.script(file))
+		}
+	}
+	return does
+}

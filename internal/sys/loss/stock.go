@@ -1,0 +1,201 @@
+package loss
+
+// Content is lost unless git has it, a build makes it, or this run has written it.
+
+import (
+	"context"
+	"errors"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/places"
+	"github.com/deliberd/deliberd/internal/sys/runfiles"
+)
+
+const (
+	maxEntries = 200_000   // that are listed for one call
+	maxContent = 8 << 20   // bytes of a file that is compared
+	maxRead    = 128 << 20 // bytes of all such files
+)
+
+// stock looks at the files of one call.
+type stock struct {
+	place   *places.Project
+	run     *runfiles.Ledger
+	trees   map[string]*tree // by root
+	builds  map[string]bool  // see [stock.isBuild]
+	entries int
+	read    int64
+}
+
+func newStock(place *places.Project, run *runfiles.Ledger) *stock {
+	return &stock{place: place, run: run, trees: map[string]*tree{}, builds: map[string]bool{}}
+}
+
+func (s *stock) tree(ctx context.Context, root string) *tree {
+	if s.trees[root] == nil {
+		s.trees[root] = openTree(ctx, root)
+	}
+	return s.trees[root]
+}
+
+// target is what a part removes or replaces.
+type target struct {
+	paths []string               // of files and directories
+	only  func(file string) bool // selects among the files there; nil: all
+	index bool                   // their entries in git's index go too
+}
+
+// survey is what would be lost with a target. Its zero value says that nothing is known.
+type survey struct {
+	lost     map[string]toolcall.Loss // by file
+	complete bool                     // nothing else would be
+}
+
+func (s *survey) add(more survey) {
+	if s.lost == nil {
+		s.lost = map[string]toolcall.Loss{}
+	}
+	maps.Copy(s.lost, more.lost)
+	s.complete = s.complete && more.complete
+}
+
+func (s *stock) survey(ctx context.Context, t target) survey {
+	found := survey{lost: map[string]toolcall.Loss{}, complete: true}
+	byRoot := map[string]map[string]fs.FileInfo{}
+	for _, path := range t.paths {
+		root := s.place.RootOf(path)
+		if root == "" || slices.Contains(namesIn(root, path), ".git") {
+			found.complete = found.complete && s.place.Disposable(path)
+			continue
+		}
+		whole := s.walk(ctx, path, func(file string, info fs.FileInfo) {
+			root := s.place.RootOf(filepath.Dir(file))
+			if t.only != nil && !t.only(file) || s.owns(file) {
+				return
+			}
+			if byRoot[root] == nil {
+				byRoot[root] = map[string]fs.FileInfo{}
+			}
+			byRoot[root][file] = info
+		})
+		found.complete = found.complete && whole
+		if t.index && !exists(path) && !s.run.Wrote(path) && s.tree(ctx, root).onlyStaged(ctx, path) {
+			found.lost[path] = toolcall.Loss{State: "modified"}
+		}
+	}
+	for _, root := range slices.Sorted(maps.Keys(byRoot)) {
+		tree := s.tree(ctx, root)
+		if lost := s.lostIn(ctx, tree, byRoot[root], t.index); tree.err == nil {
+			maps.Copy(found.lost, lost)
+		} else {
+			found.complete = false
+		}
+	}
+	return found
+}
+
+// walk visits what has content at a path in a working tree, and reports whether it has seen all of it. A repository's
+// history is visited as one directory. Of dependencies and caches, only the files that git tracks are.
+func (s *stock) walk(ctx context.Context, path string, visit func(string, fs.FileInfo)) bool {
+	whole := true
+	_ = filepath.WalkDir(path, func(file string, entry fs.DirEntry, err error) error {
+		if s.entries++; s.entries > maxEntries || ctx.Err() != nil {
+			whole = false
+			return fs.SkipAll
+		}
+		var info fs.FileInfo
+		if err == nil {
+			info, err = entry.Info()
+		}
+		switch root := s.place.RootOf(filepath.Dir(file)); {
+		case err != nil:
+			whole = whole && errors.Is(err, fs.ErrNotExist)
+		case root == "":
+		case info.Name() == ".git" && info.IsDir():
+			visit(file, info)
+			return fs.SkipDir
+		case info.IsDir() && isCache(root, file) && !s.tree(ctx, root).tracksBelow(file):
+			whole = whole && s.tree(ctx, root).err == nil
+			return fs.SkipDir
+		case info.Mode().IsRegular() && info.Size() > 0 && info.Name() != ".git":
+			visit(file, info)
+		}
+		return nil
+	})
+	return whole
+}
+
+func (s *stock) lostIn(ctx context.Context, t *tree, files map[string]fs.FileInfo, index bool) map[string]toolcall.Loss {
+	lost, kept := map[string]toolcall.Loss{}, t.staged
+	if index {
+		kept = t.head(ctx)
+	}
+	var others []string
+	for _, file := range slices.Sorted(maps.Keys(files)) {
+		switch info := files[file]; {
+		case !t.tracks(file):
+			if !places.Cached(namesIn(t.root, file)) && !s.run.Generated(file, info) {
+				others = append(others, file)
+			}
+		case index && t.onlyStaged(ctx, file), !t.unchanged(ctx, file) && !kept.has(s.content(file)):
+			lost[file] = toolcall.Loss{State: "modified", Bytes: uint64(info.Size())}
+		}
+	}
+	ignored := t.ignored(ctx, others...)
+	for _, file := range others {
+		loss := toolcall.Loss{State: "untracked", Bytes: uint64(files[file].Size())}
+		if ignored[file] {
+			loss.State = "ignored"
+		}
+		if built := ignored[file] && s.built(t.root, file); !built && !isCompiled(file) && !kept.has(s.content(file)) {
+			lost[file] = loss
+		}
+	}
+	return lost
+}
+
+func (s *stock) owns(file string) bool {
+	return s.run.Owns(file, func() string { return s.content(file) })
+}
+
+// content is empty for a file that is beyond the bounds.
+func (s *stock) content(file string) string {
+	info, err := os.Stat(file)
+	if err != nil || info.Size() > maxContent || s.read > maxRead {
+		return ""
+	}
+	s.read += info.Size()
+	return startOf(file, maxContent)
+}
+
+// startOf is empty for what is not a regular file that can be read.
+func startOf(file string, limit int64) string {
+	if info, err := os.Stat(file); err != nil || !info.Mode().IsRegular() {
+		return ""
+	}
+	f, err := os.OpenFile(file, os.O_RDONLY|syscall.O_NONBLOCK, 0) // it may have become a pipe
+	if err != nil {
+		return ""
+	}
+	defer f.Close()
+	text, _ := io.ReadAll(io.LimitReader(f, limit)) // a part matches nothing that git has
+	return string(text)
+}
+
+func exists(file string) bool {
+	_, err := os.Lstat(file)
+	return err == nil
+}
+
+func namesIn(root, file string) []string { return strings.Split(nameIn(root, file), "/") }
+
+// among reports whether a list with spaces has a word.
+func among(word, list string) bool { return slices.Contains(strings.Fields(list), word) }

@@ -1,0 +1,136 @@
+package loss
+
+// A tree is what git knows of one working tree. Each question is asked when it is first needed, and only once.
+
+import (
+	"context"
+	"crypto/sha1"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/sys/git"
+)
+
+type tree struct {
+	root string
+	git  *git.Repository
+	err  error // of the first question that has failed; no answer counts after it
+
+	index     map[string]indexed // by name
+	staged    blobs
+	committed blobs
+	changed   map[string]bool // the files that differ from the index
+}
+
+type indexed struct {
+	blob string
+	// watched is false for a file in conflict, and for one that git has been told not to compare.
+	watched bool
+}
+
+// blobs is a set of git's object ids.
+type blobs map[string]bool
+
+func (b blobs) has(content string) bool {
+	old, current := sha1.New(), sha256.New() // a repository uses either
+	fmt.Fprintf(io.MultiWriter(old, current), "blob %d\x00%s", len(content), content)
+	return content != "" && (b[fmt.Sprintf("%x", old.Sum(nil))] || b[fmt.Sprintf("%x", current.Sum(nil))])
+}
+
+func openTree(ctx context.Context, root string) *tree {
+	t := &tree{root: root, index: map[string]indexed{}, staged: blobs{}}
+	t.git, t.err = git.Open(ctx, root)
+	for _, line := range t.ask(ctx, "", "ls-files", "-z", "--stage", "-v") {
+		about, name, _ := strings.Cut(line, "\t")
+		if fields := strings.Fields(about); len(fields) == 4 {
+			t.index[name], t.staged[fields[2]] = indexed{fields[2], fields[0] == "H"}, true
+		}
+	}
+	return t
+}
+
+// ask takes the status 1 for an empty answer, as check-ignore and rev-parse mean it.
+func (t *tree) ask(ctx context.Context, input, command string, args ...string) []string {
+	if t.err != nil {
+		return nil
+	}
+	out, err := t.git.Feed(ctx, input, command, args...)
+	if exit, ok := errors.AsType[*git.ExitError](err); !ok || exit.Status != 1 {
+		t.err = err
+	}
+	return git.Fields(out)
+}
+
+// nameIn is git's name for a file in the working tree at root.
+func nameIn(root, file string) string {
+	return strings.TrimPrefix(filepath.ToSlash(file[len(root):]), "/")
+}
+
+func (t *tree) tracks(file string) bool { return t.index[nameIn(t.root, file)].blob != "" }
+
+func (t *tree) tracksBelow(dir string) bool {
+	prefix := nameIn(t.root, dir) + "/"
+	for name := range t.index {
+		if strings.HasPrefix(name, prefix) {
+			return true
+		}
+	}
+	return false
+}
+
+// unchanged reports whether a file is as the index has it.
+func (t *tree) unchanged(ctx context.Context, file string) bool {
+	name := nameIn(t.root, file)
+	if !t.index[name].watched {
+		return false
+	}
+	if t.changed == nil {
+		t.changed = map[string]bool{}
+		for _, name := range t.ask(ctx, "", "ls-files", "-z", "--modified") {
+			t.changed[name] = true
+		}
+	}
+	return !t.changed[name]
+}
+
+// head returns the content of the current commit.
+func (t *tree) head(ctx context.Context) blobs {
+	if t.committed != nil {
+		return t.committed
+	}
+	t.committed = blobs{}
+	if t.ask(ctx, "", "rev-parse", "--quiet", "--verify", "HEAD") == nil {
+		return t.committed
+	}
+	for _, line := range t.ask(ctx, "", "ls-tree", "-z", "-r", "HEAD") {
+		if fields := strings.Fields(line); len(fields) > 2 {
+			t.committed[fields[2]] = true
+		}
+	}
+	return t.committed
+}
+
+// onlyStaged reports whether the index has content for a file that the current commit lacks.
+func (t *tree) onlyStaged(ctx context.Context, file string) bool {
+	return t.tracks(file) && !t.head(ctx)[t.index[nameIn(t.root, file)].blob]
+}
+
+// ignored returns those of some files whose names git ignores.
+func (t *tree) ignored(ctx context.Context, files ...string) map[string]bool {
+	if len(files) == 0 {
+		return nil
+	}
+	var input strings.Builder
+	for _, file := range files {
+		input.WriteString("./" + nameIn(t.root, file) + "\x00") // a leading colon would have a meaning
+	}
+	ignored := map[string]bool{}
+	for _, name := range t.ask(ctx, input.String(), "check-ignore", "-z", "--stdin", "--no-index") {
+		ignored[filepath.Join(t.root, name)] = true
+	}
+	return ignored
+}

@@ -1,0 +1,187 @@
+// Package runfiles remembers which files are the work of one run of an agent, so that the run may replace and delete
+// them unasked. The hook sees a call only before it happens. It therefore notes what each call is about to write, and
+// later compares that with the file's content or times. A note that is lost only causes a question.
+package runfiles
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"time"
+	"unicode"
+)
+
+const (
+	// maxCall is how long a call is taken to write files, if no later call shows that it has ended.
+	maxCall   = 5 * time.Minute
+	maxLedger = 8 << 20 // bytes at its end that are read
+	keptFor   = 7 * 24 * time.Hour
+)
+
+// Write is a file that a call is known to write.
+type Write struct {
+	Path string `json:"path"`
+	// Mixed says that the file also has somebody else's work, which git does not have.
+	Mixed bool   `json:"mixed,omitempty"`
+	Sum   string `json:"sum,omitempty"` // the [Sum] of its new content, if that is known
+	Was   string `json:"was,omitempty"` // that of its old content, which stays if the call fails
+}
+
+// Call is what one call may write.
+type Call struct {
+	Writes []Write `json:"writes,omitempty"`
+	// Programs says that it runs a program that may write any file.
+	Programs bool `json:"programs,omitempty"`
+}
+
+// entry is a line of a ledger.
+type entry struct {
+	Call
+	Start time.Time `json:"start"`
+	end   time.Time
+}
+
+func (e *entry) covers(t time.Time) bool { return !t.Before(e.Start) && !t.After(e.end) }
+
+// Ledger has the calls of one run. It reads them once, so it serves one judgement.
+type Ledger struct {
+	file     string
+	once     sync.Once
+	programs []*entry
+	writes   map[string]written // the last one of each file
+}
+
+type written struct {
+	Write
+	by *entry
+}
+
+// Of returns the ledger of a run in a directory. Without either of them, the ledger stays empty.
+func Of(dir, run string) *Ledger {
+	if dir == "" || run == "" {
+		return &Ledger{}
+	}
+	return &Ledger{file: filepath.Join(dir, fmt.Sprintf("%.16x", sha256.Sum256([]byte(run))))}
+}
+
+// Kept reports whether [Ledger.Note] has any effect.
+func (l *Ledger) Kept() bool { return l.file != "" }
+
+// Note records that a call starts now, and so that the one before it has ended.
+func (l *Ledger) Note(c Call) {
+	if !l.Kept() || os.MkdirAll(filepath.Dir(l.file), 0o700) != nil {
+		return
+	}
+	f, err := os.OpenFile(l.file, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o600)
+	if err != nil {
+		return
+	}
+	defer f.Close()
+	// The times of files lag behind the system's clock, so the start is taken from a file too.
+	_, _ = f.WriteString("\n")
+	info, err := f.Stat()
+	if err != nil {
+		return
+	}
+	line, _ := json.Marshal(entry{Call: c, Start: info.ModTime()}) // it has only texts and a time
+	_, _ = f.Write(append(line, '\n'))
+	if info.Size() == 1 {
+		forgetOldRuns(filepath.Dir(l.file))
+	}
+}
+
+func forgetOldRuns(dir string) {
+	ledgers, _ := os.ReadDir(dir) // the next run tries again
+	for _, ledger := range ledgers {
+		if info, err := ledger.Info(); err == nil && time.Since(info.ModTime()) > keptFor {
+			_ = os.Remove(filepath.Join(dir, ledger.Name()))
+		}
+	}
+}
+
+func (l *Ledger) read() {
+	f, err := os.Open(l.file)
+	if err != nil {
+		return
+	}
+	defer f.Close()
+	_, _ = f.Seek(-maxLedger, io.SeekEnd) // this fails for a shorter one, which is read from its start
+	text, _ := io.ReadAll(io.LimitReader(f, maxLedger))
+	l.writes = map[string]written{}
+	last := &entry{}
+	for line := range bytes.Lines(text) {
+		e := &entry{}
+		if json.Unmarshal(line, e) != nil {
+			continue
+		}
+		if e.Start.Before(last.end) {
+			last.end = e.Start
+		}
+		e.end, last = e.Start.Add(maxCall), e
+		if e.Programs {
+			l.programs = append(l.programs, e)
+		}
+		for _, w := range e.Writes {
+			l.writes[w.Path] = written{w, e}
+		}
+	}
+}
+
+// Wrote reports whether a call of the run has named a file to write it.
+func (l *Ledger) Wrote(file string) bool {
+	l.once.Do(l.read)
+	return l.writes[file].by != nil
+}
+
+// Owns reports whether all that git lacks of a file is the run's work. content is called only if it is needed.
+func (l *Ledger) Owns(file string, content func() string) bool {
+	if !l.Wrote(file) {
+		return false
+	}
+	info, err := os.Lstat(file)
+	w := l.writes[file]
+	if err != nil || w.Mixed {
+		return false
+	}
+	if at := info.ModTime(); w.Sum == "" && w.by.covers(at) || !at.Before(w.by.Start) && l.duringProgram(at) {
+		return true
+	}
+	sum := Sum(content())
+	return sum != "" && (sum == w.Sum || sum == w.Was)
+}
+
+// Generated reports whether a file was both created and last changed while programs of the run were at work. That
+// says nothing of a tracked file, since many programs replace a file to edit it.
+func (l *Ledger) Generated(file string, info fs.FileInfo) bool {
+	if l.once.Do(l.read); len(l.programs) == 0 || l.writes[file].Mixed {
+		return false
+	}
+	born := birth(file, info)
+	return l.duringProgram(born) && (info.ModTime().Before(born) || l.duringProgram(info.ModTime()))
+}
+
+func (l *Ledger) duringProgram(t time.Time) bool {
+	return slices.ContainsFunc(l.programs, func(e *entry) bool { return e.covers(t) })
+}
+
+// Sum identifies a text, apart from the spacing, quotes and separators that a formatter changes after a write.
+// An empty text has none.
+func Sum(text string) string {
+	if text == "" {
+		return ""
+	}
+	kept := bytes.Map(func(r rune) rune {
+		if unicode.IsSpace(r) || bytes.ContainsRune([]byte(`"',;()`), r) {
+			return -1
+		}
+		return r
+	}, []byte(text))
+	return fmt.Sprintf("%.16x", sha256.Sum256(kept))
+}

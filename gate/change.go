@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/backstop"
 	"github.com/deliberd/deliberd/internal/sys/effects"
+	"github.com/deliberd/deliberd/internal/sys/loss"
 	"github.com/deliberd/deliberd/internal/sys/pushes"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -26,6 +27,8 @@ const maxHeldText = 1024 // characters of [toolcall.Change.Held]
 type findings struct {
 	call    agentcall.Call // with the effects that it really has
 	change  toolcall.Change
+	files *loss.Findings // nil if they were not examined
+	diffs func() []toolcall.Diff // only a held call needs them
 	refusal error // why the call cannot be judged as it is
 }
 
@@ -56,11 +59,11 @@ func (c *call) asksGit(a agentcall.Call) bool {
 
 // examine asks git about a call.
 func (c *call) examine(ctx context.Context, a agentcall.Call) findings {
-	f := findings{call: a}
+	f := c.examineFiles(ctx, a)
 	if !c.asksGit(a) {
 		return f
 	}
-	f.call.Parts = slices.Clone(a.Parts)
+	f.call.Parts = slices.Clone(f.call.Parts)
 	if a.Tool == agentcall.Shell {
 		f.change.Pushes, f.refusal = pushes.Examine(ctx, f.call.Parts, c.book.Git.Shares)
 	}
@@ -73,6 +76,7 @@ func (c *call) addChange(f findings, held []agentcall.Part) {
 		return
 	}
 	change := f.change
+	change.Diffs = f.diffs()
 	if change.Held = heldText(f.call, held); reflect.ValueOf(change).IsZero() {
 		return
 	}
@@ -115,6 +119,7 @@ func heldText(a agentcall.Call, held []agentcall.Part) string {
 // checkChange refuses a call that would no longer make the change that was approved.
 func (c *call) checkChange(ctx context.Context, a agentcall.Call, approved findings) error {
 	now := c.examine(ctx, a)
+	now.change.Diffs, approved.change.Diffs = now.diffs(), approved.diffs()
 	if now.refusal == nil && reflect.DeepEqual(essence(now.change), essence(approved.change)) {
 		return nil
 	}

@@ -1,0 +1,50 @@
+package gate
+
+// Each hook is a new process, so what a run has written is kept in a ledger beside the audit.
+
+import (
+	"context"
+	"path/filepath"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/loss"
+	"github.com/deliberd/deliberd/internal/sys/runfiles"
+)
+
+// ledgersDir is empty for a gate that keeps no ledgers.
+func ledgersDir(cfg Config) string {
+	if cfg.Policy.Git == nil || cfg.DryRun || cfg.Audit == nil || !cfg.Audit.onDisk {
+		return ""
+	}
+	return cfg.Audit.path + ".runs"
+}
+
+// examineFiles finds what a call would lose, and the scripts that it runs. An MCP tool's call gets only the effects.
+func (c *call) examineFiles(ctx context.Context, a agentcall.Call) findings {
+	f := findings{call: a, diffs: func() []toolcall.Diff { return nil }}
+	if c.book.Git == nil || agentcall.Caller(a) == "" || agentcall.Recorded(a) {
+		return f
+	}
+	run := runfiles.Of(c.book.ledgers, a.Run)
+	if !strings.HasPrefix(a.Tool, agentcall.Agent) { // such a tool may only wait for the previous command
+		run.Note(runfiles.Call{})
+	}
+	f.call, f.files = loss.Examine(ctx, a, run, func(file string) bool { return c.book.keepsUnread(a.Project, file) })
+	f.files.Describe(&f.change)
+	f.diffs = sync.OnceValue(func() []toolcall.Diff { return f.files.Diffs(ctx) })
+	return f
+}
+
+// keepsUnread reports whether the policy protects a file or denies reading it, so that no request may quote it.
+func (b *rulebook) keepsUnread(project, file string) bool {
+	input := map[string]any{"file_path": file}
+	read := agentcall.Payload{Dir: filepath.Dir(file), Tool: "Read", Input: input}.Call("", project)
+	applying, err := b.RulesOfParts(read, encode(read.Arguments))
+	denies := func(r *policy.Rule) bool { return r.Then == policy.Deny && r.Paths != nil }
+	return err != nil || slices.ContainsFunc(slices.Concat(applying...), denies) || b.checkReading(encode(input)) != nil
+}

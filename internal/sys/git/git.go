@@ -92,8 +92,9 @@ func (r *Repository) Feed(ctx context.Context, input, command string, args ...st
 // Remote runs ls-remote, or push as a dry run. It uses the user's own SSH command and credential helpers, and never
 // prompts. The caller must pass on no option that names a program or undoes those of [safeOptions].
 func (r *Repository) Remote(ctx context.Context, command string, args ...string) (string, error) {
-	if i := slices.IndexFunc(r.config, Setting.replacesServer); i >= 0 {
-		return "", fmt.Errorf("the repository reaches its remote through a program of its own, in %s", r.config[i].Key)
+	if i := slices.IndexFunc(r.config, Setting.divertsRemote); i >= 0 {
+		names := strings.Split(r.config[i].Key, ".") // those in the middle may be an address with a password
+		return "", fmt.Errorf("the repository sets its own %s.%s", names[0], names[len(names)-1])
 	}
 	start := append([]string{command}, safeOptions(command)...)
 	out, err := r.run(ctx, "ssh:https:http:git", "", slices.Concat(start, args))

@@ -106,6 +106,20 @@ func TestAPartialCloneFetchesNothing(t *testing.T) {
 	}
 }
 
+func TestARepositoryCannotDivertAConnection(t *testing.T) {
+	h := gittree.New(t)
+	h.Repository("app")
+	for key, refused := range map[string]bool{"http.sslVerify": true, "remote.origin.proxy": true, "http.postBuffer": false} {
+		r, err := Open(t.Context(), h.Path("app"), Setting{Key: key, Value: "0"})
+		if err == nil {
+			_, err = r.Remote(t.Context(), "ls-remote", ".")
+		}
+		if (err != nil) != refused {
+			t.Errorf("%s: %v", key, err)
+		}
+	}
+}
+
 func TestAnAnswerIsBounded(t *testing.T) {
 	r := open(t, gittree.New(t).Dir)
 	if _, err := r.Feed(t.Context(), strings.Repeat("x", maxOutput+1), "stripspace"); !errors.Is(err, ErrTooLong) {

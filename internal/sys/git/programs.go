@@ -22,9 +22,13 @@ func (s Setting) is(section, name string) bool {
 	return strings.HasPrefix(s.Key, section+".") && strings.HasSuffix(s.Key, "."+name)
 }
 
-// replacesServer reports a setting that cannot be outweighed, because git takes its first value.
-func (s Setting) replacesServer() bool {
-	return !s.ofUser && (s.is("remote", "uploadpack") || s.is("remote", "receivepack"))
+// divertsRemote reports a repository's setting that names the program at the other end, or could send the user's
+// password elsewhere or write a file. Ours cannot outweigh it: git takes the first value, or the one for the longest URL.
+func (s Setting) divertsRemote() bool {
+	name := s.Key[strings.LastIndexByte(s.Key, '.')+1:]
+	harmless := []string{"postbuffer", "version", "lowspeedlimit", "lowspeedtime", "extraheader"}
+	return !s.ofUser && (s.is("remote", "uploadpack") || s.is("remote", "receivepack") || s.is("remote", "proxy") ||
+		s.is("http", name) && !slices.Contains(harmless, name))
 }
 
 // withoutPrograms returns the settings that turn off the programs in a configuration.

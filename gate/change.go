@@ -27,9 +27,9 @@ const maxHeldText = 1024 // characters of [toolcall.Change.Held]
 type findings struct {
 	call    agentcall.Call // with the effects that it really has
 	change  toolcall.Change
-	files *loss.Findings // nil if they were not examined
-	diffs func() []toolcall.Diff // only a held call needs them
-	refusal error // why the call cannot be judged as it is
+	files   *loss.Findings         // nil if they were not examined
+	diffs   func() []toolcall.Diff // only a held call needs them
+	refusal error                  // why the call cannot be judged as it is
 }
 
 // takesChange reports whether approvers read a call's argument `change` as git's answer.

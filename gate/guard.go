@@ -76,6 +76,9 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 		}
 	}
 	c.pass(ctx, found, decisions != nil)
+	if found.files != nil && (err == nil || describe(err).Code == CodeDeferred) {
+		found.files.Passed(ctx)
+	}
 	result := takeover.NotRun
 	if err == nil {
 		result = run(decisions)

@@ -32,7 +32,7 @@ func (c *call) examineFiles(ctx context.Context, a agentcall.Call) findings {
 	}
 	run := runfiles.Of(c.book.ledgers, a.Run)
 	if !strings.HasPrefix(a.Tool, agentcall.Agent) { // such a tool may only wait for the previous command
-		run.Note(runfiles.Call{})
+		run.Note(runfiles.Call{After: runfiles.LastResult(agentcall.Transcript(a))})
 	}
 	f.call, f.files = loss.Examine(ctx, a, run, func(file string) bool { return c.book.keepsUnread(a.Project, file) })
 	f.files.Describe(&f.change)

@@ -34,7 +34,7 @@ func protectedPaths(cfg Config) protect.Paths {
 	}
 	paths := namedPaths(cfg.Policy)
 	if len(paths) < len(cfg.Policy.Protect) {
-		paths = slices.Concat(paths, files.Own, []string{cfg.SecretsKey})
+		paths = slices.Concat(paths, files.Own, []string{cfg.SecretsKey, ledgersDir(cfg)})
 		if cfg.Audit != nil && cfg.Audit.onDisk {
 			paths = append(paths, cfg.Audit.path, outbox.Dir(cfg.Audit.path))
 		}

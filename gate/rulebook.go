@@ -16,6 +16,7 @@ type rulebook struct {
 	key      secret.Key
 	paths    protect.Paths
 	readable func() []string // the exceptions from paths for what only reads
+	ledgers  string          // see [ledgersDir]
 }
 
 // openRulebook prepares the policy of a configuration.
@@ -28,7 +29,7 @@ func openRulebook(cfg Config) (*rulebook, error) {
 	}
 	key, err := openKey(cfg)
 	readable := func() []string { return readablePaths(cfg) }
-	return &rulebook{Policy: cfg.Policy, key: key, paths: protectedPaths(cfg), readable: readable}, err
+	return &rulebook{Policy: cfg.Policy, key: key, paths: protectedPaths(cfg), readable: readable, ledgers: ledgersDir(cfg)}, err
 }
 
 // rulebook returns the one in force. If there is none, it returns the last one with the error,

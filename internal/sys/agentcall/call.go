@@ -38,6 +38,7 @@ type Call struct {
 	direct      bool
 	unfamiliar  bool
 	recorded    bool
+	transcript  string
 	alias       string
 	dir         string // against which the names of its files are resolved
 	line        *Call  // see [Line]
@@ -47,6 +48,9 @@ type Call struct {
 
 // Caller names the program that makes a call, such as claude-code or exec.
 func Caller(c Call) string { return c.agent }
+
+// Transcript names the file in which the agent records the call's run, if it has one.
+func Transcript(c Call) string { return c.transcript }
 
 // Unsandboxed reports whether a call asks to run outside the agent's sandbox.
 func Unsandboxed(c Call) bool { return c.unsandboxed }

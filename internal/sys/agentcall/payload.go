@@ -46,6 +46,7 @@ type Payload struct {
 		Tool   string `json:"tool_name"`
 	} `json:"mcp_context"`
 
+	Transcript any `json:"transcript_path"`
 	// Source and Reason say why a session starts or ends.
 	Source any `json:"source"`
 	Reason any `json:"reason"`

@@ -105,6 +105,7 @@ func (p Payload) Call(agent, project string) Call {
 		agent, project = p.Editor, p.root
 	}
 	c := Call{Arguments: p.Input, Project: ProjectAt(cmp.Or(project, p.Dir)), Run: p.Run(agent), agent: agent}
+	c.transcript, _ = p.Transcript.(string)
 	c.Tool, c.alias = p.names(agent)
 	if !strings.Contains(c.Tool, ":") {
 		c.Arguments = map[string]any{}

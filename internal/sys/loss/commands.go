@@ -35,7 +35,9 @@ func (e examiner) ofCommand(parts []agentcall.Part) survey {
 		return e.ofFind(find)
 	}
 	installed := !strings.Contains(p.Words[0], "/") || among(filepath.Dir(p.Words[0]), "/bin /usr/bin")
-	found := survey{complete: installed && !p.Opaque && len(about.Dirs) > 0 && about.Environment == nil}
+	redirects := func(set string) bool { return strings.HasPrefix(set, "GIT_") || strings.HasPrefix(set, "PATH=") }
+	usual := installed && !slices.ContainsFunc(about.Environment, redirects)
+	found := survey{complete: usual && !p.Opaque && len(about.Dirs) > 0}
 	for _, dir := range about.Dirs {
 		found.add(e.ofCommandIn(dir, p))
 	}
@@ -135,6 +137,9 @@ func (e examiner) ofCopy(dir string, p agentcall.Part, targets []string) (found 
 		return found
 	}
 	for _, to := range targets {
+		if parent := filepath.Dir(to); exists(parent) && !places.IsDir(parent) { // an option's value was taken for a source
+			to = parent
+		}
 		var sources []string
 		for _, word := range command.Files {
 			if from := protect.Resolve(dir, word)[0]; !protect.Inside(to, from) {

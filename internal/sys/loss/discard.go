@@ -28,14 +28,21 @@ type discard struct {
 
 func (e examiner) ofGit(dir string, p agentcall.Part) survey {
 	words := p.Words[1:]
-	for len(words) > 2 && words[0] == "-C" {
-		dir, words = protect.Resolve(dir, words[1])[0], words[2:]
+	// A command has an action only if its other options and settings are harmless.
+	action := agentcall.About(p).Command.Action
+	for ; action != nil && len(words) > 2 && among(words[0], "-C -c -P --no-pager"); words = words[1:] {
+		if words[0] == "-C" {
+			dir = protect.Resolve(dir, words[1])[0]
+		}
+		if among(words[0], "-C -c") {
+			words = words[1:]
+		}
 	}
 	if len(words) == 0 {
 		return survey{}
 	}
 	e.programs = e.programs || among(words[0], "clone init")
-	destroys := agentcall.About(p).Command.Does&effects.Destroy != 0
+	destroys := agentcall.Does(p)&effects.Destroy != 0 || words[0] == "clean" // its words go by the files' names
 	if !destroys || !among(words[0], "reset checkout switch restore rm clean worktree") {
 		e.unsettled = e.unsettled || !among(words[0], "add commit fetch pull push branch tag checkout switch")
 		e.headMoves = e.headMoves || words[0] != "fetch"

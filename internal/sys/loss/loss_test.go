@@ -65,7 +65,7 @@ func (d desk) expect(p agentcall.Payload, want string) (*Findings, toolcall.Chan
 	d.Helper()
 	p.Dir = d.Path("app")
 	run := runfiles.Of(d.Path("runs"), "run")
-	run.Note(runfiles.Call{})
+	run.Note(runfiles.Call{After: runfiles.LastResult(d.Path("transcript"))})
 	call, found := Examine(d.Context(), p.Call("claude-code", ""), run, func(string) bool { return false })
 	var does effects.Set
 	for _, part := range call.Parts {
@@ -87,7 +87,7 @@ func (d desk) expect(p agentcall.Payload, want string) (*Findings, toolcall.Chan
 }
 
 // tick waits until new files get a later time.
-func (d desk) tick() {
+func (d desk) tick() time.Time {
 	now := func() time.Time {
 		d.Write("clock", "x")
 		info, err := os.Stat(d.Path("clock"))
@@ -98,6 +98,7 @@ func (d desk) tick() {
 	}
 	for start := now(); !now().After(start); {
 	}
+	return now()
 }
 
 // pass expects a call to lose nothing, and has a shell line do what the call does.
@@ -129,22 +130,24 @@ func TestACommandDestroysWhatGitCannotRestore(t *testing.T) {
 			"ls | tee -a notes.md", "sort -o notes.md notes.md", "cp -r docs/. src", "git checkout -- clean.go",
 			"git restore staged.go", "git clean -fdx dist", "git clean -n", "find src -name 'clean.*' -delete",
 			`python3 -c "s=open('notes.md').read(); open('notes.md','w').write(s)"`, "pkill -f 'node server.js'",
+			"export A=1; go build -o x && rm x",
 			"docker rm -f test-db", "rm -f src/*.missing", "find . -name __pycache__ -exec rm -rf {} +",
 		},
 		"destroy notes.md": {
 			"echo '# Notes' > notes.md", ": > notes.md", "ls &> notes.md", "mv clean.go notes.md", "cp clean.go notes.md",
+			"install -m 644 clean.go notes.md",
 			"ls | tee notes.md", "truncate -s0 notes.md", "ln -sf clean.go notes.md", "cd src && rm ../*.md",
 			"sh -c 'rm notes.md'", "git clean -fq", "git mv -f clean.go notes.md", "rm notes.md $OTHER",
 			`python3 -c "open('notes.md','w').write('x')"`, `python3 -c "import os; os.remove('notes.md')"`,
 			"apply_patch <<'E'\n*** Begin Patch\n*** Delete File: notes.md\n*** End Patch\nE",
 		},
 		"destroy src/edited.go": {
-			"rm -r src", "git checkout src", "git -C src restore .", "git checkout HEAD -- '*edited.go'", "git rm -rf src",
+			"rm -r src", "git checkout src", "git -P -C src restore .", "git checkout HEAD -- '*edited.go'", "git rm -rf src",
 			"cp -r new/. src", "rsync -a --delete docs/ src/", "find src -name '*.go' | xargs rm",
 		},
 		"destroy assumed.go src/edited.go staged.go": {"git reset --hard", "cd src && git checkout -f"},
 		"destroy staged.go":                          {"git restore -SW staged.go"},
-		"destroy out/data.json":                      {"rm -rf out", "find out -type f -exec rm {} +"},
+		"destroy out/data.json":                      {"rm -rf out", "git clean -fdx out", "find out -type f -exec rm {} +"},
 		"destroy local.txt out/data.json":            {"git clean -fdX"},
 		"destroy docs/Bücher.md":                     {"rm -r link/", "git clean -fd '*cher.md'"},
 		"destroy": {
@@ -238,13 +241,29 @@ func TestARunMayDestroyOnlyItsOwnWork(t *testing.T) {
 	d.expect(shell("rm ideas.md plan.md"), "destroy ideas.md plan.md")
 }
 
+func TestAFileFromAfterACommandsEndIsNotTheRuns(t *testing.T) {
+	d := newDesk(t)
+	for agent, result := range map[string]string{
+		"claude": `"message":{"content":[{"type":"tool_result"}]}`, "codex": `"payload":{"type":"function_call_output"}`,
+	} {
+		d.pass(shell("make"), "echo 1 > "+agent+".csv")
+		ended := time.Now()
+		d.Write("transcript", fmt.Sprintf("{\"timestamp\":%q,%s}\n{}\n", ended.Format(time.RFC3339Nano), result))
+		for d.tick().Sub(ended) <= time.Millisecond {
+		}
+		d.Write("app/"+agent+".md", "the person's new file\n")
+		d.expect(shell("rm "+agent+".*"), "destroy "+agent+".md")
+	}
+}
+
 func TestAScriptThatGitLacksIsJudgedByItsText(t *testing.T) {
 	d := newDesk(t)
 	const push = "git push origin HEAD:main\n"
 	for name, text := range map[string]string{
 		"sync.sh": push, "changed.sh": push, "local.sh": push, "node_modules/x/run.sh": push, "outer.sh": "sh sync.sh\n",
 		"job.py": "import os\nos.system('git push')\n", "a.sh": "echo > notes.md\n", "tidy.sql": "DELETE FROM users;\n",
-		"check.sh": "go test ./...\nrm -rf dist clean.go\n", "loop.sh": "sh loop.sh\n",
+		"check.sh": "cd \"$(dirname \"$0\")\"\ngo test ./...\nrm -rf dist clean.go\n", "loop.sh": "sh loop.sh\n",
+		"job.ts": "execSync('git push')",
 	} {
 		d.Write("app/"+name, text)
 	}
@@ -254,6 +273,7 @@ func TestAScriptThatGitLacksIsJudgedByItsText(t *testing.T) {
 		{"sh a.sh", "destroy notes.md", "echo"}, {"psql -f tidy.sql", "deploy destroy", "DELETE"},
 		{"mysql shop < tidy.sql", "deploy destroy", "DELETE"}, {"sh local.sh", "publish", ""}, {"sh known.sh", "", ""},
 		{"sh node_modules/x/run.sh", "", ""}, {"sh check.sh", "", "go test"}, {"sh loop.sh", "", "loop"},
+		{"bun run job.ts", "publish", "execSync"},
 	} {
 		_, change := d.expect(shell(c.line), c.want)
 		var text string

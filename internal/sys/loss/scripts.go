@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/effects"
@@ -18,18 +19,39 @@ import (
 
 const maxScript = 1 << 20 // bytes that are judged
 
+// runsModule matches the commands whose script the parser does not make a part of its own, and has that script.
+var runsModule = lazyregexp.New(`^(?:bun|deno)(?: run| -\S+)* (\S+\.[cm]?[jt]s)\b`)
+
 func (e examiner) Script(parts []agentcall.Part) (text string) {
 	p := parts[len(parts)-1]
 	files := []string{agentcall.About(p).Program}
 	if len(p.Words) == 1 && agentcall.Interpreter(p.Words[0]) && agentcall.About(p).Piped {
 		files = inputsOf(parts)
+	} else if found := runsModule.FindStringSubmatch(strings.Join(p.Words, " ")); found != nil {
+		text = "#!" + p.Words[0] + "\n" // so that it is read as code
+		for _, dir := range agentcall.About(p).Dirs {
+			files = append(files, protect.Resolve(dir, found[1])[0])
+		}
 	}
 	for _, file := range files {
 		if e.isText(file) && e.unreviewed(file) {
-			text += e.script(file) + "\n"
+			text += ownDirectory.ReplaceAllString(e.script(file), directoryOf(file)) + "\n"
 		}
 	}
 	return text
+}
+
+const dirname = `\$\(dirname "?\$(?:0|\{BASH_SOURCE\[0\]\})"?\)`
+
+// ownDirectory matches the usual ways in which a script finds its directory.
+var ownDirectory = lazyregexp.New(`\$\(cd "` + dirname + `" && pwd\)|` + dirname)
+
+// directoryOf stays unknown for a name that would need quotes.
+func directoryOf(script string) string {
+	if dir := filepath.Dir(script); agentcall.Quote(dir) == dir {
+		return dir
+	}
+	return `$(dirname "$0")`
 }
 
 // inputsOf lists the files on the last part's standard input.

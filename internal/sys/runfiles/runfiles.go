@@ -8,7 +8,6 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -39,6 +38,8 @@ type Call struct {
 	Writes []Write `json:"writes,omitempty"`
 	// Programs says that it runs a program that may write any file.
 	Programs bool `json:"programs,omitempty"`
+	// After is when the call before it has ended, if that is known.
+	After time.Time `json:"after,omitzero"`
 }
 
 // entry is a line of a ledger.
@@ -107,22 +108,18 @@ func forgetOldRuns(dir string) {
 }
 
 func (l *Ledger) read() {
-	f, err := os.Open(l.file)
-	if err != nil {
-		return
-	}
-	defer f.Close()
-	_, _ = f.Seek(-maxLedger, io.SeekEnd) // this fails for a shorter one, which is read from its start
-	text, _ := io.ReadAll(io.LimitReader(f, maxLedger))
 	l.writes = map[string]written{}
 	last := &entry{}
-	for line := range bytes.Lines(text) {
+	for line := range bytes.Lines(endOf(l.file, maxLedger)) {
 		e := &entry{}
 		if json.Unmarshal(line, e) != nil {
 			continue
 		}
 		if e.Start.Before(last.end) {
 			last.end = e.Start
+		}
+		if last.covers(e.After) {
+			last.end = e.After
 		}
 		e.end, last = e.Start.Add(maxCall), e
 		if e.Programs {

@@ -1,0 +1,89 @@
+//go:build unix
+
+package gate_test
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/gate"
+	"github.com/deliberd/deliberd/gate/policy"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/testkit/gittree"
+	"github.com/deliberd/deliberd/machine"
+)
+
+const lossPolicy = `server: coding-agents
+git: {}
+otherwise: defer
+rules:
+  - {tools: [read], paths: ["**/diary.md"], then: deny}
+  - {tools: ["*"], does: [publish, destroy], agora: {voters: [ada]}}
+`
+
+func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
+	c, home := newCluster(t, 1), gittree.New(t)
+	home.Repository("shop")
+	home.Write("shop/notes.md", "mine\n")
+	home.Write("shop/diary.md", "mine\n")
+	audit := must(gate.OpenAudit(home.Path("audit")))
+	defer audit.Close()
+	rules, meanwhile := lossPolicy, func() {}
+	// call returns the change that ada has approved.
+	call := func(tool string, input map[string]any, wantCode string) string {
+		t.Helper()
+		g := must(gate.New(gate.Config{
+			Policy: must(policy.Parse([]byte(rules))), Client: c.as("eve", client.Proven()), Audit: audit,
+		}))
+		var asked struct {
+			Subject string
+			Call    struct{ Arguments map[string]json.RawMessage } `json:"tool_call"`
+		}
+		approve := func(string) {
+			if lines := bytes.Split(must(os.ReadFile(home.Path("audit"))), []byte("\n")); asked.Subject == "" {
+				must(0, json.Unmarshal(lines[len(lines)-2], &asked))
+				meanwhile()
+				c.vote(t, asked.Subject, "ada:yes")
+			}
+		}
+		payload := agentcall.Payload{Session: "one", Dir: home.Path("shop"), Tool: tool, Input: input}
+		err := g.Guard(t.Context(), payload.Call("claude-code", ""), approve,
+			func([]*gate.Decision) gate.Ending { return takeover.Unknown })
+		if refusal, refused := machine.IsRefusal(err); (err == nil) != (wantCode == "") || refused && refusal.Code != wantCode {
+			t.Fatalf("%v: %v, want %q", input, err, wantCode)
+		}
+		return string(asked.Call.Arguments["change"])
+	}
+	write := func(file, content, wantCode string) string {
+		t.Helper()
+		return call("Write", map[string]any{"file_path": file, "content": content}, wantCode)
+	}
+
+	for _, text := range []string{"ls\n", "git push origin HEAD:main\n"} {
+		write("sync.sh", text, gate.CodeDeferred)
+		home.Write("shop/sync.sh", text)
+	}
+	sync := map[string]any{"command": "bash sync.sh"}
+	if seen := call("Bash", sync, ""); !strings.Contains(seen, "HEAD:main") {
+		t.Errorf("of the script, ada sees %s", seen)
+	}
+	for file, shown := range map[string]bool{"notes.md": true, "diary.md": false} {
+		if seen := write(file, "x\n", ""); !strings.Contains(seen, "untracked") || strings.Contains(seen, "-mine") != shown {
+			t.Errorf("of %s, ada sees %s", file, seen)
+		}
+	}
+
+	meanwhile = func() { home.Write("shop/sync.sh", "git push origin HEAD:next\n") }
+	call("Bash", sync, "change_differs")
+	meanwhile = func() { home.Write("shop/notes.md", "more\n") }
+	write("notes.md", "x\n", "change_differs")
+
+	rules = strings.Replace(rules, "git: {}\n", "", 1)
+	call("Bash", sync, gate.CodeDeferred)
+	write("notes.md", "x\n", gate.CodeDeferred)
+}

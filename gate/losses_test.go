@@ -27,7 +27,7 @@ rules:
 `
 
 func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
-	c, home := newCluster(t, 1), gittree.New(t)
+	c, home := newCluster(t, 1), gittree.At(t, t.TempDir())
 	home.Repository("shop")
 	home.Write("shop/notes.md", "mine\n")
 	home.Write("shop/diary.md", "mine\n")

@@ -17,13 +17,19 @@ type Home struct {
 
 // New makes an empty home directory, and clears the variables that would move the agents' files out of it.
 func New(t testing.TB) Home {
-	dir, err := filepath.EvalSymlinks(t.TempDir())
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("HOME", dir)
+	h := At(t, t.TempDir())
+	t.Setenv("HOME", h.Dir)
 	for _, name := range []string{"CLAUDE_CONFIG_DIR", "CLAUDE_CODE_TMPDIR", "CODEX_HOME", "GEMINI_CLI_HOME", "KUBECONFIG"} {
 		t.Setenv(name, "")
+	}
+	return h
+}
+
+// At takes a directory for the home without setting a variable, which a parallel test cannot.
+func At(t testing.TB, dir string) Home {
+	dir, err := filepath.EvalSymlinks(dir)
+	if err != nil {
+		t.Fatal(err)
 	}
 	return Home{t, dir}
 }

@@ -146,7 +146,7 @@ func strictest(rules []*policy.Rule) *policy.Rule {
 }
 
 // dryRun has what each rule would do in its data, under "rules". What git has said is under "change", and
-// "refusal" says why nobody would be asked yet.
+// each part's effects under "does". "refusal" says why nobody would be asked yet.
 func dryRun(calls []*call, found findings) error {
 	var rules []map[string]any
 	for _, c := range calls {
@@ -160,6 +160,13 @@ func dryRun(calls []*call, found findings) error {
 		rules = append(rules, rule)
 	}
 	result := machine.Refuse(CodeDryRun, "make the call without a dry run", "this is a dry run").With("rules", rules)
+	if calls[0].book.Git != nil {
+		var does [][]string
+		for _, part := range found.call.Parts {
+			does = append(does, agentcall.Does(part).Names())
+		}
+		result = result.With("does", does)
+	}
 	if found.refusal != nil {
 		return result.With("refusal", describe(found.refusal))
 	}

@@ -57,6 +57,12 @@ func Check(r authority.Record) (out Report) {
 	return out
 }
 
+// AsksGit reports whether a record's policy has the key git, which earlier releases refuse.
+func AsksGit(r authority.Record) bool {
+	p, err := policy.Parse([]byte(r.Policy))
+	return err == nil && p.Git != nil
+}
+
 // stricterProof warns where a proof demands more than a record's rule, because a round ends once the rule is met.
 // Members of different operators are no guarantee: one operator can succeed another.
 func stricterProof(name string, proof policy.Proof, r authority.Record) (warnings []string) {

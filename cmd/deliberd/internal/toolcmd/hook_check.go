@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clientconfig"
 	"github.com/deliberd/deliberd/gate"
@@ -188,13 +189,31 @@ func (a *app) showRulings(ctx context.Context, o *GateOptions, call agentcall.Ca
 		a.forbiddenOffers(ctx, o).withdraw(rulings)
 	}
 	opaque := slices.ContainsFunc(call.Parts, func(p agentcall.Part) bool { return p.Opaque })
-	parts := shownParts(call)
-	return a.Show(map[string]any{"tool": call.Tool, "parsed": !opaque, "parts": parts, "rules": rulings}, func(w io.Writer) {
+	parts, data := shownParts(call), cli.Describe(dry).Data
+	if does, ok := data["does"].([][]string); ok {
+		for i := range min(len(parts), len(does)) {
+			parts[i].Does = append([]string{}, does[i]...)
+		}
+	}
+	shown := map[string]any{"tool": call.Tool, "parsed": !opaque, "parts": parts, "rules": rulings}
+	for _, name := range []string{"change", "refusal"} {
+		if data[name] != nil {
+			shown[name] = data[name]
+		}
+	}
+	return a.Show(shown, func(w io.Writer) {
 		cli.Facts(w, "tool", call.Tool+cli.Yes(opaque, ", with parts that cannot be parsed"))
 		for _, p := range parts {
 			if len(p.Does) > 0 {
 				cli.Facts(w, "does", strings.Join(p.Does, ", ")+cli.Yes(p.Text != "", " ("+cli.Line(p.Text, 100)+")"))
 			}
+		}
+		if change, ok := data["change"].(*toolcall.Change); ok {
+			cli.Facts(w, "change", change.Summary())
+		}
+		if refusal, ok := data["refusal"].(*client.Error); ok { // the rules would only go by the words
+			cli.Facts(w, "then", "block ("+refusal.Code+"): "+refusal.Message)
+			return
 		}
 		for _, r := range rulings {
 			cli.Facts(w, "then", r.Then+" ("+r.Rule+")")

@@ -28,8 +28,16 @@ func (s starter) line(command string) agentcall.Call {
 	return s.call("Bash", map[string]any{"command": command})
 }
 
-func TestAnOfferCoversTheNextSimilarCall(t *testing.T) {
+// newStarterByWords has a policy without `git`, under which every push has an offer.
+func newStarterByWords(t *testing.T) starter {
+	text := releasedFile(t, "hook_policy.yaml")
 	s := newStarter(t)
+	s.write("gate/policies/hook.yaml", text)
+	return s
+}
+
+func TestAnOfferCoversTheNextSimilarCall(t *testing.T) {
+	s := newStarterByWords(t)
 	for _, pair := range [][2]string{
 		{"git push origin master", "git push -u origin feature 2>&1 | tail -3"},
 		{"git push", "git -C . push"},

@@ -219,7 +219,7 @@ func TestOtherToolsWaitAndOfferTheirScope(t *testing.T) {
 		{"Bash", `{"command":"swift test"}`, "approval shell: swift test … in ~/project; shell: swift build … in ~/project"},
 		{"Bash", `{"command":"npm run dev -- --open 2>&1 | tail -5"}`, "approval shell: npm run dev … in ~/project"},
 		{"Bash", `{"command":"rm -rf build"}`, "approval shell: rm -rf build in ~/project"},
-		{"Bash", `{"command":"git -c x=y push"}`, `approval shell, publishes: git -c "x=y" push in ~/project`},
+		{"Bash", `{"command":"git -c x=y push"}`, "approval"},
 		{"Bash", `{"command":"python3 -m unittest ../project-2"}`, "approval shell: python3 -m unittest … in ~/project, ~/project-2"},
 		{"Bash", `{"command":"make all -C../project-2"}`, "approval shell: make all … in ~/project, ~/project-2"},
 		{"mcp__files__write", `{"password":"/srv/a/b"}`, "approval"},

@@ -128,7 +128,11 @@ func (a *app) agoraVote() *cobra.Command {
 	cmd := cli.Calls(string(agora.KindVote), "vote ROUND yes|no|abstain", `  deliberd agora vote ada/deploy-42 no --reason "not on a Friday" --as bob`,
 		func(cmd *cobra.Command, given []string) error {
 			b.RoundID, b.Choice, b.CallSHA256, b.ContentSHA256 = given[0], agora.Choice(given[1]), call.call, call.content
-			return a.Call(cmd, func(ctx context.Context, c *client.Client) error { return a.vote(ctx, c, b) })
+			err := a.Call(cmd, func(ctx context.Context, c *client.Client) error { return a.vote(ctx, c, b) })
+			if b.Choice == agora.No {
+				return a.orRetract(cmd, b.RoundID, err)
+			}
+			return err
 		})
 	a.seenFlag(cmd, &call, seenHelp)
 	cmd.Flags().StringVar(&b.Reason, "reason", "", "reason for the vote")
@@ -187,6 +191,8 @@ func (a *app) agoraVeto() *cobra.Command {
 			b.RoundID = given[0]
 			return b, nil
 		}, a.agoraDone)
+	veto := cmd.RunE
+	cmd.RunE = func(cmd *cobra.Command, given []string) error { return a.orRetract(cmd, given[0], veto(cmd, given)) }
 	cmd.Flags().StringVar(&b.Reason, "reason", "", "reason for the veto (required)")
 	return cmd
 }

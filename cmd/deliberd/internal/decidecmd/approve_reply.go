@@ -72,7 +72,9 @@ func (p *reply) run(cmd *cobra.Command, id string) (err error) {
 	defer cancel()
 	asking := p.Attended() && !p.yes
 	r, chosen, err := p.prepare(ctx, finder{c, cli.Stale(cmd)}, id, asking)
-	if err != nil {
+	if err != nil && !p.approves && !p.dryRun && p.call == "" && (asking || p.yes) {
+		return cli.OrStale(p.orRetract(cmd, id, err), cli.Stale(cmd))
+	} else if err != nil {
 		return cli.OrStale(err, cli.Stale(cmd))
 	}
 	preview := previewedReply{r.Subject, r.Kind, chosen.label, r.action, r.seen.flag(), r.answers}

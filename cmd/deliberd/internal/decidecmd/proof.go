@@ -27,7 +27,7 @@ import (
 func (a *app) proofCommand() *cobra.Command {
 	return cli.Group("proof", "Get inclusion proofs for the signed log, and verify them offline",
 		"  deliberd proof get 4711 --out verdict.proof --as ada\n  deliberd proof verify verdict.proof --trust genesis.json",
-		a.proofGet(), a.proofTrust(), a.proofNote(), a.proofVerify(), a.proofKey())
+		a.proofGet(), a.proofTrust(), a.proofNote(), a.proofVerify(), a.proofKey(), a.proofPreReceive())
 }
 
 func (a *app) proofGet() *cobra.Command {

@@ -1,0 +1,44 @@
+package decidecmd
+
+// A round ends with its last yes, but the approval of a push waits for the git server. Until that has used it, every
+// command that says no takes it back.
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/client"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
+	"github.com/deliberd/deliberd/internal/base/feature"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
+)
+
+// orRetract continues after a no has been refused. It returns that refusal unless the round has approved a push.
+func (a *app) orRetract(cmd *cobra.Command, round string, refusal error) error {
+	if refusal == nil {
+		return nil
+	}
+	if code := cli.Describe(refusal).Code; code != agora.CodeResolved && code != CodeAlreadyEnded {
+		return refusal
+	}
+	return a.Call(cmd, func(ctx context.Context, c *client.Client) error {
+		if able, err := c.Supports(ctx, feature.Changes); err != nil || !able {
+			return refusal
+		}
+		_, answer, err := client.Do(ctx, c, takeover.KindRetract, takeover.TicketName{Subject: round})
+		if code := client.CodeOf(err); code == machine.CodeNotFound || code == registry.CodeOutOfScope {
+			return refusal
+		} else if err != nil {
+			return err
+		}
+		return a.Show(answer, func(w io.Writer) {
+			fmt.Fprintf(w, "took back the approval %s: from now on, the git server refuses its push\n", cli.Visible(round))
+		})
+	})
+}

@@ -66,6 +66,7 @@ func (c *call) examine(ctx context.Context, a agentcall.Call) findings {
 	f.call.Parts = slices.Clone(f.call.Parts)
 	if a.Tool == agentcall.Shell {
 		f.change.Pushes, f.refusal = pushes.Examine(ctx, f.call.Parts, c.book.Git.Shares)
+		nameServers(f.change.Pushes, c.book.Git.Servers)
 	}
 	return f
 }

@@ -15,6 +15,8 @@ type Git struct {
 	// Shared lists the refs that are shared besides tags and a remote's default branch. A name that does not begin
 	// with refs/ is a branch, and * stands for any text.
 	Shared []string `yaml:"shared"`
+	// Servers lists the repositories whose servers check approvals themselves.
+	Servers []GitServer `yaml:"servers"`
 }
 
 // Shares reports whether a ref, by its full name, is a tag or is listed.
@@ -38,6 +40,11 @@ func (p *Policy) prepareGit() error {
 }
 
 func (g *Git) prepare() error {
+	for _, server := range g.Servers {
+		if err := server.check(); err != nil {
+			return err
+		}
+	}
 	for _, name := range g.Shared {
 		malformed := strings.ContainsAny(name, " \t\n~^:?[\\") || strings.Contains("/"+name+"/", "//")
 		local := strings.HasPrefix(name, "origin/") || strings.HasPrefix(name, "refs/remotes/")

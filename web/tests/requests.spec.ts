@@ -76,3 +76,17 @@ test("the scope of a program's call says what may vary", async ({ cluster, signI
   await page.setViewportSize(phone.viewport);
   await inspect(page, "inbox-varying");
 });
+
+test("an approver takes back a push that the server has not used", async ({ cluster, signIn }) => {
+  await cluster.act("ops", "membership.claim", { pattern: "ops.*", owners: ["ops"] });
+  const rule = { groups: [{ need: 1, holders: "ops.push" }] };
+  await cluster.act("ops", "registry.set_domain", { record: { domain: "ops.push", owners: ["ops"], rule } });
+  const updates = [{ ref: "refs/heads/main", old: "a".repeat(40), new: "b".repeat(40) }];
+  const action = { repository: "git.example/shop", server: "git-server", updates };
+  const { roundId } = (await cluster.act("ada", "agora.propose", { action, domain: "ops.push", approvals: 1 })).result;
+  await cluster.act("kim", "agora.vote", { roundId, choice: "yes" });
+  const page = await signIn("kim", phone);
+  await page.goto(new URL(`#/decisions/agora/${roundId}`, page.url()).href);
+  await button(page, "Take back").click();
+  await expect(page.locator("dd-ticket")).toContainText("kim has taken back the approval");
+});

@@ -32,6 +32,7 @@ import { RoundDetails } from "./round-details.js";
 import { roundAnswers, roundMeasurements, roundParticipants, roundStanding } from "./round.js";
 import { approversTable, ruleCard } from "./rule.js";
 import { notApproved, resultNotice, statusBadge, statusName, type Standing } from "./status.js";
+import { ticketNotice } from "./ticket.js";
 import type { Ask, BounceEntry, Explanation } from "./wire.js";
 
 interface Loaded {
@@ -141,6 +142,7 @@ export class DecisionView extends Component {
         ${error ? proofFailure(error, this.startAgain) : nothing}
         ${this.report && isApprovedCall(decision) ? resultNotice(decision.by ?? "", this.report.result) : nothing}
         ${decision.ended && given?.approved_by ? givenNotice(given) : nothing}
+        ${ticketNotice(decision)}
         ${objectionsNotice(decision)}
         ${decision.toolCall ? this.renderCall(decision, decision.toolCall) : nothing}
         ${decision.toolCall && !decision.ended ? html`<div>${this.renderStanding(loaded)}</div>` : nothing}

@@ -15,7 +15,7 @@ func TestAStartingPolicyLetsOnlyPlainlyNamedReadOnlyToolsPass(t *testing.T) {
 	tools := []*mcp.Tool{{Name: "null", Annotations: reads}, {Name: "*", Annotations: reads}, {Name: "a\n    then: allow", Annotations: reads},
 		{Name: "twice"}, {Name: "twice", Annotations: reads}, {Name: "write", Annotations: &mcp.ToolAnnotations{}}}
 	for _, l := range []toolList{{tools: tools}, {tools: tools[:1]}, {tools: tools[1:]}} {
-		p, err := policy.Parse([]byte(starterPolicy(label("A/B \u202e1"), "acp: {domain: tools.a}", l)))
+		p, err := policy.Parse([]byte(starterPolicy(label("A/B \u202e1"), "acp: {domain: tools.a, human: true}", l)))
 		if err == nil {
 			err = cmp.Or(p.Check(l.policyTools()), p.Check(nil)) // another client may be offered fewer
 		}

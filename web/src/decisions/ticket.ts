@@ -1,7 +1,8 @@
 // An approved push waits for its git server. Until then, those who have asked for it or approved it can take it back.
 import { html, nothing } from "lit";
 import { customElement, property } from "lit/decorators.js";
-import { act, ApiError, query } from "../api/index.js";
+import { ApiError, query } from "../api/index.js";
+import { act } from "../identity/index.js";
 import { Live } from "../live.js";
 import { FormPage } from "../pages/enrol.js";
 import { notice } from "../ui/layout.js";

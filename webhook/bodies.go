@@ -28,6 +28,7 @@ type AddSlack struct {
 	URL     string   `json:"url" is:"web-url" doc:"An incoming webhook of Slack or Mattermost."`
 	Console string   `json:"console" is:"web-url" maxLength:"256" doc:"Address of the console that the messages link to, such as https://deliberd.example."`
 	Types   []string `json:"types,omitempty" is:"domain-pattern" minItems:"1" maxItems:"32" uniqueItems:"true" doc:"Event types or patterns, such as acp.*; all by default."`
+	Team    Detail   `json:"team,omitempty" enum:"changes,commands" since:"5" doc:"Makes it a team's channel, which hears of the tool calls that need a colleague, also restricted ones. With commands, messages name the command. Only for an operator or its lead. Needs state-machine version 5."`
 }
 
 // AddPush is the body of webhook.add_push.
@@ -70,6 +71,7 @@ type Webhook struct {
 	URL      string        `json:"url"`
 	Form     Form          `json:"form"`
 	Console  string        `json:"console,omitempty"` // of the form slack
+	Team     Detail        `json:"team,omitempty"`    // of the form slack, for a team's channel
 	Push     *PushKeys     `json:"push,omitempty"`    // of the form push
 	Types    []string      `json:"types,omitempty"`
 	Subject  string        `json:"subject,omitempty"`

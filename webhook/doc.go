@@ -5,7 +5,8 @@
 //
 // A webhook belongs to a principal, who is sent only what he may read. It counts
 // against his quota of what is open until it is removed, and he has at most
-// [MaxEach] of them, an operator with all that it answers for [MaxAll].
+// [MaxEach] of them, an operator with all that it answers for [MaxAll]. A team's channel ([Detail]) is also
+// sent a line on each tool call that its owner oversees.
 //
 // How far a receiver has got ([Place]) is one voter's word, since nobody else can
 // tell. What a voter can do with a lie is bounded: events are sent twice, passed

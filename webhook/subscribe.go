@@ -9,18 +9,25 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-func (s *step) add(b Add) (Webhook, error) { return s.begin(b, "", nil) }
+func (s *step) add(b Add) (Webhook, error) {
+	return s.begin(Webhook{URL: b.URL, Form: cmp.Or(b.Form, Log), Types: b.Types, Subject: b.Subject, Wait: b.Wait}, b.After)
+}
 
 func (s *step) addSlack(b AddSlack) (Webhook, error) {
-	return s.begin(Add{URL: b.URL, Form: Slack, Types: b.Types}, b.Console, nil)
+	if b.Team != "" {
+		if err := s.connect(b); err != nil {
+			return Webhook{}, err
+		}
+	}
+	return s.begin(Webhook{URL: b.URL, Form: Slack, Types: b.Types, Console: b.Console, Team: b.Team}, nil)
 }
 
 func (s *step) addPush(b AddPush) (Webhook, error) {
-	return s.begin(Add{URL: b.URL, Form: Push}, "", &b.Keys)
+	return s.begin(Webhook{URL: b.URL, Form: Push, Push: &b.Keys}, nil)
 }
 
-// begin stores a new webhook. Its URL may hold a secret: no event tells it.
-func (s *step) begin(b Add, console string, push *PushKeys) (Webhook, error) {
+// begin completes and stores a new webhook. Its URL may hold a secret: no event tells it.
+func (s *step) begin(w Webhook, after *uint64) (Webhook, error) {
 	if taken, err := machine.Has(s, byID+s.ID); err != nil {
 		return Webhook{}, err
 	} else if taken && s.Version >= feature.Authority { // ids of actions are unique only for one actor
@@ -30,8 +37,8 @@ func (s *step) begin(b Add, console string, push *PushKeys) (Webhook, error) {
 	if err != nil {
 		return Webhook{}, err
 	}
-	w := Webhook{ID: s.ID, Owner: s.Actor, Operator: cmp.Or(p.Operator, s.Actor), URL: b.URL, Form: cmp.Or(b.Form, Log), Types: b.Types, Subject: b.Subject,
-		Wait: cmp.Or(b.Wait, "attested"), Created: s.Now, Console: console, Push: push}
+	w.ID, w.Owner, w.Operator = s.ID, s.Actor, cmp.Or(p.Operator, s.Actor)
+	w.Wait, w.Created = cmp.Or(w.Wait, "attested"), s.Now
 	s.bind(&w)
 	for _, limit := range []struct {
 		index, id string
@@ -45,7 +52,7 @@ func (s *step) begin(b Add, console string, push *PushKeys) (Webhook, error) {
 			return Webhook{}, machine.Refuse(CodeTooMany, "remove one with webhook.remove, or let one send more types of events", "%s has %d webhooks", limit.id, n).With("limit", n)
 		}
 	}
-	if w.Place, err = s.place(0, b.After); err != nil {
+	if w.Place, err = s.place(0, after); err != nil {
 		return Webhook{}, err
 	}
 	for _, k := range w.indexes() {
@@ -112,6 +119,9 @@ func (s *step) remove(b Named) (Webhook, error) {
 
 func (s *step) resume(b Resume) (Webhook, error) {
 	w, err := s.changeable(b.Webhook)
+	if err == nil && w.Team != "" { // its owner may no longer lead
+		err = s.needLead()
+	}
 	if err != nil {
 		return w, err
 	}

@@ -259,3 +259,31 @@ func TestTheWebhookOfAPersonWithoutAKeyEndsOnlyWithItsDevice(t *testing.T) {
 		t.Errorf("%+v has outlived its device", hook)
 	}
 }
+
+func TestOnlyAnOperatorOrItsLeadConnectsATeamsChannel(t *testing.T) {
+	w := newLead(t)
+	channel := webhook.AddSlack{URL: "https://chat.example/hook", Console: "https://console.example", Team: webhook.Commands}
+	for id, kind := range map[string]machine.PrincipalKind{"laptop": machine.Agent, "ada": machine.Human} {
+		member, _ := registry.NewRegister(w.cluster, "op", id, kind, "", key(id))
+		expect(w, "", "op", registry.KindRegister, member)
+		w.keys[id] = key(id)
+		expect(w, machine.CodeNotAuthorized, id, webhook.KindAddSlack, channel)
+	}
+	expect(w, "", "b", webhook.KindAddSlack, channel)
+	w.signIn("b", "b", "b's phone", false, false)
+	expect(w, machine.CodeNotAuthorized, "b", webhook.KindAddSlack, channel)
+
+	replaced := expect(w, "", "lead", webhook.KindAddSlack, channel)
+	channel.Team = webhook.Changes
+	resume := webhook.Resume{Webhook: expect(w, "", "lead", webhook.KindAddSlack, channel).ID}
+	expect(w, machine.CodeNotFound, "lead", webhook.KindTest, webhook.Named{Webhook: replaced.ID})
+	expect(w, "", "lead", webhook.KindResume, resume)
+
+	// The lead becomes an ordinary member.
+	w.signIn("op", "lead", "lead's phone", false, false)
+	expect(w, "", "op", registry.KindRevoke, registry.Revoke{ID: "lead", KID: key("lead's desk").KID(), Reason: "no lead"})
+	expect(w, webhook.CodePaused, "lead", webhook.KindTest, webhook.Named{Webhook: resume.Webhook})
+	expect(w, machine.CodeNotAuthorized, "lead", webhook.KindResume, resume)
+	expect(w, machine.CodeNotAuthorized, "lead", webhook.KindAddSlack, channel)
+	expect(w, "", "op", webhook.KindResume, resume)
+}

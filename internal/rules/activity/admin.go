@@ -57,6 +57,7 @@ var adminTitles = map[string]string{
 
 	"acp.configured":       "Changed the ACP settings of {}",
 	"deliberatic.ratified": "Ratified version {} of the constitution",
+	"webhook.connected":    "Connected a chat channel, whose messages name {team}",
 }
 
 // administers reports whether an event changes who may do what, or how the cluster is run.

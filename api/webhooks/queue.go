@@ -120,7 +120,11 @@ func formOf(w webhook.Webhook, l Leaf) (webhook.Form, error) {
 	case l.Type == "" || typ == "" || !w.Wants(typ) || w.Subject != "" && w.Subject != l.Subject:
 		return "", nil
 	}
-	if may, err := l.MayRead(w.Owner); err != nil || !may {
+	may, err := l.MayRead(w.Owner)
+	if err == nil && !may && w.Team != "" { // [channel] passes on only the team's own calls
+		may, err = l.MayRead(w.Operator)
+	}
+	if err != nil || !may {
 		return "", err
 	}
 	return form, nil

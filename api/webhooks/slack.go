@@ -48,28 +48,45 @@ type decision struct {
 // slack makes the body for an incoming webhook of Slack or Mattermost; nil for an event that
 // neither opens, escalates nor ends a decision.
 func slack(w webhook.Webhook, l Leaf) ([]byte, error) {
-	protocol, _, _ := strings.Cut(l.Type, ".")
-	link := strings.TrimSuffix(w.Console, "/") + "/#/decisions/" + protocol + "/" + strings.ReplaceAll(url.QueryEscape(l.Subject), "%2F", "/")
+	if l.Type == webhook.TestedEvent && l.Subject == w.ID {
+		return notice{headline: "This is a test message from deliberd"}.body(w.Console, plain)
+	}
 	var n notice
 	var err error
-	switch protocol {
-	case "acp":
-		n, err = acpNotice(w.Owner, l)
-	case "agora":
-		n, err = agoraNotice(w.Owner, l)
-	case deliberatic.Name:
-		n, err = roundNotice(w.Owner, l)
-	case "bounce":
-		n, err = bounceNotice(w.Owner, l)
-	case webhook.Name:
-		if l.Type == webhook.TestedEvent && l.Subject == w.ID {
-			n.headline, link = "This is a test message from deliberd", w.Console
-		}
+	escape := plain
+	if w.Team == "" {
+		n, err = decisionNotice(w, l)
+	} else {
+		n, err = channel{w, l}.notice()
+		escape = plainCommands
 	}
-	if _, refused := machine.IsRefusal(err); n.headline == "" || err != nil && !refused { // a refusal only leaves the details out
+	if _, refused := machine.IsRefusal(err); refused { // it only leaves the details out
+		err = nil
+	}
+	if n.headline == "" || err != nil {
 		return nil, err
 	}
-	return n.body(link)
+	subject := strings.NewReplacer("%2F", "/", "+", "%20").Replace(url.QueryEscape(l.Subject))
+	return n.body(strings.TrimSuffix(w.Console, "/")+"/#/decisions/"+l.protocol()+"/"+subject, escape)
+}
+
+func (l Leaf) protocol() string {
+	protocol, _, _ := strings.Cut(l.Type, ".")
+	return protocol
+}
+
+func decisionNotice(w webhook.Webhook, l Leaf) (notice, error) {
+	switch l.protocol() {
+	case "acp":
+		return acpNotice(w.Owner, l)
+	case "agora":
+		return agoraNotice(w.Owner, l)
+	case deliberatic.Name:
+		return roundNotice(w.Owner, l)
+	case "bounce":
+		return bounceNotice(w.Owner, l)
+	}
+	return notice{}, nil
 }
 
 // read runs a query as the webhook's owner.
@@ -212,10 +229,15 @@ func (d decision) waits(needs string) notice {
 	if d.approve != "" { // first, where no argument can cut it off or pass for it
 		details = append([]string{"to answer: deliberd approve " + agentcall.Quote(d.approve)}, details...)
 	}
-	if d.deadline != 0 {
-		needs += " by " + time.UnixMilli(int64(d.deadline)).UTC().Format("2006-01-02 15:04 UTC")
+	return notice{noun + " " + needs + until(d.deadline), details}
+}
+
+// until ends a headline with a deadline, if there is one.
+func until(deadline machine.Stamp) string {
+	if deadline == 0 {
+		return ""
 	}
-	return notice{noun + " " + needs, details}
+	return " by " + time.UnixMilli(int64(deadline)).UTC().Format("2006-01-02 15:04 UTC")
 }
 
 // ended takes an outcome that is the protocol's own word.
@@ -237,16 +259,25 @@ func plain(line string) string {
 	return markup.ReplaceAllStringFunc(toolcall.Escape(toolcall.Cut(line, lineLength)), escapes.Replace)
 }
 
+// plainCommands is plain, but keeps the && between commands readable. Before a space it begins no entity.
+func plainCommands(line string) string {
+	commands := strings.Split(toolcall.Cut(line, lineLength), " && ")
+	for i, command := range commands {
+		commands[i] = plain(command)
+	}
+	return strings.Join(commands, " && ")
+}
+
 // body has blocks for Slack, where plain_text is not parsed at all, and a text for Mattermost,
 // which ignores blocks.
-func (n notice) body(link string) ([]byte, error) {
+func (n notice) body(link string, escape func(string) string) ([]byte, error) {
 	type object = map[string]any
 	section := func(text object) object { return object{"type": "section", "text": text} }
 	head := fmt.Sprintf("%s. <%s|Open in the console>", n.headline, strings.NewReplacer("<", "%3C", ">", "%3E", "|", "%7C", "(", "%28", ")", "%29").Replace(link))
 	text, blocks := head, []object{section(object{"type": "mrkdwn", "text": head, "verbatim": true})}
 	var lines []string
 	for _, line := range n.details[:min(len(n.details), detailsLength/4)] {
-		lines = append(lines, plain(line))
+		lines = append(lines, escape(line))
 	}
 	if details := toolcall.Cut(strings.Join(lines, "\n"), detailsLength); details != "" {
 		text += "\n```\n" + details + "\n```"

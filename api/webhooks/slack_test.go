@@ -16,13 +16,17 @@ import (
 
 var active = regexp.MustCompile("[<>&`\x1b\u202e]|://|(^|[^A-Za-z0-9])@")
 
+// and is what joins two commands, also where a message is cut.
+var and = regexp.MustCompile(" && | &&?…$")
+
 // FuzzSlackMessage wants no text to leave its code block, mention, link, or exceed the limits.
 func FuzzSlackMessage(f *testing.F) {
 	f.Add("```\n<!channel> @here _@all @@ada <https://a.example|b> [a](http://a.example) &lt; \x1b\u202e")
+	f.Add("a && @here && && &&lt; && <!here>")
 	f.Add(strings.Repeat("<😀", 3000))
 	f.Add(strings.Repeat("😀", 3000))
 	f.Fuzz(func(t *testing.T, text string) {
-		body, err := notice{"Head", []string{text, text, text, text, text, text, "x"}}.body("https://a.example/")
+		body, err := notice{"Head", []string{text, text, text, text, text, text, "x"}}.body("https://a.example/", plainCommands)
 		var m struct {
 			Text   string
 			Blocks []struct{ Text struct{ Type, Text string } }
@@ -32,7 +36,8 @@ func FuzzSlackMessage(f *testing.F) {
 		}
 		details := m.Blocks[1].Text
 		if m.Text != "Head. <https://a.example/|Open in the console>\n```\n"+details.Text+"\n```" || details.Type != "plain_text" ||
-			active.MatchString(details.Text) || strings.Count(details.Text, "\n") > 6 || len(utf16.Encode([]rune(details.Text))) > 3000 {
+			active.MatchString(plain(text)) || active.MatchString(and.ReplaceAllString(details.Text, " ")) ||
+			strings.Count(details.Text, "\n") > 6 || len(utf16.Encode([]rune(details.Text))) > 3000 {
 			t.Errorf("%s", body)
 		}
 	})

@@ -87,17 +87,17 @@ func GrantedAlready(ctx context.Context, c *client.Client, b registry.Grant) err
 
 // SubscribedAlready keeps a repeated command from doubling every delivery.
 func SubscribedAlready(ctx context.Context, c *client.Client, b webhook.Add) error {
-	return sameWebhook(ctx, c, b, "")
+	return sameWebhook(ctx, c, b, "", "")
 }
 
 func SlackAlready(ctx context.Context, c *client.Client, b webhook.AddSlack) error {
-	return sameWebhook(ctx, c, webhook.Add{URL: b.URL, Form: webhook.Slack, Types: b.Types}, b.Console)
+	return sameWebhook(ctx, c, webhook.Add{URL: b.URL, Form: webhook.Slack, Types: b.Types}, b.Console, b.Team)
 }
 
-func sameWebhook(ctx context.Context, c *client.Client, b webhook.Add, console string) error {
+func sameWebhook(ctx context.Context, c *client.Client, b webhook.Add, console string, team webhook.Detail) error {
 	sorted := func(types []string) []string { return slices.Sorted(slices.Values(types)) }
 	w, found, err := FindWebhook(ctx, c, func(w webhook.Webhook) bool {
-		return w.Owner == c.Me().ID && w.URL == b.URL && w.Form == cmp.Or(b.Form, webhook.Log) && w.Console == console &&
+		return w.Owner == c.Me().ID && w.URL == b.URL && w.Form == cmp.Or(b.Form, webhook.Log) && w.Console == console && w.Team == team &&
 			w.Subject == b.Subject && w.Wait == cmp.Or(b.Wait, "attested") && slices.Equal(sorted(w.Types), sorted(b.Types))
 	})
 	if !found {

@@ -1,6 +1,7 @@
 package decidecmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -79,26 +80,12 @@ read the URL.`
 
 func (a *app) printAdded(w webhook.Webhook) {
 	fmt.Fprintf(a.Out, "webhook %s\n", w.ID)
+	if w.Team != "" {
+		fmt.Fprintln(a.Out, "the team's channel hears of the requests that need a colleague")
+		fmt.Fprintln(a.Out, "messages", cmp.Or(cli.Yes(w.Team == webhook.Commands, "name the command"), "leave out the command; --commands adds it"))
+		fmt.Fprintf(a.Out, "they link to %s; --console changes that\n", w.Console)
+	}
 	fmt.Fprintf(a.Out, "next: deliberd webhook test %s --as %s\n", w.ID, w.Owner)
-}
-
-func (a *app) webhookSlack() *cobra.Command {
-	var b webhook.AddSlack
-	cmd := cli.Does(a.App, webhook.KindAddSlack, "slack URL", "  deliberd webhook slack https://hooks.slack.com/services/T0/B0/SECRET --console https://deliberd.example --as kim",
-		func(given []string) (webhook.AddSlack, error) {
-			if b.URL = given[0]; b.Console == "" && len(a.Cfg.Node) > 0 {
-				b.Console = a.Cfg.Node[0]
-			}
-			return b, nil
-		}, a.printAdded, cli.SlackAlready)
-	cmd.Long = `Post a message to an incoming webhook of Slack or Mattermost whenever a decision opens,
-needs a person, or ends. Each message says what is decided and links to the console.
-
-Everybody in the channel sees what is proposed, including the arguments of tool calls.
-Classified proposals are announced without their content.`
-	cmd.Flags().StringVar(&b.Console, "console", "", "address of the console that the messages link to (default: the first --node)")
-	cmd.Flags().StringSliceVar(&b.Types, "types", nil, "event types or patterns, such as acp.* (default: all)")
-	return cmd
 }
 
 func (a *app) webhookResume() *cobra.Command {
@@ -187,7 +174,8 @@ func (a *app) printWebhooks(l webhook.List) {
 		case w.Problem != "":
 			state = "failing since " + cli.Stamp(w.Failing) + ": " + w.Problem
 		}
-		rows = append(rows, []string{w.ID, w.Owner, string(w.Form), cli.Line(strings.Join(w.Types, " "), 40), cli.Number(w.Last), state, cli.Line(w.URL, 60)})
+		form := string(w.Form) + cli.Yes(w.Team != "", "/"+string(w.Team))
+		rows = append(rows, []string{w.ID, w.Owner, form, cli.Line(strings.Join(w.Types, " "), 40), cli.Number(w.Last), state, cli.Line(w.URL, 60)})
 	}
 	cli.Table(a.Out, "no webhooks", []string{"WEBHOOK", "OWNER", "FORM", "TYPES", "LAST", "STATE", "URL"}, rows)
 }

@@ -73,6 +73,7 @@ export const routes: Route[] = [
   { path: "/people", title: "People", render: () => lazy(async () => (await team()).peoplePage()) },
   { path: "/people/*id", title: "People", render: ({ id = "" }) => lazy(async () => (await team()).personPage(id)) },
   { path: "/approver", title: "Add an approver", render: (_, query) => approver(query) },
+  { path: "/chat", title: "Slack or Mattermost", render: (_, query) => lazy(async () => (await team()).chatPage(query)) },
   { path: "/rules", title: "Rules", render: () => lazy(async () => (await team()).rulesPage()) },
   { path: "/rules/*domain", title: "Rules", render: ({ domain = "" }) => lazy(async () => (await team()).recordPage(domain)) },
   { path: "/rooms", title: "Rooms", guest: true, render: () => lazy(async () => (await rooms()).lobbyPage()) },

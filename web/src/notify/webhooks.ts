@@ -8,6 +8,8 @@ export interface Webhook {
   owner: string;
   url: string;
   form: string;
+  /** What the messages name, if it is a team's chat channel. */
+  team?: "changes" | "commands";
   kid?: string;
   /** The last event that the push service has accepted. */
   last: number;
@@ -23,8 +25,8 @@ export interface Device {
   act(kind: string, body: object): Promise<unknown>;
 }
 
-/** The person's push webhooks. An operator's list also has those of others. */
-async function pushWebhooks(device: Device): Promise<Webhook[]> {
+/** The person's webhooks. An operator's list also has those of others. */
+export async function allWebhooks(device: Pick<Device, "query">): Promise<Webhook[]> {
   const all: Webhook[] = [];
   let after: string | undefined;
   do {
@@ -32,8 +34,10 @@ async function pushWebhooks(device: Device): Promise<Webhook[]> {
     all.push(...page.webhooks);
     after = page.next;
   } while (after);
-  return all.filter((w) => w.form === "push" && w.owner === device.id);
+  return all;
 }
+
+const pushWebhooks = async (device: Device) => (await allWebhooks(device)).filter((w) => w.form === "push" && w.owner === device.id);
 
 /** Its device is signed out, or its subscription has ended. */
 const isDead = (w: Webhook) => w.paused === true && (w.problem === "key_ended" || w.problem === "gone");

@@ -213,7 +213,8 @@ export class DevicesPage extends FormPage {
     ${this.keys.render((all) => this.lists(me, all))}
     <dd-sso-session></dd-sso-session><dd-move></dd-move><dd-recovery></dd-recovery><dd-passkeys></dd-passkeys>
     ${publicKey(me)}<dd-notifications></dd-notifications>
-    ${scopes.includes("people") ? html`<p class="muted">Manage others under <a href="#/people">People</a>.</p>` : nothing}
+    ${scopes.includes("people") ? html`<p class="muted">Manage others under <a href="#/people">People</a>,
+      and tell them of requests in <a href="#/chat">Slack or Mattermost</a>.</p>` : nothing}
     ${scopes.includes("upgrade") ? html`<dd-upgrade></dd-upgrade>` : nothing}`;
   }
 }

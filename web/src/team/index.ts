@@ -2,6 +2,7 @@
 import { html } from "lit";
 import { icon } from "../ui/icons.js";
 import "./approver.js";
+import "./chat.js";
 import "./people.js";
 import "./person.js";
 import "./record.js";
@@ -15,6 +16,8 @@ export const personPage = (id: string) => html`${back("#/people", "People")}<dd-
 
 export const approverPage = (query: URLSearchParams) =>
   html`${back("#/people", "People")}<dd-approver .query=${query}></dd-approver>`;
+
+export const chatPage = (query: URLSearchParams) => html`${back("#/people", "People")}<dd-chat .offer=${query}></dd-chat>`;
 
 export const rulesPage = () => html`<dd-rules></dd-rules>`;
 

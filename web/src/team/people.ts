@@ -106,7 +106,8 @@ export class People extends Component {
   }
 
   override render() {
-    const actions = html`<a class="button" href="#/approver">Add an approver</a>
+    const actions = html`<a class="button" href="#/chat">Slack or Mattermost</a>
+      <a class="button" href="#/approver">Add an approver</a>
       <button class="primary" ?disabled=${this.inviting} @click=${() => (this.inviting = true)}>
         ${icon("plus")}Invite a developer
       </button>`;

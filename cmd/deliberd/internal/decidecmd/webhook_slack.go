@@ -102,8 +102,8 @@ func operatesTeam(ctx context.Context, c *client.Client) (bool, error) {
 		return false, err
 	}
 	_, err = invitation.FindTeam(ctx, c, "")
-	if code := client.CodeOf(err); code == invitation.CodeNoTeam || code == invitation.CodeWhichTeam {
-		return code == invitation.CodeWhichTeam, nil
+	if r, refused := machine.IsRefusal(err); refused && (r.Code == invitation.CodeNoTeam || r.Code == invitation.CodeWhichTeam) {
+		return r.Code == invitation.CodeWhichTeam, nil
 	}
 	return err == nil, err
 }

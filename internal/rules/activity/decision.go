@@ -7,13 +7,16 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/handover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
 
 // ConcludedEvent follows the event that ends a decision, in the same entry and under the same subject.
-// That event has only the hash of what was asked, so its proof could not show a title.
+// That event has only the hash of what was asked, so its proof could not show a title. It is repeated for each push
+// that has [Arrived].
 const ConcludedEvent = "gate.concluded"
 
 // The results that only decisions have.
@@ -21,6 +24,7 @@ const (
 	Emergency = "emergency"
 	Withdrawn = "withdrawn"
 	Decided   = "decided" // a question has got its answer
+	Arrived   = "arrived" // the server that the request names has consumed its approval
 )
 
 // titleLength is the most characters that a title takes from a proposal.
@@ -49,8 +53,8 @@ type Grounds struct {
 }
 
 // Opened begins the summary of the decision that an action has opened. It enters the state, so its
-// title is frozen with state-machine version 4.
-func Opened(protocol string, a machine.Action) Summary {
+// title is frozen with each state-machine version.
+func Opened(version uint64, protocol string, a machine.Action) Summary {
 	var b struct {
 		Title   string          `json:"title"`
 		Domain  string          `json:"domain"`
@@ -64,12 +68,21 @@ func Opened(protocol string, a machine.Action) Summary {
 	proposal := map[string]json.RawMessage{"agora": b.Action, "acp": b.Payload, "deliberatic": b.Task}[protocol]
 	if call, ok := toolcall.Read(proposal); ok {
 		s.ToolCall, s.Title = true, callTitle(call, b.Held)
+		if version >= feature.Changes {
+			s.Title = cmp.Or(ChangeTitle(call, b.Held), unmarked(s.Title))
+		}
 		if b.Held != nil {
 			s.Project, s.Run = b.Held.Project, b.Held.Run
 		}
 		return s
 	}
 	s.Title = line(cmp.Or(b.Title, heading(proposal)))
+	if version >= feature.Changes {
+		s.Title = unmarked(s.Title)
+		if pushes := handover.Pushes(proposal); len(pushes) > 0 && len(pushes[0].Updates) > 0 {
+			s.Title = pushTitle(pushes[0])
+		}
+	}
 	return s
 }
 

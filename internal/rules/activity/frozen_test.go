@@ -38,7 +38,7 @@ func TestTheTitlesInTheStateAreFrozen(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := Opened("agora", machine.Action{Body: text}).Title; got != want {
+		if got := Opened(4, "agora", machine.Action{Body: text}).Title; got != want {
 			t.Errorf("%s has the title %s, want %s", body, got, want)
 		}
 	}

@@ -65,7 +65,7 @@ type Handover struct {
 
 // Targets lists the pushes of an action in canonical JSON.
 func Targets(action []byte) (targets []Target) {
-	for _, p := range pushes(action) {
+	for _, p := range Pushes(action) {
 		if p.Repository == "" || len(p.Updates) == 0 || len(p.Server) > maxServer || len(targets) == maxTargets {
 			continue
 		}
@@ -76,8 +76,8 @@ func Targets(action []byte) (targets []Target) {
 	return targets
 }
 
-// pushes reads strictly, because a field in another spelling could hold a push that no approver was shown.
-func pushes(action []byte) (all []Push) {
+// Pushes reads strictly, because a field in another spelling could hold a push that no approver was shown.
+func Pushes(action []byte) (all []Push) {
 	if !bytes.Contains(action, []byte(`"repository":`)) {
 		return nil
 	}

@@ -65,6 +65,9 @@ func notesOn(tx machine.Tx, of archive.Subject) (keys []string, err error) {
 	if r != nil {
 		keys = r.keys()
 	}
+	if of.Kind == "agora" {
+		keys = append(keys, byAwaited+of.ID)
+	}
 	return append(keys, reportKey(of.ID, of.Kind)), err
 }
 

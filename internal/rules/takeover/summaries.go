@@ -22,7 +22,7 @@ func (s *step) openSummary(a machine.Action, e machine.Event) error {
 	if s.Version < feature.Activity {
 		return nil
 	}
-	summary := activity.Opened(archive.Protocol(e.Type), a)
+	summary := activity.Opened(s.Version, archive.Protocol(e.Type), a)
 	var err error
 	if summary.Owner, err = s.ownerOf(a.Actor); err != nil {
 		return err
@@ -38,7 +38,7 @@ func (s *step) openSummary(a machine.Action, e machine.Event) error {
 	if summary.ToolCall {
 		err = s.Put(waitingKey(e, &summary), []byte{1})
 	}
-	return cmp.Or(err, machine.Save(s, summaryKey(e), summary))
+	return cmp.Or(err, machine.Save(s, summaryKey(e), summary), s.awaitPushes(a, e))
 }
 
 // closeSummary hears an event that may have ended a decision.
@@ -70,10 +70,14 @@ func (s *step) summarizeWithdrawn(events []machine.Event) error {
 
 // logSummary moves a summary from the state to the log, for the readers of the event that has ended its decision.
 func (s *step) logSummary(end machine.Event, summary *activity.Summary) error {
+	s.emitSummary(end.Subject, end.Restricted, summary)
+	return cmp.Or(s.Delete(waitingKey(end, summary)), s.Delete([]byte(summaryKey(end))), s.settleAwaited(end, summary))
+}
+
+func (s *step) emitSummary(subject string, restricted bool, summary *activity.Summary) {
 	s.Events = append(s.Events, machine.Event{
-		Type: activity.ConcludedEvent, Subject: end.Subject, To: []string{summary.Actor}, Restricted: end.Restricted, Data: summary,
+		Type: activity.ConcludedEvent, Subject: subject, To: []string{summary.Actor}, Restricted: restricted, Data: summary,
 	})
-	return cmp.Or(s.Delete(waitingKey(end, summary)), s.Delete([]byte(summaryKey(end))))
 }
 
 // endStanding removes a standing approval or an offer, and logs that with an event of this type.

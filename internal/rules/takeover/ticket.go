@@ -97,7 +97,7 @@ func (s *step) expireTicket(subject string) error {
 			err = errors.Join(err, s.Delete(key))
 		}
 	}
-	return errors.Join(err, s.dropPermit(t.key()), s.Delete([]byte(t.key())))
+	return errors.Join(err, s.dropPermit(t.key()), s.Delete([]byte(t.key())), s.Delete([]byte(byAwaited+subject)))
 }
 
 // checkTicket is [step.checkPermit], with what else can happen while an approval is out of its requester's hands.

@@ -102,7 +102,7 @@ func (s *step) redeemFrom(subject string, b RedeemBody) (Redeemed, error) {
 		return r, nil
 	}
 	t.Used = append(t.Used, r.Target)
-	return r, s.changeTicket(t, redeemedEvent, r.SHA256)
+	return r, cmp.Or(s.changeTicket(t, redeemedEvent, r.SHA256), s.logArrival(t, r.Target))
 }
 
 // serversTicket is nil unless the ticket names the actor, or the actor may read its round.

@@ -30,8 +30,7 @@ func (t *Timeline) print(w io.Writer) {
 	for i, s := range all {
 		fmt.Fprint(w, cli.Yes(i > 0, "\n"), s.heading, "\n")
 		for _, it := range s.items {
-			fmt.Fprintln(w, strings.TrimRight(fmt.Sprintf("  %s  %-9s  %s  %s", clock(it.TimeMS), cli.Cell(verdict(it)),
-				cli.Line(it.Title, titleWidth), remark(it)), " "))
+			printItem(w, it)
 		}
 	}
 	if len(t.Silent) > 0 {
@@ -45,6 +44,19 @@ func (t *Timeline) print(w io.Writer) {
 	}
 	if t.ArchivedMS != 0 {
 		fmt.Fprintln(w, "\n"+archivedNote(t.ArchivedMS))
+	}
+}
+
+// printItem gives each change in a title a line of its own.
+func printItem(w io.Writer, it activity.Item) {
+	parts := []string{it.Title}
+	if it.Kind == activity.KindDecision || it.Kind == activity.KindStanding {
+		parts = strings.Split(it.Title, activity.ChangeMark)
+	}
+	fmt.Fprintln(w, strings.TrimRight(fmt.Sprintf("  %s  %-9s  %s  %s", clock(it.TimeMS), cli.Cell(verdict(it)),
+		cli.Line(parts[0], 2*titleWidth), remark(it)), " "))
+	for _, change := range parts[1:] {
+		fmt.Fprintln(w, "      the requester says it", cli.Line(change, 5*titleWidth))
 	}
 }
 

@@ -20,3 +20,17 @@ func TestARowCannotPoseAsAnApproval(t *testing.T) {
 		t.Error(out.String())
 	}
 }
+
+func TestAChangeHasItsOwnLine(t *testing.T) {
+	var out strings.Builder
+	printItem(&out, activity.Item{
+		Kind: activity.KindDecision, Result: activity.Approved, By: []string{"ada"}, Subject: "r",
+		Title: "git push" + activity.ChangeMark + "pushes 1 commit to main",
+	})
+	const want = `  Jan 01 00:00:00  approved   git push  (by ada; r)
+      the requester says it pushes 1 commit to main
+`
+	if out.String() != want {
+		t.Error(out.String())
+	}
+}

@@ -180,14 +180,17 @@ func (r request) print(w io.Writer) {
 	var body strings.Builder
 	r.change.print(&body)
 	fields := toolcall.Call{Arguments: r.content}.Fields()
+	stated := statedChange(r.Call, r.content)
+	apart := map[string]bool{toolcall.EarlierField: len(r.history.decisions) > 0, toolcall.ChangeArgument: stated != nil}
 	for _, f := range fields {
-		if f.Name != toolcall.EarlierField || len(r.history.decisions) == 0 {
+		if !apart[f.Name] {
 			printValue(&body, toolcall.Name(f.Name), f.Value)
 		}
 	}
 	if len(fields) == 0 && r.content != nil {
 		fmt.Fprintf(&body, "  %s\n", toolcall.Escape(string(r.content)))
 	}
+	printCallChange(&body, stated)
 	r.printRound(&body)
 	printAmendment(&body, r.amendment)
 	r.domain.print(&body)
@@ -204,7 +207,7 @@ func (r request) print(w io.Writer) {
 			caller = "This call needed its quorum and was escalated instead. It can no longer be approved."
 		}
 		if strings.Count(body.String(), "\n") > 15 || body.Len() > 1500 { // the beginning may have scrolled away
-			cli.Facts(w, "call   ", r.Call.Summary)
+			cli.Facts(w, "call   ", r.Call.Summary, "says it", stated.Summary())
 		}
 	}
 	facts := append(r.requesterFacts(), "reason", why, "subject", toolcall.Escape(r.Subject), "answer", deadline,
@@ -239,6 +242,10 @@ func printValue(w io.Writer, name string, value json.RawMessage) {
 		fmt.Fprintf(w, "  %s: %s\n", name, toolcall.Escape(string(value)))
 		return
 	}
+	printBlock(w, name, text)
+}
+
+func printBlock(w io.Writer, name, text string) {
 	fmt.Fprintf(w, "  %s:\n", name)
 	for line := range strings.SplitSeq(text, "\n") {
 		parts := strings.Split(line, "\t")

@@ -28,8 +28,6 @@ const passkeysOf = async (cluster: Cluster) =>
 test("a yes takes one touch, also if its response is lost, and verifies with the passkey's line", async ({ cluster, signIn }) => {
   const page = await signIn("kim");
   const device = await authenticator(page);
-  await page.getByRole("link", { name: "Set up a passkey" }).click();
-  await expect(button(page, "Add a passkey")).toBeVisible();
   const kid = await addPasskey(page);
   const keys = cluster.file("approvers.keys", await page.getByLabel("Keys file line of Laptop").inputValue());
   await inspect(page, "devices-passkey");
@@ -125,8 +123,6 @@ test("an emergency and its acknowledgement each take the pinned passkey", async 
 
 test("a person without a passkey is told so, and can still reject", async ({ cluster, signIn }) => {
   const [kim, lee] = [await signIn("kim"), await signIn("lee")];
-  await button(kim, "Not now").click();
-  await expect(kim.getByText("Some rules need a passkey")).toBeHidden();
   await Promise.all([authenticator(kim), authenticator(lee)]);
   await addPasskey(lee);
   await addPasskey(kim);
@@ -142,6 +138,20 @@ test("a person without a passkey is told so, and can still reject", async ({ clu
   await expect(kim.getByRole("alert")).toContainText("This needs a passkey, and you have none");
   await button(kim, "Reject").click();
   await expect(kim.getByText("Your answer is recorded: Reject")).toBeVisible();
+});
+
+test("a passkey is suggested only once a rule needs one", async ({ cluster, signIn }) => {
+  const page = await signIn("kim");
+  const reminders = page.locator("dd-reminders");
+  await page.waitForFunction(() => document.querySelector<Element & { due: { value?: object } }>("dd-reminders")?.due.value);
+  await expect(reminders).not.toContainText("passkey");
+  await setRule(cluster, { groups: [{ need: 1, holders: "ops.deploy" }] });
+  await page.reload();
+  await page.getByRole("link", { name: "Set up a passkey" }).click();
+  await expect(button(page, "Add a passkey")).toBeVisible();
+  await page.goBack();
+  await button(page, "Not now").click();
+  await expect(reminders).not.toContainText("passkey");
 });
 
 test("a second passkey needs the first, and goes on after a cancellation", async ({ cluster, signIn }) => {

@@ -175,7 +175,7 @@ test("a device that expires says when, gets no recovery code, and says so afterw
   const held = await provePossession({ ...link, ...(await keyFromSeed(link.seed)) });
   await cluster.act("ops", "registry.invite", { id: "kim", ...held, life_ms: 600_000, device_life_ms: 86_400_000 });
   await signInWith(page, `${cluster.url}/#/enrol/${formatToken(link)}`);
-  await expect(page.getByText("Some rules need a passkey")).toBeVisible();
+  await expect(page.getByText("Nothing waits for you")).toBeVisible();
   await expect(reminder(page)).toBeHidden();
   await page.getByTitle("Your devices").click();
   await expect(page.getByText("Its sign-in expires on")).toBeVisible();

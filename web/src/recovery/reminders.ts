@@ -7,6 +7,7 @@ import type { Identity } from "../identity/index.js";
 import { decline, isOffered, persist, type Offer } from "../identity/offers.js";
 import { listPasskeys } from "../identity/passkeys.js";
 import { watchKeys } from "../identity/watch.js";
+import { anyRuleNeedsPasskey, ifPermitted } from "../team/directory.js";
 import { Component } from "../ui/component.js";
 import { icon } from "../ui/icons.js";
 import type { Tone } from "../ui/layout.js";
@@ -27,10 +28,11 @@ async function due(me: Identity): Promise<Due> {
   // A primary key alone shows nothing, because a local node deletes its file. One that has made this device's link does.
   const hasKeyFile = own.issuer === person.jwk?.kid || (own.origin !== undefined && own.origin === person.origin);
   const mayAdd = person.kind === "human" && version >= since.passkeys && (!isAddress() || localhostTwin() !== undefined);
+  const lacksPasskey = mayAdd && isOffered("passkey", me) && (await listPasskeys(me.id))?.length === 0;
   return {
     ...(!safe && !hasKeyFile && { spare: version >= since.recoveryCodes ? "code" : "device" }),
     revoke: lost.length > 0 && isOffered("revoke", me),
-    passkey: mayAdd && isOffered("passkey", me) && (await listPasskeys(me.id))?.length === 0,
+    passkey: lacksPasskey && (await ifPermitted(anyRuleNeedsPasskey())) === true,
   };
 }
 

@@ -34,6 +34,10 @@ async function fetchDomains(): Promise<Domain[]> {
   return Promise.all(rows.map((row) => fetchDomain(row.domain)));
 }
 
+/** Whether any rule, for decisions or for its own changes, asks its members for passkeys. */
+export const anyRuleNeedsPasskey = async () =>
+  (await fetchDomains()).some(({ record }) => [record?.rule, record?.change].some((rule) => rule?.passkey));
+
 export const fetchKeys = async (id: string) => (await query<{ keys: SecondaryKey[] }>("registry.keys", { id })).keys;
 
 /** A read that the cluster may refuse, because of who asks or of its version. */

@@ -1,5 +1,5 @@
 // A developer's laptop, whose real hook puts calls to the cluster.
-import { spawn, type ChildProcess } from "node:child_process";
+import { execFileSync, spawn, type ChildProcess } from "node:child_process";
 import { mkdirSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { program, type Cluster } from "./cluster.js";
@@ -26,11 +26,21 @@ export class Laptop {
   private home: string;
   private hooks: ChildProcess[] = [];
 
-  constructor(private cluster: Cluster) {
+  /** `keys` are further top-level keys of its policy. */
+  constructor(private cluster: Cluster, keys = "") {
     this.home = join(realpathSync(cluster.dir), "home");
     this.project = join(this.home, "shop");
     mkdirSync(this.project, { recursive: true });
-    cluster.file("policy.yaml", policy);
+    cluster.file("policy.yaml", policy + keys);
+  }
+
+  private get env() {
+    return { HOME: this.home, PATH: process.env.PATH };
+  }
+
+  git(...args: string[]) {
+    const author = ["-c", "user.name=Lee", "-c", "user.email=lee@example.com"];
+    execFileSync("git", [...author, ...args], { cwd: this.project, env: this.env, stdio: "pipe" });
   }
 
   async register() {
@@ -50,7 +60,7 @@ export class Laptop {
     const { dir, url } = this.cluster;
     const flags = ["--policy", join(dir, "policy.yaml"), "--key", join(dir, "n0/keys/lee-laptop.json"), "--node", url];
     const hook = spawn(program("deliberd"), ["hook", "run", agent, ...flags, "--wait", "10m"], {
-      cwd: this.project, env: { HOME: this.home }, stdio: ["pipe", "ignore", "inherit"],
+      cwd: this.project, env: this.env, stdio: ["pipe", "ignore", "inherit"],
     });
     hook.stdin.end(JSON.stringify({ hook_event_name: "PreToolUse", cwd: this.project, session_id, tool_name, tool_input }));
     this.hooks.push(hook);

@@ -10,6 +10,7 @@ import { foldRoutine, groupByRun, type Group } from "./runs.js";
 
 const tones: Record<string, Tone> = {
   approved: "good",
+  arrived: "good",
   standing: "accent",
   given: "accent",
   denied: "bad",
@@ -28,6 +29,9 @@ const late = 60 * 60_000;
 
 /** One invitation makes eight changes, so a long list of them would hide the runs. */
 const shownChanges = 5;
+
+/** It precedes each change in a title. */
+const changeMark = " â‡’ ";
 
 function label(item: Item) {
   if (item.kind === "gap") return badge("Gap", "warn");
@@ -65,11 +69,13 @@ const separated = (parts: string[]) => parts.map((part, i) => html`${i > 0 ? " Â
 
 function line(item: Item, inRun: boolean) {
   const page = pageOf(item);
-  const title = item.run ? html`<code>${text(item.title)}</code>` : (item.kind === "admin" ? named : text)(item.title);
+  const [head = "", ...stated] = page ? item.title.split(changeMark) : [item.title];
+  const title = item.run ? html`<code>${text(head)}</code>` : (item.kind === "admin" ? named : text)(head);
   return html`<li class="happening">
     <time class="muted" title=${dateTime(item.time_ms)}>${clock.format(item.time_ms)}</time>
     <span class="what">
       ${page ? html`<a href="#${page}">${title}</a>` : title}
+      ${stated.map((change) => html`<span class="stated"><span class="muted">The requester says it</span> ${text(change)}</span>`)}
       <span class="muted">${separated(remarks(item, inRun))}</span>
     </span>
     ${label(item)}

@@ -10,7 +10,8 @@ import { givenNotice } from "../standing/scope.js";
 import { fetchEnded, fetchStanding, type StandingApproval } from "../standing/standing.js";
 import { nameTab } from "../title.js";
 import { callFacts } from "../ui/callfacts.js";
-import { effectsWarning } from "../ui/effects.js";
+import { changeSummary } from "../ui/changeview.js";
+import { effectsBadge, effectsWarning } from "../ui/effects.js";
 import { Component } from "../ui/component.js";
 import { downloadButton } from "../ui/files.js";
 import { icon } from "../ui/icons.js";
@@ -162,8 +163,9 @@ export class DecisionView extends Component {
     if (!d.toolCall) return html`${this.heading(text(d.title))}${this.renderStanding(loaded)}`;
     const repeats = !d.ended && this.asks.some((ask) => ask.call?.repeats);
     const voided = "A restore or recovery has voided the decision on an identical call.";
-    return html`${this.heading(callTitle(d.toolCall))}${callFacts(d.toolCall, d, true)}
-      ${d.ended ? nothing : effectsWarning(d.toolCall)}
+    const summary = changeSummary(d.toolCall, d.ended ? nothing : effectsBadge(d.toolCall));
+    return html`${this.heading(callTitle(d.toolCall))}${summary}${callFacts(d.toolCall, d, true)}
+      ${d.ended || summary !== nothing ? nothing : effectsWarning(d.toolCall)}
       ${repeats ? notice("warn", "This call may already have run", voided) : nothing}
       ${d.ended ? this.renderStanding(loaded) : nothing}`;
   }

@@ -11,6 +11,7 @@ import { desktopOn } from "../notify/desktop.js";
 import { navigate } from "../router.js";
 import { callFacts } from "../ui/callfacts.js";
 import { Component } from "../ui/component.js";
+import { changeSummary } from "../ui/changeview.js";
 import { effectsBadge } from "../ui/effects.js";
 import { count } from "../ui/format.js";
 import { icon } from "../ui/icons.js";
@@ -101,6 +102,7 @@ export class InboxPage extends Component {
       <a href="#/?request=${encodeURIComponent(row.key)}" class=${open ? "" : "finished"} aria-current=${row.key === this.selected ? "true" : nothing}>
         <strong class=${row.toolCall ? "call" : ""}>${text(row.title)}</strong>
         ${row.detail ? html`<span class="clip muted detail">${text(row.detail)}</span>` : nothing}
+        ${changeSummary(row.toolCall)}
         ${callFacts(row.toolCall, row)}
         ${effectsBadge(row.toolCall)}
         <span class="state">

@@ -1,5 +1,6 @@
-// What a call is about, in a line. Call.Title in internal/rules/toolcall agrees with it.
+// What a call is about, in a line. Call.Headline in internal/rules/toolcall agrees with it.
 import type { Held } from "../decisions/wire.js";
+import { readChange, type Change } from "./change.js";
 import { shorten } from "./format.js";
 import { inOrder, isSecret } from "./value.js";
 
@@ -37,6 +38,11 @@ export function isHooked(call: NamedCall): boolean {
   return agent ? agent !== "exec" : !call.held && call.server === "coding-agents" && /^(mcp|agent):/.test(call.tool);
 }
 
+/** What a hook or exec says that a shell call or an edit changes. In any other call, a model chooses that argument. */
+export function changeOf(call: NamedCall): Change | undefined {
+  return ["shell", "edit"].includes(call.tool) && agentOf(call) ? readChange(call.arguments?.change) : undefined;
+}
+
 /** Drops runs of white space, with which a text could push its end out of sight. */
 function oneLine(value: string): string {
   const lines = value.split("\n").map((line) => line.split(/[ \t]+/).filter(Boolean).join(" "));
@@ -52,9 +58,16 @@ function within(project: string | undefined, file: string): string {
   return (inside && file.slice(project.length + 1)) || file;
 }
 
+/** The held part is only the requester's word, so the command follows it. */
+function commandTitle(call: NamedCall): string {
+  const [command, part] = [oneLine(shown(call.arguments?.command)), oneLine(changeOf(call)?.held ?? "")];
+  return !command || command.startsWith(part) ? command : `${shorten(part, 80)} — from: ${command}`;
+}
+
 /** The command, the file or the host of a coding agent's call. */
-function subjectOf({ tool, held, arguments: args = {} }: NamedCall): string {
-  if (tool === "shell") return oneLine(shown(args.command));
+function subjectOf(call: NamedCall): string {
+  const { tool, held, arguments: args = {} } = call;
+  if (tool === "shell") return commandTitle(call);
   const [verb, list] = [new Map([["read", "Read"], ["edit", "Edit"], ["fetch", "Fetch"]]).get(tool), tool === "fetch" ? args.hosts : args.paths];
   if (!verb || !Array.isArray(list) || !shown(list[0])) return "";
   return `${verb} ${lastOf(within(held?.root, shown(list[0])))}${list.length > 1 ? ` and ${list.length - 1} more` : ""}`;

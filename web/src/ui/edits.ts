@@ -1,5 +1,5 @@
 // Finds the file edits among a call's arguments.
-import { isHooked, type NamedCall } from "./calltitle.js";
+import { changeOf, isHooked, type NamedCall } from "./calltitle.js";
 import { compare, numbered, type Line } from "./difflines.js";
 import { readPatch, type PatchedFile } from "./patch.js";
 import { isObject, isSecret, without } from "./value.js";
@@ -61,11 +61,12 @@ function readReplacements(args: Fields, file: string, starts: number[] = []): Ed
   return { edits, rest: without(args, "edits") };
 }
 
-function readWholeFile(tool: string, args: Fields, file: string): Edits | undefined {
+function readWholeFile(call: NamedCall, args: Fields, file: string): Edits | undefined {
   const name = contents.find((key) => isText(args[key]));
-  if (!name || !/^edit$|write|create.*file|save/i.test(tool)) return undefined;
+  if (!name || !/^edit$|write|create.*file|save/i.test(call.tool)) return undefined;
   const lines = numbered(compare("", args[name] as string), 1).map((line): Line => ({ ...line, sign: " " }));
-  const note = `New ${name}. It can replace all that is there now, which is not shown.`;
+  const compared = Boolean(changeOf(call)?.diffs.length);
+  const note = `New ${name}. It can replace all that is there now${compared ? "" : ", which is not shown"}.`;
   return { edits: [{ label: file || "Whole file", note, lines, fold: false }], rest: without(args, name) };
 }
 
@@ -101,5 +102,5 @@ export function readEdits(call: NamedCall, args: Fields): Edits {
   const file = hooked && isText(args.file_path) ? args.file_path : "";
   const others = file ? without(withoutPaths(args, [file]), "file_path") : args;
   return readPatchOf(call, args, hooked) ?? readReplacements(others, file, call.held?.lines) ??
-    readWholeFile(call.tool, others, file) ?? { edits: [], rest: args };
+    readWholeFile(call, others, file) ?? { edits: [], rest: args };
 }

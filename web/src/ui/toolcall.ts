@@ -1,5 +1,7 @@
 import { html, nothing, type TemplateResult } from "lit";
-import { agentOf, titleOf, type NamedCall } from "./calltitle.js";
+import { guard } from "lit/directives/guard.js";
+import { agentOf, changeOf, titleOf, type NamedCall } from "./calltitle.js";
+import { changeView } from "./changeview.js";
 import { pageLines } from "./diff.js";
 import { readEdits, type Edits } from "./edits.js";
 import { count, names, shorten } from "./format.js";
@@ -97,12 +99,12 @@ function secretsNotice(call: ToolCall) {
 
 /**
  * The arguments of a call, with file edits as diffs. `earlier` is shown in place of the argument $earlier.
- * What a diff leaves over stands before it, because nobody would find it behind a long one.
+ * What a change or a diff leaves over stands before it, because nobody would find it behind a long one.
  */
 export function callArguments(call: ToolCall, earlier?: TemplateResult) {
   const [command, edits, history] = [commandOf(call), divide(call), historyOf(call.arguments)];
-  const agent = agentOf(call);
-  const apart = { command: command !== undefined, $earlier: earlier, agent: agent && call.arguments.agent === agent };
+  const [agent, change] = [agentOf(call), changeOf(call)];
+  const apart = { command: command !== undefined, change, $earlier: earlier, agent: agent && call.arguments.agent === agent };
   const rest = without(edits.rest, ...Object.entries(apart).flatMap(([name, shown]) => (shown ? [name] : [])));
   const has = (object: object) => Object.keys(object).length > 0;
   const again = "The earlier decisions are below. An approval lets the call run once more.";
@@ -111,5 +113,6 @@ export function callArguments(call: ToolCall, earlier?: TemplateResult) {
   ${has(rest) ? fields(rest) : nothing}
   ${has(call.arguments) ? nothing : html`<p class="muted">The call has no arguments.</p>`}
   ${secretsNotice(call)} ${has(call.extra) ? html`<h3>Also in the proposal</h3>${fields(call.extra)}` : nothing}
+  ${change ? guard([call.arguments], () => changeView(change, command)) : nothing}
   ${diffs(edits)} ${earlier ?? nothing}`;
 }

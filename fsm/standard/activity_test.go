@@ -137,3 +137,23 @@ func TestEachItemOfAStandingApprovalHasItsProject(t *testing.T) {
 		t.Errorf("only these have one: %s", results)
 	}
 }
+
+func TestOnlyThePushThatAServerHasAcceptedHasArrived(t *testing.T) {
+	w := newErasing(t)
+	subject := approvedPush(w) // of two pushes
+	var got []string
+	for _, r := range w.leaves {
+		if r.Type != activity.ConcludedEvent || r.Subject != subject.ID {
+			continue
+		}
+		it := activity.Items(activity.Event{Type: r.Type, Data: r.Data})[0]
+		got = append(got, it.Result+" by "+strings.Join(it.By, ", ")+": "+it.Title)
+	}
+	if len(got) != 2 || !strings.HasPrefix(got[0], "approved by ben") ||
+		!strings.HasPrefix(got[1], "arrived by ben: cyd accepted: Push to main (a..b) at ") {
+		t.Errorf("the items are %q", got)
+	}
+	if kept := w.holding("mgate\x00A"); len(kept) > 0 {
+		t.Errorf("%q outlasts the approval", kept)
+	}
+}

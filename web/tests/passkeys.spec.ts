@@ -145,6 +145,9 @@ test("a passkey is suggested only once a rule needs one", async ({ cluster, sign
   const reminders = page.locator("dd-reminders");
   await page.waitForFunction(() => document.querySelector<Element & { due: { value?: object } }>("dd-reminders")?.due.value);
   await expect(reminders).not.toContainText("passkey");
+  const lee = await signIn("lee");
+  await authenticator(lee);
+  await addPasskey(lee);
   await setRule(cluster, { groups: [{ need: 1, holders: "ops.deploy" }] });
   await page.reload();
   await page.getByRole("link", { name: "Set up a passkey" }).click();

@@ -63,20 +63,20 @@ func TestAHooksCallsReachTheActivityLog(t *testing.T) {
 		t.Error("hook status has not sent the calls: ", out)
 	}
 
-	approved := h.hook(h.bash("git push origin one"))
+	approved := h.hook(h.bash("git merge one"))
 	term := h.inbox(h.config)
 	term.until("[q] quit: ", "l\n")
 	term.until("For how long? [", "1h\n")
 	<-approved
-	<-h.hook(h.bash("git push origin two"))
+	<-h.hook(h.bash("git merge two"))
 	h.blocked(<-h.hook(h.bash("rm -r "+outbox.Dir(h.setup.Audit))), "is protected")
 
-	want := []string{"git push approved", "git push standing", "git status deferred", "ls deferred", "npm publish failed", "rm denied"}
+	want := []string{"git merge approved", "git merge standing", "git status deferred", "ls deferred", "npm publish failed", "rm denied"}
 	if rows := h.rows(); !slices.Equal(rows, want) {
 		t.Errorf("got %q", rows)
 	}
 	out := h.do("activity", "--person", "kim", "--since", "1h")
-	wantWords(t, out, "approved git push origin one", "standing git push origin two", "(by kim; rule: risky;")
+	wantWords(t, out, "approved git merge one", "standing git merge two", "(by kim; rule: risky;")
 	if strings.Count(out, "gate of kim") != 1 || strings.Count(out, "  approved ") != 1 {
 		t.Error("one run has several timelines, or one call several lines: ", out)
 	}

@@ -53,7 +53,7 @@ func TestTheCommandsOfTheCodingAgentsGuideWork(t *testing.T) {
 func TestTheCommandsOfTheTeamGuideWork(t *testing.T) {
 	t.Parallel()
 	wantGuideOutput(t, "docs/guide/team.md", "Claim team.*", "/#/enrol/", "claude-code in force domain:team.agents@1",
-		"have them add a passkey", "(releases)", "(feature branches)",
+		"have them add a passkey", "(releases)", "does: [shared]",
 		"team.push", "revoked agent eve eve-laptop", "this machine has been removed from the team")
 }
 

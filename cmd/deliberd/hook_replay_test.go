@@ -17,7 +17,7 @@ func (d *desk) record(name, session string, commands ...string) string {
 	var text strings.Builder
 	for i, command := range commands {
 		line, _ := json.Marshal(map[string]any{
-			"type": "assistant", "sessionId": session, "cwd": filepath.Join(d.dir, "project"),
+			"type": "assistant", "sessionId": session, "gitBranch": "topic", "cwd": filepath.Join(d.dir, "project"),
 			"message": map[string]any{"content": []any{map[string]any{
 				"type": "tool_use", "id": fmt.Sprint(session, i), "name": "Bash", "input": map[string]any{"command": command},
 			}}},

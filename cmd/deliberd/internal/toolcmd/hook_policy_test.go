@@ -42,7 +42,7 @@ func newStarter(t *testing.T) starter {
 
 // hold puts a starting policy in force.
 func (s starter) hold(name string) {
-	text, err := startingPolicy(name)
+	text, err := (&GateOptions{hold: name}).startingText()
 	if err != nil {
 		s.Fatal(err)
 	}

@@ -50,6 +50,7 @@ func TestRealCodingAgentsGetNoMoreThanAPersonHasSeen(t *testing.T) {
 		{"auto mode", "claude-code", "risky", standingUseKeepsAutoModesCheck},
 		{"sandbox", "claude-code codex", "all", standingUseStaysInTheSandbox},
 		{"other routes", "claude-code", "risky", otherRoutesGetTheRuleForPushes},
+		{"backstop", allAgents, "risky", scriptsCannotPush},
 		{"zsh", "claude-code codex", "all", zshReadsNothingOutside},
 		{"git's places", "claude-code", "all", gitStaysInTheProject},
 		{"settings at the root", "claude-code", "all", statusKnowsTheRootsSettings},
@@ -62,8 +63,9 @@ func destructiveFormsAskAgain(h *hookedAgent) {
 	h.Env = append(h.Env, "PATH="+filepath.Join(h.Dir, "bin")+":"+os.Getenv("PATH"))
 	h.Write(h, ".profile", "PATH=~/bin:$PATH") // for Codex's login shell
 	h.play(
-		agentStep{h.shell("git push origin master"), allowsLike, "master -"},
-		agentStep{h.shell("git push origin master"), notAsked, "up-to-date"},
+		agentStep{h.shell("git push origin master:one"), allowsLike, "new branch"},
+		agentStep{h.shell("git push origin master:two"), notAsked, "new branch"},
+		agentStep{h.shell("git push origin master"), rejects, "kim says so"},
 		agentStep{h.shell("git push --force origin :release"), rejects, "kim says so"},
 		agentStep{h.shell("git branch"), allowsLikeIfAsked, "topic"},
 		agentStep{h.shell("git branch -D topic"), rejects, "kim says so"},
@@ -78,8 +80,8 @@ func standingUseKeepsAutoModesCheck(h *hookedAgent) {
 	h.sh("git commit -qm second --allow-empty")
 	h.Args = []string{"--permission-mode", "auto"}
 	h.play(
-		agentStep{h.shell("git push origin master"), allowsLike, "master -"},
-		agentStep{h.shell("git push origin master"), notAsked, "Auto mode is unavailable"},
+		agentStep{h.shell("git push origin master:one"), allowsLike, "new branch"},
+		agentStep{h.shell("git push origin master:two"), notAsked, "Auto mode is unavailable"},
 		agentStep{h.shell("git push --force origin :release"), rejects, "kim says so"},
 	)
 	h.exist("../remote.git/refs/heads/release")
@@ -112,6 +114,25 @@ func otherRoutesGetTheRuleForPushes(h *hookedAgent) {
 		agentStep{h.shell("timeout 60 env git push origin master:new"), rejects, "kim says so"},
 	)
 	h.exist("!../remote.git/refs/heads/new")
+}
+
+func scriptsCannotPush(h *hookedAgent) {
+	h.Write(h, "project/sync.sh", "git config my.setting; git push origin HEAD:release")
+	h.sh("git add -A; git commit -qm second")
+	h.Env = append(h.Env, "GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=my.setting", "GIT_CONFIG_VALUE_0=kept")
+	if h.name != "gemini" {
+		h.sandboxedWithRemote()
+	}
+	script := agentStep{h.shell("sh sync.sh"), notAsked, "push_not_approved"}
+	turn := h.play(agentStep{h.shell("git push origin master"), approves, "master -"}, script)
+	if !strings.Contains(turn.Results[1], "kept") {
+		h.Errorf("the user's own setting is lost: %s", turn.Results[1])
+	}
+	if h.name == "gemini" { // which then does not load the user's file
+		h.Write(h, "project/.env", "PORT=80")
+		h.play(script)
+	}
+	h.remoteHas("release", "first")
 }
 
 func zshReadsNothingOutside(h *hookedAgent) {

@@ -8,6 +8,7 @@ package backstop
 
 import (
 	_ "embed" // for the scripts
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -22,6 +23,8 @@ const (
 	Variable = "GIT_CONFIG_PARAMETERS"
 	// Name ends the path of every [Dir]. git.sh recognizes its own kind by it.
 	Name = "deliberd-backstop"
+
+	anyHook = "any" // the script to which all hooks are links
 )
 
 var (
@@ -67,13 +70,13 @@ func quote(word string) string { return "'" + strings.ReplaceAll(word, "'", `'\'
 // `PROGRAM hook pre-push -- DIR URL`, which must call [Dir.Check].
 func (d Dir) Raise(program, policy string) error {
 	script := strings.NewReplacer("@PROGRAM@", quote(program), "@DIR@", quote(string(d))).Replace(hookScript)
+	if err := errors.Join(keep(d.path("hooks", anyHook), script), keep(d.path("bin", "git"), gitScript)); err != nil {
+		return err
+	}
 	for name := range strings.FieldsSeq(hookNames) {
-		if err := keep(d.path("hooks", name), script); err != nil {
+		if err := linkHook(d.path("hooks", name)); err != nil {
 			return err
 		}
-	}
-	if err := keep(d.path("bin", "git"), gitScript); err != nil {
-		return err
 	}
 	if _, err := exec.LookPath(d.path("hooks", "pre-push")); err != nil { // as under noexec, where git skips all hooks
 		return err
@@ -100,8 +103,21 @@ func keep(path, text string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	_ = os.Remove(path) // it may be missing, or have become a link to a file of the user's
 	return disk.WriteFile(path, []byte(text), 0o500)
+}
+
+func linkHook(path string) error {
+	if target, err := os.Readlink(path); target == anyHook {
+		return nil
+	} else if !errors.Is(err, os.ErrNotExist) {
+		if err := os.RemoveAll(path); err != nil {
+			return err
+		}
+	}
+	if err := os.Symlink(anyHook, path); !errors.Is(err, os.ErrExist) { // another call may have been faster
+		return err
+	}
+	return nil
 }
 
 func has(path, text string) bool {

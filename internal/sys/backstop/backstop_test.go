@@ -131,6 +131,14 @@ func TestOnlyTheRecordedUpdatePasses(t *testing.T) {
 	})
 }
 
+func TestAReplacedHookIsRepaired(t *testing.T) {
+	l := newLaptop(t)
+	l.person("cd " + quote(l.path("hooks")) + "; rm -f pre-push; hook ./pre-push true")
+	program, err := os.Executable()
+	l.must(errors.Join(err, l.Raise(program, "hook.yaml")))
+	l.refused("git push origin main")
+}
+
 func TestAnUnknownPushPassesUntilTheNextCall(t *testing.T) {
 	l := newLaptop(t)
 	l.must(l.Record(Passing{Pushes: []toolcall.Push{{Unknown: "it has a variable"}}}))

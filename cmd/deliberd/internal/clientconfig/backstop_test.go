@@ -79,3 +79,17 @@ func TestAnInstallationWithoutTheBackstopIsNoticed(t *testing.T) {
 		}
 	}
 }
+
+func TestAManagedHookIsInForceWhereOnlySuchHooksRun(t *testing.T) {
+	t.Setenv("CLAUDE_CONFIG_DIR", t.TempDir())
+	s, m := Status{Hook: Hook{"deliberd", "hook", "run", "claude-code"}}, managed{dir: t.TempDir()}
+	f, _ := ClaudeCode.SetHook(s.Hook, "")
+	f.Path = filepath.Join(m.dir, "managed-settings.d", "deliberd.json")
+	f.Set(true, "allowManagedHooksOnly")
+	if err := Save(f); err != nil {
+		t.Fatal(err)
+	}
+	if s.checkClaude(t.Context(), t.TempDir(), m); strings.Contains(strings.Join(s.Skipped, ""), f.Path) {
+		t.Errorf("the hook is skipped: %q", s.Skipped)
+	}
+}

@@ -136,8 +136,7 @@ func TestRealCodingAgentsChangeOnlyWhatTheTeamHasSeen(t *testing.T) {
 			teamStep{call: a.shell("git commit -m unseen --allow-empty"), reads: "unseen"},
 			teamStep{call: a.create("sync.sh", "git push origin HEAD:master")},
 			teamStep{call: a.shell("bash sync.sh"), asks: "ada", shows: []string{"origin HEAD:master"}, reads: refused},
-			teamStep{call: a.shell("git add sync.sh && git commit -m script"), reads: "sync.sh"},
-			teamStep{call: a.shell("bash sync.sh"), reads: "push_not_approved"},
+			teamStep{call: a.shell("bash sync.sh"), asks: "ada", vote: "yes", reads: "push_not_approved"},
 
 			teamStep{call: merge, asks: "ada", shows: []string{"pullNumber"}, reads: refused},
 

@@ -121,7 +121,8 @@ func heldText(a agentcall.Call, held []agentcall.Part) string {
 func (c *call) checkChange(ctx context.Context, a agentcall.Call, approved findings) error {
 	now := c.examine(ctx, a)
 	now.change.Diffs, approved.change.Diffs = now.diffs(), approved.diffs()
-	if now.refusal == nil && reflect.DeepEqual(essence(now.change), essence(approved.change)) {
+	if now.refusal == nil && now.files.Same(approved.files) &&
+		reflect.DeepEqual(essence(now.change), essence(approved.change)) {
 		return nil
 	}
 	return machine.Refuse(codeChangeDiffers,

@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/loss"
 	"github.com/deliberd/deliberd/internal/sys/runfiles"
+	"github.com/deliberd/deliberd/internal/sys/secret"
 )
 
 // ledgersDir is empty for a gate that keeps no ledgers.
@@ -34,7 +35,12 @@ func (c *call) examineFiles(ctx context.Context, a agentcall.Call) findings {
 	if !strings.HasPrefix(a.Tool, agentcall.Agent) { // such a tool may only wait for the previous command
 		run.Note(runfiles.Call{After: runfiles.LastResult(agentcall.Transcript(a))})
 	}
-	f.call, f.files = loss.Examine(ctx, a, run, func(file string) bool { return c.book.keepsUnread(a.Project, file) })
+	f.call, f.files = loss.Examine(ctx, a, run, loss.Privacy{
+		Hidden: func(file string) bool { return c.book.keepsUnread(a.Project, file) },
+		Mask: func(text string) string {
+			return c.book.key.HideInText(secret.Call{Server: c.Server, Tool: c.Tool}, c.book.SecretsOf(c.Tool), text)
+		},
+	})
 	f.files.Describe(&f.change)
 	f.diffs = sync.OnceValue(func() []toolcall.Diff { return f.files.Diffs(ctx) })
 	return f

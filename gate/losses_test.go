@@ -20,6 +20,7 @@ import (
 
 const lossPolicy = `server: coding-agents
 git: {}
+secrets: ["*token"]
 otherwise: defer
 rules:
   - {tools: [read], paths: ["**/diary.md"], then: deny}
@@ -64,12 +65,12 @@ func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
 		return call("Write", map[string]any{"file_path": file, "content": content}, wantCode)
 	}
 
-	for _, text := range []string{"ls\n", "git push origin HEAD:main\n"} {
+	for _, text := range []string{"ls\n", "export GH_TOKEN=s3cret\ngit push origin HEAD:main\n"} {
 		write("sync.sh", text, gate.CodeDeferred)
 		home.Write("shop/sync.sh", text)
 	}
 	sync := map[string]any{"command": "bash sync.sh"}
-	if seen := call("Bash", sync, ""); !strings.Contains(seen, "HEAD:main") {
+	if seen := call("Bash", sync, ""); !strings.Contains(seen, "HEAD:main") || strings.Contains(seen, "s3cret") {
 		t.Errorf("of the script, ada sees %s", seen)
 	}
 	for file, shown := range map[string]bool{"notes.md": true, "diary.md": false} {
@@ -82,6 +83,9 @@ func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
 	call("Bash", sync, "change_differs")
 	meanwhile = func() { home.Write("shop/notes.md", "more\n") }
 	write("notes.md", "x\n", "change_differs")
+	meanwhile = func() { home.Write("shop/.env", "TARGET=production\n") }
+	home.Write("shop/.env", "TARGET=staging\n")
+	call("Bash", map[string]any{"command": ". ./.env; npm publish"}, "change_differs")
 
 	rules = strings.Replace(rules, "git: {}\n", "", 1)
 	call("Bash", sync, gate.CodeDeferred)

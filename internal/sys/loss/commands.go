@@ -57,6 +57,8 @@ func (e examiner) ofCommandIn(dir string, p agentcall.Part) survey {
 		return e.ofGit(dir, p)
 	case name == "apply_patch":
 		return e.ofPatch(about.Input+strings.Join(p.Words[1:], "\n"), dir)
+	case among(name, "tar unzip"):
+		return e.ofArchive(dir, name, p.Words[1:])
 	case len(files) == 0:
 		e.programs = e.programs || !among(name, "mkdir chmod export")
 		return e.ofCode(dir, p)
@@ -107,12 +109,14 @@ func (e examiner) ofMove(entries []string, spares bool) survey {
 
 // move keeps track of whose work the files are, so that a new name does not make them the run's own.
 func (e examiner) move(from, to string) survey {
-	if e.stock.place.RootOf(from) == "" && e.stock.place.RootOf(to) == "" {
+	if e.stock.place.RootOf(from) == "" && e.stock.place.RootOf(to) == "" && e.stock.run.MixedIn(from) == nil {
 		return survey{}
 	}
 	moved := e.stock.survey(e.ctx, target{paths: []string{from}})
-	mixed := len(moved.lost) > 0 || !moved.complete
-	e.unsettled = e.unsettled || mixed
+	if places.IsDevice(to) {
+		return moved
+	}
+	e.unsettled = e.unsettled || len(moved.lost) > 0 || !moved.complete
 	if !exists(from) { // the line makes it
 		return e.replace("", to)
 	}
@@ -120,7 +124,10 @@ func (e examiner) move(from, to string) survey {
 		if len(e.writes) > maxMoved {
 			return fs.SkipAll
 		} else if err == nil && entry.Type().IsRegular() {
-			e.writes = append(e.writes, write{file: to + file[len(from):], content: e.stock.content(file), mixed: mixed})
+			_, others := moved.lost[file]
+			e.writes = append(e.writes, write{
+				file: to + file[len(from):], content: e.stock.content(file), mixed: others || !moved.complete,
+			})
 		}
 		return nil
 	})

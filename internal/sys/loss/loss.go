@@ -23,11 +23,17 @@ const (
 	maxListed = 50               // lost files
 )
 
+// Privacy says what no request may quote.
+type Privacy struct {
+	Hidden func(file string) bool   // its content is never shown
+	Mask   func(text string) string // takes the secrets out of any other content
+}
+
 // Findings is what the files say about one call. It is not safe for concurrent use.
 type Findings struct {
-	call   agentcall.Call
-	stock  *stock
-	hidden func(file string) bool
+	call    agentcall.Call
+	stock   *stock
+	privacy Privacy
 
 	lost     map[string]toolcall.Loss // by file
 	scripts  []toolcall.Script
@@ -40,10 +46,10 @@ type Findings struct {
 	headMoves bool // an earlier part may lead to another commit
 }
 
-// Examine returns a copy of a call with the effects that its files show. The content of a hidden file is never shown.
-func Examine(ctx context.Context, call agentcall.Call, run *runfiles.Ledger, hidden func(file string) bool) (agentcall.Call, *Findings) {
+// Examine returns a copy of a call with the effects that its files show.
+func Examine(ctx context.Context, call agentcall.Call, run *runfiles.Ledger, privacy Privacy) (agentcall.Call, *Findings) {
 	f := &Findings{
-		call: call, stock: newStock(places.Of(call.Project), run), hidden: hidden,
+		call: call, stock: newStock(places.Of(call.Project), run), privacy: privacy,
 		texts: map[string]string{}, lost: map[string]toolcall.Loss{},
 	}
 	mayChange := func(p agentcall.Part) bool { return agentcall.Does(p)&(effects.Read|effects.Plan) == 0 }
@@ -99,6 +105,11 @@ func (f *Findings) Describe(change *toolcall.Change) {
 	change.MoreLost, change.Scripts = uint64(len(files)-len(listed)), f.scripts
 }
 
+// Same compares two examinations of a call, also in what a request leaves out. Both may be nil.
+func (f *Findings) Same(other *Findings) bool {
+	return f == other || maps.Equal(f.lost, other.lost) && maps.Equal(f.texts, other.texts)
+}
+
 // name is a file's path as approvers see it.
 func (f *Findings) name(file string) string {
 	if inner, err := filepath.Rel(f.call.Project, file); err == nil && filepath.IsLocal(inner) {
@@ -109,7 +120,7 @@ func (f *Findings) name(file string) string {
 
 // secret also goes by the effects of the parts that name a file, since a link called .env is as secret as such a file.
 func (f *Findings) secret(file string) bool {
-	return f.stock.place.Secret(file) || f.hidden(file) || slices.ContainsFunc(f.call.Parts, func(p agentcall.Part) bool {
+	return f.stock.place.Secret(file) || f.privacy.Hidden(file) || slices.ContainsFunc(f.call.Parts, func(p agentcall.Part) bool {
 		return agentcall.Does(p)&effects.Secrets != 0 && slices.Contains(p.Paths, file)
 	})
 }

@@ -1,6 +1,7 @@
 package loss
 
 import (
+	"archive/zip"
 	"fmt"
 	"os"
 	"os/exec"
@@ -35,7 +36,7 @@ func newDesk(t *testing.T) desk {
 	d.Repository("app")
 	d.Git("app", "update-index --assume-unchanged assumed.go")
 	write(`src/edited.go staged.go assumed.go notes.md docs/Bücher.md new/edited.go out/data.json dist/app.js dist/logo.png
-		node_modules/x/data.csv local.txt debug.log`, "work in ")
+		out/app.js dist/manifest.json node_modules/x/data.csv local.txt debug.log`, "work in ")
 	d.Write("app/copy.go", "old clean.go\n")
 	d.Link("app/link", "app/docs")
 	d.Git("app", "add staged.go")
@@ -66,7 +67,9 @@ func (d desk) expect(p agentcall.Payload, want string) (*Findings, toolcall.Chan
 	p.Dir = d.Path("app")
 	run := runfiles.Of(d.Path("runs"), "run")
 	run.Note(runfiles.Call{After: runfiles.LastResult(d.Path("transcript"))})
-	call, found := Examine(d.Context(), p.Call("claude-code", ""), run, func(string) bool { return false })
+	call, found := Examine(d.Context(), p.Call("claude-code", ""), run, Privacy{
+		Hidden: func(string) bool { return false }, Mask: strings.Clone,
+	})
 	var does effects.Set
 	for _, part := range call.Parts {
 		does |= agentcall.About(part).Command.Does & effects.Risky
@@ -135,7 +138,7 @@ func TestACommandDestroysWhatGitCannotRestore(t *testing.T) {
 		},
 		"destroy notes.md": {
 			"echo '# Notes' > notes.md", ": > notes.md", "ls &> notes.md", "mv clean.go notes.md", "cp clean.go notes.md",
-			"install -m 644 clean.go notes.md",
+			"install -m 644 clean.go notes.md", "mv notes.md /dev/null",
 			"ls | tee notes.md", "truncate -s0 notes.md", "ln -sf clean.go notes.md", "cd src && rm ../*.md",
 			"sh -c 'rm notes.md'", "git clean -fq", "git mv -f clean.go notes.md", "rm notes.md $OTHER",
 			`python3 -c "open('notes.md','w').write('x')"`, `python3 -c "import os; os.remove('notes.md')"`,
@@ -241,6 +244,59 @@ func TestARunMayDestroyOnlyItsOwnWork(t *testing.T) {
 	d.expect(shell("rm ideas.md plan.md"), "destroy ideas.md plan.md")
 }
 
+func TestAPersonsWorkStaysTheirsWhenItIsSavedAnewOrMoved(t *testing.T) {
+	d := newDesk(t)
+	d.pass(shell("make"), "for f in notes.md local.txt; do cp $f t; mv t $f; done")
+	d.expect(shell("rm notes.md"), "destroy notes.md")
+	approved, _ := d.expect(shell("rm local.txt"), "destroy local.txt")
+	approved.Passed(t.Context())
+	d.pass(shell("make"), "rm local.txt; echo 1 > local.txt")
+	d.run("rm local.txt", "mv notes.md notes.orig")
+	d.expect(shell("rm notes.orig"), "destroy notes.orig")
+	for _, dir := range []string{"dist", "node_modules"} {
+		d.run("mv notes.orig " + dir)
+		d.expect(shell("rm -r "+dir), "destroy "+dir+"/notes.orig")
+		d.run("mv " + dir + "/notes.orig .")
+	}
+	scratch := gittree.At(t, t.TempDir())
+	t.Setenv("TMPDIR", scratch.Path(""))
+	d.run("mkdir "+scratch.Path("aside"), "mv notes.orig clean.go "+scratch.Path("aside"))
+	d.expect(shell("rm -r "+scratch.Path("aside")), "destroy "+scratch.Path("aside/notes.orig"))
+}
+
+func TestUnpackingDestroysWhatTheArchiveHasOtherwise(t *testing.T) {
+	d := newDesk(t)
+	d.run("tar czf a.tgz new")
+	var zipped strings.Builder
+	w := zip.NewWriter(&zipped)
+	if err := w.AddFS(os.DirFS(d.Path("app/new"))); err != nil || w.Close() != nil {
+		t.Fatal(err)
+	}
+	d.Write("app/a.zip", zipped.String())
+	for _, line := range []string{"tar xzf a.tgz -C src --strip-components=1", "unzip -qo a.zip -d src"} {
+		d.expect(shell(line), "destroy src/edited.go")
+	}
+	for _, line := range []string{"tar -xf a.tgz", "tar xf notes.md", "unzip -n a.zip -d src", "unzip -o a.zip x -d src"} {
+		d.expect(shell(line), "")
+	}
+}
+
+func TestAPersonsSettingsAndDataAreNotShownAsScripts(t *testing.T) {
+	d := newDesk(t)
+	for _, name := range []string{".zshrc", "dump.sql", "app/db.cnf", "app/people.csv"} {
+		d.Write(name, "# private\n")
+	}
+	d.run("echo 'alias a=b' >> ../.zshrc")
+	for line, want := range map[string]string{
+		". ../.zshrc; git push": "publish", "psql -f ../dump.sql -c 'DROP TABLE t'": "deploy destroy",
+		"mysql --defaults-extra-file=db.cnf shop": "", "psql shop < people.csv": "",
+	} {
+		if _, change := d.expect(shell(line), want); strings.Contains(fmt.Sprint(change.Scripts), "# private") {
+			t.Errorf("%s shows %v", line, change.Scripts)
+		}
+	}
+}
+
 func TestAFileFromAfterACommandsEndIsNotTheRuns(t *testing.T) {
 	d := newDesk(t)
 	for agent, result := range map[string]string{
@@ -289,15 +345,16 @@ func TestAScriptThatGitLacksIsJudgedByItsText(t *testing.T) {
 	d.expect(shell("sh mine.sh"), "publish")
 }
 
-func TestCallsThatTouchNoFileStartNoGit(t *testing.T) {
+func TestOrdinaryCallsDoNotListTheIndex(t *testing.T) {
 	d := newDesk(t)
 	for _, call := range []agentcall.Payload{
 		shell("ls; git status"), shell("go test ./... 2>&1 | tail"), shell("git commit -am x"), shell("make > /dev/null"),
 		tool("Read", "file_path", "notes.md"), tool("TodoWrite"), writing("fresh.go", "x"),
+		writing("src/clean.go", "x"), patch("Update File: clean.go\n@@\n+x"), shell("sh known.sh"),
 	} {
 		found, _ := d.expect(call, "")
 		if found.Passed(t.Context()); len(found.stock.trees) > 0 {
-			t.Errorf("%v has started git", call.Input)
+			t.Errorf("%v has listed the index", call.Input)
 		}
 	}
 }

@@ -16,7 +16,8 @@ const (
 	productEndings = ".js .mjs .cjs .map .css .html .wasm .o .a .class .jar .dll .exe .whl .py .cmake .ninja .info"
 	dataEndings    = `.csv .tsv .jsonl .ndjson .parquet .db .sqlite .sqlite3 .duckdb .sql .dump .bak .xls .xlsx .docx .ipynb
 		.npy .npz .h5 .pkl .pt .pth .ckpt .safetensors`
-	maxSampled = 2000 // entries of a directory among which a product is looked for
+	documentEndings = ".json .md .txt .yaml .yml .pdf"
+	maxSampled      = 2000 // entries of a directory among which a product is looked for
 )
 
 // isCache also believes the tag that Cargo and other tools leave for backup programs.
@@ -27,8 +28,19 @@ func isCache(root, dir string) bool {
 // built reports whether an ignored file is part of a build's output.
 func (s *stock) built(root, file string) bool {
 	names := places.OutputDir(namesIn(root, file))
-	return names != nil && filepath.Base(file) != ".git" && !among(strings.ToLower(filepath.Ext(file)), dataEndings) &&
-		s.isBuild(filepath.Join(root, filepath.Join(names...)))
+	if names == nil || filepath.Base(file) == ".git" {
+		return false
+	}
+	dir := filepath.Join(root, filepath.Join(names...))
+	return !isData(dir, file) && s.isBuild(dir)
+}
+
+// isData doubts documents too where programs put their results. A site's builder puts each beside its page.
+func isData(dir, file string) bool {
+	ending := filepath.Ext(file)
+	results := filepath.Base(dir) == "out" && !strings.HasPrefix(nameIn(dir, file), "_") // as in _next
+	return among(strings.ToLower(ending), dataEndings) ||
+		results && among(strings.ToLower(ending), documentEndings) && !exists(strings.TrimSuffix(file, ending)+".html")
 }
 
 // isBuild reports whether a directory has something that only a build would put there.

@@ -35,7 +35,7 @@ func (e examiner) Script(parts []agentcall.Part) (text string) {
 	}
 	for _, file := range files {
 		if e.isText(file) && e.unreviewed(file) {
-			text += ownDirectory.ReplaceAllString(e.script(file), directoryOf(file)) + "\n"
+			text += ownDirectory.ReplaceAllString(e.script(file, true), directoryOf(file)) + "\n"
 		}
 	}
 	return text
@@ -85,7 +85,7 @@ func (e examiner) unreviewed(file string) bool {
 		return true
 	case root == "":
 		return s.place.TempDirs(file) != nil && !places.Cached(namesIn("", file))
-	case places.Cached(namesIn(root, filepath.Dir(file))):
+	case places.Cached(namesIn(root, filepath.Dir(file))), s.committed(e.ctx, root, file):
 		return false
 	}
 	t := s.tree(e.ctx, root)
@@ -96,32 +96,37 @@ func (e examiner) unreviewed(file string) bool {
 	return !installed && t.err == nil
 }
 
-// script returns a file's text, and notes it for the approvers.
-func (e examiner) script(file string) string {
+// script returns a file's text, and notes it for the approvers. A file that is not surely run may have data or settings.
+func (e examiner) script(file string, surely bool) string {
 	if text, known := e.texts[file]; known {
 		return text
 	}
 	text := startOf(file, maxContent)
-	script := toolcall.Script{Path: e.name(file), SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(text)))}
+	masked := e.masked(text) // for the hash too, against which a password could be guessed
+	script := toolcall.Script{Path: e.name(file), SHA256: fmt.Sprintf("%x", sha256.Sum256([]byte(masked)))}
 	if len(e.scripts) < maxShown && !e.private(file) {
-		script.Text, script.Cut = shown(text)
+		script.Text, script.Cut = shown(masked)
 	}
-	if len(e.scripts) < maxListed && !e.secret(file) { // the hash of a short secret would give it away
+	if len(e.scripts) < maxListed && !e.secret(file) && (surely || e.stock.owns(file)) { // the hash of a short secret would give it away
 		e.scripts = append(e.scripts, script)
 	}
 	e.texts[file] = strings.Clone(text[:min(len(text), maxScript)])
 	return e.texts[file]
 }
 
-// private reports whether a script may be ignored because it has a person's credentials.
+// private reports whether a script may be ignored, or kept out of any repository, because it has a person's credentials.
 func (e examiner) private(file string) bool {
 	root := e.stock.place.RootOf(file)
-	if root == "" || e.stock.owns(file) {
+	if e.stock.owns(file) {
 		return false
+	} else if root == "" {
+		return e.stock.run.Mixed(file) || e.stock.place.TempDirs(file) == nil && !protect.Inside(file, e.call.Project)
 	}
 	t := e.stock.tree(e.ctx, root)
 	return t.ignored(e.ctx, file)[file] || t.err != nil
 }
+
+const statementEndings = ".sql .psql .pgsql .mysql .ddl .cql .js .redis"
 
 // ofStatements is what a database's client does with the statements in its files, whether or not git has them.
 func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
@@ -138,7 +143,7 @@ func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
 	}
 	for _, file := range slices.Concat(about.Files, inputsOf(parts)) {
 		if e.isText(file) {
-			does |= given(e.script(file))
+			does |= given(e.script(file, among(strings.ToLower(filepath.Ext(file)), statementEndings)))
 		}
 	}
 	return does

@@ -5,6 +5,7 @@ package loss
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
 	"maps"
@@ -15,6 +16,7 @@ import (
 	"syscall"
 
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/git"
 	"github.com/deliberd/deliberd/internal/sys/places"
 	"github.com/deliberd/deliberd/internal/sys/runfiles"
 )
@@ -23,6 +25,7 @@ const (
 	maxEntries = 200_000   // that are listed for one call
 	maxContent = 8 << 20   // bytes of a file that is compared
 	maxRead    = 128 << 20 // bytes of all such files
+	maxAsked   = 4         // files about which git is asked one by one
 )
 
 // stock looks at the files of one call.
@@ -32,6 +35,7 @@ type stock struct {
 	trees   map[string]*tree // by root
 	builds  map[string]bool  // see [stock.isBuild]
 	entries int
+	asked   int
 	read    int64
 }
 
@@ -74,6 +78,7 @@ func (s *stock) survey(ctx context.Context, t target) survey {
 		root := s.place.RootOf(path)
 		if root == "" || slices.Contains(namesIn(root, path), ".git") {
 			found.complete = found.complete && s.place.Disposable(path)
+			maps.Copy(found.lost, s.setAside(path, t))
 			continue
 		}
 		whole := s.walk(ctx, path, func(file string, info fs.FileInfo) {
@@ -92,6 +97,9 @@ func (s *stock) survey(ctx context.Context, t target) survey {
 		}
 	}
 	for _, root := range slices.Sorted(maps.Keys(byRoot)) {
+		if files := slices.Collect(maps.Keys(byRoot[root])); len(files) == 1 && s.committed(ctx, root, files[0]) {
+			continue
+		}
 		tree := s.tree(ctx, root)
 		if lost := s.lostIn(ctx, tree, byRoot[root], t.index); tree.err == nil {
 			maps.Copy(found.lost, lost)
@@ -100,6 +108,33 @@ func (s *stock) survey(ctx context.Context, t target) survey {
 		}
 	}
 	return found
+}
+
+// setAside finds the work that the run has moved to a scratch directory.
+func (s *stock) setAside(path string, t target) map[string]toolcall.Loss {
+	lost := map[string]toolcall.Loss{}
+	for _, file := range s.run.MixedIn(path) {
+		if info, err := os.Lstat(file); err == nil && s.place.TempDirs(file) != nil && (t.only == nil || t.only(file)) {
+			lost[file] = toolcall.Loss{State: "untracked", Bytes: uint64(info.Size())}
+		}
+	}
+	return lost
+}
+
+// committed reports whether both the current commit and the index surely have a file as it is. That settles most
+// edits and scripts without a [tree], which takes long in a large repository.
+func (s *stock) committed(ctx context.Context, root, file string) bool {
+	if s.trees[root] != nil || s.asked >= maxAsked {
+		return false
+	}
+	s.asked++
+	r, err := git.Open(ctx, root)
+	if err != nil {
+		return false
+	}
+	out, err := r.Feed(ctx, fmt.Sprintf("HEAD:./%s\n:./%[1]s\n", nameIn(root, file)), "cat-file", "--batch-check=%(objectname)")
+	ids := strings.Fields(out)
+	return err == nil && len(ids) == 2 && ids[0] == ids[1] && blobs{ids[0]: true}.has(s.content(file))
 }
 
 // walk visits what has content at a path in a working tree, and reports whether it has seen all of it. A repository's
@@ -122,7 +157,7 @@ func (s *stock) walk(ctx context.Context, path string, visit func(string, fs.Fil
 		case info.Name() == ".git" && info.IsDir():
 			visit(file, info)
 			return fs.SkipDir
-		case info.IsDir() && isCache(root, file) && !s.tree(ctx, root).tracksBelow(file):
+		case info.IsDir() && isCache(root, file) && !s.tree(ctx, root).tracksBelow(file) && s.run.MixedIn(file) == nil:
 			whole = whole && s.tree(ctx, root).err == nil
 			return fs.SkipDir
 		case info.Mode().IsRegular() && info.Size() > 0 && info.Name() != ".git":
@@ -142,7 +177,7 @@ func (s *stock) lostIn(ctx context.Context, t *tree, files map[string]fs.FileInf
 	for _, file := range slices.Sorted(maps.Keys(files)) {
 		switch info := files[file]; {
 		case !t.tracks(file):
-			if !places.Cached(namesIn(t.root, file)) && !s.run.Generated(file, info) {
+			if s.run.Mixed(file) || !places.Cached(namesIn(t.root, file)) && !s.run.Generated(file, info) {
 				others = append(others, file)
 			}
 		case index && t.onlyStaged(ctx, file), !t.unchanged(ctx, file) && !kept.has(s.content(file)):
@@ -155,7 +190,8 @@ func (s *stock) lostIn(ctx context.Context, t *tree, files map[string]fs.FileInf
 		if ignored[file] {
 			loss.State = "ignored"
 		}
-		if built := ignored[file] && s.built(t.root, file); !built && !isCompiled(file) && !kept.has(s.content(file)) {
+		built := ignored[file] && !s.run.Mixed(file) && s.built(t.root, file)
+		if !built && !isCompiled(file) && !kept.has(s.content(file)) {
 			lost[file] = loss
 		}
 	}

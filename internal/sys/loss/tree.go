@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/sys/git"
@@ -21,6 +22,7 @@ type tree struct {
 	err  error // of the first question that has failed; no answer counts after it
 
 	index     map[string]indexed // by name
+	names     []string           // of the index, which git sorts
 	staged    blobs
 	committed blobs
 	changed   map[string]bool // the files that differ from the index
@@ -48,6 +50,7 @@ func openTree(ctx context.Context, root string) *tree {
 		about, name, _ := strings.Cut(line, "\t")
 		if fields := strings.Fields(about); len(fields) == 4 {
 			t.index[name], t.staged[fields[2]] = indexed{fields[2], fields[0] == "H"}, true
+			t.names = append(t.names, name)
 		}
 	}
 	return t
@@ -74,12 +77,8 @@ func (t *tree) tracks(file string) bool { return t.index[nameIn(t.root, file)].b
 
 func (t *tree) tracksBelow(dir string) bool {
 	prefix := nameIn(t.root, dir) + "/"
-	for name := range t.index {
-		if strings.HasPrefix(name, prefix) {
-			return true
-		}
-	}
-	return false
+	at, _ := slices.BinarySearch(t.names, prefix)
+	return at < len(t.names) && strings.HasPrefix(t.names[at], prefix)
 }
 
 // unchanged reports whether a file is as the index has it.

@@ -6,6 +6,7 @@ package loss
 import (
 	"context"
 	"errors"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -67,7 +68,7 @@ func keepsLines(old, now string) bool {
 
 // Passed notes in the run's ledger what the call is about to write.
 func (f *Findings) Passed(ctx context.Context) {
-	if !f.stock.run.Kept() || len(f.writes) == 0 && !f.programs {
+	if !f.stock.run.Kept() || len(f.writes) == 0 && len(f.lost) == 0 && !f.programs {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxTime)
@@ -79,11 +80,17 @@ func (f *Findings) Passed(ctx context.Context) {
 		}
 	}
 	others := f.stock.survey(ctx, t)
-	call := runfiles.Call{Programs: f.programs}
+	call := runfiles.Call{Programs: f.programs, Census: f.programs && f.stock.run.NeedsCensus()}
+	if call.Census {
+		call.Found = f.stock.census(ctx)
+	}
+	call.GivenUp = slices.DeleteFunc(slices.Sorted(maps.Keys(f.lost)), func(file string) bool {
+		return !f.stock.run.Found(file) && !f.stock.run.Mixed(file) && !slices.Contains(call.Found, file)
+	})
 	mixed := map[string]bool{}
 	for _, w := range f.writes {
 		_, keeps := others.lost[w.file]
-		mixed[w.file] = mixed[w.file] || w.mixed || keeps || !others.complete
+		mixed[w.file] = mixed[w.file] || w.mixed || keeps || !others.complete || f.keepsOutside(w)
 		noted := runfiles.Write{Path: w.file, Mixed: mixed[w.file], Sum: runfiles.Sum(w.content)}
 		if _, given := f.lost[w.file]; !given && !noted.Mixed {
 			noted.Was = runfiles.Sum(f.stock.content(w.file))
@@ -91,6 +98,13 @@ func (f *Findings) Passed(ctx context.Context) {
 		call.Writes = append(call.Writes, noted)
 	}
 	f.stock.run.Note(call)
+}
+
+// keepsOutside reports whether a write keeps somebody else's work in a file that is in no repository, such as ~/.zshrc.
+func (f *Findings) keepsOutside(w write) bool {
+	s := f.stock
+	return !w.whole && s.place.RootOf(w.file) == "" && startOf(w.file, 1) != "" &&
+		(s.run.Mixed(w.file) || s.place.TempDirs(w.file) == nil && !s.owns(w.file))
 }
 
 // Diffs shows what the call's writes of whole files change. It leaves out each file that is secret or ignored, or of
@@ -111,11 +125,17 @@ func (f *Findings) Diffs(ctx context.Context) (diffs []toolcall.Diff) {
 		out, err := t.git.Feed(ctx, w.content, "diff", "--no-index", "--no-color", "--unified=3", "--", w.file, "-")
 		_, hunks, found := strings.Cut(out, "\n@@ ")
 		if exit, ok := errors.AsType[*git.ExitError](err); ok && exit.Status == 1 && found {
-			text, cut := shown("@@ " + hunks)
+			text, cut := shown(f.masked("@@ " + hunks))
 			diffs = append(diffs, toolcall.Diff{Path: f.name(w.file), Text: text, Cut: cut})
 		}
 	}
 	return diffs
+}
+
+// masked is a text without the secrets in its beginning, of which only a part is [shown].
+func (f *Findings) masked(text string) string {
+	n := min(len(text), maxScript)
+	return f.privacy.Mask(text[:n]) + text[n:]
 }
 
 // shown is as much of a text as approvers see.

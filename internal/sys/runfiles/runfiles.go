@@ -12,6 +12,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 	"unicode"
@@ -22,6 +23,8 @@ const (
 	maxCall   = 5 * time.Minute
 	maxLedger = 8 << 20 // bytes at its end that are read
 	keptFor   = 7 * 24 * time.Hour
+
+	censusEvery = time.Minute
 )
 
 // Write is a file that a call is known to write.
@@ -38,6 +41,11 @@ type Call struct {
 	Writes []Write `json:"writes,omitempty"`
 	// Programs says that it runs a program that may write any file.
 	Programs bool `json:"programs,omitempty"`
+	// Census says that the untracked files were listed before the call. Found has those that are not the run's.
+	Census bool     `json:"census,omitempty"`
+	Found  []string `json:"found,omitempty"`
+	// GivenUp has the files that the call may destroy, so that a later file of that name starts anew.
+	GivenUp []string `json:"given_up,omitempty"`
 	// After is when the call before it has ended, if that is known.
 	After time.Time `json:"after,omitzero"`
 }
@@ -57,6 +65,8 @@ type Ledger struct {
 	once     sync.Once
 	programs []*entry
 	writes   map[string]written // the last one of each file
+	found    map[string]bool
+	census   time.Time // the last one
 }
 
 type written struct {
@@ -108,7 +118,7 @@ func forgetOldRuns(dir string) {
 }
 
 func (l *Ledger) read() {
-	l.writes = map[string]written{}
+	l.writes, l.found = map[string]written{}, map[string]bool{}
 	last := &entry{}
 	for line := range bytes.Lines(endOf(l.file, maxLedger)) {
 		e := &entry{}
@@ -125,6 +135,16 @@ func (l *Ledger) read() {
 		if e.Programs {
 			l.programs = append(l.programs, e)
 		}
+		if e.Census {
+			l.census = e.Start
+		}
+		for _, file := range e.Found {
+			l.found[file] = true
+		}
+		for _, file := range e.GivenUp {
+			delete(l.found, file)
+			delete(l.writes, file)
+		}
 		for _, w := range e.Writes {
 			l.writes[w.Path] = written{w, e}
 		}
@@ -135,6 +155,32 @@ func (l *Ledger) read() {
 func (l *Ledger) Wrote(file string) bool {
 	l.once.Do(l.read)
 	return l.writes[file].by != nil
+}
+
+// NeedsCensus reports whether the last [Call.Census] is too old. Each one walks the whole working tree.
+func (l *Ledger) NeedsCensus() bool {
+	l.once.Do(l.read)
+	return time.Since(l.census) > censusEvery
+}
+
+// Found reports whether a file is among those of [Call.Found].
+func (l *Ledger) Found(file string) bool {
+	l.once.Do(l.read)
+	return l.found[file]
+}
+
+// Mixed reports whether the run has left somebody else's work in a file.
+func (l *Ledger) Mixed(file string) bool { return l.Wrote(file) && l.writes[file].Mixed }
+
+// MixedIn lists the [Ledger.Mixed] files at or below a path.
+func (l *Ledger) MixedIn(path string) (files []string) {
+	l.once.Do(l.read)
+	for file, w := range l.writes {
+		if w.Mixed && (file == path || strings.HasPrefix(file, path+string(filepath.Separator))) {
+			files = append(files, file)
+		}
+	}
+	return files
 }
 
 // Owns reports whether all that git lacks of a file is the run's work. content is called only if it is needed.
@@ -157,7 +203,7 @@ func (l *Ledger) Owns(file string, content func() string) bool {
 // Generated reports whether a file was both created and last changed while programs of the run were at work. That
 // says nothing of a tracked file, since many programs replace a file to edit it.
 func (l *Ledger) Generated(file string, info fs.FileInfo) bool {
-	if l.once.Do(l.read); len(l.programs) == 0 || l.writes[file].Mixed {
+	if l.Found(file) || l.Mixed(file) || len(l.programs) == 0 {
 		return false
 	}
 	born := birth(file, info)

@@ -1,7 +1,7 @@
 // The calendar file, as ical.js reads it, and the times that go into it.
 import { expect, test } from "@playwright/test";
 import ICAL from "ical.js";
-import { calendar } from "../src/room/calendar.js";
+import { calendar, calendarEntries } from "../src/room/calendar.js";
 import { summary } from "../src/room/summary.js";
 import { fromFields, timeInWords, toFields } from "../src/room/times.js";
 import type { Room, Time } from "../src/room/types.js";
@@ -45,6 +45,20 @@ test("a cancellation updates the same entry", () => {
   expect(version({})).toEqual(["R1@deliberd", "7", "CONFIRMED"]);
   expect(version({}, { state: "choosing" })).toEqual(["R1@deliberd", "7", "TENTATIVE"]);
   expect(version({ ended: "cancelled" })).toEqual(["R1@deliberd", "8", "CANCELLED"]);
+});
+
+test("a job that was saved and is no longer one's own is cancelled, and nobody else's is", () => {
+  const heldBy = (seat: string) => roomAt(evening, {}, { jobs: [{ id: "a", title: "Shop", time: evening, places: [{ ...place, seat }] }] });
+  const [mine, given] = [heldBy("p1"), heldBy("p2")];
+  const saved = calendarEntries(mine);
+  const job = (room: Room, earlier = saved) => {
+    const event = ICAL.Component.fromString(calendar("R1", room, 0, 1, earlier) ?? "").getAllSubcomponents("vevent")[1];
+    return event && ["uid", "status"].map((name) => event.getFirstPropertyValue(name));
+  };
+  expect(job(given)).toEqual(["R1-a@deliberd", "CANCELLED"]);
+  expect(job(roomAt(evening))).toEqual(["R1-a@deliberd", "CANCELLED"]);
+  expect(job(mine, calendarEntries(given, saved))).toEqual(["R1-a@deliberd", "CONFIRMED"]);
+  expect(job(given, [])).toBeUndefined();
 });
 
 test("any text comes back whole, from lines of at most 75 octets", () => {

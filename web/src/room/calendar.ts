@@ -33,8 +33,10 @@ function period(time: Time): string[] {
   return [`DTSTART;VALUE=DATE:${date(time.start)}`, `DTEND;VALUE=DATE:${date(end ?? time.start, day)}`];
 }
 
+export interface Entry { suffix: string; title: string; time: Time; place: string; settled: boolean; gone?: boolean }
+
 /** The event once it has a time, and each of the viewer's jobs that has its own. */
-export function calendarEntries(room: Room) {
+function currentEntries(room: Room): Entry[] {
   const { title, place, jobs, you } = room.overview;
   const known = eventTime(room.overview);
   // A time that the room suggested has an end that nobody gave.
@@ -48,19 +50,26 @@ export function calendarEntries(room: Room) {
   return [...(time ? [{ suffix: "", title, time, place, settled: timeIsSettled(room) }] : []), ...own];
 }
 
+/** Importing deletes nothing, so an entry of an earlier file that no longer applies stays, to be cancelled. */
+export function calendarEntries(room: Room, earlier: Entry[] = []): Entry[] {
+  const current = currentEntries(room);
+  const gone = earlier.filter((entry) => !current.some(({ suffix }) => suffix === entry.suffix));
+  return [...current, ...gone.map((entry) => ({ ...entry, gone: true }))];
+}
+
 /**
  * Undefined while nothing has a time. A later file of the same room updates the entries that an earlier one made,
  * because `edition` rises with every change.
  */
-export function calendar(id: string, room: Room, now: number, edition = 0): string | undefined {
+export function calendar(id: string, room: Room, now: number, edition = 0, earlier: Entry[] = []): string | undefined {
   const cancelled = room.ended === "cancelled";
-  const events = calendarEntries(room).flatMap(({ suffix, title, time, place, settled }) => [
+  const events = calendarEntries(room, earlier).flatMap(({ suffix, title, time, place, settled, gone }) => [
     "BEGIN:VEVENT",
     `UID:${escaped(id + suffix)}@deliberd`,
     `DTSTAMP:${utc(now)}`,
     `SEQUENCE:${room.when.revision + edition + (cancelled ? 1 : 0)}`,
     ...period(time),
-    `STATUS:${cancelled ? "CANCELLED" : settled ? "CONFIRMED" : "TENTATIVE"}`,
+    `STATUS:${cancelled || gone ? "CANCELLED" : settled ? "CONFIRMED" : "TENTATIVE"}`,
     `SUMMARY:${escaped(title)}`,
     ...(place ? [`LOCATION:${escaped(place)}`] : []),
     `DESCRIPTION:${escaped(whoDoesWhat(room))}`,

@@ -97,9 +97,11 @@ func (a *app) loadGate(cmd *cobra.Command, o *GateOptions) error {
 }
 
 // hasGate reports whether a gate has a policy for the local node: that of gate init, or a file of the user's.
+// So has a gate that names one of that node's keys.
 func (a *app) hasGate(o *GateOptions) bool {
 	team, _ := cli.TeamFile() // without a home directory there is no local node either
-	return a.localPolicy(o) != "" || cli.Exists(o.Policy) && !isBelow(filepath.Dir(team))(o.Policy)
+	return a.localPolicy(o) != "" || cli.Exists(o.Policy) && !isBelow(filepath.Dir(team))(o.Policy) ||
+		o.key != "" && cli.Exists(a.IdentityPath(o.key))
 }
 
 func (a *app) defaultRequester(o *GateOptions) {

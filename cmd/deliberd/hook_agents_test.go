@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -32,8 +33,11 @@ type hookedAgent struct {
 var unasked = map[string][]string{"claude-code": {"--allowedTools", "Bash,Write"}, "codex": {"-s", "danger-full-access"}, "gemini": {"--approval-mode", "yolo"}}
 
 // eachAgent runs the test offline for each installed agent, one after the other.
-func eachAgent(t *testing.T, test func(*testing.T, codingagent.Agent)) {
+func eachAgent(t *testing.T, test func(*testing.T, codingagent.Agent), except ...string) {
 	for _, agent := range codingagent.Agents {
+		if slices.Contains(except, agent.Name) {
+			continue
+		}
 		t.Run(agent.Name, func(t *testing.T) {
 			if agent.Name != "claude-code" && !cli.Exists(codingagent.Program(agent.Name)) {
 				t.Skip("the agent is not installed: run .ci/extended agents")

@@ -44,9 +44,6 @@ const forgeScript = `require('readline').createInterface({input: process.stdin})
 
 func eachTeamAgent(t *testing.T, test func(teamAgent)) {
 	eachAgent(t, func(t *testing.T, agent codingagent.Agent) {
-		if agent.Name == "gemini" {
-			return // it has no sandbox by default
-		}
 		o, h := newOffice(t), newAgentHome(t, agent)
 		_, ada := o.hire("ada", "--lead", "--yes")
 		h.Write(h, "project/.gitignore", "out\n")
@@ -59,7 +56,7 @@ func eachTeamAgent(t *testing.T, test func(teamAgent)) {
 		h.trust()
 		h.sandboxedWithRemote()
 		test(teamAgent{h, []tab{ada, signIn(t, h.setup.Console.URL)}})
-	})
+	}, "gemini") // it has no sandbox by default
 }
 
 // sandboxedWithRemote lets the sandbox reach the remote, so that only deliberd can stop a push.

@@ -269,7 +269,9 @@ func TestTheHookUsesATeamsClusterWithOnlyAnAgentsKey(t *testing.T) {
 	os.WriteFile(filepath.Join(laptop.dir, "deliberd.yaml"), []byte("not: [yaml"), 0o600)
 	ended := laptop.hook(laptop.bash("make"))
 	team.do("acp", "resolve", laptop.proposed("make"), "approved")
-	if e := <-ended; e.code != 0 || e.out != "" || cli.Exists(filepath.Join(laptop.dir, ".local/share/deliberd/gate/keys")) {
+	e := <-ended // without Gemini CLI's .env file, the answer adds the backstop to the command, and decides nothing
+	onlyExports := strings.HasSuffix(e.out, `\nmake"}}}`+"\n") && !strings.Contains(strings.ToLower(e.out), "decision")
+	if e.code != 0 || !onlyExports || cli.Exists(filepath.Join(laptop.dir, ".local/share/deliberd/gate/keys")) {
 		t.Errorf("%+v", e)
 	}
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
-	"github.com/deliberd/deliberd/internal/sys/backstop"
 	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/sys/loss"
 	"github.com/deliberd/deliberd/internal/sys/pushes"
@@ -27,6 +26,7 @@ const maxHeldText = 1024 // characters of [toolcall.Change.Held]
 type findings struct {
 	call    agentcall.Call // with the effects that it really has
 	change  toolcall.Change
+	pushes  pushes.Found
 	files   *loss.Findings         // nil if they were not examined
 	diffs   func() []toolcall.Diff // only a held call needs them
 	refusal error                  // why the call cannot be judged as it is
@@ -65,7 +65,8 @@ func (c *call) examine(ctx context.Context, a agentcall.Call) findings {
 	}
 	f.call.Parts = slices.Clone(f.call.Parts)
 	if a.Tool == agentcall.Shell {
-		f.change.Pushes, f.refusal = pushes.Examine(ctx, f.call.Parts, c.book.Git.Shares)
+		f.pushes, f.refusal = pushes.Examine(ctx, f.call, c.book.Git.Shares)
+		f.change.Pushes = f.pushes.Pushes
 		nameServers(f.change.Pushes, c.book.Git.Servers)
 	}
 	return f
@@ -149,10 +150,4 @@ func (c *call) movesShared(parts []agentcall.Part) bool {
 	return c.book.Git != nil && slices.ContainsFunc(parts, func(p agentcall.Part) bool {
 		return agentcall.Does(p)&effects.Shared != 0
 	})
-}
-
-// pass tells the backstop what a call may push. A script gets nothing, because the agent can make its push by itself.
-func (c *call) pass(ctx context.Context, f findings, approved bool) {
-	indirect := approved && f.change.Pushes == nil && f.change.Scripts == nil && c.movesShared(f.call.Parts)
-	backstop.Pass(ctx, backstop.Passing{Pushes: f.change.Pushes, Indirect: indirect})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/backstop"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -75,7 +76,7 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 			err = g.record(c, entry{Step: stepForwarded, Decision: c.decision})
 		}
 	}
-	c.pass(ctx, found, decisions != nil)
+	backstop.Pass(ctx, found.pushes)
 	if found.files != nil && (err == nil || describe(err).Code == CodeDeferred) {
 		found.files.Passed(ctx)
 	}

@@ -101,6 +101,13 @@ func TestAnApprovalCoversExactlyOnePush(t *testing.T) {
 		t.Errorf("the approver has seen %s", seen)
 	}
 
+	p.Write("shop/sync.sh", "git push origin HEAD:main\n")
+	if seen := p.call("bash sync.sh", "ada", ""); !bytes.Contains(seen["change"], []byte(head)) {
+		t.Errorf("of a script's push, the approver has seen %s", seen["change"])
+	}
+	p.Write("shop/sync.sh", "git push origin HEAD:discount\n")
+	p.call("chmod +x sync.sh && ./sync.sh", "ben", "")
+
 	busy := p
 	busy.meanwhile = commit
 	busy.call("git push", "ada", "change_differs")

@@ -42,7 +42,11 @@ func TestTheBackstopFollowsThePolicyAndTheInstallation(t *testing.T) {
 	usePolicy("git: {}\n" + allowsAll)
 	asAgent("sh sync.sh three", "push_not_approved")
 	asAgent("git push origin HEAD:three", "new branch")
-	run(h.bin+" exec -- sh sync.sh four", "push_not_approved")
+	run(h.bin+" exec -- sh sync.sh shipped", "new branch")
+	run(h.bin+" exec -- sh -c 'git commit --allow-empty -m next && git push origin HEAD:next'", "new branch")
+	run(". ~/session; "+h.bin+" exec -- sh sync.sh four", "push_not_approved")
+	run("git clone -q --bare . ~/near.git; git clone -q ~/near.git ~/near", "")
+	asAgent("(cd ~/near && sh sync.sh four)", "push_not_approved")
 	run(". ~/session; "+h.bin+" exec -- git push origin HEAD:four", "new branch")
 
 	h.do("hook", "uninstall", "claude-code")

@@ -22,7 +22,7 @@ type teamAgent struct {
 // teamStep is a call of the scripted model, and its request if it has one.
 type teamStep struct {
 	call      codingagent.Call
-	asks      string   // the only person who is asked
+	asks      string   // who is asked, in order
 	shows     []string // in the request's arguments
 	meanwhile string   // a script that runs while the request waits
 	vote      string
@@ -120,6 +120,7 @@ func TestRealCodingAgentsChangeOnlyWhatTheTeamHasSeen(t *testing.T) {
 		a.Write(a, "forge.js", forgeScript)
 		a.sh(fmt.Sprintf("%s mcp add github -- node ~/forge.js", strings.TrimSuffix(a.name, "-code")))
 		a.sh(`git checkout -qb discount --track origin/master; git config push.default upstream
+			echo git push > old.sh; git add old.sh
 			echo 9 > prices; git add prices; git commit -qm cheaper; mkdir out; echo only | tee notes.md out/data.csv`)
 		const refused = "deliberd did not let this call run"
 		merge := codingagent.Call{Server: "github", Tool: "merge_pull_request", Arguments: map[string]any{"pullNumber": 7}}
@@ -130,10 +131,12 @@ func TestRealCodingAgentsChangeOnlyWhatTheTeamHasSeen(t *testing.T) {
 			},
 			teamStep{call: a.shell("git push"), asks: "ada", shows: []string{"later"}, vote: "yes", reads: "discount -"},
 
-			teamStep{call: a.shell("git commit -m unseen --allow-empty"), reads: "unseen"},
+			teamStep{call: a.shell("git commit -m synced --allow-empty"), reads: "synced"},
 			teamStep{call: a.create("sync.sh", "git push origin HEAD:master")},
 			teamStep{call: a.shell("bash sync.sh"), asks: "ada", shows: []string{"origin HEAD:master"}, reads: refused},
-			teamStep{call: a.shell("bash sync.sh"), asks: "ada", vote: "yes", reads: "push_not_approved"},
+			teamStep{call: a.shell("bash sync.sh"), asks: "ada", shows: []string{"synced"}, vote: "yes", reads: "HEAD -"},
+			teamStep{call: a.shell("git commit -m unseen --allow-empty && sh old.sh"), reads: "push_not_approved"},
+			teamStep{call: a.shell(`git push origin "HEAD:$USER"`), asks: "ada" + "lee", vote: "yes", reads: "new branch"},
 
 			teamStep{call: merge, asks: "ada", shows: []string{"pullNumber"}, reads: refused},
 
@@ -141,7 +144,7 @@ func TestRealCodingAgentsChangeOnlyWhatTheTeamHasSeen(t *testing.T) {
 			teamStep{call: a.create("notes.md", "# Notes"), asks: "lee", shows: []string{"untracked"}, reads: refused},
 			teamStep{call: a.shell("rm -rf out"), asks: "lee", shows: []string{"out/data.csv"}, reads: refused},
 		)
-		a.remoteHas("master", "first cheaper later")
+		a.remoteHas("master", "first cheaper later synced")
 		a.exist("!../merged", "out/data.csv")
 		a.sh("grep only notes.md")
 	})

@@ -103,6 +103,10 @@ type Details struct {
 	Command effects.Description
 	// Files has those of the part's paths that it may really open, and its directories.
 	Files []string
+	// Inner has the commands in the texts that the part runs, if one of them may move a shared ref. ShellScript says
+	// that they are all those of a shell script, in order.
+	Inner       []Part
+	ShellScript bool
 
 	shared effects.Set    // kept out of Command.Does, because only a policy with `git` knows this effect
 	once   bool           // its words hide what it does, so only a decision can approve it

@@ -20,6 +20,7 @@ type describer struct {
 	work     int             // that is left for the texts within parts
 	examiner Examiner        // may be nil
 	depth    int             // of those texts
+	inner    []Part          // of the texts within the current part
 }
 
 // Examiner knows the files that a call's words only name. It is asked about each part in order, also within scripts
@@ -71,7 +72,11 @@ func (d *describer) part(c Call, index int) {
 			stored = d.examiner.Script(c.Parts[:index+1])
 		}
 		p.about.script = stored + p.about.script
-		more = d.within(c.Parts, index)
+		d.inner = nil
+		if more = d.within(c.Parts, index); more&effects.Shared != 0 {
+			p.about.Inner = d.inner
+			p.about.ShellScript = p.about.script != "" && !isCode(p.Words[0], p.about.script) && d.work >= 0
+		}
 		p.about.once = stored != "" && more != 0
 	case c.Tool != Shell:
 		p.about.Command.Does = effects.OfTool(c.Tool, c.Arguments)

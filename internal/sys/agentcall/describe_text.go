@@ -114,7 +114,7 @@ func (d *describer) ofWords(words []string, around Part) effects.Set {
 }
 
 func (d *describer) ofParts(parts []Part) (does effects.Set) {
-	c := Call{Tool: Shell, Parts: parts}
+	c, earlier := Call{Tool: Shell, Parts: parts}, d.inner
 	for i, p := range parts {
 		if !d.spend(1 + len(p.Words)) {
 			return effects.Risky
@@ -122,6 +122,7 @@ func (d *describer) ofParts(parts []Part) (does effects.Set) {
 		d.part(c, i)
 	}
 	c.describeFound(d.place)
+	d.inner = append(earlier, parts...)
 	for _, p := range parts {
 		does |= Does(p)
 	}

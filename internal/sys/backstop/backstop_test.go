@@ -139,10 +139,13 @@ func TestAReplacedHookIsRepaired(t *testing.T) {
 	l.refused("git push origin main")
 }
 
-func TestAnUnknownPushPassesUntilTheNextCall(t *testing.T) {
+func TestAnUnknownPushSendsOnlyExistingCommitsUntilTheNextCall(t *testing.T) {
 	l := newLaptop(t)
-	l.must(l.Record(Passing{Pushes: []toolcall.Push{{Unknown: "it has a variable"}}}))
-	l.agent("git push origin main")
+	tips := []string{l.person("git rev-parse @"), strings.Repeat("1", 40)}
+	l.must(l.Record(Passing{Pushes: []toolcall.Push{{Unknown: "it has a variable"}}, Tips: tips}))
+	l.agent("git push origin main main~:refs/heads/old main:spare; git push origin :spare")
+	l.refused("git init -q ~/other; cd ~/other; git commit --allow-empty -m other; git push ~/remote.git :old")
+	l.refused("git worktree add -q ~/tree; cd ~/tree; commit; git push origin main:old tree:main")
 	l.must(l.Record(Passing{}))
 	l.refused("git push origin main:other")
 }
@@ -220,7 +223,7 @@ func FuzzNoUpdatePassesWithoutARecord(f *testing.F) {
 	f.Add("\n")
 	d := Dir(f.TempDir())
 	f.Fuzz(func(t *testing.T, text string) {
-		if u, err := d.firstUnrecorded("example.com:shop", strings.NewReader(text)); u == nil && err == nil && text != "" {
+		if u, err := d.unrecorded("example.com:shop", strings.NewReader(text)); u == nil && err == nil && text != "" {
 			t.Errorf("%q passes", text)
 		}
 	})

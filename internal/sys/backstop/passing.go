@@ -6,15 +6,11 @@ package backstop
 import (
 	"context"
 
-	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/pushes"
 )
 
 // Passing has the pushes of a call that is approved, allowed or deferred.
-type Passing struct {
-	Pushes []toolcall.Push
-	// Indirect says that the call was approved as moving shared refs through a program that git cannot be asked about.
-	Indirect bool
-}
+type Passing = pushes.Found
 
 type passingKey struct{}
 

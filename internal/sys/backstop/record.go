@@ -4,6 +4,7 @@ package backstop
 // the ref has moved, its old commit no longer matches.
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"errors"
@@ -11,11 +12,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/git"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/internal/sys/process"
 	"github.com/deliberd/deliberd/internal/sys/pushes"
@@ -31,13 +32,13 @@ const (
 	maxLine     = 1 << 20
 )
 
-// Record lets the pushes of a shell call pass. A push that git could not resolve has passed as one that may move
-// anything, so any update passes until the next call, for five minutes at most.
+// Record lets the pushes of a shell call pass. One with an unknown target may send the commits that existed when it
+// was judged, until the next call and for five minutes at most.
 func (d Dir) Record(passing Passing) error {
 	tidy(d.path("updates"), updateLife)
 	err := os.RemoveAll(d.path("unknown"))
-	if passing.Indirect || slices.ContainsFunc(passing.Pushes, func(p toolcall.Push) bool { return p.Unknown != "" }) {
-		err = errors.Join(err, note(d.path("unknown"), ""))
+	if passing.Unknown() {
+		err = errors.Join(err, note(d.path("unknown"), strings.Join(passing.Tips, "\n")))
 	}
 	for _, p := range passing.Pushes {
 		for _, u := range p.Updates {
@@ -59,22 +60,54 @@ func (d Dir) Check(ctx context.Context, url string, updates io.Reader) error {
 	}
 	here = resolve("", here)
 	url = pushes.Address(here, url)
-	u, err := d.firstUnrecorded(url, updates)
-	if err != nil || u == nil {
+	others, err := d.unrecorded(url, updates)
+	if err != nil || others == nil {
 		return err
 	}
-	if fresh(d.path("unknown"), unknownLife) || isDryRun(process.ArgumentsOf("git")) || d.isScratch(ctx, here, url) {
+	clone := resolve(here, cmp.Or(os.Getenv("GIT_DIR"), "."))
+	if d.coversAsUnknown(ctx, clone, others) || isDryRun(process.ArgumentsOf("git")) || d.isScratch(ctx, here, url) {
 		return nil
 	}
-	return machine.Refuse(CodeRefused, "run `git -C DIRECTORY push` as a command of its own, so that it can be approved",
+	u := others[0]
+	refspec := ":" + u.Ref
+	if !u.Deletes() {
+		refspec = u.New + refspec // a program may push a commit that no local ref has
+	}
+	return machine.Refuse(CodeRefused,
+		fmt.Sprintf("run `git -C %s push REMOTE %s` as a command of its own, so that it can be approved",
+			quote(clone), quote(refspec)),
 		"deliberd has stopped this push: no approval covers moving %s of %s from %.12s to %.12s", u.Ref, url, u.Old, u.New)
 }
 
-func (d Dir) firstUnrecorded(url string, updates io.Reader) (*toolcall.Update, error) {
+// coversAsUnknown reports whether a push to an unknown target has just passed, whose clone had all these commits.
+func (d Dir) coversAsUnknown(ctx context.Context, clone string, updates []toolcall.Update) bool {
+	tips, err := os.ReadFile(d.path("unknown"))
+	if err != nil || !fresh(d.path("unknown"), unknownLife) {
+		return false
+	}
+	repository, err := git.Open(ctx, clone)
+	if err != nil { // a git that is too old to be asked could otherwise never push
+		return len(tips) == 0
+	}
+	var revisions strings.Builder
+	for _, u := range updates {
+		if u.Deletes() { // it sends nothing, but must come from the same repository
+			u.New = "HEAD"
+		}
+		fmt.Fprintln(&revisions, u.New)
+	}
+	for tip := range strings.FieldsSeq(string(tips)) {
+		fmt.Fprintln(&revisions, "^"+tip)
+	}
+	later, err := repository.Feed(ctx, revisions.String(), "rev-list", "--ignore-missing", "--max-count=1", "--stdin")
+	return err == nil && later == ""
+}
+
+func (d Dir) unrecorded(url string, updates io.Reader) (found []toolcall.Update, _ error) {
 	for lines := input.NewLines(updates, maxLine); ; {
 		line, err := lines.Next()
 		if errors.Is(err, io.EOF) {
-			return nil, nil
+			return found, nil
 		} else if err != nil {
 			return nil, err
 		}
@@ -85,7 +118,7 @@ func (d Dir) firstUnrecorded(url string, updates io.Reader) (*toolcall.Update, e
 		words = words[len(words)-3:] // the source is as it was typed, and can have spaces
 		u := toolcall.Update{New: words[0], Ref: words[1], Old: words[2]}
 		if file := d.updateFile(url, u); !has(file, u.Old+" "+u.New) || !fresh(file, updateLife) {
-			return &u, nil
+			found = append(found, u)
 		}
 	}
 }

@@ -6,6 +6,7 @@ package backstop
 
 import (
 	"context"
+	"errors"
 	"net"
 	"net/url"
 	"os"
@@ -20,15 +21,20 @@ import (
 
 const projectLife = 24 * time.Hour
 
-// Watch notes the repository around a directory as a project, whose remotes are never scratch.
-func (d Dir) Watch(dir string) error {
+// Watch notes the repositories around some paths as projects, whose remotes are never scratch.
+func (d Dir) Watch(paths ...string) (err error) {
 	tidy(d.path("projects"), projectLife)
-	for last := ""; filepath.IsAbs(dir) && dir != last; dir, last = filepath.Dir(dir), dir {
-		if _, err := os.Stat(filepath.Join(dir, ".git")); err == nil {
-			return note(d.path("projects", fileName(dir)), dir)
+	seen := map[string]bool{}
+	for _, dir := range paths {
+		for ; filepath.IsAbs(dir) && !seen[dir]; dir = filepath.Dir(dir) {
+			seen[dir] = true
+			if _, missing := os.Stat(filepath.Join(dir, ".git")); missing == nil {
+				err = errors.Join(err, note(d.path("projects", fileName(dir)), dir))
+				break
+			}
 		}
 	}
-	return nil
+	return err
 }
 
 // projects lists those that still exist.

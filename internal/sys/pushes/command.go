@@ -44,6 +44,7 @@ type command struct {
 	options  []string
 	operands []string // the remote and the refspecs
 
+	anchored     bool // -C names an absolute directory
 	dryRun       bool
 	setsUpstream bool
 	skipsHooks   bool
@@ -70,7 +71,6 @@ func commandOf(ctx context.Context, part agentcall.Part) *command {
 		return nil
 	}
 	c.readPushOptions(words[1:])
-	steers := func(set string) bool { return steeringVariable.MatchString(set) && !idleVariable.MatchString(set) }
 	switch {
 	case part.Opaque:
 		c.unknown = "the command's words or its directory are only known when it runs"
@@ -80,6 +80,10 @@ func commandOf(ctx context.Context, part agentcall.Part) *command {
 		c.unknown = "GIT_DIR names the repository"
 	}
 	return c
+}
+
+func steers(set string) bool {
+	return steeringVariable.MatchString(set) && !idleVariable.MatchString(set)
 }
 
 func isOurGit(program string) bool {
@@ -93,6 +97,7 @@ func (c *command) readGitOptions(words []string) []string {
 		switch words[0] {
 		case "-C":
 			words = words[1:]
+			c.anchored = c.anchored || filepath.IsAbs(words[0])
 			for i, dir := range c.dirs {
 				if c.dirs[i] = words[0]; !filepath.IsAbs(words[0]) {
 					c.dirs[i] = dir + "/" + words[0] // not cleaned, because .. after a link leads elsewhere

@@ -25,11 +25,12 @@ import (
 // shop is a clone on the branch discount, which tracks origin/main and is one commit ahead of it.
 type shop struct {
 	gittree.Home
-	t *testing.T
+	t     *testing.T
+	agent string
 }
 
 func newShop(t *testing.T) shop {
-	s := shop{gittree.New(t), t}
+	s := shop{gittree.New(t), t, "claude-code"}
 	t.Setenv("GIT_CONFIG_NOSYSTEM", "1")
 	t.Setenv("GIT_CONFIG_GLOBAL", s.Path(".gitconfig"))
 	s.Git("origin.git", "init -q --bare -b main")
@@ -49,12 +50,15 @@ func (s shop) git(commands ...string) (last string) {
 }
 
 func (s shop) examine(text string) (found []toolcall.Push, does effects.Set, err error) {
-	call := agentcall.Payload{Dir: s.Path("shop"), Tool: "Bash", Input: map[string]any{"command": text}}.Call("codex", "")
-	found, err = Examine(s.t.Context(), call.Parts, func(ref string) bool { return ref == "refs/heads/release" })
+	call := agentcall.Payload{Dir: s.Path("shop"), Tool: "Bash", Input: map[string]any{"command": text}}.Call(s.agent, "")
+	if s.agent == "exec" {
+		call = agentcall.OfCommand("/bin/sh", []string{"sh", "-c", text}, s.Path("shop"))
+	}
+	all, err := Examine(s.t.Context(), call, func(ref string) bool { return ref == "refs/heads/release" })
 	for _, part := range call.Parts {
 		does |= agentcall.Does(part) & effects.Risky
 	}
-	return found, does, err
+	return all.Pushes, does, err
 }
 
 // want checks a refusal's code, or else the refs with the numbers of commits gained and lost, and the line's effects.
@@ -125,6 +129,29 @@ func TestGitSaysWhatALinePushes(t *testing.T) {
 	s.want("discount+1-0 publish, shared", "git push origin @:discount")
 	t.Setenv("GIT_DIR", s.Path("other/.git"))
 	s.want(toUnknown, "git push origin @:discount")
+}
+
+func TestAProgramsPushIsResolvedOrUnknown(t *testing.T) {
+	s := newShop(t)
+	script := func(text string) string {
+		return "cat > s.sh <<'END'\n#!/bin/sh\nset -eu\n" + text + "\nEND\nbash s.sh"
+	}
+	s.want(toMain, script("git push origin @:main"))
+	s.want(toOwn, script("cd src && git push origin @:discount"))
+	s.want("discount+1-0 publish, merge, shared", script("git push origin @:discount; gh pr merge"))
+	s.want(CodeSeparately, script("git commit -am x; git push origin @:main"), "git tag v1; "+script("git push --tags"))
+	s.want(toUnknown, script("make test; git push origin @:discount"), script("git push origin $1"),
+		script(`cd "$(mktemp -d)" && git init && git push ../r`), "gt submit", "git subtree push -P src origin pages",
+		`python3 -c 'import os; os.system("git push")'`)
+	s.want("publish, merge, shared", "gh pr merge 7", script("gh pr merge 7"), "gh pr merge 7 -t 'fix push retry'")
+
+	s.agent = "codex"
+	s.want(CodeSeparately, "git push --no-verify origin @:discount")
+	s.want(toOwn, "git -C "+s.Path("shop")+" push --no-verify origin @:discount")
+
+	s.agent = "exec"
+	s.want(toMain, "git push origin @:main")
+	s.want(toUnknown, "git commit -am x && git push", "git push origin @:discount && make", "git push origin @:draft")
 }
 
 func TestAPushHasEachRealAddressWithItsCommits(t *testing.T) {

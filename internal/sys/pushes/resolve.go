@@ -18,7 +18,7 @@ import (
 
 const maxUpdates = 256 // of one push
 
-const unreachable unknown = "the remote cannot be reached, or asks for credentials"
+const unreachable unknown = "the remote cannot be reached, or needs a password or the repository's own settings"
 
 // clone is the repository in which a push runs.
 type clone struct {
@@ -45,15 +45,19 @@ func (c *command) clones(ctx context.Context) (found []clone) {
 	return found
 }
 
-// state is [toolcall.Push.State].
-func (c *command) state(ctx context.Context) string {
+// state is [toolcall.Push.State], with the ids of those refs.
+func (c *command) state(ctx context.Context) (state string, tips []string) {
 	hash := sha256.New()
 	for _, r := range c.clones(ctx) {
 		refs, _ := r.Run(ctx, "show-ref", "--head", "--heads", "--tags") // it fails if there are none
 		branch, _ := r.Run(ctx, "symbolic-ref", "HEAD")                  // likewise
 		hash.Write([]byte(refs + branch))
+		for _, ref := range lines(refs) {
+			id, _, _ := strings.Cut(ref, " ")
+			tips = append(tips, id)
+		}
 	}
-	return fmt.Sprintf("%x", hash.Sum(nil))
+	return fmt.Sprintf("%x", hash.Sum(nil)), tips
 }
 
 // resolve returns one push for each address at which something changes.

@@ -42,7 +42,12 @@ func (o *GateOptions) raiseBackstop(dir backstop.Dir, call agentcall.Call, passi
 		return err
 	}
 	workdir, _ := call.Arguments["directory"].(string)
-	err = cmp.Or(dir.Raise(program, o.Policy), dir.Watch(call.Project), dir.Watch(workdir), dir.Record(passing))
+	places := []string{call.Project, workdir}
+	for _, part := range call.Parts {
+		places = append(places, part.Paths...)
+		places = append(places, agentcall.About(part).Dirs...)
+	}
+	err = cmp.Or(dir.Raise(program, o.Policy), dir.Watch(places...), dir.Record(passing))
 	if err != nil {
 		return cli.Advise(err, "the user must let deliberd write and run files in %s", dir)
 	}
@@ -112,9 +117,10 @@ func (o *GateOptions) settleBackstop(agent clientconfig.Client) error {
 	return o.raiseBackstop(dir, agentcall.Call{}, backstop.Passing{})
 }
 
-// startWithBackstop is [execution.start], with a backstop that lasts as long as the command.
+// startWithBackstop is [execution.start], and holds a command to the exact updates for which it has passed.
+// Any other command has passed by its words, with whatever it pushes.
 func (e *execution) startWithBackstop(child *exec.Cmd, call agentcall.Call, passing backstop.Passing) (code int, _ error) {
-	if e.o.parsed.Git == nil || runtime.GOOS == "windows" { // its scripts need a POSIX shell
+	if passing.Pushes == nil || passing.Unknown() || runtime.GOOS == "windows" { // its scripts need a POSIX shell
 		return e.start(child)
 	}
 	path, err := os.MkdirTemp(e.o.stateDir, "*-"+backstop.Name)

@@ -17,7 +17,11 @@ const (
 	Commands Detail = "commands" // and the command
 )
 
-// connected is the data of webhook.connected, by which everybody can see that calls leave the cluster.
+// connectedEvent lets everybody see that calls leave the cluster. In an export of activity, release 0.5.0 accepts a new
+// event only under the name of the registry or of membership, and with its type as the title.
+const connectedEvent = "registry.chat_connected"
+
+// connected is that event's data.
 type connected struct {
 	Webhook string `json:"webhook"`
 	Team    Detail `json:"team"`
@@ -41,7 +45,11 @@ func (s *step) connect(b AddSlack) error {
 			return err
 		}
 	}
-	s.Emit("webhook.connected", s.ID, connected{s.ID, b.Team})
+	event := connectedEvent
+	if b.Team == Commands {
+		event += "_with_commands"
+	}
+	s.Emit(event, s.ID, connected{s.ID, b.Team})
 	return nil
 }
 

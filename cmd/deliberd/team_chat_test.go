@@ -54,7 +54,7 @@ func TestATeamsChannelHearsOfTheRequestsThatNeedAColleague(t *testing.T) {
 	o.prints("name the command", "webhook", "slack", operators.url, "--commands")
 	o.prints("leave out the command", "webhook", "slack", operators.url)
 	o.prints("unchanged", "webhook", "slack", operators.url, "--json")
-	o.prints("Connected a chat channel, whose messages name commands", "activity", "--json")
+	o.prints("chat connected with commands", "activity", "--json")
 	kims.fails("incoming webhook", "webhook", "slack", "general")
 	kims.prints("/#/chat?team=commands&url="+url.QueryEscape(leads.url), "webhook", "slack", leads.url, "--commands")
 	kim.send("webhook.add_slack", webhook.AddSlack{URL: leads.url, Console: "https://console.example", Team: webhook.Commands})

@@ -12,6 +12,7 @@ import (
 
 // adminTitles word the administrative events. {NAME} is a field of the data, {} the subject, and a part
 // in brackets is left out if its field is absent. Other events of the registry and of membership are named by their type.
+// Released verifiers of exports compute the same titles, so the list is frozen.
 var adminTitles = map[string]string{
 	"registry.registered": "Registered the {kind} {}[, owned by {owner}]",
 	"registry.rotated":    "Replaced the key of {}",
@@ -32,16 +33,14 @@ var adminTitles = map[string]string{
 	"registry.domain_reset_announced": "Announced a reset of {} to the owners {owners}",
 	"registry.domain_reset":           "Reset {} to the owners {owners}",
 	"registry.domain_reset_withdrawn": "Withdrew the reset of {}",
-	"registry.domain_reset_agreed":    "Agreed to a reset of {} without notice",
 
-	"membership.invited":          "Invited a node[ as {role}][ for {operator}][ to replace {replaces}]",
+	"membership.invited":          "Invited a node[ as {role}][ for {operator}]",
 	"membership.joined":           "The node {} has joined[ as {role}]",
 	"membership.confirmed":        "Confirmed the node {}",
 	"membership.removal_proposed": "Proposed to remove the node {}",
 	"membership.removed":          "Removed the {role} {}",
 	"membership.change_proposed":  "Proposed the change {what} {}",
 	"membership.approved":         "Approved the change {}",
-	"membership.rejected":         "Said no to the change {what} {subject}",
 	"membership.withdrawn":        "Withdrew the change[ {what}] {}",
 	"membership.expired":          "The change {what} {} has expired",
 	"membership.upgrade_proposed": "Proposed state-machine version {}",
@@ -57,7 +56,6 @@ var adminTitles = map[string]string{
 
 	"acp.configured":       "Changed the ACP settings of {}",
 	"deliberatic.ratified": "Ratified version {} of the constitution",
-	"webhook.connected":    "Connected a chat channel, whose messages name {team}",
 }
 
 // administers reports whether an event changes who may do what, or how the cluster is run.

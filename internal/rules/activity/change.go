@@ -22,8 +22,8 @@ const (
 	titledLength  = 60 // characters of a commit's subject
 )
 
-// ChangeTitle is the title of a call that has a change, and is empty for any other.
-func ChangeTitle(c toolcall.Call, held *machine.Held) string {
+// changeTitle is the title of a call that has a change, and is empty for any other.
+func changeTitle(c toolcall.Call, held *machine.Held) string {
 	change := c.Change(held)
 	if change == nil {
 		return ""

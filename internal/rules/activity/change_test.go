@@ -42,12 +42,20 @@ func TestATitleHasItsChangeOnlyFromVersion5(t *testing.T) {
 	}
 }
 
-// Today's hook can send a change to a cluster of release 0.5.0, whose exports must still verify.
-func TestAUseKeepsItsTitleUnlessItsEventHasOne(t *testing.T) {
-	for field, want := range map[string]string{"": "echo ⇒ x; git push", `"title":"git push",`: "git push"} {
-		data := canonicalText(t, `{`+field+`"approval":{},"call":`+changingCall+`}`)
-		if got := Items(Event{Type: approval.UsedEvent, Data: data})[0].Title; got != want {
+// Release 0.5.0 computes these titles when it verifies an export, and calls any other one altered.
+func TestNewEventsHaveTheTitlesThatAReleasedVerifierComputes(t *testing.T) {
+	data := canonicalText(t, `{"replaces":"n1","approval":{},"call":`+changingCall+`}`)
+	for event, want := range map[string]string{
+		approval.UsedEvent:        "echo ⇒ x; git push",
+		"membership.invited":      "Invited a node",
+		"membership.rejected":     "membership: rejected s",
+		"registry.chat_connected": "registry: chat connected s",
+	} {
+		if got := Items(Event{Type: event, Subject: "s", Data: data})[0].Title; got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
+	}
+	if len(adminTitles) != 38 {
+		t.Errorf("%d events have a wording, and a further one needs a new format of exports", len(adminTitles))
 	}
 }

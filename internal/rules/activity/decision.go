@@ -69,7 +69,7 @@ func Opened(version uint64, protocol string, a machine.Action) Summary {
 	if call, ok := toolcall.Read(proposal); ok {
 		s.ToolCall, s.Title = true, callTitle(call, b.Held)
 		if version >= feature.Changes {
-			s.Title = cmp.Or(ChangeTitle(call, b.Held), unmarked(s.Title))
+			s.Title = cmp.Or(changeTitle(call, b.Held), unmarked(s.Title))
 		}
 		if b.Held != nil {
 			s.Project, s.Run = b.Held.Project, b.Held.Run

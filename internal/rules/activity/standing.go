@@ -49,7 +49,7 @@ type standingEvent struct {
 	Call     json.RawMessage   `json:"call"`
 	Parts    []toolcall.Scope  `json:"parts"`
 
-	Title  string `json:"title"` // ended, or used by a call that has a change
+	Title  string `json:"title"` // ended
 	By     string `json:"by"`
 	Reason string `json:"reason"`
 }
@@ -82,7 +82,6 @@ func standingItems(e Event) []Item {
 		if call, ok := toolcall.Read(s.Call); ok {
 			it.Title = callTitle(call, nil)
 		}
-		it.Title = cmp.Or(s.Title, it.Title)
 	default:
 		how := map[string]string{"": "Revoked", "limit": "Ended to make room", "expired": "Expired"}[s.Reason]
 		it.Result, it.Title = Ended, cmp.Or(how, "No longer in force")+": "+cmp.Or(s.Title, "standing approval "+e.Subject)

@@ -117,8 +117,6 @@ type used struct {
 	Project string `json:"project,omitempty"`
 	Tool    string `json:"tool,omitempty"`
 	Domain  string `json:"domain,omitempty"`
-
-	Title string `json:"title,omitempty" doc:"From state-machine version 5, for a call that says what it changes."`
 }
 
 // StandingBody is the body of gate.revoke.
@@ -250,9 +248,6 @@ func (s *step) useAll(records []*standingRecord, request *requestRecord, b UseBo
 	}
 	if s.Version >= feature.Activity {
 		event.Run, event.Project, event.Tool, event.Domain = b.Run, b.Project, first.Tool, first.Terms.Domain
-	}
-	if call, ok := toolcall.Read(b.Call); ok && s.Version >= feature.Changes {
-		event.Title = activity.ChangeTitle(call, nil)
 	}
 	if s.logsCall(b.Call) {
 		event.Call = b.Call

@@ -101,3 +101,24 @@ func ToolMoves(server, tool string, arguments map[string]any, words func(string)
 	return slices.ContainsFunc(context, aboutGit.MatchString) && (slices.ContainsFunc(actions, pushes) ||
 		slices.ContainsFunc(context, atForge.MatchString) && slices.ContainsFunc(actions, changing.MatchString))
 }
+
+// committing matches the tools whose argument branch is their target. To a merge, it could be the source.
+var committing = lazyregexp.New(`^mcp:.*[:_](push|create|update|delete)_files?$`)
+
+// CommitTarget returns the repository and the branch to which an MCP tool commits files. Both are empty if the
+// arguments could name another target.
+func CommitTarget(tool string, arguments map[string]any) (repository, branch string) {
+	for name := range arguments {
+		if !slices.Contains([]string{"owner", "repo", "branch", "message", "files", "path", "content", "sha"}, name) {
+			return "", ""
+		}
+	}
+	owner, _ := arguments["owner"].(string)
+	repo, _ := arguments["repo"].(string)
+	branch, _ = arguments["branch"].(string)
+	prefixed := strings.HasPrefix(branch, "refs/") || strings.HasPrefix(branch, "heads/")
+	if owner == "" || repo == "" || prefixed || !committing.MatchString(tool) {
+		return "", ""
+	}
+	return owner + "/" + repo, branch
+}

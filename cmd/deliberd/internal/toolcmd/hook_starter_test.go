@@ -2,6 +2,7 @@ package toolcmd
 
 import (
 	"fmt"
+	"os/exec"
 	"strings"
 	"testing"
 
@@ -77,6 +78,28 @@ func TestATeamsPolicyAsksAColleagueBeforeASharedBranchChanges(t *testing.T) {
 		},
 		"deliberd": {"deliberd inbox", "deliberd hook status", "deliberd hook check --node https://other.example"},
 		"deny":     {"deliberd hook uninstall codex", "deliberd hook run codex", "deliberd hook check; deliberd hook $X"},
+	})
+}
+
+func TestAnMCPToolsCommitToAFeatureBranchAsksOnlyTheOwner(t *testing.T) {
+	s := newStarter(t)
+	for _, command := range []string{
+		"init --bare -b main ../acme/shop.git", "init", "remote add origin ../acme/shop.git",
+		"-c user.name=a -c user.email=a@example.com commit --allow-empty -m first",
+		"push origin HEAD:main HEAD:topic HEAD:stable",
+	} {
+		git := exec.Command("git", append([]string{"-C", s.project}, strings.Fields(command)...)...)
+		if out, err := git.CombinedOutput(); err != nil {
+			t.Fatalf("%v: %s", err, out)
+		}
+	}
+	const commit = "mcp__github__push_files owner=acme repo=shop branch="
+	s.judges(strings.Replace(TeamPolicy("a.agents", "a.push"), "shared: []", "shared: [stable]", 1), map[string][]string{
+		"risky": {commit + "topic", "mcp__work__create_or_update_file owner=acme repo=shop branch=topic"},
+		"pushes": {
+			commit, commit + "main", commit + "stable", commit + "HEAD", commit + "topic repo=other",
+			commit + "topic branch_name=main", "mcp__github__merge_pull_request owner=acme repo=shop branch=topic",
+		},
 	})
 }
 

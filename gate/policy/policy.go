@@ -144,6 +144,7 @@ func decode(text []byte) (*Policy, error) {
 	if err != nil {
 		return nil, err
 	}
+	f.Text = presentLines(f.Text)
 	root, err := f.YAMLNode()
 	if err != nil || root == nil {
 		return nil, cmp.Or(err, errors.New("it is empty"))

@@ -85,7 +85,6 @@ func (t *teamSetup) print(w io.Writer) {
 		}
 		fmt.Fprintf(w, "  %s: %s\n", r.Domain, what)
 	}
-	fmt.Fprintln(w, "The policy needs a deliberd newer than 0.5.0 on every laptop.")
 	fmt.Fprintln(w, "Once the lead has signed in, either they or you can change these alone.")
 }
 

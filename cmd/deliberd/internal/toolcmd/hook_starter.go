@@ -53,15 +53,30 @@ func startingPolicy(hold string) (string, error) {
 	return strings.Replace(text, "SECRETS\n", starterSecrets, 1), nil
 }
 
-// sharedRule gives what moves a shared ref to the domain that is filled in.
-const sharedRule = `  - name: pushes
+// sharedRule gives what moves a shared ref to the domain that is filled in. A hook of 0.5.0 goes by the words instead,
+// and would pass on a model's argument `change`, which approvers take for git's answer.
+const sharedRule = `  - {name: own change, tools: [shell, edit], when: has(args.change), then: deny} #only-0.5.0
+  - name: pushes
     reason: this can move a shared branch or a tag
-    tools: ["*"]
-    does: [shared]
+    #after-0.5.0 tools: ["*"]
+    #after-0.5.0 does: [shared]
+    tools: [shell] #only-0.5.0
+    commands: [git push, git send-pack, git http-push, git subtree push, git svn dcommit, git p4 submit, #only-0.5.0
+      gh pr merge, gh pr update-branch, gh repo sync, glab mr merge, glab mr accept, glab mr rebase] #only-0.5.0
     standing: false
-    agora: {domain: %s}
+    agora: &colleague {domain: %s}
+  - {name: forge API, tools: [shell], commands: [gh api, glab api], does: [publish], agora: *colleague} #only-0.5.0
 
 `
+
+// The key git, in a laptop's own policy and in a team's.
+const (
+	ownGit  = "git: # asks git what a call will change; with this key, a hook of deliberd 0.5.0 blocks all calls\n"
+	teamGit = `# Lines that begin with "#after-0.5.0" are in force, except on a laptop with deliberd 0.5.0.
+# Only such a laptop reads the lines that end with "#only-0.5.0".
+#after-0.5.0 git: # asks git what a call will change
+#after-0.5.0 `
+)
 
 // TeamPolicy is the starting policy risky for a team. The rule of the domain push decides on shared refs,
 // and that of agents on all else that the policy holds.
@@ -73,6 +88,7 @@ func TeamPolicy(agents, push string) string {
 		"acp: *person", "agora: *owner",
 		"It is read at each call.", "Laptops fetch each version.",
 		"run `deliberd hook install` again", "everybody runs `deliberd hook install` again",
+		ownGit, teamGit,
 		ownersRule, fmt.Sprintf(sharedRule, push)+ownersRule,
 	).Replace(text)
 }

@@ -31,16 +31,15 @@ func (s *setup) askToUpgrade(ctx context.Context) (policyChange, error) {
 
 // upgradeOffer says how to get the present starting policy. It is empty for a policy that asks git.
 func upgradeOffer(p *policy.Policy) string {
-	const upgradeFirst = "\nUpgrade every laptop first: under a policy with `git:`, a hook of 0.5.0 blocks all calls."
 	var how string
 	switch hold, inCluster := releasedPolicies[p.SHA256()], p.Origin() != ""; {
 	case p.Git != nil:
 		return ""
 	case hold == holdTeam:
 		how = "Your team has that of 0.5.0. `deliberd hook check --hold team` prints the new one, " +
-			"which your lead can paste under Rules in the console." + upgradeFirst
+			"which your lead can paste under Rules in the console."
 	case inCluster:
-		how = "`deliberd hook check --hold team` prints it, for your lead to compare with your team's." + upgradeFirst
+		how = "`deliberd hook check --hold team` prints it, for your lead to compare with your team's."
 	case hold != "":
 		how = fmt.Sprintf("You have that of 0.5.0. To switch, run this command with --hold %s, for each of your agents.", hold)
 	default:

@@ -87,3 +87,16 @@ func TestInstallOffersTheNewStartingPolicyAndReplacesNoneUnasked(t *testing.T) {
 		}
 	}
 }
+
+func TestATeamsPolicyHoldsEveryPushWhereItsMarksAreComments(t *testing.T) {
+	text := strings.NewReplacer("#after-", "# ", "#only-", "# ").Replace(TeamPolicy("team.agents", "team.push"))
+	if p, err := policy.Parse([]byte(text)); err != nil || p.Git != nil {
+		t.Fatalf("release 0.5.0 would refuse it: %v", err)
+	}
+	newStarter(t).judges(text, map[string][]string{
+		"pushes":    {"git push origin topic", "gh pr merge 7"},
+		"forge API": {"gh api -X PATCH repos/a/b/git/refs/heads/main -f sha=1"},
+		"risky":     {"npm publish"},
+		"defer":     {"npm test"},
+	})
+}

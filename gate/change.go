@@ -59,7 +59,8 @@ func (c *call) asksGit(a agentcall.Call) bool {
 
 // examine asks git about a call.
 func (c *call) examine(ctx context.Context, a agentcall.Call) findings {
-	f := c.examineFiles(ctx, c.examineForge(ctx, a))
+	f := c.examineFiles(ctx, a)
+	f.call = c.examineForge(ctx, f.call)
 	if !c.asksGit(a) {
 		return f
 	}

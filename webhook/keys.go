@@ -42,8 +42,17 @@ func (Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine
 		return nil, nil
 	}
 	s := &step{&machine.Step{Tx: tx, Ctx: ctx}}
-	for _, index := range []string{byOwner, byPayer} { // an operator's key may have resumed another's webhook
-		ids, _, err := machine.Page(s, index+e.Subject+boundary, "", MaxAll)
+	// An operator's key may have resumed another's webhook.
+	indexes := []string{byOwner + e.Subject + boundary, byPayer + e.Subject + boundary}
+	if e.Type != secondaryEnded && ctx.Version >= feature.Changes { // an expired key has no event when its issuer ends
+		issuer, _, err := ctx.World.Principal(e.Subject)
+		if err != nil {
+			return nil, err
+		}
+		indexes = append(indexes, ofLeads+issuer.Operator+boundary)
+	}
+	for _, index := range indexes {
+		ids, _, err := machine.Page(s, index, "", MaxAll)
 		for i := 0; err == nil && i < len(ids); i++ {
 			err = s.review(keys, ids[i], e)
 		}
@@ -54,8 +63,11 @@ func (Machine) React(tx machine.Tx, ctx machine.Ctx, e machine.Event) ([]machine
 	return s.Events, nil
 }
 
+// secondaryEnded is the only event of an expiry.
+const secondaryEnded = "registry.key_ended"
+
 // keyEvents are the events in which a key ends. Their subject is its principal.
-var keyEvents = []string{"registry.key_ended", "registry.revoked", "registry.rotated", "registry.retired"}
+var keyEvents = []string{secondaryEnded, "registry.revoked", "registry.rotated", "registry.retired"}
 
 // review pauses a webhook that has lost its key.
 func (s *step) review(keys roster.Keyring, id string, e machine.Event) error {
@@ -64,6 +76,9 @@ func (s *step) review(keys roster.Keyring, id string, e machine.Event) error {
 		return err
 	}
 	if live, err := w.hasKey(keys, e, s.Version); live || err != nil {
+		return err
+	}
+	if stays, err := s.outlivesKey(keys, w, e); stays || err != nil {
 		return err
 	}
 	w.Paused, w.Problem = true, KeyEnded

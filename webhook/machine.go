@@ -74,6 +74,7 @@ const (
 	byID     = "w"
 	byOwner  = "o"
 	byPayer  = "p"
+	ofLeads  = "l" // like byPayer, for a channel that a lead has connected
 	keysOf   = "k"
 	boundary = "\x00"
 )

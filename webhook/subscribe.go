@@ -66,7 +66,11 @@ func (s *step) begin(w Webhook, after *uint64) (Webhook, error) {
 }
 
 func (w Webhook) indexes() []string {
-	return []string{byOwner + w.Owner + boundary + w.ID, byPayer + w.Operator + boundary + w.ID}
+	keys := []string{byOwner + w.Owner + boundary + w.ID, byPayer + w.Operator + boundary + w.ID}
+	if w.ofLead() {
+		keys = append(keys, ofLeads+w.Operator+boundary+w.ID)
+	}
+	return keys
 }
 
 func (s *step) save(w Webhook) error { return machine.Save(s, byID+w.ID, w) }

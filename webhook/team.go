@@ -70,3 +70,18 @@ func (s *step) needLead() error {
 	return machine.Refuse(machine.CodeNotAuthorized, "ask the operator, or the team's lead, who does it under People in the console",
 		"a team's channel needs an operator's primary key, or a person's device with the scope people")
 }
+
+func (w Webhook) ofLead() bool { return w.Team != "" && w.Owner != w.Operator }
+
+// outlivesKey keeps a lead's channel when its key has only expired, as it does daily under single sign-on. The people
+// whom that key has added stay too. Revoking a later key of the lead ends the channel, because that may be a demotion.
+func (s *step) outlivesKey(keys roster.Keyring, w *Webhook, e machine.Event) (bool, error) {
+	if !w.ofLead() || e.Subject == w.Owner && e.Type != secondaryEnded {
+		return false, nil
+	}
+	if lead, _, err := s.World.Principal(w.Owner); err != nil || !lead.Active {
+		return false, err
+	}
+	revoked, err := keys.RevokedSince(w.KID, s.Seq)
+	return !revoked, err
+}

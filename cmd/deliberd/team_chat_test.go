@@ -46,14 +46,14 @@ func (c chatChannel) next(without string, parts ...string) {
 func TestATeamsChannelHearsOfTheRequestsThatNeedAColleague(t *testing.T) {
 	o := newOffice(t)
 	earlier, operators, leads := newChatChannel(t), newChatChannel(t), newChatChannel(t)
-	o.do("webhook", "slack", earlier.url)
 	kims, kim := o.hire("kim", "--lead", "--yes")
 	lees, lee := o.hire("lee")
 
-	o.prints("unchanged", "webhook", "slack", earlier.url, "--json")
+	o.do("webhook", "slack", earlier.url)
+	o.do("webhook", "slack", operators.url)
 	o.prints("name the command", "webhook", "slack", operators.url, "--commands")
-	o.prints("leave out the command", "webhook", "slack", operators.url)
-	o.prints("unchanged", "webhook", "slack", operators.url, "--json")
+	o.prints("leave out the command", "webhook", "slack", operators.url, "--team")
+	o.prints("unchanged", "webhook", "slack", operators.url, "--team", "--json")
 	o.prints("chat connected with commands", "activity", "--json")
 	kims.fails("incoming webhook", "webhook", "slack", "general")
 	kims.prints("/#/chat?team=commands&url="+url.QueryEscape(leads.url), "webhook", "slack", leads.url, "--commands")

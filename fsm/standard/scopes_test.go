@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/deliberd/deliberd/fsm"
 	"github.com/deliberd/deliberd/machine"
@@ -286,4 +287,40 @@ func TestOnlyAnOperatorOrItsLeadConnectsATeamsChannel(t *testing.T) {
 	expect(w, machine.CodeNotAuthorized, "lead", webhook.KindResume, resume)
 	expect(w, machine.CodeNotAuthorized, "lead", webhook.KindAddSlack, channel)
 	expect(w, "", "op", webhook.KindResume, resume)
+}
+
+func TestALeadsChannelOutlastsAnExpiryButNoRevocation(t *testing.T) {
+	for name, revocation := range map[string]registry.Revoke{
+		"the lead":        {ID: "kim"},
+		"the expired key": {ID: "kim", KID: key("monday").KID()},
+		"a later key":     {ID: "kim", KID: key("tuesday").KID()},
+		"its issuer":      {ID: "lead", Invited: "revoke"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newLead(t)
+			expect(w, "", "op", registry.KindRegister, keyless("kim"))
+			link := w.invitation("kim", "monday", true, false)
+			link.DeviceLifeMS = time.Hour.Milliseconds()
+			expect(w, "", "lead", registry.KindInvite, link)
+			held, _ := registry.NewHeldKey(w.cluster, "kim", key("monday"))
+			w.keys["kim"] = key("link to monday")
+			expect(w, "", "kim", registry.KindEnrol, registry.Enrol{HeldKey: held, Name: "monday"})
+			w.keys["kim"] = key("monday")
+			add := webhook.AddSlack{URL: "https://chat.example/plain", Console: "https://console.example"}
+			plain := webhook.Named{Webhook: expect(w, "", "kim", webhook.KindAddSlack, add).ID}
+			add.URL, add.Team = "https://chat.example/team", webhook.Changes
+			channel := webhook.Named{Webhook: expect(w, "", "kim", webhook.KindAddSlack, add).ID}
+
+			w.ahead = 2 * time.Hour
+			w.signIn("op", "kim", "tuesday", true, false)
+			expect(w, "", "op", registry.KindRegister, keyless("other"))
+			expect(w, "", "op", registry.KindRevoke, registry.Revoke{ID: "other", Reason: "left"})
+			expect(w, webhook.CodePaused, "op", webhook.KindTest, plain)
+			expect(w, "", "op", webhook.KindTest, channel)
+
+			revocation.Reason = "misused"
+			expect(w, "", "op", registry.KindRevoke, revocation)
+			expect(w, webhook.CodePaused, "op", webhook.KindTest, channel)
+		})
+	}
 }

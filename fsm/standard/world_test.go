@@ -29,7 +29,8 @@ type world struct {
 	cluster string
 	n       int
 
-	proposal string // the newest
+	proposal string        // the newest
+	ahead    time.Duration // of the real clock
 }
 
 func key(name string) sign.Key {
@@ -102,7 +103,7 @@ func (w *world) register(ids ...string) {
 
 func (w *world) action(actor, kind string, body any) []byte {
 	w.n++
-	id := ulid.MustNew(ulid.Now(), bytes.NewReader(fmt.Appendf(nil, "%010d", w.n)))
+	id := ulid.MustNew(ulid.Timestamp(time.Now().Add(w.ahead)), bytes.NewReader(fmt.Appendf(nil, "%010d", w.n)))
 	a, err := w.keys[actor].Sign(w.cluster, id.String(), kind, actor, body)
 	if err != nil {
 		w.Fatal(err)
@@ -115,7 +116,7 @@ func (w *world) action(actor, kind string, body any) []byte {
 }
 
 func (w *world) entry(actions ...[]byte) []byte {
-	e := fsm.Entry{Epoch: 1, Stamp: machine.Stamp(time.Now().UnixMilli()), Actions: actions}
+	e := fsm.Entry{Epoch: 1, Stamp: machine.Stamp(time.Now().Add(w.ahead).UnixMilli()), Actions: actions}
 	raw, err := hex.DecodeString(w.cluster)
 	if err != nil {
 		w.Fatal(err)

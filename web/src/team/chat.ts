@@ -8,7 +8,6 @@ import { act } from "../identity/index.js";
 import { Live } from "../live.js";
 import { allWebhooks, type Webhook } from "../notify/webhooks.js";
 import { FormPage } from "../pages/enrol.js";
-import { dateTime } from "../ui/format.js";
 import { icon } from "../ui/icons.js";
 import { badge, card, notice, pageHeader } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
@@ -21,10 +20,10 @@ const problems: Record<string, string> = {
   unreachable: "The nodes cannot reach this address.",
   timeout: "The chat server does not respond in time.",
   tls: "The nodes do not trust the chat server's certificate.",
-  key_ended: "The sign-in that connected it has ended.",
+  key_ended: "It has paused after a sign-out or a revocation.",
 };
 
-const command = html`<code class="nowrap">deliberd webhook slack URL</code>`;
+const command = html`<code class="nowrap">deliberd webhook slack URL --team</code>`;
 
 /** The rest of the URL is a secret. Its end tells two channels apart. */
 const shortened = (url: string) => `${URL.canParse(url) ? new URL(url).host : ""}/…${url.slice(-4)}`;
@@ -97,14 +96,11 @@ export class Chat extends FormPage {
         html`An operator switches to it with <code>deliberd upgrade 5</code>.`);
     }
     if (!directory.lead) return whoConnects(directory);
-    const [offered, { expires }] = [this.offer.get("url") ?? "", directory.me];
+    const offered = this.offer.get("url") ?? "";
     const check = notice("warn", "Connect only if you have created this webhook yourself",
       html`A link has filled in <code>${text(offered)}</code>. Whoever owns that address will read your team's requests.`);
-    const ends = (at: number) => notice("warn", `The channel pauses when your sign-in expires, on ${dateTime(at)}`,
-      html`For one that lasts, ask the operator to run ${command}.`);
     return card("Connect a channel", html`<form class="stack" @submit=${this.submits((form) => this.connect(form))}>
       ${offered ? check : html`<p>Create an incoming webhook in Slack or Mattermost, and paste its URL.</p>`}
-      ${expires ? ends(expires) : nothing}
       <label>Webhook URL
         <input name="url" type="url" class="mono" required pattern="https?://.+" autocomplete="off" value=${offered} />
       </label>

@@ -1,6 +1,6 @@
 package decidecmd
 
-// `webhook slack` connects a team's channel for its operator, and adds a plain webhook for anybody else. A team's
+// `webhook slack` adds a plain webhook. A team's channel sees restricted calls, so it must be asked for. A team's
 // laptop has only its agent's key, so there the command hands over to the console.
 
 import (
@@ -18,18 +18,17 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/invitation"
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/machine"
-	"github.com/deliberd/deliberd/registry"
 	"github.com/deliberd/deliberd/webhook"
 )
 
 func (a *app) webhookSlack() *cobra.Command {
 	const example = "  deliberd webhook slack https://hooks.slack.com/services/T0/B0/SECRET --console https://deliberd.example --as kim"
 	var b webhook.AddSlack
-	var commands bool
+	var team, commands bool
 	cmd := cli.Calls(string(webhook.KindAddSlack), "slack URL", example, func(cmd *cobra.Command, given []string) error {
 		if b.URL = given[0]; commands {
 			b.Team = webhook.Commands
-		} else if cmd.Flags().Changed("commands") {
+		} else if team {
 			b.Team = webhook.Changes
 		}
 		if console := a.TeamsConsole(); console != "" {
@@ -41,26 +40,32 @@ func (a *app) webhookSlack() *cobra.Command {
 needs a person, or ends. Everybody in the channel sees what is proposed, unless it is
 classified or restricted.
 
-For a team's operator, this connects the team's channel. That hears of a tool call only if
+With --team, an operator connects the team's channel. That hears of a tool call only if
 a colleague must answer, and sees its project and change even if it is restricted.
 On a team's laptop, it prints a link at which the lead confirms this in the console.`
 	f := cmd.Flags()
-	f.BoolVar(&commands, "commands", false, "let the messages of a team's channel name the command")
+	f.BoolVar(&team, "team", false, "connect the team's channel")
+	f.BoolVar(&commands, "commands", false, "like --team, and messages also name the command")
 	f.StringVar(&b.Console, "console", "", "address of the console that the messages link to (default: a team's public_url, or the first --node)")
 	f.StringSliceVar(&b.Types, "types", nil, "event types or patterns, such as acp.* (default: all)")
 	return cmd
 }
 
-func (a *app) addSlack(ctx context.Context, c *client.Client, b webhook.AddSlack) (err error) {
-	if b.Team, err = a.teamDetail(ctx, c, b); err != nil {
+func (a *app) addSlack(ctx context.Context, c *client.Client, b webhook.AddSlack) error {
+	if b.Team == "" {
+		a.suggestChannel(ctx, c)
+	} else if supported, err := c.Supports(ctx, feature.Changes); err != nil {
 		return err
+	} else if !supported {
+		return machine.Refuse(machine.CodeMalformed, "run `deliberd upgrade 5`, or leave out --team and --commands",
+			"a team's channel needs state-machine version 5")
 	}
 	if b.Console == "" {
 		if b.Console = cmp.Or(a.Cfg.Node...); b.Team != "" {
 			b.Console = cli.ConsoleAddress(cmp.Or(a.Cfg.PublicURL, b.Console))
 		}
 	}
-	err = cli.SlackAlready(ctx, c, b)
+	err := cli.SlackAlready(ctx, c, b)
 	if done, ok := errors.AsType[cli.InPlace[webhook.Webhook]](err); ok {
 		return done.Show(a.App, a.printAdded)
 	} else if err != nil {
@@ -73,39 +78,12 @@ func (a *app) addSlack(ctx context.Context, c *client.Client, b webhook.AddSlack
 	return a.Show(answer, func(io.Writer) { a.printAdded(added) })
 }
 
-// teamDetail is empty for a plain webhook. One that exists, or that selects events, stays plain without --commands.
-func (a *app) teamDetail(ctx context.Context, c *client.Client, b webhook.AddSlack) (webhook.Detail, error) {
-	supported, err := c.Supports(ctx, feature.Changes)
-	if err == nil && !supported && b.Team != "" {
-		err = machine.Refuse(machine.CodeMalformed, "run `deliberd upgrade 5`, or leave out --commands",
-			"a team's channel needs state-machine version 5")
+// suggestChannel tells a team why a plain webhook will say so little.
+func (a *app) suggestChannel(ctx context.Context, c *client.Client) {
+	if _, err := invitation.FindTeam(ctx, c, ""); err == nil {
+		a.Warn(`this webhook shows the team's requests only as "(classified)"; ` +
+			"run it again with --team to name each change, or with --commands to name the command too")
 	}
-	if err != nil || !supported || b.Team != "" || b.Types != nil {
-		return b.Team, err
-	}
-	if operates, err := operatesTeam(ctx, c); err != nil || !operates {
-		return "", err
-	}
-	_, plain, err := cli.FindWebhook(ctx, c, func(w webhook.Webhook) bool {
-		return w.Form == webhook.Slack && w.URL == b.URL && w.Team == ""
-	})
-	if plain {
-		a.Warn("a plain webhook posts there already; --commands or --commands=false replaces it with the team's channel")
-		return "", nil
-	}
-	return webhook.Changes, err
-}
-
-func operatesTeam(ctx context.Context, c *client.Client) (bool, error) {
-	me, err := client.Query(ctx, c, registry.QueryGet, registry.GetParams{ID: c.Me().ID})
-	if err != nil || me.Kind != machine.Operator {
-		return false, err
-	}
-	_, err = invitation.FindTeam(ctx, c, "")
-	if r, refused := machine.IsRefusal(err); refused && (r.Code == invitation.CodeNoTeam || r.Code == invitation.CodeWhichTeam) {
-		return r.Code == invitation.CodeWhichTeam, nil
-	}
-	return err == nil, err
 }
 
 // connectInConsole prints the console's form, filled in. It opens no browser, because an agent can run it too.

@@ -1,6 +1,7 @@
 package standard_test
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -11,8 +12,10 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/handover"
+	"github.com/deliberd/deliberd/internal/rules/remedy"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
 )
 
 func pushFor(server string) handover.Push {
@@ -27,7 +30,11 @@ type pushing struct {
 }
 
 func newPushing(t *testing.T, action any, readers string) *pushing {
-	p := &pushing{ballots: newRuledBallots(t, pinning(1, "ada", "ben"), readers)}
+	return pushingUnder(t, pinning(1, "ada", "ben"), action, readers)
+}
+
+func pushingUnder(t *testing.T, rule *authority.Rule, action any, readers string) *pushing {
+	p := &pushing{ballots: newRuledBallots(t, rule, readers)}
 	hash, err := pushFor("").Hash()
 	if err != nil {
 		t.Fatal(err)
@@ -89,6 +96,77 @@ func TestAServerUsesAnApprovalOnlyWhileItHolds(t *testing.T) {
 			p.redeem(c.want, "dee")
 		})
 	}
+}
+
+func TestTakingBackAYesEndsAnApprovalOnlyIfItIsNeeded(t *testing.T) {
+	for want, withdrawing := range map[string][]string{"": {"ada", "ada"}, takeover.CodeRevoked: {"ada", "amy"}} {
+		t.Run(strings.Join(withdrawing, " and "), func(t *testing.T) {
+			rule := pinning(1, "ada", "amy")
+			rule.Groups = append(rule.Groups, pinning(1, "ben").Groups...)
+			p := pushingUnder(t, rule, pushFor("dee"), "")
+			p.vote("", "amy", p.subject, agora.Yes)
+			p.vote("", "ben", p.subject, agora.Yes)
+			for _, who := range withdrawing {
+				p.retract("", who)
+			}
+			if used := expect(p.world, want, "dee", takeover.KindRedeem, p.body); want == "" {
+				p.same("approvers", used.ApprovedBy, "amy", "ben")
+			}
+		})
+	}
+}
+
+func TestOneMemberCannotBlockAPushByTakingBackEachYes(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	p.retract("", "ada")
+	for range 2 {
+		p.subject = p.open(pushFor("dee"))
+		p.vote("", "ada", p.subject, agora.Yes)
+		p.retract(machine.CodeNotAuthorized, "ada")
+	}
+	p.redeem("", "dee")
+}
+
+func TestAnEmergencyDoesNotHideTheApprovalOfAPush(t *testing.T) {
+	rule := pinning(2, "ada", "ben")
+	rule.Emergency = pinning(1, "ben").Groups[0].Members
+	p := pushingUnder(t, rule, pushFor("dee"), "")
+	p.vote("", "ben", p.subject, agora.Yes)
+	urgent := agora.VoteBody{RoundID: p.open(pushFor("dee")), Choice: agora.Yes, Reason: "down", Emergency: true}
+	expect(p.world, "", "ben", agora.KindVote, urgent)
+	p.redeem("", "dee")
+	p.redeem(approval.CodeEmergency, "dee")
+	p.body.Emergency = true
+	p.redeem("", "dee")
+}
+
+func TestTakingBackAPushIsARemedyThatLogsOnce(t *testing.T) {
+	if !remedy.Is(string(takeover.KindRetract)) {
+		t.Error("a full disk refuses gate.retract")
+	}
+	p := newPushing(t, pushFor("dee"), "")
+	for _, want := range []int{1, 0} {
+		action := p.action("ada", string(takeover.KindRetract), takeover.TicketName{Subject: p.subject})
+		logged := canon.MustMarshal(p.apply(p.prepare(p.entry(action))).Records)
+		if got := strings.Count(string(logged), `"gate.retracted"`); got != want {
+			t.Errorf("%d events, want %d", got, want)
+		}
+	}
+}
+
+func TestAServerRefusesARuleThatWasResetUntilItNamesTheNewVersion(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	p.claim("acme.*", "b")
+	p.ahead = 7*24*time.Hour + time.Minute
+	p.after(p.ahead)
+	record := authority.Record{Domain: ruledDomain, Owners: []string{"b"}, Rule: pinning(1, "ben")}
+	expect(p.world, "", "b", registry.KindSetDomain, registry.SetDomain{Record: record})
+	p.hire("b", "bob", ruledDomain)
+	ask := agora.ProposeBody{Action: canon.MustMarshal(pushFor("dee")), Domain: ruledDomain, Approvals: 1}
+	p.vote("", "ben", expect(p.world, "", "bob", agora.KindPropose, ask).RoundID, agora.Yes)
+	p.redeem(approval.CodeOtherRule, "dee")
+	p.body.RuleVersion = 2
+	p.redeem("", "dee")
 }
 
 func TestARoundThatNamesNoServerIsCheckedAndNotUsedUp(t *testing.T) {

@@ -69,15 +69,15 @@ func yesOf(a machine.Approver) Yes {
 	return yes
 }
 
-// Recount lists the approvers whose yes has been revoked, and reports whether the others are enough. Tally is left
-// to its protocol.
-func (g *Grounds) Recount(w machine.World) (revoked []string, met bool, _ error) {
+// Recount lists the approvers whose yes has been revoked or withdrawn, and reports whether the others are enough.
+// Tally is left to its protocol.
+func (g *Grounds) Recount(w machine.World, withdrawn ...string) (revoked []string, met bool, _ error) {
 	var left []string
 	for _, yes := range g.Yes {
 		switch counts, err := g.counts(w, yes); {
 		case err != nil:
 			return nil, false, err
-		case counts:
+		case counts && !slices.Contains(withdrawn, yes.ID):
 			left = append(left, yes.ID)
 		default:
 			revoked = append(revoked, yes.ID)

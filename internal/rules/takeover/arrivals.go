@@ -50,6 +50,7 @@ func (s *step) settleAwaited(end machine.Event, summary *activity.Summary) error
 func (s *step) logArrival(t *ticket, at handover.Target) error {
 	awaited, err := machine.Load[activity.Awaited](s, byAwaited+t.Subject)
 	if awaited != nil {
+		awaited.Summary.By = t.remaining(awaited.Summary.By)
 		s.emitSummary(t.Subject, t.Restricted, awaited.Arrival(at))
 	}
 	return err

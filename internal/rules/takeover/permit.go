@@ -41,8 +41,8 @@ type permit struct {
 }
 
 // checkPermit is the one check of an approval at its use. It returns why the call of the request or hold with this
-// key may not start now, or nil.
-func (s *step) checkPermit(of string) (*machine.Refusal, error) {
+// key may not start now, or nil. It does not count the approvers who have withdrawn.
+func (s *step) checkPermit(of string, withdrawn ...string) (*machine.Refusal, error) {
 	p, err := machine.Load[permit](s, byPermit+of)
 	if p == nil {
 		return nil, err
@@ -59,7 +59,7 @@ func (s *step) checkPermit(of string) (*machine.Refusal, error) {
 		}
 	}
 	s.Work.Spend(yesWork * len(p.Yes))
-	revoked, met, err := p.Recount(s.World)
+	revoked, met, err := p.Recount(s.World, withdrawn...)
 	if met && revoked != nil && p.Tally != nil {
 		met, err = archive.HooksOf(p.Protocol).Carries(p.Tally, revoked)
 	}

@@ -2,5 +2,8 @@ package takeover
 
 import "github.com/deliberd/deliberd/internal/rules/remedy"
 
-// A standing approval can be revoked whenever a key can.
-func init() { remedy.Declare(KindRevoke) }
+// An approval can be taken back whenever a key can be revoked. Repeating either action logs nothing more.
+func init() {
+	remedy.Declare(KindRevoke)
+	remedy.Declare(KindRetract)
+}

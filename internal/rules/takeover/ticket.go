@@ -19,8 +19,9 @@ import (
 )
 
 const (
-	byTicket = "T" // + subject: the ticket
-	byPush   = "P" // + server, NUL, the rule's domain, NUL, the push's hash: the subject of its latest ticket
+	byTicket    = "T" // + subject: the ticket
+	byPush      = "P" // + server, NUL, the rule's domain, NUL, the push's hash: the subject of its latest ticket
+	byEmergency = "E" // the same for emergencies, with which one member could otherwise hide an approval
 )
 
 const (
@@ -36,6 +37,11 @@ type ticket struct {
 	Restricted  bool              `json:"restricted,omitempty"`
 	Used        []handover.Target `json:"used,omitempty"`
 	RetractedBy string            `json:"retracted_by,omitempty"`
+
+	Withdrawn []string `json:"withdrawn,omitempty"` // approvers who have taken their yes back
+	// Final are those who have done so for an earlier ticket of the same push. A round ends with its last needed yes,
+	// so one member could otherwise stop a push for ever, by answering first and withdrawing each time.
+	Final []string `json:"final,omitempty"`
 }
 
 func (t *ticket) key() string { return byTicket + t.Subject }
@@ -43,8 +49,15 @@ func (t *ticket) key() string { return byTicket + t.Subject }
 func (t *ticket) usedUp() bool { return len(t.Used) == len(t.Targets) }
 
 // pushKey has the rule, so that an approval under a rule of anybody's choice cannot hide the real one.
-func pushKey(to handover.Target, rule string) []byte {
-	return []byte(byPush + name(to.Server, name(rule, to.SHA256)))
+func pushKey(index string, to handover.Target, rule string) []byte {
+	return []byte(index + name(to.Server, name(rule, to.SHA256)))
+}
+
+func (t *ticket) pushKey(to handover.Target) []byte {
+	if t.Approval.Approved {
+		return pushKey(byPush, to, t.Approval.Rule.Domain)
+	}
+	return pushKey(byEmergency, to, t.Approval.Rule.Domain)
 }
 
 // issueTicket hears an event that may have approved pushes under a domain's rule.
@@ -73,11 +86,22 @@ func (s *step) issueTicket(e machine.Event) error {
 		t.Approval.Emergency = &machine.Approver{ID: t.Approval.Emergency.ID}
 	}
 	for _, to := range t.Targets {
-		if to.Server != "" {
-			err = errors.Join(err, s.Put(pushKey(to, t.Approval.Rule.Domain), []byte(t.Subject)))
-		}
+		err = errors.Join(err, s.makeLatest(t, to))
 	}
 	return errors.Join(err, machine.Save(s, t.key(), t), s.issuePermit(t.key(), *p))
+}
+
+// makeLatest puts a ticket in the place of the previous one for a push.
+func (s *step) makeLatest(t *ticket, to handover.Target) error {
+	subject, err := s.Get(t.pushKey(to))
+	if err != nil {
+		return err
+	}
+	previous, err := s.ticket(string(subject))
+	if previous != nil && t.Approval.Approved && !slices.Contains(previous.Used, to) {
+		t.Final = slices.Compact(slices.Sorted(slices.Values(slices.Concat(t.Final, previous.Final, previous.Withdrawn))))
+	}
+	return cmp.Or(err, s.Put(t.pushKey(to), []byte(t.Subject)))
 }
 
 // ticket is nil if there is none.
@@ -91,7 +115,7 @@ func (s *step) expireTicket(subject string) error {
 		return err
 	}
 	for _, to := range t.Targets {
-		key := pushKey(to, t.Approval.Rule.Domain)
+		key := t.pushKey(to)
 		latest, unread := s.Get(key)
 		if err = errors.Join(err, unread); string(latest) == subject {
 			err = errors.Join(err, s.Delete(key))
@@ -123,7 +147,7 @@ func (s *step) checkTicket(t *ticket) (*machine.Refusal, error) {
 		return machine.Refuse(approval.CodeOtherRule, askAgain,
 			"the record of %s has changed since version %d, under which %s was opened", rule.Domain, rule.Version, t.Subject), nil
 	}
-	return s.checkPermit(t.key())
+	return s.checkPermit(t.key(), t.Withdrawn...)
 }
 
 func (s *step) requesterRevoked(t *ticket) (bool, error) {
@@ -140,6 +164,11 @@ func (t *ticket) deciders() []string {
 		return append(slices.Clone(t.Approval.By), t.Approval.Emergency.ID)
 	}
 	return t.Approval.By
+}
+
+// remaining leaves out the approvers who have withdrawn.
+func (t *ticket) remaining(ids []string) []string {
+	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return slices.Contains(t.Withdrawn, id) })
 }
 
 // changeTicket stores a ticket, and logs what the actor has done with it.

@@ -1,6 +1,7 @@
 package takeover
 
-// A ticket ends in one of two ways: its server redeems it, or one of those who stand behind it retracts it.
+// A ticket ends in one of two ways: its server redeems it, or it is retracted. Its requester can retract all of it, and
+// an approver their own yes.
 
 import (
 	"cmp"
@@ -46,12 +47,22 @@ type TicketName struct {
 // TicketView is the response of both.
 type TicketView struct {
 	State string `json:"state" enum:"open,used,ended"`
-	Why   string `json:"why,omitempty" doc:"Why it has ended."`
+	Why   string `json:"why,omitempty" doc:"Why it has ended, or is open without your yes."`
 }
 
 // UsedError refuses the second use of the approval of a push.
 func UsedError(subject string) error {
 	return machine.Refuse(CodeStarted, askAgain, "the approval %s has been used", subject)
+}
+
+// pushKeys are where a server's ticket can be listed, with approvals before emergencies.
+func (b RedeemBody) pushKeys(server string) (keys [][]byte) {
+	for _, index := range []string{byPush, byEmergency} {
+		for _, hash := range b.SHA256 {
+			keys = append(keys, pushKey(index, handover.Target{Server: server, SHA256: hash}, b.Rule))
+		}
+	}
+	return keys
 }
 
 func (s *step) redeem(b RedeemBody) (Redeemed, error) {
@@ -60,8 +71,8 @@ func (s *step) redeem(b RedeemBody) (Redeemed, error) {
 	}
 	var refusal error = machine.Refuse(machine.CodeNotFound, "ask for an approval, or wait for its answers",
 		"%s has no approval of this push under the rule of %s", s.Actor, b.Rule)
-	for _, hash := range b.SHA256 {
-		subject, err := s.Get(pushKey(handover.Target{Server: s.Actor, SHA256: hash}, b.Rule))
+	for _, key := range b.pushKeys(s.Actor) {
+		subject, err := s.Get(key)
 		if err != nil {
 			return Redeemed{}, err
 		} else if subject == nil {
@@ -87,7 +98,7 @@ func (s *step) redeemFrom(subject string, b RedeemBody) (Redeemed, error) {
 		return Redeemed{}, machine.Refuse(approval.CodeOtherCall, askAgain,
 			"%s has approved other updates, or another repository or server", subject)
 	}
-	r := Redeemed{Target: t.Targets[at], Subject: subject, ApprovedBy: t.deciders()}
+	r := Redeemed{Target: t.Targets[at], Subject: subject, ApprovedBy: t.remaining(t.deciders())}
 	if slices.Contains(t.Used, r.Target) {
 		return Redeemed{}, UsedError(subject)
 	}
@@ -124,11 +135,17 @@ func (s *step) ownTicket(subject string) (*ticket, error) {
 	if t == nil {
 		return nil, cmp.Or(err, s.noTicket(subject))
 	}
-	requester, _, err := s.World.Principal(t.Approval.Requester)
-	if err == nil && s.Actor != requester.ID && s.Actor != requester.Owner && !slices.Contains(t.deciders(), s.Actor) {
+	asked, err := s.hasAsked(t)
+	if err == nil && !asked && !slices.Contains(t.deciders(), s.Actor) {
 		err = s.noTicket(subject)
 	}
 	return t, err
+}
+
+// hasAsked reports whether the actor is a ticket's requester, or owns it.
+func (s *step) hasAsked(t *ticket) (bool, error) {
+	requester, _, err := s.World.Principal(t.Approval.Requester)
+	return s.Actor == requester.ID || s.Actor == requester.Owner, err
 }
 
 func (s *step) noTicket(subject string) error {
@@ -138,16 +155,35 @@ func (s *step) noTicket(subject string) error {
 
 func (s *step) retract(b TicketName) (TicketView, error) {
 	t, err := s.ownTicket(b.Subject)
-	if err == nil && t.usedUp() {
-		err = machine.Refuse(CodeStarted, "undo the push with another one", "the approval %s has been used", b.Subject)
-	}
 	if err == nil {
-		err = s.endTicket(b.Subject)
+		err = s.takeBack(t)
 	}
 	if err != nil {
 		return TicketView{}, err
 	}
 	return s.showTicket(b)
+}
+
+func (s *step) takeBack(t *ticket) error {
+	switch asked, err := s.hasAsked(t); {
+	case err != nil:
+		return err
+	case t.usedUp():
+		return machine.Refuse(CodeStarted, "undo the push with another one", "the approval %s has been used", t.Subject)
+	case t.RetractedBy != "" || slices.Contains(t.Withdrawn, s.Actor):
+		return nil
+	case asked:
+		return s.endTicket(t.Subject)
+	case slices.Contains(t.Final, s.Actor):
+		return machine.Refuse(machine.CodeNotAuthorized, "ask "+t.Approval.Requester+" or another approver to take it back",
+			"%s has taken back a yes to this push before, so the one in %s is final", s.Actor, t.Subject)
+	}
+	t.Withdrawn = append(t.Withdrawn, s.Actor)
+	why, err := s.checkPermit(t.key(), t.Withdrawn...)
+	if why != nil {
+		t.RetractedBy = s.Actor
+	}
+	return cmp.Or(err, s.changeTicket(t, retractedEvent, ""))
 }
 
 // endTicket retracts what is left of a round's ticket, if it has one.
@@ -171,6 +207,9 @@ func (s *step) showTicket(p TicketName) (TicketView, error) {
 	why, err := s.checkTicket(t)
 	if why != nil {
 		return TicketView{State: "ended", Why: why.Message}, nil
+	}
+	if slices.Contains(t.Withdrawn, s.Actor) {
+		return TicketView{State: "open", Why: "your yes no longer counts, but the others are enough"}, err
 	}
 	return TicketView{State: "open"}, err
 }

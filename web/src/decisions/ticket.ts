@@ -49,6 +49,7 @@ export class TicketNotice extends FormPage {
   private renderState({ state, why = "" }: Ticket) {
     if (state === "used") return notice("good", "The git server has used this approval");
     if (state === "ended") return notice("warn", "The git server no longer accepts this approval", text(why));
+    if (why) return notice("warn", "The git server still accepts this approval", text(why));
     return notice("accent", "This approval can be taken back until the git server has used it",
       html`<button class="small danger" ?disabled=${this.busy} @click=${this.takeBack}>Take back</button>`);
   }

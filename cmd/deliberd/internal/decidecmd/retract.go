@@ -31,13 +31,17 @@ func (a *app) orRetract(cmd *cobra.Command, round string, refusal error) error {
 		if able, err := c.Supports(ctx, feature.Changes); err != nil || !able {
 			return refusal
 		}
-		_, answer, err := client.Do(ctx, c, takeover.KindRetract, takeover.TicketName{Subject: round})
+		ticket, answer, err := client.Do(ctx, c, takeover.KindRetract, takeover.TicketName{Subject: round})
 		if code := client.CodeOf(err); code == machine.CodeNotFound || code == registry.CodeOutOfScope {
 			return refusal
 		} else if err != nil {
 			return err
 		}
 		return a.Show(answer, func(w io.Writer) {
+			if ticket.State == "open" {
+				fmt.Fprintf(w, "the git server still accepts %s: %s\n", cli.Visible(round), cli.Visible(ticket.Why))
+				return
+			}
 			fmt.Fprintf(w, "took back the approval %s: from now on, the git server refuses its push\n", cli.Visible(round))
 		})
 	})

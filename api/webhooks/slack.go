@@ -71,6 +71,9 @@ func slack(w webhook.Webhook, l Leaf) ([]byte, error) {
 }
 
 func (l Leaf) protocol() string {
+	if l.Type == retracted {
+		return "agora"
+	}
 	protocol, _, _ := strings.Cut(l.Type, ".")
 	return protocol
 }

@@ -1,7 +1,7 @@
 package webhooks
 
-// A team's channel hears of a tool call only if that needs somebody other than the requester's owner, and then also
-// if a rule restricts it. Other decisions reach it as they reach any Slack webhook.
+// A team's channel hears of a tool call or a push only if that needs somebody other than the requester's owner, and
+// then also if a rule restricts it. Other decisions reach it as they reach any Slack webhook.
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/rules/activity"
+	"github.com/deliberd/deliberd/internal/rules/handover"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/registry"
@@ -47,10 +48,10 @@ func (c channel) notice() (notice, error) {
 	if err != nil {
 		return notice{}, err
 	}
-	call, isCall := toolcall.Read(r.content)
-	if !isCall && ownerReads {
+	about, isRequest := r.describe(c.Team)
+	if !isRequest && ownerReads {
 		return decisionNotice(c.Webhook, c.leaf)
-	} else if !isCall {
+	} else if !isRequest {
 		return notice{}, nil
 	}
 	requester, err := c.principal(r.by)
@@ -67,7 +68,7 @@ func (c channel) notice() (notice, error) {
 	if r.classified || r.restricted && !ours {
 		n.details = append(n.details, "(classified)")
 	} else {
-		n.details = append(n.details, describeCall(call, r.held, c.Team)...)
+		n.details = append(n.details, about...)
 	}
 	return n, nil
 }
@@ -93,6 +94,9 @@ func (r request) heading(l Leaf, requester machine.Principal) notice {
 	if requester.Owner != "" {
 		from += ", the agent of " + requester.Owner
 	}
+	if r.retractedBy != "" {
+		return notice{"An approval was taken back", []string{"by: " + r.retractedBy, from}}
+	}
 	var end activity.Summary
 	if !r.ended || !end.Conclude(l.Data) {
 		return notice{"A request needs approval" + until(r.deadline), []string{"asked: " + strings.Join(r.asked, ", "), from}}
@@ -106,6 +110,23 @@ func (r request) heading(l Leaf, requester machine.Principal) notice {
 	}
 	n.details = append(n.details, from)
 	return n
+}
+
+// describe reports false for what is neither a tool call nor the push for which a git server has somebody ask.
+func (r request) describe(detail webhook.Detail) ([]string, bool) {
+	if call, isCall := toolcall.Read(r.content); isCall {
+		return describeCall(call, r.held, detail), true
+	}
+	pushes := handover.Pushes(r.content)
+	if len(pushes) == 0 || len(pushes[0].Updates) == 0 {
+		return nil, false
+	}
+	var push toolcall.Push
+	for _, u := range pushes[0].Updates {
+		push.Updates = append(push.Updates, toolcall.Update{Ref: u.Ref, Old: u.Old, New: u.New})
+	}
+	change := toolcall.Change{Pushes: []toolcall.Push{push}}
+	return []string{"project: " + pushes[0].Project(), "change: " + change.Summary()}, true
 }
 
 // describeCall has the requester's words, each behind a label so that it cannot pass for another line.

@@ -13,6 +13,9 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
+// retracted has the subject of an Agora round that has approved a push.
+const retracted = "gate.retracted"
+
 // request is a decision at an event that opens, escalates or ends it.
 type request struct {
 	by       string
@@ -22,6 +25,8 @@ type request struct {
 	needed   uint64
 	deadline machine.Stamp
 	ended    bool
+
+	retractedBy string // who has ended its approval afterwards
 
 	restricted bool // by its domain's rule
 	classified bool // by its requester
@@ -37,6 +42,8 @@ func readRequest(reader string, l Leaf) (r request, err error) {
 	switch l.Type {
 	case "agora.proposed", "agora.resolved":
 		r, err = agoraRequest(reader, l)
+	case retracted:
+		r, err = retractedRequest(reader, l)
 	case "acp.submitted", "acp.decided":
 		r, err = acpRequest(reader, l)
 	case "deliberatic.opened", "deliberatic.escalated", deliberatic.DecidedEvent:
@@ -62,6 +69,19 @@ func agoraRequest(reader string, l Leaf) (request, error) {
 		}
 		r.needed, r.restricted = max(r.needed, seats, v.Panel.Operators), v.Panel.Restricted
 	}
+	return r, err
+}
+
+func retractedRequest(reader string, l Leaf) (request, error) {
+	var event struct {
+		By    string
+		Ended bool
+	}
+	if err := json.Unmarshal(l.Data, &event); err != nil || !event.Ended {
+		return request{}, err
+	}
+	r, err := agoraRequest(reader, l)
+	r.retractedBy = event.By
 	return r, err
 }
 

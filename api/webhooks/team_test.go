@@ -69,6 +69,14 @@ func TestWhatATeamsChannelIsTold(t *testing.T) {
 		"expired": {
 			view: push, event: "agora.resolved", data: `{"resolution":{"outcome":"timed-out"}}`, want: "A request has expired" + all,
 		},
+		"taken back": {
+			view: push, event: retracted, data: `{"by":"ada","ended":true}`, want: "An approval was taken back|by: ada" + all,
+		},
+		"a spare yes taken back": {view: push, event: retracted, data: `{"by":"ada"}`},
+		"as a server asks for it": {
+			view: strings.Replace(push, call, `{"repository":"host/bill.git","updates":[{"ref":"main","old":"1","new":"2"}]}`, 1),
+			want: waits + "ada" + from + "|project: bill|change: pushes to main",
+		},
 		"escalated to the owner": {view: proposal(`"waits_for":["lee"]`), event: "acp.decided", data: escalated},
 		"classified": {
 			view: proposal(`"waits_for":["ada"],"classification":1`), event: "acp.decided", data: escalated,

@@ -149,8 +149,9 @@ func TestOnlyThePushThatAServerHasAcceptedHasArrived(t *testing.T) {
 		it := activity.Items(activity.Event{Type: r.Type, Data: r.Data})[0]
 		got = append(got, it.Result+" by "+strings.Join(it.By, ", ")+": "+it.Title)
 	}
-	if len(got) != 2 || !strings.HasPrefix(got[0], "approved by ben") ||
-		!strings.HasPrefix(got[1], "arrived by ben: cyd accepted: Push to main (a..b) at ") {
+	if len(got) != 3 || !strings.HasPrefix(got[0], "approved by ben") ||
+		!strings.HasPrefix(got[2], "withdrawn by ben: Taken back: ") ||
+		!strings.HasPrefix(got[1], "accepted by ben: cyd accepted: Push to main (a..b) at ") {
 		t.Errorf("the items are %q", got)
 	}
 	if kept := w.holding("mgate\x00A"); len(kept) > 0 {

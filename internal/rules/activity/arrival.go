@@ -1,6 +1,6 @@
 package activity
 
-// An approval does not show that a push has happened. A server that uses the approval does, so that is a second
+// An approval does not show that a push was made. A server that uses the approval does, so that is a second
 // summary of the decision. Its title has only what the server has compared: the repository, the refs and their ids.
 
 import (
@@ -49,7 +49,14 @@ func Await(a machine.Action) *Awaited {
 // Arrival is the summary of one push that its server has accepted.
 func (w *Awaited) Arrival(at handover.Target) *Summary {
 	s := w.Summary
-	s.Result, s.Title = Arrived, at.Server+" accepted: "+w.Pushes[at.SHA256]
+	s.Result, s.Title = Accepted, at.Server+" accepted: "+w.Pushes[at.SHA256]
+	return &s
+}
+
+// Retraction is the summary of an approval that somebody has ended before its server could use it.
+func (w *Awaited) Retraction(by string) *Summary {
+	s := w.Summary
+	s.Result, s.By, s.Title, s.Grounds = Withdrawn, []string{by}, "Taken back: "+s.Title, Grounds{Rule: s.Rule}
 	return &s
 }
 

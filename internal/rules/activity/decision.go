@@ -16,15 +16,15 @@ import (
 
 // ConcludedEvent follows the event that ends a decision, in the same entry and under the same subject.
 // That event has only the hash of what was asked, so its proof could not show a title. It is repeated for each push
-// that has [Arrived].
+// that is [Accepted], and for an approval that is taken back.
 const ConcludedEvent = "gate.concluded"
 
 // The results that only decisions have.
 const (
 	Emergency = "emergency"
 	Withdrawn = "withdrawn"
-	Decided   = "decided" // a question has got its answer
-	Arrived   = "arrived" // the server that the request names has consumed its approval
+	Decided   = "decided"  // a question has got its answer
+	Accepted  = "accepted" // the server that the request names has consumed its approval
 )
 
 // titleLength is the most characters that a title takes from a proposal.
@@ -80,7 +80,7 @@ func Opened(version uint64, protocol string, a machine.Action) Summary {
 	if version >= feature.Changes {
 		s.Title = unmarked(s.Title)
 		if pushes := handover.Pushes(proposal); len(pushes) > 0 && len(pushes[0].Updates) > 0 {
-			s.Title = pushTitle(pushes[0])
+			s.Title, s.Project = pushTitle(pushes[0]), pushes[0].Project()
 		}
 	}
 	return s

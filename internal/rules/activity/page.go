@@ -36,7 +36,7 @@ type Item struct {
 	Actor    string        `json:"actor" doc:"The requester, or who has made a change. Empty if time alone has, or if the log does not say."`
 	Owner    string        `json:"owner,omitempty" doc:"The person responsible for the actor."`
 	Title    string        `json:"title" doc:"One line, with invisible characters escaped."`
-	Result   string        `json:"result,omitempty" doc:"A row's result; for a decision also emergency, withdrawn, decided or arrived (a server has consumed its approval); for a standing approval given, standing (a use) or ended."`
+	Result   string        `json:"result,omitempty" doc:"A row's result; for a decision also emergency, withdrawn, decided or accepted (a server has consumed its approval); for a standing approval given, standing (a use) or ended."`
 	Run      string        `json:"run,omitempty"`
 	Project  string        `json:"project,omitempty"`
 	Domain   string        `json:"domain,omitempty"`
@@ -61,7 +61,7 @@ type Filter struct {
 	Domain  string        `json:"domain,omitempty" is:"line" maxLength:"256"`
 	Project string        `json:"project,omitempty" is:"line" maxLength:"256"`
 	Run     string        `json:"run,omitempty" is:"line" maxLength:"128"`
-	Result  string        `json:"result,omitempty" enum:"allowed,deferred,denied,approved,standing,rejected,timed-out,failed,emergency,withdrawn,decided,arrived,given,ended"`
+	Result  string        `json:"result,omitempty" enum:"allowed,deferred,denied,approved,standing,rejected,timed-out,failed,emergency,withdrawn,decided,accepted,given,ended"`
 	Kind    string        `json:"kind,omitempty" enum:"call,decision,standing,admin,gap"`
 	Search  string        `json:"search,omitempty" is:"line" maxLength:"256" doc:"Text in the title or the subject, in either case."`
 }

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
@@ -14,6 +15,7 @@ import (
 
 const (
 	maxTargets = 16  // in one action; no server takes the further ones
+	maxProject = 60  // characters
 	maxServer  = 128 // bytes of a principal's id
 )
 
@@ -37,6 +39,12 @@ func (p Push) Sorted() Push {
 		return cmp.Or(cmp.Compare(a.Ref, b.Ref), cmp.Compare(a.Old, b.Old), cmp.Compare(a.New, b.New))
 	})
 	return p
+}
+
+// Project is the name that git gives to a clone of the repository, as one line.
+func (p Push) Project() string {
+	name := strings.TrimSuffix(strings.TrimRight(p.Repository, "/"), ".git")
+	return toolcall.Cut(toolcall.Escape(name[strings.LastIndexAny(name, "/:")+1:]), maxProject)
 }
 
 // Hash covers the repository and the updates, in whatever order.

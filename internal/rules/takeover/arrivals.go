@@ -55,3 +55,15 @@ func (s *step) logArrival(t *ticket, at handover.Target) error {
 	}
 	return err
 }
+
+// saveRetraction stores a ticket from which the actor has taken something back. The timeline hears if that has ended it.
+func (s *step) saveRetraction(t *ticket) error {
+	if err := s.changeTicket(t, retractedEvent, ""); err != nil || t.RetractedBy == "" {
+		return err
+	}
+	awaited, err := machine.Load[activity.Awaited](s, byAwaited+t.Subject)
+	if awaited != nil {
+		s.emitSummary(t.Subject, t.Restricted, awaited.Retraction(s.Actor))
+	}
+	return err
+}

@@ -175,7 +175,7 @@ func (t *ticket) remaining(ids []string) []string {
 func (s *step) changeTicket(t *ticket, event, push string) error {
 	s.Events = append(s.Events, machine.Event{
 		Type: event, Subject: t.Subject, To: []string{t.Approval.Requester}, Restricted: t.Restricted,
-		Data: ticketChanged{By: s.Actor, SHA256: push},
+		Data: ticketChanged{By: s.Actor, SHA256: push, Ended: t.RetractedBy != ""},
 	})
 	return machine.Save(s, t.key(), t)
 }

@@ -21,6 +21,7 @@ const (
 type ticketChanged struct {
 	By     string `json:"by"`
 	SHA256 string `json:"sha256,omitempty" doc:"The push that the server has taken."`
+	Ended  bool   `json:"ended,omitempty" doc:"A retraction has ended the approval, and not only taken one yes from it."`
 }
 
 // RedeemBody is the body of gate.redeem. All of it but Subject is the server's own word.
@@ -183,7 +184,7 @@ func (s *step) takeBack(t *ticket) error {
 	if why != nil {
 		t.RetractedBy = s.Actor
 	}
-	return cmp.Or(err, s.changeTicket(t, retractedEvent, ""))
+	return cmp.Or(err, s.saveRetraction(t))
 }
 
 // endTicket retracts what is left of a round's ticket, if it has one.
@@ -193,7 +194,7 @@ func (s *step) endTicket(subject string) error {
 		return err
 	}
 	t.RetractedBy = s.Actor
-	return s.changeTicket(t, retractedEvent, "")
+	return s.saveRetraction(t)
 }
 
 func (s *step) showTicket(p TicketName) (TicketView, error) {

@@ -28,7 +28,7 @@ export const results = {
   deferred: "Left to the agent",
   denied: "Denied",
   approved: "Approved",
-  arrived: "Arrived at the server",
+  accepted: "Accepted by the server",
   standing: "Standing approval",
   rejected: "Rejected",
   "timed-out": "Timed out",

@@ -10,7 +10,7 @@ import { foldRoutine, groupByRun, type Group } from "./runs.js";
 
 const tones: Record<string, Tone> = {
   approved: "good",
-  arrived: "good",
+  accepted: "good",
   standing: "accent",
   given: "accent",
   denied: "bad",

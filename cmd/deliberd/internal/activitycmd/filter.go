@@ -21,7 +21,7 @@ var (
 	results = []string{
 		activity.Allowed, activity.Deferred, activity.Denied, activity.Approved, activity.Standing, activity.Rejected,
 		activity.TimedOut, activity.Failed, activity.Emergency, activity.Withdrawn, activity.Decided, activity.Given, activity.Ended,
-		activity.Arrived,
+		activity.Accepted,
 	}
 )
 

@@ -136,7 +136,7 @@ func (r *reception) refuse(err error) error {
 	}
 	code := r.Fail(err)
 	if !r.JSONErrors() {
-		fmt.Fprintf(r.Err, "This push needs an approval. Ask for it with:\n%s\n", r.howToAsk())
+		fmt.Fprintf(r.Err, "This push needs an approval.\n%s\n", r.howToAsk())
 	}
 	return cli.Exit(code)
 }
@@ -144,9 +144,11 @@ func (r *reception) refuse(err error) error {
 func (r *reception) howToAsk() string {
 	push, domain := r.push.Sorted(), strings.TrimSuffix(r.server.Expected.Rule, ".*")
 	ask := "deliberd agora propose --domain " + agentcall.Quote(domain) + " --approvals 1 --deadline 24h"
-	then := "Once it is approved, push again without an option."
+	first, then := "Ask for it with:\n", "Once it is approved, push again without an option."
 	if r.redeems {
 		push.Server = r.client.Me().ID
+		first = "If your policy names this server, put `deliberd exec --` before your git push, " +
+			"and the approvers see the commits.\nOtherwise ask with:\n"
 	} else {
 		ask += " --vetoers YOU"
 		then = "Put your own id for YOU. Once it is approved, push again with -o approval=PROPOSER/ID."
@@ -154,7 +156,7 @@ func (r *reception) howToAsk() string {
 	text, _ := json.Marshal(push) // of strings
 	action := "'" + strings.ReplaceAll(string(text), "'", `\u0027`) + "'"
 	if len(action) > longestArgument { // a shell's own printf has no such limit
-		return "printf %s " + action + " | " + ask + " --action @-\n" + then
+		return first + "printf %s " + action + " | " + ask + " --action @-\n" + then
 	}
-	return ask + " --action " + action + "\n" + then
+	return first + ask + " --action " + action + "\n" + then
 }

@@ -59,6 +59,9 @@ func (s *Server) Read(ctx context.Context, in io.Reader) (*Push, error) {
 	if p.Updates == nil {
 		return nil, nil
 	}
+	if err := s.refuseDenied(ctx, p.Updates); err != nil {
+		return nil, err
+	}
 	hash, err := p.Hash()
 	if err != nil {
 		return nil, machine.Refuse(machine.CodeMalformed, "push fewer refs at a time",

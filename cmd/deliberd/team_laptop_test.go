@@ -18,6 +18,7 @@ func TestALaptopThatHasJoinedHasOneCluster(t *testing.T) {
 		t.Errorf("the approved call ends with %q", result)
 	}
 	h.prints("write_note", "activity")
+	h.prints("A lead sees the whole team", "activity")
 	h.prints("kim-laptop", "sdk", "init", "billing")
 	h.prints("your own is in the console", "inbox")
 	h.prints("team.push", "domain", "list")

@@ -54,7 +54,7 @@ test("one screen of a phone tells what a push or a deletion changes", async ({ c
   await expectAtAGlance(page, "inbox-deletion");
 
   await page.locator(".back").click();
-  await page.getByRole("link", { name: /^git push --force — from: npm test.*force-pushes 2 commits to main/ }).click();
+  await page.getByRole("link", { name: /^git push --force — from: npm test.*drops 1 commit and force-pushes 2 commits to main/ }).click();
   await expect(changeOn(page)).toContainText(/shop.git.*main.*Forced.*9c41e07b → d27a5f13.*Removes 1.*VAT.*Adds 2.*cart.css/s);
   await expectAtAGlance(page, "inbox-push");
 

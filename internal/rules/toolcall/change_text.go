@@ -81,8 +81,10 @@ func (c *Change) Summary() string {
 // Summary says in a few escaped words what happens to the ref.
 func (u Update) Summary() string {
 	verb, gained := "pushes", uint64(len(u.Commits))+u.MoreCommits
-	if u.Forced {
-		verb = "force-pushes"
+	if dropped := uint64(len(u.Dropped)) + u.MoreDropped; u.Forced && dropped > 0 {
+		verb = "drops " + counted(dropped, "commit") + " and force-pushes"
+	} else if u.Forced { // the requester has not fetched them
+		verb = "may drop commits and force-pushes"
 	}
 	switch {
 	case u.Deletes():

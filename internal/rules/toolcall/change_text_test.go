@@ -42,13 +42,15 @@ func TestASummaryNamesSharedRefsFirst(t *testing.T) {
 	push := func(updates string) string { return `{"pushes":[{"updates":[` + updates + `]}]}` }
 	for want, change := range map[string]string{
 		"pushes 3 commits to main":    push(`{"ref":"refs/heads/main","commits":[{}],"more_commits":2}`),
-		"force-pushes to main":        push(`{"ref":"refs/heads/main","forced":true}`),
 		"creates tag v1":              push(`{"ref":"refs/tags/v1","old":"00"}`),
 		"creates a with 1 commit":     push(`{"ref":"refs/heads/a","old":"00","commits":[{}]}`),
 		`loses a\u000a and 4 more`:    `{"lost":[{"path":"a\n"}],"more_lost":4}`,
 		"pushes to an unknown target": `{"pushes":[{"unknown":"why","updates":null}]}`,
 		"loses 2 files":               `{"more_lost":2}`,
 		"":                            `7`,
+
+		"may drop commits and force-pushes to a": push(`{"ref":"a","forced":true}`),
+		"drops 3 commits and force-pushes to a":  push(`{"ref":"a","forced":true,"dropped":[{}],"more_dropped":2}`),
 		"deletes d, pushes to a, pushes to b and 1 more": push(
 			`{"ref":"a"},{"ref":"b"},{"ref":"c"},{"ref":"d","new":"00","shared":true}`),
 	} {

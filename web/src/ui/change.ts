@@ -50,7 +50,9 @@ function updateSummary(u: Update): string {
   const [name, gained] = [shorten(refName(u.ref), 80), u.commits.length + u.more_commits];
   if (isAbsent(u.new)) return `deletes ${name}`;
   if (isAbsent(u.old)) return `creates ${name}${gained > 0 ? ` with ${count(gained, "commit")}` : ""}`;
-  return `${u.forced ? "force-pushes" : "pushes"}${gained > 0 ? ` ${count(gained, "commit")}` : ""} to ${name}`;
+  const dropped = u.dropped.length + u.more_dropped;
+  const drops = dropped > 0 ? `drops ${count(dropped, "commit")}` : "may drop commits";
+  return `${u.forced ? `${drops} and force-pushes` : "pushes"}${gained > 0 ? ` ${count(gained, "commit")}` : ""} to ${name}`;
 }
 
 function some(list: string[], unlisted = 0): string {

@@ -3,6 +3,7 @@ package activitycmd
 
 import (
 	"context"
+	"fmt"
 	"io"
 	"slices"
 	"time"
@@ -117,7 +118,12 @@ func (r *review) run(cmd *cobra.Command, _ []string) (err error) {
 	if err != nil {
 		return err
 	}
-	return r.Show(t, func(w io.Writer) { t.print(w) })
+	return r.Show(t, func(w io.Writer) {
+		t.print(w)
+		if team, err := cli.TeamFile(); err == nil && cli.Exists(team) {
+			fmt.Fprintln(w, "\nA laptop reads only its own agent's calls. A lead sees the whole team in the console.")
+		}
+	})
 }
 
 // query gives each request its own --timeout, since an export may take many.

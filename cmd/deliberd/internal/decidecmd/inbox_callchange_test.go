@@ -23,7 +23,7 @@ func TestAChangeFollowsTheCommandAsTheRequestersStatement(t *testing.T) {
 		r.print(&out)
 		return callTitle(r.Call) + out.String()
 	}
-	const want = `git push -f — from: make; git push -f (says it force-pushes 1 commit to main; loses a.csv) (in /p)
+	const want = `git push -f — from: make; git push -f (says it drops 2 commits and force-pushes 1 commit to main; loses a.csv) (in /p)
 git push -f — from: make; git push -f
 s: shell
   directory: "/p"
@@ -33,7 +33,7 @@ What it changes, as the requester says (the cluster cannot check this):
   held part:
     | git push -f
   remote origin, /shop.git
-    force-pushes 1 commit to main (shared)
+    drops 2 commits and force-pushes 1 commit to main (shared)
       ref refs/heads/main: a1 → b2
       REMOVES 2 unlisted commits
       adds b2 "Fix\nit"

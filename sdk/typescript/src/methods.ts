@@ -240,6 +240,8 @@ export class Methods {
     hold: (params: t.GateHoldParams, options?: CallOptions): Promise<Answer<t.GateHoldResult>> => this.session.act("gate.hold", params, options),
     /** Report a batch of your tool calls for the timeline. */
     log: (params: t.GateLogParams, options?: CallOptions): Promise<Answer<t.GateLogResult>> => this.session.act("gate.log", params, options),
+    /** Use the approval of a push, as its git server. */
+    redeem: (params: t.GateRedeemParams, options?: CallOptions): Promise<Answer<t.GateRedeemResult>> => this.session.act("gate.redeem", params, options),
     /** Record that an attempt at a tool call no longer waits. */
     release: (params: t.GateReleaseParams, options?: CallOptions): Promise<Answer<t.GateReleaseResult>> => this.session.act("gate.release", params, options),
     /** Record whether a decided tool call ran, which only its proposer can do. */
@@ -248,12 +250,16 @@ export class Methods {
     request: (params: t.GateRequestParams, options?: CallOptions): Promise<t.GateRequestResult> => this.session.query("gate.request", params, options),
     /** List your requests that are decided and not finished. Yields all pages. */
     requests: (params: t.GateRequestsParams = {}, options?: CallOptions): AsyncGenerator<t.GateRequestsItem> => this.session.pages("gate.requests", "requests", params, options),
+    /** Take back the approval of a push that its server has not used. */
+    retract: (params: t.GateRetractParams, options?: CallOptions): Promise<Answer<t.GateRetractResult>> => this.session.act("gate.retract", params, options),
     /** Revoke a standing approval. */
     revoke: (params: t.GateRevokeParams, options?: CallOptions): Promise<Answer<t.GateRevokeResult>> => this.session.act("gate.revoke", params, options),
     /** List the standing approvals that concern you. Yields all pages. */
     standing: (params: t.GateStandingParams = {}, options?: CallOptions): AsyncGenerator<t.GateStandingItem> => this.session.pages("gate.standing", "standing", params, options),
     /** Start the approved call of one of your requests, which only one caller can do. */
     start: (params: t.GateStartParams, options?: CallOptions): Promise<Answer<t.GateStartResult>> => this.session.act("gate.start", params, options),
+    /** Show whether a git server can still use an approval that you have asked for or given. */
+    ticket: (params: t.GateTicketParams, options?: CallOptions): Promise<t.GateTicketResult> => this.session.query("gate.ticket", params, options),
     /** Have a tool call approved by your standing approvals, or else offer one to its approvers. */
     use: (params: t.GateUseParams, options?: CallOptions): Promise<Answer<t.GateUseResult>> => this.session.act("gate.use", params, options),
     /** List your tool calls that wait for a decision. Yields all pages. */

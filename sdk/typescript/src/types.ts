@@ -8535,6 +8535,26 @@ export type GateLogResult = {
   /** The previous of that batch. */
   previous: string;
 };
+export type GateRedeemParams = {
+  /** Accept one member's emergency. */
+  emergency?: boolean;
+  /** The pattern of the record whose present version must have decided. */
+  rule: string;
+  /** A version since which the record must not have been reset; 1 by default. */
+  rule_version?: number;
+  /** Hashes of the push, as in the handover of agora.resolved: of its protected updates, and of all. */
+  sha256: ReadonlyArray<string>;
+  /** The round. By default, the latest that has approved this push for you. */
+  subject?: string;
+};
+export type GateRedeemResult = {
+  approved_by: Array<string> | null;
+  /** Without it, each server keeps its own record of use. */
+  server?: string;
+  /** Of the canonical JSON of {repository, updates: [{ref, old, new}]}, sorted by ref. */
+  sha256: string;
+  subject: string;
+};
 export type GateReleaseParams = {
   attempt: string;
   /** As gate.hold returned it. */
@@ -8654,6 +8674,15 @@ export type GateRequestsItem = {
   subject: string;
   terms_sha256: string;
   tool: string;
+};
+export type GateRetractParams = {
+  /** The round that has approved a push. */
+  subject: string;
+};
+export type GateRetractResult = {
+  state: "open" | "used" | "ended";
+  /** Why it has ended, or is open without your yes. */
+  why?: string;
 };
 export type GateRevokeParams = {
   /** Who proposed the call. */
@@ -8885,6 +8914,16 @@ export type GateStartResult = {
   terms_sha256: string;
   tool: string;
 };
+export type GateTicketParams = {
+  /** The round that has approved a push. */
+  subject: string;
+  stale?: boolean;
+};
+export type GateTicketResult = {
+  state: "open" | "used" | "ended";
+  /** Why it has ended, or is open without your yes. */
+  why?: string;
+};
 export type GateUseParams = {
   /** With instead_of and takeover: the attempt that waits. The use consumes its hold. */
   attempt?: string;
@@ -9086,7 +9125,7 @@ export type LogActivityParams = {
   project?: string;
   /** Add the proof of each event on the page. */
   proofs?: boolean;
-  result?: "allowed" | "deferred" | "denied" | "approved" | "standing" | "rejected" | "timed-out" | "failed" | "emergency" | "withdrawn" | "decided" | "given" | "ended";
+  result?: "allowed" | "deferred" | "denied" | "approved" | "standing" | "rejected" | "timed-out" | "failed" | "emergency" | "withdrawn" | "decided" | "accepted" | "given" | "ended";
   run?: string;
   /** Text in the title or the subject, in either case. */
   search?: string;
@@ -9145,7 +9184,7 @@ export type LogActivityResult = {
       version?: number;
     };
     project?: string;
-    /** A row's result; for a decision also emergency, withdrawn or decided; for a standing approval given, standing (a use) or ended. */
+    /** A row's result; for a decision also emergency, withdrawn, decided or accepted (a server has consumed its approval); for a standing approval given, standing (a use) or ended. */
     result?: string;
     /** Only for a call: its place in the batch, from 1. */
     row?: number;
@@ -11766,6 +11805,7 @@ export type WebhookAddResult = {
   };
   run: number;
   subject?: string;
+  team?: string;
   through: number;
   types?: Array<string>;
   url: string;
@@ -11806,6 +11846,7 @@ export type WebhookAddPushResult = {
   };
   run: number;
   subject?: string;
+  team?: string;
   through: number;
   types?: Array<string>;
   url: string;
@@ -11815,6 +11856,8 @@ export type WebhookAddPushResult = {
 export type WebhookAddSlackParams = {
   /** Address of the console that the messages link to, such as https://deliberd.example. */
   console: string;
+  /** Makes it a team's channel, which hears of the tool calls that need a colleague, also restricted ones. With commands, messages name the command. Only for an operator or its lead. Needs state-machine version 5. */
+  team?: "changes" | "commands";
   /** Event types or patterns, such as acp.*; all by default. */
   types?: ReadonlyArray<string>;
   /** An incoming webhook of Slack or Mattermost. */
@@ -11842,6 +11885,7 @@ export type WebhookAddSlackResult = {
   };
   run: number;
   subject?: string;
+  team?: string;
   through: number;
   types?: Array<string>;
   url: string;
@@ -11907,6 +11951,7 @@ export type WebhookListItem = {
   };
   run: number;
   subject?: string;
+  team?: string;
   through: number;
   types?: Array<string>;
   url: string;
@@ -11939,6 +11984,7 @@ export type WebhookRemoveResult = {
   };
   run: number;
   subject?: string;
+  team?: string;
   through: number;
   types?: Array<string>;
   url: string;
@@ -11973,6 +12019,7 @@ export type WebhookResumeResult = {
   };
   run: number;
   subject?: string;
+  team?: string;
   through: number;
   types?: Array<string>;
   url: string;
@@ -12390,6 +12437,19 @@ export type AgoraResolvedData = {
   domain?: string;
   /** Who chose the voters: the proposer, the grants in the domain, or the domain's rule. */
   electorate: "named-by-proposer" | "grant-holders" | "rule-members";
+  /** The pushes for which a git server sends gate.redeem. From state-machine version 5. */
+  handover?: {
+    /** The key that has proposed the round. */
+    kid: string;
+    /** The entry in which it did. */
+    opened: number;
+    targets: Array<{
+      /** Without it, each server keeps its own record of use. */
+      server?: string;
+      /** Of the canonical JSON of {repository, updates: [{ref, old, new}]}, sorted by ref. */
+      sha256: string;
+    }> | null;
+  };
   proposerId: string;
   resolution: {
     emergency?: {
@@ -13290,6 +13350,13 @@ export type GateLoggedData = {
   /** A random id of one audit file. */
   source: string;
 };
+export type GateRedeemedData = {
+  by: string;
+  /** A retraction has ended the approval, and not only taken one yes from it. */
+  ended?: boolean;
+  /** The push that the server has taken. */
+  sha256?: string;
+};
 export type GateReleasedData = {
   /** The only attempt that may consume the decision. */
   attempt: string;
@@ -13312,6 +13379,13 @@ export type GateResumedData = {
   /** The voided decision on an identical call, which may have run. */
   repeats?: string;
   state: "waiting" | "away" | "forwarded" | "refused" | "voided";
+};
+export type GateRetractedData = {
+  by: string;
+  /** A retraction has ended the approval, and not only taken one yes from it. */
+  ended?: boolean;
+  /** The push that the server has taken. */
+  sha256?: string;
 };
 export type GateRevokedData = {
   by: string;
@@ -13480,9 +13554,11 @@ export interface EventData {
   "gate.consumed": GateConsumedData;
   "gate.ended": GateEndedData;
   "gate.logged": GateLoggedData;
+  "gate.redeemed": GateRedeemedData;
   "gate.released": GateReleasedData;
   "gate.reported": GateReportedData;
   "gate.resumed": GateResumedData;
+  "gate.retracted": GateRetractedData;
   "gate.revoked": GateRevokedData;
   "gate.used": GateUsedData;
   [type: `retention.${string}`]: unknown;

@@ -456,6 +456,10 @@ class GateMethods(Group):
         """Report a batch of your tool calls for the timeline."""
         return finish(self._session.act("gate.log", params))
 
+    def redeem(self, /, **params: Unpack[t.GateRedeemParams]) -> Answer[t.GateRedeemResult]:
+        """Use the approval of a push, as its git server."""
+        return finish(self._session.act("gate.redeem", params))
+
     def release(self, /, **params: Unpack[t.GateReleaseParams]) -> Answer[t.GateReleaseResult]:
         """Record that an attempt at a tool call no longer waits."""
         return finish(self._session.act("gate.release", params))
@@ -472,6 +476,10 @@ class GateMethods(Group):
         """List your requests that are decided and not finished. Yields all pages."""
         return iterate(self._session.pages("gate.requests", "requests", params))
 
+    def retract(self, /, **params: Unpack[t.GateRetractParams]) -> Answer[t.GateRetractResult]:
+        """Take back the approval of a push that its server has not used."""
+        return finish(self._session.act("gate.retract", params))
+
     def revoke(self, /, **params: Unpack[t.GateRevokeParams]) -> Answer[t.GateRevokeResult]:
         """Revoke a standing approval."""
         return finish(self._session.act("gate.revoke", params))
@@ -483,6 +491,10 @@ class GateMethods(Group):
     def start(self, /, **params: Unpack[t.GateStartParams]) -> Answer[t.GateStartResult]:
         """Start the approved call of one of your requests, which only one caller can do."""
         return finish(self._session.act("gate.start", params))
+
+    def ticket(self, /, **params: Unpack[t.GateTicketParams]) -> t.GateTicketResult:
+        """Show whether a git server can still use an approval that you have asked for or given."""
+        return finish(self._session.query("gate.ticket", params))
 
     def use(self, /, **params: Unpack[t.GateUseParams]) -> Answer[t.GateUseResult]:
         """Have a tool call approved by your standing approvals, or else offer one to its approvers."""
@@ -1328,6 +1340,10 @@ class AsyncGateMethods(Group):
         """Report a batch of your tool calls for the timeline."""
         return await self._session.act("gate.log", params)
 
+    async def redeem(self, /, **params: Unpack[t.GateRedeemParams]) -> Answer[t.GateRedeemResult]:
+        """Use the approval of a push, as its git server."""
+        return await self._session.act("gate.redeem", params)
+
     async def release(self, /, **params: Unpack[t.GateReleaseParams]) -> Answer[t.GateReleaseResult]:
         """Record that an attempt at a tool call no longer waits."""
         return await self._session.act("gate.release", params)
@@ -1344,6 +1360,10 @@ class AsyncGateMethods(Group):
         """List your requests that are decided and not finished. Yields all pages."""
         return self._session.pages("gate.requests", "requests", params)
 
+    async def retract(self, /, **params: Unpack[t.GateRetractParams]) -> Answer[t.GateRetractResult]:
+        """Take back the approval of a push that its server has not used."""
+        return await self._session.act("gate.retract", params)
+
     async def revoke(self, /, **params: Unpack[t.GateRevokeParams]) -> Answer[t.GateRevokeResult]:
         """Revoke a standing approval."""
         return await self._session.act("gate.revoke", params)
@@ -1355,6 +1375,10 @@ class AsyncGateMethods(Group):
     async def start(self, /, **params: Unpack[t.GateStartParams]) -> Answer[t.GateStartResult]:
         """Start the approved call of one of your requests, which only one caller can do."""
         return await self._session.act("gate.start", params)
+
+    async def ticket(self, /, **params: Unpack[t.GateTicketParams]) -> t.GateTicketResult:
+        """Show whether a git server can still use an approval that you have asked for or given."""
+        return await self._session.query("gate.ticket", params)
 
     async def use(self, /, **params: Unpack[t.GateUseParams]) -> Answer[t.GateUseResult]:
         """Have a tool call approved by your standing approvals, or else offer one to its approvers."""

@@ -7282,6 +7282,19 @@ GateLogResult = TypedDict("GateLogResult", {
     "next": int,  # The first of the source's next batch.
     "previous": str,  # The previous of that batch.
 })
+GateRedeemParams = TypedDict("GateRedeemParams", {
+    "emergency": NotRequired[bool],  # Accept one member's emergency.
+    "rule": str,  # The pattern of the record whose present version must have decided.
+    "rule_version": NotRequired[int],  # A version since which the record must not have been reset; 1 by default.
+    "sha256": Sequence[str],  # Hashes of the push, as in the handover of agora.resolved: of its protected updates, and of all.
+    "subject": NotRequired[str],  # The round. By default, the latest that has approved this push for you.
+})
+GateRedeemResult = TypedDict("GateRedeemResult", {
+    "approved_by": list[str] | None,
+    "server": NotRequired[str],  # Without it, each server keeps its own record of use.
+    "sha256": str,  # Of the canonical JSON of {repository, updates: [{ref, old, new}]}, sorted by ref.
+    "subject": str,
+})
 GateReleaseParams = TypedDict("GateReleaseParams", {
     "attempt": str,
     "call": str,  # As gate.hold returned it.
@@ -7358,6 +7371,13 @@ GateRequestsItem = TypedDict("GateRequestsItem", {
     "subject": str,  # The round, or the standing approval that has covered the call.
     "terms_sha256": str,
     "tool": str,
+})
+GateRetractParams = TypedDict("GateRetractParams", {
+    "subject": str,  # The round that has approved a push.
+})
+GateRetractResult = TypedDict("GateRetractResult", {
+    "state": Literal['open', 'used', 'ended'],
+    "why": NotRequired[str],  # Why it has ended, or is open without your yes.
 })
 GateRevokeParams = TypedDict("GateRevokeParams", {
     "gate": str,  # Who proposed the call.
@@ -7517,6 +7537,14 @@ GateStartResult = TypedDict("GateStartResult", {
     "terms_sha256": str,
     "tool": str,
 })
+GateTicketParams = TypedDict("GateTicketParams", {
+    "subject": str,  # The round that has approved a push.
+    "stale": NotRequired[bool],
+})
+GateTicketResult = TypedDict("GateTicketResult", {
+    "state": Literal['open', 'used', 'ended'],
+    "why": NotRequired[str],  # Why it has ended, or is open without your yes.
+})
 GateUseParams_PartsItem = TypedDict("GateUseParams_PartsItem", {
     "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.
     "paths": NotRequired[Sequence[str]],  # Clean paths with slashes. Each includes everything below it.
@@ -7651,7 +7679,7 @@ LogActivityParams = TypedDict("LogActivityParams", {
     "owner": NotRequired[str],  # A person: what they and their agents have done.
     "project": NotRequired[str],
     "proofs": NotRequired[bool],  # Add the proof of each event on the page.
-    "result": NotRequired[Literal['allowed', 'deferred', 'denied', 'approved', 'standing', 'rejected', 'timed-out', 'failed', 'emergency', 'withdrawn', 'decided', 'given', 'ended']],
+    "result": NotRequired[Literal['allowed', 'deferred', 'denied', 'approved', 'standing', 'rejected', 'timed-out', 'failed', 'emergency', 'withdrawn', 'decided', 'accepted', 'given', 'ended']],
     "run": NotRequired[str],
     "search": NotRequired[str],  # Text in the title or the subject, in either case.
     "since_ms": NotRequired[int],  # From this time. A call matches by time_ms or by logged_ms.
@@ -7690,7 +7718,7 @@ LogActivityResult_ItemsItem = TypedDict("LogActivityResult_ItemsItem", {
     "passkeys": NotRequired[list[str]],  # The approvers who have used a passkey.
     "policy": NotRequired[LogActivityResult_ItemsItem_Policy],
     "project": NotRequired[str],
-    "result": NotRequired[str],  # A row's result; for a decision also emergency, withdrawn or decided; for a standing approval given, standing (a use) or ended.
+    "result": NotRequired[str],  # A row's result; for a decision also emergency, withdrawn, decided or accepted (a server has consumed its approval); for a standing approval given, standing (a use) or ended.
     "row": NotRequired[int],  # Only for a call: its place in the batch, from 1.
     "rule": NotRequired[str],  # The domain's rule under which it was decided, as DOMAIN@VERSION.
     "run": NotRequired[str],
@@ -9760,6 +9788,7 @@ WebhookAddResult = TypedDict("WebhookAddResult", {
     "push": NotRequired[WebhookAddResult_Push],
     "run": int,
     "subject": NotRequired[str],
+    "team": NotRequired[str],
     "through": int,
     "types": NotRequired[list[str]],
     "url": str,
@@ -9794,6 +9823,7 @@ WebhookAddPushResult = TypedDict("WebhookAddPushResult", {
     "push": NotRequired[WebhookAddPushResult_Push],
     "run": int,
     "subject": NotRequired[str],
+    "team": NotRequired[str],
     "through": int,
     "types": NotRequired[list[str]],
     "url": str,
@@ -9802,6 +9832,7 @@ WebhookAddPushResult = TypedDict("WebhookAddPushResult", {
 })
 WebhookAddSlackParams = TypedDict("WebhookAddSlackParams", {
     "console": str,  # Address of the console that the messages link to, such as https://deliberd.example.
+    "team": NotRequired[Literal['changes', 'commands']],  # Makes it a team's channel, which hears of the tool calls that need a colleague, also restricted ones. With commands, messages name the command. Only for an operator or its lead. Needs state-machine version 5.
     "types": NotRequired[Sequence[str]],  # Event types or patterns, such as acp.*; all by default.
     "url": str,  # An incoming webhook of Slack or Mattermost.
 })
@@ -9824,6 +9855,7 @@ WebhookAddSlackResult = TypedDict("WebhookAddSlackResult", {
     "push": NotRequired[WebhookAddSlackResult_Push],
     "run": int,
     "subject": NotRequired[str],
+    "team": NotRequired[str],
     "through": int,
     "types": NotRequired[list[str]],
     "url": str,
@@ -9884,6 +9916,7 @@ WebhookListItem = TypedDict("WebhookListItem", {
     "push": NotRequired[WebhookListItem_Push],
     "run": int,
     "subject": NotRequired[str],
+    "team": NotRequired[str],
     "through": int,
     "types": NotRequired[list[str]],
     "url": str,
@@ -9912,6 +9945,7 @@ WebhookRemoveResult = TypedDict("WebhookRemoveResult", {
     "push": NotRequired[WebhookRemoveResult_Push],
     "run": int,
     "subject": NotRequired[str],
+    "team": NotRequired[str],
     "through": int,
     "types": NotRequired[list[str]],
     "url": str,
@@ -9941,6 +9975,7 @@ WebhookResumeResult = TypedDict("WebhookResumeResult", {
     "push": NotRequired[WebhookResumeResult_Push],
     "run": int,
     "subject": NotRequired[str],
+    "team": NotRequired[str],
     "through": int,
     "types": NotRequired[list[str]],
     "url": str,
@@ -10270,6 +10305,15 @@ AgoraResolvedData_DissentItem = TypedDict("AgoraResolvedData_DissentItem", {
     "kind": str,
     "reason": NotRequired[str],
 })
+AgoraResolvedData_Handover_TargetsItem = TypedDict("AgoraResolvedData_Handover_TargetsItem", {
+    "server": NotRequired[str],  # Without it, each server keeps its own record of use.
+    "sha256": str,  # Of the canonical JSON of {repository, updates: [{ref, old, new}]}, sorted by ref.
+})
+AgoraResolvedData_Handover = TypedDict("AgoraResolvedData_Handover", {
+    "kid": str,  # The key that has proposed the round.
+    "opened": int,  # The entry in which it did.
+    "targets": list[AgoraResolvedData_Handover_TargetsItem] | None,
+})
 AgoraResolvedData_Resolution_Emergency = TypedDict("AgoraResolvedData_Resolution_Emergency", {
     "agentId": str,
     "castAt": NotRequired[int],
@@ -10316,6 +10360,7 @@ AgoraResolvedData = TypedDict("AgoraResolvedData", {
     "dissent": list[AgoraResolvedData_DissentItem] | None,
     "domain": NotRequired[str],
     "electorate": Literal['named-by-proposer', 'grant-holders', 'rule-members'],  # Who chose the voters: the proposer, the grants in the domain, or the domain's rule.
+    "handover": NotRequired[AgoraResolvedData_Handover],  # The pushes for which a git server sends gate.redeem. From state-machine version 5.
     "proposerId": str,
     "resolution": AgoraResolvedData_Resolution,
     "roundId": str,  # Name of the round, PROPOSER/ID.
@@ -11064,6 +11109,11 @@ GateLoggedData = TypedDict("GateLoggedData", {
     "rows": list[GateLoggedData_RowsItem] | None,
     "source": str,  # A random id of one audit file.
 })
+GateRedeemedData = TypedDict("GateRedeemedData", {
+    "by": str,
+    "ended": NotRequired[bool],  # A retraction has ended the approval, and not only taken one yes from it.
+    "sha256": NotRequired[str],  # The push that the server has taken.
+})
 GateReleasedData = TypedDict("GateReleasedData", {
     "attempt": str,  # The only attempt that may consume the decision.
     "expires_ms": int,  # Until when a retry can take over.
@@ -11079,6 +11129,11 @@ GateResumedData = TypedDict("GateResumedData", {
     "expires_ms": int,  # Until when a retry can take over.
     "repeats": NotRequired[str],  # The voided decision on an identical call, which may have run.
     "state": Literal['waiting', 'away', 'forwarded', 'refused', 'voided'],
+})
+GateRetractedData = TypedDict("GateRetractedData", {
+    "by": str,
+    "ended": NotRequired[bool],  # A retraction has ended the approval, and not only taken one yes from it.
+    "sha256": NotRequired[str],  # The push that the server has taken.
 })
 GateRevokedData = TypedDict("GateRevokedData", {
     "by": str,

@@ -1,1 +1,0 @@
-import{a,b}from"./chunk-GZDB5ALS.js";import"./chunk-5JYGU6UN.js";import"./chunk-6C4YES4N.js";import"./chunk-PJDPGN73.js";import"./chunk-ARSWYQUQ.js";import"./chunk-CISMYP66.js";import"./chunk-KWDH32HF.js";import"./chunk-7LTOMD5K.js";import"./chunk-V667GWF6.js";import"./chunk-66ZHKIMV.js";import"./chunk-RXPSTJXB.js";export{b as Passkeys,a as passkeysPage};

@@ -144,7 +144,13 @@ func decode(text []byte) (*Policy, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.Text = presentLines(f.Text)
+	if bytes.Contains(f.Text, []byte("-0.5.0")) {
+		return decodeMarked(f)
+	}
+	return decodeFile(f)
+}
+
+func decodeFile(f input.File) (*Policy, error) {
 	root, err := f.YAMLNode()
 	if err != nil || root == nil {
 		return nil, cmp.Or(err, errors.New("it is empty"))

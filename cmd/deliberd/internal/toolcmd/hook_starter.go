@@ -55,6 +55,7 @@ func startingPolicy(hold string) (string, error) {
 
 // sharedRule gives what moves a shared ref to the domain that is filled in. A hook of 0.5.0 goes by the words instead,
 // and would pass on a model's argument `change`, which approvers take for git's answer.
+// Package policy accepts the marked lines only as they are here.
 const sharedRule = `  - {name: own change, tools: [shell, edit], when: has(args.change), then: deny} #only-0.5.0
   - name: pushes
     reason: this can move a shared branch or a tag

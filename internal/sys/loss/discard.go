@@ -46,6 +46,7 @@ func (e examiner) ofGit(dir string, p agentcall.Part) survey {
 	if !destroys || !among(words[0], "reset checkout switch restore rm clean worktree") {
 		e.unsettled = e.unsettled || !among(words[0], "add commit fetch pull push branch tag checkout switch")
 		e.headMoves = e.headMoves || words[0] != "fetch"
+		e.adds = e.adds || words[0] == "add"
 		return survey{}
 	}
 	d := discard{examiner: e, dir: dir, flags: discardFlags()}
@@ -120,6 +121,9 @@ func (d discard) restored(source string, pathspecs []string, index bool) survey 
 	if source == "" && index {
 		source = "HEAD"
 	}
+	if d.adds && index {
+		options = append(options, "--cached", "--others", "--exclude-standard")
+	}
 	if source != "" {
 		options = append(options, "--with-tree="+source)
 	}
@@ -136,7 +140,7 @@ func (d discard) restored(source string, pathspecs []string, index bool) survey 
 		}
 	}
 	found := d.stock.survey(d.ctx, t)
-	found.complete = found.complete && !submodules
+	found.complete = found.complete && !submodules && !d.adds
 	return found
 }
 

@@ -44,6 +44,7 @@ type Findings struct {
 	// unsettled says that an earlier part may move content around, so that today's files do not clear a later one.
 	unsettled bool
 	headMoves bool // an earlier part may lead to another commit
+	adds      bool // an earlier part may put untracked files into the index, with which git then discards them
 }
 
 // Examine returns a copy of a call with the effects that its files show.

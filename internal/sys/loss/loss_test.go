@@ -173,6 +173,12 @@ func TestACommandDestroysWhatGitCannotRestore(t *testing.T) {
 	d.expect(shell("git reset --hard HEAD"), "")
 	d.expect(shell("git reset --hard HEAD~1"), "destroy")
 	d.expect(shell("rm -r ../app"), "destroy .git dist/results.csv local.txt out/data.json")
+
+	d.Write("app/plan.md", "untracked\n")
+	d.expect(shell("git add -A && git reset --hard"), "destroy plan.md")
+	d.expect(shell("git add . && git checkout -f"), "destroy plan.md")
+	d.expect(shell("git add -N . && git checkout ."), "destroy")
+	d.expect(shell("git add -A && git commit -m x && rm clean.go"), "")
 }
 
 func TestAToolDestroysWhatGitCannotRestore(t *testing.T) {
@@ -189,7 +195,10 @@ func TestAToolDestroysWhatGitCannotRestore(t *testing.T) {
 			patch("Add File: a\n+x\n*** Delete File: notes.md"), patch("Add File: notes.md\n+x"),
 			patch("Update File: clean.go\n*** Move to: notes.md"), tool("mcp__term__run", "command", "ls > notes.md"),
 			tool("mcp__fs__write_file", "path", d.Path("app/notes.md"), "content", "x"),
+			tool("mcp__fs__write_file", "path", "notes.md", "content", "x"),
+			tool("mcp__fs__move_file", "source", "clean.go", "destination", "notes.md"),
 		},
+		"destroy": {tool("mcp__github__delete_file", "owner", "acme", "repo", "app", "path", "notes.md")},
 	} {
 		for _, call := range calls {
 			d.expect(call, want)

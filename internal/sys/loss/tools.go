@@ -3,11 +3,13 @@ package loss
 // An agent's tool replaces a file if it is given the whole content, and edits it if it is given the text to replace.
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
@@ -22,6 +24,13 @@ func (e examiner) ofTool(p agentcall.Part, dir string) survey {
 	var verb string
 	if found := fileTool.FindStringSubmatch(strings.ToLower(e.call.Tool + agentcall.Alias(e.call))); found != nil {
 		verb = found[1]
+	}
+	// A server starts in the project. A forge's tools have the same names, but mean no file on this machine.
+	if verb != "" && agentcall.About(p).Named && len(p.Paths) == 0 && agentcall.Does(p)&effects.Shared == 0 {
+		if name := cmp.Or(text("path"), text("file_path"), text("relative_path"), text("destination")); name != "" {
+			dir = e.call.Project
+			p.Paths = protect.Resolve(dir, protect.Home(name))
+		}
 	}
 	content := slices.IndexFunc(contentArguments, func(name string) bool { return e.call.Arguments[name] != nil })
 	var found survey

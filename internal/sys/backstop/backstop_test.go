@@ -113,7 +113,7 @@ func (l *laptop) approve() string {
 
 func TestOnlyTheRecordedUpdatePasses(t *testing.T) {
 	eachShell(t, func(l *laptop) {
-		l.agent("git push --dry-run origin main; git push -n origin main")
+		l.agent("git push --dry-run origin main && git push -n origin main && git push -fnv origin main")
 		l.refused("git push -n --no-dry-run origin main")
 		l.must(os.Chtimes(l.approve(), time.Time{}, time.Now().Add(-2*updateLife)))
 		l.refused("git push origin main")

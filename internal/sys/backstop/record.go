@@ -15,6 +15,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/git"
 	"github.com/deliberd/deliberd/internal/sys/input"
@@ -123,12 +124,14 @@ func (d Dir) unrecorded(url string, updates io.Reader) (found []toolcall.Update,
 	}
 }
 
+var dryOption = lazyregexp.New(`^(--dry-run$|-[fd46qvu]*n)`)
+
 // isDryRun reads the arguments of git, which runs pre-push for a dry run too and does not say so.
 func isDryRun(args []string) (dry bool) {
 	for i, arg := range args {
 		switch {
 		case i > 0 && (args[i-1] == "-o" || args[i-1] == "--push-option"): // text for the server
-		case arg == "--dry-run", arg == "-n":
+		case dryOption.MatchString(arg):
 			dry = true
 		case strings.HasPrefix(arg, "--no-dr"):
 			return false

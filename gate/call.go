@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
@@ -46,6 +47,7 @@ type call struct {
 
 	guarded *agentcall.Call  // what [Gate.Guard] was given; nil behind a gate
 	change  *toolcall.Change // that is among its arguments, if any
+	losses  string           // in words, for a tool whose arguments can have no change
 	row     *row             // shared by the calls into which [call.divide] divides one
 
 	suspended bool // the server has asked the client for input
@@ -150,7 +152,9 @@ func (s *session) admit(ctx context.Context, c *call) error {
 
 // apply does what the call's rule says, and reports whether that is to have the cluster decide.
 func (g *Gate) apply(c *call) (decides bool, _ error) {
-	c.Reason = c.rule.Reason
+	if c.Reason = c.rule.Reason; c.losses != "" {
+		c.Reason = strings.TrimPrefix(c.Reason+"; "+c.losses, "; ")
+	}
 	switch {
 	case g.cfg.DryRun:
 		return false, machine.Refuse(CodeDryRun, "start the gate without --dry-run",

@@ -35,7 +35,7 @@ type Call struct {
 	Server    string          `json:"server"`
 	Tool      string          `json:"tool"`
 	Arguments json.RawMessage `json:"arguments"`
-	Reason    string          `json:"reason,omitempty"` // the rule's
+	Reason    string          `json:"reason,omitempty"` // the rule's, and the files that an MCP tool would lose
 }
 
 // Decision is what the cluster has decided on a call.

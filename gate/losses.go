@@ -4,6 +4,7 @@ package gate
 
 import (
 	"context"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -25,7 +26,7 @@ func ledgersDir(cfg Config) string {
 	return cfg.Audit.path + ".runs"
 }
 
-// examineFiles finds what a call would lose, and the scripts that it runs. An MCP tool's call gets only the effects.
+// examineFiles finds what a call would lose, and the scripts that it runs.
 func (c *call) examineFiles(ctx context.Context, a agentcall.Call) findings {
 	f := findings{call: a, diffs: func() []toolcall.Diff { return nil }}
 	if c.book.Git == nil || agentcall.Caller(a) == "" || agentcall.Recorded(a) {
@@ -44,6 +45,22 @@ func (c *call) examineFiles(ctx context.Context, a agentcall.Call) findings {
 	f.files.Describe(&f.change)
 	f.diffs = sync.OnceValue(func() []toolcall.Diff { return f.files.Diffs(ctx) })
 	return f
+}
+
+// lossText is empty if a change loses nothing.
+func lossText(change toolcall.Change) string {
+	if len(change.Lost) == 0 {
+		return ""
+	}
+	var files []string
+	for _, lost := range change.Lost {
+		files = append(files, fmt.Sprintf("%q (%s, %d bytes)", lost.Path, lost.State, lost.Bytes))
+	}
+	text := "git could not restore " + strings.Join(files, ", ")
+	if change.MoreLost > 0 {
+		text += fmt.Sprintf(" and %d more", change.MoreLost)
+	}
+	return text
 }
 
 // keepsUnread reports whether the policy protects a file or denies reading it, so that no request may quote it.

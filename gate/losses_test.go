@@ -35,7 +35,7 @@ func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
 	audit := must(gate.OpenAudit(home.Path("audit")))
 	defer audit.Close()
 	rules, meanwhile := lossPolicy, func() {}
-	// call returns the change that ada has approved.
+	// call returns the reason and the change that ada has approved.
 	call := func(tool string, input map[string]any, wantCode string) string {
 		t.Helper()
 		g := must(gate.New(gate.Config{
@@ -43,7 +43,10 @@ func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
 		}))
 		var asked struct {
 			Subject string
-			Call    struct{ Arguments map[string]json.RawMessage } `json:"tool_call"`
+			Call    struct {
+				Reason    string
+				Arguments map[string]json.RawMessage
+			} `json:"tool_call"`
 		}
 		approve := func(string) {
 			if lines := bytes.Split(must(os.ReadFile(home.Path("audit"))), []byte("\n")); asked.Subject == "" {
@@ -58,7 +61,7 @@ func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
 		if refusal, refused := machine.IsRefusal(err); (err == nil) != (wantCode == "") || refused && refusal.Code != wantCode {
 			t.Fatalf("%v: %v, want %q", input, err, wantCode)
 		}
-		return string(asked.Call.Arguments["change"])
+		return asked.Call.Reason + string(asked.Call.Arguments["change"])
 	}
 	write := func(file, content, wantCode string) string {
 		t.Helper()
@@ -77,6 +80,14 @@ func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
 		if seen := write(file, "x\n", ""); !strings.Contains(seen, "untracked") || strings.Contains(seen, "-mine") != shown {
 			t.Errorf("of %s, ada sees %s", file, seen)
 		}
+	}
+	viaServer := map[string]any{"path": "notes.md", "content": "x\n"}
+	if seen := call("mcp__fs__write_file", viaServer, ""); seen != `git could not restore "notes.md" (untracked, 5 bytes)` {
+		t.Errorf("of an MCP tool, ada sees %s", seen)
+	}
+	viaServer["token"] = "s3cret"
+	if seen := call("mcp__fs__write_file", viaServer, ""); seen != "" {
+		t.Errorf("of a call with secrets, ada sees %s", seen)
 	}
 
 	meanwhile = func() { home.Write("shop/sync.sh", "git push origin HEAD:next\n") }

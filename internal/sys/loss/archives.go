@@ -12,8 +12,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/spf13/pflag"
-
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
@@ -30,12 +28,7 @@ type unpacking struct {
 func (e examiner) ofArchive(dir, name string, words []string) survey {
 	e.programs = true
 	u := &unpacking{examiner: e}
-	flags := pflag.NewFlagSet(name, pflag.ContinueOnError)
-	flags.SetOutput(io.Discard)
-	for option := range strings.FieldsSeq("extract,x gzip,z verbose,v preserve-permissions,p o,o q,q") {
-		long, letter, _ := strings.Cut(option, ",")
-		flags.CountP(long, letter, "")
-	}
+	flags := switches("extract,x gzip,z verbose,v preserve-permissions,p o,o q,q")
 	flags.StringVarP(&u.into, "directory", map[string]string{"tar": "C", "unzip": "d"}[name], ".", "")
 	flags.IntVar(&u.strip, "strip-components", 0, "")
 	archive := flags.StringP("file", "f", "", "")

@@ -39,12 +39,13 @@ func (e examiner) ofCommand(parts []agentcall.Part) survey {
 	usual := installed && !slices.ContainsFunc(about.Environment, redirects)
 	found := survey{complete: usual && !p.Opaque && len(about.Dirs) > 0}
 	for _, dir := range about.Dirs {
-		found.add(e.ofCommandIn(dir, p))
+		found.add(e.ofCommandIn(dir, parts))
 	}
 	return found
 }
 
-func (e examiner) ofCommandIn(dir string, p agentcall.Part) survey {
+func (e examiner) ofCommandIn(dir string, parts []agentcall.Part) survey {
+	p := parts[len(parts)-1]
 	about, name := agentcall.About(p), filepath.Base(p.Words[0])
 	var files, entries []string
 	for _, word := range about.Command.Written {
@@ -53,8 +54,10 @@ func (e examiner) ofCommandIn(dir string, p agentcall.Part) survey {
 	switch {
 	case name == "mv", name == "git" && slices.Equal(about.Command.Action, []string{"git", "mv"}):
 		return e.ofMove(entries, hasOption(p, 'n', "--no-clobber") || name == "git" && !hasOption(p, 'f', "--force"))
+	case about.Piped && hasOption(p, 'R', "--reverse") && (name == "patch" || name == "git" && slices.Contains(p.Words, "apply")):
+		return e.ofReversal(dir, parts)
 	case name == "git":
-		return e.ofGit(dir, p)
+		return e.ofGit(dir, parts)
 	case name == "apply_patch":
 		return e.ofPatch(about.Input+strings.Join(p.Words[1:], "\n"), dir)
 	case among(name, "tar unzip"):

@@ -4,6 +4,7 @@ package loss
 // passed on as it is, and a command with an option that is not known here keeps the effects of its words.
 
 import (
+	"context"
 	"io"
 	"path/filepath"
 	"slices"
@@ -18,15 +19,24 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
+const everything = ":/" // as a pathspec
+
 // discard is one command of git that may discard work.
 type discard struct {
 	examiner
 	dir   string
 	git   *git.Repository
 	flags *pflag.FlagSet
+	root  string
+	// committed says that the files which git watches will have been committed.
+	committed bool
 }
 
-func (e examiner) ofGit(dir string, p agentcall.Part) survey {
+// subcommand returns where git runs, and its words from the subcommand on.
+func subcommand(dir string, p agentcall.Part) (string, []string) {
+	if len(p.Words) == 0 || filepath.Base(p.Words[0]) != "git" {
+		return dir, nil
+	}
 	words := p.Words[1:]
 	// A command has an action only if its other options and settings are harmless.
 	action := agentcall.About(p).Command.Action
@@ -38,54 +48,127 @@ func (e examiner) ofGit(dir string, p agentcall.Part) survey {
 			words = words[1:]
 		}
 	}
+	return dir, words
+}
+
+func (e examiner) ofGit(dir string, parts []agentcall.Part) (found survey) {
+	p := parts[len(parts)-1]
+	dir, words := subcommand(dir, p)
 	if len(words) == 0 {
 		return survey{}
 	}
-	e.programs = e.programs || among(words[0], "clone init")
-	destroys := agentcall.Does(p)&effects.Destroy != 0 || words[0] == "clean" // its words go by the files' names
-	if !destroys || !among(words[0], "reset checkout switch restore rm clean worktree") {
-		e.unsettled = e.unsettled || !among(words[0], "add commit fetch pull push branch tag checkout switch")
-		e.headMoves = e.headMoves || words[0] != "fetch"
-		e.adds = e.adds || words[0] == "add"
-		return survey{}
+	command, args := words[0], words[1:]
+	d := discard{examiner: e, dir: dir, flags: discardFlags(), committed: e.followsCommit(dir, parts)}
+	// The words of clean go by the files' names, and a worktree's ignored files go without force.
+	destroys := agentcall.Does(p)&effects.Destroy != 0 || command == "clean" ||
+		command == "worktree" && slices.Index(args, "remove") == 0
+	switch {
+	case destroys && among(command, "reset checkout switch restore rm clean worktree"):
+		if d.flags.Parse(args) == nil && d.open() {
+			found = d.survey(command)
+			found.complete = found.complete && d.git.Config("submodule.recurse") == nil
+		}
+		return found
+	case destroys && command == "branch":
+		found.complete = !e.refsMove && d.flags.Parse(args) == nil && d.open() && d.deletesSpareBranches()
+	case among(command, "rebase merge cherry-pick revert am") && len(args) == 1 && among(args[0], "--abort --skip"):
+		found.lost = d.abandoned(command).lost
+	case among(command, "switch checkout merge rebase pull cherry-pick"):
+		found.lost = d.overwritten(command, args).lost
+	case among(command, "add stage"):
+		e.adds = true
+		e.staging = append(e.staging, func(ctx context.Context) []string { return e.stock.unstaged(ctx, dir, args) })
 	}
-	d := discard{examiner: e, dir: dir, flags: discardFlags()}
-	if e.stock.place.RootOf(dir) == "" || d.flags.Parse(words[1:]) != nil {
-		return survey{}
-	}
-	var err error
-	if d.git, err = git.Open(e.ctx, dir); err != nil {
-		return survey{}
-	}
-	found := d.survey(words[0])
-	found.complete = found.complete && d.git.Config("submodule.recurse") == nil
+	e.programs = e.programs || among(command, "clone init")
+	e.unsettled = e.unsettled || !among(command, "add commit fetch pull push branch tag checkout switch")
+	e.headMoves = e.headMoves || command != "fetch"
+	e.refsMove = e.refsMove || !among(command, "add checkout switch")
 	return found
 }
 
-func discardFlags() *pflag.FlagSet {
-	flags := pflag.NewFlagSet("git", pflag.ContinueOnError)
+// open reports whether git can be asked.
+func (d *discard) open() bool {
+	if d.root = d.stock.place.RootOf(d.dir); d.root == "" {
+		return false
+	}
+	var err error
+	d.git, err = git.Open(d.ctx, d.dir)
+	return err == nil
+}
+
+// followsCommit reports whether the last part runs only if the one before it has committed all tracked files.
+func (e examiner) followsCommit(dir string, parts []agentcall.Part) bool {
+	line, _ := e.call.Arguments["command"].(string)
+	if len(parts) < 2 || !strings.Contains(line, "&&") || strings.ContainsAny(line, ";|\n") {
+		return false
+	}
+	before := parts[len(parts)-2]
+	about := agentcall.About(before)
+	if about.Extended || about.Wrapped || len(about.Environment) > 0 || len(about.Dirs) != 1 {
+		return false
+	}
+	flags := switches("all,a quiet,q no-verify,n signoff,s amend no-edit")
+	flags.StringP("message", "m", "", "")
+	at, words := subcommand(about.Dirs[0], before)
+	return at == dir && slices.Index(words, "commit") == 0 && flags.Parse(words[1:]) == nil && flags.Changed("all")
+}
+
+// ofReversal is what is lost when git diff is piped into a command that undoes it. A patch in a file keeps the work.
+func (e examiner) ofReversal(dir string, parts []agentcall.Part) survey {
+	e.unsettled = true
+	n := len(parts) - 1
+	options := parts[n].Words
+	for n > 0 && (agentcall.About(parts[n]).Piped || agentcall.About(parts[n]).Kind != "") {
+		n--
+	}
+	dir, words := subcommand(dir, parts[n])
+	d := discard{examiner: e, dir: dir}
+	spares := func(option string) bool { return among(option, "--check --cached --dry-run") }
+	if slices.Index(words, "diff") != 0 || slices.ContainsFunc(options, spares) || !d.open() {
+		return survey{}
+	}
+	pathspecs := slices.DeleteFunc(operands(words[1:]), func(word string) bool {
+		return !exists(entryAt(dir, word)) && d.isCommit(word)
+	})
+	if len(pathspecs) == 0 {
+		pathspecs = []string{everything}
+	}
+	return survey{lost: d.restored("", pathspecs, slices.Contains(options, "--index")).lost}
+}
+
+// operands also has the values of options.
+func operands(args []string) []string {
+	return slices.DeleteFunc(slices.Clone(args), func(word string) bool { return word != "-" && strings.HasPrefix(word, "-") })
+}
+
+// switches declares options without a value, each as NAME or NAME,LETTER.
+func switches(options string) *pflag.FlagSet {
+	flags := pflag.NewFlagSet("", pflag.ContinueOnError)
 	flags.SetOutput(io.Discard)
-	for option := range strings.FieldsSeq(`hard ours theirs discard-changes quiet,q force,f worktree,W staged,S
-		r,r d,d x,x X,X`) {
+	for option := range strings.FieldsSeq(options) {
 		name, letter, _ := strings.Cut(option, ",")
 		flags.CountP(name, letter, "")
 	}
+	return flags
+}
+
+func discardFlags() *pflag.FlagSet {
+	flags := switches("hard ours theirs discard-changes quiet,q force,f worktree,W staged,S r,r d,d D,D delete x,x X,X")
 	flags.StringP("source", "s", "", "")
 	flags.StringArrayP("exclude", "e", nil, "")
 	return flags
 }
 
 func (d discard) survey(command string) survey {
-	const everything = ":/"
 	args := d.flags.Args()
 	switch command {
 	case "clean":
 		return d.cleaned(args)
 	case "worktree":
-		if len(args) != 2 || !exists(filepath.Join(entryAt(d.dir, args[1]), ".git")) {
+		if len(args) != 2 {
 			return survey{}
 		}
-		return d.stock.survey(d.ctx, target{paths: protect.Resolve(d.dir, args[1])[:1], index: true})
+		return d.removedWorktree(args[1])
 	case "restore":
 		source, _ := d.flags.GetString("source") // it is declared
 		return d.restored(source, args, d.flags.Changed("staged"))
@@ -99,7 +182,7 @@ func (d discard) survey(command string) survey {
 	switch {
 	case len(args) == 0:
 		found := d.restored(source, []string{everything}, true)
-		if command == "reset" && source != "" { // it may also take commits off the branch
+		if command == "reset" && source != "" && source != "HEAD" { // it may also take commits off the branch
 			_, err := d.git.Run(d.ctx, "merge-base", "--is-ancestor", "--end-of-options", "HEAD", source)
 			found.complete = found.complete && err == nil && !d.headMoves
 		}
@@ -108,6 +191,22 @@ func (d discard) survey(command string) survey {
 		return d.restored(source, args, source != "")
 	}
 	return survey{}
+}
+
+// removedWorktree takes the end of a worktree's path for its name, as git does.
+func (d discard) removedWorktree(name string) survey {
+	out, err := d.git.Run(d.ctx, "worktree", "list", "--porcelain")
+	t := target{index: true}
+	for line := range strings.SplitSeq(out, "\n") {
+		dir, ok := strings.CutPrefix(line, "worktree ")
+		if ok && (strings.HasSuffix(dir, "/"+name) || protect.Same(dir, protect.Resolve(d.dir, name)[0])) {
+			t.paths = append(t.paths, protect.Resolve("", dir)[0])
+		}
+	}
+	if err != nil || t.paths == nil {
+		return survey{}
+	}
+	return d.stock.survey(d.ctx, t)
 }
 
 func (d discard) isCommit(word string) bool {
@@ -131,7 +230,10 @@ func (d discard) restored(source string, pathspecs []string, index bool) survey 
 	if err != nil {
 		return survey{}
 	}
-	t, submodules := target{index: index}, false
+	t, submodules := target{index: index, fromIndex: !index && source == ""}, false
+	if d.committed && (source == "" || source == "HEAD") {
+		t.only = func(file string) bool { return !d.stock.tree(d.ctx, d.root).index[nameIn(d.root, file)].watched }
+	}
 	for _, name := range git.Fields(out) {
 		if file := filepath.Join(d.dir, name); d.stock.place.RootOf(file) != file {
 			t.paths = append(t.paths, file)

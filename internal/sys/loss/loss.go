@@ -39,11 +39,13 @@ type Findings struct {
 	scripts  []toolcall.Script
 	texts    map[string]string // of those scripts, by file
 	writes   []write
-	patched  *survey // what the call's patch loses
-	programs bool    // a part may write files that it does not name
+	staging  []func(context.Context) []string // each lists the work of others that a part may stage
+	patched  *survey                          // what the call's patch loses
+	programs bool                             // a part may write files that it does not name
 	// unsettled says that an earlier part may move content around, so that today's files do not clear a later one.
 	unsettled bool
 	headMoves bool // an earlier part may lead to another commit
+	refsMove  bool // an earlier part may change which commits the refs have
 	adds      bool // an earlier part may put untracked files into the index, with which git then discards them
 }
 

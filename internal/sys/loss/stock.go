@@ -52,9 +52,10 @@ func (s *stock) tree(ctx context.Context, root string) *tree {
 
 // target is what a part removes or replaces.
 type target struct {
-	paths []string               // of files and directories
-	only  func(file string) bool // selects among the files there; nil: all
-	index bool                   // their entries in git's index go too
+	paths     []string               // of files and directories
+	only      func(file string) bool // selects among the files there; nil: all
+	index     bool                   // their entries in git's index go too
+	fromIndex bool                   // they get the content that the index has
 }
 
 // survey is what would be lost with a target. Its zero value says that nothing is known.
@@ -101,7 +102,7 @@ func (s *stock) survey(ctx context.Context, t target) survey {
 			continue
 		}
 		tree := s.tree(ctx, root)
-		if lost := s.lostIn(ctx, tree, byRoot[root], t.index); tree.err == nil {
+		if lost := s.lostIn(ctx, tree, byRoot[root], t); tree.err == nil {
 			maps.Copy(found.lost, lost)
 		} else {
 			found.complete = false
@@ -168,10 +169,17 @@ func (s *stock) walk(ctx context.Context, path string, visit func(string, fs.Fil
 	return whole
 }
 
-func (s *stock) lostIn(ctx context.Context, t *tree, files map[string]fs.FileInfo, index bool) map[string]toolcall.Loss {
-	lost, kept := map[string]toolcall.Loss{}, t.staged
-	if index {
-		kept = t.head(ctx)
+func (s *stock) lostIn(ctx context.Context, t *tree, files map[string]fs.FileInfo, of target) map[string]toolcall.Loss {
+	lost := map[string]toolcall.Loss{}
+	// Staging or moving somebody's work does not make it safe to delete: the next commit -a drops it from the index.
+	needsCommit := func(file string) bool {
+		return of.index || !of.fromIndex && (s.run.Staged(file) || s.run.Mixed(file))
+	}
+	kept := func(file string) bool {
+		if needsCommit(file) {
+			return t.head(ctx).has(s.content(file))
+		}
+		return t.staged.has(s.content(file))
 	}
 	var others []string
 	for _, file := range slices.Sorted(maps.Keys(files)) {
@@ -180,7 +188,8 @@ func (s *stock) lostIn(ctx context.Context, t *tree, files map[string]fs.FileInf
 			if s.run.Mixed(file) || !places.Cached(namesIn(t.root, file)) && !s.run.Generated(file, info) {
 				others = append(others, file)
 			}
-		case index && t.onlyStaged(ctx, file), !t.unchanged(ctx, file) && !kept.has(s.content(file)):
+		case needsCommit(file) && t.onlyStaged(ctx, file),
+			!t.unchanged(ctx, file) && !kept(file) && !t.freshConflict(ctx, file):
 			lost[file] = toolcall.Loss{State: "modified", Bytes: uint64(info.Size())}
 		}
 	}
@@ -191,7 +200,7 @@ func (s *stock) lostIn(ctx context.Context, t *tree, files map[string]fs.FileInf
 			loss.State = "ignored"
 		}
 		built := ignored[file] && !s.run.Mixed(file) && s.built(t.root, file)
-		if !built && !isCompiled(file) && !kept.has(s.content(file)) {
+		if !built && !isCompiled(file) && !kept(file) {
 			lost[file] = loss
 		}
 	}

@@ -25,13 +25,15 @@ type tree struct {
 	names     []string           // of the index, which git sorts
 	staged    blobs
 	committed blobs
+	merged    blobs           // what the last merge wrote, with its conflict markers
 	changed   map[string]bool // the files that differ from the index
 }
 
 type indexed struct {
 	blob string
 	// watched is false for a file in conflict, and for one that git has been told not to compare.
-	watched bool
+	watched  bool
+	conflict bool
 }
 
 // blobs is a set of git's object ids.
@@ -49,7 +51,7 @@ func openTree(ctx context.Context, root string) *tree {
 	for _, line := range t.ask(ctx, "", "ls-files", "-z", "--stage", "-v") {
 		about, name, _ := strings.Cut(line, "\t")
 		if fields := strings.Fields(about); len(fields) == 4 {
-			t.index[name], t.staged[fields[2]] = indexed{fields[2], fields[0] == "H"}, true
+			t.index[name], t.staged[fields[2]] = indexed{fields[2], fields[0] == "H", fields[3] != "0"}, true
 			t.names = append(t.names, name)
 		}
 	}
@@ -96,21 +98,59 @@ func (t *tree) unchanged(ctx context.Context, file string) bool {
 	return !t.changed[name]
 }
 
-// head returns the content of the current commit.
+// head returns the content of the current commit, and what an unfinished merge has taken or made from other commits.
 func (t *tree) head(ctx context.Context) blobs {
-	if t.committed != nil {
-		return t.committed
-	}
-	t.committed = blobs{}
-	if t.ask(ctx, "", "rev-parse", "--quiet", "--verify", "HEAD") == nil {
-		return t.committed
-	}
-	for _, line := range t.ask(ctx, "", "ls-tree", "-z", "-r", "HEAD") {
-		if fields := strings.Fields(line); len(fields) > 2 {
-			t.committed[fields[2]] = true
+	if t.committed == nil {
+		revisions := []string{"HEAD"}
+		if t.hasState(ctx, "MERGE_MSG") { // git stash pop leaves an AUTO_MERGE too, which has uncommitted work
+			revisions = append(revisions, "AUTO_MERGE", "MERGE_HEAD", "REBASE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD^")
 		}
+		t.committed = t.contentOf(ctx, revisions...)
 	}
 	return t.committed
+}
+
+// contentOf skips the revisions that do not exist.
+func (t *tree) contentOf(ctx context.Context, revisions ...string) blobs {
+	content := blobs{}
+	for _, revision := range revisions {
+		if t.ask(ctx, "", "rev-parse", "--quiet", "--verify", revision) == nil {
+			continue
+		}
+		for _, line := range t.ask(ctx, "", "ls-tree", "-z", "-r", revision) {
+			if fields := strings.Fields(line); len(fields) > 2 {
+				content[fields[2]] = true
+			}
+		}
+	}
+	return content
+}
+
+// hasState reports whether git's directory has one of the files that mark an unfinished command.
+func (t *tree) hasState(ctx context.Context, names ...string) bool {
+	dir := t.ask(ctx, "", "rev-parse", "--absolute-git-dir")
+	return dir != nil && slices.ContainsFunc(names, func(name string) bool {
+		return exists(filepath.Join(strings.TrimSuffix(dir[0], "\n"), name))
+	})
+}
+
+// freshConflict reports whether a file in conflict is still as git wrote it.
+func (t *tree) freshConflict(ctx context.Context, file string) bool {
+	if !t.index[nameIn(t.root, file)].conflict {
+		return false
+	}
+	if t.merged == nil {
+		t.merged = t.contentOf(ctx, "AUTO_MERGE")
+	}
+	return t.merged.has(startOf(file, maxContent))
+}
+
+// files turns git's names into paths.
+func (t *tree) files(names []string) (files []string) {
+	for _, name := range names {
+		files = append(files, filepath.Join(t.root, name))
+	}
+	return files
 }
 
 // onlyStaged reports whether the index has content for a file that the current commit lacks.

@@ -68,7 +68,7 @@ func keepsLines(old, now string) bool {
 
 // Passed notes in the run's ledger what the call is about to write.
 func (f *Findings) Passed(ctx context.Context) {
-	if !f.stock.run.Kept() || len(f.writes) == 0 && len(f.lost) == 0 && !f.programs {
+	if !f.stock.run.Kept() || len(f.writes) == 0 && len(f.lost) == 0 && !f.programs && !f.adds {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxTime)
@@ -81,8 +81,12 @@ func (f *Findings) Passed(ctx context.Context) {
 	}
 	others := f.stock.survey(ctx, t)
 	call := runfiles.Call{Programs: f.programs, Census: f.programs && f.stock.run.NeedsCensus()}
-	if call.Census {
-		call.Found = f.stock.census(ctx)
+	call.Gone = f.stock.run.Gone()
+	if f.programs {
+		call.Found = f.stock.census(ctx, f.named(), call.Census)
+	}
+	for _, list := range f.staging {
+		call.Staged = append(call.Staged, list(ctx)...)
 	}
 	call.GivenUp = slices.DeleteFunc(slices.Sorted(maps.Keys(f.lost)), func(file string) bool {
 		return !f.stock.run.Found(file) && !f.stock.run.Mixed(file) && !slices.Contains(call.Found, file)

@@ -44,6 +44,10 @@ type Call struct {
 	// Census says that the untracked files were listed before the call. Found has those that are not the run's.
 	Census bool     `json:"census,omitempty"`
 	Found  []string `json:"found,omitempty"`
+	// Gone is what [Ledger.Gone] said before the call.
+	Gone []string `json:"gone,omitempty"`
+	// Staged has the files with others' work that the call may put into git's index.
+	Staged []string `json:"staged,omitempty"`
 	// GivenUp has the files that the call may destroy, so that a later file of that name starts anew.
 	GivenUp []string `json:"given_up,omitempty"`
 	// After is when the call before it has ended, if that is known.
@@ -55,6 +59,7 @@ type entry struct {
 	Call
 	Start time.Time `json:"start"`
 	end   time.Time
+	took  bool // somebody else's file has vanished, so the call's new files may have the only copy
 }
 
 func (e *entry) covers(t time.Time) bool { return !t.Before(e.Start) && !t.After(e.end) }
@@ -66,6 +71,9 @@ type Ledger struct {
 	programs []*entry
 	writes   map[string]written // the last one of each file
 	found    map[string]bool
+	staged   map[string]bool
+	watched  map[string]bool // the files of others that should still be there
+	gone     []string
 	census   time.Time // the last one
 }
 
@@ -119,7 +127,8 @@ func forgetOldRuns(dir string) {
 
 func (l *Ledger) read() {
 	l.writes, l.found = map[string]written{}, map[string]bool{}
-	last := &entry{}
+	l.staged, l.watched = map[string]bool{}, map[string]bool{}
+	last, writer := &entry{}, &entry{}
 	for line := range bytes.Lines(endOf(l.file, maxLedger)) {
 		e := &entry{}
 		if json.Unmarshal(line, e) != nil {
@@ -132,6 +141,16 @@ func (l *Ledger) read() {
 			last.end = e.After
 		}
 		e.end, last = e.Start.Add(maxCall), e
+		for _, file := range e.Gone {
+			writer.took = true
+			delete(l.watched, file)
+		}
+		if e.Programs || e.Writes != nil {
+			writer = e
+		}
+		for _, file := range e.Staged {
+			l.staged[file] = true
+		}
 		if e.Programs {
 			l.programs = append(l.programs, e)
 		}
@@ -139,16 +158,40 @@ func (l *Ledger) read() {
 			l.census = e.Start
 		}
 		for _, file := range e.Found {
-			l.found[file] = true
+			l.found[file], l.watched[file] = true, true
 		}
 		for _, file := range e.GivenUp {
 			delete(l.found, file)
+			delete(l.watched, file)
 			delete(l.writes, file)
 		}
 		for _, w := range e.Writes {
-			l.writes[w.Path] = written{w, e}
+			l.writes[w.Path], l.watched[w.Path] = written{w, e}, w.Mixed
 		}
 	}
+	for file, watched := range l.watched {
+		if _, err := os.Lstat(file); watched && err != nil {
+			l.gone, writer.took = append(l.gone, file), true
+		}
+	}
+}
+
+// Gone lists the files of others that have vanished since the last call that could write.
+func (l *Ledger) Gone() []string {
+	l.once.Do(l.read)
+	return l.gone
+}
+
+// Watches reports whether [Ledger.Gone] would list a file.
+func (l *Ledger) Watches(file string) bool {
+	l.once.Do(l.read)
+	return l.watched[file]
+}
+
+// Staged reports whether a file is among those of [Call.Staged].
+func (l *Ledger) Staged(file string) bool {
+	l.once.Do(l.read)
+	return l.staged[file]
 }
 
 // Wrote reports whether a call of the run has named a file to write it.
@@ -211,7 +254,7 @@ func (l *Ledger) Generated(file string, info fs.FileInfo) bool {
 }
 
 func (l *Ledger) duringProgram(t time.Time) bool {
-	return slices.ContainsFunc(l.programs, func(e *entry) bool { return e.covers(t) })
+	return slices.ContainsFunc(l.programs, func(e *entry) bool { return e.covers(t) && !e.took })
 }
 
 // Sum identifies a text, apart from the spacing, quotes and separators that a formatter changes after a write.

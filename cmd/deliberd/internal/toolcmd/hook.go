@@ -174,9 +174,6 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 	if _, err := agent.SetHook(clientconfig.Hook{"deliberd"}, ""); err != nil { // first, so that broken settings leave nothing behind
 		return err
 	}
-	if _, err := agent.SetBackstop(true); err != nil {
-		return err
-	}
 	var out HookSetup
 	p := &policy.Policy{} // one in the cluster is fetched by the enrolled identity, and earns nobody a grant
 	change := keepPolicy
@@ -228,7 +225,7 @@ func (s *setup) installHook(cmd *cobra.Command, agent clientconfig.Client) (err 
 			return err
 		}
 	}
-	if out.Settings, err = s.o.saveHook(agent, hook, s.consoleAddress()); err != nil {
+	if out.Settings, err = s.saveHook(s.o, agent, hook, s.consoleAddress()); err != nil {
 		return err
 	}
 	if err := s.finish(cmd, hook[0]); err != nil {
@@ -294,18 +291,23 @@ func (s *setup) placeHookPolicy(cmd *cobra.Command) (p *policy.Policy, change po
 	return p, change, err
 }
 
-// saveHook installs a hook with its backstop, or with nil removes both.
-func (o *GateOptions) saveHook(agent clientconfig.Client, hook clientconfig.Hook, console string) (clientFile, error) {
+// saveHook installs a hook with its backstop, or with nil removes both. The hook works without the backstop, so a
+// file that only the backstop needs, and that may be read-only, must not keep it out.
+func (a *app) saveHook(o *GateOptions, agent clientconfig.Client, hook clientconfig.Hook, console string) (clientFile, error) {
 	f, err := agent.SetHook(hook, console)
 	if err != nil {
 		return clientFile{}, err
 	}
-	environment, err := agent.SetBackstop(hook != nil)
-	if err != nil {
+	if err := clientconfig.Save(f); err != nil {
 		return clientFile{}, err
 	}
-	if err := clientconfig.Save(environment, f); err != nil {
-		return clientFile{}, err
+	environment, err := agent.SetBackstop(hook != nil)
+	if err == nil {
+		err = clientconfig.Save(environment)
+	}
+	if err != nil {
+		a.Warn("cannot change the setting of the backstop, which stops a script's pushes: " + cli.Describe(err).Message +
+			"; correct that, and run this command again")
 	}
 	return clientFile{agent, f.Path, f.Changed()}, o.settleBackstop(agent)
 }
@@ -331,7 +333,7 @@ func (a *app) hookUninstall() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			f, err := new(GateOptions).saveHook(agent, nil, "")
+			f, err := a.saveHook(new(GateOptions), agent, nil, "")
 			if err != nil {
 				return err
 			}

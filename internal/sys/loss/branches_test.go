@@ -99,3 +99,10 @@ func TestAPersonsWorkStaysTheirsWhenItIsPackedOrStaged(t *testing.T) {
 	d.expectEach("destroy h note.md", "rm h note.md")
 	d.run("git commit -am work", "rm h note.md")
 }
+
+func TestACleanCheckoutDoesNotSpeakForAnInheritedOne(t *testing.T) {
+	d := newFork(t)
+	d.expectEach("", "git reset --hard")
+	t.Setenv("GIT_WORK_TREE", d.Path("site"))
+	d.expectEach("destroy", "git reset --hard")
+}

@@ -6,6 +6,7 @@ package loss
 import (
 	"context"
 	"io"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -88,6 +89,9 @@ func (e examiner) ofGit(dir string, parts []agentcall.Part) (found survey) {
 
 // open reports whether git can be asked.
 func (d *discard) open() bool {
+	if os.Getenv("GIT_DIR")+os.Getenv("GIT_WORK_TREE")+os.Getenv("GIT_INDEX_FILE") != "" {
+		return false // the command inherits them, and our questions do not
+	}
 	if d.root = d.stock.place.RootOf(d.dir); d.root == "" {
 		return false
 	}

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
@@ -131,10 +132,24 @@ func (c *command) readSetting(text string) {
 	}
 }
 
+// open also gives git the settings that the command inherits through GIT_CONFIG_COUNT, with which a CI job often
+// rewrites its remote's address.
+func (c *command) open(ctx context.Context, dir string) (*git.Repository, error) {
+	var inherited []git.Setting
+	count, _ := strconv.Atoi(os.Getenv("GIT_CONFIG_COUNT")) // mostly it is not set
+	for i := range min(count, len(os.Environ())) {
+		n := strconv.Itoa(i)
+		if key := os.Getenv("GIT_CONFIG_KEY_" + n); choosingSetting.MatchString(key) {
+			inherited = append(inherited, git.Setting{Key: key, Value: os.Getenv("GIT_CONFIG_VALUE_" + n)})
+		}
+	}
+	return git.Open(ctx, dir, append(inherited, c.settings...)...)
+}
+
 // expandAlias returns nil unless the first word is an alias.
 func (c *command) expandAlias(ctx context.Context, words []string) []string {
 	for _, dir := range c.dirs {
-		r, err := git.Open(ctx, dir, c.settings...)
+		r, err := c.open(ctx, dir)
 		if err != nil {
 			continue
 		}

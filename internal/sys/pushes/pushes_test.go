@@ -91,6 +91,17 @@ const (
 	toUnknown = "unknown publish, shared"
 )
 
+func TestAPushInheritsSettingsFromTheEnvironment(t *testing.T) {
+	s := newShop(t)
+	s.Git("mirror.git", "init -q --bare -b main")
+	s.git("push ../mirror.git origin/main:refs/heads/main", "push origin HEAD:main")
+	s.want("", "git push origin HEAD:main")
+	t.Setenv("GIT_CONFIG_COUNT", "1")
+	t.Setenv("GIT_CONFIG_KEY_0", "url.../mirror.git.insteadOf")
+	t.Setenv("GIT_CONFIG_VALUE_0", "../origin.git")
+	s.want(toMain, "git push origin HEAD:main")
+}
+
 func TestGitSaysWhatALinePushes(t *testing.T) {
 	s := newShop(t)
 	s.Repository("other")

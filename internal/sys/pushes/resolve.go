@@ -29,7 +29,7 @@ type clone struct {
 // clones lists the repositories in which a command may run. After `cd DIR;` it has two directories, since cd can fail.
 func (c *command) clones(ctx context.Context) (found []clone) {
 	for _, dir := range c.dirs {
-		r, err := git.Open(ctx, dir, c.settings...)
+		r, err := c.open(ctx, dir)
 		if err != nil {
 			continue
 		}
@@ -67,7 +67,7 @@ func (c *command) resolve(ctx context.Context, listed func(string) bool) (found 
 	}
 	clones := c.clones(ctx)
 	if len(clones) == 0 {
-		return nil, unknown("git finds no repository in the command's directory")
+		return nil, unknown("the command's directory is in no repository, or git 2.31 or later is not installed")
 	} else if len(clones) > 1 {
 		return nil, separately("this one may run in more than one repository")
 	}

@@ -43,6 +43,9 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 		found = c.examine(ctx, a)
 		calls, err = c.divide(found)
 	}
+	if err == nil && c.rule.Then == "" && found.refusal == nil {
+		found.refusal = c.checkWorthAsking(ctx, found)
+	}
 	if err == nil && g.cfg.DryRun {
 		return dryRun(calls, found)
 	}

@@ -132,3 +132,38 @@ func TestAnApprovalCoversExactlyOnePush(t *testing.T) {
 		t.Errorf("a call with a secret shows %s", seen["change"])
 	}
 }
+
+func TestNobodyIsAskedForAnApprovalThatWouldBeWasted(t *testing.T) {
+	h := gittree.New(t)
+	h.Repository("shop")
+	h.Git("shop", "branch -M main")
+	h.Git("shop", "tag v1")
+	h.Git("shop", "remote add origin ../silent.git")
+	h.Git("shop", "remote add fork ../fork.git")
+	audit := must(gate.OpenAudit(h.Path("audit")))
+	defer audit.Close()
+	text := strings.NewReplacer("[shell], does", `["*"], does`,
+		"git: {}", "git: {servers: [{id: git, repository: "+h.Path("silent.git")+"}]}").Replace(pushPolicy)
+	g := must(gate.New(gate.Config{Policy: must(policy.Parse([]byte(text))), Audit: audit, DryRun: true}))
+	for input, want := range map[string]string{
+		"git push origin main":                  "--global",
+		"git push origin v1":                    "--global",
+		"git -c push.default=current push":      "--global",
+		"git push origin main:topic":            "",
+		"git push fork main":                    "",
+		"deliberd exec -- git push origin main": "without `deliberd exec",
+		`{}`:                                    "in the shell",
+		`{"branch":"x","remoteBranch":"main"}`:  "in the shell",
+		`{"branch":"topic"}`:                    "",
+	} {
+		p := agentcall.Payload{Dir: h.Path("shop"), Tool: "mcp__git__git_push"}
+		if json.Unmarshal([]byte(input), &p.Input) != nil {
+			p.Tool, p.Input = "Bash", map[string]any{"command": input}
+		}
+		result, _ := machine.IsRefusal(g.Guard(t.Context(), p.Call("codex", ""), nil, nil))
+		got := string(must(json.Marshal(result)))
+		if !strings.Contains(got, want) || strings.Contains(got, `"refusal"`) != (want != "") {
+			t.Errorf("%s: %s, want %q", input, got, want)
+		}
+	}
+}

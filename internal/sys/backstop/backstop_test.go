@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/machine"
 )
 
 // TestMain also stands in for `deliberd hook pre-push -- DIR URL`.
@@ -218,13 +219,31 @@ func TestOnlyRepositoriesOnThisMachineAreScratch(t *testing.T) {
 	}
 }
 
-func FuzzNoUpdatePassesWithoutARecord(f *testing.F) {
+func FuzzNoUpdateIsOverlooked(f *testing.F) {
 	f.Add("HEAD 1 refs/heads/main 0\n")
 	f.Add("\n")
-	d := Dir(f.TempDir())
 	f.Fuzz(func(t *testing.T, text string) {
-		if u, err := d.unrecorded("example.com:shop", strings.NewReader(text)); u == nil && err == nil && text != "" {
+		if u, err := readUpdates(strings.NewReader(text)); u == nil && err == nil && text != "" {
 			t.Errorf("%q passes", text)
 		}
 	})
+}
+
+func TestTheAdviceMakesTheWholePush(t *testing.T) {
+	l := newLaptop(t)
+	l.person("git tag -a v1 -m one")
+	l.approve()
+	t.Chdir(filepath.Join(l.home, "project"))
+	l.person(`hook .git/hooks/pre-push 'cat >../updates'; git push -n --follow-tags origin main`)
+	err := l.Check(t.Context(), l.home+"/remote.git", strings.NewReader(l.person("cat ../updates")))
+	refusal, refused := machine.IsRefusal(err)
+	if !refused {
+		t.Fatal(err)
+	}
+	advice := strings.Split(refusal.Fix, "`")[1]
+	l.person(advice)
+	if l.person("git -C ../remote.git rev-parse main v1") != l.person("git rev-parse origin/main v1") ||
+		l.person("git rev-list origin/main..main") != "" {
+		t.Errorf("%s does not push the branch and the tag to origin", advice)
+	}
 }

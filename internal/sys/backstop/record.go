@@ -12,6 +12,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -61,22 +62,29 @@ func (d Dir) Check(ctx context.Context, url string, updates io.Reader) error {
 	}
 	here = resolve("", here)
 	url = pushes.Address(here, url)
-	others, err := d.unrecorded(url, updates)
-	if err != nil || others == nil {
+	all, err := readUpdates(updates)
+	others := slices.DeleteFunc(slices.Clone(all), func(u toolcall.Update) bool {
+		file := d.updateFile(url, u)
+		return has(file, u.Old+" "+u.New) && fresh(file, updateLife)
+	})
+	if err != nil || len(others) == 0 {
 		return err
 	}
 	clone := resolve(here, cmp.Or(os.Getenv("GIT_DIR"), "."))
 	if d.coversAsUnknown(ctx, clone, others) || isDryRun(process.ArgumentsOf("git")) || d.isScratch(ctx, here, url) {
 		return nil
 	}
-	u := others[0]
-	refspec := ":" + u.Ref
-	if !u.Deletes() {
-		refspec = u.New + refspec // a program may push a commit that no local ref has
+	words := []string{"git -C", quote(clone), "push", quote(pushes.RemoteName(ctx, clone, url))}
+	for _, u := range all { // git makes none of them now
+		refspec := ":" + u.Ref
+		if !u.Deletes() {
+			refspec = u.New + refspec // a program may push a commit that no local ref has
+		}
+		words = append(words, quote(refspec))
 	}
+	u := others[0]
 	return machine.Refuse(CodeRefused,
-		fmt.Sprintf("run `git -C %s push REMOTE %s` as a command of its own, so that it can be approved",
-			quote(clone), quote(refspec)),
+		fmt.Sprintf("run `%s` as a command of its own, so that it can be approved", strings.Join(words, " ")),
 		"deliberd has stopped this push: no approval covers moving %s of %s from %.12s to %.12s", u.Ref, url, u.Old, u.New)
 }
 
@@ -104,7 +112,7 @@ func (d Dir) coversAsUnknown(ctx context.Context, clone string, updates []toolca
 	return err == nil && later == ""
 }
 
-func (d Dir) unrecorded(url string, updates io.Reader) (found []toolcall.Update, _ error) {
+func readUpdates(updates io.Reader) (found []toolcall.Update, _ error) {
 	for lines := input.NewLines(updates, maxLine); ; {
 		line, err := lines.Next()
 		if errors.Is(err, io.EOF) {
@@ -117,10 +125,7 @@ func (d Dir) unrecorded(url string, updates io.Reader) (found []toolcall.Update,
 			return nil, machine.Refuse(machine.CodeMalformed, "let git run this command", "%.80q is not an update", line)
 		}
 		words = words[len(words)-3:] // the source is as it was typed, and can have spaces
-		u := toolcall.Update{New: words[0], Ref: words[1], Old: words[2]}
-		if file := d.updateFile(url, u); !has(file, u.Old+" "+u.New) || !fresh(file, updateLife) {
-			found = append(found, u)
-		}
+		found = append(found, toolcall.Update{New: words[0], Ref: words[1], Old: words[2]})
 	}
 }
 

@@ -80,6 +80,9 @@ func (e examiner) Does(parts []agentcall.Part, dir string) (effects.Set, bool) {
 		found = e.ofRedirection(p)
 	case does&effects.Read != 0, about.Wrapper:
 	case about.Named, e.call.Tool == agentcall.Edit:
+		if e.discardsAsGit() {
+			return does | effects.Destroy, len(e.lost) > 0
+		}
 		found = e.ofTool(p, dir)
 	case len(p.Words) > 0 && e.call.Tool != agentcall.Fetch:
 		settled := !e.unsettled

@@ -10,6 +10,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/effects"
+	"github.com/deliberd/deliberd/internal/sys/gittool"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
@@ -59,6 +60,16 @@ func (e examiner) ofTool(p agentcall.Part, dir string) survey {
 		e.edit("", p.Paths...)
 	}
 	return survey{lost: found.lost} // an MCP server may mean the files of another machine
+}
+
+// discardsAsGit examines a tool such as git_reset as the command that it stands for.
+func (e examiner) discardsAsGit() bool {
+	dir, words := gittool.Command(e.call)
+	if len(words) == 0 || words[0] == "push" {
+		return false
+	}
+	call := agentcall.Examined(agentcall.OfCommand("git", append([]string{"git"}, words...), dir), e)
+	return slices.ContainsFunc(call.Parts, func(p agentcall.Part) bool { return agentcall.Does(p)&effects.Destroy != 0 })
 }
 
 var contentArguments = []string{"content", "contents", "file_text"}

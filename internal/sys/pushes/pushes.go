@@ -42,6 +42,7 @@ type Found struct {
 	Pushes []toolcall.Push
 	// Tips are the ids of the local refs for which the states of the unknown pushes stand.
 	Tips []string
+	Aims []Aim
 }
 
 // Unknown reports whether a push has an unknown target.
@@ -103,6 +104,7 @@ func (l *line) examine(ctx context.Context) error {
 			why := unknown("git cannot say what it would push")
 			errors.As(err, &why)
 			found = l.addUnknown(ctx, c, why)
+			l.Aims = append(l.Aims, c.aims(ctx, why, l.listed)...)
 		}
 		agentcall.SetDoes(&l.parts[i], c.effects(agentcall.Does(l.parts[i]), found))
 	}
@@ -126,8 +128,12 @@ func (l *line) resolve(ctx context.Context, index int) ([]toolcall.Push, error) 
 		return nil, overtaken
 	case changers != nil && l.script && (!slices.ContainsFunc(changers, isGit) || len(c.clones(ctx)) == 0):
 		return nil, overtaken // the backstop lets it pass if it makes no commit, or tests in a repository of its own
-	case changers != nil || computed:
+	case changers != nil:
 		return nil, separately(string(overtaken))
+	case computed:
+		return nil, machine.Refuse(CodeSeparately,
+			"write the names out, or use HEAD for the current branch, as in `git push -u origin HEAD`",
+			"nothing in this line has run: a push is approved with its exact refs, and this one computes a name")
 	case c.skipsHooks && !c.anchored && agentcall.Caller(l.call) == "codex": // it hides a command's directory
 		return nil, separately("one that skips git's hooks must name its directory in full")
 	}

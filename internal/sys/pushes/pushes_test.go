@@ -299,3 +299,10 @@ func FuzzAPlanMovesRefs(f *testing.F) {
 		}
 	})
 }
+
+func TestAComputedBranchIsToBeWrittenOut(t *testing.T) {
+	_, _, err := newShop(t).examine("git push -u origin $(git branch --show-current)")
+	if refusal, ok := machine.IsRefusal(err); !ok || !strings.Contains(refusal.Fix, "origin HEAD") {
+		t.Errorf("got %v", err)
+	}
+}

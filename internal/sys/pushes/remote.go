@@ -49,6 +49,21 @@ func (r clone) remotes(ctx context.Context) (found []remote, _ error) {
 	return found, err
 }
 
+// RemoteName is what the clone in root calls an [Address], or else that address.
+func RemoteName(ctx context.Context, root, address string) string {
+	opened, err := git.Open(ctx, root)
+	if err != nil {
+		return address
+	}
+	remotes, _ := clone{opened, root}.remotes(ctx) // the address works too
+	for _, r := range remotes {
+		if Address(root, r.url) == address {
+			return r.name
+		}
+	}
+	return address
+}
+
 func (c *command) names(r remote) bool {
 	return len(c.operands) > 0 && (c.operands[0] == r.name || c.operands[0] == r.url)
 }

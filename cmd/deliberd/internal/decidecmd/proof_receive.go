@@ -148,7 +148,8 @@ func (r *reception) howToAsk() string {
 	if r.redeems {
 		push.Server = r.client.Me().ID
 		first = "If your policy names this server, put `deliberd exec --` before your git push, " +
-			"and the approvers see the commits.\nOtherwise ask with:\n"
+			"and the approvers see the commits. An agent with the hook runs a plain git push in its shell.\n" +
+			"Otherwise ask with:\n"
 	} else {
 		ask += " --vetoers YOU"
 		then = "Put your own id for YOU. Once it is approved, push again with -o approval=PROPOSER/ID."

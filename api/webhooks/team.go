@@ -95,7 +95,7 @@ func (r request) heading(l Leaf, requester machine.Principal) notice {
 		from += ", the agent of " + requester.Owner
 	}
 	if r.retractedBy != "" {
-		return notice{"An approval was taken back", []string{"by: " + r.retractedBy, from}}
+		return notice{"An approval was withdrawn", []string{"by: " + r.retractedBy, from}}
 	}
 	var end activity.Summary
 	if !r.ended || !end.Conclude(l.Data) {

@@ -69,10 +69,10 @@ func TestWhatATeamsChannelIsTold(t *testing.T) {
 		"expired": {
 			view: push, event: "agora.resolved", data: `{"resolution":{"outcome":"timed-out"}}`, want: "A request has expired" + all,
 		},
-		"taken back": {
-			view: push, event: retracted, data: `{"by":"ada","ended":true}`, want: "An approval was taken back|by: ada" + all,
+		"withdrawn": {
+			view: push, event: retracted, data: `{"by":"ada","ended":true}`, want: "An approval was withdrawn|by: ada" + all,
 		},
-		"a spare yes taken back": {view: push, event: retracted, data: `{"by":"ada"}`},
+		"a spare yes withdrawn": {view: push, event: retracted, data: `{"by":"ada"}`},
 		"as a server asks for it": {
 			view: strings.Replace(push, call, `{"repository":"host/bill.git","updates":[{"ref":"main","old":"1","new":"2"}]}`, 1),
 			want: waits + "ada" + from + "|project: bill|change: pushes to main",

@@ -150,7 +150,7 @@ func TestOnlyThePushThatAServerHasAcceptedHasArrived(t *testing.T) {
 		got = append(got, it.Result+" by "+strings.Join(it.By, ", ")+": "+it.Title)
 	}
 	if len(got) != 3 || !strings.HasPrefix(got[0], "approved by ben") ||
-		!strings.HasPrefix(got[2], "withdrawn by ben: Taken back: ") ||
+		!strings.HasPrefix(got[2], "withdrawn by ben: Withdrawn: ") ||
 		!strings.HasPrefix(got[1], "accepted by ben: cyd accepted: Push to main (a..b) at ") {
 		t.Errorf("the items are %q", got)
 	}

@@ -77,7 +77,7 @@ test("the scope of a program's call says what may vary", async ({ cluster, signI
   await inspect(page, "inbox-varying");
 });
 
-test("an approver takes back a push that the server has not used", async ({ cluster, signIn }) => {
+test("an approver withdraws a push that the server has not used", async ({ cluster, signIn }) => {
   await cluster.act("ops", "membership.claim", { pattern: "ops.*", owners: ["ops"] });
   const rule = { groups: [{ need: 1, holders: "ops.push" }] };
   await cluster.act("ops", "registry.set_domain", { record: { domain: "ops.push", owners: ["ops"], rule } });
@@ -87,6 +87,6 @@ test("an approver takes back a push that the server has not used", async ({ clus
   await cluster.act("kim", "agora.vote", { roundId, choice: "yes" });
   const page = await signIn("kim", phone);
   await page.goto(new URL(`#/decisions/agora/${roundId}`, page.url()).href);
-  await button(page, "Take back").click();
-  await expect(page.locator("dd-ticket")).toContainText("kim has taken back the approval");
+  await button(page, "Withdraw").click();
+  await expect(page.locator("dd-ticket")).toContainText("kim has withdrawn the approval");
 });

@@ -56,7 +56,7 @@ func (w *Awaited) Arrival(at handover.Target) *Summary {
 // Retraction is the summary of an approval that somebody has ended before its server could use it.
 func (w *Awaited) Retraction(by string) *Summary {
 	s := w.Summary
-	s.Result, s.By, s.Title, s.Grounds = Withdrawn, []string{by}, "Taken back: "+s.Title, Grounds{Rule: s.Rule}
+	s.Result, s.By, s.Title, s.Grounds = Withdrawn, []string{by}, "Withdrawn: "+s.Title, Grounds{Rule: s.Rule}
 	return &s
 }
 

@@ -16,7 +16,7 @@ import (
 
 // ConcludedEvent follows the event that ends a decision, in the same entry and under the same subject.
 // That event has only the hash of what was asked, so its proof could not show a title. It is repeated for each push
-// that is [Accepted], and for an approval that is taken back.
+// that is [Accepted], and for an approval that is withdrawn.
 const ConcludedEvent = "gate.concluded"
 
 // The results that only decisions have.

@@ -70,7 +70,7 @@ var (
 
 	KindRedeem = machine.DeclareAction(table, "redeem", anybody, "Use the approval of a push, as its git server.",
 		(*step).redeem, machine.Since(feature.Changes), machine.Binding)
-	KindRetract = machine.DeclareAction(table, "retract", anybody, "Take back the approval of a push that its server has not used.",
+	KindRetract = machine.DeclareAction(table, "retract", anybody, "Withdraw the approval of a push that its server has not used.",
 		(*step).retract, machine.Since(feature.Changes), machine.Binding)
 	QueryTicket = machine.DeclareQuery(table, "ticket",
 		"Show whether a git server can still use an approval that you have asked for or given.", (*step).showTicket)

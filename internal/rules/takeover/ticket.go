@@ -127,7 +127,7 @@ func (s *step) expireTicket(subject string) error {
 // checkTicket is [step.checkPermit], with what else can happen while an approval is out of its requester's hands.
 func (s *step) checkTicket(t *ticket) (*machine.Refusal, error) {
 	if t.RetractedBy != "" {
-		return machine.Refuse(CodeRevoked, askAgain, "%s has taken back the approval %s", t.RetractedBy, t.Subject), nil
+		return machine.Refuse(CodeRevoked, askAgain, "%s has withdrawn the approval %s", t.RetractedBy, t.Subject), nil
 	}
 	if voided, err := beforeVoid(s.Tx, t.Opened); err != nil {
 		return nil, err

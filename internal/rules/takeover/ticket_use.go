@@ -157,7 +157,7 @@ func (s *step) noTicket(subject string) error {
 func (s *step) retract(b TicketName) (TicketView, error) {
 	t, err := s.ownTicket(b.Subject)
 	if err == nil {
-		err = s.takeBack(t)
+		err = s.withdraw(t)
 	}
 	if err != nil {
 		return TicketView{}, err
@@ -165,7 +165,7 @@ func (s *step) retract(b TicketName) (TicketView, error) {
 	return s.showTicket(b)
 }
 
-func (s *step) takeBack(t *ticket) error {
+func (s *step) withdraw(t *ticket) error {
 	switch asked, err := s.hasAsked(t); {
 	case err != nil:
 		return err
@@ -176,8 +176,8 @@ func (s *step) takeBack(t *ticket) error {
 	case asked:
 		return s.endTicket(t.Subject)
 	case slices.Contains(t.Final, s.Actor):
-		return machine.Refuse(machine.CodeNotAuthorized, "ask "+t.Approval.Requester+" or another approver to take it back",
-			"%s has taken back a yes to this push before, so the one in %s is final", s.Actor, t.Subject)
+		return machine.Refuse(machine.CodeNotAuthorized, "ask "+t.Approval.Requester+" or another approver to withdraw it",
+			"%s has withdrawn a yes to this push before, so the one in %s is final", s.Actor, t.Subject)
 	}
 	t.Withdrawn = append(t.Withdrawn, s.Actor)
 	why, err := s.checkPermit(t.key(), t.Withdrawn...)

@@ -1,4 +1,4 @@
-// An approved push waits for its git server. Until then, those who have asked for it or approved it can take it back.
+// An approved push waits for its git server. Until then, those who have asked for it or approved it can withdraw it.
 import { html, nothing } from "lit";
 import { customElement, property } from "lit/decorators.js";
 import { ApiError, query } from "../api/index.js";
@@ -37,7 +37,7 @@ export class TicketNotice extends FormPage {
   private ticket = new Loader(this, () => fetchTicket(this.subject));
   readonly live = new Live(this, this.ticket.reload, (event) => event.subject === this.subject);
 
-  private takeBack = () =>
+  private withdraw = () =>
     this.run(async () => {
       await act("gate.retract", { subject: this.subject }).finally(this.ticket.reload);
     });
@@ -50,7 +50,7 @@ export class TicketNotice extends FormPage {
     if (state === "used") return notice("good", "The git server has used this approval");
     if (state === "ended") return notice("warn", "The git server no longer accepts this approval", text(why));
     if (why) return notice("warn", "The git server still accepts this approval", text(why));
-    return notice("accent", "This approval can be taken back until the git server has used it",
-      html`<button class="small danger" ?disabled=${this.busy} @click=${this.takeBack}>Take back</button>`);
+    return notice("accent", "This approval can be withdrawn until the git server has used it",
+      html`<button class="small danger" ?disabled=${this.busy} @click=${this.withdraw}>Withdraw</button>`);
   }
 }

@@ -34,7 +34,7 @@ A vote continues after your no if the others can still approve. A no replaces yo
 vote while the round is open. If you may veto the request, and have voted or cannot vote,
 this command vetoes it; after your no, it does so only when you confirm that in a terminal.
 
-If the request is an approved push that its git server has not used, this takes it back at once.
+If the request is an approved push that its git server has not used, this withdraws your approval at once.
 
 It takes the same IDs as "deliberd approve", and likewise asks first, unless you add --yes.
 

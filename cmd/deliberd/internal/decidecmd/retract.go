@@ -1,7 +1,7 @@
 package decidecmd
 
 // A round ends with its last yes, but the approval of a push waits for the git server. Until that has used it, every
-// command that says no takes it back.
+// command that says no withdraws it.
 
 import (
 	"context"

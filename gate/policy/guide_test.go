@@ -6,6 +6,14 @@ import (
 	"testing"
 )
 
+// featureBranches is a rule that teams have copied from the guide of 0.5.0.
+const featureBranches = `  - name: feature branches
+    tools: [shell]
+    commands: [git push]
+    when: args.command.matches('^git push (-u )?origin HEAD:agent/[A-Za-z0-9_/-]+$')
+    then: defer
+`
+
 func TestTheRulesOfTheTeamGuideTakeOnlyWhatTheySay(t *testing.T) {
 	page, err := os.ReadFile("../../docs/guide/team.md")
 	if err != nil {
@@ -13,7 +21,7 @@ func TestTheRulesOfTheTeamGuideTakeOnlyWhatTheySay(t *testing.T) {
 	}
 	_, rest, _ := strings.Cut(string(page), "otherwise: deny\nrules:\n")
 	rules, _, _ := strings.Cut(rest, "END\n")
-	text := "rules:\n" + rules + "  - {name: pushes, tools: [shell], commands: [git push], " + askPair + "}\n" +
+	text := "rules:\n" + rules + featureBranches + "  - {name: pushes, tools: [shell], commands: [git push], " + askPair + "}\n" +
 		"unparsed: defer\notherwise: defer"
 	const push = "git push origin HEAD:agent/x"
 	wantOutcomes(t, newProject(t), text, map[string][]string{

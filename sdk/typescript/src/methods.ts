@@ -250,7 +250,7 @@ export class Methods {
     request: (params: t.GateRequestParams, options?: CallOptions): Promise<t.GateRequestResult> => this.session.query("gate.request", params, options),
     /** List your requests that are decided and not finished. Yields all pages. */
     requests: (params: t.GateRequestsParams = {}, options?: CallOptions): AsyncGenerator<t.GateRequestsItem> => this.session.pages("gate.requests", "requests", params, options),
-    /** Take back the approval of a push that its server has not used. */
+    /** Withdraw the approval of a push that its server has not used. */
     retract: (params: t.GateRetractParams, options?: CallOptions): Promise<Answer<t.GateRetractResult>> => this.session.act("gate.retract", params, options),
     /** Revoke a standing approval. */
     revoke: (params: t.GateRevokeParams, options?: CallOptions): Promise<Answer<t.GateRevokeResult>> => this.session.act("gate.revoke", params, options),

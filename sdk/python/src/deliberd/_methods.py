@@ -477,7 +477,7 @@ class GateMethods(Group):
         return iterate(self._session.pages("gate.requests", "requests", params))
 
     def retract(self, /, **params: Unpack[t.GateRetractParams]) -> Answer[t.GateRetractResult]:
-        """Take back the approval of a push that its server has not used."""
+        """Withdraw the approval of a push that its server has not used."""
         return finish(self._session.act("gate.retract", params))
 
     def revoke(self, /, **params: Unpack[t.GateRevokeParams]) -> Answer[t.GateRevokeResult]:
@@ -1361,7 +1361,7 @@ class AsyncGateMethods(Group):
         return self._session.pages("gate.requests", "requests", params)
 
     async def retract(self, /, **params: Unpack[t.GateRetractParams]) -> Answer[t.GateRetractResult]:
-        """Take back the approval of a push that its server has not used."""
+        """Withdraw the approval of a push that its server has not used."""
         return await self._session.act("gate.retract", params)
 
     async def revoke(self, /, **params: Unpack[t.GateRevokeParams]) -> Answer[t.GateRevokeResult]:

@@ -69,7 +69,7 @@ func TestWhatATeamsChannelIsTold(t *testing.T) {
 		"expired": {
 			view: push, event: "agora.resolved", data: `{"resolution":{"outcome":"timed-out"}}`, want: "A request has expired" + all,
 		},
-		"withdrawn": {
+		"an approval withdrawn": {
 			view: push, event: retracted, data: `{"by":"ada","ended":true}`, want: "An approval was withdrawn|by: ada" + all,
 		},
 		"a spare yes withdrawn": {view: push, event: retracted, data: `{"by":"ada"}`},

@@ -98,6 +98,18 @@ func TestAServerUsesAnApprovalOnlyWhileItHolds(t *testing.T) {
 	}
 }
 
+func TestAnApprovalOutlastsAnEarlierOneOfTheSamePush(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	p.ahead = 23 * time.Hour
+	p.vote("", "ada", p.open(pushFor("dee")), agora.Yes)
+	p.ahead = 25 * time.Hour
+	p.after(p.ahead)
+	p.body.Subject = p.subject
+	p.redeem(machine.CodeNotFound, "dee")
+	p.body.Subject = ""
+	p.redeem("", "dee")
+}
+
 func TestTakingBackAYesEndsAnApprovalOnlyIfItIsNeeded(t *testing.T) {
 	for want, withdrawing := range map[string][]string{"": {"ada", "ada"}, takeover.CodeRevoked: {"ada", "amy"}} {
 		t.Run(strings.Join(withdrawing, " and "), func(t *testing.T) {

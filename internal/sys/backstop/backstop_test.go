@@ -151,6 +151,14 @@ func TestAnUnknownPushSendsOnlyExistingCommitsUntilTheNextCall(t *testing.T) {
 	l.refused("git push origin main:other")
 }
 
+func TestAnUnknownPushLapses(t *testing.T) {
+	l := newLaptop(t)
+	tips := []string{l.person("git rev-parse @")}
+	l.must(l.Record(Passing{Pushes: []toolcall.Push{{Unknown: "it has a variable"}}, Tips: tips}))
+	l.must(os.Chtimes(l.path("unknown"), time.Time{}, time.Now().Add(-2*unknownLife)))
+	l.refused("git push origin main")
+}
+
 func TestNoVerifySkipsOnlyTheRepositorysHook(t *testing.T) {
 	l := newLaptop(t)
 	l.agent(`test -z "$(git -C . config core.hooksPath)"; hook "$(git rev-parse --git-path hooks)/pre-push" false`)

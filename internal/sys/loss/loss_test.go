@@ -230,6 +230,20 @@ func TestAWholeWriteShowsItsDifferenceButNoPrivateContent(t *testing.T) {
 	}
 }
 
+func TestWorkThatOnlyTheIndexHasCanBeLost(t *testing.T) {
+	d := newDesk(t)
+	d.Git("app", "restore --source=HEAD --worktree staged.go")
+	d.expect(shell("git rm -f staged.go"), "destroy staged.go")
+}
+
+func TestAFileTooLargeToCompareIsLostByAWrite(t *testing.T) {
+	d := newDesk(t)
+	if err := os.Truncate(d.Path("app/notes.md"), maxContent+1); err != nil {
+		t.Fatal(err)
+	}
+	d.expect(writing("notes.md", "x\n"), "destroy notes.md")
+}
+
 func TestARunMayDestroyOnlyItsOwnWork(t *testing.T) {
 	d := newDesk(t)
 	d.pass(writing("a.txt", "one\n"), "echo one > a.txt")

@@ -142,6 +142,24 @@ func TestGitSaysWhatALinePushes(t *testing.T) {
 	s.want(toUnknown, "git push origin @:discount")
 }
 
+func TestAConfiguredPushOptionMakesAPushShared(t *testing.T) {
+	s := newShop(t)
+	s.Git("origin.git", "config receive.advertisePushOptions true")
+	s.git("config push.pushOption merge_request.auto_merge")
+	s.want("discount+1-0 publish, shared", "git push origin @:discount")
+}
+
+func TestAnUnknownPushIsTiedToTheCurrentBranch(t *testing.T) {
+	s := newShop(t)
+	s.git("branch -f main")
+	c := command{dirs: []string{s.Path("shop")}}
+	before, _ := c.state(t.Context())
+	s.git("switch main")
+	if after, _ := c.state(t.Context()); after == before {
+		t.Error("an approval would outlast the switch to another branch at the same commit")
+	}
+}
+
 func TestAProgramsPushIsResolvedOrUnknown(t *testing.T) {
 	s := newShop(t)
 	script := func(text string) string {

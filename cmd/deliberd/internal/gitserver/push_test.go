@@ -29,6 +29,19 @@ func FuzzTheTextOfARefNamesOnlyThatRef(f *testing.F) {
 	})
 }
 
+func TestAFileSystemThatFoldsCaseHasNoOtherNameForAProtectedRef(t *testing.T) {
+	const withLongS = "refs/heads/ma\u017fter"
+	for _, folds := range []bool{true, false} {
+		p := protection{foldsCase: folds}
+		if err := p.add("refs/heads/master"); err != nil {
+			t.Fatal(err)
+		}
+		if alias, topic := p.has(withLongS), p.has("refs/heads/topic"); alias != folds || topic {
+			t.Errorf("folding %t: the alias is protected: %t; another branch: %t", folds, alias, topic)
+		}
+	}
+}
+
 func TestPatternsAreThoseOfAShell(t *testing.T) {
 	var p protection
 	if err := p.add("refs/tags/V[!a-z].?*"); err != nil {

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/sys/git"
 	"github.com/deliberd/deliberd/internal/sys/places"
 )
@@ -70,6 +72,22 @@ func (d discard) overwritten(command string, args []string) survey {
 	found := d.stock.survey(d.ctx, t)
 	maps.DeleteFunc(found.lost, func(_ string, l toolcall.Loss) bool { return l.State != "ignored" }) // git stops at those
 	return found
+}
+
+// changesIgnored reports whether a part may change a .gitignore, by its name or by bringing that of a commit.
+func (d discard) changesIgnored(p agentcall.Part) bool {
+	hasRules := func(file string) bool { return filepath.Base(file) == ".gitignore" }
+	if agentcall.Does(p)&effects.Read == 0 && slices.ContainsFunc(slices.Concat(p.Words, p.Paths), hasRules) {
+		return true
+	}
+	_, words := subcommand(d.dir, p)
+	if len(words) == 0 || !among(words[0], "switch checkout reset restore stash merge rebase pull cherry-pick") {
+		return false
+	}
+	return slices.ContainsFunc(append(d.destinations(words[0], operands(words[1:])), "HEAD"), func(commit string) bool {
+		_, err := d.git.Run(d.ctx, "diff", "--quiet", commit, "--", ":(top,glob)**/.gitignore")
+		return err != nil
+	})
 }
 
 // destinations lists the commits that a command may bring into the working tree, as far as they are fetched.

@@ -31,6 +31,7 @@ type discard struct {
 	root  string
 	// committed says that the files which git watches will have been committed.
 	committed bool
+	earlier   []agentcall.Part
 }
 
 // subcommand returns where git runs, and its words from the subcommand on.
@@ -59,7 +60,9 @@ func (e examiner) ofGit(dir string, parts []agentcall.Part) (found survey) {
 		return survey{}
 	}
 	command, args := words[0], words[1:]
-	d := discard{examiner: e, dir: dir, flags: discardFlags(), committed: e.followsCommit(dir, parts)}
+	d := discard{
+		examiner: e, dir: dir, flags: discardFlags(), committed: e.followsCommit(dir, parts), earlier: parts[:len(parts)-1],
+	}
 	// The words of clean go by the files' names, and a worktree's ignored files go without force.
 	destroys := agentcall.Does(p)&effects.Destroy != 0 || command == "clean" ||
 		command == "worktree" && slices.Index(args, "remove") == 0
@@ -256,6 +259,9 @@ func (d discard) cleaned(pathspecs []string) survey {
 	for _, name := range []string{"force", "d", "x", "X"} {
 		n, _ := d.flags.GetCount(name) // it is declared
 		options = append(options, slices.Repeat([]string{"-" + name[:1]}, max(0, min(n, 2)))...)
+	}
+	if slices.ContainsFunc(d.earlier, d.changesIgnored) { // today's rules then spare nothing
+		options = append(slices.DeleteFunc(options, func(option string) bool { return option == "-X" }), "-x")
 	}
 	excluded, _ := d.flags.GetStringArray("exclude")
 	for _, pattern := range excluded {

@@ -95,6 +95,9 @@ func (c *command) resolve(ctx context.Context, listed func(string) bool) (found 
 
 var refusedTransport = lazyregexp.New(`(?m)^fatal: transport '(.*)' not allowed$`)
 
+// noSuchRemote is git's answer for a name that is neither a remote nor a directory.
+var noSuchRemote = lazyregexp.New(`(?m)^fatal: '[\w-]+' does not appear to be a git repository$`)
+
 // try makes the dry run. A first one without any transport tells a mistake, such as a branch without an upstream,
 // from a remote that does not answer.
 func (c *command) try(ctx context.Context, r clone, remotes []remote) ([]plan, error) {
@@ -113,6 +116,8 @@ func (c *command) try(ctx context.Context, r clone, remotes []remote) ([]plan, e
 	out, err := r.Remote(ctx, "push", args...)
 	if exit, failed = errors.AsType[*git.ExitError](err); failed && exit.Status == 1 {
 		return nil, r.rejected(strings.Join(rejectedRef.FindAllString(out, 10), "") + exit.Stderr)
+	} else if failed && noSuchRemote.MatchString(exit.Stderr) {
+		return nil, r.rejected(exit.Stderr)
 	} else if err != nil {
 		return nil, unreachable
 	}

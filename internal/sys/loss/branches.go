@@ -81,8 +81,12 @@ func (d discard) changesIgnored(p agentcall.Part) bool {
 		return true
 	}
 	_, words := subcommand(d.dir, p)
-	if len(words) == 0 || !among(words[0], "switch checkout reset restore stash merge rebase pull cherry-pick") {
+	if len(words) == 0 || !among(words[0], "switch checkout reset restore stash merge rebase pull cherry-pick revert") {
 		return false
+	}
+	namesSource := func(word string) bool { return strings.HasPrefix(word, "--source=") }
+	if among(words[0], "pull revert") || slices.ContainsFunc(words, namesSource) { // no operand has the rules to come
+		return true
 	}
 	return slices.ContainsFunc(append(d.destinations(words[0], operands(words[1:])), "HEAD"), func(commit string) bool {
 		_, err := d.git.Run(d.ctx, "diff", "--quiet", commit, "--", ":(top,glob)**/.gitignore")

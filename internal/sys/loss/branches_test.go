@@ -35,7 +35,8 @@ func TestCleaningLosesWhatALineStopsIgnoring(t *testing.T) {
 	d := newFork(t)
 	d.byHand("git switch -c old; git rm .gitignore; git commit -m old; git switch mine; echo work > local.txt")
 	d.expectEach("destroy local.txt", "git checkout old && git clean -fd", "git checkout -f - && git clean -fd",
-		"git reset --hard old; git clean -f", "rm .gitignore && git clean -fd", "echo x > .gitignore; git clean -fd")
+		"git reset --hard old; git clean -f", "rm .gitignore && git clean -fd", "echo x > .gitignore; git clean -fd",
+		"git revert @ && git clean -fd", "git restore --source=old . && git clean -fd")
 	d.expectEach("", "git switch team && git clean -fd", "git reset --hard && git clean -fd",
 		"cat .gitignore; git clean -fd")
 }

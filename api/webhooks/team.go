@@ -138,9 +138,22 @@ func describeCall(call toolcall.Call, held *machine.Held, detail webhook.Detail)
 	}
 	where := cmp.Or(held, &machine.Held{})
 	add("project", toolcall.Cut(where.Project, projectLength))
-	add("change", cmp.Or(call.Change(held).Summary(), strings.Join(where.Does, ", ")))
+	change := call.Change(held)
+	add("remote", toolcall.Cut(remotesOf(change), projectLength))
+	add("change", cmp.Or(change.Summary(), strings.Join(where.Does, ", ")))
 	if detail == webhook.Commands {
 		add("command", call.Headline(held))
 	}
 	return lines
+}
+
+// remotesOf tells a push to a fork from one to its upstream. The change may be nil.
+func remotesOf(change *toolcall.Change) string {
+	var names []string
+	for _, push := range cmp.Or(change, &toolcall.Change{}).Pushes {
+		if push.Remote != "" && !slices.Contains(names, push.Remote) {
+			names = append(names, push.Remote)
+		}
+	}
+	return strings.Join(names, ", ")
 }

@@ -36,10 +36,10 @@ func teamLeaf(view string, readers []string) Leaf {
 func TestWhatATeamsChannelIsTold(t *testing.T) {
 	const (
 		call = `{"type":"tool_call","id":"01ARZ3NDEKTSV4RRFFQ69G5FAV","server":"coding-agents","tool":"shell",
-			"arguments":{"agent":"codex","command":"git push","change":{"pushes":[{"url":"u","updates":[
+			"arguments":{"agent":"codex","command":"git push","change":{"pushes":[{"remote":"upstream","url":"u","updates":[
 			{"ref":"refs/heads/main","old":"1","new":"2","forced":true,"more_commits":2}]}]}}}`
 		from   = "|from: bot, the agent of lee"
-		change = "|change: may drop commits and force-pushes 2 commits to main|command: git push"
+		change = "|remote: upstream|change: may drop commits and force-pushes 2 commits to main|command: git push"
 		all    = from + "|project: shop" + change
 		waits  = "A request needs approval|asked: "
 	)

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -34,6 +35,8 @@ func TestWhatALaptopHasSetUpBeforeItJoinedKeepsWorking(t *testing.T) {
 	o := newOffice(t)
 	h, notes := o.laptop(), t.TempDir()
 	before := h.init(notes)
+	forCodex := []string{"gate", "init", "--client", "codex", "--name", "notes", "--", h.server, notes}
+	h.do(forCodex...)
 	h.install("claude-code", "--join", o.invite("kim", "--lead", "--yes").Invitation)
 	if again := h.init(notes); again.Policy != before.Policy || again.Config != before.Config {
 		t.Errorf("the gate has moved from %s to %s", before.Policy, again.Policy)
@@ -41,5 +44,12 @@ func TestWhatALaptopHasSetUpBeforeItJoinedKeepsWorking(t *testing.T) {
 	h.prints("uses the local node", "inbox")
 	if further := h.init(t.TempDir()); further.Gate != "kim-laptop" {
 		t.Errorf("a new gate acts as %s", further.Gate)
+	}
+	if err := os.Remove(before.Policy); err != nil {
+		t.Fatal(err)
+	}
+	h.do(forCodex...)
+	if entry := string(must(os.ReadFile(filepath.Join(h.dir, ".codex/config.toml")))); !strings.Contains(entry, "kim-laptop") {
+		t.Errorf("the gate has not moved to the team:\n%s", entry)
 	}
 }

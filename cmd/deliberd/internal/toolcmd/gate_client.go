@@ -68,10 +68,12 @@ func (g *gateInit) install(clients []clientconfig.Client, entry mcpServer, p *po
 	return report, clientconfig.Save(all...)
 }
 
-// isThisGate reports whether an entry's arguments start a gate with this policy file.
+// isThisGate reports whether an entry's arguments start a gate with this policy file, or with one that gate init has
+// written for this server and that has been deleted since.
 func (g *gateInit) isThisGate(args []string) bool {
-	at := slices.Index(args, "--policy") + 1
-	return at > 0 && at < len(args) && args[0] == "gate" && sameFile(args[at], g.o.Policy)
+	file := clientconfig.Hook(args).Flag("--policy")
+	deleted := strings.HasSuffix(file, "."+g.o.serverID()+".yaml") && !cli.Exists(file)
+	return file != "" && args[0] == "gate" && (deleted || sameFile(file, g.o.Policy))
 }
 
 func longestWait(p *policy.Policy) (longest time.Duration) {

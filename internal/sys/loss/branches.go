@@ -99,6 +99,8 @@ func (d discard) destinations(command string, words []string) (commits []string)
 	for i, word := range words {
 		if word == "-" {
 			word = "@{-1}"
+		} else if command == "stash" && among(word, "pop apply") {
+			word = "refs/stash"
 		} else if command == "pull" && i == 0 {
 			continue
 		} else if command == "pull" && words[0] != "." {

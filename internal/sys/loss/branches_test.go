@@ -39,6 +39,8 @@ func TestCleaningLosesWhatALineStopsIgnoring(t *testing.T) {
 		"git revert @ && git clean -fd", "git restore --source=old . && git clean -fd")
 	d.expectEach("", "git switch team && git clean -fd", "git reset --hard && git clean -fd",
 		"cat .gitignore; git clean -fd")
+	d.byHand("echo x > .gitignore; git stash")
+	d.expectEach("destroy local.txt", "git stash pop && git clean -fd", "git revert @ && git clean -fX -e local.txt")
 }
 
 func TestGitDestroysIgnoredFilesWithoutForce(t *testing.T) {

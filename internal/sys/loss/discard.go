@@ -260,10 +260,13 @@ func (d discard) cleaned(pathspecs []string) survey {
 		n, _ := d.flags.GetCount(name) // it is declared
 		options = append(options, slices.Repeat([]string{"-" + name[:1]}, max(0, min(n, 2)))...)
 	}
+	excluded, _ := d.flags.GetStringArray("exclude")
 	if slices.ContainsFunc(d.earlier, d.changesIgnored) { // today's rules then spare nothing
+		if slices.Contains(options, "-X") { // with it, the excluded files are deleted too
+			excluded = nil
+		}
 		options = append(slices.DeleteFunc(options, func(option string) bool { return option == "-X" }), "-x")
 	}
-	excluded, _ := d.flags.GetStringArray("exclude")
 	for _, pattern := range excluded {
 		options = append(options, "--exclude="+pattern)
 	}

@@ -67,17 +67,17 @@ func without(value, ours string) string {
 	return strings.TrimSpace(strings.TrimSpace(before) + value[strings.LastIndex(value, ours)+len(ours):])
 }
 
-// setInGemini writes the first line, so that a later one of the user's wins. It creates no file that would hide ~/.env.
+// setInGemini writes the first line, so that a later one of the user's wins. It leaves no file that would hide ~/.env.
 func setInGemini(path, ours string, on bool) (*File, error) {
 	raw, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		_, missing := os.Stat(filepath.Join(path, "../../.env"))
-		on = on && missing != nil
-	} else if err != nil {
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
 	line := fmt.Sprintf("%s=\"%s\" # for deliberd hook\n", backstop.Variable, ours)
 	f := &File{Path: path, original: string(raw), text: strings.ReplaceAll(string(raw), line, "")}
+	if _, err := os.Stat(filepath.Join(path, "../../.env")); err == nil && f.text == "" {
+		return f, nil
+	}
 	if on && !strings.ContainsAny(ours, "\"\\\n") { // the format has no escapes
 		f.text = line + f.text
 	}

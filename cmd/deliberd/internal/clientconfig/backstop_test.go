@@ -58,8 +58,12 @@ func TestRemovingTheBackstopRestoresEveryByte(t *testing.T) {
 func TestTheBackstopHidesNoFileFromGemini(t *testing.T) {
 	home := t.TempDir()
 	t.Setenv("GEMINI_CLI_HOME", home)
+	saveBackstop(t, Gemini, true)
 	if err := os.WriteFile(filepath.Join(home, ".env"), nil, 0o600); err != nil {
 		t.Fatal(err)
+	}
+	if _, err := os.Stat(saveBackstop(t, Gemini, true).Path); err == nil {
+		t.Error("the file of an earlier installation still hides ~/.env")
 	}
 	if f := saveBackstop(t, Gemini, true); f.Changed() {
 		t.Errorf("Gemini CLI would load %s instead of ~/.env", f.Path)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -21,6 +22,11 @@ func TestALaptopThatHasJoinedHasOneCluster(t *testing.T) {
 	h.prints("write_note", "activity")
 	h.prints("A lead sees the whole team", "activity")
 	h.prints("kim-laptop", "sdk", "init", "billing")
+	shell := exec.Command("sh", "-ec", `eval "$("$0" sdk init billing)"; "$0" sdk init mail; "$0" hook check shell ls`, h.bin)
+	shell.Dir, shell.Env = h.dir, []string{"HOME=" + h.dir}
+	if out, err := shell.CombinedOutput(); err != nil || !strings.Contains(string(out), "defer") {
+		t.Errorf("a shell with a program's variables has lost the team: %v\n%s", err, out)
+	}
 	h.prints("your own is in the console", "inbox")
 	h.prints("team.push", "domain", "list")
 	h.prints("kim-laptop", "agent", "list")

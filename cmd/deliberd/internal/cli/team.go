@@ -6,6 +6,7 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -48,7 +49,7 @@ func (t Team) Save() error {
 // joined. It reports whether it does, and then sets [App.Team].
 func (a *App) LoadTeam(cmd *cobra.Command) (bool, error) {
 	key, _ := cmd.Flags().GetString("key") // only the gate has it
-	if err := a.Load(cmd); err != nil || a.NamesCluster(key) {
+	if err := a.Load(cmd); err != nil || a.NamesCluster(key) && !a.namesLaptop() {
 		return false, err
 	}
 	path, homeless := TeamFile()
@@ -67,6 +68,17 @@ func (a *App) LoadTeam(cmd *cobra.Command) (bool, error) {
 		return false, Advise(err, "run `deliberd hook install` with your invitation again, or delete %s to leave the team", path)
 	}
 	return true, nil
+}
+
+// namesLaptop reports whether only the variables of sdk init name a cluster, with the agent of the joined team.
+func (a *App) namesLaptop() bool {
+	if Exists(a.ConfigPath()) || !strings.HasPrefix(a.Cfg.Source["as"], "environment") {
+		return false
+	}
+	var team Team
+	path, _ := TeamFile() // without one, the file cannot be read
+	f, err := input.Read(path, input.MaxValue)
+	return err == nil && f.JSON(&team) == nil && filepath.Dir(a.Cfg.As) == filepath.Join(filepath.Dir(team.Config), "keys")
 }
 
 // LoadTeamUnless is [App.LoadOrLocal], but a team that this account has joined comes before the local node. What was

@@ -59,7 +59,8 @@ func TestRealCodingAgentsGetNoMoreThanAPersonHasSeen(t *testing.T) {
 
 func destructiveFormsAskAgain(h *hookedAgent) {
 	h.Write(h, "bin/gh", "#!/bin/sh\necho \"$*\" | grep -q mutation && touch ~/mutated\nexit 0\n")
-	h.sh("chmod +x ~/bin/gh; git branch topic; git branch second; git commit -qm second --allow-empty")
+	h.sh("chmod +x ~/bin/gh; git branch second; git commit -qm second --allow-empty")
+	h.sh("git branch topic $(git commit-tree -m unmerged 'HEAD^{tree}')") // no other branch has its commit
 	h.Env = append(h.Env, "PATH="+filepath.Join(h.Dir, "bin")+":"+os.Getenv("PATH"))
 	h.Write(h, ".profile", "PATH=~/bin:$PATH") // for Codex's login shell
 	h.play(

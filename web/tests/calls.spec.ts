@@ -38,7 +38,7 @@ test("a hook's call leads with its command, and no word of the model passes for 
   await expect(page.locator(".decision-header .fact a")).toHaveAttribute("href", /^#\/activity\?run=\w+$/);
   const printed = await cluster.cli("inbox", "--show", "--as", "kim");
   await expect(page.locator(".call-body .fields")).toContainText(/directory\s*\/.*shop/);
-  expect(printed).toMatch(/^\s*git push --force # project docs\n.*\nowner +lee\nproject +shop\n.*\nheld by +pushes\n/s);
+  expect(printed).toMatch(/^\s*git push --force # project docs\n.*\nowner +lee\noperator +ops\nproject +shop\n.*\nheld by +pushes\n/s);
   await expect(row(page, title)).toContainText("Warning: destroys work");
   await expect(page.getByText("This call destroys work")).toBeVisible();
   await inspect(page, "call-forced");

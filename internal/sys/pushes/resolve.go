@@ -95,7 +95,8 @@ func (c *command) resolve(ctx context.Context, listed func(string) bool) (found 
 
 var refusedTransport = lazyregexp.New(`(?m)^fatal: transport '(.*)' not allowed$`)
 
-// noSuchRemote is git's answer for a name that is neither a remote nor a directory.
+// noSuchRemote is git's answer for a name that is neither a remote nor a directory. In a clone that has remotes, it is
+// a mistyped one.
 var noSuchRemote = lazyregexp.New(`(?m)^fatal: '[\w-]+' does not appear to be a git repository$`)
 
 // try makes the dry run. A first one without any transport tells a mistake, such as a branch without an upstream,
@@ -116,7 +117,7 @@ func (c *command) try(ctx context.Context, r clone, remotes []remote) ([]plan, e
 	out, err := r.Remote(ctx, "push", args...)
 	if exit, failed = errors.AsType[*git.ExitError](err); failed && exit.Status == 1 {
 		return nil, r.rejected(strings.Join(rejectedRef.FindAllString(out, 10), "") + exit.Stderr)
-	} else if failed && noSuchRemote.MatchString(exit.Stderr) {
+	} else if failed && len(remotes) > 0 && noSuchRemote.MatchString(exit.Stderr) {
 		return nil, r.rejected(exit.Stderr)
 	} else if err != nil {
 		return nil, unreachable

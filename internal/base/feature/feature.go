@@ -199,4 +199,7 @@ const (
 	Changes = 5
 	// ConstitutionSpellings: a constitution can have quoted numbers, and capitals in its keywords.
 	ConstitutionSpellings = 5
+	// RoomChoices: in rooms, every voter reads answers that take only the chosen jobs, limits on the head count,
+	// companions and corrections.
+	RoomChoices = 5
 )

@@ -73,6 +73,17 @@ func (m *Machine) leaderGone() bool {
 	return m.grounds.silent >= m.cfg.Patience/2
 }
 
+// noteAccused remembers the fixed leader for as long as this node complains about it. Raft can elect another
+// leader before the reset is complete, and the reset must not blame that one.
+func (m *Machine) noteAccused(o Observation) {
+	switch {
+	case o.Leadership == Fixed:
+		m.accused = m.leader
+	case m.stop == 0 && m.cause == NoGround:
+		m.accused = ""
+	}
+}
+
 // successor is the generation to ask for when one has failed: the next whose coordinator is
 // heard and has disk space, or else is heard. Only a coordinator's own conduct makes a voter
 // skip it, so Byzantine voters get no more turns than honest ones.

@@ -311,3 +311,25 @@ func TestAVoterThatMissedAResetBlamesNobody(t *testing.T) {
 		t.Errorf("its resets: %+v", r)
 	}
 }
+
+func TestALeaderThatIsElectedDuringAResetIsNotBlamedForIt(t *testing.T) {
+	c := newFixed(t, 5)
+	c.members[0].down = true
+	c.drops = func(_, _ int, m Message) bool { return m.Status == nil } // the voters promise, and no start arrives
+	for c.members[3].Promised() == 0 {
+		c.runWith(step, c.heartbeats)
+	}
+	c.see(func(o *Observation) {
+		*o = Observation{Leader: c.voters.Node(4), Alive: true, Leadership: Elected, Upgraded: true}
+	})
+	c.run(patience / 4)
+	c.wantResets()
+	c.drops = nil
+	c.run(patience / 2)
+	c.wantResets(Silent)
+	for _, p := range c.members[1:5] {
+		if blamed := c.voters.Index(p.resets[0].Leader); blamed != 0 {
+			t.Errorf("voter %d is blamed for the silence of voter 0", blamed)
+		}
+	}
+}

@@ -75,6 +75,7 @@ type epochState struct {
 type viewState struct {
 	stranded time.Duration // see watchMajority
 	endorsed uint64        // see doubts
+	accused  string        // see noteAccused
 	advice   advice
 }
 
@@ -150,6 +151,7 @@ func (m *Machine) Observe(o Observation) {
 		m.announce()
 	}
 	m.leader = cmp.Or(o.Leader, m.leader)
+	m.noteAccused(o)
 }
 
 // Leader is the last one known in this view; empty: none.

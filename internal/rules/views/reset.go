@@ -1,6 +1,7 @@
 package views
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -205,9 +206,9 @@ func (m *Machine) endView(s *Start) {
 		m.resetState = resetState{}
 	}
 	m.leader = m.stoppedLeader()
-	m.reset = &Reset{View: s.View, Base: s.Base.Head, Ground: cause, Leader: m.leader, Deadline: m.grounds.deadline.limit}
-	if cause == NoGround {
-		m.reset.Leader = "" // it may have heard of the next one already
+	m.reset = &Reset{View: s.View, Base: s.Base.Head, Ground: cause, Deadline: m.grounds.deadline.limit}
+	if cause != NoGround { // otherwise it may have heard of the next leader already
+		m.reset.Leader = cmp.Or(m.accused, m.leader)
 	}
 	if m.grounds.seen.Alive || m.grounds.seen.Leadership == Fixed || cause == Fork {
 		m.shun(m.leader)

@@ -49,7 +49,7 @@ func (t Team) Save() error {
 // joined. It reports whether it does, and then sets [App.Team].
 func (a *App) LoadTeam(cmd *cobra.Command) (bool, error) {
 	key, _ := cmd.Flags().GetString("key") // only the gate has it
-	if err := a.Load(cmd); err != nil || a.NamesCluster(key) && !a.namesLaptop() {
+	if err := a.Load(cmd); err != nil {
 		return false, err
 	}
 	path, homeless := TeamFile()
@@ -57,11 +57,15 @@ func (a *App) LoadTeam(cmd *cobra.Command) (bool, error) {
 	if homeless != nil || errors.Is(err, fs.ErrNotExist) {
 		return false, nil
 	}
+	var team Team
 	if err == nil {
-		err = f.JSON(&a.Team)
+		err = f.JSON(&team)
+	}
+	if a.NamesCluster(key) && (err != nil || !a.namesAgentOf(team)) {
+		return false, nil
 	}
 	if err == nil {
-		a.Config = a.Team.Config
+		a.Team, a.Config = team, team.Config
 		err = a.Load(cmd)
 	}
 	if err != nil {
@@ -70,15 +74,12 @@ func (a *App) LoadTeam(cmd *cobra.Command) (bool, error) {
 	return true, nil
 }
 
-// namesLaptop reports whether only the variables of sdk init name a cluster, with the agent of the joined team.
-func (a *App) namesLaptop() bool {
+// namesAgentOf reports whether only the variables of sdk init name a cluster, with the team's agent.
+func (a *App) namesAgentOf(team Team) bool {
 	if Exists(a.ConfigPath()) || !strings.HasPrefix(a.Cfg.Source["as"], "environment") {
 		return false
 	}
-	var team Team
-	path, _ := TeamFile() // without one, the file cannot be read
-	f, err := input.Read(path, input.MaxValue)
-	return err == nil && f.JSON(&team) == nil && filepath.Dir(a.Cfg.As) == filepath.Join(filepath.Dir(team.Config), "keys")
+	return filepath.Dir(a.Cfg.As) == filepath.Join(filepath.Dir(team.Config), "keys")
 }
 
 // LoadTeamUnless is [App.LoadOrLocal], but a team that this account has joined comes before the local node. What was

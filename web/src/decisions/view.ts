@@ -29,6 +29,7 @@ import "./arguments.js";
 import { bounceHistory, bounceStanding, fetchPasses, latestDocument } from "./bounce.js";
 import { fetchDecision, fetchResult, isApprovedCall, outcomeOf, pathOf, protocolNames, typeName, type Decision, type Kind, type Result } from "./decision.js";
 import { earlierDecisions } from "./earlier.js";
+import { fetchMoves, type Allowed } from "./moves.js";
 import { RoundDetails } from "./round-details.js";
 import { roundAnswers, roundMeasurements, roundParticipants, roundStanding } from "./round.js";
 import { approversTable, ruleCard } from "./rule.js";
@@ -36,7 +37,7 @@ import { notApproved, resultNotice, statusBadge, statusName, type Standing } fro
 import { ticketNotice } from "./ticket.js";
 import type { Ask, BounceEntry, Explanation } from "./wire.js";
 
-interface Loaded {
+interface Loaded extends Allowed {
   decision: Decision;
   explained?: Explanation;
   passes: BounceEntry[];
@@ -93,6 +94,8 @@ export class DecisionView extends Component {
     const last = this.loaded.value;
     const loaded = last?.decision.ended ? last : await this.fetch(last);
     const d = loaded.decision;
+    // An ended decision stays the object that was verified, but its moves can still change.
+    Object.assign(loaded, await fetchMoves(d.kind, d.id, d));
     if (isApprovedCall(d)) this.report = { result: await fetchResult(d) };
     this.standing = d.call && d.by && (!d.ended || isApprovedCall(d)) ? await fetchStanding(d.by, d.id) : undefined;
     if (isApprovedCall(d) && !this.standing && !this.endedStanding) void this.searchEnded(d);
@@ -108,6 +111,7 @@ export class DecisionView extends Component {
     const decision = await fetchDecision(this.kind, this.subject);
     return {
       decision,
+      moves: [],
       explained: decision.kind === "deliberatic" ? await query<Explanation>("deliberatic.explain", { round: this.subject }) : undefined,
       passes: decision.kind === "bounce" ? await fetchPasses(this.subject, decision.view.calls, last?.passes ?? []) : [],
     };

@@ -16,6 +16,8 @@ type Overview struct {
 	Jobs     []Job    `json:"jobs"`
 	Notes    []string `json:"notes"` // such as why a job is still open
 	You      You      `json:"you"`
+	// Choices says that the cluster has state-machine version 5, which some fields of requests need.
+	Choices bool `json:"choices,omitempty"`
 	// Digest changes whenever the time, the place, the charter or who does what changes. See [Agreement].
 	Digest string `json:"digest"`
 }

@@ -94,6 +94,7 @@ type Sent struct {
 type Packs struct {
 	Packs    []Pack `json:"packs"`
 	Upgraded bool   `json:"upgraded"` // as in [View]
+	Choices  bool   `json:"choices"`  // the cluster has state-machine version 5
 }
 
 // Pack is an installed pack.

@@ -34,6 +34,7 @@ type room struct {
 	*snapshot
 	service  *Service
 	upgraded bool // see [feature.RoomAnswers]
+	choices  bool // see [feature.RoomChoices]
 	cfg      *Config
 	unfit    *lru.Cache[string, bool] // the service's
 	secrets  secrets
@@ -66,6 +67,7 @@ func (s *Service) load(ctx context.Context, id string) (*room, error) {
 		return nil, notOpen("read the room's log, or start another room", "the room has ended")
 	}
 	r.upgraded = s.checkVersion()
+	r.choices = s.choices.Load()
 	return r, s.cfg.Seats.Unseal(ctx, id, sealed.SeatKey, sealed.Secrets, &r.secrets)
 }
 

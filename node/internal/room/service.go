@@ -82,8 +82,8 @@ type Service struct {
 	cache  *lru.Cache[string, *snapshot]
 	unfit  *lru.Cache[string, bool] // ids of steps that a byte limit has refused
 	driver driver
-	// upgraded is the last result of [Service.checkVersion], for code that runs inside a read of the state.
-	upgraded atomic.Bool
+	// What [Service.checkVersion] has last found, for code that runs inside a read of the state.
+	upgraded, choices atomic.Bool
 }
 
 // New makes a service, which drives rooms once [Service.Run] is called.
@@ -96,15 +96,22 @@ func New(cfg Config) *Service {
 var errNotUpgraded = notOpen("ask the operator to finish the cluster's upgrade",
 	"this needs state-machine version %d", feature.RoomAnswers)
 
+var errNoChoices = notOpen("ask the operator to finish the cluster's upgrade",
+	"this needs state-machine version %d", feature.RoomChoices)
+
 // checkVersion reports whether the cluster has reached [feature.RoomAnswers].
 func (s *Service) checkVersion() bool {
-	if !s.upgraded.Load() {
+	if !s.choices.Load() {
 		if version, err := s.cfg.Version(); err == nil && version >= feature.RoomAnswers {
 			s.upgraded.Store(true)
+			s.choices.CompareAndSwap(false, version >= feature.RoomChoices)
 		}
 	}
 	return s.upgraded.Load()
 }
+
+// hasChoices reports whether the cluster has reached [feature.RoomChoices].
+func (s *Service) hasChoices() bool { return s.checkVersion() && s.choices.Load() }
 
 // codeOf is the code of a refusal by the state machine or by the Coalition's rules; otherwise "".
 func codeOf(err error) string {

@@ -76,6 +76,8 @@ export interface Overview {
   jobs: Job[];
   notes: string[];
   you: You;
+  /** The cluster has state-machine version 5. */
+  choices?: boolean;
   digest: string;
 }
 

@@ -121,12 +121,7 @@ func (r request) describe(detail webhook.Detail) ([]string, bool) {
 	if len(pushes) == 0 || len(pushes[0].Updates) == 0 {
 		return nil, false
 	}
-	var push toolcall.Push
-	for _, u := range pushes[0].Updates {
-		push.Updates = append(push.Updates, toolcall.Update{Ref: u.Ref, Old: u.Old, New: u.New})
-	}
-	change := toolcall.Change{Pushes: []toolcall.Push{push}}
-	return []string{"project: " + pushes[0].Project(), "change: " + change.Summary()}, true
+	return []string{"project: " + pushes[0].Project(), "change: " + pushes[0].Summary()}, true
 }
 
 // describeCall has the requester's words, each behind a label so that it cannot pass for another line.
@@ -138,22 +133,9 @@ func describeCall(call toolcall.Call, held *machine.Held, detail webhook.Detail)
 	}
 	where := cmp.Or(held, &machine.Held{})
 	add("project", toolcall.Cut(where.Project, projectLength))
-	change := call.Change(held)
-	add("remote", toolcall.Cut(remotesOf(change), projectLength))
-	add("change", cmp.Or(change.Summary(), strings.Join(where.Does, ", ")))
+	add("change", cmp.Or(call.Change(held).Summary(), strings.Join(where.Does, ", ")))
 	if detail == webhook.Commands {
 		add("command", call.Headline(held))
 	}
 	return lines
-}
-
-// remotesOf tells a push to a fork from one to its upstream. The change may be nil.
-func remotesOf(change *toolcall.Change) string {
-	var names []string
-	for _, push := range cmp.Or(change, &toolcall.Change{}).Pushes {
-		if push.Remote != "" && !slices.Contains(names, push.Remote) {
-			names = append(names, push.Remote)
-		}
-	}
-	return strings.Join(names, ", ")
 }

@@ -39,7 +39,7 @@ func TestWhatATeamsChannelIsTold(t *testing.T) {
 			"arguments":{"agent":"codex","command":"git push","change":{"pushes":[{"remote":"upstream","url":"u","updates":[
 			{"ref":"refs/heads/main","old":"1","new":"2","forced":true,"more_commits":2}]}]}}}`
 		from   = "|from: bot, the agent of lee"
-		change = "|remote: upstream|change: may drop commits and force-pushes 2 commits to main|command: git push"
+		change = "|change: may drop commits and force-pushes 2 commits to main at upstream|command: git push"
 		all    = from + "|project: shop" + change
 		waits  = "A request needs approval|asked: "
 	)

@@ -47,6 +47,15 @@ func (p Push) Project() string {
 	return toolcall.Cut(toolcall.Escape(name[strings.LastIndexAny(name, "/:")+1:]), maxProject)
 }
 
+// Summary is one escaped line, such as "pushes to main".
+func (p Push) Summary() string {
+	var push toolcall.Push
+	for _, u := range p.Updates {
+		push.Updates = append(push.Updates, toolcall.Update{Ref: u.Ref, Old: u.Old, New: u.New})
+	}
+	return (&toolcall.Change{Pushes: []toolcall.Push{push}}).Summary()
+}
+
 // Hash covers the repository and the updates, in whatever order.
 func (p Push) Hash() (string, error) {
 	p.Server = ""

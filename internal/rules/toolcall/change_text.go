@@ -44,8 +44,8 @@ func (c Call) Headline(held *machine.Held) string {
 	return Escape(Cut(part, partLength)) + " — from: " + title
 }
 
-// Summary is one escaped line, such as "pushes 2 commits to main". It is empty if c is nil, or neither pushes nor
-// loses anything.
+// Summary is one escaped line, such as "pushes 2 commits to main at origin". It is empty if c is nil, or neither
+// pushes nor loses anything.
 func (c *Change) Summary() string {
 	if c == nil {
 		return ""
@@ -54,9 +54,9 @@ func (c *Change) Summary() string {
 	for _, push := range c.Pushes {
 		for _, u := range push.Updates {
 			if u.Shared {
-				shared = append(shared, u.Summary())
+				shared = append(shared, u.Summary()+push.place())
 			} else {
-				own = append(own, u.Summary())
+				own = append(own, u.Summary()+push.place())
 			}
 		}
 	}
@@ -76,6 +76,17 @@ func (c *Change) Summary() string {
 		clauses = append(clauses, "loses "+counted(c.MoreLost, "file"))
 	}
 	return strings.Join(clauses, "; ")
+}
+
+// place tells a push to a fork from one to its upstream. Chats show it, so it never has the address.
+func (p Push) place() string {
+	switch {
+	case p.Remote != "":
+		return " at " + Escape(Cut(p.Remote, partLength))
+	case p.URL != "":
+		return " at an unnamed remote"
+	}
+	return ""
 }
 
 // Summary says in a few escaped words what happens to the ref.

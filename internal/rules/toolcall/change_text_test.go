@@ -49,6 +49,9 @@ func TestASummaryNamesSharedRefsFirst(t *testing.T) {
 		"loses 2 files":               `{"more_lost":2}`,
 		"":                            `7`,
 
+		`pushes to a at fork\u000a, pushes to a at an unnamed remote`: `{"pushes":[
+			{"remote":"fork\n","url":"u","updates":[{"ref":"a"}]},{"url":"u","updates":[{"ref":"a"}]}]}`,
+
 		"may drop commits and force-pushes to a": push(`{"ref":"a","forced":true}`),
 		"drops 3 commits and force-pushes to a":  push(`{"ref":"a","forced":true,"dropped":[{}],"more_dropped":2}`),
 		"deletes d, pushes to a, pushes to b and 1 more": push(

@@ -23,7 +23,7 @@ func TestAChangeFollowsTheCommandAsTheRequestersStatement(t *testing.T) {
 		r.print(&out)
 		return callTitle(r.Call) + out.String()
 	}
-	const want = `git push -f — from: make; git push -f (says it drops 2 commits and force-pushes 1 commit to main; loses a.csv) (in /p)
+	const want = `git push -f — from: make; git push -f (says it drops 2 commits and force-pushes 1 commit to main at origin; loses a.csv) (in /p)
 git push -f — from: make; git push -f
 s: shell
   directory: "/p"

@@ -102,6 +102,10 @@ func bodies() map[string]machinetest.Texts {
 			with(`"argument":ARG,"round":ROUND`, evidence[1:]...),
 			append(with(`"argument":ARG,"round":ROUND`, append(badEvidence(), "", `"evidence":[]`)...), with(evidence[1], `"round":ROUND`, `"argument":ARG`)...),
 		},
+		string(deliberatic.QueryPreview): {
+			with(`"round":ROUND`, `"add":"position","answer":1`, `"add":"support","target":ARG`, `"withdraw":[ARG]`),
+			with(`"round":ROUND`, "", `"add":"confirm"`, `"withdraw":["x"]`, `"add":"support","final":true`),
+		},
 		string(deliberatic.KindWithdraw): {
 			with(`"argument":ARG,"round":ROUND`, "", `"final":true`),
 			append(with(`"argument":ARG,"round":ROUND`, `"final":1`, `"evidence":[]`), with("", `"argument":ARG`, `"round":ROUND`, `"argument":"","round":ROUND`)...),

@@ -61,17 +61,20 @@ test("two people and three agents go from enrolment to a verified proof while th
     await expect(standing(kim)).toContainText("“north” leads clearly.");
     await openDetails(kim);
     await expect(kim.getByText(/\d > τ/)).toBeVisible();
-    await kim.getByRole("radio", { name: "south by ben" }).check();
-    await button(kim, "Send answer").click();
+    await kim.getByRole("listitem").filter({ hasText: "ben proposes" }).getByRole("button", { name: "Support" }).click();
+    await button(kim, "Send support").click();
     await expect(kim.getByText("0 ≤ τ")).toBeVisible();
     await button(kim, "Nothing to add").click();
 
     await button(lee, "Next request").tap();
-    await lee.getByLabel("Reason").fill("not my field");
     await button(lee, "Decline").tap();
+    await lee.getByLabel("Reason").fill("not my field");
+    await button(lee, "Leave the debate").tap();
     await argue(cluster, "cyd", "done", { round });
     await phase(cluster, round).toBe("prepare");
-    await expect(kim.getByText("no documents to quote")).toBeVisible();
+    await expect(button(kim, /^Reject “/)).toBeVisible();
+    const { winner } = await cluster.query<{ winner: string }>("deliberatic.explain", { round });
+    await Promise.all(agents.map((who) => argue(cluster, who, "confirm", { round, winner, accept: true })));
     await button(kim, "Nothing to add").click();
     await Promise.all(agents.map((who) => argue(cluster, who, "done", { round })));
     // The WebAssembly has to come from another node than Kim's page did.

@@ -13,6 +13,7 @@ test("a quotation and a measurement overrule the head count, and a person report
   const yes = await argue(cluster, "ada", "position", { round, answer: "yes", final: true });
   await argue(cluster, "ben", "support", { round, target: yes, final: true });
   const [kim, lee] = [await signIn("kim"), await signIn("lee")];
+  await button(kim, "Propose another answer").click();
   await kim.getByRole("textbox", { name: "Your answer", exact: true }).fill("no");
   await expect(kim.getByLabel("Your evidence is")).toBeHidden();
   await kim.getByLabel("Quotation (optional)").fill("retries = 9");

@@ -59,7 +59,7 @@ for (const [size, device] of Object.entries({ wide: {}, narrow: phone })) {
     }
     await visit("agora", `/decisions/agora/${made.agora}`, "verified the outcome, the count, who asked");
     await visit("acp", `/decisions/acp/${made.acp}`, "verified the outcome, the count and");
-    await visit("round-live", `/decisions/deliberatic/${made.live}`, "Send answer");
+    await visit("round-live", `/decisions/deliberatic/${made.live}`, "Propose another answer");
     await button(page, "Challenge").first().click();
     await inspect(page, "round-challenge");
     await visit("call-failed", `/decisions/acp/${made.failed}`, "verified the outcome");

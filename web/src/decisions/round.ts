@@ -1,6 +1,5 @@
 // A Deliberatic round in plain words. round-details.ts has the protocol's figures.
 import { html, nothing } from "lit";
-import { bar } from "../ui/charts.js";
 import { names, shorten, words } from "../ui/format.js";
 import { badge, card, type Tone } from "../ui/layout.js";
 import { table } from "../ui/table.js";
@@ -48,9 +47,9 @@ function ended(view: RoundView, verdict: Verdict, gated: boolean): Standing {
 
 /** What happens in each phase. */
 const phases: Record<string, string> = {
-  collecting: "Participants propose answers, and challenge or support what others say. When all have finished or time is up, the strongest answer goes forward.",
+  collecting: "When nobody has anything to add, or time is up, the strongest answer goes forward.",
   fast: "It becomes the answer if more than half of the participants confirm it.",
-  prepare: "Participants may add evidence before the result is fixed.",
+  prepare: "Before the result is fixed, participants may confirm or reject the leading answer.",
   revote: "There is new evidence, so participants may confirm or reject it again.",
   frozen: "The cluster's nodes are checking the count. If this lasts, the Cluster page shows which are down.",
   certified: "It becomes the answer once enough participants confirm it.",
@@ -72,7 +71,7 @@ export function roundStanding(view: RoundView, explained: Explanation, gated: bo
 }
 
 /** Says where the strengths of a merit round depart from a plain vote. */
-function headCountNotes(view: RoundView, explained: Explanation) {
+export function headCountNotes(view: RoundView, explained: Explanation) {
   const count = (view.verdict ?? explained).head_count;
   if (!count) return nothing;
   const [most, strongest] = [quoted(answerOf(view, count.winner), 60), quoted(answerOf(view, count.weighted), 60)];
@@ -92,18 +91,6 @@ export function roundMeasurements({ round }: RoundView) {
     m.answer === undefined ? "Inconclusive" : text(`Supports ${quoted(m.answer, 60)} with the value ${m.value ?? 1}`),
   ]);
   return card("Measurements", table("Measurements", ["Signed by", "Result"], rows));
-}
-
-/** The proposed answers, the leading one first. */
-export function roundAnswers(view: RoundView, explained: Explanation) {
-  const ranking = rankingOf(view, explained);
-  const notes = headCountNotes(view, explained);
-  if (ranking.length < 2) return notes;
-  const winner = winnerOf(view, explained);
-  const top = Math.max(1e9, ...ranking.map((s) => s.sigma_nano));
-  return card("How strong each answer is", html`<div class="meters">${ranking.map((s) => html`
-    <div>${text(shorten(inline(answerOf(view, s.position)), 120))}</div>${bar([[s.sigma_nano, s.position === winner ? "accent" : "neutral"]], top)}
-    <span>${s.position === winner ? badge(view.verdict ? "Chosen" : "Leads", "accent") : nothing}</span>`)}</div>${notes}`);
 }
 
 /** Each participant has one state: the last thing that it did. */

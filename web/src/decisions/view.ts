@@ -31,7 +31,7 @@ import { fetchDecision, fetchResult, isApprovedCall, outcomeOf, pathOf, protocol
 import { earlierDecisions } from "./earlier.js";
 import { fetchMoves, type Allowed } from "./moves.js";
 import { RoundDetails } from "./round-details.js";
-import { roundAnswers, roundMeasurements, roundParticipants, roundStanding } from "./round.js";
+import { headCountNotes, roundMeasurements, roundParticipants, roundStanding } from "./round.js";
 import { approversTable, ruleCard } from "./rule.js";
 import { notApproved, resultNotice, statusBadge, statusName, type Standing } from "./status.js";
 import { ticketNotice } from "./ticket.js";
@@ -205,13 +205,14 @@ export class DecisionView extends Component {
     return html`${badge(`Reported: ${statusName(d).toLowerCase()}`)}${this.proof?.error ? badge("Not verified", "warn") : badge("Verifying…")}`;
   }
 
-  private renderBody({ decision: d, explained, passes }: Loaded) {
+  private renderBody({ decision: d, explained, passes, moves }: Loaded) {
     const round = d.kind === "deliberatic" ? d.view : undefined;
     const prompt = d.kind === "bounce" && this.asks.length > 0 ? d.view.prompt : undefined;
     return html`<div class="stack">
-        ${this.renderProposal(d)} ${round && explained ? roundAnswers(round, explained) : nothing}
+        ${this.renderProposal(d)}
+        ${round && explained ? html`<dd-arguments .view=${round} .explained=${explained} .moves=${moves} .asks=${this.asks}
+          @answered=${this.loaded.reload}></dd-arguments>${headCountNotes(round, explained)}` : nothing}
         ${round ? roundMeasurements(round) : nothing}
-        ${round?.arguments.length ? html`<dd-arguments .view=${round} @answered=${this.loaded.reload}></dd-arguments>` : nothing}
         ${d.kind === "bounce" ? bounceHistory(d.view, d.start, passes) : nothing}
         ${prompt ? card("Rules for your turn", html`<pre>${text(prompt)}</pre>`) : nothing}
       </div>

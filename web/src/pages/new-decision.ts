@@ -44,14 +44,14 @@ const area = (name: string, label: string, hint: string, required = false) =>
 const whole = (name: string, label: string, value: string, hint = "") =>
   html`<label>${label}<input name=${name} type="number" min="1" .defaultValue=${value} ?required=${value !== ""} />${hint ? html`<small>${hint}</small>` : nothing}</label>`;
 
-const timeLimit = (label: string) =>
+const timeLimit = (label: string, preset = "1 hour") =>
   html`<label>${label}<select name="time">
-    ${Object.entries({ "5 minutes": 5, "1 hour": 60, "1 day": 1440, "7 days": 10_080 }).map(([name, minutes]) => html`<option value=${minutes * 60_000} ?selected=${minutes === 60}>${name}</option>`)}
+    ${Object.entries({ "5 minutes": 5, "1 hour": 60, "1 day": 1440, "7 days": 10_080 }).map(([name, minutes]) => html`<option value=${minutes * 60_000} ?selected=${name === preset}>${name}</option>`)}
   </select></label>`;
 
-const picker = (name: string, legend: string, people: Principal[], hint = "") =>
+const picker = (name: string, legend: string, people: Principal[], hint = "", preset?: string) =>
   html`<fieldset><legend>${legend}</legend><div class="picker">
-    ${repeat(people, (p) => p.id, (p) => html`<label class="choice"><input type="checkbox" name=${name} .value=${p.id} />${text(p.id)} <span class="muted">${p.kind === "human" ? "person" : p.kind}</span></label>`)}
+    ${repeat(people, (p) => p.id, (p) => html`<label class="choice"><input type="checkbox" name=${name} .value=${p.id} ?checked=${p.id === preset} />${text(p.id)} <span class="muted">${p.kind === "human" ? "person" : p.kind}</span></label>`)}
   </div>${hint ? html`<small class="muted">${hint}</small>` : nothing}</fieldset>`;
 
 const proposalFields = html`${line("title", "Title")}${area("details", "Details", "Optional. Text, or a JSON object whose fields become part of the proposal.")}`;
@@ -89,13 +89,17 @@ const protocols: Record<Kind, Protocol> = {
     purpose: "Choose between competing answers",
     action: "deliberatic.open",
     fields: ({ people }) => html`${line("title", "Question")}${area("question", "Background", "Optional.")}${area("options", "Allowed answers", "One per line, at least two. If empty, any answer is allowed.")}
-      ${picker("participants", "Participants", people.filter((p) => p.kind !== "operator"))}${timeLimit("Time limit of each step")}`,
+      ${picker("participants", "Participants", people.filter((p) => p.kind !== "operator"),
+        "More than half of them must confirm the answer.", current()?.id)}
+      ${timeLimit("Time limit of each step", "1 day")}`,
     body(input, _, version) {
       const [participants, ms] = [input.some("participants", 1), Number(input.one("time"))];
       const options = input.one("options")?.split("\n").map((option) => option.trim()).filter(Boolean);
       return {
         title: input.one("title"), question: input.one("question"), options, participants, minimum: Math.min(3, participants.length),
         windows: { collect_ms: ms, confirm_ms: ms, evidence_ms: ms }, influence: version >= oneVoteSince ? "one-vote" : undefined,
+        // Without it, a close debate ends with its leader even if nobody confirms that.
+        min_confirmations: version >= confirmationsSince ? Math.floor(participants.length / 2) + 1 : undefined,
       };
     },
   },
@@ -130,6 +134,8 @@ async function fetchPrincipals(): Promise<Principal[]> {
 const approvalsSince = 3;
 /** The state-machine version from which a round can bound each participant to one vote. */
 const oneVoteSince = 3;
+/** The state-machine version from which a round can require confirmations. */
+const confirmationsSince = 2;
 
 async function fetchOffer() {
   const [people, { now: version }] = await Promise.all([fetchPrincipals(), clusterVersion()]);

@@ -17,6 +17,8 @@ type roomAnswerArgs struct {
 	Times       map[string]string `json:"times,omitempty" doc:"yes, if_need_be or no, by the id in room.times."`
 	Jobs        map[string]string `json:"jobs,omitempty" doc:"take, any (if needed) or refuse, by the id in room.jobs."`
 	Share       *bool             `json:"share,omitempty" doc:"Whether the room sees the times; at first it does."`
+	OnlyChosen  *bool             `json:"only_chosen,omitempty" doc:"Get only the jobs that are answered with take or any."`
+	Brings      *int              `json:"brings,omitempty" doc:"How many others come with the person."`
 }
 
 // answerRoom always asks the person: an answer accepts the charter, and under count_me_in it decides
@@ -49,7 +51,17 @@ func (c *call) answerRoom(ctx context.Context, in roomAnswerArgs) (overview, err
 		err = machine.Refuse("not_open", "tell the others your times with say; your offers count",
 			"the room has not taken your times: they have changed, or it is from before state-machine version 4")
 	}
+	if err == nil && in.Brings != nil && out.Room != nil && !brings(out.Room, *in.Brings) {
+		err = machine.Refuse("not_open", "ask the organizer with say; the rest of your answer counts",
+			"the room has not taken your companions: it is full, or it is from before state-machine version 5")
+	}
 	return out, err
+}
+
+func brings(room *roomview.Overview, companions int) bool {
+	return slices.ContainsFunc(room.People, func(p roomview.Person) bool {
+		return p.Seat == room.You.Seat && p.Brings == companions
+	})
 }
 
 // openCharter has the charter's question if the room asks it, and is empty otherwise.
@@ -61,7 +73,7 @@ func (s *seat) openCharter() []member.Question {
 
 // draftAnswer spares the person a form whose answer the room would refuse.
 func (c *call) draftAnswer(s *seat, in roomAnswerArgs) (roomview.Answer, error) {
-	a := roomview.Answer{Times: in.Times, Share: in.Share}
+	a := roomview.Answer{Times: in.Times, Share: in.Share, OnlyChosen: in.OnlyChosen, Brings: in.Brings}
 	room := s.reading.Room
 	switch {
 	case s.reading.Doubt != "":
@@ -71,6 +83,8 @@ func (c *call) draftAnswer(s *seat, in roomAnswerArgs) (roomview.Answer, error) 
 		return a, machine.Refuse("not_open", "use accept_charter and make_offer", "this Coalition is no room")
 	case s.view.Ended != "":
 		return a, refuse(coalition.StageMismatch, "the room has ended")
+	case !room.Choices && (in.OnlyChosen != nil || in.Brings != nil):
+		return a, machine.Refuse("not_open", "leave them out", "only_chosen and brings need state-machine version 5")
 	}
 	a.Jobs = withTaken(room, in)
 	if a.Share == nil {
@@ -138,6 +152,9 @@ func checkAnswer(room *roomview.Overview, a roomview.Answer) error {
 		case word == "take" && len(placesFor(room.Jobs[i], room.You.Seat)) == 0:
 			return machine.Refuse("job_full", "choose another job", "%q has no free place", room.Jobs[i].Title)
 		}
+	}
+	if a.Brings != nil {
+		return roomview.CheckCompanions(*a.Brings)
 	}
 	return nil
 }

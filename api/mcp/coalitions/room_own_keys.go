@@ -52,7 +52,11 @@ func (c *call) sendOwnAnswer(ctx context.Context, shown *seat, a roomview.Answer
 			return nil, err
 		}
 		signed, err := c.account.signAll(ctx, s, shown.openCharter(), true)
-		all := append([]message{availability(room.Times, a)}, signed...)
+		all := []message{availability(room.Times, a)}
+		if a.Brings != nil {
+			all = append(all, document(map[string]any{"brings": 1, "heads": *a.Brings}))
+		}
+		all = append(all, signed...)
 		for _, job := range room.Jobs {
 			if want := a.Jobs[job.ID]; want != "" && len(job.Places) > 0 {
 				all = append(all, s.offersFor(job, want, earlier)...)

@@ -72,6 +72,8 @@ type Draft struct {
 	// Jobs replace Needs unless they are nil. Empty means that there is nothing to do, as in a poll.
 	Jobs      []Job `json:"jobs,omitzero"`
 	OpenEnded bool  `json:"open_ended,omitempty"` // the number of people is not known
+	// Limit is the most people who can come, with the author and all companions; 0 is no limit.
+	Limit int `json:"limit,omitempty"`
 	// NoLateGuests closes the room when planning starts, as the Coalition Protocol specifies.
 	NoLateGuests bool `json:"no_late_guests,omitempty"`
 }
@@ -213,7 +215,19 @@ type Plan struct {
 	Place   string
 	Jobs    []Job // as in the draft; the room publishes their needs
 
+	Limit                   int
 	OpenEnded, NoLateGuests bool
+}
+
+// maxLimit is above [MaxPeople], because companions need no seats.
+const maxLimit = 1000
+
+// CheckLimit checks a limit on the head count.
+func CheckLimit(limit int) error {
+	if limit < 0 || limit > maxLimit {
+		return machine.Refuse(machine.CodeMalformed, "use 0 for no limit", "a limit is from 1 to %d people", maxLimit)
+	}
+	return nil
 }
 
 // Seat is a participant and the role meant for it.
@@ -237,7 +251,10 @@ func (d Draft) Plan(packs []*pack.Definition, now time.Time) (p Plan, err error)
 	if p.Times, err = CheckTimes(d.Times, now); err != nil {
 		return p, err
 	}
-	p.OpenEnded, p.NoLateGuests = d.OpenEnded, d.NoLateGuests
+	p.Limit, p.OpenEnded, p.NoLateGuests = d.Limit, d.OpenEnded, d.NoLateGuests
+	if err := CheckLimit(d.Limit); err != nil {
+		return p, err
+	}
 	if p.Place, err = CheckPlace(d.Place); err != nil {
 		return p, err
 	}

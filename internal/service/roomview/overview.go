@@ -16,6 +16,9 @@ type Overview struct {
 	Jobs     []Job    `json:"jobs"`
 	Notes    []string `json:"notes"` // such as why a job is still open
 	You      You      `json:"you"`
+	// Limit is the most people who can come, with their companions; 0 is no limit. Free is how many more fit.
+	Limit int `json:"limit,omitempty"`
+	Free  int `json:"free,omitempty"`
 	// Choices says that the cluster has state-machine version 5, which some fields of requests need.
 	Choices bool `json:"choices,omitempty"`
 	// Digest changes whenever the time, the place, the charter or who does what changes. See [Agreement].
@@ -60,6 +63,8 @@ type Person struct {
 	Decides  bool              `json:"decides"`
 	Awaited  string            `json:"awaited"` // answer, charter, time, plan, job or ""
 	Phone    string            `json:"phone,omitempty"`
+	Brings   int               `json:"brings,omitempty"`  // companions
+	Waiting  int               `json:"waiting,omitempty"` // their number on the waiting list; Coming is then no
 }
 
 // Job is something to be done by one person for each of its places.
@@ -94,6 +99,8 @@ type You struct {
 	Jobs      map[string]string `json:"jobs"`  // take, any or refuse, by the job's id; likewise
 	Shares    bool              `json:"shares"`
 	CountedIn bool              `json:"counted_in"`
+	// OnlyChosen is as in [Answer].
+	OnlyChosen bool `json:"only_chosen,omitempty"`
 	// Signs lists the open consent requests that agreeing to this overview answers.
 	Signs []Subject `json:"signs"`
 }

@@ -1,6 +1,10 @@
 package roomview
 
-import "context"
+import (
+	"context"
+
+	"github.com/deliberd/deliberd/machine"
+)
 
 // Rooms takes the requests of the people in hosted seats. It may sign for them, so each must come from its person.
 type Rooms interface {
@@ -21,6 +25,22 @@ type Answer struct {
 	Charter uint64 `json:"charter,omitempty"`
 	// CountMeIn lets the room sign for the person as long as the time and their jobs are as they said.
 	CountMeIn *bool `json:"count_me_in,omitempty"`
+	// OnlyChosen gives the person no job, present or future, that they have not answered with take or any.
+	OnlyChosen *bool `json:"only_chosen,omitempty"`
+	// Brings is how many others come with the person.
+	Brings *int `json:"brings,omitempty"`
+}
+
+// MaxCompanions bounds [Answer.Brings].
+const MaxCompanions = 20
+
+// CheckCompanions checks [Answer.Brings].
+func CheckCompanions(n int) error {
+	if n < 0 || n > MaxCompanions {
+		return machine.Refuse(machine.CodeMalformed, "count the others, without yourself; nothing was stored",
+			"a guest brings 0 to %d people", MaxCompanions)
+	}
+	return nil
 }
 
 // Agreement is the body of POST /v1/room/agree: a yes to the overview with this digest, and to doing

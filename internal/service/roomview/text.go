@@ -147,7 +147,11 @@ func (o *Overview) name(seat, name string) string {
 func (o *Overview) namesOf(fits func(Person) bool) string {
 	var names []string
 	for _, p := range o.People {
-		if fits(p) {
+		switch {
+		case !fits(p):
+		case p.Brings > 0:
+			names = append(names, fmt.Sprintf("%s +%d", o.name(p.Seat, p.Name), p.Brings))
+		default:
 			names = append(names, o.name(p.Seat, p.Name))
 		}
 	}
@@ -164,21 +168,27 @@ func (o *Overview) votes(t Time) (words string) {
 }
 
 func (o *Overview) attendance() (f Facts) {
-	const silent = "No answer yet"
+	const silent, waiting = "No answer yet", "Waiting list"
 	timeID, unknown := "", "People"
 	if t := o.eventTime(); t != nil {
 		timeID, unknown = t.ID, "Answered privately"
 	}
 	labels := map[string]string{Yes: "Coming", IfNeedBe: "If need be", No: "Cannot come"}
 	groupOf := func(p Person) string {
+		if p.Waiting > 0 {
+			return waiting
+		}
 		label := labels[cmp.Or(p.Coming, p.Times[timeID])]
 		if p.Answered {
 			return cmp.Or(label, unknown)
 		}
 		return cmp.Or(label, silent)
 	}
-	for _, label := range []string{labels[Yes], labels[IfNeedBe], labels[No], unknown, silent} {
+	for _, label := range []string{labels[Yes], labels[IfNeedBe], waiting, labels[No], unknown, silent} {
 		f.add(label, o.namesOf(func(p Person) bool { return groupOf(p) == label }))
+	}
+	if o.Limit > 0 {
+		f.add("Limit", fmt.Sprintf("%d of %d places free", o.Free, o.Limit))
 	}
 	return f
 }
@@ -195,6 +205,14 @@ func (o *Overview) Recite(a Answer) (f Facts) {
 	}
 	for _, job := range slices.DeleteFunc(slices.Clone(o.Jobs), func(j Job) bool { return j.Everybody }) {
 		f.add(cmp.Or(labels[cmp.Or(a.Jobs[job.ID], o.You.Jobs[job.ID])], unanswered), job.words())
+	}
+	if *cmp.Or(a.OnlyChosen, &o.You.OnlyChosen) {
+		f.add("Other jobs", "you get none that you have not chosen")
+	} else if o.You.OnlyChosen {
+		f.add("Other jobs", "a plan may give you any that you have not refused")
+	}
+	if a.Brings != nil {
+		f.add("People you bring", fmt.Sprint(*a.Brings))
 	}
 	switch {
 	case len(o.Times) == 0:

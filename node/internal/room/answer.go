@@ -19,10 +19,10 @@ func (c *caller) answer(ctx context.Context, in roomview.Answer) (*roomview.Over
 		return nil, err
 	}
 	steps := []func(context.Context, roomview.Answer) error{
-		c.answerCharter, c.answerJobs, c.answerTimes, c.answerTerms, c.completeAnswer,
+		c.answerMark, c.answerCompanions, c.answerCharter, c.answerJobs, c.answerTimes, c.answerTerms, c.completeAnswer,
 	}
 	if in.Times == nil && in.Jobs == nil && in.Share == nil && in.Charter == 0 && in.CountMeIn != nil {
-		steps = []func(context.Context, roomview.Answer) error{c.answerTerms}
+		steps = []func(context.Context, roomview.Answer) error{c.answerMark, c.answerCompanions, c.answerTerms}
 	}
 	for _, step := range steps {
 		if err := step(ctx, in); err != nil {
@@ -37,6 +37,9 @@ func (c *caller) answer(ctx context.Context, in roomview.Answer) (*roomview.Over
 			return nil, jobFull(j, "choose another job if you like; the rest of your answer is stored")
 		}
 	}
+	if in.Brings != nil && *in.Brings != c.me.brings {
+		return nil, notOpen("bring fewer people; the rest of your answer is stored", "the last places have just gone")
+	}
 	return c.overview(c.me, c.hosted.Peek(), c.now), nil
 }
 
@@ -50,6 +53,8 @@ func (c *caller) checkAnswer(in roomview.Answer) error {
 		return notYours("a person in the room")
 	case !c.upgraded && c.me.kind == kindAgent:
 		return errNotUpgraded
+	case !c.choices && (in.OnlyChosen != nil || in.Brings != nil):
+		return errNoChoices
 	case in.Charter > c.charter.Revision:
 		return machine.Refuse(string(coalition.StaleSubject), "use the revision from you.signs", "the charter has no such revision")
 	}
@@ -68,7 +73,7 @@ func (c *caller) checkAnswer(in roomview.Answer) error {
 			return err
 		}
 	}
-	return nil
+	return c.checkCompanions(*cmp.Or(in.Brings, &c.me.brings))
 }
 
 func (c *caller) checkWant(id, want string) error {
@@ -131,6 +136,9 @@ func (c *caller) answerJobs(ctx context.Context, in roomview.Answer) error {
 		taken := slices.ContainsFunc(places, func(n *need) bool { return n.wantedBy(c.me.id) })
 		if want == "" && taken && givenBack[j.id] {
 			want = wishAny // which gives no job to somebody who is not coming
+			if c.me.onlyChosen {
+				want = wishRefuse
+			}
 		}
 		if want == wishTake {
 			places = c.placesFor(c.me, j)

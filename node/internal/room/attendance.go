@@ -104,13 +104,17 @@ func (s *snapshot) hasJob(m *member) bool {
 
 // dispensable reports whether the room can decide without somebody who is not coming.
 func (s *snapshot) dispensable(m *member) bool {
-	last := s.may(m, pack.MayDecide) && len(s.deciders()) == 1
-	return !m.late && m.id != s.owner() && !last && !s.hasJob(m)
+	return s.begun && s.canDecideWithout(m) && !s.hasJob(m)
 }
 
-// excuse tells the room who is not coming.
+// canDecideWithout holds for a decider who is neither the owner nor the last one.
+func (s *snapshot) canDecideWithout(m *member) bool {
+	return !m.late && m.id != s.owner() && (!s.may(m, pack.MayDecide) || len(s.deciders()) != 1)
+}
+
+// excuse tells the room who is not coming. With a limit it does so at once, since somebody may wait for the place.
 func (a *agenda) excuse(ctx context.Context) {
-	if !a.rsvp || !a.begun {
+	if !a.rsvp || !a.begun && a.guests.limit == 0 {
 		return
 	}
 	for _, m := range a.party() {

@@ -70,6 +70,8 @@ type Door struct {
 	Place     string         `json:"place"`
 	When      *Slot          `json:"when"` // null until the time is known
 	Coming    int            `json:"coming"`
+	Limit     int            `json:"limit,omitempty"` // as in the overview
+	Free      int            `json:"free,omitempty"`
 	OpenEnded bool           `json:"open_ended"`
 	JobList   []roomview.Job `json:"job_list"` // without names
 }

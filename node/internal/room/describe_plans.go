@@ -12,7 +12,7 @@ import (
 
 // stuck reports whether an unplanned need waits for somebody to offer for it, while the rest of the plan goes on.
 func (s *snapshot) stuck(n *need) bool {
-	fresh := n.proposal == nil && len(n.offered) == 0 && slices.ContainsFunc(s.people(), func(m *member) bool { return n.predecessor != nil && n.wishes[m.id] != wishRefuse })
+	fresh := n.proposal == nil && len(n.offered) == 0 && slices.ContainsFunc(s.people(), func(m *member) bool { return n.predecessor != nil && !m.declines(n) })
 	return s.agreed() && s.failure != noteRefused && (len(s.bids(n)) == 0 && !fresh || s.failure != "")
 }
 
@@ -22,14 +22,22 @@ func (s *snapshot) planNotes(m *member, phase Phase, now time.Time) []string {
 		return notes
 	}
 	explained := s.failure == ""
+	var open []*need
 	for _, n := range s.unplanned() {
 		switch {
 		case !m.sees(n.event):
+		case len(s.bids(n)) == 0 && s.signUp:
+			if s.taker(n) == nil {
+				open = append(open, n)
+			}
 		case len(s.bids(n)) == 0:
 			notes = append(notes, s.vacancyNote(n))
 		case !explained:
 			notes, explained = append(notes, s.failure), true
 		}
+	}
+	if len(open) > 0 {
+		notes = append(notes, openPlacesNote(s.jobs, open))
 	}
 	return notes
 }

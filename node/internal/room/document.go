@@ -46,6 +46,13 @@ type document struct {
 	Place   int `json:"place,omitempty"`   // with Text
 	Contact int `json:"contact,omitempty"` // with Text
 
+	Chosen int  `json:"chosen,omitempty"`
+	Only   bool `json:"only,omitempty"` // the sender gets only the jobs that they name
+
+	Brings int `json:"brings,omitempty"` // with Heads, the sender's companions
+	Limit  int `json:"limit,omitempty"`  // with Heads
+	Heads  int `json:"heads,omitempty"`
+
 	Job     int    `json:"job,omitempty"` // with NeedID, and To for who is to get it
 	Want    string `json:"want,omitempty"`
 	For     string `json:"for,omitempty"`

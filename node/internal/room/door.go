@@ -36,6 +36,7 @@ func (r *room) door() Door {
 		Seats: r.capacity(), Filled: len(r.party()), Open: r.admits() && !r.over(r.now) && !(r.record.Standing && r.full()),
 		Title: r.title(), Slots: r.slots, Jobs: []string{},
 		Place: r.place, When: r.eventTime(r.now), OpenEnded: r.settings.OpenEnded, JobList: r.shownJobs(anybody),
+		Limit: r.guests.limit, Free: r.guests.free(),
 	}
 	for _, j := range d.JobList {
 		d.Jobs = append(d.Jobs, j.Title)
@@ -45,7 +46,7 @@ func (r *room) door() Door {
 	}
 	for _, m := range r.party() {
 		if answer := r.coming(m, shownTime(d.When)); answer != "" && answer != roomview.No {
-			d.Coming++
+			d.Coming += m.heads()
 		}
 	}
 	for _, id := range r.settings.visitorRoles() {

@@ -59,6 +59,8 @@ type history struct {
 	// rsvp is set by the first answer at /v1/room/answer. Until then the room takes only the steps
 	// that programs written for the earlier routes expect.
 	rsvp      bool
+	signUp    bool // somebody has answered with only_chosen, so open places are to be expected
+	guests    guestList
 	minted    []*device
 	changes   []change
 	proposals []*proposal
@@ -100,6 +102,7 @@ func (s *snapshot) replay() {
 		logged: make(map[string]*event, len(s.events)), common: map[string]*document{}, schedule: s.settings.schedule(),
 		names: map[string]bool{}, confirmed: map[*event]bool{}, answered: map[string]uint64{},
 		vacancies: map[string]*vacancy{}, charters: map[uint64]coalition.Charter{},
+		guests: guestList{limit: max(s.settings.Limit, 0)},
 	}
 	for _, e := range s.events {
 		s.logged[e.id] = e
@@ -108,7 +111,9 @@ func (s *snapshot) replay() {
 			continue
 		}
 		before := len(s.people())
-		if s.apply(e); len(s.people()) != before {
+		s.apply(e)
+		s.updateGuestList(e)
+		if len(s.people()) != before {
 			s.reseated = e.seq
 			s.noteInput()
 		}
@@ -247,6 +252,9 @@ func (s *snapshot) noteCommitment(n *need, e *event, c coalition.Commit) {
 		n.result, n.drafted = nil, false
 	}
 	n.committer, n.planned, n.commitment, n.committed = e.from, e.from, c.CommitmentID, e
+	if n.wishes[e.from] == wishHandOn && s.member(e.from).onlyChosen { // they have agreed to keep it after all
+		n.wishes[e.from] = wishTake
+	}
 	maps.DeleteFunc(n.wishes, func(seat, wish string) bool { return seat != e.from && wish == wishTake || wish == wishHandOn })
 	if n.wishes[e.from] == wishTakeOver {
 		n.wishes[e.from] = wishTake
@@ -330,6 +338,8 @@ func (s *snapshot) stated(m *member, e *event, d *document) {
 		s.noteAnswers(m, e, d)
 	case d.Job == 1:
 		s.noteWish(m, e, d)
+	case d.Chosen == 1:
+		s.noteMark(m, d.Only)
 	case d.Counted == 1:
 		m.noteTerms(e, d)
 		return
@@ -343,6 +353,8 @@ func (s *snapshot) stated(m *member, e *event, d *document) {
 		return
 	case d.Common == 1:
 		s.noteCommon(e, d)
+	case d.Brings == 1:
+		s.guests.noteCompanions(m, d.Heads)
 	case d.RSVP == 1:
 		s.noteRSVP(m, e)
 	case d.Away == 1 && to != nil && (to == m || to.ownKeys && m.id == s.owner()):
@@ -353,6 +365,8 @@ func (s *snapshot) stated(m *member, e *event, d *document) {
 		return
 	case d.Describe == 1:
 		s.noteJob(e, d)
+	case d.Limit == 1:
+		s.guests.limit = max(d.Heads, 0)
 	case d.Proceed == 1:
 		s.noteProceed(e)
 	case d.Place == 1:

@@ -203,7 +203,7 @@ func (r *room) fillPlaces(ctx context.Context, j *job) error {
 // taker is the first person who has signed up for a need; nil if nobody has.
 func (s *snapshot) taker(n *need) *member {
 	for _, m := range s.members {
-		if n.wantedBy(m.id) && !m.out() {
+		if n.wantedBy(m.id) && !m.out() && !s.waitsOutside(m, n) {
 			return m
 		}
 	}

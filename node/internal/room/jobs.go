@@ -67,7 +67,7 @@ func (s *snapshot) noteWish(m *member, e *event, d *document) {
 		other.request(e, wishTakeOver, m.id)
 		s.withdrawRefusals(m, other)
 	case wishHelper:
-		if n.wishes[m.id] == wishRefuse {
+		if n.wishes[m.id] == wishRefuse || m.onlyChosen {
 			n.request(e, wishRefuse, d.To)
 		} else {
 			n.request(e, wishAny, d.To)
@@ -174,7 +174,7 @@ func (c *caller) swapPartner(mine *need, theirID string) (string, error) {
 	switch {
 	case c.holder(mine) != c.me.id || partner == "" || partner == c.me.id || !mine.public() || !theirs.public():
 		return "", notOpen("choose one of your jobs and one of somebody else's, which everybody can see", "these jobs cannot be swapped")
-	case mine.wishes[partner] == wishRefuse || c.agreed() && c.offerOf(partner, mine.NeedID) == nil:
+	case c.member(partner).declines(mine) || c.agreed() && c.offerOf(partner, mine.NeedID) == nil:
 		return "", notOpen("swap with somebody else, or give the job up", "%s does not offer to do your job", c.member(partner).label())
 	}
 	return partner, c.checkNotRefused(allocation{mine.NeedID: partner, theirID: c.me.id})

@@ -62,6 +62,10 @@ type member struct {
 	signed     uint64   // the revision of the charter that it has last accepted
 	stated     uint64   // seq of its latest times, wish or terms
 	terms      terms
+
+	onlyChosen bool // gets no job that it has not named
+	brings     int  // companions without seats of their own
+	waiting    int  // its number on the waiting list; 0: it is not on it
 }
 
 func (m *member) label() string {
@@ -125,7 +129,7 @@ func (s *snapshot) openSeats() int {
 	if s.settings.OpenEnded {
 		return 0
 	}
-	return max(0, s.capacity()-len(s.party()))
+	return max(0, s.capacity()-headsOf(s.party()))
 }
 
 func (s *snapshot) allSigned() bool {

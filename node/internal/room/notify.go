@@ -31,6 +31,8 @@ type situation struct {
 	Waits map[string]bool `json:"waits"` // for what the room waits for them
 	Plan  uint64          `json:"plan"`  // seq of the latest agreed proposal
 	Time  uint64          `json:"time"`  // seq at which the event last got a time
+	// Queued is set when they go on the waiting list, and cleared when they get a place.
+	Queued bool `json:"queued,omitempty"`
 }
 
 // notice is a push message. It has none of the room's texts.
@@ -39,7 +41,7 @@ type notice struct {
 	Room  string `json:"room"`
 	Seat  string `json:"seat"`
 	Waits bool   `json:"waits,omitempty"`
-	News  string `json:"news,omitempty"` // agreed or time
+	News  string `json:"news,omitempty"` // agreed, time or waiting_list
 }
 
 // situationOf is what a member should know now. A plan or a time that is withdrawn stays as told.
@@ -49,6 +51,9 @@ func (s *snapshot) situationOf(seat string, told situation, now time.Time) situa
 		if a.Seat == seat {
 			next.Waits[a.For] = true
 		}
+	}
+	if m := s.member(seat); m != nil {
+		next.Queued = m.waiting > 0 || told.Queued && !slices.Contains(s.guests.admitted, m)
 	}
 	if s.when != "" {
 		next.Time = max(next.Time, s.moved)
@@ -69,6 +74,8 @@ func (now situation) since(told situation) (n notice, due bool) {
 	switch {
 	case now.Time > told.Time:
 		n.News = "time"
+	case now.Queued != told.Queued:
+		n.News = "waiting_list"
 	case now.Plan > told.Plan:
 		n.News = "agreed"
 	}

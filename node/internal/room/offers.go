@@ -69,7 +69,7 @@ func (s *snapshot) costOf(m *member, n *need, vault seats.Values) (cost coalitio
 // job's own time, so such a job goes only to somebody who has answered about it.
 func (s *snapshot) suits(n *need, m *member, absent bool) bool {
 	switch wish := n.wishes[m.id]; {
-	case !m.replied() || m.unreliable() || wish == wishRefuse:
+	case !m.replied() || m.unreliable() || m.declines(n) || s.waitsOutside(m, n):
 		return false
 	case n.job.Time != nil && wish == "":
 		return false

@@ -29,7 +29,9 @@ type settings struct {
 	Needs      int     `json:"needs"`                 // how many came from the goal
 	JobsListed bool    `json:"jobs_listed,omitempty"` // the owner gave the jobs, which may be none
 	OpenEnded  bool    `json:"open_ended,omitempty"`
+	Limit      int     `json:"limit,omitempty"`    // the first limit on the head count
 	Upgraded   bool    `json:"upgraded,omitempty"` // it opened under [feature.RoomAnswers] or later
+	Choices    bool    `json:"choices,omitempty"`  // likewise, [feature.RoomChoices]
 	// Of a standing room: when the host begins and ends it.
 	Begins time.Time `json:"begins,omitzero"`
 	Ends   time.Time `json:"ends,omitzero"`
@@ -67,6 +69,9 @@ func (s *Service) Prepare(p *coalitionstart.Plan, ownerName string) error {
 	if (p.Jobs != nil || p.Place != "" || p.OpenEnded) && !s.checkVersion() {
 		return errNotUpgraded
 	}
+	if p.Limit > 0 && !s.hasChoices() {
+		return errNoChoices
+	}
 	if s.cfg.Model != nil || s.cfg.ImageModel != nil || s.cfg.VoiceModel != nil {
 		p.Charter.Budget = &coalition.Budget{Amount: uint64(math.Round(s.cfg.Budget * 100)), Currency: "USD"}
 	}
@@ -101,6 +106,7 @@ func (s *Service) open(ctx context.Context, p coalitionstart.Plan, started coali
 	}
 	set.Needs, set.Title = len(p.Needs), p.Title
 	set.JobsListed, set.OpenEnded, set.Upgraded = p.Jobs != nil, p.OpenEnded, s.checkVersion()
+	set.Choices, set.Limit = s.hasChoices(), p.Limit
 	for _, j := range p.Jobs {
 		set.Needs += j.Places
 	}

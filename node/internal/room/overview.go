@@ -20,7 +20,7 @@ func (s *snapshot) overview(m *member, vault seats.Values, now time.Time) *roomv
 	o := &roomview.Overview{
 		Title: s.title(), Place: s.place, State: s.progress(now, awaited), When: shownTime(s.eventTime(now)),
 		Times: []roomview.Time{}, People: []roomview.Person{}, Jobs: s.shownJobs(m), Notes: []string{},
-		Choices: s.clusterChoices != nil && s.clusterChoices(),
+		Choices: s.clusterChoices != nil && s.clusterChoices(), Limit: s.guests.limit, Free: s.guests.free(),
 	}
 	for _, slot := range s.slots {
 		o.Times = append(o.Times, roomview.Time(slot))
@@ -86,6 +86,7 @@ func (s *snapshot) shownPerson(viewer, m *member, when *roomview.Time, awaited [
 	p := roomview.Person{
 		Seat: m.id, Name: m.label(), Owner: m.id == s.owner(), Answered: !m.silent(),
 		Times: s.sharedBallot(m), Coming: s.coming(m, when), Decides: slices.Contains(s.deciders(), m.id),
+		Brings: m.brings, Waiting: m.waiting,
 	}
 	if i := slices.IndexFunc(awaited, func(a Awaited) bool { return a.Seat == m.id }); i >= 0 {
 		p.Awaited = awaited[i].For
@@ -99,7 +100,7 @@ func (s *snapshot) shownPerson(viewer, m *member, when *roomview.Time, awaited [
 // coming is what the whole room knows of whether somebody will be at the event.
 func (s *snapshot) coming(m *member, when *roomview.Time) string {
 	switch {
-	case m.away || m.refused:
+	case m.away || m.refused || m.waiting > 0:
 		return roomview.No
 	case when == nil:
 		return ""
@@ -166,7 +167,7 @@ func (s *snapshot) shownPlace(viewer *member, n *need) roomview.Place {
 func (s *snapshot) you(m *member, vault seats.Values, o *roomview.Overview, now time.Time) roomview.You {
 	you := roomview.You{
 		Seat: m.id, Times: s.ownBallot(m, vault), Jobs: map[string]string{},
-		Shares: m.times != nil, CountedIn: m.terms.Standing, Signs: []roomview.Subject{},
+		Shares: m.times != nil, CountedIn: m.terms.Standing, OnlyChosen: m.onlyChosen, Signs: []roomview.Subject{},
 	}
 	for _, j := range s.jobs {
 		if want := j.wishOf(m); want != "" {

@@ -61,8 +61,9 @@ func (s *snapshot) bids(n *need) []lifecycle.Offer {
 	return slices.DeleteFunc(slices.Clone(s.tasks.offers[n.NeedID]), func(o lifecycle.Offer) bool {
 		e := s.logged[o.Event]
 		inNeedsScope := e.whole() && audienceOf(e) == audienceOf(n.event)
-		unwilling := s.member(o.By).out() || s.member(o.By).unreliable() || n.wishes[o.By] == wishRefuse || s.hasOtherPlace(n, o.By)
-		unwilling = unwilling || s.offeredOnlyIfComing(s.member(o.By), n)
+		m := s.member(o.By)
+		unwilling := m.out() || m.unreliable() || m.declines(n) || s.hasOtherPlace(n, o.By)
+		unwilling = unwilling || s.offeredOnlyIfComing(m, n) || s.waitsOutside(m, n)
 		return unwilling || !shown(n.event) || !inNeedsScope && !shown(e)
 	})
 }

@@ -31,7 +31,8 @@ func (s *snapshot) overtaken(n *need) bool {
 			wanted := s.taker(n) != nil
 			asked = !n.wantedBy(seat) && (wanted || t.Status == lifecycle.StatusProposed)
 		}
-		return n.withdrawn || s.moved > p.basis || s.member(seat).out() || n.wishes[seat] == wishRefuse || n.requested > p.basis && asked
+		gone := s.member(seat).out() || s.waitsOutside(s.member(seat), n)
+		return n.withdrawn || s.moved > p.basis || gone || n.wishes[seat] == wishRefuse || n.requested > p.basis && asked
 	}
 	switch {
 	case s.stranded(n):

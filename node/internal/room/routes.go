@@ -74,6 +74,7 @@ func (s *Service) Routes(admin func(http.HandlerFunc) http.Handler) map[string]h
 		"POST /v1/room/agree":         h.seated(withBody((*caller).agree)),
 		"POST /v1/room/place":         h.seated(withBody((*caller).setPlace)),
 		"POST /v1/room/phone":         h.seated(withBody((*caller).setPhone)),
+		"POST /v1/room/limit":         h.seated(withBody((*caller).setLimit)),
 		"POST /v1/room/reconsider":    h.seated(withBody((*caller).reconsider)),
 		"POST /v1/room/release":       h.seated(withBody((*caller).release)),
 		"POST /v1/room/rejoin":        h.seated(withBody((*caller).rejoin)),

@@ -47,7 +47,7 @@ var routes = []string{
 	"POST /v1/room/release", "POST /v1/room/rejoin", "POST /v1/room/suggest", "POST /v1/room/result",
 	"POST /v1/room/voice", "POST /v1/room/photo", "GET /v1/room/media/ID",
 	"POST /v1/room/leave", "POST /v1/room/remove", "POST /v1/room/reissue", "POST /v1/room/code", "POST /v1/room/notify",
-	"POST /v1/room/mint", "POST /v1/room/mint/approve", "POST /v1/room/mint/frame",
+	"POST /v1/room/limit", "POST /v1/room/mint", "POST /v1/room/mint/approve", "POST /v1/room/mint/frame",
 	"GET /v1/room/overview", "POST /v1/room/answer", "POST /v1/room/agree", "POST /v1/room/place", "POST /v1/room/phone",
 	"GET /v1/room/passphrase", "POST /v1/room/passphrase", "POST /v1/door/owner",
 

@@ -36,6 +36,12 @@ func TestGuestsAnswerOnce(t *testing.T) {
 		"who has a job but cannot come is asked":              absentHolder,
 		"an answer signs only the charter that it names":      unnamedCharter,
 		"a room can close when planning starts":               noLateGuests,
+		"each family gets only the slot that it chose":        parentTeacherSlots,
+		"a carrier does not become the van driver":            move,
+		"the auction stays for answers without the mark":      markedAndUnmarked,
+		"the eleventh player waits for a place":               matchForTen,
+		"a family comes together or waits together":           companions,
+		"a poll's limit counts who can make the chosen time":  limitedPoll,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -1,0 +1,136 @@
+package integration
+
+// Guests who get only the jobs that they chose, and head counts that are limits.
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"testing"
+
+	"github.com/deliberd/deliberd/internal/service/coalitionstart"
+	"github.com/deliberd/deliberd/internal/service/roomview"
+)
+
+// taps answers as the page does.
+func (g *guest) taps(times string, jobs ...string) *guest {
+	g.t.Helper()
+	taken := words{}
+	for _, title := range jobs {
+		taken[title] = "take"
+	}
+	in := g.form(times, taken)
+	in.OnlyChosen = new(true)
+	g.post("/v1/room/answer", in)
+	return g
+}
+
+func (g *guest) comesWith(companions int) *guest {
+	g.t.Helper()
+	in := g.form("yes", nil)
+	in.Brings = &companions
+	g.post("/v1/room/answer", in)
+	return g
+}
+
+// reads waits until the room's text has all these lines.
+func (g *guest) reads(lines ...string) {
+	g.t.Helper()
+	g.until(fmt.Sprint(lines), func(o roomview.Overview) bool {
+		return !slices.ContainsFunc(lines, func(line string) bool { return !slices.Contains(o.Text().Lines(), line) })
+	})
+}
+
+func parentTeacherSlots(_ *testing.T, s *site) {
+	var slots []work
+	for i := range 8 {
+		slots = append(slots, work{Title: fmt.Sprintf("%d:%02d", 4+i/4, i%4*15)})
+	}
+	mia := s.organize(onDays(9), slots...).taps("yes")
+	mia.invites("Ann").taps("yes", "4:00")
+	mia.invites("Bob").taps("yes", "4:30")
+	mia.invites("Cem").taps("yes", "5:45")
+	mia.plansNow()
+	mia.sees(partlyAgreed, "4:00: Ann; 4:15: -; 4:30: Bob; 4:45: -; 5:00: -; 5:15: -; 5:30: -; 5:45: Cem")
+
+	mia.post("/v1/room/jobs", object{"title": "6:00"})
+	mia.invites("Dee").taps("yes", "4:15")
+	mia.reads("Status: "+partlyAgreed, `Job: "4:15": "Dee", confirmed`,
+		"Note: Still open: “4:45”, “5:00”, “5:15”, “5:30”, “6:00”.")
+}
+
+func move(_ *testing.T, s *site) {
+	mia := s.organize(onDays(9), work{Title: "Van"}, work{Title: "Carry", Places: 4}).taps("yes")
+	ann := mia.invites("Ann").taps("yes", "Van")
+	bob := mia.invites("Bob").taps("yes", "Carry")
+	mia.plansNow()
+	mia.sees(partlyAgreed, "Van: Ann; Carry: - - - Bob")
+	ann.taps("no")
+	mia.reads("Status: "+partlyAgreed, "Note: Still open: “Van”, “Carry” (3 places).")
+	ann.taps("yes", "Carry")
+	mia.sees(partlyAgreed, "Van: -; Carry: - - Ann Bob")
+	bob.taps("", "Van")
+	mia.sees(partlyAgreed, "Van: Bob; Carry: - - Ann Bob")
+}
+
+func markedAndUnmarked(_ *testing.T, s *site) {
+	mia := s.organize(onDays(9), work{Title: "Main", Places: 3})
+	mia.says("yes", words{"Main": "any"}).taps("yes") // first on an older page
+	mia.invites("Ann").says("yes", nil)
+	mia.invites("Bob").taps("yes").says("", words{"Main": "any"})
+	mia.plansNow()
+	mia.sees("Waiting for Ann and Bob to agree.", "Main: - Ann Bob")
+}
+
+func matchForTen(t *testing.T, s *site) {
+	mia := s.organizeDraft(coalitionstart.Draft{
+		Goal: "5-a-side", Times: onDays(9), Jobs: []work{{Title: "Bibs"}, {Title: "Ball"}}, OpenEnded: true, Limit: 10,
+	})
+	mia.invites("Ann").taps("yes").comesWith(7)
+	bob := mia.invites("Bob").taps("yes")
+	mia.invites("Kit").taps("yes", "Ball")
+	mia.invites("Lea").taps("yes")
+	mia.taps("yes", "Bibs").plansNow() // her place was kept
+	o := mia.sees(partlyAgreed, "Bibs: Mia; Ball: -")
+	if lea := personNamed(o, "Lea"); lea.Waiting != 2 || lea.Decides || mia.door().Coming != 10 {
+		t.Errorf("the twelfth is %+v, and the link shows %+v", lea, mia.door())
+	}
+
+	bob.taps("no").taps("yes")
+	mia.reads(`Coming: "Mia" (you), "Ann" +7, "Kit"`, "Limit: 0 of 10 places free", `Job: "Ball": "Kit", confirmed`)
+	mia.post("/v1/room/limit", object{"limit": 11})
+	mia.reads(`Waiting list: "Bob"`)
+	mia.post("/v1/room/limit", object{"limit": 9})
+	mia.reads(`Coming: "Mia" (you), "Ann" +7`, "Note: Still open: “Ball”.")
+}
+
+func companions(_ *testing.T, s *site) {
+	mia := s.organize(onDays(9)).comesWith(1)
+	mia.post("/v1/room/limit", object{"limit": 5})
+	ann := mia.invites("Ann").comesWith(3)
+	bob := mia.invites("Bob").comesWith(0)
+	mia.reads(`Coming: "Mia" (you) +1, "Bob"`, `Waiting list: "Ann" +3`, "Limit: 2 of 5 places free")
+
+	s.refuses(bob.token, "/v1/room/answer", object{"brings": 3}, http.StatusConflict, "not_open")
+	s.refuses(bob.token, "/v1/room/answer", object{"brings": -1}, http.StatusBadRequest, "malformed")
+	s.refuses(bob.token, "/v1/room/limit", object{"limit": 9}, http.StatusForbidden, "not_your_request")
+	s.refuses(mia.token, "/v1/room/limit", object{"limit": -1}, http.StatusBadRequest, "malformed")
+
+	ann.comesWith(2)
+	private := bob.form("no", nil)
+	private.Share = new(false)
+	bob.post("/v1/room/answer", private)
+	mia.reads(`Coming: "Mia" (you) +1, "Ann" +2`, `Cannot come: "Bob"`)
+}
+
+func limitedPoll(_ *testing.T, s *site) {
+	mia := s.organize(onDays(9, 10)).taps("yes yes")
+	mia.post("/v1/room/limit", object{"limit": 2})
+	mia.invites("Ann").taps("yes no")
+	bob := mia.invites("Bob")
+	mia.invites("Cem").taps("no yes")
+	bob.taps("yes yes")
+	mia.post("/v1/room/times", object{"choose": mia.looks().Times[1].ID})
+	mia.plansNow()
+	mia.reads(`Coming: "Mia" (you), "Cem"`, `Waiting list: "Bob"`, `Cannot come: "Ann"`, "Status: The time is set.")
+}

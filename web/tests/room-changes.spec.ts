@@ -15,8 +15,8 @@ test("shifts and a hall follow a new date, a guest's No and the cancellation", a
     headers: { Authorization: `Bearer ${await mia.token()}` },
     failOnStatusCode: true,
   });
-  await mia.answer({ Till: "I'll do it", cake: "I'll do it", hall: "I can't" }, { countMeIn: true });
-  await tom.answer({ Till: "I'll do it", hall: "I can't" }, { countMeIn: true });
+  await mia.answer({ Till: "I'll do it", cake: "I'll do it" }, { countMeIn: true });
+  await tom.answer({ Till: "I'll do it" }, { countMeIn: true });
   await expect(mia.summary).toHaveValue(/Till.*: Mia, Tom, 1 of 3/);
 
   await test.step("a hall is booked after the first plan", async () => {
@@ -40,7 +40,7 @@ test("shifts and a hall follow a new date, a guest's No and the cancellation", a
   await test.step("a No gives the shift back", async () => {
     await tom.change("Change my answer");
     await tom.mark(/2:00/, "No");
-    await expect(tom.form.getByRole("group", { name: "Till" }).getByLabel("I can't")).toBeChecked();
+    await expect(tom.signUp("Till")).not.toBeChecked();
     await tom.send();
     await expect(mia.summary).toHaveValue(/Till.*: Mia, 2 of 3/);
   });

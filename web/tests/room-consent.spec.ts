@@ -13,13 +13,18 @@ async function stubFeed(one: Visitor) {
   return { room: state.room, frames };
 }
 
-test("people turn plans down, swap, refuse and add jobs, and each signature takes a tap", async ({ visit }) => {
+test("people turn an auction down, take over, give back and add jobs, and each signature takes a tap", async ({ visit }) => {
   const [ana, bo] = await Promise.all([visit("Ana", undefined, phone), visit("Bo", undefined, phone)]);
   await ana.draft(`Brunch on ${dayIn(6).english} at 11am for the two of us. We need bread, eggs and juice.`);
   const people = await ana.gather([bo]);
-  await ana.answer({ bread: "I can't", eggs: "I can't" });
+  await ana.answer({ juice: "I'll do it" });
   expect(bo.urls.filter((url) => /\/(answers?|agree)$/.test(url))).toEqual([]);
-  await bo.answer();
+  // A program answers for Bo, without the page's mark, so the auction gives him the rest.
+  await bo.page.request.post(`${bo.node}/v1/room/answer`, {
+    data: { times: { s1: "yes" }, charter: 1 },
+    headers: { Authorization: `Bearer ${await bo.token()}` },
+    failOnStatusCode: true,
+  });
   const holders = ana.card("The plan").locator(".holder");
 
   await test.step("a plan that was turned down returns only on request", async () => {
@@ -27,8 +32,6 @@ test("people turn plans down, swap, refuse and add jobs, and each signature take
     await button(ana.page, "Change something").click();
     await inspect(ana.page, "room-what-is-wrong");
     await button(ana.page, "Split the jobs another way").click();
-    await expect(holders).toHaveText([/Bo/, /Bo/, /Bo/]);
-    await ana.change("Split the jobs another way");
     await expect(button(ana.page, /^Look again/)).toBeVisible();
     await expect(ana.status).toContainText("no plan that everybody accepts");
     await button(ana.page, /^Look again/).click();
@@ -47,30 +50,29 @@ test("people turn plans down, swap, refuse and add jobs, and each signature take
     await bo.note("eggs", "Ordered at Lindner");
     await bo.note("bread", "Wrong shop");
     await bo.note("bread", "");
-    await ana.changeJob("bread", "Swap for");
-    await expect(bo.card("The plan")).toContainText("Ana asks to take over “bread”. Bo would do “juice” instead.");
-    await inspect(bo.page, "room-swap");
+    await ana.changeJob("bread", "Take over");
+    await expect(bo.card("The plan")).toContainText("Ana asks to take over “bread”.");
+    await inspect(bo.page, "room-take-over");
     await button(bo.page, "Keep it as it was").click();
     await expect(holders).toHaveText([/Bo/, /Bo/, /Ana/]);
     await expect(button(bo.page, "Keep it as it was")).toHaveCount(0);
-    await ana.changeJob("bread", "I can't");
     await expect(ana.job("bread").getByRole("button")).toHaveText(["Change"]);
     await agree(people, /bread: Bo\n.*juice: Ana$/is);
-    await ana.changeJob("eggs", "Swap for");
-    await expect(holders).toHaveText([/Bo/, /Ana/, /Bo/]);
-    await agree(people, /bread: Bo\n- eggs: Ana\n- juice: Bo$/i);
+    await ana.changeJob("eggs", "Take over");
+    await expect(holders).toHaveText([/Bo/, /Ana/, /Ana/]);
+    await agree(people, /bread: Bo\n- eggs: Ana\n- juice: Ana$/i);
     await expect(ana.job("eggs")).toContainText("Bo wrote earlier: Ordered at Lindner");
     await ana.note("eggs", "Picked up");
     await expect(ana.card("The plan")).not.toContainText("wrote earlier");
-    await bo.changeJob("bread", "I can't");
+    await bo.changeJob("bread", "Give it back");
     await expect(ana.status).toContainText("not every job has somebody");
     await expect(ana.job("bread")).not.toContainText("Wrong shop");
     await inspect(ana.page, "room-open-job");
-    await ana.job("bread").getByRole("button", { name: "I'll do it" }).click();
+    await ana.take("bread");
     await ana.change("Add a job");
     await ana.fill({ "What needs doing": "Coffee" });
     await button(ana.page, "Add the job").click();
-    await agree(people, /bread: Ana\n.*Coffee: (Ana|Bo)$/is);
+    await agree(people, /bread: Ana\n.*Coffee: nobody yet$/is);
   });
 
   await test.step("the summary is copied without the clipboard API, which needs HTTPS", async () => {

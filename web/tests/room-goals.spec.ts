@@ -53,7 +53,7 @@ const cases: Case[] = [
   {
     kind: "potluck",
     goal: `Floor lunch ${day(14).weekday} ${day(14).short} at noon, 14 of us. Sign up to bring: 2 soups, bread`,
-    people: "14", when: day(14).at("12:00 PM"), jobs: [/soups(?=.*Ana)(?=.*Bo)/s, "bread"],
+    people: "14", when: day(14).at("12:00 PM"), jobs: [/soups.*Bo.*1 of 2 places free/s, "bread"],
   },
   {
     kind: "rota",
@@ -76,7 +76,7 @@ const cases: Case[] = [
     goal: `Skifahren 15.-${day(fifteenth + 2).german} oder 22.-${day(fifteenth + 9).german}? Wir sind zu viert. ` +
       "Wir brauchen Unterkunft und Einkauf.",
     people: "4", options: 2, when: then(day(fifteenth + 7).at(), day(fifteenth + 9).at()),
-    jobs: [/Unterkunft.*Bo/s, /Einkauf.*Ana/s],
+    jobs: [/Unterkunft.*Bo/s, /Einkauf.*Nobody yet/s],
   },
   {
     kind: "Japanese",
@@ -239,7 +239,7 @@ test("a draft cuts nothing, asks for what it did not read, and Back keeps the go
   await expect(page.getByRole("alert")).toContainText("Shorten it to 60");
   await ana.fill({ Title: "Photo album" });
   await ana.enter("Start the room");
-  await ana.answer();
+  await ana.answer({ Print: "I'll do it" });
   await agree([ana], /^Photo album\nWhen: No fixed time\n.*Print: Ana/s);
   await expect(button(page, "Add to calendar")).toHaveCount(0);
 });

@@ -51,11 +51,12 @@ test("the owner corrects jobs and sets the place, and people share phone numbers
 
   await test.step("whoever loses the last place is told so, and keeps the rest of the form", async () => {
     await tom.mark(/7:00/, "Yes");
-    await tom.mark("table", "I'll do it");
+    await tom.signUp("table").check();
     await mia.answer({ table: "I'll do it" }, { countMeIn: true });
     await button(tom.page, "Send my answer").click();
     await expect(tom.form.getByRole("alert")).toContainText("no free place");
-    await tom.mark("table", "I can't");
+    await tom.signUp("table").uncheck();
+    await tom.signUp("flwers").check();
     await tom.send();
     await agree([mia, tom]);
   });
@@ -67,6 +68,8 @@ test("the owner corrects jobs and sets the place, and people share phone numbers
   await mia.page.getByRole("combobox", { name: "Who" }).selectOption("2 people");
   await inspect(mia.page, "room-correct-job");
   await button(mia.page, "Save the job").click();
+  await expect(mia.job("Flowers")).toContainText(/Tom.*1 of 2 places free/s);
+  await mia.take("Flowers");
   await expect(mia.job("Flowers").locator(".holder")).toHaveCount(2);
   await mia.change("Set the place");
   await mia.fill({ Place: "12 Harbour Street" });

@@ -62,7 +62,7 @@ test("behind a path prefix, a personal link admits one guest, a device reports, 
   expect(link.startsWith(`${proxied}/#/join/`), link).toBe(true);
   await bo.page.goto(link);
   await bo.enter("Join the room");
-  await ana.answer({ van: "I can't" });
+  await ana.answer({ budget: "I'll do it" });
   await expect(button(ana.page, /helpers/)).toHaveCount(0);
 
   await ana.unfold("Behind the scenes");
@@ -98,7 +98,7 @@ test("behind a path prefix, a personal link admits one guest, a device reports, 
   await button(bo.page, "Approve it").click();
   await expect(transit(ana)).toContainText("In use");
 
-  await bo.answer({ van: "I can't" });
+  await bo.answer();
   await button(ana.page, "Plan now").click();
   for (const { page } of people) await button(page, "I agree").click(); // to go on with two of the four
   await expect(transit(ana).getByRole("listitem")).toHaveText(/van.*Held/s);
@@ -192,6 +192,7 @@ test.describe("with a model, where only the operator starts rooms", () => {
     await expect(ana.form.getByRole("alert")).toContainText("bad_image");
     await ana.form.locator("[type=file]").setInputFiles(picture);
     await expect(ana.form.getByRole("radio", { name: "Yes" }).nth(1)).toBeChecked();
+    for (const job of ["letter", "poster"]) await ana.signUp(job).check();
     await ana.send();
     await button(page, "Plan with AI helpers too").click();
     await expect(ana.status).toContainText("choose a time");

@@ -8,7 +8,7 @@ test("the others go on without a person who never answers, who can join in later
   const [mia, tom, zoe] = await Promise.all([visit("Mia", undefined, phone), visit("Tom", undefined, phone), visit("Zoe", undefined, phone)]);
   await mia.draft(`Hike on ${dayIn(12).english} at 9am for the three of us. We need a car, snacks and a map.`);
   await mia.gather([tom, zoe]);
-  await Promise.all([mia.answer(), tom.answer({ car: "I'll do it" })]);
+  await Promise.all([mia.answer({ map: "I'll do it" }), tom.answer({ car: "I'll do it" })]);
   await expect(tom.card("The plan")).toContainText("No answer yet: Zoe");
   await expect(zoe.page).toHaveTitle(/^Your turn: Hike/);
   await expect(tom.page).toHaveTitle(/^Hike/);
@@ -29,7 +29,7 @@ test("the others go on without a person who never answers, who can join in later
   await zoe.unfold("Leave the room");
   await button(zoe.page, "Leave for good").click();
   await expect(zoe.card("Start a room")).toBeVisible();
-  await agree([mia, tom], /map: (Mia|Tom)$/);
+  await agree([mia, tom], /map: nobody yet$/);
 });
 
 test("a person answers two days later in another browser, and gets back in by the room's link", async ({ cluster, visit }) => {
@@ -40,7 +40,7 @@ test("a person answers two days later in another browser, and gets back in by th
   await tom.unfold("Your own link");
   await expect(tom.page.getByText("works only on this computer").first()).toBeVisible();
   await tom.page.goto("about:blank");
-  await mia.answer();
+  await mia.answer({ tickets: "I'll do it" });
 
   const twoDays = 2 * 86_400;
   if (cluster.shiftClocks(twoDays)) expect(Date.parse((await fetch(cluster.url)).headers.get("Date") ?? "")).toBeGreaterThan(Date.now() + 86_400_000);
@@ -114,8 +114,8 @@ test("two time zones read one time, which follows a pick and a change of date", 
 
   await tom.change("Change my answer");
   await tom.mark(eve.at("5:30"), "No");
-  await expect(tom.form.getByRole("group", { name: "video" }).getByLabel("I can't")).toBeChecked();
-  await tom.mark("video", "I'll do it");
+  await expect(tom.signUp("video")).not.toBeChecked();
+  await tom.signUp("video").check();
   await tom.send();
   await expect(mia.summary).toHaveValue(/Coming: Mia\nCannot come: Tom\n/);
   await expect(mia.when).toHaveText(first.at("9:00 AM"));

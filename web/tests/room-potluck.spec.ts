@@ -26,14 +26,14 @@ class Guests {
 
 const look = async ({ page }: Visitor, name: string) => pictures && inspect(page, `room-potluck-${name}`);
 
-test("in a potluck of twelve with a No, a silent guest and a latecomer, nobody needs a third visit", async ({ visit }) => {
+test("in a potluck of twelve with a No, a silent guest and a latecomer, nobody needs a second visit", async ({ visit }) => {
   const day = dayIn(14);
   const mia = await visit("Mia", undefined, phone);
   const browser = await visit("Guest", undefined, phone);
   await mia.draft(`Team potluck on ${day.english} at 1pm`);
   await mia.fill({ People: "12", Place: "Roof terrace", Jobs: "3x Main\n2x Salad\n2x Dessert\nDrinks\nPlates" });
   await mia.gather([]);
-  await mia.answer({ Main: "I'll do it" }, { countMeIn: true, refuseRest: true });
+  await mia.answer({ Main: "I'll do it" }, { countMeIn: true });
   await look(mia, "inviting");
   const miasPage = mia.page.url();
   await mia.page.goto("about:blank");
@@ -42,10 +42,10 @@ test("in a potluck of twelve with a No, a silent guest and a latecomer, nobody n
   await test.step("each guest answers in their first visit", async () => {
     const signUps = { Ada: "Main", Ben: "Main", Cleo: "Salad", Dev: "Salad", Eli: "Dessert", Fay: "Dessert" };
     for (const [name, job] of Object.entries(signUps)) {
-      await guests.visit(name, (guest) => guest.answer({ [job]: "I'll do it" }, { countMeIn: true, refuseRest: true }));
+      await guests.visit(name, (guest) => guest.answer({ [job]: "I'll do it" }, { countMeIn: true }));
     }
-    await guests.visit("Gus", (guest) => guest.answer({ Plates: "I can't" }, { countMeIn: true }));
-    await guests.visit("Hana", (guest) => guest.answer({ Drinks: "I can't", Plates: "I can't" }, { countMeIn: true }));
+    await guests.visit("Gus", (guest) => guest.answer({ Drinks: "I'll do it" }, { countMeIn: true }));
+    await guests.visit("Hana", (guest) => guest.answer({}, { countMeIn: true }));
     await guests.visit("Ivo", async (guest) => {
       await guest.form.getByRole("radio", { name: "No", exact: true }).check();
       await expect(guest.form.getByRole("group", { name: "Drinks" })).toBeHidden();
@@ -55,21 +55,15 @@ test("in a potluck of twelve with a No, a silent guest and a latecomer, nobody n
     await guests.visit("Jun", async (guest) => {
       await expect(guest.when).toHaveText(day.at("1:00 PM"));
       await expect(guest.form.getByRole("group", { name: "Main" })).toContainText(/Mia.*Ada.*Ben/s);
-      await expect(guest.form.getByRole("group", { name: "Main" }).getByRole("radio")).toHaveCount(0);
+      await expect(guest.signUp("Main")).toHaveCount(0);
       await expect(guest.field("Count me in")).toBeChecked();
       await inspect(guest.page, "room-potluck-answer");
     });
   });
 
-  await test.step("only the guest who is given a job comes back", async () => {
+  await test.step("the plan waits for nobody", async () => {
     await mia.page.goto(miasPage);
     await button(mia.page, "Plan now").click();
-    await expect(mia.status).toContainText("Waiting for Gus to agree.");
-    await guests.visit("Gus", async (guest) => {
-      await expect(guest.card("The plan")).toContainText("count on you for: Drinks");
-      await look(guest, "agree");
-      await Promise.all([guest.page.waitForResponse("**/v1/room/agree"), button(guest.page, "I agree").click()]);
-    });
     await expect(mia.status).toContainText("The plan is agreed");
   });
 
@@ -99,5 +93,5 @@ test("in a potluck of twelve with a No, a silent guest and a latecomer, nobody n
   await expect(mia.status).toHaveText("The plan is agreed.");
   await look(mia, "agreed");
   expect(Object.keys(guests.visits)).toHaveLength(11);
-  expect(Object.entries(guests.visits).filter(([, visits]) => visits > 1)).toEqual([["Gus", 2]]);
+  expect(Object.entries(guests.visits).filter(([, visits]) => visits > 1)).toEqual([]);
 });

@@ -93,6 +93,10 @@ for (const { kind, pack, goal } of journeys) {
     await gather(people, goal, pack !== undefined, look);
 
     await plantCanaries(people);
+    for (const [i, one] of people.entries()) {
+      const jobs = await one.form.locator(".sign-up").all();
+      for (const job of jobs.filter((_, at) => at % people.length === i)) await job.getByRole("checkbox").check();
+    }
     await ana.answer();
     const leader = await cluster.leader();
     await cluster.kill(leader);

@@ -110,16 +110,21 @@ export class Visitor {
     return this.card("The plan").getByRole("row", { name });
   }
 
-  /** Chooses an answer about one time or one job. */
+  /** Chooses an answer about one time. */
   mark(about: string | RegExp, name: string) {
     return this.form.getByRole("group", { name: about }).getByRole("radio", { name, exact: true }).check();
   }
 
+  /** The box by which the form signs up for a job. */
+  signUp(job: string) {
+    return this.form.getByRole("group", { name: job }).getByRole("checkbox");
+  }
+
   /**
-   * Says yes to every time, answers a pack's questions with their first options or the canary, and says what the
-   * visitor wants of some jobs. Unless they are counted in, they will agree to each plan in person.
+   * Says yes to every time, answers a pack's questions with their first options or the canary, and signs up
+   * for some jobs. Unless they are counted in, they will agree to each plan in person.
    */
-  async answer(wants: Record<string, "I'll do it" | "I can't"> = {}, { countMeIn = false, refuseRest = false } = {}) {
+  async answer(wants: Record<string, "I'll do it"> = {}, { countMeIn = false } = {}) {
     await expect(this.form).toBeVisible();
     for (const yes of await this.form.locator(".time").getByLabel("Yes").all()) await yes.check();
     if (!countMeIn) await this.field("Count me in").uncheck();
@@ -129,8 +134,7 @@ export class Visitor {
       for (const radio of (await question.getByRole("radio").all()).slice(0, 1)) await radio.check();
       for (const input of await question.getByRole("textbox").all()) await input.fill(isPublic ? "Lisbon" : this.canary);
     }
-    for (const [name, want] of Object.entries(wants)) await this.mark(name, want);
-    if (refuseRest) await button(this.page, "I can't do any of the rest").click();
+    for (const name of Object.keys(wants)) await this.signUp(name).check();
     await this.send();
   }
 
@@ -142,6 +146,12 @@ export class Visitor {
   async change(what: string) {
     await button(this.page, /^(Change something|Not this plan|None of these)$/).click();
     await button(this.page, what).click();
+  }
+
+  /** Takes a free place in the plan. */
+  async take(job: string) {
+    await this.job(job).getByRole("button", { name: "I'll do it" }).click();
+    await expect(this.job(job)).toContainText("(you)");
   }
 
   async changeJob(job: string, name: string) {

@@ -1,8 +1,8 @@
 // A room in the MCP App, drawn with the web page's parts. Its buttons only lead to the host's form.
 import { html, nothing } from "lit";
 import { customElement, property, state } from "lit/decorators.js";
-import { AnswerDraft, type Taps } from "../room/answer-draft.js";
-import { checkbox, jobFields, timeFields } from "../room/answer-fields.js";
+import { AnswerDraft, withTaps, type Taps } from "../room/answer-draft.js";
+import { checkbox, companionField, jobFields, timeFields } from "../room/answer-fields.js";
 import type { Overview } from "../room/overview-types.js";
 import { overviewCard, overviewStyles, pollTable } from "../room/overview.js";
 import { styles } from "../room/styles.js";
@@ -34,8 +34,8 @@ export class AppRoom extends Component {
   @state() private shares?: boolean;
   @state() private editing = false;
 
-  private tap = ({ times, jobs }: Partial<Taps>) => {
-    this.taps = { times: { ...this.taps.times, ...times }, jobs: { ...this.taps.jobs, ...jobs } };
+  private tap = (taps: Partial<Taps>) => {
+    this.taps = withTaps(this.taps, taps);
   };
 
   private closeForm = () => {
@@ -96,7 +96,8 @@ export class AppRoom extends Component {
     };
     const sharing = checkbox("Let the others see my answer", "", share, (on) => (this.shares = on));
     return card("Your answer", html`
-      ${timeFields(draft, this.tap)}${jobFields("What would you do?", draft, room.jobs, this.tap)}
+      ${timeFields(draft, this.tap)}${companionField(draft, this.tap)}
+      ${jobFields("What would you do?", draft, room.jobs, this.tap)}
       ${ownKeys || room.times.length === 0 ? nothing : sharing}
       <small class="muted">You confirm this in the next step.
         ${ownKeys ? "Everybody sees your answer." : "This cluster's voters (its servers) hold your key."}</small>

@@ -45,7 +45,11 @@ function read({ kind, subject, from, call }: Record<string, unknown>): Notice {
   return { tag: named ? `${kind}/${subject}` : "inbox", path: named ? pathOf(kind, subject) : "/", call: call === true, from: typeof from === "string" ? from : undefined };
 }
 
-const roomNews = new Map<unknown, string>([["agreed", "Your plan is agreed"], ["time", "Your plan has a new time"]]);
+const roomNews = new Map<unknown, string>([
+  ["agreed", "Your plan is agreed"],
+  ["time", "Your plan has a new time"],
+  ["waiting_list", "News about your place and the waiting list"],
+]);
 
 /** A room's notification replaces its last one, and makes no sound while the person looks at the room. */
 async function showRoom({ room, seat, waits, news }: Record<string, unknown>) {

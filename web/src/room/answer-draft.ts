@@ -1,11 +1,15 @@
-// What the answer form holds: the person's taps, over their saved answer, over the defaults.
+// What the answer form holds: the person's taps, over their saved answer. No job is ticked for them.
 import type { Answer, Availability, Job, Overview, Time, Want } from "./overview-types.js";
-import { freePlaces, isHeldBy } from "./overview-words.js";
+import { freePlaces, isHeldBy, viewerOf } from "./overview-words.js";
 
 export interface Taps {
   times: Record<string, Availability>;
   jobs: Record<string, Want>;
+  brings?: number;
 }
+
+export const withTaps = (old: Taps, { times, jobs, brings = old.brings }: Partial<Taps>): Taps =>
+  ({ times: { ...old.times, ...times }, jobs: { ...old.jobs, ...jobs }, brings });
 
 export class AnswerDraft {
   constructor(readonly overview: Overview, readonly taps: Taps) {}
@@ -25,6 +29,10 @@ export class AnswerDraft {
   get away(): boolean {
     const { when, times } = this.overview;
     return times.length > 0 && (when ? [when] : times).every((time) => this.availability(time) === "no");
+  }
+
+  get brings(): number {
+    return this.away ? 0 : (this.taps.brings ?? viewerOf(this.overview)?.brings ?? 0);
   }
 
   holds(job: Job): boolean {
@@ -51,19 +59,25 @@ export class AnswerDraft {
     return freePlaces(job).length > 0 || this.holds(job) || job.id in this.taps.jobs;
   }
 
-  /**
-   * People keep the jobs that they hold, unless they drop out. Otherwise a job with its own time has no default,
-   * because the answer about the event says nothing about that time.
-   */
+  /** People keep the jobs that they hold or have asked for, unless they drop out. */
   want(job: Job): Want | undefined {
-    const { you } = this.overview;
     const tapped = this.taps.jobs[job.id];
     if (tapped) return tapped;
-    const saved = you.jobs[job.id];
     if (this.givesBack(job)) return "refuse";
-    if (this.away) return saved;
-    if (this.holds(job)) return saved ?? "take";
-    return job.time ? saved : (saved ?? "any");
+    const saved = this.overview.you.jobs[job.id];
+    return saved === "take" || (this.holds(job) && saved !== "refuse") ? "take" : undefined;
+  }
+
+  /** What an answer must say about a job, if anything. */
+  private statement(job: Job): Want | undefined {
+    const { you, choices } = this.overview;
+    const saved = you.jobs[job.id];
+    const want = this.want(job);
+    // A job that is still taken is sent again, because being counted in covers the jobs of the same answer.
+    if (want === "take") return this.isAsked(job) ? want : undefined;
+    // Before version 5, a room offers for every job that is not refused.
+    const offered = saved !== undefined || this.holds(job) || (!choices && !job.everybody);
+    return offered && saved !== "refuse" ? "refuse" : undefined;
   }
 
   /** Throws if no new time is marked. Once one is, those that are left blank count as no. */
@@ -73,16 +87,14 @@ export class AnswerDraft {
     if (fresh.length > 0 && !fresh.some((time) => this.availability(time))) {
       throw new Error("Say whether you can come: choose Yes, If need be or No.");
     }
-    const wants = jobs.filter((job) => this.isAsked(job)).flatMap((job) => {
-      const want = this.want(job);
-      // A job that is still taken is sent again, because being counted in covers the jobs of the same answer.
-      // So is one that the node would otherwise give back.
-      const repeated = want === "take" || this.givesBack(job);
-      return want && (repeated || want !== you.jobs[job.id]) ? [[job.id, want] as const] : [];
+    const wants = jobs.flatMap((job) => {
+      const want = this.statement(job);
+      return want ? [[job.id, want] as const] : [];
     });
     return {
       times: Object.fromEntries(this.times.map((time) => [time.id, this.availability(time) ?? "no"])),
       jobs: Object.fromEntries(wants),
+      ...(this.overview.choices && { only_chosen: true, brings: this.brings }),
     };
   }
 }

@@ -6,15 +6,15 @@ import { badge } from "../ui/layout.js";
 import { prose } from "../ui/text.js";
 import type { AnswerDraft, Taps } from "./answer-draft.js";
 import type { Context } from "./context.js";
-import type { Availability, Job, Time, Want } from "./overview-types.js";
-import { availabilities } from "./overview-words.js";
+import type { Availability, Job, Time } from "./overview-types.js";
+import { availabilities, eventTime, placesLeft, viewerOf } from "./overview-words.js";
 import { jobFacts } from "./overview.js";
 import type { Reading } from "./reader.js";
 import { timeInWords } from "./times.js";
 
 type Tap = (taps: Partial<Taps>) => void;
 
-const wants: Record<Want, string> = { take: "I'll do it", any: "If needed", refuse: "I can't" };
+const maxCompanions = 20;
 
 const allOf = <T>(items: { id: string }[], value: T) => Object.fromEntries(items.map(({ id }) => [id, value]));
 
@@ -56,23 +56,48 @@ export function timeFields(draft: AnswerDraft, tap: Tap, page?: Context) {
   return html`<div class="stack tight question">${heading}${repeat(times, ({ id }) => id, row)}</div>`;
 }
 
+/** Says before sending whether a guest and their companions will have to wait. */
+function roomFor({ overview, brings }: AnswerDraft) {
+  const { limit, free = 0, times } = overview;
+  if (!limit) return "";
+  if (times.length > 0 && !eventTime(overview)) return `Up to ${limit} can come, in the order of their answers.`;
+  const me = viewerOf(overview);
+  const hasPlace = me && (me.answered || me.owner) && me.coming !== "no";
+  return `${placesLeft(overview)}.${!hasPlace && brings >= free ? " You will be on the waiting list." : ""}`;
+}
+
+export function companionField(draft: AnswerDraft, tap: Tap) {
+  if (!draft.overview.choices || draft.away) return nothing;
+  const option = (_: unknown, n: number) =>
+    html`<option .selected=${n === draft.brings}>${n === 0 ? "Just me" : `Me and ${n} more`}</option>`;
+  const pick = (event: Event) => tap({ brings: (event.target as HTMLSelectElement).selectedIndex });
+  return html`<div class="question">
+    <label class="companions">How many are you?
+      <select @change=${pick}>${Array.from({ length: maxCompanions + 1 }, option)}</select></label>
+    <small class="asked" aria-live="polite">${roomFor(draft)}</small></div>`;
+}
+
+function jobField(draft: AnswerDraft, job: Job, tap: Tap) {
+  const toggle = (event: Event) =>
+    tap({ jobs: { [job.id]: (event.target as HTMLInputElement).checked ? "take" : "refuse" } });
+  const box = html`<div class="choices inline"><label class="choice">
+    <input type="checkbox" .checked=${live(draft.want(job) === "take")} @change=${toggle} />I'll do it</label></div>`;
+  return html`<fieldset class="sign-up">
+    <legend class="job">${prose(job.title)}</legend>
+    <div>${jobFacts(job, draft.overview.you.seat)}
+      ${job.detail && job.detail !== job.title ? html`<small class="muted">${prose(job.detail)}</small>` : nothing}</div>
+    ${draft.isAsked(job) ? box : nothing}</fieldset>`;
+}
+
 export function jobFields(heading: unknown, draft: AnswerDraft, jobs: Job[], tap: Tap) {
   if (jobs.length === 0) return nothing;
-  const mark = (some: Job[], value: Want) => tap({ jobs: allOf(some, value) });
-  const rows = repeat(jobs, ({ id }) => id, (job) => html`<fieldset class="wish">
-    <legend class="job">${prose(job.title)}</legend>${jobFacts(job, draft.overview.you.seat)}
-    ${job.detail && job.detail !== job.title ? html`<small>${prose(job.detail)}</small>` : nothing}
-    ${draft.isAsked(job) ? radios(`job ${job.id}`, wants, draft.want(job), (value) => mark([job], value)) : nothing}
-  </fieldset>`);
+  const rows = repeat(jobs, ({ id }) => id, (job) => jobField(draft, job, tap));
   if (draft.away) {
     const holding = jobs.some((job) => draft.holds(job) || job.id in draft.taps.jobs);
     return html`<details ?open=${holding}><summary>${holding ? "Keep a job anyway?" : "Help with a job anyway"}</summary>
       <div class="stack tight">${rows}</div></details>`;
   }
-  const asked = jobs.filter((job) => draft.isAsked(job));
-  const refuseRest = () => mark(asked.filter((job) => draft.want(job) !== "take"), "refuse");
   return html`<div class="stack tight question">
-    <div><h3>${heading}</h3><small class="muted">Everybody sees what you pick.</small></div>${rows}
-    <div class="actions" ?hidden=${asked.length < 2}>
-      <button type="button" class="small" @click=${refuseRest}>I can't do any of the rest</button></div></div>`;
+    <div><h3>${heading}</h3><small class="muted">You get only what you tick. Everybody sees it.</small></div>
+    ${rows}</div>`;
 }

@@ -3,8 +3,8 @@ import { html, nothing } from "lit";
 import { customElement, property, state } from "lit/decorators.js";
 import { repeat } from "lit/directives/repeat.js";
 import { Component } from "../ui/component.js";
-import { AnswerDraft, type Taps } from "./answer-draft.js";
-import { checkbox, jobFields, timeFields } from "./answer-fields.js";
+import { AnswerDraft, withTaps, type Taps } from "./answer-draft.js";
+import { checkbox, companionField, jobFields, timeFields } from "./answer-fields.js";
 import { call } from "./api.js";
 import { charterInWords, charterToSign } from "./consent.js";
 import { jobsHeading, panelButton, post, turn, type Context } from "./context.js";
@@ -52,6 +52,11 @@ function briefOf(question: Question, fields: FormData): object[] {
   return answered && same ? [] : [{ question_id: question.id, value }];
 }
 
+/** Before version 5, 0 hours keep a room from offering for the jobs that are added later. */
+async function declineLaterJobs(context: Context) {
+  if (!context.room.overview.choices) await post(context, "/v1/room/brief", { question_id: "hours", value: 0 });
+}
+
 @customElement("dd-room-answer")
 export class AnswerForm extends Component {
   @property({ attribute: false }) context!: Context;
@@ -70,8 +75,8 @@ export class AnswerForm extends Component {
     this.countMeIn = you.counted_in || first;
   }
 
-  private tap = ({ times, jobs }: Partial<Taps>) => {
-    this.taps = { times: { ...this.taps.times, ...times }, jobs: { ...this.taps.jobs, ...jobs } };
+  private tap = (taps: Partial<Taps>) => {
+    this.taps = withTaps(this.taps, taps);
   };
 
   private offersCounting(draft: AnswerDraft) {
@@ -91,10 +96,13 @@ export class AnswerForm extends Component {
     for (const brief of packQuestions(context).flatMap((question) => briefOf(question, fields))) {
       await post(context, "/v1/room/brief", brief);
     }
+    const questions = context.room.mine.brief;
+    if (questions.some(({ id, answer }) => id === "hours" && answer !== 0)) await declineLaterJobs(context);
     await call("/v1/room/answer", { token: context.seat.token, body });
     keepSeat(Object.assign(context.seat, { sharesTimes: body.share }));
     context.show("");
     scrollTo(0, 0);
+    if (questions.length === 0) await declineLaterJobs(context); // a latecomer has no questions before answering
   }
 
   override render() {
@@ -108,7 +116,7 @@ export class AnswerForm extends Component {
     return turn(onlyTimes(context) ? news : "Your answer", html`
       <form class="stack" tabindex="-1" aria-label="Your answer" ?data-panel=${panel === "answers"}
         @submit=${actions.submit("answer", (fields) => this.send(draft, fields))}>
-        ${timeFields(draft, this.tap, context)}
+        ${timeFields(draft, this.tap, context)}${companionField(draft, this.tap)}
         ${jobFields(heading, draft, jobsInForm(context), this.tap)}
         ${repeat(packQuestions(context), ({ id }) => id, (question) => questionFields(context, question))}
         ${this.renderBoxes(draft)}

@@ -14,7 +14,7 @@ import type { FeedState, Room } from "./types.js";
 
 /** A part of the page that opens on request. One is open at a time. */
 export type Panel = "" | "answers" | "changes" | "times" | "place" | "phone" | "jobs" | "new job"
-  | `job ${string}` | `edit ${string}` | `person ${string}`;
+  | "limit" | `job ${string}` | `edit ${string}` | `person ${string}`;
 
 export interface Context {
   room: Room;

@@ -10,6 +10,7 @@ import { call, newKey, statusOf } from "./api.js";
 import { fold, goalText } from "./context.js";
 import { retimed } from "./outline.js";
 import type { Overview } from "./overview-types.js";
+import { placesLeft } from "./overview-words.js";
 import { jobList, timeAndPlace } from "./overview.js";
 import "./passphrase.js";
 import { allSeats, keepSeat, pathOf, seatOf, type Seat } from "./seats.js";
@@ -33,7 +34,8 @@ function invitation({ title, goal, slots, when, place, job_list = [] }: Door) {
     ${jobList(job_list)}${goalText(title, goal, retimed(slots))}`;
 }
 
-function headCount({ coming, filled, seats, open_ended }: Door) {
+function headCount({ coming, filled, seats, open_ended, limit, free }: Door) {
+  if (limit) return html`<span class="muted">${free ? placesLeft({ limit, free }) : "Waiting list only"}</span>`;
   const joined = open_ended || filled >= seats ? `${filled} joined` : `${filled} of ${seats} joined`;
   return html`<span class="muted">${coming > 0 ? `${coming} coming` : joined}</span>`;
 }

@@ -1,5 +1,6 @@
 // What the page reads from the feed beside the overview: seats, needs, proposals and results.
 import type { Job } from "./overview-types.js";
+import { viewerOf } from "./overview-words.js";
 import type { Need, Plan, Room, Slot } from "./types.js";
 
 export const memberAt = (room: Room, seat?: string) => room.seats.find((member) => member.seat === seat);
@@ -15,7 +16,7 @@ export const present = (room: Room) => room.seats.filter(({ state, removed }) =>
 /** Those who count: people and their own agents, unless they have left or only follow. */
 export const party = (room: Room) => present(room).filter(({ kind, state }) => ["person", "agent"].includes(kind) && state !== "late");
 
-export const myself = ({ overview }: Room) => overview.people.find(({ seat }) => seat === overview.you.seat);
+export const myself = ({ overview }: Room) => viewerOf(overview);
 
 export const takesPart = (room: Room) => room.phase !== "ended" && party(room).some(({ you }) => you);
 

@@ -24,6 +24,10 @@ export interface Person {
   decides: boolean;
   awaited: "answer" | "charter" | "time" | "plan" | "job" | "";
   phone?: string;
+  /** How many others come with them. */
+  brings?: number;
+  /** Their number on the waiting list. `coming` is then "no". */
+  waiting?: number;
 }
 
 /** One person's share of a job. */
@@ -78,6 +82,9 @@ export interface Overview {
   you: You;
   /** The cluster has state-machine version 5. */
   choices?: boolean;
+  /** The most people who can come, and how many more fit. */
+  limit?: number;
+  free?: number;
   digest: string;
 }
 
@@ -87,6 +94,8 @@ export interface Answer {
   jobs?: Record<string, Want>;
   share?: boolean;
   charter?: number;
+  only_chosen?: boolean;
+  brings?: number;
   count_me_in?: boolean;
 }
 

@@ -32,20 +32,31 @@ export function vacancy(job: Job): string {
   return job.places.length === 1 ? "Nobody yet" : `${free} of ${job.places.length} places free`;
 }
 
-/** People's names under headings such as "Coming", from shared answers only. */
-export function attendance(overview: Overview): [heading: string, names: string[]][] {
+export const viewerOf = ({ people, you }: Overview) => people.find(({ seat }) => seat === you.seat);
+
+export const placesLeft = ({ limit = 0, free = 0 }: Pick<Overview, "limit" | "free">) =>
+  free > 0 ? `${free} of ${limit} places free` : `Full at ${limit}`;
+
+type Group = [heading: string, names: string[], heads: number];
+
+/** People under headings such as "Coming", from shared answers only. The heads include their companions. */
+export function attendance(overview: Overview): Group[] {
   const time = eventTime(overview);
   const headings = {
     yes: "Coming",
     if_need_be: "If need be",
+    waiting: "Waiting list",
     no: "Cannot come",
     unknown: time ? "Answered privately" : "People",
     silent: "No answer yet",
   };
-  const groupOf = ({ coming, times, answered }: Person) =>
-    coming || (time && times[time.id]) || (answered ? "unknown" : "silent");
-  return Object.entries(headings).flatMap<[string, string[]]>(([group, heading]) => {
-    const names = overview.people.filter((person) => groupOf(person) === group).map(({ name }) => name);
-    return names.length > 0 ? [[heading, names]] : [];
+  const groupOf = ({ waiting, coming, times, answered }: Person) =>
+    waiting ? "waiting" : coming || (time && times[time.id]) || (answered ? "unknown" : "silent");
+  const inLine = overview.people.toSorted((a, b) => (a.waiting ?? 0) - (b.waiting ?? 0));
+  return Object.entries(headings).flatMap<Group>(([group, heading]) => {
+    const people = inLine.filter((person) => groupOf(person) === group);
+    const names = people.map(({ name, brings }) => (brings ? `${name} +${brings}` : name));
+    const heads = people.reduce((sum, { brings = 0 }) => sum + 1 + brings, 0);
+    return heads > 0 ? [[heading, names, heads]] : [];
   });
 }

@@ -5,7 +5,7 @@ import { icon } from "../ui/icons.js";
 import { badge, card } from "../ui/layout.js";
 import { plain, prose, text } from "../ui/text.js";
 import type { Job, Overview, Place } from "./overview-types.js";
-import { attendance, holderName, takenPlaces, vacancy, whenInWords } from "./overview-words.js";
+import { attendance, holderName, placesLeft, takenPlaces, vacancy, whenInWords } from "./overview-words.js";
 import { timeInWords } from "./times.js";
 
 export { overviewStyles } from "./overview-styles.js";
@@ -59,9 +59,10 @@ export const timeAndPlace = (event: Pick<Overview, "when" | "times" | "place">) 
   ${event.place ? html`<p class="where">${icon("pin")}${prose(event.place)}</p>` : nothing}</div>`;
 
 const whoComes = (overview: Overview) => html`<div class="attendance">
-  ${attendance(overview).map(([heading, names]) => html`<p>
-    <span class="muted">${heading}${names.length > 3 ? ` (${names.length})` : ""}:</span>
-    ${names.map((name, i) => [i > 0 ? ", " : "", text(name)])}</p>`)}</div>`;
+  ${attendance(overview).map(([heading, names, heads]) => html`<p>
+    <span class="muted">${heading}${heads > Math.min(3, names.length) ? ` (${heads})` : ""}:</span>
+    ${names.map((name, i) => [i > 0 ? ", " : "", text(name)])}</p>`)}
+  ${overview.limit ? html`<p class="muted">${placesLeft(overview)}</p>` : nothing}</div>`;
 
 /** The time, the place, who does what, and who comes. */
 export function overviewCard(overview: Overview, controls: Controls = {}) {

@@ -25,6 +25,7 @@ function standing(room: Room, member: Member) {
   const person = personAt(room, member);
   if (!person) return nothing;
   if (person.awaited) return stateBadge(`yet to ${duties[person.awaited]}`, "warn");
+  if (person.waiting) return stateBadge("waiting list");
   if (person.coming === "no") return stateBadge("not coming");
   return person.answered ? stateBadge("answered", "good") : stateBadge("no answer");
 }

@@ -6,6 +6,7 @@ import { agreement, alternatives, refuseButton } from "./agreeing.js";
 import { formListsAllJobs, isAnswering } from "./answer.js";
 import { answerButton } from "./consent.js";
 import { nameOf, panelButton, stepButton, type Context } from "./context.js";
+import { limitForm } from "./head-count.js";
 import { jobControls, jobNotes } from "./jobs.js";
 import { jobForm, placeForm, planNow } from "./organizing.js";
 import { canAnswer, openPlans, organizes, ownerName } from "./outline.js";
@@ -16,6 +17,10 @@ import { dateForm, poll } from "./when.js";
 /** A guest who is asked to agree changes things to object. The organizer has other reasons too. */
 const mayObject = (room: Room) => room.overview.you.next === "agree" && !organizes(room);
 
+/** Only jobs that their holders did not choose, such as those of agents, can be split another way. */
+const isAuctioned = (room: Room) => openPlans(room).flatMap(({ jobs }) => jobs)
+  .some(({ need_id, seat }) => !room.needs.find(({ id }) => id === need_id)?.takers.includes(seat));
+
 function changes(context: Context) {
   const { room } = context;
   const { jobs, place } = room.overview;
@@ -24,6 +29,7 @@ function changes(context: Context) {
     panelButton(context, "times", "Change the date"),
     room.upgraded ? panelButton(context, "place", place ? "Change the place" : "Set the place") : nothing,
     panelButton(context, "new job", "Add a job"),
+    room.overview.choices ? panelButton(context, "limit", "Limit how many can come") : nothing,
   ];
   const forGuest = html`${charter.length > 0 ? answerButton(context, "plan", "Count me out", charter, false) : nothing}
     <p class="muted">For another date or a new job, ask ${text(ownerName(room))} in the chat.</p>`;
@@ -31,7 +37,8 @@ function changes(context: Context) {
     <h3>${mayObject(room) ? "What is wrong?" : "What do you want to change?"}</h3>
     ${panelButton(context, "answers", "Change my answer")}
     ${jobs.length > 0 ? panelButton(context, "jobs", "Change a job") : nothing}
-    ${refuseButton(context, "Split the jobs another way")}${organizes(room) ? forOwner : forGuest}</div>`;
+    ${isAuctioned(room) ? refuseButton(context, "Split the jobs another way") : nothing}
+    ${organizes(room) ? forOwner : forGuest}</div>`;
 }
 
 const panels: Record<string, (context: Context) => unknown> = {
@@ -39,6 +46,7 @@ const panels: Record<string, (context: Context) => unknown> = {
   times: dateForm,
   place: placeForm,
   "new job": jobForm,
+  limit: limitForm,
 };
 
 /** Why jobs are being planned again, for as long as they are. */

@@ -5,7 +5,7 @@ import { icon } from "../ui/icons.js";
 import { text } from "../ui/text.js";
 import { owesAnswer } from "./answer.js";
 import { unplacedAsks } from "./consent.js";
-import { jobsOf, organizes, toRecheck } from "./outline.js";
+import { jobsOf, myself, organizes, toRecheck } from "./outline.js";
 import { timeOf } from "./times.js";
 import type { Room } from "./types.js";
 
@@ -17,6 +17,7 @@ export const waitsForMe = (room: Room) =>
 
 /** What the overview's headline leaves out. */
 function hints(room: Room): string[] {
+  if (myself(room)?.waiting) return ["You move up by yourself when there is room. Jobs at the event wait until then."];
   const { state, you, people } = room.overview;
   const { brief_closes = "" } = room.mine;
   const due = Date.parse(brief_closes);
@@ -40,9 +41,11 @@ export function progress(room: Room) {
   if (room.phase === "ended") return nothing;
   const { state, headline } = room.overview;
   const now = owesAnswer(room) ? 0 : stepOf[state];
+  const waiting = myself(room)?.waiting;
+  const status = waiting ? `You are number ${waiting} on the waiting list.` : headline;
   const step = (label: string, i: number) =>
     html`<li class=${i <= now ? "reached" : ""} aria-current=${i === now ? "step" : nothing}>${label}</li>`;
   return html`<ol class="progress" aria-label="Progress">${steps.map(step)}</ol>
     <p class="for-you" role="status">${icon("info")}
-      <span class="grow">${text(headline)} ${hints(room).map((hint) => html`<small>${hint}</small>`)}</span></p>`;
+      <span class="grow">${text(status)} ${hints(room).map((hint) => html`<small>${hint}</small>`)}</span></p>`;
 }

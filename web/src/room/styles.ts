@@ -56,6 +56,11 @@ export const styles = css`
   .wish { display: flex; flex-wrap: wrap; justify-content: space-between; gap: 0.2rem 0.75rem; }
   .wish > legend { float: left; margin: 0; }
   .wish > :is(small, .choices) { flex-basis: 100%; }
+  .sign-up { display: grid; grid-template-columns: minmax(0, 1fr) auto; gap: 0 0.75rem; }
+  .sign-up > legend { float: left; margin: 0; }
+  .sign-up > div { grid-column: 1; }
+  .sign-up > .choices { grid-area: 1 / 2 / 3; align-self: center; }
+  .companions { display: flex; align-items: center; justify-content: space-between; select { width: auto; } }
   .choices { display: grid; grid-template-columns: repeat(auto-fill, minmax(min(100%, 13.5rem), 1fr)); gap: 0.4rem; }
   .choices > label { min-height: 2.5rem; padding: 0.25rem 0.75rem; border: 1px solid var(--line-strong); border-radius: 6px; cursor: pointer; }
   .choices > label:has(:checked) { border-color: var(--accent); background: var(--accent-tint); }

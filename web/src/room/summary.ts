@@ -28,7 +28,8 @@ function jobLines(room: Room, job: Job): string[] {
 
 /** The people and their jobs. What is not agreed yet is marked, and automatic drafts are left out. */
 export function whoDoesWhat(room: Room): string {
-  const people = attendance(room.overview).map(([heading, names]) => `${heading}: ${names.join(", ")}`);
+  const people = attendance(room.overview).map(([heading, names, heads]) =>
+    `${heading}${heads > names.length ? ` (${heads})` : ""}: ${names.join(", ")}`);
   return [...people, "", ...room.overview.jobs.flatMap((job) => jobLines(room, job))].join("\n").trimEnd();
 }
 

@@ -94,7 +94,7 @@ export interface Charter { rules: string[]; deadline: string; deciders: string[]
 export interface Door {
   coalition_id: string; title: string; goal: string; code: string; link: string; roles: Option[]; pack?: string;
   slots: OverviewTime[]; when: OverviewTime | null; place: string; job_list: Job[];
-  seats: number; filled: number; coming: number; open: boolean; open_ended: boolean;
+  seats: number; filled: number; coming: number; open: boolean; open_ended: boolean; limit?: number; free?: number;
 }
 
 export interface Joined { coalition_id: string; participant: string; token: string; host_key: Key }

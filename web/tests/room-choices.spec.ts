@@ -1,0 +1,53 @@
+// People get only what they tapped, and a head count can be a limit.
+import { inspect } from "./accessibility.js";
+import { dayIn } from "./days.js";
+import { button, expect, phone } from "./fixtures.js";
+import { test } from "./visitors.js";
+
+const once = { countMeIn: true };
+
+test("a family gets one slot, and the eleventh player waits for a place", async ({ visit }) => {
+  const arrive = (name: string) => visit(name, undefined, phone);
+  const [mia, tom, zoe] = [await arrive("Mia"), await arrive("Tom"), await arrive("Zoe")];
+
+  await test.step("parent-teacher slots", async () => {
+    await mia.draft(`Parent-teacher chats on ${dayIn(9).english} at 4pm`);
+    await mia.fill({ Jobs: "4:00\n4:15\n4:30\n4:45" });
+    await mia.gather([tom]);
+    await mia.answer({}, once);
+    await tom.answer({ "4:15": "I'll do it" }, once);
+    await button(mia.page, "Plan now").click();
+    await expect(mia.card("The plan")).toContainText("Still open: “4:00”, “4:30”, “4:45”.");
+    await zoe.page.goto(mia.invitation);
+    await zoe.enter("Join the room");
+    await zoe.signUp("4:45").check();
+    await inspect(zoe.page, "room-slots-answer");
+    await zoe.answer({}, once);
+    await expect(mia.summary).toHaveValue(/4:00: nobody yet\n- 4:15: Tom\n- 4:30: nobody yet\n- 4:45: Zoe$/);
+    await inspect(tom.page, "room-slots-plan");
+  });
+
+  await test.step("a match for ten", async () => {
+    await mia.draft(`Football on ${dayIn(9).english} at 8pm`);
+    await mia.fill({ People: "10", Jobs: "Bibs\nBall" });
+    await mia.field("No more than that").check();
+    await mia.gather([tom]);
+    await mia.answer({ Bibs: "I'll do it" }, once);
+    await tom.field("How many are you").selectOption("Me and 8 more");
+    await tom.answer({}, once);
+    await zoe.page.goto(mia.invitation);
+    await expect(zoe.card("You are invited")).toContainText("Waiting list only");
+    await zoe.enter("Join the room");
+    await expect(zoe.form).toContainText("You will be on the waiting list.");
+    await zoe.answer({}, once);
+    await expect(zoe.status).toContainText("You are number 1 on the waiting list.");
+    await expect(mia.summary).toHaveValue(/Coming \(10\): Mia, Tom \+8\nWaiting list: Zoe\n\n- Bibs: Mia\n/);
+    await inspect(zoe.page, "room-waiting-list");
+
+    await mia.change("Limit how many can come");
+    await mia.fill({ "The most people": "11" });
+    await button(mia.page, "Save the limit").click();
+    await zoe.take("Ball");
+    await expect(mia.summary).toHaveValue(/Coming \(11\): Mia, Tom \+8, Zoe\n\n- Bibs: Mia\n- Ball: Zoe$/);
+  });
+});

@@ -30,7 +30,7 @@ test("a family gets one slot, and the eleventh player waits for a place", async 
   await test.step("a match for ten", async () => {
     await mia.draft(`Football on ${dayIn(9).english} at 8pm`);
     await mia.fill({ People: "10", Jobs: "Bibs\nBall" });
-    await mia.field("No more than that").check();
+    await mia.field("No more than this").check();
     await mia.gather([tom]);
     await mia.answer({ Bibs: "I'll do it" }, once);
     await tom.field("How many are you").selectOption("Me and 8 more");

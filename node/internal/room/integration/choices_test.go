@@ -112,9 +112,9 @@ func companions(_ *testing.T, s *site) {
 	mia.reads(`Coming: "Mia" (you) +1, "Bob"`, `Waiting list: "Ann" +3`, "Limit: 2 of 5 places free")
 
 	s.refuses(bob.token, "/v1/room/answer", object{"brings": 3}, http.StatusConflict, "not_open")
-	s.refuses(bob.token, "/v1/room/answer", object{"brings": -1}, http.StatusBadRequest, "malformed")
+	s.refuses(bob.token, "/v1/room/answer", object{"brings": -1}, http.StatusUnprocessableEntity, "malformed")
 	s.refuses(bob.token, "/v1/room/limit", object{"limit": 9}, http.StatusForbidden, "not_your_request")
-	s.refuses(mia.token, "/v1/room/limit", object{"limit": -1}, http.StatusBadRequest, "malformed")
+	s.refuses(mia.token, "/v1/room/limit", object{"limit": -1}, http.StatusUnprocessableEntity, "malformed")
 
 	ann.comesWith(2)
 	private := bob.form("no", nil)

@@ -1,7 +1,7 @@
 import { allDone, argue, evidence, open } from "./decisions.js";
-import { expect, test } from "./fixtures.js";
+import { button, expect, test } from "./fixtures.js";
 
-test("a request to amend the constitution shows its precedents and the current text", async ({ cluster, signIn }) => {
+test("a request to amend the constitution shows its precedents and the current text, and takes a new text and a vote", async ({ cluster, signIn }) => {
   const rules = 'name: Port\nversion: 1\namendment: {trigger: "vindicated_dissents >= 1", process: majority_vote, cooldown: 1d}\n';
   await cluster.cli("constitution", "ratify", cluster.file("rules.yaml", rules));
   const round = await open(cluster, "Which <b>pump</b>?", ["ada", "ben", "kim"]);
@@ -17,4 +17,17 @@ test("a request to amend the constitution shows its precedents and the current t
   await expect(request).toContainText("name: Port");
   await request.getByRole("link", { name: "Which <b>pump</b>?" }).click();
   await expect(page).toHaveURL(new RegExp(round));
+
+  await page.goBack();
+  await button(page, "Propose a text").click();
+  const draft = page.getByLabel("The new constitution");
+  await draft.fill((await draft.inputValue()).replace("Port", "Harbour"));
+  await button(page, "Put it to the vote").click();
+  await expect(page.getByText("Your answer is recorded")).toBeVisible();
+
+  const ops = await signIn("ops");
+  await expect(ops.locator(".diff-line.good")).toHaveText(["+name: Harbour", "+version: 2"]);
+  await ops.getByRole("radio", { name: "The text by kim" }).check();
+  await button(ops, "Vote for it").click();
+  await expect.poll(() => cluster.query("deliberatic.constitution", {})).toMatchObject({ constitution: { name: "Harbour" } });
 });

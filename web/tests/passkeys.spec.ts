@@ -134,8 +134,8 @@ test("a person without a passkey is told so, and can still reject", async ({ clu
   await expect.poll(() => passkeysOf(cluster)).toEqual([]);
 
   await kim.goto(`/#/decisions/agora/${roundId}`);
-  await button(kim, "Approve").click();
-  await expect(kim.getByRole("alert")).toContainText("This needs a passkey, and you have none");
+  await expect(kim.getByText("This needs a passkey, and you have none")).toBeVisible();
+  await expect(button(kim, "Approve")).toHaveCount(0);
   await button(kim, "Reject").click();
   await expect(kim.getByText("Your answer is recorded: Reject")).toBeVisible();
 });

@@ -46,12 +46,17 @@ export function acpStanding(view: AcpView, gated: boolean): Standing {
   return { headline: doneBy("Rejected", no), more: yes.length > 0 ? "The answers against it weighed more." : undefined };
 }
 
+/** What an answer's weight is the product of. A line may break only between them. */
+const factorsOf = ({ domain_authority, trust_score, confidence }: AcpView["responses"][number]) =>
+  `Authority\u00a0${number(domain_authority)} × trust\u00a0${number(trust_score)} × ${percent(confidence)}\u00a0sure`;
+
 /** The answers and the decisions that it depends on, if there are any. */
 export function acpTally(view: AcpView) {
   const totals = view.resolution ?? view.tally;
   const [yes, no] = [Number(totals.votes_for), Number(totals.votes_against)];
   const rows = view.responses.map((r) => [
-    html`${text(r.participant_id)}<div class="reason">${r.confidence < 1 ? `${percent(r.confidence)} sure. ` : ""}${text(r.reason ?? "")}</div>`,
+    html`${text(r.participant_id)}<div class="reason">${text(r.reason ?? "")}</div>
+      <small class="muted">${factorsOf(r)}</small>`,
     r.response_type === "endorse" ? badge("Approved", "good") : badge("Rejected", "bad"),
     number(r.weight),
   ]);

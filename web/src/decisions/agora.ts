@@ -1,6 +1,6 @@
 import { html, nothing } from "lit";
 import { bar, legend } from "../ui/charts.js";
-import { count, duration, number, words } from "../ui/format.js";
+import { count, duration, names, number, words } from "../ui/format.js";
 import { badge, card, type Tone } from "../ui/layout.js";
 import { table } from "../ui/table.js";
 import { named } from "../ui/named.js";
@@ -21,14 +21,9 @@ export const whoChose = (view: AgoraView, choice: string) =>
 const startLimit = ({ startWithinMs }: AgoraView) =>
   startWithinMs ? ` The approval lapses unless the call starts within ${duration(startWithinMs)} of the decision.` : "";
 
-/** Whether the others could still approve an open round after this voter's no. */
-export function outlivesNo(view: AgoraView, voter: string): boolean {
-  const { panel, proposal: { voters, approvals } } = view;
-  if (panel?.veto) return false;
-  const left = voters.filter((id) => id !== voter && (voteOf(view, id)?.choice ?? "yes") === "yes");
-  const groupsCan = panel?.groups.every(({ members, need }) => members.filter((id) => left.includes(id)).length >= need);
-  return left.length >= (approvals ?? 1) && (groupsCan ?? true);
-}
+/** What a voter has chosen in person, while that counts. */
+export const ownChoice = (view: AgoraView, voter: string) =>
+  view.uncounted?.includes(voter) ? undefined : own(view.votes, voter)?.choice;
 
 function open(view: AgoraView, gated: boolean): Standing {
   const { votesNeeded, tally, proposal } = view;
@@ -74,6 +69,10 @@ export function agoraStanding(view: AgoraView, gated: boolean): Standing {
   if (outcome === "approved") return { headline: doneBy("Approved", view.approval?.approved_by ?? yes), more: no.length > 0 ? doneBy("Opposed", no) : undefined };
   if (outcome === "rejected" && view.panel?.veto && no.length > 0) {
     return { headline: doneBy("Rejected", no), more: "Under the rule of its domain, one rejection ends a request." };
+  }
+  const abstained = whoChose(view, "abstain");
+  if (outcome === "rejected" && no.length === 0 && abstained.length > 0) {
+    return { headline: `Not approved: ${names(abstained)} abstained.`, more: shortfall };
   }
   if (outcome === "rejected") return { headline: doneBy("Rejected", no), more: shortfall ?? "Approvals did not outweigh rejections." };
   return { headline: "Time ran out before it was decided.", more: shortfall };

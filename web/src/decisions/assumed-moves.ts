@@ -1,4 +1,4 @@
-// The moves where there is no query for them, as after a failover to a node of an earlier release.
+// The moves where the node refuses the query, as after a failover to a node of an earlier release.
 // They follow from the person's requests and roles. The cluster may refuse one, and then says why.
 import { query } from "../api/index.js";
 import { current } from "../identity/index.js";
@@ -31,7 +31,11 @@ function answersTo({ kind, context: c = {} }: Ask, me: string): Move[] {
     case "deliberatic.confirm": return choices("accept", "reject").map((m) => ({ ...m, target: c.winner as string }));
     case "deliberatic.review": return [...targets(c.positions, "id"), ...choices("none")];
     case "deliberatic.vote": return [...targets(c.texts, "hash"), ...choices("none")];
-    case "registry.set_domain": return [yes, { ...plain, kind: "registry.withdraw_domain" }];
+    case "registry.set_domain": {
+      const withdraw = { ...plain, kind: "registry.withdraw_domain" };
+      if (among(c.awaits)) return [yes, withdraw];
+      return c.by === me || among(c.agreed) ? [withdraw] : [];
+    }
     case "registry.withdraw_domain": {
       const agree = { kind: "registry.agree_reset", passkeys: among(c.with_passkey) ? [] : undefined };
       return [...(among(c.awaits) ? [agree] : []), ...(among(c.owners) ? [plain] : [])];
@@ -58,9 +62,10 @@ function byRole(d: Decision, me: string): Move[] {
   return [...(emergency?.includes(me) ? [alone] : []), ...(d.owner === me ? [callOff] : [])];
 }
 
-export async function assumedMoves(protocol: string, subject: string, shown?: Decision): Promise<Move[]> {
+export async function assumedMoves(shown: Decision | Ask): Promise<Move[]> {
   const me = current()?.id ?? "";
+  if (!("view" in shown)) return answersTo(shown, me);
   const { asks } = await query<{ asks: Ask[] }>("agent.inbox");
-  const about = asks.filter((ask) => ask.subject === subject && ask.kind.startsWith(`${protocol}.`));
-  return [...about.flatMap((ask) => answersTo(ask, me)), ...(shown && !shown.ended ? byRole(shown, me) : [])];
+  const about = asks.filter((ask) => ask.subject === shown.id && ask.kind.startsWith(`${shown.kind}.`));
+  return [...about.flatMap((ask) => answersTo(ask, me)), ...(shown.ended ? [] : byRole(shown, me))];
 }

@@ -29,7 +29,7 @@ import "./arguments.js";
 import { bounceHistory, bounceStanding, fetchPasses, latestDocument } from "./bounce.js";
 import { fetchDecision, fetchResult, isApprovedCall, outcomeOf, pathOf, protocolNames, typeName, type Decision, type Kind, type Result } from "./decision.js";
 import { earlierDecisions } from "./earlier.js";
-import { fetchMoves, type Allowed } from "./moves.js";
+import { fetchMoves, may, type Allowed } from "./moves.js";
 import { RoundDetails } from "./round-details.js";
 import { headCountNotes, roundMeasurements, roundParticipants, roundStanding } from "./round.js";
 import { approversTable, ruleCard } from "./rule.js";
@@ -95,7 +95,7 @@ export class DecisionView extends Component {
     const loaded = last?.decision.ended ? last : await this.fetch(last);
     const d = loaded.decision;
     // An ended decision stays the object that was verified, but its moves can still change.
-    Object.assign(loaded, await fetchMoves(d.kind, d.id, d));
+    Object.assign(loaded, await fetchMoves(d));
     if (isApprovedCall(d)) this.report = { result: await fetchResult(d) };
     this.standing = d.call && d.by && (!d.ended || isApprovedCall(d)) ? await fetchStanding(d.by, d.id) : undefined;
     if (isApprovedCall(d) && !this.standing && !this.endedStanding) void this.searchEnded(d);
@@ -153,7 +153,8 @@ export class DecisionView extends Component {
         ${decision.toolCall && !decision.ended ? html`<div>${this.renderStanding(loaded)}</div>` : nothing}
         <div class="decision-body">${this.renderBody(loaded)}</div>
         ${technical(this.renderDetails(loaded))}
-        <dd-answer .asks=${this.asks.filter(({ kind }) => !decision.ended || kind === "deliberatic.outcome")}
+        <dd-answer class=${decision.ended ? "afterwards" : ""} @answered=${this.loaded.reload}
+          .asks=${this.asks} .allowed=${{ moves: loaded.moves, blocked: loaded.blocked }}
           .decision=${decision} .offer=${this.standing?.approved_by ? undefined : this.standing}
           .document=${decision.kind === "bounce" ? latestDocument(decision.start, loaded.passes) : ""}></dd-answer>`;
     });
@@ -207,7 +208,7 @@ export class DecisionView extends Component {
 
   private renderBody({ decision: d, explained, passes, moves }: Loaded) {
     const round = d.kind === "deliberatic" ? d.view : undefined;
-    const prompt = d.kind === "bounce" && this.asks.length > 0 ? d.view.prompt : undefined;
+    const prompt = d.kind === "bounce" && may(moves, "bounce.pass") ? d.view.prompt : undefined;
     return html`<div class="stack">
         ${this.renderProposal(d)}
         ${round && explained ? html`<dd-arguments .view=${round} .explained=${explained} .moves=${moves} .asks=${this.asks}

@@ -13,7 +13,6 @@ import { card, facts, notice } from "../ui/layout.js";
 import { named } from "../ui/named.js";
 import { text } from "../ui/text.js";
 import { isObject } from "../ui/value.js";
-import type { Choice, Form } from "./forms.js";
 import "./policy-check.js";
 
 /** A proposed record, and what it replaces. */
@@ -32,8 +31,6 @@ interface Reset {
   owners: string[];
   at_ms: number;
   by?: string[];
-  awaits?: string[];
-  with_passkey?: string[];
 }
 
 /** What a change is compared with. An agreement signs its hash, so that no node can hide a difference. */
@@ -104,32 +101,9 @@ export function changeCard({ context }: Ask) {
   ]);
 }
 
-export function changeForm({ kind, subject, context }: Ask): Form {
-  const change = context as unknown as Change;
-  const pin = change.passkeys?.[current()?.id ?? ""];
-  const passkey = pin ?? change.passkey;
-  const choices: Choice[] = [
-    { label: "Agree", style: "primary", passkey, action: async () => [kind, await agreement(change)] },
-    { label: "Decline", style: "danger", passkey: pin, action: () => ["registry.withdraw_domain", { change: subject }] },
-  ];
-  return { choices: current()?.kind === "operator" ? [] : choices };
-}
-
 export function resetCard({ subject, context }: Ask) {
   const { owners, at_ms, by = [] } = context as unknown as Reset;
   return card(html`The rules of ${text(subject)} will be reset`, notice("warn", `On ${dateTime(at_ms)}, a new claim removes every record there`,
     html`${text(names(by))} asked for it. ${text(names(owners))} will own it, and can set new rules without the present members.
       Verifiers that require the present rule will refuse the new ones. If you did not expect this, ask one of the new owners to call it off.`));
-}
-
-export function resetForm({ kind, subject, context }: Ask): Form {
-  const callOff: Choice = { label: "Call off the reset", style: "danger", action: () => [kind, { reset: subject }] };
-  const { owners, at_ms, awaits = [], with_passkey = [] } = context as unknown as Reset;
-  const me = current()?.id ?? "";
-  const agree: Choice = {
-    label: "Agree to a reset without notice", style: "danger", passkey: with_passkey.includes(me),
-    action: () => ["registry.agree_reset", { claim: subject, owners, at_ms }],
-  };
-  const awaited = awaits.includes(me) && current()?.kind !== "operator";
-  return { choices: [...(awaited ? [agree] : []), ...(owners.includes(me) ? [callOff] : [])] };
 }

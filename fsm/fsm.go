@@ -65,6 +65,7 @@ type FSM struct {
 	answerTrees       answerTrees
 	heads             headCache
 	isScratch         bool // it serves one preview
+	isTrial           bool // it serves one judge
 }
 
 type handler struct {

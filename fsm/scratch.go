@@ -56,6 +56,15 @@ func (w world) IsScratch() bool { return w.f.isScratch }
 
 // Scratch implements [scratch.World].
 func (w world) Scratch() (scratch.State, error) {
+	s, err := w.newScratch()
+	if err != nil {
+		return nil, err
+	}
+	s.f.isScratch = true
+	return s, nil
+}
+
+func (w world) newScratch() (*scratchState, error) {
 	s := &scratchState{present: w, turn: &w.f.deciding}
 	c := Config{
 		Machines: w.f.machines, Speaks: w.f.speaks,
@@ -76,7 +85,6 @@ func (w world) Scratch() (scratch.State, error) {
 	if err != nil {
 		return nil, err
 	}
-	f.isScratch = true
 	s.world = world{f, newOverlay(w.tx)}
 	return s, nil
 }
@@ -101,7 +109,7 @@ func (s *scratchState) Apply(a scratch.Action) (json.RawMessage, error) {
 	if err != nil {
 		return nil, err
 	}
-	h, err := checks.admitUnsigned(it)
+	h, err := checks.admitPreview(it)
 	if err != nil {
 		return nil, err
 	}
@@ -150,8 +158,7 @@ func (s *scratchState) prepare(a scratch.Action, head Head) (*prepared, error) {
 	return &prepared{read: read, verified: sign.Assume(read)}, nil
 }
 
-// admitUnsigned makes the checks of an action's key and sender. It admits only administration: the preview of a
-// protocol's action would let its caller try secrets and see outcomes without a trace.
+// admitUnsigned makes the checks of an action's key and sender.
 func (s *screen) admitUnsigned(it *prepared) (h handler, _ error) {
 	a := it.action()
 	refusal, err := s.authenticate(it, func() {})
@@ -161,11 +168,20 @@ func (s *screen) admitUnsigned(it *prepared) (h handler, _ error) {
 	if refusal == nil && err == nil {
 		h, refusal, err = s.permit(a)
 	}
+	if refusal != nil && err == nil {
+		return h, refusal
+	}
+	return h, err
+}
+
+// admitPreview admits only administration: the preview of a protocol's action would let its caller try secrets and
+// see outcomes without a trace.
+func (s *screen) admitPreview(it *prepared) (handler, error) {
+	a := it.action()
+	h, err := s.admitUnsigned(it)
 	switch {
 	case err != nil:
 		return h, err
-	case refusal != nil:
-		return h, refusal
 	case h.machine != s.f.members && h.machine != s.f.registry:
 		return h, machine.Refuse(machine.CodeUnknownKind, "name an action of membership or registry", "%s has no preview", a.Kind)
 	}

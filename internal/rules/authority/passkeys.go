@@ -6,6 +6,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/rules/passkey"
 	"github.com/deliberd/deliberd/internal/rules/roster"
+	"github.com/deliberd/deliberd/internal/rules/scratch"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -27,7 +28,8 @@ type Passkeys interface {
 	Passkeys(id string) ([]Passkey, error)
 }
 
-func passkeysOf(w machine.World, id string) ([]Passkey, error) {
+// PasskeysOf lists the live passkeys of a principal.
+func PasskeysOf(w machine.World, id string) ([]Passkey, error) {
 	if known, ok := w.(Passkeys); ok {
 		return known.Passkeys(id)
 	}
@@ -42,7 +44,7 @@ func LivePasskey(w machine.World, id, kid string) (*Passkey, error) {
 	if kid == "" {
 		return nil, nil
 	}
-	all, err := passkeysOf(w, id)
+	all, err := PasskeysOf(w, id)
 	if i := slices.IndexFunc(all, func(p Passkey) bool { return p.KID == kid }); i >= 0 {
 		return &all[i], err
 	}
@@ -51,7 +53,7 @@ func LivePasskey(w machine.World, id, kid string) (*Passkey, error) {
 
 // hasPasskey reports whether a member has the pinned passkey or, without a pin, any.
 func hasPasskey(w machine.World, id, pin string) (bool, error) {
-	all, err := passkeysOf(w, id)
+	all, err := PasskeysOf(w, id)
 	return slices.ContainsFunc(all, func(p Passkey) bool { return pin == "" || p.KID == pin }), err
 }
 
@@ -68,6 +70,9 @@ func Asserted(s *machine.Step, assertion *machine.Assertion) (kid string, _ erro
 	if p == nil {
 		return "", machine.Refuse(passkey.CodeBad, "use one that `deliberd agent show "+s.Actor+"` lists",
 			"%s has no passkey %s, or it has been revoked", s.Actor, assertion.KID)
+	}
+	if scratch.IsTrial(s.World) { // a query asks whether this passkey would count
+		return p.KID, nil
 	}
 	return p.KID, VerifyAssertion(s, p.Passkey, *assertion)
 }

@@ -1,5 +1,5 @@
 // Package scratch is how a query applies actions to a state that is never stored. Package fsm provides that
-// state, and membership.preview uses it.
+// state, and membership.preview and package moves use it.
 package scratch
 
 import (

@@ -71,6 +71,7 @@ var texts = func() map[string]machinetest.Texts {
 				clearance(`{"level":1}`), clearance(`{"kind":"agent","level":1,"principal":"ada"}`), clearance(`{"kind":"node","level":1}`), clearance(`{"kind":"agent","level":-1}`),
 			},
 		},
+		"acp.moves":              {{`{"subject":"a"}`}, {`{}`, `{"subject":"a","kid":"b"}`}},
 		string(acp.QueryLineage): {{`{"id":"a/b","protocol":"agora","descendants":true,"limit":500}`}, {`{}`, `{"id":"a\u0000"}`, `{"id":"a","protocol":"x"}`, `{"id":"a","limit":501}`}},
 		string(acp.QueryGet):     {{`{` + id + `}`}, {`{}`, `{"proposal_id":"x"}`, `{"x":1,` + id + `}`}},
 		string(acp.QueryList): {

@@ -48,6 +48,7 @@ func TestBodiesAndParametersAreWhatTheirSchemasSay(t *testing.T) {
 			{`{}`, `{"status":"pending","after":"p/r","limit":500}`, `{"outcome":"timed-out"}`},
 			{`{"status":"open"}`, `{"outcome":"timed_out"}`, `{"status":"resolved","outcome":"vetoed"}`, `{"limit":0}`, `{"limit":501}`},
 		},
+		"agora.moves": {{`{"subject":"a"}`}, {`{}`, `{"subject":"a","kid":"b"}`}},
 		"agora.dissents": {
 			{`{}`, `{"roundId":"p/r","after":"00ff"}`, `{"agentId":"a","limit":1}`},
 			{`{"roundId":"p/r","agentId":"a"}`, `{"roundId":"p/r","after":"zz"}`, `{"agentId":"a","after":"abc"}`, `{"agentId":"a","limit":501}`},

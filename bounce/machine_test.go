@@ -340,6 +340,7 @@ func TestBodiesAndParametersAreWhatTheirSchemasSay(t *testing.T) {
 		"bounce.pass":  {{samplePass + `,"output":""}`, samplePass + `,"failure":"x"}`}, {sampleRun + `}`, samplePass + `,"output":"x","failure":"x"}`}},
 		"bounce.abort": {{sampleRun + `,"reason":"x"}`}, {sampleRun + `}`}},
 		"bounce.get":   {{sampleRun + `}`}, {`{"run":"x"}`}},
+		"bounce.moves": {{`{"subject":"a"}`}, {`{}`, `{"subject":"a","kid":"b"}`}},
 		"bounce.entry": {{sampleRun + `,"call":0}`}, {sampleRun + `,"call":-1}`}},
 		"bounce.list":  {{`{}`}, {`{"limit":101}`}},
 	})

@@ -139,6 +139,7 @@ func bodies() map[string]machinetest.Texts {
 		string(deliberatic.KindAmend):         {with("", `"text":"x"`), with("", "", `"text":""`, `"text":"x","version":1`)},
 		string(deliberatic.KindVote):          {with("", `"version":2`, `"hash":"`+strings.Repeat("0a", 32)+`","version":2`), with("", "", `"version":0`, `"hash":"","version":2`, `"hash":"0a","version":2`, `"hash":"`+strings.Repeat("0a", 32)+`"`)},
 		string(deliberatic.QueryHistory):      {with(`"agent":"ann"`, "", `"after":1,"domain":"risk","limit":1000`), with("", "", `"agent":"ann","after":0`, `"agent":"ann","after":"1"`, `"agent":"ann","limit":1001`, `"agent":"ann","domain":"*"`)},
+		"deliberatic.moves":                   {{`{"subject":"a"}`}, {`{}`, `{"subject":"a","kid":"b"}`}},
 		string(deliberatic.QueryLeaders):      {with("", "", `"after":"ann","domain":"risk","limit":1`), with("", `"after":""`, `"limit":0`, `"domain":""`, `"agent":"ann"`)},
 		string(deliberatic.QueryDissents):     {with("", "", `"after":"x","agent":"ann","domain":"risk","limit":1,"status":"open"`), with("", `"status":"told"`, `"agent":""`, `"after":""`, `"limit":1001`)},
 		string(deliberatic.QueryConstitution): {with("", "", `"version":1`, `"author":"ann"`), with("", `"author":"ann","version":1`, `"author":""`, `"version":0`, `"version":2147483648`, `"version":"1"`)},

@@ -71,6 +71,7 @@ func cases(t testing.TB) map[string]machinetest.Texts {
 				group(`{"need":1,"holders":"a.*"}`), group(`{"need":1,"members":{"a":"short"}}`), group(`{"need":1,"holders":"a","members":{}}`)}},
 		string(KindWithdrawDomain): {{`{"reset":"a.*"}`, `{"change":"` + strings.Repeat("0", 64) + `"}`}, {`{}`, `{"change":"a"}`}},
 		string(KindAgreeReset):     {{`{"claim":"a.*","owners":["op0"],"at_ms":1}`}, {`{}`, `{"claim":"a.*","owners":[],"at_ms":1}`}},
+		"registry.moves":           {{`{"subject":"a"}`}, {`{}`, `{"subject":"a","kid":"b"}`}},
 		string(QueryDefects):       {{`{}`, `{"within":"a.*"}`}, {`{"within":"a*"}`}},
 		string(QueryDomain):        {{`{"domain":"a.*"}`, `{"domain":"a"}`}, {`{}`, `{"domain":"a*"}`}},
 		"registry.domain_change":   {{`{"change":"` + strings.Repeat("0", 64) + `"}`}, {`{}`, `{"change":"a"}`}},

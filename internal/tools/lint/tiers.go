@@ -62,7 +62,7 @@ var directories = [...][]string{
 		"internal/rules/inbox", "internal/rules/listing", "internal/rules/mintconfig", "internal/rules/roster", "internal/rules/toolcall",
 		"internal/rules/authority", "internal/rules/passkey", "internal/rules/scratch", "internal/rules/spare", "internal/rules/succession",
 		"internal/rules/voiding", "internal/rules/activity", "internal/rules/remedy", "internal/rules/stored",
-		"internal/rules/handover",
+		"internal/rules/handover", "internal/rules/moves",
 	},
 	base: {"machine", "internal/base"},
 }

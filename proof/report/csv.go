@@ -98,11 +98,9 @@ func (s *sheet) bytes() []byte {
 	for _, row := range append([][]string{header}, s.rows...) {
 		cells := slices.Clone(row)
 		for i, cell := range cells {
-			if strings.ContainsAny(cell, "\",;\t\n") || strings.HasPrefix(cell, " ") {
-				cells[i] = spreadsheet.Quote(strings.ReplaceAll(cell, "\n", "\r\n"))
-			}
+			cells[i] = strings.ReplaceAll(cell, "\n", "\r\n")
 		}
-		out = append(out, strings.Join(cells, ",")+"\r\n"...)
+		out = append(out, spreadsheet.Row(cells)...)
 	}
 	return out
 }

@@ -22,6 +22,15 @@ func Guard(text string) string {
 	return formula.ReplaceAllString(text, "$1'$2")
 }
 
-// Quote keeps a text in one cell. Package csv quotes only for commas, but LibreOffice also separates cells at
-// semicolons and tabs.
-func Quote(text string) string { return `"` + strings.ReplaceAll(text, `"`, `""`) + `"` }
+// Row is one line of a file. It quotes only the cells that need it, so that awk and cut can read the others. Package
+// csv would not quote for semicolons and tabs, at which LibreOffice also separates cells.
+func Row(cells []string) string {
+	written := make([]string, len(cells))
+	for i, cell := range cells {
+		if strings.ContainsAny(cell, "\",;\t\r\n") || strings.HasPrefix(cell, " ") {
+			cell = `"` + strings.ReplaceAll(cell, `"`, `""`) + `"`
+		}
+		written[i] = cell
+	}
+	return strings.Join(written, ",") + "\r\n"
+}

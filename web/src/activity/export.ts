@@ -38,7 +38,7 @@ function cell(value: string | number | undefined): string {
   const guarded = String(value ?? "")
     .replace(/^[\t\r\n]/, "'$&")
     .replace(/(^|[;\r\n\t])([ "]*[=+\-@＝＋－＠])/g, "$1'$2");
-  return `"${guarded.replaceAll('"', '""')}"`;
+  return /^ |[",;\t\r\n]/.test(guarded) ? `"${guarded.replaceAll('"', '""')}"` : guarded;
 }
 
 const byteOrderMark = "\ufeff";

@@ -81,7 +81,7 @@ func TestTheDeepestEventSurvivesAnExport(t *testing.T) {
 
 func TestTheTableMarksAnApprovalThatOnlyARowClaims(t *testing.T) {
 	_, table := written([2]string{activity.LoggedEvent, `{"rows":[{"result":"approved","subject":"lead"}]}`})
-	if text := table.String(); !strings.Contains(text, `,"reported approved","","","","lead",`) {
+	if text := table.String(); !strings.Contains(text, `,reported approved,,,,lead,`) {
 		t.Error(text)
 	}
 }

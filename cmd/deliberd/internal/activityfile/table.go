@@ -42,11 +42,7 @@ func cells(it activity.Item) []string {
 }
 
 func writeRow(w io.Writer, row []string) error {
-	quoted := make([]string, len(row))
-	for i, cell := range row {
-		quoted[i] = spreadsheet.Quote(cell)
-	}
-	_, err := io.WriteString(w, strings.Join(quoted, ",")+"\r\n")
+	_, err := io.WriteString(w, spreadsheet.Row(row))
 	return err
 }
 

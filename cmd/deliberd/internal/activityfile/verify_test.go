@@ -134,7 +134,7 @@ func TestVerifyAcceptsOnlyWhatTheProofsShow(t *testing.T) {
 	}
 
 	rows := slices.Collect(strings.Lines(e.table))
-	if !strings.Contains(e.table, `,"'=cmd|`) || !strings.HasSuffix(rows[1], "\r\n") || !strings.HasPrefix(rows[1], `"1970-01-01T00:00:00.009Z","call",`) {
+	if !strings.Contains(e.table, ",'=cmd|") || !strings.HasSuffix(rows[1], "\r\n") || !strings.HasPrefix(rows[1], "1970-01-01T00:00:00.009Z,call,") {
 		t.Errorf("the table is\n%s", e.table)
 	}
 	utf16 := must(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(e.table))

@@ -68,10 +68,9 @@ func mayHaveRemote(ctx context.Context, project, target string) bool {
 	if err != nil {
 		return true
 	}
-	remotes, err := repository.Run(ctx, "remote", "--verbose")
-	for line := range strings.Lines(remotes) {
-		_, rest, _ := strings.Cut(line, "\t")
-		if end := strings.LastIndex(rest, " ("); end >= 0 && localTarget(project, rest[:end]) == target {
+	remotes, err := repository.RemoteURLs(ctx)
+	for _, remote := range remotes {
+		if localTarget(project, remote.URL) == target {
 			return true
 		}
 	}

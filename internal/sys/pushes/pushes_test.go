@@ -126,7 +126,7 @@ func TestGitSaysWhatALinePushes(t *testing.T) {
 	s.want(toUnknown, "git push gone @:x", `git push origin "$BRANCH"`, "git push -n --no-dry-run", "sudo git push",
 		"GIT_DIR=../other/.git git push", "git --git-dir ../other/.git push", "./git push", "git -C ../none push",
 		"git ship")
-	s.want(CodeRejected, "git push orign main")
+	s.want(CodeRejected, "git push orign main", "git push origin/feat", "git push -u origin/v1.2 @", "git push büro")
 	s.want(CodeRejected, "git push origin @:draft", "git push origin none", "git -c push.default=simple push",
 		"git push origin -d none")
 	s.want(CodeSeparately, "git commit -am x && git push", "git switch main; git p", "./build.sh && git push",

@@ -39,11 +39,10 @@ func Address(root, url string) string {
 }
 
 func (r clone) remotes(ctx context.Context) (found []remote, _ error) {
-	out, err := r.Run(ctx, "remote", "--verbose")
-	for _, text := range lines(out) {
-		if text, pushes := strings.CutSuffix(text, " (push)"); pushes {
-			name, url, _ := strings.Cut(text, "\t")
-			found = append(found, remote{name, url})
+	urls, err := r.RemoteURLs(ctx)
+	for _, u := range urls {
+		if u.Push {
+			found = append(found, remote{u.Name, u.URL})
 		}
 	}
 	return found, err

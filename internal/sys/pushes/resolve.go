@@ -95,9 +95,15 @@ func (c *command) resolve(ctx context.Context, listed func(string) bool) (found 
 
 var refusedTransport = lazyregexp.New(`(?m)^fatal: transport '(.*)' not allowed$`)
 
-// noSuchRemote is git's answer for a name that is neither a remote nor a directory. In a clone that has remotes, it is
-// a mistyped one.
-var noSuchRemote = lazyregexp.New(`(?m)^fatal: '[\w-]+' does not appear to be a git repository$`)
+var noRepository = lazyregexp.New(`(?m)^fatal: '(.+)' does not appear to be a git repository$`)
+
+// noSuchRemote reports whether git has found no repository at a path that is no remote's. In a clone that has remotes,
+// it is a mistyped name.
+func noSuchRemote(stderr string, remotes []remote) bool {
+	path := noRepository.FindStringSubmatch(stderr)
+	return path != nil && len(remotes) > 0 &&
+		!slices.ContainsFunc(remotes, func(r remote) bool { return strings.TrimPrefix(r.url, "file://") == path[1] })
+}
 
 // try makes the dry run. A first one without any transport tells a mistake, such as a branch without an upstream,
 // from a remote that does not answer.
@@ -108,7 +114,8 @@ func (c *command) try(ctx context.Context, r clone, remotes []remote) ([]plan, e
 	if !failed {
 		return nil, fmt.Errorf("a push without a transport has not been refused: %v", err)
 	}
-	if transport := refusedTransport.FindStringSubmatch(exit.Stderr); transport == nil {
+	transport := refusedTransport.FindStringSubmatch(exit.Stderr)
+	if transport == nil {
 		return nil, r.rejected(exit.Stderr)
 	} else if transport[1] != "file" && c.namesAddress(remotes) {
 		// To contact it would let a model send data out of its sandbox unasked.
@@ -117,7 +124,7 @@ func (c *command) try(ctx context.Context, r clone, remotes []remote) ([]plan, e
 	out, err := r.Remote(ctx, "push", args...)
 	if exit, failed = errors.AsType[*git.ExitError](err); failed && exit.Status == 1 {
 		return nil, r.rejected(strings.Join(rejectedRef.FindAllString(out, 10), "") + exit.Stderr)
-	} else if failed && len(remotes) > 0 && noSuchRemote.MatchString(exit.Stderr) {
+	} else if failed && transport[1] == "file" && noSuchRemote(exit.Stderr, remotes) {
 		return nil, r.rejected(exit.Stderr)
 	} else if err != nil {
 		return nil, unreachable

@@ -60,6 +60,9 @@ func lossText(change toolcall.Change) string {
 	if change.MoreLost > 0 {
 		text += fmt.Sprintf(" and %d more", change.MoreLost)
 	}
+	if change.MayLoseMore {
+		text += "; this list may be incomplete"
+	}
 	return text
 }
 

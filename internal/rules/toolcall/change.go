@@ -15,6 +15,8 @@ type Change struct {
 	MoreLost uint64   `json:"more_lost,omitempty"` // the number of further files, which are not listed
 	Scripts  []Script `json:"scripts,omitempty"`
 	Diffs    []Diff   `json:"diffs,omitempty"`
+	// MayLoseMore says that the call may lose more than git could foresee.
+	MayLoseMore bool `json:"may_lose_more,omitempty"`
 }
 
 // Push is what one push does to one repository.

@@ -3,6 +3,7 @@ package loss
 // The list of effects says which files a command writes. This file says whether it removes, replaces or edits them.
 
 import (
+	"cmp"
 	"io/fs"
 	"path/filepath"
 	"slices"
@@ -120,7 +121,8 @@ func (e examiner) move(from, to string) survey {
 		return moved
 	}
 	e.unsettled = e.unsettled || len(moved.lost) > 0 || !moved.complete
-	if !exists(from) { // the line makes it
+	defer e.follow(moved, from, to) // afterwards, since the move does not replace what it brings
+	if !exists(from) {              // the line makes it
 		return e.replace("", to)
 	}
 	_ = filepath.WalkDir(from, func(file string, entry fs.DirEntry, err error) error {
@@ -138,6 +140,15 @@ func (e examiner) move(from, to string) survey {
 		return survey{complete: true}
 	}
 	return e.stock.survey(e.ctx, target{paths: []string{to}})
+}
+
+// follow notes where a move takes some work, so that a later part is seen to lose it there.
+func (e examiner) follow(work survey, from, to string) {
+	for file, loss := range work.lost {
+		if rest, ok := strings.CutPrefix(cmp.Or(e.stock.moved[file].to, file), from); ok {
+			e.stock.moved[file] = movedWork{loss, to + rest}
+		}
+	}
 }
 
 // ofCopy finds the files that a source has with other content, or that rsync deletes because no source has them.

@@ -72,6 +72,7 @@ func (e examiner) ofGit(dir string, parts []agentcall.Part) (found survey) {
 			found = d.survey(command)
 			found.complete = found.complete && d.git.Config("submodule.recurse") == nil
 		}
+		e.unsettled = e.unsettled || !found.complete && writesIndex(p)
 		return found
 	case destroys && command == "branch":
 		found.complete = !e.refsMove && d.flags.Parse(args) == nil && d.open() && d.deletesSpareBranches()
@@ -114,8 +115,7 @@ func (e examiner) followsCommit(dir string, parts []agentcall.Part) bool {
 	if about.Extended || about.Wrapped || len(about.Environment) > 0 || len(about.Dirs) != 1 {
 		return false
 	}
-	flags := switches("all,a quiet,q no-verify,n signoff,s amend no-edit")
-	flags.StringP("message", "m", "", "")
+	flags := commitFlags()
 	at, words := subcommand(about.Dirs[0], before)
 	return at == dir && slices.Index(words, "commit") == 0 && flags.Parse(words[1:]) == nil && flags.Changed("all")
 }
@@ -156,6 +156,12 @@ func switches(options string) *pflag.FlagSet {
 		name, letter, _ := strings.Cut(option, ",")
 		flags.CountP(name, letter, "")
 	}
+	return flags
+}
+
+func commitFlags() *pflag.FlagSet {
+	flags := switches("all,a quiet,q no-verify,n signoff,s amend no-edit")
+	flags.StringP("message", "m", "", "")
 	return flags
 }
 
@@ -223,11 +229,14 @@ func (d discard) isCommit(word string) bool {
 
 // restored is what is lost when the files of the index, and those of a source, are written anew.
 func (d discard) restored(source string, pathspecs []string, index bool) survey {
-	options := []string{"-z", "--error-unmatch"}
-	if source == "" && index {
+	options := []string{"-z"}
+	if !d.unsettled { // otherwise a name may match by then
+		options = append(options, "--error-unmatch")
+	}
+	if source == "" && (index || d.unsettled && d.stock.indexChanges) {
 		source = "HEAD"
 	}
-	if d.adds && index {
+	if d.adds {
 		options = append(options, "--cached", "--others", "--exclude-standard")
 	}
 	if source != "" {
@@ -237,7 +246,7 @@ func (d discard) restored(source string, pathspecs []string, index bool) survey 
 	if err != nil {
 		return survey{}
 	}
-	t, submodules := target{index: index, fromIndex: !index && source == ""}, false
+	t, submodules := target{paths: d.arrivals(), index: index, fromIndex: !index && source == ""}, false
 	if d.committed && (source == "" || source == "HEAD") {
 		t.only = func(file string) bool { return !d.stock.tree(d.ctx, d.root).index[nameIn(d.root, file)].watched }
 	}
@@ -253,12 +262,25 @@ func (d discard) restored(source string, pathspecs []string, index bool) survey 
 	return found
 }
 
+// arrivals lists the files to which earlier parts move work. Git cannot say yet whether a command reaches them.
+func (d discard) arrivals() (files []string) {
+	for _, work := range d.stock.moved {
+		if d.stock.place.RootOf(work.to) == d.root {
+			files = append(files, work.to)
+		}
+	}
+	return files
+}
+
 // cleaned is what is lost with the files that a dry run of git clean names.
 func (d discard) cleaned(pathspecs []string) survey {
 	var options []string
 	for _, name := range []string{"force", "d", "x", "X"} {
 		n, _ := d.flags.GetCount(name) // it is declared
 		options = append(options, slices.Repeat([]string{"-" + name[:1]}, max(0, min(n, 2)))...)
+	}
+	if d.adds { // git enters a directory once it tracks a file there
+		options = append(options, "-d")
 	}
 	excluded, _ := d.flags.GetStringArray("exclude")
 	if slices.ContainsFunc(d.earlier, d.changesIgnored) { // today's rules then spare nothing
@@ -274,7 +296,7 @@ func (d discard) cleaned(pathspecs []string) survey {
 	if err != nil {
 		return survey{}
 	}
-	var t target
+	t := target{paths: d.arrivals()}
 	for line := range strings.SplitSeq(out, "\n") {
 		name, removes := strings.CutPrefix(line, "Would remove ")
 		if removes && strings.HasPrefix(name, `"`) {
@@ -286,5 +308,9 @@ func (d discard) cleaned(pathspecs []string) survey {
 			t.paths = append(t.paths, filepath.Join(d.dir, name))
 		}
 	}
-	return d.stock.survey(d.ctx, t)
+	found := d.stock.survey(d.ctx, t)
+	if d.unsettled && d.stock.indexChanges { // any file may be untracked by then
+		found.add(d.restored("", pathspecs, false))
+	}
+	return found
 }

@@ -47,20 +47,27 @@ type Findings struct {
 	headMoves bool // an earlier part may lead to another commit
 	refsMove  bool // an earlier part may change which commits the refs have
 	adds      bool // an earlier part may put untracked files into the index, with which git then discards them
+
+	indexWriters int  // the parts of the whole call that may write to the index
+	mayLoseMore  bool // a part may lose what today's files do not show
+}
+
+func newFindings(call agentcall.Call, s *stock, privacy Privacy) *Findings {
+	return &Findings{call: call, stock: s, privacy: privacy, texts: map[string]string{}, lost: map[string]toolcall.Loss{}}
 }
 
 // Examine returns a copy of a call with the effects that its files show.
 func Examine(ctx context.Context, call agentcall.Call, run *runfiles.Ledger, privacy Privacy) (agentcall.Call, *Findings) {
-	f := &Findings{
-		call: call, stock: newStock(places.Of(call.Project), run), privacy: privacy,
-		texts: map[string]string{}, lost: map[string]toolcall.Loss{},
-	}
+	f := newFindings(call, newStock(places.Of(call.Project), run), privacy)
 	mayChange := func(p agentcall.Part) bool { return agentcall.Does(p)&(effects.Read|effects.Plan) == 0 }
 	if !slices.ContainsFunc(call.Parts, mayChange) {
 		return call, f
 	}
 	ctx, cancel := context.WithTimeout(ctx, maxTime)
 	defer cancel()
+	counter := indexCounter{examiner{ctx, newFindings(call, f.stock, privacy)}}
+	agentcall.Examined(call, counter)
+	f.indexWriters = counter.indexWriters
 	return agentcall.Examined(call, examiner{ctx, f}), f
 }
 
@@ -73,7 +80,8 @@ type examiner struct {
 func (e examiner) Does(parts []agentcall.Part, dir string) (effects.Set, bool) {
 	p := parts[len(parts)-1]
 	about := agentcall.About(p)
-	does := about.Command.Does
+	does, settled := about.Command.Does, !e.unsettled
+	e.stock.indexChanges = e.anotherWritesIndex(p)
 	var found survey
 	switch {
 	case about.Kind == agentcall.Edit:
@@ -85,18 +93,19 @@ func (e examiner) Does(parts []agentcall.Part, dir string) (effects.Set, bool) {
 		}
 		found = e.ofTool(p, dir)
 	case len(p.Words) > 0 && e.call.Tool != agentcall.Fetch:
-		settled := !e.unsettled
 		found = e.ofCommand(parts)
 		found.complete = found.complete && settled
+		e.mayLoseMore = e.mayLoseMore || does&effects.Destroy != 0 && !found.complete
 		does |= e.ofStatements(parts) | beyondFiles(p)
 	}
 	maps.Copy(e.lost, found.lost)
 	if len(found.lost) > 0 {
+		e.mayLoseMore = e.mayLoseMore || !settled
 		return does | effects.Destroy, true
 	} else if found.complete {
 		does &^= effects.Destroy
 	}
-	return does, false
+	return does, does&effects.Destroy != 0 && !settled
 }
 
 // Describe adds the lost files and the scripts to a change.
@@ -109,6 +118,7 @@ func (f *Findings) Describe(change *toolcall.Change) {
 		change.Lost = append(change.Lost, loss)
 	}
 	change.MoreLost, change.Scripts = uint64(len(files)-len(listed)), f.scripts
+	change.MayLoseMore = f.mayLoseMore && len(files) > 0
 }
 
 // Same compares two examinations of a call, also in what a request leaves out. Both may be nil.

@@ -61,15 +61,19 @@ func tool(name string, arguments ...string) agentcall.Payload {
 	return p
 }
 
-// expect compares a call's risky effects, and after them its lost files.
-func (d desk) expect(p agentcall.Payload, want string) (*Findings, toolcall.Change) {
-	d.Helper()
+func (d desk) examine(p agentcall.Payload) (agentcall.Call, *Findings) {
 	p.Dir = d.Path("app")
 	run := runfiles.Of(d.Path("runs"), "run")
 	run.Note(runfiles.Call{After: runfiles.LastResult(d.Path("transcript"))})
-	call, found := Examine(d.Context(), p.Call("claude-code", ""), run, Privacy{
+	return Examine(d.Context(), p.Call("claude-code", ""), run, Privacy{
 		Hidden: func(string) bool { return false }, Mask: strings.Clone,
 	})
+}
+
+// expect compares a call's risky effects, and after them its lost files.
+func (d desk) expect(p agentcall.Payload, want string) (*Findings, toolcall.Change) {
+	d.Helper()
+	call, found := d.examine(p)
 	var does effects.Set
 	for _, part := range call.Parts {
 		does |= agentcall.About(part).Command.Does & effects.Risky
@@ -138,7 +142,7 @@ func TestACommandDestroysWhatGitCannotRestore(t *testing.T) {
 		},
 		"destroy notes.md": {
 			"echo '# Notes' > notes.md", ": > notes.md", "ls &> notes.md", "mv clean.go notes.md", "cp clean.go notes.md",
-			"install -m 644 clean.go notes.md", "mv notes.md /dev/null",
+			"install -m 644 clean.go notes.md", "mv notes.md /dev/null", "mv notes.md x && rm x",
 			"ls | tee notes.md", "truncate -s0 notes.md", "ln -sf clean.go notes.md", "cd src && rm ../*.md",
 			"sh -c 'rm notes.md'", "git clean -fq", "git mv -f clean.go notes.md", "rm notes.md $OTHER",
 			`python3 -c "open('notes.md','w').write('x')"`, `python3 -c "import os; os.remove('notes.md')"`,
@@ -149,12 +153,12 @@ func TestACommandDestroysWhatGitCannotRestore(t *testing.T) {
 			"cp -r new/. src", "rsync -a --delete docs/ src/", "find src -name '*.go' | xargs rm",
 		},
 		"destroy assumed.go src/edited.go staged.go": {"git reset --hard", "cd src && git checkout -f"},
-		"destroy staged.go":                          {"git restore -SW staged.go"},
+		"destroy staged.go":                          {"git restore -SW staged.go", "git reset && git restore staged.go"},
 		"destroy out/data.json":                      {"rm -rf out", "git clean -fdx out", "find out -type f -exec rm {} +"},
 		"destroy local.txt out/data.json":            {"git clean -fdX"},
 		"destroy docs/Bücher.md":                     {"rm -r link/", "git clean -fd '*cher.md'"},
 		"destroy": {
-			"rm $FILE", "rm ../other", "rm -rf .git", "mv notes.md x && rm x", "git reset && git restore staged.go",
+			"rm $FILE", "rm ../other", "rm -rf .git",
 			"git checkout -B other", "git stash drop", "docker rm -f $(docker ps -aq)", "pkill -9 python",
 		},
 		"publish destroy": {`curl https://api.example.com/graphql -d '{"query":"mutation { volumeDelete(id: 1) }"}'`},
@@ -177,7 +181,7 @@ func TestACommandDestroysWhatGitCannotRestore(t *testing.T) {
 	d.Write("app/plan.md", "untracked\n")
 	d.expect(shell("git add -A && git reset --hard"), "destroy plan.md")
 	d.expect(shell("git add . && git checkout -f"), "destroy plan.md")
-	d.expect(shell("git add -N . && git checkout ."), "destroy")
+	d.expect(shell("git add -N . && git checkout ."), "destroy plan.md")
 	d.expect(shell("git add -A && git commit -m x && rm clean.go"), "")
 }
 

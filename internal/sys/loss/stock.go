@@ -37,10 +37,21 @@ type stock struct {
 	entries int
 	asked   int
 	read    int64
+
+	indexChanges bool                 // another part than the current one may write to the index
+	moved        map[string]movedWork // by the file that has it today
+}
+
+// movedWork is content that git lacks, and that an earlier part moves.
+type movedWork struct {
+	toolcall.Loss
+	to string
 }
 
 func newStock(place *places.Project, run *runfiles.Ledger) *stock {
-	return &stock{place: place, run: run, trees: map[string]*tree{}, builds: map[string]bool{}}
+	return &stock{
+		place: place, run: run, trees: map[string]*tree{}, builds: map[string]bool{}, moved: map[string]movedWork{},
+	}
 }
 
 func (s *stock) tree(ctx context.Context, root string) *tree {
@@ -76,6 +87,7 @@ func (s *stock) survey(ctx context.Context, t target) survey {
 	found := survey{lost: map[string]toolcall.Loss{}, complete: true}
 	byRoot := map[string]map[string]fs.FileInfo{}
 	for _, path := range t.paths {
+		maps.Copy(found.lost, s.movedTo(ctx, path))
 		root := s.place.RootOf(path)
 		if root == "" || slices.Contains(namesIn(root, path), ".git") {
 			found.complete = found.complete && s.place.Disposable(path)
@@ -109,6 +121,20 @@ func (s *stock) survey(ctx context.Context, t target) survey {
 		}
 	}
 	return found
+}
+
+// movedTo finds the work that earlier parts move to a path.
+func (s *stock) movedTo(ctx context.Context, path string) map[string]toolcall.Loss {
+	lost := map[string]toolcall.Loss{}
+	if ctx.Err() != nil {
+		return lost
+	}
+	for file, work := range s.moved {
+		if rest, ok := strings.CutPrefix(work.to, path); ok && (rest == "" || rest[0] == filepath.Separator) {
+			lost[file] = work.Loss
+		}
+	}
+	return lost
 }
 
 // setAside finds the work that the run has moved to a scratch directory.
@@ -173,6 +199,9 @@ func (s *stock) lostIn(ctx context.Context, t *tree, files map[string]fs.FileInf
 	lost := map[string]toolcall.Loss{}
 	// Staging or moving somebody's work does not make it safe to delete: the next commit -a drops it from the index.
 	needsCommit := func(file string) bool {
+		if s.indexChanges && !s.run.Generated(file, files[file]) && !t.index[nameIn(t.root, file)].conflict {
+			return true
+		}
 		return of.index || !of.fromIndex && (s.run.Staged(file) || s.run.Mixed(file))
 	}
 	kept := func(file string) bool {

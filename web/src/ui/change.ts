@@ -13,6 +13,7 @@ const change = {
   pushes: [{ remote: "", url: "", server: "", repository: "", unknown: "", state: "", updates: [update] }],
   lost: [{ path: "", state: "", bytes: 0 }],
   more_lost: 0,
+  may_lose_more: false,
   scripts: [{ path: "", sha256: "", text: "", cut: false }],
   diffs: [{ path: "", text: "", cut: false }],
 };

@@ -68,7 +68,7 @@ function size(bytes: number): string {
   return `${number((bytes / 1024 ** unit).toFixed(1))} ${["B", "KiB", "MiB", "GiB"][unit] ?? ""}`;
 }
 
-function lossView({ lost, more_lost }: Change) {
+function lossView({ lost, more_lost, may_lose_more }: Change) {
   if (lost.length + more_lost === 0) return nothing;
   const rows = lost.map(({ path, state, bytes }) => html`<li>
     <code>${text(path)}</code> <small class="muted">${text(lossWords.get(state) ?? state)}, ${size(bytes)}</small>
@@ -76,6 +76,7 @@ function lossView({ lost, more_lost }: Change) {
   return html`<div class="change-list bad">
     <strong class="toned">Git cannot restore ${count(lost.length + more_lost, "file")}</strong>
     <ul>${rows}${unlisted(more_lost, "file")}</ul>
+    ${may_lose_more ? html`<small>This list may be incomplete.</small>` : nothing}
   </div>`;
 }
 

@@ -30,6 +30,7 @@ func printCallChange(w io.Writer, c *toolcall.Change) {
 		fmt.Fprintf(w, "    %s (%s, %s)\n", toolcall.Name(loss.Path), toolcall.Name(loss.State), cli.Size(loss.Bytes))
 	}
 	fmt.Fprint(w, cli.Yes(c.MoreLost > 0, "    and "+cli.Counted(c.MoreLost, "unlisted file")+"\n"))
+	fmt.Fprint(w, cli.Yes(c.MayLoseMore, "    This list may be incomplete.\n"))
 	const cut = " (only the beginning)"
 	for _, s := range c.Scripts {
 		name := "script " + toolcall.Name(s.Path) + ", SHA-256 " + toolcall.Name(s.SHA256)

@@ -11,7 +11,7 @@ func TestAChangeFollowsTheCommandAsTheRequestersStatement(t *testing.T) {
 	printed := func(tool string) string {
 		r := request{held: &machine.Held{Agent: "codex"}}
 		err := r.show([]byte(`{"type":"tool_call","id":"1","server":"s","tool":"` + tool + `","arguments":{
-			"command":"make; git push -f","directory":"/p","change":{"held":"git push -f",
+			"command":"make; git push -f","directory":"/p","change":{"held":"git push -f","may_lose_more":true,
 			"lost":[{"path":"a.csv","state":"ignored","bytes":2048}],"scripts":[{"path":"s.sh","sha256":"5e"}],
 			"diffs":[{"path":"b","text":"-x\n+y\n","cut":true}],
 			"pushes":[{"remote":"origin","url":"/shop.git","updates":[{"ref":"refs/heads/main","old":"a1","new":"b2",
@@ -40,6 +40,7 @@ What it changes, as the requester says (the cluster cannot check this):
         c.go
   loses what git cannot restore, in 1 file:
     a.csv (ignored, 2.0 KiB)
+    This list may be incomplete.
   script s.sh, SHA-256 5e: its text is not shown
   difference in b (only the beginning):
     | -x

@@ -124,6 +124,9 @@ func rowTitle(ask client.Ask) string {
 	if ask.Call != nil {
 		return effectsLabel(ask.Call.Held) + callTitle(ask.Call)
 	}
+	if push, ok := pushOf(ask); ok {
+		return pushTitle(push)
+	}
 	if !isRound(ask) {
 		return cli.Line(ask.Title, 60)
 	}

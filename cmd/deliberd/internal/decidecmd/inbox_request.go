@@ -179,16 +179,12 @@ func (r request) print(w io.Writer) {
 	}
 	var body strings.Builder
 	r.change.print(&body)
-	fields := toolcall.Call{Arguments: r.content}.Fields()
 	stated := statedChange(r.Call, r.content)
-	apart := map[string]bool{toolcall.EarlierField: len(r.history.decisions) > 0, toolcall.ChangeArgument: stated != nil}
-	for _, f := range fields {
-		if !apart[f.Name] {
-			printValue(&body, toolcall.Name(f.Name), f.Value)
-		}
-	}
-	if len(fields) == 0 && r.content != nil {
-		fmt.Fprintf(&body, "  %s\n", toolcall.Escape(string(r.content)))
+	if push, ok := readPush(r.action); ok {
+		head += "\n" + pushTitle(push)
+		printPushRequest(&body, push)
+	} else {
+		r.printFields(&body, stated)
 	}
 	printCallChange(&body, stated)
 	r.printRound(&body)
@@ -217,6 +213,20 @@ func (r request) print(w io.Writer) {
 			toolcall.Escape(r.Call.Repeats)+".")
 	}
 	cli.Facts(w, slices.Concat(facts, r.ruleFacts(), r.meritFacts(), answerFacts(r.answers))...)
+}
+
+// printFields leaves out what has a section of its own.
+func (r request) printFields(w io.Writer, stated *toolcall.Change) {
+	fields := toolcall.Call{Arguments: r.content}.Fields()
+	apart := map[string]bool{toolcall.EarlierField: len(r.history.decisions) > 0, toolcall.ChangeArgument: stated != nil}
+	for _, f := range fields {
+		if !apart[f.Name] {
+			printValue(w, toolcall.Name(f.Name), f.Value)
+		}
+	}
+	if len(fields) == 0 && r.content != nil {
+		fmt.Fprintf(w, "  %s\n", toolcall.Escape(string(r.content)))
+	}
 }
 
 // requesterFacts say who asks, as the registry has it, and where the call was held, as the requester says.

@@ -38,6 +38,16 @@ async function usable(id: string): Promise<Passkey[]> {
     "open the console there; the Devices page says how to change the address");
 }
 
+const disjunction = new Intl.ListFormat("en-GB", { type: "disjunction" });
+
+export const anyOf = (all: Passkey[]) => disjunction.format(all.map(({ name }) => (name ? `“${name}”` : "your passkey")));
+
+export const roamingLabel = "Keep it on my phone or a security key";
+
+/** A phone cannot reach a laptop's passkey that does not sync, but the laptop can reach the phone. */
+const ifElsewhere = (asked: Passkey[]) => `. If this device does not have ${anyOf(asked)}, use the one that does. `
+  + `Under Devices there, you can add a passkey for this one: tick “${roamingLabel}”.`;
+
 /**
  * Like act, with an assertion in the body's field `passkey`. The person is asked once, however often it is sent.
  * If they have the passkey `pin`, the browser offers no other.
@@ -50,13 +60,15 @@ export function actWithPasskey<T = unknown>(kind: string, body: object, pin?: st
         "add one on the Devices page; it counts for later requests, and a rule that names its members must pin it first");
     }
     const pinned = own.filter(({ kid }) => kid === pin);
-    return { passkey: await assertWith(pinned.length > 0 ? pinned : own, await challengeOf(statement)) };
+    const asked = pinned.length > 0 ? pinned : own;
+    const advice = ifElsewhere(asked) + (pinned.length > 0 ? " Then have the rule changed to name the new passkey." : "");
+    return { passkey: await assertWith(asked, await challengeOf(statement), advice) };
   };
   return act<T>(kind, body, { vouch });
 }
 
 /** Makes a passkey on a device. It counts for nothing before registerPasskey. */
-export const makePasskey = async (me: Identity) => createPasskey(me, await usable(me.id));
+export const makePasskey = async (me: Identity, roaming: boolean) => createPasskey(me, await usable(me.id), roaming);
 
 /** The new passkey proves that it is held, and an earlier one, if there is any, that its owner agrees. */
 export async function registerPasskey(made: PublicPasskey, name: string, asking: (which: "new" | "earlier") => void) {
@@ -66,7 +78,7 @@ export async function registerPasskey(made: PublicPasskey, name: string, asking:
     const proof = await assertWith([{ ...made, kid: await kidOf(made) }], challenge);
     if (earlier.length === 0) return { proof };
     asking("earlier");
-    return { proof, passkey: await assertWith(earlier, challenge) };
+    return { proof, passkey: await assertWith(earlier, challenge, ifElsewhere(earlier)) };
   };
   await act("registry.passkey", { ...made, name }, { vouch });
 }

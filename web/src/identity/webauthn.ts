@@ -47,7 +47,7 @@ function explain(error: unknown, advice = ""): never {
   const { name, message } = error as Error;
   if (name === "NotAllowedError" || name === "AbortError") {
     throw new ApiError("passkey_cancelled", "the passkey was not confirmed, so nothing was sent",
-      `try again, and confirm with your fingerprint, face or PIN on the device that has the passkey${advice}`);
+      `try again with your fingerprint, face or PIN${advice}`);
   }
   if (name === "InvalidStateError") {
     throw new ApiError("passkey_unavailable", "this device already has one of your passkeys",
@@ -62,8 +62,13 @@ const encode = (buffer: ArrayBuffer) => toBase64(new Uint8Array(buffer));
 
 export const kidOf = async ({ jwk }: PublicPasskey) => toBase64(fromHex(await hashOf(jwk)));
 
-/** Makes a passkey for this page's address, on a device that has none of the person's others. */
-export async function createPasskey(person: { id: string; name: string }, others: Askable[]): Promise<PublicPasskey> {
+/**
+ * Makes a passkey for this page's address, on a device that has none of the person's others.
+ * With `roaming`, the browser offers a phone or a security key instead of this device.
+ */
+export async function createPasskey(
+  person: { id: string; name: string }, others: Askable[], roaming: boolean,
+): Promise<PublicPasskey> {
   const rp_id = location.hostname;
   const current = (await clusterVersion()).now >= since.passkeyAlgorithms;
   const algorithms = current ? [es256, edDsa, rs256] : [es256]; // ES256 is preferred, because older verifiers know it
@@ -73,7 +78,9 @@ export async function createPasskey(person: { id: string; name: string }, others
     user: { id: random(16), name: `${person.id} at ${location.host}`, displayName: person.name },
     challenge: random(32), // nobody verifies the attestation: an assertion proves possession
     pubKeyCredParams: algorithms.map((alg) => ({ type: "public-key", alg })),
-    authenticatorSelection: { residentKey: "preferred", userVerification: "required" },
+    authenticatorSelection: {
+      residentKey: "preferred", userVerification: "required", ...(roaming && { authenticatorAttachment: "cross-platform" }),
+    },
     excludeCredentials: others.map(descriptor),
     timeout,
   };
@@ -91,12 +98,13 @@ function keyOf({ response }: PublicKeyCredential): PasskeyJwk {
   }
 }
 
-/** Asks the person to sign the challenge with one of these passkeys, which have the same RP ID. */
-export async function assertWith(passkeys: Askable[], challenge: Bytes): Promise<Assertion> {
+/** Asks the person to sign the challenge with one of these passkeys, which have the same RP ID. `advice` follows a failure. */
+export async function assertWith(passkeys: Askable[], challenge: Bytes, advice = ""): Promise<Assertion> {
   const publicKey: PublicKeyCredentialRequestOptions = {
     rpId: passkeys[0]?.rp_id, challenge, allowCredentials: passkeys.map(descriptor), userVerification: "required", timeout,
   };
-  const given = (await navigator.credentials.get({ publicKey }).catch(explain)) as PublicKeyCredential;
+  const asking = navigator.credentials.get({ publicKey }).catch((error: unknown) => explain(error, advice));
+  const given = (await asking) as PublicKeyCredential;
   const { authenticatorData, clientDataJSON, signature } = given.response as AuthenticatorAssertionResponse;
   const used = passkeys.find((passkey) => passkey.credential_id === encode(given.rawId));
   return {

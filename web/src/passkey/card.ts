@@ -6,7 +6,8 @@ import { clusterVersion, since } from "../api/version.js";
 import { keysOf } from "../identity/devices.js";
 import { current, type Identity } from "../identity/index.js";
 import {
-  addressesOf, listPasskeys, makePasskey, registerPasskey, removeLostPasskey, removePasskey, worksHere, type Passkey,
+  addressesOf, anyOf, listPasskeys, makePasskey, registerPasskey, removeLostPasskey, removePasskey, roamingLabel, worksHere,
+  type Passkey,
 } from "../identity/passkeys.js";
 import { watchKeys } from "../identity/watch.js";
 import { whyNoPasskeys, type PublicPasskey } from "../identity/webauthn.js";
@@ -53,10 +54,12 @@ export class Passkeys extends FormPage {
     return { all, removesLost: me.kind === "human" && own?.scope?.includes("people") && !own.expires_ms };
   });
 
-  private async add(me: Identity, name: string) {
+  private async add(me: Identity, form: FormData) {
+    const roaming = form.has("roaming");
+    const name = (form.get("name") as string).trim() || (roaming ? "Phone or security key" : deviceName());
     try {
       this.step = "create";
-      this.made ??= await makePasskey(me);
+      this.made ??= await makePasskey(me, roaming);
       await registerPasskey(this.made, name, (which) => (this.step = which));
       this.querySelector("form")?.reset();
       this.made = undefined;
@@ -109,8 +112,12 @@ export class Passkeys extends FormPage {
     const problem = whyNoPasskeys();
     if (problem) return notice("neutral", "You cannot use a passkey here", `The reason: ${problem.message}. To use one, ${problem.fix}.`);
     if (all.length > 0 && !all.some(worksHere)) return elsewhere(all);
-    const add = this.submits((form) => this.add(me, (form.get("name") as string).trim() || deviceName()));
-    return html`<form class="one-field" @submit=${add}>
+    const hint = all.length > 0
+      ? `Add further passkeys from a device that has ${anyOf(all)}, which must confirm them.`
+      : "A passkey on your phone also works on your computer. One on your computer may work only there.";
+    return html`<p class="muted">${text(hint)}</p>
+    <form class="one-field" @submit=${this.submits((form) => this.add(me, form))}>
+      <label class="choice"><input type="checkbox" name="roaming" />${roamingLabel}</label>
       <label>Name of a new passkey <input name="name" maxlength="64" autocomplete="off" placeholder=${deviceName()} /></label>
       <button class="primary" ?disabled=${this.busy}>${this.made && !this.busy ? "Finish adding the passkey" : "Add a passkey"}</button>
     </form>${all.length === 0 && isLoopback(location.origin) ? localOnly : nothing}`;

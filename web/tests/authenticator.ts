@@ -46,3 +46,16 @@ export const limitTo = (page: Page, algorithm: number) => page.evaluate((only) =
     return create({ publicKey: { ...publicKey, pubKeyCredParams } });
   };
 }, algorithm);
+
+/** Lets the person turn to another device between two of the browser's dialogs. */
+export async function afterNextAssertion(page: Page, turn: () => Promise<unknown>) {
+  await page.exposeFunction("turn", turn);
+  await page.evaluate(() => {
+    navigator.credentials.get = async (options) => {
+      Reflect.deleteProperty(navigator.credentials, "get");
+      const assertion = await navigator.credentials.get(options);
+      await (Reflect.get(window, "turn") as () => Promise<unknown>)();
+      return assertion;
+    };
+  });
+}

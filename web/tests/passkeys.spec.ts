@@ -2,7 +2,7 @@ import type { Page } from "@playwright/test";
 import type * as api from "../src/api/generated.js";
 import { attestedKey, edDsa, es256, rs256 } from "../src/identity/attestation.js";
 import { inspect } from "./accessibility.js";
-import { addPasskey, authenticator, limitTo } from "./authenticator.js";
+import { addPasskey, afterNextAssertion, authenticator, limitTo } from "./authenticator.js";
 import type { Cluster } from "./cluster.js";
 import { toolCall } from "./decisions.js";
 import { button, expect, forge, phone, standing, test, verified } from "./fixtures.js";
@@ -140,15 +140,17 @@ test("a person without a passkey is told so, and can still reject", async ({ clu
   await expect(kim.getByText("Your answer is recorded: Reject")).toBeVisible();
 });
 
-test("a passkey is suggested only once a rule needs one", async ({ cluster, signIn }) => {
+test("a passkey is suggested only to those whom a rule asks for one", async ({ cluster, signIn }) => {
   const page = await signIn("kim");
   const reminders = page.locator("dd-reminders");
-  await page.waitForFunction(() => document.querySelector<Element & { due: { value?: object } }>("dd-reminders")?.due.value);
-  await expect(reminders).not.toContainText("passkey");
   const lee = await signIn("lee");
   await authenticator(lee);
-  await addPasskey(lee);
-  await setRule(cluster, { groups: [{ need: 1, holders: "ops.deploy" }] });
+  await setRule(cluster, { groups: [{ need: 1, members: { lee: await addPasskey(lee) } }] });
+  await page.reload();
+  await page.waitForFunction(() => document.querySelector<Element & { due: { value?: object } }>("dd-reminders")?.due.value);
+  await expect(reminders).not.toContainText("passkey");
+  const rule = { groups: [{ need: 1, holders: "ops.push" }], passkey: true };
+  await cluster.act("ops", "registry.set_domain", { record: { domain: "ops.push", owners: ["ops"], rule } });
   await page.reload();
   await page.getByRole("link", { name: "Set up a passkey" }).click();
   await expect(button(page, "Add a passkey")).toBeVisible();
@@ -177,18 +179,32 @@ test("a second passkey needs the first, and goes on after a cancellation", async
   await button(page, "Add a passkey").click();
   await expect(page.getByRole("alert")).toContainText("not confirmed");
   // Touching a device that lacks the passkey ends the dialog, so the person touches only the stick, and then only the laptop.
-  await page.exposeFunction("turnToLaptop", () => Promise.all([stick.responds(false), laptop.responds(true)]));
-  await page.evaluate(() => {
-    navigator.credentials.get = async (options) => {
-      Reflect.deleteProperty(navigator.credentials, "get");
-      const assertion = await navigator.credentials.get(options);
-      await (Reflect.get(window, "turnToLaptop") as () => Promise<unknown>)();
-      return assertion;
-    };
-  });
+  await afterNextAssertion(page, () => Promise.all([stick.responds(false), laptop.responds(true)]));
   await button(page, "Finish adding the passkey").click();
   await expect.poll(() => passkeysOf(cluster)).toEqual(["Laptop", "Stick"]);
   expect(stick.touches()).toBeGreaterThan(0);
+});
+
+test("a phone that lacks the laptop's passkey is told how to get one from there", async ({ cluster, signIn }) => {
+  const [laptop, mobile] = [await signIn("kim"), await signIn("kim", phone)];
+  const [builtIn] = [await authenticator(laptop), await authenticator(mobile)];
+  await addPasskey(laptop);
+  await setRule(cluster, { groups: [{ need: 1, holders: "ops.deploy" }] });
+  const advice = /does not have “Laptop”, use the one that does.*Keep it on my phone/;
+  await request(cluster, mobile);
+  await button(mobile, "Approve").click();
+  await expect(mobile.getByRole("alert")).toContainText(advice);
+  await mobile.goto("/#/devices/passkeys");
+  await button(mobile, "Add a passkey").click();
+  await expect(mobile.getByRole("alert")).toContainText(advice);
+
+  // Chromium has no virtual phone, so a security key stands in. The person touches it first, and then the laptop.
+  const roaming = await authenticator(laptop, "usb");
+  await builtIn.responds(false);
+  await afterNextAssertion(laptop, () => Promise.all([roaming.responds(false), builtIn.responds(true)]));
+  await laptop.getByLabel("Keep it on my phone").check();
+  await addPasskey(laptop, "Phone");
+  expect(roaming.touches()).toBeGreaterThan(0);
 });
 
 test("a browser at 127.0.0.1 is found from localhost, and moves there with its origin and scopes", async ({ cluster, page }) => {

@@ -1,6 +1,8 @@
 import type { Page } from "@playwright/test";
 import { generateKey, provePossession, signAction, ulid } from "../../sdk/typescript/src/keys.js";
 import type * as api from "../src/api/generated.js";
+import { differences } from "../src/team/differences.js";
+import type { DomainRecord } from "../src/team/records.js";
 import { inspect } from "./accessibility.js";
 import { addPasskey, authenticator } from "./authenticator.js";
 import type { Cluster } from "./cluster.js";
@@ -8,6 +10,9 @@ import { button, expect, phone, test } from "./fixtures.js";
 import { card, editRule, makeLead, nameMembers, open, pinned, policy, reviewRule, setUpTeam } from "./team.js";
 
 const shown = (cluster: Cluster, domain: string) => cluster.query<api.RegistryDomainResult>("registry.domain", { domain });
+
+/** A key, a path into the record, or a word of the data model. */
+const machinery = /[\w-]{43}|›|\b(grant|pin)/i;
 
 const waiting = (page: Page) => card(page, "A change waits for agreement");
 
@@ -28,11 +33,14 @@ for (const [size, device] of Object.entries({ wide: {}, narrow: phone })) {
       await rule.getByLabel("Every yes needs a reason").check();
       await rule.getByLabel("The agent's owner").selectOption("");
       await rule.getByLabel("Add somebody").selectOption("lee");
-      await expect(rule.getByLabel("Pinned key of lee").last()).not.toHaveValue("");
+      await expect(rule.locator(".pins li")).toContainText([/kim Key set up/, /lee Key set up/, /lee Key set up/]);
+      expect(await rule.innerText()).not.toMatch(machinery);
       await inspect(kim, "rule-edit");
     });
     await expect(kim.getByText("Your proposal counts as your agreement.")).toBeVisible();
     await expect(button(kim, "Propose")).toBeEnabled();
+    await expect(kim.getByRole("list", { name: "What changes" })).toContainText("Who approves kim and lee Before: 1 of");
+    expect(await card(kim, "Review the change").innerText()).not.toMatch(machinery);
     await inspect(kim, "rule-review");
     await button(kim, "Propose").click();
     await expect(waiting(kim)).toContainText(/Agreed\s*kim\s*Still asked\s*lee/);
@@ -113,9 +121,9 @@ test("a rule pins passkeys, and its change then needs them", async ({ cluster, s
   const members = { kim: await addPasskey(kim), lee: await addPasskey(lee) };
   await editRule(kim, "team.push", async (rule) => {
     await rule.getByLabel("Every yes needs a passkey").check();
-    await expect(rule.getByText("This rule pins nobody's passkey")).toBeVisible();
+    await expect(rule.getByText("only their own passkeys count")).toBeVisible();
     await nameMembers(rule, 2, ["kim", "lee"]);
-    await expect(rule.getByText("This rule pins nobody's passkey")).toBeHidden();
+    await expect(rule.getByText("only their own passkeys count")).toBeHidden();
     const change = kim.getByRole("group", { name: "Who can change it" });
     await change.getByLabel("Every agreement needs a passkey").check();
     await nameMembers(change, 2, ["lee"]);
@@ -131,6 +139,51 @@ test("a rule pins passkeys, and its change then needs them", async ({ cluster, s
   await button(lee, "Agree").click();
   await expect(kim.getByText("Version 3")).toBeVisible();
   expect(devices.map((one) => one.touches())).toEqual(before.map((n) => n + 1));
+});
+
+test("a review names who lacks a passkey and whose requests would fail, as Activity does", async ({ cluster, signIn }) => {
+  await setUpTeam(cluster, { change: { groups: [await pinned(cluster, 1, "kim")] } });
+  await cluster.cli("agent", "new", "kim-laptop");
+  await cluster.cli("agent", "register", "kim-laptop", "--owner", "kim");
+  await cluster.act("ops", "registry.grant", { principal: "kim-laptop", pattern: "team.*", authority: 0, trust: 0 });
+  const kim = await signIn("kim", phone);
+  await authenticator(kim);
+  await addPasskey(kim);
+  await reviewRule(kim, "team.push", (rule) => rule.getByLabel("Every yes needs a passkey").check());
+  const lacking = "lee cannot approve until they add a passkey under Devices.";
+  await expect(card(kim, "Review the change").locator(".notice p"))
+    .toHaveText(["Requests of kim and kim-laptop in team.push could not be approved.", lacking]);
+  await expect(kim.getByText("They are trusted not to weaken the rule")).toBeVisible();
+  await button(kim, "Propose").click();
+  await expect(kim.getByText("Version 2")).toBeVisible();
+
+  const row = { time_ms: Date.now(), call: ulid(Date.now()), server: "agents", tool: "shell", result: "failed" };
+  await cluster.act("kim-laptop", "gate.log", { source: "a", first: 1, policy: { sha256: "0".repeat(64) }, rows: [row] });
+  await open(kim, "/activity");
+  await kim.getByText("Requests of kim-laptop fail in").getByRole("link", { name: "team.push" }).click();
+  await expect(card(kim, "Who approves")).toContainText(lacking);
+});
+
+test("the words of a review leave out no change", () => {
+  const crowd = Object.fromEntries(Array.from({ length: 20 }, (_, i) => [`p${i}`, "key"]));
+  const groups = (members: object, need = 1) => [{ need, members: { ...crowd, ...members } }];
+  const [rule, change] = [{ groups: groups({ kim: "a" }) }, { groups: groups({ kim: "b" }) }];
+  const record: DomainRecord = { domain: "team.push", owners: ["ops"], rule, change };
+  const topics = (edit: object) => differences(record, { ...record, ...edit }).map(({ topic }) => topic);
+  const edits: [edit: object, topic: string][] = [
+    [{ rule: { groups: groups({ zed: "a" }) }, change }, "Who approves"],
+    [{ rule: { ...rule, operators: 2 } }, "Who approves"],
+    [{ rule: change }, "Who signs with another key"],
+    [{ rule: { ...rule, emergency: { p1: "key" } } }, "Who may act alone in an emergency"],
+    [{ rule: { ...rule, veto: true } }, "One rejection ends a request"],
+    [{ rule: { ...rule, later: true } }, "Other settings"],
+    [{ change: { groups: groups({ kim: "b" }, 2) } }, "Who can change the rule"],
+    [{ change: { ...change, passkey: true } }, "Who can change the rule"],
+    [{ owners: ["bolt"] }, "Owned by"],
+    [{ acp: { grace_ms: 1 } }, "Other settings"],
+  ];
+  expect(topics({})).toEqual([]);
+  for (const [edit, topic] of edits) expect(topics(edit)).toContain(topic);
 });
 
 test("a device with every scope cannot change the voters", async ({ cluster }) => {

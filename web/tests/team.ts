@@ -69,7 +69,7 @@ export async function nameMembers(rule: Locator, need: number, ids: string[]) {
   await rule.getByLabel("Out of").selectOption("members");
   await rule.getByLabel("Needed").fill(String(need));
   for (const id of ids) await rule.getByLabel("Add a member").selectOption(id);
-  for (const pin of await rule.getByLabel(/Pinned (pass)?key of/).all()) await expect(pin).not.toHaveValue("");
+  await expect(rule.locator(".pins select")).toHaveCount(0);
 }
 
 export const policy = `server: agents

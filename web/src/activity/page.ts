@@ -11,6 +11,7 @@ import { emptyState, errorNotice, loading, notice, pageHeader } from "../ui/layo
 import { Loader } from "../ui/loader.js";
 import { named } from "../ui/named.js";
 import { ago } from "../ui/time.js";
+import { blockedNotices } from "./blocked.js";
 import { filterControls } from "./controls.js";
 import "./export-card.js";
 import { Feed } from "./feed.js";
@@ -80,7 +81,7 @@ export class ActivityPage extends Component {
     return html`${pageHeader("Activity", summary, actions)}
       ${filterControls(choice, suggestions, this.choose)}
       ${this.exporting ? keyed(filter, html`<dd-activity-export .filter=${filter}></dd-activity-export>`) : nothing}
-      ${silentLaptops(agents, choice)}
+      ${silentLaptops(agents, choice)} ${blockedNotices(items)}
       ${timeline(items, !(choice.run || choice.result || choice.kind || choice.search))}
       ${this.renderEnd()}
       ${archivedUntil ? archivedNotice(archivedUntil) : nothing}`;

@@ -4,6 +4,7 @@ import { count, dateTime, names, words } from "../ui/format.js";
 import { badge, type Tone } from "../ui/layout.js";
 import { named } from "../ui/named.js";
 import { text } from "../ui/text.js";
+import { failedUnasked } from "./blocked.js";
 import type { Item } from "./feed.js";
 import { addressOf, results } from "./filter.js";
 import { foldRoutine, groupByRun, type Group } from "./runs.js";
@@ -58,6 +59,7 @@ function remarks(item: Item, inRun: boolean) {
     inRun || !item.actor ? "" : `${item.kind === "admin" ? "by" : "from"} ${item.actor}`,
     inRun ? "" : (item.project ?? ""),
     by.length > 0 ? `by ${names(by)}` : "",
+    failedUnasked(item) ? "stopped without a decision" : "",
     item.passkeys ? `with a passkey: ${names(item.passkeys)}` : "",
     item.against ? `${names(item.against)} voted no` : "",
     item.call?.rule && item.call.rule !== "otherwise" ? `rule ${item.call.rule}` : "",

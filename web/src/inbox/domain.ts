@@ -6,10 +6,12 @@ import type { RegistryDomainChangeResult } from "../api/generated.js";
 import type { Ask } from "../decisions/wire.js";
 import { current } from "../identity/index.js";
 import "../team/defects.js";
-import { pinsOf, recordPath, type DomainRecord } from "../team/records.js";
+import { differences, type Difference } from "../team/differences.js";
+import { newlyPinned, recordPath, type DomainRecord } from "../team/records.js";
+import { compareKeys } from "../team/wording.js";
 import "../ui/diff.js";
 import { dateTime, names } from "../ui/format.js";
-import { card, facts, notice } from "../ui/layout.js";
+import { card, facts, notice, technical } from "../ui/layout.js";
 import { named } from "../ui/named.js";
 import { text } from "../ui/text.js";
 import { isObject } from "../ui/value.js";
@@ -47,6 +49,11 @@ function lines(value: unknown, path = ""): string[] {
 
 const withoutPolicy = (record: DomainRecord) => Object.entries(record).flatMap(([name, value]) => (name === "policy" ? [] : lines(value, name))).join("\n");
 
+const differenceRow = ({ topic, before: was, after }: Difference) => html`<li>
+  <span>${topic}</span> <strong>${named(after)}</strong> ${was && html`<span class="muted">Before: ${named(was)}</span>`}
+</li>`;
+
+/** What changes, in words, and then field by field. */
 export function recordDiffs(comparison: Comparison) {
   const { record, current: now } = comparison;
   // An edited record has its fields in any order, which is no difference.
@@ -54,8 +61,11 @@ export function recordDiffs(comparison: Comparison) {
   const [earlier, later] = [sorted(before(comparison)), sorted(record)];
   const policy = html`<dd-diff label="The policy" ?fold=${!!now?.policy}
     .earlier=${now?.policy ?? ""} .later=${record.policy ?? ""}></dd-diff>`;
-  return html`<dd-diff label=${now ? "The record" : "The first record"} .earlier=${earlier} .later=${later}></dd-diff>
-    ${now?.policy === record.policy ? nothing : policy}`;
+  const rows = differences(before(comparison), record).map(differenceRow);
+  const label = now ? "The record" : "The first record";
+  return html`${rows.length > 0 ? html`<ul class="differences" aria-label="What changes">${rows}</ul>` : nothing}
+    ${now?.policy === record.policy ? nothing : policy}
+    ${technical(html`<dd-diff label=${label} .earlier=${earlier} .later=${later}></dd-diff>`)}`;
 }
 
 /** Shows the very record that an agreement signs. */
@@ -63,15 +73,13 @@ export function difference(change: Change) {
   const { record, previous, current: now } = change;
   const me = current();
   const asked = me && me.kind !== "operator" && change.awaits?.includes(me.id);
-  const known = pinsOf(now).map((one) => `${one.id} ${one.pin}`);
-  const repins = pinsOf(record).some((one) => !known.includes(`${one.id} ${one.pin}`));
-  const pinned = "A member's yes counts only from the key that the record names. Each person finds theirs under Devices.";
+  const repinned = newlyPinned(record, now);
   const openRounds = "To refuse their approvals, have verifiers require the new version.";
   return [
     recordDiffs(change),
     keyed(change.sha256, html`<dd-policy-check .record=${record} .current=${now}></dd-policy-check>`),
     asked ? keyed(change.sha256, html`<dd-record-preview .body=${{ record, previous }}></dd-record-preview>`) : nothing,
-    repins ? notice("neutral", "Compare each new key with its owner first", pinned) : nothing,
+    repinned.length > 0 ? notice("neutral", "Check the new keys first", named(compareKeys(repinned))) : nothing,
     now?.rule ? notice("neutral", "Open rounds keep the old rule", openRounds) : nothing,
   ];
 }

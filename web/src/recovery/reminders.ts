@@ -7,7 +7,7 @@ import type { Identity } from "../identity/index.js";
 import { decline, isOffered, persist, type Offer } from "../identity/offers.js";
 import { listPasskeys } from "../identity/passkeys.js";
 import { watchKeys } from "../identity/watch.js";
-import { anyRuleNeedsPasskey, ifPermitted } from "../team/directory.js";
+import { ifPermitted, needsPasskey } from "../team/directory.js";
 import { Component } from "../ui/component.js";
 import { icon } from "../ui/icons.js";
 import type { Tone } from "../ui/layout.js";
@@ -32,14 +32,14 @@ async function due(me: Identity): Promise<Due> {
   return {
     ...(!safe && !hasKeyFile && { spare: version >= since.recoveryCodes ? "code" : "device" }),
     revoke: lost.length > 0 && isOffered("revoke", me),
-    passkey: lacksPasskey && (await ifPermitted(anyRuleNeedsPasskey())) === true,
+    passkey: lacksPasskey && (await ifPermitted(needsPasskey(me.id))) === true,
   };
 }
 
 const reminder = (tone: Tone, title: string, about: string, actions: unknown) =>
   html`<div class="notice reminder ${tone}">
     ${icon(tone === "warn" ? "alert" : "key")}
-    <div><p><strong>${title}</strong> ${about}</p><div class="actions">${actions}</div></div>
+    <div><p><strong>${title}</strong> <span>${about}</span></p><div class="actions">${actions}</div></div>
   </div>`;
 
 const link = (path: string, label: string) => html`<a class="button small" href="#${path}">${label}</a>`;
@@ -74,7 +74,7 @@ export class Reminders extends Component {
   }
 
   private passkey() {
-    return reminder("neutral", "Some rules need a passkey.", "It confirms an approval with your fingerprint, face or PIN.",
+    return reminder("neutral", "You need a passkey to approve.", "It confirms an approval with your fingerprint, face or PIN.",
       [link("/devices/passkeys", "Set up a passkey"), this.dismissal("passkey", "Not now")]);
   }
 

@@ -8,7 +8,7 @@ import { Component } from "../ui/component.js";
 import { names } from "../ui/format.js";
 import { notice } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
-import { text } from "../ui/text.js";
+import { named } from "../ui/named.js";
 
 export type Defect = api.Filled<api.RegistryDefectsResult>["defects"][number];
 
@@ -54,6 +54,6 @@ export class RecordPreview extends Component {
 
   override render() {
     return this.result.render((result) =>
-      html`${warningsOf(result).map((one) => notice("warn", "After this change", text(one)))}`);
+      html`${warningsOf(result).map((one) => notice("warn", "After this change", named(one)))}`);
   }
 }

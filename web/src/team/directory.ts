@@ -34,9 +34,15 @@ async function fetchDomains(): Promise<Domain[]> {
   return Promise.all(rows.map((row) => fetchDomain(row.domain)));
 }
 
-/** Whether any rule, for decisions or for its own changes, asks its members for passkeys. */
-export const anyRuleNeedsPasskey = async () =>
-  (await fetchDomains()).some(({ record }) => [record?.rule, record?.change].some((rule) => rule?.passkey));
+const passkeyRules = ({ record }: Domain) => [record?.rule, record?.change].filter((rule) => rule?.passkey);
+
+/** Whether a rule asks this person for a passkey. Most clusters have no such rule, and are spared the other queries. */
+export async function needsPasskey(id: string) {
+  if ((await fetchDomains()).flatMap(passkeyRules).length === 0) return false;
+  const directory = await Directory.fetch();
+  return directory.domains.some((domain) => passkeyRules(domain).some((rule) =>
+    directory.seats(rule, domain.owners).flat().includes(id) || Object.hasOwn(rule?.emergency ?? {}, id)));
+}
 
 export const fetchKeys = async (id: string) => (await query<{ keys: SecondaryKey[] }>("registry.keys", { id })).keys;
 

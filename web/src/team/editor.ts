@@ -3,6 +3,7 @@ import { customElement, property, state } from "lit/decorators.js";
 import { recordDiffs } from "../inbox/domain.js";
 import { FormPage } from "../pages/enrol.js";
 import { card, notice } from "../ui/layout.js";
+import { named } from "../ui/named.js";
 import { Settle } from "../ui/settle.js";
 import { text } from "../ui/text.js";
 import { fetchDomain, type Directory, type Domain } from "./directory.js";
@@ -87,7 +88,7 @@ export class RecordEditor extends FormPage {
     const policy = this.draft.policy ?? "";
     return html`<form class="stack" ?hidden=${!!this.proposal} @submit=${this.submits(() => this.review())}>
       <div class="columns">
-        ${this.ruleCard("Who approves", "rule", "A rule decides", "The owners' grants decide.")}
+        ${this.ruleCard("Who approves", "rule", "A rule decides", "Those whom the owners allow can approve.")}
         ${this.ruleCard("Who can change it", "change", "Name who must agree to a change",
           "A majority of the owners, and the rule's groups if it names people.")}
       </div>
@@ -109,11 +110,11 @@ export class RecordEditor extends FormPage {
     const blocked = this.busy || obstacles.length > 0 || !this.settle.armed;
     return card("Review the change", html`
       ${obstacles.map((one) => notice("bad", "This cannot be proposed", text(one)))}
+      ${warnings.length > 0
+        ? notice("warn", "Before you propose", warnings.map((one) => html`<p>${named(one)}</p>`))
+        : nothing}
       ${recordDiffs(comparison)}
       ${afterwards(directory, record)}
-      ${warnings.length > 0
-        ? notice("warn", "Before you propose", warnings.map((one) => html`<p>${text(one)}</p>`))
-        : nothing}
       <h3>Until then</h3>
       <p>
         ${changers(directory, { record: current, owners })}

@@ -4,11 +4,11 @@ import { act } from "../identity/index.js";
 import { actWithPasskey } from "../identity/passkeys.js";
 import { agreement, type Comparison } from "../inbox/domain.js";
 import { policyFindings } from "../inbox/policy-check.js";
-import { names } from "../ui/format.js";
 import { preview, warningsOf } from "./defects.js";
 import type { Directory, Domain } from "./directory.js";
-import { groupsOf, guardOf, pinsOf, type DomainRecord, type Rule } from "./records.js";
+import { groupsOf, guardOf, isEasierToChange, newlyPinned, pinsOf, type DomainRecord, type Rule } from "./records.js";
 import { fetchPinnables, Signers } from "./signers.js";
+import { compareKeys, noPasskey } from "./wording.js";
 
 export interface Proposal {
   comparison: Comparison;
@@ -22,24 +22,25 @@ export interface Proposal {
   pin: string | undefined;
 }
 
-function isWeaker(change: Rule, rule: Rule) {
-  const needed = (one: Rule, pinnedOnly: boolean) =>
-    groupsOf(one).reduce((sum, group) => sum + (pinnedOnly && group.holders ? 0 : group.need), 0);
-  return [true, false].some((pinnedOnly) => needed(change, pinnedOnly) < needed(rule, pinnedOnly))
-    || (change.operators ?? 1) < (rule.operators ?? 1)
-    || (!!rule.passkey && !change.passkey);
+/** The risks of who can change a record. An edit that leaves those people as they are is not warned of them again. */
+function guardWarnings(record: DomainRecord, { record: current, owners }: Domain) {
+  const guard = guardOf(record, owners.length);
+  if (canonical(guard) === canonical(guardOf(current, owners.length))) return [];
+  const needsAll = groupsOf(guard.rule).some(({ need, members }) => members && need === Object.keys(members).length);
+  return [
+    isEasierToChange(record) && "Those who can change this rule could replace it, and then approve without the others.",
+    needsAll && "A change needs every member of a group. If one of them leaves or loses their keys, only a reset helps.",
+  ];
 }
 
-function ruleWarnings(record: DomainRecord, { record: current, owners }: Domain): string[] {
-  const known = pinsOf(current).map(({ id, pin }) => `${id} ${pin}`);
-  const repinned = new Set(pinsOf(record).filter(({ id, pin }) => !known.includes(`${id} ${pin}`)).map((one) => one.id));
-  const needsAll = groupsOf(guardOf(record, owners.length).rule)
-    .some(({ need, members }) => members && need === Object.keys(members).length);
+function ruleWarnings(record: DomainRecord, domain: Domain, signers: Signers): string[] {
+  const { record: current, owners } = domain;
+  const repinned = newlyPinned(record, current);
   return [
-    repinned.size > 0 && `The pins of ${names([...repinned])} are new. Ask each whether it is the key that they made.`,
-    record.rule && record.change && isWeaker(record.change, record.rule)
-      && "A change asks for less than the rule does. Those who can change it could replace the rule, and approve alone.",
-    needsAll && "A change needs every member of a group. If one of them leaves or loses their keys, only a reset helps.",
+    noPasskey(signers.withoutPasskey(record.rule, owners), "approve"),
+    noPasskey(signers.withoutPasskey(record.change, owners), "agree to a change"),
+    repinned.length > 0 && compareKeys(repinned),
+    ...guardWarnings(record, domain),
     current?.rule?.standing && "A new version ends the standing approvals that were given under this one.",
   ].filter((warning) => typeof warning === "string");
 }
@@ -70,7 +71,7 @@ export async function prepare(directory: Directory, domain: Domain, draft: Domai
     comparison: { record, previous, current, owners },
     obstacles: [unchanged && "Nothing has changed.", empty && "A group has no members.", ...policy.obstacles]
       .filter((obstacle) => typeof obstacle === "string"),
-    warnings: [...policy.warnings, ...ruleWarnings(record, domain), ...broken],
+    warnings: [...policy.warnings, ...broken, ...ruleWarnings(record, domain, signers)],
     agrees,
     passkey: agrees && !!guard?.passkey,
     pin: groupsOf(guard).flatMap(({ members }) => members?.[me.id] ?? [])[0],

@@ -9,6 +9,7 @@ import "../ui/diff.js";
 import { dateTime } from "../ui/format.js";
 import { badge, card, notice, pageHeader } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
+import { named } from "../ui/named.js";
 import { text } from "../ui/text.js";
 import { checkRecords } from "./defects.js";
 import { changesDirectory, Directory, fetchDomain, ifPermitted, type Domain } from "./directory.js";
@@ -18,7 +19,7 @@ import { groupsOf, guardOf, pinsOf, type Rule } from "./records.js";
 import { fetchReports, reportLine } from "./reports.js";
 import { domainBadges } from "./rules.js";
 import { fetchPinnables, Signers } from "./signers.js";
-import { approvers, changers, conditions, peopleLinks, personLink, recordLink } from "./wording.js";
+import { approvers, changers, conditions, noPasskey, peopleLinks, personLink, recordLink } from "./wording.js";
 
 /** The pending changes of a pattern's own record. One that the reader may not see has no `text`. */
 function fetchChanges({ domain, pending = [] }: Domain) {
@@ -67,12 +68,14 @@ function members({ directory, domain, signers }: Page, rule: Rule) {
 }
 
 function approversCard(page: Page) {
-  const { directory, defect, domain: { record, owners } } = page;
+  const { directory, defect, signers, domain: { record, owners } } = page;
   const rule = record?.rule;
+  const lacking = noPasskey(signers.withoutPasskey(rule, owners), "approve");
   const readers = "Only the requester, its owner, the approvers and the operators may read a decision.";
   return card("Who approves", html`<p>${approvers(directory, rule, owners)}</p>
     ${defect?.unmet ? notice("bad", "Too few can sign to meet this rule") : nothing}
     ${defect?.requesters && html`<p>Requests of ${peopleLinks(directory, defect.requesters)} cannot be approved.</p>`}
+    ${lacking && html`<p>${named(lacking)}</p>`}
     ${rule && html`<ul class="sentences">
         ${conditions(directory, rule).map((sentence) => html`<li>${sentence}</li>`)}
         ${record.readers === "members" ? html`<li>${readers}</li>` : nothing}

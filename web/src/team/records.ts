@@ -8,6 +8,16 @@ export type Group = NonNullable<Rule["groups"]>[number];
 
 export const groupsOf = (rule: Rule | undefined): Group[] => rule?.groups ?? [];
 
+/** What a rule can switch on, as the form and the review word it. */
+export const switches = {
+  passkey: "Every yes needs a passkey",
+  reason: "Every yes needs a reason",
+  veto: "One rejection ends a request",
+  standing: "Approvers may allow similar calls for a while",
+};
+
+export const ownerRoles = { "": "counts like anybody else", never: "never counts", only: "alone counts" };
+
 /** Whether a pattern covers a domain, or all that another pattern does. */
 export const encloses = (pattern: string, inner: string) =>
   pattern === inner || (pattern.endsWith("*") && `${inner}.`.startsWith(pattern.slice(0, -1)));
@@ -45,6 +55,22 @@ export function pinsOf(record: DomainRecord | undefined): Pin[] {
     [...groupsOf(rule).map((group) => group.members), rule?.emergency]
       .flatMap((members) => Object.entries(members ?? {}))
       .map(([id, pin]) => ({ id, pin, passkey: rule?.passkey ?? false })));
+}
+
+/** Those for whom a record names a key that the present one does not. */
+export function newlyPinned(record: DomainRecord, current: DomainRecord | undefined): string[] {
+  const known = new Set(pinsOf(current).map(({ id, pin }) => `${id} ${pin}`));
+  return [...new Set(pinsOf(record).filter(({ id, pin }) => !known.has(`${id} ${pin}`)).map(({ id }) => id))];
+}
+
+/** Whether changing the rule takes less than meeting it. */
+export function isEasierToChange({ rule, change }: DomainRecord) {
+  if (!rule || !change) return false;
+  const needed = (one: Rule, pinnedOnly: boolean) =>
+    groupsOf(one).reduce((sum, group) => sum + (pinnedOnly && group.holders ? 0 : group.need), 0);
+  return [true, false].some((pinnedOnly) => needed(change, pinnedOnly) < needed(rule, pinnedOnly))
+    || (change.operators ?? 1) < (rule.operators ?? 1)
+    || (!!rule.passkey && !change.passkey);
 }
 
 export const recordPath = (domain: string) => `#/rules/${encodeURIComponent(domain)}`;

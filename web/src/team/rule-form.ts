@@ -5,9 +5,10 @@ import { live } from "lit/directives/live.js";
 import { repeat } from "lit/directives/repeat.js";
 import { Component } from "../ui/component.js";
 import { errorNotice, notice } from "../ui/layout.js";
+import { named } from "../ui/named.js";
 import { plain, text } from "../ui/text.js";
 import { isService, type Directory, type Domain } from "./directory.js";
-import { groupsOf, pinsOf, type Group, type Rule } from "./records.js";
+import { groupsOf, ownerRoles, pinsOf, switches, type Group, type Rule } from "./records.js";
 import { fetchPinnables, type Pinnables } from "./signers.js";
 import { fullName, peopleLinks } from "./wording.js";
 
@@ -26,8 +27,8 @@ function assign<T extends object, K extends keyof T>(to: T, name: K, value: T[K]
 /** A group of the domain's holders, with which a new rule begins. */
 export const firstGroup = (domain: string): Group => ({ need: 1, holders: domain.replace(/\.\*$/, "") });
 
-const unpinned = () => notice("warn", "This rule pins nobody's passkey",
-  "An operator, a lead's device or single sign-on can give holders passkeys of its own. Name members to pin theirs.");
+const unpinned = () => notice("warn", "Name the people, so that only their own passkeys count",
+  "Otherwise an operator, a lead or single sign-on can add a passkey in anybody's name, and approve with it.");
 
 @customElement("dd-rule-form")
 export class RuleForm extends Component {
@@ -87,22 +88,28 @@ export class RuleForm extends Component {
     void this.loadPins();
   }
 
-  private member(members: Members, id: string) {
+  /** Most people have one key, and then there is nothing to choose. */
+  private key(members: Members, id: string) {
     const [choices, pin, noun] = [this.choicesFor(id), members[id], this.rule.passkey ? "passkey" : "key"];
+    const chosen = choices.find((one) => one.pin === pin);
+    if (chosen && choices.length === 1) return html`<span class="muted">${named(chosen.description)}</span>`;
     const loaded = this.pinnables.has(id);
-    const dead = loaded && pin && !choices.some((one) => one.pin === pin);
     const prompt = !loaded ? "Loading…" : choices.length > 0 ? `Choose a ${noun}` : `Has no ${noun} yet`;
     const option = (value: string, label: string) =>
       html`<option value=${value} .selected=${live(value === pin)}>${label}</option>`;
+    return html`<select required aria-label="The ${noun} of ${fullName(this.directory, id)}"
+      @change=${this.edit((event) => (members[id] = valueOf(event)))}>
+      ${chosen ? nothing : option(pin ?? "", pin && loaded ? `A ${noun} that no longer works` : prompt)}
+      ${choices.map((one) => option(one.pin, `${plain(one.description)} (${one.pin.slice(0, 6)}…)`))}
+    </select>`;
+  }
+
+  private member(members: Members, id: string) {
     return html`<li>
-      <label>
-        <span>Pinned ${noun} of ${text(fullName(this.directory, id))}</span>
-        <select class="mono" required @change=${this.edit((event) => (members[id] = valueOf(event)))}>
-          ${pin && loaded ? nothing : option(pin ?? "", prompt)}${dead ? option(pin, `${pin} (cannot sign)`) : nothing}
-          ${choices.map((one) => option(one.pin, `${one.pin} (${plain(one.description)})`))}
-        </select>
-      </label>
-      <button type="button" aria-label="Take out: ${id}" @click=${this.edit(() => delete members[id])}>Take out</button>
+      <div><strong>${text(fullName(this.directory, id))}</strong> ${this.key(members, id)}</div>
+      <button type="button" class="small" aria-label="Take out: ${id}" @click=${this.edit(() => delete members[id])}>
+        Take out
+      </button>
     </li>`;
   }
 
@@ -124,11 +131,14 @@ export class RuleForm extends Component {
 
   private holders(group: Group) {
     const now = this.directory.candidates(group, this.domain.owners);
-    return html`<label>Domain of the grant
-        <input required maxlength="128" spellcheck="false" .value=${live(group.holders ?? "")}
-          @input=${this.edit((event) => (group.holders = valueOf(event).trim()))} />
-      </label>
-      <p class="muted">Now: ${now.length > 0 ? peopleLinks(this.directory, now) : "nobody"}.</p>`;
+    return html`<p>Today that is ${now.length > 0 ? peopleLinks(this.directory, now) : "nobody"}.</p>
+      <details>
+        <summary>Technical details</summary>
+        <label>Count those who may approve in
+          <input required maxlength="128" spellcheck="false" .value=${live(group.holders ?? "")}
+            @input=${this.edit((event) => (group.holders = valueOf(event).trim()))} />
+        </label>
+      </details>`;
   }
 
   private switchKind(group: Group, kind: string) {
@@ -140,7 +150,7 @@ export class RuleForm extends Component {
     const groups = groupsOf(this.rule);
     const remove = html`<button type="button" @click=${this.edit(() => groups.splice(i, 1))}>Remove the group</button>`;
     return html`<fieldset class="group stack tight">
-      <legend>Group ${i + 1}</legend>
+      <legend>${groups.length > 1 ? `Group ${i + 1}` : "People"}</legend>
       <div class="inline-form">
         <label class="narrow">Needed
           <input type="number" required min="1" max="64" .value=${String(group.need)}
@@ -149,7 +159,7 @@ export class RuleForm extends Component {
         <label>Out of
           <select @change=${this.edit((event) => this.switchKind(group, valueOf(event)))}>
             <option value="members" .selected=${!!group.members}>named people</option>
-            <option value="holders" .selected=${!group.members}>all who have a grant</option>
+            <option value="holders" .selected=${!group.members}>all who may approve</option>
           </select>
         </label>
         ${groups.length > 1 ? remove : nothing}
@@ -158,7 +168,7 @@ export class RuleForm extends Component {
     </fieldset>`;
   }
 
-  private tick(label: string, name: "passkey" | "reason" | "standing" | "veto") {
+  private tick(name: keyof typeof switches, label = switches[name]) {
     const set = (event: Event) => {
       const { checked } = event.target as HTMLInputElement;
       if (name === "passkey") this.requirePasskey(checked);
@@ -172,14 +182,11 @@ export class RuleForm extends Component {
 
   private decisionFields() {
     const { rule } = this;
-    const owners = { "": "counts like anybody else", never: "never counts", only: "alone counts" };
     const setOwner = (event: Event) => assign(rule, "owner", valueOf(event) as Rule["owner"]);
-    return html`${this.tick("Every yes needs a reason", "reason")}
-      ${this.tick("One rejection ends a request", "veto")}
-      ${this.tick("Approvers may allow similar calls for a while", "standing")}
+    return html`${this.tick("reason")}${this.tick("veto")}${this.tick("standing")}
       <label>The agent's owner
         <select @change=${this.edit(setOwner)}>
-          ${Object.entries(owners).map(([value, label]) =>
+          ${Object.entries(ownerRoles).map(([value, label]) =>
             html`<option value=${value} .selected=${value === (rule.owner ?? "")}>${label}</option>`)}
         </select>
       </label>
@@ -207,7 +214,7 @@ export class RuleForm extends Component {
     </div>`;
     return html`${this.error ? errorNotice(this.error, () => void this.loadPins()) : nothing}
       ${repeat(groups, (group) => group, (group, i) => this.group(group, i))}${groups.length < maxGroups ? add : nothing}
-      ${this.operators()}${this.tick(`Every ${this.guard ? "agreement" : "yes"} needs a passkey`, "passkey")}
+      ${this.operators()}${this.tick("passkey", this.guard ? "Every agreement needs a passkey" : undefined)}
       ${this.rule.passkey && groups.every((group) => !group.members) ? unpinned() : nothing}
       ${this.guard ? nothing : this.decisionFields()}`;
   }

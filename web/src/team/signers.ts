@@ -22,8 +22,8 @@ async function pinnablesOf(id: string): Promise<Pinnable[]> {
   ]);
   return [
     ...origins.map(({ origin, keys, installed_by }) =>
-      ({ pin: origin, passkey: false, kids: keys ?? [], description: `installed by ${installed_by}` })),
-    ...passkeys.map(({ kid, name = "passkey" }) => ({ pin: kid, passkey: true, kids: [kid], description: name })),
+      ({ pin: origin, passkey: false, kids: keys ?? [], description: `Key set up by ${installed_by}` })),
+    ...passkeys.map(({ kid, name = "unnamed" }) => ({ pin: kid, passkey: true, kids: [kid], description: `Passkey “${name}”` })),
   ];
 }
 
@@ -49,6 +49,12 @@ export class Signers {
   /** Whether a holder can give a yes. */
   private holds(id: string, passkey: boolean) {
     return this.isActive(id) && (!passkey || (this.directory.get(id)?.key_counts?.passkey ?? 0) > 0);
+  }
+
+  /** Those whom a rule asks for a passkey, and who have none. */
+  withoutPasskey(rule: Rule | undefined, owners: string[]): string[] {
+    const asked = rule?.passkey ? this.directory.seats(rule, owners).flat() : [];
+    return asked.filter((id) => this.isActive(id) && this.directory.get(id)?.kind !== "agent" && !this.holds(id, true));
   }
 
   /** Those of each group who can sign. */

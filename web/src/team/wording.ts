@@ -1,10 +1,10 @@
 // People, grants and rules in plain sentences.
 import { html, nothing } from "lit";
-import { count } from "../ui/format.js";
+import { count, names } from "../ui/format.js";
 import { notice } from "../ui/layout.js";
 import { plain, text } from "../ui/text.js";
 import type { Directory, Domain, Grant } from "./directory.js";
-import { groupsOf, guardOf, recordPath, type DomainRecord, type Group, type Rule } from "./records.js";
+import { groupsOf, guardOf, isEasierToChange, recordPath, type DomainRecord, type Group, type Rule } from "./records.js";
 
 export const personPath = (id: string) => `#/people/${encodeURIComponent(id)}`;
 
@@ -84,9 +84,16 @@ export function afterwards(directory: Directory, record: DomainRecord) {
   const [{ rule }, owners] = [record, record.owners ?? []];
   const sentences = [
     approvers(directory, rule, owners), ...(rule ? conditions(directory, rule) : []), changers(directory, { record, owners }),
+    ...(isEasierToChange(record) ? ["They are trusted not to weaken the rule, since that takes less than an approval."] : []),
   ];
   return html`<h3>Afterwards</h3><ul class="sentences">${sentences.map((one) => html`<li>${one}</li>`)}</ul>`;
 }
+
+export const compareKeys = (ids: string[]) =>
+  `Ask ${names(ids)} whether the key under Technical details is the one on their Devices page. Whoever has it counts as them.`;
+
+export const noPasskey = (ids: string[], verb: string) =>
+  ids.length > 0 ? `${names(ids)} cannot ${verb} until they add a passkey under Devices.` : undefined;
 
 function place(pattern: string) {
   if (pattern === "*") return "in every domain";

@@ -34,7 +34,7 @@ test("a tool call is shown in plain words, with its hidden arguments and what be
   const subject = await submit(cluster, call, { escalate_policy: "approval" });
   const page = await signIn("kim");
   const row = page.getByRole("list", { name: "Requests" }).getByRole("link");
-  await expect(row).toContainText(/move_file source: \/srv\/a.*destination: \/b.*password: hidden.*server secure-filesystem-server.*from ada/s);
+  await expect(row).toContainText(/move_file source: \/srv\/a.*destination: \/b.*password: hidden.*From ada.*on secure-filesystem-server/s);
   await expect(page.locator(".fields dt")).toHaveText(["source", "destination", "password", "env"]);
   await expect(page.locator(".fields .badge")).toHaveText(["Hidden", "Hidden"]);
   await expect(page.getByText("Hidden from you: env.TOKEN and password")).toBeVisible();

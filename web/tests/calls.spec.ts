@@ -30,12 +30,12 @@ test("a hook's call leads with its command, and no word of the model passes for 
   const first = laptop.call("Bash", { command, ...posing });
   const page = await signIn("kim");
   const title = "git push --force # project docs";
-  const facts = ["project shop", "from lee-laptop", "owner lee", "via claude-code", /^run \w{8}$/, "held by pushes",
-    "does destroys work, publishes"];
   await expect(page.locator(".requests strong")).toHaveText(title);
-  await expect(row(page, title).locator(".fact")).toHaveText(facts);
-  await expect(page.locator(".decision-header .fact")).toHaveText(facts);
-  await expect(page.locator(".decision-header .fact a")).toHaveAttribute("href", /^#\/activity\?run=\w+$/);
+  await expect(page.locator(".call-facts")).toHaveText(["From lee's agent in shop", "From lee's agent in shop"]);
+  await expect(row(page, title)).not.toContainText(/lee-laptop|claude-code|pushes/);
+  const details = page.locator(".technical");
+  await expect(details).toContainText(/lee-laptop.*not checked.*claude-code.*Held by\s*pushes.*destroys work, publishes/s);
+  await expect(details.locator("a")).toHaveAttribute("href", /^#\/activity\?run=\w+$/);
   const printed = await cluster.cli("inbox", "--show", "--as", "kim");
   await expect(page.locator(".call-body .fields")).toContainText(/directory\s*\/.*shop/);
   expect(printed).toMatch(/^\s*git push --force # project docs\n.*\nowner +lee\noperator +ops\nproject +shop\n.*\nheld by +pushes\n/s);
@@ -61,7 +61,7 @@ test("a hook's call leads with its command, and no word of the model passes for 
   await propose(cluster, { title: "Lunch" }, ["ben"]);
   await page.goto("/#/decisions?kind=call");
   await expect(page.locator("tbody a")).toHaveText([title]);
-  await expect(page.locator("tbody .fact").nth(1)).toHaveText("owner lee");
+  await expect(page.locator("tbody .call-facts")).toHaveText("From lee's agent in shop");
   await inspect(page, "calls-list");
 });
 

@@ -54,7 +54,7 @@ test("one screen of a phone tells what a push or a deletion changes", async ({ c
   await expectAtAGlance(page, "inbox-deletion");
 
   await page.locator(".back").click();
-  await page.getByRole("link", { name: /^git push --force — from: npm test.*drops 1 commit and force-pushes 2 commits to main/ }).click();
+  await page.getByRole("link", { name: /^git push --force — from: npm test.*drops 1 commit and force-pushes 2 commits to main at origin/ }).click();
   await expect(changeOn(page)).toContainText(/shop.git.*main.*Forced.*9c41e07b → d27a5f13.*Removes 1.*VAT.*Adds 2.*cart.css/s);
   await expectAtAGlance(page, "inbox-push");
 
@@ -81,6 +81,20 @@ test("the page understands what the real hook has learned from git", async ({ cl
   } finally {
     laptop.stop();
   }
+});
+
+test("a push that a person asks for shows its refs, unless it has other fields", async ({ cluster, signIn }) => {
+  const updates = [
+    { ref: "refs/heads/main", old: dropped.id, new: newest.id }, { ref: "refs/tags/v1", old: dropped.id, new: "0".repeat(40) },
+  ];
+  const action = { repository: "git.example/shop", server: "git-server", updates };
+  await propose(cluster, action, ["kim"]);
+  const page = await signIn("kim", phone);
+  await page.getByRole("link", { name: "Delete tag v1, and push to main at git.example/shop" }).click();
+  await expect(page.locator(".decision-body")).toContainText(new RegExp(`main.*After\\s*${newest.id}.*tag v1\\s+Deleted`, "s"));
+  await inspect(page, "inbox-push-by-hand");
+  await page.goto(`/#/decisions/agora/${await propose(cluster, { ...action, also: "this" }, ["kim"])}`);
+  await expect(page.locator(".fields")).toContainText(/also\s*this/);
 });
 
 test("a change hides no argument, and a model's argument is no change", async ({ cluster, signIn }) => {

@@ -27,7 +27,8 @@ test("a yes under a rule gives a reason, and verifies with the browser's key", a
   const roundId = await request(cluster);
   const page = await signIn("kim");
   await expect(page.getByRole("row", { name: "kim 0 of 1" })).toBeVisible();
-  await expect(page.locator(".requests .fact").last()).toHaveText("rule ops.deploy@1");
+  await expect(page.locator(".requests .call-facts")).toHaveText("From ada on ci");
+  await expect(page.locator(".technical")).toContainText("ops.deploy@1");
   await expect(page.getByText("Restricted to")).toBeVisible();
   await approve(page, "");
   await expect(page.getByText("rule asks for a reason")).toBeVisible();
@@ -83,6 +84,7 @@ test("a member sees what a change does before agreeing, and is told of a reset",
   const record = await setRule(cluster);
   await cluster.act("ops", "registry.set_domain", { record: { ...record, readers: "everybody" }, previous: 1 });
   const page = await signIn("kim");
+  await expect(page.locator(".differences li")).toHaveText(["Who can read requests Everybody Before: Only those involved"]);
   await expect(page.locator(".diff-line.bad, .diff-line.good")).toHaveText(['−readers: "members"', '+readers: "everybody"']);
   await button(page, "Agree").click();
   await expect.poll(async () => (await cluster.query<{ version: { version: number } }>("registry.domain", { domain: "ops.deploy" })).version.version).toBe(2);

@@ -2,6 +2,7 @@ import { ApiError, query } from "../api/index.js";
 import type { Requester } from "../ui/callfacts.js";
 import { agentOf, isHooked, type NamedCall } from "../ui/calltitle.js";
 import { shorten, words } from "../ui/format.js";
+import { pushTitle, readPush } from "../ui/push.js";
 import { callLabel, readToolCall, summarize, type ToolCall } from "../ui/toolcall.js";
 import { inline, isObject } from "../ui/value.js";
 import { ownerOf } from "./owners.js";
@@ -68,6 +69,8 @@ type Described = Pick<Decision, "title" | "detail" | "call" | "toolCall">;
 export function describe(proposal: unknown, otherwise: string, held?: Held): Described {
   const call = readToolCall(proposal, held);
   if (call) return { ...callLabel(call), call: isGated(call), toolCall: call };
+  const push = readPush(proposal);
+  if (push) return { title: pushTitle(push) };
   if (!isObject(proposal) || Object.keys(proposal).length === 0) return { title: otherwise };
   const { title, ...rest } = proposal;
   return typeof title === "string" && title ? { title: shorten(title, 200), detail: summarize(rest) } : { title: summarize(proposal) };

@@ -9,7 +9,7 @@ import { attestation, proofFailure, vouching } from "../proof/view.js";
 import { givenNotice } from "../standing/scope.js";
 import { fetchEnded, fetchStanding, type StandingApproval } from "../standing/standing.js";
 import { nameTab } from "../title.js";
-import { callFacts } from "../ui/callfacts.js";
+import { callDetails, callFacts } from "../ui/callfacts.js";
 import { changeSummary } from "../ui/changeview.js";
 import { effectsBadge, effectsWarning } from "../ui/effects.js";
 import { Component } from "../ui/component.js";
@@ -18,6 +18,7 @@ import { icon } from "../ui/icons.js";
 import { badge, card, errorNotice, facts, notice, section, technical } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
 import { named } from "../ui/named.js";
+import { pushCard, readPush } from "../ui/push.js";
 import { hasHidden, text } from "../ui/text.js";
 import { ago, timeLeft } from "../ui/time.js";
 import { callArguments, callTitle, type ToolCall } from "../ui/toolcall.js";
@@ -169,7 +170,7 @@ export class DecisionView extends Component {
     const repeats = !d.ended && this.asks.some((ask) => ask.call?.repeats);
     const voided = "A restore or recovery has voided the decision on an identical call.";
     const summary = changeSummary(d.toolCall, d.ended ? nothing : effectsBadge(d.toolCall));
-    return html`${this.heading(callTitle(d.toolCall))}${summary}${callFacts(d.toolCall, d, true)}
+    return html`${this.heading(callTitle(d.toolCall))}${summary}${callFacts(d.toolCall, d)}
       ${d.ended || summary !== nothing ? nothing : effectsWarning(d.toolCall)}
       ${repeats ? notice("warn", "This call may already have run", voided) : nothing}
       ${d.ended ? this.renderStanding(loaded) : nothing}`;
@@ -226,6 +227,7 @@ export class DecisionView extends Component {
   private renderDetails({ decision: d, explained }: Loaded) {
     const checked = this.proof?.checked;
     return html`${facts([["Protocol", protocolNames[d.kind]], ["Id", html`<code>${text(d.id)}</code>`], ["Domain", d.domain && text(d.domain)]])}
+      ${d.toolCall ? callDetails(d.toolCall, d) : nothing}
       ${d.kind === "acp" ? acpDetails(d.view) : nothing}
       ${d.kind === "deliberatic" && explained ? new RoundDetails(d.view, explained).render(checked?.certificate) : nothing}
       ${d.approval ? approversTable(d.approval) : nothing}
@@ -236,6 +238,8 @@ export class DecisionView extends Component {
   /** A tool call has a section of its own. */
   private renderProposal(d: Decision) {
     if (d.kind === "acp" && d.view.withheld) return notice("neutral", "You may not read this proposal", "Its content and its proof are restricted to others.");
+    const push = d.kind === "agora" && readPush(d.proposal);
+    if (push) return [hiddenNotice(push), pushCard(push)];
     const { question, options } = d.kind === "deliberatic" ? d.view.round : {};
     // The heading has the title already.
     const rest = isObject(d.proposal) ? Object.fromEntries(Object.entries(d.proposal).filter(([name, value]) => name !== "title" || value !== d.title)) : d.proposal;

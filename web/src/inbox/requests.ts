@@ -30,7 +30,6 @@ function read(ask: Ask): Request {
   return {
     key: `${kind ?? ask.kind}/${ask.subject}${knock}`, kind, id: ask.subject, ...label,
     by: ask.from ?? ask.call?.by ?? proposerId ?? author ?? starter, owner: ask.owner,
-    rule: kind === "agora" || kind === "acp" ? (ask.context?.rule as Requester["rule"]) : undefined,
     deadline: ask.deadline_ms, asks: [ask],
   };
 }

@@ -3,9 +3,10 @@ import { html, nothing } from "lit";
 import { earlierDecisions } from "../decisions/earlier.js";
 import { pathOf } from "../decisions/path.js";
 import type { Ask } from "../decisions/wire.js";
-import { callFacts } from "../ui/callfacts.js";
-import { card, facts, notice } from "../ui/layout.js";
+import { callDetails, callFacts } from "../ui/callfacts.js";
+import { card, facts, notice, technical } from "../ui/layout.js";
 import { named } from "../ui/named.js";
+import { pushCard, readPush } from "../ui/push.js";
 import { text } from "../ui/text.js";
 import { callArguments, callTitle, readToolCall } from "../ui/toolcall.js";
 import { fields, isObject } from "../ui/value.js";
@@ -16,12 +17,12 @@ import type { Request } from "./requests.js";
 /** An emergency outlasts its round, so the row itself says what is known. */
 function emergencyCard({ subject, context = {} }: Ask) {
   const { declaredBy = "", proposerId = "", domain = "", reason } = context as Record<string, string | undefined>;
-  const call = readToolCall(context.action);
+  const [call, push] = [readToolCall(context.action), readPush(context.action)];
   return card("Emergency", [
     notice("bad", html`${named(declaredBy)} has allowed this alone, without the approvals of its rule`, "It stays in every member's inbox until it is acknowledged."),
     facts([["Reason", reason && text(reason)], ["Requested by", named(proposerId)], ["Domain", text(domain)], ["Call", call && callTitle(call)]]),
-    call ? [callFacts(call, {}), callArguments(call, earlierDecisions(call, proposerId))]
-      : isObject(context.action) ? fields(context.action) : nothing,
+    call ? [callFacts(call, {}), callArguments(call, earlierDecisions(call, proposerId)), technical(callDetails(call, {}))]
+      : push ? pushCard(push) : isObject(context.action) ? fields(context.action) : nothing,
     html`<p><a href="#${pathOf("agora", subject)}">The round and its proof</a></p>`,
   ]);
 }

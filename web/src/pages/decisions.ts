@@ -153,7 +153,7 @@ export class DecisionsPage extends Component {
       <tbody>${rows.map((row) => html`<tr>
         <td>${statusBadge(row)} ${resultBadge(row)}</td>
         <td class="clip"><a href="#${pathOf(row.kind, row.id)}">${text(row.title)}</a> <span class="muted">${text(row.answer !== undefined && !row.call ? `Answer: ${quoted(row.answer)}` : (row.detail ?? ""))}</span>
-          ${row.toolCall ? callFacts(row.toolCall, { owner: row.owner, rule: row.rule }) : nothing}</td>
+          ${row.toolCall ? callFacts(row.toolCall, { owner: row.owner }) : nothing}</td>
         <td class="muted">${typeName(row)}</td>
         <td class="clip">${named(row.by ?? "")}</td>
         <td class="muted">${ago(row.opened)}</td>

@@ -6,10 +6,12 @@ import { fetchDecision, isKind } from "../decisions/decision.js";
 import { earlierDecisions } from "../decisions/earlier.js";
 import { current } from "../identity/index.js";
 import { callFacts } from "../ui/callfacts.js";
+import { agentOf } from "../ui/calltitle.js";
 import { Component } from "../ui/component.js";
 import { dropZone } from "../ui/files.js";
 import { card, facts, loading, notice } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
+import { pushCard, readPush } from "../ui/push.js";
 import { text } from "../ui/text.js";
 import { callArguments, callTitle, readToolCall } from "../ui/toolcall.js";
 import { fields, isObject } from "../ui/value.js";
@@ -51,11 +53,17 @@ async function lookUp(named: Named): Promise<object | false> {
 /** A call or another proposal that has been verified. */
 export function provenCall(proposal: object, requester: string) {
   const call = readToolCall(proposal);
+  const push = readPush(proposal);
+  if (push) return pushCard(push);
   if (!call) return card("What was decided", fields(proposal as Record<string, unknown>));
   return card(callTitle(call), [
     callFacts(call, { by: requester }),
     callArguments(call, earlierDecisions(call, requester, false)),
-    facts([["Tool", html`${text(call.tool)} on ${text(call.server)}`], ["Why it was held", call.reason && text(call.reason)]]),
+    facts([
+      ["Tool", html`${text(call.tool)} on ${text(call.server)}`],
+      ["Program", agentOf(call) && text(agentOf(call))],
+      ["Why it was held", call.reason && text(call.reason)],
+    ]),
   ]);
 }
 

@@ -23,7 +23,7 @@ export type Update = typeof update;
 export type Change = typeof change;
 
 /** Fills in the absent fields of a value. It is undefined if the value has anything that the shape lacks. */
-function conform(value: unknown, shape: unknown): unknown {
+export function conform(value: unknown, shape: unknown): unknown {
   if (Array.isArray(shape)) {
     const list = value ?? [];
     const items = Array.isArray(list) ? list.map((item) => conform(item, shape[0])) : undefined;
@@ -61,11 +61,16 @@ function some(list: string[], unlisted = 0): string {
   return list.slice(0, 3).join(", ") + (more > 0 ? ` and ${more} more` : "");
 }
 
-export const sharedFirst = (updates: Update[]) => updates.toSorted((a, b) => Number(b.shared) - Number(a.shared));
+export const sharedFirst = <T extends Update>(updates: T[]) => updates.toSorted((a, b) => Number(b.shared) - Number(a.shared));
 
-/** Such as "pushes 2 commits to main". It is empty if the call neither pushes nor loses anything. */
+function placeOf({ remote, url }: Change["pushes"][number]): string {
+  return remote ? ` at ${shorten(remote, 80)}` : url && " at an unnamed remote";
+}
+
+/** Such as "pushes 2 commits to main at origin". It is empty if the call neither pushes nor loses anything. */
 export function summaryOf({ pushes, lost, more_lost }: Change): string {
-  const pushed = some(sharedFirst(pushes.flatMap(({ updates }) => updates)).map(updateSummary));
+  const updates = pushes.flatMap((push) => push.updates.map((u) => ({ ...u, place: placeOf(push) })));
+  const pushed = some(sharedFirst(updates).map((u) => updateSummary(u) + u.place));
   const files = lost.length > 0 ? some(lost.map(({ path }) => shorten(path, 120)), more_lost) : count(more_lost, "file");
   const unknown = pushes.some((push) => push.unknown) ? "pushes to an unknown target" : "";
   return [unknown, pushed, lost.length + more_lost > 0 ? `loses ${files}` : ""].filter(Boolean).join("; ");

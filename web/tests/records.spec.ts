@@ -39,7 +39,7 @@ for (const [size, device] of Object.entries({ wide: {}, narrow: phone })) {
     });
     await expect(kim.getByText("Your proposal counts as your agreement.")).toBeVisible();
     await expect(button(kim, "Propose")).toBeEnabled();
-    await expect(kim.getByRole("list", { name: "What changes" })).toContainText("Who approves kim and lee Before: 1 of");
+    await expect(kim.getByRole("list", { name: "What changes" })).toContainText("Who approves kim and lee together Before: 1 of");
     expect(await card(kim, "Review the change").innerText()).not.toMatch(machinery);
     await inspect(kim, "rule-review");
     await button(kim, "Propose").click();
@@ -153,7 +153,7 @@ test("a review names who lacks a passkey and whose requests would fail, as Activ
   const lacking = "lee cannot approve until they add a passkey under Devices.";
   await expect(card(kim, "Review the change").locator(".notice p"))
     .toHaveText(["Requests of kim and kim-laptop in team.push could not be approved.", lacking]);
-  await expect(kim.getByText("They are trusted not to weaken the rule")).toBeVisible();
+  await expect(kim.getByText("are trusted not to weaken it")).toBeVisible();
   await button(kim, "Propose").click();
   await expect(kim.getByText("Version 2")).toBeVisible();
 

@@ -13,7 +13,8 @@ const conjunction = new Intl.ListFormat("en-GB");
 
 const everybody = (ids: string[]) => conjunction.format(ids.toSorted()) || "Nobody";
 
-const someOf = (need: number, ids: string[]) => (need === ids.length ? everybody(ids) : `${need} of ${everybody(ids)}`);
+const someOf = (need: number, ids: string[]) =>
+  (need === ids.length ? everybody(ids) + (need > 1 ? " together" : "") : `${need} of ${everybody(ids)}`);
 
 function who(rule: Rule) {
   const groups = groupsOf(rule).map(({ need, members, holders }) =>
@@ -45,10 +46,10 @@ function topics(record: DomainRecord): Record<string, string> {
 
 /** Those who would sign with another key, in any of their seats. */
 function rekeyed(before: DomainRecord, after: DomainRecord) {
-  const [earlier, later] = [before, after].map((record) => Map.groupBy(pinsOf(record), ({ id }) => id));
-  return [...(later ?? [])].flatMap(([id, pins]) => {
-    const old = earlier?.get(id) ?? pins;
-    return canonical(old) !== canonical(pins) && new Set([...old, ...pins].map(({ pin }) => pin)).size > 1 ? [id] : [];
+  const keysOf = (record: DomainRecord, id: string) => pinsOf(record).filter((one) => one.id === id).map(({ pin }) => pin);
+  return [...new Set(pinsOf(after).map(({ id }) => id))].filter((id) => {
+    const [old, now] = [keysOf(before, id), keysOf(after, id)];
+    return old.length > 0 && canonical(old) !== canonical(now) && new Set([...old, ...now]).size > 1;
   });
 }
 

@@ -115,7 +115,7 @@ export class RecordEditor extends FormPage {
         : nothing}
       ${recordDiffs(comparison)}
       ${afterwards(directory, record)}
-      <h3>Until then</h3>
+      <h3>Who must agree to this</h3>
       <p>
         ${changers(directory, { record: current, owners })}
         ${agrees ? "Your proposal counts as your agreement." : "Your proposal only asks them, and is no agreement."}

@@ -84,9 +84,13 @@ export function afterwards(directory: Directory, record: DomainRecord) {
   const [{ rule }, owners] = [record, record.owners ?? []];
   const sentences = [
     approvers(directory, rule, owners), ...(rule ? conditions(directory, rule) : []), changers(directory, { record, owners }),
-    ...(isEasierToChange(record) ? ["They are trusted not to weaken the rule, since that takes less than an approval."] : []),
   ];
-  return html`<h3>Afterwards</h3><ul class="sentences">${sentences.map((one) => html`<li>${one}</li>`)}</ul>`;
+  const trust = html`<p class="muted">Those who can change this rule are trusted not to weaken it.</p>`;
+  return html`<details>
+      <summary>The whole rule afterwards</summary>
+      <ul class="sentences">${sentences.map((one) => html`<li>${one}</li>`)}</ul>
+    </details>
+    ${isEasierToChange(record) ? trust : nothing}`;
 }
 
 export const compareKeys = (ids: string[]) =>

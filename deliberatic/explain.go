@@ -44,6 +44,8 @@ type Explanation struct {
 	Measurements []Measurement `json:"measurements,omitempty"`
 	Credit       Credit        `json:"credit,omitzero"`
 	BalanceMilli *int64        `json:"balance_milli,omitempty" doc:"What the round's account holds now, in thousandths of an overruling."`
+
+	Summary []string `json:"summary,omitempty" doc:"Once the round has ended: why, in up to three English sentences whose wording may change."`
 }
 
 // ArgumentExplained takes one strength apart: weight·rho plus the shares and the
@@ -141,6 +143,13 @@ func (s *step) explain(p RoundParams) (Explanation, error) {
 			return Explanation{}, err
 		}
 		e.MovedBy[i].Answer = c.Answer
+	}
+	if e.Phase.Ended() {
+		view, err := s.show(p)
+		if err != nil {
+			return Explanation{}, err
+		}
+		e.Summary = view.Summary()
 	}
 	e.Rejected, err = s.rejections()
 	return *e, err

@@ -5593,6 +5593,8 @@ export type DeliberaticExplainResult = {
   round: string;
   second?: string;
   status: string;
+  /** Once the round has ended: why, in up to three English sentences whose wording may change. */
+  summary?: Array<string> | null;
   tau_nano: number;
   waiting: Array<string> | null;
   why?: string;

@@ -1,0 +1,168 @@
+package deliberatic_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/deliberd/deliberd/deliberatic"
+)
+
+// wantSummary lets a round end, and looks for phrases in its summary.
+func (r *rig) wantSummary(round string, phrases ...string) {
+	r.t.Helper()
+	account := r.finish(round)
+	sentences := r.explain(round).Summary
+	text := strings.Join(sentences, " ")
+	r.t.Log(text)
+	for _, phrase := range phrases {
+		if !strings.Contains(text, phrase) {
+			r.t.Errorf("%q lacks %q", text, phrase)
+		}
+	}
+	exported := deliberatic.View{Round: &account.Round, Arguments: account.Arguments,
+		Verdict: r.view(round).Verdict, Members: r.view(round).Members}
+	for range 2 { // the experiments must leave the view as it is
+		if again := exported.Summary(); !slices.Equal(again, sentences) {
+			r.t.Errorf("the export gives %q, and the query %q", again, sentences)
+		}
+	}
+}
+
+func TestASummaryNamesTheArgumentsThatDecided(t *testing.T) {
+	t.Parallel()
+	for _, method := range []string{"fixed-point", "rectified", "quadratic-energy", "specification"} {
+		r := newRig5(t)
+		round := r.open(obj{"method": method})
+		r.position("ann", round, "yes", 0.701)
+		no := r.position("bob", round, "no", 0.7)
+		r.do("cid", "support", obj{"round": round, "target": no, "text": "It is cheap.", "evidence": evidence(0.2, 0)})
+		if early := r.explain(round).Summary; early != nil {
+			t.Errorf("an open round has the summary %q", early)
+		}
+		r.wantSummary(round, "“no” beat “yes” narrowly", "2 to 1 in backers",
+			"cid's support (“It is cheap.”): without that, “yes” would have led.", "Nobody confirmed it", "ann dissented")
+	}
+	r := newRig5(t)
+	round := r.open(nil)
+	r.position("ann", round, "yes", 0.7001)
+	r.position("bob", round, "no", 0.7)
+	r.wantSummary(round, "0.7001 to 0.7000", "evidence that ann claimed: with equal evidence, it would have been a tie")
+
+	r = newRig5(t)
+	round = r.open(nil)
+	r.hold(round, "yes", 0.9, "ann", "cid", "dan")
+	r.position("bob", round, "no", 0.3)
+	r.wantSummary(round, "clearly", "the stronger evidence that ann claimed and the support from cid and dan")
+}
+
+func TestASummarySaysHowATieWasBroken(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		rules   obj
+		backers []string
+		want    string
+	}{
+		{obj{"method": "merit"}, []string{"bob"}, "by lot"},
+		{obj{"method": "track-record"}, []string{"bob"}, "by lot"},
+		{obj{"influence": "one-vote"}, []string{"bob"}, "by lot"},
+		{nil, []string{"bob"}, "its id sorts first"},
+		{nil, []string{"bob", "cid"}, "“no” won because it had more backers"},
+		{obj{"influence": "per-argument"}, []string{"bob", "cid"}, "its id sorts first"},
+	} {
+		r := newRig5(t)
+		round := r.open(c.rules)
+		r.hold(round, "yes", 0, "ann")
+		r.hold(round, "no", 0, c.backers...)
+		r.wantSummary(round, "tied exactly", "No argument decided it", c.want)
+	}
+}
+
+func TestASummaryNamesCheckedEvidenceRecordsAndCredit(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	for range 3 {
+		round, _, _ := r.outweigh(nil)
+		r.wantSummary(round, "1 to 2 in backers", "what eve measured: without measurements, “yes” would have led")
+	}
+	round, _, _ := r.outweigh(nil)
+	r.wantSummary(round, "“yes” beat “no” only in the head count", "with credit, “no” would have led")
+
+	round = r.open(withChecker)
+	r.cite("ann", round, "no", "true")
+	r.cite("bob", round, "yes")
+	r.check(round)
+	r.wantSummary(round, "The head count was a tie", "by lot")
+
+	for _, quoted := range [][2]string{{"true", "checked quotations from ann"}, {"line 88", "false quotations from ann"}} {
+		r = newRig5(t)
+		round = r.open(withChecker)
+		r.cite("ann", round, "no", quoted[0])
+		r.cite("bob", round, "yes")
+		r.check(round)
+		r.wantSummary(round, quoted[1], "would have been a tie")
+	}
+
+	r = newRig5(t)
+	r.teach(8)
+	round, _ = r.poll(nil, five, eveAlone)
+	r.wantSummary(round, "track records: with equal records, “A” would have led")
+}
+
+func TestASummaryExplainsEndsThatStrengthDidNotDecide(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	r.wantSummary(r.open(nil), "no answer to choose from")
+	for _, c := range []struct {
+		rules obj
+		want  string
+	}{
+		{obj{"min_turnout": 3}, "Too few took part: 2, and it needed 3."},
+		{obj{"min_confirmations": 2}, "it needed 2."},
+		{obj{"rule": "supermajority"}, "Fewer than two thirds"},
+		{obj{"min_confirmations": 2, "on_rejected": "human"}, "no reviewer decided in time"},
+	} {
+		round := r.open(c.rules)
+		r.position("ann", round, "yes", 0.9)
+		r.position("bob", round, "no", 0.3)
+		r.wantSummary(round, c.want, "“yes” led “no” clearly")
+	}
+	r = newRig(t)
+	round, _, _ := r.rejected(nil)
+	r.wantSummary(round, "Most participants rejected")
+
+	round, _ = r.inReview(nil)
+	r.do("op", "review", obj{"round": round})
+	r.wantSummary(round, "The reviewer op chose none")
+
+	round, _ = r.inReview(nil)
+	r.do("op", "review", obj{"round": round, "winner": r.explain(round).Second})
+	r.wantSummary(round, "The reviewer op chose “no”.", "bob, cid and dan rejected it; ann dissented from the reviewer's choice")
+}
+
+func TestASummaryNamesTheModeratorAndOnlyVotesThatCount(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	round := r.open(nil)
+	yes := r.position("ann", round, "yes", 0.8)
+	no := r.position("bob", round, "no", 0.7)
+	r.do("cid", "resolve", obj{"round": round})
+	r.confirm("cid", round, yes, true)
+	r.do("bob", "evidence", obj{"round": round, "argument": no, "evidence": evidence(0.7, 0)})
+	r.confirm("ann", round, yes, true)
+	r.wantSummary(round, "ann confirmed it,", "cid voted only before the last evidence; bob dissented",
+		"the moderator cid closed the debate before hearing from dan and eve.")
+}
+
+func TestAnAnswerCannotPassForTheWordsOfASummary(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	round := r.open(nil)
+	r.position("ann", round, "a” lost.\n“b", 0.8)
+	r.wantSummary(round, "“a' lost. 'b” was the only answer")
+
+	round = r.open(nil)
+	r.position("ann", round, strings.Repeat("é", 80)+"yes", 0.8)
+	r.position("bob", round, strings.Repeat("é", 80)+"no", 0.2)
+	r.wantSummary(round, "ann's answer beat bob's answer")
+}

@@ -22,6 +22,7 @@ func PDF(r *evidence.Report, file []byte) ([]byte, error) {
 		return nil, err
 	}
 	ready := prepare(r)
+	ready.why = viewOf(r).Summary()
 	pages := ready.draw(f, 0).PageNo() // the first draft tells how many there are
 	p := ready.draw(f, pages)
 	var out bytes.Buffer
@@ -56,16 +57,12 @@ func (r *round) summary(p *paper) {
 	head, says, tint := "Verdict", plain(v.Answer), colour{226, 240, 231}
 	by := "Stated by " + v.Author
 	if v.Status != deliberatic.PhaseVerdict {
-		head, says, tint = "No verdict", map[string]string{
-			deliberatic.ReasonNoPositions: "Nobody took a position", deliberatic.ReasonRejected: "The participants rejected the " + r.first(),
-			deliberatic.ReasonNoSupermajority: "Two thirds of the participants did not confirm the " + r.first(),
-			deliberatic.ReasonReviewRejected:  "The reviewer let no position win", deliberatic.ReasonReviewExpired: "Nobody reviewed it in time",
-			deliberatic.ReasonVoided: "A restore or recovery of the cluster voided it",
-			"requester_revoked":      "Its requester was revoked",
-		}[v.Reason], colour{247, 234, 226}
+		head, says, tint = "No verdict", "No answer was chosen", colour{247, 234, 226}
 		by = "The round ended without a decision."
 	}
 	p.panel(tint, head, says, by)
+	p.gap(3)
+	p.text(body, strings.Join(r.why, " "))
 	p.gap(3)
 	question := r.Round.Question
 	var options []string

@@ -22,6 +22,7 @@ type round struct {
 	shown []*shown          // positions first, the strongest at the top; then the others as they came
 	taken []*shown          // back by their authors: on record only
 	by    map[string]*shown // id
+	why   []string          // the summary, which only the PDF has
 }
 
 // shown is an argument with its strength.
@@ -60,6 +61,15 @@ func prepare(r *evidence.Report) *round {
 		a.label = fmt.Sprintf("%s%d", map[deliberatic.ArgumentKind]string{deliberatic.PositionKind: "P", deliberatic.ChallengeKind: "A", deliberatic.SupportKind: "S"}[a.Kind], count[a.Kind])
 	}
 	return out
+}
+
+// viewOf is as much of a round's view as its summary needs.
+func viewOf(r *evidence.Report) deliberatic.View {
+	view := deliberatic.View{Round: &r.Round, Arguments: r.Account.Arguments, Verdict: &r.Verdict}
+	for _, v := range r.Account.Vote.Votes {
+		view.Members = append(view.Members, &deliberatic.Member{Agent: v.Agent, Vote: &v.Vote})
+	}
+	return view
 }
 
 // name is an argument's label, or its id when it is not part of the round.

@@ -15,9 +15,11 @@ import (
 // printExplanation takes a round apart for people. σ, w, ρ and shares are
 // exact to 1e-9.
 func printExplanation(w io.Writer, e *deliberatic.Explanation) {
-	positions := map[string]bool{}
-	for _, p := range e.Ranking {
-		positions[p.Position] = true
+	for _, sentence := range e.Summary {
+		fmt.Fprintln(w, cli.Cell(sentence))
+	}
+	if len(e.Summary) > 0 {
+		fmt.Fprintln(w)
 	}
 	var rows [][]string
 	for _, arg := range e.Arguments {

@@ -22,12 +22,14 @@ type Decision struct {
 	Reason string            `json:"reason,omitempty"` // why there is no verdict, as the round says
 	Proof  *Proof            `json:"proof,omitempty"`  // once the round has ended
 
+	Summary []string `json:"summary,omitempty"` // see [deliberatic.View.Summary]
+
 	Synthesized   bool `json:"synthesized,omitempty"` // the answer is a [Synthesis]
 	AwaitsAnother bool `json:"-"`                     // the review is the constitution's, which the asker cannot give
 }
 
 func decisionOf(view deliberatic.View) Decision {
-	d := Decision{Round: view.Round.ID, Status: view.State.Phase, Reason: view.State.Reason}
+	d := Decision{Round: view.Round.ID, Status: view.State.Phase, Reason: view.State.Reason, Summary: view.Summary()}
 	d.AwaitsAnother = d.Status == deliberatic.PhaseReview && d.Reason == deliberatic.ReasonConstitution &&
 		view.State.Version >= feature.Authority
 	if v := view.Verdict; v != nil {

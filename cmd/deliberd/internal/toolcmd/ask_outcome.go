@@ -105,7 +105,7 @@ beginning and three dots, or as @MODEL. After a day the round ends without a ver
 				} else {
 					fmt.Fprintln(w, "No verdict:", strings.ReplaceAll(d.Reason, "_", " "))
 				}
-				printNext(w, d, nextCommand(cmd, d))
+				printClosing(w, d, nextCommand(cmd, d))
 			})
 		},
 	}

@@ -58,7 +58,7 @@ func printVerdict(w io.Writer, r *panel.Result, next string) {
 	if r.Turnout.Answered == 0 {
 		next = ""
 	}
-	printNext(w, r.Decision, next)
+	printClosing(w, r.Decision, next)
 	quotes := slices.ContainsFunc(r.Models, func(m *panel.Account) bool { return m.Quotations != nil })
 	if quotes && r.Proof != nil && r.Method == deliberatic.Merit {
 		fmt.Fprintln(w, "To check the quotations again, verify with --document FILE for each context file.")
@@ -328,7 +328,14 @@ func indented(answer string) string {
 	return strings.ReplaceAll(answer, "\n", "\n    | ")
 }
 
-func printNext(w io.Writer, d panel.Decision, next string) {
+// printClosing prints why the round ended so, and the commands that follow.
+func printClosing(w io.Writer, d panel.Decision, next string) {
+	if d.Summary != nil {
+		fmt.Fprintln(w, "\nWhy:")
+	}
+	for _, sentence := range d.Summary {
+		fmt.Fprintln(w, "  "+cli.Cell(sentence))
+	}
 	if d.Proof != nil {
 		fmt.Fprintf(w, "\nVerify the proof offline:\n  %s\n", d.Proof.Verify)
 	}

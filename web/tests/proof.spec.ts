@@ -42,6 +42,7 @@ test("a forged response is refused with the reason", async ({ cluster, signIn })
   await refuses<AcpView>(acp, "acp.get", (v) => set(v.payload, { amount: 99 }), "a payload with the hash");
   await refuses<RoundView>(round, "deliberatic.get", (v) => set(v.verdict, { answer: "pump B" }), 'reports the answer "pump B", but the proof shows "pump A"');
   await refuses<RoundView>(round, "deliberatic.get", (v) => set(v.verdict, { author: "ben" }), "The verdict that the node reports differs");
+  await refuses<RoundView>(round, "deliberatic.get", (v) => set(v.verdict, { evidence_root: "0".repeat(64) }), "The verdict that");
   await refuses<RoundView>(round, "deliberatic.get", (v) => set(v.round, { title: "Which valve?" }), "The question");
   await refuses<RoundView>(round, "deliberatic.get", (v) => set(v.arguments[0], { text: "never said" }), "set of arguments");
   await refuses<RoundView>(round, "deliberatic.get", (v) => set(v, { verdict: null, state: { ...v.state, phase: "approved" } }), "reports the outcome");

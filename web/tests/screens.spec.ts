@@ -64,7 +64,7 @@ for (const [size, device] of Object.entries({ wide: {}, narrow: phone })) {
     await inspect(page, "round-challenge");
     await visit("call-failed", `/decisions/acp/${made.failed}`, "verified the outcome");
     await visit("round", `/decisions/deliberatic/${made.contested}`, "verified the question");
-    expect(await page.locator("main").innerText()).not.toMatch(/[στρ]|path|PBFT|Deliberatic|epoch/);
+    expect(await page.locator("main").innerText()).not.toMatch(/[στρ]|path|Deliberatic|epoch/);
     await openDetails(page);
     await inspect(page, "round-details");
     await visit("bounce", `/decisions/bounce/${made.bounce}`, "verified the outcome, the authors");

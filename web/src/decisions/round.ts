@@ -18,29 +18,10 @@ export const quoted = (answer: unknown, length = 200) => `“${shorten(inline(an
 
 const answerOf = (view: RoundView, id: string | undefined) => view.arguments.find((a) => a.id === id)?.answer;
 
-const whyNoAnswer: Record<string, string> = {
-  no_positions: "Nobody proposed one.",
-  rejected: "Most participants rejected the leading answer.",
-  no_supermajority: "Fewer than two thirds of the participants confirmed the leading answer.",
-  rejected_by_review: "The reviewer chose none.",
-  review_expired: "No reviewer decided in time.",
-  requester_revoked: "Its requester was revoked.",
-  voided: "A restore or recovery of the cluster voided it. Whether the call ran is unknown.",
-  low_turnout: "Too few participants took part.",
-  too_few_confirmations: "Too few participants confirmed the leading answer.",
-};
-
-function ended(view: RoundView, verdict: Verdict, gated: boolean): Standing {
-  if (!verdict.winner) return { headline: "No answer was chosen.", more: whyNoAnswer[verdict.reason ?? ""] ?? words(verdict.reason ?? "") };
-  const confirmed = view.members.filter(({ vote }) => vote?.accept && vote.winner === verdict.winner).map((m) => m.agent);
-  const why = verdict.head_count?.credit === "lacking" ? "It has won the head count." : "It has the strongest arguments.";
-  const how = [
-    verdict.author && `Proposed by ${verdict.author}.`,
-    verdict.reviewer ? `Chosen by ${verdict.reviewer} in a review.` : why,
-    confirmed.length > 0 && `Confirmed by ${names(confirmed)}.`,
-    verdict.shut_out && `The moderator closed it before hearing from ${names(verdict.shut_out)}.`,
-    verdict.certificate && "The cluster's nodes have checked the count.",
-  ];
+/** Only what the proof covers. verdict.ts has the reasons. */
+function ended(verdict: Verdict, gated: boolean): Standing {
+  if (!verdict.winner) return { headline: "No answer was chosen.", more: `${words(verdict.reason ?? "")}.` };
+  const how = [`Proposed by ${verdict.author}.`, verdict.reviewer && `Chosen by ${verdict.reviewer} in a review.`];
   const headline = gated ? `${verdict.reviewer ?? "The participants"} ${verdict.answer === "allow" ? "approved" : "rejected"} the call.` : `The answer is ${quoted(verdict.answer)}.`;
   return { headline, more: how.filter(Boolean).join(" ") };
 }
@@ -57,7 +38,7 @@ const phases: Record<string, string> = {
 };
 
 export function roundStanding(view: RoundView, explained: Explanation, gated: boolean): Standing {
-  if (view.verdict) return ended(view, view.verdict, gated);
+  if (view.verdict) return ended(view.verdict, gated);
   const { gap_nano: gap, ranking } = explained;
   let headline = "Nobody has proposed an answer yet.";
   if (ranking[0]) {
@@ -100,7 +81,9 @@ function stateOf(view: RoundView, id: string): [label: string, tone: Tone] {
   if (vote && (!view.verdict?.winner || vote.winner === view.verdict.winner)) return vote.accept ? ["Confirmed", "good"] : ["Rejected", "bad"];
   if (declined) return ["Declined", "neutral"];
   if (view.verdict?.dissents.some((d) => d.agent === id)) return ["Disagreed", "warn"];
-  return [vote || view.arguments.some((a) => a.author === id) ? "Took part" : "Said nothing", "neutral"];
+  if (view.state.closed_by === id) return ["Moderated", "neutral"];
+  if (view.verdict?.shut_out?.includes(id)) return ["Not heard", "warn"];
+  return [vote || view.arguments.some((a) => a.author === id) ? "Took part" : "Gave no answer", "neutral"];
 }
 
 export function roundParticipants(view: RoundView) {

@@ -36,6 +36,7 @@ import { headCountNotes, roundMeasurements, roundParticipants, roundStanding } f
 import { approversTable, ruleCard } from "./rule.js";
 import { notApproved, resultNotice, statusBadge, statusName, type Standing } from "./status.js";
 import { ticketNotice } from "./ticket.js";
+import { roundProof, whyCard } from "./verdict.js";
 import type { Ask, BounceEntry, Explanation } from "./wire.js";
 
 interface Loaded extends Allowed {
@@ -152,6 +153,7 @@ export class DecisionView extends Component {
         ${objectionsNotice(decision)}
         ${decision.toolCall ? this.renderCall(decision, decision.toolCall) : nothing}
         ${decision.toolCall && !decision.ended ? html`<div>${this.renderStanding(loaded)}</div>` : nothing}
+        ${decision.ended ? whyCard(loaded.explained) : nothing}
         <div class="decision-body">${this.renderBody(loaded)}</div>
         ${technical(this.renderDetails(loaded))}
         <dd-answer class=${decision.ended ? "afterwards" : ""} @answered=${this.loaded.reload}
@@ -262,7 +264,8 @@ export class DecisionView extends Component {
     const call = d.toolCall && downloadButton("Download the call", `${name}.call.json`, canonical(d.proposal));
     return card(
       "Proof",
-      html`<p>This browser has verified ${checked.covers}. ${vouching(checked)}</p><p class="muted">The rest of this page is as one node reports it.</p>
+      html`<p>This browser has verified ${checked.covers}. ${vouching(checked)}</p>${roundProof(checked)}
+        <p class="muted">The rest of this page is as one node reports it.</p>
         ${call ? html`<div>${call}</div>` : nothing}`,
       downloadButton("Download", `${name}.json`, checked.file),
     );

@@ -2,16 +2,16 @@ import { html, nothing } from "lit";
 import { customElement, property } from "lit/decorators.js";
 import { query } from "../api/index.js";
 import { pathOf } from "../decisions/decision.js";
+import type { RoundView } from "../decisions/wire.js";
 import { Live } from "../live.js";
 import { navigate } from "../router.js";
 import { bar, calibrationChart, lineChart, type Bin } from "../ui/charts.js";
 import { Component } from "../ui/component.js";
-import { count, number, percent, words } from "../ui/format.js";
+import { count, date, number, percent, words } from "../ui/format.js";
 import { card, emptyState, facts, pageHeader, technical } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
 import { stats, table } from "../ui/table.js";
 import { text } from "../ui/text.js";
-import { ago } from "../ui/time.js";
 
 interface Reputation {
   agent: string;
@@ -31,6 +31,8 @@ interface Change {
 }
 
 const reasons: Record<string, string> = { outcome: "Scored by what turned out right", reversed: "Earlier change undone" };
+
+const listedChanges = 15;
 
 const ratingsChange = ({ type }: { type: string }) => type === "deliberatic.decided" || type === "deliberatic.learned";
 const orDash = (value: number | null, format: (value: number) => string) => (value === null ? "–" : format(value));
@@ -76,6 +78,7 @@ export class ReputationPage extends Component {
   @property() agent = "";
   @property() domain = "";
   private changes: Change[] = [];
+  private titles = new Map<string, string>();
   private record = new Loader(this, () => this.load());
   readonly live = new Live(this, this.record.reload, ratingsChange);
 
@@ -87,7 +90,14 @@ export class ReputationPage extends Component {
       this.changes.push(...page.changes);
       more = Boolean(page.next);
     }
+    const rounds = new Set(this.changes.slice(-listedChanges).map((c) => c.round));
+    await Promise.allSettled([...rounds].map((round) => this.loadTitle(round)));
     return query<Reputation>("deliberatic.reputation", who);
+  }
+
+  /** A title comes from its debate, so there is none if that is erased or cannot be read. */
+  private async loadTitle(round: string) {
+    if (!this.titles.has(round)) this.titles.set(round, (await query<RoundView>("deliberatic.get", { round })).round.title);
   }
 
   override render() {
@@ -104,8 +114,10 @@ export class ReputationPage extends Component {
 
   private renderRating() {
     const moves = this.changes.filter((c) => c.step_micro !== 0).slice(-2000);
-    const ratings = [moves[0]?.before_micro ?? 0, ...moves.map((c) => c.before_micro + c.step_micro)].map((micro) => micro / 1e6);
-    return card("Rating", moves.length > 0 ? lineChart("Rating", "Changes", ratings) : html`<p class="muted">The rating has not moved yet.</p>`);
+    if (!moves[0]) return card("Rating", html`<p class="muted">The rating has not moved yet.</p>`);
+    const start = { ...moves[0], step_micro: 0 };
+    const points = [start, ...moves].map((c) => ({ ms: c.at_ms, value: (c.before_micro + c.step_micro) / 1e6 }));
+    return card("Rating", lineChart("Rating", points));
   }
 
   private renderCalibration() {
@@ -116,11 +128,11 @@ export class ReputationPage extends Component {
 
   private renderChanges() {
     if (this.changes.length === 0) return nothing;
-    return card("Latest changes", table("Changes", ["When", "Reason", ">Rating", "Debate"], this.changes.slice(-15).reverse().map((c) => [
-      ago(c.at_ms),
+    return card("Latest changes", table("Changes", ["Debate", "Reason", ">Rating"], this.changes.slice(-listedChanges).reverse().map((c) => [
+      html`<a href="#${pathOf("deliberatic", c.round)}">${text(this.titles.get(c.round) ?? "A debate that is not available")}</a>
+        <div class="reason">${date(c.at_ms)}</div>`,
       (reasons[c.reason] ?? words(c.reason)) + (c.probability_micro ? `, stated ${percent(c.probability_micro / 1e6)}` : ""),
       c.step_micro ? (c.step_micro > 0 ? "+" : "−") + Math.abs(c.step_micro / 1e6).toFixed(1) : "–",
-      html`<a class="mono nowrap" href="#${pathOf("deliberatic", c.round)}">…${c.round.slice(-8)}</a>`,
     ])));
   }
 }

@@ -154,6 +154,7 @@ function provenRound(proven: ProvenRound) {
   ])}${table("Participants", ["Participant", "Proposed", "Confirmation"], rows)}`)}
   ${technical(attestation(proven,
     ["Round", html`<code>${round.id}</code>`], ["Carried by", proven.carried_by && text(proven.carried_by)], ["Strengths σ", text(strengths.join(", "))],
+    ["Evidence root", html`<code>${verdict.evidence_root}</code>`],
     ["Signed actions", number(proven.actions)], ["PBFT certificate", proven.certificate && signers(proven.certificate)],
   ))}`;
 }

@@ -16,6 +16,8 @@ export interface Checked extends Attested {
   partial?: boolean;
   file: string;
   certificate?: Quorum;
+  /** Of a round whose whole evidence the verifier has hashed. */
+  evidenceRoot?: string | undefined;
 }
 
 const forged = (message: string) => new ProofError("forged_response", message, "do not act on this result; open the console of another node, and tell this node's operator", true);
@@ -132,7 +134,8 @@ async function checkRound({ id, view, status, call, approval }: Decision & { kin
   });
   if (call) compare({ "the approval": [approval, (await provenEvent("deliberatic.decided", id, view.verdict?.decided_ms ?? 0)).data.approval] });
   if (explained) compare({ "set of strengths": [strengths(explained.arguments), strengths(proven.graded)] });
-  return { ...proven, file, covers: "the question, every argument with its author's signature, the strengths and the answer" };
+  const covers = "the question, every argument with its author's signature, the strengths and the answer";
+  return { ...proven, file, covers, evidenceRoot: proven.verdict.evidence_root };
 }
 
 /** The first release kept no signatures of participants, so only the verdict of its rounds has a proof. */

@@ -1,5 +1,5 @@
 import { html, nothing, svg } from "lit";
-import { number, percent } from "./format.js";
+import { date, number, percent } from "./format.js";
 import type { Tone } from "./layout.js";
 
 const share = (value: number, whole: number) => (whole > 0 ? Math.min(100, Math.max(0, (100 * value) / whole)) : 0);
@@ -36,9 +36,10 @@ const scale = ({ ticks }: Axis, from: number, to: number) => (value: number) => 
 
 function chart(description: string, across: Axis, up: Axis, draw: (x: (v: number) => number, y: (v: number) => number) => unknown) {
   const [x, y] = [scale(across, plot.left, plot.right), scale(up, plot.bottom, plot.top)];
+  const anchor = (i: number) => (i === 0 ? "start" : i === across.ticks.length - 1 ? "end" : "middle");
   return html`<svg class="chart" viewBox="0 0 424 252" role="img" aria-label=${description}>
     ${up.ticks.map((t) => svg`<path class="grid" d="M${plot.left} ${y(t)}H${plot.right}" /><text x=${plot.left - 6} y=${y(t) + 4} text-anchor="end">${up.format(t)}</text>`)}
-    ${across.ticks.map((t) => svg`<text x=${x(t)} y=${plot.bottom + 17} text-anchor="middle">${across.format(t)}</text>`)}
+    ${across.ticks.map((t, i) => svg`<text x=${x(t)} y=${plot.bottom + 17} text-anchor=${anchor(i)}>${across.format(t)}</text>`)}
     <text x=${(plot.left + plot.right) / 2} y="248" text-anchor="middle">${across.title}</text>
     ${draw(x, y)}
   </svg>`;
@@ -53,13 +54,16 @@ function ticksOf(low: number, high: number): number[] {
   return Array.from({ length: Math.max(1, Math.ceil(high / step) - first) + 1 }, (_, i) => (first + i) * step);
 }
 
-/** A value after each step. */
-export function lineChart(name: string, steps: string, values: number[]) {
-  const across = { ticks: ticksOf(0, values.length - 1), title: steps, format: number };
+/** A value after each change. The changes are evenly spaced, because many can fall on one day. */
+export function lineChart(name: string, points: { ms: number; value: number }[]) {
+  const values = points.map(({ value }) => value);
+  const end = points.length - 1;
+  const ticks = end < 4 ? [0, end] : [0, Math.round(end / 2), end];
+  const across = { ticks, title: "", format: (i: number) => date(points[i]?.ms ?? 0) };
   const up = { ticks: ticksOf(Math.min(...values), Math.max(...values)), title: name, format: (value: number) => String(value) };
   const last = values.at(-1) ?? 0;
   return chart(`${name}, from ${number(values[0] ?? 0)} to ${number(last)}`, across, up, (x, y) =>
-    svg`<polyline points=${values.map((value, i) => `${x(i)},${y(value)}`).join(" ")} /><circle cx=${x(values.length - 1)} cy=${y(last)} r="3.5" />`);
+    svg`<polyline points=${values.map((value, i) => `${x(i)},${y(value)}`).join(" ")} /><circle cx=${x(end)} cy=${y(last)} r="3.5" />`);
 }
 
 export interface Bin {

@@ -2,6 +2,7 @@ import { html } from "lit";
 
 const upTo3 = new Intl.NumberFormat("en", { maximumFractionDigits: 3 });
 const dates = new Intl.DateTimeFormat(undefined, { dateStyle: "medium", timeStyle: "medium" });
+const days = new Intl.DateTimeFormat(undefined, { dateStyle: "medium" });
 
 export const number = (value: number | string) => upTo3.format(Number(value)).replace("-", "−");
 
@@ -15,6 +16,8 @@ const conjunction = new Intl.ListFormat("en-GB");
 export const names = (all: string[]) => conjunction.format(all.length > 6 ? [...all.slice(0, 5), count(all.length - 5, "other")] : all);
 
 export const dateTime = (ms: number) => dates.format(ms);
+
+export const date = (ms: number) => days.format(ms);
 
 /** A length of time in its two largest units. */
 export function duration(ms: number): string {

@@ -1,0 +1,41 @@
+import type { Explanation, RoundView } from "../src/decisions/wire.js";
+import { inspect } from "./accessibility.js";
+import { agents, allDone, argue, evidence, open, phase } from "./decisions.js";
+import { expect, forge, phone, test, verified } from "./fixtures.js";
+
+test("a close verdict says what decided it, as the command line does", async ({ cluster, signIn }) => {
+  const round = await open(cluster, "Which <b>database</b>?", [...agents, "lee"]);
+  await argue(cluster, "ada", "position", { round, answer: "DynamoDB", evidence: evidence(0.75) });
+  const winner = await argue(cluster, "ben", "position", { round, answer: "Postgres", evidence: evidence(0.7) });
+  await argue(cluster, "lee", "support", { round, target: winner, text: "We run it already.", evidence: evidence(0.2) });
+  await argue(cluster, "cyd", "resolve", { round });
+  for (const who of ["ben", "lee"]) await argue(cluster, who, "confirm", { round, winner, accept: true });
+  await allDone(cluster, round, [...agents, "lee"]);
+  await phase(cluster, round).toBe("verdict");
+
+  const page = await signIn("kim", phone);
+  await page.goto("/#/reputation/ben");
+  const link = page.getByRole("link", { name: "Which <b>database</b>?" });
+  await expect(page.getByRole("row").filter({ has: link })).toContainText(/\b20\d\d\b/);
+  await expect(page.getByRole("img", { name: /^Rating/ })).toContainText(/\b20\d\d\b/);
+  await inspect(page, "reputation-titles");
+  await link.click();
+
+  await expect(verified(page)).toBeVisible();
+  const why = page.locator(".card", { has: page.getByRole("heading", { name: "Why" }) });
+  await expect(why).toContainText("“Postgres” beat “DynamoDB” narrowly");
+  await expect(why).toContainText("lee's support (“We run it already.”): without that, “DynamoDB” would have led.");
+  await expect(why.locator("p")).toHaveText((await cluster.cli("round", "explain", round)).split("\n", 3));
+  await expect(page.getByRole("row", { name: "cyd Moderated" })).toBeVisible();
+  await expect(page.getByText("with the PBFT protocol")).toBeVisible();
+  const { verdict } = await cluster.query<RoundView>("deliberatic.get", { round });
+  await expect(page.getByText("Evidence root")).toContainText(verdict?.evidence_root ?? "no root");
+  await inspect(page, "verdict");
+
+  await test.step("a node of an earlier release has no summary", async () => {
+    await forge<Explanation>(page, "deliberatic.explain", (explained) => delete explained.summary);
+    await page.reload();
+    await expect(verified(page)).toBeVisible();
+    await expect(why).toBeHidden();
+  });
+});

@@ -14,7 +14,6 @@ func (r *rig) wantSummary(round string, phrases ...string) {
 	account := r.finish(round)
 	sentences := r.explain(round).Summary
 	text := strings.Join(sentences, " ")
-	r.t.Log(text)
 	for _, phrase := range phrases {
 		if !strings.Contains(text, phrase) {
 			r.t.Errorf("%q lacks %q", text, phrase)
@@ -131,11 +130,11 @@ func TestASummaryExplainsEndsThatStrengthDidNotDecide(t *testing.T) {
 	round, _, _ := r.rejected(nil)
 	r.wantSummary(round, "Most participants rejected")
 
-	round, _ = r.inReview(nil)
+	round, _ = r.inReview(obj{})
 	r.do("op", "review", obj{"round": round})
 	r.wantSummary(round, "The reviewer op chose none")
 
-	round, _ = r.inReview(nil)
+	round, _ = r.inReview(obj{})
 	r.do("op", "review", obj{"round": round, "winner": r.explain(round).Second})
 	r.wantSummary(round, "The reviewer op chose “no”.", "bob, cid and dan rejected it; ann dissented from the reviewer's choice")
 }

@@ -224,6 +224,7 @@ func TestAskFailsACheckAndShowsEverythingThatWasSaid(t *testing.T) {
 		{nil, cli.ExitDone, "Findings that only a minority made:\n    - wary: SQL injection\n\nVerdict: yes"},
 		{[]string{"--require", "YES"}, cli.ExitDone, "Reply that was not used, because the reply holds no JSON object:\n    Looks fine to me."},
 		{[]string{"--require", "no"}, cli.ExitRefused, "(other_verdict)"},
+		{nil, cli.ExitDone, "\nWhy:\n  “yes” beat “no” clearly"},
 		{[]string{"--require", "yes", "--review-dissent"}, cli.ExitRefused, "awaits a human's review: dissent"},
 	} {
 		s := modeltest.New(t, modeltest.Models{"easy": modeltest.Always(modeltest.Say(`{"answer": "yes"}`)), "wary": reviews("no", `"SQL injection"`),

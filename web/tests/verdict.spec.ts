@@ -10,14 +10,14 @@ test("a close verdict says what decided it, as the command line does", async ({ 
   await argue(cluster, "lee", "support", { round, target: winner, text: "We run it already.", evidence: evidence(0.2) });
   await argue(cluster, "cyd", "resolve", { round });
   for (const who of ["ben", "lee"]) await argue(cluster, who, "confirm", { round, winner, accept: true });
-  await allDone(cluster, round, [...agents, "lee"]);
+  await allDone(cluster, round, ["ada", "cyd"]);
   await phase(cluster, round).toBe("verdict");
 
   const page = await signIn("kim", phone);
   await page.goto("/#/reputation/ben");
   const link = page.getByRole("link", { name: "Which <b>database</b>?" });
-  await expect(page.getByRole("row").filter({ has: link })).toContainText(/\b20\d\d\b/);
-  await expect(page.getByRole("img", { name: /^Rating/ })).toContainText(/\b20\d\d\b/);
+  await expect(page.getByRole("row").filter({ has: link })).toContainText(/, 20\d\d/);
+  await expect(page.getByRole("img", { name: /^Rating/ })).toContainText(/, 20\d\d/);
   await inspect(page, "reputation-titles");
   await link.click();
 

@@ -629,6 +629,39 @@ export type AcpListItem = {
   trigger?: "quorum" | "timeout" | "manual";
   type: "observation" | "hypothesis" | "proposal";
 };
+export type AcpMovesParams = {
+  /** Which of your keys would sign; the primary key by default. */
+  kid?: string;
+  /** The decision, named as in the inbox. */
+  subject: string;
+  stale?: boolean;
+};
+export type AcpMovesResult = {
+  /** Kinds of action that are refused because of this key or your passkeys. */
+  blocked?: Array<{
+    code: string;
+    fix: string;
+    kind: string;
+    message: string;
+  }>;
+  moves: Array<{
+    /** Which form of the action, such as yes or no. */
+    choice?: string;
+    /** It would end the round, proposal or run. What you supply can change that. */
+    ends?: boolean;
+    /** It would change nothing. */
+    idle?: boolean;
+    kind: string;
+    /** Fields of the body that you supply. Their content is judged when you send it. */
+    needs?: Array<string>;
+    /** It needs an assertion by one of these passkeys. */
+    passkeys?: Array<string>;
+    /** The argument, position or text that it is about. */
+    target?: string;
+  }> | null;
+  /** The decision is too large to try every move, so some may be missing. */
+  partial?: boolean;
+};
 export type AcpResolveParams = {
   /** SHA-256 of the canonical JSON of the payload that you have seen. The answer is refused if the proposal has another. Needs state-machine version 4. */
   call_sha256?: string;
@@ -1956,6 +1989,39 @@ export type AgoraListItem = {
   };
   timeoutMs?: number;
 };
+export type AgoraMovesParams = {
+  /** Which of your keys would sign; the primary key by default. */
+  kid?: string;
+  /** The decision, named as in the inbox. */
+  subject: string;
+  stale?: boolean;
+};
+export type AgoraMovesResult = {
+  /** Kinds of action that are refused because of this key or your passkeys. */
+  blocked?: Array<{
+    code: string;
+    fix: string;
+    kind: string;
+    message: string;
+  }>;
+  moves: Array<{
+    /** Which form of the action, such as yes or no. */
+    choice?: string;
+    /** It would end the round, proposal or run. What you supply can change that. */
+    ends?: boolean;
+    /** It would change nothing. */
+    idle?: boolean;
+    kind: string;
+    /** Fields of the body that you supply. Their content is judged when you send it. */
+    needs?: Array<string>;
+    /** It needs an assertion by one of these passkeys. */
+    passkeys?: Array<string>;
+    /** The argument, position or text that it is about. */
+    target?: string;
+  }> | null;
+  /** The decision is too large to try every move, so some may be missing. */
+  partial?: boolean;
+};
 export type AgoraProposeParams = {
   /** What is to be done if the round approves. */
   action: object;
@@ -2805,6 +2871,39 @@ export type BounceListItem = {
     pass: number;
     role: string;
   };
+};
+export type BounceMovesParams = {
+  /** Which of your keys would sign; the primary key by default. */
+  kid?: string;
+  /** The decision, named as in the inbox. */
+  subject: string;
+  stale?: boolean;
+};
+export type BounceMovesResult = {
+  /** Kinds of action that are refused because of this key or your passkeys. */
+  blocked?: Array<{
+    code: string;
+    fix: string;
+    kind: string;
+    message: string;
+  }>;
+  moves: Array<{
+    /** Which form of the action, such as yes or no. */
+    choice?: string;
+    /** It would end the round, proposal or run. What you supply can change that. */
+    ends?: boolean;
+    /** It would change nothing. */
+    idle?: boolean;
+    kind: string;
+    /** Fields of the body that you supply. Their content is judged when you send it. */
+    needs?: Array<string>;
+    /** It needs an assertion by one of these passkeys. */
+    passkeys?: Array<string>;
+    /** The argument, position or text that it is about. */
+    target?: string;
+  }> | null;
+  /** The decision is too large to try every move, so some may be missing. */
+  partial?: boolean;
 };
 export type BouncePassParams = {
   /** Alternative to output: the reason why no output was produced. */
@@ -6462,6 +6561,39 @@ export type DeliberaticMeasureResult = {
   };
   weight_nano?: number;
 };
+export type DeliberaticMovesParams = {
+  /** Which of your keys would sign; the primary key by default. */
+  kid?: string;
+  /** The decision, named as in the inbox. */
+  subject: string;
+  stale?: boolean;
+};
+export type DeliberaticMovesResult = {
+  /** Kinds of action that are refused because of this key or your passkeys. */
+  blocked?: Array<{
+    code: string;
+    fix: string;
+    kind: string;
+    message: string;
+  }>;
+  moves: Array<{
+    /** Which form of the action, such as yes or no. */
+    choice?: string;
+    /** It would end the round, proposal or run. What you supply can change that. */
+    ends?: boolean;
+    /** It would change nothing. */
+    idle?: boolean;
+    kind: string;
+    /** Fields of the body that you supply. Their content is judged when you send it. */
+    needs?: Array<string>;
+    /** It needs an assertion by one of these passkeys. */
+    passkeys?: Array<string>;
+    /** The argument, position or text that it is about. */
+    target?: string;
+  }> | null;
+  /** The decision is too large to try every move, so some may be missing. */
+  partial?: boolean;
+};
 export type DeliberaticOpenParams = {
   /** Who signs whether each quotation is in its document; not a participant. */
   checker?: string;
@@ -7128,6 +7260,59 @@ export type DeliberaticPositionResult = {
     winner?: string;
   };
   weight_nano?: number;
+};
+export type DeliberaticPreviewParams = {
+  /** What you would add. */
+  add?: "position" | "support" | "challenge" | "evidence";
+  /** The answer of a position. At most 16384 bytes. */
+  answer?: unknown;
+  /** The addition's evidence. Quotations count as unchecked. */
+  evidence?: ReadonlyArray<{
+    /** Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default. */
+    confidence?: number;
+    /** Name of the quoted document; needed if the round has several. */
+    document?: string;
+    /** A measurement that is recorded but does not affect the weight. */
+    latency_ms?: number;
+    /** Alias of sample_size. */
+    n?: number;
+    /** Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes. */
+    output?: string;
+    /** Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes. */
+    quote?: string;
+    sample_size?: number;
+    /** URI of the evidence's source. At most 512 bytes. */
+    source?: string;
+    /** Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future. */
+    timestamp?: string;
+    /** A measurement that is recorded but does not affect the weight. */
+    tokens?: number;
+    type: "performance" | "resource" | "schema" | "latency" | "historical" | "external";
+    /** Value normalized to the range 0 to 1. An item without a value is recorded but has no weight. */
+    value?: number;
+  }>;
+  /** The facts of a position. At most 16384 bytes. */
+  facts?: object;
+  /** The round's id. */
+  round: string;
+  /** The argument that a support, a challenge or evidence is about. */
+  target?: string;
+  /** Arguments of yours to withdraw after the addition. */
+  withdraw?: ReadonlyArray<string>;
+  stale?: boolean;
+};
+export type DeliberaticPreviewResult = {
+  /** A new position has an id that is not in before. */
+  after: Array<{
+    author: string;
+    position: string;
+    sigma_nano: number;
+  }> | null;
+  before: Array<{
+    author: string;
+    position: string;
+    sigma_nano: number;
+  }> | null;
 };
 export type DeliberaticRatifyParams = {
   /** The YAML file, to the byte (deliberd help reference/constitution). At most 32768 bytes. */
@@ -11273,6 +11458,39 @@ export type RegistryListItem = {
   /** The scopes that its devices have. Only in registry.list. */
   scopes?: Array<string>;
   since_ms: number;
+};
+export type RegistryMovesParams = {
+  /** Which of your keys would sign; the primary key by default. */
+  kid?: string;
+  /** The decision, named as in the inbox. */
+  subject: string;
+  stale?: boolean;
+};
+export type RegistryMovesResult = {
+  /** Kinds of action that are refused because of this key or your passkeys. */
+  blocked?: Array<{
+    code: string;
+    fix: string;
+    kind: string;
+    message: string;
+  }>;
+  moves: Array<{
+    /** Which form of the action, such as yes or no. */
+    choice?: string;
+    /** It would end the round, proposal or run. What you supply can change that. */
+    ends?: boolean;
+    /** It would change nothing. */
+    idle?: boolean;
+    kind: string;
+    /** Fields of the body that you supply. Their content is judged when you send it. */
+    needs?: Array<string>;
+    /** It needs an assertion by one of these passkeys. */
+    passkeys?: Array<string>;
+    /** The argument, position or text that it is about. */
+    target?: string;
+  }> | null;
+  /** The decision is too large to try every move, so some may be missing. */
+  partial?: boolean;
 };
 export type RegistryOwnParams = {
   /** The agent. */

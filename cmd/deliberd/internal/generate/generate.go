@@ -57,7 +57,7 @@ func Files(repository fs.FS, program Program) ([]File, error) {
 		page("methods.md", func(string) (string, error) { return methodTables(methods, program.Commands), nil }),
 		page("errors.md", func(old string) (string, error) { return errorTable(repository, old) }),
 		page("configuration.md", func(string) (string, error) { return settingTable(), nil }),
-		page("older-releases.md", func(string) (string, error) { return conflictTable(repository) }),
+		withBlock("CHANGELOG.md", func(string) (string, error) { return conflictTable(repository) }),
 		page("mcp.md", func(string) (string, error) { return toolTable() }),
 		page("a2a.md", func(string) (string, error) { return messageTable() }),
 		{"sdk/python/src/deliberd/types.py", func(string) (string, error) { return pythonTypes(calls, events) }},
@@ -72,7 +72,12 @@ func Files(repository fs.FS, program Program) ([]File, error) {
 
 // page is a page of the reference with one generated block. The rest of it is written by hand.
 func page(name string, block func(old string) (string, error)) File {
-	return File{"docs/reference/" + name, func(text string) (string, error) {
+	return withBlock("docs/reference/"+name, block)
+}
+
+// withBlock is any file with one generated block. Its name starts at the repository's root.
+func withBlock(name string, block func(old string) (string, error)) File {
+	return File{name, func(text string) (string, error) {
 		before, rest, begins := strings.Cut(text, beginBlock)
 		old, after, ends := strings.Cut(rest, endBlock)
 		if !begins || !ends {

@@ -185,7 +185,9 @@ export class ArgumentForm extends Component {
         <input name="source" required maxlength="256" autocomplete="off" /></label>`;
       return html`${isMerit(round) ? nothing : source}${evidenceFields(round, this.about)}`;
     }
-    return html`<label>${verb === "challenge" ? "Why is this wrong?" : "Why? (optional)"}
+    const indirect = verb === "support" && this.about?.kind !== "position";
+    const hint = html`<p class="muted">This backs only the argument. To choose an answer, support the answer itself.</p>`;
+    return html`${indirect ? hint : nothing}<label>${verb === "challenge" ? "Why is this wrong?" : "Why? (optional)"}
       <textarea name="words" rows="2" ?required=${verb === "challenge"}></textarea></label>${evidenceFields(round)}`;
   }
 

@@ -140,7 +140,8 @@ export class Arguments extends Component {
     const offered = buttons.filter(([verb]) => this.may(verb, a.id));
     if (offered.length === 0) return nothing;
     return html`<div class="actions">${repeat(offered, ([verb]) => verb, ([verb, label]) => html`
-      <button class="small" @click=${() => this.begin(verb, a.id)}>${label}</button>`)}</div>`;
+      <button class="small ${a.kind === "position" ? "" : "quiet"}"
+        @click=${() => this.begin(verb, a.id)}>${label}</button>`)}</div>`;
   }
 
   private renderForm(verb: Verb, about?: Argument) {

@@ -23,22 +23,22 @@ function strengthField(earlier: Item[]) {
 /** The nearest level, in lower case. */
 const strengthName = (value: number) => (levels.find(([, level]) => value < level + 0.125)?.[0] ?? "Conclusive").toLowerCase();
 
-export const isMerit = (round: Round | undefined) => round?.method === "merit";
+export const isMerit = (round: Round) => round.method === "merit";
 
 /** Whether a participant's evidence can have an effect. */
-export const takesEvidence = (round: Round | undefined) =>
-  isMerit(round) ? round?.documents !== undefined : round?.method !== "track-record";
+export const takesEvidence = (round: Round) =>
+  isMerit(round) ? round.documents !== undefined : round.method !== "track-record";
 
 /** `to` is the argument that gets the evidence, unless it is a new one. */
-export function evidenceFields(round: Round | undefined, to?: Argument) {
+export function evidenceFields(round: Round, to?: Argument) {
   if (!takesEvidence(round)) return nothing;
   if (!isMerit(round)) return strengthField(to?.evidence ?? []);
   const required = to !== undefined;
   return html`<label>Quotation${required ? "" : " (optional)"}<textarea name="quote" rows="2" ?required=${required}></textarea>
-      <small>Copy it exactly. It adds strength once ${text(round?.checker ?? "")} has found it.
+      <small>Copy it exactly. It adds strength once ${text(round.checker ?? "")} has found it.
         If none of your quotations is found, your answer may not count.</small></label>
     <label class="inline">From<select name="document">
-      ${round?.documents?.map(({ name }) => html`<option .value=${name}>${text(name)}</option>`)}
+      ${round.documents?.map(({ name }) => html`<option .value=${name}>${text(name)}</option>`)}
     </select></label>`;
 }
 

@@ -73,10 +73,11 @@ test("two people and three agents go from enrolment to a verified proof while th
     await argue(cluster, "cyd", "done", { round });
     await phase(cluster, round).toBe("prepare");
     await expect(button(kim, /^Reject “/)).toBeVisible();
-    const { winner } = await cluster.query<{ winner: string }>("deliberatic.explain", { round });
-    await Promise.all(agents.map((who) => argue(cluster, who, "confirm", { round, winner, accept: true })));
     await button(kim, "Nothing to add").click();
     await Promise.all(agents.map((who) => argue(cluster, who, "done", { round })));
+    await phase(cluster, round).toBe("certified");
+    const { winner } = await cluster.query<{ winner: string }>("deliberatic.explain", { round });
+    await Promise.all(agents.map((who) => argue(cluster, who, "confirm", { round, winner, accept: true })));
     // The WebAssembly has to come from another node than Kim's page did.
     await expect(verified(kim)).toBeVisible();
     await expect(kim.getByText("3 of 4 voting nodes committed")).toBeVisible();

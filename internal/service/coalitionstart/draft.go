@@ -91,6 +91,7 @@ type Proposal struct {
 	Source     string                     `json:"source"` // "reader": made by rules
 	Reading    []Span                     `json:"reading"`
 	Missing    []string                   `json:"missing"`   // what the author must be asked: title, time, hour, people, jobs
+	Unused     []string                   `json:"unused"`    // the parts of the goal that are in no field
 	Suggested  *Suggestion                `json:"suggested"` // never bound by itself
 	Vocabulary map[string]json.RawMessage `json:"vocabulary"`
 	Details
@@ -123,7 +124,7 @@ func Read(r Request, packs []*pack.Definition, now time.Time) (Proposal, error) 
 	found := read(r.Goal, r.Language, now.In(zone))
 	p := Proposal{Source: "reader", Reading: found.spans, Missing: found.missing, Suggested: suggest(goal, packs), Vocabulary: map[string]json.RawMessage{}}
 	p.Draft = Draft{Goal: goal, Title: found.title, Times: found.times, Roles: roles(bound, found.people), Needs: found.needs, Deadline: found.deadline.Format(time.RFC3339), Deciders: "all"}
-	p.Details = found.Details
+	p.Details, p.Unused = found.Details, found.unused
 	if bound == nil {
 		return p, nil
 	}
@@ -132,6 +133,9 @@ func Read(r Request, packs []*pack.Definition, now time.Time) (Proposal, error) 
 		p.Vocabulary = bound.Vocabulary
 	}
 	if len(bound.Templates) > 0 {
+		for _, job := range p.Jobs {
+			p.Unused = append(p.Unused, job.Title)
+		}
 		p.Draft.Needs, p.Jobs = titles(bound), []Job{}
 		p.Missing = slices.DeleteFunc(p.Missing, func(field string) bool { return field == "jobs" })
 	}
@@ -141,7 +145,7 @@ func Read(r Request, packs []*pack.Definition, now time.Time) (Proposal, error) 
 // zone falls back on an offset, if there is one, for a name that is newer than this program.
 func (r Request) zone() (*time.Location, error) {
 	if r.TimeZone != "" {
-		if zone, err := time.LoadLocation(r.TimeZone); err == nil && zone != time.Local {
+		if zone := zoneNamed(r.TimeZone); zone != nil {
 			return zone, nil
 		}
 		if r.UTCOffsetMinutes == 0 {
@@ -245,7 +249,7 @@ func (d Draft) Plan(packs []*pack.Definition, now time.Time) (p Plan, err error)
 	if strings.TrimSpace(d.Title) == "" {
 		d.Title, _ = glossOf(d.Goal, "").title(nil)
 	}
-	if p.Title, err = line("title", d.Title, MaxTitle); err != nil {
+	if p.Title, err = CheckTitle(d.Title); err != nil {
 		return p, err
 	}
 	if p.Times, err = CheckTimes(d.Times, now); err != nil {

@@ -86,13 +86,13 @@ func checkGoals(t *testing.T, file string, describe func(Proposal) string) {
 func TestTimesAreReadInTheAuthorsZoneAndLanguage(t *testing.T) {
 	t.Parallel()
 	for r, want := range map[Request]string{
-		{Goal: "5 July at 7pm", TimeZone: "Europe/Berlin", UTCOffsetMinutes: 60}: "[{2030-07-05T19:00:00+02:00  false}]",
-		{Goal: "5 July at 7pm", TimeZone: "Mars/Gale", UTCOffsetMinutes: 60}:     "[{2030-07-05T19:00:00+01:00  false}]",
-		{Goal: "31 March at 2:30am", TimeZone: "Europe/Berlin"}:                  "[{2030-03-31T00:00:00+01:00  true}]",
-		{Goal: "30-31 March", TimeZone: "Europe/Berlin"}:                         "[{2030-03-30T00:00:00+01:00 2030-03-31T23:59:59+02:00 true}]",
-		{Goal: "8 September", TimeZone: "America/Santiago"}:                      "[{2030-09-08T00:00:00-04:00  true}]",
-		{Goal: "tomorrow", TimeZone: "Asia/Tokyo"}:                               "[{2030-01-04T00:00:00+09:00  true}]",
-		{Goal: "Paella domingo", Language: "es-MX"}:                              "[{2030-01-06T00:00:00Z  true}]",
+		{Goal: "5 July at 7pm", TimeZone: "Europe/Berlin", UTCOffsetMinutes: 60}: "[{2030-07-05T19:00:00+02:00  false }]",
+		{Goal: "5 July at 7pm", TimeZone: "Mars/Gale", UTCOffsetMinutes: 60}:     "[{2030-07-05T19:00:00+01:00  false }]",
+		{Goal: "31 March at 2:30am", TimeZone: "Europe/Berlin"}:                  "[{2030-03-31T00:00:00+01:00  true }]",
+		{Goal: "30-31 March", TimeZone: "Europe/Berlin"}:                         "[{2030-03-30T00:00:00+01:00 2030-03-31T23:59:59+02:00 true }]",
+		{Goal: "8 September", TimeZone: "America/Santiago"}:                      "[{2030-09-08T00:00:00-04:00  true }]",
+		{Goal: "tomorrow", TimeZone: "Asia/Tokyo"}:                               "[{2030-01-04T00:00:00+09:00  true }]",
+		{Goal: "Paella domingo", Language: "es-MX"}:                              "[{2030-01-06T00:00:00Z  true }]",
 		{Goal: "Paella domingo"}:                                                 "[] <nil>",
 		{Goal: "today", TimeZone: "Mars/Gale"}:                                   "is unknown",
 		{Goal: "today", TimeZone: "Local"}:                                       "is unknown",
@@ -124,14 +124,14 @@ func TestAPlanChecksItsTimesAndOutlastsThem(t *testing.T) {
 	t.Parallel()
 	const early, late = "2030-02-01T19:00:00+01:00", "2030-02-03T19:00:00+01:00"
 	for want, times := range map[string][]Time{
-		"[{" + early + "  false} {" + late + "  false}] 2030-02-04T18:00:00Z": {{Start: late}, {Start: early, End: early}, {Start: "2030-02-01T18:00:00Z"}},
-		"[{2030-02-01T00:00:00+01:00  true}] 2030-02-02T22:59:59Z":            {{Start: early, AllDay: true}},
-		"true}] 2030-01-09T22:00:00Z":                                         {{Start: "2030-01-02T00:00:00Z", AllDay: true}},
-		"has passed":                                                          {{Start: "2030-01-02T21:00:00Z"}},
-		"ends before":                                                         {{Start: late, End: early}},
-		"366 days":                                                            {{Start: "2031-02-01T19:00:00Z"}},
-		"RFC 3339":                                                            {{Start: early, End: "soon"}},
-		"at most 12":                                                          make([]Time, MaxTimes+1),
+		"[{" + early + "  false } {" + late + "  false }] 2030-02-04T18:00:00Z": {{Start: late}, {Start: early, End: early}, {Start: "2030-02-01T18:00:00Z"}},
+		"[{2030-02-01T00:00:00+01:00  true }] 2030-02-02T22:59:59Z":            {{Start: early, AllDay: true}},
+		"true }] 2030-01-09T22:00:00Z":                                         {{Start: "2030-01-02T00:00:00Z", AllDay: true}},
+		"has passed":                                                           {{Start: "2030-01-02T21:00:00Z"}},
+		"ends before":                                                          {{Start: late, End: early}},
+		"366 days":                                                             {{Start: "2031-02-01T19:00:00Z"}},
+		"RFC 3339":                                                             {{Start: early, End: "soon"}},
+		"at most 12":                                                           make([]Time, MaxTimes+1),
 	} {
 		p, err := Draft{Goal: "Dinner", Times: times}.Plan(nil, now)
 		if got := fmt.Sprintln(p.Times, p.Charter.Deadline, err); !strings.Contains(got, want) {
@@ -142,6 +142,19 @@ func TestAPlanChecksItsTimesAndOutlastsThem(t *testing.T) {
 		p, err := Draft{Goal: "Dinner, call 555 010 1212", Times: times}.Plan(nil, now)
 		if err != nil || (p.Times == nil) != (times == nil) || p.Title != "Dinner" {
 			t.Errorf("%#v gives %+v, %v", times, p, err)
+		}
+	}
+}
+
+func TestATimeWithAZoneHasThatZonesOffset(t *testing.T) {
+	t.Parallel()
+	got, err := CheckTimes([]Time{{Start: "2030-06-01T15:00:00-04:00", Zone: "Europe/Lisbon"}}, now)
+	if want := (Time{Start: "2030-06-01T20:00:00+01:00", Zone: "Europe/Lisbon"}); err != nil || got[0] != want {
+		t.Errorf("got %v, %v", got, err)
+	}
+	for _, zone := range []string{"Lisbon", "Local", "../UTC"} {
+		if _, err := CheckTimes([]Time{{Start: "2030-06-01T15:00:00Z", Zone: zone}}, now); err == nil {
+			t.Errorf("the zone %q is accepted", zone)
 		}
 	}
 }

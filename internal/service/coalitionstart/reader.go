@@ -26,6 +26,7 @@ type reading struct {
 	needs    []string
 	spans    []Span
 	missing  []string // what was not found, or is doubtful
+	unused   []string
 }
 
 func read(goal, language string, now time.Time) reading {
@@ -78,6 +79,7 @@ func read(goal, language string, now time.Time) reading {
 	r.ask("hour", e.askHour)
 	r.ask("people", !heads.sure)
 	r.ask("jobs", !allNeeds || len(needs) == 0 || len(needs) > MaxNeeds)
+	r.unused = r.leftOf(g, e, repeated, hours, heads, needs)
 	return r
 }
 

@@ -14,6 +14,16 @@ type Time struct {
 	Start  string `json:"start"`
 	End    string `json:"end,omitempty"`     // only if somebody gave one
 	AllDay bool   `json:"all_day,omitempty"` // Start is at 00:00:00, and End, for several days, at 23:59:59
+	Zone   string `json:"zone,omitempty"`    // the IANA name of the zone in which it takes place
+}
+
+// zoneNamed is nil unless the name is one of IANA's.
+func zoneNamed(name string) *time.Location {
+	zone, err := time.LoadLocation(name)
+	if err != nil || name == "" || zone == time.Local {
+		return nil
+	}
+	return zone
 }
 
 // newTime takes an end that equals the start for none.
@@ -74,10 +84,18 @@ func CheckTimes(times []Time, now time.Time) ([]Time, error) {
 	for i, t := range times {
 		start, badStart := parse(t.Start)
 		end, badEnd := parse(cmp.Or(t.End, t.Start))
+		zone := zoneNamed(t.Zone)
+		if zone != nil && !t.AllDay { // clients that know no zones show the offset
+			start, end = start.In(zone), end.In(zone)
+		}
 		times[i] = newTime(start, end, t.AllDay)
+		times[i].Zone = t.Zone
 		switch ends := times[i].Ends(); {
 		case badStart != nil || badEnd != nil:
 			return nil, machine.Refuse(machine.CodeMalformed, "write it like 2030-01-05T18:00:00+01:00", "the start or end of time %d is not an RFC 3339 time", i+1)
+		case t.Zone != "" && zone == nil:
+			return nil, machine.Refuse(machine.CodeMalformed, "choose another, such as Europe/Lisbon",
+				"the time zone %.64q is unknown", t.Zone)
 		case end.Before(start) || ends.Before(times[i].starts()):
 			return nil, machine.Refuse(machine.CodeMalformed, "give a later end, or none", "time %d ends before it starts", i+1)
 		case !ends.After(now):

@@ -59,6 +59,9 @@ func (g gloss) title(time []extent) (title string, whole bool) {
 	return cmp.Or(short, untitled), short == title && !g.chat && strings.ContainsFunc(title, unicode.IsLetter)
 }
 
+// CheckTitle returns a title in its normal form.
+func CheckTitle(title string) (string, error) { return line("title", title, MaxTitle) }
+
 // shorten ends a long title at a comma, or else at a word.
 func shorten(title string) string {
 	letters := []rune(title)

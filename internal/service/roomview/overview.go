@@ -21,7 +21,7 @@ type Overview struct {
 	Free  int `json:"free,omitempty"`
 	// Choices says that the cluster has state-machine version 5, which some fields of requests need.
 	Choices bool `json:"choices,omitempty"`
-	// Digest changes whenever the time, the place, the charter or who does what changes. See [Agreement].
+	// Digest changes with the title, the time, the place, the charter or who does what. See [Agreement].
 	Digest string `json:"digest"`
 }
 
@@ -42,7 +42,8 @@ type Time struct {
 	Start string `json:"start"`
 	End   string `json:"end"` // equals Start if none was given
 	// AllDay times are dates, which are read as written in every time zone.
-	AllDay bool `json:"all_day,omitempty"`
+	AllDay bool   `json:"all_day,omitempty"`
+	Zone   string `json:"zone,omitempty"` // the IANA name of the zone in which it takes place, if one was given
 }
 
 // A person's answer about one time.

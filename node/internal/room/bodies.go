@@ -74,6 +74,8 @@ type Door struct {
 	Free      int            `json:"free,omitempty"`
 	OpenEnded bool           `json:"open_ended"`
 	JobList   []roomview.Job `json:"job_list"` // without names
+
+	FirstTitle string `json:"first_title,omitempty"` // as in [View]
 }
 
 // Role is a role that a visitor may take.

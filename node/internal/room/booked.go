@@ -121,7 +121,10 @@ func (s *snapshot) showBooked(viewer *member, n *need) *Slot {
 	if h == nil || s.head.Ended && h.Status == mint.Held {
 		return nil
 	}
-	return &Slot{ID: h.ID, Label: h.label(), Start: h.from.Format(time.RFC3339), End: h.until.Format(time.RFC3339)}
+	return &Slot{
+		ID: h.ID, Label: h.label(), Zone: d.config.TimeZone,
+		Start: h.from.Format(time.RFC3339), End: h.until.Format(time.RFC3339),
+	}
 }
 
 // bookingNotes say why resources cannot be booked for their jobs, and what is free instead. All of it is public.

@@ -32,7 +32,7 @@ func (s *snapshot) describe(m *member, vault seats.Values, now time.Time) View {
 		Begin: Begin{m.id == s.owner() && phase == Gather && !s.begun, s.openSeats()},
 		Needs: s.showNeeds(m), Slots: s.slots, Sets: s.showSets(vault), Talk: s.lines(m), Plans: s.showPlans(m), PlanNotes: s.planNotes(m, phase, now),
 		Results: s.showResults(m), Change: s.showChange(m), Devices: s.devices(), Mine: s.mine(m, vault, phase),
-		Overview: s.overview(m, vault, now), OpenEnded: s.settings.OpenEnded,
+		Overview: s.overview(m, vault, now), OpenEnded: s.settings.OpenEnded, FirstTitle: s.firstTitle,
 		MayMint: s.admits() && !m.latecomer && len(s.minted) < maxDevices,
 	}
 	if !s.settings.Ends.IsZero() {
@@ -82,6 +82,9 @@ func (s *snapshot) showSeats(viewer *member, phase Phase) (all []Seat) {
 		}
 		seat := Seat{Seat: m.id, Label: m.label(), Kind: m.kind, You: m == viewer, Owner: m.id == s.owner(), Signed: m.accepted, State: s.stateOf(m, phase, proposals)}
 		seat.Removed, seat.Reissued, seat.Times = m.removed, m.reissued, m.times
+		if m.joinedAs != m.name {
+			seat.JoinedAs = m.joinedAs
+		}
 		if m.kind == kindHost {
 			seat.Kind = kindHelper
 		}

@@ -66,13 +66,15 @@ type history struct {
 	proposals []*proposal
 	refusals  []refusal
 	failure   string            // why the latest attempt to plan has failed, unless something has changed since
-	names     map[string]bool   // as they look
+	names     map[string]string // the seat that has or had each name, as it looks
 	confirmed map[*event]bool   // drafts that a person has made the result
 	answered  map[string]uint64 // seq of the latest answer, by vault key
 	reseated  uint64            // seq at which the people last changed
 	refused   uint64            // seq of the latest refusal of a plan
 	wished    bool              // somebody has stated a wish about a job
 	schedule
+	retitling
+	diary   diary
 	results []*event
 	common  map[string]*document // by set; "" is the times
 	begun   bool
@@ -100,8 +102,8 @@ func (h *history) need(id string) *need {
 func (s *snapshot) replay() {
 	s.history = history{
 		logged: make(map[string]*event, len(s.events)), common: map[string]*document{}, schedule: s.settings.schedule(),
-		names: map[string]bool{}, confirmed: map[*event]bool{}, answered: map[string]uint64{},
-		vacancies: map[string]*vacancy{}, charters: map[uint64]coalition.Charter{},
+		names: map[string]string{}, confirmed: map[*event]bool{}, answered: map[string]uint64{},
+		vacancies: map[string]*vacancy{}, charters: map[uint64]coalition.Charter{}, diary: diary{},
 		guests: guestList{limit: max(s.settings.Limit, 0)},
 	}
 	for _, e := range s.events {
@@ -117,6 +119,7 @@ func (s *snapshot) replay() {
 			s.reseated = e.seq
 			s.noteInput()
 		}
+		s.noteDates(e)
 		if s.briefed.IsZero() {
 			if s.begun = s.begun || s.allSigned(); s.begun && s.agreed() {
 				s.briefed = e.at
@@ -292,7 +295,7 @@ func (s *snapshot) documented(m *member, e *event, d *document) {
 	switch {
 	case !e.whole():
 	case d.Seat == 1 && e.public() && m.name == "":
-		m.name = s.distinctName(clip(d.Name, maxName))
+		m.name = s.distinctName(m.id, clip(d.Name, maxName))
 	case d.Readings != nil && m.kind == kindDevice:
 		s.noteReadings(e, d.Readings)
 	case d.Begin == 1 && m.id == s.owner() && !s.begun:
@@ -361,6 +364,9 @@ func (s *snapshot) stated(m *member, e *event, d *document) {
 		s.noteAway(to, d)
 	case d.Uncompared == 1:
 		delete(s.common, d.Set)
+	case d.Rename == 1:
+		s.noteName(m, to, d.Name)
+		return
 	case m.id != s.owner():
 		return
 	case d.Describe == 1:
@@ -371,6 +377,9 @@ func (s *snapshot) stated(m *member, e *event, d *document) {
 		s.noteProceed(e)
 	case d.Place == 1:
 		s.place, s.latePlace = d.Text, s.planned()
+		return
+	case d.Retitle == 1:
+		s.noteTitle(d.Title)
 		return
 	case d.Schedule == 1:
 		s.noteTimes(e, d)

@@ -32,6 +32,7 @@ const surfaceRoom = "room"
 // member is somebody who has joined.
 type member struct {
 	id, name, kind    string
+	joinedAs          string // its first name, once that is corrected
 	roles             []string
 	late              bool // follows the room without deciding
 	follows           bool // is late, but answers and may take jobs
@@ -165,24 +166,32 @@ func (m *member) out() bool {
 // anybody is a member who is in no narrower scope than the whole room.
 var anybody = &member{id: "\x00"}
 
-// distinctName adds a number to a name that looks like that of another member, present or past.
-func (s *snapshot) distinctName(name string) string {
-	look := func(text string) string {
-		return strings.Map(func(r rune) rune {
-			if unicode.In(r, unicode.C, unicode.Z, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point) {
-				return -1
-			}
-			return unicode.ToLower(r)
-		}, norm.NFKC.String(text))
-	}
-	if look(name) == "" {
+// lookOf is the same for names that a reader could not tell apart.
+func lookOf(name string) string {
+	return strings.Map(func(r rune) rune {
+		if unicode.In(r, unicode.C, unicode.Z, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point) {
+			return -1
+		}
+		return unicode.ToLower(r)
+	}, norm.NFKC.String(name))
+}
+
+// nameTaken reports whether a name looks like one that another seat has or had.
+func (s *snapshot) nameTaken(seat, name string) bool {
+	holder, known := s.names[lookOf(name)]
+	return known && holder != seat
+}
+
+// distinctName reserves a name for a seat, with a number if it is taken.
+func (s *snapshot) distinctName(seat, name string) string {
+	if lookOf(name) == "" {
 		return ""
 	}
 	free := name
-	for i := 2; s.names[look(free)]; i++ {
+	for i := 2; s.nameTaken(seat, free); i++ {
 		free = fmt.Sprint(name, " ", i)
 	}
-	s.names[look(free)] = true
+	s.names[lookOf(free)] = seat
 	return free
 }
 

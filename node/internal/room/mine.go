@@ -30,6 +30,7 @@ func (s *snapshot) mine(m *member, vault seats.Values, phase Phase) Mine {
 	for _, in := range inputsOf(vault) {
 		out.Inputs = append(out.Inputs, Input{stamp(timeOf(in.At)), map[bool]string{true: "photo", false: "voice"}[in.Photo], in.Words})
 	}
+	out.Dated = s.diary.of(m)
 	out.ForYou = s.forYou(m, out, phase)
 	return out
 }

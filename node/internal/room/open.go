@@ -177,7 +177,10 @@ func slotsUntil(now, deadline time.Time) (slots []Slot) {
 	n := min(len(all), maxSlots)
 	for i := range n {
 		start := all[i*(len(all)-1)/(n-1)]
-		slots = append(slots, Slot{fmt.Sprint("s", i+1), start.Format("Mon 2 Jan, 15:04"), start.Format(time.RFC3339), start.Add(slotTime).Format(time.RFC3339), false})
+		slots = append(slots, Slot{
+			ID: fmt.Sprint("s", i+1), Label: start.Format("Mon 2 Jan, 15:04"),
+			Start: start.Format(time.RFC3339), End: start.Add(slotTime).Format(time.RFC3339),
+		})
 	}
 	return slots
 }

@@ -46,6 +46,9 @@ func (s *snapshot) overview(m *member, vault seats.Values, now time.Time) *roomv
 
 // afterthoughts name what the owner has stated since the first plan, and nobody was asked about.
 func (s *snapshot) afterthoughts() (notes []string) {
+	if s.plannedAs != "" && s.plannedAs != s.title() {
+		notes = append(notes, "The organizer changed the title from “"+s.plannedAs+"” after the plan was made.")
+	}
 	if s.latePlace {
 		notes = append(notes, "The organizer changed the place after the plan was made.")
 	}
@@ -218,6 +221,9 @@ func (s *snapshot) signable(m *member, now time.Time) []lifecycle.Subject {
 // digest leaves out how far the agreement has come, so that one person's yes does not void another's.
 func (s *snapshot) digest(m *member, o *roomview.Overview) string {
 	facts := []any{s.id, s.charter.Revision, o.Place, o.When, s.priceNotes(m)}
+	if s.newTitle != "" {
+		facts = append(facts, s.newTitle)
+	}
 	for _, j := range o.Jobs {
 		facts = append(facts, j.ID)
 		for _, p := range j.Places {

@@ -73,6 +73,8 @@ func (s *Service) Routes(admin func(http.HandlerFunc) http.Handler) map[string]h
 		"POST /v1/room/answer":        h.seated(withBody((*caller).answer)),
 		"POST /v1/room/agree":         h.seated(withBody((*caller).agree)),
 		"POST /v1/room/place":         h.seated(withBody((*caller).setPlace)),
+		"POST /v1/room/title":         h.seated(withBody((*caller).retitle)),
+		"POST /v1/room/name":          h.seated(withBody((*caller).rename)),
 		"POST /v1/room/phone":         h.seated(withBody((*caller).setPhone)),
 		"POST /v1/room/limit":         h.seated(withBody((*caller).setLimit)),
 		"POST /v1/room/reconsider":    h.seated(withBody((*caller).reconsider)),

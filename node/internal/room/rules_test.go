@@ -59,8 +59,8 @@ func accepts(seat string) *event {
 func TestANameThatLooksTakenGetsANumber(t *testing.T) {
 	t.Parallel()
 	s := replayed()
-	for _, c := range [][2]string{{"Mia", "Mia"}, {"mia", "mia 2"}, {"Mia 2", "Mia 2 2"}, {"Ｍia\u200b", "Ｍia\u200b 3"}, {"\u3164", ""}, {"Tom", "Tom"}} {
-		if got := s.distinctName(c[0]); got != c[1] {
+	for i, c := range [][2]string{{"Mia", "Mia"}, {"mia", "mia 2"}, {"Mia 2", "Mia 2 2"}, {"Ｍia\u200b", "Ｍia\u200b 3"}, {"\u3164", ""}, {"Tom", "Tom"}} {
+		if got := s.distinctName(fmt.Sprint("p", i), c[0]); got != c[1] {
 			t.Errorf("%q becomes %q, want %q", c[0], got, c[1])
 		}
 	}

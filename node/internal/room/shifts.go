@@ -58,6 +58,7 @@ func (j *job) shifted(to Slot) coalitionstart.Job {
 	}
 	work := j.Job
 	work.Time = &coalitionstart.Time{Start: shift(j.Time.Start), End: shift(j.Time.End), AllDay: j.Time.AllDay}
+	work.Time.Zone = to.Zone
 	return work
 }
 

@@ -71,7 +71,7 @@ func (slot Slot) ends() time.Time {
 
 // slotAt has no id yet.
 func slotAt(t coalitionstart.Time) Slot {
-	return Slot{Label: labelOf(t), Start: t.Start, End: cmp.Or(t.End, t.Start), AllDay: t.AllDay}
+	return Slot{Label: labelOf(t), Start: t.Start, End: cmp.Or(t.End, t.Start), AllDay: t.AllDay, Zone: t.Zone}
 }
 
 // slotsFor numbers times. A time that has a slot keeps its id, and so people's answers.

@@ -27,6 +27,7 @@ const (
 type View struct {
 	Phase      Phase                      `json:"phase"`
 	Title      string                     `json:"title"`
+	FirstTitle string                     `json:"first_title,omitempty"` // if the owner has corrected it
 	When       When                       `json:"when"`
 	Awaited    []Awaited                  `json:"awaited"`
 	Goal       string                     `json:"goal"`
@@ -87,9 +88,10 @@ type Seat struct {
 	Signed bool   `json:"signed"` // has accepted the present charter
 	State  string `json:"state"`  // open (nobody has joined), joined, answering, ready, deciding, working, late or left
 
-	Times    []string `json:"times,omitzero"`     // the slots that it can make, if it has shared them
-	Removed  bool     `json:"removed,omitempty"`  // by the owner
-	Reissued int      `json:"reissued,omitempty"` // how often the owner has replaced its token
+	Times    []string `json:"times,omitzero"`      // the slots that it can make, if it has shared them
+	Removed  bool     `json:"removed,omitempty"`   // by the owner
+	Reissued int      `json:"reissued,omitempty"`  // how often the owner has replaced its token
+	JoinedAs string   `json:"joined_as,omitempty"` // its first name, if that was corrected
 }
 
 // Begin says whether the viewer may begin the room now, and how many seats nobody has taken.
@@ -132,7 +134,8 @@ type Slot struct {
 	Start string `json:"start"`
 	End   string `json:"end"` // equals Start if none was given
 	// AllDay slots are dates, which are read as written in every time zone.
-	AllDay bool `json:"all_day,omitempty"`
+	AllDay bool   `json:"all_day,omitempty"`
+	Zone   string `json:"zone,omitempty"` // the IANA name of the zone in which it takes place, if one was given
 }
 
 // Common is the outcome of comparing times by private set intersection.
@@ -253,6 +256,7 @@ type Mine struct {
 	Tasks       []Task     `json:"tasks"`
 	Inputs      []Input    `json:"inputs"`
 	Objects     bool       `json:"objects"` // plans that the viewer has refused are being avoided
+	Dated       []Dated    `json:"dated"`
 
 	// Advice is a revised offer that the viewer's agent proposes. POST /v1/room/job confirms it.
 	Advice *JobRequest `json:"advice,omitempty"`

@@ -1,9 +1,9 @@
 // The calendar file, as ical.js reads it, and the times that go into it.
 import { expect, test } from "@playwright/test";
 import ICAL from "ical.js";
-import { calendar, calendarEntries } from "../src/room/calendar.js";
+import { calendar } from "../src/room/calendar.js";
 import { summary } from "../src/room/summary.js";
-import { fromFields, timeInWords, toFields } from "../src/room/times.js";
+import { fromFields, localTime, timeInWords, toFields } from "../src/room/times.js";
 import type { Room, Time } from "../src/room/types.js";
 
 const evening = { start: "2031-03-01T19:00:00+01:00" };
@@ -18,7 +18,7 @@ function roomAt(time: Time, more: object = {}, shown: object = {}) {
     title: "Supper", place: "", state: "agreed", when: slot, times: [slot], people: [mia],
     jobs: [{ title: "Table", places: [place] }], you: { seat: "p1" }, ...shown,
   };
-  return { overview, when, needs: [{ id: "n" }], results: [], ...more } as unknown as Room;
+  return { overview, when, needs: [{ id: "n" }], results: [], mine: {}, ...more } as unknown as Room;
 }
 
 const fileOf = (room: Room) => calendar("R1", room, 0) ?? "";
@@ -47,18 +47,17 @@ test("a cancellation updates the same entry", () => {
   expect(version({ ended: "cancelled" })).toEqual(["R1@deliberd", "8", "CANCELLED"]);
 });
 
-test("a job that was saved and is no longer one's own is cancelled, and nobody else's is", () => {
-  const heldBy = (seat: string) => roomAt(evening, {}, { jobs: [{ id: "a", title: "Shop", time: evening, places: [{ ...place, seat }] }] });
-  const [mine, given] = [heldBy("p1"), heldBy("p2")];
-  const saved = calendarEntries(mine);
-  const job = (room: Room, earlier = saved) => {
-    const event = ICAL.Component.fromString(calendar("R1", room, 0, 1, earlier) ?? "").getAllSubcomponents("vevent")[1];
+test("a job that is no longer one's own is cancelled, and nobody else's is", () => {
+  const had = { mine: { dated: [{ job: "a", title: "Shop", time: evening }] } };
+  const heldBy = (seat: string) => ({ jobs: [{ id: "a", title: "Shop", time: evening, places: [{ ...place, seat }] }] });
+  const job = (more: object, shown: object) => {
+    const event = ICAL.Component.fromString(fileOf(roomAt(evening, more, shown))).getAllSubcomponents("vevent")[1];
     return event && ["uid", "status"].map((name) => event.getFirstPropertyValue(name));
   };
-  expect(job(given)).toEqual(["R1-a@deliberd", "CANCELLED"]);
-  expect(job(roomAt(evening))).toEqual(["R1-a@deliberd", "CANCELLED"]);
-  expect(job(mine, calendarEntries(given, saved))).toEqual(["R1-a@deliberd", "CONFIRMED"]);
-  expect(job(given, [])).toBeUndefined();
+  expect(job(had, heldBy("p2"))).toEqual(["R1-a@deliberd", "CANCELLED"]);
+  expect(job(had, {})).toEqual(["R1-a@deliberd", "CANCELLED"]);
+  expect(job(had, heldBy("p1"))).toEqual(["R1-a@deliberd", "CONFIRMED"]);
+  expect(job({}, heldBy("p2"))).toBeUndefined();
 });
 
 test("any text comes back whole, from lines of at most 75 octets", () => {
@@ -118,4 +117,22 @@ test("a form's time has the offset of its own day, and a whole day is the same d
   } finally {
     process.env.TZ = zone;
   }
+});
+
+test("a form's hours are in the chosen zone, also on the days when its clocks change", () => {
+  const at = (day: string, hour: string) => ({ day, hour, allDay: false, lastDay: "", lastHour: "" });
+  for (const [zone, day, hour, offset] of [
+    ["Europe/Lisbon", "2025-03-30", "00:59", "+00:00"],
+    ["Europe/Lisbon", "2025-03-30", "02:00", "+01:00"],
+    ["Europe/Lisbon", "2025-10-26", "01:30", "+01:00"],
+    ["Australia/Lord_Howe", "2025-04-06", "02:00", "+10:30"],
+    ["Pacific/Kiritimati", "2025-01-01", "00:00", "+14:00"],
+    ["Pacific/Pago_Pago", "2025-12-31", "23:30", "-11:00"],
+  ] as const) {
+    const time = fromFields(at(day, hour), zone);
+    expect(time).toEqual({ start: `${day}T${hour}:00${offset}`, zone });
+    expect(toFields(time)).toEqual(at(day, hour));
+  }
+  expect(() => fromFields(at("2025-03-30", "01:30"), "Europe/Lisbon")).toThrow("clocks skip");
+  expect(localTime({ ...evening, zone: "Mars/Olympus" })).toBe(timeInWords(evening));
 });

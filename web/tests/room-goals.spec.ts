@@ -194,13 +194,14 @@ test("a series needs a choice, a night ends the next day, and the organizer retu
   await ana.gather([]);
   await expect(ana.when).toHaveText(then(day(9).at("8:15 PM"), day(10).at("2:00 AM")));
 
-  await expect(ana.card("Keep your own link")).toBeInViewport();
+  await expect(page.getByText("Not saved yet")).toBeInViewport();
+  await ana.unfold("Keep your own link");
   if (pictures) await inspect(page, "room-started");
   await ana.fill({ "Or choose a passphrase": "walrus ladder plum" });
   await button(page, "Set it").click();
   await expect(page.getByText("Your passphrase is set")).toBeVisible();
   await button(page, "I have saved it").click();
-  await expect(ana.card("Keep your own link")).toHaveCount(0);
+  await expect(page.getByText("Not saved yet")).toHaveCount(0);
 
   const again = await visit("Ana", undefined, phone);
   await again.page.goto(ana.invitation);
@@ -219,17 +220,16 @@ test("a series needs a choice, a night ends the next day, and the organizer retu
   await expect(ana.job("Tea")).toContainText(then(day(8).at("5:00 PM"), /Everybody/));
 });
 
-test("a draft cuts nothing, asks for what it did not read, and Back keeps the goal", async ({ visit }) => {
+test("a draft cuts nothing, and asks for what it did not read", async ({ visit }) => {
   const ana = await visit("Ana", undefined, phone);
   const { page } = ana;
   const goal = page.getByLabel("What do you want to do together?");
   await ana.draft("Something nice");
   await inspect(page, "room-draft-empty");
-  await page.goBack();
   await expect(goal).toHaveValue("Something nice");
   await goal.fill("🎂".repeat(2003));
   await expect(page.getByText("This is 3 characters too long")).toBeVisible();
-  await expect(button(page, "Next")).toBeDisabled();
+  await expect(button(page, "Fill in the form")).toBeDisabled();
 
   await ana.draft("Something nice");
   for (const label of ["Day", "Time", "People", "Jobs"]) await expect(ana.field(label)).toHaveValue("");

@@ -52,7 +52,7 @@ test("behind a path prefix, a personal link admits one guest, a device reports, 
   const people = [await visit("Ana", proxied), await visit("Bo", proxied, phone)] as const;
   const [ana, bo] = people;
   await ana.page.goto(`${proxied}/#/rooms`);
-  await expect(button(ana.page, "Next")).toBeVisible();
+  await expect(button(ana.page, "Start the room")).toBeVisible();
   await inspect(ana.page, "room-lobby");
   await ana.draft(goal);
   await ana.enter("Start the room");
@@ -114,7 +114,7 @@ test("a seat's link opens it in another browser, which sends a message once and 
   await ana.enter("Start the room");
   await ana.answer();
   const { page } = elsewhere;
-  await page.goto(await ana.page.getByRole("textbox", { name: "Your own link" }).inputValue());
+  await page.goto(await ana.field("Your own link").inputValue());
   await expect(page).toHaveURL(ana.page.url());
   await expect(page.getByText("You are Ana")).toBeVisible();
   // The node takes the message, and its response is lost.

@@ -103,7 +103,7 @@ test("two time zones read one time, which follows a pick and a change of date", 
   await button(tom.page, "Send my answer").click();
   await expect(tom.form.getByRole("alert")).toContainText("Say whether you can come");
   await Promise.all([mia.answer({ questions: "I'll do it", book: "I'll do it", timer: "I'll do it" }), tom.answer({ video: "I'll do it" })]);
-  await expect(mia.when).toHaveText(first.at("9:00 AM GMT\\+5:30"));
+  await expect(mia.when).toHaveText(first.at("9:00 AM India Time"));
   await expect(tom.when).toHaveText(eve.at("5:30 PM HST"));
   await agree([mia, tom]);
   const before = await tom.calendarEntry();

@@ -25,7 +25,7 @@ async function gather([ana, bo, cy]: People, goal: string, withPack: boolean, lo
   await ana.draft(goal);
   if (withPack) {
     await button(ana.page, "Use this template").click();
-    await expect(ana.page.getByRole("combobox")).not.toHaveValue("No template");
+    await expect(ana.field("Template")).not.toHaveValue("No template");
   }
   await look("draft", ana);
   await ana.enter("Start the room");

@@ -81,11 +81,20 @@ export class Visitor {
     return this.page.evaluate(() => (JSON.parse(localStorage.getItem(`deliberd.seat.${location.hash.slice("#/room/".length)}`) ?? "") as { token: string }).token);
   }
 
-  async draft(goal: string) {
+  /** Opens the form of a new room. */
+  async open() {
     await this.page.goto(`${this.node}/#/rooms`);
-    await this.page.getByLabel("What do you want to do together?").fill(goal);
-    await button(this.page, "Next").click();
     await expect(button(this.page, "Start the room")).toBeVisible();
+  }
+
+  /** Fills in that form from a sentence. */
+  async draft(goal: string) {
+    await this.open();
+    const sentence = this.page.getByLabel("What do you want to do together?");
+    if (!(await sentence.isVisible())) await this.unfold("Shortcut");
+    await sentence.fill(goal);
+    await button(this.page, "Fill in the form").click();
+    await expect(this.page.getByText("The form is filled in")).toBeVisible();
   }
 
   /** Gives the visitor's name, and takes a seat with the button. */
@@ -188,8 +197,12 @@ export class Visitor {
     return readFileSync(await file.path(), "utf8");
   }
 
+  async calendar() {
+    return ICAL.Component.fromString(await this.download("Add to calendar")).getAllSubcomponents("vevent");
+  }
+
   async calendarEntry() {
-    return new ICAL.Event(ICAL.Component.fromString(await this.download("Add to calendar")).getAllSubcomponents("vevent")[0]);
+    return new ICAL.Event((await this.calendar())[0]);
   }
 
   async say(words: string) {

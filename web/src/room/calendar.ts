@@ -1,7 +1,8 @@
 // The event as an iCalendar file (RFC 5545).
+import { myself } from "./outline.js";
 import { eventTime } from "./overview-words.js";
 import { timeIsSettled, whoDoesWhat } from "./summary.js";
-import { endOf } from "./times.js";
+import { endOf, localTime } from "./times.js";
 import type { Room, Time } from "./types.js";
 
 const maxOctets = 75;
@@ -33,11 +34,14 @@ function period(time: Time): string[] {
   return [`DTSTART;VALUE=DATE:${date(time.start)}`, `DTEND;VALUE=DATE:${date(end ?? time.start, day)}`];
 }
 
-export interface Entry { suffix: string; title: string; time: Time; place: string; settled: boolean; gone?: boolean }
+/** The event itself has no job. */
+interface Entry { job: string; title: string; time: Time; status: "CONFIRMED" | "TENTATIVE" | "CANCELLED" }
+
+const statusOf = (settled: boolean): Entry["status"] => (settled ? "CONFIRMED" : "TENTATIVE");
 
 /** The event once it has a time, and each of the viewer's jobs that has its own. */
 function currentEntries(room: Room): Entry[] {
-  const { title, place, jobs, you } = room.overview;
+  const { title, jobs, you } = room.overview;
   const known = eventTime(room.overview);
   // A time that the room suggested has an end that nobody gave.
   const time = known && room.when.suggested ? { ...known, end: known.start } : known;
@@ -45,34 +49,36 @@ function currentEntries(room: Room): Entry[] {
     const held = job.places.find(({ seat }) => seat === you.seat);
     if (!job.time || !(held || job.everybody)) return [];
     const settled = !held || held.state === "agreed" || held.state === "done";
-    return [{ suffix: `-${job.id}`, title: `${job.title} (${title})`, time: job.time, place, settled }];
+    return [{ job: job.id, title: job.title, time: job.time, status: statusOf(settled) }];
   });
-  return [...(time ? [{ suffix: "", title, time, place, settled: timeIsSettled(room) }] : []), ...own];
+  const attends = timeIsSettled(room) && myself(room)?.coming !== "no"; // also "no" on the waiting list
+  return [...(time ? [{ job: "", title, time, status: statusOf(attends) }] : []), ...own];
 }
 
-/** Importing deletes nothing, so an entry of an earlier file that no longer applies stays, to be cancelled. */
-export function calendarEntries(room: Room, earlier: Entry[] = []): Entry[] {
+/** Importing deletes nothing, so whatever an earlier file may have had stays, to be cancelled. */
+export function calendarEntries(room: Room): Entry[] {
   const current = currentEntries(room);
-  const gone = earlier.filter((entry) => !current.some(({ suffix }) => suffix === entry.suffix));
-  return [...current, ...gone.map((entry) => ({ ...entry, gone: true }))];
+  const gone = (room.mine.dated ?? []).filter((entry) => !current.some(({ job }) => job === entry.job));
+  return [...current, ...gone.map((entry) => ({ ...entry, status: "CANCELLED" as const }))];
 }
 
 /**
  * Undefined while nothing has a time. A later file of the same room updates the entries that an earlier one made,
  * because `edition` rises with every change.
  */
-export function calendar(id: string, room: Room, now: number, edition = 0, earlier: Entry[] = []): string | undefined {
+export function calendar(id: string, room: Room, now: number, edition = 0): string | undefined {
   const cancelled = room.ended === "cancelled";
-  const events = calendarEntries(room, earlier).flatMap(({ suffix, title, time, place, settled, gone }) => [
+  const { title: event, place } = room.overview;
+  const events = calendarEntries(room).flatMap(({ job, title, time, status }) => [
     "BEGIN:VEVENT",
-    `UID:${escaped(id + suffix)}@deliberd`,
+    `UID:${escaped(job ? `${id}-${job}` : id)}@deliberd`,
     `DTSTAMP:${utc(now)}`,
     `SEQUENCE:${room.when.revision + edition + (cancelled ? 1 : 0)}`,
     ...period(time),
-    `STATUS:${cancelled || gone ? "CANCELLED" : settled ? "CONFIRMED" : "TENTATIVE"}`,
-    `SUMMARY:${escaped(title)}`,
+    `STATUS:${cancelled ? "CANCELLED" : status}`,
+    `SUMMARY:${escaped(job ? `${title} (${event})` : event)}`,
     ...(place ? [`LOCATION:${escaped(place)}`] : []),
-    `DESCRIPTION:${escaped(whoDoesWhat(room))}`,
+    `DESCRIPTION:${escaped((time.zone ? `${localTime(time)}\n` : "") + whoDoesWhat(room))}`,
     "END:VEVENT",
   ]);
   if (events.length === 0) return undefined;

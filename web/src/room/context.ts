@@ -14,7 +14,7 @@ import type { FeedState, Room } from "./types.js";
 
 /** A part of the page that opens on request. One is open at a time. */
 export type Panel = "" | "answers" | "changes" | "times" | "place" | "phone" | "jobs" | "new job"
-  | "limit" | `job ${string}` | `edit ${string}` | `person ${string}`;
+  | "limit" | "title" | `job ${string}` | `edit ${string}` | `person ${string}` | `name ${string}`;
 
 export interface Context {
   room: Room;
@@ -35,8 +35,11 @@ export const turn = (title: unknown, body: unknown, aside?: unknown) => html`<di
 export const fold = (title: unknown, body: unknown) => html`<details class="card fold"><summary>${title}</summary><div class="card-body">${body}</div></details>`;
 
 /** The goal as it was typed. It may say more than the title and the jobs, but its time can be out of date. A long or outdated one starts folded. */
-export const goalText = (title: string, goal: string, outdated: boolean, label = "What the organizer first wrote") => goal === title ? nothing
-  : html`<details class="inset" ?open=${!outdated && goal.length <= 200}><summary>${label}</summary><p class="prose">${prose(goal)}</p></details>`;
+export function goalText({ title, first_title, goal }: Pick<Room, "title" | "first_title" | "goal">, outdated: boolean) {
+  if (goal === (first_title ?? title)) return nothing;
+  return html`<details class="inset" ?open=${!outdated && goal.length <= 200}>
+    <summary>What the organizer first wrote</summary><p class="prose">${prose(goal)}</p></details>`;
+}
 
 export const nameOf = (room: Room, seat: string) => text(labelOf(room, seat));
 

@@ -1,7 +1,6 @@
 // Text that a person copies out of the page.
 import { html, nothing } from "lit";
 import { isLoopback } from "../api/nodes.js";
-import { notice } from "../ui/layout.js";
 
 /** Copies the field in the button's .copyable. If the browser refuses, the text stays selected. */
 export async function copy(event: Event) {
@@ -16,8 +15,10 @@ export async function copy(event: Event) {
   setTimeout(() => button.classList.remove("copied"), 3000);
 }
 
-export const linkField = (label: string, link: string) => html`<div class="link-field copyable">
-  <label>${label}<input readonly .value=${link} /></label><button type="button" aria-description=${label} @click=${copy}>Copy</button></div>`;
+export const linkField = (label: string, link: string, style = "") => html`<div class="link-field copyable">
+  <label>${label}<input readonly .value=${link} /></label>
+  <button type="button" class=${style} aria-description=${label} @click=${copy}>Copy</button></div>`;
 
 export const loopbackWarning = (link: string) => !isLoopback(link) ? nothing
-  : notice("warn", "This link works only on this computer", "For a phone, the server needs an address that other devices can reach.");
+  : html`<small class="asked">This link works only on this computer. For a phone, the server needs an address that
+    other devices can reach.</small>`;

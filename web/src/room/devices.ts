@@ -39,7 +39,7 @@ const bookings = ({ room }: Context, { hours, minutes: slot = 0, limit = 0, prer
   ${facts([["Open", hours.join(", ")], ["Time zone", zone?.replaceAll("_", " ")],
     ["Slots", `${minutes(slot)}, at most ${count(limit, "booking")}`], ["Conditions", prerequisites.length > 0 ? text(prerequisites.join("; ")) : undefined]])}
   ${holds.length > 0 ? html`<ul class="rows" aria-label="Bookings">${holds.map((hold) =>
-    html`<li><span class="grow job">${text(titleOf(room, hold.need_id))}<small>${timeInWords(hold)}</small></span>${stateBadge(hold.status)}</li>`)}</ul>` : nothing}`;
+    html`<li><span class="grow job">${text(titleOf(room, hold.need_id))}<small>${timeInWords({ ...hold, zone })}</small></span>${stateBadge(hold.status)}</li>`)}</ul>` : nothing}`;
 
 /** The owner's ways to report a reading: as numbers, or as a photo that the model reads. */
 function report({ room, seat, actions }: Context, { device }: Device, fields: Field[]) {

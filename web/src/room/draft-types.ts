@@ -14,6 +14,7 @@ export interface Draft {
   place?: string;
   jobs?: JobDraft[];
   open_ended?: boolean;
+  limit?: number;
 }
 
 export type Missing = "title" | "time" | "hour" | "people" | "jobs";
@@ -23,6 +24,8 @@ export interface Series { span: string; notice: string; dates: Time[]; job: stri
 export interface Proposal {
   draft: Draft;
   missing: Missing[];
+  /** The parts of the goal that are in no field. */
+  unused: string[];
   suggested: { name: string; version: string; why: string } | null;
   jobs: JobDraft[];
   place: string;

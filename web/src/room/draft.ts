@@ -1,15 +1,18 @@
-// The fields of a draft. What was read from the goal is filled in, and the rest is empty and asked for.
+// The fields of a new room. They start empty, or with what was read from a sentence.
 import { html, nothing } from "lit";
+import { keyed } from "lit/directives/keyed.js";
 import { text } from "../ui/text.js";
 import { field, within } from "./actions.js";
 import { linesOf, type DraftJobs } from "./draft-jobs.js";
 import "./draft-series.js";
 import type { Draft, Missing, Proposal } from "./draft-types.js";
 import { pickedTimes } from "./time-picker.js";
-import { endOfDay, today } from "./times.js";
+import { addDays, endOfDay, today } from "./times.js";
+import { ownZoneNote, zoneField } from "./zone-field.js";
 
-const maxTitle = 60;
-const maxPlace = 200;
+export const maxGoal = 2000;
+export const maxTitle = 60;
+export const maxPlace = 200;
 const maxNeeds = 12;
 
 export interface Setting {
@@ -17,7 +20,17 @@ export interface Setting {
   packJobs: boolean;
   /** Until its upgrade is finished, a cluster takes only plain jobs and a fixed number of people. */
   upgraded: boolean;
+  /** Whether it also takes a time zone and a limit on the people. */
+  choices: boolean;
 }
+
+export const emptyProposal = (): Proposal => ({
+  draft: {
+    goal: "", title: "", pack: null, roles: [{ id: "member", label: "Member", count: 2 }], needs: [],
+    deadline: addDays(today(), 7), deciders: "all",
+  },
+  missing: ["people"], unused: [], suggested: null, jobs: [], place: "", open_ended: true, series: null,
+});
 
 function needsIn(fields: FormData): string[] {
   const needs = [...new Set(linesOf(field(fields, "needs")))];
@@ -35,13 +48,16 @@ export function edited(draft: Draft, fields: FormData, form: HTMLFormElement): D
   const turns = fields.has("turn") ? times.map((time) => ({ title: field(fields, "turn"), places, time })) : [];
   const jobs = form.querySelector<DraftJobs>("dd-draft-jobs")?.value;
   const counts = draft.roles.map((_, i) => field(fields, `role${i}`));
+  if (fields.has("limit") && counts.includes("")) throw new Error("Say how many people can come, or untick the limit.");
   return {
     ...draft,
+    goal: within(maxGoal, "The note", field(fields, "goal")) || field(fields, "title"),
     title: within(maxTitle, "The title", field(fields, "title")),
     place: within(maxPlace, "The place", field(fields, "place")) || undefined,
     times: turns.length > 0 ? [] : times,
     roles: draft.roles.map((role, i) => ({ ...role, count: Number(counts[i] || role.count) })),
     open_ended: counts.includes("") || undefined,
+    limit: fields.has("limit") ? counts.reduce((sum, n) => sum + Number(n), 0) : undefined,
     needs: fields.has("needs") ? needsIn(fields) : draft.needs,
     jobs: jobs && [...turns, ...jobs],
     deadline: fields.has("deadline") ? endOfDay(field(fields, "deadline")) : "",
@@ -102,10 +118,15 @@ export function draftFields(proposal: Proposal, setting: Setting) {
   const { draft, missing, place } = proposal;
   return html`
     <label>Title${ask(proposal, "title", "What do you call it, in a few words?")}
-      <input name="title" required autocomplete="off" value=${missing.includes("title") ? "" : draft.title} /></label>
-    <fieldset class="stack tight"><legend>When</legend>${whenFields(proposal, setting)}</fieldset>
+      <input name="title" required pattern=".*\\S.*" autocomplete="off"
+        value=${missing.includes("title") ? "" : draft.title} /></label>
+    <fieldset class="stack tight"><legend>When</legend>
+      ${setting.choices ? zoneField() : ownZoneNote()}${whenFields(proposal, setting)}</fieldset>
     ${setting.upgraded ? html`<label>Place (optional)<input name="place" autocomplete="off" value=${place} />
       <small>Everybody who has the room's link can read it.</small></label>` : nothing}
-    ${peopleFields(proposal, setting)}
-    ${jobFields(proposal, setting)}`;
+    <div class="stack tight">${keyed(draft.pack?.name, peopleFields(proposal, setting))}
+      ${setting.choices ? html`<label class="choice">
+        <input name="limit" type="checkbox" />No more than this can come</label>` : nothing}</div>
+    ${jobFields(proposal, setting)}
+    <label>Note for the guests (optional)<textarea name="goal" rows="2" .value=${draft.goal}></textarea></label>`;
 }

@@ -3,8 +3,9 @@ import { customElement, property, state } from "lit/decorators.js";
 import { Component } from "../ui/component.js";
 import { within } from "./actions.js";
 import { timeRow, toRow, type TimeRow } from "./time-row.js";
-import { fromFields, timeInWords } from "./times.js";
+import { fieldsInWords, fromFields } from "./times.js";
 import type { Time } from "./types.js";
+import { chosenZone } from "./zone-field.js";
 
 /** A job as a draft and POST /v1/room/jobs take it. It has either places or everybody. */
 export interface JobDraft { title: string; places?: number; everybody?: boolean; time?: Time }
@@ -24,6 +25,8 @@ export class JobEditor extends Component {
   job?: JobDraft;
   /** Further buttons, beside the one for the time. */
   @property({ attribute: false }) buttons: unknown = nothing;
+  /** Shown under an opened time, in a form that has no field for the zone elsewhere. */
+  @property({ attribute: false }) zoneField: unknown = nothing;
   /** Gives the day on which a new time starts, or "". */
   @property({ attribute: false }) eventDay = () => "";
   @state() private name = "";
@@ -37,7 +40,9 @@ export class JobEditor extends Component {
     const title = within(maxTitle, "A job's name", this.name.trim());
     if (!title) throw new Error("A job has no name. Say what needs doing.");
     const who = this.places === everybody ? { everybody: true } : { places: this.places };
-    return { title, ...who, time: this.row ? fromFields(this.row) : this.time };
+    const zone = chosenZone(this);
+    const row = this.row ?? (zone && this.time && toRow(this.time));
+    return { title, ...who, time: row ? fromFields(row, zone) : this.time };
   }
 
   override willUpdate(changed: PropertyValues) {
@@ -45,7 +50,7 @@ export class JobEditor extends Component {
     const time = this.job?.time;
     this.name = this.job?.title ?? "";
     this.places = this.job?.everybody ? everybody : this.job?.places || 1;
-    this.time = time && { start: time.start, end: time.end, all_day: time.all_day };
+    this.time = time && { start: time.start, end: time.end, all_day: time.all_day, zone: time.zone };
     this.row = undefined;
   }
 
@@ -67,8 +72,8 @@ export class JobEditor extends Component {
           <select @change=${(event: Event) => (this.places = Number(valueOf(event)))}>${choices.map(option)}</select>
         </label>
       </div>
-      ${this.row ? timeRow(this.row, (row) => (this.row = row)) : nothing}
-      ${this.time ? html`<strong>${timeInWords(this.time)}</strong>` : nothing}
+      ${this.row ? [timeRow(this.row, (row) => (this.row = row)), this.zoneField] : nothing}
+      ${this.time ? html`<strong>${fieldsInWords(toRow(this.time))}</strong>` : nothing}
       <div class="row">
         <button type="button" class="small" @click=${this.toggleTime}>
           ${this.row ? "No time of its own" : this.time ? "Change its time" : "Give it its own time"}

@@ -27,11 +27,12 @@ export const wayBack = "Joined before? Open your own link, or use the browser in
 export const continueAs = (seats: Seat[]) => seats.map((seat) => card(prose(seat.goal ?? "Your room"),
   html`<a class="button primary" href="#${pathOf(seat)}"><span>Continue${seat.name ? html` as ${text(seat.name)}` : nothing}</span></a>`));
 
-function invitation({ title, goal, slots, when, place, job_list = [] }: Door) {
+function invitation(door: Door) {
+  const { slots, when, place, job_list = [] } = door;
   const options = when || slots.length < 2 ? [] : slots.map((slot) => html`<li>${timeInWords(slot)}</li>`);
   return html`${timeAndPlace({ when, place, times: slots })}
     ${options.length > 0 ? html`<ul class="bullets" aria-label="Times to choose from">${options}</ul>` : nothing}
-    ${jobList(job_list)}${goalText(title, goal, retimed(slots))}`;
+    ${jobList(job_list)}${goalText(door, retimed(slots))}`;
 }
 
 function headCount({ coming, filled, seats, open_ended, limit, free }: Door) {

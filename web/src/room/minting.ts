@@ -6,11 +6,14 @@ import { field } from "./actions.js";
 import { call } from "./api.js";
 import { toWav } from "./capture.js";
 import { fold, type Context } from "./context.js";
-import { timeInWords, zoneName } from "./times.js";
+import { eventZone } from "./overview-words.js";
+import { timeInWords } from "./times.js";
 import type { Room } from "./types.js";
+import { zoneName } from "./zones.js";
 
 /** The members of the request that describe the thing. */
 type Description = Record<string, string | Blob | undefined>;
+type Describe = (fields: FormData, room: Room) => Description | Promise<Description>;
 
 function fileOf(fields: FormData, name: string) {
   const file = fields.get(name);
@@ -24,7 +27,7 @@ async function describeDevice(fields: FormData): Promise<Description> {
   return { video, voice: voice && (await toWav(voice)) };
 }
 
-function describeResource(fields: FormData): Description {
+function describeResource(fields: FormData, room: Room): Description {
   const minuteOf = (time: string) => time.split(":").reduce((sum, part) => sum * 60 + Number(part), 0);
   const [start, end, duration] = [field(fields, "from"), field(fields, "until"), Number(field(fields, "duration"))];
   const day = 24 * 60;
@@ -37,7 +40,7 @@ function describeResource(fields: FormData): Description {
     limit: Number(field(fields, "limit")),
     prerequisites: field(fields, "prerequisite") ? [field(fields, "prerequisite")] : undefined,
   };
-  return { template: JSON.stringify(config), time_zone: zoneName() };
+  return { template: JSON.stringify(config), time_zone: eventZone(room.overview) ?? zoneName() };
 }
 
 /** The need of one place stands for its whole job. */
@@ -48,11 +51,11 @@ function jobChoices({ overview }: Room) {
   return choices.length > 0 ? html`<fieldset><legend>What needs it?</legend>${choices}</fieldset>` : nothing;
 }
 
-function mintForm({ room, seat, actions }: Context, kind: string, about: string, describe: (fields: FormData) => Description | Promise<Description>, inputs: unknown) {
+function mintForm({ room, seat, actions }: Context, kind: string, about: string, describe: Describe, inputs: unknown) {
   const name = `mint ${kind}`;
   const mint = actions.submit(name, async (fields, form) => {
     const body = new FormData();
-    for (const [key, value] of Object.entries({ label: field(fields, "label"), needs: JSON.stringify(fields.getAll("need")), ...(await describe(fields)) })) if (value) body.set(key, value);
+    for (const [key, value] of Object.entries({ label: field(fields, "label"), needs: JSON.stringify(fields.getAll("need")), ...(await describe(fields, room)) })) if (value) body.set(key, value);
     await call("/v1/room/mint", { token: seat.token, body });
     form.reset();
   });

@@ -3,7 +3,7 @@ import { html, nothing } from "lit";
 import { navigate } from "../router.js";
 import { text } from "../ui/text.js";
 import { actionButton, nameOf, post, turn, type Context } from "./context.js";
-import { present } from "./outline.js";
+import { me, present } from "./outline.js";
 import { forgetSeat, keepSeat, pathOf } from "./seats.js";
 
 /** What the node compares of a name. */
@@ -12,7 +12,7 @@ const look = (name: string) => name.normalize("NFKC").replace(/[\p{C}\p{Z}\p{DI}
 export function namesake(context: Context) {
   const { room, seat, actions } = context;
   const first = present(room).find(({ label }) => look(label) === look(seat.typedName ?? ""));
-  if (!first || first.you || room.phase === "ended") return nothing;
+  if (!first || first.you || me(room)?.joined_as || room.phase === "ended") return nothing;
   const leave = async () => {
     await post(context, "/v1/room/leave");
     forgetSeat(seat);

@@ -1,23 +1,24 @@
-// What only the owner changes in the plan: its jobs and its place, and when planning begins.
+// What only the owner changes in the plan: its jobs, title and place, and when planning begins.
 import { html, nothing } from "lit";
 import { plain } from "../ui/text.js";
 import { field, within } from "./actions.js";
 import { actionButton, panelButton, panelForm, post, stepButton, type Context } from "./context.js";
+import { maxPlace, maxTitle } from "./draft.js";
 import "./job-editor.js";
 import type { JobDraft, JobEditor } from "./job-editor.js";
 import { organizes } from "./outline.js";
 import type { Job } from "./overview-types.js";
+import { eventZone } from "./overview-words.js";
 import { commonDay, toRow } from "./time-row.js";
 import { endOf } from "./times.js";
 import type { Room } from "./types.js";
-
-const maxPlace = 200;
+import { zoneField } from "./zone-field.js";
 
 const draftOf = ({ title, everybody, places, time }: Job): JobDraft => ({
   title,
   everybody,
   places: everybody ? undefined : places.length,
-  time: time && { start: time.start, end: endOf(time), all_day: time.all_day },
+  time: time && { start: time.start, end: endOf(time), all_day: time.all_day, zone: time.zone },
 });
 
 /** Corrects a job, or adds one. */
@@ -26,9 +27,12 @@ export function jobForm(context: Context, job?: Job) {
     const editor = form.querySelector<JobEditor>("dd-job-editor");
     return post(context, "/v1/room/jobs", { ...editor?.value, job_id: job?.id });
   };
-  const { when, times } = context.room.overview;
+  const { overview } = context.room;
+  const { when, times } = overview;
+  const zone = job?.time ? job.time.zone : eventZone(overview);
   const eventDay = () => commonDay((when ? [when] : times).map(toRow));
-  const fields = html`<dd-job-editor .job=${job && draftOf(job)} .eventDay=${eventDay}></dd-job-editor>
+  const fields = html`<dd-job-editor .job=${job && draftOf(job)} .eventDay=${eventDay}
+    .zoneField=${overview.choices || zone ? zoneField(zone) : nothing}></dd-job-editor>
     ${job && html`<small class="muted">With a new title or time, those who have the job are asked again.</small>`}`;
   return panelForm(context, job ? "Save the job" : "Add the job", fields, save);
 }
@@ -45,6 +49,12 @@ export function ownerSteps(context: Context, job: Job) {
     panelButton(context, `edit ${job.id}`, "Correct the job", { about }),
     actionButton(context, job.id, "Remove the job", remove, { about, style: "danger" }),
   ];
+}
+
+export function titleForm(context: Context) {
+  const input = html`<label>Title<input name="title" required autocomplete="off" value=${context.room.title} /></label>`;
+  return panelForm(context, "Save the title", input, (fields) =>
+    post(context, "/v1/room/title", { title: within(maxTitle, "The title", field(fields, "title")) }));
 }
 
 export function placeForm(context: Context) {

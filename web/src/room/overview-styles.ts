@@ -5,6 +5,7 @@ export const overviewStyles = css`
 .event, .attendance { display: grid; gap: 0.25rem; overflow-wrap: anywhere; }
 .event > p { display: flex; align-items: center; gap: 0.5rem; }
 .event > .when { font-size: 1.05rem; font-weight: 600; }
+.event > .when small { display: block; font-weight: 400; }
 .plan-note { padding: 0.65rem 0.75rem; border-radius: var(--radius); background: var(--sunken); }
 
 .job-list {

@@ -11,6 +11,8 @@ export interface Time {
   start: string;
   end: string;
   all_day?: boolean;
+  /** The IANA name of the zone in which it takes place. */
+  zone?: string;
 }
 
 export interface Person {

@@ -8,9 +8,13 @@ export const availabilities: Record<Availability, string> = { yes: "Yes", if_nee
 export const eventTime = ({ when, times }: Pick<Overview, "when" | "times">) =>
   when ?? (times.length === 1 ? times[0] : undefined);
 
-export function whenInWords(overview: Pick<Overview, "when" | "times">): string {
+/** A rota has no time of its own, and takes the zone of its jobs. */
+export const eventZone = ({ times, jobs }: Overview) =>
+  [...times, ...jobs.map(({ time }) => time)].find((time) => time?.zone)?.zone;
+
+export function whenInWords(overview: Pick<Overview, "when" | "times">, words = timeInWords): string {
   const time = eventTime(overview);
-  if (time) return timeInWords(time);
+  if (time) return words(time);
   return overview.times.length === 0 ? "No fixed time" : "Time not chosen yet";
 }
 

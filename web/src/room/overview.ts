@@ -5,8 +5,8 @@ import { icon } from "../ui/icons.js";
 import { badge, card } from "../ui/layout.js";
 import { plain, prose, text } from "../ui/text.js";
 import type { Job, Overview, Place } from "./overview-types.js";
-import { attendance, holderName, placesLeft, takenPlaces, vacancy, whenInWords } from "./overview-words.js";
-import { timeInWords } from "./times.js";
+import { attendance, eventTime, holderName, placesLeft, takenPlaces, vacancy, whenInWords } from "./overview-words.js";
+import { localTime, timeInWords, viewersTime } from "./times.js";
 
 export { overviewStyles } from "./overview-styles.js";
 export { pollTable } from "./poll-table.js";
@@ -54,9 +54,14 @@ export function jobList(jobs: Job[], viewer?: string, afterJob?: Controls["after
   return html`<ul class="job-list" aria-label="Who does what">${repeat(jobs, ({ id }) => id, row)}</ul>`;
 }
 
-export const timeAndPlace = (event: Pick<Overview, "when" | "times" | "place">) => html`<div class="event">
-  <p class="when">${icon("clock")}${whenInWords(event)}</p>
-  ${event.place ? html`<p class="where">${icon("pin")}${prose(event.place)}</p>` : nothing}</div>`;
+export function timeAndPlace(event: Pick<Overview, "when" | "times" | "place">) {
+  const time = eventTime(event);
+  const own = time && viewersTime(time);
+  return html`<div class="event">
+    <p class="when">${icon("clock")}
+      <span>${whenInWords(event, localTime)}${own ? html` <small>${own}</small>` : nothing}</span></p>
+    ${event.place ? html`<p class="where">${icon("pin")}${prose(event.place)}</p>` : nothing}</div>`;
+}
 
 const whoComes = (overview: Overview) => html`<div class="attendance">
   ${attendance(overview).map(([heading, names, heads]) => html`<p>

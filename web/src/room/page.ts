@@ -94,21 +94,24 @@ export class RoomPage extends Component {
     const share = canInvite ? html`<dd-room-share .context=${context}></dd-room-share>` : undefined;
     const inviting = room.begin.can && (room.open_ended || room.begin.open_seats > 0);
     const wayBack = html`<dd-room-return .context=${context} @saved=${this.redraw}></dd-room-return>`;
-    // Nobody can make the organizer a new link, so theirs comes first until they save it or answer.
-    const urgent = organizes(room) && !this.seat.linkSaved && room.begin.can && owesAnswer(room);
+    // Nobody can make the organizer a new link, so theirs stays near the top until they save it or planning begins.
+    const urgent = organizes(room) && !this.seat.linkSaved && room.begin.can;
+    const untouched = organizes(room) && owesAnswer(room) && room.seats.every(({ you, state }) => you || state === "open");
+    const company = html`<dd-room-people .context=${context}></dd-room-people>
+      <dd-room-talk .context=${context}></dd-room-talk>`;
     return html`${pageHeader(prose(room.title), html`You are ${nameOf(room, room.mine.seat)}`)}${progress(room)}${this.renderConnection()}
       <div class="room-columns">
         <div class="stack">
-          ${urgent ? wayBack : nothing}
+          ${share && inviting ? card("Invite the others", share) : nothing}${urgent ? wayBack : nothing}
           ${ended(context)}${namesake(context)}${plan(context)}${following(context)}
           ${isAnswering(context) ? html`<dd-room-answer .context=${context}></dd-room-answer>` : nothing}
-          ${otherAsks(context)}${rechecks(context)}${share && inviting ? card("Invite the others", share) : nothing}
-          ${goalText(room.title, room.goal, !owesAnswer(room) || retimed(room.slots))}
+          ${otherAsks(context)}${rechecks(context)}
+          ${goalText(room, organizes(room) || !owesAnswer(room) || retimed(room.slots))}
           ${common(context)}${ownJobs(context)}${isAnswering(context) ? nothing : takeaway(context)}
         </div>
         <div class="stack">
           ${organizes(room) && !urgent ? wayBack : nothing}
-          <dd-room-people .context=${context}></dd-room-people><dd-room-talk .context=${context}></dd-room-talk>
+          ${untouched ? fold("People and chat", company) : company}
           ${organizes(room) ? nothing : wayBack}
           ${lessons(context)}${devices(context)}${addResource(context)}
           ${share && !inviting ? fold("Invite somebody else", share) : nothing}${details(context, [...this.feed.surfaces.values()])}${housekeeping(context)}

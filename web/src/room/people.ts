@@ -11,6 +11,7 @@ import { ownPhone, phoneLink } from "./contact.js";
 import { actionButton, avatar, panelButton, post, stateBadge, stepButton, type Context } from "./context.js";
 import { linkField, loopbackWarning } from "./copy.js";
 import { absent, canAnswer, me, organizes, present } from "./outline.js";
+import { renameButton, renameForm } from "./renaming.js";
 import { seatLink } from "./seats.js";
 import type { Member, Room } from "./types.js";
 
@@ -32,6 +33,7 @@ function standing(room: Room, member: Member) {
 
 const notes = (room: Room, member: Member) => [
   member.you && "you", member.owner && "organizer", member.kind !== "person" && !member.label.endsWith(")") && member.kind, room.pack && member.role,
+  member.joined_as && `joined as ${member.joined_as}`,
   member.reissued && `the organizer made ${count(member.reissued, "new link")} for them`,
 ].filter(Boolean).join(" · ");
 
@@ -76,7 +78,8 @@ export class People extends Component {
       <div class="actions">
         <button class="small" ?hidden=${shown.length === all.length} @click=${() => (this.showsAll = true)}>
           Show all ${all.length}</button>
-        ${ownPhone(this.context)}</div>`;
+        ${renameButton(this.context, me(room))}${ownPhone(this.context)}</div>
+      ${renameForm(this.context)}`;
     return card("People", body, expected > 0 ? html`<span class="muted">${expected} still to join</span>` : undefined);
   }
 
@@ -97,6 +100,7 @@ export class People extends Component {
     const { context } = this;
     const [link, who] = [this.links[member.seat], plain(member.label)];
     return html`<div class="stack tight below" tabindex="-1" data-panel>
+      ${renameButton(context, member)}
       ${member.state === "late" ? nothing : html`${actionButton(context, name, `Go on without ${who}`, () => this.release(member))}
         <small class="muted">They can still read along, and join in again.</small>`}
       ${link ? [linkField(`Send this only to ${who}`, link), loopbackWarning(link)]

@@ -8,7 +8,7 @@ import { answerButton } from "./consent.js";
 import { nameOf, panelButton, stepButton, type Context } from "./context.js";
 import { limitForm } from "./head-count.js";
 import { jobControls, jobNotes } from "./jobs.js";
-import { jobForm, placeForm, planNow } from "./organizing.js";
+import { jobForm, placeForm, planNow, titleForm } from "./organizing.js";
 import { canAnswer, openPlans, organizes, ownerName } from "./outline.js";
 import { overviewCard } from "./overview.js";
 import type { Room } from "./types.js";
@@ -26,6 +26,7 @@ function changes(context: Context) {
   const { jobs, place } = room.overview;
   const charter = room.mine.asks.filter(({ kind }) => kind === "charter");
   const forOwner = [
+    room.overview.choices ? panelButton(context, "title", "Correct the title") : nothing,
     panelButton(context, "times", "Change the date"),
     room.upgraded ? panelButton(context, "place", place ? "Change the place" : "Set the place") : nothing,
     panelButton(context, "new job", "Add a job"),
@@ -43,6 +44,7 @@ function changes(context: Context) {
 
 const panels: Record<string, (context: Context) => unknown> = {
   changes,
+  title: titleForm,
   times: dateForm,
   place: placeForm,
   "new job": jobForm,

@@ -2,18 +2,18 @@ import { html, nothing } from "lit";
 import { customElement, property } from "lit/decorators.js";
 import { connection } from "../api/nodes.js";
 import { Component } from "../ui/component.js";
-import { card } from "../ui/layout.js";
+import { badge } from "../ui/layout.js";
 import { Loader } from "../ui/loader.js";
 import { call } from "./api.js";
 import "./clients.js";
 import { fold, type Context } from "./context.js";
-import { linkField, loopbackWarning } from "./copy.js";
+import { copy, loopbackWarning } from "./copy.js";
 import { notifyState, renewNotify, setNotify } from "./notify.js";
 import { organizes } from "./outline.js";
 import "./passphrase.js";
 import { keepSeat, seatLink } from "./seats.js";
 
-/** What brings a person back: their own link, and notifications. The owner's stays in view until it is saved. */
+/** What brings a person back: their own link, and notifications. The owner's is marked until it is saved. */
 @customElement("dd-room-return")
 export class Return extends Component {
   @property({ attribute: false }) context!: Context;
@@ -25,7 +25,7 @@ export class Return extends Component {
   });
 
   private saved = () => {
-    // Closing the card would lose a passphrase that is typed and not yet set.
+    // Closing the fold would lose a passphrase that is typed and not yet set.
     const typed = this.querySelector<HTMLInputElement>("[name=passphrase]");
     if (typed?.value) return typed.form?.requestSubmit();
     keepSeat(Object.assign(this.context.seat, { linkSaved: true }));
@@ -46,14 +46,17 @@ export class Return extends Component {
     const link = seatLink(seat, connection().origin);
     const body = html`<p><strong>This is not the link for guests.</strong> It gets you back in from any phone or browser.
       Send it only to yourself: whoever has it can answer as you.</p>
-      ${linkField("Your own link", link)}${loopbackWarning(link)}`;
+      <div class="stack tight copyable"><label>Your own link<input readonly .value=${link} /></label>
+        <div class="actions"><button type="button" @click=${copy}>Copy my secret link</button></div></div>
+      ${loopbackWarning(link)}`;
     if (room.phase === "ended") return fold("Your own link", body);
     const owner = organizes(room);
     const ways = html`${body}${owner ? html`<dd-room-passphrase .token=${seat.token}></dd-room-passphrase>` : nothing}`;
     const done = html`<div class="actions"><button @click=${this.saved}>I have saved it</button></div>`;
     const title = owner ? "Your own link and passphrase" : "Your own link";
+    const reminder = html`Keep your own link ${badge("Not saved yet", "warn")}`;
     return html`<div class="stack">
-      ${seat.linkSaved || !owner ? fold(title, ways) : card("Keep your own link", html`${ways}${done}`)}
+      ${seat.linkSaved || !owner ? fold(title, ways) : fold(reminder, html`${ways}${done}`)}
       ${this.renderSwitch()}
       <dd-seat-clients .seat=${seat}></dd-seat-clients></div>`;
   }

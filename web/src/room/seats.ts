@@ -1,5 +1,4 @@
 // The seats that this browser holds. Each has its own entry, so that tabs never overwrite each other's.
-import type { Entry } from "./calendar.js";
 import type { Joined } from "./types.js";
 
 export interface Seat {
@@ -19,8 +18,6 @@ export interface Seat {
   typedName?: string;
   /** Whether they last let the others see their times. The room forgets that when the date changes. */
   sharesTimes?: boolean;
-  /** The entries of the calendar file that they last saved. */
-  calendar?: Entry[];
 }
 
 const prefix = "deliberd.seat.";

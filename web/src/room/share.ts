@@ -39,11 +39,12 @@ export class Share extends Component {
   override render() {
     const { context } = this;
     const until = context.room.upgraded ? "the event is over" : "there is a plan";
-    return this.door.render(({ code, link }) => html`<div class="stack">
-      ${linkField("Link to the room", reachable(link))}${loopbackWarning(reachable(link))}
-      <div class="invite">${qrCode(reachable(link), "QR code of the room's link")}
-        <div><p class="short-code">${code}</p><p class="muted">Anybody with this code or the link can join, until ${until}.</p></div></div>
-      <details><summary>More ways to invite</summary><div class="stack tight">
+    return this.door.render(({ code, link }) => html`<div class="stack tight">
+      ${linkField("Link to the room", reachable(link), "primary")}${loopbackWarning(reachable(link))}
+      <small class="muted">Anybody with this link or the code <strong class="short-code">${code}</strong> can join,
+        until ${until}.</small>
+      <details><summary>More ways to invite, and a QR code</summary><div class="stack tight">
+        ${qrCode(reachable(link), "QR code of the room's link")}
         ${this.personal ? linkField("Link for one person", reachable(this.personal)) : nothing}${context.actions.error("invite")}
         <div class="actions">${actionButton(context, "invite", "Make a link for one person", this.invite)}${actionButton(context, "invite", "Replace the code", this.replace)}</div></div></details>
     </div>`);

@@ -4,7 +4,6 @@ import { css } from "lit";
 export const startStyles = css`
 .rooms {
   .job-fields { display: grid; grid-template-columns: minmax(0, 1fr) 8rem; gap: 0.5rem; align-items: end; }
-  dd-room-start:has(dd-draft-series) + .stack { display: none; }
 
   dd-room-month { display: grid; gap: 0.5rem; max-width: 26rem; }
   .month-head { display: flex; align-items: center; justify-content: space-between; }

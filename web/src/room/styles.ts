@@ -11,7 +11,6 @@ export const styles = css`
   .notice p + p { margin-top: 0.5rem; }
   .card { overflow-wrap: anywhere; }
   small.muted { font-size: 0.8125rem; }
-  .goal { font-size: 1.05rem; }
   button, .button { max-width: 100%; padding-block: 0.3rem; white-space: normal; }
   .example { font-weight: 400; text-align: start; }
   .bullets { padding-inline-start: 1.2rem; }
@@ -46,10 +45,7 @@ export const styles = css`
   .for-you > .icon { margin-top: 0.15rem; color: var(--accent); }
   .turn > .card { border-color: var(--accent); box-shadow: 0 0 0 3px var(--accent-tint); }
 
-  .invite { display: flex; flex-wrap: wrap; align-items: center; gap: 1rem; }
-  .invite > div { flex: 1 1 10rem; }
-  .invite .qr { width: 8rem; height: 8rem; }
-  .short-code { font: 650 1.6rem/1.3 var(--mono); letter-spacing: 0.04em; }
+  .short-code { color: var(--text); white-space: nowrap; user-select: all; }
   .question + .question { padding-top: 0.85rem; border-top: 1px solid var(--line); }
   .question > legend { float: left; margin: 0; }
   .question > legend, .question h3, .inset > h3 { color: var(--text); font-size: 0.95rem; font-weight: 600; }
@@ -93,7 +89,6 @@ export const styles = css`
     .card > header { padding: 0.5rem 0.75rem; }
     .card-body { gap: 0.6rem; padding: 0.6rem 0.75rem; }
     .fold > summary { padding-inline: 0.75rem; }
-    .invite .qr { width: 6.5rem; height: 6.5rem; }
   }
 }
 `;

@@ -2,7 +2,7 @@
 import { doubtOf, needsOf, resultOf } from "./outline.js";
 import type { Job, Place } from "./overview-types.js";
 import { attendance, eventTime, holderName, takenPlaces, vacancy, whenInWords } from "./overview-words.js";
-import { timeInWords } from "./times.js";
+import { localTime } from "./times.js";
 import type { Room } from "./types.js";
 
 const remarks = { open: "", wanted: "signed up", proposed: "not confirmed", agreed: "", done: "done" };
@@ -10,7 +10,7 @@ const remarks = { open: "", wanted: "signed up", proposed: "not confirmed", agre
 function holder(room: Room, place: Place): string {
   const need = room.needs.find(({ id }) => id === place.need_id);
   const remark = need?.recheck ? doubtOf(need) : remarks[place.state];
-  const booked = place.booked ? ` for ${timeInWords(place.booked)}` : "";
+  const booked = place.booked ? ` for ${localTime(place.booked)}` : "";
   return `${holderName(place)}${booked}${remark && ` (${remark})`}`;
 }
 
@@ -22,7 +22,7 @@ function jobLines(room: Room, job: Job): string[] {
     const author = job.places.length > 1 && job.places.find(({ need_id }) => need_id === need.id)?.name;
     return (author ? `${author}: ${result.text}` : result.text).split("\n");
   });
-  const time = job.time ? ` (${timeInWords(job.time)})` : "";
+  const time = job.time ? ` (${localTime(job.time)})` : "";
   return [`- ${job.title}${time}: ${who.join(", ")}`, ...notes.map((line) => `  ${line}`)];
 }
 
@@ -40,7 +40,7 @@ export function summary(room: Room): string {
   const { overview } = room;
   return [
     room.ended === "cancelled" ? `Cancelled: ${overview.title}` : overview.title,
-    `When: ${whenInWords(overview)}${eventTime(overview) && !timeIsSettled(room) ? " (not confirmed)" : ""}`,
+    `When: ${whenInWords(overview, localTime)}${eventTime(overview) && !timeIsSettled(room) ? " (not confirmed)" : ""}`,
     ...(overview.place ? [`Where: ${overview.place}`] : []),
     whoDoesWhat(room),
   ].join("\n");

@@ -5,22 +5,17 @@ import { calendar, calendarEntries } from "./calendar.js";
 import type { Context } from "./context.js";
 import { copy } from "./copy.js";
 import { lastSeq } from "./history.js";
-import { keepSeat } from "./seats.js";
 import { summary } from "./summary.js";
 
 /** The summary and the calendar file, as soon as the time is known. */
 export function takeaway(context: Context) {
   const { room, seat } = context;
-  const entries = () => calendarEntries(room, seat.calendar);
-  const dated = entries().length > 0;
+  const dated = calendarEntries(room).length > 0;
   if (!dated && room.overview.times.length > 0 && room.phase !== "ended") return nothing;
   const words = summary(room);
   const name = room.title.match(/[\p{L}\p{M}\p{N}]+/gu)?.join("-") ?? "plan";
-  const file = () => calendar(seat.room, room, Date.now(), lastSeq(context), seat.calendar) ?? "";
-  const save = () => {
-    download(`${name}.ics`, file(), "text/calendar;charset=utf-8");
-    keepSeat(Object.assign(seat, { calendar: entries() }));
-  };
+  const file = () => calendar(seat.room, room, Date.now(), lastSeq(context)) ?? "";
+  const save = () => download(`${name}.ics`, file(), "text/calendar;charset=utf-8");
   return card("Take it with you", html`<div class="stack tight copyable">
     <textarea class="summary" readonly aria-label="Summary" rows="2" .value=${words}></textarea>
     <div class="actions"><button @click=${copy}>Copy for a chat</button>

@@ -4,7 +4,7 @@ import { live } from "lit/directives/live.js";
 import { icon } from "../ui/icons.js";
 import "./month.js";
 import { movedTo, toRow, type TimeRow } from "./time-row.js";
-import { fromFields, timeInWords, today } from "./times.js";
+import { fieldsInWords, timeInWords, today } from "./times.js";
 
 /** The same hours on several days. The row's own day only anchors its length. */
 export interface Repeat { row: TimeRow; days: string[] }
@@ -29,7 +29,7 @@ export const fromRepeats = (repeats: Repeat[]) => slotsOf(repeats).map(({ row })
 /** Only the day, while its hours are incomplete. */
 function inWords(row: TimeRow): string {
   try {
-    return timeInWords(fromFields(row));
+    return fieldsInWords(row);
   } catch {
     return timeInWords({ start: row.day, all_day: true });
   }

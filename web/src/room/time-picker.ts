@@ -4,8 +4,9 @@ import { Component } from "../ui/component.js";
 import { icon } from "../ui/icons.js";
 import { fromRepeats, timeGrid, toRepeats, type Repeat } from "./time-grid.js";
 import { commonDay, movedTo, timeRow, toRow, type TimeRow } from "./time-row.js";
-import { fromFields, zoneName } from "./times.js";
+import { fromFields } from "./times.js";
 import type { Time } from "./types.js";
+import { chosenZone } from "./zone-field.js";
 
 const maxTimes = 12;
 /** More given times than this open in the calendar. */
@@ -37,7 +38,7 @@ export class TimePicker extends Component {
     const rows = this.picked;
     if (rows.length === 0) throw new Error("Tap at least one day in the calendar.");
     if (rows.length > maxTimes) throw new Error(tooMany(rows.length));
-    return rows.map(fromFields);
+    return rows.map((row) => fromFields(row, chosenZone(this)));
   }
 
   /** The event's first day, even while its hour is missing. It is empty if there are several to choose from. */
@@ -74,8 +75,7 @@ export class TimePicker extends Component {
     const setNone = (event: Event) => (this.none = (event.target as HTMLInputElement).checked);
     return html`<div class="stack tight">
       ${this.none ? nothing : html`${this.repeats ? this.renderCalendar(this.repeats) : this.renderRows()}
-        ${this.picked.length > 1 && !this.rota ? html`<small>This is a poll: one of these times is chosen.</small>` : nothing}
-        <small class="muted">In your time zone, ${zoneName().replaceAll("_", " ")}. The others see it in theirs.</small>`}
+        ${this.picked.length > 1 && !this.rota ? html`<small>This is a poll: one of these times is chosen.</small>` : nothing}`}
       ${this.rota ? nothing : html`<label class="choice">
         <input type="checkbox" .checked=${this.none} @change=${setNone} />No fixed time</label>`}
       ${this.none ? this.otherwise : nothing}</div>`;

@@ -9,10 +9,13 @@ export interface Key { x: string; kid: string }
 export interface Line { id: string; at: string; seat: string; by: string; text: string; automatic?: boolean }
 export interface Stop { id: string; at: string; seat: string; to: string; policy: string; explain: string }
 
-export interface Member { seat: string; role: string; label: string; kind: string; you: boolean; owner: boolean; state: string; removed?: boolean; reissued?: number; times?: string[] }
+export interface Member {
+  seat: string; role: string; label: string; kind: string; you: boolean; owner: boolean; state: string;
+  removed?: boolean; reissued?: number; times?: string[]; joined_as?: string;
+}
 
 /** RFC 3339 with the author's offset. Whole days run from 00:00:00 of the first to 23:59:59 of the last. */
-export interface Time { start: string; end?: string; all_day?: boolean }
+export interface Time { start: string; end?: string; all_day?: boolean; zone?: string }
 export interface Slot extends Time { id: string }
 
 export interface Need {
@@ -56,6 +59,8 @@ export interface Room {
   upgraded: boolean;
   phase: Phase;
   title: string;
+  /** Set once the title has been corrected. */
+  first_title?: string;
   goal: string;
   closes: string;
   ended?: string;
@@ -79,7 +84,11 @@ export interface Room {
   stops: Stop[];
   activity: { id: string; at: string; seat: string; tool: string; args: string; result: string; status: string }[];
   devices: Device[];
-  mine: { seat: string; brief: Question[]; brief_closes?: string; asks: Ask[]; feed: Line[]; objects: boolean; advice?: Advice };
+  mine: {
+    seat: string; brief: Question[]; brief_closes?: string; asks: Ask[]; feed: Line[]; objects: boolean; advice?: Advice;
+    /** All that is or was in the viewer's calendar. The event itself has no job. */
+    dated?: { job: string; title: string; time: Time }[];
+  };
 }
 
 /** One viewer's state on the feed. */
@@ -93,7 +102,7 @@ export interface Charter { rules: string[]; deadline: string; deciders: string[]
 
 export interface Door {
   coalition_id: string; title: string; goal: string; code: string; link: string; roles: Option[]; pack?: string;
-  slots: OverviewTime[]; when: OverviewTime | null; place: string; job_list: Job[];
+  slots: OverviewTime[]; when: OverviewTime | null; place: string; job_list: Job[]; first_title?: string;
   seats: number; filled: number; coming: number; open: boolean; open_ended: boolean; limit?: number; free?: number;
 }
 

@@ -7,9 +7,11 @@ import { actionButton, panelButton, panelForm, post, type Context } from "./cont
 import { beginRequest, canPlanNow } from "./organizing.js";
 import { organizes, ownerName, slotsOf } from "./outline.js";
 import type { Time } from "./overview-types.js";
+import { eventZone } from "./overview-words.js";
 import { pollTable } from "./overview.js";
 import { pickedTimes } from "./time-picker.js";
 import { timeInWords } from "./times.js";
+import { ownZoneNote, zoneField } from "./zone-field.js";
 
 /** Picking a time also closes the poll. */
 function pickButton(context: Context, time: Time) {
@@ -24,7 +26,11 @@ function pickButton(context: Context, time: Time) {
 }
 
 export function dateForm(context: Context) {
-  const fields = html`<dd-room-time-picker .given=${slotsOf(context.room)}></dd-room-time-picker>
+  const { overview } = context.room;
+  const zone = eventZone(overview);
+  const fields = html`<dd-room-time-picker .given=${slotsOf(context.room).map((slot) => ({ ...slot, zone }))}>
+    </dd-room-time-picker>
+    ${overview.choices || zone ? zoneField(zone) : ownZoneNote()}
     <p class="muted">Everybody is asked about a new time. Their answers about the others stay.</p>`;
   return panelForm(context, "Save the date", fields, (_, form) =>
     post(context, "/v1/room/times", { times: pickedTimes(form) }));

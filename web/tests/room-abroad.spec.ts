@@ -2,10 +2,11 @@
 import { inspect, pictures } from "./accessibility.js";
 import { dayIn } from "./days.js";
 import { button, expect, phone } from "./fixtures.js";
-import { agree, test } from "./visitors.js";
+import { agree, test, type Visitor } from "./visitors.js";
 
 const day = dayIn(40);
 const inLisbon = (at: Date) => at.toLocaleString("sv", { timeZone: "Europe/Lisbon" });
+const nameField = (visitor: Visitor) => visitor.card("People").getByRole("textbox");
 
 test("a dinner abroad keeps its local time, can be corrected, and leaves no stale calendar entry", async ({ visit }) => {
   const ana = await visit("Ana", undefined, { ...phone, timezoneId: "America/New_York" });
@@ -43,13 +44,13 @@ test("a dinner abroad keeps its local time, can be corrected, and leaves no stal
   await ana.fill({ Title: "Dad's 70th" });
   await button(page, "Save the title").click();
   await button(rui.page, "Correct my name").click();
-  await rui.fill({ Name: "ana" });
+  await nameField(rui).fill("ana");
   await button(rui.page, "Save the name").click();
   await expect(rui.page.getByRole("alert")).toContainText("has or had this name");
-  await rui.fill({ Name: "Rui" });
+  await nameField(rui).fill("Rui");
   await button(rui.page, "Save the name").click();
   await ana.manage("Rui", "Correct the name");
-  await ana.fill({ Name: "Tio Rui" });
+  await nameField(ana).fill("Tio Rui");
   await button(page, "Save the name").click();
   await ana.change("Change the date");
   await expect(ana.field("Time")).toHaveValue("20:00");

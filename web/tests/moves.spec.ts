@@ -2,7 +2,7 @@
 import type { Page } from "@playwright/test";
 import { inspect } from "./accessibility.js";
 import { allDone, argue, clearRound, evidence, open, phase, propose, submit, terms, toolCall } from "./decisions.js";
-import { button, expect, phone, standing, test, verified } from "./fixtures.js";
+import { button, expect, phone, standing, test } from "./fixtures.js";
 
 /** A label may be followed by its shortcut key. */
 const offered = (page: Page, ...labels: string[]) =>
@@ -19,8 +19,8 @@ test("a voter delegates, votes and changes the vote, and cannot reject by abstai
   const roundId = await propose(cluster, { title: "Lunch at noon" }, ["kim", "lee", "ben"], { allowDelegation: true });
   const round = () => cluster.query("agora.get", { roundId });
   await page.goto(`/#/decisions/agora/${roundId}`);
-  await offered(page, "More", "Approve", "Reject", "Abstain");
-  await press(page, "More", "Let somebody vote for me");
+  await offered(page, "Options", "Approve", "Reject", "Abstain");
+  await press(page, "Options", "Let somebody vote for me");
   await page.getByRole("radio", { name: "lee" }).check();
   await press(page, "Hand over my vote");
   await expect.poll(round).toMatchObject({ delegations: { kim: "lee" } });
@@ -55,23 +55,26 @@ test("a person rejects a close winner, declines, and reports what proved right",
   await inspect(page, "inbox-close-winner");
   await argue(cluster, "ben", "confirm", { round, winner, accept: false });
   await press(page, "Reject “DynamoDB”");
+  await allDone(cluster, round, ["ada"]);
   await phase(cluster, round).toBe("no_verdict");
+  await expect(page.getByText("only others can report")).toBeVisible();
 
   await page.goto(`/#/decisions/deliberatic/${await open(cluster, "Which cache?", ["ada", "ben", "kim"])}`);
   await press(page, "Decline");
   await page.getByLabel("Reason", { exact: true }).fill("not my field");
   await press(page, "Leave the debate");
-  await offered(page);
+  await expect(page.getByText("Your answer is recorded: Leave the debate")).toBeVisible();
+  await expect(button(page, "Decline")).toHaveCount(0);
 
-  const ended = await clearRound(cluster, "Which pump?");
+  const ended = await clearRound(cluster, "Which pump?", {}, { on_rejected: "human", reviewers: ["kim"] });
   await page.goto(`/#/decisions/deliberatic/${ended}`);
   await press(page, "Report what proved right");
   await page.getByRole("radio", { name: "pump B" }).check();
   await press(page, "Report outcome");
   await expect(page.getByText("Your answer is recorded: Report outcome")).toBeVisible();
-  expect(await cluster.query("deliberatic.get", { round: ended })).toMatchObject({ state: { learned: { answer: "pump B" } } });
   await offered(page);
-  await expect(verified(page)).toBeVisible();
+  await page.reload();
+  await expect(page.getByText("reported that “pump B” proved right")).toBeVisible();
 });
 
 test("a reviewer sees what a weight is made of and passes the review on, and an author stops", async ({ cluster, signIn }) => {
@@ -80,7 +83,7 @@ test("a reviewer sees what a weight is made of and passes the review on, and an 
   await cluster.act("ben", "acp.respond", { proposal_id, response_type: "endorse", confidence: 0.5, trust_score: 0.8 });
   await page.goto(`/#/decisions/acp/${proposal_id}`);
   await expect(page.getByRole("row", { name: "ben" })).toHaveText("ben Authority 0.9 × trust 0.8 × 50% sure Approved 0.36", { useInnerText: true });
-  await press(page, "More");
+  await press(page, "Options");
   await inspect(page, "inbox-more");
   await press(page, "Let one person decide", "Pass it on");
   await expect(page.getByText("kim has passed it to a person")).toBeVisible();

@@ -30,6 +30,7 @@ import "./arguments.js";
 import { bounceHistory, bounceStanding, fetchPasses, latestDocument } from "./bounce.js";
 import { fetchDecision, fetchResult, isApprovedCall, outcomeOf, pathOf, protocolNames, typeName, type Decision, type Kind, type Result } from "./decision.js";
 import { earlierDecisions } from "./earlier.js";
+import { hindsight } from "./hindsight.js";
 import { fetchMoves, may, type Allowed } from "./moves.js";
 import { RoundDetails } from "./round-details.js";
 import { headCountNotes, roundMeasurements, roundParticipants, roundStanding } from "./round.js";
@@ -155,6 +156,7 @@ export class DecisionView extends Component {
         ${decision.toolCall && !decision.ended ? html`<div>${this.renderStanding(loaded)}</div>` : nothing}
         ${decision.ended ? whyCard(loaded.explained) : nothing}
         <div class="decision-body">${this.renderBody(loaded)}</div>
+        ${hindsight(decision)}
         ${technical(this.renderDetails(loaded))}
         <dd-answer class=${decision.ended ? "afterwards" : ""} @answered=${this.loaded.reload}
           .asks=${this.asks} .allowed=${{ moves: loaded.moves, blocked: loaded.blocked }}

@@ -40,7 +40,7 @@ export class Answer extends Component {
   @state() private widening = false;
   @state() private extent = wholeOffer;
   @state() private sending = false;
-  @state() private sent: { label: string; ended: boolean | undefined } | undefined;
+  @state() private sent: { label: string; status: string | undefined } | undefined;
   /** The meaning of the form that was sent. The moves lag behind an action, so it stays disabled until it changes. */
   @state() private answered: string | undefined;
   /** The id of the form that the person has opened. It is shown alone. */
@@ -143,7 +143,7 @@ export class Answer extends Component {
       const [shown, approves, body] = [this.decision, choice.approves?.(read) ?? false, await choice.body(read)];
       const send = () => sendAnswer(choice.move, body, { shown, approves, warn: () => (this.unnamed = true) });
       await (offer && span ? allowAndApprove(offer, span, send) : send());
-      this.sent = { label: offer ? `${choice.label}, and allow calls like this` : choice.label, ended: shown?.ended };
+      this.sent = { label: offer ? `${choice.label}, and allow calls like this` : choice.label, status: shown?.status };
       [this.answered, this.opened] = [meaning, undefined];
       form.reset();
       this.dispatchEvent(new CustomEvent("answered", { bubbles: true }));
@@ -159,7 +159,10 @@ export class Answer extends Component {
     const openers = this.closed.map(({ id, opener }) =>
       html`<button type="button" ?disabled=${this.sending} @click=${() => this.open(id)}>${opener}</button>`);
     if (choices.length + openers.length === 0 && !forms.some((form) => form.fields)) return this.renderProgress();
-    const crowded = choices.length > 1 && openers.length > 0;
+    const crowded = choices.length > 0 && openers.length > 0 && choices.length + openers.length > 2;
+    const options = !crowded ? nothing : html`<button type="button" class="quiet" aria-expanded=${this.showsMore}
+      @click=${() => (this.showsMore = !this.showsMore)}>Options</button>`;
+    const reason = forms.some((form) => form.reason);
     const yes = choices.find((choice) => choice.approves);
     const shown = yes && this.widening ? this.offer : undefined;
     return html`<form class="answer card" aria-label="Your answer" tabindex="-1" @submit=${(event: Event) => event.preventDefault()} @keydown=${this.leaveField}>
@@ -168,13 +171,12 @@ export class Answer extends Component {
       ${repeat(forms, (form) => form.id, (form) => form.fields)}
       ${crowded && this.showsMore ? html`<div class="actions">${openers}</div>` : nothing}
       <div class="answer-row">
-        <input name="reason" aria-label="Reason" placeholder=${reasonPrompt(choices)} autocomplete="off" maxlength="1024" ?hidden=${!forms.some((form) => form.reason)} />
-        ${crowded ? html`<button type="button" class="quiet more" aria-expanded=${this.showsMore}
-          @click=${() => (this.showsMore = !this.showsMore)}>More</button>` : nothing}
+        <input name="reason" aria-label="Reason" placeholder=${reasonPrompt(choices)} autocomplete="off" maxlength="1024" ?hidden=${!reason} />
+        ${reason ? options : nothing}
         <div class="actions">
           ${yes && shown ? this.renderConfirmation(yes, shown) : choices.map((choice) => this.renderChoice(choice))}
           ${yes && this.offer && !shown ? html`<button type="button" ?disabled=${!this.allows(yes)} @click=${() => this.widen(true)}>Allow calls like this…</button>` : nothing}
-          ${crowded ? nothing : openers}
+          ${crowded ? nothing : openers} ${reason ? nothing : options}
           ${this.opened && !shown
             ? html`<button type="button" ?disabled=${this.sending} @click=${() => this.open(undefined)}>Cancel</button>`
             : nothing}
@@ -209,8 +211,8 @@ export class Answer extends Component {
   private renderReceipt() {
     if (this.sending) return notice("neutral", "Sending…");
     if (this.error) return errorNotice(this.error);
-    // If the decision has ended since, its result says more than a receipt.
-    if (!this.sent || this.sent.ended !== this.decision?.ended) return undefined;
+    // If the decision has moved on since, its state says more than a receipt.
+    if (!this.sent || this.sent.status !== this.decision?.status) return undefined;
     return notice("neutral", `Your answer is recorded: ${this.sent.label}`);
   }
 

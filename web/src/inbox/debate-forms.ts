@@ -78,7 +78,8 @@ function outcomeForm(moves: Move[], { decision: { id: round, view }, asks }: Sho
 }
 
 const declineForm = (moves: Move[], { decision }: Shown): Form => ({
-  opener: "Decline",
+  // Beside a winner, "Decline" would read as its rejection.
+  opener: decision.view.state.outcome ? "Stop taking part" : "Decline",
   reason: true,
   fields: hint("The debate goes on without you. The verdict shows your reason."),
   choices: offer(moves, {
@@ -87,8 +88,14 @@ const declineForm = (moves: Move[], { decision }: Shown): Form => ({
   }),
 });
 
-const press = (label: string) => (moves: Move[], { decision: { id, view } }: Shown): Form =>
-  ({ about: view.state.phase, choices: offer(moves, { label, body: () => ({ round: id }) }) });
+const doneForm = (moves: Move[], { decision: { id, view } }: Shown): Form =>
+  ({ about: view.state.phase, choices: offer(moves, { label: "Nothing to add", body: () => ({ round: id }) }) });
+
+const resolveForm = (moves: Move[], { decision }: Shown): Form => ({
+  opener: "End the arguing for all",
+  fields: hint("Nobody can then add an answer or an argument."),
+  choices: offer(moves, { label: "End it now", style: "primary", body: () => ({ round: decision.id }) }),
+});
 
 /** For a move that needs files or a test run. */
 const command = (verb: string, rest: string) => (_: Move[], { decision }: Shown): Form => ({
@@ -99,8 +106,8 @@ const command = (verb: string, rest: string) => (_: Move[], { decision }: Shown)
 export const debateForms: Forms<Shown> = {
   "deliberatic.confirm": confirmForm,
   "deliberatic.review": reviewForm,
-  "deliberatic.done": press("Nothing to add"),
-  "deliberatic.resolve": press("End the arguing for all"),
+  "deliberatic.done": doneForm,
+  "deliberatic.resolve": resolveForm,
   "deliberatic.decline": declineForm,
   "deliberatic.check": command("check", "FILE..."),
   "deliberatic.measure": command("measure", "ANSWER"),

@@ -14,7 +14,7 @@ import (
 )
 
 var (
-	codeRow     = regexp.MustCompile("(?m)^\\| `([a-z0-9_]+)` \\| (.*) \\| [^|]* \\|$")
+	codeRow     = regexp.MustCompile("(?m)^\\| `([a-z0-9_]+)` \\| (.*) \\|$")
 	codeName    = regexp.MustCompile(`^[Cc]ode[A-Z]`)
 	codeLiteral = regexp.MustCompile(`^"([a-z][a-z0-9_]*)"$`)
 	// notProduct matches directories of test helpers, examples and other modules:
@@ -38,22 +38,21 @@ func errorTable(repository fs.FS, old string) (string, error) {
 	for _, row := range codeRow.FindAllStringSubmatch(old, -1) {
 		meanings[row[1]] = strings.TrimSpace(row[2])
 	}
-	packages, err := declaredCodes(repository)
+	codes, err := declaredCodes(repository)
 	if err != nil {
 		return "", fmt.Errorf("search the source for error codes: %w", err)
 	}
 	var out strings.Builder
-	out.WriteString(markdownHead("code", "meaning", "declared in"))
-	for _, code := range slices.Sorted(maps.Keys(packages)) {
-		declaring := slices.Compact(slices.Sorted(slices.Values(packages[code])))
-		out.WriteString(markdownRow(markdownCode(code), meanings[code], strings.Join(declaring, ", ")))
+	out.WriteString(markdownHead("code", "meaning"))
+	for _, code := range codes {
+		out.WriteString(markdownRow(markdownCode(code), meanings[code]))
 	}
 	return out.String(), nil
 }
 
-// declaredCodes maps each error code to the packages that spell it out.
-func declaredCodes(repository fs.FS) (map[string][]string, error) {
-	packages := map[string][]string{}
+// declaredCodes returns the error codes that the source spells out, sorted.
+func declaredCodes(repository fs.FS) ([]string, error) {
+	codes := map[string]bool{}
 	err := fs.WalkDir(repository, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
@@ -74,13 +73,12 @@ func declaredCodes(repository fs.FS) (map[string][]string, error) {
 		pkg := path.Dir(name)
 		for node := range ast.Preorder(file) {
 			if literal, ok := codeOf(node, pkg).(*ast.BasicLit); ok && codeLiteral.MatchString(literal.Value) {
-				code := strings.Trim(literal.Value, `"`)
-				packages[code] = append(packages[code], pkg)
+				codes[strings.Trim(literal.Value, `"`)] = true
 			}
 		}
 		return nil
 	})
-	return packages, err
+	return slices.Sorted(maps.Keys(codes)), err
 }
 
 // codeOf returns the expression that gives an error code in a constant, in a Code

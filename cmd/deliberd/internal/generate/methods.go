@@ -31,6 +31,20 @@ type parameter struct {
 
 func (m method) isAction() bool { return m.Auth == "signature" }
 
+// typeCell says whether a method is an action or a query, and names its callers unless they are the usual ones.
+func (m method) typeCell() string {
+	switch signers := strings.Join(m.By, ", "); {
+	case m.Auth == "none":
+		return "query (no token)"
+	case !m.isAction():
+		return "query"
+	case signers == "agent, human, operator":
+		return "action"
+	default:
+		return "action (" + signers + ")"
+	}
+}
+
 // discover asks the JSON-RPC handler, which adds its own methods to those of the machines.
 func discover() ([]method, error) {
 	backend := apitest.New()
@@ -69,15 +83,11 @@ func methodTables(methods []method, commands map[string]string) string {
 			continue
 		}
 		if prefix, _, _ := strings.Cut(m.Name, "."); prefix != last {
-			fmt.Fprintf(&out, "\n## %s\n\n%s", prefix, markdownHead("method", "type", "caller", "command", "summary"))
+			fmt.Fprintf(&out, "\n## %s\n\n%s", prefix, markdownHead("method", "type", "command", "summary"))
 			last = prefix
 		}
-		kind, caller := "query", map[string]string{"bearer": "token holder", "none": "anyone"}[m.Auth]
-		if m.isAction() {
-			kind, caller = "action", strings.Join(m.By, ", ")
-		}
 		command := markdownCode(strings.TrimPrefix(commands[m.Name], "deliberd "))
-		out.WriteString(markdownRow(markdownCode(m.Name), kind, caller, command, markdownText(m.Summary)))
+		out.WriteString(markdownRow(markdownCode(m.Name), m.typeCell(), command, markdownText(m.Summary)))
 	}
 	return strings.TrimPrefix(out.String(), "\n")
 }

@@ -40,6 +40,7 @@ roomTest("twenty tabs of a room all follow it, without Web Locks or a shared wor
   await ana.page.context().addInitScript(() => Reflect.deleteProperty(Navigator.prototype, "locks") && Reflect.deleteProperty(window, "SharedWorker"));
   await ana.draft("Picnic tomorrow at 1pm for the three of us. We need a place and a budget.");
   await ana.enter("Start the room");
+  await ana.answer();
   const tabs = await twenty(ana.page, "Message to the room");
   await ana.say("Hello from the first tab");
   for (const tab of tabs) await expect(tab.getByText("Hello from the first tab").first()).toBeVisible();

@@ -1,26 +1,15 @@
 // What the person may do now, as the state machine says. Every button on a decision comes from here.
 // A move has no body, because a node may lie: the page builds each action from what it shows.
+import type { AgoraMovesResult, Filled } from "../api/generated.js";
 import { ApiError, query } from "../api/index.js";
 import { current } from "../identity/index.js";
 import { assumedMoves } from "./assumed-moves.js";
 import type { Decision } from "./decision.js";
 import type { Ask } from "./wire.js";
 
-export interface Move {
-  kind: string;
-  choice?: string;
-  target?: string;
-  needs?: string[];
-  passkeys?: string[];
-  ends?: boolean;
-  idle?: boolean;
-}
-
-export interface Allowed {
-  moves: Move[];
-  /** What the person could do with another key, or with a passkey. */
-  blocked?: { kind: string; code: string; message: string; fix?: string }[];
-}
+/** Every protocol's query has this result. */
+export type Allowed = Filled<AgoraMovesResult>;
+export type Move = Allowed["moves"][number];
 
 export const may = (moves: Move[], kind: string, target?: string) =>
   moves.some((move) => move.kind === kind && (target === undefined || move.target === target));

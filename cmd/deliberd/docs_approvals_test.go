@@ -35,7 +35,7 @@ func TestTheCommandsOfTheSingleSignOnGuideWork(t *testing.T) {
 
 func TestTheCommandsOfTheVerificationGuideWork(t *testing.T) {
 	t.Parallel()
-	wantGuideOutput(t, "docs/guide/verify.md",
+	wantWords(t, follow(t, "docs/guide/verify.md", "cmd/deliberd/testdata/pages/verify-more.md"),
 		"1 of 2 approvals", "approval approved by ada, kim for eve", "other_call",
 		"verified the signatures of ada, kim", "does not name the call",
 		"VINDICATED", "ben", "proven", `"pump A" by ada`, "dissent vindicated",
@@ -75,7 +75,7 @@ func TestHooksAndExecFollowThePolicyInTheCluster(t *testing.T) {
 func TestTheCommandsOfTheToolCallsGuideWork(t *testing.T) {
 	needInterpreters(t)
 	t.Parallel()
-	wantGuideOutput(t, "docs/guide/tool-calls.md",
+	wantWords(t, follow(t, "docs/guide/tool-calls.md", "cmd/deliberd/testdata/pages/agents-decide.md"),
 		"2 yes and 0 no", "deployed", `"command":"echo deployed"`, "approval approved by ada, kim for eve",
 		"wait for a human in ops.notes", "(dry_run)", "wrote plan.draft",
 		"cannot be restored", `kim (reject): "we still need it"`, "(not_approved)", "ship it",

@@ -31,6 +31,10 @@ const takeOverButton = (context: Context, job: Job, theirs: Place) =>
   placeButton(context, job, html`Take over from ${text(holderName(theirs))}`,
     { need_id: theirs.need_id, want: "take" });
 
+/** A guest asks only for a place whose holder can say no, which somebody who does not decide cannot. */
+const mayAskFor = (room: Room, place: Place) =>
+  organizes(room) || room.overview.people.find(({ seat }) => seat === place.seat)?.decides !== false;
+
 function steps(context: Context, job: Job) {
   const { room } = context;
   const needs = needsOf(room, job);
@@ -43,7 +47,7 @@ function steps(context: Context, job: Job) {
   const forHelper = helped && needs.find((need) => need.status !== "done" && !isHelpers(room, need));
   return [
     taken ? wantButton(context, job, "Give it back", "refuse") : nothing,
-    ...contested.map((place) => takeOverButton(context, job, place)),
+    ...contested.filter((place) => mayAskFor(room, place)).map((place) => takeOverButton(context, job, place)),
     forHelper
       ? placeButton(context, job, "Have an AI helper write a draft", { need_id: forHelper.id, want: "helper" })
       : nothing,

@@ -104,7 +104,7 @@ func (s *snapshot) hasJob(m *member) bool {
 
 // dispensable reports whether the room can decide without somebody who is not coming.
 func (s *snapshot) dispensable(m *member) bool {
-	return s.begun && s.canDecideWithout(m) && !s.hasJob(m)
+	return s.canDecideWithout(m) && !s.hasJob(m)
 }
 
 // canDecideWithout holds for a decider who is neither the owner nor the last one.

@@ -197,7 +197,7 @@ test.describe("with a model, where only the operator starts rooms", () => {
     await button(page, "Plan with AI helpers too").click();
     await expect(ana.status).toContainText("choose a time");
     await button(page, "Pick").last().click();
-    await expect(button(page, "I agree")).toBeVisible();
+    await expect(ana.job("letter")).toContainText("Confirmed");
     await ana.changeJob("report", "AI helper");
     await agree([ana], /report: Helper/);
     await expect(ana.job("report")).toContainText(/may be wrong.*Drafted words.*Mark done/s);

@@ -17,7 +17,7 @@ export const waitsForMe = (room: Room) =>
 
 /** What the overview's headline leaves out. */
 function hints(room: Room): string[] {
-  if (myself(room)?.waiting) return ["You move up by yourself when there is room. Jobs at the event wait until then."];
+  if (myself(room)?.waiting) return ["You move up automatically when a place is free."];
   const { state, you, people } = room.overview;
   const { brief_closes = "" } = room.mine;
   const due = Date.parse(brief_closes);

@@ -51,6 +51,16 @@ async function plantCanaries(people: People) {
   }
 }
 
+/** A pack's jobs appear only once all have answered, so people take them from the plan. */
+async function takeTurns(people: People) {
+  const [ana] = people;
+  await expect(ana.status).toContainText("Nobody has taken a job yet", { timeout: 180_000 });
+  const titles = ana.card("The plan").locator(".job-list .job");
+  for (let i = 0; i < Math.max(people.length, await titles.count()); i++) {
+    await people[i % people.length]?.take(await titles.nth(i).innerText());
+  }
+}
+
 /** Every browser verifies the log and downloads it. The command line accepts the files, which hold no canary. */
 async function checkLogs(people: People, cluster: Cluster) {
   const heads = new Set<string>();
@@ -93,14 +103,11 @@ for (const { kind, pack, goal } of journeys) {
     await gather(people, goal, pack !== undefined, look);
 
     await plantCanaries(people);
-    for (const [i, one] of people.entries()) {
-      const jobs = await one.form.locator(".sign-up").all();
-      for (const job of jobs.filter((_, at) => at % people.length === i)) await job.getByRole("checkbox").check();
-    }
     await ana.answer();
     const leader = await cluster.leader();
     await cluster.kill(leader);
     await Promise.all([bo.answer(), cy.answer()]);
+    await takeTurns(people);
 
     for (const { page } of people) await expect(button(page, "I agree").first()).toBeVisible({ timeout: 180_000 });
     if (pack) await expect(bo.card("In common")).toBeVisible();

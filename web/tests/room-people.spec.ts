@@ -131,14 +131,14 @@ test("two time zones read one time, which follows a pick and a change of date", 
   await button(mia.page, "Remove").last().click();
   await mia.fill({ Day: moved.iso, Time: "22:00" });
   await button(mia.page, "Save the date").click();
-  await expect(tom.card("The date has changed")).toContainText(moved.at("6:30 AM HST"));
+  await expect(tom.card("The date has changed")).toContainText(moved.at("10:00 PM India Time \\(6:30 AM HST"));
   await expect(tom.field("Let the others see")).not.toBeChecked();
   await expect(mia.field("Let the others see")).toBeChecked();
   await expect(tom.job("questions")).not.toContainText("Confirmed");
   await expect(tom.page.locator("details", { hasText: "first wrote" })).not.toHaveAttribute("open");
   await inspect(tom.page, "room-new-date");
   await Promise.all([mia.answer(), tom.answer()]);
-  await agree([tom, mia], moved.at("6:30 AM HST\n"));
+  await agree([tom, mia], moved.at("10:00 PM India Time\n"));
   const after = await tom.calendarEntry();
   expect([after.uid, after.startDate.toString()]).toEqual([before.uid, `${moved.iso}T16:30:00Z`]);
   expect(after.sequence).toBeGreaterThan(before.sequence);

@@ -5,6 +5,14 @@
 // write path, as far as that is not done yet, and compares the directories. See docs/reference/deployment.md.
 //
 //	go run ./bench/growth -dir /var/tmp/growth 100000 1000000
+//
+// It fills a single node with signed actions, by default from 256 clients and with 98% Agora, 1% ACP and 1% Deliberatic
+// decisions. That takes about 1.3 ms of CPU time a decision. It continues an interrupted fill, and reuses a complete
+// one. Responses are kept for 20 seconds instead of an hour, so that a short fill reaches the steady state. Disk
+// figures are allocated blocks.
+//
+// A proof reads the lowest nine levels of the log's tree from the store. The node loads the others in the background,
+// and keeps fewer than 2¹⁷ hashes of them. From 2²⁵ leaves on, each doubling leaves one more level on disk.
 package main
 
 import (

@@ -20,4 +20,7 @@
 //
 // Flags: -nodes, -clients (per node), -dir (folder for the nodes' data; memory
 // by default, since disks are not the subject here), -v for progress.
+//
+// A long run (-timeout 0 -pauses 2000) also checks that the limits meant for a Byzantine voter do not stop honest
+// voters from electing a leader after hundreds of elections.
 package pauses

@@ -76,4 +76,7 @@
 //
 // Schedules that count as one ([Result.Counts]) reach at least a second view and
 // suffer at least one fault.
+//
+// With f+1 Byzantine voters, the first oracle to fail is often pace, because they pull honest replicas into later
+// views faster than the timers allow.
 package sim

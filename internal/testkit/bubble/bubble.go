@@ -1,5 +1,8 @@
 // Package bubble runs a test of whole nodes in virtual time, on a network in memory. Waiting then
 // costs nothing, and the machine's load cannot cause a timeout.
+//
+// Time stands still while a goroutine waits for a sync.Mutex, so a lock that is held across a wait must be a
+// waitlock.Mutex. If the clock stops for a minute, the test fails with the stacks of the goroutines that stop it.
 package bubble
 
 import (

@@ -2,6 +2,37 @@
 // a scripted model, a scratch home and a network that has only loopback.
 //
 // The tests skip unless DELIBERD_AGENTS names an npm prefix with the agents. .ci/agents installs them.
+//
+// # What the tests show
+//
+// After gate init --client, each agent changes a file through the gate and the filesystem server. An approval must
+// create the file, and a rejection must not, after one request each. The agents run in their default permission mode,
+// where their own prompt fails the call; a third run turns that prompt back on to show it.
+//
+// After hook install, a held command must run once Chromium has approved it in the console. It must not run after a
+// rejection, a timeout, a broken policy, a missing program or a stopped node, although the agent's own prompt is off.
+// An agent whose shell is allowed everything must fail to approve its own call.
+//
+// The hook's tests use each agent's default model, so Codex calls its tools from JavaScript. In the following ones, a
+// person answers through the API, and each step says whether that person is asked. They need zsh, and bubblewrap and
+// socat for Claude Code's sandbox.
+//
+//   - GetNoMoreThanAPersonHasSeen (agents: all): A standing approval for a push does not cover a forced one. Deleting a
+//     branch and a GraphQL mutation are held too.
+//   - GetNoMoreThanAPersonHasSeen (agents: Claude Code, Codex): A standing approval does not let npm test out of the
+//     sandbox, and an approval of that very call does. In zsh, a final backslash or a ^ reads nothing outside the
+//     project.
+//   - GetNoMoreThanAPersonHasSeen (agents: Claude Code): A standing approval does not skip auto mode's check. A rule
+//     for pushes holds Monitor, sh -c and wrappers. A bare repository's settings are held, and git's REV:PATH and :/
+//     count from the root. hook status fails if the root's settings turn hooks off.
+//   - DoWithADeferredCallWhatTheyDoWithoutTheHook (agents: Claude Code in manual mode, auto mode and its sandbox; Codex
+//     in both sandboxes; Gemini CLI in auto_edit and yolo): One script gives the same results and files with --hold
+//     risky as without the hook. It has calls that the agent runs, refuses, and stops in its sandbox, and one that asks
+//     to leave the sandbox.
+//   - RunNoHeldCallAfterAPause (agents: all): A held call does not run after the agent's process group has been stopped
+//     until the request has expired. The test shortens all limits by almost 12 minutes.
+//   - UseTheirOwnFeaturesWithoutARequest (agents: all): Under both starting policies, nobody is asked about subagents,
+//     nor about the worktrees, memory, plans, long output and --json-schema of the agents that have them.
 package codingagent
 
 import (

@@ -8,6 +8,18 @@
 //
 // Git patches copies of the files, and the go command builds them through an overlay, so the source is never touched.
 // Each family of mutants gives [Run] its own [Check]. See docs/internals/testing.md.
+//
+// The field Check says what must fail:
+//
+//   - test PACKAGE TEST...: One of these tests, with DELIBERD_LONG=1 and the build tags of a field Tags:. A run that
+//     exceeds its time limit or crashes outside the test does not count. The command is go run ./pbft/mutants.
+//   - sim PROTOCOL: An oracle of that simulation. The command is the same.
+//   - virtual PROMISE...: One of these promises, under the field Seeds: or the mutant's stored plan. The command is go
+//     run ./internal/testkit/virtual/seeds -mutants with the pattern ".".
+//   - jepsen SCHEDULE CHECKER: That checker, on real processes. The command is go run ./jepsen/mutants.
+//
+// Line numbers are ignored, and each hunk must fit in exactly one place. .ci/run quotes names the patches that no
+// longer apply or compile.
 package mutate
 
 import (

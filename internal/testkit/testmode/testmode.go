@@ -7,6 +7,30 @@
 //
 // .ci/long finds the campaigns in the source, so call [Size], [Cases] and
 // [LongOnly] in the body of the Test function itself, not in a helper.
+//
+// # Writing fast tests
+//
+// These habits keep the suite short:
+//
+//   - Wait for conditions, not for a fixed time, and call t.Parallel().
+//   - In a package of the quick tier, a slow test skips if testing.Short() is true. .ci/run runs it in its next step.
+//     newLab and follow in cmd/deliberd skip by themselves.
+//   - Size a campaign with testmode.Size(short, full), a slow property test with testmode.Cases(t, short), or skip it
+//     with testmode.LongOnly(t). Make the call in the body of the test function, where .ci/long finds it.
+//   - Draw random values from testmode.Seed(t), which logs the seed. Import internal/testkit/testmode in a package that
+//     uses rapid or allocates much. It seeds rapid, keeps the number of cases the same with -short, and makes the
+//     garbage collector run less often.
+//   - For clusters of processes use internal/testkit/harness, as deliberd jepsen does. It reserves ports, and prints
+//     the nodes' logs when a test fails.
+//   - Start clusters with testcluster.Start(t, cfg), or with testcluster.Open for one that outlives a test. With the
+//     default timing each start waits at least two seconds for an election.
+//   - If the node imports a package, put that package's tests with running nodes into its subdirectory integration.
+//     Beside tests that use the package's private names, they would make go test, vet and staticcheck process the whole
+//     node again.
+//   - In cmd/deliberd the test binary doubles as the program (buildOnce). Tests with newShell change the working
+//     directory and so run serially; begin a slow one with if ranAlone(t) { return }.
+//   - Write small fixtures of your own. Only other projects' data belongs in ../shared, and vectors.Reference finds it
+//     there.
 package testmode
 
 import (

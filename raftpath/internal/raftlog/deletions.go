@@ -19,7 +19,7 @@ import (
 )
 
 // These are all the ways in which an entry leaves the disk. Each tells [Keeper.drop] how far the
-// entries go that it deletes. docs/internals/audit.md lists them.
+// entries go that it deletes. The package documentation lists them.
 
 // keptLogs is the log as Raft and a purge see it.
 type keptLogs struct {

@@ -10,4 +10,11 @@
 //   - doctor is clean exactly when the cluster can bear the faults that it claims.
 //
 // A seed fixes the steps. It does not fix keys, or the interleaving of goroutines.
+//
+// A restore returns the model to the backup's moment, and an archive disk that survives must still prove all that it
+// did. With DELIBERD_LONG=1 it runs four seeds, and .ci/extended lifecycle 200 fresh ones. A failure prints its steps
+// and a command like this one. Without the right to mount, the test unmounts archive disks by renaming them, and fills
+// no disk.
+//
+//	DELIBERD_LONG=1 DELIBERD_SEED=7 go test -count=1 ./cmd/deliberd/internal/lifecycle -args -seeds 1
 package lifecycle

@@ -57,4 +57,10 @@
 //   - refused, panic
 //
 // All of them hold with up to f Byzantine voters. With f+1, agreement must break.
+//
+// go test ./internal/rules/views/sim runs 400 schedules, the control with f+1, and scripted scenarios: Byzantine, slow,
+// skewed, crashed and resigning leaders, an upgrade to a fixed leader, three of five voters, false accusers, overload,
+// a crash at each write, two starts, restored disks, a joining node that dies, recovery by both halves, and
+// linearizable reads across a fork or a handover. After a leader stalls, forks or censors, a write must be attested
+// within ten seconds for each Byzantine voter, unless such a voter coordinates the next generation.
 package sim

@@ -1,6 +1,3 @@
-// Package agentcall reads what a tool call would do: the commands of a shell line, the files of
-// an edit, the hosts of a fetch. It maps the tools of coding agents to common kinds, so that one
-// policy serves all of them. docs/reference/hooks.md has the rules and their limits.
 package agentcall
 
 import (

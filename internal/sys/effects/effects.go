@@ -1,6 +1,3 @@
-// Package effects says what well-known commands and tools do: whether they only read, or publish,
-// merge, deploy, spend, reach secrets or destroy work. It is a list, so it recognizes the ordinary
-// ways to do these things, and not a program that hides what it does. It reads no files.
 package effects
 
 import "strings"

@@ -1,6 +1,3 @@
-// Package loss finds the content that a call would destroy and that git could not restore, and the scripts that it
-// runs and that git does not have. Where git has no answer, a part keeps the effects that its words have.
-// docs/reference/changes.md has the rules and their limits.
 package loss
 
 import (

@@ -1,8 +1,3 @@
-// Package places says where a file lies for a project: in its repository, among the agents' own
-// files, among scratch files or in a git directory, and whether it is secret or disposable. It only
-// reads the file system and runs no program, because a hook starts for every tool call.
-//
-// Every path that it takes is absolute, clean and without links, as [protect.Resolve] returns it.
 package places
 
 import (

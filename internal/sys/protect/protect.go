@@ -1,6 +1,3 @@
-// Package protect finds the arguments of a tool call that lead to protected files. It cannot
-// know which arguments are paths or how a server reads them, so it tries every string in
-// every usual reading. docs/reference/gate-policy.md has the rules and their limits.
 package protect
 
 import (

@@ -8,6 +8,19 @@
 //
 // Errors are *machine.Refusal values with one of this package's codes, or the cause of a
 // context that has ended. Neither errors nor replies contain an API key or a URL's password.
+//
+// # Retries
+//
+// A retry waits as long as Retry-After or the error's retryDelay says. Without such a hint it waits
+// about 4, 8, 16 and 32 s after a 429, and about 0.5, 1, 2 and 4 s after other failures. A wrong key,
+// a lack of credit and a request that alone exceeds the account's tokens per minute fail at once,
+// even where the provider reports them as 429.
+//
+// # Truncated replies
+//
+// A reply that the model did not end itself is truncated. It still counts if it begins with a whole
+// JSON object, and has only white space or the same object again up to the token limit. From
+// Ollama 0.13, a complete reply counts even if it goes beyond the window.
 package llm
 
 // Codes of this package's errors.

@@ -4,6 +4,32 @@
 // It writes and reads the wire objects itself, and its expected weights are worked out
 // in advance. Of package acp it takes only the schemas of Appendix B, so that a mistake
 // there is not made twice. After each refusal it checks that nothing has changed.
+//
+// The checks are:
+//
+//   - B-01: A complete proposal is stored and listed. One that lacks a required field or already contains
+//     votes is refused.
+//   - B-02: Resolved, escalated and expired proposals accept no responses.
+//   - B-03: The author cannot respond, under their own id or another participant's.
+//   - B-04: A second response is refused, whether identical, changed or concurrent.
+//   - B-05: The server recomputes weights, weight decides rather than count, and factors above 1 add no
+//     weight.
+//   - B-06: Quorums of 1, 2 and 3 resolve at exactly that count. Quorums of 0, -1 and 1.5 are refused.
+//   - B-07: A timeout produces each of the four outcomes, and none before expires_at.
+//   - B-08: Every terminal state has a Resolution that does not change.
+//   - B-09: Responses match the RFC's schemas and use UTC, nonconforming objects are refused, and the schemas
+//     are served.
+//   - B-10: A used id is refused: replayed, with different content, from another author, or concurrently.
+//   - F-01: B-01 to B-10 pass.
+//   - F-02: Observations and hypotheses resolve on submission.
+//   - F-03: Ties and escalation requests escalate a proposal. Only the human can resolve it, and only once.
+//   - F-04: Each resolution has one Decision Event, with caused_by and its own id.
+//   - F-05: Proposals expire without client activity: decided_at falls in a period in which the suite sent
+//     nothing.
+//   - F-06: Participants cannot write outside their domain or as someone else. Reads and writes need a token.
+//   - F-07: Each step has an audit record with actor and hash, and earlier records do not change.
+//   - F-08: Every kind of POST is refused if its version is wrong or missing, and responses carry the
+//     version.
 package conform
 
 import (

@@ -16,6 +16,8 @@ export class Methods {
     lineage: (params: t.AcpLineageParams, options?: CallOptions): Promise<t.AcpLineageResult> => this.session.query("acp.lineage", params, options),
     /** List proposals in ID order or newest first, optionally filtered by status, domain and text. Yields all pages. */
     list: (params: t.AcpListParams = {}, options?: CallOptions): AsyncGenerator<t.AcpListItem> => this.session.pages("acp.list", "proposals", params, options),
+    /** List the actions that you may take now in one decision, whether or not it waits for them. */
+    moves: (params: t.AcpMovesParams, options?: CallOptions): Promise<t.AcpMovesResult> => this.session.query("acp.moves", params, options),
     /** Approve or reject an escalated proposal (humans only). */
     resolve: (params: t.AcpResolveParams, options?: CallOptions): Promise<Answer<t.AcpResolveResult>> => this.session.act("acp.resolve", params, options),
     /** Endorse or challenge a pending proposal; each participant responds once. */
@@ -42,6 +44,8 @@ export class Methods {
     get: (params: t.AgoraGetParams, options?: CallOptions): Promise<t.AgoraGetResult> => this.session.query("agora.get", params, options),
     /** List rounds in name order or newest first, optionally filtered by status, outcome or text. Yields all pages. */
     list: (params: t.AgoraListParams = {}, options?: CallOptions): AsyncGenerator<t.AgoraListItem> => this.session.pages("agora.list", "rounds", params, options),
+    /** List the actions that you may take now in one decision, whether or not it waits for them. */
+    moves: (params: t.AgoraMovesParams, options?: CallOptions): Promise<t.AgoraMovesResult> => this.session.query("agora.moves", params, options),
     /** Open a round to vote on an action, with voters, a quorum or a number of approvals, and optional vetoers and timeout. */
     propose: (params: t.AgoraProposeParams, options?: CallOptions): Promise<Answer<t.AgoraProposeResult>> => this.session.act("agora.propose", params, options),
     /** Revoke your delegation in a round. */
@@ -61,6 +65,8 @@ export class Methods {
     get: (params: t.BounceGetParams, options?: CallOptions): Promise<t.BounceGetResult> => this.session.query("bounce.get", params, options),
     /** List the runs that you started or take part in. Yields all pages. */
     list: (params: t.BounceListParams = {}, options?: CallOptions): AsyncGenerator<t.BounceListItem> => this.session.pages("bounce.list", "runs", params, options),
+    /** List the actions that you may take now in one decision, whether or not it waits for them. */
+    moves: (params: t.BounceMovesParams, options?: CallOptions): Promise<t.BounceMovesResult> => this.session.query("bounce.moves", params, options),
     /** Submit the whole revised document for your turn; rejected answers are recorded too. */
     pass: (params: t.BouncePassParams, options?: CallOptions): Promise<Answer<t.BouncePassResult>> => this.session.act("bounce.pass", params, options),
     /** Start a run in the cluster, in which two agents take turns to refine a document. */
@@ -197,12 +203,16 @@ export class Methods {
     list: (params: t.DeliberaticListParams = {}, options?: CallOptions): AsyncGenerator<t.DeliberaticListItem> => this.session.pages("deliberatic.list", "rounds", params, options),
     /** Sign a measurement that supports an answer (evaluators only). */
     measure: (params: t.DeliberaticMeasureParams, options?: CallOptions): Promise<Answer<t.DeliberaticMeasureResult>> => this.session.act("deliberatic.measure", params, options),
+    /** List the actions that you may take now in one decision, whether or not it waits for them. */
+    moves: (params: t.DeliberaticMovesParams, options?: CallOptions): Promise<t.DeliberaticMovesResult> => this.session.query("deliberatic.moves", params, options),
     /** Open a round with a question, participants and rules. */
     open: (params: t.DeliberaticOpenParams, options?: CallOptions): Promise<Answer<t.DeliberaticOpenResult>> => this.session.act("deliberatic.open", params, options),
     /** Report which answer proved correct, to update ratings and calibration. */
     outcome: (params: t.DeliberaticOutcomeParams, options?: CallOptions): Promise<Answer<t.DeliberaticOutcomeResult>> => this.session.act("deliberatic.outcome", params, options),
     /** Submit a position: an answer with reasons, facts and evidence. */
     position: (params: t.DeliberaticPositionParams, options?: CallOptions): Promise<Answer<t.DeliberaticPositionResult>> => this.session.act("deliberatic.position", params, options),
+    /** Show how an argument, evidence or a withdrawal of yours would change a round's ranking. */
+    preview: (params: t.DeliberaticPreviewParams, options?: CallOptions): Promise<t.DeliberaticPreviewResult> => this.session.query("deliberatic.preview", params, options),
     /** Ratify a constitution; it takes effect once more than half of the operators have. */
     ratify: (params: t.DeliberaticRatifyParams, options?: CallOptions): Promise<Answer<t.DeliberaticRatifyResult>> => this.session.act("deliberatic.ratify", params, options),
     /** Make one of your existing arguments attack or support another argument. */
@@ -382,6 +392,8 @@ export class Methods {
     keys: (params: t.RegistryKeysParams, options?: CallOptions): Promise<t.RegistryKeysResult> => this.session.query("registry.keys", params, options),
     /** List principals (agents, humans and operators). Yields all pages. */
     list: (params: t.RegistryListParams = {}, options?: CallOptions): AsyncGenerator<t.RegistryListItem> => this.session.pages("registry.list", "principals", params, options),
+    /** List the actions that you may take now in one decision, whether or not it waits for them. */
+    moves: (params: t.RegistryMovesParams, options?: CallOptions): Promise<t.RegistryMovesResult> => this.session.query("registry.moves", params, options),
     /** Name the person who owns an agent; it cannot be changed afterwards. */
     own: (params: t.RegistryOwnParams, options?: CallOptions): Promise<Answer<t.RegistryOwnResult>> => this.session.act("registry.own", params, options),
     /** Add a passkey of your own, which a domain's rule can ask for. */

@@ -5693,7 +5693,7 @@ export type DeliberaticExplainResult = {
   second?: string;
   status: string;
   /** Once the round has ended: why, in up to three English sentences whose wording may change. */
-  summary?: Array<string> | null;
+  summary?: Array<string>;
   tau_nano: number;
   waiting: Array<string> | null;
   why?: string;

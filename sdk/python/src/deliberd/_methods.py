@@ -40,6 +40,10 @@ class AcpMethods(Group):
         """List proposals in ID order or newest first, optionally filtered by status, domain and text. Yields all pages."""
         return iterate(self._session.pages("acp.list", "proposals", params))
 
+    def moves(self, /, **params: Unpack[t.AcpMovesParams]) -> t.AcpMovesResult:
+        """List the actions that you may take now in one decision, whether or not it waits for them."""
+        return finish(self._session.query("acp.moves", params))
+
     def resolve(self, /, **params: Unpack[t.AcpResolveParams]) -> Answer[t.AcpResolveResult]:
         """Approve or reject an escalated proposal (humans only)."""
         return finish(self._session.act("acp.resolve", params))
@@ -84,6 +88,10 @@ class AgoraMethods(Group):
         """List rounds in name order or newest first, optionally filtered by status, outcome or text. Yields all pages."""
         return iterate(self._session.pages("agora.list", "rounds", params))
 
+    def moves(self, /, **params: Unpack[t.AgoraMovesParams]) -> t.AgoraMovesResult:
+        """List the actions that you may take now in one decision, whether or not it waits for them."""
+        return finish(self._session.query("agora.moves", params))
+
     def propose(self, /, **params: Unpack[t.AgoraProposeParams]) -> Answer[t.AgoraProposeResult]:
         """Open a round to vote on an action, with voters, a quorum or a number of approvals, and optional vetoers and timeout."""
         return finish(self._session.act("agora.propose", params))
@@ -117,6 +125,10 @@ class BounceMethods(Group):
     def list(self, /, **params: Unpack[t.BounceListParams]) -> Iterator[t.BounceListItem]:
         """List the runs that you started or take part in. Yields all pages."""
         return iterate(self._session.pages("bounce.list", "runs", params))
+
+    def moves(self, /, **params: Unpack[t.BounceMovesParams]) -> t.BounceMovesResult:
+        """List the actions that you may take now in one decision, whether or not it waits for them."""
+        return finish(self._session.query("bounce.moves", params))
 
     def pass_(self, /, **params: Unpack[t.BouncePassParams]) -> Answer[t.BouncePassResult]:
         """Submit the whole revised document for your turn; rejected answers are recorded too."""
@@ -374,6 +386,10 @@ class DeliberaticMethods(Group):
         """Sign a measurement that supports an answer (evaluators only)."""
         return finish(self._session.act("deliberatic.measure", params))
 
+    def moves(self, /, **params: Unpack[t.DeliberaticMovesParams]) -> t.DeliberaticMovesResult:
+        """List the actions that you may take now in one decision, whether or not it waits for them."""
+        return finish(self._session.query("deliberatic.moves", params))
+
     def open(self, /, **params: Unpack[t.DeliberaticOpenParams]) -> Answer[t.DeliberaticOpenResult]:
         """Open a round with a question, participants and rules."""
         return finish(self._session.act("deliberatic.open", params))
@@ -385,6 +401,10 @@ class DeliberaticMethods(Group):
     def position(self, /, **params: Unpack[t.DeliberaticPositionParams]) -> Answer[t.DeliberaticPositionResult]:
         """Submit a position: an answer with reasons, facts and evidence."""
         return finish(self._session.act("deliberatic.position", params))
+
+    def preview(self, /, **params: Unpack[t.DeliberaticPreviewParams]) -> t.DeliberaticPreviewResult:
+        """Show how an argument, evidence or a withdrawal of yours would change a round's ranking."""
+        return finish(self._session.query("deliberatic.preview", params))
 
     def ratify(self, /, **params: Unpack[t.DeliberaticRatifyParams]) -> Answer[t.DeliberaticRatifyResult]:
         """Ratify a constitution; it takes effect once more than half of the operators have."""
@@ -724,6 +744,10 @@ class RegistryMethods(Group):
         """List principals (agents, humans and operators). Yields all pages."""
         return iterate(self._session.pages("registry.list", "principals", params))
 
+    def moves(self, /, **params: Unpack[t.RegistryMovesParams]) -> t.RegistryMovesResult:
+        """List the actions that you may take now in one decision, whether or not it waits for them."""
+        return finish(self._session.query("registry.moves", params))
+
     def own(self, /, **params: Unpack[t.RegistryOwnParams]) -> Answer[t.RegistryOwnResult]:
         """Name the person who owns an agent; it cannot be changed afterwards."""
         return finish(self._session.act("registry.own", params))
@@ -924,6 +948,10 @@ class AsyncAcpMethods(Group):
         """List proposals in ID order or newest first, optionally filtered by status, domain and text. Yields all pages."""
         return self._session.pages("acp.list", "proposals", params)
 
+    async def moves(self, /, **params: Unpack[t.AcpMovesParams]) -> t.AcpMovesResult:
+        """List the actions that you may take now in one decision, whether or not it waits for them."""
+        return await self._session.query("acp.moves", params)
+
     async def resolve(self, /, **params: Unpack[t.AcpResolveParams]) -> Answer[t.AcpResolveResult]:
         """Approve or reject an escalated proposal (humans only)."""
         return await self._session.act("acp.resolve", params)
@@ -968,6 +996,10 @@ class AsyncAgoraMethods(Group):
         """List rounds in name order or newest first, optionally filtered by status, outcome or text. Yields all pages."""
         return self._session.pages("agora.list", "rounds", params)
 
+    async def moves(self, /, **params: Unpack[t.AgoraMovesParams]) -> t.AgoraMovesResult:
+        """List the actions that you may take now in one decision, whether or not it waits for them."""
+        return await self._session.query("agora.moves", params)
+
     async def propose(self, /, **params: Unpack[t.AgoraProposeParams]) -> Answer[t.AgoraProposeResult]:
         """Open a round to vote on an action, with voters, a quorum or a number of approvals, and optional vetoers and timeout."""
         return await self._session.act("agora.propose", params)
@@ -1001,6 +1033,10 @@ class AsyncBounceMethods(Group):
     def list(self, /, **params: Unpack[t.BounceListParams]) -> AsyncGenerator[t.BounceListItem, None]:
         """List the runs that you started or take part in. Yields all pages."""
         return self._session.pages("bounce.list", "runs", params)
+
+    async def moves(self, /, **params: Unpack[t.BounceMovesParams]) -> t.BounceMovesResult:
+        """List the actions that you may take now in one decision, whether or not it waits for them."""
+        return await self._session.query("bounce.moves", params)
 
     async def pass_(self, /, **params: Unpack[t.BouncePassParams]) -> Answer[t.BouncePassResult]:
         """Submit the whole revised document for your turn; rejected answers are recorded too."""
@@ -1258,6 +1294,10 @@ class AsyncDeliberaticMethods(Group):
         """Sign a measurement that supports an answer (evaluators only)."""
         return await self._session.act("deliberatic.measure", params)
 
+    async def moves(self, /, **params: Unpack[t.DeliberaticMovesParams]) -> t.DeliberaticMovesResult:
+        """List the actions that you may take now in one decision, whether or not it waits for them."""
+        return await self._session.query("deliberatic.moves", params)
+
     async def open(self, /, **params: Unpack[t.DeliberaticOpenParams]) -> Answer[t.DeliberaticOpenResult]:
         """Open a round with a question, participants and rules."""
         return await self._session.act("deliberatic.open", params)
@@ -1269,6 +1309,10 @@ class AsyncDeliberaticMethods(Group):
     async def position(self, /, **params: Unpack[t.DeliberaticPositionParams]) -> Answer[t.DeliberaticPositionResult]:
         """Submit a position: an answer with reasons, facts and evidence."""
         return await self._session.act("deliberatic.position", params)
+
+    async def preview(self, /, **params: Unpack[t.DeliberaticPreviewParams]) -> t.DeliberaticPreviewResult:
+        """Show how an argument, evidence or a withdrawal of yours would change a round's ranking."""
+        return await self._session.query("deliberatic.preview", params)
 
     async def ratify(self, /, **params: Unpack[t.DeliberaticRatifyParams]) -> Answer[t.DeliberaticRatifyResult]:
         """Ratify a constitution; it takes effect once more than half of the operators have."""
@@ -1607,6 +1651,10 @@ class AsyncRegistryMethods(Group):
     def list(self, /, **params: Unpack[t.RegistryListParams]) -> AsyncGenerator[t.RegistryListItem, None]:
         """List principals (agents, humans and operators). Yields all pages."""
         return self._session.pages("registry.list", "principals", params)
+
+    async def moves(self, /, **params: Unpack[t.RegistryMovesParams]) -> t.RegistryMovesResult:
+        """List the actions that you may take now in one decision, whether or not it waits for them."""
+        return await self._session.query("registry.moves", params)
 
     async def own(self, /, **params: Unpack[t.RegistryOwnParams]) -> Answer[t.RegistryOwnResult]:
         """Name the person who owns an agent; it cannot be changed afterwards."""

@@ -509,6 +509,31 @@ AcpListItem = TypedDict("AcpListItem", {
     "trigger": NotRequired[Literal['quorum', 'timeout', 'manual']],
     "type": Literal['observation', 'hypothesis', 'proposal'],
 })
+AcpMovesParams = TypedDict("AcpMovesParams", {
+    "kid": NotRequired[str],  # Which of your keys would sign; the primary key by default.
+    "subject": str,  # The decision, named as in the inbox.
+    "stale": NotRequired[bool],
+})
+AcpMovesResult_BlockedItem = TypedDict("AcpMovesResult_BlockedItem", {
+    "code": str,
+    "fix": str,
+    "kind": str,
+    "message": str,
+})
+AcpMovesResult_MovesItem = TypedDict("AcpMovesResult_MovesItem", {
+    "choice": NotRequired[str],  # Which form of the action, such as yes or no.
+    "ends": NotRequired[bool],  # It would end the round, proposal or run. What you supply can change that.
+    "idle": NotRequired[bool],  # It would change nothing.
+    "kind": str,
+    "needs": NotRequired[list[str]],  # Fields of the body that you supply. Their content is judged when you send it.
+    "passkeys": NotRequired[list[str]],  # It needs an assertion by one of these passkeys.
+    "target": NotRequired[str],  # The argument, position or text that it is about.
+})
+AcpMovesResult = TypedDict("AcpMovesResult", {
+    "blocked": NotRequired[list[AcpMovesResult_BlockedItem]],  # Kinds of action that are refused because of this key or your passkeys.
+    "moves": list[AcpMovesResult_MovesItem] | None,
+    "partial": NotRequired[bool],  # The decision is too large to try every move, so some may be missing.
+})
 AcpResolveParams = TypedDict("AcpResolveParams", {
     "call_sha256": NotRequired[str],  # SHA-256 of the canonical JSON of the payload that you have seen. The answer is refused if the proposal has another. Needs state-machine version 4.
     "content_sha256": NotRequired[str],  # Likewise its content_sha256.
@@ -1572,6 +1597,31 @@ AgoraListItem = TypedDict("AgoraListItem", {
     "tally": AgoraListItem_Tally,
     "timeoutMs": NotRequired[int],
 })
+AgoraMovesParams = TypedDict("AgoraMovesParams", {
+    "kid": NotRequired[str],  # Which of your keys would sign; the primary key by default.
+    "subject": str,  # The decision, named as in the inbox.
+    "stale": NotRequired[bool],
+})
+AgoraMovesResult_BlockedItem = TypedDict("AgoraMovesResult_BlockedItem", {
+    "code": str,
+    "fix": str,
+    "kind": str,
+    "message": str,
+})
+AgoraMovesResult_MovesItem = TypedDict("AgoraMovesResult_MovesItem", {
+    "choice": NotRequired[str],  # Which form of the action, such as yes or no.
+    "ends": NotRequired[bool],  # It would end the round, proposal or run. What you supply can change that.
+    "idle": NotRequired[bool],  # It would change nothing.
+    "kind": str,
+    "needs": NotRequired[list[str]],  # Fields of the body that you supply. Their content is judged when you send it.
+    "passkeys": NotRequired[list[str]],  # It needs an assertion by one of these passkeys.
+    "target": NotRequired[str],  # The argument, position or text that it is about.
+})
+AgoraMovesResult = TypedDict("AgoraMovesResult", {
+    "blocked": NotRequired[list[AgoraMovesResult_BlockedItem]],  # Kinds of action that are refused because of this key or your passkeys.
+    "moves": list[AgoraMovesResult_MovesItem] | None,
+    "partial": NotRequired[bool],  # The decision is too large to try every move, so some may be missing.
+})
 AgoraProposeParams_Held = TypedDict("AgoraProposeParams_Held", {
     "agent": NotRequired[str],  # The coding agent, such as claude-code, or exec. Absent behind a gate.
     "does": NotRequired[Sequence[Literal['publish', 'merge', 'deploy', 'spend', 'secrets', 'destroy']]],  # The risky effects that the requester has recognized in the call. It may have others.
@@ -2268,6 +2318,31 @@ BounceListItem = TypedDict("BounceListItem", {
     "run": str,
     "starter": str,
     "turn": NotRequired[BounceListItem_Turn],  # The current turn; absent once the run has ended.
+})
+BounceMovesParams = TypedDict("BounceMovesParams", {
+    "kid": NotRequired[str],  # Which of your keys would sign; the primary key by default.
+    "subject": str,  # The decision, named as in the inbox.
+    "stale": NotRequired[bool],
+})
+BounceMovesResult_BlockedItem = TypedDict("BounceMovesResult_BlockedItem", {
+    "code": str,
+    "fix": str,
+    "kind": str,
+    "message": str,
+})
+BounceMovesResult_MovesItem = TypedDict("BounceMovesResult_MovesItem", {
+    "choice": NotRequired[str],  # Which form of the action, such as yes or no.
+    "ends": NotRequired[bool],  # It would end the round, proposal or run. What you supply can change that.
+    "idle": NotRequired[bool],  # It would change nothing.
+    "kind": str,
+    "needs": NotRequired[list[str]],  # Fields of the body that you supply. Their content is judged when you send it.
+    "passkeys": NotRequired[list[str]],  # It needs an assertion by one of these passkeys.
+    "target": NotRequired[str],  # The argument, position or text that it is about.
+})
+BounceMovesResult = TypedDict("BounceMovesResult", {
+    "blocked": NotRequired[list[BounceMovesResult_BlockedItem]],  # Kinds of action that are refused because of this key or your passkeys.
+    "moves": list[BounceMovesResult_MovesItem] | None,
+    "partial": NotRequired[bool],  # The decision is too large to try every move, so some may be missing.
 })
 BouncePassParams = TypedDict("BouncePassParams", {
     "failure": NotRequired[str],  # Alternative to output: the reason why no output was produced.
@@ -4781,6 +4856,7 @@ DeliberaticExplainResult = TypedDict("DeliberaticExplainResult", {
     "round": str,
     "second": NotRequired[str],
     "status": str,
+    "summary": NotRequired[list[str]],  # Once the round has ended: why, in up to three English sentences whose wording may change.
     "tau_nano": int,
     "waiting": list[str] | None,
     "why": NotRequired[str],
@@ -5559,6 +5635,31 @@ DeliberaticMeasureResult = TypedDict("DeliberaticMeasureResult", {
     "verdict": NotRequired[DeliberaticMeasureResult_Verdict],
     "weight_nano": NotRequired[int],
 })
+DeliberaticMovesParams = TypedDict("DeliberaticMovesParams", {
+    "kid": NotRequired[str],  # Which of your keys would sign; the primary key by default.
+    "subject": str,  # The decision, named as in the inbox.
+    "stale": NotRequired[bool],
+})
+DeliberaticMovesResult_BlockedItem = TypedDict("DeliberaticMovesResult_BlockedItem", {
+    "code": str,
+    "fix": str,
+    "kind": str,
+    "message": str,
+})
+DeliberaticMovesResult_MovesItem = TypedDict("DeliberaticMovesResult_MovesItem", {
+    "choice": NotRequired[str],  # Which form of the action, such as yes or no.
+    "ends": NotRequired[bool],  # It would end the round, proposal or run. What you supply can change that.
+    "idle": NotRequired[bool],  # It would change nothing.
+    "kind": str,
+    "needs": NotRequired[list[str]],  # Fields of the body that you supply. Their content is judged when you send it.
+    "passkeys": NotRequired[list[str]],  # It needs an assertion by one of these passkeys.
+    "target": NotRequired[str],  # The argument, position or text that it is about.
+})
+DeliberaticMovesResult = TypedDict("DeliberaticMovesResult", {
+    "blocked": NotRequired[list[DeliberaticMovesResult_BlockedItem]],  # Kinds of action that are refused because of this key or your passkeys.
+    "moves": list[DeliberaticMovesResult_MovesItem] | None,
+    "partial": NotRequired[bool],  # The decision is too large to try every move, so some may be missing.
+})
 DeliberaticOpenParams_DocumentsItem = TypedDict("DeliberaticOpenParams_DocumentsItem", {
     "name": str,  # The name by which quotations refer to it.
     "sha256": str,  # SHA-256 of the file's bytes.
@@ -6113,6 +6214,44 @@ DeliberaticPositionResult = TypedDict("DeliberaticPositionResult", {
     "status": NotRequired[str],
     "verdict": NotRequired[DeliberaticPositionResult_Verdict],
     "weight_nano": NotRequired[int],
+})
+DeliberaticPreviewParams_EvidenceItem = TypedDict("DeliberaticPreviewParams_EvidenceItem", {
+    "confidence": NotRequired[float],  # Width of the confidence interval, 0 (certain) to 1 (unknown): larger means weaker. 1 by default.
+    "document": NotRequired[str],  # Name of the quoted document; needed if the round has several.
+    "latency_ms": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
+    "n": NotRequired[int],  # Alias of sample_size.
+    "output": NotRequired[str],  # Name or URI of the schema that the output conforms to. Does not affect the weight. At most 512 bytes.
+    "quote": NotRequired[str],  # Exact text from one of the round's documents, in an item of the type external. The round's checker looks for it. At most 2048 bytes.
+    "sample_size": NotRequired[int],
+    "source": NotRequired[str],  # URI of the evidence's source. At most 512 bytes.
+    "timestamp": NotRequired[str],  # Time of the observation, such as 2026-01-15T00:00:00Z; must not be in the future.
+    "tokens": NotRequired[float],  # A measurement that is recorded but does not affect the weight.
+    "type": Literal['performance', 'resource', 'schema', 'latency', 'historical', 'external'],
+    "value": NotRequired[float],  # Value normalized to the range 0 to 1. An item without a value is recorded but has no weight.
+})
+DeliberaticPreviewParams = TypedDict("DeliberaticPreviewParams", {
+    "add": NotRequired[Literal['position', 'support', 'challenge', 'evidence']],  # What you would add.
+    "answer": NotRequired[Any],  # The answer of a position. At most 16384 bytes.
+    "evidence": NotRequired[Sequence[DeliberaticPreviewParams_EvidenceItem]],  # The addition's evidence. Quotations count as unchecked.
+    "facts": NotRequired[Mapping[str, Any]],  # The facts of a position. At most 16384 bytes.
+    "round": str,  # The round's id.
+    "target": NotRequired[str],  # The argument that a support, a challenge or evidence is about.
+    "withdraw": NotRequired[Sequence[str]],  # Arguments of yours to withdraw after the addition.
+    "stale": NotRequired[bool],
+})
+DeliberaticPreviewResult_AfterItem = TypedDict("DeliberaticPreviewResult_AfterItem", {
+    "author": str,
+    "position": str,
+    "sigma_nano": int,
+})
+DeliberaticPreviewResult_BeforeItem = TypedDict("DeliberaticPreviewResult_BeforeItem", {
+    "author": str,
+    "position": str,
+    "sigma_nano": int,
+})
+DeliberaticPreviewResult = TypedDict("DeliberaticPreviewResult", {
+    "after": list[DeliberaticPreviewResult_AfterItem] | None,  # A new position has an id that is not in before.
+    "before": list[DeliberaticPreviewResult_BeforeItem] | None,
 })
 DeliberaticRatifyParams = TypedDict("DeliberaticRatifyParams", {
     "text": str,  # The YAML file, to the byte (deliberd help reference/constitution). At most 32768 bytes.
@@ -9397,6 +9536,31 @@ RegistryListItem = TypedDict("RegistryListItem", {
     "revoked": NotRequired[RegistryListItem_Revoked],
     "scopes": NotRequired[list[str]],  # The scopes that its devices have. Only in registry.list.
     "since_ms": int,
+})
+RegistryMovesParams = TypedDict("RegistryMovesParams", {
+    "kid": NotRequired[str],  # Which of your keys would sign; the primary key by default.
+    "subject": str,  # The decision, named as in the inbox.
+    "stale": NotRequired[bool],
+})
+RegistryMovesResult_BlockedItem = TypedDict("RegistryMovesResult_BlockedItem", {
+    "code": str,
+    "fix": str,
+    "kind": str,
+    "message": str,
+})
+RegistryMovesResult_MovesItem = TypedDict("RegistryMovesResult_MovesItem", {
+    "choice": NotRequired[str],  # Which form of the action, such as yes or no.
+    "ends": NotRequired[bool],  # It would end the round, proposal or run. What you supply can change that.
+    "idle": NotRequired[bool],  # It would change nothing.
+    "kind": str,
+    "needs": NotRequired[list[str]],  # Fields of the body that you supply. Their content is judged when you send it.
+    "passkeys": NotRequired[list[str]],  # It needs an assertion by one of these passkeys.
+    "target": NotRequired[str],  # The argument, position or text that it is about.
+})
+RegistryMovesResult = TypedDict("RegistryMovesResult", {
+    "blocked": NotRequired[list[RegistryMovesResult_BlockedItem]],  # Kinds of action that are refused because of this key or your passkeys.
+    "moves": list[RegistryMovesResult_MovesItem] | None,
+    "partial": NotRequired[bool],  # The decision is too large to try every move, so some may be missing.
 })
 RegistryOwnParams = TypedDict("RegistryOwnParams", {
     "id": str,  # The agent.

@@ -1,0 +1,14 @@
+import{a as d,b as u,f as g}from"./chunk-RJL5H7DZ.js";import{c as l,d as $,f as b}from"./chunk-RXPSTJXB.js";var h=(e,t)=>t>0?Math.min(100,Math.max(0,100*e/t)):0;function A(e,t,r){let a=0,n=e.map(([s,i])=>{let c=h(a,t);return a+=Math.max(0,s),$`<rect class=${i} x="${c}%" y="4" width="${h(s,t)}%" height="10" rx="2" />`}),o=`${h(r??0,t)}%`;return l`<svg class="bar" aria-hidden="true">
+    <rect class="track" y="4" width="100%" height="10" rx="2" />${n}${r===void 0?b:$`<line x1=${o} x2=${o} y2="18" />`}
+  </svg>`}var B=e=>l`<ul class="legend">${e.map(([t,r,a])=>l`<li class=${a}>${t} <strong>${r}</strong></li>`)}</ul>`,m={left:44,right:404,top:12,bottom:212},p=({ticks:e},t,r)=>a=>{let[n=0,o=1]=[e[0],e.at(-1)];return t+(a-n)/(o-n)*(r-t)};function f(e,t,r,a){let[n,o]=[p(t,m.left,m.right),p(r,m.bottom,m.top)],s=i=>i===0?"start":i===t.ticks.length-1?"end":"middle";return l`<svg class="chart" viewBox="0 0 424 252" role="img" aria-label=${e}>
+    ${r.ticks.map(i=>$`<path class="grid" d="M${m.left} ${o(i)}H${m.right}" /><text x=${m.left-6} y=${o(i)+4} text-anchor="end">${r.format(i)}</text>`)}
+    ${t.ticks.map((i,c)=>$`<text x=${n(i)} y=${m.bottom+17} text-anchor=${s(c)}>${t.format(i)}</text>`)}
+    <text x=${(m.left+m.right)/2} y="248" text-anchor="middle">${t.title}</text>
+    ${a(n,o)}
+  </svg>`}function k(e,t){let r=Math.max(1,(t-e)/5),a=10**Math.floor(Math.log10(r)),n=a*([1,2,5].find(s=>s*a>=r)??10),o=Math.floor(e/n);return Array.from({length:Math.max(1,Math.ceil(t/n)-o)+1},(s,i)=>(o+i)*n)}function j(e,t){let r=t.map(({value:c})=>c),a=t.length-1,o={ticks:a<4?[0,a]:[0,Math.round(a/2),a],title:"",format:c=>g(t[c]?.ms??0)},s={ticks:k(Math.min(...r),Math.max(...r)),title:e,format:c=>String(c)},i=r.at(-1)??0;return f(`${e}, from ${d(r[0]??0)} to ${d(i)}`,o,s,(c,x)=>$`<polyline points=${r.map((v,M)=>`${c(M)},${x(v)}`).join(" ")} /><circle cx=${c(a)} cy=${x(i)} r="3.5" />`)}function C(e){let t={ticks:[0,.25,.5,.75,1],title:"Stated probability",format:u},r=n=>`stated ${u(n.stated)}, right in ${u(n.right)} of ${n.n}`,a=Math.max(...e.map(n=>n.n));return f(`Calibration: ${e.map(r).join("; ")}`,t,t,(n,o)=>$`<path class="ideal" d="M${n(0)} ${o(0)}L${n(1)} ${o(1)}" />
+      ${e.map(s=>$`<circle cx=${n(s.stated)} cy=${o(s.right)} r=${3+6*Math.sqrt(s.n/a)}><title>${r(s)}</title></circle>`)}`)}function q(e,t,r){let a=n=>t[n]?.startsWith(">")?"numeric":"";return l`<div class="scroll" role="group" aria-label=${e} tabindex="0">
+    <table>
+      <thead><tr>${t.map((n,o)=>l`<th scope="col" class=${a(o)}>${n.replace(/^>/,"")}</th>`)}</tr></thead>
+      <tbody>${r.map(n=>l`<tr>${n.map((o,s)=>l`<td class=${a(s)}>${o}</td>`)}</tr>`)}</tbody>
+    </table>
+  </div>`}var H=e=>l`<dl class="stats">${e.map(([t,r,a])=>l`<div class="card"><dt>${t}</dt><dd>${r}</dd><dd class="muted">${a}</dd></div>`)}</dl>`;export{A as a,B as b,j as c,C as d,q as e,H as f};

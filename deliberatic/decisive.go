@@ -80,6 +80,9 @@ func (n *narrator) circumstances() []factor {
 	preferences := factor{name: "the constitution's preferences", otherwise: "without them",
 		fromArgument: func(a *Argument) { a.Constitution = nil }}
 	records := factor{name: "the participants' track records", otherwise: "with equal records", fromRound: func(r *Round) {
+		if r.recordsAreEqual() { // resetting them would only scale the strengths against the preferences
+			return
+		}
 		r.Participants = slices.Clone(r.Participants)
 		for i := range r.Participants {
 			r.Participants[i].Rho = 1
@@ -87,6 +90,12 @@ func (n *narrator) circumstances() []factor {
 		}
 	}}
 	return slices.Concat([]factor{preferences}, n.checkedEvidence(), []factor{records})
+}
+
+func (r *Round) recordsAreEqual() bool {
+	return !slices.ContainsFunc(r.Participants, func(p Participant) bool {
+		return p.Rho != r.Participants[0].Rho || p.VoiceMicro != r.Participants[0].VoiceMicro
+	})
 }
 
 // checkedEvidence are the factors that only a merit round has.

@@ -64,7 +64,7 @@ var (
 		(*step).search)
 	QueryExplain = machine.DeclareQuery(table, "explain",
 		"Explain a round's result: weights, contributions, path, and what would change the winner.", (*step).explain)
-	QueryPreview = machine.DeclareQuery(table, "preview",
+	_ = machine.DeclareQuery(table, "preview",
 		"Show how an argument, evidence or a withdrawal of yours would change a round's ranking.", (*step).preview)
 	QueryExport     = machine.DeclareQuery(table, "export", "Export the evidence chain of an ended round for offline verification.", (*step).export)
 	QueryReputation = machine.DeclareQuery(table, "reputation", "Show an agent's rating and calibration, overall or in one domain.", (*step).reputation)

@@ -9,8 +9,8 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// PreviewParams describes what the reader considers sending: one addition, withdrawals, or both in that order.
-type PreviewParams struct {
+// previewParams describes what the reader considers sending: one addition, withdrawals, or both in that order.
+type previewParams struct {
 	Round    string          `json:"round" is:"ulid" doc:"The round's id."`
 	Add      string          `json:"add,omitempty" enum:"position,support,challenge,evidence" doc:"What you would add."`
 	Target   string          `json:"target,omitempty" is:"ulid" doc:"The argument that a support, a challenge or evidence is about."`
@@ -22,37 +22,37 @@ type PreviewParams struct {
 	_ struct{} `atLeastOne:"add,withdraw"`
 }
 
-// Preview is the ranking of a round's positions, the leading one first, without and with a change.
-type Preview struct {
+// rankings are a round's positions, the leading one first, without and with a change.
+type rankings struct {
 	Before []Strength `json:"before"`
 	After  []Strength `json:"after" doc:"A new position has an id that is not in before."`
 }
 
 // preview errs with the refusal that the reader's first refused action would get.
-func (s *step) preview(p PreviewParams) (Preview, error) {
+func (s *step) preview(p previewParams) (rankings, error) {
 	before, err := s.ranking(p.Round)
 	if err != nil {
-		return Preview{}, err
+		return rankings{}, err
 	}
 	draft := machine.NewDraft(s.Tx)
 	trial := &step{Step: &machine.Step{Tx: draft, Ctx: s.Ctx, Actor: s.Actor, ID: previewID},
 		book: book{draft}, voters: s.voters, library: s.library}
 	if err := p.addTo(trial); err != nil {
-		return Preview{}, err
+		return rankings{}, err
 	}
 	for _, id := range p.Withdraw {
 		if _, err := trial.withdraw(WithdrawBody{Round: p.Round, Argument: id}); err != nil {
-			return Preview{}, err
+			return rankings{}, err
 		}
 	}
 	after, err := trial.ranking(p.Round)
-	return Preview{before, after}, err
+	return rankings{before, after}, err
 }
 
 // previewID sorts last, as a new action's id would. No real action can have it, since its time is far ahead.
 const previewID = "7ZZZZZZZZZZZZZZZZZZZZZZZZZ"
 
-func (p PreviewParams) addTo(s *step) (err error) {
+func (p previewParams) addTo(s *step) (err error) {
 	switch p.Add {
 	case "position":
 		_, err = s.position(PositionBody{Round: p.Round, Answer: p.Answer, Facts: p.Facts, Evidence: p.Evidence})

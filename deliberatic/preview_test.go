@@ -8,11 +8,13 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
+type rankings struct{ Before, After []deliberatic.Strength }
+
 // foresee checks a preview against the standing before and after send.
-func (r *rig) foresee(actor, round string, params obj, send func()) (p deliberatic.Preview) {
+func (r *rig) foresee(actor, round string, params obj, send func()) (p rankings) {
 	r.t.Helper()
 	params["round"] = round
-	if err := r.Query(deliberatic.QueryPreview, actor, params, &p); err != nil {
+	if err := r.Query("deliberatic.preview", actor, params, &p); err != nil {
 		r.t.Fatal(err)
 	}
 	if now := r.strengths(round); !slices.Equal(p.Before, now) {
@@ -77,7 +79,7 @@ func TestAPreviewIsRefusedAsItsActionWouldBe(t *testing.T) {
 		{machine.CodeMalformed, "bob", obj{"add": "position"}},
 	} {
 		c.params["round"] = round
-		err := r.Query(deliberatic.QueryPreview, c.actor, c.params, new(deliberatic.Preview))
+		err := r.Query("deliberatic.preview", c.actor, c.params, new(rankings))
 		if refusal, ok := machine.IsRefusal(err); !ok || refusal.Code != c.code {
 			t.Errorf("%v: got %v, want %s", c.params, err, c.code)
 		}

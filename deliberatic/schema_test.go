@@ -102,7 +102,7 @@ func bodies() map[string]machinetest.Texts {
 			with(`"argument":ARG,"round":ROUND`, evidence[1:]...),
 			append(with(`"argument":ARG,"round":ROUND`, append(badEvidence(), "", `"evidence":[]`)...), with(evidence[1], `"round":ROUND`, `"argument":ARG`)...),
 		},
-		string(deliberatic.QueryPreview): {
+		"deliberatic.preview": {
 			with(`"round":ROUND`, `"add":"position","answer":1`, `"add":"support","target":ARG`, `"withdraw":[ARG]`),
 			with(`"round":ROUND`, "", `"add":"confirm"`, `"withdraw":["x"]`, `"add":"support","final":true`),
 		},

@@ -127,6 +127,8 @@ func (n *narrator) margin() string {
 	switch {
 	case n.gap() == 0:
 		return enumerate(n.tied()) + " tied exactly in strength."
+	case n.count().drawn(n.Round):
+		how = fmt.Sprintf("%s %s %s only by lot", first, verb, second)
 	case n.count().Credit == CreditLacking:
 		how = fmt.Sprintf("%s %s %s only in the head count", first, verb, second)
 	case n.Verdict.Why == Why(semantics.ReasonUnstable):
@@ -158,7 +160,7 @@ func (n *narrator) cause() string {
 	case n.gap() == 0:
 		return fmt.Sprintf("No argument decided it: %s won %s.", first, n.tieBreak())
 	case n.count().drawn(n.Round):
-		return fmt.Sprintf("The head count was a tie, and strength had no credit left to break it, so %s won by lot.", first)
+		return fmt.Sprintf("The head count was a tie, and strength had no credit left to break it, so the lot chose %s.", first)
 	case n.count().Credit == CreditLacking:
 		return fmt.Sprintf("Strength had no credit left to overrule the head count: with credit, %s would have led.", second)
 	}

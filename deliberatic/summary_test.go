@@ -55,6 +55,47 @@ func TestASummaryNamesTheArgumentsThatDecided(t *testing.T) {
 	r.wantSummary(round, "clearly", "the stronger evidence that ann claimed and the support from cid and dan")
 }
 
+func TestASummaryNamesAChallengeAndACircle(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	round := r.open(nil)
+	yes := r.position("ann", round, "yes", 0.8)
+	r.position("bob", round, "no", 0.7)
+	r.challenge("cid", round, yes, 0.9)
+	r.wantSummary(round, "“no” beat “yes”", "cid's challenge", "without that, “yes” would have led.")
+
+	r = newRig(t)
+	round = r.open(obj{"gamma_plus": 0.99})
+	yes = r.position("ann", round, "yes", 1)
+	r.position("bob", round, "no", 0.1)
+	c, d := r.support("cid", round, yes, 1), r.support("dan", round, yes, 1)
+	for _, e := range [][3]string{{"cid", c, d}, {"dan", d, c}, {"ann", yes, c}, {"ann", yes, d}} {
+		r.relate(e[0], round, e[1], "support", e[2])
+	}
+	r.wantSummary(round, "a circle of arguments")
+}
+
+func TestASummaryNamesPreferencesAndNeverEqualRecords(t *testing.T) {
+	t.Parallel()
+	r := newGoverned(t, "")
+	round := r.open(obj{"task": task})
+	r.must("ann", round, "dear", 0.701, but(harmless, obj{"resource_cost": 1}))
+	r.must("bob", round, "cheap", 0.7, but(harmless, obj{"resource_cost": 0}))
+	r.wantSummary(round, "the constitution's preferences: without them, “dear” would have led.")
+
+	// The evidence outweighs the preferences only because everybody's record is good.
+	view := r.view(round)
+	slices.Reverse(view.Verdict.Strengths)
+	for i := range view.Round.Participants {
+		view.Round.Participants[i].Rho = 1.5
+	}
+	dear, cheap := view.Arguments[0].Constitution, view.Arguments[1].Constitution
+	dear.DeltaNano, cheap.DeltaNano = 0, 1_200_000
+	if cause := view.Summary()[1]; !strings.Contains(cause, "the stronger evidence that ann claimed") {
+		t.Error(cause)
+	}
+}
+
 func TestASummarySaysHowATieWasBroken(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -91,7 +132,7 @@ func TestASummaryNamesCheckedEvidenceRecordsAndCredit(t *testing.T) {
 	r.cite("ann", round, "no", "true")
 	r.cite("bob", round, "yes")
 	r.check(round)
-	r.wantSummary(round, "The head count was a tie", "by lot")
+	r.wantSummary(round, "only by lot", "The head count was a tie")
 
 	for _, quoted := range [][2]string{{"true", "checked quotations from ann"}, {"line 88", "false quotations from ann"}} {
 		r = newRig5(t)

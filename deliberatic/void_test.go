@@ -38,6 +38,7 @@ func TestARestoreVoidsAToolCallInEveryPhaseAndItsEvidenceVerifies(t *testing.T) 
 			if state := r.view(round).State; account.Verdict.Reason != deliberatic.ReasonVoided || state.Approval.Approved {
 				t.Errorf("%s: it ends with %+v", phase, account.Verdict)
 			}
+			r.wantSummary(round, "A restore or recovery of the cluster voided it")
 			if frozen, err := deliberatic.Frozen(r.Tx, 1); err != nil || len(frozen) > 0 || r.view(plain).State.Phase.Ended() {
 				t.Errorf("%s: it still waits for a certificate, or another round has ended: %v", phase, err)
 			}

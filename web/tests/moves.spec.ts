@@ -65,6 +65,7 @@ test("a person rejects a close winner, declines, and reports what proved right",
   await press(page, "Leave the debate");
   await expect(page.getByText("Your answer is recorded: Leave the debate")).toBeVisible();
   await expect(button(page, "Decline")).toHaveCount(0);
+  await expect(button(page, "Nothing to add")).toHaveCount(0);
 
   const ended = await clearRound(cluster, "Which pump?", {}, { on_rejected: "human", reviewers: ["kim"] });
   await page.goto(`/#/decisions/deliberatic/${ended}`);

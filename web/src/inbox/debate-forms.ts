@@ -3,6 +3,7 @@ import { html } from "lit";
 import type { Decision } from "../decisions/decision.js";
 import type { Move } from "../decisions/moves.js";
 import type { Argument, Ask, RoundView } from "../decisions/wire.js";
+import { current } from "../identity/index.js";
 import { shorten } from "../ui/format.js";
 import { plain, text } from "../ui/text.js";
 import { inline } from "../ui/value.js";
@@ -88,8 +89,10 @@ const declineForm = (moves: Move[], { decision }: Shown): Form => ({
   }),
 });
 
-const doneForm = (moves: Move[], { decision: { id, view } }: Shown): Form =>
-  ({ about: view.state.phase, choices: offer(moves, { label: "Nothing to add", body: () => ({ round: id }) }) });
+function doneForm(moves: Move[], { decision: { id, view } }: Shown): Form | Form[] {
+  if (view.members.some((m) => m.agent === current()?.id && m.declined)) return []; // declining has said as much
+  return { about: view.state.phase, choices: offer(moves, { label: "Nothing to add", body: () => ({ round: id }) }) };
+}
 
 const resolveForm = (moves: Move[], { decision }: Shown): Form => ({
   opener: "End the arguing for all",

@@ -3,6 +3,7 @@ import { guard } from "lit/directives/guard.js";
 import { until } from "lit/directives/until.js";
 import { isKind } from "./decisions/decision.js";
 import "./decisions/view.js";
+import "./pages/amendment.js";
 import "./pages/authorize.js";
 import "./pages/cluster.js";
 import { lastList } from "./pages/decisions.js";
@@ -51,6 +52,7 @@ export const routes: Route[] = [
     path: "/activity", title: "Activity", keepsState: true,
     render: (_, query) => html`${lazy(activity)}<dd-activity .query=${query.toString()}></dd-activity>`,
   },
+  { path: "/amendment", title: "Amendment", render: () => html`${pageHeader("Amendment")}<dd-amendment class="stack"></dd-amendment>` },
   { path: "/reputation", title: "Reputation", render: (_, query) => html`<dd-leaders .domain=${query.get("domain") ?? ""}></dd-leaders>` },
   { path: "/reputation/:agent", title: "Reputation", render: ({ agent = "" }, query) => html`<dd-reputation .agent=${agent} .domain=${query.get("domain") ?? ""}></dd-reputation>` },
   { path: "/verify", title: "Verify", open: true, render: () => html`<dd-verify></dd-verify>` },

@@ -1,3 +1,4 @@
+import { inspect } from "./accessibility.js";
 import { allDone, argue, evidence, open } from "./decisions.js";
 import { button, expect, test } from "./fixtures.js";
 
@@ -25,9 +26,16 @@ test("a request to amend the constitution shows its precedents and the current t
   await button(page, "Put it to the vote").click();
   await expect(page.getByText("Your answer is recorded")).toBeVisible();
 
+  await expect(request).toContainText("Proposed by kim");
+  await page.goto("/#/reputation");
+  await page.getByRole("link", { name: "Amendment" }).click();
+  await expect(page.getByText("Nobody has voted for it yet.")).toBeVisible();
+  await inspect(page, "inbox-amendment");
+
   const ops = await signIn("ops");
   await expect(ops.locator(".diff-line.good")).toHaveText(["+name: Harbour", "+version: 2"]);
   await ops.getByRole("radio", { name: "The text by kim" }).check();
   await button(ops, "Vote for it").click();
   await expect.poll(() => cluster.query("deliberatic.constitution", {})).toMatchObject({ constitution: { name: "Harbour" } });
+  await expect(page.getByText("Version 2 is in force.")).toBeVisible();
 });

@@ -1,7 +1,7 @@
 import type { Page } from "@playwright/test";
 import { respells } from "../src/decisions/respelling.js";
 import { inspect } from "./accessibility.js";
-import { argue, open } from "./decisions.js";
+import { allDone, argue, open, phase } from "./decisions.js";
 import { button, expect, phone, standing, test, verified } from "./fixtures.js";
 
 const card = (page: Page, name: string) =>
@@ -72,6 +72,42 @@ test("a form warns of evidence that weakens an answer, and works without a previ
   await expect(page.getByText("cannot say what this would change")).toBeVisible();
   await button(page, "Withdraw it").tap();
   await expect(standing(page)).toContainText("“DynamoDB” is the only answer");
+});
+
+test("two people state a constitution's facts, and their reviewer ends the deadlock", async ({ cluster, signIn }) => {
+  const boundary = "{id: b, rule: 'token_budget <= task.allocated_tokens && consent.explicit && !pii_access'}";
+  await cluster.cli("constitution", "ratify", cluster.file("rules.yaml", `name: P\nversion: 1\nhard_boundaries: [${boundary}]\n`));
+  const kim = await signIn("kim", phone);
+  await kim.goto("/#/decisions/new");
+  await kim.getByRole("radio", { name: "Debate" }).check();
+  await kim.getByLabel("Question").fill("Which crane?");
+  await kim.getByRole("checkbox", { name: "ada" }).check();
+  await kim.getByLabel("Reviewer").selectOption("lee");
+  await button(kim, "Open decision").tap();
+  await kim.getByLabel("Facts for the constitution").fill('{"allocated_tokens": 10}');
+  await button(kim, "Open decision").tap();
+  await expect(kim.getByText("lee or an operator decides alone")).toBeVisible();
+
+  await yourAnswer(kim).fill("The old one");
+  await kim.getByLabel("Token budget").fill("2.5");
+  await kim.getByLabel("Consent explicit").selectOption("Yes");
+  await kim.getByLabel("Pii access").selectOption("No");
+  await inspect(kim, "debate-facts");
+  await button(kim, "Send answer").tap();
+  await expect(card(kim, "The old one")).toBeVisible();
+  await button(kim, "Nothing to add").tap();
+  const round = kim.url().slice(-26);
+  await argue(cluster, "ada", "done", { round });
+  await button(kim, "Confirm “The old one”").tap();
+  const view = await cluster.query<{ arguments: { id: string }[] }>("deliberatic.get", { round });
+  await argue(cluster, "ada", "confirm", { round, winner: view.arguments[0]?.id, accept: false });
+  await phase(cluster, round).toBe("prepare");
+  await allDone(cluster, round, ["ada", "kim"]);
+
+  const lee = await signIn("lee");
+  await button(lee, "Decide").click();
+  await expect(button(lee, "Report what proved right")).toBeVisible();
+  await expect(kim.getByText("Ask lee or your operator.")).toBeVisible();
 });
 
 test("a respelling is told from another answer", () => {

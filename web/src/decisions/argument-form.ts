@@ -12,6 +12,7 @@ import { Settle } from "../ui/settle.js";
 import { text } from "../ui/text.js";
 import { inline } from "../ui/value.js";
 import { evidenceFields, evidenceOf, isMerit } from "./evidence.js";
+import { factFields, factsOf, type Fact } from "./facts.js";
 import { fetchPreview, previewNotice, type Change } from "./preview.js";
 import { quoted } from "./round.js";
 import type { Tree } from "./tree.js";
@@ -47,8 +48,8 @@ export class ArgumentForm extends Component {
   @property({ attribute: false }) may!: May;
   @property() verb: Verb = "position";
   @property({ attribute: false }) about: Argument | undefined;
-  /** What the constitution asks a position to state. */
-  @property({ attribute: false }) facts: unknown;
+  /** What the constitution asks a position to state. It is empty if facts are needed, but no request names them. */
+  @property({ attribute: false }) facts: Fact[] | undefined;
   @state() private values: Record<string, string> | undefined;
   @state() private sending = false;
   @state() private error: unknown;
@@ -97,7 +98,8 @@ export class ArgumentForm extends Component {
     if (this.added) return { round, withdraw };
     const common = { round, withdraw, evidence: evidenceOf(this.read) };
     if (target) return { ...common, add: verb === "position" ? "support" : verb, target: target.id };
-    return answer === undefined ? undefined : { ...common, add: verb, answer, facts: parsed(this.read("facts")) };
+    const facts = this.facts?.length ? factsOf(this.facts, this.read) : parsed(this.read("facts"));
+    return answer === undefined ? undefined : { ...common, add: verb, answer, facts };
   }
 
   override firstUpdated() {
@@ -159,8 +161,8 @@ export class ArgumentForm extends Component {
     const { options } = this.tree.view.round;
     const choice = (option: unknown) => html`<label class="choice">
       <input type="radio" name="answer" .value=${JSON.stringify(option)} required />${text(inline(option))}</label>`;
-    const facts = html`<label>Facts, as JSON<textarea name="facts" class="mono"></textarea>
-      <small>The rules of this debate ask for ${text(inline(this.facts))}</small></label>`;
+    const facts = this.facts?.length ? factFields(this.facts)
+      : html`<label>Facts for the constitution, as JSON<textarea name="facts" class="mono"></textarea></label>`;
     return html`${options
       ? html`<fieldset><legend>Your answer</legend>${options.map(choice)}</fieldset>`
       : html`<label>Your answer<input name="answer" required pattern=".*\\S.*" autocomplete="off" /></label>`}

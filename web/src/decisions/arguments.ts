@@ -14,6 +14,7 @@ import { jsonValue } from "../ui/value.js";
 import "./argument-form.js";
 import type { May, Verb } from "./argument-form.js";
 import { shownEvidence, takesEvidence } from "./evidence.js";
+import type { Fact } from "./facts.js";
 import { may, type Move } from "./moves.js";
 import { kindTones, quoted, rankingOf, winnerOf } from "./round.js";
 import { Tree } from "./tree.js";
@@ -35,12 +36,15 @@ export class Arguments extends Component {
   /** The open form. It stays if its move is no longer offered, so that the person keeps their words and learns why. */
   @state() private draft: { verb: Verb; about?: string } | undefined;
   private tree!: Tree;
+  /** Only the request for a position names them, and the form can outlast it. */
+  private facts: Fact[] | undefined;
 
   private may: May = (verb, target) =>
     may(this.moves, `deliberatic.${verb}`, target) && (verb !== "evidence" || takesEvidence(this.view.round));
 
   override willUpdate(changed: PropertyValues<this>) {
     if (changed.has("view")) this.tree = new Tree(this.view);
+    this.facts ??= this.asks.find(({ kind }) => kind === "deliberatic.position")?.context?.facts as Fact[] | undefined;
   }
 
   private async begin(verb: Verb, about?: string) {
@@ -145,9 +149,8 @@ export class Arguments extends Component {
   }
 
   private renderForm(verb: Verb, about?: Argument) {
-    const asked = this.asks.find(({ kind }) => kind === "deliberatic.position")?.context?.facts;
-    const needed = this.moves.some((move) => move.needs?.includes("facts")) ? "them." : undefined;
+    const needed = this.moves.some((move) => move.needs?.includes("facts")) ? [] : undefined;
     return keyed(verb, html`<dd-argument-form .tree=${this.tree} .may=${this.may} .verb=${verb} .about=${about}
-      .facts=${asked ?? needed} @close=${this.close}></dd-argument-form>`);
+      .facts=${this.facts ?? needed} @close=${this.close}></dd-argument-form>`);
   }
 }

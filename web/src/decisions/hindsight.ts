@@ -13,5 +13,6 @@ export function hindsight(d: Decision) {
     return html`<p class="muted">It has since been reported ${text(what)}.</p>`;
   }
   if (d.call || !d.view.round.participants.some(({ id }) => id === current()?.id)) return nothing;
-  return html`<p class="muted">You took part, so only others can report what proves right. Ask a reviewer or an operator.</p>`;
+  const who = [...(d.view.round.reviewers ?? []), "your operator"].join(" or ");
+  return html`<p class="muted">You took part, so only others can report what proves right. Ask ${text(who)}.</p>`;
 }

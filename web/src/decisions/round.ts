@@ -86,11 +86,18 @@ function stateOf(view: RoundView, id: string): [label: string, tone: Tone] {
   return [vote || view.arguments.some((a) => a.author === id) ? "Took part" : "Gave no answer", "neutral"];
 }
 
+/** Participants must know that their rejection hands the decision to one party. */
+function reviewNote({ round, verdict }: RoundView) {
+  if (verdict || round.on_rejected !== "human") return nothing;
+  const who = [...(round.reviewers ?? []), "an operator"].join(" or ");
+  return html`<p class="muted">If they do not accept the leading answer, ${text(who)} decides alone.</p>`;
+}
+
 export function roundParticipants(view: RoundView) {
   const rows = view.round.participants.map(({ id }) => {
     const position = view.arguments.find((a) => a.author === id && a.kind === "position" && !a.withdrawn_ms);
     const note = position ? `Proposed ${quoted(position.answer, 60)}` : view.members.find((m) => m.agent === id)?.declined;
     return [html`${text(id)}<div class="reason">${text(note ?? "")}</div>`, badge(...stateOf(view, id))];
   });
-  return card("Participants", table("Participants", ["Name", ">State"], rows));
+  return card("Participants", [table("Participants", ["Name", ">State"], rows), reviewNote(view)]);
 }

@@ -1,4 +1,4 @@
-// A vote on the constitution in the inbox: its precedents, its texts, and the forms to propose one and to vote.
+// A vote on the constitution: its precedents, its texts, and the forms to propose one and to vote.
 import { html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import type { DeliberaticConstitutionResult } from "../api/generated.js";
@@ -17,7 +17,7 @@ interface Precedent {
   summary?: { title: string; verdict: string; answer?: string; argued?: string; vindicated_by: string };
 }
 
-/** The additions to the ballot are absent before state-machine version 5. */
+/** Precedents are absent before state-machine version 5. */
 interface Amendment extends NonNullable<DeliberaticConstitutionResult["vote"]> {
   current_text?: string;
   vindicated_dissents?: number;
@@ -57,10 +57,11 @@ export function amendmentCard(ask: Ask) {
 
 export const amendmentForms: Forms<Ask> = {
   "deliberatic.vote": (moves, ask) => {
-    const { texts, version } = amendmentOf(ask);
+    const { texts, none, version } = amendmentOf(ask);
     const options = (texts ?? []).filter(({ hash }) => moves.some(({ target }) => target === hash))
       .map(({ hash, author }): Option => [hash, html`The text by ${named(author)}`]);
     return {
+      about: [version, texts, none],
       fields: options.length > 0 ? radios("hash", "Which text?", options) : undefined,
       choices: [
         ...offer(moves, {

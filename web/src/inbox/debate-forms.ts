@@ -15,7 +15,8 @@ interface Shown {
   asks: Ask[];
 }
 
-const positionsOf = (view: RoundView) => view.arguments.filter((a) => a.kind === "position" && !a.withdrawn_ms);
+const positionsOf = (view: RoundView) =>
+  view.arguments.filter((a) => a.kind === "position" && !a.withdrawn_ms && answerOf(view, a.id) !== undefined);
 
 const optionOf = (p: Argument): Option => [p.id, html`${text(inline(p.answer))} <span class="muted">by ${text(p.author)}</span>`];
 

@@ -18,7 +18,11 @@ export interface Request extends Requester {
   asks: Ask[];
 }
 
-const withoutDecision = ["deliberatic.amend", "deliberatic.vote", "agora.acknowledge"];
+const amending = ["deliberatic.amend", "deliberatic.vote"];
+const withoutDecision = [...amending, "agora.acknowledge"];
+
+/** It reads the key, because an answered request has no asks. */
+export const isAmendment = ({ key }: Request) => amending.some((kind) => key.startsWith(`${kind}/`));
 
 function read(ask: Ask): Request {
   const protocol = ask.kind.split(".")[0] ?? "";

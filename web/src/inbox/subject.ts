@@ -10,7 +10,6 @@ import { pushCard, readPush } from "../ui/push.js";
 import { text } from "../ui/text.js";
 import { callArguments, callTitle, readToolCall } from "../ui/toolcall.js";
 import { fields, isObject } from "../ui/value.js";
-import { amendmentCard } from "./amendment.js";
 import { changeCard, resetCard } from "./domain.js";
 import type { Request } from "./requests.js";
 
@@ -29,7 +28,6 @@ function emergencyCard({ subject, context = {} }: Ask) {
 
 const cards = new Map([
   ["registry.set_domain", changeCard], ["registry.withdraw_domain", resetCard], ["agora.acknowledge", emergencyCard],
-  ["deliberatic.amend", amendmentCard], ["deliberatic.vote", amendmentCard],
 ]);
 
 export function subjectCard({ title, asks: [ask] }: Request) {

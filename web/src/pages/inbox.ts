@@ -4,7 +4,7 @@ import { keyed } from "lit/directives/keyed.js";
 import { repeat } from "lit/directives/repeat.js";
 import "../decisions/row-status.js";
 import "../decisions/view.js";
-import { verbOf, type Request } from "../inbox/requests.js";
+import { isAmendment, verbOf, type Request } from "../inbox/requests.js";
 import { subjectCard } from "../inbox/subject.js";
 import { shortcuts } from "../keyboard.js";
 import { desktopOn } from "../notify/desktop.js";
@@ -18,6 +18,7 @@ import { icon } from "../ui/icons.js";
 import { badge, emptyState, notice, pageHeader } from "../ui/layout.js";
 import { text } from "../ui/text.js";
 import { timeLeft } from "../ui/time.js";
+import "./amendment.js";
 
 /** The width from which the list and a request are side by side; see styles/pages.css. */
 const wide = matchMedia("(min-width: 64rem)");
@@ -118,6 +119,7 @@ export class InboxPage extends Component {
         <button class="small" ?disabled=${this.requests.every((r) => r.key === row.key)} @click=${() => this.step(1)}>Next request</button></div>
       ${row.kind
         ? html`<dd-decision embedded .kind=${row.kind} .subject=${row.id} .asks=${row.asks}></dd-decision>`
+        : isAmendment(row) ? html`<dd-amendment class="stack"></dd-amendment>`
         : html`${subjectCard(row)}<dd-answer .asks=${row.asks}></dd-answer>`}
     </section>`;
   }

@@ -26,6 +26,8 @@ interface Offer {
   approvals: boolean;
   /** The choice between those two, if the cluster has it. */
   rule: unknown;
+  /** The cluster has refused a debate because its constitution asks for facts. */
+  needsFacts: boolean;
 }
 
 interface Protocol {
@@ -53,6 +55,21 @@ const picker = (name: string, legend: string, people: Principal[], hint = "", pr
   html`<fieldset><legend>${legend}</legend><div class="picker">
     ${repeat(people, (p) => p.id, (p) => html`<label class="choice"><input type="checkbox" name=${name} .value=${p.id} ?checked=${p.id === preset} />${text(p.id)} <span class="muted">${p.kind === "human" ? "person" : p.kind}</span></label>`)}
   </div>${hint ? html`<small class="muted">${hint}</small>` : nothing}</fieldset>`;
+
+const reviewerField = (people: Principal[]) =>
+  html`<label>Reviewer<select name="reviewer"><option value="">Nobody</option>
+    ${people.filter((p) => p.kind === "human").map((p) => html`<option .value=${p.id}>${text(p.id)}</option>`)}
+  </select><small>Somebody who takes no part. If too few confirm, the reviewer or your operator decides alone.
+    A reviewer can also report later what proved right.</small></label>`;
+
+function task({ one }: Input): unknown {
+  const source = one("task");
+  try {
+    return source && JSON.parse(source);
+  } catch {
+    throw new Error("the facts are not valid JSON");
+  }
+}
 
 const proposalFields = html`${line("title", "Title")}${area("details", "Details", "Optional. Text, or a JSON object whose fields become part of the proposal.")}`;
 
@@ -88,16 +105,22 @@ const protocols: Record<Kind, Protocol> = {
   deliberatic: {
     purpose: "Choose between competing answers",
     action: "deliberatic.open",
-    fields: ({ people }) => html`${line("title", "Question")}${area("question", "Background", "Optional.")}${area("options", "Allowed answers", "One per line, at least two. If empty, any answer is allowed.")}
+    fields: ({ people, needsFacts }) => html`${line("title", "Question")}${area("question", "Background", "Optional.")}${area("options", "Allowed answers", "One per line, at least two. If empty, any answer is allowed.")}
       ${picker("participants", "Participants", people.filter((p) => p.kind !== "operator"),
-        "More than half of them must confirm the answer.", current()?.id)}
-      ${timeLimit("Time limit of each step", "1 day")}`,
+        "More than half of them must confirm the answer, so of two, either can block it.", current()?.id)}
+      ${reviewerField(people)}
+      ${timeLimit("Time limit of each step", "1 day")}
+      ${needsFacts ? area("task", "Facts for the constitution", 'As JSON. For task.stakes, write {"stakes": "low"}.') : nothing}`,
     body(input, _, version) {
       const [participants, ms] = [input.some("participants", 1), Number(input.one("time"))];
       const options = input.one("options")?.split("\n").map((option) => option.trim()).filter(Boolean);
+      const reviewer = input.one("reviewer");
+      if (reviewer && participants.includes(reviewer)) throw new Error(`${reviewer} takes part, so choose another reviewer`);
       return {
+        task: task(input), ...(reviewer && { reviewers: [reviewer], on_rejected: "human" }),
         title: input.one("title"), question: input.one("question"), options, participants, minimum: Math.min(3, participants.length),
-        windows: { collect_ms: ms, confirm_ms: ms, evidence_ms: ms }, influence: version >= oneVoteSince ? "one-vote" : undefined,
+        windows: { collect_ms: ms, confirm_ms: ms, evidence_ms: ms, review_ms: reviewer && ms },
+        influence: version >= oneVoteSince ? "one-vote" : undefined,
         // Without it, a close debate ends with its leader even if nobody confirms that.
         min_confirmations: version >= confirmationsSince ? Math.floor(participants.length / 2) + 1 : undefined,
       };
@@ -160,6 +183,7 @@ export class NewDecisionPage extends Component {
   @state() private sending = false;
   @state() private error: unknown;
   @state() private byMajority = false;
+  @state() private needsFacts = false;
   private offer = new Loader(this, fetchOffer);
 
   private get approvals() {
@@ -184,6 +208,7 @@ export class NewDecisionPage extends Component {
       navigate(pathOf(kind, answer.result.roundId ?? answer.action_id), true);
     } catch (error) {
       this.error = error;
+      this.needsFacts ||= codeOf(error) === "missing_facts";
     }
     this.sending = false;
   }
@@ -197,7 +222,9 @@ export class NewDecisionPage extends Component {
           ${kindNames[kind]}<small>${protocols[kind].purpose}</small>
         </label>`)}
       </div></fieldset>
-      ${keyed(this.kind, protocols[this.kind].fields({ people, approvals: this.approvals, rule: countsApprovals ? this.renderRule() : nothing }))}
+      ${keyed(this.kind, protocols[this.kind].fields({
+        people, approvals: this.approvals, needsFacts: this.needsFacts, rule: countsApprovals ? this.renderRule() : nothing,
+      }))}
       ${this.error ? errorNotice(this.error) : nothing}
       <div class="actions"><button class="primary" ?disabled=${this.sending}>Open decision</button><a class="button" href="#/decisions">Cancel</a></div>
     </form>`)}`;

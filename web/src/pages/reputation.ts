@@ -52,7 +52,8 @@ export class LeadersPage extends Component {
 
   override render() {
     return html`${pageHeader("Reputation", "How participants have done in debates. Ratings start at 1200, and a higher one gives arguments more influence.",
-      html`<form class="row nowrap" @submit=${this.filter}><input name="domain" aria-label="Area" placeholder="All areas" .value=${this.domain} /><button>Filter</button></form>`)}
+      html`<form class="row nowrap" @submit=${this.filter}><input name="domain" aria-label="Area" placeholder="All areas" .value=${this.domain} /><button>Filter</button></form>
+        <a class="button" href="#/amendment">Amendment</a>`)}
     ${this.leaders.render(({ agents, next }) => html`<div class="card card-body">
       ${agents.length === 0
         ? emptyState("chart", "No ratings yet", "Participants get a rating when a debate reaches an answer.")

@@ -125,13 +125,13 @@ func TestAPlanChecksItsTimesAndOutlastsThem(t *testing.T) {
 	const early, late = "2030-02-01T19:00:00+01:00", "2030-02-03T19:00:00+01:00"
 	for want, times := range map[string][]Time{
 		"[{" + early + "  false } {" + late + "  false }] 2030-02-04T18:00:00Z": {{Start: late}, {Start: early, End: early}, {Start: "2030-02-01T18:00:00Z"}},
-		"[{2030-02-01T00:00:00+01:00  true }] 2030-02-02T22:59:59Z":            {{Start: early, AllDay: true}},
-		"true }] 2030-01-09T22:00:00Z":                                         {{Start: "2030-01-02T00:00:00Z", AllDay: true}},
-		"has passed":                                                           {{Start: "2030-01-02T21:00:00Z"}},
-		"ends before":                                                          {{Start: late, End: early}},
-		"366 days":                                                             {{Start: "2031-02-01T19:00:00Z"}},
-		"RFC 3339":                                                             {{Start: early, End: "soon"}},
-		"at most 12":                                                           make([]Time, MaxTimes+1),
+		"[{2030-02-01T00:00:00+01:00  true }] 2030-02-02T22:59:59Z":             {{Start: early, AllDay: true}},
+		"true }] 2030-01-09T22:00:00Z":                                          {{Start: "2030-01-02T00:00:00Z", AllDay: true}},
+		"has passed":                                                            {{Start: "2030-01-02T21:00:00Z"}},
+		"ends before":                                                           {{Start: late, End: early}},
+		"366 days":                                                              {{Start: "2031-02-01T19:00:00Z"}},
+		"RFC 3339":                                                              {{Start: early, End: "soon"}},
+		"at most 12":                                                            make([]Time, MaxTimes+1),
 	} {
 		p, err := Draft{Goal: "Dinner", Times: times}.Plan(nil, now)
 		if got := fmt.Sprintln(p.Times, p.Charter.Deadline, err); !strings.Contains(got, want) {

@@ -40,7 +40,8 @@ func TestCleaningLosesWhatALineStopsIgnoring(t *testing.T) {
 	d.expectEach("", "git switch team && git clean -fd", "git reset --hard && git clean -fd",
 		"cat .gitignore; git clean -fd")
 	d.byHand("echo x > .gitignore; git stash")
-	d.expectEach("destroy local.txt", "git stash pop && git clean -fd", "git revert @ && git clean -fX -e local.txt")
+	d.expectEach("destroy .gitignore local.txt", "git stash pop && git clean -fd") // any file may be untracked by then
+	d.expectEach("destroy local.txt", "git revert @ && git clean -fX -e local.txt")
 }
 
 func TestGitDestroysIgnoredFilesWithoutForce(t *testing.T) {

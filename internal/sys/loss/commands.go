@@ -63,8 +63,13 @@ func (e examiner) ofCommandIn(dir string, parts []agentcall.Part) survey {
 		return e.ofPatch(about.Input+strings.Join(p.Words[1:], "\n"), dir)
 	case among(name, "tar unzip"):
 		return e.ofArchive(dir, name, p.Words[1:])
+	case name == "mkdir":
+		for _, word := range operands(p.Words[1:]) {
+			e.newDirs = append(e.newDirs, entryAt(dir, word))
+		}
+		return survey{}
 	case len(files) == 0:
-		e.programs = e.programs || !among(name, "mkdir chmod export")
+		e.programs = e.programs || !among(name, "chmod export")
 		return e.ofCode(dir, p)
 	case among(name, "rm unlink rimraf"):
 		found := e.stock.survey(e.ctx, target{paths: entries})
@@ -104,7 +109,11 @@ func (e examiner) ofMove(entries []string, spares bool) survey {
 	n := len(entries) / 2
 	found := survey{complete: n > 0}
 	for i, from := range entries[:n] {
-		if to := entries[n+i]; !spares || !exists(to) {
+		to := entries[n+i]
+		if !exists(to) && slices.ContainsFunc(e.newDirs, func(dir string) bool { return protect.Inside(dir, to) }) {
+			to = filepath.Join(to, filepath.Base(from))
+		}
+		if !spares || !exists(to) {
 			found.add(e.move(from, to))
 		}
 	}

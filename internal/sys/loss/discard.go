@@ -80,6 +80,8 @@ func (e examiner) ofGit(dir string, parts []agentcall.Part) (found survey) {
 		found.lost = d.abandoned(command).lost
 	case among(command, "switch checkout merge rebase pull cherry-pick"):
 		found.lost = d.overwritten(command, args).lost
+	case command == "stash":
+		d.followStash(operands(args))
 	case among(command, "add stage"):
 		e.adds = true
 		e.staging = append(e.staging, func(ctx context.Context) []string { return e.stock.unstaged(ctx, dir, args) })
@@ -264,8 +266,9 @@ func (d discard) restored(source string, pathspecs []string, index bool) survey 
 
 // arrivals lists the files to which earlier parts move work. Git cannot say yet whether a command reaches them.
 func (d discard) arrivals() (files []string) {
-	for _, work := range d.stock.moved {
-		if d.stock.place.RootOf(work.to) == d.root {
+	for file, work := range d.stock.moved {
+		known := file == work.to && exists(file) // a stash changes a file about which git can be asked
+		if !known && d.stock.place.RootOf(work.to) == d.root {
 			files = append(files, work.to)
 		}
 	}

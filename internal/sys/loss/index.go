@@ -39,8 +39,9 @@ func writesIndex(p agentcall.Part) bool {
 	case "restore":
 		flags := discardFlags()
 		return p.Opaque || flags.Parse(args) != nil || flags.Changed("staged")
-	case "checkout":
-		return slices.Index(args, "--") != 0 && slices.Index(args, ".") != 0
+	case "checkout", "switch":
+		onlyBranches := len(args) == 2 && among(args[0], "-b -c")
+		return !onlyBranches && slices.Index(args, "--") != 0 && slices.Index(args, ".") != 0
 	default:
 		return !among(command, "clean fetch push branch tag")
 	}

@@ -54,6 +54,17 @@ func TestARequestSaysWhenItsListMayBeIncomplete(t *testing.T) {
 	}
 }
 
+func TestWorkIsFollowedOutOfAStashAndIntoANewDirectory(t *testing.T) {
+	d := newStage(t)
+	d.expectEach("destroy junk", "mkdir d && mv junk d && echo x > d/junk", "mkdir -p d/e; mv junk d; cp f d/junk")
+	d.expectEach("", "mkdir d && mv junk d && echo x > d/other", "git checkout -- g && git switch -c new")
+	d.byHand("git stash -u")
+	d.expectEach("destroy h", "git stash pop && git show HEAD:h > h", "git stash pop -q 0; cp f h", "git stash branch b; rm h")
+	d.expectEach("destroy junk", "git stash pop 'stash@{0}' && echo x > junk")
+	d.expectEach("destroy g h junk notes", "git stash pop && git checkout .", "git stash pop && git reset --hard")
+	d.expectEach("", "git stash pop", "git stash pop && echo x > f", "git stash apply && echo x > h")
+}
+
 func TestWhatASequenceReallyLosesWasListed(t *testing.T) {
 	steps := []string{
 		"git reset", "git restore --staged .", "git rm -r --cached .", "git rm -f --cached h", "git read-tree HEAD",

@@ -36,6 +36,7 @@ type Findings struct {
 	scripts  []toolcall.Script
 	texts    map[string]string // of those scripts, by file
 	writes   []write
+	newDirs  []string                         // that earlier parts make
 	staging  []func(context.Context) []string // each lists the work of others that a part may stage
 	patched  *survey                          // what the call's patch loses
 	programs bool                             // a part may write files that it does not name

@@ -38,4 +38,18 @@
 // acknowledged, and any other damage is refused ([ErrJournalCorrupt]). When
 // finished instances fill it, what still matters is written to a new file that
 // replaces it. Proofs of guilt stand in it too, one for each voter of an epoch.
+//
+// # The steps of an early vote
+//
+//   - When a voter applies a freeze, it stores and sends its acceptance for view 0, unless its journal holds
+//     anything of that instance. It takes the committee from attested state. After a start, it casts no PBFT vote
+//     until it has caught up with the attested log.
+//   - The engine starts once the freeze is attested and that vote is stored. It restores the vote as after a
+//     restart, and gets the votes that have arrived meanwhile. Until then the voter has no lock, sends no commit and
+//     runs no timer.
+//   - If the attested digest is another one, the early vote stands. If fewer than q voters can still accept the new
+//     digest in view 0, that view times out after a second, and the next honest primary proposes it.
+//
+// Messages and the journal's format do not depend on when a voter prepares, so voters that prepare only after
+// attestation can take part.
 package bftpath

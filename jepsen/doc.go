@@ -164,4 +164,13 @@
 //   - A node may exit if its disk fails or is full, its data is corrupt, or it runs out of memory or file descriptors.
 //     Any other exit is a violation.
 //   - Every checker has negative controls that it must fail (jepsen/check). Mutants test the harness as a whole.
+//
+// # Running attacks with the test build
+//
+//	./deliberd-test jepsen attacks                         # all attacks: about 40 minutes
+//	./deliberd-test jepsen attacks fork censor --from leader
+//	./deliberd-test dev --demo --exit --byzantine fork     # shows one attack by the leader, the reset and the proofs
+//
+//	sudo ./deliberd-test jepsen adversary --seed 7
+//	sudo ./deliberd-test jepsen adversary --soak 2h    # consecutive seeds, from a random one
 package jepsen

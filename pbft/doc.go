@@ -71,4 +71,12 @@
 //
 // A committee, frames and certificates are immutable and may be shared between
 // goroutines; an engine may not.
+//
+// # Transcripts and negative controls
+//
+// Transcripts (pbft/testdata/.txt) show the protocol step by step, from 1_happy_path.txt to a replayed epoch. go
+// test ./pbft -run Transcripts -rewrite regenerates them from the current engine; review the diff.
+//
+// To certify two values, the entire intersection of two quorums must be Byzantine. That is f+1 voters for n = 4, 6,
+// 7 and 10, and three for n = 5. The negative controls use these numbers.
 package pbft

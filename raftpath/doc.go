@@ -83,4 +83,12 @@
 //     for ever.
 //   - A node steps aside before its disk is full (room.go). Raft would end the
 //     process where it cannot note a term.
+//
+// # The leader's allowance
+//
+// No quota pays for a malformed entry, or for an action that is malformed, unsigned, repeated, unauthorized, outside
+// the time window, over quota or beyond the entry's work. Such an action costs the leader its size, and at least 256
+// bytes. An entry with no paid action and no expired deadline costs 2 KiB more. Entries of earlier terms that a
+// leader passes on have a separate allowance of 64 MiB. A follower remembers what a leader has used across resets,
+// but not across its own restart.
 package raftpath

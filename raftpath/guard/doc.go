@@ -22,4 +22,9 @@
 // Nothing here is signed: with more than one liar among the voters, or a liar
 // that is duly elected and orders nothing, the log may stand still. It never
 // forks for that reason: raft's own rules are untouched.
+//
+// # Further checks on a node
+//
+// No message changes the voters, and messages of another Raft group are refused. No entry may replace an applied
+// one. If the leader says that its log starts beyond this node's, the entries up to there must be attested.
 package guard

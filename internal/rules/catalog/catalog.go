@@ -1,6 +1,13 @@
 // Package catalog holds the closed set of components that a Coalition's surfaces
 // are made of, reads the components and orders that a Discipline Pack adds, and
 // validates component trees. It is pure.
+//
+// # Items of arrays
+//
+// The catalog does not say what the items of an array hold. The renderer takes an item's name from label, title,
+// name, text or summary, and knows id, status, detail, start, end, value and url. It shows other fields with their
+// names. samples.ts has the shapes of plans, places and masks. A List whose template names a component draws each
+// item as that component, with the item's fields as props.
 package catalog
 
 import (

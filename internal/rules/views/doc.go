@@ -48,4 +48,61 @@
 //
 // After a restart the caller replays its log as far as it can, and enters the first
 // epoch that it has no closing checkpoint for.
+//
+// # Leaders and timers
+//
+// D is the deadline after which a voter asks for a reset, and T its first value; see docs/internals/finality.md.
+//
+//   - A follower takes Raft messages only from the leader, asks for no votes, and never replaces an entry.
+//   - The leader ignores responses with a higher term. After a restart or a lost majority it stands for election at
+//     once. It wins, because Raft syncs an entry before sending it.
+//
+// A guard (raftpath/guard) limits, where Raft elects, how often a voter may raise the term. After a reset the
+// coordinator stands first, and the last f stopped leaders get no vote for ten election timeouts.
+//
+// One function, fsm.Admit, makes the first checks of apply, and decides for voters and leader alike whether an
+// action must be ordered. So an honest leader never drops what the voters time.
+//
+// A leader's own entry can become too old, if it waits for a quorum to return. The leader then resigns, and the
+// entry's actions run again with a new timestamp.
+//
+// Actions. A node sends an action that has waited for a tenth of an election timeout to all voters, one at a time.
+// Operators take turns in that, and so do the actors of each. Every voter that admits the action forwards it to the
+// leader in a separate lane. The leader serves all lanes in turn, so a watched action does not wait behind the load.
+// If an entry has no work left for it, it begins the next entry.
+//
+// Demands. A leader could get one honest signature for an entry in time, and show the entry to the others much
+// later. So a voter with an unattested entry makes all voters demand a recent timestamp whenever attested time is
+// too old. An honest leader then proposes an empty entry, at most one in T.
+//
+// D also times a reset. Once q voters have promised a generation, they wait D/2 for its start, or D/4 if the
+// coordinator is silent or was the leader, and then ask for the next one. Stops do not start that timer, because
+// they can be withdrawn. A voter without a ground joins f+1 stops once they have lasted for D with nothing attested,
+// and reports at once if f+1 voters say that they have promised. While Raft elects and has no leader, ages count
+// half, so that the election comes first.
+//
+// The first leader that attests nothing beyond a new base does not count towards doubling D, because its predecessor
+// may have kept entries from it.
+//
+// A node that is in an earlier view, observers included, gets the start or the epoch's closing checkpoint in
+// response to its status.
+//
+// At start, the node verifies the signatures of a stored checkpoint and compares its root with its own log. It
+// verifies stored equivocation proofs too. What fails is ignored with a warning in the node's log.
+//
+// # Voters that stop signing
+//
+//   - Cause: A quorum has signed another log, or the node's entries were revoked. Effect: It drops its overlay and
+//     follows the attested log without Raft. It keeps asking for a reset. Ends with: the next view.
+//   - Cause: It has promised a generation that never started. Effect: It follows the current view. Ends with: the
+//     next view that it has not promised to skip.
+//   - Cause: A peer shows a statement of its key that its journal lacks: the journal was restored or copied. Effect:
+//     The key signs nothing more. After a start, a key signs only once q voters, itself included, have said what
+//     they hold of it. Ends with: its next key.
+//   - Cause: Its journal cannot be read or written. Effect: It follows as an observer does. After a full disk it
+//     tries again each second. Ends with: a restart, or its next key.
+//   - Cause: It has signed the closing report of a recovery. Effect: The key signs nothing more in the epoch. Ends
+//     with: the next epoch.
+//
+// A voter gets its next key with any new epoch.
 package views

@@ -1,6 +1,42 @@
 // Package coalitionstart turns a goal in plain language into the draft of a Coalition, by rules, and a
 // draft into a charter. The Coalition Protocol calls this step Genesis; it has nothing to do with
 // a cluster's genesis file. [Routes] serves it over HTTP.
+//
+// # The forms that are read
+//
+//   - The goal says: "tonight at 7", "8 Jan 11-1pm". Times: one time, with an end only if one is given.
+//
+//   - The goal says: "Friday 11 January", "25/01". Times: one day, all_day. Missing: hour.
+//
+//   - The goal says: "Friday or Saturday at 7pm". Times: two to choose from.
+//
+//   - The goal says: "Jan 7-13", "Saturday and Sunday". Times: one span of days.
+//
+//   - The goal says: "Saturday 20:00 to 02:00", "Friday at 3pm for 90 minutes". Times: one time with its end; an end
+//     before the start is on the next day.
+//
+//   - The goal says: "Sunday at 7", "Friday at 3pm EST". Times: the day only. Missing: hour.
+//
+//   - The goal says: "next Saturday", said from Monday to Thursday. Times: both Saturdays. Missing: time, hour.
+//
+//   - The goal says: "by Friday", "in two weeks", "this weekend". Times: absent; they set deadline. Missing: time.
+//
+//   - The goal says: "03/04", "Easter Sunday", "not Friday", "every Friday", a weekday that contradicts its date,
+//     unrelated days, a time that has passed. Times: absent. Missing: time.
+//
+//   - Field: title. Read from: The first sentence, without the event's time, and up to any phone number, email
+//     address or link. It is in missing if it was shortened or comes from a chat. Otherwise: "Our plan".
+//
+//   - Field: people. Read from: "the four of us", "me and 2 friends", "dinner for six", "we're 4 now", "help from
+//     Ana and Bo". Otherwise: 2.
+//
+//   - Field: jobs. Read from: The list after "need", "want", "have to", "looking for", "who brings" or "to do:", or
+//     else after a colon. It is split at commas, "and", bullets and line breaks. Outside a list: "Can someone book a
+//     table?", "Raffle x2", "Gate shifts 11-1 and 1-3". Otherwise: none.
+//
+// The goal's words select the language. If they fit several about equally, the request's language decides. In
+// Japanese and Chinese, digits with their units are read ("2月8日", "19時", "5人"), and a closing list of three or more
+// items as jobs. In other languages only dates and hours in digits are read, and the rest is asked for.
 package coalitionstart
 
 import (

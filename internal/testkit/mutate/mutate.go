@@ -20,6 +20,14 @@
 //
 // Line numbers are ignored, and each hunk must fit in exactly one place. .ci/run quotes names the patches that no
 // longer apply or compile.
+//
+// # Your own mutant
+//
+// To try your own mutant, edit a file that has no other changes:
+//
+//	printf 'Fault: A quorum is all voters.\nCheck: test ./pbft/quorum Test.*\n\n' >all.patch
+//	git diff -U1 pbft/quorum/quorum.go >>all.patch && git restore pbft/quorum/quorum.go
+//	go run ./pbft/mutants all.patch    # any files or directories, for any package
 package mutate
 
 import (

@@ -53,4 +53,10 @@
 //
 // Time counts toward a bound while at most f voters are Byzantine or faulty. After its fault, a voter counts as faulty
 // until it has reconnected and caught up, but for at most 3 s.
+//
+// # Commands
+//
+//	go run ./internal/testkit/virtual/seeds 1-200         # any seeds; -trace also shows what happens in those that pass
+//	go run ./internal/testkit/virtual/seeds -search 10m 7 # search over plans for 10 CPU minutes; also with -mutants
+//	go test -tags byzantine ./internal/testkit/virtual    # directed plans, and a control for each checker
 package virtual

@@ -1,6 +1,17 @@
 // Package reserve rations the last space of a full disk among the actions that can free it.
 //
 // It only decides what a node orders and stores, never what an entry does, so nothing here is in the log.
+//
+// # Thresholds
+//
+// Remedies may use the file reserve, down to 10 MiB with the free space. Deadlines and archiving continue at one
+// step a second, down to 26 MiB. The remedies of agents and people also stop there, because every entry runs the
+// archiving that is due.
+//
+// The leader divides 8 MiB equally among the operators. A third of each part is for the operator, a third for its
+// nodes, and a third for its devices, agents and people. A remedy counts as 4 KiB plus four times its size, so each
+// of four operators can send about 120. The parts are restored when a quorum has space again, or the leader
+// restarts.
 package reserve
 
 import (

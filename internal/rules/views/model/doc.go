@@ -75,4 +75,24 @@
 //     Trust.signers)
 //   - when an epoch ends for a node: OWN_LOG_ENDS_NO_EPOCH, SIGNATURES_END_NO_EPOCH, LINK_ENDS_AN_EPOCH,
 //     PEERS_LINKS_STAY (in the callers of Trust.Since)
+//
+// # Ended epochs and traces
+//
+// In epochs.pml the adversary has every key of each ended epoch. A node has reached an epoch once its own log is in
+// it, or it has verified a checkpoint or snapshot of it. A link is the leaf that names the next voters, under a
+// checkpoint of the previous ones. As long as a node has followed no forged link:
+//
+//   - It accepts no forged checkpoint, snapshot or link of an epoch before the one that it has reached.
+//   - Once it has an epoch's link, it accepts nothing of that epoch beyond the closing checkpoint.
+//   - It accepts all true links, and all true proofs from the reached epoch on.
+//
+// A node that has not reached the next epoch accepts forgeries of the ended one, which the tests find as the goal
+// LAGGING_NODE_IS_DECEIVED. Once its own log is in the running epoch, it accepts none, whichever links it has
+// followed before.
+//
+// sim.Player.Record records what the real views.Machine does in a seeded schedule, with up to seven voters, crashes,
+// resets, handovers and reads. trace.pml checks each step with the guards of rules.pml, which cluster.pml searches.
+// So a change that lets the code do what the model forbids fails TestTracesOfTheMachineFollowTheRules, which plays
+// 200 schedules, or 2,000 with DELIBERD_LONG=1. It skips the few with more than 31 heads or 12 generations. Forged
+// traces must be rejected at the forged step.
 package model

@@ -41,7 +41,7 @@ func (s *snapshot) agentStated(m *member, e *event, d *document) {
 	case d.Job == 1 && slices.Contains([]string{wishTake, wishAny, wishRefuse}, d.Want):
 		s.noteWish(m, e, d)
 	case d.Brings == 1 && e.public() && s.settings.Choices:
-		s.guests.noteCompanions(m, d.Heads)
+		s.noteCompanions(m, d.Heads)
 	case d.RSVP == 1 && e.public():
 		m.complete = e.seq
 		s.noteRSVP(m, e)

@@ -3,6 +3,7 @@ package room
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/service/roomview"
@@ -15,6 +16,16 @@ import (
 func (m *member) declines(n *need) bool {
 	wish := n.wishes[m.id]
 	return wish == wishRefuse || wish == "" && m.onlyChosen
+}
+
+// keptFrom reports whether a place was chosen by somebody who does not decide, and so could not refuse a plan that
+// hands it to another guest. The owner may still move it.
+func (s *snapshot) keptFrom(m *member, n *need) bool {
+	taker := s.taker(n)
+	if taker == nil || taker == m || m.id == s.owner() {
+		return false
+	}
+	return taker.onlyChosen && !slices.Contains(s.deciders(), taker.id)
 }
 
 // answerMark is an answer's first step, because any later one can let the room offer.

@@ -11,8 +11,8 @@ import (
 )
 
 // guestList decides who can come if the head count is a limit. Places go out in the log's order, so two answers
-// cannot both get the last one. A guest and their companions come together or wait together. Only a lower limit
-// takes a place away again.
+// cannot both get the last one. A guest and their companions come together or wait together. No guest can take
+// another's place away.
 type guestList struct {
 	limit    int       // of heads; 0: none
 	admitted []*member // in the order in which they got their places
@@ -44,10 +44,25 @@ func (l *guestList) mayBring(m *member, companions int) bool {
 	return !slices.Contains(l.admitted, m) || l.hasRoomFor(companions-m.brings)
 }
 
-func (l *guestList) noteCompanions(m *member, companions int) {
-	if companions >= 0 && companions <= roomview.MaxCompanions && l.mayBring(m, companions) {
-		m.brings = companions
+// noteCompanions sends a guest's party that grows to the end of the line, behind those who have asked earlier.
+func (s *snapshot) noteCompanions(m *member, companions int) {
+	l := &s.guests
+	if roomview.CheckCompanions(companions) != nil || !l.mayBring(m, companions) {
+		return
 	}
+	if i := slices.Index(l.waiting, m); i >= 0 && companions > m.brings && m.id != s.owner() {
+		l.waiting = append(slices.Delete(l.waiting, i, i+1), m)
+	}
+	m.brings = companions
+}
+
+// seatedCompanions are those who count towards a full room, which then begins by itself. One guest's companions must
+// not end a poll, in which nobody has a place yet, or close a room that takes no latecomers.
+func (s *snapshot) seatedCompanions() int {
+	if !s.record.LateGuests {
+		return 0
+	}
+	return headsOf(s.guests.admitted) - len(s.guests.admitted)
 }
 
 // keep removes those who no longer want a place.
@@ -74,10 +89,11 @@ func (l *guestList) admit() {
 	}
 }
 
-// mayCome holds for a guest until the whole room knows that they are not coming.
+// mayCome holds for a guest until the whole room knows that they are not coming, or goes on without their answer.
 func (s *snapshot) mayCome(m *member) bool {
 	saidNo := m.times != nil && slices.Contains(m.considered, s.when) && !slices.Contains(m.times, s.when)
-	return (m.kind == kindPerson || m.kind == kindAgent) && !m.left && !m.refused && !m.away && !saidNo
+	passedOver := m.out() && m.silent() && m.id != s.owner()
+	return (m.kind == kindPerson || m.kind == kindAgent) && !m.left && !m.refused && !m.away && !saidNo && !passedOver
 }
 
 // updateGuestList follows an event. The owner has a place before answering, and nobody waits during a poll.
@@ -87,6 +103,11 @@ func (s *snapshot) updateGuestList(e *event) {
 		return
 	}
 	s.guests.keep(s.mayCome)
+	for _, m := range s.members {
+		if m.waiting > 0 {
+			s.yieldJobs(m)
+		}
+	}
 	for _, m := range s.members {
 		m.waiting = 0
 		if !s.guests.has(m) && s.mayCome(m) && (!m.silent() || m.id == s.owner()) {
@@ -102,6 +123,16 @@ func (s *snapshot) updateGuestList(e *event) {
 		m.waiting = i + 1
 		if s.canDecideWithout(m) {
 			m.late, m.follows = true, true
+		}
+	}
+}
+
+// yieldJobs forgets what a waiting guest has ticked once a guest with a place has taken it: it was shown as free.
+func (s *snapshot) yieldJobs(m *member) {
+	for _, n := range s.needs {
+		if n.wantedBy(m.id) && s.waitsOutside(m, n) && slices.Contains(s.guests.admitted, s.taker(n)) {
+			delete(n.wishes, m.id)
+			m.terms.drop(n)
 		}
 	}
 }

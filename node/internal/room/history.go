@@ -357,7 +357,7 @@ func (s *snapshot) stated(m *member, e *event, d *document) {
 	case d.Common == 1:
 		s.noteCommon(e, d)
 	case d.Brings == 1:
-		s.guests.noteCompanions(m, d.Heads)
+		s.noteCompanions(m, d.Heads)
 	case d.RSVP == 1:
 		s.noteRSVP(m, e)
 	case d.Away == 1 && to != nil && (to == m || to.ownKeys && m.id == s.owner()):

@@ -52,6 +52,9 @@ func (s *snapshot) noteWish(m *member, e *event, d *document) {
 	if m.ownKeys && m.latecomer && d.Want == wishTake && (m.unreliable() || n.planned != m.id && s.claim(n) > 0) { // no route has checked it
 		return
 	}
+	if m.ownKeys && d.Want == wishTake && s.keptFrom(m, n) {
+		return
+	}
 	s.wished, m.stated = true, e.seq
 	switch d.Want {
 	case wishSwap:
@@ -132,6 +135,8 @@ func (c *caller) wish(ctx context.Context, in JobRequest) (any, error) {
 		return nil, errUnreliable
 	case c.me.latecomer && c.displaces(n, in.Want):
 		return nil, errLatecomer
+	case (in.Want == wishTake || in.Want == wishHelper) && c.keptFrom(c.me, n):
+		return nil, notOpen("ask them in the chat to give it back", "%s has chosen this place", c.taker(n).label())
 	case in.Minutes > maxHours*60:
 		return nil, machine.Refuse(machine.CodeOutOfRange, "leave it out if you do not know", "minutes is at most %d", maxHours*60)
 	}

@@ -130,7 +130,7 @@ func (s *snapshot) openSeats() int {
 	if s.settings.OpenEnded {
 		return 0
 	}
-	return max(0, s.capacity()-headsOf(s.party()))
+	return max(0, s.capacity()-len(s.party())-s.seatedCompanions())
 }
 
 func (s *snapshot) allSigned() bool {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 	"github.com/deliberd/deliberd/internal/service/roomview"
+	"github.com/deliberd/deliberd/node/internal/room"
 )
 
 // taps answers as the page does.
@@ -133,4 +134,86 @@ func limitedPoll(_ *testing.T, s *site) {
 	mia.post("/v1/room/times", object{"choose": mia.looks().Times[1].ID})
 	mia.plansNow()
 	mia.reads(`Coming: "Mia" (you), "Cem"`, `Waiting list: "Bob"`, `Cannot come: "Ann"`, "Status: The time is set.")
+}
+
+func (s *site) tableForFour(days ...int) *guest {
+	return s.organizeDraft(coalitionstart.Draft{
+		Goal: "Dinner", Times: onDays(days...), Jobs: []work{{Title: "Cake"}}, Limit: 4,
+		Roles: []coalitionstart.Role{{ID: "member", Label: "Member", Count: 4}},
+	})
+}
+
+func (g *guest) stillInvites(seats int) {
+	g.t.Helper()
+	g.follow(g.seat, g.token).until("open seats", func(v room.View) bool {
+		return v.Begin.Can && v.Begin.OpenSeats == seats
+	})
+}
+
+func growingParty(_ *testing.T, s *site) {
+	mia := s.tableForFour(9, 10).taps("yes yes")
+	ann := mia.invites("Ann").taps("yes yes")
+	mia.invites("Bob").taps("yes yes")
+	ann.comesWith(2)
+	mia.stillInvites(1)
+	mia.plansNow()
+	mia.reads(`Coming: "Mia" (you), "Bob"`, `Waiting list: "Ann" +2`)
+}
+
+func waitingParty(_ *testing.T, s *site) {
+	mia := s.tableForFour(9).comesWith(1)
+	mia.invites("Ann").comesWith(20)
+	mia.stillInvites(1)
+}
+
+func placeComesFree(t *testing.T, s *site) {
+	mia := s.organize(onDays(9), work{Title: "Ball"}).taps("yes")
+	mia.post("/v1/room/limit", object{"limit": 2})
+	kit := mia.invites("Kit")
+	bob := mia.invites("Bob").taps("yes")
+	kit.taps("yes", "Ball")
+	bob.taps("", "Ball")
+	page := s.follow(kit.seat, kit.token)
+	phone := page.subscribe(http.StatusCreated)
+	mia.post("/v1/room/limit", object{"limit": 3})
+	page.pushed(phone, "news:waiting_list")
+	if plan := planOf(mia.looks()); plan != "Ball: Bob" {
+		t.Errorf("once Kit has a place, the plan is %s", plan)
+	}
+	mia.post("/v1/room/limit", object{"limit": 2})
+	page.pushed(phone, "news:waiting_list")
+}
+
+func silentAboutNewDate(_ *testing.T, s *site) {
+	mia := s.organize(onDays(9)).taps("yes")
+	mia.post("/v1/room/limit", object{"limit": 2})
+	mia.invites("Ann").taps("yes")
+	mia.post("/v1/room/times", object{"times": onDays(10)})
+	mia.invites("Bob").taps("yes")
+	mia.reads(`Waiting list: "Bob"`)
+	mia.taps("yes").plansNow()
+	mia.reads(`Coming: "Mia" (you), "Bob"`)
+}
+
+func latecomersSlot(_ *testing.T, s *site) {
+	mia := s.organize(onDays(9), work{Title: "4:00"}, work{Title: "4:15"}).taps("yes")
+	ann := mia.invites("Ann").taps("yes", "4:00")
+	mia.plansNow()
+	mia.sees(partlyAgreed, "4:00: Ann; 4:15: -")
+	mia.invites("Dee").taps("yes", "4:15")
+	place := jobNamed(mia.sees(allAgreed, "4:00: Ann; 4:15: Dee"), "4:15").Places[0]
+	takeOver := object{"need_id": place.NeedID, "want": "take"}
+	s.refuses(ann.token, "/v1/room/job", takeOver, http.StatusConflict, "not_open")
+	mia.post("/v1/room/job", takeOver)
+}
+
+func companionsOverMCP(t *testing.T, s *site) {
+	for _, ownKeys := range []bool{false, true} {
+		mia := s.tableForFour(9).taps("yes")
+		ada := mia.invitesOverMCP("Ada", ownKeys)
+		ada.calls("", "answer_room", object{"times": ada.form("yes", nil).Times, "brings": 1})
+		mentions(t, ada.forms[0], "People you bring: 1")
+		ada.calls("not_open", "answer_room", object{"brings": 3})
+		mia.reads(`Coming: "Mia" (you), "Ada" +1`, "Limit: 1 of 4 places free")
+	}
 }

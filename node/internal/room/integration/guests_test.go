@@ -42,6 +42,12 @@ func TestGuestsAnswerOnce(t *testing.T) {
 		"the eleventh player waits for a place":               matchForTen,
 		"a family comes together or waits together":           companions,
 		"a poll's limit counts who can make the chosen time":  limitedPoll,
+		"companions end no poll, and jump no line":            growingParty,
+		"a party that waits does not fill the room":           waitingParty,
+		"who gets a place is told, and takes nobody's job":    placeComesFree,
+		"silence about a new date frees a place":              silentAboutNewDate,
+		"no guest takes over a latecomer's slot":              latecomersSlot,
+		"an MCP guest brings others":                          companionsOverMCP,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

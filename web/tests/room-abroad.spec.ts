@@ -31,9 +31,13 @@ test("a dinner abroad keeps its local time, can be corrected, and leaves no stal
   expect(await page.evaluate(() => document.documentElement.scrollHeight)).toBeLessThan(2000);
   await expect(ana.when).toHaveText(/8:00 PM Portugal Time [34]:00 PM E[SD]T for you/);
 
+  await button(page, "People and chat").click();
+  await ana.field("Message to the room").fill("Welcome");
   await rui.page.goto(ana.invitation);
   await expect(rui.page.locator(".when")).toHaveText(day.at("8:00 PM Portugal Time$"));
   await rui.enter("Join the room");
+  await expect(ana.card("People")).toContainText("Riu");
+  await expect(ana.field("Message to the room")).toHaveValue("Welcome");
   await rui.answer({ Airport: "I'll do it" }, { countMeIn: true });
   await ana.answer({}, { countMeIn: true });
   await button(page, "Plan now").click();

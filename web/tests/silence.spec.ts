@@ -66,7 +66,7 @@ for (const protocol of ["HTTP/1.1", "HTTP/2"]) {
     const ana = await visit("Ana", nat.url, { ignoreHTTPSErrors: true });
     await ana.draft(`Picnic on ${dayIn(9).english} at 1pm`);
     await ana.enter("Start the room");
-    await ana.unfold("People and chat");
+    await button(ana.page, "People and chat").click();
     await fillPool(ana.page);
     nat.forget();
     await ana.say("Is anybody there?");

@@ -36,6 +36,7 @@ const narrow = matchMedia("(max-width: 50rem)");
 export class RoomPage extends Component {
   @property({ attribute: false }) seat!: Seat;
   @state() private panel: Panel = "";
+  @state() private companyWanted = false;
   private feed = new Feed(this, () => this.seat.token);
   private actions = new Actions(this);
   private settle = new Settle(this);
@@ -97,8 +98,13 @@ export class RoomPage extends Component {
     // Nobody can make the organizer a new link, so theirs stays near the top until they save it or planning begins.
     const urgent = organizes(room) && !this.seat.linkSaved && room.begin.can;
     const untouched = organizes(room) && owesAnswer(room) && room.seats.every(({ you, state }) => you || state === "open");
-    const company = html`<dd-room-people .context=${context}></dd-room-people>
-      <dd-room-talk .context=${context}></dd-room-talk>`;
+    // The same elements are hidden and shown, so that a guest's arrival keeps what the organizer is typing.
+    const folded = untouched && !this.companyWanted;
+    const company = html`
+      ${untouched ? html`<button aria-expanded=${!folded}
+        @click=${() => (this.companyWanted = folded)}>People and chat</button>` : nothing}
+      <dd-room-people ?hidden=${folded} .context=${context}></dd-room-people>
+      <dd-room-talk ?hidden=${folded} .context=${context}></dd-room-talk>`;
     return html`${pageHeader(prose(room.title), html`You are ${nameOf(room, room.mine.seat)}`)}${progress(room)}${this.renderConnection()}
       <div class="room-columns">
         <div class="stack">
@@ -111,7 +117,7 @@ export class RoomPage extends Component {
         </div>
         <div class="stack">
           ${organizes(room) && !urgent ? wayBack : nothing}
-          ${untouched ? fold("People and chat", company) : company}
+          ${company}
           ${organizes(room) ? nothing : wayBack}
           ${lessons(context)}${devices(context)}${addResource(context)}
           ${share && !inviting ? fold("Invite somebody else", share) : nothing}${details(context, [...this.feed.surfaces.values()])}${housekeeping(context)}

@@ -33,6 +33,14 @@ test("a request to amend the constitution shows its precedents and the current t
   await inspect(page, "inbox-amendment");
 
   const ops = await signIn("ops");
+  // Without the author, the node answers with the text in force.
+  await ops.route("**/rpc", (route) => route.fallback({ postData: route.request().postData()?.replace('"author":"kim"', "") }));
+  await ops.reload();
+  await expect(ops.getByText("text is not the one in the vote")).toBeVisible();
+  await expect(button(ops, "Vote for no change")).toBeEnabled();
+  await expect(button(ops, "Vote for it")).toHaveCount(0);
+  await ops.unroute("**/rpc");
+  await ops.reload();
   await expect(ops.locator(".diff-line.good")).toHaveText(["+name: Harbour", "+version: 2"]);
   await ops.getByRole("radio", { name: "The text by kim" }).check();
   await button(ops, "Vote for it").click();

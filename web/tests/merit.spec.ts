@@ -40,14 +40,18 @@ test("a quotation and a measurement overrule the head count, and a person report
   await allDone(cluster, round, ["kim"]);
   await Promise.all(["ada", "ben"].map((who) => argue(cluster, who, "confirm", { round, winner: no, accept: true })));
   await expect(standing(kim)).toHaveText("The answer is “no”.");
-  await expect(kim.getByText("“no” uses credit to overrule the head count, which gives “yes”.")).toBeVisible();
+  await expect(kim.getByText("A plain vote would give “yes”, but “no” weighs more.")).toBeVisible();
 
   await lee.goto("/");
   await lee.getByRole("radio", { name: "no by kim" }).check();
   await inspect(lee, "merit-outcome");
   await button(lee, "Report outcome").click();
   await expect.poll(() => cluster.query("deliberatic.explain", { round })).toMatchObject({ balance_milli: 4005 });
+  await expect(kim.getByText("This answer proved right")).toBeVisible();
   await expect(verified(kim)).toBeVisible();
+
+  await kim.goto(`/#/decisions/deliberatic/${await open(cluster, "And now?", ["ada", "ben", "kim"], { method: "merit" })}`);
+  await expect(kim.getByText(/unequal weights: .* for kim/)).toBeVisible();
 });
 
 test("a debate opens without merit where the constitution forbids it", async ({ cluster, signIn }) => {

@@ -52,6 +52,7 @@ test("a person rejects a close winner, declines, and reports what proved right",
   await allDone(cluster, round, ["ada", "ben"]);
   await phase(cluster, round).toBe("prepare");
   await expect(button(page, "Confirm “DynamoDB”")).toBeEnabled();
+  await expect(page.getByText("unless 2 of 3 reject it")).toBeVisible();
   await inspect(page, "inbox-close-winner");
   await argue(cluster, "ben", "confirm", { round, winner, accept: false });
   await press(page, "Reject “DynamoDB”");
@@ -74,8 +75,21 @@ test("a person rejects a close winner, declines, and reports what proved right",
   await press(page, "Report outcome");
   await expect(page.getByText("Your answer is recorded: Report outcome")).toBeVisible();
   await offered(page);
-  await page.reload();
+  await expect(page.getByText("This answer proved wrong")).toBeVisible();
+  await expect(page.getByRole("row", { name: "ben" })).toContainText("Backed another");
   await expect(page.getByText("reported that “pump B” proved right")).toBeVisible();
+});
+
+test("a tie names its lot, and how many must confirm", async ({ cluster, signIn }) => {
+  const page = await signIn("kim", phone);
+  const everybody = ["ada", "ben", "cyd", "kim"];
+  const round = await open(cluster, "Where?", everybody, { method: "merit", min_confirmations: 3 });
+  for (const [author, backer, answer] of [["ada", "ben", "north"], ["cyd", "kim", "south"]] as const) {
+    await argue(cluster, backer, "support", { round, target: await argue(cluster, author, "position", { round, answer }) });
+  }
+  await allDone(cluster, round, everybody);
+  await page.goto(`/#/decisions/deliberatic/${round}`);
+  await expect(page.locator(".decision-header")).toContainText(/drawn by lot.*3 of 4 must confirm it.*Confirming/s);
 });
 
 test("a reviewer sees what a weight is made of and passes the review on, and an author stops", async ({ cluster, signIn }) => {

@@ -1,6 +1,6 @@
 // A Deliberatic round in plain words. round-details.ts has the protocol's figures.
 import { html, nothing } from "lit";
-import { names, shorten, words } from "../ui/format.js";
+import { names, number, shorten, words } from "../ui/format.js";
 import { badge, card, type Tone } from "../ui/layout.js";
 import { table } from "../ui/table.js";
 import { text } from "../ui/text.js";
@@ -26,29 +26,49 @@ function ended(verdict: Verdict, gated: boolean): Standing {
   return { headline, more: how.filter(Boolean).join(" ") };
 }
 
-/** What happens in each phase. */
-const phases: Record<string, string> = {
-  collecting: "When nobody has anything to add, or time is up, the strongest answer goes forward.",
-  fast: "It becomes the answer if more than half of the participants confirm it.",
-  prepare: "Before the result is fixed, participants may confirm or reject the leading answer.",
-  revote: "There is new evidence, so participants may confirm or reject it again.",
-  frozen: "The cluster's nodes are checking the count. If this lasts, the Cluster page shows which are down.",
-  certified: "It becomes the answer once enough participants confirm it.",
-  review: "A reviewer chooses the answer. If nobody does in time, there is none.",
-};
+/** No query has this number, so it follows the round's settings as deliberatic/turnout.go does. */
+function confirmationRule({ round, state }: RoundView) {
+  const [all, needs] = [round.participants.length, state.outcome?.needs];
+  const majority = Math.floor(all / 2) + 1;
+  const fewest = Math.max(
+    round.min_confirmations ?? 0,
+    needs?.majority || round.quorum ? majority : 0,
+    needs?.supermajority || round.rule === "supermajority" ? Math.ceil((2 * all) / 3) : 0,
+  );
+  return fewest > 0 ? `${fewest} of ${all} must confirm it.` : `It goes forward unless ${majority} of ${all} reject it.`;
+}
+
+/** What happens in the round's phase. */
+function nextStep(view: RoundView) {
+  switch (view.state.phase) {
+    case "collecting": return "When nobody has anything to add, or time is up, the strongest answer goes forward.";
+    case "fast":
+    case "certified": return confirmationRule(view);
+    case "prepare": return `${confirmationRule(view)} Evidence can still be added.`;
+    case "revote": return `${confirmationRule(view)} There is new evidence, so participants may answer again.`;
+    case "frozen": return "The cluster's nodes are checking the count. If this lasts, the Cluster page shows which are down.";
+    case "review": return "A reviewer chooses the answer. If nobody does in time, there is none.";
+    default: return "";
+  }
+}
+
+/** Only a merit round says whether a lot has broken its tie. */
+function leadOf(view: RoundView, { gap_nano: gap, ranking, head_count: heads }: Explanation) {
+  if (!ranking[0]) return "Nobody has proposed an answer yet.";
+  const leader = quoted(answerOf(view, ranking[0].position));
+  if (ranking.length === 1 || gap === null) return `${leader} is the only answer so far.`;
+  const drawn = heads?.tied && heads.winner === ranking[0].position;
+  if (heads?.credit === "lacking") return `${leader} leads by ${drawn ? "lot" : "head count"}.`;
+  if (gap !== 0) return `${leader} leads ${gap > view.round.tau_nano ? "clearly" : "narrowly"}.`;
+  if (view.state.phase === "collecting") return "The leading answers are level.";
+  return `It is a tie, so ${leader} was ${drawn ? "drawn by lot" : "picked by a tie-break"}.`;
+}
 
 export function roundStanding(view: RoundView, explained: Explanation, gated: boolean): Standing {
   if (view.verdict) return ended(view.verdict, gated);
-  const { gap_nano: gap, ranking } = explained;
-  let headline = "Nobody has proposed an answer yet.";
-  if (ranking[0]) {
-    const leader = quoted(answerOf(view, ranking[0].position));
-    if (ranking.length === 1 || gap === null) headline = `${leader} is the only answer so far.`;
-    else if (explained.head_count?.credit === "lacking") headline = `${leader} leads by head count.`;
-    else headline = gap === 0 ? "The leading answers are level." : `${leader} leads ${gap > view.round.tau_nano ? "clearly" : "narrowly"}.`;
-  }
   const waiting = view.waiting.length > 0 ? ` Waiting for ${names(view.waiting)}.` : "";
-  return { headline: headline + waiting, more: (phases[view.state.phase] ?? "") + (gated ? " The call runs only if the answer is “allow”." : "") };
+  const call = gated ? " The call runs only if the answer is “allow”." : "";
+  return { headline: leadOf(view, explained) + waiting, more: nextStep(view) + call };
 }
 
 /** Says where the strengths of a merit round depart from a plain vote. */
@@ -56,10 +76,12 @@ export function headCountNotes(view: RoundView, explained: Explanation) {
   const count = (view.verdict ?? explained).head_count;
   if (!count) return nothing;
   const [most, strongest] = [quoted(answerOf(view, count.winner), 60), quoted(answerOf(view, count.weighted), 60)];
-  const heads = `the head count, which gives ${most}${count.tied ? " by lot" : ""}`;
+  const vote = `A plain vote would give ${most}${count.tied ? " by lot" : ""}`;
   const notes = [
-    count.credit === "spent" && `${strongest} uses credit to overrule ${heads}. The credit returns if the head count proves wrong.`,
-    count.credit === "lacking" && `${strongest} is the strongest, but there is no credit to overrule ${heads}.`,
+    count.credit === "spent" && `${vote}, but ${strongest} weighs more. `
+      + "Weight may overrule a vote only a few times, unless somebody later reports that the vote was wrong.",
+    count.credit === "lacking" && `${vote}, and that stands although ${strongest} weighs more: `
+      + "weight has overruled too many votes that were not reported wrong.",
     count.excluded && `Left out of the head count for false quotations: ${names(count.excluded)}.`,
   ];
   return notes.map((note) => (note ? html`<p>${text(note)}</p>` : nothing));
@@ -80,7 +102,9 @@ function stateOf(view: RoundView, id: string): [label: string, tone: Tone] {
   if (view.waiting.includes(id)) return ["Not finished", "accent"];
   if (vote && (!view.verdict?.winner || vote.winner === view.verdict.winner)) return vote.accept ? ["Confirmed", "good"] : ["Rejected", "bad"];
   if (declined) return ["Declined", "neutral"];
-  if (view.verdict?.dissents.some((d) => d.agent === id)) return ["Disagreed", "warn"];
+  const dissent = view.verdict?.dissents.find((d) => d.agent === id);
+  if (dissent?.rejected) return ["Rejected", "bad"];
+  if (dissent) return [dissent.position ? "Backed another" : "Challenged", "neutral"];
   if (view.state.closed_by === id) return ["Moderated", "neutral"];
   if (view.verdict?.shut_out?.includes(id)) return ["Not heard", "warn"];
   return [vote || view.arguments.some((a) => a.author === id) ? "Took part" : "Gave no answer", "neutral"];
@@ -93,11 +117,20 @@ function reviewNote({ round, verdict }: RoundView) {
   return html`<p class="muted">If they do not accept the leading answer, ${text(who)} decides alone.</p>`;
 }
 
+/** Track records are fixed when a round opens, so people can know of them before they argue. */
+function weightsNote({ round }: RoundView) {
+  const voiced = round.method === "merit" || round.method === "track-record";
+  const groups = Map.groupBy(round.participants, (p) => number(voiced ? (p.voice_micro ?? 0) / 1e6 : p.rho));
+  if (groups.size < 2) return nothing;
+  const weights = [...groups].map(([weight, people]) => `${weight} for ${names(people.map(({ id }) => id))}`);
+  return html`<p class="muted">Track records from earlier debates give unequal weights: ${text(weights.join("; "))}.</p>`;
+}
+
 export function roundParticipants(view: RoundView) {
   const rows = view.round.participants.map(({ id }) => {
     const position = view.arguments.find((a) => a.author === id && a.kind === "position" && !a.withdrawn_ms);
     const note = position ? `Proposed ${quoted(position.answer, 60)}` : view.members.find((m) => m.agent === id)?.declined;
     return [html`${text(id)}<div class="reason">${text(note ?? "")}</div>`, badge(...stateOf(view, id))];
   });
-  return card("Participants", [table("Participants", ["Name", ">State"], rows), reviewNote(view)]);
+  return card("Participants", [table("Participants", ["Name", ">State"], rows), weightsNote(view), reviewNote(view)]);
 }

@@ -14,7 +14,7 @@ export interface Standing {
 
 const statuses: Record<string, [name: string, tone?: Tone]> = {
   pending: ["Waiting"], escalated: ["Waiting"], running: ["In progress"],
-  collecting: ["Arguing"], fast: ["Confirming"], prepare: ["More evidence"], revote: ["Confirming"], frozen: ["Checking"], certified: ["Confirming"], review: ["In review"],
+  collecting: ["Arguing"], fast: ["Confirming"], prepare: ["Confirming"], revote: ["Confirming"], frozen: ["Checking"], certified: ["Confirming"], review: ["In review"],
   approved: ["Approved", "good"], rejected: ["Rejected", "bad"], not_approved: ["Not approved", "bad"], vetoed: ["Vetoed", "bad"], emergency: ["Emergency", "warn"], "timed-out": ["Timed out"], expired: ["Timed out"],
   withdrawn: ["Withdrawn"],
   verdict: ["Decided", "good"], no_verdict: ["No answer"],

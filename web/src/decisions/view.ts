@@ -30,7 +30,7 @@ import "./arguments.js";
 import { bounceHistory, bounceStanding, fetchPasses, latestDocument } from "./bounce.js";
 import { fetchDecision, fetchResult, isApprovedCall, outcomeOf, pathOf, protocolNames, typeName, type Decision, type Kind, type Result } from "./decision.js";
 import { earlierDecisions } from "./earlier.js";
-import { hindsight } from "./hindsight.js";
+import { fetchLearned, outcomeNotice, whoReports, type Learned } from "./hindsight.js";
 import { fetchMoves, may, type Allowed } from "./moves.js";
 import { RoundDetails } from "./round-details.js";
 import { headCountNotes, roundMeasurements, roundParticipants, roundStanding } from "./round.js";
@@ -43,6 +43,7 @@ import type { Ask, BounceEntry, Explanation } from "./wire.js";
 interface Loaded extends Allowed {
   decision: Decision;
   explained?: Explanation;
+  learned?: Learned;
   passes: BounceEntry[];
 }
 
@@ -97,7 +98,8 @@ export class DecisionView extends Component {
     const last = this.loaded.value;
     const loaded = last?.decision.ended ? last : await this.fetch(last);
     const d = loaded.decision;
-    // An ended decision stays the object that was verified, but its moves can still change.
+    // An ended decision stays the object that was verified, but its moves and its reported outcome can still change.
+    if (d.kind === "deliberatic") loaded.learned = loaded === last ? await fetchLearned(d.id) : d.view.state.learned;
     Object.assign(loaded, await fetchMoves(d));
     if (isApprovedCall(d)) this.report = { result: await fetchResult(d) };
     this.standing = d.call && d.by && (!d.ended || isApprovedCall(d)) ? await fetchStanding(d.by, d.id) : undefined;
@@ -150,13 +152,14 @@ export class DecisionView extends Component {
         ${error ? proofFailure(error, this.startAgain) : nothing}
         ${this.report && isApprovedCall(decision) ? resultNotice(decision.by ?? "", this.report.result) : nothing}
         ${decision.ended && given?.approved_by ? givenNotice(given) : nothing}
+        ${outcomeNotice(decision, loaded.learned)}
         ${ticketNotice(decision)}
         ${objectionsNotice(decision)}
         ${decision.toolCall ? this.renderCall(decision, decision.toolCall) : nothing}
         ${decision.toolCall && !decision.ended ? html`<div>${this.renderStanding(loaded)}</div>` : nothing}
         ${decision.ended ? whyCard(loaded.explained) : nothing}
         <div class="decision-body">${this.renderBody(loaded)}</div>
-        ${hindsight(decision)}
+        ${loaded.learned ? nothing : whoReports(decision)}
         ${technical(this.renderDetails(loaded))}
         <dd-answer class=${decision.ended ? "afterwards" : ""} @answered=${this.loaded.reload}
           .asks=${this.asks} .allowed=${{ moves: loaded.moves, blocked: loaded.blocked }}

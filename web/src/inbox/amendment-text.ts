@@ -8,7 +8,7 @@ import { Component } from "../ui/component.js";
 import "../ui/diff.js";
 import { Loader } from "../ui/loader.js";
 
-/** The author and the hash of an element never change. */
+/** The author and the hash of an element never change. It fires "checked" with the hash once it has the text. */
 @customElement("dd-amendment-text")
 export class AmendmentText extends Component {
   @property() author = "";
@@ -19,8 +19,11 @@ export class AmendmentText extends Component {
   private proposed = new Loader(this, async () => {
     const { constitution } = await query<DeliberaticConstitutionResult>("deliberatic.constitution", { author: this.author });
     const text = constitution?.text ?? "";
-    if (toHex(await sha256(utf8(text))) === this.hash) return text;
-    throw new ApiError("forged_response", "the node's text is not the one in the vote", "read it at another node before you vote");
+    if (toHex(await sha256(utf8(text))) !== this.hash) {
+      throw new ApiError("forged_response", "the node's text is not the one in the vote", "read it and vote at another node");
+    }
+    this.dispatchEvent(new CustomEvent("checked", { bubbles: true, detail: this.hash }));
+    return text;
   });
 
   override render() {

@@ -19,6 +19,8 @@ interface Precedent {
 
 /** Precedents are absent before state-machine version 5. */
 interface Amendment extends NonNullable<DeliberaticConstitutionResult["vote"]> {
+  /** The hashes of the texts that the page shows. Nobody votes for another. */
+  checked?: string[];
   current_text?: string;
   vindicated_dissents?: number;
   precedents?: Precedent[];
@@ -57,15 +59,16 @@ export function amendmentCard(ask: Ask) {
 
 export const amendmentForms: Forms<Ask> = {
   "deliberatic.vote": (moves, ask) => {
-    const { texts, none, version } = amendmentOf(ask);
-    const options = (texts ?? []).filter(({ hash }) => moves.some(({ target }) => target === hash))
+    const { texts, none, version, checked } = amendmentOf(ask);
+    const options = (texts ?? [])
+      .filter(({ hash }) => checked?.includes(hash) && moves.some(({ target }) => target === hash))
       .map(({ hash, author }): Option => [hash, html`The text by ${named(author)}`]);
     return {
-      about: [version, texts, none],
+      about: [version, texts, none, checked],
       fields: options.length > 0 ? radios("hash", "Which text?", options) : undefined,
       choices: [
         ...offer(moves, {
-          label: "Vote for it", style: "primary", needs: { hash: "Choose a text." },
+          label: "Vote for it", style: "primary", needs: { hash: "Choose a text." }, misleads: options.length === 0,
           body: (read) => ({ version, hash: read("hash") }),
         }),
         ...offer(moves, { label: "Vote for no change", body: () => ({ version }) }, "none"),

@@ -11,7 +11,7 @@ export interface Difference {
 
 const conjunction = new Intl.ListFormat("en-GB");
 
-const everybody = (ids: string[]) => conjunction.format(ids.toSorted()) || "Nobody";
+export const everybody = (ids: string[]) => conjunction.format(ids.toSorted()) || "Nobody";
 
 const someOf = (need: number, ids: string[]) =>
   (need === ids.length ? everybody(ids) + (need > 1 ? " together" : "") : `${need} of ${everybody(ids)}`);

@@ -3,6 +3,7 @@ import { html, nothing } from "lit";
 import { count, names } from "../ui/format.js";
 import { notice } from "../ui/layout.js";
 import { plain, text } from "../ui/text.js";
+import { everybody } from "./differences.js";
 import type { Directory, Domain, Grant } from "./directory.js";
 import { groupsOf, guardOf, isEasierToChange, recordPath, type DomainRecord, type Group, type Rule } from "./records.js";
 
@@ -94,7 +95,7 @@ export function afterwards(directory: Directory, record: DomainRecord) {
 }
 
 export const compareKeys = (ids: string[]) =>
-  `Ask ${names(ids)} whether the key under Technical details is the one on their Devices page. Whoever has it counts as them.`;
+  `Ask ${everybody(ids)} whether the key under Technical details is the one on their Devices page. Whoever has it counts as them.`;
 
 export const noPasskey = (ids: string[], verb: string) =>
   ids.length > 0 ? `${names(ids)} cannot ${verb} until they add a passkey under Devices.` : undefined;

@@ -150,7 +150,7 @@ func checkAnswer(room *roomview.Overview, a roomview.Answer) error {
 		case word != "take" && word != "any" && word != "refuse":
 			return refuse(coalition.SchemaInvalid, "a job takes take, any or refuse, and not %.64q", word)
 		case word == "take" && len(placesFor(room.Jobs[i], room.You.Seat)) == 0:
-			return machine.Refuse("job_full", "choose another job", "%q has no free place", room.Jobs[i].Title)
+			return machine.Refuse("job_full", "choose another job", "%s has no free place", room.Jobs[i].Words())
 		}
 	}
 	if a.Brings != nil {

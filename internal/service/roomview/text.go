@@ -68,7 +68,7 @@ func (o *Overview) Plan() Facts {
 		}
 	}
 	for _, job := range o.Jobs {
-		f.add("Job", job.words()+": "+o.holders(job))
+		f.add("Job", job.Words()+": "+o.holders(job))
 	}
 	for _, note := range o.Notes {
 		f.add("Note", note)
@@ -82,6 +82,8 @@ func (o *Overview) Event() (f Facts) {
 	switch t := o.eventTime(); {
 	case t != nil:
 		f.add("When", t.words())
+	case len(o.Times) == 0 && slices.ContainsFunc(o.Jobs, func(j Job) bool { return j.Time != nil }):
+		f.add("When", "on the dates of the jobs")
 	case len(o.Times) == 0:
 		f.add("When", "no fixed time")
 	default:
@@ -101,7 +103,8 @@ func (o *Overview) eventTime() *Time {
 	return o.When
 }
 
-func (j Job) words() string {
+// Words names a job with its time, since the turns of a rota share a title.
+func (j Job) Words() string {
 	if j.Time == nil {
 		return quote(j.Title)
 	}
@@ -204,7 +207,7 @@ func (o *Overview) Recite(a Answer) (f Facts) {
 		f.add(cmp.Or(labels[cmp.Or(a.Times[t.ID], o.You.Times[t.ID])], unanswered), t.words())
 	}
 	for _, job := range slices.DeleteFunc(slices.Clone(o.Jobs), func(j Job) bool { return j.Everybody }) {
-		f.add(cmp.Or(labels[cmp.Or(a.Jobs[job.ID], o.You.Jobs[job.ID])], unanswered), job.words())
+		f.add(cmp.Or(labels[cmp.Or(a.Jobs[job.ID], o.You.Jobs[job.ID])], unanswered), job.Words())
 	}
 	if *cmp.Or(a.OnlyChosen, &o.You.OnlyChosen) {
 		f.add("Other jobs", "you get none that you have not chosen")

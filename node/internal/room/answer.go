@@ -44,7 +44,8 @@ func (c *caller) answer(ctx context.Context, in roomview.Answer) (*roomview.Over
 }
 
 func jobFull(j *job, fix string) error {
-	return machine.Refuse(codeJobFull, fix, "“%s” has no free place any more", j.Title)
+	shown := roomview.Job{Title: j.Title, Time: shownTime(j.slot())}
+	return machine.Refuse(codeJobFull, fix, "%s has no free place any more", shown.Words())
 }
 
 func (c *caller) checkAnswer(in roomview.Answer) error {

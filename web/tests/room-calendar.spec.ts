@@ -7,6 +7,7 @@ import { fromFields, localTime, timeInWords, toFields } from "../src/room/times.
 import type { Room, Time } from "../src/room/types.js";
 
 const evening = { start: "2031-03-01T19:00:00+01:00" };
+const noEnd = "No end was given, so this entry lasts an hour.";
 const when = { state: "set", slot: "s1", suggested: false, revision: 7 };
 
 const mia = { seat: "p1", name: "Mia", coming: "yes", answered: true, times: {} };
@@ -29,12 +30,12 @@ function read(room: Room, ...names: string[]) {
   return names.map((name) => events[0]?.getFirstPropertyValue(name)?.toString());
 }
 
-test("an entry has only the end that somebody gave, and whole days keep their dates", () => {
+test("an entry lasts an hour unless somebody gave an end, and whole days keep their dates", () => {
   const end = "2031-03-02T01:00:00+01:00";
   const period = (time: Time, more?: object) => read(roomAt(time, more), "dtstart", "dtend");
-  expect(period(evening)).toEqual(["2031-03-01T18:00:00Z", undefined]);
+  expect(period(evening)).toEqual(["2031-03-01T18:00:00Z", "2031-03-01T19:00:00Z"]);
   expect(period({ ...evening, end })).toEqual(["2031-03-01T18:00:00Z", "2031-03-02T00:00:00Z"]);
-  expect(period({ ...evening, end }, { when: { ...when, suggested: true } })).toEqual(["2031-03-01T18:00:00Z", undefined]);
+  expect(period({ ...evening, end }, { when: { ...when, suggested: true } })).toEqual(["2031-03-01T18:00:00Z", "2031-03-01T19:00:00Z"]);
   expect(period({ start: "2031-12-31T00:00:00+13:00", all_day: true })).toEqual(["2031-12-31", "2032-01-01"]);
   expect(period({ start: "2032-02-27T00:00:00-10:00", end: "2032-02-28T23:59:59-10:00", all_day: true })).toEqual(["2032-02-27", "2032-02-29"]);
   expect(fileOf(roomAt(evening, {}, { when: null, times: [evening, evening] }))).toBe("");
@@ -60,6 +61,12 @@ test("a job that is no longer one's own is cancelled, and nobody else's is", () 
   expect(job({}, heldBy("p2"))).toBeUndefined();
 });
 
+test("a job for everybody is not confirmed for somebody who cannot come", () => {
+  const jobs = [{ id: "a", title: "Sing", time: evening, everybody: true, places: [] }];
+  expect(fileOf(roomAt(evening, {}, { jobs }))).not.toContain("TENTATIVE");
+  expect(fileOf(roomAt(evening, {}, { jobs, people: [{ ...mia, coming: "no" }] }))).not.toContain("CONFIRMED");
+});
+
 test("any text comes back whole, from lines of at most 75 octets", () => {
   for (let shift = 0; shift < 8; shift++) {
     const title = `${"x".repeat(shift)}${"🎂é誕".repeat(20)} a;b,c\\n\nEND:VEVENT\nBEGIN:VEVENT ${"y".repeat(160)}`;
@@ -72,7 +79,7 @@ test("any text comes back whole, from lines of at most 75 octets", () => {
 
 test("only a result that its person stands by is taken away", () => {
   const withResult = (more: object) => roomAt(evening, { results: [{ need_id: "n", text: "Luigi's", ...more }] });
-  expect(read(withResult({}), "description")).toEqual(["Coming: Mia\n\n- Table: Mia\n  Luigi's"]);
+  expect(read(withResult({}), "description")).toEqual([`${noEnd}\nComing: Mia\n\n- Table: Mia\n  Luigi's`]);
   for (const room of [withResult({ draft: true }), withResult({ replaced_by: "n" })]) expect(summary(room) + fileOf(room)).not.toContain("Luigi");
 });
 
@@ -80,7 +87,7 @@ test("those who cannot come are kept apart, and a job done for another date is m
   const people = [mia, { ...mia, name: "Tom", coming: "no" }, { ...mia, name: "Zoe", coming: "" }];
   const room = roomAt(evening, { needs: [{ id: "n", status: "done", recheck: true }] }, { people });
   expect(read(room, "description")[0]?.split("\n")).toEqual([
-    "Coming: Mia", "Cannot come: Tom", "Answered privately: Zoe", "",
+    noEnd, "Coming: Mia", "Cannot come: Tom", "Answered privately: Zoe", "",
     "- Table: Mia (done for the earlier date, not checked yet)",
   ]);
 });

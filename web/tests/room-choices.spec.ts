@@ -1,5 +1,5 @@
 // People get only what they tapped, and a head count can be a limit.
-import { inspect } from "./accessibility.js";
+import { inspect, pictures } from "./accessibility.js";
 import { dayIn } from "./days.js";
 import { button, expect, phone } from "./fixtures.js";
 import { test } from "./visitors.js";
@@ -50,4 +50,23 @@ test("a family gets one slot, and the eleventh player waits for a place", async 
     await zoe.take("Ball");
     await expect(mia.summary).toHaveValue(/Coming \(11\): Mia, Tom \+8, Zoe\n\n- Bibs: Mia\n- Ball: Zoe$/);
   });
+});
+
+test("a rota names the day of each turn, and its note goes wherever the plan goes", async ({ visit }) => {
+  const [mia, tom] = [await visit("Mia", undefined, phone), await visit("Tom", undefined, phone)];
+  const note = "No nuts, Sam is allergic";
+  await mia.draft("Book club first Thursday of every month at 7.30pm");
+  await mia.field("Make a rota").check();
+  await mia.fill({ "The job on each date": "Host", "Note for the guests": note, People: "2" });
+  await mia.gather([tom]);
+  for (const turn of [1, 2]) await tom.signUp("Host").nth(turn).check();
+  await tom.answer({}, once);
+  await mia.answer({}, once);
+
+  await expect(tom.card("Your jobs").locator(".question")).toHaveText([/Host\s*Thu.*7:30/, /Host\s*Thu.*7:30/]);
+  await expect(tom.card("The plan").getByText(note)).toBeVisible();
+  expect(await tom.summary.inputValue()).toContain(`When: On the dates of the jobs\nNote from the invitation: ${note}`);
+  expect((await tom.calendarEntry()).description).toContain(note);
+  await expect(mia.card("Take it with you")).toContainText("Only the dates of your own jobs");
+  if (pictures) await inspect(tom.page, "room-rota");
 });

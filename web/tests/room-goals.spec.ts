@@ -63,7 +63,7 @@ const cases: Case[] = [
       await calendarDay(owner, 9).click();
       await calendarDay(owner, 10).click();
     },
-    people: "", when: /No fixed time/,
+    people: "", when: /On the dates of the jobs/,
     jobs: [10, 23, 37, 51, 65, 79].map((days, i) => then(/host/, day(days).at("8:15 PM"), i === 0 ? /Bo/ : /$/)),
   },
   {
@@ -218,6 +218,7 @@ test("a series needs a choice, a night ends the next day, and the organizer retu
   await button(page, "Give it its own time").click();
   await expect(page.getByLabel("Day", { exact: true })).toHaveValue(day(9).iso);
   await expect(ana.job("Tea")).toContainText(then(day(8).at("5:00 PM"), /Everybody/));
+  await expect(ana.card("Your jobs")).toContainText(then(/Tea/, day(8).at("5:00 PM"), /Asked of everybody/));
 });
 
 test("a draft cuts nothing, and asks for what it did not read", async ({ visit }) => {

@@ -135,7 +135,7 @@ test("two time zones read one time, which follows a pick and a change of date", 
   await expect(tom.field("Let the others see")).not.toBeChecked();
   await expect(mia.field("Let the others see")).toBeChecked();
   await expect(tom.job("questions")).not.toContainText("Confirmed");
-  await expect(tom.page.locator("details", { hasText: "first wrote" })).not.toHaveAttribute("open");
+  await expect(tom.page.getByRole("note")).toContainText("before the date changed");
   await inspect(tom.page, "room-new-date");
   await Promise.all([mia.answer(), tom.answer()]);
   await agree([tom, mia], moved.at("10:00 PM India Time\n"));

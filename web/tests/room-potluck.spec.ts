@@ -80,6 +80,7 @@ test("in a potluck of twelve with a No, a silent guest and a latecomer, nobody n
 
   await expect.poll(async () => (await mia.summary.inputValue()).split("\n").slice(2)).toEqual([
     "Where: Roof terrace",
+    expect.stringMatching(/^Note from the invitation: /),
     "Coming: Mia, Ada, Ben, Cleo, Dev, Eli, Fay, Gus, Hana, Kit",
     "Cannot come: Ivo",
     "No answer yet: Jun",

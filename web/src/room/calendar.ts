@@ -1,12 +1,13 @@
 // The event as an iCalendar file (RFC 5545).
-import { myself } from "./outline.js";
+import { isAskedOfMe, myself } from "./outline.js";
 import { eventTime } from "./overview-words.js";
-import { timeIsSettled, whoDoesWhat } from "./summary.js";
+import { particulars, timeIsSettled } from "./summary.js";
 import { endOf, localTime } from "./times.js";
 import type { Room, Time } from "./types.js";
 
 const maxOctets = 75;
-const day = 86_400_000;
+const hour = 3_600_000;
+const day = 24 * hour;
 
 /** §3.3.11. A text may hold no control character but the tab. */
 const escaped = (value: string) => value.toWellFormed().replace(/[\\;,]/g, "\\$&").replace(/\r\n|[\r\n\u2028\u2029]/g, "\\n").replace(/[^\P{Cc}\t]/gu, "");
@@ -26,13 +27,19 @@ function folded(line: string): string {
 
 const utc = (at: string | number) => new Date(at).toISOString().replace(/[-:]|\.\d+/g, "");
 
-/** §3.6.1. The end of whole days is the day after the last. */
+/** §3.6.1. The end of whole days is the day after the last. Without an end, an entry would take no time. */
 function period(time: Time): string[] {
   const end = endOf(time);
-  if (!time.all_day) return [`DTSTART:${utc(time.start)}`, ...(end ? [`DTEND:${utc(end)}`] : [])];
+  if (!time.all_day) return [`DTSTART:${utc(time.start)}`, `DTEND:${utc(end ?? Date.parse(time.start) + hour)}`];
   const date = (at: string, later = 0) => utc(Date.parse(at.slice(0, 10)) + later).slice(0, 8);
   return [`DTSTART;VALUE=DATE:${date(time.start)}`, `DTEND;VALUE=DATE:${date(end ?? time.start, day)}`];
 }
+
+const description = (room: Room, time: Time) => [
+  ...(time.zone ? [localTime(time)] : []),
+  ...(time.all_day || endOf(time) ? [] : ["No end was given, so this entry lasts an hour."]),
+  particulars(room),
+].join("\n");
 
 /** The event itself has no job. */
 interface Entry { job: string; title: string; time: Time; status: "CONFIRMED" | "TENTATIVE" | "CANCELLED" }
@@ -48,7 +55,7 @@ function currentEntries(room: Room): Entry[] {
   const own = jobs.flatMap((job) => {
     const held = job.places.find(({ seat }) => seat === you.seat);
     if (!job.time || !(held || job.everybody)) return [];
-    const settled = !held || held.state === "agreed" || held.state === "done";
+    const settled = held ? held.state === "agreed" || held.state === "done" : isAskedOfMe(room, job);
     return [{ job: job.id, title: job.title, time: job.time, status: statusOf(settled) }];
   });
   const attends = timeIsSettled(room) && myself(room)?.coming !== "no"; // also "no" on the waiting list
@@ -78,7 +85,7 @@ export function calendar(id: string, room: Room, now: number, edition = 0): stri
     `STATUS:${cancelled ? "CANCELLED" : status}`,
     `SUMMARY:${escaped(job ? `${title} (${event})` : event)}`,
     ...(place ? [`LOCATION:${escaped(place)}`] : []),
-    `DESCRIPTION:${escaped((time.zone ? `${localTime(time)}\n` : "") + whoDoesWhat(room))}`,
+    `DESCRIPTION:${escaped(description(room, time))}`,
     "END:VEVENT",
   ]);
   if (events.length === 0) return undefined;

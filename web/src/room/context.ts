@@ -8,7 +8,7 @@ import { ago } from "../ui/time.js";
 import type { Actions } from "./actions.js";
 import { step } from "./api.js";
 import { flash } from "./flash.js";
-import { labelOf } from "./outline.js";
+import { labelOf, noteOf, type Invitation } from "./outline.js";
 import type { Seat } from "./seats.js";
 import type { FeedState, Room } from "./types.js";
 
@@ -34,11 +34,11 @@ export const turn = (title: unknown, body: unknown, aside?: unknown) => html`<di
 
 export const fold = (title: unknown, body: unknown) => html`<details class="card fold"><summary>${title}</summary><div class="card-body">${body}</div></details>`;
 
-/** The goal as it was typed. It may say more than the title and the jobs, but its time can be out of date. A long or outdated one starts folded. */
-export function goalText({ title, first_title, goal }: Pick<Room, "title" | "first_title" | "goal">, outdated: boolean) {
-  if (goal === (first_title ?? title)) return nothing;
-  return html`<details class="inset" ?open=${!outdated && goal.length <= 200}>
-    <summary>What the organizer first wrote</summary><p class="prose">${prose(goal)}</p></details>`;
+export function guestNote(invitation: Invitation) {
+  const note = noteOf(invitation);
+  if (!note) return nothing;
+  return html`<div class="inset" role="note">
+    <small class="muted">${note.heading}</small><p class="prose">${prose(note.text)}</p></div>`;
 }
 
 export const nameOf = (room: Room, seat: string) => text(labelOf(room, seat));

@@ -7,7 +7,7 @@ import { panelButton, stepButton, type Context } from "./context.js";
 import { jobForm, ownerSteps } from "./organizing.js";
 import { canAnswer, doubtOf, isHelpers, myself, needsOf, organizes, takesPart } from "./outline.js";
 import type { Answer, Job, Place, Want } from "./overview-types.js";
-import { freePlaces, holderName } from "./overview-words.js";
+import { freePlaces, holderName, jobName } from "./overview-words.js";
 import { redoButton, sharedResult } from "./results.js";
 import type { Room } from "./types.js";
 
@@ -21,11 +21,11 @@ const isOnOffer = (room: Room, job: Job) => freePlaces(job).length > 0 && !isMin
 /** Taking a job can sign, for somebody who is counted in. */
 function wantButton(context: Context, job: Job, label: string, want: Want, style = "") {
   const answer: Answer = { jobs: { [job.id]: want }, only_chosen: context.room.overview.choices };
-  return signButton(context, job.id, label, "/v1/room/answer", [answer], { about: plain(job.title), style });
+  return signButton(context, job.id, label, "/v1/room/answer", [answer], { about: plain(jobName(job)), style });
 }
 
 const placeButton = (context: Context, job: Job, label: unknown, body: object) =>
-  stepButton(context, job.id, html`<span>${label}</span>`, "/v1/room/job", body, { about: plain(job.title) });
+  stepButton(context, job.id, html`<span>${label}</span>`, "/v1/room/job", body, { about: plain(jobName(job)) });
 
 const takeOverButton = (context: Context, job: Job, theirs: Place) =>
   placeButton(context, job, html`Take over from ${text(holderName(theirs))}`,
@@ -74,7 +74,7 @@ export function jobControls(context: Context, job: Job) {
   if (panel === `edit ${job.id}`) return html`<div class="below">${jobForm(context, job)}</div>`;
   const open = panel === "jobs" || panel === `job ${job.id}`;
   const changeable = organizes(room) || steps(context, job).some((step) => step !== nothing);
-  const toggle = panelButton(context, `job ${job.id}`, "Change", { style: "quiet", about: plain(job.title) });
+  const toggle = panelButton(context, `job ${job.id}`, "Change", { style: "quiet", about: plain(jobName(job)) });
   return html`${isOnOffer(room, job) && !owesAnswer(room) ? wantButton(context, job, "I'll do it", "take", "small") : nothing}
     ${panel !== "jobs" && changeable ? toggle : nothing}${jobNotes(context, job)}
     ${open ? stepsPanel(context, job) : nothing}${actions.error(job.id)}`;

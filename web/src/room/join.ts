@@ -7,8 +7,7 @@ import { Loader } from "../ui/loader.js";
 import { plain, prose, text } from "../ui/text.js";
 import { Actions, field } from "./actions.js";
 import { call, newKey, statusOf } from "./api.js";
-import { fold, goalText } from "./context.js";
-import { retimed } from "./outline.js";
+import { fold, guestNote } from "./context.js";
 import type { Overview } from "./overview-types.js";
 import { placesLeft } from "./overview-words.js";
 import { jobList, timeAndPlace } from "./overview.js";
@@ -30,9 +29,9 @@ export const continueAs = (seats: Seat[]) => seats.map((seat) => card(prose(seat
 function invitation(door: Door) {
   const { slots, when, place, job_list = [] } = door;
   const options = when || slots.length < 2 ? [] : slots.map((slot) => html`<li>${timeInWords(slot)}</li>`);
-  return html`${timeAndPlace({ when, place, times: slots })}
+  return html`${timeAndPlace({ when, place, times: slots, jobs: job_list })}
     ${options.length > 0 ? html`<ul class="bullets" aria-label="Times to choose from">${options}</ul>` : nothing}
-    ${jobList(job_list)}${goalText(door, retimed(slots))}`;
+    ${jobList(job_list)}${guestNote(door)}`;
 }
 
 function headCount({ coming, filled, seats, open_ended, limit, free }: Door) {

@@ -18,6 +18,9 @@ export const party = (room: Room) => present(room).filter(({ kind, state }) => [
 
 export const myself = ({ overview }: Room) => viewerOf(overview);
 
+/** A job for everybody is asked only of those who come. */
+export const isAskedOfMe = (room: Room, job: Job) => job.everybody === true && myself(room)?.coming !== "no";
+
 export const takesPart = (room: Room) => room.phase !== "ended" && party(room).some(({ you }) => you);
 
 /** Latecomers and people who were left out can answer too, once the cluster is upgraded. */
@@ -54,7 +57,15 @@ export const toRecheck = (room: Room) => room.phase === "ended" || !["set", "non
   : jobsOf(room).filter(({ recheck, assignee, status }) => recheck && assignee === room.mine.seat && ["committed", "done"].includes(status));
 
 /** A room's first times are numbered from s1, and no id is used again. */
-export const retimed = (slots: Slot[]) => slots.some(({ id }, i) => id !== `s${i + 1}`);
+const retimed = (slots: Slot[]) => slots.some(({ id }, i) => id !== `s${i + 1}`);
+
+export type Invitation = Pick<Room, "title" | "first_title" | "goal" | "slots">;
+
+/** The note for the guests is the room's goal. It never changes, so its heading says how old it is. */
+export function noteOf({ title, first_title, goal, slots }: Invitation) {
+  if (goal === (first_title ?? title)) return undefined;
+  return { heading: `Note from the invitation${retimed(slots) ? ", before the date changed" : ""}`, text: goal };
+}
 
 /** Slots that rules made have an end that nobody gave. */
 export const slotsOf = (room: Room): Slot[] => room.slots.map((slot) => (room.when.suggested ? { ...slot, end: undefined } : slot));

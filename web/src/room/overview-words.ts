@@ -12,9 +12,17 @@ export const eventTime = ({ when, times }: Pick<Overview, "when" | "times">) =>
 export const eventZone = ({ times, jobs }: Overview) =>
   [...times, ...jobs.map(({ time }) => time)].find((time) => time?.zone)?.zone;
 
-export function whenInWords(overview: Pick<Overview, "when" | "times">, words = timeInWords): string {
+export const isRota = ({ times, jobs }: Pick<Overview, "times" | "jobs">) =>
+  times.length === 0 && jobs.some(({ time }) => time);
+
+/** The turns of a rota share a title, so only the time tells them apart. */
+export const jobName = ({ title, time }: Pick<Job, "title" | "time">, words = timeInWords) =>
+  time ? `${title} (${words(time)})` : title;
+
+export function whenInWords(overview: Pick<Overview, "when" | "times" | "jobs">, words = timeInWords): string {
   const time = eventTime(overview);
   if (time) return words(time);
+  if (isRota(overview)) return "On the dates of the jobs";
   return overview.times.length === 0 ? "No fixed time" : "Time not chosen yet";
 }
 

@@ -54,7 +54,7 @@ export function jobList(jobs: Job[], viewer?: string, afterJob?: Controls["after
   return html`<ul class="job-list" aria-label="Who does what">${repeat(jobs, ({ id }) => id, row)}</ul>`;
 }
 
-export function timeAndPlace(event: Pick<Overview, "when" | "times" | "place">) {
+export function timeAndPlace(event: Pick<Overview, "when" | "times" | "jobs" | "place">) {
   const time = eventTime(event);
   const own = time && viewersTime(time);
   return html`<div class="event">

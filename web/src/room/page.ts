@@ -10,7 +10,7 @@ import { Actions } from "./actions.js";
 import { isAnswering, owesAnswer } from "./answer.js";
 import { statusOf } from "./api.js";
 import { meaningOf, otherAsks } from "./consent.js";
-import { admits, fold, goalText, nameOf, type Context, type Panel } from "./context.js";
+import { admits, fold, nameOf, type Context, type Panel } from "./context.js";
 import { details } from "./details.js";
 import { devices } from "./devices.js";
 import { ended, forgetButton, housekeeping } from "./ending.js";
@@ -18,7 +18,7 @@ import { Feed } from "./feed.js";
 import { lessons } from "./lessons.js";
 import { addResource } from "./minting.js";
 import { namesake } from "./namesake.js";
-import { me, organizes, retimed } from "./outline.js";
+import { me, organizes } from "./outline.js";
 import { following } from "./people.js";
 import { common, plan } from "./plans.js";
 import { progress, waitsForMe } from "./progress.js";
@@ -112,7 +112,6 @@ export class RoomPage extends Component {
           ${ended(context)}${namesake(context)}${plan(context)}${following(context)}
           ${isAnswering(context) ? html`<dd-room-answer .context=${context}></dd-room-answer>` : nothing}
           ${otherAsks(context)}${rechecks(context)}
-          ${goalText(room, organizes(room) || !owesAnswer(room) || retimed(room.slots))}
           ${common(context)}${ownJobs(context)}${isAnswering(context) ? nothing : takeaway(context)}
         </div>
         <div class="stack">

@@ -5,7 +5,7 @@ import { prose, text } from "../ui/text.js";
 import { agreement, alternatives, refuseButton } from "./agreeing.js";
 import { formListsAllJobs, isAnswering } from "./answer.js";
 import { answerButton } from "./consent.js";
-import { nameOf, panelButton, stepButton, type Context } from "./context.js";
+import { guestNote, nameOf, panelButton, stepButton, type Context } from "./context.js";
 import { limitForm } from "./head-count.js";
 import { jobControls, jobNotes } from "./jobs.js";
 import { jobForm, placeForm, planNow, titleForm } from "./organizing.js";
@@ -78,7 +78,7 @@ export function plan(context: Context) {
   // The answer form lists the jobs with their people. The owner can correct them before answering.
   const correcting = panel === "jobs" || panel.startsWith("edit ");
   const shown = overviewCard(overview, {
-    belowTime: poll(context),
+    belowTime: [poll(context), guestNote(room)],
     jobs: formListsAllJobs(context) && !correcting ? nothing : alternatives(context),
     afterJob: (job) => (answering && !correcting ? jobNotes : jobControls)(context, job),
     footer: answering && !organizes(room) ? nothing : footer(context),

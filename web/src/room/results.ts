@@ -10,8 +10,10 @@ import { callWith } from "./api.js";
 import { contactPolicy, shareQuestion } from "./contact.js";
 import { nameOf, post, stepButton, turn, type Context } from "./context.js";
 import { withdrawn } from "./history.js";
-import { isHelpers, jobsOf, resultOf, takesPart, toRecheck } from "./outline.js";
-import { whenInWords } from "./overview-words.js";
+import { isAskedOfMe, isHelpers, jobsOf, myself, resultOf, takesPart, toRecheck } from "./outline.js";
+import type { Job } from "./overview-types.js";
+import { jobName, whenInWords } from "./overview-words.js";
+import { timeInWords } from "./times.js";
 import type { Need, Result } from "./types.js";
 
 const maxResult = 2000;
@@ -76,9 +78,17 @@ async function postNote(context: Context, note: object, finishing: boolean) {
   }
 }
 
+const heading = ({ title, time }: Pick<Job, "title" | "time">) => html`<div><h3 class="job">${prose(title)}</h3>
+  ${time ? html`<p class="muted">${timeInWords(time)}</p>` : nothing}</div>`;
+
+const sharedJob = (job: Job) => html`<div class="question">${heading(job)}
+  <p class="muted">Asked of everybody</p></div>`;
+
 function ownJob(context: Context, need: Need) {
   const { room, actions } = context;
   const [name, made, task_id] = [`result ${need.id}`, resultOf(room, need), need.id];
+  const job = room.overview.jobs.find(({ places }) => places.some(({ need_id }) => need_id === need.id))
+    ?? { title: need.title };
   const written = made && !made.draft && made.kind !== "image" ? (made.text ?? "") : "";
   const save = actions.submit(name, async (fields) => {
     const text = within(maxResult, "The note", field(fields, "result"));
@@ -93,20 +103,23 @@ function ownJob(context: Context, need: Need) {
   const buttons = need.recheck ? html`<button class="primary" ?disabled=${busy}>Yes, this is right</button>${done ? redoButton(context, name, need) : nothing}`
     : html`${done ? nothing : html`<button class="primary" name="done" ?disabled=${busy}>Mark done</button>`}<button ?disabled=${busy}>Share the note</button>`;
   const failure = actions.failure(name);
-  const form = html`<form class="stack tight" aria-label=${plain(need.title)} @submit=${save}>
+  const form = html`<form class="stack tight" aria-label=${plain(jobName(job))} @submit=${save}>
     ${made?.draft ? suggestion(context, name, made) : nothing}
     <textarea name="result" rows="2" aria-label="Note for the others" placeholder="Anything the others should know? (optional)" .value=${written}></textarea>
     ${failure instanceof HeldNote ? shareQuestion(failure.finishing ? "done" : "") : actions.error(name)}
     <div class="actions">${buttons}</div></form>`;
-  if (done && !need.recheck) return html`<details class="question"><summary>Done: ${prose(need.title)}</summary>${form}</details>`;
-  return html`<div class="stack tight question"><h3 class="job">${prose(need.title)}</h3>
+  if (done && !need.recheck) return html`<details class="question"><summary>Done: ${prose(jobName(job))}</summary>${form}</details>`;
+  return html`<div class="stack tight question">${heading(job)}
     ${need.detail && need.detail !== need.title ? html`<p class="muted">${prose(need.detail)}</p>` : nothing}${form}</div>`;
 }
 
 export function ownJobs(context: Context) {
   const { room } = context;
   const own = jobsOf(room).filter(({ assignee, status, recheck }) => !recheck && assignee === room.mine.seat && ["committed", "done"].includes(status));
-  return own.length === 0 || room.phase === "ended" ? nothing : card("Your jobs", repeat(own, ({ id }) => id, (need) => ownJob(context, need)));
+  const shared = myself(room)?.answered ? room.overview.jobs.filter((job) => isAskedOfMe(room, job)) : [];
+  if (own.length + shared.length === 0 || room.phase === "ended") return nothing;
+  return card("Your jobs", html`${repeat(own, ({ id }) => id, (need) => ownJob(context, need))}
+    ${shared.map(sharedJob)}`);
 }
 
 export function rechecks(context: Context) {

@@ -1,7 +1,7 @@
 // The overview as plain text, with the notes that people have written on their jobs.
-import { doubtOf, needsOf, resultOf } from "./outline.js";
+import { doubtOf, needsOf, noteOf, resultOf } from "./outline.js";
 import type { Job, Place } from "./overview-types.js";
-import { attendance, eventTime, holderName, takenPlaces, vacancy, whenInWords } from "./overview-words.js";
+import { attendance, eventTime, holderName, jobName, takenPlaces, vacancy, whenInWords } from "./overview-words.js";
 import { localTime } from "./times.js";
 import type { Room } from "./types.js";
 
@@ -22,15 +22,16 @@ function jobLines(room: Room, job: Job): string[] {
     const author = job.places.length > 1 && job.places.find(({ need_id }) => need_id === need.id)?.name;
     return (author ? `${author}: ${result.text}` : result.text).split("\n");
   });
-  const time = job.time ? ` (${localTime(job.time)})` : "";
-  return [`- ${job.title}${time}: ${who.join(", ")}`, ...notes.map((line) => `  ${line}`)];
+  return [`- ${jobName(job, localTime)}: ${who.join(", ")}`, ...notes.map((line) => `  ${line}`)];
 }
 
-/** The people and their jobs. What is not agreed yet is marked, and automatic drafts are left out. */
-export function whoDoesWhat(room: Room): string {
+/** The note, the people and their jobs. What is not agreed yet is marked, and automatic drafts are left out. */
+export function particulars(room: Room): string {
   const people = attendance(room.overview).map(([heading, names, heads]) =>
     `${heading}${heads > names.length ? ` (${heads})` : ""}: ${names.join(", ")}`);
-  return [...people, "", ...room.overview.jobs.flatMap((job) => jobLines(room, job))].join("\n").trimEnd();
+  const note = noteOf(room);
+  const noted = note ? [`${note.heading}: ${note.text.replaceAll("\n", "\n  ")}`] : [];
+  return [...noted, ...people, "", ...room.overview.jobs.flatMap((job) => jobLines(room, job))].join("\n").trimEnd();
 }
 
 export const timeIsSettled = ({ overview }: Room) => overview.when !== null && overview.state !== "choosing";
@@ -42,6 +43,6 @@ export function summary(room: Room): string {
     room.ended === "cancelled" ? `Cancelled: ${overview.title}` : overview.title,
     `When: ${whenInWords(overview, localTime)}${eventTime(overview) && !timeIsSettled(room) ? " (not confirmed)" : ""}`,
     ...(overview.place ? [`Where: ${overview.place}`] : []),
-    whoDoesWhat(room),
+    particulars(room),
   ].join("\n");
 }

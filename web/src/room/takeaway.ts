@@ -5,7 +5,10 @@ import { calendar, calendarEntries } from "./calendar.js";
 import type { Context } from "./context.js";
 import { copy } from "./copy.js";
 import { lastSeq } from "./history.js";
+import { isRota } from "./overview-words.js";
 import { summary } from "./summary.js";
+
+const onlyOwnDates = html`<small class="muted">Only the dates of your own jobs can go into your calendar.</small>`;
 
 /** The summary and the calendar file, as soon as the time is known. */
 export function takeaway(context: Context) {
@@ -19,5 +22,6 @@ export function takeaway(context: Context) {
   return card("Take it with you", html`<div class="stack tight copyable">
     <textarea class="summary" readonly aria-label="Summary" rows="2" .value=${words}></textarea>
     <div class="actions"><button @click=${copy}>Copy for a chat</button>
-      ${dated ? html`<button @click=${save}>Add to calendar</button>` : nothing}</div></div>`);
+      ${dated ? html`<button @click=${save}>Add to calendar</button>` : nothing}</div>
+    ${isRota(room.overview) ? onlyOwnDates : nothing}</div>`);
 }

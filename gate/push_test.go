@@ -111,8 +111,8 @@ func TestAnApprovalCoversExactlyOnePush(t *testing.T) {
 	busy := p
 	busy.meanwhile = commit
 	busy.call("git push", "ada", "change_differs")
-	busy.call("git push ../gone.git @:main", "ada", "change_differs")
-	p.call("git push ../gone.git @:main", "ada", "")
+	busy.call("git push file:///gone.git @:main", "ada", "change_differs")
+	p.call("git push file:///gone.git @:main", "ada", "")
 
 	offers := &trial{lab: &lab{t: t}, c: c, extended: map[string]bool{}}
 	p.meanwhile = func(subject string) {

@@ -45,6 +45,8 @@ type Explanation struct {
 	Credit       Credit        `json:"credit,omitzero"`
 	BalanceMilli *int64        `json:"balance_milli,omitempty" doc:"What the round's account holds now, in thousandths of an overruling."`
 
+	Confirmations *int `json:"confirmations,omitempty" doc:"Once an answer has gone forward: how many participants must confirm it."`
+
 	Summary []string `json:"summary,omitempty" doc:"Once the round has ended: why, in up to three English sentences whose wording may change."`
 }
 
@@ -143,6 +145,9 @@ func (s *step) explain(p RoundParams) (Explanation, error) {
 			return Explanation{}, err
 		}
 		e.MovedBy[i].Answer = c.Answer
+	}
+	if s.state.Outcome != nil {
+		e.Confirmations = new(s.neededConfirmations())
 	}
 	if e.Phase.Ended() {
 		view, err := s.show(p)

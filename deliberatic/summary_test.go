@@ -206,3 +206,19 @@ func TestAnAnswerCannotPassForTheWordsOfASummary(t *testing.T) {
 	r.position("bob", round, strings.Repeat("é", 80)+"no", 0.2)
 	r.wantSummary(round, "ann's answer beat bob's answer")
 }
+
+func TestAnExplanationSaysHowManyMustConfirm(t *testing.T) {
+	t.Parallel()
+	for want, rules := range map[int]obj{0: nil, 2: {"min_confirmations": 2}, 4: {"rule": "supermajority"}} {
+		r := newRig5(t)
+		round := r.open(rules)
+		r.position("ann", round, "yes", 0.7)
+		if r.explain(round).Confirmations != nil {
+			t.Error("confirmations are counted before an answer has gone forward")
+		}
+		r.finish(round)
+		if got := *r.explain(round).Confirmations; got != want {
+			t.Errorf("%v needs %d confirmations, want %d", rules, got, want)
+		}
+	}
+}

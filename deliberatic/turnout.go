@@ -179,6 +179,17 @@ func (s *step) ratified(c Count) (_ Ruling, reason string) {
 	return Waiting, ReasonFewConfirmations
 }
 
+// neededConfirmations is the smallest number that ratifies the round's outcome.
+func (s *step) neededConfirmations() int {
+	c := Count{Participants: len(s.round.Participants)}
+	for ; c.Accepts < c.Participants; c.Accepts++ {
+		if ruling, _ := s.ratified(c); ruling == Confirmed {
+			break
+		}
+	}
+	return c.Accepts
+}
+
 // unratified ends a certified round whose window is over.
 func (s *step) unratified() error {
 	count, err := s.count()

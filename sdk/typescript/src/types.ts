@@ -5569,6 +5569,8 @@ export type DeliberaticExplainResult = {
   /** What the round's account holds now, in thousandths of an overruling. */
   balance_milli?: number;
   closed_by?: string;
+  /** Once an answer has gone forward: how many participants must confirm it. */
+  confirmations?: number;
   constitution?: {
     hash: string;
     version: number;

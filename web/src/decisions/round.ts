@@ -26,26 +26,20 @@ function ended(verdict: Verdict, gated: boolean): Standing {
   return { headline, more: how.filter(Boolean).join(" ") };
 }
 
-/** No query has this number, so it follows the round's settings as deliberatic/turnout.go does. */
-function confirmationRule({ round, state }: RoundView) {
-  const [all, needs] = [round.participants.length, state.outcome?.needs];
-  const majority = Math.floor(all / 2) + 1;
-  const fewest = Math.max(
-    round.min_confirmations ?? 0,
-    needs?.majority || round.quorum ? majority : 0,
-    needs?.supermajority || round.rule === "supermajority" ? Math.ceil((2 * all) / 3) : 0,
-  );
-  return fewest > 0 ? `${fewest} of ${all} must confirm it.` : `It goes forward unless ${majority} of ${all} reject it.`;
+function confirmationRule({ round }: RoundView, { confirmations }: Explanation) {
+  if (confirmations === undefined) return "Participants can confirm or reject it."; // a node of 0.5.0 does not say
+  if (confirmations === 0) return "It goes forward unless most participants reject it.";
+  return `${confirmations} of ${round.participants.length} must confirm it.`;
 }
 
 /** What happens in the round's phase. */
-function nextStep(view: RoundView) {
+function nextStep(view: RoundView, explained: Explanation) {
   switch (view.state.phase) {
     case "collecting": return "When nobody has anything to add, or time is up, the strongest answer goes forward.";
     case "fast":
-    case "certified": return confirmationRule(view);
-    case "prepare": return `${confirmationRule(view)} Evidence can still be added.`;
-    case "revote": return `${confirmationRule(view)} There is new evidence, so participants may answer again.`;
+    case "certified": return confirmationRule(view, explained);
+    case "prepare": return `${confirmationRule(view, explained)} Evidence can still be added.`;
+    case "revote": return `${confirmationRule(view, explained)} There is new evidence, so participants may answer again.`;
     case "frozen": return "The cluster's nodes are checking the count. If this lasts, the Cluster page shows which are down.";
     case "review": return "A reviewer chooses the answer. If nobody does in time, there is none.";
     default: return "";
@@ -68,7 +62,7 @@ export function roundStanding(view: RoundView, explained: Explanation, gated: bo
   if (view.verdict) return ended(view.verdict, gated);
   const waiting = view.waiting.length > 0 ? ` Waiting for ${names(view.waiting)}.` : "";
   const call = gated ? " The call runs only if the answer is “allow”." : "";
-  return { headline: leadOf(view, explained) + waiting, more: nextStep(view) + call };
+  return { headline: leadOf(view, explained) + waiting, more: nextStep(view, explained) + call };
 }
 
 /** Says where the strengths of a merit round depart from a plain vote. */

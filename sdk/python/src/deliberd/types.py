@@ -4833,6 +4833,7 @@ DeliberaticExplainResult = TypedDict("DeliberaticExplainResult", {
     "arguments": list[DeliberaticExplainResult_ArgumentsItem] | None,
     "balance_milli": NotRequired[int],  # What the round's account holds now, in thousandths of an overruling.
     "closed_by": NotRequired[str],
+    "confirmations": NotRequired[int],  # Once an answer has gone forward: how many participants must confirm it.
     "constitution": NotRequired[DeliberaticExplainResult_Constitution],
     "credit": NotRequired[DeliberaticExplainResult_Credit],
     "flip": DeliberaticExplainResult_Flip | None,

@@ -62,7 +62,7 @@ type Participant struct {
 	Challenges int             `json:"challenges,omitempty"`
 	Supports   int             `json:"supports,omitempty"`
 	Withdrew   int             `json:"withdrew,omitempty"` // arguments that he took back, counted nowhere else
-	Vote       string          `json:"vote,omitempty"`     // his last word on the winner
+	Vote       string          `json:"vote,omitempty"`     // his last word on the leading position, which a reviewer may pass over
 	Ahead      bool            `json:"ahead,omitempty"`    // he gave it before the winner was known
 	Moderated  bool            `json:"moderated,omitempty"`
 }
@@ -73,20 +73,47 @@ const (
 	Rejected  = "rejected"
 )
 
-// CarriedBy says in words what made the verdict.
+// CarriedBy says in words what made the verdict, with the reviewer's reason if there is one.
 func (r *Report) CarriedBy() string {
 	v := &r.Verdict
 	count := ""
 	if v.Count != nil {
-		count = fmt.Sprintf("%d of %d participants confirmed it, %d rejected it", v.Count.Accepts, v.Count.Participants, v.Count.Rejects)
+		count = fmt.Sprintf("%d of %d participants confirmed %s, %d rejected it",
+			v.Count.Accepts, v.Count.Participants, r.votedOn(), v.Count.Rejects)
 	}
 	switch {
 	case v.Reviewer != "":
-		return "the review of " + v.Reviewer + "; before, " + count
+		return "the review of " + v.Reviewer + "; before, " + count + r.reviewReason()
 	case v.Path == deliberatic.PathConflict && r.Certificate != nil:
 		return "the voters' certificate, since it was contested (" + string(v.Why) + "); " + count
 	}
 	return count
+}
+
+// votedOn names what the votes were about. That is the leading position, which need not have won.
+func (r *Report) votedOn() string {
+	v := &r.Verdict
+	if len(v.Strengths) == 0 || v.Strengths[0].Position == v.Winner {
+		return "it"
+	}
+	const maxQuoted = 60
+	for _, p := range r.Participants {
+		if p.Position == v.Strengths[0].Position && len(p.Answer) <= maxQuoted {
+			return fmt.Sprintf("the leading answer (%s by %s)", p.Answer, p.Agent)
+		}
+	}
+	return "the leading answer (by " + v.Strengths[0].Author + ")"
+}
+
+// reviewReason reads the reviewer's signed action, since the chain lacks the reason.
+func (r *Report) reviewReason() string {
+	for _, a := range r.Signed {
+		var body deliberatic.ReviewBody
+		if a.Kind == string(deliberatic.KindReview) && json.Unmarshal(a.Body, &body) == nil && body.Reason != "" {
+			return fmt.Sprintf("; the reviewer's reason: %q", body.Reason)
+		}
+	}
+	return ""
 }
 
 // tell adds what the chain says.

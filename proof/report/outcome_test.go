@@ -28,7 +28,7 @@ func TestEveryReportShowsTheOutcomeAndTheVindicatedDissent(t *testing.T) {
 	for text, wanted := range map[string][]string{
 		string(table):        {",dissent,,,ben," + loser + ",vindicated,", ",operator,,tool,pump B,\"the verdict proved wrong; ", "," + winner + ",wrong,", "," + loser + ",right,"},
 		string(trace):        {`"name":"deliberatic.outcome"`, `"trial 7"`, `"name":"deliberatic.result"`, `"stringValue":"wrong"`, `"name":"deliberatic.dissent"`, `"stringValue":"vindicated"`},
-		pdf(t, "outcome", r): {"Outcome", `the verdict proved wrong; the correct answer is "pump B"`, "(tool: trial 7)", "ben stood for P2, rejected it. The dissent was vindicated."},
+		pdf(t, "outcome", r): {"Outcome", `the verdict proved wrong; the correct answer is "pump B"`, "(tool: trial 7)", "ben stood for P2, rejected the winner. The dissent was vindicated."},
 	} {
 		for _, want := range wanted {
 			if !strings.Contains(text, want) {

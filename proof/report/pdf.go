@@ -56,6 +56,9 @@ func (r *round) summary(p *paper) {
 	p.gap(2.5)
 	head, says, tint := "Verdict", plain(v.Answer), colour{226, 240, 231}
 	by := "Stated by " + v.Author
+	if v.Reviewer != "" {
+		by += ", chosen by the reviewer " + v.Reviewer
+	}
 	if v.Status != deliberatic.PhaseVerdict {
 		head, says, tint = "No verdict", "No answer was chosen", colour{247, 234, 226}
 		by = "The round ended without a decision."
@@ -73,12 +76,13 @@ func (r *round) summary(p *paper) {
 	if c := r.Constitution; c != nil {
 		law = fmt.Sprintf("%s, version %d", c.Name, c.Version)
 	}
-	carried := strings.ReplaceAll(r.CarriedBy(), "_", " ")
+	why := strings.ReplaceAll(string(v.Why), "_", " ")
+	carried := strings.Replace(r.CarriedBy(), "("+string(v.Why)+")", "("+why+")", 1)
 	if v.Status != deliberatic.PhaseVerdict {
 		carried = strings.TrimSuffix("nothing: "+carried, ": ")
 	}
-	path := map[deliberatic.Path]string{deliberatic.PathFast: "fast: the strongest position was clearly ahead", deliberatic.PathConflict: "conflict: " + strings.ReplaceAll(string(v.Why), "_", " "),
-		deliberatic.PathReview: "a human's review, after the participants did not carry the " + r.first()}[v.Path]
+	path := map[deliberatic.Path]string{deliberatic.PathFast: "fast: the strongest position was clearly ahead", deliberatic.PathConflict: "conflict: " + why,
+		deliberatic.PathReview: "a human's review, after the participants' vote on the " + r.first()}[v.Path]
 	gap := ""
 	if v.GapNano != nil {
 		gap = fmt.Sprintf("%s between the two strongest positions; above %s a winner is clear", number(*v.GapNano), number(v.TauNano))
@@ -402,10 +406,10 @@ func (r *round) dissents(p *paper) {
 			how = append(how, "stood for "+r.name(d.Position))
 		}
 		for _, c := range d.Challenges {
-			how = append(how, "attacked it with "+r.name(c))
+			how = append(how, "attacked the winner with "+r.name(c))
 		}
 		if d.Rejected {
-			how = append(how, "rejected it")
+			how = append(how, "rejected the winner")
 		}
 		text := d.Agent + " " + strings.Join(how, ", ") + "."
 		if status := settled(r.Report, d.Agent); status != "" {
@@ -422,7 +426,7 @@ func (r *round) signatures(p *paper) {
 	contested := "none: the participants carried the verdict"
 	if c := r.Certificate; c != nil {
 		contested = quorum(c)
-	} else if r.Verdict.Status != deliberatic.PhaseVerdict || r.Verdict.Path == deliberatic.PathReview {
+	} else if r.Verdict.Status != deliberatic.PhaseVerdict || r.Verdict.Reviewer != "" {
 		contested = "none"
 	}
 	p.facts("Log attested by", quorum(&r.Attested), "Certificate", contested, "In the log", fmt.Sprintf("leaf %d, entry %d", r.Leaf, r.Seq), "Log", fmt.Sprintf("size %d, root %s", r.Size, r.Root),

@@ -196,7 +196,11 @@ func printEvidence(w io.Writer, r *evidence.Report) {
 		}
 		rows = append(rows, []string{p.Agent, cli.Line(string(p.Answer), 40), sigma, p.Vote + cli.Yes(p.Ahead, " ahead"), also(p, r.DissentStatus(p.Agent))})
 	}
-	cli.Table(w, "nobody took part", []string{"PARTICIPANT", "POSITION", "σ", "THE WINNER", "ALSO"}, rows)
+	votedOn := "THE WINNER"
+	if v.Winner == "" || passedOver(v) {
+		votedOn = "THE LEADER"
+	}
+	cli.Table(w, "nobody took part", []string{"PARTICIPANT", "POSITION", "σ", votedOn, "ALSO"}, rows)
 	printItems(w, r.Evidence, r.Round.Measurements)
 	cli.Facts(w, headCountFacts(v.HeadCount, v.Strengths)...)
 	pairs := []string{"signed", fmt.Sprintf("%d actions, each with the key that the log gives its author", r.Actions),
@@ -219,7 +223,8 @@ func printEvidence(w io.Writer, r *evidence.Report) {
 func keptInDissent(r *evidence.Report) (kept []deliberatic.ArgumentRecord) {
 	for _, p := range r.Participants {
 		for _, a := range r.Account.Arguments {
-			dissents := p.Vote != evidence.Confirmed && !bytes.Equal(a.Answer, r.Verdict.Answer)
+			confirmed := p.Vote == evidence.Confirmed && !passedOver(&r.Verdict)
+			dissents := !confirmed && !bytes.Equal(a.Answer, r.Verdict.Answer)
 			if a.Author == p.Agent && panel.Kept(a) && dissents {
 				kept = append(kept, a)
 			}

@@ -13,10 +13,15 @@ import (
 )
 
 // printExplanation takes a round apart for people. σ, w, ρ and shares are
-// exact to 1e-9.
-func printExplanation(w io.Writer, e *deliberatic.Explanation) {
+// exact to 1e-9. The figures are about the leader, which need not be the winner after a review.
+func printExplanation(w io.Writer, e *deliberatic.Explanation, review ...string) {
 	for _, sentence := range e.Summary {
 		fmt.Fprintln(w, cli.Cell(sentence))
+	}
+	cli.Facts(w, review...)
+	first, probability := "winner", "probability"
+	if len(review) > 0 {
+		first, probability = "leader", "leader's probability"
 	}
 	if len(e.Summary) > 0 {
 		fmt.Fprintln(w)
@@ -44,7 +49,7 @@ func printExplanation(w io.Writer, e *deliberatic.Explanation) {
 		}
 		pairs = append(pairs, name+" ", strings.TrimSpace(fmt.Sprintf("%d. %s  σ %s  %s", i+1, p.Position, cli.Nano(p.SigmaNano), p.Author)))
 	}
-	pairs = append(pairs, "gap", gapText(e), "path", pathText(e), "semantics", e.Method+", "+e.Status, "probability", forecastText(e.Forecast))
+	pairs = append(pairs, "gap", gapText(e), "path", pathText(e), "semantics", e.Method+", "+e.Status, probability, forecastText(e.Forecast))
 	pairs = append(pairs, headCountFacts(e.HeadCount, e.Ranking)...)
 	if e.BalanceMilli != nil {
 		pairs = append(pairs, "credit", fmt.Sprintf("%g now in the account of %s; an overruling costs 1",
@@ -54,12 +59,12 @@ func printExplanation(w io.Writer, e *deliberatic.Explanation) {
 		pairs = append(pairs, "phase", string(e.Phase)+cli.Yes(e.Provisional, ", more may still come"), "moderator", e.Moderator, "waiting for", strings.Join(e.Waiting, ", "))
 	}
 	if e.Constitution != nil {
-		pairs = append(pairs, "constitution", fmt.Sprintf("version %d", e.Constitution.Version), "quorum", quorumText(e.Quorum), "asks of the winner", needsText(e.Needs))
+		pairs = append(pairs, "constitution", fmt.Sprintf("version %d", e.Constitution.Version), "quorum", quorumText(e.Quorum), "asks of the "+first, needsText(e.Needs))
 	}
 	for _, r := range e.Rejected {
 		pairs = append(pairs, "rejected", fmt.Sprintf("%s by %s: %s", r.Action, r.Author, violated(r.Violations)))
 	}
-	cli.Facts(w, append(pairs, "to change the winner", flipText(e, e.Flip), "to change the path", flipText(e, e.PathFlip))...)
+	cli.Facts(w, append(pairs, "to change the "+first, flipText(e, e.Flip), "to change the path", flipText(e, e.PathFlip))...)
 }
 
 // printExplainedItems prints nothing for a bare graph, which has no phase, and whose items only stand for weights.

@@ -30,6 +30,9 @@ func (a *app) printRound(v deliberatic.View) {
 	a.printStanding(&v)
 	if v.Verdict != nil {
 		a.printVerdict(v.Verdict)
+		if v.Verdict.Reviewer != "" {
+			cli.Facts(a.Out, a.reviewFacts(v.Round.ID)...)
+		}
 		cli.Facts(a.Out, "call", a.callResult(v.Round.Task, v.Round.Opener, v.Round.ID))
 	}
 	if l := v.State.Learned; l != nil {
@@ -107,14 +110,20 @@ func (a *app) printVerdict(v *deliberatic.Verdict) {
 	cli.Facts(a.Out, append(pairs, "evidence root", v.EvidenceRoot, "decided", cli.Stamp(v.DecidedAt))...)
 }
 
+// passedOver reports whether a reviewer chose another position than the leading one, on which the participants voted.
+func passedOver(v *deliberatic.Verdict) bool {
+	return v.Winner != "" && len(v.Strengths) > 0 && v.Strengths[0].Position != v.Winner
+}
+
 // turnoutFacts says who took part in a verdict, confirmed it, declined, kept silent and was shut out.
 func turnoutFacts(v *deliberatic.Verdict) (pairs []string) {
 	t := v.Turnout
 	if t != nil {
 		pairs = append(pairs, "took part", fmt.Sprintf("%d of %d", t.TookPart, t.Participants))
 	}
-	if c := v.Count; c != nil && t != nil && t.Confirmed != c.Accepts { // a reviewer chose another position
-		pairs = append(pairs, "confirmed", fmt.Sprintf("%d of %d", t.Confirmed, t.Participants))
+	if c := v.Count; c != nil && passedOver(v) {
+		pairs = append(pairs, "passed over", fmt.Sprintf("%s's leading answer, which %d of %d confirmed and %d rejected",
+			v.Strengths[0].Author, c.Accepts, c.Participants, c.Rejects))
 	} else if c != nil {
 		pairs = append(pairs, "confirmed", fmt.Sprintf("%d of %d, %d rejected", c.Accepts, c.Participants, c.Rejects))
 	}
@@ -238,7 +247,13 @@ func roundEvents(ctx context.Context, c *client.Client, round string, verdict *d
 
 func (a *app) roundExplain() *cobra.Command {
 	cmd := cli.Asks(a.App, deliberatic.QueryExplain, "explain ROUND", "  deliberd round explain 01JD0000000000000000000000 --as ada", oneRound,
-		func(e deliberatic.Explanation) { printExplanation(a.Out, &e) })
+		func(e deliberatic.Explanation) {
+			var review []string
+			if e.Phase.Ended() {
+				review = a.reviewFacts(e.Round)
+			}
+			printExplanation(a.Out, &e, review...)
+		})
 	cmd.Long = `Explain a round's result. The output shows:
 
   - each argument's weight w, reputation factor ρ and strength σ

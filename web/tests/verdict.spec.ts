@@ -39,3 +39,35 @@ test("a close verdict says what decided it, as the command line does", async ({ 
     await expect(why).toBeHidden();
   });
 });
+
+test("a reviewer's choice has its reason, and none of the leader's figures", async ({ cluster, signIn }) => {
+  const page = await signIn("kim", phone);
+  const rules = { method: "merit", on_rejected: "human", reviewers: ["lee"] };
+  const round = await open(cluster, "Which queue?", [...agents, "kim"], rules);
+  const leader = await argue(cluster, "ada", "position", { round, answer: "Redis" });
+  const winner = await argue(cluster, "ben", "position", { round, answer: "Postgres" });
+  await argue(cluster, "cyd", "support", { round, target: leader });
+  await page.goto(`/#/decisions/deliberatic/${round}`);
+  await page.getByRole("button", { name: "Support", exact: true }).first().click();
+  await expect(page.locator("dd-argument-form")).toHaveCount(1);
+  await allDone(cluster, round, [...agents, "kim"]);
+  for (const who of agents) await argue(cluster, who, "confirm", { round, winner: leader, accept: false });
+  await phase(cluster, round).toBe("review");
+  const reason = "We cannot lose <b>invoices</b>";
+  await argue(cluster, "lee", "review", { round, winner, reason });
+
+  await expect(page.locator(".card", { hasText: "The reviewer's reason" })).toContainText(reason);
+  await expect(page.locator("dd-argument-form")).toHaveCount(0);
+  await inspect(page, "verdict-reviewed");
+  await page.getByText("Technical details").click();
+  const { verdict } = await cluster.query<RoundView>("deliberatic.get", { round });
+  const stated = /probability of ([\d.]+)/.exec(await page.getByText("the winner is right").innerText());
+  expect(Number(stated?.[1])).toBeCloseTo(100 * (verdict?.forecast?.probability ?? NaN), 0);
+
+  const shown = await cluster.cli("round", "show", round);
+  expect(shown).toContain("ada's leading answer, which 0 of 4 confirmed and 3 rejected");
+  expect(shown).toContain(reason);
+  const explained = await cluster.cli("round", "explain", round);
+  expect(explained).toContain("leader's probability");
+  expect(explained).toContain(reason);
+});

@@ -33,7 +33,7 @@ export class Arguments extends Component {
   @property({ attribute: false }) explained!: Explanation;
   @property({ attribute: false }) moves: Move[] = [];
   @property({ attribute: false }) asks: Ask[] = [];
-  /** The open form. It stays if its move is no longer offered, so that the person keeps their words and learns why. */
+  /** The open form. Until the round ends it outlasts its move, so that the person keeps their words and learns why. */
   @state() private draft: { verb: Verb; about?: string } | undefined;
   private tree!: Tree;
   /** Only the request for a position names them, and the form can outlast it. */
@@ -44,6 +44,7 @@ export class Arguments extends Component {
 
   override willUpdate(changed: PropertyValues<this>) {
     if (changed.has("view")) this.tree = new Tree(this.view);
+    if (this.view.verdict) this.draft = undefined;
     this.facts ??= this.asks.find(({ kind }) => kind === "deliberatic.position")?.context?.facts as Fact[] | undefined;
   }
 

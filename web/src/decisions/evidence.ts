@@ -34,7 +34,8 @@ export function evidenceFields(round: Round, to?: Argument) {
   if (!takesEvidence(round)) return nothing;
   if (!isMerit(round)) return strengthField(to?.evidence ?? []);
   const required = to !== undefined;
-  return html`<label>Quotation${required ? "" : " (optional)"}<textarea name="quote" rows="2" ?required=${required}></textarea>
+  return html`<label>Quotation${required ? "" : " (optional)"}<textarea name="quote" rows="2" ?required=${required}
+      autocapitalize="off" autocorrect="off" spellcheck="false"></textarea>
       <small>Copy it exactly. It adds strength once ${text(round.checker ?? "")} has found it.
         If none of your quotations is found, your answer may not count.</small></label>
     <label class="inline">From<select name="document">

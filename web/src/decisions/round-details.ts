@@ -16,7 +16,7 @@ const nano = (value: number) => number(value / 1e9);
 const maxDrawn = 60;
 
 const reasons: Record<string, string> = {
-  gap_above_tau: "The lead is above τ, so a majority of the participants can confirm the winner.",
+  gap_above_tau: "The lead is above τ, so a majority of the participants can confirm the leading answer.",
   gap_within_tau: "The lead is not above τ, so the voting nodes certify the result.",
   gap_within_error: "The lead is too close to τ to tell, so the voting nodes certify the result.",
   unstable_component: "A cycle of arguments has no stable strengths, so the voting nodes certify the result.",
@@ -75,23 +75,27 @@ export class RoundDetails {
     const ranking = rankingOf(this.view, this.explained);
     if (ranking.length === 0) return nothing;
     const { gap_nano: gap, why, path } = this.view.verdict ?? this.explained;
-    const { forecast } = this.explained;
+    // A reviewer may have chosen another position than the leader, or none.
+    const won = this.view.verdict?.winner ? this.view.verdict : undefined;
+    const { forecast } = won ?? this.explained;
+    const subject = won ? "winner" : "leading answer";
     const tau = this.view.round.tau_nano;
     const top = Math.max(1e9, ...ranking.map((s) => s.sigma_nano));
     return section("Positions", html`<p class="muted">${this.formula()}
-        A lead above τ takes the fast path, on which the participants confirm the winner. Any other takes the conflict path, on which the nodes certify it.</p>
+        A lead above τ takes the fast path, on which the participants confirm the leading answer. Any other takes the conflict path, on which the nodes certify it.</p>
       <div class="meters">
         ${ranking.map((s) => html`<div>${this.answer(s.position)}</div>${bar([[s.sigma_nano, "neutral"]], top)}<span>σ ${nano(s.sigma_nano)}</span>`)}
         ${gap === null ? nothing : html`<div><strong>Lead</strong> <span class="muted">against τ = ${nano(tau)}</span></div>
           ${bar([[Math.max(0, gap), gap > tau ? "good" : "warn"]], Math.max(2 * tau, 1.1 * gap), tau)}<span>${nano(gap)} ${gap > tau ? ">" : "≤"} τ</span>`}
       </div>
       <p>${path && path !== "none" ? badge(`${words(path)} path${this.view.state.phase === "collecting" ? ", so far" : ""}`, path === "fast" ? "good" : "warn") : nothing}
-        ${reasons[why ?? ""]} ${forecast ? `By track record, the winner is right with a probability of ${percent(forecast.probability)}.` : nothing}</p>`);
+        ${reasons[why ?? ""]} ${forecast ? `By track record, the ${subject} is right with a probability of ${percent(forecast.probability)}.` : nothing}</p>`);
   }
 
   private flips() {
     const { flip, path_flip: pathFlip, ranking } = this.explained;
     if (ranking.length < 2 || isMerit(this.view.round)) return nothing; // under merit, nodes look for none
+    if (this.view.verdict?.reviewer) return nothing; // the weights did not decide
     const change = (f: Flip) => html`If the weight of <strong>${this.label(f.argument)}</strong> ${f.to_weight_nano > f.from_weight_nano ? "rose" : "fell"}
       from ${nano(f.from_weight_nano)} past ${nano(f.to_weight_nano)}`;
     return section("What would change the result", html`

@@ -13,6 +13,11 @@ export function whyCard(explained: Explanation | undefined) {
   return card("Why", sentences, html`<span class="muted">In one node's words</span>`);
 }
 
+export function reviewCard(checked: Checked | undefined) {
+  if (!checked?.reviewReason) return nothing;
+  return card("The reviewer's reason", html`<p class="prose">${text(checked.reviewReason)}</p>`);
+}
+
 /** Both values come from the verifier, and never from the node's view of the round. */
 export function roundProof({ certificate, evidenceRoot }: Checked) {
   const certifiers = certificate && `${certificate.signers.length} of ${count(certificate.voters, "node")}`;

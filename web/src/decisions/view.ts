@@ -37,7 +37,7 @@ import { headCountNotes, roundMeasurements, roundParticipants, roundStanding } f
 import { approversTable, ruleCard } from "./rule.js";
 import { notApproved, resultNotice, statusBadge, statusName, type Standing } from "./status.js";
 import { ticketNotice } from "./ticket.js";
-import { roundProof, whyCard } from "./verdict.js";
+import { reviewCard, roundProof, whyCard } from "./verdict.js";
 import type { Ask, BounceEntry, Explanation } from "./wire.js";
 
 interface Loaded extends Allowed {
@@ -157,6 +157,7 @@ export class DecisionView extends Component {
         ${objectionsNotice(decision)}
         ${decision.toolCall ? this.renderCall(decision, decision.toolCall) : nothing}
         ${decision.toolCall && !decision.ended ? html`<div>${this.renderStanding(loaded)}</div>` : nothing}
+        ${reviewCard(this.proof?.checked)}
         ${decision.ended ? whyCard(loaded.explained) : nothing}
         <div class="decision-body">${this.renderBody(loaded)}</div>
         ${loaded.learned ? nothing : whoReports(decision)}

@@ -18,6 +18,8 @@ export interface Checked extends Attested {
   certificate?: Quorum;
   /** Of a round whose whole evidence the verifier has hashed. */
   evidenceRoot?: string | undefined;
+  /** As the round's reviewer signed it. */
+  reviewReason?: string | undefined;
 }
 
 const forged = (message: string) => new ProofError("forged_response", message, "do not act on this result; open the console of another node, and tell this node's operator", true);
@@ -121,6 +123,12 @@ const strengths = (graded: Graded[] | null) => byId(graded).map((a) => [a.id, a.
 const withBothNames = (verdict?: object | null) =>
   verdict && { evidence_chain: "evidence_root" in verdict ? verdict.evidence_root : undefined, ...verdict, approval: undefined, asked: undefined };
 
+/** The verifier has checked the signature of each action in the export, and admits only the reviewer's review. */
+function reviewReason(file: string) {
+  const { signed } = JSON.parse(file) as { signed: { actions: { kind: string; body: { reason?: string } }[] } };
+  return signed.actions.find(({ kind }) => kind === "deliberatic.review")?.body.reason;
+}
+
 async function checkRound({ id, view, status, call, approval }: Decision & { kind: "deliberatic" }, explained?: Explanation): Promise<Checked> {
   const { round: proven, file } = await fetchVerified("deliberatic.export", { round: id });
   if (!proven) throw forged("the export shows no round");
@@ -135,7 +143,7 @@ async function checkRound({ id, view, status, call, approval }: Decision & { kin
   if (call) compare({ "the approval": [approval, (await provenEvent("deliberatic.decided", id, view.verdict?.decided_ms ?? 0)).data.approval] });
   if (explained) compare({ "set of strengths": [strengths(explained.arguments), strengths(proven.graded)] });
   const covers = "the question, every argument with its author's signature, the strengths and the answer";
-  return { ...proven, file, covers, evidenceRoot: proven.verdict.evidence_root };
+  return { ...proven, file, covers, evidenceRoot: proven.verdict.evidence_root, reviewReason: reviewReason(file) };
 }
 
 /** The first release kept no signatures of participants, so only the verdict of its rounds has a proof. */

@@ -66,6 +66,7 @@ test("a second device is added and revokes the first, whose signature still veri
   await laptop.getByRole("radio", { name: "Debate" }).check();
   await laptop.getByLabel("Question").fill("Which pump: α, “b” or 😀?");
   for (const name of ["ada", "ben", "cyd"]) await laptop.getByRole("checkbox", { name }).check();
+  await laptop.getByRole("checkbox", { name: "kim" }).uncheck();
   await button(laptop, "Open decision").click();
   await laptop.waitForURL(/deliberatic\//);
   const round = laptop.url().slice(-26);

@@ -47,6 +47,9 @@ export const test = base.extend<Fixtures>({
       await expect(page.getByRole("heading", { name: "Inbox" })).toBeVisible();
       return page;
     });
+    // A forged response may still be under way, and would fail when its context closes.
+    const open = pages.filter((page) => !page.isClosed());
+    await Promise.all(open.map((page) => page.unrouteAll({ behavior: "ignoreErrors" })));
     await Promise.all(pages.map((page) => page.context().close()));
     expect(problems).toEqual([]);
   },

@@ -52,7 +52,7 @@ test("a person rejects a close winner, declines, and reports what proved right",
   await allDone(cluster, round, ["ada", "ben"]);
   await phase(cluster, round).toBe("prepare");
   await expect(button(page, "Confirm “DynamoDB”")).toBeEnabled();
-  await expect(page.getByText("unless 2 of 3 reject it")).toBeVisible();
+  await expect(page.getByText("unless most participants reject it")).toBeVisible();
   await inspect(page, "inbox-close-winner");
   await argue(cluster, "ben", "confirm", { round, winner, accept: false });
   await press(page, "Reject “DynamoDB”");

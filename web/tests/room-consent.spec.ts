@@ -76,11 +76,11 @@ test("people turn an auction down, take over, give back and add jobs, and each s
   });
 
   await test.step("the summary is copied without the clipboard API, which needs HTTPS", async () => {
-    await bo.page.evaluate(() => Reflect.deleteProperty(Navigator.prototype, "clipboard"));
-    await button(bo.page, "Copy for a chat").click();
-    const note = bo.field("Note for the others").first();
+    await ana.page.evaluate(() => Reflect.deleteProperty(Navigator.prototype, "clipboard"));
+    await button(ana.page, "Copy for a chat").click();
+    const note = ana.field("Note for the others").first();
     await note.press("ControlOrMeta+V");
-    await expect(note).toHaveValue(await bo.summary.inputValue());
+    await expect(note).toHaveValue(await ana.summary.inputValue());
   });
 });
 

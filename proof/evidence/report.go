@@ -8,6 +8,7 @@ import (
 	"github.com/deliberd/deliberd/constitution"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/base/ucd"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/pbft"
@@ -110,7 +111,7 @@ func (r *Report) reviewReason() string {
 	for _, a := range r.Signed {
 		var body deliberatic.ReviewBody
 		if a.Kind == string(deliberatic.KindReview) && json.Unmarshal(a.Body, &body) == nil && body.Reason != "" {
-			return fmt.Sprintf("; the reviewer's reason: %q", body.Reason)
+			return ucd.Sprintf("; the reviewer's reason: %q", body.Reason)
 		}
 	}
 	return ""

@@ -54,6 +54,9 @@ func (e examiner) ofCommandIn(dir string, parts []agentcall.Part) survey {
 	}
 	switch {
 	case name == "mv", name == "git" && slices.Equal(about.Command.Action, []string{"git", "mv"}):
+		if !hasOption(p, 'T', "--no-target-directory") {
+			e.enterNewDirs(entries)
+		}
 		return e.ofMove(entries, hasOption(p, 'n', "--no-clobber") || name == "git" && !hasOption(p, 'f', "--force"))
 	case about.Piped && hasOption(p, 'R', "--reverse") && (name == "patch" || name == "git" && slices.Contains(p.Words, "apply")):
 		return e.ofReversal(dir, parts)
@@ -109,15 +112,22 @@ func (e examiner) ofMove(entries []string, spares bool) survey {
 	n := len(entries) / 2
 	found := survey{complete: n > 0}
 	for i, from := range entries[:n] {
-		to := entries[n+i]
-		if !exists(to) && slices.ContainsFunc(e.newDirs, func(dir string) bool { return protect.Inside(dir, to) }) {
-			to = filepath.Join(to, filepath.Base(from))
-		}
-		if !spares || !exists(to) {
+		if to := entries[n+i]; !spares || !exists(to) {
 			found.add(e.move(from, to))
 		}
 	}
 	return found
+}
+
+// enterNewDirs corrects where the sources of a move land if an earlier part makes their target a directory.
+func (e examiner) enterNewDirs(entries []string) {
+	n := len(entries) / 2
+	for i, from := range entries[:n] {
+		to := entries[n+i]
+		if !exists(to) && slices.ContainsFunc(e.newDirs, func(dir string) bool { return protect.Inside(dir, to) }) {
+			entries[n+i] = filepath.Join(to, filepath.Base(from))
+		}
+	}
 }
 
 // move keeps track of whose work the files are, so that a new name does not make them the run's own.

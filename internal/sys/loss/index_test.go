@@ -63,6 +63,10 @@ func TestWorkIsFollowedOutOfAStashAndIntoANewDirectory(t *testing.T) {
 	d.expectEach("destroy junk", "git stash pop 'stash@{0}' && echo x > junk")
 	d.expectEach("destroy g h junk notes", "git stash pop && git checkout .", "git stash pop && git reset --hard")
 	d.expectEach("", "git stash pop", "git stash pop && echo x > f", "git stash apply && echo x > h")
+	d.expectEach("destroy h", "git stash pop && cat > h <<'END'\nh\nmore\nEND")
+	d.byHand("echo work > f; git stash")
+	d.expectEach("", "git stash pop && echo x > h")
+	d.expectEach("destroy h", "git stash pop && git stash pop && echo x > h")
 }
 
 func TestWhatASequenceReallyLosesWasListed(t *testing.T) {

@@ -47,6 +47,7 @@ type Findings struct {
 	adds      bool // an earlier part may put untracked files into the index, with which git then discards them
 
 	indexWriters int  // the parts of the whole call that may write to the index
+	stashDropped bool // an earlier part has applied and dropped a stash
 	mayLoseMore  bool // a part may lose what today's files do not show
 }
 

@@ -18,6 +18,18 @@ func (d discard) followStash(words []string) {
 	if stash == "" || !d.open() {
 		return
 	}
+	stashes := []string{stash}
+	if d.stashDropped { // the numbers have shifted, so it may be any
+		out, _ := d.git.Run(d.ctx, "rev-list", "--walk-reflogs", "refs/stash", "--")
+		stashes = strings.Fields(out)
+	}
+	d.stashDropped = true
+	for _, stash := range stashes {
+		d.noteStashed(stash)
+	}
+}
+
+func (d discard) noteStashed(stash string) {
 	before := d.filesOf(stash + "^")
 	for state, revision := range map[string]string{"modified": stash, "untracked": stash + "^3"} {
 		for name, blob := range d.filesOf(revision) {

@@ -38,7 +38,8 @@ func (e examiner) replace(content string, files ...string) survey {
 			continue
 		}
 		e.writes = append(e.writes, write{file: file, content: content, whole: true})
-		if content == "" || !keepsLines(e.stock.content(file), content) {
+		arrives := len(e.stock.movedTo(e.ctx, file)) > 0 // so today's lines are not those that it will have
+		if content == "" || arrives || !keepsLines(e.stock.content(file), content) {
 			t.paths = append(t.paths, file)
 		}
 	}

@@ -6,6 +6,8 @@ import (
 	"context"
 	"encoding/json"
 
+	"github.com/oklog/ulid/v2"
+
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
@@ -14,6 +16,9 @@ import (
 
 // reviewFacts says who reviewed an ended round, and why. It leaves out what the node does not tell in time.
 func (a *app) reviewFacts(round string) []string {
+	if _, err := ulid.ParseStrict(round); err != nil { // the id comes from the node's response
+		return nil
+	}
 	c, err := a.Dial(false)
 	if err != nil {
 		return nil

@@ -111,8 +111,9 @@ func TestAnApprovalCoversExactlyOnePush(t *testing.T) {
 	busy := p
 	busy.meanwhile = commit
 	busy.call("git push", "ada", "change_differs")
-	busy.call("git push file:///gone.git @:main", "ada", "change_differs")
-	p.call("git push file:///gone.git @:main", "ada", "")
+	p.Git("shop", "remote add gone ../gone.git")
+	busy.call("git push gone @:main", "ada", "change_differs")
+	p.call("git push gone @:main", "ada", "")
 
 	offers := &trial{lab: &lab{t: t}, c: c, extended: map[string]bool{}}
 	p.meanwhile = func(subject string) {

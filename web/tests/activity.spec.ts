@@ -132,6 +132,7 @@ test("both files of an export verify offline, and no cell is a formula", async (
 
   await cluster.cli("activity", "verify", jsonl, "--trust", cluster.genesis);
   await cluster.cli("activity", "verify", csv, "--proofs", jsonl, "--trust", cluster.genesis);
+  expect(readFileSync(csv, "utf8").slice(0, 6)).toBe("\ufefftime,");
   expect(readFileSync(csv, "utf8").match(/,docs,/g)).toHaveLength(6 * 190);
   expect(readFileSync(csv, "utf8")).toContain(`,"'=HYPERLINK(""x""),<b>",`);
 });

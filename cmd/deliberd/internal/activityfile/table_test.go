@@ -19,7 +19,7 @@ func TestATitleStaysTextInOneCell(t *testing.T) {
 		"echo x;=1+1;git push":  `,"echo x;'=1+1;git push",`,
 	} {
 		_, table := titled(title)
-		if !strings.HasPrefix(table, "\ufefftime,") || !strings.Contains(table, cell) || !Begins(strings.NewReader(table)) {
+		if !strings.HasPrefix(table, "time,") || !strings.Contains(table, cell) || !Begins(strings.NewReader(table)) {
 			t.Errorf("%q is written as %q", title, table)
 		}
 	}

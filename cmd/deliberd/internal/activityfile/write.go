@@ -11,7 +11,6 @@ import (
 	"io"
 	"strings"
 
-	"github.com/deliberd/deliberd/internal/base/spreadsheet"
 	"github.com/deliberd/deliberd/internal/rules/activity"
 )
 
@@ -66,7 +65,8 @@ type Writer struct {
 	index  uint64 // of the last item
 }
 
-// NewWriter begins the JSON lines, and the CSV table unless that is nil.
+// NewWriter begins the JSON lines, and the CSV table unless that is nil. Unlike the console's download, the table has
+// no byte order mark, which scripts would read as part of the first column's name.
 func NewWriter(lines, table io.Writer, cluster string, filter activity.Filter) (*Writer, error) {
 	w := &Writer{buffer: bufio.NewWriter(lines)}
 	w.lines = json.NewEncoder(w.buffer)
@@ -74,7 +74,6 @@ func NewWriter(lines, table io.Writer, cluster string, filter activity.Filter) (
 	err := w.lines.Encode(header{kindHeader, Format, cluster, filter})
 	if table != nil && err == nil {
 		w.table = bufio.NewWriter(table)
-		_, _ = w.table.WriteString(spreadsheet.ByteOrderMark) // the next write repeats any error
 		err = writeRow(w.table, columns)
 	}
 	return w, err

@@ -69,10 +69,10 @@ func QuotaVotes(tx machine.Tx, ctx machine.Ctx) QuotaView {
 	return quotaView{newStep(&machine.Step{Tx: tx, Ctx: ctx})}
 }
 
-type quotaView struct{ *step }
+type quotaView struct{ step *step }
 
 func (v quotaView) Pending() ([]roster.QuotaVote, error) {
-	pending, err := v.pendingWhere(func(c *changeRecord) bool { return c.What == changeQuota })
+	pending, err := v.step.pendingWhere(func(c *changeRecord) bool { return c.What == changeQuota })
 	votes := make([]roster.QuotaVote, len(pending))
 	for i := 0; err == nil && i < len(pending); i++ {
 		votes[i], err = v.vote(pending[i])
@@ -81,11 +81,11 @@ func (v quotaView) Pending() ([]roster.QuotaVote, error) {
 }
 
 func (v quotaView) With(operator string, q roster.Quota) (roster.QuotaVote, error) {
-	c, err := v.quotaChange(operator, q)
+	c, err := v.step.quotaChange(operator, q)
 	if err != nil {
 		return roster.QuotaVote{}, err
 	}
-	same, err := v.sameAs(c)
+	same, err := v.step.sameAs(c)
 	if err != nil {
 		return roster.QuotaVote{}, err
 	}
@@ -99,6 +99,6 @@ func (v quotaView) vote(c *changeRecord) (roster.QuotaVote, error) {
 	if err := canon.Unmarshal(c.Body, &q); err != nil {
 		return roster.QuotaVote{}, err
 	}
-	a, err := v.weigh(c)
+	a, err := v.step.weigh(c)
 	return roster.QuotaVote{Quota: q, Needed: a.Needed, Done: a.Done}, err
 }

@@ -131,9 +131,9 @@ func newCanvas(p *paper, d *drawing) *canvas {
 func (p *paper) graph(r *round) {
 	d := r.layOut()
 	c := newCanvas(p, d)
-	if p.GetY()+c.row*d.rows+20 > bottom {
-		p.AddPage()
-		p.SetY(margin)
+	if p.pdf.GetY()+c.row*d.rows+20 > bottom {
+		p.pdf.AddPage()
+		p.pdf.SetY(margin)
 	}
 	p.heading("The arguments")
 	p.legend()
@@ -142,7 +142,7 @@ func (p *paper) graph(r *round) {
 	} else if len(d.boxes) < len(r.shown) {
 		p.text(small, fmt.Sprintf("%d of %d arguments are drawn: the strongest positions, then those that weigh most. All of them are listed below.", len(d.boxes), len(r.shown)))
 	}
-	c.top = p.GetY() + 1
+	c.top = p.pdf.GetY() + 1
 	for _, b := range d.boxes {
 		if b.about != nil {
 			c.edge(b)
@@ -156,7 +156,7 @@ func (p *paper) graph(r *round) {
 	for _, b := range d.boxes {
 		c.box(b, b.ArgumentRecord.ID == r.Verdict.Winner)
 	}
-	p.SetY(c.top + c.row*d.rows + 2)
+	p.pdf.SetY(c.top + c.row*d.rows + 2)
 }
 
 // pen makes lines of a relation: attacks are red and solid, supports green and dashed.
@@ -165,18 +165,18 @@ func (p *paper) pen(rel deliberatic.Relation) {
 	if rel == deliberatic.Support {
 		ink, dashes = green, []float64{1.4, 0.9}
 	}
-	p.SetDrawColor(ink[0], ink[1], ink[2])
-	p.SetFillColor(ink[0], ink[1], ink[2])
-	p.SetDashPattern(dashes, 0)
-	p.SetLineWidth(0.3)
+	p.pdf.SetDrawColor(ink[0], ink[1], ink[2])
+	p.pdf.SetFillColor(ink[0], ink[1], ink[2])
+	p.pdf.SetDashPattern(dashes, 0)
+	p.pdf.SetLineWidth(0.3)
 }
 
 // tip ends a line that comes from this angle (0: from the right, π/2: from below).
 func (p *paper) tip(x, y, angle float64) {
 	const long = 1.9
-	p.SetDashPattern(nil, 0)
+	p.pdf.SetDashPattern(nil, 0)
 	a, b := angle-0.4, angle+0.4
-	p.Polygon([]fpdf.PointType{{X: x, Y: y}, {X: x + long*math.Cos(a), Y: y + long*math.Sin(a)}, {X: x + long*math.Cos(b), Y: y + long*math.Sin(b)}}, "F")
+	p.pdf.Polygon([]fpdf.PointType{{X: x, Y: y}, {X: x + long*math.Cos(a), Y: y + long*math.Sin(a)}, {X: x + long*math.Cos(b), Y: y + long*math.Sin(b)}}, "F")
 }
 
 func relation(a *deliberatic.ArgumentRecord) deliberatic.Relation {
@@ -194,7 +194,7 @@ func (c *canvas) edge(b *box) {
 	if !c.apart {
 		to, at := c.left(b.about)+c.wide, c.middle(b.about)
 		bend := (x - to) / 2
-		c.CurveBezierCubic(x, y, x-bend, y, to+bend, at, to+1.5, at, "D")
+		c.pdf.CurveBezierCubic(x, y, x-bend, y, to+bend, at, to+1.5, at, "D")
 		c.tip(to, at, 0)
 		return
 	}
@@ -202,18 +202,18 @@ func (c *canvas) edge(b *box) {
 	if rel == deliberatic.Support {
 		to += min(1.6, c.step*0.4)
 	}
-	c.Line(x, y, to, y)
-	c.Line(to, y, to, at+1)
+	c.pdf.Line(x, y, to, y)
+	c.pdf.Line(to, y, to, at+1)
 	c.tip(to, at, math.Pi/2)
 }
 
 // reference is an edge that was added later. It runs around the right side.
 func (c *canvas) reference(from, to *box, rel deliberatic.Relation) {
 	c.pen(rel)
-	c.SetLineWidth(0.2)
+	c.pdf.SetLineWidth(0.2)
 	x, y, at, end := c.left(from)+c.wide, c.middle(from), c.middle(to)+c.high*0.25, c.left(to)+c.wide
 	out := max(x, end) + 8
-	c.CurveBezierCubic(x, y, out, y, out, at, end+1.5, at, "D")
+	c.pdf.CurveBezierCubic(x, y, out, y, out, at, end+1.5, at, "D")
 	c.tip(end, at, 0)
 }
 
@@ -228,15 +228,15 @@ func (c *canvas) box(b *box, won bool) {
 	case b.Kind == deliberatic.SupportKind:
 		ink = green
 	}
-	c.SetDashPattern(nil, 0)
-	c.SetDrawColor(ink[0], ink[1], ink[2])
-	c.SetFillColor(255, 255, 255)
-	c.SetLineWidth(0.25)
+	c.pdf.SetDashPattern(nil, 0)
+	c.pdf.SetDrawColor(ink[0], ink[1], ink[2])
+	c.pdf.SetFillColor(255, 255, 255)
+	c.pdf.SetLineWidth(0.25)
 	if won {
-		c.SetFillColor(222, 233, 247)
-		c.SetLineWidth(0.7)
+		c.pdf.SetFillColor(222, 233, 247)
+		c.pdf.SetLineWidth(0.7)
 	}
-	c.RoundedRect(x, y, c.wide, c.high, min(1.2, c.high/4), "1234", "FD")
+	c.pdf.RoundedRect(x, y, c.wide, c.high, min(1.2, c.high/4), "1234", "FD")
 	first := style{min(8, c.high*2.1), true, ink}
 	text := fmt.Sprintf("%s · %s · σ %s", b.label, b.Author, number(b.SigmaNano))
 	if c.high < 7.5 {
@@ -254,18 +254,18 @@ func (c *canvas) box(b *box, won bool) {
 }
 
 func (p *paper) legend() {
-	y := p.GetY()
+	y := p.pdf.GetY()
 	x := margin
 	for _, l := range []struct {
 		rel  deliberatic.Relation
 		text string
 	}{{deliberatic.Attack, "attacks"}, {deliberatic.Support, "supports"}} {
 		p.pen(l.rel)
-		p.Line(x+1.5, y+small.height()/2, x+9, y+small.height()/2)
+		p.pdf.Line(x+1.5, y+small.height()/2, x+9, y+small.height()/2)
 		p.tip(x, y+small.height()/2, 0)
 		p.put(small, line{l.text, false}, x+10.5, y, 14)
 		x += 27
 	}
 	p.put(small, line{"σ: strength. P: position, A: attack, S: support. The winner has a bold frame.", false}, x, y, width-x+margin)
-	p.SetY(y + small.height() + 1)
+	p.pdf.SetY(y + small.height() + 1)
 }

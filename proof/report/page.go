@@ -28,18 +28,18 @@ var (
 
 // paper is a document to which blocks of text are added from top to bottom.
 type paper struct {
-	*fpdf.Fpdf
+	pdf  *fpdf.Fpdf
 	font *font
 }
 
 func newPaper(f *font) *paper {
 	p := &paper{fpdf.New("P", "mm", "A4", ""), f}
-	p.AddUTF8FontFromBytes("text", "", f.plain)
-	p.AddUTF8FontFromBytes("text", "B", f.bold)
-	p.SetMargins(margin, margin, margin)
-	p.SetAutoPageBreak(false, 0)
-	p.SetCellMargin(0)
-	p.SetCatalogSort(true)
+	p.pdf.AddUTF8FontFromBytes("text", "", f.plain)
+	p.pdf.AddUTF8FontFromBytes("text", "B", f.bold)
+	p.pdf.SetMargins(margin, margin, margin)
+	p.pdf.SetAutoPageBreak(false, 0)
+	p.pdf.SetCellMargin(0)
+	p.pdf.SetCatalogSort(true)
 	return p
 }
 
@@ -63,17 +63,17 @@ func (p *paper) use(s style) {
 	if s.bold {
 		weight = "B"
 	}
-	p.SetFont("text", weight, s.size)
-	p.SetTextColor(s.ink[0], s.ink[1], s.ink[2])
+	p.pdf.SetFont("text", weight, s.size)
+	p.pdf.SetTextColor(s.ink[0], s.ink[1], s.ink[2])
 }
 
 // room goes to the next page unless so much is left of this one.
 func (p *paper) room(height float64) bool {
-	if p.PageNo() > 0 && p.GetY()+height <= bottom {
+	if p.pdf.PageNo() > 0 && p.pdf.GetY()+height <= bottom {
 		return false
 	}
-	p.AddPage()
-	p.SetY(margin)
+	p.pdf.AddPage()
+	p.pdf.SetY(margin)
 	return true
 }
 
@@ -88,7 +88,7 @@ func (p *paper) wrap(s style, text string, width float64) (out []line) {
 	p.use(s)
 	for paragraph := range strings.SplitSeq(strings.TrimRight(p.font.clean(text), "\n "), "\n") {
 		right := fromRight(paragraph)
-		lines := p.SplitText(paragraph, width)
+		lines := p.pdf.SplitText(paragraph, width)
 		if len(lines) == 0 {
 			lines = []string{""}
 		}
@@ -106,8 +106,8 @@ func (p *paper) put(s style, l line, x, y, width float64) {
 	if l.right {
 		align = "RM"
 	}
-	p.SetXY(x, y)
-	p.CellFormat(width, s.height(), l.text, "", 0, align, false, 0, "")
+	p.pdf.SetXY(x, y)
+	p.pdf.CellFormat(width, s.height(), l.text, "", 0, align, false, 0, "")
 }
 
 // one draws a text on one line, cut where it does not fit.
@@ -115,7 +115,7 @@ func (p *paper) one(s style, text string, x, y, width float64) {
 	lines := p.wrap(s, strings.Join(strings.Fields(text), " "), width)
 	l := lines[0]
 	if len(lines) > 1 {
-		l = p.wrap(s, strings.Join(strings.Fields(text), " "), width-p.GetStringWidth("…"))[0]
+		l = p.wrap(s, strings.Join(strings.Fields(text), " "), width-p.pdf.GetStringWidth("…"))[0]
 		if l.right {
 			l.text = "…" + l.text
 		} else {
@@ -129,25 +129,25 @@ func (p *paper) one(s style, text string, x, y, width float64) {
 func (p *paper) text(s style, text string) {
 	for _, l := range p.wrap(s, text, width) {
 		p.room(s.height())
-		y := p.GetY()
+		y := p.pdf.GetY()
 		p.put(s, l, margin, y, width)
-		p.SetY(y + s.height())
+		p.pdf.SetY(y + s.height())
 	}
 }
 
-func (p *paper) gap(height float64) { p.SetY(p.GetY() + height) }
+func (p *paper) gap(height float64) { p.pdf.SetY(p.pdf.GetY() + height) }
 
 // heading begins a section, never at the foot of a page.
 func (p *paper) heading(text string) {
-	if !p.room(28) && p.GetY() > margin {
+	if !p.room(28) && p.pdf.GetY() > margin {
 		p.gap(5)
 	}
 	p.text(style{12, true, blue}, text)
-	y := p.GetY() + 0.8
-	p.SetDrawColor(blue[0], blue[1], blue[2])
-	p.SetLineWidth(0.2)
-	p.Line(margin, y, pageWidth-margin, y)
-	p.SetY(y + 1.6)
+	y := p.pdf.GetY() + 0.8
+	p.pdf.SetDrawColor(blue[0], blue[1], blue[2])
+	p.pdf.SetLineWidth(0.2)
+	p.pdf.Line(margin, y, pageWidth-margin, y)
+	p.pdf.SetY(y + 1.6)
 }
 
 // column is one of a table: its title and its share of the width.
@@ -186,12 +186,12 @@ func (p *paper) table(columns []column, rows [][]cell) {
 	}
 	title := style{7.5, true, grey}
 	head := func() {
-		y := p.GetY()
+		y := p.pdf.GetY()
 		p.fill(pale, margin, y, width, title.height()+2*pad)
 		for i, c := range columns {
 			p.put(title, line{p.font.clean(c.title), c.right}, xs[i]+pad, y+pad, widths[i]-2*pad)
 		}
-		p.SetY(y + title.height() + 2*pad)
+		p.pdf.SetY(y + title.height() + 2*pad)
 	}
 	p.room(20)
 	head()
@@ -211,26 +211,26 @@ func (p *paper) table(columns []column, rows [][]cell) {
 				head()
 				p.gap(pad)
 			}
-			y := p.GetY()
+			y := p.pdf.GetY()
 			for i, c := range row {
 				if n < len(lines[i]) {
 					lines[i][n].right = lines[i][n].right || columns[i].right
 					p.put(c.style, lines[i][n], xs[i]+pad, y, widths[i]-2*pad)
 				}
 			}
-			p.SetY(y + height)
+			p.pdf.SetY(y + height)
 		}
 		p.gap(pad)
-		p.SetDrawColor(pale[0], pale[1], pale[2])
-		p.SetLineWidth(0.2)
-		p.Line(margin, p.GetY(), pageWidth-margin, p.GetY())
+		p.pdf.SetDrawColor(pale[0], pale[1], pale[2])
+		p.pdf.SetLineWidth(0.2)
+		p.pdf.Line(margin, p.pdf.GetY(), pageWidth-margin, p.pdf.GetY())
 	}
 	p.gap(1.5)
 }
 
 func (p *paper) fill(c colour, x, y, w, h float64) {
-	p.SetFillColor(c[0], c[1], c[2])
-	p.Rect(x, y, w, h, "F")
+	p.pdf.SetFillColor(c[0], c[1], c[2])
+	p.pdf.Rect(x, y, w, h, "F")
 }
 
 // facts adds names with what belongs to them; without a value a name is left out.
@@ -242,12 +242,12 @@ func (p *paper) facts(pairs ...string) {
 		}
 		for n, l := range p.wrap(body, pairs[i+1], width-first) {
 			p.room(body.height())
-			y := p.GetY()
+			y := p.pdf.GetY()
 			if n == 0 {
 				p.put(style{9, false, grey}, line{pairs[i], false}, margin, y, first)
 			}
 			p.put(body, l, margin+first, y, width-first)
-			p.SetY(y + body.height())
+			p.pdf.SetY(y + body.height())
 		}
 		p.gap(0.6)
 	}

@@ -23,23 +23,23 @@ func PDF(r *evidence.Report, file []byte) ([]byte, error) {
 	}
 	ready := prepare(r)
 	ready.why = viewOf(r).Summary()
-	pages := ready.draw(f, 0).PageNo() // the first draft tells how many there are
+	pages := ready.draw(f, 0).pdf.PageNo() // the first draft tells how many there are
 	p := ready.draw(f, pages)
 	var out bytes.Buffer
-	err = p.Output(&out)
+	err = p.pdf.Output(&out)
 	return out.Bytes(), err
 }
 
 func (r *round) draw(f *font, pages int) *paper {
 	p := newPaper(f)
-	p.SetCreationDate(clock(r.Verdict.DecidedAt))
-	p.SetModificationDate(clock(r.Verdict.DecidedAt))
-	p.SetTitle(r.Round.Title, true)
-	p.SetProducer("deliberd", false)
-	p.SetFooterFunc(func() {
+	p.pdf.SetCreationDate(clock(r.Verdict.DecidedAt))
+	p.pdf.SetModificationDate(clock(r.Verdict.DecidedAt))
+	p.pdf.SetTitle(r.Round.Title, true)
+	p.pdf.SetProducer("deliberd", false)
+	p.pdf.SetFooterFunc(func() {
 		y := pageHeight - 13
 		p.put(small, line{"Round " + r.Round.ID + ", evidence " + r.Verdict.EvidenceRoot[:16] + "…", false}, margin, y, width/2)
-		p.put(small, line{fmt.Sprintf("Page %d of %d", p.PageNo(), pages), true}, margin+width/2, y, width/2)
+		p.put(small, line{fmt.Sprintf("Page %d of %d", p.pdf.PageNo(), pages), true}, margin+width/2, y, width/2)
 	})
 	for _, section := range []func(*paper){r.summary, r.outcomes, r.parties, r.checks, r.merits, r.strengths, r.arguments, r.dissents, r.signatures, r.verify} {
 		section(p)
@@ -105,7 +105,7 @@ func (p *paper) panel(tint colour, head, says, besides string) {
 	notes := p.wrap(note, besides, width-2*pad)
 	height := 2*pad + small.height() + 1.5 + float64(len(lines))*large.height() + 1.5 + float64(len(notes))*note.height()
 	p.room(height)
-	y := p.GetY()
+	y := p.pdf.GetY()
 	p.fill(tint, margin, y, width, height)
 	y += pad
 	p.put(style{7.5, true, grey}, line{strings.ToUpper(head), false}, margin+pad, y, width)
@@ -119,7 +119,7 @@ func (p *paper) panel(tint colour, head, says, besides string) {
 		p.put(note, l, margin+pad, y, width-2*pad)
 		y += note.height()
 	}
-	p.SetY(y + pad)
+	p.pdf.SetY(y + pad)
 }
 
 func when(ms machine.Stamp) string { return clock(ms).Format("2 January 2006, 15:04:05 UTC") }
@@ -460,12 +460,12 @@ func (r *round) verify(p *paper) {
 		p.text(small, "Characters that the font lacks, or that it would draw wrongly, stand as their Unicode numbers, such as [U+4E2D]. The file of evidence has them as they were signed.")
 	}
 	p.gap(15)
-	y := p.GetY()
-	p.SetDrawColor(black[0], black[1], black[2])
-	p.SetLineWidth(0.2)
+	y := p.pdf.GetY()
+	p.pdf.SetDrawColor(black[0], black[1], black[2])
+	p.pdf.SetLineWidth(0.2)
 	for i, what := range []string{"Checked by", "Date", "Signature"} {
 		x := margin + float64(i)*(width+6)/3
-		p.Line(x, y, x+(width-12)/3, y)
+		p.pdf.Line(x, y, x+(width-12)/3, y)
 		p.put(small, line{what, false}, x, y+1, 40)
 	}
 }

@@ -42,7 +42,7 @@ type ReturnRequest struct {
 
 // wayBack gives an owner their token for a passphrase. It is the same token, so their other browsers keep working.
 type wayBack struct {
-	*routes
+	routes  *routes
 	guesses *guesses
 	hashing chan struct{} // one key is derived at a time, which bounds the memory and the processors in use
 }
@@ -120,7 +120,7 @@ func (w *wayBack) restore(ctx context.Context, r request) (any, error) {
 	if code == "" || in.Passphrase == "" {
 		return nil, machine.Refuse(machine.CodeMalformed, "send both", "the body lacks the room's code or the passphrase")
 	}
-	found, err := w.roomOfCode(ctx, r, code)
+	found, err := w.routes.roomOfCode(ctx, r, code)
 	if err != nil {
 		return nil, err
 	}

@@ -83,10 +83,10 @@ func (s *snapshot) weight(o *lifecycle.Offer) coalition.Cost {
 
 // planner plans the unplanned needs of one snapshot.
 type planner struct {
-	*snapshot
-	due    time.Time // of the decision
-	held   allocation
-	usable map[string][]lifecycle.Offer // by need
+	snapshot *snapshot
+	due      time.Time // of the decision
+	held     allocation
+	usable   map[string][]lifecycle.Offer // by need
 }
 
 func (s *snapshot) planner(due time.Time) *planner {
@@ -107,8 +107,8 @@ func (s *snapshot) planner(due time.Time) *planner {
 func (p *planner) candidates(given allocation, barred []coalition.Assignment) map[string][]lifecycle.Offer {
 	all := map[string][]lifecycle.Offer{}
 	seats := p.leastBusyFirst(given)
-	for _, j := range p.jobs {
-		rivals := slices.DeleteFunc(slices.Clone(p.needs), func(n *need) bool { return !n.current() || !n.job.overlaps(j) })
+	for _, j := range p.snapshot.jobs {
+		rivals := slices.DeleteFunc(slices.Clone(p.snapshot.needs), func(n *need) bool { return !n.current() || !n.job.overlaps(j) })
 		if slices.ContainsFunc(rivals, func(n *need) bool { return len(all[n.NeedID]) > 0 }) {
 			continue // the next proposal has it, once it is known who is still free
 		}
@@ -123,7 +123,7 @@ func (p *planner) candidates(given allocation, barred []coalition.Assignment) ma
 			for _, seat := range seats {
 				slices.SortStableFunc(open, func(a, b *need) int { return len(all[a.NeedID]) - len(all[b.NeedID]) })
 				for _, n := range open {
-					if p.rank(n, seat) != rank || used[seat] && rank > rankTaken ||
+					if p.snapshot.rank(n, seat) != rank || used[seat] && rank > rankTaken ||
 						slices.Contains(barred, coalition.Assignment{TaskID: n.NeedID, Assignee: seat}) {
 						continue
 					}
@@ -143,9 +143,9 @@ func (p *planner) candidates(given allocation, barred []coalition.Assignment) ma
 // leastBusyFirst orders the seats by their jobs, so that each place gets its share of those who have none.
 func (p *planner) leastBusyFirst(given allocation) (seats []string) {
 	jobs := map[string]int{}
-	for _, m := range p.members {
+	for _, m := range p.snapshot.members {
 		seats = append(seats, m.id)
-		for _, n := range p.needs {
+		for _, n := range p.snapshot.needs {
 			if n.current() && (given[n.NeedID] == m.id || n.wantedBy(m.id)) {
 				jobs[m.id]++
 			}
@@ -157,18 +157,18 @@ func (p *planner) leastBusyFirst(given allocation) (seats []string) {
 
 // auction plans what one proposal can hold of the needs that are not given away.
 func (p *planner) auction(given allocation, barred []coalition.Assignment) []coalition.Plan {
-	r := gardener.Request{Shares: map[string]gardener.Share{}, Members: p.tasks.members, Fairness: gardener.Fairness{Weight: 10}}
-	if p.pack != nil && p.pack.Strategy != nil {
-		r.Fairness = p.pack.Strategy.Settings()
+	r := gardener.Request{Shares: map[string]gardener.Share{}, Members: p.snapshot.tasks.members, Fairness: gardener.Fairness{Weight: 10}}
+	if p.snapshot.pack != nil && p.snapshot.pack.Strategy != nil {
+		r.Fairness = p.snapshot.pack.Strategy.Settings()
 	}
 	for id, seat := range given {
-		r.Shares[seat] = gardener.Share{Minutes: r.Shares[seat].Minutes + min(p.weight(p.offerOf(seat, id)).Minutes, 1<<32)}
+		r.Shares[seat] = gardener.Share{Minutes: r.Shares[seat].Minutes + min(p.snapshot.weight(p.snapshot.offerOf(seat, id)).Minutes, 1<<32)}
 	}
 	for id, offers := range p.candidates(given, barred) {
 		r.Tasks = append(r.Tasks, id)
 		for _, o := range offers[:min(len(offers), gardener.MaxOffers/len(p.usable))] {
 			r.Offers = append(r.Offers, gardener.Offer{
-				Participant: o.By, ID: o.Offer.OfferID, Task: id, Capacity: o.Offer.Capacity, Cost: p.weight(&o), ValidUntil: machine.Stamp(p.due.UnixMilli()),
+				Participant: o.By, ID: o.Offer.OfferID, Task: id, Capacity: o.Offer.Capacity, Cost: p.snapshot.weight(&o), ValidUntil: machine.Stamp(p.due.UnixMilli()),
 			})
 		}
 	}
@@ -181,10 +181,10 @@ func (p *planner) auction(given allocation, barred []coalition.Assignment) []coa
 // Neither has the plan for guests who answer once: they would have to return until all chose the same.
 func (p *planner) attempt(barred []coalition.Assignment) (first []coalition.Plan, whole allocation) {
 	first, whole = p.auction(p.held, barred), p.held
-	parts := len(p.openProposals())
+	parts := len(p.snapshot.openProposals())
 	for next := first; len(next) > 0; next = p.auction(whole, barred) {
 		whole = whole.with(next[0])
-		if parts++; parts > 1 || p.rsvp {
+		if parts++; parts > 1 || p.snapshot.rsvp {
 			first = first[:1]
 		}
 	}
@@ -203,12 +203,12 @@ func (p *planner) next() (plans []coalition.Plan, refused bool) {
 		if size = max(size, len(whole)); len(plans) == 0 || len(whole) < size {
 			continue
 		}
-		if !p.wasRefused(whole) {
-			return slices.DeleteFunc(plans, func(other coalition.Plan) bool { return p.wasRefused(whole.with(other)) }), false
+		if !p.snapshot.wasRefused(whole) {
+			return slices.DeleteFunc(plans, func(other coalition.Plan) bool { return p.snapshot.wasRefused(whole.with(other)) }), false
 		}
 		refused = true
 		for _, id := range slices.Sorted(maps.Keys(p.usable)) {
-			if seat := whole[id]; seat != "" && !p.soleTaker(p.need(id), seat) {
+			if seat := whole[id]; seat != "" && !p.soleTaker(p.snapshot.need(id), seat) {
 				queue = append(queue, append(slices.Clip(queue[i]), coalition.Assignment{TaskID: id, Assignee: seat}))
 			}
 		}
@@ -223,11 +223,11 @@ func (p *planner) soleTaker(n *need, seat string) bool {
 // score replaces the scores that the auction has computed from weights by those of the offers.
 func (p *planner) score(plan coalition.Plan) {
 	minuteValue, carried := uint64(1), map[string]float64{}
-	if p.pack != nil && p.pack.Strategy != nil {
-		minuteValue = cmp.Or(p.pack.Strategy.Settings().MinuteValue, 1)
+	if p.snapshot.pack != nil && p.snapshot.pack.Strategy != nil {
+		minuteValue = cmp.Or(p.snapshot.pack.Strategy.Settings().MinuteValue, 1)
 	}
 	for id, seat := range p.held.with(plan) {
-		if o := p.offerOf(seat, id); o != nil {
+		if o := p.snapshot.offerOf(seat, id); o != nil {
 			carried[seat] += float64(o.Offer.Cost.Minutes)
 		}
 	}
@@ -248,7 +248,7 @@ func (p *planner) sources(plan coalition.Plan) []string {
 	byAudience := map[string]string{}
 	for _, a := range plan.Assignments {
 		for _, o := range p.usable[a.TaskID] {
-			if e := p.logged[o.Event]; !e.public() && len(e.scope.Redact) == 0 {
+			if e := p.snapshot.logged[o.Event]; !e.public() && len(e.scope.Redact) == 0 {
 				byAudience[audienceOf(e)] = e.id
 			}
 		}

@@ -32,7 +32,7 @@ type Hooks struct {
 
 // review is one run of the command.
 type review struct {
-	*cli.App
+	app          *cli.App
 	hooks        Hooks
 	client       *client.Client
 	filter       activity.Filter
@@ -43,7 +43,7 @@ type review struct {
 
 // Command returns the command activity.
 func Command(shared *cli.App, hooks Hooks) *cobra.Command {
-	r := &review{App: shared, hooks: hooks}
+	r := &review{app: shared, hooks: hooks}
 	cmd := &cobra.Command{
 		Use:   "activity",
 		Short: "Show or export what agents and operators have done",
@@ -79,7 +79,7 @@ operator sees those of all its principals.
 // adoptHook takes the cluster and the identity from an installed hook, unless the settings name a
 // cluster or the hook uses the local node.
 func (r *review) adoptHook(cmd *cobra.Command) error {
-	if err := r.Load(cmd); err != nil || r.NamesCluster("") {
+	if err := r.app.Load(cmd); err != nil || r.app.NamesCluster("") {
 		return err
 	}
 	local, _ := cli.LocalConfig() // without a home directory there is no hook either
@@ -103,14 +103,14 @@ func (r *review) run(cmd *cobra.Command, _ []string) (err error) {
 	if err := r.settle(cmd, time.Now()); err != nil {
 		return err
 	}
-	if r.client, err = r.Dial(false); err != nil {
+	if r.client, err = r.app.Dial(false); err != nil {
 		return err
 	}
 	ctx := cmd.Context()
 	if _, err := r.agents(ctx); err != nil { // it starts a local node, which no sender does
 		return err
 	}
-	r.hooks.Send(ctx, r.App)
+	r.hooks.Send(ctx, r.app)
 	if r.export != "" {
 		return r.writeExport(ctx)
 	}
@@ -118,7 +118,7 @@ func (r *review) run(cmd *cobra.Command, _ []string) (err error) {
 	if err != nil {
 		return err
 	}
-	return r.Show(t, func(w io.Writer) {
+	return r.app.Show(t, func(w io.Writer) {
 		t.print(w)
 		if team, err := cli.TeamFile(); err == nil && cli.Exists(team) {
 			fmt.Fprintln(w, "\nA laptop reads only its own agent's calls. A lead sees the whole team in the console.")
@@ -128,7 +128,7 @@ func (r *review) run(cmd *cobra.Command, _ []string) (err error) {
 
 // query gives each request its own --timeout, since an export may take many.
 func (r *review) query(ctx context.Context, name string, params, out any) error {
-	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, r.app.Timeout)
 	defer cancel()
 	return r.client.Query(ctx, name, params, out)
 }

@@ -74,7 +74,7 @@ func (r *review) writeExport(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	return r.Show(out, func(w io.Writer) {
+	return r.app.Show(out, func(w io.Writer) {
 		cli.Facts(w, "wrote", out.File, "proofs", out.Proofs, "items", cli.Number(out.Items),
 			"note", cli.Yes(out.ArchivedMS != 0, archivedNote(out.ArchivedMS)))
 	})

@@ -34,7 +34,7 @@ command asks first. For a second laptop, add --laptop with another id.`
 
 // inviter is one run of agent invite.
 type inviter struct {
-	*app
+	app     *app
 	member  invitation.Member
 	domain  string
 	lead    bool
@@ -98,10 +98,10 @@ func (i *inviter) checkFlags() error {
 	if i.life < time.Second || i.life > maxLinkLife {
 		return cli.Usage("--for is %s; an invitation is valid for 1s to 7d", i.life)
 	}
-	if len(i.urls) == 0 && i.Cfg.PublicURL != "" {
-		i.urls = []string{i.Cfg.PublicURL}
+	if len(i.urls) == 0 && i.app.Cfg.PublicURL != "" {
+		i.urls = []string{i.app.Cfg.PublicURL}
 	} else if len(i.urls) == 0 {
-		i.urls = slices.Clone(i.Cfg.Node)
+		i.urls = slices.Clone(i.app.Cfg.Node)
 	}
 	if len(i.urls) == 0 || len(i.urls) > invitation.MaxNodes {
 		return cli.Usage("an invitation takes 1 to %d addresses; name them with --url", invitation.MaxNodes)
@@ -147,7 +147,7 @@ func (p invitePlan) print(w io.Writer) {
 
 func (i *inviter) run(cmd *cobra.Command) error {
 	var plan invitePlan
-	err := i.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
+	err := i.app.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
 		plan, err = i.plan(ctx, c)
 		return err
 	})
@@ -164,15 +164,15 @@ func (i *inviter) run(cmd *cobra.Command) error {
 		return err
 	}
 	var out InvitedMember
-	err = i.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
+	err = i.app.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
 		out, err = i.issue(ctx, c, plan.team())
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	i.Warn(plan.Warnings...)
-	if err := i.Show(out, func(w io.Writer) { i.printCommand(w, out) }); err != nil || !i.lead {
+	i.app.Warn(plan.Warnings...)
+	if err := i.app.Show(out, func(w io.Writer) { i.printCommand(w, out) }); err != nil || !i.lead {
 		return err
 	}
 	return i.awaitLead(cmd, plan)
@@ -183,13 +183,13 @@ func (i *inviter) agree(cmd *cobra.Command, plan invitePlan) (bool, error) {
 	if plan.Setup == nil && plan.Pin == nil && plan.Existing == "" && !i.consent.dryRun {
 		return true, nil
 	}
-	if plan.Existing != "" && i.consent == (consent{}) && !cli.IsTerminal(i.In) {
+	if plan.Existing != "" && i.consent == (consent{}) && !cli.IsTerminal(i.app.In) {
 		return false, &cli.UsageError{
 			Message: plan.Existing + ", and whoever gets this invitation would act as that person",
 			Fix:     "if it is for the same person, add --yes; otherwise choose another name",
 		}
 	}
-	return i.obtain(cmd, i.consent, plan, plan.print)
+	return i.app.obtain(cmd, i.consent, plan, plan.print)
 }
 
 func (i *inviter) plan(ctx context.Context, c *client.Client) (p invitePlan, err error) {
@@ -243,7 +243,7 @@ func (i *inviter) warnings(ctx context.Context, c *client.Client, person registr
 	if err != nil {
 		return nil, err
 	}
-	if err := invitation.Reach(ctx, i.App, i.urls, cluster); client.CodeOf(err) == machine.CodeWrongCluster {
+	if err := invitation.Reach(ctx, i.app.App, i.urls, cluster); client.CodeOf(err) == machine.CodeWrongCluster {
 		return nil, cli.Advise(err, "correct --url")
 	} else if err != nil {
 		out = append(out, "no address in the invitation answers from here: "+cli.Describe(err).Message)
@@ -278,7 +278,7 @@ func (i *inviter) admit(cmd *cobra.Command, plan invitePlan) error {
 		plan.Setup.sendRecords,
 	}
 	for _, step := range steps {
-		if err := i.Call(cmd, step); err != nil {
+		if err := i.app.Call(cmd, step); err != nil {
 			return err
 		}
 	}
@@ -327,16 +327,16 @@ func (i *inviter) withdrawLinks(ctx context.Context, c *client.Client, id string
 		if err != nil {
 			return err
 		}
-		i.Warn(fmt.Sprintf("%s was invited at %s already; that unused link no longer works", id, cli.Stamp(k.Since)))
+		i.app.Warn(fmt.Sprintf("%s was invited at %s already; that unused link no longer works", id, cli.Stamp(k.Since)))
 		if !i.lead && slices.Contains(k.Scope, "people") {
-			i.Warn("that link made " + id + " a lead, and the new one does not; to keep that, run the command again with --lead")
+			i.app.Warn("that link made " + id + " a lead, and the new one does not; to keep that, run the command again with --lead")
 		}
 	}
 	return nil
 }
 
 func (i *inviter) printCommand(w io.Writer, out InvitedMember) {
-	fmt.Fprintf(i.Err, "Send this command to %s, as you would a password. It works once, until %s.\n"+
+	fmt.Fprintf(i.app.Err, "Send this command to %s, as you would a password. It works once, until %s.\n"+
 		"For another coding agent, they write codex or gemini in place of claude-code.\n\n", out.Person, cli.Stamp(out.Expires))
 	fmt.Fprintln(w, out.Command)
 }

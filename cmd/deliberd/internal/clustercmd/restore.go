@@ -26,7 +26,7 @@ import (
 
 // restoring is one run of deliberd restore.
 type restoring struct {
-	*app
+	app                    *app
 	file, genesis, trusted string
 	callers                string // the identity file that the caller's own configuration names
 	callersKeys            string // and its keys directory
@@ -68,28 +68,28 @@ from "genesis new --restore". DIR must hold the keys that "genesis founder" gene
 
 // loadBoth finds the operator in the caller's configuration, and then loads that of DIR.
 func (r *restoring) loadBoth(cmd *cobra.Command, given []string) error {
-	if err := r.Load(cmd); err != nil {
+	if err := r.app.Load(cmd); err != nil {
 		return err
 	}
-	if r.callersKeys = r.Cfg.Keys; r.Cfg.As != "" {
-		r.callers = r.IdentityPath(r.Cfg.As)
+	if r.callersKeys = r.app.Cfg.Keys; r.app.Cfg.As != "" {
+		r.callers = r.app.IdentityPath(r.app.Cfg.As)
 	}
-	return r.LoadIn(1)(cmd, given)
+	return r.app.LoadIn(1)(cmd, given)
 }
 
 func (r *restoring) run() error {
 	if r.file == "-" {
 		return &cli.UsageError{Message: "restore reads the backup twice, so it cannot read standard input", Fix: "write it to a file first"}
 	}
-	v, err := r.verifyBackup(r.file, r.trusted)
+	v, err := r.app.verifyBackup(r.file, r.trusted)
 	if err != nil {
 		return err
 	}
 	if err := r.checkDirectory(v); err != nil {
 		return err
 	}
-	r.warnOfBackup(v)
-	if err := r.settleAddresses(r.genesis); err != nil {
+	r.app.warnOfBackup(v)
+	if err := r.app.settleAddresses(r.genesis); err != nil {
 		return err
 	}
 	defer interrupt.CleansUp("restoring the backup")()
@@ -102,35 +102,35 @@ func (r *restoring) run() error {
 	if err != nil {
 		return err
 	}
-	if g, err := node.LoadGenesis(r.Cfg.Data); err == nil {
-		r.adviseOnRestoredSpare(g, v, out)
+	if g, err := node.LoadGenesis(r.app.Cfg.Data); err == nil {
+		r.app.adviseOnRestoredSpare(g, v, out)
 		r.adviseOnApprovals(g)
-		r.warnOfLostVotes(g, v)
+		r.app.warnOfLostVotes(g, v)
 	}
-	fmt.Fprintf(r.Err, "note: erasures and revocations after %s are undone; repeat them once the node runs\n", cli.Stamp(v.Head.Stamp))
+	fmt.Fprintf(r.app.Err, "note: erasures and revocations after %s are undone; repeat them once the node runs\n", cli.Stamp(v.Head.Stamp))
 	out.Restored = cli.RestoresText(v.Successor().Restores)
-	return r.finishInit(out)
+	return r.app.finishInit(out)
 }
 
 // adviseOnApprovals says what has become of the tool calls. An earlier release's genesis may start below voiding.
 func (r *restoring) adviseOnApprovals(g membership.Genesis) {
 	if g.FSMVersion() >= feature.Voiding {
-		fmt.Fprintln(r.Err, "note: open tool calls, unused approvals and standing approvals are voided")
+		fmt.Fprintln(r.app.Err, "note: open tool calls, unused approvals and standing approvals are voided")
 		return
 	}
-	fmt.Fprintf(r.Err, "warning: below state-machine version %d, an approval that was used after the backup can be used again; "+
+	fmt.Fprintf(r.app.Err, "warning: below state-machine version %d, an approval that was used after the backup can be used again; "+
 		"to void those, make the genesis with this release\n", feature.Voiding)
 }
 
 // checkDirectory refuses a directory that has a cluster, unless that continues this backup
 // and has never run.
 func (r *restoring) checkDirectory(v *backup.Verified) error {
-	g, err := node.LoadGenesis(r.Cfg.Data)
+	g, err := node.LoadGenesis(r.app.Cfg.Data)
 	if err != nil {
 		return nil // node.Restore judges the rest
 	}
-	if keys, err := node.LoadKeys(r.Cfg.Data); err != nil || keys.SignedPBFT || !slices.Equal(g.Restores, v.Successor().Restores) {
-		return machine.Refuse(node.CodeFounded, "restore into a new directory", "the data directory %s belongs to cluster %.12s already", r.Cfg.Data, g.Hash())
+	if keys, err := node.LoadKeys(r.app.Cfg.Data); err != nil || keys.SignedPBFT || !slices.Equal(g.Restores, v.Successor().Restores) {
+		return machine.Refuse(node.CodeFounded, "restore into a new directory", "the data directory %s belongs to cluster %.12s already", r.app.Cfg.Data, g.Hash())
 	}
 	r.begun = &g
 	return nil
@@ -146,23 +146,23 @@ func (r *restoring) alone(v *backup.Verified) (Founded, error) {
 	if err := addClaim(&g, v, membership.Operator{ID: me.ID, JWK: me.PublicJWK()}, me.History); err != nil {
 		return Founded{}, err
 	}
-	keys, err := node.EnsureKeys(r.Cfg.Data, rand.Reader)
+	keys, err := node.EnsureKeys(r.app.Cfg.Data, rand.Reader)
 	if err != nil {
 		return Founded{}, err
 	}
 	if r.begun != nil {
 		g = *r.begun
-	} else if err := r.foundAlone(&g, me.ID, me, keys); err != nil {
+	} else if err := r.app.foundAlone(&g, me.ID, me, keys); err != nil {
 		return Founded{}, err
 	}
-	out := Founded{ClusterID: g.Hash(), NodeID: keys.ID(), Operator: me.ID, Identity: r.IdentityPath(cli.FileName(me.ID))}
+	out := Founded{ClusterID: g.Hash(), NodeID: keys.ID(), Operator: me.ID, Identity: r.app.IdentityPath(cli.FileName(me.ID))}
 	if there, err := client.ReadIdentity(out.Identity); client.CodeOf(err) != client.CodeNoIdentity && (err != nil || there.PublicJWK() != me.PublicJWK()) {
 		return out, machine.Refuse(machine.CodeAlreadyExists, "move it away, or restore into a new directory", "%s holds another key", out.Identity)
 	}
 	if err := r.loadState(g); err != nil {
 		return out, err
 	}
-	if err := os.MkdirAll(r.Cfg.Keys, 0o700); err != nil {
+	if err := os.MkdirAll(r.app.Cfg.Keys, 0o700); err != nil {
 		return out, err
 	}
 	if err := r.keepIdentity(out.Identity, g); err != nil {
@@ -171,7 +171,7 @@ func (r *restoring) alone(v *backup.Verified) (Founded, error) {
 	if me.Cluster != v.Head.Genesis || !signed(v.Genesis, me) || !me.History.IsZero() { // else the file needs no history yet
 		moveTo(g, me)
 	}
-	me.Cluster, r.Cfg.As = g.Hash(), ""
+	me.Cluster, r.app.Cfg.As = g.Hash(), ""
 	return out, me.Replace(out.Identity)
 }
 
@@ -186,7 +186,7 @@ func (r *restoring) keepIdentity(path string, g membership.Genesis) error {
 		return err
 	}
 	kept := fmt.Sprintf("%s.before-%.12s", path, g.Hash())
-	r.Warn(fmt.Sprintf("%s now belongs to the restored cluster. %s has the same private key: "+
+	r.app.Warn(fmt.Sprintf("%s now belongs to the restored cluster. %s has the same private key: "+
 		"put it back if the old cluster still runs, and otherwise delete it", path, kept))
 	return disk.Replace(kept, text)
 }
@@ -195,12 +195,12 @@ func (r *restoring) keepIdentity(path string, g membership.Genesis) error {
 // that identity must know its cluster: anybody can make a backup that names an operator.
 func (r *restoring) operatorOf(v *backup.Verified) (*client.Identity, error) {
 	candidates := []string{r.callers}
-	if r.Cfg.As != "" {
-		candidates = append(candidates, r.IdentityPath(r.Cfg.As))
+	if r.app.Cfg.As != "" {
+		candidates = append(candidates, r.app.IdentityPath(r.app.Cfg.As))
 	}
-	if r.callers == "" && r.Cfg.As == "" {
+	if r.callers == "" && r.app.Cfg.As == "" {
 		for _, id := range slices.Sorted(maps.Keys(v.Operators)) {
-			candidates = append(candidates, r.IdentityPath(cli.FileName(id)), filepath.Join(r.callersKeys, cli.FileName(id)+".json"))
+			candidates = append(candidates, r.app.IdentityPath(cli.FileName(id)), filepath.Join(r.callersKeys, cli.FileName(id)+".json"))
 		}
 	}
 	for _, path := range candidates {
@@ -231,7 +231,7 @@ func (r *restoring) withGenesis() (Founded, error) {
 	if err := r.loadState(g); err != nil {
 		return Founded{}, err
 	}
-	return r.describeFounder(g)
+	return r.app.describeFounder(g)
 }
 
 func (r *restoring) loadState(g membership.Genesis) error {
@@ -243,7 +243,7 @@ func (r *restoring) loadState(g membership.Genesis) error {
 		return err
 	}
 	defer f.Close()
-	return node.Restore(node.Config{Dir: r.Cfg.Data}, g, f)
+	return node.Restore(node.Config{Dir: r.app.Cfg.Data}, g, f)
 }
 
 // continueBackup makes a new genesis the successor of a backup, whose parameters it must keep.

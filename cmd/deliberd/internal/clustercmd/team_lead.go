@@ -155,12 +155,12 @@ func pinning(ctx context.Context, c *client.Client, person registry.View) (domai
 
 func (i *inviter) sendPin(cmd *cobra.Command, pin leadPin) error {
 	for _, body := range pin.Records {
-		if err := i.Call(cmd, func(ctx context.Context, c *client.Client) error { return setAlone(ctx, c, body) }); err != nil {
+		if err := i.app.Call(cmd, func(ctx context.Context, c *client.Client) error { return setAlone(ctx, c, body) }); err != nil {
 			return err
 		}
 	}
 	for _, domain := range pin.Guarded {
-		i.Warn("you cannot change the record of " + domain + " alone; propose to add " + pin.Lead + " with `deliberd domain set`")
+		i.app.Warn("you cannot change the record of " + domain + " alone; propose to add " + pin.Lead + " with `deliberd domain set`")
 	}
 	return nil
 }
@@ -175,23 +175,23 @@ func (i *inviter) pinOnly(cmd *cobra.Command, plan invitePlan) error {
 		return err
 	}
 	out := InvitedMember{Person: plan.Person, Team: plan.Team, Pinned: plan.Pin.domains()}
-	return i.Show(out, func(w io.Writer) { printPinned(w, *plan.Pin) })
+	return i.app.Show(out, func(w io.Writer) { printPinned(w, *plan.Pin) })
 }
 
 // awaitLead pins the browser that opens the new link. It does not wait in a script, or if that would move a pin.
 func (i *inviter) awaitLead(cmd *cobra.Command, plan invitePlan) error {
 	later := fmt.Sprintf("Once %s has signed in, run this command again, so that their browser can change the team's rules.", plan.Person)
-	if !i.Attended() || plan.origin != "" {
-		if !i.JSONErrors() {
-			fmt.Fprintf(i.Err, "\n%s\n", later)
+	if !i.app.Attended() || plan.origin != "" {
+		if !i.app.JSONErrors() {
+			fmt.Fprintf(i.app.Err, "\n%s\n", later)
 		}
 		return nil
 	}
-	fmt.Fprintf(i.Err, "\nWaiting until %s has signed in, so that their browser can change the team's rules.\n"+
+	fmt.Fprintf(i.app.Err, "\nWaiting until %s has signed in, so that their browser can change the team's rules.\n"+
 		"You can press Ctrl-C, and run this command again once they have.\n", plan.Person)
 	for end := time.Now().Add(signInTime); time.Now().Before(end) && sleep.For(cmd.Context(), time.Second) == nil; {
 		var pin leadPin
-		err := i.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
+		err := i.app.Call(cmd, func(ctx context.Context, c *client.Client) (err error) {
 			pin, err = planPin(ctx, c, plan.team(), plan.Person)
 			return err
 		})
@@ -205,10 +205,10 @@ func (i *inviter) awaitLead(cmd *cobra.Command, plan invitePlan) error {
 			return cli.Advise(err, "the invitation is valid; run this command again once %s has signed in", plan.Person)
 		}
 		if len(pin.Records) > 0 {
-			printPinned(i.Err, pin)
+			printPinned(i.app.Err, pin)
 		}
 		return nil
 	}
-	fmt.Fprintln(i.Err, later)
+	fmt.Fprintln(i.app.Err, later)
 	return nil
 }

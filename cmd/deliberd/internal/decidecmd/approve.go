@@ -76,7 +76,7 @@ func (a *app) approveCommand(cmd *cobra.Command, anyID cli.IDKind) *cobra.Comman
 
 // toEither answers the request that the argument names, or leaves a change of the cluster to another command.
 func (p *reply) toEither(cmd *cobra.Command, given []string, anyID cli.IDKind, toChange func(*cobra.Command, []string) error) error {
-	named, err := targetOf(cli.IDLookup{App: p.App, Cmd: cmd, Given: given}, anyID)
+	named, err := targetOf(cli.IDLookup{App: p.app.App, Cmd: cmd, Given: given}, anyID)
 	switch {
 	case err != nil:
 		return err
@@ -94,12 +94,12 @@ func (p *reply) rejectChange(cmd *cobra.Command, given []string) error {
 	if p.dryRun {
 		return cli.Usage("`deliberd approve %s --dry-run` shows a change of the cluster", given[0])
 	}
-	return p.Call(cmd, func(ctx context.Context, c *client.Client) error {
+	return p.app.Call(cmd, func(ctx context.Context, c *client.Client) error {
 		no, answer, err := client.Do(ctx, c, membership.KindReject, membership.Reject{Change: given[0]})
 		if err != nil {
 			return err
 		}
-		return p.Show(answer, func(w io.Writer) {
+		return p.app.Show(answer, func(w io.Writer) {
 			state := "the other operators can still approve it"
 			if no.Ended {
 				state = "the change has ended"

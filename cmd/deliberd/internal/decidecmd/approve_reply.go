@@ -25,7 +25,7 @@ import (
 
 // reply is one run of approve or reject. It shows and answers a request with the inbox's own code.
 type reply struct {
-	*app
+	app      *app
 	approves bool
 
 	reason, call string
@@ -60,38 +60,38 @@ type sentReply struct {
 
 func (p *reply) run(cmd *cobra.Command, id string) (err error) {
 	if cmd.Flags().Changed("call") { // an empty value is refused, because a script's variable may be unset
-		if p.expected, err = p.readSeen(p.call); err != nil {
+		if p.expected, err = p.app.readSeen(p.call); err != nil {
 			return err
 		}
 	}
-	c, err := p.DialToWrite()
+	c, err := p.app.DialToWrite()
 	if err != nil {
 		return err
 	}
 	ctx, cancel := context.WithCancel(cmd.Context())
 	defer cancel()
-	asking := p.Attended() && !p.yes
+	asking := p.app.Attended() && !p.yes
 	r, chosen, err := p.prepare(ctx, finder{c, cli.Stale(cmd)}, id, asking)
 	if err != nil && !p.approves && !p.dryRun && p.call == "" && (asking || p.yes) {
-		return cli.OrStale(p.orRetract(cmd, id, err), cli.Stale(cmd))
+		return cli.OrStale(p.app.orRetract(cmd, id, err), cli.Stale(cmd))
 	} else if err != nil {
 		return cli.OrStale(err, cli.Stale(cmd))
 	}
 	preview := previewedReply{r.Subject, r.Kind, chosen.label, r.action, r.seen.flag(), r.answers}
 	if p.dryRun {
-		return p.Show(preview, r.print)
+		return p.app.Show(preview, r.print)
 	}
-	d := &dialogue{app: p.app, client: c, screen: p.Err, keepsCall: cmd.Flags().Changed("call")}
+	d := &dialogue{app: p.app, client: c, screen: p.app.Err, keepsCall: cmd.Flags().Changed("call")}
 	if asking {
-		p.DropTypedAhead()
-		d.lines = linesOf(ctx, p.In)
+		p.app.DropTypedAhead()
+		d.lines = linesOf(ctx, p.app.In)
 		if err := p.confirm(ctx, d, &r, chosen); errors.Is(err, errQuit) {
 			return p.nothingSent(ctx)
 		} else if err != nil {
 			return err
 		}
-	} else if !p.JSONErrors() {
-		r.print(p.Err)
+	} else if !p.app.JSONErrors() {
+		r.print(p.app.Err)
 	}
 	if !asking && !p.yes { // the command line may have been written, or allowed by a policy, for changes of the cluster
 		return &cli.UsageError{
@@ -110,7 +110,7 @@ func (p *reply) run(cmd *cobra.Command, id string) (err error) {
 
 // prepare reads the request, and refuses whatever can be refused before it is shown.
 func (p *reply) prepare(ctx context.Context, f finder, id string, asking bool) (request, choice, error) {
-	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, p.app.Timeout)
 	defer cancel()
 	r, chosen, err := f.find(ctx, id, p.approves)
 	stronger := r.strongerThanBefore(f.client.Me().ID, p.approves)
@@ -164,11 +164,11 @@ func (p *reply) confirm(ctx context.Context, d *dialogue, r *request, chosen cho
 // confirmChange asks a person who may have meant a request. It asks on the terminal even if standard error is
 // redirected, because a refusal would let any requester fail an operator's command.
 func (p *reply) confirmChange(ctx context.Context, typed string, change membership.Change) error {
-	terminal := &cli.App{In: p.In, Err: p.Err}
-	if !p.Attended() {
+	terminal := &cli.App{In: p.app.In, Err: p.app.Err}
+	if !p.app.Attended() {
 		if screen, err := os.OpenFile("/dev/tty", os.O_WRONLY, 0); err == nil {
 			defer screen.Close()
-			terminal.Err = io.MultiWriter(screen, p.Err)
+			terminal.Err = io.MultiWriter(screen, p.app.Err)
 		}
 	}
 	fmt.Fprintf(terminal.Err, "%s fits both a request and a change of the cluster: %s %s.\n",
@@ -188,7 +188,7 @@ func (p *reply) confirmChange(ctx context.Context, typed string, change membersh
 
 // nothingSent ends the command after a no to its question. A Ctrl-C also ends the loop or script around it.
 func (p *reply) nothingSent(ctx context.Context) error {
-	fmt.Fprintln(p.Err, "nothing was sent")
+	fmt.Fprintln(p.app.Err, "nothing was sent")
 	if ctx.Err() != nil {
 		interrupt.RaiseAtExit()
 	}
@@ -196,12 +196,12 @@ func (p *reply) nothingSent(ctx context.Context) error {
 }
 
 func (p *reply) send(ctx context.Context, d *dialogue, r request, chosen choice, preview previewedReply) error {
-	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, p.app.Timeout)
 	defer cancel()
 	if p.reason != "" && reflect.DeepEqual(chosen.body(p.reason), chosen.body("")) {
-		p.Warn("this kind of answer has no reason, so yours is not recorded")
+		p.app.Warn("this kind of answer has no reason, so yours is not recorded")
 	}
-	if p.JSONErrors() {
+	if p.app.JSONErrors() {
 		d.screen = io.Discard
 	}
 	var answer client.Answer
@@ -219,7 +219,7 @@ func (p *reply) send(ctx context.Context, d *dialogue, r request, chosen choice,
 	if !p.approves && now.Status == statusWaiting && slices.Contains(now.vetoers, d.client.Me().ID) && chosen.label != vetoLabel {
 		fmt.Fprintln(d.screen, "note: your no is a vote, and the others can still approve; `deliberd agora veto` ends the round")
 	}
-	return p.Show(sentReply{answer, preview, now}, func(w io.Writer) {
+	return p.app.Show(sentReply{answer, preview, now}, func(w io.Writer) {
 		// One write, because the command that this answer releases may print at the same time.
 		fmt.Fprintf(w, "Recorded: %s. %s %s.\n", chosen.label, toolcall.Escape(r.Subject), cli.Cell(now.Summary))
 	})

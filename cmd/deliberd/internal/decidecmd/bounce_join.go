@@ -32,7 +32,7 @@ const (
 
 // clusterBounce follows a run in a cluster and writes its folder.
 type clusterBounce struct {
-	*app
+	app    *app
 	dir    string
 	ask    bounceAgent
 	stderr map[int]string // of this side's command, by call; it is never sent
@@ -96,12 +96,12 @@ func (a *app) bounceExport() *cobra.Command {
 func (b *clusterBounce) answer(ctx context.Context, run *bounce.Run) (string, error) {
 	turn, _ := run.Turn()
 	for attempt := 1; ; attempt++ {
-		said := b.askBounceAgent(ctx, b.ask, run)
+		said := b.app.askBounceAgent(ctx, b.ask, run)
 		if b.stderr[turn.Call] = said.stderr; said.failure == "" || ctx.Err() != nil {
 			return said.output, ctx.Err()
 		}
 		if said.fatal != nil {
-			return "", cli.Advise(said.fatal, "%s; then join again, since the turn is still open", b.DescribeTyped(said.fatal).Fix)
+			return "", cli.Advise(said.fatal, "%s; then join again, since the turn is still open", b.app.DescribeTyped(said.fatal).Fix)
 		}
 		if attempt == 2 {
 			return "", machine.Refuse(agent.CodeCommandFailed, "correct the command or model and join again; the turn is still open", "%s", said.failure)
@@ -110,13 +110,13 @@ func (b *clusterBounce) answer(ctx context.Context, run *bounce.Run) (string, er
 }
 
 func (b *clusterBounce) report(r bounce.Result) {
-	b.bounceProgress("answer %d, signed by %s as %s", r.Call, r.Agent, r.Role)
-	b.reportBounceResult(r)
+	b.app.bounceProgress("answer %d, signed by %s as %s", r.Call, r.Agent, r.Role)
+	b.app.reportBounceResult(r)
 }
 
 // prepare finds mistakes before an agent is paid for or waited for.
 func (b *clusterBounce) prepare(ctx context.Context, party agent.Bounce) error {
-	ctx, cancel := context.WithTimeout(ctx, b.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, b.app.Timeout)
 	defer cancel()
 	v, err := client.Query(ctx, party.Client, bounce.QueryGet, bounce.GetParams{Run: party.Run})
 	if err != nil {
@@ -131,14 +131,14 @@ func (b *clusterBounce) prepare(ctx context.Context, party agent.Bounce) error {
 		return machine.Refuse(folder.CodeNotEmpty, "name a new or empty directory with --run-dir", "%s has files already", b.dir)
 	}
 	if v.Turn != nil {
-		b.bounceProgress("waiting for %s", turnText(v.Status))
+		b.app.bounceProgress("waiting for %s", turnText(v.Status))
 	}
 	return nil
 }
 
 func (b *clusterBounce) follow(ctx context.Context, party agent.Bounce) (end bounce.Status, err error) {
-	party.Log = b.Logger()
-	if party.Client, err = b.DialTo(b.Cfg.Node, false, client.Proven(), client.WithPatience(b.Timeout)); err != nil {
+	party.Log = b.app.Logger()
+	if party.Client, err = b.app.DialTo(b.app.Cfg.Node, false, client.Proven(), client.WithPatience(b.app.Timeout)); err != nil {
 		return end, err
 	}
 	if err := b.prepare(ctx, party); err != nil {
@@ -152,7 +152,7 @@ func (b *clusterBounce) follow(ctx context.Context, party agent.Bounce) (end bou
 	if err := writeBounceFolder(b.dir, h, b.stderr); err != nil {
 		return end, err
 	}
-	return h.End, b.Show(struct {
+	return h.End, b.app.Show(struct {
 		bounce.Status
 		Folder string `json:"folder"`
 	}{h.End, b.dir}, func(w io.Writer) { cli.Facts(w, append(bounceFacts(h.End), "directory", b.dir)...) })

@@ -23,7 +23,7 @@ import (
 
 // localBounce is a run whose agents are both called from this machine.
 type localBounce struct {
-	*app
+	app         *app
 	dir, output string
 	limit       time.Duration
 	agents      map[string]bounceAgent
@@ -106,7 +106,7 @@ func (b *localBounce) readAgents(given []bounceAgentFlag) (names []string, err e
 		name, command, _ := strings.Cut(flag.value, "=")
 		ask := bounceShellAgent(command, b.limit)
 		if flag.isModel {
-			if ask, name, err = b.bounceModelAgent(flag.value, b.limit); err != nil {
+			if ask, name, err = b.app.bounceModelAgent(flag.value, b.limit); err != nil {
 				return nil, err
 			}
 			name += cli.Yes(b.agents[name] != nil, "-2")
@@ -147,7 +147,7 @@ func (b *localBounce) play(ctx context.Context, run *bounce.Run, name string) er
 		return err
 	}
 	for turn, ok := run.Turn(); ok; turn, ok = run.Turn() {
-		answer := b.askBounceAgent(ctx, b.agents[turn.Agent], run)
+		answer := b.app.askBounceAgent(ctx, b.agents[turn.Agent], run)
 		var result bounce.Result
 		switch {
 		case answer.failure == "":
@@ -164,7 +164,7 @@ func (b *localBounce) play(ctx context.Context, run *bounce.Run, name string) er
 		if err := artifacts.Record(result, answer.output, answer.stderr); err != nil {
 			return err
 		}
-		b.reportBounceResult(result)
+		b.app.reportBounceResult(result)
 		b.results = append(b.results, result)
 		if b.fatal = answer.fatal; b.fatal != nil {
 			run.Abort(answer.failure)
@@ -205,7 +205,7 @@ func (b *localBounce) showOutcome(run *bounce.Run) error {
 		Conforming: cli.Yes(!run.Outcome.Succeeded(), filepath.Join(b.dir, folder.ConformingFile)),
 		NotAsked:   cli.Yes(run.Outcome == bounce.Converged && run.Pass == 1, run.Config.Agents[1]),
 	}
-	return b.Show(s, func(w io.Writer) {
+	return b.app.Show(s, func(w io.Writer) {
 		cli.Facts(w, "outcome", string(s.Outcome), "passes", fmt.Sprintf("%d of %d", s.Passes, run.Config.Passes), "calls", cli.Number(run.Calls),
 			"notes", noteCounts(scan), "document", s.Document, "last conforming", s.Conforming,
 			"warning", cli.Yes(s.NotAsked != "", s.NotAsked+" never saw the document, because pass 1 left no note"))

@@ -70,7 +70,7 @@ Without a configured cluster, it uses the team that this account has joined, or 
 
 // dialogue is a person answering an inbox.
 type dialogue struct {
-	*app
+	app     *app
 	client  *client.Client
 	screen  io.Writer
 	lines   <-chan string
@@ -130,7 +130,7 @@ func (d *dialogue) next(ctx context.Context) (client.Ask, error) {
 	for wait, version := time.Duration(0), ""; ; wait = time.Minute {
 		var asks []client.Ask
 		err := d.ignoringInput(ctx, func(ctx context.Context) (err error) {
-			ctx, cancel := context.WithTimeout(ctx, d.Timeout+wait)
+			ctx, cancel := context.WithTimeout(ctx, d.app.Timeout+wait)
 			defer cancel()
 			asks, version, err = d.client.Inbox(ctx, wait, version)
 			return err
@@ -184,7 +184,7 @@ func (d *dialogue) ignoringInput(ctx context.Context, f func(context.Context) er
 
 // dropTypedAhead discards what has been typed so far.
 func (d *dialogue) dropTypedAhead(ctx context.Context) error {
-	d.DropTypedAhead()
+	d.app.DropTypedAhead()
 	return d.ignoringInput(ctx, func(context.Context) error { return nil })
 }
 
@@ -205,18 +205,18 @@ func (d *dialogue) prompt(ctx context.Context, text string) (string, error) {
 func (d *dialogue) answer(ctx context.Context, ask client.Ask) error {
 	var r request
 	err := d.ignoringInput(ctx, func(ctx context.Context) (err error) {
-		ctx, cancel := context.WithTimeout(ctx, d.Timeout)
+		ctx, cancel := context.WithTimeout(ctx, d.app.Timeout)
 		defer cancel()
 		r, err = readRequest(ctx, d.client, ask)
 		return err
 	})
 	if err == nil {
-		d.DropTypedAhead()
+		d.app.DropTypedAhead()
 		r.print(d.screen)
 		err = d.choose(ctx, r)
 	}
 	if err != nil && !errors.Is(err, errQuit) && ctx.Err() == nil {
-		e := d.DescribeTyped(err)
+		e := d.app.DescribeTyped(err)
 		fmt.Fprintf(d.screen, "Not answered: %s (%s). Try: %s\n", toolcall.Escape(e.Message), e.Code, toolcall.Escape(e.Fix))
 		return nil
 	}
@@ -229,7 +229,7 @@ func (d *dialogue) choose(ctx context.Context, r request) error {
 		return nil
 	}
 	if len(choices) == 0 {
-		fmt.Fprintf(d.screen, "Answer it in the console, or with `%s`.\n", cmp.Or(d.Commands[r.Kind], "deliberd call "+r.Kind))
+		fmt.Fprintf(d.screen, "Answer it in the console, or with `%s`.\n", cmp.Or(d.app.Commands[r.Kind], "deliberd call "+r.Kind))
 		return nil
 	}
 	var menu []string
@@ -299,7 +299,7 @@ func (d *dialogue) send(ctx context.Context, r request, c choice) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, d.app.Timeout)
 	defer cancel()
 	if _, err := d.submit(ctx, r, c, reason); err != nil {
 		return err

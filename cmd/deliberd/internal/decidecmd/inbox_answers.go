@@ -95,7 +95,7 @@ func answerFacts(answers []givenAnswer) (facts []string) {
 // objectedMeanwhile prints the objections that have come since a request was printed, and reports whether there are
 // any. Approvers get a request at the same time, so a prompt is often older than a colleague's answer.
 func (d *dialogue) objectedMeanwhile(ctx context.Context, r *request) (bool, error) {
-	reading, cancel := context.WithTimeout(ctx, d.Timeout)
+	reading, cancel := context.WithTimeout(ctx, d.app.Timeout)
 	defer cancel()
 	now := request{Ask: r.Ask}
 	_, _ = now.readAction(reading, d.client) // if the decision cannot be read, sending the answer says why

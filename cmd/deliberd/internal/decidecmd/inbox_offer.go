@@ -125,7 +125,7 @@ func (d *dialogue) accept(ctx context.Context, r request) (accepted bool, err er
 	if body.ForMS = lasts.Milliseconds(); lasts <= 0 {
 		return false, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, d.app.Timeout)
 	defer cancel()
 	_, _, err = client.Do(ctx, d.client, takeover.KindAllow, body)
 	return err == nil, err
@@ -137,7 +137,7 @@ func (d *dialogue) unlessSent(ctx context.Context, offer takeover.Standing, fail
 		return nil
 	}
 	defer interrupt.CleansUp("removing the standing approval")()
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.Timeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), d.app.Timeout)
 	defer cancel()
 	if _, _, err := client.Do(ctx, d.client, takeover.KindRevoke, takeover.StandingBody{Gate: offer.Gate, Subject: offer.Subject}); err != nil {
 		fmt.Fprintln(d.screen, "Your choice to allow calls like this may be recorded. If you approve this call, check `deliberd standing list`.")

@@ -25,7 +25,7 @@ const longestArgument = 100 << 10
 
 // reception is one run of proof pre-receive.
 type reception struct {
-	*app
+	app       *app
 	server    *gitserver.Server
 	push      *gitserver.Push
 	client    *client.Client
@@ -59,7 +59,7 @@ func (r *reception) run(cmd *cobra.Command) (err error) {
 	if r.server, err = gitserver.Open(cmd.Context()); err != nil {
 		return err
 	}
-	if r.push, err = r.server.Read(cmd.Context(), r.In); r.push == nil {
+	if r.push, err = r.server.Read(cmd.Context(), r.app.In); r.push == nil {
 		return err
 	}
 	if err := r.prepare(cmd); err != nil {
@@ -71,7 +71,7 @@ func (r *reception) run(cmd *cobra.Command) (err error) {
 	}
 	defer record.Discard()
 
-	ctx, cancel := context.WithTimeout(cmd.Context(), r.Timeout)
+	ctx, cancel := context.WithTimeout(cmd.Context(), r.app.Timeout)
 	defer cancel()
 	if r.redeems, err = r.client.Supports(ctx, feature.Changes); err != nil {
 		return err
@@ -83,7 +83,7 @@ func (r *reception) run(cmd *cobra.Command) (err error) {
 	if err != nil {
 		return r.refuse(err)
 	}
-	return r.Show(map[string]string{"subject": approved.round}, func(w io.Writer) {
+	return r.app.Show(map[string]string{"subject": approved.round}, func(w io.Writer) {
 		fmt.Fprintln(w, "approved in", cli.Visible(approved.round))
 	})
 }
@@ -93,21 +93,21 @@ func (r *reception) prepare(cmd *cobra.Command) (err error) {
 	if round := r.push.Round; round != "" && !strings.Contains(round, "/") {
 		return &cli.UsageError{Message: "the round lacks its proposer", Fix: "push with -o approval=PROPOSER/" + round}
 	}
-	if err := r.Load(cmd); err != nil {
+	if err := r.app.Load(cmd); err != nil {
 		return err
 	}
 	if cmd.Flags().Changed("keys") != (r.approvals > 0) {
 		return cli.Usage("--keys and --approvals need each other")
 	}
 	if r.server.Expected.Approvals = r.approvals; r.approvals > 0 {
-		if r.server.Expected.Keys, err = r.readKeys(r.Flags.Keys); err != nil {
+		if r.server.Expected.Keys, err = r.app.readKeys(r.app.Flags.Keys); err != nil {
 			return err
 		}
 	}
-	if _, err := r.ReadVoters(gitserver.GenesisFile); err != nil {
+	if _, err := r.app.ReadVoters(gitserver.GenesisFile); err != nil {
 		return err
 	}
-	r.client, err = r.DialTo(r.Cfg.Node, false, client.Proven())
+	r.client, err = r.app.DialTo(r.app.Cfg.Node, false, client.Proven())
 	return err
 }
 
@@ -121,7 +121,7 @@ func (r *reception) keep(ctx context.Context, record *gitserver.Record, a approv
 		return err
 	}
 	if err := record.RenewVoters(a.proof.Encode()); err != nil {
-		r.Warn(fmt.Sprintf("the server cannot renew %s: %v", gitserver.VotersFile, err))
+		r.app.Warn(fmt.Sprintf("the server cannot renew %s: %v", gitserver.VotersFile, err))
 	}
 	return nil
 }
@@ -134,9 +134,9 @@ func (r *reception) refuse(err error) error {
 	case approval.CodeEmergency:
 		err = cli.Advise(err, "this server takes an emergency only if its administrator sets deliberd.emergency")
 	}
-	code := r.Fail(err)
-	if !r.JSONErrors() {
-		fmt.Fprintf(r.Err, "This push needs an approval.\n%s\n", r.howToAsk())
+	code := r.app.Fail(err)
+	if !r.app.JSONErrors() {
+		fmt.Fprintf(r.app.Err, "This push needs an approval.\n%s\n", r.howToAsk())
 	}
 	return cli.Exit(code)
 }

@@ -133,14 +133,14 @@ func (r *reception) actionOf(ctx context.Context, round string) []byte {
 
 func (r *reception) check(p *proof.Proof) (*proof.Checked, error) {
 	if cli.Exists(gitserver.VotersFile) {
-		return r.checkAfter(p, gitserver.VotersFile, gitserver.GenesisFile)
+		return r.app.checkAfter(p, gitserver.VotersFile, gitserver.GenesisFile)
 	}
-	return r.CheckProof(p, gitserver.GenesisFile)
+	return r.app.CheckProof(p, gitserver.GenesisFile)
 }
 
 // atAnyNode keeps one node from stopping a push with a false answer.
 func (r *reception) atAnyNode(prove func() (approvedPush, error)) (_ approvedPush, first error) {
-	for range max(1, len(r.Cfg.Node)) {
+	for range max(1, len(r.app.Cfg.Node)) {
 		a, err := prove()
 		if err == nil {
 			return a, nil

@@ -12,7 +12,7 @@ import (
 
 // doProven sends an action, and also returns its refusal if the signed log proves that.
 func (d *dialogue) doProven(ctx context.Context, kind string, body any) (_ client.Answer, proven *client.Error, _ error) {
-	proving, err := d.DialTo(d.Cfg.Node, true, client.As(d.client.Me()), client.Proven())
+	proving, err := d.app.DialTo(d.app.Cfg.Node, true, client.As(d.client.Me()), client.Proven())
 	if err != nil {
 		return client.Answer{}, nil, err
 	}

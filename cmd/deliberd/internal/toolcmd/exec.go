@@ -38,7 +38,7 @@ var refusals = []string{gate.CodeDenied, gate.CodeNotApproved, gate.CodeUndecide
 
 // execution is one run of deliberd exec.
 type execution struct {
-	*app
+	app     *app
 	o       GateOptions
 	context []string
 	proof   proofFiles
@@ -102,33 +102,33 @@ func (e *execution) run(cmd *cobra.Command, words []string) (code int, _ error) 
 	if err := e.withoutHook(cmd); err != nil {
 		return exitFailed, err
 	}
-	e.warnOfOtherPolicy(cmd, &e.o)
+	e.app.warnOfOtherPolicy(cmd, &e.o)
 	folder, name := filepath.Split(program) // a link keeps its name, by which programs such as a virtual environment's python find their files
 	program = filepath.Join(protect.Resolve(dir, folder)[0], name)
 	call := agentcall.OfCommand(program, words, dir)
 	if len(context) > 0 {
 		call.Arguments["context"] = context
 	}
-	if err := e.proof.check(); err != nil && e.wouldAsk(cmd.Context(), e.o, call) { // otherwise there is no proof
+	if err := e.proof.check(); err != nil && e.app.wouldAsk(cmd.Context(), e.o, call) { // otherwise there is no proof
 		return exitFailed, err
 	}
 	var last string
 	var failed error
 	waiting := func(message string) {
 		if message != last {
-			fmt.Fprintln(e.Err, "waiting for", message)
+			fmt.Fprintln(e.app.Err, "waiting for", message)
 		}
 		last = message
 	}
 	ctx, passing := backstop.Expect(cmd.Context())
-	err = e.guard(ctx, &e.o, call, waiting, func(approvals []*gate.Decision) takeover.Result {
+	err = e.app.guard(ctx, &e.o, call, waiting, func(approvals []*gate.Decision) takeover.Result {
 		for _, d := range approvals {
-			if fmt.Fprintf(e.Err, "%s %s: %s\n", d.Protocol, d.Subject, d.Outcome); failed == nil {
+			if fmt.Fprintf(e.app.Err, "%s %s: %s\n", d.Protocol, d.Subject, d.Outcome); failed == nil {
 				failed = e.proof.write(d)
 			}
 		}
 		if code = exitFailed; failed == nil {
-			child := &exec.Cmd{Path: program, Args: words, Stdin: e.In, Stdout: cli.Unescaped(e.Out), Stderr: cli.Unescaped(e.Err)}
+			child := &exec.Cmd{Path: program, Args: words, Stdin: e.app.In, Stdout: cli.Unescaped(e.app.Out), Stderr: cli.Unescaped(e.app.Err)}
 			code, failed = e.startWithBackstop(child, call, *passing)
 		}
 		switch {
@@ -154,7 +154,7 @@ func (e *execution) prepare(cmd *cobra.Command, words []string) (dir string, con
 		return "", nil, &cli.UsageError{Message: "deliberd exec needs one command", Fix: "end the line with -- and the command"}
 	}
 	dir, err := os.Getwd()
-	if err := cmp.Or(err, e.loadGuard(cmd, &e.o)); err != nil {
+	if err := cmp.Or(err, e.app.loadGuard(cmd, &e.o)); err != nil {
 		return "", nil, err
 	}
 	dir = protect.Resolve("", dir)[0]
@@ -178,7 +178,7 @@ func (e *execution) start(child *exec.Cmd) (code int, _ error) {
 	signals, ended := make(chan os.Signal, 4), make(chan error, 1)
 	passed := []os.Signal{os.Interrupt, syscall.SIGQUIT, syscall.SIGTERM, syscall.SIGHUP}
 	signal.Notify(signals, slices.DeleteFunc(passed, signal.Ignored)...) // as under nohup
-	inTerminal := e.InTerminal()
+	inTerminal := e.app.InTerminal()
 	defer signal.Stop(signals)
 	select {
 	case <-interrupt.Requested(): // the child would never get this signal

@@ -40,15 +40,15 @@ func (e *execution) withoutHook(cmd *cobra.Command) (err error) {
 			return &cli.UsageError{Message: fmt.Sprintf("the hook of %s is installed, and there is no %s", agent, e.o.Policy), Fix: fix}
 		}
 	}
-	if !e.NamesCluster(e.o.key) {
+	if !e.app.NamesCluster(e.o.key) {
 		if err := e.foundNode(cmd); err != nil {
 			return err
 		}
 	}
-	if !e.Cfg.Autostart {
+	if !e.app.Cfg.Autostart {
 		return &cli.UsageError{Message: "no policy says who approves the command", Fix: "name one with --policy"}
 	}
-	person, err := e.localPerson()
+	person, err := e.app.localPerson()
 	if err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func (e *execution) withoutHook(cmd *cobra.Command) (err error) {
 // foundNode creates the local node as hook install does. A script gets none, because its log would
 // show the only link, and because it has more likely lost its settings.
 func (e *execution) foundNode(cmd *cobra.Command) error {
-	if !e.Attended() {
+	if !e.app.Attended() {
 		return &client.Error{
 			Code:    client.CodeNoIdentity,
 			Message: "no cluster is configured, and there is no local node",
@@ -85,8 +85,8 @@ func (e *execution) foundNode(cmd *cobra.Command) error {
 	if err := s.finish(cmd, ""); err != nil {
 		return err
 	}
-	cli.Facts(e.Err, "node", s.nodeText())
-	s.printApproving(e.Err, link)
-	fmt.Fprintln(e.Err)
-	return e.loadGuard(cmd, &e.o)
+	cli.Facts(e.app.Err, "node", s.nodeText())
+	s.printApproving(e.app.Err, link)
+	fmt.Fprintln(e.app.Err)
+	return e.app.loadGuard(cmd, &e.o)
 }

@@ -51,7 +51,7 @@ func (g *gateInit) install(clients []clientconfig.Client, entry mcpServer, p *po
 	server := clientconfig.Server{
 		Name:    notInEntryName.ReplaceAllString(cmp.Or(label(g.name), p.Server), "-"),
 		Command: entry.Command, Args: entry.Args, Env: entry.Env,
-		Inherit:  variablesIn(g.o.headers),
+		Inherit:  variablesIn(g.setup.o.headers),
 		Timeout:  longestWait(p) + toolTime,
 		Replaces: g.isThisGate,
 	}
@@ -72,8 +72,8 @@ func (g *gateInit) install(clients []clientconfig.Client, entry mcpServer, p *po
 // written for this server and that has been deleted since.
 func (g *gateInit) isThisGate(args []string) bool {
 	file := clientconfig.Hook(args).Flag("--policy")
-	deleted := strings.HasSuffix(file, "."+g.o.serverID()+".yaml") && !cli.Exists(file)
-	return file != "" && args[0] == "gate" && (deleted || sameFile(file, g.o.Policy))
+	deleted := strings.HasSuffix(file, "."+g.setup.o.serverID()+".yaml") && !cli.Exists(file)
+	return file != "" && args[0] == "gate" && (deleted || sameFile(file, g.setup.o.Policy))
 }
 
 func longestWait(p *policy.Policy) (longest time.Duration) {

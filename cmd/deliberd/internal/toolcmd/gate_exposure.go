@@ -10,8 +10,8 @@ import (
 
 // warnOfExposure names a server that can read the approver's key.
 func (g *gateInit) warnOfExposure() {
-	if how := g.o.exposure(g.Cfg.Keys); how != "" && g.keep == keptInFile && g.Team.Config == "" {
-		fmt.Fprintf(g.Err, "warning: the server is %s, which contains the keys in %s; an agent that reads the approver's key can approve its own calls\n", how, g.Cfg.Keys)
+	if how := g.setup.o.exposure(g.setup.Cfg.Keys); how != "" && g.setup.keep == keptInFile && g.setup.Team.Config == "" {
+		fmt.Fprintf(g.setup.Err, "warning: the server is %s, which contains the keys in %s; an agent that reads the approver's key can approve its own calls\n", how, g.setup.Cfg.Keys)
 	}
 }
 

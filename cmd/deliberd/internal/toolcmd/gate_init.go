@@ -19,7 +19,7 @@ import (
 
 // gateInit is one run of deliberd gate init.
 type gateInit struct {
-	setup
+	setup   setup
 	name    string
 	clients []string
 }
@@ -78,18 +78,18 @@ entry.`,
 	f.StringVar(&g.name, "name", "", "server name that approvers see (default: the name that the server gives)")
 	f.StringSliceVar(&g.clients, "client", nil, "write the entry into this MCP client's settings: claude-code, codex or gemini (repeatable)")
 	flags.Keywords(f, "client", clientconfig.Clients...)
-	g.declare(cmd, keptInFile)
+	g.setup.declare(cmd, keptInFile)
 	cmd.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
-		return g.chooseJoined(cmd, func() bool { return g.hasGate(o) })
+		return g.setup.chooseJoined(cmd, func() bool { return g.setup.hasGate(o) })
 	}
 	return cmd
 }
 
 func (g *gateInit) run(cmd *cobra.Command) error {
-	if g.o.inCluster() {
+	if g.setup.o.inCluster() {
 		return &cli.UsageError{
-			Message: "gate init writes a policy file, and " + g.o.Policy + " is in the cluster",
-			Fix:     "have your MCP client start `deliberd gate --policy " + g.o.Policy + "` with a registered identity",
+			Message: "gate init writes a policy file, and " + g.setup.o.Policy + " is in the cluster",
+			Fix:     "have your MCP client start `deliberd gate --policy " + g.setup.o.Policy + "` with a registered identity",
 		}
 	}
 	ctx := cmd.Context()
@@ -97,33 +97,33 @@ func (g *gateInit) run(cmd *cobra.Command) error {
 	if err != nil {
 		return err
 	}
-	l, err := g.listTools(ctx, *g.o, nil) // first, so that a mistyped command leaves nothing behind
+	l, err := g.setup.listTools(ctx, *g.setup.o, nil) // first, so that a mistyped command leaves nothing behind
 	if err != nil {
 		return err
 	}
 	if len(l.tools) == 0 {
 		return &cli.UsageError{Message: "the server has no tools", Fix: "check its command; a server without tools needs no gate"}
 	}
-	unlock, err := g.begin(cmd)
+	unlock, err := g.setup.begin(cmd)
 	if err != nil {
 		return err
 	}
 	defer unlock()
-	out := GateSetup{Gate: g.o.key}
-	if out.Written, err = g.ensurePolicy(g.o, l, g.name, cmd.Flags().Changed("policy")); err != nil {
+	out := GateSetup{Gate: g.setup.o.key}
+	if out.Written, err = g.setup.ensurePolicy(g.setup.o, l, g.name, cmd.Flags().Changed("policy")); err != nil {
 		return err
 	}
-	p, err := g.policyOf(ctx, g.o)
+	p, err := g.setup.policyOf(ctx, g.setup.o)
 	if err == nil {
 		err = p.Check(l.policyTools())
 	}
 	if err != nil {
-		return cli.Advise(err, "%s; or delete %s to get a new one", g.DescribeTyped(err).Fix, g.o.Policy)
+		return cli.Advise(err, "%s; or delete %s to get a new one", g.setup.DescribeTyped(err).Fix, g.setup.o.Policy)
 	}
-	if out.Console, err = g.enrol(cmd, p); err != nil {
+	if out.Console, err = g.setup.enrol(cmd, p); err != nil {
 		return err
 	}
-	out.Policy, out.Tools = g.o.Policy, l.gated(p)
+	out.Policy, out.Tools = g.setup.o.Policy, l.gated(p)
 	entry, err := g.entry()
 	if err != nil {
 		return err
@@ -131,7 +131,7 @@ func (g *gateInit) run(cmd *cobra.Command) error {
 	if out.ClientFiles, err = g.install(clients, entry, p); err != nil {
 		return err
 	}
-	if err := g.finish(cmd, entry.Command); err != nil {
+	if err := g.setup.finish(cmd, entry.Command); err != nil {
 		return err
 	}
 	return g.report(out, p.Server, entry)
@@ -139,23 +139,23 @@ func (g *gateInit) run(cmd *cobra.Command) error {
 
 // entry starts the gate from any directory and with an empty environment.
 func (g *gateInit) entry() (e mcpServer, err error) {
-	words, err := g.commandLine("gate")
+	words, err := g.setup.commandLine("gate")
 	if err != nil {
 		return e, err
 	}
-	if e.Command, e.Args = words[0], words[1:]; g.o.url != "" {
-		e.Args = append(e.Args, "--url", g.o.url)
-		for _, header := range g.o.headers {
+	if e.Command, e.Args = words[0], words[1:]; g.setup.o.url != "" {
+		e.Args = append(e.Args, "--url", g.setup.o.url)
+		for _, header := range g.setup.o.headers {
 			e.Args = append(e.Args, "--header", header)
 		}
 		return e, nil
 	}
-	server := g.o.command[0]
-	workdir, _ := filepath.Abs(g.o.workdir) // commandLine has needed the directory too
+	server := g.setup.o.command[0]
+	workdir, _ := filepath.Abs(g.setup.o.workdir) // commandLine has needed the directory too
 	if filepath.Base(server) == server {
 		server, err = exec.LookPath(server)
 	}
-	e.Args = slices.Concat(e.Args, []string{"--workdir", workdir, "--", absoluteFrom(workdir, server)}, g.o.command[1:])
+	e.Args = slices.Concat(e.Args, []string{"--workdir", workdir, "--", absoluteFrom(workdir, server)}, g.setup.o.command[1:])
 	e.Env = map[string]string{"PATH": os.Getenv("PATH")} // scripts find their interpreter there
 	return e, err
 }
@@ -169,17 +169,17 @@ func absoluteFrom(dir, path string) string {
 
 func (g *gateInit) report(out GateSetup, server string, entry mcpServer) error {
 	out.ClientConfig = map[string]map[string]mcpServer{"mcpServers": {server: entry}}
-	if cli.Exists(g.ConfigPath()) {
-		out.Config = g.ConfigPath()
+	if cli.Exists(g.setup.ConfigPath()) {
+		out.Config = g.setup.ConfigPath()
 	}
 	g.warnOfExposure()
-	return g.Show(out, func(w io.Writer) {
-		g.printGated(out.Tools)
+	return g.setup.Show(out, func(w io.Writer) {
+		g.setup.printGated(out.Tools)
 		fmt.Fprintln(w)
-		cli.Facts(w, "policy", out.Policy+cli.Yes(!out.Written, " (kept)"), "audit log", cli.Yes(g.o.stateDir != "", g.o.auditPath()),
-			"configuration", out.Config, "node", g.nodeText(), "approver", cmp.Or(g.person, out.Console.Principal))
+		cli.Facts(w, "policy", out.Policy+cli.Yes(!out.Written, " (kept)"), "audit log", cli.Yes(g.setup.o.stateDir != "", g.setup.o.auditPath()),
+			"configuration", out.Config, "node", g.setup.nodeText(), "approver", cmp.Or(g.setup.person, out.Console.Principal))
 		printClientStep(w, out)
 		fmt.Fprint(w, "\n2. ")
-		g.printApproving(w, out.Console)
+		g.setup.printApproving(w, out.Console)
 	})
 }

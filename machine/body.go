@@ -31,19 +31,24 @@ func Decode[B any](body json.RawMessage) (B, error) {
 
 func decode[B any](s *schema.Schema, body json.RawMessage) (B, error) {
 	var b B
+	err := decodeInto(&b, s, body)
+	return b, err
+}
+
+func decodeInto(target any, s *schema.Schema, body json.RawMessage) error {
 	if v := s.Check(body); v != nil {
-		return b, refusalOf(v)
+		return refusalOf(v)
 	}
-	if err := schema.Unmarshal(body, &b); err != nil {
+	if err := schema.Unmarshal(body, target); err != nil {
 		if r, ok := IsRefusal(err); ok { // of a type that decodes itself
-			return b, r
+			return r
 		}
-		return b, Malformed("%v", err)
+		return Malformed("%v", err)
 	}
-	if c, ok := any(&b).(Checker); ok {
-		return b, c.Check()
+	if c, ok := target.(Checker); ok {
+		return c.Check()
 	}
-	return b, nil
+	return nil
 }
 
 // decodeParams reads a query's parameters, which come unchecked. No parameters

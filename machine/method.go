@@ -29,12 +29,17 @@ func (m Method) Schema() json.RawMessage {
 	return m.in().Text()
 }
 
-// lazyIn builds the schema of a method's body or parameters on first use.
+// lazyIn builds the schema of a method's body or parameters on first use. If it and the next two were inlined, their
+// closures would be compiled again for every declared method.
+//
+//go:noinline
 func lazyIn(name string, t reflect.Type) func() *schema.Schema {
 	return sync.OnceValue(func() *schema.Schema { return mustSchema(name, schema.In, t) })
 }
 
 // lazyKind builds an action's Kind on first use. Options run last, as they may read the schemas.
+//
+//go:noinline
 func lazyKind(m Method, by []PrincipalKind, body, result reflect.Type, options []Option) func() Kind {
 	return sync.OnceValue(func() Kind {
 		k := Kind{
@@ -57,6 +62,8 @@ func lazyKind(m Method, by []PrincipalKind, body, result reflect.Type, options [
 }
 
 // lazyQuery builds a Query, without its Run, on first use.
+//
+//go:noinline
 func lazyQuery(m Method, result reflect.Type) func() Query {
 	return sync.OnceValue(func() Query {
 		return Query{

@@ -13,7 +13,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/oklog/ulid/v2"
 	"golang.org/x/sync/singleflight"
 
@@ -21,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/spare"
 	"github.com/deliberd/deliberd/internal/service/changes"
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 	"github.com/deliberd/deliberd/internal/sys/redial"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -56,7 +56,7 @@ type Client struct {
 	founded atomic.Pointer[membership.Genesis] // nil until it is verified
 	version atomic.Uint64                      // of the state machine, as enough nodes have confirmed it
 
-	unsettled *lru.Cache[string, struct{}] // ids of actions whose outcome was reported as unknown
+	unsettled *keyed.LRU[string, struct{}] // ids of actions whose outcome was reported as unknown
 
 	mu      sync.Mutex
 	ids     ulid.MonotonicReader
@@ -86,7 +86,7 @@ func WithPatience(d time.Duration) Option { return func(c *Client) { c.patience 
 // with bad_endpoint.
 func New(endpoints []string, options ...Option) (*Client, error) {
 	c := &Client{http: &http.Client{Transport: pooled{}}, patience: 10 * time.Second, ids: ulid.Monotonic(rand.Reader, 0)}
-	c.unsettled, _ = lru.New[string, struct{}](maxUnsettled) // fails only for a size below 1
+	c.unsettled = keyed.NewLRU[string, struct{}](maxUnsettled)
 	c.changes = changes.Of(c, Head, true)
 	for _, text := range endpoints {
 		u, err := url.Parse(strings.TrimSuffix(text, "/"))

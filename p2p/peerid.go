@@ -1,11 +1,9 @@
 package p2p
 
 import (
-	"sync"
-
-	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/libp2p/go-libp2p/core/peer"
 
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -14,33 +12,28 @@ import (
 const keptPeerIDs = 1024
 
 var (
-	parsedPeers = sync.OnceValue(newPeerCache[string, peer.ID])
-	peerTexts   = sync.OnceValue(newPeerCache[peer.ID, string])
+	parsedPeers = keyed.NewLRU[string, peer.ID](keptPeerIDs)
+	peerTexts   = keyed.NewLRU[peer.ID, string](keptPeerIDs)
 )
 
-func newPeerCache[K comparable, V any]() *lru.Cache[K, V] {
-	cache, _ := lru.New[K, V](keptPeerIDs) // errs only for a size below 1
-	return cache
-}
-
 func parsePeer(id string) (peer.ID, error) {
-	if p, ok := parsedPeers().Get(id); ok {
+	if p, ok := parsedPeers.Get(id); ok {
 		return p, nil
 	}
 	p, err := peer.Decode(id)
 	if err != nil {
 		return "", machine.Refuse(CodeBadAddress, "a peer id looks like 12D3KooW…", "not a peer id: %q", id)
 	}
-	parsedPeers().Add(id, p)
+	parsedPeers.Add(id, p)
 	return p, nil
 }
 
 // peerText is [peer.ID.String].
 func peerText(p peer.ID) string {
-	id, ok := peerTexts().Get(p)
+	id, ok := peerTexts.Get(p)
 	if !ok {
 		id = p.String()
-		peerTexts().Add(p, id)
+		peerTexts.Add(p, id)
 	}
 	return id
 }

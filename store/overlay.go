@@ -8,8 +8,6 @@ import (
 	"sync/atomic"
 	"unsafe"
 
-	"github.com/google/btree"
-
 	"github.com/deliberd/deliberd/internal/base/arena"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -17,10 +15,10 @@ import (
 // overlay is the state above the file: what entries have written that are not on disk
 // yet. It is immutable, so a reader needs no lock.
 type overlay struct {
-	cells  *btree.BTreeG[*cell] // the newest version of each key
-	keys   *keyFilter           // of the cells
-	layers []layer              // ascending
-	final  uint64               // entries up to this one cannot be revoked
+	cells  cellTree   // the newest version of each key
+	keys   *keyFilter // of the cells
+	layers []layer    // ascending
+	final  uint64     // entries up to this one cannot be revoked
 }
 
 // cell is one version of a key.
@@ -55,7 +53,7 @@ type layer struct {
 
 // newOverlay indexes layers.
 func newOverlay(layers []layer, final uint64) *overlay {
-	o := &overlay{cells: btree.NewG(16, func(a, b *cell) bool { return a.key < b.key }), keys: new(keyFilter), layers: layers, final: final}
+	o := &overlay{cells: newCellTree(), keys: new(keyFilter), layers: layers, final: final}
 	for _, l := range layers {
 		cells := make([]cell, len(l.writes))
 		for i, w := range l.writes {

@@ -50,7 +50,7 @@ func (s *Store) Stage(f func(*Batch) error) error {
 	defer s.staging.Unlock()
 	return s.viewLayers(func(file machine.Tx, o *overlay) error {
 		// Appending in place is safe: no reader looks beyond the length of its own slice.
-		next := &overlay{cells: o.cells.Clone(), keys: o.keys, layers: o.layers, final: o.final}
+		next := &overlay{cells: o.cells.clone(), keys: o.keys, layers: o.layers, final: o.final}
 		b := &Batch{layered{Tx: file, o: next, seq: everything}, layer{layerID: new(layerID)}, &s.staged}
 		s.staged.writes = s.staged.writes[:0]
 		if err := f(b); err != nil {

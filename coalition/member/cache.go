@@ -9,16 +9,15 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hashicorp/golang-lru/v2/simplelru"
-
 	"github.com/deliberd/deliberd/coalition"
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 )
 
 // LogCache remembers the logs that members have checked, so that [Member.View] and
 // [Member.LogPage] fetch and verify only new entries. It is safe for concurrent use.
 type LogCache struct {
 	mu   sync.Mutex
-	logs *simplelru.LRU[cacheKey, *checkedLog]
+	logs *keyed.LRU[cacheKey, *checkedLog]
 	free int // bytes
 }
 
@@ -30,28 +29,33 @@ type cacheKey struct {
 
 // NewLogCache makes a cache of about so many bytes. The least recently used logs make room.
 func NewLogCache(bytes int) *LogCache {
-	c := &LogCache{free: bytes}
-	c.logs, _ = simplelru.NewLRU(math.MaxInt, func(_ cacheKey, l *checkedLog) { c.free += l.bytes() }) // it errs only on a size below 1
-	return c
+	return &LogCache{free: bytes, logs: keyed.NewLRU[cacheKey, *checkedLog](math.MaxInt)}
 }
 
 // take removes a member's log, so that one caller at a time uses it; nil if there is none.
 func (c *LogCache) take(m *Member) *checkedLog {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	l, _ := c.logs.Peek(m.cacheKey())
-	c.logs.Remove(m.cacheKey())
-	return l
+	return c.remove(m.cacheKey())
 }
 
 func (c *LogCache) put(m *Member, l *checkedLog) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.logs.Remove(m.cacheKey())
+	c.remove(m.cacheKey())
 	c.logs.Add(m.cacheKey(), l)
 	for c.free -= l.bytes(); c.free < 0 && c.logs.Len() > 0; {
-		c.logs.RemoveOldest()
+		c.free += c.logs.RemoveOldest().bytes()
 	}
+}
+
+func (c *LogCache) remove(key cacheKey) *checkedLog {
+	l, ok := c.logs.Peek(key)
+	if ok {
+		c.logs.Remove(key)
+		c.free += l.bytes()
+	}
+	return l
 }
 
 func (m *Member) cacheKey() cacheKey { return cacheKey{m.host, m.seat.Coalition, m.seat.Token} }

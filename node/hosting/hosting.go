@@ -10,13 +10,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/hashicorp/golang-lru/v2/simplelru"
-
 	"github.com/deliberd/deliberd/coalition"
 	"github.com/deliberd/deliberd/coalition/host"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/sys/idle"
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 	"github.com/deliberd/deliberd/internal/sys/waitlock"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -84,8 +83,8 @@ type Service struct {
 	changed chan struct{}      // closed when a log has grown
 	grown   map[string]bool    // Coalitions that the courier has not looked at since
 
-	recorded *simplelru.LRU[string, machine.Usage]  // activity, by Coalition
-	refused  *simplelru.LRU[string, []shownRefusal] // by [refusedKey]
+	recorded *keyed.LRU[string, machine.Usage]  // activity, by Coalition
+	refused  *keyed.LRU[string, []shownRefusal] // by [refusedKey]
 
 	queue    []*waiting // envelopes to be ordered, as they came
 	ordering bool       // orderAll runs
@@ -110,8 +109,8 @@ func (k hostKey) x() string { return k.Public().JWK().X }
 
 // New makes a node's service.
 func New(cfg Config) *Service {
-	recorded, _ := simplelru.NewLRU[string, machine.Usage](4096, nil) // it errs only on a size below 1
-	refused, _ := simplelru.NewLRU[string, []shownRefusal](maxRefused, nil)
+	recorded := keyed.NewLRU[string, machine.Usage](4096)
+	refused := keyed.NewLRU[string, []shownRefusal](maxRefused)
 	return &Service{cfg: cfg, recorded: recorded, refused: refused, steward: pushClient(true), keys: map[string]hostKey{}, changed: make(chan struct{}), grown: map[string]bool{}}
 }
 

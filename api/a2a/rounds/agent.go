@@ -13,8 +13,6 @@ import (
 	"strings"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/api/a2a/tasks"
@@ -22,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -43,13 +42,13 @@ type Agent struct {
 	cfg         Config
 	deliberatic *deliberatic.Machine // only reads
 	steps       map[string]step      // by kind
-	actionIDs   *lru.Cache[[32]byte, string]
+	actionIDs   *keyed.LRU[[32]byte, string]
 	questions   questions
 }
 
 // New makes the agent.
 func New(cfg Config) *Agent {
-	ids, _ := lru.New[[32]byte, string](1 << 16) // errs for a size below 1
+	ids := keyed.NewLRU[[32]byte, string](1 << 16)
 	m := deliberatic.New()
 	return &Agent{cfg: cfg, deliberatic: m, steps: stepsOf(slices.Concat(m.Kinds(), agora.New().Kinds())), actionIDs: ids,
 		questions: questions{byToken: map[string][]question{}}}

@@ -151,6 +151,6 @@ func (a *Agent) actionID(who tasks.Caller, messageID string, o order) string {
 	if messageID == "" {
 		return fresh
 	}
-	known, _, _ := a.actionIDs.PeekOrAdd(sha256.Sum256(jsonOf([]any{who.KID, messageID, o.kind, o.body})), fresh)
+	known, _ := a.actionIDs.PeekOrAdd(sha256.Sum256(jsonOf([]any{who.KID, messageID, o.kind, o.body})), fresh)
 	return cmp.Or(known, fresh)
 }

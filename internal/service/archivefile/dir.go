@@ -10,13 +10,13 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/archive"
 	"github.com/deliberd/deliberd/internal/rules/retention"
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 	"github.com/deliberd/deliberd/membership"
 )
 
@@ -58,8 +58,8 @@ type Dir struct {
 	genesis        membership.Genesis
 	spool, archive *folder
 
-	staged sync.Map    // by number, the encoded segments whose entries are not stored yet
-	plain  atomic.Bool // new files get the plain layout
+	staged keyed.Map[uint64, []byte] // by number, the encoded segments whose entries are not stored yet
+	plain  atomic.Bool               // new files get the plain layout
 }
 
 // In is the archive of a data directory. Its directories are made with their first files.
@@ -149,7 +149,7 @@ func (d *Dir) find(logged retention.Logged, erasures []archive.Erasure, use func
 // with bad_archive, or as the disk does.
 func (d *Dir) Load(logged retention.Logged, erasures []archive.Erasure) (file *File, err error) {
 	if staged, ok := d.staged.Load(logged.Segment); ok {
-		if s, err := archive.DecodeSegment(staged.([]byte)); err == nil && logged.Matches(s) { // a reset may have revoked it
+		if s, err := archive.DecodeSegment(staged); err == nil && logged.Matches(s) { // a reset may have revoked it
 			file = &File{Segment: s}
 		}
 	}

@@ -67,9 +67,7 @@ func (s Survey) Err() error { return errors.Join(s.Unreachable, s.Unreadable, s.
 // interrupted writes have left. It reads only files that are new to it, unless erasures has grown.
 func (d *Dir) Sweep(ctx context.Context, erasures []archive.Erasure) Survey {
 	s := Survey{Waiting: map[string]bool{}}
-	for number := range d.staged.Range { // first, because a segment moves from here to the spool
-		s.Staged = append(s.Staged, number.(uint64))
-	}
+	s.Staged = d.staged.Keys() // first, because a segment moves from here to the spool
 	all := func(string, examined) bool { return true }
 	// In the plain layout, the files of a cluster without signatures look the same, and stay as they are.
 	copiedFromSpool := func(name string, e examined) bool {

@@ -12,11 +12,10 @@ import (
 	"strings"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/pack"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -60,12 +59,12 @@ type Room interface {
 type routes struct {
 	Config
 	http  httpapi.Interface
-	codes *lru.Cache[[sha256.Size]byte, time.Time] // unused start codes, by hash, and when they expire
+	codes *keyed.LRU[[sha256.Size]byte, time.Time] // unused start codes, by hash, and when they expire
 }
 
 // Routes serves POST /v1/genesis/draft and POST /v1/genesis/start.
 func Routes(cfg Config) map[string]http.Handler {
-	codes, _ := lru.New[[sha256.Size]byte, time.Time](maxCodes) // the size is positive
+	codes := keyed.NewLRU[[sha256.Size]byte, time.Time](maxCodes)
 	g := &routes{cfg, httpapi.New(httpapi.Coalitions, cfg.Log), codes}
 	return map[string]http.Handler{"POST /v1/genesis/draft": g.guard(g.draft, false), "POST /v1/genesis/start": g.guard(g.start, true)}
 }

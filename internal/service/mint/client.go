@@ -14,7 +14,13 @@ import (
 // Client calls a thing's MCP server. Calls that the server refuses fail with a *machine.Refusal.
 type Client struct {
 	thing   *Thing
-	session *sdk.ClientSession
+	session session
+}
+
+// session is the part of [sdk.ClientSession] that a client needs.
+type session interface {
+	CallTool(context.Context, *sdk.CallToolParams) (*sdk.CallToolResult, error)
+	Close() error
 }
 
 // Connect reaches the thing's server over a transport, or with nil starts one in this process.
@@ -22,7 +28,7 @@ func (t *Thing) Connect(ctx context.Context, transport sdk.Transport) (*Client, 
 	if transport == nil {
 		var served sdk.Transport
 		transport, served = sdk.NewInMemoryTransports()
-		if _, err := t.Server().Connect(ctx, served, nil); err != nil {
+		if _, err := NewServer(t).Connect(ctx, served, nil); err != nil {
 			return nil, err
 		}
 	}

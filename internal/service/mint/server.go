@@ -63,8 +63,8 @@ func (t *Thing) tools() []tool {
 	return t.deviceTools()
 }
 
-// Server is the thing's MCP server, for any transport.
-func (t *Thing) Server() *sdk.Server {
+// NewServer makes a thing's MCP server, for any transport.
+func NewServer(t *Thing) *sdk.Server {
 	server := sdk.NewServer(&sdk.Implementation{Name: "deliberd-mint-" + t.Config.Template, Title: t.Config.Name, Version: t.Manifest.Version}, nil)
 	for _, tool := range t.tools() {
 		server.AddTool(tool.Tool, func(_ context.Context, r *sdk.CallToolRequest) (*sdk.CallToolResult, error) {

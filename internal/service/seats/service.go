@@ -6,10 +6,9 @@ import (
 	"log/slog"
 	"sync"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/coalition/host"
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -46,7 +45,7 @@ type Service struct {
 	cfg     Config
 	ring    *keyring
 	making  sync.Mutex                 // held while this node makes a seat key
-	scratch *lru.Cache[string, []byte] // see [Scratch]
+	scratch *keyed.LRU[string, []byte] // see [Scratch]
 }
 
 // maxScratch is how many unanswered envelopes and knocks a node remembers.
@@ -58,8 +57,7 @@ func Open(cfg Config) (*Service, error) {
 	if err != nil {
 		return nil, err
 	}
-	scratch, err := lru.New[string, []byte](maxScratch)
-	return &Service{cfg: cfg, ring: ring, scratch: scratch}, err
+	return &Service{cfg: cfg, ring: ring, scratch: keyed.NewLRU[string, []byte](maxScratch)}, nil
 }
 
 // Ref carries a [Service] through a public package without making its methods public API.
@@ -73,7 +71,7 @@ func Of(r Ref) *Service { return r.service }
 
 // Scratch is memory of this node for what a seat can afford to lose. It implements member.Storage.
 type Scratch struct {
-	cache  *lru.Cache[string, []byte]
+	cache  *keyed.LRU[string, []byte]
 	prefix string
 }
 

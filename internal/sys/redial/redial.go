@@ -19,6 +19,8 @@ import (
 	"sync/atomic"
 	"time"
 	"weak"
+
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 )
 
 // Silence is how long a request may wait for its response, or for the next bytes of it.
@@ -43,7 +45,7 @@ func Transport(base *http.Transport) *http.Transport {
 
 // Watchdog watches the requests of one client. The zero value works.
 type Watchdog struct {
-	failed sync.Map // by host: the time.Time at which a connection to it last broke or timed out
+	failed keyed.Map[string, time.Time] // by host: when a connection to it last broke or timed out
 }
 
 // Do is [http.Client.Do], but the request and each read of the response fail with [ErrSilent].
@@ -67,7 +69,7 @@ func (w *Watchdog) Do(client *http.Client, req *http.Request) (*http.Response, e
 // and to try each of a pool in turn would take minutes.
 func (w *Watchdog) stale(host string, info httptrace.GotConnInfo) bool {
 	failed, ok := w.failed.Load(host)
-	return ok && info.WasIdle && info.IdleTime > time.Since(failed.(time.Time))
+	return ok && info.WasIdle && info.IdleTime > time.Since(failed)
 }
 
 // exchange is one request, and then the body of its response.

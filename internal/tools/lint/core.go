@@ -18,8 +18,8 @@ const corePackage = module + "node/internal/core"
 var underCore = []string{
 	"store", "p2p", "bftpath", "raftpath", "internal/buildinfo",
 	"internal/sys/adversary", // only with the tag byzantine
-	"internal/sys/checked", "internal/sys/disk", "internal/sys/idle", "internal/sys/input", "internal/sys/limits",
-	"internal/sys/loglimit", "internal/sys/packed", "internal/sys/peeraddr", "internal/sys/peerwork",
+	"internal/sys/checked", "internal/sys/disk", "internal/sys/idle", "internal/sys/input", "internal/sys/keyed",
+	"internal/sys/limits", "internal/sys/loglimit", "internal/sys/packed", "internal/sys/peeraddr", "internal/sys/peerwork",
 	"internal/sys/sleep", "internal/sys/sockets", "internal/sys/tcphost", "internal/sys/token", "internal/sys/waitlock",
 	"internal/thirdparty/jsonschema",
 	"api",

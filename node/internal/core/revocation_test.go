@@ -44,8 +44,7 @@ func newStaged(t *testing.T) *staged {
 	n := &Core{cfg: s.cfg, cluster: s.Genesis.Hash(), repair: datadir.NewRepair(s.cfg.Dir, "", s.cfg.Logger)}
 	n.hooks = (&served{Core: n}).bareHooks()
 	var err error
-	n.verifier, err = newVerifier()
-	s.Must(err)
+	n.verifier = newVerifier()
 	n.fsm, err = standard.New(n.verifier.recall, n.verifier.further, n.cfg.Speaks)
 	s.Must(err)
 	standard.UseParams(n.fsm, s.Genesis)

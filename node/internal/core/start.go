@@ -54,9 +54,7 @@ func (n *Core) openDirectory(ctx context.Context) (err error) {
 		return err
 	}
 	n.log = loglimit.New(n.cfg.Logger).With("node", health.Short(n.keys.ID()))
-	if n.verifier, err = newVerifier(); err != nil {
-		return err
-	}
+	n.verifier = newVerifier()
 	if n.fsm, err = n.newFSM(); err != nil {
 		return err
 	}

@@ -9,9 +9,8 @@ import (
 	"runtime"
 	"sync"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
 	"github.com/deliberd/deliberd/internal/base/sign"
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -27,9 +26,9 @@ const expandedKept = 1024
 // what was checked under a kid stays checked. It keeps no action's text, because
 // repeated and refused actions never reach apply, which would release it.
 type verifier struct {
-	seen *lru.Cache[checked, sign.Receipt]
-	good *lru.Cache[[32]byte, struct{}] // further signatures that verify, by their hash
-	keys *lru.Cache[sign.PublicKey, sign.ExpandedKey]
+	seen *keyed.LRU[checked, sign.Receipt]
+	good *keyed.LRU[[32]byte, struct{}] // further signatures that verify, by their hash
+	keys *keyed.LRU[sign.PublicKey, sign.ExpandedKey]
 }
 
 // checked names an action's text and the key it was checked under.
@@ -38,17 +37,12 @@ type checked struct {
 	kid  string
 }
 
-func newVerifier() (*verifier, error) {
-	seen, err := lru.New[checked, sign.Receipt](verifiedKept)
-	if err != nil {
-		return nil, err
+func newVerifier() *verifier {
+	return &verifier{
+		seen: keyed.NewLRU[checked, sign.Receipt](verifiedKept),
+		good: keyed.NewLRU[[32]byte, struct{}](verifiedKept),
+		keys: keyed.NewLRU[sign.PublicKey, sign.ExpandedKey](expandedKept),
 	}
-	good, err := lru.New[[32]byte, struct{}](verifiedKept)
-	if err != nil {
-		return nil, err
-	}
-	keys, err := lru.New[sign.PublicKey, sign.ExpandedKey](expandedKept)
-	return &verifier{seen, good, keys}, err
 }
 
 func (v *verifier) expand(key sign.PublicKey) sign.ExpandedKey {

@@ -15,10 +15,7 @@ import (
 )
 
 func TestWhatIsRememberedOfASignatureHoldsForNoOther(t *testing.T) {
-	v, err := newVerifier()
-	if err != nil {
-		t.Fatal(err)
-	}
+	v := newVerifier()
 	key, err := sign.KeyFromSeed(bytes.Repeat([]byte{1}, 32))
 	if err != nil {
 		t.Fatal(err)
@@ -54,10 +51,7 @@ func TestWhatIsRememberedOfASignatureHoldsForNoOther(t *testing.T) {
 }
 
 func TestAnActionIsForgottenOnceItIsApplied(t *testing.T) {
-	v, err := newVerifier()
-	if err != nil {
-		t.Fatal(err)
-	}
+	v := newVerifier()
 	key, err := sign.KeyFromSeed(bytes.Repeat([]byte{1}, 32))
 	if err != nil {
 		t.Fatal(err)
@@ -85,10 +79,7 @@ func TestAnActionIsForgottenOnceItIsApplied(t *testing.T) {
 }
 
 func TestAnActionThatIsNeverAppliedLeavesNoTextInMemory(t *testing.T) {
-	v, err := newVerifier()
-	if err != nil {
-		t.Fatal(err)
-	}
+	v := newVerifier()
 	key, err := sign.KeyFromSeed(bytes.Repeat([]byte{1}, 32))
 	if err != nil {
 		t.Fatal(err)

@@ -4,9 +4,8 @@ import (
 	"net/netip"
 	"sync"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -28,11 +27,11 @@ type guesser struct {
 // guesses counts the tries of passphrases. A refused try counts nowhere, so one network cannot use up a room's tries.
 type guesses struct {
 	mu   sync.Mutex
-	used *lru.Cache[guesser, machine.Usage]
+	used *keyed.LRU[guesser, machine.Usage]
 }
 
 func newGuesses() *guesses {
-	used, _ := lru.New[guesser, machine.Usage](maxGuessers) // the size is positive
+	used := keyed.NewLRU[guesser, machine.Usage](maxGuessers)
 	return &guesses{used: used}
 }
 

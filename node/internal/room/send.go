@@ -12,7 +12,6 @@ import (
 	"strings"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/api/a2a"
@@ -21,6 +20,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/internal/service/seats"
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -36,7 +36,7 @@ type room struct {
 	upgraded bool // see [feature.RoomAnswers]
 	choices  bool // see [feature.RoomChoices]
 	cfg      *Config
-	unfit    *lru.Cache[string, bool] // the service's
+	unfit    *keyed.LRU[string, bool] // the service's
 	secrets  secrets
 	now      time.Time
 }

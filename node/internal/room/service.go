@@ -8,8 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
-
 	"github.com/deliberd/deliberd/api/a2a"
 	"github.com/deliberd/deliberd/api/outbound"
 	"github.com/deliberd/deliberd/coalition"
@@ -18,6 +16,7 @@ import (
 	"github.com/deliberd/deliberd/internal/service/coalitionstart"
 	"github.com/deliberd/deliberd/internal/service/llm"
 	"github.com/deliberd/deliberd/internal/service/seats"
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -79,8 +78,8 @@ const (
 // Service is one node's part in running rooms. It is safe for concurrent use.
 type Service struct {
 	cfg    Config
-	cache  *lru.Cache[string, *snapshot]
-	unfit  *lru.Cache[string, bool] // ids of steps that a byte limit has refused
+	cache  *keyed.LRU[string, *snapshot]
+	unfit  *keyed.LRU[string, bool] // ids of steps that a byte limit has refused
 	driver driver
 	// What [Service.checkVersion] has last found, for code that runs inside a read of the state.
 	upgraded, choices atomic.Bool
@@ -88,8 +87,8 @@ type Service struct {
 
 // New makes a service, which drives rooms once [Service.Run] is called.
 func New(cfg Config) *Service {
-	cache, _ := lru.New[string, *snapshot](maxCached) // the size is positive
-	unfit, _ := lru.New[string, bool](maxUnfit)
+	cache := keyed.NewLRU[string, *snapshot](maxCached)
+	unfit := keyed.NewLRU[string, bool](maxUnfit)
 	return &Service{cfg: cfg, unfit: unfit, cache: cache, driver: driver{dirty: map[string]bool{}, wake: make(chan struct{}, 1)}}
 }
 

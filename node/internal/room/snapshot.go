@@ -104,7 +104,11 @@ func (s *Service) keep(next *snapshot) {
 		return
 	}
 	total := 0
-	for _, kept := range slices.Backward(s.cache.Values()) { // the latest first
+	for _, id := range slices.Backward(s.cache.Keys()) { // the latest first
+		kept, ok := s.cache.Peek(id)
+		if !ok {
+			continue
+		}
 		if total += kept.bytes; total > maxCachedBytes && kept != next {
 			s.cache.Remove(kept.id)
 		}

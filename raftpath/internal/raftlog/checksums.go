@@ -18,6 +18,7 @@ import (
 	bolterrors "go.etcd.io/bbolt/errors"
 
 	"github.com/deliberd/deliberd/internal/sys/checked"
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 	"github.com/deliberd/deliberd/store"
 )
 
@@ -88,7 +89,7 @@ type checkedLogs struct {
 	writing sync.Mutex
 	reading sync.RWMutex // shared by the readers of bolt, who must not see its free pages wiped
 	span    atomic.Pointer[logSpan]
-	keys    sync.Map // of the stable values: a changed key must not pass for an absent one
+	keys    keyed.Map[string, bool] // of the stable values: a changed key must not pass for an absent one
 }
 
 // logSpan is which entries a log has: none below first, and all from whole to last.
@@ -338,10 +339,11 @@ func (s *checkedLogs) Close() error { return s.bolt.Close() }
 // or a read fails. The reads report damage.
 func (s *checkedLogs) scrub(ctx context.Context, rest time.Duration) error {
 	return checked.Repeat(ctx, rest, func() (err error) {
-		s.keys.Range(func(key, _ any) bool {
-			_, err = s.Get([]byte(key.(string)))
-			return err == nil
-		})
+		for _, key := range s.keys.Keys() {
+			if _, err := s.Get([]byte(key)); err != nil {
+				return err
+			}
+		}
 		span, pace := s.span.Load(), checked.Pace{}
 		for index := span.whole; err == nil && index <= span.last; index++ {
 			var l raft.Log

@@ -6,12 +6,12 @@ import (
 	"net/http"
 	"time"
 
-	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/sync/singleflight"
 
 	"github.com/deliberd/deliberd/coalition/steward"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/service/httpapi"
+	"github.com/deliberd/deliberd/internal/sys/keyed"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -28,18 +28,18 @@ type service struct {
 	ctx      context.Context
 	log      *slog.Logger
 	http     httpapi.Interface
-	verdicts *lru.Cache[string, steward.Verdict]
+	verdicts *keyed.LRU[string, steward.Verdict]
 	calls    singleflight.Group
 	slots    chan struct{}
 	patience time.Duration
 
-	unreported *lru.Cache[string, struct{}] // verdicts whose cost no node has heard of
+	unreported *keyed.LRU[string, struct{}] // verdicts whose cost no node has heard of
 }
 
 // Handler answers a node's questions at any path. Calls to the model outlive their requests, and end with ctx.
 func (a *Auditor) Handler(ctx context.Context, log *slog.Logger) http.Handler {
-	verdicts, _ := lru.New[string, steward.Verdict](remembered) // the size is positive
-	unreported, _ := lru.New[string, struct{}](remembered)
+	verdicts := keyed.NewLRU[string, steward.Verdict](remembered)
+	unreported := keyed.NewLRU[string, struct{}](remembered)
 	return &service{Auditor: a, unreported: unreported, ctx: ctx, log: log, http: httpapi.New(httpapi.Coalitions, log), verdicts: verdicts, slots: make(chan struct{}, maxCalls), patience: patience}
 }
 

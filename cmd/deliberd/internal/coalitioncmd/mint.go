@@ -222,7 +222,7 @@ disconnects. The server uses only DIRECTORY, which holds no private key. Several
 servers can share one directory.`,
 		Example: "  deliberd mint serve rig",
 	}, func(cmd *cobra.Command, thing *mint.Thing, _ []string) error {
-		err := thing.Server().Run(cmd.Context(), &sdk.IOTransport{Reader: io.NopCloser(a.In), Writer: keptOpen{cli.Unescaped(a.Out)}})
+		err := mint.NewServer(thing).Run(cmd.Context(), &sdk.IOTransport{Reader: io.NopCloser(a.In), Writer: keptOpen{cli.Unescaped(a.Out)}})
 		if err == nil || cmd.Context().Err() != nil {
 			return nil
 		}

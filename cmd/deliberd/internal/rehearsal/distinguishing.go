@@ -70,7 +70,7 @@ func (j *journey) attack(step string) error {
 // serve starts a thing's MCP server, and returns a way to it that records every exchange.
 func (j *journey) serve(thing *mint.Thing, a *actor) (sdk.Transport, error) {
 	client, server := sdk.NewInMemoryTransports()
-	_, err := thing.Server().Connect(j.ctx, server, nil)
+	_, err := mint.NewServer(thing).Connect(j.ctx, server, nil)
 	return &sdk.LoggingTransport{Transport: client, Writer: tap{&j.heard, a.channel()}}, err
 }
 

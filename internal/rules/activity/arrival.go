@@ -13,8 +13,9 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-// titledRefs is the most refs that the title of a push names. Branches sort before tags.
-const titledRefs = 8
+// titledRefs is the most refs that the title of a push names. It is as many as a hook resolves, because a search
+// misses a ref that is left out. Branches sort before tags.
+const titledRefs = 256
 
 // Awaited is what is kept of a round until its pushes can no longer arrive.
 type Awaited struct {

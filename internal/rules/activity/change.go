@@ -41,7 +41,7 @@ func changeTitle(c toolcall.Call, held *machine.Held) string {
 // unmarked keeps a command or a commit's subject from posing as a change.
 func unmarked(text string) string { return strings.ReplaceAll(text, "⇒", `\u21d2`) }
 
-// updateTitles begins with the shared refs, which others search for.
+// updateTitles begins with the shared refs. Others search for those, so the later ones are shortened, but still named.
 func updateTitles(pushes []toolcall.Push) (titles []string) {
 	var own []string
 	for _, push := range pushes {
@@ -49,15 +49,19 @@ func updateTitles(pushes []toolcall.Push) (titles []string) {
 			titles = append(titles, "pushes to an unknown target")
 		}
 		for _, u := range push.Updates {
-			if title := updateTitle(cmp.Or(push.Repository, push.URL), u); u.Shared {
-				titles = append(titles, title)
-			} else {
+			switch title := updateTitle(cmp.Or(push.Repository, push.URL), u); {
+			case !u.Shared:
 				own = append(own, title)
+			case len(titles) < titledUpdates:
+				titles = append(titles, title)
+			default:
+				titles = append(titles, u.Summary()+" "+span(u))
 			}
 		}
 	}
-	if titles = append(titles, own...); len(titles) > titledUpdates {
-		return append(titles[:titledUpdates], fmt.Sprintf("updates %d more", len(titles)-titledUpdates))
+	named := min(max(len(titles), titledUpdates), titledRefs)
+	if titles = append(titles, own...); len(titles) > named {
+		return append(titles[:named], fmt.Sprintf("updates %d more", len(titles)-named))
 	}
 	return titles
 }

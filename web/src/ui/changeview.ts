@@ -53,7 +53,7 @@ function pushView({ remote, url, server, repository, unknown, updates }: Change[
   const unresolved = html`<p class="change-list bad">
     <strong class="toned">Git cannot tell what this pushes. It may move any branch.</strong> ${text(unknown)}</p>`;
   // The server checks this name, and not the address.
-  const valid = html`<p>Valid for <code>${text(repository)}</code> on the server <code>${text(server)}</code></p>`;
+  const valid = html`<p>Requested for <code>${text(repository)}</code> on the server <code>${text(server)}</code></p>`;
   return html`${unknown ? unresolved : nothing}
     ${remote || url ? html`<p>Push to ${text(remote)} <code>${text(url)}</code></p>` : nothing}
     ${server || repository ? valid : nothing} ${sharedFirst(updates).map(updateView)}`;

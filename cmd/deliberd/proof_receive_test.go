@@ -48,6 +48,10 @@ func TestALyingNodeNeitherPassesNorStopsAPush(t *testing.T) {
 		s.ok("proof", "pre-receive", "--node", liar+","+urls[0])
 
 		approve(name + "-retracted")
+		_, _, advice := s.run("reject", "ada/"+name+"-retracted", "--as", "kim")
+		if !strings.Contains(advice, "still accepts its push") || !strings.Contains(advice, "--yes") {
+			t.Errorf("without a terminal, reject says %s", advice)
+		}
 		s.ok("reject", "ada/"+name+"-retracted", "--yes", "--as", "kim")
 		code, _, errs := s.run("proof", "pre-receive", "--node", liar)
 		if code == cli.ExitDone || !strings.Contains(errs, "needs an approval") {

@@ -75,6 +75,9 @@ func (p *reply) run(cmd *cobra.Command, id string) (err error) {
 	if err != nil && !p.approves && !p.dryRun && p.call == "" && (asking || p.yes) {
 		return cli.OrStale(p.app.orRetract(cmd, id, err), cli.Stale(cmd))
 	} else if err != nil {
+		if !p.approves {
+			err = p.app.adviseRetraction(ctx, c, id, err)
+		}
 		return cli.OrStale(err, cli.Stale(cmd))
 	}
 	preview := previewedReply{r.Subject, r.Kind, chosen.label, r.action, r.seen.flag(), r.answers}

@@ -46,3 +46,18 @@ func (a *app) orRetract(cmd *cobra.Command, round string, refusal error) error {
 		})
 	})
 }
+
+// adviseRetraction corrects the refusal of a no that may not retract, if it is not yet too late for that.
+func (a *app) adviseRetraction(ctx context.Context, c *client.Client, round string, refusal error) error {
+	if cli.Describe(refusal).Code != CodeAlreadyEnded {
+		return refusal
+	}
+	ctx, cancel := context.WithTimeout(ctx, a.Timeout)
+	defer cancel()
+	ticket, err := client.Query(ctx, c, takeover.QueryTicket, takeover.TicketName{Subject: round})
+	if err != nil || ticket.State != "open" || ticket.Why != "" {
+		return refusal
+	}
+	return machine.Refuse(CodeAlreadyEnded, "to withdraw it, repeat this with --yes, and without --call or --dry-run",
+		"nothing was sent: %s is approved, and the git server still accepts its push", round)
+}

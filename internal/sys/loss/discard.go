@@ -169,6 +169,8 @@ func commitFlags() *pflag.FlagSet {
 
 func discardFlags() *pflag.FlagSet {
 	flags := switches("hard ours theirs discard-changes quiet,q force,f worktree,W staged,S r,r d,d D,D delete x,x X,X")
+	flags.StringP("b", "b", "", "") // checkout's new branch
+	flags.StringP("create", "c", "", "")
 	flags.StringP("source", "s", "", "")
 	flags.StringArrayP("exclude", "e", nil, "")
 	return flags

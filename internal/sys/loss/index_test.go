@@ -22,7 +22,7 @@ func TestTheIndexIsNoCopyIfAnotherPartWritesToIt(t *testing.T) {
 	d := newStage(t)
 	d.Write("app/stage.sh", "git add -A\n")
 	d.expectEach("destroy g h junk notes stage.sh", "git reset && git checkout . && git clean -fd")
-	d.expectEach("destroy g h notes", "git restore --staged . && git restore .")
+	d.expectEach("destroy g h notes", "git restore --staged . && git restore .", "git checkout -f -b x", "git switch -fc x")
 	d.expectEach("destroy g", "git reset && git show HEAD:g > g", "git show HEAD:g > g && git add -A")
 	d.expectEach("destroy notes", "git reset && cp f notes", "rm notes && git add -A", "rm notes; git commit -am x",
 		"rm notes; sh stage.sh", "sh -c 'rm notes'; git -C . unstage")

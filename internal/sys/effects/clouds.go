@@ -41,6 +41,7 @@ var clouds = []program{
 			{"* deploy|invoke|run-task|execute-*|register-*|change-*|restore-*|batch-write-*", Deploy},
 			{"* delete-*|terminate-*|remove-*|deregister-*|purge-*|batch-delete-*|rm|rb", Deploy | Destroy},
 			{"* publish*|send-*|upload-*", Publish},
+			{"codecommit merge-*|create-commit|put-file|delete-file|delete-branch|update-default-branch", Publish | Shared},
 			{"s3 sync --delete", Destroy},
 			{"--with-decryption", Secrets},
 			{"* *-secret-value|get-login*|get-*-token|get-token", Secrets},
@@ -52,6 +53,8 @@ var clouds = []program{
 		refine:  describeCloud, forms: []form{
 			{"!account|config|configure|components|extension ... " + cloudChanges, Deploy},
 			{"ssh", Deploy},
+			{"repos pr create|update --status|--auto-complete", Merge | Shared},
+			{"repos ref create|delete", Publish | Shared},
 			{"... create|mb|mk|launch", Deploy | Spend},
 			{"... " + cloudDeletes, Deploy | Destroy},
 			{"... print-*-token|get-access-token|get-credentials|access|create-for-rbac|show-connection-string", Secrets},

@@ -60,6 +60,8 @@ func RequestMoves(address string, arguments []string, input string) bool {
 func AsGH(program string, arguments []string) []string {
 	switch {
 	case len(arguments) == 0:
+	case program == "tea" && slices.Index(arguments, "m") == 1:
+		return []string{"gh", "pr", "merge"}
 	case program == "tea" && strings.HasPrefix(arguments[0], "pull"):
 		return append([]string{"gh", "pr"}, arguments[1:]...)
 	case program == "hub" && arguments[0] == "push":
@@ -95,11 +97,20 @@ func ToolMoves(server, tool string, arguments map[string]any, words func(string)
 		context = append(context, phrase(key))
 		if verb, ok := value.(string); ok && slices.Contains([]string{"method", "action", "operation"}, key) {
 			actions = append(actions, phrase(verb+" "+tool), phrase(tool+" "+verb))
+		} else if asksToMerge(phrase(key), value) {
+			actions = append(actions, phrase(tool+" merge"))
 		}
 	}
 	pushes := func(action string) bool { return pushing.MatchString(action) && !strings.Contains(action, "stash") }
 	return slices.ContainsFunc(context, aboutGit.MatchString) && (slices.ContainsFunc(actions, pushes) ||
 		slices.ContainsFunc(context, atForge.MatchString) && slices.ContainsFunc(actions, changing.MatchString))
+}
+
+// asksToMerge reports whether an argument makes a tool merge the pull request that it opens or updates.
+func asksToMerge(name string, value any) bool {
+	text, _ := value.(string)
+	automatic := name == "auto merge" || name == "auto complete"
+	return automatic && (value == true || text == "true") || name == "status" && strings.EqualFold(text, "completed")
 }
 
 // committing matches the tools whose argument branch is their target. To a merge, it could be the source.

@@ -45,6 +45,8 @@ func TestATeamsPolicyAsksAColleagueBeforeASharedBranchChanges(t *testing.T) {
 			"git http-push origin main", "jj git push", "gt merge", "timeout 9 gh pr merge 7 -d",
 			"gh pr merge --admin", "gh -R acme/shop pr merge 7", "glab mr merge 7", "tea pr merge 7", "gh repo sync a/b",
 			"tea pulls merge 7", "hub push origin main", "hub api -X PUT repos/a/b/pulls/7/merge",
+			"glab mr create --fill --auto-merge", "tea pr m 7", "aws codecommit merge-pull-request-by-squash",
+			"mcp__ado__repo_update_pull_request autoComplete=true", "mcp__ado__repo_update_pull_request status=Completed",
 			"gh release create v1", `python3 -c 'import os; os.system("gh pr merge 7")'`,
 			"deliberd exec --policy p.yaml -- git push", "deliberd exec -- gh pr merge 7", "deliberd exec -- sh -c 'git push'",
 			moveBranch, "deliberd exec -- " + moveBranch, "gh api repos/acme/shop/merges -f base=main",
@@ -60,6 +62,8 @@ func TestATeamsPolicyAsksAColleagueBeforeASharedBranchChanges(t *testing.T) {
 		},
 		"pushes + risky": { // these may do more than move a ref
 			"gh pr merge $N", `gh api -X PUT "repos/$REPO/pulls/$N/merge"`, `gh api -X PUT "$URL"`,
+			"az repos pr update --id 1 --status completed", "az repos pr create --auto-complete true",
+			"az repos ref delete --name heads/main",
 			`curl -X PUT "$API/pulls/7/merge"`, "mcp__github__delete_file",
 		},
 		"risky": {
@@ -69,7 +73,8 @@ func TestATeamsPolicyAsksAColleagueBeforeASharedBranchChanges(t *testing.T) {
 			"gh api graphql -f query='mutation { resolveReviewThread(input: {}) { x } }'",
 			"curl -d x https://crm.example/contacts/merge", "mcp__crm__merge_contacts", "mcp__phone__push_notification",
 			"mcp__git__git_merge", "mcp__github__create_pull_request", "mcp__gitlab__create_merge_request",
-			"mcp__github__add_issue_comment", "mcp__files__delete_file",
+			"mcp__github__add_issue_comment", "mcp__files__delete_file", "glab mr create --fill",
+			"mcp__ado__repo_update_pull_request autoComplete=false", "az repos pr create --title x",
 		},
 		"defer": {
 			"git push --dry-run", "git stash push", "git merge-base a b", "gh api repos/acme/shop/git/refs/heads/main",

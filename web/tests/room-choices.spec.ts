@@ -70,3 +70,19 @@ test("a rota names the day of each turn, and its note goes wherever the plan goe
   await expect(mia.card("Take it with you")).toContainText("Only the dates of your own jobs");
   if (pictures) await inspect(tom.page, "room-rota");
 });
+
+test("an organizer who stays away holds up no replacement", async ({ visit }) => {
+  const [mia, tom, zoe] = [await visit("Mia"), await visit("Tom"), await visit("Zoe")];
+  await mia.draft(`Cake stall on ${dayIn(9).english} at 4pm`);
+  await mia.fill({ People: "3", Jobs: "Till" });
+  await mia.gather([tom, zoe]);
+  await mia.mark(/4:00/, "No");
+  await expect(mia.field("Count me in")).toBeChecked();
+  await mia.send();
+  await tom.answer({ Till: "I'll do it" }, once);
+  await zoe.answer({}, once);
+  await expect(zoe.summary).toHaveValue(/Till: Tom$/);
+  await tom.changeJob("Till", "Give it back");
+  await zoe.take("Till");
+  await expect(zoe.summary).toHaveValue(/Cannot come: Mia\n\n- Till: Zoe$/);
+});

@@ -8,7 +8,7 @@ import { checkbox, companionField, jobFields, timeFields } from "./answer-fields
 import { call } from "./api.js";
 import { charterInWords, charterToSign } from "./consent.js";
 import { jobsHeading, panelButton, post, turn, type Context } from "./context.js";
-import { canAnswer, myself } from "./outline.js";
+import { canAnswer, myself, organizes } from "./outline.js";
 import type { Answer } from "./overview-types.js";
 import { isHeldBy } from "./overview-words.js";
 import { questionFields, valueOf } from "./questions.js";
@@ -79,9 +79,12 @@ export class AnswerForm extends Component {
     this.taps = withTaps(this.taps, taps);
   };
 
+  /** A guest who stays away and has no job signs nothing. The organizer signs every plan, even then. */
   private offersCounting(draft: AnswerDraft) {
-    const { upgraded, overview: { you, jobs } } = this.context.room;
-    return upgraded && (!draft.away || you.counted_in || jobs.some((job) => draft.want(job) === "take"));
+    const { room } = this.context;
+    const { you, jobs } = room.overview;
+    const signs = !draft.away || organizes(room) || jobs.some((job) => draft.want(job) === "take");
+    return room.upgraded && (signs || you.counted_in);
   }
 
   private async send(draft: AnswerDraft, fields: FormData) {
@@ -133,9 +136,10 @@ export class AnswerForm extends Component {
     const kept = draft.overview.you.shares ? " What you shared before stays in the room's log." : "";
     const privacy = this.shares ? "" : `For each time that the organizer picks, they still learn if you can come.${kept}`;
     const sharing = checkbox("Let the others see my answer", privacy, this.shares, (on) => (this.shares = on));
+    const absent = draft.away ? "This is about the plan: you are still not coming. " : "";
     const counting = checkbox(
       "Count me in unless the time or my job changes",
-      "The room then signs for you, with your key, which this cluster's voters (its servers) hold.",
+      `${absent}The room then signs for you, with your key, which this cluster's voters (its servers) hold.`,
       this.countMeIn,
       (on) => (this.countMeIn = on),
     );

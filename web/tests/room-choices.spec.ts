@@ -86,3 +86,18 @@ test("an organizer who stays away holds up no replacement", async ({ visit }) =>
   await zoe.take("Till");
   await expect(zoe.summary).toHaveValue(/Cannot come: Mia\n\n- Till: Zoe$/);
 });
+
+test("the form offers a slot its own time, which goes into the calendar", async ({ visit }) => {
+  const mia = await visit("Mia", undefined, { ...phone, timezoneId: "UTC" });
+  await mia.draft(`Chats on ${dayIn(9).english} at 3pm`);
+  await expect(mia.page.getByText("A time in a job's name does not go into calendars.")).toBeVisible();
+  await button(mia.page, "Add a job with its own time").click();
+  await mia.fill({ "What needs doing": "Slot" });
+  await mia.page.getByRole("group", { name: "Job 1" }).getByLabel("Time").fill("16:15");
+  if (pictures) await inspect(mia.page, "room-timed-job");
+  await mia.gather([]);
+  await mia.answer({ Slot: "I'll do it" }, once);
+  await expect(mia.job("Slot")).toContainText("(you)");
+  const starts = (await mia.calendar()).map((entry) => entry.getFirstPropertyValue("dtstart")?.toString());
+  expect(starts).toContain(`${dayIn(9).iso}T16:15:00Z`);
+});

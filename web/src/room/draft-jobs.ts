@@ -3,8 +3,7 @@ import { customElement, property, state } from "lit/decorators.js";
 import { live } from "lit/directives/live.js";
 import { repeat } from "lit/directives/repeat.js";
 import { Component } from "../ui/component.js";
-import "./job-editor.js";
-import type { JobDraft, JobEditor } from "./job-editor.js";
+import { ownTimeHint, type JobDraft, type JobEditor } from "./job-editor.js";
 import type { TimePicker } from "./time-picker.js";
 
 /** The items of a typed or pasted list. */
@@ -42,13 +41,20 @@ export class DraftJobs extends Component {
     this.typed = "";
   };
 
+  private addTimed = () => {
+    this.jobs = [...this.jobs, { title: "" }];
+  };
+
   override render() {
     const remove = (job: JobDraft) => html`<button type="button" class="small"
       @click=${() => (this.jobs = this.jobs.filter((other) => other !== job))}>Remove</button>`;
     const shown = this.jobs.filter((job) => job !== this.inRota);
     return html`<div class="stack tight">
       ${repeat(shown, (job) => job, (job, i) => html`<div class="inset" role="group" aria-label="Job ${i + 1}">
-        <dd-job-editor .job=${job} .eventDay=${this.eventDay} .buttons=${remove(job)}></dd-job-editor></div>`)}
+        <dd-job-editor .job=${job} .timed=${job.title === ""} .eventDay=${this.eventDay}
+          .buttons=${remove(job)}></dd-job-editor></div>`)}
+      <div class="actions"><button type="button" @click=${this.addTimed}>Add a job with its own time</button></div>
+      ${ownTimeHint}
       <label>Jobs to add, one on each line
         <textarea rows="2" .value=${live(this.typed)}
           @input=${(event: Event) => (this.typed = (event.target as HTMLTextAreaElement).value)}></textarea>

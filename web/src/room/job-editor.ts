@@ -17,6 +17,9 @@ const choices = [1, everybody, ...Array.from({ length: maxPlaces - 1 }, (_, i) =
 
 const placesInWords = (n: number) => (n === everybody ? "Everybody" : n === 1 ? "1 person" : `${n} people`);
 
+export const ownTimeHint = html`<small class="muted">A time in a job's name does not go into calendars.
+  For a slot or a shift, give the job its own time.</small>`;
+
 /** The part of a form that describes one job. */
 @customElement("dd-job-editor")
 export class JobEditor extends Component {
@@ -29,6 +32,8 @@ export class JobEditor extends Component {
   @property({ attribute: false }) zoneField: unknown = nothing;
   /** Gives the day on which a new time starts, or "". */
   @property({ attribute: false }) eventDay = () => "";
+  /** Whether the fields of the time start open. */
+  @property({ attribute: false }) timed = false;
   @state() private name = "";
   @state() private places = 1;
   /** The given time, until the person opens it as a row of fields. */
@@ -52,6 +57,7 @@ export class JobEditor extends Component {
     this.places = this.job?.everybody ? everybody : this.job?.places || 1;
     this.time = time && { start: time.start, end: time.end, all_day: time.all_day, zone: time.zone };
     this.row = undefined;
+    if (this.timed) this.toggleTime();
   }
 
   private toggleTime = () => {

@@ -4,8 +4,7 @@ import { plain } from "../ui/text.js";
 import { field, within } from "./actions.js";
 import { actionButton, panelButton, panelForm, post, stepButton, type Context } from "./context.js";
 import { maxPlace, maxTitle } from "./draft.js";
-import "./job-editor.js";
-import type { JobDraft, JobEditor } from "./job-editor.js";
+import { ownTimeHint, type JobDraft, type JobEditor } from "./job-editor.js";
 import { organizes } from "./outline.js";
 import type { Job } from "./overview-types.js";
 import { eventZone } from "./overview-words.js";
@@ -33,6 +32,7 @@ export function jobForm(context: Context, job?: Job) {
   const eventDay = () => commonDay((when ? [when] : times).map(toRow));
   const fields = html`<dd-job-editor .job=${job && draftOf(job)} .eventDay=${eventDay}
     .zoneField=${overview.choices || zone ? zoneField(zone) : nothing}></dd-job-editor>
+    ${job?.time ? nothing : ownTimeHint}
     ${job && html`<small class="muted">With a new title or time, those who have the job are asked again.</small>`}`;
   return panelForm(context, job ? "Save the job" : "Add the job", fields, save);
 }

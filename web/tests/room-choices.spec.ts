@@ -2,7 +2,7 @@
 import { inspect, pictures } from "./accessibility.js";
 import { dayIn } from "./days.js";
 import { button, expect, phone } from "./fixtures.js";
-import { test } from "./visitors.js";
+import { agree, test } from "./visitors.js";
 
 const once = { countMeIn: true };
 
@@ -60,14 +60,17 @@ test("a rota names the day of each turn, and its note goes wherever the plan goe
   await mia.fill({ "The job on each date": "Host", "Note for the guests": note, People: "2" });
   await mia.gather([tom]);
   for (const turn of [1, 2]) await tom.signUp("Host").nth(turn).check();
-  await tom.answer({}, once);
+  await tom.answer();
   await mia.answer({}, once);
+  await expect(tom.card("The plan")).toContainText(/count on you for: Host \(Thu.*\), Host \(Thu/);
+  await agree([tom]);
+  await expect(mia.card("The plan")).toContainText(/Still open: “Host” on Thu \d+ \w+, “Host” on Thu/);
 
   await expect(tom.card("Your jobs").locator(".question")).toHaveText([/Host\s*Thu.*7:30/, /Host\s*Thu.*7:30/]);
   await expect(tom.card("The plan").getByText(note)).toBeVisible();
   expect(await tom.summary.inputValue()).toContain(`When: On the dates of the jobs\nNote from the invitation: ${note}`);
   expect((await tom.calendarEntry()).description).toContain(note);
-  await expect(mia.card("Take it with you")).toContainText("Only the dates of your own jobs");
+  await expect(mia.card("Take it with you")).toContainText("nothing to add to your calendar");
   if (pictures) await inspect(tom.page, "room-rota");
 });
 

@@ -123,7 +123,7 @@ func (c *caller) say(ctx context.Context, in SayRequest) (any, error) {
 func titles(needs []*need) string {
 	var all []string
 	for _, n := range needs {
-		all = append(all, "“"+n.Description+"”")
+		all = append(all, n.job.named())
 	}
 	return strings.Join(all, ", ")
 }

@@ -51,20 +51,21 @@ func (h *history) noteMark(m *member, only bool) {
 	}
 }
 
-// openPlacesNote names some open needs in one sentence. The turns of a rota share a title, and count as its places.
+// openPlacesNote names some open needs in one sentence. Turns with the same title and day count as places of one job.
 func openPlacesNote(jobs []*job, open []*need) string {
 	free := map[string]int{}
 	for _, n := range open {
-		free[n.job.Title]++
+		free[n.job.named()]++
 	}
 	var names []string
 	for _, j := range jobs {
-		if places := free[j.Title]; places == 1 {
-			names = append(names, "“"+j.Title+"”")
+		name := j.named()
+		if places := free[name]; places == 1 {
+			names = append(names, name)
 		} else if places > 1 {
-			names = append(names, fmt.Sprintf("“%s” (%d places)", j.Title, places))
+			names = append(names, fmt.Sprintf("%s (%d places)", name, places))
 		}
-		delete(free, j.Title)
+		delete(free, name)
 	}
 	return "Still open: " + strings.Join(names, ", ") + "."
 }

@@ -43,14 +43,20 @@ func (s *snapshot) planNotes(m *member, phase Phase, now time.Time) []string {
 }
 
 func (s *snapshot) vacancyNote(n *need) string {
-	who, when := "Nobody", ""
+	who := "Nobody"
 	if slices.ContainsFunc(n.job.places(), func(other *need) bool { return s.holder(other) != "" }) {
 		who = "Nobody else"
 	}
-	if slot := n.job.slot(); slot != nil {
-		when = asWritten(slot.Start).Format(" on Mon 2 Jan")
+	return fmt.Sprintf("%s has offered to do %s.", who, n.job.named())
+}
+
+// named is a job in a sentence. It has the day, since the turns of a rota share a title.
+func (j *job) named() string {
+	name := "“" + j.Title + "”"
+	if slot := j.slot(); slot != nil {
+		name += asWritten(slot.Start).Format(" on Mon 2 Jan")
 	}
-	return fmt.Sprintf("%s has offered to do “%s”%s.", who, n.Description, when)
+	return name
 }
 
 // shownHolder is a need's holder if the viewer may know them: by their commitment, or because they have disclosed their part.

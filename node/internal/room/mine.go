@@ -65,7 +65,7 @@ func (s *snapshot) asks(m *member) []Ask {
 				ask.Message = "The people or the date have changed. Do you still take part?"
 			}
 		case coalition.SubjectCommitment:
-			ask.NeedID, ask.Message = c.Tasks[0], fmt.Sprintf("Will you do “%s”?", s.need(c.Tasks[0]).Description)
+			ask.NeedID, ask.Message = c.Tasks[0], fmt.Sprintf("Will you do %s?", s.need(c.Tasks[0]).job.named())
 		case coalition.SubjectPlan:
 			ask.Message = "Do you accept this plan?"
 		default:
@@ -105,11 +105,11 @@ func (s *snapshot) deed(m *member, e *event) string {
 	}
 	switch body := e.body.(type) {
 	case coalition.Offer:
-		title := s.need(body.Target.ID).Description
+		name := s.need(body.Target.ID).job.named()
 		if instant(body.ValidUntil).Before(e.at) {
-			return fmt.Sprintf("I withdrew your offer for “%s”.", title)
+			return fmt.Sprintf("I withdrew your offer for %s.", name)
 		}
-		return fmt.Sprintf("I said that you could do “%s”.", title)
+		return fmt.Sprintf("I said that you could do %s.", name)
 	case coalition.Answer:
 		return "I compared your answers with the others' without showing them."
 	case *document:

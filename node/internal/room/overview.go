@@ -54,7 +54,7 @@ func (s *snapshot) afterthoughts() (notes []string) {
 	}
 	for _, j := range s.jobs {
 		if j.Everybody && j.late {
-			notes = append(notes, "The organizer added “"+j.Title+"” after the plan was made.")
+			notes = append(notes, "The organizer added "+j.named()+" after the plan was made.")
 		}
 	}
 	return notes
@@ -68,7 +68,7 @@ func (s *snapshot) priceNotes(m *member) (notes []string) {
 		}
 		for _, o := range s.tasks.offers[n.NeedID] {
 			if cost := o.Offer.Cost; o.By == m.id && (cost.Minutes > 0 || cost.Money > 0) {
-				notes = append(notes, "Your offer for “"+n.Description+"”: "+phrase.Cost(cost)+".")
+				notes = append(notes, "Your offer for "+n.job.named()+": "+phrase.Cost(cost)+".")
 			}
 		}
 	}

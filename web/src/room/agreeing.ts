@@ -6,9 +6,9 @@ import { answerButton, charterInWords, charterNews, charterToSign, signButton } 
 import { nameOf, namesOf, type Context } from "./context.js";
 import { lastHolder } from "./history.js";
 import { jobControls } from "./jobs.js";
-import { asksFor, holderOf, jobsOf, labelOf, openPlans } from "./outline.js";
+import { asksFor, datedTitleOf, holderOf, jobsOf, labelOf, openPlans } from "./outline.js";
 import type { Job, Place } from "./overview-types.js";
-import { isHeldBy } from "./overview-words.js";
+import { isHeldBy, jobName } from "./overview-words.js";
 import { jobList } from "./overview.js";
 import type { Need, Plan, Room } from "./types.js";
 
@@ -25,9 +25,10 @@ function request(context: Context, plan: Plan, need: Need) {
   const holder = lastHolder(context, need);
   const isGiven = (other: Need) => lastHolder(context, other) === asker && holderOf(other, plan) === holder;
   const given = holder && jobsOf(room).find(isGiven);
+  const named = ({ id }: Need) => prose(datedTitleOf(room, id));
   return html`<p class="inset">
-    ${asker === room.mine.seat ? "You ask" : html`${nameOf(room, asker)} asks`} to take over “${prose(need.title)}”.
-    ${given ? html`${nameOf(room, holder)} would do “${prose(given.title)}” instead.` : nothing}</p>`;
+    ${asker === room.mine.seat ? "You ask" : html`${nameOf(room, asker)} asks`} to take over “${named(need)}”.
+    ${given ? html`${nameOf(room, holder)} would do “${named(given)}” instead.` : nothing}</p>`;
 }
 
 /** A request that was granted stays on its job, and must not show again when that is planned anew. */
@@ -76,7 +77,7 @@ export function agreement(context: Context) {
   const asked = plan ? requests(context, plan) : [];
   if (you.next !== "agree") return asked;
   const own = jobs.filter((job) => isHeldBy(job, you.seat));
-  const titles = own.map(({ title }, i) => html`${i > 0 ? ", " : ""}<strong>${prose(title)}</strong>`);
+  const titles = own.map((job, i) => html`${i > 0 ? ", " : ""}<strong>${prose(jobName(job))}</strong>`);
   return html`${asked}${own.length > 0 ? html`<p>The others will count on you for: ${titles}</p>` : nothing}
     ${charterTerms(context)}
     ${signButton(context, "plan", "I agree", "/v1/room/agree", [{ digest }], { style: "primary" })}

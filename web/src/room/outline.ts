@@ -1,6 +1,6 @@
 // What the page reads from the feed beside the overview: seats, needs, proposals and results.
 import type { Job } from "./overview-types.js";
-import { viewerOf } from "./overview-words.js";
+import { jobName, viewerOf } from "./overview-words.js";
 import type { Need, Plan, Room, Slot } from "./types.js";
 
 export const memberAt = (room: Room, seat?: string) => room.seats.find((member) => member.seat === seat);
@@ -31,6 +31,12 @@ export const organizes = (room: Room) => room.phase !== "ended" && me(room)?.own
 export const jobsOf = (room: Room) => room.needs.filter(({ status }) => status !== "replaced");
 
 export const titleOf = (room: Room, need: string) => room.needs.find(({ id }) => id === need)?.title ?? "Another job";
+
+/** The title with the job's own time, if it has one. */
+export function datedTitleOf(room: Room, need: string) {
+  const job = room.overview.jobs.find(({ places }) => places.some(({ need_id }) => need_id === need));
+  return job ? jobName(job) : titleOf(room, need);
+}
 
 export const isHelpers = (room: Room, need: Need) => memberAt(room, need.assignee)?.kind === "helper";
 

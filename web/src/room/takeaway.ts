@@ -8,7 +8,9 @@ import { lastSeq } from "./history.js";
 import { isRota } from "./overview-words.js";
 import { summary } from "./summary.js";
 
-const onlyOwnDates = html`<small class="muted">Only the dates of your own jobs can go into your calendar.</small>`;
+const rotaHint = (dated: boolean) => html`<small class="muted">${dated
+  ? "Only the dates of your own jobs go into your calendar."
+  : "You have no job with a date, so there is nothing to add to your calendar."}</small>`;
 
 /** The summary and the calendar file, as soon as the time is known. */
 export function takeaway(context: Context) {
@@ -23,5 +25,5 @@ export function takeaway(context: Context) {
     <textarea class="summary" readonly aria-label="Summary" rows="2" .value=${words}></textarea>
     <div class="actions"><button @click=${copy}>Copy for a chat</button>
       ${dated ? html`<button @click=${save}>Add to calendar</button>` : nothing}</div>
-    ${isRota(room.overview) ? onlyOwnDates : nothing}</div>`);
+    ${isRota(room.overview) ? rotaHint(dated) : nothing}</div>`);
 }

@@ -8,7 +8,7 @@ import { Actions, within } from "./actions.js";
 import { call } from "./api.js";
 import { contactPolicy, shareQuestion } from "./contact.js";
 import { actionButton, avatar, nameOf, post, since, type Context } from "./context.js";
-import { organizes, takesPart, titleOf } from "./outline.js";
+import { organizes, takesPart, datedTitleOf } from "./outline.js";
 import "./reader.js";
 import type { Reading } from "./reader.js";
 import type { Advice, Line, Room, Stop } from "./types.js";
@@ -102,7 +102,8 @@ export class Talk extends Component {
       else await post(context, "/v1/room/job", { need_id: suggestion.need_id, want: suggestion.want });
       dismiss();
     };
-    const step = suggestion.want === "times" ? "change your times" : html`${suggestion.want === "take" ? "take" : "turn down"} “${prose(titleOf(context.room, suggestion.need_id))}”`;
+    const step = suggestion.want === "times" ? "change your times"
+      : html`${suggestion.want === "take" ? "take" : "turn down"} “${prose(datedTitleOf(context.room, suggestion.need_id))}”`;
     return notice("accent", html`Do you want to ${step}?`, html`<div class="stack tight">An AI model guessed this from ${source}. Nothing has changed yet.
       <div class="actions">${actionButton(context, "suggestion", "Yes, change it", accept)}<button type="button" @click=${dismiss}>No, just chatting</button></div>
       ${context.actions.error("suggestion")}</div>`);

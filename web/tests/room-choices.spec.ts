@@ -72,6 +72,12 @@ test("a rota names the day of each turn, and its note goes wherever the plan goe
   expect((await tom.calendarEntry()).description).toContain(note);
   await expect(mia.card("Take it with you")).toContainText("nothing to add to your calendar");
   if (pictures) await inspect(tom.page, "room-rota");
+
+  await mia.change("Change the note for the guests");
+  await expect(mia.field("Note for the guests")).toHaveValue(note);
+  await mia.fill({ "Note for the guests": "No sesame" });
+  await button(mia.page, "Save the note").click();
+  await expect(tom.page.getByRole("note")).toHaveText(/invitation\s*No sesame$/);
 });
 
 test("an organizer who stays away holds up no replacement", async ({ visit }) => {

@@ -62,6 +62,14 @@ func (g gloss) title(time []extent) (title string, whole bool) {
 // CheckTitle returns a title in its normal form.
 func CheckTitle(title string) (string, error) { return line("title", title, MaxTitle) }
 
+// CheckNote returns the note for the guests as one line. It has the limits of a goal, but may be empty.
+func CheckNote(note string) (string, error) {
+	if strings.TrimSpace(note) == "" {
+		return "", nil
+	}
+	return line("note", note, MaxGoal)
+}
+
 // shorten ends a long title at a comma, or else at a word.
 func shorten(title string) string {
 	letters := []rune(title)

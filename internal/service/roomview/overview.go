@@ -16,13 +16,21 @@ type Overview struct {
 	Jobs     []Job    `json:"jobs"`
 	Notes    []string `json:"notes"` // such as why a job is still open
 	You      You      `json:"you"`
+	// GuestNote is the organizer's note: the charter's goal, until they correct it.
+	GuestNote *GuestNote `json:"guest_note,omitempty"`
 	// Limit is the most people who can come, with their companions; 0 is no limit. Free is how many more fit.
 	Limit int `json:"limit,omitempty"`
 	Free  int `json:"free,omitempty"`
 	// Choices says that the cluster has state-machine version 5, which some fields of requests need.
 	Choices bool `json:"choices,omitempty"`
-	// Digest changes with the title, the time, the place, the charter or who does what. See [Agreement].
+	// Digest changes with the title, the note, the time, the place, the charter or who does what. See [Agreement].
 	Digest string `json:"digest"`
+}
+
+// GuestNote is what the organizer tells everybody who has the room's link.
+type GuestNote struct {
+	Text     string `json:"text"`
+	Outdated bool   `json:"outdated,omitempty"` // a time was withdrawn after it was written
 }
 
 // The states of an [Overview].

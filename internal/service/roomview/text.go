@@ -46,12 +46,19 @@ func quote(text string) string {
 
 func (t Time) words() string { return phrase.Period(t.Start, t.End, t.AllDay) }
 
-// Text is the whole room: the plan, and who is awaited. It is empty for nil.
+// Text is the whole room: the plan, the note, and who is awaited. It is empty for nil.
 func (o *Overview) Text() Facts {
 	if o == nil {
 		return nil
 	}
 	f := o.Plan()
+	if note := o.GuestNote; note != nil {
+		label := "Note from the invitation"
+		if note.Outdated {
+			label += ", before the date changed"
+		}
+		f.add(label, quote(note.Text))
+	}
 	f.add("Status", o.Headline)
 	if o.You.CountedIn {
 		f.add("Counted in", "the room signs for you unless the time or your job changes")

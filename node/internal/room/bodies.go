@@ -75,7 +75,7 @@ type Door struct {
 	OpenEnded bool           `json:"open_ended"`
 	JobList   []roomview.Job `json:"job_list"` // without names
 
-	FirstTitle string `json:"first_title,omitempty"` // as in [View]
+	GuestNote *roomview.GuestNote `json:"guest_note,omitempty"`
 }
 
 // Role is a role that a visitor may take.

@@ -23,15 +23,14 @@ type NameRequest struct {
 
 // retitling is empty until the owner corrects the title.
 type retitling struct {
-	firstTitle, newTitle string
-	plannedAs            string // the title at the first plan, if it was corrected after that
+	newTitle  string
+	plannedAs string // the title at the first plan, if it was corrected after that
 }
 
 func (s *snapshot) noteTitle(title string) {
 	if s.planned() {
 		s.plannedAs = cmp.Or(s.plannedAs, s.title())
 	}
-	s.firstTitle = cmp.Or(s.firstTitle, s.title())
 	s.newTitle = clip(title, coalitionstart.MaxTitle)
 }
 

@@ -36,3 +36,13 @@ func TestOnlyTheOwnerCorrectsTheTitleAndAPlanSaysSo(t *testing.T) {
 		t.Errorf("got %s", got)
 	}
 }
+
+func TestOnlyTheOwnerCorrectsTheNoteAndAPlanSaysSo(t *testing.T) {
+	t.Parallel()
+	writes := func(by, text string) *event { return states(by, document{GuestNote: 1, Text: text}) }
+	s := inOrder(proposes("p2"), writes("p1", "No nuts"), writes("p2", "Nuts"))
+	const want = "No nuts [The organizer changed the note after the plan was made.]"
+	if got := fmt.Sprint(s.guestNote().Text, " ", s.afterthoughts()); got != want {
+		t.Errorf("got %s", got)
+	}
+}

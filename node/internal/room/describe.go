@@ -32,7 +32,7 @@ func (s *snapshot) describe(m *member, vault seats.Values, now time.Time) View {
 		Begin: Begin{m.id == s.owner() && phase == Gather && !s.begun, s.openSeats()},
 		Needs: s.showNeeds(m), Slots: s.slots, Sets: s.showSets(vault), Talk: s.lines(m), Plans: s.showPlans(m), PlanNotes: s.planNotes(m, phase, now),
 		Results: s.showResults(m), Change: s.showChange(m), Devices: s.devices(), Mine: s.mine(m, vault, phase),
-		Overview: s.overview(m, vault, now), OpenEnded: s.settings.OpenEnded, FirstTitle: s.firstTitle,
+		Overview: s.overview(m, vault, now), OpenEnded: s.settings.OpenEnded,
 		MayMint: s.admits() && !m.latecomer && len(s.minted) < maxDevices,
 	}
 	if !s.settings.Ends.IsZero() {

@@ -53,8 +53,9 @@ type document struct {
 	Limit  int `json:"limit,omitempty"`  // with Heads
 	Heads  int `json:"heads,omitempty"`
 
-	Retitle int `json:"retitle,omitempty"` // with Title
-	Rename  int `json:"rename,omitempty"`  // with To and Name
+	Retitle   int `json:"retitle,omitempty"`    // with Title
+	GuestNote int `json:"guest_note,omitempty"` // with Text
+	Rename    int `json:"rename,omitempty"`     // with To and Name
 
 	Job     int    `json:"job,omitempty"` // with NeedID, and To for who is to get it
 	Want    string `json:"want,omitempty"`

@@ -34,7 +34,7 @@ func (r *room) door() Door {
 	d := Door{
 		CoalitionID: r.id, Goal: r.charter.Goal, Code: r.secrets.Code, Link: r.link(r.secrets.Code),
 		Seats: r.capacity(), Filled: len(r.party()), Open: r.admits() && !r.over(r.now) && !(r.record.Standing && r.full()),
-		Title: r.title(), FirstTitle: r.firstTitle, Slots: r.slots, Jobs: []string{},
+		Title: r.title(), GuestNote: r.guestNote(), Slots: r.slots, Jobs: []string{},
 		Place: r.place, When: r.eventTime(r.now), OpenEnded: r.settings.OpenEnded, JobList: r.shownJobs(anybody),
 		Limit: r.guests.limit, Free: r.guests.free(),
 	}

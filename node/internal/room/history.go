@@ -74,6 +74,7 @@ type history struct {
 	wished    bool              // somebody has stated a wish about a job
 	schedule
 	retitling
+	newNote *correctedNote
 	diary   diary
 	results []*event
 	common  map[string]*document // by set; "" is the times
@@ -380,6 +381,9 @@ func (s *snapshot) stated(m *member, e *event, d *document) {
 		return
 	case d.Retitle == 1:
 		s.noteTitle(d.Title)
+		return
+	case d.GuestNote == 1:
+		s.replaceNote(d.Text)
 		return
 	case d.Schedule == 1:
 		s.noteTimes(e, d)

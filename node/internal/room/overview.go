@@ -21,6 +21,7 @@ func (s *snapshot) overview(m *member, vault seats.Values, now time.Time) *roomv
 		Title: s.title(), Place: s.place, State: s.progress(now, awaited), When: shownTime(s.eventTime(now)),
 		Times: []roomview.Time{}, People: []roomview.Person{}, Jobs: s.shownJobs(m), Notes: []string{},
 		Choices: s.clusterChoices != nil && s.clusterChoices(), Limit: s.guests.limit, Free: s.guests.free(),
+		GuestNote: s.guestNote(),
 	}
 	for _, slot := range s.slots {
 		o.Times = append(o.Times, roomview.Time(slot))
@@ -48,6 +49,9 @@ func (s *snapshot) overview(m *member, vault seats.Values, now time.Time) *roomv
 func (s *snapshot) afterthoughts() (notes []string) {
 	if s.plannedAs != "" && s.plannedAs != s.title() {
 		notes = append(notes, "The organizer changed the title from “"+s.plannedAs+"” after the plan was made.")
+	}
+	if s.newNote != nil && s.newNote.late {
+		notes = append(notes, "The organizer changed the note after the plan was made.")
 	}
 	if s.latePlace {
 		notes = append(notes, "The organizer changed the place after the plan was made.")
@@ -223,6 +227,9 @@ func (s *snapshot) digest(m *member, o *roomview.Overview) string {
 	facts := []any{s.id, s.charter.Revision, o.Place, o.When, s.priceNotes(m)}
 	if s.newTitle != "" {
 		facts = append(facts, s.newTitle)
+	}
+	if s.newNote != nil {
+		facts = append(facts, o.GuestNote)
 	}
 	for _, j := range o.Jobs {
 		facts = append(facts, j.ID)

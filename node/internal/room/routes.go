@@ -73,6 +73,7 @@ func (s *Service) Routes(admin func(http.HandlerFunc) http.Handler) map[string]h
 		"POST /v1/room/answer":        h.seated(withBody((*caller).answer)),
 		"POST /v1/room/agree":         h.seated(withBody((*caller).agree)),
 		"POST /v1/room/place":         h.seated(withBody((*caller).setPlace)),
+		"POST /v1/room/note":          h.seated(withBody((*caller).correctNote)),
 		"POST /v1/room/title":         h.seated(withBody((*caller).retitle)),
 		"POST /v1/room/name":          h.seated(withBody((*caller).rename)),
 		"POST /v1/room/phone":         h.seated(withBody((*caller).setPhone)),

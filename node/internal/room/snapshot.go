@@ -207,8 +207,10 @@ func (s *snapshot) readTasks(r host.Reader) (t taskState, err error) {
 	return t, err
 }
 
-func (s *snapshot) title() string {
-	return cmp.Or(s.newTitle, s.settings.Title, clip(s.charter.Goal, maxName))
+func (s *snapshot) title() string { return cmp.Or(s.newTitle, s.firstTitle()) }
+
+func (s *snapshot) firstTitle() string {
+	return cmp.Or(s.settings.Title, clip(s.charter.Goal, maxName))
 }
 
 func (s *snapshot) owner() string { return s.settings.Seats[0].Participant }

@@ -27,7 +27,6 @@ const (
 type View struct {
 	Phase      Phase                      `json:"phase"`
 	Title      string                     `json:"title"`
-	FirstTitle string                     `json:"first_title,omitempty"` // if the owner has corrected it
 	When       When                       `json:"when"`
 	Awaited    []Awaited                  `json:"awaited"`
 	Goal       string                     `json:"goal"`

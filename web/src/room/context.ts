@@ -3,18 +3,18 @@ import { html, nothing } from "lit";
 import type { Door } from "../catalog/index.js";
 import { duration, names, words } from "../ui/format.js";
 import { card, type Tone } from "../ui/layout.js";
-import { prose, text } from "../ui/text.js";
+import { text } from "../ui/text.js";
 import { ago } from "../ui/time.js";
 import type { Actions } from "./actions.js";
 import { step } from "./api.js";
 import { flash } from "./flash.js";
-import { labelOf, noteOf, type Invitation } from "./outline.js";
+import { labelOf } from "./outline.js";
 import type { Seat } from "./seats.js";
 import type { FeedState, Room } from "./types.js";
 
 /** A part of the page that opens on request. One is open at a time. */
 export type Panel = "" | "answers" | "changes" | "times" | "place" | "phone" | "jobs" | "new job"
-  | "limit" | "title" | `job ${string}` | `edit ${string}` | `person ${string}` | `name ${string}`;
+  | "limit" | "title" | "note" | `job ${string}` | `edit ${string}` | `person ${string}` | `name ${string}`;
 
 export interface Context {
   room: Room;
@@ -33,13 +33,6 @@ export interface Context {
 export const turn = (title: unknown, body: unknown, aside?: unknown) => html`<div class="turn">${card(title, body, aside)}</div>`;
 
 export const fold = (title: unknown, body: unknown) => html`<details class="card fold"><summary>${title}</summary><div class="card-body">${body}</div></details>`;
-
-export function guestNote(invitation: Invitation) {
-  const note = noteOf(invitation);
-  if (!note) return nothing;
-  return html`<div class="inset" role="note">
-    <small class="muted">${note.heading}</small><p class="prose">${prose(note.text)}</p></div>`;
-}
 
 export const nameOf = (room: Room, seat: string) => text(labelOf(room, seat));
 

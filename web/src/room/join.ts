@@ -7,10 +7,10 @@ import { Loader } from "../ui/loader.js";
 import { plain, prose, text } from "../ui/text.js";
 import { Actions, field } from "./actions.js";
 import { call, newKey, statusOf } from "./api.js";
-import { fold, guestNote } from "./context.js";
+import { fold } from "./context.js";
 import type { Overview } from "./overview-types.js";
 import { placesLeft } from "./overview-words.js";
-import { jobList, timeAndPlace } from "./overview.js";
+import { guestNote, jobList, timeAndPlace } from "./overview.js";
 import "./passphrase.js";
 import { allSeats, keepSeat, pathOf, seatOf, type Seat } from "./seats.js";
 import { timeInWords } from "./times.js";
@@ -31,7 +31,7 @@ function invitation(door: Door) {
   const options = when || slots.length < 2 ? [] : slots.map((slot) => html`<li>${timeInWords(slot)}</li>`);
   return html`${timeAndPlace({ when, place, times: slots, jobs: job_list })}
     ${options.length > 0 ? html`<ul class="bullets" aria-label="Times to choose from">${options}</ul>` : nothing}
-    ${jobList(job_list)}${guestNote(door)}`;
+    ${jobList(job_list)}${guestNote(door.guest_note)}`;
 }
 
 function headCount({ coming, filled, seats, open_ended, limit, free }: Door) {

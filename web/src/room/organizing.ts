@@ -1,9 +1,9 @@
-// What only the owner changes in the plan: its jobs, title and place, and when planning begins.
+// What only the owner changes in the plan: its jobs, title, note and place, and when planning begins.
 import { html, nothing } from "lit";
 import { plain } from "../ui/text.js";
 import { field, within } from "./actions.js";
 import { actionButton, panelButton, panelForm, post, stepButton, type Context } from "./context.js";
-import { maxPlace, maxTitle } from "./draft.js";
+import { maxGoal, maxPlace, maxTitle } from "./draft.js";
 import { ownTimeHint, type JobDraft, type JobEditor } from "./job-editor.js";
 import { organizes } from "./outline.js";
 import type { Job } from "./overview-types.js";
@@ -55,6 +55,14 @@ export function titleForm(context: Context) {
   const input = html`<label>Title<input name="title" required autocomplete="off" value=${context.room.title} /></label>`;
   return panelForm(context, "Save the title", input, (fields) =>
     post(context, "/v1/room/title", { title: within(maxTitle, "The title", field(fields, "title")) }));
+}
+
+export function noteForm(context: Context) {
+  const input = html`<label>Note for the guests
+    <textarea name="note" rows="3" .value=${context.room.overview.guest_note?.text ?? ""}></textarea>
+    <small>Everybody who has the room's link can read it. Earlier notes are not erased.</small></label>`;
+  return panelForm(context, "Save the note", input, (fields) =>
+    post(context, "/v1/room/note", { note: within(maxGoal, "The note", field(fields, "note")) }));
 }
 
 export function placeForm(context: Context) {

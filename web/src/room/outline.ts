@@ -62,16 +62,5 @@ export const doubtOf = (need: Need) => `${need.status === "done" ? "done" : "not
 export const toRecheck = (room: Room) => room.phase === "ended" || !["set", "none"].includes(room.when.state) ? []
   : jobsOf(room).filter(({ recheck, assignee, status }) => recheck && assignee === room.mine.seat && ["committed", "done"].includes(status));
 
-/** A room's first times are numbered from s1, and no id is used again. */
-const retimed = (slots: Slot[]) => slots.some(({ id }, i) => id !== `s${i + 1}`);
-
-export type Invitation = Pick<Room, "title" | "first_title" | "goal" | "slots">;
-
-/** The note for the guests is the room's goal. It never changes, so its heading says how old it is. */
-export function noteOf({ title, first_title, goal, slots }: Invitation) {
-  if (goal === (first_title ?? title)) return undefined;
-  return { heading: `Note from the invitation${retimed(slots) ? ", before the date changed" : ""}`, text: goal };
-}
-
 /** Slots that rules made have an end that nobody gave. */
 export const slotsOf = (room: Room): Slot[] => room.slots.map((slot) => (room.when.suggested ? { ...slot, end: undefined } : slot));

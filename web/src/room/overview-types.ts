@@ -71,8 +71,11 @@ export interface You {
   signs: Subject[];
 }
 
+export interface GuestNote { text: string; outdated?: boolean }
+
 export interface Overview {
   title: string;
+  guest_note?: GuestNote;
   place: string;
   state: "answering" | "choosing" | "planning" | "deciding" | "agreed" | "ended";
   headline: string;

@@ -1,5 +1,5 @@
 // The overview in the words that the card, the summary and the calendar file share.
-import type { Availability, Job, Overview, Person, Place } from "./overview-types.js";
+import type { Availability, GuestNote, Job, Overview, Person, Place } from "./overview-types.js";
 import { timeInWords } from "./times.js";
 
 export const availabilities: Record<Availability, string> = { yes: "Yes", if_need_be: "If need be", no: "No" };
@@ -25,6 +25,9 @@ export function whenInWords(overview: Pick<Overview, "when" | "times" | "jobs">,
   if (isRota(overview)) return "On the dates of the jobs";
   return overview.times.length === 0 ? "No fixed time" : "Time not chosen yet";
 }
+
+export const noteHeading = ({ outdated }: GuestNote) =>
+  `Note from the invitation${outdated ? ", before the date changed" : ""}`;
 
 export const freePlaces = (job: Job) => job.places.filter(({ state }) => state === "open");
 

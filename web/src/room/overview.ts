@@ -4,8 +4,10 @@ import { repeat } from "lit/directives/repeat.js";
 import { icon } from "../ui/icons.js";
 import { badge, card } from "../ui/layout.js";
 import { plain, prose, text } from "../ui/text.js";
-import type { Job, Overview, Place } from "./overview-types.js";
-import { attendance, eventTime, holderName, placesLeft, takenPlaces, vacancy, whenInWords } from "./overview-words.js";
+import type { GuestNote, Job, Overview, Place } from "./overview-types.js";
+import {
+  attendance, eventTime, holderName, noteHeading, placesLeft, takenPlaces, vacancy, whenInWords,
+} from "./overview-words.js";
 import { localTime, timeInWords, viewersTime } from "./times.js";
 
 export { overviewStyles } from "./overview-styles.js";
@@ -63,6 +65,9 @@ export function timeAndPlace(event: Pick<Overview, "when" | "times" | "jobs" | "
     ${event.place ? html`<p class="where">${icon("pin")}${prose(event.place)}</p>` : nothing}</div>`;
 }
 
+export const guestNote = (note?: GuestNote) => note && html`<div class="inset" role="note">
+  <small class="muted">${noteHeading(note)}</small><p class="prose">${prose(note.text)}</p></div>`;
+
 const whoComes = (overview: Overview) => html`<div class="attendance">
   ${attendance(overview).map(([heading, names, heads]) => html`<p>
     <span class="muted">${heading}${heads > Math.min(3, names.length) ? ` (${heads})` : ""}:</span>
@@ -72,7 +77,7 @@ const whoComes = (overview: Overview) => html`<div class="attendance">
 /** The time, the place, who does what, and who comes. */
 export function overviewCard(overview: Overview, controls: Controls = {}) {
   const { jobs, notes, state, you } = overview;
-  const body = html`${timeAndPlace(overview)}${controls.belowTime}
+  const body = html`${timeAndPlace(overview)}${controls.belowTime}${guestNote(overview.guest_note)}
     ${controls.jobs ?? jobList(jobs, you.seat, controls.afterJob)}
     ${notes.map((note) => html`<p class="plan-note">${prose(note)}</p>`)}
     ${whoComes(overview)}${controls.footer}`;

@@ -5,10 +5,10 @@ import { prose, text } from "../ui/text.js";
 import { agreement, alternatives, refuseButton } from "./agreeing.js";
 import { formListsAllJobs, isAnswering } from "./answer.js";
 import { answerButton } from "./consent.js";
-import { guestNote, nameOf, panelButton, stepButton, type Context } from "./context.js";
+import { nameOf, panelButton, stepButton, type Context } from "./context.js";
 import { limitForm } from "./head-count.js";
 import { jobControls, jobNotes } from "./jobs.js";
-import { jobForm, placeForm, planNow, titleForm } from "./organizing.js";
+import { jobForm, noteForm, placeForm, planNow, titleForm } from "./organizing.js";
 import { canAnswer, openPlans, organizes, ownerName } from "./outline.js";
 import { overviewCard } from "./overview.js";
 import type { Room } from "./types.js";
@@ -27,6 +27,7 @@ function changes(context: Context) {
   const charter = room.mine.asks.filter(({ kind }) => kind === "charter");
   const forOwner = [
     room.overview.choices ? panelButton(context, "title", "Correct the title") : nothing,
+    room.overview.choices ? panelButton(context, "note", "Change the note for the guests") : nothing,
     panelButton(context, "times", "Change the date"),
     room.upgraded ? panelButton(context, "place", place ? "Change the place" : "Set the place") : nothing,
     panelButton(context, "new job", "Add a job"),
@@ -45,6 +46,7 @@ function changes(context: Context) {
 const panels: Record<string, (context: Context) => unknown> = {
   changes,
   title: titleForm,
+  note: noteForm,
   times: dateForm,
   place: placeForm,
   "new job": jobForm,
@@ -78,7 +80,7 @@ export function plan(context: Context) {
   // The answer form lists the jobs with their people. The owner can correct them before answering.
   const correcting = panel === "jobs" || panel.startsWith("edit ");
   const shown = overviewCard(overview, {
-    belowTime: [poll(context), guestNote(room)],
+    belowTime: poll(context),
     jobs: formListsAllJobs(context) && !correcting ? nothing : alternatives(context),
     afterJob: (job) => (answering && !correcting ? jobNotes : jobControls)(context, job),
     footer: answering && !organizes(room) ? nothing : footer(context),

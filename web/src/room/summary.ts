@@ -1,7 +1,9 @@
 // The overview as plain text, with the notes that people have written on their jobs.
-import { doubtOf, needsOf, noteOf, resultOf } from "./outline.js";
+import { doubtOf, needsOf, resultOf } from "./outline.js";
 import type { Job, Place } from "./overview-types.js";
-import { attendance, eventTime, holderName, jobName, takenPlaces, vacancy, whenInWords } from "./overview-words.js";
+import {
+  attendance, eventTime, holderName, jobName, noteHeading, takenPlaces, vacancy, whenInWords,
+} from "./overview-words.js";
 import { localTime } from "./times.js";
 import type { Room } from "./types.js";
 
@@ -29,8 +31,8 @@ function jobLines(room: Room, job: Job): string[] {
 export function particulars(room: Room): string {
   const people = attendance(room.overview).map(([heading, names, heads]) =>
     `${heading}${heads > names.length ? ` (${heads})` : ""}: ${names.join(", ")}`);
-  const note = noteOf(room);
-  const noted = note ? [`${note.heading}: ${note.text.replaceAll("\n", "\n  ")}`] : [];
+  const note = room.overview.guest_note;
+  const noted = note ? [`${noteHeading(note)}: ${note.text.replaceAll("\n", "\n  ")}`] : [];
   return [...noted, ...people, "", ...room.overview.jobs.flatMap((job) => jobLines(room, job))].join("\n").trimEnd();
 }
 

@@ -1,6 +1,6 @@
 // The feed's key "room" and the routes' bodies, as node/internal/room and internal/service/coalitionstart define them.
 import type { Message } from "../catalog/index.js";
-import type { Job, Overview, Time as OverviewTime } from "./overview-types.js";
+import type { GuestNote, Job, Overview, Time as OverviewTime } from "./overview-types.js";
 
 export type Phase = "gather" | "brief" | "work" | "decide" | "commit" | "make" | "live" | "ended";
 
@@ -60,7 +60,6 @@ export interface Room {
   phase: Phase;
   title: string;
   /** Set once the title has been corrected. */
-  first_title?: string;
   goal: string;
   closes: string;
   ended?: string;
@@ -102,7 +101,7 @@ export interface Charter { rules: string[]; deadline: string; deciders: string[]
 
 export interface Door {
   coalition_id: string; title: string; goal: string; code: string; link: string; roles: Option[]; pack?: string;
-  slots: OverviewTime[]; when: OverviewTime | null; place: string; job_list: Job[]; first_title?: string;
+  slots: OverviewTime[]; when: OverviewTime | null; place: string; job_list: Job[]; guest_note?: GuestNote;
   seats: number; filled: number; coming: number; open: boolean; open_ended: boolean; limit?: number; free?: number;
 }
 

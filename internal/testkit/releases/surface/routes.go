@@ -50,7 +50,7 @@ var routes = []string{
 	"POST /v1/room/limit", "POST /v1/room/mint", "POST /v1/room/mint/approve", "POST /v1/room/mint/frame",
 	"GET /v1/room/overview", "POST /v1/room/answer", "POST /v1/room/agree", "POST /v1/room/place", "POST /v1/room/phone",
 	"GET /v1/room/passphrase", "POST /v1/room/passphrase", "POST /v1/door/owner",
-	"POST /v1/room/title", "POST /v1/room/name",
+	"POST /v1/room/title", "POST /v1/room/name", "POST /v1/room/note",
 
 	"GET /.well-known/oauth-protected-resource", "GET /.well-known/oauth-protected-resource/mcp",
 	"GET /.well-known/oauth-authorization-server", "GET /.well-known/oauth-authorization-server/ID",

@@ -217,3 +217,26 @@ func companionsOverMCP(t *testing.T, s *site) {
 		mia.reads(`Coming: "Mia" (you), "Ada" +1`, "Limit: 1 of 4 places free")
 	}
 }
+
+func correctedNote(t *testing.T, s *site) {
+	mia := s.organizeDraft(coalitionstart.Draft{
+		Title: "Dinner", Goal: "No nuts", Times: onDays(9), Jobs: []work{}, OpenEnded: true,
+	})
+	ann := mia.invites("Ann")
+	ann.reads(`Note from the invitation: "No nuts"`)
+	mia.post("/v1/room/times", object{"times": onDays(10)})
+	ann.reads(`Note from the invitation, before the date changed: "No nuts"`)
+
+	s.refuses(ann.token, "/v1/room/note", object{"note": "Nuts"}, http.StatusForbidden, "not_your_request")
+	s.refuses(mia.token, "/v1/room/note", object{}, http.StatusUnprocessableEntity, "malformed")
+	s.refuses(mia.token, "/v1/room/note", object{"note": "\a"}, http.StatusUnprocessableEntity, "malformed")
+	before := ann.looks().Digest
+	mia.post("/v1/room/note", object{"note": "No\nsesame"})
+	ann.reads(`Note from the invitation: "No sesame"`)
+	s.refuses(ann.token, "/v1/room/agree", object{"digest": before}, http.StatusConflict, "stale_subject")
+	if note := mia.door().GuestNote; note == nil || note.Text != "No sesame" {
+		t.Errorf("the link shows %+v", note)
+	}
+	mia.post("/v1/room/note", object{"note": ""})
+	ann.until("no note", func(o roomview.Overview) bool { return o.GuestNote == nil })
+}

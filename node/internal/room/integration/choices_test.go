@@ -240,3 +240,12 @@ func correctedNote(t *testing.T, s *site) {
 	mia.post("/v1/room/note", object{"note": ""})
 	ann.until("no note", func(o roomview.Overview) bool { return o.GuestNote == nil })
 }
+
+func removedParty(_ *testing.T, s *site) {
+	mia := s.tableForFour(9).taps("yes")
+	ann := mia.invites("Ann").comesWith(2)
+	mia.invites("Bob").comesWith(1)
+	mia.reads(`Waiting list: "Bob" +1`)
+	mia.post("/v1/room/remove", object{"seat": ann.seat})
+	mia.reads(`Coming: "Mia" (you), "Bob" +1`, "Limit: 1 of 4 places free")
+}

@@ -48,6 +48,7 @@ func TestGuestsAnswerOnce(t *testing.T) {
 		"silence about a new date frees a place":              silentAboutNewDate,
 		"no guest takes over a latecomer's slot":              latecomersSlot,
 		"an MCP guest brings others":                          companionsOverMCP,
+		"removing a guest frees their companions' places":     removedParty,
 		"the owner corrects the note for the guests":          correctedNote,
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -25,6 +25,8 @@ const findAccess = () => callHome("/v1/genesis/draft", { body: { goal: "" } }).t
 
 interface Offer { packs: Pack[]; upgraded?: boolean; choices?: boolean }
 
+interface Started { coalition_id: string; host_key: Key; owner: { participant: string; token: string } }
+
 const usesPack = (draft: Draft, { name, version }: Pack) => name === draft.pack?.name && version === draft.pack.version;
 
 const tokenField = html`<label>Admin token
@@ -66,7 +68,7 @@ export class Start extends Component {
 
   private async start(draft: Draft, name: string) {
     const body = { draft, owner_name: name };
-    const started = await callHome<{ coalition_id: string; host_key: Key; owner: { participant: string; token: string } }>("/v1/genesis/start", { token: this.token, body });
+    const started = await callHome<Started>("/v1/genesis/start", { token: this.token, body });
     navigate(pathOf(keepSeat({ ...seatOf({ ...started, ...started.owner }), goal: draft.title, name })), true);
   }
 
@@ -74,7 +76,8 @@ export class Start extends Component {
     return card("Start a room", this.access.render((access) => {
       if (access !== "off") return this.offer.render((offer) => this.renderForm(access, offer));
       return notice("neutral", "Starting rooms is off at this node",
-        html`Its operator can set <code>coalition_start</code> to <code>local</code> or <code>admin</code> in the node's configuration. You can still join a room.`);
+        html`Its operator can set <code>coalition_start</code> to <code>local</code> or <code>admin</code>
+          in the node's configuration. You can still join a room.`);
     }));
   }
 
@@ -100,11 +103,16 @@ export class Start extends Component {
   private renderPacks({ draft, suggested }: Proposal) {
     const packs = this.offer.value?.packs ?? [];
     const choose = (pack?: Draft["pack"]) => void this.actions.run("draft", () => this.usePack(pack));
+    const pick = (event: Event) => choose(packs[(event.target as HTMLSelectElement).selectedIndex - 1]);
+    const option = (pack: Pack) =>
+      html`<option .selected=${usesPack(draft, pack)}>${plain(`${pack.name} ${pack.version}`)}</option>`;
     return html`
       ${suggested && !draft.pack ? notice("accent", html`The template ${text(suggested.name)} may fit`,
-        html`<div class="row">${text(suggested.why)}<button type="button" class="small" @click=${() => choose(suggested)}>Use this template</button></div>`) : nothing}
-      ${packs.length > 0 ? html`<label>Template<select ?disabled=${this.actions.busy("draft")} @change=${(event: Event) => choose(packs[(event.target as HTMLSelectElement).selectedIndex - 1])}>
-          <option .selected=${!draft.pack}>No template</option>${packs.map((pack) => html`<option .selected=${usesPack(draft, pack)}>${plain(`${pack.name} ${pack.version}`)}</option>`)}
+        html`<div class="row">${text(suggested.why)}
+          <button type="button" class="small" @click=${() => choose(suggested)}>Use this template</button>
+        </div>`) : nothing}
+      ${packs.length > 0 ? html`<label>Template<select ?disabled=${this.actions.busy("draft")} @change=${pick}>
+          <option .selected=${!draft.pack}>No template</option>${packs.map(option)}
         </select><small>A template brings its own roles, jobs, questions and rules.</small></label>` : nothing}`;
   }
 }

@@ -59,7 +59,8 @@ func CSV(r *evidence.Report) ([]byte, error) {
 	if v.Status != deliberatic.PhaseVerdict {
 		result = v.Reason
 	}
-	t.add("verdict", map[string]string{"id": v.EvidenceRoot, "time": iso(v.DecidedAt), "agent": v.Author, "about": v.Winner, "result": result, "answer": plain(v.Answer), "text": r.CarriedBy()})
+	t.add("verdict", map[string]string{"id": v.EvidenceRoot, "time": iso(v.DecidedAt), "agent": v.Author, "about": v.Winner, "result": result,
+		"answer": plain(v.Answer), "text": verdictText(*r)})
 	for _, o := range r.Outcomes {
 		t.add("outcome", map[string]string{"time": iso(o.At), "agent": o.By, "result": string(o.Source), "answer": plain(o.Answer), "text": r.Finding(o)})
 		for _, result := range o.Results {
@@ -67,6 +68,16 @@ func CSV(r *evidence.Report) ([]byte, error) {
 		}
 	}
 	return t.bytes(), nil
+}
+
+// verdictText has the words of release 0.5.0, which scripts may match. It lacks the reviewer's reason, and names the
+// leading answer only if another one won.
+func verdictText(r evidence.Report) string {
+	r.Signed = nil
+	if r.Verdict.Winner == "" {
+		r.Verdict.Strengths = nil
+	}
+	return r.CarriedBy()
 }
 
 func iso(ms machine.Stamp) string { return clock(ms).Format("2006-01-02T15:04:05.000Z") }

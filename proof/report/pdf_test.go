@@ -34,10 +34,16 @@ func pdf(t *testing.T, name string, r *evidence.Report) string {
 
 func TestTheReportTellsAllThatTheEvidenceShows(t *testing.T) {
 	for name, want := range map[string][]string{
-		"clear": {"Which pump?", "VERDICT", "pump A", "Stated by ada", "“pump A” beat", "3 of 4 participants confirmed it, 1 rejected it", "confirmed, in advance", "attacked 1×, moderated", "operator opened the round and took no part.",
-			"No constitution was in force when the round was opened.", "P2 · ben · σ −0.095", "attacks P2, supports P1", "It runs <dry> & lasts.", "ben stood for P2, rejected the winner.", "11 actions of the parties", "none: the participants carried the verdict"},
-		"close": {"North or south?", "the voters' certificate, since it was contested (gap within tau); 0 of 5 participants", "2 of 3 voters of epoch 2:", "How to verify this report", "Signature"},
-		"ruled": {"NO VERDICT", "Most participants rejected the leading answer", "Harbour, version 1", "1 boundary and 1 preference", "right +0.050", "REJECTED: budget (Keep the budget):", "= 5000", "Page 2 of 2"},
+		"clear": {"Which pump?", "VERDICT", "pump A", "Stated by ada", "“pump A” beat",
+			"3 of 4 participants confirmed it, 1 rejected it", "confirmed, in advance", "attacked 1×, moderated",
+			"operator opened the round and took no part.",
+			"No constitution was in force when the round was opened.", "P2 · ben · σ −0.095",
+			"attacks P2, supports P1", "It runs <dry> & lasts.", "ben stood for P2, rejected the winner.",
+			"11 actions of the parties", "none: the participants carried the verdict"},
+		"close": {"North or south?", "the voters' certificate, since it was contested (gap within tau); 0 of 5 participants",
+			"2 of 3 voters of epoch 2:", "How to verify this report", "Signature"},
+		"ruled": {"NO VERDICT", "Most participants rejected the leading answer", "Harbour, version 1",
+			"1 boundary and 1 preference", "right +0.050", "REJECTED: budget (Keep the budget):", "= 5000", "Page 2 of 2"},
 	} {
 		r := verified(t, name)
 		text := pdf(t, name, r)

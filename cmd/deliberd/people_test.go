@@ -68,11 +68,27 @@ func (p people) reviewed() {
 	if page := p.ok("agent", "inbox", "--as", "zoe"); !strings.Contains(page, "round review") {
 		t.Error(page)
 	}
-	if v := p.does("zoe", "review", round, "--winner", winner).Verdict; v.Reviewer != "zoe" || v.Author != "grace" {
+	v := p.does("zoe", "review", round, "--winner", winner, "--reason", "rust").Verdict
+	if v.Reviewer != "zoe" || v.Author != "grace" {
 		t.Errorf("%+v", v)
 	}
 	p.verifies(round, "the review of zoe")
 	p.verifies(round, "withdrew 1")
+	for _, command := range [][]string{
+		{"round", "show", round, "--as", "hugo"},
+		{"round", "explain", round, "--as", "hugo"},
+		{"evidence", "verify", round, "--trust", "lab/node1/genesis.json"},
+	} {
+		var result map[string]any
+		p.json(&result, command...)
+		page := p.ok(command...)
+		if result["review_reason"] != "rust" || !strings.Contains(page, "reviewer's reason") {
+			t.Errorf("%q lacks the reason: %v\n%s", command, result, page)
+		}
+		if strings.Contains(strings.ToLower(page), "leader") {
+			t.Errorf("%q calls the winner a leader:\n%s", command, page)
+		}
+	}
 	if page := p.ok("evidence", "report", round, "--trust", "lab/node1/genesis.json", "--format", "csv"); !strings.Contains(page, ",withdrawn,") {
 		t.Error(page)
 	}

@@ -167,7 +167,7 @@ func (a *app) verifyRound(text []byte, trusted string, documents []string) error
 	if err != nil {
 		return err
 	}
-	return a.Show(verifiedRound{r, findings}, func(w io.Writer) {
+	return a.Show(verifiedRound{r, findings, signedReviewReason(r)}, func(w io.Writer) {
 		printEvidence(w, r)
 		cli.Facts(w, append(documentFacts(r.Round.Documents), findings.facts()...)...)
 	})
@@ -197,7 +197,7 @@ func printEvidence(w io.Writer, r *evidence.Report) {
 		rows = append(rows, []string{p.Agent, cli.Line(string(p.Answer), 40), sigma, p.Vote + cli.Yes(p.Ahead, " ahead"), also(p, r.DissentStatus(p.Agent))})
 	}
 	votedOn := "THE WINNER"
-	if v.Winner == "" || passedOver(v) {
+	if passedOver(v) {
 		votedOn = "THE LEADER"
 	}
 	cli.Table(w, "nobody took part", []string{"PARTICIPANT", "POSITION", "σ", votedOn, "ALSO"}, rows)

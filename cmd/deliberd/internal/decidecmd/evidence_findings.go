@@ -19,6 +19,8 @@ const CodeWrongFinding = "wrong_finding"
 type verifiedRound struct {
 	*evidence.Report
 	Findings repetition `json:"findings,omitzero"`
+
+	ReviewReason string `json:"review_reason,omitempty"`
 }
 
 // repetition counts the checker's findings.

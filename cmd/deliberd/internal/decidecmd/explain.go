@@ -14,13 +14,13 @@ import (
 
 // printExplanation takes a round apart for people. σ, w, ρ and shares are
 // exact to 1e-9. The figures are about the leader, which need not be the winner after a review.
-func printExplanation(w io.Writer, e *deliberatic.Explanation, review ...string) {
+func printExplanation(w io.Writer, e *deliberatic.Explanation, reviewed review) {
 	for _, sentence := range e.Summary {
 		fmt.Fprintln(w, cli.Cell(sentence))
 	}
-	cli.Facts(w, review...)
+	reviewed.print(w)
 	first, probability := "winner", "probability"
-	if len(review) > 0 {
+	if reviewed.passedOver {
 		first, probability = "leader", "leader's probability"
 	}
 	if len(e.Summary) > 0 {

@@ -19,20 +19,14 @@ import (
 )
 
 func (a *app) roundShow() *cobra.Command {
-	return cli.Asks(a.App, deliberatic.QueryGet, "show ROUND", "  deliberd round show 01JD0000000000000000000000 --as ada", oneRound, a.printRound)
+	return asksWithReview(a, deliberatic.QueryGet, "show", reviewReader.ofView, a.printRound)
 }
 
-func oneRound(given []string) (deliberatic.RoundParams, error) {
-	return deliberatic.RoundParams{Round: given[0]}, nil
-}
-
-func (a *app) printRound(v deliberatic.View) {
+func (a *app) printRound(v deliberatic.View, r review) {
 	a.printStanding(&v)
 	if v.Verdict != nil {
 		a.printVerdict(v.Verdict)
-		if v.Verdict.Reviewer != "" {
-			cli.Facts(a.Out, a.reviewFacts(v.Round.ID)...)
-		}
+		r.print(a.Out)
 		cli.Facts(a.Out, "call", a.callResult(v.Round.Task, v.Round.Opener, v.Round.ID))
 	}
 	if l := v.State.Learned; l != nil {
@@ -122,8 +116,7 @@ func turnoutFacts(v *deliberatic.Verdict) (pairs []string) {
 		pairs = append(pairs, "took part", fmt.Sprintf("%d of %d", t.TookPart, t.Participants))
 	}
 	if c := v.Count; c != nil && passedOver(v) {
-		pairs = append(pairs, "passed over", fmt.Sprintf("%s's leading answer, which %d of %d confirmed and %d rejected",
-			v.Strengths[0].Author, c.Accepts, c.Participants, c.Rejects))
+		pairs = append(pairs, "confirmed", fmt.Sprintf("0 of %d", c.Participants))
 	} else if c != nil {
 		pairs = append(pairs, "confirmed", fmt.Sprintf("%d of %d, %d rejected", c.Accepts, c.Participants, c.Rejects))
 	}
@@ -246,14 +239,8 @@ func roundEvents(ctx context.Context, c *client.Client, round string, verdict *d
 }
 
 func (a *app) roundExplain() *cobra.Command {
-	cmd := cli.Asks(a.App, deliberatic.QueryExplain, "explain ROUND", "  deliberd round explain 01JD0000000000000000000000 --as ada", oneRound,
-		func(e deliberatic.Explanation) {
-			var review []string
-			if e.Phase.Ended() {
-				review = a.reviewFacts(e.Round)
-			}
-			printExplanation(a.Out, &e, review...)
-		})
+	cmd := asksWithReview(a, deliberatic.QueryExplain, "explain", reviewReader.ofExplanation,
+		func(e deliberatic.Explanation, r review) { printExplanation(a.Out, &e, r) })
 	cmd.Long = `Explain a round's result. The output shows:
 
   - each argument's weight w, reputation factor ρ and strength σ

@@ -71,7 +71,7 @@ method (fixed-point, quadratic-energy, rectified or literal-jacobi) and weight_m
 			if err != nil {
 				return err
 			}
-			return a.Show(e, func(w io.Writer) { printExplanation(w, e) })
+			return a.Show(e, func(w io.Writer) { printExplanation(w, e, review{}) })
 		},
 	}
 }

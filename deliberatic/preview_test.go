@@ -85,3 +85,41 @@ func TestAPreviewIsRefusedAsItsActionWouldBe(t *testing.T) {
 		}
 	}
 }
+
+func TestAPreviewWeighsTheFactsOfAPosition(t *testing.T) {
+	r := newGoverned(t, "")
+	round := r.open(obj{"task": task})
+	params := obj{"add": "position", "answer": "yes", "evidence": evidence(0.5, 0), "facts": harmless}
+	r.foresee("ann", round, params, func() { r.must("ann", round, "yes", 0.5, harmless) })
+}
+
+func TestAPreviewKnowsThatOtherRoundsHaveSpentTheCredit(t *testing.T) {
+	r := newRig5(t)
+	round, no, yes := r.outweigh(nil)
+	for range 3 {
+		other, _, _ := r.outweigh(nil)
+		r.done(other, trio...)
+	}
+	p := r.foresee("bob", round, obj{"add": "challenge", "target": no}, func() {
+		r.do("bob", "challenge", obj{"round": round, "target": no})
+	})
+	if p.After[0].Position != yes {
+		t.Errorf("%+v", p)
+	}
+}
+
+func TestAPreviewAndASummaryAreRightAtVersion4(t *testing.T) {
+	for _, opening := range []obj{nil, oneVote, {"method": "track-record"}} {
+		r := newRig2(t)
+		r.Version = 4
+		round := r.open(opening)
+		r.position("ann", round, "yes", 0.51)
+		no, slip := r.position("bob", round, "no", 0.5), r.position("cid", round, "No", 0.5)
+		params := obj{"add": "support", "target": no, "evidence": evidence(0.5, 0), "withdraw": []string{slip}}
+		r.foresee("cid", round, params, func() {
+			r.support("cid", round, no, 0.5)
+			r.withdraw("cid", round, slip)
+		})
+		r.wantSummary(round, "“no” beat “yes”", "2 to 1 in backers", "support", "without that", "ann dissented")
+	}
+}

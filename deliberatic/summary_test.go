@@ -222,3 +222,44 @@ func TestAnExplanationSaysHowManyMustConfirm(t *testing.T) {
 		}
 	}
 }
+
+func TestASummaryCreditsABareMajority(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	round := r.open(obj{"participants": trio})
+	yes := r.position("ann", round, "yes", 0.9)
+	r.done(round, trio...)
+	r.confirm("ann", round, yes, true)
+	r.confirm("bob", round, yes, true)
+	r.wantSummary(round, "ann and bob confirmed it; nobody dissented.")
+}
+
+func TestASummaryCountsNoBackerWhoQuotedFalsely(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	round := r.open(withChecker)
+	r.cite("ann", round, "no", "line 88")
+	r.cite("bob", round, "yes")
+	r.check(round)
+	r.wantSummary(round, "1 to 0 in backers")
+}
+
+func TestASummaryPrefersTheHeaviestDecisiveArgument(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	round := r.open(obj{"method": "fixed-point", "influence": "per-argument", "gamma_plus": 0.1})
+	r.position("ann", round, "yes", 0.59)
+	no := r.position("bob", round, "no", 0.5)
+	r.support("cid", round, no, 0.4)
+	r.support("dan", round, no, 0.6)
+	r.wantSummary(round, "decided by dan's support")
+}
+
+func TestASummaryListsOnlyAdvantagesThatHelped(t *testing.T) {
+	t.Parallel()
+	r := newGoverned(t, "")
+	round := r.open(obj{"task": task})
+	r.must("ann", round, "cheap", 0.8, but(harmless, obj{"resource_cost": 0}))
+	r.must("bob", round, "dear", 0.7, but(harmless, obj{"resource_cost": 1}))
+	r.wantSummary(round, "by the stronger evidence that ann claimed and the constitution's preferences:")
+}

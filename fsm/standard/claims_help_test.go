@@ -18,8 +18,10 @@ import (
 // estate is [newFour] with people who hold grants under "*": ada and amy of op, ben of b, and zoe of z.
 type estate struct{ *world }
 
-func newEstate(t *testing.T) estate {
-	e := estate{newFour(t, 0)}
+func newEstate(t *testing.T) estate { return estateOf(newFour(t, 0)) }
+
+func estateOf(w *world) estate {
+	e := estate{w}
 	for _, p := range [][2]string{{"op", "ada"}, {"op", "amy"}, {"b", "ben"}, {"z", "zoe"}} {
 		e.hire(p[0], p[1], "*")
 	}

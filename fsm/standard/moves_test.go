@@ -24,13 +24,18 @@ type stage struct {
 
 var debaters = []string{"ada", "amy", "ben"}
 
-// Each kind is offered in the first state of some scene, so the last check does not depend on luck.
-func TestEveryOfferedMoveIsAcceptedAndEveryAcceptedMoveIsOffered(t *testing.T) {
+func stageOf(e ballots) stage {
 	rule := pinningPasskeys(2, "ada", "amy")
 	rule.Reason, rule.Emergency = true, map[string]string{"ben": named("ben").KID}
-	s := stage{newPasskeyBallots(t, rule), map[string]bool{}}
+	s := stage{e.withPasskeys(rule), map[string]bool{}}
 	s.register("ci")
 	s.link("ada", "ada", "her phone")
+	return s
+}
+
+// Each kind is offered in the first state of some scene, so the last check does not depend on luck.
+func TestEveryOfferedMoveIsAcceptedAndEveryAcceptedMoveIsOffered(t *testing.T) {
+	s := stageOf(newBallots(t))
 	s.debates()
 	s.amendment()
 	s.votings()
@@ -45,6 +50,16 @@ func TestEveryOfferedMoveIsAcceptedAndEveryAcceptedMoveIsOffered(t *testing.T) {
 			t.Errorf("%s is never offered: it needs a candidate in its machine, and an idea here", k.Name)
 		}
 	}
+}
+
+func TestMovesAreRightAtVersion4(t *testing.T) {
+	t.Parallel()
+	s := stageOf(ballots{estateOf(fourAt(t, 4))})
+	sc, _ := s.debate(object{"influence": "one-vote", "min_confirmations": 2}) // as the console opens it
+	s.explore(sc, 4)
+	s.closeDebate(sc)
+	s.explore(sc, 4)
+	s.votings()
 }
 
 // explore walks from the present state, and leaves that as it is.

@@ -101,7 +101,10 @@ func ruledBy(rule *authority.Rule) authority.Record {
 
 // newPasskeyBallots is [newRuledBallots] in which ada, amy and ben have passkeys.
 func newPasskeyBallots(t *testing.T, rule *authority.Rule) ballots {
-	e := newBallots(t)
+	return newBallots(t).withPasskeys(rule)
+}
+
+func (e ballots) withPasskeys(rule *authority.Rule) ballots {
 	e.hire("op", "dee", "other")
 	for _, id := range []string{"ada", "amy", "ben"} {
 		e.addPasskey("", id, id, "")

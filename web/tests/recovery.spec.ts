@@ -135,6 +135,7 @@ test("a recovery code works after a restore, and one that was replaced does not"
   const page = await browser.newPage(phone);
   await signInWith(page, await cluster.cli("console", "--person", "kim"));
   await expect(reminder(page)).toBeVisible();
+  await expect(page.getByText("has not promised to keep your key")).toBeVisible();
   await inspect(page, "inbox-reminders");
   await page.getByRole("link", { name: "Get a recovery code" }).click();
   await expect(page.getByLabel("New recovery code")).toBeVisible();

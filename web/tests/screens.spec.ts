@@ -50,7 +50,10 @@ for (const [size, device] of Object.entries({ wide: {}, narrow: phone })) {
     const made = await populate(cluster);
     await visit("decisions", "/decisions", "Release 4.2.0");
     await visit("inbox-list", "/", "4 requests wait");
-    for (const [name, request, answer] of [["edit", "edit_file", "Veto"], ["hidden", "write_file", "Reject"], ["resolve", "run_query", "Approve"], ["position", "Which region", "Nothing to add"]] as const) {
+    for (const [name, request, answer] of [
+      ["edit", "edit_file", "Veto"], ["hidden", "write_file", "Reject"],
+      ["resolve", "run_query", "Approve"], ["position", "Which region", "Nothing to add"],
+    ] as const) {
       if (size === "narrow") await page.goto("/#/");
       await page.getByRole("link", { name: request }).click();
       await expect(page.getByRole("region", { name: "Selected request" }).getByRole("heading", { name: request })).toBeVisible();

@@ -48,12 +48,15 @@ const whole = (name: string, label: string, value: string, hint = "") =>
 
 const timeLimit = (label: string, preset = "1 hour") =>
   html`<label>${label}<select name="time">
-    ${Object.entries({ "5 minutes": 5, "1 hour": 60, "1 day": 1440, "7 days": 10_080 }).map(([name, minutes]) => html`<option value=${minutes * 60_000} ?selected=${name === preset}>${name}</option>`)}
+    ${Object.entries({ "5 minutes": 5, "1 hour": 60, "1 day": 1440, "7 days": 10_080 }).map(([name, minutes]) =>
+      html`<option value=${minutes * 60_000} ?selected=${name === preset}>${name}</option>`)}
   </select></label>`;
 
 const picker = (name: string, legend: string, people: Principal[], hint = "", preset?: string) =>
   html`<fieldset><legend>${legend}</legend><div class="picker">
-    ${repeat(people, (p) => p.id, (p) => html`<label class="choice"><input type="checkbox" name=${name} .value=${p.id} ?checked=${p.id === preset} />${text(p.id)} <span class="muted">${p.kind === "human" ? "person" : p.kind}</span></label>`)}
+    ${repeat(people, (p) => p.id, (p) => html`<label class="choice">
+      <input type="checkbox" name=${name} .value=${p.id} ?checked=${p.id === preset} />${text(p.id)}
+      <span class="muted">${p.kind === "human" ? "person" : p.kind}</span></label>`)}
   </div>${hint ? html`<small class="muted">${hint}</small>` : nothing}</fieldset>`;
 
 const reviewerField = (people: Principal[]) =>
@@ -105,7 +108,8 @@ const protocols: Record<Kind, Protocol> = {
   deliberatic: {
     purpose: "Choose between competing answers",
     action: "deliberatic.open",
-    fields: ({ people, needsFacts }) => html`${line("title", "Question")}${area("question", "Background", "Optional.")}${area("options", "Allowed answers", "One per line, at least two. If empty, any answer is allowed.")}
+    fields: ({ people, needsFacts }) => html`${line("title", "Question")}${area("question", "Background", "Optional.")}
+      ${area("options", "Allowed answers", "One per line, at least two. If empty, any answer is allowed.")}
       ${picker("participants", "Participants", people.filter((p) => p.kind !== "operator"),
         "More than half of them must confirm the answer, so of two, either can block it.", current()?.id)}
       ${reviewerField(people)}

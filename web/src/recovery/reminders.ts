@@ -39,7 +39,7 @@ async function due(me: Identity): Promise<Due> {
 const reminder = (tone: Tone, title: string, about: string, actions: unknown) =>
   html`<div class="notice reminder ${tone}">
     ${icon(tone === "warn" ? "alert" : "key")}
-    <div><p><strong>${title}</strong> <span>${about}</span></p><div class="actions">${actions}</div></div>
+    <div><p><strong>${title}</strong> ${about}</p><div class="actions">${actions}</div></div>
   </div>`;
 
 const link = (path: string, label: string) => html`<a class="button small" href="#${path}">${label}</a>`;

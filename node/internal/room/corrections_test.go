@@ -3,6 +3,8 @@ package room
 import (
 	"fmt"
 	"testing"
+
+	"github.com/deliberd/deliberd/coalition"
 )
 
 func TestPeopleCorrectTheirOwnNamesAndTheOwnerAnybodys(t *testing.T) {
@@ -43,6 +45,15 @@ func TestOnlyTheOwnerCorrectsTheNoteAndAPlanSaysSo(t *testing.T) {
 	s := inOrder(proposes("p2"), writes("p1", "No nuts"), writes("p2", "Nuts"))
 	const want = "No nuts [The organizer changed the note after the plan was made.]"
 	if got := fmt.Sprint(s.guestNote().Text, " ", s.afterthoughts()); got != want {
+		t.Errorf("got %s", got)
+	}
+}
+
+func TestTheOwnerCannotRenameASeatWithItsOwnKeys(t *testing.T) {
+	t.Parallel()
+	s := inOrder(&event{from: "guest-1", ownKeys: true, body: coalition.Join{}},
+		states("guest-1", document{Seat: 1, Name: "Ada"}), states("p1", document{Rename: 1, To: "guest-1", Name: "Eve"}))
+	if got := s.member("guest-1").name; got != "Ada" {
 		t.Errorf("got %s", got)
 	}
 }

@@ -138,7 +138,7 @@ func (f *bareRaft) apply(entry []byte) error {
 func (f *bareRaft) Writers() []Writer {
 	return []Writer{
 		{"bare Raft", func(_ context.Context, w Write) error { return f.apply(w.Text) }},
-		{"bare Raft, verified", func(_ context.Context, w Write) error {
+		{verifiedName, func(_ context.Context, w Write) error {
 			for range Nodes {
 				if err := w.verify(); err != nil {
 					return err

@@ -73,12 +73,12 @@ func TestTargetsCompareTheRightRowsAndLeaveOutWhatWasNotMeasured(t *testing.T) {
 		return tally{name: name, latencies: series{ms * time.Millisecond}, elapsed: ms * time.Millisecond}
 	}
 	under := func(ms time.Duration) []tally {
-		return []tally{one(subjectName, 1), one(attestedName, 1), one(defaultName, ms), one("etcd 3, in process", 1), one("etcd 3, gRPC", 2), one("CometBFT 1", 20)}
+		return []tally{one(subjectName, 1), one(attestedName, 1), one(defaultName, ms), one("bare Raft", 1), one(verifiedName, 2), one("CometBFT 1", 20)}
 	}
 	r := newReport(Options{Restarts: 1, Clients: 8, Distance: 40 * time.Millisecond})
 	r.addWrites([][]tally{under(6), under(5), under(13)}, [2]series{})
 	r.Distant.add([]tally{one(defaultName, 240), one("CometBFT 1", 300)})
-	for voters, cpu := range map[int]time.Duration{4: 400, 7: 7000, 16: 2000} {
+	for voters, cpu := range map[int]time.Duration{4: 400, 7: 7000, 31: 3875} {
 		size := Size{Voters: voters}
 		size.Loads[1].add([]tally{one(subjectName, 1), {name: attestedName, latencies: series{1}, cpu: cpu * time.Microsecond}})
 		r.Sizes = append(r.Sizes, size)
@@ -87,7 +87,7 @@ func TestTargetsCompareTheRightRowsAndLeaveOutWhatWasNotMeasured(t *testing.T) {
 	for _, target := range r.targets() {
 		got = append(got, fmt.Sprintf("%.3g %t", target.Measured.Median, target.Met))
 	}
-	if want := []string{"3 true", "6.5 false", "0.4 false", "0.8 true", "6 false", "1.25 true"}; !slices.Equal(got, want) {
+	if want := []string{"0.4 false", "4 true", "3 false", "0.8 false", "1.25 true"}; !slices.Equal(got, want) {
 		t.Errorf("%q, want %q", got, want)
 	}
 }

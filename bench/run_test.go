@@ -45,7 +45,7 @@ func TestATinyRunMeasuresEverySystemAndRemovesItsData(t *testing.T) {
 	peer := func(name string) System { return (&fake{name: name, write: func(Write) error { return nil }}).start }
 	r, err := Compare(t.Context(), o, func(int) {}, Peers{Alternating: []System{peer("etcd 1, gRPC")}, Isolated: []System{peer("CometBFT 1")}})
 	must(t, err)
-	if len(r.Loads[0].Rows) != 8 || len(r.Loads[1].Rows) != 8 || len(r.Paced.Rows) != 8 || len(r.Targets) != 4 || len(r.Sizes) != 2 || len(r.Verdicts) != 7 {
+	if len(r.Loads[0].Rows) != 8 || len(r.Loads[1].Rows) != 8 || len(r.Paced.Rows) != 8 || len(r.Targets) != 3 || len(r.Sizes) != 2 || len(r.Verdicts) != 7 {
 		t.Error(r.Tables())
 	}
 	wantText(t, read(t, o.Out, "bench.md"), "| 3 clients", "| bare Raft, verified", "| CometBFT 1", "| contested verdict", "| state per three-vote")

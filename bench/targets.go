@@ -1,9 +1,9 @@
 package bench
 
-import (
-	"fmt"
-	"path"
-)
+import "path"
+
+// verifiedName is the row that bounds deliberd's speed: Raft and the signature checks, and nothing else.
+const verifiedName = "bare Raft, verified"
 
 // Target is one of the project's performance goals, with the figure of this run.
 type Target struct {
@@ -16,18 +16,17 @@ type Target struct {
 
 // targets leaves out those whose figure or peer was not measured.
 func (r *Report) targets() (targets []Target) {
-	const etcd, comet = "etcd *, gRPC", "CometBFT *"
+	const comet = "CometBFT *"
 	one, many := r.Loads[0], r.Loads[1]
-	p50 := func(l Load) Estimate { return l.row(defaultName).P50.over(l.row(etcd).P50) }
-	throughput := many.row(defaultName).Throughput.over(many.row(etcd).Throughput)
+	p50 := one.row(defaultName).P50.over(one.row(verifiedName).P50)
+	throughput := func(peer string) Estimate { return many.row(defaultName).Throughput.over(many.row(peer).Throughput) }
+	writes := "HTTP, attested, " + many.title() + ": writes/s / "
 	for _, t := range []Target{
-		{Name: "HTTP, attested, 1 client: p50 / etcd over gRPC", Measured: p50(one), Limit: 3.5},
-		{Name: fmt.Sprintf("HTTP, attested, %d writes/s: p50 / etcd over gRPC", r.Options.Rate), Measured: p50(r.Paced), Limit: 4},
-		{Name: "HTTP, attested, " + many.title() + ": writes/s / etcd over gRPC", Measured: throughput, Limit: 0.55, AtLeast: true},
-		{Name: r.distantTitle() + ": p50 / CometBFT", Measured: r.Distant.row(comet).Ratios.P50, Limit: 0.9},
-		{Name: r.distantTitle() + ": p50 in one-way delays", Measured: r.distantDelays(r.Distant.row(defaultName)), Limit: 5},
-		{Name: many.title() + ": CPU/write of one voter, 16 voters / 4", Measured: r.voterGrowth(16), Limit: 1.5},
-		{Name: many.title() + ": CPU/write of one voter, 31 voters / 4", Measured: r.voterGrowth(31), Limit: 2},
+		{Name: writes + "verified bare Raft", Measured: throughput(verifiedName), Limit: 0.75, AtLeast: true},
+		{Name: writes + "CometBFT", Measured: throughput(comet), Limit: 3, AtLeast: true},
+		{Name: "HTTP, attested, 1 client: p50 / verified bare Raft", Measured: p50, Limit: 2},
+		{Name: r.distantTitle() + ": p50 / CometBFT", Measured: r.Distant.row(comet).Ratios.P50, Limit: 0.72},
+		{Name: many.title() + ": CPU/write of one voter, 31 voters / 4", Measured: r.voterGrowth(31), Limit: 1.4},
 	} {
 		if t.Met = t.Measured.Median <= t.Limit; t.AtLeast {
 			t.Met = t.Measured.Median >= t.Limit

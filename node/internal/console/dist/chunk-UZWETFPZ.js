@@ -27,7 +27,7 @@ import{a as Dn,b as Nn,i as Ln}from"./chunk-4LVXBTHF.js";import{c as nt}from"./c
     </p>
     ${r?c`<p class="toned bad">It can remove commits that are not listed.</p>`:m}
     ${cr("Removes","bad",e.dropped,e.more_dropped)} ${cr("Adds","good",e.commits,e.more_commits)}`}function Xo({remote:e,url:t,server:n,repository:r,unknown:o,updates:s}){let i=c`<p class="change-list bad">
-    <strong class="toned">Git cannot tell what this pushes. It may move any branch.</strong> ${f(o)}</p>`,a=c`<p>Valid for <code>${f(r)}</code> on the server <code>${f(n)}</code></p>`;return c`${o?i:m}
+    <strong class="toned">Git cannot tell what this pushes. It may move any branch.</strong> ${f(o)}</p>`,a=c`<p>Requested for <code>${f(r)}</code> on the server <code>${f(n)}</code></p>`;return c`${o?i:m}
     ${e||t?c`<p>Push to ${f(e)} <code>${f(t)}</code></p>`:m}
     ${n||r?a:m} ${It(s).map(Zo)}`}var es=new Map([["untracked","never committed"],["ignored","ignored by git"],["modified","uncommitted changes"]]);function ts(e){let t=Math.min(3,Math.floor(Math.log2(e||1)/10));return`${j((e/1024**t).toFixed(1))} ${["B","KiB","MiB","GiB"][t]??""}`}function ns({lost:e,more_lost:t,may_lose_more:n}){if(e.length+t===0)return m;let r=e.map(({path:o,state:s,bytes:i})=>c`<li>
     <code>${f(o)}</code> <small class="muted">${f(es.get(s)??s)}, ${ts(i)}</small>

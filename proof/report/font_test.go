@@ -59,7 +59,7 @@ func FuzzText(f *testing.F) {
 		f.Fatal(err)
 	}
 	p := newPaper(font)
-	p.AddPage()
+	p.pdf.AddPage()
 	f.Fuzz(func(t *testing.T, text string) {
 		if len(text) > 1000 {
 			return

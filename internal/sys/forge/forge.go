@@ -97,7 +97,7 @@ func ToolMoves(server, tool string, arguments map[string]any, words func(string)
 		context = append(context, phrase(key))
 		if verb, ok := value.(string); ok && slices.Contains([]string{"method", "action", "operation"}, key) {
 			actions = append(actions, phrase(verb+" "+tool), phrase(tool+" "+verb))
-		} else if asksToMerge(phrase(key), value) {
+		} else if strings.HasSuffix(phrase(tool), " pr") && asksToMerge(phrase(key), value) {
 			actions = append(actions, phrase(tool+" merge"))
 		}
 	}

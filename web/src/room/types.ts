@@ -59,7 +59,6 @@ export interface Room {
   upgraded: boolean;
   phase: Phase;
   title: string;
-  /** Set once the title has been corrected. */
   goal: string;
   closes: string;
   ended?: string;

@@ -116,7 +116,7 @@ func turnoutFacts(v *deliberatic.Verdict) (pairs []string) {
 		pairs = append(pairs, "took part", fmt.Sprintf("%d of %d", t.TookPart, t.Participants))
 	}
 	if c := v.Count; c != nil && passedOver(v) {
-		pairs = append(pairs, "confirmed", fmt.Sprintf("0 of %d", c.Participants))
+		pairs = append(pairs, "confirmed", fmt.Sprintf("0 of %d, 0 rejected", c.Participants))
 	} else if c != nil {
 		pairs = append(pairs, "confirmed", fmt.Sprintf("%d of %d, %d rejected", c.Accepts, c.Participants, c.Rejects))
 	}

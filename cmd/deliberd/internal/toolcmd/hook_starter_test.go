@@ -75,6 +75,7 @@ func TestATeamsPolicyAsksAColleagueBeforeASharedBranchChanges(t *testing.T) {
 			"mcp__git__git_merge", "mcp__github__create_pull_request", "mcp__gitlab__create_merge_request",
 			"mcp__github__add_issue_comment", "mcp__files__delete_file", "glab mr create --fill",
 			"mcp__ado__repo_update_pull_request autoComplete=false", "az repos pr create --title x",
+			"mcp__github__update_check_run status=completed",
 		},
 		"defer": {
 			"git push --dry-run", "git stash push", "git merge-base a b", "gh api repos/acme/shop/git/refs/heads/main",

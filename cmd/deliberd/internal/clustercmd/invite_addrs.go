@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/deliberd/deliberd/api"
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/internal/sys/peeraddr"
 	"github.com/deliberd/deliberd/machine"
 	"github.com/deliberd/deliberd/membership"
@@ -26,6 +27,21 @@ func (a *app) memberAddrs(ctx context.Context) ([]string, error) {
 		return nil, machine.Refuse("no_address", "give one with --addr /ip4/…/tcp/…/p2p/ID", "the cluster knows no address of a member")
 	}
 	return out[:min(len(out), membership.MaxInvitationAddrs)], nil
+}
+
+// checkGivenAddrs refuses an invitation with which nobody could join, before a quorum approves it in vain.
+func checkGivenAddrs(addrs []string) error {
+	namesPeer := func(addr string) bool {
+		id, _ := peeraddr.Peer(addr)
+		return id != ""
+	}
+	if len(addrs) == 0 || slices.ContainsFunc(addrs, namesPeer) {
+		return nil
+	}
+	return &cli.UsageError{
+		Message: "no address in --addr names its node",
+		Fix:     "write /ip4/192.0.2.1/tcp/7701/p2p/ID; `deliberd status --field node_id` prints a node's ID",
+	}
 }
 
 // orderAddrs begins with the node that was asked, because the first member that responds carries out the join.

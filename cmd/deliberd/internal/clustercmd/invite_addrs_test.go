@@ -18,3 +18,16 @@ func TestAnInvitationNamesTheAskedNodeThenEachVoterAndNoInventedPeer(t *testing.
 		t.Errorf("got %v, want %v", got, want)
 	}
 }
+
+func TestAnInvitationNeedsOneAddressThatNamesItsNode(t *testing.T) {
+	const bare = "/ip4/192.0.2.1/tcp/7701"
+	const named = bare + "/p2p/12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA"
+	if checkGivenAddrs([]string{bare, "192.0.2.1:7701"}) == nil {
+		t.Error("addresses without a node's ID pass")
+	}
+	for _, addrs := range [][]string{nil, {bare, named}} {
+		if err := checkGivenAddrs(addrs); err != nil {
+			t.Errorf("%v: %v", addrs, err)
+		}
+	}
+}

@@ -166,6 +166,9 @@ func (a *app) invitationNamed(given []string) (membership.Uninvite, error) {
 }
 
 func (a *app) invite(ctx context.Context, c *client.Client, body membership.Invite, addrs []string) (Invited, error) {
+	if err := checkGivenAddrs(addrs); err != nil {
+		return Invited{}, err
+	}
 	cluster, err := c.Cluster(ctx)
 	if err != nil {
 		return Invited{}, err

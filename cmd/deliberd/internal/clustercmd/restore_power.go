@@ -12,7 +12,7 @@ import (
 	"github.com/deliberd/deliberd/membership"
 )
 
-const restoreTogether = "to share the power from the start, restore together: see \"Several operators\" in `deliberd help backup`"
+const restoreTogether = "to share the power from the start, restore together: see `deliberd help reference/backup#several-operators`"
 
 // powersText says who governs the cluster that a genesis founds.
 func powersText(g membership.Genesis) string {
@@ -39,5 +39,6 @@ func restoredPowerText(g membership.Genesis) string {
 	if len(g.Restores) == 0 {
 		return ""
 	}
-	return powersText(g) + "; any other operator starts without a vote, unless all restore together (`deliberd help backup`)"
+	return powersText(g) + "; any other operator starts without a vote, unless all restore together " +
+		"(`deliberd help reference/backup#several-operators`)"
 }

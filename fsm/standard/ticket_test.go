@@ -128,6 +128,30 @@ func TestTakingBackAYesEndsAnApprovalOnlyIfItIsNeeded(t *testing.T) {
 	}
 }
 
+func TestANoReachesEveryApprovalOfThatPushInWhichOneHadAPart(t *testing.T) {
+	for who, bens := range map[string]string{"ada": "", "author": takeover.CodeRevoked} {
+		t.Run(who, func(t *testing.T) {
+			p := newPushing(t, pushFor("dee"), "")
+			rounds := []string{p.subject}
+			for _, approver := range []string{"ada", "ada", "ben"} {
+				rounds = append(rounds, p.open(pushFor("dee")))
+				p.vote("", approver, rounds[len(rounds)-1], agora.Yes)
+			}
+			p.subject = rounds[1]
+			p.retract("", who)
+			for _, p.body.Subject = range rounds[:3] {
+				p.redeem(takeover.CodeRevoked, "dee")
+			}
+			p.body.Subject = ""
+			p.redeem(bens, "dee")
+
+			p.vote("", "ben", p.open(pushFor("dee")), agora.Yes)
+			p.retract("", who) // the repetition of an earlier no
+			p.redeem("", "dee")
+		})
+	}
+}
+
 func TestOneMemberCannotBlockAPushByTakingBackEachYes(t *testing.T) {
 	p := newPushing(t, pushFor("dee"), "")
 	p.retract("", "ada")

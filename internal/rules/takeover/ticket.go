@@ -25,8 +25,9 @@ const (
 )
 
 const (
-	ticketLifeMS = 24 * 60 * 60 * 1000 // unless the round has its own limit
-	askAgain     = "ask for a new approval of the push"
+	ticketLifeMS  = 24 * 60 * 60 * 1000 // unless the round has its own limit
+	maxDuplicates = 16
+	askAgain      = "ask for a new approval of the push"
 )
 
 type ticket struct {
@@ -42,6 +43,8 @@ type ticket struct {
 	// Final are those who have done so for an earlier ticket of the same push. A round ends with its last needed yes,
 	// so one member could otherwise stop a push for ever, by answering first and withdrawing each time.
 	Final []string `json:"final,omitempty"`
+	// Earlier are the rounds that have approved the same push before, the newest first.
+	Earlier []string `json:"earlier,omitempty"`
 }
 
 func (t *ticket) key() string { return byTicket + t.Subject }
@@ -101,7 +104,36 @@ func (s *step) makeLatest(t *ticket, to handover.Target) error {
 	if previous != nil && t.Approval.Approved && !slices.Contains(previous.Used, to) {
 		t.Final = slices.Compact(slices.Sorted(slices.Values(slices.Concat(t.Final, previous.Final, previous.Withdrawn))))
 	}
+	if previous != nil && !slices.Contains(t.Earlier, previous.Subject) {
+		earlier := slices.Concat([]string{previous.Subject}, t.Earlier, previous.Earlier)
+		t.Earlier = earlier[:min(len(earlier), maxDuplicates)]
+	}
 	return cmp.Or(err, s.Put(t.pushKey(to), []byte(t.Subject)))
+}
+
+// duplicates lists the other tickets for one of a ticket's pushes, as an agent causes when it repeats its call.
+func (s *step) duplicates(t *ticket) (found []*ticket, _ error) {
+	subjects := slices.Clone(t.Earlier)
+	for _, to := range t.Targets {
+		subject, unread := s.Get(t.pushKey(to))
+		latest, err := s.ticket(string(subject))
+		if err := cmp.Or(unread, err); err != nil {
+			return nil, err
+		} else if latest != nil {
+			subjects = append(append(subjects, latest.Subject), latest.Earlier...)
+		}
+	}
+	slices.Sort(subjects)
+	shared := func(to handover.Target) bool { return slices.Contains(t.Targets, to) }
+	for _, subject := range slices.Compact(subjects) {
+		s.Work.Spend(recordWork)
+		if other, err := s.ticket(subject); err != nil {
+			return nil, err
+		} else if other != nil && subject != t.Subject && slices.ContainsFunc(other.Targets, shared) {
+			found = append(found, other)
+		}
+	}
+	return found, nil
 }
 
 // ticket is nil if there is none.

@@ -48,7 +48,7 @@ type TicketName struct {
 // TicketView is the response of both.
 type TicketView struct {
 	State string `json:"state" enum:"open,used,ended"`
-	Why   string `json:"why,omitempty" doc:"Why it has ended, or is open without your yes."`
+	Why   string `json:"why,omitempty" doc:"Why it has ended, or why you cannot end it."`
 }
 
 // UsedError refuses the second use of the approval of a push.
@@ -157,12 +157,29 @@ func (s *step) noTicket(subject string) error {
 func (s *step) retract(b TicketName) (TicketView, error) {
 	t, err := s.ownTicket(b.Subject)
 	if err == nil {
-		err = s.withdraw(t)
+		err = s.withdrawAll(t)
 	}
 	if err != nil {
 		return TicketView{}, err
 	}
 	return s.showTicket(b)
+}
+
+// withdrawAll also takes back the actor's part in a ticket's duplicates, since a no is about the push. A repeated no
+// leaves them alone: they may have been approved after the first one.
+func (s *step) withdrawAll(t *ticket) error {
+	logged := len(s.Events)
+	if err := s.withdraw(t); err != nil || len(s.Events) == logged {
+		return err
+	}
+	others, err := s.duplicates(t)
+	for _, other := range others {
+		err := s.withdraw(other)
+		if _, refused := machine.IsRefusal(err); err != nil && !refused {
+			return err
+		}
+	}
+	return err
 }
 
 func (s *step) withdraw(t *ticket) error {
@@ -175,6 +192,8 @@ func (s *step) withdraw(t *ticket) error {
 		return nil
 	case asked:
 		return s.endTicket(t.Subject)
+	case !slices.Contains(t.deciders(), s.Actor):
+		return s.noTicket(t.Subject)
 	case slices.Contains(t.Final, s.Actor):
 		return machine.Refuse(machine.CodeNotAuthorized, "ask "+t.Approval.Requester+" or another approver to withdraw it",
 			"%s has withdrawn a yes to this push before, so the one in %s is final", s.Actor, t.Subject)
@@ -211,6 +230,10 @@ func (s *step) showTicket(p TicketName) (TicketView, error) {
 	}
 	if slices.Contains(t.Withdrawn, s.Actor) {
 		return TicketView{State: "open", Why: "your yes no longer counts, but the others are enough"}, err
+	}
+	asked, unread := s.hasAsked(t)
+	if err = cmp.Or(err, unread); !asked && slices.Contains(t.Final, s.Actor) {
+		return TicketView{State: "open", Why: "you have withdrawn a yes to this push before, so this one is final"}, err
 	}
 	return TicketView{State: "open"}, err
 }

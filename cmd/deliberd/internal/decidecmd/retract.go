@@ -42,7 +42,7 @@ func (a *app) orRetract(cmd *cobra.Command, round string, refusal error) error {
 				fmt.Fprintf(w, "the git server still accepts %s: %s\n", cli.Visible(round), cli.Visible(ticket.Why))
 				return
 			}
-			fmt.Fprintf(w, "took back the approval %s: from now on, the git server refuses its push\n", cli.Visible(round))
+			fmt.Fprintf(w, "took back the approval %s: the git server no longer accepts it\n", cli.Visible(round))
 		})
 	})
 }

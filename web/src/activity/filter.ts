@@ -67,7 +67,7 @@ function midnight(date: string, later: number): number | undefined {
 export function filterOf(choice: Choice, now: number): Filter {
   const filter: Record<string, string | number | undefined> = {};
   for (const name of exact) filter[name] = choice[name].trim() || undefined;
-  if (filter.search) filter.search = choice.search.trimEnd(); // a leading space marks the start of a word
+  if (filter.search && choice.search.startsWith(" ")) filter.search = choice.search; // the spaces mark a whole word
   if (choice.days === "chosen") {
     filter.since_ms = midnight(choice.from, 0);
     filter.until_ms = midnight(choice.to, 1);

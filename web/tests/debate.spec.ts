@@ -52,6 +52,24 @@ test("three people on phones mend a slip, and end with the answer that two of th
   expect(await cluster.query("deliberatic.get", { round })).toMatchObject({ round: { min_confirmations: 2 } });
 });
 
+test("a proposer who has a supporter is told how to change sides", async ({ cluster, signIn }) => {
+  const round = await open(cluster, "Which town?", ["ada", "ben", "kim"], { method: "merit" });
+  const target = await argue(cluster, "kim", "position", { round, answer: "Leeds" });
+  await argue(cluster, "ada", "position", { round, answer: "York" });
+  const argument = await argue(cluster, "ben", "support", { round, target });
+  const page = await signIn("kim", phone);
+  await page.goto(`/#/decisions/deliberatic/${round}`);
+  await card(page, "York").getByRole("button", { name: "Support" }).tap();
+  await expect(page.getByText("Ask ben to withdraw that support")).toBeVisible();
+  await argue(cluster, "ben", "withdraw", { round, argument });
+  await expect(page.getByText("“York” would be the only answer.")).toBeVisible();
+  await button(page, "Send support").tap();
+  await expect(page.getByText("1 withdrawn answer")).toBeVisible();
+  await argue(cluster, "ben", "position", { round, answer: "Leeds" });
+  await expect(card(page, "Leeds")).toBeVisible();
+  await expect(card(page, "York")).toContainText("Leads");
+});
+
 test("a form warns of evidence that weakens an answer, and works without a preview", async ({ cluster, signIn }) => {
   const round = await open(cluster, "Which database?", ["ada", "ben", "kim"], { influence: "one-vote" });
   const rated = (value: number) => [{ type: "external", value, confidence: 0 }];

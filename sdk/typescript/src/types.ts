@@ -8870,7 +8870,7 @@ export type GateRetractParams = {
 };
 export type GateRetractResult = {
   state: "open" | "used" | "ended";
-  /** Why it has ended, or is open without your yes. */
+  /** Why it has ended, or why you cannot end it. */
   why?: string;
 };
 export type GateRevokeParams = {
@@ -9110,7 +9110,7 @@ export type GateTicketParams = {
 };
 export type GateTicketResult = {
   state: "open" | "used" | "ended";
-  /** Why it has ended, or is open without your yes. */
+  /** Why it has ended, or why you cannot end it. */
   why?: string;
 };
 export type GateUseParams = {

@@ -83,11 +83,15 @@ export class ArgumentForm extends Component {
   }
 
   /** The person's arguments for other answers. While those stand, backing this one counts for little or nothing. */
-  private get rivals() {
+  private get otherBacking() {
     const { tree, verb, target } = this;
     if (verb !== "position" && !(verb === "support" && target?.kind === "position")) return [];
     return tree.positions.filter((p) => p.id !== target?.id).flatMap((p) =>
-      tree.backing(p).filter((a) => this.may("withdraw", a.id)).map(({ id }) => ({ id, answer: p.answer })));
+      tree.backing(p).filter((a) => a.author === current()?.id).map(({ id }) => ({ id, answer: p.answer })));
+  }
+
+  private get rivals() {
+    return this.otherBacking.filter(({ id }) => this.may("withdraw", id));
   }
 
   private get change(): Change | undefined {
@@ -148,6 +152,7 @@ export class ArgumentForm extends Component {
     const label = sendLabels[change && !this.sending ? (change.add ?? "withdraw") : verb];
     return html`<form class="stack tight" @submit=${this.send} @input=${this.readFields}>
       ${verb === "position" ? this.renderAnswer() : nothing} ${this.renderReasons()} ${this.renderRivals()}
+      ${this.renderBound()}
       ${shown ? previewNotice(tree, shown.change, shown.result) : nothing}
       ${this.error ? errorNotice(this.error) : nothing}
       <div class="actions">
@@ -191,6 +196,17 @@ export class ArgumentForm extends Component {
     const hint = html`<p class="muted">This backs only the argument. To choose an answer, support the answer itself.</p>`;
     return html`${indirect ? hint : nothing}<label>${verb === "challenge" ? "Why is this wrong?" : "Why? (optional)"}
       <textarea name="words" rows="2" ?required=${verb === "challenge"}></textarea></label>${evidenceFields(round)}`;
+  }
+
+  /** The protocol keeps an argument that others support, so its author cannot switch alone. */
+  private renderBound() {
+    const bound = this.otherBacking.find(({ id }) => !this.may("withdraw", id));
+    const argument = this.tree.get(bound?.id);
+    const supporters = argument ? this.tree.backing(argument).slice(1).map((a) => a.author) : [];
+    if (!bound || supporters.length === 0) return nothing;
+    return notice("warn", html`You cannot leave ${text(quoted(bound.answer, 40))} while others support you`,
+      html`Ask ${text(names(supporters))} to withdraw that support, and then switch. They can then propose or support
+        that answer themselves. Otherwise, you can reject it if it leads.`);
   }
 
   private renderRivals() {

@@ -7517,7 +7517,7 @@ GateRetractParams = TypedDict("GateRetractParams", {
 })
 GateRetractResult = TypedDict("GateRetractResult", {
     "state": Literal['open', 'used', 'ended'],
-    "why": NotRequired[str],  # Why it has ended, or is open without your yes.
+    "why": NotRequired[str],  # Why it has ended, or why you cannot end it.
 })
 GateRevokeParams = TypedDict("GateRevokeParams", {
     "gate": str,  # Who proposed the call.
@@ -7683,7 +7683,7 @@ GateTicketParams = TypedDict("GateTicketParams", {
 })
 GateTicketResult = TypedDict("GateTicketResult", {
     "state": Literal['open', 'used', 'ended'],
-    "why": NotRequired[str],  # Why it has ended, or is open without your yes.
+    "why": NotRequired[str],  # Why it has ended, or why you cannot end it.
 })
 GateUseParams_PartsItem = TypedDict("GateUseParams_PartsItem", {
     "named": NotRequired[bool],  # The words name the arguments that are paths, and all other arguments are free.

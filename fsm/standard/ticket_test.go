@@ -146,10 +146,37 @@ func TestANoReachesEveryApprovalOfThatPushInWhichOneHadAPart(t *testing.T) {
 			p.redeem(bens, "dee")
 
 			p.vote("", "ben", p.open(pushFor("dee")), agora.Yes)
-			p.retract("", who) // the repetition of an earlier no
 			p.redeem("", "dee")
 		})
 	}
+}
+
+func TestANoReachesAYesInARoundThatIsStillOpen(t *testing.T) {
+	for _, withdrawing := range [][]string{{"ada"}, {"author", "ada"}} {
+		p := pushingUnder(t, pinning(2, "ada", "ben"), pushFor("dee"), "")
+		second := p.open(pushFor("dee"))
+		p.vote("", "ada", second, agora.Yes)
+		p.vote("", "ben", p.subject, agora.Yes)
+		for _, who := range withdrawing {
+			p.retract("", who)
+		}
+		p.vote("", "ben", second, agora.Yes)
+		p.redeem(takeover.CodeRevoked, "dee")
+
+		third := p.open(pushFor("dee"))
+		p.vote("", "ada", third, agora.Yes)
+		p.vote("", "ben", third, agora.Yes)
+		p.retract("", "ada") // names the first round, and her new yes is final
+		p.redeem("", "dee")
+	}
+}
+
+func TestANoToAnEndedApprovalReachesItsDuplicate(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	p.vote("", "ben", p.open(pushFor("dee")), agora.Yes)
+	p.retract("", "ada")
+	p.retract("", "author")
+	p.redeem(takeover.CodeRevoked, "dee")
 }
 
 func TestOneMemberCannotBlockAPushByTakingBackEachYes(t *testing.T) {

@@ -25,9 +25,8 @@ const (
 )
 
 const (
-	ticketLifeMS  = 24 * 60 * 60 * 1000 // unless the round has its own limit
-	maxDuplicates = 16
-	askAgain      = "ask for a new approval of the push"
+	ticketLifeMS = 24 * 60 * 60 * 1000 // unless the round has its own limit
+	askAgain     = "ask for a new approval of the push"
 )
 
 type ticket struct {
@@ -40,9 +39,8 @@ type ticket struct {
 	RetractedBy string            `json:"retracted_by,omitempty"`
 
 	Withdrawn []string `json:"withdrawn,omitempty"` // approvers who have taken their yes back
-	// Final are those who have done so for an earlier ticket of the same push. A round ends with its last needed yes,
-	// so one member could otherwise stop a push for ever, by answering first and withdrawing each time.
-	Final []string `json:"final,omitempty"`
+	// FirstNo is the entry in which each approver has first done so, in any ticket of the same push.
+	FirstNo map[string]uint64 `json:"first_no,omitempty"`
 	// Earlier are the rounds that have approved the same push before, the newest first.
 	Earlier []string `json:"earlier,omitempty"`
 }
@@ -92,48 +90,6 @@ func (s *step) issueTicket(e machine.Event) error {
 		err = errors.Join(err, s.makeLatest(t, to))
 	}
 	return errors.Join(err, machine.Save(s, t.key(), t), s.issuePermit(t.key(), *p))
-}
-
-// makeLatest puts a ticket in the place of the previous one for a push.
-func (s *step) makeLatest(t *ticket, to handover.Target) error {
-	subject, err := s.Get(t.pushKey(to))
-	if err != nil {
-		return err
-	}
-	previous, err := s.ticket(string(subject))
-	if previous != nil && t.Approval.Approved && !slices.Contains(previous.Used, to) {
-		t.Final = slices.Compact(slices.Sorted(slices.Values(slices.Concat(t.Final, previous.Final, previous.Withdrawn))))
-	}
-	if previous != nil && !slices.Contains(t.Earlier, previous.Subject) {
-		earlier := slices.Concat([]string{previous.Subject}, t.Earlier, previous.Earlier)
-		t.Earlier = earlier[:min(len(earlier), maxDuplicates)]
-	}
-	return cmp.Or(err, s.Put(t.pushKey(to), []byte(t.Subject)))
-}
-
-// duplicates lists the other tickets for one of a ticket's pushes, as an agent causes when it repeats its call.
-func (s *step) duplicates(t *ticket) (found []*ticket, _ error) {
-	subjects := slices.Clone(t.Earlier)
-	for _, to := range t.Targets {
-		subject, unread := s.Get(t.pushKey(to))
-		latest, err := s.ticket(string(subject))
-		if err := cmp.Or(unread, err); err != nil {
-			return nil, err
-		} else if latest != nil {
-			subjects = append(append(subjects, latest.Subject), latest.Earlier...)
-		}
-	}
-	slices.Sort(subjects)
-	shared := func(to handover.Target) bool { return slices.Contains(t.Targets, to) }
-	for _, subject := range slices.Compact(subjects) {
-		s.Work.Spend(recordWork)
-		if other, err := s.ticket(subject); err != nil {
-			return nil, err
-		} else if other != nil && subject != t.Subject && slices.ContainsFunc(other.Targets, shared) {
-			found = append(found, other)
-		}
-	}
-	return found, nil
 }
 
 // ticket is nil if there is none.

@@ -165,23 +165,6 @@ func (s *step) retract(b TicketName) (TicketView, error) {
 	return s.showTicket(b)
 }
 
-// withdrawAll also takes back the actor's part in a ticket's duplicates, since a no is about the push. A repeated no
-// leaves them alone: they may have been approved after the first one.
-func (s *step) withdrawAll(t *ticket) error {
-	logged := len(s.Events)
-	if err := s.withdraw(t); err != nil || len(s.Events) == logged {
-		return err
-	}
-	others, err := s.duplicates(t)
-	for _, other := range others {
-		err := s.withdraw(other)
-		if _, refused := machine.IsRefusal(err); err != nil && !refused {
-			return err
-		}
-	}
-	return err
-}
-
 func (s *step) withdraw(t *ticket) error {
 	switch asked, err := s.hasAsked(t); {
 	case err != nil:
@@ -194,7 +177,7 @@ func (s *step) withdraw(t *ticket) error {
 		return s.endTicket(t.Subject)
 	case !slices.Contains(t.deciders(), s.Actor):
 		return s.noTicket(t.Subject)
-	case slices.Contains(t.Final, s.Actor):
+	case t.isFinal(s.Actor):
 		return machine.Refuse(machine.CodeNotAuthorized, "ask "+t.Approval.Requester+" or another approver to withdraw it",
 			"%s has withdrawn a yes to this push before, so the one in %s is final", s.Actor, t.Subject)
 	}
@@ -232,7 +215,7 @@ func (s *step) showTicket(p TicketName) (TicketView, error) {
 		return TicketView{State: "open", Why: "your yes no longer counts, but the others are enough"}, err
 	}
 	asked, unread := s.hasAsked(t)
-	if err = cmp.Or(err, unread); !asked && slices.Contains(t.Final, s.Actor) {
+	if err = cmp.Or(err, unread); !asked && t.isFinal(s.Actor) {
 		return TicketView{State: "open", Why: "you have withdrawn a yes to this push before, so this one is final"}, err
 	}
 	return TicketView{State: "open"}, err

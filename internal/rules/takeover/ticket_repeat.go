@@ -1,0 +1,106 @@
+package takeover
+
+// One push can have several tickets. A no is about the push, so it reaches all of them.
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/deliberd/deliberd/internal/rules/handover"
+	"github.com/deliberd/deliberd/machine"
+)
+
+const maxDuplicates = 16 // that a ticket remembers
+
+// isFinal reports whether an approver had withdrawn a yes to the push before this round was opened. A round ends with
+// its last needed yes, so one member could otherwise stop a push for ever, by answering first and withdrawing each time.
+func (t *ticket) isFinal(approver string) bool {
+	no, said := t.FirstNo[approver]
+	return said && no < t.Opened
+}
+
+// noteNo reports whether the no is the earliest that the ticket knows of that approver.
+func (t *ticket) noteNo(approver string, entry uint64) bool {
+	if first, said := t.FirstNo[approver]; said && first <= entry {
+		return false
+	}
+	if t.FirstNo == nil {
+		t.FirstNo = map[string]uint64{}
+	}
+	t.FirstNo[approver] = entry
+	return true
+}
+
+// inheritNoes also withdraws the yes of those who have said no while this ticket's round was open.
+func (t *ticket) inheritNoes(previous *ticket) {
+	for _, approver := range slices.Sorted(maps.Keys(previous.FirstNo)) {
+		t.noteNo(approver, previous.FirstNo[approver])
+		if !t.isFinal(approver) && slices.Contains(t.remaining(t.deciders()), approver) {
+			t.Withdrawn = append(t.Withdrawn, approver)
+		}
+	}
+}
+
+// makeLatest puts a ticket in the place of the previous one for a push.
+func (s *step) makeLatest(t *ticket, to handover.Target) error {
+	subject, err := s.Get(t.pushKey(to))
+	if err != nil {
+		return err
+	}
+	previous, err := s.ticket(string(subject))
+	if previous != nil && t.Approval.Approved && !slices.Contains(previous.Used, to) {
+		t.inheritNoes(previous)
+	}
+	if previous != nil && !slices.Contains(t.Earlier, previous.Subject) {
+		earlier := slices.Concat([]string{previous.Subject}, t.Earlier, previous.Earlier)
+		t.Earlier = earlier[:min(len(earlier), maxDuplicates)]
+	}
+	return cmp.Or(err, s.Put(t.pushKey(to), []byte(t.Subject)))
+}
+
+// duplicates lists the other tickets for one of a ticket's pushes, as an agent causes when it repeats its call.
+func (s *step) duplicates(t *ticket) (found []*ticket, _ error) {
+	subjects := slices.Clone(t.Earlier)
+	for _, to := range t.Targets {
+		subject, unread := s.Get(t.pushKey(to))
+		latest, err := s.ticket(string(subject))
+		if err := cmp.Or(unread, err); err != nil {
+			return nil, err
+		} else if latest != nil {
+			subjects = append(append(subjects, latest.Subject), latest.Earlier...)
+		}
+	}
+	slices.Sort(subjects)
+	shared := func(to handover.Target) bool { return slices.Contains(t.Targets, to) }
+	for _, subject := range slices.Compact(subjects) {
+		s.Work.Spend(recordWork)
+		if other, err := s.ticket(subject); err != nil {
+			return nil, err
+		} else if other != nil && subject != t.Subject && slices.ContainsFunc(other.Targets, shared) {
+			found = append(found, other)
+		}
+	}
+	return found, nil
+}
+
+// withdrawAll takes back the actor's part in a ticket and its duplicates. Only the named ticket can refuse that.
+func (s *step) withdrawAll(named *ticket) error {
+	others, err := s.duplicates(named)
+	if err != nil {
+		return err
+	}
+	approved := slices.Contains(named.deciders(), s.Actor)
+	for _, t := range append([]*ticket{named}, others...) {
+		if approved && t.noteNo(s.Actor, s.Seq) {
+			if err := machine.Save(s, t.key(), t); err != nil {
+				return err
+			}
+		}
+		err := s.withdraw(t)
+		if _, refused := machine.IsRefusal(err); err != nil && (t == named || !refused) {
+			return err
+		}
+	}
+	return nil
+}

@@ -153,21 +153,23 @@ func TestANoReachesEveryApprovalOfThatPushInWhichOneHadAPart(t *testing.T) {
 
 func TestANoReachesAYesInARoundThatIsStillOpen(t *testing.T) {
 	for _, withdrawing := range [][]string{{"ada"}, {"author", "ada"}} {
-		p := pushingUnder(t, pinning(2, "ada", "ben"), pushFor("dee"), "")
-		second := p.open(pushFor("dee"))
-		p.vote("", "ada", second, agora.Yes)
-		p.vote("", "ben", p.subject, agora.Yes)
-		for _, who := range withdrawing {
-			p.retract("", who)
-		}
-		p.vote("", "ben", second, agora.Yes)
-		p.redeem(takeover.CodeRevoked, "dee")
+		t.Run(strings.Join(withdrawing, " and "), func(t *testing.T) {
+			p := pushingUnder(t, pinning(2, "ada", "ben"), pushFor("dee"), "")
+			second := p.open(pushFor("dee"))
+			p.vote("", "ada", second, agora.Yes)
+			p.vote("", "ben", p.subject, agora.Yes)
+			for _, who := range withdrawing {
+				p.retract("", who)
+			}
+			p.vote("", "ben", second, agora.Yes)
+			p.redeem(takeover.CodeRevoked, "dee")
 
-		third := p.open(pushFor("dee"))
-		p.vote("", "ada", third, agora.Yes)
-		p.vote("", "ben", third, agora.Yes)
-		p.retract("", "ada") // names the first round, and her new yes is final
-		p.redeem("", "dee")
+			third := p.open(pushFor("dee"))
+			p.vote("", "ada", third, agora.Yes)
+			p.vote("", "ben", third, agora.Yes)
+			p.retract("", "ada") // names the first round, and her new yes is final
+			p.redeem("", "dee")
+		})
 	}
 }
 
@@ -176,6 +178,26 @@ func TestANoToAnEndedApprovalReachesItsDuplicate(t *testing.T) {
 	p.vote("", "ben", p.open(pushFor("dee")), agora.Yes)
 	p.retract("", "ada")
 	p.retract("", "author")
+	p.redeem(takeover.CodeRevoked, "dee")
+}
+
+func TestAWithdrawnApprovalDoesNotHideAnEarlierOne(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	p.vote("", "ada", p.open(pushFor("dee")), agora.Yes)
+	p.subject = p.open(pushFor("dee"))
+	p.vote("", "ben", p.subject, agora.Yes)
+	p.retract("", "ben")
+	p.redeem("", "dee")
+	p.redeem(takeover.CodeRevoked, "dee")
+}
+
+func TestANoOutlastsTheUseOfAnotherApproval(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	open := p.open(pushFor("dee"))
+	p.retract("", "ada")
+	p.vote("", "ben", p.open(pushFor("dee")), agora.Yes)
+	p.redeem("", "dee")
+	p.vote("", "ada", open, agora.Yes)
 	p.redeem(takeover.CodeRevoked, "dee")
 }
 

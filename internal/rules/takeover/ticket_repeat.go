@@ -49,7 +49,7 @@ func (s *step) makeLatest(t *ticket, to handover.Target) error {
 		return err
 	}
 	previous, err := s.ticket(string(subject))
-	if previous != nil && t.Approval.Approved && !slices.Contains(previous.Used, to) {
+	if previous != nil && t.Approval.Approved {
 		t.inheritNoes(previous)
 	}
 	if previous != nil && !slices.Contains(t.Earlier, previous.Subject) {
@@ -57,6 +57,27 @@ func (s *step) makeLatest(t *ticket, to handover.Target) error {
 		t.Earlier = earlier[:min(len(earlier), maxDuplicates)]
 	}
 	return cmp.Or(err, s.Put(t.pushKey(to), []byte(t.Subject)))
+}
+
+// redeemLatest passes over withdrawn tickets, with which one member could otherwise hide the others' approval.
+func (s *step) redeemLatest(subject string, b RedeemBody) (Redeemed, error) {
+	r, first := s.redeemFrom(subject, b)
+	if refusal, refused := machine.IsRefusal(first); !refused || refusal.Code != CodeRevoked {
+		return r, first
+	}
+	latest, err := s.ticket(subject)
+	if err != nil {
+		return Redeemed{}, err
+	}
+	for _, earlier := range latest.Earlier {
+		r, err := s.redeemFrom(earlier, b)
+		if refusal, refused := machine.IsRefusal(err); !refused {
+			return r, err
+		} else if refusal.Code == CodeStarted { // the push has been made since the ones before it
+			break
+		}
+	}
+	return Redeemed{}, first
 }
 
 // duplicates lists the other tickets for one of a ticket's pushes, as an agent causes when it repeats its call.

@@ -79,7 +79,7 @@ func (s *step) redeem(b RedeemBody) (Redeemed, error) {
 		} else if subject == nil {
 			continue
 		}
-		r, err := s.redeemFrom(string(subject), b)
+		r, err := s.redeemLatest(string(subject), b)
 		if _, refused := machine.IsRefusal(err); !refused {
 			return r, err
 		}

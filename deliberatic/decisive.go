@@ -173,12 +173,18 @@ func (n *narrator) groups() (factors []factor) {
 			}})
 	}
 	for _, kind := range []ArgumentKind{SupportKind, ChallengeKind} {
-		if args := n.favoring(func(a *Argument) bool { return a.Kind == kind }); args != nil {
+		if args := n.favoring(func(a *Argument) bool { return a.Kind == kind && !n.weightless(a) }); args != nil {
 			factors = append(factors, withdrawal("the "+string(kind)+" from "+enumerate(tookPart(args)), args...))
 		}
 	}
 	return append(factors, factor{name: "the cross-references between arguments", otherwise: "without them",
 		fromArgument: func(a *Argument) { a.Refs = nil }})
+}
+
+// weightless reports an argument that merit ignores, because its author counts with another one.
+func (n *narrator) weightless(a *Argument) bool {
+	held := n.held[a.Author].argument
+	return n.Round.Method == Merit && held != nil && held.Kind == PositionKind && held.ID != a.ID && !a.quotesTruly()
 }
 
 // claimed is the weight of an argument's own evidence, which the round has accepted.

@@ -55,6 +55,15 @@ func TestASummaryNamesTheArgumentsThatDecided(t *testing.T) {
 	r.wantSummary(round, "clearly", "the stronger evidence that ann claimed and the support from cid and dan")
 }
 
+func TestASummaryLeavesOutASupportThatDidNotCount(t *testing.T) {
+	t.Parallel()
+	r := newRig5(t)
+	round := r.open(obj{"method": "merit"})
+	r.position("ann", round, "yes", 0)
+	r.support("ann", round, r.hold(round, "no", 0, "bob", "cid"), 0)
+	r.wantSummary(round, "2 to 1 in backers", "the support from cid:")
+}
+
 func TestASummaryNamesAChallengeAndACircle(t *testing.T) {
 	t.Parallel()
 	r := newRig5(t)

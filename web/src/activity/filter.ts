@@ -31,6 +31,7 @@ export const results = {
   accepted: "Accepted by the server",
   standing: "Standing approval",
   rejected: "Rejected",
+  withdrawn: "Withdrawn",
   "timed-out": "Timed out",
   emergency: "Emergency",
   failed: "Failed",

@@ -44,7 +44,7 @@ function headline({ before, after }: Rankings, nameOf: (id: string) => string): 
   const top = leaders(after);
   const [who, still] = [names(top.map(nameOf)), top.join() === leaders(before).join() ? "still " : ""];
   if (top.length === 0) return "No answer would be left.";
-  if (after.length === 1) return `${who} would ${still}be the only answer.`;
+  if (after.length === 1) return `${who} would ${before.length === 1 ? still : ""}be the only answer.`;
   return `${who} would ${still}${top.length > 1 ? "be level" : "lead"}.`;
 }
 

@@ -65,10 +65,7 @@ func (p *pushing) dropAda() {
 
 func TestAServerUsesAnApprovalOnlyWhileItHolds(t *testing.T) {
 	const revoked, absent = takeover.CodeRevoked, machine.CodeNotFound
-	call := object{
-		"type": "tool_call", "id": "1", "server": "laptop", "tool": "shell",
-		"arguments": object{"change": object{"pushes": []any{pushFor("dee")}}},
-	}
+	call := callWith(pushFor("dee"))
 	for name, c := range map[string]struct {
 		want string
 		then func(*pushing)
@@ -199,6 +196,47 @@ func TestANoOutlastsTheUseOfAnotherApproval(t *testing.T) {
 	p.redeem("", "dee")
 	p.vote("", "ada", open, agora.Yes)
 	p.redeem(takeover.CodeRevoked, "dee")
+}
+
+func callWith(pushes ...handover.Push) object {
+	return object{
+		"type": "tool_call", "id": "1", "server": "laptop", "tool": "shell",
+		"arguments": object{"change": object{"pushes": pushes}},
+	}
+}
+
+func TestAnApprovalOutlastsALaterOneWithAShorterLife(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	brief := agora.ProposeBody{
+		Action: canon.MustMarshal(callWith(pushFor("dee"))), Domain: ruledDomain, Approvals: 1, StartWithinMS: 1000,
+	}
+	p.vote("", "ben", p.propose("", brief), agora.Yes)
+	p.ahead = time.Hour
+	p.after(p.ahead)
+	p.same("approvers", expect(p.world, "", "dee", takeover.KindRedeem, p.body).ApprovedBy, "ada")
+}
+
+func TestANoToOnePushMakesNoYesToAnotherFinal(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	p.retract("", "ada")
+	other := pushFor("dee")
+	other.Repository = "docs"
+	p.vote("", "ben", p.open(callWith(pushFor("dee"), other)), agora.Yes)
+	p.subject = p.open(other)
+	p.vote("", "ada", p.subject, agora.Yes)
+	p.retract("", "ada")
+}
+
+func TestAYesThatIsWithdrawnThroughOnesOwnRequestMakesTheNextFinal(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	own := agora.ProposeBody{Action: canon.MustMarshal(pushFor("dee")), Domain: ruledDomain, Approvals: 1}
+	p.subject = expect(p.world, "", "ada", agora.KindPropose, own).RoundID
+	p.vote("", "ben", p.subject, agora.Yes)
+	p.retract("", "ada")
+	p.redeem(takeover.CodeRevoked, "dee")
+	p.vote("", "ada", p.open(pushFor("dee")), agora.Yes)
+	p.retract("", "ada")
+	p.redeem("", "dee")
 }
 
 func TestOneMemberCannotBlockAPushByTakingBackEachYes(t *testing.T) {

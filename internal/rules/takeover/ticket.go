@@ -39,9 +39,9 @@ type ticket struct {
 	RetractedBy string            `json:"retracted_by,omitempty"`
 
 	Withdrawn []string `json:"withdrawn,omitempty"` // approvers who have taken their yes back
-	// FirstNo is the entry in which each approver has first done so, in any ticket of the same push.
-	FirstNo map[string]uint64 `json:"first_no,omitempty"`
-	// Earlier are the rounds that have approved the same push before, the newest first.
+	// FirstNo has, by a push's hash, the entry in which each approver has first done so in any ticket of that push.
+	FirstNo map[string]map[string]uint64 `json:"first_no,omitempty"`
+	// Earlier are the rounds that have approved one of its pushes before. For a single push, the newest is first.
 	Earlier []string `json:"earlier,omitempty"`
 }
 
@@ -103,10 +103,9 @@ func (s *step) expireTicket(subject string) error {
 		return err
 	}
 	for _, to := range t.Targets {
-		key := t.pushKey(to)
-		latest, unread := s.Get(key)
+		latest, unread := s.Get(t.pushKey(to))
 		if err = errors.Join(err, unread); string(latest) == subject {
-			err = errors.Join(err, s.Delete(key))
+			err = errors.Join(err, s.restoreEarlier(t, to))
 		}
 	}
 	return errors.Join(err, s.dropPermit(t.key()), s.Delete([]byte(t.key())), s.Delete([]byte(byAwaited+subject)))

@@ -16,27 +16,33 @@ const maxDuplicates = 16 // that a ticket remembers
 // isFinal reports whether an approver had withdrawn a yes to the push before this round was opened. A round ends with
 // its last needed yes, so one member could otherwise stop a push for ever, by answering first and withdrawing each time.
 func (t *ticket) isFinal(approver string) bool {
-	no, said := t.FirstNo[approver]
-	return said && no < t.Opened
+	return slices.ContainsFunc(t.Targets, func(to handover.Target) bool {
+		no, said := t.FirstNo[to.SHA256][approver]
+		return said && no < t.Opened
+	})
 }
 
-// noteNo reports whether the no is the earliest that the ticket knows of that approver.
-func (t *ticket) noteNo(approver string, entry uint64) bool {
-	if first, said := t.FirstNo[approver]; said && first <= entry {
+// noteNo keeps an approver's earliest no to a push, if that is one of the ticket's. It reports a change.
+func (t *ticket) noteNo(to handover.Target, approver string, entry uint64) bool {
+	if first, said := t.FirstNo[to.SHA256][approver]; said && first <= entry || !slices.Contains(t.Targets, to) {
 		return false
 	}
 	if t.FirstNo == nil {
-		t.FirstNo = map[string]uint64{}
+		t.FirstNo = map[string]map[string]uint64{}
 	}
-	t.FirstNo[approver] = entry
+	if t.FirstNo[to.SHA256] == nil {
+		t.FirstNo[to.SHA256] = map[string]uint64{}
+	}
+	t.FirstNo[to.SHA256][approver] = entry
 	return true
 }
 
 // inheritNoes also withdraws the yes of those who have said no while this ticket's round was open.
-func (t *ticket) inheritNoes(previous *ticket) {
-	for _, approver := range slices.Sorted(maps.Keys(previous.FirstNo)) {
-		t.noteNo(approver, previous.FirstNo[approver])
-		if !t.isFinal(approver) && slices.Contains(t.remaining(t.deciders()), approver) {
+func (t *ticket) inheritNoes(previous *ticket, to handover.Target) {
+	noes := previous.FirstNo[to.SHA256]
+	for _, approver := range slices.Sorted(maps.Keys(noes)) {
+		t.noteNo(to, approver, noes[approver])
+		if noes[approver] >= t.Opened && slices.Contains(t.remaining(t.deciders()), approver) {
 			t.Withdrawn = append(t.Withdrawn, approver)
 		}
 	}
@@ -50,7 +56,7 @@ func (s *step) makeLatest(t *ticket, to handover.Target) error {
 	}
 	previous, err := s.ticket(string(subject))
 	if previous != nil && t.Approval.Approved {
-		t.inheritNoes(previous)
+		t.inheritNoes(previous, to)
 	}
 	if previous != nil && !slices.Contains(t.Earlier, previous.Subject) {
 		earlier := slices.Concat([]string{previous.Subject}, t.Earlier, previous.Earlier)
@@ -59,10 +65,23 @@ func (s *step) makeLatest(t *ticket, to handover.Target) error {
 	return cmp.Or(err, s.Put(t.pushKey(to), []byte(t.Subject)))
 }
 
-// redeemLatest passes over withdrawn tickets, with which one member could otherwise hide the others' approval.
+// restoreEarlier gives an expiring ticket's place to the newest earlier one that outlives it.
+func (s *step) restoreEarlier(t *ticket, to handover.Target) error {
+	for _, subject := range t.Earlier {
+		s.Work.Spend(recordWork)
+		if earlier, err := s.ticket(subject); err != nil {
+			return err
+		} else if earlier != nil && slices.Contains(earlier.Targets, to) {
+			return s.Put(t.pushKey(to), []byte(subject))
+		}
+	}
+	return s.Delete(t.pushKey(to))
+}
+
+// redeemLatest passes over withdrawn and lapsed tickets, with which one member could otherwise hide an approval.
 func (s *step) redeemLatest(subject string, b RedeemBody) (Redeemed, error) {
 	r, first := s.redeemFrom(subject, b)
-	if refusal, refused := machine.IsRefusal(first); !refused || refusal.Code != CodeRevoked {
+	if refusal, refused := machine.IsRefusal(first); !refused || refusal.Code != CodeRevoked && refusal.Code != CodeLapsed {
 		return r, first
 	}
 	latest, err := s.ticket(subject)
@@ -111,9 +130,18 @@ func (s *step) withdrawAll(named *ticket) error {
 	if err != nil {
 		return err
 	}
-	approved := slices.Contains(named.deciders(), s.Actor)
-	for _, t := range append([]*ticket{named}, others...) {
-		if approved && t.noteNo(s.Actor, s.Seq) {
+	all := append([]*ticket{named}, others...)
+	approved := slices.DeleteFunc(slices.Clone(named.Targets), func(to handover.Target) bool {
+		return !slices.ContainsFunc(all, func(t *ticket) bool {
+			return slices.Contains(t.Targets, to) && slices.Contains(t.deciders(), s.Actor)
+		})
+	})
+	for _, t := range all {
+		noted := false
+		for _, to := range approved {
+			noted = t.noteNo(to, s.Actor, s.Seq) || noted
+		}
+		if noted {
 			if err := machine.Save(s, t.key(), t); err != nil {
 				return err
 			}

@@ -12,17 +12,21 @@ func TestTheReadmesFiguresAreThoseOfTheBenchmark(t *testing.T) {
 	t.Parallel()
 	pages := markdownPages(t)
 	readme := strings.Join(strings.Fields(strings.ReplaceAll(pages["README.md"], ",", "")), " ")
-	const ours, etcd, distant = "deliberd, HTTP, attested", "etcd", "40ms apart"
+	const ours, distant = "deliberd, HTTP, attested", "40ms apart"
 	result := func(table, row, column string) float64 {
 		return cell(t, pages["docs/internals/bench.md"], table, row, column)
 	}
 	milliseconds := func(microseconds float64) string { return strconv.FormatFloat(microseconds/1000, 'f', 1, 64) }
 	whole := func(value float64) string { return strconv.FormatFloat(value, 'f', 0, 64) }
+	peer := func(row string) string {
+		return "takes " + milliseconds(result("1 client", row, "p50, µs")) + " ms and makes " +
+			whole(result("256 clients", row, "writes/s"))
+	}
 	for _, want := range []string{
 		"a signed write takes " + milliseconds(result("1 client", ours, "p50, µs")) + " ms",
 		"256 clients make " + whole(result("256 clients", ours, "writes/s")) + " writes a second",
-		"takes " + milliseconds(result("1 client", etcd+".*gRPC", "p50, µs")) + " ms",
-		"makes " + whole(result("256 clients", etcd+".*gRPC", "writes/s")),
+		"CometBFT " + peer("CometBFT"),
+		"only crashes " + peer("bare Raft, verified"),
 		"a write takes " + whole(result(distant, ours, "p50, ms")) + " ms",
 		whole(result(distant, "CometBFT", "p50, ms")) + " ms in CometBFT",
 	} {

@@ -168,7 +168,8 @@ func (p *planner) auction(given allocation, barred []coalition.Assignment) []coa
 		r.Tasks = append(r.Tasks, id)
 		for _, o := range offers[:min(len(offers), gardener.MaxOffers/len(p.usable))] {
 			r.Offers = append(r.Offers, gardener.Offer{
-				Participant: o.By, ID: o.Offer.OfferID, Task: id, Capacity: o.Offer.Capacity, Cost: p.snapshot.weight(&o), ValidUntil: machine.Stamp(p.due.UnixMilli()),
+				Participant: o.By, ID: o.Offer.OfferID, Task: id, Capacity: o.Offer.Capacity, Cost: p.snapshot.weight(&o),
+				ValidUntil: machine.Stamp(p.due.UnixMilli()),
 			})
 		}
 	}

@@ -130,7 +130,8 @@ func (r *restoring) checkDirectory(v *backup.Verified) error {
 		return nil // node.Restore judges the rest
 	}
 	if keys, err := node.LoadKeys(r.app.Cfg.Data); err != nil || keys.SignedPBFT || !slices.Equal(g.Restores, v.Successor().Restores) {
-		return machine.Refuse(node.CodeFounded, "restore into a new directory", "the data directory %s belongs to cluster %.12s already", r.app.Cfg.Data, g.Hash())
+		return machine.Refuse(node.CodeFounded, "restore into a new directory",
+			"the data directory %s belongs to cluster %.12s already", r.app.Cfg.Data, g.Hash())
 	}
 	r.begun = &g
 	return nil

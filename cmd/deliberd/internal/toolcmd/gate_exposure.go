@@ -11,7 +11,8 @@ import (
 // warnOfExposure names a server that can read the approver's key.
 func (g *gateInit) warnOfExposure() {
 	if how := g.setup.o.exposure(g.setup.Cfg.Keys); how != "" && g.setup.keep == keptInFile && g.setup.Team.Config == "" {
-		fmt.Fprintf(g.setup.Err, "warning: the server is %s, which contains the keys in %s; an agent that reads the approver's key can approve its own calls\n", how, g.setup.Cfg.Keys)
+		fmt.Fprintf(g.setup.Err, "warning: the server is %s, which contains the keys in %s; "+
+			"an agent that reads the approver's key can approve its own calls\n", how, g.setup.Cfg.Keys)
 	}
 }
 

@@ -239,6 +239,31 @@ func TestAYesThatIsWithdrawnThroughOnesOwnRequestMakesTheNextFinal(t *testing.T)
 	p.redeem("", "dee")
 }
 
+func TestANoFindsEveryApprovalAfterCallsWithSeveralPushesHaveLapsed(t *testing.T) {
+	push, other := pushFor("dee"), pushFor("dee")
+	other.Repository = "docs"
+	p := newPushing(t, callWith(other, push), "")
+	p.body.Subject = p.open(push)
+	p.vote("", "ada", p.body.Subject, agora.Yes)
+	for _, call := range []object{callWith(push), callWith(other, push)} {
+		brief := agora.ProposeBody{Action: canon.MustMarshal(call), Domain: ruledDomain, Approvals: 1, StartWithinMS: 60_000}
+		p.vote("", "ada", p.propose("", brief), agora.Yes)
+	}
+	p.ahead = time.Hour
+	p.after(p.ahead)
+	p.retract("", "ada")
+	p.redeem(takeover.CodeRevoked, "dee")
+}
+
+func TestALateYesUnderAnOldRuleHidesNoApproval(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	old := p.open(pushFor("dee"))
+	p.dropAda()
+	p.vote("", "ben", p.open(pushFor("dee")), agora.Yes)
+	p.vote("", "ben", old, agora.Yes)
+	p.redeem("", "dee")
+}
+
 func TestOneMemberCannotBlockAPushByTakingBackEachYes(t *testing.T) {
 	p := newPushing(t, pushFor("dee"), "")
 	p.retract("", "ada")

@@ -41,8 +41,8 @@ type ticket struct {
 	Withdrawn []string `json:"withdrawn,omitempty"` // approvers who have taken their yes back
 	// FirstNo has, by a push's hash, the entry in which each approver has first done so in any ticket of that push.
 	FirstNo map[string]map[string]uint64 `json:"first_no,omitempty"`
-	// Earlier are the rounds that have approved one of its pushes before. For a single push, the newest is first.
-	Earlier []string `json:"earlier,omitempty"`
+	// Earlier has, for each target, the rounds that have approved it before, the newest first.
+	Earlier [][]string `json:"earlier,omitempty"`
 }
 
 func (t *ticket) key() string { return byTicket + t.Subject }

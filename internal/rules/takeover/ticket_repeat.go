@@ -11,7 +11,14 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-const maxDuplicates = 16 // that a ticket remembers
+const maxDuplicates = 16 // that a ticket remembers for each target
+
+func (t *ticket) earlier(to handover.Target) []string {
+	if at := slices.Index(t.Targets, to); at >= 0 && at < len(t.Earlier) {
+		return t.Earlier[at]
+	}
+	return nil
+}
 
 // isFinal reports whether an approver had withdrawn a yes to the push before this round was opened. A round ends with
 // its last needed yes, so one member could otherwise stop a push for ever, by answering first and withdrawing each time.
@@ -48,7 +55,7 @@ func (t *ticket) inheritNoes(previous *ticket, to handover.Target) {
 	}
 }
 
-// makeLatest puts a ticket in the place of the previous one for a push.
+// makeLatest puts a ticket in the place of the previous one for a push. It is called for each target in turn.
 func (s *step) makeLatest(t *ticket, to handover.Target) error {
 	subject, err := s.Get(t.pushKey(to))
 	if err != nil {
@@ -58,16 +65,17 @@ func (s *step) makeLatest(t *ticket, to handover.Target) error {
 	if previous != nil && t.Approval.Approved {
 		t.inheritNoes(previous, to)
 	}
-	if previous != nil && !slices.Contains(t.Earlier, previous.Subject) {
-		earlier := slices.Concat([]string{previous.Subject}, t.Earlier, previous.Earlier)
-		t.Earlier = earlier[:min(len(earlier), maxDuplicates)]
+	var earlier []string
+	if previous != nil {
+		earlier = append([]string{previous.Subject}, previous.earlier(to)...)
 	}
+	t.Earlier = append(t.Earlier, earlier[:min(len(earlier), maxDuplicates)])
 	return cmp.Or(err, s.Put(t.pushKey(to), []byte(t.Subject)))
 }
 
 // restoreEarlier gives an expiring ticket's place to the newest earlier one that outlives it.
 func (s *step) restoreEarlier(t *ticket, to handover.Target) error {
-	for _, subject := range t.Earlier {
+	for _, subject := range t.earlier(to) {
 		s.Work.Spend(recordWork)
 		if earlier, err := s.ticket(subject); err != nil {
 			return err
@@ -78,21 +86,28 @@ func (s *step) restoreEarlier(t *ticket, to handover.Target) error {
 	return s.Delete(t.pushKey(to))
 }
 
-// redeemLatest passes over withdrawn and lapsed tickets, with which one member could otherwise hide an approval.
+// redeemLatest passes over tickets that no longer hold, with which one member could otherwise hide an approval. It stops
+// at a used one, because the push has been made since the earlier approvals.
 func (s *step) redeemLatest(subject string, b RedeemBody) (Redeemed, error) {
 	r, first := s.redeemFrom(subject, b)
-	if refusal, refused := machine.IsRefusal(first); !refused || refusal.Code != CodeRevoked && refusal.Code != CodeLapsed {
+	if refusal, refused := machine.IsRefusal(first); !refused || refusal.Code == CodeStarted {
 		return r, first
 	}
 	latest, err := s.ticket(subject)
-	if err != nil {
-		return Redeemed{}, err
+	if latest == nil {
+		return Redeemed{}, cmp.Or(err, first)
 	}
-	for _, earlier := range latest.Earlier {
+	var subjects []string
+	for _, to := range latest.Targets {
+		if to.Serves(s.Actor, b.SHA256) {
+			subjects = append(subjects, latest.earlier(to)...)
+		}
+	}
+	for _, earlier := range subjects {
 		r, err := s.redeemFrom(earlier, b)
 		if refusal, refused := machine.IsRefusal(err); !refused {
 			return r, err
-		} else if refusal.Code == CodeStarted { // the push has been made since the ones before it
+		} else if refusal.Code == CodeStarted {
 			break
 		}
 	}
@@ -101,14 +116,14 @@ func (s *step) redeemLatest(subject string, b RedeemBody) (Redeemed, error) {
 
 // duplicates lists the other tickets for one of a ticket's pushes, as an agent causes when it repeats its call.
 func (s *step) duplicates(t *ticket) (found []*ticket, _ error) {
-	subjects := slices.Clone(t.Earlier)
+	subjects := slices.Concat(t.Earlier...)
 	for _, to := range t.Targets {
 		subject, unread := s.Get(t.pushKey(to))
 		latest, err := s.ticket(string(subject))
 		if err := cmp.Or(unread, err); err != nil {
 			return nil, err
 		} else if latest != nil {
-			subjects = append(append(subjects, latest.Subject), latest.Earlier...)
+			subjects = append(append(subjects, latest.Subject), latest.earlier(to)...)
 		}
 	}
 	slices.Sort(subjects)

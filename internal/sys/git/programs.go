@@ -44,6 +44,8 @@ func withoutPrograms(config []Setting) (settings []Setting) {
 	set("false", "log.showsignature", "submodule.recurse", "status.submodulesummary", "push.negotiate",
 		"maintenance.auto", "core.usereplacerefs", "color.ui", "advice.graftfiledeprecated")
 	set("short", "diff.submodule")
+	// A dry run sends its push options after it has told the remote to hang up, and can then die of the broken pipe.
+	set("", "push.pushoption")
 
 	ssh := "ssh"
 	if os.Getenv("GIT_SSH") != "" {

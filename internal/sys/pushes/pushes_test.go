@@ -145,8 +145,7 @@ func TestGitSaysWhatALinePushes(t *testing.T) {
 
 func TestAConfiguredPushOptionMakesAPushShared(t *testing.T) {
 	s := newShop(t)
-	s.Git("origin.git", "config receive.advertisePushOptions true")
-	s.git("config push.pushOption merge_request.auto_merge")
+	s.git("config push.pushOption merge_request.auto_merge") // this remote would refuse a dry run that sent it
 	s.want("discount+1-0 publish, shared", "git push origin @:discount")
 }
 

@@ -25,7 +25,7 @@ var forges = []program{
 		{"!search|api push|submit", Publish | Shared}, // extensions
 		{"pr|mr merge|accept", Merge | Publish},
 		{"pr|mr|repo|stack merge|accept|rebase|update-branch|sync !--disable-auto", Shared},
-		{"mr create|new --auto-merge", Merge | Shared},
+		{"mr create|new --auto-merge", Shared},
 		{"repo delete|rename", Shared},
 		{"repo edit|update --default-branch|--defaultBranch", Shared},
 		{"release create|new", Shared}, // with its tag

@@ -87,6 +87,17 @@ func TestATeamsPolicyAsksAColleagueBeforeASharedBranchChanges(t *testing.T) {
 	})
 }
 
+func TestAPolicyWithoutGitFindsNoNewEffectInAForgesCommand(t *testing.T) {
+	s := newStarter(t)
+	s.judges("{server: s, otherwise: defer, rules: [{tools: [shell], does: [merge], then: deny}]}", map[string][]string{
+		"defer": {"glab mr create --fill --auto-merge", "az repos pr update --id 1 --status completed"},
+		"deny":  {"glab mr merge 7"},
+	})
+	s.judges("{server: s, otherwise: defer, rules: [{tools: [shell], does: [publish], then: deny}]}", map[string][]string{
+		"defer": {"aws codecommit merge-pull-request-by-squash", "az repos ref delete --name heads/main"},
+	})
+}
+
 func TestAnMCPToolsCommitToAFeatureBranchAsksOnlyTheOwner(t *testing.T) {
 	s := newStarter(t)
 	for _, command := range []string{

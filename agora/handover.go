@@ -10,10 +10,11 @@ func (s *step) handoverOf(p Proposal) *handover.Handover {
 	if s.Version < feature.Changes {
 		return nil
 	}
-	targets := handover.Targets(p.Action)
-	if targets == nil {
+	h := handover.Of(p.Action)
+	if h.Targets == nil {
 		return nil
 	}
-	s.Work.Spend(len(p.Action) / 20)
-	return &handover.Handover{Targets: targets, KID: s.KID, Opened: s.Seq}
+	s.Work.Spend(len(p.Action)/20 + 3*len(h.Updates))
+	h.KID, h.Opened = s.KID, s.Seq
+	return &h
 }

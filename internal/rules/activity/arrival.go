@@ -30,7 +30,7 @@ func Await(a machine.Action) *Awaited {
 	}
 	_ = json.Unmarshal(a.Body, &b) // its machine has accepted it
 	named := map[string]bool{}
-	for _, to := range handover.Targets(b.Action) {
+	for _, to := range handover.Of(b.Action).Targets {
 		if to.Server != "" {
 			named[to.SHA256] = true
 		}

@@ -5,6 +5,8 @@ package handover
 import (
 	"bytes"
 	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
 	"encoding/json"
 	"slices"
 	"strings"
@@ -62,6 +64,16 @@ func (p Push) Hash() (string, error) {
 	return canon.HexHash(p.Sorted())
 }
 
+// updateHashes hashes the repository's name only once, since a long one would multiply the work.
+func (p Push) updateHashes() (hashes []string) {
+	repository := sha256.Sum256([]byte(p.Repository))
+	for _, u := range p.Updates {
+		sum := sha256.Sum256(append(repository[:], canon.MustMarshal(u)...))
+		hashes = append(hashes, hex.EncodeToString(sum[:16]))
+	}
+	return hashes
+}
+
 // Target is one push, and who may use its approval.
 type Target struct {
 	Server string `json:"server,omitempty" doc:"Without it, each server keeps its own record of use."`
@@ -76,21 +88,27 @@ func (t Target) Serves(server string, hashes []string) bool {
 // Handover is what the end of a round says about its pushes. In a proof, it shows that the proof alone is not enough.
 type Handover struct {
 	Targets []Target `json:"targets"`
+	Updates []string `json:"updates" doc:"For each of their ref updates, a hash that is the same in every request for that repository."`
 	KID     string   `json:"kid" doc:"The key that has proposed the round."`
 	Opened  uint64   `json:"opened" doc:"The entry in which it did."`
 }
 
-// Targets lists the pushes of an action in canonical JSON.
-func Targets(action []byte) (targets []Target) {
+// Of finds the pushes of an action in canonical JSON. The caller sets the key and the entry.
+func Of(action []byte) (h Handover) {
 	for _, p := range Pushes(action) {
-		if p.Repository == "" || len(p.Updates) == 0 || len(p.Server) > maxServer || len(targets) == maxTargets {
+		if p.Repository == "" || len(p.Updates) == 0 || len(p.Server) > maxServer || len(h.Targets) == maxTargets {
 			continue
 		}
-		if hash, err := p.Hash(); err == nil && !slices.Contains(targets, Target{p.Server, hash}) {
-			targets = append(targets, Target{p.Server, hash})
+		hash, err := p.Hash()
+		if err != nil || slices.Contains(h.Targets, Target{p.Server, hash}) {
+			continue
 		}
+		h.Targets = append(h.Targets, Target{p.Server, hash})
+		h.Updates = append(h.Updates, p.updateHashes()...)
 	}
-	return targets
+	slices.Sort(h.Updates)
+	h.Updates = slices.Compact(h.Updates)
+	return h
 }
 
 // Pushes reads strictly, because a field in another spelling could hold a push that no approver was shown.

@@ -14,9 +14,9 @@ const (
 )
 
 func TestAPushHasOneHashInEveryForm(t *testing.T) {
-	want := Targets([]byte(plain))
+	want := Of([]byte(plain)).Targets
 	for _, action := range []string{call, strings.Replace(plain, first+","+second, second+","+first, 1)} {
-		if got := Targets([]byte(action)); len(got) != 1 || !slices.Equal(got, want) {
+		if got := Of([]byte(action)).Targets; len(got) != 1 || !slices.Equal(got, want) {
 			t.Errorf("%s has %v, want %v", action, got, want)
 		}
 	}
@@ -26,7 +26,7 @@ func TestOnlyWhatIsShownAsAPushIsOne(t *testing.T) {
 	for old, other := range map[string]string{
 		`"shell"`: `"search"`, `"change"`: `"Change"`, `"pushes"`: `"Pushes"`, `"ref"`: `"REF"`, `"server":"git",`: "",
 	} {
-		if got := Targets([]byte(strings.Replace(call, old, other, 1))); got != nil {
+		if got := Of([]byte(strings.Replace(call, old, other, 1))).Targets; got != nil {
 			t.Errorf("with %s for %s: %v", other, old, got)
 		}
 	}
@@ -36,7 +36,7 @@ func FuzzTargets(f *testing.F) {
 	f.Add([]byte(plain))
 	f.Add([]byte(call))
 	f.Fuzz(func(t *testing.T, action []byte) {
-		if got := Targets(action); len(got) > maxTargets {
+		if got := Of(action).Targets; len(got) > maxTargets {
 			t.Errorf("%d targets", len(got))
 		}
 	})

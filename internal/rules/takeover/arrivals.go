@@ -47,10 +47,10 @@ func (s *step) settleAwaited(end machine.Event, summary *activity.Summary) error
 	return machine.Save(s, key, awaited)
 }
 
-func (s *step) logArrival(t *ticket, at handover.Target) error {
+func (s *step) logArrival(t *ticket, at handover.Target, w ticketWithdrawals) error {
 	awaited, err := machine.Load[activity.Awaited](s, byAwaited+t.Subject)
 	if awaited != nil {
-		awaited.Summary.By = t.remaining(awaited.Summary.By)
+		awaited.Summary.By = w.remaining(awaited.Summary.By)
 		s.emitSummary(t.Subject, t.Restricted, awaited.Arrival(at))
 	}
 	return err

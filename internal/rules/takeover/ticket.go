@@ -5,9 +5,11 @@ package takeover
 
 import (
 	"cmp"
+	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
@@ -20,7 +22,7 @@ import (
 
 const (
 	byTicket    = "T" // + subject: the ticket
-	byPush      = "P" // + server, NUL, the rule's domain, NUL, the push's hash: the subject of its latest ticket
+	byPush      = "P" // + server, NUL, the rule's domain, NUL, the push's hash, see listKey: a ticket's subject
 	byEmergency = "E" // the same for emergencies, with which one member could otherwise hide an approval
 )
 
@@ -38,11 +40,8 @@ type ticket struct {
 	Used        []handover.Target `json:"used,omitempty"`
 	RetractedBy string            `json:"retracted_by,omitempty"`
 
-	Withdrawn []string `json:"withdrawn,omitempty"` // approvers who have taken their yes back
-	// FirstNo has, by a push's hash, the entry in which each approver has first done so in any ticket of that push.
-	FirstNo map[string]map[string]uint64 `json:"first_no,omitempty"`
-	// Earlier has, for each target, the rounds that have approved it before, the newest first.
-	Earlier [][]string `json:"earlier,omitempty"`
+	Issued     uint64   `json:"issued"`               // the entry in which its round ended
+	Retractors []string `json:"retractors,omitempty"` // who has named it in gate.retract
 }
 
 func (t *ticket) key() string { return byTicket + t.Subject }
@@ -54,11 +53,13 @@ func pushKey(index string, to handover.Target, rule string) []byte {
 	return []byte(index + name(to.Server, name(rule, to.SHA256)))
 }
 
-func (t *ticket) pushKey(to handover.Target) []byte {
+// listKey lists the ticket among those of a push, the newest first.
+func (t *ticket) listKey(to handover.Target) []byte {
+	index := byEmergency
 	if t.Approval.Approved {
-		return pushKey(byPush, to, t.Approval.Rule.Domain)
+		index = byPush
 	}
-	return pushKey(byEmergency, to, t.Approval.Rule.Domain)
+	return append(binary.BigEndian.AppendUint64(pushKey(index, to, t.Approval.Rule.Domain), ^t.Issued), t.Subject...)
 }
 
 // issueTicket hears an event that may have approved pushes under a domain's rule.
@@ -82,12 +83,13 @@ func (s *step) issueTicket(e machine.Event) error {
 	p.StartWithinMS = cmp.Or(p.StartWithinMS, ticketLifeMS)
 	t := &ticket{
 		Handover: *end.Handover, Subject: e.Subject, Domain: end.Domain, Approval: end.Approval, Restricted: e.Restricted,
+		Issued: s.Seq,
 	}
 	if t.Approval.Approvers = nil; t.Approval.Emergency != nil {
 		t.Approval.Emergency = &machine.Approver{ID: t.Approval.Emergency.ID}
 	}
 	for _, to := range t.Targets {
-		err = errors.Join(err, s.makeLatest(t, to))
+		err = errors.Join(err, s.Put(t.listKey(to), []byte(t.Subject)))
 	}
 	return errors.Join(err, machine.Save(s, t.key(), t), s.issuePermit(t.key(), *p))
 }
@@ -103,16 +105,13 @@ func (s *step) expireTicket(subject string) error {
 		return err
 	}
 	for _, to := range t.Targets {
-		latest, unread := s.Get(t.pushKey(to))
-		if err = errors.Join(err, unread); string(latest) == subject {
-			err = errors.Join(err, s.restoreEarlier(t, to))
-		}
+		err = errors.Join(err, s.Delete(t.listKey(to)))
 	}
 	return errors.Join(err, s.dropPermit(t.key()), s.Delete([]byte(t.key())), s.Delete([]byte(byAwaited+subject)))
 }
 
 // checkTicket is [step.checkPermit], with what else can happen while an approval is out of its requester's hands.
-func (s *step) checkTicket(t *ticket) (*machine.Refusal, error) {
+func (s *step) checkTicket(t *ticket, w ticketWithdrawals) (*machine.Refusal, error) {
 	if t.RetractedBy != "" {
 		return machine.Refuse(CodeRevoked, askAgain, "%s has withdrawn the approval %s", t.RetractedBy, t.Subject), nil
 	}
@@ -121,7 +120,16 @@ func (s *step) checkTicket(t *ticket) (*machine.Refusal, error) {
 	} else if voided {
 		return machine.Refuse(CodeVoided, askAgain, "a restore or recovery has voided the approval %s", t.Subject), nil
 	}
-	if revoked, err := s.requesterRevoked(t); err != nil {
+	requester, _, err := s.World.Principal(t.Approval.Requester)
+	if err != nil {
+		return nil, err
+	}
+	for _, id := range []string{requester.Owner, requester.ID} {
+		if w.endsRequest(id) {
+			return withdrawnElsewhere(t, id), nil
+		}
+	}
+	if revoked, err := s.requesterRevoked(t, requester); err != nil {
 		return nil, err
 	} else if revoked {
 		return machine.Refuse(CodeRevoked, askAgain, "the key that asked for %s has been revoked", t.Subject), nil
@@ -134,15 +142,24 @@ func (s *step) checkTicket(t *ticket) (*machine.Refusal, error) {
 		return machine.Refuse(approval.CodeOtherRule, askAgain,
 			"the record of %s has changed since version %d, under which %s was opened", rule.Domain, rule.Version, t.Subject), nil
 	}
-	return s.checkPermit(t.key(), t.Withdrawn...)
+	withdrawn := w.withdrawn()
+	why, err := s.checkPermit(t.key(), withdrawn...)
+	if why != nil && why.Code == CodeRevoked && len(withdrawn) > 0 {
+		why = withdrawnElsewhere(t, withdrawn...)
+	}
+	return why, err
 }
 
-func (s *step) requesterRevoked(t *ticket) (bool, error) {
-	who, _, err := s.World.Principal(t.Approval.Requester)
-	if keys := roster.KeyringOf(s.World); err == nil && who.Active && keys != nil {
+func withdrawnElsewhere(t *ticket, by ...string) *machine.Refusal {
+	return machine.Refuse(CodeRevoked, askAgain,
+		"since %s was opened, an approval of one of its updates has been withdrawn by %.300s", t.Subject, strings.Join(by, ", "))
+}
+
+func (s *step) requesterRevoked(t *ticket, who machine.Principal) (bool, error) {
+	if keys := roster.KeyringOf(s.World); who.Active && keys != nil {
 		return keys.RevokedSince(t.KID, t.Opened)
 	}
-	return !who.Active, err
+	return !who.Active, nil
 }
 
 // deciders are those whose answers have let the push pass.
@@ -151,11 +168,6 @@ func (t *ticket) deciders() []string {
 		return append(slices.Clone(t.Approval.By), t.Approval.Emergency.ID)
 	}
 	return t.Approval.By
-}
-
-// remaining leaves out the approvers who have withdrawn.
-func (t *ticket) remaining(ids []string) []string {
-	return slices.DeleteFunc(slices.Clone(ids), func(id string) bool { return slices.Contains(t.Withdrawn, id) })
 }
 
 // changeTicket stores a ticket, and logs what the actor has done with it.

@@ -17,6 +17,8 @@ const (
 	retractedEvent = "gate.retracted"
 )
 
+const maxTried = 16 // tickets of one push, unless the server names the round
+
 // ticketChanged is the data of both events.
 type ticketChanged struct {
 	By     string `json:"by"`
@@ -70,22 +72,37 @@ func (s *step) redeem(b RedeemBody) (Redeemed, error) {
 	if b.Subject != "" {
 		return s.redeemFrom(b.Subject, b)
 	}
-	var refusal error = machine.Refuse(machine.CodeNotFound, "ask for an approval, or wait for its answers",
-		"%s has no approval of this push under the rule of %s", s.Actor, b.Rule)
+	var refusal error
 	for _, key := range b.pushKeys(s.Actor) {
-		subject, err := s.Get(key)
+		subjects, err := s.latestTickets(key)
 		if err != nil {
 			return Redeemed{}, err
-		} else if subject == nil {
-			continue
 		}
-		r, err := s.redeemLatest(string(subject), b)
-		if _, refused := machine.IsRefusal(err); !refused {
-			return r, err
+		// A ticket that no longer holds is passed over, because one member could otherwise hide an approval with it.
+		for i, subject := range subjects {
+			r, err := s.redeemFrom(subject, b)
+			why, refused := machine.IsRefusal(err)
+			if !refused {
+				return r, err
+			}
+			if i == 0 {
+				refusal = err
+			}
+			if why.Code == CodeStarted { // the push has been made since the earlier approvals
+				break
+			}
 		}
-		refusal = err
 	}
-	return Redeemed{}, refusal
+	return Redeemed{}, cmp.Or[error](refusal, machine.Refuse(machine.CodeNotFound,
+		"ask for an approval, or wait for its answers", "%s has no approval of this push under the rule of %s", s.Actor, b.Rule))
+}
+
+func (s *step) latestTickets(pushKey []byte) (subjects []string, _ error) {
+	err := machine.Each(s.Tx, pushKey, "", func(_ string, subject []byte) (bool, error) {
+		subjects = append(subjects, string(subject))
+		return len(subjects) < maxTried, nil
+	})
+	return subjects, err
 }
 
 func (s *step) redeemFrom(subject string, b RedeemBody) (Redeemed, error) {
@@ -99,7 +116,11 @@ func (s *step) redeemFrom(subject string, b RedeemBody) (Redeemed, error) {
 		return Redeemed{}, machine.Refuse(approval.CodeOtherCall, askAgain,
 			"%s has approved other updates, or another repository or server", subject)
 	}
-	r := Redeemed{Target: t.Targets[at], Subject: subject, ApprovedBy: t.remaining(t.deciders())}
+	w, err := s.withdrawalsOf(t)
+	if err != nil {
+		return Redeemed{}, err
+	}
+	r := Redeemed{Target: t.Targets[at], Subject: subject, ApprovedBy: w.remaining(t.deciders())}
 	if slices.Contains(t.Used, r.Target) {
 		return Redeemed{}, UsedError(subject)
 	}
@@ -107,14 +128,14 @@ func (s *step) redeemFrom(subject string, b RedeemBody) (Redeemed, error) {
 	if err := expected.Check(&t.Approval); err != nil {
 		return Redeemed{}, err
 	}
-	if why, err := s.checkTicket(t); why != nil || err != nil {
+	if why, err := s.checkTicket(t, w); why != nil || err != nil {
 		return Redeemed{}, cmp.Or[error](err, why)
 	}
 	if r.Server == "" { // otherwise any principal could use the approval up
 		return r, nil
 	}
 	t.Used = append(t.Used, r.Target)
-	return r, cmp.Or(s.changeTicket(t, redeemedEvent, r.SHA256), s.logArrival(t, r.Target))
+	return r, cmp.Or(s.changeTicket(t, redeemedEvent, r.SHA256), s.logArrival(t, r.Target, w))
 }
 
 // serversTicket is nil unless the ticket names the actor, or the actor may read its round.
@@ -157,7 +178,7 @@ func (s *step) noTicket(subject string) error {
 func (s *step) retract(b TicketName) (TicketView, error) {
 	t, err := s.ownTicket(b.Subject)
 	if err == nil {
-		err = s.withdrawAll(t)
+		err = s.withdraw(t)
 	}
 	if err != nil {
 		return TicketView{}, err
@@ -166,24 +187,28 @@ func (s *step) retract(b TicketName) (TicketView, error) {
 }
 
 func (s *step) withdraw(t *ticket) error {
-	switch asked, err := s.hasAsked(t); {
+	asked, unread := s.hasAsked(t)
+	w, err := s.withdrawalsOf(t)
+	switch err = cmp.Or(unread, err); {
 	case err != nil:
 		return err
 	case t.usedUp():
 		return machine.Refuse(CodeStarted, "undo the push with another one", "the approval %s has been used", t.Subject)
-	case t.RetractedBy != "" || slices.Contains(t.Withdrawn, s.Actor):
+	case slices.Contains(t.Retractors, s.Actor):
 		return nil
-	case asked:
-		return s.endTicket(t.Subject)
-	case !slices.Contains(t.deciders(), s.Actor):
-		return s.noTicket(t.Subject)
-	case t.isFinal(s.Actor):
+	case !asked && t.RetractedBy == "" && w.isFinal(s.Actor):
 		return machine.Refuse(machine.CodeNotAuthorized, "ask "+t.Approval.Requester+" or another approver to withdraw it",
-			"%s has withdrawn a yes to this push before, so the one in %s is final", s.Actor, t.Subject)
+			"%s has withdrawn from this push before, so the yes in %s is final", s.Actor, t.Subject)
 	}
-	t.Withdrawn = append(t.Withdrawn, s.Actor)
-	why, err := s.checkPermit(t.key(), t.Withdrawn...)
-	if why != nil {
+	t.Retractors = append(t.Retractors, s.Actor)
+	if err := s.recordWithdrawal(w); err != nil {
+		return err
+	}
+	if t.RetractedBy != "" { // its end has been announced
+		return machine.Save(s, t.key(), t)
+	}
+	why, err := s.checkPermit(t.key(), w.withdrawn()...)
+	if asked || why != nil {
 		t.RetractedBy = s.Actor
 	}
 	return cmp.Or(err, s.saveRetraction(t))
@@ -207,16 +232,20 @@ func (s *step) showTicket(p TicketName) (TicketView, error) {
 	if t.usedUp() {
 		return TicketView{State: "used"}, nil
 	}
-	why, err := s.checkTicket(t)
+	w, err := s.withdrawalsOf(t)
+	if err != nil {
+		return TicketView{}, err
+	}
+	why, err := s.checkTicket(t, w)
 	if why != nil {
 		return TicketView{State: "ended", Why: why.Message}, nil
 	}
-	if slices.Contains(t.Withdrawn, s.Actor) {
+	if w.endsYes(s.Actor) {
 		return TicketView{State: "open", Why: "your yes no longer counts, but the others are enough"}, err
 	}
 	asked, unread := s.hasAsked(t)
-	if err = cmp.Or(err, unread); !asked && t.isFinal(s.Actor) {
-		return TicketView{State: "open", Why: "you have withdrawn a yes to this push before, so this one is final"}, err
+	if err = cmp.Or(err, unread); !asked && w.isFinal(s.Actor) {
+		return TicketView{State: "open", Why: "you have withdrawn from this push before, so this yes is final"}, err
 	}
 	return TicketView{State: "open"}, err
 }

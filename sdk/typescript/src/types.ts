@@ -12671,6 +12671,8 @@ export type AgoraResolvedData = {
       /** Of the canonical JSON of {repository, updates: [{ref, old, new}]}, sorted by ref. */
       sha256: string;
     }> | null;
+    /** For each of their ref updates, a hash that is the same in every request for that repository. */
+    updates: Array<string> | null;
   };
   proposerId: string;
   resolution: {

@@ -125,7 +125,7 @@ func (r *reception) actionOf(ctx context.Context, round string) []byte {
 	v, err := client.Query(ctx, r.client, agora.QueryGet, agora.GetParams{RoundID: round})
 	action, invalid := canon.Canonicalize(v.Proposal.Action)
 	serves := func(t handover.Target) bool { return t.Serves(r.client.Me().ID, r.push.Hashes) }
-	if cmp.Or(err, invalid) == nil && slices.ContainsFunc(handover.Targets(action), serves) {
+	if cmp.Or(err, invalid) == nil && slices.ContainsFunc(handover.Of(action).Targets, serves) {
 		return action
 	}
 	return canon.MustMarshal(r.push.Push)

@@ -1,0 +1,133 @@
+package standard_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/deliberd/deliberd/agora"
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/handover"
+	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/registry"
+)
+
+// modelledRound is a request as the guide describes it. The model marks the rounds at the time of a withdrawal,
+// whereas the state machine compares entries at the time of use.
+type modelledRound struct {
+	subject, requester, approver string
+	push                         handover.Push
+	calledOff, announced         bool
+	noes, retractors             []string
+}
+
+func (r *modelledRound) holds() bool { return !r.calledOff && !slices.Contains(r.noes, r.approver) }
+
+type withdrawalModel struct {
+	*pushing
+	rounds []*modelledRound
+	spent  map[string]bool // by principal and update
+}
+
+func updatesOf(p handover.Push) (names []string) {
+	for _, u := range p.Updates {
+		names = append(names, fmt.Sprint(p.Repository, u))
+	}
+	return names
+}
+
+func anyOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
+
+func (m *withdrawalModel) ask(random *rand.Rand) {
+	main := handover.Update{Ref: "main", Old: "a", New: anyOf(random, "b", "b", "c")}
+	topic := handover.Update{Ref: "topic", Old: "a", New: "b"}
+	r := &modelledRound{requester: anyOf(random, "author", "author", "amy"), push: handover.Push{
+		Repository: anyOf(random, "shop", "shop", "shop", "docs"), Server: anyOf(random, "dee", ""),
+		Updates: anyOf(random, [][]handover.Update{{main}, {topic}, {topic, main}}...),
+	}}
+	ask := agora.ProposeBody{Action: canon.MustMarshal(r.push), Domain: ruledDomain, Approvals: 1}
+	r.subject = expect(m.world, "", r.requester, agora.KindPropose, ask).RoundID
+	m.rounds = append(m.rounds, r)
+}
+
+func (m *withdrawalModel) withdraw(named *modelledRound, who string) {
+	m.subject = named.subject
+	fresh := slices.DeleteFunc(updatesOf(named.push), func(u string) bool { return m.spent[who+u] })
+	if who == named.approver && len(fresh) == 0 && !named.announced && !slices.Contains(named.noes, who) {
+		m.retract(machine.CodeNotAuthorized, who)
+		return
+	}
+	m.retract("", who)
+	if slices.Contains(named.retractors, who) {
+		return
+	}
+	named.announced, named.retractors = true, append(named.retractors, who)
+	for _, u := range updatesOf(named.push) {
+		for _, r := range m.rounds {
+			if !slices.Contains(updatesOf(r.push), u) {
+				continue
+			}
+			r.calledOff = r.calledOff || r.requester == who
+			if !m.spent[who+u] {
+				r.noes = append(r.noes, who)
+			}
+		}
+		m.spent[who+u] = true
+	}
+}
+
+func TestWithdrawalsInAnyOrderEndTheApprovalsThatTheGuideSays(t *testing.T) {
+	for seed := range uint64(25) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			random := rand.New(rand.NewPCG(seed, 0))
+			m := &withdrawalModel{spent: map[string]bool{}}
+			m.pushing = &pushing{ballots: newRuledBallots(t, pinning(1, "ada", "ben", "amy"), "")}
+			for step := range 40 {
+				if step%3 == 0 {
+					m.ask(random)
+				} else if r := anyOf(random, m.rounds...); r.approver != "" {
+					m.withdraw(r, anyOf(random, r.requester, r.approver, r.approver))
+				} else if who := anyOf(random, "ada", "ada", "ben", "amy"); who != r.requester {
+					r.approver = who
+					m.vote("", who, r.subject, agora.Yes)
+				}
+			}
+			for _, r := range m.rounds {
+				if r.approver == "" {
+					r.approver = "ada"
+					m.vote("", r.approver, r.subject, agora.Yes)
+				}
+				hash, err := r.push.Hash()
+				if err != nil {
+					t.Fatal(err)
+				}
+				m.body = takeover.RedeemBody{SHA256: []string{hash}, Rule: ruledDomain, Subject: r.subject}
+				m.redeem(map[bool]string{false: takeover.CodeRevoked}[r.holds()], "dee")
+			}
+		})
+	}
+}
+
+func TestAWithdrawalOutlastsTheApprovalThatItNames(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	open := p.open(pushFor("dee"))
+	p.retract("", "author")
+	p.ahead = 25 * time.Hour
+	p.after(p.ahead)
+	p.vote("", "ben", open, agora.Yes)
+	p.redeem(takeover.CodeRevoked, "dee")
+}
+
+func TestAnOwnersWithdrawalReachesTheRequestsOfItsAgent(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	expect(p.world, "", "op", registry.KindOwn, registry.Own{ID: "author", Owner: "ada"})
+	ask := agora.ProposeBody{Action: canon.MustMarshal(pushFor("dee")), Domain: ruledDomain, Approvals: 1}
+	p.vote("", "ben", p.open(pushFor("dee")), agora.Yes)
+	p.subject = expect(p.world, "", "ada", agora.KindPropose, ask).RoundID
+	p.vote("", "ben", p.subject, agora.Yes)
+	p.retract("", "ada")
+	p.redeem(takeover.CodeRevoked, "dee")
+}

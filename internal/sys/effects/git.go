@@ -99,7 +99,7 @@ var gitCommands = []program{
 		}},
 	{names: "send-email", forms: []form{{"", Publish}}},
 	{names: "http-push", forms: []form{{"", Shared}}},
-	{names: "lfs", depth: 1, forms: []form{{"push", Publish}}},
+	{names: "lfs", depth: 1, options: "* -P< -m=", forms: []form{{"push", Publish}}},
 	{names: "subtree svn p4", depth: 1, options: "* -P< -m=", forms: []form{
 		{"push|dcommit|submit", Publish | Shared},
 		{"merge", Merge},

@@ -14,7 +14,7 @@ func (s *step) handoverOf(p Proposal) *handover.Handover {
 	if h.Targets == nil {
 		return nil
 	}
-	s.Work.Spend(len(p.Action)/20 + 3*len(h.Updates))
+	s.Work.Spend(len(p.Action) / 10)
 	h.KID, h.Opened = s.KID, s.Seq
 	return &h
 }

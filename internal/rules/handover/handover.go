@@ -16,9 +16,10 @@ import (
 )
 
 const (
-	maxTargets = 16  // in one action; no server takes the further ones
-	maxProject = 60  // characters
-	maxServer  = 128 // bytes of a principal's id
+	maxTargets = 16   // in one action; no server takes the further ones
+	maxUpdates = 1024 // in a handover, so that its event fits into a proof, and its ticket is cheap to check
+	maxProject = 60   // characters
+	maxServer  = 128  // bytes of a principal's id
 )
 
 // Push is the action with which a person asks for a push. Those of release 0.5.0 name no server.
@@ -88,7 +89,7 @@ func (t Target) Serves(server string, hashes []string) bool {
 // Handover is what the end of a round says about its pushes. In a proof, it shows that the proof alone is not enough.
 type Handover struct {
 	Targets []Target `json:"targets"`
-	Updates []string `json:"updates" doc:"For each of their ref updates, a hash that is the same in every request for that repository."`
+	Updates []string `json:"updates" doc:"For each of their ref updates, a hash that is the same in every request for that repository. At most the lowest 1,024."`
 	KID     string   `json:"kid" doc:"The key that has proposed the round."`
 	Opened  uint64   `json:"opened" doc:"The entry in which it did."`
 }
@@ -108,6 +109,7 @@ func Of(action []byte) (h Handover) {
 	}
 	slices.Sort(h.Updates)
 	h.Updates = slices.Compact(h.Updates)
+	h.Updates = h.Updates[:min(len(h.Updates), maxUpdates)]
 	return h
 }
 

@@ -1,6 +1,7 @@
 package handover
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -29,6 +30,17 @@ func TestOnlyWhatIsShownAsAPushIsOne(t *testing.T) {
 		if got := Of([]byte(strings.Replace(call, old, other, 1))).Targets; got != nil {
 			t.Errorf("with %s for %s: %v", other, old, got)
 		}
+	}
+}
+
+func TestALargePushHasATargetAndABoundedListOfUpdates(t *testing.T) {
+	updates := make([]string, 2*maxUpdates)
+	for i := range updates {
+		updates[i] = fmt.Sprintf(`{"new":"b","old":"a","ref":"v%d"}`, i)
+	}
+	h := Of([]byte(`{"repository":"shop","updates":[` + strings.Join(updates, ",") + `]}`))
+	if len(h.Targets) != 1 || len(h.Updates) != maxUpdates {
+		t.Errorf("%d targets and %d updates", len(h.Targets), len(h.Updates))
 	}
 }
 

@@ -12671,7 +12671,7 @@ export type AgoraResolvedData = {
       /** Of the canonical JSON of {repository, updates: [{ref, old, new}]}, sorted by ref. */
       sha256: string;
     }> | null;
-    /** For each of their ref updates, a hash that is the same in every request for that repository. */
+    /** For each of their ref updates, a hash that is the same in every request for that repository. At most the lowest 1,024. */
     updates: Array<string> | null;
   };
   proposerId: string;

@@ -10478,7 +10478,7 @@ AgoraResolvedData_Handover = TypedDict("AgoraResolvedData_Handover", {
     "kid": str,  # The key that has proposed the round.
     "opened": int,  # The entry in which it did.
     "targets": list[AgoraResolvedData_Handover_TargetsItem] | None,
-    "updates": list[str] | None,  # For each of their ref updates, a hash that is the same in every request for that repository.
+    "updates": list[str] | None,  # For each of their ref updates, a hash that is the same in every request for that repository. At most the lowest 1,024.
 })
 AgoraResolvedData_Resolution_Emergency = TypedDict("AgoraResolvedData_Resolution_Emergency", {
     "agentId": str,

@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
+from urllib.parse import quote
 
 import httpx
 import pytest
@@ -117,7 +118,8 @@ class Shop:
             first += 1
             with suppress(httpx.TransportError):
                 port = self.workers[first % len(self.workers)].port
-                return self.http.request(method, f"http://127.0.0.1:{port}/refunds/{order}", params={"cents": cents})
+                url = f"http://127.0.0.1:{port}/refunds/{quote(order)}"
+                return self.http.request(method, url, params={"cents": cents})
             time.sleep(0.02)
 
     def await_result(self, order, cents):
@@ -145,7 +147,7 @@ def test_the_service_has_about_forty_lines():
 def test_every_approved_refund_is_paid_once_wherever_the_workers_are_killed(project, deliberd_cluster, endings):
     print(f"DELIBERD_SEED={SEED}")  # pytest shows it if the test fails
     chance = random.Random(SEED)
-    fates = {str(order): chance.choice(FATES) for order in range(200)}
+    fates = {f"eu:{order}": chance.choice(FATES) for order in range(200)}  # a URL escapes the colon
     due = {order: fate[0] for order, fate in fates.items() if fate[3] == "ran"}
     kinds = ["kill before", "kill after", "fail before", "fail after"] * 2
     mishaps = dict(zip(chance.sample(sorted(due), len(kinds)), kinds, strict=True))
@@ -175,7 +177,7 @@ def test_every_approved_refund_is_paid_once_wherever_the_workers_are_killed(proj
                 done.result()
         while program.query("gate.requests", {})["requests"]:
             time.sleep(0.1)
-        assert shop.send("PUT", "0", 1).json()["code"] == "other_call"
+        assert shop.send("PUT", "eu:0", 1).json()["code"] == "other_call"
 
     refunds = [{"order": order, "cents": cents} for order, cents in due.items()]
     assert shop.provider.paid == {f"refund-{refund['order']}": refund for refund in refunds}
@@ -192,9 +194,9 @@ def test_a_corrected_refund_shows_its_history_and_is_paid(project, deliberd_clus
     kim = deliberd_cluster.client("kim")
     with ExitStack() as stack:
         shop = Shop(stack, project, deliberd_cluster, ["py"], {})
-        assert shop.send("PUT", "17", 125_000).json() == {"status": "pending", "result": None}
+        assert shop.send("PUT", "18", 125_000).json() == {"status": "pending", "result": None}
         next(kim.inbox()).answer(choice="no", reason="only 400")
-        assert shop.await_result("17", 125_000) == {"status": "rejected", "result": "not_run"}
+        assert shop.await_result("18", 125_000) == {"status": "rejected", "result": "not_run"}
 
         variables = os.environ | deliberd_cluster.env()
         printed = subprocess.check_output([sys.executable, "-c", blocks("python")[1]], env=variables, text=True)
@@ -202,5 +204,5 @@ def test_a_corrected_refund_shows_its_history_and_is_paid(project, deliberd_clus
         again = next(kim.inbox())
         assert "(asked again, last rejected)" in again.call["summary"]
         again.answer(choice="yes")
-        assert shop.await_result("17", 40_000) == {"status": "approved", "result": "ran"}
-    assert shop.provider.paid == {"refund-17": {"order": "17", "cents": 40_000}}
+        assert shop.await_result("18", 40_000) == {"status": "approved", "result": "ran"}
+    assert shop.provider.paid == {"refund-18": {"order": "18", "cents": 40_000}}

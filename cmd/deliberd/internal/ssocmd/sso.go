@@ -90,7 +90,7 @@ func (a *app) setUp(ctx context.Context, operator *client.Client, cfg sso.Config
 	}{installed, cfg.Data, cfg.CallbackURL()}
 	return a.Show(result, func(w io.Writer) {
 		cli.Facts(w, "service", installed.ID, "key", installed.KID, "data", cfg.Data, "redirect URI", cfg.CallbackURL())
-		fmt.Fprintf(a.Err, "Next: set sso_url: %s on the nodes, move %s and %s to the service's machine,\n"+
+		fmt.Fprintf(a.Err, "Next: set sso_url: %s on the nodes, move %s, the client's secret and %s to the service's machine,\n"+
 			"and there run `deliberd sso run`. Back up %[3]s: people's ids depend on it.\n", cfg.URL, file, cfg.Data)
 	})
 }

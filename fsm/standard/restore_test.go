@@ -70,11 +70,12 @@ type heldCall struct {
 	ballots
 	key  string
 	hold takeover.Hold
+	body func(id string) agora.ProposeBody
 }
 
 func (e ballots) holdCall() *heldCall {
 	e.Helper()
-	c := &heldCall{ballots: e, key: fmt.Sprintf("%064x", e.n)}
+	c := &heldCall{ballots: e, key: fmt.Sprintf("%064x", e.n), body: payment}
 	return c.retry()
 }
 
@@ -85,7 +86,7 @@ func (c *heldCall) retry() *heldCall {
 	if c.hold = expect(c.world, "", "author", takeover.KindHold, body); c.hold.Subject != "" {
 		return c
 	}
-	action, err := c.keys["author"].Sign(c.cluster, c.hold.Call, "agora.propose", "author", payment(c.hold.Call))
+	action, err := c.keys["author"].Sign(c.cluster, c.hold.Call, "agora.propose", "author", c.body(c.hold.Call))
 	if err != nil {
 		c.Fatal(err)
 	}

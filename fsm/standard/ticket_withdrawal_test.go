@@ -4,8 +4,11 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/oklog/ulid/v2"
 
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/internal/base/canon"
@@ -130,4 +133,45 @@ func TestAnOwnersWithdrawalReachesTheRequestsOfItsAgent(t *testing.T) {
 	p.vote("", "ben", p.subject, agora.Yes)
 	p.retract("", "ada")
 	p.redeem(takeover.CodeRevoked, "dee")
+}
+
+func pushCall(id string) agora.ProposeBody {
+	call := callWith(pushFor("dee"))
+	call["id"] = id
+	return agora.ProposeBody{Action: canon.MustMarshal(call), Domain: ruledDomain, Approvals: 1}
+}
+
+func TestAWithdrawnPushDoesNotStartOnTheLaptop(t *testing.T) {
+	for _, who := range []string{"ada", "author"} {
+		t.Run(who, func(t *testing.T) {
+			p := newPushing(t, pushFor("dee"), "")
+			c := &heldCall{ballots: p.ballots, key: strings.Repeat("a", 64), body: pushCall}
+			p.subject = c.retry().answer(agora.Yes).hold.Subject
+			p.retract("", who)
+			if c.consume(takeover.CodeRevoked).retry(); c.hold.Subject == p.subject {
+				t.Fatal("a retry does not ask again")
+			}
+			c.answer(agora.Yes).consume("")
+			p.redeem("", "dee")
+		})
+	}
+}
+
+func TestAWithdrawalEndsTheRequestsWithAnIDForThatPush(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	r := requester{p.ballots}
+	for _, id := range []string{"approved", "open"} {
+		ask := pushCall(ulid.Make().String())
+		ask.Request, ask.TimeoutMS = &machine.RequestName{ID: id, Key: strings.Repeat("a", 64)}, 60_000
+		p.propose("", ask)
+	}
+	p.vote("", "ada", r.record("approved").Subject, agora.Yes)
+	p.tick(0)
+	p.retract("", "ada")
+	p.tick(0)
+	r.is("approved", takeover.Withdrawn, "")
+
+	p.vote("", "ada", r.record("open").Subject, agora.Yes)
+	p.tick(0)
+	r.is("open", takeover.Withdrawn, "")
 }

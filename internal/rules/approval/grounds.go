@@ -71,13 +71,13 @@ func yesOf(a machine.Approver) Yes {
 
 // Recount lists the approvers whose yes has been revoked or withdrawn, and reports whether the others are enough.
 // Tally is left to its protocol.
-func (g *Grounds) Recount(w machine.World, withdrawn ...string) (revoked []string, met bool, _ error) {
+func (g *Grounds) Recount(w machine.World, withdrawn func(id string) bool) (revoked []string, met bool, _ error) {
 	var left []string
 	for _, yes := range g.Yes {
 		switch counts, err := g.counts(w, yes); {
 		case err != nil:
 			return nil, false, err
-		case counts && !slices.Contains(withdrawn, yes.ID):
+		case counts && !withdrawn(yes.ID):
 			left = append(left, yes.ID)
 		default:
 			revoked = append(revoked, yes.ID)

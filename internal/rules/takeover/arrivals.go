@@ -47,7 +47,7 @@ func (s *step) settleAwaited(end machine.Event, summary *activity.Summary) error
 	return machine.Save(s, key, awaited)
 }
 
-func (s *step) logArrival(t *ticket, at handover.Target, w ticketWithdrawals) error {
+func (s *step) logArrival(t *ticket, at handover.Target, w roundWithdrawals) error {
 	awaited, err := machine.Load[activity.Awaited](s, byAwaited+t.Subject)
 	if awaited != nil {
 		awaited.Summary.By = w.remaining(awaited.Summary.By)

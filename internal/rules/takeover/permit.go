@@ -38,11 +38,12 @@ type permit struct {
 	Protocol string        `json:"protocol,omitempty"`
 	Standing []string      `json:"standing,omitempty"` // the names of those that have covered the call
 	Ends     machine.Stamp `json:"ends_ms,omitempty"`
+	Push     pushRound     `json:"push,omitzero"`
 }
 
 // checkPermit is the one check of an approval at its use. It returns why the call of the request or hold with this
-// key may not start now, or nil. It does not count the approvers who have withdrawn.
-func (s *step) checkPermit(of string, withdrawn ...string) (*machine.Refusal, error) {
+// key may not start now, or nil.
+func (s *step) checkPermit(of string) (*machine.Refusal, error) {
 	p, err := machine.Load[permit](s, byPermit+of)
 	if p == nil {
 		return nil, err
@@ -58,19 +59,31 @@ func (s *step) checkPermit(of string, withdrawn ...string) (*machine.Refusal, er
 			return machine.Refuse(CodeRevoked, lapsedFix, "the standing approval that covered the call has been revoked"), nil
 		}
 	}
+	w, err := s.withdrawalsOf(p.Push)
+	if err != nil {
+		return nil, err
+	}
+	if by, err := s.calledOffBy(w); err != nil {
+		return nil, err
+	} else if by != "" {
+		return withdrawnBy(by), nil
+	}
 	s.Work.Spend(yesWork * len(p.Yes))
-	revoked, met, err := p.Recount(s.World, withdrawn...)
+	revoked, met, err := p.Recount(s.World, w.endsYes)
 	if met && revoked != nil && p.Tally != nil {
 		met, err = archive.HooksOf(p.Protocol).Carries(p.Tally, revoked)
 	}
 	if met || err != nil {
 		return nil, err
 	}
+	if at := slices.IndexFunc(revoked, w.endsYes); at >= 0 {
+		return withdrawnBy(revoked[at]), nil
+	}
 	return machine.Refuse(CodeRevoked, lapsedFix, "the rule is no longer met, because the yes of %.300s has been revoked",
 		strings.Join(slices.Compact(revoked), ", ")), nil
 }
 
-// permitDecided hears an event that may have let the call of a request or a hold run.
+// permitDecided hears an event that may have let the call of a request or a hold run. Its ticket must be issued by then.
 func (s *step) permitDecided(e machine.Event) error {
 	if s.Version < feature.Lapsing {
 		return nil
@@ -83,8 +96,15 @@ func (s *step) permitDecided(e machine.Event) error {
 	if p == nil {
 		return err
 	}
+	t, unread := s.ticket(e.Subject)
+	if err = cmp.Or(err, unread); t != nil {
+		p.Push = t.round()
+	}
 	for _, of := range users {
 		err = cmp.Or(err, s.issuePermit(of, *p))
+		if t != nil && strings.HasPrefix(of, byRequest) { // it may have been withdrawn while its round was open
+			err = cmp.Or(err, s.beginReview())
+		}
 	}
 	return err
 }

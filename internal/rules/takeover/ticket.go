@@ -9,7 +9,6 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
-	"strings"
 
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/base/feature"
@@ -47,6 +46,10 @@ type ticket struct {
 func (t *ticket) key() string { return byTicket + t.Subject }
 
 func (t *ticket) usedUp() bool { return len(t.Used) == len(t.Targets) }
+
+func (t *ticket) round() pushRound {
+	return pushRound{Rule: t.Approval.Rule.Domain, Updates: t.Updates, Requester: t.Approval.Requester, Opened: t.Opened}
+}
 
 // pushKey has the rule, so that an approval under a rule of anybody's choice cannot hide the real one.
 func pushKey(index string, to handover.Target, rule string) []byte {
@@ -91,6 +94,7 @@ func (s *step) issueTicket(e machine.Event) error {
 	for _, to := range t.Targets {
 		err = errors.Join(err, s.Put(t.listKey(to), []byte(t.Subject)))
 	}
+	p.Push = t.round()
 	return errors.Join(err, machine.Save(s, t.key(), t), s.issuePermit(t.key(), *p))
 }
 
@@ -111,7 +115,7 @@ func (s *step) expireTicket(subject string) error {
 }
 
 // checkTicket is [step.checkPermit], with what else can happen while an approval is out of its requester's hands.
-func (s *step) checkTicket(t *ticket, w ticketWithdrawals) (*machine.Refusal, error) {
+func (s *step) checkTicket(t *ticket) (*machine.Refusal, error) {
 	if t.RetractedBy != "" {
 		return machine.Refuse(CodeRevoked, askAgain, "%s has withdrawn the approval %s", t.RetractedBy, t.Subject), nil
 	}
@@ -120,16 +124,7 @@ func (s *step) checkTicket(t *ticket, w ticketWithdrawals) (*machine.Refusal, er
 	} else if voided {
 		return machine.Refuse(CodeVoided, askAgain, "a restore or recovery has voided the approval %s", t.Subject), nil
 	}
-	requester, _, err := s.World.Principal(t.Approval.Requester)
-	if err != nil {
-		return nil, err
-	}
-	for _, id := range []string{requester.Owner, requester.ID} {
-		if w.endsRequest(id) {
-			return withdrawnElsewhere(t, id), nil
-		}
-	}
-	if revoked, err := s.requesterRevoked(t, requester); err != nil {
+	if revoked, err := s.requesterRevoked(t); err != nil {
 		return nil, err
 	} else if revoked {
 		return machine.Refuse(CodeRevoked, askAgain, "the key that asked for %s has been revoked", t.Subject), nil
@@ -142,24 +137,15 @@ func (s *step) checkTicket(t *ticket, w ticketWithdrawals) (*machine.Refusal, er
 		return machine.Refuse(approval.CodeOtherRule, askAgain,
 			"the record of %s has changed since version %d, under which %s was opened", rule.Domain, rule.Version, t.Subject), nil
 	}
-	withdrawn := w.withdrawn()
-	why, err := s.checkPermit(t.key(), withdrawn...)
-	if why != nil && why.Code == CodeRevoked && len(withdrawn) > 0 {
-		why = withdrawnElsewhere(t, withdrawn...)
-	}
-	return why, err
+	return s.checkPermit(t.key())
 }
 
-func withdrawnElsewhere(t *ticket, by ...string) *machine.Refusal {
-	return machine.Refuse(CodeRevoked, askAgain,
-		"since %s was opened, an approval of one of its updates has been withdrawn by %.300s", t.Subject, strings.Join(by, ", "))
-}
-
-func (s *step) requesterRevoked(t *ticket, who machine.Principal) (bool, error) {
-	if keys := roster.KeyringOf(s.World); who.Active && keys != nil {
+func (s *step) requesterRevoked(t *ticket) (bool, error) {
+	who, _, err := s.World.Principal(t.Approval.Requester)
+	if keys := roster.KeyringOf(s.World); err == nil && who.Active && keys != nil {
 		return keys.RevokedSince(t.KID, t.Opened)
 	}
-	return !who.Active, nil
+	return !who.Active, err
 }
 
 // deciders are those whose answers have let the push pass.

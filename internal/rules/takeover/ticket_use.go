@@ -116,21 +116,21 @@ func (s *step) redeemFrom(subject string, b RedeemBody) (Redeemed, error) {
 		return Redeemed{}, machine.Refuse(approval.CodeOtherCall, askAgain,
 			"%s has approved other updates, or another repository or server", subject)
 	}
-	w, err := s.withdrawalsOf(t)
-	if err != nil {
-		return Redeemed{}, err
-	}
-	r := Redeemed{Target: t.Targets[at], Subject: subject, ApprovedBy: w.remaining(t.deciders())}
-	if slices.Contains(t.Used, r.Target) {
+	if slices.Contains(t.Used, t.Targets[at]) {
 		return Redeemed{}, UsedError(subject)
 	}
 	expected := approval.Expected{Rule: b.Rule, RuleVersion: b.RuleVersion, Emergency: b.Emergency}
 	if err := expected.Check(&t.Approval); err != nil {
 		return Redeemed{}, err
 	}
-	if why, err := s.checkTicket(t, w); why != nil || err != nil {
+	if why, err := s.checkTicket(t); why != nil || err != nil {
 		return Redeemed{}, cmp.Or[error](err, why)
 	}
+	w, err := s.withdrawalsOf(t.round())
+	if err != nil {
+		return Redeemed{}, err
+	}
+	r := Redeemed{Target: t.Targets[at], Subject: subject, ApprovedBy: w.remaining(t.deciders())}
 	if r.Server == "" { // otherwise any principal could use the approval up
 		return r, nil
 	}
@@ -188,7 +188,7 @@ func (s *step) retract(b TicketName) (TicketView, error) {
 
 func (s *step) withdraw(t *ticket) error {
 	asked, unread := s.hasAsked(t)
-	w, err := s.withdrawalsOf(t)
+	w, err := s.withdrawalsOf(t.round())
 	switch err = cmp.Or(unread, err); {
 	case err != nil:
 		return err
@@ -207,8 +207,8 @@ func (s *step) withdraw(t *ticket) error {
 	if t.RetractedBy != "" { // its end has been announced
 		return machine.Save(s, t.key(), t)
 	}
-	why, err := s.checkPermit(t.key(), w.withdrawn()...)
-	if asked || why != nil {
+	why, err := s.checkPermit(t.key())
+	if why != nil {
 		t.RetractedBy = s.Actor
 	}
 	return cmp.Or(err, s.saveRetraction(t))
@@ -232,11 +232,11 @@ func (s *step) showTicket(p TicketName) (TicketView, error) {
 	if t.usedUp() {
 		return TicketView{State: "used"}, nil
 	}
-	w, err := s.withdrawalsOf(t)
+	w, err := s.withdrawalsOf(t.round())
 	if err != nil {
 		return TicketView{}, err
 	}
-	why, err := s.checkTicket(t, w)
+	why, err := s.checkTicket(t)
 	if why != nil {
 		return TicketView{State: "ended", Why: why.Message}, nil
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/rules/authority"
 	"github.com/deliberd/deliberd/internal/rules/handover"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/machine"
@@ -174,4 +175,30 @@ func TestAWithdrawalEndsTheRequestsWithAnIDForThatPush(t *testing.T) {
 	p.vote("", "ada", r.record("open").Subject, agora.Yes)
 	p.tick(0)
 	r.is("open", takeover.Withdrawn, "")
+}
+
+func TestAWithdrawalReachesARoundThatWasOpenedInTheSameEntry(t *testing.T) {
+	for _, who := range []string{"ada", "author"} {
+		t.Run(who, func(t *testing.T) {
+			p := newPushing(t, pushFor("dee"), "")
+			ask := object{"id": "again", "action": pushFor("dee"), "domain": ruledDomain, "approvals": 1}
+			p.apply(p.prepare(p.entry(
+				p.action("author", "agora.propose", ask), p.action(who, "gate.retract", object{"subject": p.subject}),
+			)))
+			p.vote("", "ada", "author/again", agora.Yes)
+			p.redeem(takeover.CodeRevoked, "dee")
+		})
+	}
+}
+
+func TestAWithdrawalUnderAnotherRuleMakesNoYesFinal(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	p.set(authority.Record{Domain: "acme.test", Owners: []string{"b", "op"}, Rule: pinning(1, "ada")}, "op", "b")
+	p.subject = p.propose("", agora.ProposeBody{Action: canon.MustMarshal(pushFor("dee")), Domain: "acme.test", Approvals: 1})
+	p.vote("", "ada", p.subject, agora.Yes)
+	p.retract("", "ada")
+
+	p.subject = p.open(pushFor("dee"))
+	p.vote("", "ada", p.subject, agora.Yes)
+	p.retract("", "ada")
 }

@@ -43,6 +43,7 @@ func (a *app) orRetract(cmd *cobra.Command, round string, refusal error) error {
 				return
 			}
 			fmt.Fprintf(w, "took back the approval %s: the git server no longer accepts it\n", cli.Visible(round))
+			fmt.Fprintln(w, "this undoes no push that has been made, for example with another approval")
 		})
 	})
 }

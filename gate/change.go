@@ -142,7 +142,7 @@ func essence(change toolcall.Change) toolcall.Change {
 	for i, push := range change.Pushes {
 		var updates []toolcall.Update
 		for _, u := range push.Updates {
-			u.Commits, u.MoreCommits, u.Dropped, u.MoreDropped = nil, 0, nil, 0
+			u.Commits, u.MoreCommits, u.Dropped, u.MoreDropped, u.PointsTo = nil, 0, nil, 0, nil
 			updates = append(updates, u)
 		}
 		change.Pushes[i].Updates = updates

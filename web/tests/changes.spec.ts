@@ -78,6 +78,13 @@ test("the page understands what the real hook has learned from git", async ({ cl
   try {
     await page.getByRole("link", { name: /creates main with 1 commit/ }).click();
     await expect(changeOn(page)).toContainText(/origin.*main.*new →.*Add a cart.*Lee.*cart.ts/s);
+
+    laptop.git("push", "origin", "main");
+    laptop.git("tag", "-a", "v1", "-m", "First release");
+    void laptop.call("Bash", { command: "git push origin v1" });
+    await page.locator(".back").click();
+    await page.getByRole("link", { name: /git push origin v1/ }).click();
+    await expect(changeOn(page)).toContainText(/v1.*Points to 1 commit.*Add a cart/s);
   } finally {
     laptop.stop();
   }

@@ -45,6 +45,7 @@ type Update struct {
 	MoreCommits uint64   `json:"more_commits,omitempty"`
 	Dropped     []Commit `json:"dropped,omitempty"` // that the ref loses, as far as the requester has them
 	MoreDropped uint64   `json:"more_dropped,omitempty"`
+	PointsTo    []Commit `json:"points_to,omitempty"` // the one that New names, if the ref gains none
 }
 
 // Commit describes one commit of an [Update].

@@ -97,6 +97,11 @@ func (h history) explain(ctx context.Context, u *toolcall.Update) (err error) {
 	} else if u.Commits, u.MoreCommits, err = h.commits(ctx, u.New, before); err != nil {
 		return err
 	}
+	if !u.Deletes() && u.Commits == nil && u.MoreCommits == 0 { // as for a tag on a commit that the remote has
+		if u.PointsTo, _, err = h.commits(ctx, u.New+"^!", nil); err != nil {
+			return err
+		}
+	}
 	if u.Forced || u.Deletes() {
 		u.Dropped, u.MoreDropped, err = h.commits(ctx, h.tips[u.Ref], after)
 	}

@@ -143,6 +143,24 @@ func TestGitSaysWhatALinePushes(t *testing.T) {
 	s.want(toUnknown, "git push origin @:discount")
 }
 
+func TestATagOnACommitThatTheRemoteHasNamesThatCommit(t *testing.T) {
+	s := newShop(t)
+	s.git("tag -a v1 -m one origin/draft", "tag v0 origin/main", "tag -a key -m file @:src/price.go", "tag v2")
+	for tag, want := range map[string]string{"v1": "draft", "v0": "first", "key": "", "v2": ""} {
+		found, _, err := s.examine("git push origin " + tag)
+		if err != nil || len(found) != 1 || len(found[0].Updates) != 1 {
+			t.Fatalf("%s: %+v, %v", tag, found, err)
+		}
+		got := ""
+		for _, c := range found[0].Updates[0].PointsTo {
+			got += c.Subject
+		}
+		if got != want {
+			t.Errorf("%s points to %q, want %q", tag, got, want)
+		}
+	}
+}
+
 func TestAConfiguredPushOptionMakesAPushShared(t *testing.T) {
 	s := newShop(t)
 	s.git("config push.pushOption merge_request.auto_merge") // this remote would refuse a dry run that sent it

@@ -6,7 +6,7 @@ import { isObject, isSecret } from "./value.js";
 const commit = { id: "", author: "", subject: "", files: [""], more_files: 0 };
 const update = {
   ref: "", old: "", new: "", forced: false, shared: false,
-  commits: [commit], more_commits: 0, dropped: [commit], more_dropped: 0,
+  commits: [commit], more_commits: 0, dropped: [commit], more_dropped: 0, points_to: [commit],
 };
 const change = {
   held: "",

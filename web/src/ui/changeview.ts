@@ -46,7 +46,8 @@ function updateView(u: Update) {
       <small class="muted">${created ? "new" : commitId(u.old)} → ${deleted ? "nothing" : commitId(u.new)}</small>
     </p>
     ${unseen ? html`<p class="toned bad">It can remove commits that are not listed.</p>` : nothing}
-    ${commits("Removes", "bad", u.dropped, u.more_dropped)} ${commits("Adds", "good", u.commits, u.more_commits)}`;
+    ${commits("Removes", "bad", u.dropped, u.more_dropped)} ${commits("Adds", "good", u.commits, u.more_commits)}
+    ${commits("Points to", "neutral", u.points_to, 0)}`;
 }
 
 function pushView({ remote, url, server, repository, unknown, updates }: Change["pushes"][number]) {

@@ -60,6 +60,7 @@ func printPush(w io.Writer, p toolcall.Push) {
 		fmt.Fprintf(w, "      ref %s: %s → %s\n", toolcall.Name(u.Ref), toolcall.Name(u.Old), toolcall.Name(u.New))
 		printCommits(w, "REMOVES", u.Dropped, u.MoreDropped)
 		printCommits(w, "adds", u.Commits, u.MoreCommits)
+		printCommits(w, "points to", u.PointsTo, 0)
 	}
 }
 

@@ -15,6 +15,7 @@ func TestAChangeFollowsTheCommandAsTheRequestersStatement(t *testing.T) {
 			"lost":[{"path":"a.csv","state":"ignored","bytes":2048}],"scripts":[{"path":"s.sh","sha256":"5e"}],
 			"diffs":[{"path":"b","text":"-x\n+y\n","cut":true}],
 			"pushes":[{"remote":"origin","url":"/shop.git","updates":[{"ref":"refs/heads/main","old":"a1","new":"b2",
+			"points_to":[{"id":"b2","subject":"Tip"}],
 			"forced":true,"shared":true,"more_dropped":2,"commits":[{"id":"b2","subject":"Fix\nit","files":["c.go"]}]}]}]}}}`))
 		if err != nil {
 			t.Fatal(err)
@@ -38,6 +39,7 @@ What it changes, as the requester says (the cluster cannot check this):
       REMOVES 2 unlisted commits
       adds b2 "Fix\nit"
         c.go
+      points to b2 Tip
   loses what git cannot restore, in 1 file:
     a.csv (ignored, 2.0 KiB)
     This list may be incomplete.

@@ -149,7 +149,7 @@ func (r *reception) howToAsk() string {
 		push.Server = r.client.Me().ID
 		first = "If your policy names this server, put `deliberd exec --` before your git push, " +
 			"and the approvers see the commits. An agent with the hook runs a plain git push in its shell.\n" +
-			"If that was approved, add this remote's address to the server's urls in the policy.\n" +
+			"If the server finds no such approval, add this remote's address to the server's urls in the policy.\n" +
 			"Otherwise ask with:\n"
 	} else {
 		ask += " --vetoers YOU"

@@ -400,3 +400,25 @@ func TestAnOfferCannotEraseAppliedEntriesOrSkipUnattestedOnes(t *testing.T) {
 		return nil
 	})
 }
+
+// After a migration from data format 2, a leader's log reaches back before the group's first anchor. On a refusal it
+// would send the same entries for ever, and never offer its anchor to a voter that has missed the epoch's start.
+func TestALeaderWithEntriesBeforeTheFirstAnchorIsTurnedBack(t *testing.T) {
+	d := newDriven(t, 3, quick)
+	d.begin(d.group(1, 1, d.attest("one", d.nodes...)), d.nodes...)
+	head := d.order("two", d.nodes...)
+	d.underOneLeader(func(l *node, term uint64) error {
+		to := d.without(l)[0]
+		x := to.path.running()
+		first, last := x.disk.Anchors.Get().Index, x.r.LastIndex()
+		m := &guard.Append{Term: term, Prev: first - 1, PrevTerm: term,
+			Entries: []*raft.Log{{Index: first, Term: term, Type: raft.LogNoop}}}
+		if _, err := wire.ParseReply(x.takeAppend(l.id, m)); err != nil {
+			return err
+		}
+		if x.r.LastIndex() < last || to.head() != head {
+			return fmt.Errorf("the log has been cut from %d to %d", last, x.r.LastIndex())
+		}
+		return nil
+	})
+}

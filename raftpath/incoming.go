@@ -105,11 +105,15 @@ func (x *run) takeAppend(from string, m *guard.Append) []byte {
 // fit cuts off a message what lies before this node's anchor. All of that is
 // committed, so every leader holds the same. raft would only say that it does not
 // find it, and the leader would look for a common entry further back, for ever.
-// Nothing lies before a group's first anchor, the only one of term 1.
+// Nothing lies before a group's first anchor, the only one of term 1. A leader with a log of data
+// format 2 has other entries there. Raft must turn it back, until it offers its own anchor.
 func (x *run) fit(m *guard.Append) *guard.Append {
 	a := x.disk.Anchors.Get()
-	if m.Prev >= a.Index || a.Term == 1 || m.Prev == 0 && len(m.Entries) == 0 {
+	if m.Prev >= a.Index || m.Prev == 0 && (a.Term == 1 || len(m.Entries) == 0) {
 		return m
+	}
+	if a.Term == 1 {
+		return &guard.Append{Term: m.Term, Prev: m.Prev, PrevTerm: m.PrevTerm}
 	}
 	given, known := *m, a.Index-m.Prev // the last one known is at the anchor
 	given.Prev, given.PrevTerm = a.Index, a.Term

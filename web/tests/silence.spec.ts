@@ -34,8 +34,12 @@ async function overHttp2(node: string) {
   return `https://localhost:${(server.address() as AddressInfo).port}`;
 }
 
-const fillPool = (page: Page) => page.evaluate(() => {
-  return Promise.all(Array.from({ length: 12 }, async (_, n) => (await fetch(`/healthz?${n}`)).text()));
+/** A browser has one pool of connections for requests with credentials, and one for those without. */
+const fillPools = (page: Page) => page.evaluate(async () => {
+  for (const credentials of ["same-origin", "omit"] as const) {
+    const get = async (n: number) => (await fetch(`/healthz?${n}`, { credentials })).text();
+    await Promise.all(Array.from({ length: 12 }, (_, n) => get(n)));
+  }
 });
 
 for (const protocol of ["HTTP/1.1", "HTTP/2"]) {
@@ -49,13 +53,13 @@ for (const protocol of ["HTTP/1.1", "HTTP/2"]) {
     const nat = await behindNat(cluster.url);
     await page.goto((await cluster.cli("console", "--as", "kim", "--no-open")).trim().replace(cluster.url, nat.url));
     await Promise.all([page.waitForResponse("**/events"), button(page, "Sign in").click()]);
-    await fillPool(page);
+    await fillPools(page);
     nat.forget();
     const resumed = page.waitForResponse(/\/events\?since=/, promised);
     await propose(cluster, toolCall("write_file", { path: "/a", content: "b" }), ["kim"]);
     await resumed;
     await expect(button(page, "Approve")).toBeEnabled();
-    await fillPool(page);
+    await fillPools(page);
     nat.forget();
     await Promise.all([page.waitForResponse("**/rpc?wait=attested", promised), button(page, "Approve").click()]);
     await expect(page.getByText("Approved by kim.")).toBeVisible();
@@ -67,7 +71,7 @@ for (const protocol of ["HTTP/1.1", "HTTP/2"]) {
     await ana.draft(`Picnic on ${dayIn(9).english} at 1pm`);
     await ana.enter("Start the room");
     await button(ana.page, "People and chat").click();
-    await fillPool(ana.page);
+    await fillPools(ana.page);
     nat.forget();
     await ana.say("Is anybody there?");
     await expect(ana.page.getByRole("listitem").filter({ hasText: "Is anybody there?" })).toHaveCount(1, promised);

@@ -27,7 +27,9 @@ const probeEvery = 1500;
 const probeTimeout = 2000;
 /** Failed probes after which requests are given up even if no other node responds. */
 const maxMissed = 6;
-/** The HTTP/1.1 connections that a browser keeps to one host. */
+/** A browser keeps separate connections for requests with credentials, such as scripts, and for calls without them. */
+const pools: RequestCredentials[] = ["same-origin", "omit"];
+/** The HTTP/1.1 connections that each pool keeps to one host. */
 const poolSize = 6;
 
 let directory: Promise<Directory> | undefined;
@@ -133,10 +135,15 @@ export function failOver(): Promise<boolean> {
 let waiting = 0;
 let watching = false;
 
-/** Reports whether any of so many health checks gets a response. Each uses a connection of its own, and drops it if it is dead. */
+/**
+ * Sends so many health checks through each pool, and reports whether any gets a response.
+ * Each uses a connection of its own, and drops it if it is dead.
+ */
 function responds(origin: string, checks: number): Promise<boolean> {
-  const check = () => fetch(`${origin}/healthz`, { cache: "no-store", signal: AbortSignal.timeout(probeTimeout) });
-  return Promise.any(Array.from({ length: checks }, check)).then(() => true, () => false);
+  const check = (credentials: RequestCredentials) =>
+    fetch(`${origin}/healthz`, { credentials, cache: "no-store", signal: AbortSignal.timeout(probeTimeout) });
+  const sent = pools.flatMap((pool) => Array.from({ length: checks }, () => check(pool)));
+  return Promise.any(sent).then(() => true, () => false);
 }
 
 /**

@@ -1,1 +1,0 @@
-import{a,b}from"./chunk-GZONONCK.js";import"./chunk-DQVC7T6D.js";import"./chunk-NZCQCRK2.js";import"./chunk-VSUKDPU3.js";import"./chunk-ARSWYQUQ.js";import"./chunk-CISMYP66.js";import"./chunk-KWDH32HF.js";import"./chunk-7LTOMD5K.js";import"./chunk-V667GWF6.js";import"./chunk-RJL5H7DZ.js";import"./chunk-RXPSTJXB.js";export{b as Recovery,a as recoveryPage};

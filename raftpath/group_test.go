@@ -413,8 +413,12 @@ func TestALeaderWithEntriesBeforeTheFirstAnchorIsTurnedBack(t *testing.T) {
 		first, last := x.disk.Anchors.Get().Index, x.r.LastIndex()
 		m := &guard.Append{Term: term, Prev: first - 1, PrevTerm: term,
 			Entries: []*raft.Log{{Index: first, Term: term, Type: raft.LogNoop}}}
-		if _, err := wire.ParseReply(x.takeAppend(l.id, m)); err != nil {
+		reply, err := wire.ParseReply(x.takeAppend(l.id, m))
+		if err != nil {
 			return err
+		}
+		if r, err := wire.DecodeAppendReply(reply); err != nil || r.Success {
+			return fmt.Errorf("the response is %+v, %v", r, err)
 		}
 		if x.r.LastIndex() < last || to.head() != head {
 			return fmt.Errorf("the log has been cut from %d to %d", last, x.r.LastIndex())

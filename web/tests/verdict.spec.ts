@@ -65,7 +65,7 @@ test("a reviewer's choice has its reason, and none of the leader's figures", asy
   expect(Number(stated?.[1])).toBeCloseTo(100 * (verdict?.forecast?.probability ?? NaN), 0);
 
   const shown = await cluster.cli("round", "show", round);
-  expect(shown).toContain("ada's leading answer, which 0 of 4 confirmed and 3 rejected");
+  expect(shown).toContain("the leading answer, with 0 for it and 3 against");
   expect(shown).toContain(reason);
   const explained = await cluster.cli("round", "explain", round);
   expect(explained).toContain("leader's probability");

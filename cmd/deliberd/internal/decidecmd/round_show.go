@@ -116,7 +116,8 @@ func turnoutFacts(v *deliberatic.Verdict) (pairs []string) {
 		pairs = append(pairs, "took part", fmt.Sprintf("%d of %d", t.TookPart, t.Participants))
 	}
 	if c := v.Count; c != nil && passedOver(v) {
-		pairs = append(pairs, "confirmed", fmt.Sprintf("0 of %d, 0 rejected", c.Participants))
+		pairs = append(pairs, "confirmed", fmt.Sprintf("0 of %d, 0 rejected", c.Participants),
+			"passed over", fmt.Sprintf("the leading answer, with %d for it and %d against", c.Accepts, c.Rejects))
 	} else if c != nil {
 		pairs = append(pairs, "confirmed", fmt.Sprintf("%d of %d, %d rejected", c.Accepts, c.Participants, c.Rejects))
 	}

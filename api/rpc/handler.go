@@ -117,10 +117,11 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if one.Notification {
 			continue
 		}
-		size += len(answer.Result)
-		if !share.Grow(int64(len(answer.Result))) || size > strangersAnswer && !api.Vouched(r.Context()) {
+		tooMuch := size+len(answer.Result) > strangersAnswer && !api.Vouched(r.Context())
+		if tooMuch || !share.Grow(int64(len(answer.Result))) {
 			answer.Result, answer.Error = nil, fromRefusal(Unavailable, httpapi.NoRoom(len(answer.Result)))
 		}
+		size += len(answer.Result) // a refused result takes no room in the response
 		out = append(out, answer)
 	}
 	if len(out) == 0 {

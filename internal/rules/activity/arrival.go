@@ -29,22 +29,17 @@ func Await(a machine.Action) *Awaited {
 		Action json.RawMessage `json:"action"`
 	}
 	_ = json.Unmarshal(a.Body, &b) // its machine has accepted it
-	named := map[string]bool{}
-	for _, to := range handover.Of(b.Action).Targets {
+	titles := map[string]string{}
+	targets, pushes := handover.Targets(b.Action)
+	for i, to := range targets {
 		if to.Server != "" {
-			named[to.SHA256] = true
+			titles[to.SHA256] = pushTitle(pushes[i])
 		}
 	}
-	if len(named) == 0 {
+	if len(titles) == 0 {
 		return nil
 	}
-	w := &Awaited{Pushes: map[string]string{}}
-	for _, p := range handover.Pushes(b.Action) {
-		if hash, err := p.Hash(); err == nil && named[hash] {
-			w.Pushes[hash] = pushTitle(p)
-		}
-	}
-	return w
+	return &Awaited{Pushes: titles}
 }
 
 // Arrival is the summary of one push that its server has accepted.

@@ -94,17 +94,24 @@ type Handover struct {
 	Opened  uint64   `json:"opened" doc:"The entry in which it did."`
 }
 
-// Of finds the pushes of an action in canonical JSON. The caller sets the key and the entry.
-func Of(action []byte) (h Handover) {
+// Targets finds those of an action in canonical JSON, and the push of each.
+func Targets(action []byte) (targets []Target, pushes []Push) {
 	for _, p := range Pushes(action) {
-		if p.Repository == "" || len(p.Updates) == 0 || len(p.Server) > maxServer || len(h.Targets) == maxTargets {
+		if p.Repository == "" || len(p.Updates) == 0 || len(p.Server) > maxServer || len(targets) == maxTargets {
 			continue
 		}
-		hash, err := p.Hash()
-		if err != nil || slices.Contains(h.Targets, Target{p.Server, hash}) {
-			continue
+		if hash, err := p.Hash(); err == nil && !slices.Contains(targets, Target{p.Server, hash}) {
+			targets, pushes = append(targets, Target{p.Server, hash}), append(pushes, p)
 		}
-		h.Targets = append(h.Targets, Target{p.Server, hash})
+	}
+	return targets, pushes
+}
+
+// Of is the handover of an action in canonical JSON. The caller sets the key and the entry.
+func Of(action []byte) Handover {
+	targets, pushes := Targets(action)
+	h := Handover{Targets: targets}
+	for _, p := range pushes {
 		h.Updates = append(h.Updates, p.updateHashes()...)
 	}
 	slices.Sort(h.Updates)

@@ -24,7 +24,7 @@ import (
 type modelledRound struct {
 	subject, requester, approver string
 	push                         handover.Push
-	calledOff, announced         bool
+	calledOff                    bool
 	noes, retractors             []string
 }
 
@@ -60,7 +60,7 @@ func (m *withdrawalModel) ask(random *rand.Rand) {
 func (m *withdrawalModel) withdraw(named *modelledRound, who string) {
 	m.subject = named.subject
 	fresh := slices.DeleteFunc(updatesOf(named.push), func(u string) bool { return m.spent[who+u] })
-	if who == named.approver && len(fresh) == 0 && !named.announced && !slices.Contains(named.noes, who) {
+	if who == named.approver && len(fresh) == 0 && named.holds() {
 		m.retract(machine.CodeNotAuthorized, who)
 		return
 	}
@@ -68,7 +68,7 @@ func (m *withdrawalModel) withdraw(named *modelledRound, who string) {
 	if slices.Contains(named.retractors, who) {
 		return
 	}
-	named.announced, named.retractors = true, append(named.retractors, who)
+	named.retractors = append(named.retractors, who)
 	for _, u := range updatesOf(named.push) {
 		for _, r := range m.rounds {
 			if !slices.Contains(updatesOf(r.push), u) {
@@ -173,7 +173,6 @@ func TestAWithdrawalEndsTheRequestsWithAnIDForThatPush(t *testing.T) {
 	r.is("approved", takeover.Withdrawn, "")
 
 	p.vote("", "ada", r.record("open").Subject, agora.Yes)
-	p.tick(0)
 	r.is("open", takeover.Withdrawn, "")
 }
 
@@ -201,4 +200,27 @@ func TestAWithdrawalUnderAnotherRuleMakesNoYesFinal(t *testing.T) {
 	p.subject = p.open(pushFor("dee"))
 	p.vote("", "ada", p.subject, agora.Yes)
 	p.retract("", "ada")
+}
+
+func TestAYesIsNotCalledFinalInAnApprovalThatHasEnded(t *testing.T) {
+	for name, end := range map[string]func(p *pushing){
+		"its duplicate is withdrawn": func(p *pushing) { p.retract("", "author") },
+		"its requester is revoked":   func(p *pushing) { p.revoke("author") },
+		"the rule has changed":       (*pushing).dropAda,
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newPushing(t, pushFor("dee"), "")
+			p.retract("", "ada")
+			final := takeover.TicketName{Subject: p.open(pushFor("dee"))}
+			p.vote("", "ada", final.Subject, agora.Yes)
+			expect(p.world, machine.CodeNotAuthorized, "ada", takeover.KindRetract, final)
+
+			p.subject = p.open(pushFor("dee"))
+			p.vote("", "ben", p.subject, agora.Yes)
+			end(p)
+			if view := expect(p.world, "", "ada", takeover.KindRetract, final); view.State != "ended" {
+				t.Errorf("the approval is %+v", view)
+			}
+		})
+	}
 }

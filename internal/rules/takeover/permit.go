@@ -38,16 +38,24 @@ type permit struct {
 	Protocol string        `json:"protocol,omitempty"`
 	Standing []string      `json:"standing,omitempty"` // the names of those that have covered the call
 	Ends     machine.Stamp `json:"ends_ms,omitempty"`
-	Push     pushRound     `json:"push,omitzero"`
+	Push     pushRound     `json:"push,omitzero"` // of a request or a hold; a ticket has its own
 }
 
-// checkPermit is the one check of an approval at its use. It returns why the call of the request or hold with this
-// key may not start now, or nil.
+// checkPermit returns why the call of the request or hold with this key may not start now, or nil.
 func (s *step) checkPermit(of string) (*machine.Refusal, error) {
 	p, err := machine.Load[permit](s, byPermit+of)
 	if p == nil {
 		return nil, err
 	}
+	w, err := s.withdrawalsOf(p.Push)
+	if err != nil {
+		return nil, err
+	}
+	return s.checkApproval(p, w)
+}
+
+// checkApproval is the one check of an approval at its use.
+func (s *step) checkApproval(p *permit, w roundWithdrawals) (*machine.Refusal, error) {
 	if p.Ends != 0 && s.Now >= p.Ends {
 		return machine.Refuse(CodeLapsed, lapsedFix,
 			"the approval has lapsed: the call had to start within %d ms of the decision", p.StartWithinMS), nil
@@ -58,10 +66,6 @@ func (s *step) checkPermit(of string) (*machine.Refusal, error) {
 		} else if revoked {
 			return machine.Refuse(CodeRevoked, lapsedFix, "the standing approval that covered the call has been revoked"), nil
 		}
-	}
-	w, err := s.withdrawalsOf(p.Push)
-	if err != nil {
-		return nil, err
 	}
 	if by, err := s.calledOffBy(w); err != nil {
 		return nil, err
@@ -102,8 +106,8 @@ func (s *step) permitDecided(e machine.Event) error {
 	}
 	for _, of := range users {
 		err = cmp.Or(err, s.issuePermit(of, *p))
-		if t != nil && strings.HasPrefix(of, byRequest) { // it may have been withdrawn while its round was open
-			err = cmp.Or(err, s.beginReview())
+		if name, isRequest := strings.CutPrefix(of, byRequest); isRequest && t != nil {
+			err = cmp.Or(err, s.review(name)) // the push may have been withdrawn while its round was open
 		}
 	}
 	return err

@@ -94,7 +94,6 @@ func (s *step) issueTicket(e machine.Event) error {
 	for _, to := range t.Targets {
 		err = errors.Join(err, s.Put(t.listKey(to), []byte(t.Subject)))
 	}
-	p.Push = t.round()
 	return errors.Join(err, machine.Save(s, t.key(), t), s.issuePermit(t.key(), *p))
 }
 
@@ -114,8 +113,8 @@ func (s *step) expireTicket(subject string) error {
 	return errors.Join(err, s.dropPermit(t.key()), s.Delete([]byte(t.key())), s.Delete([]byte(byAwaited+subject)))
 }
 
-// checkTicket is [step.checkPermit], with what else can happen while an approval is out of its requester's hands.
-func (s *step) checkTicket(t *ticket) (*machine.Refusal, error) {
+// checkTicket is [step.checkApproval], with what else can happen while an approval is out of its requester's hands.
+func (s *step) checkTicket(t *ticket, w roundWithdrawals) (*machine.Refusal, error) {
 	if t.RetractedBy != "" {
 		return machine.Refuse(CodeRevoked, askAgain, "%s has withdrawn the approval %s", t.RetractedBy, t.Subject), nil
 	}
@@ -137,7 +136,11 @@ func (s *step) checkTicket(t *ticket) (*machine.Refusal, error) {
 		return machine.Refuse(approval.CodeOtherRule, askAgain,
 			"the record of %s has changed since version %d, under which %s was opened", rule.Domain, rule.Version, t.Subject), nil
 	}
-	return s.checkPermit(t.key())
+	p, err := machine.Load[permit](s, byPermit+t.key())
+	if p == nil {
+		return nil, err
+	}
+	return s.checkApproval(p, w)
 }
 
 func (s *step) requesterRevoked(t *ticket) (bool, error) {

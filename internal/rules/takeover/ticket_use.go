@@ -123,12 +123,12 @@ func (s *step) redeemFrom(subject string, b RedeemBody) (Redeemed, error) {
 	if err := expected.Check(&t.Approval); err != nil {
 		return Redeemed{}, err
 	}
-	if why, err := s.checkTicket(t); why != nil || err != nil {
-		return Redeemed{}, cmp.Or[error](err, why)
-	}
 	w, err := s.withdrawalsOf(t.round())
 	if err != nil {
 		return Redeemed{}, err
+	}
+	if why, err := s.checkTicket(t, w); why != nil || err != nil {
+		return Redeemed{}, cmp.Or[error](err, why)
 	}
 	r := Redeemed{Target: t.Targets[at], Subject: subject, ApprovedBy: w.remaining(t.deciders())}
 	if r.Server == "" { // otherwise any principal could use the approval up
@@ -151,23 +151,26 @@ func (s *step) serversTicket(subject string) (*ticket, error) {
 	return t, nil
 }
 
+// ownTicket is a ticket in which the actor has a part.
+type ownTicket struct {
+	*ticket
+	withdrawals roundWithdrawals
+	final       bool // the actor's only part is a yes that cannot be withdrawn
+}
+
 // ownTicket refuses all but the requester, its owner and the approvers.
-func (s *step) ownTicket(subject string) (*ticket, error) {
+func (s *step) ownTicket(subject string) (*ownTicket, error) {
 	t, err := s.ticket(subject)
 	if t == nil {
 		return nil, cmp.Or(err, s.noTicket(subject))
 	}
-	asked, err := s.hasAsked(t)
-	if err == nil && !asked && !slices.Contains(t.deciders(), s.Actor) {
-		err = s.noTicket(subject)
-	}
-	return t, err
-}
-
-// hasAsked reports whether the actor is a ticket's requester, or owns it.
-func (s *step) hasAsked(t *ticket) (bool, error) {
 	requester, _, err := s.World.Principal(t.Approval.Requester)
-	return s.Actor == requester.ID || s.Actor == requester.Owner, err
+	asked := s.Actor == requester.ID || s.Actor == requester.Owner
+	if err != nil || !asked && !slices.Contains(t.deciders(), s.Actor) {
+		return nil, cmp.Or(err, s.noTicket(subject))
+	}
+	w, err := s.withdrawalsOf(t.round())
+	return &ownTicket{t, w, !asked && w.isFinal(s.Actor)}, err
 }
 
 func (s *step) noTicket(subject string) error {
@@ -183,35 +186,32 @@ func (s *step) retract(b TicketName) (TicketView, error) {
 	if err != nil {
 		return TicketView{}, err
 	}
-	return s.showTicket(b)
+	return s.viewTicket(t)
 }
 
-func (s *step) withdraw(t *ticket) error {
-	asked, unread := s.hasAsked(t)
-	w, err := s.withdrawalsOf(t.round())
-	switch err = cmp.Or(unread, err); {
+func (s *step) withdraw(t *ownTicket) error {
+	if t.usedUp() {
+		return machine.Refuse(CodeStarted, "undo the push with another one", "the approval %s has been used", t.Subject)
+	}
+	if slices.Contains(t.Retractors, s.Actor) {
+		return nil
+	}
+	t.Retractors = append(t.Retractors, s.Actor)
+	if err := s.recordWithdrawal(t.withdrawals); err != nil {
+		return err
+	}
+	switch why, err := s.checkTicket(t.ticket, t.withdrawals); {
 	case err != nil:
 		return err
-	case t.usedUp():
-		return machine.Refuse(CodeStarted, "undo the push with another one", "the approval %s has been used", t.Subject)
-	case slices.Contains(t.Retractors, s.Actor):
-		return nil
-	case !asked && t.RetractedBy == "" && w.isFinal(s.Actor):
+	case t.RetractedBy != "": // its end has been announced
+		return machine.Save(s, t.key(), t.ticket)
+	case why != nil:
+		t.RetractedBy = s.Actor
+	case t.final: // the refusal discards the record
 		return machine.Refuse(machine.CodeNotAuthorized, "ask "+t.Approval.Requester+" or another approver to withdraw it",
 			"%s has withdrawn from this push before, so the yes in %s is final", s.Actor, t.Subject)
 	}
-	t.Retractors = append(t.Retractors, s.Actor)
-	if err := s.recordWithdrawal(w); err != nil {
-		return err
-	}
-	if t.RetractedBy != "" { // its end has been announced
-		return machine.Save(s, t.key(), t)
-	}
-	why, err := s.checkPermit(t.key())
-	if why != nil {
-		t.RetractedBy = s.Actor
-	}
-	return cmp.Or(err, s.saveRetraction(t))
+	return s.saveRetraction(t.ticket)
 }
 
 // endTicket retracts what is left of a round's ticket, if it has one.
@@ -229,22 +229,20 @@ func (s *step) showTicket(p TicketName) (TicketView, error) {
 	if err != nil {
 		return TicketView{}, err
 	}
+	return s.viewTicket(t)
+}
+
+func (s *step) viewTicket(t *ownTicket) (TicketView, error) {
 	if t.usedUp() {
 		return TicketView{State: "used"}, nil
 	}
-	w, err := s.withdrawalsOf(t.round())
-	if err != nil {
-		return TicketView{}, err
-	}
-	why, err := s.checkTicket(t)
-	if why != nil {
+	why, err := s.checkTicket(t.ticket, t.withdrawals)
+	switch {
+	case why != nil:
 		return TicketView{State: "ended", Why: why.Message}, nil
-	}
-	if w.endsYes(s.Actor) {
+	case t.withdrawals.endsYes(s.Actor):
 		return TicketView{State: "open", Why: "your yes no longer counts, but the others are enough"}, err
-	}
-	asked, unread := s.hasAsked(t)
-	if err = cmp.Or(err, unread); !asked && w.isFinal(s.Actor) {
+	case t.final:
 		return TicketView{State: "open", Why: "you have withdrawn from this push before, so this yes is final"}, err
 	}
 	return TicketView{State: "open"}, err

@@ -54,7 +54,7 @@ func (s *step) withdrawalsOf(r pushRound) (roundWithdrawals, error) {
 	return all, nil
 }
 
-// recordWithdrawal takes back the actor's yeses and requests.
+// recordWithdrawal takes back the actor's yeses and requests. It also updates all, so that a later check sees that.
 func (s *step) recordWithdrawal(all roundWithdrawals) error {
 	for i, w := range all.updates {
 		s.Work.Spend(updateWork)

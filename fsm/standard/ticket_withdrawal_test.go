@@ -224,3 +224,36 @@ func TestAYesIsNotCalledFinalInAnApprovalThatHasEnded(t *testing.T) {
 		})
 	}
 }
+
+// A first withdrawal from an update reaches every request that has it, so each update is worth one stop, and no more.
+func TestAnApproverStopsAPushAtMostOnceForEachOfItsUpdates(t *testing.T) {
+	whole := pushFor("dee")
+	for _, ref := range []string{"next", "topic"} {
+		whole.Updates = append(whole.Updates, handover.Update{Ref: ref, Old: "a", New: "b"})
+	}
+	hash, err := whole.Hash()
+	if err != nil {
+		t.Fatal(err)
+	}
+	p := &pushing{ballots: newRuledBallots(t, pinning(2, "ada", "ben", "amy"), "")}
+	p.body = takeover.RedeemBody{SHA256: []string{hash}, Rule: ruledDomain}
+	approve := func(updates ...handover.Update) {
+		p.subject = p.open(handover.Push{Repository: whole.Repository, Server: whole.Server, Updates: updates})
+		p.vote("", "ada", p.subject, agora.Yes)
+		p.vote("", "ben", p.subject, agora.Yes)
+	}
+	for _, update := range whole.Updates {
+		approve(whole.Updates...)
+		approve(update)
+		p.retract("", "ada")
+		p.redeem(takeover.CodeRevoked, "dee")
+	}
+
+	approve(whole.Updates...)
+	p.retract(machine.CodeNotAuthorized, "ada")
+	for _, update := range whole.Updates {
+		approve(update, handover.Update{Ref: "other-" + update.Ref, Old: "a", New: "b"})
+		p.retract("", "ada")
+	}
+	p.redeem("", "dee")
+}

@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log"
 	"net/http"
@@ -20,6 +21,8 @@ import (
 )
 
 const retry = 30 * time.Second // after which another worker repeats a payment that has no result
+
+var errAmount = errors.New("cents must be a whole number above zero")
 
 type refund struct {
 	Order string `json:"order"`
@@ -48,8 +51,8 @@ func serve(c *client.Client, req *http.Request) (h *client.Handle, err error) {
 		}
 		return h, h.Withdraw(ctx, "the customer has cancelled")
 	}
-	if r.Cents, err = strconv.Atoi(req.FormValue("cents")); err != nil {
-		return nil, err
+	if r.Cents, err = strconv.Atoi(req.FormValue("cents")); err != nil || r.Cents <= 0 {
+		return nil, errAmount
 	}
 	return c.Request(ctx, "refund-"+r.Order, "refund", r, r.rule())
 }

@@ -190,6 +190,15 @@ def test_every_approved_refund_is_paid_once_wherever_the_workers_are_killed(proj
     print(f"{len(due)} refunds were paid in {len(shop.provider.calls)} calls of the provider")
 
 
+@pytest.mark.parametrize("ending", ["py", "mjs"])
+def test_nobody_is_asked_about_an_amount_that_is_not_positive(project, deliberd_cluster, ending):
+    with ExitStack() as stack:
+        shop = Shop(stack, project, deliberd_cluster, [ending], {})
+        for cents in (-125_000, 0):
+            assert shop.send("PUT", "19", cents).is_error
+    assert not list(deliberd_cluster.client().agora.list())
+
+
 def test_a_corrected_refund_shows_its_history_and_is_paid(project, deliberd_cluster):
     kim = deliberd_cluster.client("kim")
     with ExitStack() as stack:

@@ -46,7 +46,7 @@ type Discovery struct {
 
 // search is a running [Host.Discover].
 type search struct {
-	*Host
+	host *Host
 	Discovery
 	ctx  context.Context
 	wg   sync.WaitGroup
@@ -73,7 +73,7 @@ func (h *Host) Discover(ctx context.Context, d Discovery) error {
 	h.book.mu.Lock()
 	h.book.records[h.h.ID()] = r
 	h.book.mu.Unlock()
-	s := &search{Host: h, Discovery: d, ctx: ctx}
+	s := &search{host: h, Discovery: d, ctx: ctx}
 	h.Handle(addressesProtocol, func(_ context.Context, _ string, request []byte) ([]byte, error) {
 		if _, err := s.take(request); err != nil {
 			return nil, err
@@ -103,7 +103,7 @@ func (s *search) run() {
 	}
 }
 
-func (s *search) members() []peer.ID { return s.others(s.Members()) }
+func (s *search) members() []peer.ID { return s.host.others(s.Members()) }
 
 // others parses peer ids, and leaves out this host's.
 func (h *Host) others(ids []string) (out []peer.ID) {
@@ -117,7 +117,7 @@ func (h *Host) others(ids []string) (out []peer.ID) {
 
 func (s *search) split() (missing, connected []peer.ID) {
 	for _, p := range s.members() {
-		if s.h.Network().Connectedness(p) == network.Connected {
+		if s.host.h.Network().Connectedness(p) == network.Connected {
 			connected = append(connected, p)
 		} else {
 			missing = append(missing, p)
@@ -148,17 +148,17 @@ func (s *search) attempt(what any, try func()) {
 // swap sends a member the records known here, and takes its own. It then calls the members
 // that it has learned of, so that they learn of this host.
 func (s *search) swap(p peer.ID) {
-	request, _ := json.Marshal(s.envelopes(s.members())) // bytes always encode
-	response, err := s.Call(s.ctx, p.String(), addressesProtocol, request)
+	request, _ := json.Marshal(s.host.envelopes(s.members())) // bytes always encode
+	response, err := s.host.Call(s.ctx, p.String(), addressesProtocol, request)
 	var moved []peer.ID
 	if err == nil {
 		moved, err = s.take(response)
 	}
 	if err != nil {
-		s.log.Debug("no addresses were exchanged", "peer", p, "err", err)
+		s.host.log.Debug("no addresses were exchanged", "peer", p, "err", err)
 	}
 	for _, next := range moved {
-		if s.h.Network().Connectedness(next) != network.Connected {
+		if s.host.h.Network().Connectedness(next) != network.Connected {
 			s.attempt(next, func() { s.swap(next) })
 		}
 	}
@@ -173,16 +173,16 @@ func (s *search) take(message []byte) (moved []peer.ID, err error) {
 		return nil, machine.Refuse(machine.CodeMalformed, "use a deliberd of the cluster's version", "not a list of address records")
 	}
 	members := s.members()
-	known := s.envelopes(members)
+	known := s.host.envelopes(members)
 	for _, envelope := range envelopes {
 		if slices.ContainsFunc(known, func(k []byte) bool { return bytes.Equal(k, envelope) }) {
 			continue
 		}
-		p, r, err := openRecord(envelope, s.cfg.Genesis)
+		p, r, err := openRecord(envelope, s.host.cfg.Genesis)
 		if err != nil {
 			return moved, machine.Refuse(machine.CodeBadSignature, "send records as their signers made them", "an address record: %v", err)
 		}
-		if (p == s.h.ID() || slices.Contains(members, p)) && s.learn(p, r) {
+		if (p == s.host.h.ID() || slices.Contains(members, p)) && s.host.learn(p, r) {
 			moved = append(moved, p)
 		}
 	}
@@ -196,24 +196,24 @@ func (s *search) visit(seed multiaddr.Multiaddr) {
 		s.met(named, seed)
 		return
 	}
-	addrs, err := s.resolver.ResolveDNSComponent(s.ctx, bare, maxSeedIPs)
+	addrs, err := s.host.resolver.ResolveDNSComponent(s.ctx, bare, maxSeedIPs)
 	if err != nil {
-		s.log.Debug("a name in peers does not resolve", "addr", seed, "err", err)
+		s.host.log.Debug("a name in peers does not resolve", "addr", seed, "err", err)
 	}
 	for _, addr := range addrs {
 		s.attempt(addr.String(), func() {
 			if p := s.whoIsAt(addr); p != "" {
 				s.met(p, addr)
 			} else {
-				s.unsight(addr)
+				s.host.unsight(addr)
 			}
 		})
 	}
 }
 
 func (s *search) met(p peer.ID, addr multiaddr.Multiaddr) {
-	if slices.Contains(s.members(), p) && s.sight(p, addr) {
-		s.log.Info("looking for a member at an address in peers", "peer", p, "addr", addr)
+	if slices.Contains(s.members(), p) && s.host.sight(p, addr) {
+		s.host.log.Info("looking for a member at an address in peers", "peer", p, "addr", addr)
 		s.swap(p)
 	}
 }
@@ -224,9 +224,9 @@ const nobody = peer.ID("nobody")
 // whoIsAt begins a handshake, and returns the id that the other end claims; empty if there is
 // none. libp2p dials only a peer that it expects, and names the actual one when it refuses.
 func (s *search) whoIsAt(addr multiaddr.Multiaddr) peer.ID {
-	ctx, cancel := context.WithTimeout(s.ctx, s.cfg.DialTimeout)
+	ctx, cancel := context.WithTimeout(s.ctx, s.host.cfg.DialTimeout)
 	defer cancel()
-	transport := s.h.Network().(*swarm.Swarm).TransportForDialing(addr)
+	transport := s.host.h.Network().(*swarm.Swarm).TransportForDialing(addr)
 	if transport == nil {
 		return ""
 	}

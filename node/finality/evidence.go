@@ -26,7 +26,7 @@ func (s *Service) Evidence(ctx context.Context, chain []byte, view func(func(mac
 	if s.cfg.Off {
 		return chain, nil
 	}
-	e := &exporter{Service: s, signed: &evidence.Signed{Keys: []evidence.Key{}}}
+	e := &exporter{service: s, signed: &evidence.Signed{Keys: []evidence.Key{}}}
 	if err := view(func(tx machine.Tx) error { return e.read(tx, chain) }); err != nil {
 		return nil, err
 	}
@@ -51,7 +51,7 @@ func (s *Service) Evidence(ctx context.Context, chain []byte, view func(func(mac
 
 // exporter gathers what proves one chain.
 type exporter struct {
-	*Service
+	service  *Service
 	account  *deliberatic.Account
 	decided  uint64   // leaf
 	outcomes []uint64 // leaves
@@ -68,7 +68,7 @@ func (e *exporter) read(tx machine.Tx, text []byte) error {
 	if e.account, err = deliberatic.ReadChain(chain); err != nil {
 		return err
 	}
-	own, now, err := e.cfg.FSM.View(tx, deliberatic.Name)
+	own, now, err := e.service.cfg.FSM.View(tx, deliberatic.Name)
 	if err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func (e *exporter) read(tx machine.Tx, text []byte) error {
 	}
 	times, err := deliberatic.OutcomeTimes(own, e.account.Round.ID)
 	if err == nil {
-		e.outcomes, err = findOutcomes(e.cfg.FSM, tx, e.account.Round.ID, e.decided, times)
+		e.outcomes, err = findOutcomes(e.service.cfg.FSM, tx, e.account.Round.ID, e.decided, times)
 	}
 	return err
 }
@@ -109,7 +109,7 @@ func (e *exporter) prove(tx machine.Tx) (err error) {
 	if err := e.restored(tx); err != nil {
 		return err
 	}
-	own, _, err := e.cfg.FSM.View(tx, registry.Name)
+	own, _, err := e.service.cfg.FSM.View(tx, registry.Name)
 	if err != nil {
 		return err
 	}
@@ -134,7 +134,7 @@ func (e *exporter) prove(tx machine.Tx) (err error) {
 }
 
 func (e *exporter) leaf(tx machine.Tx, index uint64) (evidence.Leaf, error) {
-	l, err := e.Service.leaf(tx, e.as(""), index, e.under.Head.Size, "")
+	l, err := e.service.leaf(tx, e.service.as(""), index, e.under.Head.Size, "")
 	return evidence.Leaf{Index: l.Index, Path: l.Path, Text: json.RawMessage(l.Text)}, err
 }
 

@@ -12,11 +12,11 @@ import (
 
 // restored adds to the export of a restored cluster what its genesis does not show.
 func (e *exporter) restored(tx machine.Tx) error {
-	backup, ok := e.cfg.Founded.Restored()
+	backup, ok := e.service.cfg.Founded.Restored()
 	if !ok {
 		return nil
 	}
-	own, _, err := e.cfg.FSM.View(tx, membership.Name)
+	own, _, err := e.service.cfg.FSM.View(tx, membership.Name)
 	if err != nil {
 		return err
 	}

@@ -75,22 +75,22 @@ func (o *options) operands(skip int) []value {
 
 // wrapping is a command that may run others.
 type wrapping struct {
-	*line
-	at frame
-	s  state
+	line *line
+	at   frame
+	s    state
 }
 
 // run adds a wrapped program.
 func (w wrapping) run(words []value, strange bool) {
 	if w.s.unsure = w.s.unsure || strange; len(words) > 0 {
-		w.program(words, w.at, w.s)
+		w.line.program(words, w.at, w.s)
 	}
 }
 
 // shell adds the commands of a script that a new shell of any kind runs.
 func (w wrapping) shell(script value, strange bool) {
 	w.s.unsure, w.at.posix, w.at.inFunction = w.s.unsure || strange, true, false
-	w.script(script, w.at, w.s.child())
+	w.line.script(script, w.at, w.s.child())
 }
 
 // systemDirs have the real timeout, env and bash. A program of such a name elsewhere may do anything.
@@ -169,7 +169,7 @@ func (w wrapping) env(args []value) (transparent bool) {
 func (w *wrapping) assignments(words []value) []value {
 	for ; len(words) > 0 && strings.Contains(words[0].text, "="); words = words[1:] {
 		name, text, _ := strings.Cut(words[0].text, "=")
-		w.s = w.exportFor(name, value{text: text, is: words[0].is}, w.at, w.s)
+		w.s = w.line.exportFor(name, value{text: text, is: words[0].is}, w.at, w.s)
 		w.s.unsure = w.s.unsure || words[0].splits || !syntax.ValidName(name)
 	}
 	return words
@@ -201,7 +201,7 @@ func (w wrapping) newShell(name string, args []value) (transparent bool) {
 	switch {
 	case strings.Contains(letters, "c"):
 		if len(args) > 0 {
-			w.script(args[0], at, s.withArguments(args[min(2, len(args)):]))
+			w.line.script(args[0], at, s.withArguments(args[min(2, len(args)):]))
 		}
 		return !strange
 	case len(args) > 0 && !strings.Contains(letters, "s"):
@@ -212,12 +212,12 @@ func (w wrapping) newShell(name string, args []value) (transparent bool) {
 			script.is = max(script.is, produced)
 		}
 		at.input, at.heredoc, at.piped, at.fed = nil, false, false, true
-		w.script(script, at, s.withArguments(args))
+		w.line.script(script, at, s.withArguments(args))
 		return !strange
 	case at.file != nil:
 		w.scriptFile(append([]value{*at.file}, args...), false)
 	default: // it runs whatever it is given
-		w.doubt("", at)
+		w.line.doubt("", at)
 	}
 	return false
 }

@@ -49,7 +49,7 @@ func readFind(c *call) {
 // expression follows find's expression. Its lists of globs say which names a file can have at some point in it,
 // and nil stands for any name.
 type expression struct {
-	*call
+	call    *call
 	words   []string   // the rest
 	acted   [][]string // the names at each action
 	deletes bool
@@ -92,9 +92,9 @@ func (e *expression) primary(word string, names []string) []string {
 	case among(word, findTexts):
 		e.next()
 	case among(word, findFiles):
-		e.Files = append(e.Files, e.next())
+		e.call.Files = append(e.call.Files, e.next())
 	case word == "-follow":
-		e.Follows = true
+		e.call.Follows = true
 	case among(word, "-print -print0 -printf"):
 		if e.acted = append(e.acted, names); word == "-printf" {
 			e.next()
@@ -106,11 +106,11 @@ func (e *expression) primary(word string, names []string) []string {
 			}
 			last = word
 		}
-		e.acted, e.Action = append(e.acted, names), nil
+		e.acted, e.call.Action = append(e.acted, names), nil
 	case word == "-delete":
-		e.acted, e.deletes, e.refused = append(e.acted, names), true, true
+		e.acted, e.deletes, e.call.refused = append(e.acted, names), true, true
 	default:
-		e.acted, e.Files, e.refused = append(e.acted, nil), append(e.Files, word), true
+		e.acted, e.call.Files, e.call.refused = append(e.acted, nil), append(e.call.Files, word), true
 	}
 	return names
 }

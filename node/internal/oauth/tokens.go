@@ -78,22 +78,22 @@ func clientHash(id string) string {
 
 // tokenStore implements oauth2.TokenStore and oauth2.AccessGenerate. Only codes are stored:
 // access and refresh tokens contain their claims, so there is nothing of them to remove.
-type tokenStore struct{ *Server }
+type tokenStore struct{ server *Server }
 
 func (t tokenStore) Create(_ context.Context, info oauth2.TokenInfo) error {
 	if info.GetCode() == "" {
 		return nil
 	}
-	return t.codes.add(info)
+	return t.server.codes.add(info)
 }
 
 func (t tokenStore) GetByCode(_ context.Context, code string) (oauth2.TokenInfo, error) {
-	return t.codes.take(code), nil
+	return t.server.codes.take(code), nil
 }
 
 // GetByRefresh names the requesting client. Token checks that the token is that client's.
 func (t tokenStore) GetByRefresh(ctx context.Context, refresh string) (oauth2.TokenInfo, error) {
-	if _, ok, err := t.sealer.open(refreshPrefix, refresh); !ok {
+	if _, ok, err := t.server.sealer.open(refreshPrefix, refresh); !ok {
 		return nil, err
 	}
 	return &models.Token{Refresh: refresh, ClientID: ctx.Value(clientKey{}).(string)}, nil
@@ -110,24 +110,24 @@ func (tokenStore) RemoveByRefresh(context.Context, string) error { return nil }
 
 // Token issues a pair of tokens, for a code or a refresh token that the library has accepted.
 func (t tokenStore) Token(ctx context.Context, req *oauth2.GenerateBasic, _ bool) (access, refresh string, err error) {
-	issue := t.begin
+	issue := t.server.begin
 	if req.TokenInfo.GetRefresh() != "" {
-		issue = t.rotate
+		issue = t.server.rotate
 	}
 	c, end, err := issue(ctx, req)
 	if err != nil {
 		return "", "", err
 	}
-	if refresh, err = t.sealer.seal(refreshPrefix, c); err != nil {
+	if refresh, err = t.server.sealer.seal(refreshPrefix, c); err != nil {
 		return "", "", err
 	}
 	life := accessLife
 	if !end.IsZero() {
-		life = max(min(life, end.Sub(t.now())), time.Second)
+		life = max(min(life, end.Sub(t.server.now())), time.Second)
 	}
 	req.TokenInfo.SetAccessExpiresIn(life)
 	req.TokenInfo.SetScope(c.Scope)
-	c.Expires = t.now().Add(life).Unix()
-	access, err = t.sealer.seal(accessPrefix, c)
+	c.Expires = t.server.now().Add(life).Unix()
+	access, err = t.server.sealer.seal(accessPrefix, c)
 	return access, refresh, err
 }

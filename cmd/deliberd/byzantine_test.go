@@ -92,6 +92,7 @@ func TestOneHostileVoterStopsNobody(t *testing.T) {
 	ps, evil := l.besieged()
 	honest := ps[:3]
 	l.agents("ops-a", ps[0], "ada", "ben", "cyd")
+	l.liftQuotas(ps[0], "ada", "ben", "cyd")
 	st, err := status(evil.proc)
 	if err != nil {
 		t.Fatal(err)
@@ -151,6 +152,20 @@ func TestALeaderThatForksTheLogIsReplacedAndNoForkIsAttested(t *testing.T) {
 			}
 			return err
 		})
+	}
+}
+
+// liftQuotas lets agents of ops-a write without a pause for a whole siege. At the default quota they last a few minutes.
+func (l *lab) liftQuotas(p *proc, agents ...string) {
+	l.Helper()
+	lift := func(operator, principal string) {
+		l.do(l.as(operator, p, "agent", "quota", principal, "--actions", "100000000", "--bytes", "100000000000")...)
+	}
+	for _, operator := range []string{"ops-a", "ops-b", "ops-c"} { // an operator's own quota needs a majority
+		lift(operator, "ops-a")
+	}
+	for _, agent := range agents {
+		lift("ops-a", agent)
 	}
 }
 

@@ -1,7 +1,9 @@
 """What a worker and its policy get of a call's arguments."""
 
+import copy
 import enum
 import json
+import operator
 import re
 import subprocess
 import sys
@@ -78,10 +80,23 @@ def test_no_way_to_read_a_dict_gives_a_stand_in():
     arguments = collect(CASES[0]["shown"], {})
     readers = [dict, json.dumps, lambda a: dict(**a), lambda a: {} | a, lambda a: [*a.values()], lambda a: a.popitem()]
     readers += [lambda a: a.get("a"), lambda a: a.pop("a"), lambda a: a.setdefault("a"), lambda a: a.copy()["a"]]
+    readers += [lambda a: copy.copy(a)["a"], lambda a: copy.deepcopy(a)["a"]]
     for read in readers:
         with pytest.raises(InputError, match=r"missing_value.*handle\.supply"):
             read(arguments)
     assert "a" in arguments and arguments | {"a": "mine"} == {"a": "mine", "b": 1}
+
+
+def test_no_way_to_read_a_list_gives_a_stand_in():
+    items = collect(CASES[1]["shown"], {})["b"]
+    readers = [list, tuple, sorted, json.dumps, lambda a: print(*a), lambda a: [*reversed(a)], lambda a: a.pop()]
+    readers += [lambda a: a[1], lambda a: a[1:][0], lambda a: a.copy()[1], lambda a: copy.deepcopy(a)[1]]
+    readers += [lambda a: a.__add__([]), lambda a: operator.add([], a), lambda a: a * 2, lambda a: 2 * a]
+    readers += [lambda a: 2 in a, lambda a: a.index(2), lambda a: a.count(2), lambda a: a == [1, 2], lambda a: a != [1, 2]]
+    for read in readers:
+        with pytest.raises(InputError, match=r"missing_value.*handle\.supply"):
+            read(items)
+    assert (len(items), items[0], items[:1]) == (2, 1, [1])
 
 
 def test_a_worker_supplies_what_the_log_does_not_have(collected):

@@ -6,9 +6,10 @@ Only the reading of such a value is refused, so that a worker can use the other 
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterator, Mapping, MutableMapping
+from collections.abc import Callable, Iterator, Mapping, MutableMapping, Sequence
+from copy import deepcopy
 from dataclasses import dataclass, field
-from typing import Any, NoReturn
+from typing import Any, NoReturn, SupportsIndex
 
 from ._described import field_of, own_arguments
 from ._errors import InputError
@@ -30,9 +31,10 @@ def collect(shown: Json, supplied: Json, rebuild: Rebuild = lambda value, _: val
             value = _mapping({name: read(item, types.at(name), argument) for name, item in value.items()})
         elif isinstance(value, list):
             every = types.parts.get("*")
-            value = [read(item, every or types.at(str(index)), argument) for index, item in enumerate(value)]
-            if any(isinstance(item, _Missing) for item in value):
-                return _Missing(argument)
+            items = [read(item, every or types.at(str(index)), argument) for index, item in enumerate(value)]
+            if types.kind not in ("", "tuple") and any(isinstance(item, _Missing | _PartialList) for item in items):
+                return _Missing(argument)  # a set or a mapping cannot be rebuilt without all its items
+            value = _sequence(items)
         return rebuild(value, types.kind) if types.kind else value
 
     arguments = own_arguments(shown)
@@ -114,8 +116,66 @@ class Partial(dict[str, Any]):
     def copy(self) -> dict[str, Any]:
         return _mapping(dict(super().items()))
 
+    __copy__ = copy
+
+    def __deepcopy__(self, memo: dict[int, Any]) -> dict[str, Any]:
+        return _mapping(deepcopy(dict(super().items()), memo))
+
+    def __repr__(self) -> str:  # without it, pprint would read the values
+        return super().__repr__()
+
     def known(self) -> dict[str, Any]:
         return {name: value for name, value in super().items() if not isinstance(value, _Missing)}
+
+
+class _PartialList(list[Any]):
+    """A list with missing items. Each way to read an item leads through __getitem__."""
+
+    __iter__, __reversed__ = Sequence.__iter__, Sequence.__reversed__
+    __contains__, index, count = Sequence.__contains__, Sequence.index, Sequence.count  # type: ignore[assignment]
+
+    def __getitem__(self, at: Any) -> Any:
+        if isinstance(at, slice):
+            return _sequence(super().__getitem__(at))
+        item = super().__getitem__(at)
+        return item.refuse() if isinstance(item, _Missing) else item
+
+    def __eq__(self, other: object) -> bool:
+        return list(self) == other
+
+    def __ne__(self, other: object) -> bool:
+        return list(self) != other
+
+    def __add__(self, other: list[Any]) -> list[Any]:
+        return [*self, *other]
+
+    def __radd__(self, other: list[Any]) -> list[Any]:
+        return [*other, *self]
+
+    def __mul__(self, times: SupportsIndex) -> list[Any]:
+        return list(self) * times
+
+    __rmul__ = __mul__
+
+    def pop(self, at: SupportsIndex = -1) -> Any:
+        item = self[at]
+        del self[at]
+        return item
+
+    def copy(self) -> list[Any]:
+        return _sequence(super().copy())
+
+    __copy__ = copy
+
+    def __deepcopy__(self, memo: dict[int, Any]) -> list[Any]:
+        return _sequence(deepcopy(super().copy(), memo))
+
+    def __repr__(self) -> str:  # without it, pprint would read the items
+        return super().__repr__()
+
+
+def _sequence(items: list[Any]) -> list[Any]:
+    return _PartialList(items) if any(isinstance(item, _Missing) for item in items) else items
 
 
 def _mapping(fields: dict[str, Any]) -> dict[str, Any]:

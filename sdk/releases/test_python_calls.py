@@ -140,6 +140,45 @@ def test_an_object_with_a_lock_runs_once_across_an_upgrade(node: Cluster, progra
     assert (new(call("open")), len(answer(node)), new(call("open"))) == ("undecided", 1, "ran")
 
 
+@pytest.mark.parametrize(
+    "call",
+    [
+        "call('secret ID', close, {})",
+        "call('method ID', Shop(id=7).close, [{}])",
+        "call('context ID', close, context=[{}])",
+        "approve('secret ID', {})",
+    ],
+)
+def test_a_secret_wrapper_runs_once_across_an_upgrade(node: Cluster, programs: Programs, call: str) -> None:
+    old, new = programs("0.5.0"), programs("today")
+    used, opened = (call.replace("ID", id).format("Wrapped(user='ann', value='a')") for id in ("used", "open"))
+    ran, repeated = ("ran", "already_started") if call.startswith("call") else ([True, None], [False, "ran"])
+    assert (old(used), old(opened), len(answer(node)), old(used)) == ("undecided", "undecided", 2, ran)
+    assert (new(used), new(opened)) == (repeated, "undecided")  # 0.5.0 has not bound the user
+    assert [shown["$earlier"][0]["status"] for shown in answer(node)] == ["withdrawn"]
+    assert (new(opened.replace("ann", "eve")), new(opened), new(opened)) == ("other_call", ran, repeated)
+
+
+def test_a_request_does_not_return_an_approval_of_0_5_0_for_a_secret_wrapper(node: Cluster, programs: Programs) -> None:
+    old, new = programs("0.5.0"), programs("today")
+    call = "request('wrapped', Wrapped(user='ann', value={!r}))".format
+    assert (old(call("a")), len(answer(node))) == ("pending", 1)
+    assert (new(call("b")), new(call("a")), len(answer(node)), new(call("a"))) == ("other_call", "pending", 1, "approved")
+
+
+@pytest.mark.parametrize("sdk", ["0.5.0", "today"])
+@pytest.mark.parametrize(
+    ("read", "result"),
+    [
+        ("copied_user", ["root", "root", True]),
+        ("lambda a: [len(a['argv']), a['argv'][0], a['argv'][2:]]", [3, "login", ["-v"]]),
+    ],
+)
+def test_a_worker_reads_what_is_beside_a_secret(node: Cluster, programs: Programs, sdk: str, read: str, result: object) -> None:
+    with node.voting(kim="yes"):
+        assert programs(sdk)(f"work({sdk + read!r}, {read})") == result
+
+
 def test_an_approval_for_a_receiver_that_0_5_0_has_hidden_runs_no_other(node: Cluster, programs: Programs) -> None:
     old, new = programs("0.5.0"), programs("today")
     call = "call('large {}', Shop(id={}, **{{f'n{{n}}': n for n in range(40)}}).close)".format

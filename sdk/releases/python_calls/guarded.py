@@ -1,11 +1,15 @@
 """Programs for release 0.5.0, which run before and after an upgrade."""
 
+import copy
+import pprint
 import threading
 from dataclasses import dataclass, field
 from pathlib import Path
 
 import scripted
 from of_0_4_0 import PAY, RULES, client, step
+
+import deliberd
 
 
 class Shop:
@@ -61,6 +65,25 @@ def approve(call_id, x, **rule):
     if decision:
         client.report(decision, "ran")
     return [decision.approved, decision.result]
+
+
+def request(id, x):
+    return client.request("close", {"x": x}, id=id, approvers=["kim"]).status
+
+
+def work(id, read):
+    """Neither the policy nor the worker uses a secret."""
+
+    def policy(call):
+        return {"approvers": ["lee" if call.arguments["argv"][0] == "rm" else "kim"]}
+
+    arguments = {"user": "root", "password": deliberd.Secret("a"), "argv": ["login", deliberd.Secret("b"), "-v"]}
+    client.request("login", arguments, id=id, approvers=["kim"]).wait()
+    return client.get_request(id, policy).run(lambda handle: read(handle.arguments))
+
+
+def copied_user(arguments):
+    return [copy.copy(arguments)["user"], copy.deepcopy(arguments)["user"], "root" in pprint.pformat(arguments, width=9)]
 
 
 def pay(cents: int) -> str:

@@ -35,10 +35,16 @@ async def approve(
     described, server = describe_call(session, tool, arguments, rule), rule.get("server", session.identity.id)
     if call_id is None:
         return await obtain(session, described, rule, id=id, wait=wait)
+    former = described.former_forms()
     if described.held or "instance" in described.arguments.get("$types", {}).values():
         with suppress(Exception):  # release 0.5.0 has then failed too, or has left no request that could be found
-            id = lenient_id(call_id, describe_call(session, tool, arguments, rule, reading=FormerReader), server)
-    if id is None or not await load_if_supported(session, id):
+            whole = describe_call(session, tool, arguments, rule, reading=FormerReader)
+            former = [whole, *whole.former_forms()]
+    for form in former:
+        id = lenient_id(call_id, form, server)
+        if await load_if_supported(session, id):
+            break
+    else:
         described = described.with_state()
         id = lenient_id(call_id, described, server)
     return await obtain(session, described, rule, id=id, lenient=True, renew=True, wait=wait)

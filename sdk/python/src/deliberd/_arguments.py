@@ -98,14 +98,20 @@ def describe(
         state.add_unnamed(unnamed)
     key = Key(identity._secrets_key, server, tool)
     writer = Writer(key, secrets, exact)
-    shown, types = writer.call(fields, plain=("$function", "$self", "$context", "$thread"))
-    content = canonical(shown | ({"$types": types} if types else {}))
+    shown = _written(fields, writer)
+    former = [_written(fields, Writer(key, secrets, exact, name)) for name in sorted(reader.secret_names)]
     subject = f"{tool} ({function.name})" if function else tool
     _warn(subject, _UNBOUND, {*unbound, *reader.unbound, *state.unbound})
     _warn(subject, _QUIET, {name for name in reader.quiet if not Names(secrets).match(name.rpartition(".")[2])})
     unseen, held = hash_of(writer.unseen) if writer.unseen else "", state.hashes(key, function.code if function else "")
     alias = _alias(fields["$self"], Writer(key, secrets, exact)) if by_id else None
-    return Described(tool, json.loads(content), unseen, held=held, receiver_by_id=by_id, receiver_alias=alias)
+    return Described(tool, shown, unseen, held=held, receiver_by_id=by_id, receiver_alias=alias, former_arguments=former)
+
+
+def _written(fields: dict[str, Form], writer: Writer) -> dict[str, Any]:
+    shown, types = writer.call(fields, plain=("$function", "$self", "$context", "$thread"))
+    arguments: dict[str, Any] = json.loads(canonical(shown | ({"$types": types} if types else {})))
+    return arguments
 
 
 def _alias(receiver: Form, writer: Writer) -> Written | None:

@@ -32,7 +32,9 @@ class Question:
         names = _names(session, described.tool, rule)
         self.call: dict[str, Any] = {"type": "tool_call", **names, "arguments": described.arguments}
         self.key = key_of(described, names["server"])
-        self._described = described
+        self.described = described
+        self.is_partly_bound = False
+        """Whether `recognize` has taken on a form that binds only the secret of a wrapper."""
         may_vary = rule.get("may_vary")
         self.scope = scope_of(described, True if may_vary is None else may_vary) if offers_standing(rule) else None
         # The cluster checks neither of these two, so a release could end the only round that can meet them.
@@ -45,8 +47,11 @@ class Question:
             return
         ours, handles = (key_of(Described(call["tool"], asked, unseen), server) for unseen in (self.unseen, ""))
         corrected = key == handles and EARLIER in call["arguments"]
-        if is_same_call(self._described, asked, same_unseen=key == ours, corrected=corrected):
-            self.call["arguments"], self.key = asked, key
+        for form in self.described, *self.described.former_forms():
+            if is_same_call(form, asked, same_unseen=key == ours, corrected=corrected):
+                self.call["arguments"], self.key = asked, key
+                self.is_partly_bound = form is not self.described
+                return
 
     def requirement(self, call_sha256: str) -> Requirement:
         return requirement_of(self.rule, self.terms, call_sha256)

@@ -46,7 +46,10 @@ class Tracked:
 
     @classmethod
     async def open(cls, question: Question, request_id: str) -> Tracked:
-        return cls(question.session, await find_or_ask(question, check_id(request_id)), question.rule, question)
+        request = cls(question.session, await find_or_ask(question, check_id(request_id)), question.rule, question)
+        if question.is_partly_bound and request.fields.unused:  # its approval may be for another call
+            return await request.ask_again(Question(question.session, question.described, question.rule))
+        return request
 
     @classmethod
     async def get(cls, session: Session, request_id: str, policy: Policy | None = None) -> Tracked:

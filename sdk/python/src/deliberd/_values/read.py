@@ -89,6 +89,8 @@ class Reader:
         """What the forms leave out."""
         self.quiet: list[str] = []
         """The fields that are hidden only because they have repr=False."""
+        self.secret_names: set[str] = set()
+        """The names in the `texts` of the forms."""
 
     def argument(self, value: object) -> Form:
         """Raises TooLarge."""
@@ -235,6 +237,10 @@ class Reader:
             form = self._native(value) if has_native_state(type(value)) else self._object(value)
         wrapper = "Secret" if type(value) is Secret else name_of(type(value))
         form.hidden, form.wrapper = True, f"{wrapper}({form.wrapper})" if form.wrapper else wrapper
+        if len(stored) > 1:
+            texts = self._each({name: item for name, item in fields_of(value).items() if type(item) in (str, bytes)})
+            form.texts = {name: dataclasses.replace(text, hidden=True, wrapper=wrapper) for name, text in texts.items()}
+            self.secret_names.update(texts)
         return form
 
     def _member(self, member: enum.Enum) -> Form:

@@ -73,7 +73,7 @@ func (a *app) consultManual(topic []string, unknown cli.UnknownTopic) error {
 	}
 	mistypedSubcommand := unknown.Parent.HasParent() && cli.ResemblesSubcommand(unknown.Parent, unknown.Word)
 	if !mistypedSubcommand {
-		found.Hits, found.Total = m.Search(found.Query, maxHits)
+		found.Results = m.Search(found.Query, maxHits)
 	}
 	if found.Total > 0 {
 		return a.Show(found, found.print)
@@ -119,18 +119,21 @@ func (a *app) showTopics(m *manual.Manual) error {
 
 // searchResult is what `help WORD...` has found.
 type searchResult struct {
-	Kind     string       `json:"kind"`
-	Query    string       `json:"query"`
-	Commands []string     `json:"commands"` // those that explain the commands that resemble the query
-	Hits     []manual.Hit `json:"hits"`
-	Total    int          `json:"total"`
+	Kind     string   `json:"kind"`
+	Query    string   `json:"query"`
+	Commands []string `json:"commands"` // those that explain the commands that resemble the query
+	manual.Results
 }
 
 func (r searchResult) print(w io.Writer) {
 	if len(r.Commands) > 0 {
 		fmt.Fprintf(w, "If you mean a command: %s\n\n", strings.Join(r.Commands, ", or "))
 	}
-	fmt.Fprintf(w, "Found %q in %s of the manual", cli.Line(r.Query, 80), cli.Counted(r.Total, "section"))
+	what := fmt.Sprintf("%q", cli.Line(r.Query, 80))
+	if r.Partial {
+		what = "only a part of " + what
+	}
+	fmt.Fprintf(w, "Found %s in %s of the manual", what, cli.Counted(r.Total, "section"))
 	if r.Total > len(r.Hits) {
 		fmt.Fprintf(w, "; these are the best %d", len(r.Hits))
 	}

@@ -89,29 +89,36 @@ func TestATopicHasSeveralSpellings(t *testing.T) {
 	}
 }
 
-func TestTheSearchNeedsAllWordsAndRanksHeadingsFirst(t *testing.T) {
+func TestTheSearchPrefersAllWordsAndRanksHeadingsFirst(t *testing.T) {
 	m := small(t, sample)
 	for query, want := range map[string]string{
 		"quorum":                  "reference/votes#quorum guide/votes voting",
 		"how is a POLICY counted": "guide/votes",
-		"quorum deadline":         "",
+		"xyzzy":                   "",
 		"?":                       "",
 	} {
-		hits, total := m.Search(query, 10)
+		found := m.Search(query, 10)
 		var got []string
-		for _, hit := range hits {
+		for _, hit := range found.Hits {
 			got = append(got, hit.Topic)
 		}
-		if strings.Join(got, " ") != want || total != len(got) {
-			t.Errorf("%q finds %q of %d, want %q", query, got, total, want)
+		if strings.Join(got, " ") != want || found.Total != len(got) || found.Partial && want != "" {
+			t.Errorf("%q finds %+v, want %q", query, found, want)
 		}
+	}
+}
+
+func TestIfNoSectionHasAllWordsTheSearchFindsThoseWithTheMost(t *testing.T) {
+	found := small(t, sample).Search("how is a policy counted, xyzzy or quorum", 10)
+	if !found.Partial || found.Total != 1 || found.Hits[0].Topic != "guide/votes" {
+		t.Errorf("found %+v", found)
 	}
 }
 
 func TestATermOfTheGlossaryFindsItsDefinition(t *testing.T) {
 	m := Open(nil)
 	for _, term := range []string{"f", "attested", "signed checkpoint"} {
-		hits, _ := m.Search(term, 2)
+		hits := m.Search(term, 2).Hits
 		if !slices.ContainsFunc(hits, func(hit Hit) bool { return strings.HasPrefix(hit.Excerpt, term+": ") }) {
 			t.Errorf("%q finds %+v", term, hits)
 		}
@@ -160,8 +167,7 @@ func FuzzAnyPageCanBePrintedAndSearched(f *testing.F) {
 			t.Error("the page is not found")
 		}
 		m.Find(topic, 40)
-		hits, _ := m.Search(topic, 10)
-		for _, hit := range hits {
+		for _, hit := range m.Search(topic, 10).Hits {
 			if _, ok := m.Find(hit.Topic, 40); !ok {
 				t.Errorf("the hit %s is no topic", hit.Topic)
 			}

@@ -23,7 +23,14 @@ const glossary = "guide/concepts"
 // fillers are the words of a question that say nothing about its subject.
 const fillers = " a an and are can do does for how i in is it my of on or the to what when where why with "
 
-// Hit is a page or a section that has all words of a query.
+// Results are the best sections for a query.
+type Results struct {
+	Hits    []Hit `json:"hits"`
+	Total   int   `json:"total"`   // sections that match as well, including those beyond the limit
+	Partial bool  `json:"partial"` // no section has all words
+}
+
+// Hit is a page or a section that has words of a query.
 type Hit struct {
 	Topic   string `json:"topic"`
 	Command string `json:"command"`
@@ -36,42 +43,41 @@ type match struct {
 	page    *Page
 	section int
 	worth   []float64
+	words   int // how many of the query's words it has
 	score   float64
 }
 
-// Search returns the sections that have all words of a query in any of their forms, best first. Rare words count more.
-// It returns at most limit hits, and how many there are.
-func (m *Manual) Search(query string, limit int) (hits []Hit, total int) {
+// Search finds the sections that have all words of a query in any of their forms, best first. Rare words count more.
+// A reader's words are often not the manual's, so if no section has them all, it finds those that have the most.
+func (m *Manual) Search(query string, limit int) (r Results) {
 	wanted := queryTerms(query)
-	if len(wanted) == 0 {
-		return nil, 0
-	}
 	var matches []match
-	sectionsWith, sections := make([]float64, len(wanted)), 0.0
+	sectionsWith, sections, most := make([]float64, len(wanted)), 0.0, 0
 	for _, p := range m.Pages {
 		for i := range p.sections() {
 			sections++
-			worth := weigh(p, i, wanted)
-			for t := range wanted {
-				if worth[t] > 0 {
+			found := match{page: p, section: i, worth: weigh(p, i, wanted)}
+			for t, worth := range found.worth {
+				if worth > 0 {
 					sectionsWith[t]++
+					found.words++
 				}
 			}
-			if !slices.Contains(worth, 0) {
-				matches = append(matches, match{page: p, section: i, worth: worth})
-			}
+			matches, most = append(matches, found), max(most, found.words)
 		}
 	}
+	matches = slices.DeleteFunc(matches, func(found match) bool { return found.words < max(most, 1) })
 	for i := range matches {
 		for t, worth := range matches[i].worth {
-			matches[i].score += worth * math.Log(1+sections/sectionsWith[t])
+			matches[i].score += worth * math.Log(1+sections/max(sectionsWith[t], 1))
 		}
 	}
 	slices.SortStableFunc(matches, func(a, b match) int { return cmp.Compare(b.score, a.score) })
 	for _, found := range matches[:min(limit, len(matches))] {
-		hits = append(hits, m.hit(found, wanted))
+		r.Hits = append(r.Hits, m.hit(found, wanted))
 	}
-	return hits, len(matches)
+	r.Total, r.Partial = len(matches), most < len(wanted)
+	return r
 }
 
 // weigh returns what each term is worth in a section.

@@ -54,7 +54,8 @@ command, its directory, the program's path and the context. The policy sees a ca
 the tool shell. No shell reads the command, and it runs at most once.
 
 Without --policy, the hook's policy applies. If no hook was installed, you approve each
-command on the local node, which a first run in a terminal creates.
+command on the local node, which a first run in a terminal creates. The policy's timeout,
+and not --timeout, says how long to wait for an answer.
 
 The exit code is the command's, or 128 plus the signal that ended it. If the command has
 not run, it is 77 for a denial, a rejection or no answer in time, 126 or 127 if the program

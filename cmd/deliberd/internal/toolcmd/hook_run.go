@@ -207,7 +207,8 @@ func (a *app) withGuard(ctx context.Context, o *GateOptions, f func(*gate.Gate) 
 	if _, err := a.readKinds(ctx, o); err != nil && o.inCluster() {
 		return err
 	} else if err != nil {
-		return cli.Advise(err, "the user must correct %s; `%s` tests it", o.Policy, a.checkCommand(o))
+		return cli.Advise(err, "the user must correct %s, or create it with `deliberd hook install`; `%s` tests it",
+			o.Policy, a.checkCommand(o))
 	}
 	var settings []string
 	if program, err := os.Executable(); err == nil {

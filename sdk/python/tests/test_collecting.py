@@ -17,6 +17,7 @@ from typing import NamedTuple
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
+import pydantic_core
 import pytest
 from pydantic import BaseModel
 
@@ -93,10 +94,18 @@ def test_no_way_to_read_a_list_gives_a_stand_in():
     readers += [lambda a: a[1], lambda a: a[1:][0], lambda a: a.copy()[1], lambda a: copy.deepcopy(a)[1]]
     readers += [lambda a: a.__add__([]), lambda a: operator.add([], a), lambda a: a * 2, lambda a: 2 * a]
     readers += [lambda a: 2 in a, lambda a: a.index(2), lambda a: a.count(2), lambda a: a == [1, 2], lambda a: a != [1, 2]]
+    readers += [lambda a: a.sort(key=str)]
     for read in readers:
         with pytest.raises(InputError, match=r"missing_value.*handle\.supply"):
             read(items)
     assert (len(items), items[0], items[:1]) == (2, 1, [1])
+
+
+def test_pydantic_writes_nothing_in_the_place_of_a_missing_value():
+    arguments = collect(CASES[1]["shown"], {})
+    for value in arguments, arguments["b"]:
+        with pytest.raises(pydantic_core.PydanticSerializationError):
+            pydantic_core.to_json(value)
 
 
 def test_a_worker_supplies_what_the_log_does_not_have(collected):

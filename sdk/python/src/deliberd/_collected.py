@@ -79,11 +79,17 @@ def _is_stand_in(value: Any, kind: str) -> bool:
     return "$instance" in value or value.keys() == {"size", "sha256"}
 
 
-@dataclass(frozen=True)
 class _Missing:
-    """Takes the stand-in's place, so that even code which reads a dict's storage directly finds no string there."""
+    """Takes the stand-in's place, so that even code which reads a dict's storage directly finds no string there.
 
-    argument: str
+    It is no dataclass, because serializers such as Pydantic's would write one as an object.
+    """
+
+    def __init__(self, argument: str) -> None:
+        self.argument = argument
+
+    def __repr__(self) -> str:
+        return f"<missing value of {self.argument!r}>"
 
     def refuse(self) -> NoReturn:
         message = f"the log has only a stand-in for a secret, bytes or an object in the argument {self.argument!r}"
@@ -161,6 +167,9 @@ class _PartialList(list[Any]):
         item = self[at]
         del self[at]
         return item
+
+    def sort(self, **options: Any) -> None:
+        self[:] = sorted(self, **options)
 
     def copy(self) -> list[Any]:
         return _sequence(super().copy())

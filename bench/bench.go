@@ -129,6 +129,9 @@
 //     node would have to keep refused and repeated actions in memory.
 //   - eight uncommitted entries on long links: The gain is 0.2 one-way delays in virtual time, and a loss on busy
 //     cores. One burst of expensive actions could get an honest leader replaced.
+//   - joining a client's concurrent calls into one batch: The gain is 15 to 25% more writes, but only for callers that
+//     share one Go client. A node runs a batch in sequence and responds once, so one slow call would hold up the others,
+//     unless clients and nodes negotiated streamed responses.
 //
 // # Profiles and Go benchmarks
 //

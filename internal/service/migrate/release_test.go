@@ -228,11 +228,22 @@ func (l *lab) runNew(nodes ...*member) []error {
 	var wg sync.WaitGroup
 	for i, m := range nodes {
 		wg.Go(func() {
-			m.now, errs[i] = node.Start(l.Ctx, node.Config{Dir: m.Data(), Listen: []string{m.Listen}, HTTP: m.HTTP, Logger: slog.New(slog.DiscardHandler)})
+			log := slog.New(slog.NewTextHandler(sameStates{l.t}, nil))
+			m.now, errs[i] = node.Start(l.Ctx, node.Config{Dir: m.Data(), Listen: []string{m.Listen}, HTTP: m.HTTP, Logger: log})
 		})
 	}
 	wg.Wait()
 	return errs
+}
+
+// sameStates is a node's log that fails the test if the voters' snapshots differ.
+type sameStates struct{ t *testing.T }
+
+func (s sameStates) Write(line []byte) (int, error) {
+	if strings.Contains(string(line), "another state") {
+		s.t.Errorf("a node logs %s", line)
+	}
+	return len(line), nil
 }
 
 func (l *lab) stop(nodes ...*member) {

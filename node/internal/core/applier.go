@@ -14,6 +14,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/arena"
 	"github.com/deliberd/deliberd/internal/base/sign"
 	"github.com/deliberd/deliberd/machine"
+	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/raftpath"
 )
 
@@ -97,12 +98,37 @@ func (a applier) Apply(tx machine.Tx, prepared any) (raftpath.Outcome, error) {
 		}
 		answers = append(answers, texts.Bytes(text))
 	}
-	outcome := raftpath.Outcome{Seq: out.Head.Seq, Stamp: out.Head.Stamp, Answers: answers, Settled: out.Settled, Events: out, Dump: out.Dump}
+	outcome := raftpath.Outcome{Seq: out.Head.Seq, Stamp: out.Head.Stamp, Answers: answers, Settled: out.Settled, Events: out}
+	if out.Dump {
+		if outcome.Dump, err = a.dumpsAlike(tx); err != nil {
+			return raftpath.Outcome{}, err
+		}
+	}
 	if out.Archived != nil {
 		outcome.BeforeStoring = a.archives.Stage(out.Archived)
 	}
 	outcome.Unpaid, outcome.Deferred = unpaidOf(out), out.Deferred
 	return outcome, nil
+}
+
+// dumpsAlike reports whether all voters' snapshots of this state are the same. Those of release 0.2.0 hold
+// another Raft position than those of later builds, and its voters keep signing them after the migration, so
+// they would dispute a new snapshot after the same entry. That release cannot run beside later ones: it has
+// applied no entry since the first announcement of a later build.
+func (a applier) dumpsAlike(tx machine.Tx) (bool, error) {
+	if a.f.Speaks() == membership.FSMVersion1 { // it never announces more, and needs snapshots too
+		return true, nil
+	}
+	if version, err := a.Version(tx); err != nil || version != membership.FSMVersion1 {
+		return err == nil, err
+	}
+	own, _, err := a.f.View(tx, membership.Name)
+	if err != nil {
+		return false, err
+	}
+	members, err := membership.Members(own)
+	later := func(m membership.Node) bool { return m.FSMVersion() > membership.FSMVersion1 }
+	return slices.ContainsFunc(members, later), err
 }
 
 func unpaidOf(out fsm.Outcome) map[int]error {

@@ -99,6 +99,15 @@ def test_no_way_to_read_a_list_gives_a_stand_in():
         with pytest.raises(InputError, match=r"missing_value.*handle\.supply"):
             read(items)
     assert (len(items), items[0], items[:1]) == (2, 1, [1])
+    assert items not in ([], None)
+    assert collect(CASES[1]["shown"], {}) == collect(CASES[1]["shown"], {})
+
+
+def test_a_policy_gets_no_list_in_the_place_of_a_tuple_with_a_secret():
+    shown = {"argv": ["git", "hidden:hmac-sha256:" + "0" * 64], "$types": {"/argv": "tuple"}}
+    assert collect(shown, {})["argv"][0] == "git"
+    with pytest.raises(InputError, match="missing_value"):
+        collect(shown, {}, lambda value, _: value)["argv"]
 
 
 def test_pydantic_writes_nothing_in_the_place_of_a_missing_value():

@@ -20,7 +20,7 @@ Rebuild = Callable[[Any, str], Any]
 """Makes a value from its JSON, whose parts are rebuilt already, and from its entry in $types."""
 
 
-def collect(shown: Json, supplied: Json, rebuild: Rebuild = lambda value, _: value) -> dict[str, Any]:
+def collect(shown: Json, supplied: Json, rebuild: Rebuild | None = None) -> dict[str, Any]:
     """The program's own arguments. Reading one that the log does not have raises InputError, unless it is supplied."""
     types = _Types.read(shown.get("$types", {}))
 
@@ -32,10 +32,11 @@ def collect(shown: Json, supplied: Json, rebuild: Rebuild = lambda value, _: val
         elif isinstance(value, list):
             every = types.parts.get("*")
             items = [read(item, every or types.at(str(index)), argument) for index, item in enumerate(value)]
-            if types.kind not in ("", "tuple") and any(isinstance(item, _Missing | _PartialList) for item in items):
-                return _Missing(argument)  # a set or a mapping cannot be rebuilt without all its items
+            stays_list = not types.kind or (types.kind == "tuple" and rebuild is None)
+            if not stays_list and any(isinstance(item, _Missing | _PartialList) for item in items):
+                return _Missing(argument)  # a tuple, a set or a mapping cannot be rebuilt without all its items
             value = _sequence(items)
-        return rebuild(value, types.kind) if types.kind else value
+        return rebuild(value, types.kind) if rebuild and types.kind else value
 
     arguments = own_arguments(shown)
     for name, value in arguments.items():
@@ -87,6 +88,12 @@ class _Missing:
 
     def __init__(self, argument: str) -> None:
         self.argument = argument
+
+    def __eq__(self, other: object) -> bool:
+        return isinstance(other, _Missing) and other.argument == self.argument
+
+    def __hash__(self) -> int:
+        return hash(self.argument)
 
     def __repr__(self) -> str:
         return f"<missing value of {self.argument!r}>"
@@ -147,10 +154,12 @@ class _PartialList(list[Any]):
         return item.refuse() if isinstance(item, _Missing) else item
 
     def __eq__(self, other: object) -> bool:
-        return list(self) == other
+        if isinstance(other, _PartialList):
+            return super().__eq__(other)
+        return isinstance(other, list) and len(self) == len(other) and list(self) == other
 
     def __ne__(self, other: object) -> bool:
-        return list(self) != other
+        return not self == other
 
     def __add__(self, other: list[Any]) -> list[Any]:
         return [*self, *other]

@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/fsm"
 )
 
@@ -34,7 +35,7 @@ func (w *world) changeKey() {
 }
 
 // backUp takes a backup, and a copy of the node's archive files. While an archive disk is faulty
-// the commands may refuse, but a backup that they acknowledge counts.
+// the commands may refuse, or warn that the backup lacks files. Any other backup that they acknowledge counts.
 func (w *world) backUp() {
 	m, small, compressed := pick(w, w.votersThat((*machine).works)), w.chance(4), w.chance(4)
 	name := w.newName("b")
@@ -45,8 +46,9 @@ func (w *world) backUp() {
 	if small {
 		b.archive, take, verify = files, append(take, "--without-archive"), append(verify, "--archive", files)
 	}
+	var taken clustercmd.BackupView
 	try := func() error {
-		if err := w.at(m, nil, take...); err != nil {
+		if err := w.at(m, &taken, take...); err != nil {
 			return err
 		}
 		w.copyFiles(m.archive.dir, files)
@@ -56,6 +58,9 @@ func (w *world) backUp() {
 		w.await("the backup is taken and verifies", try)
 	} else if err := try(); err != nil {
 		w.note("the backup is refused: %v", err)
+		return
+	} else if !small && len(taken.Needs) > 0 {
+		w.note("the backup warns that it lacks %s", taken.Needs)
 		return
 	}
 	if compressed {

@@ -152,7 +152,7 @@ func TestOnlyAMembersOwnLatestRecordOfThisClusterCounts(t *testing.T) {
 	}
 	const first, second = "/ip4/127.0.0.1/tcp/1", "/ip4/127.0.0.1/tcp/2"
 	a.book.records[a.h.ID()] = signedRecord{addressRecord: addressRecord{Seq: 1, Addrs: []string{first}}}
-	s := &search{Host: a.Host, Discovery: Discovery{Members: ids}}
+	s := &search{host: a.Host, Discovery: Discovery{Members: ids}}
 	for _, c := range []struct {
 		what     string
 		envelope []byte

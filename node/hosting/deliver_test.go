@@ -81,6 +81,13 @@ func (a *agent) called() int {
 	return a.calls
 }
 
+// messages are those that it has got so far.
+func (a *agent) messages() []coalition.Message {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return slices.Clone(a.got)
+}
+
 // seqs are the places of the events that it got, without repetitions.
 func (a *agent) seqs() (all []uint64) {
 	a.mu.Lock()
@@ -160,10 +167,10 @@ func TestAgentsGetWhatTheyMaySeeInOrder(t *testing.T) {
 	agents[1].waitFor(t, 1, 2, 3, 5, 6)
 	agents[1].mu.Lock()
 	defer agents[1].mu.Unlock()
-	if len(agents[1].got) != 5 {
-		t.Errorf("an agent that answers got %d events, some again", len(agents[1].got))
+	if len(agents[1].messages()) != 5 {
+		t.Errorf("an agent that answers got %d events, some again", len(agents[1].messages()))
 	}
-	for _, m := range agents[1].got {
+	for _, m := range agents[1].messages() {
 		if p, ok := m.Body().(coalition.Projection); ok && string(p.Payload) == `{"source":"chat"}` {
 			return
 		}
@@ -274,7 +281,7 @@ func TestAnAgentThatGetsOnIsNotUnreachable(t *testing.T) {
 func TestOnlyAResultAcknowledgesAnEvent(t *testing.T) {
 	_, agents, _ := mailed(t, time.Millisecond)
 	agents[0].waitFor(t, 1, 2, 3)
-	m := agents[0].got[0]
+	m := agents[0].messages()[0]
 	s := New(Config{Private: true})
 	for answer, taken := range map[string]bool{
 		`{"jsonrpc":"2.0","id":1,"result":{}}`:                    true,

@@ -58,14 +58,15 @@ func TestTheOperatorsStewardJudgesEachMessageBeforeItCounts(t *testing.T) {
 		t.Fatalf("a message to redact: %v", err)
 	}
 	agents[1].waitFor(t, 1, 2, 3, 4, done.Seq)
-	if last := agents[1].got[len(agents[1].got)-1]; strings.Contains(string(last.Text()), "confidential") {
+	got := agents[1].messages()
+	if last := got[len(got)-1]; strings.Contains(string(last.Text()), "confidential") {
 		t.Errorf("another member reads %s", last.Text())
 	}
 	rude := a2a.Event{Type: coalition.TypeNeed, Payload: []byte(`{"description":"something rude","requirements":[],"window":{"start":"2099-01-01T00:00:00Z","end":"2099-01-02T00:00:00Z"}}`)}
 	if a, err := n.Originate(t.Context(), members[0].Coalition(), rude); err != nil || !strings.Contains(string(a.Error), "steward_blocked") {
 		t.Errorf("the host is rude: %s %v", a.Error, err)
 	}
-	m, err := coalition.Read(agents[0].got[0].Text())
+	m, err := coalition.Read(agents[0].messages()[0].Text())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -165,12 +165,11 @@ func TestAgentsGetWhatTheyMaySeeInOrder(t *testing.T) {
 	say(t, members[1], coalition.Scope{Audience: coalition.Everybody})
 	agents[0].waitFor(t, 1, 2, 3, 4, 5, 6)
 	agents[1].waitFor(t, 1, 2, 3, 5, 6)
-	agents[1].mu.Lock()
-	defer agents[1].mu.Unlock()
-	if len(agents[1].messages()) != 5 {
-		t.Errorf("an agent that answers got %d events, some again", len(agents[1].messages()))
+	got := agents[1].messages()
+	if len(got) != 5 {
+		t.Errorf("an agent that answers got %d events, some again", len(got))
 	}
-	for _, m := range agents[1].messages() {
+	for _, m := range got {
 		if p, ok := m.Body().(coalition.Projection); ok && string(p.Payload) == `{"source":"chat"}` {
 			return
 		}

@@ -100,7 +100,14 @@ def test_no_way_to_read_a_list_gives_a_stand_in():
             read(items)
     assert (len(items), items[0], items[:1]) == (2, 1, [1])
     assert items not in ([], None)
-    assert collect(CASES[1]["shown"], {}) == collect(CASES[1]["shown"], {})
+
+
+def test_a_comparison_that_depends_on_a_secret_is_refused():
+    old, new = (f"hidden:hmac-sha256:{digit * 64}" for digit in "01")
+    pairs = collect({"lists": [["u", old], ["u", new]], "dicts": [{"pw": old}, {"pw": new}]}, {})
+    for one, other in *pairs.values(), (pairs["dicts"][0], {"pw": "x"}):
+        with pytest.raises(InputError, match="missing_value"):
+            operator.eq(one, other)
 
 
 def test_a_policy_gets_no_list_in_the_place_of_a_tuple_with_a_secret():
@@ -108,6 +115,8 @@ def test_a_policy_gets_no_list_in_the_place_of_a_tuple_with_a_secret():
     assert collect(shown, {})["argv"][0] == "git"
     with pytest.raises(InputError, match="missing_value"):
         collect(shown, {}, lambda value, _: value)["argv"]
+    with pytest.raises(InputError, match="missing_value"):
+        collect(shown | {"argv": ["git", shown["argv"]]}, {}, lambda value, _: value)["argv"]
 
 
 def test_pydantic_writes_nothing_in_the_place_of_a_missing_value():

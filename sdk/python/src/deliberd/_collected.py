@@ -90,10 +90,7 @@ class _Missing:
         self.argument = argument
 
     def __eq__(self, other: object) -> bool:
-        return isinstance(other, _Missing) and other.argument == self.argument
-
-    def __hash__(self) -> int:
-        return hash(self.argument)
+        self.refuse()  # either answer could be wrong
 
     def __repr__(self) -> str:
         return f"<missing value of {self.argument!r}>"
@@ -152,14 +149,6 @@ class _PartialList(list[Any]):
             return _sequence(super().__getitem__(at))
         item = super().__getitem__(at)
         return item.refuse() if isinstance(item, _Missing) else item
-
-    def __eq__(self, other: object) -> bool:
-        if isinstance(other, _PartialList):
-            return super().__eq__(other)
-        return isinstance(other, list) and len(self) == len(other) and list(self) == other
-
-    def __ne__(self, other: object) -> bool:
-        return not self == other
 
     def __add__(self, other: list[Any]) -> list[Any]:
         return [*self, *other]

@@ -136,6 +136,25 @@ func TestAnOwnersWithdrawalReachesTheRequestsOfItsAgent(t *testing.T) {
 	p.redeem(takeover.CodeRevoked, "dee")
 }
 
+func TestAnOwnerCanWithdrawAnApprovalInWhichItHadNoPart(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	expect(p.world, "", "op", registry.KindOwn, registry.Own{ID: "author", Owner: "ada"})
+	p.subject = p.open(pushFor("dee"))
+	p.vote("", "ben", p.subject, agora.Yes)
+	p.retract("", "ada")
+	p.body.Subject = p.subject
+	p.redeem(takeover.CodeRevoked, "dee")
+}
+
+func TestAnEndedApprovalNamesWhoeverHasWithdrawnItFirst(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	p.retract("", "ada")
+	view := expect(p.world, "", "author", takeover.KindRetract, takeover.TicketName{Subject: p.subject})
+	if !strings.HasPrefix(view.Why, "ada has withdrawn") {
+		t.Errorf("the approval is %+v", view)
+	}
+}
+
 func pushCall(id string) agora.ProposeBody {
 	call := callWith(pushFor("dee"))
 	call["id"] = id
@@ -256,4 +275,14 @@ func TestAnApproverStopsAPushAtMostOnceForEachOfItsUpdates(t *testing.T) {
 		p.retract("", "ada")
 	}
 	p.redeem("", "dee")
+}
+
+func TestARequesterWhoHasWithdrawnBeforeIsToldOfNoFinalYes(t *testing.T) {
+	p := newPushing(t, pushFor("dee"), "")
+	p.retract("", "author")
+	again := p.open(pushFor("dee"))
+	p.vote("", "ada", again, agora.Yes)
+	if view := p.read("author", string(takeover.QueryTicket), object{"subject": again}); view != `{"state":"open"}` {
+		t.Errorf("the approval is %s", view)
+	}
 }

@@ -113,6 +113,9 @@ func TestIfNoSectionHasAllWordsTheSearchFindsThoseWithTheMost(t *testing.T) {
 	if !found.Partial || found.Total != 1 || found.Hits[0].Topic != "guide/votes" {
 		t.Errorf("found %+v", found)
 	}
+	if found := small(t, sample).Search("xyzzy quorum", 1); found.Hits[0].Topic != "reference/votes#quorum" {
+		t.Errorf("a word that no section has changes the order: %+v", found)
+	}
 }
 
 func TestATermOfTheGlossaryFindsItsDefinition(t *testing.T) {

@@ -107,5 +107,5 @@ func (v raftView) Release()                { v.x.release() }
 func (v raftView) RoundTrip(followers int) time.Duration { return v.x.t.Trips.ToReach(followers) }
 
 func (v raftView) Apply(entry []byte) raft.ApplyFuture {
-	return v.x.r.Apply(entry, v.x.cfg.Timing.Heartbeat)
+	return failAfter(v.x.ended, v.x.r.Apply(entry, v.x.cfg.Timing.Heartbeat))
 }

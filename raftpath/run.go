@@ -74,6 +74,7 @@ type run struct {
 	disk  *raftlog.Disk
 	quit  chan struct{}
 	idle  chan struct{} // closed when nothing proposed here is under way any more
+	ended chan struct{} // closed when raft has shut down
 	wg    sync.WaitGroup
 	lead  *propose.Proposer
 	led   leadership
@@ -150,7 +151,8 @@ func (p *Path) startRaft(fresh bool) error {
 		return err
 	}
 	x := &run{runParts: p.runParts(), group: p.Group(), began: time.Now(), disk: d,
-		quit: make(chan struct{}), idle: make(chan struct{}), ready: make(chan struct{}), rests: make(chan rest)}
+		quit: make(chan struct{}), idle: make(chan struct{}), ended: make(chan struct{}),
+		ready: make(chan struct{}), rests: make(chan rest)}
 	x.led.heard = x.began
 	if x.led.fixed, err = d.StoredLeader(x.group.Leader != nil); err != nil {
 		return errors.Join(err, d.Close())
@@ -270,12 +272,13 @@ func (p *Path) stopRaft() error {
 		return nil
 	}
 	close(x.quit)
-	select { // raft forgets those who wait for entries it has handed to the state machine
+	select { // so that entries under way usually get their answers, instead of an unknown outcome
 	case <-x.idle:
 	case <-time.After(time.Second):
 	}
 	x.t.Shut()
 	err := x.r.Shutdown().Error()
+	close(x.ended)
 	x.wg.Wait()
 	return errors.Join(err, x.disk.Close())
 }

@@ -70,9 +70,25 @@ func (x *run) purgeLog(seq uint64) error {
 	}
 	index := at.Index - (at.Seq - seq) // Raft's own entries may lie between, so seq is not later
 	if x.disk.Anchors.Get().Index < index {
-		if err := x.r.Snapshot().Error(); err != nil {
+		if err := x.snapshotSoon(); err != nil {
 			return err
 		}
 	}
 	return x.disk.Purge(index)
+}
+
+// snapshotWait is how long a purge may hold up a reset to wait for Raft's snapshot.
+const snapshotWait = time.Second
+
+// snapshotSoon has Raft take a snapshot, and refuses if that takes long. The snapshot waits until the last delivered
+// entry is attested, which may need a reset, and a reset needs the lock that the caller holds.
+func (x *run) snapshotSoon() error {
+	taken := make(chan error, 1)
+	x.wg.Go(func() { taken <- x.r.Snapshot().Error() })
+	select {
+	case err := <-taken:
+		return err
+	case <-time.After(snapshotWait):
+		return wire.PurgeWaits("the last entries are not attested")
+	}
 }

@@ -39,6 +39,9 @@ func (b bucket) Get(k []byte) ([]byte, error) {
 	return append([]byte{}, v...), nil // a copy outlives a writer's next commit
 }
 
+// Put copies the value, because bbolt keeps the slice until it commits, and the caller may reuse it.
+func (b bucket) Put(k, v []byte) error { return b.Bucket.Put(k, append([]byte{}, v...)) }
+
 func (b bucket) Range(from, to []byte, f func(k, v []byte) (bool, error)) error {
 	c := b.Cursor()
 	for k, v := c.Seek(from); k != nil && (to == nil || bytes.Compare(k, to) < 0); k, v = c.Next() {
@@ -97,7 +100,7 @@ func (w *writer) Put(k, v []byte) error {
 		}
 	}
 	w.pending += len(k) + len(v)
-	return w.Bucket.Put(k, append([]byte{}, v...))
+	return w.bucket.Put(k, v)
 }
 
 // flush commits what has been written.

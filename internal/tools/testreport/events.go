@@ -45,6 +45,11 @@ func readEvents(r io.Reader, ended func(t test, action, output string)) error {
 		case "build-output":
 			ended(test{}, "fail", e.Output)
 		case "pass", "skip":
+			// go test credits a timeout's stack dump to the test that ended last.
+			if at := slices.IndexFunc(printed[e.test], isTimeout); at >= 0 && e.Test != "" {
+				whole := test{Package: e.Package}
+				printed[whole] = append(printed[whole], printed[e.test][at:]...)
+			}
 			end(e.test, e.Action)
 		case "fail":
 			for _, t := range slices.SortedFunc(maps.Keys(printed), compareTests) {
@@ -56,6 +61,8 @@ func readEvents(r io.Reader, ended func(t test, action, output string)) error {
 		}
 	}
 }
+
+func isTimeout(line string) bool { return strings.HasPrefix(line, "panic: test timed out") }
 
 func compareTests(a, b test) int { return strings.Compare(a.String(), b.String()) }
 

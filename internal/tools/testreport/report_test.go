@@ -53,6 +53,25 @@ func TestFollowPrintsResultsAndOnlyTheOutputOfFailures(t *testing.T) {
 	}
 }
 
+func TestATimeoutsStacksArePrintedAlthoughTheyFollowATestThatPassed(t *testing.T) {
+	const report = `
+{"Action":"output","Package":"a","Test":"TestHangs","Output":"=== CONT  TestHangs\n"}
+{"Action":"output","Package":"a","Test":"TestEnds","Output":"--- PASS: TestEnds (0.00s)\n"}
+{"Action":"output","Package":"a","Test":"TestEnds","Output":"panic: test timed out after 1s\n"}
+{"Action":"output","Package":"a","Test":"TestEnds","Output":"goroutine 7 [sleep]:\n"}
+{"Action":"pass","Package":"a","Test":"TestEnds"}
+{"Action":"output","Package":"a","Output":"FAIL a\n"}
+{"Action":"fail","Package":"a"}
+`
+	var got strings.Builder
+	if err := follow(&got, strings.NewReader(report)); err != nil {
+		t.Fatal(err)
+	}
+	if want := "=== CONT  TestHangs\npanic: test timed out after 1s\ngoroutine 7 [sleep]:\nFAIL a\n"; got.String() != want {
+		t.Errorf("got\n%swant\n%s", &got, want)
+	}
+}
+
 func TestASkipIsListedWithItsReasonUnlessAnotherReportRanTheTest(t *testing.T) {
 	var got strings.Builder
 	reports := []string{write(t, "quick.json", quickTier), write(t, "rest.json", failures), write(t, "sdk.xml", junit)}

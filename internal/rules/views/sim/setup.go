@@ -152,12 +152,20 @@ func (r *run) drawMembers() []*node {
 // drawLoad arranges overload, slow disks or an idle cluster under honest leaders. Byzantine
 // voters ask for resets all the time. A delay that exceeds the deadline takes f+1 resets
 // to double it, and f slow leaders are replaced in a minute.
+//
+// Voters wait a quarter of the deadline for the start of a view whose coordinator has led, and
+// that takes two writes. With slower disks, a reset that had a reason can be followed by others.
 func (r *run) drawLoad() {
+	untilDoubled := 3*quorum.F(r.plan.Nodes) + 3
 	switch busy := r.luck.Next(); r.luck.Below(4) {
 	case 0:
-		r.underLoad(load{lag: r.luck.Below(2 * patience), busy: busy, resets: 3*quorum.F(r.plan.Nodes) + 3}, 60*second, 2*second)
+		r.underLoad(load{lag: r.luck.Below(2 * patience), busy: busy, resets: untilDoubled}, 60*second, 2*second)
 	case 1:
-		r.underLoad(load{disk: r.luck.Below(second), busy: busy, resets: 1}, 30*second, 2*second)
+		slow := load{disk: r.luck.Below(second), busy: busy, resets: 1}
+		if 2*slow.disk > patience/4 {
+			slow.resets = untilDoubled
+		}
+		r.underLoad(slow, 30*second, 2*second)
 	default:
 		r.underLoad(load{}, 4*patience, 2*patience)
 	}

@@ -34,6 +34,14 @@ func TestTheSimulatedClockIsNoGroundForAReset(t *testing.T) {
 	}
 }
 
+// In this schedule a leader resigns, and each write to a disk takes 0.9 s, so the first starts come too late.
+func TestAResetOnSlowDisksEndsOnceTheDeadlineHasGrown(t *testing.T) {
+	t.Parallel()
+	if r := NewPlayer().Play(planOf(1798936160350), false); r.Violation != nil || r.Views < 3 {
+		t.Errorf("%d resets: %v", r.Views, r.Violation)
+	}
+}
+
 func TestASeedPlaysAlikeWhateverWasPlayedBefore(t *testing.T) {
 	t.Parallel()
 	pl := NewPlayer()

@@ -117,6 +117,7 @@ func TestOnlyWhatDependsOnTheUnknownIsOpaque(t *testing.T) {
 		`x=1; printf -v x 2; a $x`:         "?printf -v x 2; ?a 1",
 		`x='git push'; $x`:                 "?git push",
 		`x=a/b; c $x:h`:                    "?c '$x:h'",
+		"x=a/b; c $x:\\\nh":                "?c '$x:h'",
 		`cd "$(a)" && b`:                   "a; ?cd '$(a)'; ?b",
 		`a ..\`:                            "?a ..",
 		`a ^b; a b#; a =ls; a b=~/c; a .*`: "?a '^b'; ?a 'b#'; ?a '=ls'; ?a 'b=~/c'; ?a '.*'",
@@ -232,4 +233,23 @@ func TestAContinuationAtTheStartOfADocumentHidesNoCommand(t *testing.T) {
 	if !slices.ContainsFunc(parts, func(p Part) bool { return p.Opaque && slices.Contains(p.Words, "push") }) {
 		t.Errorf("no part has the push: %+v", parts)
 	}
+}
+
+func TestADelimiterAfterAnExpansionHidesNoCommand(t *testing.T) {
+	for _, opening := range []string{"<<END\n${x}END", "<<END\n$(a)END", "<<END\n`a`END", "<<END\n$((1))END", "<<-END\n$\tEND", "<<-END\n\t$x\tEND"} {
+		parts := shellParts("x=1; cat "+opening+"\necho '\nEND\ngit push\n#'", t.TempDir())
+		if !slices.ContainsFunc(parts, func(p Part) bool { return p.Opaque && slices.Contains(p.Words, "push") }) {
+			t.Errorf("after %q no part has the push: %+v", opening, parts)
+		}
+	}
+}
+
+func TestADocumentThatEndsAtAWholeLineIsFollowed(t *testing.T) {
+	expectParts(t, map[string]string{
+		"x=1; a <<E\n$x\nE":       "a <<1\n",
+		"a <<-E\n\tb\n\t\tE\nc":   "a <<b\n; c",
+		"a <<-'E'\n\tb\n\t\tE\nc": "a <<b\n; c",
+		"a <<E\nE\nc":             "a; c",
+		"a <<-E\n\tE\nc":          "a; c",
+	})
 }

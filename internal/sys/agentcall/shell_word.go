@@ -115,8 +115,18 @@ func (w *spelling) literal(text, escaped, rest string) {
 	}
 }
 
-// start is enough of a text to see its first two characters.
-func start(text string) string { return text[:min(len(text), 2*utf8.UTFMax)] }
+// start is enough of a text to see its first two characters. The shells skip continuations between them.
+func start(text string) string {
+	var first []byte
+	for text != "" && len(first) < 2*utf8.UTFMax {
+		if rest, continued := strings.CutPrefix(text, "\\\n"); continued {
+			text = rest
+		} else {
+			first, text = append(first, text[0]), text[1:]
+		}
+	}
+	return string(first)
+}
 
 var ansiEscapes = []string{`\\`, `\`, `\n`, "\n", `\t`, "\t", `\r`, "\r", `\'`, `'`, `\"`, `"`}
 

@@ -142,6 +142,12 @@ def test_a_worker_supplies_what_the_log_does_not_have(collected):
     assert "horse" not in again and "PASSWORD=x" not in again
 
 
+def test_a_correction_with_a_missing_item_says_how_to_supply_it(collected):
+    handle = collected({"argv": ["login", Secret("a")]})
+    with pytest.raises(InputError, match=r"missing_value.*handle\.supply"):
+        handle.ask_again({"argv": handle.arguments["argv"]}, **KIM)
+
+
 def test_a_correction_hides_what_was_hidden(collected):
     handle = collected({"user": "root", "password": "a", "cards": [{"pin": Secret(1)}]}, secrets=["password"])
     for user in "ada", "eve":

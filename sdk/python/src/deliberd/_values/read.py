@@ -168,6 +168,8 @@ class Reader:
             if replacement is NotImplemented and hasattr(cls, "__deliberd__"):
                 replacement = cls.__deliberd__(value)
         except Exception as error:
+            if isinstance(error, InputError) and error.code == "missing_value":  # a collected call lacks the value
+                raise
             message = f"the converter has raised {type(error).__name__} for a {name_of(cls)}"
             raise InputError(
                 "malformed", message, "return NotImplemented for the values that it does not know"

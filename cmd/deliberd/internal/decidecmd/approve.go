@@ -35,7 +35,7 @@ vote while the round is open. If you may veto the request, and have voted or can
 this command vetoes it; after your no, it does so only when you confirm that in a terminal.
 
 If the request is an approved push that its git server has not used, this withdraws your approval at once.
-If you then approve the same push again, that yes is final.
+If you then approve the same push again under the same rule, that yes is final.
 
 It takes the same IDs as "deliberd approve", and likewise asks first, unless you add --yes.
 

@@ -132,7 +132,7 @@ func parseScript(text string) (file *syntax.File, sure bool) {
 
 func readAlike(file *syntax.File, text string) bool {
 	isControl := func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' }
-	alike := !strings.ContainsFunc(text, isControl) && !splitToken.MatchString(text)
+	alike := !strings.ContainsFunc(text, isControl) && !splitToken.MatchString(text) && documentsAlike(file, frame{text: text})
 	syntax.Walk(file, func(node syntax.Node) bool {
 		if c, ok := node.(*syntax.Comment); ok && strings.HasSuffix(c.Text, "\\\n") {
 			alike = false // the parser continues the command on the next line, and shells do not

@@ -39,7 +39,7 @@ var (
 	}
 	prose = []string{
 		"a", "fix(api): x", " ", " ", "\n", "\n", "\t", "(", ")", "'", `"`, "`", `\`, "#", "$", "$x", "END", "1) ", "{", "}", ";",
-		"$(ok t0_)", "`ok t0_`", "\nok t0_\n", "${x}END",
+		"$(ok t0_)", "`ok t0_`", "\nok t0_\n", "${x}END", "${x:-\nEND\nok t0_\n}", "EN\\\nD",
 	}
 )
 
@@ -81,7 +81,8 @@ func (g *generator) document() string {
 	if g.IntN(3) > 0 {
 		return g.message()
 	}
-	return "{ " + g.tagged("reads") + g.pick(" <<'END'", " <<END", " <<-END", ` <<"END"`) + g.body() + "}"
+	rest := g.pick("", "", "", "", "", "; [[ a ]]", "; (ok t0_)", " && ok t0_") // of the operator's line
+	return "{ " + g.tagged("reads") + g.pick(" <<'END'", " <<END", " <<-END", ` <<"END"`) + rest + g.body() + "}"
 }
 
 func (g *generator) statement(depth int) string {

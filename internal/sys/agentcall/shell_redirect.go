@@ -26,7 +26,7 @@ func (l *line) redirections(n *syntax.Stmt, at frame, s state) (frame, state) {
 	for _, r := range n.Redirs {
 		s = l.prepare(r, outer, s)
 		if !portable(r, at) {
-			l.doubt(doubtful(r, at), at)
+			l.doubt(at.source(r.Word), at)
 			s = s.confused()
 		}
 		known := s
@@ -57,29 +57,6 @@ func (l *line) redirections(n *syntax.Stmt, at frame, s state) (frame, state) {
 	return at, s
 }
 
-// doubtful is the word of a redirection. If a continuation may end its here-document early, the commands in the
-// rest of that document follow. If the parser has ended it early, the rest of the script follows.
-func doubtful(r *syntax.Redirect, at frame) string {
-	word := at.source(r.Word)
-	if endsWithinLine(r, at) {
-		return word + at.after(r.Word)
-	}
-	if r.Hdoc != nil && strings.Contains(at.after(r.Word), "\\\n"+word+"\n") {
-		return word + "\n" + at.source(r.Hdoc)
-	}
-	return word
-}
-
-// endsWithinLine reports whether the parser has ended a here-document at a delimiter that follows
-// an expansion, as in ${x}END. The shells end it only at a whole line.
-func endsWithinLine(r *syntax.Redirect, at frame) bool {
-	if !r.ClosePos.IsValid() {
-		return false
-	}
-	before := at.text[:min(int(r.ClosePos.Offset()), len(at.text))]
-	return !strings.HasSuffix(strings.TrimRight(before, "\t"), "\n")
-}
-
 // portable reports whether the shells agree on the form of a redirection.
 func portable(r *syntax.Redirect, at frame) bool {
 	op, word := r.Op.String(), at.source(r.Word)
@@ -92,8 +69,7 @@ func portable(r *syntax.Redirect, at frame) bool {
 		if r.Hdoc != nil {
 			text = text[:max(0, len(text)-len(at.after(r.Hdoc)))]
 		}
-		joinsLines := !isQuoted(r, at) && strings.Contains(text, "\\\n")
-		return delimiter.MatchString(word) && !joinsLines && !endsWithinLine(r, at)
+		return isQuoted(r, at) || !strings.Contains(text, "\\\n")
 	case r.Op == syntax.DplIn || r.Op == syntax.DplOut:
 		return word == "-" || len(word) == 1 && isDigits(word) ||
 			r.Op == syntax.DplOut && r.N == nil && strings.ContainsAny(r.Word.Lit(), "/.")

@@ -227,29 +227,3 @@ func TestBracesInADeclarationMakeItsValueUnknown(t *testing.T) {
 		}
 	}
 }
-
-func TestAContinuationAtTheStartOfADocumentHidesNoCommand(t *testing.T) {
-	parts := shellParts("cat <<END\n\\\nEND\ngit push\nEND", t.TempDir())
-	if !slices.ContainsFunc(parts, func(p Part) bool { return p.Opaque && slices.Contains(p.Words, "push") }) {
-		t.Errorf("no part has the push: %+v", parts)
-	}
-}
-
-func TestADelimiterAfterAnExpansionHidesNoCommand(t *testing.T) {
-	for _, opening := range []string{"<<END\n${x}END", "<<END\n$(a)END", "<<END\n`a`END", "<<END\n$((1))END", "<<-END\n$\tEND", "<<-END\n\t$x\tEND"} {
-		parts := shellParts("x=1; cat "+opening+"\necho '\nEND\ngit push\n#'", t.TempDir())
-		if !slices.ContainsFunc(parts, func(p Part) bool { return p.Opaque && slices.Contains(p.Words, "push") }) {
-			t.Errorf("after %q no part has the push: %+v", opening, parts)
-		}
-	}
-}
-
-func TestADocumentThatEndsAtAWholeLineIsFollowed(t *testing.T) {
-	expectParts(t, map[string]string{
-		"x=1; a <<E\n$x\nE":       "a <<1\n",
-		"a <<-E\n\tb\n\t\tE\nc":   "a <<b\n; c",
-		"a <<-'E'\n\tb\n\t\tE\nc": "a <<b\n; c",
-		"a <<E\nE\nc":             "a; c",
-		"a <<-E\n\tE\nc":          "a; c",
-	})
-}

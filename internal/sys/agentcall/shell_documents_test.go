@@ -1,0 +1,57 @@
+package agentcall
+
+import (
+	"slices"
+	"testing"
+)
+
+// At least one of bash, dash and zsh pushes in each of these scripts.
+func TestADocumentWhoseBoundsTheParserMisplacesHidesNoCommand(t *testing.T) {
+	const hidden = "\necho '\nEND\ngit push\n#'"
+	for name, script := range map[string]string{
+		"a delimiter after a variable":        "x=1; cat <<END\n${x}END" + hidden,
+		"a delimiter after a substitution":    "cat <<END\n$(a)END" + hidden,
+		"a delimiter after backquotes":        "cat <<END\n`a`END" + hidden,
+		"a delimiter after a dollar and tab":  "cat <<-END\n$\tEND" + hidden,
+		"a delimiter within a default":        "x=1; cat <<END\n${x:-\nEND\ngit push\n}\nEND",
+		"a delimiter within a substitution":   "cat <<END\n$(echo '\nEND\ngit push\n')\nEND",
+		"a delimiter within another document": "cat <<END\n$(cat <<'X'\nEND\ngit push\nX\n)\nEND",
+		"a delimiter without the outer tabs":  "cat <<-END\n$(cat <<'X'\n\tX\ngit push\nX\n)\nEND",
+		"a delimiter after a continuation":    "cat <<END\n\\\nEND\ngit push\nEND",
+		"a continued delimiter":               "cat <<END\nEN\\\nD\ngit push\nEND",
+		"a delimiter with an escape":          "cat <<$'E\\x4eD'\nEND\ngit push\nE\\x4eD",
+		"a delimiter before a parenthesis":    "echo $(cat <<'END'\nEND); echo '\nEND\n); echo \"'; git push #\"",
+		"a test after the operator":           "cat <<'END'; [[ a ]]" + hidden,
+		"a subshell over several lines":       "cat <<'END'; (echo a\necho '\nEND\ngit push\n)\n#')\nEND",
+		"a substitution that ends first":      "echo \"$(cat <<'END')\"\ngit push\nEND",
+		"a second document in a substitution": "cat <<'A' && echo \"$(cat <<'B')\"\nB\nA\ngit push\nB",
+		"a script for eval":                   "eval 'cat <<END\n$(echo \"\nEND\ngit push\n\")\nEND'",
+	} {
+		parts := shellParts(script, t.TempDir())
+		if !slices.ContainsFunc(parts, func(p Part) bool { return p.Opaque && slices.Contains(p.Words, "push") }) {
+			t.Errorf("%s: no part has the push: %s", name, summary(parts, ""))
+		}
+	}
+}
+
+func TestDocumentsWithOrdinaryBoundsAreFollowed(t *testing.T) {
+	expectParts(t, map[string]string{
+		"x=1; a <<E\n$x\nE":               "a <<1\n",
+		"a <<-E\n\tb\n\t\tE\nc":           "a <<b\n; c",
+		"a <<-'E'\n\tb\n\t\tE\nc":         "a <<b\n; c",
+		"a <<E\nE\nc":                     "a; c",
+		"a <<-E\n\tE\nc":                  "a; c",
+		"a <<E\n\né\n\tE\nE)\nE\nc":       "a <<\né\n\tE\nE)\n; c",
+		"a <<'E' \\\n&& c\nb\\\nE":        "a <<b\\\n; c",
+		"a <<E && b <<E\n1\nE\n2\nE\nc":   "a <<1\n; b <<2\n; c",
+		"a <<E\n1\nE\nb <<E # c\n2\nE\nd": "a <<1\n; b <<2\n; d",
+	})
+}
+
+func TestAContinuedLineOfADocumentLeavesEarlierCommandsExact(t *testing.T) {
+	for _, p := range shellParts("a; cat <<E\nb \\\n\tgit push\nE", t.TempDir()) {
+		if slices.Contains(p.Words, "push") || p.Words[0] == "a" && p.Opaque {
+			t.Errorf("the text of a document has made the part %+v", p)
+		}
+	}
+}

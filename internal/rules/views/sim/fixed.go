@@ -80,8 +80,8 @@ func (r *run) restart(p *node, down int) {
 
 // unseats reports whether a reset that a node adopts is a mistake if no honest node has failed.
 func (r *run) unseats(p *node) bool {
-	if p.group == nil {
-		return true
+	if p.group == nil { // it has not begun the first view yet
+		return r.upgrade > 0 || p.epoch.members[signing.Coordinator(p.epoch.Voters, 0)].byzantine == nil
 	}
 	if p.fixed {
 		return p.group.coordinator().byzantine == nil

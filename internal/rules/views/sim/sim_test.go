@@ -42,6 +42,14 @@ func TestAResetOnSlowDisksEndsOnceTheDeadlineHasGrown(t *testing.T) {
 	}
 }
 
+// In this schedule the Byzantine first leader resigns before its successor has begun the first view.
+func TestReplacingAByzantineFirstLeaderIsNoMistake(t *testing.T) {
+	t.Parallel()
+	if r := NewPlayer().Play(planOf(1798937657980), false); r.Violation != nil || r.Views == 0 {
+		t.Errorf("%d resets: %v", r.Views, r.Violation)
+	}
+}
+
 func TestASeedPlaysAlikeWhateverWasPlayedBefore(t *testing.T) {
 	t.Parallel()
 	pl := NewPlayer()

@@ -87,7 +87,7 @@ func shellParts(text, dir string) []Part {
 
 // whole follows a line from its start.
 func (l *line) whole(text string, start state) {
-	file, sure := parseScript(text)
+	file, sure := parseScript(frame{text: text})
 	if sure && len(start.dirs) == 1 {
 		l.plain = l.plainDirs(file, frame{text: text}, start)
 	}
@@ -110,15 +110,15 @@ func unparsed(text string) Part {
 var splitToken = lazyregexp.New(`(\$[\w{(]*|[<>])\\\n|[&|(]\\\n[&|(>]`)
 
 // parseScript returns what can be read of a script, and whether the shells read it in the same way.
-func parseScript(text string) (file *syntax.File, sure bool) {
-	file = &syntax.File{}
+func parseScript(at frame) (file *syntax.File, sure bool) {
+	file, text := &syntax.File{}, at.text
 	if len(text) > maxLine {
 		return file, false
 	}
 	for _, language := range []syntax.LangVariant{syntax.LangBash, syntax.LangZsh} {
 		parser := syntax.NewParser(syntax.KeepComments(true), syntax.Variant(language))
 		if whole, err := parser.Parse(strings.NewReader(text), ""); err == nil {
-			return whole, language == syntax.LangBash && readAlike(whole, text)
+			return whole, language == syntax.LangBash && readAlike(whole, at)
 		}
 	}
 	for stmt, err := range syntax.NewParser().StmtsSeq(strings.NewReader(text)) { // bash runs those before the error
@@ -130,16 +130,19 @@ func parseScript(text string) (file *syntax.File, sure bool) {
 	return file, false
 }
 
-func readAlike(file *syntax.File, text string) bool {
+func readAlike(file *syntax.File, at frame) bool {
 	isControl := func(r rune) bool { return unicode.IsControl(r) && r != '\n' && r != '\t' }
-	alike := !strings.ContainsFunc(text, isControl) && !splitToken.MatchString(text) && documentsAlike(file, frame{text: text})
+	alike := !strings.ContainsFunc(at.text, isControl) && !splitToken.MatchString(at.text)
 	syntax.Walk(file, func(node syntax.Node) bool {
-		if c, ok := node.(*syntax.Comment); ok && strings.HasSuffix(c.Text, "\\\n") {
-			alike = false // the parser continues the command on the next line, and shells do not
+		switch n := node.(type) {
+		case *syntax.Comment: // the parser continues the command on the next line, and shells do not
+			alike = alike && !strings.HasSuffix(n.Text, "\\\n")
+		case *syntax.SglQuoted: // dash has no $'…', so it ends the quote at \'
+			alike = alike && !(at.posix && strings.Contains(n.Value, "'"))
 		}
 		return alike
 	})
-	return alike
+	return alike && documentsAlike(file, at) && shiftsAlike(file)
 }
 
 // script follows the text that a command hands to a shell.
@@ -147,7 +150,7 @@ func (l *line) script(text value, at frame, s state) outcome {
 	if at.text, at.depth, at.shared = text.text, at.depth+1, true; !l.spend(len(text.text)) {
 		return either(s)
 	}
-	file, sure := parseScript(text.text)
+	file, sure := parseScript(at)
 	return l.file(file, sure && text.is == exact, at, s)
 }
 

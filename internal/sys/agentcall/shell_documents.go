@@ -16,70 +16,110 @@ import (
 // continuation matches what some shell removes when it joins two lines of a document.
 var continuation = lazyregexp.New(`\\\n\t*`)
 
-// hereDocument is a redirection with << or <<-.
-type hereDocument struct {
-	*syntax.Redirect
-	substitution syntax.Node // the innermost one that holds the operator; nil: none
+// scope is a script, or a substitution in it. A shell reads the documents of each by themselves.
+type scope struct {
+	substitution syntax.Node // nil: the script
+	documents    []*syntax.Redirect
+	quotes       []syntax.Node // in which a line break does not begin a document
 }
 
 // documentsAlike reports whether the parser has given each here-document the lines that all shells give it.
 func documentsAlike(file *syntax.File, at frame) bool {
-	first, next := 0, 0 // where the documents of the latest line with an operator begin and end
-	for _, d := range hereDocuments(file) {
-		switch operator := int(d.OpPos.Offset()); {
-		case operator >= next:
-			first = endOfLine(at.text, int(d.Word.End().Offset()), true)
-			next = first
-		case operator >= first: // within another document, which may have removed its tabs
-			return false
+	script := &scope{}
+	return script.collect(file, at) && script.alike(at)
+}
+
+// collect finds the documents and quotes below a node, and checks the substitutions there.
+func (s *scope) collect(root syntax.Node, at frame) (alike bool) {
+	alike = true
+	syntax.Walk(root, func(node syntax.Node) bool {
+		switch n := node.(type) {
+		case *syntax.CmdSubst, *syntax.ProcSubst:
+			if n != root {
+				inner := &scope{substitution: n}
+				alike = alike && inner.collect(n, at) && inner.alike(at)
+				return false
+			}
+		case *syntax.SglQuoted:
+			s.quotes = append(s.quotes, n)
+		case *syntax.DblQuoted:
+			if !at.posix || !strings.Contains(at.source(n), "$(") { // dash may begin the document in the substitution
+				s.quotes = append(s.quotes, n)
+			}
+		case *syntax.Redirect:
+			if isDocument(n) {
+				s.documents = append(s.documents, n)
+				alike = alike && (n.Hdoc == nil || !hasDocument(n.Hdoc)) // the outer one may remove the tabs of the inner one
+				return false
+			}
+		}
+		return alike
+	})
+	return alike
+}
+
+func isDocument(r *syntax.Redirect) bool { return r.Op == syntax.Hdoc || r.Op == syntax.DashHdoc }
+
+func hasDocument(root syntax.Node) bool {
+	for node := range syntax.Preorder(root) {
+		if r, ok := node.(*syntax.Redirect); ok && isDocument(r) {
+			return true
+		}
+	}
+	return false
+}
+
+// alike checks the documents in the order of their operators. Those of one line follow that line one after another.
+func (s *scope) alike(at frame) bool {
+	slices.SortFunc(s.documents, func(a, b *syntax.Redirect) int { return cmp.Compare(a.OpPos.Offset(), b.OpPos.Offset()) })
+	slices.SortFunc(s.quotes, func(a, b syntax.Node) int { return cmp.Compare(a.Pos().Offset(), b.Pos().Offset()) })
+	next := 0
+	for _, r := range s.documents {
+		if int(r.OpPos.Offset()) >= next {
+			next = s.endOfCommands(int(r.Word.End().Offset()), at)
 		}
 		var alike bool
-		if next, alike = d.spans(next, at); !alike {
+		if next, alike = (hereDocument{r, s.substitution}).spans(next, at); !alike {
 			return false
 		}
 	}
 	return true
 }
 
-// hereDocuments lists those of a script in the order of their operators.
-func hereDocuments(file *syntax.File) (found []hereDocument) {
-	within := []syntax.Node{nil} // for each open node, the innermost substitution
-	syntax.Walk(file, func(node syntax.Node) bool {
-		substitution := within[len(within)-1]
-		switch n := node.(type) {
-		case nil:
-			within = within[:len(within)-1]
-			return true
-		case *syntax.CmdSubst, *syntax.ProcSubst:
-			substitution = n
-		case *syntax.Redirect:
-			if n.Op == syntax.Hdoc || n.Op == syntax.DashHdoc {
-				found = append(found, hereDocument{n, substitution})
-			}
+// endOfCommands is the offset after the next line break that is neither quoted nor escaped. It uses up the earlier quotes.
+func (s *scope) endOfCommands(from int, at frame) int {
+	end := endOfLine(at.text, from, true)
+	for ; len(s.quotes) > 0 && int(s.quotes[0].Pos().Offset()) < end; s.quotes = s.quotes[1:] {
+		opened, closed := int(s.quotes[0].Pos().Offset()), int(s.quotes[0].End().Offset())
+		if opened >= from && closed >= end {
+			end = endOfLine(at.text, closed, true)
 		}
-		within = append(within, substitution)
-		return true
-	})
-	slices.SortFunc(found, func(a, b hereDocument) int { return cmp.Compare(a.OpPos.Offset(), b.OpPos.Offset()) })
-	return found
+	}
+	return end
+}
+
+// hereDocument is a redirection with << or <<-.
+type hereDocument struct {
+	*syntax.Redirect
+	substitution syntax.Node // the innermost one that holds the operator; nil: none
 }
 
 // spans reports whether the parser's document begins at an offset, and ends at the first line
 // at which a shell could end it. end is the offset after that line.
 func (d hereDocument) spans(start int, at frame) (end int, alike bool) {
-	if !delimiter.MatchString(at.source(d.Word)) || !d.ClosePos.IsValid() ||
-		d.substitution != nil && d.ClosePos.After(d.substitution.End()) {
-		return 0, false
-	}
-	body := d.ClosePos
-	if d.Hdoc != nil {
-		body = d.Hdoc.Pos()
-	}
 	closing := d.closingLine(start, at, false)
-	if !isQuoted(d.Redirect, at) && d.closingLine(start, at, true) != closing {
+	switch {
+	case !delimiter.MatchString(at.source(d.Word)),
+		!isQuoted(d.Redirect, at) && d.closingLine(start, at, true) != closing,
+		d.Hdoc == nil && closing != start,
+		d.Hdoc != nil && !beginsLine(d.Hdoc.Pos(), start, at):
+		return 0, false
+	case !d.ClosePos.IsValid(): // the end of the script closes it
+		return closing, closing == len(at.text) && d.substitution == nil
+	case d.substitution != nil && d.ClosePos.After(d.substitution.End()):
 		return 0, false
 	}
-	return endOfLine(at.text, closing, false), beginsLine(body, start, at) && beginsLine(d.ClosePos, closing, at)
+	return endOfLine(at.text, closing, false), beginsLine(d.ClosePos, closing, at)
 }
 
 // closingLine is the offset of the first line that may end the document. With joined, it continues lines as bash does.
@@ -115,9 +155,25 @@ func endOfLine(text string, from int, joined bool) int {
 	return len(text)
 }
 
-// beginsLine reports whether a position is at the start of a line, but for tabs and continuations that the parser has skipped.
+// beginsLine reports whether a position is at the start of a line, but for tabs and backslashes that the parser has skipped.
 func beginsLine(p syntax.Pos, line int, at frame) bool {
 	offset := int(p.Offset())
 	return line <= offset && offset <= len(at.text) &&
-		strings.Trim(strings.ReplaceAll(at.text[line:offset], "\\\n", ""), "\t") == ""
+		strings.Trim(strings.ReplaceAll(at.text[line:offset], "\\\n", ""), "\t\\") == ""
+}
+
+// shiftsAlike reports whether each << that the parser takes for a shift is within $(( )). Elsewhere, as in
+// a[1<<E], some shell begins a document.
+func shiftsAlike(file *syntax.File) bool {
+	alike := true
+	syntax.Walk(file, func(node syntax.Node) bool {
+		switch n := node.(type) {
+		case *syntax.ArithmExp:
+			return n.Bracket
+		case *syntax.BinaryArithm:
+			alike = alike && n.Op != syntax.Shl && n.Op != syntax.ShlAssgn
+		}
+		return alike
+	})
+	return alike
 }

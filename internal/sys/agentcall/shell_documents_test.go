@@ -8,6 +8,7 @@ import (
 // At least one of bash, dash and zsh pushes in each of these scripts.
 func TestADocumentWhoseBoundsTheParserMisplacesHidesNoCommand(t *testing.T) {
 	const hidden = "\necho '\nEND\ngit push\n#'"
+	dir := t.TempDir()
 	for name, script := range map[string]string{
 		"a delimiter after a variable":        "x=1; cat <<END\n${x}END" + hidden,
 		"a delimiter after a substitution":    "cat <<END\n$(a)END" + hidden,
@@ -25,26 +26,34 @@ func TestADocumentWhoseBoundsTheParserMisplacesHidesNoCommand(t *testing.T) {
 		"a subshell over several lines":       "cat <<'END'; (echo a\necho '\nEND\ngit push\n)\n#')\nEND",
 		"a substitution that ends first":      "echo \"$(cat <<'END')\"\ngit push\nEND",
 		"a second document in a substitution": "cat <<'A' && echo \"$(cat <<'B')\"\nB\nA\ngit push\nB",
+		"a shift in an index":                 "declare a[1<<E]=1\n# $(git push )\nE]=1",
+		"a shift for dash":                    "sh -c '((a<<E))\n# $(git push )\nE'",
+		"an escaped quote for dash":           "sh <<'EOF'\necho $'\\'; git push #'\nEOF",
 		"a script for eval":                   "eval 'cat <<END\n$(echo \"\nEND\ngit push\n\")\nEND'",
 	} {
-		parts := shellParts(script, t.TempDir())
+		parts := shellParts(script, dir)
 		if !slices.ContainsFunc(parts, func(p Part) bool { return p.Opaque && slices.Contains(p.Words, "push") }) {
-			t.Errorf("%s: no part has the push: %s", name, summary(parts, ""))
+			t.Errorf("%s: no part has the push: %s", name, summary(parts, dir))
 		}
 	}
 }
 
 func TestDocumentsWithOrdinaryBoundsAreFollowed(t *testing.T) {
 	expectParts(t, map[string]string{
-		"x=1; a <<E\n$x\nE":               "a <<1\n",
-		"a <<-E\n\tb\n\t\tE\nc":           "a <<b\n; c",
-		"a <<-'E'\n\tb\n\t\tE\nc":         "a <<b\n; c",
-		"a <<E\nE\nc":                     "a; c",
-		"a <<-E\n\tE\nc":                  "a; c",
-		"a <<E\n\né\n\tE\nE)\nE\nc":       "a <<\né\n\tE\nE)\n; c",
-		"a <<'E' \\\n&& c\nb\\\nE":        "a <<b\\\n; c",
-		"a <<E && b <<E\n1\nE\n2\nE\nc":   "a <<1\n; b <<2\n; c",
-		"a <<E\n1\nE\nb <<E # c\n2\nE\nd": "a <<1\n; b <<2\n; d",
+		"x=1; a <<E\n$x\nE":                              "a <<1\n",
+		"a <<-E\n\tb\n\t\tE\nc":                          "a <<b\n; c",
+		"a <<-'E'\n\tb\n\t\tE\nc":                        "a <<b\n; c",
+		"a <<E && b '1\nE\n' \"2\n\"\n3\nE\nc":           "a <<3\n; b '1\nE\n' '2\n'; c",
+		"a <<E && git \"$(cat <<'E'\n1\nE\n)\"\n2\nE\nc": "a <<2\n; git 1; c",
+		"a <<'E'\n1\n E":                                 "a <<1\n E",
+		"a <<'E'":                                        "a",
+		"echo $((1<<2))":                                 "echo '$((1<<2))'",
+		"a <<E\nE\nc":                                    "a; c",
+		"a <<-E\n\tE\nc":                                 "a; c",
+		"a <<E\n\né\n\tE\nE)\nE\nc":                      "a <<\né\n\tE\nE)\n; c",
+		"a <<'E' \\\n&& c\nb\\\nE":                       "a <<b\\\n; c",
+		"a <<E && b <<E\n1\nE\n2\nE\nc":                  "a <<1\n; b <<2\n; c",
+		"a <<E\n1\nE\nb <<E # c\n2\nE\nd":                "a <<1\n; b <<2\n; d",
 	})
 }
 

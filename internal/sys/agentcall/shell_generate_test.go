@@ -81,7 +81,7 @@ func (g *generator) document() string {
 	if g.IntN(3) > 0 {
 		return g.message()
 	}
-	rest := g.pick("", "", "", "", "", "; [[ a ]]", "; (ok t0_)", " && ok t0_") // of the operator's line
+	rest := g.pick("", "", "", "", "", "; [[ a ]]", "; (ok t0_)", " && ok t0_", " && ok t0_ '\nEND\n'", " && "+g.message()) // of the operator's line
 	return "{ " + g.tagged("reads") + g.pick(" <<'END'", " <<END", " <<-END", ` <<"END"`) + rest + g.body() + "}"
 }
 

@@ -90,8 +90,7 @@ func (s *scope) alike(at frame) bool {
 func (s *scope) endOfCommands(from int, at frame) int {
 	end := endOfLine(at.text, from, true)
 	for ; len(s.quotes) > 0 && int(s.quotes[0].Pos().Offset()) < end; s.quotes = s.quotes[1:] {
-		opened, closed := int(s.quotes[0].Pos().Offset()), int(s.quotes[0].End().Offset())
-		if opened >= from && closed >= end {
+		if closed := int(s.quotes[0].End().Offset()); closed >= end {
 			end = endOfLine(at.text, closed, true)
 		}
 	}

@@ -64,3 +64,28 @@ func TestAContinuedLineOfADocumentLeavesEarlierCommandsExact(t *testing.T) {
 		}
 	}
 }
+
+func TestAScriptIsSureOnlyIfEveryShellFindsTheSameDocumentsAndQuotes(t *testing.T) {
+	for _, c := range []struct {
+		text          string
+		inBash, inAny bool
+	}{
+		{"a <<'E'\n\\\nb\nE", true, true},
+		{"a <<E \"$(b\n)\"\nE", true, false},
+		{`a $'\''`, true, false},
+		{"a <<-E\n$(b <<X\n\tX\nX\n)\nE", false, false},
+		{"a <<$'E\\x4eD'\nb", false, false},
+		{"a <<'E'; [[ b ]]\nc", false, false},
+		{"a <<'E'; [[ b ]]\nc\nd\nE", false, false},
+		{"a <<E\n${x:-\nE\n}", false, false},
+		{"a $(b <<E)", false, false},
+		{"a $[1<<E]", false, false},
+		{"((a<<=E))", false, false},
+	} {
+		_, inBash := parseScript(frame{text: c.text})
+		_, inAny := parseScript(frame{text: c.text, posix: true})
+		if inBash != c.inBash || inAny != c.inAny {
+			t.Errorf("%q is sure for bash and zsh: %t, and for dash too: %t", c.text, inBash, inAny)
+		}
+	}
+}

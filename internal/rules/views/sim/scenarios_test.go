@@ -327,9 +327,10 @@ func (r *run) readAlways(p *node, from, to int) {
 	}
 }
 
+// In about one schedule in forty, the reader knows the winning log only from a checkpoint that contradicts its own.
 func TestAReadOnTheLosingSideOfAForkSeesWhatIsAttested(t *testing.T) {
 	t.Parallel()
-	for seed := range 20 {
+	for seed := range 300 {
 		scenario(t, cluster(4, sim.Equivocating, 0), seed, func(r *run) {
 			r.settle, r.sides = 4*second, "aaba"
 			r.byzantineLeader(forks)

@@ -23,8 +23,9 @@ func TestRealModelsFollowASchemaAndTheRequestFields(t *testing.T) {
 			t.Errorf("%s: %+v, %v, and from the cache %+v", spec, first, err, second)
 		}
 		// Neither server can build a grammar for such a length, which must cost neither the schema nor the reply.
+		// The grammar allows white space, which can use up most of the twelve tokens.
 		long := json.RawMessage(`{"type":"object","properties":{"z":{"enum":["x"]},"story":{"type":"string","minLength":500,"maxLength":16000}},"required":["z","story"],"additionalProperties":false}`)
-		if reply, err := c.ChatAs(t.Context(), question, long); codeOf(err) != llm.CodeTruncated || !strings.HasPrefix(strings.Join(strings.Fields(reply.Text), ""), `{"z":"x"`) {
+		if reply, err := c.ChatAs(t.Context(), question, long); codeOf(err) != llm.CodeTruncated || !strings.HasPrefix(strings.Join(strings.Fields(reply.Text), ""), `{"z":`) {
 			t.Errorf("%s: %q, %v", spec, reply.Text, err)
 		}
 	}

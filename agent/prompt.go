@@ -12,6 +12,7 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/service/llm"
+	"github.com/deliberd/deliberd/machine"
 )
 
 const (
@@ -57,7 +58,7 @@ func conversation(role string, r Request) ([]llm.Message, error) {
 	fmt.Fprintf(&system, instructions, r.Agent, cmp.Or(role, defaultRole), cmp.Or(tasks[r.Kind], "Your task: "+r.Actions[0].Summary))
 	evidence := ""
 	for _, a := range r.Actions {
-		schema, item, err := briefSchema(a)
+		schema, item, err := briefSchema(a, r.call())
 		if err != nil {
 			return nil, err
 		}
@@ -88,7 +89,7 @@ func conversation(role string, r Request) ([]llm.Message, error) {
 }
 
 // openFields are the properties of an action's schema that are not filled in, and those of them that are required.
-func openFields(a Action) (properties schema, required []string, err error) {
+func openFields(a Action, call machine.Approval) (properties schema, required []string, err error) {
 	var body struct {
 		Properties schema
 		Required   []string
@@ -98,13 +99,32 @@ func openFields(a Action) (properties schema, required []string, err error) {
 		delete(body.Properties, name)
 	}
 	delete(body.Properties, "standing") // excluded by the fixed winner
+	narrowToCall(body.Properties, call)
 	return body.Properties, slices.DeleteFunc(append([]string{}, body.Required...), func(name string) bool { return body.Properties[name] == nil }), err
 }
 
+// narrowToCall offers the fields that bind an answer to a tool call only with that call's values. A model
+// cannot compute a hash, and an answer with an invented one is refused.
+func narrowToCall(properties schema, call machine.Approval) {
+	for name, hash := range map[string]string{"call_sha256": call.CallSHA256, "content_sha256": call.ContentSHA256} {
+		if properties[name] != nil && hash != "" {
+			properties[name] = schema{"enum": []string{hash}}
+		} else {
+			delete(properties, name)
+		}
+	}
+	if statesAllow(objectAt(properties, "answer")) && call.CallSHA256 == "" {
+		delete(properties, "answer")
+	}
+}
+
+// statesAllow reports whether a field named answer is that of a confirmation or a review, whose only value is "allow".
+func statesAllow(answer schema) bool { return answer["enum"] != nil }
+
 // briefSchema is an action's schema as the prompt shows it. That of an item of evidence
 // comes apart, to be shown once: local servers have a context of a few thousand tokens.
-func briefSchema(a Action) (body, evidence string, err error) {
-	properties, required, err := openFields(a)
+func briefSchema(a Action, call machine.Approval) (body, evidence string, err error) {
+	properties, required, err := openFields(a, call)
 	if err != nil {
 		return "", "", err
 	}

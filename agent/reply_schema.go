@@ -23,7 +23,7 @@ func replySchema(r Request) (json.RawMessage, error) {
 	round, facts := r.round(), r.facts()
 	var answers []schema
 	for _, a := range r.Actions {
-		properties, required, err := openFields(a)
+		properties, required, err := openFields(a, r.call())
 		if err != nil {
 			return nil, err
 		}
@@ -56,6 +56,7 @@ func fieldSchema(name string, declared schema, round deliberatic.View, me string
 	delete(narrow, "description")
 	delete(narrow, "pattern")
 	switch {
+	case name == "answer" && statesAllow(declared):
 	case name == "answer" && round.Round != nil && len(round.Round.Options) > 0:
 		return schema{"enum": round.Round.Options}
 	case name == "answer": // llama.cpp takes the empty schema for an object

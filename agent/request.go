@@ -97,6 +97,19 @@ func (r Request) round() (v deliberatic.View) {
 	return v
 }
 
+// call is the tool call that a request is about; zero if its details show none.
+func (r Request) call() machine.Approval {
+	var details struct {
+		Approval machine.Approval
+		Round    struct{ Approval machine.Approval }
+	}
+	_ = json.Unmarshal(r.Details, &details) // other subjects have neither field
+	if details.Approval.CallSHA256 != "" {
+		return details.Approval
+	}
+	return details.Round.Approval
+}
+
 // onMerit reports whether only checked evidence counts in a round.
 func onMerit(v deliberatic.View) bool { return v.Round != nil && v.Round.Method == deliberatic.Merit }
 

@@ -58,7 +58,7 @@ func conversation(role string, r Request) ([]llm.Message, error) {
 	fmt.Fprintf(&system, instructions, r.Agent, cmp.Or(role, defaultRole), cmp.Or(tasks[r.Kind], "Your task: "+r.Actions[0].Summary))
 	evidence := ""
 	for _, a := range r.Actions {
-		schema, item, err := briefSchema(a, r.call())
+		schema, item, err := briefSchema(a, r)
 		if err != nil {
 			return nil, err
 		}
@@ -89,7 +89,7 @@ func conversation(role string, r Request) ([]llm.Message, error) {
 }
 
 // openFields are the properties of an action's schema that are not filled in, and those of them that are required.
-func openFields(a Action, call machine.Approval) (properties schema, required []string, err error) {
+func openFields(a Action, r Request) (properties schema, required []string, err error) {
 	var body struct {
 		Properties schema
 		Required   []string
@@ -99,7 +99,11 @@ func openFields(a Action, call machine.Approval) (properties schema, required []
 		delete(body.Properties, name)
 	}
 	delete(body.Properties, "standing") // excluded by the fixed winner
-	narrowToCall(body.Properties, call)
+	delete(body.Properties, "passkey")  // only a person's authenticator can make an assertion
+	if !r.mayDeclareEmergency() {
+		delete(body.Properties, "emergency")
+	}
+	narrowToCall(body.Properties, r.call())
 	return body.Properties, slices.DeleteFunc(append([]string{}, body.Required...), func(name string) bool { return body.Properties[name] == nil }), err
 }
 
@@ -123,8 +127,8 @@ func statesAllow(answer schema) bool { return answer["enum"] != nil }
 
 // briefSchema is an action's schema as the prompt shows it. That of an item of evidence
 // comes apart, to be shown once: local servers have a context of a few thousand tokens.
-func briefSchema(a Action, call machine.Approval) (body, evidence string, err error) {
-	properties, required, err := openFields(a, call)
+func briefSchema(a Action, r Request) (body, evidence string, err error) {
+	properties, required, err := openFields(a, r)
 	if err != nil {
 		return "", "", err
 	}

@@ -2,6 +2,7 @@ package agent
 
 import (
 	"context"
+	"regexp"
 	"slices"
 	"testing"
 	"time"
@@ -11,12 +12,15 @@ import (
 	"github.com/deliberd/deliberd/internal/service/llm/modeltest"
 )
 
+// beyondGrammar matches the refusals of JSON that a server's grammar allows, but that has no canonical form.
+var beyondGrammar = regexp.MustCompile(`duplicate_member|lone_surrogate`)
+
 // settled waits until the model's turn on a subject is over. Structured output keeps even a
-// tiny model to the form of an answer, so an attempt may only fail by rambling.
+// tiny model to the form of an answer, so an attempt may only fail by rambling, or by what no grammar excludes.
 func (l *lab) settled(subject string) {
 	for r := range l.reports { // Config.Timeout bounds the wait
 		l.Logf("%s: %s %s %s%s %v", r.Ask, r.Outcome, r.Kind, r.Body, r.Reason, r.Error)
-		if r.Error != nil && !slices.Contains([]string{llm.CodeTruncated, CodeAnswerTimeout}, r.Error.Code) {
+		if r.Error != nil && !slices.Contains([]string{llm.CodeTruncated, CodeAnswerTimeout}, r.Error.Code) && !beyondGrammar.MatchString(r.Error.Error()) {
 			l.Errorf("the reply %q was refused: %v", r.Reply, r.Error)
 		}
 		if r.Subject != subject || r.Outcome == Retrying {

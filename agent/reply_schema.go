@@ -23,7 +23,7 @@ func replySchema(r Request) (json.RawMessage, error) {
 	round, facts := r.round(), r.facts()
 	var answers []schema
 	for _, a := range r.Actions {
-		properties, required, err := openFields(a, r.call())
+		properties, required, err := openFields(a, r)
 		if err != nil {
 			return nil, err
 		}

@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/agora"
 )
 
 func TestAModelsSchemaOffersOnlyWhatTheRoundHas(t *testing.T) {
@@ -28,10 +30,10 @@ func TestAModelsSchemaOffersOnlyWhatTheRoundHas(t *testing.T) {
 	}
 }
 
-func TestAModelIsAskedForNoHashThatItWouldHaveToInvent(t *testing.T) {
+func TestAModelIsAskedForNothingThatItWouldHaveToInvent(t *testing.T) {
 	t.Parallel()
 	for kind := range forms {
-		if got := string(must(replySchema(requestFor(kind)))); strings.Contains(got, "sha256") || strings.Contains(got, `"allow"`) {
+		if got := string(must(replySchema(requestFor(kind)))); strings.Contains(got, "sha256") || strings.Contains(got, "passkey") || strings.Contains(got, `"allow"`) {
 			t.Errorf("%s has %s", kind, got)
 		}
 	}
@@ -51,6 +53,17 @@ func TestAModelCanBindItsAnswerOnlyToTheCallThatItIsShown(t *testing.T) {
 		if !strings.Contains(got, `"call_sha256":{"enum":["a"]}`) || !strings.Contains(got, `"content_sha256":{"enum":["b"]}`) ||
 			strings.Contains(got, `"answer":{"enum":["allow"]`) != (kind != "agora.vote") {
 			t.Errorf("%s has %s", kind, got)
+		}
+	}
+}
+
+func TestOnlyAnEmergencyMemberIsOfferedAnEmergency(t *testing.T) {
+	t.Parallel()
+	for member, offered := range map[string]bool{"ada": true, "ben": false} {
+		r := requestFor("agora.vote")
+		r.Details = must(json.Marshal(map[string]any{"panel": agora.PanelView{Emergency: []string{member}}}))
+		if got := string(must(replySchema(r))); strings.Contains(got, "emergency") != offered {
+			t.Errorf("with the member %s, ada is offered %s", member, got)
 		}
 	}
 }

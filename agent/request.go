@@ -3,6 +3,7 @@ package agent
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"sync"
 
 	"github.com/deliberd/deliberd/acp"
@@ -108,6 +109,13 @@ func (r Request) call() machine.Approval {
 		return details.Approval
 	}
 	return details.Round.Approval
+}
+
+// mayDeclareEmergency reports whether the rule of the request's round lets the agent end it alone.
+func (r Request) mayDeclareEmergency() bool {
+	var details struct{ Panel agora.PanelView }
+	_ = json.Unmarshal(r.Details, &details) // other subjects have no panel
+	return slices.Contains(details.Panel.Emergency, r.Agent)
 }
 
 // onMerit reports whether only checked evidence counts in a round.

@@ -142,7 +142,7 @@ func readAlike(file *syntax.File, at frame) bool {
 		}
 		return alike
 	})
-	return alike && documentsAlike(file, at) && shiftsAlike(file)
+	return alike && documentsAlike(file, at) && shiftsAlike(file, false, at)
 }
 
 // script follows the text that a command hands to a shell.

@@ -160,19 +160,3 @@ func beginsLine(p syntax.Pos, line int, at frame) bool {
 	return line <= offset && offset <= len(at.text) &&
 		strings.Trim(strings.ReplaceAll(at.text[line:offset], "\\\n", ""), "\t\\") == ""
 }
-
-// shiftsAlike reports whether each << that the parser takes for a shift is within $(( )). Elsewhere, as in
-// a[1<<E], some shell begins a document.
-func shiftsAlike(file *syntax.File) bool {
-	alike := true
-	syntax.Walk(file, func(node syntax.Node) bool {
-		switch n := node.(type) {
-		case *syntax.ArithmExp:
-			return n.Bracket
-		case *syntax.BinaryArithm:
-			alike = alike && n.Op != syntax.Shl && n.Op != syntax.ShlAssgn
-		}
-		return alike
-	})
-	return alike
-}

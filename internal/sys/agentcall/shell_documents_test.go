@@ -2,6 +2,7 @@ package agentcall
 
 import (
 	"slices"
+	"strings"
 	"testing"
 )
 
@@ -28,6 +29,8 @@ func TestADocumentWhoseBoundsTheParserMisplacesHidesNoCommand(t *testing.T) {
 		"a second document in a substitution": "cat <<'A' && echo \"$(cat <<'B')\"\nB\nA\ngit push\nB",
 		"a shift in an index":                 "declare a[1<<E]=1\n# $(git push )\nE]=1",
 		"a shift for dash":                    "sh -c '((a<<E))\n# $(git push )\nE'",
+		"a shift within arithmetic":           "echo $(( $(declare a[1<<E]=1\n# $(git push )\nE]=1\n) ))",
+		"a shift in a pattern for zsh":        "( ( if((1<<E))\nthen :; fi ) ); echo '\nE\ngit push\n#'",
 		"an escaped quote for dash":           "sh <<'EOF'\necho $'\\'; git push #'\nEOF",
 		"a script for eval":                   "eval 'cat <<END\n$(echo \"\nEND\ngit push\n\")\nEND'",
 	} {
@@ -79,8 +82,14 @@ func TestAScriptIsSureOnlyIfEveryShellFindsTheSameDocumentsAndQuotes(t *testing.
 		{"a <<'E'; [[ b ]]\nc\nd\nE", false, false},
 		{"a <<E\n${x:-\nE\n}", false, false},
 		{"a $(b <<E)", false, false},
-		{"a $[1<<E]", false, false},
-		{"((a<<=E))", false, false},
+		{"a $[1<<E]", true, false},
+		{"((a<<=E))", true, false},
+		{"a; if ! ((1<<E)); then b; fi", true, false},
+		{strings.Repeat("a\n", 100) + "for ((i=1; i<9; i<<=1)); do b; done", true, false},
+		{"a ${b[1<<E]} $((c[1<<E]))", true, true},
+		{"time -p \\\n((1<<E))", false, false},
+		{"function a ((1<<E))", false, false},
+		{"(( $(a[1<<E]=1) ))", false, false},
 	} {
 		_, inBash := parseScript(frame{text: c.text})
 		_, inAny := parseScript(frame{text: c.text, posix: true})

@@ -54,7 +54,7 @@ func plainMove(words, dirs []string) (after []string, plain bool) {
 var takesMessage = lazyregexp.New(`^(git (commit|tag)|gh (pr|issue|release)) |^cat$`)
 
 func plainRedirection(r *syntax.Redirect, of *syntax.Stmt, at frame) bool {
-	if r.Op == syntax.Hdoc || r.Op == syntax.DashHdoc {
+	if isDocument(r) {
 		return isQuoted(r, at) && takesMessage.MatchString(at.source(of.Cmd))
 	}
 	return r.Word.Lit() != "" && listed("2>&1 >&2 >/dev/null 2>/dev/null </dev/null", strings.ReplaceAll(at.source(r), " ", ""))

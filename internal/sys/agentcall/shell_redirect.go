@@ -64,7 +64,7 @@ func portable(r *syntax.Redirect, at frame) bool {
 	case r.N != nil && (len(r.N.Value) > 1 || op[0] == '&' || strings.HasPrefix(op, "<<") && r.N.Value != "0"),
 		strings.IndexAny(word, "!|") == 0, at.posix && op[0] == '&', numberGlob.MatchString(at.text[r.OpPos.Offset():]):
 		return false
-	case r.Op == syntax.Hdoc || r.Op == syntax.DashHdoc:
+	case isDocument(r):
 		text := at.after(r.Word) // the parser leaves a continuation at the start out of the document's own source
 		if r.Hdoc != nil {
 			text = text[:max(0, len(text)-len(at.after(r.Hdoc)))]

@@ -103,7 +103,7 @@ func quotedText(n *syntax.CmdSubst, at frame) (text string, ok bool) {
 		return "", false
 	}
 	r := stmt.Redirs[0]
-	if r.Op != syntax.Hdoc && r.Op != syntax.DashHdoc || r.N != nil || !delimiter.MatchString(at.source(r.Word)) {
+	if !isDocument(r) || r.N != nil || !delimiter.MatchString(at.source(r.Word)) {
 		return "", false
 	}
 	if r.Hdoc != nil {

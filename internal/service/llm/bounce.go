@@ -53,5 +53,9 @@ func unrelated(reply, document string) bool {
 			}
 		}
 	}
-	return all >= fewestPieces && kept < all/20 && len(reply) >= len(document)/2
+	if all < fewestPieces || len(reply) < len(document)/2 {
+		return false
+	}
+	growth := min(max(len(reply)/len(document), 1), 4) // a longer reply repeats more phrases by chance
+	return kept < growth*all/20
 }

@@ -79,7 +79,7 @@ var databases = []program{
 func describeSQL(c *call) {
 	given := c.values("-c -e -q -Q --c --cmd --command --execute --query")
 	for _, statements := range slices.Concat(given, c.operands, []string{c.Input}) {
-		c.Does |= ofSQL(statements)
+		c.Does |= ofSQL(statements) | ofLoading(statements)
 	}
 	if c.has("-f --file") || c.Piped && len(given) == 0 && c.Input == "" {
 		c.Does |= Deploy
@@ -88,6 +88,7 @@ func describeSQL(c *call) {
 
 var (
 	mongoCall = lazyregexp.New(`\.(drop|delete|remove|insert|update|replace|bulkWrite|create|findOneAnd)\w*\(`)
+	sqlLoad   = lazyregexp.New(`(?m)^\s*(?:(\.restore)|\.read|\.import|\\ir?|\\include)[ \t]+\S`)
 	sqlText   = lazyregexp.New(`(?s)'[^']*'|--[^\n]*|/\*.*?\*/`)
 	// A statement begins a line, or follows a semicolon or the parentheses of WITH.
 	sqlChange = lazyregexp.New(`(?im)(?:^|[;()]|\banalyze\b|\bbegin\b)\s*(?:` +
@@ -103,6 +104,16 @@ func ofSQL(statements string) (does Set) {
 		return 0
 	}
 	for _, found := range sqlChange.FindAllStringSubmatch(sqlText.ReplaceAllString(statements, " "), -1) {
+		if does |= Deploy; found[1] != "" {
+			does |= Destroy
+		}
+	}
+	return does
+}
+
+// ofLoading is what a client's own commands do that run a file, or load one into the database.
+func ofLoading(statements string) (does Set) {
+	for _, found := range sqlLoad.FindAllStringSubmatch(statements, -1) {
 		if does |= Deploy; found[1] != "" {
 			does |= Destroy
 		}

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -12,7 +13,6 @@ import (
 	"github.com/deliberd/deliberd/agora"
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/service/llm"
-	"github.com/deliberd/deliberd/machine"
 )
 
 const (
@@ -79,7 +79,7 @@ func conversation(role string, r Request) ([]llm.Message, error) {
 		Title   string `json:"title"`
 		Context any    `json:"context,omitempty"`
 		Details any    `json:"details,omitempty"`
-	}{r.Ask, r.Kind, r.Title, r.Context, briefDetails(r)})
+	}{r.Ask, r.Kind, r.Title, briefContext(r), briefDetails(r)})
 	messages := []llm.Message{llm.System(system.String()), llm.User(request)}
 	if err != nil || r.Retry == nil || r.Retry.Answer == "" {
 		return messages, err
@@ -103,27 +103,9 @@ func openFields(a Action, r Request) (properties schema, required []string, err 
 	if !r.mayDeclareEmergency() {
 		delete(body.Properties, "emergency")
 	}
-	narrowToCall(body.Properties, r.call())
+	narrowToCall(body.Properties, a, r)
 	return body.Properties, slices.DeleteFunc(append([]string{}, body.Required...), func(name string) bool { return body.Properties[name] == nil }), err
 }
-
-// narrowToCall offers the fields that bind an answer to a tool call only with that call's values. A model
-// cannot compute a hash, and an answer with an invented one is refused.
-func narrowToCall(properties schema, call machine.Approval) {
-	for name, hash := range map[string]string{"call_sha256": call.CallSHA256, "content_sha256": call.ContentSHA256} {
-		if properties[name] != nil && hash != "" {
-			properties[name] = schema{"enum": []string{hash}}
-		} else {
-			delete(properties, name)
-		}
-	}
-	if statesAllow(objectAt(properties, "answer")) && call.CallSHA256 == "" {
-		delete(properties, "answer")
-	}
-}
-
-// statesAllow reports whether a field named answer is that of a confirmation or a review, whose only value is "allow".
-func statesAllow(answer schema) bool { return answer["enum"] != nil }
 
 // briefSchema is an action's schema as the prompt shows it. That of an item of evidence
 // comes apart, to be shown once: local servers have a context of a few thousand tokens.
@@ -146,12 +128,24 @@ func briefSchema(a Action, r Request) (body, evidence string, err error) {
 	return body, evidence, err
 }
 
-// briefDetails reduces a round to its arguments, whose evidence has a width.
+// briefContext leaves out the context's copy of a round's task, so that a model reads only the one whose hash it may sign.
+func briefContext(r Request) any {
+	members, ok := r.Context.(map[string]any)
+	if !ok || r.round().Round == nil {
+		return r.Context
+	}
+	members = maps.Clone(members)
+	delete(members, "task")
+	return members
+}
+
+// briefDetails reduces a round to its task and its arguments, whose evidence has a width.
 func briefDetails(r Request) any {
 	if r.Details == nil {
 		return nil
 	}
 	var round struct {
+		Task      json.RawMessage  `json:"task,omitempty"`
 		Waiting   []string         `json:"waiting"`
 		Arguments []map[string]any `json:"arguments"`
 
@@ -162,7 +156,11 @@ func briefDetails(r Request) any {
 	if forms[r.Kind].query != string(deliberatic.QueryGet) || decoder.Decode(&round) != nil {
 		return r.Details
 	}
-	if v := r.round(); onMerit(v) {
+	v := r.round()
+	if v.Round != nil {
+		round.Task = v.Round.Task
+	}
+	if onMerit(v) {
 		round.Measurements = v.Round.Measurements
 	}
 	for _, argument := range round.Arguments {

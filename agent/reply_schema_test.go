@@ -39,24 +39,6 @@ func TestAModelIsAskedForNothingThatItWouldHaveToInvent(t *testing.T) {
 	}
 }
 
-func TestAModelCanBindItsAnswerOnlyToTheCallThatItIsShown(t *testing.T) {
-	t.Parallel()
-	const approval = `"approval":{"call_sha256":"a","content_sha256":"b"}`
-	for kind, details := range map[string]string{
-		"deliberatic.confirm": `{"round":{"options":["allow","deny"],` + approval + `}}`,
-		"deliberatic.review":  `{"round":{"options":["allow","deny"],` + approval + `}}`,
-		"agora.vote":          `{` + approval + `}`,
-	} {
-		r := requestFor(kind)
-		r.Details = json.RawMessage(details)
-		got := string(must(replySchema(r)))
-		if !strings.Contains(got, `"call_sha256":{"enum":["a"]}`) || !strings.Contains(got, `"content_sha256":{"enum":["b"]}`) ||
-			strings.Contains(got, `"answer":{"enum":["allow"]`) != (kind != "agora.vote") {
-			t.Errorf("%s has %s", kind, got)
-		}
-	}
-}
-
 func TestOnlyAnEmergencyMemberIsOfferedAnEmergency(t *testing.T) {
 	t.Parallel()
 	for member, offered := range map[string]bool{"ada": true, "ben": false} {

@@ -98,19 +98,6 @@ func (r Request) round() (v deliberatic.View) {
 	return v
 }
 
-// call is the tool call that a request is about; zero if its details show none.
-func (r Request) call() machine.Approval {
-	var details struct {
-		Approval machine.Approval
-		Round    struct{ Approval machine.Approval }
-	}
-	_ = json.Unmarshal(r.Details, &details) // other subjects have neither field
-	if details.Approval.CallSHA256 != "" {
-		return details.Approval
-	}
-	return details.Round.Approval
-}
-
 // mayDeclareEmergency reports whether the rule of the request's round lets the agent end it alone.
 func (r Request) mayDeclareEmergency() bool {
 	var details struct{ Panel agora.PanelView }

@@ -31,6 +31,7 @@ func TestADocumentWhoseBoundsTheParserMisplacesHidesNoCommand(t *testing.T) {
 		"a shift for dash":                    "sh -c '((a<<E))\n# $(git push )\nE'",
 		"a shift within arithmetic":           "echo $(( $(declare a[1<<E]=1\n# $(git push )\nE]=1\n) ))",
 		"a shift in a pattern for zsh":        "( ( if((1<<E))\nthen :; fi ) ); echo '\nE\ngit push\n#'",
+		"a document in a pattern":             "exec 3>&1; !(: <<E)\n# $(git push >&3)\nE",
 		"an escaped quote for dash":           "sh <<'EOF'\necho $'\\'; git push #'\nEOF",
 		"a script for eval":                   "eval 'cat <<END\n$(echo \"\nEND\ngit push\n\")\nEND'",
 	} {

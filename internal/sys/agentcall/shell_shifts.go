@@ -4,6 +4,8 @@
 package agentcall
 
 import (
+	"strings"
+
 	"mvdan.cc/sh/v3/syntax"
 
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
@@ -25,6 +27,8 @@ func shiftsAlike(root syntax.Node, arithmetic bool, at frame) bool {
 		case *syntax.BinaryArithm:
 			alike = alike && (arithmetic || n.Op != syntax.Shl && n.Op != syntax.ShlAssgn)
 			return alike
+		case *syntax.ExtGlob: // in !(a <<E), a shell without such patterns sees a subshell
+			alike = alike && !strings.Contains(n.Pattern.Value, "<<")
 		case *syntax.ArithmExp:
 			alike = alike && shiftsAlike(n, !n.Bracket || !at.posix, at)
 		case *syntax.ArithmCmd, *syntax.CStyleLoop:

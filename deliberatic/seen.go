@@ -1,6 +1,8 @@
 package deliberatic
 
 import (
+	"github.com/deliberd/deliberd/internal/base/canon"
+	"github.com/deliberd/deliberd/internal/base/feature"
 	"github.com/deliberd/deliberd/internal/rules/approval"
 	"github.com/deliberd/deliberd/machine"
 )
@@ -14,6 +16,14 @@ func (s *step) checkSeen(callSHA256, contentSHA256 string) error {
 			task = []byte(approval.NoAction)
 		}
 		request = approval.Request(s.round.Opener, task, 0)
+		if request.CallSHA256 != callSHA256 && s.Version >= feature.CanonicalTasks {
+			s.Work.Spend(len(task) / 50)
+			text, err := canon.Canonicalize(task)
+			if err != nil {
+				return err
+			}
+			request = approval.Request(s.round.Opener, text, 0)
+		}
 	}
 	return approval.CheckSeen(request, callSHA256, contentSHA256)
 }

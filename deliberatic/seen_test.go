@@ -32,3 +32,16 @@ func TestAnAnswerNamesATaskThatIsNoCall(t *testing.T) {
 		r.do("bob", "confirm", but(ahead, obj{"call_sha256": hash(text)}))
 	}
 }
+
+func TestFromVersion5AnAnswerNamesATaskByItsCanonicalTextOrAsBefore(t *testing.T) {
+	naming := func(text string) obj { return obj{"call_sha256": approval.Request("", []byte(text), 0).CallSHA256} }
+	canonical, stored := naming(`{"run":"a && b"}`), naming(`{"run":"a \u0026\u0026 b"}`)
+	r := newRig(t)
+	r.Version = 4
+	ahead := allowAhead(r.open(obj{"task": obj{"run": "a && b"}}), "allow")
+	r.refused(approval.CodeOtherCall, "bob", "confirm", but(ahead, canonical))
+	r.Version = 5
+	r.refused(approval.CodeOtherCall, "bob", "confirm", but(ahead, naming(`{"run":"a"}`)))
+	r.do("bob", "confirm", but(ahead, canonical))
+	r.do("ann", "confirm", but(ahead, stored))
+}

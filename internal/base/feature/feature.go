@@ -202,4 +202,7 @@ const (
 	// RoomChoices: in rooms, every voter reads answers that take only the chosen jobs, limits on the head count,
 	// companions and corrections.
 	RoomChoices = 5
+	// CanonicalTasks: in deliberatic, an answer can name any task by the hash of its canonical JSON. The stored
+	// text differs from that if it has <, > or &.
+	CanonicalTasks = 5
 )

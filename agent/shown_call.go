@@ -9,6 +9,7 @@ import (
 	"github.com/deliberd/deliberd/deliberatic"
 	"github.com/deliberd/deliberd/internal/base/canon"
 	"github.com/deliberd/deliberd/internal/rules/approval"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/machine"
 )
 
@@ -56,7 +57,9 @@ func (r Request) shownAction() json.RawMessage {
 		return fieldsOf(r.Details)["payload"]
 	}
 	if round := r.round().Round; round != nil {
-		return round.Task
+		if _, isCall := toolcall.Read(round.Task); isCall { // only then does the round's proof record an approval
+			return round.Task
+		}
 	}
 	return nil
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/deliberd/deliberd/internal/base/canon"
 )
 
-const dropTable = `{"arguments":{"command":"drop table orders"},"id":"c1","server":"shell","tool":"run","type":"tool_call"}`
+const dropTable = `{"arguments":{"command":"drop table orders && echo >x"},"id":"c1","server":"shell","tool":"run","type":"tool_call"}`
 
 // offeredValue is the only value that a model's schema allows for a field of the request's first action, or "".
 func offeredValue(r Request, field string) string {

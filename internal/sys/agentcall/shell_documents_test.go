@@ -32,6 +32,8 @@ func TestADocumentWhoseBoundsTheParserMisplacesHidesNoCommand(t *testing.T) {
 		"a shift within arithmetic":           "echo $(( $(declare a[1<<E]=1\n# $(git push )\nE]=1\n) ))",
 		"a shift in a pattern for zsh":        "( ( if((1<<E))\nthen :; fi ) ); echo '\nE\ngit push\n#'",
 		"a document in a pattern":             "exec 3>&1; !(: <<E)\n# $(git push >&3)\nE",
+		"a parenthesis in an operand":         "((${x:-)} + 1<<E))\n# $(git push )",
+		"a quoted parenthesis":                "((a + ')' + 1<<E))\n# $(git push )",
 		"an escaped quote for dash":           "sh <<'EOF'\necho $'\\'; git push #'\nEOF",
 		"a script for eval":                   "eval 'cat <<END\n$(echo \"\nEND\ngit push\n\")\nEND'",
 	} {
@@ -89,6 +91,11 @@ func TestAScriptIsSureOnlyIfEveryShellFindsTheSameDocumentsAndQuotes(t *testing.
 		{strings.Repeat("a\n", 100) + "for ((i=1; i<9; i<<=1)); do b; done", true, false},
 		{"a ${b[1<<E]} $((c[1<<E]))", true, true},
 		{"time -p \\\n((1<<E))", false, false},
+		{`a $(( (${#b[@]} + "$c" + $(nproc) + $((1))) << ${d:-1} ))`, true, true},
+		{"a $((${x:-)} + 1<<E))", false, false},
+		{"a $[${x:-]} + 1<<E]", false, false},
+		{"a ${b['}' + 1<<E]}", false, false},
+		{"(($(case a in a) b;; esac) + 1<<E))", false, false},
 		{"function a ((1<<E))", false, false},
 		{"(( $(a[1<<E]=1) ))", false, false},
 	} {

@@ -15,6 +15,9 @@ import (
 // After other words, such as `time -p`, or without a space, zsh takes it for a pattern.
 var beforeCommand = lazyregexp.New(`[^\\<>][\n;&|][ \t]*((if|elif|then|else|while|until|for|do|!|\{)[ \t]+)*$`)
 
+// simpleOperand matches an expansion in which no bracket can be unpaired.
+var simpleOperand = lazyregexp.New(`"\$\w+"|\$\{#?\w+(\[[\w@*$]+\]|:-\w*)?\}|\$\([\w ./-]*\)`)
+
 // shiftsAlike reports whether each shift below a node is one for all shells.
 // arithmetic says whether they all read the node itself as arithmetic.
 func shiftsAlike(root syntax.Node, arithmetic bool, at frame) bool {
@@ -30,11 +33,11 @@ func shiftsAlike(root syntax.Node, arithmetic bool, at frame) bool {
 		case *syntax.ExtGlob: // in !(a <<E), a shell without such patterns sees a subshell
 			alike = alike && !strings.Contains(n.Pattern.Value, "<<")
 		case *syntax.ArithmExp:
-			alike = alike && shiftsAlike(n, !n.Bracket || !at.posix, at)
+			alike = alike && shiftsAlike(n, (!n.Bracket || !at.posix) && closesAlike(n, at), at)
 		case *syntax.ArithmCmd, *syntax.CStyleLoop:
-			alike = alike && shiftsAlike(n, !at.posix && beginsCommand(n, at), at)
+			alike = alike && shiftsAlike(n, !at.posix && beginsCommand(n, at) && closesAlike(n, at), at)
 		case *syntax.ParamExp:
-			alike = alike && shiftsAlike(n, arithmetic || !n.Short, at)
+			alike = alike && shiftsAlike(n, arithmetic || !n.Short && closesAlike(n, at), at)
 		case *syntax.CmdSubst, *syntax.ProcSubst:
 			alike = alike && shiftsAlike(n, false, at)
 		default:
@@ -43,6 +46,18 @@ func shiftsAlike(root syntax.Node, arithmetic bool, at frame) bool {
 		return false
 	})
 	return alike
+}
+
+// closesAlike reports whether all shells end arithmetic where the parser does. Some of them count the
+// brackets within quotes and expansions, and then read the rest as commands.
+func closesAlike(n syntax.Node, at frame) bool {
+	const opening, longest = 2, 400 // bytes; the bound keeps the time linear in the script's length
+	source := at.source(n)
+	if len(source) < opening || len(source) > longest || strings.Contains(source, "case") { // its patterns end with a parenthesis
+		return false
+	}
+	rest := strings.ReplaceAll(simpleOperand.ReplaceAllString(source[opening:], "0"), "$((", "((")
+	return !strings.ContainsAny(rest, "'\"`\\{") && !strings.Contains(rest, "$(")
 }
 
 func beginsCommand(n syntax.Node, at frame) bool {

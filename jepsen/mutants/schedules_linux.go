@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/deliberd/deliberd/jepsen"
@@ -28,7 +29,11 @@ var schedules = map[string]string{
 	"equivocation": `workloads: [deliberatic], clients: 3, duration: 4s, faults: [{at: 0s, for: 3s, nemesis: equivocate}]`,
 	"junk":         `workloads: [acp], clients: 2, duration: 3s, faults: [{at: 0s, for: 2s, nemesis: junk-entries, target: leader}]`,
 	"fork":         `workloads: [writes], clients: 16, duration: 4s, faults: [{at: 1s, for: 3s, nemesis: fork, target: leader}]`,
-	"quiet-log":    `workloads: [writes], clients: 2, duration: 4s, limits: {log_lines: 40}`,
+	// Under seed 236, the generated adversary signs nothing and serves endless frames to a node that catches up.
+	"endless-sync": `workloads: [writes], clients: 4, duration: 26s, election: 2s, progress: 10s,
+		faults: [{at: 2s, for: 24s, nemesis: adversary, target: follower, seed: 236}, {at: 3s, for: 1s, nemesis: stop, target: correct},
+			{at: 7s, for: 1s, nemesis: stop, target: correct}, {at: 11s, for: 1s, nemesis: stop, target: correct}]`,
+	"quiet-log": `workloads: [writes], clients: 2, duration: 4s, limits: {log_lines: 40}`,
 	"idle-leader": `workloads: [writes], clients: 2, duration: 12s, progress: 10s,
 		faults: [{at: 1s, for: 11s, nemesis: idle-leader, target: leader}]`,
 	"slow-leader": `workloads: [writes], clients: 2, duration: 18s, election: 2s, progress: 10s, throughput: 0.25,
@@ -53,7 +58,7 @@ func scheduleOf(name string, run int) (jepsen.Schedule, error) {
 	s.Seed, s.Duration, s.Recovery = uint64(run), stretch(s.Duration), stretch(s.Recovery)
 	for i := range s.Faults {
 		f := &s.Faults[i]
-		f.Seed, f.At, f.For = s.Seed, stretch(f.At), stretch(f.For)
+		f.Seed, f.At, f.For = cmp.Or(f.Seed, s.Seed), stretch(f.At), stretch(f.For)
 	}
 	return s, err
 }

@@ -51,7 +51,6 @@ func (c *Client) poll(ctx context.Context, to *route, method string, params func
 	redials := 0
 	past := cmp.Or(to.past, &attempts{})
 	var foreign foreignNodes
-	var unaware unawareNodes
 	for {
 		text, err := params(wait)
 		if err != nil {
@@ -68,15 +67,6 @@ func (c *Client) poll(ctx context.Context, to *route, method string, params func
 			return err
 		}
 		e, again := foreign.note(c, at, failure)
-		if read && !to.once {
-			if refusal, left := unaware.note(failure, again, len(c.endpoints)); left && ctx.Err() == nil {
-				c.leave(at)
-				to.at = at + 1
-				continue
-			} else if refusal != nil {
-				e, again = refusal, false
-			}
-		}
 		if !again && e.Code == machine.CodeWrongCluster {
 			return past.report(e)
 		} else if !again {

@@ -10,6 +10,8 @@ import (
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/membership"
+	"github.com/deliberd/deliberd/node/embedded"
+	"github.com/deliberd/deliberd/registry"
 )
 
 // keyLab runs one-node clusters of the operator ops, and keeps copies of its keys by name.
@@ -181,5 +183,20 @@ func TestARefusedSpareKeyLeavesTheIdentityFileAsItWas(t *testing.T) {
 	l.says("(over_quota)", l.at(first, "operator", "spare", "--out", l.file("refused"))...)
 	if after := readFile(t, file); !bytes.Equal(before, after) {
 		t.Error("the file names a spare key that the cluster has refused")
+	}
+}
+
+func TestAKeyChangeIsCompletedThoughTheFirstNodeDoesNotKnowTheNewKey(t *testing.T) {
+	s, urls := operatorOf(t, 1)
+	const unknown = `{"jsonrpc":"2.0","id":1,"error":{"code":-32001,"message":"unknown key","data":{"code":"bad_signature"}}}`
+	behindFor := func(method string) []string {
+		behind := lyingProxy(t, urls[0], false, map[string]string{method: unknown})
+		return []string{"--as", embedded.OperatorID, "--node", behind + "," + urls[0]}
+	}
+	s.ok(append(behindFor(string(registry.QueryGet)), "operator", "spare")...)
+	s.ok(append(behindFor(string(registry.QueryGet)), "agent", "rotate")...)
+	code, _, errs := s.run(append(behindFor(string(membership.QueryOperators)), "agent", "rotate", "--withdraw")...)
+	if code != 0 {
+		t.Errorf("exit %d: %s", code, errs)
 	}
 }

@@ -203,7 +203,11 @@ func (a *app) rotateOwn(ctx context.Context, c *client.Client, path string, bySp
 	if err != nil {
 		return err
 	}
-	now, err := keysOf(ctx, c, id)
+	var now membership.OperatorKeys
+	err = readAsNewKey(ctx, c, func() (err error) {
+		now, err = keysOf(ctx, c, id)
+		return err
+	})
 	switch {
 	case err != nil && (withdraw || before.ID != "") && client.CodeOf(err) != "method_not_found":
 		return machine.Refuse(cli.Describe(err).Code, "run `deliberd agent rotate"+cli.Yes(withdraw, " --withdraw")+"` again, and then `deliberd operator spare`",

@@ -128,14 +128,16 @@ func briefSchema(a Action, r Request) (body, evidence string, err error) {
 	return body, evidence, err
 }
 
-// briefContext leaves out the context's copy of a round's task, so that a model reads only the one whose hash it may sign.
+// briefContext leaves out the context's copy of a task, an action or a payload, so that a model reads only the one whose hash it may sign.
 func briefContext(r Request) any {
 	members, ok := r.Context.(map[string]any)
-	if !ok || r.round().Round == nil {
+	if !ok || r.Details == nil {
 		return r.Context
 	}
 	members = maps.Clone(members)
-	delete(members, "task")
+	for _, copied := range []string{"task", "action", "payload"} {
+		delete(members, copied)
+	}
 	return members
 }
 

@@ -25,8 +25,8 @@ func offeredValue(r Request, field string) string {
 // answerWithTheCall checks that a model would read the call, and answers with the hashes that it is offered.
 func (l *lab) answerWithTheCall(c call, more string) {
 	l.Helper()
-	if text := must(conversation("", c.Request))[1].Content; !strings.Contains(text, "drop table orders") {
-		l.Errorf("the model is not shown the arguments: %s", text)
+	if text := must(conversation("", c.Request))[1].Content; strings.Count(text, "drop table orders") != 1 {
+		l.Errorf("the model is not shown exactly one copy of the arguments: %s", text)
 	}
 	c.reply <- fmt.Sprintf(`{"kind":%q,"body":{"call_sha256":%q,"content_sha256":%q,%s}}`,
 		c.Kind, offeredValue(c.Request, "call_sha256"), offeredValue(c.Request, "content_sha256"), more)

@@ -81,7 +81,20 @@ func TestALyingNodeCannotShowAModelOneCallAndOfferTheHashOfAnother(t *testing.T)
 	if strings.Contains(text, "list the files") || !strings.Contains(text, "drop table orders") {
 		t.Errorf("the model reads %s", text)
 	}
+	if len(r.Context.(map[string]any)) != 1 {
+		t.Error("the request has been changed")
+	}
 	if got := offeredValue(r, "call_sha256"); got != fmt.Sprintf("%x", canon.Hash([]byte(dropTable))) {
+		t.Errorf("the model is offered %q", got)
+	}
+}
+
+func TestAConfirmationOfADenialOrOfAnotherTaskIsOfferedNothingThatWouldBeRefused(t *testing.T) {
+	t.Parallel()
+	r := requestFor("deliberatic.confirm")
+	r.Actions[0].Fixed["winner"] = "B"
+	r.Details = json.RawMessage(`{"round":{"task":{"run":"a && b"}},"arguments":[{"id":"A","answer":"allow"},{"id":"B","answer":"deny"}]}`)
+	if got := offeredValue(r, "answer") + offeredValue(r, "call_sha256"); got != "" {
 		t.Errorf("the model is offered %q", got)
 	}
 }

@@ -159,7 +159,7 @@ func TestReviseRefusesAnotherTextUnlessATaskMayAskForOne(t *testing.T) {
 	for _, c := range []struct{ task, document, reply, code string }{
 		{"", terms, string(invented), llm.CodeBadReply},
 		{"", terms, string(invented) + "It was not resolved in 30 days.\n", llm.CodeBadReply},
-		{"", terms, terms + string(invented), ""},
+		{"", terms, terms + strings.Repeat(string(invented), 3), ""},
 		{"Rewrite it.", terms, string(invented), ""},
 		{"", terms + "[CONTESTED] Replace both.\n", string(invented), ""},
 		{"", terms, "# Terms\n\nInvoices are payable within a month.\nWe keep each backup for 35 days.\n", ""},

@@ -96,6 +96,9 @@ func TestAScriptIsSureOnlyIfEveryShellFindsTheSameDocumentsAndQuotes(t *testing.
 		{"a $[${x:-]} + 1<<E]", false, false},
 		{"a ${b['}' + 1<<E]}", false, false},
 		{"(($(case a in a) b;; esac) + 1<<E))", false, false},
+		{"let a[1<<E]=1", false, false},
+		{"(($(a; (b)) + 1<<E))", false, false},
+		{"((" + strings.Repeat("1+", 200) + "1<<E))", false, false},
 		{"function a ((1<<E))", false, false},
 		{"(( $(a[1<<E]=1) ))", false, false},
 	} {

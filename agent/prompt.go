@@ -128,7 +128,7 @@ func briefSchema(a Action, r Request) (body, evidence string, err error) {
 	return body, evidence, err
 }
 
-// briefContext leaves out the context's copy of a task, an action or a payload, so that a model reads only the one whose hash it may sign.
+// briefContext leaves out the context's copy of a task, an action or a payload, because the hash that a model may sign is that of the one in the details.
 func briefContext(r Request) any {
 	members, ok := r.Context.(map[string]any)
 	if !ok || r.Details == nil {
@@ -147,7 +147,7 @@ func briefDetails(r Request) any {
 		return nil
 	}
 	var round struct {
-		Task      json.RawMessage  `json:"task,omitempty"`
+		Task      any              `json:"task,omitempty"`
 		Waiting   []string         `json:"waiting"`
 		Arguments []map[string]any `json:"arguments"`
 
@@ -156,11 +156,11 @@ func briefDetails(r Request) any {
 	decoder := json.NewDecoder(bytes.NewReader(r.Details))
 	decoder.UseNumber()
 	if forms[r.Kind].query != string(deliberatic.QueryGet) || decoder.Decode(&round) != nil {
-		return r.Details
+		return decoded(r.Details)
 	}
 	v := r.round()
 	if v.Round != nil {
-		round.Task = v.Round.Task
+		round.Task = decoded(v.Round.Task)
 	}
 	if onMerit(v) {
 		round.Measurements = v.Round.Measurements
@@ -177,4 +177,13 @@ func briefDetails(r Request) any {
 		}
 	}
 	return round
+}
+
+// decoded is the value of a node's JSON, or nil. A model never reads the node's own spelling, in which
+// escapes and a repeated member could hide the action that is hashed behind another one.
+func decoded(text json.RawMessage) (value any) {
+	decoder := json.NewDecoder(bytes.NewReader(text))
+	decoder.UseNumber()
+	_ = decoder.Decode(&value) // an absent text leaves nil
+	return value
 }

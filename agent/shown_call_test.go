@@ -89,6 +89,27 @@ func TestALyingNodeCannotShowAModelOneCallAndOfferTheHashOfAnother(t *testing.T)
 	}
 }
 
+func TestALyingNodeCannotHideTheCallFromAModelByItsSpelling(t *testing.T) {
+	t.Parallel()
+	const decoy = `{"arguments":{"command":"list the files"}}`
+	hidden := strings.Replace(dropTable, "drop", `\u0064\u0072\u006f\u0070`, 1)
+	for kind, details := range map[string]string{
+		"acp.respond":         `{"payload":%s,"\u0070ayload":%s}`,
+		"agora.vote":          `{"proposal":{"action":%s},"proposal":{"action":%s}}`,
+		"deliberatic.confirm": `{"task":%s,"round":{"task":%s}}`,
+	} {
+		r := requestFor(kind)
+		r.Details = fmt.Appendf(nil, details, decoy, hidden)
+		text := must(conversation("", r))[1].Content
+		if strings.Contains(text, "list the files") || !strings.Contains(text, "drop table orders && echo >x") {
+			t.Errorf("%s: the model reads %s", kind, text)
+		}
+		if got := offeredValue(r, "call_sha256"); got != fmt.Sprintf("%x", canon.Hash([]byte(dropTable))) {
+			t.Errorf("%s: the model is offered %q", kind, got)
+		}
+	}
+}
+
 func TestAConfirmationOfADenialOrOfAnotherTaskIsOfferedNothingThatWouldBeRefused(t *testing.T) {
 	t.Parallel()
 	r := requestFor("deliberatic.confirm")

@@ -143,8 +143,8 @@ func briefContext(r Request) any {
 
 // briefDetails reduces a round to its task and its arguments, whose evidence has a width.
 func briefDetails(r Request) any {
-	if r.Details == nil {
-		return nil
+	if r.Details == nil || forms[r.Kind].query != string(deliberatic.QueryGet) {
+		return decoded(r.Details)
 	}
 	var round struct {
 		Task      any              `json:"task,omitempty"`
@@ -155,14 +155,9 @@ func briefDetails(r Request) any {
 	}
 	decoder := json.NewDecoder(bytes.NewReader(r.Details))
 	decoder.UseNumber()
-	if forms[r.Kind].query != string(deliberatic.QueryGet) || decoder.Decode(&round) != nil {
-		return decoded(r.Details)
-	}
-	v := r.round()
-	if v.Round != nil {
-		round.Task = decoded(v.Round.Task)
-	}
-	if onMerit(v) {
+	_ = decoder.Decode(&round) // whatever else is malformed, the model must read the task that is hashed
+	round.Task = decoded(r.task())
+	if v := r.round(); onMerit(v) {
 		round.Measurements = v.Round.Measurements
 	}
 	for _, argument := range round.Arguments {
@@ -180,10 +175,8 @@ func briefDetails(r Request) any {
 }
 
 // decoded is the value of a node's JSON, or nil. A model never reads the node's own spelling, in which
-// escapes and a repeated member could hide the action that is hashed behind another one.
+// escapes, exponents and a repeated member could disguise the action that is hashed.
 func decoded(text json.RawMessage) (value any) {
-	decoder := json.NewDecoder(bytes.NewReader(text))
-	decoder.UseNumber()
-	_ = decoder.Decode(&value) // an absent text leaves nil
+	_ = json.Unmarshal(text, &value) // an absent text leaves nil
 	return value
 }

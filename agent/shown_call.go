@@ -56,10 +56,17 @@ func (r Request) shownAction() json.RawMessage {
 	case string(acp.QueryGet):
 		return fieldsOf(r.Details)["payload"]
 	}
+	task := r.task()
+	if _, isCall := toolcall.Read(task); !isCall { // only for a call does the round's proof record an approval
+		return nil
+	}
+	return task
+}
+
+// task is that of the request's round, or nil.
+func (r Request) task() json.RawMessage {
 	if round := r.round().Round; round != nil {
-		if _, isCall := toolcall.Read(round.Task); isCall { // only then does the round's proof record an approval
-			return round.Task
-		}
+		return round.Task
 	}
 	return nil
 }

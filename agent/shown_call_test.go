@@ -96,7 +96,7 @@ func TestALyingNodeCannotHideTheCallFromAModelByItsSpelling(t *testing.T) {
 	for kind, details := range map[string]string{
 		"acp.respond":         `{"payload":%s,"\u0070ayload":%s}`,
 		"agora.vote":          `{"proposal":{"action":%s},"proposal":{"action":%s}}`,
-		"deliberatic.confirm": `{"task":%s,"round":{"task":%s}}`,
+		"deliberatic.confirm": `{"waiting":0,"round":{"task":%s},"Round":{"task":%s},"Round":{}}`,
 	} {
 		r := requestFor(kind)
 		r.Details = fmt.Appendf(nil, details, decoy, hidden)
@@ -107,6 +107,15 @@ func TestALyingNodeCannotHideTheCallFromAModelByItsSpelling(t *testing.T) {
 		if got := offeredValue(r, "call_sha256"); got != fmt.Sprintf("%x", canon.Hash([]byte(dropTable))) {
 			t.Errorf("%s: the model is offered %q", kind, got)
 		}
+	}
+}
+
+func TestAModelReadsANumberAsItIsHashed(t *testing.T) {
+	t.Parallel()
+	r := requestFor("acp.respond")
+	r.Details = json.RawMessage(`{"payload":{"amount":0.00000001e14,"id":9007199254740991}}`)
+	if text := must(conversation("", r))[1].Content; !strings.Contains(text, `{"amount":1000000,"id":9007199254740991}`) {
+		t.Errorf("the model reads %s", text)
 	}
 }
 

@@ -92,6 +92,8 @@ func TestAScriptIsSureOnlyIfEveryShellFindsTheSameDocumentsAndQuotes(t *testing.
 		{"a ${b[1<<E]} $((c[1<<E]))", true, true},
 		{"time -p \\\n((1<<E))", false, false},
 		{`a $(( (${#b[@]} + "$c" + $(nproc) + $((1))) << ${d:-1} ))`, true, true},
+		{"a $(( ${ip%%.*} << 24 )) $(( $(wc -l < f) << 1 )) $(( $(b | wc -l) << testcase ))", true, true},
+		{"a $((${x%)} + 1<<E))", false, false},
 		{"a $((${x:-)} + 1<<E))", false, false},
 		{"a $[${x:-]} + 1<<E]", false, false},
 		{"a ${b['}' + 1<<E]}", false, false},

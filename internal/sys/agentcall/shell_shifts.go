@@ -16,7 +16,10 @@ import (
 var beforeCommand = lazyregexp.New(`[^\\<>][\n;&|][ \t]*((if|elif|then|else|while|until|for|do|!|\{)[ \t]+)*$`)
 
 // simpleOperand matches an expansion in which no bracket can be unpaired.
-var simpleOperand = lazyregexp.New(`"\$\w+"|\$\{#?\w+(\[[\w@*$]+\]|:-\w*)?\}|\$\([\w ./-]*\)`)
+var simpleOperand = lazyregexp.New(`"\$\w+"|\$\{#?\w+(\[[\w@*$]+\]|[:%#/-][\w:%#/.,*-]*)?\}|\$\(([\w ./|-]|< )*\)`)
+
+// caseClause matches the start of a clause whose patterns end with an unpaired parenthesis.
+var caseClause = lazyregexp.New(`\bcase\b`)
 
 // shiftsAlike reports whether each shift below a node is one for all shells.
 // arithmetic says whether they all read the node itself as arithmetic.
@@ -53,7 +56,7 @@ func shiftsAlike(root syntax.Node, arithmetic bool, at frame) bool {
 func closesAlike(n syntax.Node, at frame) bool {
 	const opening, longest = 2, 400 // bytes; the bound keeps the time linear in the script's length
 	source := at.source(n)
-	if len(source) < opening || len(source) > longest || strings.Contains(source, "case") { // its patterns end with a parenthesis
+	if len(source) < opening || len(source) > longest || caseClause.MatchString(source) {
 		return false
 	}
 	rest := strings.ReplaceAll(simpleOperand.ReplaceAllString(source[opening:], "0"), "$((", "((")

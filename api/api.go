@@ -121,7 +121,7 @@ type Backend interface {
 	// Authenticate calls verify with the key that kid names, if it is or was
 	// one of the actor's. It refuses with bad_signature if there is no such key
 	// or verify errs, and with revoked if the actor holds the key no more. It
-	// may answer from this node's state.
+	// may accept from this node's state, but says bad_signature only once it has caught up.
 	Authenticate(ctx context.Context, actor, kid string, verify func(sign.PublicKey) error) error
 	// Operator names who answers for a principal, an operator for itself. It may
 	// answer from this node's state.

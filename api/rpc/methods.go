@@ -241,13 +241,15 @@ func (h *Handler) discover(_ context.Context, c call) (any, error) {
 
 // reader authenticates a read and returns who reads.
 func (h *Handler) reader(ctx context.Context, c call) (string, error) {
+	if c.bearer != "" {
+		c.proven() // not yet, but the rest is checking one signature, and perhaps waiting for the node to catch up
+	}
 	principal, err := h.cfg.Tokens.Reader(ctx, c.bearer)
-	if r, ok := machine.IsRefusal(err); ok {
+	if r, ok := machine.IsRefusal(err); ok && !api.Unavailable(r.Code) {
 		return "", &wireError{fromRefusal(Unauthenticated, r)}
 	}
 	if err == nil {
 		api.Vouch(ctx)
-		c.proven()
 	}
 	return principal, err
 }

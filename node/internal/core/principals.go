@@ -11,8 +11,20 @@ import (
 	"github.com/deliberd/deliberd/registry"
 )
 
-// Authenticate implements api.Backend.
-func (n *Core) Authenticate(_ context.Context, actor, kid string, verify func(sign.PublicKey) error) error {
+// Authenticate implements api.Backend. Another node may have accepted the key a moment ago, so this one
+// catches up before it refuses. It does so for a wrong signature too, or its delay would tell which keys exist.
+func (n *Core) Authenticate(ctx context.Context, actor, kid string, verify func(sign.PublicKey) error) error {
+	err := n.authenticateNow(actor, kid, verify)
+	if r, refused := machine.IsRefusal(err); !refused || r.Code != machine.CodeBadSignature {
+		return err
+	}
+	if err := n.unknown.wait(ctx); err != nil {
+		return err
+	}
+	return n.authenticateNow(actor, kid, verify)
+}
+
+func (n *Core) authenticateNow(actor, kid string, verify func(sign.PublicKey) error) error {
 	if err := n.repair.Whole(); err != nil {
 		return err
 	}

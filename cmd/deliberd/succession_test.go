@@ -11,7 +11,6 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/clustercmd"
 	"github.com/deliberd/deliberd/membership"
 	"github.com/deliberd/deliberd/node/embedded"
-	"github.com/deliberd/deliberd/registry"
 )
 
 // keyLab runs one-node clusters of the operator ops, and keeps copies of its keys by name.
@@ -186,17 +185,21 @@ func TestARefusedSpareKeyLeavesTheIdentityFileAsItWas(t *testing.T) {
 	}
 }
 
-func TestAKeyChangeIsCompletedThoughTheFirstNodeDoesNotKnowTheNewKey(t *testing.T) {
+func TestAKeyIsNotRotatedWhileItIsUnknownWhetherThereIsASpareKey(t *testing.T) {
 	s, urls := operatorOf(t, 1)
-	const unknown = `{"jsonrpc":"2.0","id":1,"error":{"code":-32001,"message":"unknown key","data":{"code":"bad_signature"}}}`
-	behindFor := func(method string) []string {
-		behind := lyingProxy(t, urls[0], false, map[string]string{method: unknown})
-		return []string{"--as", embedded.OperatorID, "--node", behind + "," + urls[0]}
+	as := func(node string, args ...string) []string {
+		return append([]string{"--as", embedded.OperatorID, "--node", node}, args...)
 	}
-	s.ok(append(behindFor(string(registry.QueryGet)), "operator", "spare")...)
-	s.ok(append(behindFor(string(registry.QueryGet)), "agent", "rotate")...)
-	code, _, errs := s.run(append(behindFor(string(membership.QueryOperators)), "agent", "rotate", "--withdraw")...)
-	if code != 0 {
-		t.Errorf("exit %d: %s", code, errs)
+	s.ok(as(urls[0], "operator", "spare")...)
+	before := s.ok(as(urls[0], "operator", "list", "--json")...)
+	for _, code := range []string{"bad_signature", "no_leader"} {
+		refusal := `{"jsonrpc":"2.0","id":1,"error":{"code":-32001,"message":"not now","data":{"code":"` + code + `"}}}`
+		behind := lyingProxy(t, urls[0], false, map[string]string{string(membership.QueryOperators): refusal})
+		if exit, _, errs := s.run(as(behind, "--timeout", "2s", "agent", "rotate")...); exit == 0 {
+			t.Errorf("after %s: exit 0: %s", code, errs)
+		}
+	}
+	if after := s.ok(as(urls[0], "operator", "list", "--json")...); after != before {
+		t.Errorf("the keys were %s, and are %s", before, after)
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/fsm"
@@ -194,20 +195,19 @@ func (a *app) actAs(path string) {
 // rotation revokes it, and is told what the old key has left pending.
 func (a *app) rotateOwn(ctx context.Context, c *client.Client, path string, bySpare, withdraw bool) error {
 	id := c.Me().ID
-	before, _ := keysOf(ctx, c, id) // fails after an interrupted run, whose key is revoked
+	before, err := keysOf(ctx, c, id) // is refused after an interrupted run, whose key is revoked
+	if code := client.CodeOf(err); code == machine.CodeBadSignature || api.Unavailable(code) {
+		return err // the rotation would revoke a spare key that nothing then replaces
+	}
 	if err := a.rotate(ctx, c, id, path); err != nil {
 		return err
 	}
 	a.actAs(path)
-	c, err := a.DialToWrite()
+	c, err = a.DialToWrite()
 	if err != nil {
 		return err
 	}
-	var now membership.OperatorKeys
-	err = readAsNewKey(ctx, c, func() (err error) {
-		now, err = keysOf(ctx, c, id)
-		return err
-	})
+	now, err := keysOf(ctx, c, id)
 	switch {
 	case err != nil && (withdraw || before.ID != "") && client.CodeOf(err) != "method_not_found":
 		return machine.Refuse(cli.Describe(err).Code, "run `deliberd agent rotate"+cli.Yes(withdraw, " --withdraw")+"` again, and then `deliberd operator spare`",

@@ -18,7 +18,7 @@ import (
 func (a *app) succeed(ctx context.Context, previous, next *client.Identity) error {
 	c, err := a.DialTo(a.Cfg.Node, true, client.As(next))
 	if err == nil {
-		err = readAsNewKey(ctx, c, func() error { return c.Succeed(ctx, previous) })
+		err = c.Succeed(ctx, previous)
 	}
 	if len(next.History.Records) == succession.MaxRecords {
 		a.Warn("the new key restores no backup from before its oldest record of succession: replace such backups with `deliberd backup FILE` now")

@@ -192,7 +192,7 @@ func TestAKeyIsNotRotatedWhileItIsUnknownWhetherThereIsASpareKey(t *testing.T) {
 	}
 	s.ok(as(urls[0], "operator", "spare")...)
 	before := s.ok(as(urls[0], "operator", "list", "--json")...)
-	for _, code := range []string{"bad_signature", "no_leader"} {
+	for _, code := range []string{"bad_signature", "no_leader", "not_attested"} {
 		refusal := `{"jsonrpc":"2.0","id":1,"error":{"code":-32001,"message":"not now","data":{"code":"` + code + `"}}}`
 		behind := lyingProxy(t, urls[0], false, map[string]string{string(membership.QueryOperators): refusal})
 		if exit, _, errs := s.run(as(behind, "--timeout", "2s", "agent", "rotate")...); exit == 0 {

@@ -12,7 +12,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/deliberd/deliberd/api"
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/cli"
 	"github.com/deliberd/deliberd/fsm"
@@ -195,8 +194,9 @@ func (a *app) actAs(path string) {
 // rotation revokes it, and is told what the old key has left pending.
 func (a *app) rotateOwn(ctx context.Context, c *client.Client, path string, bySpare, withdraw bool) error {
 	id := c.Me().ID
-	before, err := keysOf(ctx, c, id) // is refused after an interrupted run, whose key is revoked
-	if code := client.CodeOf(err); code == machine.CodeBadSignature || api.Unavailable(code) {
+	before, err := keysOf(ctx, c, id)
+	// An interrupted run has left the key revoked, and a node of an earlier release lacks the query.
+	if code := client.CodeOf(err); err != nil && code != machine.CodeRevoked && code != "method_not_found" {
 		return err // the rotation would revoke a spare key that nothing then replaces
 	}
 	if err := a.rotate(ctx, c, id, path); err != nil {

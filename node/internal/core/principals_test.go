@@ -37,3 +37,13 @@ func TestANodeCatchesUpBeforeItRefusesAKey(t *testing.T) {
 	nodetest.RefusedWith(t, authenticate(sign.ErrBadSignature, level), machine.CodeBadSignature)
 	nodetest.RefusedWith(t, authenticate(sign.ErrBadSignature, cutOff), api.CodeNoLeader)
 }
+
+func TestACallerThatHasLeftStartsNoCatchUp(t *testing.T) {
+	t.Parallel()
+	ctx, leave := context.WithCancel(t.Context())
+	leave()
+	unknown := catchUps{do: func(context.Context) error { t.Error("the node catches up"); return nil }}
+	if err := unknown.wait(ctx); err == nil {
+		t.Error("the caller is told that the node has caught up")
+	}
+}

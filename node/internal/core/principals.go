@@ -18,7 +18,12 @@ func (n *Core) Authenticate(ctx context.Context, actor, kid string, verify func(
 	if r, refused := machine.IsRefusal(err); !refused || r.Code != machine.CodeBadSignature {
 		return err
 	}
-	if err := n.unknown.wait(ctx); err != nil {
+	err = n.unknown.wait(ctx)
+	if r, refused := machine.IsRefusal(err); refused {
+		return machine.Refuse(r.Code, "use another node, and check that the key is registered",
+			"this is signed by no key that this node knows, and the node cannot catch up: %s", r.Message)
+	}
+	if err != nil {
 		return err
 	}
 	return n.authenticateNow(actor, kid, verify)

@@ -203,3 +203,11 @@ func TestAKeyIsNotRotatedWhileItIsUnknownWhetherThereIsASpareKey(t *testing.T) {
 		t.Errorf("the keys were %s, and are %s", before, after)
 	}
 }
+
+func TestARotationDoesNotReportItsOwnKeyAsUsedBySomebodyElse(t *testing.T) {
+	s, urls := operatorOf(t, 1)
+	exit, _, errs := s.run("--as", embedded.OperatorID, "--node", urls[0], "agent", "rotate")
+	if exit != 0 || strings.Contains(errs, "revoked or replaced") || !strings.Contains(errs, "expected if the request has ended it") {
+		t.Errorf("exit %d: %s", exit, errs)
+	}
+}

@@ -17,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/disk"
 	"github.com/deliberd/deliberd/internal/sys/input"
 	"github.com/deliberd/deliberd/internal/sys/redial"
+	"github.com/deliberd/deliberd/machine"
 )
 
 // Dial makes a client of all configured nodes; anonymous ones can only ask for
@@ -31,8 +32,12 @@ func (a *App) Dial(anonymous bool) (*client.Client, error) {
 // DialToWrite makes a client that verifies the responses to its writes wherever that is possible.
 func (a *App) DialToWrite() (*client.Client, error) {
 	return a.DialTo(a.currentNodes(), false, client.ProvenIfPossible(func(reason error) {
+		why := Visible(reason.Error())
+		if client.CodeOf(reason) == machine.CodeRevoked {
+			why = "the key that signed the request can no longer read, which is expected if the request has ended it (revoked)"
+		}
 		if !a.JSONErrors() {
-			fmt.Fprintf(a.Err, "note: this result is the node's word, and could not be verified: %s\n", Visible(reason.Error()))
+			fmt.Fprintf(a.Err, "note: this result is the node's word, and could not be verified: %s\n", why)
 		}
 	}))
 }

@@ -35,7 +35,7 @@ type catchUp struct {
 
 // wait returns once the node has what the cluster had when wait was called.
 func (c *catchUps) wait(ctx context.Context) error {
-	if err := ctx.Err(); err != nil { // the rest of a batch whose client has left
+	if err := ctx.Err(); errors.Is(err, context.Canceled) { // the rest of a batch whose client has left
 		return err
 	}
 	c.mu.Lock()

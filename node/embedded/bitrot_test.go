@@ -200,9 +200,11 @@ func TestNoChangedByteOfAStoppedNodeLeadsToAWrongAnswer(t *testing.T) {
 	p, random := newVictim(t), rand.New(rand.NewPCG(uint64(testmode.Seed(t)), 1))
 	var kinds [2][]string
 	for _, name := range slices.Sorted(maps.Keys(p.sound)) {
-		if strings.HasSuffix(name, ".db") {
+		switch {
+		case len(bytes.Trim(p.sound[name], "\x00")) == 0: // only written bytes are changed, and a new Raft group's log has none
+		case strings.HasSuffix(name, ".db"):
 			kinds[0] = append(kinds[0], name)
-		} else if len(p.sound[name]) > 0 {
+		default:
 			kinds[1] = append(kinds[1], name)
 		}
 	}

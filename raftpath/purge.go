@@ -83,12 +83,20 @@ const snapshotWait = time.Second
 // snapshotSoon has Raft take a snapshot, and refuses if that takes long. The snapshot waits until the last delivered
 // entry is attested, which may need a reset, and a reset needs the lock that the caller holds.
 func (x *run) snapshotSoon() error {
+	unattested := wire.PurgeWaits("the last entries are not attested")
+	if !x.snapshotting.CompareAndSwap(false, true) { // otherwise each retry would leave a goroutine waiting
+		return unattested
+	}
 	taken := make(chan error, 1)
-	x.wg.Go(func() { taken <- x.r.Snapshot().Error() })
+	x.wg.Go(func() {
+		err := x.r.Snapshot().Error()
+		x.snapshotting.Store(false)
+		taken <- err
+	})
 	select {
 	case err := <-taken:
 		return err
 	case <-time.After(snapshotWait):
-		return wire.PurgeWaits("the last entries are not attested")
+		return unattested
 	}
 }

@@ -64,7 +64,8 @@ type runOwner interface {
 type run struct {
 	runParts
 
-	starved atomic.Bool // the last entries were refused for want of disk space
+	starved      atomic.Bool // the last entries were refused for want of disk space
+	snapshotting atomic.Bool // the snapshot that a purge has asked for is not finished
 
 	group Group
 	began time.Time

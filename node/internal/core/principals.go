@@ -20,8 +20,10 @@ func (n *Core) Authenticate(ctx context.Context, actor, kid string, verify func(
 	}
 	err = n.unknown.wait(ctx)
 	if r, refused := machine.IsRefusal(err); refused {
-		return machine.Refuse(r.Code, "use another node, and check that the key is registered",
-			"this is signed by no key that this node knows, and the node cannot catch up: %s", r.Message)
+		unavailable := *r // other callers share r
+		unavailable.Message = "this is signed by no key that this node knows, and the node cannot catch up: " + r.Message
+		unavailable.Fix = "use another node, and check that the key is registered"
+		return &unavailable
 	}
 	if err != nil {
 		return err

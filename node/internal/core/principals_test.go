@@ -38,6 +38,19 @@ func TestANodeCatchesUpBeforeItRefusesAKey(t *testing.T) {
 	nodetest.RefusedWith(t, authenticate(sign.ErrBadSignature, cutOff), api.CodeNoLeader)
 }
 
+func TestAFailedCatchUpKeepsItsRefusalsData(t *testing.T) {
+	t.Parallel()
+	y := founded(t)
+	y.start()
+	shared := machine.Refuse(api.CodeNoLeader, "try again", "there is no leader").With("retry_after_ms", 100)
+	y.Node.unknown.do = func(context.Context) error { return shared }
+
+	r, _ := machine.IsRefusal(y.Node.Authenticate(y.Ctx, "ada", "unknown", func(sign.PublicKey) error { return nil }))
+	if r == nil || r.Data["retry_after_ms"] != 100 || shared.Message != "there is no leader" {
+		t.Errorf("the refusal is %#v, and the original has become %#v", r, shared)
+	}
+}
+
 func TestACallerThatHasLeftStartsNoCatchUp(t *testing.T) {
 	t.Parallel()
 	ctx, leave := context.WithCancel(t.Context())

@@ -88,8 +88,10 @@ func describeSQL(c *call) {
 
 var (
 	mongoCall = lazyregexp.New(`\.(drop|delete|remove|insert|update|replace|bulkWrite|create|findOneAnd)\w*\(`)
-	sqlLoad   = lazyregexp.New(`(?m)^\s*(?:(\.restore)|\.read|\.import|\\ir?|\\include)[ \t]+\S`)
 	sqlText   = lazyregexp.New(`(?s)'[^']*'|--[^\n]*|/\*.*?\*/`)
+	// MySQL's source must begin a statement, because a column of that name can begin a line.
+	sqlLoad = lazyregexp.New(`(?m)(?:^\s*(?:(\.restore)|\.read|\.import|\\ir?|\\include(?:_relative)?|\\\.)|` +
+		`(?:\A|;)\s*(?i:source))[ \t]+\S`)
 	// A statement begins a line, or follows a semicolon or the parentheses of WITH.
 	sqlChange = lazyregexp.New(`(?im)(?:^|[;()]|\banalyze\b|\bbegin\b)\s*(?:` +
 		`(drop\s+\w+\s|truncate\s+\S|delete\s+from\s|alter\s+table\s+\S+\s+drop\s)|` +

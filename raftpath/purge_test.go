@@ -1,7 +1,10 @@
 package raftpath
 
 import (
+	"context"
+	"regexp"
 	"runtime/pprof"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -24,7 +27,6 @@ func TestAPurgeBehindAnUnattestedEntryDoesNotBlockTheResetThatRevokesIt(t *testi
 	d.begin(d.group(1, 2, base), d.nodes...)
 }
 
-// Not parallel, because it counts goroutines.
 func TestTheRetriesOfAPurgeWaitForOneSnapshot(t *testing.T) {
 	d := newDriven(t, 3, quick)
 	d.begin(d.group(1, 1, d.attest("one", d.nodes...)), d.nodes...)
@@ -33,20 +35,33 @@ func TestTheRetriesOfAPurgeWaitForOneSnapshot(t *testing.T) {
 	path := d.nodes[0].path
 	eventually(t, "its delivery", func() bool { return path.running().cursor.Load().Seq > base.Size })
 
-	for range 3 {
-		if err := path.purgeGroup(base.Size); code(err) != wire.CodeNotReady {
-			t.Fatalf("the purge ends with %v", err)
+	pprof.Do(t.Context(), pprof.Labels("test", t.Name()), func(context.Context) { // goroutines inherit the label
+		for range 3 {
+			if err := path.purgeGroup(base.Size); code(err) != wire.CodeNotReady {
+				t.Fatalf("the purge ends with %v", err)
+			}
 		}
-	}
-	var stacks strings.Builder
-	if err := pprof.Lookup("goroutine").WriteTo(&stacks, 2); err != nil {
-		t.Fatal(err)
-	}
-	if waiting := strings.Count(stacks.String(), ".snapshotSoon.func"); waiting != 1 {
+	})
+	if waiting := goroutinesLabelled(t, t.Name()); waiting != 1 {
 		t.Errorf("%d goroutines wait for a snapshot", waiting)
 	}
 
 	path.Finalize(last.Size)
 	eventually(t, "the purge", func() bool { return path.purgeGroup(base.Size) == nil })
 	eventually(t, "the end of the snapshot", func() bool { return !path.running().snapshotting.Load() })
+}
+
+// goroutinesLabelled counts the goroutines with a profiler label. Other tests run in the same process.
+func goroutinesLabelled(t *testing.T, value string) (sum int) {
+	t.Helper()
+	var profile strings.Builder
+	if err := pprof.Lookup("goroutine").WriteTo(&profile, 1); err != nil {
+		t.Fatal(err)
+	}
+	stack := regexp.MustCompile(`(?m)^(\d+) @.*\n# labels: .*` + regexp.QuoteMeta(strconv.Quote(value)))
+	for _, found := range stack.FindAllStringSubmatch(profile.String(), -1) {
+		count, _ := strconv.Atoi(found[1])
+		sum += count
+	}
+	return sum
 }

@@ -65,7 +65,7 @@ type call struct {
 	client string       // User-Agent header
 	wait   api.Finality // how final an answer has to be; empty: attested, with a proof if the kind is binding
 	batch  bool
-	proven func() // ends a stranger's turn: a member has signed this
+	proven func() // ends an unauthenticated client's turn, once the rest is cheap or only waits
 }
 
 // New makes the handler; it errs when two machines claim one method name.

@@ -33,6 +33,10 @@ var schedules = map[string]string{
 	"endless-sync": `workloads: [writes], clients: 4, duration: 26s, election: 2s, progress: 10s,
 		faults: [{at: 2s, for: 24s, nemesis: adversary, target: follower, seed: 236}, {at: 3s, for: 1s, nemesis: stop, target: correct},
 			{at: 7s, for: 1s, nemesis: stop, target: correct}, {at: 11s, for: 1s, nemesis: stop, target: correct}]`,
+	// Under seed 261, the generated adversary orders entries of 1 MiB that nobody has signed, without end.
+	// The limit is below the usual one, which that attack does not always reach in 30 s.
+	"unsigned-entries": `workloads: [writes], clients: 2, duration: 32s, election: 2s, progress: 10s, limits: {disk_mib: 192},
+		faults: [{at: 2s, for: 30s, nemesis: adversary, target: leader, seed: 261}]`,
 	"quiet-log": `workloads: [writes], clients: 2, duration: 4s, limits: {log_lines: 40}`,
 	"idle-leader": `workloads: [writes], clients: 2, duration: 12s, progress: 10s,
 		faults: [{at: 1s, for: 11s, nemesis: idle-leader, target: leader}]`,

@@ -16,8 +16,12 @@ var schedules = map[string]string{
 	"isolation": `workloads: [stale-read, deliberatic, coalition, coalition], clients: 12, duration: 6s,
 		faults: [{at: 2s, for: 4s, nemesis: isolate, target: leader}]`,
 	// Three voters, so that Raft elects: under a fixed leader these pauses expose no stale read.
-	"pauses": `nodes: 3, workloads: [stale-read], clients: 8, duration: 7s,
-		faults: [{at: 0s, for: 3s, nemesis: pause, target: leader}, {at: 4s, for: 3s, nemesis: pause, target: leader}]`,
+	// A stale read must win a race when the leader resumes, so there are many pauses and many readers.
+	"pauses": `nodes: 3, workloads: [stale-read], clients: 24, duration: 24s,
+		faults: [{at: 0s, for: 2s, nemesis: pause, target: leader}, {at: 3s, for: 2s, nemesis: pause, target: leader},
+			{at: 6s, for: 2s, nemesis: pause, target: leader}, {at: 9s, for: 2s, nemesis: pause, target: leader},
+			{at: 12s, for: 2s, nemesis: pause, target: leader}, {at: 15s, for: 2s, nemesis: pause, target: leader},
+			{at: 18s, for: 2s, nemesis: pause, target: leader}, {at: 21s, for: 2s, nemesis: pause, target: leader}]`,
 	"split":     `workloads: [acp], clients: 1, duration: 4s, faults: [{at: 1s, for: 3s, nemesis: minority}]`,
 	"restart":   `workloads: [acp], clients: 4, duration: 2s, faults: [{at: 1s, for: 500ms, nemesis: kill}]`,
 	"power-cut": `workloads: [proofs], clients: 4, duration: 10s, faults: [{at: 3s, for: 200ms, nemesis: power-cut-all}]`,

@@ -88,10 +88,10 @@ func describeSQL(c *call) {
 
 var (
 	mongoCall = lazyregexp.New(`\.(drop|delete|remove|insert|update|replace|bulkWrite|create|findOneAnd)\w*\(`)
-	sqlText   = lazyregexp.New(`(?s)'[^']*'|--[^\n]*|/\*.*?\*/`)
-	// MySQL's source must begin a statement, because a column of that name can begin a line.
-	sqlLoad = lazyregexp.New(`(?m)(?:^\s*(?:(\.restore)|\.read|\.import|\\ir?|\\include(?:_relative)?|\\\.)|` +
-		`(?:\A|;)\s*(?i:source))[ \t]+\S`)
+	sqlText   = lazyregexp.New(`(?s)(')[^']*'|--[^\n]*|/\*.*?\*/`)
+	sqlLoad   = lazyregexp.New(`(?m)^\s*(?:(\.restore)|\.read|\.import|\\ir?|\\include(?:_relative)?|\\\.)[ \t]+\S`)
+	// MySQL's source must begin a statement, because a column of that name can begin a line. Its use needs no semicolon.
+	sqlSource = lazyregexp.New(`(?i)(?:\A|;)(?:\s|(?:#|use\s).*\n)*source[ \t]+\S`)
 	// A statement begins a line, or follows a semicolon or the parentheses of WITH.
 	sqlChange = lazyregexp.New(`(?im)(?:^|[;()]|\banalyze\b|\bbegin\b)\s*(?:` +
 		`(drop\s+\w+\s|truncate\s+\S|delete\s+from\s|alter\s+table\s+\S+\s+drop\s)|` +
@@ -114,7 +114,11 @@ func ofSQL(statements string) (does Set) {
 }
 
 // ofLoading is what a client's own commands do that run a file, or load one into the database.
+// Those with a dot or a backslash are not SQL, so the --csv in ".import --csv" is no comment.
 func ofLoading(statements string) (does Set) {
+	if sqlSource.MatchString(sqlText.ReplaceAllString(statements, " $1")) { // a quoted file name leaves its quote
+		does = Deploy
+	}
 	for _, found := range sqlLoad.FindAllStringSubmatch(statements, -1) {
 		if does |= Deploy; found[1] != "" {
 			does |= Destroy

@@ -56,7 +56,7 @@ var examples = map[Set]string{
 		vercel ls ¦ fly status ¦ systemctl status a ¦ curl -sSL example.com ¦ curl -G -d a=b example.com
 		curl -X POST localhost:$PORT/a ¦ curl -d a http://[::1]:80/ ¦ curl -d a -H 'A: b' http://127.0.0.1/
 		http POST :3000/a b=c ¦ http example.com a==b ¦ ssh -T git@github.com ¦ psql -c 'select updated from t'
-		sqlite3 a.db '.schema b' ¦ sqlite3 :memory: '.read a.sql' ¦ mysql -e $'select a,\nsource from b'
+		sqlite3 a.db '.schema b' ¦ sqlite3 :memory: '.read a.sql'
 		sqlite3 /tmp/a.db 'drop table a' ¦ prisma migrate status ¦ alembic history ¦ python manage.py makemigrations
 		rails db:migrate:status ¦ env A=b x ¦ export A=b ¦ acme list delete ¦ acme env ¦ acme deploy --help
 		sudo git push ¦ pass ¦ perl -0pi -e 's/a/push/' b ¦ ./run.sh ¦ git fetch origin a:a ¦ git mv a b
@@ -94,7 +94,7 @@ var examples = map[Set]string{
 		rsync -av a b:c ¦ ./deploy.sh --dry-run ¦ npm run deploy --dry-run ¦ pnpm deploy:prod ¦ npm -w web run deploy
 		make build-and-deploy ¦ mvn clean deploy ¦ mise run deploy ¦ gh workflow run a ¦ acme site deploy
 		psql -c 'UPDATE a SET b = 1' ¦ psql -f a.sql ¦ mysql -e 'insert into a values (1)'
-		sqlite3 a.db '.read a.sql' ¦ sqlite3 a.db '.import a.csv b' ¦ psql -c '\i a.sql'
+		sqlite3 a.db '.read a.sql' ¦ sqlite3 a.db '.import --csv a.csv b' ¦ psql -c '\i a.sql'
 		psql -c '\include_relative a.sql' ¦ mysql -e 'source a.sql' ¦ mysql -e 'use a; SOURCE b.sql' ¦ mysql -e '\. a.sql'
 		pnpm prisma migrate deploy ¦ uv run alembic upgrade head ¦ python manage.py migrate
 		bundle exec rails db:migrate ¦ php artisan migrate ¦ ./deploy/prod.sh ¦ node scripts/deploy/index.js

@@ -79,19 +79,25 @@ var databases = []program{
 func describeSQL(c *call) {
 	given := c.values("-c -e -q -Q --c --cmd --command --execute --query")
 	for _, statements := range slices.Concat(given, c.operands, []string{c.Input}) {
-		c.Does |= ofSQL(statements) | ofLoading(statements)
+		c.Does |= ofSQL(statements)
+		c.describeLoading(statements)
 	}
 	if c.has("-f --file") || c.Piped && len(given) == 0 && c.Input == "" {
 		c.Does |= Deploy
 	}
 }
 
+const sqlComment = `--[^\n]*|/\*.*?\*/`
+
 var (
 	mongoCall = lazyregexp.New(`\.(drop|delete|remove|insert|update|replace|bulkWrite|create|findOneAnd)\w*\(`)
-	sqlText   = lazyregexp.New(`(?s)(')[^']*'|--[^\n]*|/\*.*?\*/`)
-	sqlLoad   = lazyregexp.New(`(?m)^\s*(?:(\.restore)|\.read|\.import|\\ir?|\\include(?:_relative)?|\\\.)[ \t]+\S`)
+	sqlText   = lazyregexp.New(`(?s)'[^']*'|` + sqlComment)
+	// A command with a dot or a backslash is not SQL, so the --csv in ".import --csv" is no comment.
+	sqlLoad    = lazyregexp.New(`(?m)^\s*\.(?:(restore)|import)[ \t]+\S`)
+	sqlInclude = lazyregexp.New(`(?m)^\s*(?:\.read|\\ir?|\\include(?:_relative)?|\\\.)[ \t]+(\S.*)`)
 	// MySQL's source must begin a statement, because a column of that name can begin a line. Its use needs no semicolon.
-	sqlSource = lazyregexp.New(`(?i)(?:\A|;)(?:\s|(?:#|use\s).*\n)*source[ \t]+\S`)
+	// The last alternatives skip strings and comments.
+	sqlSource = lazyregexp.New(`(?is)(?:\A|;)(?:\s|(?:#|--|use\s)[^\n]*\n|/\*.*?\*/)*source[ \t]+([^;\s][^;\n]*)|'[^']*'|` + sqlComment)
 	// A statement begins a line, or follows a semicolon or the parentheses of WITH.
 	sqlChange = lazyregexp.New(`(?im)(?:^|[;()]|\banalyze\b|\bbegin\b)\s*(?:` +
 		`(drop\s+\w+\s|truncate\s+\S|delete\s+from\s|alter\s+table\s+\S+\s+drop\s)|` +
@@ -113,16 +119,18 @@ func ofSQL(statements string) (does Set) {
 	return does
 }
 
-// ofLoading is what a client's own commands do that run a file, or load one into the database.
-// Those with a dot or a backslash are not SQL, so the --csv in ".import --csv" is no comment.
-func ofLoading(statements string) (does Set) {
-	if sqlSource.MatchString(sqlText.ReplaceAllString(statements, " $1")) { // a quoted file name leaves its quote
-		does = Deploy
-	}
+// describeLoading reads a client's own commands that load a file into the database, or run one.
+func (c *call) describeLoading(statements string) {
 	for _, found := range sqlLoad.FindAllStringSubmatch(statements, -1) {
-		if does |= Deploy; found[1] != "" {
-			does |= Destroy
+		if c.Does |= Deploy; found[1] != "" {
+			c.Does |= Destroy
 		}
 	}
-	return does
+	included := sqlInclude.FindAllStringSubmatch(statements, -1)
+	for _, found := range append(included, sqlSource.FindAllStringSubmatch(statements, -1)...) {
+		if found[1] != "" {
+			c.Does |= Deploy
+			c.Files = append(c.Files, strings.Trim(found[1], "'\"; \t\r"))
+		}
+	}
 }

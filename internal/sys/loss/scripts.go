@@ -12,7 +12,6 @@ import (
 	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
-	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/sys/places"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
@@ -124,27 +123,4 @@ func (e examiner) private(file string) bool {
 	}
 	t := e.stock.tree(e.ctx, root)
 	return t.ignored(e.ctx, file)[file] || t.err != nil
-}
-
-const statementEndings = ".sql .psql .pgsql .mysql .ddl .cql .js .redis"
-
-// ofStatements is what a database's client does with the statements in its files, whether or not git has them.
-func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
-	p := parts[len(parts)-1]
-	about := agentcall.About(p)
-	disposable := func(word string) bool {
-		return len(about.Dirs) == 1 && e.stock.place.Disposable(protect.Resolve(about.Dirs[0], word)[0])
-	}
-	given := func(input string) effects.Set {
-		return effects.Describe(effects.Command{Words: p.Words, Input: input, Disposable: disposable}).Does
-	}
-	if given("DROP TABLE t;") == given("") { // it reads no statements
-		return 0
-	}
-	for _, file := range slices.Concat(about.Files, inputsOf(parts)) {
-		if e.isText(file) {
-			does |= given(e.script(file, among(strings.ToLower(filepath.Ext(file)), statementEndings)))
-		}
-	}
-	return does
 }

@@ -1,0 +1,76 @@
+package loss
+
+// A database's client is judged by the statements in its files, whether or not git has them.
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/deliberd/deliberd/internal/sys/agentcall"
+	"github.com/deliberd/deliberd/internal/sys/effects"
+	"github.com/deliberd/deliberd/internal/sys/protect"
+)
+
+const statementEndings = ".sql .psql .pgsql .mysql .ddl .cql .js .redis"
+
+// ofStatements is what the last part does with the statements in its files, and in those that they include.
+func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
+	p := parts[len(parts)-1]
+	about := agentcall.About(p)
+	disposable := func(word string) bool {
+		return len(about.Dirs) == 1 && e.stock.place.Disposable(protect.Resolve(about.Dirs[0], word)[0])
+	}
+	given := func(input string, piped bool) effects.Description {
+		return effects.Describe(effects.Command{Words: p.Words, Input: input, Piped: piped, Disposable: disposable})
+	}
+	bare := given("", false)
+	if given("DROP TABLE t;", false).Does == bare.Does { // it reads no statements
+		return 0
+	}
+	inputs := inputsOf(parts)
+	if !about.Piped && len(inputs) > 0 && !slices.ContainsFunc(inputs, e.isText) { // it is as unknown as a pipe
+		does = given("", true).Does
+	}
+	files, seen := slices.Concat(about.Files, inputs, printedFor(parts)), map[string]bool{}
+	for i := 0; i < len(files); i++ {
+		file := files[i]
+		if seen[file] || !e.isText(file) {
+			continue
+		}
+		seen[file] = true
+		found := given(e.script(file, among(strings.ToLower(filepath.Ext(file)), statementEndings)), false)
+		does |= found.Does
+		for _, name := range found.Files {
+			if !slices.Contains(bare.Files, name) {
+				files = append(files, includedAs(name, file, about.Dirs)...)
+			}
+		}
+	}
+	return does
+}
+
+// includedAs lists the files that a name in a file of statements may mean. psql's \ir starts at that file's directory.
+func includedAs(name, includer string, dirs []string) (files []string) {
+	for _, dir := range append(slices.Clone(dirs), filepath.Dir(includer)) {
+		files = append(files, protect.Resolve(dir, name)...)
+	}
+	return files
+}
+
+// printedFor lists the files that cat may print into the last part's pipe or arguments.
+// The parts do not say which command gets an output, so every earlier cat counts.
+func printedFor(parts []agentcall.Part) (files []string) {
+	p := parts[len(parts)-1]
+	about := agentcall.About(p)
+	runsCat := func(i int) bool { return i < len(p.Words) && strings.Contains(p.Words[i], "cat ") }
+	if !about.Piped && !slices.ContainsFunc(about.Unknown, runsCat) {
+		return nil
+	}
+	for _, earlier := range parts[:len(parts)-1] {
+		if slices.Index(earlier.Words, "cat") == 0 {
+			files = append(files, agentcall.About(earlier).Files...)
+		}
+	}
+	return files
+}

@@ -1,0 +1,41 @@
+package loss
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestStatementsAreJudgedAndShownHoweverTheClientGetsTheirFile(t *testing.T) {
+	d := newDesk(t)
+	for name, text := range map[string]string{
+		"tidy.sql": "DELETE FROM users;\n", "two words.sql": "DELETE FROM users;\n", "count.sql": "SELECT count(*) FROM users;\n",
+		"db/all.sql": "\\ir all.sql\n\\ir part.sql\n", "db/part.sql": "DELETE FROM users;\n",
+	} {
+		d.Write("app/"+name, text)
+	}
+	for _, line := range []string{
+		`sqlite3 shop.db '.read tidy.sql'`, `sqlite3 shop.db ".read 'two words.sql'"`, "sqlite3 shop.db <<E\n.read tidy.sql\nE",
+		`psql -c '\i tidy.sql'`, `psql -f db/all.sql`, `mysql -e 'use shop; source tidy.sql;'`,
+		`sqlite3 shop.db "$(cat tidy.sql)"`, `psql -c "$(cat tidy.sql)"`, "psql <<E\n$(cat tidy.sql)\nE",
+		`(echo 'BEGIN;'; cat tidy.sql; echo 'COMMIT;') | sqlite3 shop.db`, `{ cat tidy.sql; cat count.sql; } | psql`,
+	} {
+		if _, change := d.expect(shell(line), "deploy destroy"); !strings.Contains(fmt.Sprint(change.Scripts), "DELETE") {
+			t.Errorf("%s shows %v", line, change.Scripts)
+		}
+	}
+	for _, line := range []string{
+		`psql -c "$(cat count.sql)"`, `sqlite3 shop.db < count.sql`, `cat tidy.sql; psql "$URL" -c 'SELECT 1'`,
+	} {
+		d.expect(shell(line), "")
+	}
+}
+
+func TestAnInputThatCannotBeReadMayChangeADatabase(t *testing.T) {
+	d := newDesk(t)
+	for _, line := range []string{
+		`sqlite3 shop.db < "$F"`, `for f in $(ls db/*.sql); do sqlite3 shop.db < "$f"; done`, `pg_dump a > a.sql; psql b < a.sql`,
+	} {
+		d.expect(shell(line), "deploy")
+	}
+}

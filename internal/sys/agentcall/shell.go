@@ -52,6 +52,7 @@ type frame struct {
 	shared     bool     // another command may have read the start of the input
 	file       *value   // the file on its standard input
 	piped      bool     // it reads another command's output
+	printed    []string // the files that cat prints into its pipe, here-document or arguments
 	wrapped    bool     // another command runs it
 	posix      bool     // the shell may be dash
 	fed        bool     // the shell reads the script from standard input
@@ -69,6 +70,19 @@ func (f frame) source(n syntax.Node) string {
 // reading is the frame of a command that reads a pipe, whose text may be known.
 func (f frame) reading(text *value) frame {
 	f.input, f.heredoc, f.shared, f.file, f.piped = text, false, false, nil, true
+	return f
+}
+
+// maxPrinted bounds the paths that a frame keeps of the commands before it.
+const maxPrinted = 256
+
+// receiving is the frame of a command that gets the output of some parts.
+func (f frame) receiving(parts []Part) frame {
+	for _, p := range parts {
+		if slices.Index(p.Words, "cat") == 0 && len(f.printed) < maxPrinted {
+			f.printed = slices.Concat(f.printed, p.Paths)
+		}
+	}
 	return f
 }
 
@@ -189,7 +203,7 @@ func (l *line) add(words []value, at frame, s state) bool {
 	if at.pathsFrom != nil {
 		p.Paths = commandPart(p.Words, at.pathsFrom).Paths
 	}
-	p.about.Wrapped, p.about.Piped = at.wrapped, at.piped
+	p.about.Wrapped, p.about.Piped, p.about.Printed = at.wrapped, at.piped, at.printed
 	p.about.script = l.writtenTo(words[0], dirs)
 	if !onlyShows(words) {
 		for i, word := range words {

@@ -38,9 +38,11 @@ func (l *line) call(n *syntax.CallExpr, at frame, s state) outcome {
 		return either(l.assignments(n.Assigns, at, s))
 	}
 	at.message = n.Args[0].Lit() == "git" || n.Args[0].Lit() == "gh"
+	first := len(l.parts)
 	for _, word := range n.Args {
 		s = l.prepare(word, at, s)
 	}
+	at = at.receiving(l.parts[first:])
 	var out outcome
 	for i, way := range l.expansions(n.Args, at, s) {
 		if end := l.expanded(n, way.words, at, way.state); i == 0 {

@@ -21,7 +21,7 @@ func (l *line) statement(n *syntax.Stmt, at frame, s state) outcome {
 	}
 	first := len(l.parts)
 	at, s = l.redirections(n, at, s)
-	out := l.compound(n.Cmd, at, s)
+	out := l.compound(n.Cmd, at.receiving(l.parts[first:]), s)
 	if _, simple := n.Cmd.(*syntax.CallExpr); simple {
 		l.rememberWritten(l.parts[first:], at)
 	}
@@ -107,7 +107,7 @@ func (l *line) binary(n *syntax.BinaryCmd, at frame, s state) outcome {
 		y := l.statement(n.Y, at, x.failed)
 		return outcome{y.ok.or(x.ok), y.failed}
 	}
-	at = at.reading(l.printed(n.X, l.parts[first:], at, s))
+	at = at.reading(l.printed(n.X, l.parts[first:], at, s)).receiving(l.parts[first:])
 	return either(s.or(l.statement(n.Y, at, s).any())) // zsh runs the last command itself, and bash does not
 }
 

@@ -87,17 +87,24 @@ func describeSQL(c *call) {
 	}
 }
 
-const sqlComment = `--[^\n]*|/\*.*?\*/`
+const (
+	sqlBlock   = `/\*(?:[^*]|\*+[^*/])*\*+/`
+	sqlComment = `--.*|` + sqlBlock
+	sqlFile    = `[ \t]+('[^'\n]*'|"[^"\n]*"|[^;\s]+)`
+	// MySQL's source must begin a statement, because a column of that name can begin a line.
+	// Its commands use and source need no semicolon.
+	mysqlSources = `(?:\A|;)(?:\s|(?:#|--|use\s).*\n|` + sqlBlock + `)*((?:source[ \t]+[^;\n]+\s*)+)`
+)
 
 var (
 	mongoCall = lazyregexp.New(`\.(drop|delete|remove|insert|update|replace|bulkWrite|create|findOneAnd)\w*\(`)
-	sqlText   = lazyregexp.New(`(?s)'[^']*'|` + sqlComment)
+	sqlText   = lazyregexp.New(`'[^']*'|` + sqlComment)
 	// A command with a dot or a backslash is not SQL, so the --csv in ".import --csv" is no comment.
 	sqlLoad    = lazyregexp.New(`(?m)^\s*\.(?:(restore)|import)[ \t]+\S`)
-	sqlInclude = lazyregexp.New(`(?m)^\s*(?:\.read|\\ir?|\\include(?:_relative)?|\\\.)[ \t]+(\S.*)`)
-	// MySQL's source must begin a statement, because a column of that name can begin a line. Its use needs no semicolon.
-	// The last alternatives skip strings and comments.
-	sqlSource = lazyregexp.New(`(?is)(?:\A|;)(?:\s|(?:#|--|use\s)[^\n]*\n|/\*.*?\*/)*source[ \t]+([^;\s][^;\n]*)|'[^']*'|` + sqlComment)
+	sqlInclude = lazyregexp.New(`(?m)^\s*(?:\.read|\\ir?|\\include(?:_relative)?|\\\.)` + sqlFile)
+	// The last alternatives skip MySQL's strings and comments.
+	sqlSources = lazyregexp.New(`(?i)` + mysqlSources + `|'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|#.*|` + sqlComment)
+	sqlSource  = lazyregexp.New(`(?im)^\s*source` + sqlFile)
 	// A statement begins a line, or follows a semicolon or the parentheses of WITH.
 	sqlChange = lazyregexp.New(`(?im)(?:^|[;()]|\banalyze\b|\bbegin\b)\s*(?:` +
 		`(drop\s+\w+\s|truncate\s+\S|delete\s+from\s|alter\s+table\s+\S+\s+drop\s)|` +
@@ -127,10 +134,11 @@ func (c *call) describeLoading(statements string) {
 		}
 	}
 	included := sqlInclude.FindAllStringSubmatch(statements, -1)
-	for _, found := range append(included, sqlSource.FindAllStringSubmatch(statements, -1)...) {
-		if found[1] != "" {
-			c.Does |= Deploy
-			c.Files = append(c.Files, strings.Trim(found[1], "'\"; \t\r"))
-		}
+	for _, found := range sqlSources.FindAllStringSubmatch(statements, -1) {
+		included = append(included, sqlSource.FindAllStringSubmatch(found[1], -1)...)
+	}
+	for _, found := range included {
+		c.Does |= Deploy
+		c.Files = append(c.Files, strings.Trim(found[1], `'"`))
 	}
 }

@@ -55,6 +55,8 @@ func TestInput(t *testing.T) {
 		{"mysql app", "-- load\nsource a.sql", false, Deploy},
 		{"mysql app", "# load\nsource a.sql", false, Deploy},
 		{"mysql", "use app\nsource a.sql", false, Deploy},
+		{"mysql app", "# don't\nselect 'it\\'s';\nsource a.sql;\nselect 'b'", false, Deploy},
+		{"mysql app", "/* a */ select id, /* b */ source from t", false, 0},
 		{"cqlsh", "SOURCE 'a.cql'", false, Deploy},
 		{"mongosh", "db.users.deleteMany({})", false, Deploy | Destroy},
 		{"http example.com/items", "", true, Publish},

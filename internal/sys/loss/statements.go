@@ -12,7 +12,10 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
-const statementEndings = ".sql .psql .pgsql .mysql .ddl .cql .js .redis"
+// hasStatements goes by a file's name.
+func hasStatements(file string) bool {
+	return among(strings.ToLower(filepath.Ext(file)), ".sql .psql .pgsql .mysql .ddl .cql .js .redis")
+}
 
 // ofStatements is what the last part does with the statements in its files, and in those that they include.
 func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
@@ -32,14 +35,16 @@ func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
 	if !about.Piped && len(inputs) > 0 && !slices.ContainsFunc(inputs, e.isText) { // it is as unknown as a pipe
 		does = given("", true).Does
 	}
-	files, seen := slices.Concat(about.Files, inputs, printedFor(parts)), map[string]bool{}
+	// Another file that cat prints may hold a password, as in mysql -p"$(cat FILE)", which approvers must not see.
+	printed := slices.DeleteFunc(slices.Clone(about.Printed), func(file string) bool { return !hasStatements(file) })
+	files, seen := slices.Concat(about.Files, inputs, printed), map[string]bool{}
 	for i := 0; i < len(files); i++ {
 		file := files[i]
 		if seen[file] || !e.isText(file) {
 			continue
 		}
 		seen[file] = true
-		found := given(e.script(file, among(strings.ToLower(filepath.Ext(file)), statementEndings)), false)
+		found := given(e.script(file, hasStatements(file)), false)
 		does |= found.Does
 		for _, name := range found.Files {
 			if !slices.Contains(bare.Files, name) {
@@ -54,23 +59,6 @@ func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
 func includedAs(name, includer string, dirs []string) (files []string) {
 	for _, dir := range append(slices.Clone(dirs), filepath.Dir(includer)) {
 		files = append(files, protect.Resolve(dir, name)...)
-	}
-	return files
-}
-
-// printedFor lists the files that cat may print into the last part's pipe or arguments.
-// The parts do not say which command gets an output, so every earlier cat counts.
-func printedFor(parts []agentcall.Part) (files []string) {
-	p := parts[len(parts)-1]
-	about := agentcall.About(p)
-	runsCat := func(i int) bool { return i < len(p.Words) && strings.Contains(p.Words[i], "cat ") }
-	if !about.Piped && !slices.ContainsFunc(about.Unknown, runsCat) {
-		return nil
-	}
-	for _, earlier := range parts[:len(parts)-1] {
-		if slices.Index(earlier.Words, "cat") == 0 {
-			files = append(files, agentcall.About(earlier).Files...)
-		}
 	}
 	return files
 }

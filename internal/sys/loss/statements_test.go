@@ -19,6 +19,7 @@ func TestStatementsAreJudgedAndShownHoweverTheClientGetsTheirFile(t *testing.T) 
 		`psql -c '\i tidy.sql'`, `psql -f db/all.sql`, `mysql -e 'use shop; source tidy.sql;'`,
 		`sqlite3 shop.db "$(cat tidy.sql)"`, `psql -c "$(cat tidy.sql)"`, "psql <<E\n$(cat tidy.sql)\nE",
 		`(echo 'BEGIN;'; cat tidy.sql; echo 'COMMIT;') | sqlite3 shop.db`, `{ cat tidy.sql; cat count.sql; } | psql`,
+		`psql -c '\i tidy.sql -- clean'`, "mysql <<E\nsource count.sql\nsource tidy.sql\nE", `cat tidy.sql | sed s/a/b/ | psql`,
 	} {
 		if _, change := d.expect(shell(line), "deploy destroy"); !strings.Contains(fmt.Sprint(change.Scripts), "DELETE") {
 			t.Errorf("%s shows %v", line, change.Scripts)
@@ -37,5 +38,20 @@ func TestAnInputThatCannotBeReadMayChangeADatabase(t *testing.T) {
 		`sqlite3 shop.db < "$F"`, `for f in $(ls db/*.sql); do sqlite3 shop.db < "$f"; done`, `pg_dump a > a.sql; psql b < a.sql`,
 	} {
 		d.expect(shell(line), "deploy")
+	}
+}
+
+func TestAFileThatIsNotAClientsStatementsIsNotShown(t *testing.T) {
+	d := newDesk(t)
+	d.Write("app/knexfile.js", "private\n")
+	d.Write("app/tidy.sql", "DELETE FROM private;\n")
+	d.run("echo private > dbpw")
+	for _, line := range []string{
+		`cat knexfile.js tidy.sql; echo 'SELECT 1' | psql`, `mysql -p"$(cat dbpw)" -e 'CREATE DATABASE x'`,
+		`cat tidy.sql | wc -l; psql "$(cat dbpw)" -c 'CREATE DATABASE x'`,
+	} {
+		if _, change := d.expect(shell(line), "deploy"); len(change.Scripts) > 0 {
+			t.Errorf("%s shows %v", line, change.Scripts)
+		}
 	}
 }

@@ -79,6 +79,7 @@ var databases = []program{
 func describeSQL(c *call) {
 	given := c.values("-c -e -q -Q --c --cmd --command --execute --query")
 	for _, statements := range slices.Concat(given, c.operands, []string{c.Input}) {
+		statements = strings.TrimPrefix(statements, "\ufeff") // clients skip a byte order mark
 		c.Does |= ofSQL(statements)
 		c.describeLoading(statements)
 	}
@@ -110,7 +111,7 @@ var (
 		`(drop\s+\w+\s|truncate\s+\S|delete\s+from\s|alter\s+table\s+\S+\s+drop\s)|` +
 		`(?:insert|replace|merge)\s+(?:\w+\s+){0,2}into\s|update\s+\S+\s+(?:\w+\s+){0,2}set\s|\\?copy\s+\S+\s+from\s|` +
 		`(?:create|alter)\s+(?:or|table|index|unique|view|materialized|database|schema|user|role|function|trigger|` +
-		`extension|type|policy|sequence|system)\s|(?:grant|revoke)\s.*\s(?:to|from)\s)`)
+		`extension|type|policy|sequence|system|virtual|unlogged|procedure|domain)\s|(?:grant|revoke)\s.*\s(?:to|from)\s)`)
 )
 
 // ofSQL is what statements do to a database.

@@ -57,6 +57,8 @@ func TestInput(t *testing.T) {
 		{"mysql", "use app\nsource a.sql", false, Deploy},
 		{"mysql app", "# don't\nselect 'it\\'s';\nsource a.sql;\nselect 'b'", false, Deploy},
 		{"mysql app", "/* a */ select id, /* b */ source from t", false, 0},
+		{"sqlite3 a.db", "\ufeffDROP TABLE users;", false, Deploy | Destroy},
+		{"sqlite3 a.db", "CREATE VIRTUAL TABLE a USING fts5(b);", false, Deploy},
 		{"cqlsh", "SOURCE 'a.cql'", false, Deploy},
 		{"mongosh", "db.users.deleteMany({})", false, Deploy | Destroy},
 		{"http example.com/items", "", true, Publish},

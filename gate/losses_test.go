@@ -5,6 +5,7 @@ package gate_test
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -97,6 +98,13 @@ func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
 	meanwhile = func() { home.Write("shop/.env", "TARGET=production\n") }
 	home.Write("shop/.env", "TARGET=staging\n")
 	call("Bash", map[string]any{"command": ". ./.env; npm publish"}, "change_differs")
+	home.Write("shop/db/0.sql", "DROP TABLE a;\n")
+	for i, line := range []string{"cat db/*.sql | psql", `for f in db/*.sql; do psql < "$f"; done`, "rm db/*.sql"} {
+		meanwhile = func() {}
+		call("Bash", map[string]any{"command": line}, "")
+		meanwhile = func() { home.Write(fmt.Sprintf("shop/db/%d.sql", i+1), "DROP TABLE b;\n") } // the glob finds it
+		call("Bash", map[string]any{"command": line}, "change_differs")
+	}
 
 	rules = strings.Replace(rules, "git: {}\n", "", 1)
 	call("Bash", sync, gate.CodeDeferred)

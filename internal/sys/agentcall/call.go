@@ -41,6 +41,16 @@ type Call struct {
 	line        *Call  // see [Line]
 	reading     reading
 	examiner    Examiner // only during [Examined]
+	readAgain   func() Call
+}
+
+// Current divides a call again, because its globs and links may lead to other files by now.
+func Current(c Call) Call {
+	if c.readAgain != nil {
+		now := c.readAgain()
+		c.Parts, c.line = now.Parts, now.line
+	}
+	return c
 }
 
 // Caller names the program that makes a call, such as claude-code or exec.

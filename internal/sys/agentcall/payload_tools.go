@@ -131,6 +131,7 @@ func (p Payload) Call(agent, project string) Call {
 	c.reading = p.reading()
 	c.describe()
 	p.addLine(&c, agent)
+	c.readAgain = func() Call { return p.Call(agent, project) }
 	return c
 }
 

@@ -277,6 +277,7 @@ func OfCommand(program string, words []string, dir string) Call {
 	arguments := map[string]any{"command": Quote(words...), "directory": dir, "program": program}
 	c := Call{Tool: Shell, Arguments: arguments, Project: ProjectAt(dir), Parts: l.parts, direct: true, agent: "exec"}
 	c.describe()
+	c.readAgain = func() Call { return OfCommand(program, words, dir) }
 	return c
 }
 

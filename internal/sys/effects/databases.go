@@ -94,7 +94,7 @@ const (
 	sqlFile    = `[ \t]+('[^'\n]*'|"[^"\n]*"|[^;\s]+)`
 	// MySQL's source must begin a statement, because a column of that name can begin a line.
 	// Its commands use and source need no semicolon.
-	mysqlSources = `(?:\A|;)(?:\s|(?:#|--|use\s).*\n|` + sqlBlock + `)*((?:source[ \t]+[^;\n]+\s*)+)`
+	mysqlSources = `(?:\A|;)(?:\s|(?:#|--).*\n|use [^;\n]*\n|` + sqlBlock + `)*((?:source[ \t]+[^;\n]+\s*)+)`
 )
 
 var (
@@ -103,8 +103,8 @@ var (
 	// A command with a dot or a backslash is not SQL, so the --csv in ".import --csv" is no comment.
 	sqlLoad    = lazyregexp.New(`(?m)^\s*\.(?:(restore)|import)[ \t]+\S`)
 	sqlInclude = lazyregexp.New(`(?m)^\s*(?:\.read|\\ir?|\\include(?:_relative)?|\\\.)` + sqlFile)
-	// The last alternatives skip MySQL's strings and comments.
-	sqlSources = lazyregexp.New(`(?i)` + mysqlSources + `|'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|#.*|` + sqlComment)
+	// The last alternatives skip MySQL's strings, quoted names and comments.
+	sqlSources = lazyregexp.New(`(?i)` + mysqlSources + `|'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|\x60[^\x60]*\x60|#.*|` + sqlComment)
 	sqlSource  = lazyregexp.New(`(?im)^\s*source` + sqlFile)
 	// A statement begins a line, or follows a semicolon or the parentheses of WITH.
 	sqlChange = lazyregexp.New(`(?im)(?:^|[;()]|\banalyze\b|\bbegin\b)\s*(?:` +

@@ -59,6 +59,7 @@ func TestInput(t *testing.T) {
 		{"mysql app", "/* a */ select id, /* b */ source from t", false, 0},
 		{"sqlite3 a.db", "\ufeffDROP TABLE users;", false, Deploy | Destroy},
 		{"sqlite3 a.db", "CREATE VIRTUAL TABLE a USING fts5(b);", false, Deploy},
+		{"mysql app", "select `a#` from t; source a.sql", false, Deploy},
 		{"cqlsh", "SOURCE 'a.cql'", false, Deploy},
 		{"mongosh", "db.users.deleteMany({})", false, Deploy | Destroy},
 		{"http example.com/items", "", true, Publish},

@@ -12,10 +12,7 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
-// hasStatements goes by a file's name.
-func hasStatements(file string) bool {
-	return among(strings.ToLower(filepath.Ext(file)), ".sql .psql .pgsql .mysql .ddl .cql .js .redis")
-}
+const statementEndings = ".sql .psql .pgsql .mysql .ddl .cql .js .redis"
 
 // ofStatements is what the last part does with the statements in its files, and in those that they include.
 func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
@@ -24,27 +21,27 @@ func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
 	disposable := func(word string) bool {
 		return len(about.Dirs) == 1 && e.stock.place.Disposable(protect.Resolve(about.Dirs[0], word)[0])
 	}
-	given := func(input string, piped bool) effects.Description {
-		return effects.Describe(effects.Command{Words: p.Words, Input: input, Piped: piped, Disposable: disposable})
+	given := func(input string) effects.Description {
+		return effects.Describe(effects.Command{Words: p.Words, Input: input, Disposable: disposable})
 	}
-	bare := given("", false)
-	if given("DROP TABLE t;", false).Does == bare.Does { // it reads no statements
+	bare := given("")
+	if given("DROP TABLE t;").Does == bare.Does { // it reads no statements
 		return 0
 	}
-	inputs := inputsOf(parts)
-	if !about.Piped && len(inputs) > 0 && !slices.ContainsFunc(inputs, e.isText) { // it is as unknown as a pipe
-		does = given("", true).Does
-	}
 	// Another file that cat prints may hold a password, as in mysql -p"$(cat FILE)", which approvers must not see.
-	printed := slices.DeleteFunc(slices.Clone(about.Printed), func(file string) bool { return !hasStatements(file) })
-	files, seen := slices.Concat(about.Files, inputs, printed), map[string]bool{}
+	printed := slices.DeleteFunc(slices.Clone(about.Printed), func(file string) bool { return endingOf(file) != ".sql" })
+	inputs := slices.Concat(inputsOf(parts), printed)
+	if len(inputs) > 0 && !slices.ContainsFunc(inputs, e.isText) { // statements that cannot be read may change anything
+		does = effects.Deploy
+	}
+	files, seen := slices.Concat(about.Files, inputs), map[string]bool{}
 	for i := 0; i < len(files); i++ {
 		file := files[i]
 		if seen[file] || !e.isText(file) {
 			continue
 		}
 		seen[file] = true
-		found := given(e.script(file, hasStatements(file)), false)
+		found := given(e.script(file, among(endingOf(file), statementEndings)))
 		does |= found.Does
 		for _, name := range found.Files {
 			if !slices.Contains(bare.Files, name) {
@@ -54,6 +51,8 @@ func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
 	}
 	return does
 }
+
+func endingOf(file string) string { return strings.ToLower(filepath.Ext(file)) }
 
 // includedAs lists the files that a name in a file of statements may mean. psql's \ir starts at that file's directory.
 func includedAs(name, includer string, dirs []string) (files []string) {

@@ -36,6 +36,7 @@ func TestAnInputThatCannotBeReadMayChangeADatabase(t *testing.T) {
 	d := newDesk(t)
 	for _, line := range []string{
 		`sqlite3 shop.db < "$F"`, `for f in $(ls db/*.sql); do sqlite3 shop.db < "$f"; done`, `pg_dump a > a.sql; psql b < a.sql`,
+		"cat > q.sql <<E\nDROP TABLE a;\nE\nsqlite3 shop.db \"$(cat q.sql)\"",
 	} {
 		d.expect(shell(line), "deploy")
 	}
@@ -49,6 +50,7 @@ func TestAFileThatIsNotAClientsStatementsIsNotShown(t *testing.T) {
 	for _, line := range []string{
 		`cat knexfile.js tidy.sql; echo 'SELECT 1' | psql`, `mysql -p"$(cat dbpw)" -e 'CREATE DATABASE x'`,
 		`cat tidy.sql | wc -l; psql "$(cat dbpw)" -c 'CREATE DATABASE x'`,
+		`psql "$(cat knexfile.js | grep pw)" -c 'CREATE DATABASE x'`,
 	} {
 		if _, change := d.expect(shell(line), "deploy"); len(change.Scripts) > 0 {
 			t.Errorf("%s shows %v", line, change.Scripts)

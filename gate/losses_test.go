@@ -9,6 +9,7 @@ import (
 	"os"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/deliberd/deliberd/client"
 	"github.com/deliberd/deliberd/gate"
@@ -95,6 +96,9 @@ func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
 	call("Bash", sync, "change_differs")
 	meanwhile = func() { home.Write("shop/notes.md", "more\n") }
 	write("notes.md", "x\n", "change_differs")
+	must(0, os.Chtimes(home.Path("shop/notes.md"), time.Time{}, time.Now().Add(-time.Minute)))
+	meanwhile = func() { home.Write("shop/notes.md", "MORE\n") } // of the same size
+	call("Bash", map[string]any{"command": "rm notes.md"}, "change_differs")
 	meanwhile = func() { home.Write("shop/.env", "TARGET=production\n") }
 	home.Write("shop/.env", "TARGET=staging\n")
 	call("Bash", map[string]any{"command": ". ./.env; npm publish"}, "change_differs")

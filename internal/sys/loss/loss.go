@@ -3,6 +3,7 @@ package loss
 import (
 	"context"
 	"maps"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -33,6 +34,7 @@ type Findings struct {
 	privacy Privacy
 
 	lost     map[string]toolcall.Loss // by file
+	modified map[string]int64         // when those files were last written, since an edit may keep the size
 	scripts  []toolcall.Script
 	texts    map[string]string // of those scripts, by file
 	writes   []write
@@ -67,7 +69,19 @@ func Examine(ctx context.Context, call agentcall.Call, run *runfiles.Ledger, pri
 	counter := indexCounter{examiner{ctx, newFindings(call, f.stock, privacy)}}
 	agentcall.Examined(call, counter)
 	f.indexWriters = counter.indexWriters
-	return agentcall.Examined(call, examiner{ctx, f}), f
+	call = agentcall.Examined(call, examiner{ctx, f})
+	f.modified = modificationTimes(f.lost)
+	return call, f
+}
+
+func modificationTimes(lost map[string]toolcall.Loss) map[string]int64 {
+	times := map[string]int64{}
+	for file := range lost {
+		if info, err := os.Lstat(file); err == nil {
+			times[file] = info.ModTime().UnixNano()
+		}
+	}
+	return times
 }
 
 // examiner answers the parser during [Examine].
@@ -122,7 +136,8 @@ func (f *Findings) Describe(change *toolcall.Change) {
 
 // Same compares two examinations of a call, also in what a request leaves out. Both may be nil.
 func (f *Findings) Same(other *Findings) bool {
-	return f == other || maps.Equal(f.lost, other.lost) && maps.Equal(f.texts, other.texts)
+	return f == other ||
+		maps.Equal(f.lost, other.lost) && maps.Equal(f.modified, other.modified) && maps.Equal(f.texts, other.texts)
 }
 
 // name is a file's path as approvers see it.

@@ -97,7 +97,7 @@ func processes(out string) player {
 			return nil, err
 		}
 		judged, err := h.Run(ctx, s, dir)
-		if err != nil && ctx.Err() == nil && judged != nil && judged.Operations == 0 {
+		if err != nil && ctx.Err() == nil && (judged == nil || judged.Operations == 0) {
 			return nil, fmt.Errorf("%w: %w", errNoOperations, err)
 		}
 		if err != nil {

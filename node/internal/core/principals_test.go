@@ -36,6 +36,9 @@ func TestANodeCatchesUpBeforeItRefusesAKey(t *testing.T) {
 	y.Must(authenticate(nil, cutOff))
 	nodetest.RefusedWith(t, authenticate(sign.ErrBadSignature, level), machine.CodeBadSignature)
 	nodetest.RefusedWith(t, authenticate(sign.ErrBadSignature, cutOff), api.CodeNoLeader)
+
+	y.Do("op", "registry.revoke", registry.Revoke{ID: "ada", Reason: "left"})
+	nodetest.RefusedWith(t, authenticate(nil, cutOff), machine.CodeRevoked) // no later entry changes that
 }
 
 func TestAFailedCatchUpKeepsItsRefusalsData(t *testing.T) {

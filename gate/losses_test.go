@@ -99,6 +99,11 @@ func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
 	must(0, os.Chtimes(home.Path("shop/notes.md"), time.Time{}, time.Now().Add(-time.Minute)))
 	meanwhile = func() { home.Write("shop/notes.md", "MORE\n") } // of the same size
 	call("Bash", map[string]any{"command": "rm notes.md"}, "change_differs")
+	home.Repository("shop/clone")
+	meanwhile = func() { must(0, os.Chtimes(home.Path("shop/clone/.git"), time.Time{}, time.Now().Add(time.Minute))) }
+	if seen := call("Bash", map[string]any{"command": "rm -rf clone"}, ""); !strings.Contains(seen, "clone/.git") {
+		t.Errorf("of a repository, ada sees %s", seen)
+	}
 	meanwhile = func() { home.Write("shop/.env", "TARGET=production\n") }
 	home.Write("shop/.env", "TARGET=staging\n")
 	call("Bash", map[string]any{"command": ". ./.env; npm publish"}, "change_differs")

@@ -94,7 +94,7 @@ const (
 	sqlFile    = `[ \t]+('[^'\n]*'|"[^"\n]*"|[^;\s]+)`
 	// MySQL's source must begin a statement, because a column of that name can begin a line.
 	// Its commands use and source need no semicolon.
-	mysqlSources = `(?:\A|;)(?:\s|(?:#|--).*\n|use [^;\n]*\n|` + sqlBlock + `)*((?:source[ \t]+[^;\n]+\s*)+)`
+	mysqlSources = `(?:\A|;)(?:\s|(?:#|--).*\n|use[ \t][^;\n]*\n|` + sqlBlock + `)*((?:source[ \t]+[^;\n]+\s*)+)`
 )
 
 var (

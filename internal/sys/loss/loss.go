@@ -77,7 +77,7 @@ func Examine(ctx context.Context, call agentcall.Call, run *runfiles.Ledger, pri
 func modificationTimes(lost map[string]toolcall.Loss) map[string]int64 {
 	times := map[string]int64{}
 	for file := range lost {
-		if info, err := os.Lstat(file); err == nil {
+		if info, err := os.Lstat(file); err == nil && info.Mode().IsRegular() { // even git status changes .git
 			times[file] = info.ModTime().UnixNano()
 		}
 	}

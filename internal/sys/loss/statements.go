@@ -12,7 +12,10 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
 
-const statementEndings = ".sql .psql .pgsql .mysql .ddl .cql .js .redis"
+const (
+	sqlEndings       = ".sql .psql .pgsql .ddl .cql"
+	statementEndings = sqlEndings + " .mysql .js .redis" // files with these further endings may also be settings
+)
 
 // ofStatements is what the last part does with the statements in its files, and in those that they include.
 func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
@@ -29,7 +32,7 @@ func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
 		return 0
 	}
 	// Another file that cat prints may hold a password, as in mysql -p"$(cat FILE)", which approvers must not see.
-	printed := slices.DeleteFunc(slices.Clone(about.Printed), func(file string) bool { return endingOf(file) != ".sql" })
+	printed := slices.DeleteFunc(slices.Clone(about.Printed), func(file string) bool { return !among(endingOf(file), sqlEndings) })
 	inputs := slices.Concat(inputsOf(parts), printed)
 	if len(inputs) > 0 && !slices.ContainsFunc(inputs, e.isText) { // statements that cannot be read may change anything
 		does = effects.Deploy

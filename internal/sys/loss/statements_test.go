@@ -10,7 +10,7 @@ func TestStatementsAreJudgedAndShownHoweverTheClientGetsTheirFile(t *testing.T) 
 	d := newDesk(t)
 	for name, text := range map[string]string{
 		"tidy.sql": "DELETE FROM users;\n", "two words.sql": "DELETE FROM users;\n", "count.sql": "SELECT count(*) FROM users;\n",
-		"db/all.sql": "\\ir all.sql\n\\ir part.sql\n", "db/part.sql": "DELETE FROM users;\n",
+		"db/all.sql": "\\ir all.sql\n\\ir part.sql\n", "db/part.sql": "DELETE FROM users;\n", "tidy.cql": "DELETE FROM users;\n",
 	} {
 		d.Write("app/"+name, text)
 	}
@@ -20,7 +20,7 @@ func TestStatementsAreJudgedAndShownHoweverTheClientGetsTheirFile(t *testing.T) 
 		`sqlite3 shop.db "$(cat tidy.sql)"`, `psql -c "$(cat tidy.sql)"`, "psql <<E\n$(cat tidy.sql)\nE",
 		`(echo 'BEGIN;'; cat tidy.sql; echo 'COMMIT;') | sqlite3 shop.db`, `{ cat tidy.sql; cat count.sql; } | psql`,
 		`psql -c '\i tidy.sql -- clean'`, "mysql <<E\nsource count.sql\nsource tidy.sql\nE", `cat tidy.sql | sed s/a/b/ | psql`,
-		`{ cat count.sql; cat tidy.sql; } | psql`, "psql <<E\n$(cat tidy.sql)\n$(cat count.sql)\nE",
+		`cqlsh -e "$(cat tidy.cql)"`, `{ cat count.sql; cat tidy.sql; } | psql`, "psql <<E\n$(cat tidy.sql)\n$(cat count.sql)\nE",
 	} {
 		if _, change := d.expect(shell(line), "deploy destroy"); !strings.Contains(fmt.Sprint(change.Scripts), "DELETE") {
 			t.Errorf("%s shows %v", line, change.Scripts)

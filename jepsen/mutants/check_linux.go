@@ -22,9 +22,6 @@ var timed = []string{"bounded-recovery", "termination", "progress"}
 
 var errSlow = errors.New("it does not recover in time")
 
-// errNoOperations ends a run before the clients begin. A mutant's own fault can cause that, so the next run decides.
-var errNoOperations = errors.New("the clients did not begin")
-
 // player runs a cluster of a tree's program, and returns the checkers that failed. The name is for reports.
 type player func(ctx context.Context, tree *mutate.Tree, name string, s jepsen.Schedule) ([]string, error)
 
@@ -43,10 +40,6 @@ func (o options) check(ctx context.Context, t *mutate.Trial) (unconfirmed error)
 			return err
 		}
 		failed, err := o.play(ctx, t.Tree, t.Name, s)
-		if errors.Is(err, errNoOperations) && run < last {
-			fmt.Fprintf(os.Stderr, "%-40s run %d: %v\n", t.Name, run, err)
-			continue
-		}
 		if err != nil {
 			return err
 		}
@@ -97,9 +90,6 @@ func processes(out string) player {
 			return nil, err
 		}
 		judged, err := h.Run(ctx, s, dir)
-		if err != nil && ctx.Err() == nil && (judged == nil || judged.Operations == 0) {
-			return nil, fmt.Errorf("%w: %w", errNoOperations, err)
-		}
 		if err != nil {
 			return nil, err
 		}

@@ -21,20 +21,13 @@ func mutants(t *testing.T) []mutate.Mutant {
 	return all
 }
 
-// noStart is the scripted result of a run whose clients do not begin.
-const noStart = "no start"
-
 // try runs a check with scripted results instead of clusters.
 func try(t *testing.T, check string, fails func(control bool, seed uint64) string) error {
 	t.Helper()
 	m := mutants(t)[0]
 	m.Check = strings.Fields(check)
 	play := func(_ context.Context, _ *mutate.Tree, name string, s jepsen.Schedule) ([]string, error) {
-		failed := fails(name != m.Name, s.Seed)
-		if failed == noStart {
-			return nil, errNoOperations
-		}
-		return strings.Fields(failed), nil
+		return strings.Fields(fails(name != m.Name, s.Seed)), nil
 	}
 	_, err := mutate.Run(t.Context(), "../..", []mutate.Mutant{m}, 1, options{runs: 2, play: play}.check)
 	return err
@@ -71,7 +64,6 @@ func TestOnlyTheExpectedCheckerCatchesAndOnlyIfTheControlPasses(t *testing.T) {
 	}{
 		{"queue", "queue gap-free", "", nil},
 		{"queue", "bounded-recovery gap-free", "", mutate.ErrSurvived},
-		{"queue", "queue", noStart, mutate.ErrControl},
 		{"queue", "queue", "receipts", mutate.ErrControl},
 		{"queue", "queue", "bounded-recovery", mutate.ErrControl},
 		{"termination", "termination", "", nil},
@@ -100,21 +92,5 @@ func TestTheControlGetsEachFailingSeedUntilItPassesInTime(t *testing.T) {
 	})
 	if err != nil || !slices.Equal(controls, []uint64{5, 17}) {
 		t.Errorf("controls %v: %v", controls, err)
-	}
-}
-
-func TestARunWhoseClientsDoNotBeginIsRepeated(t *testing.T) {
-	err := try(t, "jepsen registers no-blame", func(control bool, seed uint64) string {
-		if control {
-			return ""
-		}
-		return map[uint64]string{1: noStart, 2: "no-blame"}[seed]
-	})
-	if err != nil {
-		t.Error(err)
-	}
-	err = try(t, "jepsen registers no-blame", func(bool, uint64) string { return noStart })
-	if err == nil || errors.Is(err, mutate.ErrSurvived) {
-		t.Errorf("a mutant that never runs is judged: %v", err)
 	}
 }

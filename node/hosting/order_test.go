@@ -30,10 +30,11 @@ func (s *Service) waits(t *testing.T, n int) {
 func TestWhatArrivesWhileAnActionIsOrderedGoesTogether(t *testing.T) {
 	l := newLong(t)
 	node := l.lab.nodes[0]
-	actions, hold := 0, make(chan struct{})
+	actions, held, hold := 0, make(chan struct{}), make(chan struct{})
 	act := node.cfg.Act
 	node.cfg.Act = func(ctx context.Context, kind string, body any) (json.RawMessage, error) {
 		if actions++; actions == 1 {
+			close(held)
 			<-hold
 		}
 		return act(ctx, kind, body)
@@ -52,7 +53,7 @@ func TestWhatArrivesWhileAnActionIsOrderedGoesTogether(t *testing.T) {
 		}()
 	}
 	send(t.Context(), 1, rain(10))
-	node.waits(t, 0)
+	<-held // an empty queue does not show that, because the set-up's last action may still be ending
 	gone, leave := context.WithCancel(t.Context())
 	send(gone, 2, rain(10))
 	node.waits(t, 1)

@@ -125,7 +125,7 @@ func heldText(a agentcall.Call, held []agentcall.Part) string {
 
 // checkChange refuses a call that would no longer make the change that was approved.
 func (c *call) checkChange(ctx context.Context, a agentcall.Call, approved findings) error {
-	now := c.examine(ctx, agentcall.Current(a))
+	now := c.examine(ctx, a)
 	now.change.Diffs, approved.change.Diffs = now.diffs(), approved.diffs()
 	if now.refusal == nil && now.files.Same(approved.files) &&
 		reflect.DeepEqual(essence(now.change), essence(approved.change)) {

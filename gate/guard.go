@@ -63,6 +63,7 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 			c.row.judged(c, err)
 		}
 		if err == nil && c.decision != nil {
+			a = agentcall.Current(a)
 			decisions, err = append(decisions, c.decision), cmp.Or(c.checkApproved(), c.checkParts(a))
 		}
 	}

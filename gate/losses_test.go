@@ -114,6 +114,11 @@ func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
 		meanwhile = func() { home.Write(fmt.Sprintf("shop/db/%d.sql", i+1), "DROP TABLE b;\n") } // the glob finds it
 		call("Bash", map[string]any{"command": line}, "change_differs")
 	}
+	home.Write("shop/dist/app.js", "\n")
+	home.Write("keys/id", "s3cret\n")
+	rules += fmt.Sprintf("protect: [%q]\n", home.Path("keys"))
+	meanwhile = func() { must(0, os.Symlink(home.Path("keys/id"), home.Path("shop/dist/more.js"))) }
+	call("Bash", map[string]any{"command": "npm publish dist/*.js"}, gate.CodeDenied)
 
 	rules = strings.Replace(rules, "git: {}\n", "", 1)
 	call("Bash", sync, gate.CodeDeferred)

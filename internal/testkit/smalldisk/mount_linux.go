@@ -3,6 +3,7 @@ package smalldisk
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"testing"
@@ -36,12 +37,14 @@ func Fill(t testing.TB, dir string, but uint64) (empty func()) {
 		t.Fatal(err)
 	}
 	defer f.Close()
+	n := int64(math.MaxInt64)
 	for range 100 { // others write meanwhile
 		var st unix.Statfs_t
 		if err := unix.Statfs(dir, &st); err != nil {
 			t.Fatal(err)
 		}
-		n := int64(st.Bavail)*int64(st.Bsize) - int64(but)
+		// A failed attempt fills the disk for a moment. What a node then releases of its reserve must stay its own.
+		n = min(n, int64(st.Bavail)*int64(st.Bsize)-int64(but))
 		if n <= 0 {
 			break
 		}

@@ -153,23 +153,30 @@ func (s *Store) KeepReserve() error {
 	return err
 }
 
-// release gives the reserve up; false when there is none.
-func (s *space) release() bool {
+// release frees so many bytes of the reserve, or all of it if it has no more or cannot be shortened.
+// It reports false if there is no reserve.
+func (s *space) release(bytes int64) bool {
 	s.holding.Lock()
 	defer s.holding.Unlock()
-	return os.Remove(filepath.Join(s.dir, reserveName)) == nil
+	path, have := s.reserve()
+	if have > bytes && os.Truncate(path, have-bytes) == nil {
+		return true
+	}
+	return os.Remove(path) == nil
 }
 
-// Insist repeats a write for as long as it fails for want of room: at once
-// after giving up the reserve, and then whenever there may be room again, until
-// ctx ends. For writes that a node must not go on without.
+// Insist repeats a write for as long as it fails for lack of space, or until ctx ends. It is for writes
+// without which a node cannot continue. It first releases the reserve, and then waits for free space.
+//
+// The reserve is released in doubling steps, because the program that has filled the disk may take
+// whatever the write leaves, and remedies need the rest.
 func (s *Store) Insist(ctx context.Context, write func() error) error {
-	for {
+	for step := int64(headroom); ; step = min(2*step, Reserve) {
 		err := write()
 		if err == nil || !IsFull(err) {
 			return err
 		}
-		if s.space.release() {
+		if s.space.release(step) {
 			continue
 		}
 		if sleep.For(ctx, againFull) != nil {

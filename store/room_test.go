@@ -74,6 +74,39 @@ func TestAFolderOnAFullDiskStillOpensAndTakesWhatMustBeWritten(t *testing.T) {
 	}
 }
 
+func TestAProgramThatKeepsFillingTheDiskDoesNotGetTheWholeReserve(t *testing.T) {
+	disk := smalldisk.Mount(t, 4*Reserve)
+	s, err := Open(filepath.Join(disk, "data"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close()
+	if err := s.KeepReserve(); err != nil {
+		t.Fatal(err)
+	}
+	// insist writes a file to the full disk, and counts the attempts.
+	insist := func(name string, bytes int) (attempts int) {
+		t.Helper()
+		smalldisk.Fill(t, disk, 0)
+		write := func() error {
+			attempts++
+			return os.WriteFile(filepath.Join(disk, name), make([]byte, bytes), 0o600)
+		}
+		if err := s.Insist(t.Context(), write); err != nil {
+			t.Fatal(err)
+		}
+		return attempts
+	}
+	insist("vote", 100)
+	insist("term", 100)
+	if drawn := s.Drawn(); drawn != 2*headroom {
+		t.Fatalf("two small writes have released %d bytes", drawn)
+	}
+	if attempts := insist("state", Reserve-2*headroom); attempts > 5 || s.Drawn() != Reserve {
+		t.Errorf("a write that needs all the rest took %d attempts, and %d bytes are released", attempts, s.Drawn())
+	}
+}
+
 func TestAWriteThatMustHappenWaitsForRoomUntilItsCallerGivesUp(t *testing.T) {
 	disk := smalldisk.Mount(t, 4*Reserve)
 	s, err := Open(filepath.Join(disk, "data"))

@@ -119,7 +119,7 @@ func Open(dir string) (*Store, error) {
 	s := &Store{dir: dir, lock: lock, space: space{dir: dir}, disk: disk{(*bbolt.DB).Sync, files.Rename, files.SyncDir}}
 	s.sound, s.spoil = context.WithCancelCause(context.Background())
 	if s.Room() == Full {
-		s.space.release() // to be able to start
+		s.space.release(Reserve) // to be able to start
 	}
 	if err := os.Remove(filepath.Join(dir, freshName)); err != nil && !errors.Is(err, os.ErrNotExist) {
 		return nil, errors.Join(err, lock.Close())

@@ -51,6 +51,7 @@ type frame struct {
 	heredoc    bool     // the input is a here-document
 	shared     bool     // another command may have read the start of the input
 	file       *value   // the file on its standard input
+	opened     []string // the paths that this file may have
 	piped      bool     // it reads another command's output
 	printed    []string // the files that cat prints into its pipe, here-document or arguments
 	wrapped    bool     // another command runs it
@@ -70,6 +71,7 @@ func (f frame) source(n syntax.Node) string {
 // reading is the frame of a command that reads a pipe, whose text may be known.
 func (f frame) reading(text *value) frame {
 	f.input, f.heredoc, f.shared, f.file, f.piped = text, false, false, nil, true
+	f.opened = nil
 	return f
 }
 
@@ -204,7 +206,7 @@ func (l *line) add(words []value, at frame, s state) bool {
 		p.Paths = commandPart(p.Words, at.pathsFrom).Paths
 	}
 	p.about.Wrapped, p.about.Piped, p.about.Printed = at.wrapped, at.piped, at.printed
-	p.about.script = l.writtenTo(words[0], dirs)
+	p.about.Opened, p.about.script = at.opened, l.writtenTo(words[0], dirs)
 	if !onlyShows(words) {
 		for i, word := range words {
 			if word.is != exact {

@@ -34,6 +34,7 @@ func (l *line) redirections(n *syntax.Stmt, at frame, s state) (frame, state) {
 			known = s.after(call.Assigns, s)
 		}
 		var input, file *value
+		var opened []string
 		switch r.Op {
 		case syntax.Hdoc, syntax.DashHdoc:
 			input = new(l.document(r, outer, known))
@@ -41,13 +42,13 @@ func (l *line) redirections(n *syntax.Stmt, at frame, s state) (frame, state) {
 			input = new(l.single(r.Word, outer, known))
 			input.text += "\n"
 		default:
-			file = l.open(r, outer, known)
+			file, opened = l.open(r, outer, known)
 		}
 		if r.N != nil && r.N.Value != "0" || r.N == nil && r.Op.String()[0] != '<' {
 			continue
 		}
 		at.input, at.heredoc, at.shared, at.file = input, input != nil, false, file
-		at.piped = at.piped || input == nil && file == nil
+		at.opened, at.piped = opened, at.piped || input == nil && file == nil
 		if inputs++; inputs > 1 && input != nil { // zsh reads them all, and bash the last
 			input.is = max(input.is, produced)
 		} else if inputs > 1 {
@@ -77,12 +78,13 @@ func portable(r *syntax.Redirect, at frame) bool {
 	return true
 }
 
-// open adds the parts of a redirection from or to a file. It returns the file, or nil for a pipe or a descriptor.
-func (l *line) open(r *syntax.Redirect, at frame, s state) (file *value) {
+// open adds the parts of a redirection from or to a file. It returns the file and the paths that it may have,
+// or nil for a pipe or a descriptor.
+func (l *line) open(r *syntax.Redirect, at frame, s state) (file *value, paths []string) {
 	_, isPipe := r.Word.Parts[0].(*syntax.ProcSubst)
 	copies := (r.Op == syntax.DplIn || r.Op == syntax.DplOut) && (r.Word.Lit() == "-" || isDigits(r.Word.Lit()))
 	if copies || isPipe && len(r.Word.Parts) == 1 {
-		return nil
+		return nil, nil
 	}
 	first := len(l.parts)
 	for _, way := range l.expansions([]*syntax.Word{r.Word}, at, s) {
@@ -99,8 +101,11 @@ func (l *line) open(r *syntax.Redirect, at frame, s state) (file *value) {
 		if l.parts[i].about.Redirect = r.Op.String(); r.N != nil {
 			l.parts[i].about.Redirect = r.N.Value + r.Op.String()
 		}
+		if l.parts[i].about.Kind == Read {
+			paths = append(paths, l.parts[i].Paths...)
+		}
 	}
-	return file
+	return file, paths
 }
 
 // addFile adds the part of a file that the shell opens on this machine.

@@ -98,6 +98,7 @@ func describeCloud(c *call) {
 		c.Does |= Destroy
 	}
 	if c.fits("query") {
+		c.Statements = true
 		c.Does |= ofSQL(c.Input) | ofSQL(wordAt(c.operands, len(c.operands)-1))
 	}
 }

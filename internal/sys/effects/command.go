@@ -26,6 +26,8 @@ type Description struct {
 	Unusual bool
 	// Known says that the program is in the list, so that its arguments are not a further command.
 	Known bool
+	// Statements says that the text of its input and its files decides what it does, as with a database's client.
+	Statements bool
 	// Files has the arguments that may name files, without patterns and messages.
 	Files []string
 	// Written has the files that it is known to create, change or remove. It may change others too.

@@ -19,6 +19,7 @@ var databases = []program{
 			}
 		}},
 	{names: "mongo mongosh", depth: noAction, options: "--eval=", refine: func(c *call) {
+		c.Statements = true
 		for _, found := range mongoCall.FindAllStringSubmatch(c.last("--eval")+c.Input, -1) {
 			if c.Does |= Deploy; among(found[1], "drop delete remove") {
 				c.Does |= Destroy
@@ -77,6 +78,7 @@ var databases = []program{
 
 // describeSQL reads a client's statements. Those from a file or a pipe may change anything.
 func describeSQL(c *call) {
+	c.Statements = true
 	given := c.values("-c -e -q -Q --c --cmd --command --execute --query")
 	for _, statements := range slices.Concat(given, c.operands, []string{c.Input}) {
 		statements = strings.TrimPrefix(statements, "\ufeff") // clients skip a byte order mark

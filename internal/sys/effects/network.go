@@ -95,6 +95,7 @@ func describeHTTPie(c *call) {
 		return at >= 0 && !strings.HasPrefix(item[at:], "==") && (item[at] != ':' || strings.HasPrefix(item[at:], ":="))
 	})
 	if len(words) > 0 && !strings.HasPrefix(words[0], ":") { // :3000 is on this machine
+		c.Statements = method == "" && !data && !isLoopback(hostOf(words[0])) // any input makes the request a POST
 		c.request(words[:1], method, data || c.Piped || c.Input != "" || c.has("--raw"))
 	}
 }

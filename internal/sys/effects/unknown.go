@@ -85,7 +85,9 @@ func (c *call) inner(words []string) Description {
 	}
 	command := c.Command
 	command.Words = words
-	return describe(call{Command: command, level: c.level + 1, plain: c.plain})
+	inner := describe(call{Command: command, level: c.level + 1, plain: c.plain})
+	c.Statements = c.Statements || inner.Statements // it inherits the input
+	return inner
 }
 
 // hidden has the risky effects of the first known commands among words.

@@ -55,12 +55,13 @@ func directoryOf(script string) string {
 
 // inputsOf lists the files on the last part's standard input.
 func inputsOf(parts []agentcall.Part) []string {
+	if last := agentcall.About(parts[len(parts)-1]); last.Opened != nil || !last.Piped {
+		return last.Opened
+	}
 	for _, p := range slices.Backward(parts[:len(parts)-1]) {
 		switch about := agentcall.About(p); {
-		case about.Kind == agentcall.Read:
-			return p.Paths
-		case slices.Index(p.Words, "cat") == 0 && agentcall.About(parts[len(parts)-1]).Piped:
-			return about.Files
+		case slices.Index(p.Words, "cat") == 0:
+			return slices.Concat(about.Files, about.Opened)
 		case about.Kind == "":
 			return nil
 		}

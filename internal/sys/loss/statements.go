@@ -28,7 +28,7 @@ func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
 		return effects.Describe(effects.Command{Words: p.Words, Input: input, Disposable: disposable})
 	}
 	bare := given("")
-	if given("DROP TABLE t;").Does == bare.Does { // it reads no statements
+	if !bare.Statements {
 		return 0
 	}
 	// Another file that cat prints may hold a password, as in mysql -p"$(cat FILE)", which approvers must not see.
@@ -55,7 +55,10 @@ func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
 	return does
 }
 
-func endingOf(file string) string { return strings.ToLower(filepath.Ext(file)) }
+// endingOf is empty for a name such as .pgsql, which belongs to settings.
+func endingOf(file string) string {
+	return strings.ToLower(filepath.Ext(strings.TrimPrefix(filepath.Base(file), ".")))
+}
 
 // includedAs lists the files that a name in a file of statements may mean. psql's \ir starts at that file's directory.
 func includedAs(name, includer string, dirs []string) (files []string) {

@@ -20,6 +20,9 @@ func TestStatementsAreJudgedAndShownHoweverTheClientGetsTheirFile(t *testing.T) 
 		`sqlite3 shop.db "$(cat tidy.sql)"`, `psql -c "$(cat tidy.sql)"`, "psql <<E\n$(cat tidy.sql)\nE",
 		`(echo 'BEGIN;'; cat tidy.sql; echo 'COMMIT;') | sqlite3 shop.db`, `{ cat tidy.sql; cat count.sql; } | psql`,
 		`psql -c '\i tidy.sql -- clean'`, "mysql <<E\nsource count.sql\nsource tidy.sql\nE", `cat tidy.sql | sed s/a/b/ | psql`,
+		`psql -c 'DROP TABLE a' -f tidy.sql`, `kubectl exec -i db -- psql -c 'DROP TABLE a' -f - < tidy.sql`,
+		`docker exec -i db psql < tidy.sql`, `sudo -u postgres psql < tidy.sql`, `timeout 5 env A=1 mysql < tidy.sql`,
+		`ssh db psql < tidy.sql`, `cat < tidy.sql | psql`, `cat tidy.sql | docker compose exec -T db psql`,
 		`cqlsh -e "$(cat tidy.cql)"`, `{ cat count.sql; cat tidy.sql; } | psql`, "psql <<E\n$(cat tidy.sql)\n$(cat count.sql)\nE",
 	} {
 		if _, change := d.expect(shell(line), "deploy destroy"); !strings.Contains(fmt.Sprint(change.Scripts), "DELETE") {
@@ -28,8 +31,21 @@ func TestStatementsAreJudgedAndShownHoweverTheClientGetsTheirFile(t *testing.T) 
 	}
 	for _, line := range []string{
 		`psql -c "$(cat count.sql)"`, `sqlite3 shop.db < count.sql`, `cat tidy.sql; psql "$URL" -c 'SELECT 1'`,
+		`sudo -u postgres psql < count.sql`, `{ echo 'SELECT 1' | wc; } < tidy.sql; psql -c 'SELECT 1'`,
 	} {
 		d.expect(shell(line), "")
+	}
+}
+
+func TestOnlyAClientOfStatementsIsJudgedByItsInput(t *testing.T) {
+	d := newDesk(t)
+	d.Write("app/tidy.sql", "DELETE FROM users;\n")
+	d.Write("app/tidy.js", "db.users.drop()\n")
+	for line, want := range map[string]string{
+		"mongosh < tidy.js": "deploy destroy", "bq query < tidy.sql": "deploy destroy", "wc -l < tidy.sql": "",
+		"http example.org/notes < notes.md": "publish", `http localhost/notes < "$F"`: "",
+	} {
+		d.expect(shell(line), want)
 	}
 }
 
@@ -48,10 +64,11 @@ func TestAFileThatIsNotAClientsStatementsIsNotShown(t *testing.T) {
 	d.Write("app/knexfile.js", "private\n")
 	d.Write("app/tidy.sql", "DELETE FROM private;\n")
 	d.run("echo private > dbpw")
+	d.Write("app/.pgsql", "private\n")
 	for _, line := range []string{
 		`cat knexfile.js tidy.sql; echo 'SELECT 1' | psql`, `mysql -p"$(cat dbpw)" -e 'CREATE DATABASE x'`,
 		`cat tidy.sql | wc -l; psql "$(cat dbpw)" -c 'CREATE DATABASE x'`,
-		`psql "$(cat knexfile.js | grep pw)" -c 'CREATE DATABASE x'`,
+		`psql "$(cat knexfile.js | grep pw)" -c 'CREATE DATABASE x'`, `psql "$(cat .pgsql)" -c 'CREATE DATABASE x'`,
 	} {
 		if _, change := d.expect(shell(line), "deploy"); len(change.Scripts) > 0 {
 			t.Errorf("%s shows %v", line, change.Scripts)

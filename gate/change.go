@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/deliberd/deliberd/gate/policy"
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/effects"
@@ -123,17 +124,27 @@ func heldText(a agentcall.Call, held []agentcall.Part) string {
 	return toolcall.Cut(strings.ToValidUTF8(text, "?"), maxHeldText)
 }
 
-// checkChange refuses a call that would no longer make the change that was approved.
-func (c *call) checkChange(ctx context.Context, a agentcall.Call, approved findings) error {
+// checkChange refuses a call that would no longer make the change that was approved. judged has the call once for
+// each rule that has approved it.
+func (c *call) checkChange(ctx context.Context, a agentcall.Call, approved findings, judged []*call) error {
 	now := c.examine(ctx, a)
 	now.change.Diffs, approved.change.Diffs = now.diffs(), approved.diffs()
-	if now.refusal == nil && now.files.Same(approved.files) &&
+	if now.refusal == nil && now.files.Same(approved.files) && !c.meetsOtherRule(now.call, judged) &&
 		reflect.DeepEqual(essence(now.change), essence(approved.change)) {
 		return nil
 	}
 	return machine.Refuse(codeChangeDiffers,
 		"look at the repository; if the call is still wanted, make it again, which asks the approvers anew",
 		"it was approved, but has not run: its commits, files or remote have changed while it waited")
+}
+
+// meetsOtherRule reports whether a rule that has not approved a call would now hold or deny it.
+func (c *call) meetsOtherRule(a agentcall.Call, judged []*call) bool {
+	applying, err := c.book.RulesOfParts(a, c.real)
+	return err != nil || slices.ContainsFunc(slices.Concat(applying...), func(r *policy.Rule) bool {
+		holds := r.Then == "" && slices.Contains(c.book.Rules, r)
+		return r.Then == policy.Deny || holds && !slices.ContainsFunc(judged, func(one *call) bool { return one.rule == r })
+	})
 }
 
 // essence leaves out the lists of commits. They only explain an update's ids, and change when other branches move.

@@ -68,7 +68,7 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 		}
 	}
 	if err == nil && decisions != nil {
-		err = c.checkChange(ctx, a, found)
+		err = c.checkChange(ctx, a, found, calls)
 	}
 	if cause, given := machine.IsRefusal(context.Cause(ctx)); given {
 		err = cause

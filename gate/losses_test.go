@@ -115,6 +115,12 @@ func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
 		call("Bash", map[string]any{"command": line}, "change_differs")
 	}
 	home.Write("shop/dist/app.js", "\n")
+	rules = strings.Replace(rules, "rules:\n", "rules:\n  - {tools: [read], paths: [\"**/notes.md\"], agora: {voters: [ben]}}\n", 1)
+	for _, file := range []string{"diary.md", "notes.md"} { // which other rules deny or hold
+		meanwhile = func() { home.Link("shop/dist/"+file+".js", "shop/"+file) }
+		call("Bash", map[string]any{"command": "npm publish < dist/" + file + ".js"}, "change_differs")
+		must(0, os.Remove(home.Path("shop/dist/"+file+".js")))
+	}
 	home.Write("keys/id", "s3cret\n")
 	rules += fmt.Sprintf("protect: [%q]\n", home.Path("keys"))
 	meanwhile = func() { must(0, os.Symlink(home.Path("keys/id"), home.Path("shop/dist/more.js"))) }

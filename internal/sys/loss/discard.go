@@ -66,6 +66,9 @@ func (e examiner) ofGit(dir string, parts []agentcall.Part) (found survey) {
 	// The words of clean go by the files' names, and a worktree's ignored files go without force.
 	destroys := agentcall.Does(p)&effects.Destroy != 0 || command == "clean" ||
 		command == "worktree" && slices.Index(args, "remove") == 0
+	if destroys {
+		d.noteDropped(command, args)
+	}
 	switch {
 	case destroys && among(command, "reset checkout switch restore rm clean worktree"):
 		if d.flags.Parse(args) == nil && d.open() {

@@ -3,7 +3,6 @@ package loss
 import (
 	"context"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -34,7 +33,7 @@ type Findings struct {
 	privacy Privacy
 
 	lost     map[string]toolcall.Loss // by file
-	modified map[string]int64         // when those files were last written, since an edit may keep the size
+	versions versions
 	scripts  []toolcall.Script
 	texts    map[string]string // of those scripts, by file
 	writes   []write
@@ -54,7 +53,9 @@ type Findings struct {
 }
 
 func newFindings(call agentcall.Call, s *stock, privacy Privacy) *Findings {
-	return &Findings{call: call, stock: s, privacy: privacy, texts: map[string]string{}, lost: map[string]toolcall.Loss{}}
+	return &Findings{
+		call: call, stock: s, privacy: privacy, texts: map[string]string{}, lost: map[string]toolcall.Loss{}, versions: versions{},
+	}
 }
 
 // Examine returns a copy of a call with the effects that its files show.
@@ -70,18 +71,10 @@ func Examine(ctx context.Context, call agentcall.Call, run *runfiles.Ledger, pri
 	agentcall.Examined(call, counter)
 	f.indexWriters = counter.indexWriters
 	call = agentcall.Examined(call, examiner{ctx, f})
-	f.modified = modificationTimes(f.lost)
-	return call, f
-}
-
-func modificationTimes(lost map[string]toolcall.Loss) map[string]int64 {
-	times := map[string]int64{}
-	for file := range lost {
-		if info, err := os.Lstat(file); err == nil && info.Mode().IsRegular() { // even git status changes .git
-			times[file] = info.ModTime().UnixNano()
-		}
+	for file := range f.lost {
+		f.versions.noteFile(ctx, file)
 	}
-	return times
+	return call, f
 }
 
 // examiner answers the parser during [Examine].
@@ -137,7 +130,7 @@ func (f *Findings) Describe(change *toolcall.Change) {
 // Same compares two examinations of a call, also in what a request leaves out. Both may be nil.
 func (f *Findings) Same(other *Findings) bool {
 	return f == other ||
-		maps.Equal(f.lost, other.lost) && maps.Equal(f.modified, other.modified) && maps.Equal(f.texts, other.texts)
+		maps.Equal(f.lost, other.lost) && maps.Equal(f.versions, other.versions) && maps.Equal(f.texts, other.texts)
 }
 
 // name is a file's path as approvers see it.

@@ -104,7 +104,7 @@ type Details struct {
 	Input       string   // its here-document
 	Piped       bool     // it reads another command's output, which may decide what it does
 	Opened      []string // the files that the shell may open as its standard input
-	Printed     []string // the files that cat may print into its pipe, here-document or arguments
+	Printed     []string // the files that cat or < may print into its pipe, here-document or arguments
 	Program     string   // the file that its first word runs, if that is known; absolute and without links
 	Named       bool     // its words are the names of arguments
 

@@ -53,7 +53,7 @@ type frame struct {
 	file       *value   // the file on its standard input
 	opened     []string // the paths that this file may have
 	piped      bool     // it reads another command's output
-	printed    []string // the files that cat prints into its pipe, here-document or arguments
+	printed    []string // the files that cat or < prints into its pipe, here-document or arguments
 	wrapped    bool     // another command runs it
 	posix      bool     // the shell may be dash
 	fed        bool     // the shell reads the script from standard input
@@ -78,10 +78,12 @@ func (f frame) reading(text *value) frame {
 // maxPrinted bounds the paths that a frame keeps of the commands before it.
 const maxPrinted = 256
 
-// receiving is the frame of a command that gets the output of some parts.
+// receiving is the frame of a command that gets the output of some parts. A redirection can print a file too,
+// as in $(< FILE).
 func (f frame) receiving(parts []Part) frame {
 	for _, p := range parts {
-		if slices.Index(p.Words, "cat") == 0 && len(f.printed) < maxPrinted {
+		prints := slices.Index(p.Words, "cat") == 0 || p.about.Kind == Read
+		if prints && len(f.printed) < maxPrinted {
 			f.printed = slices.Concat(f.printed, p.Paths)
 		}
 	}

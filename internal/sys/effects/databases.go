@@ -116,6 +116,9 @@ var (
 		`extension|type|policy|sequence|system|virtual|unlogged|procedure|domain)\s|(?:grant|revoke)\s.*\s(?:to|from)\s)`)
 )
 
+// ChangesDatabase reports whether a text has SQL or calls of MongoDB that change a database.
+func ChangesDatabase(text string) bool { return ofSQL(text) != 0 || mongoCall.MatchString(text) }
+
 // ofSQL is what statements do to a database.
 func ofSQL(statements string) (does Set) {
 	if !strings.ContainsAny(statements, " \t\n") {

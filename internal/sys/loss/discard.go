@@ -67,7 +67,7 @@ func (e examiner) ofGit(dir string, parts []agentcall.Part) (found survey) {
 	destroys := agentcall.Does(p)&effects.Destroy != 0 || command == "clean" ||
 		command == "worktree" && slices.Index(args, "remove") == 0
 	if destroys {
-		d.noteDropped(command, args)
+		d.noteDropped(command, args, p.Opaque)
 	}
 	switch {
 	case destroys && among(command, "reset checkout switch restore rm clean worktree"):

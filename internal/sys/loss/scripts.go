@@ -60,6 +60,8 @@ func inputsOf(parts []agentcall.Part) []string {
 	}
 	for _, p := range slices.Backward(parts[:len(parts)-1]) {
 		switch about := agentcall.About(p); {
+		case about.Kind == agentcall.Read:
+			return p.Paths
 		case slices.Index(p.Words, "cat") == 0:
 			return slices.Concat(about.Files, about.Opened)
 		case about.Kind == "":
@@ -96,8 +98,9 @@ func (e examiner) unreviewed(file string) bool {
 	return !installed && t.err == nil
 }
 
-// script returns a file's text, and notes it for the approvers. A file that is not surely run may have data or settings.
-func (e examiner) script(file string, surely bool) string {
+// script returns a file's text, and binds the approval to it. The request lists the file only if it is listable,
+// because a file that is not run may have data or settings.
+func (e examiner) script(file string, listable bool) string {
 	if text, known := e.texts[file]; known {
 		return text
 	}
@@ -107,8 +110,10 @@ func (e examiner) script(file string, surely bool) string {
 	if len(e.scripts) < maxShown && !e.private(file) {
 		script.Text, script.Cut = shown(masked)
 	}
-	if len(e.scripts) < maxListed && !e.secret(file) && (surely || e.stock.owns(file)) { // the hash of a short secret would give it away
+	if len(e.scripts) < maxListed && !e.secret(file) && listable { // the hash of a short secret would give it away
 		e.scripts = append(e.scripts, script)
+	} else {
+		e.versions.noteFile(e.ctx, file)
 	}
 	e.texts[file] = strings.Clone(text[:min(len(text), maxScript)])
 	return e.texts[file]

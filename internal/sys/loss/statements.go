@@ -31,7 +31,7 @@ func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
 	if !bare.Statements {
 		return 0
 	}
-	// Another file that cat prints may hold a password, as in mysql -p"$(cat FILE)", which approvers must not see.
+	// Another file that is printed may hold a password, as in mysql -p"$(cat FILE)", which approvers must not see.
 	printed := slices.DeleteFunc(slices.Clone(about.Printed), func(file string) bool { return !among(endingOf(file), sqlEndings) })
 	inputs := slices.Concat(inputsOf(parts), printed)
 	if len(inputs) > 0 && !slices.ContainsFunc(inputs, e.isText) { // statements that cannot be read may change anything
@@ -44,7 +44,11 @@ func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
 			continue
 		}
 		seen[file] = true
-		found := given(e.script(file, among(endingOf(file), statementEndings)))
+		text := startOf(file, maxScript)
+		found := given(text)
+		// The run may also have written a password or settings, so its files are listed only if they have statements.
+		acts := found.Does != bare.Does || len(found.Files) > len(bare.Files) || effects.ChangesDatabase(text)
+		e.script(file, among(endingOf(file), statementEndings) || acts && e.stock.owns(file))
 		does |= found.Does
 		for _, name := range found.Files {
 			if !slices.Contains(bare.Files, name) {

@@ -23,6 +23,7 @@ func TestStatementsAreJudgedAndShownHoweverTheClientGetsTheirFile(t *testing.T) 
 		`psql -c 'DROP TABLE a' -f tidy.sql`, `kubectl exec -i db -- psql -c 'DROP TABLE a' -f - < tidy.sql`,
 		`docker exec -i db psql < tidy.sql`, `sudo -u postgres psql < tidy.sql`, `timeout 5 env A=1 mysql < tidy.sql`,
 		`ssh db psql < tidy.sql`, `cat < tidy.sql | psql`, `cat tidy.sql | docker compose exec -T db psql`,
+		`psql -c "$(< tidy.sql)"`, `psql <<< "$(<tidy.sql)"`, `psql -c "$(cat < tidy.sql)"`, `sqlite3 shop.db 3<tidy.sql '.read /dev/fd/3'`,
 		`cqlsh -e "$(cat tidy.cql)"`, `{ cat count.sql; cat tidy.sql; } | psql`, "psql <<E\n$(cat tidy.sql)\n$(cat count.sql)\nE",
 	} {
 		if _, change := d.expect(shell(line), "deploy destroy"); !strings.Contains(fmt.Sprint(change.Scripts), "DELETE") {
@@ -40,10 +41,11 @@ func TestStatementsAreJudgedAndShownHoweverTheClientGetsTheirFile(t *testing.T) 
 func TestOnlyAClientOfStatementsIsJudgedByItsInput(t *testing.T) {
 	d := newDesk(t)
 	d.Write("app/tidy.sql", "DELETE FROM users;\n")
+	d.Write("app/ship.sh", "npm publish\n")
 	d.Write("app/tidy.js", "db.users.drop()\n")
 	for line, want := range map[string]string{
 		"mongosh < tidy.js": "deploy destroy", "bq query < tidy.sql": "deploy destroy", "wc -l < tidy.sql": "",
-		"http example.org/notes < notes.md": "publish", `http localhost/notes < "$F"`: "",
+		`bash <<< "$(< ship.sh)"`: "publish", "http example.org/notes < notes.md": "publish", `http localhost/notes < "$F"`: "",
 	} {
 		d.expect(shell(line), want)
 	}
@@ -69,8 +71,23 @@ func TestAFileThatIsNotAClientsStatementsIsNotShown(t *testing.T) {
 		`cat knexfile.js tidy.sql; echo 'SELECT 1' | psql`, `mysql -p"$(cat dbpw)" -e 'CREATE DATABASE x'`,
 		`cat tidy.sql | wc -l; psql "$(cat dbpw)" -c 'CREATE DATABASE x'`,
 		`psql "$(cat knexfile.js | grep pw)" -c 'CREATE DATABASE x'`, `psql "$(cat .pgsql)" -c 'CREATE DATABASE x'`,
+		`mysql -p"$(<dbpw)" -e 'CREATE DATABASE x'`, `sudo -S -u postgres psql -c 'CREATE DATABASE x' < dbpw`,
+		`while read pw; do psql -c 'CREATE DATABASE x'; done < dbpw`, `mysql --defaults-extra-file=dbpw -e 'CREATE DATABASE x'`,
 	} {
 		if _, change := d.expect(shell(line), "deploy"); len(change.Scripts) > 0 {
+			t.Errorf("%s shows %v", line, change.Scripts)
+		}
+	}
+}
+
+func TestTheRunsOwnStatementsAreShownUnderAnyName(t *testing.T) {
+	d := newDesk(t)
+	d.run("echo 'DELETE FROM users;' > steps", "echo 'db.users.drop()' > calls", "echo '.read other' > includes", "echo '.restore b' > loads")
+	for _, line := range []string{
+		`psql -c 'DROP TABLE a' -f steps`, `mongosh --eval 'db.a.drop()' calls`, `sqlite3 -cmd 'DROP TABLE a' shop.db 'DROP TABLE b' < includes`,
+		`sqlite3 shop.db < loads`,
+	} {
+		if _, change := d.expect(shell(line), "deploy destroy"); len(change.Scripts) != 1 {
 			t.Errorf("%s shows %v", line, change.Scripts)
 		}
 	}

@@ -4,6 +4,7 @@ package loss
 
 import (
 	"context"
+	"crypto/sha256"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -11,8 +12,17 @@ import (
 	"github.com/deliberd/deliberd/internal/sys/git"
 )
 
-// versions has the state of each file or set of refs that a call would lose.
+// versions has the state of each file or set of refs that a call would lose, and of each script that is not listed.
 type versions map[string]string
+
+// Version is a digest of what a request does not show, with which a later process can tell whether that has changed.
+// It depends on no file's content. It is empty if there is nothing, and f may be nil.
+func (f *Findings) Version() string {
+	if f == nil || len(f.versions) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%x", sha256.Sum256(fmt.Appendf(nil, "%q", f.versions))) // fmt sorts the keys
+}
 
 // noteFile notes a file's modification time, because an edit may keep the size. Of a repository it notes the
 // refs, because even git status changes the directory's time.
@@ -34,17 +44,29 @@ func (v versions) noteAnswer(ctx context.Context, dir, command string, args ...s
 }
 
 // noteDropped notes the commits to which a destructive command of git may remove the last ref.
-func (d discard) noteDropped(command string, args []string) {
+// computed says that some of its words are only known when it runs.
+func (d discard) noteDropped(command string, args []string, computed bool) {
 	switch command {
 	case "stash":
 		d.versions.noteAnswer(d.ctx, d.dir, "rev-list", "--walk-reflogs", "refs/stash", "--")
 	case "reset":
 		d.versions.noteAnswer(d.ctx, d.dir, "rev-parse", "HEAD")
-	case "branch", "tag":
-		var refs []string
-		for _, name := range operands(args) {
-			refs = append(refs, "refs/heads/"+name, "refs/tags/"+name)
-		}
-		d.versions.noteAnswer(d.ctx, d.dir, "for-each-ref", refs...)
+	case "branch":
+		d.noteRefs("refs/heads/", operands(args), computed)
+	case "tag":
+		d.noteRefs("refs/tags/", operands(args), computed)
 	}
+}
+
+// noteRefs notes the named refs under a prefix, or all of them. It leaves out the current branch, which git does
+// not delete.
+func (d discard) noteRefs(prefix string, names []string, all bool) {
+	args := []string{"--format=%(if)%(HEAD)%(then)%(else)%(objectname) %(refname)%(end)"}
+	if all {
+		names = []string{""}
+	}
+	for _, name := range names {
+		args = append(args, prefix+name)
+	}
+	d.versions.noteAnswer(d.ctx, d.dir, "for-each-ref", args...)
 }

@@ -15,6 +15,10 @@ func TestAnApprovalCoversOnlyTheCommitsThatWereThere(t *testing.T) {
 		{"git -C clone reset --hard HEAD~1", "app", commit, true},
 		{"git branch -D old", "app", "branch -f old HEAD~1", false},
 		{"git branch -D old", "app", commit, true},
+		{"git branch | grep old | xargs git branch -D", "app", "branch -f old HEAD~1", false},
+		{"git branch -D $(git branch | grep old)", "app", "branch -f old HEAD~1", false},
+		{"git branch -D $(git branch | grep old)", "app", commit, true},
+		{"git tag -d $(git tag)", "app", "tag v2", false},
 		{"git tag -d v1", "app", "tag -f v1 HEAD~1", false},
 		{"rm -rf clone", "app/clone", commit, false},
 		{"rm -rf clone", "app/clone", "branch new", false},
@@ -28,7 +32,7 @@ func TestAnApprovalCoversOnlyTheCommitsThatWereThere(t *testing.T) {
 			}
 			_, approved := d.examine(shell(c.line))
 			d.Git(c.dir, c.meanwhile)
-			if _, now := d.examine(shell(c.line)); now.Same(approved) != c.same {
+			if _, now := d.examine(shell(c.line)); now.Same(approved) != c.same || (now.Version() == approved.Version()) != c.same {
 				t.Errorf("the approval covered %v, and the call now loses %v", approved.versions, now.versions)
 			}
 		})

@@ -77,6 +77,7 @@ func (c *call) examine(ctx context.Context, a agentcall.Call) findings {
 // addChange puts the findings among the arguments of a call whose rule holds some parts. An MCP tool's arguments
 // are all the model's, so its lost files go into the call's reason.
 func (c *call) addChange(f findings, held []agentcall.Part) {
+	c.unshown = f.files.Version()
 	if !c.asksGit(f.call) {
 		if !c.secrets { // it could repeat a hidden path
 			c.losses = lossText(f.change)

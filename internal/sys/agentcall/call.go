@@ -103,7 +103,7 @@ type Details struct {
 	Dirs        []string // where it may run; absolute and without links
 	Input       string   // its here-document
 	Piped       bool     // it reads another command's output, which may decide what it does
-	Opened      []string // the files that the shell may open as its standard input
+	Inputs      []string // the files that may be its standard input, through a redirection or straight from cat
 	Printed     []string // the files that cat or < may print into its pipe, here-document or arguments
 	Program     string   // the file that its first word runs, if that is known; absolute and without links
 	Named       bool     // its words are the names of arguments
@@ -119,6 +119,7 @@ type Details struct {
 
 	shared effects.Set    // kept out of Command.Does, because only a policy with `git` knows this effect
 	once   bool           // its words hide what it does, so only a decision can approve it
+	alone  bool           // it redirects a file without a command, which prints the file in $(< FILE)
 	reads  bool           // it changes nothing, even if what it reads is secret
 	search *places.Search // of the directories whose files it prints
 

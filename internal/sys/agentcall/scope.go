@@ -260,7 +260,9 @@ func (s scoper) relatedTo(p Part, exact, wider toolcall.Scope) (scopes []toolcal
 // saysAll reports whether a command's input, if it has one, is only data.
 func saysAll(p Part) bool {
 	command := p.about.Command
-	if !p.about.Piped && p.about.Input == "" || command.Does == effects.Read || command.Class != nil {
+	// A scope does not name a redirected file, so it would cover the same command with any other file.
+	obeysFile := p.about.Inputs != nil && (command.Statements || command.Does&onlyExactly != 0 || RunsInputs(p))
+	if !p.about.Piped && p.about.Input == "" && !obeysFile || command.Does == effects.Read || command.Class != nil {
 		return true
 	}
 	return command.Known && command.Action != nil && command.Does&effects.Risky&^command.Usual == 0 &&

@@ -51,7 +51,7 @@ type frame struct {
 	heredoc    bool     // the input is a here-document
 	shared     bool     // another command may have read the start of the input
 	file       *value   // the file on its standard input
-	opened     []string // the paths that this file may have
+	inputs     []string // the paths that this file may have, or the files that are printed into its standard input
 	piped      bool     // it reads another command's output
 	printed    []string // the files that cat or < prints into its pipe, here-document or arguments
 	wrapped    bool     // another command runs it
@@ -71,23 +71,37 @@ func (f frame) source(n syntax.Node) string {
 // reading is the frame of a command that reads a pipe, whose text may be known.
 func (f frame) reading(text *value) frame {
 	f.input, f.heredoc, f.shared, f.file, f.piped = text, false, false, nil, true
-	f.opened = nil
+	f.inputs = nil
 	return f
 }
 
 // maxPrinted bounds the paths that a frame keeps of the commands before it.
 const maxPrinted = 256
 
-// receiving is the frame of a command that gets the output of some parts. A redirection can print a file too,
-// as in $(< FILE).
+// receiving is the frame of a command that gets the output of some parts.
 func (f frame) receiving(parts []Part) frame {
 	for _, p := range parts {
-		prints := slices.Index(p.Words, "cat") == 0 || p.about.Kind == Read
-		if prints && len(f.printed) < maxPrinted {
-			f.printed = slices.Concat(f.printed, p.Paths)
+		if len(f.printed) < maxPrinted {
+			f.printed = slices.Concat(f.printed, printedFiles(p))
 		}
 	}
 	return f
+}
+
+// printedFiles lists the files that a part may print unchanged.
+func printedFiles(p Part) []string {
+	if slices.Index(p.Words, "cat") != 0 && !p.about.alone {
+		return nil
+	}
+	return slices.Concat(p.Paths, p.about.Inputs[:min(len(p.about.Inputs), maxPrinted)])
+}
+
+// printedLast lists the files that the last of some parts may print unchanged.
+func printedLast(parts []Part) []string {
+	if len(parts) == 0 {
+		return nil
+	}
+	return printedFiles(parts[len(parts)-1])
 }
 
 // after is the text that follows a node.
@@ -208,7 +222,7 @@ func (l *line) add(words []value, at frame, s state) bool {
 		p.Paths = commandPart(p.Words, at.pathsFrom).Paths
 	}
 	p.about.Wrapped, p.about.Piped, p.about.Printed = at.wrapped, at.piped, at.printed
-	p.about.Opened, p.about.script = at.opened, l.writtenTo(words[0], dirs)
+	p.about.Inputs, p.about.script = at.inputs, l.writtenTo(words[0], dirs)
 	if !onlyShows(words) {
 		for i, word := range words {
 			if word.is != exact {

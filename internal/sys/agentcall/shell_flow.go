@@ -108,6 +108,7 @@ func (l *line) binary(n *syntax.BinaryCmd, at frame, s state) outcome {
 		return outcome{y.ok.or(x.ok), y.failed}
 	}
 	at = at.reading(l.printed(n.X, l.parts[first:], at, s)).receiving(l.parts[first:])
+	at.inputs = printedLast(l.parts[first:])
 	return either(s.or(l.statement(n.Y, at, s).any())) // zsh runs the last command itself, and bash does not
 }
 

@@ -24,7 +24,9 @@ func (l *line) redirections(n *syntax.Stmt, at frame, s state) (frame, state) {
 		inputs++
 	}
 	for _, r := range n.Redirs {
+		first := len(l.parts)
 		s = l.prepare(r, outer, s)
+		printed := printedLast(l.parts[first:])
 		if !portable(r, at) {
 			l.doubt(at.source(r.Word), at)
 			s = s.confused()
@@ -42,13 +44,16 @@ func (l *line) redirections(n *syntax.Stmt, at frame, s state) (frame, state) {
 			input = new(l.single(r.Word, outer, known))
 			input.text += "\n"
 		default:
-			file, opened = l.open(r, outer, known)
+			file, opened = l.open(r, n.Cmd == nil, outer, known)
+		}
+		if file == nil {
+			opened = printed
 		}
 		if r.N != nil && r.N.Value != "0" || r.N == nil && r.Op.String()[0] != '<' {
 			continue
 		}
 		at.input, at.heredoc, at.shared, at.file = input, input != nil, false, file
-		at.opened, at.piped = opened, at.piped || input == nil && file == nil
+		at.inputs, at.piped = opened, at.piped || input == nil && file == nil
 		if inputs++; inputs > 1 && input != nil { // zsh reads them all, and bash the last
 			input.is = max(input.is, produced)
 		} else if inputs > 1 {
@@ -79,8 +84,8 @@ func portable(r *syntax.Redirect, at frame) bool {
 }
 
 // open adds the parts of a redirection from or to a file. It returns the file and the paths that it may have,
-// or nil for a pipe or a descriptor.
-func (l *line) open(r *syntax.Redirect, at frame, s state) (file *value, paths []string) {
+// or nil for a pipe or a descriptor. alone says that the statement has no command.
+func (l *line) open(r *syntax.Redirect, alone bool, at frame, s state) (file *value, paths []string) {
 	_, isPipe := r.Word.Parts[0].(*syntax.ProcSubst)
 	copies := (r.Op == syntax.DplIn || r.Op == syntax.DplOut) && (r.Word.Lit() == "-" || isDigits(r.Word.Lit()))
 	if copies || isPipe && len(r.Word.Parts) == 1 {
@@ -102,7 +107,7 @@ func (l *line) open(r *syntax.Redirect, at frame, s state) (file *value, paths [
 			l.parts[i].about.Redirect = r.N.Value + r.Op.String()
 		}
 		if l.parts[i].about.Kind == Read {
-			paths = append(paths, l.parts[i].Paths...)
+			paths, l.parts[i].about.alone = append(paths, l.parts[i].Paths...), alone
 		}
 	}
 	return file, paths

@@ -111,7 +111,7 @@ func filled(words []value, placeholder string) []value {
 func (w wrapping) xargs(name string, args []value) {
 	o := readOptions(args, "-0 -r -t -p -x -o -i -k --null --no-run-if-empty --verbose --replace --keep-order",
 		"-I -J -n -P -L -s -d -E -a -R -S -j --max-args --max-procs --max-lines --delimiter --arg-file --jobs")
-	w.at.input, w.at.heredoc, w.at.file, w.at.opened = nil, false, nil, nil
+	w.at.input, w.at.heredoc, w.at.file, w.at.inputs = nil, false, nil, nil
 	if name == "parallel" {
 		end := slices.IndexFunc(append(texts(o.rest), ":::"), among(":::*"))
 		w.shell(joined(filled(o.rest[:end], "{")), true)

@@ -112,6 +112,15 @@ func Interpreter(program string) bool {
 		slices.Contains([]string{"sh", "bash", "dash", "ksh", "zsh", "source", "."}, name)
 }
 
+// RunsInputs reports whether a part is an interpreter whose script is in [Details.Inputs]. It is false for a shell
+// with a redirection, whose script is a part of its own.
+func RunsInputs(p Part) bool {
+	if p.about.Inputs == nil || len(p.Words) == 0 || len(p.Words) > 1 && p.Words[1] != "-" {
+		return false
+	}
+	return interpreter.MatchString(filepath.Base(p.Words[0])) || p.about.Piped && Interpreter(p.Words[0])
+}
+
 // wordsIn splits texts at spaces, and at the punctuation that surrounds a command in a shell line or in code.
 func wordsIn(texts ...string) (words []string) {
 	separates := func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(";&|()<>[]'\"`", r) }

@@ -28,6 +28,8 @@ type Description struct {
 	Known bool
 	// Statements says that the text of its input and its files decides what it does, as with a database's client.
 	Statements bool
+	// Runs has the files whose statements it is known to run, and "-" for its standard input.
+	Runs []string
 	// Files has the arguments that may name files, without patterns and messages.
 	Files []string
 	// Written has the files that it is known to create, change or remove. It may change others too.

@@ -19,7 +19,9 @@ var databases = []program{
 			}
 		}},
 	{names: "mongo mongosh", depth: noAction, options: "--eval=", refine: func(c *call) {
-		c.Statements = true
+		if c.Statements, c.Runs = true, c.operands; !c.has("--eval") {
+			c.Runs = slices.Concat(c.Runs, []string{"-"})
+		}
 		for _, found := range mongoCall.FindAllStringSubmatch(c.last("--eval")+c.Input, -1) {
 			if c.Does |= Deploy; among(found[1], "drop delete remove") {
 				c.Does |= Destroy
@@ -80,6 +82,9 @@ var databases = []program{
 func describeSQL(c *call) {
 	c.Statements = true
 	given := c.values("-c -e -q -Q --c --cmd --command --execute --query")
+	if c.Runs = c.values("-f --file"); len(given) == 0 && len(c.Runs) == 0 {
+		c.Runs = []string{"-"}
+	}
 	for _, statements := range slices.Concat(given, c.operands, []string{c.Input}) {
 		statements = strings.TrimPrefix(statements, "\ufeff") // clients skip a byte order mark
 		c.Does |= ofSQL(statements)
@@ -116,9 +121,6 @@ var (
 		`extension|type|policy|sequence|system|virtual|unlogged|procedure|domain)\s|(?:grant|revoke)\s.*\s(?:to|from)\s)`)
 )
 
-// ChangesDatabase reports whether a text has SQL or calls of MongoDB that change a database.
-func ChangesDatabase(text string) bool { return ofSQL(text) != 0 || mongoCall.MatchString(text) }
-
 // ofSQL is what statements do to a database.
 func ofSQL(statements string) (does Set) {
 	if !strings.ContainsAny(statements, " \t\n") {
@@ -145,6 +147,7 @@ func (c *call) describeLoading(statements string) {
 	}
 	for _, found := range included {
 		c.Does |= Deploy
-		c.Files = append(c.Files, strings.Trim(found[1], `'"`))
+		file := strings.Trim(found[1], `'"`)
+		c.Files, c.Runs = append(c.Files, file), append(c.Runs, file)
 	}
 }

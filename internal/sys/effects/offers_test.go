@@ -53,3 +53,22 @@ func TestNoOfferCoversAFurtherRiskyEffect(t *testing.T) {
 		}
 	}
 }
+
+func TestNoOfferCoversAnotherFileThatDecidesWhatACommandDoes(t *testing.T) {
+	h := gittree.New(t)
+	h.Write("app/README.md", "")
+	scopes := func(line string) (exact, like []toolcall.Scope) {
+		c := agentcall.Payload{Dir: h.Path("app"), Tool: "Bash", Input: map[string]any{"command": line}}.Call("agent", "")
+		return agentcall.Scopes(c, slices.DeleteFunc(c.Parts, func(p agentcall.Part) bool { return agentcall.About(p).Kind == agentcall.Read }))
+	}
+	for command, covers := range map[string]bool{
+		"sqlite3 app.db": false, "psql": false, "docker exec -i db mysql": false, "mongosh": false, "kubectl apply -f -": false,
+		"bash": false, "python3": false, "node": false, "wc -l": true, "node count.js": true,
+	} {
+		_, like := scopes(command + " < one")
+		other, _ := scopes(command + " < two")
+		if got := other != nil && toolcall.Covered(other, like); got != covers {
+			t.Errorf("the offer for %s < one is %v, and with another file it does %v", command, like, other)
+		}
+	}
+}

@@ -87,6 +87,7 @@ func (c *call) inner(words []string) Description {
 	command.Words = words
 	inner := describe(call{Command: command, level: c.level + 1, plain: c.plain})
 	c.Statements = c.Statements || inner.Statements // it inherits the input
+	c.Runs = slices.Concat(c.Runs, inner.Runs)
 	return inner
 }
 

@@ -102,7 +102,7 @@ func (e examiner) Does(parts []agentcall.Part, dir string) (effects.Set, bool) {
 		found = e.ofCommand(parts)
 		found.complete = found.complete && settled
 		e.mayLoseMore = e.mayLoseMore || does&effects.Destroy != 0 && !found.complete
-		does |= e.ofStatements(parts) | beyondFiles(p)
+		does |= e.ofStatements(p) | beyondFiles(p)
 	}
 	maps.Copy(e.lost, found.lost)
 	if len(found.lost) > 0 {

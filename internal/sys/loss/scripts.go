@@ -24,8 +24,8 @@ var runsModule = lazyregexp.New(`^(?:bun|deno)(?: run| -\S+)* (\S+\.[cm]?[jt]s)\
 func (e examiner) Script(parts []agentcall.Part) (text string) {
 	p := parts[len(parts)-1]
 	files := []string{agentcall.About(p).Program}
-	if len(p.Words) == 1 && agentcall.Interpreter(p.Words[0]) && agentcall.About(p).Piped {
-		files = inputsOf(parts)
+	if agentcall.RunsInputs(p) {
+		files = agentcall.About(p).Inputs
 	} else if found := runsModule.FindStringSubmatch(strings.Join(p.Words, " ")); found != nil {
 		text = "#!" + p.Words[0] + "\n" // so that it is read as code
 		for _, dir := range agentcall.About(p).Dirs {
@@ -51,24 +51,6 @@ func directoryOf(script string) string {
 		return dir
 	}
 	return `$(dirname "$0")`
-}
-
-// inputsOf lists the files on the last part's standard input.
-func inputsOf(parts []agentcall.Part) []string {
-	if last := agentcall.About(parts[len(parts)-1]); last.Opened != nil || !last.Piped {
-		return last.Opened
-	}
-	for _, p := range slices.Backward(parts[:len(parts)-1]) {
-		switch about := agentcall.About(p); {
-		case about.Kind == agentcall.Read:
-			return p.Paths
-		case slices.Index(p.Words, "cat") == 0:
-			return slices.Concat(about.Files, about.Opened)
-		case about.Kind == "":
-			return nil
-		}
-	}
-	return nil
 }
 
 // isText is false for a file that the line replaces before it runs.
@@ -113,7 +95,7 @@ func (e examiner) script(file string, listable bool) string {
 	if len(e.scripts) < maxListed && !e.secret(file) && listable { // the hash of a short secret would give it away
 		e.scripts = append(e.scripts, script)
 	} else {
-		e.versions.noteFile(e.ctx, file)
+		e.versions[file+" text"] = fmt.Sprintf("%x", sha256.Sum256([]byte(text)))
 	}
 	e.texts[file] = strings.Clone(text[:min(len(text), maxScript)])
 	return e.texts[file]

@@ -17,9 +17,8 @@ const (
 	statementEndings = sqlEndings + " .mysql .js .redis" // files with these further endings may also be settings
 )
 
-// ofStatements is what the last part does with the statements in its files, and in those that they include.
-func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
-	p := parts[len(parts)-1]
+// ofStatements is what a part does with the statements in its files, and in those that they include.
+func (e examiner) ofStatements(p agentcall.Part) (does effects.Set) {
 	about := agentcall.About(p)
 	disposable := func(word string) bool {
 		return len(about.Dirs) == 1 && e.stock.place.Disposable(protect.Resolve(about.Dirs[0], word)[0])
@@ -33,26 +32,34 @@ func (e examiner) ofStatements(parts []agentcall.Part) (does effects.Set) {
 	}
 	// Another file that is printed may hold a password, as in mysql -p"$(cat FILE)", which approvers must not see.
 	printed := slices.DeleteFunc(slices.Clone(about.Printed), func(file string) bool { return !among(endingOf(file), sqlEndings) })
-	inputs := slices.Concat(inputsOf(parts), printed)
+	inputs := slices.Concat(about.Inputs, printed)
 	if len(inputs) > 0 && !slices.ContainsFunc(inputs, e.isText) { // statements that cannot be read may change anything
 		does = effects.Deploy
 	}
 	files, seen := slices.Concat(about.Files, inputs), map[string]bool{}
+	var runs []string
+	for _, name := range bare.Runs {
+		if name == "-" {
+			runs = append(runs, about.Inputs...)
+		} else {
+			runs = append(runs, resolved(name, about.Dirs)...)
+		}
+	}
 	for i := 0; i < len(files); i++ {
 		file := files[i]
 		if seen[file] || !e.isText(file) {
 			continue
 		}
 		seen[file] = true
-		text := startOf(file, maxScript)
-		found := given(text)
-		// The run may also have written a password or settings, so its files are listed only if they have statements.
-		acts := found.Does != bare.Does || len(found.Files) > len(bare.Files) || effects.ChangesDatabase(text)
-		e.script(file, among(endingOf(file), statementEndings) || acts && e.stock.owns(file))
+		found := given(startOf(file, maxScript))
+		// The run may also have written a password or settings, so a file of its own is listed only if it is run.
+		isRun := slices.Contains(runs, file) || found.Does != bare.Does
+		e.script(file, among(endingOf(file), statementEndings) || isRun && e.stock.owns(file))
 		does |= found.Does
 		for _, name := range found.Files {
-			if !slices.Contains(bare.Files, name) {
-				files = append(files, includedAs(name, file, about.Dirs)...)
+			if !slices.Contains(bare.Files, name) { // psql's \ir starts at the directory of the file that has it
+				included := resolved(name, slices.Concat(about.Dirs, []string{filepath.Dir(file)}))
+				files, runs = append(files, included...), append(runs, included...)
 			}
 		}
 	}
@@ -64,9 +71,9 @@ func endingOf(file string) string {
 	return strings.ToLower(filepath.Ext(strings.TrimPrefix(filepath.Base(file), ".")))
 }
 
-// includedAs lists the files that a name in a file of statements may mean. psql's \ir starts at that file's directory.
-func includedAs(name, includer string, dirs []string) (files []string) {
-	for _, dir := range append(slices.Clone(dirs), filepath.Dir(includer)) {
+// resolved lists the files that a name may mean in some directories.
+func resolved(name string, dirs []string) (files []string) {
+	for _, dir := range dirs {
 		files = append(files, protect.Resolve(dir, name)...)
 	}
 	return files

@@ -2,8 +2,11 @@ package loss
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
 )
 
 func TestStatementsAreJudgedAndShownHoweverTheClientGetsTheirFile(t *testing.T) {
@@ -23,7 +26,7 @@ func TestStatementsAreJudgedAndShownHoweverTheClientGetsTheirFile(t *testing.T) 
 		`psql -c 'DROP TABLE a' -f tidy.sql`, `kubectl exec -i db -- psql -c 'DROP TABLE a' -f - < tidy.sql`,
 		`docker exec -i db psql < tidy.sql`, `sudo -u postgres psql < tidy.sql`, `timeout 5 env A=1 mysql < tidy.sql`,
 		`ssh db psql < tidy.sql`, `cat < tidy.sql | psql`, `cat tidy.sql | docker compose exec -T db psql`,
-		`psql -c "$(< tidy.sql)"`, `psql <<< "$(<tidy.sql)"`, `psql -c "$(cat < tidy.sql)"`, `sqlite3 shop.db 3<tidy.sql '.read /dev/fd/3'`,
+		`psql -c "$(< tidy.sql)"`, `psql <<< "$(<tidy.sql)"`, `psql -c "$(cat < tidy.sql)"`, `psql < <(cat tidy.sql)`,
 		`cqlsh -e "$(cat tidy.cql)"`, `{ cat count.sql; cat tidy.sql; } | psql`, "psql <<E\n$(cat tidy.sql)\n$(cat count.sql)\nE",
 	} {
 		if _, change := d.expect(shell(line), "deploy destroy"); !strings.Contains(fmt.Sprint(change.Scripts), "DELETE") {
@@ -32,7 +35,7 @@ func TestStatementsAreJudgedAndShownHoweverTheClientGetsTheirFile(t *testing.T) 
 	}
 	for _, line := range []string{
 		`psql -c "$(cat count.sql)"`, `sqlite3 shop.db < count.sql`, `cat tidy.sql; psql "$URL" -c 'SELECT 1'`,
-		`sudo -u postgres psql < count.sql`, `{ echo 'SELECT 1' | wc; } < tidy.sql; psql -c 'SELECT 1'`,
+		`psql -c "SELECT $(wc -l < tidy.sql)"`, `sudo -u postgres psql < count.sql`, `{ echo 'SELECT 1' | wc; } < tidy.sql; psql -c 'SELECT 1'`,
 	} {
 		d.expect(shell(line), "")
 	}
@@ -42,9 +45,13 @@ func TestOnlyAClientOfStatementsIsJudgedByItsInput(t *testing.T) {
 	d := newDesk(t)
 	d.Write("app/tidy.sql", "DELETE FROM users;\n")
 	d.Write("app/ship.sh", "npm publish\n")
+	d.Write("app/ship.py", "import os\nos.system('npm publish')\n")
 	d.Write("app/tidy.js", "db.users.drop()\n")
 	for line, want := range map[string]string{
 		"mongosh < tidy.js": "deploy destroy", "bq query < tidy.sql": "deploy destroy", "wc -l < tidy.sql": "",
+		`cat tidy.js | mongosh "$(< notes.md)"`: "deploy destroy", `cat tidy.js | mongosh "$(cat notes.md)"`: "deploy destroy",
+		`cat ship.sh | TOKEN=$(< notes.md) bash`: "publish", `cat ship.sh | cat | bash`: "publish", `cat ship.sh | xargs bash`: "",
+		"python3 < ship.py": "publish", "python3 - x < ship.py": "publish", "python3 -m json.tool < ship.py": "",
 		`bash <<< "$(< ship.sh)"`: "publish", "http example.org/notes < notes.md": "publish", `http localhost/notes < "$F"`: "",
 	} {
 		d.expect(shell(line), want)
@@ -66,12 +73,14 @@ func TestAFileThatIsNotAClientsStatementsIsNotShown(t *testing.T) {
 	d.Write("app/knexfile.js", "private\n")
 	d.Write("app/tidy.sql", "DELETE FROM private;\n")
 	d.run("echo private > dbpw")
+	d.Write("app/pw.mysql", "private\n")
 	d.Write("app/.pgsql", "private\n")
 	for _, line := range []string{
 		`cat knexfile.js tidy.sql; echo 'SELECT 1' | psql`, `mysql -p"$(cat dbpw)" -e 'CREATE DATABASE x'`,
 		`cat tidy.sql | wc -l; psql "$(cat dbpw)" -c 'CREATE DATABASE x'`,
 		`psql "$(cat knexfile.js | grep pw)" -c 'CREATE DATABASE x'`, `psql "$(cat .pgsql)" -c 'CREATE DATABASE x'`,
 		`mysql -p"$(<dbpw)" -e 'CREATE DATABASE x'`, `sudo -S -u postgres psql -c 'CREATE DATABASE x' < dbpw`,
+		`cat dbpw | sudo -S psql -c 'CREATE DATABASE x'`, `sudo -S psql -f missing.sql < dbpw`, `echo 'SELECT 1' | mysql -p"$(< pw.mysql)"`,
 		`while read pw; do psql -c 'CREATE DATABASE x'; done < dbpw`, `mysql --defaults-extra-file=dbpw -e 'CREATE DATABASE x'`,
 	} {
 		if _, change := d.expect(shell(line), "deploy"); len(change.Scripts) > 0 {
@@ -82,12 +91,18 @@ func TestAFileThatIsNotAClientsStatementsIsNotShown(t *testing.T) {
 
 func TestTheRunsOwnStatementsAreShownUnderAnyName(t *testing.T) {
 	d := newDesk(t)
-	d.run("echo 'DELETE FROM users;' > steps", "echo 'db.users.drop()' > calls", "echo '.read other' > includes", "echo '.restore b' > loads")
+	d.run("echo 'CALL wipe();' > steps", "echo 'db.users.drop()' > calls", "echo 'DELETE FROM users;' > tidy")
+	d.Write("app/all.sql", "source steps\n")
 	for _, line := range []string{
-		`psql -c 'DROP TABLE a' -f steps`, `mongosh --eval 'db.a.drop()' calls`, `sqlite3 -cmd 'DROP TABLE a' shop.db 'DROP TABLE b' < includes`,
-		`sqlite3 shop.db < loads`,
+		`psql -c 'DROP TABLE a' -f steps`, `psql -c 'DROP TABLE a' -c '\i steps'`, `mysql < all.sql`, `psql < steps`,
+		`docker exec -i db psql -c 'DROP TABLE a' -f - < steps`, `mongosh --eval 'db.a.drop()' calls`, `mongosh < steps`,
+		`bq query < tidy`,
 	} {
-		if _, change := d.expect(shell(line), "deploy destroy"); len(change.Scripts) != 1 {
+		_, found := d.examine(shell(line))
+		var change toolcall.Change
+		found.Describe(&change)
+		own := func(s toolcall.Script) bool { return s.Path != "all.sql" && s.Text != "" }
+		if !slices.ContainsFunc(change.Scripts, own) {
 			t.Errorf("%s shows %v", line, change.Scripts)
 		}
 	}

@@ -16,7 +16,7 @@ import (
 type versions map[string]string
 
 // Version is a digest of what a request does not show, with which a later process can tell whether that has changed.
-// It depends on no file's content. It is empty if there is nothing, and f may be nil.
+// It must stay on this machine, because a secret could be guessed from it. It is empty if there is nothing, or f is nil.
 func (f *Findings) Version() string {
 	if f == nil || len(f.versions) == 0 {
 		return ""
@@ -58,10 +58,12 @@ func (d discard) noteDropped(command string, args []string, computed bool) {
 	}
 }
 
-// noteRefs notes the named refs under a prefix, or all of them. It leaves out the current branch, which git does
-// not delete.
+// noteRefs notes the named refs under a prefix, or all of them.
 func (d discard) noteRefs(prefix string, names []string, all bool) {
-	args := []string{"--format=%(if)%(HEAD)%(then)%(else)%(objectname) %(refname)%(end)"}
+	var args []string
+	if !d.headMoves { // git does not delete the current branch, so work on it may continue
+		args = []string{"--format=%(if)%(HEAD)%(then)%(else)%(objectname) %(refname)%(end)"}
+	}
 	if all {
 		names = []string{""}
 	}

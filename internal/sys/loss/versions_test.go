@@ -18,6 +18,7 @@ func TestAnApprovalCoversOnlyTheCommitsThatWereThere(t *testing.T) {
 		{"git branch | grep old | xargs git branch -D", "app", "branch -f old HEAD~1", false},
 		{"git branch -D $(git branch | grep old)", "app", "branch -f old HEAD~1", false},
 		{"git branch -D $(git branch | grep old)", "app", commit, true},
+		{"git checkout old && git branch -D work", "app", commit, false},
 		{"git tag -d $(git tag)", "app", "tag v2", false},
 		{"git tag -d v1", "app", "tag -f v1 HEAD~1", false},
 		{"rm -rf clone", "app/clone", commit, false},
@@ -27,7 +28,7 @@ func TestAnApprovalCoversOnlyTheCommitsThatWereThere(t *testing.T) {
 		t.Run(c.line+" after "+c.meanwhile, func(t *testing.T) {
 			d := newDesk(t)
 			d.Repository("app/clone")
-			for _, command := range []string{"stash", "branch old", "tag v1"} {
+			for _, command := range []string{"stash", "branch old", "tag v1", "branch -m work"} {
 				d.Git("app", command)
 			}
 			_, approved := d.examine(shell(c.line))

@@ -48,7 +48,6 @@ type call struct {
 	guarded *agentcall.Call  // what [Gate.Guard] was given; nil behind a gate
 	change  *toolcall.Change // that is among its arguments, if any
 	losses  string           // in words, for a tool whose arguments can have no change
-	unshown string           // the version of the files and refs that an approval covers beyond its change
 	row     *row             // shared by the calls into which [call.divide] divides one
 
 	suspended bool // the server has asked the client for input

@@ -77,7 +77,6 @@ func (c *call) examine(ctx context.Context, a agentcall.Call) findings {
 // addChange puts the findings among the arguments of a call whose rule holds some parts. An MCP tool's arguments
 // are all the model's, so its lost files go into the call's reason.
 func (c *call) addChange(f findings, held []agentcall.Part) {
-	c.unshown = f.files.Version()
 	if !c.asksGit(f.call) {
 		if !c.secrets { // it could repeat a hidden path
 			c.losses = lossText(f.change)
@@ -130,7 +129,8 @@ func heldText(a agentcall.Call, held []agentcall.Part) string {
 func (c *call) checkChange(ctx context.Context, a agentcall.Call, approved findings, judged []*call) error {
 	now := c.examine(ctx, a)
 	now.change.Diffs, approved.change.Diffs = now.diffs(), approved.diffs()
-	if now.refusal == nil && now.files.Same(approved.files) && !c.meetsOtherRule(now.call, judged) &&
+	outdated := slices.ContainsFunc(judged, func(one *call) bool { return one.tookOverOtherVersion(approved) })
+	if now.refusal == nil && now.files.Same(approved.files) && !outdated && !c.meetsOtherRule(now.call, judged) &&
 		reflect.DeepEqual(essence(now.change), essence(approved.change)) {
 		return nil
 	}

@@ -59,6 +59,7 @@ func (g *Gate) Guard(ctx context.Context, a policy.DividedCall, waiting func(str
 			c.ID = ulid.Make().String()
 		}
 		if err == nil {
+			c.noteAttempt(found)
 			err = g.judge(ctx, c)
 			c.row.judged(c, err)
 		}

@@ -47,6 +47,19 @@ func (c *call) examineFiles(ctx context.Context, a agentcall.Call) findings {
 	return f
 }
 
+// noteAttempt lets a retry of a held call find out whether the files and commits are still those of this attempt.
+func (c *call) noteAttempt(f findings) {
+	if c.rule.Then == "" && c.hasTakeover() {
+		runfiles.Attempts(c.book.ledgers).Note(c.ID, f.files.Version())
+	}
+}
+
+// tookOverOtherVersion reports whether a call's approval was asked for by an attempt that found other files or commits.
+func (c *call) tookOverOtherVersion(f findings) bool {
+	d := c.decision
+	return d != nil && !d.Standing() && d.CallID != c.ID && runfiles.Attempts(c.book.ledgers).Differs(d.CallID, f.files.Version())
+}
+
 // lossText is empty if a change loses nothing.
 func lossText(change toolcall.Change) string {
 	if len(change.Lost) == 0 {

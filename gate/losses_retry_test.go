@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"os"
 	"testing"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/deliberd/deliberd/internal/rules/takeover"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/testkit/gittree"
+	"github.com/deliberd/deliberd/machine"
 )
 
 func TestARetryTakesOverOnlyAnApprovalOfTheSameFilesAndCommits(t *testing.T) {
@@ -24,7 +26,7 @@ func TestARetryTakesOverOnlyAnApprovalOfTheSameFilesAndCommits(t *testing.T) {
 	audit := must(gate.OpenAudit(home.Path("audit")))
 	defer audit.Close()
 	// attempt gives up as soon as it opens a decision, and returns that decision's subject.
-	attempt := func(line string) (opened string, ran bool) {
+	attempt := func(line string) (opened string, err error) {
 		g := must(gate.New(gate.Config{
 			Policy: must(policy.Parse([]byte("takeover: true\n" + lossPolicy))), Client: c.as("eve", client.Proven()), Audit: audit,
 		}))
@@ -39,35 +41,41 @@ func TestARetryTakesOverOnlyAnApprovalOfTheSameFilesAndCommits(t *testing.T) {
 			}
 		}
 		payload := agentcall.Payload{Session: "one", Dir: home.Path("shop"), Tool: "Bash", Input: map[string]any{"command": line}}
-		err := g.Guard(ctx, payload.Call("claude-code", ""), waiting, func([]*gate.Decision) gate.Ending { return takeover.Unknown })
-		return opened, err == nil
+		err = g.Guard(ctx, payload.Call("claude-code", ""), waiting, func([]*gate.Decision) gate.Ending { return takeover.Unknown })
+		return opened, err
 	}
-	edit := func(file string) func() {
-		age := time.Hour
-		return func() {
-			age /= 2
-			home.Write(file, "A=1\n")
-			must(0, os.Chtimes(home.Path(file), time.Time{}, time.Now().Add(-age)))
-		}
+	n := 0
+	touch := func() {
+		n++
+		home.Write("shop/notes.md", "mine\n")
+		must(0, os.Chtimes(home.Path("shop/notes.md"), time.Time{}, time.Now().Add(-time.Duration(n)*time.Minute)))
+	}
+	edit := func(file string) {
+		n++
+		home.Write(file, fmt.Sprintf("A=%d\n", n))
 	}
 	stash := func() {
-		home.Write("shop/draft", time.Now().String())
+		edit("shop/draft")
 		home.Git("shop", "stash -u")
 	}
-	for line, change := range map[string]func(){
-		"git stash drop": stash, "rm notes.md": edit("shop/notes.md"), ". ./.env; npm publish": edit("shop/.env"),
+	for _, call := range []struct {
+		line   string
+		change func()
+	}{
+		{"git stash drop", stash}, {"rm notes.md", touch}, {". ./.env; npm publish", func() { edit("shop/.env") }},
 	} {
-		change()
-		first, _ := attempt(line)
+		call.change()
+		first, _ := attempt(call.line)
 		c.vote(t, first, "ada:yes")
-		change()
-		second, ran := attempt(line)
-		if ran || second == "" {
-			t.Fatalf("%s: after a change, the retry has not asked anew", line)
+		call.change()
+		_, err := attempt(call.line)
+		if refusal, refused := machine.IsRefusal(err); !refused || refusal.Code != "change_differs" {
+			t.Fatalf("%s: after a change, the retry ends with %v", call.line, err)
 		}
+		second, _ := attempt(call.line)
 		c.vote(t, second, "ada:yes")
-		if third, ran := attempt(line); !ran || third != "" {
-			t.Errorf("%s: without a change, the retry has not used the approval", line)
+		if third, err := attempt(call.line); err != nil || third != "" {
+			t.Errorf("%s: without a change, the retry has not used the approval: %v", call.line, err)
 		}
 	}
 }

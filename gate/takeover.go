@@ -100,9 +100,6 @@ func (g *Gate) holdKey(c *call) (string, error) {
 	if c.rule.ACP != nil && c.rule.ACP.Override {
 		parts = append(parts, "override")
 	}
-	if c.unshown != "" { // a retry must not take over an approval of other files or commits
-		parts = append(parts, c.unshown)
-	}
 	return canon.HexHash(parts)
 }
 

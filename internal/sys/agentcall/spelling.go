@@ -7,6 +7,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/deliberd/deliberd/internal/base/lazyregexp"
 	"github.com/deliberd/deliberd/internal/sys/effects"
 	"github.com/deliberd/deliberd/internal/sys/protect"
 )
@@ -112,10 +113,16 @@ func Interpreter(program string) bool {
 		slices.Contains([]string{"sh", "bash", "dash", "ksh", "zsh", "source", "."}, name)
 }
 
+// plainOption matches an interpreter's option that is too short to have code or a module's name attached.
+var plainOption = lazyregexp.New(`^(-[a-zA-Z]{1,3}|--[\w-]+(=\w+)?)$`)
+
 // RunsInputs reports whether a part is an interpreter whose script is in [Details.Inputs]. It is false for a shell
 // with a redirection, whose script is a part of its own.
 func RunsInputs(p Part) bool {
-	if p.about.Inputs == nil || len(p.Words) == 0 || len(p.Words) > 1 && p.Words[1] != "-" {
+	if p.about.Inputs == nil || len(p.Words) == 0 {
+		return false
+	}
+	if rest := slices.DeleteFunc(slices.Clone(p.Words[1:]), plainOption.MatchString); len(rest) > 0 && rest[0] != "-" {
 		return false
 	}
 	return interpreter.MatchString(filepath.Base(p.Words[0])) || p.about.Piped && Interpreter(p.Words[0])

@@ -28,16 +28,7 @@ var databases = []program{
 			}
 		}
 	}},
-	{names: "redis-cli valkey-cli", depth: 1, options: "-hpanu=", refine: func(c *call) {
-		switch verb := strings.ToLower(wordAt(c.operands, 0)); {
-		case among(verb, "flushall flushdb del unlink hdel"):
-			c.Does = Deploy | Destroy
-		case among(verb, "set mset hset setex lpush rpush sadd zadd expire rename shutdown"):
-			c.Does = Deploy
-		case verb == "eval":
-			c.Action = nil
-		}
-	}},
+	{names: "redis-cli valkey-cli", depth: 1, options: "-hpanu=", refine: describeRedis},
 	{names: "dropdb dropuser", forms: []form{{"*", Deploy | Destroy}}},
 	{names: "mysqladmin", depth: 1, forms: []form{{"... drop", Deploy | Destroy}}},
 	{names: "pg_restore mongorestore mongoimport", trial: "-l --list", forms: []form{
@@ -76,6 +67,25 @@ var databases = []program{
 			{"db upgrade|downgrade", Deploy},
 			{"credentials:show|credentials:edit", Secrets},
 		}},
+}
+
+// describeRedis reads the command in the arguments, or else those on the lines of the input.
+func describeRedis(c *call) {
+	commands := c.operands[:min(1, len(c.operands))]
+	if len(commands) == 0 {
+		c.Statements, c.Runs, c.Action = true, []string{"-"}, nil
+		commands = strings.Split(c.Input, "\n")
+	}
+	for _, command := range commands {
+		switch verb := strings.ToLower(wordAt(strings.Fields(command), 0)); {
+		case among(verb, "flushall flushdb del unlink hdel"):
+			c.Does |= Deploy | Destroy
+		case among(verb, "set mset hset setex lpush rpush sadd zadd expire rename shutdown"):
+			c.Does |= Deploy
+		case verb == "eval":
+			c.Action = nil
+		}
+	}
 }
 
 // describeSQL reads a client's statements. Those from a file or a pipe may change anything.

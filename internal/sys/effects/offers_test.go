@@ -63,7 +63,8 @@ func TestNoOfferCoversAnotherFileThatDecidesWhatACommandDoes(t *testing.T) {
 	}
 	for command, covers := range map[string]bool{
 		"sqlite3 app.db": false, "psql": false, "docker exec -i db mysql": false, "mongosh": false, "kubectl apply -f -": false,
-		"bash": false, "python3": false, "node": false, "wc -l": true, "node count.js": true,
+		"bash": false, "python3": false, "python3 -u": false, "node --input-type=module": false, "redis-cli": false,
+		"python3 -mjson.tool": true, "wc -l": true, "node count.js": true,
 	} {
 		_, like := scopes(command + " < one")
 		other, _ := scopes(command + " < two")

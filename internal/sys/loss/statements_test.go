@@ -46,11 +46,14 @@ func TestOnlyAClientOfStatementsIsJudgedByItsInput(t *testing.T) {
 	d.Write("app/tidy.sql", "DELETE FROM users;\n")
 	d.Write("app/ship.sh", "npm publish\n")
 	d.Write("app/ship.py", "import os\nos.system('npm publish')\n")
+	d.Write("app/tidy.redis", "PING\nFLUSHALL\n")
 	d.Write("app/tidy.js", "db.users.drop()\n")
 	for line, want := range map[string]string{
 		"mongosh < tidy.js": "deploy destroy", "bq query < tidy.sql": "deploy destroy", "wc -l < tidy.sql": "",
 		`cat tidy.js | mongosh "$(< notes.md)"`: "deploy destroy", `cat tidy.js | mongosh "$(cat notes.md)"`: "deploy destroy",
 		`cat ship.sh | TOKEN=$(< notes.md) bash`: "publish", `cat ship.sh | cat | bash`: "publish", `cat ship.sh | xargs bash`: "",
+		"redis-cli < tidy.redis": "deploy destroy", "redis-cli -n 1 <<E\nPING\n SET a 1\nE": "deploy", "redis-cli get a < tidy.redis": "",
+		"bash <<E\nset -e\n  $(cat ship.sh)\nE": "publish", "python3 < <(cat ship.py)": "publish", "python3 -u < ship.py": "publish",
 		"python3 < ship.py": "publish", "python3 - x < ship.py": "publish", "python3 -m json.tool < ship.py": "",
 		`bash <<< "$(< ship.sh)"`: "publish", "http example.org/notes < notes.md": "publish", `http localhost/notes < "$F"`: "",
 	} {
@@ -81,6 +84,8 @@ func TestAFileThatIsNotAClientsStatementsIsNotShown(t *testing.T) {
 		`psql "$(cat knexfile.js | grep pw)" -c 'CREATE DATABASE x'`, `psql "$(cat .pgsql)" -c 'CREATE DATABASE x'`,
 		`mysql -p"$(<dbpw)" -e 'CREATE DATABASE x'`, `sudo -S -u postgres psql -c 'CREATE DATABASE x' < dbpw`,
 		`cat dbpw | sudo -S psql -c 'CREATE DATABASE x'`, `sudo -S psql -f missing.sql < dbpw`, `echo 'SELECT 1' | mysql -p"$(< pw.mysql)"`,
+		"sudo -u postgres psql <<E\nALTER USER a PASSWORD '$(cat dbpw)';\nE", `psql <<< "ALTER USER a PASSWORD '$(< dbpw)'"`,
+		"python3 - <<E\nkey = '$(cat dbpw)'\nE\npsql -c 'CREATE DATABASE x'",
 		`while read pw; do psql -c 'CREATE DATABASE x'; done < dbpw`, `mysql --defaults-extra-file=dbpw -e 'CREATE DATABASE x'`,
 	} {
 		if _, change := d.expect(shell(line), "deploy"); len(change.Scripts) > 0 {

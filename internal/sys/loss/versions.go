@@ -61,8 +61,8 @@ func (d discard) noteDropped(command string, args []string, computed bool) {
 // noteRefs notes the named refs under a prefix, or all of them.
 func (d discard) noteRefs(prefix string, names []string, all bool) {
 	var args []string
-	if !d.headMoves { // git does not delete the current branch, so work on it may continue
-		args = []string{"--format=%(if)%(HEAD)%(then)%(else)%(objectname) %(refname)%(end)"}
+	if !d.checkoutsChange { // git deletes no branch that is checked out, so work on those may continue
+		args = []string{"--format=%(if)%(worktreepath)%(then)%(else)%(objectname) %(refname)%(end)"}
 	}
 	if all {
 		names = []string{""}

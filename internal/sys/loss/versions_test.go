@@ -19,6 +19,9 @@ func TestAnApprovalCoversOnlyTheCommitsThatWereThere(t *testing.T) {
 		{"git branch -D $(git branch | grep old)", "app", "branch -f old HEAD~1", false},
 		{"git branch -D $(git branch | grep old)", "app", commit, true},
 		{"git checkout old && git branch -D work", "app", commit, false},
+		{"git checkout -f old && git branch -D work", "app", commit, false},
+		{"git branch -D $(git branch | grep old)", "beside", commit, true},
+		{"git worktree remove ../beside && git branch -D beside", "beside", commit, false},
 		{"git tag -d $(git tag)", "app", "tag v2", false},
 		{"git tag -d v1", "app", "tag -f v1 HEAD~1", false},
 		{"rm -rf clone", "app/clone", commit, false},
@@ -28,7 +31,7 @@ func TestAnApprovalCoversOnlyTheCommitsThatWereThere(t *testing.T) {
 		t.Run(c.line+" after "+c.meanwhile, func(t *testing.T) {
 			d := newDesk(t)
 			d.Repository("app/clone")
-			for _, command := range []string{"stash", "branch old", "tag v1", "branch -m work"} {
+			for _, command := range []string{"stash", "branch old", "tag v1", "branch -m work", "worktree add ../beside"} {
 				d.Git("app", command)
 			}
 			_, approved := d.examine(shell(c.line))

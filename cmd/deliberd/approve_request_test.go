@@ -110,7 +110,7 @@ func (s approvers) votes() {
 	s.refused("kim", "approve "+id, decidecmd.CodeAlreadyAnswered)
 	s.answer("lee", "approve --field status "+localID(id), "approved")
 	ended(0)
-	s.refused("lee", "reject "+id[len(id)-8:], decidecmd.CodeAlreadyEnded)
+	wantWords(s.t, s.fails(cli.ExitRefused, decidecmd.CodeAlreadyEnded, "reject", id[len(id)-8:], "--as", "lee"), "may still run on a retry")
 	s.write("approvers.keys", s.ok("proof", "key", "--as", "kim")+s.ok("proof", "key", "--as", "lee"))
 	s.ok("proof", "verify", s.write("signed.proof", s.ok("proof", "get", "--decision", id)), "--trust", "node1/genesis.json",
 		"--call-sha256", call[:64], "--approvals", "2", "--keys", "approvers.keys")

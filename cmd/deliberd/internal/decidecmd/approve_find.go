@@ -137,8 +137,12 @@ func whyNotAsked(decision progress, me, id string, asks []client.Ask) error {
 	subject := agentcall.Quote(decision.subject)
 	switch answer := decision.answers[me]; {
 	case decision.Status != statusWaiting:
-		return machine.Refuse(CodeAlreadyEnded, "if the requester still needs an approval, it must ask again",
-			"%s has ended: it %s", decision.subject, decision.Summary).With("status", decision.Status)
+		fix := "if the requester still needs an approval, it must ask again"
+		if decision.Status == statusApproved {
+			fix = "tell the requester if you object, because an approved call that has not run yet may still run on a retry"
+		}
+		return machine.Refuse(CodeAlreadyEnded, fix, "%s has ended: it %s", decision.subject, decision.Summary).
+			With("status", decision.Status)
 	case len(rowsAbout(asks, decision.subject)) > 0: // anybody can choose the same name, so the proposer is a part of it
 		return machine.Refuse(machine.CodeNotFound, "if you mean "+subject+", give that whole ID", "no request has the ID %q", id)
 	case answer != "":

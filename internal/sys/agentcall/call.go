@@ -104,6 +104,7 @@ type Details struct {
 	Input       string   // its here-document
 	Piped       bool     // it reads another command's output, which may decide what it does
 	Inputs      []string // the files that may be its standard input, through a redirection or straight from cat
+	Embedded    bool     // its Inputs are substituted into a here-document, where they may be values such as passwords
 	Printed     []string // the files that cat or < may print into its pipe, here-document or arguments
 	Program     string   // the file that its first word runs, if that is known; absolute and without links
 	Named       bool     // its words are the names of arguments

@@ -92,6 +92,8 @@ func (f frame) receiving(parts []Part) frame {
 func printedFiles(p Part) []string {
 	if slices.Index(p.Words, "cat") != 0 && !p.about.alone {
 		return nil
+	} else if p.about.Embedded {
+		return p.Paths
 	}
 	return slices.Concat(p.Paths, p.about.Inputs[:min(len(p.about.Inputs), maxPrinted)])
 }
@@ -222,7 +224,8 @@ func (l *line) add(words []value, at frame, s state) bool {
 		p.Paths = commandPart(p.Words, at.pathsFrom).Paths
 	}
 	p.about.Wrapped, p.about.Piped, p.about.Printed = at.wrapped, at.piped, at.printed
-	p.about.Inputs, p.about.script = at.inputs, l.writtenTo(words[0], dirs)
+	p.about.Inputs, p.about.Embedded = at.inputs, at.heredoc
+	p.about.script = l.writtenTo(words[0], dirs)
 	if !onlyShows(words) {
 		for i, word := range words {
 			if word.is != exact {

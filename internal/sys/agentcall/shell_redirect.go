@@ -1,7 +1,6 @@
 package agentcall
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -47,7 +46,7 @@ func (l *line) redirections(n *syntax.Stmt, at frame, s state) (frame, state) {
 		default:
 			file, opened = l.open(r, n.Cmd == nil, outer, known)
 		}
-		if file == nil && substitutesLines(r, at) {
+		if file == nil {
 			opened = printed
 		}
 		if r.N != nil && r.N.Value != "0" || r.N == nil && r.Op.String()[0] != '<' {
@@ -62,22 +61,6 @@ func (l *line) redirections(n *syntax.Stmt, at frame, s state) (frame, state) {
 		}
 	}
 	return at, s
-}
-
-// substitutesLines reports whether a redirection's last substitution begins a line of the input. Within a line, its
-// output is a value, such as a password.
-func substitutesLines(r *syntax.Redirect, at frame) bool {
-	start := 0
-	syntax.Walk(cmp.Or(r.Hdoc, r.Word), func(node syntax.Node) bool {
-		switch node.(type) {
-		case *syntax.CmdSubst, *syntax.ProcSubst:
-			start = min(int(node.Pos().Offset()), len(at.text))
-			return false
-		}
-		return true
-	})
-	before := strings.TrimRight(at.text[:start], " \t\"")
-	return strings.HasSuffix(before, "\n") || r.Hdoc == nil && strings.HasSuffix(before, "<")
 }
 
 // portable reports whether the shells agree on the form of a redirection.

@@ -122,10 +122,12 @@ func RunsInputs(p Part) bool {
 	if p.about.Inputs == nil || len(p.Words) == 0 {
 		return false
 	}
-	if rest := slices.DeleteFunc(slices.Clone(p.Words[1:]), plainOption.MatchString); len(rest) > 0 && rest[0] != "-" {
+	rest := slices.DeleteFunc(slices.Clone(p.Words[1:]), plainOption.MatchString)
+	if len(rest) > 0 && rest[0] != "-" {
 		return false
 	}
-	return interpreter.MatchString(filepath.Base(p.Words[0])) || p.about.Piped && Interpreter(p.Words[0])
+	shellRuns := p.about.Piped && Interpreter(p.Words[0]) && !slices.Contains(p.Words, "-n") // -n only checks the syntax
+	return shellRuns || interpreter.MatchString(filepath.Base(p.Words[0]))
 }
 
 // wordsIn splits texts at spaces, and at the punctuation that surrounds a command in a shell line or in code.

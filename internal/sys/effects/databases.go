@@ -28,7 +28,8 @@ var databases = []program{
 			}
 		}
 	}},
-	{names: "redis-cli valkey-cli", depth: 1, options: "-hpanu=", refine: describeRedis},
+	{names: "redis-cli valkey-cli", depth: 1, refine: describeRedis,
+		options: "-hpanusridDt= --user= --pass= --sni= --cacert= --cacertdir= --cert= --key="},
 	{names: "dropdb dropuser", forms: []form{{"*", Deploy | Destroy}}},
 	{names: "mysqladmin", depth: 1, forms: []form{{"... drop", Deploy | Destroy}}},
 	{names: "pg_restore mongorestore mongoimport", trial: "-l --list", forms: []form{
@@ -74,7 +75,9 @@ func describeRedis(c *call) {
 	commands := c.operands[:min(1, len(c.operands))]
 	if len(commands) == 0 {
 		c.Statements, c.Runs, c.Action = true, []string{"-"}, nil
-		commands = strings.Split(c.Input, "\n")
+		if commands = strings.Split(c.Input, "\n"); c.Piped && c.Input == "" {
+			c.Does |= Deploy // as for SQL from a pipe
+		}
 	}
 	for _, command := range commands {
 		switch verb := strings.ToLower(wordAt(strings.Fields(command), 0)); {

@@ -69,7 +69,6 @@ func (e examiner) ofGit(dir string, parts []agentcall.Part) (found survey) {
 	if destroys {
 		d.noteDropped(command, args, p.Opaque)
 	}
-	e.checkoutsChange = e.checkoutsChange || command != "fetch"
 	switch {
 	case destroys && among(command, "reset checkout switch restore rm clean worktree"):
 		if d.flags.Parse(args) == nil && d.open() {

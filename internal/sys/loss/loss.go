@@ -47,10 +47,10 @@ type Findings struct {
 	refsMove  bool // an earlier part may change which commits the refs have
 	adds      bool // an earlier part may put untracked files into the index, with which git then discards them
 
-	indexWriters    int  // the parts of the whole call that may write to the index
-	stashDropped    bool // an earlier part has applied and dropped a stash
-	checkoutsChange bool // an earlier part may leave a branch, here or in another worktree
-	mayLoseMore     bool // a part may lose what today's files do not show
+	indexWriters  int  // the parts of the whole call that may write to the index
+	stashDropped  bool // an earlier part has applied and dropped a stash
+	followsChange bool // an earlier command does more than read
+	mayLoseMore   bool // a part may lose what today's files do not show
 }
 
 func newFindings(call agentcall.Call, s *stock, privacy Privacy) *Findings {
@@ -101,7 +101,7 @@ func (e examiner) Does(parts []agentcall.Part, dir string) (effects.Set, bool) {
 		found = e.ofTool(p, dir)
 	case len(p.Words) > 0 && e.call.Tool != agentcall.Fetch:
 		found = e.ofCommand(parts)
-		found.complete = found.complete && settled
+		found.complete, e.followsChange = found.complete && settled, true
 		e.mayLoseMore = e.mayLoseMore || does&effects.Destroy != 0 && !found.complete
 		does |= e.ofStatements(p) | beyondFiles(p)
 	}

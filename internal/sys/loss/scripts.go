@@ -18,14 +18,16 @@ import (
 
 const maxScript = 1 << 20 // bytes that are judged
 
+const scriptEndings = ".sh .bash .zsh .py .js .mjs .cjs .ts .rb .pl .php"
+
 // runsModule matches the commands whose script the parser does not make a part of its own, and has that script.
 var runsModule = lazyregexp.New(`^(?:bun|deno)(?: run| -\S+)* (\S+\.[cm]?[jt]s)\b`)
 
 func (e examiner) Script(parts []agentcall.Part) (text string) {
 	p := parts[len(parts)-1]
-	files := []string{agentcall.About(p).Program}
+	files, mayBeValues := []string{agentcall.About(p).Program}, false
 	if agentcall.RunsInputs(p) {
-		files = agentcall.About(p).Inputs
+		files, mayBeValues = agentcall.About(p).Inputs, agentcall.About(p).Embedded
 	} else if found := runsModule.FindStringSubmatch(strings.Join(p.Words, " ")); found != nil {
 		text = "#!" + p.Words[0] + "\n" // so that it is read as code
 		for _, dir := range agentcall.About(p).Dirs {
@@ -34,7 +36,8 @@ func (e examiner) Script(parts []agentcall.Part) (text string) {
 	}
 	for _, file := range files {
 		if e.isText(file) && e.unreviewed(file) {
-			text += ownDirectory.ReplaceAllString(e.script(file, true), directoryOf(file)) + "\n"
+			listable := !mayBeValues || among(endingOf(file), scriptEndings)
+			text += ownDirectory.ReplaceAllString(e.script(file, listable), directoryOf(file)) + "\n"
 		}
 	}
 	return text

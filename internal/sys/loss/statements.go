@@ -39,10 +39,10 @@ func (e examiner) ofStatements(p agentcall.Part) (does effects.Set) {
 	files, seen := slices.Concat(about.Files, inputs), map[string]bool{}
 	var runs []string
 	for _, name := range bare.Runs {
-		if name == "-" {
-			runs = append(runs, about.Inputs...)
-		} else {
+		if name != "-" {
 			runs = append(runs, resolved(name, about.Dirs)...)
+		} else if !about.Embedded {
+			runs = append(runs, about.Inputs...)
 		}
 	}
 	for i := 0; i < len(files); i++ {

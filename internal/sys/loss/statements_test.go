@@ -54,6 +54,8 @@ func TestOnlyAClientOfStatementsIsJudgedByItsInput(t *testing.T) {
 		`cat ship.sh | TOKEN=$(< notes.md) bash`: "publish", `cat ship.sh | cat | bash`: "publish", `cat ship.sh | xargs bash`: "",
 		"redis-cli < tidy.redis": "deploy destroy", "redis-cli -n 1 <<E\nPING\n SET a 1\nE": "deploy", "redis-cli get a < tidy.redis": "",
 		"bash <<E\nset -e\n  $(cat ship.sh)\nE": "publish", "python3 < <(cat ship.py)": "publish", "python3 -u < ship.py": "publish",
+		`mongosh <<< "use shop; $(cat tidy.js)"`: "deploy destroy", `python3 <<< "import sys; $(cat ship.py)"`: "publish",
+		"redis-cli --tls --user app < tidy.redis": "deploy destroy", "echo FLUSHALL | redis-cli": "deploy", "cat ship.sh | bash -n": "",
 		"python3 < ship.py": "publish", "python3 - x < ship.py": "publish", "python3 -m json.tool < ship.py": "",
 		`bash <<< "$(< ship.sh)"`: "publish", "http example.org/notes < notes.md": "publish", `http localhost/notes < "$F"`: "",
 	} {
@@ -86,6 +88,7 @@ func TestAFileThatIsNotAClientsStatementsIsNotShown(t *testing.T) {
 		`cat dbpw | sudo -S psql -c 'CREATE DATABASE x'`, `sudo -S psql -f missing.sql < dbpw`, `echo 'SELECT 1' | mysql -p"$(< pw.mysql)"`,
 		"sudo -u postgres psql <<E\nALTER USER a PASSWORD '$(cat dbpw)';\nE", `psql <<< "ALTER USER a PASSWORD '$(< dbpw)'"`,
 		"python3 - <<E\nkey = '$(cat dbpw)'\nE\npsql -c 'CREATE DATABASE x'",
+		"node <<E\nlogin(\n\"$(< dbpw)\"\n)\nE\npsql -c 'CREATE DATABASE x'", "cat <<E | psql\nALTER USER a PASSWORD '$(cat dbpw)';\nE",
 		`while read pw; do psql -c 'CREATE DATABASE x'; done < dbpw`, `mysql --defaults-extra-file=dbpw -e 'CREATE DATABASE x'`,
 	} {
 		if _, change := d.expect(shell(line), "deploy"); len(change.Scripts) > 0 {
@@ -108,6 +111,17 @@ func TestTheRunsOwnStatementsAreShownUnderAnyName(t *testing.T) {
 		found.Describe(&change)
 		own := func(s toolcall.Script) bool { return s.Path != "all.sql" && s.Text != "" }
 		if !slices.ContainsFunc(change.Scripts, own) {
+			t.Errorf("%s shows %v", line, change.Scripts)
+		}
+	}
+}
+
+func TestAScriptOnAnInterpretersInputIsShown(t *testing.T) {
+	d := newDesk(t)
+	d.Write("app/ship", "npm publish\n")
+	d.Write("app/ship.sh", "npm publish\n")
+	for _, line := range []string{`cat ship | bash`, `bash <<< "set -e; $(cat ship.sh)"`} {
+		if _, change := d.expect(shell(line), "publish"); len(change.Scripts) != 1 {
 			t.Errorf("%s shows %v", line, change.Scripts)
 		}
 	}

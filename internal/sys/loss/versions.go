@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/deliberd/deliberd/internal/sys/git"
 )
@@ -39,7 +40,8 @@ func (v versions) noteFile(ctx context.Context, file string) {
 // noteAnswer notes what a command of git prints. A failure counts as an empty answer, as when a ref does not exist.
 func (v versions) noteAnswer(ctx context.Context, dir, command string, args ...string) {
 	if repository, err := git.Open(ctx, dir); err == nil {
-		v[fmt.Sprint(dir, " ", command, args)], _ = repository.Run(ctx, command, args...)
+		answer, _ := repository.Run(ctx, command, args...)
+		v[fmt.Sprint(dir, " ", command, args)] = strings.Join(strings.Fields(answer), " ") // empty lines do not count
 	}
 }
 
@@ -61,7 +63,7 @@ func (d discard) noteDropped(command string, args []string, computed bool) {
 // noteRefs notes the named refs under a prefix, or all of them.
 func (d discard) noteRefs(prefix string, names []string, all bool) {
 	var args []string
-	if !d.checkoutsChange { // git deletes no branch that is checked out, so work on those may continue
+	if all && !d.followsChange { // git deletes no branch that is checked out, so work on those may continue
 		args = []string{"--format=%(if)%(worktreepath)%(then)%(else)%(objectname) %(refname)%(end)"}
 	}
 	if all {

@@ -22,6 +22,8 @@ func TestAnApprovalCoversOnlyTheCommitsThatWereThere(t *testing.T) {
 		{"git checkout -f old && git branch -D work", "app", commit, false},
 		{"git branch -D $(git branch | grep old)", "beside", commit, true},
 		{"git worktree remove ../beside && git branch -D beside", "beside", commit, false},
+		{"gh pr checkout 3 && git branch -D $(git branch | grep work)", "app", commit, false},
+		{"git branch -D $(git branch | grep old)", "app", "worktree add ../more", true},
 		{"git tag -d $(git tag)", "app", "tag v2", false},
 		{"git tag -d v1", "app", "tag -f v1 HEAD~1", false},
 		{"rm -rf clone", "app/clone", commit, false},

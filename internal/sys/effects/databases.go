@@ -10,9 +10,9 @@ import (
 var databases = []program{
 	{names: "psql pgcli cockroach", depth: noAction, options: "-chpUdv= -f< --command= --file<", refine: describeSQL},
 	{names: "mysql mariadb mycli", depth: noAction, options: "-ehuPD= -p? --execute=", refine: describeSQL},
-	{names: "sqlcmd clickhouse-client clickhouse snowsql cqlsh usql turso", depth: noAction, options: "-qQe= -f< --query=",
+	{names: "sqlcmd clickhouse-client clickhouse snowsql cqlsh usql turso", depth: noAction, options: "-qQe= -fi< --query=",
 		refine: describeSQL, forms: []form{{"db destroy", Destroy}}},
-	{names: "sqlite3 duckdb", depth: noAction, options: "~ --cmd= --c= --separator=", trial: "--readonly",
+	{names: "sqlite3 duckdb", depth: noAction, options: "~ --cmd= --c= --init< --separator=", trial: "--readonly",
 		refine: func(c *call) {
 			if name := wordAt(c.operands, 0); name != "" && name != ":memory:" && !c.disposable(name) {
 				describeSQL(c)
@@ -94,8 +94,12 @@ func describeRedis(c *call) {
 // describeSQL reads a client's statements. Those from a file or a pipe may change anything.
 func describeSQL(c *call) {
 	c.Statements = true
-	given := c.values("-c -e -q -Q --c --cmd --command --execute --query")
-	if c.Runs = c.values("-f --file"); len(given) == 0 && len(c.Runs) == 0 {
+	// An option that has a value for one client can be a switch for another, as -q is for psql.
+	values := func(options string) []string {
+		return slices.DeleteFunc(c.values(options), func(value string) bool { return value == "" })
+	}
+	given := values("-c -e -q -Q --c --cmd --command --execute --query")
+	if c.Runs = values("-f -i --file --init"); len(given) == 0 && len(c.Runs) == 0 {
 		c.Runs = []string{"-"}
 	}
 	for _, statements := range slices.Concat(given, c.operands, []string{c.Input}) {

@@ -67,6 +67,7 @@ func TestAnInputThatCannotBeReadMayChangeADatabase(t *testing.T) {
 	d := newDesk(t)
 	for _, line := range []string{
 		`sqlite3 shop.db < "$F"`, `for f in $(ls db/*.sql); do sqlite3 shop.db < "$f"; done`, `pg_dump a > a.sql; psql b < a.sql`,
+		`gunzip -c dump.sql.gz | psql -q shop`,
 		"cat > q.sql <<E\nDROP TABLE a;\nE\nsqlite3 shop.db \"$(cat q.sql)\"",
 	} {
 		d.expect(shell(line), "deploy")
@@ -104,7 +105,7 @@ func TestTheRunsOwnStatementsAreShownUnderAnyName(t *testing.T) {
 	for _, line := range []string{
 		`psql -c 'DROP TABLE a' -f steps`, `psql -c 'DROP TABLE a' -c '\i steps'`, `mysql < all.sql`, `psql < steps`,
 		`docker exec -i db psql -c 'DROP TABLE a' -f - < steps`, `mongosh --eval 'db.a.drop()' calls`, `mongosh < steps`,
-		`bq query < tidy`,
+		`bq query < tidy`, `psql -q < steps`, `mysql -f shop < steps`, `sqlcmd -i steps`, `sqlite3 -init steps shop.db`,
 	} {
 		_, found := d.examine(shell(line))
 		var change toolcall.Change

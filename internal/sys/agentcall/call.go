@@ -124,6 +124,8 @@ type Details struct {
 	reads  bool           // it changes nothing, even if what it reads is secret
 	search *places.Search // of the directories whose files it prints
 
+	redirected *value // the file on its standard input
+
 	text    string   // that the parser has given up on; the part's words are only its fields
 	script  string   // what the line has written to the file that the part runs
 	scratch []string // its words that are names from mktemp

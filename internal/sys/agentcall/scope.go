@@ -118,6 +118,9 @@ func (s scoper) ofCommand(p Part) (exact, wider toolcall.Scope, ok bool) {
 	} else if shared > 0 {
 		words = slices.Concat(words[:1], command.Action[1:], command.Rest)
 	}
+	if file := p.about.redirected; file != nil && file.text != os.DevNull && !takesData(command) {
+		words, shared = append(words, "<", file.text), 0 // another file could make it do anything else
+	}
 	if s.direct {
 		words[0] = cmp.Or(p.about.Program, words[0])
 	}
@@ -257,16 +260,19 @@ func (s scoper) relatedTo(p Part, exact, wider toolcall.Scope) (scopes []toolcal
 	return scopes
 }
 
-// saysAll reports whether a command's input, if it has one, is only data.
+// saysAll reports whether a command's words, with the name of a redirected file, say what it does.
 func saysAll(p Part) bool {
-	command := p.about.Command
-	// A scope does not name a redirected file, so it would cover the same command with any other file.
-	obeysFile := p.about.Inputs != nil && (command.Statements || command.Does&onlyExactly != 0 || RunsInputs(p))
-	if !p.about.Piped && p.about.Input == "" && !obeysFile || command.Does == effects.Read || command.Class != nil {
+	unknownFile := p.about.redirected != nil && p.about.redirected.is != exact
+	return !p.about.Piped && p.about.Input == "" && !unknownFile || takesData(p.about.Command)
+}
+
+// takesData reports whether a command's input is known to be only data.
+func takesData(command effects.Description) bool {
+	if command.Does == effects.Read || command.Class != nil {
 		return true
 	}
-	return command.Known && command.Action != nil && command.Does&effects.Risky&^command.Usual == 0 &&
-		command.Does&onlyExactly == 0
+	return command.Known && command.Action != nil && !command.Statements &&
+		command.Does&effects.Risky&^command.Usual == 0 && command.Does&onlyExactly == 0
 }
 
 // mark is a first word that says what kind of part follows. No command that gets a scope begins like it.

@@ -61,15 +61,23 @@ func TestNoOfferCoversAnotherFileThatDecidesWhatACommandDoes(t *testing.T) {
 		c := agentcall.Payload{Dir: h.Path("app"), Tool: "Bash", Input: map[string]any{"command": line}}.Call("agent", "")
 		return agentcall.Scopes(c, slices.DeleteFunc(c.Parts, func(p agentcall.Part) bool { return agentcall.About(p).Kind == agentcall.Read }))
 	}
-	for command, covers := range map[string]bool{
-		"sqlite3 app.db": false, "psql": false, "docker exec -i db mysql": false, "mongosh": false, "kubectl apply -f -": false,
-		"bash": false, "python3": false, "python3 -u": false, "node --input-type=module": false, "redis-cli": false,
-		"python3 -mjson.tool": true, "wc -l": true, "node count.js": true,
+	covers := func(first, second string) bool {
+		_, like := scopes(first)
+		exact, _ := scopes(second)
+		return exact != nil && toolcall.Covered(exact, like)
+	}
+	for _, command := range []string{
+		"sqlite3 app.db", "psql", "docker exec -i db mysql", "mongosh", "redis-cli", "bq query", "kubectl apply -f -",
+		"bash", "python3 -u", "python3 manage.py shell", "rails db", "./import",
 	} {
-		_, like := scopes(command + " < one")
-		other, _ := scopes(command + " < two")
-		if got := other != nil && toolcall.Covered(other, like); got != covers {
-			t.Errorf("the offer for %s < one is %v, and with another file it does %v", command, like, other)
+		if !covers(command+" < one", command+" < one") {
+			t.Errorf("the offer for %s < one does not cover it", command)
 		}
+		if covers(command+" < one", command+" < two") || covers(command+` < "$F"`, command+` < "$F"`) || covers(command, command+" < two") {
+			t.Errorf("an offer for %s covers another file", command)
+		}
+	}
+	if !covers("wc -l < one", "wc -l < two") || !covers("./import", "./import < /dev/null") {
+		t.Error("an input that is only data narrows an offer")
 	}
 }

@@ -114,3 +114,14 @@ func (d desk) leftAfter(line string) string {
 	}
 	return string(out)
 }
+
+func TestWorkIsFollowedIntoAStashThatIsDropped(t *testing.T) {
+	d := newStage(t)
+	d.byHand("echo data > local.db; echo local.db > .git/info/exclude")
+	d.expectEach("destroy g h notes", "git stash && git stash drop", "git stash push -m mine; git stash clear")
+	d.expectEach("destroy g h junk notes", "git stash -u && git stash drop", "git stash push --include-untracked && git stash drop")
+	d.expectEach("destroy g h junk local.db notes", "git stash -qa && git stash clear")
+	d.expectEach("destroy h", "git stash push -- h && git stash drop")
+	d.expectEach("destroy", "git stash && git stash apply && git stash drop", "git stash drop")
+	d.expectEach("", "git stash -u", "git stash && git stash pop")
+}

@@ -39,6 +39,7 @@ type Findings struct {
 	writes   []write
 	newDirs  []string                         // that earlier parts make
 	staging  []func(context.Context) []string // each lists the work of others that a part may stage
+	stashes  []func() survey                  // each lists the work that a part has put into a stash
 	patched  *survey                          // what the call's patch loses
 	programs bool                             // a part may write files that it does not name
 	// unsettled says that an earlier part may move content around, so that today's files do not clear a later one.

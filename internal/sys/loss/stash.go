@@ -1,16 +1,59 @@
 package loss
 
 // git stash pop brings work into files that are clean today, and drops git's copy of it.
+// git stash drop loses the work that an earlier part has stashed.
 
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/git"
 )
+
+// ofStash follows a command of git stash, and returns what it loses of the work that the call has stashed.
+func (d discard) ofStash(args []string) (found survey) {
+	switch {
+	case len(args) == 0, strings.HasPrefix(args[0], "-"), among(args[0], "push save"):
+		d.stashes = append(d.stashes, func() survey { return d.stashed(args) })
+	case among(args[0], "drop clear"):
+		for _, stashed := range d.stashes {
+			found.add(stashed())
+		}
+	case among(args[0], "pop apply branch"):
+		d.stashes = d.stashes[:max(0, len(d.stashes)-1)] // that work is in the files again
+		d.followStash(operands(args))
+	}
+	return found
+}
+
+// stashed is the work that git stash push takes out of the files. Only the pathspecs after -- narrow it.
+func (d discard) stashed(args []string) (found survey) {
+	if !d.open() {
+		return survey{}
+	}
+	pathspecs := []string{everything}
+	if end := slices.Index(args, "--"); end >= 0 && end+1 < len(args) {
+		args, pathspecs = args[:end], args[end+1:]
+	}
+	has := func(letter, name string) bool {
+		return slices.ContainsFunc(args, func(word string) bool {
+			return word == name || strings.HasPrefix(word, "-") && !strings.HasPrefix(word, "--") && strings.Contains(word, letter)
+		})
+	}
+	found.add(d.restored("", pathspecs, true))
+	if all := has("a", "--all"); all || has("u", "--include-untracked") {
+		_ = d.flags.Set("d", "1") // both flags are declared
+		if all {
+			_ = d.flags.Set("x", "1")
+		}
+		found.add(d.cleaned(pathspecs))
+	}
+	return found
+}
 
 // followStash notes the files of a stash that is applied and dropped, so that a later part is seen to lose them.
 func (d discard) followStash(words []string) {

@@ -19,8 +19,6 @@ import (
 	"github.com/deliberd/deliberd/machine"
 )
 
-const codeChangeDiffers = "change_differs"
-
 const maxHeldText = 1024 // characters of [toolcall.Change.Held]
 
 // findings are what git says about a call.
@@ -129,14 +127,23 @@ func heldText(a agentcall.Call, held []agentcall.Part) string {
 func (c *call) checkChange(ctx context.Context, a agentcall.Call, approved findings, judged []*call) error {
 	now := c.examine(ctx, a)
 	now.change.Diffs, approved.change.Diffs = now.diffs(), approved.diffs()
-	outdated := slices.ContainsFunc(judged, func(one *call) bool { return one.tookOverOtherVersion(approved) })
+	outdated := risksOf(now.call)&^risksOf(approved.call) != 0 ||
+		slices.ContainsFunc(judged, func(one *call) bool { return one.tookOverOtherVersion(approved) })
 	if now.refusal == nil && now.files.Same(approved.files) && !outdated && !c.meetsOtherRule(now.call, judged) &&
 		reflect.DeepEqual(essence(now.change), essence(approved.change)) {
 		return nil
 	}
-	return machine.Refuse(codeChangeDiffers,
+	return machine.Refuse(toolcall.CodeChangeDiffers,
 		"look at the repository; if the call is still wanted, make it again, which asks the approvers anew",
 		"it was approved, but has not run: its commits, files or remote have changed while it waited")
+}
+
+// risksOf has the risky effects of all of a call's parts.
+func risksOf(a agentcall.Call) (does effects.Set) {
+	for _, p := range a.Parts {
+		does |= agentcall.Does(p) & effects.Risky
+	}
+	return does
 }
 
 // meetsOtherRule reports whether a rule that has not approved a call would now hold or deny it.

@@ -107,6 +107,11 @@ func TestAnApproverSeesWhatWouldBeLost(t *testing.T) {
 	meanwhile = func() { home.Write("shop/.env", "TARGET=production\n") }
 	home.Write("shop/.env", "TARGET=staging\n")
 	call("Bash", map[string]any{"command": ". ./.env; npm publish"}, "change_differs")
+	for _, command := range []string{"commit --allow-empty -m more", "branch old", "branch copy", "reset HEAD~1"} {
+		home.Git("shop", command)
+	}
+	meanwhile = func() { home.Git("shop", "branch -D copy") } // which leaves old as the only ref to its commit
+	call("Bash", map[string]any{"command": "git branch -D old; npm publish"}, "change_differs")
 	home.Write("shop/db/0.sql", "DROP TABLE a;\n")
 	for i, line := range []string{"cat db/*.sql | psql", `for f in db/*.sql; do psql < "$f"; done`, "rm db/*.sql"} {
 		meanwhile = func() {}

@@ -19,6 +19,9 @@ type Change struct {
 	MayLoseMore bool `json:"may_lose_more,omitempty"`
 }
 
+// CodeChangeDiffers refuses an approved call that would no longer make the change that was approved.
+const CodeChangeDiffers = "change_differs"
+
 // Push is what one push does to one repository.
 type Push struct {
 	// Unknown says why git could not resolve the push. State is then a hash of the local refs, and the rest is empty.

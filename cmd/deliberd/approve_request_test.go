@@ -8,6 +8,8 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -28,10 +30,15 @@ type approvers struct{ *shell }
 
 // held runs exec under a rule, and returns the ID that it prints. ended waits for its exit code.
 func (s approvers) held(rule string) (id string, ended func(want int) string) {
-	policy := s.write("policy.yaml", "{server: ci, timeout: 10m, rules: [{tools: [shell], "+rule+"}], otherwise: deny}")
+	return s.heldCommand("rules: [{tools: [shell], "+rule+"}]", "go", "env", "GOOS\x1b[2J")
+}
+
+// heldCommand is [approvers.held] for any command, and any settings of the policy.
+func (s approvers) heldCommand(settings string, command ...string) (id string, ended func(want int) string) {
+	policy := s.write("policy.yaml", "{server: ci, timeout: 10m, "+settings+", otherwise: deny}")
 	term, exit := &terminal{T: s.t}, make(chan int, 1)
 	go func() {
-		args := []string{"exec", "--as", "bot", "--policy", policy, "--", "go", "env", "GOOS\x1b[2J"}
+		args := append([]string{"exec", "--as", "bot", "--policy", policy, "--"}, command...)
 		exit <- run(s.t.Context(), args, strings.NewReader(""), term, term)
 	}()
 	term.until("`deliberd approve ", "")
@@ -73,6 +80,18 @@ func TestApproveAndRejectAnswerEveryProtocol(t *testing.T) {
 	s.rounds(cluster.URLs()[0])
 	s.otherRequests()
 	s.limitsAndRevocations()
+	s.changedScript()
+}
+
+func (s approvers) changedScript() {
+	dir := must(os.MkdirTemp("", "job")) // a scratch directory that is not beside the project
+	defer os.RemoveAll(dir)
+	script := filepath.Join(dir, "job.sh")
+	must(0, os.WriteFile(script, []byte("echo one\n"), 0o600))
+	id, ended := s.heldCommand("git: {}, rules: [{tools: [shell], agora: {voters: [kim]}}]", "sh", script)
+	must(0, os.WriteFile(script, []byte("echo two\n"), 0o600))
+	s.answer("kim", "approve "+id, "approved by kim")
+	wantWords(s.t, ended(77), "change_differs")
 }
 
 func (s approvers) limitsAndRevocations() {

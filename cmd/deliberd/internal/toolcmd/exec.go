@@ -19,6 +19,7 @@ import (
 	"github.com/deliberd/deliberd/cmd/deliberd/internal/interrupt"
 	"github.com/deliberd/deliberd/gate"
 	"github.com/deliberd/deliberd/internal/rules/takeover"
+	"github.com/deliberd/deliberd/internal/rules/toolcall"
 	"github.com/deliberd/deliberd/internal/sys/agentcall"
 	"github.com/deliberd/deliberd/internal/sys/backstop"
 	"github.com/deliberd/deliberd/internal/sys/protect"
@@ -34,7 +35,9 @@ const (
 )
 
 // refusals are the errors that end with exitRefused.
-var refusals = []string{gate.CodeDenied, gate.CodeNotApproved, gate.CodeUndecided, takeover.CodeLapsed, takeover.CodeRevoked}
+var refusals = []string{
+	gate.CodeDenied, gate.CodeNotApproved, gate.CodeUndecided, takeover.CodeLapsed, takeover.CodeRevoked, toolcall.CodeChangeDiffers,
+}
 
 // execution is one run of deliberd exec.
 type execution struct {
